@@ -171,7 +171,7 @@ linters:
             - {pkg: github.com/prometheus, desc: the caller turns observations into metrics}
         without-sarama:
           list-mode: lax
-          files: ["${base-path}/processors/*.go", "${base-path}/processors/internal/**", "${base-path}/views/**", "!$test"]
+          files: ["${base-path}/processors/*.go", "${base-path}/processors/monitor/**", "${base-path}/processors/records/**", "${base-path}/processors/republish/**", "${base-path}/views/**", "!$test"]
           deny:
             - {pkg: github.com/IBM/sarama, desc: Kafka is behind processors/exactlyonce and processors/kafka}
         counting:
@@ -200,7 +200,7 @@ linters:
             - deliverystat/internal/formats/replacement$ # a capture must hold one
             - deliverystat/internal/access/signin/signintest
             - deliverystat/internal/testtier
-            - deliverystat/processors$ # to decode the settings of a checkpoint row
+            - deliverystat/internal/counting$ # to decode the settings of a checkpoint row
             - deliverystat/processors/processorstest
             - deliverystat/processors/referencemodel
             - deliverystat/processors/simulator
@@ -287,7 +287,7 @@ linters:
       # The wall clock is forbidden where it could decide what an event means.
       # Elsewhere it paces and measures.
       - linters: [forbidigo]
-        path-except: ^(codecs|processors|processors/internal/\w+|internal/counting)/[^/]*\.go$
+        path-except: ^(codecs|processors|processors/(monitor|records|republish)|internal/counting)/[^/]*\.go$
         text: the wall clock decides nothing
       - linters: [forbidigo]
         path: _test\.go$

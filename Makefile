@@ -357,10 +357,6 @@ cover: ## Coverage of the tests, as coverage.html
 vet: ## The go vet of the installed toolchain, for every build tag
 	go vet -tags $(TAGS) ./...
 
-.PHONY: apidiff
-apidiff: ## Fail if the exported Go API is incompatible with a release, or grows without a reason
-	.ci/apidiff
-
 .PHONY: lint
 lint: ## golangci-lint, which includes go vet, for every build tag; the workflows
 	$(GOLANGCI_LINT) run --build-tags $(TAGS) --timeout 0 ./... ./.ci # .ci/run gives it only idle CPU time

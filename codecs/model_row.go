@@ -6,7 +6,7 @@ import "deliverystat/codecs/internal/wire"
 const None = wire.NoTime
 
 // OrderKey holds the facts by which the events of one delivery are totally
-// ordered. How they compare depends on settings: see processors.Settings.
+// ordered. How they compare depends on settings: see counting.Settings.
 type OrderKey struct {
 	OccurredAt   int64 // event time, Unix nanoseconds
 	Status       Status

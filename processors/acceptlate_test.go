@@ -7,12 +7,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/processors/records"
 )
 
 // marked is r as somebody sends it back who wants it applied though it is late.
 func (r fakeRecord) marked() fakeRecord {
-	r.headers = goka.Headers{processors.HeaderAcceptLate: []byte("true")}
+	r.headers = goka.Headers{records.HeaderAcceptLate: []byte("true")}
 	return r
 }
 
@@ -42,7 +42,7 @@ func TestALateEventIsAppliedOnDemand(t *testing.T) {
 // that is not late.
 func TestAcceptLateAffectsOnlyLateEvents(t *testing.T) {
 	late := wire("a", "PICKED_UP", 1).arriving(10)
-	late.headers = goka.Headers{processors.HeaderAcceptLate: []byte("yes")}
+	late.headers = goka.Headers{records.HeaderAcceptLate: []byte("yes")}
 	unreadable := fakeRecord{key: "a", value: []byte("{"), timestamp: late.timestamp}.marked()
 	future := wire("a", "PICKED_UP", 9999).arriving(10).marked()
 	f := run(t, shortSettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 2), wire("b", "CREATED", 10).marked(),
@@ -51,7 +51,7 @@ func TestAcceptLateAffectsOnlyLateEvents(t *testing.T) {
 	require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
 	var reasons []string
 	for _, l := range f.letters() {
-		reasons = append(reasons, string(l.Headers[processors.HeaderReason]))
+		reasons = append(reasons, string(l.Headers[records.HeaderReason]))
 	}
 	require.Equal(t, []string{string(codecs.TooLate), string(codecs.Unreadable), string(codecs.Future)}, reasons)
 }

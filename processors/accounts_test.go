@@ -12,8 +12,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 func TestGoodEventsDoNotEndTheWarningAboutRejectedOnes(t *testing.T) {
@@ -300,7 +300,7 @@ func TestInvalidHeadersDoNotChangeTheBalance(t *testing.T) {
 		Series:   []codecs.Series{{ID: 1, Source: "a b", Reason: codecs.Future, Count: 9}, {ID: 2, Source: "a", Reason: "other", Count: 9}},
 	}
 	p := newDeployment(t, 0, 1)
-	for _, key := range []string{processors.HeaderSourceReport, ledger.Header} {
+	for _, key := range []string{records.HeaderSourceReport, ledger.Header} {
 		for _, value := range [][]byte{nil, []byte("{}"), codecs.AppendReport(nil, invalid), codecs.AppendReport(nil, invalid)[:5]} {
 			p.write(fakeRecord{more: []*kafka.Header{{Key: []byte(key), Value: value}}}.arriving(1))
 		}
@@ -355,15 +355,15 @@ func TestPropertyEveryEventIsCountedOrOutstanding(t *testing.T) {
 }
 
 // reread marks records as the command of that name does.
-func reread(records []fakeRecord, headers ...*kafka.Header) []fakeRecord {
-	for i := range records {
-		records[i].more = append(slices.Clip(headers), &kafka.Header{Key: []byte(processors.HeaderReread), Value: []byte("orders/0/0/-1")})
+func reread(input []fakeRecord, headers ...*kafka.Header) []fakeRecord {
+	for i := range input {
+		input[i].more = append(slices.Clip(headers), &kafka.Header{Key: []byte(records.HeaderReread), Value: []byte("orders/0/0/-1")})
 	}
-	return records
+	return input
 }
 
 func report(r *codecs.Report) fakeRecord {
-	return fakeRecord{more: []*kafka.Header{{Key: []byte(processors.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}}}.arriving(100)
+	return fakeRecord{more: []*kafka.Header{{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}}}.arriving(100)
 }
 
 func TestRereadEventsDoNotLowerTheShareOfRejectedOnes(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
@@ -31,7 +32,7 @@ func TestAllocationsPerEvent(t *testing.T) { //nolint:paralleltest // AllocsPerR
 			}
 		}
 	}
-	f := newFirstStage(t, processors.DefaultSettings())
+	f := newFirstStage(t, counting.DefaultSettings())
 	f.assign()
 	next := 0
 	perRun := testing.AllocsPerRun(runs, func() {
@@ -78,7 +79,7 @@ func TestAllocationsPerEventOfAReopenedDelivery(t *testing.T) { //nolint:paralle
 		r := wire("D-1", status, float64(i), "region", "seoul", "order_id", "O-77")
 		records = append(records, kafka.Record{Offset: int64(i), Timestamp: r.timestamp, Key: []byte(r.key), Value: r.value})
 	}
-	f := newFirstStage(t, processors.DefaultSettings())
+	f := newFirstStage(t, counting.DefaultSettings())
 	f.assign()
 	consume := func() {
 		require.NoError(t, processors.Consume(f.state, &records[0]))

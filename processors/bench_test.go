@@ -6,19 +6,19 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // BenchmarkApply is the pure decision for an event that wins over a row of
 // four statuses.
 func BenchmarkApply(b *testing.B) {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	row := fold(s, event("CREATED", 1, region("seoul")), event("ASSIGNED", 2), event("PICKUP_REQUESTED", 3), event("PICKED_UP", 4))
 	next := event("DELIVERING", 5, region("seoul"))
-	at := processors.NewStreamTime()
+	at := counting.NewStreamTime()
 	b.ReportAllocs()
 	for b.Loop() {
-		if s.Apply(row, next, at).Result != processors.Applied {
+		if s.Apply(row, next, at).Result != counting.Applied {
 			b.Fatal("not applied")
 		}
 	}
@@ -28,7 +28,7 @@ func BenchmarkApply(b *testing.B) {
 // that is applied, decoding included: 50,000 deliveries go through six statuses,
 // endEpoch every 5,000 events. What the epoch writes is not measured.
 func BenchmarkDeliveryStateEvent(b *testing.B) {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	const deliveries = 50_000
 	names := []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"}

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 type columns = map[string]any
@@ -35,7 +35,7 @@ func streamDecoder(t *testing.T, mapping string) *codecs.Decoder {
 
 func newStream(t *testing.T, mapping string, direct bool) *stream {
 	t.Helper()
-	settings, decoder := processors.DefaultSettings(), streamDecoder(t, mapping)
+	settings, decoder := counting.DefaultSettings(), streamDecoder(t, mapping)
 	s := &stream{}
 	if direct {
 		settings.Mapping = decoder.Mapping()

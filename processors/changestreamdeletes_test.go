@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 const (
@@ -167,7 +167,7 @@ func TestADeleteWithoutTheSettingWarnsWhileItsDeliveryIsLive(t *testing.T) {
 func TestAFlattenedDeleteWarnsWithoutAProfile(t *testing.T) {
 	deleted := wire("a", "CREATED", 1)
 	deleted.value = append([]byte(`{"__deleted":"true",`), deleted.value[1:]...)
-	s := &stream{firstStage: run(t, processors.DefaultSettings(), wire("a", "CREATED", 1), deleted)}
+	s := &stream{firstStage: run(t, counting.DefaultSettings(), wire("a", "CREATED", 1), deleted)}
 	require.Equal(t, []codecs.Cause{codecs.CauseDeleteIgnored}, s.causesAfter(time.Minute))
 }
 

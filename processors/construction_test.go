@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -174,7 +174,7 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 	}
 }
 
-func truthOf(s *processors.Settings, d codecs.Delivery) truth {
+func truthOf(s *counting.Settings, d codecs.Delivery) truth {
 	opened := slices.MinFunc(d.Timeline, func(a, b codecs.StatusTimes) int { return cmp.Compare(a.First, b.First) })
 	return truth{s.Lifecycle.Name(d.Status), d.Attributes[codecs.Region], opened.First, d.ClosedAt}
 }

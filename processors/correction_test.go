@@ -9,12 +9,13 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
 func TestRowsShowCorrectionsInAnyOrderOfArrival(t *testing.T) {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	start := time.Date(2026, 11, 30, 1, 0, 0, 0, time.UTC)
 	mark := func(kind, by string) *codecs.Correction {
 		return &codecs.Correction{Kind: kind, By: by, Reason: "test", AsOf: start}
@@ -36,7 +37,7 @@ func TestRowsShowCorrectionsInAnyOrderOfArrival(t *testing.T) {
 		for _, e := range append(slices.Clone(history), at(6, "ASSIGNED", mark(codecs.CorrectionReconcile, "third run"))) {
 			replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
 		}
-		require.Equal(t, start.Add(time.Minute).UnixNano(), processors.Since(replay.Row("D")))
+		require.Equal(t, start.Add(time.Minute).UnixNano(), replay.Row("D").StatusSince())
 	})
 	for name, c := range map[string]struct {
 		more    []codecs.Event

@@ -14,6 +14,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/compact/closings"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/exactlyonce"
@@ -28,7 +29,7 @@ type CountPerStatusConfig struct {
 	Topics          Topics
 	InputPartitions int32 // partitions of the input of the first stage
 	// Settings say when a warning about shifted event times expires; default DefaultSettings.
-	Settings *Settings
+	Settings *counting.Settings
 	// RejectedThreshold is the percentage of a topic's events in an hour or a day whose rejection
 	// raises the warning events_refused; default 1.
 	RejectedThreshold float64
@@ -41,7 +42,7 @@ func (c *CountPerStatusConfig) complete() error {
 	}
 	c.Runtime.Logger = cmp.Or(c.Runtime.Logger, slog.New(slog.DiscardHandler))
 	if c.Settings == nil {
-		c.Settings = DefaultSettings()
+		c.Settings = counting.DefaultSettings()
 	}
 	c.RejectedThreshold = cmp.Or(c.RejectedThreshold, ledger.DefaultThreshold)
 	if c.Now == nil {
@@ -84,7 +85,7 @@ func newCountsState(cfg *CountPerStatusConfig) *countsState {
 		contributions:  newContributions(cfg.InputPartitions),
 		cfg:            cfg,
 		partialTallies: partialTallies{},
-		monitor:        ledger.NewMonitor(cfg.RejectedThreshold, cfg.Settings.rules().Retention()),
+		monitor:        ledger.NewMonitor(cfg.RejectedThreshold, cfg.Settings.Retention()),
 		log:            cfg.Runtime.Logger.With("group", cfg.Topics.CountsGroup),
 		dirty:          true, // readers need a checkpoint row, so the first epoch writes one
 	}

@@ -7,14 +7,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // A record of an evicted delivery makes its deferred summary due at once. The evicted row cannot record that its summary was
 // written, so the tombstone must commit with the summary. Otherwise a recovery finds the row and writes the summary again.
 func TestACrashRepeatsNoSummaryOfAnEvictedDelivery(t *testing.T) {
 	for name, tt := range map[string]struct {
-		settings *processors.Settings
+		settings *counting.Settings
 		record   fakeRecord // of delivery a, after its eviction
 		status   string     // of delivery a in the end; "" if it has no row
 	}{
@@ -59,7 +59,7 @@ func TestACrashRepeatsNoSummaryOfAnEvictedDelivery(t *testing.T) {
 	}
 }
 
-func withoutEndings(s *processors.Settings) *processors.Settings {
+func withoutEndings(s *counting.Settings) *counting.Settings {
 	s.Rules = codecs.Rules3
 	return s
 }

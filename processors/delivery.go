@@ -4,7 +4,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/health/feed"
-	"deliverystat/processors/internal/records"
+	"deliverystat/processors/records"
 )
 
 // eventMessage is the message of [latestDelivery.onEvent].

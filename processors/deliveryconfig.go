@@ -10,7 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/records"
+	"deliverystat/processors/records"
 )
 
 // LatestDeliveryConfig configures the first stage of one process.
@@ -21,7 +21,7 @@ type LatestDeliveryConfig struct {
 	Topics  Topics
 	// Settings and Decoder are used with the semantics version of the table. That of Settings
 	// applies only to partitions without any rows.
-	Settings *Settings
+	Settings *counting.Settings
 	Decoder  *codecs.Decoder
 	Metrics  *Metrics // default: counted and not exported
 	Sources  []string // topics that [NewNormalize] republishes to the input, if any
@@ -66,7 +66,7 @@ func (c *LatestDeliveryConfig) complete() error {
 	if len(errs) > 0 {
 		return errors.Join(errs...)
 	}
-	if c.settings = c.Settings.rules(); !c.Endings && c.settings.HasEndings() {
+	if c.settings = c.Settings; !c.Endings && c.settings.HasEndings() {
 		c.settings = c.settings.Under(codecs.Rules3)
 	}
 	c.Runtime.Logger = cmp.Or(c.Runtime.Logger, slog.New(slog.DiscardHandler))

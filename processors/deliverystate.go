@@ -9,9 +9,9 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/monitor"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/monitor"
+	"deliverystat/processors/records"
 )
 
 // deliveryState connects one partition of latest-delivery to the transactional runtime, for one
@@ -55,7 +55,8 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	in.Reset(r)
 	in.Record.Key, in.Record.Value = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)), r.Value //nolint:gosec // valid as long as r, which does not change
 	d.table.Decoder.Decode(&in.Record, &in.Decoded)
-	verdict, err := d.process(&in.Record, &in.Decoded, misplaced(d.settings.KeyPartitioner, r.Key, r.Partition, d.assignment.Partitions))
+	misplaced := kafka.Hasher(d.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, d.assignment.Partitions)
+	verdict, err := d.process(&in.Record, &in.Decoded, misplaced)
 	if err != nil {
 		return err
 	}

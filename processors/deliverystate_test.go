@@ -16,9 +16,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 	"deliverystat/processors/tablestore"
 )
 
@@ -141,7 +143,7 @@ func TestDeadLetterKeepsTheRecord(t *testing.T) {
 	require.Len(t, letters, 1)
 	require.Equal(t, "k", letters[0].Key)
 	require.Equal(t, "no json", string(letters[0].Value))
-	message := string(letters[0].Headers[processors.HeaderMessage])
+	message := string(letters[0].Headers[records.HeaderMessage])
 	require.NotEmpty(t, message)
 	require.Regexp(t, `^input/0/unreadable/19675/[0-9a-f]+/0$`, string(letters[0].Headers["deliverystat.rejection"]))
 	require.Equal(t, goka.Headers{
@@ -182,12 +184,12 @@ func TestDeadLetterOfAHugeRecordIsTruncated(t *testing.T) {
 	letters := f.letters()
 	require.Len(t, letters, 2)
 	sum := sha256.Sum256(value)
-	require.Equal(t, hex.EncodeToString(sum[:]), string(letters[0].Headers[processors.HeaderValueHash]))
-	require.Equal(t, "1048000", string(letters[0].Headers[processors.HeaderValueLength]))
+	require.Equal(t, hex.EncodeToString(sum[:]), string(letters[0].Headers[records.HeaderValueHash]))
+	require.Equal(t, "1048000", string(letters[0].Headers[records.HeaderValueLength]))
 	require.True(t, bytes.HasPrefix(value, letters[0].Value))
 	require.Greater(t, len(letters[0].Value), processors.MaxValueBytes-100)
 	require.NotContains(t, letters[1].Headers, "trace")
-	require.Equal(t, "true", string(letters[1].Headers[processors.HeaderHeadersDropped]))
+	require.Equal(t, "true", string(letters[1].Headers[records.HeaderHeadersDropped]))
 	for _, l := range letters {
 		size := len(l.Key) + len(l.Value)
 		for k, v := range l.Headers {
@@ -213,9 +215,9 @@ func TestRejectsATableOfOtherSettings(t *testing.T) {
 	other.Lateness, other.Dimensions = time.Minute, nil
 	f.cfg.Settings = other
 	err := f.tryAssign()
-	var differ *processors.SettingsError
+	var differ *counting.SettingsError
 	require.ErrorAs(t, err, &differ)
-	require.Equal(t, []processors.SettingDifference{
+	require.Equal(t, []counting.SettingDifference{
 		{Name: "allowed-lateness", Stored: "5s", Configured: "1m0s"},
 		{Name: "dimensions", Stored: "region", Configured: ""},
 	}, differ.Differences)
@@ -551,7 +553,7 @@ func TestEpochIsWrittenBesideTheNextOne(t *testing.T) {
 }
 
 func TestAPartitionRetainedThroughARebalanceReadsNoRows(t *testing.T) {
-	f := newFirstStage(t, processors.DefaultSettings(), wire("a", "CREATED", 0), wire("a", "ASSIGNED", 1))
+	f := newFirstStage(t, counting.DefaultSettings(), wire("a", "CREATED", 0), wire("a", "ASSIGNED", 1))
 	f.assign()
 	f.step(1)
 	f.table["a"] = []byte("no row")
@@ -581,7 +583,7 @@ func TestSummariesAreEncodedBesideTheNextEpoch(t *testing.T) {
 
 // Only the cache has its row when the summary is due.
 func TestADeliveryThatIsAbandonedAndEvictedInItsFirstEpoch(t *testing.T) {
-	f := newFirstStage(t, processors.DefaultSettings(), wire("a", "CREATED", 0), wire("b", "CREATED", 40*day))
+	f := newFirstStage(t, counting.DefaultSettings(), wire("a", "CREATED", 0), wire("b", "CREATED", 40*day))
 	f.assign()
 
 	f.step(2)

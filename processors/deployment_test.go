@@ -10,9 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/monitor"
 )
 
 const day = 24 * hour
@@ -28,7 +30,7 @@ type deployment struct {
 	passed  map[*fakeRuntime]int   // how many of its records were forwarded
 }
 
-func newDeployment(t failer, sourcePartitions, inputPartitions int32, changes ...func(*processors.Settings)) *deployment {
+func newDeployment(t failer, sourcePartitions, inputPartitions int32, changes ...func(*counting.Settings)) *deployment {
 	p := &deployment{t: t, now: epochStart, second: newSecondStage(t, inputPartitions), passed: map[*fakeRuntime]int{}}
 	settings, now := eternalSettings(), func() time.Time { return p.now }
 	settings.AbandonAfter = 7 * 24 * time.Hour
@@ -49,7 +51,7 @@ func newDeployment(t failer, sourcePartitions, inputPartitions int32, changes ..
 		src := newSource(t)
 		src.partition, src.partitions = partition, sourcePartitions
 		src.cfg.Settings, src.cfg.Now, src.cfg.InputPartitions, src.cfg.SourcesHash = settings, now, inputPartitions, 1
-		src.cfg.Checkpoints = func(context.Context) (all processors.Checkpoints, _ error) {
+		src.cfg.Checkpoints = func(context.Context) (all monitor.Checkpoints, _ error) {
 			for _, f := range p.inputs {
 				all = append(all, f.checkpointRow().Sources...)
 			}
@@ -235,7 +237,7 @@ func liveOf(c *codecs.Counts) (n int64) {
 }
 
 // bothPaths runs a test on a source of three partitions, and on the input.
-func bothPaths(t *testing.T, test func(t *testing.T, p *deployment, topic string), changes ...func(*processors.Settings)) {
+func bothPaths(t *testing.T, test func(t *testing.T, p *deployment, topic string), changes ...func(*counting.Settings)) {
 	t.Helper()
 	t.Run("source", func(t *testing.T) { test(t, newDeployment(t, 3, 2, changes...), "orders") })
 	t.Run("input", func(t *testing.T) { test(t, newDeployment(t, 0, 2, changes...), "") })

@@ -140,15 +140,14 @@
 //   - The tests in latestdelivery_test.go run the same callbacks on a stock goka.Processor under goka/tester.
 //     They check decisions; the chaos suite checks transactions and the timing of expiry.
 //
-// # Exported names
+// # Terms
 //
-// These names are older than the terms of the manual, and stay for compatibility:
+// These names differ from the terms of the manual:
 //
 //	Clock                   stream time
 //	Horizon                 eviction watermark
 //	CanForget, Forgotten    can evict, evicted
-//	Rules, RulesOf, Under   semantics version
-//	Refused, Refusals       rejected, rejections
+//	Refused                 rejected
 //	Checkpoints             source checkpoints
 //	codecs.Progress         checkpoint row
 //	codecs.Row.Winner       latest event

@@ -17,7 +17,7 @@ import (
 )
 
 // rememberingSettings evict after 5 seconds, and remember endings for 100.
-func rememberingSettings() *processors.Settings {
+func rememberingSettings() *counting.Settings {
 	s := shortSettings()
 	s.Rules, s.RememberEndings, s.AbandonAfter = codecs.Rules4, 100*time.Second, 0
 	return s
@@ -237,7 +237,7 @@ func TestWithoutTheEndingsTopicANewTableHasVersion3(t *testing.T) {
 	f.assign()
 	f.drain()
 
-	version, _ := processors.RulesOf(f.checkpointRow().Settings)
+	version, _ := counting.RulesOf(f.checkpointRow().Settings)
 	require.Equal(t, codecs.Rules3, version)
 	require.Empty(t, f.side)
 }
@@ -245,7 +245,7 @@ func TestWithoutTheEndingsTopicANewTableHasVersion3(t *testing.T) {
 // The budget is 64 bytes on disk, of which LevelDB needs about 11 for itself.
 func TestTheEndingOfAnOrdinaryDeliveryIsSmall(t *testing.T) {
 	const id = "123e4567-e89b-12d3-a456-42661417400f"
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	f := newFirstStage(t, s)
 	for i, name := range []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"} {

@@ -7,7 +7,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/records"
+	"deliverystat/processors/records"
 )
 
 // epoch collects the changes of one epoch in a partition of latest-delivery.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/counting/countingtest"
-	"deliverystat/processors"
 )
 
 // Short names, because the tables of the tests use them on each line.
@@ -19,10 +19,10 @@ var (
 )
 
 // shortSettings live and evict within seconds.
-func shortSettings() *processors.Settings {
-	return &processors.Settings{
+func shortSettings() *counting.Settings {
+	return &counting.Settings{
 		Lifecycle:    codecs.BuiltinLifecycle(),
-		OrderBy:      processors.ByEventTime,
+		OrderBy:      counting.ByEventTime,
 		Lateness:     5 * time.Second,
 		AbandonAfter: 20 * time.Second,
 		MaxFuture:    time.Hour,
@@ -32,17 +32,17 @@ func shortSettings() *processors.Settings {
 }
 
 // eternalSettings never abandon and do not evict within a test.
-func eternalSettings() *processors.Settings {
+func eternalSettings() *counting.Settings {
 	s := shortSettings()
 	s.Lateness, s.AbandonAfter = 24*time.Hour, 0
 	return s
 }
 
 // fold observes events one after the other in an unchanging stream.
-func fold(s *processors.Settings, events ...*codecs.Event) *codecs.Row {
+func fold(s *counting.Settings, events ...*codecs.Event) *codecs.Row {
 	var row *codecs.Row
 	for _, e := range events {
-		row = s.Apply(row, e, processors.NewStreamTime()).Row
+		row = s.Apply(row, e, counting.NewStreamTime()).Row
 	}
 	return row
 }

@@ -37,7 +37,7 @@ func TestEveryOrderOfArrival(t *testing.T) {
 }
 
 func (f *family) settings(t *testing.T, final bool) *counting.Settings {
-	s := DefaultSettings().rules()
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	s.TerminalSkew = f.skew
 	s.OrderBy = cmp.Or(f.orderBy, s.OrderBy)

@@ -5,9 +5,9 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/records"
-	"deliverystat/processors/internal/republish"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
+	"deliverystat/processors/republish"
 )
 
 // NewDeliveryState is the state that NewLatestDelivery gives the runtime.

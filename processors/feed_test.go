@@ -11,17 +11,19 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 func clockAt(seconds float64) time.Time { return time.Unix(0, sec(seconds)).UTC() }
 
-func currentRules(s *processors.Settings) { s.Rules = codecs.LatestRules }
+func currentRules(s *counting.Settings) { s.Rules = codecs.LatestRules }
 
 func bothCurrentPaths(t *testing.T, test func(t *testing.T, p *deployment, topic string)) {
 	t.Helper()
@@ -321,7 +323,7 @@ func TestRejectedEventsOfAFeedWithStartTimesStayWhileAnOrderCouldBeLive(t *testi
 }
 
 func TestAnEventThatALongMaxFutureAdmitsMovesStreamTimeWithAWarning(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules, func(s *processors.Settings) { s.MaxFuture = 72 * time.Hour })
+	p := newDeployment(t, 0, 1, currentRules, func(s *counting.Settings) { s.MaxFuture = 72 * time.Hour })
 	require.Empty(t, warningsAt(p.count(wire("a", "CREATED", 50*60).arriving(0)), 0))
 	require.Equal(t, []string{"stream_time_ahead future_event 1"}, warningsAt(p.count(wire("b", "CREATED", 70*hour).arriving(0)), 0))
 }
@@ -397,10 +399,10 @@ func TestAFieldThatASecondSourceAddsIsMissedToo(t *testing.T) {
 	send := func(from, to float64, more ...string) *codecs.Counts {
 		for _, r := range parcels(from, to) {
 			scan := wire(r.key, "PICKED_UP", r.timestamp.Sub(epochStart).Seconds()+60, more...)
-			scan.more = []*kafka.Header{{Key: []byte(processors.HeaderSourceTopic), Value: []byte("carrier")}}
-			scan.more = append(scan.more, &kafka.Header{Key: []byte(processors.HeaderSourceReport), Value: codecs.AppendReport(nil, &codecs.Report{
+			scan.more = []*kafka.Header{{Key: []byte(records.HeaderSourceTopic), Value: []byte("carrier")}}
+			scan.more = append(scan.more, &kafka.Header{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, &codecs.Report{
 				Activity: []codecs.Activity{{Source: "carrier", Start: scan.timestamp.Unix() / 3600, Events: 1, First: scan.timestamp.UnixMilli(), Last: scan.timestamp.UnixMilli()}},
-			})}, &kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{Source: "carrier"})})
+			})}, &kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{Source: "carrier"})})
 			p.write(r, scan)
 		}
 		return p.run()

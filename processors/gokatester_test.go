@@ -88,7 +88,7 @@ type stockLatestDelivery struct {
 func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	t.Helper()
 	p := &stockLatestDelivery{stockProcessor: stockProcessor{topics: NewTopics("", "")}}
-	l := &latestDelivery{settings: DefaultSettings().rules(), summaries: goka.Stream(p.topics.Summaries), endings: goka.Table(p.topics.Endings), stream: counting.NewStreamTime()}
+	l := &latestDelivery{settings: counting.DefaultSettings(), summaries: goka.Stream(p.topics.Summaries), endings: goka.Table(p.topics.Endings), stream: counting.NewStreamTime()}
 	l.tally = newTally(l.settings, &l.stream)
 	decoder, err := codecs.NewDecoder(codecs.FormatNative, l.settings.Lifecycle)
 	require.NoError(t, err)

@@ -12,7 +12,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
+	"deliverystat/processors/monitor"
+	"deliverystat/processors/records"
 )
 
 func createdRecords(n int) (records []fakeRecord) {
@@ -52,7 +53,7 @@ func newCountedTopic(t failer, throughSource bool, records ...fakeRecord) *count
 	p.fakeRuntime = p.source.fakeRuntime
 	p.partitions = p.partition + 1
 	p.source.cfg.Now = func() time.Time { return p.first.now }
-	p.source.cfg.Checkpoints = func(context.Context) (processors.Checkpoints, error) { return p.first.checkpointRow().Sources, nil }
+	p.source.cfg.Checkpoints = func(context.Context) (monitor.Checkpoints, error) { return p.first.checkpointRow().Sources, nil }
 	return p
 }
 
@@ -70,7 +71,7 @@ func (p *countedTopic) advance(n int) {
 	for _, r := range p.to("delivery-events")[len(p.first.input.records):] {
 		record := fakeRecord{key: r.Key, value: r.Value, timestamp: p.first.now}
 		for i := range r.All {
-			if !p.scattered || r.Value == nil || string(r.All[i].Key) != processors.HeaderSourceCheckpoint {
+			if !p.scattered || r.Value == nil || string(r.All[i].Key) != records.HeaderSourceCheckpoint {
 				record.more = append(record.more, &r.All[i])
 			}
 		}
@@ -194,7 +195,7 @@ func TestASourceWithoutEventsWritesNothing(t *testing.T) {
 
 func TestASourceWaitsForItsCheckpoints(t *testing.T) {
 	src, down := newSource(t), errors.New("no broker")
-	src.cfg.Checkpoints = func(context.Context) (processors.Checkpoints, error) { return nil, down }
+	src.cfg.Checkpoints = func(context.Context) (monitor.Checkpoints, error) { return nil, down }
 	require.ErrorIs(t, src.tryAssign(), down)
 }
 

@@ -132,7 +132,7 @@ func TestEntryMapTellsKeysOfOneHashApart(t *testing.T) {
 
 // What is empty leaves nothing in memory, however many values come and go.
 func TestTallyRemovesEmptyScopes(t *testing.T) {
-	s := DefaultSettings().rules()
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	tl := newTally(s, new(counting.NewStreamTime()))
 	for i := range 10 {
@@ -155,7 +155,7 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 // The values of a row are parts of the record or of the bytes it was read from,
 // which must not stay in memory for them.
 func TestTallyCopiesTheValuesOfARow(t *testing.T) {
-	s := DefaultSettings().rules()
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	value := []byte("seoul")
 	row := &codecs.Row{}
@@ -188,7 +188,7 @@ func TestRowCacheIsBounded(t *testing.T) {
 }
 
 func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
-	p := newPartition(DefaultSettings().rules(), 10, nil)
+	p := newPartition(counting.DefaultSettings(), 10, nil)
 	cached := func() (n int) {
 		for e := range p.index.entries.all() {
 			if e.row != nil {
@@ -212,7 +212,7 @@ func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
 
 // The full cache holds 160 rows.
 func TestTheRowCacheShrinksForManyLiveDeliveriesAndDoesNotSwing(t *testing.T) {
-	p := newPartition(DefaultSettings().rules(), 160, nil)
+	p := newPartition(counting.DefaultSettings(), 160, nil)
 	live := 0
 	for _, step := range []struct{ live, rows int }{{320, 160}, {321, 20}} {
 		for ; live < step.live; live++ {
@@ -232,7 +232,7 @@ func TestTheRowCacheShrinksForManyLiveDeliveriesAndDoesNotSwing(t *testing.T) {
 }
 
 func TestAbandonedRowsTakeNoPlaceInTheCache(t *testing.T) {
-	p := newPartition(DefaultSettings().rules(), 10, nil)
+	p := newPartition(counting.DefaultSettings(), 10, nil)
 	_, err := p.row(&entry{closed: true, row: codecs.PackedRow(nil).Pack(&codecs.Row{})})
 	require.NoError(t, err)
 	require.Empty(t, p.rows.young)
@@ -255,12 +255,12 @@ func TestRowCacheKeepsNoClosedRows(t *testing.T) {
 
 // A log of years is replayed in the memory of its last days.
 func TestReplayRemovesEvictedDeliveries(t *testing.T) {
-	r := NewReplay(DefaultSettings())
+	r := NewReplay(counting.DefaultSettings())
 	apply := func(id string, day int) {
 		at := codecs.MinEventTime + int64(day)*int64(24*time.Hour)
 		delivered, _ := codecs.BuiltinLifecycle().Parse("DELIVERED")
 		event := codecs.Event{DeliveryID: id, Status: delivered, OccurredAt: at}
-		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: id, Timestamp: at}, &codecs.Decoded{Event: event}, false).Result)
+		require.Equal(t, counting.Applied, r.Apply(&codecs.Record{Key: id, Timestamp: at}, &codecs.Decoded{Event: event}, false).Result)
 	}
 	apply("a", 0)
 	first := weak.Make(r.p.index.entries.get("a"))
@@ -274,10 +274,10 @@ func TestReplayRemovesEvictedDeliveries(t *testing.T) {
 
 // The row in memory is overwritten by the next event.
 func TestARowOfAReplayStaysAsItWas(t *testing.T) {
-	r := NewReplay(DefaultSettings())
+	r := NewReplay(counting.DefaultSettings())
 	apply := func(eventID string) {
 		event := codecs.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: codecs.MinEventTime}
-		require.Equal(t, Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: codecs.MinEventTime}, &codecs.Decoded{Event: event}, false).Result)
+		require.Equal(t, counting.Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: codecs.MinEventTime}, &codecs.Decoded{Event: event}, false).Result)
 	}
 	apply("e1")
 	before := r.Row("a")

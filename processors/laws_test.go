@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
@@ -25,14 +26,14 @@ import (
 //	go test ./processors -run NAME -rapid.seed=N
 
 // settingsOf are rules as the processors know them.
-func settingsOf(r referencemodel.Rules) *processors.Settings {
-	s := &processors.Settings{
-		Lifecycle: r.Lifecycle, OrderBy: processors.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
+func settingsOf(r referencemodel.Rules) *counting.Settings {
+	s := &counting.Settings{
+		Lifecycle: r.Lifecycle, OrderBy: counting.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
 		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions, Rules: r.Version,
 		RememberEndings: r.RememberEndings,
 	}
 	if r.BySequence {
-		s.OrderBy = processors.BySequence
+		s.OrderBy = counting.BySequence
 	}
 	return s
 }
@@ -41,17 +42,17 @@ func settingsOf(r referencemodel.Rules) *processors.Settings {
 type partitionState struct {
 	Rows   map[string]codecs.Row
 	Counts map[string]map[string]int64 // by scope and status; closed ones have their terminal status
-	Stream processors.StreamTime
+	Stream counting.StreamTime
 }
 
 // reader takes records through the decisions of one partition.
 type reader struct {
 	*processors.Replay
-	settings *processors.Settings
+	settings *counting.Settings
 	decoder  *codecs.Decoder
 }
 
-func newReader(s *processors.Settings) *reader {
+func newReader(s *counting.Settings) *reader {
 	d, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	if err != nil {
 		panic(err)
@@ -59,8 +60,8 @@ func newReader(s *processors.Settings) *reader {
 	return &reader{processors.NewReplay(s), s, d.Under(s.Rules)}
 }
 
-func (r *reader) read(records ...processorstest.Record) []processors.Verdict {
-	var verdicts []processors.Verdict
+func (r *reader) read(records ...processorstest.Record) []counting.Verdict {
+	var verdicts []counting.Verdict
 	for _, rec := range records {
 		var d codecs.Decoded
 		record := codecs.Record{Key: rec.Key, Value: rec.Value, Timestamp: rec.Timestamp.UnixNano()}
@@ -105,7 +106,7 @@ func (r *reader) state() partitionState {
 
 // contributions are what the rows of s put into which count, one each per
 // scope.
-func (s *partitionState) contributions(settings *processors.Settings) map[string]map[string]string {
+func (s *partitionState) contributions(settings *counting.Settings) map[string]map[string]string {
 	all := map[string]map[string]string{}
 	for id, row := range s.Rows {
 		name := settings.Lifecycle.Name(settings.RowState(&row, s.Stream).Status)
@@ -135,7 +136,7 @@ func TestLawIdempotence(t *testing.T) {
 		want := r.state()
 		from := rapid.IntRange(0, len(records)).Draw(t, "from")
 		for _, v := range r.read(records[from:]...) {
-			if v.Result == processors.Applied {
+			if v.Result == counting.Applied {
 				t.Fatalf("an event was applied again, from record %d on\n%s", from, processorstest.Describe(records))
 			}
 		}

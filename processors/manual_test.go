@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 
@@ -19,7 +20,7 @@ import (
 func TestExampleOfTheCountingPageIsTrue(t *testing.T) {
 	page, err := os.ReadFile("../docs/how-it-works/counting.md")
 	require.NoError(t, err)
-	settings := processors.DefaultSettings()
+	settings := counting.DefaultSettings()
 	replay := processors.NewReplay(settings)
 	arrived := int64(0)
 	rows := regexp.MustCompile(`(?m)^\| \d+ \| [A-Z] \|.*$`).FindAllString(string(page), -1)
@@ -73,7 +74,7 @@ func TestSummaryOfTheManualIsSent(t *testing.T) {
 	require.NoError(t, err)
 	_, example, _ := strings.Cut(string(page), "```json\n")
 	example, _, _ = strings.Cut(example, "```")
-	settings := processors.DefaultSettings()
+	settings := counting.DefaultSettings()
 	replay := processors.NewReplay(settings)
 	var end codecs.Closing
 	for _, step := range []struct{ status, at string }{{"CREATED", "01:00"}, {"PICKED_UP", "01:12"}, {"DELIVERED", "01:30"}} {

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
@@ -63,7 +64,7 @@ func benchmarkMarket(b *testing.B, promised float64, span time.Duration) {
 	b.Helper()
 	const events, epoch, batch = 1_000_000, 200_000, 64
 	records := market(b, events, events/6, promised, span)
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(b, err)
 	reads, written := 0, 0

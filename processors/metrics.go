@@ -10,8 +10,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/internal/monitor"
-	"deliverystat/processors/internal/records"
+	"deliverystat/processors/monitor"
+	"deliverystat/processors/records"
 )
 
 // Metrics are the metrics of the first stage. They change when an epoch is committed, so that

@@ -9,10 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 
-func metered(t *testing.T, s *processors.Settings, records ...fakeRecord) (*firstStage, *prometheus.Registry) {
+func metered(t *testing.T, s *counting.Settings, records ...fakeRecord) (*firstStage, *prometheus.Registry) {
 	t.Helper()
 	reg := prometheus.NewPedanticRegistry()
 	f := newFirstStage(t, s, records...)

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/notify"
@@ -23,7 +24,7 @@ import (
 // deployment, it forgets what it has forwarded, so that a round costs as much at the end of a month as at its start.
 type monthDeployment struct {
 	*deployment
-	settings *processors.Settings
+	settings *counting.Settings
 	limits   *codecs.Limits
 	delay    time.Duration
 	unread   string // the source that has not been read to its end yet, if any
@@ -61,8 +62,8 @@ func newNotifyingDeployment(t *testing.T, l *codecs.Lifecycle, limits *codecs.Li
 	p := &monthDeployment{
 		limits: limits, delay: delay, fold: views.NewCountsFold(7), open: map[string][]byte{}, waits: map[int][]string{},
 	}
-	p.deployment = newDeployment(t, 0, 2, func(s *processors.Settings) {
-		*s = *processors.DefaultSettings()
+	p.deployment = newDeployment(t, 0, 2, func(s *counting.Settings) {
+		*s = *counting.DefaultSettings()
 		s.Lifecycle = l
 		s.Dimensions = []codecs.Attribute{codecs.Service}
 		p.settings = s

@@ -13,8 +13,8 @@ import (
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // The commands need Kafka and the wall clock, so these functions publish what they would. The tests of each command run it.
@@ -75,9 +75,9 @@ func (p *monthDeployment) publishReports(name string) {
 		if f.partition == 0 {
 			r.Activity = slots.Activities(name)
 		}
-		key := processors.HeaderReread
+		key := records.HeaderReread
 		for n := 0; p.inputOf(key) != f; n++ {
-			key = fmt.Sprint(processors.HeaderReread, "/", n)
+			key = fmt.Sprint(records.HeaderReread, "/", n)
 		}
 		record := report(r)
 		record.key, record.timestamp = key, p.now

@@ -111,11 +111,11 @@ func TestTheCourierOfADelivery(t *testing.T) {
 }
 
 // replayNative returns a replay, and a function that applies a record to it.
-func replayNative(t *rapid.T, s *processors.Settings) (*processors.Replay, func(fakeRecord) processors.Verdict) {
+func replayNative(t *rapid.T, s *counting.Settings) (*processors.Replay, func(fakeRecord) counting.Verdict) {
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	replay := processors.NewReplay(s)
-	return replay, func(r fakeRecord) processors.Verdict {
+	return replay, func(r fakeRecord) counting.Verdict {
 		record, decoded := &codecs.Record{Key: r.key, Value: r.value, Timestamp: r.timestamp.UnixNano()}, &codecs.Decoded{}
 		decoder.Decode(record, decoded)
 		require.NotEqual(t, codecs.IsRefused, decoded.Outcome)
@@ -129,7 +129,7 @@ func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		s := rememberingSettings()
 		s.AbandonAfter = 3 * s.Lateness
-		s.OrderBy = rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order")
+		s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
 		s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.Rules4, codecs.Rules4, codecs.Rules3}).Draw(t, "semantics")
 		with, applyWith := replayNative(t, s)
 		without, applyWithout := replayNative(t, s)
@@ -146,7 +146,7 @@ func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
 			if s.HasEndings() && rapid.Bool().Draw(t, "repairs") {
 				repair := repairing(rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "repaired"), couriers.Draw(t, "exported"), at)
 				repair.timestamp = wire(id, status, at).timestamp // the record timestamps start the eviction
-				require.Equal(t, processors.Duplicate, applyWith(repair).Result)
+				require.Equal(t, counting.Duplicate, applyWith(repair).Result)
 			}
 			require.Equal(t, without.Tally(), with.Tally())
 			require.Equal(t, without.StreamTime(), with.StreamTime())

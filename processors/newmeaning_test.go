@@ -9,9 +9,9 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 )
 
 // A changed abandon-after gives what a rebuild gives, in either direction and
@@ -52,7 +52,7 @@ func lastEvent(d codecs.Delivery) (last int64) {
 // A shorter lateness evicts rows at the restart: the eviction watermark is raised over them
 // as if stream time had done it.
 func TestAShorterLatenessRaisesTheWatermark(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
 		f := run(t, s, wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 1*hour), wire("x", "CREATED", 10*hour))
 		shorter := *s
 		shorter.Lateness = 5 * time.Hour
@@ -98,7 +98,7 @@ func TestADimensionRemovedAndAddedAgain(t *testing.T) {
 // A status that is renamed, and a name that gets a meaning, are those of the rows
 // that are there too: nothing re-opens, and all is as after a rebuild.
 func TestAnotherLifecycleIsThatOfTheRowsToo(t *testing.T) {
-	with := func(statuses ...codecs.StatusInfo) *processors.Settings {
+	with := func(statuses ...codecs.StatusInfo) *counting.Settings {
 		l, err := codecs.NewLifecycle(statuses)
 		require.NoError(t, err)
 		s := daySettings()

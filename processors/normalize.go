@@ -12,9 +12,9 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/monitor"
-	"deliverystat/processors/internal/republish"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/monitor"
+	"deliverystat/processors/republish"
 )
 
 // NormalizeConfig configures the republishing of one source in one process.
@@ -25,14 +25,14 @@ type NormalizeConfig struct {
 	Runtime  exactlyonce.Config
 	Topics   Topics
 	Source   string // topic
-	Settings *Settings
-	Decoder  *codecs.Decoder // of the records of the source; their keys do not matter
-	Schemas  Schemas         // deserializes records that have a schema; nil for none
-	Metrics  *SourceMetrics  // default: counted and not exported
+	Settings *counting.Settings
+	Decoder  *codecs.Decoder    // of the records of the source; their keys do not matter
+	Schemas  republish.Schemas  // deserializes records that have a schema; nil for none
+	Metrics  *republish.Metrics // default: counted and not exported
 	Now      func() time.Time
 	// Checkpoints returns those of all partitions of the input. It is called when the group's
 	// offset was reset or has expired. If it is nil, records that were deleted meanwhile go unnoticed.
-	Checkpoints func(context.Context) (Checkpoints, error)
+	Checkpoints func(context.Context) (monitor.Checkpoints, error)
 	// InputPartitions is the partition count of the input. If it is 0, events that a broker loses
 	// from a committed transaction go unnoticed.
 	InputPartitions int32
@@ -75,68 +75,17 @@ func (c *NormalizeConfig) complete() *republish.Config {
 	if c.Now == nil {
 		c.Now = time.Now //nolint:forbidigo // for the delay metric and checkpoints, not for decisions
 	}
-	shared := &republish.Config{
-		ReaderConfig: c.reader(), Events: c.Topics.Events, DeadLetters: c.Topics.DeadLetters, Hasher: c.Runtime.Client.Hasher,
-		Log: c.Runtime.Logger.With("group", c.Topics.NormalizeGroup(c.Source)), Metrics: c.Metrics.metrics, Now: c.Now,
+	return &republish.Config{
+		ReaderConfig: republish.ReaderConfig{Source: c.Source, Settings: c.Settings, Decoder: c.Decoder, Schemas: c.Schemas},
+		Events:       c.Topics.Events, DeadLetters: c.Topics.DeadLetters, Hasher: c.Runtime.Client.Hasher,
+		Log: c.Runtime.Logger.With("group", c.Topics.NormalizeGroup(c.Source)), Metrics: c.Metrics, Now: c.Now,
 		InputPartitions: c.InputPartitions, SourcesHash: c.SourcesHash, Chains: cmp.Or(c.chains, &republish.Chains{}),
+		Checkpoints: c.Checkpoints,
 	}
-	if c.Checkpoints != nil {
-		shared.Checkpoints = func(ctx context.Context) (monitor.Checkpoints, error) {
-			all, err := c.Checkpoints(ctx)
-			return monitor.Checkpoints(all), err
-		}
-	}
-	return shared
 }
 
-func (c *NormalizeConfig) reader() republish.ReaderConfig {
-	return republish.ReaderConfig{Source: c.Source, Settings: c.Settings.rules(), Decoder: c.Decoder, Schemas: c.Schemas}
-}
-
-// SourceMetrics counts what was republished in this process, by source. Sum over replicas.
-type SourceMetrics struct{ metrics *republish.Metrics }
-
-// NewSourceMetrics registers the metrics with reg, which may be nil. Dead letters are added to
+// NewSourceMetrics registers the metrics of the sources with reg, which may be nil. Dead letters are added to
 // those of the first stage in counted, because both are in the same topic.
-func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metrics) *SourceMetrics {
-	return &SourceMetrics{republish.NewMetrics(reg, sources, delayBuckets(), counted.deadLetters, counted.repairs.add)}
+func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metrics) *republish.Metrics {
+	return republish.NewMetrics(reg, sources, delayBuckets(), counted.deadLetters, counted.repairs.add)
 }
-
-// Checkpoints are the greatest checkpoints of each source in a partition of the input.
-type Checkpoints []codecs.SourceOffsets
-
-// Read applies the checkpoint of the next record of the partition, if it has one.
-func (all *Checkpoints) Read(r *kafka.Record) { (*monitor.Checkpoints)(all).Read(r) }
-
-// Schemas deserializes records that were written with the schemas of a registry; see [republish.Schemas].
-type Schemas interface{ republish.Schemas }
-
-// OpenRecord sets the key and the value of to to those of r, deserialized by s unless that is nil.
-func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
-	return republish.OpenRecord(s, r, to)
-}
-
-// SourceReader decodes and validates the records of a source. It is not safe for concurrent use.
-type SourceReader struct {
-	reader *republish.Reader
-	each   func(*codecs.Decoded, codecs.Element, Verdict)          // of the running Read
-	relay  func(*codecs.Decoded, codecs.Element, counting.Verdict) // calls each; a closure per record would be allocated
-}
-
-// NewSourceReader returns a reader that decides as [NewNormalize] does. It uses the fields Source,
-// Settings, Decoder and Schemas of cfg.
-func NewSourceReader(cfg *NormalizeConfig) *SourceReader {
-	s := &SourceReader{reader: republish.NewReader(new(cfg.reader()))}
-	s.relay = func(d *codecs.Decoded, e codecs.Element, v counting.Verdict) { s.each(d, e, releasedVerdict(v)) }
-	return s
-}
-
-// Read calls each for every event of r, or once if r is ignored or rejected as a whole. The decoded
-// event is valid only during the call. The caller must have waited for [Schemas.Missing].
-func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, Verdict)) {
-	s.each = each
-	s.reader.Read(r, s.relay)
-}
-
-// Shift returns what the event of the running callback of [SourceReader.Read] shows about a wrong time zone.
-func (s *SourceReader) Shift() codecs.Shift { return s.reader.Shift() }

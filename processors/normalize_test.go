@@ -15,9 +15,11 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/records"
 )
 
 // source is a fake runtime that republishes one partition of a source.
@@ -59,17 +61,17 @@ func TestNormalizeRepublishesByDeliveryID(t *testing.T) {
 	require.Len(t, events, 1)
 	require.Equal(t, "a", events[0].Key)
 	require.JSONEq(t, string(event.value), string(events[0].Value))
-	require.Equal(t, "orders", string(events[0].Headers[processors.HeaderSourceTopic]))
-	require.Equal(t, "5", string(events[0].Headers[processors.HeaderSourcePartition]))
-	require.Equal(t, "0", string(events[0].Headers[processors.HeaderSourceOffset]))
+	require.Equal(t, "orders", string(events[0].Headers[records.HeaderSourceTopic]))
+	require.Equal(t, "5", string(events[0].Headers[records.HeaderSourcePartition]))
+	require.Equal(t, "0", string(events[0].Headers[records.HeaderSourceOffset]))
 
 	letters := src.to("delivery-events-dead-letter")
 	require.Len(t, letters, 1)
 	require.Equal(t, "O-2", letters[0].Key)
-	require.Equal(t, "orders", string(letters[0].Headers[processors.HeaderTopic]))
-	require.Equal(t, "5", string(letters[0].Headers[processors.HeaderPartition]))
-	require.Equal(t, "1", string(letters[0].Headers[processors.HeaderOffset]))
-	require.Equal(t, string(codecs.Unreadable), string(letters[0].Headers[processors.HeaderReason]))
+	require.Equal(t, "orders", string(letters[0].Headers[records.HeaderTopic]))
+	require.Equal(t, "5", string(letters[0].Headers[records.HeaderPartition]))
+	require.Equal(t, "1", string(letters[0].Headers[records.HeaderOffset]))
+	require.Equal(t, string(codecs.Unreadable), string(letters[0].Headers[records.HeaderReason]))
 
 	require.NoError(t, testutil.GatherAndCompare(src.metrics, strings.NewReader(`
 # HELP deliverystat_source_events_total Records read from a source, by result. Counted at commit; sum over replicas.
@@ -105,14 +107,14 @@ func TestNormalizeKeepsTheScheduleAndCountsAnInvalidOne(t *testing.T) {
 // new input that is made of the old one.
 func TestNormalizeForwardsTheAcceptLateHeader(t *testing.T) {
 	otherwise := wire("b", "CREATED", 1)
-	otherwise.headers = goka.Headers{processors.HeaderAcceptLate: []byte("yes")}
+	otherwise.headers = goka.Headers{records.HeaderAcceptLate: []byte("yes")}
 	src := newSource(t, wire("a", "CREATED", 1).marked(), otherwise, wire("c", "CREATED", 1))
 	src.assign()
 	src.drain()
 
 	marks := map[string]string{}
 	for _, event := range src.events() {
-		marks[event.Key] = string(event.Headers[processors.HeaderAcceptLate])
+		marks[event.Key] = string(event.Headers[records.HeaderAcceptLate])
 	}
 	require.Equal(t, map[string]string{"a": "true", "b": "", "c": ""}, marks)
 }
@@ -141,7 +143,7 @@ func TestNormalizeRejectsTheFutureOfTheSource(t *testing.T) {
 	src.assign()
 	src.drain()
 	require.Empty(t, src.events())
-	require.Equal(t, string(codecs.Future), string(src.to("delivery-events-dead-letter")[0].Headers[processors.HeaderReason]))
+	require.Equal(t, string(codecs.Future), string(src.to("delivery-events-dead-letter")[0].Headers[records.HeaderReason]))
 }
 
 func TestNormalizeReportsTrimmedRecords(t *testing.T) {
@@ -164,8 +166,8 @@ deliverystat_source_lost_total{source="orders"} 1
 // record.
 func TestPropertyNormalizeIsExactlyOnce(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		records := anyInput(t, rapid.IntRange(1, 30).Draw(t, "n"))
-		src := newSource(t, records...)
+		input := anyInput(t, rapid.IntRange(1, 30).Draw(t, "n"))
+		src := newSource(t, input...)
 		src.assign()
 		t.Repeat(map[string]func(*rapid.T){
 			"consume": func(t *rapid.T) { src.consume(rapid.IntRange(1, 8).Draw(t, "records")) },
@@ -195,22 +197,22 @@ func TestPropertyNormalizeIsExactlyOnce(t *testing.T) {
 		for _, rec := range src.events() {
 			var d codecs.Decoded
 			src.decoder.Decode(&codecs.Record{Key: rec.Key, Value: rec.Value}, &d)
-			offset := string(rec.Headers[processors.HeaderSourceOffset])
+			offset := string(rec.Headers[records.HeaderSourceOffset])
 			require.NotContains(t, events, offset, "twice")
 			events[offset] = d
 		}
 		for _, rec := range src.to("delivery-events-dead-letter") {
-			offset := string(rec.Headers[processors.HeaderOffset])
+			offset := string(rec.Headers[records.HeaderOffset])
 			require.NotContains(t, letters, offset, "twice")
-			letters[offset] = codecs.Reason(rec.Headers[processors.HeaderReason])
+			letters[offset] = codecs.Reason(rec.Headers[records.HeaderReason])
 		}
 		wantEvents, wantLetters := map[string]codecs.Decoded{}, map[string]codecs.Reason{}
-		for i, rec := range records {
+		for i, rec := range input {
 			var d codecs.Decoded
 			src.decoder.Decode(&codecs.Record{Key: rec.key, Value: rec.value}, &d)
 			switch v := src.cfg.Settings.ValidateEvent(&d, rec.timestamp.UnixNano(), false); v.Result {
-			case processors.Ignored:
-			case processors.Refused:
+			case counting.Ignored:
+			case counting.Refused:
 				wantLetters[strconv.Itoa(i)] = v.Reason
 			default:
 				wantEvents[strconv.Itoa(i)] = d
@@ -245,15 +247,15 @@ func TestNormalizeTakesSeveralEventsOfOneRecord(t *testing.T) {
 
 	where := map[string]string{}
 	for _, event := range src.events() {
-		where[event.Key] = string(event.Headers[processors.HeaderSourceOffset]) + "/" + string(event.Headers[processors.HeaderSourceIndex])
+		where[event.Key] = string(event.Headers[records.HeaderSourceOffset]) + "/" + string(event.Headers[records.HeaderSourceIndex])
 	}
 	require.Equal(t, map[string]string{"a": "0/0", "b": "0/3", "d": "1/"}, where)
 
 	letters := src.to("delivery-events-dead-letter")
 	require.Len(t, letters, 1)
-	require.Equal(t, "1", string(letters[0].Headers[processors.HeaderSourceIndex]))
-	require.Equal(t, "0", string(letters[0].Headers[processors.HeaderOffset]))
-	require.Equal(t, string(codecs.InvalidTime), string(letters[0].Headers[processors.HeaderReason]))
+	require.Equal(t, "1", string(letters[0].Headers[records.HeaderSourceIndex]))
+	require.Equal(t, "0", string(letters[0].Headers[records.HeaderOffset]))
+	require.Equal(t, string(codecs.InvalidTime), string(letters[0].Headers[records.HeaderReason]))
 	require.Equal(t, `{"batch":7,"events":[`+broken+`]}`, string(letters[0].Value), "what is sent back is this one alone")
 	require.Equal(t, 1.0, value(t, src.metrics, "deliverystat_source_events_total", "result", "ignored", "source", "orders"))
 }
@@ -261,22 +263,22 @@ func TestNormalizeTakesSeveralEventsOfOneRecord(t *testing.T) {
 // How events are put into records changes nothing of what is republished.
 func TestPropertyAnySplitOfEventsGivesTheSame(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		records := anyInput(t, rapid.IntRange(1, 20).Draw(t, "n"))
+		input := anyInput(t, rapid.IntRange(1, 20).Draw(t, "n"))
 		var events []string
-		for _, r := range records {
+		for _, r := range input {
 			if gjson.ValidBytes(r.value) {
 				events = append(events, string(r.value))
 			}
 		}
-		republished := func(records []fakeRecord) (all []string) {
-			src := newListSource(t, records...)
+		republished := func(input []fakeRecord) (all []string) {
+			src := newListSource(t, input...)
 			src.assign()
 			src.drain()
 			for _, r := range src.to("delivery-events") {
 				all = append(all, r.Key+" "+string(r.Value))
 			}
 			for _, r := range src.to("delivery-events-dead-letter") {
-				all = append(all, string(r.Headers[processors.HeaderReason]))
+				all = append(all, string(r.Headers[records.HeaderReason]))
 			}
 			slices.Sort(all)
 			return all

@@ -13,8 +13,8 @@ import (
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/feed"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/monitor"
 )
 
 // partition runs the callbacks of latest-delivery for one partition, and is their table. It decides

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
@@ -23,12 +24,12 @@ import (
 // The properties below are checked on random inputs. A failure prints how to
 // run it again: go test ./processors -run NAME -rapid.seed=N.
 
-func anySettings(t *rapid.T) *processors.Settings { return settingsOf(countingtest.AnyRules(t)) }
+func anySettings(t *rapid.T) *counting.Settings { return settingsOf(countingtest.AnyRules(t)) }
 
 // versionOf are s as the reference model knows them.
-func versionOf(s *processors.Settings) referencemodel.Rules {
+func versionOf(s *counting.Settings) referencemodel.Rules {
 	return referencemodel.Rules{
-		Lifecycle: s.Lifecycle, BySequence: s.OrderBy == processors.BySequence, Lateness: s.Lateness,
+		Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence, Lateness: s.Lateness,
 		AbandonAfter: s.AbandonAfter, MaxFuture: s.MaxFuture, TerminalSkew: s.TerminalSkew, Dimensions: s.Dimensions, Version: s.Rules,
 		RememberEndings: s.RememberEndings,
 	}
@@ -85,7 +86,7 @@ func anyRecord(t *rapid.T, now float64) fakeRecord {
 // expectation is what the reference model says after a number of records.
 type expectation struct {
 	deliveries map[string]codecs.Delivery
-	stream     processors.StreamTime
+	stream     counting.StreamTime
 	counts     counts
 }
 
@@ -101,7 +102,7 @@ func expectations(t failer, f *firstStage) []expectation {
 	expect := func() expectation {
 		e := expectation{
 			deliveries: m.Rows(),
-			stream: processors.StreamTime{
+			stream: counting.StreamTime{
 				Clock: m.Clock, Horizon: m.Horizon, FirstRecord: m.FirstRecord, LastRecord: m.LastRecord, Reach: m.Reach, EndingsUntil: codecs.None, InputStart: codecs.None,
 			},
 			counts: counts{},
@@ -140,14 +141,14 @@ func replayed(t failer, f *firstStage) []expectation {
 	for _, rec := range f.input.records {
 		var d codecs.Decoded
 		f.cfg.Decoder.Decode(rec.decodable(), &d)
-		replay.Apply(rec.decodable(), &d, s.Misplaced([]byte(rec.key), f.partition, f.partitions))
+		replay.Apply(rec.decodable(), &d, kafka.Hasher(s.KeyPartitioner).Misplaced([]byte(rec.key), f.partition, f.partitions))
 		all = append(all, expect())
 	}
 	return all
 }
 
 // deliveriesOf returns the rows of a replay as readers see them.
-func deliveriesOf(t failer, s *processors.Settings, replay *processors.Replay) map[string]codecs.Delivery {
+func deliveriesOf(t failer, s *counting.Settings, replay *processors.Replay) map[string]codecs.Delivery {
 	at, deliveries := replay.StreamTime(), map[string]codecs.Delivery{}
 	checkpointRow := &codecs.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
 	if s.HasEndings() {
@@ -201,7 +202,7 @@ func checkCommitted(t failer, f *firstStage, all []expectation) {
 	checkpointRow := f.checkpointRow()
 	want := all[checkpointRow.Next]
 	require.Empty(t, cmp.Diff(want.deliveries, f.deliveries()), "rows at %d", checkpointRow.Next)
-	require.Equal(t, want.stream, processors.StreamTimeOf(checkpointRow), "stream at %d", checkpointRow.Next)
+	require.Equal(t, want.stream, counting.StreamTimeOf(checkpointRow), "stream at %d", checkpointRow.Next)
 	require.Empty(t, cmp.Diff(want.counts, told(f.tallies())), "tallies at %d", checkpointRow.Next)
 }
 

@@ -9,8 +9,10 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/compact/closings"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/records"
 	"deliverystat/processors/referencemodel"
 	"deliverystat/views"
 )
@@ -23,7 +25,7 @@ type firstStage struct {
 	now time.Time
 }
 
-func newFirstStage(t failer, s *processors.Settings, records ...fakeRecord) *firstStage {
+func newFirstStage(t failer, s *counting.Settings, records ...fakeRecord) *firstStage {
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	f := &firstStage{now: epochStart}
@@ -41,7 +43,7 @@ func newFirstStage(t failer, s *processors.Settings, records ...fakeRecord) *fir
 }
 
 // run assigns the partition and drains the input.
-func run(t failer, s *processors.Settings, records ...fakeRecord) *firstStage {
+func run(t failer, s *counting.Settings, records ...fakeRecord) *firstStage {
 	f := newFirstStage(t, s, records...)
 	f.assign()
 	f.drain()
@@ -92,7 +94,7 @@ func (f *firstStage) endings() map[string]*codecs.Row {
 		if key == codecs.ProgressKey {
 			continue
 		}
-		ending, err := f.cfg.Settings.Ending(value, checkpointRow)
+		ending, err := f.cfg.Settings.NewEndingCodec().Decode(value, checkpointRow.Endings.Generation, checkpointRow.Endings.Reach)
 		require.NoError(f.t, err)
 		if ending != nil {
 			endings[codecs.EndingID(key)] = ending
@@ -136,7 +138,7 @@ func (f *firstStage) letters() []emittedRecord { return f.to(f.cfg.Topics.DeadLe
 func (f *firstStage) reasons() []codecs.Reason {
 	var reasons []codecs.Reason
 	for _, rec := range f.letters() {
-		reasons = append(reasons, codecs.Reason(rec.Headers[processors.HeaderReason]))
+		reasons = append(reasons, codecs.Reason(rec.Headers[records.HeaderReason]))
 	}
 	return reasons
 }
@@ -184,7 +186,7 @@ func (f *firstStage) recountFrom(since int64) counts {
 	return countDeliveries(f.cfg.Settings, f.deliveries(), since)
 }
 
-func countDeliveries(s *processors.Settings, deliveries map[string]codecs.Delivery, since int64) counts {
+func countDeliveries(s *counting.Settings, deliveries map[string]codecs.Delivery, since int64) counts {
 	c := counts{processors.AllScope: {}}
 	for _, d := range deliveries {
 		if d.Closed && d.ClosedAt < since {

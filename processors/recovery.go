@@ -13,7 +13,7 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/monitor"
+	"deliverystat/processors/monitor"
 )
 
 // errNoCheckpointRow is returned for a table with rows but without a checkpoint row: some other

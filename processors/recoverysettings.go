@@ -27,7 +27,7 @@ func (d *deliveryState) settingsFor(row *codecs.Progress) (t tableSettings, err 
 	if err != nil {
 		version, known := counting.RulesOf(row.Settings)
 		if _, differ := errors.AsType[*counting.SettingsError](err); !differ || !known || !cfg.AcceptNewMeaning {
-			return t, exactlyonce.Permanent(releasedError(err))
+			return t, exactlyonce.Permanent(err)
 		}
 		d.log.Warn("accepted a table that was written with different settings", "err", err)
 		t = tableSettings{SettingsLog: counting.NewSettingsLog(cfg.target(version), cfg.Decoder), changed: true}
@@ -52,7 +52,7 @@ func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *codecs.
 		return state.Number + 1, own, cfg.Decoder, nil
 	case r == nil:
 		if _, err := cfg.settings.ForRow(row); err != nil {
-			return 0, nil, nil, exactlyonce.Permanent(releasedError(err))
+			return 0, nil, nil, exactlyonce.Permanent(err)
 		}
 		return 0, nil, nil, nil
 	}
@@ -68,7 +68,7 @@ func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *codecs.
 	case first != nil && follows(current.Settings, state.Number, first):
 		s, decoder, err := cfg.settingsOf(first)
 		if err != nil {
-			return 0, nil, nil, exactlyonce.Permanent(releasedError(err))
+			return 0, nil, nil, exactlyonce.Permanent(err)
 		}
 		return max(first.Number, state.Number+1), s.Under(max(s.Version(), current.Settings.Version())), decoder, nil
 	}

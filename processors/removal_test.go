@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
 
@@ -182,14 +182,14 @@ func (g generator) correction(sc scenario) step {
 		}
 	}
 	latest := slices.MaxFunc(earlier, func(a, b *codecs.Event) int {
-		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), s.Compare(new(processors.KeyOf(a)), new(processors.KeyOf(b))))
+		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), s.Compare(new(counting.KeyOf(a)), new(counting.KeyOf(b))))
 	})
 	e := &codecs.Event{
 		DeliveryID: of.DeliveryID, Status: latest.Status, RawStatus: latest.RawStatus, OccurredAt: max(atHour(hour), latest.OccurredAt) + 1,
 		Sequence: latest.Sequence, Sequenced: latest.Sequenced,
 		Correction: &codecs.Correction{Kind: codecs.CorrectionRemove, By: "desk", Reason: "test", AsOf: epochStart},
 	}
-	if s.OrderBy == processors.BySequence { // as the commands do, so that the correction follows the known events
+	if s.OrderBy == counting.BySequence { // as the commands do, so that the correction follows the known events
 		e.Sequence = slices.MaxFunc(earlier, func(a, b *codecs.Event) int { return cmp.Compare(a.Sequence, b.Sequence) }).Sequence
 	}
 	if s.Lifecycle.Terminal(e.Status) && g.percent(50) {

@@ -26,9 +26,9 @@ type replayTables struct {
 }
 
 // NewReplay returns a replay before the first record.
-func NewReplay(s *Settings) *Replay {
+func NewReplay(s *counting.Settings) *Replay {
 	r := &Replay{replayTables: &replayTables{endings: map[string][]byte{}}}
-	r.begin(s.rules())
+	r.begin(s)
 	return r
 }
 
@@ -42,14 +42,14 @@ func (r *Replay) begin(s *counting.Settings) {
 }
 
 // Switch changes the settings before the next record. Like a processor, it recovers from the rows.
-func (r *Replay) Switch(s *Settings) {
+func (r *Replay) Switch(s *counting.Settings) {
 	former, stream, rows := r.p.settings, r.p.stream, map[string][]byte{}
 	for id, row := range r.Rows() {
 		if rows[id] = r.stored[id]; rows[id] == nil {
 			rows[id] = former.Lifecycle.AppendRow(nil, row)
 		}
 	}
-	r.begin(s.rules())
+	r.begin(s)
 	p := r.p
 	p.stream, p.readCommitted = p.settings.Inherit(former, stream), func(key string) ([]byte, error) { return rows[key], nil }
 	_ = p.restoreAll(maps.All(rows), false) // here and below: it has encoded the rows itself
@@ -65,10 +65,10 @@ func (r *Replay) Switch(s *Settings) {
 
 // Apply processes the next record, which was decoded to d. misplaced means that its key
 // belongs to another partition.
-func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) Verdict {
+func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) counting.Verdict {
 	v, _ := r.p.process(rec, d, misplaced) // fails only when it reads a row from a table
 	r.endEpoch()
-	return releasedVerdict(*v)
+	return *v
 }
 
 func (r *Replay) endEpoch() {
@@ -96,10 +96,10 @@ func (r *Replay) Ending(id string) *codecs.Row {
 }
 
 // StreamTime returns the stream time after the last record.
-func (r *Replay) StreamTime() StreamTime {
+func (r *Replay) StreamTime() counting.StreamTime {
 	at := r.p.stream
 	at.Reach = r.p.settings.Reach(at)
-	return StreamTime(at)
+	return at
 }
 
 // Row returns the row of a delivery, or nil if it is unknown or evicted.

@@ -7,13 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/processorstest"
 )
 
 // inHours returns the default settings with so many final statuses, for tests whose times are hours.
-func inHours(finals int) *processors.Settings {
-	s := processors.DefaultSettings()
+func inHours(finals int) *counting.Settings {
+	s := counting.DefaultSettings()
 	s.Lifecycle = processorstest.Lifecycles()[finals]
 	return s
 }
@@ -51,7 +51,7 @@ func TestOnlyAChangeOfItsSummaryHoldsARow(t *testing.T) {
 // CREATED and ASSIGNED are scans after a final status, until the older closing makes them a new delivery.
 func TestAnEndingKeepsTheSequencesOfTheEventsAfterItsClosing(t *testing.T) {
 	s := inHours(1)
-	s.OrderBy, s.Dimensions = processors.BySequence, []codecs.Attribute{codecs.Region}
+	s.OrderBy, s.Dimensions = counting.BySequence, []codecs.Attribute{codecs.Region}
 	f := run(t, s, wireAt("a", "DELIVERED", 40, "sequence", "2"), wireAt("a", "CREATED", 50, "sequence", "3", "region", "seoul"),
 		wireAt("a", "ASSIGNED", 51, "sequence", "4"), wireAt("b", "CREATED", 80, "sequence", "1"), wireAt("a", "DELIVERED", 0, "sequence", "1"))
 	require.Equal(t, map[string]string{"a": "ASSIGNED", "b": "CREATED"}, f.statuses())

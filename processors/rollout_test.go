@@ -11,9 +11,11 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/kafka"
 )
 
 // fleet is a group of replicas with one partition each, at first, and the second stage that reads their tallies.
@@ -28,13 +30,13 @@ type fleet struct {
 }
 
 type fleetReplica struct {
-	settings *processors.Settings
+	settings *counting.Settings
 	accept   bool
 	rollout  *processors.Rollout
 }
 
 // newFleet begins a table with the settings s, or with one of them for each partition. Its replicas have the first.
-func newFleet(t failer, n int, s ...*processors.Settings) *fleet {
+func newFleet(t failer, n int, s ...*counting.Settings) *fleet {
 	f := &fleet{t: t, counts: newSecondStage(t, int32(n)), fed: make([]int, n), replicas: make([]fleetReplica, n)}
 	for p := range n {
 		f.owners = append(f.owners, p)
@@ -66,8 +68,8 @@ func (f *fleet) rows() (rows []*codecs.Progress) {
 }
 
 // restart starts a replica with other settings, unless serve would refuse them.
-func (f *fleet) restart(r int, s *processors.Settings, accept bool) (started bool) {
-	change, err := s.ChangeOf(f.rows(), accept, false)
+func (f *fleet) restart(r int, s *counting.Settings, accept bool) (started bool) {
+	change, err := s.ChangeOf(f.rows(), accept)
 	require.NoError(f.t, err)
 	if change != nil && !change.Addition && !accept {
 		return false
@@ -153,7 +155,7 @@ func (f *fleet) settle() {
 func (f *fleet) settings() (all []string) {
 	for _, p := range f.partitions {
 		last := p.lastSettings()
-		s, _, err := processors.SettingsOf(&last)
+		s, _, err := counting.SettingsOf(&last)
 		require.NoError(f.t, err)
 		all = append(all, fmt.Sprint(last.Number, " ", s.Lateness))
 	}
@@ -166,7 +168,7 @@ func (f *fleet) requireSettings(want string) {
 	require.Equal(f.t, slices.Repeat([]string{want}, len(f.partitions)), f.settings())
 }
 
-func withLateness(d time.Duration) *processors.Settings {
+func withLateness(d time.Duration) *counting.Settings {
 	s := shortSettings()
 	s.Lateness = d
 	return s
@@ -241,7 +243,7 @@ func TestASoleProcessorChangesTheSettingsBeforeItReadsARecord(t *testing.T) {
 
 func TestASoleProcessorReadsEachCheckpointRowTwiceInARecovery(t *testing.T) {
 	const partitions = 256
-	stage := newFirstStage(t, processors.DefaultSettings())
+	stage := newFirstStage(t, counting.DefaultSettings())
 	stage.partitions = partitions
 	stage.assign()
 	stage.drain()
@@ -311,7 +313,7 @@ func TestAnOwnerWithOtherSettingsUsesTheProfileOfTheTable(t *testing.T) {
 	first := f.partitions[0]
 
 	id := "a"
-	for shortSettings().Misplaced([]byte(id), 0, 2) {
+	for kafka.Hasher(shortSettings().KeyPartitioner).Misplaced([]byte(id), 0, 2) {
 		id += "a"
 	}
 	first.produce(wire(id, "IN_LOCKER", 1))
@@ -346,7 +348,7 @@ func TestSettingsChangeAfterTheDeferredTombstones(t *testing.T) {
 
 // Replicas restart with any settings, take over partitions, and act on counts of any age.
 func TestPropertySettingsHaveOneOrder(t *testing.T) {
-	files := []*processors.Settings{withLateness(5 * time.Second), withLateness(6 * time.Second), withLateness(7 * time.Second)}
+	files := []*counting.Settings{withLateness(5 * time.Second), withLateness(6 * time.Second), withLateness(7 * time.Second)}
 	testtier.Check(t, func(t *rapid.T) {
 		f := newFleet(t, 3, files[1])
 		anyOf3, seen := rapid.IntRange(0, 2), [][]codecs.PartitionCounts{f.published()}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/simulator"
@@ -18,7 +18,7 @@ import (
 // scenario is some months of a deployment with the default durations: its events in order of arrival,
 // and what happens to the processors in between. Without any of its steps, it is still a scenario.
 type scenario struct {
-	settings   *processors.Settings
+	settings   *counting.Settings
 	partitions int32
 	limit      int // of tombstones and summaries in an epoch, and of cached rows
 	steps      []step
@@ -112,9 +112,9 @@ func (g generator) scenario() scenario {
 }
 
 func (g generator) deployment() scenario {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Lifecycle = oneOf(g, lifecycles...)
-	s.OrderBy = oneOf(g, processors.ByEventTime, processors.ByEventTime, processors.BySequence)
+	s.OrderBy = oneOf(g, counting.ByEventTime, counting.ByEventTime, counting.BySequence)
 	s.TerminalSkew = oneOf(g, 0, 0, time.Hour, 3*time.Hour)
 	s.AbandonAfter = oneOf(g, s.AbandonAfter, s.AbandonAfter, 30*time.Hour, 0)
 	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
@@ -124,7 +124,7 @@ func (g generator) deployment() scenario {
 var lifecycles = processorstest.Lifecycles()
 
 // events draws the events of a few eventful IDs, and of short deliveries that keep stream time going.
-func (g generator) events(s *processors.Settings, span int) (all []*codecs.Event) {
+func (g generator) events(s *counting.Settings, span int) (all []*codecs.Event) {
 	for i := range 3 + g.IntN(6) {
 		all = append(all, g.story(s, fmt.Sprint("d", i), g.IntN(span))...)
 	}
@@ -136,7 +136,7 @@ func (g generator) events(s *processors.Settings, span int) (all []*codecs.Event
 }
 
 // story draws the events of one ID: a delivery, and whatever may follow its end.
-func (g generator) story(s *processors.Settings, id string, at int) (events []*codecs.Event) {
+func (g generator) story(s *counting.Settings, id string, at int) (events []*codecs.Event) {
 	add := func(status string, after int) {
 		at += after
 		events = append(events, g.event(id, status, at))
@@ -200,8 +200,8 @@ func (g generator) event(id, name string, hour int) *codecs.Event {
 
 // withClockErrors shifts the times of some events of one ID, so that they contradict the order of the events. Only
 // sequences can correct that.
-func (g generator) withClockErrors(s *processors.Settings, events []*codecs.Event) []*codecs.Event {
-	if s.OrderBy != processors.BySequence {
+func (g generator) withClockErrors(s *counting.Settings, events []*codecs.Event) []*codecs.Event {
+	if s.OrderBy != counting.BySequence {
 		return events
 	}
 	share := oneOf(g, 0, 20, 50)
@@ -214,8 +214,8 @@ func (g generator) withClockErrors(s *processors.Settings, events []*codecs.Even
 }
 
 // numbered completes the events of one ID. Their sequences follow their order.
-func (g generator) numbered(s *processors.Settings, events []*codecs.Event) []*codecs.Event {
-	sequenced, named := s.OrderBy == processors.BySequence || g.percent(30), g.percent(50)
+func (g generator) numbered(s *counting.Settings, events []*codecs.Event) []*codecs.Event {
+	sequenced, named := s.OrderBy == counting.BySequence || g.percent(30), g.percent(50)
 	for i, e := range events {
 		if sequenced {
 			e.Sequence, e.Sequenced = int64(i+1), true

@@ -19,16 +19,6 @@ func DimensionScope(dimension codecs.Attribute, value string) string {
 	return dimension.String() + "=" + value
 }
 
-// Scopes returns the scopes in which a row is counted: AllScope, and one per dimension.
-func (s *Settings) Scopes(row *codecs.Row) []string {
-	scopes := make([]string, 0, 1+len(s.Dimensions))
-	scopes = append(scopes, AllScope)
-	for _, d := range s.Dimensions {
-		scopes = append(scopes, DimensionScope(d, row.Attributes[d].Value))
-	}
-	return scopes
-}
-
 // scopeSet identifies the scopes for one combination of dimension values, or is 0 for a removed delivery. It
 // has the scope of the finest dimension, and an ID in tally.sets, whose key is the IDs of the other scopes. So
 // there are few sets, even with many stores.

@@ -25,7 +25,7 @@ func liveHeap() int64 {
 func TestBothStagesHoldAValueInLittleMemory(t *testing.T) {
 	testtier.Slow(t)
 	const stores, partitions = 20_000, 4
-	s := DefaultSettings().rules()
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.StoreID}
 	before := liveHeap()
 

@@ -85,7 +85,7 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 	a.done = done
 	go func() {
 		defer close(done)
-		recounted, err := recountTally(a.settings, counting.StreamTimeOf(checkpointRow), rows)
+		recounted, err := RecountTally(a.settings, counting.StreamTimeOf(checkpointRow), rows)
 		if row, ok := errors.AsType[*rowError](err); ok {
 			err = row.err // logs have no delivery IDs
 		}
@@ -127,17 +127,13 @@ func (a *selfAudit) takeResult() (*codecs.Audit, error) {
 }
 
 // Recount counts the rows of a partition at a given stream time.
-func Recount(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
+func Recount(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
 	scopes, err := RecountTally(s, at, rows)
 	return withoutBuckets(scopes), err
 }
 
 // RecountTally is Recount with all scopes of a full tally, the reserved ones included.
-func RecountTally(s *Settings, at StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
-	return recountTally(s.rules(), counting.StreamTime(at), rows)
-}
-
-func recountTally(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
+func RecountTally(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
 	t := newTally(s, &at)
 	var row codecs.RowBuffer
 	for key, value := range rows {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // inOneInstant are two events whose sequences say the opposite of their ranks.
@@ -18,7 +18,7 @@ func inOneInstant(id string) []fakeRecord {
 	return []fakeRecord{first, second}
 }
 
-func under(version codecs.Rules) *processors.Settings { return eternalSettings().Under(version) }
+func under(version codecs.Rules) *counting.Settings { return eternalSettings().Under(version) }
 
 func TestATableContinuesWithItsSemanticsVersion(t *testing.T) {
 	for version, want := range map[codecs.Rules]string{codecs.Rules1: "ASSIGNED", codecs.Rules2: "CREATED"} {
@@ -58,15 +58,15 @@ func TestATableOfAnUnknownSemanticsVersionIsNeverOpened(t *testing.T) {
 	row.Settings[len(row.Settings)-1] = codecs.Setting{Name: "rules", Value: "5"}
 	row.SettingsLog = codecs.NewSettingsLog([]codecs.NumberedSettings{{Number: 1, Values: row.Settings, Profile: f.cfg.Decoder.Definition()}})
 	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
-	want := []processors.SettingDifference{{Name: "rules", Stored: "5", Configured: "4"}}
+	want := []counting.SettingDifference{{Name: "rules", Stored: "5", Configured: "4"}}
 
 	for _, accept := range []bool{false, true} {
-		var differ *processors.SettingsError
+		var differ *counting.SettingsError
 		f.cfg.AcceptNewMeaning = accept
 		require.ErrorAs(t, f.tryAssign(), &differ, "accept: %v", accept)
 		require.Equal(t, want, differ.Differences)
 
-		_, err := f.cfg.Settings.ChangeOf([]*codecs.Progress{nil, row}, accept, false)
+		_, err := f.cfg.Settings.ChangeOf([]*codecs.Progress{nil, row}, accept)
 		require.ErrorAs(t, err, &differ, "accept: %v", accept)
 		require.Equal(t, want, differ.Differences)
 	}

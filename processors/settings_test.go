@@ -7,15 +7,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 
 func TestDefaultSettingsAreValid(t *testing.T) {
-	require.NoError(t, processors.DefaultSettings().Validate(false))
+	require.NoError(t, counting.DefaultSettings().Validate(false))
 }
 
 func TestValidateReportsEveryFault(t *testing.T) {
-	s := &processors.Settings{
+	s := &counting.Settings{
 		OrderBy: "age", Lateness: -1, AbandonAfter: -2, MaxFuture: -3, TerminalSkew: -4,
 		Dimensions: []codecs.Attribute{codecs.Region, codecs.Region, codecs.NumAttributes},
 	}
@@ -29,7 +30,7 @@ func TestValidateReportsEveryFault(t *testing.T) {
 }
 
 func TestLatenessMustExceedWhatClocksMayDiffer(t *testing.T) {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Lateness = s.MaxFuture + time.Hour
 	require.ErrorContains(t, s.Validate(false), "does not exceed max-future 10m0s + 1h0m0s")
 	require.NoError(t, s.Validate(true))
@@ -42,7 +43,7 @@ func TestLatenessMustExceedWhatClocksMayDiffer(t *testing.T) {
 }
 
 func TestSettingsTakeTheSemanticsVersionOfTheTable(t *testing.T) {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	for _, version := range []codecs.Rules{codecs.Rules1, codecs.Rules2, codecs.Rules3, codecs.Rules4} {
 		got, err := s.ForTable(s.Under(version).Values())
 		require.NoError(t, err)
@@ -55,15 +56,15 @@ func TestSettingsTakeTheSemanticsVersionOfTheTable(t *testing.T) {
 
 // Callers outside the module cannot name the error type of package counting.
 func TestReleasedSettingsReturnTheReleasedError(t *testing.T) {
-	s, stored := processors.DefaultSettings(), processors.DefaultSettings()
+	s, stored := counting.DefaultSettings(), counting.DefaultSettings()
 	require.NoError(t, s.CheckSettings(stored.Values()))
 	var err error
-	stored.Dimensions, err = processors.ParseDimensions([]string{"region"})
+	stored.Dimensions, err = counting.ParseDimensions([]string{"region"})
 	require.NoError(t, err)
 
-	var differ *processors.SettingsError
+	var differ *counting.SettingsError
 	require.ErrorAs(t, s.CheckSettings(stored.Values()), &differ)
-	require.Equal(t, []processors.SettingDifference{{Name: "dimensions", Stored: "region"}}, differ.Differences)
+	require.Equal(t, []counting.SettingDifference{{Name: "dimensions", Stored: "region"}}, differ.Differences)
 }
 
 func TestTopicNames(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/compact/closings"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
@@ -20,7 +21,7 @@ import (
 )
 
 // configure gives the process of the next recovery other settings.
-func (f *firstStage) configure(s *processors.Settings) {
+func (f *firstStage) configure(s *counting.Settings) {
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(f.t, err)
 	f.cfg.Settings, f.cfg.Decoder = s, decoder
@@ -38,7 +39,7 @@ lifecycle: [{name: CREATED}, {name: ASSIGNED}, {name: PICKUP_REQUESTED}, {name: 
   {name: COLLECTED, terminal: true}]
 aliases: {IN_TRANSIT: DELIVERING, 배차지연: IN_LOCKER}`
 
-func withLifecycle(t failer, s *processors.Settings, profile string) *processors.Settings {
+func withLifecycle(t failer, s *counting.Settings, profile string) *counting.Settings {
 	p, err := codecs.ParseProfile([]byte(profile))
 	require.NoError(t, err)
 	other := *s
@@ -46,12 +47,12 @@ func withLifecycle(t failer, s *processors.Settings, profile string) *processors
 	return &other
 }
 
-func withLockers(t failer, s *processors.Settings) *processors.Settings {
+func withLockers(t failer, s *counting.Settings) *counting.Settings {
 	return withLifecycle(t, s, lockers)
 }
 
 func TestUnknownDeliveriesGetAnAddedStatusInAnySpelling(t *testing.T) {
-	f := run(t, processors.DefaultSettings(),
+	f := run(t, counting.DefaultSettings(),
 		wire("exact", "IN_LOCKER", 1), wire("spelled", "in-locker", 1), wire("alias", "배차지연", 1), wire("ended", "Collected", 1), wire("other", "LOST", 1))
 	require.Equal(t, map[string]int64{"live UNKNOWN": 5}, told(f.tallies())[""])
 
@@ -64,7 +65,7 @@ func TestUnknownDeliveriesGetAnAddedStatusInAnySpelling(t *testing.T) {
 }
 
 func TestSemanticsVersion1ResolvesOnlyExactNames(t *testing.T) {
-	f := run(t, processors.DefaultSettings().Under(codecs.Rules1), wire("exact", "IN_LOCKER", 1), wire("spelled", "in-locker", 1))
+	f := run(t, counting.DefaultSettings().Under(codecs.Rules1), wire("exact", "IN_LOCKER", 1), wire("spelled", "in-locker", 1))
 
 	f.reconfigure(withLockers(t, f.cfg.Settings))
 
@@ -73,7 +74,7 @@ func TestSemanticsVersion1ResolvesOnlyExactNames(t *testing.T) {
 
 func TestAbandonedDeliveriesStaySoUnderALongerPeriod(t *testing.T) {
 	for _, longer := range []time.Duration{time.Hour, 0} {
-		s := processors.DefaultSettings()
+		s := counting.DefaultSettings()
 		s.AbandonAfter = 10 * time.Second
 		f := run(t, s, wire("silent", "ASSIGNED", 2), wire("back", "ASSIGNED", 2), wire("recent", "CREATED", 20))
 		changed := *s
@@ -93,7 +94,7 @@ func TestAbandonedDeliveriesStaySoUnderALongerPeriod(t *testing.T) {
 
 // The eviction watermark is the time of the last event, 1 s, but the delivery closed at 11 s.
 func TestALongerWindowBeginsAfterTheEvictedAbandonments(t *testing.T) {
-	s := processors.DefaultSettings().Under(codecs.Rules3)
+	s := counting.DefaultSettings().Under(codecs.Rules3)
 	s.Lateness, s.AbandonAfter = 5*time.Second, 10*time.Second
 	f := run(t, s, wire("silent", "ASSIGNED", 1), wire("recent", "CREATED", 20))
 	require.Equal(t, map[string]string{"recent": "CREATED"}, f.statuses())
@@ -107,7 +108,7 @@ func TestALongerWindowBeginsAfterTheEvictedAbandonments(t *testing.T) {
 }
 
 func TestEndingsAffectLaterEventsUnderALongerLateness(t *testing.T) {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Lateness = 5 * time.Second
 	f := run(t, s, wire("a", "DELIVERED", 1, "region", "seoul"), wire("b", "CREATED", 20))
 	longer := *s
@@ -140,7 +141,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 	edit := func(old, to string) string { return strings.Replace(base+paths+"}", old, to, 1) }
 	for _, c := range []struct {
 		name, profile    string
-		flags            func(*processors.Settings)
+		flags            func(*counting.Settings)
 		addition, reread bool
 		effect           string
 	}{
@@ -148,20 +149,20 @@ func TestWhatAChangeNeeds(t *testing.T) {
 		{name: "a status with an alias", profile: strings.Replace(edit("{name: OUT}", "{name: HELD}, {name: OUT}"), "sent: OUT", "sent: OUT, wait: HELD", 1), addition: true, effect: "UNKNOWN deliveries"},
 		{name: "a terminal status", profile: edit("terminal: true}", "terminal: true}, {name: LOST, terminal: true}"), addition: true, effect: "UNKNOWN deliveries", reread: true},
 		{name: "an alias of a live status", profile: edit("sent: OUT", "sent: OUT, gone: OUT"), addition: true, effect: "UNKNOWN deliveries", reread: true},
-		{name: "a longer future", flags: func(s *processors.Settings) { s.MaxFuture *= 2 }, effect: "only new records", reread: true},
-		{name: "a shorter future", flags: func(s *processors.Settings) { s.MaxFuture /= 2 }, effect: "only new records"},
+		{name: "a longer future", flags: func(s *counting.Settings) { s.MaxFuture *= 2 }, effect: "only new records", reread: true},
+		{name: "a shorter future", flags: func(s *counting.Settings) { s.MaxFuture /= 2 }, effect: "only new records"},
 		{name: "an alias", profile: edit("sent: OUT", "sent: OUT, gone: DONE"), addition: true, effect: "UNKNOWN deliveries", reread: true},
 		{name: "a promise", profile: edit("at: at", "at: at, promised_by: due"), addition: true, effect: "lack promised_by", reread: true},
 		{name: "an attribute", profile: edit("at: at", "at: at, region: area"), addition: true, effect: "newly mapped", reread: true},
-		{name: "a dimension", flags: func(s *processors.Settings) { s.Dimensions = append(s.Dimensions, codecs.Service) }, addition: true, effect: "counted by service"},
-		{name: "longer abandonment", flags: func(s *processors.Settings) { s.AbandonAfter *= 2 }, addition: true, effect: "stay so"},
-		{name: "no abandonment", flags: func(s *processors.Settings) { s.AbandonAfter = 0 }, addition: true, effect: "stay so"},
-		{name: "longer lateness", flags: func(s *processors.Settings) { s.Lateness *= 2 }, addition: true, effect: "window"},
-		{name: "longer endings", flags: func(s *processors.Settings) { s.RememberEndings *= 2 }, addition: true, effect: "stay so"},
-		{name: "shorter abandonment", flags: func(s *processors.Settings) { s.AbandonAfter = time.Hour }, effect: "for 1h0m0s are abandoned"},
-		{name: "shorter lateness", flags: func(s *processors.Settings) { s.Lateness = 2 * time.Hour }, effect: "are evicted"},
-		{name: "no dimension", flags: func(s *processors.Settings) { s.Dimensions = nil }, effect: "by region end"},
-		{name: "by sequence", flags: func(s *processors.Settings) { s.OrderBy = processors.BySequence }, effect: "keeps its latest event", reread: true},
+		{name: "a dimension", flags: func(s *counting.Settings) { s.Dimensions = append(s.Dimensions, codecs.Service) }, addition: true, effect: "counted by service"},
+		{name: "longer abandonment", flags: func(s *counting.Settings) { s.AbandonAfter *= 2 }, addition: true, effect: "stay so"},
+		{name: "no abandonment", flags: func(s *counting.Settings) { s.AbandonAfter = 0 }, addition: true, effect: "stay so"},
+		{name: "longer lateness", flags: func(s *counting.Settings) { s.Lateness *= 2 }, addition: true, effect: "window"},
+		{name: "longer endings", flags: func(s *counting.Settings) { s.RememberEndings *= 2 }, addition: true, effect: "stay so"},
+		{name: "shorter abandonment", flags: func(s *counting.Settings) { s.AbandonAfter = time.Hour }, effect: "for 1h0m0s are abandoned"},
+		{name: "shorter lateness", flags: func(s *counting.Settings) { s.Lateness = 2 * time.Hour }, effect: "are evicted"},
+		{name: "no dimension", flags: func(s *counting.Settings) { s.Dimensions = nil }, effect: "by region end"},
+		{name: "by sequence", flags: func(s *counting.Settings) { s.OrderBy = counting.BySequence }, effect: "keeps its latest event", reread: true},
 		{name: "terminal", profile: edit("{name: OUT}", "{name: OUT, terminal: true}"), effect: "in OUT close", reread: true},
 		{name: "no longer terminal", profile: edit(", terminal: true", ""), effect: "in DONE reopen", reread: true},
 		{name: "final", profile: edit("terminal: true", "terminal: true, final: true"), effect: "keeps its latest event", reread: true},
@@ -174,18 +175,18 @@ func TestWhatAChangeNeeds(t *testing.T) {
 		{name: "the zone", profile: edit("at: at", "at: at, zone: Asia/Seoul"), effect: "only new records", reread: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			configured := func(profile string) (*processors.Settings, *codecs.Decoder) {
+			configured := func(profile string) (*counting.Settings, *codecs.Decoder) {
 				p, err := codecs.ParseProfile([]byte(profile))
 				require.NoError(t, err)
 				d, err := p.NewDecoder(codecs.FormatAuto)
 				require.NoError(t, err)
-				s := processors.DefaultSettings()
+				s := counting.DefaultSettings()
 				s.Lifecycle, s.Dimensions = p.Lifecycle(), []codecs.Attribute{codecs.Region}
 				s.EventsTopic = "events"
 				s.SetDecoder(d)
 				return s, d
 			}
-			f := newFirstStage(t, processors.DefaultSettings())
+			f := newFirstStage(t, counting.DefaultSettings())
 			f.cfg.Settings, f.cfg.Decoder = configured(edit("", ""))
 			f.assign()
 			f.produce(wire("a", "NEW", 1))
@@ -197,13 +198,13 @@ func TestWhatAChangeNeeds(t *testing.T) {
 				s, decoder = configured(c.profile)
 			}
 
-			change, err := s.ChangeOf([]*codecs.Progress{nil, f.checkpointRow()}, false, false)
+			change, err := s.ChangeOf([]*codecs.Progress{nil, f.checkpointRow()}, false)
 
 			require.NoError(t, err)
 			require.Equal(t, c.addition, change.Addition)
 			require.Empty(t, change.Stop)
 			require.Contains(t, strings.Join(change.Effects, "; "), c.effect)
-			require.Equal(t, c.reread, strings.Contains(strings.Join(change.FollowUp, "; "), "run deliverystat reread"))
+			require.Equal(t, c.reread, change.Reread)
 
 			f.cfg.Settings, f.cfg.Decoder, f.cfg.AcceptNewMeaning = s, decoder, true
 			f.crash()
@@ -216,11 +217,11 @@ func TestWhatAChangeNeeds(t *testing.T) {
 
 func TestAChangeThatNeedsTheFlagNamesTheUpgradeThatComesWithIt(t *testing.T) {
 	rows := []*codecs.Progress{run(t, withLateness(time.Minute).Under(codecs.Rules3)).checkpointRow()}
-	upgrade := processors.SettingDifference{Name: "rules", Stored: "3", Configured: "4"}
+	upgrade := counting.SettingDifference{Name: "rules", Stored: "3", Configured: "4"}
 
-	shorter, err := withLateness(time.Second).Under(codecs.Rules4).ChangeOf(rows, false, false)
+	shorter, err := withLateness(time.Second).Under(codecs.Rules4).ChangeOf(rows, false)
 	require.NoError(t, err)
-	longer, err := withLateness(time.Hour).Under(codecs.Rules4).ChangeOf(rows, false, false)
+	longer, err := withLateness(time.Hour).Under(codecs.Rules4).ChangeOf(rows, false)
 	require.NoError(t, err)
 
 	require.Contains(t, shorter.Differences, upgrade)
@@ -231,19 +232,19 @@ func TestChangesThatNeedAllProcessorsStopped(t *testing.T) {
 	row := run(t, shortSettings()).checkpointRow()
 	other := shortSettings()
 	other.EventsTopic = "another"
-	change, err := other.ChangeOf([]*codecs.Progress{row}, false, false)
+	change, err := other.ChangeOf([]*codecs.Progress{row}, false)
 	require.NoError(t, err)
 	require.Contains(t, change.Stop, "events-topic")
 
 	row.SettingsLog = ""
-	change, err = withLateness(time.Minute).ChangeOf([]*codecs.Progress{row}, false, false)
+	change, err = withLateness(time.Minute).ChangeOf([]*codecs.Progress{row}, false)
 	require.NoError(t, err)
 	require.Contains(t, change.Stop, "an older release")
 	require.False(t, change.Addition)
 }
 
 // anyAddition draws settings that add to s.
-func anyAddition(t *rapid.T, s *processors.Settings) *processors.Settings {
+func anyAddition(t *rapid.T, s *counting.Settings) *counting.Settings {
 	next := *s
 	if rapid.Bool().Draw(t, "statuses") {
 		next = *withLockers(t, s)
@@ -284,7 +285,7 @@ func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
 		require.NoError(t, err)
 		var replay *processors.Replay
 		for i := range entries {
-			s, decoder, err := processors.SettingsOf(&entries[i])
+			s, decoder, err := counting.SettingsOf(&entries[i])
 			require.NoError(t, err)
 			if i == 0 {
 				replay = processors.NewReplay(s)
@@ -306,7 +307,7 @@ func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
 			d, _ := f.cfg.Settings.Delivery(id, row, f.checkpointRow())
 			replayed[id] = referencemodel.Modelled(d)
 		}
-		require.Equal(t, replay.StreamTime(), processors.StreamTimeOf(f.checkpointRow()))
+		require.Equal(t, replay.StreamTime(), counting.StreamTimeOf(f.checkpointRow()))
 		require.Empty(t, cmp.Diff(replayed, f.deliveries()))
 		require.Equal(t, f.recount(), told(f.tallies()))
 	})
@@ -317,7 +318,7 @@ func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
 func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		s := anySettings(t).Under(codecs.Rules3)
-		s.Lifecycle, s.OrderBy, s.TerminalSkew = codecs.BuiltinLifecycle(), processors.ByEventTime, 0
+		s.Lifecycle, s.OrderBy, s.TerminalSkew = codecs.BuiltinLifecycle(), counting.ByEventTime, 0
 		replay, model := processors.NewReplay(s), referencemodel.New(versionOf(s))
 		seen := map[int64]bool{}
 		for _, r := range anyInput(t, 60) {

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 
@@ -88,7 +89,7 @@ func TestSpecEqualKeyIsADuplicate(t *testing.T) {
 
 func TestSpecSequenceOrderRejectsAnEventWithoutOne(t *testing.T) {
 	s := eternalSettings()
-	s.OrderBy = processors.BySequence
+	s.OrderBy = counting.BySequence
 	f := run(t, s, wire("a", "CREATED", 1))
 	f.check(map[string]string{}, map[string]int64{})
 	require.Equal(t, []codecs.Reason{codecs.NoSequence}, f.reasons())
@@ -165,7 +166,7 @@ func TestSpecAnEventThatRaisesTheTimeReopensTheAbandoned(t *testing.T) {
 
 func TestSpecAStaleEventReopensTheAbandonedToo(t *testing.T) {
 	s := shortSettings()
-	s.OrderBy = processors.BySequence
+	s.OrderBy = counting.BySequence
 	f := newFirstStage(t, s, sequenced(wire("a", "PICKED_UP", 1), 5), sequenced(wire("b", "CREATED", 22), 1))
 	f.assign()
 	f.drain()

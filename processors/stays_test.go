@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
-func summaryAfter(t *testing.T, s *processors.Settings, records ...fakeRecord) (summary codecs.Summary) {
+func summaryAfter(t *testing.T, s *counting.Settings, records ...fakeRecord) (summary codecs.Summary) {
 	t.Helper()
 	all := run(t, s, records...).summaries()["a"]
 	require.NotEmpty(t, all)
@@ -59,7 +59,7 @@ func TestAPromiseThatEveryEventRevisesKeepsItsFirstAndLatestTime(t *testing.T) {
 
 func TestAScheduledDeliveryIsAbandonedOnlyAfterItsStart(t *testing.T) {
 	const day = 86400
-	f := run(t, processors.DefaultSettings(), wire("a", "CREATED", 0, "starts_at", rfc3339(8.5*day)), wire("b", "CREATED", 7.5*day))
+	f := run(t, counting.DefaultSettings(), wire("a", "CREATED", 0, "starts_at", rfc3339(8.5*day)), wire("b", "CREATED", 7.5*day))
 	require.False(t, f.deliveries()["a"].Closed)
 	require.Equal(t, sec(7.5*day), f.checkpointRow().Clock, "a start does not advance stream time")
 

@@ -52,12 +52,6 @@ func TestSplitTallyWithoutScopes(t *testing.T) {
 	require.Equal(t, int32(1), parts[0].Parts)
 }
 
-func TestScopesOfARow(t *testing.T) {
-	s := shortSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
-	require.Equal(t, []string{"", "region=seoul", "service="}, s.Scopes(fold(s, event("CREATED", 1, region("seoul")))))
-}
-
 // A delivery moves between scopes as between statuses.
 func TestMoveBetweenScopes(t *testing.T) {
 	f := run(t, eternalSettings(),

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -228,7 +229,7 @@ func (*catcher) Helper()                             {}
 // checkInvariant plays a scenario twice: with its epochs and faults, and with a commit for each record.
 func checkInvariant(t failer, sc scenario, reached paths) {
 	s := sc.settings
-	reached.count("order by sequence", s.OrderBy == processors.BySequence)
+	reached.count("order by sequence", s.OrderBy == counting.BySequence)
 	reached.count("terminal skew", s.TerminalSkew > 0)
 	reached.count("final statuses", s.Lifecycle.Final(status("DELIVERED")))
 	reached.count("no final status", !s.Lifecycle.Final(status("DELIVERED")))

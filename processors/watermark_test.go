@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 )
 
 // Attacks on the rule that evicting is safe: nothing of an evicted life may
@@ -20,15 +20,15 @@ import (
 const hour = 3600.0 // seconds
 
 // daySettings are the defaults of a deployment.
-func daySettings() *processors.Settings {
-	s := processors.DefaultSettings()
+func daySettings() *counting.Settings {
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	return s
 }
 
 // withAndWithoutEndings runs a test with daySettings in semantics versions 4 and 3. late returns the
 // rejections of n events of evicted deliveries: an ending absorbs them, and the eviction watermark rejects them.
-func withAndWithoutEndings(t *testing.T, test func(t *testing.T, s *processors.Settings, late func(n int) []codecs.Reason)) {
+func withAndWithoutEndings(t *testing.T, test func(t *testing.T, s *counting.Settings, late func(n int) []codecs.Reason)) {
 	t.Helper()
 	t.Run("with endings", func(t *testing.T) { test(t, daySettings(), func(int) []codecs.Reason { return nil }) })
 	t.Run("without endings", func(t *testing.T) {
@@ -37,7 +37,7 @@ func withAndWithoutEndings(t *testing.T, test func(t *testing.T, s *processors.S
 }
 
 // reconfigure assigns the partition anew, with other settings.
-func (f *firstStage) reconfigure(s *processors.Settings) {
+func (f *firstStage) reconfigure(s *counting.Settings) {
 	f.cfg.Settings, f.cfg.AcceptNewMeaning = s, true
 	f.assign()
 	f.drain()
@@ -46,7 +46,7 @@ func (f *firstStage) reconfigure(s *processors.Settings) {
 // After a longer lateness is set, an event may be younger than it and still
 // belong to a life that was evicted under the shorter one.
 func TestWatermarkOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
 		f := run(t, s, wire("a", "CREATED", 0), wire("a", "DELIVERED", 1*hour), wire("x", "CREATED", 26*hour))
 		require.NotContains(t, f.statuses(), "a")
 		longer := *s
@@ -63,7 +63,7 @@ func TestWatermarkOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
 // A live event between the event time and the order time of an evicted terminal
 // event belongs to the evicted life.
 func TestWatermarkIsOrderTimeOfASkewedTerminal(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
 		s.TerminalSkew = 10 * time.Minute
 		f := run(t, s, wire("a", "DELIVERED", 0), wire("x", "CREATED", 25*hour))
 		require.NotContains(t, f.statuses(), "a")
@@ -108,7 +108,7 @@ func TestWatermarkRejectsNothingOfASlowInitialSnapshot(t *testing.T) {
 
 // The end of a delivery arrives thirty hours after the fact.
 func TestWatermarkOfADeliveryClosedByAnOldEvent(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
 		f := run(t, s, wire("a", "CREATED", 0), wire("x", "CREATED", 31*hour))
 		f.produce(wire("a", "DELIVERED", 1*hour), wire("x", "CREATED", 44*hour)) // a row that has changed stays for 12 hours
 		f.drain()
@@ -141,7 +141,7 @@ func TestWatermarkWithAReopeningInTheEpochOfTheEviction(t *testing.T) {
 
 // All rows are evicted, and another replica takes the empty table over.
 func TestWatermarkSurvivesAnEmptyTable(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
 		f := run(t, s, wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 25*hour))
 		f.produce(fakeRecord{key: "z", value: []byte("no event")}.arriving(60 * hour))
 		f.drain()
@@ -161,7 +161,7 @@ func TestWatermarkSurvivesAnEmptyTable(t *testing.T) {
 // Offsets are reset to 0 under an existing table: the position does not go back,
 // and rows do not change.
 func TestWatermarkWithOffsetsResetUnderTheTable(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *processors.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
 		f := run(t, s, wire("a", "CREATED", 0, "region", "seoul"), wire("a", "DELIVERED", 1*hour),
 			wire("x", "CREATED", 20*hour, "region", "busan"), wire("x", "ASSIGNED", 26*hour, "region", "daegu"))
 		before, table := f.checkpointRow(), f.deliveries()
@@ -188,7 +188,7 @@ func TestWatermarkOfAReplayIntoANewGroup(t *testing.T) {
 	}
 	again := run(t, daySettings(), records...)
 	require.Equal(t, f.deliveries(), again.deliveries())
-	require.Equal(t, processors.StreamTimeOf(f.checkpointRow()), processors.StreamTimeOf(again.checkpointRow()))
+	require.Equal(t, counting.StreamTimeOf(f.checkpointRow()), counting.StreamTimeOf(again.checkpointRow()))
 	require.Equal(t, told(f.tallies()), told(again.tallies()))
 }
 

@@ -11,8 +11,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/compact/closings"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/views"
 )
 
@@ -27,7 +27,7 @@ type pipeline struct {
 	read   int
 }
 
-func newPipeline(t *testing.T, s *processors.Settings, n int) *pipeline {
+func newPipeline(t *testing.T, s *counting.Settings, n int) *pipeline {
 	p := &pipeline{sent: make([]int, n), older: make([]bool, n), second: newSecondStage(t, int32(n)), fold: views.NewCountsFold(s.Hash())}
 	p.fold.OmitGroups, p.mapped = true, views.NewCountsFold(s.Hash())
 	for range n {

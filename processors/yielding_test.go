@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/processors/audit"
 )
 
@@ -238,7 +238,7 @@ func TestExplainSaysWhatYields(t *testing.T) {
 	} {
 		x := audit.NewExplanation(s, decoder.Under(s.Rules), "a")
 		for i, r := range records {
-			x.Record(int64(i), &codecs.Record{Key: "a", Value: r.value, Timestamp: processors.RecordTime(r.timestamp)}, false)
+			x.Record(int64(i), &codecs.Record{Key: "a", Value: r.value, Timestamp: counting.RecordTime(r.timestamp)}, false)
 		}
 		last := slices.IndexFunc(x.Steps, func(step audit.Step) bool { return step.Offset == 1 })
 		require.Equal(t, why, x.Steps[last].Why)
@@ -334,7 +334,7 @@ func (g generator) yielding(sc scenario) (all []step) {
 			ClosedAt: time.Unix(0, e.OccurredAt).Add(-oneOf(g, 0, 30*time.Hour)).UTC(), Estimated: true,
 		}
 	case 2:
-		if again := *e; sc.settings.OrderBy != processors.BySequence { // where sequences must agree with the times
+		if again := *e; sc.settings.OrderBy != counting.BySequence { // where sequences must agree with the times
 			again.Sequence, again.Sequenced = e.Sequence+1, true
 			again.Hash = sc.settings.Lifecycle.HashEvent(&again)
 			all = append(all, step{event: &again, arrives: st.arrives + g.IntN(3) - 1})

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
 )
 
@@ -21,7 +21,7 @@ import (
 // since its last gap. While the table recovers again, is incomplete or changes its settings, the previous snapshot stays.
 // Positions are monotonic for one input topic ID, unless Kafka has gone back in time. An earlier ID never returns.
 type Counts struct {
-	settings []uint64 // see processors.Settings.Hashes
+	settings []uint64 // see counting.Settings.Hashes
 	table    Table
 	logger   *slog.Logger
 	current  atomic.Pointer[published]
@@ -42,7 +42,7 @@ type published struct {
 }
 
 // NewCounts returns the view of a table, and registers it as the table's sink.
-func NewCounts(settings *processors.Settings, table Table, logger *slog.Logger) *Counts {
+func NewCounts(settings *counting.Settings, table Table, logger *slog.Logger) *Counts {
 	c := &Counts{
 		settings: settings.Hashes(),
 		logger:   logger,

@@ -16,8 +16,8 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views/internal/index"
@@ -25,7 +25,7 @@ import (
 
 // DeliveriesConfig configures a Deliveries.
 type DeliveriesConfig struct {
-	Settings *processors.Settings
+	Settings *counting.Settings
 	// Hasher is the partitioner of the input; default murmur2. A key that a converter has wrapped may be
 	// in another partition, where Get finds it more slowly.
 	Hasher kafka.Hasher
@@ -348,7 +348,7 @@ func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, erro
 	differs := last.differs
 	if last.checkpoint == nil || !slices.Equal(last.checkpoint.Settings, checkpoint.Settings) {
 		err := d.cfg.Settings.CheckSettings(checkpoint.Settings)
-		_, known := processors.RulesOf(checkpoint.Settings)
+		_, known := counting.RulesOf(checkpoint.Settings)
 		switch differs = err != nil; {
 		case differs && (checkpoint.SettingsLog == "" || !known):
 			if last.raw == nil || last.checkpoint != nil {

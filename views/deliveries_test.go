@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
@@ -26,8 +26,8 @@ const (
 )
 
 // settings are those of the processors and the views: abandoned after 168h, evicted after 24h.
-func settings() *processors.Settings {
-	s := processors.DefaultSettings()
+func settings() *counting.Settings {
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	return s
 }
@@ -70,7 +70,7 @@ func checkpointRow(topicID string, position, streamTime int64) tablestore.Change
 }
 
 // checkpointRowOf is checkpointRow for processors with these settings.
-func checkpointRowOf(s *processors.Settings, topicID string, position, streamTime int64) tablestore.Change {
+func checkpointRowOf(s *counting.Settings, topicID string, position, streamTime int64) tablestore.Change {
 	return tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendProgress(nil, &codecs.Progress{
 		TopicID: topicID, Next: position, Position: position, Clock: streamTime, Horizon: codecs.None,
 		FirstRecord: epoch - 48*hour, LastRecord: epoch, Settings: s.Values(),

@@ -258,7 +258,7 @@ func (d *Deliveries) groups(q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
 	if own.Promises = q.Promises && !d.ignoresPromises(locked); own.Promises {
 		watermark := int64(codecs.None)
 		for _, checkpoint := range locked.decoded {
-			watermark = max(watermark, s.WindowWatermark(checkpoint))
+			watermark = max(watermark, s.WindowWatermarkAt(checkpoint))
 		}
 		layout = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew)
 		window = &codecs.ClosedWindow{Length: layout.Window, Step: layout.Step, Since: layout.Since(locked.at.EventTime, watermark)}

@@ -17,9 +17,9 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/named"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
 )
@@ -191,7 +191,7 @@ var (
 
 // market is a table of a few deliveries with similar IDs, its view, and the naive model of it.
 type market struct {
-	settings   *processors.Settings
+	settings   *counting.Settings
 	table      *fakeTable
 	deliveries *views.Deliveries
 

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
@@ -267,7 +268,7 @@ func constructedReplicas(t *testing.T, smallCommitInterval time.Duration) map[st
 	t.Cleanup(func() { require.NoError(t, stores.Close()) })
 	cfg := Config{
 		Client: kafka.ClientConfig{Brokers: []string{"127.0.0.1:1"}}, Topics: processors.NewTopics("", "input"),
-		Settings: processors.DefaultSettings(), Stores: stores, Logger: logger,
+		Settings: counting.DefaultSettings(), Stores: stores, Logger: logger,
 		SmallCommitInterval: smallCommitInterval,
 	}
 	whole, err := New(cfg)

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
@@ -18,7 +19,7 @@ import (
 type Config struct {
 	Client   kafka.ClientConfig
 	Topics   processors.Topics
-	Settings *processors.Settings
+	Settings *counting.Settings
 	Stores   *tablestore.Stores // the state stores, which processors may share
 	Logger   *slog.Logger
 	Dir      string // for temporary files; default os.TempDir

@@ -11,7 +11,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/kafka"
-	"deliverystat/internal/table"
+	"deliverystat/internal/counting"
 )
 
 // The names of topics after their prefix.
@@ -43,7 +43,7 @@ func (b *commandsBench) installMonth(ctx context.Context, perDay int) error {
 		return err
 	}
 	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
-	rules, err := table.Settings(checkpoints[0], profile.Lifecycle())
+	rules, err := counting.ParseSettings(checkpoints[0].Settings, profile.Lifecycle())
 	if err != nil {
 		return err
 	}

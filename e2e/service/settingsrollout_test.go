@@ -23,7 +23,7 @@ import (
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 	"deliverystat/e2e/scenario"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 )
@@ -427,10 +427,10 @@ func (r *rollout) modelStates(recorded [][]codecs.NumberedSettings, responses []
 			if i+1 < len(recorded[p]) {
 				end = recorded[p][i+1].From
 			}
-			s, decoder, err := processors.SettingsOf(settings)
+			s, decoder, err := counting.SettingsOf(settings)
 			require.NoError(r.T, err)
 			rules := referencemodel.Rules{
-				Lifecycle: s.Lifecycle, BySequence: s.OrderBy == processors.BySequence, Lateness: s.Lateness, AbandonAfter: s.AbandonAfter,
+				Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence, Lateness: s.Lateness, AbandonAfter: s.AbandonAfter,
 				MaxFuture: s.MaxFuture, Version: s.Rules, RememberEndings: s.RememberEndings,
 			}
 			if i == 0 {

@@ -55,6 +55,55 @@ type Settings struct {
 	KeyPartitioner string
 }
 
+// DefaultPartitioner is the default of --key-partitioner: that of the Java producer.
+const DefaultPartitioner = "murmur2"
+
+// DefaultSettings returns the default settings.
+func DefaultSettings() *Settings {
+	return &Settings{
+		Lifecycle:      codecs.BuiltinLifecycle(),
+		OrderBy:        ByEventTime,
+		Lateness:       24 * time.Hour,
+		AbandonAfter:   168 * time.Hour,
+		MaxFuture:      10 * time.Minute,
+		KeyPartitioner: DefaultPartitioner,
+		Rules:          codecs.LatestRules,
+
+		RememberEndings: 720 * time.Hour,
+	}
+}
+
+// Validate returns all problems of s as one error. With allowUnsafe the lateness may be so short
+// that valid events can be late. That is for tests and demonstrations.
+func (s *Settings) Validate(allowUnsafe bool) error {
+	var errs []error
+	check := func(wrong bool, format string, args ...any) {
+		if wrong {
+			errs = append(errs, fmt.Errorf(format, args...))
+		}
+	}
+	check(s.Lifecycle == nil, "lifecycle: missing")
+	check(s.OrderBy != ByEventTime && s.OrderBy != BySequence, "order-by: %q is neither %q nor %q", s.OrderBy, ByEventTime, BySequence)
+	check(s.Lateness <= 0, "allowed-lateness: %s is not positive", s.Lateness)
+	check(s.AbandonAfter < 0, "abandon-after: %s is negative", s.AbandonAfter)
+	check(s.RememberEndings < 0, "remember-endings: %s is negative", s.RememberEndings)
+	check(s.MaxFuture < 0, "max-future: %s is negative", s.MaxFuture)
+	check(s.TerminalSkew < 0, "terminal-skew: %s is negative", s.TerminalSkew)
+	if !allowUnsafe {
+		check(s.Lateness > 0 && s.Lateness <= s.TerminalSkew,
+			"allowed-lateness: %s does not exceed terminal-skew %s (set allow-unsafe to override)", s.Lateness, s.TerminalSkew)
+		check(s.Lateness > 0 && s.Lateness <= s.MaxFuture+FutureMargin,
+			"allowed-lateness: %s does not exceed max-future %s + %s (set allow-unsafe to override)", s.Lateness, s.MaxFuture, FutureMargin)
+	}
+	seen := map[codecs.Attribute]bool{}
+	for _, d := range s.Dimensions {
+		check(d >= codecs.NumAttributes, "dimensions: no attribute number %d", d)
+		check(seen[d], "dimensions: %s is listed twice", d)
+		seen[d] = true
+	}
+	return errors.Join(errs...)
+}
+
 // SetDecoder sets the format and the mapping to those of d, which decodes the input. It knows
 // the mapping in all semantics versions, so that Under can choose.
 func (s *Settings) SetDecoder(d *codecs.Decoder) {
@@ -244,4 +293,37 @@ func (s *Settings) differences(stored []codecs.Setting) []SettingDifference {
 		}
 	}
 	return differences
+}
+
+// Hashes returns the hashes of s in all semantics versions. A reader accepts each of them, and
+// interprets rows with [Settings.At].
+func (s *Settings) Hashes() []uint64 {
+	var hashes []uint64
+	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
+		hashes = append(hashes, s.Under(version).Hash())
+	}
+	return hashes
+}
+
+// SourceRules returns the semantics version in which the sources of a table with these settings are read. Up to
+// version 3, that does not depend on the table. Version 4 emits removals and relies on endings, which older tables lack.
+func (s *Settings) SourceRules() codecs.Rules { return max(s.Rules, codecs.Rules3) }
+
+// ForRows is ForTable for the checkpoint rows of all partitions, nil where there is none. If
+// the semantics versions of the partitions differ, it returns the oldest. A new table has that of s.
+func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
+	table := s
+	for _, row := range rows {
+		if row == nil {
+			continue
+		}
+		settings, err := s.ForRow(row)
+		if err != nil {
+			return nil, err
+		}
+		if settings.Rules < table.Rules {
+			table = settings
+		}
+	}
+	return table, nil
 }

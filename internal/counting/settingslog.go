@@ -153,6 +153,15 @@ func (s *Settings) ReadRow(buffer *codecs.RowBuffer, value []byte) (*codecs.Row,
 	return row, err //nolint:wrapcheck // callers name the row
 }
 
+// WindowWatermarkAt is [Settings.WindowWatermark] for the partition that has written a checkpoint row.
+func (s *Settings) WindowWatermarkAt(checkpointRow *codecs.Progress) int64 {
+	entries, _ := checkpointRow.NumberedSettings()
+	if len(entries) == 0 {
+		return checkpointRow.Horizon
+	}
+	return s.WindowWatermark(checkpointRow.Horizon, &entries[len(entries)-1])
+}
+
 // WindowWatermark returns the order time up to which a partition may lack closed deliveries.
 func (s *Settings) WindowWatermark(evictionWatermark int64, current *codecs.NumberedSettings) int64 {
 	if current.ClosedFrom == 0 {

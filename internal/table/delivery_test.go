@@ -31,13 +31,13 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := processors.DefaultSettings()
+			s := counting.DefaultSettings()
 			replay := processors.NewReplay(s)
 			apply := func(id, status string, at int64) {
 				e := codecs.Event{DeliveryID: id, OccurredAt: at}
 				e.Status, _ = s.Lifecycle.Parse(status)
 				e.Attributes[codecs.OrderID] = "O-1" // no dimension, so an ending lacks it
-				require.Equal(t, processors.Applied, replay.Apply(&codecs.Record{Timestamp: at}, &codecs.Decoded{Event: e}, false).Result)
+				require.Equal(t, counting.Applied, replay.Apply(&codecs.Record{Timestamp: at}, &codecs.Decoded{Event: e}, false).Result)
 			}
 			apply("a", "CREATED", day(0))
 			apply("a", c.status, day(1))
@@ -48,19 +48,17 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 				Settings: s.Values(), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 				Endings: codecs.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: at.InputStart},
 			}
-			rules, err := table.Settings(checkpoint, s.Lifecycle)
-			require.NoError(t, err)
 
-			row, ending, err := table.Delivery(rules, checkpoint, stored)
+			row, ending, err := table.Delivery(s, checkpoint, stored)
 
 			require.NoError(t, err)
 			require.Equal(t, c.row, row != nil)
 			require.Equal(t, c.row, replay.Row("a") != nil)
 			require.Equal(t, c.ending, ending != nil)
 			require.Equal(t, replay.Ending("a"), ending)
-			pending, err := rules.ReadRow(&codecs.RowBuffer{}, stored.Row)
+			pending, err := s.ReadRow(&codecs.RowBuffer{}, stored.Row)
 			require.NoError(t, err)
-			known, err := table.Known(rules, checkpoint, "a", pending)
+			known, err := table.Known(s, checkpoint, "a", pending)
 			require.NoError(t, err)
 			require.Equal(t, c.row || c.ending, known)
 		})

@@ -8,8 +8,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // A source that is a former input has the index of an event in its own source. If the processor rejects one
@@ -17,13 +17,13 @@ import (
 func TestTheHeaderOfTheProcessorFollowsThatOfTheProducer(t *testing.T) {
 	t.Parallel()
 	letter := &kafka.Record{Headers: []*kafka.Header{
-		{Key: []byte(processors.HeaderSourceIndex), Value: []byte("7")},
-		{Key: []byte(processors.HeaderSourceIndex), Value: []byte("1")},
-		{Key: []byte(processors.HeaderReason), Value: []byte(codecs.Future)},
+		{Key: []byte(records.HeaderSourceIndex), Value: []byte("7")},
+		{Key: []byte(records.HeaderSourceIndex), Value: []byte("1")},
+		{Key: []byte(records.HeaderReason), Value: []byte(codecs.Future)},
 	}}
 
-	require.Equal(t, "1", string(table.Header(letter, processors.HeaderSourceIndex)))
-	require.Nil(t, table.Header(letter, processors.HeaderReread))
+	require.Equal(t, "1", string(table.Header(letter, records.HeaderSourceIndex)))
+	require.Nil(t, table.Header(letter, records.HeaderReread))
 }
 
 func TestARecordKeepsAllThatADecoderCanRead(t *testing.T) {

@@ -5,32 +5,25 @@ import (
 	"deliverystat/internal/counting"
 )
 
-// Settings returns the settings of the partition that has written a checkpoint row. l must be the lifecycle
-// of those settings: older releases have recorded only its hash.
-func Settings(checkpoint *codecs.Progress, l *codecs.Lifecycle) (*counting.Settings, error) {
-	return counting.ParseSettings(checkpoint.Settings, l)
-}
-
-// Phase is a range of an input partition that was processed with the same settings. S is the type of
-// the settings: a replay needs those of package processors, and the rules need those of package counting.
-type Phase[S any] struct {
+// Phase is a range of an input partition that was processed with the same settings.
+type Phase struct {
 	Number   int64 // of the settings
 	From     int64 // the first offset
-	Settings S
+	Settings *counting.Settings
 	Decoder  *codecs.Decoder
 }
 
 // Phases are the phases of one partition, in the order of their offsets. The last one is the current phase.
-type Phases[S any] []Phase[S]
+type Phases []Phase
 
 // PhasesOf returns the phases that a checkpoint row has recorded, at least one. settingsOf decodes the
 // settings of a phase; current is true for the last phase.
 //
 // Older releases have recorded no profile. An earlier phase without a profile is omitted. The checkpoint row of such a
 // release has one phase from offset 0, for which settingsOf gets only the values.
-func PhasesOf[S any](
-	checkpoint *codecs.Progress, settingsOf func(recorded *codecs.NumberedSettings, current bool) (S, *codecs.Decoder, error),
-) (Phases[S], error) {
+func PhasesOf(
+	checkpoint *codecs.Progress, settingsOf func(recorded *codecs.NumberedSettings, current bool) (*counting.Settings, *codecs.Decoder, error),
+) (Phases, error) {
 	entries, err := checkpoint.NumberedSettings()
 	if err != nil {
 		return nil, err
@@ -38,7 +31,7 @@ func PhasesOf[S any](
 	if len(entries) == 0 {
 		entries = []codecs.NumberedSettings{{Number: 1, Values: checkpoint.Settings}}
 	}
-	var phases Phases[S]
+	var phases Phases
 	for i := range entries {
 		recorded, current := &entries[i], i == len(entries)-1
 		if recorded.Profile == nil && !current {
@@ -48,17 +41,17 @@ func PhasesOf[S any](
 		if err != nil {
 			return nil, err
 		}
-		phases = append(phases, Phase[S]{Number: recorded.Number, From: recorded.From, Settings: settings, Decoder: decoder})
+		phases = append(phases, Phase{Number: recorded.Number, From: recorded.From, Settings: settings, Decoder: decoder})
 	}
 	return phases, nil
 }
 
 // Current returns the last phase.
-func (p Phases[S]) Current() *Phase[S] { return &p[len(p)-1] }
+func (p Phases) Current() *Phase { return &p[len(p)-1] }
 
 // Since returns the phase of an offset and all later phases. An offset before the oldest recorded
 // phase counts as a part of that phase.
-func (p Phases[S]) Since(offset int64) Phases[S] {
+func (p Phases) Since(offset int64) Phases {
 	for len(p) > 1 && p[1].From <= offset {
 		p = p[1:]
 	}
@@ -67,7 +60,7 @@ func (p Phases[S]) Since(offset int64) Phases[S] {
 
 // Advance is [Phases.Since] for a replay. It passes each phase that begins to enter, including a phase without
 // records, because a change of the settings can evict or abandon deliveries.
-func (p Phases[S]) Advance(offset int64, enter func(*Phase[S])) Phases[S] {
+func (p Phases) Advance(offset int64, enter func(*Phase)) Phases {
 	rest := p.Since(offset)
 	for i := 1; i <= len(p)-len(rest); i++ {
 		enter(&p[i])

@@ -7,14 +7,18 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/table"
 )
 
-// phasesOf returns phases whose settings say whether the phase is the current one.
-func phasesOf(t *testing.T, checkpoint *codecs.Progress) table.Phases[bool] {
+// phasesOf returns phases of which only the current one has settings.
+func phasesOf(t *testing.T, checkpoint *codecs.Progress) table.Phases {
 	t.Helper()
-	phases, err := table.PhasesOf(checkpoint, func(_ *codecs.NumberedSettings, current bool) (bool, *codecs.Decoder, error) {
-		return current, nil, nil
+	phases, err := table.PhasesOf(checkpoint, func(_ *codecs.NumberedSettings, current bool) (*counting.Settings, *codecs.Decoder, error) {
+		if current {
+			return counting.DefaultSettings(), nil, nil
+		}
+		return nil, nil, nil
 	})
 	require.NoError(t, err)
 	return phases
@@ -30,12 +34,12 @@ func TestAnOffsetHasTheSettingsThatLastBeganAtOrBeforeIt(t *testing.T) {
 		{Number: 4, From: 20, Profile: profile},
 	})})
 
-	require.Equal(t, table.Phases[bool]{{Number: 2, From: 10}, {Number: 3, From: 20}, {Number: 4, From: 20, Settings: true}}, phases)
+	require.Equal(t, table.Phases{{Number: 2, From: 10}, {Number: 3, From: 20}, {Number: 4, From: 20, Settings: counting.DefaultSettings()}}, phases)
 	for offset, number := range map[int64]int64{0: 2, 10: 2, 19: 2, 20: 4, 99: 4} {
 		require.Equal(t, number, phases.Since(offset)[0].Number, "offset %d", offset)
 	}
 	var entered []int64
-	enter := func(p *table.Phase[bool]) { entered = append(entered, p.Number) }
+	enter := func(p *table.Phase) { entered = append(entered, p.Number) }
 	for _, offset := range []int64{19, 20, 21} {
 		phases = phases.Advance(offset, enter)
 	}
@@ -45,5 +49,5 @@ func TestAnOffsetHasTheSettingsThatLastBeganAtOrBeforeIt(t *testing.T) {
 // The processors give such a partition a log with one entry, number 1 from offset 0.
 func TestACheckpointRowWithoutASettingsLogHasOnePhase(t *testing.T) {
 	t.Parallel()
-	require.Equal(t, table.Phases[bool]{{Number: 1, Settings: true}}, phasesOf(t, &codecs.Progress{}))
+	require.Equal(t, table.Phases{{Number: 1, Settings: counting.DefaultSettings()}}, phasesOf(t, &codecs.Progress{}))
 }

@@ -10,15 +10,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/audit"
 )
 
 // noon is the time at which the tests' deliveries begin.
 var noon = time.Date(2026, time.November, 30, 12, 0, 0, 0, time.UTC)
 
-func settings() *processors.Settings {
-	s := processors.DefaultSettings()
+func settings() *counting.Settings {
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	return s
 }
@@ -198,7 +198,7 @@ func TestSettingsAreReadBackAsTheyWereWritten(t *testing.T) {
 	builtin, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
 	profiles := audit.Profiles{builtin}
 	s := settings()
-	s.OrderBy, s.Lateness, s.AbandonAfter, s.TerminalSkew = processors.BySequence, 36*time.Hour, 0, 1500*time.Millisecond
+	s.OrderBy, s.Lateness, s.AbandonAfter, s.TerminalSkew = counting.BySequence, 36*time.Hour, 0, 1500*time.Millisecond
 	s.Dimensions = []codecs.Attribute{codecs.Service, codecs.Region}
 	s.Mapping, s.KeyPartitioner, s.EventsTopic, s.EventsFormat = "0123456789abcdef", "crc32", "orders", "native"
 

@@ -12,6 +12,7 @@ import (
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/monitor"
 )
 
 // Progress returns the newest checkpoint row of each partition of the table latest-delivery, nil
@@ -69,7 +70,7 @@ func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic st
 
 // Checkpoints returns the source checkpoints of all input partitions: those in their checkpoint
 // rows, and those in the records that latest-delivery has yet to read.
-func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (processors.Checkpoints, error) {
+func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (monitor.Checkpoints, error) {
 	input, err := kafka.DescribeTopic(client, topics.Events)
 	if err != nil {
 		return nil, err
@@ -78,7 +79,7 @@ func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.T
 	if err != nil {
 		return nil, err
 	}
-	var all processors.Checkpoints
+	var all monitor.Checkpoints
 	for i, row := range rows {
 		partition := int32(i)
 		log := kafka.Log{Client: client, Topic: topics.Events, Partition: partition}
@@ -86,7 +87,7 @@ func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.T
 		if err != nil {
 			return nil, err
 		}
-		var seen processors.Checkpoints
+		var seen monitor.Checkpoints
 		if row != nil {
 			if seen = row.Sources; row.TopicID == input.ID {
 				from = max(from, row.Counted())

@@ -8,7 +8,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
@@ -64,15 +63,11 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 		Explanation: NewExplanation(recorded[0].Settings, recorded[0].Decoder, id), Lifecycle: settings.Lifecycle,
 		Topic: s.Topics.Events, Partition: partition, Position: checkpoint.Position,
 	}
-	rules, err := table.Settings(checkpoint, settings.Lifecycle)
-	if err != nil {
+	if err := s.readDelivery(ctx, x, stored, settings); err != nil {
 		return nil, err
 	}
-	if err := s.readDelivery(ctx, x, stored, rules); err != nil {
-		return nil, err
-	}
-	x.TableEnding = endingOf(settings, x.tableEnding, processors.StreamTimeOf(checkpoint))
-	if err := s.explain(ctx, x, &replayInput{n, checkpoint, recorded, rules}); err != nil {
+	x.TableEnding = endingOf(settings, x.tableEnding, counting.StreamTimeOf(checkpoint))
+	if err := s.explain(ctx, x, &replayInput{n, checkpoint, recorded}); err != nil {
 		return x, err
 	}
 	var loss inputLoss
@@ -97,8 +92,7 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 type replayInput struct {
 	partitions int32
 	checkpoint *codecs.Progress
-	phases     phases
-	rules      *counting.Settings // of the last phase
+	phases     table.Phases
 }
 
 // explain adds the steps of the delivery to x, and the result of the comparison with the table.
@@ -117,8 +111,8 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput
 		x.NotCompared = fmt.Sprintf("retention deleted offsets 0 to %d of the input: their effect on this delivery and on stream time is unknown, so the row may differ", x.Start-1)
 	}
 	// Skimming cannot explain an eviction, so it is not tried for a delivery that has an ending.
-	if x.tableEnding == nil && in.rules.HasEndings() && len(in.phases.Since(x.Start)) == 1 {
-		skim := &skimmer{x: x.Explanation, rules: in.rules}
+	if x.tableEnding == nil && in.phases.Current().Settings.HasEndings() && len(in.phases.Since(x.Start)) == 1 {
+		skim := &skimmer{x: x.Explanation, rules: in.phases.Current().Settings}
 		var d codecs.Decoded
 		err := s.replay(ctx, x, in, func(offset int64, r *codecs.Record, misplaced bool) bool {
 			x.decoder.Decode(r, &d)
@@ -159,7 +153,7 @@ func (s *Source) replay(
 			compare()
 		}
 		remaining = remaining.Advance(r.Offset, x.enter)
-		if !apply(r.Offset, table.Record(r), x.settings.Misplaced(r.Key, r.Partition, in.partitions)) {
+		if !apply(r.Offset, table.Record(r), kafka.Hasher(x.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, in.partitions)) {
 			return nil
 		}
 	}

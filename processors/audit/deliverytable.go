@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 )
@@ -38,11 +39,11 @@ func (t *DeliveryTable) Progress() *codecs.Progress { return t.snapshot.Checkpoi
 func (t *DeliveryTable) Value(key string) []byte { return t.snapshot.Rows[key] }
 
 // Recount counts the rows with the given settings.
-func (t *DeliveryTable) Recount(s *processors.Settings) (Counts, error) {
+func (t *DeliveryTable) Recount(s *counting.Settings) (Counts, error) {
 	if t.snapshot.Checkpoint == nil {
 		return Counts{}, nil
 	}
-	scopes, err := processors.Recount(s, processors.StreamTimeOf(t.snapshot.Checkpoint), maps.All(t.snapshot.Rows))
+	scopes, err := processors.Recount(s, counting.StreamTimeOf(t.snapshot.Checkpoint), maps.All(t.snapshot.Rows))
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
@@ -59,11 +58,11 @@ func (x *effects) home(id string) int32 {
 // is a valid event of that partition. latest reports whether e is the latest event of its row.
 func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (latest bool, err error) {
 	// What such a delete does depends on the row at its place in the log, which only a replay has.
-	if x.rows.rules[home].DependsOnRow(e) || x.retracted(e, at) {
+	if x.rows.Settings[home].DependsOnRow(e) || x.retracted(e, at) {
 		return false, nil
 	}
 	s, table := x.rows.Settings[home], x.rows.tables[home]
-	now := processors.StreamTimeOf(table.Progress())
+	now := counting.StreamTimeOf(table.Progress())
 	var stored []byte
 	if found, ok := x.endings.find(e.DeliveryID); ok && found.partition == home {
 		stored = []byte(found.value)
@@ -71,7 +70,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	if table.Value(e.DeliveryID) == nil && plainlyEnded(s, &table.Progress().Endings, stored, e) {
 		return false, nil
 	}
-	row, ending, err := table.delivery(x.rows.rules[home], e.DeliveryID, stored)
+	row, ending, err := table.delivery(x.rows.Settings[home], e.DeliveryID, stored)
 	if err != nil {
 		return false, err
 	}
@@ -101,14 +100,14 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 			x.tooOld++
 		}
 		if row == nil && ending == nil {
-			x.addRowless(e, rowless{key: processors.KeyOf(e), at: at, home: home, inInput: inInput})
+			x.addRowless(e, rowless{key: counting.KeyOf(e), at: at, home: home, inInput: inInput})
 		}
 	}
 	return false, nil
 }
 
 func (x *effects) addRowless(e *codecs.Event, r rowless) {
-	s, now := x.rows.Settings[r.home], processors.StreamTimeOf(x.rows.tables[r.home].Progress())
+	s, now := x.rows.Settings[r.home], counting.StreamTimeOf(x.rows.tables[r.home].Progress())
 	r.key.Hash = 0 // as in rowHas
 	if known, ok := x.rowless[e.DeliveryID]; ok {
 		if c := s.Compare(&r.key, &known.key); c < 0 || c == 0 && !r.inInput {

@@ -22,11 +22,11 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 	base := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano()
 	for seed := range testtier.Seeds(t, 300) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		s := processors.DefaultSettings().Under(codecs.Rules3)
+		s := counting.DefaultSettings().Under(codecs.Rules3)
 		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
 		s.Dimensions = []codecs.Attribute{codecs.Region}
 		if seed%2 == 0 {
-			s.OrderBy = processors.BySequence
+			s.OrderBy = counting.BySequence
 		}
 		event := func(second int) codecs.Event {
 			e := codecs.Event{
@@ -47,7 +47,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 			// Rows that expire stay, as if their tombstones were pending.
 			if row := replay.Row(e.DeliveryID); row != nil {
 				table.snapshot.Rows[e.DeliveryID] = s.Lifecycle.AppendRow(nil, row)
-			} else if before != nil || verdict.Result != processors.Late {
+			} else if before != nil || verdict.Result != counting.Late {
 				delete(table.snapshot.Rows, e.DeliveryID)
 			}
 		}
@@ -80,7 +80,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 }
 
 // effectsOf returns the lookups in a table that equals replay.
-func effectsOf(t *testing.T, s *processors.Settings, replay *processors.Replay, ids []string) *effects {
+func effectsOf(t *testing.T, s *counting.Settings, replay *processors.Replay, ids []string) *effects {
 	t.Helper()
 	now, table, endings := replay.StreamTime(), NewDeliveryTable(0), newEndingSet()
 	table.snapshot.Checkpoint = &codecs.Progress{
@@ -119,7 +119,7 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 	base, lifecycles, found := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano(), processorstest.Lifecycles(), 0
 	for seed := range testtier.Seeds(t, 1000) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		s := processors.DefaultSettings()
+		s := counting.DefaultSettings()
 		s.Lifecycle, s.Dimensions = lifecycles[random.IntN(len(lifecycles))], []codecs.Attribute{codecs.Region}
 		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
 		s.RememberEndings = time.Duration(random.IntN(150)) * time.Second
@@ -133,7 +133,7 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 				OccurredAt: base + int64(second)*int64(time.Second), EventID: fmt.Sprint(random.Int()),
 			}
 			if seed%2 == 0 && !s.Lifecycle.HasFinal() { // else a reused ID needs its first event first
-				s.OrderBy, e.Sequenced, e.Sequence = processors.BySequence, true, s.OrderTime(e.OccurredAt, e.Status)
+				s.OrderBy, e.Sequenced, e.Sequence = counting.BySequence, true, s.OrderTime(e.OccurredAt, e.Status)
 			}
 			e.Attributes[codecs.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
 			e.Hash = s.Lifecycle.HashEvent(&e)
@@ -173,7 +173,7 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 }
 
 func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
-	s, now := processors.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
+	s, now := counting.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
 	delivered, _ := s.Lifecycle.Parse("DELIVERED")
 	replay := processors.NewReplay(s)
 	replay.Apply(&codecs.Record{Timestamp: now.UnixNano()}, &codecs.Decoded{Event: codecs.Event{DeliveryID: "new", OccurredAt: now.UnixNano()}}, false)
@@ -192,7 +192,7 @@ func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
 
 // After a rewind, the table has changed a row later than the log says, and still holds it.
 func TestAHeldRowIsNoDifference(t *testing.T) {
-	s, now := processors.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
+	s, now := counting.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
 	event := func(id, name string, days int) codecs.Event {
 		status, _ := s.Lifecycle.Parse(name)
 		return codecs.Event{DeliveryID: id, Status: status, OccurredAt: now.AddDate(0, 0, days).UnixNano()}
@@ -219,9 +219,7 @@ func TestAHeldRowIsNoDifference(t *testing.T) {
 }
 
 // recounted returns the rows of a table with one partition.
-func recounted(t *testing.T, s *processors.Settings, table *DeliveryTable) *Recounted {
+func recounted(t *testing.T, s *counting.Settings, table *DeliveryTable) *Recounted {
 	t.Helper()
-	rules, err := counting.ParseSettings(s.Values(), s.Lifecycle)
-	require.NoError(t, err)
-	return &Recounted{Settings: []*processors.Settings{s}, rules: []*counting.Settings{rules}, tables: []*DeliveryTable{table}}
+	return &Recounted{Settings: []*counting.Settings{s}, tables: []*DeliveryTable{table}}
 }

@@ -10,7 +10,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
@@ -22,7 +21,7 @@ type Ending struct {
 }
 
 // endingOf returns nil unless row, which may be an ending, has a terminal status and is within the reach.
-func endingOf(s *processors.Settings, row *codecs.Row, at processors.StreamTime) *Ending {
+func endingOf(s *counting.Settings, row *codecs.Row, at counting.StreamTime) *Ending {
 	if row == nil || !s.HasEndings() || !s.Lifecycle.Terminal(row.Winner.Status) || s.GreatestOrderTime(row) <= at.Reach || s.RowState(row, at).Removed {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -12,7 +13,7 @@ import (
 
 // Events replays the input from offset 0 to a position of each partition, with the settings of
 // that partition.
-func (s *Source) Events(ctx context.Context, targets []int64, settings []*processors.Settings) (*Recounted, error) {
+func (s *Source) Events(ctx context.Context, targets []int64, settings []*counting.Settings) (*Recounted, error) {
 	decoders := make([]*codecs.Decoder, len(targets))
 	for p := range targets {
 		var err error
@@ -39,7 +40,7 @@ func (s *Source) Events(ctx context.Context, targets []int64, settings []*proces
 			}
 			rec := table.Record(m)
 			decoders[p].Decode(rec, &decoded)
-			replay.Apply(rec, &decoded, settings[p].Misplaced(m.Key, m.Partition, int32(len(targets))))
+			replay.Apply(rec, &decoded, kafka.Hasher(settings[p].KeyPartitioner).Misplaced(m.Key, m.Partition, int32(len(targets))))
 		}
 		r.Parts[p] = countsOf(replay.Tally())
 		return nil

@@ -10,6 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 )
 
@@ -48,14 +49,14 @@ type Explanation struct {
 	Rejections []Rejection // found by Source.Explain
 	Notes      []string    // what limits the explanation
 
-	settings *processors.Settings
+	settings *counting.Settings
 	decoder  *codecs.Decoder
 	replay   *processors.Replay
 	ending   *codecs.Row // as in replay, which would decode it for each record
 }
 
 // NewExplanation returns an explanation before the first record.
-func NewExplanation(s *processors.Settings, d *codecs.Decoder, id string) *Explanation {
+func NewExplanation(s *counting.Settings, d *codecs.Decoder, id string) *Explanation {
 	return &Explanation{ID: id, settings: s, decoder: d, replay: processors.NewReplay(s)}
 }
 
@@ -85,7 +86,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	}
 	next := row
 	switch verdict.Result {
-	case processors.Applied, processors.Duplicate, processors.Stale:
+	case counting.Applied, counting.Duplicate, counting.Stale:
 		next = x.settings.Merge(row, &d.Event, x.replay.StreamTime()).Row
 		step.What = verdict.Result.String()
 		if ended && x.settings.Absorbs(row, next) {
@@ -93,9 +94,9 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 		} else {
 			step.Why = x.why(verdict, row, next, &d.Event)
 		}
-	case processors.Late:
+	case counting.Late:
 		step.What, step.Why = "late", verdict.Detail
-	case processors.Ignored:
+	case counting.Ignored:
 		step.What, step.Why = verdict.Result.String(), "the record is not a delivery event"
 		if d.Outcome == codecs.IsEvent {
 			step.Why = "the delete does not concern the delivery: it is unknown or removed, or another row with its ID was cleaned up"
@@ -108,7 +109,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 }
 
 // enter changes the settings before the next record.
-func (x *Explanation) enter(p *phase) {
+func (x *Explanation) enter(p *table.Phase) {
 	former := x.settings.Lifecycle
 	was, existed := x.Delivery()
 	for _, step := range x.Steps {
@@ -161,7 +162,7 @@ func (x *Explanation) isOwn(r *codecs.Record, d *codecs.Decoded) bool {
 
 // expire adds a step if the delivery was abandoned or evicted since the stream time before, or its ending
 // has expired. It returns nil if it was evicted.
-func (x *Explanation) expire(offset int64, row *codecs.Row, before processors.StreamTime) *codecs.Row {
+func (x *Explanation) expire(offset int64, row *codecs.Row, before counting.StreamTime) *codecs.Row {
 	at := x.replay.StreamTime()
 	if x.ending != nil && x.settings.GreatestOrderTime(x.ending) <= at.Reach {
 		if x.ending = nil; row == nil {
@@ -182,7 +183,7 @@ func (x *Explanation) expire(offset int64, row *codecs.Row, before processors.St
 	return row
 }
 
-func (x *Explanation) addEviction(offset int64, row *codecs.Row, at processors.StreamTime) {
+func (x *Explanation) addEviction(offset int64, row *codecs.Row, at counting.StreamTime) {
 	why := x.whyEvicted(x.settings.RowState(row, at), at)
 	if ending := endingOf(x.settings, row, at); ending != nil {
 		x.ending = row
@@ -199,7 +200,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 		return
 	}
 	at := x.replay.StreamTime()
-	var was processors.RowState
+	var was counting.RowState
 	if x.settings.Restarts(row, next) {
 		x.addStep(offset, Restarted, x.whyRestarted(next))
 	} else if row != nil {
@@ -208,7 +209,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 	is := x.settings.RowState(next, at)
 	name := x.settings.Lifecycle.Name
 	moved := !counting.Legacy(x.settings.Rules) && x.settings.Lifecycle.Terminal(is.Status) &&
-		(is.ClosedAt > was.ClosedAt || is.ClosedAt != was.ClosedAt && is.ClosedAt != processors.Since(next))
+		(is.ClosedAt > was.ClosedAt || is.ClosedAt != was.ClosedAt && is.ClosedAt != next.StatusSince())
 	switch {
 	case is.Removed && was.Removed:
 	case is.Removed:
@@ -256,7 +257,7 @@ func (x *Explanation) Ending() *Ending {
 // compareWithEnding is Compare for a table that may have an ending in place of a row. A row that is held
 // past its eviction counts as its ending.
 func (x *Explanation) compareWithEnding(row, ending *codecs.Row, checkpoint *codecs.Progress) string {
-	s, at := x.settings, processors.StreamTimeOf(checkpoint)
+	s, at := x.settings, counting.StreamTimeOf(checkpoint)
 	replayed := x.replay.Row(x.ID)
 	if !s.HasEndings() || row != nil && (replayed != nil || !held(s, row, at)) || replayed != nil && !held(s, replayed, at) {
 		return x.Compare(row, checkpoint)
@@ -279,7 +280,7 @@ func (x *Explanation) compareWithEnding(row, ending *codecs.Row, checkpoint *cod
 // the differences that readers can see, or "".
 func (x *Explanation) Compare(row *codecs.Row, checkpoint *codecs.Progress) string {
 	want, wanted := x.Delivery()
-	got, found := deliver(x.settings, x.ID, row, processors.StreamTimeOf(checkpoint))
+	got, found := deliver(x.settings, x.ID, row, counting.StreamTimeOf(checkpoint))
 	switch {
 	case wanted && !found:
 		return "the table has no row, but the events produce one"
@@ -354,7 +355,7 @@ func times(d codecs.Delivery, status codecs.Status) string {
 	return "nothing"
 }
 
-func deliver(s *processors.Settings, id string, row *codecs.Row, at processors.StreamTime) (codecs.Delivery, bool) {
+func deliver(s *counting.Settings, id string, row *codecs.Row, at counting.StreamTime) (codecs.Delivery, bool) {
 	if row == nil {
 		return codecs.Delivery{}, false
 	}

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
@@ -22,14 +22,14 @@ func decoder(t require.TestingT) *codecs.Decoder {
 	return d
 }
 
-func settingsOf(r referencemodel.Rules) *processors.Settings {
-	s := &processors.Settings{
-		Lifecycle: r.Lifecycle, OrderBy: processors.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
+func settingsOf(r referencemodel.Rules) *counting.Settings {
+	s := &counting.Settings{
+		Lifecycle: r.Lifecycle, OrderBy: counting.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
 		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions, Rules: r.Version,
 		RememberEndings: r.RememberEndings,
 	}
 	if r.BySequence {
-		s.OrderBy = processors.BySequence
+		s.OrderBy = counting.BySequence
 	}
 	return s
 }
@@ -131,7 +131,7 @@ func stepsOf(x *audit.Explanation) [][2]string {
 
 // The words of each decision and of each state change of a row, in one story.
 func TestExplanationsInWords(t *testing.T) {
-	s := processors.DefaultSettings().Under(codecs.Rules3)
+	s := counting.DefaultSettings().Under(codecs.Rules3)
 	s.Lateness, s.AbandonAfter, s.MaxFuture = 10*time.Second, 60*time.Second, time.Hour
 	x := audit.NewExplanation(s, decoder(t), "a")
 	offset := int64(0)
@@ -187,7 +187,7 @@ func TestExplanationsInWords(t *testing.T) {
 }
 
 func TestExplanationsOfEndingsInWords(t *testing.T) {
-	x := audit.NewExplanation(processors.DefaultSettings(), decoder(t), "a")
+	x := audit.NewExplanation(counting.DefaultSettings(), decoder(t), "a")
 	offset := int64(0)
 	send := func(id, status string, day, recorded int) {
 		x.Record(offset, &codecs.Record{
@@ -235,7 +235,7 @@ func TestExplanationsUseTheSemanticsVersionOfTheTable(t *testing.T) {
 		codecs.Rules1: "2026-11-30T12:00:00Z CREATED orders before 2026-11-30T12:00:00Z ASSIGNED by lifecycle rank; it adds to the row's timeline or attributes",
 		codecs.Rules2: "2026-11-30T12:00:00Z CREATED orders after 2026-11-30T12:00:00Z ASSIGNED by sequence 0, none",
 	} {
-		s := processors.DefaultSettings().Under(version)
+		s := counting.DefaultSettings().Under(version)
 		x := audit.NewExplanation(s, decoder(t).Under(version), "a")
 		for offset, value := range []string{
 			`{"delivery_id":"a","status":"ASSIGNED","occurred_at":"2026-11-30T12:00:00Z"}`,
@@ -250,7 +250,7 @@ func TestExplanationsUseTheSemanticsVersionOfTheTable(t *testing.T) {
 // An event that ends its delivery too long ago is applied and evicted at once:
 // that does not make it late.
 func TestAnEventThatIsEvictedAtOnceIsNotCalledLate(t *testing.T) {
-	s := processors.DefaultSettings().Under(codecs.Rules3)
+	s := counting.DefaultSettings().Under(codecs.Rules3)
 	x := audit.NewExplanation(s, decoder(t), "a")
 	for offset, e := range []struct {
 		id, status string
@@ -297,7 +297,7 @@ func TestExplanationsFindARejectedRecordByItsHeader(t *testing.T) {
 	require.NoError(t, err)
 	d, err := p.NewDecoder(codecs.FormatAuto)
 	require.NoError(t, err)
-	x := audit.NewExplanation(processors.DefaultSettings(), d, "a")
+	x := audit.NewExplanation(counting.DefaultSettings(), d, "a")
 	for offset, value := range []string{`{"s":"CREATED"}`, `{`} {
 		x.Record(int64(offset), &codecs.Record{Key: "order", Value: []byte(value), Timestamp: noon.UnixNano(), Headers: func() []codecs.Header {
 			return []codecs.Header{{Key: "parcel", Value: []byte("a")}}

@@ -15,12 +15,13 @@ import (
 	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // inputPartition is the comparable part of one input partition.
 type inputPartition struct {
 	id            int32
-	phases        phases
+	phases        table.Phases
 	decoder       *codecs.Decoder // of its last phase
 	codec         replacement.Codec
 	start, target int64           // the retained offsets that the table reflects
@@ -136,7 +137,7 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		case replaced != nil:
 			x.addPending(replaced.Add...)
 		case r.Offset >= in.target:
-			if in.decoder.Decode(table.Record(r), &d); d.Outcome == codecs.IsEvent && !settings.Misplaced(r.Key, in.id, int32(len(x.complete))) {
+			if in.decoder.Decode(table.Record(r), &d); d.Outcome == codecs.IsEvent && !kafka.Hasher(settings.KeyPartitioner).Misplaced(r.Key, in.id, int32(len(x.complete))) {
 				x.addPending(d.Event)
 			}
 		case x.endings != nil:
@@ -162,7 +163,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 	settings, anyKey := x.rows.Settings[in.id], in.decoder.AnyKey()
 	remaining := in.phases
 	replay := processors.NewReplay(remaining[0].Settings)
-	enter := func(p *phase) { replay.Switch(p.Settings) }
+	enter := func(p *table.Phase) { replay.Switch(p.Settings) }
 	confirmed := map[uint64]bool{} // hashes of the latest events of rows
 	lookUp := func(e *codecs.Event, r *kafka.Record) error {
 		latest, err := x.lookUp(e, placeOf(r, ""), in.id, true)
@@ -176,15 +177,15 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		if err != nil {
 			return nil, err
 		}
-		if topic := string(table.Header(r, processors.HeaderSourceTopic)); topic != "" {
+		if topic := string(table.Header(r, records.HeaderSourceTopic)); topic != "" {
 			in.sources[topic] = true
 		}
 		remaining = remaining.Advance(r.Offset, enter)
 		then := &remaining[0]
-		rec, misplaced := table.Record(r), then.Settings.Misplaced(r.Key, in.id, int32(len(x.complete)))
+		rec, misplaced := table.Record(r), kafka.Hasher(then.Settings.KeyPartitioner).Misplaced(r.Key, in.id, int32(len(x.complete)))
 		then.Decoder.Decode(rec, &d)
 		verdict := then.Settings.ValidateEvent(&d, rec.Timestamp, misplaced)
-		valid := verdict.Result == processors.Applied
+		valid := verdict.Result == counting.Applied
 		if in.incomplete == "" {
 			verdict = replay.Apply(rec, &d, misplaced)
 		}
@@ -203,7 +204,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 			err = lookUp(&d.Event, r)
 		case verdict.Reason == codecs.WrongPartition, verdict.Reason == codecs.KeyMismatch:
 			// If only its key or partition is wrong, the event belongs in the counts.
-			if anyKey.Decode(rec, &d); settings.ValidateEvent(&d, rec.Timestamp, false).Result == processors.Applied {
+			if anyKey.Decode(rec, &d); settings.ValidateEvent(&d, rec.Timestamp, false).Result == counting.Applied {
 				_, err = x.lookUp(&d.Event, placeOf(r, verdict.Reason), x.home(d.Event.DeliveryID), false)
 			}
 		}
@@ -223,7 +224,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 // replayedCounts returns the counts of a replay, with the table's held rows in place of its own. A row is held
 // past its eviction if it has just changed, and that depends on when its events were processed: after a
 // rewind, for example, later than the log says.
-func replayedCounts(s *processors.Settings, replay *processors.Replay, stored *DeliveryTable, tableCounts Counts) (Counts, error) {
+func replayedCounts(s *counting.Settings, replay *processors.Replay, stored *DeliveryTable, tableCounts Counts) (Counts, error) {
 	counts := countsOf(replay.Tally())
 	if counting.Legacy(s.Rules) || len(Compare(tableCounts, counts)) == 0 {
 		return counts, nil
@@ -245,7 +246,7 @@ func replayedCounts(s *processors.Settings, replay *processors.Replay, stored *D
 }
 
 // held reports whether a row would be evicted if it had not changed recently.
-func held(s *processors.Settings, row *codecs.Row, at processors.StreamTime) bool {
+func held(s *counting.Settings, row *codecs.Row, at counting.StreamTime) bool {
 	unchanged := *row
 	unchanged.Changed = 0
 	return s.RowState(&unchanged, at).Forgotten

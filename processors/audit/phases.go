@@ -5,34 +5,28 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
-)
-
-// The phases of a partition, with the settings that a replay takes.
-type (
-	phase  = table.Phase[*processors.Settings]
-	phases = table.Phases[*processors.Settings]
 )
 
 // phasesOf returns the phases that a checkpoint row has recorded. own are the settings of that row.
-func (s *Source) phasesOf(checkpoint *codecs.Progress, own *processors.Settings) (phases, error) {
+func (s *Source) phasesOf(checkpoint *codecs.Progress, own *counting.Settings) (table.Phases, error) {
 	decoder, err := s.Profiles.NewDecoder(own)
 	if err != nil {
 		return nil, err
 	}
-	return table.PhasesOf(checkpoint, func(recorded *codecs.NumberedSettings, current bool) (*processors.Settings, *codecs.Decoder, error) {
+	return table.PhasesOf(checkpoint, func(recorded *codecs.NumberedSettings, current bool) (*counting.Settings, *codecs.Decoder, error) {
 		if current { // older releases have recorded no profile, so the configured one is needed
 			return own, decoder, nil
 		}
-		return processors.SettingsOf(recorded)
+		return counting.SettingsOf(recorded)
 	})
 }
 
 // unknownBefore returns the offset before which a replay need not agree with the table, and how the records were
 // processed until then. how is "" if the replay is exact.
-func unknownBefore(all phases, checkpoint *codecs.Progress) (offset int64, how string) {
-	first := slices.IndexFunc(all, func(p phase) bool { return p.Settings.HasEndings() })
+func unknownBefore(all table.Phases, checkpoint *codecs.Progress) (offset int64, how string) {
+	first := slices.IndexFunc(all, func(p table.Phase) bool { return p.Settings.HasEndings() })
 	switch from := checkpoint.Endings.From; {
 	case from > 0 && (first < 1 || all[first].From != from):
 		return from, "without the current endings"
@@ -53,7 +47,7 @@ func translate(e *codecs.Event, from, to *codecs.Lifecycle) {
 
 // resolveAgain gives an event of an earlier phase its status under s. It returns false if an alias has moved, because
 // a row then has one status for it as its latest event, and another in its timeline.
-func resolveAgain(e *codecs.Event, former *codecs.Lifecycle, s *processors.Settings) bool {
+func resolveAgain(e *codecs.Event, former *codecs.Lifecycle, s *counting.Settings) bool {
 	inTimeline, _ := s.Lifecycle.Parse(former.Name(e.Status))
 	e.Status = s.Lifecycle.Resolve(cmp.Or(e.RawStatus, former.Name(e.Status)), s.Rules)
 	return inTimeline == e.Status || inTimeline == codecs.Unknown

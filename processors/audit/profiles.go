@@ -7,7 +7,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 )
 
 // ErrProfile is returned for a table that was written with an unknown profile.
@@ -19,17 +18,17 @@ type Profiles []*codecs.Profile
 
 // ParseSettings is the reverse of Settings.Values: it returns the settings with which a table
 // was written. Its error is ErrProfile if no profile has the lifecycle of the table.
-func (all Profiles) ParseSettings(stored []codecs.Setting) (*processors.Settings, error) {
+func (all Profiles) ParseSettings(stored []codecs.Setting) (*counting.Settings, error) {
 	i := slices.IndexFunc(all, func(p *codecs.Profile) bool { return p.Lifecycle().Version() == counting.ValueOf(stored, "lifecycle") })
 	if i < 0 {
 		return nil, ErrProfile
 	}
-	return processors.ParseSettings(stored, all[i].Lifecycle())
+	return counting.ParseSettings(stored, all[i].Lifecycle())
 }
 
 // NewDecoder returns a decoder that reads the input like the processors of a table with
 // settings s. Its error is ErrProfile if no profile has the mapping of the table.
-func (all Profiles) NewDecoder(s *processors.Settings) (*codecs.Decoder, error) {
+func (all Profiles) NewDecoder(s *counting.Settings) (*codecs.Decoder, error) {
 	if s.Mapping == "" { // events are native ones, also if they are republished from sources
 		d, err := codecs.NewDecoder(s.EventsFormat, s.Lifecycle)
 		if err != nil {

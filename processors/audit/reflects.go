@@ -6,11 +6,10 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 )
 
 // reflects reports whether the row and the ending of a delivery show that e was applied. Either may be nil.
-func reflects(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
+func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
 	switch {
 	case row != nil && rowHas(s, row, e):
 		return true
@@ -24,10 +23,10 @@ func reflects(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) 
 	// An ending keeps only some events, and a row only those of the ID's current delivery. So all that can be
 	// checked is that e would change no count.
 	known := s.Recall(row, ending)
-	merged := s.Merge(known, e, processors.NewStreamTime()).Row
+	merged := s.Merge(known, e, counting.NewStreamTime()).Row
 	switch {
 	case row == nil:
-		return merged.Winner.Status == known.Winner.Status && processors.Since(merged) <= processors.Since(known)
+		return merged.Winner.Status == known.Winner.Status && merged.StatusSince() <= known.StatusSince()
 	case merged.Winner.Status != known.Winner.Status || merged.Winner.OccurredAt != known.Winner.OccurredAt:
 		return false
 	}
@@ -43,8 +42,8 @@ func reflects(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) 
 // plainlyEnded is a shortcut of [reflects] for most events of an old log, which saves building and merging a row. It
 // reports whether a stored ending is valid, has only live events and then one closing, and e is that closing or a live
 // event before it.
-func plainlyEnded(s *processors.Settings, valid *codecs.Endings, stored []byte, e *codecs.Event) bool {
-	orderedByTime := s.OrderBy != processors.BySequence && e.Correction == nil && e.ReportedAt == 0
+func plainlyEnded(s *counting.Settings, valid *codecs.Endings, stored []byte, e *codecs.Event) bool {
+	orderedByTime := s.OrderBy != counting.BySequence && e.Correction == nil && e.ReportedAt == 0
 	generation, encoded, err := codecs.ReadEnding(stored)
 	if err != nil || generation != valid.Generation || !orderedByTime || !s.HasEndings() {
 		return false
@@ -79,7 +78,7 @@ var histories = sync.Pool{New: func() any { return new(codecs.History) }}
 // A delivery with a row is in the counts, so the check is stricter: e must be older than all events of the ending.
 // An ending in which no event can begin a delivery may date from a profile with other final statuses. That does not
 // excuse a final status that a row lacks, because the delivery could wrongly count as live.
-func mayBeForgotten(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
+func mayBeForgotten(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
 	var h codecs.History
 	l := s.Lifecycle
 	if l.ReadHistory(ending.History, &h) != nil {
@@ -100,8 +99,8 @@ func mayBeForgotten(s *processors.Settings, row, ending *codecs.Row, e *codecs.E
 }
 
 // rowHas reports whether row is not older than e, and its timeline covers e.
-func rowHas(s *processors.Settings, row *codecs.Row, e *codecs.Event) bool {
-	key := processors.KeyOf(e)
+func rowHas(s *counting.Settings, row *codecs.Row, e *codecs.Event) bool {
+	key := counting.KeyOf(e)
 	newer := func(than *codecs.OrderKey) bool {
 		key.Hash = than.Hash // which changes when a profile maps one more field
 		return s.Compare(&key, than) > 0
@@ -127,7 +126,7 @@ func hasEvent(timeline []codecs.StatusTimes, status codecs.Status, at int64) boo
 
 // revived reports whether row is live from events that precede the terminal event e. That happens when old
 // events are accepted without an ending. A correction may make a delivery live on purpose.
-func revived(s *processors.Settings, row *codecs.Row, e *codecs.Event, at processors.StreamTime) bool {
+func revived(s *counting.Settings, row *codecs.Row, e *codecs.Event, at counting.StreamTime) bool {
 	return row != nil && s.Lifecycle.Terminal(e.Status) && !s.RowState(row, at).Closed && row.Corrections == "" &&
 		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e, at).Row.Winner.Status)
 }

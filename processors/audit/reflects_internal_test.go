@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 
@@ -14,7 +15,7 @@ import (
 func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 	profile, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
 	require.NoError(t, err)
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Lifecycle = profile.Lifecycle()
 	event := func(id, name string, hour int) codecs.Event {
 		status, _ := s.Lifecycle.Parse(name)
@@ -57,7 +58,7 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 			event("a", "DELIVERED", 0), event("b", "CREATED", 30),
 			event("a", "PICKED_UP", 60), event("a", "FAILED", 61), event("b", "CREATED", 100),
 		}
-		replay := processors.NewReplay(processors.DefaultSettings())
+		replay := processors.NewReplay(counting.DefaultSettings())
 		for _, e := range log {
 			replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
 		}

@@ -11,9 +11,10 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // Rejection is a rejected record of a delivery outside of the part of the input that was replayed:
@@ -53,7 +54,7 @@ func (s *Source) findRejections(ctx context.Context, x *DeliveryReport, partitio
 	}
 	if !search(s.Topics.DeadLetters, f.deadLetter) {
 		for _, topic := range append(slices.Sorted(maps.Keys(decoders)), x.Topic) {
-			search(topic, func(ctx context.Context, r *kafka.Record) error { return f.record(ctx, r, processors.Verdict{}) })
+			search(topic, func(ctx context.Context, r *kafka.Record) error { return f.record(ctx, r, counting.Verdict{}) })
 		}
 	}
 	x.Rejections = slices.SortedFunc(maps.Values(f.found), func(a, b Rejection) int {
@@ -81,20 +82,20 @@ func (f *rejectionSearch) deadLetter(ctx context.Context, letter *kafka.Record) 
 		return n
 	}
 	r := *letter
-	r.Topic, r.Partition, r.Offset = string(table.Header(letter, processors.HeaderTopic)), int32(number(processors.HeaderPartition)), number(processors.HeaderOffset)
-	r.Timestamp = time.UnixMilli(number(processors.HeaderTimestamp))
-	return f.record(ctx, &r, processors.Verdict{
-		Reason: codecs.Reason(table.Header(letter, processors.HeaderReason)), Detail: string(table.Header(letter, processors.HeaderMessage)),
+	r.Topic, r.Partition, r.Offset = string(table.Header(letter, records.HeaderTopic)), int32(number(records.HeaderPartition)), number(records.HeaderOffset)
+	r.Timestamp = time.UnixMilli(number(records.HeaderTimestamp))
+	return f.record(ctx, &r, counting.Verdict{
+		Reason: codecs.Reason(table.Header(letter, records.HeaderReason)), Detail: string(table.Header(letter, records.HeaderMessage)),
 	})
 }
 
 // record collects r if it is a rejected record of the delivery. known is the verdict of its dead letter, if any.
-func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known processors.Verdict) error {
-	x, recorded := f.x, processors.RecordTime(r.Timestamp)
+func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known counting.Verdict) error {
+	x, recorded := f.x, counting.RecordTime(r.Timestamp)
 	if r.Topic == x.Topic && known.Reason == "" {
 		var d codecs.Decoded
 		x.decoder.Decode(table.Record(r), &d)
-		if known = x.settings.ValidateEvent(&d, recorded, x.settings.Misplaced(r.Key, r.Partition, f.partitions)); known.Reason == "" {
+		if known = x.settings.ValidateEvent(&d, recorded, kafka.Hasher(x.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, f.partitions)); known.Reason == "" {
 			return nil
 		}
 	}

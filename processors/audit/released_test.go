@@ -13,8 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
 )
 
 // logged is a record as e2e/upgrade/capture_test.go keeps it.
@@ -115,7 +117,7 @@ func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []lo
 	require.NoError(t, err)
 	replay := processors.NewReplay(settings)
 	for _, r := range input[partition] {
-		record := codecs.Record{Key: r.Key, Value: r.Value, Timestamp: processors.RecordTime(r.Time), Headers: func() (headers []codecs.Header) {
+		record := codecs.Record{Key: r.Key, Value: r.Value, Timestamp: counting.RecordTime(r.Time), Headers: func() (headers []codecs.Header) {
 			for _, h := range r.Headers {
 				headers = append(headers, codecs.Header{Key: h[0], Value: []byte(h[1])})
 			}
@@ -123,7 +125,7 @@ func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []lo
 		}}
 		var decoded codecs.Decoded
 		decoder.Decode(&record, &decoded)
-		replay.Apply(&record, &decoded, settings.Misplaced([]byte(r.Key), partition, int32(len(input))))
+		replay.Apply(&record, &decoded, kafka.Hasher(settings.KeyPartitioner).Misplaced([]byte(r.Key), partition, int32(len(input))))
 	}
 	for _, scope := range replay.Counts() {
 		replayed.AddRow(scope.Scope, scope.Counts)

@@ -10,8 +10,8 @@ import (
 	"deliverystat/internal/formats/named"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // retraction is what a replacement in the input has retracted of its delivery: the events at some times, before its own place.
@@ -33,8 +33,8 @@ func replacementIn(r *kafka.Record, codec replacement.Codec) *replacement.Record
 
 // addRetraction records a replacement that the table has processed.
 func (x *effects) addRetraction(r *kafka.Record, record *replacement.Record) {
-	added := retraction{times: record.Retract, input: placeOf(r, ""), source: place{topic: string(table.Header(r, processors.HeaderSourceTopic))}}
-	_, _ = fmt.Sscan(string(table.Header(r, processors.HeaderSourceOffset)), &added.source.offset) // 0 retracts nothing
+	added := retraction{times: record.Retract, input: placeOf(r, ""), source: place{topic: string(table.Header(r, records.HeaderSourceTopic))}}
+	_, _ = fmt.Sscan(string(table.Header(r, records.HeaderSourceOffset)), &added.source.offset) // 0 retracts nothing
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	id := strings.Clone(record.DeliveryID)
@@ -50,7 +50,7 @@ func (x *effects) retracted(e *codecs.Event, at place) bool {
 }
 
 // addReplacement adds the steps of a replacement of the delivery, which had that row before it.
-func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict processors.Verdict, row *codecs.Row) {
+func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict counting.Verdict, row *codecs.Row) {
 	describe := func(row *codecs.Row) string {
 		if known := x.settings.Recall(row, x.ending); known != nil {
 			return x.event(&known.Winner)
@@ -70,7 +70,7 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict proces
 		retracted = append(retracted, counting.FormatTime(at))
 	}
 	for i := range record.Add {
-		added = append(added, x.event(new(processors.KeyOf(&record.Add[i]))))
+		added = append(added, x.event(new(counting.KeyOf(&record.Add[i]))))
 	}
 	step.What, step.Why = "replaced", fmt.Sprintf("reread retracts the events at [%s] and adds [%s]; it was %s, and is now %s",
 		strings.Join(retracted, ", "), strings.Join(added, ", "), was, describe(x.replay.Row(x.ID)))
@@ -78,7 +78,7 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict proces
 }
 
 // addRepair adds the step of a repair of the delivery's named attributes.
-func (x *Explanation) addRepair(step Step, r *codecs.Record, verdict processors.Verdict) {
+func (x *Explanation) addRepair(step Step, r *codecs.Record, verdict counting.Verdict) {
 	repair, err := replacement.DecodeRepair(r.Value)
 	if err != nil || verdict.Reason != "" {
 		step.What, step.Why = "refused", verdict.Detail

@@ -10,31 +10,31 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/table"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
 
 // scene draws settings and events with which deliveries are abandoned, evicted and forgotten within a minute.
 type scene struct {
 	*rand.Rand
-	settings *processors.Settings
+	settings *counting.Settings
 }
 
 var sceneLifecycles = sync.OnceValue(processorstest.Lifecycles)
 
 func newScene(seed uint64) scene {
 	random := rand.New(rand.NewPCG(seed, 0))
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Lifecycle = sceneLifecycles()[random.IntN(3)]
 	s.Lateness = 10 * time.Second
 	s.AbandonAfter = 20 * time.Second
 	s.TerminalSkew = time.Duration(random.IntN(3)) * time.Second
 	s.RememberEndings = time.Duration(10+random.IntN(60)) * time.Second
 	if random.IntN(4) == 0 {
-		s.OrderBy = processors.BySequence
+		s.OrderBy = counting.BySequence
 	}
 	return scene{random, s}
 }
@@ -63,10 +63,8 @@ func TestPropertySkimmingExplainsLikeAWholeReplay(t *testing.T) {
 		l := c.settings.Lifecycle
 		decoder, err := codecs.NewDecoder(codecs.FormatAuto, l)
 		require.NoError(t, err)
-		rules, err := table.Settings(&codecs.Progress{Settings: c.settings.Values()}, l)
-		require.NoError(t, err)
 		whole := NewExplanation(c.settings, decoder, "own")
-		skim := &skimmer{x: NewExplanation(c.settings, decoder, "own"), rules: rules}
+		skim := &skimmer{x: NewExplanation(c.settings, decoder, "own"), rules: c.settings}
 		first := c.IntN(80)
 		for i := range first + 25 {
 			e := c.event(fmt.Sprint("d", c.IntN(30)), i-c.IntN(15))
@@ -116,22 +114,20 @@ func TestPropertyShortcutsAgreeWithTheDecodedEnding(t *testing.T) {
 			Settings: s.Values(), Clock: now, FirstRecord: countingtest.Sec(0), LastRecord: now,
 			Endings: codecs.Endings{Generation: 1, Reach: countingtest.Sec(float64(c.IntN(30)))},
 		}
-		rules, err := table.Settings(checkpoint, s.Lifecycle)
-		require.NoError(t, err)
 		var row *codecs.Row
 		for range 1 + c.IntN(4) {
-			row = s.Merge(row, c.event("d", c.IntN(40)), processors.NewStreamTime()).Row
+			row = s.Merge(row, c.event("d", c.IntN(40)), counting.NewStreamTime()).Row
 		}
 
-		kept, left, err := table.Delivery(rules, checkpoint, table.Stored{Row: s.Lifecycle.AppendRow(nil, row)})
+		kept, left, err := table.Delivery(s, checkpoint, table.Stored{Row: s.Lifecycle.AppendRow(nil, row)})
 		require.NoError(t, err)
-		known, err := table.Known(rules, checkpoint, "d", row)
+		known, err := table.Known(s, checkpoint, "d", row)
 		require.NoError(t, err)
 		require.Equal(t, kept != nil || left != nil, known, "seed %d", seed)
 
 		generation := []int64{1, 1, 1, 2}[c.IntN(4)]
-		stored := codecs.AppendEnding(nil, generation, rules.NewEndingCodec().Append(nil, row))
-		_, ending, err := table.Delivery(rules, checkpoint, table.Stored{Ending: stored})
+		stored := codecs.AppendEnding(nil, generation, s.NewEndingCodec().Append(nil, row))
+		_, ending, err := table.Delivery(s, checkpoint, table.Stored{Ending: stored})
 		require.NoError(t, err)
 		for second := range 45 {
 			if e := c.event("d", second); plainlyEnded(s, &checkpoint.Endings, stored, e) {

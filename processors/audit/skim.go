@@ -7,7 +7,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
-	"deliverystat/processors"
 )
 
 // skimmer feeds an explanation without replaying the other deliveries before its first record. A replay costs
@@ -59,7 +58,7 @@ func (s *skimmer) record(offset int64, r *codecs.Record, d *codecs.Decoded, misp
 		s.first = this
 	}
 	s.lastRecorded.keepLater(this, r.Timestamp)
-	if s.x.settings.ValidateEvent(d, r.Timestamp, misplaced).Result == processors.Applied {
+	if s.x.settings.ValidateEvent(d, r.Timestamp, misplaced).Result == counting.Applied {
 		s.lastOccurred.keepLater(this, d.Event.OccurredAt)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/republish"
 )
 
 // Source reads the tables and the input of a deployment. It reads committed records only,
@@ -27,8 +28,8 @@ type Source struct {
 
 	// Sources are the profiles of the topics that are republished to the input, by topic.
 	Sources      map[string]*codecs.Profile
-	SourceFormat string             // one of codecs.Formats; default that of the input
-	Schemas      processors.Schemas // opens records of sources; may be nil
+	SourceFormat string            // one of codecs.Formats; default that of the input
+	Schemas      republish.Schemas // opens records of sources; may be nil
 }
 
 // UnusableError means that the given flags or topics allow no audit. It is not a finding.
@@ -84,12 +85,10 @@ func attemptContext(ctx context.Context, attempt int) context.Context {
 
 // Recounted are counts that an audit has made from rows or events.
 type Recounted struct {
-	Parts    []Counts               // by partition of the input
-	Settings []*processors.Settings // of each partition; only their semantics versions may differ
+	Parts    []Counts             // by partition of the input
+	Settings []*counting.Settings // of each partition; only their semantics versions may differ
 
-	// If rows were counted:
-	tables []*DeliveryTable
-	rules  []*counting.Settings // the same as Settings
+	tables []*DeliveryTable // if rows were counted
 }
 
 // Total returns the sum over all partitions.
@@ -159,14 +158,9 @@ func (s *Source) addPartition(r *Recounted, t *DeliveryTable) error {
 	if err != nil {
 		return err
 	}
-	rules, err := table.Settings(t.Progress(), settings.Lifecycle)
-	if err != nil {
-		return err
-	}
 	p := len(r.tables)
 	r.tables = append(r.tables, t)
 	r.Settings = append(r.Settings, settings)
-	r.rules = append(r.rules, rules)
 	if !countsLike(settings, r.Settings[0]) {
 		if t.Progress().SettingsLog != "" && numberOf(t.Progress()) != numberOf(r.tables[0].Progress()) {
 			return errMissed // the settings are changing
@@ -183,10 +177,10 @@ func (s *Source) addPartition(r *Recounted, t *DeliveryTable) error {
 
 // settings returns the settings with which a partition of the table was written. They also say
 // which topic the input is.
-func (s *Source) settings(checkpoint *codecs.Progress) (*processors.Settings, error) {
+func (s *Source) settings(checkpoint *codecs.Progress) (*counting.Settings, error) {
 	settings, err := s.Profiles.ParseSettings(checkpoint.Settings)
 	if errors.Is(err, ErrProfile) && len(s.Profiles) > 0 {
-		return nil, fmt.Errorf("%w (configured lifecycle: %s)", err, processors.LifecycleChanges(s.Profiles[0].Lifecycle(), checkpoint))
+		return nil, fmt.Errorf("%w (configured lifecycle: %s)", err, counting.LifecycleChanges(s.Profiles[0].Lifecycle(), checkpoint))
 	}
 	if err != nil {
 		return nil, err
@@ -206,7 +200,7 @@ func numberOf(checkpoint *codecs.Progress) int64 {
 
 // countsLike reports whether a and b count in the same way. The partitions of a table may
 // differ in their semantics version, and in the mapping, which can depend on that version.
-func countsLike(a, b *processors.Settings) bool {
+func countsLike(a, b *counting.Settings) bool {
 	first, second := a.Under(codecs.Rules1), b.Under(codecs.Rules1)
 	first.Mapping, second.Mapping = "", ""
 	return first.Hash() == second.Hash()
@@ -244,7 +238,7 @@ func (c Counts) row(scope string) codecs.ScopeCounts {
 }
 
 // tally is Recount with the time buckets of closed deliveries.
-func (t *DeliveryTable) tally(s *processors.Settings) (Counts, error) {
-	scopes, err := processors.RecountTally(s, processors.StreamTimeOf(t.Progress()), maps.All(t.snapshot.Rows))
+func (t *DeliveryTable) tally(s *counting.Settings) (Counts, error) {
+	scopes, err := processors.RecountTally(s, counting.StreamTimeOf(t.Progress()), maps.All(t.snapshot.Rows))
 	return countsOf(scopes), err
 }

@@ -11,11 +11,12 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/republish"
 )
 
 // stallTimeout is how long a lagging source may be stalled, and a schema registry may take.
@@ -123,12 +124,12 @@ func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) er
 	x.faults, x.notes = append(x.faults, c.faults...), append(x.notes, c.notes...)
 	settings := x.rows.Settings[0]
 	return s.readSources(ctx, settings, c, func(r *kafka.Record, d *codecs.Decoded) (err error) {
-		switch verdict := settings.ValidateEvent(d, processors.RecordTime(r.Timestamp), false); {
+		switch verdict := settings.ValidateEvent(d, counting.RecordTime(r.Timestamp), false); {
 		case verdict.Reason == codecs.Unreadable && s.Schemas == nil && strings.HasPrefix(string(r.Value), "\x00"):
 			x.count(needsRegistry, placeOf(r, ""))
 		case verdict.Reason != "":
 			x.count(rejected, placeOf(r, verdict.Reason))
-		case verdict.Result == processors.Applied:
+		case verdict.Result == counting.Applied:
 			_, err = x.lookUp(&d.Event, placeOf(r, ""), x.home(d.Event.DeliveryID), false)
 		}
 		return err
@@ -136,7 +137,7 @@ func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) er
 }
 
 // readSources decodes the consumed records of the sources, several partitions at a time.
-func (s *Source) readSources(ctx context.Context, settings *processors.Settings, c *consumed, visit func(*kafka.Record, *codecs.Decoded) error) error {
+func (s *Source) readSources(ctx context.Context, settings *counting.Settings, c *consumed, visit func(*kafka.Record, *codecs.Decoded) error) error {
 	decoders, err := s.sourceDecoders(settings)
 	if err != nil {
 		return err
@@ -155,7 +156,7 @@ func (s *Source) readSources(ctx context.Context, settings *processors.Settings,
 	})
 }
 
-func (s *Source) sourceDecoders(settings *processors.Settings) (map[string]*codecs.Decoder, error) {
+func (s *Source) sourceDecoders(settings *counting.Settings) (map[string]*codecs.Decoder, error) {
 	decoders := map[string]*codecs.Decoder{}
 	for topic, profile := range s.Sources {
 		d, err := profile.NewSourceDecoder(cmp.Or(s.SourceFormat, settings.EventsFormat), settings.Lifecycle)
@@ -175,7 +176,7 @@ func (s *Source) decodeSource(ctx context.Context, decoder *codecs.Decoder, r *k
 		if err := s.awaitSchemas(ctx, r); err != nil {
 			return err
 		}
-		if reason, detail := processors.OpenRecord(s.Schemas, r, rec); reason != "" {
+		if reason, detail := republish.OpenRecord(s.Schemas, r, rec); reason != "" {
 			return each(&codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}, func() *codecs.Record { return rec })
 		}
 	}

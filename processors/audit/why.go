@@ -6,16 +6,15 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 )
 
 // why explains the verdict on an event that was not rejected. The event has changed row to next.
-func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs.Event) string {
+func (x *Explanation) why(v counting.Verdict, row, next *codecs.Row, e *codecs.Event) string {
 	note := ""
 	if v.Detail != "" {
 		note = "; " + v.Detail
 	}
-	key := processors.KeyOf(e)
+	key := counting.KeyOf(e)
 	switch {
 	case row == nil:
 		return "it is the first event of the delivery" + note
@@ -27,15 +26,15 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 		return "the correction yields to a real event, or belongs to an earlier delivery of the ID" + note
 	case e.OccurredAt < next.OpenedAt():
 		return "it belongs to an earlier delivery of the ID" + note
-	case v.Result == processors.Duplicate:
+	case v.Result == counting.Duplicate:
 		return "it is a duplicate of the newest event" + note
-	case v.Result == processors.Stale && next.Correction().Marked() && e.OccurredAt > next.Winner.OccurredAt:
+	case v.Result == counting.Stale && next.Correction().Marked() && e.OccurredAt > next.Winner.OccurredAt:
 		return "the delivery stays removed, because the record does not have the field of the profile's setting removed" + note
-	case (v.Result == processors.Applied) != (x.settings.Compare(&key, &row.Winner) > 0) && hasReports(x.settings.Lifecycle, next):
+	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0) && hasReports(x.settings.Lifecycle, next):
 		return fmt.Sprintf("%s is the latest event, because the log or the report orders changes, and their own times only date them%s", x.event(&next.Winner), note)
-	case (v.Result == processors.Applied) != (x.settings.Compare(&key, &row.Winner) > 0):
+	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0):
 		return fmt.Sprintf("%s is the latest event, because a removal holds against older events, and deletes and guessed closings yield%s", x.event(&next.Winner), note)
-	case v.Result == processors.Applied:
+	case v.Result == counting.Applied:
 		return fmt.Sprintf("%s orders after %s by %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), note)
 	}
 	effect := "it adds to the row's timeline or attributes"
@@ -79,7 +78,7 @@ func (x *Explanation) decisive(a, b *codecs.OrderKey) string {
 	switch {
 	case s.Lifecycle.Final(a.Status) != s.Lifecycle.Final(b.Status):
 		return "final status"
-	case s.OrderBy == processors.BySequence && differ:
+	case s.OrderBy == counting.BySequence && differ:
 		return "sequence " + sequences
 	case s.OrderTime(a.OccurredAt, a.Status) != s.OrderTime(b.OccurredAt, b.Status):
 		return "event time"
@@ -102,16 +101,16 @@ func sequence(key *codecs.OrderKey) string {
 	return strconv.FormatInt(key.Sequence, 10)
 }
 
-func (x *Explanation) whyAbandoned(row *codecs.Row, st processors.RowState, at processors.StreamTime) string {
+func (x *Explanation) whyAbandoned(row *codecs.Row, st counting.RowState, at counting.StreamTime) string {
 	since := counting.FormatTime(st.ClosedAt - int64(x.settings.AbandonAfter))
-	if row.Schedule.Times().StartsAt == processors.ActiveAt(row) {
+	if row.Schedule.Times().StartsAt == counting.ActiveAt(row) {
 		since = "its scheduled start, " + since
 	}
 	return fmt.Sprintf("no event since %s, and the partition's stream time, %s, is more than abandon-after %s past it",
 		since, counting.FormatTime(at.Clock), x.settings.AbandonAfter)
 }
 
-func (x *Explanation) whyEvicted(st processors.RowState, at processors.StreamTime) string {
+func (x *Explanation) whyEvicted(st counting.RowState, at counting.StreamTime) string {
 	if st.Removed {
 		return fmt.Sprintf("its removal was remembered until %s, and the partition's stream time is %s", counting.FormatTime(st.Due), counting.FormatTime(at.Clock))
 	}

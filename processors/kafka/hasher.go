@@ -31,6 +31,12 @@ func (h Hasher) Validate() error {
 	return fmt.Errorf("unknown key partitioner %q: want one of %v", string(h), Hashers())
 }
 
+// Misplaced reports whether a record with this key belongs to another one of n partitions. It takes the raw key,
+// because that is what the producer has hashed.
+func (h Hasher) Misplaced(key []byte, partition, n int32) bool {
+	return h.Partition(key, n) != partition
+}
+
 // Partition returns the partition of key among n, as the client that the hash
 // is named for computes it.
 func (h Hasher) Partition(key []byte, n int32) int32 {

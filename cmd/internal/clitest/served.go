@@ -14,7 +14,7 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/processors"
+	"deliverystat/processors/records"
 )
 
 // Served is a service on a fake broker.
@@ -110,7 +110,7 @@ func (s *Served) AcceptedLate(t *testing.T) (keys []string) {
 				return keys
 			}
 			for _, h := range r.Headers {
-				if h.Key == processors.HeaderAcceptLate {
+				if h.Key == records.HeaderAcceptLate {
 					keys = append(keys, string(r.Key))
 				}
 			}

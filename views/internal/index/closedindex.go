@@ -15,8 +15,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/compact/intern"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/named"
-	"deliverystat/processors"
 )
 
 // closedRows indexes the closed deliveries of one partition that are still in the table.
@@ -112,7 +112,7 @@ func newClosedRows() *closedRows {
 func (c *closedRows) hash(s string) uint32 { return uint32(maphash.String(c.seed, s)) }
 
 // add indexes a delivery that is not in the index.
-func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, values named.Values, state processors.RowState, punctuality codecs.Punctuality) {
+func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, values named.Values, state counting.RowState, punctuality codecs.Punctuality) {
 	size := closedHeader + binary.MaxVarintLen16 + len(id) + binary.MaxVarintLen16 + maxValuesSize(values)
 	for _, value := range attributes {
 		size += binary.MaxVarintLen16 + len(value)

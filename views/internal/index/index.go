@@ -15,13 +15,13 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/tablestore"
 )
 
 // Index indexes all partitions of the table. It is safe for concurrent use.
 type Index struct {
-	settings *processors.Settings
+	settings *counting.Settings
 	dir      string
 	logger   *slog.Logger
 
@@ -33,15 +33,15 @@ type partitionIndex struct {
 	number int32
 
 	mu         sync.RWMutex
-	checkpoint []byte                // the last checkpoint row; nil if there is none
-	at         processors.StreamTime // of checkpoint
-	settings   *processors.Settings  // in the semantics version of checkpoint
-	rows       *liveRows             // nil before Build
-	newer      map[string]struct{}   // the IDs applied during a build; nil at other times
+	checkpoint []byte              // the last checkpoint row; nil if there is none
+	at         counting.StreamTime // of checkpoint
+	settings   *counting.Settings  // in the semantics version of checkpoint
+	rows       *liveRows           // nil before Build
+	newer      map[string]struct{} // the IDs applied during a build; nil at other times
 }
 
 // New returns an empty index, whose temporary files go to dir, by default os.TempDir.
-func New(settings *processors.Settings, dir string, logger *slog.Logger) *Index {
+func New(settings *counting.Settings, dir string, logger *slog.Logger) *Index {
 	return &Index{settings: settings, dir: dir, logger: logger, partitions: map[int32]*partitionIndex{}}
 }
 
@@ -50,7 +50,7 @@ func (x *Index) partition(number int32) *partitionIndex {
 	defer x.mu.Unlock()
 	p := x.partitions[number]
 	if p == nil {
-		p = &partitionIndex{number: number, settings: x.settings, at: processors.NewStreamTime()}
+		p = &partitionIndex{number: number, settings: x.settings, at: counting.NewStreamTime()}
 		x.partitions[number] = p
 	}
 	return p
@@ -73,7 +73,7 @@ func (x *Index) Reset(partition int32) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.closeFile()
-	p.at, p.checkpoint, p.rows, p.newer = processors.NewStreamTime(), nil, nil, nil
+	p.at, p.checkpoint, p.rows, p.newer = counting.NewStreamTime(), nil, nil, nil
 }
 
 // closeFile requires p.mu.
@@ -106,7 +106,7 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		p.checkpoint = raw
 	}
 	if checkpoint != nil {
-		p.at, p.settings = processors.StreamTimeOf(checkpoint), p.settings.At(checkpoint)
+		p.at, p.settings = counting.StreamTimeOf(checkpoint), p.settings.At(checkpoint)
 	}
 	if p.rows == nil {
 		return true
@@ -257,7 +257,7 @@ func (t *liveRows) trim() {
 type Locked struct {
 	Checkpoints [][]byte // the last checkpoint row of each partition, or nil; valid after Unlock too
 
-	settings   *processors.Settings
+	settings   *counting.Settings
 	partitions []*partitionIndex // nil after Unlock
 }
 

@@ -13,15 +13,15 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 )
 
 func setNamed(t require.TestingT, rows *liveRows, id string, texts map[string]string) {
 	values, err := codecs.NewNamedAttributes(texts)
 	require.NoError(t, err)
 	row := &codecs.Row{Timeline: []codecs.StatusTimes{{}}, Named: values}
-	rows.set(id, row, rows.settings.RowState(row, processors.NewStreamTime()))
+	rows.set(id, row, rows.settings.RowState(row, counting.NewStreamTime()))
 }
 
 func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
@@ -29,7 +29,7 @@ func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
 	texts := rapid.MapOf(name, rapid.SampledFrom([]string{"", "x", "y"}))
 	allStuck, now := &codecs.Limits{Status: map[codecs.Status]time.Duration{0: time.Minute}}, int64(time.Hour)
 	testtier.Check(t, func(t *rapid.T) {
-		settings, live := processors.DefaultSettings(), map[string]map[string]string{}
+		settings, live := counting.DefaultSettings(), map[string]map[string]string{}
 		x := New(settings, "", nil)
 		x.Build(0).End(true)
 		x.Build(1).End(true)
@@ -74,7 +74,7 @@ func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
 }
 
 func TestInventedNamesLeaveNothingBehind(t *testing.T) {
-	p := &partitionIndex{rows: newLiveRows(processors.DefaultSettings())}
+	p := &partitionIndex{rows: newLiveRows(counting.DefaultSettings())}
 	for i := range 300 {
 		setNamed(t, p.rows, fmt.Sprint(i), map[string]string{fmt.Sprint("n", i): "x", "van": "7"})
 	}
@@ -99,7 +99,7 @@ func BenchmarkNamedAttributes(b *testing.B) {
 		runtime.ReadMemStats(&m)
 		return float64(m.HeapAlloc)
 	}
-	p := &partitionIndex{rows: newLiveRows(processors.DefaultSettings())}
+	p := &partitionIndex{rows: newLiveRows(counting.DefaultSettings())}
 	for i := range rows {
 		setNamed(b, p.rows, fmt.Sprint("D-", i), nil)
 	}

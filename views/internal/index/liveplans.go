@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // plan has the optional times of a live row, each 0 if there is none. Plans are not in
@@ -29,7 +29,7 @@ func planOf(row *codecs.Row, r *liveRow) plan {
 	if times.StartsAt > r.since { // an earlier start defers nothing
 		p.start = times.StartsAt
 	}
-	if silent := max(processors.LastEventAt(row), times.StartsAt); silent != r.active {
+	if silent := max(counting.LastEventAt(row), times.StartsAt); silent != r.active {
 		p.silent = silent
 	}
 	return p

@@ -10,7 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/compact/intern"
 	"deliverystat/internal/compact/packed"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // liveRows indexes the live deliveries of one partition by delivery ID, by order ID, and by status and the
@@ -22,7 +22,7 @@ import (
 //
 // BenchmarkLiveIndex measures the memory per row, IDs included.
 type liveRows struct {
-	settings *processors.Settings
+	settings *counting.Settings
 
 	rows   []liveRow // index 0 is unused
 	unused uint32    // head of the free list, which is chained by nextOfID
@@ -56,7 +56,7 @@ type liveRows struct {
 
 type liveRow struct {
 	since                        int64 // when it entered its status
-	active                       int64 // as processors.ActiveAt
+	active                       int64 // as counting.ActiveAt
 	text                         textRef
 	group                        uint32
 	slot                         uint32 // in its span
@@ -80,7 +80,7 @@ type spanRow struct {
 // spanBits is the binary logarithm of the length of a span in nanoseconds.
 const spanBits = 36
 
-func newLiveRows(settings *processors.Settings) *liveRows {
+func newLiveRows(settings *counting.Settings) *liveRows {
 	t := &liveRows{
 		settings: settings,
 		rows:     make([]liveRow, 1),
@@ -104,7 +104,7 @@ func newLiveRows(settings *processors.Settings) *liveRows {
 func (t *liveRows) id(n uint32) []byte { return t.texts.id(t.rows[n].text) }
 
 // set inserts or updates a live delivery.
-func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
+func (t *liveRows) set(id string, row *codecs.Row, state counting.RowState) {
 	n, order := t.find(id), row.Attributes[codecs.OrderID].Value
 	known := n != 0
 	if !known {
@@ -116,7 +116,7 @@ func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 		t.writeTexts(n, id, order)
 		t.linkOrder(n)
 	}
-	next := liveRow{since: processors.Since(row), active: processors.ActiveAt(row), status: state.Status, group: t.group(row, t.rows[n].group)}
+	next := liveRow{since: row.StatusSince(), active: counting.ActiveAt(row), status: state.Status, group: t.group(row, t.rows[n].group)}
 	t.setPlan(n, planOf(row, &next))
 	t.named.set(n, row.CurrentNamed())
 	r := &t.rows[n]
@@ -134,17 +134,17 @@ func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 }
 
 // load is set for a delivery that is not in the index. Lookups find it only after link.
-func (t *liveRows) load(id string, row *codecs.Row, state processors.RowState) {
+func (t *liveRows) load(id string, row *codecs.Row, state counting.RowState) {
 	n := t.insert(id, row.Attributes[codecs.OrderID].Value)
 	r := &t.rows[n]
-	r.since, r.active, r.status, r.group = processors.Since(row), processors.ActiveAt(row), state.Status, t.group(row, 0)
+	r.since, r.active, r.status, r.group = row.StatusSince(), counting.ActiveAt(row), state.Status, t.group(row, 0)
 	t.setPlan(n, planOf(row, r))
 	t.named.set(n, row.CurrentNamed())
 	t.addToSpan(n)
 }
 
 // addClosed indexes a closed delivery that is not in the index, unless it was removed.
-func (t *liveRows) addClosed(id string, row *codecs.Row, state processors.RowState) {
+func (t *liveRows) addClosed(id string, row *codecs.Row, state counting.RowState) {
 	if state.Removed {
 		return
 	}
@@ -206,7 +206,7 @@ func (t *liveRows) expire(streamTime int64) {
 		r := &t.rows[n]
 		id, values := string(t.id(n)), t.values(r.group)
 		values[codecs.OrderID] = string(t.texts.get(r.text).order)
-		state := t.settings.AbandonedState(t.settings.AbandonsAt(r.active), processors.NewStreamTime())
+		state := t.settings.AbandonedState(t.settings.AbandonsAt(r.active), counting.NewStreamTime())
 		t.closed.add(id, &values, t.named.of(n), state, codecs.NotJudged)
 		t.removeRow(n)
 	}

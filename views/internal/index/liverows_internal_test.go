@@ -9,15 +9,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 )
 
 // Of 100,000 deliveries, a few stay. Memory is proportional to those, and compaction loses no text.
 func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	settings := processors.DefaultSettings()
+	settings := counting.DefaultSettings()
 	settings.Dimensions = []codecs.Attribute{codecs.StoreID}
 	rows := newLiveRows(settings)
 	random := rand.New(rand.NewPCG(1, 2))
@@ -29,13 +29,13 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 		row := codecs.Row{Winner: codecs.OrderKey{OccurredAt: int64(i) * 1e9}, Timeline: []codecs.StatusTimes{{First: int64(i) * 1e9, Last: int64(i) * 1e9}}}
 		row.Attributes[codecs.OrderID].Value = order
 		row.Attributes[codecs.StoreID].Value = fmt.Sprint(i / 10)
-		rows.set(id, &row, settings.RowState(&row, processors.NewStreamTime()))
+		rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		present[id] = order
 		ids = append(ids, id)
 		if random.IntN(10) == 0 { // an event with another order
 			row.Attributes[codecs.OrderID].Value = "late"
 			present[id] = "late"
-			rows.set(id, &row, settings.RowState(&row, processors.NewStreamTime()))
+			rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		}
 		if len(ids) > stay {
 			removed := random.IntN(len(ids))
@@ -86,7 +86,7 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	settings := processors.DefaultSettings()
+	settings := counting.DefaultSettings()
 	p := &partitionIndex{rows: newLiveRows(settings)}
 	random := rand.New(rand.NewPCG(1, 2))
 	change := func(n int) {
@@ -98,7 +98,7 @@ func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
 			}
 			row := codecs.Row{Timeline: []codecs.StatusTimes{{}}}
 			row.Attributes[codecs.OrderID].Value = fmt.Sprintf("O-%04d", random.IntN(3000))
-			p.rows.set(id, &row, settings.RowState(&row, processors.NewStreamTime()))
+			p.rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		}
 	}
 	for range 25 {
@@ -141,14 +141,14 @@ func TestPatternsAreFoundInAnyLetterCase(t *testing.T) {
 // Rows that were linked one by one, in bulk, and again into larger tables share their chains.
 func TestLoadedRowsAreFoundByOrder(t *testing.T) {
 	t.Parallel()
-	settings := processors.DefaultSettings()
+	settings := counting.DefaultSettings()
 	rows, orders := newLiveRows(settings), map[string]string{}
 	random := rand.New(rand.NewPCG(5, 6))
 	for i := range 3000 {
 		id, row := fmt.Sprint("D-", i), codecs.Row{Timeline: []codecs.StatusTimes{{}}}
 		orders[id] = fmt.Sprint("O-", random.IntN(200))
 		row.Attributes[codecs.OrderID].Value = orders[id]
-		rows.load(id, &row, settings.RowState(&row, processors.NewStreamTime()))
+		rows.load(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		if random.IntN(50) > 0 {
 			continue
 		}

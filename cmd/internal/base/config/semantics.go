@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -114,11 +115,11 @@ func (c *Counting) CheckDimensions(problems *Problems) {
 
 // Settings returns the settings of the processors. Call it after Check, because it omits invalid
 // dimensions.
-func (m *Semantics) Settings(lifecycle *codecs.Lifecycle) *processors.Settings {
-	dimensions, _ := processors.ParseDimensions(m.Dimensions) // Check reports the error
-	return &processors.Settings{
+func (m *Semantics) Settings(lifecycle *codecs.Lifecycle) *counting.Settings {
+	dimensions, _ := counting.ParseDimensions(m.Dimensions) // Check reports the error
+	return &counting.Settings{
 		Lifecycle:    lifecycle,
-		OrderBy:      processors.Order(m.OrderBy),
+		OrderBy:      counting.Order(m.OrderBy),
 		Lateness:     m.AllowedLateness,
 		AbandonAfter: m.AbandonAfter,
 		MaxFuture:    m.MaxFuture,

@@ -9,11 +9,10 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
-	"deliverystat/processors"
 )
 
 // TableSettings returns the settings with which the input is processed. Call it after Check.
-func TableSettings(n *Naming, f *Format, m *Semantics, s *Sourcing) (*processors.Settings, error) {
+func TableSettings(n *Naming, f *Format, m *Semantics, s *Sourcing) (*counting.Settings, error) {
 	decoder, err := (&Serve{Format: *f, Sourcing: *s}).Decoder()
 	if err != nil {
 		return nil, err
@@ -26,7 +25,7 @@ func TableSettings(n *Naming, f *Format, m *Semantics, s *Sourcing) (*processors
 
 // Change is what configured settings would change in a table.
 type Change struct {
-	*processors.SettingsChange
+	*counting.SettingsChange
 
 	// Unused says that the change needs no --accept-new-meaning, because the table has never counted a delivery.
 	Unused bool
@@ -34,12 +33,12 @@ type Change struct {
 
 // ChangeOf compares settings with the checkpoint rows of a table, and returns nil if they are equal. accept is the
 // flag --accept-new-meaning.
-func ChangeOf(settings *processors.Settings, rows []*codecs.Progress, accept bool) (*Change, error) {
+func ChangeOf(settings *counting.Settings, rows []*codecs.Progress, accept bool) (*Change, error) {
 	unused := !accept && !slices.ContainsFunc(rows, hasCounted)
 	if unused { // only the flag upgrades the semantics version, because an upgrade prevents a rollback
 		settings = settings.Under(slices.Min(append(KnownVersions(rows), settings.Rules)))
 	}
-	change, err := settings.ChangeOf(rows, accept, false)
+	change, err := settings.ChangeOf(rows, accept)
 	if change == nil {
 		return nil, err
 	}
@@ -58,7 +57,7 @@ func KnownVersions(rows []*codecs.Progress) (versions []codecs.Rules) {
 		if row == nil {
 			continue
 		}
-		if version, known := processors.RulesOf(row.Settings); known {
+		if version, known := counting.RulesOf(row.Settings); known {
 			versions = append(versions, version)
 		}
 	}
@@ -87,8 +86,8 @@ func DescribeChange(c *Change) []string {
 	}
 	lines = append(lines, "to apply: "+how)
 	switch {
-	case len(c.FollowUp) > 0:
-		lines = append(lines, "afterwards: "+strings.Join(c.FollowUp, "; "))
+	case c.Reread:
+		lines = append(lines, "afterwards: run deliverystat reread, which ends the warning profile_changed")
 	case len(c.Effects) > 0:
 		lines = append(lines, "afterwards: nothing")
 	}
@@ -102,7 +101,7 @@ func DescribeSourceChanges(s *Serve, rows []*codecs.Progress) (lines []string, e
 	for _, topic := range slices.Sorted(maps.Keys(sources)) {
 		if slices.ContainsFunc(rows, func(row *codecs.Progress) bool {
 			version, _ := counting.RulesOf(row.Settings)
-			reading := sources[topic].Under((&processors.Settings{Rules: version}).SourceRules()).Reading()
+			reading := sources[topic].Under((&counting.Settings{Rules: version}).SourceRules()).Reading()
 			return len(replacement.Readings{topic: reading}.Changed(replacement.RecordedIn(row))) > 0
 		}) {
 			lines = append(lines, fmt.Sprintf("the profile of source %s has changed: restart every replica with it, one at a time, and run deliverystat reread", topic))

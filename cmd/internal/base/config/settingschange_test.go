@@ -7,16 +7,16 @@ import (
 
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 func TestOnlyTheFlagUpgradesAnUnusedTable(t *testing.T) {
-	stored := processors.DefaultSettings().Under(codecs.Rules3).Values()
+	stored := counting.DefaultSettings().Under(codecs.Rules3).Values()
 	log := codecs.NewSettingsLog([]codecs.NumberedSettings{
 		{Number: 1, Values: stored, Profile: []byte(`{"lifecycle":"built-in"}`)},
 	})
 	rows := []*codecs.Progress{nil, {Clock: codecs.None, Horizon: codecs.None, Settings: stored, SettingsLog: log}}
-	settings := processors.DefaultSettings()
+	settings := counting.DefaultSettings()
 	settings.AbandonAfter /= 2
 
 	change, err := config.ChangeOf(settings, rows, false)

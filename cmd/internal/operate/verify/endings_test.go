@@ -12,7 +12,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
+	"deliverystat/processors/records"
 )
 
 func TestExplainShowsTheEndingAfterTheEventsAreGone(t *testing.T) {
@@ -75,7 +75,7 @@ func TestVerifyAndExplainOnAnUpgradedTable(t *testing.T) {
 	}
 
 	created := clitest.Event("revived", "CREATED", 6*clitest.Day)
-	created.Headers = map[string]string{processors.HeaderAcceptLate: "true"}
+	created.Headers = map[string]string{records.HeaderAcceptLate: "true"}
 	clitest.Send(t, s.Address, created)
 	s.AwaitTally(t, clitest.Tally{Live: 3, Delivered: 1})
 	got := clitest.Invoke(t, "verify", s.Broker, "--from=events")

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // visitEnding implements corrections.Visitor for endings.
@@ -18,7 +18,7 @@ func (p *plan) visitEnding(id string, _ int32, ending *codecs.Row) {
 // decideWithEndings is fold and arrange for a table with endings. There no event can revive a delivery
 // whose last event is within the reach, so all rows of a delivery are published, or none. at and after are the
 // stream times before and after the import.
-func (p *plan) decideWithEndings(d *delivery, at, after processors.StreamTime, acceptLate bool, now time.Time) {
+func (p *plan) decideWithEndings(d *delivery, at, after counting.StreamTime, acceptLate bool, now time.Time) {
 	s, r := p.settings, &p.report
 	if d.known != nil && !s.Lifecycle.Terminal(d.known.Winner.Status) && s.RowState(d.known, at).Forgotten {
 		d.known = nil // abandoned, which leaves no ending
@@ -30,9 +30,9 @@ func (p *plan) decideWithEndings(d *delivery, at, after processors.StreamTime, a
 		e.Hash = s.Lifecycle.HashEvent(&e)
 		t := s.Merge(row, &e, at)
 		continues = continues || row != nil && s.Lifecycle.Terminal(row.Winner.Status) && t.Row.Winner.Status != row.Winner.Status
-		row, d.hasNewer = t.Row, d.hasNewer || t.Result == processors.Applied
+		row, d.hasNewer = t.Row, d.hasNewer || t.Result == counting.Applied
 	}
-	if !acceptLate && s.Apply(known, new(last.Event()), at).Result == processors.Late {
+	if !acceptLate && s.Apply(known, new(last.Event()), at).Result == counting.Late {
 		if s.Lifecycle.Terminal(row.Winner.Status) {
 			r.BeyondReach += len(d.rows)
 		} else {

@@ -10,12 +10,12 @@ import (
 	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 func TestALargeTableCostsTheCheckForOtherIDsAndNoMemory(t *testing.T) {
 	t.Parallel()
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	created, _ := s.Lifecycle.Parse("CREATED")
 	planFor := func(live int) *plan {
 		file := &corrections.File{}

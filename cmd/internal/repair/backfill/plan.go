@@ -13,12 +13,11 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/named"
-	"deliverystat/processors"
 )
 
 // plan decides which events are published and in which order, and predicts the result.
 type plan struct {
-	settings   *processors.Settings
+	settings   *counting.Settings
 	deliveries []delivery // ordered by ID until decide is called
 	index      *corrections.Index
 	texts      *corrections.TextCheck
@@ -42,7 +41,7 @@ type delivery struct {
 }
 
 // newPlan takes ownership of the rows of file.
-func newPlan(s *processors.Settings, file *corrections.File) *plan {
+func newPlan(s *counting.Settings, file *corrections.File) *plan {
 	rows := file.Rows
 	for i := range rows {
 		rows[i].OccurredAt = cmp.Or(rows[i].ClosedAt, rows[i].OccurredAt)
@@ -162,7 +161,7 @@ func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string)
 
 // fold drops the late and duplicate rows of d. It returns the table row after applying the rest, or nil if
 // none remain.
-func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *codecs.Row {
+func (p *plan) fold(d *delivery, at counting.StreamTime, acceptLate bool) *codecs.Row {
 	s, r := p.settings, &p.report
 	row, kept := d.known, d.rows[:0]
 	if row != nil && s.RowState(row, at).Forgotten {
@@ -171,7 +170,7 @@ func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *cod
 	for _, each := range d.rows {
 		e := each.Event()
 		e.Hash = s.Lifecycle.HashEvent(&e)
-		if !acceptLate && s.Apply(row, &e, at).Result == processors.Late {
+		if !acceptLate && s.Apply(row, &e, at).Result == counting.Late {
 			r.late = append(r.late, each)
 			continue
 		}
@@ -181,7 +180,7 @@ func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *cod
 		}
 		r.noteStatus(&each)
 		t := s.Merge(row, &e, at)
-		row, kept, d.hasNewer = t.Row, append(kept, each), d.hasNewer || t.Result == processors.Applied
+		row, kept, d.hasNewer = t.Row, append(kept, each), d.hasNewer || t.Result == counting.Applied
 	}
 	if d.rows = kept; len(kept) == 0 {
 		return nil
@@ -190,7 +189,7 @@ func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *cod
 }
 
 // arrange chooses the order of a delivery's events. row and at are those after the import.
-func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, now time.Time) {
+func (p *plan) arrange(d *delivery, row *codecs.Row, at counting.StreamTime, now time.Time) {
 	s, r := p.settings, &p.report
 	st := s.RowState(row, at)
 	old := func(each corrections.Row) bool { return p.abandonedBy(&each, at) }
@@ -201,7 +200,7 @@ func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, n
 		d.rows = needed
 	}
 	// Newest first avoids that, but if the delivery were evicted meanwhile, its older events would revive it.
-	later := processors.StreamTime{Clock: max(at.Clock, now.UnixNano()) + int64(min(time.Hour, s.Lateness/10)), LastRecord: now.UnixNano()}
+	later := counting.StreamTime{Clock: max(at.Clock, now.UnixNano()) + int64(min(time.Hour, s.Lateness/10)), LastRecord: now.UnixNano()}
 	d.retained = !s.RowState(row, later).Forgotten
 	d.newestFirst = d.retained && old(d.rows[0])
 	p.count(d, st)
@@ -209,12 +208,12 @@ func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, n
 
 // abandonedBy reports whether the delivery of an event would be abandoned before the next one arrives, with
 // a summary that says so.
-func (p *plan) abandonedBy(row *corrections.Row, at processors.StreamTime) bool {
+func (p *plan) abandonedBy(row *corrections.Row, at counting.StreamTime) bool {
 	return p.settings.AbandonsAt(max(row.OccurredAt, row.Event().StartsAt)) < at.Clock
 }
 
 // count adds a delivery whose rows are published to the report. st is its state after the import.
-func (p *plan) count(d *delivery, st processors.RowState) {
+func (p *plan) count(d *delivery, st counting.RowState) {
 	r := &p.report
 	r.Published += len(d.rows)
 	switch {

@@ -12,17 +12,19 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
+	"deliverystat/processors/records"
 )
 
 var now = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
-func apply(table *processors.Replay, s *processors.Settings, r *corrections.Record, timestamp int64) {
+func apply(table *processors.Replay, s *counting.Settings, r *corrections.Record, timestamp int64) {
 	record := &codecs.Record{Timestamp: timestamp}
 	if r.AcceptLate {
 		record.Headers = func() []codecs.Header {
-			return []codecs.Header{{Key: processors.HeaderAcceptLate, Value: []byte("true")}}
+			return []codecs.Header{{Key: records.HeaderAcceptLate, Value: []byte("true")}}
 		}
 	}
 	r.Hash = s.Lifecycle.HashEvent(&r.Event)
@@ -30,7 +32,7 @@ func apply(table *processors.Replay, s *processors.Settings, r *corrections.Reco
 }
 
 // importRows publishes at most limit records, and returns the report.
-func importRows(table *processors.Replay, s *processors.Settings, rows []corrections.Row, acceptLate bool, limit int) *Report {
+func importRows(table *processors.Replay, s *counting.Settings, rows []corrections.Row, acceptLate bool, limit int) *Report {
 	p := newPlan(s, &corrections.File{Rows: slices.Clone(rows)})
 	for id, row := range table.Rows() {
 		p.visit(id, 0, row)
@@ -51,7 +53,7 @@ func importRows(table *processors.Replay, s *processors.Settings, rows []correct
 // The file has complete histories, of which the topic may have had any part, and then fell silent.
 func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		s := processors.DefaultSettings().Under(rapid.SampledFrom([]codecs.Rules{codecs.Rules3, codecs.Rules4}).Draw(t, "semantics"))
+		s := counting.DefaultSettings().Under(rapid.SampledFrom([]codecs.Rules{codecs.Rules3, codecs.Rules4}).Draw(t, "semantics"))
 		s.RememberEndings = time.Duration(rapid.IntRange(0, 400).Draw(t, "hours of endings")) * time.Hour
 		var events []codecs.Event
 		latest := map[string]codecs.Event{}
@@ -103,7 +105,7 @@ func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 	})
 }
 
-func rowsOf(s *processors.Settings, lines ...string) (rows []corrections.Row) {
+func rowsOf(s *counting.Settings, lines ...string) (rows []corrections.Row) {
 	for _, line := range lines {
 		var e codecs.Event
 		var status string
@@ -120,7 +122,7 @@ func rowsOf(s *processors.Settings, lines ...string) (rows []corrections.Row) {
 func TestAnImportCountsAReusedID(t *testing.T) {
 	profile, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
 	require.NoError(t, err)
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Lifecycle = profile.Lifecycle()
 	table := processors.NewReplay(s)
 	for _, row := range rowsOf(s, "a DELIVERED 20", "b CREATED 0") {

@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // Report accounts for every row: Rows = Published + Redundant + BeyondReach + late + Removed + Ignored + Invalid.
@@ -28,7 +28,7 @@ type Report struct {
 	notes     []string
 	warning   string
 
-	settings        *processors.Settings
+	settings        *counting.Settings
 	dryRun, running bool
 }
 

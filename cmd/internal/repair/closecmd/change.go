@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // named is the state of a delivery that the user has named.
@@ -25,7 +25,7 @@ type change struct {
 	result string // such as "closed as CANCELLED"
 	// judge reports whether a delivery has the result, or why it cannot get it. If both are "", it needs its record.
 	judge  func(d *named) (already, obstacle string)
-	record func(id string, d *named, at processors.StreamTime) *corrections.Record
+	record func(id string, d *named, at counting.StreamTime) *corrections.Record
 }
 
 // closeDeliveries closes live and abandoned deliveries by hand, waits until that is counted, and prints the
@@ -45,7 +45,7 @@ func closeDeliveries(ctx context.Context, t *corrections.Table, ids []string, st
 			}
 			return "", ""
 		},
-		record: func(id string, d *named, at processors.StreamTime) *corrections.Record {
+		record: func(id string, d *named, at counting.StreamTime) *corrections.Record {
 			return corrections.Closing(t.Settings, at, id, &d.latest, status, mark)
 		},
 	})
@@ -64,7 +64,7 @@ func removeDeliveries(ctx context.Context, t *corrections.Table, ids []string, m
 			}
 			return "", ""
 		},
-		record: func(id string, d *named, at processors.StreamTime) *corrections.Record {
+		record: func(id string, d *named, at counting.StreamTime) *corrections.Record {
 			return corrections.Removal(t.Settings, at, id, &d.latest, d.closedAt, *mark)
 		},
 	})
@@ -154,7 +154,7 @@ func find(ctx context.Context, t *corrections.Table, ids []string) (map[string]*
 			return
 		}
 		if deliveries[id] = nil; row != nil {
-			d := &named{row.Winner, row.Winner.Status, t.Settings.ClosedAt(row), t.Settings.RowState(row, processors.NewStreamTime()).Removed}
+			d := &named{row.Winner, row.Winner.Status, t.Settings.ClosedAt(row), t.Settings.RowState(row, counting.NewStreamTime()).Removed}
 			if t.Settings.RowState(row, times[partition]).Status == t.Settings.Lifecycle.Abandoned() {
 				d.status = t.Settings.Lifecycle.Abandoned()
 			}

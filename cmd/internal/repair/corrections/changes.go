@@ -10,10 +10,11 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // Arrivals has, by delivery ID, the earliest event time among the events that reached Kafka after some time.
@@ -148,7 +149,7 @@ func (l *logTails) read(ctx context.Context, at topicPartition, visit func(*kafk
 func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKey map[string]string, found Arrivals) error {
 	return l.read(ctx, input, func(r *kafka.Record) error {
 		id, wanted := idsByKey[string(r.Key)]
-		if !wanted || replacement.Is(r.Value) || table.Header(r, HeaderCorrection) != nil || table.Header(r, processors.HeaderReread) != nil {
+		if !wanted || replacement.Is(r.Value) || table.Header(r, HeaderCorrection) != nil || table.Header(r, records.HeaderReread) != nil {
 			return nil
 		}
 		recent, err := l.hasOriginal(ctx, r)
@@ -161,7 +162,7 @@ func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKe
 
 // eventTime returns the event time of a record of the input, or codecs.None, which precedes every event.
 func (l *logTails) eventTime(r *kafka.Record) int64 {
-	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: processors.RecordTime(r.Timestamp)}
+	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: counting.RecordTime(r.Timestamp)}
 	for _, decoder := range l.decoders {
 		if d := decode(decoder.AnyKey(), record); d.Outcome == codecs.IsEvent {
 			return d.Event.OccurredAt
@@ -173,9 +174,9 @@ func (l *logTails) eventTime(r *kafka.Record) int64 {
 // hasOriginal reports whether a record of the input was also in the tail of its source, if it has one. A backlog is republished
 // long after it has reached Kafka.
 func (l *logTails) hasOriginal(ctx context.Context, r *kafka.Record) (bool, error) {
-	source := table.Header(r, processors.HeaderSourceTopic)
-	partition, partitionErr := strconv.ParseInt(string(table.Header(r, processors.HeaderSourcePartition)), 10, 32)
-	offset, offsetErr := strconv.ParseInt(string(table.Header(r, processors.HeaderSourceOffset)), 10, 64)
+	source := table.Header(r, records.HeaderSourceTopic)
+	partition, partitionErr := strconv.ParseInt(string(table.Header(r, records.HeaderSourcePartition)), 10, 32)
+	offset, offsetErr := strconv.ParseInt(string(table.Header(r, records.HeaderSourceOffset)), 10, 64)
 	if source == nil || partitionErr != nil || offsetErr != nil {
 		return true, nil //nolint:nilerr // a producer has written the record itself
 	}

@@ -11,17 +11,16 @@ import (
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
 // Closing returns the event that closes a delivery in a partition whose stream time is at. It is
 // dated at that time, and only the mark has the wall clock: while the feed is behind, a later event
 // would abandon and evict other deliveries, and make the feed's backlog late.
-func Closing(s *processors.Settings, at processors.StreamTime, id string, latest *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
+func Closing(s *counting.Settings, at counting.StreamTime, id string, latest *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
 	e := codecs.Event{
 		DeliveryID: id, Status: status, OccurredAt: min(mark.AsOf.UnixNano(), at.Clock), Correction: mark,
-		Sequenced: s.OrderBy == processors.BySequence,
+		Sequenced: s.OrderBy == counting.BySequence,
 	}
 	// A terminal status can follow any live one, and every status itself. The latest event is not after the stream
 	// time, so this passes it only by a nanosecond, to break a tie.
@@ -34,13 +33,13 @@ func Closing(s *processors.Settings, at processors.StreamTime, id string, latest
 type Closer struct {
 	Config   kafka.ClientConfig
 	Topic    string
-	Settings *processors.Settings
+	Settings *counting.Settings
 	Logger   *slog.Logger
 }
 
 // Close publishes the event that closes a delivery whose row is in the given partition, which has
 // the stream time at, and returns the position that reflects it. A missing ACL is an *access.MissingError.
-func (c *Closer) Close(ctx context.Context, id string, partition int32, at processors.StreamTime, latest *codecs.OrderKey,
+func (c *Closer) Close(ctx context.Context, id string, partition int32, at counting.StreamTime, latest *codecs.OrderKey,
 	status codecs.Status, mark *codecs.Correction,
 ) (codecs.Position, error) {
 	cluster, err := brokers.Connect(ctx, c.Config, c.Logger)
@@ -82,7 +81,7 @@ func (t *Table) CheckRemovable() error {
 // Removal returns the event that removes a delivery from a partition whose stream time is at. It is dated like a
 // closing by hand, so every event up to then leaves the delivery removed, even one that is read for the first time.
 // closedAt is kept for its return, if the delivery is closed.
-func Removal(s *processors.Settings, at processors.StreamTime, id string, latest *codecs.OrderKey, closedAt int64, mark codecs.Correction) *Record {
+func Removal(s *counting.Settings, at counting.StreamTime, id string, latest *codecs.OrderKey, closedAt int64, mark codecs.Correction) *Record {
 	mark.Kind = codecs.CorrectionRemove
 	if s.Lifecycle.Terminal(latest.Status) {
 		mark.ClosedAt = time.Unix(0, closedAt)

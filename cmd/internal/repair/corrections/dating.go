@@ -4,15 +4,15 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // Supersede moves e just far enough in the event order to follow latest, so that every real event
 // that is newer than both still wins; dated to the present, e would beat a real event in flight.
 // It reports false if no event of that status can follow latest.
-func Supersede(s *processors.Settings, e *codecs.Event, latest *codecs.OrderKey) bool {
+func Supersede(s *counting.Settings, e *codecs.Event, latest *codecs.OrderKey) bool {
 	follows := func() bool {
-		key := processors.KeyOf(e)
+		key := counting.KeyOf(e)
 		key.EventID, key.Hash = latest.EventID, latest.Hash // a tie must not be left to these
 		return s.Compare(&key, latest) > 0
 	}
@@ -31,12 +31,12 @@ func Supersede(s *processors.Settings, e *codecs.Event, latest *codecs.OrderKey)
 
 // RecordTime returns the record timestamp for a correction with that event time which must not
 // affect other deliveries of its partition. That is now, unless now would end the period in which
-// the partition evicts nothing (see [processors.Settings.CanForget]). Then it is the end of that
+// the partition evicts nothing (see [counting.Settings.CanForget]). Then it is the end of that
 // period, and no earlier, because brokers limit and expire records by their timestamps.
 //
 // If the topic has message.timestamp.type=LogAppendTime, the broker replaces this timestamp. Eviction then starts as it
 // would with the next real event.
-func RecordTime(s *processors.Settings, at processors.StreamTime, occurredAt int64, now time.Time) time.Time {
+func RecordTime(s *counting.Settings, at counting.StreamTime, occurredAt int64, now time.Time) time.Time {
 	after := at
 	after.LastRecord = max(at.LastRecord, now.UnixNano())
 	if s.CanForget(at) || !s.CanForget(after) {

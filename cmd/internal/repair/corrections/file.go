@@ -12,7 +12,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // MaxRows is the maximum number of rows of a file, which is held in memory.
@@ -67,7 +67,7 @@ func CheckZone(zone string) error {
 }
 
 // ReadFile reads and validates all rows. progress and budget may be nil.
-func ReadFile(ctx context.Context, from *samples.Reader, format Format, s *processors.Settings, progress *terminal.Progress, budget *memory.Budget) (*File, error) {
+func ReadFile(ctx context.Context, from *samples.Reader, format Format, s *counting.Settings, progress *terminal.Progress, budget *memory.Budget) (*File, error) {
 	reader, err := newRowReader(format, s)
 	if err != nil {
 		return nil, err

@@ -14,13 +14,13 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 func read(t testing.TB, text, zone string) *corrections.File {
 	t.Helper()
 	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
-	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: profile, Zone: zone}, processors.DefaultSettings(), nil, nil)
+	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: profile, Zone: zone}, counting.DefaultSettings(), nil, nil)
 	require.NoError(t, err)
 	return file
 }
@@ -75,7 +75,7 @@ func TestAMissingColumnIsMappedWithTheProfileOfTheFile(t *testing.T) {
 	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: geaendert_am}"))
 	require.NoError(t, err)
 	from := samples.NewReader(strings.NewReader("delivery_id,status,geaendert_am" + rows))
-	file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, processors.DefaultSettings(), nil, nil)
+	file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, counting.DefaultSettings(), nil, nil)
 	require.NoError(t, err)
 	require.Len(t, file.Rows, 1)
 }
@@ -117,7 +117,7 @@ func TestAnExportNeedsNoFieldOfTheProfilesFilter(t *testing.T) {
 {"delivery_id":"ping","lat":37.5}
 {"kind":"changed","s":{"id":"event","state":"CREATED","at":"2025-11-30T10:05:00Z"}}
 `
-	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(rows)), corrections.Format{Profile: profile}, processors.DefaultSettings(), nil, nil)
+	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(rows)), corrections.Format{Profile: profile}, counting.DefaultSettings(), nil, nil)
 
 	require.NoError(t, err)
 	require.Len(t, file.Rows, 2)
@@ -148,7 +148,7 @@ func TestTheZoneAndDatesOfTheProfileApplyToItsExports(t *testing.T) {
 		for zone, want := range map[string]string{"": "2025-03-02T01:05:00Z", "UTC": "2025-03-02T10:05:00Z"} {
 			from := samples.NewReader(strings.NewReader("delivery_id,status,updated_at\nD,CREATED,02/03/2025 10:05:00\n"))
 
-			file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile, Zone: zone}, processors.DefaultSettings(), nil, nil)
+			file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile, Zone: zone}, counting.DefaultSettings(), nil, nil)
 
 			require.NoError(t, err)
 			require.Empty(t, file.Invalid.String())
@@ -171,7 +171,7 @@ func TestAFileBeyondTheMemoryLimitIsRefused(t *testing.T) {
 	text := "delivery_id,status,updated_at\n" + strings.Repeat("D,CREATED,2025-11-30T10:05:00Z\n", 20_000)
 
 	_, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: profile},
-		processors.DefaultSettings(), nil, &memory.Budget{Limit: 1 << 20})
+		counting.DefaultSettings(), nil, &memory.Budget{Limit: 1 << 20})
 
 	require.ErrorAs(t, err, new(*memory.ExceededError))
 }
@@ -187,12 +187,12 @@ func TestTheScheduleOfAnExport(t *testing.T) {
 		"D-2,CREATED,2025-11-30T01:00:00Z,,NULL\nD-3,CREATED,2025-11-30T01:00:00Z,soon,\n"
 	mapped, err := codecs.ParseProfile([]byte("name: mine\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, promised_by: due}"))
 	require.NoError(t, err)
-	readWith := func(s *processors.Settings) *corrections.File {
+	readWith := func(s *counting.Settings) *corrections.File {
 		file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: mapped, Zone: "Asia/Seoul"}, s, nil, nil)
 		require.NoError(t, err)
 		return file
 	}
-	for _, file := range []*corrections.File{read(t, text, "Asia/Seoul"), readWith(processors.DefaultSettings())} {
+	for _, file := range []*corrections.File{read(t, text, "Asia/Seoul"), readWith(counting.DefaultSettings())} {
 		require.Len(t, file.Rows, 3)
 		e := file.Rows[0].Event()
 		require.Equal(t, "2025-12-01T14:59:59.999Z 2025-12-01T00:00:00Z", corrections.Instant(e.PromisedBy)+" "+corrections.Instant(e.StartsAt))
@@ -200,7 +200,7 @@ func TestTheScheduleOfAnExport(t *testing.T) {
 		require.Equal(t, []string{`promised_by or starts_at was ignored in 1 row, such as line 4: promised_by "soon" is not a timestamp`}, file.Notes[1:])
 	}
 
-	older := readWith(processors.DefaultSettings().Under(codecs.Rules3))
+	older := readWith(counting.DefaultSettings().Under(codecs.Rules3))
 	require.Zero(t, older.Rows[0].Event().PromisedBy)
 	require.Contains(t, older.Notes[2], "need semantics version 4")
 }
@@ -215,7 +215,7 @@ func TestANativeAttributeColumnIsReadUnlessTheFileHasTheProfilesField(t *testing
 	} {
 		from := samples.NewReader(strings.NewReader("delivery_id,status,updated_at," + columns))
 
-		file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, processors.DefaultSettings(), nil, nil)
+		file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, counting.DefaultSettings(), nil, nil)
 
 		require.NoError(t, err)
 		var got []string

@@ -14,7 +14,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // FileFlags are the argument and the flags that describe a file of rows.
@@ -47,7 +47,7 @@ func (o *FileFlags) Overrides() (all Overrides) {
 }
 
 // ReadFile returns all rows of the file, and prints the invalid ones. imports is Format.Import.
-func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, format *config.Format, imports bool, s *processors.Settings, d *Deployment) (*File, error) {
+func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, format *config.Format, imports bool, s *counting.Settings, d *Deployment) (*File, error) {
 	columns, err := format.ProfileNamed(o.FileProfile)
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)

@@ -11,7 +11,7 @@ import (
 	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // Flags are the flags of import, reconcile, close and remove.
@@ -43,7 +43,7 @@ func (o *Flags) Mark(kind, defaultReason string) *codecs.Correction {
 }
 
 // WithTable calls f with the deployment's table. initial are the settings of a deployment that has never run.
-func (o *Flags) WithTable(ctx context.Context, p *command.Process, name string, initial *processors.Settings, f func(context.Context, *Table) error) error {
+func (o *Flags) WithTable(ctx context.Context, p *command.Process, name string, initial *counting.Settings, f func(context.Context, *Table) error) error {
 	return o.RunLong(ctx, p, name, func(ctx context.Context) error {
 		table, err := o.OpenTable(ctx, p, name, initial)
 		if err != nil {
@@ -76,7 +76,7 @@ func memoryRemedy(name string) string {
 
 // OpenTable connects, and opens the table as [Flags.WithTable] does. It must be called within [Flags.RunLong].
 func (o *Flags) OpenTable(
-	ctx context.Context, p *command.Process, name string, initial *processors.Settings,
+	ctx context.Context, p *command.Process, name string, initial *counting.Settings,
 ) (*Table, error) {
 	cluster, err := p.Connect(ctx, name, &o.Kafka, o.Hasher())
 	if err != nil {

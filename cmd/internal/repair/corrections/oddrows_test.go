@@ -9,7 +9,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // readOddExport reads an export with the native names or those of a profile. $T stands for a valid time.
@@ -18,7 +18,7 @@ func readOddExport(t *testing.T, text string) (*corrections.File, error) {
 	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: state, occurred_at: ts}"))
 	require.NoError(t, err)
 	from := samples.NewReader(strings.NewReader(strings.ReplaceAll(text, "$T", "2025-11-30T10:05:00Z")))
-	return corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, processors.DefaultSettings(), nil, nil)
+	return corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, counting.DefaultSettings(), nil, nil)
 }
 
 func TestWhichRowsWithoutATimeLeaveAnExportValid(t *testing.T) {

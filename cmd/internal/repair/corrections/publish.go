@@ -13,9 +13,9 @@ import (
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/syncproducer"
-	"deliverystat/processors"
 	"deliverystat/processors/access"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // HeaderCorrection has the kind of a correction, so that other consumers of the input can skip it.
@@ -99,7 +99,7 @@ func (in *input) message(r *Record) *sarama.ProducerMessage {
 		Headers: []sarama.RecordHeader{{Key: []byte(HeaderCorrection), Value: []byte(r.Correction.Kind)}},
 	}
 	if r.AcceptLate {
-		m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(processors.HeaderAcceptLate), Value: []byte("true")})
+		m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(records.HeaderAcceptLate), Value: []byte("true")})
 	}
 	return m
 }

@@ -16,14 +16,13 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/novalue"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors"
 )
 
 // rowReader decodes the records of a file with the profile, or else by the native field names, which an
 // export often has whatever the topic looks like.
 type rowReader struct {
 	*File
-	settings                 *processors.Settings
+	settings                 *counting.Settings
 	format                   Format
 	own, strict, native, utc *codecs.Decoder
 	anyStatus                *codecs.Decoder // strict without its filters on the status; nil if there are none
@@ -58,7 +57,7 @@ type rowReader struct {
 	full [][]Row
 }
 
-func newRowReader(format Format, s *processors.Settings) (*rowReader, error) {
+func newRowReader(format Format, s *counting.Settings) (*rowReader, error) {
 	var errs []error
 	decoder := func(p *codecs.Profile, zone string) *codecs.Decoder {
 		var d *codecs.Decoder
@@ -301,7 +300,7 @@ func (f *rowReader) validate(r *samples.Record, value []byte, d *codecs.Decoded)
 	verdict := f.settings.ValidateEvent(d, time.Now().UnixNano(), false)
 	f.noteTimeless(r, value, verdict.Reason)
 	switch {
-	case verdict.Result == processors.Ignored, f.isCleanup(d.Event.Correction):
+	case verdict.Result == counting.Ignored, f.isCleanup(d.Event.Correction):
 		f.Ignored++
 	case verdict.Reason == codecs.Future:
 		f.Future++

@@ -9,7 +9,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // datesClosing reports whether the time of the only row of a file counts as that of its status. $T stands for that time.
@@ -21,7 +21,7 @@ func datesClosing(t *testing.T, format corrections.Format, timePaths, text strin
 		require.NoError(t, err)
 	}
 	from := samples.NewReader(strings.NewReader(strings.ReplaceAll(text, "$T", "2025-11-30T10:05:00Z")))
-	file, err := corrections.ReadFile(t.Context(), from, format, processors.DefaultSettings(), nil, nil)
+	file, err := corrections.ReadFile(t.Context(), from, format, counting.DefaultSettings(), nil, nil)
 	require.NoError(t, err)
 	require.Len(t, file.Rows, 1, file.Invalid.String())
 	return !file.Rows[0].Updated

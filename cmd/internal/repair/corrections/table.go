@@ -51,14 +51,13 @@ type Visitor func(id string, partition int32, row *codecs.Row)
 type Table struct {
 	Deployment
 	// Settings are those that the table was written with, in the oldest semantics version of its partitions.
-	Settings *processors.Settings
+	Settings *counting.Settings
 	// New is true if the service has never run.
 	New bool
 	// Notes describe what could not be checked.
 	Notes []string
 
-	rules       *counting.Settings // the same as Settings; nil if the service has never run
-	recorded    []codecs.Setting   // as the checkpoint row of those settings has them
+	recorded    []codecs.Setting // as the checkpoint row of those settings has them
 	input       input
 	topicID     string             // of the input
 	checkpoints []*codecs.Progress // the last one of each partition; nil if there is none
@@ -79,7 +78,7 @@ type stray struct {
 
 // Open reads the settings of the table. initial are used if the service has never run; if they
 // are nil, that is an error.
-func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Table, error) {
+func Open(ctx context.Context, d Deployment, initial *counting.Settings) (*Table, error) {
 	if err := d.audit().CheckPartitions(ctx); err != nil {
 		return nil, err
 	}
@@ -99,16 +98,13 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 		}
 		settings, err := d.Profiles.ParseSettings(c.Settings)
 		if entries, _ := c.NumberedSettings(); err != nil && d.AnyProfile && len(entries) > 0 { // older releases have recorded none
-			settings, _, err = processors.SettingsOf(&entries[len(entries)-1])
+			settings, _, err = counting.SettingsOf(&entries[len(entries)-1])
 		}
 		if err != nil {
 			return nil, exit.With(exit.Usage, err)
 		}
 		if t.New || settings.Rules < t.Settings.Rules {
 			t.Settings, t.recorded, t.New = settings, c.Settings, false
-			if t.rules, err = table.Settings(c, settings.Lifecycle); err != nil {
-				return nil, exit.With(exit.Usage, err)
-			}
 		}
 	}
 	if t.Settings == nil {
@@ -128,16 +124,12 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 	return t, err
 }
 
-// Rules returns [Table.Settings] in the type of package counting, or nil if the service has never run.
-func (t *Table) Rules() *counting.Settings { return t.rules }
-
 // TryProfile makes the table be read with another decoder and its lifecycle, for a dry run.
 func (t *Table) TryProfile(d *codecs.Decoder) {
-	settings, rules := *t.Settings, *t.rules
-	settings.Lifecycle, rules.Lifecycle = d.Lifecycle(), d.Lifecycle()
+	settings := *t.Settings
+	settings.Lifecycle = d.Lifecycle()
 	settings.SetDecoder(d)
-	rules.SetDecoder(d)
-	t.Settings, t.rules = &settings, &rules
+	t.Settings = &settings
 }
 
 // Advance reads each partition up to its last checkpoint row, so that the visitor has seen the
@@ -203,7 +195,7 @@ func (t *Table) readRow(r *kafka.Record, buffer *codecs.RowBuffer) (*codecs.Row,
 	if checkpoint == nil || !slices.Equal(checkpoint.Settings, t.recorded) { // other settings evict at other times
 		return row, nil
 	}
-	known, err := table.Known(t.rules, checkpoint, string(r.Key), row)
+	known, err := table.Known(t.Settings, checkpoint, string(r.Key), row)
 	if !known {
 		return nil, err
 	}
@@ -238,8 +230,8 @@ func (t *Table) Position() codecs.Position {
 func (t *Table) StreamTimes() StreamTimes {
 	times := make(StreamTimes, len(t.checkpoints))
 	for p, c := range t.checkpoints {
-		if times[p] = processors.NewStreamTime(); c != nil {
-			times[p] = processors.StreamTimeOf(c)
+		if times[p] = counting.NewStreamTime(); c != nil {
+			times[p] = counting.StreamTimeOf(c)
 		}
 	}
 	return times
@@ -249,7 +241,7 @@ func (t *Table) StreamTimes() StreamTimes {
 func (t *Table) PartitionOf(id string) int32 { return t.input.partitionOf(id) }
 
 // StreamTimes has the stream time of each partition.
-type StreamTimes []processors.StreamTime
+type StreamTimes []counting.StreamTime
 
 // Newest returns the newest event time and the newest eviction watermark of all partitions.
 func (all StreamTimes) Newest() (eventTime, watermark int64) {

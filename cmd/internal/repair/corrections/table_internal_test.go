@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/table"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -28,7 +28,7 @@ func TestARowThatTheProcessorHasForgottenIsReadAsItsTombstone(t *testing.T) {
 		"abandoned and evicted":    {"PICKED_UP", 40, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := processors.DefaultSettings()
+			s := counting.DefaultSettings()
 			replay := processors.NewReplay(s)
 			apply := func(id, status string, at int64) {
 				e := codecs.Event{DeliveryID: id, OccurredAt: at}
@@ -43,9 +43,7 @@ func TestARowThatTheProcessorHasForgottenIsReadAsItsTombstone(t *testing.T) {
 				Settings: s.Values(), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 				Endings: codecs.Endings{Generation: 1, Reach: at.Reach},
 			}
-			rules, err := table.Settings(checkpoint, s.Lifecycle)
-			require.NoError(t, err)
-			reader := &Table{Settings: s, rules: rules, recorded: checkpoint.Settings, checkpoints: []*codecs.Progress{checkpoint}}
+			reader := &Table{Settings: s, recorded: checkpoint.Settings, checkpoints: []*codecs.Progress{checkpoint}}
 
 			row, err := reader.readRow(stored, &codecs.RowBuffer{})
 

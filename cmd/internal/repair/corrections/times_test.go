@@ -10,7 +10,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // readUnder reads a file as reconcile or import does. mapping is the profile's section event.
@@ -19,7 +19,7 @@ func readUnder(t *testing.T, mapping, text string, imports bool) *corrections.Fi
 	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {" + mapping + "}"))
 	require.NoError(t, err)
 	format := corrections.Format{Profile: profile, Import: imports}
-	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), format, processors.DefaultSettings(), nil, nil)
+	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), format, counting.DefaultSettings(), nil, nil)
 	require.NoError(t, err)
 	require.Empty(t, file.Invalid.String())
 	return file

@@ -14,9 +14,10 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // Letter is one dead letter. Its JSON is what list prints and replay reads.
@@ -111,31 +112,31 @@ func FromRecord(m *kafka.Record) *Letter {
 		value := string(h.Value)
 		number, _ := strconv.ParseInt(value, 10, 64) // the processors wrote a number, or it is 0
 		switch name := string(h.Key); name {
-		case processors.HeaderTopic:
+		case records.HeaderTopic:
 			l.Source.Topic = value
-		case processors.HeaderPartition:
+		case records.HeaderPartition:
 			l.Source.Partition = int32(number)
-		case processors.HeaderOffset:
+		case records.HeaderOffset:
 			l.Source.Offset = number
-		case processors.HeaderTimestamp:
+		case records.HeaderTimestamp:
 			l.Source.Time = time.UnixMilli(number).UTC()
-		case processors.HeaderReason:
+		case records.HeaderReason:
 			l.Reason = codecs.Reason(value)
-		case processors.HeaderMessage:
+		case records.HeaderMessage:
 			l.Detail = value
-		case processors.HeaderValueLength:
+		case records.HeaderValueLength:
 			length = value
-		case processors.HeaderValueHash:
+		case records.HeaderValueHash:
 			sum = value
-		case processors.HeaderKeyLength:
+		case records.HeaderKeyLength:
 			missing = append(missing, fmt.Sprintf("the key had %s bytes, truncated to %d", value, len(m.Key)))
-		case processors.HeaderHeadersDropped:
+		case records.HeaderHeadersDropped:
 			missing = append(missing, "its headers were dropped")
 		case ledger.Header:
 			l.Rejection = value
-		case processors.HeaderReread:
+		case records.HeaderReread:
 			l.Reread = value
-		case processors.HeaderAcceptLate: // applied only to the previous replay
+		case records.HeaderAcceptLate: // applied only to the previous replay
 		default:
 			l.Headers = append(l.Headers, Header{name, h.Value})
 		}
@@ -149,7 +150,7 @@ func FromRecord(m *kafka.Record) *Letter {
 
 // Record returns the record that was rejected.
 func (l *Letter) Record() *codecs.Record {
-	return &codecs.Record{Key: string(l.Key), Value: l.Value, Topic: l.Source.Topic, Timestamp: processors.RecordTime(l.Source.Time), Headers: func() []codecs.Header {
+	return &codecs.Record{Key: string(l.Key), Value: l.Value, Topic: l.Source.Topic, Timestamp: counting.RecordTime(l.Source.Time), Headers: func() []codecs.Header {
 		headers := make([]codecs.Header, 0, len(l.Headers))
 		for _, h := range l.Headers {
 			headers = append(headers, codecs.Header{Key: h.Key, Value: h.Value})
@@ -165,7 +166,7 @@ func (l *Letter) message(topic string, acceptLate bool) *sarama.ProducerMessage 
 		m.Value = sarama.ByteEncoder(l.Value)
 	}
 	for _, h := range l.Headers {
-		if h.Key != processors.HeaderAcceptLate {
+		if h.Key != records.HeaderAcceptLate {
 			m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(h.Key), Value: h.Value})
 		}
 	}
@@ -173,7 +174,7 @@ func (l *Letter) message(topic string, acceptLate bool) *sarama.ProducerMessage 
 		m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(ledger.Header), Value: []byte(l.Rejection)})
 	}
 	if acceptLate {
-		m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(processors.HeaderAcceptLate), Value: []byte("true")})
+		m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(records.HeaderAcceptLate), Value: []byte("true")})
 	}
 	return m
 }

@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
@@ -35,7 +36,7 @@ type shop struct {
 }
 
 func drawShop(t *rapid.T) *shop {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, 0, time.Minute}).Draw(t, "skew")
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)

@@ -4,7 +4,6 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 )
 
 // The likely causes of a difference.
@@ -34,7 +33,7 @@ func isUncorrectable(cause string) bool {
 }
 
 // cause returns the likely cause of a difference, as far as the table shows.
-func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string {
+func (c *comparer) cause(d *delivery, v verdict, st counting.RowState) string {
 	closing := v == otherClosing || v == sameCounts
 	switch {
 	case (d.marked != nil || closing) && counting.Legacy(c.settings.Rules):

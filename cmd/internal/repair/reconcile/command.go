@@ -17,9 +17,9 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
@@ -180,7 +180,7 @@ func (c *Command) compare(
 	ctx context.Context, p *command.Process, table *corrections.Table, o *Options,
 ) (*Report, error) {
 	settings := *table.Settings
-	settings.OrderBy = processors.ByEventTime // an export needs no sequence
+	settings.OrderBy = counting.ByEventTime // an export needs no sequence
 	export, err := c.ReadFile(ctx, p, &c.Format, false, &settings, &table.Deployment)
 	if err != nil {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 )
 
 // verdict is the result of comparing one delivery in the export (a file from the user's database) with the same
@@ -87,12 +86,12 @@ func (c *comparer) known(at int64) bool { return c.retained(at) || c.reaches(at)
 
 // state returns the state of a delivery in the table. Forgotten is true if the delivery has neither a row nor an
 // ending.
-func (c *comparer) state(stored *tableRow) processors.RowState {
+func (c *comparer) state(stored *tableRow) counting.RowState {
 	if !stored.present {
-		return processors.RowState{Forgotten: true}
+		return counting.RowState{Forgotten: true}
 	}
 	if stored.removed || !counting.Legacy(c.settings.Rules) && c.settings.Lifecycle.Terminal(stored.status) {
-		return processors.RowState{Status: stored.status, Closed: true, ClosedAt: stored.closedAt, Removed: stored.removed}
+		return counting.RowState{Status: stored.status, Closed: true, ClosedAt: stored.closedAt, Removed: stored.removed}
 	}
 	row := codecs.Row{Winner: stored.key(), Timeline: []codecs.StatusTimes{{Status: stored.status, First: stored.newest, Last: stored.newest}}}
 	if start := stored.schedule[startsAt]; start != 0 {
@@ -106,7 +105,7 @@ func (c *comparer) state(stored *tableRow) processors.RowState {
 
 // difference compares both sides of a delivery. Unlike compare, difference does not ask whether the table has changed
 // after the export.
-func (c *comparer) difference(d *delivery, st processors.RowState) verdict {
+func (c *comparer) difference(d *delivery, st counting.RowState) verdict {
 	lifecycle, e := c.settings.Lifecycle, d.export
 	switch {
 	case e == nil:
@@ -143,7 +142,7 @@ func (c *comparer) difference(d *delivery, st processors.RowState) verdict {
 //
 // A closed delivery is no difference if a change stream has already reported the delete of the database row. That also
 // holds for a soft delete, which the export shows as a row marked as removed: deleting a closed row is only a cleanup.
-func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
+func (c *comparer) absence(d *delivery, st counting.RowState) verdict {
 	switch {
 	case st.Forgotten, st.Removed, c.partial && d.marked == nil:
 		return notCompared
@@ -159,7 +158,7 @@ func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
 	return closedOnlyHere
 }
 
-func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
+func (c *comparer) compare(d *delivery) (verdict, counting.RowState) {
 	st := c.state(&d.tableRow)
 	difference := c.difference(d, st)
 	if !difference.correctable() || st.Forgotten {
@@ -190,7 +189,7 @@ func (c *comparer) onlyRepeated(d *delivery, difference verdict) bool {
 //
 // Example: an export as of 03:00:00 has ASSIGNED at 02:00, and --in-flight is 10s. PICKED_UP at 03:00:05 in the table
 // gives moved. PICKED_UP at 02:59:55 gives tooRecent, if the table has any event after 03:00:00.
-func (c *comparer) laterChange(d *delivery, st processors.RowState) verdict {
+func (c *comparer) laterChange(d *delivery, st counting.RowState) verdict {
 	// For a deleted database row, the time of the delete decides. The time of the table's latest event may be too
 	// early, because a final status hides later changes.
 	removedByDelete := d.deleted && st.Removed && !c.missedClosing(d)
@@ -258,7 +257,7 @@ func (c *comparer) order(d *delivery) int {
 	}
 	ahead := d.occurredAt - d.export.OccurredAt
 	hasSequences := d.export.Sequenced && (d.sequenced || !d.ended) // an ending may have lost its sequence
-	if c.settings.OrderBy == processors.BySequence && hasSequences && d.sequence != d.export.Sequence {
+	if c.settings.OrderBy == counting.BySequence && hasSequences && d.sequence != d.export.Sequence {
 		return cmp.Compare(d.sequence, d.export.Sequence)
 	}
 	switch {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 func TestEachDifferenceHasItsCauseAndItsCorrection(t *testing.T) {
@@ -268,7 +268,7 @@ func TestACorrectedStepEndsTheSilenceOfADelivery(t *testing.T) {
 	table.apply()
 
 	row := table.partitions[partitionOf("a")].Row("a")
-	require.Equal(t, exampleTime(t, "19:00").UnixNano(), processors.LastEventAt(row))
+	require.Equal(t, exampleTime(t, "19:00").UnixNano(), counting.LastEventAt(row))
 }
 
 func TestAReportSaysWhyRowsWereNotCompared(t *testing.T) {

@@ -8,7 +8,6 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 )
 
 // correct returns the events that remove a difference, in the order in which the events must be published. closeAs is
@@ -55,10 +54,10 @@ func removalMark(mark codecs.Correction) codecs.Correction {
 
 // replace returns the events that give a delivery its exported status. The last event has that status. replace
 // returns nil if the table's status is final and cannot be replaced.
-func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Correction) []codecs.Event {
+func (c *comparer) replace(d *delivery, st counting.RowState, mark *codecs.Correction) []codecs.Event {
 	e := c.exportedEvent(d)
 	e.Correction = mark
-	e.Sequenced = e.Sequenced || c.settings.OrderBy == processors.BySequence
+	e.Sequenced = e.Sequenced || c.settings.OrderBy == counting.BySequence
 	terminal, closedAt := c.settings.Lifecycle.Terminal(e.Status), c.closingTime(d)
 	stampedAtClosing := d.export.ClosedAt != 0 || d.status == e.Status || counting.Legacy(c.settings.Rules)
 	if terminal && stampedAtClosing {

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
@@ -18,13 +19,13 @@ import (
 // that is later than the row. Only the first one counts, and the others yield for as long as the delivery has ended.
 func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		s := processors.DefaultSettings()
-		s.OrderBy = rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order")
+		s := counting.DefaultSettings()
+		s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
 		s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, time.Minute}).Draw(t, "skew")
 		decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 		require.NoError(t, err)
 		w := &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}
-		sequenced := s.OrderBy == processors.BySequence || rapid.Bool().Draw(t, "events have a sequence")
+		sequenced := s.OrderBy == counting.BySequence || rapid.Bool().Draw(t, "events have a sequence")
 		event := func(name string, at int64) *codecs.Event {
 			status, _ := s.Lifecycle.Parse(name)
 			e := &codecs.Event{DeliveryID: "a", Status: status, OccurredAt: at, Sequenced: sequenced}

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
@@ -20,9 +21,9 @@ const day = int64(24 * time.Hour)
 // A delivery in Seoul ended days ago, and the export has it in any status, since any time.
 func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		s := processors.DefaultSettings()
+		s := counting.DefaultSettings()
 		s.Lifecycle, s.Dimensions = rapid.SampledFrom(processorstest.Lifecycles()).Draw(t, "lifecycle"), []codecs.Attribute{codecs.Region}
-		s.OrderBy = rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order")
+		s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
 		s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, time.Minute}).Draw(t, "skew")
 		decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 		require.NoError(t, err)
@@ -86,7 +87,7 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 }
 
 func TestClosedRowsAreComparedAsFarAsTheEndingsReach(t *testing.T) {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	delivered, _ := s.Lifecycle.Parse("DELIVERED")
 	for name, c := range map[string]struct {
 		version                codecs.Rules

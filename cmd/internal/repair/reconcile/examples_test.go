@@ -14,6 +14,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/text/duration"
 	"deliverystat/processors"
 )
@@ -89,7 +90,7 @@ func exampleIDs(word string) (ids []string) {
 type exampleTable struct {
 	example
 	t          *testing.T
-	settings   *processors.Settings
+	settings   *counting.Settings
 	decoder    *codecs.Decoder
 	partitions [2]*processors.Replay
 	asOf       time.Time
@@ -101,7 +102,7 @@ const otherTraffic = "traffic"
 // count sends the events of x through the decoder and the counting rules.
 func (x example) count(t *testing.T) *exampleTable {
 	t.Helper()
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	if x.profile != "" {
 		profile, err := codecs.ParseProfile([]byte("name: p\nextends: built-in\n" + x.profile))
 		require.NoError(t, err)

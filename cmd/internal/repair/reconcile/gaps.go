@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors"
 )
 
 // The names of the counts in the API field as_of.comparison.not_proved. That field can also name dimensions.
@@ -58,7 +58,7 @@ func (g *gaps) note(format, name string, coverage comparison.Coverage) {
 }
 
 // add notes what is not proved about a delivery.
-func (g *gaps) add(d *delivery, v verdict, st processors.RowState) {
+func (g *gaps) add(d *delivery, v verdict, st counting.RowState) {
 	if d.export == nil {
 		g.addAbsent(d, v, st)
 		return
@@ -93,7 +93,7 @@ func (g *gaps) add(d *delivery, v verdict, st processors.RowState) {
 	}
 }
 
-func (g *gaps) addAbsent(d *delivery, v verdict, st processors.RowState) {
+func (g *gaps) addAbsent(d *delivery, v verdict, st counting.RowState) {
 	hasCountedOutcome := st.Closed && !st.Removed && !st.Forgotten
 	if v != notCompared || g.partial || !hasCountedOutcome {
 		return

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
@@ -162,7 +163,7 @@ func newJob(t *testing.T, company *companytest.Company, o companytest.Options) *
 
 	profile, err := codecs.ParseProfile([]byte(company.Profile() + "final: [" + company.Terminal[0] + "]"))
 	require.NoError(t, err)
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Lifecycle = profile.Lifecycle()
 	j.recent = 20 * time.Hour
 	if len(company.DaysOff) > 0 { // parcels rest over the weekend

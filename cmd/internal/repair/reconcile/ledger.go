@@ -11,7 +11,6 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 )
 
 type attributes = [codecs.NumAttributes]string
@@ -19,7 +18,7 @@ type attributes = [codecs.NumAttributes]string
 // ledger has the export's and the table's state of each delivery. A ledger takes some 200 bytes for each exported row,
 // and as much for each row that only the table has.
 type ledger struct {
-	settings *processors.Settings
+	settings *counting.Settings
 	reuse    counting.ReuseRule
 	exported []corrections.Row // the latest row of each delivery
 	tableRow []tableRow        // at the same index
@@ -102,7 +101,7 @@ type groupState struct {
 }
 
 // newLedger takes ownership of the rows of file.
-func newLedger(s *processors.Settings, file *corrections.File) *ledger {
+func newLedger(s *counting.Settings, file *corrections.File) *ledger {
 	l := &ledger{
 		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]tableOnlyRow{}, groups: map[group]*groupState{},
 		reuse: counting.ReuseRule{Lifecycle: s.Lifecycle, Lateness: s.Lateness}, unread: file.Unread, later: map[string][]corrections.Row{},
@@ -354,11 +353,11 @@ func (l *ledger) choose(i int32, rows []corrections.Row) {
 	for _, row := range rows {
 		e := row.Event()
 		e.OccurredAt = exportedClosing(&row)
-		merged = l.settings.Merge(merged, &e, processors.NewStreamTime()).Row
+		merged = l.settings.Merge(merged, &e, counting.NewStreamTime()).Row
 	}
 	rows = slices.DeleteFunc(rows, func(r corrections.Row) bool { return exportedClosing(&r) < merged.OpenedAt() })
 	l.exported[i] = slices.MaxFunc(rows, func(a, b corrections.Row) int {
-		return l.settings.Compare(new(processors.KeyOf(new(a.Event()))), new(processors.KeyOf(new(b.Event()))))
+		return l.settings.Compare(new(counting.KeyOf(new(a.Event()))), new(counting.KeyOf(new(b.Event()))))
 	})
 	e := &l.exported[i]
 	repeatsStatus := func(r corrections.Row) bool { return r.Status == e.Status && r.Line != e.Line }

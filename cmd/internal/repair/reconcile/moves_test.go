@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
@@ -31,7 +32,7 @@ extends: built-in
 %s
 event: {delivery_id: id, status: state, occurred_at: at, deleted: %s}`, final, rapid.SampledFrom([]string{"CANCELLED", "remove"}).Draw(t, "deleted")))
 	require.NoError(t, err)
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	s.Lifecycle = profile.Lifecycle()
 	s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, time.Minute}).Draw(t, "skew")
 	source, err := profile.NewDecoder(codecs.FormatAuto)

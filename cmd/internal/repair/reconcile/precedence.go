@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // This file decides whether an exported row or the table has the later state of a delivery. The time of a row cannot
@@ -38,7 +38,7 @@ func (c *comparer) exportLags() bool { return min(c.eventTime, c.asOf) > c.newes
 // arrivalsCanDate reports whether an event that arrived after the export's newest row may be news to the export. That
 // is not so if the whole input was filled afterwards, as by a copy of a topic, and has no later events.
 func (c *comparer) arrivalsCanDate() bool {
-	hadRecords := slices.ContainsFunc(c.times, func(at processors.StreamTime) bool {
+	hadRecords := slices.ContainsFunc(c.times, func(at counting.StreamTime) bool {
 		return at.FirstRecord != codecs.None && at.FirstRecord <= c.newest
 	})
 	return c.newest != codecs.None && (hadRecords || c.exportLags())
@@ -69,7 +69,7 @@ func (c *comparer) contradictedAfterExport(d *delivery) bool {
 }
 
 // whyEventWins returns why a difference with the cause newer_event is not corrected, or "" if the row wins.
-func (c *comparer) whyEventWins(d *delivery, st processors.RowState) reason {
+func (c *comparer) whyEventWins(d *delivery, st counting.RowState) reason {
 	if c.mayHaveReturned(d, st) {
 		return leftRepeating
 	}
@@ -124,7 +124,7 @@ func (c *comparer) overruledByFinal(d *delivery) bool {
 
 // mayHaveReturned reports whether an event has repeated the table's status after the export, so that the database may
 // have that status by now. That is ruled out only if the database has moved on, and has ignored an earlier repeat.
-func (c *comparer) mayHaveReturned(d *delivery, st processors.RowState) bool {
+func (c *comparer) mayHaveReturned(d *delivery, st counting.RowState) bool {
 	if st.Forgotten || c.laterChange(d, st) == equal {
 		return false
 	}
@@ -133,7 +133,7 @@ func (c *comparer) mayHaveReturned(d *delivery, st processors.RowState) bool {
 
 // mayBeOutdated reports whether a difference could stem from a change after the export's newest row. The table would
 // then be right if the export is older than --as-of says.
-func (c *comparer) mayBeOutdated(d *delivery, st processors.RowState) bool {
+func (c *comparer) mayBeOutdated(d *delivery, st counting.RowState) bool {
 	l := c.settings.Lifecycle
 	row := cmp.Or(d.export, d.marked)
 	isRecent := func(at int64) bool { return at+int64(c.inFlight) > c.newest }

@@ -13,8 +13,10 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
+	"deliverystat/processors/records"
 )
 
 const inFlight = 10 * time.Second
@@ -29,7 +31,7 @@ type change struct {
 
 // world is a database, and one partition that counts its events.
 type world struct {
-	settings *processors.Settings
+	settings *counting.Settings
 	decoder  *codecs.Decoder
 	table    *processors.Replay
 	changes  []change // by time
@@ -38,8 +40,8 @@ type world struct {
 }
 
 func drawWorld(t *rapid.T, losses bool) *world {
-	s := processors.DefaultSettings()
-	s.OrderBy = rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order")
+	s := counting.DefaultSettings()
+	s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
 	s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.Rules1, codecs.Rules3, codecs.Rules4, codecs.Rules4}).Draw(t, "semantics")
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
@@ -50,7 +52,7 @@ func drawWorld(t *rapid.T, losses bool) *world {
 		gaps = append(gaps, 9*24*time.Hour)
 		topicStart += int64(rapid.IntRange(0, 72).Draw(t, "hours before the topic")) * int64(time.Hour)
 	}
-	sequenced := s.OrderBy == processors.BySequence || rapid.Bool().Draw(t, "events have a sequence")
+	sequenced := s.OrderBy == counting.BySequence || rapid.Bool().Draw(t, "events have a sequence")
 	live := []string{"CREATED", "ASSIGNED", "PICKED_UP", "DELIVERING"}
 	for i := range rapid.IntRange(1, 12).Draw(t, "deliveries") {
 		at := epoch + int64(rapid.IntRange(0, 40).Draw(t, "start"))*int64(time.Hour) + int64(i)*int64(7*time.Millisecond)
@@ -77,7 +79,7 @@ func (w *world) publish(t *rapid.T, e *codecs.Event) {
 	record := &codecs.Record{Key: e.DeliveryID, Value: codecs.EncodeNative(e, w.settings.Lifecycle), Timestamp: max(e.OccurredAt, w.table.StreamTime().LastRecord)}
 	if e.Correction != nil && !w.settings.HasEndings() { // no history is longer than the reach
 		record.Headers = func() []codecs.Header {
-			return []codecs.Header{{Key: processors.HeaderAcceptLate, Value: []byte("true")}}
+			return []codecs.Header{{Key: records.HeaderAcceptLate, Value: []byte("true")}}
 		}
 	}
 	w.published = append(w.published, *e)

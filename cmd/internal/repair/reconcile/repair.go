@@ -2,8 +2,8 @@ package reconcile
 
 import (
 	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/processors"
 )
 
 // reason says why a run leaves a difference as it is. It is "" for a difference that may be corrected.
@@ -59,7 +59,7 @@ func (why reason) advice() string {
 }
 
 // whyLeft returns why a difference must not be corrected.
-func (c *comparer) whyLeft(d *delivery, v verdict, st processors.RowState, cause string) reason {
+func (c *comparer) whyLeft(d *delivery, v verdict, st counting.RowState, cause string) reason {
 	isAbandoned := v == missing && !st.Forgotten && !st.Removed || cause == causeAbandoned
 	endedByHand := d.origin == byHand || d.removedByHand
 	switch {

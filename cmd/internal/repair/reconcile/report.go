@@ -11,9 +11,9 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors"
 )
 
 // Report is the result of a run. Its counts are from before any correction.
@@ -287,7 +287,7 @@ func (c *Count) add(v verdict, export, table int) {
 //
 // Example: an operator cancels an ASSIGNED delivery at 12:00. An exported ASSIGNED is an intended difference. An
 // exported DELIVERED with occurred_at 13:00 is not.
-func (c *comparer) intended(d *delivery, cause string, st processors.RowState) bool {
+func (c *comparer) intended(d *delivery, cause string, st counting.RowState) bool {
 	e := d.export
 	switch {
 	case e == nil:
@@ -303,7 +303,7 @@ func (c *comparer) intended(d *delivery, cause string, st processors.RowState) b
 	return st.Forgotten || e.Status == d.status || c.abandoned(e.OccurredAt, c.eventTime)
 }
 
-func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Difference {
+func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Difference {
 	lifecycle := c.settings.Lifecycle
 	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
 	out.left = c.whyLeft(d, v, st, out.Cause)

@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
@@ -30,9 +31,9 @@ func TestAReusedIDIsComparedAsTheTableCountsIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			testtier.Check(t, func(t *rapid.T) {
-				s := processors.DefaultSettings()
+				s := counting.DefaultSettings()
 				s.Lifecycle = processorstest.Lifecycles()[1] // DELIVERED is final
-				s.OrderBy = rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order")
+				s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
 				decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 				require.NoError(t, err)
 				p := &shop{world: &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}, now: epoch + 4*day}

@@ -8,7 +8,6 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 )
 
 // scheduleTimes are the latest promised time and start time of a delivery; 0 for none.
@@ -77,7 +76,7 @@ type firstPromise struct {
 	judged    bool // the delivery has closed at a known time, so the delivery is either on time or late
 }
 
-func firstPromiseOf(s *processors.Settings, row *codecs.Row) (p firstPromise) {
+func firstPromiseOf(s *counting.Settings, row *codecs.Row) (p firstPromise) {
 	for _, e := range row.Schedule {
 		if e.PromisedBy == 0 {
 			continue

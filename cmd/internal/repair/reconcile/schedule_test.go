@@ -11,12 +11,13 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
 func emptyShop(t require.TestingT, now int64) *shop {
-	s := processors.DefaultSettings()
+	s := counting.DefaultSettings()
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	return &shop{world: &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}, now: now}
@@ -149,7 +150,7 @@ func TestKeepingADeliveryLiveDoesNotEndItsSilence(t *testing.T) {
 			p.reconcile(t, x)
 		}
 		require.Equal(t, "CREATED", p.liveStatus("lost"))
-		require.Equal(t, epoch+hour, processors.LastEventAt(p.table.Row("lost")))
+		require.Equal(t, epoch+hour, counting.LastEventAt(p.table.Row("lost")))
 	})
 }
 
@@ -174,7 +175,7 @@ func TestACorrectionOfAPromiseDoesNotEndASilence(t *testing.T) {
 			p.reconcile(t, x)
 		}
 		require.Equal(t, exported.PromisedBy, p.table.Row("lost").Schedule.Times().PromisedBy)
-		require.Equal(t, epoch, processors.LastEventAt(p.table.Row("lost")))
+		require.Equal(t, epoch, counting.LastEventAt(p.table.Row("lost")))
 	})
 }
 

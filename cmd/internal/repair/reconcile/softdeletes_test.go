@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
@@ -34,7 +35,7 @@ func TestOneRunRestoresASoftDeletedDelivery(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			testtier.Check(t, func(t *rapid.T) {
 				age := rapid.SampledFrom([]int64{4, 160}).Draw(t, "age") * hour // the older one needs a keep-alive too
-				s := processors.DefaultSettings()
+				s := counting.DefaultSettings()
 				decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 				require.NoError(t, err)
 				w := &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}
@@ -46,7 +47,7 @@ func TestOneRunRestoresASoftDeletedDelivery(t *testing.T) {
 					}
 					return e
 				}
-				state := func() processors.RowState { return s.RowState(w.table.Row("a"), w.table.StreamTime()) }
+				state := func() counting.RowState { return s.RowState(w.table.Row("a"), w.table.StreamTime()) }
 				w.publish(t, event("PICKED_UP", 0, "", ""))
 				if c.removedByHand {
 					w.publish(t, event("PICKED_UP", 3*hour, codecs.CorrectionRemove, "test order"))

@@ -10,7 +10,6 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 )
 
 // tableRow is the part of a table row that the comparison needs. For an evicted delivery, the values come from the
@@ -75,11 +74,11 @@ const (
 	byHand
 )
 
-func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableRow {
+func tableRowOf(s *counting.Settings, partition int32, row *codecs.Row) tableRow {
 	l, w := s.Lifecycle, &row.Winner
 	stored := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	times := row.Schedule.Times()
-	stored.schedule, stored.lastEvent = scheduleTimes{times.PromisedBy, times.StartsAt}, processors.LastEventAt(row)
+	stored.schedule, stored.lastEvent = scheduleTimes{times.PromisedBy, times.StartsAt}, counting.LastEventAt(row)
 	stored.since, stored.promise = row.StatusSince(), firstPromiseOf(s, row)
 	var previous, first int64 // the last event time of other statuses, and the first of the current status
 	for _, t := range row.Timeline {
@@ -109,7 +108,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	if l.ReadHistory(row.History, &history) == nil {
 		for _, c := range history.Corrections.All() {
 			later := c.OccurredAt >= w.OccurredAt
-			laterBySequence := s.OrderBy == processors.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()
+			laterBySequence := s.OrderBy == counting.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()
 			if (c.FromStream() || c.Kind == codecs.CorrectionRemove) && (later || laterBySequence) {
 				stored.deleted = stored.deleted || (later && c.FromStream())
 				stored.softDeleted = stored.softDeleted || c.Marked()
@@ -126,7 +125,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	if row.Corrections == "" {
 		return stored
 	}
-	stored.removed = s.RowState(row, processors.NewStreamTime()).Removed
+	stored.removed = s.RowState(row, counting.NewStreamTime()).Removed
 	if stored.removed {
 		stored.removedAt, stored.removedSequence = max(stored.removedAt, w.OccurredAt), max(stored.removedSequence, w.Sequence)
 	}

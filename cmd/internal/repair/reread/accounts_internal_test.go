@@ -11,7 +11,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/processors"
 )
 
 var orders, input = topicPartition{"orders", 0}, topicPartition{"input", 0}
@@ -134,7 +133,7 @@ func TestTheAdviceNamesEachWarningThatRemains(t *testing.T) {
 }
 
 func TestARebuiltTableTakesNothingFromBeforeItsInput(t *testing.T) {
-	start, settings := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC), processors.DefaultSettings()
+	start, settings := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC), counting.DefaultSettings()
 	row := &codecs.Progress{Horizon: codecs.None, Settings: settings.Values(), Endings: codecs.Endings{Generation: 1, Reach: codecs.None, InputStart: start.UnixNano()}}
 
 	all := limitsOf([]*codecs.Progress{nil, row})

@@ -10,9 +10,9 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // activity is what a run learns about the traffic of a topic. Events that are read again do not count as new traffic.
@@ -116,7 +116,7 @@ func (r *run) eventTimes(known []codecs.SourceOffsets) (all []kafka.Header) {
 	for _, s := range known {
 		for _, t := range r.report.Topics {
 			if t.Name == s.Source && t.eventTime > s.EventTime && len(s.Partitions) > 0 {
-				all = append(all, kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
+				all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
 					Source: s.Source, TopicID: s.TopicID, PartitionCount: s.PartitionCount,
 					Partition: s.Partitions[0].Partition, Next: s.Partitions[0].Next, EventTime: t.eventTime,
 				})})

@@ -7,8 +7,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // bookkeeping holds, by input partition, the headers of input records that an offset reset has skipped. In these
@@ -31,12 +31,12 @@ func (b bookkeeping) keep(r *kafka.Record) {
 	}
 	s := b[r.Partition]
 	// A record without the header gives a report without series.
-	if report, err := codecs.ReadReport(table.Header(r, processors.HeaderSourceReport)); err == nil {
+	if report, err := codecs.ReadReport(table.Header(r, records.HeaderSourceReport)); err == nil {
 		for i := range report.Series {
 			s.series.Merge(&report.Series[i])
 		}
 	}
-	if value := table.Header(r, processors.HeaderSourceCheckpoint); value != nil {
+	if value := table.Header(r, records.HeaderSourceCheckpoint); value != nil {
 		if c, err := codecs.ReadCheckpoint(value); err == nil {
 			at := topicPartition{c.Source, c.Partition}
 			if last := s.checkpoints[at]; last != nil && len(last.Incidents) > 0 {
@@ -73,7 +73,7 @@ func (b bookkeeping) headers(partition int32, known []codecs.SourceOffsets) (all
 				continue
 			}
 		}
-		all = append(all, kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, c)})
+		all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, c)})
 	}
 	if len(s.series) > 0 {
 		all = append(all, reportHeader(&codecs.Report{Series: s.series}))
@@ -82,5 +82,5 @@ func (b bookkeeping) headers(partition int32, known []codecs.SourceOffsets) (all
 }
 
 func reportHeader(r *codecs.Report) kafka.Header {
-	return kafka.Header{Key: []byte(processors.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}
+	return kafka.Header{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}
 }

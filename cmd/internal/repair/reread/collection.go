@@ -19,9 +19,9 @@ type collection struct {
 	*spill
 	settings *counting.Settings // the settings of the new reading
 	codec    replacement.Codec
-	rows     []*codecs.Progress                 // the checkpoint rows up to which the table and the input are read
-	phases   []table.Phases[*counting.Settings] // by partition: the settings of each range of input offsets
-	trial    bool                               // a dry run tries settings that the table lacks
+	rows     []*codecs.Progress // the checkpoint rows up to which the table and the input are read
+	phases   []table.Phases     // by partition: the settings of each range of input offsets
+	trial    bool               // a dry run tries settings that the table lacks
 
 	positions []*table.Position // of rows
 	selected  *selection        // the entries of other deliveries are dropped
@@ -85,7 +85,7 @@ func (c *collection) dropPhasesBefore(partition int32, offset int64) {
 
 // phaseOf returns the settings with which the processors read a record of the input. If those settings are no longer
 // known, phaseOf returns the oldest known settings. earlier means that the new reading uses later settings.
-func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase[*counting.Settings], earlier bool) {
+func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase, earlier bool) {
 	phases := c.phases[r.Partition]
 	return &phases.Since(r.Offset)[0], c.trial || r.Offset < phases.Current().From
 }
@@ -106,7 +106,7 @@ func (c *collection) addOld(r *kafka.Record, first origin, current bool) codecs.
 	var d codecs.Decoded
 	in := table.Record(r)
 	then.Decoder.Decode(in, &d)
-	misplaced := kafka.Hasher(then.Settings.KeyPartitioner).Partition(r.Key, int32(len(c.rows))) != r.Partition
+	misplaced := kafka.Hasher(then.Settings.KeyPartitioner).Misplaced(r.Key, r.Partition, int32(len(c.rows)))
 	if then.Settings.ValidateEvent(&d, in.Timestamp, misplaced).Reason != "" {
 		return codecs.IsRefused
 	}

@@ -20,8 +20,8 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // shop is a deployment with the source orders, whose profile a test can change.
@@ -306,13 +306,13 @@ func TestRereadOfASkippedInputLosesNoBookkeeping(t *testing.T) {
 	orders, err := kafka.DescribeTopic(s.client, "orders")
 	require.NoError(t, err)
 	checkpoint := func(previous, next int64) kafka.Header {
-		return kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
+		return kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
 			Source: "orders", TopicID: orders.ID, PartitionCount: 1, Previous: previous, Next: next,
 		})}
 	}
 	now, p := time.Now().UnixMilli(), kafka.Murmur2.Partition([]byte("S"), 2)
 	s.restart(func() {
-		send(p, []byte("S"), []byte(clitest.Event("S", "CREATED", time.Minute).Value), kafka.Header{Key: []byte(processors.HeaderSourceReport), Value: codecs.AppendReport(nil, &codecs.Report{
+		send(p, []byte("S"), []byte(clitest.Event("S", "CREATED", time.Minute).Value), kafka.Header{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, &codecs.Report{
 			Series: []codecs.Series{{ID: 1, Source: "orders", Reason: codecs.Unreadable, Day: now / 86_400_000, At: now, Count: 2}},
 		})}, checkpoint(0, 50))
 		s.skipAll("latest-delivery", "delivery-events")

@@ -11,8 +11,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // readDeadLetters records each dead letter in the accounts. If the run will not read the original record from its
@@ -66,8 +66,8 @@ func (r *run) eachDeadLetter(ctx context.Context, visit func(*kafka.Record, *dea
 		}
 		source, index := record.Topic, wholeRecord
 		if record.Topic == r.accounts.input {
-			source = string(table.Header(record, processors.HeaderSourceTopic))
-		} else if i, err := strconv.Atoi(string(table.Header(record, processors.HeaderSourceIndex))); err == nil {
+			source = string(table.Header(record, records.HeaderSourceTopic))
+		} else if i, err := strconv.Atoi(string(table.Header(record, records.HeaderSourceIndex))); err == nil {
 			index = i
 		}
 		coveredAsInput := record.Topic == r.accounts.input && r.covers("")

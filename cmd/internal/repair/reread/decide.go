@@ -12,7 +12,6 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 )
 
 // The examples in this file are run by decide_internal_test.go. Their times are event times.
@@ -218,7 +217,7 @@ type decision struct {
 // decide applies the replacement of d to its row and ending, as the processor will. correcting are the settings with
 // which the commands make corrections. A correction that the new reading would undo is added again after the
 // latest event; see [outrankedCorrection].
-func (c *collection) decide(d *delivery, s *scope, correcting *processors.Settings) (x decision, err error) {
+func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings) (x decision, err error) {
 	at := counting.StreamTimeOf(c.rows[d.partition])
 	row, ending, err := c.stored(d, c.settings)
 	if err != nil {

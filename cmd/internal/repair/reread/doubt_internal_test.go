@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/kafka"
 )
 
@@ -21,7 +21,7 @@ type scan struct {
 func hourInUTC(hour int) time.Time { return time.Date(2025, 11, 1, hour, 0, 0, 0, time.UTC) }
 
 func inZone(zone string) choices {
-	return choices{id: "parcel", region: "to", zone: zone, order: processors.ByEventTime}
+	return choices{id: "parcel", region: "to", zone: zone, order: counting.ByEventTime}
 }
 
 // countedInUTC returns a deployment that has counted the scans from a source, with the zone UTC.

@@ -8,7 +8,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/processors"
 )
 
 // limits holds, for each partition of the input, the time up to which the table may have forgotten deliveries, or
@@ -24,7 +23,7 @@ func limitsOf(rows []*codecs.Progress) limits {
 			all[p] = codecs.None
 			continue
 		}
-		all[p] = processors.StreamTimeOf(row).Reach
+		all[p] = counting.StreamTimeOf(row).Reach
 		start := counting.SeenFrom(row) // 0 in a table without endings, which has only the incident
 		if start == 0 && slices.ContainsFunc(row.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTableRebuilt }) {
 			start = row.FirstRecord
@@ -38,7 +37,7 @@ func limitsOf(rows []*codecs.Progress) limits {
 
 // firstUseful returns the earliest record timestamp at which a record can hold an event after a limit. The result is
 // zero if some partition has no limit.
-func (all limits) firstUseful(s *processors.Settings) time.Time {
+func (all limits) firstUseful(s *counting.Settings) time.Time {
 	if oldest := slices.Min(all); oldest != codecs.None {
 		return time.Unix(0, oldest).Add(-s.MaxFuture - s.TerminalSkew)
 	}
@@ -70,7 +69,7 @@ func (e *TooEarlyError) Error() string {
 }
 
 // check returns a *TooEarlyError unless since is zero or after all limits.
-func (all limits) check(since time.Time, s *processors.Settings) error {
+func (all limits) check(since time.Time, s *counting.Settings) error {
 	if !since.IsZero() && since.Before(all.earliest()) {
 		return &TooEarlyError{all.earliest(), s.HasEndings()}
 	}

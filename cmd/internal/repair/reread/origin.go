@@ -7,8 +7,8 @@ import (
 
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 type topicPartition struct {
@@ -46,9 +46,9 @@ func originOf(r *kafka.Record, index int) origin {
 // or by an earlier run, the headers name the original. Otherwise the origin is the record itself. The result is zero
 // for a replacement that was written directly to the input, because each event in a replacement has its own origin.
 func firstOrigin(r *kafka.Record) origin {
-	source := table.Header(r, processors.HeaderSourceTopic)
+	source := table.Header(r, records.HeaderSourceTopic)
 	if source == nil {
-		if o, isCopy := parseOrigin(string(table.Header(r, processors.HeaderReread))); isCopy || replacement.Is(r.Value) {
+		if o, isCopy := parseOrigin(string(table.Header(r, records.HeaderReread))); isCopy || replacement.Is(r.Value) {
 			return o
 		}
 		return originOf(r, wholeRecord)
@@ -60,12 +60,12 @@ func firstOrigin(r *kafka.Record) origin {
 		return wholeRecord // no partition or offset has that number
 	}
 	return origin{
-		topicPartition{string(source), int32(number(processors.HeaderSourcePartition))},
-		place{int64(number(processors.HeaderSourceOffset)), number(processors.HeaderSourceIndex)},
+		topicPartition{string(source), int32(number(records.HeaderSourcePartition))},
+		place{int64(number(records.HeaderSourceOffset)), number(records.HeaderSourceIndex)},
 	}
 }
 
-// String returns the value of the header processors.HeaderReread, such as orders/3/1207/-1, or "" if o is zero.
+// String returns the value of the header records.HeaderReread, such as orders/3/1207/-1, or "" if o is zero.
 func (o origin) String() string {
 	if o == (origin{}) {
 		return ""

@@ -24,6 +24,7 @@ import (
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // The oracle is a table that has had the last settings from the start, and has never seen a replacement. The table
@@ -76,7 +77,7 @@ type choices struct {
 	id, region, promise, zone, filter string
 	aliases, hub, final               string
 	skew                              time.Duration
-	order                             processors.Order
+	order                             counting.Order
 }
 
 func (c choices) profile() string {
@@ -100,7 +101,7 @@ type world struct {
 	direct bool // the producers write to the input
 
 	choices  choices
-	settings *processors.Settings
+	settings *counting.Settings
 	decoder  *codecs.Decoder // of the input
 	source   *codecs.Decoder
 	first    *codecs.Decoder // of the source, before any change
@@ -128,7 +129,7 @@ func newWorld(t *testing.T, rt rapid.TB, seed uint64) *world {
 		w.story(fmt.Sprint("P", i), fmt.Sprint("O", i/2), start.Add(time.Duration(w.IntN(12*24))*time.Hour+time.Duration(i)*time.Minute))
 	}
 	slices.SortStableFunc(w.pending, func(a, b sourceRecord) int { return a.Timestamp.Compare(b.Timestamp) })
-	w.choices = choices{id: "parcel", region: "to", zone: "UTC", order: processors.ByEventTime}
+	w.choices = choices{id: "parcel", region: "to", zone: "UTC", order: counting.ByEventTime}
 	w.configure(w.changed())
 	w.first = w.source
 	return w
@@ -172,7 +173,7 @@ func (w *world) changed() choices {
 		func() { c.hub = oneOf(w, "", ", terminal: true") },
 		func() { c.final = oneOf(w, "", ", final: true") },
 		func() { c.skew = oneOf(w, 0, 2*time.Hour) },
-		func() { c.order = oneOf(w, processors.ByEventTime, processors.BySequence) },
+		func() { c.order = oneOf(w, counting.ByEventTime, counting.BySequence) },
 		func() { c.id = oneOf(w, "parcel", "order") },
 	}
 	switch {
@@ -186,7 +187,7 @@ func (w *world) changed() choices {
 	}
 	// Times in two zones contradict the sequences, and then even the oracle depends on when it has evicted a row.
 	if w.sourceStart > 0 && w.inputStart == 0 {
-		c.order = processors.ByEventTime
+		c.order = counting.ByEventTime
 	}
 	return c
 }
@@ -206,7 +207,7 @@ func (w *world) configure(c choices) {
 		w.decoder, err = p.NewDecoder(codecs.FormatAuto)
 	}
 	require.NoError(w.rt, err)
-	former, s := w.settings, processors.DefaultSettings()
+	former, s := w.settings, counting.DefaultSettings()
 	s.Lifecycle, s.TerminalSkew, s.OrderBy, s.Dimensions = p.Lifecycle(), c.skew, c.order, []codecs.Attribute{codecs.Region}
 	s.SetDecoder(w.decoder)
 	rules, err := counting.ParseSettings(s.Values(), s.Lifecycle)
@@ -270,9 +271,9 @@ func (w *world) republished(r *sourceRecord, source *codecs.Decoder) *kafka.Reco
 		return nil
 	}
 	return &kafka.Record{Key: []byte(d.Event.DeliveryID), Value: codecs.EncodeNative(&d.Event, source.Lifecycle()), Timestamp: r.Timestamp, Headers: []*kafka.Header{
-		{Key: []byte(processors.HeaderSourceTopic), Value: []byte("orders")},
-		{Key: []byte(processors.HeaderSourcePartition), Value: []byte("0")},
-		{Key: []byte(processors.HeaderSourceOffset), Value: strconv.AppendInt(nil, r.Offset, 10)},
+		{Key: []byte(records.HeaderSourceTopic), Value: []byte("orders")},
+		{Key: []byte(records.HeaderSourcePartition), Value: []byte("0")},
+		{Key: []byte(records.HeaderSourceOffset), Value: strconv.AppendInt(nil, r.Offset, 10)},
 	}}
 }
 

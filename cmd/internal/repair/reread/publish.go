@@ -10,9 +10,9 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/kafkaio/syncproducer"
-	"deliverystat/processors"
 	"deliverystat/processors/audit"
 )
 
@@ -61,9 +61,9 @@ func (p *publisher) add(m *sarama.ProducerMessage, occurredAt int64) {
 	if p.dryRun {
 		return
 	}
-	at := processors.NewStreamTime()
+	at := counting.NewStreamTime()
 	if row := p.rows[m.Partition]; row != nil {
-		at = processors.StreamTimeOf(row)
+		at = counting.StreamTimeOf(row)
 	}
 	m.Topic, m.Metadata = p.table.Topics.Events, occurredAt
 	m.Timestamp = notFuture(p.table.Settings, m, corrections.RecordTime(p.table.Settings, at, occurredAt, time.Now()))
@@ -73,7 +73,7 @@ func (p *publisher) add(m *sarama.ProducerMessage, occurredAt int64) {
 // notFuture returns the record timestamp for m, which is normally at. The processor rejects an event that is more than
 // MaxFuture ahead of the record timestamp. The original record has passed that check, so the timestamp is raised as far
 // as the copy needs to pass too.
-func notFuture(s *processors.Settings, m *sarama.ProducerMessage, at time.Time) time.Time {
+func notFuture(s *counting.Settings, m *sarama.ProducerMessage, at time.Time) time.Time {
 	if first := time.Unix(0, m.Metadata.(int64)).Add(time.Millisecond - 1 - s.MaxFuture).Truncate(time.Millisecond); at.Before(first) {
 		return first
 	}

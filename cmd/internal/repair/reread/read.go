@@ -15,8 +15,8 @@ import (
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // schemaTimeout is how long a record waits for the schema registry.
@@ -114,7 +114,7 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 // rereads reports whether a record of the input is read again. covered means that the record is within the topics and
 // offsets of the run. missed means that the processors have rejected or skipped the record.
 func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
-	isCopy := table.Header(in.Record, processors.HeaderReread) != nil
+	isCopy := table.Header(in.Record, records.HeaderReread) != nil
 	if r.collection == nil {
 		return missed || !isCopy // otherwise each run would publish the copies of earlier runs again
 	}
@@ -183,7 +183,7 @@ func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 	if err := r.awaitSchemas(ctx, record); err != nil {
 		return err
 	}
-	r.readers[record.Topic].Read(record, func(d *codecs.Decoded, e codecs.Element, v processors.Verdict) {
+	r.readers[record.Topic].Read(record, func(d *codecs.Decoded, e codecs.Element, v counting.Verdict) {
 		o := originOf(record, e.Index)
 		if in.index != wholeRecord {
 			o.index = in.index
@@ -227,7 +227,7 @@ func (r *run) readInput(in *rereadRecord) {
 }
 
 // readEvent collects or publishes a valid event with that key.
-func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decoded, v processors.Verdict) {
+func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decoded, v counting.Verdict) {
 	event := &d.Event
 	e := entry{kind: newEntry, origin: o, timestamp: in.Timestamp.UnixMilli(), current: in.unchanged, shift: in.shift.Minutes, key: key}
 	switch first := in.first; { // the current profile has not read a copy
@@ -238,8 +238,8 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decode
 	case r.collection != nil && first.topic != o.topic && r.readers[first.topic] != nil:
 		e.kind, e.origin = copyEntry, first
 	}
-	if v.Result == processors.Applied && r.isFuture(event, r.partitionOf(key)) {
-		v = processors.Verdict{Result: processors.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(event.OccurredAt) + " is in the future"}
+	if v.Result == counting.Applied && r.isFuture(event, r.partitionOf(key)) {
+		v = counting.Verdict{Result: counting.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(event.OccurredAt) + " is in the future"}
 	}
 	if r.collection != nil && e.kind == newEntry {
 		r.surveyEvent(in, e, d, v)
@@ -255,12 +255,12 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decode
 
 // surveyEvent keeps the facts about a new reading that only the guards need, such as ignored records and events from
 // before --since. No replacement includes these facts.
-func (r *run) surveyEvent(in *rereadRecord, e entry, d *codecs.Decoded, v processors.Verdict) {
+func (r *run) surveyEvent(in *rereadRecord, e entry, d *codecs.Decoded, v counting.Verdict) {
 	log, offset := r.scope.log(e.origin.topicPartition), e.origin.offset
 	partition, lifecycle := r.partitionOf(e.key), r.table.Settings.Lifecycle
 	e.key = nil // the key must not become the key of a replacement
 	switch {
-	case v.Result == processors.Ignored:
+	case v.Result == counting.Ignored:
 		if !log.has(offset, isIgnored) {
 			r.survey.addIgnored(e.origin, e.timestamp)
 		}
@@ -281,7 +281,7 @@ func (r *run) surveyEvent(in *rereadRecord, e entry, d *codecs.Decoded, v proces
 }
 
 // admit records the verdict on an event, and reports whether the event is to be counted.
-func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v processors.Verdict) bool {
+func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v counting.Verdict) bool {
 	e, t, partition := &d.Event, r.report.topic(o.topic), r.partitionOf(as.key)
 	// An old event must not revive a delivery that the table has forgotten. For a replacement, that check comes later,
 	// when all events of the delivery are known.
@@ -290,7 +290,7 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v 
 		r.scope.add(o, v.Reason == "")
 	}
 	switch {
-	case v.Result == processors.Ignored:
+	case v.Result == counting.Ignored:
 		t.Ignored++
 	case v.Reason == "" && (decidedLater || r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[partition]):
 		t.add(d, in.Timestamp.UnixMilli(), in.shift)
@@ -320,16 +320,16 @@ func (r *run) publish(o origin, e *entry, event codecs.Event) {
 		headers = append(headers, kafka.Header{Key: []byte(name), Value: fmt.Append(nil, value)})
 	}
 	if first := e.origin; first.topic != r.accounts.input {
-		add(processors.HeaderSourceTopic, first.topic)
-		add(processors.HeaderSourcePartition, first.partition)
-		add(processors.HeaderSourceOffset, first.offset)
+		add(records.HeaderSourceTopic, first.topic)
+		add(records.HeaderSourcePartition, first.partition)
+		add(records.HeaderSourceOffset, first.offset)
 		if first.index != wholeRecord {
-			add(processors.HeaderSourceIndex, first.index)
+			add(records.HeaderSourceIndex, first.index)
 		}
 	} else if event.Correction == nil { // the mark only makes a native event readable under any profile
 		event.Correction = &codecs.Correction{Kind: codecs.CorrectionImport, By: "deliverystat", Reason: "reread", AsOf: time.Now()}
 	}
-	add(processors.HeaderReread, o)
+	add(records.HeaderReread, o)
 	r.report.topic(o.topic).Published++
 	r.add(&sarama.ProducerMessage{
 		Partition: r.partitionOf(e.key), Key: sarama.ByteEncoder(e.key), Value: sarama.ByteEncoder(codecs.EncodeNative(&event, r.table.Settings.Lifecycle)), Headers: headers,

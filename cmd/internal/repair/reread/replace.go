@@ -54,7 +54,7 @@ func (r *run) beginReplacing(ctx context.Context) error {
 	} else if err := r.catchUp(ctx); err != nil {
 		return err
 	}
-	r.collection = newCollection(r.table.Rules(), r.trial)
+	r.collection = newCollection(r.table.Settings, r.trial)
 	rows, err := r.findPositions(ctx)
 	if _, unavailable := errors.AsType[*table.UnavailableError](err); unavailable {
 		r.collection.close()
@@ -182,7 +182,7 @@ func (r *run) compareAll(ctx context.Context) error {
 	})
 }
 
-// send publishes a replacement. The record has no processors.HeaderReread, so that a processor which rejects the
+// send publishes a replacement. The record has no records.HeaderReread, so that a processor which rejects the
 // replacement counts the rejection.
 func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record, headers ...kafka.Header) error {
 	headers = append(headers, r.profileHeader)

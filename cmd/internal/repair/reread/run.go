@@ -18,8 +18,9 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
+	"deliverystat/processors/republish"
 )
 
 // Options configure a run.
@@ -35,7 +36,7 @@ type Options struct {
 	DefaultProfile bool                       // no profile was given
 	Decoders       map[string]*codecs.Decoder // of all sources, by topic
 	SourcesHash    uint64                     // as in processors.LatestDeliveryConfig
-	Schemas        processors.Schemas         // may be nil
+	Schemas        republish.Schemas          // may be nil
 
 	Progress func(format string, args ...any) // called for each record
 }
@@ -45,7 +46,7 @@ type run struct {
 	Options
 	publisher
 
-	readers       map[string]*processors.SourceReader // of the sources that are read
+	readers       map[string]*republish.Reader // of the sources that are read
 	input         *codecs.Decoder
 	profileHashes replacement.Readings // identify the current profile of each topic that is read
 	profileHeader kafka.Header         // carries profileHashes
@@ -131,7 +132,7 @@ func (r *run) execute(ctx context.Context) error {
 
 func newRun(table *corrections.Table, o Options, partitions int) *run {
 	r := &run{
-		Options: o, began: time.Now(), readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{}, lastIgnored: map[string]int64{},
+		Options: o, began: time.Now(), readers: map[string]*republish.Reader{}, bookkeeping: bookkeeping{}, lastIgnored: map[string]int64{},
 		publisher: newPublisher(table, o.DryRun, partitions),
 		scope:     scope{logs: map[topicPartition]*readLog{}},
 		report:    &Report{DryRun: o.DryRun, Input: table.Topics.Events},
@@ -157,9 +158,9 @@ func (r *run) addReaders() {
 	r.profileHeader = kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.profileHashes.String())}
 }
 
-func (r *run) newReader(source string) *processors.SourceReader {
+func (r *run) newReader(source string) *republish.Reader {
 	settings := r.table.Settings
-	return processors.NewSourceReader(&processors.NormalizeConfig{
+	return republish.NewReader(&republish.ReaderConfig{
 		Source: source, Settings: settings, Decoder: r.Decoders[source].Under(settings.SourceRules()), Schemas: r.Schemas,
 	})
 }
@@ -283,7 +284,7 @@ func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 // like the work of a producer with another partitioner.
 func (r *run) reportKey(partition int32) []byte {
 	for n := 0; ; n++ {
-		if key := fmt.Appendf(nil, "%s/%d", processors.HeaderReread, n); r.partitionOf(key) == partition {
+		if key := fmt.Appendf(nil, "%s/%d", records.HeaderReread, n); r.partitionOf(key) == partition {
 			return key
 		}
 	}

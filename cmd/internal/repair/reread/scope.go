@@ -6,8 +6,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // scope is what a run has read again. An old reading is the event that the table has counted for a record. A new
@@ -64,7 +64,7 @@ func (s *scope) add(o origin, valid bool) {
 
 // addCheckpoint notes if a record of the input says that the offsets of a source have begun again.
 func (s *scope) addCheckpoint(r *kafka.Record) {
-	if value := table.Header(r, processors.HeaderSourceCheckpoint); value != nil && r.Value == nil {
+	if value := table.Header(r, records.HeaderSourceCheckpoint); value != nil && r.Value == nil {
 		c, err := codecs.ReadCheckpoint(value)
 		if err == nil && slices.ContainsFunc(c.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTopicReplaced }) {
 			l := s.log(topicPartition{c.Source, c.Partition})

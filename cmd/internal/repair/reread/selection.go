@@ -10,8 +10,8 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/republish"
 )
 
 // selectionBits take 8 MB. With a million selected deliveries, 1.5% of the others share a bit with one of them.
@@ -91,11 +91,11 @@ type selector struct {
 	run      *run
 	selected *selection
 	anyKey   *codecs.Decoder
-	readers  map[string]*processors.SourceReader // not those of the run, because a reader remembers earlier records
+	readers  map[string]*republish.Reader // not those of the run, because a reader remembers earlier records
 }
 
 func (r *run) newSelector() *selector {
-	readers := map[string]*processors.SourceReader{}
+	readers := map[string]*republish.Reader{}
 	for source := range r.readers {
 		readers[source] = r.newReader(source)
 	}
@@ -134,7 +134,7 @@ func (s *selector) addNewReading(ctx context.Context, record *kafka.Record) erro
 		if err := s.run.awaitSchemas(ctx, record); err != nil {
 			return err
 		}
-		s.readers[record.Topic].Read(record, func(d *codecs.Decoded, _ codecs.Element, _ processors.Verdict) {
+		s.readers[record.Topic].Read(record, func(d *codecs.Decoded, _ codecs.Element, _ counting.Verdict) {
 			s.selected.add(d.Event.DeliveryID)
 		})
 	}

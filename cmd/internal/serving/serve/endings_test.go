@@ -18,8 +18,8 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 )
 
 const endingsTopic = "delivery-endings"
@@ -83,7 +83,7 @@ func (r *endingsRig) serve(flags ...string) (log string, version codecs.Rules) {
 	})
 	got := stop()
 	require.Zero(r.t, got.Code, got.Stderr)
-	version, _ = processors.RulesOf(clitest.LastCheckpointRow(r.t, r.client, 0).Settings)
+	version, _ = counting.RulesOf(clitest.LastCheckpointRow(r.t, r.client, 0).Settings)
 	return got.Stderr, version
 }
 

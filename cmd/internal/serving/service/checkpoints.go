@@ -6,9 +6,9 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/monitor"
 )
 
 // checkpointsTimeout bounds one lookup of the source checkpoints. After a timeout the source's
@@ -17,9 +17,9 @@ const checkpointsTimeout = time.Minute
 
 // checkpoints returns the lookup of processors.NormalizeConfig.Checkpoints. The partitions of an
 // assignment recover concurrently and share one result.
-func (s *Service) checkpoints() func(context.Context) (processors.Checkpoints, error) {
+func (s *Service) checkpoints() func(context.Context) (monitor.Checkpoints, error) {
 	var flight singleflight.Group
-	return func(ctx context.Context) (processors.Checkpoints, error) {
+	return func(ctx context.Context) (monitor.Checkpoints, error) {
 		found, err, _ := flight.Do("", func() (any, error) {
 			ctx, cancel := context.WithTimeout(ctx, checkpointsTimeout)
 			defer cancel()
@@ -33,6 +33,6 @@ func (s *Service) checkpoints() func(context.Context) (processors.Checkpoints, e
 		if err != nil {
 			return nil, err
 		}
-		return found.(processors.Checkpoints), nil
+		return found.(monitor.Checkpoints), nil
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"deliverystat/api"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/access"
 )
 
@@ -27,7 +27,7 @@ func (s closer) Close(ctx context.Context, id string, status codecs.Status, mark
 		return codecs.Position{}, nil
 	}
 	input := corrections.Closer{Config: s.o.Client, Topic: s.topics.Events, Settings: s.settings, Logger: s.log}
-	at, err := input.Close(ctx, id, partition, processors.StreamTimeOf(checkpointRow), &row.Winner, status, mark)
+	at, err := input.Close(ctx, id, partition, counting.StreamTimeOf(checkpointRow), &row.Winner, status, mark)
 	if errors.As(err, new(*access.MissingError)) {
 		err = fmt.Errorf("%w: %w", api.ErrCloseDenied, err)
 	}

@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
@@ -50,7 +51,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 		return exit.With(exit.Usage, err)
 	}
 	change, err := config.ChangeOf(newest, rows, s.o.AcceptNewMeaning)
-	if _, unknownVersion := errors.AsType[*processors.SettingsError](err); unknownVersion {
+	if _, unknownVersion := errors.AsType[*counting.SettingsError](err); unknownVersion {
 		return exit.With(exit.Usage, err)
 	} else if change != nil {
 		err = s.checkChange(cluster, change)

@@ -26,10 +26,12 @@ import (
 	"deliverystat/desk/store"
 	"deliverystat/history"
 	"deliverystat/internal/access/signin"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/republish"
 	"deliverystat/processors/tablestore"
 	"deliverystat/schemas"
 	"deliverystat/views"
@@ -40,18 +42,18 @@ type Service struct {
 	o           Options
 	log         *slog.Logger
 	topics      processors.Topics
-	settings    *processors.Settings // with the latest semantics version
-	table       *processors.Settings // the same with the semantics version that the table has or will get; set by checkSemantics
-	rollout     *processors.Rollout  // set by checkSemantics
-	noEndings   *unusableEndings     // nil if the processors may use the endings topic, or if there are none
+	settings    *counting.Settings  // with the latest semantics version
+	table       *counting.Settings  // the same with the semantics version that the table has or will get; set by checkSemantics
+	rollout     *processors.Rollout // set by checkSemantics
+	noEndings   *unusableEndings    // nil if the processors may use the endings topic, or if there are none
 	decoder     *codecs.Decoder
 	sourcesHash uint64
 	registry    *prometheus.Registry
 	observer    *observer
 	counted     *processors.Metrics // nil without the role processors
 
-	republished *processors.SourceMetrics // nil without sources
-	schemas     *schemas.Registry         // nil without a schema registry, or sources to read with it
+	republished *republish.Metrics // nil without sources
+	schemas     *schemas.Registry  // nil without a schema registry, or sources to read with it
 
 	stores *tablestore.Stores // the local state stores
 	views  *views.Replica     // it has Deliveries only with the role api
@@ -318,7 +320,7 @@ func (s *Service) allGroups() map[string]*exactlyonce.Runtime {
 
 // explain adds an exit code and advice to the error of a processor.
 func (s *Service) explain(group string, err error) error {
-	switch settings, differ := errors.AsType[*processors.SettingsError](err); {
+	switch settings, differ := errors.AsType[*counting.SettingsError](err); {
 	case differ:
 		return exit.With(exit.Usage, fmt.Errorf("processor %s: %w; start with the settings of the table, and with a release that knows them", group, settings))
 	case errors.Is(err, sarama.ErrInvalidSessionTimeout):

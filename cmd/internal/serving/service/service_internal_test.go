@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
@@ -26,7 +26,7 @@ func TestRequestsWaitForSmallCommitsOnlyWithoutAnExplicitCommitInterval(t *testi
 
 // Only a large table makes the wait visible, so this test looks at the private configuration instead.
 func TestOnlyAReplicaWithTheRoleAPIWaitsForTheIndexBeforeItJoins(t *testing.T) {
-	settings := &processors.Settings{Lifecycle: codecs.BuiltinLifecycle()}
+	settings := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle()}
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, settings.Lifecycle)
 	require.NoError(t, err)
 	for role, want := range map[string]bool{config.RoleAPI: true, config.RoleCounts: false} {

@@ -8,13 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
 )
 
 // The number of commits depends on the speed of the machine, so this test looks at the private configuration instead.
 func TestTheSourcesShareOneAllowanceOfSmallCommits(t *testing.T) {
-	settings := &processors.Settings{Lifecycle: codecs.BuiltinLifecycle()}
+	settings := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle()}
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, settings.Lifecycle)
 	require.NoError(t, err)
 	s := Service{

@@ -11,6 +11,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/compact/closings"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 
@@ -30,7 +31,7 @@ type Past struct {
 func (p *Past) Newest() string { return p.orders[len(p.orders)-1].id }
 
 // History yields the counts that a replica would have recorded, without their positions.
-func (p *Past) History(s *processors.Settings, thresholds map[codecs.Status]time.Duration) iter.Seq[codecs.PastCounts] {
+func (p *Past) History(s *counting.Settings, thresholds map[codecs.Status]time.Duration) iter.Seq[codecs.PastCounts] {
 	return func(yield func(codecs.PastCounts) bool) {
 		replay := &replay{lifecycle: p.lifecycle, thresholds: thresholds, future: p.orders, scopes: map[string]*scope{}}
 		var complete []string

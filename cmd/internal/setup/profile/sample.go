@@ -13,11 +13,12 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/named"
 	"deliverystat/internal/table"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/republish"
 )
 
 // maxLeadingRejections ends the check of a sample in which no record has been accepted yet.
@@ -74,7 +75,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 }
 
 // readTopics decodes records with the reader that serve uses for a source.
-func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schemas processors.Schemas) error {
+func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schemas republish.Schemas) error {
 	settings := trial.SettingsOf(c.profile)
 	decoder, err := c.profile.NewSourceDecoder(codecs.FormatAuto, settings.Lifecycle)
 	if err != nil {
@@ -83,17 +84,17 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 	c.order = trial.NewLogOrder(settings, decoder.AnyKey())
 	c.resting = trial.NewIgnoredStatuses(decoder.AnyKey())
 	c.feed, decoder = samples.NewTopicFeed(decoder.AnyKey())
-	readers, shifted := map[string]*processors.SourceReader{}, map[string]shifts{}
+	readers, shifted := map[string]*republish.Reader{}, map[string]shifts{}
 	for _, topic := range topics {
 		shifted[topic] = shifts{}
-		readers[topic] = processors.NewSourceReader(&processors.NormalizeConfig{Source: topic, Settings: settings, Decoder: decoder, Schemas: schemas})
+		readers[topic] = republish.NewReader(&republish.ReaderConfig{Source: topic, Settings: settings, Decoder: decoder, Schemas: schemas})
 	}
 	for _, r := range records {
 		at := samples.PlaceInTopic(r.Partition, r.Offset)
 		if len(topics) > 1 {
 			c.inTopic = "topic " + r.Topic + ": "
 		}
-		readers[r.Topic].Read(r, func(decoded *codecs.Decoded, _ codecs.Element, verdict processors.Verdict) {
+		readers[r.Topic].Read(r, func(decoded *codecs.Decoded, _ codecs.Element, verdict counting.Verdict) {
 			if decoded.Outcome == codecs.IsEvent {
 				shifted[r.Topic].add(readers[r.Topic].Shift())
 				c.feed.Event(decoded, at)
@@ -101,7 +102,7 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 			c.add(decoded, verdict, at)
 		})
 		opened := codecs.Record{Timestamp: r.Timestamp.UnixNano(), Topic: r.Topic, Headers: table.Record(r).Headers}
-		if reason, _ := processors.OpenRecord(schemas, r, &opened); reason == "" {
+		if reason, _ := republish.OpenRecord(schemas, r, &opened); reason == "" {
 			c.order.Add(&opened)
 			c.resting.Add(&opened)
 		}
@@ -117,7 +118,7 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 	return nil
 }
 
-func (c *sampleCheck) add(decoded *codecs.Decoded, verdict processors.Verdict, at samples.Place) {
+func (c *sampleCheck) add(decoded *codecs.Decoded, verdict counting.Verdict, at samples.Place) {
 	switch {
 	case verdict.Reason != "":
 		c.feed.Refuse(verdict.Reason, at, c.inTopic+verdict.Detail)

@@ -10,8 +10,8 @@ import (
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/setup/profile/topicsample"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/republish"
 	"deliverystat/processors/topics"
 )
 
@@ -55,7 +55,7 @@ func (c *TopicSample) open(ctx context.Context, p *command.Process, command stri
 
 // read returns the latest records of the topics, and the schemas that deserialize them, which are nil
 // without a registry.
-func (c *checkCommand) read(ctx context.Context, p *command.Process) ([]*kafka.Record, processors.Schemas, error) {
+func (c *checkCommand) read(ctx context.Context, p *command.Process) ([]*kafka.Record, republish.Schemas, error) {
 	ctx, cancel := context.WithTimeout(ctx, topicTimeout)
 	defer cancel()
 	topic, err := c.open(ctx, p, "check")

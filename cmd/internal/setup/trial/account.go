@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // Account has each delivery in one of three groups, by the name of its status.
@@ -15,11 +15,11 @@ type Account struct {
 	Closed  map[string]int64 // within the window of closed deliveries
 	Earlier map[string]int64 // closed or abandoned before that window, and so in no count of the API
 
-	settings *processors.Settings
+	settings *counting.Settings
 }
 
 // NewAccount returns an account without deliveries.
-func NewAccount(settings *processors.Settings) *Account {
+func NewAccount(settings *counting.Settings) *Account {
 	return &Account{Live: map[string]int64{}, Closed: map[string]int64{}, Earlier: map[string]int64{}, settings: settings}
 }
 

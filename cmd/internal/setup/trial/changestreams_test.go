@@ -13,8 +13,8 @@ import (
 
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 )
 
 type object = map[string]any
@@ -193,7 +193,7 @@ func republished(t *testing.T, profile string, records []codecs.Record) (events 
 func countsOf(events []codecs.Event) string { return trialOf(events).Counts() }
 
 func trialOf(events []codecs.Event) *trial.Trial {
-	counted := trial.New(processors.DefaultSettings())
+	counted := trial.New(counting.DefaultSettings())
 	for i := range events {
 		counted.Add(&events[i])
 	}

@@ -7,8 +7,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/changeevent"
-	"deliverystat/processors"
 )
 
 // maxCompared bounds the deliveries, and so the memory, of a [LogOrder] and of [IgnoredStatuses].
@@ -22,7 +22,7 @@ type LogOrder struct {
 }
 
 // NewLogOrder returns a comparison for the records that decoder reads.
-func NewLogOrder(settings *processors.Settings, decoder *codecs.Decoder) *LogOrder {
+func NewLogOrder(settings *counting.Settings, decoder *codecs.Decoder) *LogOrder {
 	return &LogOrder{byProfile: New(settings), byLog: New(settings), decoders: [2]*codecs.Decoder{decoder, decoder.InCommitOrder()}}
 }
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors"
 )
 
 const day = 24 * time.Hour
@@ -30,7 +30,7 @@ type moment struct {
 func byTime(a, b moment) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.status, b.status)) }
 
 // NewReview returns a review without events.
-func NewReview(settings *processors.Settings) *Review {
+func NewReview(settings *counting.Settings) *Review {
 	return &Review{New(settings), map[string][]moment{}}
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 const day = 24 * time.Hour
@@ -21,10 +21,10 @@ type shop struct {
 	sequence  int64
 }
 
-func newShop(t *testing.T, order processors.Order) *shop {
+func newShop(t *testing.T, order counting.Order) *shop {
 	p, err := codecs.ParseProfile([]byte("name: p\nlifecycle: [{name: PACKED}, {name: SENT}, {name: SIGNED, terminal: true}]"))
 	require.NoError(t, err)
-	return &shop{lifecycle: p.Lifecycle(), Review: trial.NewReview(&processors.Settings{
+	return &shop{lifecycle: p.Lifecycle(), Review: trial.NewReview(&counting.Settings{
 		Lifecycle: p.Lifecycle(), OrderBy: order, Lateness: 2 * time.Hour, AbandonAfter: 3 * day, MaxFuture: time.Minute,
 		TerminalSkew: 5 * time.Minute, RememberEndings: 9 * day, Dimensions: []codecs.Attribute{codecs.StoreID}, Rules: codecs.LatestRules,
 	})}
@@ -42,7 +42,7 @@ func (s *shop) add(id any, name string, after time.Duration) {
 }
 
 func TestTheCountsFollowTheSettings(t *testing.T) {
-	s := newShop(t, processors.ByEventTime)
+	s := newShop(t, counting.ByEventTime)
 	for id := range 20 { // these advance all partitions
 		s.add(id, "PACKED", 4*day)
 	}
@@ -59,7 +59,7 @@ func TestTheCountsFollowTheSettings(t *testing.T) {
 }
 
 func TestTheOrderIsThatOfTheSettings(t *testing.T) {
-	s := newShop(t, processors.BySequence)
+	s := newShop(t, counting.BySequence)
 	s.add(1, "PACKED", time.Hour)
 	s.add(1, "SENT", 0)
 
@@ -81,7 +81,7 @@ func TestThresholdsAndAbandonAfter(t *testing.T) {
 		"one long step":    {1, day, 4 * day, "", 3 * day, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newShop(t, processors.ByEventTime)
+			s := newShop(t, counting.ByEventTime)
 			for id := range c.deliveries {
 				sent := time.Duration(id) * c.apart
 				s.add(id, "SIGNED", sent+c.underWay)
@@ -100,7 +100,7 @@ func TestThresholdsAndAbandonAfter(t *testing.T) {
 }
 
 func TestAFewStuckDeliveriesHaveLittleEffectOnAThreshold(t *testing.T) {
-	s := newShop(t, processors.ByEventTime)
+	s := newShop(t, counting.ByEventTime)
 	for id := range 100 {
 		wait := 20 * time.Minute
 		if id%30 == 0 {
@@ -114,7 +114,7 @@ func TestAFewStuckDeliveriesHaveLittleEffectOnAThreshold(t *testing.T) {
 }
 
 func TestASampleWithoutAWholeDeliveryLacksOlderOnes(t *testing.T) {
-	s := newShop(t, processors.ByEventTime)
+	s := newShop(t, counting.ByEventTime)
 	require.False(t, s.Thresholds(time.Time{}).LacksOlder, "it is empty")
 	s.add(1, "SENT", 0)
 	s.add(2, "SIGNED", time.Hour)

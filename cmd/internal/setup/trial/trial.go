@@ -12,7 +12,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/compact/closings"
 	"deliverystat/internal/counting"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
@@ -22,26 +21,26 @@ const Partitions = 4
 
 // Trial holds the row of each delivery.
 type Trial struct {
-	settings *processors.Settings
+	settings *counting.Settings
 	rows     map[string]*codecs.Row
 	clocks   [Partitions]int64 // the stream times
 }
 
 // SettingsOf returns the default settings with the lifecycle of a profile.
-func SettingsOf(p *codecs.Profile) *processors.Settings {
-	settings := processors.DefaultSettings()
+func SettingsOf(p *codecs.Profile) *counting.Settings {
+	settings := counting.DefaultSettings()
 	settings.Lifecycle = p.Lifecycle()
 	return settings
 }
 
 // New returns a trial without events.
-func New(settings *processors.Settings) *Trial {
+func New(settings *counting.Settings) *Trial {
 	return &Trial{settings: settings, rows: map[string]*codecs.Row{}}
 }
 
 // Add applies e, in any order.
 func (t *Trial) Add(e *codecs.Event) {
-	row := t.settings.Merge(t.rows[e.DeliveryID], e, processors.NewStreamTime()).Row
+	row := t.settings.Merge(t.rows[e.DeliveryID], e, counting.NewStreamTime()).Row
 	if row == nil { // the delete of an unknown delivery
 		return
 	}
@@ -58,8 +57,8 @@ func (t *Trial) clockOf(id string) *int64 {
 }
 
 // state returns the state of a delivery after the last event of its partition.
-func (t *Trial) state(id string) processors.RowState {
-	at := processors.NewStreamTime()
+func (t *Trial) state(id string) counting.RowState {
+	at := counting.NewStreamTime()
 	at.Clock = *t.clockOf(id)
 	return t.settings.RowState(t.rows[id], at)
 }
@@ -67,7 +66,7 @@ func (t *Trial) state(id string) processors.RowState {
 // counted yields the rows of the deliveries that are not removed.
 func (t *Trial) counted(yield func(id string, row *codecs.Row) bool) {
 	for id, row := range t.rows {
-		if !t.settings.RowState(row, processors.NewStreamTime()).Removed && !yield(id, row) {
+		if !t.settings.RowState(row, counting.NewStreamTime()).Removed && !yield(id, row) {
 			return
 		}
 	}

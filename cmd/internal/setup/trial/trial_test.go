@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 func TestATrialTellsAReusedIDFromAReopenedDelivery(t *testing.T) {
@@ -18,7 +18,7 @@ func TestATrialTellsAReusedIDFromAReopenedDelivery(t *testing.T) {
 	} {
 		p, err := codecs.ParseProfile([]byte(profile))
 		require.NoError(t, err)
-		s := processors.DefaultSettings()
+		s := counting.DefaultSettings()
 		s.Lifecycle = p.Lifecycle()
 		counted := trial.New(s)
 		add := func(id, name string, hour int) {

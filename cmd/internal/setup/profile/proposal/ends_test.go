@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 )
 
 const nativeEvent = `{"delivery_id":"D-#D","status":"#S","occurred_at":"#T"}`
@@ -58,7 +58,7 @@ func TestLongStepsAreNamedWithTheValueToSet(t *testing.T) {
 	events := voyages(30, func(int) int { return 12 })
 	require.Contains(t, propose(t, events), "#   abandon-after: 18d\n# A rebuild then needs topics with a retention of 19 days.")
 	require.Contains(t, propose(t, events), "live: DELIVERING 12;")
-	longer := func(s *processors.Settings) { s.AbandonAfter = 18 * 24 * time.Hour }
+	longer := func(s *counting.Settings) { s.AbandonAfter = 18 * 24 * time.Hour }
 	require.Contains(t, countWith(t, propose(t, events), events, longer), "live: DELIVERING 12;")
 
 	forgotten := voyages(300, func(d int) int { return max(1, 25-100*d) })

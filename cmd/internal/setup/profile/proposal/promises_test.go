@@ -16,8 +16,8 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors"
 	"deliverystat/processors/simulator"
 )
 
@@ -124,13 +124,13 @@ func randomFeed(r *rand.Rand, form promiseForm) (events []string, want string) {
 }
 
 // countWith counts events with a profile.
-func countWith(t *testing.T, text string, events []string, change ...func(*processors.Settings)) string {
+func countWith(t *testing.T, text string, events []string, change ...func(*counting.Settings)) string {
 	t.Helper()
 	p, err := codecs.ParseProfile([]byte(text))
 	require.NoError(t, err, text)
 	d, err := p.NewDecoder(codecs.FormatAuto)
 	require.NoError(t, err)
-	settings := processors.DefaultSettings()
+	settings := counting.DefaultSettings()
 	settings.Lifecycle = p.Lifecycle()
 	for _, one := range change {
 		one(settings)

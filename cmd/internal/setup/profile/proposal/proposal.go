@@ -12,7 +12,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/topics"
 )
 
@@ -178,7 +178,7 @@ func (s *Settings) comments() string {
 		text += "#   stuck-after: " + s.StuckAfter + "\n"
 	}
 	if s.AbandonAfter > 0 {
-		needed := topics.Window{Lateness: processors.DefaultSettings().Lateness, AbandonAfter: s.AbandonAfter}.InputRetention()
+		needed := topics.Window{Lateness: counting.DefaultSettings().Lateness, AbandonAfter: s.AbandonAfter}.InputRetention()
 		text += fmt.Sprintf("#   abandon-after: %s\n# A rebuild then needs topics with a retention of %.0f days. "+
 			"Database exports should reach back as far.\n", trial.InDays(s.AbandonAfter), needed.Hours()/24)
 	}

@@ -11,8 +11,8 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/changeevent"
-	"deliverystat/processors"
 )
 
 // decode decodes the examined records with a profile, and calls each for every result. It stops after the record for
@@ -75,7 +75,7 @@ func (s *Sample) replay(p *codecs.Profile, ordered bool) replayed {
 
 // replayWith counts the sample. If ordered is true, each delivery is expected to end in the status of its
 // last record, and replayWith asks if more than a fifth of the deliveries do not.
-func (s *Sample) replayWith(p *codecs.Profile, settings *processors.Settings, ordered bool) replayed {
+func (s *Sample) replayWith(p *codecs.Profile, settings *counting.Settings, ordered bool) replayed {
 	closing := map[string]bool{} // see Settings
 	counted, events, ignored := trial.NewReview(settings), 0, 0
 	first, last := map[string]codecs.Status{}, map[string]codecs.Status{}

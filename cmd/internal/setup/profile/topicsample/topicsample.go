@@ -17,8 +17,8 @@ import (
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
 	"deliverystat/internal/table"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/republish"
 )
 
 const (
@@ -32,9 +32,9 @@ const (
 type Topics struct {
 	Client   sarama.Client
 	Names    []string
-	Schemas  processors.Schemas // nil without a schema registry
-	Registry string             // the addresses of the schema registry, for messages
-	Last     int                // about how many records to read in total; the default is [proposal.MaxRecords]
+	Schemas  republish.Schemas // nil without a schema registry
+	Registry string            // the addresses of the schema registry, for messages
+	Last     int               // about how many records to read in total; the default is [proposal.MaxRecords]
 
 	// Progress may be nil. It gets numbers of offsets, and starts again if the topic is read a second time.
 	Progress func(read, total int64)
@@ -181,7 +181,7 @@ func (t *Topics) readSpan(ctx context.Context, span brokers.Span, add proposal.A
 			if err := t.AwaitSchemas(ctx, r); err != nil {
 				return err
 			}
-			if reason, detail := processors.OpenRecord(t.Schemas, r, &opened); reason == "" {
+			if reason, detail := republish.OpenRecord(t.Schemas, r, &opened); reason == "" {
 				record.Key, record.Value = []byte(opened.Key), opened.Value
 			} else {
 				record.Fault = detail // the value is not JSON, so the proposal skips it

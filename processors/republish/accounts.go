@@ -8,9 +8,9 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/internal/monitor"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/monitor"
+	"deliverystat/processors/records"
 )
 
 // accounts collects the reports of one source partition. It has no table, so each assignment

@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/processors/internal/records"
+	"deliverystat/processors/records"
 )
 
 // Metrics counts what was republished in this process, by source. Each

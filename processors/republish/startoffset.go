@@ -2,7 +2,7 @@ package republish
 
 import (
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/monitor"
+	"deliverystat/processors/monitor"
 )
 
 // sourceStart compares the start of a source partition with what was consumed before. A source has no

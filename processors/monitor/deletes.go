@@ -8,8 +8,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/changeevent"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // A decoder doubts a delete that it has not applied, or could not filter. That is an incident only if the table has the

@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/monitor"
+	"deliverystat/processors/monitor"
 )
 
 const (

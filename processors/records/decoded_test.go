@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 func TestATombstoneThatNamesNoDeliveryIsAnIncidentWithoutItsDelete(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/changeevent"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // Schemas deserializes records that were written with the schemas of a registry.

@@ -9,8 +9,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // epoch is what one epoch read from one partition of a source.

@@ -7,8 +7,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // The offsets of a source's consumer group can be reset, and they expire. To know what was missed

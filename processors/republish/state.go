@@ -15,9 +15,9 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/monitor"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/monitor"
+	"deliverystat/processors/records"
 )
 
 // Config is what the partitions of one source share in one process. processors.NormalizeConfig describes the fields.

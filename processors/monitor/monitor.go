@@ -14,8 +14,8 @@ import (
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // clockTolerance is how far the wall clock of a replica may be behind those of the producers.

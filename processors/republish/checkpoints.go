@@ -6,9 +6,9 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/internal/monitor"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/monitor"
+	"deliverystat/processors/records"
 )
 
 // checkpointDelay is how long a checkpoint waits for an event to carry it. Then it is sent in

@@ -9,8 +9,8 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // otherHashAge is for how long a report with other sources or profiles shows that they are in use.
