@@ -64,12 +64,6 @@ FUZZTIME ?= 30s
 CHECKS   ?= 2000
 PREVIOUS ?= eb8c7ad2
 
-# The last release that stores no endings.
-WITHOUT_ENDINGS := 3375c1c
-
-# The binaries that e2e/upgrade runs: those of all releases since 0.2.0.
-RELEASES := $(addprefix bin/,02ee008 3375c1c 5e38299 63e04dbb 302ac640 55f95daa 61c17bc6 262f2090 eb8c7ad2)
-
 # Further flags of go test, such as -v.
 TESTFLAGS ?=
 
@@ -169,22 +163,15 @@ bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS
 	go run ./e2e/bench -report BENCHMARKS.md -details e2e/bench/results.md $(BENCHFLAGS)
 
 .PHONY: bench-releases
-bench-releases: bin/0.4.0 bin/0.5.0 ## Compare a backlog with 0.4.0 and 0.5.0, and latency and an ordinary day with 0.5.0 (BENCHFLAGS)
-	go run ./e2e/bench -only throughput -systems ordinary,debezium -floors 0 -rounds 6 -more-rounds 0 -baseline bin/0.4.0,bin/0.5.0 $(BENCHFLAGS)
-	go run ./e2e/bench -only latency,day -timed deliverystat,company -day-systems notifying -day-rates 10 -baseline bin/0.5.0 $(BENCHFLAGS)
+bench-releases: bin/published ## Compare a backlog, latency and an ordinary day with the last release (BENCHFLAGS)
+	go run ./e2e/bench -only throughput -systems ordinary,debezium -floors 0 -rounds 6 -more-rounds 0 -baseline $< $(BENCHFLAGS)
+	go run ./e2e/bench -only latency,day -timed deliverystat,company -day-systems notifying -day-rates 10 -baseline $< $(BENCHFLAGS)
 
-# Benchmarks need a release as it was published, with its own profile.
-REVISION_0.4.0 := 5e38299
-REVISION_0.5.0 := 63e04dbb
-REVISION_0.6.0 := 302ac640
-REVISION_0.7.0 := 55f95daa
-REVISION_0.8.0 := 61c17bc6
-REVISION_0.9.0 := 262f2090
-REVISION_0.10.0 := eb8c7ad2
-
-bin/0.4.0 bin/0.5.0 bin/0.6.0 bin/0.7.0 bin/0.8.0 bin/0.9.0 bin/0.10.0:
+# That benchmark needs the last release as it was published, with its own CPU profile.
+.PHONY: bin/published
+bin/published:
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
-		git archive $(REVISION_$(@F)) | tar -x -C "$$tree"; \
+		git archive $(PREVIOUS) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -trimpath -pgo cmd/deliverystat/release.pgo -o $(abspath $@) ./cmd/deliverystat
 
 .PHONY: bench-short
@@ -205,14 +192,14 @@ BENCH_COMMANDS = go run ./e2e/bench commands -baseline=$(abspath $<)
 WITHOUT_REPLAYS := -only='^(verify$$|close|explain|reconcile|import|bare)'
 
 .PHONY: bench-commands
-bench-commands: bin/$(REVISION_0.6.0) ## The commands on day 30 beside 0.6.0, at three sizes; needs 10 GB of disk (BENCHFLAGS)
+bench-commands: bin/$(PREVIOUS) ## The commands on day 30 beside the last release, at three sizes; needs 10 GB of disk (BENCHFLAGS)
 	$(BENCH_COMMANDS) -per-day=10000 $(BENCHFLAGS)
 	$(BENCH_COMMANDS) -per-day=100000 $(WITHOUT_REPLAYS) $(BENCHFLAGS)
 	$(BENCH_COMMANDS) -per-day=1000000 $(WITHOUT_REPLAYS) $(BENCHFLAGS)
 
 .PHONY: bench-endings
-bench-endings: $(if $(BINARY),,bin/$(WITHOUT_ENDINGS)) ## What 30 million endings cost, against a release without them (BINARY=its path; BENCHFLAGS)
-	go run ./e2e/bench endings -baseline=$(abspath $(or $(BINARY),$<)) $(BENCHFLAGS)
+bench-endings: ## What 30 million endings cost (BENCHFLAGS)
+	go run ./e2e/bench endings $(BENCHFLAGS)
 
 .PHONY: bench-notify
 bench-notify: ## CPU time, latency and failover of notifications, with a million live deliveries (BENCHFLAGS)
@@ -282,12 +269,8 @@ e2e-integrations: $(NODE_TOOLS) ## Prometheus, the archive, a schema registry, g
 	$(call E2E,6) ./e2e/integrations
 
 .PHONY: e2e-upgrade
-e2e-upgrade: $(RELEASES) ## Upgrades from earlier releases and rollbacks; their stored data; their counts of change streams
+e2e-upgrade: bin/$(PREVIOUS) ## The stored data of all releases, the migration, and the rolling upgrade from the last release
 	$(call E2E,6) ./e2e/upgrade
-
-.PHONY: compare-releases
-compare-releases: $(filter-out bin/02ee008 bin/3375c1c,$(RELEASES)) ## The part of e2e-upgrade that compares the counts of change streams
-	$(call E2E,6) $(call TESTS_IN,$(wildcard e2e/upgrade/differential*_test.go)) $(E2EFLAGS) ./e2e/upgrade
 
 .PHONY: upgrade outbox
 upgrade: e2e-upgrade ## Short for e2e-upgrade
@@ -297,7 +280,7 @@ outbox: e2e-databases ## Short for e2e-databases
 capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=its name)
 	E2E_BINARY=$(abspath $(BINARY)) go test -tags e2e -count=1 -timeout 40m -run '^TestCapture$$' ./e2e/upgrade -capture=$(RELEASE)
 
-$(sort bin/$(PREVIOUS) bin/$(WITHOUT_ENDINGS) $(RELEASES)):
+bin/$(PREVIOUS):
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
 		git archive $(@F) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat
@@ -402,7 +385,7 @@ ci: ## What CI runs
 	.ci/run
 
 .PHONY: before-release
-before-release: ## Each real component, each fault once, and the upgrades (root; .ci/install release)
+before-release: ## Each real component, each fault once, and the upgrade (root; .ci/install release)
 	.ci/each $(BEFORE_RELEASE)
 
 .PHONY: extended

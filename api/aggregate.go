@@ -175,9 +175,6 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.L
 	if err != nil {
 		return nil, err
 	}
-	if q.promises && found.Window == nil {
-		return nil, problemPromisesUnavailable.with(detailPromises)
-	}
 	if problem := windowProblem(found.Window, q.closedSince); problem != nil {
 		return nil, problem
 	}

@@ -89,8 +89,7 @@ func (a *API) appendAsOf(head []byte, position string, eventTime int64, f freshn
 	return append(a.asOfTail(b, f), "}\n"...)
 }
 
-// appendEventsRead appends the member events_read, unless n is 0. An older release that writes the counts leaves n at 0
-// while events arrive.
+// appendEventsRead appends the member events_read, unless n is 0. Stored counts may lack it.
 func appendEventsRead(b []byte, n int64) []byte {
 	if n <= 0 {
 		return b

@@ -8,7 +8,7 @@ import (
 	"deliverystat/internal/deliveryjson"
 )
 
-const detailWindow = "closed deliveries cannot be counted from a given time while a partition is processed by an older release or with different settings"
+const detailWindow = "closed deliveries cannot be counted from a given time while a partition is processed with different settings"
 
 // closedWindow is the period whose closed deliveries a response counts.
 type closedWindow struct {

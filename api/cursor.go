@@ -36,7 +36,7 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 	if len(q.where) > 0 {
 		dimension, value = q.where[0].Dimension.String(), q.where[0].Value
 	}
-	// Newer parameters are appended only if set, so that the cursors of older releases stay valid.
+	// The other parameters are appended only if they are set.
 	canonical := fmt.Appendf(nil, "%q %q %q %q %d %q", status, dimension, value, q.orderID, q.olderThan, sortKey)
 	add := func(set bool, format string, args ...any) {
 		if set {

@@ -25,7 +25,7 @@ func ProblemTypes() []ProblemType {
 	for _, t := range []problemType{
 		problemInvalidParameters, problemInvalidDeliveryID, problemUnauthorized, problemNotFound, problemUnknownStatus,
 		problemDeliveryNotFound, problemNoHistory, problemMethodNotAllowed, problemAPIRoleRequired, problemInternal, problemRecovering, problemPositionNotReached,
-		problemTooStale, problemGroupsUnavailable, problemWindowUnavailable, problemPromisesUnavailable, problemOverloaded,
+		problemTooStale, problemGroupsUnavailable, problemWindowUnavailable, problemOverloaded,
 		problemForbidden, problemCrossOrigin, problemAlreadyTaken, problemStatusConflict, problemFeatureOff, problemNotSaved,
 		problemSignInRequired, problemSignInUnavailable,
 	} {

@@ -77,9 +77,6 @@ func (a *API) computeList(ctx context.Context, key listKey, q *query) (*aggregat
 	if !ready {
 		return nil, problemRecovering.with(detailNoLists)
 	}
-	if page.IgnoresPromises {
-		return nil, problemPromisesUnavailable.with(detailPromises)
-	}
 	head := slices.Concat([]byte{'{'}, members(a.showPage(q, view, &page, now.UnixNano())))
 	position := page.At.String()
 	list := &aggregate{

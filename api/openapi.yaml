@@ -61,7 +61,6 @@ x-problem-types:
   - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed within the window, at the position in `as_of`."}
   - {type: /problems/already-taken, title: Already taken, status: 409, meaning: "Somebody else has claimed the delivery; `taken` has the claim."}
   - {type: /problems/status-conflict, title: Status conflict, status: 409, meaning: "The delivery is already closed with another status, or a newer event has superseded the request."}
-  - {type: /problems/promises-unavailable, title: Promises unavailable, status: 409, meaning: "The table has a semantics version below 4, which ignores `promised_by`."}
   - {type: /problems/no-history, title: No history, status: 404, meaning: "No counts were recorded in that minute: none were available, it is past retention, or the history is disabled."}
   - {type: /problems/method-not-allowed, title: Method not allowed, status: 405, meaning: "`Allow` lists the methods of the path."}
   - {type: /problems/api-role-required, title: Role api required, status: 421, meaning: "The request needs deliveries or the desk, and the replica has only the role `counts`. Send it to a replica with the role `api`; a retry does not help."}
@@ -70,7 +69,7 @@ x-problem-types:
   - {type: /problems/position-not-reached, title: Position not reached, status: 503, meaning: "`min_position` was not reached in time, or the stream has not reached `Last-Event-ID`."}
   - {type: /problems/too-stale, title: Answer too stale, status: 503, meaning: "The staleness exceeds `max_staleness` or is unknown, or the replica is too stale to accept a claim."}
   - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "The table does not count by this dimension, because it has other settings than the replica, as during a rollout."}
-  - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` is unavailable while a partition is processed by an older release or with different settings. In a stream, it also means that the window has moved past it."}
+  - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` is unavailable while a partition is processed with different settings. In a stream, it also means that the window has moved past it."}
   - {type: /problems/feature-off, title: Feature off, status: 503, meaning: "The topic of the operations desk does not exist, or the service lacks permission to read it."}
   - {type: /problems/sign-in-unavailable, title: Sign-in unavailable, status: 503, meaning: "The key that signed the JWT is unknown, and the issuer cannot be reached."}
   - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka rejected the change or did not confirm it. If `detail` says that the outcome is unknown, read the current state again."}
@@ -223,7 +222,6 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
-        "409": {$ref: "#/components/responses/PromisesUnavailable"}
         "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -542,7 +540,6 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "409": {$ref: "#/components/responses/PromisesUnavailable"}
         "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -1316,18 +1313,6 @@ components:
             status: 421
             detail: "this replica has the role counts, which does not serve counts by several dimensions: send the request to a replica with the role api"
             instance: "urn:deliverystat:request:3f2c9a1e"
-    PromisesUnavailable:
-      description: "`promises-unavailable`."
-      headers: *problem
-      content:
-        application/problem+json:
-          schema: {$ref: "#/components/schemas/Problem"}
-          example:
-            type: /problems/promises-unavailable
-            title: Promises unavailable
-            status: 409
-            detail: the table has a semantics version below 4, which ignores promised_by
-            instance: "urn:deliverystat:request:3f2c9a1e"
     NotFound:
       description: "`unknown-status`, `delivery-not-found`."
       headers:
@@ -1596,7 +1581,7 @@ components:
       description: >-
         The event time from which closed deliveries are counted, in all partitions. Unless the request sets it, it is
         `as_of.event_time` minus the window, rounded up to a quarter hour, or to at most 1/96 of a shorter window. Null before the first
-        event, and while a partition is processed by an older release or with different settings; `closed` may then include older
+        event, and while a partition is processed with different settings; `closed` may then include older
         deliveries. Absent from the count of a live status.
     Warnings:
       type: array

@@ -25,31 +25,30 @@ type problemType struct {
 // The problem types. Their names are part of the contract; clients must accept
 // further ones.
 var (
-	problemInvalidParameters   = problemType{"/problems/invalid-parameters", "Invalid parameters", http.StatusBadRequest, 0}
-	problemInvalidDeliveryID   = problemType{"/problems/invalid-delivery-id", "Invalid delivery ID", http.StatusBadRequest, 0}
-	problemUnauthorized        = problemType{"/problems/unauthorized", "Bearer token required", http.StatusUnauthorized, 0}
-	problemSignInRequired      = problemType{"/problems/sign-in-required", "Sign-in required", http.StatusUnauthorized, 0}
-	problemForbidden           = problemType{"/problems/forbidden", "Not allowed", http.StatusForbidden, 0}
-	problemCrossOrigin         = problemType{"/problems/cross-origin", "Page of another origin", http.StatusForbidden, 0}
-	problemNotFound            = problemType{"/problems/not-found", "No such path", http.StatusNotFound, 0}
-	problemUnknownStatus       = problemType{"/problems/unknown-status", "Unknown status", http.StatusNotFound, 0}
-	problemDeliveryNotFound    = problemType{"/problems/delivery-not-found", "Delivery not found", http.StatusNotFound, 0}
-	problemAlreadyTaken        = problemType{"/problems/already-taken", "Already taken", http.StatusConflict, 0}
-	problemStatusConflict      = problemType{"/problems/status-conflict", "Status conflict", http.StatusConflict, 0}
-	problemPromisesUnavailable = problemType{"/problems/promises-unavailable", "Promises unavailable", http.StatusConflict, 0}
-	problemNoHistory           = problemType{"/problems/no-history", "No history", http.StatusNotFound, 0}
-	problemMethodNotAllowed    = problemType{"/problems/method-not-allowed", "Method not allowed", http.StatusMethodNotAllowed, 0}
-	problemAPIRoleRequired     = problemType{"/problems/api-role-required", "Role api required", http.StatusMisdirectedRequest, 0}
-	problemInternal            = problemType{"/problems/internal", "Internal error", http.StatusInternalServerError, 0}
-	problemRecovering          = problemType{"/problems/recovering", "Recovering", http.StatusServiceUnavailable, 2 * time.Second}
-	problemPositionNotReached  = problemType{"/problems/position-not-reached", "Position not reached", http.StatusServiceUnavailable, time.Second}
-	problemTooStale            = problemType{"/problems/too-stale", "Answer too stale", http.StatusServiceUnavailable, time.Second}
-	problemGroupsUnavailable   = problemType{"/problems/groups-unavailable", "Groups unavailable", http.StatusServiceUnavailable, 10 * time.Second}
-	problemWindowUnavailable   = problemType{"/problems/window-unavailable", "Window unavailable", http.StatusServiceUnavailable, 10 * time.Second}
-	problemFeatureOff          = problemType{"/problems/feature-off", "Feature off", http.StatusServiceUnavailable, 10 * time.Second}
-	problemSignInUnavailable   = problemType{"/problems/sign-in-unavailable", "Sign-in unavailable", http.StatusServiceUnavailable, 10 * time.Second}
-	problemNotSaved            = problemType{"/problems/not-saved", "Not saved", http.StatusServiceUnavailable, 2 * time.Second}
-	problemOverloaded          = problemType{"/problems/overloaded", "Overloaded", http.StatusServiceUnavailable, time.Second}
+	problemInvalidParameters  = problemType{"/problems/invalid-parameters", "Invalid parameters", http.StatusBadRequest, 0}
+	problemInvalidDeliveryID  = problemType{"/problems/invalid-delivery-id", "Invalid delivery ID", http.StatusBadRequest, 0}
+	problemUnauthorized       = problemType{"/problems/unauthorized", "Bearer token required", http.StatusUnauthorized, 0}
+	problemSignInRequired     = problemType{"/problems/sign-in-required", "Sign-in required", http.StatusUnauthorized, 0}
+	problemForbidden          = problemType{"/problems/forbidden", "Not allowed", http.StatusForbidden, 0}
+	problemCrossOrigin        = problemType{"/problems/cross-origin", "Page of another origin", http.StatusForbidden, 0}
+	problemNotFound           = problemType{"/problems/not-found", "No such path", http.StatusNotFound, 0}
+	problemUnknownStatus      = problemType{"/problems/unknown-status", "Unknown status", http.StatusNotFound, 0}
+	problemDeliveryNotFound   = problemType{"/problems/delivery-not-found", "Delivery not found", http.StatusNotFound, 0}
+	problemAlreadyTaken       = problemType{"/problems/already-taken", "Already taken", http.StatusConflict, 0}
+	problemStatusConflict     = problemType{"/problems/status-conflict", "Status conflict", http.StatusConflict, 0}
+	problemNoHistory          = problemType{"/problems/no-history", "No history", http.StatusNotFound, 0}
+	problemMethodNotAllowed   = problemType{"/problems/method-not-allowed", "Method not allowed", http.StatusMethodNotAllowed, 0}
+	problemAPIRoleRequired    = problemType{"/problems/api-role-required", "Role api required", http.StatusMisdirectedRequest, 0}
+	problemInternal           = problemType{"/problems/internal", "Internal error", http.StatusInternalServerError, 0}
+	problemRecovering         = problemType{"/problems/recovering", "Recovering", http.StatusServiceUnavailable, 2 * time.Second}
+	problemPositionNotReached = problemType{"/problems/position-not-reached", "Position not reached", http.StatusServiceUnavailable, time.Second}
+	problemTooStale           = problemType{"/problems/too-stale", "Answer too stale", http.StatusServiceUnavailable, time.Second}
+	problemGroupsUnavailable  = problemType{"/problems/groups-unavailable", "Groups unavailable", http.StatusServiceUnavailable, 10 * time.Second}
+	problemWindowUnavailable  = problemType{"/problems/window-unavailable", "Window unavailable", http.StatusServiceUnavailable, 10 * time.Second}
+	problemFeatureOff         = problemType{"/problems/feature-off", "Feature off", http.StatusServiceUnavailable, 10 * time.Second}
+	problemSignInUnavailable  = problemType{"/problems/sign-in-unavailable", "Sign-in unavailable", http.StatusServiceUnavailable, 10 * time.Second}
+	problemNotSaved           = problemType{"/problems/not-saved", "Not saved", http.StatusServiceUnavailable, 2 * time.Second}
+	problemOverloaded         = problemType{"/problems/overloaded", "Overloaded", http.StatusServiceUnavailable, time.Second}
 )
 
 // paramError describes one invalid parameter, header or body field of a request.

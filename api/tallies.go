@@ -159,9 +159,6 @@ func countByName(scope codecs.ScopeCounts, status string, closed bool) int64 {
 	return 0
 }
 
-// detailPromises explains problemPromisesUnavailable.
-const detailPromises = "the table has a semantics version below 4, which ignores promised_by: restart the replicas once with --accept-new-meaning, and then run deliverystat reread (docs/reference/upgrade-notes.md#enable-endings)"
-
 // appendPromises appends a comma and the member promises, unless counts is nil.
 func appendPromises(b []byte, counts *codecs.PromiseCounts) []byte {
 	if counts == nil {

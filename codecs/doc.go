@@ -12,9 +12,7 @@
 //
 // input_flat.go reads a flat JSON object in one pass. Any other value goes through
 // input_envelope.go, which recognizes outbox rows, change events and CloudEvents. The fields are
-// collected first and then validated by input_check.go, in the same way for every format. A table
-// is pinned to the semantics version ([Rules]) that it was created with; input_semantics1.go has
-// what version 1 decodes differently.
+// collected first and then validated by input_check.go, in the same way for every format.
 //
 // [Projector] and [Selection] are fast paths that skip the members which a profile cannot read.
 // They are meant for deserializers, such as package schemas; a [Decoder] alone has the same outcomes.
@@ -33,8 +31,7 @@
 //
 // # Invariants
 //
-//   - Decoder.Reading must not change between releases, or an upgrade raises profile_changed. Release 0.4.0
-//     drops it from the checkpoint row, which tells reread that it may only add.
+//   - Decoder.Reading must not change between releases, or an upgrade raises profile_changed.
 //   - An event of the input means the same without the records before it. Only a source's decoder may skip a
 //     tombstone because of what its changeevent.Trace remembers.
 //   - A new format usually needs only a profile. A new envelope starts in input_decode.go and

@@ -139,7 +139,7 @@ var anyCountsCheckpointRow = rapid.Custom(func(t *rapid.T) *codecs.CountsProgres
 			Audit: codecs.Audit{
 				At: anyNoneTime.Draw(t, "audited"), Rows: anyStatusCounts.Draw(t, "rows"), Table: anyStatusCounts.Draw(t, "table"),
 			},
-			Recent: anyRecent.Draw(t, "recent"), Incidents: anyIncidents.Draw(t, "incidents"), Sources: anyText.Draw(t, "sources"),
+			Incidents: anyIncidents.Draw(t, "incidents"), Sources: anyText.Draw(t, "sources"),
 		})
 	}
 	return p
@@ -169,7 +169,6 @@ var anyTally = rapid.Custom(func(t *rapid.T) *codecs.Tally {
 		Check:        rapid.Bool().Draw(t, "check"),
 		Audited:      anyNoneTime.Draw(t, "audited"),
 		Drift:        anyStatusCounts.Draw(t, "drift"),
-		Recent:       anyRecent.Draw(t, "recent"),
 		Incidents:    anyIncidents.Draw(t, "incidents"),
 		Sources:      anyText.Draw(t, "sources"),
 	}

@@ -19,12 +19,12 @@ type Notification struct {
 	JudgedAt   time.Time `json:"judged_at"` // the clock of the notifications, which is behind the wall clock
 	// Backdated means that the condition was already due when it became known, for example at an import. It is no news.
 	Backdated bool `json:"backdated"`
-	// Safe means that the raised record is news, and that nothing known puts it in doubt. Release 0.5.0 does not write it.
+	// Safe means that the raised record is news, and that nothing known puts it in doubt. Stored records may lack it.
 	Safe           bool            `json:"safe"`
 	Warnings       []Warning       `json:"warnings"`        // why the notification may be wrong
 	RejectedEvents int64           `json:"rejected_events"` // of all deliveries, as in as_of of the API
 	Delivery       *DeliveryObject `json:"delivery"`        // nil if the table no longer has it
-	// Doubts says why a raised record is not safe, apart from Backdated. Releases before 0.7.0 do not write it.
+	// Doubts says why a raised record is not safe, apart from Backdated. Stored records may lack it.
 	Doubts []Warning `json:"doubts,omitempty"`
 }
 

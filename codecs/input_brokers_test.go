@@ -33,23 +33,6 @@ func TestUberReturnsAreCounted(t *testing.T) {
 	uber.Decode(record("ret_3vXrkzbQThKk1bbEMQ5wLg", []byte(way)), &out)
 	require.Equal(t, codecs.IsEvent, out.Outcome, out.Detail)
 	require.Equal(t, "ret_3vXrkzbQThKk1bbEMQ5wLg", out.Event.DeliveryID)
-
-	old := uber.Under(codecs.Rules1)
-	old.Decode(record("ret_3vXrkzbQThKk1bbEMQ5wLg", []byte(way)), &out)
-	require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, out, "an old table keeps its rules")
-	require.Equal(t, uber.Mapping(), old.Under(codecs.LatestRules).Mapping())
-}
-
-// Checkpoint rows store these hashes, so a table created with a built-in profile must open with it
-// in every later release.
-func TestBuiltinProfilesKeepTheMappingOfOldTables(t *testing.T) {
-	for name, want := range map[string]string{
-		"built-in": "", "korean": "", "uber-direct": "1c1530c30c977626", "easypost": "fc512f9ed8870acc", "aftership": "3a27c074357aac09",
-	} {
-		d, err := builtin(t, name).NewDecoder(codecs.FormatAuto)
-		require.NoError(t, err)
-		require.Equal(t, want, d.Under(codecs.Rules1).Mapping(), name)
-	}
 }
 
 func TestUnavailableDebeziumValuesAreAbsent(t *testing.T) {

@@ -46,7 +46,7 @@ func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
 	}
 	found := f.readEnvelope(object, own)
 	f.sawDelete = f.sawDelete || found != nil && found.Op == changeevent.Delete
-	if found == nil || !f.knows(found, object) {
+	if found == nil || !f.knows(found) {
 		return nil
 	}
 	c := &change{Change: *found}
@@ -62,8 +62,8 @@ func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
 	case c.Tool == changeevent.Flattened:
 	case c.Tool == changeevent.Debezium && in&changes != 0 && !isEvent && (!c.Partial || !f.mapping.entersRow(found)):
 		c.inRow = true
-	case f.semantics >= Rules4 && f.mapping.entersRow(found):
-	case in&changes != 0 && f.semantics >= Rules4 && c.Tool != changeevent.Debezium &&
+	case f.mapping.entersRow(found):
+	case in&changes != 0 && c.Tool != changeevent.Debezium &&
 		(!isEvent || paths && own.status.Absent() && !f.mapping.statusOutside): // Canal has an id, and MongoDB an _id
 		c.inRow = true
 	case f.mapping == nil || !sendsDeletedRowAsData(found):
@@ -73,6 +73,12 @@ func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
 		return nil // the profile has its own paths in the envelope
 	}
 	return c
+}
+
+// knows reports whether the profile of f reads an object as the change c. Without a mapping or a zone, the flat scan
+// reads a flattened row.
+func (f *fields) knows(c *changeevent.Change) bool {
+	return c.Tool != changeevent.Flattened || !f.mapping.isFlat() || f.mapping.knowsZone()
 }
 
 // readEnvelope returns the change in object, or nil. A CloudEvent of Debezium has the operation in
@@ -88,10 +94,10 @@ func (f *fields) readEnvelope(object gjson.Result, own *fields) *changeevent.Cha
 		Valid:  func(text string) bool { return f.index.Validate(text) == "" },
 	}
 	c := e.Read(object.Raw)
-	if c == nil && (f.cloud.op != "" || f.cloud.debezium && f.semantics >= Rules2) {
+	if c == nil && (f.cloud.op != "" || f.cloud.debezium) {
 		c = e.CloudEventData(f.cloud.op)
 	}
-	if c != nil && f.semantics >= Rules4 {
+	if c != nil {
 		e.Describe(c)
 	}
 	return c
@@ -122,7 +128,7 @@ func (f *fields) openChange(c *change, object gjson.Result, own *fields) opened 
 		f.cloud.op = ""
 		f.position = cmp.Or(c.Source, f.position)
 	}
-	if own.unwanted && f.semantics >= Rules3 { // by source.table, for example, unless the row says otherwise
+	if own.unwanted { // by source.table, for example, unless the row says otherwise
 		f.addLayer(object.Raw, plainLayer)
 	}
 	switch {
@@ -131,13 +137,11 @@ func (f *fields) openChange(c *change, object gjson.Result, own *fields) opened 
 		return opened{is: event}
 	case c.Op == changeevent.Invalid && c.inRow:
 		return opened{is: unknownShape, problem: fmt.Sprintf("op %.64q of a change event is not c, r, u, d, t or m", c.OpName)}
-	case c.Op == changeevent.Truncate && f.semantics >= Rules4 && f.mapping.followsDeletes():
+	case c.Op == changeevent.Truncate && f.mapping.followsDeletes():
 		f.change, c.keyOnly = c, true
 		return opened{is: event}
-	case c.Op >= changeevent.Truncate && (c.inRow || own.status.Absent()), own.unwanted && !c.inRow && (c.Op != changeevent.Delete || f.semantics < Rules4):
+	case c.Op >= changeevent.Truncate && (c.inRow || own.status.Absent()), own.unwanted && !c.inRow && c.Op != changeevent.Delete:
 		return opened{is: nothing}
-	case c.Op == changeevent.Delete && f.semantics < Rules4:
-		return f.openDeleted3(c, own)
 	case c.inRow && c.Tool == changeevent.Canal:
 		own.deliveryID = jsonvalue.Value{} // its id numbers the messages
 		f.override(own)
@@ -191,14 +195,14 @@ func (f *fields) openRow(c *change) opened {
 	if !row.unwanted {
 		f.addLayer(object.Raw, plainLayer)
 	}
-	if list := f.listIn(object); list != "" && !row.unwanted && f.semantics >= Rules3 {
+	if list := f.listIn(object); list != "" && !row.unwanted {
 		f.override(&row)
 		f.list = list
 		return opened{is: eventList}
 	}
 	var columns envelope
 	if f.index.MayHave(object, isPayloadColumn) { // only an outbox row needs the second pass
-		columns.scanColumns(f.index, object, f.semantics)
+		columns.scanColumns(f.index, object)
 	}
 	switch {
 	case !columns.isOutboxRow(&row):
@@ -235,7 +239,7 @@ func (f *fields) scanColumnsOf(c *change, object gjson.Result) {
 func (f *fields) useUpdatedAt(c *change, row gjson.Result) {
 	if !f.mapping.hasPaths() && f.occurredAt.Absent() {
 		var columns envelope
-		columns.scanColumns(f.index, row, f.semantics)
+		columns.scanColumns(f.index, row)
 		f.occurredAt, c.untimed = f.wallTime(columns.updatedAt), true
 	}
 }

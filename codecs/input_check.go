@@ -13,9 +13,7 @@ import (
 
 // check validates the fields of record r, and sets out to an event or a rejection.
 func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
-	if f.semantics >= Rules2 {
-		f.makeTexts()
-	}
+	f.makeTexts()
 	id, ok := f.checkID(r.Key, d.anyKey || d.sampled, out)
 	if !ok {
 		return
@@ -25,12 +23,8 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 		return
 	}
 	status, name := d.resolveStatus(name)
-	if d.updatesClosedRow3(f, status) {
-		*out = Decoded{Outcome: IsIgnored}
-		return
-	}
 	var at int64
-	if f.change != nil && f.semantics >= Rules4 {
+	if f.change != nil {
 		at, ok = f.changeTime(r, d.lifecycle.Terminal(status), out)
 	} else {
 		at, ok = f.checkTime(r, out)
@@ -39,9 +33,10 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 		return
 	}
 	sequence, sequenced, ok := f.checkSequence(out)
-	if !ok || !f.checkOptional(out) {
+	if !ok {
 		return
 	}
+	f.repairOptional(out)
 
 	e := &out.Event
 	e.DeliveryID, e.EventID = id, f.eventID.Text
@@ -53,10 +48,10 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	for a := range f.attributes {
 		e.Attributes[a] = f.attributes[a].Text
 	}
-	if f.semantics >= Rules4 && !f.deleted {
+	if !f.deleted {
 		f.checkReport(r, e)
 	}
-	if !f.schedule.absent() && f.semantics >= Rules4 && !f.deleted {
+	if !f.schedule.absent() && !f.deleted {
 		f.checkSchedule(out)
 	}
 	if f.mapping != nil && f.mapping.closings != nil && d.lifecycle.Terminal(status) && !f.deleted {
@@ -70,7 +65,7 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	case f.mark != nil:
 		f.applyMark(e)
 		noteDelete(r, f.mark.undated) // a tombstone may follow
-	case f.deleted && f.semantics >= Rules4:
+	case f.deleted:
 		e.Correction = f.change.correction(at)
 	case r.Trace != nil:
 		noteKey(r.Trace, r.Key, id)
@@ -98,35 +93,31 @@ func (d *Decoder) resolveStatus(name string) (Status, string) {
 		name = known
 	}
 	status, known := d.lifecycle.Parse(name)
-	if known || d.semantics < Rules2 {
+	if known {
 		return status, name
 	}
 	// Rows store names and resolve them again when read, so a normalized name must be canonical.
 	if status, known := d.spellings[spelling(name)]; known {
 		return status, d.lifecycle.Name(status)
 	}
-	if status, known := d.synonyms[spelling(name)]; known && d.semantics >= Rules3 {
+	if status, known := d.synonyms[spelling(name)]; known {
 		return status, d.lifecycle.Name(status)
 	}
 	return status, name
 }
 
 func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
-	if anyKey && f.semantics >= Rules2 {
+	if anyKey {
 		key = unframed(key, true)
 	}
 	id := f.deliveryID.Text
 	switch {
-	case f.deliveryID.Absent() && f.idInKey3(key) != "":
-		id = f.idInKey3(key)
 	case f.deliveryID.Absent() && f.keyIsID(key):
 		id = unwrapText(key)
-		f.deliveryID.Note = noteOfKey(key, f.semantics)
+		f.deliveryID.Note = noteOfKey(key)
 	case f.deliveryID.Absent() && f.deleted:
 		out.reject(MissingField, "delivery_id is missing in the deleted row: "+f.change.adviceOnDeletes())
-		if f.semantics >= Rules4 {
-			out.Cause = CauseDeleteWithoutID
-		}
+		out.Cause = CauseDeleteWithoutID
 		return "", false
 	case f.deliveryID.Absent():
 		detail := f.missing("delivery_id")
@@ -143,7 +134,7 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 		return "", false
 	}
 	switch {
-	case f.semantics >= Rules2 && f.deliveryID.Note == jsonvalue.LoneSurrogate:
+	case f.deliveryID.Note == jsonvalue.LoneSurrogate:
 		out.reject(InvalidID, fmt.Sprintf("delivery_id %.300q contains a lone surrogate, so it could collide with other IDs", id))
 	case f.deliveryID.Note == jsonvalue.BinaryDecimal:
 		out.reject(WrongType, binaryDecimalProblem("delivery_id", id))
@@ -157,8 +148,8 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 	return "", false
 }
 
-func noteOfKey(key string, semantics Rules) jsonvalue.Note {
-	if semantics >= Rules2 && jsonvalue.HasLoneSurrogate(key) {
+func noteOfKey(key string) jsonvalue.Note {
+	if jsonvalue.HasLoneSurrogate(key) {
 		return jsonvalue.LoneSurrogate
 	}
 	return 0
@@ -172,7 +163,7 @@ func binaryDecimalProblem(name, text string) string {
 // of the outbox router, and in CloudEvents whose subject equals the key. The key of a change event
 // identifies only its row.
 func (f *fields) keyIsID(key string) bool {
-	if key == "" || f.seen&changes != 0 || f.deleted && f.semantics >= Rules4 {
+	if key == "" || f.seen&changes != 0 || f.deleted {
 		return false
 	}
 	return f.outbox || f.seen&cloudEvents != 0 && f.cloud.subject != "" && f.cloud.subject == unwrapText(key)
@@ -180,7 +171,7 @@ func (f *fields) keyIsID(key string) bool {
 
 func (f *fields) checkStatus(out *Decoded) (string, bool) {
 	switch {
-	case f.status.Absent() && f.semantics >= Rules4 && f.change != nil && f.change.Op == changeevent.Update:
+	case f.status.Absent() && f.change != nil && f.change.Op == changeevent.Update:
 		out.reject(MissingField, "status is missing in an update of promised_by, starts_at or a field of removed: "+
 			"have the database log all columns of updates, or the connector send the full document")
 	case f.status.Absent(), f.status.Kind == gjson.String && f.status.Text == "":
@@ -208,9 +199,6 @@ func (f *fields) checkSequence(out *Decoded) (sequence int64, sequenced, ok bool
 		if n, ok := jsonvalue.ParseInteger(f.sequence.Text); ok {
 			return n, true, true
 		}
-	}
-	if f.semantics < Rules2 {
-		return f.checkSequence1(out)
 	}
 	if f.sequence.Absent() {
 		sequence, sequenced = f.logPosition()

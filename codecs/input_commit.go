@@ -36,7 +36,6 @@ func (d *Decoder) InCommitOrder() *Decoder {
 	other := *d
 	other.mapping = d.mapping.inherit()
 	other.mapping.commitTime = commitFirst
-	other.profile = other.mapping
 	return &other
 }
 
@@ -207,7 +206,7 @@ func (c *change) orderByRecord(r *Record) {
 // logPosition returns the position of a change in its log, or what stands in for it.
 func (f *fields) logPosition() (int64, bool) {
 	n, known := sequenceOf(f.position)
-	if known || f.change == nil || f.semantics < Rules4 {
+	if known || f.change == nil {
 		return n, known
 	}
 	if n, known = f.change.Sequence(); known {

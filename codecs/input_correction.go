@@ -10,8 +10,7 @@ import (
 )
 
 // A correction is a native event whose first member marks it. A prefix comparison recognizes it in
-// any input format, without a header lookup per event. Older inputs have no such records, so every
-// semantics version decodes them.
+// any input format, without a header lookup per event.
 const (
 	correctionMember = "deliverystat_correction"
 	correctionPrefix = `{"` + correctionMember + `":`
@@ -29,11 +28,11 @@ func isCorrection(value []byte) bool {
 // forCorrections returns a decoder like d without the format and the profile. It accepts any key,
 // because a correction copies the key encoding of the input's producers.
 func (d *Decoder) forCorrections() *Decoder {
-	return &Decoder{lifecycle: d.lifecycle, semantics: d.semantics, format: FormatNative, anyKey: true, spellings: d.spellings}
+	return &Decoder{lifecycle: d.lifecycle, format: FormatNative, anyKey: true, spellings: d.spellings}
 }
 
 func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
-	if d.semantics >= Rules4 && strings.HasPrefix(textOf(r.Value), replacementPrefix) {
+	if strings.HasPrefix(textOf(r.Value), replacementPrefix) {
 		out.Outcome = IsIgnored
 		return
 	}

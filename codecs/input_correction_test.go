@@ -18,19 +18,17 @@ func TestEveryInputReadsACorrection(t *testing.T) {
 	builtin, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
 	for _, profile := range []*codecs.Profile{builtin, mapped} {
 		for _, format := range codecs.Formats() {
-			for semantics := codecs.Rules1; semantics <= codecs.LatestRules; semantics++ {
-				decoder, err := profile.NewDecoder(format)
-				require.NoError(t, err)
-				var d codecs.Decoded
+			decoder, err := profile.NewDecoder(format)
+			require.NoError(t, err)
+			var d codecs.Decoded
 
-				decoder.Under(semantics).Decode(&codecs.Record{Key: `{"no":"D-1"}`, Value: []byte(correction)}, &d)
+			decoder.Decode(&codecs.Record{Key: `{"no":"D-1"}`, Value: []byte(correction)}, &d)
 
-				require.Equal(t, codecs.IsEvent, d.Outcome, "%s, %s, version %d: %s", profile.Name(), format, semantics, d.Detail)
-				require.Equal(t, &codecs.Correction{
-					Kind: "close", By: "night desk", Reason: `a "duplicate"`, AsOf: time.Date(2026, 11, 30, 1, 0, 0, 0, time.UTC),
-				}, d.Event.Correction)
-				require.Equal(t, correction, string(codecs.EncodeNative(&d.Event, profile.Lifecycle()))) //nolint:testifylint // the mark must come first
-			}
+			require.Equal(t, codecs.IsEvent, d.Outcome, "%s, %s: %s", profile.Name(), format, d.Detail)
+			require.Equal(t, &codecs.Correction{
+				Kind: "close", By: "night desk", Reason: `a "duplicate"`, AsOf: time.Date(2026, 11, 30, 1, 0, 0, 0, time.UTC),
+			}, d.Event.Correction)
+			require.Equal(t, correction, string(codecs.EncodeNative(&d.Event, profile.Lifecycle()))) //nolint:testifylint // the mark must come first
 		}
 	}
 }

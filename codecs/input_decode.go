@@ -25,7 +25,6 @@ func Formats() []string {
 // Decoder decodes the records of one input. It is safe for concurrent use.
 type Decoder struct {
 	lifecycle      *Lifecycle
-	semantics      Rules
 	format         string
 	allowed        shapes // envelopes that an event may have
 	required       shapes // envelopes that it must have
@@ -37,8 +36,7 @@ type Decoder struct {
 	tracesDeletes  bool     // see traceDeletes
 	unindexed      bool     // scans for each lookup: the reference of differential tests
 	usage          *Usage   // see Observed
-	profile        *mapping // the profile's field mapping; nil for the native event
-	mapping        *mapping // profile, for the semantics version
+	mapping        *mapping // the profile's field mapping; nil for the native event
 
 	// attributes are the rules of the named attributes that d maps. The decoder of an input has them only in
 	// sampleAttributes: a row must follow from the log and the settings of its table, which do not have these rules.
@@ -53,7 +51,7 @@ type Decoder struct {
 // NewDecoder returns a decoder of native events in one of Formats. For other field names, use
 // [Profile.NewDecoder].
 func NewDecoder(format string, lifecycle *Lifecycle) (*Decoder, error) {
-	d := &Decoder{lifecycle: lifecycle, semantics: LatestRules, format: format, spellings: newSpellings(lifecycle), synonyms: lifecycle.synonymsIn(lifecycle)}
+	d := &Decoder{lifecycle: lifecycle, format: format, spellings: newSpellings(lifecycle), synonyms: lifecycle.synonymsIn(lifecycle)}
 	switch format {
 	case FormatAuto:
 		d.allowed = payloads | changes | cloudEvents
@@ -85,18 +83,6 @@ func (d *Decoder) RejectingIncomplete() *Decoder {
 	other.strict = true
 	return &other
 }
-
-// Under returns a decoder like d for the given semantics version. A built-in profile keeps the
-// mapping that it had in that version, so that [Decoder.Mapping] matches existing tables.
-func (d *Decoder) Under(semantics Rules) *Decoder {
-	other := *d
-	other.semantics = semantics
-	other.mapping = d.profile.forSemantics(semantics)
-	return &other
-}
-
-// Rules returns the semantics version of d.
-func (d *Decoder) Rules() Rules { return d.semantics }
 
 // Mapping returns a hash of the profile's field mapping, or "" for native events.
 func (d *Decoder) Mapping() string {
@@ -140,8 +126,8 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 	}
 	if d.mapping.isFlat() && !(d.mapping.knowsZone() && (strings.Contains(textOf(r.Value), `"__op"`) || strings.Contains(textOf(r.Value), `"__deleted"`))) { // the zone applies to a flattened row
 		var f fields // a composite literal would be built elsewhere and copied
-		f.semantics, f.mapping = d.semantics, d.mapping
-		if f.scanFlat(textOf(r.Value)) && (f.isPlain() || d.allowed == 0 && d.semantics < Rules2) {
+		f.mapping = d.mapping
+		if f.scanFlat(textOf(r.Value)) && f.isPlain() {
 			noteDelete(r, f.hasDeletedFlag())
 			if d.attributes != nil {
 				f.layers = []layer{{raw: textOf(r.Value), kind: wholeValue}, {raw: textOf(r.Value), kind: plainLayer}}
@@ -155,7 +141,7 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 
 // decodeWrapped decodes a value that is not a flat JSON object, or may have an envelope.
 func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *fields) {
-	f := fields{semantics: d.semantics, mapping: d.mapping, mapsNamed: d.attributes != nil, marksDefaults: r.MarksDefaults, index: d.newIndex()}
+	f := fields{mapping: d.mapping, mapsNamed: d.attributes != nil, marksDefaults: r.MarksDefaults, index: d.newIndex()}
 	defer f.index.Release()
 	if d.excludesRecord(r, &f) { // whose value need not be JSON
 		*out = Decoded{Outcome: IsIgnored}
@@ -218,7 +204,7 @@ func (d *Decoder) complete(r *Record, f *fields, out *Decoded) {
 		out.reject(Unreadable, "value is not a change event")
 	case missing == cloudEvents:
 		out.reject(Unreadable, "record is not a CloudEvent 1.0 in structured or binary mode")
-	case f.change != nil && d.semantics >= Rules4:
+	case f.change != nil:
 		d.checkChange(r, f, out)
 	case d.mapping == nil && !d.sampled:
 		d.check(r, f, out)

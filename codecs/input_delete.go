@@ -21,7 +21,7 @@ import (
 const headerNewKey = "__debezium.newkey"
 
 // The reasons of corrections, which rows and summaries show. rowDeleted and rowMarked are a stored format:
-// [Correction.FromStream] and [Correction.Marked] compare them with what earlier releases wrote, so never reword them.
+// [Correction.FromStream] and [Correction.Marked] compare them with stored texts, so never reword them.
 const (
 	rowDeleted = "the row was deleted"
 	rowMarked  = "the row is marked as removed"
@@ -188,7 +188,7 @@ func hasZero(columns string) bool {
 func (s *scope) isOfOutbox() bool {
 	f, c := s.f, s.f.change
 	var columns envelope
-	columns.scanColumns(f.index, gjson.Parse(c.Row), f.semantics)
+	columns.scanColumns(f.index, gjson.Parse(c.Row))
 	if !columns.aggregateID.Absent() || columns.hasPayload && !c.keyed || !f.eventID.Absent() && !c.keyed {
 		return true
 	}
@@ -295,4 +295,34 @@ func (c *change) adviceOnDeletes() string {
 		return "enable changeStreamPreAndPostImages on the collection, and pre-images in the connector"
 	}
 	return "on PostgreSQL, set REPLICA IDENTITY FULL on the table"
+}
+
+// sendsDeletedRowAsData reports whether c is a delete that only its envelope tells from an update.
+func sendsDeletedRowAsData(c *changeevent.Change) bool {
+	return c.Op == changeevent.Delete && c.Field == "data"
+}
+
+// applyDeleteOfData gives a deleted row of Maxwell, Canal or AWS DMS the profile's status for deletes. It
+// returns false if the record is ignored.
+func (d *Decoder) applyDeleteOfData(r *Record, f *fields) bool {
+	was, _ := d.resolveStatus(f.status.Text)
+	operation, _, _ := strings.Cut(f.status.Text, joinSeparator)
+	if strings.EqualFold(operation, "delete") && (was != Unknown || f.mapping.deleted == "") {
+		return true // the profile reads the operation as the status
+	}
+	if f.mapping.deleted == "" || d.lifecycle.Terminal(was) {
+		return false
+	}
+	at, problem := timeparse.Parser{}.Parse(jsonvalue.Of(f.change.Committed))
+	if problem != "" {
+		at = r.Timestamp
+	}
+	// Commit times have whole seconds, so the row's own time can be later.
+	if !f.occurredAt.Absent() {
+		changed, _ := f.checkTime(r, &Decoded{})
+		at = max(at, changed)
+	}
+	f.status, f.eventID, f.deleted = textValue(f.mapping.deleted), jsonvalue.Value{}, true
+	f.occurredAt = textValue(time.Unix(0, at).UTC().Format(time.RFC3339Nano))
+	return true
 }

@@ -80,6 +80,4 @@ func TestDeletedRows(t *testing.T) {
 	require.Equal(t, codecs.MissingField, out.Reason)
 	require.Contains(t, out.Detail, "REPLICA IDENTITY FULL")
 	require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, latest(t, "D-1", postgres("d", row, "null")), "unless a profile says so")
-	d.Under(codecs.Rules1).Decode(record("D-1", []byte(postgres("d", row, "null"))), &out)
-	require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, out)
 }

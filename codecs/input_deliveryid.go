@@ -27,7 +27,7 @@ func (d *Decoder) DeliveryIDOf(r *Record) (id string, ok bool) {
 	if isCorrection(r.Value) {
 		d = d.forCorrections()
 	}
-	f := fields{semantics: d.semantics, mapping: d.mapping, marksDefaults: r.MarksDefaults, index: d.newIndex()}
+	f := fields{mapping: d.mapping, marksDefaults: r.MarksDefaults, index: d.newIndex()}
 	defer f.index.Release()
 	is := unknownShape
 	if text, problem := d.textOf(f.index, r.Value); problem == "" {
@@ -43,14 +43,12 @@ func (d *Decoder) DeliveryIDOf(r *Record) (id string, ok bool) {
 		return "", false
 	}
 	s := &scope{d: d, f: &f, r: r}
-	if s.resolve(); f.isDelete() && d.semantics >= Rules4 {
+	if s.resolve(); f.isDelete() {
 		s.readDeletedRow()
 	}
-	if d.semantics >= Rules2 {
-		f.deliveryID = f.onlyID(f.deliveryID).AsText()
-		if note := f.deliveryID.Note; note == jsonvalue.LoneSurrogate || note == jsonvalue.BinaryDecimal {
-			return "", false
-		}
+	f.deliveryID = f.onlyID(f.deliveryID).AsText()
+	if note := f.deliveryID.Note; note == jsonvalue.LoneSurrogate || note == jsonvalue.BinaryDecimal {
+		return "", false
 	}
 	if f.deliveryID.Kind != gjson.String || !ValidID(f.deliveryID.Text) {
 		return "", false

@@ -34,15 +34,21 @@ type envelope struct {
 	debezium                                                               bool            // it has an attribute of Debezium's converter
 }
 
-// scan collects the members by their exact names, which is how semantics version 1 reads columns.
-func (e *envelope) scan(x *jsonvalue.Index, object gjson.Result) { e.scanColumns(x, object, Rules1) }
+// scan collects the members by their exact names.
+func (e *envelope) scan(x *jsonvalue.Index, object gjson.Result) {
+	x.ForEach(object, func(key string, value gjson.Result) {
+		if to := e.named(key); to != nil {
+			*to = jsonvalue.Of(value)
+		}
+	})
+}
 
 // scanColumns is like scan, but ignores the case of column names, which Oracle capitalizes. An
 // exact match takes precedence.
-func (e *envelope) scanColumns(x *jsonvalue.Index, object gjson.Result, semantics Rules) {
+func (e *envelope) scanColumns(x *jsonvalue.Index, object gjson.Result) {
 	x.ForEach(object, func(key string, value gjson.Result) {
 		to := e.named(key)
-		if to == nil && semantics >= Rules2 {
+		if to == nil {
 			switch name := plainName(key); name {
 			case "payload", "id", "aggregateid", "timestamp", "updated_at":
 				if to = e.named(name); !to.Absent() {
@@ -132,7 +138,7 @@ func (f *fields) read(text string, in shapes) (content, string) {
 			next = wrapper(jsonvalue.Of(v))
 		case v.IsObject():
 			next = f.open(v, in)
-		case v.IsArray() && f.semantics >= Rules2 && !f.inList:
+		case v.IsArray() && !f.inList:
 			f.list = v.Raw
 			return eventList, ""
 		default:
@@ -162,7 +168,7 @@ func (f *fields) read(text string, in shapes) (content, string) {
 func (f *fields) open(object gjson.Result, in shapes) opened {
 	var e envelope
 	plain := f.index.Lacks(object, "schema", "specversion")
-	if !plain && f.semantics >= Rules2 {
+	if !plain {
 		object = f.bySchema(object)
 	}
 	if !plain && f.mapping.hasPaths() && in&cloudEvents != 0 && f.index.Member(object, "specversion").Exists() {
@@ -196,7 +202,7 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 		return f.addContent(&inner)
 	}
 	if in != 0 {
-		e.scanColumns(f.index, object, f.semantics)
+		e.scanColumns(f.index, object)
 	}
 	switch {
 	case in&cloudEvents != 0 && e.isCloudEvent():
@@ -205,7 +211,7 @@ func (f *fields) open(object gjson.Result, in shapes) opened {
 		f.outbox = true
 		f.override(f.aroundPayload(object, &inner))
 		return wrapper(e.payload)
-	case f.semantics >= Rules4 && !f.mapping.hasPaths():
+	case !f.mapping.hasPaths():
 		inner.addOtherSpellings(object)
 	}
 	return f.addContent(&inner)

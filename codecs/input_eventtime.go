@@ -18,16 +18,13 @@ const MinEventTime = timeparse.Earliest
 func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 	v := f.occurredAt
 	if v.Kind == gjson.String { // nearly every event
-		if nanos, ok := timeparse.ParseRFC3339(v.Text); ok && nanos >= MinEventTime && (timeparse.HasZoneOffset(v.Text) || f.semantics < Rules4) {
+		if nanos, ok := timeparse.ParseRFC3339(v.Text); ok && nanos >= MinEventTime && timeparse.HasZoneOffset(v.Text) {
 			return nanos, true
 		}
 	}
 	// Debezium sends a column without a zone as a number.
-	if r.Zoneless != nil && (v.Kind == gjson.Number && f.row && !f.unixOnly || f.semantics < Rules2 && v.Kind == gjson.String && f.mapping.knowsZone()) {
+	if r.Zoneless != nil && v.Kind == gjson.Number && f.row && !f.unixOnly {
 		*r.Zoneless = true
-	}
-	if f.semantics < Rules2 {
-		return f.checkTime1(out)
 	}
 	if v.Absent() || f.isDefault(v) {
 		if f.mapping == nil || !f.mapping.recordTime && !f.deleted || r.Timestamp < MinEventTime {
@@ -59,10 +56,7 @@ func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 
 // missing returns the rejection detail for a missing field.
 func (f *fields) missing(name string) string {
-	switch commits := name == "occurred_at" && f.mapping.readsCommit(); {
-	case commits && f.semantics < Rules4:
-		return "occurred_at is missing: $commit " + needsRules4
-	case commits && len(f.mapping.paths(name)) == 0:
+	if name == "occurred_at" && f.mapping.readsCommit() && len(f.mapping.paths(name)) == 0 {
 		return "occurred_at is missing: the record has no commit time, so list a column after $commit in the profile"
 	}
 	if paths := f.mapping.paths(name); len(paths) > 0 {
@@ -73,10 +67,8 @@ func (f *fields) missing(name string) string {
 
 // timeParser returns the parser with the profile's time settings.
 func (f *fields) timeParser() timeparse.Parser {
-	var parser timeparse.Parser
-	if f.mapping != nil {
-		parser = f.mapping.timeParser
+	if f.mapping == nil {
+		return timeparse.Parser{}
 	}
-	parser.MoreForms = f.semantics >= Rules4
-	return parser
+	return f.mapping.timeParser
 }

@@ -16,11 +16,11 @@ import (
 func isArray(v jsonvalue.Value) bool { return v.Kind == gjson.JSON && v.Text[0] == '[' }
 
 // namesSeveral reports whether the delivery ID is a list that was not reduced to its only element.
-func (f *fields) namesSeveral() bool { return f.semantics >= Rules4 && isArray(f.deliveryID) }
+func (f *fields) namesSeveral() bool { return isArray(f.deliveryID) }
 
 // onlyID returns the element of an array that has one, and any other value unchanged.
 func (f *fields) onlyID(v jsonvalue.Value) jsonvalue.Value {
-	if f.semantics < Rules4 || !isArray(v) {
+	if !isArray(v) {
 		return v
 	}
 	n, last := elements(v.Text)

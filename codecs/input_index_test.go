@@ -56,7 +56,7 @@ func FuzzIndexedDecoding(f *testing.F) {
 	} {
 		d, err := profile(f, text).NewDecoder(codecs.FormatAuto)
 		require.NoError(f, err)
-		decoders = append(decoders, d.AnyKey(), d.AnyKey().Under(codecs.Rules2), d.Under(codecs.Rules1))
+		decoders = append(decoders, d.AnyKey(), d)
 	}
 	f.Fuzz(func(t *testing.T, key string, value []byte) {
 		decode := func(d *codecs.Decoder) (all []codecs.Decoded) {

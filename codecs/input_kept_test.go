@@ -29,9 +29,9 @@ func TestOnlyDoesNotHideBrokenEvents(t *testing.T) {
 		`{"delivery_id":"D-1","sequence":true,` + rest9 + `}`,
 		`{"op":"d","source":{"ts_ms":1773482400000},"before":{"other_key":1}}`,
 	} {
-		want := reading{profile: "event: {deleted: CANCELLED}", value: value}.read(t, codecs.Rules3)
+		want := reading{profile: "event: {deleted: CANCELLED}", value: value}.read(t)
 		require.Regexp(t, "^(missing_field|wrong_type): ", want)
-		require.Equal(t, want, reading{profile: only, value: value}.read(t, codecs.Rules3))
+		require.Equal(t, want, reading{profile: only, value: value}.read(t))
 	}
 }
 
@@ -71,6 +71,4 @@ func TestASynonymInAHeaderIsAStatus(t *testing.T) {
 	d.Decode(r, &out)
 	require.Equal(t, "PICKED_UP", builtin(t, "korean").Lifecycle().Name(out.Event.Status))
 	require.Equal(t, codecs.IsEvent, out.Outcome)
-	d.Under(codecs.Rules2).Decode(r, &out)
-	require.Equal(t, codecs.MissingField, out.Reason, "existing tables keep their meaning")
 }

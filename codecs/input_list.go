@@ -169,11 +169,11 @@ func (f *fields) elements() iter.Seq2[[2]excerpt, *change] {
 
 // listIn returns the array of events in object, "" if it has none.
 func (f *fields) listIn(object gjson.Result) string {
-	if f.semantics < Rules2 || f.inList || f.mapping == nil || f.mapping.events == nil {
+	if f.inList || f.mapping == nil || f.mapping.events == nil {
 		return ""
 	}
 	list := f.find(f.mapping.events, &object)
-	if list.Kind == gjson.String && f.semantics >= Rules3 && jsonvalue.Validate(list.Text) == "" {
+	if list.Kind == gjson.String && jsonvalue.Validate(list.Text) == "" {
 		list = jsonvalue.Of(gjson.Parse(list.Text))
 	}
 	if isArray(list) {
@@ -219,7 +219,7 @@ func (d *Decoder) decodeElement(r *Record, around *fields, element string, c *ch
 	f.index.Add(element)
 	f.change = c
 	is, problem := f.readElement(element, d.allowed)
-	if is == event && c != nil && f.semantics >= Rules4 {
+	if is == event && c != nil {
 		f.useUpdatedAt(c, gjson.Parse(element))
 	}
 	d.finish(r, &f, is, problem, out)

@@ -35,11 +35,11 @@ const (
 )
 
 func (s *scope) findMark() (state markState) {
-	for i := 0; s.f.mapping != nil && s.f.semantics >= Rules4 && i < len(s.f.mapping.marks); i++ {
+	for i := 0; s.f.mapping != nil && i < len(s.f.mapping.marks); i++ {
 		entry := &s.f.mapping.marks[i]
 		v := s.find(entry.path)
 		exists := !v.Absent() || s.has(entry.path)
-		switch matches := entry.matches(v, s.f.semantics) || slices.Contains(entry.values, anyValue) && isSet(v); {
+		switch matches := entry.matches(v) || slices.Contains(entry.values, anyValue) && isSet(v); {
 		case isUnavailable(v):
 		case matches && exists:
 			return marked

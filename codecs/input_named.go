@@ -12,7 +12,7 @@ import (
 // cannot change the outcome of a record.
 
 // namedPrefix begins the members of a native event that are named attributes. The members are flat, so that the event
-// keeps the fast path. Older releases skip them.
+// keeps the fast path.
 const namedPrefix = "deliverystat_attr_"
 
 // namedFields holds the unvalidated named attributes of an event. A slice would cost an allocation for each event.

@@ -116,10 +116,10 @@ func TestAnInventedColumnIsNoNamedAttribute(t *testing.T) {
 func TestADeletedRowHasNoNamedAttributes(t *testing.T) {
 	const deletion = `{"op":"d","source":{"connector":"postgresql","ts_ms":1796032800000},` +
 		`"before":{"delivery_id":"D-1","status":"","rider":0},"after":null}`
-	for deleted, semantics := range map[string]codecs.Rules{"remove": codecs.Rules4, "CANCELLED": codecs.Rules3} {
+	for _, deleted := range []string{"remove", "CANCELLED"} {
 		profile := "event: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, deleted: " + deleted + "}\n" +
 			"attributes: {courier: rider}"
-		got := decodeNamed(namedSource(t, profile).Under(semantics), deletion)
+		got := decodeNamed(namedSource(t, profile), deletion)
 		require.Equal(t, codecs.IsEvent, got[0].Outcome, got[0].Detail)
 		require.Empty(t, got[0].Event.Named.Map(), deleted)
 	}

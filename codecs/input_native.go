@@ -10,7 +10,6 @@ import (
 
 // fields holds the unvalidated fields of an event, from its value, envelopes and headers.
 type fields struct {
-	semantics Rules
 	mapping   *mapping // the profile's field mapping; nil for the native event
 	unwanted  bool     // a filter excludes this object, which may still contain an event
 	row       bool     // the object is a database row
@@ -68,7 +67,7 @@ func (e *extra) hasDeletedFlag() bool { return e.deletedFlag.Text == "true" }
 
 // blank returns empty fields with the decoding settings of f.
 func (f *fields) blank() fields {
-	return fields{semantics: f.semantics, mapping: f.mapping, mapsNamed: f.mapsNamed, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults, index: f.index}
+	return fields{mapping: f.mapping, mapsNamed: f.mapsNamed, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults, index: f.index}
 }
 
 // isEvent reports whether the object of f is the event itself rather than an envelope: it has a
@@ -87,10 +86,10 @@ func (f *fields) isEvent() bool {
 	}
 }
 
-// isPlain reports whether the flat scan found the complete event. From semantics version 2, a
-// missing field may be present under another spelling of its name.
+// isPlain reports whether the flat scan found the complete event. A missing field may be present under
+// another spelling of its name.
 func (f *fields) isPlain() bool {
-	return f.isEvent() && (f.semantics < Rules2 || !f.occurredAt.Absent() && !f.hasUnavailable())
+	return f.isEvent() && !f.occurredAt.Absent() && !f.hasUnavailable()
 }
 
 // addContent merges inner, which is not an envelope, into f and classifies it. A filter that
@@ -120,16 +119,13 @@ func (f *fields) scanNative(object gjson.Result) {
 	other := f.blank()
 	f.index.ForEach(object, func(key string, value gjson.Result) {
 		to := f.named(key)
-		if to == nil && f.semantics >= Rules2 {
+		if to == nil {
 			to = other.named(plainName(key))
 		}
 		if to != nil {
 			*to = jsonvalue.Of(value)
 		}
 	})
-	if f.semantics < Rules2 {
-		return
-	}
 	f.dropUnavailable()
 	if !f.deliveryID.Absent() && !f.status.Absent() && !f.occurredAt.Absent() {
 		return

@@ -326,7 +326,7 @@ func TestPropertyFlatAndNestedObjectsDecodeAlike(t *testing.T) {
 	for _, format := range codecs.Formats() {
 		d, err := codecs.NewDecoder(format, codecs.BuiltinLifecycle())
 		require.NoError(t, err)
-		decoders = append(decoders, d, d.AnyKey(), d.Under(codecs.Rules1))
+		decoders = append(decoders, d, d.AnyKey())
 	}
 	name := rapid.SampledFrom([]string{
 		"delivery_id", "deliveryId", "DELIVERY_ID", "status", "Status", "occurred_at", "OccurredAt", "sequence", "event_id", "region", "payload", "id", "op", "updated_at", "x",

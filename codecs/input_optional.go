@@ -1,7 +1,6 @@
 package codecs
 
 import (
-	"fmt"
 	"iter"
 	"strings"
 	"unicode"
@@ -67,18 +66,16 @@ func (r Repairs) All() iter.Seq2[string, string] {
 	}
 }
 
-// checkOptional repairs an invalid event ID or attribute. Before semantics version 3, it rejects
-// the record instead.
-func (f *fields) checkOptional(out *Decoded) bool {
-	if !isClean(&f.eventID) && !f.repair("event_id", eventIDBits, &f.eventID, out) {
-		return false
+// repairOptional repairs an invalid event ID or attribute.
+func (f *fields) repairOptional(out *Decoded) {
+	if !isClean(&f.eventID) {
+		f.repair(eventIDBits, &f.eventID, out)
 	}
 	for a := range NumAttributes {
-		if v := &f.attributes[a]; !isClean(v) && !f.repair(a.String(), int(a), v, out) {
-			return false
+		if v := &f.attributes[a]; !isClean(v) {
+			f.repair(int(a), v, out)
 		}
 	}
-	return true
 }
 
 // isClean is the quick test that nearly every value passes.
@@ -86,16 +83,12 @@ func isClean(v *jsonvalue.Value) bool {
 	return v.Absent() || v.Note == jsonvalue.PrintableASCII && len(v.Text) <= maxText
 }
 
-func (f *fields) repair(name string, field int, v *jsonvalue.Value, out *Decoded) bool {
-	switch {
-	case f.isDefault(*v):
+func (f *fields) repair(field int, v *jsonvalue.Value, out *Decoded) {
+	if f.isDefault(*v) {
 		*v = jsonvalue.Value{}
-	case f.semantics < Rules3:
-		return checkText(name, *v, out)
-	default:
-		out.Repairs |= repairText(v) << (2 * field)
+		return
 	}
-	return true
+	out.Repairs |= repairText(v) << (2 * field)
 }
 
 // repairText makes an optional text valid, and returns trimmed, dropped or 0.
@@ -130,21 +123,4 @@ func trim(text string) string {
 		b.WriteByte(' ')
 	}
 	return strings.TrimSpace(strings.ToValidUTF8(b.String()[:min(b.Len(), maxText)], ""))
-}
-
-// checkText checks an optional text that is present: at most 256 bytes, no control characters.
-func checkText(name string, v jsonvalue.Value, out *Decoded) bool {
-	switch {
-	case v.Kind != gjson.String:
-		out.reject(WrongType, name+" is "+v.KindName()+", not a string")
-	case v.Note == jsonvalue.BinaryDecimal:
-		out.reject(WrongType, binaryDecimalProblem(name, v.Text))
-	case len(v.Text) > maxText:
-		out.reject(AttributeTooLong, fmt.Sprintf("%s has %d bytes, more than 256", name, len(v.Text)))
-	case v.Note != jsonvalue.PrintableASCII && !printable(v.Text):
-		out.reject(WrongType, name+" has control characters")
-	default:
-		return true
-	}
-	return false
 }

@@ -23,7 +23,7 @@ func (f *fields) aroundPayload(object gjson.Result, inner *fields) *fields {
 	if !f.mapping.hasPaths() {
 		return inner
 	}
-	native := fields{semantics: f.semantics, index: f.index}
+	native := fields{index: f.index}
 	native.scanNative(object)
 	return &fields{unwanted: inner.unwanted, eventID: native.eventID, occurredAt: native.occurredAt, sequence: native.sequence}
 }

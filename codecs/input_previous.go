@@ -13,7 +13,7 @@ import (
 
 // This file reads a change event, and what it says about the row before the change.
 
-// checkChange is checkMapped for the row of a delivery, from semantics version 4.
+// checkChange is checkMapped for the row of a delivery.
 func (d *Decoder) checkChange(r *Record, f *fields, out *Decoded) {
 	s, c := &scope{d: d, f: f, r: r}, f.change
 	switch c.Op {

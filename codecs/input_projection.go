@@ -87,7 +87,7 @@ func (p *Projector) DecodeJSON(r *Record, out *Decoded) bool {
 
 // ignore reports whether a filter on the key, a header or the topic excludes r, and then sets out.
 func (p *Projector) ignore(r *Record, out *Decoded) bool {
-	if !p.d.Filters() || !p.d.excludesRecord(r, &fields{semantics: p.d.semantics, mapping: p.d.mapping, marksDefaults: r.MarksDefaults}) {
+	if !p.d.Filters() || !p.d.excludesRecord(r, &fields{mapping: p.d.mapping, marksDefaults: r.MarksDefaults}) {
 		return false
 	}
 	*out = Decoded{Outcome: IsIgnored}
@@ -99,7 +99,7 @@ func (p *Projector) decodeLeaves(r *Record, out *Decoded) bool {
 		return false
 	}
 	var f fields // a composite literal would be built elsewhere and copied
-	f.semantics, f.mapping, f.marksDefaults, f.projector = p.d.semantics, p.d.mapping, r.MarksDefaults, p
+	f.mapping, f.marksDefaults, f.projector = p.d.mapping, r.MarksDefaults, p
 	if f.scan(gjson.Result{}); p.hasPayload && !f.isEvent() {
 		return false
 	}

@@ -85,7 +85,7 @@ func FuzzProjector(f *testing.F) {
 		for _, format := range codecs.Formats() {
 			d, err := profile(f, text).NewDecoder(format)
 			require.NoError(f, err)
-			for _, d := range []*codecs.Decoder{d.AnyKey(), d.RejectingIncomplete().Under(codecs.Rules3), d.Under(codecs.Rules1)} {
+			for _, d := range []*codecs.Decoder{d.AnyKey(), d.RejectingIncomplete(), d} {
 				projectors[d.Unindexed()] = d.Projector()
 			}
 		}

@@ -125,8 +125,6 @@ func TestNoTimeHasAnOffsetThatNoZoneHas(t *testing.T) {
 		record := &codecs.Record{Key: "D-1", Value: minimal("occurred_at", `"`+text+`"`)}
 		d.Decode(record, &out)
 		require.Equal(t, codecs.InvalidTime, out.Reason, text)
-		d.Under(codecs.Rules3).Decode(record, &out)
-		require.Equal(t, codecs.IsEvent, out.Outcome, "older tables keep their meaning: %s", text)
 	}
 	got, _ := scheduleOf(t, d, withSchedule(`"2026-12-24 09:00-10:00"`))
 	require.Equal(t, "12-24T19:00:00 12-24T19:00:00", got, "Hawaii")

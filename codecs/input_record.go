@@ -49,7 +49,7 @@ const (
 	MissingField     Reason = "missing_field"      // delivery_id, status or occurred_at is missing
 	InvalidID        Reason = "invalid_id"         // not 1–256 bytes of UTF-8 without control characters
 	InvalidTime      Reason = "invalid_time"       // not a time, or before 2015
-	AttributeTooLong Reason = "attribute_too_long" // more than 256 bytes
+	AttributeTooLong Reason = "attribute_too_long" // only in stored dead letters and warnings
 	KeyMismatch      Reason = "key_mismatch"       // the record key is not the delivery ID
 	UnknownSchema    Reason = "unknown_schema"     // not in the schema registry; assigned by package schemas
 

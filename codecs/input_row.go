@@ -18,15 +18,13 @@ func (f *fields) scanRow(object gjson.Result) {
 	f.row = true
 	f.scan(object)
 	f.occurredAt, f.promisedBy, f.startsAt = f.wallTime(f.occurredAt), f.wallTime(f.promisedBy), f.wallTime(f.startsAt)
-	if f.semantics >= Rules2 {
-		f.deliveryID = f.column(f.deliveryID)
-	}
+	f.deliveryID = f.column(f.deliveryID)
 	f.eventID = f.column(f.eventID)
 	for a := range f.attributes {
 		f.attributes[a] = f.column(f.attributes[a])
 	}
 	for _, v := range []*jsonvalue.Value{&f.deliveryID, &f.attributes[OrderID], &f.attributes[StoreID]} {
-		if f.semantics < Rules2 || v.Kind != gjson.String || v.Note != 0 || !jsonvalue.MayBeBinaryDecimal(v.Text) {
+		if v.Kind != gjson.String || v.Note != 0 || !jsonvalue.MayBeBinaryDecimal(v.Text) {
 			continue
 		}
 		// Four base64 characters may be an order or store code, but are unlikely as a delivery ID.
@@ -38,9 +36,6 @@ func (f *fields) scanRow(object gjson.Result) {
 
 // column converts the column of an ID or attribute to text.
 func (f *fields) column(v jsonvalue.Value) jsonvalue.Value {
-	if f.semantics < Rules2 {
-		return v.IntegerAsText()
-	}
 	if v.Kind == gjson.String && jsonvalue.LooksLikeBinaryDecimal(v.Text) {
 		v.Note = jsonvalue.BinaryDecimal
 	}
@@ -59,7 +54,7 @@ func (f *fields) wallTime(v jsonvalue.Value) jsonvalue.Value {
 // markWallTimes applies wallTime to the columns that f has from object, the envelope or the flattened row of c, and
 // reports whether that tool has local times in numbers. A time that the tool has added is in UTC.
 func (f *fields) markWallTimes(c *change, object gjson.Result) bool {
-	if f.semantics < Rules4 || !f.mapping.knowsZone() || c.Tool != changeevent.Debezium && c.Tool != changeevent.Flattened || c.IsDocument() {
+	if !f.mapping.knowsZone() || c.Tool != changeevent.Debezium && c.Tool != changeevent.Flattened || c.IsDocument() {
 		return false
 	}
 	for _, field := range []string{"occurred_at", fieldPromisedBy, fieldStartsAt} {
@@ -94,9 +89,7 @@ func (f *fields) keyedByColumn(key, id string) bool {
 	only := jsonvalue.Value{}
 	n := 0
 	f.keyColumns(key).ForEach(func(_, value gjson.Result) bool {
-		if only = jsonvalue.Of(value).IntegerAsText(); f.semantics >= Rules2 {
-			only = only.AsText()
-		}
+		only = jsonvalue.Of(value).IntegerAsText().AsText()
 		n++
 		return true
 	})
@@ -108,10 +101,7 @@ func (f *fields) keyColumns(key string) gjson.Result {
 	if key == "" || key[0] != '{' || f.index.Validate(key) != "" {
 		return gjson.Result{}
 	}
-	columns := gjson.Parse(key)
-	if f.semantics >= Rules2 {
-		columns = f.bySchema(columns)
-	}
+	columns := f.bySchema(gjson.Parse(key))
 	var e envelope
 	if e.scan(f.index, columns); e.payload.IsObject() {
 		columns = gjson.Parse(e.payload.Text)

@@ -11,7 +11,7 @@ import (
 	"deliverystat/codecs/internal/timeparse"
 )
 
-// The schedule of an event is its promised time and its start time, from semantics version 4. Both are
+// The schedule of an event is its promised time and its start time. Both are
 // optional, so an invalid one is dropped and the status still counts.
 
 const (

@@ -138,12 +138,6 @@ func TestScheduleInEveryFormat(t *testing.T) {
 
 		_, republished := scheduleOf(t, scheduleDecoder(t, ""), string(codecs.EncodeNative(&out.Event, d.Lifecycle())))
 		require.Equal(t, out, republished, c.value)
-
-		if !strings.Contains(c.value, `"database"`) {
-			got, out = scheduleOf(t, d.Under(codecs.Rules3), c.value)
-			require.Equal(t, "- -", got, c.value)
-			require.Zero(t, out.Repairs)
-		}
 	}
 }
 
@@ -193,9 +187,7 @@ func TestSchedulesOfVendors(t *testing.T) {
 		got, out := scheduleOf(t, d, c.value)
 		require.Equal(t, c.want, got, c.value)
 		require.Zero(t, out.Repairs, c.value)
-		require.Empty(t, d.Under(codecs.Rules3).Unsupported(), "the profile worked for that table before")
 	}
-	require.Equal(t, []string{"promised_by", "starts_at"}, scheduleDecoder(t, "promised_by: a, starts_at: b").Under(codecs.Rules3).Unsupported())
 }
 
 func TestEventCodecKeepsTheSchedule(t *testing.T) {

@@ -68,7 +68,7 @@ func (d *Decoder) checkMapped(r *Record, f *fields, out *Decoded) {
 	excluded, undecided := s.applyFilters()
 	if !excluded {
 		s.resolve()
-		excluded = f.isDelete() && !f.deleted && !d.applyDelete3(r, f)
+		excluded = f.isDelete() && !f.deleted && !d.applyDeleteOfData(r, f)
 	}
 	if excluded {
 		*out = Decoded{Outcome: IsIgnored}
@@ -299,7 +299,7 @@ func (s *scope) inText(text string, p jsonpath.Path) jsonvalue.Value {
 	}
 	v := textValue(plain)
 	if plain != text {
-		v.Note = noteOfKey(text, s.f.semantics)
+		v.Note = noteOfKey(text)
 	}
 	return v
 }

@@ -25,7 +25,7 @@ type reading struct {
 	want                string // ID, status, time of day and attributes; "ignored"; or a reason and the beginning of the detail
 }
 
-func (c reading) read(t *testing.T, semantics codecs.Rules) string {
+func (c reading) read(t *testing.T) string {
 	t.Helper()
 	p := profile(t, "name: p\nextends: built-in\n"+c.profile)
 	d, err := p.NewDecoder(codecs.FormatAuto)
@@ -34,7 +34,7 @@ func (c reading) read(t *testing.T, semantics codecs.Rules) string {
 	r.Topic, r.Timestamp = "orders", time.Date(2026, 3, 14, 23, 0, 0, 0, time.UTC).UnixNano()
 	var out codecs.Decoded
 	var all []string
-	d.AnyKey().Under(semantics).DecodeAll(r, &out, func(codecs.Element) {
+	d.AnyKey().DecodeAll(r, &out, func(codecs.Element) {
 		switch e := &out.Event; out.Outcome {
 		case codecs.IsIgnored:
 			all = append(all, "ignored")
@@ -55,7 +55,7 @@ func requireRead(t *testing.T, cases map[string]reading) {
 	t.Helper()
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := c.read(t, codecs.LatestRules)
+			got := c.read(t)
 			if strings.Contains(c.want, ": ") {
 				got = got[:min(len(got), len(c.want))]
 			}
@@ -145,9 +145,6 @@ func TestFilters(t *testing.T) {
 		"but not a new status":         {"event: {except: {status: [ETA_UPDATED, null]}}", "", with(`"IN_LOCKER"`), nil, "D-1 UNKNOWN 09:00:00"},
 	}
 	requireRead(t, cases)
-	for _, name := range []string{"no status", "a null status", "another spelling", "another table"} {
-		require.NotEqual(t, cases[name].want, cases[name].read(t, codecs.Rules2), "existing tables keep their meaning: %s", name)
-	}
 }
 
 func TestDeletesOfOtherConnectors(t *testing.T) {
@@ -171,14 +168,6 @@ func TestDeletesOfOtherConnectors(t *testing.T) {
 		"an update that says delete":  {rows + deleted, "", `{"table":"t","type":"update","data":{"id":1,"note":"delete",` + rest9 + `}}`, nil, "1 CREATED 09:00:00"},
 	}
 	requireRead(t, cases)
-	require.Equal(t, "1 CREATED 09:00:00", cases["Maxwell"].read(t, codecs.Rules2), "existing tables keep their meaning")
-	for name, c := range cases {
-		if name == "a row of the same second" {
-			c.want += ".5"
-		}
-		c.want = strings.Replace(c.want, "2 cleanup", "ignored", 1)
-		require.Equal(t, c.want, c.read(t, codecs.Rules3), name)
-	}
 }
 
 func TestAnInvalidAttributeDoesNotCostTheStatus(t *testing.T) {
@@ -196,7 +185,6 @@ func TestAnInvalidAttributeDoesNotCostTheStatus(t *testing.T) {
 		require.Equal(t, [...]string{"", "", want[0], "a"}, out.Event.Attributes)
 		require.Equal(t, map[string]string{"region": want[1], "event_id": want[1]}, maps.Collect(out.Repairs.All()))
 	}
-	require.Equal(t, "wrong_type: region has control characters", reading{value: `{"delivery_id":"D-1","region":"a\tb",` + rest9 + `}`}.read(t, codecs.Rules2))
 }
 
 func TestKoreanKnowsTheWordsOfParcelCarriers(t *testing.T) {
@@ -208,32 +196,28 @@ func TestKoreanKnowsTheWordsOfParcelCarriers(t *testing.T) {
 			var out codecs.Decoded
 			d.Decode(record("D-1", value), &out)
 			require.Equal(t, want, codecs.BuiltinLifecycle().Name(out.Event.Status), word)
-			d.Under(codecs.Rules2).Decode(record("D-1", value), &out)
-			require.Equal(t, codecs.Unknown, out.Event.Status, "existing tables keep their meaning")
 		}
 	}
 }
 
-// The hashes are those of release 0.2.0. Tables store them.
-func TestProfilesWithoutNewSettingsKeepTheirHashes(t *testing.T) {
+// Tables store these hashes.
+func TestBuiltinLifecyclesKeepTheirHashes(t *testing.T) {
 	got := map[string]string{}
 	for _, name := range []string{"built-in", "aftership", "easypost", "korean", "uber-direct"} {
-		d, err := builtin(t, name).NewDecoder(codecs.FormatAuto)
-		require.NoError(t, err)
-		got[name] = builtin(t, name).Lifecycle().Version() + " " + d.Under(codecs.Rules3).Mapping()
+		got[name] = builtin(t, name).Lifecycle().Version()
 	}
 	require.Equal(t, map[string]string{
-		"built-in":    "9a6fde9ad5236a61 ",
-		"aftership":   "6e91bcffae53c840 3a27c074357aac09",
-		"easypost":    "8583068512aa7d04 fc512f9ed8870acc",
-		"korean":      "8303b38becad352e ",
-		"uber-direct": "85b84bf9a26d0e83 b387f88eaaccda90",
+		"built-in":    "9a6fde9ad5236a61",
+		"aftership":   "6e91bcffae53c840",
+		"easypost":    "8583068512aa7d04",
+		"korean":      "8303b38becad352e",
+		"uber-direct": "85b84bf9a26d0e83",
 	}, got)
 
 	plain, final := codecs.BuiltinLifecycle(), profile(t, "name: p\nfinal: [DELIVERED]").Lifecycle()
 	require.NotEqual(t, plain.Version(), final.Version())
-	require.Equal(t, "status DELIVERED is now final", final.ChangesSince(plain.Version(), ""))
-	require.Equal(t, "status DELIVERED is no longer final", plain.ChangesSince(final.Version(), final.Outline()))
+	require.Equal(t, "status DELIVERED is now final", final.ChangesFrom(plain))
+	require.Equal(t, "status DELIVERED is no longer final", plain.ChangesFrom(final))
 }
 
 func TestSettingsWithoutEffectAreNamed(t *testing.T) {

@@ -47,7 +47,6 @@ func TestAnUpdateOfAClosedRowIsIgnoredForEveryTool(t *testing.T) {
 		},
 	}
 	requireRead(t, cases)
-	require.Equal(t, closes, cases["a webhook"].read(t, codecs.Rules3), "existing tables keep their meaning")
 
 	d, err := profile(t, "name: p\n"+ofColumns+"}").NewDecoder(codecs.FormatAuto)
 	require.NoError(t, err)
@@ -68,8 +67,6 @@ func TestDeletesThatHaveLittleOfTheirRow(t *testing.T) {
 		"a closed row":            {ofColumns + ", deleted: remove}", "", `{"op":"d","before":` + rowIn("DELIVERED") + `,` + commit10 + `}`, nil, "P1 cleanup"},
 		"a schema change":         {ofColumns + cancels, "", `{"id":4,"table":"t","type":"ALTER","isDdl":true,"data":null}`, nil, "ignored"},
 	})
-	removes := reading{profile: ofColumns + ", deleted: remove}", value: `{"op":"d","before":{"id":"P1"},` + commit10 + `}`}
-	require.Contains(t, removes.read(t, codecs.Rules3), "needs semantics version 4")
 }
 
 func TestAChangedKeyRemovesOnlyAnotherID(t *testing.T) {
@@ -81,7 +78,7 @@ func TestAChangedKeyRemovesOnlyAnotherID(t *testing.T) {
 	}
 	for _, newKey := range []string{`{"delivery_id":"P1","depot":"west"}`, `{"id":9}`} {
 		same := reading{"event: {deleted: CANCELLED}", key, value, []string{"__debezium.newkey", newKey}, "ignored"}
-		require.Equal(t, same.want, same.read(t, codecs.LatestRules), newKey)
+		require.Equal(t, same.want, same.read(t), newKey)
 	}
 }
 
@@ -158,7 +155,6 @@ func TestAListOfDeliveryIDs(t *testing.T) {
 		require.Len(t, d.Split([]byte(cases[name].value)), n, name)
 	}
 	require.Contains(t, latest(t, "A", cases["native"].value).Detail, "--sources")
-	require.Contains(t, cases["native"].read(t, codecs.Rules3), "wrong_type", "existing tables keep their meaning")
 }
 
 func TestOtherSpellingsWithTheIDInTheKey(t *testing.T) {
@@ -174,8 +170,6 @@ func TestOtherSpellingsWithTheIDInTheKey(t *testing.T) {
 		d.ForSamples().Decode(record("D-1", []byte(value)), &out)
 		require.Equal(t, want, eventOf(t, out), "in a file")
 		require.Equal(t, want, eventOf(t, latest(t, "D-1", value, "__debezium.context.taskId", "0")), "from an outbox")
-		d.ForSamples().Under(codecs.Rules3).Decode(record("D-1", []byte(value)), &out)
-		require.Equal(t, codecs.MissingField, out.Reason, "existing tables keep their meaning")
 	}
 }
 

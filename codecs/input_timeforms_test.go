@@ -10,7 +10,7 @@ import (
 	"deliverystat/codecs"
 )
 
-func TestTimeFormsOfSemanticsVersion4(t *testing.T) {
+func TestTimesWithZoneNamesAndInOtherOrders(t *testing.T) {
 	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
 	require.NoError(t, err)
 	for _, text := range []string{
@@ -35,9 +35,6 @@ func TestTimeFormsOfSemanticsVersion4(t *testing.T) {
 		at, detail := timeBy(d, strconv.Quote(text))
 		require.Empty(t, detail)
 		require.Equal(t, time.Date(2026, 7, 23, 10, 15, 0, 0, time.UTC).UnixNano(), at, text)
-
-		_, detail = timeBy(d.Under(codecs.Rules3), strconv.Quote(text))
-		require.NotEmpty(t, detail, "version 3 rejects %s", text)
 	}
 	_, detail := timeBy(d, `"03 07 2026 10:15:00 +0000"`)
 	require.Contains(t, detail, "may be 3 July 2026 or 7 March 2026")

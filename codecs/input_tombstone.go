@@ -16,11 +16,11 @@ const byTombstone changeevent.Tool = "a tombstone"
 
 func (d *Decoder) decodeTombstone(r *Record, out *Decoded) {
 	*out = Decoded{Outcome: IsIgnored}
-	if d.semantics < Rules4 || d.splitting || isOwnRecord(r) {
+	if d.splitting || isOwnRecord(r) {
 		return
 	}
 	followsDelete := r.Trace != nil && r.Trace.NoteTombstone(r.Key)
-	f := fields{semantics: d.semantics, mapping: d.mapping, seen: changes}
+	f := fields{mapping: d.mapping, seen: changes}
 	s := scope{d: d, f: &f, r: r}
 	switch {
 	case !d.mapping.followsDeletes():
@@ -104,7 +104,7 @@ func needsEnvelope(filter mappingFilter) bool {
 // traceDeletes is for a delete under a profile without the setting deleted. The delete counts nothing, so each
 // delivery that deleted: remove would have removed is in doubt.
 func (d *Decoder) traceDeletes(r *Record) {
-	if r.Trace == nil || !r.Trace.Deletes || d.semantics < Rules4 || d.mapping.followsDeletes() || d.ignoresDeletes {
+	if r.Trace == nil || !r.Trace.Deletes || d.mapping.followsDeletes() || d.ignoresDeletes {
 		return
 	}
 	if namesOutbox((&scope{d: d, r: r}).original(HeaderSampleTopic, r.Topic)) {

@@ -16,13 +16,13 @@ const (
 	CorrectionReconcile = "reconcile"
 	CorrectionClose     = "close"
 	// CorrectionRemove keeps a delivery out of all counts for as long as it is the latest event. It usually repeats
-	// the delivery's status, which is all that it does before semantics version 4.
+	// the delivery's status.
 	CorrectionRemove = "remove"
 	// CorrectionImport marks the user's own events from a file. They count like the originals, so
 	// only the input record has the mark.
 	CorrectionImport = "import"
 	// CorrectionDelete marks the status that a profile gives to the deleted row of a change stream. Only the input record
-	// has the mark. Release 0.4.0 reads it as an event with that status, where it would take CorrectionRemove for a removal.
+	// has the mark.
 	CorrectionDelete = "delete"
 )
 
@@ -47,7 +47,7 @@ type Correction struct {
 	AsOf time.Time `json:"as_of"`
 	// ClosedAt, unless it is zero, is when the delivery got the event's terminal status. It replaces the time that
 	// the events give, because the correction must follow them all to be the latest. It is not after the event
-	// time, and has no effect before semantics version 4.
+	// time.
 	ClosedAt time.Time `json:"closed_at,omitzero"`
 	// Estimated means that the system of record has not given ClosedAt, so the delivery is neither on time nor late.
 	Estimated bool `json:"estimated,omitempty"`
@@ -71,8 +71,8 @@ func (c *Correction) Recorded() bool {
 	return c != nil && c.Kind != CorrectionImport && c.Kind != CorrectionDelete
 }
 
-// FromStream reports whether c marks the delete of a change stream, which the system of record has sent. Release 0.4.0
-// shows that only by its reason. It is false for nil.
+// FromStream reports whether c marks the delete of a change stream, which the system of record has sent. A stored correction
+// may show that only by its reason. It is false for nil.
 func (c *Correction) FromStream() bool {
 	return c != nil && (c.DeletedRow != "" || c.Kind == CorrectionRemove && c.Reason == rowDeleted || c.Marked())
 }
@@ -94,7 +94,7 @@ type CorrectedEvent struct {
 	Hash       uint64
 	Terminal   bool
 	Sequence   int64
-	Sequenced  bool // false too if release 0.4.0 or an earlier one has stored it
+	Sequenced  bool // a stored correction may lack it
 }
 
 // CorrectedEventOf returns the entry of an event that has a correction.

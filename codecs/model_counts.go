@@ -38,7 +38,7 @@ type Counts struct {
 
 	// Window selects the closed deliveries that All and Groups count. It is nil if ClosedInexact.
 	Window *ClosedWindow
-	// ClosedInexact says that a partition was last processed by an older release, or that the
+	// ClosedInexact says that the stored tally of a partition has no closing times, or that the
 	// partitions differ in their settings. Closed counts are then those of all deliveries that the
 	// partitions have not evicted, which may be more than those of the window.
 	ClosedInexact bool

@@ -18,7 +18,7 @@ type Event struct {
 	Attributes [NumAttributes]string
 	Hash       uint64 // of the canonical content: the last component of the order key
 
-	// These are Unix nanoseconds, and 0 if the event has none or the semantics version is below 4.
+	// These are Unix nanoseconds, and 0 if the event has none.
 	PromisedBy int64 // when the delivery was promised to be complete
 	StartsAt   int64 // when work on a scheduled delivery is to begin; at most [MaxStartAhead] after OccurredAt
 

@@ -16,13 +16,13 @@ const (
 	CauseFutureEvent    Cause = "future_event" // an event moved stream time past the wall clock
 
 	CauseRowsMissing     Cause = "rows_missing"     // a restore found Count fewer rows than were committed
-	CauseEndingsMissing  Cause = "endings_missing"  // the endings topic has lost records, or release 0.3.0 has discarded them
+	CauseEndingsMissing  Cause = "endings_missing"  // the endings topic has lost records
 	CauseTransactionLost Cause = "transaction_lost" // the input lacks events of a transaction that committed the source's offsets
 	CauseSourceRemoved   Cause = "source_removed"   // no processor consumes a source that has unread records
 	CauseZone            Cause = "zone"             // event times are To minutes ahead of their record timestamps
 	CauseUnixTimes       Cause = "unix_times"       // so are the numeric times of rows, because they are read as local times
 	CauseCommitTime      Cause = "commit_time"      // so are the commit times
-	CauseBeforeUpgrade   Cause = "before_upgrade"   // an older release had rejected about Count recent events
+	CauseBeforeUpgrade   Cause = "before_upgrade"   // about Count recent events were rejected before the migration
 	CauseRejected        Cause = "rejected"         // see [Refusal.Incident]
 )
 
@@ -37,7 +37,7 @@ const (
 	CauseIDChanged         Cause = "id_changed"          // a record of the input cannot remove the former ID
 )
 
-// Only releases up to 0.3.0 record these causes. Late events now count in the ledger of rejections.
+// Only stored incidents have these causes. Late events count in the ledger of rejections.
 const (
 	CauseLate    Cause = Cause(TooLate) // skipped records were read again too late
 	CauseDelayed Cause = "delayed"      // events waited in a source until they were late; the offsets are those of the input

@@ -248,14 +248,14 @@ func (l *Lifecycle) Parse(name string) (Status, bool) {
 	return s, ok
 }
 
-// Resolve returns the status of an event that was sent with this name, in a semantics version.
-func (l *Lifecycle) Resolve(name string, semantics Rules) Status {
+// Resolve returns the status of an event that was sent with this name.
+func (l *Lifecycle) Resolve(name string) Status {
 	status, known := l.Parse(name)
-	if known || semantics < Rules2 {
+	if known {
 		return status
 	}
 	spelled := spelling(name)
-	if status, known = l.bySpelling[spelled]; known || semantics < Rules3 {
+	if status, known = l.bySpelling[spelled]; known {
 		return status
 	}
 	return l.bySynonym[spelled]

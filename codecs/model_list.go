@@ -76,8 +76,6 @@ type LivePage struct {
 	Next   *LiveKey // nil on the last page
 	At     Reflected
 	Closed []Delivery // for WithClosed: the most recently closed first, at most Limit
-
-	IgnoresPromises bool // for Promise and Late: a partition has a semantics version below 4, so the page is incomplete
 }
 
 // GroupQuery asks for statistics of the live deliveries.
@@ -120,7 +118,7 @@ type LiveGroups struct {
 
 	Lists []GroupList // in place of By, for GroupQuery.Compact
 
-	// These are nil unless promises were requested, and all partitions have semantics version 4.
+	// These are nil unless promises were requested.
 	Promises []PromiseCounts // by rank of the status
 	Window   *ClosedWindow   // without Narrow
 }

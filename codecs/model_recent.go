@@ -2,8 +2,8 @@ package codecs
 
 import "slices"
 
-// Recent holds the estimated rejection statistics of one partition, as releases up to 0.3.0 stored
-// them. It is still decoded, but no longer written: see [Series].
+// Recent holds the estimated rejection statistics of one partition, as a checkpoint row from
+// before the migration can have them. It is only decoded; see [Series].
 type Recent struct {
 	Source    string // the topic, "" for the input itself
 	Partition int32  // of the source

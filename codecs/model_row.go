@@ -50,12 +50,12 @@ type Row struct {
 
 	// Repeats are event times between the first and the last time of a status, in ascending order. Older ones
 	// may be dropped, because exact stays under any reordering would need every event. A row that is [Row.Interleaved]
-	// has History instead, or before semantics version 4, only the repeats of the last status after all others.
+	// has History instead, or if it is from before the migration, only the repeats of the last status after all others.
 	Repeats []int64
 
 	Corrections Corrections
 
-	// The remaining fields are zero before semantics version 4, and in most rows.
+	// The remaining fields are zero in most rows.
 
 	// History is an encoded [History] of all deliveries of the ID, if the timeline does not say enough: the
 	// delivery was reopened, for example. Its attributes are those of earlier deliveries. It replaces Repeats.
@@ -70,7 +70,7 @@ type Row struct {
 
 	UnmarkedAt int64 // the latest time of an event that is [Event.Unmarked]; a row with History has it there
 
-	Named NamedAttributes // in every semantics version; see [Row.CurrentNamed]
+	Named NamedAttributes // see [Row.CurrentNamed]
 }
 
 // OpenedAt returns the earliest event time of the delivery.

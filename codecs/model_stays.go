@@ -40,7 +40,7 @@ func (r *Row) EventTimes(events []StatusStart) []StatusStart {
 		}
 	}
 	for _, at := range r.Repeats {
-		var of StatusTimes // several enclose it only before semantics version 4, which keeps the repeats of the last
+		var of StatusTimes // several enclose it only in a row from before the migration, which keeps the repeats of the last
 		for _, t := range r.Timeline {
 			if t.First < at && at < t.Last && t.Last > of.Last {
 				of = t

@@ -30,10 +30,9 @@ type Profile struct {
 	named           *namedSections // nil if it has neither
 }
 
-// profiles holds one file per built-in profile. The folder rules1 has the mappings that differ in
-// semantics version 1.
+// profiles holds one file per built-in profile.
 //
-//go:embed profiles/*.yaml profiles/rules1/*.yaml
+//go:embed profiles/*.yaml
 var profiles embed.FS
 
 // BuiltinProfiles returns the names of the built-in profiles.
@@ -58,10 +57,6 @@ func BuiltinProfile(name string) (*Profile, bool) {
 	p := embeddedProfile("profiles/" + name + ".yaml")
 	if p.mapping != nil {
 		p.mapping.extends, p.mapping.source = name, ""
-	}
-	version1 := "profiles/rules1/" + name + ".yaml"
-	if _, err := fs.Stat(profiles, version1); err == nil {
-		p.mapping.version1 = embeddedProfile(version1).mapping
 	}
 	return p, true
 }
@@ -100,7 +95,7 @@ func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.profile, d.mapping, d.ignoresDeletes = p.mapping, p.mapping, p.ignoresDeletes
+	d.mapping, d.ignoresDeletes = p.mapping, p.ignoresDeletes
 	d.sampleAttributes = p.namedRules()
 	return d, nil
 }
@@ -113,7 +108,7 @@ func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decod
 	if err != nil {
 		return nil, err
 	}
-	d.profile, d.mapping, d.ignoresDeletes = p.mapping, p.mapping, p.ignoresDeletes
+	d.mapping, d.ignoresDeletes = p.mapping, p.ignoresDeletes
 	d.attributes, d.sampleAttributes = p.namedRules(), p.namedRules()
 	d.statuses = map[string]string{}
 	maps.Copy(d.synonyms, p.lifecycle.synonymsIn(deployment))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/cespare/xxhash/v2"
 	"gopkg.in/yaml.v3"
@@ -45,14 +46,25 @@ func (d *Decoder) Definition() json.RawMessage {
 		}
 		out.Synonyms = l.synonyms
 	}
-	if d.profile != nil {
-		out.Extends, out.Event = d.profile.extends, d.profile.source
+	if d.mapping != nil {
+		out.Extends, out.Event = d.mapping.extends, d.mapping.source
 	}
 	text, _ := json.Marshal(&out) //nolint:errchkjson // it has only strings and booleans
 	return text
 }
 
-// ParseDefinition returns the decoder whose [Decoder.Definition] is text, in the latest semantics version.
+// builtinWithLifecycle returns the built-in profile by whose name a definition stores a lifecycle, or nil. The
+// lifecycles of the profiles whose names end in -v2 are stored in full.
+func builtinWithLifecycle(version string) *Profile {
+	for _, name := range BuiltinProfiles() {
+		if p, _ := BuiltinProfile(name); p.lifecycle.version == version && !strings.HasSuffix(name, "-v2") {
+			return p
+		}
+	}
+	return nil
+}
+
+// ParseDefinition returns the decoder whose [Decoder.Definition] is text.
 func ParseDefinition(text json.RawMessage) (*Decoder, error) {
 	in := definition{Format: FormatAuto}
 	if err := json.Unmarshal(text, &in); err != nil {

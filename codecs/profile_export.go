@@ -28,7 +28,7 @@ func (p *Profile) Native() *Profile {
 // ColumnTime returns the Unix nanoseconds in a column that is no field of an event, or 0 unless it has a valid date and time of day.
 // value and eventTime are JSON. eventTime is the event time of the same row, whose zone applies under "zone: $event"; it may be "".
 func (d *Decoder) ColumnTime(value, eventTime string) int64 {
-	f := fields{semantics: d.semantics, mapping: d.profile}
+	f := fields{mapping: d.mapping}
 	f.occurredAt = jsonvalue.Of(gjson.Parse(eventTime))
 	parser, v := f.otherTime(jsonvalue.Of(gjson.Parse(value)))
 	nanos, problem := parser.Parse(v)

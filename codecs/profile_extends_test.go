@@ -30,7 +30,6 @@ event: {delivery_id: no, status: state, occurred_at: at, zone: Asia/Seoul}
 	require.Equal(t, codecs.IsEvent, out.Outcome, out.Detail)
 	require.Equal(t, "ASSIGNED", uber.Lifecycle().Name(out.Event.Status))
 	require.Equal(t, "seoul", out.Event.Attributes[codecs.Region])
-	require.Equal(t, d.Under(codecs.Rules3).Mapping(), d.Under(codecs.Rules1).Mapping(), "it is no table of before")
 
 	same := profile(t, "name: mine\nextends: easypost\n")
 	base := builtin(t, "easypost")

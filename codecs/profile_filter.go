@@ -21,15 +21,15 @@ type mappingFilter struct {
 	statuses map[string]bool // if path is that of the status: the spellings of values and their aliases
 }
 
-func (filter *mappingFilter) matches(v jsonvalue.Value, semantics Rules) bool {
+func (filter *mappingFilter) matches(v jsonvalue.Value) bool {
 	if v.Absent() || v.Text == "" {
 		return filter.null
 	}
-	if semantics >= Rules4 && (v.Text == "t" && slices.Contains(filter.values, "true") || v.Text == "f" && slices.Contains(filter.values, "false")) {
+	if v.Text == "t" && slices.Contains(filter.values, "true") || v.Text == "f" && slices.Contains(filter.values, "false") {
 		return true // as psql writes a boolean
 	}
 	return slices.Contains(filter.values, v.Text) ||
-		filter.statuses != nil && semantics >= Rules3 && len(v.Text) <= maxText && filter.statuses[spelling(v.Text)]
+		filter.statuses != nil && len(v.Text) <= maxText && filter.statuses[spelling(v.Text)]
 }
 
 // matchSpellings makes filter match every name of the statuses that it lists.
@@ -78,7 +78,7 @@ func (m *mapping) unwanted(object gjson.Result, f *fields) bool {
 			return false
 		}
 		v := f.find(filter.path, &object)
-		return !v.Absent() && !filter.matches(v, f.semantics)
+		return !v.Absent() && !filter.matches(v)
 	})
 }
 
@@ -102,7 +102,7 @@ func (s *scope) excludes(filter *mappingFilter, v jsonvalue.Value) bool {
 	if !v.Absent() {
 		s.d.usage.noteFilter(filter)
 	}
-	return filter.matches(v, s.f.semantics) == filter.except
+	return filter.matches(v) == filter.except
 }
 
 // applyFilters applies the filters to the event and its envelopes. A record is undecided if it
@@ -112,7 +112,7 @@ func (s *scope) applyFilters() (excluded, undecided bool) {
 	for i := 0; s.f.mapping != nil && i < len(s.f.mapping.filters); i++ {
 		filter := &s.f.mapping.filters[i]
 		plainOnly := !filter.except && !isRooted(filter.path)
-		if plainOnly && s.f.semantics < Rules3 || s.d.splitting && isRooted(filter.path) {
+		if s.d.splitting && isRooted(filter.path) {
 			continue
 		}
 		v := s.find(filter.path)

@@ -45,8 +45,6 @@ type mapping struct {
 
 	extends string // the built-in profile that is this mapping, or has its defaults
 	source  string // the section that defines it, as YAML; "" in a built-in profile
-
-	version1 *mapping // the mapping in semantics version 1; nil if it is the same
 }
 
 // These stand for the record timestamp and the commit time among the paths of occurred_at.
@@ -93,8 +91,6 @@ type mappingRule struct {
 	times  []jsonpath.Path // of the time of day, where paths are those of the date
 	parts  []jsonpath.Path // of a joined field, which has no paths
 
-	// vendorSchedule marks the schedule of a built-in profile, which older semantics versions omit.
-	vendorSchedule bool
 	// nullClears marks a named attribute that a null clears.
 	nullClears bool
 }
@@ -128,20 +124,6 @@ func (m *mapping) rule(field string) *mappingRule {
 
 // reads reports whether a path of m has this root.
 func (m *mapping) reads(root string) bool { return m != nil && slices.Contains(m.roots, root) }
-
-// forSemantics returns the mapping of a semantics version.
-func (m *mapping) forSemantics(semantics Rules) *mapping {
-	if m != nil && m.version1 != nil && semantics < Rules2 {
-		return m.version1
-	}
-	isNew := func(r mappingRule) bool { return r.vendorSchedule }
-	if m == nil || semantics >= Rules4 || !slices.ContainsFunc(m.rules, isNew) {
-		return m
-	}
-	older := *m
-	older.rules = slices.DeleteFunc(slices.Clone(m.rules), isNew)
-	return &older
-}
 
 // knowsZone reports whether m has a default time zone.
 func (m *mapping) knowsZone() bool { return m != nil && m.timeParser.Zone != nil }
@@ -195,10 +177,8 @@ func (m *mapping) read(object *gjson.Result, f *fields) {
 			v = f.findFirst(object, r.parts, skipDefaults)
 		case r.times != nil:
 			v = timeparse.Join(v, f.findFirst(object, r.times, skipDefaults), f.row && !f.unixOnly)
-		case r.asText && f.semantics >= Rules2:
-			v = v.AsText()
 		case r.asText:
-			v = v.IntegerAsText()
+			v = v.AsText()
 		}
 		*f.named(r.field) = v
 	}
@@ -277,7 +257,7 @@ func (m *mapping) version() string {
 func (f *fields) findFirst(v *gjson.Result, paths []jsonpath.Path, skipDefaults bool) (fallback jsonvalue.Value) {
 	for _, p := range paths {
 		switch found := f.find(p, v); {
-		case found.Absent(), f.semantics >= Rules2 && isUnavailable(found):
+		case found.Absent(), isUnavailable(found):
 		case skipDefaults && f.isDefault(found):
 			setAbsent(&fallback, found)
 		default:
@@ -293,9 +273,6 @@ func (f *fields) find(p jsonpath.Path, v *gjson.Result) jsonvalue.Value {
 	}
 	if found, ok := p.FindIndexed(f.index, f.index.Object(v.Raw)); ok {
 		return found
-	}
-	if f.semantics < Rules3 {
-		return p.Find(f.index, *v)
 	}
 	return p.FindInStrings(f.index, *v)
 }

@@ -79,7 +79,7 @@ func (m *mapping) has(field string) bool { return m.rule(field) != nil }
 // may fall back to the record timestamp.
 func (r *profileReader) rule(k yamlMember, m *mapping) mappingRule {
 	isTime := k.key == "occurred_at" || isScheduleField(k.key)
-	rule := mappingRule{field: k.key, asText: k.key != "sequence" && !isTime, vendorSchedule: r.builtin && isScheduleField(k.key)}
+	rule := mappingRule{field: k.key, asText: k.key != "sequence" && !isTime}
 	if k.key == "occurred_at" {
 		m.recordTime, m.commitTime = false, 0
 	}
@@ -326,6 +326,6 @@ func (m *mapping) inherit() *mapping {
 		return &mapping{}
 	}
 	other := *m
-	other.rules, other.filters, other.marks, other.version1 = slices.Clone(m.rules), slices.Clone(m.filters), slices.Clone(m.marks), nil
+	other.rules, other.filters, other.marks = slices.Clone(m.rules), slices.Clone(m.filters), slices.Clone(m.marks)
 	return &other
 }

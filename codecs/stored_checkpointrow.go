@@ -19,21 +19,20 @@ type Progress struct {
 	FirstRecord int64  // record timestamp of the first record read, Unix nanoseconds; None
 	LastRecord  int64  // greatest record timestamp read; None
 	Settings    []Setting
-	Recent      []Recent // only in the rows of older releases
+	Recent      []Recent // only before the migration
 	Incidents   []Incident
 	Sources     []SourceOffsets
-	Partitions  int32 // of the input; 0 in the rows of older releases
-	// Described is not part of the settings: [FormerInput], the [Decoder.Reading] of each topic, without which reread only adds
-	// events, and in the rows of release 0.3.0, outlines of the settings "lifecycle" and "mapping", which are hashes.
+	Partitions  int32 // of the input; 0 if it was not recorded
+	// Described is not part of the settings: [FormerInput], and the [Decoder.Reading] of each topic.
 	// The entry "placed-by-id" says that each row is in the partition to which its plain ID hashes.
 	// The entry "truncated-input" says that the input partition has lost counted records.
 	Described []Setting
 	Rejected  []Series
 	// Rows is the number of other rows in the table partition, so that a restore can prove that it
-	// is complete. It is 0 in the rows of older releases.
+	// is complete. It is 0 if it was not recorded.
 	Rows int64
 
-	Endings Endings // zero before semantics version 4
+	Endings Endings // zero before the migration
 
 	SettingsLog SettingsLog // see NumberedSettings
 	Deferred    bool        // some tombstones or summaries that are due are left to later epochs
@@ -43,7 +42,7 @@ type Progress struct {
 	Deletes []Incident
 
 	// Excess is Position minus Next while the input partition, which has lost records, is read below Position. It is 0
-	// otherwise, also during a rewind, and in the rows of older releases.
+	// otherwise, also during a rewind.
 	Excess int64
 	// Processed is set only with Excess. The records below this offset may have been processed before the loss.
 	Processed int64
@@ -90,7 +89,6 @@ type PartitionCounts struct {
 	SettingsHash uint64
 	Full         bool // a full tally arrived since the last gap
 	Audit        Audit
-	Recent       []Recent
 	Incidents    []Incident
 	Sources      string // as in Tally
 	Rejected     []Balance
@@ -100,7 +98,6 @@ type PartitionCounts struct {
 	Unknown      []UnknownStatus
 	LastEvents   LastEvents
 	Excess       int64 // as in Progress
-	ExcessKnown  bool  // as in Tally
 }
 
 // CountsProgress is the checkpoint row of the table count-per-status.

@@ -75,7 +75,6 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 	c.Time(8, &p.Audit.At)
 	wire.Repeated(c, 9, &p.Audit.Rows, StatusCount{}, (*StatusCount).fields)
 	wire.Repeated(c, 10, &p.Audit.Table, StatusCount{}, (*StatusCount).fields)
-	wire.Repeated(c, 11, &p.Recent, Recent{}, (*Recent).fields)
 	wire.Repeated(c, 12, &p.Incidents, Incident{}, (*Incident).fields)
 	c.Text(13, &p.Sources)
 	wire.Repeated(c, 14, &p.Rejected, Balance{}, (*Balance).fields)
@@ -86,7 +85,6 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 	wire.Repeated(c, 19, &p.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
 	lastEventsFields(c, 20, &p.LastEvents)
 	c.Int(23, &p.Excess)
-	c.Bool(24, &p.ExcessKnown)
 }
 
 // AppendProgress appends the bytes of p.

@@ -26,7 +26,7 @@ type Arrivals struct {
 	Late    int64 // accepted events that were at least five minutes old, by event time
 	Live    int64 // the most live deliveries, of all topics, while this was the newest hour
 
-	// The hours that release 0.5.0 has stored lack these two. An Activity may omit what it has itself; feed.Of restores that.
+	// A stored hour may lack these two. An Activity may omit what it has itself; feed.Of restores that.
 
 	Last   int64 // the newest record timestamp
 	Newest int64 // the newest time of an accepted event
@@ -92,7 +92,7 @@ func (a *Arrivals) fields(c *wire.Coder) {
 		c.Int(8, &a.Last)
 		c.Int(9, &a.Newest)
 	}
-	if c.Reading() || a.Hour != 0 { // Last shows that an hour has Late, so release 0.5.0 must drop both
+	if c.Reading() || a.Hour != 0 { // Last shows that an hour has Late
 		c.Int(20, &a.Last)
 		c.Int(21, &a.Newest)
 	}
@@ -135,8 +135,8 @@ func pastFields(c *wire.Coder, topics *[]TopicLedger) {
 	})
 }
 
-// AppendPasts adds the Source and Feed.Past of topics to the bytes of a total row. Older releases skip such a field,
-// but would refuse a table with another kind of key.
+// AppendPasts adds the Source and Feed.Past of topics to the bytes of a total row. Readers skip such a field,
+// but refuse a table with another kind of key.
 func AppendPasts(row []byte, topics []TopicLedger) []byte {
 	return wire.AppendFields(row, func(c *wire.Coder) { pastFields(c, &topics) })
 }

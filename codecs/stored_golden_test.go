@@ -140,7 +140,7 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 	require.Equal(t, statusCounts, gotStatusCounts)
 }
 
-// Rejection statistics were added to these messages later, so the bytes above have none.
+// Stored messages can have estimates of rejections. Only those of a checkpoint row are read, for its migration.
 func TestGoldenBytesWithRecentEventsStillDecode(t *testing.T) {
 	recent := []codecs.Recent{
 		{Period: 5_986_668, Events: 12_116, Refused: []codecs.ReasonCount{{codecs.KeyMismatch, 12_000}, {codecs.TooLate, 1}}},
@@ -155,20 +155,16 @@ func TestGoldenBytesWithRecentEventsStillDecode(t *testing.T) {
 	require.Equal(t, checkpointRow, gotCheckpointRow)
 
 	counts := &codecs.CountsProgress{Next: 17, Partitions: []codecs.PartitionCounts{{
-		Partition: 1, Position: 1042, Clock: codecs.None, Horizon: codecs.None, Full: true, Audit: codecs.Audit{At: codecs.None}, Recent: recent,
+		Partition: 1, Position: 1042, Clock: codecs.None, Horizon: codecs.None, Full: true, Audit: codecs.Audit{At: codecs.None},
 	}}}
 	gotCounts, err := codecs.ReadCountsProgress(goldenBytes(t, "counts-progress-with-recent", codecs.AppendCountsProgress(nil, counts)))
 	require.NoError(t, err)
 	require.Equal(t, counts, gotCounts)
 
-	tally := &codecs.Tally{Partition: 3, Position: 1042, Clock: codecs.None, Horizon: codecs.None, Audited: codecs.None, Recent: recent}
+	tally := &codecs.Tally{Partition: 3, Position: 1042, Clock: codecs.None, Horizon: codecs.None, Audited: codecs.None}
 	gotTally, err := codecs.ReadTally(goldenBytes(t, "tally-with-recent", codecs.AppendTally(nil, tally)))
 	require.NoError(t, err)
 	require.Equal(t, tally, gotTally)
-
-	gotRecent, err := codecs.ReadRecent(goldenBytes(t, "source-report", codecs.AppendRecent(nil, recent)))
-	require.NoError(t, err)
-	require.Equal(t, recent, gotRecent)
 }
 
 func TestGoldenBytesOfTheHistoryStillDecode(t *testing.T) {

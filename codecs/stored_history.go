@@ -102,7 +102,7 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	return b
 }
 
-// appendHistoryNumbers appends one or two numbers in the form of an attribute, which older releases skip.
+// appendHistoryNumbers appends one or two numbers in the form of an attribute.
 func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
 	value := make([]byte, 0, 2*binary.MaxVarintLen64)
 	for _, n := range numbers {

@@ -89,7 +89,7 @@ type TopicLedger struct {
 	TopicID  string // of Consumed
 	Raised   int64  // when an alarm was last raised, by the wall clock; Unix nanoseconds
 	Feed     Feed
-	// EventsRead is the sum of all [Arrivals.Events]. Release 0.6.0 drops the field, so only differences have a meaning.
+	// EventsRead is the sum of all [Arrivals.Events]. The stored sum may have begun again, so only differences have a meaning.
 	EventsRead int64
 }
 

@@ -101,7 +101,7 @@ func (t *TopicLedger) fields(c *wire.Coder) {
 	c.Int(22, &t.EventsRead)
 }
 
-// Field 2 holds the estimates of older releases, which use the same header.
+// Field 2 is reserved: stored reports have estimates in it.
 func (r *Report) fields(c *wire.Coder) {
 	c.Versioned()
 	wire.Repeated(c, 3, &r.Activity, Activity{}, (*Activity).fields)

@@ -310,12 +310,11 @@ func (l *Lifecycle) resolve(row *Row, name string) {
 }
 
 // ResolveUnknown gives an UNKNOWN row the status of which its raw status is another spelling, if there is one.
-// Reading a row resolves only exact names, because spellings depend on the semantics version.
-func (l *Lifecycle) ResolveUnknown(row *Row, semantics Rules) {
+func (l *Lifecycle) ResolveUnknown(row *Row) {
 	if row.Winner.Status != Unknown || row.RawStatus == "" {
 		return
 	}
-	if row.Winner.Status = l.Resolve(row.RawStatus, semantics); row.Winner.Status != Unknown {
+	if row.Winner.Status = l.Resolve(row.RawStatus); row.Winner.Status != Unknown {
 		row.RawStatus, row.Timeline = "", reassignLatest(row, Unknown)
 	}
 }

@@ -222,7 +222,6 @@ func countsCheckpointRowObject(p *codecs.CountsProgress) object {
 		putTime(partition, "audited", c.Audit.At)
 		putAll(partition, "row_drift", c.Audit.Rows, statusCountObject)
 		putAll(partition, "table_drift", c.Audit.Table, statusCountObject)
-		putAll(partition, "recent", c.Recent, recentObject)
 		putAll(partition, "incidents", c.Incidents, incidentObject)
 		put(partition, "sources", c.Sources)
 		return partition
@@ -260,7 +259,6 @@ func tallyObject(t *codecs.Tally) object {
 	put(o, "check", t.Check)
 	putTime(o, "audited", t.Audited)
 	putAll(o, "drift", t.Drift, statusCountObject)
-	putAll(o, "recent", t.Recent, recentObject)
 	putAll(o, "incidents", t.Incidents, incidentObject)
 	put(o, "sources", t.Sources)
 	return o
@@ -337,16 +335,6 @@ func TestBytesMatchTheSchema(t *testing.T) {
 			putAll(want, "counts", counts, statusCountObject)
 			holdsTo(t, message("StatusCounts"), counts, want, codecs.AppendCounts(nil, counts), codecs.ReadCounts)
 		})
-	})
-}
-
-func TestSourceReportsMatchTheSchema(t *testing.T) {
-	schema := compileSchema(t).Messages().ByName("SourceReport")
-	testtier.Check(t, func(t *rapid.T) {
-		recent := anyRecent.Draw(t, "recent")
-		want := object{"version": uint32(1)}
-		putAll(want, "recent", recent, recentObject)
-		holdsTo(t, schema, recent, want, codecs.AppendRecent(nil, recent), codecs.ReadRecent)
 	})
 }
 

@@ -19,10 +19,10 @@ type NumberedSettings struct {
 	// ClosedFrom is the event time before which closed deliveries may have been evicted under earlier settings; 0 if none.
 	ClosedFrom int64           `json:"closed_from,omitempty"`
 	Values     []Setting       `json:"values,omitempty"`  // as Progress.Settings
-	Profile    json.RawMessage `json:"profile,omitempty"` // see Decoder.Definition; absent if an older release had these settings
+	Profile    json.RawMessage `json:"profile,omitempty"` // see Decoder.Definition; a stored entry may lack it
 }
 
-// PartitionSettings is what a tally says about the settings of its partition. It is zero in older releases.
+// PartitionSettings is what a tally says about the settings of its partition. A stored tally may lack it.
 type PartitionSettings struct {
 	Number     int64  // as in NumberedSettings
 	Dimensions string // separated by commas
@@ -59,7 +59,7 @@ func NewSettingsLog(entries []NumberedSettings) SettingsLog {
 }
 
 // NumberedSettings returns the settings that the partition has had, oldest first. The last are the current
-// ones. There are none in the rows of older releases.
+// ones. A row from before the migration may have none.
 func (p *Progress) NumberedSettings() ([]NumberedSettings, error) {
 	if p.SettingsLog == "" {
 		return nil, nil

@@ -38,9 +38,7 @@ func requireSameDecoder(t *testing.T, p *codecs.Profile) {
 	require.NoError(t, err)
 	require.Equal(t, codecs.FormatOutbox, got.Format())
 	require.Equal(t, want.Lifecycle().Version(), got.Lifecycle().Version())
-	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
-		require.Equal(t, want.Under(version).Mapping(), got.Under(version).Mapping(), "%s", want.Definition())
-	}
+	require.Equal(t, want.Mapping(), got.Mapping(), "%s", want.Definition())
 }
 
 func TestADefinitionRestoresEveryBuiltinProfile(t *testing.T) {
@@ -66,8 +64,7 @@ func TestADefinitionKeepsSynonymsButNoComments(t *testing.T) {
 	require.NoError(t, err)
 	require.NotContains(t, string(d.Definition()), "comment")
 	l := restored.Lifecycle()
-	require.Equal(t, "DELIVERED", l.Name(l.Resolve("배송 완료", codecs.Rules3)))
-	require.Equal(t, codecs.Unknown, l.Resolve("배송 완료", codecs.Rules2), "synonyms apply from version 3")
+	require.Equal(t, "DELIVERED", l.Name(l.Resolve("배송 완료")))
 }
 
 func FuzzDefinition(f *testing.F) {

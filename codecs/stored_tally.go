@@ -28,7 +28,6 @@ type Tally struct {
 	SettingsHash uint64
 	Settings     PartitionSettings
 	Scopes       []ScopeCounts // those that changed, or all if Full
-	Recent       []Recent      // only in the tallies of older releases
 	Incidents    []Incident
 	Sources      string // the owner's source topics, separated by commas
 	SourcesHash  uint64 // of the owner's sources and their profiles; 0 if unknown
@@ -51,8 +50,7 @@ type Tally struct {
 	Audited int64
 	Drift   []StatusCount
 
-	Excess      int64 // as in Progress
-	ExcessKnown bool  // false if an older release has written the record
+	Excess int64 // as in Progress
 }
 
 // Audit is the result of the last audit of an input partition. For each status, a difference is

@@ -19,7 +19,6 @@ func (t *Tally) fields(c *wire.Coder) {
 	c.Bool(12, &t.Check)
 	c.Time(13, &t.Audited)
 	wire.Repeated(c, 14, &t.Drift, StatusCount{}, (*StatusCount).fields)
-	wire.Repeated(c, 15, &t.Recent, Recent{}, (*Recent).fields)
 	wire.Repeated(c, 16, &t.Incidents, Incident{}, (*Incident).fields)
 	c.Text(17, &t.Sources)
 	c.Hash(18, &t.SourcesHash)
@@ -31,7 +30,6 @@ func (t *Tally) fields(c *wire.Coder) {
 	wire.Repeated(c, 24, &t.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
 	lastEventsFields(c, 25, &t.LastEvents)
 	c.Int(28, &t.Excess)
-	c.Bool(29, &t.ExcessKnown)
 }
 
 func (s *ScopeCounts) fields(c *wire.Coder) {
@@ -76,14 +74,4 @@ func (r *Recent) fields(c *wire.Coder) {
 func (r *ReasonCount) fields(c *wire.Coder) {
 	c.Name(1, (*string)(&r.Reason))
 	c.Int(2, &r.Events)
-}
-
-// AppendRecent appends a source report in the format of older releases.
-func AppendRecent(b []byte, recent []Recent) []byte {
-	return wire.AppendFields(b, wire.List(&recent, Recent{}, (*Recent).fields))
-}
-
-// ReadRecent reads what AppendRecent wrote.
-func ReadRecent(b []byte) ([]Recent, error) {
-	return wire.ReadList(b, "source report", Recent{}, (*Recent).fields)
 }

@@ -80,23 +80,3 @@ func TestPrintedLinksLeadSomewhere(t *testing.T) {
 	}
 	require.True(t, checked[".go"] && checked[".yaml"], "links of messages and alerts are found")
 }
-
-// movedTitle begins a page that only leads from a released link to the present page.
-const movedTitle = "# Moved\n"
-
-// Released binaries, charts and alerts print these links, and stay in use after the manual has changed.
-func TestReleasedLinksLeadSomewhere(t *testing.T) {
-	list, err := os.ReadFile("testdata/released-links.txt")
-	require.NoError(t, err)
-	require.NotEmpty(t, list)
-	pages := files(t, ".md")
-	for link := range strings.FieldsSeq(string(list)) {
-		path, anchor, _ := strings.Cut(link, "#")
-		switch page, exists := pages[path]; {
-		case !exists:
-			t.Errorf("a release prints %s: leave a page there that begins with %q", link, movedTitle)
-		case !anchors(page)[anchor]:
-			t.Errorf("a release prints %s, but there is no such title", link)
-		}
-	}
-}

@@ -27,8 +27,8 @@ func TestIndexLinksEveryPage(t *testing.T) {
 		target, _, _ := strings.Cut(link[1], "#")
 		linked[path.Join("docs", target)] = true
 	}
-	for name, page := range pages {
-		if strings.HasPrefix(name, "docs/") && !linked[name] && !strings.HasPrefix(page, movedTitle) {
+	for name := range pages {
+		if strings.HasPrefix(name, "docs/") && !linked[name] {
 			t.Errorf("docs/README.md does not link %s", name)
 		}
 	}
@@ -37,7 +37,7 @@ func TestIndexLinksEveryPage(t *testing.T) {
 // A new installation has one semantics version and no earlier release, so its readers need neither.
 func TestOnlyUpgradePagesMentionOlderReleases(t *testing.T) {
 	allowed := []string{
-		"docs/how-to/upgrade.md", "docs/reference/upgrade-notes.md", "docs/reference/old-releases.md", "CHANGELOG.md",
+		"docs/how-to/upgrade.md", "docs/reference/upgrade-notes.md", "CHANGELOG.md",
 		"docs/reference/commands.md", // the reference of flags
 		"CONTRIBUTING.md", "DESIGN.md", "DECISIONS.md",
 	}

@@ -61,7 +61,7 @@ type CountsView struct {
 // not pass goka.WithViewAutoReconnect: after a long outage it would show a compacted log as if that
 // were current. Exit and restart when Run fails, because Goka does not close a view's clients.
 func NewCountsView(brokers []string, table goka.Table, options ...goka.ViewOption) (*CountsView, error) {
-	v := &CountsView{fold: views.NewCountsFold(), judged: &warnings.Cache{}}
+	v := &CountsView{fold: views.NewCountsFold(0), judged: &warnings.Cache{}}
 	v.fold.OmitGroups = true
 	options = append(slices.Clone(options), goka.WithViewStorageBuilder(storage.MemoryBuilder()), goka.WithViewCallback(v.update))
 	var err error

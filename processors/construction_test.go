@@ -144,7 +144,7 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 		}
 
 		f := newFirstStage(t, s)
-		model := referencemodel.NewUnbounded(referencemodel.Rules{Lifecycle: s.Lifecycle, Lateness: s.Lateness, MaxFuture: s.MaxFuture, Version: s.Rules})
+		model := referencemodel.NewUnbounded(referencemodel.Rules{Lifecycle: s.Lifecycle, Lateness: s.Lateness, MaxFuture: s.MaxFuture})
 		for _, e := range events {
 			record := wire(e.id, e.status, float64(e.at), "region", e.region).arriving(float64(e.arrives))
 			f.produce(record)

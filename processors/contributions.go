@@ -100,7 +100,6 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 		Unknown:      t.Unknown,
 		LastEvents:   lastEvents,
 		Excess:       t.Excess,
-		ExcessKnown:  t.ExcessKnown,
 	}
 	return drift
 }

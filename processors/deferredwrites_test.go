@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 )
 
@@ -60,6 +59,6 @@ func TestACrashRepeatsNoSummaryOfAnEvictedDelivery(t *testing.T) {
 }
 
 func withoutEndings(s *counting.Settings) *counting.Settings {
-	s.Rules = codecs.Rules3
+	s.RememberEndings = 0
 	return s
 }

@@ -17,10 +17,8 @@ import (
 type LatestDeliveryConfig struct {
 	// Runtime configures the Kafka side; Graph, Callbacks and NewState are set by
 	// NewLatestDelivery.
-	Runtime exactlyonce.Config
-	Topics  Topics
-	// Settings and Decoder are used with the semantics version of the table. That of Settings
-	// applies only to partitions without any rows.
+	Runtime  exactlyonce.Config
+	Topics   Topics
 	Settings *counting.Settings
 	Decoder  *codecs.Decoder
 	Metrics  *Metrics // default: counted and not exported
@@ -32,12 +30,7 @@ type LatestDeliveryConfig struct {
 	// deliverystat reread has run.
 	SourceDecoders map[string]*codecs.Decoder
 
-	// Endings says that Topics.Endings exists and may be used. Semantics version 4 needs it: without it,
-	// new tables get version 3, and a table of version 4 is a permanent error.
-	Endings bool
-
-	// AcceptNewMeaning allows tables that were written with other settings, and moves
-	// them to the semantics version of Settings if that is newer.
+	// AcceptNewMeaning allows tables that were written with other settings.
 	AcceptNewMeaning bool
 	// Rollout lets the process work on a table with other settings, and change them while other processors run.
 	// Additions then need no AcceptNewMeaning. Without it, all other processors must be stopped for a change.
@@ -50,9 +43,8 @@ type LatestDeliveryConfig struct {
 	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB; an eighth of that while twice as many are live
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
-	settings *counting.Settings // Settings, as far as the topics support their semantics version
-	drifts   *sync.Map          // by partition, the result of an audit that has ended an attempt, for the next attempt
-	sole     *soleDecision      // shared by all partitions of the process
+	drifts *sync.Map     // by partition, the result of an audit that has ended an attempt, for the next attempt
+	sole   *soleDecision // shared by all partitions of the process
 }
 
 func (c *LatestDeliveryConfig) complete() error {
@@ -65,9 +57,6 @@ func (c *LatestDeliveryConfig) complete() error {
 	}
 	if len(errs) > 0 {
 		return errors.Join(errs...)
-	}
-	if c.settings = c.Settings; !c.Endings && c.settings.HasEndings() {
-		c.settings = c.settings.Under(codecs.Rules3)
 	}
 	c.Runtime.Logger = cmp.Or(c.Runtime.Logger, slog.New(slog.DiscardHandler))
 	if c.Metrics == nil {
@@ -93,9 +82,7 @@ func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 		return nil, err
 	}
 	cfg.Runtime.Graph = cfg.Topics.LatestDelivery()
-	if cfg.Endings {
-		cfg.Runtime.SideTable = cfg.Topics.Endings
-	}
+	cfg.Runtime.SideTable = cfg.Topics.Endings
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Topics.Events: exactlyonce.CallbackOf((*deliveryState).consume)}
 	for _, source := range cfg.Sources {
 		cfg.Runtime.InputWriters = append(cfg.Runtime.InputWriters, cfg.Topics.NormalizeGroup(source))

@@ -125,10 +125,8 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	hasNews := d.running.consumed || judged || expired || audited != nil
 	sendTally := hasNews || sample || repeat
 	startAudit := !full && d.audit.begins(now)
-	if d.settings.HasEndings() {
-		if err := d.endingsLog.sweep(d.partition, d.assignment.Side); err != nil {
-			return failedEpoch{err}
-		}
+	if err := d.endingsLog.sweep(d.partition, d.assignment.Side); err != nil {
+		return failedEpoch{err}
 	}
 	if !sendTally && !startAudit && d.deferred.next() == nil && len(d.running.endings.all) == 0 {
 		return nil
@@ -144,9 +142,8 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	if sendTally {
 		d.monitor.Expire(d.next, now)
 	}
-	if ep.checkpointRow = d.checkpointRow(); d.settings.HasEndings() {
-		ep.checkpointRow.Endings = d.endingsLog.endEpoch(d.partition, ep)
-	}
+	ep.checkpointRow = d.checkpointRow()
+	ep.checkpointRow.Endings = d.endingsLog.endEpoch(d.partition, ep)
 	if sendTally {
 		ep.tally, d.tallies.last = d.newTally(full), now
 		if sample {
@@ -195,7 +192,6 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Scopes:       d.tally.flush(full),
 		Audited:      codecs.None,
 		Excess:       d.excess(),
-		ExcessKnown:  true,
 	}
 	d.monitor.AddToTally(t)
 	return t
@@ -231,7 +227,6 @@ func (d *deliveryState) Committed() {
 		return
 	}
 	d.cfg.Metrics.add(&d.committing.stats, d.cfg.Now())
-	d.cfg.Metrics.balances.Store(d.assignment.Partition, d.committing.checkpointRow.Rejected)
 	d.committed()
 	d.audit.committed(d.assignment)
 }

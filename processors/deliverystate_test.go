@@ -43,8 +43,6 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 		TopicID: "events-1", Full: true, Parts: 1, Clock: codecs.None, Horizon: codecs.None,
 		SettingsHash: shortSettings().Hash(), Scopes: []codecs.ScopeCounts{{}}, Audited: codecs.None, LastEvents: codecs.LastEvents{Taken: true},
 		Settings: codecs.PartitionSettings{Number: 1, Dimensions: "region", Proposed: shortSettings().Hash()},
-
-		ExcessKnown: true,
 	}}, f.tallies())
 	require.Empty(t, cmp.Diff(&codecs.Progress{
 		Partitions: 1,

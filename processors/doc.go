@@ -103,8 +103,7 @@
 //
 // # Limitations
 //
-// Nothing expires in an idle partition, because its stream time does not advance. Tables before
-// semantics version 4 have no endings, so their reach is the eviction watermark.
+// Nothing expires in an idle partition, because its stream time does not advance.
 //
 // # Failures
 //

@@ -19,7 +19,7 @@ import (
 // rememberingSettings evict after 5 seconds, and remember endings for 100.
 func rememberingSettings() *counting.Settings {
 	s := shortSettings()
-	s.Rules, s.RememberEndings, s.AbandonAfter = codecs.Rules4, 100*time.Second, 0
+	s.RememberEndings, s.AbandonAfter = 100*time.Second, 0
 	return s
 }
 
@@ -134,34 +134,6 @@ func TestLostEndingsMakeOldEventsLateAndAreReported(t *testing.T) {
 	}
 }
 
-// With --accept-new-meaning, release 0.3.0 opens a table of version 4, and writes a checkpoint row of version 3.
-func TestATableThatComesBackWithoutItsEndingsIsReportedOnce(t *testing.T) {
-	for _, enablesThemAgain := range []bool{false, true} {
-		f := afterAnEviction(t)
-		downgraded := f.checkpointRow()
-		downgraded.Settings, downgraded.SettingsLog, downgraded.Endings = rememberingSettings().Under(codecs.Rules3).Values(), "", codecs.Endings{}
-		f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, downgraded)
-
-		f.cfg.AcceptNewMeaning = enablesThemAgain
-		f.crash()
-		f.drain()
-
-		want := []codecs.Incident{{Cause: codecs.CauseEndingsMissing, At: f.now.UnixNano()}}
-		losses := func() []codecs.Incident { // enabling them also asks for reread
-			return slices.DeleteFunc(f.checkpointRow().Incidents, func(in codecs.Incident) bool { return in.Cause == "profile_changed" })
-		}
-		require.Equal(t, want, losses(), "enables them again: %v", enablesThemAgain)
-		require.Equal(t, enablesThemAgain, f.cfg.Settings.At(f.checkpointRow()).HasEndings())
-
-		for _, f.cfg.AcceptNewMeaning = range []bool{false, true} {
-			f.now = f.now.Add(time.Hour)
-			f.crash()
-			f.drain()
-			require.Equal(t, want, losses(), "a later incident would undo the acknowledgment")
-		}
-	}
-}
-
 func TestLosingAnEmptyEndingsTopicIsNoIncident(t *testing.T) {
 	f := run(t, rememberingSettings(), wire("A", "DELIVERED", 1))
 
@@ -215,31 +187,6 @@ func TestTheReachOfARebuiltTableDoesNotDependOnTheWallClock(t *testing.T) {
 		require.Equal(t, sec(7)-1, f.checkpointRow().Endings.Reach)
 		require.Equal(t, sec(min(7, rebuiltAt)), counting.SeenFrom(f.checkpointRow()))
 	}
-}
-
-func TestTheEndingsOfAnUpgradedTableBeginAtItsEvictionWatermark(t *testing.T) {
-	f := run(t, rememberingSettings().Under(codecs.Rules3), wire("A", "DELIVERED", 1), wire("C", "DELIVERED", 48), wire("B", "CREATED", 50))
-	require.Empty(t, f.side)
-
-	f.cfg.Settings, f.cfg.AcceptNewMeaning = rememberingSettings(), true
-	f.crash()
-	f.produce(wire("B", "ASSIGNED", 60), wire("A", "CREATED", 0).arriving(60), wire("C", "CREATED", 47).arriving(60), wire("D", "CREATED", 2).arriving(60))
-	f.drain()
-
-	require.Equal(t, map[string]string{"B": "ASSIGNED", "D": "CREATED"}, f.statuses())
-	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons(), "of A")
-	require.Equal(t, []codecs.Cause{"profile_changed"}, f.causes(), "the earlier version has dropped the promises")
-}
-
-func TestWithoutTheEndingsTopicANewTableHasVersion3(t *testing.T) {
-	f := newFirstStage(t, rememberingSettings(), wire("A", "DELIVERED", 1), wire("B", "CREATED", 50))
-	f.cfg.Endings = false
-	f.assign()
-	f.drain()
-
-	version, _ := counting.RulesOf(f.checkpointRow().Settings)
-	require.Equal(t, codecs.Rules3, version)
-	require.Empty(t, f.side)
 }
 
 // The budget is 64 bytes on disk, of which LevelDB needs about 11 for itself.

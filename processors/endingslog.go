@@ -1,16 +1,12 @@
 package processors
 
 import (
-	"errors"
 	"fmt"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
 )
-
-// errNoEndings is returned for a table of semantics version 4 by a process that cannot use the endings topic.
-var errNoEndings = errors.New("the table remembers endings, but their topic was missing or not permitted when this process started")
 
 const (
 	// sweptPerEpoch is how many endings one epoch checks for expiry, in about a millisecond.
@@ -24,11 +20,8 @@ const (
 // Both topics are written in one transaction, but an operator can delete either, and brokers can lose records.
 // So each epoch that writes endings ends in a marker, which the checkpoint row repeats. If the two disagree,
 // a new generation begins, and no stored ending counts any more.
-//
-// A table without endings has no marker, unless release 0.3.0 has taken it over with --accept-new-meaning. That loss
-// is reported once: the marker then gets 0 epochs, which no table with endings writes.
 type endingsLog struct {
-	state     codecs.Endings // without Reach, Until and InputStart, which stream time has; zero for a table without endings
+	state     codecs.Endings // without Reach, Until and InputStart, which stream time has
 	markerDue bool
 
 	sweeping bool
@@ -47,13 +40,7 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codec
 	if err != nil {
 		return false, fmt.Errorf("reading the marker of the endings: %w", err)
 	}
-	lost = row != nil && row.Endings.Generation == 0 && epochs > 0
-	if !p.settings.HasEndings() {
-		if epochs > 0 {
-			p.running.endingsMarker = codecs.AppendEndingsMarker(nil, generation, 0)
-		}
-		return lost, nil
-	}
+	lost = row != nil && row.Endings.Generation == 0 && epochs > 0 // the table had endings before this row
 	if row != nil && row.Endings.Generation > 0 {
 		x.state = row.Endings
 	} else if row == nil && a.Inputs[0].LogStart > 0 {

@@ -27,7 +27,6 @@ func shortSettings() *counting.Settings {
 		AbandonAfter: 20 * time.Second,
 		MaxFuture:    time.Hour,
 		Dimensions:   []codecs.Attribute{codecs.Region},
-		Rules:        codecs.Rules4,
 	}
 }
 

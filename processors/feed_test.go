@@ -23,11 +23,9 @@ import (
 
 func clockAt(seconds float64) time.Time { return time.Unix(0, sec(seconds)).UTC() }
 
-func currentRules(s *counting.Settings) { s.Rules = codecs.LatestRules }
-
 func bothCurrentPaths(t *testing.T, test func(t *testing.T, p *deployment, topic string)) {
 	t.Helper()
-	bothPaths(t, test, currentRules)
+	bothPaths(t, test)
 }
 
 // warningsAt describes the warnings of a response at a time.
@@ -83,24 +81,24 @@ func TestADeadFeedIsSilentUntilItsEventsAreRecentAgain(t *testing.T) {
 }
 
 func TestAFeedWithLessThanTwoDaysOfPastIsNotJudged(t *testing.T) {
-	p := newDeployment(t, 1, 1, currentRules)
+	p := newDeployment(t, 1, 1)
 	require.Empty(t, warningsAt(p.count(parcels(0, 47*hour)...), 5*day))
 	require.Equal(t, []string{"source_silent"}, warningsAt(p.count(parcels(47*hour, 49*hour)...), 50*hour))
 }
 
 func TestATestEventFromBeforeTheFeedWentLiveDoesNotHideItsSilence(t *testing.T) {
-	c := newDeployment(t, 1, 1, currentRules).count(slices.Concat(events("test", 3, 0, 1), parcels(5*day, 8*day))...)
+	c := newDeployment(t, 1, 1).count(slices.Concat(events("test", 3, 0, 1), parcels(5*day, 8*day))...)
 	require.Equal(t, []string{"source_silent"}, warningsAt(c, 8*day+hour))
 }
 
 func TestMonthsOfBacklogInOneEpochLeaveTheirLastWeeks(t *testing.T) {
-	c := newDeployment(t, 1, 1, currentRules).count(events("a", 8000, 0, hour/2)...)
+	c := newDeployment(t, 1, 1).count(events("a", 8000, 0, hour/2)...)
 	require.Empty(t, warningsAt(c, 4000*hour+hour))
 	require.Equal(t, []string{"source_silent"}, warningsAt(c, 4000*hour+14*hour))
 }
 
 func TestAFeedWhoseEventsAreStillUnreadIsNotSilent(t *testing.T) {
-	c := newDeployment(t, 1, 1, currentRules).count(parcels(0, 3*day)...)
+	c := newDeployment(t, 1, 1).count(parcels(0, 3*day)...)
 	for readUntil, want := range map[time.Time]int{{}: 0, clockAt(3 * day): 0, clockAt(3*day + hour): 1} {
 		facts := &warnings.Facts{Counts: c, Now: clockAt(4 * day), ReadUntil: func(string) time.Time { return readUntil }, Cache: &warnings.Cache{}}
 		require.Len(t, warnings.Of(facts), want, readUntil)
@@ -110,7 +108,7 @@ func TestAFeedWhoseEventsAreStillUnreadIsNotSilent(t *testing.T) {
 }
 
 func TestASilenceIsJudgedOnceForTheSameSecondAndCounts(t *testing.T) {
-	p, judged := newDeployment(t, 1, 1, currentRules), 0
+	p, judged := newDeployment(t, 1, 1), 0
 	facts := &warnings.Facts{Counts: p.count(parcels(0, 3*day)...), Now: clockAt(4 * day), Cache: &warnings.Cache{}}
 	facts.ReadUntil = func(string) time.Time { judged++; return facts.Now }
 	for _, step := range []struct {
@@ -132,13 +130,13 @@ func TestIgnoredRecordsAreJudgedByThePastOrElseByWorkingTime(t *testing.T) {
 		}
 		return all
 	}
-	p := newDeployment(t, 1, 1, currentRules)
+	p := newDeployment(t, 1, 1)
 	p.useProfile("{except: {status: [PING]}}")
 	both := p.count(slices.Concat(parcels(0, 3*day), pings(3*day, 3*day+hour))...)
 	require.Equal(t, []string{"source_silent", "events_ignored"}, warningsAt(both, 3*day+hour))
 	require.Len(t, slices.Compact(warnings.Incidents(&warnings.Facts{Counts: both, Now: clockAt(3*day + hour)})), 1, "one acknowledgment covers both")
 
-	p = newDeployment(t, 1, 1, currentRules)
+	p = newDeployment(t, 1, 1)
 	p.useProfile("{except: {status: [PING]}}")
 	c := p.count(slices.Concat(events("a", 100, 0, 1), pings(hour, 30*hour))...)
 	require.Equal(t, []string{"events_ignored"}, warningsAt(c, 30*hour))
@@ -148,7 +146,7 @@ func TestIgnoredRecordsAreJudgedByThePastOrElseByWorkingTime(t *testing.T) {
 
 func TestThePastIsRarelyWrittenAndARestartForgetsNothing(t *testing.T) {
 	testtier.Slow(t)
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	p.count(parcels(0, 21*day)...)
 	writes := func() (n int) {
 		for _, e := range p.second.log {
@@ -190,7 +188,7 @@ func TestAFieldThatMostDeliveriesHadIsMissedUntilNoneIsAffected(t *testing.T) {
 }
 
 func TestAnAbsenceKeepsItsIncidentWhenItHasBecomeUsual(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	first := p.count(slices.Concat(parcels(0, 3*day, "region", "seoul"), parcels(3*day, 4*day))...).Topics[0].Feed.Fields
 	p.count(parcels(4*day, 17*day)...)
 	later := p.count(parcels(17*day, 30*day)...).Topics[0].Feed.Fields
@@ -225,7 +223,7 @@ func TestAFieldIsNotMissedWhenItsAbsenceIsOrdinary(t *testing.T) {
 		}),
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := newDeployment(t, 0, 1, currentRules)
+			p := newDeployment(t, 0, 1)
 			for part := range slices.Chunk(records, 30) {
 				require.Empty(t, warningsAt(p.count(part...), 0), "at %v", p.now)
 			}
@@ -259,7 +257,7 @@ func TestUnreadableValuesWarnFromTheFirstDayByTheThreshold(t *testing.T) {
 }
 
 func TestAnUnreadableFieldIsNotAlsoAbsent(t *testing.T) {
-	c := newDeployment(t, 1, 1, currentRules).count(slices.Concat(parcels(0, 3*day, "promised_by", "2026-12-10T10:00:00Z"), parcels(3*day, 4*day, "promised_by", "soon"))...)
+	c := newDeployment(t, 1, 1).count(slices.Concat(parcels(0, 3*day, "promised_by", "2026-12-10T10:00:00Z"), parcels(3*day, 4*day, "promised_by", "soon"))...)
 	require.Equal(t, []string{"field_missing unreadable promised_by 288"}, warningsAt(c, 0))
 }
 
@@ -270,7 +268,7 @@ func TestTenDeliveriesWithOneUnknownStatusForAnHourWarn(t *testing.T) {
 		}
 		return all
 	}
-	p := newDeployment(t, 0, 3, currentRules)
+	p := newDeployment(t, 0, 3)
 	require.Empty(t, warningsAt(p.count(slices.Concat(events("a", 1000, 0, 1), unknown("AT_NEIGHBOR", 9, 1000), unknown("AT_HUB", 8, 1000), unknown("UNKNOWN", 12, 1000), unknown("AT_NEIGHBOR", 1, 2000))...), 0))
 	p.now = clockAt(1000 + hour + 60)
 	require.Empty(t, warningsAt(p.run(), 0), "nine for an hour; and no profile helps if the producer itself says UNKNOWN")
@@ -323,7 +321,7 @@ func TestRejectedEventsOfAFeedWithStartTimesStayWhileAnOrderCouldBeLive(t *testi
 }
 
 func TestAnEventThatALongMaxFutureAdmitsMovesStreamTimeWithAWarning(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules, func(s *counting.Settings) { s.MaxFuture = 72 * time.Hour })
+	p := newDeployment(t, 0, 1, func(s *counting.Settings) { s.MaxFuture = 72 * time.Hour })
 	require.Empty(t, warningsAt(p.count(wire("a", "CREATED", 50*60).arriving(0)), 0))
 	require.Equal(t, []string{"stream_time_ahead future_event 1"}, warningsAt(p.count(wire("b", "CREATED", 70*hour).arriving(0)), 0))
 }
@@ -339,7 +337,7 @@ func (p *deployment) olderRelease() {
 }
 
 func TestAfterARollbackThePastIsLearnedAnew(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	p.count(parcels(0, 3*day)...)
 	p.olderRelease()
 	require.Empty(t, warningsAt(p.restart(), 4*day), "it has not recorded what arrived meanwhile")
@@ -348,7 +346,7 @@ func TestAfterARollbackThePastIsLearnedAnew(t *testing.T) {
 }
 
 func TestEventsThatAnOlderReleaseHasReadAreNoSilence(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	p.count(parcels(0, 3*day)...)
 	input := p.inputs[0]
 	p.write(parcels(3*day, 3*day+2*hour)...)
@@ -374,7 +372,7 @@ func TestOnlyTheFirstPartOfATallyHasItsActivity(t *testing.T) {
 }
 
 func TestASettlementInAnotherPartitionOutlivesTheScheduledEventThatItSettles(t *testing.T) {
-	p := newDeployment(t, 0, 2, currentRules)
+	p := newDeployment(t, 0, 2)
 	misplaced := wire("a", "CREATED", 1, "starts_at", clockAt(15*day).Format(time.RFC3339))
 	p.inputs[1-p.inputOf("a").partition].produce(misplaced)
 	require.EqualValues(t, 1, outstanding(p.run()))
@@ -385,7 +383,7 @@ func TestASettlementInAnotherPartitionOutlivesTheScheduledEventThatItSettles(t *
 }
 
 func TestSkippedEventsOfAFeedWithStartTimesAreReportedWhileAnOrderCouldBeLive(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	p.count(wire("a", "CREATED", 1, "starts_at", clockAt(15*day).Format(time.RFC3339)))
 	p.write(events("skipped", 5, 2, 1)...)
 	p.inputs[0].reset(6)
@@ -395,7 +393,7 @@ func TestSkippedEventsOfAFeedWithStartTimesAreReportedWhileAnOrderCouldBeLive(t 
 }
 
 func TestAFieldThatASecondSourceAddsIsMissedToo(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	send := func(from, to float64, more ...string) *codecs.Counts {
 		for _, r := range parcels(from, to) {
 			scan := wire(r.key, "PICKED_UP", r.timestamp.Sub(epochStart).Seconds()+60, more...)
@@ -414,7 +412,7 @@ func TestAFieldThatASecondSourceAddsIsMissedToo(t *testing.T) {
 }
 
 func TestAnAbsenceEndsWhenItsDeliveriesGetTheFieldLater(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	waiting := parcels(3*day, 3*day+8*hour)
 	require.Len(t, warningsAt(p.count(append(parcels(0, 3*day, "region", "seoul"), waiting...)...), 0), 1)
 	for i, r := range waiting {
@@ -481,7 +479,7 @@ func TestOneCurrentEventDoesNotEndAnOutage(t *testing.T) {
 
 func TestAGapThatIsAcknowledgedAfterItsRepairDoesNotWarnAgain(t *testing.T) {
 	const stop, resumed = 3 * day, 3*day + 3*hour
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	p.count(within(trips(0, stop), 0, stop)...)
 	require.Equal(t, []string{"source_gap 10"}, warningsAt(p.count(wire("new", "CREATED", resumed)), resumed))
 	var corrections, lateDeliveries []fakeRecord
@@ -507,14 +505,14 @@ func TestAGapThatIsAcknowledgedAfterItsRepairDoesNotWarnAgain(t *testing.T) {
 
 func TestAGapEndsWhenItsDeliveriesAreAbandoned(t *testing.T) {
 	const stop, resumed = 3 * day, 3*day + 3*hour
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	p.count(within(trips(0, stop), 0, stop)...)
 	require.Equal(t, []string{"source_gap 10"}, warningsAt(p.count(within(trips(resumed, 9*day), 0, 9*day)...), 9*day))
 	require.Empty(t, warningsAt(p.count(within(trips(9*day, 11*day), 0, 11*day)...), 11*day))
 }
 
 func TestALargePartitionRepeatsItsSampleWhenItIsIdle(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	p.count(events("a", 1000, 0, 0)...)
 	require.EqualValues(t, 1000, feed.Live(p.count(wire("b", "CREATED", 1)).LastEvents), "one record is not worth a scan")
 	p.now = clockAt(20)
@@ -539,7 +537,7 @@ func TestADeliveryThatWaitsForAStepDoesNotLackItsField(t *testing.T) {
 		"PICKED_UP": {"field_missing absent region 48"}, // the producer has dropped the step
 	} {
 		t.Run(status, func(t *testing.T) {
-			p := newDeployment(t, 0, 1, currentRules)
+			p := newDeployment(t, 0, 1)
 			p.count(before...)
 			p.restart()
 			require.Equal(t, want, warningsAt(p.count(during(status)...), 0))
@@ -548,7 +546,7 @@ func TestADeliveryThatWaitsForAStepDoesNotLackItsField(t *testing.T) {
 }
 
 func TestTheCountsSayWhenTheProcessorsHaveSeenASilence(t *testing.T) {
-	p := newDeployment(t, 0, 1, currentRules)
+	p := newDeployment(t, 0, 1)
 	p.count(parcels(0, 3*day)...)
 	p.now = clockAt(3*day + 10*60)
 	require.Zero(t, p.run().Topics[0].Feed.SilentAt)

@@ -14,7 +14,7 @@ import (
 type latestDelivery struct {
 	settings  *counting.Settings
 	summaries goka.Stream
-	endings   goka.Table // of evicted deliveries; "" before semantics version 4
+	endings   goka.Table // of evicted deliveries
 
 	// State of the whole partition, for which goka.Context has no place. It is committed with the rows.
 	stream counting.StreamTime // the caller advances it before each event

@@ -29,7 +29,7 @@ import (
 func settingsOf(r referencemodel.Rules) *counting.Settings {
 	s := &counting.Settings{
 		Lifecycle: r.Lifecycle, OrderBy: counting.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
-		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions, Rules: r.Version,
+		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions,
 		RememberEndings: r.RememberEndings,
 	}
 	if r.BySequence {
@@ -57,7 +57,7 @@ func newReader(s *counting.Settings) *reader {
 	if err != nil {
 		panic(err)
 	}
-	return &reader{processors.NewReplay(s), s, d.Under(s.Rules)}
+	return &reader{processors.NewReplay(s), s, d}
 }
 
 func (r *reader) read(records ...processorstest.Record) []counting.Verdict {
@@ -240,7 +240,7 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 				last, seen := newest[id]
 				newest[id] = *row
 				later := settings.GreatestOrderTime(row) > settings.OrderTime(last.Winner.OccurredAt, last.Winner.Status)
-				if another := last.Horizon != row.Horizon || settings.HasEndings() && later; another &&
+				if another := last.Horizon != row.Horizon || later; another &&
 					(version.BySequence || settings.Lifecycle.Final(last.Winner.Status)) {
 					continue // neither the sequences nor the final status of an earlier delivery bind this one
 				}

@@ -71,7 +71,7 @@ func benchmarkMarket(b *testing.B, promised float64, span time.Duration) {
 	b.ReportAllocs()
 	for b.Loop() {
 		b.StopTimer()
-		cfg := processors.LatestDeliveryConfig{Topics: processors.NewTopics("", ""), Settings: s, Decoder: decoder, Endings: true}
+		cfg := processors.LatestDeliveryConfig{Topics: processors.NewTopics("", ""), Settings: s, Decoder: decoder}
 		processors.ShareDrifts(&cfg)
 		var tables [len(records)]countedTable
 		var states [len(records)]exactlyonce.State

@@ -9,8 +9,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/monitor"
 	"deliverystat/processors/records"
 )
 
@@ -26,7 +24,6 @@ type Metrics struct {
 	lost        prometheus.Counter
 	delay       prometheus.Histogram
 	repairs     repairMetric
-	balances    sync.Map // the committed []codecs.Series, by partition
 
 	transitions *prometheus.CounterVec
 	durations   durationVecs
@@ -231,31 +228,6 @@ func counted(st counting.RowState) int {
 	}
 	return int(st.Status)
 }
-
-// Refusals returns the topics and reasons that have at least three outstanding rejected events in the
-// given partitions of the input, which this process must own.
-//
-// Deprecated: a share depends on all partitions. Use [codecs.Counts.Refusals].
-func (m *Metrics) Refusals(owned []int32) (rejections []codecs.Refusal) {
-	var checkpointRow codecs.CountsProgress
-	for _, partition := range owned {
-		if series, ok := m.balances.Load(partition); ok {
-			checkpointRow.Partitions = append(checkpointRow.Partitions, codecs.PartitionCounts{Rejected: ledger.Book(series.([]codecs.Series)).Balances()})
-		}
-	}
-	var counts codecs.Counts
-	ledger.Summarize(&checkpointRow, &counts)
-	for _, r := range counts.Rejected {
-		if r.Count >= 3 {
-			rejections = append(rejections, codecs.Refusal{Source: r.Source, Reason: r.Reason, Count: r.Count})
-		}
-	}
-	return rejections
-}
-
-// Refusals returns the topics of which more than half of the recent events were rejected, according to the
-// estimates of an older release. Current tables have none; see [codecs.Counts.Refusals].
-func Refusals(recent []codecs.Recent) []codecs.Refusal { return monitor.Refusals(recent) }
 
 // repairMetric counts repairs in the input and in the sources.
 type repairMetric struct{ fields *prometheus.CounterVec }

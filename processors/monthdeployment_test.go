@@ -116,7 +116,7 @@ func (p *monthDeployment) profileOf(name, statusPaths string) *codecs.Profile {
 func (p *monthDeployment) setProfile(name string, profile *codecs.Profile) {
 	decoder, err := profile.NewSourceDecoder(codecs.FormatAuto, p.settings.Lifecycle)
 	require.NoError(p.t, err)
-	p.source(name).cfg.Decoder = decoder.AnyKey().Under(p.settings.SourceRules())
+	p.source(name).cfg.Decoder = decoder.AnyKey()
 
 	hash := p.inputs[0].cfg.SourcesHash + 1
 	decoders := map[string]*codecs.Decoder{}
@@ -260,7 +260,7 @@ func (m *monthTable) index(id string) {
 func (m *monthTable) Row(id string) (*codecs.Row, int32, *codecs.Progress, error) {
 	f := m.p.inputOf(id)
 	checkpoint := m.checkpoints[f.partition]
-	row, err := m.p.settings.At(checkpoint).ReadRow(&codecs.RowBuffer{}, f.table[id])
+	row, err := m.p.settings.ReadRow(&codecs.RowBuffer{}, f.table[id])
 	return row, f.partition, checkpoint, err
 }
 

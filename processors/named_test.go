@@ -123,14 +123,16 @@ func replayNative(t *rapid.T, s *counting.Settings) (*processors.Replay, func(fa
 	}
 }
 
-// A release that skips named attributes has the same verdicts, counts and endings, and otherwise the same rows.
+// A table without named attributes has the same verdicts, counts and endings, and otherwise the same rows.
 func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
 	couriers := rapid.SampledFrom([]string{"", "Kim", "Lee"})
 	testtier.Check(t, func(t *rapid.T) {
 		s := rememberingSettings()
 		s.AbandonAfter = 3 * s.Lateness
 		s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
-		s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.Rules4, codecs.Rules4, codecs.Rules3}).Draw(t, "semantics")
+		if rapid.IntRange(0, 2).Draw(t, "endings") == 0 {
+			s.RememberEndings = 0
+		}
 		with, applyWith := replayNative(t, s)
 		without, applyWithout := replayNative(t, s)
 		for i := range 60 {
@@ -143,7 +145,7 @@ func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
 					applyWithout(wire(id, status, at, "sequence", sequence)),
 					applyWith(wire(id, status, at, "sequence", sequence, courierMember, courier, "deliverystat_clear", cleared)))
 			}
-			if s.HasEndings() && rapid.Bool().Draw(t, "repairs") {
+			if rapid.Bool().Draw(t, "repairs") {
 				repair := repairing(rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "repaired"), couriers.Draw(t, "exported"), at)
 				repair.timestamp = wire(id, status, at).timestamp // the record timestamps start the eviction
 				require.Equal(t, counting.Duplicate, applyWith(repair).Result)
@@ -215,7 +217,7 @@ func TestASourcePassesRepairsOn(t *testing.T) {
 	record := repairing("a", "Lee", 1)
 	record.key = `"a"`
 	s := newSource(t, record)
-	s.cfg.Decoder = s.cfg.Decoder.Under(codecs.Rules4)
+	s.cfg.Decoder = s.cfg.Decoder
 
 	s.assign()
 	s.drain()

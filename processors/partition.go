@@ -51,10 +51,8 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 	p.tally = newTally(s, &p.stream)
 	p.ctx = txContext{assignment: &exactlyonce.Assignment{}, record: &kafka.Record{}, emit: p.addSummary}
 	p.ended.codec = s.NewEndingCodec()
-	if s.HasEndings() {
-		p.ctx.join, p.ctx.emitJoined = p.joinEnding, p.addEnding
-		p.ended.recent, p.replacements = newRecentEndings(codecs.None), replacement.NewCodec(s.Lifecycle)
-	}
+	p.ctx.join, p.ctx.emitJoined = p.joinEnding, p.addEnding
+	p.ended.recent, p.replacements = newRecentEndings(codecs.None), replacement.NewCodec(s.Lifecycle)
 	return p
 }
 
@@ -64,7 +62,7 @@ func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced boo
 	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
 	msg.change = feed.Change{}
-	if d.Outcome == codecs.IsIgnored && p.settings.HasEndings() && replacement.Is(rec.Value) {
+	if d.Outcome == codecs.IsIgnored && replacement.Is(rec.Value) {
 		msg.event = nil
 		verdict, err := p.replace(rec)
 		msg.verdict = verdict

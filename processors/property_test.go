@@ -30,7 +30,7 @@ func anySettings(t *rapid.T) *counting.Settings { return settingsOf(countingtest
 func versionOf(s *counting.Settings) referencemodel.Rules {
 	return referencemodel.Rules{
 		Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence, Lateness: s.Lateness,
-		AbandonAfter: s.AbandonAfter, MaxFuture: s.MaxFuture, TerminalSkew: s.TerminalSkew, Dimensions: s.Dimensions, Version: s.Rules,
+		AbandonAfter: s.AbandonAfter, MaxFuture: s.MaxFuture, TerminalSkew: s.TerminalSkew, Dimensions: s.Dimensions,
 		RememberEndings: s.RememberEndings,
 	}
 }
@@ -95,9 +95,7 @@ type expectation struct {
 // nor crashes. TestPropertyVerdicts and unbounded_test.go compare that with the models.
 func expectations(t failer, f *firstStage) []expectation {
 	s := f.cfg.Settings
-	if s.HasEndings() {
-		return replayed(t, f)
-	}
+	return replayed(t, f)
 	m := referencemodel.New(versionOf(s))
 	expect := func() expectation {
 		e := expectation{
@@ -151,9 +149,7 @@ func replayed(t failer, f *firstStage) []expectation {
 func deliveriesOf(t failer, s *counting.Settings, replay *processors.Replay) map[string]codecs.Delivery {
 	at, deliveries := replay.StreamTime(), map[string]codecs.Delivery{}
 	checkpointRow := &codecs.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
-	if s.HasEndings() {
-		checkpointRow.Endings = codecs.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil}
-	}
+	checkpointRow.Endings = codecs.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil}
 	checkpointRow.Settings = s.Values()
 	for id, row := range replay.Rows() {
 		require.Equal(t, row, replay.Row(id))

@@ -32,8 +32,7 @@ func newFirstStage(t failer, s *counting.Settings, records ...fakeRecord) *first
 	f.cfg = processors.LatestDeliveryConfig{
 		Topics:   processors.NewTopics("", ""),
 		Settings: s,
-		Decoder:  decoder.Under(s.Rules),
-		Endings:  true,
+		Decoder:  decoder,
 		Now:      func() time.Time { return f.now },
 	}
 	processors.ShareDrifts(&f.cfg)
@@ -78,7 +77,7 @@ func (f *firstStage) deliveries() map[string]codecs.Delivery {
 		if key == codecs.ProgressKey {
 			continue
 		}
-		row, err := f.cfg.Settings.At(checkpointRow).ReadRow(&codecs.RowBuffer{}, value)
+		row, err := f.cfg.Settings.ReadRow(&codecs.RowBuffer{}, value)
 		require.NoError(f.t, err)
 		if d, ok := f.cfg.Settings.Delivery(key, row, checkpointRow); ok {
 			deliveries[key] = referencemodel.Modelled(d)

@@ -41,9 +41,6 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		return err
 	}
 	settings := d.table.Settings
-	if settings.HasEndings() && a.Side == nil {
-		return exactlyonce.Permanent(errNoEndings)
-	}
 	d.audit.start(d.cfg, settings, a, d.log)
 	if former, ok := a.Former.(*deliveryState); ok && !d.table.changed {
 		d.audit.resume(&former.audit)
@@ -119,9 +116,6 @@ func (d *deliveryState) describe(row *codecs.Progress, in *exactlyonce.Input) {
 
 // recoverEndings checks that the endings belong to the table.
 func (d *deliveryState) recoverEndings(checkpointRow *codecs.Progress) error {
-	if d.assignment.Side == nil {
-		return nil
-	}
 	lost, err := d.endingsLog.recover(d.partition, d.assignment, checkpointRow)
 	if lost {
 		d.log.Error("the endings of the table are missing", "topic", d.cfg.Topics.Endings)

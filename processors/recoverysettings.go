@@ -1,6 +1,7 @@
 package processors
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"sync"
@@ -20,17 +21,24 @@ type tableSettings struct {
 // settingsFor returns the settings for a partition with the given checkpoint row, which may be nil.
 func (d *deliveryState) settingsFor(row *codecs.Progress) (t tableSettings, err error) {
 	cfg := d.cfg
-	if row == nil {
-		return tableSettings{SettingsLog: counting.NewSettingsLog(cfg.settings, cfg.Decoder)}, nil
+	switch {
+	case row == nil:
+		return tableSettings{SettingsLog: counting.NewSettingsLog(cfg.Settings, cfg.Decoder)}, nil
+	case counting.NeedsMigration(row.Settings):
+		migrated, err := cfg.Settings.Migrate(row, cfg.Decoder)
+		if err != nil {
+			return t, exactlyonce.Permanent(err)
+		}
+		d.log.Info("migrating the partition to the current counting rules", "offset", row.Next)
+		return tableSettings{SettingsLog: migrated, changed: true}, nil
 	}
 	current, err := cfg.recordedSettings(row)
 	if err != nil {
-		version, known := counting.RulesOf(row.Settings)
-		if _, differ := errors.AsType[*counting.SettingsError](err); !differ || !known || !cfg.AcceptNewMeaning {
+		if _, differ := errors.AsType[*counting.SettingsError](err); !differ || counting.IsOfLaterRules(row.Settings) || !cfg.AcceptNewMeaning {
 			return t, exactlyonce.Permanent(err)
 		}
 		d.log.Warn("accepted a table that was written with different settings", "err", err)
-		t = tableSettings{SettingsLog: counting.NewSettingsLog(cfg.target(version), cfg.Decoder), changed: true}
+		t = tableSettings{SettingsLog: counting.NewSettingsLog(cfg.Settings, cfg.Decoder), changed: true}
 		t.Last().Number = 2
 		t.Entries = slices.Insert(t.Entries, 0, codecs.NumberedSettings{Number: 1, Values: row.Settings})
 		return t, nil
@@ -46,12 +54,12 @@ func (d *deliveryState) settingsFor(row *codecs.Progress) (t tableSettings, err 
 // nextSettings returns the settings to which a partition changes in this recovery, or nil.
 func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *codecs.Progress) (number int64, _ *counting.Settings, _ *codecs.Decoder, _ error) {
 	cfg, r, state := d.cfg, d.cfg.Rollout, d.cfg.stateOf(current)
-	own := cfg.target(current.Settings.Version())
+	own := cfg.Settings
 	switch {
 	case state.Pending && (r == nil || !own.SameInput(current.Settings)): // all other processors were stopped
 		return state.Number + 1, own, cfg.Decoder, nil
 	case r == nil:
-		if _, err := cfg.settings.ForRow(row); err != nil {
+		if err := own.CheckRow(row); err != nil {
 			return 0, nil, nil, exactlyonce.Permanent(err)
 		}
 		return 0, nil, nil, nil
@@ -70,7 +78,7 @@ func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *codecs.
 		if err != nil {
 			return 0, nil, nil, exactlyonce.Permanent(err)
 		}
-		return max(first.Number, state.Number+1), s.Under(max(s.Version(), current.Settings.Version())), decoder, nil
+		return max(first.Number, state.Number+1), s, decoder, nil
 	}
 	return 0, nil, nil, nil
 }
@@ -124,58 +132,44 @@ func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (number in
 // stateOf returns what the tallies of a partition say about its settings and those of the process.
 func (c *LatestDeliveryConfig) stateOf(current *counting.SettingsLog) codecs.PartitionSettings {
 	state := codecs.PartitionSettings{Number: current.Last().Number, Dimensions: current.Settings.DimensionNames()}
-	target := c.target(current.Settings.Version())
-	if differs := target.Hash() != current.Settings.Hash(); !differs || c.mayChange(current, target) {
-		state.Proposed, state.Pending = c.settings.Hash(), differs
+	if differs := c.Settings.Hash() != current.Settings.Hash(); !differs || c.mayChange(current) {
+		state.Proposed, state.Pending = c.Settings.Hash(), differs
 	}
 	return state
 }
 
-// recordedSettings returns the settings in a checkpoint row. Older releases have recorded only hashes of the
-// profile, so for their rows it returns a *SettingsError unless the process has the same settings.
+// recordedSettings returns the settings in a checkpoint row. It returns a *SettingsError if this release cannot use them.
 func (c *LatestDeliveryConfig) recordedSettings(row *codecs.Progress) (counting.SettingsLog, error) {
 	entries, err := row.NumberedSettings()
 	if err != nil {
 		return counting.SettingsLog{}, err //nolint:wrapcheck // names the checkpoint row
 	}
-	own, differ := c.settings.ForRow(row)
 	if len(entries) == 0 {
-		if differ != nil {
-			return counting.SettingsLog{}, differ
-		}
-		return counting.NewSettingsLog(own, c.Decoder), nil
+		return counting.NewSettingsLog(c.Settings, c.Decoder), c.Settings.CheckSettings(row.Settings)
 	}
 	s, decoder, err := c.settingsOf(&entries[len(entries)-1])
 	if err != nil {
-		return counting.SettingsLog{}, differ // they are those of a newer release
+		return counting.SettingsLog{}, cmp.Or(c.Settings.CheckSettings(row.Settings), err)
 	}
 	return counting.SettingsLog{Settings: s, Decoder: decoder, Entries: entries}, nil
 }
 
-// settingsOf is [SettingsOf], but prefers the equal settings of the process, which have its labels and synonyms.
+// settingsOf is [counting.SettingsOf], but prefers the equal settings of the process, which have its labels and synonyms.
 func (c *LatestDeliveryConfig) settingsOf(recorded *codecs.NumberedSettings) (*counting.Settings, *codecs.Decoder, error) {
-	if own, err := c.settings.ForTable(recorded.Values); err == nil {
-		return own, c.Decoder.Under(own.Version()), nil
+	if c.Settings.CheckSettings(recorded.Values) == nil {
+		return c.Settings, c.Decoder, nil
 	}
 	return counting.SettingsOf(recorded)
 }
 
-// target returns the settings of the process for a partition of the given semantics version, which never decreases.
-func (c *LatestDeliveryConfig) target(version codecs.Rules) *counting.Settings {
-	if c.AcceptNewMeaning {
-		version = max(version, c.settings.Version())
-	}
-	return c.settings.Under(version)
-}
-
-// mayChange reports whether the process may change a partition to its settings, target.
-func (c *LatestDeliveryConfig) mayChange(current *counting.SettingsLog, target *counting.Settings) bool {
+// mayChange reports whether the process may change a partition to its settings.
+func (c *LatestDeliveryConfig) mayChange(current *counting.SettingsLog) bool {
 	if c.Rollout == nil {
 		return c.AcceptNewMeaning
 	}
-	earlier := counting.NumberOf(current.Entries, target)
+	earlier := counting.NumberOf(current.Entries, c.Settings)
 	if earlier >= max(1, c.Rollout.started) && earlier < current.Last().Number {
 		return false // they were replaced while this process ran
 	}
-	return c.AcceptNewMeaning || earlier == 0 && target.ChangeFrom(current.Settings).Addition
+	return c.AcceptNewMeaning || earlier == 0 && c.Settings.ChangeFrom(current.Settings).Addition
 }

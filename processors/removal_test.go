@@ -113,15 +113,6 @@ func TestAnEventThatWinsATieIsNotTakenForTheRemoval(t *testing.T) {
 	require.Equal(t, map[string]string{"a": "DELIVERED"}, f.statuses())
 }
 
-func TestARemovalOnlyRepeatsTheStatusBeforeSemanticsVersion4(t *testing.T) {
-	s := rememberingSettings()
-	s.Rules = codecs.Rules3
-
-	f := run(t, s, wire("a", "CREATED", 1), removal("CREATED", 2))
-
-	require.Equal(t, map[string]string{"a": "CREATED"}, f.statuses())
-}
-
 func TestACorrectionStatesTheClosingTime(t *testing.T) {
 	stating := func(at, closedAt float64) fakeRecord {
 		return wire("a", "DELIVERED", at).corrected(codecs.CorrectionReconcile, closedAt)

@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"deliverystat/codecs"
 )
 
 func TestInvalidAttributesAreCounted(t *testing.T) {
@@ -14,7 +12,7 @@ func TestInvalidAttributesAreCounted(t *testing.T) {
 	long := strings.Repeat("x", 300)
 	records := []fakeRecord{wire("a", "CREATED", 1, "region", long), wire("b", "DELIVERED", 1, "region", long), wire("c", "CREATED", 1, "region", "x")}
 
-	f, reg := metered(t, eternalSettings().Under(codecs.LatestRules), records...)
+	f, reg := metered(t, eternalSettings(), records...)
 	f.drain()
 	require.Equal(t, 2.0, value(t, reg, name, "field", "region", "action", "trimmed"))
 	require.Zero(t, value(t, reg, name, "field", "event_id", "action", "dropped"))

@@ -94,7 +94,7 @@ func (l *latestDelivery) onRepair(ctx goka.Context, msg any) {
 }
 
 // repair is [partition.replace] for a repair of named attributes. The verdict and the expiry are those of a replacement
-// that changes nothing, which is what release 0.9.0 takes the record for. A delivery that has closed since the
+// that changes nothing. A delivery that has closed since the
 // comparison keeps its values, because its summary has them.
 func (p *partition) repair(rec *codecs.Record) (counting.Verdict, error) {
 	r, err := replacement.DecodeRepair(rec.Value)

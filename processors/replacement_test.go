@@ -128,15 +128,11 @@ func TestAReplacementChangesTheCountsInItsEpoch(t *testing.T) {
 func TestAnUnusableReplacementIsRejectedWhole(t *testing.T) {
 	truncated := replacing([]float64{1})
 	truncated.value = truncated.value[:len(truncated.value)-1]
-	for reason, c := range map[codecs.Reason]struct {
-		version     codecs.Rules
-		replacement fakeRecord
-	}{
-		codecs.Future:       {codecs.Rules4, replacing([]float64{1}, wire("a", "ASSIGNED", 1), wire("a", "PICKED_UP", 35*day))},
-		codecs.Unreadable:   {codecs.Rules4, truncated},
-		codecs.MissingField: {codecs.Rules3, replacing([]float64{1})},
+	for reason, record := range map[codecs.Reason]fakeRecord{
+		codecs.Future:     replacing([]float64{1}, wire("a", "ASSIGNED", 1), wire("a", "PICKED_UP", 35*day)),
+		codecs.Unreadable: truncated,
 	} {
-		f := run(t, rememberingSettings().Under(c.version), wire("a", "CREATED", 1), c.replacement)
+		f := run(t, rememberingSettings(), wire("a", "CREATED", 1), record)
 
 		require.Equal(t, []codecs.Reason{reason}, f.reasons())
 		require.Equal(t, map[string]string{"a": "CREATED"}, f.statuses())
@@ -149,7 +145,7 @@ func TestASourcePassesReplacementsOn(t *testing.T) {
 	record := replacing([]float64{1})
 	record.key = `"a"`
 	s := newSource(t, wire("a", "CREATED", 1), record)
-	s.cfg.Decoder = s.cfg.Decoder.Under(codecs.Rules4)
+	s.cfg.Decoder = s.cfg.Decoder
 
 	s.assign()
 	s.drain()

@@ -53,9 +53,6 @@ func (r *Replay) Switch(s *counting.Settings) {
 	p := r.p
 	p.stream, p.readCommitted = p.settings.Inherit(former, stream), func(key string) ([]byte, error) { return rows[key], nil }
 	_ = p.restoreAll(maps.All(rows), false) // here and below: it has encoded the rows itself
-	if !former.HasEndings() {
-		p.stream.Reach = p.stream.Horizon
-	}
 	for e := range p.index.entries.all() {
 		_, _ = p.row(e) // which keeps it
 	}

@@ -116,7 +116,7 @@ func (r *Rollout) reflected(all []codecs.PartitionCounts, running []int32) map[i
 // firstSettings returns the settings of partition 0, or nil if its checkpoint row and its counts do not have the same yet.
 func (r *Rollout) firstSettings(counted *codecs.PartitionCounts, read func() (*codecs.Progress, error)) (*codecs.NumberedSettings, error) {
 	if counted.Settings.Number == 0 {
-		return nil, nil // an older release processes it
+		return nil, nil // its stored tally has no number
 	}
 	if _, known := r.planned(); known != nil && known.Number == counted.Settings.Number && r.firstHash == counted.SettingsHash {
 		return known, nil
@@ -152,11 +152,14 @@ func agreementOf(all []codecs.PartitionCounts) agreement {
 // follows reports whether a partition with these settings must copy those of partition 0. They differ under one
 // number if replicas with different settings have begun a new table together.
 func follows(s *counting.Settings, number int64, first *codecs.NumberedSettings) bool {
-	if number != first.Number {
+	switch {
+	case counting.NeedsMigration(first.Values):
+		return false
+	case number != first.Number:
 		return number < first.Number
 	}
-	its, _, err := counting.SettingsOf(first)
-	return err == nil && its.CheckSettings(s.Values()) != nil && s.CheckSettings(first.Values) != nil // either may lack settings of a later version
+	_, _, err := counting.SettingsOf(first)
+	return err == nil && s.CheckSettings(first.Values) != nil
 }
 
 // recovered notes the settings with which a partition of this process runs.

@@ -69,7 +69,7 @@ func (f *fleet) rows() (rows []*codecs.Progress) {
 
 // restart starts a replica with other settings, unless serve would refuse them.
 func (f *fleet) restart(r int, s *counting.Settings, accept bool) (started bool) {
-	change, err := s.ChangeOf(f.rows(), accept)
+	change, err := s.ChangeOf(f.rows())
 	require.NoError(f.t, err)
 	if change != nil && !change.Addition && !accept {
 		return false
@@ -271,17 +271,6 @@ func TestReplicasThatBeganATableWithDifferentSettingsFollowPartition0(t *testing
 	f.settle()
 
 	require.Equal(t, []string{"1 5s", "2 5s"}, f.settings())
-}
-
-func TestAnAdditionAppliesToPartitionsOfDifferentSemanticsVersions(t *testing.T) {
-	f := newFleet(t, 2, withLateness(5*time.Second).Under(codecs.Rules2), withLateness(5*time.Second).Under(codecs.Rules3))
-	f.requireSettings("1 5s")
-
-	for r := range 2 {
-		require.True(t, f.restart(r, withLateness(time.Minute).Under(codecs.Rules2), false))
-	}
-
-	f.requireSettings("2 1m0s")
 }
 
 // All replicas were stopped for it, and start at the same time.

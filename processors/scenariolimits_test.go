@@ -29,7 +29,6 @@ var limits = []limit{
 // covered returns the scenario without the events to which a limit applies, and the names of those limits.
 func (sc scenario) covered() (_ scenario, applied map[string]bool) {
 	rules := versionOf(sc.settings)
-	rules.Version = codecs.Rules4
 	ids, steps, streamTime := map[string]*arrivals{}, sc.steps, int64(codecs.None)
 	sc.steps, applied = nil, map[string]bool{}
 	for _, st := range steps {

@@ -42,18 +42,6 @@ func TestLatenessMustExceedWhatClocksMayDiffer(t *testing.T) {
 	require.NoError(t, s.Validate(false))
 }
 
-func TestSettingsTakeTheSemanticsVersionOfTheTable(t *testing.T) {
-	s := counting.DefaultSettings()
-	for _, version := range []codecs.Rules{codecs.Rules1, codecs.Rules2, codecs.Rules3, codecs.Rules4} {
-		got, err := s.ForTable(s.Under(version).Values())
-		require.NoError(t, err)
-		require.Equal(t, version, got.Rules)
-		require.Contains(t, s.Hashes(), got.Hash())
-	}
-	_, err := s.ForTable(s.Under(codecs.LatestRules + 1).Values())
-	require.EqualError(t, err, `settings differ from those the table was written with: rules is "5" in the table but "4" in the configuration`)
-}
-
 // Callers outside the module cannot name the error type of package counting.
 func TestReleasedSettingsReturnTheReleasedError(t *testing.T) {
 	s, stored := counting.DefaultSettings(), counting.DefaultSettings()

@@ -64,12 +64,12 @@ func TestUnknownDeliveriesGetAnAddedStatusInAnySpelling(t *testing.T) {
 	require.Equal(t, int64(5), f.lastSettings().From)
 }
 
-func TestSemanticsVersion1ResolvesOnlyExactNames(t *testing.T) {
-	f := run(t, counting.DefaultSettings().Under(codecs.Rules1), wire("exact", "IN_LOCKER", 1), wire("spelled", "in-locker", 1))
+func TestAnAddedStatusResolvesEverySpelling(t *testing.T) {
+	f := run(t, counting.DefaultSettings(), wire("exact", "IN_LOCKER", 1), wire("spelled", "in-locker", 1))
 
 	f.reconfigure(withLockers(t, f.cfg.Settings))
 
-	require.Equal(t, map[string]int64{"live IN_LOCKER": 1, "live UNKNOWN": 1}, told(f.tallies())[""])
+	require.Equal(t, map[string]int64{"live IN_LOCKER": 2}, told(f.tallies())[""])
 }
 
 func TestAbandonedDeliveriesStaySoUnderALongerPeriod(t *testing.T) {
@@ -94,7 +94,7 @@ func TestAbandonedDeliveriesStaySoUnderALongerPeriod(t *testing.T) {
 
 // The eviction watermark is the time of the last event, 1 s, but the delivery closed at 11 s.
 func TestALongerWindowBeginsAfterTheEvictedAbandonments(t *testing.T) {
-	s := counting.DefaultSettings().Under(codecs.Rules3)
+	s := withoutEndings(counting.DefaultSettings())
 	s.Lateness, s.AbandonAfter = 5*time.Second, 10*time.Second
 	f := run(t, s, wire("silent", "ASSIGNED", 1), wire("recent", "CREATED", 20))
 	require.Equal(t, map[string]string{"recent": "CREATED"}, f.statuses())
@@ -198,7 +198,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 				s, decoder = configured(c.profile)
 			}
 
-			change, err := s.ChangeOf([]*codecs.Progress{nil, f.checkpointRow()}, false)
+			change, err := s.ChangeOf([]*codecs.Progress{nil, f.checkpointRow()})
 
 			require.NoError(t, err)
 			require.Equal(t, c.addition, change.Addition)
@@ -215,32 +215,13 @@ func TestWhatAChangeNeeds(t *testing.T) {
 	}
 }
 
-func TestAChangeThatNeedsTheFlagNamesTheUpgradeThatComesWithIt(t *testing.T) {
-	rows := []*codecs.Progress{run(t, withLateness(time.Minute).Under(codecs.Rules3)).checkpointRow()}
-	upgrade := counting.SettingDifference{Name: "rules", Stored: "3", Configured: "4"}
-
-	shorter, err := withLateness(time.Second).Under(codecs.Rules4).ChangeOf(rows, false)
-	require.NoError(t, err)
-	longer, err := withLateness(time.Hour).Under(codecs.Rules4).ChangeOf(rows, false)
-	require.NoError(t, err)
-
-	require.Contains(t, shorter.Differences, upgrade)
-	require.NotContains(t, longer.Differences, upgrade)
-}
-
 func TestChangesThatNeedAllProcessorsStopped(t *testing.T) {
 	row := run(t, shortSettings()).checkpointRow()
 	other := shortSettings()
 	other.EventsTopic = "another"
-	change, err := other.ChangeOf([]*codecs.Progress{row}, false)
+	change, err := other.ChangeOf([]*codecs.Progress{row})
 	require.NoError(t, err)
 	require.Contains(t, change.Stop, "events-topic")
-
-	row.SettingsLog = ""
-	change, err = withLateness(time.Minute).ChangeOf([]*codecs.Progress{row}, false)
-	require.NoError(t, err)
-	require.Contains(t, change.Stop, "an older release")
-	require.False(t, change.Addition)
 }
 
 // anyAddition draws settings that add to s.
@@ -274,7 +255,7 @@ func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
 			if rapid.Bool().Draw(t, "lockers") {
 				next = withLockers(t, next)
 			}
-			f.configure(next.Under(max(next.Rules, f.cfg.Settings.Rules)))
+			f.configure(next)
 			f.cfg.AcceptNewMeaning = true
 			f.crash()
 			f.step(0)
@@ -313,11 +294,11 @@ func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
 	})
 }
 
-// In version 3 the model needs no allowance for what endings lose. Events with equal times are left out, because
+// Without endings, the model needs no allowance for what endings lose. Events with equal times are left out, because
 // the rank of an event that was UNKNOWN has already decided such a tie.
 func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		s := anySettings(t).Under(codecs.Rules3)
+		s := withoutEndings(anySettings(t))
 		s.Lifecycle, s.OrderBy, s.TerminalSkew = codecs.BuiltinLifecycle(), counting.ByEventTime, 0
 		replay, model := processors.NewReplay(s), referencemodel.New(versionOf(s))
 		seen := map[int64]bool{}

@@ -23,7 +23,7 @@ func TestAnEventOfASourceWaitsForNoSmallCommitOfALaterStage(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	topics, settings := processors.NewTopics("", ""), eternalSettings()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", topics.Events, topics.Tallies, topics.DeadLetters, topics.Summaries))
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", topics.Events, topics.Endings, topics.Tallies, topics.DeadLetters, topics.Summaries))
 	require.NoError(t, err)
 	t.Cleanup(cluster.Close)
 	for _, table := range []string{topics.DeliveryTable, topics.CountsTable} {

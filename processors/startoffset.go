@@ -68,7 +68,7 @@ func findTruncation(row *codecs.Progress, in exactlyonce.Input, reason startReas
 	if row.Excess > 0 {
 		processed = row.Processed
 	}
-	// Older releases record no excess, so their truncation shows only in a position beyond the log.
+	// A stored row may have no excess, so that its truncation shows only in a position beyond the log.
 	happened := reason == startLogReplaced || row.Excess > 0 || row.Position > in.LogEnd
 	return truncation{happened, min(processed, in.LogEnd)}
 }

@@ -26,7 +26,7 @@ func TestAReassignmentCountsForTheStatusThatRecurs(t *testing.T) {
 	}
 	random := rand.New(rand.NewPCG(1, 1))
 	for range 50 {
-		summary := summaryAfter(t, eternalSettings().Under(codecs.Rules4), events...)
+		summary := summaryAfter(t, eternalSettings(), events...)
 		totals, stays := map[string]float64{}, []any{}
 		for _, entry := range summary.Timeline {
 			totals[entry.Status] = *entry.Seconds
@@ -39,7 +39,6 @@ func TestAReassignmentCountsForTheStatusThatRecurs(t *testing.T) {
 		require.False(t, summary.Partial)
 		random.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
 	}
-	require.True(t, summaryAfter(t, eternalSettings().Under(codecs.Rules3), events...).Partial, "such a table has dropped an event")
 }
 
 func rfc3339(at float64) string { return time.Unix(0, sec(at)).UTC().Format(time.RFC3339) }
@@ -51,10 +50,10 @@ func TestAPromiseThatEveryEventRevisesKeepsItsFirstAndLatestTime(t *testing.T) {
 	}
 	records = append(records, wire("a", "DELIVERED", 100))
 	rand.New(rand.NewPCG(3, 3)).Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] })
-	summary := summaryAfter(t, eternalSettings().Under(codecs.Rules4), records...)
+	summary := summaryAfter(t, eternalSettings(), records...)
 	require.Equal(t, []int64{sec(90), sec(103)}, []int64{summary.FirstPromisedBy.UnixNano(), summary.PromisedBy.UnixNano()})
 	require.InDelta(t, 10, *summary.DelaySeconds, 0)
-	require.Less(t, len(run(t, eternalSettings().Under(codecs.Rules4), records...).table["a"]), 500)
+	require.Less(t, len(run(t, eternalSettings(), records...).table["a"]), 500)
 }
 
 func TestAScheduledDeliveryIsAbandonedOnlyAfterItsStart(t *testing.T) {

@@ -37,7 +37,7 @@ var rewrite = flag.Bool("rewrite", false, "write what the stories in testdata te
 // A story is a sequence of commands, each with its input up to "----" and what
 // it says up to the next empty line:
 //
-//	rules [lateness=10s] [abandon-after=60s] [remember-endings=1m] [version=3] [terminal-skew=2s] [order=sequence] [dimensions=region,service]
+//	rules [lateness=10s] [abandon-after=60s] [remember-endings=1m] [terminal-skew=2s] [order=sequence] [dimensions=region,service]
 //	    begins anew, with an empty partition under these settings
 //	read
 //	    takes in one record a line: TIME DELIVERY STATUS [arrives=TIME] [sequence=N] [event=ID] [region=R] [service=S];
@@ -138,7 +138,7 @@ func (n *narrator) run(command, input []string) []string {
 }
 
 func (n *narrator) parseVersion(fields []string) referencemodel.Rules {
-	r := referencemodel.Rules{Version: codecs.LatestRules, RememberEndings: 720 * time.Hour}
+	r := referencemodel.Rules{RememberEndings: 720 * time.Hour}
 	for _, f := range fields {
 		name, value, _ := strings.Cut(f, "=")
 		switch name {
@@ -150,10 +150,6 @@ func (n *narrator) parseVersion(fields []string) referencemodel.Rules {
 			r.RememberEndings = n.parseDuration(value)
 		case "terminal-skew":
 			r.TerminalSkew = n.parseDuration(value)
-		case "version":
-			version, err := strconv.Atoi(value)
-			require.NoError(n.t, err, f)
-			r.Version = codecs.Rules(version)
 		case "order":
 			r.BySequence = value == "sequence"
 		case "dimensions":

@@ -32,6 +32,6 @@ func (p *partition) addSummary(key string, value any) {
 	if !d.Closed {
 		p.running.stats.reopened++
 	}
-	p.scratch.bytes = codecs.PackedRow(p.scratch.bytes).Pack(p.settings.SummaryRow(d.row))
+	p.scratch.bytes = codecs.PackedRow(p.scratch.bytes).Pack(d.row)
 	p.running.summaries = append(p.running.summaries, summary{key: key, row: slices.Clone(p.scratch.bytes), closing: d.Closing()})
 }

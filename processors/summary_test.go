@@ -59,9 +59,6 @@ func checkLastSummaries(t failer, f *firstStage) {
 		closing := codecs.Closing{Status: d.Status, ClosedAt: d.ClosedAt}
 		require.Equal(t, closing, row.Summarized, id)
 		require.NotEmpty(t, told[id], id)
-		if !f.cfg.Settings.At(f.checkpointRow()).HasEndings() && row.Interleaved() {
-			row.PartialUntil = row.OpenedAt()
-		}
 		require.Equal(t, string(l.AppendSummary(nil, id, row, closing)), told[id][len(told[id])-1])
 	}
 }

@@ -96,7 +96,7 @@ func TestOffsetsThatAreSkippedBelowThePositionOfATruncatedInputAreReported(t *te
 func TestNewEventsOfATruncatedInputAreNoDrift(t *testing.T) {
 	before, after := tallyOf(0, 9, live("", 9)), tallyOf(0, 9, live("", 11))
 	before.Full, after.Full = true, true
-	after.Excess, after.ExcessKnown = 7, true
+	after.Excess = 7
 	s := newSecondStage(t, 1)
 	s.feed(before, after)
 	s.assign()
@@ -106,7 +106,6 @@ func TestNewEventsOfATruncatedInputAreNoDrift(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, map[string]int64{"": 11}, s.created())
 	require.EqualValues(t, 7, checkpoint.Partitions[0].Excess)
-	require.True(t, checkpoint.Partitions[0].ExcessKnown)
 	require.Empty(t, checkpoint.Partitions[0].Audit.Table)
 }
 

@@ -52,27 +52,20 @@ func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 	reached.requireEach(t, 1, "ended delivery is live again")
 }
 
-// The comparison is sharp enough to notice a table without endings, whichever rules the model follows.
+// The comparison is sharp enough to notice a table that does not remember its endings.
 func TestTablesWithoutEndingsDifferFromTheUnboundedModel(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	for _, model := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
-		wrong := 0
-		for seed := range uint64(40) {
-			sc, _ := newGenerator(seed).scenario().covered()
-			sc.settings.Rules = codecs.Rules3
-			failure := attempt(func(t failer) {
-				r := newRehearsal(t, sc, paths{})
-				r.model.Rules.Version = model
-				r.play()
-			})
-			if failure != "" {
-				require.Contains(t, failure, "counts differ from the unbounded model")
-				wrong++
-			}
+	wrong := 0
+	for seed := range uint64(40) {
+		sc, _ := newGenerator(seed).scenario().covered()
+		sc.settings.RememberEndings = 0
+		if failure := attempt(func(t failer) { newRehearsal(t, sc, paths{}).play() }); failure != "" {
+			require.Contains(t, failure, "counts differ from the unbounded model")
+			wrong++
 		}
-		require.Greater(t, wrong, 20, "scenarios of 40 with wrong counts, by the rules of version %d", model)
 	}
+	require.Greater(t, wrong, 20, "scenarios of 40 with wrong counts")
 }
 
 // A source is added with two weeks of history to a deployment that has counted the other statuses.

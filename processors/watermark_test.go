@@ -26,13 +26,13 @@ func daySettings() *counting.Settings {
 	return s
 }
 
-// withAndWithoutEndings runs a test with daySettings in semantics versions 4 and 3. late returns the
+// withAndWithoutEndings runs a test with daySettings with and without endings. late returns the
 // rejections of n events of evicted deliveries: an ending absorbs them, and the eviction watermark rejects them.
 func withAndWithoutEndings(t *testing.T, test func(t *testing.T, s *counting.Settings, late func(n int) []codecs.Reason)) {
 	t.Helper()
 	t.Run("with endings", func(t *testing.T) { test(t, daySettings(), func(int) []codecs.Reason { return nil }) })
 	t.Run("without endings", func(t *testing.T) {
-		test(t, daySettings().Under(codecs.Rules3), func(n int) []codecs.Reason { return slices.Repeat([]codecs.Reason{codecs.TooLate}, n) })
+		test(t, withoutEndings(daySettings()), func(n int) []codecs.Reason { return slices.Repeat([]codecs.Reason{codecs.TooLate}, n) })
 	})
 }
 

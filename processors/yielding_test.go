@@ -236,7 +236,7 @@ func TestExplainSaysWhatYields(t *testing.T) {
 		"2026-11-30T10:00:04Z DELIVERED orders after 2026-11-30T10:00:02Z DELIVERED by event time":  {guessed("DELIVERED", 2, 30), wire("a", "DELIVERED", 4)},
 		yields: {guessed("FAILED", 4, 30), wire("a", "CANCELLED", 4)},
 	} {
-		x := audit.NewExplanation(s, decoder.Under(s.Rules), "a")
+		x := audit.NewExplanation(s, decoder, "a")
 		for i, r := range records {
 			x.Record(int64(i), &codecs.Record{Key: "a", Value: r.value, Timestamp: counting.RecordTime(r.timestamp)}, false)
 		}

@@ -96,9 +96,7 @@ func selectionDecoders(t testing.TB) (all []*codecs.Decoder) {
 		decoders = append(decoders, d)
 	}
 	for _, d := range decoders {
-		for semantics := codecs.Rules1; semantics <= codecs.LatestRules; semantics++ {
-			all = append(all, d.AnyKey().Under(semantics))
-		}
+		all = append(all, d.AnyKey())
 	}
 	return all
 }
@@ -291,7 +289,7 @@ func compareSelections(t *testing.T, decoders []*codecs.Decoder, text string, se
 func TestFastPathsHaveTheOutcomeOfTheWholeValue(t *testing.T) {
 	decoders, events := selectionDecoders(t), map[string]int{}
 	for _, text := range selectionValues() {
-		for seed := range testtier.Seeds(t, 25) {
+		for seed := range testtier.Seeds(t, 60) {
 			compareSelections(t, decoders, text, seed, events)
 		}
 	}

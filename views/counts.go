@@ -21,7 +21,7 @@ import (
 // since its last gap. While the table recovers again, is incomplete or changes its settings, the previous snapshot stays.
 // Positions are monotonic for one input topic ID, unless Kafka has gone back in time. An earlier ID never returns.
 type Counts struct {
-	settings []uint64 // see counting.Settings.Hashes
+	settings uint64 // the hash of the settings
 	table    Table
 	logger   *slog.Logger
 	current  atomic.Pointer[published]
@@ -44,12 +44,12 @@ type published struct {
 // NewCounts returns the view of a table, and registers it as the table's sink.
 func NewCounts(settings *counting.Settings, table Table, logger *slog.Logger) *Counts {
 	c := &Counts{
-		settings: settings.Hashes(),
+		settings: settings.Hash(),
 		logger:   logger,
 		reset:    make(chan struct{}, 1),
 		retired:  map[string]bool{},
 	}
-	c.fold = NewCountsFold(c.settings...)
+	c.fold = NewCountsFold(c.settings)
 	c.current.Store(&published{next: make(chan struct{})})
 	c.table = table
 	table.SendTo(countsSink{c})
@@ -130,7 +130,7 @@ type countsSink struct{ c *Counts }
 func (s countsSink) Reset(int32) (all bool) {
 	c := s.c
 	c.mu.Lock()
-	fold := NewCountsFold(c.settings...)
+	fold := NewCountsFold(c.settings)
 	fold.OmitGroups = c.fold.OmitGroups
 	c.fold, c.newest, c.broken = fold, nil, false
 	c.mu.Unlock()

@@ -3,7 +3,6 @@ package views
 import (
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -22,7 +21,7 @@ type CountsFold struct {
 	// the snapshots, such as Group, return the same. Set it before the first call of Apply.
 	OmitGroups bool
 
-	settings []uint64 // the accepted hashes
+	settings uint64 // the hash of the reader's settings
 	totals   totals
 	newest   *codecs.Counts
 	// partitions are those of the last checkpoint row.
@@ -33,8 +32,8 @@ type CountsFold struct {
 	missing  int64 // rows, at the last checkpoint row
 }
 
-// NewCountsFold returns an empty table for a reader whose settings have one of these hashes.
-func NewCountsFold(settings ...uint64) *CountsFold {
+// NewCountsFold returns an empty table for a reader whose settings have this hash.
+func NewCountsFold(settings uint64) *CountsFold {
 	return &CountsFold{settings: settings, restored: map[uint64]struct{}{}}
 }
 
@@ -124,7 +123,7 @@ func (t *CountsFold) snapshot(checkpoint *codecs.CountsProgress) *codecs.Counts 
 			c.Position.TopicID = p.TopicID
 		}
 		c.EventTime, watermark = max(c.EventTime, p.Clock), max(watermark, p.Horizon)
-		c.Uniform = c.Uniform && slices.Contains(t.settings, p.SettingsHash)
+		c.Uniform = c.Uniform && p.SettingsHash == t.settings
 		// While the input is being recreated, no single position describes the counts.
 		c.Complete = c.Complete && p.TopicID == first.TopicID
 	}

@@ -30,7 +30,7 @@ func TestAnUpdateDoesNotCopyTheOtherValues(t *testing.T) {
 	for i := range stores {
 		rows = append(rows, total(fmt.Sprint("store_id=", i), codecs.StatusCount{Status: "CREATED", Live: 1}))
 	}
-	fold := views.NewCountsFold()
+	fold := views.NewCountsFold(0)
 	fold.OmitGroups = true
 	old, err := fold.Apply(append(rows, checkpoint(2*time.Hour)))
 	require.NoError(t, err)

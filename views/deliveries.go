@@ -109,8 +109,8 @@ func (d *Deliveries) Partitions() int32 { return d.table.Partitions() }
 // Get returns a delivery; found is false if it is neither live nor closed within the window. If it is
 // found, at has the position of its partition and -1 for the others; otherwise that of every partition,
 // since all were searched. Ready is false before the first recovery, if a row cannot be read, if a
-// searched partition is unprocessed or of another input topic ID than the others, and if another
-// release has written the table with other settings.
+// searched partition is unprocessed or of another input topic ID than the others, and if the
+// table has the counting rules of a later release.
 func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflected, found, ready bool) {
 	n := d.table.Partitions()
 	if n <= 0 || !d.table.Recovered() {
@@ -281,15 +281,14 @@ func (d *Deliveries) read(partition int32, id string) (row *codecs.Row, checkpoi
 	if err != nil || value == nil || checkpoint == nil {
 		return nil, checkpoint, err
 	}
-	if row, err = d.readRow(value, checkpoint); err != nil {
+	if row, err = d.readRow(value); err != nil {
 		return nil, nil, fmt.Errorf("decoding a row: %w", err)
 	}
 	return row, checkpoint, nil
 }
 
-// readRow decodes a row in the semantics version of its partition.
-func (d *Deliveries) readRow(value []byte, checkpoint *codecs.Progress) (*codecs.Row, error) {
-	return d.cfg.Settings.At(checkpoint).ReadRow(&codecs.RowBuffer{}, bytes.Clone(value))
+func (d *Deliveries) readRow(value []byte) (*codecs.Row, error) {
+	return d.cfg.Settings.ReadRow(&codecs.RowBuffer{}, bytes.Clone(value))
 }
 
 // SettingsDiffer reports whether a partition has other settings than the view, as during a rollout. The view
@@ -330,7 +329,7 @@ func (d *Deliveries) monotonic(partition int32, checkpoint *codecs.Progress) *co
 }
 
 // decode decodes a checkpoint row, usually from the cache. The result is nil if there is none, or if
-// another release has written it with other settings.
+// it has the counting rules of a later release.
 func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, error) {
 	if raw == nil {
 		return nil, nil
@@ -348,11 +347,10 @@ func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, erro
 	differs := last.differs
 	if last.checkpoint == nil || !slices.Equal(last.checkpoint.Settings, checkpoint.Settings) {
 		err := d.cfg.Settings.CheckSettings(checkpoint.Settings)
-		_, known := counting.RulesOf(checkpoint.Settings)
 		switch differs = err != nil; {
-		case differs && (checkpoint.SettingsLog == "" || !known):
+		case counting.IsOfLaterRules(checkpoint.Settings):
 			if last.raw == nil || last.checkpoint != nil {
-				d.cfg.Logger.Error("processors have different settings; deliveries are unavailable", "partition", partition, "err", err)
+				d.cfg.Logger.Error("processors have the counting rules of a later release; deliveries are unavailable", "partition", partition, "err", err)
 			}
 			checkpoint = nil
 		case last.checkpoint != nil && last.checkpoint.TopicID == checkpoint.TopicID && last.checkpoint.Position > checkpoint.Position:
@@ -414,9 +412,7 @@ func (s deliveriesSink) Applied(partition int32, rows []tablestore.Change) {
 			d.index.LogUnreadable(partition, err)
 		}
 	}
-	if !d.index.Apply(partition, rows, raw, checkpoint) {
-		signal(d.reset)
-	}
+	d.index.Apply(partition, rows, raw, checkpoint)
 	if checkpoint = d.monotonic(partition, checkpoint); checkpoint == nil {
 		return
 	}

@@ -183,8 +183,7 @@ func TestDeliveriesUnreadableRowIsNotAbsent(t *testing.T) {
 	require.False(t, ready)
 }
 
-// The checkpoint rows are those of an older release, which has no numbered settings.
-func TestDeliveriesOfOtherSettingsAreUnavailable(t *testing.T) {
+func TestDeliveriesOfLaterCountingRulesAreUnavailable(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	var log strings.Builder
@@ -199,15 +198,19 @@ func TestDeliveriesOfOtherSettingsAreUnavailable(t *testing.T) {
 		require.Equal(t, []bool{want, want, want, want}, []bool{found, available, positioned, listed})
 		require.Equal(t, want, page.Total == 1)
 	}
-	other := settings()
-	other.AbandonAfter = time.Hour
+	later := func(position int64) tablestore.Change {
+		row, err := codecs.ReadProgress(checkpointRow(topicA, position, epoch+2*hour).Value)
+		require.NoError(t, err)
+		row.Settings[len(row.Settings)-1] = codecs.Setting{Name: "rules", Value: "5"}
+		return tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendProgress(nil, row)}
+	}
 	for range 2 {
 		log.Reset()
-		table.write(0, rowIn(t, "D", "CREATED", epoch), checkpointRowOf(other, topicA, 2, epoch+2*hour))
+		table.write(0, rowIn(t, "D", "CREATED", epoch), later(2))
 		requireReady(false)
-		table.write(0, checkpointRowOf(other, topicA, 3, epoch+2*hour))
+		table.write(0, later(3))
 		requireReady(false)
-		require.Equal(t, 1, strings.Count(log.String(), "abandon-after"), "%s", &log)
+		require.Equal(t, 1, strings.Count(log.String(), "the counting rules of a later release"), "%s", &log)
 		table.write(0, checkpointRow(topicA, 4, epoch+2*hour))
 		requireReady(true)
 	}

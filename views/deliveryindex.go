@@ -53,7 +53,7 @@ func (d *Deliveries) keepIndexed(ctx context.Context) {
 }
 
 // withIndex runs a query once the index is built. It repeats a query that has lost the index, as when a
-// partition changes its semantics version.
+// partition is restored again.
 func withIndex[T any](ctx context.Context, d *Deliveries, query func() (T, bool)) (result T, ready bool) {
 	for {
 		indexed := d.AwaitIndex(ctx)

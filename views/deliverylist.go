@@ -11,7 +11,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/counting"
 	"deliverystat/views/internal/index"
 )
 
@@ -138,7 +137,7 @@ func (d *Deliveries) listLive(ctx context.Context, q *codecs.LiveQuery, found in
 				if err != nil {
 					return err
 				}
-				row, err := d.readRow(value, locked.decoded[partition])
+				row, err := d.readRow(value)
 				if err != nil {
 					return fmt.Errorf("decoding a row: %w", err)
 				}
@@ -151,7 +150,6 @@ func (d *Deliveries) listLive(ctx context.Context, q *codecs.LiveQuery, found in
 		}
 	}
 	page = live.LivePage(locked.at)
-	page.IgnoresPromises = q.Promise != codecs.NotJudged && d.ignoresPromises(locked)
 	page.Closed = deliveries[copy(page.Deliveries, deliveries):]
 	return page, true, nil
 }
@@ -218,7 +216,6 @@ func (d *Deliveries) listClosed(ctx context.Context, q *codecs.LiveQuery, keepLo
 		return codecs.LivePage{}, false, err
 	}
 	page = listed.LivePage(locked.at)
-	page.IgnoresPromises = q.Late && d.ignoresPromises(locked)
 	for i, e := range listed.Entries {
 		row, _, err := d.read(e.Partition, string(e.ID))
 		if err != nil {
@@ -255,7 +252,7 @@ func (d *Deliveries) groups(q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
 	s, own := d.cfg.Settings, *q
 	var layout *closings.Layout
 	var window *codecs.ClosedWindow
-	if own.Promises = q.Promises && !d.ignoresPromises(locked); own.Promises {
+	if q.Promises {
 		watermark := int64(codecs.None)
 		for _, checkpoint := range locked.decoded {
 			watermark = max(watermark, s.WindowWatermarkAt(checkpoint))
@@ -270,11 +267,6 @@ func (d *Deliveries) groups(q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
 	}
 	groups.At, groups.Window = locked.at, window
 	return groups, err == nil
-}
-
-// ignoresPromises reports whether a partition has a semantics version without promises.
-func (d *Deliveries) ignoresPromises(l *lockedIndex) bool {
-	return slices.ContainsFunc(l.decoded, func(p *codecs.Progress) bool { return counting.Legacy(d.cfg.Settings.At(p).Rules) })
 }
 
 // HasPromises reports whether a delivery has had a promise since the index was built.

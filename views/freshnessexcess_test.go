@@ -40,17 +40,15 @@ func (r *truncatedReplica) endAt(end int64) {
 	r.log.set(func(l *fakeLog) { l.stable, l.visible = []int64{end}, map[int32]int64{0: end} })
 }
 
-// commit writes the tables as a processor does that has read up to next. An older release records no excess.
-func (r *truncatedReplica) commit(t *testing.T, next int64, recordsExcess bool) {
+// commit writes the tables as a processor does that has read up to next.
+func (r *truncatedReplica) commit(t *testing.T, next int64) {
 	t.Helper()
 	row, err := codecs.ReadProgress(checkpointRow(topicA, keptPosition, epoch).Value)
 	require.NoError(t, err)
 	row.Next = next
-	if recordsExcess {
-		row.Excess = keptPosition - next
-	}
+	row.Excess = keptPosition - next
 	r.rows.write(0, tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendProgress(nil, row)})
-	withExcess := func(p *codecs.PartitionCounts) { p.Excess, p.ExcessKnown = row.Excess, recordsExcess }
+	withExcess := func(p *codecs.PartitionCounts) { p.Excess = row.Excess }
 	r.counts.write(0, total("", live("CREATED", next)), countsCheckpointOf(withExcess, topicA, keptPosition))
 }
 
@@ -79,69 +77,45 @@ func (r *truncatedReplica) passes(t *testing.T, offset int64) bool {
 }
 
 func TestAStallAfterATruncationIsSeen(t *testing.T) {
-	for name, recordsExcess := range map[string]bool{"this release": true, "older processors": false} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				r := newTruncatedReplica(t, 24)
-				r.commit(t, 24, recordsExcess)
-				start(t, r.Freshness.Run)
-				pass(3 * interval)
-				r.requireSeen(t, seen{0, 0, true})
+	synctest.Test(t, func(t *testing.T) {
+		r := newTruncatedReplica(t, 24)
+		r.commit(t, 24)
+		start(t, r.Freshness.Run)
+		pass(3 * interval)
+		r.requireSeen(t, seen{0, 0, true})
 
-				r.endAt(30)
-				pass(20 * interval)
-				r.requireSeen(t, seen{6, 20 * interval, true})
-				require.True(t, r.passes(t, 24))
-				require.False(t, r.passes(t, 25))
-				require.False(t, r.passes(t, keptPosition), "another replica may have shown this position with the new records")
+		r.endAt(30)
+		pass(20 * interval)
+		r.requireSeen(t, seen{6, 20 * interval, true})
+		require.True(t, r.passes(t, 24))
+		require.False(t, r.passes(t, 25))
+		require.False(t, r.passes(t, keptPosition), "another replica may have shown this position with the new records")
 
-				r.commit(t, 30, recordsExcess)
-				require.True(t, r.passes(t, 30))
-				require.True(t, r.passes(t, keptPosition))
-				require.False(t, r.passes(t, keptPosition+1))
+		r.commit(t, 30)
+		require.True(t, r.passes(t, 30))
+		require.True(t, r.passes(t, keptPosition))
+		require.False(t, r.passes(t, keptPosition+1))
 
-				r.endAt(keptPosition) // no probe has seen these records yet
-				require.False(t, r.passes(t, keptPosition))
-			})
-		})
-	}
+		r.endAt(keptPosition) // no probe has seen these records yet
+		require.False(t, r.passes(t, keptPosition))
+	})
 }
 
 func TestATruncationThatNoProcessorHasNoticedIsNeverFresh(t *testing.T) {
-	for name, recordsExcess := range map[string]bool{"this release": true, "older processors": false} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				r := newTruncatedReplica(t, 24)
-				r.commit(t, keptPosition, recordsExcess)
-				start(t, r.Freshness.Run)
-				pass(3 * interval)
-				r.requireSeen(t, seen{lag: -1})
-				require.False(t, r.passes(t, 24))
-
-				r.commit(t, 24, recordsExcess)
-				pass(2 * interval)
-				r.requireSeen(t, seen{0, 0, true})
-
-				r.endAt(10) // a second truncation
-				pass(time.Minute)
-				r.requireSeen(t, seen{lag: -1})
-			})
-		})
-	}
-}
-
-// Without the rows, only an earlier excess tells the position of an older release from a rollback of Kafka.
-func TestCountsStayFreshWhenAnOlderReleaseTakesATruncatedPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newTruncatedReplica(t, 24)
-		withExcess := func(p *codecs.PartitionCounts) { p.Excess, p.ExcessKnown = keptPosition-24, true }
-		r.counts.write(0, total("", live("CREATED", 24)), countsCheckpointOf(withExcess, topicA, keptPosition))
+		r.commit(t, keptPosition)
 		start(t, r.Freshness.Run)
 		pass(3 * interval)
+		r.requireSeen(t, seen{lag: -1})
+		require.False(t, r.passes(t, 24))
 
-		r.counts.write(0, total("", live("CREATED", 24)), countsCheckpointOf(func(*codecs.PartitionCounts) {}, topicA, keptPosition))
+		r.commit(t, 24)
+		pass(2 * interval)
+		r.requireSeen(t, seen{0, 0, true})
+
+		r.endAt(10) // a second truncation
 		pass(time.Minute)
-
-		require.Equal(t, seen{0, 0, true}, of(r.Freshness, r.Counts.Snapshot().Position))
+		r.requireSeen(t, seen{lag: -1})
 	})
 }

@@ -18,7 +18,7 @@ type endChecker interface {
 // nothing. If the records are gone, the earlier probes prove nothing either.
 func (f *Freshness) rejects(ctx context.Context, p *Probe, positions []codecs.Position) bool {
 	e := f.history.Load()
-	partition, offset, found := f.beyondEnd(p, positions)
+	partition, offset, found := beyondEnd(p, positions)
 	if !found || !e.describes(p) {
 		return false
 	}
@@ -39,16 +39,10 @@ func (f *Freshness) rejects(ctx context.Context, p *Probe, positions []codecs.Po
 }
 
 // beyondEnd returns an offset of the counted positions that exceeds the end of its partition.
-func (f *Freshness) beyondEnd(p *Probe, positions []codecs.Position) (partition int32, offset int64, found bool) {
-	isFirst := !f.sawPositions
-	f.sawPositions = f.sawPositions || len(positions) > 0
+func beyondEnd(p *Probe, positions []codecs.Position) (partition int32, offset int64, found bool) {
 	for _, at := range positions {
 		for i, next := range at.Next[:min(len(at.Next), len(p.High))] {
-			switch {
-			case at.TopicID != p.TopicID, next <= p.High[i]:
-			case f.olderReleaseReadsAgain(i, next, isFirst):
-				f.readAgainUpTo.Store(i, next)
-			default:
+			if at.TopicID == p.TopicID && next > p.High[i] {
 				return int32(i), next, true
 			}
 		}

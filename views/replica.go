@@ -95,7 +95,6 @@ func NewReplica(counts *Counts, deliveries *Deliveries, freshness FreshnessConfi
 	r := &Replica{Counts: counts, Deliveries: deliveries}
 	freshness.Positions = r.positions
 	r.Freshness = NewFreshness(freshness)
-	r.Freshness.counts, r.Freshness.deliveries = counts, deliveries
 	counts.freshness, deliveries.freshness = r.Freshness, r.Freshness
 	r.Sources = newSources(nil, r.Freshness, counts.Snapshot)
 	deliveries.caughtUp, deliveries.backlog = r.caughtUp, func() bool { return r.Sources.backlog(0) }
@@ -189,7 +188,7 @@ func NewCountsAlone(cfg Config) (*CountsAlone, error) {
 		probes.Interval = 5 * time.Second
 	}
 	r.Freshness = NewFreshness(probes)
-	r.Freshness.counts, r.Counts.freshness = r.Counts, r.Freshness
+	r.Counts.freshness = r.Freshness
 	r.Sources = newSources(&cfg, r.Freshness, r.Counts.Snapshot)
 	return (*CountsAlone)(r), nil
 }

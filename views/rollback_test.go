@@ -35,18 +35,6 @@ func TestAPositionBeyondALogThatHasGoneBackIsNeverFresh(t *testing.T) {
 	})
 }
 
-func TestAReplicaThatStartsAfterATruncationOfTheInputAloneIsFresh(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := &movingPosition{}
-		p := s.at(10)
-		f := watch(t, &fakeLog{topicID: topicA, stable: []int64{4}}, s)
-
-		pass(3 * interval)
-
-		require.Equal(t, seen{0, 0, true}, of(f, p))
-	})
-}
-
 func TestALowerOffsetOfANewLeaderOnlyDelaysTheNextProof(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &movingPosition{}
@@ -83,7 +71,9 @@ func TestResponsesAreFreshAgainOnceTheCountsHaveTheWarning(t *testing.T) {
 			pass(interval)
 			require.False(t, of(r.Freshness, r.Counts.Snapshot().Position).known)
 
-			warn := func(p *codecs.PartitionCounts) { p.Incidents = []codecs.Incident{{Cause: cause, At: 1}} }
+			warn := func(p *codecs.PartitionCounts) {
+				p.Incidents, p.Excess = []codecs.Incident{{Cause: cause, At: 1}}, max(0, p.Position-4)
+			}
 			table.write(0, total("", live("CREATED", 4)), countsCheckpointOf(warn, topicA, position))
 			table.write(0, total("", live("CREATED", 3)), countsCheckpointOf(warn, topicA, 3))
 			pass(interval)

@@ -29,8 +29,7 @@ func TestDeliveriesOfOtherNumberedSettingsAreServed(t *testing.T) {
 	require.False(t, deliveries.SettingsDiffer())
 }
 
-// From version 4, a delivery closes at the start of its terminal status.
-func TestTheIndexFollowsAnUpgradeOfTheSemanticsVersion(t *testing.T) {
+func TestTheIndexHasADeliveryClosedAtTheStartOfItsTerminalStatus(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	delivered := status(t, "DELIVERED")
@@ -40,30 +39,32 @@ func TestTheIndexFollowsAnUpgradeOfTheSemanticsVersion(t *testing.T) {
 		Horizon:  codecs.None,
 	})
 	deliveries := newDeliveries(table)
-	closedInTheLastHour := func(version codecs.Rules) int64 {
-		table.write(0, checkpointRowOf(settings().Under(version), topicA, 2, epoch))
-		page, ready := indexed(deliveries).List(t.Context(), &codecs.LiveQuery{Closed: true, Order: codecs.ByClosing, ClosedSince: epoch - hour, Limit: 9})
+	table.write(0, checkpointRow(topicA, 2, epoch))
+	closedSince := func(since int64) int64 {
+		page, ready := indexed(deliveries).List(t.Context(), &codecs.LiveQuery{Closed: true, Order: codecs.ByClosing, ClosedSince: since, Limit: 9})
 		require.True(t, ready)
 		return page.Total
 	}
 
-	require.Equal(t, int64(1), closedInTheLastHour(codecs.Rules3))
-	require.Zero(t, closedInTheLastHour(codecs.Rules4))
+	require.Equal(t, int64(1), closedSince(epoch-2*hour))
+	require.Zero(t, closedSince(epoch-hour))
 }
 
-func TestAQueryThatLosesTheIndexToAnUpgradeIsRepeated(t *testing.T) {
+func TestAQueryThatLosesTheIndexIsRepeated(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
-	table.write(0, checkpointRowOf(settings().Under(codecs.Rules3), topicA, 2, epoch))
-	upgraded := false
+	table.write(0, checkpointRow(topicA, 2, epoch))
+	restored := false
 
 	result, ready := indexed(deliveries).WithIndex(t.Context(), func() (string, bool) {
-		if upgraded {
+		if restored {
 			return "repeated", indexed(deliveries).Indexed()
 		}
-		upgraded = true
-		table.write(0, checkpointRowOf(settings().Under(codecs.Rules4), topicA, 2, epoch))
+		restored = true
+		table.wipe(0)
+		table.recovered.Store(true)
+		table.write(0, checkpointRow(topicA, 2, epoch))
 		return "first", deliveries.Indexed()
 	})
 

@@ -126,7 +126,7 @@ func (s *Sources) Status() []codecs.SourceStatus {
 // Of returns the freshness of a position of the input. A source that ACLs hide is listed but otherwise
 // ignored: if it made responses stale, every max_staleness request would fail without those ACLs.
 func (s *Sources) Of(p codecs.Position) codecs.Freshness {
-	p = s.input.counted(p)
+	p = p.Counted()
 	input, now := s.input.history.Load(), time.Now()
 	f := codecs.Freshness{Age: input.age(p, now)}
 	s.addRemoved(&f, now)

@@ -89,9 +89,7 @@ func flags(rules referencemodel.Rules) []string {
 		"--abandon-after=" + rules.AbandonAfter.String(),
 		"--max-future=" + rules.MaxFuture.String(),
 		"--terminal-skew=" + rules.TerminalSkew.String(),
-	}
-	if rules.RememberEndings != referencemodel.DefaultRules().RememberEndings { // older releases lack the flag
-		flags = append(flags, "--remember-endings="+rules.RememberEndings.String())
+		"--remember-endings=" + rules.RememberEndings.String(),
 	}
 	if len(rules.Dimensions) > 0 {
 		names := make([]string, len(rules.Dimensions))

@@ -194,8 +194,7 @@ type commandCost struct {
 	stopped                  bool // at maxBaselineCPU
 }
 
-// maxBaselineCPU ends a command of the baseline. The verify of 0.6.0 takes time in proportion to the tombstones times
-// the epochs, so it would dominate a run at a million deliveries a day.
+// maxBaselineCPU ends a command of the baseline, so that a slow one cannot dominate a run.
 const maxBaselineCPU = 10 * time.Minute
 
 func (c commandCost) String() string {

@@ -81,11 +81,11 @@
 //	go run ./e2e/bench -only=starts -rows=10000000
 //	go run ./e2e/bench -only=reread -reread-events=1000000
 //	go run ./e2e/bench -brokers=3
-//	go run ./e2e/bench -only=day -day-systems=notifying -baseline=bin/0.5.0    # a part of make bench-releases
+//	go run ./e2e/bench -only=day -day-systems=notifying -baseline=bin/published    # a part of make bench-releases
 //
-// The cost of endings is measured separately, against a release without them (make bench-endings):
+// The cost of endings is measured separately, against --remember-endings=0 (make bench-endings):
 //
-//	go run ./e2e/bench endings -baseline=bin/3375c1c -endings=30000000
+//	go run ./e2e/bench endings -endings=30000000
 //
 // So are the cost and the latency of notifications (make bench-notify), whose method is in results.md:
 //
@@ -93,11 +93,11 @@
 //
 // So are the commands, the start and Kafka's disk space after a month of steady traffic (make bench-commands):
 //
-//	go run ./e2e/bench commands -baseline=bin/302ac640 -per-day=100000
+//	go run ./e2e/bench commands -baseline=bin/eb8c7ad2 -per-day=100000
 //
 // These benchmarks help with a change of the code, and have no published results:
 //
-//	make bench-releases                         # this revision and the last releases, in pairs
+//	make bench-releases                         # this revision and the last release, in pairs
 //	go run ./e2e/bench/api                      # requests per second by route; needs wrk
 //	go test ./views -run '^$' -bench LiveIndex  # lists over a million live deliveries
 //	go test ./views -run '^$' -bench Attention  # the same for attention=true

@@ -19,13 +19,12 @@ import (
 // rememberedDays is the default of --remember-endings.
 const rememberedDays = 30
 
-// endingsBench compares an installation that has a month of endings with one of a release without endings.
+// endingsBench compares an installation that has a month of endings with one that remembers none.
 // Both read the same input, and never run at the same time.
 type endingsBench struct {
 	*stage
-	baseline       replica.Binary
 	in             *steadyInput
-	both           [2]*service // the baseline, and this release
+	both           [2]*service // without and with endings
 	endings        int
 	perDay, rounds int
 	began          time.Time
@@ -35,21 +34,20 @@ type endingsBench struct {
 func runEndings(ctx context.Context, args []string) (err error) {
 	b := &endingsBench{began: time.Now()}
 	flags := flag.NewFlagSet("bench endings", flag.ContinueOnError)
-	other := flags.String("baseline", "", "a binary without endings, built without flags")
 	flags.IntVar(&b.endings, "endings", 30_000_000, "number of endings; a thirtieth of it are the deliveries of a day")
 	flags.IntVar(&b.rounds, "rounds", 5, "pairs of each backlog and of failovers; restarts have half as many")
 	profiles := flags.String("profile", "", "folder for CPU profiles of the backlogs, which they slow a little")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("reading flags: %w", err)
 	}
-	if b.perDay = b.endings / rememberedDays; *other == "" || b.perDay < 1000 || b.rounds < 1 {
-		return errors.New("reading flags: want -baseline, at least 30000 -endings, and at least 1 of -rounds")
+	if b.perDay = b.endings / rememberedDays; b.perDay < 1000 || b.rounds < 1 {
+		return errors.New("reading flags: want at least 30000 -endings, and at least 1 of -rounds")
 	}
 	if b.stage, err = newStage(ctx, 1, ""); err != nil {
 		return err
 	}
 	defer b.close()
-	b.profiles, b.profileSeconds, b.baseline = *profiles, 3, replica.Binary(*other)
+	b.profiles, b.profileSeconds = *profiles, 3
 	defer func() {
 		err = errors.Join(err, b.uninstall())
 		fmt.Printf("\n%d endings, %d deliveries a day, %s, in %v:\n\n| | without endings | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
@@ -89,10 +87,7 @@ func (b *endingsBench) install(ctx context.Context) (err error) {
 	if b.both[1], err = b.stage.install(ctx, b.in.topic, endingsFlags...); err != nil {
 		return err
 	}
-	old := *b.stage
-	old.binary = b.baseline
-	b.runs += 2 // past the prefix that old takes, so that their profiles have different names
-	if b.both[0], err = old.install(ctx, b.in.topic, endingsFlags...); err != nil {
+	if b.both[0], err = b.stage.install(ctx, b.in.topic, append([]string{"--remember-endings=0"}, endingsFlags...)...); err != nil {
 		return err
 	}
 	// Kafka's log cleaner would take the CPU at random.

@@ -50,7 +50,7 @@ func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
 		_, err := server.Run(t.Context(), session+insert)
 		require.ErrorContains(t, err, want)
 	}
-	o.sql(t, scenario.ReferenceExample(t, "old-releases.md", "upgrade-trigger"))
+	o.sql(t, scenario.ReferenceExample(t, "upgrade-notes.md", "upgrade-trigger"))
 	requireInserts()
 
 	o.sql(t, "DROP PUBLICATION outbox; DROP TABLE outbox; DROP FUNCTION outbox_delete; DROP ROLE outbox_reader;")

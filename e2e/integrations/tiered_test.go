@@ -122,7 +122,7 @@ func TestTieredStorage(t *testing.T) {
 	})
 }
 
-// The procedure in docs/reference/old-releases.md runs as printed.
+// The procedure in docs/reference/upgrade-notes.md runs as printed.
 func TestAnIncompleteArchiveIsFoundAndRepaired(t *testing.T) {
 	t.Parallel()
 	duckdb, err := exec.CommandContext(t.Context(), "../external/duckdb/install").Output()
@@ -144,7 +144,7 @@ func TestAnIncompleteArchiveIsFoundAndRepaired(t *testing.T) {
 		require.NoError(t, err, "%s", out)
 	}
 	example := func(name string) string {
-		blocks, err := guide.Examples("../../docs/reference/old-releases.md", name)
+		blocks, err := guide.Examples("../../docs/reference/upgrade-notes.md", name)
 		require.NoError(t, err)
 		return blocks[0]
 	}

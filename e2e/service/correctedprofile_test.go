@@ -24,7 +24,6 @@ import (
 type correction struct {
 	name          string
 	withoutSource bool
-	version3      bool // the table has no endings until the restart
 	wrong, right  string
 	write         func(*scenario.Correcting)
 	afterRestart  func(*scenario.Correcting)
@@ -35,21 +34,13 @@ type correction struct {
 
 func TestRereadCorrectsWhatAWrongProfileHasCounted(t *testing.T) {
 	t.Parallel()
-	for _, tt := range slices.Concat(correctedMappings(), correctedLifecycles(), enabledEndings()) {
+	for _, tt := range slices.Concat(correctedMappings(), correctedLifecycles()) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			c := scenario.NewCorrecting(t, !tt.withoutSource)
-			if tt.version3 {
-				require.NoError(t, c.Client.DeleteTopic(t.Context(), c.Topic(scenario.EndingsTopic)))
-			}
 			c.RestartWith(tt.wrong)
 			tt.write(c)
-			if tt.version3 {
-				require.Equal(t, "3", semanticsVersion(c.Backdated))
-				recreateEndings(c.Deployment)
-			} else {
-				c.RequireView(tt.view, tt.before)
-			}
+			c.RequireView(tt.view, tt.before)
 
 			c.RestartWith(tt.right, scenario.AcceptNewMeaning)
 			first, err := c.Replica.Counts(t.Context(), "")
@@ -178,35 +169,6 @@ func correctedLifecycles() []correction {
 			}
 		}),
 		hub("a terminal status made live without sources", true, func(c *scenario.Correcting) { c.Send("P", 12, "AT_HUB", 3*scenario.Day, "") }),
-	}
-}
-
-func enabledEndings() []correction {
-	overdue, missed := scenario.View{Query: "promises=true", Path: "[live,promises.overdue]"}, harness.BaseTime.Format(time.RFC3339)
-	older := func(name, field, right string) correction {
-		return correction{
-			name: name, version3: true, right: right,
-			write: func(c *scenario.Correcting) {
-				promise := fmt.Sprintf(",%q:%q", field, missed)
-				c.Send("old", 9, "CREATED", 3*scenario.Day, promise)
-				c.Send("closed", 4, "DELIVERED", 2*scenario.Day, "")
-				c.Send("old", 9, "PICKED_UP", 2*time.Hour, "")
-				c.Send("new", 3, "CREATED", time.Hour, promise)
-				c.AwaitEvicted("closed", 4)
-			},
-			view: overdue, after: "[12,12]",
-		}
-	}
-	return []correction{
-		older("endings enabled after older promises", "promised_by", ""),
-		older("endings enabled and promises mapped", "due", "event: {promised_by: due}"),
-		{
-			name: "endings enabled without sources", version3: true, withoutSource: true,
-			write: func(c *scenario.Correcting) {
-				c.Send("P", 30, "CREATED", time.Hour, fmt.Sprintf(`,"promised_by":%q`, missed))
-			},
-			view: overdue, after: "[30,30]",
-		},
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -27,8 +26,7 @@ func TestTheStalenessWhileAReplicaJoins(t *testing.T) {
 	d := harness.NewDeployment(t)
 	sample := parcelSample()
 	sample.install(d)
-	profile, _, _ := strings.Cut(trafficProfile, "attributes:") // releases up to 0.8.0 refuse that key
-	d.Flags = []string{"--sources=" + sample.topic + "=" + d.WriteFile("plain.yaml", profile)}
+	d.Flags = []string{"--sources=" + sample.topic + "=" + d.WriteFile("profile.yaml", trafficProfile)}
 	newReplica := func(name string, binary replica.Binary) *pod {
 		flags := append([]string{"--allow-unsafe", "--dimensions=region", "--stuck-after=72h"}, d.Flags...)
 		return &pod{Replica: d.NewReplicaWith(replica.Options{Name: name, Binary: binary, Flags: flags}), d: d}

@@ -165,7 +165,7 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 			require.NoError(t, err)
 			return string(log), strings.Contains(string(log), want)
 		})
-		if missing.Kind != "TransactionalId" && !strings.Contains(missing.Name, "delivery-endings") { // only a table with endings needs those
+		if missing.Kind != "TransactionalId" {
 			<-r.Process().Done()
 			require.Equal(t, 2, r.Process().ExitCode())
 		}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
@@ -161,24 +160,6 @@ func TestAChangeOfMeaningNeedsARollingRestartWithTheFlag(t *testing.T) {
 			r.followUp(plan, first, 3)
 		})
 	}
-}
-
-func TestTheSemanticsVersionIsUpgradedByARollingRestart(t *testing.T) {
-	t.Parallel()
-	r := newRollout(t)
-	require.NoError(t, r.Client.DeleteTopic(t.Context(), r.Topic(scenario.EndingsTopic)))
-	flags := r.settingsOf(firstProfile)
-	r.begin(flags)
-	recreateEndings(r.Deployment)
-
-	r.rollWithKills(accepting(flags), flags)
-	r.requireExact(flags, 2)
-	require.Contains(t, r.recorded()[0][1].Values, codecs.Setting{Name: "rules", Value: "4"})
-
-	r.roll(flags) // a table keeps its version
-	r.requireExact(flags, 2)
-	r.requireResponses()
-	r.reread(flags, 2)
 }
 
 func TestASourceIsAddedByARollingRestart(t *testing.T) {

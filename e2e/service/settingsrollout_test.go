@@ -431,7 +431,7 @@ func (r *rollout) modelStates(recorded [][]codecs.NumberedSettings, responses []
 			require.NoError(r.T, err)
 			rules := referencemodel.Rules{
 				Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence, Lateness: s.Lateness, AbandonAfter: s.AbandonAfter,
-				MaxFuture: s.MaxFuture, Version: s.Rules, RememberEndings: s.RememberEndings,
+				MaxFuture: s.MaxFuture, RememberEndings: s.RememberEndings,
 			}
 			if i == 0 {
 				model = referencemodel.New(rules)

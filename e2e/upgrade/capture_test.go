@@ -269,10 +269,15 @@ func (in *installation) replica() string { return in.Prefix + "one" }
 // goOn sends the records that come next, and asks again once they are counted.
 func (in *installation) goOn(d *harness.Deployment, r *replica.Replica) responses {
 	d.T.Helper()
+	in.sendNext(d)
+	return in.ask(d, r)
+}
+
+func (in *installation) sendNext(d *harness.Deployment) {
+	d.T.Helper()
 	for _, n := range in.Next {
 		d.Produce(kafka.Record{Topic: n.Topic, Partition: n.Partition, Timestamp: n.Timestamp, Key: []byte(n.Key), Value: []byte(n.Value)})
 	}
-	return in.ask(d, r)
 }
 
 // ask asks r everything once it reflects all that was sent, and requires that the
@@ -366,8 +371,7 @@ func (in *installation) next(records ...kafka.Record) {
 }
 
 // workOfAShop lets the deliveries of ten days happen: live, closed, changed after their end, abandoned and
-// evicted ones, events that are rejected, and odd ones, which a later release may read otherwise in new tables
-// only.
+// evicted ones, events that are rejected, and odd ones, which releases have read differently.
 func workOfAShop(d *harness.Deployment, in *installation, r *replica.Replica) {
 	const each, last = 12, 9 * 24 // deliveries of a kind; hours until the last day
 	regions, services := []string{"seoul", "busan", "제주", ""}, []string{"courier-a", "courier-b"}
@@ -461,8 +465,7 @@ func (in *installation) keepHistory(d *harness.Deployment, r *replica.Replica) {
 	}
 }
 
-// odd are records whose reading, or order, a table keeps whatever later releases make
-// of them.
+// odd are records whose reading, or order, differs between the semantics versions.
 func (in *installation) odd(kind string, hours float64) []kafka.Record {
 	at := day.Add(time.Duration(hours * float64(time.Hour)))
 	var records []kafka.Record

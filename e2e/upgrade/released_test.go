@@ -22,12 +22,12 @@ import (
 
 // This release opens the broker data and state stores that earlier releases left. Every response is unchanged,
 // and after more events it is what that release would have served. That includes closed: each captured closing
-// that a release still counted lies within the window.
+// that a release still counted lies within the window. A table that needs the migration has its own checks.
 func TestWhatReleasesHaveStoredOpens(t *testing.T) {
 	t.Parallel()
 	releases, err := os.ReadDir(released)
 	require.NoError(t, err)
-	require.NotEmpty(t, releases)
+	require.DirExists(t, filepath.Join(released, latestRelease))
 	for _, release := range releases {
 		t.Run(release.Name(), func(t *testing.T) {
 			t.Parallel()
@@ -55,12 +55,16 @@ func opens(t *testing.T, release string) {
 	})
 	for _, in := range all {
 		d := in.deployment(t, cluster, dir)
+		if slices.Contains(unmigrated, filepath.Base(release)) {
+			in.migrates(d, filepath.Base(release))
+			continue
+		}
 		in.requireHistory(d)
 		upgraded := d.NewReplica(in.replica(), append(slices.Clone(in.Serve), "--audit-interval=1s")...) // drift is exported after an audit
 		markers := markStores(t, upgraded)
 		require.NoError(t, upgraded.Start())
 		harness.AwaitReady(t, upgraded)
-		awaitWindow(t, upgraded, true)
+		awaitWindow(t, upgraded)
 
 		// A record that is read again would be rejected again.
 		in.requireResponses(t, in.Stored, in.ask(d, upgraded))
@@ -154,41 +158,53 @@ func decoded(t *testing.T, text json.RawMessage) (value any) {
 	return value
 }
 
-// requireHolds requires that got has all that want has; a later release may say more.
-// How fresh a response is, and where, is not a matter of what was stored.
+// requireHolds requires that got has all that want has.
 func requireHolds(t *testing.T, at string, want, got any) {
 	t.Helper()
+	require.Empty(t, differences(at, want, got))
+}
+
+// differences lists what got lacks of want; a later release may say more.
+// How fresh a response is, and where, is not a matter of what was stored.
+func differences(at string, want, got any) (all []string) {
 	switch want := want.(type) {
 	case map[string]any:
-		got, ok := got.(map[string]any)
-		require.True(t, ok, "%s is %v", at, got)
+		object, ok := got.(map[string]any)
+		if !ok {
+			break
+		}
 		for name, value := range want {
-			if name == "statuses" && want["type"] == "unknown_statuses" {
-				continue // sampled in the background, so absent at first
-			}
-			switch name {
-			case "staleness_seconds", "lag_records", "position":
-			case "why_not", "detail": // messages, whose wording is not stable
-				require.NotEmpty(t, got[name], at)
+			gotValue, exists := object[name]
+			switch {
+			case name == "statuses" && want["type"] == "unknown_statuses": // sampled in the background, so absent at first
+			case name == "staleness_seconds", name == "lag_records", name == "position":
+			case !exists:
+				all = append(all, at+"."+name+" is missing")
+			case (name == "why_not" || name == "detail") && gotValue != "": // messages, whose wording is not stable
 			default:
-				require.Contains(t, got, name, at)
-				requireHolds(t, at+"."+name, value, got[name])
+				all = append(all, differences(at+"."+name, value, gotValue)...)
 			}
 		}
+		return all
 	case []any:
-		got, ok := got.([]any)
-		require.True(t, ok, "%s is %v", at, got)
+		list, ok := got.([]any)
 		// A captured feed never sends again, so the wall clock makes it silent sooner or later.
 		if !slices.ContainsFunc(want, isSilence) {
-			got = slices.DeleteFunc(got, isSilence)
+			list = slices.DeleteFunc(list, isSilence)
 		}
-		require.Len(t, got, len(want), at)
+		if !ok || len(list) != len(want) {
+			break
+		}
 		for i := range want {
-			requireHolds(t, fmt.Sprintf("%s[%d]", at, i), want[i], got[i])
+			all = append(all, differences(fmt.Sprintf("%s[%d]", at, i), want[i], list[i])...)
 		}
+		return all
 	default:
-		require.Equal(t, want, got, at)
+		if want == got {
+			return nil
+		}
 	}
+	return []string{fmt.Sprintf("%s was %v and is %v", at, want, got)}
 }
 
 // isSilence reports whether a decoded JSON value is the warning source_silent.

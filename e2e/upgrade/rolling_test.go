@@ -22,110 +22,122 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// Two replicas go from an earlier release to this one and back while a source is written. The
-// same replica goes first both times, so each stage runs in each release beside the other one.
-// Every response has the live counts of its position, and the closed ones if it names closed_since.
-func TestARollingUpgradeAndRollbackKeepCountsExact(t *testing.T) {
+// Two replicas go from the latest release to this one while a source is written. Every response has the live counts
+// of its position, and the closed ones if it names closed_since.
+func TestARollingUpgradeKeepsCountsExact(t *testing.T) {
 	t.Parallel()
-	forReleasesSince(t, release020, keepsCountsExact)
-}
+	u := beginUpgrade(t, func(*harness.Deployment) {}, "one", "two")
 
-func keepsCountsExact(t *testing.T, release string) {
-	harness.AllowLongWaits(t) // sessions last a minute
-	previous := binaryOf(t, release)
-	d := harness.NewDeployment(t)
-	runPrevious := func(args ...string) {
-		result, err := previous.Run(t.Context(), nil, d.Args(args...)...)
-		require.NoError(t, err)
-		require.Zero(t, result.ExitCode, "%v\n%s%s", args, result.Stdout, result.Stderr)
+	for _, r := range u.replicas {
+		replaceBinary(u.Deployment, r, harness.Binary)
+		u.work()
 	}
-	runPrevious("topics", "create", fmt.Sprint("--partitions=", harness.Partitions), "--replication-factor=1", "--allow-unsafe")
-	source := d.Topic("orders")
-	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 3}))
-	flags := []string{"--allow-unsafe", "--session-timeout=60s", "--dimensions=region", "--sources=" + source, "--audit-interval=5s"}
-	one, two := newReplaceable(d, "one", flags), newReplaceable(d, "two", flags)
-	replaceBinary(d, one, previous)
-	replaceBinary(d, two, previous)
-	d.AwaitShared(one, two)
 
-	load := &upgradeLoad{d: d, source: source, live: map[string]int64{}}
-	ctx, stop := context.WithCancel(t.Context())
-	var running errgroup.Group
-	defer func() { stop(); _ = running.Wait() }() // its error is checked below
-	running.Go(func() error { return load.produce(ctx) })
-	running.Go(func() error { return load.sample(ctx, one, two) })
-	work := func() {
-		for _, r := range []*replica.Replica{one, two} {
-			goal := harness.GetWindowedCounts(t, r, "").Live + 1000
-			harness.Eventually(t, "replica "+r.Name+" counts more deliveries", func() (string, bool) {
-				live := harness.GetWindowedCounts(t, r, "").Live
-				return fmt.Sprint(live), live >= goal
-			})
-			m, err := r.Metrics(t.Context())
-			require.NoError(t, err)
-			require.Empty(t, harness.NonZero(m.By("deliverystat_count_drift", "status")))
-		}
-	}
-	work()
-	replaceBinary(d, one, harness.Binary)
-	work()
-	replaceBinary(d, two, harness.Binary)
-	awaitWindow(t, one, true)
-	awaitWindow(t, two, true)
-	work()
-	for _, r := range []*replica.Replica{one, two} {
+	for _, r := range u.replicas {
+		awaitWindow(t, r)
 		harness.Eventually(t, "replica "+r.Name+" is fresh and has no warning after the upgrade", func() (string, bool) {
 			body := string(harness.AwaitResponse(t, r, "counts"))
 			return body, strings.Contains(body, `"stale":false`) && !strings.Contains(body, `"warnings"`)
 		})
 		harness.RequireZeroMetrics(t, r, "deliverystat_count_drift")
 	}
-	replaceBinary(d, one, previous)
-	work()
-	replaceBinary(d, two, previous)
-	work()
-	stop()
-	require.NoError(t, running.Wait())
-
-	d.AwaitSources(map[string]int32{source: 3})
-	for _, r := range []*replica.Replica{one, two} {
-		require.Equal(t, load.live, harness.NonZero(d.CountsAtEnd(r).Counts), "replica %s against what was acknowledged", r.Name)
-	}
-	runPrevious("verify", "--from=events")
-	load.requireExactResponses()
+	u.finish()
+	u.load.requireExactResponses()
 }
 
-// newReplaceable prepares a replica whose binary is a link, which replaceBinary sets.
+// upgrade is a deployment under load, whose replicas begin with the latest release.
+type upgrade struct {
+	*harness.Deployment
+
+	flags    []string
+	replicas []*replica.Replica
+	load     *upgradeLoad
+	stopLoad func() error
+}
+
+// beginUpgrade calls prepare once the latest release has created the topics.
+func beginUpgrade(t *testing.T, prepare func(*harness.Deployment), names ...string) *upgrade {
+	t.Helper()
+	harness.AllowLongWaits(t) // sessions last a minute
+	d := harness.NewDeployment(t)
+	d.Binary = releasedBinary(t)
+	d.CreateTopics(fmt.Sprint("--partitions=", harness.Partitions))
+	d.Binary = harness.Binary
+	prepare(d)
+	source := d.Topic("orders")
+	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 3}))
+	u := &upgrade{
+		Deployment: d, load: &upgradeLoad{d: d, source: source, live: map[string]int64{}},
+		flags: []string{"--allow-unsafe", "--session-timeout=60s", "--dimensions=region", "--sources=" + source, "--audit-interval=5s"},
+	}
+	for _, name := range names {
+		r := newReplaceable(d, name, u.flags)
+		replaceBinary(d, r, releasedBinary(t))
+		u.replicas = append(u.replicas, r)
+	}
+	d.AwaitShared(u.replicas...)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	var running errgroup.Group
+	u.stopLoad = func() error {
+		cancel()
+		return running.Wait()
+	}
+	t.Cleanup(func() { _ = u.stopLoad() }) // finish checks the error
+	running.Go(func() error { return u.load.produce(ctx) })
+	running.Go(func() error { return u.load.sample(ctx, u.replicas...) })
+	u.work()
+	return u
+}
+
+// work waits until each replica has counted more deliveries, without a drift.
+func (u *upgrade) work() {
+	t := u.T
+	for _, r := range u.replicas {
+		goal := harness.GetWindowedCounts(t, r, "").Live + 1000
+		harness.Eventually(t, "replica "+r.Name+" counts more deliveries", func() (string, bool) {
+			live := harness.GetWindowedCounts(t, r, "").Live
+			return fmt.Sprint(live), live >= goal
+		})
+		m, err := r.Metrics(t.Context())
+		require.NoError(t, err)
+		require.Empty(t, harness.NonZero(m.By("deliverystat_count_drift", "status")))
+	}
+}
+
+// finish ends the load, and compares the counts with the events that Kafka has acknowledged.
+func (u *upgrade) finish() {
+	require.NoError(u.T, u.stopLoad())
+	u.AwaitSources(map[string]int32{u.load.source: 3})
+	for _, r := range u.replicas {
+		require.Equal(u.T, u.load.live, harness.NonZero(u.CountsAtEnd(r).Counts), "replica %s", r.Name)
+	}
+	u.MustRun([]string{"verify"}, "--from=events")
+}
+
+// newReplaceable prepares a replica whose binary is a link, which link sets.
 func newReplaceable(d *harness.Deployment, name string, flags []string) *replica.Replica {
-	link := replica.Binary(filepath.Join(d.Dir, name, "deliverystat"))
-	return d.NewReplicaWith(replica.Options{Binary: link, Name: name, Flags: flags})
+	binary := replica.Binary(filepath.Join(d.Dir, name, "deliverystat"))
+	return d.NewReplicaWith(replica.Options{Binary: binary, Name: name, Flags: flags})
+}
+
+// link sets the binary of a replaceable replica for its next start.
+func link(d *harness.Deployment, r *replica.Replica, to replica.Binary) {
+	path := filepath.Join(d.Dir, r.Name, "deliverystat")
+	require.NoError(d.T, os.RemoveAll(path))
+	require.NoError(d.T, os.Symlink(string(to), path))
 }
 
 // replaceBinary restarts a replica on its disk with another binary.
 func replaceBinary(d *harness.Deployment, r *replica.Replica, with replica.Binary) {
-	link := filepath.Join(d.Dir, r.Name, "deliverystat")
 	if r.Process() != nil {
 		code, err := r.Stop()
 		require.NoError(d.T, err)
 		require.Zero(d.T, code)
-		require.NoError(d.T, os.Remove(link))
 	}
-	require.NoError(d.T, os.Symlink(string(with), link))
+	link(d, r, with)
 	require.NoError(d.T, r.Start())
 	harness.AwaitReady(d.T, r)
-}
-
-// deployEach gives each replaceable replica its release, and waits until each processes one partition.
-func deployEach(d *harness.Deployment, replicas []*replica.Replica, releases []replica.Binary) {
-	d.T.Helper()
-	for i, r := range replicas {
-		if running, _ := os.Readlink(filepath.Join(d.Dir, r.Name, "deliverystat")); running != string(releases[i]) {
-			replaceBinary(d, r, releases[i])
-		}
-	}
-	for _, r := range replicas {
-		d.AwaitOwns(r, 1)
-	}
 }
 
 // upgradeLoad writes a source and collects responses.
@@ -210,11 +222,11 @@ func (l *upgradeLoad) requireExactResponses() {
 	}
 }
 
-// awaitWindow waits until the responses of r name a closed_since, or until they name none.
-func awaitWindow(t *testing.T, r *replica.Replica, named bool) {
+// awaitWindow waits until the responses of r name a closed_since.
+func awaitWindow(t *testing.T, r *replica.Replica) {
 	t.Helper()
-	harness.Eventually(t, fmt.Sprintf("replica %s names a closed_since: %t", r.Name, named), func() (string, bool) {
+	harness.Eventually(t, "replica "+r.Name+" names a closed_since", func() (string, bool) {
 		response := harness.GetWindowedCounts(t, r, "")
-		return fmt.Sprint(response), response.ClosedSince.IsZero() != named
+		return fmt.Sprint(response), !response.ClosedSince.IsZero()
 	})
 }

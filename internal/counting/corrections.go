@@ -45,7 +45,7 @@ func (h *history) identify(events []codecs.OrderKey, corrections codecs.Correcti
 		h.addCorrections(c)
 		key := h.keyOf(&c)
 		found := lastWithoutHash(events, &key, sameStoredEvent)
-		// Up to release 0.6.0, either sequence could be lost. A delete that yields has no stored event to look for.
+		// A stored row may lack either sequence. A delete that yields has no stored event to look for.
 		if found == nil && !isDelete(&c.Correction) {
 			found = lastWithoutHash(events, &key, sameButForMissingSequence)
 		}
@@ -72,7 +72,7 @@ func lastWithoutHash(
 
 // sameStoredEvent reports whether a and b agree in all that a history stores of an event.
 func sameStoredEvent(a, b *codecs.OrderKey) bool {
-	return sameTimeAndStatus(a, b) && compareSequence(a, b, true) == 0
+	return sameTimeAndStatus(a, b) && compareSequence(a, b) == 0
 }
 
 func sameButForMissingSequence(a, b *codecs.OrderKey) bool {

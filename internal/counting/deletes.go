@@ -16,7 +16,7 @@ func isDelete(c *codecs.Correction) bool { return c != nil && c.DeletedRow != ""
 
 // DependsOnRow reports whether e is a delete that needs [Settings.AdmitDelete].
 func (s *Settings) DependsOnRow(e *codecs.Event) bool {
-	if !isDelete(e.Correction) || Legacy(s.Rules) {
+	if !isDelete(e.Correction) {
 		return false
 	}
 	return e.Correction.Requires != "" || e.Correction.Undated
@@ -38,7 +38,7 @@ func (s *Settings) AdmitDelete(row *codecs.Row, e *codecs.Event) bool {
 	if c.Requires != "" && removed(row) {
 		return false
 	}
-	if c.Requires == codecs.RequiresClosed && (!closed || s.closedAt(row) > e.OccurredAt) {
+	if c.Requires == codecs.RequiresClosed && (!closed || s.ClosedAt(row) > e.OccurredAt) {
 		return false
 	}
 	if c.Undated {
@@ -218,7 +218,7 @@ func statusSetAt(c *codecs.CorrectedEvent) int64 {
 }
 
 // restoredByRepeatAt returns the time of the first repeat that reconcile has derived from the soft delete itself, or 0.
-// Up to release 0.6.0, reconcile restored a delivery with such a repeat, and did not say that the mark was gone. The
+// The input can have such a repeat, which restores a delivery without saying that the mark is gone. The
 // repeat names the soft delete as the last event: by its time, and by its sequence if another event has that time too.
 func (h *history) restoredByRepeatAt(mark *codecs.CorrectedEvent) int64 {
 	sharesTime := slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return e.OccurredAt == mark.OccurredAt })

@@ -15,7 +15,7 @@ import (
 )
 
 func TestAReplacementWithTheSameEventsLeavesAnUndatedDeleteWhereItWas(t *testing.T) {
-	s := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Rules: codecs.Rules4, Lateness: time.Hour, RememberEndings: time.Hour}
+	s := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour, RememberEndings: time.Hour}
 	event := func(status string, second float64, mark *codecs.Correction) codecs.Event {
 		e := codecs.Event{DeliveryID: "a", Status: countingtest.Status(status), OccurredAt: countingtest.Sec(second), Correction: mark}
 		if mark != nil {

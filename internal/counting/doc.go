@@ -18,16 +18,10 @@
 //	replace.go      how reread replaces the events that an earlier profile has read
 //	expiry.go       stream time, and when a delivery is closed, abandoned and evicted
 //	ending.go       what remains of an evicted row
-//	legacy*.go      the merge and the row state of semantics versions 1 to 3, which are frozen
+//	migration.go    how a table of earlier counting rules gets the current ones
 //	rowview.go      a row as readers see it
 //	settings*.go    the settings on which all of that depends, and what a change of them means
 //
 // The examples in the comments have the built-in statuses, and their times are event times. examples_test.go runs them.
 // A row's Winner is its latest event by the order of order.go.
-//
-// # Invariants
-//
-//   - Semantics version 4 is the last, because a corrected wrong result needs no new one. Versions 1 to 3 are
-//     frozen in legacymerge.go and legacystate.go, and TestLegacySemanticsAreFrozen pins their rows. The one
-//     exception is the time zone data, which is current for all. A table of an unknown version is never opened.
 package counting

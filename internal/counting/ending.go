@@ -24,9 +24,6 @@ import (
 // Example: endings are remembered for 5 hours, stream time is 18:00, and rows up to 17:00 have been evicted.
 // The reach is 13:00.
 func (s *Settings) Reach(at StreamTime) int64 {
-	if !s.HasEndings() {
-		return at.Horizon
-	}
 	return max(at.Reach, min(at.Horizon, max(AddDuration(at.Clock, -s.RememberEndings), AddDuration(at.InputStart, -1))))
 }
 
@@ -48,12 +45,12 @@ func (s *Settings) Evict(at *StreamTime, st RowState, orderTime int64) {
 // Example: e is a closing at 10:01 that reconcile has estimated from an export of 14:00. An event up to 15:00 can
 // refute the estimate, so EndingsUntil rises to 15:00.
 func (s *Settings) NoteYielding(at *StreamTime, e *codecs.Event) {
-	if e.Correction != nil && s.HasEndings() {
+	if e.Correction != nil {
 		at.EndingsUntil = max(at.EndingsUntil, refutableUntil(new(codecs.CorrectedEventOf(s.Lifecycle, e))))
 	}
 	// A closing also wins over the events between its event time and its report. The eviction covers only the
 	// allowed lateness after the event time. So a closing at 10:00 that is reported at 13:00 needs 13:00 here.
-	if s.HasEndings() && e.ReportedAt > AddDuration(e.OccurredAt, s.Lateness) && s.Lifecycle.Terminal(e.Status) {
+	if e.ReportedAt > AddDuration(e.OccurredAt, s.Lateness) && s.Lifecycle.Terminal(e.Status) {
 		at.EndingsUntil = max(at.EndingsUntil, e.ReportedAt)
 	}
 }
@@ -62,7 +59,7 @@ func (s *Settings) NoteYielding(at *StreamTime, e *codecs.Event) {
 // delivery leaves none. Any event can continue such a delivery, so the table keeps the whole row instead, for as
 // long as an ending would last.
 func (s *Settings) LeavesEnding(st RowState) bool {
-	return s.HasEndings() && st.Status != s.Lifecycle.Abandoned() && !st.Removed
+	return st.Status != s.Lifecycle.Abandoned() && !st.Removed
 }
 
 // MayHaveEnded reports whether an ending could change the effect of e on row, which may be nil. One lookup of an

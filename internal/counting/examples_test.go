@@ -19,7 +19,7 @@ type example struct{ *counting.Settings }
 
 func newExample() example {
 	return example{&counting.Settings{
-		Lifecycle: codecs.BuiltinLifecycle(), Rules: codecs.Rules4, OrderBy: counting.ByEventTime,
+		Lifecycle: codecs.BuiltinLifecycle(), OrderBy: counting.ByEventTime,
 		Lateness: time.Hour, RememberEndings: 5 * time.Hour,
 	}}
 }

@@ -16,8 +16,8 @@ type StreamTime struct {
 	FirstRecord int64 // the timestamp of the first record; codecs.None before it
 	LastRecord  int64 // the latest timestamp of all records; codecs.None before the first
 
-	// Reach is the order time up to which endings have expired or were never recorded. In a table without
-	// endings that is the eviction watermark. A running partition keeps only a lower bound here.
+	// Reach is the order time up to which endings have expired or were never recorded.
+	// A running partition keeps only a lower bound here.
 	Reach        int64
 	EndingsUntil int64 // no ending affects a later event, unless that repeats its outcome or follows a final one
 	InputStart   int64 // as in codecs.Endings
@@ -46,7 +46,7 @@ func NewStreamTime() StreamTime {
 
 // StreamTimeOf returns the stream time that a checkpoint row has recorded.
 func StreamTimeOf(p *codecs.Progress) StreamTime {
-	if p.Endings.Generation == 0 {
+	if p.Endings.Generation == 0 { // no ending was recorded
 		return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Horizon, codecs.None, codecs.None}
 	}
 	return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until, p.Endings.InputStart}
@@ -78,12 +78,9 @@ type RowState struct {
 	Removed bool
 }
 
-// RowState derives the state of a delivery from its row and the stream time of its partition. It depends
-// on the semantics version of the partition; see [Settings.At].
+// RowState derives the state of a delivery from its row and the stream time of its partition.
 func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 	switch {
-	case Legacy(s.Rules):
-		return s.legacyRowState(row, at)
 	case removed(row):
 		st := s.closedState(row.Winner.Status, codecs.None, AddDuration(MaxEventTime(row), s.keepsAbandoned()), at)
 		st.Removed = true
@@ -91,7 +88,7 @@ func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 	case s.Lifecycle.Terminal(row.Winner.Status):
 		// The latest event time can be after the closing. The row is kept until that is past the allowed lateness.
 		due := AddDuration(MaxEventTime(row), s.Lateness)
-		return s.closedState(row.Winner.Status, s.closedAt(row), max(due, s.heldUntil(row.Changed)), at)
+		return s.closedState(row.Winner.Status, s.ClosedAt(row), max(due, s.heldUntil(row.Changed)), at)
 	}
 	return s.liveOrAbandonedState(row, at)
 }
@@ -126,17 +123,9 @@ func removed(row *codecs.Row) bool {
 	return c != nil && c.Kind == codecs.CorrectionRemove
 }
 
-// ClosedAt returns when a row with a terminal status closed. Unlike its state, it also says so of a removed delivery.
+// ClosedAt returns when a row with a terminal status closed, also if its delivery was removed. That is when the status
+// began, so repeating it does not close the delivery again. A correction within that stay can state another time.
 func (s *Settings) ClosedAt(row *codecs.Row) int64 {
-	if Legacy(s.Rules) {
-		return row.Winner.OccurredAt
-	}
-	return s.closedAt(row)
-}
-
-// closedAt is when the terminal status began, so repeating it does not close the delivery again, unless a
-// correction within that stay states another time.
-func (s *Settings) closedAt(row *codecs.Row) int64 {
 	since := row.StatusSince()
 	if row.Corrections != "" {
 		if at, stated := s.Lifecycle.StatedClosing(row, since); stated {
@@ -158,10 +147,7 @@ func (s *Settings) AbandonedState(closedAt int64, at StreamTime) RowState {
 // keepsAbandoned returns how long the row of an abandoned or removed delivery is kept. Any later event continues such
 // a delivery, and an ending could not be looked up for each. So it keeps its row for as long as an ending would last.
 func (s *Settings) keepsAbandoned() time.Duration {
-	if s.HasEndings() {
-		return max(s.Lateness, s.RememberEndings)
-	}
-	return s.Lateness
+	return max(s.Lateness, s.RememberEndings)
 }
 
 // closedState returns the state of a closed row that is evicted when stream time passes due.

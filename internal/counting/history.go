@@ -11,7 +11,7 @@ import (
 // Most rows are simple: they have no correction, their statuses follow each other, and at most one is terminal and
 // comes last. The first and last time of each status then describe the row, and transition.go merges an event in place.
 //
-// Any other row of semantics version 4 lists its events in codecs.Row.History, and is derived from that
+// Any other row lists its events in codecs.Row.History, and is derived from that
 // list anew after each event. That is slower, but no order of arrival needs a rule of its own.
 //
 // The examples in this file have an allowed lateness of one hour.
@@ -183,7 +183,7 @@ func (h *history) addRow(row *codecs.Row) {
 		for _, t := range h.times {
 			h.events = append(h.events, codecs.OrderKey{OccurredAt: t.Since, Status: t.Status})
 		}
-		h.identify(h.events[first:], row.Corrections) // up to release 0.6.0, a simple row could have corrections
+		h.identify(h.events[first:], row.Corrections) // a stored simple row can have corrections
 	}
 	h.schedule = append(h.schedule, row.Schedule...)
 	h.thinned, h.partial = max(h.thinned, row.ThinnedUntil), max(h.partial, row.PartialUntil)
@@ -203,7 +203,7 @@ func (h *history) addRow(row *codecs.Row) {
 
 func (h *history) addEvent(e *codecs.Event) {
 	if isDelete(e.Correction) {
-		// Release 0.4.0 has merged deletes as real events. If e is the latest event again, no copy without the
+		// A stored row can have a delete as a real event. If e is the latest event again, no copy without the
 		// hash may remain, because that copy would stay a real event.
 		h.sort()
 	}

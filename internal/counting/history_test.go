@@ -27,7 +27,7 @@ func TestAHistoryIsBoundedAndKeepsWhatTheRowShows(t *testing.T) {
 }
 
 func TestSequencesOrderAReassignmentWithinOneSecond(t *testing.T) {
-	s := eternalSettings().Under(codecs.Rules4)
+	s := eternalSettings()
 	created, assigned, dropped, again := event("CREATED", 0, sequence(1)), event("ASSIGNED", 120, sequence(2)), event("CREATED", 120, sequence(3)), event("ASSIGNED", 2520, sequence(4))
 	next := event("PICKED_UP", 2600, sequence(5))
 	for _, row := range []*codecs.Row{fold(s, created, assigned, dropped, again, next), fold(s, dropped, assigned, next, again, created)} {
@@ -44,7 +44,7 @@ func TestSequencesOrderAReassignmentWithinOneSecond(t *testing.T) {
 // However many events there are, and in whatever order, the stays are right or say that they may not be.
 func TestStaysBeyondTheLimitAreRightOrPartial(t *testing.T) {
 	testtier.Slow(t)
-	random, s := rand.New(rand.NewPCG(2, 2)), eternalSettings().Under(codecs.Rules4)
+	random, s := rand.New(rand.NewPCG(2, 2)), eternalSettings()
 	var partial, rightBeyondLimit int
 	for round := range 300 {
 		model, name, changes := referencemodel.NewUnbounded(rulesOf(s)), "CREATED", []int{3, 30}[round%2]

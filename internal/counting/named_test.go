@@ -12,7 +12,7 @@ import (
 
 // An event from before a row makes the processor recall the ending of the ID, which has no named attributes.
 func TestARowKeepsItsNamedAttributesWhenAnEndingIsRecalled(t *testing.T) {
-	s := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Rules: codecs.Rules4, Lateness: time.Hour}
+	s := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour}
 	rowOf := func(status string, at time.Duration, attributes map[string]string) *codecs.Row {
 		values, err := codecs.NewNamedAttributes(attributes)
 		require.NoError(t, err)

@@ -35,7 +35,7 @@ func (s *Settings) OrderTime(occurredAt int64, status codecs.Status) int64 {
 // down to a hash of the content, so the latest event does not depend on the order of arrival.
 //
 // If two events have the same time, their sequences decide, then the ranks of their
-// statuses. In semantics version 1, the ranks come first. A final status is newer than any other.
+// statuses. A final status is newer than any other.
 func (s *Settings) Compare(a, b *codecs.OrderKey) int {
 	if final := s.Lifecycle.Final(a.Status); final != s.Lifecycle.Final(b.Status) {
 		if final {
@@ -48,24 +48,18 @@ func (s *Settings) Compare(a, b *codecs.OrderKey) int {
 
 // compareOccurrence is Compare without the precedence of final statuses.
 func (s *Settings) compareOccurrence(a, b *codecs.OrderKey) int {
-	sequenceFirst := s.Rules > codecs.Rules1
 	if s.OrderBy == BySequence {
-		if c := compareSequence(a, b, sequenceFirst); c != 0 {
+		if c := compareSequence(a, b); c != 0 {
 			return c
 		}
 	}
 	if c := cmp.Compare(s.OrderTime(a.OccurredAt, a.Status), s.OrderTime(b.OccurredAt, b.Status)); c != 0 {
 		return c
 	}
-	if sequenceFirst {
-		if c := compareSequence(a, b, true); c != 0 {
-			return c
-		}
-	}
-	if c := cmp.Compare(a.Status, b.Status); c != 0 {
+	if c := compareSequence(a, b); c != 0 {
 		return c
 	}
-	if c := cmp.Compare(a.Sequence, b.Sequence); c != 0 {
+	if c := cmp.Compare(a.Status, b.Status); c != 0 {
 		return c
 	}
 	if c := cmp.Compare(a.EventID, b.EventID); c != 0 {
@@ -74,10 +68,9 @@ func (s *Settings) compareOccurrence(a, b *codecs.OrderKey) int {
 	return cmp.Compare(a.Hash, b.Hash)
 }
 
-// compareSequence compares the sequences of a and b. An event without a sequence is the
-// lowest if missingIsLowest, and else counts as number 0.
-func compareSequence(a, b *codecs.OrderKey, missingIsLowest bool) int {
-	if missingIsLowest && a.Sequenced() != b.Sequenced() {
+// compareSequence compares the sequences of a and b. An event without a sequence is the lowest.
+func compareSequence(a, b *codecs.OrderKey) int {
+	if a.Sequenced() != b.Sequenced() {
 		if a.Sequenced() {
 			return 1
 		}

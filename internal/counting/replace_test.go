@@ -15,7 +15,7 @@ func TestAReplacementKeepsAllOfAnEventThatOnlyALaterOneMakesTheLatest(t *testing
 event: {delivery_id: id, status: state, occurred_at: at}
 lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: DELIVERED, terminal: true, final: true}]`))
 	require.NoError(t, err)
-	s := &counting.Settings{Lifecycle: profile.Lifecycle(), Rules: 4, Lateness: time.Hour}
+	s := &counting.Settings{Lifecycle: profile.Lifecycle(), Lateness: time.Hour}
 	created := s.Lifecycle.First()
 	pickedUp, delivered := created+1, created+2
 	require.Equal(t, "DELIVERED", s.Lifecycle.Name(delivered))

@@ -144,8 +144,8 @@ func (h *history) placedAt(e *codecs.OrderKey) int64 {
 }
 
 // breakTie orders two events that are placed at the same time by the times of their reports. It returns 0 for two
-// events with the same event time and different sequences, so that the sequences decide as usual. A source of
-// release 0.5.0 may have sent one of the two without a report.
+// events with the same event time and different sequences, so that the sequences decide as usual. The input
+// may have one of the two without a report.
 func (h *history) breakTie(a, b *codecs.OrderKey) int {
 	if len(h.placements) == 0 {
 		return 0
@@ -196,7 +196,7 @@ func (h *history) compareUnskewed(a, b codecs.OrderKey) int {
 }
 
 func (h *history) unskewed() *Settings {
-	return &Settings{Lifecycle: h.settings.Lifecycle, Rules: h.settings.Rules, OrderBy: h.settings.OrderBy}
+	return &Settings{Lifecycle: h.settings.Lifecycle, OrderBy: h.settings.OrderBy}
 }
 
 // storedReports appends the reports of the events that h still has.

@@ -6,7 +6,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// ReuseRule says when a closed delivery's ID is used for a new one. It applies from semantics version 4.
+// ReuseRule says when a closed delivery's ID is used for a new one.
 type ReuseRule struct {
 	Lifecycle *codecs.Lifecycle
 	Lateness  time.Duration // --allowed-lateness

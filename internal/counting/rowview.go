@@ -3,7 +3,7 @@ package counting
 import "deliverystat/codecs"
 
 // Delivery returns the row of a delivery in the form that readers see. checkpointRow is the record that ends the newest
-// commit of the row's partition, and supplies the stream time and the settings. Delivery returns false if the delivery
+// commit of the row's partition, and supplies the stream time. Delivery returns false if the delivery
 // was removed, or is already evicted, even if its tombstone is not written yet.
 //
 // OccurredAt is the time of the latest event (row.Winner), and Since is when the current status began.
@@ -11,7 +11,6 @@ import "deliverystat/codecs"
 // Example: after CREATED at 10:00, and PICKED_UP at 10:10 and again at 10:20, OccurredAt is 10:20 and Since is 10:10.
 // If the delivery is abandoned a week later, its status is ABANDONED, and Since is the time of the abandonment.
 func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Progress) (codecs.Delivery, bool) {
-	s = s.At(checkpointRow)
 	st := s.RowState(row, StreamTimeOf(checkpointRow))
 	if st.Forgotten || st.Removed {
 		return codecs.Delivery{}, false
@@ -41,9 +40,6 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 	}
 	if st.Closed { // an abandonment or a correction may have set another time than the events
 		d.Since = st.ClosedAt
-	}
-	if Legacy(s.Rules) {
-		legacyView(&d, row)
 	}
 	for a := range row.Attributes {
 		d.Attributes[a] = row.Attributes[a].Value

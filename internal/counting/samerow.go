@@ -17,10 +17,9 @@ func sameStoredRow(a, b *codecs.Row) bool {
 	return sameDelivery(a, b) && sameKeys(a, b) && slices.Equal(a.Schedule, b.Schedule)
 }
 
-// SameSummary reports whether two rows with the same closing have the same summary. Legacy tables emit one for
-// every change.
+// SameSummary reports whether two rows with the same closing have the same summary.
 func (s *Settings) SameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
-	if Legacy(s.Rules) || !sameDelivery(a, b) || !SameNamed(a, b) {
+	if !sameDelivery(a, b) || !SameNamed(a, b) {
 		return false
 	}
 	if a.Schedule.Times() != b.Schedule.Times() || a.Partial() != b.Partial() {

@@ -10,7 +10,7 @@ import (
 )
 
 func TestAClosingByHandHasNoDelayUnlessItStatesItsTime(t *testing.T) {
-	s := eternalSettings().Under(codecs.Rules4)
+	s := eternalSettings()
 	promised, closing := event("CREATED", 0), event("DELIVERED", 5000)
 	promised.PromisedBy, closing.Correction = sec(1800), &codecs.Correction{Kind: codecs.CorrectionClose}
 	punctuality := func(events ...*codecs.Event) codecs.Punctuality {

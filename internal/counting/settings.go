@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -33,19 +32,15 @@ type Settings struct {
 	MaxFuture    time.Duration // --max-future
 	TerminalSkew time.Duration // --terminal-skew
 	Dimensions   []codecs.Attribute
-	Mapping      string // Decoder.Mapping of the input in the semantics version, "" for native events
+	Mapping      string // Decoder.Mapping of the input, "" for native events
 
 	// RememberEndings is --remember-endings: for how much stream time the ending of an evicted delivery
-	// is kept. It applies from semantics version 4.
+	// is kept.
 	RememberEndings time.Duration
 
 	EventsFormat string // Decoder.Format of the input
 
-	// Rules is the semantics version, which decides how events are decoded and ordered; 0 is version 1.
-	// It is not configured: a table keeps its original version, see ForTable.
-	Rules    codecs.Rules
-	Mappings map[codecs.Rules]string // Mapping in each semantics version, see SetDecoder
-	Decoder  *codecs.Decoder         // to describe a changed mapping; may be nil
+	Decoder *codecs.Decoder // to describe a changed mapping; may be nil
 
 	// EventsTopic is the name of the input. A table must not mix the events of two inputs.
 	EventsTopic string
@@ -67,7 +62,6 @@ func DefaultSettings() *Settings {
 		AbandonAfter:   168 * time.Hour,
 		MaxFuture:      10 * time.Minute,
 		KeyPartitioner: DefaultPartitioner,
-		Rules:          codecs.LatestRules,
 
 		RememberEndings: 720 * time.Hour,
 	}
@@ -104,37 +98,10 @@ func (s *Settings) Validate(allowUnsafe bool) error {
 	return errors.Join(errs...)
 }
 
-// SetDecoder sets the format and the mapping to those of d, which decodes the input. It knows
-// the mapping in all semantics versions, so that Under can choose.
+// SetDecoder sets the format and the mapping to those of d, which decodes the input.
 func (s *Settings) SetDecoder(d *codecs.Decoder) {
-	s.EventsFormat, s.Decoder = d.Format(), d
-	s.Mappings = map[codecs.Rules]string{}
-	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
-		s.Mappings[version] = d.Under(version).Mapping()
-	}
-	s.Mapping = s.Mappings[s.Version()]
+	s.EventsFormat, s.Mapping, s.Decoder = d.Format(), d.Mapping(), d
 }
-
-// Under returns settings like s for a table of the given semantics version.
-func (s *Settings) Under(version codecs.Rules) *Settings {
-	other := *s
-	other.Rules = version
-	if mapping, ok := s.Mappings[version]; ok {
-		other.Mapping = mapping
-	}
-	return &other
-}
-
-// At returns s in the semantics version of the partition that has written a checkpoint row.
-func (s *Settings) At(checkpointRow *codecs.Progress) *Settings {
-	if version, known := RulesOf(checkpointRow.Settings); known && len(checkpointRow.Settings) > 0 && version != s.Version() {
-		return s.Under(version)
-	}
-	return s
-}
-
-// Version returns the semantics version, for which Rules may have 0.
-func (s *Settings) Version() codecs.Rules { return max(s.Rules, codecs.Rules1) }
 
 // FutureMargin is how far the timestamp of a record may be ahead of the true time. The check
 // of topics demands a setting of the brokers that ensures it.
@@ -156,9 +123,8 @@ func ParseDimensions(names []string) ([]codecs.Attribute, error) {
 	return dimensions, errors.Join(errs...)
 }
 
-// Values returns the names and values of all settings, as checkpoint rows store them. It
-// includes the mapping only if there is one, and the semantics version only if it is above
-// 1. So it returns the same for an old table as the release that began it.
+// Values returns the names and values of all settings, as checkpoint rows store them. Their order is a part of
+// the stored hash. An empty mapping is omitted.
 func (s *Settings) Values() []codecs.Setting {
 	values := []codecs.Setting{
 		{Name: "abandon-after", Value: s.AbandonAfter.String()},
@@ -175,13 +141,23 @@ func (s *Settings) Values() []codecs.Setting {
 	if s.Mapping != "" {
 		values = append(values, codecs.Setting{Name: "mapping", Value: s.Mapping})
 	}
-	if s.HasEndings() {
-		values = append(values, codecs.Setting{Name: "remember-endings", Value: s.RememberEndings.String()})
-	}
-	if s.Version() > codecs.Rules1 {
-		values = append(values, codecs.Setting{Name: versionSetting, Value: strconv.Itoa(int(s.Rules))})
-	}
-	return values
+	return append(values,
+		codecs.Setting{Name: "remember-endings", Value: s.RememberEndings.String()},
+		codecs.Setting{Name: versionSetting, Value: version},
+	)
+}
+
+// Checkpoint rows store the version of the counting rules among the settings. A table of an earlier version is
+// migrated; see migration.go. A table of any other version is never opened.
+const (
+	versionSetting = "rules"
+	version        = "4"
+)
+
+// IsOfLaterRules reports whether stored settings name counting rules that this release does not know.
+func IsOfLaterRules(stored []codecs.Setting) bool {
+	named := ValueOf(stored, versionSetting)
+	return named != "" && named != version && !NeedsMigration(stored)
 }
 
 // DimensionNames returns the value of the setting "dimensions".
@@ -193,12 +169,6 @@ func (s *Settings) DimensionNames() string {
 	slices.Sort(names) // their order does not matter
 	return strings.Join(names, ",")
 }
-
-// HasEndings reports whether a table with these settings remembers the endings of evicted deliveries.
-func (s *Settings) HasEndings() bool { return s.Rules >= codecs.Rules4 }
-
-// versionSetting is the name under which checkpoint rows store the semantics version.
-const versionSetting = "rules"
 
 // Hash returns a hash of Values.
 func (s *Settings) Hash() uint64 {
@@ -240,38 +210,12 @@ func (e *SettingsError) List() string {
 	return strings.Join(parts, "; ")
 }
 
-// CheckSettings compares s with the settings in a checkpoint row. Its error is a
-// *SettingsError. A different semantics version is no error.
+// CheckSettings compares s with the settings in a checkpoint row. Its error is a *SettingsError.
 func (s *Settings) CheckSettings(stored []codecs.Setting) error {
-	_, err := s.ForTable(stored)
-	return err
-}
-
-// ForTable returns s with the semantics version of a table, given the settings in one of its checkpoint
-// rows. It returns a *SettingsError if another setting differs, or if the version is that of a
-// newer release.
-func (s *Settings) ForTable(stored []codecs.Setting) (*Settings, error) {
-	version, known := RulesOf(stored)
-	if !known {
-		version = s.Version()
+	if differences := s.differences(stored); len(differences) > 0 {
+		return &SettingsError{Differences: differences}
 	}
-	table := s.Under(version)
-	if differences := table.differences(stored); len(differences) > 0 {
-		return nil, &SettingsError{Differences: differences}
-	}
-	return table, nil
-}
-
-// RulesOf returns the semantics version in the settings of a checkpoint row, or version 1 if there is
-// none. known is false if the version is that of a newer release.
-func RulesOf(stored []codecs.Setting) (version codecs.Rules, known bool) {
-	for _, v := range stored {
-		if v.Name == versionSetting {
-			n, err := strconv.Atoi(v.Value)
-			return codecs.Rules(n), err == nil && n > int(codecs.Rules1) && n <= int(codecs.LatestRules)
-		}
-	}
-	return codecs.Rules1, true
+	return nil
 }
 
 // differences returns the settings whose stored value differs from that in s.
@@ -293,37 +237,4 @@ func (s *Settings) differences(stored []codecs.Setting) []SettingDifference {
 		}
 	}
 	return differences
-}
-
-// Hashes returns the hashes of s in all semantics versions. A reader accepts each of them, and
-// interprets rows with [Settings.At].
-func (s *Settings) Hashes() []uint64 {
-	var hashes []uint64
-	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
-		hashes = append(hashes, s.Under(version).Hash())
-	}
-	return hashes
-}
-
-// SourceRules returns the semantics version in which the sources of a table with these settings are read. Up to
-// version 3, that does not depend on the table. Version 4 emits removals and relies on endings, which older tables lack.
-func (s *Settings) SourceRules() codecs.Rules { return max(s.Rules, codecs.Rules3) }
-
-// ForRows is ForTable for the checkpoint rows of all partitions, nil where there is none. If
-// the semantics versions of the partitions differ, it returns the oldest. A new table has that of s.
-func (s *Settings) ForRows(rows []*codecs.Progress) (*Settings, error) {
-	table := s
-	for _, row := range rows {
-		if row == nil {
-			continue
-		}
-		settings, err := s.ForRow(row)
-		if err != nil {
-			return nil, err
-		}
-		if settings.Rules < table.Rules {
-			table = settings
-		}
-	}
-	return table, nil
 }

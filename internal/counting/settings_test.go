@@ -39,36 +39,6 @@ func TestHashDependsOnEverySetting(t *testing.T) {
 	}
 }
 
-// What 0.1 wrote names no rules. Its settings stay equal to ours, byte by byte, and
-// a table of later rules is one that it rejects.
-func TestSettingsOmitSemanticsVersion1(t *testing.T) {
-	s := defaultSettings()
-	s.Rules = 0
-	first := s.Values()
-	require.Equal(t, first, s.Under(codecs.Rules1).Values())
-	require.Len(t, first, 10)
-	later := s.Under(codecs.Rules2).Values()
-	require.Equal(t, append(first, codecs.Setting{Name: "rules", Value: "2"}), later)
-}
-
-// Release 0.1.0 has stored this hash of the mapping of uber-direct, which has changed since.
-func TestATableOfAFormerBuiltinProfileOpens(t *testing.T) {
-	profile, ok := codecs.BuiltinProfile("uber-direct")
-	require.True(t, ok)
-	decoder, err := profile.NewDecoder(codecs.FormatAuto)
-	require.NoError(t, err)
-	s := defaultSettings()
-	s.SetDecoder(decoder)
-	stored := defaultSettings().Under(codecs.Rules1)
-	stored.EventsFormat, stored.Lifecycle, stored.Mapping = codecs.FormatAuto, s.Lifecycle, "1c1530c30c977626"
-
-	table, err := s.ForTable(stored.Values())
-
-	require.NoError(t, err)
-	require.Equal(t, stored.Hash(), table.Hash())
-	require.NotEqual(t, stored.Mapping, s.Mapping)
-}
-
 func TestTheOrderOfDimensionsIsNoSetting(t *testing.T) {
 	s, other := defaultSettings(), defaultSettings()
 	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}

@@ -21,56 +21,32 @@ type SettingsChange struct {
 }
 
 // ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
-// has none. It returns nil if they are equal. With accept, or if the change needs that flag, it includes the semantics
-// version of s. For a semantics version that it does not know, it returns an error that wraps a *SettingsError.
-func (s *Settings) ChangeOf(rows []*codecs.Progress, accept bool) (*SettingsChange, error) {
+// has none. It returns nil if they are equal. It leaves out the rows that need the migration. For counting rules
+// that it does not know, it returns an error that wraps a *SettingsError.
+func (s *Settings) ChangeOf(rows []*codecs.Progress) (*SettingsChange, error) {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row *codecs.Progress) bool { return row == nil || NeedsMigration(row.Settings) })
+	for _, row := range rows {
+		if IsOfLaterRules(row.Settings) {
+			return nil, fmt.Errorf("the table has the counting rules of a later release, which no flag opens: "+
+				"run the release that wrote it, or a later one (%w)", s.CheckSettings(row.Settings))
+		}
+	}
 	row, entries, err := NewestRow(rows)
 	if row == nil {
 		return nil, err
 	}
-	for _, other := range rows {
-		if other == nil {
-			continue
-		}
-		if version, known := RulesOf(other.Settings); !known {
-			return nil, fmt.Errorf("the table has semantics version %d, which this release does not know and no flag opens: "+
-				"run the release that wrote it, or a later one (%w)", version, s.CheckSettings(other.Settings))
-		}
-		// An older release has written other settings since.
-		if other.SettingsLog == "" && s.CheckSettings(other.Settings) != nil {
-			row, entries = other, nil
-		}
-	}
-	_, err = s.ForRow(row)
-	differ, _ := errors.AsType[*SettingsError](err)
-	if len(entries) == 0 {
-		return stopped(differ, "an older release has written the table; to avoid that, upgrade first with the settings of the table"), nil
-	}
-	former, _, err := SettingsOf(&entries[len(entries)-1])
-	if err != nil {
-		return stopped(differ, "a newer release has written the table"), nil
-	}
-	var earlier int64
-	if differ != nil {
-		earlier = NumberOf(entries, s)
-	}
-	change := s.Under(former.Version()).ChangeFrom(former)
-	if accept || !change.Addition || earlier != 0 { // a replica that has missed a rollout must not undo it
-		change = s.Under(max(former.Version(), s.Version())).ChangeFrom(former)
-		change.Addition, change.Earlier = change.Addition && earlier == 0, earlier
-	}
-	if len(change.Differences) == 0 {
+	differ, _ := errors.AsType[*SettingsError](s.CheckSettings(row.Settings))
+	if differ == nil {
 		return nil, nil
 	}
-	return change, nil
-}
-
-// stopped returns a change of which only the differences are known, or nil if there are none.
-func stopped(differ *SettingsError, why string) *SettingsChange {
-	if differ == nil {
-		return nil
+	former := recorded(row)
+	if former == nil {
+		return &SettingsChange{SettingsError: differ, Stop: "a newer release has written the table", Reread: true}, nil
 	}
-	return &SettingsChange{SettingsError: differ, Stop: why, Reread: true}
+	change := s.ChangeFrom(former)
+	change.Earlier = NumberOf(entries, s)
+	change.Addition = change.Addition && change.Earlier == 0 // a replica that has missed a rollout must not undo it
+	return change, nil
 }
 
 // SameInput reports whether two settings have the same input, partitioned alike. Processors that differ in
@@ -87,7 +63,7 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 		case "lifecycle":
 			c.changes[d.Name] = s.Lifecycle.ChangesFrom(former.Lifecycle)
 			c.addStatuses(former.Lifecycle, s.Lifecycle)
-			c.addNames(former.Lifecycle, s.Lifecycle, s.Version())
+			c.addNames(former.Lifecycle, s.Lifecycle)
 		case "mapping":
 			c.addMapping(former.mappingLines(), s.mappingLines())
 		case "dimensions":
@@ -99,10 +75,8 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 			c.addPeriod(s.Lateness > former.Lateness,
 				"the window of closed deliveries grows from its current start", "deliveries that closed over "+s.Lateness.String()+" ago are evicted")
 		case "remember-endings":
-			if former.HasEndings() {
-				c.addPeriod(s.RememberEndings > former.RememberEndings,
-					"endings that have expired stay so", "endings older than "+s.RememberEndings.String()+" expire")
-			}
+			c.addPeriod(s.RememberEndings > former.RememberEndings,
+				"endings that have expired stay so", "endings older than "+s.RememberEndings.String()+" expire")
 		case "order-by", "terminal-skew":
 			c.addOrder()
 		case "max-future":
@@ -110,10 +84,7 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 			c.Reread = c.Reread || s.MaxFuture > former.MaxFuture // what was counted under a longer one stays
 		case "events-format":
 			c.add(onlyNewRecords, needsFlag|needsReread)
-		case versionSetting:
-			c.add("the flag also upgrades the semantics version, which existing deliveries then follow; that cannot be undone, and older releases may not open the table", needsFlag)
-			c.Reread = c.Reread || s.HasEndings() // earlier versions have dropped the promises
-		default: // see sameInput
+		default: // see SameInput
 			c.add("existing deliveries are kept, and stay in their partitions", needsFlag)
 			c.Reread = c.Reread || d.Name == "key-partitioner" // their next events would count them again in another
 			c.Stop = "replicas with different values of " + d.Name + " cannot share the input"
@@ -177,11 +148,11 @@ func (c *SettingsChange) addStatuses(was, is *codecs.Lifecycle) {
 }
 
 // addNames adds the effects on the deliveries whose latest event was sent with a name of either lifecycle.
-func (c *SettingsChange) addNames(was, is *codecs.Lifecycle, version codecs.Rules) {
+func (c *SettingsChange) addNames(was, is *codecs.Lifecycle) {
 	for _, l := range []*codecs.Lifecycle{is, was} {
 		for s := l.First(); s < l.Abandoned(); s++ {
 			for _, name := range append([]string{l.Name(s)}, l.Info(s).Aliases...) {
-				from, to := was.Resolve(name, version), is.Resolve(name, version)
+				from, to := was.Resolve(name), is.Resolve(name)
 				_, exact := was.Parse(name)
 				_, existed := was.Lookup(is.Name(to))
 				switch {
@@ -207,7 +178,7 @@ func (s *Settings) mappingLines() []string {
 	if s.Decoder == nil {
 		return nil
 	}
-	return s.Decoder.Under(s.Version()).Describe()
+	return s.Decoder.Describe()
 }
 
 // addMapping compares the lines of two mappings. Only the path of a further attribute or of a schedule is an addition.

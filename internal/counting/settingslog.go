@@ -11,13 +11,14 @@ import (
 )
 
 // ParseSettings is the reverse of [Settings.Values], given the lifecycle whose version is among the values.
+// It returns [ErrNotMigrated] for the settings of a table that needs the migration.
 func ParseSettings(stored []codecs.Setting, l *codecs.Lifecycle) (*Settings, error) {
+	if NeedsMigration(stored) {
+		return nil, ErrNotMigrated
+	}
 	s := &Settings{
 		Lifecycle: l, OrderBy: Order(ValueOf(stored, "order-by")), Mapping: ValueOf(stored, "mapping"),
 		EventsFormat: ValueOf(stored, "events-format"), EventsTopic: ValueOf(stored, "events-topic"), KeyPartitioner: ValueOf(stored, "key-partitioner"),
-	}
-	if version, known := RulesOf(stored); known {
-		s.Rules = version
 	}
 	durations := map[string]*time.Duration{
 		"abandon-after":    &s.AbandonAfter,
@@ -45,8 +46,11 @@ func ParseSettings(stored []codecs.Setting, l *codecs.Lifecycle) (*Settings, err
 }
 
 // SettingsOf returns the settings that a checkpoint row has recorded, and the decoder of the input under them.
-// It fails for settings of a newer release.
+// It fails for settings of a newer release, and with [ErrNotMigrated].
 func SettingsOf(recorded *codecs.NumberedSettings) (*Settings, *codecs.Decoder, error) {
+	if NeedsMigration(recorded.Values) {
+		return nil, nil, ErrNotMigrated
+	}
 	d, err := codecs.ParseDefinition(recorded.Profile)
 	if err != nil {
 		return nil, nil, fmt.Errorf("reading settings %d of the table: %w", recorded.Number, err)
@@ -63,7 +67,7 @@ func SettingsOf(recorded *codecs.NumberedSettings) (*Settings, *codecs.Decoder, 
 		}
 	}
 	s.Decoder = d
-	return s, d.Under(s.Version()), nil
+	return s, d, nil
 }
 
 // SettingsLog is the current settings of a partition, with the ones before.
@@ -78,7 +82,7 @@ func (l *SettingsLog) Last() *codecs.NumberedSettings { return &l.Entries[len(l.
 
 // NewSettingsLog returns the log of a partition of which no earlier settings are known.
 func NewSettingsLog(s *Settings, d *codecs.Decoder) SettingsLog {
-	return SettingsLog{s, d.Under(s.Version()), []codecs.NumberedSettings{{Number: 1, Values: s.Values(), Profile: d.Definition()}}}
+	return SettingsLog{s, d, []codecs.NumberedSettings{{Number: 1, Values: s.Values(), Profile: d.Definition()}}}
 }
 
 // Change returns l with further settings, which apply from the given stream time on.
@@ -101,7 +105,7 @@ func (l *SettingsLog) Begin(offset int64) {
 	}
 }
 
-// NumberOf returns the number under which a log last had the settings s in any semantics version, or 0.
+// NumberOf returns the number under which a log last had the settings s, or 0.
 func NumberOf(entries []codecs.NumberedSettings, s *Settings) int64 {
 	for _, e := range slices.Backward(entries) {
 		if s.CheckSettings(e.Values) == nil {
@@ -136,7 +140,7 @@ func (s *Settings) Inherit(former *Settings, at StreamTime) StreamTime {
 	if at.EndingsUntil != codecs.None { // endings now affect later events
 		at.EndingsUntil = AddDuration(at.EndingsUntil, max(0, s.Lateness-former.Lateness)+max(0, s.TerminalSkew-former.TerminalSkew))
 	}
-	if former.HasEndings() && (s.TerminalSkew > former.TerminalSkew || s.Lifecycle.Version() != former.Lifecycle.Version()) {
+	if s.TerminalSkew > former.TerminalSkew || s.Lifecycle.Version() != former.Lifecycle.Version() {
 		// Order times grow, and an expired ending may be deleted already.
 		at.Reach = AddDuration(at.Reach, s.TerminalSkew)
 	}
@@ -148,7 +152,7 @@ func (s *Settings) Inherit(former *Settings, at StreamTime) StreamTime {
 func (s *Settings) ReadRow(buffer *codecs.RowBuffer, value []byte) (*codecs.Row, error) {
 	row, err := buffer.Read(s.Lifecycle, value)
 	if err == nil {
-		s.Lifecycle.ResolveUnknown(row, s.Version())
+		s.Lifecycle.ResolveUnknown(row)
 	}
 	return row, err //nolint:wrapcheck // callers name the row
 }

@@ -8,8 +8,7 @@ import (
 	"deliverystat/processors/referencemodel"
 )
 
-// defaultSettings are the defaults of release 0.4.0. The digests of TestLegacySemanticsAreFrozen depend on these
-// values, so they must not follow a change of the defaults.
+// defaultSettings are written out, so that the expected values of the tests do not follow a change of the defaults.
 func defaultSettings() *counting.Settings {
 	return &counting.Settings{
 		Lifecycle:       codecs.BuiltinLifecycle(),
@@ -19,7 +18,6 @@ func defaultSettings() *counting.Settings {
 		MaxFuture:       10 * time.Minute,
 		RememberEndings: 720 * time.Hour,
 		KeyPartitioner:  "murmur2",
-		Rules:           codecs.Rules4,
 	}
 }
 
@@ -32,7 +30,6 @@ func shortSettings() *counting.Settings {
 		AbandonAfter: 20 * time.Second,
 		MaxFuture:    time.Hour,
 		Dimensions:   []codecs.Attribute{codecs.Region},
-		Rules:        codecs.Rules4,
 	}
 }
 
@@ -46,7 +43,7 @@ func eternalSettings() *counting.Settings {
 // rememberingSettings evict after 5 seconds, and remember endings for 100.
 func rememberingSettings() *counting.Settings {
 	s := shortSettings()
-	s.Rules, s.RememberEndings, s.AbandonAfter = codecs.Rules4, 100*time.Second, 0
+	s.RememberEndings, s.AbandonAfter = 100*time.Second, 0
 	return s
 }
 
@@ -54,7 +51,7 @@ func rememberingSettings() *counting.Settings {
 func settingsOf(r referencemodel.Rules) *counting.Settings {
 	s := &counting.Settings{
 		Lifecycle: r.Lifecycle, OrderBy: counting.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
-		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions, Rules: r.Version,
+		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions,
 		RememberEndings: r.RememberEndings,
 	}
 	if r.BySequence {
@@ -67,7 +64,7 @@ func settingsOf(r referencemodel.Rules) *counting.Settings {
 func rulesOf(s *counting.Settings) referencemodel.Rules {
 	return referencemodel.Rules{
 		Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence, Lateness: s.Lateness,
-		AbandonAfter: s.AbandonAfter, MaxFuture: s.MaxFuture, TerminalSkew: s.TerminalSkew, Dimensions: s.Dimensions, Version: s.Rules,
+		AbandonAfter: s.AbandonAfter, MaxFuture: s.MaxFuture, TerminalSkew: s.TerminalSkew, Dimensions: s.Dimensions,
 		RememberEndings: s.RememberEndings,
 	}
 }

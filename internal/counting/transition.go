@@ -74,27 +74,19 @@ func (b *MergeBuffer) empty(n int) *codecs.Row {
 // LateVerdict returns the verdict on an event that may belong to an evicted delivery of which nothing is
 // remembered, and false for any other.
 func (s *Settings) LateVerdict(row *codecs.Row, e *codecs.Event, at StreamTime) (_ Verdict, late bool) {
-	watermark, why := int64(codecs.None), "deliveries may have been evicted"
-	switch {
-	case row == nil:
-		watermark = s.Reach(at)
-	case !s.HasEndings(): // that of its first event, so later evictions of other deliveries reject none of its events
-		watermark = row.Horizon
-	}
-	if watermark == codecs.None || s.OrderTime(e.OccurredAt, e.Status) > watermark {
+	if row != nil {
 		return Verdict{}, false
 	}
-	if s.HasEndings() {
-		why = "the endings of deliveries are not remembered"
+	reach, orderTime := s.Reach(at), s.OrderTime(e.OccurredAt, e.Status)
+	if reach == codecs.None || orderTime > reach {
+		return Verdict{}, false
 	}
-	return Verdict{Late, codecs.TooLate, fmt.Sprintf("the order time %s is not after %s, up to which %s",
-		FormatTime(s.OrderTime(e.OccurredAt, e.Status)), FormatTime(watermark), why)}, true
+	return Verdict{Late, codecs.TooLate, fmt.Sprintf("the order time %s is not after %s, up to which the endings of deliveries are not remembered",
+		FormatTime(orderTime), FormatTime(reach))}, true
 }
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
-// may have asked for that, with the accept-late header. A row that Merge creates gets the
-// partition's eviction watermark like any other row, so other late events of the same delivery are
-// still rejected.
+// may have asked for that, with the accept-late header.
 func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
 	if s.DependsOnRow(e) {
 		e = new(*e)
@@ -113,11 +105,8 @@ func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
 // the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete]. The caller adds [NamedAfter].
 func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
-	switch {
-	case order == Duplicate && (Legacy(s.Rules) || !duplicateMayAdd(e)):
+	if order == Duplicate && !duplicateMayAdd(e) {
 		return Transition{Duplicate, row}
-	case Legacy(s.Rules):
-		return s.legacyMerge(row, e, order, at, buffer)
 	}
 	var merged *codecs.Row
 	simple := e.ReportedAt == 0 && !isKept(e.Correction)
@@ -145,7 +134,7 @@ func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at 
 }
 
 // duplicateMayAdd reports whether e can change a row although it equals the latest event. The hash covers neither its
-// report nor whether it is unmarked, and release 0.4.0 may have merged the same delete as an ordinary event.
+// report nor whether it is unmarked, and a stored row may have the same delete as an ordinary event.
 func duplicateMayAdd(e *codecs.Event) bool {
 	return isDelete(e.Correction) || e.ReportedAt != 0 || e.Unmarked
 }

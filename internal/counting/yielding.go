@@ -115,7 +115,7 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 }
 
 // confirmEstimates turns an estimated closing into a real event if a real event has the same time and status. Such an
-// estimate yields for good, and release 0.6.0 would take the real event for the estimate after a rollback.
+// estimate yields for good, so the row need not keep it.
 //
 // Example: reconcile estimates DELIVERED at 10:00, and the source sends DELIVERED at 10:00. In either order of
 // arrival, the row shows no correction.

@@ -13,7 +13,7 @@ import (
 )
 
 func TestWhatReconcileStatesAboutALiveDelivery(t *testing.T) {
-	s := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Rules: codecs.Rules4, Lateness: time.Hour, RememberEndings: time.Hour}
+	s := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour, RememberEndings: time.Hour}
 	at := func(second float64) time.Time { return time.Unix(0, sec(second)).UTC() }
 	marked := func(name string, second float64, mark *codecs.Correction) *codecs.Event {
 		e := &codecs.Event{DeliveryID: "a", Status: status(name), OccurredAt: sec(second), Correction: mark}

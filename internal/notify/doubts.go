@@ -204,7 +204,7 @@ func (c *condition) isHeldBy(doubt *warnings.Doubt, d *codecs.Delivery, agreedAt
 	}
 }
 
-// wasDoubtedFor reports whether c may have been raised in a doubt of this type. Release 0.6.0 has not stored the types.
+// wasDoubtedFor reports whether c may have been raised in a doubt of this type. A stored condition may lack the types.
 func (c *condition) wasDoubtedFor(doubtType string) bool {
 	return len(c.DoubtTypes) == 0 || slices.Contains(c.DoubtTypes, doubtType)
 }

@@ -34,7 +34,7 @@ func Delivery(s *counting.Settings, checkpoint *codecs.Progress, stored Stored) 
 func Known(s *counting.Settings, checkpoint *codecs.Progress, id string, row *codecs.Row) (bool, error) {
 	// The ending of a simple row has the row's latest event, so it need not be built to see that it is within the reach.
 	simple := row != nil && row.History == "" && row.Corrections == ""
-	leavesEnding := simple && s.HasEndings() && s.Lifecycle.Terminal(row.Winner.Status)
+	leavesEnding := simple && s.Lifecycle.Terminal(row.Winner.Status)
 	if leavesEnding && row.Winner.OccurredAt > checkpoint.Endings.Reach {
 		return true, nil
 	}

@@ -67,7 +67,7 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 
 func TestAValueThatCannotBeDecodedNamesItsDelivery(t *testing.T) {
 	t.Parallel()
-	s, checkpoint := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Rules: codecs.Rules4}, &codecs.Progress{}
+	s, checkpoint := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle()}, &codecs.Progress{}
 
 	_, _, err := table.Delivery(s, checkpoint, table.Stored{ID: "a", Row: []byte{0xff}})
 	require.ErrorContains(t, err, `reading the row of "a"`)

@@ -31,8 +31,7 @@ type EndingsReader struct {
 	generation, epochs int64 // of the marker before next
 }
 
-// NewEndingsReader returns a reader at the start of a partition. It sends no request until there are endings to
-// read, so a table of an older semantics version needs neither the topic nor its ACL.
+// NewEndingsReader returns a reader at the start of a partition.
 func NewEndingsReader(client sarama.Client, topic string, partition int32) *EndingsReader {
 	// The checkpoint row can become visible before the endings of its transaction do.
 	return &EndingsReader{log: kafka.Log{Client: client, Topic: topic, Partition: partition, AwaitOpen: true}}

@@ -19,8 +19,8 @@ type Phases []Phase
 // PhasesOf returns the phases that a checkpoint row has recorded, at least one. settingsOf decodes the
 // settings of a phase; current is true for the last phase.
 //
-// Older releases have recorded no profile. An earlier phase without a profile is omitted. The checkpoint row of such a
-// release has one phase from offset 0, for which settingsOf gets only the values.
+// An earlier phase is omitted if it has no profile, or if it is from before the migration of the table. A checkpoint row
+// without numbered settings has one phase from offset 0, for which settingsOf gets only the values.
 func PhasesOf(
 	checkpoint *codecs.Progress, settingsOf func(recorded *codecs.NumberedSettings, current bool) (*counting.Settings, *codecs.Decoder, error),
 ) (Phases, error) {
@@ -34,7 +34,7 @@ func PhasesOf(
 	var phases Phases
 	for i := range entries {
 		recorded, current := &entries[i], i == len(entries)-1
-		if recorded.Profile == nil && !current {
+		if !current && (recorded.Profile == nil || counting.NeedsMigration(recorded.Values)) {
 			continue
 		}
 		settings, decoder, err := settingsOf(recorded, current)

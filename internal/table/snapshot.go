@@ -93,7 +93,7 @@ func (s *Snapshot) Load(ctx context.Context, log *kafka.Log) error {
 // positionField is the number of Progress.position in deliverystat.proto. The version and the topic ID have lower ones.
 const positionField = 4
 
-// upToPosition cuts a checkpoint row after its position. All releases write the fields in the order of their numbers.
+// upToPosition cuts a checkpoint row after its position. Stored rows have the fields in the order of their numbers.
 func upToPosition(row []byte) []byte {
 	for end := 0; ; {
 		field, _, size := protowire.ConsumeField(row[end:])
@@ -143,8 +143,8 @@ func (s *Snapshot) Reached() bool {
 // Missed reports whether the log has no checkpoint row with the target position.
 func (s *Snapshot) Missed() bool { return s.beyond && !s.Reached() }
 
-// InputRecreated reports whether rows may stem from a former topic of the input's name. Older releases
-// do not record that, but their log shows it until it is compacted.
+// InputRecreated reports whether rows may stem from a former topic of the input's name. A stored checkpoint
+// row may lack that entry, but the log shows it until it is compacted.
 func (s *Snapshot) InputRecreated() bool {
 	return s.formerInput || counting.ValueOf(s.Checkpoint.Described, codecs.FormerInput) != ""
 }

@@ -59,12 +59,8 @@ Write on transactional IDs shared-desk/*
 Read on topic x-counts-history
 DescribeConfigs on topic x-counts-history`, names(apiOnly))
 	require.Equal(t, `Write on topic x-counts-history
-DescribeConfigs on topic x-counts-history
-Read on topic x-delivery-endings
-Write on topic x-delivery-endings
-DescribeConfigs on topic x-delivery-endings`, names(works))
-	require.Equal(t, `Read on topic x-delivery-endings
-Read on topic shared-desk
+DescribeConfigs on topic x-counts-history`, names(works))
+	require.Equal(t, `Read on topic shared-desk
 Write on topic shared-desk
 DescribeConfigs on topic shared-desk
 Write on transactional IDs shared-desk/*`, names(access.Optional(access.Deployment{Topics: topics, Corrections: true})))

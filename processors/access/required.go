@@ -64,6 +64,7 @@ func Required(d Deployment) []Permission {
 			l.graph(d.Topics.Normalize(source), source)
 		}
 		l.graph(d.Topics.LatestDelivery(), "")
+		l.topic(d.Topics.Endings, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
 		l.graph(d.Topics.CountPerStatus(), "")
 	}
 	if d.API {
@@ -81,7 +82,7 @@ func Required(d Deployment) []Permission {
 	}
 	if d.Corrections {
 		l.topic(d.Topics.Events, sarama.AclOperationRead, sarama.AclOperationWrite)
-		for _, read := range []string{d.Topics.DeliveryTable, d.Topics.CountsTable, d.Topics.DeadLetters} {
+		for _, read := range []string{d.Topics.DeliveryTable, d.Topics.Endings, d.Topics.CountsTable, d.Topics.DeadLetters} {
 			l.topic(read, sarama.AclOperationRead)
 		}
 		for _, source := range d.Sources {
@@ -92,22 +93,17 @@ func Required(d Deployment) []Permission {
 	return l.permissions
 }
 
-// Optional returns the permissions of optional features. A deployment that was installed before a
-// feature existed keeps running without them.
+// Optional returns the permissions of optional features. A deployment runs without them.
 func Optional(d Deployment) []Permission {
 	l := &list{}
 	if d.Processors {
 		l.topic(d.Topics.History, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
-		l.topic(d.Topics.Endings, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
 	}
 	if d.Processors && d.Notify {
 		l.topic(d.Topics.Notifications, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
 		l.topic(d.Topics.OpenNotifications, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
 		l.add(Resource{sarama.AclResourceTransactionalID, d.Topics.Notifications + "/"}, sarama.AclOperationWrite)
 		l.topic(d.Topics.Desk, sarama.AclOperationRead) // it has the thresholds
-	}
-	if d.Corrections { // only a table of semantics version 4 has endings
-		l.topic(d.Topics.Endings, sarama.AclOperationRead)
 	}
 	if d.API || d.Corrections { // reconcile --record stores its verdict there
 		l.topic(d.Topics.Desk, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)

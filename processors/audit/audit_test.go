@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/counting/countingtest"
 	"deliverystat/processors/audit"
 )
 
@@ -206,9 +207,8 @@ func TestSettingsAreReadBackAsTheyWereWritten(t *testing.T) {
 
 	require.NoError(t, err)
 	require.Equal(t, s.Values(), got.Values())
-	former, err := profiles.ParseSettings(s.Under(codecs.Rules1).Values())
-	require.NoError(t, err)
-	require.Equal(t, codecs.Rules1, former.Rules)
+	_, err = profiles.ParseSettings(countingtest.FormerValues(s.Values(), 1))
+	require.ErrorIs(t, err, counting.ErrNotMigrated)
 
 	other := s.Values()
 	for i := range other {
@@ -222,8 +222,7 @@ func TestSettingsAreReadBackAsTheyWereWritten(t *testing.T) {
 	require.ErrorContains(t, err, "reading setting max-future of the table")
 }
 
-// The input is read by the profile that the table was written with, in whatever place that
-// is, and in the semantics version of the table.
+// The input is read by the profile that the table was written with, in whatever place that is.
 func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 	var profiles audit.Profiles
 	for _, name := range codecs.BuiltinProfiles() {
@@ -233,21 +232,18 @@ func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 	for _, p := range profiles {
 		want, err := p.NewDecoder(codecs.FormatCloudEvents)
 		require.NoError(t, err)
-		for _, version := range []codecs.Rules{codecs.Rules1, codecs.Rules2} {
-			s := settings()
-			s.Lifecycle = p.Lifecycle()
-			s.SetDecoder(want)
-			s, err := profiles.ParseSettings(s.Under(version).Values())
-			require.NoError(t, err)
-			got, err := profiles.NewDecoder(s)
-			require.NoError(t, err)
-			require.Equal(t, want.Under(version).Mapping(), got.Mapping(), p.Name())
-			require.Equal(t, version, got.Rules())
-			require.Equal(t, codecs.FormatCloudEvents, got.Format())
-			if s.Mapping != "" {
-				_, err = profiles[:1].NewDecoder(s)
-				require.ErrorIs(t, err, audit.ErrProfile)
-			}
+		s := settings()
+		s.Lifecycle = p.Lifecycle()
+		s.SetDecoder(want)
+		s, err = profiles.ParseSettings(s.Values())
+		require.NoError(t, err)
+		got, err := profiles.NewDecoder(s)
+		require.NoError(t, err)
+		require.Equal(t, want.Mapping(), got.Mapping(), p.Name())
+		require.Equal(t, codecs.FormatCloudEvents, got.Format())
+		if s.Mapping != "" {
+			_, err = profiles[:1].NewDecoder(s)
+			require.ErrorIs(t, err, audit.ErrProfile)
 		}
 	}
 }

@@ -67,7 +67,7 @@ type Difference struct {
 
 // Compare returns the differences between got and the recount want, ordered by scope and
 // status. The time buckets of closed deliveries are compared only if both have them for the same
-// number of partitions: releases before 0.3.0 write none.
+// number of partitions: a stored tally may have none.
 func Compare(got, want Counts) []Difference {
 	var differences []Difference
 	buckets := maps.Equal(got[closings.Marker], want[closings.Marker])

@@ -111,7 +111,7 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput
 		x.NotCompared = fmt.Sprintf("retention deleted offsets 0 to %d of the input: their effect on this delivery and on stream time is unknown, so the row may differ", x.Start-1)
 	}
 	// Skimming cannot explain an eviction, so it is not tried for a delivery that has an ending.
-	if x.tableEnding == nil && in.phases.Current().Settings.HasEndings() && len(in.phases.Since(x.Start)) == 1 {
+	if x.tableEnding == nil && len(in.phases.Since(x.Start)) == 1 {
 		skim := &skimmer{x: x.Explanation, rules: in.phases.Current().Settings}
 		var d codecs.Decoded
 		err := s.replay(ctx, x, in, func(offset int64, r *codecs.Record, misplaced bool) bool {

@@ -81,10 +81,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 		return row != nil && row.Winner.Hash == e.Hash, nil
 	}
 	reach := now.Reach
-	switch {
-	case !s.HasEndings() && row != nil:
-		reach = row.Horizon
-	case s.HasEndings() && !inInput: // a rebuilt table has not seen what its input had lost
+	if !inInput { // a rebuilt table has not seen what its input had lost
 		reach = max(reach, s.OrderTime(counting.SeenFrom(table.Progress()), e.Status))
 	}
 	x.mu.Lock()
@@ -93,7 +90,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	case !inInput && x.pending[e.Hash]:
 	case s.OrderTime(e.OccurredAt, e.Status) > reach:
 		x.spans.add(withoutEffect, at, e.DeliveryID)
-	case s.HasEndings() && revived(s, row, e, now):
+	case revived(s, row, e, now):
 		x.spans.add(liveAgain, at, e.DeliveryID)
 	default:
 		if !x.complete[home] {
@@ -115,8 +112,12 @@ func (x *effects) addRowless(e *codecs.Event, r rowless) {
 		}
 	}
 	r.key.EventID = strings.Clone(e.EventID) // e shares the memory of its batch
-	s = s.Under(min(s.Rules, codecs.Rules3)) // before an upgrade, abandoned rows were evicted as early as others
-	r.evicted = s.RowState(s.Merge(nil, e, now).Row, now).Forgotten
+	// A table that had no endings has evicted abandoned rows as early as others.
+	early := *s
+	early.RememberEndings = 0
+	row := early.Merge(nil, e, now).Row
+	row.Changed = 0
+	r.evicted = early.RowState(row, now).Forgotten
 	x.rowless[strings.Clone(e.DeliveryID)] = r
 }
 
@@ -146,11 +147,7 @@ func (x *effects) report(r *Report) {
 		}
 	}
 	if x.tooOld > 0 {
-		where := "behind the eviction watermark (the delivery was evicted, or the event was late)"
-		if x.rows.Settings[0].HasEndings() {
-			where = "older than the endings reach"
-		}
-		x.note("not compared: %s %s", plural.Count(x.tooOld, "event"), where)
+		x.note("not compared: %s older than the endings reach", plural.Count(x.tooOld, "event"))
 	}
 	faults, notes := x.spans.lines()
 	r.Faults = slices.Sorted(slices.Values(append(faults, x.faults...)))

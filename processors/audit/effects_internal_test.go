@@ -2,6 +2,7 @@ package audit
 
 import (
 	"fmt"
+	"hash/maphash"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -22,7 +23,8 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 	base := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano()
 	for seed := range testtier.Seeds(t, 300) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		s := counting.DefaultSettings().Under(codecs.Rules3)
+		s := counting.DefaultSettings()
+		s.RememberEndings = time.Duration(seed%5) * 10 * time.Second
 		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
 		s.Dimensions = []codecs.Attribute{codecs.Region}
 		if seed%2 == 0 {
@@ -53,9 +55,18 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 		}
 		now := replay.StreamTime()
 		table.snapshot.Checkpoint = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
+		table.snapshot.Checkpoint.Endings = codecs.Endings{Generation: 1, Reach: s.Reach(now), Until: now.EndingsUntil, InputStart: codecs.None}
+		endings := &endingSet{seed: maphash.MakeSeed(), stored: map[uint64]storedEnding{}}
+		for _, e := range log {
+			if ending := replay.Ending(e.DeliveryID); ending != nil {
+				value := codecs.AppendEnding(nil, 1, s.NewEndingCodec().Append(nil, ending))
+				endings.stored[maphash.String(endings.seed, e.DeliveryID)] = storedEnding{value: string(value)}
+			}
+		}
 		faults := func(start int, log []codecs.Event) []string {
 			x := &effects{
 				rows:     recounted(t, s, table),
+				endings:  endings,
 				complete: []bool{start == 0}, rowless: map[string]rowless{}, spans: spans{},
 			}
 			for i := range log {
@@ -72,7 +83,11 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 		}
 		for _, start := range []int{0, random.IntN(100)} {
 			require.Empty(t, faults(start, log), "seed %d", seed)
+			// A repeated closing or an earlier sequence would change no count, and an ending does not keep such events.
 			skipped := event(100)
+			skipped.Status, _ = s.Lifecycle.Parse("PICKED_UP")
+			skipped.Sequence = 9
+			skipped.Hash = s.Lifecycle.HashEvent(&skipped)
 			want := fmt.Sprintf("skipped: 1 event of source/0 in offsets 100 to 100 (first: delivery %q) never took effect", skipped.DeliveryID)
 			require.Equal(t, []string{want}, faults(start, append(slices.Clip(log), skipped)), "seed %d", seed)
 		}

@@ -22,7 +22,7 @@ type Ending struct {
 
 // endingOf returns nil unless row, which may be an ending, has a terminal status and is within the reach.
 func endingOf(s *counting.Settings, row *codecs.Row, at counting.StreamTime) *Ending {
-	if row == nil || !s.HasEndings() || !s.Lifecycle.Terminal(row.Winner.Status) || s.GreatestOrderTime(row) <= at.Reach || s.RowState(row, at).Removed {
+	if row == nil || !s.Lifecycle.Terminal(row.Winner.Status) || s.GreatestOrderTime(row) <= at.Reach || s.RowState(row, at).Removed {
 		return nil
 	}
 	return &Ending{row.Winner.Status, s.RowState(row, at).ClosedAt, s.GreatestOrderTime(row) + int64(s.RememberEndings)}

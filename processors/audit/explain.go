@@ -208,7 +208,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 	}
 	is := x.settings.RowState(next, at)
 	name := x.settings.Lifecycle.Name
-	moved := !counting.Legacy(x.settings.Rules) && x.settings.Lifecycle.Terminal(is.Status) &&
+	moved := x.settings.Lifecycle.Terminal(is.Status) &&
 		(is.ClosedAt > was.ClosedAt || is.ClosedAt != was.ClosedAt && is.ClosedAt != next.StatusSince())
 	switch {
 	case is.Removed && was.Removed:
@@ -259,7 +259,7 @@ func (x *Explanation) Ending() *Ending {
 func (x *Explanation) compareWithEnding(row, ending *codecs.Row, checkpoint *codecs.Progress) string {
 	s, at := x.settings, counting.StreamTimeOf(checkpoint)
 	replayed := x.replay.Row(x.ID)
-	if !s.HasEndings() || row != nil && (replayed != nil || !held(s, row, at)) || replayed != nil && !held(s, replayed, at) {
+	if row != nil && (replayed != nil || !held(s, row, at)) || replayed != nil && !held(s, replayed, at) {
 		return x.Compare(row, checkpoint)
 	}
 	describe := func(e *Ending) string {
@@ -309,11 +309,7 @@ func (x *Explanation) differences(got, want codecs.Delivery) string {
 	add("status", name(got.Status), name(want.Status))
 	add("raw status", got.RawStatus, want.RawStatus)
 	add("event time", counting.FormatTime(got.OccurredAt), counting.FormatTime(want.OccurredAt))
-	// In rows of older releases, repeated events moved Since if the delivery had returned to its status.
-	returned := slices.ContainsFunc(want.Timeline, func(t codecs.StatusTimes) bool { return t.Status == want.Status && t.First < want.Since })
-	if !returned || got.Since < want.Since {
-		add("since", counting.FormatTime(got.Since), counting.FormatTime(want.Since))
-	}
+	add("since", counting.FormatTime(got.Since), counting.FormatTime(want.Since))
 	add("closed at", counting.FormatTime(got.ClosedAt), counting.FormatTime(want.ClosedAt))
 	for a := range codecs.NumAttributes {
 		add(a.String(), got.Attributes[a], want.Attributes[a])

@@ -25,7 +25,7 @@ func decoder(t require.TestingT) *codecs.Decoder {
 func settingsOf(r referencemodel.Rules) *counting.Settings {
 	s := &counting.Settings{
 		Lifecycle: r.Lifecycle, OrderBy: counting.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
-		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions, Rules: r.Version,
+		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions,
 		RememberEndings: r.RememberEndings,
 	}
 	if r.BySequence {
@@ -62,7 +62,7 @@ func stateOf(steps []audit.Step) string {
 func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
-		d := decoder(t).Under(rules.Version)
+		d := decoder(t)
 		records := processorstest.Records(50).Draw(t, "records")
 		s := settingsOf(rules)
 		model := referencemodel.New(rules)
@@ -131,7 +131,8 @@ func stepsOf(x *audit.Explanation) [][2]string {
 
 // The words of each decision and of each state change of a row, in one story.
 func TestExplanationsInWords(t *testing.T) {
-	s := counting.DefaultSettings().Under(codecs.Rules3)
+	s := counting.DefaultSettings()
+	s.RememberEndings = 0
 	s.Lateness, s.AbandonAfter, s.MaxFuture = 10*time.Second, 60*time.Second, time.Hour
 	x := audit.NewExplanation(s, decoder(t), "a")
 	offset := int64(0)
@@ -176,7 +177,7 @@ func TestExplanationsInWords(t *testing.T) {
 		{"re-opened", "it is now RETURNING, was DELIVERED"},
 		{"abandoned", "no event since 2026-11-30T12:00:06Z, and the partition's stream time, 2026-11-30T12:01:07Z, is more than abandon-after 1m0s past it"},
 		{"forgotten", "it closed at 2026-11-30T12:01:06Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than allowed-lateness 10s past that; the eviction watermark is 2026-11-30T12:00:06Z"},
-		{"late", "the order time 2026-11-30T12:00:01Z is not after 2026-11-30T12:00:06Z, up to which deliveries may have been evicted"},
+		{"late", "the order time 2026-11-30T12:00:01Z is not after 2026-11-30T12:00:06Z, up to which the endings of deliveries are not remembered"},
 		{"applied", "it is the first event of the delivery; the event is late, but has the accept-late header"},
 		{"abandoned", "no event since 2026-11-30T12:00:01Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than abandon-after 1m0s past it"},
 		{"forgotten", "it closed at 2026-11-30T12:01:01Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than allowed-lateness 10s past that; the eviction watermark is 2026-11-30T12:00:06Z"},
@@ -229,28 +230,20 @@ func TestExplanationsOfEndingsInWords(t *testing.T) {
 	}, stepsOf(x))
 }
 
-// What decides between events of one instant depends on the semantics version of the table.
-func TestExplanationsUseTheSemanticsVersionOfTheTable(t *testing.T) {
-	for version, want := range map[codecs.Rules]string{
-		codecs.Rules1: "2026-11-30T12:00:00Z CREATED orders before 2026-11-30T12:00:00Z ASSIGNED by lifecycle rank; it adds to the row's timeline or attributes",
-		codecs.Rules2: "2026-11-30T12:00:00Z CREATED orders after 2026-11-30T12:00:00Z ASSIGNED by sequence 0, none",
+func TestAnExplanationNamesTheSequenceThatDecidesATie(t *testing.T) {
+	x := audit.NewExplanation(counting.DefaultSettings(), decoder(t), "a")
+	for offset, value := range []string{
+		`{"delivery_id":"a","status":"ASSIGNED","occurred_at":"2026-11-30T12:00:00Z"}`,
+		`{"delivery_id":"a","status":"CREATED","occurred_at":"2026-11-30T12:00:00Z","sequence":0}`,
 	} {
-		s := counting.DefaultSettings().Under(version)
-		x := audit.NewExplanation(s, decoder(t).Under(version), "a")
-		for offset, value := range []string{
-			`{"delivery_id":"a","status":"ASSIGNED","occurred_at":"2026-11-30T12:00:00Z"}`,
-			`{"delivery_id":"a","status":"CREATED","occurred_at":"2026-11-30T12:00:00Z","sequence":0}`,
-		} {
-			x.Record(int64(offset), &codecs.Record{Key: "a", Value: []byte(value), Timestamp: noon.UnixNano()}, false)
-		}
-		require.Equal(t, want, stepsOf(x)[1][1])
+		x.Record(int64(offset), &codecs.Record{Key: "a", Value: []byte(value), Timestamp: noon.UnixNano()}, false)
 	}
+	require.Equal(t, "2026-11-30T12:00:00Z CREATED orders after 2026-11-30T12:00:00Z ASSIGNED by sequence 0, none", stepsOf(x)[1][1])
 }
 
-// An event that ends its delivery too long ago is applied and evicted at once:
-// that does not make it late.
-func TestAnEventThatIsEvictedAtOnceIsNotCalledLate(t *testing.T) {
-	s := counting.DefaultSettings().Under(codecs.Rules3)
+// The row of such an event is held, because it has just changed.
+func TestAClosingFromBeforeTheWindowIsNotCalledLate(t *testing.T) {
+	s := counting.DefaultSettings()
 	x := audit.NewExplanation(s, decoder(t), "a")
 	for offset, e := range []struct {
 		id, status string
@@ -265,7 +258,6 @@ func TestAnEventThatIsEvictedAtOnceIsNotCalledLate(t *testing.T) {
 	require.Equal(t, [][2]string{
 		{"applied", "it is the first event of the delivery"},
 		{"closed", "DELIVERED at 2026-11-29T06:00:00Z closes the delivery"},
-		{"forgotten", "it closed at 2026-11-29T06:00:00Z, and the partition's stream time, 2026-11-30T12:00:00Z, is more than allowed-lateness 24h0m0s past that; the eviction watermark is 2026-11-29T06:00:00Z"},
 	}, stepsOf(x))
 }
 

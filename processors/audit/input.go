@@ -226,7 +226,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 // rewind, for example, later than the log says.
 func replayedCounts(s *counting.Settings, replay *processors.Replay, stored *DeliveryTable, tableCounts Counts) (Counts, error) {
 	counts := countsOf(replay.Tally())
-	if counting.Legacy(s.Rules) || len(Compare(tableCounts, counts)) == 0 {
+	if len(Compare(tableCounts, counts)) == 0 {
 		return counts, nil
 	}
 	at, rows := replay.StreamTime(), map[string][]byte{}

@@ -19,7 +19,7 @@ func (s *Source) findLoss(checkpoint *codecs.Progress, partition int32, recreate
 	switch {
 	case err != nil:
 		return inputLoss{}, err
-	case end < checkpoint.Counted(): // no processor has noticed the truncation yet, or the processor is of an older release
+	case end < checkpoint.Counted(): // no processor has noticed the truncation yet
 		return inputLoss{how: "was truncated to an unknown offset", unrecorded: true}, nil
 	case counting.WasTruncated(checkpoint):
 		return inputLoss{how: "was truncated"}, nil

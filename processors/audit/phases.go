@@ -2,7 +2,6 @@ package audit
 
 import (
 	"cmp"
-	"slices"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
@@ -16,7 +15,7 @@ func (s *Source) phasesOf(checkpoint *codecs.Progress, own *counting.Settings) (
 		return nil, err
 	}
 	return table.PhasesOf(checkpoint, func(recorded *codecs.NumberedSettings, current bool) (*counting.Settings, *codecs.Decoder, error) {
-		if current { // older releases have recorded no profile, so the configured one is needed
+		if current { // the configured profile has the labels and synonyms
 			return own, decoder, nil
 		}
 		return counting.SettingsOf(recorded)
@@ -26,9 +25,8 @@ func (s *Source) phasesOf(checkpoint *codecs.Progress, own *counting.Settings) (
 // unknownBefore returns the offset before which a replay need not agree with the table, and how the records were
 // processed until then. how is "" if the replay is exact.
 func unknownBefore(all table.Phases, checkpoint *codecs.Progress) (offset int64, how string) {
-	first := slices.IndexFunc(all, func(p table.Phase) bool { return p.Settings.HasEndings() })
 	switch from := checkpoint.Endings.From; {
-	case from > 0 && (first < 1 || all[first].From != from):
+	case from > 0:
 		return from, "without the current endings"
 	case all[0].From > 0:
 		return all[0].From, "with settings that the table no longer records"
@@ -49,6 +47,6 @@ func translate(e *codecs.Event, from, to *codecs.Lifecycle) {
 // a row then has one status for it as its latest event, and another in its timeline.
 func resolveAgain(e *codecs.Event, former *codecs.Lifecycle, s *counting.Settings) bool {
 	inTimeline, _ := s.Lifecycle.Parse(former.Name(e.Status))
-	e.Status = s.Lifecycle.Resolve(cmp.Or(e.RawStatus, former.Name(e.Status)), s.Rules)
+	e.Status = s.Lifecycle.Resolve(cmp.Or(e.RawStatus, former.Name(e.Status)))
 	return inTimeline == e.Status || inTimeline == codecs.Unknown
 }

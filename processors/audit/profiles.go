@@ -19,6 +19,9 @@ type Profiles []*codecs.Profile
 // ParseSettings is the reverse of Settings.Values: it returns the settings with which a table
 // was written. Its error is ErrProfile if no profile has the lifecycle of the table.
 func (all Profiles) ParseSettings(stored []codecs.Setting) (*counting.Settings, error) {
+	if counting.NeedsMigration(stored) {
+		return nil, &UnusableError{counting.ErrNotMigrated}
+	}
 	i := slices.IndexFunc(all, func(p *codecs.Profile) bool { return p.Lifecycle().Version() == counting.ValueOf(stored, "lifecycle") })
 	if i < 0 {
 		return nil, ErrProfile
@@ -34,7 +37,7 @@ func (all Profiles) NewDecoder(s *counting.Settings) (*codecs.Decoder, error) {
 		if err != nil {
 			return nil, fmt.Errorf("reading events: %w", err)
 		}
-		return d.Under(s.Rules), nil
+		return d, nil
 	}
 	for _, p := range all {
 		if p.Lifecycle().Version() != s.Lifecycle.Version() {
@@ -44,7 +47,7 @@ func (all Profiles) NewDecoder(s *counting.Settings) (*codecs.Decoder, error) {
 		if err != nil {
 			return nil, fmt.Errorf("reading events: %w", err)
 		}
-		if d = d.Under(s.Rules); d.Mapping() == s.Mapping {
+		if d.Mapping() == s.Mapping {
 			return d, nil
 		}
 	}

@@ -13,7 +13,7 @@ func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bo
 	switch {
 	case row != nil && rowHas(s, row, e):
 		return true
-	case !s.HasEndings(), row == nil && ending == nil:
+	case row == nil && ending == nil:
 		return false
 	case row != nil && row.History == "" && (ending == nil || e.OccurredAt >= row.OpenedAt()):
 		return false
@@ -45,7 +45,7 @@ func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bo
 func plainlyEnded(s *counting.Settings, valid *codecs.Endings, stored []byte, e *codecs.Event) bool {
 	orderedByTime := s.OrderBy != counting.BySequence && e.Correction == nil && e.ReportedAt == 0
 	generation, encoded, err := codecs.ReadEnding(stored)
-	if err != nil || generation != valid.Generation || !orderedByTime || !s.HasEndings() {
+	if err != nil || generation != valid.Generation || !orderedByTime {
 		return false
 	}
 	h := histories.Get().(*codecs.History)

@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"maps"
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -27,8 +29,7 @@ type logged struct {
 	Headers [][2]string
 }
 
-// The tables of each release still give the counts that it served, and so do the events, read
-// in the semantics version of those tables.
+// The tables of each release still give the counts that it served, and so do the events.
 // (TestWhatReleasesHaveStoredOpens, in e2e, opens the same on a real Kafka.)
 func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 	var profiles audit.Profiles
@@ -84,10 +85,20 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 						}
 					}
 				}
+				if filepath.Base(release)+"/"+in.Prefix == "0b679f4/shop-" {
+					// Semantics version 1 counted a status in another spelling as UNKNOWN. The changelog states this change.
+					want := maps.Clone(published.Totals[""])
+					want["UNKNOWN"], want["DELIVERED"], want["CANCELLED"] = audit.Count{Live: 12}, audit.Count{Closed: 13}, audit.Count{Closed: 1}
+					require.Equal(t, want, rows[""])
+					return
+				}
+				require.Empty(t, audit.Compare(rows, published.Totals), "the rows")
+				if counting.NeedsMigration(tableOf(t, logs[i]["latest-delivery-table"][0]).Progress().Settings) {
+					return // its events were counted by other rules
+				}
 				for status, n := range in.Stored.HTTP.Counts.Closed {
 					require.Equal(t, n, closed[status], status)
 				}
-				require.Empty(t, audit.Compare(rows, published.Totals), "the rows")
 				require.Empty(t, audit.Compare(replayed, published.Totals), "the events")
 			})
 		}
@@ -103,11 +114,12 @@ type closedDelivery struct {
 // of the input does. It returns the closed deliveries.
 func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []logged, input [][]logged, rows, replayed audit.Counts) (closed []closedDelivery) {
 	t.Helper()
-	table := audit.NewDeliveryTable(math.MaxInt64)
-	for _, r := range log {
-		require.NoError(t, table.Apply(r.Key, r.Value))
+	table := tableOf(t, log)
+	stored := table.Progress().Settings
+	if counting.NeedsMigration(stored) {
+		stored = migrated(t, profiles, stored)
 	}
-	settings, err := profiles.ParseSettings(table.Progress().Settings)
+	settings, err := profiles.ParseSettings(stored)
 	require.NoError(t, err)
 	counts, err := table.Recount(settings)
 	require.NoError(t, err)
@@ -145,4 +157,38 @@ func read(t *testing.T, path string, into any) {
 	text, err := gzip.NewReader(bytes.NewReader(compressed))
 	require.NoError(t, err)
 	require.NoError(t, json.NewDecoder(text).Decode(into))
+}
+
+// migrated returns the stored settings after their migration by a replica with one of the profiles.
+func migrated(t *testing.T, profiles audit.Profiles, stored []codecs.Setting) []codecs.Setting {
+	t.Helper()
+	for _, p := range profiles {
+		decoder, err := p.NewDecoder(counting.ValueOf(stored, "events-format"))
+		require.NoError(t, err)
+		own := counting.DefaultSettings()
+		own.Lifecycle = p.Lifecycle()
+		own.SetDecoder(decoder)
+		values := own.Values()
+		for i, v := range values {
+			if !slices.Contains([]string{"lifecycle", "mapping", "remember-endings", "rules"}, v.Name) {
+				values[i].Value = counting.ValueOf(stored, v.Name)
+			}
+		}
+		s, err := audit.Profiles{p}.ParseSettings(values)
+		require.NoError(t, err)
+		if s.SetDecoder(decoder); s.CheckMigration(&codecs.Progress{Settings: stored}) == nil {
+			return values
+		}
+	}
+	require.Fail(t, "no profile migrates the table")
+	return nil
+}
+
+func tableOf(t *testing.T, log []logged) *audit.DeliveryTable {
+	t.Helper()
+	table := audit.NewDeliveryTable(math.MaxInt64)
+	for _, r := range log {
+		require.NoError(t, table.Apply(r.Key, r.Value))
+	}
+	return table
 }

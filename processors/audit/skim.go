@@ -14,7 +14,7 @@ import (
 //
 // Other deliveries affect the explained one only through stream time. Three of the earlier records determine its
 // clock and its record times, so those three are replayed. The eviction watermark and the reach stay too low, and
-// [skimmer.exact] says whether that can matter. The settings must have endings, and must not change.
+// [skimmer.exact] says whether that can matter. The settings must not change.
 type skimmer struct {
 	x     *Explanation
 	rules *counting.Settings

@@ -86,7 +86,7 @@ func attemptContext(ctx context.Context, attempt int) context.Context {
 // Recounted are counts that an audit has made from rows or events.
 type Recounted struct {
 	Parts    []Counts             // by partition of the input
-	Settings []*counting.Settings // of each partition; only their semantics versions may differ
+	Settings []*counting.Settings // of each partition
 
 	tables []*DeliveryTable // if rows were counted
 }
@@ -161,8 +161,8 @@ func (s *Source) addPartition(r *Recounted, t *DeliveryTable) error {
 	p := len(r.tables)
 	r.tables = append(r.tables, t)
 	r.Settings = append(r.Settings, settings)
-	if !countsLike(settings, r.Settings[0]) {
-		if t.Progress().SettingsLog != "" && numberOf(t.Progress()) != numberOf(r.tables[0].Progress()) {
+	if settings.Hash() != r.Settings[0].Hash() {
+		if numberOf(t.Progress()) != numberOf(r.tables[0].Progress()) {
 			return errMissed // the settings are changing
 		}
 		return fmt.Errorf("partition %d was written with different settings than partition 0", p)
@@ -196,14 +196,6 @@ func numberOf(checkpoint *codecs.Progress) int64 {
 		return 0
 	}
 	return entries[len(entries)-1].Number
-}
-
-// countsLike reports whether a and b count in the same way. The partitions of a table may
-// differ in their semantics version, and in the mapping, which can depend on that version.
-func countsLike(a, b *counting.Settings) bool {
-	first, second := a.Under(codecs.Rules1), b.Under(codecs.Rules1)
-	first.Mapping, second.Mapping = "", ""
-	return first.Hash() == second.Hash()
 }
 
 // closedSince returns the total with only the deliveries that have closed at or after since, as

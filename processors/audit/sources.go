@@ -163,7 +163,7 @@ func (s *Source) sourceDecoders(settings *counting.Settings) (map[string]*codecs
 		if err != nil {
 			return nil, fmt.Errorf("reading source %s: %w", topic, err)
 		}
-		decoders[topic] = d.AnyKey().Under(settings.SourceRules())
+		decoders[topic] = d.AnyKey()
 	}
 	return decoders, nil
 }

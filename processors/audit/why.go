@@ -22,7 +22,7 @@ func (x *Explanation) why(v counting.Verdict, row, next *codecs.Row, e *codecs.E
 		return "it is stamped too long after the closing to continue that delivery" + note
 	case e.Correction.FromStream() && !hasEvent(next.Timeline, e.Status, e.OccurredAt):
 		return "the delete yields, because the delivery was not live before it, or its row has only moved" + note
-	case e.Correction.Recorded() && !hasEvent(next.Timeline, e.Status, e.OccurredAt) && !counting.Legacy(x.settings.Rules):
+	case e.Correction.Recorded() && !hasEvent(next.Timeline, e.Status, e.OccurredAt):
 		return "the correction yields to a real event, or belongs to an earlier delivery of the ID" + note
 	case e.OccurredAt < next.OpenedAt():
 		return "it belongs to an earlier delivery of the ID" + note
@@ -74,7 +74,7 @@ func (x *Explanation) event(key *codecs.OrderKey) string {
 func (x *Explanation) decisive(a, b *codecs.OrderKey) string {
 	s := x.settings
 	sequences := sequence(a) + ", " + sequence(b)
-	differ := a.Sequence != b.Sequence || s.Rules > codecs.Rules1 && a.Sequenced() != b.Sequenced()
+	differ := a.Sequence != b.Sequence || a.Sequenced() != b.Sequenced()
 	switch {
 	case s.Lifecycle.Final(a.Status) != s.Lifecycle.Final(b.Status):
 		return "final status"
@@ -82,12 +82,10 @@ func (x *Explanation) decisive(a, b *codecs.OrderKey) string {
 		return "sequence " + sequences
 	case s.OrderTime(a.OccurredAt, a.Status) != s.OrderTime(b.OccurredAt, b.Status):
 		return "event time"
-	case s.Rules > codecs.Rules1 && differ:
+	case differ:
 		return "sequence " + sequences
 	case a.Status != b.Status:
 		return "lifecycle rank"
-	case differ:
-		return "sequence " + sequences
 	case a.EventID != b.EventID:
 		return fmt.Sprintf("event ID %q, %q", a.EventID, b.EventID)
 	}
@@ -114,7 +112,7 @@ func (x *Explanation) whyEvicted(st counting.RowState, at counting.StreamTime) s
 	if st.Removed {
 		return fmt.Sprintf("its removal was remembered until %s, and the partition's stream time is %s", counting.FormatTime(st.Due), counting.FormatTime(at.Clock))
 	}
-	if s := x.settings; s.HasEndings() && st.Status == s.Lifecycle.Abandoned() && s.RememberEndings > s.Lateness {
+	if s := x.settings; st.Status == s.Lifecycle.Abandoned() && s.RememberEndings > s.Lateness {
 		return fmt.Sprintf("it was abandoned at %s, and the partition's stream time, %s, is more than remember-endings %s past that",
 			counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Clock), s.RememberEndings)
 	}

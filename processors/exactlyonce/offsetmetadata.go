@@ -14,11 +14,11 @@ type offsetMetadata struct {
 	goal    int64 // see Input.Goal
 }
 
-// Release 0.1.0 knows only the first format, and reads the second as one with an unknown checksum.
+// Both formats are read back from committed offsets.
 const (
 	metadataFormat        = "epoch %s %x"
 	skippedMetadataFormat = "epoch %s 0 %x %d"
-	goalSuffix            = " until " // older releases ignore it
+	goalSuffix            = " until "
 )
 
 func (m offsetMetadata) String() string {

@@ -50,7 +50,6 @@ func Rules() *rapid.Generator[referencemodel.Rules] {
 			Dimensions: rapid.SampledFrom([][]codecs.Attribute{
 				nil, {codecs.Region}, {codecs.Region, codecs.Service},
 			}).Draw(t, "dimensions"),
-			Version:         rapid.SampledFrom([]codecs.Rules{codecs.Rules4, codecs.Rules4, codecs.Rules3, codecs.Rules1}).Draw(t, "version"),
 			RememberEndings: rapid.OneOf(rapid.Just(24*time.Hour), seconds(0, 150)).Draw(t, "remember endings"),
 		}
 	})

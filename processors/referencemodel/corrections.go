@@ -17,13 +17,13 @@ func (r *Rules) removed(events []codecs.Event) bool {
 	unskewed := *r
 	unskewed.TerminalSkew = 0
 	last := slices.MaxFunc(events, func(a, b codecs.Event) int { return unskewed.compareOccurrence(new(keyOf(&a)), new(keyOf(&b))) })
-	return r.hasEndings() && (isRemoval(r.newest(events, every)) || isRemoval(&last) && !last.Correction.FromStream())
+	return isRemoval(r.newest(events, every)) || isRemoval(&last) && !last.Correction.FromStream()
 }
 
 // withoutYielding replays events, and leaves out the guessed closings and the repeats that a real event refutes, and the deletes of
 // deliveries that had ended.
 func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
-	if !r.hasEndings() || !slices.ContainsFunc(all, func(e codecs.Event) bool { return e.Correction != nil }) {
+	if !slices.ContainsFunc(all, func(e codecs.Event) bool { return e.Correction != nil }) {
 		return all
 	}
 	all = slices.SortedFunc(slices.Values(all), func(a, b codecs.Event) int {

@@ -13,16 +13,9 @@ import (
 // firstStatus is the first status that a lifecycle defines. Only UNKNOWN ranks below it.
 const firstStatus codecs.Status = 1
 
-// hasEndings reports whether the semantics version remembers evicted deliveries. The same versions
-// tell the deliveries of a reused ID apart, and close a delivery at the start of its terminal status.
-func (r *Rules) hasEndings() bool { return r.Version >= codecs.Rules4 }
-
 // Starts returns the events that start another delivery after the ID was closed, oldest first. All
 // events must have the same delivery ID.
 func (r *Rules) Starts(events []codecs.Event) []codecs.Event {
-	if !r.hasEndings() {
-		return nil
-	}
 	sorted := r.byOrderTime(events)
 	keys := keysOf(sorted)
 	var starts []codecs.Event
@@ -115,11 +108,9 @@ func (r *Rules) delivery(events []codecs.Event, streamTime int64) codecs.Deliver
 		}
 	}
 	switch end := max(lastEventTime(events), d.StartsAt) + int64(r.AbandonAfter); {
-	case r.Lifecycle.Terminal(newest.Status) && r.hasEndings():
+	case r.Lifecycle.Terminal(newest.Status):
 		d.Since = r.statedClosing(events, newest.Status, d.Since)
 		d.Closed, d.ClosedAt = true, d.Since
-	case r.Lifecycle.Terminal(newest.Status):
-		d.Closed, d.ClosedAt = true, newest.OccurredAt
 	case r.AbandonAfter > 0 && end < streamTime:
 		d.Status = r.Lifecycle.Abandoned()
 		d.Closed, d.ClosedAt, d.Since = true, end, end
@@ -154,20 +145,10 @@ func (r *Rules) since(newest *codecs.Event, events []codecs.Event) int64 {
 
 // uninterruptedFrom returns the time of the earliest event with the status of newest that no competing event follows.
 func (r *Rules) uninterruptedFrom(newest *codecs.Event, events []codecs.Event) int64 {
-	if r.hasEndings() {
-		undone := func(e codecs.Event) bool {
-			return e.Status != newest.Status && e.Correction.Recorded() && r.Lifecycle.Terminal(e.Status)
-		}
-		return r.stayStart(new(keyOf(newest)), keysOf(slices.DeleteFunc(r.byOrderTime(events), undone)))
+	undone := func(e codecs.Event) bool {
+		return e.Status != newest.Status && e.Correction.Recorded() && r.Lifecycle.Terminal(e.Status)
 	}
-	start := newest.OccurredAt
-	for _, e := range events {
-		interrupts := func(other codecs.Event) bool { return other.Status != e.Status && other.OccurredAt > e.OccurredAt }
-		if e.Status == newest.Status && !slices.ContainsFunc(events, interrupts) {
-			start = min(start, e.OccurredAt)
-		}
-	}
-	return start
+	return r.stayStart(new(keyOf(newest)), keysOf(slices.DeleteFunc(r.byOrderTime(events), undone)))
 }
 
 func lastEventTime(events []codecs.Event) int64 {

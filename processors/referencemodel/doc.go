@@ -1,8 +1,8 @@
 // Package referencemodel computes the expected rows and counts that tests compare the processors
 // with.
 //
-// [Unbounded] never evicts, and defines the counts of semantics version 4 as a function of the set of
-// events. [Model] is the reference for one partition in any version, with evictions and late events.
+// [Unbounded] never evicts, and defines the counts as a function of the set of
+// events. [Model] is the reference for one partition, with evictions and late events.
 // Both keep all events and compute every result from scratch, which makes them easy to review. [Fast]
 // gives the counts of Model for long logs, and [History] gives them for every position of a log with
 // several partitions.

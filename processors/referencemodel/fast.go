@@ -32,12 +32,11 @@ type Fast struct {
 // fastRow is the state of one delivery ID.
 type fastRow struct {
 	sortedEvents
-	watermark int64
-	changed   int64         // stream time of the last change
-	wakes     int64         // the check that is scheduled; codecs.None
-	counted   codecs.Status // the status it is counted in
-	closedAt  int64         // as it is counted; codecs.None if live
-	scopes    []string      // the scopes it is counted in; nil: not counted
+	changed  int64         // stream time of the last change
+	wakes    int64         // the check that is scheduled; codecs.None
+	counted  codecs.Status // the status it is counted in
+	closedAt int64         // as it is counted; codecs.None if live
+	scopes   []string      // the scopes it is counted in; nil: not counted
 }
 
 // NewFast returns the model before the first record.
@@ -80,16 +79,16 @@ func (m *Fast) merge(e *codecs.Event, acceptLate bool) Verdict {
 			r, ended = ending, true
 		}
 	}
-	if at := m.Rules.orderTime(e); !acceptLate && (r == nil && at <= m.Reach || r != nil && !m.Rules.hasEndings() && at <= r.watermark) {
+	if at := m.Rules.orderTime(e); !acceptLate && r == nil && at <= m.Reach {
 		return Verdict{DeadLetter, codecs.TooLate}
 	}
 	if r == nil {
-		r = &fastRow{watermark: m.Horizon, wakes: codecs.None}
+		r = &fastRow{wakes: codecs.None}
 	}
 	event := fastEvent{keyOf(e), m.valuesOf(e), checksumsOf(e)}
 	// Only an old event can change a row that is not kept long enough anyway.
 	var before outline
-	old := m.Rules.hasEndings() && r.scopes != nil && e.OccurredAt+int64(m.Rules.Lateness/2) < m.Clock
+	old := r.scopes != nil && e.OccurredAt+int64(m.Rules.Lateness/2) < m.Clock
 	if old {
 		before = r.outline(&m.Rules)
 	}
@@ -141,10 +140,8 @@ func (m *Fast) valuesOf(e *codecs.Event) *dimensionValues {
 // closes returns the time at which r is closed, or math.MaxInt64 if it never is.
 func (m *Fast) closes(r *fastRow) int64 {
 	switch terminal := m.Rules.Lifecycle.Terminal(r.latest().status); {
-	case terminal && m.Rules.hasEndings():
-		return r.since(&m.Rules)
 	case terminal:
-		return r.latest().at
+		return r.since(&m.Rules)
 	case m.Rules.AbandonAfter > 0:
 		return r.lastOfDelivery + int64(m.Rules.AbandonAfter)
 	}
@@ -171,7 +168,7 @@ func (m *Fast) place(id string, r *fastRow) {
 		m.uncount(r)
 		delete(m.rows, id)
 		m.Horizon = max(m.Horizon, r.lastOrderTime(&m.Rules))
-		if m.Rules.hasEndings() && terminal {
+		if terminal {
 			m.endings[id], r.wakes = r, codecs.None
 		}
 		return

@@ -16,7 +16,7 @@ type Model struct {
 
 	Clock       int64 // stream time: the greatest time of a valid event; codecs.None at first
 	Horizon     int64 // eviction watermark: the greatest order time of an evicted event; codecs.None
-	Reach       int64 // order time up to which endings have expired; Horizon if there are no endings
+	Reach       int64 // order time up to which endings have expired
 	FirstRecord int64 // timestamp of the first record; codecs.None
 	LastRecord  int64 // greatest record timestamp; codecs.None
 
@@ -26,7 +26,6 @@ type Model struct {
 
 // retained holds the events of one delivery ID.
 type retained struct {
-	watermark int64          // the eviction watermark when the first event arrived
 	changed   int64          // the stream time at which the row last changed
 	events    []codecs.Event // in order of arrival
 	recalled  bool           // it had an ending, and got a row again
@@ -70,9 +69,6 @@ func (m *Model) read(e Entry) Verdict {
 // late reports whether e may belong to a delivery of which nothing is known any more.
 func (m *Model) late(e *codecs.Event) bool {
 	l := m.deliveries[e.DeliveryID]
-	if l != nil && !m.Rules.hasEndings() {
-		return m.Rules.orderTime(e) <= l.watermark
-	}
 	return l == nil && m.ending(e.DeliveryID) == nil && m.Rules.orderTime(e) <= m.Reach
 }
 
@@ -92,7 +88,7 @@ func (m *Model) merge(e *codecs.Event) Result {
 		ended = l != nil
 	}
 	if l == nil {
-		m.deliveries[id] = &retained{watermark: m.Horizon, changed: m.Clock, events: []codecs.Event{*e}, keptUntil: codecs.None}
+		m.deliveries[id] = &retained{changed: m.Clock, events: []codecs.Event{*e}, keptUntil: codecs.None}
 		delete(m.endings, id)
 		return Applied
 	}
@@ -145,7 +141,7 @@ func (m *Model) evict() {
 		}
 		m.Horizon = max(m.Horizon, m.Rules.lastOrderTime(l.events))
 		delete(m.deliveries, id)
-		if m.Rules.hasEndings() && !abandoned {
+		if !abandoned {
 			m.endings[id] = l
 		}
 	}

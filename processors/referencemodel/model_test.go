@@ -136,7 +136,7 @@ func TestModelBySentence(t *testing.T) {
 		return s
 	}
 	second := func(n int) int64 { return processorstest.Start.Add(time.Duration(n) * time.Second).UnixNano() }
-	rules := referencemodel.Rules{Lifecycle: l, Lateness: 10 * time.Second, AbandonAfter: 60 * time.Second, MaxFuture: time.Minute, Version: codecs.Rules4}
+	rules := referencemodel.Rules{Lifecycle: l, Lateness: 10 * time.Second, AbandonAfter: 60 * time.Second, MaxFuture: time.Minute}
 	event := func(name string, at int) *codecs.Event {
 		return &codecs.Event{DeliveryID: "d", Status: status(name), OccurredAt: second(at)}
 	}
@@ -243,7 +243,7 @@ func TestModelBySentence(t *testing.T) {
 
 // Deriving every row for every record made the chaos suite exceed its timeout.
 func TestModelDerivesOnlyRowsThatMayBeDue(t *testing.T) {
-	m := referencemodel.New(referencemodel.Rules{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour, MaxFuture: time.Hour, Version: codecs.Rules4})
+	m := referencemodel.New(referencemodel.Rules{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour, MaxFuture: time.Hour})
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC).UnixNano()
 	m.Apply(referencemodel.Entry{Timestamp: now - int64(time.Hour)})
 	for i := range 100 {

@@ -10,9 +10,6 @@ import (
 
 // schedule returns the promises and the start of the current delivery, whose events are given.
 func (r *Rules) schedule(events []codecs.Event) (times codecs.ScheduleTimes) {
-	if !r.hasEndings() {
-		return times
-	}
 	// inOrder returns the times that events have stated. They take the place of the event ID and the hash.
 	inOrder := func(of func(*codecs.Event) int64) (all []int64) {
 		stating := slices.DeleteFunc(slices.Clone(events), func(e codecs.Event) bool { return of(&e) == 0 })

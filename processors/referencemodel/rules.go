@@ -16,9 +16,8 @@ type Rules struct {
 	MaxFuture    time.Duration // by how much an event time may exceed the record timestamp
 	TerminalSkew time.Duration // added to the event time of terminal statuses in the order
 	Dimensions   []codecs.Attribute
-	Version      codecs.Rules // the table's semantics version; 0 is codecs.Rules1
 
-	RememberEndings time.Duration // how long an evicted delivery is remembered, from semantics version 4
+	RememberEndings time.Duration // how long an evicted delivery is remembered
 }
 
 // DefaultRules returns the default settings of the service.
@@ -28,7 +27,6 @@ func DefaultRules() Rules {
 		Lateness:     24 * time.Hour,
 		AbandonAfter: 168 * time.Hour,
 		MaxFuture:    10 * time.Minute,
-		Version:      codecs.LatestRules,
 
 		RememberEndings: 720 * time.Hour,
 	}
@@ -68,19 +66,15 @@ func (r *Rules) skewed(at int64, s codecs.Status) int64 {
 // evictAfter returns the stream time after which a closed row is evicted. last is its latest event time
 // or its abandonment, and changed is the stream time of its last change.
 func (r *Rules) evictAfter(last, changed int64, abandoned bool) int64 {
-	keep := r.Lateness
-	if !r.hasEndings() {
-		return last + int64(keep)
-	}
 	if abandoned {
-		return last + int64(max(keep, r.RememberEndings))
+		return last + int64(max(r.Lateness, r.RememberEndings))
 	}
-	return max(last+int64(keep), changed+int64(r.Lateness/2))
+	return max(last+int64(r.Lateness), changed+int64(r.Lateness/2))
 }
 
 // reach returns the order time up to which events of unknown deliveries are late.
 func (r *Rules) reach(previous, watermark, streamTime int64) int64 {
-	if !r.hasEndings() || watermark == codecs.None {
+	if watermark == codecs.None {
 		return watermark
 	}
 	return max(previous, min(watermark, streamTime-int64(r.RememberEndings)))
@@ -105,7 +99,7 @@ func (r *Rules) compareKeys(a, b *key) int {
 // compareOccurrence is compareKeys as if no status were final.
 func (r *Rules) compareOccurrence(a, b *key) int {
 	bySequence := cmp.Compare(a.sequence, b.sequence)
-	if r.Version >= codecs.Rules2 && a.sequenced != b.sequenced {
+	if a.sequenced != b.sequenced {
 		bySequence = -1 // the one without a sequence is older
 		if a.sequenced {
 			bySequence = +1
@@ -114,14 +108,10 @@ func (r *Rules) compareOccurrence(a, b *key) int {
 	byTime := cmp.Compare(r.skewed(a.at, a.status), r.skewed(b.at, b.status))
 	byRank := cmp.Compare(a.status, b.status)
 	rest := cmp.Or(cmp.Compare(a.eventID, b.eventID), cmp.Compare(a.hash, b.hash))
-	switch {
-	case r.BySequence:
+	if r.BySequence {
 		return cmp.Or(bySequence, byTime, byRank, rest)
-	case r.Version >= codecs.Rules2:
-		return cmp.Or(byTime, bySequence, byRank, rest)
-	default:
-		return cmp.Or(byTime, byRank, bySequence, rest)
 	}
+	return cmp.Or(byTime, bySequence, byRank, rest)
 }
 
 var everything = []string{""}

@@ -84,7 +84,7 @@ func (s *sortedEvents) begin(first int32) {
 
 func (s *sortedEvents) pass(r *Rules, i int32) {
 	e := &s.events[i]
-	if s.closing != nil && r.hasEndings() && r.startsDelivery(s.closing.status, s.closing.at, e.status, e.at) {
+	if s.closing != nil && r.startsDelivery(s.closing.status, s.closing.at, e.status, e.at) {
 		first := i
 		for first > 0 && s.orderTime(r, first-1) == s.orderTime(r, i) {
 			first--
@@ -125,7 +125,7 @@ func (s *sortedEvents) include(r *Rules, i int32) {
 	s.lastOfDelivery = max(s.lastOfDelivery, e.at)
 }
 
-// since returns the start of the stay in the latest event's status, as of semantics version 4.
+// since returns the start of the stay in the latest event's status.
 func (s *sortedEvents) since(r *Rules) int64 {
 	return r.stayStart(&s.latest().key, keysOfFast(s.events[s.first:]))
 }

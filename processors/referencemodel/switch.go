@@ -26,9 +26,6 @@ func (m *Model) Switch(rules Rules) {
 	}
 	m.Rules = rules
 	m.evict()
-	if !former.hasEndings() {
-		m.Reach = m.Horizon
-	}
 }
 
 // rename gives events their statuses under r. Copies of newest, which may be nil, are looked up as they were sent.
@@ -41,7 +38,7 @@ func (r *Rules) rename(events []codecs.Event, former *codecs.Lifecycle, newest *
 		e := &events[i]
 		sent := cmp.Or(e.RawStatus, former.Name(e.Status))
 		if e.Status, _ = r.Lifecycle.Parse(former.Name(e.Status)); newest != nil && e.Hash == hash {
-			e.Status = r.Lifecycle.Resolve(sent, r.Version)
+			e.Status = r.Lifecycle.Resolve(sent)
 		}
 		e.RawStatus = sent
 		if _, exact := r.Lifecycle.Parse(sent); sent == r.Lifecycle.Name(e.Status) || !exact && e.Status != codecs.Unknown {

@@ -7,7 +7,7 @@ import (
 )
 
 // Unbounded is the model that never evicts, and so never rejects an event as late. Its results are a
-// function of the set of events and of the stream time of each partition. From semantics version 4, the
+// function of the set of events and of the stream time of each partition. The
 // processors give the same live counts and the same window of closed deliveries, as long as no event is
 // older than their endings reach.
 type Unbounded struct {

@@ -43,7 +43,7 @@ func TestUnboundedByExample(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			rules := referencemodel.DefaultRules()
-			rules.Version, rules.Lifecycle, rules.TerminalSkew = codecs.Rules4, lifecycles[tt.finals], time.Duration(tt.skew)*time.Hour
+			rules.Lifecycle, rules.TerminalSkew = lifecycles[tt.finals], time.Duration(tt.skew)*time.Hour
 			u := referencemodel.NewUnbounded(rules)
 			for text := range strings.FieldsSeq(tt.events) {
 				e := parseEvent(t, rules.Lifecycle, text)
@@ -95,7 +95,7 @@ func TestModelCountsAsIfItNeverEvicted(t *testing.T) {
 	decoder := newDecoder(t)
 	testtier.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
-		rules.Version, rules.RememberEndings = codecs.Rules4, 24*time.Hour
+		rules.RememberEndings = 24 * time.Hour
 		records := processorstest.Records(60).Draw(t, "records")
 		described := processorstest.Describe(records)
 		model, unbounded := referencemodel.New(rules), referencemodel.NewUnbounded(rules)

@@ -15,7 +15,6 @@ func TestClosedFromCountsTheClosingsAtOrAfterATime(t *testing.T) {
 	lifecycle := codecs.BuiltinLifecycle()
 	minute := func(n int) int64 { return time.Date(2026, time.May, 4, 12, n, 0, 0, time.UTC).UnixNano() }
 	m := referencemodel.New(referencemodel.Rules{
-		Version:   codecs.Rules4,
 		Lifecycle: lifecycle, Lateness: time.Hour, MaxFuture: time.Hour, Dimensions: []codecs.Attribute{codecs.Region},
 	})
 	apply := func(id, statusName, region string, at int) {

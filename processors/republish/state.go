@@ -102,7 +102,7 @@ func (n *State) Consume(r *kafka.Record) error {
 		n.accounts.replayed = new(ticket)
 	}
 	// The source is a former input, from which the tables are rebuilt. Its earlier records have the events that this one retracts.
-	if replacement.Is(r.Value) && n.cfg.Decoder.Rules() >= codecs.Rules4 {
+	if replacement.Is(r.Value) {
 		if id := replacement.DeliveryID(r.Value); id != "" {
 			n.running.add(id, r, sourceEvent{index: -1}, func(b []byte) []byte { return append(b, r.Value...) })
 			return nil

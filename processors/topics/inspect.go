@@ -54,7 +54,9 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 		mustMatch := spec.Kind == Table || spec.Partitions != 0 // any number of dead letter partitions is right
 		if want != 0 && spec.Kind != Input && topic.Partitions != want && mustMatch {
 			cause := fmt.Sprintf(", want %d", want)
-			if spec.Partitions == 0 && topic.Partitions < want && spec.Without == "" {
+			if spec.Partitions == 0 && spec.internal { // the endings, whose loss the processors notice
+				cause += ": delete the topic, and create it again"
+			} else if spec.Partitions == 0 && topic.Partitions < want {
 				added := processors.PartitionsError{Input: specs[0].Name, Was: int(topic.Partitions), Is: int(want)}
 				cause = ": " + added.Error()
 			}

@@ -90,7 +90,7 @@ func TestAnExistingEndingsTopicIsChecked(t *testing.T) {
 	findings := topics.Inspect(specs, existing, window)
 
 	require.Len(t, findings, 2)
-	for i, want := range []string{"has 7 partitions, want 8", "has cleanup.policy=compact,delete, want compact"} {
+	for i, want := range []string{"has 7 partitions, want 8: delete the topic, and create it again", "has cleanup.policy=compact,delete, want compact"} {
 		require.Equal(t, "topic delivery-endings "+want, findings[i].Text)
 		require.Equal(t, topics.Broken, findings[i].Weight)
 	}
@@ -177,7 +177,7 @@ func TestReadOnlyLeavesOutWhatIsWrittenOnly(t *testing.T) {
 // A topic that a group reads or writes and that nobody creates would stop an install.
 func TestEachTopicOfTheGroupsIsCreated(t *testing.T) {
 	names := processors.NewTopics("x-", "orders")
-	used := map[string]bool{} // whether it is written
+	used := map[string]bool{names.Endings: true} // whether it is written; goka has no edge for a second table
 	for _, graph := range names.Graphs() {
 		for _, input := range graph.InputStreams() {
 			used[input.Topic()] = used[input.Topic()]

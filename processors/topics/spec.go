@@ -111,11 +111,7 @@ func Specs(names processors.Topics, window Window, replicationFactor int16) []Sp
 	history[timestampType] = "LogAppendTime"
 	return []Spec{
 		{Name: names.Events, Kind: Input, Settings: input},
-		// Before the table: a service that starts meanwhile would begin a table without endings.
-		{
-			Name: names.Endings, Kind: Table, Written: true, Settings: table(), internal: true,
-			Without: "no table can remember the endings of evicted deliveries",
-		},
+		{Name: names.Endings, Kind: Table, Written: true, Settings: table(), internal: true},
 		{Name: names.DeliveryTable, Kind: Table, Written: true, Settings: table()},
 		{Name: names.Tallies, Kind: Stream, Partitions: 1, Written: true, Settings: stream(24 * time.Hour)},
 		{Name: names.CountsTable, Kind: Table, Partitions: 1, Written: true, Settings: table()},

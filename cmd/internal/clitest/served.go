@@ -60,7 +60,7 @@ func (s *Served) Await(t *testing.T, part string) {
 	})
 }
 
-// AsCloser sends a request to a path below /v1/, with the token that ServeVersion allows to close deliveries.
+// AsCloser sends a request to a path below /v1/, with the token that ServeWithCloser allows to close deliveries.
 func (s *Served) AsCloser(t *testing.T, method, path, body string) (int, string) {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), method, "http://"+s.HTTP+"/v1/"+path, strings.NewReader(body))

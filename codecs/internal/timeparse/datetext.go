@@ -40,9 +40,8 @@ func (t *timeText) readDate() bool {
 // readMonthFirst reads "24, 2026" and "24 2026" after the name of a month. The year may
 // come last, as in "Thu Dec 24 10:15:00 2026".
 func (t *timeText) readMonthFirst(name string) bool {
-	if t.month = monthOf(name); t.parser.MoreForms {
-		t.accept('.')
-	}
+	t.month = monthOf(name)
+	t.accept('.')
 	t.skipSpace()
 	day, digits := t.number(2)
 	t.skipOrdinal()
@@ -63,7 +62,7 @@ func (t *timeText) readMonthFirst(name string) bool {
 
 // skipOrdinal skips the suffix of a day such as 22nd.
 func (t *timeText) skipOrdinal() {
-	if t.parser.MoreForms && len(t.rest) > 2 && slices.Contains([]string{"st", "nd", "rd", "th"}, t.rest[:2]) {
+	if len(t.rest) > 2 && slices.Contains([]string{"st", "nd", "rd", "th"}, t.rest[:2]) {
 		t.rest = t.rest[2:]
 	}
 }
@@ -110,25 +109,23 @@ func (t *timeText) readDayFirst(n int) bool {
 	if t.skipOrdinal(); t.rest == "" {
 		return false
 	}
-	separator, more := t.rest[0], t.parser.MoreForms
+	separator := t.rest[0]
 	if !isDateSeparator(separator) {
 		t.day, t.month = n, monthOf(t.name()) // 22DEC2026
-		return more && t.month > 0 && t.readYearLast(true)
+		return t.month > 0 && t.readYearLast(true)
 	}
 	t.rest = t.rest[1:]
-	spaced := more && separator == '.' && t.accept(' ') // 22. 12. 2026, and 22. Dec 2026
+	spaced := separator == '.' && t.accept(' ') // 22. 12. 2026, and 22. Dec 2026
 	if !t.atDigit() {
 		t.day, t.month = n, monthOf(t.name())
-		if t.month == 0 || !t.accept(separator) && !spaced && (!more || !t.accept(',')) {
+		if t.month == 0 || !t.accept(separator) && !spaced && !t.accept(',') {
 			return false
 		}
-		if more {
-			t.skipSpace()
-		}
+		t.skipSpace()
 		return t.readYearLast(true)
 	}
 	other, digits := t.number(2)
-	if digits == 0 || separator == ' ' && !more || !t.accept(separator) || spaced && !t.accept(' ') || !t.readYearLast(false) {
+	if digits == 0 || !t.accept(separator) || spaced && !t.accept(' ') || !t.readYearLast(false) {
 		return false
 	}
 	switch {

@@ -17,11 +17,6 @@ type Parser struct {
 	Order DateOrder      // of dates such as 01/02/2026
 	// UsedZone, if not nil, is set to true when a time is read in Zone.
 	UsedZone *bool
-	// MoreForms also accepts the forms that semantics versions before 4 reject: zone names in any case
-	// or with an abbreviation, dates such as "22 12 2026", "22. 12. 2026", "22DEC2026" and "Dec. 22nd, 2026",
-	// and a time of day before its date.
-	// It also rejects the offsets that no zone has, which those versions accept.
-	MoreForms bool
 	// Day, if not nil, makes a date without a time of day valid. It returns the instant that stands for
 	// the date, which is given as its midnight in UTC.
 	Day func(date time.Time, zone *time.Location) int64
@@ -116,7 +111,7 @@ func parseDotNetDate(s string) (nanos int64, problem string) {
 }
 
 func (t *timeText) read() (problem string) {
-	if t.parser.MoreForms && t.atTimeOfDay() {
+	if t.atTimeOfDay() {
 		return t.readTimeFirst()
 	}
 	switch ok := t.readDate(); {
@@ -325,12 +320,12 @@ func (t *timeText) readWord() bool {
 		end := strings.IndexAny(t.rest+" ", " ])") // as in Etc/GMT+9
 		t.region, t.rest = word+t.rest[:end], t.rest[end:]
 		return true
-	case t.abbreviation != "" || t.region != "" && !t.parser.MoreForms: // Oracle's TZR TZD has both
+	case t.abbreviation != "": // Oracle's TZR TZD has both
 		return false
-	case t.parser.MoreForms && t.region == "" && len(word) > len("CEST") && zoneInAnyCase(word) != nil: // such as JAPAN
+	case t.region == "" && len(word) > len("CEST") && zoneInAnyCase(word) != nil: // such as JAPAN
 		t.region = word
 		return true
-	case t.parser.MoreForms && (strings.EqualFold(word, "UTC") || strings.EqualFold(word, "GMT")):
+	case strings.EqualFold(word, "UTC") || strings.EqualFold(word, "GMT"):
 		word = strings.ToUpper(word)
 	}
 	t.abbreviation = word
@@ -392,7 +387,7 @@ func (t *timeText) unixNano() (nanos int64, problem string) {
 	if !ok {
 		return 0, noSuchTime
 	}
-	if t.parser.MoreForms && !isZoneOffset(t.offset) {
+	if !isZoneOffset(t.offset) {
 		return 0, noSuchOffset
 	}
 	if t.dateOnly {
@@ -415,7 +410,7 @@ func (t *timeText) unix(wall int64) (seconds int64, problem string) {
 	}
 	zone := t.parser.Zone
 	if t.region != "" {
-		if zone = Zone(t.region); zone == nil && t.parser.MoreForms {
+		if zone = Zone(t.region); zone == nil {
 			zone = zoneInAnyCase(t.region)
 		}
 		if zone == nil {

@@ -12,7 +12,7 @@ import (
 
 // zoneinfo is the IANA time zone database, which is in the public domain; `make zones` refreshes it. The
 // host's database is never used, because all replicas must convert a local time identically. It applies
-// to every semantics version, because an outdated rule reads the producers' local times wrongly.
+// to existing tables too, because an outdated rule reads the producers' local times wrongly.
 //
 //go:embed zoneinfo/iana.zip
 var zoneinfo []byte

@@ -9,7 +9,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// ByArrival ignores what a row of semantics version 4 may have or lack, depending on the order of arrival:
+// ByArrival ignores what a row may have or lack, depending on the order of arrival:
 // the time of its last change, and what its history does not keep of an event. Equal times whose sequences
 // contradict the ranks give it a history only if both arrive before a later event.
 func ByArrival() cmp.Options {

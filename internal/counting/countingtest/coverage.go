@@ -19,7 +19,7 @@ type ModelCoverage struct {
 // Admit reports whether e may be the next record of m.
 func (c *ModelCoverage) Admit(m *referencemodel.Model, entry referencemodel.Entry) bool {
 	e := entry.Event
-	if e == nil || m.Rules.Version < codecs.Rules4 {
+	if e == nil {
 		return true
 	}
 	if c.admitted == nil {

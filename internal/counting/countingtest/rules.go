@@ -31,7 +31,6 @@ func AnyRules(t *rapid.T) referencemodel.Rules {
 		require.NoError(t, err)
 		s.Lifecycle = p.Lifecycle()
 	}
-	s.Version = rapid.SampledFrom([]codecs.Rules{codecs.Rules4, codecs.Rules4, codecs.Rules4, codecs.Rules3, codecs.Rules1, codecs.Rules2}).Draw(t, "rules")
 	s.RememberEndings = rapid.OneOf(rapid.Just(time.Hour), AnyDuration(0, 30)).Draw(t, "remember")
 	if rapid.Bool().Draw(t, "abandonNever") {
 		s.AbandonAfter = 0

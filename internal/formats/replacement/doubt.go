@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// DoubtHeader says that a run of reread leaves deliveries in doubt, and has the wall time of that run. Release 0.5.0 ignores it.
+// DoubtHeader says that a run of reread leaves deliveries in doubt, and has the wall time of that run.
 const DoubtHeader = "deliverystat.doubt"
 
 // FormatDoubt returns the value of a [DoubtHeader].

@@ -12,8 +12,7 @@ import (
 // Header holds the [Readings] with which the events of a record were read, and those of its transaction.
 const Header = "deliverystat.reading"
 
-// Recorded names the entry of codecs.Progress.Described with the [Readings] of the partition's processor. Release 0.4.0
-// drops it, so a processor whose checkpoint row has it understands replacements.
+// Recorded names the entry of codecs.Progress.Described with the [Readings] of the partition's processor.
 const Recorded = "reading"
 
 // Readings has the [codecs.Decoder.Reading] of each source by its topic, and that of the input under "".

@@ -15,8 +15,8 @@ import (
 	"deliverystat/internal/counting"
 )
 
-// prefix begins each record. It has the mark of a correction and no status follows, so release 0.4.0 rejects the record
-// under any profile. A [codecs.Decoder] of semantics version 4 knows it too, and ignores the record.
+// prefix begins each record. It has the mark of a correction, so no profile applies to the record.
+// A [codecs.Decoder] knows it too, and ignores the record.
 const prefix = `{"deliverystat_correction":{"kind":"replace"},`
 
 // Is reports whether the value of a record is meant as a replacement, or as a [Repair].

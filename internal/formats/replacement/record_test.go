@@ -35,13 +35,11 @@ func TestNoDecoderTakesAReplacementForAnEvent(t *testing.T) {
 		for _, format := range codecs.Formats() {
 			d, err := profile.NewDecoder(format)
 			require.NoError(t, err)
-			var now, before codecs.Decoded
+			var out codecs.Decoded
 
-			d.Decode(&codecs.Record{Value: []byte(documented)}, &now)
-			d.Under(codecs.Rules3).Decode(&codecs.Record{Value: []byte(documented)}, &before)
+			d.Decode(&codecs.Record{Value: []byte(documented)}, &out)
 
-			require.Equal(t, codecs.IsIgnored, now.Outcome, name)
-			require.Equal(t, codecs.MissingField, before.Reason, name)
+			require.Equal(t, codecs.IsIgnored, out.Outcome, name)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"deliverystat/internal/formats/named"
 )
 
-// repairPrefix begins each repair. Releases up to 0.9.0 read an empty replacement of a delivery that does not exist, so
-// they change nothing and reject nothing. With the true ID, they would derive the row anew, perhaps by other rules.
+// repairPrefix begins each repair. It is a stored format: an empty replacement of a delivery that does not exist,
+// which further members follow.
 const repairPrefix = prefix + `"delivery_id":"deliverystat-attributes","retract":[],"add":[],`
 
 // repairedMember has the true ID.

@@ -35,7 +35,7 @@ func (r *Record) Overflows() bool {
 	switch {
 	case r == nil:
 		return false
-	case r.Contradictions == nil: // releases up to 0.7.0 stored no list
+	case r.Contradictions == nil: // a stored result may have no list
 		return r.Warning != nil && r.LargeShare()
 	}
 	return r.Contradictions.Count > len(r.Contradictions.Hashes)

@@ -76,7 +76,7 @@ func (b *baseline) medianAge(step, minEvents int64) (age int64, found bool) {
 		case h.events < minEvents:
 		case h.newest != 0:
 			ages = append(ages, h.last-h.newest)
-		case h.last == 0 && h.events > 0: // release 0.5.0 has stored only the mean
+		case h.last == 0 && h.events > 0: // the stored hour has only the mean
 			ages = append(ages, h.age/h.events*second)
 		}
 	}

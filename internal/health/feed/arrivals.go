@@ -167,8 +167,7 @@ func Shorten(a *codecs.Activity) {
 	}
 }
 
-// Of returns the arrivals of an activity. Older releases report none, and their events must not look like silence
-// during a rollout.
+// Of returns the arrivals of an activity. A stored report may have none, and its events must not look like silence.
 func Of(a *codecs.Activity) codecs.Arrivals {
 	arrivals := a.Arrivals
 	arrivals.Hour = a.Start

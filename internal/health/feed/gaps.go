@@ -132,8 +132,8 @@ func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
 	}, true
 }
 
-// countsLateEvents reports whether the late events of a pause were counted. Release 0.5.0 did not count late events.
-// If processors of that release have read a backlog during a rollout, the only sign is the high age of the events
+// countsLateEvents reports whether the late events of a pause were counted. A stored hour may lack that count.
+// If a backlog was read in such an hour, the only sign is the high age of the events
 // after the pause. One old event can cause that age too, and then counts as late in an hour before the pause.
 func (b *baseline) countsLateEvents(to int64) bool {
 	resumed := b.hourOf(to)

@@ -6,7 +6,7 @@
 // be repeated. The command reread settles the events of sources with a [codecs.Report] instead.
 // Tickets are consecutive numbers, because offsets do not form ranges. A recent rate
 // would not do, because good events erase it. The books are committed in the checkpoint rows of
-// latest-delivery, since older releases and existing ACLs would not accept new rows or a new topic.
+// latest-delivery, so they need no further topic and no further ACL.
 // Tallies carry their balances.
 //
 // The share of rejected events needs all partitions, which only count-per-status sees. So a [Meter]

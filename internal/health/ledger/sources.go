@@ -73,7 +73,7 @@ func OtherSources(partitions []codecs.PartitionCounts, own []string) (others []s
 		if p.Position <= 0 {
 			continue
 		}
-		// Older releases record neither the sources nor their hash.
+		// A stored tally may have neither the sources nor their hash.
 		readsOnlyInput := p.Sources == "" && p.SourcesHash != 0
 		if readsOnlyInput || p.Sources != "" && !overlap(sourcesOf(p), own) {
 			return sourcesOf(p), true

@@ -145,7 +145,7 @@ func ignoredTopics(topics []codecs.TopicLedger) (found []codecs.Refusal) {
 	return found
 }
 
-// CommonDimensions returns the dimensions by which all partitions count. Older releases name none.
+// CommonDimensions returns the dimensions by which all partitions count. A stored tally may name none.
 func CommonDimensions(partitions []codecs.PartitionCounts) (common []string) {
 	for i := range partitions {
 		if list := partitions[i].Settings.Dimensions; i == 0 && list != "" {

@@ -120,8 +120,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reach:  RowsBefore,
 		Text: "the table has lost its endings (partition ${partitions}), " +
 			"so a delivery that ended or was removed may be counted again: " +
-			"set cleanup.policy of the topic delivery-endings to compact, or, after a rollback to release 0.3.0, " +
-			"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile +
+			"set cleanup.policy of the topic delivery-endings to compact; then run " + reconcile +
 			", then " + acknowledge,
 	},
 	{
@@ -436,7 +435,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Expiry: WithCondition,
 		Reach:  NoRow,
 		Text: "closed counts may include deliveries from before the window, " +
-			"because a partition was last processed by an older release or with different settings: " +
+			"because a partition was last processed with different settings:  " +
 			"finish the rollout; live counts are exact",
 	},
 	{

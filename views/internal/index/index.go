@@ -35,7 +35,7 @@ type partitionIndex struct {
 	mu         sync.RWMutex
 	checkpoint []byte              // the last checkpoint row; nil if there is none
 	at         counting.StreamTime // of checkpoint
-	settings   *counting.Settings  // in the semantics version of checkpoint
+	settings   *counting.Settings
 	rows       *liveRows           // nil before Build
 	newer      map[string]struct{} // the IDs applied during a build; nil at other times
 }
@@ -96,9 +96,8 @@ func (x *Index) Close() {
 }
 
 // Apply applies one batch of a partition atomically. raw is the batch's checkpoint row and checkpoint
-// its decoded form; either may be nil. Before Build, a batch costs almost nothing. It returns false if
-// it has discarded the index of the partition, because its semantics version has changed.
-func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *codecs.Progress) (kept bool) {
+// its decoded form; either may be nil. Before Build, a batch costs almost nothing.
+func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *codecs.Progress) {
 	p := x.partition(partition)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -106,15 +105,10 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		p.checkpoint = raw
 	}
 	if checkpoint != nil {
-		p.at, p.settings = counting.StreamTimeOf(checkpoint), p.settings.At(checkpoint)
+		p.at = counting.StreamTimeOf(checkpoint)
 	}
 	if p.rows == nil {
-		return true
-	}
-	if p.rows.settings != p.settings {
-		p.closeFile()
-		p.rows, p.newer = nil, nil
-		return false
+		return
 	}
 	p.rows.link() // a build may be in progress
 	var buffer codecs.RowBuffer
@@ -135,7 +129,6 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		p.put(change.Key, row)
 	}
 	p.rows.expire(p.at.Clock)
-	return true
 }
 
 // put indexes a row, or removes the delivery if row is nil. It requires p.mu.

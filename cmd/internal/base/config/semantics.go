@@ -125,7 +125,6 @@ func (m *Semantics) Settings(lifecycle *codecs.Lifecycle) *counting.Settings {
 		MaxFuture:    m.MaxFuture,
 		TerminalSkew: m.TerminalSkew,
 		Dimensions:   dimensions,
-		Rules:        codecs.LatestRules,
 
 		RememberEndings: m.RememberEndings,
 	}

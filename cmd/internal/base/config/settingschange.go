@@ -35,10 +35,7 @@ type Change struct {
 // flag --accept-new-meaning.
 func ChangeOf(settings *counting.Settings, rows []*codecs.Progress, accept bool) (*Change, error) {
 	unused := !accept && !slices.ContainsFunc(rows, hasCounted)
-	if unused { // only the flag upgrades the semantics version, because an upgrade prevents a rollback
-		settings = settings.Under(slices.Min(append(KnownVersions(rows), settings.Rules)))
-	}
-	change, err := settings.ChangeOf(rows, accept)
+	change, err := settings.ChangeOf(rows)
 	if change == nil {
 		return nil, err
 	}
@@ -49,19 +46,6 @@ func ChangeOf(settings *counting.Settings, rows []*codecs.Progress, accept bool)
 // its rows.
 func hasCounted(row *codecs.Progress) bool {
 	return row != nil && (row.Clock != codecs.None || row.Horizon != codecs.None || row.Rows > 0)
-}
-
-// KnownVersions returns the semantics versions of the partitions that have a checkpoint row of a known one.
-func KnownVersions(rows []*codecs.Progress) (versions []codecs.Rules) {
-	for _, row := range rows {
-		if row == nil {
-			continue
-		}
-		if version, known := counting.RulesOf(row.Settings); known {
-			versions = append(versions, version)
-		}
-	}
-	return versions
 }
 
 // DescribeChange returns what serve and topics check say about a change of settings: the differences, their
@@ -100,9 +84,7 @@ func DescribeSourceChanges(s *Serve, rows []*codecs.Progress) (lines []string, e
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row *codecs.Progress) bool { return row == nil })
 	for _, topic := range slices.Sorted(maps.Keys(sources)) {
 		if slices.ContainsFunc(rows, func(row *codecs.Progress) bool {
-			version, _ := counting.RulesOf(row.Settings)
-			reading := sources[topic].Under((&counting.Settings{Rules: version}).SourceRules()).Reading()
-			return len(replacement.Readings{topic: reading}.Changed(replacement.RecordedIn(row))) > 0
+			return len(replacement.Readings{topic: sources[topic].Reading()}.Changed(replacement.RecordedIn(row))) > 0
 		}) {
 			lines = append(lines, fmt.Sprintf("the profile of source %s has changed: restart every replica with it, one at a time, and run deliverystat reread", topic))
 		}

@@ -180,7 +180,6 @@ func (s *Serve) SourcesHash() (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
-		d = d.Under(codecs.Rules3) // replicas of two releases agree, although built-in profiles map more in later versions
 		lines = append(lines, strings.Join([]string{source.Topic, d.Format(), d.Mapping(), p.Lifecycle().Version()}, " "))
 	}
 	slices.Sort(lines)

@@ -26,5 +26,5 @@ func totalCounts(ctx context.Context, client sarama.Client, topic string, checkp
 		rows = append(rows, tablestore.Change{Key: key, Value: value})
 	}
 	rows = append(rows, tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendCountsProgress(nil, checkpoint)})
-	return views.NewCountsFold().Apply(rows)
+	return views.NewCountsFold(0).Apply(rows)
 }

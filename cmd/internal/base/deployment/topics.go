@@ -1,6 +1,7 @@
 package deployment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/cmd/internal/base/config"
-	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/topics"
@@ -143,14 +144,15 @@ func (c *Topics) compareSettings(ctx context.Context, r *TopicsReport) error {
 	if err != nil {
 		return err
 	}
-	if _, ok := c.Existing[names.Endings]; !ok {
-		settings = settings.Under(codecs.Rules3)
-	}
 	ctx, cancel := context.WithTimeout(ctx, tableTimeout)
 	defer cancel()
 	rows, err := audit.Progress(ctx, c.Client, names.DeliveryTable, table.Partitions)
 	if err != nil {
 		return err
+	}
+	if old := counting.Unmigrated(rows); len(old) > 0 {
+		r.Change = []string{cmp.Or(settings.CheckMigration(old...), counting.ErrNotMigrated).Error()}
+		return nil
 	}
 	change, err := config.ChangeOf(settings, rows, c.settings.AcceptNewMeaning)
 	if err != nil {

@@ -117,7 +117,7 @@ func appendStays(stays []SingleStay, s *codecs.Summary) []SingleStay {
 	return stays
 }
 
-// lacksStays reports whether a status recurred in a summary without stays, as older releases wrote them.
+// lacksStays reports whether a status recurred in a stored summary that has no stays.
 func lacksStays(s *codecs.Summary) bool {
 	for i := 1; i < len(s.Timeline) && len(s.Stays) == 0; i++ {
 		if s.Timeline[i-1].Last.After(s.Timeline[i].First) {

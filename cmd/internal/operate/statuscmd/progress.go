@@ -11,7 +11,6 @@ import (
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )
 
@@ -91,16 +90,15 @@ func (in *inspection) poll(ctx context.Context, w *watch) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := in.findExcess(ctx, counted, w.backlog.Ranges); err != nil {
+	if err := in.findExcess(counted, w.backlog.Ranges); err != nil {
 		return err
 	}
 	return w.update(counted)
 }
 
 // findExcess corrects the partitions that are counted beyond the end of the input, whose new records would look processed.
-// Either no processor has noticed the loss yet, or an older release has, which records its offset only in the checkpoint row.
-func (in *inspection) findExcess(ctx context.Context, counted []codecs.PartitionCounts, ranges []sourceprogress.Range) error {
-	var rows []*codecs.Progress
+// No processor has noticed that loss yet.
+func (in *inspection) findExcess(counted []codecs.PartitionCounts, ranges []sourceprogress.Range) error {
 	for i := range counted[:min(len(counted), len(ranges))] {
 		c := &counted[i]
 		if c.Position-c.Excess <= ranges[i].End {
@@ -114,16 +112,7 @@ func (in *inspection) findExcess(ctx context.Context, counted []codecs.Partition
 		if c.Position-c.Excess <= end {
 			continue
 		}
-		if rows == nil {
-			rows, err = audit.Progress(ctx, in.cluster.Client, in.topics.DeliveryTable, int32(len(counted)))
-			if err != nil {
-				return err
-			}
-		}
 		c.Excess = c.Position // the partition will be read from the beginning
-		if row := rows[i]; !c.ExcessKnown && row != nil && row.Next <= end {
-			c.Excess -= row.Next
-		}
 	}
 	return nil
 }

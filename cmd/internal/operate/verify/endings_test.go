@@ -10,7 +10,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/records"
 )
@@ -54,24 +53,26 @@ func TestVerifyChecksOldEventsOfASource(t *testing.T) {
 	require.Contains(t, got.Stdout, "\nskipped: 2 events of orders/0 in offsets 4 to 5 (first: delivery \"ended\") never took effect\n")
 }
 
-// Before the upgrade, an event was late, a settlement closed a delivery again, and --accept-late revived one.
-func TestVerifyAndExplainOnAnUpgradedTable(t *testing.T) {
+// Before the migration, an event was late, a settlement closed a delivery again, and --accept-late revived one.
+func TestVerifyAndExplainOnAMigratedTable(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := clitest.ServeVersion(t, codecs.Rules3, 1)
+	s := clitest.ServeFor(t, "1", clitest.NoEndings)
 	clitest.Send(t, s.Address, clitest.OldEvent("settled", "DELIVERED", 6*clitest.Day), clitest.OldEvent("revived", "DELIVERED", 5*clitest.Day), clitest.Event("today", "CREATED", time.Hour),
 		clitest.Event("late", "CREATED", 6*clitest.Day), clitest.Event("settled", "DELIVERED", time.Hour))
 	s.AwaitTally(t, clitest.Tally{Live: 1, Delivered: 1})
 	require.Zero(t, s.Stop().Code)
-	s = clitest.ServeAt(t, s.Address, "1", "--accept-new-meaning")
+	clitest.Unmigrate(t, s.Address, 3)
+	s = clitest.ServeAt(t, s.Address, "1")
 	clitest.Send(t, s.Address, clitest.Event("after", "CREATED", time.Minute))
 	s.AwaitTally(t, clitest.Tally{Live: 2, Delivered: 1})
 
-	require.NotContains(t, s.RequireVerified(t), "partly compared", "the replay changes its semantics version at offset 5")
-	for _, id := range []string{"settled", "late"} {
+	require.Contains(t, s.RequireVerified(t), "partly compared", "the first five records were counted by other rules")
+	const otherRules = "offsets before 5 were processed without the current endings, so their results may differ"
+	for id, want := range map[string]string{"settled": otherRules, "late": otherRules, "today": "the table agrees", "after": "the table agrees"} {
 		got := clitest.Invoke(t, "explain", s.Broker, id)
 		require.Zero(t, got.Code, got.Stdout)
-		require.Contains(t, got.Stdout, "the table agrees")
+		require.Contains(t, got.Stdout, want)
 	}
 
 	created := clitest.Event("revived", "CREATED", 6*clitest.Day)

@@ -168,7 +168,7 @@ func Conclude(w io.Writer, r *audit.Report, losses []string, whyEmpty string) (f
 		fmt.Fprintln(&b, finding)
 	}
 	if slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return strings.HasSuffix(f.Where, "against its events") }) {
-		fmt.Fprintln(&b, "an older release may have counted these events differently: deliverystat reread --dry-run lists the deliveries, and deliverystat reread repairs them")
+		fmt.Fprintln(&b, "these events may have been counted by earlier rules: deliverystat reread --dry-run lists the deliveries, and deliverystat reread repairs them")
 	}
 	switch {
 	case len(r.Findings) > 0:

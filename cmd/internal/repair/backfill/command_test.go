@@ -10,7 +10,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
 
@@ -42,7 +41,7 @@ func TestImportIntoANewDeployment(t *testing.T) {
 
 func TestImportIntoATableWithoutEndingsAccountsForLateAndAbandonedRows(t *testing.T) {
 	testtier.Slow(t)
-	s := clitest.ServeAt(t, clitest.TableOfVersion(t, codecs.Rules3, 1), "1")
+	s := clitest.ServeFor(t, "1", clitest.NoEndings)
 	clitest.Send(t, s.Address, clitest.OldEvent("ended", "DELIVERED", 2*clitest.Day), clitest.Event("now", "CREATED", time.Minute))
 	file := clitest.ExportHeader + clitest.ExportRow("ended", "PICKED_UP", 3*clitest.Day) + clitest.ExportRow("open", "ASSIGNED", 5*clitest.Day) + clitest.ExportRow("ancient", "ASSIGNED", 10*clitest.Day) +
 		clitest.ExportRow("fresh", "CREATED", time.Hour)

@@ -35,9 +35,7 @@ type delivery struct {
 	ending      *codecs.Row // likewise
 	mayBeLate   int64       // the order time up to which an event can be late by the end of the import
 	hasNewer    bool        // the file has a newer event than the table
-	retained    bool        // certainly in the table until the import ends
 	newestFirst bool
-	evicted     bool // as soon as all its events are applied
 }
 
 // newPlan takes ownership of the rows of file.
@@ -50,10 +48,9 @@ func newPlan(s *counting.Settings, file *corrections.File) *plan {
 		if c := strings.Compare(a.ID(), b.ID()); c != 0 {
 			return c
 		}
-		if !counting.Legacy(s.Rules) { // the rows may be of several deliveries, which Compare does not order
-			if c := cmp.Compare(s.OrderTime(a.OccurredAt, a.Status), s.OrderTime(b.OccurredAt, b.Status)); c != 0 {
-				return c
-			}
+		// The rows may be of several deliveries, which Compare does not order.
+		if c := cmp.Compare(s.OrderTime(a.OccurredAt, a.Status), s.OrderTime(b.OccurredAt, b.Status)); c != 0 {
+			return c
 		}
 		keyA, keyB := keyOf(&a), keyOf(&b)
 		return cmp.Or(s.Compare(&keyA, &keyB), cmp.Compare(a.Line, b.Line))
@@ -109,6 +106,13 @@ func (p *plan) visit(id string, _ int32, row *codecs.Row) {
 	}
 }
 
+// visitEnding implements corrections.Visitor for endings.
+func (p *plan) visitEnding(id string, _ int32, ending *codecs.Row) {
+	if i, found := p.texts.Find(id, ending); found {
+		p.deliveries[i].ending = keep(ending)
+	}
+}
+
 // inTable reports whether a delivery of the file has a row or an ending.
 func (p *plan) inTable(i int32) bool {
 	return p.deliveries[i].known != nil || p.deliveries[i].ending != nil
@@ -140,70 +144,50 @@ func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string)
 		at := times[partitionOf(d.rows[0].ID())]
 		after := at
 		after.Clock, after.LastRecord = eventTime, max(at.LastRecord, now.UnixNano())
-		if p.settings.HasEndings() {
-			p.decideWithEndings(d, at, after, acceptLate, now)
-		} else if row := p.fold(d, at, acceptLate); row != nil {
-			p.arrange(d, row, after, now)
-		}
+		p.decideOn(d, at, after, acceptLate, now)
 	}
 	p.deliveries = slices.DeleteFunc(p.deliveries, func(d delivery) bool { return len(d.rows) == 0 })
-	// An eviction raises the watermark, behind which a repeated import would find its remaining events.
 	slices.SortStableFunc(p.deliveries, func(a, b delivery) int {
-		if a.evicted != b.evicted {
-			if a.evicted {
-				return 1
-			}
-			return -1
-		}
 		return cmp.Compare(a.rows[len(a.rows)-1].OccurredAt, b.rows[len(b.rows)-1].OccurredAt)
 	})
 }
 
-// fold drops the late and duplicate rows of d. It returns the table row after applying the rest, or nil if
-// none remain.
-func (p *plan) fold(d *delivery, at counting.StreamTime, acceptLate bool) *codecs.Row {
+// decideOn drops the late and duplicate rows of d, and chooses the order of the others. No event can revive a delivery
+// whose last event is within the reach, so all rows of a delivery are published, or none. at and after are the
+// stream times before and after the import.
+func (p *plan) decideOn(d *delivery, at, after counting.StreamTime, acceptLate bool, now time.Time) {
 	s, r := p.settings, &p.report
-	row, kept := d.known, d.rows[:0]
-	if row != nil && s.RowState(row, at).Forgotten {
-		row = nil
+	if d.known != nil && !s.Lifecycle.Terminal(d.known.Winner.Status) && s.RowState(d.known, at).Forgotten {
+		d.known = nil // abandoned, which leaves no ending
 	}
+	known, last := s.Recall(d.known, d.ending), d.rows[len(d.rows)-1]
+	row, continues := known, false
 	for _, each := range d.rows {
 		e := each.Event()
 		e.Hash = s.Lifecycle.HashEvent(&e)
-		if !acceptLate && s.Apply(row, &e, at).Result == counting.Late {
-			r.late = append(r.late, each)
-			continue
-		}
-		if len(kept) > 0 && isSameRow(kept[len(kept)-1], each) {
-			r.Redundant++
-			continue
-		}
-		r.noteStatus(&each)
 		t := s.Merge(row, &e, at)
-		row, kept, d.hasNewer = t.Row, append(kept, each), d.hasNewer || t.Result == counting.Applied
+		continues = continues || row != nil && s.Lifecycle.Terminal(row.Winner.Status) && t.Row.Winner.Status != row.Winner.Status
+		row, d.hasNewer = t.Row, d.hasNewer || t.Result == counting.Applied
 	}
-	if d.rows = kept; len(kept) == 0 {
-		return nil
+	if !acceptLate && s.Apply(known, new(last.Event()), at).Result == counting.Late {
+		if s.Lifecycle.Terminal(row.Winner.Status) {
+			r.BeyondReach += len(d.rows)
+		} else {
+			r.late = append(r.late, d.rows...)
+		}
+		d.rows = nil
+		return
 	}
-	return row
-}
-
-// arrange chooses the order of a delivery's events. row and at are those after the import.
-func (p *plan) arrange(d *delivery, row *codecs.Row, at counting.StreamTime, now time.Time) {
-	s, r := p.settings, &p.report
-	st := s.RowState(row, at)
-	old := func(each corrections.Row) bool { return p.abandonedBy(&each, at) }
-	if d.evicted = st.Forgotten; d.evicted {
-		last := d.rows[len(d.rows)-1]
-		needed := append(slices.DeleteFunc(d.rows[:len(d.rows)-1], old), last)
-		r.Redundant += len(d.rows) - len(needed)
-		d.rows = needed
+	n := len(d.rows)
+	d.rows = slices.CompactFunc(d.rows, isSameRow)
+	r.Redundant += n - len(d.rows)
+	for i := range d.rows {
+		r.noteStatus(&d.rows[i])
 	}
-	// Newest first avoids that, but if the delivery were evicted meanwhile, its older events would revive it.
-	later := counting.StreamTime{Clock: max(at.Clock, now.UnixNano()) + int64(min(time.Hour, s.Lateness/10)), LastRecord: now.UnixNano()}
-	d.retained = !s.RowState(row, later).Forgotten
-	d.newestFirst = d.retained && old(d.rows[0])
-	p.count(d, st)
+	// The event that starts a new delivery must precede its successors.
+	d.newestFirst = !continues && p.abandonedBy(&d.rows[0], after)
+	d.mayBeLate = max(at.Reach, max(after.Clock, now.UnixNano())+int64(time.Hour-s.RememberEndings))
+	p.count(d, s.RowState(row, after))
 }
 
 // abandonedBy reports whether the delivery of an event would be abandoned before the next one arrives, with
@@ -240,7 +224,7 @@ func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*correctio
 			}
 			for _, row := range rows {
 				mayBeLate := p.settings.OrderTime(row.OccurredAt, row.Status) <= d.mayBeLate
-				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && mayBeLate && (d.hasNewer || d.retained)}
+				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && mayBeLate && d.hasNewer}
 				p.spellings.Restore(&r.Event)
 				r.Named = named.Of(p.named.Of(&row, p.names)...)
 				if r.Correction = mark; !yield(r) {

@@ -53,7 +53,7 @@ func importRows(table *processors.Replay, s *counting.Settings, rows []correctio
 // The file has complete histories, of which the topic may have had any part, and then fell silent.
 func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		s := counting.DefaultSettings().Under(rapid.SampledFrom([]codecs.Rules{codecs.Rules3, codecs.Rules4}).Draw(t, "semantics"))
+		s := counting.DefaultSettings()
 		s.RememberEndings = time.Duration(rapid.IntRange(0, 400).Draw(t, "hours of endings")) * time.Hour
 		var events []codecs.Event
 		latest := map[string]codecs.Event{}

@@ -72,10 +72,7 @@ func (r *Report) Write(w io.Writer) error {
 	const reconcile = "pass a current export of the database to deliverystat reconcile --apply --as-of=now"
 	const repair = "pass a current export of the database to deliverystat reconcile --as-of=now --repair"
 	if len(r.late) > 0 {
-		why := fmt.Sprintf("been evicted, which happens after %v (--allowed-lateness)", r.settings.Lateness)
-		if r.settings.HasEndings() {
-			why = fmt.Sprintf("have no ending, which is kept for at most %v (--remember-endings)", r.settings.RememberEndings)
-		}
+		why := fmt.Sprintf("have no ending, which is kept for at most %v (--remember-endings)", r.settings.RememberEndings)
 		fmt.Fprintf(&b, "\nThese rows are late: their deliveries may have ended and %s.\nTo keep them, %s.\n%s", why, reconcile, lines(r.late))
 	}
 	if len(r.abandoned) > 0 {

@@ -53,9 +53,6 @@ func closeDeliveries(ctx context.Context, t *corrections.Table, ids []string, st
 
 // removeDeliveries is like closeDeliveries, but removes deliveries in any status from all counts.
 func removeDeliveries(ctx context.Context, t *corrections.Table, ids []string, mark *codecs.Correction, dryRun bool, out io.Writer) error {
-	if err := t.CheckRemovable(); err != nil {
-		return err
-	}
 	return apply(ctx, t, ids, dryRun, out, change{
 		result: "removed",
 		judge: func(d *named) (already, obstacle string) {
@@ -75,10 +72,8 @@ func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool,
 	if err != nil {
 		return err
 	}
-	times, notFound := t.StreamTimes(), "was evicted after it ended"
-	if t.Settings.HasEndings() {
-		notFound = "ended so long ago that the table has forgotten it"
-	}
+	const notFound = "ended so long ago that the table has forgotten it"
+	times := t.StreamTimes()
 	var records []*corrections.Record
 	var report strings.Builder
 	seen, failed := map[string]bool{}, 0

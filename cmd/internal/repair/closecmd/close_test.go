@@ -15,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
 
@@ -36,59 +35,49 @@ func closeByAPI(t *testing.T, s *clitest.Served, id string) {
 func TestClosingChangesNoOtherDelivery(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
-		t.Run(fmt.Sprint("semantics version ", version), func(t *testing.T) {
-			t.Parallel()
-			s := clitest.ServeVersion(t, version, 4)
-			var events []clitest.Record
-			for i := range 1000 {
-				status := "PICKED_UP"
-				if i >= 800 {
-					status = "DELIVERED"
-				}
-				events = append(events, clitest.Event(fmt.Sprint("D-", i), status, 10*clitest.Day))
-			}
-			clitest.Send(t, s.Address, events...)
-			before := s.AwaitTally(t, clitest.Tally{Live: 800, Delivered: 200})
-
-			closeByAPI(t, s, "D-7")
-			require.Equal(t, before, s.AwaitTally(t, clitest.Tally{Live: 799, Delivered: 200, Cancelled: 1}))
-
-			s.CloseByCommand(t, "D-8")
-			require.Equal(t, before, s.AwaitTally(t, clitest.Tally{Live: 798, Delivered: 200, Cancelled: 2}))
-		})
+	s := clitest.ServeWithCloser(t, "4")
+	var events []clitest.Record
+	for i := range 1000 {
+		status := "PICKED_UP"
+		if i >= 800 {
+			status = "DELIVERED"
+		}
+		events = append(events, clitest.Event(fmt.Sprint("D-", i), status, 10*clitest.Day))
 	}
+	clitest.Send(t, s.Address, events...)
+	before := s.AwaitTally(t, clitest.Tally{Live: 800, Delivered: 200})
+
+	closeByAPI(t, s, "D-7")
+	require.Equal(t, before, s.AwaitTally(t, clitest.Tally{Live: 799, Delivered: 200, Cancelled: 1}))
+
+	s.CloseByCommand(t, "D-8")
+	require.Equal(t, before, s.AwaitTally(t, clitest.Tally{Live: 798, Delivered: 200, Cancelled: 2}))
 }
 
 // The event that closes it has the same time as the last one, and that may have sequence 0.
 func TestTheNewestDeliveryCanBeClosedInSequenceOrder(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
-		t.Run(fmt.Sprint("semantics version ", version), func(t *testing.T) {
-			t.Parallel()
-			s := clitest.ServeVersion(t, version, 1, "--order-by=sequence")
-			at := time.Now().Add(-3 * clitest.Day).UTC().Format(time.RFC3339)
-			for i, sequence := range []int{0, 0, 7, 7} {
-				id := fmt.Sprint("D-", i)
-				clitest.Send(t, s.Address, clitest.Record{Key: id, Value: fmt.Sprintf(`{"delivery_id":%q,"status":"PICKED_UP","occurred_at":%q,"sequence":%d}`, id, at, sequence)})
-			}
-			before := s.AwaitTally(t, clitest.Tally{Live: 4})
-
-			closeByAPI(t, s, "D-0")
-			s.CloseByCommand(t, "D-1")
-			closeByAPI(t, s, "D-2")
-			s.CloseByCommand(t, "D-3")
-
-			require.Equal(t, before, s.AwaitTally(t, clitest.Tally{Cancelled: 4}))
-		})
+	s := clitest.ServeWithCloser(t, "1", "--order-by=sequence")
+	at := time.Now().Add(-3 * clitest.Day).UTC().Format(time.RFC3339)
+	for i, sequence := range []int{0, 0, 7, 7} {
+		id := fmt.Sprint("D-", i)
+		clitest.Send(t, s.Address, clitest.Record{Key: id, Value: fmt.Sprintf(`{"delivery_id":%q,"status":"PICKED_UP","occurred_at":%q,"sequence":%d}`, id, at, sequence)})
 	}
+	before := s.AwaitTally(t, clitest.Tally{Live: 4})
+
+	closeByAPI(t, s, "D-0")
+	s.CloseByCommand(t, "D-1")
+	closeByAPI(t, s, "D-2")
+	s.CloseByCommand(t, "D-3")
+
+	require.Equal(t, before, s.AwaitTally(t, clitest.Tally{Cancelled: 4}))
 }
 
 func TestAnAbandonedDeliveryCanBeClosedWhileTheFeedIsBehind(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := clitest.ServeVersion(t, codecs.LatestRules, 1)
+	s := clitest.ServeWithCloser(t, "1")
 	clitest.Send(t, s.Address, clitest.OldEvent("a", "PICKED_UP", 17*clitest.Day+time.Hour), clitest.OldEvent("b", "PICKED_UP", 17*clitest.Day+time.Hour), clitest.OldEvent("c", "CREATED", 10*clitest.Day))
 	s.AwaitTally(t, clitest.Tally{Live: 1, Abandoned: 2})
 	preview := clitest.Invoke(t, "close", s.Broker, "a", "c", "--status=CANCELLED", "--reason=duplicate", "--dry-run")
@@ -103,7 +92,7 @@ func TestAnAbandonedDeliveryCanBeClosedWhileTheFeedIsBehind(t *testing.T) {
 func TestClosingDuringAnOutageDoesNotMakeTheBacklogLate(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := clitest.ServeVersion(t, codecs.LatestRules, 1)
+	s := clitest.ServeWithCloser(t, "1")
 	clitest.Send(t, s.Address, clitest.OldEvent("first", "DELIVERED", 5*clitest.Day), clitest.OldEvent("stuck", "PICKED_UP", 61*time.Hour), clitest.OldEvent("open", "PICKED_UP", 60*time.Hour))
 	s.AwaitTally(t, clitest.Tally{Live: 2})
 
@@ -128,7 +117,7 @@ func TestClosingDoesNotStartEviction(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := clitest.ServeVersion(t, codecs.LatestRules, 1)
+			s := clitest.ServeWithCloser(t, "1")
 			ended := clitest.Event("ended", "DELIVERED", 5*clitest.Day)
 			ended.Ago = 3 * clitest.Day
 			clitest.Send(t, s.Address, ended, clitest.OldEvent("open", "CREATED", 3*clitest.Day), clitest.OldEvent("stuck", "PICKED_UP", 3*clitest.Day))

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
 
@@ -41,23 +40,4 @@ func TestRemoveByCommand(t *testing.T) {
 	require.Equal(t, map[string]string{"done": "missing removed"}, clitest.Causes(t, got))
 	s.AwaitCounts(t, map[string]int{"CREATED": 1, "ASSIGNED": 1, "PICKED_UP": 1, "DELIVERED": 1})
 	s.RequireVerified(t)
-}
-
-func TestOlderTablesNameTheUpgradeForRemovalsAndClosingTimes(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	s := clitest.ServeAt(t, clitest.TableOfVersion(t, codecs.Rules3, 1), "1")
-	clitest.Send(t, s.Address, clitest.Event("a", "DELIVERED", time.Minute))
-	export := clitest.ExportHeader + clitest.ExportRow("a", "DELIVERED", 30*time.Hour)
-
-	for code, results := range map[int][]clitest.Outcome{
-		2: {clitest.Invoke(t, "remove", "a", "--reason=test", s.Broker), s.Reconcile(t, export, "--apply", "--remove-missing")},
-		1: {s.Reconcile(t, export, "--apply", "--as-of=now")},
-	} {
-		for _, got := range results {
-			require.Equal(t, code, got.Code, got.Stdout+got.Stderr)
-			require.Contains(t, got.Stdout+got.Stderr, "restart the replicas one at a time with --accept-new-meaning")
-		}
-	}
-	s.AwaitCounts(t, map[string]int{"DELIVERED": 1})
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/processors/kafka"
@@ -62,20 +61,6 @@ func (c *Closer) Close(ctx context.Context, id string, partition int32, at count
 		return codecs.Position{}, errors.New("the delivery was produced with another key encoding than the newest records of " + c.Topic)
 	}
 	return in.publish(ctx, slices.Values([]*Record{Closing(c.Settings, at, id, latest, status, mark)}), nil)
-}
-
-// UpgradeStep says how a table gets the semantics version in which corrections can remove deliveries and state closing times.
-const UpgradeStep = "run deliverystat topics create, and restart the replicas one at a time with --accept-new-meaning (docs/reference/upgrade-notes.md#enable-endings)"
-
-// ErrCannotRemove means that the table would read a removal as a repeat of the status.
-var ErrCannotRemove = errors.New("the table's semantics version is older than 4, and cannot remove deliveries: " + UpgradeStep)
-
-// CheckRemovable returns an error unless the table can remove deliveries.
-func (t *Table) CheckRemovable() error {
-	if counting.Legacy(t.Settings.Rules) {
-		return exit.With(exit.Usage, ErrCannotRemove)
-	}
-	return nil
 }
 
 // Removal returns the event that removes a delivery from a partition whose stream time is at. It is dated like a

@@ -13,9 +13,6 @@ import (
 // ReadEndings passes the endings of the wanted deliveries to visit, from where its last call ended up to
 // [Table.Position]. The row is nil if the ending was deleted or has expired. wanted is called concurrently.
 func (t *Table) ReadEndings(ctx context.Context, wanted func(id string) bool, visit Visitor) error {
-	if !t.Settings.HasEndings() {
-		return nil
-	}
 	t.endingsRead = true
 	return endingsError(t.eachPartition(ctx, func(ctx context.Context, p int32) error {
 		return t.endings[p].Advance(ctx, t.checkpoints[p], func(id string, value []byte) error {
@@ -60,7 +57,7 @@ func (t *Table) readEnding(id string, p int32, value []byte) (*codecs.Row, error
 func (t *Table) InputStart() int64 {
 	start := int64(codecs.None)
 	for _, c := range t.checkpoints {
-		if c != nil && t.Settings.HasEndings() {
+		if c != nil {
 			start = max(start, counting.SeenFrom(c))
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
 
@@ -37,20 +36,4 @@ func TestCommandsReportAMissingEndingsTopic(t *testing.T) {
 		got := clitest.InvokeWithInput(t, file, "import", "-", "--dry-run", s.Broker)
 		return got.Stderr, got.Code == 0
 	})
-}
-
-func TestCommandsOnAnOlderTableNeedNoEndingsTopic(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	s := clitest.ServeVersion(t, codecs.Rules3, 1)
-	s.Administer(t, func(admin sarama.ClusterAdmin) error { return admin.DeleteTopic("delivery-endings") })
-	clitest.Send(t, s.Address, clitest.OldEvent("a", "DELIVERED", 5*clitest.Day), clitest.Event("b", "CREATED", time.Hour))
-	file := clitest.ExportHeader + clitest.ExportRow("b", "PICKED_UP", time.Minute)
-
-	for _, args := range [][]string{{"reconcile", "-", "--apply", "--in-flight=0s"}, {"import", "-"}, {"verify", "--from=events"}, {"explain", "a"}} {
-		got := clitest.InvokeWithInput(t, file, append(args, s.Broker)...)
-		require.Zero(t, got.Code, "%s: %s", args, got.Stdout+got.Stderr)
-	}
-	got := clitest.Invoke(t, "close", "a", "--status=FAILED", "--reason=x", s.Broker)
-	require.Equal(t, "a: not found; it was never seen, or was evicted after it ended\n", got.Stdout)
 }

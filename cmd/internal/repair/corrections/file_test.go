@@ -187,22 +187,15 @@ func TestTheScheduleOfAnExport(t *testing.T) {
 		"D-2,CREATED,2025-11-30T01:00:00Z,,NULL\nD-3,CREATED,2025-11-30T01:00:00Z,soon,\n"
 	mapped, err := codecs.ParseProfile([]byte("name: mine\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, promised_by: due}"))
 	require.NoError(t, err)
-	readWith := func(s *counting.Settings) *corrections.File {
-		file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: mapped, Zone: "Asia/Seoul"}, s, nil, nil)
-		require.NoError(t, err)
-		return file
-	}
-	for _, file := range []*corrections.File{read(t, text, "Asia/Seoul"), readWith(counting.DefaultSettings())} {
+	withProfile, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: mapped, Zone: "Asia/Seoul"}, counting.DefaultSettings(), nil, nil)
+	require.NoError(t, err)
+	for _, file := range []*corrections.File{read(t, text, "Asia/Seoul"), withProfile} {
 		require.Len(t, file.Rows, 3)
 		e := file.Rows[0].Event()
 		require.Equal(t, "2025-12-01T14:59:59.999Z 2025-12-01T00:00:00Z", corrections.Instant(e.PromisedBy)+" "+corrections.Instant(e.StartsAt))
 		require.Zero(t, file.Rows[1].Event().PromisedBy)
 		require.Equal(t, []string{`promised_by or starts_at was ignored in 1 row, such as line 4: promised_by "soon" is not a timestamp`}, file.Notes[1:])
 	}
-
-	older := readWith(counting.DefaultSettings().Under(codecs.Rules3))
-	require.Zero(t, older.Rows[0].Event().PromisedBy)
-	require.Contains(t, older.Notes[2], "need semantics version 4")
 }
 
 func TestANativeAttributeColumnIsReadUnlessTheFileHasTheProfilesField(t *testing.T) {

@@ -43,9 +43,6 @@ func (t *Table) SkipOtherRows(ctx context.Context, ids []string, visit Visitor) 
 
 // FindEndings passes the ending of each of some deliveries at [Table.Position] to visit, or nil if it has none.
 func (t *Table) FindEndings(ctx context.Context, ids []string, visit Visitor) error {
-	if !t.Settings.HasEndings() {
-		return nil
-	}
 	wanted := t.byPartition(ids)
 	return endingsError(t.eachPartition(ctx, func(ctx context.Context, p int32) error {
 		if len(wanted[p]) == 0 {
@@ -72,7 +69,7 @@ func (t *Table) FindEndings(ctx context.Context, ids []string, visit Visitor) er
 // in any partition under another spelling, and any ending may prove that a question mark is no damage.
 func (t *Table) SkipOldEndings(ctx context.Context, texts *TextCheck, needs func(i int32) bool) error {
 	hasQuestionMarks := texts.QuestionMarks() != nil
-	if t.endingsRead || !t.Settings.HasEndings() || hasQuestionMarks {
+	if t.endingsRead || hasQuestionMarks {
 		return nil //nolint:nilerr // the caller applies that guard after it has read all endings
 	}
 	wanted := t.byPartition(texts.index.ids(needs))

@@ -35,7 +35,6 @@ type rowReader struct {
 	unclear  Problems              // closed_at that is no time
 	dropped  Problems              // promised_by or starts_at that is invalid
 	reopened map[codecs.Status]int // live rows that have a closed_at
-	unused   int                   // rows with a schedule that the table cannot keep
 
 	headerAttributes []string // the named attributes among the columns of a table
 
@@ -122,9 +121,6 @@ func (f *rowReader) finish(notes []string) (*File, error) {
 	}
 	if f.dropped.Count > 0 {
 		f.Notes = append(f.Notes, fmt.Sprintf("promised_by or starts_at was ignored in %s, such as %s", plural.Count(f.dropped.Count, "row"), strings.TrimSpace(f.dropped.first[0])))
-	}
-	if f.unused > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("promised_by and starts_at were ignored in %s, because they need semantics version 4: %s", plural.Count(f.unused, "row"), UpgradeStep))
 	}
 	return f.File, nil
 }
@@ -222,14 +218,7 @@ func (f *rowReader) preferMapped() {
 
 // checkSchedule notes a promised or start time that is ignored.
 func (f *rowReader) checkSchedule(d *codecs.Decoded, line int64) {
-	e := &d.Event
-	if counting.Legacy(f.settings.Rules) {
-		d.Repairs &^= codecs.ScheduleRepairs
-	}
 	switch {
-	case counting.Legacy(f.settings.Rules) && (e.PromisedBy != 0 || e.StartsAt != 0):
-		e.PromisedBy, e.StartsAt = 0, 0
-		f.unused++
 	case d.Detail != "" && cmp.Or(f.format.Zone, f.format.Profile.Zone()) == "":
 		d.Detail += "; --zone sets the zone of the file alone"
 		fallthrough

@@ -31,7 +31,7 @@ func (f *rowReader) updated(e *codecs.Event, native, aliased bool) bool {
 func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased, nested bool) (found bool) {
 	v.ForEach(func(key, member gjson.Result) bool {
 		name := f.columns.named(key.Str)
-		says := name.anyStatus || name.subject != "" && f.settings.Lifecycle.Resolve(name.subject, codecs.LatestRules) == e.Status ||
+		says := name.anyStatus || name.subject != "" && f.settings.Lifecycle.Resolve(name.subject) == e.Status ||
 			name.subject == "delivered" && f.settings.Lifecycle.Successful(e.Status) || key.Str == "time" && v.Get("specversion").Exists() // of a CloudEvent
 		found = says && (!aliased || name.column != columnOccurredAt) && member.String() != "" && (name.folded == f.timeField ||
 			(!nested || strings.HasSuffix(f.timeField, name.folded)) && f.time(member, e) == e.OccurredAt) ||

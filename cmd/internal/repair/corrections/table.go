@@ -3,7 +3,6 @@ package corrections
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"maps"
@@ -50,7 +49,7 @@ type Visitor func(id string, partition int32, row *codecs.Row)
 // Table follows the table latest-delivery without keeping its rows, and publishes to its input.
 type Table struct {
 	Deployment
-	// Settings are those that the table was written with, in the oldest semantics version of its partitions.
+	// Settings are those that the table was written with.
 	Settings *counting.Settings
 	// New is true if the service has never run.
 	New bool
@@ -97,13 +96,13 @@ func Open(ctx context.Context, d Deployment, initial *counting.Settings) (*Table
 			continue
 		}
 		settings, err := d.Profiles.ParseSettings(c.Settings)
-		if entries, _ := c.NumberedSettings(); err != nil && d.AnyProfile && len(entries) > 0 { // older releases have recorded none
+		if entries, _ := c.NumberedSettings(); err != nil && d.AnyProfile && len(entries) > 0 {
 			settings, _, err = counting.SettingsOf(&entries[len(entries)-1])
 		}
 		if err != nil {
 			return nil, exit.With(exit.Usage, err)
 		}
-		if t.New || settings.Rules < t.Settings.Rules {
+		if t.New {
 			t.Settings, t.recorded, t.New = settings, c.Settings, false
 		}
 	}
@@ -261,18 +260,8 @@ func (all StreamTimes) Reach() int64 {
 	return reach
 }
 
-// ErrUpgrading means that a correction would be misread.
-var ErrUpgrading = errors.New("a replica of an older release still processes the input: finish the upgrade first")
-
-// CheckWritable returns an error if corrections cannot be published, or would be misread.
-func (t *Table) CheckWritable() error {
-	// Older releases do not record the partition count, and would drop the correction's mark or
-	// reject the event.
-	if slices.ContainsFunc(t.checkpoints, func(c *codecs.Progress) bool { return c != nil && c.Partitions == 0 }) {
-		return exit.With(exit.Usage, ErrUpgrading)
-	}
-	return checkAccess(t.Client, t.Topics.Events)
-}
+// CheckWritable returns an error if corrections cannot be published.
+func (t *Table) CheckWritable() error { return checkAccess(t.Client, t.Topics.Events) }
 
 // Publish sends records to the input in order, and returns the position that reflects them.
 // progress, if not nil, is called with the number of acknowledged records.

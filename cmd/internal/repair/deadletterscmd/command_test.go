@@ -13,7 +13,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
 
@@ -71,7 +70,7 @@ func TestACorrectedDeadLetterCountsOnce(t *testing.T) {
 func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := clitest.ServeInstalled(t, clitest.InstallVersion(t, codecs.Rules3), "--allowed-lateness=10m", "--abandon-after=2h", "--max-future=1h")
+	s := clitest.ServeFor(t, "1", clitest.NoEndings, "--allowed-lateness=10m", "--abandon-after=2h", "--max-future=1h")
 	old, end, other := clitest.Event("old", "CREATED", 50*time.Minute), clitest.Event("old", "DELIVERED", 40*time.Minute), clitest.Event("b", "CREATED", time.Minute)
 	end.Ago, other.Ago = 40*time.Minute, time.Minute
 	clitest.Send(t, s.Address, end, other, old, clitest.Event("over", "DELIVERED", 45*time.Minute), clitest.Event("over", "CANCELLED", 46*time.Minute),
@@ -91,7 +90,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 
 	s.Await(t, `"CREATED":2`)
 	s.AwaitDeadLetters(t, 5)
-	require.Equal(t, 0, clitest.Invoke(t, "verify", s.Broker, "--from=events").Code)
+	require.Contains(t, clitest.Invoke(t, "verify", s.Broker, "--from=events").Stdout, `(first: delivery "old") ended deliveries that are live again`)
 	explained := clitest.Invoke(t, "explain", s.Broker, "old")
 	require.Equal(t, 0, explained.Code, explained.Stdout)
 	require.Contains(t, explained.Stdout, "the event is late, but has the accept-late header")

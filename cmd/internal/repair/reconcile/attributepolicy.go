@@ -145,7 +145,6 @@ func (p *attributePolicy) recount(c *attributeComparer) {
 	r := p.report
 	r.Differences, r.Repaired = remaining, min(p.toRepair, max(0, r.Differences-remaining))
 	if ignored > 0 {
-		r.Advice = append(r.Advice, fmt.Sprintf("the repair has not changed %s: if a replica runs release 0.9.0 or older, "+
-			"finish the upgrade; then run the command again", plural.Count(ignored, "delivery")))
+		r.Advice = append(r.Advice, fmt.Sprintf("the repair has not changed %s: run the command again", plural.Count(ignored, "delivery")))
 	}
 }

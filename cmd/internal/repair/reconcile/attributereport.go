@@ -105,7 +105,7 @@ func (c *AttributeCount) describeDispute() string {
 		c.Contradicted, c.Equal+c.Contradicted, c.Name)
 }
 
-// describeReplaced does not claim that the values have changed, because a replica of release 0.9.0 ignores repairs.
+// describeReplaced does not claim that the values have changed, because a repair leaves a delivery alone that has closed since.
 func (c *AttributeCount) describeReplaced(n int) string {
 	return fmt.Sprintf("this run has published repairs for %d of %d values of %s; "+
 		"check that attr_%[3]s has what the events have, such as a name and not an ID; "+

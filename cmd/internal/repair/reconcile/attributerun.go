@@ -61,8 +61,6 @@ func (r *run) reconcileAttributes(ctx context.Context, report *Report) error {
 // whyAttributesAreLeft returns why a run repairs no attribute at all, or "".
 func (r *run) whyAttributesAreLeft(report *Report) string {
 	switch {
-	case !r.table.Settings.HasEndings():
-		return "their repair needs semantics version 4: " + corrections.UpgradeStep
 	case !r.Apply && !r.Repair:
 		return "--repair writes the exported values"
 	case report.refused:

@@ -12,7 +12,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
 
@@ -320,19 +319,6 @@ func TestRereadKeepsARepairedAttribute(t *testing.T) {
 	require.Equal(t, 0, got.Code, got.Stdout+got.Stderr)
 	require.Contains(t, got.Stdout, "corrected 0 deliveries")
 	f.awaitCouriers(map[string]string{"a": "Lee"})
-}
-
-// The processors of older semantics versions would reject a repair.
-func TestAttributesOfAnOlderTableAreOnlyCompared(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	f := newFleet(t, clitest.ServeVersion(t, codecs.Rules3, 1))
-	clitest.Send(t, f.Address, f.event("a", "ASSIGNED", 1, "Kim"))
-
-	report := f.reconcile(fleetHeader+f.row("a", "ASSIGNED", 9, "Lee"), "--repair")
-
-	require.Equal(t, "[1,0,[0,0,1,0]]", figures(report))
-	require.Contains(t, report.Get("attributes.advice.0").Str, "needs semantics version 4")
 }
 
 func TestAColumnThatAProgramHasDamagedWritesNoValueOfThatKind(t *testing.T) {

@@ -21,7 +21,6 @@ const (
 	causeAttributes    = "event_attributes"
 	causeSchedule      = "event_schedule"
 	causeSince         = "status_time"
-	causeOldSemantics  = "old_semantics"
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
 	causeUnknownStatus = "unknown_status"
@@ -29,15 +28,13 @@ const (
 )
 
 func isUncorrectable(cause string) bool {
-	return cause == causeOldSemantics || cause == causeFinalStatus || cause == causeUnknownStatus
+	return cause == causeFinalStatus || cause == causeUnknownStatus
 }
 
 // cause returns the likely cause of a difference, as far as the table shows.
 func (c *comparer) cause(d *delivery, v verdict, st counting.RowState) string {
 	closing := v == otherClosing || v == sameCounts
 	switch {
-	case (d.marked != nil || closing) && counting.Legacy(c.settings.Rules):
-		return causeOldSemantics
 	case c.mayHaveReturned(d, st):
 		return causeNewerEvent
 	case d.marked != nil:
@@ -111,7 +108,6 @@ func advice(cause string) string {
 		causeAttributes:    "the events lack the exported value, or have another",
 		causeSchedule:      "the events lack the exported promised or start time, or have another",
 		causeSince:         "the status began at another time in deliverystat",
-		causeOldSemantics:  "the table's semantics version is older than 4, and cannot correct this; " + corrections.UpgradeStep,
 		causeNewerEvent:    "an event that is dated after the row contradicts it",
 		causeFinalStatus:   "the profile declares deliverystat's status final, so no correction can replace it now",
 		causeUnknownStatus: "the exported status is not in the lifecycle, so it is not applied; add an alias to the profile",

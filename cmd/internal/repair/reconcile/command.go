@@ -24,7 +24,7 @@ import (
 )
 
 // defaultReason is the reason of corrections without --reason. It is a stored format: reconcile recognizes its own
-// removals by this text, also those of earlier releases, so never reword it.
+// removals by this text, so never reword it.
 const defaultReason = "differed from the database export"
 
 // Command reads an export instead of the database, so it needs no driver or credentials.
@@ -143,9 +143,6 @@ func (c *Command) addTableOptions(ctx context.Context, o *Options, table *correc
 			return exit.With(exit.Usage, fmt.Errorf("--close-missing: %w", err))
 		}
 		o.CloseMissing = &status
-	}
-	if err := table.CheckRemovable(); err != nil && c.RemoveMissing {
-		return fmt.Errorf("--remove-missing: %w", err)
 	}
 	defaults, err := (&config.Serve{StuckAfter: c.StuckAfter}).Stuck(lifecycle)
 	if err != nil {

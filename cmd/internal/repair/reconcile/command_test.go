@@ -14,7 +14,6 @@ import (
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
 
@@ -133,14 +132,14 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 // A rating or an invoice updates the row of a delivery that was counted and evicted days ago.
 func TestReconcileDoesNotCountAnUpdatedRowTwice(t *testing.T) {
 	testtier.Slow(t)
-	t.Run("without endings", func(t *testing.T) { reconcileAnUpdatedRow(t, codecs.Rules3, 3*clitest.Day, clitest.Day) })
-	t.Run("beyond their reach", func(t *testing.T) { reconcileAnUpdatedRow(t, codecs.Rules4, 40*clitest.Day, 30*clitest.Day) })
+	t.Run("without endings", func(t *testing.T) { reconcileAnUpdatedRow(t, 3*clitest.Day, clitest.Day, clitest.NoEndings) })
+	t.Run("beyond their reach", func(t *testing.T) { reconcileAnUpdatedRow(t, 40*clitest.Day, 30*clitest.Day) })
 }
 
 // reconcileAnUpdatedRow tests a delivery that ended so long ago, in a table that knows those of a shorter period.
-func reconcileAnUpdatedRow(t *testing.T, version codecs.Rules, ended, period time.Duration) {
+func reconcileAnUpdatedRow(t *testing.T, ended, period time.Duration, flags ...string) {
 	t.Helper()
-	s := clitest.ServeAt(t, clitest.TableOfVersion(t, version, 1), "1")
+	s := clitest.ServeFor(t, "1", flags...)
 	clitest.Send(t, s.Address, clitest.OldEvent("rated", "DELIVERED", ended), clitest.Event("odd", "ON_HOLD", time.Minute))
 	require.Contains(t, s.Reconcile(t, clitest.ExportHeader+clitest.ExportRow("odd", "CREATED", period)).Stderr, "the export is too old")
 	rated := clitest.ExportRow("rated", "DELIVERED", time.Hour)

@@ -77,7 +77,7 @@ func (c *comparer) retained(at int64) bool {
 // reaches reports whether the endings reach back to this time, also after the corrections have advanced stream time.
 func (c *comparer) reaches(at int64) bool {
 	period := c.settings.RememberEndings
-	return c.settings.HasEndings() && at > c.reach && at+int64(period)-margin(period) > max(c.eventTime, c.asOf, c.latest)
+	return at > c.reach && at+int64(period)-margin(period) > max(c.eventTime, c.asOf, c.latest)
 }
 
 // known reports whether a delivery that ended at this time certainly has a row or an ending, provided that the closing
@@ -90,7 +90,7 @@ func (c *comparer) state(stored *tableRow) counting.RowState {
 	if !stored.present {
 		return counting.RowState{Forgotten: true}
 	}
-	if stored.removed || !counting.Legacy(c.settings.Rules) && c.settings.Lifecycle.Terminal(stored.status) {
+	if stored.removed || c.settings.Lifecycle.Terminal(stored.status) {
 		return counting.RowState{Status: stored.status, Closed: true, ClosedAt: stored.closedAt, Removed: stored.removed}
 	}
 	row := codecs.Row{Winner: stored.key(), Timeline: []codecs.StatusTimes{{Status: stored.status, First: stored.newest, Last: stored.newest}}}
@@ -272,14 +272,13 @@ func (c *comparer) order(d *delivery) int {
 // usedAgain reports whether the exported row is closed, and the table has a later delivery with the same ID.
 func (c *comparer) usedAgain(d *delivery) bool {
 	exportIsClosed := c.settings.Lifecycle.Terminal(d.export.Status)
-	return !counting.Legacy(c.settings.Rules) && exportIsClosed && d.opened > c.reuse.ReusableAfter(d.export.OccurredAt)
+	return exportIsClosed && d.opened > c.reuse.ReusableAfter(d.export.OccurredAt)
 }
 
-// replacesClosing reports whether the table has a terminal status, and the export has another status. The result is
-// always false for a table with legacy counting rules.
+// replacesClosing reports whether the table has a terminal status, and the export has another status.
 func (c *comparer) replacesClosing(d *delivery) bool {
 	hasOutcome := d.present && c.settings.Lifecycle.Terminal(d.status)
-	return !counting.Legacy(c.settings.Rules) && hasOutcome && d.status != d.export.Status
+	return hasOutcome && d.status != d.export.Status
 }
 
 // reusesID reports whether the exported row starts a new delivery under the ID of a delivery that is closed in the

@@ -59,7 +59,7 @@ func (c *comparer) replace(d *delivery, st counting.RowState, mark *codecs.Corre
 	e.Correction = mark
 	e.Sequenced = e.Sequenced || c.settings.OrderBy == counting.BySequence
 	terminal, closedAt := c.settings.Lifecycle.Terminal(e.Status), c.closingTime(d)
-	stampedAtClosing := d.export.ClosedAt != 0 || d.status == e.Status || counting.Legacy(c.settings.Rules)
+	stampedAtClosing := d.export.ClosedAt != 0 || d.status == e.Status
 	if terminal && stampedAtClosing {
 		e.OccurredAt = closedAt
 	}
@@ -110,9 +110,6 @@ func (c *comparer) replace(d *delivery, st counting.RowState, mark *codecs.Corre
 // statement, the closing time is the event time of e, or may be that of an earlier closing in the table. An exported
 // closed_at is always stated, because only a stated time makes the delivery count as on time or late.
 func (c *comparer) mustStateClosing(d *delivery, e *codecs.Event, closedAt int64) bool {
-	if counting.Legacy(c.settings.Rules) {
-		return false
-	}
 	if d.export.ClosedAt != 0 {
 		return true
 	}
@@ -233,7 +230,7 @@ func (c *comparer) repeat(e codecs.Event) codecs.Event {
 // stateLastEvent records in the correction e that the delivery's last real event was at the time at. The time without
 // events is then measured from at, and not from the correction. A time that e already states is kept.
 func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
-	if e.Correction != nil && e.Correction.LastEventAt.IsZero() && !counting.Legacy(c.settings.Rules) {
+	if e.Correction != nil && e.Correction.LastEventAt.IsZero() {
 		e.Correction = new(*e.Correction)
 		e.Correction.LastEventAt = time.Unix(0, min(at, e.OccurredAt))
 	}

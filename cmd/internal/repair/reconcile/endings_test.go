@@ -90,18 +90,16 @@ func TestClosedRowsAreComparedAsFarAsTheEndingsReach(t *testing.T) {
 	s := counting.DefaultSettings()
 	delivered, _ := s.Lifecycle.Parse("DELIVERED")
 	for name, c := range map[string]struct {
-		version                codecs.Rules
 		age, reach, inputStart int64 // in days; 0 is none
 		updatedAt              bool
 		want                   verdict
 	}{
-		"within the reach":         {version: codecs.Rules4, age: 20, reach: 30, want: missing},
-		"beyond it":                {version: codecs.Rules4, age: 31, reach: 30, want: notCompared},
-		"beyond it, on day one":    {version: codecs.Rules4, age: 31, want: notCompared},
-		"before an upgrade":        {version: codecs.Rules4, age: 20, reach: 3, want: notCompared},
-		"before a rebuild's input": {version: codecs.Rules4, age: 20, reach: 30, inputStart: 7, want: notCompared},
-		"updated within the reach": {version: codecs.Rules4, age: 20, reach: 30, updatedAt: true, want: undatedClosing},
-		"without endings":          {version: codecs.Rules3, age: 20, reach: 30, want: notCompared},
+		"within the reach":         {age: 20, reach: 30, want: missing},
+		"beyond it":                {age: 31, reach: 30, want: notCompared},
+		"beyond it, on day one":    {age: 31, want: notCompared},
+		"before a migration":       {age: 20, reach: 3, want: notCompared},
+		"before a rebuild's input": {age: 20, reach: 30, inputStart: 7, want: notCompared},
+		"updated within the reach": {age: 20, reach: 30, updatedAt: true, want: undatedClosing},
 	} {
 		ago := func(days int64) int64 {
 			if days == 0 {
@@ -109,7 +107,7 @@ func TestClosedRowsAreComparedAsFarAsTheEndingsReach(t *testing.T) {
 			}
 			return epoch - days*day
 		}
-		l := newLedger(s.Under(c.version), &corrections.File{Rows: []corrections.Row{
+		l := newLedger(s, &corrections.File{Rows: []corrections.Row{
 			corrections.NewRow(new(strings.Builder), &codecs.Event{DeliveryID: "a", Status: delivered, OccurredAt: ago(c.age)}, 2),
 		}})
 		l.inputStart, l.exported[0].Updated = ago(c.inputStart), c.updatedAt

@@ -24,12 +24,9 @@ func (c *comparer) checkAge(explicit bool) *corrections.Refusal {
 	if explicit {
 		basis, fix = "it was taken at "+corrections.Instant(c.asOf), "take a new export"
 	}
-	why := fmt.Sprintf("the table keeps closed deliveries for only %v (--allowed-lateness), so deliveries that have ended since would look missing", s.Lateness)
-	switch {
-	case c.retained(c.asOf):
+	why := fmt.Sprintf("it must be less than %v older (--allowed-lateness) to say anything about the current counts", s.Lateness)
+	if c.retained(c.asOf) {
 		why = fmt.Sprintf("deliveries are abandoned after %v (--abandon-after), so it is too late to keep the silent ones live", s.AbandonAfter)
-	case s.HasEndings():
-		why = fmt.Sprintf("it must be less than %v older (--allowed-lateness) to say anything about the current counts", s.Lateness)
 	}
 	return corrections.GuardAge.Refuse("the export is too old: %s, the newest event is from %s, and %s; %s",
 		basis, corrections.Instant(c.eventTime), why, fix)

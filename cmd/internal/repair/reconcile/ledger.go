@@ -368,7 +368,7 @@ func (l *ledger) choose(i int32, rows []corrections.Row) {
 		return exportedClosing(&r) <= l.reuse.ReusableAfter(exportedClosing(e))
 	})
 	delete(l.later, e.ID())
-	if len(rows) > 0 && l.settings.Lifecycle.Terminal(e.Status) && !counting.Legacy(l.settings.Rules) {
+	if len(rows) > 0 && l.settings.Lifecycle.Terminal(e.Status) {
 		l.later[e.ID()] = rows
 	}
 }

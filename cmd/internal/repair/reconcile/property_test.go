@@ -16,7 +16,6 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
-	"deliverystat/processors/records"
 )
 
 const inFlight = 10 * time.Second
@@ -42,10 +41,9 @@ type world struct {
 func drawWorld(t *rapid.T, losses bool) *world {
 	s := counting.DefaultSettings()
 	s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
-	s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.Rules1, codecs.Rules3, codecs.Rules4, codecs.Rules4}).Draw(t, "semantics")
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
-	w := &world{settings: s, decoder: decoder.Under(s.Rules), table: processors.NewReplay(s)}
+	w := &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}
 	gaps := []time.Duration{300 * time.Millisecond, 3 * time.Second, time.Minute, time.Hour, 20 * time.Hour}
 	topicStart := epoch
 	if losses {
@@ -77,11 +75,6 @@ func drawWorld(t *rapid.T, losses bool) *world {
 // publish sends an event through the codec and the counting rules.
 func (w *world) publish(t *rapid.T, e *codecs.Event) {
 	record := &codecs.Record{Key: e.DeliveryID, Value: codecs.EncodeNative(e, w.settings.Lifecycle), Timestamp: max(e.OccurredAt, w.table.StreamTime().LastRecord)}
-	if e.Correction != nil && !w.settings.HasEndings() { // no history is longer than the reach
-		record.Headers = func() []codecs.Header {
-			return []codecs.Header{{Key: records.HeaderAcceptLate, Value: []byte("true")}}
-		}
-	}
 	w.published = append(w.published, *e)
 	var d codecs.Decoded
 	w.decoder.Decode(record, &d)
@@ -232,7 +225,7 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 		for id, e := range x.truth {
 			sameStatus := w.liveStatus(id) != "" && w.liveStatus(id) == w.liveName(e.Status)
 			farApart := e.OccurredAt-newest[id].OccurredAt > int64(55*time.Minute)
-			if settled(id) && sameStatus && farApart && w.settings.Rules >= codecs.Rules4 {
+			if settled(id) && sameStatus && farApart {
 				require.Contains(t, otherStarts, id)
 			}
 		}

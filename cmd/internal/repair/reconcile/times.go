@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/internal/counting"
 )
 
 // This file compares when a delivery closed, and when the status of a live delivery began. The database and the events
@@ -139,7 +138,7 @@ func (c *comparer) compareSince(d *delivery) sinceVerdict {
 		return sinceUnknown
 	case c.near(at, d.since):
 		return sinceProved
-	case c.hasLatestTime(d), counting.Legacy(c.settings.Rules): // older semantics versions could not correct it
+	case c.hasLatestTime(d):
 		return sinceUnknown
 	case at > d.since && c.loneOccurredAt:
 		return sinceLater
@@ -177,7 +176,7 @@ func (c *comparer) stuck(d *delivery, since int64) bool {
 func (c *comparer) sinceToState(d *delivery, occurredAt int64) int64 {
 	e := d.export
 	switch {
-	case counting.Legacy(c.settings.Rules) || !d.present:
+	case !d.present:
 	case d.status == e.Status && c.compareSince(d) == sinceDiffers:
 		return e.OccurredAt
 	case d.status == e.Status && d.statedSince: // a row keeps only the latest correction of each status

@@ -284,7 +284,7 @@ func (l *logAccount) repairSkipped(r *codecs.Repair) {
 // records in the incident. If some dead letters are missing, their records cannot be checked, so all records are left.
 func (l *logAccount) repairMisplaced(r *codecs.Repair, count int64) {
 	var found int64
-	first := r.From == 0 // older releases recorded 0 instead of the first offset
+	first := r.From == 0 // a stored incident may have 0 instead of the first offset
 	deadLetters := between(l.deadLetters, r.From, r.To)
 	for i := range deadLetters {
 		if c := &deadLetters[i]; codecs.Cause(c.reason) == r.Cause {

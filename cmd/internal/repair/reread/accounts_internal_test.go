@@ -139,18 +139,13 @@ func TestARebuiltTableTakesNothingFromBeforeItsInput(t *testing.T) {
 	all := limitsOf([]*codecs.Progress{nil, row})
 
 	require.Equal(t, limits{codecs.None, start.UnixNano() - 1}, all)
-	require.NoError(t, all.check(start, settings))
-	require.NoError(t, all.check(time.Time{}, settings))
-	require.Equal(t, &TooEarlyError{start, settings.HasEndings()}, all.check(start.Add(-time.Second), settings))
+	require.NoError(t, all.check(start))
+	require.NoError(t, all.check(time.Time{}))
+	require.Equal(t, &TooEarlyError{start}, all.check(start.Add(-time.Second)))
 	require.Zero(t, all.firstUseful(settings), "the other partition takes everything")
 
 	row.Endings.InputStart, row.Described = counting.NoRecordYet, []codecs.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(start.UnixNano())}}
 	require.Equal(t, limits{start.UnixNano() - 1}, limitsOf([]*codecs.Progress{row}), "an idle partition takes all since the rebuild")
-
-	withoutEndings := &codecs.Progress{Horizon: codecs.None, FirstRecord: start.UnixNano()}
-	require.Equal(t, limits{codecs.None}, limitsOf([]*codecs.Progress{withoutEndings}))
-	withoutEndings.Incidents = []codecs.Incident{{Cause: codecs.CauseTableRebuilt}}
-	require.Equal(t, limits{start.UnixNano() - 1}, limitsOf([]*codecs.Progress{withoutEndings}))
 }
 
 func FuzzOrigin(f *testing.F) {

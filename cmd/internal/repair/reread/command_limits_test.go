@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
 
@@ -78,7 +77,7 @@ func TestRereadDoubtsWhatAStreamTimeInTheFutureHasExpired(t *testing.T) {
 		r.Ago = ago
 		return r
 	}
-	address := clitest.InstallVersion(t, codecs.Rules4)
+	address := clitest.Install(t)
 	clitest.MakeTopic(t, address, "orders", 1, nil)
 	s := &shop{t: t, profile: t.TempDir() + "/orders.yaml"}
 	s.flags = []string{"--sources=orders=" + s.profile}
@@ -117,10 +116,10 @@ func TestRereadDoubtsALostEventDespiteAnImportAtItsTime(t *testing.T) {
 	require.Contains(t, got.Stdout, `note: 1 delivery may still be counted wrongly ("A")`)
 }
 
-func TestRereadOnlyAddsIfTheEndingsAreUnreadable(t *testing.T) {
+func TestRereadChangesNothingIfTheEndingsAreUnreadable(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := newAgedShop(t, codecs.Rules4, 1, 1, aged("A", "phase", "CREATED", time.Hour), aged("B", "status", "CREATED", time.Minute))
+	s := newAgedShop(t, "720h", 1, 1, aged("A", "phase", "CREATED", time.Hour), aged("B", "status", "CREATED", time.Minute))
 	s.client = clitest.ClientOf(t, s.Address)
 	clitest.Eventually(t, "the first delivery has left an ending", func() (string, bool) {
 		ends := s.ends("delivery-endings")
@@ -128,12 +127,13 @@ func TestRereadOnlyAddsIfTheEndingsAreUnreadable(t *testing.T) {
 	})
 	s.deleteAll("delivery-endings")
 
+	before := s.ends("delivery-events")
+
 	got := s.reread()
 
-	require.Zero(t, got.Code, got.Stderr)
-	require.Contains(t, got.Stdout, "note: this run only adds events, so what an earlier profile has counted stays: the endings of evicted deliveries cannot be read")
-	require.Contains(t, got.Stdout, "settled 1 rejected event,")
-	s.Await(t, `"live":2`)
+	require.Equal(t, 2, got.Code, got.Stderr)
+	require.Contains(t, got.Stderr, "delivery-endings")
+	require.Equal(t, before, s.ends("delivery-events"))
 }
 
 func TestARejectedReplacementIsNotReplayed(t *testing.T) {

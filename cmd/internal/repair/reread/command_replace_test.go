@@ -14,7 +14,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
@@ -293,11 +292,11 @@ func TestRereadDoubtsARemovalThatStaysWithTheWrongID(t *testing.T) {
 	require.Contains(t, s.reread().Stdout, "note: 1 delivery may still be counted wrongly")
 }
 
-// The reach of a table that has just got its endings is only a day ago.
+// The reach of a table that has just been migrated is only a day ago.
 func TestRereadMovesALiveDeliveryThatIsOlderThanTheReach(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.InstallVersion(t, codecs.Rules3)
+	address := clitest.Install(t)
 	clitest.MakeTopic(t, address, "orders", 1, nil)
 	s := &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
 	s.flags = []string{"--sources=orders=" + s.profile}
@@ -310,10 +309,12 @@ func TestRereadMovesALiveDeliveryThatIsOlderThanTheReach(t *testing.T) {
 	clitest.SendTo(t, address, "orders", records...)
 	s.Served = clitest.ServeInstalled(t, address, s.flags[0])
 	s.awaitInput(4)
+	require.Zero(t, s.Stop().Code)
+	clitest.Unmigrate(t, address, 3)
+	s.Served = clitest.ServeAt(t, address, "1", s.flags[0])
 
 	for id, field := range [...]string{"number", "parcel"} {
 		require.Zero(t, s.Stop().Code)
-		require.Zero(t, clitest.Invoke(t, "topics", "create", s.Broker, "--partitions=1", "--replication-factor=1").Code)
 		s.setProfile(strings.Replace(byDepot, "parcel", field, 1))
 		s.Served = clitest.ServeInstalled(t, address, s.flags[0], "--accept-new-meaning")
 

@@ -441,15 +441,15 @@ func aged(id, field, status string, ago time.Duration) clitest.Record {
 func TestRereadPublishesOnlyWhatTheTableCanCountExactly(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	for _, version := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
-		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
+	for _, remembered := range []string{"0", "720h"} {
+		t.Run("endings of "+remembered, func(t *testing.T) {
 			t.Parallel()
-			s := newAgedShop(t, version, 1, 3, aged("lost", "phase", "CREATED", 80*time.Hour), aged("ended", "phase", "CREATED", 73*time.Hour),
+			s := newAgedShop(t, remembered, 1, 3, aged("lost", "phase", "CREATED", 80*time.Hour), aged("ended", "phase", "CREATED", 73*time.Hour),
 				aged("ended", "status", "DELIVERED", 72*time.Hour), aged("recent", "phase", "CREATED", time.Hour), aged("live", "status", "CREATED", 0))
 
 			since, all := s.reread("--since=90h"), s.reread()
 
-			if version >= codecs.Rules4 {
+			if remembered != "0" {
 				require.Zero(t, since.Code, since.Stderr)
 				require.Zero(t, all.Code, all.Stderr)
 				s.awaitState(3, 0)
@@ -462,34 +462,32 @@ func TestRereadPublishesOnlyWhatTheTableCanCountExactly(t *testing.T) {
 			require.NoError(t, err)
 			require.WithinDuration(t, time.Now().Add(-72*time.Hour), at, 5*time.Minute)
 			require.Equal(t, 1, all.Code)
-			require.Contains(t, all.Stdout, "published 2 events to delivery-events\n  3 left out: before "+earliest[1])
-			require.Contains(t, all.Stderr, "2 rejected events stay outstanding: if another profile or an earlier --since cannot count them, run deliverystat reconcile FILE --as-of=now --repair")
-			require.Contains(t, all.Stdout, "note: this run only adds events, so what an earlier profile has counted stays: the table has no endings")
-			s.awaitState(2, 2, profileChanged)
-			require.Contains(t, s.reread("--since="+earliest[1]).Stdout, "published 2 events")
+			require.Contains(t, all.Stdout, "published 2 events to delivery-events\n  2 left out: before "+earliest[1])
+			require.Contains(t, all.Stderr, "run deliverystat reconcile FILE --as-of=now --repair")
+			s.awaitState(3, 1) // the topic has all events of "lost", which prove that it is live
 		})
 	}
 }
 
 // The events of the run itself advance the eviction watermark beyond the last one.
-func TestRereadDoesNotSettleAnEventThatIsLateOnArrival(t *testing.T) {
+func TestRereadCountsAnEventThatItsOwnRunWouldMakeLate(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := newAgedShop(t, codecs.Rules3, 0, 3,
+	s := newAgedShop(t, "0", 0, 3,
 		aged("ended", "phase", "DELIVERED", 50*time.Hour), aged("live", "phase", "CREATED", 0), aged("late", "phase", "CREATED", 60*time.Hour))
 
 	got := s.reread()
 
-	require.Equal(t, 1, got.Code)
-	require.Contains(t, got.Stdout, "published 3 events to delivery-events\n  1 rejected on arrival: see deliverystat dead-letters list\nsettled 2 rejected events")
-	require.JSONEq(t, `[{"source":"orders","reason":"missing_field","count":1}]`, s.awaitState(1, 1, profileChanged).Get("as_of.rejected").Raw)
+	require.Zero(t, got.Code, got.Stderr)
+	s.awaitState(2, 0)
 }
 
 // newAgedShop returns a deployment whose first day is over. It has consumed the records, with those numbers of
 // live deliveries and rejected events, and was then restarted with a profile that knows both fields.
-func newAgedShop(t *testing.T, version codecs.Rules, live, rejected int64, records ...clitest.Record) *shop {
+// remembered is its --remember-endings.
+func newAgedShop(t *testing.T, remembered string, live, rejected int64, records ...clitest.Record) *shop {
 	t.Helper()
-	address := clitest.InstallVersion(t, version)
+	address := clitest.Install(t)
 	clitest.MakeTopic(t, address, "orders", 1, nil)
 	s := &shop{t: t, profile: filepath.Join(t.TempDir(), "orders.yaml")}
 	s.flags = []string{"--sources=orders=" + s.profile}
@@ -500,7 +498,7 @@ func newAgedShop(t *testing.T, version codecs.Rules, live, rejected int64, recor
 			require.Zero(t, s.Stop().Code)
 		}
 		s.setProfile(profile)
-		s.Served = clitest.ServeInstalled(t, address, s.flags[0], "--rejected-threshold=100")
+		s.Served = clitest.ServeInstalled(t, address, s.flags[0], "--rejected-threshold=100", "--remember-endings="+remembered)
 		s.Await(t, fmt.Sprintf(`"rejected_events":%d`, rejected))
 		s.Await(t, fmt.Sprintf(`"live":%d`, live))
 	}

@@ -10,15 +10,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
 
 // newUndatedShop returns a deployment whose events take their time from the record. The first event of A has
 // a wrong key, and A was delivered three days ago. B is live, and its event has a time of its own and a wrong key.
-func newUndatedShop(t *testing.T, version codecs.Rules) *shop {
+func newUndatedShop(t *testing.T) *shop {
 	t.Helper()
-	address := clitest.InstallVersion(t, version)
+	address := clitest.Install(t)
 	s := &shop{t: t, profile: filepath.Join(t.TempDir(), "orders.yaml"), client: clitest.ClientOf(t, address)}
 	s.setProfile("{delivery_id: delivery_id, status: status, occurred_at: [occurred_at, $record]}")
 	s.flags = []string{"--profile=" + s.profile}
@@ -42,22 +41,20 @@ func (s *shop) configureInput(name, value string) {
 func TestRereadKeepsATimestampThatIsTheEventTime(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	for _, version := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
-		s := newUndatedShop(t, version)
-		for _, args := range [][]string{nil, {"delivery-events"}} {
-			got := s.reread(args...)
-			require.Zero(t, got.Code, got.Stderr)
-			_, body := clitest.Get(t, "http://"+s.HTTP+"/v1/counts")
-			require.Contains(t, body, `"live":1,`)
-			require.Zero(t, s.awaitState(1, 0).Get("closed.DELIVERED").Int())
-		}
+	s := newUndatedShop(t)
+	for _, args := range [][]string{nil, {"delivery-events"}} {
+		got := s.reread(args...)
+		require.Zero(t, got.Code, got.Stderr)
+		_, body := clitest.Get(t, "http://"+s.HTTP+"/v1/counts")
+		require.Contains(t, body, `"live":1,`)
+		require.Zero(t, s.awaitState(1, 0).Get("closed.DELIVERED").Int())
 	}
 }
 
 func TestReplayKeepsATimestampThatIsTheEventTime(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := newUndatedShop(t, codecs.Rules4)
+	s := newUndatedShop(t)
 	fixed := filepath.Join(t.TempDir(), "fixed.jsonl")
 	letters := clitest.Invoke(t, "dead-letters", "list", s.Broker, "--output=json").Stdout
 	clitest.WriteFile(t, fixed, strings.NewReplacer(`"key":"order-1"`, `"key":"A"`, `"key":"order-2"`, `"key":"B"`).Replace(letters))

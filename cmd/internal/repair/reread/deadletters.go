@@ -8,7 +8,6 @@ import (
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/cmd/internal/repair/deadletters"
-	"deliverystat/codecs"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors/kafka"
@@ -132,9 +131,8 @@ func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
 			return err
 		}
 		letter := deadletters.FromRecord(record)
-		if r.collection != nil && replacement.Is(letter.Value) {
-			return fmt.Errorf("a processor has rejected a replacement as %s (release 0.4.0 rejects all as %s): "+
-				"see deliverystat dead-letters list, finish any upgrade, and run the command again", letter.Reason, codecs.MissingField)
+		if replacement.Is(letter.Value) {
+			return fmt.Errorf("a processor has rejected a replacement as %s: see deliverystat dead-letters list, and run the command again", letter.Reason)
 		}
 		if o, ok := parseOrigin(letter.Reread); ok && r.accounts.logs[o.topicPartition] != nil {
 			r.accounts.fail(o)

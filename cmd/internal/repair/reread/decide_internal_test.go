@@ -15,7 +15,7 @@ import (
 // These tests run the examples in the comments of decide.go. Change an example and its test together.
 
 func exampleSettings() *counting.Settings {
-	return &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Rules: codecs.Rules4, Lateness: time.Hour}
+	return &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour}
 }
 
 func exampleTime(hour int) int64 { return time.Date(2026, 3, 2, hour, 0, 0, 0, time.UTC).UnixNano() }

@@ -44,7 +44,7 @@ func placeUndatedDeletes(r *replacement.Record, events []tracedEvent) (kept []tr
 }
 
 // retractCleanups retracts the time of each cleanup that r adds, so that the processor judges the cleanup again. A
-// cleanup is a delete that applies only to a closed delivery. Release 0.5.0 applies each cleanup as an ordinary delete.
+// cleanup is a delete that applies only to a closed delivery. A stored row may have it as an ordinary delete.
 func retractCleanups(r *replacement.Record) {
 	for i := range r.Add {
 		if e := &r.Add[i]; e.Correction != nil && e.Correction.Requires == codecs.RequiresClosed {

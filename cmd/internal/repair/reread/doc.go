@@ -17,8 +17,4 @@
 //  6. If some deliveries could not be checked, record that doubt, and wait until responses show its warning
 //     (doubt.go, lost.go).
 //  7. Only then send the reports that settle rejected events and repair incidents (accounts.go).
-//
-// A table that cannot take replacements gets each event again instead. An event counts once, however often it is
-// published. Such a run reads only the dead letters and the skipped offsets of the input, unless the operator names
-// the input as the topic to read.
 package reread

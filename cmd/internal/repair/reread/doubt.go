@@ -9,7 +9,6 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/internal/health/warnings"
 	"deliverystat/processors/kafka"
 )
 
@@ -32,18 +31,7 @@ func (r *run) recordDoubt(ctx context.Context) error {
 	for _, in := range r.scope.repaired {
 		r.addHeader(in.Partition, doubtHeader(now))
 	}
-	if err := r.drain(ctx); err != nil {
-		return err
-	}
-	if err := r.refresh(ctx); err != nil {
-		return err
-	}
-	isDoubt := func(in codecs.Incident) bool { return in.Cause == warnings.CauseInDoubt }
-	r.report.DoubtUnrecorded = slices.ContainsFunc(r.scope.repaired, func(in codecs.Incident) bool {
-		row := r.rows[in.Partition]
-		return row == nil || !slices.ContainsFunc(row.Incidents, isDoubt)
-	})
-	return nil
+	return r.drain(ctx)
 }
 
 // leavesEarlierLifecycle reports whether the input has records from before a change of the lifecycle's statuses. Such a

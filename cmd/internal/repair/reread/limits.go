@@ -24,11 +24,7 @@ func limitsOf(rows []*codecs.Progress) limits {
 			continue
 		}
 		all[p] = counting.StreamTimeOf(row).Reach
-		start := counting.SeenFrom(row) // 0 in a table without endings, which has only the incident
-		if start == 0 && slices.ContainsFunc(row.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTableRebuilt }) {
-			start = row.FirstRecord
-		}
-		if start > 0 {
+		if start := counting.SeenFrom(row); start > 0 {
 			all[p] = max(all[p], start-1)
 		}
 	}
@@ -54,24 +50,19 @@ func (all limits) earliest() time.Time {
 
 // TooEarlyError means that the table cannot take all events since the requested time exactly.
 type TooEarlyError struct {
-	Earliest   time.Time
-	HasEndings bool
+	Earliest time.Time
 }
 
 // Error implements error.
 func (e *TooEarlyError) Error() string {
-	why := "the table has no endings of deliveries from before then"
-	if !e.HasEndings {
-		why = "the table has no endings, and may have evicted deliveries up to then"
-	}
-	return fmt.Sprintf("the earliest possible --since is %s, because %s: omit --since to publish what is possible, "+
-		"and correct older deliveries with %s", e.Earliest.Format(time.RFC3339), why, warnings.RepairCommand)
+	return fmt.Sprintf("the earliest possible --since is %s, because the table has no endings of deliveries from before then: "+
+		"omit --since to publish what is possible, and correct older deliveries with %s", e.Earliest.Format(time.RFC3339), warnings.RepairCommand)
 }
 
 // check returns a *TooEarlyError unless since is zero or after all limits.
-func (all limits) check(since time.Time, s *counting.Settings) error {
+func (all limits) check(since time.Time) error {
 	if !since.IsZero() && since.Before(all.earliest()) {
-		return &TooEarlyError{all.earliest(), s.HasEndings()}
+		return &TooEarlyError{all.earliest()}
 	}
 	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/codecs"
 	"deliverystat/processors/kafka"
 )
 
@@ -17,9 +16,6 @@ import (
 func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span, err error) {
 	for _, topic := range topics {
 		isInput := topic == r.accounts.input
-		if isInput && r.collection == nil && !r.covers("") {
-			continue
-		}
 		_, ranges, err := r.table.StableRanges(ctx, topic)
 		if errors.As(err, new(*kafka.TopicError)) {
 			r.report.Notes = append(r.report.Notes, "source "+topic+" does not exist, so only its dead letters were read")
@@ -29,15 +25,8 @@ func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span,
 		}
 		for p, retained := range ranges {
 			span, to := brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}, int64(math.MaxInt64)
-			switch skipped := r.accounts.incident(codecs.CauseOffsetReset, "", span.Partition); {
-			// The input is read only as far as the table was read, because a later event would look like a difference.
-			case isInput && r.collection != nil:
+			if isInput { // only as far as the table was read, because a later event would look like a difference
 				to = r.collection.rows[p].Counted()
-			case !isInput || r.Topic == topic:
-			case skipped == nil:
-				continue
-			default:
-				span.From, to = max(span.From, skipped.From), skipped.To
 			}
 			span.To = max(span.From, min(span.To, to))
 			if err := r.planSpan(ctx, &span, to); err != nil {
@@ -63,7 +52,7 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 		}
 	}
 	isInput := span.Topic == r.accounts.input
-	holdsOnlyOldReadings := isInput && r.collection != nil && len(r.readers) > 0
+	holdsOnlyOldReadings := isInput && len(r.readers) > 0
 	if useful > span.From && r.Since.IsZero() && !holdsOnlyOldReadings {
 		r.report.topic(span.Topic).Older += useful - span.From
 	}
@@ -78,10 +67,10 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 	switch {
 	// A replacement retracts all events at a time. Events from before --since may have such a time, and must be
 	// collected so that the replacement can add them again.
-	case isInput && r.collection != nil:
+	case isInput:
 		span.From = min(from, useful)
 		r.collection.dropPhasesBefore(span.Partition, span.From)
-	case !isInput && r.surveysEarlier():
+	case r.surveysEarlier():
 		span.From = min(from, useful)
 	}
 	return nil
@@ -90,17 +79,16 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 // surveysEarlier reports whether the records before --since are read for the guards. The guards need those records to
 // decide whether the run may end the warning profile_changed.
 func (r *run) surveysEarlier() bool {
-	return !r.Since.IsZero() && r.changes.any() && whyOnlyAdd(r.accounts.rows) == ""
+	return !r.Since.IsZero() && r.changes.any()
 }
 
 // firstUseful returns the record timestamp before which nothing is read, or zero to read everything. An event from
 // before r.limits cannot be published alone, because the table may have forgotten the delivery. But a replacement may
-// need such an event for a delivery that the table still has, so a run with replacements reads further back.
+// need such an event for a delivery that the table still has, so the run reads further back.
 func (r *run) firstUseful() time.Time {
 	s := r.table.Settings
 	first := r.limits.firstUseful(s)
 	switch oldest := time.Now().Add(-s.RememberEndings).Add(-s.AbandonAfter).Add(-s.Lateness); {
-	case whyOnlyAdd(r.rows) != "":
 	case s.AbandonAfter == 0:
 		return time.Time{}
 	case oldest.Before(first):

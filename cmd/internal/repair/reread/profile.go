@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/processors/audit"
@@ -40,8 +39,6 @@ func (r *run) compareSources(ctx context.Context) (sources string, differ bool, 
 			}
 		case i < 0:
 			return "", false, exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve, and wait until it is ready", r.table.Topics.CountsTable))
-		case counted[i].SourcesHash == 0:
-			return "", false, exit.With(exit.Usage, corrections.ErrUpgrading)
 		default:
 			return counted[i].Sources, true, nil
 		}
@@ -63,7 +60,7 @@ func (r *run) chooseProfile() (err error) {
 	if r.DefaultProfile && err == nil { // a built-in profile need not be named
 		return nil
 	}
-	own := r.Input.Under(settings.Rules)
+	own := r.Input
 	switch differs := own.Mapping() != settings.Mapping || own.Lifecycle().Version() != settings.Lifecycle.Version(); {
 	case differs && r.DryRun:
 		r.table.TryProfile(own)

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/changeevent"
@@ -44,10 +42,8 @@ func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 			r.bookkeeping.keep(record)
 		}
 		covered, missed := log.reads(record.Offset), skipped || len(in.deadLetters) > 0
-		if r.collection != nil {
-			invalidBefore := r.collectOld(in, covered)
-			in.tolerated = invalidBefore && !missed && r.Topic == ""
-		}
+		invalidBefore := r.collectOld(in, covered)
+		in.tolerated = invalidBefore && !missed && r.Topic == ""
 		if !r.rereads(in, covered, missed) {
 			return nil
 		}
@@ -62,10 +58,7 @@ func (r *run) leaveOut(ctx context.Context, in *rereadRecord, log *logAccount) e
 		r.accounts.fail(originOf(in.Record, wholeRecord))
 	}
 	r.scope.log(topicPartition{in.Topic, in.Partition}).set(in.Offset, isLeftOut)
-	switch {
-	case r.collection == nil:
-		return nil
-	case in.Topic != r.accounts.input:
+	if in.Topic != r.accounts.input {
 		return r.readSource(ctx, in)
 	}
 	r.collectOld(in, false)
@@ -78,7 +71,7 @@ func (r *run) leaveOut(ctx context.Context, in *rereadRecord, log *logAccount) e
 // markRetained records that a topic still has a record, so that lost records can be found later. If there are sources,
 // the input is not marked, because the input's offsets then say nothing about a producer's records.
 func (r *run) markRetained(in *rereadRecord) {
-	if r.collection == nil || in.Topic == r.accounts.input && len(r.Decoders) > 0 {
+	if in.Topic == r.accounts.input && len(r.Decoders) > 0 {
 		return
 	}
 	log := r.scope.log(topicPartition{in.Topic, in.Partition})
@@ -115,9 +108,6 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 // offsets of the run. missed means that the processors have rejected or skipped the record.
 func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
 	isCopy := table.Header(in.Record, records.HeaderReread) != nil
-	if r.collection == nil {
-		return missed || !isCopy // otherwise each run would publish the copies of earlier runs again
-	}
 	if !covered || in.hasOnlyHeaders() {
 		return false
 	}
@@ -156,7 +146,7 @@ func (in *rereadRecord) hasOnlyHeaders() bool {
 
 func (in *rereadRecord) isOriginal() bool { return in.first == originOf(in.Record, wholeRecord) }
 
-// read decodes a record with the current profile, and collects or publishes the record's events.
+// read decodes a record with the current profile, and collects the record's events.
 func (r *run) read(ctx context.Context, in *rereadRecord) error {
 	for _, c := range in.deadLetters {
 		c.reread = true
@@ -174,7 +164,7 @@ func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 	if replacement.IsRepair(record.Value) || in.leftOut && replacement.Is(record.Value) {
 		return nil
 	}
-	if r.collection != nil && replacement.Is(record.Value) { // the source is a former input
+	if replacement.Is(record.Value) { // the source is a former input
 		id, o := replacement.DeliveryID(record.Value), originOf(record, wholeRecord)
 		r.scope.add(o, true)
 		r.collection.add(unit{r.partitionOf([]byte(id)), id}, &entry{kind: newEntry, origin: o, timestamp: record.Timestamp.UnixMilli(), value: record.Value})
@@ -226,7 +216,7 @@ func (r *run) readInput(in *rereadRecord) {
 	r.readEvent(in, originOf(in.Record, wholeRecord), []byte(record.Key), &d, r.table.Settings.ValidateEvent(&d, record.Timestamp, false))
 }
 
-// readEvent collects or publishes a valid event with that key.
+// readEvent collects a valid event with that key.
 func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decoded, v counting.Verdict) {
 	event := &d.Event
 	e := entry{kind: newEntry, origin: o, timestamp: in.Timestamp.UnixMilli(), current: in.unchanged, shift: in.shift.Minutes, key: key}
@@ -235,21 +225,17 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decode
 		e.kind, e.origin = wantedEntry, first
 	case in.letter:
 		e.kind = letterEntry
-	case r.collection != nil && first.topic != o.topic && r.readers[first.topic] != nil:
+	case first.topic != o.topic && r.readers[first.topic] != nil:
 		e.kind, e.origin = copyEntry, first
 	}
 	if v.Result == counting.Applied && r.isFuture(event, r.partitionOf(key)) {
 		v = counting.Verdict{Result: counting.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(event.OccurredAt) + " is in the future"}
 	}
-	if r.collection != nil && e.kind == newEntry {
+	if e.kind == newEntry {
 		r.surveyEvent(in, e, d, v)
 	}
-	switch {
-	case in.leftOut, !r.admit(in, o, &e, d, v):
-	case r.collection != nil:
+	if !in.leftOut && r.admit(in, o, &e, d, v) {
 		r.collection.addEvent(r.partitionOf(key), &e, event, r.table.Settings.Lifecycle)
-	default:
-		r.publish(o, &e, *event)
 	}
 }
 
@@ -285,7 +271,7 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v 
 	e, t, partition := &d.Event, r.report.topic(o.topic), r.partitionOf(as.key)
 	// An old event must not revive a delivery that the table has forgotten. For a replacement, that check comes later,
 	// when all events of the delivery are known.
-	decidedLater := r.collection != nil && as.kind != wantedEntry
+	decidedLater := as.kind != wantedEntry
 	if decidedLater && !in.letter {
 		r.scope.add(o, v.Reason == "")
 	}
@@ -311,27 +297,4 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v 
 func (r *run) isFuture(e *codecs.Event, partition int32) bool {
 	row := r.rows[partition]
 	return (row == nil || e.OccurredAt > row.Clock) && e.OccurredAt > time.Now().Add(r.table.Settings.MaxFuture).UnixNano()
-}
-
-// publish buffers an event that was read at o, for a table that cannot take replacements.
-func (r *run) publish(o origin, e *entry, event codecs.Event) {
-	var headers []kafka.Header
-	add := func(name string, value any) {
-		headers = append(headers, kafka.Header{Key: []byte(name), Value: fmt.Append(nil, value)})
-	}
-	if first := e.origin; first.topic != r.accounts.input {
-		add(records.HeaderSourceTopic, first.topic)
-		add(records.HeaderSourcePartition, first.partition)
-		add(records.HeaderSourceOffset, first.offset)
-		if first.index != wholeRecord {
-			add(records.HeaderSourceIndex, first.index)
-		}
-	} else if event.Correction == nil { // the mark only makes a native event readable under any profile
-		event.Correction = &codecs.Correction{Kind: codecs.CorrectionImport, By: "deliverystat", Reason: "reread", AsOf: time.Now()}
-	}
-	add(records.HeaderReread, o)
-	r.report.topic(o.topic).Published++
-	r.add(&sarama.ProducerMessage{
-		Partition: r.partitionOf(e.key), Key: sarama.ByteEncoder(e.key), Value: sarama.ByteEncoder(codecs.EncodeNative(&event, r.table.Settings.Lifecycle)), Headers: headers,
-	}, event.OccurredAt)
 }

@@ -24,29 +24,10 @@ import (
 // need not be running. Unprocessed events then look like differences.
 const dryRunCatchUp = 5 * time.Second
 
-// whyOnlyAdd returns why a table with these checkpoint rows cannot take replacements, followed by the fix. The result
-// is "" if the table can. A replacement is a record that retracts and adds events of one delivery. Without
-// replacements, a run can only add events.
-func whyOnlyAdd(rows []*codecs.Progress) string {
-	for _, row := range rows {
-		if len(replacement.RecordedIn(row)) == 0 {
-			return "a processor of release 0.4.0 or earlier still processes the input: finish the upgrade"
-		}
-		if row.Endings.Generation == 0 {
-			return "the table has no endings: enable them (docs/reference/upgrade-notes.md#enable-endings)"
-		}
-	}
-	return ""
-}
-
-// beginReplacing chooses the position of the table, unless the run can only add events. The offsets of the sources must
+// beginReplacing chooses the position of the table. The offsets of the sources must
 // be planned first. The table then reflects all planned records, and differs from them only where the profile has
 // changed.
 func (r *run) beginReplacing(ctx context.Context) error {
-	r.report.OnlyAdded = whyOnlyAdd(r.rows)
-	if r.report.OnlyAdded != "" {
-		return nil
-	}
 	if r.DryRun {
 		limited, cancel := context.WithTimeout(ctx, dryRunCatchUp)
 		_ = r.catchUp(limited) // see dryRunCatchUp
@@ -57,9 +38,7 @@ func (r *run) beginReplacing(ctx context.Context) error {
 	r.collection = newCollection(r.table.Settings, r.trial)
 	rows, err := r.findPositions(ctx)
 	if _, unavailable := errors.AsType[*table.UnavailableError](err); unavailable {
-		r.collection.close()
-		r.collection, r.report.OnlyAdded = nil, err.Error()
-		return nil
+		return exit.With(exit.Usage, err)
 	} else if err != nil {
 		return err
 	}
@@ -101,14 +80,11 @@ func (r *run) applyGuards() error {
 
 // checkUnchanged returns an error unless the processors still read and count as the run does.
 func (r *run) checkUnchanged(rows []*codecs.Progress) error {
-	if r.DryRun || r.collection == nil {
+	if r.DryRun {
 		return nil
 	}
-	if why := whyOnlyAdd(rows); why != "" {
-		return errors.New(why + ", and run the command again")
-	}
 	for _, row := range rows {
-		if !slices.Equal(row.Settings, r.table.Settings.Values()) || r.readsDifferently(row) {
+		if row == nil || !slices.Equal(row.Settings, r.table.Settings.Values()) || r.readsDifferently(row) {
 			return errors.New("the settings or a profile of the processors have changed meanwhile: finish the rollout, and run the command again with its settings")
 		}
 	}
@@ -231,7 +207,7 @@ func (r *run) noteRemainingWarning(ctx context.Context) error {
 	if err := r.refresh(ctx); err != nil {
 		return err
 	}
-	if len(profileChanges(r.rows)) > 0 && !r.report.DoubtUnrecorded {
+	if len(profileChanges(r.rows)) > 0 {
 		r.report.Notes = append(r.report.Notes, "the warning profile_changed stays until you run "+r.judgment.remainingRuns())
 	}
 	return nil

@@ -28,10 +28,8 @@ type Report struct {
 	FirstInDoubt string
 	Incomplete   []string // topics that have lost records which only the new profile might count
 	Oversized    []string // IDs with too many records to compare; then nothing is settled
-	OnlyAdded    string   // why the run could not replace, and the fix; "" if it could
 
 	LeftUncorrected bool  // some records before --since need the new profile, and were not corrected
-	DoubtUnrecorded bool  // a processor cannot record that deliveries are in doubt, so profile_changed stays
 	Refusal         error // of the guards; only a dry run goes on after it
 }
 
@@ -100,9 +98,7 @@ func (r *Report) Write(w io.Writer) error {
 		line(t.Truncated, "  %d left out: their dead letters are truncated, and the topic no longer has them")
 		line(t.RejectedOnArrival, "  %d rejected on arrival: see deliverystat dead-letters list")
 	}
-	if r.OnlyAdded == "" {
-		fmt.Fprintf(&b, "%s %s\n", corrected, plural.Count(r.Corrected, "delivery"))
-	}
+	fmt.Fprintf(&b, "%s %s\n", corrected, plural.Count(r.Corrected, "delivery"))
 	if r.Corrected > 0 && len(r.Examples) == 0 {
 		b.WriteString("  only in their timelines, so no count changes\n")
 	}
@@ -120,9 +116,6 @@ func (r *Report) Write(w io.Writer) error {
 	}
 	for _, note := range r.doubts() {
 		b.WriteString("note: " + note + "\n")
-	}
-	if r.OnlyAdded != "" {
-		b.WriteString("note: this run only adds events, so what an earlier profile has counted stays: " + r.OnlyAdded + "; then run it again\n")
 	}
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("printing the report: %w", err)
@@ -145,9 +138,6 @@ func (r *Report) doubts() (notes []string) {
 	}
 	if len(notes) == 0 {
 		return nil
-	}
-	if r.DoubtUnrecorded {
-		notes = append(notes, "a processor of release 0.5.0 cannot record that, so the warning keeps asking for deliverystat reread until a run after the upgrade")
 	}
 	doubt := warnings.Described(codecs.Warning{Type: warnings.ProfileChanged, Reason: string(warnings.CauseInDoubt)}, nil)
 	return append(notes, "the warning profile_changed stays, because "+doubt.Detail)

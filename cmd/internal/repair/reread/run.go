@@ -52,8 +52,8 @@ type run struct {
 	profileHeader kafka.Header         // carries profileHashes
 	began         time.Time
 	trial         bool        // a dry run with another lifecycle or mapping than the table's
-	collection    *collection // nil if the run only adds events
-	survey        *survey     // nil if the run only adds events
+	collection    *collection // nil until the run has chosen the position of the table
+	survey        *survey     // likewise
 	judgment      judgment
 	changes       changes
 	lastIgnored   map[string]int64 // by topic: timestamp in milliseconds of the last record that the processors ignored
@@ -143,10 +143,10 @@ func newRun(table *corrections.Table, o Options, partitions int) *run {
 
 // addReaders prepares the sources that the run reads. chooseProfile must be called first.
 func (r *run) addReaders() {
-	settings, decoders := r.table.Settings, map[string]*codecs.Decoder{}
+	decoders := map[string]*codecs.Decoder{}
 	for _, source := range slices.Sorted(maps.Keys(r.Decoders)) {
 		if r.Topic == "" || r.Topic == source {
-			decoders[source] = r.Decoders[source].Under(settings.SourceRules())
+			decoders[source] = r.Decoders[source]
 			r.readers[source] = r.newReader(source)
 			r.report.topic(source)
 		}
@@ -159,9 +159,8 @@ func (r *run) addReaders() {
 }
 
 func (r *run) newReader(source string) *republish.Reader {
-	settings := r.table.Settings
 	return republish.NewReader(&republish.ReaderConfig{
-		Source: source, Settings: settings, Decoder: r.Decoders[source].Under(settings.SourceRules()), Schemas: r.Schemas,
+		Source: source, Settings: r.table.Settings, Decoder: r.Decoders[source], Schemas: r.Schemas,
 	})
 }
 
@@ -191,10 +190,11 @@ func (r *run) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// The hash of the sources leaves out some settings, such as promised_by, so the profile hashes are compared too.
-	// That comparison needs a table that takes replacements: a table without endings reads fewer fields than
-	// processors that are about to enable endings.
-	profilesDiffer := whyOnlyAdd(r.rows) == "" && slices.ContainsFunc(r.rows, r.readsDifferently)
+	if slices.Contains(r.rows, nil) {
+		return exit.With(exit.Usage, fmt.Errorf("a partition of %s is empty: start deliverystat serve, and wait until it is ready", r.table.Topics.DeliveryTable))
+	}
+	// The hash of the sources leaves out the profile of the input, so the profile hashes are compared too.
+	profilesDiffer := slices.ContainsFunc(r.rows, r.readsDifferently)
 	// A trial is a dry run with another profile than the table's. chooseProfile has already reported that difference.
 	if !r.trial && (differ || profilesDiffer) {
 		// The run would count the old events with one profile, and the processors would count new events with another.
@@ -209,7 +209,7 @@ func (r *run) prepare(ctx context.Context) error {
 		return err
 	}
 	r.accounts.rows, r.changes = r.rows, r.changesIn(r.rows)
-	return exit.With(exit.Usage, r.limits.check(r.Since, r.table.Settings))
+	return exit.With(exit.Usage, r.limits.check(r.Since))
 }
 
 func (r *run) catchUp(ctx context.Context) error {
@@ -225,13 +225,8 @@ func (r *run) catchUp(ctx context.Context) error {
 	return r.table.AwaitProcessed(ctx, ranges)
 }
 
-// records yields the records of the spans. A run without a collection publishes each event at once. Such a run needs
-// the records in timestamp order, so that stream time advances as for the original events. A run with a collection
-// reads one span at a time, because each open span takes the memory of a fetch.
+// records yields the records of the spans. It reads one span at a time, because each open span takes the memory of a fetch.
 func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafka.Record, error] {
-	if r.collection == nil {
-		return brokers.Merge(ctx, r.table.Client, spans)
-	}
 	return func(yield func(*kafka.Record, error) bool) {
 		for one := range slices.Chunk(spans, 1) {
 			for record, err := range brokers.Merge(ctx, r.table.Client, one) {
@@ -249,10 +244,8 @@ func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	if err := r.readDeadLetters(ctx); err != nil {
 		return err
 	}
-	if r.collection != nil {
-		if err := r.collectTable(ctx, spans); err != nil {
-			return err
-		}
+	if err := r.collectTable(ctx, spans); err != nil {
+		return err
 	}
 	var read, total int64
 	for _, span := range spans {
@@ -262,7 +255,7 @@ func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 		if err == nil {
 			err = r.readRecord(ctx, record)
 		}
-		if err == nil && r.collection != nil {
+		if err == nil {
 			err = r.collection.err
 		}
 		if err != nil {
@@ -274,10 +267,7 @@ func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	if err := r.readRemainingDeadLetters(ctx); err != nil {
 		return err
 	}
-	if r.collection != nil {
-		return r.replaceAll(ctx)
-	}
-	return r.drain(ctx)
+	return r.replaceAll(ctx)
 }
 
 // reportKey returns a key that hashes to the partition. With any other key, a record that has only headers would look
@@ -304,9 +294,7 @@ func (r *run) settle(ctx context.Context) error {
 	r.report.Warnings = s.warnings
 	s.reports[0].Activity = r.activities()
 	for _, in := range r.scope.repaired {
-		if !r.report.DoubtUnrecorded {
-			s.reports[in.Partition].Repairs = append(s.reports[in.Partition].Repairs, wholeRepair(&in))
-		}
+		s.reports[in.Partition].Repairs = append(s.reports[in.Partition].Repairs, wholeRepair(&in))
 	}
 	for p := range s.reports {
 		var headers []kafka.Header
@@ -316,7 +304,7 @@ func (r *run) settle(ctx context.Context) error {
 		if report := &s.reports[p]; len(report.Series)+len(report.Repairs)+len(report.Activity) > 0 {
 			// The header names the run's profiles. If a profile has changed again just now, the processor sees the
 			// mismatch, and keeps the warning profile_changed.
-			if r.collection != nil && len(report.Repairs) > 0 {
+			if len(report.Repairs) > 0 {
 				headers = append(headers, r.profileHeader)
 			}
 			headers = append(headers, reportHeader(report))

@@ -48,7 +48,7 @@ func (r *run) selects() bool {
 }
 
 // selectStored selects a delivery if even an empty replacement changes its row or its ending, as it may if other
-// settings or an older release have written them.
+// settings or earlier counting rules have written them.
 func (c *collection) selectStored(d *delivery) {
 	if c.selected.has(d.id) {
 		return

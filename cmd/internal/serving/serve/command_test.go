@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -393,78 +392,6 @@ func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 	require.Equal(t, 2, got.Code)
 	require.Contains(t, got.Stderr, `allowed-lateness is "48h0m0s" in the table but "24h0m0s" in the configuration`)
 	require.Zero(t, joins.Load(), "requests to join latest-delivery")
-}
-
-// A table without a semantics version is from release 0.1.0. It keeps version 1, and all who read
-// its input go by them, until it is moved.
-func TestATableKeepsSemanticsVersion1(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	address := clitest.StartBroker(t)
-	broker := "--kafka-brokers=" + address
-	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
-	httpAddress, admin, state := clitest.FreeAddress(t), clitest.FreeAddress(t), t.TempDir()
-	count := func(created int, flags ...string) clitest.Outcome {
-		_, stop := clitest.Background(t, append([]string{
-			"serve", broker, "--allow-unsafe", "--state-dir=" + state, "--instance-id=one", "--session-timeout=6s",
-			"--http-address=" + httpAddress, "--admin-address=" + admin, "--log-format=text",
-		}, flags...)...)
-		clitest.Eventually(t, "the counts are there", func() (string, bool) {
-			_, body := clitest.Get(t, "http://"+httpAddress+"/v1/counts")
-			return body, strings.Contains(body, fmt.Sprintf(`"CREATED":%d`, created)) && strings.Contains(body, `"lag_records":0`)
-		})
-		got := stop()
-		require.Equal(t, 0, got.Code, got.Stderr)
-		return got
-	}
-	count(0)
-	config := sarama.NewConfig()
-	config.Producer.Return.Successes = true
-	config.Consumer.IsolationLevel = sarama.ReadCommitted
-	client, err := sarama.NewClient([]string{address}, config)
-	require.NoError(t, err)
-	defer func() { require.NoError(t, client.Close()) }()
-	producer, err := sarama.NewSyncProducerFromClient(client)
-	require.NoError(t, err)
-	defer func() { require.NoError(t, producer.Close()) }()
-	put := func(topic, key string, value []byte) {
-		_, _, err := producer.SendMessage(&sarama.ProducerMessage{Topic: topic, Key: sarama.StringEncoder(key), Value: sarama.ByteEncoder(value)})
-		require.NoError(t, err)
-	}
-	rules := codecs.Setting{Name: "rules", Value: "4"}
-	checkpointRow := clitest.LastCheckpointRow(t, client, 0)
-	require.Contains(t, checkpointRow.Settings, rules, "of a new table")
-	checkpointRow.Settings = slices.DeleteFunc(checkpointRow.Settings, func(s codecs.Setting) bool { return s == rules || s.Name == "remember-endings" })
-	checkpointRow.Endings = codecs.Endings{}
-	put("latest-delivery-table", codecs.ProgressKey, codecs.AppendProgress(nil, checkpointRow))
-	instant := time.Now().Truncate(time.Minute).UnixMilli()
-	back := func(id string) {
-		for sequence, status := range []string{"ASSIGNED", "CREATED"} {
-			put("delivery-events", id, fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%d,"sequence":%d}`,
-				id, status, instant, sequence))
-		}
-	}
-	agreed := func() {
-		t.Helper()
-		got := clitest.Invoke(t, "verify", broker, "--from=events")
-		require.Equal(t, 0, got.Code, got.Stderr+got.Stdout)
-		got = clitest.Invoke(t, "explain", broker, "a")
-		require.Equal(t, 0, got.Code, got.Stderr+got.Stdout)
-		require.Contains(t, got.Stdout, "by lifecycle rank")
-	}
-
-	back("a")
-	got := count(0)
-
-	require.Contains(t, got.Stderr, "restart every replica with --accept-new-meaning")
-	require.Equal(t, checkpointRow.Settings, clitest.LastCheckpointRow(t, client, 0).Settings, "the first release has to accept it")
-	agreed()
-
-	back("b")
-	got = count(1, "--accept-new-meaning")
-
-	require.Contains(t, got.Stderr, "changed the settings of the partition")
-	require.Contains(t, clitest.LastCheckpointRow(t, client, 0).Settings, rules)
 }
 
 // Processors that partition the input differently cannot work side by side.

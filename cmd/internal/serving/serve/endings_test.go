@@ -18,7 +18,6 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 )
 
@@ -62,8 +61,8 @@ func (r *endingsRig) serveLine(flags ...string) []string {
 	}, flags)
 }
 
-// serve counts one more event, and returns the log and the semantics version of the table.
-func (r *endingsRig) serve(flags ...string) (log string, version codecs.Rules) {
+// serve counts one more event, and stops again.
+func (r *endingsRig) serve(flags ...string) {
 	r.t.Helper()
 	producer, err := sarama.NewSyncProducerFromClient(r.client)
 	require.NoError(r.t, err)
@@ -83,8 +82,6 @@ func (r *endingsRig) serve(flags ...string) (log string, version codecs.Rules) {
 	})
 	got := stop()
 	require.Zero(r.t, got.Code, got.Stderr)
-	version, _ = counting.RulesOf(clitest.LastCheckpointRow(r.t, r.client, 0).Settings)
-	return got.Stderr, version
 }
 
 var printedCreate = regexp.MustCompile(`deliverystat (topics create [^"\n]*)`)
@@ -99,86 +96,55 @@ func (r *endingsRig) repair(log string) clitest.Outcome {
 	return got
 }
 
-func TestATableGetsEndingsWithTheTopicAndANewMeaning(t *testing.T) {
+// refusal returns why serve does not start, and checks that it has written nothing to the table.
+func (r *endingsRig) refusal(flags ...string) string {
+	r.t.Helper()
+	end := func() int64 {
+		offset, err := r.client.GetOffset("latest-delivery-table", 0, sarama.OffsetNewest)
+		require.NoError(r.t, err)
+		return offset
+	}
+	before := end()
+	got := clitest.Invoke(r.t, r.serveLine(append(flags, "--log-level=error")...)...)
+	require.Equal(r.t, 2, got.Code, got.Stderr)
+	require.Equal(r.t, before, end())
+	return got.Stderr
+}
+
+func TestServeNeedsTheEndingsTopic(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	r := newEndingsRig(t)
-	r.deleteEndings()
-	const warning = `level=WARN msg="the table cannot get the latest semantics version without the endings topic`
+	for _, table := range []string{"a new table", "a used table"} {
+		r.deleteEndings()
 
-	log, version := r.serve()
-	require.Equal(t, codecs.Rules3, version, "a new table")
-	require.Contains(t, log, warning)
+		refusal := r.refusal("--accept-new-meaning")
 
-	log, version = r.serve("--accept-new-meaning")
-	require.Equal(t, codecs.Rules3, version)
-	require.Contains(t, log, warning)
-
-	log, _ = r.serve()
-	require.NotContains(t, log, warning, "nobody has asked for endings")
-	require.Contains(t, log, "restart every replica with --accept-new-meaning")
-	require.Zero(t, r.repair(log).Code)
-
-	log, version = r.serve()
-	require.Equal(t, codecs.Rules3, version, "the topic alone changes nothing")
-	require.Contains(t, log, "restart every replica with --accept-new-meaning")
-
-	log, version = r.serve("--accept-new-meaning")
-	require.Equal(t, codecs.Rules4, version)
-	require.NotContains(t, log, "a newer semantics version is available")
-}
-
-func TestATableWithEndingsNeedsTheirTopic(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	r := newEndingsRig(t)
-	_, version := r.serve()
-	require.Equal(t, codecs.Rules4, version)
-	r.deleteEndings()
-
-	refused := clitest.Invoke(t, r.serveLine("--log-level=error", "--accept-new-meaning")...)
-
-	require.Equal(t, 2, refused.Code)
-	require.Contains(t, refused.Stderr, "the table latest-delivery-table keeps its endings in topic delivery-endings, which cannot be used: "+
-		"topic delivery-endings does not exist; run: deliverystat topics create")
-	require.Zero(t, r.repair(refused.Stderr).Code)
-	_, version = r.serve()
-	require.Equal(t, codecs.Rules4, version)
-}
-
-func TestAMisconfiguredEndingsTopicIsNotUsed(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	for name, tt := range map[string]struct {
-		partitions       int32
-		policy, want, do string
-	}{
-		"partitions": {2, "compact", "has 2 partitions, want 1", "delete the topic, and run: "},
-		"policy":     {1, "delete", "has cleanup.policy=delete, want compact", "run the commands printed by: "},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			r := newEndingsRig(t)
-			r.deleteEndings()
-			clitest.MakeTopic(t, r.cluster.ListenAddrs()[0], endingsTopic, tt.partitions, map[string]string{"cleanup.policy": tt.policy})
-
-			log, version := r.serve()
-
-			require.Equal(t, codecs.Rules3, version)
-			require.Contains(t, log, `finding="topic delivery-endings `+tt.want+`" repair="`+tt.do)
-			if name == "policy" {
-				require.Contains(t, r.repair(log).Stdout, "--entity-name delivery-endings --add-config cleanup.policy=compact")
-				return
-			}
-			r.deleteEndings()
-			require.Zero(t, r.repair(log).Code)
-			_, version = r.serve("--accept-new-meaning")
-			require.Equal(t, codecs.Rules4, version)
-		})
+		require.Contains(t, refusal, "topic delivery-endings does not exist", table)
+		require.Zero(t, r.repair(refusal).Code)
+		r.serve()
 	}
 }
 
-func TestEndingsAreNotUsedWithoutTheirACLs(t *testing.T) {
+func TestAMisconfiguredEndingsTopicIsRefused(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for want, tt := range map[string]struct {
+		partitions int32
+		policy     string
+	}{
+		"has 2 partitions, want 1":                {2, "compact"},
+		"has cleanup.policy=delete, want compact": {1, "delete"},
+	} {
+		r := newEndingsRig(t)
+		r.deleteEndings()
+		clitest.MakeTopic(t, r.cluster.ListenAddrs()[0], endingsTopic, tt.partitions, map[string]string{"cleanup.policy": tt.policy})
+
+		require.Contains(t, r.refusal(), "topic delivery-endings "+want)
+	}
+}
+
+func TestServeNeedsTheACLsOfTheEndings(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	r := newEndingsRig(t)
@@ -194,10 +160,7 @@ func TestEndingsAreNotUsedWithoutTheirACLs(t *testing.T) {
 		return response, nil, true
 	})
 
-	log, version := r.serve()
-
-	require.Equal(t, codecs.Rules3, version)
-	require.Contains(t, log, `finding="missing ACLs: Write on topic delivery-endings" repair="grant the ACLs printed by deliverystat topics acls`)
+	require.Contains(t, r.refusal(), "Write on topic delivery-endings")
 }
 
 func TestAShorterRememberEndingsNeedsTheFlag(t *testing.T) {

@@ -21,8 +21,8 @@ func (s closer) Close(ctx context.Context, id string, status codecs.Status, mark
 	switch {
 	case err != nil:
 		return codecs.Position{}, err
-	case checkpointRow.Partitions == 0:
-		return codecs.Position{}, fmt.Errorf("%w: %w", api.ErrCloseDenied, corrections.ErrUpgrading)
+	case counting.NeedsMigration(checkpointRow.Settings):
+		return codecs.Position{}, fmt.Errorf("%w: %w", api.ErrCloseDenied, counting.ErrNotMigrated)
 	case s.settings.Lifecycle.Terminal(row.Winner.Status): // it has ended since the API read it
 		return codecs.Position{}, nil
 	}

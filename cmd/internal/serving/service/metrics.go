@@ -39,7 +39,7 @@ func (s *Service) metrics() {
 	f.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "deliverystat_settings_info",
 		Help: "Hashes of the counting settings and, with the processors role, of the sources and their profiles; always 1. Replicas of one deployment must agree.",
-	}, []string{"hash", "sources_hash"}).WithLabelValues(fmt.Sprintf("%016x", s.settings.Under(codecs.Rules1).Hash()), sourcesHash).Set(1) // under a fixed semantics version, so that all releases agree
+	}, []string{"hash", "sources_hash"}).WithLabelValues(fmt.Sprintf("%016x", s.settings.Hash()), sourcesHash).Set(1)
 	s.statusMetrics(f)
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "deliverystat_ready",

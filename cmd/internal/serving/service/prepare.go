@@ -76,11 +76,6 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		// Report only this: the advice for other findings would lead to a wrong repair.
 		return 0, exit.With(exit.Usage, fmt.Errorf("cannot use topic %s: %w", s.topics.DeliveryTable, added))
 	}
-	if s.o.Has(config.RoleProcessors) {
-		if findings, err = s.checkEndings(cluster, findings); err != nil {
-			return 0, err
-		}
-	}
 	if err := s.checkFindings(cluster, findings); err != nil {
 		return 0, exit.With(exit.Usage, err)
 	}
@@ -92,7 +87,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		err = s.checkKeys(ctx, cluster, partitions)
 	}
 	if err == nil {
-		err = s.checkSemantics(ctx, cluster, partitions)
+		err = s.checkSettings(ctx, cluster, partitions)
 	}
 	if err == nil {
 		s.logDisabledFeatures(cluster, findings)
@@ -232,10 +227,10 @@ func (s *Service) tableIsEmpty(cluster *brokers.Cluster, partitions int32) (bool
 }
 
 // logDisabledFeatures logs which topics and ACLs of optional features are missing, and which command
-// adds them. A deployment that an older release set up keeps running without them.
+// adds them.
 func (s *Service) logDisabledFeatures(cluster *brokers.Cluster, findings []topics.Finding) {
-	var forbidden []string                                                                                   // Kafka does not reveal whether these exist
-	err := access.Check(cluster.Client, slices.DeleteFunc(access.Optional(s.o.Deployment()), s.isOnEndings)) // see checkEndings
+	var forbidden []string // Kafka does not reveal whether these exist
+	err := access.Check(cluster.Client, access.Optional(s.o.Deployment()))
 	if missing, ok := errors.AsType[*access.MissingError](err); ok {
 		for _, p := range missing.Permissions {
 			forbidden = append(forbidden, p.Resource.Name)

@@ -42,10 +42,8 @@ type Service struct {
 	o           Options
 	log         *slog.Logger
 	topics      processors.Topics
-	settings    *counting.Settings  // with the latest semantics version
-	table       *counting.Settings  // the same with the semantics version that the table has or will get; set by checkSemantics
-	rollout     *processors.Rollout // set by checkSemantics
-	noEndings   *unusableEndings    // nil if the processors may use the endings topic, or if there are none
+	settings    *counting.Settings
+	rollout     *processors.Rollout // set by checkSettings
 	decoder     *codecs.Decoder
 	sourcesHash uint64
 	registry    *prometheus.Registry
@@ -61,9 +59,9 @@ type Service struct {
 	api    *api.API           // nil without the role counts
 	signIn *signin.Verifier   // nil without --api-jwt-issuer
 
-	sourceDecoders map[string]*codecs.Decoder // by topic, in the semantics version of table; set by checkSemantics
+	sourceDecoders map[string]*codecs.Decoder // by topic; set by checkSettings
 
-	// unusedTable says that a change was accepted only because the table had never counted; set by checkSemantics.
+	// unusedTable says that a change was accepted only because the table had never counted; set by checkSettings.
 	unusedTable bool
 
 	createTopics        string // Options.CreateTopics for this cluster; set by prepare
@@ -246,9 +244,9 @@ func (s *Service) prepareProcessors(partitions int32) error {
 		rows.AwaitReaders = s.views.Deliveries.AwaitIndex
 	}
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
-		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
+		Runtime: rows, Topics: s.topics, Settings: s.settings, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning || s.unusedTable,
-		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, SourceDecoders: s.sourceDecoders, Endings: s.noEndings == nil, Rollout: s.rollout,
+		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, SourceDecoders: s.sourceDecoders, Rollout: s.rollout,
 	})
 	if err != nil {
 		return err

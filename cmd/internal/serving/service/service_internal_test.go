@@ -31,7 +31,7 @@ func TestOnlyAReplicaWithTheRoleAPIWaitsForTheIndexBeforeItJoins(t *testing.T) {
 	require.NoError(t, err)
 	for role, want := range map[string]bool{config.RoleAPI: true, config.RoleCounts: false} {
 		s := Service{
-			settings: settings, table: settings, decoder: decoder, views: &views.Replica{},
+			settings: settings, decoder: decoder, views: &views.Replica{},
 			stores: tablestore.NewStores(t.TempDir(), tablestore.FlushInterval, nil), runtimes: map[string]*exactlyonce.Runtime{},
 		}
 		s.o.Roles, s.o.Standby, s.o.InstanceID = []string{config.RoleProcessors, role}, true, "one"

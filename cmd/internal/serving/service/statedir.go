@@ -38,8 +38,8 @@ const tablesFolder = "tables"
 // storeFolder matches the folder of a partition's state store, and captures its table.
 var storeFolder = regexp.MustCompile(`^(.*(?:latest-delivery-table|delivery-endings|count-per-status-table))\.\d+$`)
 
-// dropObsoleteStores deletes the state stores of tables other than current, and those in the layout of
-// older releases, and returns their folders. Otherwise each rebuild under a new prefix would leave its
+// dropObsoleteStores deletes the state stores of tables other than current, and those outside
+// tablesFolder, and returns their folders. Otherwise each rebuild under a new prefix would leave its
 // predecessor's stores on the disk.
 func dropObsoleteStores(dir string, current ...string) (dropped []string, err error) {
 	folders, err := filepath.Glob(filepath.Join(dir, "*", "*.*"))
@@ -55,9 +55,6 @@ func dropObsoleteStores(dir string, current ...string) (dropped []string, err er
 			return dropped, fmt.Errorf("deleting an obsolete state store: %w", err)
 		}
 		dropped = append(dropped, folder)
-	}
-	for _, folder := range []string{"processors", "views"} {
-		_ = os.Remove(filepath.Join(dir, folder)) // if it is empty now
 	}
 	return dropped, nil
 }

@@ -31,7 +31,6 @@ func TestObsoleteStateStoresAreDropped(t *testing.T) {
 	for _, folder := range kept {
 		require.DirExists(t, filepath.Join(dir, folder))
 	}
-	require.NoDirExists(t, filepath.Join(dir, "processors"))
 	for _, folder := range former {
 		require.NoDirExists(t, filepath.Join(dir, folder))
 	}

@@ -22,7 +22,7 @@ func (s *Service) guardUnusedTable(ctx context.Context, partitions int32) error 
 		var change *config.Change
 		rows, err := s.checkpointRows(ctx, partitions)
 		if err == nil {
-			change, err = config.ChangeOf(s.table, rows, false)
+			change, err = config.ChangeOf(s.settings, rows, false)
 		}
 		if err != nil {
 			s.log.Info("failed to read the settings of the table; retrying", "err", err)

@@ -16,7 +16,7 @@ type checkCommand struct {
 	commonFlags
 	config.Counting
 
-	AcceptNewMeaning bool `help:"Include an upgrade of the semantics version in the comparison, as serve does with this flag." group:"Counting"`
+	AcceptNewMeaning bool `help:"Describe a change of the settings as serve would apply it with this flag." group:"Counting"`
 }
 
 // Check implements config.Checker.

@@ -127,7 +127,7 @@ func (c *createCommand) warn(p *command.Process, format string, args ...any) {
 }
 
 // create creates the topics, and warns of settings that the cluster did not apply. Failing to create an
-// optional topic is only a warning, so that the ACLs of an older release suffice.
+// optional topic is only a warning, because the service runs without it.
 func (c *createCommand) create(ctx context.Context, p *command.Process, cluster *deployment.Topics, plan []topics.New) error {
 	created := make([]topics.New, 0, len(plan))
 	for _, topic := range plan {

@@ -26,7 +26,7 @@ func newShop(t *testing.T, order counting.Order) *shop {
 	require.NoError(t, err)
 	return &shop{lifecycle: p.Lifecycle(), Review: trial.NewReview(&counting.Settings{
 		Lifecycle: p.Lifecycle(), OrderBy: order, Lateness: 2 * time.Hour, AbandonAfter: 3 * day, MaxFuture: time.Minute,
-		TerminalSkew: 5 * time.Minute, RememberEndings: 9 * day, Dimensions: []codecs.Attribute{codecs.StoreID}, Rules: codecs.LatestRules,
+		TerminalSkew: 5 * time.Minute, RememberEndings: 9 * day, Dimensions: []codecs.Attribute{codecs.StoreID},
 	})}
 }
 

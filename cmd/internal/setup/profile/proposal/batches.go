@@ -182,7 +182,7 @@ func (w *writer) doubtOuterLists() {
 }
 
 // doubtEventPaths returns the warnings of a profile with a list of events as questions. A given path is kept even if it
-// reads one element for all events of a record, as the proposals of release 0.9.0 do.
+// reads one element for all events of a record.
 func doubtEventPaths(p *codecs.Profile) (comments string) {
 	if !p.Several() {
 		return ""

@@ -96,7 +96,7 @@ func (s *Sample) reports(r *roles, l *codecs.Lifecycle) (reports map[string][][]
 	for _, id := range slices.Sorted(maps.Keys(r.groups)) {
 		rows, seen := r.groups[id], map[codecs.Status]bool{}
 		for n, i := range rows {
-			switch status := l.Resolve(s.rows[i].text(r.sent), codecs.LatestRules); {
+			switch status := l.Resolve(s.rows[i].text(r.sent)); {
 			case !l.Terminal(status):
 				live = append(live, i)
 			case !seen[status]:

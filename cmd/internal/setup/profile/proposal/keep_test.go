@@ -128,7 +128,7 @@ func TestTheOnlySuccessStaysDenied(t *testing.T) {
 	again := proposeAgain(t, file, edited(t, usable(t, file).YAML, "successful: true}", "successful: false}"))
 
 	l := parsed(t, again).Lifecycle()
-	require.False(t, l.Successful(l.Resolve("delivered_back", codecs.LatestRules)), again)
+	require.False(t, l.Successful(l.Resolve("delivered_back")), again)
 }
 
 func TestANumberLosesItsMeaningWithItsField(t *testing.T) {

@@ -99,7 +99,7 @@ func (s *Sample) unlistAnsweredKinds(r *roles, f *filter) {
 }
 
 // doubtIgnoredKinds asks about a filter that an earlier proposal has written without a question, if the filter now
-// ignores events that are not named like noise. Release 0.8.0 wrote such filters, and a later sample may have new kinds.
+// ignores events that are not named like noise. A later sample may have new kinds.
 func (s *Sample) doubtIgnoredKinds(r *roles, f *filter) {
 	if !strings.HasSuffix(f.why, idleKindsEvidence) {
 		return

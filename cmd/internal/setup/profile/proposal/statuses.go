@@ -187,7 +187,7 @@ func isStage(status string) bool { return stageOf(status).known() }
 
 // resolve returns the status that a lifecycle gives a name, or "".
 func resolve(l *codecs.Lifecycle, sent string) string {
-	if status := l.Resolve(sent, codecs.LatestRules); status != codecs.Unknown {
+	if status := l.Resolve(sent); status != codecs.Unknown {
 		return l.Name(status)
 	}
 	return ""

@@ -29,7 +29,7 @@ const (
 	statusEvidence = "%d reached, %d moved on, %d still here"
 	asGiven        = "as given; the sample suggests otherwise:"
 
-	// unwantedAdvice follows the question about an end whose success is in doubt too. Release 0.9.0 asks both questions.
+	// unwantedAdvice follows the question about an end whose success is in doubt too.
 	unwantedAdvice = "If it is an end that the customer did not want, set successful: false."
 )
 

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/setup/profile/proposal"
-	"deliverystat/codecs"
 )
 
 const parcelEvent = `{"parcel_id":#D,"status":"#S","at":"#T"}`
@@ -180,7 +179,7 @@ func TestStatusesKeepTheirTextInAnyLanguage(t *testing.T) {
 	} {
 		l := usable(t, journeys(repeat(5, steps), parcelEvent)).Profile.Lifecycle()
 		for i, sent := range strings.Fields(steps) {
-			info := l.Info(l.Resolve(sent, codecs.LatestRules))
+			info := l.Info(l.Resolve(sent))
 			require.Equal(t, strings.Fields(names)[i], info.Name)
 			if !strings.EqualFold(sent, info.Name) {
 				require.Equal(t, sent, info.Labels["en"])

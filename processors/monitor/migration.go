@@ -8,14 +8,13 @@ import (
 	"deliverystat/codecs"
 )
 
-// Releases up to 0.3.0 stored estimates of recent rejections, in which an event counted half after
-// each recentPeriod. This file reads them.
+// A checkpoint row from before the migration can have estimates of recent rejections in place of a ledger. An event
+// counts half in them after each recentPeriod. This file carries their warnings over.
 
 const recentPeriod = 5 * time.Minute
 
 // Refusals returns the topics of which more than half of the recent events, and at least three, were
-// rejected for one reason, according to the estimates of an older release: the input first, and then
-// the sources by name. Current tables have none; see [codecs.Counts.Refusals].
+// rejected for one reason, according to the estimates: the input first, and then the sources by name.
 func Refusals(recent []codecs.Recent) (rejections []codecs.Refusal) {
 	newest := int64(0)
 	for i := range recent {
@@ -40,7 +39,7 @@ func Refusals(recent []codecs.Recent) (rejections []codecs.Refusal) {
 	return rejections
 }
 
-// adoptEstimates keeps the warnings that an older release derived from its estimates. Their dead letters
+// adoptEstimates keeps the warnings that follow from the estimates. Their dead letters
 // have no tickets, so they are incidents and not in the balance.
 func (m *Monitor) adoptEstimates(checkpointRow *codecs.Progress) {
 	rejections, partition := Refusals(checkpointRow.Recent), m.cfg.Assignment.Partition

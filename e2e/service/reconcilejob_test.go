@@ -1,6 +1,6 @@
 //go:build e2e
 
-package upgrade_test
+package service_test
 
 import (
 	"fmt"
@@ -36,12 +36,9 @@ type steps struct {
 }
 
 // newCarrier has 750 parcels at the depot and 150 out for delivery, and has delivered 300 today.
-func newCarrier(t *testing.T, release, profile string, ago time.Duration) *carrier {
+func newCarrier(t *testing.T, profile string, ago time.Duration) *carrier {
 	t.Helper()
 	c := &carrier{Deployment: harness.Install(t), rows: map[string]string{}}
-	if release != thisRelease {
-		c.Binary = binaryOf(t, release)
-	}
 	c.now = c.Created.Add(-ago)
 	c.writeProfile(profile)
 	c.served = c.Serve("one", "--abandon-after=14d")
@@ -99,7 +96,7 @@ func (c *carrier) requireLive(live int64, warns bool) {
 		map[bool]string{false: fmt.Sprintf("[%d]", live), true: fmt.Sprintf(`[%d,"deliveries"]`, live)}[warns])
 }
 
-func TestTheJobLeavesMistakesAloneAsRelease070Did(t *testing.T) {
+func TestTheJobLeavesMistakesAlone(t *testing.T) {
 	t.Parallel()
 	for name, mistake := range map[string]func(*carrier){
 		"statement": func(c *carrier) { c.update(steps{"out", 150, "DELIVERED", time.Hour, 0}) },
@@ -109,23 +106,21 @@ func TestTheJobLeavesMistakesAloneAsRelease070Did(t *testing.T) {
 			c.update(steps{"test", 6, "CREATED", time.Hour, 40 * time.Minute})
 		},
 	} {
-		for _, release := range []string{release070, thisRelease} {
-			t.Run(name+"/"+release, func(t *testing.T) {
-				t.Parallel()
-				c := newCarrier(t, release, "", 0)
-				mistake(c)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := newCarrier(t, "", 0)
+			mistake(c)
 
-				require.Contains(t, c.runJob(1), "\n0 corrected")
+			require.Contains(t, c.runJob(1), "\n0 corrected")
 
-				c.requireLive(900, true)
-			})
-		}
+			c.requireLive(900, true)
+		})
 	}
 }
 
 func TestTheJobLeavesALostBatchToTheAdvisedRepair(t *testing.T) {
 	t.Parallel()
-	c := newCarrier(t, thisRelease, "", 0)
+	c := newCarrier(t, "", 0)
 	c.update(steps{"out", 150, "DELIVERED", time.Hour, 0})
 
 	require.Regexp(t, `left 150 \(large_share\): .*lost events.* run --repair without --record`, c.runJob(1))
@@ -137,7 +132,7 @@ func TestTheJobLeavesALostBatchToTheAdvisedRepair(t *testing.T) {
 
 func TestTheJobHealsALargeLossInItsSecondRun(t *testing.T) {
 	t.Parallel()
-	c := newCarrier(t, thisRelease, "final: [DELIVERED]", 0)
+	c := newCarrier(t, "final: [DELIVERED]", 0)
 	c.happen(steps{"day", 40_000, "DELIVERED", 12 * time.Hour, 11 * time.Hour})
 	c.happen(steps{"rush", 4500, "DELIVERING", 80 * time.Minute, 20 * time.Minute})
 	c.update(steps{"rush", 4500, "DELIVERED", time.Hour, 20 * time.Minute})
@@ -149,37 +144,29 @@ func TestTheJobHealsALargeLossInItsSecondRun(t *testing.T) {
 
 func TestTheJobWarnsOfItsOwnWrongFinalClosings(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{release070, thisRelease} {
-		t.Run(release, func(t *testing.T) {
-			t.Parallel()
-			c := newCarrier(t, release, "final: [DELIVERED]", 50*time.Hour)
-			c.update(steps{"out", 8, "DELIVERED", time.Hour, 0})
-			c.runJob(0)
-			c.now = c.now.Add(2 * time.Hour)
-			c.update(steps{"out", 8, "DELIVERING", 90 * time.Minute, 0})
-			c.happen(steps{"out", 6, "FAILED", time.Hour, 30 * time.Minute})
+	c := newCarrier(t, "final: [DELIVERED]", 50*time.Hour)
+	c.update(steps{"out", 8, "DELIVERED", time.Hour, 0})
+	c.runJob(0)
+	c.now = c.now.Add(2 * time.Hour)
+	c.update(steps{"out", 8, "DELIVERING", 90 * time.Minute, 0})
+	c.happen(steps{"out", 6, "FAILED", time.Hour, 30 * time.Minute})
 
-			output := c.runJob(1)
+	output := c.runJob(1)
 
-			c.requireLive(892, true)
-			if release != thisRelease {
-				return
-			}
-			printed := regexp.MustCompile(`an event from (\S+) or later, run deliverystat (.*) with a new export`).FindStringSubmatch(output)
-			require.NotNil(t, printed, output)
-			require.NoError(t, c.now.UnmarshalText([]byte(printed[1])))
-			c.happen(steps{"new", 40, "CREATED", 0, 0})
-			c.MustRun(strings.Fields(strings.Replace(printed[2], "FILE", c.export(), 1)))
-			c.now = time.Now()
-			require.Regexp(t, `\n0 corrected, 0 remaining\n`, c.runJob(0))
-			c.requireLive(934, false)
-		})
-	}
+	c.requireLive(892, true)
+	printed := regexp.MustCompile(`an event from (\S+) or later, run deliverystat (.*) with a new export`).FindStringSubmatch(output)
+	require.NotNil(t, printed, output)
+	require.NoError(t, c.now.UnmarshalText([]byte(printed[1])))
+	c.happen(steps{"new", 40, "CREATED", 0, 0})
+	c.MustRun(strings.Fields(strings.Replace(printed[2], "FILE", c.export(), 1)))
+	c.now = time.Now()
+	require.Regexp(t, `\n0 corrected, 0 remaining\n`, c.runJob(0))
+	c.requireLive(934, false)
 }
 
 func TestTheJobAndTheGuardsNameAnIgnoredStatus(t *testing.T) {
 	t.Parallel()
-	c := newCarrier(t, thisRelease, "event: {except: {status: [at_hub]}}", 0)
+	c := newCarrier(t, "event: {except: {status: [at_hub]}}", 0)
 	c.happen(steps{"depot", 200, "at_hub", time.Hour, 30 * time.Minute})
 	const named = `200 counted deliveries in a status (200 "at_hub") that the profile ignores by the filter except: {status: [at_hub]}`
 
@@ -198,7 +185,7 @@ func TestTheJobAndTheGuardsNameAnIgnoredStatus(t *testing.T) {
 func TestTheAdviceForAnIgnoredStatusCountsThatStatus(t *testing.T) {
 	t.Parallel()
 	const listed = "CREATED, PICKED_UP, DELIVERING, DELIVERED"
-	c := newCarrier(t, thisRelease, "event: {only: {status: ["+listed+"]}}", 0)
+	c := newCarrier(t, "event: {only: {status: ["+listed+"]}}", 0)
 	c.happen(steps{"depot", 200, "AT_HUB", time.Hour, 30 * time.Minute})
 	output := c.runJob(1)
 	advice := regexp.MustCompile(`change the filter, list the status in the lifecycle, restart with (\S+), and run deliverystat (\w+)`)

@@ -15,8 +15,7 @@ func decodeRecord(d *codecs.Decoder, r *codecs.Record) codecs.Decoded {
 	return out
 }
 
-// latest decodes one record with the latest semantics version, with headers given as pairs of key
-// and value.
+// latest decodes one record with the built-in profile. Headers are pairs of key and value.
 func latest(t testing.TB, key, value string, headers ...string) codecs.Decoded {
 	t.Helper()
 	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
@@ -41,11 +40,4 @@ func rejected(t testing.TB, want codecs.Reason, key, value string, headers ...st
 	require.Equal(t, codecs.IsRefused, out.Outcome, value)
 	require.Equal(t, want, out.Reason, "%s: %s", value, out.Detail)
 	return out.Detail
-}
-
-func TestANewDecoderUsesTheLatestSemanticsVersion(t *testing.T) {
-	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
-	require.NoError(t, err)
-	require.Equal(t, codecs.LatestRules, d.Rules())
-	require.Equal(t, codecs.Rules1, d.Under(codecs.Rules1).Rules())
 }

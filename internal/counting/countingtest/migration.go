@@ -1,0 +1,33 @@
+package countingtest
+
+import (
+	"slices"
+	"strconv"
+
+	"deliverystat/codecs"
+)
+
+// FormerValues returns settings as a table of the semantics version 1, 2 or 3 stores them.
+func FormerValues(values []codecs.Setting, version int) []codecs.Setting {
+	values = slices.DeleteFunc(slices.Clone(values), func(s codecs.Setting) bool { return s.Name == "rules" || s.Name == "remember-endings" })
+	if version > 1 {
+		values = append(values, codecs.Setting{Name: "rules", Value: strconv.Itoa(version)})
+	}
+	return values
+}
+
+// Unmigrate makes a checkpoint row one of the semantics version 1, 2 or 3. Only the last has numbered settings.
+func Unmigrate(row *codecs.Progress, version int) error {
+	entries, err := row.NumberedSettings()
+	if err != nil {
+		return err //nolint:wrapcheck // names the checkpoint row
+	}
+	row.Settings, row.SettingsLog, row.Endings = FormerValues(row.Settings, version), "", codecs.Endings{}
+	if version == 3 {
+		for i := range entries {
+			entries[i].Values = FormerValues(entries[i].Values, version)
+		}
+		row.SettingsLog = codecs.NewSettingsLog(entries)
+	}
+	return nil
+}

@@ -1,0 +1,70 @@
+package counting
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// This file is all that concerns tables of the counting rules 1 to 3. Their rows have the current format, and their
+// checkpoint rows have no endings, which the first recovery begins. So the migration of a partition only replaces the
+// settings in its checkpoint row, in the transaction of an ordinary commit.
+
+// ErrNotMigrated is returned to whatever would read or correct a table before its migration.
+var ErrNotMigrated = errors.New("the table has the counting rules of an earlier release: " +
+	"restart every processor with this release, which migrates the table (docs/how-to/upgrade.md)")
+
+// NeedsMigration reports whether stored settings are those of the counting rules 1 to 3. The first are not named.
+func NeedsMigration(stored []codecs.Setting) bool {
+	return len(stored) > 0 && slices.Contains([]string{"", "2", "3"}, ValueOf(stored, versionSetting))
+}
+
+// Unmigrated returns the checkpoint rows that need the migration. rows may have nil entries.
+func Unmigrated(rows []*codecs.Progress) []*codecs.Progress {
+	return slices.DeleteFunc(slices.Clone(rows), func(row *codecs.Progress) bool { return row == nil || !NeedsMigration(row.Settings) })
+}
+
+// MigrationError is returned for settings that would change a table and migrate it at once. The effect of a change
+// follows from the former settings, which the checkpoint row of such a table may have only as hashes.
+type MigrationError struct{ *SettingsError }
+
+// Error implements error.
+func (e *MigrationError) Error() string {
+	return fmt.Sprintf("the table must be migrated with its own settings, but %s: "+
+		"start with the settings and the profile of the table, and change them once all processors are ready", e.List())
+}
+
+// CheckMigration returns a *MigrationError unless s has the settings of checkpoint rows that need the migration.
+func (s *Settings) CheckMigration(rows ...*codecs.Progress) error {
+	for _, row := range rows {
+		differences := slices.DeleteFunc(s.differences(row.Settings), func(d SettingDifference) bool {
+			if d.Name == "mapping" && s.Decoder != nil {
+				return slices.Contains(s.Decoder.FormerMappings(), d.Stored)
+			}
+			return d.Name == versionSetting || d.Name == "remember-endings"
+		})
+		if len(differences) > 0 {
+			return &MigrationError{&SettingsError{Differences: differences}}
+		}
+	}
+	return nil
+}
+
+// Migrate returns the settings with which a partition continues after a checkpoint row that needs the migration.
+//
+// They keep the number of the former settings. With another number, the counts would wait until all partitions have it,
+// so the first restarted replica could not become ready, and a rolling restart would never reach the second.
+func (s *Settings) Migrate(row *codecs.Progress, d *codecs.Decoder) (SettingsLog, error) {
+	if err := s.CheckMigration(row); err != nil {
+		return SettingsLog{}, err
+	}
+	entries, err := row.NumberedSettings()
+	log := NewSettingsLog(s, d)
+	if len(entries) > 0 {
+		former := entries[len(entries)-1]
+		log.Last().Number, log.Last().ClosedFrom = former.Number, former.ClosedFrom
+	}
+	return log, err //nolint:wrapcheck // names the checkpoint row
+}
