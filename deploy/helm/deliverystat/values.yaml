@@ -236,7 +236,7 @@ comparison:
     caSecret: ""
     # -- Environment variables of the client, such as `PGHOST`.
     env: {}
-  # -- Flags of `reconcile` without the leading hyphens: `zone` (for times without one), `file-profile`, `in-flight`, `override`, `timeout`, `output`.
+  # -- Flags of `reconcile` without the leading hyphens: `zone` (for times without one), `encoding`, `file-profile`, `in-flight`, `override`, `timeout`, `output`.
   flags: {}
   # -- Egress rules for the database. Required if `networkPolicy.egress` is set, whose rules the job gets too.
   egress: []

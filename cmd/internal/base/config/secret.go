@@ -6,6 +6,9 @@ import (
 	"log/slog"
 	"strings"
 
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
 	"deliverystat/internal/access/reload"
 )
 
@@ -30,7 +33,10 @@ func (f *clientFile) secret(flag, path string) reload.Source {
 		if err != nil {
 			return nil, err
 		}
-		line, _, _ := strings.Cut(strings.TrimPrefix(string(content), "\ufeff"), "\n")
+		if content, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), content); err != nil {
+			return nil, fmt.Errorf("decoding %s: %w", path, err)
+		}
+		line, _, _ := strings.Cut(string(content), "\n")
 		if line = strings.TrimSuffix(line, "\r"); line == "" {
 			return nil, fmt.Errorf("first line of %s is empty", path)
 		}

@@ -48,6 +48,9 @@ func TestASecretIsTheFirstLineOfItsFile(t *testing.T) {
 	k := config.Kafka{KafkaSASLMechanism: "PLAIN", KafkaSASLPasswordFile: file(t, "hunter2\r\nrest\n")}
 	require.Equal(t, "hunter2", running(t, k, logger).Net.SASL.Password)
 
+	k.KafkaSASLPasswordFile = file(t, "\xff\xfep\x00w\x00\r\x00\n\x00") // as PowerShell saves it
+	require.Equal(t, "pw", running(t, k, logger).Net.SASL.Password)
+
 	k.KafkaSASLPasswordFile = file(t, "\nhunter2\n")
 	_, err := k.Client("test", kafka.Murmur2, logger)
 	require.ErrorContains(t, err, "is empty")

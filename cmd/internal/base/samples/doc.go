@@ -1,10 +1,10 @@
 // Package samples reads events from sample files: JSON lines, a JSON array, pretty-printed JSON,
-// the output of Kafka console consumers and of database clients, or CSV. It detects compression and
-// character encoding, and returns the records in file order, as a topic would hold them.
+// the output of Kafka console consumers and of database clients, or CSV. It detects compression,
+// and returns the records in file order, as a topic would hold them.
 //
 // Reading is streamed: a file may be larger than memory, and data from a pipe is returned as soon
-// as it arrives. Each layer has its own file: unpack.go decompresses, charset.go converts the
-// text to UTF-8 with line feeds, window.go buffers it, and json.go and table.go find the records.
+// as it arrives. Each layer has its own file: unpack.go decompresses, encoding.go and linefeeds.go
+// convert the text to UTF-8 with line feeds, window.go buffers it, and json.go and table.go find the records.
 // The rows of a table come from delimited.go, aligned.go, drawn.go, vertical.go or wrapped.go.
 //
 // A malformed record is returned unchanged, so that it is counted as rejected, and reading

@@ -6,7 +6,6 @@ import (
 	"io"
 	"testing"
 	"testing/iotest"
-	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
 
@@ -30,7 +29,7 @@ func FuzzReader(f *testing.F) {
 		complete, err := readAll(bytes.NewReader(file))
 		require.LessOrEqual(t, len(complete), len(file)+1)
 		pieces, errPieces := readAll(iotest.OneByteReader(bytes.NewReader(file)))
-		if utf8.Valid(file) && len(file) < 4096 { // others are judged by what has arrived
+		if len(file) < 4096 { // larger ones are judged by what has arrived
 			require.Equal(t, complete, pieces)
 			require.Equal(t, err == nil, errPieces == nil)
 		}

@@ -1,6 +1,7 @@
 package samples
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"os"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/text/plural"
 )
 
 // MaxRecord is the maximum size of a record in bytes. With its key, it fits Kafka's limit of 1 MiB.
@@ -80,6 +82,11 @@ type source interface {
 // Reader reads the records of one file. Set its fields before [Reader.Start]. It is not safe for concurrent
 // use.
 type Reader struct {
+	// Encoding is that of a file without a byte-order mark.
+	Encoding Encoding
+	// ReplaceDamaged puts U+FFFD in place of bytes that are not UTF-8, so that the other values of their record can
+	// be decoded. The record still has the fault [NotUTF8].
+	ReplaceDamaged bool
 	// NamesAsWritten keeps a table's column names unchanged. Otherwise "Delivery ID" also matches
 	// delivery_id.
 	NamesAsWritten bool
@@ -101,7 +108,7 @@ type Reader struct {
 	file    io.Closer // nil if the caller closes the file
 	gaps    gaps
 	used    Capacity
-	text    *charset
+	damaged count // the records with the fault NotUTF8
 	records source
 	last    Place    // of the previous record
 	rest    []Record // the remaining events of a split record
@@ -144,19 +151,19 @@ func (r *Reader) Start() error {
 	return r.err
 }
 
-// Text returns the content of a file as UTF-8 with line feeds, in whatever compression, encoding
-// and line endings it was saved.
-func Text(file io.Reader) (io.Reader, error) { return NewReader(file).openText() }
+// Text returns the content of a file with line feeds, in whatever compression and line endings it was saved.
+// Bytes that are not UTF-8 are kept; see [IsText]. The error of an empty file is io.EOF.
+func Text(file io.Reader, e Encoding) (io.Reader, error) {
+	return (&Reader{packed: file, Encoding: e}).openText()
+}
 
 func (r *Reader) openText() (io.Reader, error) {
 	unpacked, err := unpack(r.packed, &r.gaps)
 	if err != nil {
 		return nil, err
 	}
-	if r.text, err = newCharset(unpacked); err != nil {
-		return nil, err
-	}
-	return &lineFeeds{from: r.text}, nil
+	text, err := r.Encoding.decode(unpacked)
+	return &lineFeeds{from: text}, err
 }
 
 func (r *Reader) start() (source, error) {
@@ -170,6 +177,9 @@ func (r *Reader) start() (source, error) {
 	w := &window{from: text, line: 1}
 	if !w.holdsTable() {
 		return r.unwrapRows(&values{window: w, inLead: true}, 0)
+	}
+	if !IsText(w.firstLine()) {
+		return nil, fileError("%s", NotUTF8)
 	}
 	f, err := formOf(w)
 	if err != nil {
@@ -204,10 +214,35 @@ func (r *Reader) read(to *Record) error {
 	}
 	r.last = to.Place
 	r.gaps.reset()
+	if r.err == nil {
+		r.checkText(to)
+	}
 	if r.err == nil && r.Split != nil && !to.TooLong {
 		r.split(to)
 	}
 	return r.err
+}
+
+// checkText gives a record that is not UTF-8 its fault, and counts such records.
+func (r *Reader) checkText(to *Record) {
+	if !IsText(to.Value) {
+		to.Fault = NotUTF8
+		if r.ReplaceDamaged {
+			to.Value = bytes.ToValidUTF8(to.Value, []byte("\ufffd"))
+		}
+	}
+	if to.Fault == NotUTF8 {
+		r.damaged.add(to.Place, "")
+	}
+}
+
+// EncodingNote returns a sentence about the records so far that are not UTF-8, or "" if there are none.
+func (r *Reader) EncodingNote() string {
+	if r.damaged.n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the text of %s is not UTF-8, such as in %s: unless those characters are damaged, %s",
+		plural.Count(r.damaged.n, "record"), r.damaged.first, EncodingAdvice)
 }
 
 // split reduces a record to its first event, and queues the others.
@@ -246,8 +281,8 @@ func (r *Reader) TimeIsUpdatedAt() bool {
 // error.
 func (r *Reader) Notes() []string {
 	var notes []string
-	if r.text != nil && r.text.name != "" {
-		notes = append(notes, "the file is read as "+r.text.name+" because it is not UTF-8")
+	if note := r.EncodingNote(); note != "" {
+		notes = append(notes, note)
 	}
 	if r.records != nil {
 		notes = append(notes, r.records.notes()...)

@@ -15,10 +15,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/korean"
 	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/encoding/unicode/utf32"
 
 	"deliverystat/cmd/internal/base/samples"
 )
@@ -84,62 +81,56 @@ func TestTheSameEventsHoweverTheyAreSaved(t *testing.T) {
 	table := "delivery_id,status,occurred_at\nD-1,배차완료,2026-12-24T14:00:00Z\nD-2,취소,2026-12-24T14:05:00Z\n"
 	spreadsheet := strings.ReplaceAll(table, ",", ";")
 	for name, text := range map[string]string{
-		"JSON lines":                      lines,
-		"without a last line feed":        strings.TrimSuffix(lines, "\n"),
-		"blank lines":                     "\n\n" + first + "\n  \n\t\n" + second + "\n\n",
-		"CR LF":                           strings.ReplaceAll(lines, "\n", "\r\n"),
-		"CR":                              strings.ReplaceAll(lines, "\n", "\r"),
-		"one right after another":         first + second,
-		"an array in one line":            "[" + first + "," + second + "]",
-		"an array of lines":               "[\n" + first + ",\n" + second + "\n]\n",
-		"a part of an array":              first + ",\n" + second + ",\n",
-		"pretty-printed":                  pretty(first) + "\n" + pretty(second) + "\n",
-		"a pretty-printed array":          "[\n" + pretty(first) + ",\n" + pretty(second) + "\n]",
-		"brackets beside each other":      "[" + pretty(first) + ", " + pretty(second) + "]",
-		"a sequence of RFC 7464":          "\x1e" + first + "\n\x1e" + second + "\n",
-		"a byte-order mark":               "\ufeff" + lines,
-		"two files with marks":            "\ufeff" + first + "\n\ufeff" + second,
-		"UTF-16 little-endian":            encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), lines),
-		"UTF-16 big-endian":               encoded(t, unicode.UTF16(unicode.BigEndian, unicode.UseBOM), lines),
-		"UTF-16 without a mark":           encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), lines),
-		"UTF-16 big-endian, without mark": encoded(t, unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), lines),
-		"UTF-32":                          encoded(t, utf32.UTF32(utf32.LittleEndian, utf32.UseBOM), lines),
-		"CP949":                           encoded(t, korean.EUCKR, lines),
-		"CP949 with CR LF":                encoded(t, korean.EUCKR, strings.ReplaceAll(lines, "\n", "\r\n")),
-		"gzip":                            gzipped(t, lines),
-		"two gzip files in one":           gzipped(t, first+"\n") + gzipped(t, second),
-		"zstd":                            zstandard(t, lines),
-		"zstd in gzip, CP949":             gzipped(t, zstandard(t, encoded(t, korean.EUCKR, lines))),
-		"frames of a schema registry":     "\x00\x00\x00\x00\x02" + first + "\n\x00\x00\x00\x00\x22" + second + "\n",
-		"frames with a line feed":         "\x00\x00\x00\x00\n" + first + "\n\x00\x00\x00\x01\xc8" + second + "\n",
-		"keys by tabs":                    "D-1\t" + first + "\nD-2\t" + second,
-		"keys by colons":                  "D-1:" + first + "\nD-2:" + second,
-		"keys in JSON":                    `{"delivery_id":"D-1"}` + "\t" + first + "\n" + `"D-2"` + "\t" + second,
-		"all that a consumer prints":      "CreateTime:1796000400123\tPartition:0\tOffset:0\tD-1\t" + first + "\nCreateTime:1796000400123\tPartition:0\tOffset:1\tD-2\t" + second,
-		"a block of Markdown":             "```json\n" + lines + "```\n",
-		"a log":                           "2026-12-24T14:00:01 INFO  sent " + first + "\n2026-12-24T14:05:01 INFO  sent " + second,
-		"CSV":                             table,
-		"CSV with a mark and CR LF":       "\ufeff" + strings.ReplaceAll(table, "\n", "\r\n"),
-		"CSV of a Korean Excel":           encoded(t, korean.EUCKR, strings.ReplaceAll(table, "\n", "\r\n")),
-		"TSV in UTF-16, as Excel's":       encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), strings.ReplaceAll(table, ",", "\t")),
-		"semicolons":                      spreadsheet,
-		"vertical bars":                   strings.ReplaceAll(table, ",", "|"),
-		"carets":                          strings.ReplaceAll(table, ",", "^"),
-		"control characters":              strings.ReplaceAll(table, ",", "\x01"),
-		"a separator that is named":       "sep=;\n" + spreadsheet,
-		"all quoted":                      `"` + strings.NewReplacer(",", `","`, "\n", "\"\n\"").Replace(strings.TrimSuffix(table, "\n")) + `"`,
-		"a title":                         "배달 내역\n\n" + table,
-		"a title with cells":              "배달 내역;;\n기간;2026-12-24;\n;;\n" + spreadsheet,
-		"a total":                         table + "합계 2건,,\n",
-		"a total in a cell of its own":    table + "합계,,2\n",
-		"a total in English":              table + ",Grand Total:,2\n",
-		"empty rows and columns":          strings.ReplaceAll(table, "\n", ",,\n") + ",,,,\n,,,,\n",
-		"two tables in one":               table + strings.Replace(table, "D-1,배차완료,2026-12-24T14:00:00Z\nD-2,취소,2026-12-24T14:05:00Z\n", "", 1),
-		"a table of psql":                 " delivery_id | status | occurred_at\n----+----+----\n D-1 | 배차완료 | 2026-12-24T14:00:00Z\n D-2 | 취소 | 2026-12-24T14:05:00Z\n(2 rows)\n",
-		"a table of mysql":                "+---+---+---+\n| delivery_id | status | occurred_at |\n+---+---+---+\n| D-1 | 배차완료 | 2026-12-24T14:00:00Z |\n| D-2 | 취소 | 2026-12-24T14:05:00Z |\n+---+---+---+\n",
-		"formulas that keep a text":       strings.ReplaceAll(table, "D-1", `="D-1"`),
-		"kcat -J":                         wrapped(`{"topic":"t","partition":0,"offset":0,"tstype":"create","ts":1796000400123,"key":"D-1","payload":VALUE}`),
-		"rpk":                             wrapped("{\n  \"topic\": \"t\",\n  \"value\": VALUE,\n  \"timestamp\": 1796000400123,\n  \"partition\": 0,\n  \"offset\": 0\n}"),
+		"JSON lines":                   lines,
+		"without a last line feed":     strings.TrimSuffix(lines, "\n"),
+		"blank lines":                  "\n\n" + first + "\n  \n\t\n" + second + "\n\n",
+		"CR LF":                        strings.ReplaceAll(lines, "\n", "\r\n"),
+		"CR":                           strings.ReplaceAll(lines, "\n", "\r"),
+		"one right after another":      first + second,
+		"an array in one line":         "[" + first + "," + second + "]",
+		"an array of lines":            "[\n" + first + ",\n" + second + "\n]\n",
+		"a part of an array":           first + ",\n" + second + ",\n",
+		"pretty-printed":               pretty(first) + "\n" + pretty(second) + "\n",
+		"a pretty-printed array":       "[\n" + pretty(first) + ",\n" + pretty(second) + "\n]",
+		"brackets beside each other":   "[" + pretty(first) + ", " + pretty(second) + "]",
+		"a sequence of RFC 7464":       "\x1e" + first + "\n\x1e" + second + "\n",
+		"a byte-order mark":            "\ufeff" + lines,
+		"two files with marks":         "\ufeff" + first + "\n\ufeff" + second,
+		"UTF-16 little-endian":         encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), lines),
+		"UTF-16 big-endian":            encoded(t, unicode.UTF16(unicode.BigEndian, unicode.UseBOM), lines),
+		"gzip":                         gzipped(t, lines),
+		"two gzip files in one":        gzipped(t, first+"\n") + gzipped(t, second),
+		"zstd":                         zstandard(t, lines),
+		"zstd in gzip":                 gzipped(t, zstandard(t, lines)),
+		"frames of a schema registry":  "\x00\x00\x00\x00\x02" + first + "\n\x00\x00\x00\x00\x22" + second + "\n",
+		"frames with a line feed":      "\x00\x00\x00\x00\n" + first + "\n\x00\x00\x00\x01\xc8" + second + "\n",
+		"keys by tabs":                 "D-1\t" + first + "\nD-2\t" + second,
+		"keys by colons":               "D-1:" + first + "\nD-2:" + second,
+		"keys in JSON":                 `{"delivery_id":"D-1"}` + "\t" + first + "\n" + `"D-2"` + "\t" + second,
+		"all that a consumer prints":   "CreateTime:1796000400123\tPartition:0\tOffset:0\tD-1\t" + first + "\nCreateTime:1796000400123\tPartition:0\tOffset:1\tD-2\t" + second,
+		"a block of Markdown":          "```json\n" + lines + "```\n",
+		"a log":                        "2026-12-24T14:00:01 INFO  sent " + first + "\n2026-12-24T14:05:01 INFO  sent " + second,
+		"CSV":                          table,
+		"CSV with a mark and CR LF":    "\ufeff" + strings.ReplaceAll(table, "\n", "\r\n"),
+		"TSV in UTF-16, as Excel's":    encoded(t, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), strings.ReplaceAll(table, ",", "\t")),
+		"semicolons":                   spreadsheet,
+		"vertical bars":                strings.ReplaceAll(table, ",", "|"),
+		"carets":                       strings.ReplaceAll(table, ",", "^"),
+		"control characters":           strings.ReplaceAll(table, ",", "\x01"),
+		"a separator that is named":    "sep=;\n" + spreadsheet,
+		"all quoted":                   `"` + strings.NewReplacer(",", `","`, "\n", "\"\n\"").Replace(strings.TrimSuffix(table, "\n")) + `"`,
+		"a title":                      "배달 내역\n\n" + table,
+		"a title with cells":           "배달 내역;;\n기간;2026-12-24;\n;;\n" + spreadsheet,
+		"a total":                      table + "합계 2건,,\n",
+		"a total in a cell of its own": table + "합계,,2\n",
+		"a total in English":           table + ",Grand Total:,2\n",
+		"empty rows and columns":       strings.ReplaceAll(table, "\n", ",,\n") + ",,,,\n,,,,\n",
+		"two tables in one":            table + strings.Replace(table, "D-1,배차완료,2026-12-24T14:00:00Z\nD-2,취소,2026-12-24T14:05:00Z\n", "", 1),
+		"a table of psql":              " delivery_id | status | occurred_at\n----+----+----\n D-1 | 배차완료 | 2026-12-24T14:00:00Z\n D-2 | 취소 | 2026-12-24T14:05:00Z\n(2 rows)\n",
+		"a table of mysql":             "+---+---+---+\n| delivery_id | status | occurred_at |\n+---+---+---+\n| D-1 | 배차완료 | 2026-12-24T14:00:00Z |\n| D-2 | 취소 | 2026-12-24T14:05:00Z |\n+---+---+---+\n",
+		"formulas that keep a text":    strings.ReplaceAll(table, "D-1", `="D-1"`),
+		"kcat -J":                      wrapped(`{"topic":"t","partition":0,"offset":0,"tstype":"create","ts":1796000400123,"key":"D-1","payload":VALUE}`),
+		"rpk":                          wrapped("{\n  \"topic\": \"t\",\n  \"value\": VALUE,\n  \"timestamp\": 1796000400123,\n  \"partition\": 0,\n  \"offset\": 0\n}"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			values, _, _ := read(t, strings.NewReader(text))
@@ -282,20 +273,8 @@ func TestATruncatedCompressedFile(t *testing.T) {
 }
 
 func TestNotes(t *testing.T) {
-	_, _, reader := read(t, strings.NewReader(encoded(t, korean.EUCKR, "title\nid;name\n1;서울\n")))
-	require.Equal(t, []string{
-		"the file is read as CP949 (Korean Windows) because it is not UTF-8",
-		"the file is a table separated by semicolons, with its header row in line 2",
-	}, reader.Notes())
-
-	values, _, reader := read(t, strings.NewReader(encoded(t, charmap.Windows1252, `{"region":"São Paulo","to":"Zürich"}`)))
-	require.Equal(t, []string{`{"region":"São Paulo","to":"Zürich"}`}, values)
-	require.Equal(t, []string{"the file is read as Windows-1252 (Western European) because it is not UTF-8"}, reader.Notes())
-
-	// A character that was cut in half does not make another encoding of the file.
-	values, _, reader = read(t, strings.NewReader(`{"region":"서울특별\xec"}`+"\n"+first))
-	require.JSONEq(t, first, values[1])
-	require.Empty(t, reader.Notes())
+	_, _, reader := read(t, strings.NewReader("title\nid;name\n1;서울\n"))
+	require.Equal(t, []string{"the file is a table separated by semicolons, with its header row in line 2"}, reader.Notes())
 }
 
 // Records from a pipe are returned without waiting for more.

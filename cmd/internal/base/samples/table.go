@@ -75,6 +75,7 @@ type table struct {
 	nth     int   // records in that line
 	size    int   // of the last record
 	strict  bool  // see Reader.Strict
+	replace bool  // see Reader.ReplaceDamaged
 	updated bool  // occurred_at is the column updated_at
 }
 
@@ -84,7 +85,10 @@ func newTable(f *form, r *Reader) (source, error) {
 	if len(f.names) > maxColumns || len(strings.Join(f.names, "")) > maxHeader {
 		return nil, fileError("the table has more than %d columns, or its header row more than %d KiB: export only the columns of the events", maxColumns, maxHeader>>10)
 	}
-	t := &table{form: f, strict: r.Strict, remark: []string{"the file is " + f.what}}
+	if !IsText([]byte(strings.Join(f.names, " "))) {
+		return nil, fileError("in the header row, %s", NotUTF8)
+	}
+	t := &table{form: f, strict: r.Strict, replace: r.ReplaceDamaged, remark: []string{"the file is " + f.what}}
 	for i, name := range f.names {
 		switch {
 		case name == "":
@@ -176,23 +180,23 @@ func isTotal(row []string) bool {
 
 // convert turns a row into an event, unless its cells do not fit the columns.
 func (t *table) convert(row []string, r *Record) {
-	size := 0
+	size, damaged := 0, false
 	for i, cell := range row {
 		size += len(cell)
-		switch {
-		case r.Fault != "":
-		case i >= len(t.names) && cell != "":
+		damaged = damaged || !utf8.ValidString(cell)
+		if r.Fault == "" && i >= len(t.names) && cell != "" {
 			r.Fault = fmt.Sprintf("the row has %d cells, but the table has %d columns: quote values that contain the separator", len(row), len(t.names))
-		case !utf8.ValidString(cell):
-			r.Fault = "a cell is not valid UTF-8"
 		}
 	}
 	switch {
 	case size > MaxRecord:
 		r.TooLong = true
-	case r.Fault != "":
+	case r.Fault != "", damaged && !t.replace:
 		r.Value = []byte(strings.Join(row, ","))
 	default:
+		if damaged { // the JSON gets U+FFFD
+			r.Fault = NotUTF8
+		}
 		r.Value = t.event.append(make([]byte, 0, t.size+t.size/4), row)
 		t.size = len(r.Value)
 	}

@@ -21,6 +21,7 @@ type signature struct {
 }
 
 func signatures() []signature {
+	const utf32 = "UTF-32, which --encoding cannot read: pipe it in with iconv -f UTF-32 -t UTF-8 FILE | … -"
 	return []signature{
 		{begins: "\x1f\x8b", is: "gzip", unpack: func(r io.Reader) (io.Reader, error) { return gzip.NewReader(r) }},
 		{begins: "\x28\xb5\x2f\xfd", is: "zstd", unpack: func(r io.Reader) (io.Reader, error) {
@@ -38,6 +39,8 @@ func signatures() []signature {
 		{begins: "7z\xbc\xaf\x27\x1c", is: "a 7z archive: extract it first"},
 		{begins: "Rar!\x1a\x07", is: "a RAR archive: extract it first"},
 		{begins: "ustar", at: 257, is: "a tar archive: pipe its files in with tar -xOf FILE | … -"},
+		{begins: "\xff\xfe\x00\x00", is: utf32}, // it begins like the byte-order mark of UTF-16
+		{begins: "\x00\x00\xfe\xff", is: utf32},
 		{begins: "%PDF-", is: "a PDF: export the events as CSV or JSON"},
 	}
 }

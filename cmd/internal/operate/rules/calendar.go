@@ -2,14 +2,11 @@ package rules
 
 import (
 	"fmt"
-	"io"
 	"os"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/desk"
 )
 
@@ -18,6 +15,8 @@ type calendarOptions struct {
 	Zone         string   `help:"Time zone of the working days, such as Asia/Seoul (default: unchanged)." placeholder:"ZONE"`
 	Holidays     []string `help:"Dates that are not working days, such as 2026-12-25,2027-02-06..2027-02-09, or none. They replace the previous ones (default: unchanged)." placeholder:"DATE"`
 	HolidaysFile string   `help:"File with one holiday on each line, optionally with its name." placeholder:"PATH"`
+
+	samples.EncodingFlag
 
 	holidays []string // of both flags; nil: unchanged
 }
@@ -30,31 +29,33 @@ func (o *calendarOptions) check(rule string, problems *config.Problems) {
 		return
 	}
 	o.holidays = append(o.holidays, o.Holidays...)
-	if o.HolidaysFile != "" {
-		lines, err := readHolidays(o.HolidaysFile)
+	if err := o.Encoding.Check(); err != nil {
+		problems.AddError("encoding", err)
+	} else if o.HolidaysFile != "" {
+		lines, err := readHolidays(o.HolidaysFile, o.Encoding)
 		problems.AddError("holidays-file", err)
 		o.holidays = append(o.holidays, lines...)
 	}
 }
 
-// readHolidays returns the lines of a file in UTF-8 or UTF-16, without the header row of a spreadsheet.
-func readHolidays(path string) ([]string, error) {
+// readHolidays returns the lines of a file, without the header row of a spreadsheet.
+func readHolidays(path string, encoding samples.Encoding) ([]string, error) {
 	const maxBytes, digits = 1 << 20, "0123456789０１２３４５６７８９"
 	file, err := os.Open(path) //nolint:gosec // the user names the file
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = file.Close() }() // only read from
-	text, err := io.ReadAll(io.LimitReader(transform.NewReader(file, unicode.BOMOverride(transform.Nop)), maxBytes+1))
+	text, err := samples.ReadText(file, encoding, maxBytes+1)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("reading %s: %w", path, err)
-	case len(text) > maxBytes || strings.ContainsRune(string(text), 0):
+	case len(text) > maxBytes:
 		return nil, fmt.Errorf("%s is not a list of dates: save it as UTF-8 text with one date on each line", path)
 	case !strings.ContainsAny(string(text), digits):
 		return nil, fmt.Errorf("%s has no dates: to remove all holidays, pass --holidays=none", path)
 	}
-	lines := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
+	lines := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' })
 	for !strings.ContainsAny(lines[0], digits) {
 		lines = lines[1:]
 	}

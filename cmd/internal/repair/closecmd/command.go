@@ -9,6 +9,7 @@ import (
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
@@ -17,6 +18,7 @@ import (
 // CloseCommand is deliverystat close.
 type CloseCommand struct {
 	corrections.Flags `set:"required_reason= (required)"`
+	samples.EncodingFlag
 
 	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or no ID, the IDs are read from standard input, one per line."`
 	Status string      `help:"Terminal status (required)." placeholder:"STATUS"`
@@ -26,6 +28,7 @@ type CloseCommand struct {
 // Check implements config.Checker.
 func (c *CloseCommand) Check(problems *config.Problems) {
 	c.Flags.Check(problems)
+	problems.AddError("encoding", c.Encoding.Check())
 	if c.Status == "" {
 		problems.Add("status", "required: a terminal status such as CANCELLED")
 	}
@@ -36,7 +39,7 @@ func (c *CloseCommand) Check(problems *config.Problems) {
 
 // Run implements command.Command.
 func (c *CloseCommand) Run(ctx context.Context, p *command.Process) error {
-	return withIDs(ctx, p, &c.Flags, "close", c.IDs, func(ctx context.Context, table *corrections.Table, ids []string) error {
+	return withIDs(ctx, p, &c.Flags, "close", c.IDs, c.Encoding, func(ctx context.Context, table *corrections.Table, ids []string) error {
 		status, err := table.Settings.Lifecycle.FindTerminal(c.Status)
 		if err != nil {
 			return exit.With(exit.Usage, fmt.Errorf("--status: %w", err))
@@ -48,6 +51,7 @@ func (c *CloseCommand) Run(ctx context.Context, p *command.Process) error {
 // RemoveCommand is deliverystat remove.
 type RemoveCommand struct {
 	corrections.Flags `set:"required_reason= (required)"`
+	samples.EncodingFlag
 
 	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or no ID, the IDs are read from standard input, one per line."`
 	DryRun bool        `help:"Report what would be removed, and write nothing."`
@@ -56,6 +60,7 @@ type RemoveCommand struct {
 // Check implements config.Checker.
 func (c *RemoveCommand) Check(problems *config.Problems) {
 	c.Flags.Check(problems)
+	problems.AddError("encoding", c.Encoding.Check())
 	if codecs.Printable(c.Reason) == "" {
 		problems.Add("reason", "required: it is shown by explain, and in the retraction of a summary")
 	}
@@ -63,7 +68,7 @@ func (c *RemoveCommand) Check(problems *config.Problems) {
 
 // Run implements command.Command.
 func (c *RemoveCommand) Run(ctx context.Context, p *command.Process) error {
-	return withIDs(ctx, p, &c.Flags, "remove", c.IDs, func(ctx context.Context, table *corrections.Table, ids []string) error {
+	return withIDs(ctx, p, &c.Flags, "remove", c.IDs, c.Encoding, func(ctx context.Context, table *corrections.Table, ids []string) error {
 		return removeDeliveries(ctx, table, ids, c.Mark(codecs.CorrectionRemove, ""), c.DryRun, p.Stdout)
 	})
 }
@@ -72,9 +77,11 @@ func (c *RemoveCommand) Run(ctx context.Context, p *command.Process) error {
 type deliveryIDs []string
 
 // withIDs calls f with the table and the IDs of the arguments and of standard input, unless there are none. name is that of the command.
-func withIDs(ctx context.Context, p *command.Process, o *corrections.Flags, name string, args deliveryIDs, f func(context.Context, *corrections.Table, []string) error) error {
+func withIDs(ctx context.Context, p *command.Process, o *corrections.Flags, name string, args deliveryIDs, encoding samples.Encoding,
+	f func(context.Context, *corrections.Table, []string) error,
+) error {
 	return o.RunLong(ctx, p, name, func(ctx context.Context) error {
-		ids, err := allIDs(ctx, p, args)
+		ids, err := allIDs(ctx, p, args, encoding)
 		if err != nil {
 			return exit.With(exit.Usage, err)
 		}
@@ -91,13 +98,13 @@ func withIDs(ctx context.Context, p *command.Process, o *corrections.Flags, name
 }
 
 // allIDs returns the IDs of the arguments, and those of standard input if the arguments ask for them.
-func allIDs(ctx context.Context, p *command.Process, args deliveryIDs) ([]string, error) {
+func allIDs(ctx context.Context, p *command.Process, args deliveryIDs, encoding samples.Encoding) ([]string, error) {
 	ids := slices.DeleteFunc(slices.Clone(args), func(id string) bool { return id == "-" })
 	if len(args) == 0 && terminal.Is(p.Stdin) {
 		return nil, errors.New("no delivery IDs: pass them as arguments, or on standard input")
 	}
 	if len(args) == 0 || len(ids) < len(args) {
-		listed, err := readIDs(terminal.Interruptible(ctx, p.Stdin))
+		listed, err := readIDs(terminal.Interruptible(ctx, p.Stdin), encoding)
 		if err != nil {
 			return nil, err
 		}

@@ -16,8 +16,8 @@ const maxIDs = 1_000_000
 
 // readIDs reads delivery IDs, one per line, as an editor, a spreadsheet or a database client saves
 // one column. It skips blank lines and a header named delivery_id.
-func readIDs(r io.Reader) ([]string, error) {
-	text, err := samples.Text(r)
+func readIDs(r io.Reader, encoding samples.Encoding) ([]string, error) {
+	text, err := samples.Text(r, encoding)
 	if errors.Is(err, io.EOF) {
 		return nil, nil
 	}
@@ -33,6 +33,8 @@ func readIDs(r io.Reader) ([]string, error) {
 		}
 		switch {
 		case id == "", len(ids) == 0 && strings.EqualFold(strings.ReplaceAll(id, " ", "_"), "delivery_id"):
+		case !samples.IsText(lines.Bytes()):
+			return nil, fmt.Errorf("line %d: %s", n, samples.NotUTF8)
 		case !codecs.ValidID(id):
 			return nil, fmt.Errorf("line %d: %.64q is not a delivery ID: want one ID per line, of at most 256 bytes", n, id)
 		case samples.IsShortened(id):

@@ -14,7 +14,7 @@ func FuzzReadIDs(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		ids, _ := readIDs(strings.NewReader(text))
+		ids, _ := readIDs(strings.NewReader(text), "")
 		for _, id := range ids {
 			require.True(t, codecs.ValidID(id), "%q", id)
 		}

@@ -72,7 +72,7 @@ func ReadFile(ctx context.Context, from *samples.Reader, format Format, s *count
 	if err != nil {
 		return nil, err
 	}
-	from.Strict, from.KeepLists = true, format.Profile.Several()
+	from.Strict, from.ReplaceDamaged, from.KeepLists = true, true, format.Profile.Several()
 	// Parsing and decoding take about equally long, so they run side by side.
 	batches := make(chan batch, 2)
 	var decoding sync.WaitGroup

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"golang.org/x/text/encoding/korean"
 	"golang.org/x/text/encoding/unicode"
 
 	"deliverystat/cmd/internal/base/memory"
@@ -29,13 +28,10 @@ func TestAnExportIsTheSameHoweverItWasSaved(t *testing.T) {
 	const clean = "delivery_id,status,updated_at,region\n007,PICKED_UP,2025-11-30 10:05:00,서울\nD-2,DELIVERED,2025-11-30 09:00:00,\n"
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.NewReplacer(",", "\t", "\n", "\r\n").Replace(clean))
 	require.NoError(t, err)
-	cp949, err := korean.EUCKR.NewEncoder().String(clean)
-	require.NoError(t, err)
 	for name, text := range map[string]string{
-		"clean":                   clean,
-		"Excel, CSV UTF-8":        "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"),
-		"Excel, Unicode text":     utf16,
-		"Excel on Korean Windows": cp949,
+		"clean":               clean,
+		"Excel, CSV UTF-8":    "\ufeff" + strings.ReplaceAll(clean, "\n", "\r\n"),
+		"Excel, Unicode text": utf16,
 		"json_agg": `[{"delivery_id":"007","status":"PICKED_UP","updated_at":"2025-11-30T10:05:00","region":"서울"}, ` + "\n" +
 			` {"delivery_id":"D-2","status":"DELIVERED","updated_at":"2025-11-30T09:00:00","region":null}]`,
 		"semicolons": "sep=;\n" + strings.ReplaceAll(clean, ",", ";"),

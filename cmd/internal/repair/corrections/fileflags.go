@@ -23,6 +23,8 @@ type FileFlags struct {
 	FileProfile string `help:"Profile of the file's columns (default: --profile)." placeholder:"FILE|NAME"`
 	Zone        string `help:"Time zone of the file's times that have no zone, such as Asia/Seoul (default: the profile's zone)." placeholder:"ZONE"`
 
+	samples.EncodingFlag
+
 	Override []string `help:"Guards (checks of the file) to switch off: ids, question-marks; for reconcile also age, backwards, empty, zone, mass-change, mass-close, missing-region." placeholder:"GUARD" repeatable:""`
 }
 
@@ -31,6 +33,7 @@ func (o *FileFlags) CheckFile(format *config.Format, problems *config.Problems) 
 	_, err := format.ProfileNamed(cmp.Or(o.FileProfile, codecs.BuiltinProfileName))
 	problems.AddError("file-profile", err)
 	problems.AddError("zone", CheckZone(o.Zone))
+	problems.AddError("encoding", o.Encoding.Check())
 	for _, guard := range o.Overrides() {
 		if !slices.Contains(Guards(), guard) {
 			problems.Add("override", "want one of %v, got %q", Guards(), guard)
@@ -60,6 +63,7 @@ func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, format *co
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
+	from.Encoding = o.Encoding
 	p.KeepHeapCompact()
 	defer from.Close() //nolint:errcheck // only read
 	file, err := ReadFile(ctx, from, Format{Profile: columns, Zone: o.Zone, Import: imports}, s, d.Progress, d.Memory)

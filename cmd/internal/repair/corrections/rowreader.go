@@ -39,6 +39,7 @@ type rowReader struct {
 	headerAttributes []string // the named attributes among the columns of a table
 
 	timeless     timelessRows
+	damagedRows  damagedRows
 	zone         *time.Location // of times without one; nil unless it has a name
 	hasAmbiguous bool           // a time is in a repeated hour of that zone
 
@@ -100,6 +101,9 @@ func (f *rowReader) finish(notes []string) (*File, error) {
 		}
 	}
 	f.Rows, f.Notes = slices.Concat(append(f.full, f.Rows)...), notes
+	if err := f.damagedRows.check(len(f.Rows) + f.Ignored + f.Invalid.Count); err != nil {
+		return nil, err
+	}
 	f.preferMapped()
 	f.acceptTimeless()
 	if f.hasAmbiguous {
@@ -164,7 +168,9 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 			}
 			f.LoneOccurredAt = f.LoneOccurredAt && f.hasOnlyOccurredAt(native)
 			d.Event.Named = f.readAttributes(r) // the paths of a profile describe events, and may mean other things in a file
-			f.keep(d, r.Place.Line(), updated, completed)
+			if r.Fault != samples.NotUTF8 || f.acceptDamaged(r, &d.Event) {
+				f.keep(d, r.Place.Line(), updated, completed)
+			}
 		}
 	})
 }
@@ -289,6 +295,8 @@ func (f *rowReader) validate(r *samples.Record, value []byte, d *codecs.Decoded)
 	verdict := f.settings.ValidateEvent(d, time.Now().UnixNano(), false)
 	f.noteTimeless(r, value, verdict.Reason)
 	switch {
+	case d.Outcome == codecs.IsIgnored && r.Fault == samples.NotUTF8:
+		f.noteIgnoredDamage(r)
 	case verdict.Result == counting.Ignored, f.isCleanup(d.Event.Correction):
 		f.Ignored++
 	case verdict.Reason == codecs.Future:

@@ -2,10 +2,12 @@
 package deadletterscmd
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
 	"iter"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -15,6 +17,7 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/deployment"
 	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/deadletters"
 	"deliverystat/codecs"
 	"deliverystat/processors/audit"
@@ -111,10 +114,17 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 
 type replayCommand struct {
 	filterFlags
+	samples.EncodingFlag
 
 	From       string `help:"Replay the records in this file, an edited output of list --output=json; - for standard input." placeholder:"FILE|-"`
 	AcceptLate bool   `help:"Replay late events too, and have the late events counted. A late event can revive a delivery that has ended, so prefer reconcile --repair."`
 	DryRun     bool   `help:"Print the records, and send nothing."`
+}
+
+// Check implements config.Checker.
+func (c *replayCommand) Check(problems *config.Problems) {
+	c.filterFlags.Check(problems)
+	problems.AddError("encoding", c.Encoding.Check())
 }
 
 // Run implements command.Command.
@@ -203,7 +213,7 @@ func (c *replayCommand) corrected(in io.Reader) (iter.Seq2[*deadletters.Letter, 
 		defer func() { _ = file.Close() }() // only read from
 		in = file
 	}
-	deadLetters, err := deadletters.Parse(in)
+	deadLetters, err := c.parse(in)
 	if err != nil {
 		return nil, fmt.Errorf("--from=%s: %w", c.From, err)
 	}
@@ -214,6 +224,15 @@ func (c *replayCommand) corrected(in io.Reader) (iter.Seq2[*deadletters.Letter, 
 			}
 		}
 	}, nil
+}
+
+// parse returns the dead letters of a file. The JSON decoder alone would silently replace what is not UTF-8.
+func (c *replayCommand) parse(file io.Reader) ([]*deadletters.Letter, error) {
+	text, err := samples.ReadText(file, c.Encoding, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	return deadletters.Parse(bytes.NewReader(text))
 }
 
 func (c *replayCommand) conclude(p *command.Process, replay *deadletters.Replay) error {

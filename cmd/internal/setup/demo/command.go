@@ -7,6 +7,7 @@ import (
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/serving/buildinfo"
 	"deliverystat/codecs"
 )
@@ -27,6 +28,8 @@ type Command struct {
 	Events string   `help:"Read events from this JSON or CSV file instead of simulating events; - for standard input." placeholder:"FILE"`
 	Rate   float64  `help:"Events per second; 0 means about 2 when simulating, and unlimited for a file. A higher rate makes the simulated deliveries faster." default:"0"`
 	Seed   int64    `help:"Random seed of the simulation." default:"1"`
+
+	samples.EncodingFlag
 
 	otherTopics map[string][]string // by flag: the topics of a deployment, in whose place the demo reads its own
 	adopted     []string            // the flags whose values are those of a proposal
@@ -54,6 +57,7 @@ func (c *Command) Check(problems *config.Problems) {
 	if !c.Has(config.RoleAPI) || !c.Has(config.RoleProcessors) {
 		problems.Add("roles", "the demo requires the roles processors and api")
 	}
+	problems.AddError("encoding", c.Encoding.Check())
 	command.CheckNotNegative("rate", c.Rate, problems)
 	command.CheckNotNegative("seed", c.Seed, problems)
 }

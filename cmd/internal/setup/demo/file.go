@@ -19,7 +19,7 @@ func (c *Command) runOnFile(ctx context.Context, p *command.Process) error {
 	if !c.needsProposal(ctx, p) {
 		return c.countFile(ctx, p)
 	}
-	proposed, err := proposal.Propose(proposal.File(ctx, c.Events, nil), nil)
+	proposed, err := proposal.Propose(proposal.File(ctx, c.Events, c.Encoding, nil), nil)
 	if err != nil {
 		p.Printf("No profile can be proposed for %s: %v.\n", c.Events, err)
 	}
@@ -47,7 +47,7 @@ func (c *Command) needsProposal(ctx context.Context, p *command.Process) bool {
 	if err != nil {
 		return false
 	}
-	file, err := samples.OpenEvents(c.Events, nil, func(r *samples.Reader) { r.Split = decoder.Split })
+	file, err := samples.OpenEvents(c.Events, nil, func(r *samples.Reader) { r.Encoding, r.Split = c.Encoding, decoder.Split })
 	if err != nil {
 		return false
 	}
@@ -75,7 +75,7 @@ func (c *Command) countFile(ctx context.Context, p *command.Process) error {
 		options.Typed = terminal.Is(stdin)
 		stdin = terminal.Interruptible(ctx, stdin)
 	}
-	events, err := samples.OpenEvents(c.Events, stdin, func(r *samples.Reader) { r.KeepLists = c.ReadsLists() })
+	events, err := samples.OpenEvents(c.Events, stdin, func(r *samples.Reader) { r.Encoding, r.KeepLists = c.Encoding, c.ReadsLists() })
 	if err != nil {
 		return exit.With(exit.Usage, fmt.Errorf("--events: %w", err))
 	}

@@ -30,10 +30,13 @@ type checkCommand struct {
 	File          string `arg:"" help:"A YAML file, or the name of a built-in profile: ${profiles}." placeholder:"FILE|NAME"`
 	Sample        string `help:"JSON or CSV file of events to decode; - for standard input." placeholder:"FILE"`
 	FailOnUnknown bool   `help:"Also exit with 1 if the sample has unknown statuses."`
+
+	samples.EncodingFlag
 }
 
 // Check implements config.Checker.
 func (c *checkCommand) Check(problems *config.Problems) {
+	problems.AddError("encoding", c.Encoding.Check())
 	if c.Sample != "" && len(c.Topic) > 0 {
 		problems.AddLine("profile check: specify either --sample or --topic")
 		return
@@ -66,7 +69,7 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 		}
 		return check.report(check.readTopics(c.Topic, records, schemas), c.FailOnUnknown)
 	case c.Sample != "":
-		sample, err := samples.OpenEvents(c.Sample, p.Stdin, func(r *samples.Reader) { r.KeepLists = profile.Several() })
+		sample, err := samples.OpenEvents(c.Sample, p.Stdin, func(r *samples.Reader) { r.Encoding, r.KeepLists = c.Encoding, profile.Several() })
 		if err != nil {
 			return exit.With(exit.Usage, fmt.Errorf("--sample: %w", err))
 		}

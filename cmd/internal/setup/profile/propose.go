@@ -9,6 +9,7 @@ import (
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/profile/proposal"
 	"deliverystat/cmd/internal/setup/profile/topicsample"
 )
@@ -19,10 +20,13 @@ type proposeCommand struct {
 	Last    int    `help:"Number of records to read from all of --topic; at least one of each partition." default:"1000000"`
 	Sample  string `arg:"" optional:"" help:"JSON or CSV file of events; - for stdin." placeholder:"FILE"`
 	Profile string `help:"Keep the paths and answers of this profile, such as an edited proposal, and add what is new." placeholder:"FILE" argsonly:""`
+
+	samples.EncodingFlag
 }
 
 // Check implements config.Checker.
 func (c *proposeCommand) Check(problems *config.Problems) {
+	problems.AddError("encoding", c.Encoding.Check())
 	if (c.Sample == "") == (len(c.Topic) == 0) {
 		problems.AddLine("profile propose: specify either a file of events, or --topic with --kafka-brokers")
 		return
@@ -37,7 +41,7 @@ func (c *proposeCommand) Run(ctx context.Context, p *command.Process) error {
 		return exit.With(exit.Usage, fmt.Errorf("--profile: %w", err))
 	}
 	progress := p.Progress()
-	source := proposal.File(ctx, c.Sample, p.Stdin)
+	source := proposal.File(ctx, c.Sample, c.Encoding, p.Stdin)
 	if len(c.Topic) > 0 {
 		topic, err := c.open(ctx, p, "propose")
 		if err != nil {

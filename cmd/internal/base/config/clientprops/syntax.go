@@ -14,6 +14,7 @@ import (
 	"github.com/magiconair/properties"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 var (
@@ -71,12 +72,9 @@ func load(text string) (*properties.Properties, error) {
 // textOf returns content as UTF-8 with LF line ends. Java reads Latin-1, and editors write UTF-8
 // or, on Windows, UTF-16.
 func textOf(content []byte) (string, error) {
-	var err error
-	switch {
-	case bytes.HasPrefix(content, []byte{0xff, 0xfe}), bytes.HasPrefix(content, []byte{0xfe, 0xff}):
-		content, err = unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder().Bytes(content)
-	case !utf8.Valid(content):
-		content, err = charmap.ISO8859_1.NewDecoder().Bytes(bytes.TrimPrefix(content, []byte("\ufeff")))
+	content, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), content)
+	if err == nil && !utf8.Valid(content) {
+		content, err = charmap.ISO8859_1.NewDecoder().Bytes(content)
 	}
 	if err != nil || bytes.IndexByte(content, 0) >= 0 {
 		return "", errors.New("not a text file: want Kafka client properties, as name=value")

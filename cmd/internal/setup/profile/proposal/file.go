@@ -11,26 +11,27 @@ import (
 )
 
 // File returns the file at path, or stdin for "-", as the input of a proposal.
-func File(ctx context.Context, path string, stdin io.Reader) *Source {
+func File(ctx context.Context, path string, encoding samples.Encoding, stdin io.Reader) *Source {
 	source := &Source{Name: path}
 	if path == "-" {
 		source.Name = "standard input"
-	} else if info, err := os.Stat(path); err == nil { // readFile reports an error
+	} else if info, err := os.Stat(path); err == nil { // Read reports an error
 		source.Repeatable = info.Mode().IsRegular()
 	}
-	source.Read = func(add AddFunc) (err error) {
-		source.Truncated, err = readFile(ctx, path, stdin, add)
+	source.Read = func(add AddFunc) error {
+		file, err := samples.OpenEvents(path, stdin, func(r *samples.Reader) { r.Encoding, r.NamesAsWritten, r.KeepLists = encoding, true, true })
+		if err != nil {
+			return exit.With(exit.Usage, err)
+		}
+		defer func() { _ = file.Close() }() // only read from
+		source.Truncated, err = readFile(ctx, file, add)
+		source.EncodingNote = file.EncodingNote()
 		return err
 	}
 	return source
 }
 
-func readFile(ctx context.Context, path string, in io.Reader, add AddFunc) (truncated bool, _ error) {
-	file, err := samples.OpenEvents(path, in, func(r *samples.Reader) { r.NamesAsWritten, r.KeepLists = true, true })
-	if err != nil {
-		return false, exit.With(exit.Usage, err)
-	}
-	defer func() { _ = file.Close() }() // only read from
+func readFile(ctx context.Context, file *samples.Reader, add AddFunc) (truncated bool, _ error) {
 	for range MaxRecords {
 		var record samples.Record
 		switch err := file.Read(&record); {

@@ -32,6 +32,8 @@ type Source struct {
 	Truncated  bool      // set by Read if it has left out the end of a file
 	Now        time.Time // until when the records are complete; zero for a file, where that is unknown
 
+	EncodingNote string // set by Read if records of a file are not UTF-8
+
 	Extents []trial.TopicExtent // set by Read if there are several topics
 }
 

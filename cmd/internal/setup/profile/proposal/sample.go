@@ -75,6 +75,7 @@ type origin struct {
 	share     float64   // the sampled fraction of the deliveries; 0 if the sample was not taken by ID
 	byOtherID bool      // the sample was taken by another field than the proposed ID
 	truncated bool      // see [Source]
+	notUTF8   string    // see [Source.EncodingNote]
 	now       time.Time // see [Source]
 	extents   []trial.TopicExtent
 }

@@ -158,6 +158,9 @@ func (s *Sample) heading(deliveries int) string {
 		head += fmt.Sprintf(".\n# Only %d records of %d deliveries were examined: consecutive records, "+
 			"and others with rare values.\n", len(s.examined), deliveries)
 	}
+	if o.notUTF8 != "" {
+		head += "# ? Some records were left out, because " + o.notUTF8 + ".\n"
+	}
 	if o.truncated {
 		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
 	}
