@@ -1,4 +1,4 @@
-"""Renders the chart with the values of common platforms, and of released charts. .ci/chart runs it."""
+"""Renders the chart with the values of common platforms, and of the latest release. .ci/chart runs it."""
 
 import json
 import pathlib
@@ -70,8 +70,6 @@ class ChartTest(unittest.TestCase):
         def stable(objects):
             kept = {"settings": settings(objects)}
             for key, o in objects.items():
-                if key[0] == "KafkaTopic" and key[1].endswith("delivery-endings"):  # which the released chart lacks
-                    continue
                 spec = o.get("spec", {})
                 kept[key] = [spec.get(field) for field in ("selector", "podSelector", "ingress", "serviceName", "podManagementPolicy")]
                 kept[key] += [(claim["metadata"], claim["spec"]) for claim in spec.get("volumeClaimTemplates", [])]
@@ -79,13 +77,10 @@ class ChartTest(unittest.TestCase):
                 spec, container = pod["spec"], pod["spec"]["containers"][0]
                 kept[kind] = [spec[field] for field in ("securityContext", "serviceAccountName", "volumes")]
                 kept[kind] += [container[field] for field in ("securityContext", "args", "volumeMounts")]
-                if kind != "Pod":  # which has gained podLabels and variables
-                    env = [v for v in container["env"] if v["name"] != "DELIVERYSTAT_CONFIG"]  # which only repeats --config
-                    labels = {name: value for name, value in pod["metadata"]["labels"].items() if name != "helm.sh/chart"}
-                    kept[kind] += [labels, env, container.get("envFrom")]
+                kept[kind] += [pod["metadata"]["labels"], container["env"], container.get("envFrom")]
             return kept
 
-        with tarfile.open(HERE / "testdata/02ee008.tgz") as archive:
+        with tarfile.open(HERE / "testdata/released.tgz") as archive:
             archive.extractall(self.work)
         released = self.work / "deliverystat"
         shutil.copy(CHART / "Chart.yaml", released)  # the version is in the pod labels, and changes with each release
@@ -95,12 +90,7 @@ class ChartTest(unittest.TestCase):
         examples = sorted(self.work.glob("examples/*.yaml"))
         self.assertEqual(3, len(examples))
         for values in examples:
-            former = render(values, chart=released, api=TOKENS)
-            pods(former)["Pod"]["spec"]["containers"][0]["args"].remove("--timeout=5m")  # too short for a large table
-            for variable in pods(former)["StatefulSet"]["spec"]["containers"][0]["env"]:
-                if variable == {"name": "GOMEMLIMIT", "value": "1843MiB"}:  # which left too little of 2 GiB for commands
-                    variable["value"] = "1400MiB"
-            want = stable(former)
+            want = stable(render(values, chart=released, api=TOKENS))
             for chart in (CHART, reused):
                 with self.subTest(values=values.name, chart=chart.name):
                     self.assertEqual(want, stable(render(values, chart=chart, api=TOKENS)))
@@ -186,24 +176,10 @@ class ChartTest(unittest.TestCase):
         acls = objects["KafkaUser", "deliverystat"]["spec"]["authorization"]["acls"]
         self.assertLessEqual({"007", "010", "2027.delivery-events"}, {acl["resource"]["name"] for acl in acls})
 
-    def test_an_upgrade_never_moves_to_other_topics(self):
-        for name, written, text, former in (
-            ("topic-prefix", "2027.", "2027.", "2027"),
-            ("events-topic", "1.50", "1.50", "1.5"),
-            ("desk-topic", "007", "007", "7"),
-            ("history-topic", "no", "no", "false"),
-            ("sources", "010", "010", "8"),
-            ("sources", '[orders, 010, "007", 42]', ["orders", "010", "007", "42"], ["orders", "8", "007", "42"]),
-        ):
-            with self.subTest(f"{name}: {written}"):
-                with self.assertRaises(subprocess.CalledProcessError) as refusal:
-                    render(configFile=f"{name}: {written}")
-                advised = re.findall(rf'{name}: (?:"[^"]*"|\[.*?\])', refusal.exception.stderr)
-                self.assertEqual([text, former], [settings(render(configFile=line))[name] for line in advised])
-
-    def test_a_value_that_selects_the_same_topics_needs_no_quotes(self):
+    def test_the_names_of_topics_need_no_quotes(self):
         for file, config, want in (
             ("topic-prefix: 20270101\ndesk-topic: true", {}, {"topic-prefix": "20270101", "desk-topic": "true"}),
+            ("topic-prefix: 2027.\nsources: [orders, 010]", {}, {"topic-prefix": "2027.", "sources": ["orders", "010"]}),
             ("topic-prefix:\nsources: []", {}, {"topic-prefix": "", "sources": []}),
             ('sources: [orders, 20270101, 1.5, "007"]', {}, {"sources": ["orders", "20270101", "1.5", "007"]}),
             ("topic-prefix: 2027.\nsources: [010]", {"topic-prefix": "a.", "sources": ["b"]}, {"topic-prefix": "a.", "sources": ["b"]}),
@@ -491,8 +467,7 @@ class ChartTest(unittest.TestCase):
         least = {"query": "SELECT 1", "client": {"image": "postgres", "command": ["psql"]}}
         objects = render(DEFAULT, comparison=least, extraEnv=[{"name": "DELIVERYSTAT_REPAIR", "value": "true"}])
         reconcile = pods(objects)["comparison"]["spec"]["containers"][0]
-        self.assertEqual(["--record=15m", "--apply=false"], reconcile["args"][3:])
-        self.assertEqual(["false"], [v["value"] for v in reconcile["env"] if v["name"] == "DELIVERYSTAT_REPAIR"])
+        self.assertEqual(["--record=15m", "--apply=false", "--repair=false"], reconcile["args"][3:])
 
     def test_the_query_stays_text(self):
         query = "  SELECT '$(HOME) $$ `id` {{ .Release.Name }}', \"배달\" <> '\\n'\n\t-- ---\n---\n"

@@ -9,8 +9,7 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/units"
 )
 
-// deliveries is the dashboard for the operations desk. Its UID is that of the single dashboard of earlier
-// releases.
+// deliveries is the dashboard for the operations desk. Its UID must not change, because links have it.
 func deliveries(meanings map[string][]meaning) *dashboard.DashboardBuilder {
 	b := base("deliverystat", "Deliveries", "How many deliveries are live, stuck, overdue and delivered, where, and how long they take.").
 		WithVariable(anyOrOne("region", "label_values(deliverystat_deliveries_by_region{"+installs+`,region!="_other"}, region)`)).

@@ -144,12 +144,10 @@ func total(byStatus string) string { return "sum by (namespace, job) (" + byStat
 func share(part, whole string) string { return "(" + part + " / clamp_min(" + whole + ", 1))" }
 
 // labelled adds rank and status_label to series by status. Replicas may disagree about a label
-// during a rollout, hence topk. Releases without deliverystat_status_info show the status name.
+// during a rollout, hence topk.
 func labelled(byStatus string) string {
-	return byStatus + " * on (namespace, job, status) group_left (rank, status_label) (" +
-		"topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{" + installs + "}))" +
-		" or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{" + installs + "}" +
-		" or deliverystat_closed_deliveries{" + installs + `}), "status_label", "$1", "status", "(.*)"))`
+	return byStatus + " * on (namespace, job, status) group_left (rank, status_label) " +
+		"topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{" + installs + "}))"
 }
 
 // timeInStatus returns a quantile by status. The comparison drops the NaN of a status without observations.

@@ -22,8 +22,7 @@ configFile: ""
 
 # -- Flags of `serve` without the leading hyphens, such as `kafka-brokers: kafka:9092` (required without `configFile` or `kafka.configSecret`).
 # Flags that the chart sets (addresses, its Secrets, roles, instance-id, state-dir) are rejected. A change triggers a rolling restart.
-# Quote text that looks like a number or a Boolean, such as `"007"`. `configFile` needs such quotes only in `topic-prefix`, `events-topic`,
-# `desk-topic`, `history-topic` and `sources`, where the chart refuses an unquoted value that Helm reads as another name.
+# Quote text that looks like a number or a Boolean, such as `"007"`. `configFile` needs no such quotes.
 config:
   kafka-brokers: ""
   # -- How long a terminating pod keeps serving while load balancers remove it. At most 15s.

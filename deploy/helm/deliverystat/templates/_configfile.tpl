@@ -17,7 +17,6 @@ The letters are then removed from the result.
 {{- $marked := regexReplaceAll $typedWord $untagged (print "${1}" $letters "${2}") -}}
 {{- $texts := fromYaml $marked | toJson | replace $letters "" | fromJson -}}
 {{- $switches := list "accept-new-meaning" "allow-unsafe" "api-allow-anonymous" "kafka-tls-enable" "notify" "standby" -}}
-{{- $topicSettings := list "topic-prefix" "events-topic" "desk-topic" "history-topic" "sources" -}}
 {{- range $name, $value := $settings }}
 {{- if kindIs "map" $value }}
 {{- /* The templates look settings up by their full names, so they would miss a nested one. */ -}}
@@ -27,31 +26,10 @@ The letters are then removed from the result.
 {{- if has (toString $value | lower) (list "false" "no" "0") }}{{ $_ := set $settings $name false }}{{ end }}
 {{- else if not (kindIs "string" $value) }}
 {{- if not (hasKey $texts $name) }}{{ fail (printf "configFile: put the value of %s in quotes" $name) }}{{ end }}
-{{- $text := kindIs "invalid" $value | ternary "" (get $texts $name) }}
-{{- if and $text (has $name $topicSettings) (not (hasKey $.Values.config $name)) }}
-{{- include "deliverystat.refuseOtherTopics" (dict "name" $name "text" $text "value" $value) }}
-{{- end }}
-{{- $_ := set $settings $name $text }}
+{{- $_ := set $settings $name (kindIs "invalid" $value | ternary "" (get $texts $name)) }}
 {{- end }}
 {{- end }}
 {{- toYaml $settings -}}
-{{- end }}
-
-{{- /*
-Fails if the setting "name" is written as "text", but the chart of 0.6.0, which rendered Helm's "value", gave the pods another text.
-A running deployment may have its topics and consumer groups under either name, and a chart cannot see which.
-*/ -}}
-{{- define "deliverystat.refuseOtherTopics" -}}
-{{- $isList := kindIs "slice" .value -}}
-{{- $former := list -}}
-{{- range $item := $isList | ternary .value (list .value) }}
-{{- $isTyped := has (kindOf $item) (list "bool" "float64") }}
-{{- $former = append $former ($isTyped | ternary (toYaml $item) $item) }}
-{{- end }}
-{{- if not $isList }}{{ $former = first $former }}{{ end }}
-{{- if ne (toJson .text) (toJson $former) }}
-{{- fail (printf "configFile: write %s: %s with quotes. To keep the topics of a deployment that the chart of 0.6.0 installed, write %s: %s instead" .name (toJson .text) .name (toJson $former)) }}
-{{- end }}
 {{- end }}
 
 {{- /*

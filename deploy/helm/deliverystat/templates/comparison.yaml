@@ -91,12 +91,12 @@ spec:
                 {{- if $c.repair }}
                 - --repair
                 - --remove-missing=false
+                {{- else }}
+                - --repair=false
                 {{- end }}
               env:
                 {{- /* A variable would override the time in the file. An empty one counts as unset. */}}
                 {{- $own := dict "DELIVERYSTAT_AS_OF" "" }}
-                {{- /* Not an argument, which the image of a release without --repair would refuse. */}}
-                {{- if not $c.repair }}{{ $_ := set $own "DELIVERYSTAT_REPAIR" "false" }}{{ end }}
                 {{- include "deliverystat.env" (dict "root" . "resources" $resources "own" $own) | nindent 16 }}
               {{- with .Values.extraEnvFrom }}
               envFrom: {{- toYaml . | nindent 16 }}
