@@ -109,3 +109,12 @@ func TestUnknownEncodingsAreRefused(t *testing.T) {
 		require.ErrorContains(t, name.Check(), "want an encoding such as windows-1252")
 	}
 }
+
+func TestAnotherEncodingIsNamedWhereItBreaksAnObjectOfRows(t *testing.T) {
+	const rows = "{\"rows\":[\n{\"id\":\"D-1\",\"status\":\"CREATED\",\"region\":\"可能\"}\n]}\n"
+	for _, e := range []encoding.Encoding{japanese.ShiftJIS, unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)} {
+		_, faults := outcome(samples.NewReader(strings.NewReader(encoded(t, e, rows))))
+		require.NotEmpty(t, faults)
+		require.Contains(t, faults[0], "--encoding")
+	}
+}

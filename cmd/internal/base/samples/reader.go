@@ -168,7 +168,8 @@ func (r *Reader) openText() (io.Reader, error) {
 
 func (r *Reader) start() (source, error) {
 	if r.Typed != nil {
-		return &typed{reader: r, lines: &window{from: &lineFeeds{from: r.packed}, line: 1}}, nil
+		text, err := r.Encoding.decode(r.packed)
+		return &typed{reader: r, lines: &window{from: &lineFeeds{from: text}, line: 1}}, err
 	}
 	text, err := r.openText()
 	if err != nil {

@@ -154,7 +154,12 @@ func (w *wrapped) next(r *Record) error {
 			if err := w.readValue(r, false); err != nil || w.lost == 0 {
 				return err
 			}
+			if !IsText(r.Value) { // in Shift JIS, the second byte of a character can look like a backslash
+				r.Fault = NotUTF8
+			}
 			return fileError("%s: %s", r.Place, r.Fault)
+		case w.text[0] == 0:
+			return fileError("line %d: %s", w.line, NotUTF8)
 		case w.text[0] != ']':
 			return fileError("line %d: an element of %.60q is not a row", w.line, w.path)
 		default:
