@@ -22,7 +22,7 @@ const NotUTF8 = "the text is not UTF-8: " + EncodingAdvice
 
 // EncodingFlag is the flag of the commands that read a user's file.
 type EncodingFlag struct {
-	Encoding Encoding `help:"Character encoding of the file or of standard input, such as windows-1252, cp949 or shift_jis (default: UTF-8). A byte-order mark of UTF-8 or UTF-16 takes precedence." placeholder:"NAME"`
+	Encoding Encoding `help:"Encoding of text that is not UTF-8, such as cp949." placeholder:"NAME"`
 }
 
 // Encoding is a name from the WHATWG Encoding Standard, or cp949. The zero value is UTF-8, whose invalid bytes
