@@ -27,7 +27,7 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 		Client: s.o.Client, Topic: s.topics.History, Dimensions: s.settings.Dimensions, Counts: s.views.Counts.Snapshot,
 		Staleness: func(at codecs.Position) (time.Duration, bool) {
 			f := s.views.Sources.Of(at)
-			return f.Staleness, f.Known && !f.Interrupted
+			return f.Staleness, f.Known && !f.Interrupted && (s.o.Loading == nil || !s.o.Loading())
 		},
 		Stays: s.statusStatsOf, Promises: s.promisesOf,
 		Warnings: s.warningsOf, Owner: s.ownsCounts, StaleAfter: s.o.StaleAfter, Window: s.settings.Lateness, Logger: s.log,

@@ -364,6 +364,7 @@ type Options struct {
 	PrintACLs    string            // the command line that prints the ACLs
 	OpenToAll    bool              // without tokens, allow writes by everybody
 	FromFile     bool              // the events are those of a file, whose end is no silence
+	Loading      func() bool       // reports whether the input still lacks events of the past; may be nil
 	Copy         Copy              // nil unless the only source is a copy
 	Build        Build
 	Logger       *slog.Logger

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -41,6 +42,9 @@ type Options struct {
 	Effective map[string]string
 	Build     service.Build
 	Logger    *slog.Logger
+
+	// loading is set until the file, or the topic's backlog, is counted. Partial counts were never true, so the history must not have them.
+	loading *atomic.Bool
 }
 
 // Run shows the demo until ctx ends.
@@ -67,11 +71,13 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
+	o.loading = new(atomic.Bool)
+	o.loading.Store(o.Topic != nil || o.Events != nil && !o.Typed)
 	o.AllowUnsafe = true // one broker, in memory
 	s, err := service.New(ctx, service.Options{
 		Serve: o.Serve, Instance: config.Instance{InstanceID: instance, StateDir: dir}, Listen: o.Listen,
 		Client: client, Effective: o.Effective, OpenToAll: true, FromFile: o.Events != nil, Copy: events.copied,
-		Reword: withoutCommands, Build: o.Build, Logger: o.Logger,
+		Loading: o.loading.Load, Reword: withoutCommands, Build: o.Build, Logger: o.Logger,
 	})
 	if err != nil {
 		return err

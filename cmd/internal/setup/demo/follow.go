@@ -42,6 +42,7 @@ func (o *Options) follow(ctx context.Context, s *service.Service, cluster *broke
 		if err != nil {
 			return err
 		}
+		o.loading.Store(false)
 		if _, err := fmt.Fprint(o.Out, o.Topic.summary(copied.Backlog(), reading, deliveries)); err != nil {
 			return fmt.Errorf("printing the counts: %w", err)
 		}

@@ -50,6 +50,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 	if err != nil {
 		return err
 	}
+	o.loading.Store(false)
 	deadLetters, err := brokers.Last(ctx, cluster.Client, brokers.All, o.Topics().DeadLetters)
 	if err != nil {
 		return err
