@@ -77,6 +77,9 @@ func (a *API) forwardedJWT(r *http.Request) (string, bool) {
 	return value, strings.Count(value, ".") == 2
 }
 
+const detailGroupsOmitted = "the issuer has left your groups out of the JWT, as Entra ID does beyond 200 groups: " +
+	"assign application roles, and set --api-jwt-groups-claim=roles"
+
 func (a *API) signedIn(ctx context.Context, jwt string) caller {
 	identity, err := a.options.SignIn.Verify(ctx, jwt)
 	switch {
@@ -84,6 +87,8 @@ func (a *API) signedIn(ctx context.Context, jwt string) caller {
 		return caller{credential: byJWT, problem: problemSignInUnavailable, detail: err.Error() + "; see the log of the replica"}
 	case err != nil:
 		return caller{credential: byJWT, problem: problemSignInRequired, detail: err.Error()}
+	case !identity.Read && identity.GroupsOmitted:
+		return caller{credential: byJWT, problem: problemForbidden, detail: detailGroupsOmitted}
 	case !identity.Read:
 		return caller{credential: byJWT, problem: problemForbidden, detail: strings.TrimSuffix("signed in as "+identity.Name, " as ") +
 			", but the claim that --api-jwt-groups-claim names has no group of --api-jwt-read-groups"}
@@ -141,6 +146,9 @@ func (sender caller) writeDenied() string {
 func (sender caller) lacksGroup(requires, flag string) string {
 	if sender.Name == "" {
 		return requires + " a name, and the JWT has no claim of --api-jwt-name-claim"
+	}
+	if sender.GroupsOmitted {
+		return detailGroupsOmitted
 	}
 	return requires + " a group of " + flag + ", and " + sender.Name + " has none"
 }

@@ -13,6 +13,7 @@ import (
 type Identity struct {
 	Name               string // empty if the JWT has none of the name claims
 	Read, Write, Close bool
+	GroupsOmitted      bool // the issuer has left the groups out of the JWT, because there are too many
 }
 
 // ErrNoKeys means that a JWT can be neither accepted nor rejected, because the issuer's keys are

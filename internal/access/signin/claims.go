@@ -22,6 +22,8 @@ func (c *Config) identity(claims map[string]any) apiaccess.Identity {
 	}
 	id := apiaccess.Identity{Name: c.name(claims), Write: member(c.WriteGroups), Close: member(c.CloseGroups)}
 	id.Read = id.Write || id.Close || member(c.ReadGroups)
+	elsewhere, _ := claims["_claim_names"].(map[string]any) // the distributed claims of OpenID Connect
+	id.GroupsOmitted = elsewhere[c.GroupsClaim] != nil
 	return id
 }
 

@@ -83,6 +83,7 @@ func TestClaimsBecomeANameAndPermissions(t *testing.T) {
 	}{
 		"a list":                          {"groups", claims{"email": "a@example.com", "name": "Kim", "groups": []any{7, "desk", "leads"}}, apiaccess.Identity{Name: "a@example.com", Read: true, Write: true, Close: true}},
 		"a string":                        {"groups", claims{"groups": "staff"}, apiaccess.Identity{Name: "subject", Read: true}},
+		"too many groups":                 {"groups", claims{"_claim_names": claims{"groups": "src1"}}, apiaccess.Identity{Name: "subject", GroupsOmitted: true}},
 		"close alone":                     {"groups", claims{"groups": "leads"}, apiaccess.Identity{Name: "subject", Read: true, Close: true}},
 		"similar groups":                  {"groups", claims{"groups": []string{"Desk", "help desk", "*"}}, apiaccess.Identity{Name: "subject"}},
 		"nested":                          {"realm_access.roles", claims{"realm_access": claims{"roles": []string{"desk"}}}, apiaccess.Identity{Name: "subject", Read: true, Write: true}},
