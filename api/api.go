@@ -116,6 +116,7 @@ func (a *API) routes() (*chi.Mux, error) {
 		r.Get(pathList, handle(a.listDeliveries))
 		r.Get("/v1/deliveries/{id}", handle(a.getDelivery))
 		r.Get("/v1/rules", handle(a.getRules))
+		r.Get(pathBatch, handle(a.getBatch))
 	})
 	r.Group(func(r chi.Router) {
 		r.Use(protectWrites, a.authenticate, a.requireAPIRole)
@@ -128,6 +129,10 @@ func (a *API) routes() (*chi.Mux, error) {
 		r.Delete("/v1/rules/working-days", handle(a.changeWorkingDays))
 		r.Put("/v1/deliveries/{id}/taken", handle(a.changeClaim))
 		r.Delete("/v1/deliveries/{id}/taken", handle(a.changeClaim))
+		r.Put("/v1/deliveries/{id}/notes/{note_id}", handle(a.addNote))
+		r.Delete("/v1/deliveries/{id}/notes/{note_id}", handle(a.withdrawNote))
+		r.Put(pathBatch, handle(a.saveBatch))
+		r.Delete(pathBatch, handle(a.undoBatch))
 		r.Put("/v1/deliveries/{id}/closed", handle(a.closeDelivery))
 	})
 	r.Group(func(r chi.Router) {

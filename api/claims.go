@@ -1,8 +1,11 @@
 package api
 
 import (
+	"errors"
 	"net/http"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/go-chi/chi/v5"
@@ -32,43 +35,34 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) *problemError 
 	if problem != nil {
 		return problem
 	}
-	id, err := url.PathUnescape(chi.URLParam(r, "id"))
-	if err != nil || !codecs.ValidID(id) {
-		return problemInvalidDeliveryID.with(detailDeliveryID)
+	id, problem := deliveryID(r)
+	if problem != nil {
+		return problem
 	}
 	var errs []paramError
 	var c change
 	if r.Method == http.MethodDelete {
-		c.From, c.By, errs = releaseParameters(r.URL.RawQuery)
+		c, errs = readNames(r, "from", "by")
 	} else {
 		c, errs = readBody(w, r, "note", "until", "zone", "from", "by")
 		errs = append(errs, noParameters(r.URL.RawQuery)...)
 	}
-	now := time.Now()
-	terms, more := a.terms(&c, now)
-	if errs = append(errs, more...); len(errs) > 0 {
-		return invalid(errs...)
+	request, problem := a.readTaking(sender, &c, errs)
+	if problem != nil {
+		return problem
 	}
-	request := desk.Taking{ID: id, From: codecs.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil}
-	if request.By, err = sender.author(c.By); err == nil {
-		if request.Note, err = desk.Note(c.Note); err == nil {
-			request.Until, err = terms.LeftUntil(c.Until)
+	request.ID = id
+	var full *desk.NotesFullError
+	err := a.options.Desk.Change(r.Context(), func(state *desk.State) ([]desk.Record, error) {
+		if r.Method == http.MethodDelete {
+			return state.Release(id, request.By, request.From, time.Now(), a.deliveryState)
 		}
-	}
-	if err == nil {
-		err = a.options.Desk.Change(r.Context(), func(state *desk.State) ([]desk.Record, error) {
-			if r.Method == http.MethodDelete {
-				return state.Release(id, request.By, request.From, now, a.deliveryState)
-			}
-			switch d := a.deliveryState(id); {
-			case d.Unknown:
-				return nil, problemRecovering.with(detailRecovering)
-			case !d.Live:
-				return nil, problemDeliveryNotFound.with("not live: only a live delivery can be claimed")
-			}
-			return state.Take(&request, now, a.deliveryState)
-		})
-	}
+		records, err := state.Take(&request, time.Now(), a.deliveryState)
+		if full, _ = errors.AsType[*desk.NotesFullError](err); full != nil {
+			return records, nil
+		}
+		return records, err
+	})
 	if err != nil {
 		return changeProblem(r, err)
 	}
@@ -76,8 +70,41 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) *problemError 
 	if t, ok := a.inForce().State.Taken[id]; ok && !t.Released && r.Method == http.MethodPut {
 		out.Taken = showClaim(&t)
 	}
+	if full != nil {
+		return &problemError{problemType: problemNotesFull, Detail: "the claim was saved, but " + full.Error(), Taken: out.Taken}
+	}
 	respondChanged(w, r, &out)
 	return nil
+}
+
+// readTaking validates what a claim and a batch have in common. errs are the errors of the request so far.
+func (a *API) readTaking(sender caller, c *change, errs []paramError) (desk.Taking, *problemError) {
+	request := desk.Taking{
+		From: codecs.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil && c.From != "",
+	}
+	terms, more := a.terms(c, time.Now())
+	if errs = append(errs, more...); len(errs) > 0 {
+		return request, invalid(errs...)
+	}
+	var err error
+	if request.By, err = sender.author(c.By); err == nil {
+		if request.Note, err = desk.Note(c.Note); err == nil {
+			request.Until, err = terms.LeftUntil(c.Until)
+		}
+	}
+	if rejection, ok := errors.AsType[*desk.Refusal](err); ok {
+		return request, invalid(paramError{rejection.Field, rejection.Reason})
+	}
+	return request, nil
+}
+
+// deliveryID returns the ID in the path of a request.
+func deliveryID(r *http.Request) (string, *problemError) {
+	id, err := url.PathUnescape(chi.URLParam(r, "id"))
+	if err != nil || !codecs.ValidID(id) {
+		return "", problemInvalidDeliveryID.with(detailDeliveryID)
+	}
+	return id, nil
 }
 
 // deliveryState returns the state of a delivery on this replica.
@@ -86,27 +113,24 @@ func (a *API) deliveryState(id string) desk.Standing {
 	if !ready {
 		return desk.Standing{Unknown: true}
 	}
-	out := desk.Standing{At: at.Position, Stale: a.inputFreshnessOf(at.Position).stale, Closed: found && d.Closed}
-	if found && !d.Closed {
-		out.Live, out.Status, out.Since = true, a.options.Lifecycle.Name(d.Status), time.Unix(0, d.Since)
+	out := desk.Standing{At: at.Position, Stale: a.inputFreshnessOf(at.Position).stale}
+	if found {
+		out.Live, out.Closed = !d.Closed, d.Closed
+		out.Status, out.Since, out.Began = a.options.Lifecycle.Name(d.Status), time.Unix(0, d.Since), began(&d)
 	}
 	return out
 }
 
-// releaseParameters parses the query string of a release, because a DELETE has no body.
-func releaseParameters(raw string) (from, by string, errs []paramError) {
-	values, errs := splitQuery(raw)
+// readNames parses the query string of a DELETE, which has no body. It may have only the valid parameters.
+func readNames(r *http.Request, valid ...string) (change, []paramError) {
+	values, errs := splitQuery(r.URL.RawQuery)
 	for name, given := range values {
 		switch {
 		case len(given) > 1:
 			errs = append(errs, paramError{clip(name), "given more than once"})
-		case name == "from":
-			from = given[0]
-		case name == "by":
-			by = given[0]
-		default:
-			errs = append(errs, paramError{clip(name), "unknown parameter; valid parameters: from, by"})
+		case !slices.Contains(valid, name):
+			errs = append(errs, paramError{clip(name), "unknown parameter; valid parameters: " + strings.Join(valid, ", ")})
 		}
 	}
-	return from, by, sortErrors(errs)
+	return change{From: values.Get("from"), By: values.Get("by")}, sortErrors(errs)
 }

@@ -5,10 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"time"
-
-	"github.com/go-chi/chi/v5"
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
@@ -57,9 +54,9 @@ func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) *problemErro
 	if why := a.closeDenied(sender); why != "" {
 		return problemForbidden.with(why)
 	}
-	id, err := url.PathUnescape(chi.URLParam(r, "id"))
-	if err != nil || !codecs.ValidID(id) {
-		return problemInvalidDeliveryID.with(detailDeliveryID)
+	id, problem := deliveryID(r)
+	if problem != nil {
+		return problem
 	}
 	status, mark, errs := a.readClosing(w, r, sender)
 	if len(errs) > 0 {
@@ -121,7 +118,10 @@ func (a *API) publishClosing(w http.ResponseWriter, r *http.Request, id string, 
 	case errors.Is(err, ErrCloseDenied):
 		return problemFeatureOff.with(err.Error())
 	case err != nil:
-		return problemNotSaved.with(fmt.Sprintf("the delivery may or may not have been closed, and the request can be repeated: %v", err))
+		return &problemError{
+			problemType: problemNotSaved, MaybeSaved: true,
+			Detail: fmt.Sprintf("the delivery may or may not have been closed, and the request can be repeated: %v", err),
+		}
 	case found && d.Status != status:
 		return problemStatusConflict.with("a newer event has made the delivery " + name(d.Status))
 	default:

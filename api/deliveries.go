@@ -2,21 +2,16 @@ package api
 
 import (
 	"net/http"
-	"net/url"
 	"time"
-
-	"github.com/go-chi/chi/v5"
-
-	"deliverystat/codecs"
 )
 
 const detailDeliveryID = "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once"
 
 // getDelivery serves GET /v1/deliveries/{id}.
 func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) *problemError {
-	id, err := url.PathUnescape(chi.URLParam(r, "id"))
-	if err != nil || !codecs.ValidID(id) {
-		return problemInvalidDeliveryID.with(detailDeliveryID)
+	id, problem := deliveryID(r)
+	if problem != nil {
+		return problem
 	}
 	d, at, found, ready := a.options.Deliveries.Get(id)
 	partitions := 0

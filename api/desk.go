@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -21,8 +22,6 @@ type Desk interface {
 	// InForce returns the effective thresholds and claims. It returns the same pointer until they
 	// change.
 	InForce() *desk.InForce
-	// Taken returns the current claims by delivery ID. The map is immutable.
-	Taken() map[string]codecs.Taken
 	// Off returns why changes are disabled, or "" if they are enabled.
 	Off() string
 	// Change writes the records that decide returns, and waits until they are effective on this
@@ -55,6 +54,10 @@ type change struct {
 
 	Days     []string `json:"days"`
 	Holidays []string `json:"holidays"`
+	Version  *int64   `json:"version"`
+
+	Action     string          `json:"action"`
+	Deliveries []batchDelivery `json:"deliveries"`
 
 	given map[string]json.RawMessage // the fields of the body, including empty and null ones
 }
@@ -82,7 +85,8 @@ func (a *API) deskDisabled() string {
 	return a.options.Desk.Off()
 }
 
-const maxRequestBytes = 64 << 10
+// maxRequestBytes has room for a batch with the longest IDs and names.
+const maxRequestBytes = 512 << 10
 
 // readBody parses the JSON object of a request, which may have only the given fields. An empty body is
 // an empty object.
@@ -100,21 +104,39 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 	}
 	targets := map[string]any{
 		"after": &c.After, "until": &c.Until, "zone": &c.Zone, "note": &c.Note, "from": &c.From, "by": &c.By,
-		"status": &c.Status, "reason": &c.Reason, "days": &c.Days, "holidays": &c.Holidays,
+		"status": &c.Status, "reason": &c.Reason, "days": &c.Days, "holidays": &c.Holidays, "version": &c.Version,
+		"action": &c.Action, "deliveries": &c.Deliveries,
 	}
 	var errs []paramError
 	for name, value := range c.given {
-		switch _, isList := targets[name].(*[]string); {
+		switch {
 		case !slices.Contains(fields, name):
 			errs = append(errs, paramError{clip(name), "unknown field; valid fields: " + strings.Join(fields, ", ")})
-		case json.Unmarshal(value, targets[name]) == nil: // null leaves the zero value
-		case isList:
-			errs = append(errs, paramError{name, `must be an array of strings, such as ["…"]`})
-		default:
-			errs = append(errs, paramError{name, "must be a string"})
+		case decodeField(value, targets[name]) != nil: // null leaves the zero value
+			errs = append(errs, paramError{name, "must be " + formOf(targets[name])})
 		}
 	}
 	return c, sortErrors(errs)
+}
+
+func decodeField(value json.RawMessage, target any) error {
+	decoder := json.NewDecoder(bytes.NewReader(value))
+	decoder.DisallowUnknownFields()
+	return decoder.Decode(target)
+}
+
+// formOf describes the JSON that fits a field of a change.
+func formOf(target any) string {
+	switch target.(type) {
+	case *[]string:
+		return `an array of strings, such as ["…"]`
+	case *[]batchDelivery:
+		return `an array of objects, such as [{"delivery_id":"…","from":"…"}]`
+	case **int64:
+		return "a whole number"
+	default:
+		return "a string"
+	}
 }
 
 // terms returns the context in which the input of c is parsed.
@@ -153,6 +175,18 @@ func changeProblem(r *http.Request, err error) *problemError {
 		return problem
 	case errors.Is(err, desk.ErrStale):
 		return problemTooStale.with(err.Error())
+	case errors.Is(err, desk.ErrRecovering):
+		return problemRecovering.with(detailRecovering)
+	case errors.Is(err, desk.ErrNotLive), errors.Is(err, desk.ErrNotFound):
+		return problemDeliveryNotFound.with(err.Error())
+	case errors.Is(err, desk.ErrNoBatch):
+		return problemBatchNotFound.with(err.Error())
+	case errors.As(err, new(*desk.AuthorError)):
+		return problemNotAuthor.with(err.Error())
+	case errors.As(err, new(*desk.NotesFullError)):
+		return problemNotesFull.with(err.Error())
+	case errors.As(err, new(*desk.OutdatedError)):
+		return problemChangedSince.with(err.Error())
 	case errors.As(err, &rejection):
 		return invalid(paramError{rejection.Field, rejection.Reason})
 	case errors.As(err, &claimed):
@@ -162,7 +196,7 @@ func changeProblem(r *http.Request, err error) *problemError {
 		}
 		return &problemError{problemType: problemAlreadyTaken, Detail: claimed.Error() + hint, Taken: showClaim(&claimed.Taken)}
 	case errors.As(err, &unconfirmed):
-		return problemNotSaved.with(unconfirmed.Error())
+		return &problemError{problemType: problemNotSaved, Detail: unconfirmed.Error(), MaybeSaved: unconfirmed.Maybe}
 	default:
 		return problemNotSaved.with("Kafka rejected the change; nothing was saved: " + err.Error())
 	}

@@ -38,11 +38,9 @@ func (a *API) claimsAreOutside(change deskChange, filter []codecs.DimensionValue
 	return len(claimed) > 0 && !slices.ContainsFunc(claimed, isInside)
 }
 
-// locateClaims returns the deliveries whose claims have changed, or nil unless it knows them all.
+// locateClaims returns the deliveries whose claims or notes have changed, or nil unless it knows them all.
 func (a *API) locateClaims(change deskChange) []codecs.Delivery {
-	ids := map[string]bool{}
-	addChangedKeys(ids, change.before.State.Taken, change.after.State.Taken)
-	addChangedKeys(ids, change.before.Taken, change.after.Taken) // a snooze ends without a new record
+	ids := desk.ChangedDeliveries(change.before, change.after)
 	if len(ids) > maxLocatedClaims {
 		return nil
 	}
@@ -55,17 +53,4 @@ func (a *API) locateClaims(change deskChange) []codecs.Delivery {
 		claimed = append(claimed, d)
 	}
 	return claimed
-}
-
-func addChangedKeys[V comparable](keys map[string]bool, before, after map[string]V) {
-	for key, value := range after {
-		if before[key] != value {
-			keys[key] = true
-		}
-	}
-	for key := range before {
-		if _, kept := after[key]; !kept {
-			keys[key] = true
-		}
-	}
 }

@@ -27,7 +27,7 @@ func ProblemTypes() []ProblemType {
 		problemDeliveryNotFound, problemNoHistory, problemMethodNotAllowed, problemAPIRoleRequired, problemInternal, problemRecovering, problemPositionNotReached,
 		problemTooStale, problemGroupsUnavailable, problemWindowUnavailable, problemOverloaded,
 		problemForbidden, problemCrossOrigin, problemAlreadyTaken, problemStatusConflict, problemFeatureOff, problemNotSaved,
-		problemSignInRequired, problemSignInUnavailable,
+		problemSignInRequired, problemSignInUnavailable, problemNotesFull, problemChangedSince, problemNotAuthor, problemBatchNotFound,
 	} {
 		out = append(out, ProblemType{t.Type, t.Title, t.Status, t.RetryAfter > 0})
 	}

@@ -147,13 +147,6 @@ func ignoreNameCase(q *codecs.LiveQuery) *codecs.LiveQuery {
 	return &out
 }
 
-func (a *API) claims() map[string]codecs.Taken {
-	if a.options.Desk == nil {
-		return nil
-	}
-	return a.options.Desk.Taken()
-}
-
 // awaitRows waits until the delivery table reaches the min_position of q, and then for the max_staleness of q.
 func (a *API) awaitRows(r *http.Request, q *query) *problemError {
 	if q.hasPosition {

@@ -87,6 +87,8 @@ func TestListParametersBecomeTheIndexQuery(t *testing.T) {
 				require.Equal(t, time.Now().UnixNano(), got.Now)
 				got.Now = 0
 			}
+			require.Empty(t, got.Taken)
+			got.Taken = nil
 			require.Equal(t, want, got, query)
 		})
 	}
@@ -251,7 +253,11 @@ type fakeDesk struct {
 	taken map[string]codecs.Taken
 }
 
-func (d fakeDesk) Taken() map[string]codecs.Taken { return d.taken }
+func (d fakeDesk) InForce() *desk.InForce {
+	inForce := *d.memoryDesk.InForce()
+	inForce.Taken = d.taken
+	return &inForce
+}
 
 func TestRowsShowTheirClaims(t *testing.T) {
 	t.Parallel()

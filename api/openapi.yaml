@@ -60,6 +60,10 @@ x-problem-types:
   - {type: /problems/unknown-status, title: Unknown status, status: 404, meaning: "The lifecycle has no such status; aliases are not accepted."}
   - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed within the window, at the position in `as_of`."}
   - {type: /problems/already-taken, title: Already taken, status: 409, meaning: "Somebody else has claimed the delivery; `taken` has the claim."}
+  - {type: /problems/notes-full, title: No room for the note, status: 409, meaning: "The delivery has 100 notes, or the notes of the live deliveries fill 16 MiB. A claim in the same request was saved, and is in `taken`."}
+  - {type: /problems/changed-since, title: Changed since it was read, status: 409, meaning: "Somebody has changed the calendar since `version`."}
+  - {type: /problems/not-author, title: Not the author, status: 403, meaning: "Only its author can withdraw a note, or undo a batch."}
+  - {type: /problems/batch-not-found, title: Batch not found, status: 404, meaning: "The batch has changed nothing, or is no longer stored."}
   - {type: /problems/status-conflict, title: Status conflict, status: 409, meaning: "The delivery is already closed with another status, or a newer event has superseded the request."}
   - {type: /problems/no-history, title: No history, status: 404, meaning: "No counts were recorded in that minute: none were available, it is past retention, or the history is disabled."}
   - {type: /problems/method-not-allowed, title: Method not allowed, status: 405, meaning: "`Allow` lists the methods of the path."}
@@ -72,7 +76,7 @@ x-problem-types:
   - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` is unavailable while a partition is processed with different settings. In a stream, it also means that the window has moved past it."}
   - {type: /problems/feature-off, title: Feature off, status: 503, meaning: "The topic of the operations desk does not exist, or the service lacks permission to read it."}
   - {type: /problems/sign-in-unavailable, title: Sign-in unavailable, status: 503, meaning: "The key that signed the JWT is unknown, and the issuer cannot be reached."}
-  - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka rejected the change or did not confirm it. If `detail` says that the outcome is unknown, read the current state again."}
+  - {type: /problems/not-saved, title: Not saved, status: 503, meaning: "Kafka rejected the change or did not confirm it. With `maybe_saved`, read the current state again."}
   - {type: /problems/overloaded, title: Overloaded, status: 503, meaning: "Too many requests of this kind are in flight on this replica. Plain counts have their own limit."}
 
 servers:
@@ -603,8 +607,9 @@ paths:
       description: |
         Claims a live delivery, optionally with a note, or snoozes it until a given time. Everybody at the desk sees the claim.
         It ends at the delivery's next status or at `until`, and never changes a count. The request is idempotent: repeating
-        your own claim only updates its note and end. A new note keeps the note that it replaces in `past_claims`, and an empty note
-        withdraws both. A takeover (`from`) keeps the note and the end unless the body has them.
+        your own claim only updates its note and end. A `note` is added to `note_log` unless the claim already has that text. An empty
+        `note` takes the note off the claim, and withdraws it if you both hold the claim and wrote the note. Without `note`, the claim keeps
+        its note. A takeover (`from`) also keeps the end unless the body has `until`.
         Of two concurrent claims, one succeeds and the other gets 409. A stale
         replica rejects a claim on an unclaimed delivery with `too-stale`. An ended claim stays in the delivery's `past_claims`.
       parameters:
@@ -653,7 +658,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
-        "409": {$ref: "#/components/responses/AlreadyTaken"}
+        "409": {$ref: "#/components/responses/DeskConflict"}
         "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -662,7 +667,7 @@ paths:
       tags: [desk]
       summary: Release a claim
       description: |
-        Afterwards the delivery is unclaimed, and you are no longer its `owner`. The note stays in `past_claims`.
+        Afterwards the delivery is unclaimed, and you are no longer its `owner`. The notes stay.
         The request is idempotent and succeeds if there was no claim.
       parameters:
         - *deliveryID
@@ -671,11 +676,148 @@ paths:
           description: The name of the current claimant, if that is not you.
           schema: {type: string}
           example: park
-        - name: by
+        - &by
+          name: by
           in: query
           description: Your name, unless your bearer token has one.
           schema: {type: string}
       responses: *takenResponses
+
+  /v1/deliveries/{id}/notes/{note_id}:
+    put:
+      operationId: addNote
+      tags: [desk]
+      summary: Add a note
+      description: |
+        Adds a note to a live or closed delivery, whoever has claimed it. If you hold the claim, the note also becomes `taken.note`.
+        The request is idempotent: the same ID and text add nothing. Another text under that ID is rejected.
+      parameters:
+        - *deliveryID
+        - &noteID
+          name: note_id
+          in: path
+          required: true
+          description: An ID that you choose for a new note, such as a UUID, or the `note_id` in `note_log`.
+          schema: {$ref: "#/components/schemas/ChosenID"}
+          example: call-1
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [note]
+              additionalProperties: false
+              properties:
+                note: {type: string, minLength: 1, maxLength: 500, description: A single line of text.}
+                by: {$ref: "#/components/schemas/By"}
+            example: {note: no answer}
+      responses: &noteResponses
+        "200":
+          description: The notes of the delivery.
+          headers: *changed
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [delivery_id, note_log]
+                properties:
+                  delivery_id: {type: string}
+                  note_log: {$ref: "#/components/schemas/NoteLog"}
+              example: {delivery_id: D-20261130-000042, note_log: [{note_id: call-1, by: kim, note: no answer, at: "2026-11-30T01:20:00Z"}]}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/DeskConflict"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    delete:
+      operationId: withdrawNote
+      tags: [desk]
+      summary: Withdraw a note
+      description: Deletes a note that you wrote. The request is idempotent and succeeds if there is no such note.
+      parameters: [*deliveryID, *noteID, *by]
+      responses: *noteResponses
+
+  /v1/batches/{batch_id}:
+    put:
+      operationId: saveBatch
+      tags: [desk]
+      summary: Claim or release several deliveries
+      description: |
+        Changes the deliveries in one transaction, and returns a result for each. Requests with the same ID are parts of one batch, and
+        need the same author, `action` and `note`. A batch changes each delivery at most once, so a part is safe to retry.
+        All parts together can change 2,000 deliveries.
+      parameters:
+        - &batchID
+          name: batch_id
+          in: path
+          required: true
+          description: An ID that you choose, such as a UUID.
+          schema: {$ref: "#/components/schemas/ChosenID"}
+          example: sick-courier-17
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [action, deliveries]
+              additionalProperties: false
+              properties:
+                action: {type: string, enum: [claim, release]}
+                deliveries:
+                  type: array
+                  minItems: 1
+                  maxItems: 500
+                  items:
+                    type: object
+                    required: [delivery_id]
+                    additionalProperties: false
+                    properties:
+                      delivery_id: {type: string, minLength: 1}
+                      from: {type: [string, "null"], description: "The name of the current claimant, to take over or release their claim."}
+                note: {type: [string, "null"], maxLength: 500, description: "A note to add to each delivery that is live and that nobody else keeps claimed."}
+                until: {$ref: "#/components/schemas/Until"}
+                zone: {$ref: "#/components/schemas/Zone"}
+                by: {$ref: "#/components/schemas/By"}
+            example: {action: claim, deliveries: [{delivery_id: D-20261130-000042}], note: courier is sick, until: 1h}
+      responses: &batchResponses
+        "200": &batch
+          description: The result for each delivery.
+          headers: *changed
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Batch"}
+              example: {batch_id: sick-courier-17, results: [{delivery_id: D-20261130-000042, outcome: changed, note_id: K7QZ2V3JXH5M4N6PRSTUWYABCD}]}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    get:
+      operationId: getBatch
+      tags: [desk]
+      summary: Read what a batch has changed
+      description: Lists the deliveries that the batch has changed, as far as this replica knows. Use it if a response was lost.
+      parameters: [*batchID]
+      responses:
+        <<: *batchResponses
+        "304": {$ref: "#/components/responses/NotModified"}
+    delete:
+      operationId: undoBatch
+      tags: [desk]
+      summary: Undo a batch
+      description: |
+        Gives each delivery of all parts the claim that it had before, and withdraws the notes that the batch has added. A claim that
+        has ended stays ended. A delivery is left as it is if it has closed, or if its claim has changed since. The request is idempotent.
+        A batch is stored for a day, or until later batches have changed 5,000 deliveries.
+      parameters: [*batchID, *by]
+      responses: *batchResponses
 
   /v1/deliveries/{id}/closed:
     put:
@@ -757,6 +899,7 @@ paths:
                 silent_after: {thresholds: [], defaults: [{status: PICKED_UP, after_seconds: null}], changes: []}
                 at_risk_within: {thresholds: [], defaults: [{status: PICKED_UP, after_seconds: 600}], changes: []}
                 working_days:
+                  version: 1
                   calendars:
                     - &calendar {where: {}, days: [Mon, Tue, Wed, Thu, Fri], zone: Asia/Seoul, holidays: ["2026-12-25"], changed_by: kim, changed_at: "2026-11-30T01:25:00Z"}
                   changes: [*calendar]
@@ -901,6 +1044,9 @@ paths:
                   type: [array, "null"]
                   description: "Dates, or ranges such as `2027-02-06..2027-02-09`; at most 1,000 days. Omit it to keep those of the previous calendar."
                   items: {type: string}
+                version:
+                  type: [integer, "null"]
+                  description: The `working_days.version` that you have read. If this calendar has changed since, the response is 409.
                 by: {$ref: "#/components/schemas/By"}
             example: {days: [Mon-Fri], zone: Asia/Seoul, holidays: ["2026-12-25"]}
       responses: &calendarResponses
@@ -908,6 +1054,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/DeskConflict"}
         "421": {$ref: "#/components/responses/APIRoleRequired"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -1265,7 +1412,7 @@ components:
             detail: the token is not valid
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
     Forbidden:
-      description: "`forbidden`, `cross-origin`."
+      description: "`forbidden`, `cross-origin`, `not-author`."
       headers: *problem
       content:
         application/problem+json:
@@ -1276,8 +1423,8 @@ components:
             status: 403
             detail: "this token is read-only: its line in the token file must be TOKEN NAME write"
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
-    AlreadyTaken:
-      description: "`already-taken`."
+    DeskConflict:
+      description: "`already-taken`, `notes-full` or `changed-since`."
       headers: *problem
       content:
         application/problem+json:
@@ -1314,7 +1461,7 @@ components:
             detail: "this replica has the role counts, which does not serve counts by several dimensions: send the request to a replica with the role api"
             instance: "urn:deliverystat:request:3f2c9a1e"
     NotFound:
-      description: "`unknown-status`, `delivery-not-found`."
+      description: "`unknown-status`, `delivery-not-found`, `batch-not-found`."
       headers:
         X-Request-ID: {$ref: "#/components/headers/RequestID"}
         Cache-Control: {$ref: "#/components/headers/CacheControl"}
@@ -1671,10 +1818,10 @@ components:
       required: [limits_version, taken_version]
       properties:
         limits_version: {type: integer, minimum: 0, description: The version of the thresholds and working days; 0 if none was ever set.}
-        taken_version: {type: integer, minimum: 0, description: The version of the claims; 0 if no delivery was ever claimed.}
+        taken_version: {type: integer, minimum: 0, description: The version of the claims and notes; 0 if there never was one.}
         claims_outside_filter:
           type: boolean
-          description: True if the claims that have changed since the last `desk` event are all about deliveries outside the filter of the stream. Otherwise absent.
+          description: True if the claims and notes that have changed since the last `desk` event are all about deliveries outside the filter of the stream. Otherwise absent.
     Until:
       type: [string, "null"]
       description: The end time. `22:00` means its next occurrence in `zone`; `2026-12-31 09:00`, `2h` and RFC 3339 also work. Omit it for no expiry.
@@ -1766,8 +1913,9 @@ components:
         at_risk_within: {$ref: "#/components/schemas/ThresholdRule"}
         working_days:
           type: object
-          required: [calendars, changes]
+          required: [version, calendars, changes]
           properties:
+            version: {type: integer, minimum: 0, description: Counts the changes of all calendars.}
             calendars: {type: array, description: In the order in which they were set., items: {$ref: "#/components/schemas/Calendar"}}
             changes: {type: array, description: "The last 200 changes, newest first.", items: {$ref: "#/components/schemas/Calendar"}}
         owners:
@@ -1780,6 +1928,7 @@ components:
           properties:
             name: {type: string, description: The name in your bearer token or JWT; empty if it has none.}
             signed_in: {type: boolean, description: Present and true if the JWT of a sign-in proxy identifies you.}
+            tokens_accepted: {type: boolean, description: Present and true if the service has a token file.}
             may_change: {type: boolean}
             may_close: {type: boolean, description: Present and true if you may close deliveries by hand.}
             why_not: {type: string, description: A human-readable reason why you cannot write.}
@@ -1869,11 +2018,12 @@ components:
           patternProperties:
             "^[a-z][a-z0-9_]*$": {type: string, format: date-time}
           additionalProperties: {type: string, format: date-time}
+        note_log: {$ref: "#/components/schemas/NoteLog"}
         past_claims:
           type: array
           description: |
-            The claims that have ended, the latest first: the last claim, unless it still holds or was released without a note, and up to five
-            earlier ones that have a note. The note that a holder has last replaced counts as such a claim. A note that a takeover has kept
+            Up to six entries, the latest first: the last claim if it has ended without a release, and the notes other than the one
+            that was last written in that claim. A note that a takeover has kept
             appears only with its author. Absent if there are none, or if the delivery is closed.
           items: {$ref: "#/components/schemas/PastClaim"}
         notes:
@@ -1918,7 +2068,39 @@ components:
       properties:
         by: {type: string, description: The name of the person or system.}
         note: {type: string}
-        at: {type: string, format: date-time, description: When it was claimed.}
+        at: {type: string, format: date-time, description: "When it was claimed, or when the note was written."}
+    NoteLog:
+      type: array
+      description: All notes of a live or closed delivery, the latest first. A delivery without notes lacks this member.
+      items:
+        type: object
+        required: [note_id, by, note, at]
+        properties:
+          note_id: {type: string}
+          by: {type: string, description: The author.}
+          note: {type: string}
+          at: {type: string, format: date-time, description: When it was written.}
+    ChosenID: {type: string, pattern: "^[A-Za-z0-9_-]{1,64}$"}
+    Batch:
+      type: object
+      required: [batch_id, results]
+      properties:
+        batch_id: {type: string}
+        results:
+          type: array
+          items:
+            type: object
+            required: [delivery_id, outcome]
+            properties:
+              delivery_id: {type: string}
+              outcome:
+                type: string
+                description: |
+                  `changed`: claimed or released. `unchanged`: the claim was as requested, or there was none to release.
+                  `already_taken` and `not_live`: nothing was saved. After an undo, `undone`, or `changed_since` for a delivery that was left.
+              taken: {$ref: "#/components/schemas/Taken"}
+              note_id: {type: string, description: The note that the batch has added.}
+              note_refused: {type: string, description: Why there was no room for the note. The claim or release was saved without it.}
     Delivery:
       description: A delivery, and the position that the response reflects.
       allOf:
@@ -2042,4 +2224,5 @@ components:
               parameter: {type: string, description: Empty if the error concerns the whole query string.}
               detail: {type: string}
         taken: {$ref: "#/components/schemas/Taken"}
+        maybe_saved: {type: boolean, description: "With `not-saved`, present and true if the change may have been saved."}
         as_of: {$ref: "#/components/schemas/AsOf"}

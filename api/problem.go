@@ -35,6 +35,10 @@ var (
 	problemUnknownStatus      = problemType{"/problems/unknown-status", "Unknown status", http.StatusNotFound, 0}
 	problemDeliveryNotFound   = problemType{"/problems/delivery-not-found", "Delivery not found", http.StatusNotFound, 0}
 	problemAlreadyTaken       = problemType{"/problems/already-taken", "Already taken", http.StatusConflict, 0}
+	problemNotesFull          = problemType{"/problems/notes-full", "No room for the note", http.StatusConflict, 0}
+	problemChangedSince       = problemType{"/problems/changed-since", "Changed since it was read", http.StatusConflict, 0}
+	problemNotAuthor          = problemType{"/problems/not-author", "Not the author", http.StatusForbidden, 0}
+	problemBatchNotFound      = problemType{"/problems/batch-not-found", "Batch not found", http.StatusNotFound, 0}
 	problemStatusConflict     = problemType{"/problems/status-conflict", "Status conflict", http.StatusConflict, 0}
 	problemNoHistory          = problemType{"/problems/no-history", "No history", http.StatusNotFound, 0}
 	problemMethodNotAllowed   = problemType{"/problems/method-not-allowed", "Method not allowed", http.StatusMethodNotAllowed, 0}
@@ -61,11 +65,12 @@ type paramError struct {
 type problemError struct {
 	problemType
 
-	Detail   string                `json:"detail"`
-	Instance string                `json:"instance,omitempty"`
-	Errors   []paramError          `json:"errors,omitempty"`
-	Taken    *codecs.DeliveryClaim `json:"taken,omitempty"`
-	AsOf     json.RawMessage       `json:"as_of,omitempty"`
+	Detail     string                `json:"detail"`
+	Instance   string                `json:"instance,omitempty"`
+	Errors     []paramError          `json:"errors,omitempty"`
+	Taken      *codecs.DeliveryClaim `json:"taken,omitempty"`
+	MaybeSaved bool                  `json:"maybe_saved,omitempty"`
+	AsOf       json.RawMessage       `json:"as_of,omitempty"`
 }
 
 func (p *problemError) Error() string { return p.Title + ": " + p.Detail }

@@ -38,6 +38,7 @@ type thresholdRule struct {
 }
 
 type workingDays struct {
+	Version   int64           `json:"version"`
 	Calendars []desk.Calendar `json:"calendars"`
 	Changes   []desk.Calendar `json:"changes"`
 }
@@ -55,6 +56,7 @@ type callerInfo struct {
 	WhyNot    string `json:"why_not,omitempty"`
 	MayClose  bool   `json:"may_close,omitempty"`
 	SignedIn  bool   `json:"signed_in,omitempty"`
+	Tokens    bool   `json:"tokens_accepted,omitempty"`
 }
 
 func (a *API) showRules(sender caller) *rules {
@@ -64,10 +66,10 @@ func (a *API) showRules(sender caller) *rules {
 		Version: state.Version(), StuckAfter: stuck.Thresholds, Defaults: stuck.Defaults, Changes: stuck.Changes,
 		SilentAfter:  a.showRule(state.Thresholds(desk.SilentAfter), func(codecs.Status) time.Duration { return 0 }),
 		AtRiskWithin: a.showRule(state.Thresholds(desk.AtRiskWithin), func(codecs.Status) time.Duration { return desk.DefaultMargin }),
-		WorkingDays:  workingDays{append([]desk.Calendar{}, state.WorkingDays.Calendars...), append([]desk.Calendar{}, state.WorkingDays.Changes...)},
+		WorkingDays:  workingDays{state.WorkingDays.Version, append([]desk.Calendar{}, state.WorkingDays.Calendars...), append([]desk.Calendar{}, state.WorkingDays.Changes...)},
 		You:          callerInfo{Name: sender.Name, SignedIn: sender.credential == byJWT, WhyNot: cmp.Or(sender.writeDenied(), a.deskDisabled())},
 	}
-	out.Owners = owners(state)
+	out.Owners, out.You.Tokens = owners(state), a.options.Tokens != nil
 	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.closeDenied(sender) == ""
 	return out
 }
@@ -150,7 +152,7 @@ func (a *API) changeWorkingDays(w http.ResponseWriter, r *http.Request) *problem
 	if problem != nil {
 		return problem
 	}
-	fields := []string{"days", "zone", "holidays", "by"}
+	fields := []string{"days", "zone", "holidays", "version", "by"}
 	if r.Method == http.MethodDelete {
 		fields = []string{"by"}
 	}
@@ -169,6 +171,11 @@ func (a *API) changeWorkingDays(w http.ResponseWriter, r *http.Request) *problem
 		return changeProblem(r, err)
 	}
 	return a.saveRule(w, r, sender, c.By, func(state *desk.State, by string) ([]desk.Record, error) {
+		if c.Version != nil {
+			if err := state.WorkingDays.CheckUnchanged(calendar, *c.Version); err != nil {
+				return nil, err
+			}
+		}
 		return state.SetCalendar(calendar, by, terms.Now)
 	})
 }

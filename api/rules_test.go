@@ -120,7 +120,7 @@ func TestAnInvalidThresholdChangesNothing(t *testing.T) {
 		{path, `[]`, []string{""}},
 		{path, `{"after":"40m"`, []string{""}},
 		{path, `{"after":"40m","by":"` + strings.Repeat("x", 65) + `"}`, []string{"by"}},
-		{path, `{"after":"` + strings.Repeat("x", 70_000) + `"}`, []string{""}},
+		{path, `{"after":"` + strings.Repeat("x", 600_000) + `"}`, []string{""}},
 		{path + "?region=a&service=b", `{"after":"40m"}`, []string{"service"}},
 		{path + "?colour=red&region=a&region=b", `{"after":"40m"}`, []string{"colour", "region"}},
 		{path + "?store_id=7", `{"after":"40m"}`, []string{"store_id"}},
@@ -149,6 +149,8 @@ func TestWritePermissions(t *testing.T) {
 		header := "Bearer " + token
 		you := get(t, a, "/v1/rules", "Authorization", header).object(t)["you"].(map[string]any)
 		require.Equal(t, want["may_change"] == false, you["why_not"] != nil)
+		require.Equal(t, true, you["tokens_accepted"])
+		delete(you, "tokens_accepted")
 		delete(you, "why_not")
 		require.Equal(t, want, you)
 		if responded := send(t, a, http.MethodPut, path, body, "Authorization", header); token != "t2" {

@@ -12,7 +12,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// acknowledgedKey is the key of the record with all acknowledgments. Older releases ignore it.
+// acknowledgedKey is the key of the record with all acknowledgments.
 // It is in the desk topic, because another team may own the input.
 const acknowledgedKey = "acknowledged-warnings"
 

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"crypto/rand"
 	"time"
 
 	"deliverystat/codecs"
@@ -8,45 +9,60 @@ import (
 
 // Bounds of one record.
 const (
-	maxNote     = 500 // characters
-	maxName     = 64  // characters
-	maxPrevious = 5   // earlier claims
+	maxNote = 500 // characters
+	maxName = 64  // characters
 )
 
 // maxClaimAge is the age at which a claim expires regardless of its delivery, which another deployment
 // may have counted.
 const maxClaimAge = 35 * 24 * time.Hour
 
-// Taken is the record of the latest claim on a delivery. It outlasts the claim until the delivery is evicted,
-// so that the next person finds the note.
+// Taken is the record of the latest claim on a delivery. It outlasts the claim, because it names the owner.
 type Taken struct {
 	By    string     `json:"by"`
-	Note  string     `json:"note"`
+	Note  string     `json:"note"`  // a copy of the text of the claim's note
 	Until *time.Time `json:"until"` // nil: until its next status
 	At    time.Time  `json:"at"`
 
-	// The delivery's status when it was claimed, and the input position of the claiming replica. Only a
-	// replica that has reached this position may end the claim: a lagging one would mistake an older
-	// status for the next.
-	Status   string    `json:"status"`
-	Since    time.Time `json:"since"`
+	Status string `json:"status"` // of the delivery when it was claimed
+	seen
+
+	// Previous names the author of a note that a takeover has kept. In stored records, it can also begin a chain of
+	// earlier claims with notes; see [Taken.writers].
+	Previous *Taken `json:"previous,omitempty"`
+	// Released marks a stored claim that was given back. In Previous, it marks every claim that nobody took over.
+	Released bool `json:"released,omitempty"`
+}
+
+// seen is what a replica knew of a delivery when it wrote a record. Only a replica that has reached this position may
+// end a claim or delete a record: a lagging one would mistake an older status for the next.
+type seen struct {
+	Since    time.Time `json:"since"` // the start of the delivery's status
 	Position string    `json:"position"`
 	TopicID  string    `json:"topic_id"`
-
-	// Released marks a claim that was given back. Its Until is in the past, because that is how
-	// release 0.5.0 recognizes an ended claim. In Previous, it marks every claim that nobody took over.
-	Released bool `json:"released,omitempty"`
-	// Replaced marks an earlier note of the claim that follows it in the record.
-	Replaced bool   `json:"replaced,omitempty"`
-	Previous *Taken `json:"previous,omitempty"` // the last claim before this one that had a note
-
-	size int // of the record, in bytes
 }
+
+func seenOf(d Standing) seen {
+	return seen{Since: d.Since.UTC(), Position: d.At.String(), TopicID: d.At.TopicID}
+}
+
+// reachedBy reports whether d is at least as recent as the state in which the record was written.
+func (s *seen) reachedBy(d Standing) bool {
+	position, err := codecs.ParsePosition(s.Position, 0)
+	return err == nil && d.At.TopicID == s.TopicID && d.At.Reaches(position)
+}
+
+// precedes reports whether a record of the time at is about an earlier delivery with the same ID.
+func (s *seen) precedes(at, began time.Time) bool { return began.After(at) && began.After(s.Since) }
+
+// Precedes reports whether the claim is about an earlier delivery than the one that began at this time.
+func (t *Taken) Precedes(began time.Time) bool { return t.precedes(t.At, began) }
 
 // Standing is the state of a delivery on one replica.
 type Standing struct {
 	Status  string
 	Since   time.Time
+	Began   time.Time // its first event
 	Live    bool
 	Closed  bool            // the delivery has closed, and is not evicted yet
 	At      codecs.Position // the input position of this state
@@ -71,12 +87,6 @@ func (t *Taken) ended(now time.Time, d Standing) bool {
 	return t.reachedBy(d)
 }
 
-// reachedBy reports whether d is at least as recent as the state in which the claim was made.
-func (t *Taken) reachedBy(d Standing) bool {
-	position, err := codecs.ParsePosition(t.Position, 0)
-	return err == nil && d.At.TopicID == t.TopicID && d.At.Reaches(position)
-}
-
 // Taking is a request to claim a delivery.
 type Taking struct {
 	ID    string
@@ -85,74 +95,87 @@ type Taking struct {
 	Until time.Time // zero: until its next status
 	From  string    // the current holder, for a takeover; otherwise ""
 
-	// With From, keep the previous note or end instead of using Note or Until. That also holds
-	// for a retry of a takeover that has succeeded.
+	// Keep the note or the end of a claim that has not ended, instead of using Note or Until.
 	KeepNote, KeepUntil bool
 }
 
 // Take returns the records that claim a delivery, or a *TakenError if another person has claimed it.
-// The holder may change the note and the expiry. A new note keeps the one that it replaces, and an empty note
-// withdraws both. A new claim is rejected with [ErrStale] if the replica is stale.
+// A note is added unless the claim has that text. An empty note takes the note off the claim, and withdraws it if the
+// caller both holds the claim and wrote the note. If only the note is refused, the error is a *NotesFullError, and the
+// records still claim the delivery.
 func (s *State) Take(request *Taking, now time.Time, lookup Standings) ([]Record, error) {
-	now = now.UTC().Truncate(time.Second)
-	d := lookup(request.ID)
-	t := Taken{
-		By: request.By, Note: request.Note, Until: optional(request.Until), At: now,
-		Status: d.Status, Since: d.Since.UTC(), Position: d.At.String(), TopicID: d.At.TopicID,
-	}
-	existing, recorded := s.Taken[request.ID]
-	holds := recorded && !existing.ended(now, d)
-	if holds {
-		if existing.By != request.By && existing.By != request.From {
-			return nil, &TakenError{existing}
-		}
-		if request.From != "" && request.KeepNote {
-			t.Note = existing.Note
-		}
-		if request.From != "" && request.KeepUntil {
-			t.Until = existing.Until
-		}
-		// This replica may be behind the one that wrote these.
-		t.Status, t.Since, t.Position, t.TopicID = existing.Status, existing.Since, existing.Position, existing.TopicID
-	} else if d.Stale {
-		return nil, ErrStale
-	}
-	earlier := existing.beforeClaim(&t, holds)
-	if holds && existing.By == request.By {
-		t.At, earlier = existing.At, existing.beforeNote(t.Note)
-	}
-	t.Previous = earlier.linked()
-	record := Record{Key: claimPrefix + request.ID, Value: encode(&t)}
-	if s.checkBounds(request.ID, record, nil) != nil { // a replaced note must not displace the notes of other deliveries
-		t.Previous = earlier.withoutReplacedNote(t.By).linked()
-		record.Value = encode(&t)
-	}
-	removed, err := s.makeRoom(request.ID, record, now, lookup)
-	if err != nil {
+	e := s.edit(now, lookup)
+	d := e.open(request.ID)
+	held := d.isHeldBy(request.By)
+	if err := e.take(d, request); err != nil {
 		return nil, err
 	}
-	return append([]Record{record}, tombstones(removed)...), nil
+	var refused error
+	switch note := d.ClaimNote(); {
+	case request.KeepNote, note != nil && note.Text == request.Note:
+	case request.Note != "":
+		refused = e.addNote(d, rand.Text(), request.By, request.Note)
+	case note != nil && held && note.By == request.By:
+		d.removeNote(note.ID)
+	default:
+		d.claimNote = ""
+	}
+	return e.records(), refused
+}
+
+// take makes request.By the holder. A claim that has not ended keeps its note.
+func (e *edit) take(d *draft, request *Taking) error {
+	next := Taken{By: request.By, Until: optional(request.Until), At: e.now, Status: d.standing.Status, seen: seenOf(d.standing)}
+	current := d.current()
+	switch {
+	case d.standing.Unknown:
+		return ErrRecovering
+	case !d.standing.Live:
+		return ErrNotLive
+	case current == nil && d.standing.Stale:
+		return ErrStale
+	case current == nil:
+		if err := e.makeRoomForClaim(d); err != nil {
+			return err
+		}
+		d.Claim, d.claimNote = &next, ""
+		return nil
+	case current.By == request.By:
+		next.At = current.At
+	case current.By == request.From:
+		d.TakenOver = true
+	default:
+		return &TakenError{*d.record()}
+	}
+	if request.KeepUntil {
+		next.Until = current.Until
+	}
+	next.Status, next.seen = current.Status, current.seen // this replica may be behind the one that wrote these
+	d.Claim = &next
+	return nil
 }
 
 // Release returns the records that release a claim, or none if by and from have nothing to release. The
 // notes stay. It returns a *TakenError if the holder is neither by nor from.
 func (s *State) Release(id, by, from string, now time.Time, lookup Standings) ([]Record, error) {
-	t, ok := s.Taken[id]
-	if !ok || t.Released {
-		return nil, nil
+	e := s.edit(now, lookup)
+	if released, err := e.open(id).release(by, from); !released {
+		return nil, err
 	}
-	if t.By != by && t.By != from {
-		if t.ended(now, lookup(id)) {
-			return nil, nil
-		}
-		return nil, &TakenError{t}
+	return e.records(), nil
+}
+
+// release removes the claim of by or from, also one that has ended, and reports whether there was one.
+func (d *draft) release(by, from string) (bool, error) {
+	switch {
+	case d.Claim != nil && (d.Claim.By == by || d.Claim.By == from):
+		d.Claim, d.claimNote = nil, ""
+		return true, nil
+	case d.current() != nil:
+		return false, &TakenError{*d.record()}
+	default:
+		return false, nil
 	}
-	record := Record{Key: claimPrefix + id}
-	if t.Note != "" || t.Previous != nil {
-		t.Released, t.Until = true, new(t.At)
-		record.Value = encode(&t)
-	}
-	return append([]Record{record}, tombstones(s.sampleObsolete(id, now, lookup))...), nil
 }
 
 // inForce returns the unexpired claims in the form that lists use, and the next expiry.

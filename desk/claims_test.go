@@ -83,9 +83,10 @@ func TestAClaimEndsWithTheNextStatus(t *testing.T) {
 		"of another input, later":      {desk.Standing{Status: "DELIVERING", Since: now, Live: true, At: codecs.Position{TopicID: "t2", Next: []int64{3}}}, true},
 		"of another input, unknown":    {desk.Standing{At: codecs.Position{TopicID: "t2", Next: []int64{3}}}, false},
 	} {
-		records, err := s.Take(&desk.Taking{ID: "D", By: "park"}, now, market{"D": test.stands}.lookup)
+		_, err := s.Release("D", "park", "", now, market{"D": test.stands}.lookup)
 		require.Equal(t, test.over, err == nil, name)
-		require.Equal(t, test.over, len(records) == 1, name)
+		records, _ := s.Take(&desk.Taking{ID: "D", By: "park"}, now, market{"D": test.stands}.lookup)
+		require.Equal(t, test.over && test.stands.Live, len(records) == 1, name)
 	}
 
 	until := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Until: now.Add(time.Hour)})
@@ -131,7 +132,7 @@ func TestClaimsAreBounded(t *testing.T) {
 	s = applied(t, s, records)
 	m["new"] = live("CREATED", 0, 5)
 	_, err := s.Take(&desk.Taking{ID: "new", By: "kim"}, now, m.lookup)
-	require.ErrorContains(t, err, "10000 deliveries are already claimed, and the maximum is 10000")
+	require.ErrorContains(t, err, "10000 deliveries are already claimed, which is the maximum")
 	_, err = s.Take(&desk.Taking{ID: "7", By: "kim", Note: "of those that are"}, now, m.lookup)
 	require.NoError(t, err)
 	m["8"] = desk.Standing{At: at(6)}
@@ -141,20 +142,8 @@ func TestClaimsAreBounded(t *testing.T) {
 
 	_, err = desk.Note(strings.Repeat("배", 501))
 	require.ErrorContains(t, err, "note: the note has 501 characters, and the maximum is 500")
-	note, err := desk.Note(strings.Repeat("배", 500))
+	_, err = desk.Note(strings.Repeat("배", 500))
 	require.NoError(t, err)
-	long := &desk.State{}
-	records = nil
-	for i := range 6000 {
-		id := fmt.Sprint("n", i)
-		m[id] = live("CREATED", 0, 5)
-		taken, err := (&desk.State{}).Take(&desk.Taking{ID: id, By: "kim", Note: note}, now, m.lookup)
-		require.NoError(t, err)
-		records = append(records, taken...)
-	}
-	long = applied(t, long, records)
-	_, err = long.Take(&desk.Taking{ID: "new", By: "kim", Note: note}, now, m.lookup)
-	require.ErrorContains(t, err, "the notes exceed 8388608 bytes")
 }
 
 func TestALaggingReplicaKeepsTheStatusOfAClaim(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"deliverystat/internal/health/comparison"
 )
 
-// comparisonKey is the key of the record with the verdict of reconcile --record. Older releases ignore it.
+// comparisonKey is the key of the record with the verdict of reconcile --record.
 const comparisonKey = "database-comparison"
 
 // Comparison returns the verdict of the recorded comparisons with the database, or nil if none was recorded.

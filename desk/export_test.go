@@ -1,6 +1,6 @@
 package desk
 
-// WithClaimBounds returns an empty state that holds at most this many claim records, and bytes of them.
-func WithClaimBounds(records, bytes int) *State {
-	return &State{claimBounds: claimBounds{records: records, bytes: bytes}}
+// WithBounds returns an empty state that holds at most this many claims, and bytes of notes.
+func WithBounds(claims, noteBytes int) *State {
+	return &State{bounds: bounds{claims: claims, noteBytes: noteBytes}}
 }

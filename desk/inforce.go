@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"slices"
 	"time"
 
 	"deliverystat/codecs"
@@ -51,7 +52,29 @@ func earlier(a, b time.Time) time.Time {
 
 // Holds reports whether f is still up to date for state at now.
 func (f *InForce) Holds(state *State, now time.Time) bool {
-	return f.State.versions() == state.versions() && f.State.TakenVersion == state.TakenVersion &&
+	return f.State.versions() == state.versions() && f.State.TakenVersion == state.TakenVersion && f.State.stepsVersion == state.stepsVersion &&
 		f.State.acknowledgedVersion == state.acknowledgedVersion && f.State.comparison == state.comparison &&
 		(f.ends.IsZero() || now.Before(f.ends))
+}
+
+// ChangedDeliveries returns the IDs of the deliveries whose claims or notes differ between two states.
+func ChangedDeliveries(before, after *InForce) map[string]bool {
+	ids := map[string]bool{}
+	addChangedKeys(ids, before.State.Taken, after.State.Taken, func(a, b Taken) bool { return a == b })
+	addChangedKeys(ids, before.Taken, after.Taken, func(a, b codecs.Taken) bool { return a == b }) // a snooze ends without a record
+	addChangedKeys(ids, before.State.notes, after.State.notes, slices.Equal)
+	return ids
+}
+
+func addChangedKeys[V any](keys map[string]bool, before, after map[string]V, equal func(a, b V) bool) {
+	for key, value := range after {
+		if !equal(before[key], value) {
+			keys[key] = true
+		}
+	}
+	for key := range before {
+		if _, kept := after[key]; !kept {
+			keys[key] = true
+		}
+	}
 }

@@ -1,97 +1,175 @@
 package desk
 
-import "slices"
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
 
-// earlierClaims is the chain of [Taken.Previous] as a list, the latest first.
-type earlierClaims []Taken
+// maxNotes is how many notes one delivery holds.
+const maxNotes = 100
 
-// chain returns t and the claims before it. t may be nil.
-func (t *Taken) chain() (claims earlierClaims) {
-	for ; t != nil; t = t.Previous {
-		claims = append(claims, *t)
-	}
-	return claims
+// NoteRecord is a note about a delivery. It never changes.
+type NoteRecord struct {
+	ID   string    `json:"-"` // unique among the notes of the delivery
+	By   string    `json:"by"`
+	Text string    `json:"note"`
+	At   time.Time `json:"at"`
+	seen
 }
 
-// beforeClaim returns the claims that precede next, a new claim that follows t. holds means that t has not ended.
-func (t *Taken) beforeClaim(next *Taken, holds bool) earlierClaims {
-	if t.By == next.By && t.Note == next.Note { // as when a release is undone
-		return t.Previous.chain()
-	}
-	claims := t.chain().withOwnNotes()
-	if len(claims) > 0 && !holds { // two people may both write "no answer", and the second note is then no copy
-		claims[0].Released = true
-	}
-	return claims
+// Precedes reports whether the note is about an earlier delivery than the one that began at this time.
+func (n *NoteRecord) Precedes(began time.Time) bool { return n.precedes(n.At, began) }
+
+// noteOverhead is about what a record needs besides the name, the text and the delivery ID.
+const noteOverhead = 200
+
+// size returns what a note counts toward the bound of all notes.
+func (n *NoteRecord) size(delivery string) int {
+	return noteOverhead + len(delivery) + len(n.By) + len(n.Text)
 }
 
-// beforeNote returns the claims that precede t once its holder has saved a note.
-//
-// A new note keeps only the note that it replaces. Keeping every edit would fill the space of all claims, at the
-// expense of the notes of other deliveries.
-func (t *Taken) beforeNote(note string) earlierClaims {
-	claims := t.Previous.chain()
-	if note == t.Note {
-		return claims
+var chosenID = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
+
+// CheckID validates the ID that a client has chosen for a note or a batch. The error is a *Refusal.
+func CheckID(field, id string) error {
+	if !chosenID.MatchString(id) {
+		return reject(field, "the ID must have 1 to 64 letters, digits, hyphens or underscores")
 	}
-	claims = claims.withoutReplacedNote(t.By)
-	if note == "" {
-		return claims
-	}
-	replaced := *t
-	replaced.Replaced = true
-	return slices.Insert(claims, 0, replaced)
+	return nil
 }
 
-// withoutReplacedNote removes the note that the holder has replaced in the current claim, if there is one.
-func (claims earlierClaims) withoutReplacedNote(holder string) earlierClaims {
-	if len(claims) > 0 && claims[0].Replaced && claims[0].By == holder {
-		return claims[1:]
+// AddNote returns the records that add a note to a live or closed delivery; none if it was added before. A note of the
+// holder becomes the note of the claim. If there is no room, the error is a *NotesFullError.
+func (s *State) AddNote(delivery, id, by, text string, now time.Time, lookup Standings) ([]Record, error) {
+	e := s.edit(now, lookup)
+	d := e.open(delivery)
+	switch note := d.note(id); {
+	case note != nil && note.By == by && note.Text == text:
+		return nil, nil
+	case note != nil:
+		return nil, reject("note_id", "another note of the delivery has this ID")
+	case d.standing.Unknown:
+		return nil, ErrRecovering
+	case !d.standing.Live && !d.standing.Closed:
+		return nil, ErrNotFound
 	}
-	return claims
+	if err := e.addNote(d, id, by, text); err != nil {
+		return nil, err
+	}
+	return e.records(), nil
 }
 
-// withOwnNotes returns the claims that have a note by their own author.
-func (claims earlierClaims) withOwnNotes() (kept earlierClaims) {
-	for i, t := range claims {
-		copied := i+1 < len(claims) && t.CopiesNoteOf(&claims[i+1])
-		if t.Note != "" && !copied {
-			kept = append(kept, t)
+// WithdrawNote returns the records that delete a note; none if it does not exist. For the note of another person, the
+// error is an *AuthorError.
+func (s *State) WithdrawNote(delivery, id, by string, now time.Time, lookup Standings) ([]Record, error) {
+	e := s.edit(now, lookup)
+	d := e.open(delivery)
+	switch note := d.note(id); {
+	case note == nil:
+		return nil, nil
+	case note.By != by:
+		return nil, &AuthorError{note.By}
+	}
+	d.removeNote(id)
+	return e.records(), nil
+}
+
+func (e *edit) addNote(d *draft, id, by, text string) error {
+	note := NoteRecord{ID: id, By: by, Text: text, At: e.now, seen: seenOf(d.standing)}
+	count := 0
+	for _, earlier := range d.Notes {
+		if !earlier.Precedes(d.standing.Began) {
+			note.At = latest(note.At, earlier.At) // the clock of another replica may be ahead
+			count++
 		}
 	}
-	return kept
-}
-
-// CopiesNoteOf reports whether the note of t is by the holder of an earlier claim, because t has taken that claim over.
-// A takeover copies the note and the delivery's status. earlier may be nil.
-func (t *Taken) CopiesNoteOf(earlier *Taken) bool {
-	return earlier != nil && !earlier.Released && earlier.Note == t.Note && earlier.Since.Equal(t.Since)
-}
-
-// linked returns the chain to store: at most maxPrevious claims, each with a note by its own author.
-func (claims earlierClaims) linked() (latest *Taken) {
-	kept := claims.withOwnNotes()
-	for len(kept) > maxPrevious {
-		i := kept.mostDispensable()
-		kept = slices.Delete(kept, i, i+1)
+	if count >= maxNotes {
+		return &NotesFullError{fmt.Sprintf("the delivery has %d notes, which is the maximum: withdraw one", maxNotes)}
 	}
-	for _, t := range slices.Backward(kept) {
-		t.Previous, latest = latest, &t
+	if err := e.makeRoomForNote(note.size(d.id)); err != nil {
+		return err
 	}
-	return latest
+	if d.isHeldBy(by) {
+		note.At = latest(note.At, d.Claim.At)
+		d.claimNote, d.TakenOver = id, false
+	}
+	d.Notes = withNote(d.Notes, note)
+	return nil
 }
 
-// mostDispensable returns the index of the note to drop: the oldest replaced note of an ended claim, or else the oldest note.
-// If that is another person's, the note that the holder has replaced in the current claim goes instead.
-func (claims earlierClaims) mostDispensable() int {
-	drop := len(claims) - 1
-	for i := 1; i < len(claims); i++ {
-		if claims[i].Replaced {
-			drop = i
+func (d *draft) removeNote(id string) { d.Notes = withoutNote(d.Notes, id) }
+
+// withNote returns a copy of notes with a further one, which follows all that are not younger.
+func withNote(notes []NoteRecord, note NoteRecord) []NoteRecord {
+	i := len(notes)
+	for i > 0 && notes[i-1].At.After(note.At) {
+		i--
+	}
+	return slices.Insert(slices.Clip(notes), i, note)
+}
+
+func withoutNote(notes []NoteRecord, id string) []NoteRecord {
+	if i := indexOfNote(notes, id); i >= 0 {
+		return slices.Concat(notes[:i], notes[i+1:])
+	}
+	return notes
+}
+
+func indexOfNote(notes []NoteRecord, id string) int {
+	return slices.IndexFunc(notes, func(n NoteRecord) bool { return n.ID == id })
+}
+
+func latest(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+var errNoDeliveryID = errors.New("the key lacks an ID")
+
+func noteKey(id, delivery string) string { return notePrefix + id + "/" + delivery }
+
+// splitKey returns the two IDs in the key of a note or of a step.
+func splitKey(key, prefix string) (id, delivery string, err error) {
+	id, delivery, _ = strings.Cut(strings.TrimPrefix(key, prefix), "/")
+	if id == "" || delivery == "" {
+		return "", "", errNoDeliveryID
+	}
+	return id, delivery, nil
+}
+
+// setNote applies a note's record to s.notes, which must not be shared with another State.
+func (s *State) setNote(r Record) error {
+	id, delivery, err := splitKey(r.Key, notePrefix)
+	if err != nil {
+		return err
+	}
+	before := s.notes[delivery]
+	after := withoutNote(before, id)
+	if r.Value != nil {
+		note := NoteRecord{ID: id}
+		if err := json.Unmarshal(r.Value, &note); err != nil {
+			return err
 		}
+		after = withNote(after, note)
 	}
-	if claims[0].Replaced && claims[0].By != claims[drop].By {
-		return 0
+	s.noteBytes += sizeOfNotes(delivery, after) - sizeOfNotes(delivery, before)
+	s.TakenVersion = r.Offset + 1
+	if s.notes[delivery] = after; len(after) == 0 {
+		delete(s.notes, delivery)
 	}
-	return drop
+	return nil
+}
+
+func sizeOfNotes(delivery string, notes []NoteRecord) (bytes int) {
+	for i := range notes {
+		bytes += notes[i].size(delivery)
+	}
+	return bytes
 }

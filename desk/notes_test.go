@@ -2,8 +2,6 @@ package desk_test
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,11 +12,10 @@ import (
 	"deliverystat/desk"
 )
 
-// notesOf returns the claims in the record of a delivery, the latest first.
+// notesOf returns the notes of a delivery, the oldest first.
 func notesOf(s *desk.State, id string) (notes []string) {
-	record, ok := s.Taken[id]
-	for t := &record; ok && t != nil; t = t.Previous {
-		notes = append(notes, t.By+": "+t.Note)
+	for _, note := range s.Handling(id).Notes {
+		notes = append(notes, note.By+": "+note.Text)
 	}
 	return notes
 }
@@ -30,188 +27,192 @@ func release(t *testing.T, s *desk.State, m market, id, by string) *desk.State {
 	return applied(t, s, records)
 }
 
+func addNote(t *testing.T, s *desk.State, m market, delivery, id, by, text string) *desk.State {
+	t.Helper()
+	records, err := s.AddNote(delivery, id, by, text, now, m.lookup)
+	require.NoError(t, err)
+	return applied(t, s, records)
+}
+
 func TestANoteStaysUntilTheDeliveryIsEvicted(t *testing.T) {
 	t.Parallel()
 	m, s := market{}, &desk.State{}
-	for id, until := range map[string]time.Time{"moved": {}, "snoozed": now, "released": {}} {
+	ids := []string{"moved", "snoozed", "released", "closed"}
+	for _, id := range ids {
 		m[id] = live("PICKED_UP", -time.Hour, 17)
-		s = claim(t, s, m, desk.Taking{ID: id, By: "early shift", Note: "refund promised", Until: until})
+		s = claim(t, s, m, desk.Taking{ID: id, By: "early", Note: "refund promised", Until: map[string]time.Time{"snoozed": now}[id]})
 	}
-	m["moved"], m["other"] = live("DELIVERING", 0, 20), live("CREATED", 0, 20)
-	s = release(t, s, m, "released", "early shift")
-	s = release(t, s, m, "snoozed", "late shift") // succeeds, and changes nothing
-	s = claim(t, s, m, desk.Taking{ID: "other", By: "late shift"})
-
-	for _, id := range []string{"moved", "snoozed", "released"} {
-		require.Equal(t, []string{"early shift: refund promised"}, notesOf(s, id), id)
-		require.Equal(t, id == "released", s.Taken[id].Released, id)
-		s = claim(t, s, m, desk.Taking{ID: id, By: "late shift"})
-		require.Equal(t, []string{"late shift: ", "early shift: refund promised"}, notesOf(s, id), id)
-		m[id] = desk.Standing{At: at(21)} // evicted
-	}
-	require.Empty(t, release(t, s, m, "other", "late shift").Taken)
-}
-
-func TestTheNotesOfClosedDeliveriesGoFirstAtTheLimit(t *testing.T) {
-	t.Parallel()
-	m, s := market{}, desk.WithClaimBounds(3, 1<<20)
-	for i, id := range []string{"moved", "closed", "closed without a note", "fourth", "fifth"} {
-		m[id] = live("PICKED_UP", -time.Hour, 17)
-		note := map[string]string{"moved": "the oldest", "closed": "refund promised"}[id]
-		records, err := s.Take(&desk.Taking{ID: id, By: "kim", Note: note}, now.Add(time.Duration(i)*time.Minute), m.lookup)
-		require.NoError(t, err)
-		s = applied(t, s, records)
-		switch id {
-		case "moved":
-			m[id] = live("DELIVERING", 0, 20)
-		case "closed", "closed without a note":
-			m[id] = desk.Standing{Closed: true, At: at(20)}
-		case "fourth":
-			require.Equal(t, []string{"closed", "fourth", "moved"}, slices.Sorted(maps.Keys(s.Taken)))
-		}
-	}
-	require.Equal(t, []string{"fifth", "fourth", "moved"}, slices.Sorted(maps.Keys(s.Taken)))
-}
-
-func TestARecordKeepsTheLastFiveEarlierNotes(t *testing.T) {
-	t.Parallel()
-	m, s := market{"D": live("PICKED_UP", -time.Hour, 17)}, &desk.State{}
-	for i := range 20 {
-		s = claim(t, s, m, desk.Taking{ID: "D", By: "desk", Note: "a draft"})
-		s = claim(t, s, m, desk.Taking{ID: "D", By: "desk", Note: fmt.Sprint("call ", i)})
-		s = release(t, s, m, "D", "desk")
-	}
-	want := []string{"desk: call 19", "desk: a draft", "desk: call 18", "desk: call 17", "desk: call 16", "desk: call 15"}
-	require.Equal(t, want, notesOf(s, "D"))
-
-	s = claim(t, s, m, desk.Taking{ID: "D", By: "desk", Note: "call 19"})
-	require.Equal(t, want, notesOf(s, "D"), "undoing the release repeats no note")
-	s = claim(t, s, m, desk.Taking{ID: "D", By: "lead", From: "desk", Note: "escalated"})
-	want = []string{"lead: escalated", "desk: call 19", "desk: call 18", "desk: call 17", "desk: call 16", "desk: call 15"}
-	require.Equal(t, want, notesOf(s, "D"), "a replaced note goes first")
-}
-
-func TestANewNoteKeepsTheNoteThatItReplaces(t *testing.T) {
-	t.Parallel()
-	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
-	s := release(t, claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Note: "yesterday"}), m, "D", "kim")
-	for _, step := range []struct {
-		note string
-		want []string
-	}{
-		{"refund promised", []string{"kim: refund promised"}},
-		{"courier is sick", []string{"kim: courier is sick", "kim: refund promised"}},
-		{"courier is sick", []string{"kim: courier is sick", "kim: refund promised"}}, // a retry, or a snooze
-		{"refund promised", []string{"kim: refund promised", "kim: courier is sick"}},
-		{"reassigned", []string{"kim: reassigned", "kim: refund promised"}},
-		{"", []string{"kim: "}},
-		{"called", []string{"kim: called"}},
-	} {
-		s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", Note: step.note})
-		require.Equal(t, append(step.want, "kim: yesterday"), notesOf(s, "D"))
-	}
-}
-
-func TestAReplacedNoteDisplacesNoNoteOfAnotherPerson(t *testing.T) {
-	t.Parallel()
-	m, s := market{"D": live("PICKED_UP", -time.Hour, 17)}, &desk.State{}
-	var others []string
-	for _, name := range []string{"a", "b", "c", "d", "e"} {
-		s = release(t, claim(t, s, m, desk.Taking{ID: "D", By: name, Note: "by " + name}), m, "D", name)
-		others = slices.Insert(others, 0, name+": by "+name)
-	}
-	for _, note := range []string{"first", "second"} {
-		s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", Note: note})
-	}
-	require.Equal(t, append([]string{"kim: second"}, others...), notesOf(s, "D"))
-
-	// The space has room for two records, but not for a third note.
-	m["other"], s = m["D"], desk.WithClaimBounds(10, 1300)
-	long := func(letter string) string { return strings.Repeat(letter, 400) }
-	s = release(t, claim(t, s, m, desk.Taking{ID: "other", By: "park", Note: long("p")}), m, "other", "park")
-	for _, note := range []string{long("1"), long("2")} {
-		s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", Note: note})
-	}
-	require.Equal(t, []string{"park: " + long("p")}, notesOf(s, "other"))
-	require.Equal(t, []string{"kim: " + long("2")}, notesOf(s, "D"))
-}
-
-func TestANoteKeepsItsAuthorThroughAnyNumberOfTakeovers(t *testing.T) {
-	t.Parallel()
-	m, shifts := market{"D": live("PICKED_UP", -time.Hour, 17)}, []string{"early", "late", "night"}
-	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "early", Note: "refund promised"})
-	for i := 1; i <= 10; i++ {
-		takeover := desk.Taking{ID: "D", By: shifts[i%3], From: shifts[(i-1)%3], KeepNote: true}
-		records, err := s.Take(&takeover, now.Add(time.Duration(i)*time.Hour), m.lookup)
-		require.NoError(t, err)
-		s = applied(t, s, records)
-		require.Equal(t, []string{takeover.By + ": refund promised", "early: refund promised"}, notesOf(s, "D"))
-		require.Equal(t, now.UTC(), s.Taken["D"].Previous.At)
-	}
-	s = claim(t, s, m, desk.Taking{ID: "D", By: "late", Note: "paid"})
-	require.Equal(t, []string{"late: paid", "early: refund promised"}, notesOf(s, "D"))
-	s = claim(t, s, m, desk.Taking{ID: "D", By: "late"})
-	require.Equal(t, []string{"late: ", "early: refund promised"}, notesOf(s, "D"), "nobody withdraws another person's note")
-}
-
-// Release 0.5.0 knows neither released nor previous, and ends a claim at its until.
-func TestAReleasedClaimIsStoredAsAnExpiredOne(t *testing.T) {
-	t.Parallel()
-	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
-	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "desk", Note: "called"})
-	records, err := s.Release("D", "desk", "", now, m.lookup)
+	m["moved"], m["closed"], m["other"] = live("DELIVERING", 0, 20), desk.Standing{Closed: true, At: at(20)}, live("CREATED", 0, 20)
+	s = release(t, s, m, "released", "early")
+	records, err := s.Take(&desk.Taking{ID: "other", By: "late"}, now.AddDate(0, 3, 0), m.lookup)
 	require.NoError(t, err)
-	require.JSONEq(t, `{"by":"desk","note":"called","until":"2026-12-24T11:30:00Z","at":"2026-12-24T11:30:00Z","status":"PICKED_UP",
-		"since":"2026-12-24T10:30:00Z","position":"1:17","topic_id":"t1","released":true}`, string(records[0].Value))
-	slowClock := now.Add(-time.Minute)
-	require.Empty(t, applied(t, s, records).InForce(codecs.BuiltinLifecycle(), nil, slowClock).Taken)
+	s = applied(t, s, records)
+
+	for _, id := range ids {
+		require.Equal(t, []string{"early: refund promised"}, notesOf(s, id), id)
+		m[id] = desk.Standing{At: at(16)}
+	}
+	s = claim(t, s, m, desk.Taking{ID: "other", By: "late", Note: "by a replica that is behind"})
+	for _, id := range ids {
+		require.NotEmpty(t, notesOf(s, id), id)
+		m[id] = desk.Standing{At: at(21)}
+	}
+	s = release(t, s, m, "other", "late")
+	for _, id := range ids {
+		require.Empty(t, notesOf(s, id), id)
+	}
+	require.Empty(t, s.Taken)
 }
 
-// No delivery closes, so only the bounds remove notes.
-func TestTheOldestNotesGiveWayAtTheBounds(t *testing.T) {
+func TestTheNoteOfAClaim(t *testing.T) {
 	t.Parallel()
-	const maxRecords, maxBytes = 300, 400 << 10 // at each bound, one change checks only a sample of the records
-	allLive := func(string) desk.Standing { return live("CREATED", 0, 5) }
-	for name, test := range map[string]struct {
-		note   string
-		before int // records, somewhat below the bound
+	m, s := market{"D": live("PICKED_UP", -time.Hour, 17)}, &desk.State{}
+	for _, step := range []struct {
+		why     string
+		request desk.Taking
+		current string
+		notes   string
 	}{
-		"the number of records": {"called", 290},
-		"their size":            {strings.Repeat("배", 500), 230},
+		{"a note is added", desk.Taking{By: "kim", Note: "A"}, "A", "kim: A"},
+		{"a retry adds none", desk.Taking{By: "kim", Note: "A"}, "A", "kim: A"},
+		{"a second note", desk.Taking{By: "kim", Note: "B"}, "B", "kim: A, kim: B"},
+		{"a third note", desk.Taking{By: "kim", Note: "A"}, "A", "kim: A, kim: B, kim: A"},
+		{"a snooze keeps it", desk.Taking{By: "kim", KeepNote: true}, "A", "kim: A, kim: B, kim: A"},
+		{"an empty note withdraws one", desk.Taking{By: "kim"}, "", "kim: A, kim: B"},
+		{"and its retry none", desk.Taking{By: "kim"}, "", "kim: A, kim: B"},
+		{"another note", desk.Taking{By: "kim", Note: "C"}, "C", "kim: A, kim: B, kim: C"},
+		{"a takeover repeats the text", desk.Taking{By: "park", From: "kim", Note: "C"}, "C", "kim: A, kim: B, kim: C"},
+		{"nobody withdraws another's note", desk.Taking{By: "park"}, "", "kim: A, kim: B, kim: C"},
 	} {
-		sizes := map[string]int{} // of the compacted topic, by key
-		// take returns the records of a snooze that has ended. Only the oldest claim is no snooze.
-		take := func(s *desk.State, i int) []desk.Record {
-			when := now.Add(time.Duration(i) * time.Second)
-			request := desk.Taking{ID: fmt.Sprint(i), By: "desk", Note: test.note}
-			if i > 0 {
-				request.Until = when
-			}
-			records, err := s.Take(&request, when, allLive)
-			require.NoError(t, err, name)
-			for _, r := range records {
-				sizes[r.Key] = len(r.Key) + len(r.Value)
-				if r.Value == nil {
-					delete(sizes, r.Key)
-				}
-			}
-			return records
-		}
-		var records []desk.Record
-		for i := range test.before {
-			records = append(records, take(&desk.State{}, i)...)
-		}
-		s := applied(t, desk.WithClaimBounds(maxRecords, maxBytes), records)
-		for i := range 50 {
-			s = applied(t, s, take(s, test.before+i))
-			bytes := 0
-			for _, size := range sizes {
-				bytes += size
-			}
-			require.LessOrEqual(t, len(sizes), maxRecords, name)
-			require.LessOrEqual(t, bytes, maxBytes, name)
-		}
-		kept := func(id string) bool { return notesOf(s, id) != nil }
-		require.Equal(t, []bool{true, false, true}, []bool{kept("0"), kept("1"), kept("50")}, name)
+		step.request.ID = "D"
+		s = claim(t, s, m, step.request)
+		require.Equal(t, []string{step.current, step.notes}, []string{s.Taken["D"].Note, strings.Join(notesOf(s, "D"), ", ")}, step.why)
 	}
+}
+
+func TestAddingAndWithdrawingANote(t *testing.T) {
+	t.Parallel()
+	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
+	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim"})
+	for _, id := range []string{"1", "2", "2"} {
+		s = addNote(t, s, m, "D", id, "kim", "no answer")
+	}
+	s = addNote(t, s, m, "D", "3", "park", "customer called")
+	require.Equal(t, []string{"kim: no answer", "kim: no answer", "park: customer called"}, notesOf(s, "D"))
+	require.Equal(t, "no answer", s.Taken["D"].Note, "only the holder changes the claim's note")
+
+	_, err := s.AddNote("D", "2", "kim", "another text", now, m.lookup)
+	require.ErrorAs(t, err, new(*desk.Refusal))
+	_, err = s.AddNote("unknown", "1", "kim", "text", now, m.lookup)
+	require.ErrorIs(t, err, desk.ErrNotFound)
+	_, err = s.WithdrawNote("D", "2", "park", now, m.lookup)
+	require.ErrorAs(t, err, new(*desk.AuthorError))
+
+	for range 2 {
+		records, err := s.WithdrawNote("D", "2", "kim", now, m.lookup)
+		require.NoError(t, err)
+		s = applied(t, s, records)
+		require.Equal(t, []string{"kim: no answer", "park: customer called"}, notesOf(s, "D"))
+		require.Empty(t, s.Taken["D"].Note)
+	}
+}
+
+// storedChain has each shape: a copy by a takeover, a replaced note, a released claim, and the same text by two people.
+const storedChain = `{"by":"night","note":"paid","until":null,"at":"2026-12-24T11:20:00Z",@,
+	"previous":{"by":"late","note":"paid","until":null,"at":"2026-12-24T11:10:00Z",@,
+	"previous":{"by":"late","note":"no answer","until":null,"at":"2026-12-24T11:10:00Z",@,"replaced":true,
+	"previous":{"by":"early","note":"no answer","until":"2026-12-24T11:00:00Z","at":"2026-12-24T11:00:00Z",@,"released":true}}}}`
+
+func storedClaim(value string) desk.Record {
+	const common = `"status":"PICKED_UP","since":"2026-12-24T10:30:00Z","position":"1:17","topic_id":"t1"`
+	return desk.Record{Key: "taken/D", Value: []byte(strings.ReplaceAll(value, "@", common))}
+}
+
+func TestTheNotesInAStoredClaimOutlastIt(t *testing.T) {
+	t.Parallel()
+	m := market{"D": live("PICKED_UP", -time.Hour, 17), "other": live("CREATED", 0, 17)}
+	stored := applied(t, &desk.State{}, []desk.Record{storedClaim(storedChain)})
+	require.Equal(t, []string{"early: no answer", "late: no answer", "late: paid"}, notesOf(stored, "D"))
+	expired, err := stored.Take(&desk.Taking{ID: "other", By: "kim"}, now.AddDate(0, 2, 0), m.lookup)
+	require.NoError(t, err)
+
+	for name, after := range map[string]*desk.State{
+		"a takeover":    claim(t, stored, m, desk.Taking{ID: "D", By: "kim", From: "night", KeepNote: true}),
+		"an empty note": claim(t, stored, m, desk.Taking{ID: "D", By: "night"}),
+		"a release":     release(t, stored, m, "D", "night"),
+		"the migration": applied(t, stored, stored.MigrateNotes()),
+		"its expiry":    applied(t, stored, expired),
+	} {
+		require.Equal(t, stored.Handling("D").Notes, after.Handling("D").Notes, name)
+		require.Empty(t, after.MigrateNotes(), name)
+		withoutClaim := applied(t, after, []desk.Record{{Key: "taken/D"}})
+		require.Equal(t, stored.Handling("D").Notes, withoutClaim.Handling("D").Notes, name)
+	}
+
+	records, err := stored.WithdrawNote("D", stored.Handling("D").Notes[2].ID, "late", now, m.lookup)
+	require.NoError(t, err)
+	require.Equal(t, []string{"early: no answer", "late: no answer"}, notesOf(applied(t, stored, records), "D"))
+}
+
+func TestADeliveryHoldsAHundredNotes(t *testing.T) {
+	t.Parallel()
+	m, s := market{"D": live("PICKED_UP", -time.Hour, 17)}, &desk.State{}
+	for i := range 100 {
+		s = addNote(t, s, m, "D", fmt.Sprint(i), "kim", "no answer")
+	}
+	records, err := s.Take(&desk.Taking{ID: "D", By: "park", Note: "one more"}, now, m.lookup)
+	require.ErrorAs(t, err, new(*desk.NotesFullError))
+	s = applied(t, s, records)
+	require.Len(t, notesOf(s, "D"), 100)
+	require.Equal(t, "park", s.Taken["D"].By)
+
+	reused := live("CREATED", time.Hour, 30)
+	reused.Began = reused.Since
+	_, err = s.AddNote("D", "new", "kim", "about the next delivery with this ID", now.Add(time.Hour), market{"D": reused}.lookup)
+	require.NoError(t, err)
+}
+
+func TestAtTheBoundTheNotesOfClosedDeliveriesGoFirst(t *testing.T) {
+	t.Parallel()
+	text := strings.Repeat("x", 500)
+	m, s := market{}, desk.WithBounds(100, 2500) // three notes
+	take := func(id string, minute int) error {
+		m[id] = live("PICKED_UP", -time.Hour, 17)
+		records, err := s.Take(&desk.Taking{ID: id, By: "kim", Note: text}, now.Add(time.Duration(minute)*time.Minute), m.lookup)
+		s = applied(t, s, records)
+		return err
+	}
+	withNotes := func() (ids []string) {
+		for _, id := range []string{"a", "b", "c", "d", "e", "f"} {
+			if notesOf(s, id) != nil {
+				ids = append(ids, id)
+			}
+		}
+		return ids
+	}
+	for i, id := range []string{"a", "b", "c"} {
+		require.NoError(t, take(id, i))
+	}
+	m["a"], m["b"], m["c"] = live("DELIVERING", 0, 20), desk.Standing{Closed: true, At: at(20)}, desk.Standing{Closed: true, At: at(20)}
+
+	require.NoError(t, take("d", 3))
+	require.Equal(t, []string{"a", "c", "d"}, withNotes())
+	require.NoError(t, take("e", 4))
+	require.Equal(t, []string{"a", "d", "e"}, withNotes())
+	require.ErrorAs(t, take("f", 5), new(*desk.NotesFullError))
+	require.Equal(t, []string{"a", "d", "e"}, withNotes())
+	require.Contains(t, s.InForce(codecs.BuiltinLifecycle(), nil, now).Taken, "f", "the claim is saved")
+}
+
+func TestAtTheBoundEndedClaimsGiveWayWithoutTheirNotes(t *testing.T) {
+	t.Parallel()
+	m, s := market{}, desk.WithBounds(2, 1<<20)
+	for _, id := range []string{"held", "moved", "new"} {
+		m[id] = live("PICKED_UP", -time.Hour, 17)
+		s = claim(t, s, m, desk.Taking{ID: id, By: "kim", Note: id})
+		m["moved"] = live("DELIVERING", 0, 20)
+	}
+	require.NotContains(t, s.Taken, "moved")
+	require.Len(t, s.Taken, 2)
+	require.Equal(t, []string{"kim: moved"}, notesOf(s, "moved"))
 }

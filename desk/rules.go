@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Rule names a kind of threshold. It is also the key of its record: a release ignores the keys that it
-// does not know, so it never rewrites a record without the rules of a later release.
+// Rule names a kind of threshold. It is also the key of its record: a replica ignores the keys that it
+// does not know, so it never rewrites a record without the rules that it lacks.
 type Rule string
 
 // The kinds of thresholds.

@@ -12,7 +12,11 @@ import (
 )
 
 // The record keys are text, so that operators can read the topic with Kafka's own tools.
-const claimPrefix = "taken/"
+const (
+	claimPrefix = "taken/" // and the delivery ID
+	notePrefix  = "note/"  // and the note's ID, a slash and the delivery ID
+	stepPrefix  = "batch/" // and the batch's ID, a slash and the delivery ID
+)
 
 // Record is a record of the desk's topic.
 type Record struct {
@@ -32,11 +36,14 @@ type State struct {
 	Limits       Limits // of StuckAfter; see Thresholds
 	WorkingDays  WorkingDays
 	Taken        map[string]Taken // the latest claim by delivery ID, which may have ended
-	TakenVersion int64            // the offset after the last claim record; 0 if there was none
+	TakenVersion int64            // the offset after the last record of a claim or a note; 0 if there was none
 
 	silence, atRisk     Limits
-	bytes               int // of the records in Taken
-	claimBounds         claimBounds
+	notes               map[string][]NoteRecord // by delivery ID, the oldest first
+	noteBytes           int
+	steps               map[stepKey]step
+	stepsVersion        int64 // the offset after the last record of a batch
+	bounds              bounds
 	acknowledged        []Acknowledgment
 	acknowledgedVersion int64 // the offset after the acknowledgments record
 	comparison          *comparison.Record
@@ -48,12 +55,12 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 	after := *s
 	after.Next = max(s.Next, next)
 	var errs []error
-	copied := false
+	var copied struct{ claims, notes, steps bool }
 	for _, r := range records {
 		if r.Offset < s.Next {
 			continue
 		}
-		id, isClaim := strings.CutPrefix(r.Key, claimPrefix)
+		name := r.Key // for the log, which must not have delivery IDs
 		var err error
 		switch thresholds := after.Thresholds(Rule(r.Key)); {
 		case thresholds != nil:
@@ -64,38 +71,48 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 			err = after.setAcknowledged(r)
 		case r.Key == comparisonKey:
 			err = after.readComparison(r.Value)
-		case isClaim:
-			if !copied {
-				after.Taken, copied = make(map[string]Taken, len(s.Taken)), true
-				maps.Copy(after.Taken, s.Taken)
-			}
-			if err := after.setClaim(id, r); err != nil { // it is logged, so it must not have the delivery ID
-				errs = append(errs, fmt.Errorf("claim at offset %d: %w", r.Offset, err))
-			}
+		case strings.HasPrefix(r.Key, claimPrefix):
+			copyOnce(&after.Taken, &copied.claims)
+			name, err = "of a claim", after.setClaim(r)
+		case strings.HasPrefix(r.Key, notePrefix):
+			copyOnce(&after.notes, &copied.notes)
+			name, err = "of a note", after.setNote(r)
+		case strings.HasPrefix(r.Key, stepPrefix):
+			copyOnce(&after.steps, &copied.steps)
+			name, err = "of a batch", after.setStep(r)
 		}
 		if err != nil {
-			errs = append(errs, fmt.Errorf("record %s at offset %d: %w", r.Key, r.Offset, err))
+			errs = append(errs, fmt.Errorf("record %s at offset %d: %w", name, r.Offset, err))
 		}
 	}
 	return &after, errors.Join(errs...)
 }
 
+// copyOnce replaces a map that another State shares by a copy, unless that is done.
+func copyOnce[K comparable, V any](shared *map[K]V, done *bool) {
+	switch {
+	case *done:
+	case *shared == nil:
+		*shared = map[K]V{}
+	default:
+		*shared = maps.Clone(*shared)
+	}
+	*done = true
+}
+
 // setClaim applies a claim record to s.Taken, which must not be shared with another State.
-func (s *State) setClaim(id string, r Record) error {
-	var t Taken
-	if r.Value != nil {
+func (s *State) setClaim(r Record) error {
+	id := strings.TrimPrefix(r.Key, claimPrefix)
+	if r.Value == nil {
+		delete(s.Taken, id)
+	} else {
+		var t Taken
 		if err := json.Unmarshal(r.Value, &t); err != nil {
 			return err
 		}
-		t.size = len(r.Key) + len(r.Value)
+		s.Taken[id] = t
 	}
-	s.bytes += t.size - s.Taken[id].size
 	s.TakenVersion = r.Offset + 1
-	if r.Value == nil {
-		delete(s.Taken, id)
-		return nil
-	}
-	s.Taken[id] = t
 	return nil
 }
 

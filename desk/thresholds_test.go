@@ -155,7 +155,7 @@ func TestWrongRecordsChangeNothing(t *testing.T) {
 	t.Parallel()
 	s := set(t, &desk.State{}, now, "kim", threshold(t, "CREATED", "", "", "40m", ""))
 	for key, value := range map[string]string{
-		"stuck-after": "{", "taken/D": "[]", "stuck-after ": "x",
+		"stuck-after": "{", "taken/D": "[]", "note/1/D": "[]", "note/D": "{}", "batch/1/D": "[]", "stuck-after ": "x",
 	} {
 		after, err := s.Apply([]desk.Record{{Offset: s.Next, Key: key, Value: []byte(value)}}, s.Next+1)
 		require.Equal(t, key == "stuck-after ", err == nil, key)
@@ -175,8 +175,14 @@ func FuzzApply(f *testing.F) {
 	f.Add("stuck-after", []byte(`{"version":3,"stuck_after":[{"status":"CREATED","where":{"region":"a"},"after_seconds":60,"until":null}],"changes":[]}`))
 	f.Add("working-days", []byte(`{"version":1,"calendars":[{"where":{},"days":["Mon"],"zone":"UTC","holidays":["2026-12-25"]}]}`))
 	f.Add("taken/D", []byte(`{"by":"kim","note":"x","until":"2026-12-24T13:00:00Z","at":"2026-12-24T12:00:00Z","status":"CREATED","since":"2026-12-24T11:00:00Z"}`))
+	f.Add("taken/D", []byte(`{"by":"kim","note":"x","previous":{"by":"park","note":"x","previous":{"by":"lee","note":"y"}}}`))
+	f.Add("note/1/D", []byte(`{"by":"kim","note":"x","at":"2026-12-24T12:00:00Z"}`))
+	f.Add("batch/1/D", []byte(`{"by":"kim","outcome":"changed","before":{"by":"park","note":"x"}}`))
 	f.Fuzz(func(t *testing.T, key string, value []byte) {
 		s, _ := (&desk.State{}).Apply([]desk.Record{{Key: key, Value: value}}, 1)
+		m := market{"D": live("CREATED", 0, 5)}
+		_, _ = s.Take(&desk.Taking{ID: "D", By: "kim", Note: "y"}, now, m.lookup)
+		_, _, _ = s.Undo("1", "kim", now, m.lookup)
 		_ = s.InForce(codecs.BuiltinLifecycle(), nil, now)
 		records, err := s.SetLimits([]desk.Limit{{Status: "CREATED", After: new(int64(60))}}, "kim", now)
 		if err != nil {

@@ -150,6 +150,15 @@ func (s *State) SetCalendar(c Calendar, by string, now time.Time) ([]Record, err
 	return []Record{{Key: WorkingDaysRule, Value: value}}, nil
 }
 
+// CheckUnchanged returns an *OutdatedError unless the calendar that c would replace is the same as in that version.
+func (w *WorkingDays) CheckUnchanged(c Calendar, version int64) error {
+	since := w.Version - version // each version has one entry in Changes
+	if since < 0 || since > int64(len(w.Changes)) || slices.ContainsFunc(w.Changes[:since], c.sameTarget) {
+		return &OutdatedError{version}
+	}
+	return nil
+}
+
 // inForce returns the calendars in the form that views use, in ascending precedence. It skips dimensions
 // that this replica does not know.
 func (w *WorkingDays) inForce() []codecs.ValueCalendar {

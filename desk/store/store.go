@@ -24,7 +24,8 @@ type Config struct {
 
 	Lifecycle *codecs.Lifecycle
 	Defaults  map[codecs.Status]time.Duration // the thresholds that apply where none is set
-	// MayWrite returns an error if the cluster reports that an ACL for writing is missing. It may be nil.
+	// MayWrite returns an error if the cluster reports that an ACL for writing is missing. It is nil for a replica
+	// that only reads.
 	MayWrite func(sarama.Client) error
 	Logger   *slog.Logger
 }
@@ -63,9 +64,6 @@ func (s *Store) InForce() *desk.InForce {
 
 // Limits returns the thresholds that are in effect now.
 func (s *Store) Limits() *codecs.Limits { return s.InForce().Limits }
-
-// Taken returns the current claims, by delivery ID.
-func (s *Store) Taken() map[string]codecs.Taken { return s.InForce().Taken }
 
 // Off returns why the desk is read-only, "" if it is writable.
 func (s *Store) Off() string {
@@ -151,7 +149,12 @@ func (s *Store) Run(ctx context.Context) error {
 			return retry.Next()
 		},
 	}
+	var migration sync.WaitGroup
+	if s.cfg.MayWrite != nil {
+		migration.Go(func() { s.migrateNotes(ctx) })
+	}
 	topic.Run(ctx)
+	migration.Wait()
 	return nil
 }
 

@@ -170,9 +170,9 @@ func TestOneOfTwoConcurrentClaimsWins(t *testing.T) {
 	var claimed *desk.TakenError
 	require.ErrorAs(t, second, &claimed)
 	eventually(t, "both know who has it", func() bool {
-		return len(one.Taken()) == 1 && len(two.Taken()) == 1 && one.Taken()["D"] == two.Taken()["D"]
+		return len(one.InForce().Taken) == 1 && len(two.InForce().Taken) == 1 && one.InForce().Taken["D"] == two.InForce().Taken["D"]
 	})
-	require.Equal(t, claimed.Taken.By, one.Taken()["D"].By)
+	require.Equal(t, claimed.Taken.By, one.InForce().Taken["D"].By)
 }
 
 // The topic may come later, and another one of that name too. Nobody has to restart anything.

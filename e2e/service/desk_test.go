@@ -68,7 +68,7 @@ func TestTheDeskOfTwoReplicas(t *testing.T) {
 	harness.AwaitReady(t, two)
 	_, rules = harness.RequestAs(t, two, "kim", http.MethodGet, "/v1/rules", "")
 	require.EqualValues(t, 2, rules["version"], "it is ready only when it has read what was set")
-	require.Equal(t, map[string]any{"name": "kim", "may_change": true}, rules["you"])
+	require.Equal(t, map[string]any{"name": "kim", "may_change": true, "tokens_accepted": true}, rules["you"])
 
 	for i := range int32(5) {
 		responses := make(chan harness.DeskResponse, 2)

@@ -123,7 +123,7 @@ func TestANoteHasItsAuthorAfterAHandoverAndBack(t *testing.T) {
 	require.Equal(t, `[`+notes+`]`, shown("notes"))
 }
 
-// Release 0.9.0 stores the note again with each takeover.
+// A stored record can repeat a note for each takeover.
 func TestAStoredCopyOfANoteIsNotShown(t *testing.T) {
 	t.Parallel()
 	w, d := deskWorld(t)
@@ -137,7 +137,9 @@ func TestAStoredCopyOfANoteIsNotShown(t *testing.T) {
 		d.state = &desk.State{Taken: map[string]desk.Taken{"D": next}}
 	}
 
-	require.JSONEq(t, `[["early","paid"]]`, gjson.GetBytes(get(t, a, "/v1/deliveries/D").body, "past_claims.#.[by,note]").Raw)
+	body := get(t, a, "/v1/deliveries/D").body
+	require.JSONEq(t, `[["early","paid"]]`, gjson.GetBytes(body, "past_claims.#.[by,note]").Raw)
+	require.JSONEq(t, `[["early","paid"]]`, gjson.GetBytes(body, "note_log.#.[by,note]").Raw)
 }
 
 func TestEqualNotesOfSeveralPeopleKeepTheirAuthors(t *testing.T) {
