@@ -2,7 +2,7 @@
 
 import { row } from "./deliveries.js";
 import { at, make, put, unbroken } from "./dom.js";
-import { aboutCounts, meaning } from "./warnings.js";
+import { aboutCounts, meaning, summed } from "./warnings.js";
 
 /** calm is how long the number has to be back before it may ring again, in milliseconds:
  * one that goes to and fro rings once. */
@@ -51,7 +51,7 @@ export class Alarm {
     this.board.head.say(text);
     if (globalThis.Notification?.permission !== "granted") return;
     // A tab in the background has no stream, so only the list knows the present warnings.
-    const body = aboutCounts(this.board.list.stuck?.warnings).map((warning) => meaning(warning, w, this.board.serverNow())).join("\n");
+    const body = summed(aboutCounts(this.board.list.stuck?.warnings)).map((warning) => meaning(warning, w, this.board.serverNow())).join("\n");
     try {
       new Notification(text, { body, tag: "deliverystat-stuck", renotify: true }).onclick = () => window.focus();
     } catch { /* phones want a service worker for it */ }

@@ -44,18 +44,18 @@ export class Attributes {
     this.closedNames = [];
     /** @type {Record<string, Record<string, string>>} By name and language. */
     this.labels = {};
-    /** @type {{name: string, value: string, total: number}[]} What the last search for a value has found. */
+    /** @type {{name: string, value: string, total: number, closed: boolean}[]} What the last search for a value has found. */
     this.matches = [];
     this.missing = ""; // the text that this search is known not to have found
   }
 
   listen() {
     for (const id of ["list", "attributes", "list-filter"]) element(id).addEventListener("click", (event) => {
-      const button = /** @type {Element} */ (event.target).closest("button"), { attribute, remove } = button?.dataset ?? {};
+      const button = /** @type {Element} */ (event.target).closest("button"), { attribute, remove, closed } = button?.dataset ?? {};
       if (remove || attribute) element("counts").focus({ preventScroll: true }); // the button may disappear
       const { address, list } = this.board;
       if (remove) address.choose({ [remove]: null, ...list.anyOutcome && list.toLive });
-      const otherMatch = id === "list-filter" && { ...this.cleared, ...list.anyOutcome && { show: "closed" } };
+      const otherMatch = id === "list-filter" && { ...this.cleared, ...closed && { show: "closed" } };
       if (button && attribute) this.choose({ ...otherMatch, [prefix + attribute]: button.value });
     });
     element("columns").addEventListener("change", () => {
@@ -112,7 +112,7 @@ export class Attributes {
    */
   choose(filters) {
     const { address, list, delivery } = this.board;
-    address.choose({ ...this.searched && this.cleared, ...list.toLive, ...filters, find: null, ...delivery.covers && { delivery: null } });
+    address.choose({ ...this.searched && this.cleared, ...list.toLive, show: null, ...filters, find: null, ...delivery.covers && { delivery: null } });
     reveal(element("list-card"));
   }
 
@@ -123,38 +123,38 @@ export class Attributes {
    * Asks for the deliveries that have a text as a whole value, for each attribute and spelling. A failed request has no total.
    * @param {string} typed
    * @param {string[]} names
-   * @param {object} choices those that differ from the choices of the list
+   * @param {{closed?: boolean, order?: string}} choices those that differ from the choices of the list
    */
   lookUp(typed, names, choices) {
     const { board } = this, spellings = [...new Set([typed, typed.toUpperCase(), typed.toLowerCase()])];
     return Promise.all(spellings.flatMap((value) => names.map(async (name) => {
       const path = board.list.question(1, { ...choices, find: null, attributes: { ...this.filter, [prefix + name]: value } });
-      return { name, value, ...await board.get(path).catch(() => null) };
+      return { name, value, ...await board.get(path).catch(() => null), closed: Boolean(choices.closed) };
     })));
   }
 
   /**
-   * Replaces a search that has found no ID by a filter, if live deliveries have the text as a whole value, or else closed ones.
+   * Replaces a search by a filter, if deliveries have the text as a whole value. Live ones come first, and a button offers the others.
    * @param {string} typed
-   * @returns {Promise<Delivery | undefined>} the delivery, if only one was found
+   * @returns {Promise<Delivery[]>} one delivery if only that was found, and otherwise none
    */
   async search(typed) {
     const { board } = this, { list } = board;
-    if (list.closed) return undefined;
+    if (list.closed) return [];
     const statuses = await board.get("v1/statuses").catch(() => null); // the first value may have arrived after the page was opened
     if (statuses) this.learn(statuses);
     const answers = await this.lookUp(typed, this.names, {});
     // After a failed request, a closed delivery could hide a live one with the same value.
-    const closed = list.searchesClosed && answers.every(({ total }) => total === 0);
+    const closed = list.searchesClosed && answers.every(({ total }) => total !== undefined);
     if (closed) answers.push(...await this.lookUp(typed, this.closedNames, { closed: true, order: "closed_at" }));
     const matches = answers.filter(({ total }) => total > 0), [first] = matches;
-    if (list.find !== typed) return undefined;
+    if (list.find !== typed) return [];
     this.matches = matches;
     this.missing = answers.length > 0 && answers.every(({ total }) => total === 0) ? typed : "";
     list.show();
-    if (!first) return undefined;
-    board.address.choose({ find: null, [prefix + first.name]: first.value, ...closed && { show: "closed" } }, false);
-    return matches.length === 1 && first.total === 1 ? first.deliveries[0] : undefined;
+    if (!first) return [];
+    board.address.choose({ find: null, [prefix + first.name]: first.value, ...first.closed && { show: "closed" } }, false);
+    return matches.length === 1 && first.total === 1 ? first.deliveries : [];
   }
 
   /**
@@ -227,8 +227,9 @@ export class Attributes {
     const text = (/** @type {string} */ name, /** @type {string} */ value) => `${this.label(name)}: ${value || w.text("none")}`;
     const active = Object.entries(filter).map(([parameter, value]) =>
       make("button", { type: "button", "data-remove": parameter, title: w.text("removeFilter") }, text(parameter.slice(prefix.length), value)));
-    const others = this.matches.filter(({ name, value }) => this.searched && filter[prefix + name] !== value).map(({ name, value }) =>
-      make("button", { type: "button", "data-attribute": name, value }, w.text("alsoFound", { filter: text(name, value) })));
+    const { anyOutcome } = this.board.list;
+    const others = this.matches.filter(({ name, value, closed }) => this.searched && (filter[prefix + name] !== value || closed !== anyOutcome)).map(({ name, value, closed }) =>
+      make("button", { type: "button", "data-attribute": name, "data-closed": closed, value }, w.text(closed ? "alsoClosed" : "alsoFound", { filter: text(name, value) })));
     element("list-filter").hidden = active.length === 0;
     put(element("list-filter"), ...active, make("span", { class: "quiet" }, w.text("onlyTheList")), ...others);
 

@@ -1,40 +1,24 @@
-// The bar below the list: it claims, snoozes, takes over or releases the selected deliveries, and reports which were not saved.
-// Each is a request of its own, so the service decides for each who was first.
+// The bar below the list: it claims, snoozes, takes over or releases the selected deliveries, and reports what has happened to each.
+// The service remembers what a batch has done, and undoes it.
 
-import { until } from "./desk.js";
+import { newID, until } from "./desk.js";
 import { at, make, put } from "./dom.js";
-import { inTurns } from "./pool.js";
+import { shortfall } from "./results.js";
 
-/** @typedef {[method: string, path: string, body: object]} Change */
-/** @typedef {import("./reasons.js").Delivery} Listed */
+/** @typedef {import("./results.js").Result} Result */
 /**
- * A change of several deliveries.
- * @typedef {object} Action
+ * A batch that was sent, or its Undo.
+ * @typedef {object} Sent
+ * @property {string} id
  * @property {string} name of the result's text
- * @property {(path: string, me: string, id: string) => Change[]} changes the requests for one delivery
- * @property {string[]} [ids] by default, the selected deliveries
- * @property {string} [note] that the changes write
- * @property {(before: Listed | undefined) => boolean} [undoable] whether Undo restores a delivery; by default, none
- * @property {boolean} [undoes] whether the changes are the Undo of the last batch
+ * @property {string} terms the rest of the request, as JSON
+ * @property {Map<string, Result | null>} results by delivery ID; null without a response
+ * @property {string} why the last request has failed
+ * @property {boolean} undoable
  */
 
-/**
- * @param {string} path of a delivery's claim
- * @param {string} from the reader's name
- * @returns {Change}
- */
-const releasing = (path, from) => ["DELETE", path + "?" + new URLSearchParams({ from }), {}];
-
-/**
- * Returns the notes to save so that a claim has its former notes again, after a batch has written another note. An empty note
- * withdraws that of the batch, and each further note keeps the one before it.
- * @param {Listed} delivery as it was before the batch, with a claim
- * @returns {string[]}
- */
-function notesToRestore({ taken, past_claims: [past] = [] }) {
-  const replaced = past && past.by === taken?.by && past.at === taken.at;
-  return ["", ...replaced ? [past.note] : []];
-}
+/** How many deliveries the service takes in one request. */
+const partSize = 500;
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (at(id));
@@ -47,13 +31,10 @@ export class Batch {
   constructor(board) {
     this.board = board;
     this.sending = false;
-    /** @type {{action: string, saved: number, of: number} | null} The batch that is being sent, or the last one. */
-    this.progress = null;
-    /** @type {Map<string, string>} Why a change was not saved, by delivery ID. */
+    /** @type {Sent | null} */
+    this.last = null;
+    /** @type {Map<string, string>} Why a change in the panel was not saved, by delivery ID. */
     this.failures = new Map();
-    /** @type {Map<string, Listed | undefined>} The deliveries whose claims the last batch has replaced, as they were before, by ID. */
-    this.replaced = new Map();
-    this.note = ""; // what that batch has written
   }
 
   listen() {
@@ -77,7 +58,10 @@ export class Batch {
     new ResizeObserver(() => document.documentElement.style.setProperty("--batch-height", element("batch").offsetHeight + "px")).observe(element("batch"));
   }
 
-  get open() { return this.board.selection.ids.size > 0 || this.progress !== null || this.failures.size > 0; }
+  get open() { return this.board.selection.ids.size > 0 || this.last !== null || this.failures.size > 0; }
+
+  /** The IDs of the selected deliveries, in their order. */
+  get selected() { return this.board.selection.all.filter((id) => this.board.selection.ids.has(id)); }
 
   /** Whether the reader has claimed every selected delivery. */
   get mine() {
@@ -88,142 +72,165 @@ export class Batch {
   /** Clears the selection and the result. */
   dismiss() {
     if (this.sending) return;
-    this.progress = null;
+    this.last = null;
     this.failures.clear();
-    this.replaced.clear();
     this.board.selection.set([...this.board.selection.ids], false);
     this.board.queue.focus();
   }
 
   /**
-   * Reports a single change that failed after the reader had gone on to another delivery.
+   * Reports a single change that failed after the reader had gone on to another delivery. An empty reason ends the report.
    * @param {string} id
    * @param {string} why
    */
   report(id, why) {
-    this.failures.set(id, why);
+    if (why) this.failures.set(id, why);
+    else this.failures.delete(id);
     this.show();
-    this.board.head.say(`${id}: ${why}`);
+    if (why) this.board.head.say(`${id}: ${why}`);
   }
 
   toggle() { return this.mine ? this.release() : this.claim(); }
 
   /** @param {string} [end] of the snooze */
-  claim(end = field("batch-until").value) {
-    const note = field("batch-note").value.trim();
-    return this.send({
-      name: end.trim() ? "snoozedSome" : "claimedSome",
-      // Naming the reader as the holder keeps their own note and snooze where none is given, and takes over from nobody else.
-      changes: (path, from) => [["PUT", path, { from, ...note && { note }, ...until(end) }]],
-      note,
-      undoable: () => true,
-    });
-  }
+  claim(end = field("batch-until").value) { return this.send(end.trim() ? "snoozedSome" : "claimedSome", { action: "claim", ...until(end) }); }
+
+  /** @param {Map<string, string | undefined>} owners by delivery ID */
+  takeOver(owners) { return this.send("tookOverSome", { action: "claim", ...until(field("batch-until").value) }, owners); }
+
+  release() { return this.send("releasedSome", { action: "release" }); }
 
   /**
-   * Claims deliveries from their owners. That has no Undo, because nobody can claim in another person's name.
-   * @param {Map<string, string | undefined>} owners by delivery ID
+   * @param {string} name of the result's text
+   * @param {object} action
+   * @param {Map<string, string | undefined>} [owners] the deliveries, and from whom each may be taken
    */
-  takeOver(owners) {
-    const note = field("batch-note").value.trim(), terms = { ...note && { note }, ...until(field("batch-until").value) };
-    return this.send({
-      name: "tookOverSome",
-      changes: (path, me, id) => [["PUT", path, { from: owners.get(id) ?? me, ...terms }]],
-      ids: [...owners.keys()],
-    });
-  }
-
-  release() {
-    return this.send({
-      name: "releasedSome",
-      changes: (path, from) => [releasing(path, from)],
-      undoable: (before) => Boolean(before?.taken),
-    });
-  }
-
-  /** Gives the deliveries of the last batch the claims that they had before, with their notes and snoozes. */
-  undo() {
-    const before = new Map(this.replaced), written = this.note;
-    /** @type {Action["changes"]} */
-    const changes = (path, from, id) => {
-      /** @type {(note: string, more?: object) => Change} */
-      const saving = (note, more) => ["PUT", path, { from, note, ...more }];
-      const delivery = before.get(id), claim = delivery?.taken;
-      // A release keeps the note, so the note of the batch is taken back first.
-      if (!delivery || !claim || claim.by !== from) return [saving(""), releasing(path, from)];
-      const earlier = written && written !== claim.note ? notesToRestore(delivery).map((note) => saving(note)) : [];
-      if (Date.parse(claim.until ?? "") < this.board.serverNow()) return [...earlier, saving(claim.note), releasing(path, from)];
-      return [...earlier, saving(claim.note, { until: claim.until ?? "" })];
-    };
-    return this.send({ name: "undoneSome", changes, ids: [...before.keys()], undoes: true });
-  }
-
-  /** The IDs of the selected deliveries, in their order. */
-  get selected() { return this.board.selection.all.filter((id) => this.board.selection.ids.has(id)); }
-
-  /**
-   * Sends the changes of one delivery in their order, and returns the first refusal.
-   * @param {Change[]} changes
-   */
-  async attempt(changes) {
-    for (const change of changes) {
-      const result = await this.board.desk.attempt(...change);
-      if (result.why) return result;
-    }
-    return { why: "", status: 0 };
-  }
-
-  /** @param {Action} action */
-  async send({ name, changes, ids = this.selected, note = "", undoable, undoes }) {
-    const { board } = this, { desk, selection, queue } = board;
-    if (this.sending || ids.length === 0 || !board.list.answered || !await desk.me()) return;
-    const progress = this.progress = { action: name, saved: 0, of: ids.length };
-    this.sending = true;
-    this.failures.clear();
-    if (!undoes) {
-      this.replaced.clear();
-      this.note = note;
-    }
-    const before = new Map(ids.map((id) => [id, queue.lineup.find(id)?.delivery]));
+  async send(name, action, owners = new Map(this.selected.map((id) => [id, undefined]))) {
+    const { desk, queue, list } = this.board, ids = [...owners.keys()], body = { ...action, note: field("batch-note").value.trim() };
+    if (this.sending || ids.length === 0 || !list.answered || !await desk.me()) return;
+    // An attempt after a failure goes on with that batch, so that nothing is saved twice and Undo covers both.
+    const terms = JSON.stringify(body), resumed = this.last?.why && this.last.name === name && this.last.terms === terms && this.last;
+    const batch = this.last = resumed || { id: newID(), name, terms, results: new Map(), why: "", undoable: false };
+    for (const id of ids) batch.results.set(id, null);
     if (!ids.includes(queue.place ?? "") && queue.lineup.find(ids[0])) queue.goTo(ids[0], true); // or else the page would jump to an earlier place
     queue.focus();
-    this.show();
-    let stopped = false; // a failure that is not about one delivery would repeat, and each may take many seconds
-    await inTurns(ids, async (id) => {
-      const { why, status } = stopped ? { why: board.words?.text("notSent"), status: 0 } :
-        await this.attempt(changes(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name, id));
-      if (why) this.failures.set(id, status === 404 ? board.words?.text("notLive") : why);
-      else progress.saved++;
-      if (!why && undoable?.(before.get(id))) this.replaced.set(id, before.get(id));
-      const settled = !why || status === 404 || status === 409;
-      if (settled) selection.ids.delete(id);
-      else stopped = true; // it stays selected, for another attempt
-      // An Undo that fails midway has withdrawn notes which only this page still has.
-      if (undoes && settled) this.replaced.delete(id);
-      selection.show();
+    await this.run(batch, async () => {
+      for (let i = 0; i < ids.length && !batch.why; i += partSize) {
+        const deliveries = ids.slice(i, i + partSize).map((id) => ({ delivery_id: id, from: owners.get(id) }));
+        const { why, open, answer } = await desk.attempt("PUT", "v1/batches/" + batch.id, { ...body, deliveries });
+        Object.assign(batch, { why, undoable: batch.undoable || open });
+        if (answer) this.take(batch, answer.results);
+        if (open) this.findOut(batch, ids.slice(i, i + partSize));
+      }
     });
+  }
+
+  async undo() {
+    const batch = this.last, { desk } = this.board;
+    if (!batch || this.sending) return;
+    await this.run(batch, async () => {
+      const { why, open, answer } = await desk.takeBack("v1/batches/" + batch.id);
+      Object.assign(batch, { why, terms: "" }); // no further part may follow
+      if (open) this.findOutUndo(batch);
+      if (!answer) return;
+      const results = new Map(answer.results.map((/** @type {Result} */ result) => [result.delivery_id, result]));
+      this.last = { ...batch, name: "undoneSome", results, undoable: false };
+    });
+  }
+
+  /**
+   * Keeps the bar busy during requests, and then shows their result.
+   * @param {Sent} batch
+   * @param {() => Promise<void>} requests
+   */
+  async run(batch, requests) {
+    const { board } = this;
+    this.sending = true;
+    this.failures.clear();
+    batch.why = "";
+    this.show();
+    await requests();
     this.sending = false;
     board.show();
     board.head.say(element("batch-result").textContent);
     await Promise.all([board.list.look(), board.delivery.look()]);
   }
 
+  /**
+   * Takes in results. A delivery whose note was refused stays selected, which keeps the note in its field.
+   * @param {Sent} batch
+   * @param {Result[]} results
+   */
+  take(batch, results) {
+    for (const result of results) {
+      batch.results.set(result.delivery_id, result);
+      batch.undoable ||= result.outcome === "changed" || Boolean(result.note_id);
+      if (!result.note_refused) this.board.selection.ids.delete(result.delivery_id);
+    }
+  }
+
+  /**
+   * Learns what has become of a part whose response was lost.
+   * @param {Sent} batch
+   * @param {string[]} ids
+   */
+  async findOut(batch, ids) {
+    const { board } = this, { why } = batch;
+    const saved = await board.desk.findOut("v1/batches/" + batch.id, (/** @type {{results: Result[]}} */ answer) => {
+      const ofPart = answer.results.filter((result) => ids.includes(result.delivery_id));
+      return ofPart.length > 0 && ofPart;
+    });
+    if (this.last !== batch || batch.why !== why || this.sending) return;
+    this.take(batch, saved || []);
+    const results = [...batch.results.values()];
+    batch.undoable &&= results.some(Boolean);
+    batch.why = results.every(Boolean) ? "" : board.words?.text(saved ? "restNotSaved" : "tryLater");
+    board.show();
+  }
+
+  /**
+   * Learns what has become of an Undo whose response was lost. Repeating it changes nothing, and returns its results.
+   * @param {Sent} batch
+   */
+  async findOutUndo(batch) {
+    const { board } = this, { why } = batch;
+    const undone = await board.desk.findOut("v1/batches/" + batch.id, (/** @type {{results: Result[]}} */ { results }) => results.some(({ outcome }) => outcome === "undone"));
+    if (this.last !== batch || batch.why !== why || this.sending) return;
+    if (undone) await this.undo();
+    else batch.why = board.words?.text("tryLater");
+    this.show();
+  }
+
+  /** The deliveries that the result names, each with the reason. */
+  get named() {
+    const { words: w } = this.board, named = new Map(this.failures);
+    if (!w) return named;
+    const asBefore = w.text(this.last?.name === "releasedSome" ? "nothingToRelease" : "alreadyYours");
+    for (const [id, result] of this.last?.results ?? []) {
+      const why = result && (shortfall(result, w, this.board.serverNow()) || result.outcome === "unchanged" && asBefore);
+      if (why) named.set(id, why);
+    }
+    return named;
+  }
+
   show() {
-    const { words: w, selection } = this.board, { progress, sending } = this;
+    const { words: w, selection, list, queue } = this.board, { last, sending } = this;
     element("batch").hidden = !this.open || this.board.wall.on;
     element("batch-form").hidden = selection.ids.size === 0;
     if (selection.ids.size === 0) field("batch-note").value = field("batch-until").value = ""; // they were meant for that selection
     if (!w) return;
-    const { list, queue } = this.board, total = list.listed?.total ?? 0, [first] = this.replaced.keys();
-    const partly = selection.ids.size === selection.all.length && total > selection.ids.size; // all rows are only those that are loaded
+    const total = list.listed?.total ?? 0, partly = selection.ids.size === selection.all.length && total > selection.ids.size; // all rows are only those that are loaded
     put(element("batch-count"), w.text(partly ? "selectedOf" : "selected", { n: w.number(selection.ids.size), total: w.number(total) }));
-    const end = progress?.action === "snoozedSome" && queue.lineup.find(first)?.delivery.taken?.until;
+    const done = [...last?.results ?? []].filter(([, result]) => ["changed", "undone"].includes(result?.outcome ?? "")).map(([id]) => id);
+    const end = last?.name === "snoozedSome" && queue.lineup.find(done[0])?.delivery.taken?.until;
     put(element("batch-end"), end ? w.text("snoozeEnds", { time: w.minute(end, this.board.serverNow()) }) : "");
     element("batch-take-over").hidden = this.board.handover.others.length === 0;
-    element("batch-undo").hidden = sending || this.replaced.size === 0;
+    element("batch-undo").hidden = sending || !last?.undoable;
     for (const button of element("batch").querySelectorAll("button")) button.disabled = sending;
-    put(element("batch-done"), !progress ? "" : w.text(sending ? "savingSome" : progress.action, { n: w.number(progress.saved), total: w.number(progress.of) }));
-    put(element("batch-failures"), ...[...new Set(this.failures.values())].map((why) => make("li", {}, why,
-      ...[...this.failures].filter(([, reason]) => reason === why).flatMap(([id]) => [" ", make("button", { type: "button", value: id }, id)]))));
+    const counted = last && (!last.why || done.length > 0); // without a response, 0 may be false
+    put(element("batch-done"), sending ? w.text("saving") : counted ? w.text(last.name, { n: w.number(done.length), total: w.number(last.results.size) }) : "");
+    const named = [...this.named];
+    put(element("batch-failures"), ...last?.why ? [make("li", {}, last.why)] : [], ...[...new Set(named.map(([, why]) => why))].map((why) => make("li", {}, why,
+      ...named.filter(([, reason]) => reason === why).flatMap(([id]) => [" ", make("button", { type: "button", value: id }, id)]))));
   }
 }

@@ -29,6 +29,7 @@ import { Selection } from "./selection.js";
 import { SignIn } from "./signin.js";
 import { Taking } from "./taking.js";
 import { Today } from "./today.js";
+import { Token } from "./token.js";
 import { ValueSearch } from "./valuesearch.js";
 import { Wall } from "./wall.js";
 import { Warnings } from "./warnings.js";
@@ -37,11 +38,11 @@ import { Yesterday } from "./yesterday.js";
 import { Zone } from "./zone.js";
 
 /** troubles are texts for the status of an answer, undefined if there was none. */
-const troubles = { 401: "noToken", 421: "needsAPI", 503: "recovering", undefined: "noConnection" };
+const troubles = { 400: "badFilter", 401: "noToken", 403: "noPermission", 421: "needsAPI", 503: "recovering", undefined: "noConnection" };
 
-function troubleOf({ status, problem, signInRequired }) {
+function troubleOf({ status, problem, signInRequired, redirected }) {
   if (problem?.type === "/problems/sign-in-unavailable") return "noIssuer";
-  return signInRequired ? "notSignedIn" : troubles[status];
+  return signInRequired ? "notSignedIn" : redirected ? "redirected" : troubles[status] ?? "serviceError";
 }
 
 export class Board {
@@ -68,6 +69,7 @@ export class Board {
     this.past = new Past(this);
     this.desk = new Desk(this);
     this.signIn = new SignIn(this);
+    this.token = new Token(this);
     this.alarm = new Alarm(this);
     this.wall = new Wall(this);
     this.attributes = new Attributes(this);
@@ -90,7 +92,7 @@ export class Board {
     this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.attributes,
       this.list, this.queue, this.selection, this.batch, this.handover,
       this.search, this.delivery, this.taking, this.closing, this.limits, this.calendars, this.download, this.keys, this.past, this.valueSearch,
-      this.today, this.yesterday, this.promises, this.overview, this.signIn, this.warnings, this.connection];
+      this.today, this.yesterday, this.promises, this.overview, this.signIn, this.token, this.warnings, this.connection];
     this.speak();
   }
 
@@ -124,13 +126,6 @@ export class Board {
   listen() {
     at("language").addEventListener("change", (e) => this.address.choose({ lang: e.target.value }, false));
     at("theme").addEventListener("change", (e) => this.address.choose({ theme: e.target.value === "auto" ? null : e.target.value }, false));
-    at("login").addEventListener("submit", (e) => {
-      e.preventDefault();
-      sessionStorage.setItem("token", at("token").value.trim());
-      at("token").value = "";
-      this.wall.stayLoggedIn();
-      this.connection.reconnect();
-    });
   }
 
   /** chosen takes in that the reader chose something. */
@@ -155,7 +150,7 @@ export class Board {
   serverNow() { return this.now() + this.ahead; }
 
   headers(more = {}) {
-    const token = sessionStorage.getItem("token");
+    const token = this.token.value;
     return token ? { Authorization: "Bearer " + token, ...more } : more;
   }
 
@@ -208,7 +203,7 @@ export class Board {
 
   /** counts takes in new numbers. */
   counts(answer) {
-    if (!this.numbers.answer && !this.list.listed) this.list.look(); // it was getting ready
+    if (!this.numbers.answer && !this.list.listed && !this.countsOnly) this.list.look(); // it was getting ready
     if (!this.numbers.answer && this.overview.why) this.overview.look();
     this.numbers.take(answer);
     this.warnings.take(answer);
@@ -243,24 +238,25 @@ export class Board {
   }
 
   asOf(asOf) {
-    at("login").hidden = true;
+    this.token.accepted();
     at("counts").hidden = false;
-    return this.head.asOf(asOf);
+    const before = this.head.countsState, state = this.head.asOf(asOf);
+    if (state === "current" && before !== state && this.list.seen) this.list.follow(); // it is as old as the counts were
+    return state;
   }
 
   refused(error) {
     if (error.name === "AbortError") return; // our own doing: who did it has said why
     if (this.today.handles(error.problem)) return;
     if (error.status === 401 && !error.signInRequired) {
-      put(at("login-why"), this.words.text(sessionStorage.getItem("token") ? "wrongToken" : "needToken"));
-      at("login").hidden = false;
+      this.token.rejected();
       at("counts").hidden = !this.head.seen;
     }
-    this.head.fails(troubleOf(error) ?? error.message);
+    this.head.fails(troubleOf(error));
   }
 
   /** whyNot says why a question got no answer. */
-  whyNot(error) { return troubleOf(error) ? this.words.text(troubleOf(error)) : error.message; }
+  whyNot(error) { return this.words.text(troubleOf(error)); }
 
   // ---- what is shown
 

@@ -6,6 +6,7 @@ import { place } from "./rules.js";
 /**
  * @typedef {Record<string, string>} Where
  * @typedef {{where: Where, days: string[], zone: string, holidays: string[], changed_by: string, changed_at: string, removed?: boolean}} Calendar
+ * @typedef {{days: string[], zone: string, holidays: string[]}} Values
  */
 
 /** The days as the API names them. */
@@ -14,12 +15,24 @@ const week = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 /** @param {string} id */
 const field = (id) => /** @type {HTMLInputElement} */ (at(id));
 
+/**
+ * Returns a list with the additions and removals that lead from one other list to a second.
+ * @param {string[]} typed
+ * @param {string[]} from
+ * @param {string[]} to
+ */
+const merged = (typed, from, to) => [...new Set([...typed.filter((item) => to.includes(item) || !from.includes(item)), ...to.filter((item) => !from.includes(item))])];
+
 export class Calendars {
   /** @param {import("./board.js").Board} board */
-  constructor(board) { this.board = board; }
+  constructor(board) {
+    this.board = board;
+    /** @type {Values & {version: number} | null} What the form was filled with, and the version of the calendars by then. */
+    this.base = null;
+  }
 
-  /** @returns {{calendars: Calendar[], changes: Calendar[]}} */
-  get rule() { return this.board.desk.rules?.working_days ?? { calendars: [], changes: [] }; }
+  /** @returns {{version: number, calendars: Calendar[], changes: Calendar[]}} */
+  get rule() { return this.board.desk.rules?.working_days ?? { version: 0, calendars: [], changes: [] }; }
 
   get boxes() { return Array.from(field("calendar-days").querySelectorAll("input")); }
 
@@ -29,8 +42,7 @@ export class Calendars {
     field("calendar-where").addEventListener("change", () => this.fill(JSON.parse(field("calendar-where").value)));
     field("calendar-form").addEventListener("submit", (event) => {
       event.preventDefault();
-      const days = this.boxes.filter((box) => box.checked).map((box) => box.value), holidays = field("calendar-holidays").value.split("\n");
-      limits.send("PUT", { where: JSON.parse(field("calendar-where").value) }, { days, zone: field("calendar-zone").value, holidays });
+      this.save();
     });
     field("calendars-table").addEventListener("click", ({ target, detail: clicks }) => {
       const button = /** @type {Element} */ (target).closest("button");
@@ -41,18 +53,60 @@ export class Calendars {
     });
   }
 
+  /** @returns {Values} */
+  get typed() {
+    const holidays = field("calendar-holidays").value.split("\n").map((line) => line.trim()).filter(Boolean);
+    return { days: this.boxes.filter((box) => box.checked).map((box) => box.value), zone: field("calendar-zone").value, holidays };
+  }
+
+  set typed({ days, zone, holidays }) {
+    for (const box of this.boxes) box.checked = days.includes(box.value);
+    field("calendar-zone").value = zone;
+    field("calendar-holidays").value = holidays.join("\n");
+  }
+
+  /**
+   * Returns the saved calendar of some deliveries, or what a new one begins with.
+   * @param {Where} where
+   */
+  saved(where) {
+    const set = this.rule.calendars.find((c) => place(c.where) === place(where));
+    const zone = set?.zone || this.board.zone.name || Intl.DateTimeFormat().resolvedOptions().timeZone;
+    return { days: set?.days ?? week.slice(0, 5), zone, holidays: set?.holidays ?? [], version: this.rule.version };
+  }
+
   /**
    * Puts the calendar of some deliveries into the form, because saving replaces it whole.
    * @param {Where} where
    */
   fill(where) {
-    const set = this.rule.calendars.find((c) => place(c.where) === place(where));
     this.board.limits.filled = where;
     this.board.limits.show();
     field("calendar-where").value = JSON.stringify(where);
-    for (const box of this.boxes) box.checked = (set?.days ?? week.slice(0, 5)).includes(box.value);
-    field("calendar-zone").value = set?.zone || Intl.DateTimeFormat().resolvedOptions().timeZone;
-    field("calendar-holidays").value = set?.holidays.join("\n") ?? "";
+    this.typed = this.base = this.saved(where);
+  }
+
+  /**
+   * Fills the form, unless it has unsaved changes.
+   * @param {Where} where
+   */
+  resume(where) {
+    const { base, typed } = this;
+    if (base && JSON.stringify({ ...base, ...typed }) !== JSON.stringify(base)) this.board.limits.show();
+    else this.fill(where);
+  }
+
+  /** Saves the form. If a colleague was faster, the form gets their changes beside the typed ones, for another look. */
+  async save() {
+    const where = JSON.parse(field("calendar-where").value), { base } = this;
+    const result = await this.board.limits.send("PUT", { where }, { ...this.typed, version: base?.version });
+    if (!base || base !== this.base) return;
+    if (result?.answer) this.fill(where);
+    if (result?.type !== "/problems/changed-since") return;
+    const { typed } = this, now = this.base = this.saved(where);
+    this.typed = {
+      days: merged(typed.days, base.days, now.days), zone: typed.zone === base.zone ? now.zone : typed.zone, holidays: merged(typed.holidays, base.holidays, now.holidays),
+    };
   }
 
   /** @param {string} day */

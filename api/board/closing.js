@@ -11,7 +11,8 @@ import { at, make, put } from "./dom.js";
  * @property {Words} words
  * @property {Status[]} statuses
  * @property {(status: string) => string} label
- * @property {{rules: {you: {may_close?: boolean}} | null, change(method: string, path: string, body: object): Promise<string>}} desk
+ * @property {import("./desk.js").Desk} desk
+ * @property {{addNote(): "" | Promise<string>}} taking
  * @property {{found: Found | null, look(): Promise<void>}} delivery
  * @property {{look(): Promise<void>}} list
  * @property {{say(text: string): void}} head
@@ -53,9 +54,15 @@ export class Closing {
     if (this.sending) return;
     this.sending = true;
     this.show();
-    const error = await board.desk.change("PUT", `v1/deliveries/${encodeURIComponent(id)}/closed`, { status, reason: this.reason.value });
-    this.error = error && id !== this.id ? `${id}: ${error}` : error; // another delivery may be open by now
+    const path = "v1/deliveries/" + encodeURIComponent(id), body = { status, reason: this.reason.value };
+    const noteError = await board.taking.addNote();
+    const { why: error, open } = noteError ? { why: noteError, open: false } : await board.desk.attempt("PUT", path + "/closed", body);
+    const message = this.error = error && id !== this.id ? `${id}: ${error}` : error; // another delivery may be open by now
     this.sending = false;
+    if (open) board.desk.findOut(path, (/** @type {Found} */ found) => found.status === status).then((saved) => {
+      if (this.error === message) this.error = saved ? "" : message.replace(error, board.words.text("tryLater"));
+      this.show();
+    });
     await Promise.all([board.delivery.look(), board.list.look()]);
     this.show();
     if (error || id !== this.id) return;

@@ -43,29 +43,30 @@ export class Connection {
     for (let tries = 0; ; tries++) {
       while (this.left) await new Promise((resolve) => { this.wakeUp = resolve; });
       this.abort = new AbortController();
-      let wait = null;
+      let wait = null, opened = Infinity, failure = null;
       try {
         await board.learn();
-        const opened = this.heard = board.now();
+        this.heard = board.now();
         this.query = this.wanted;
         await follow("v1/counts/stream?" + new URLSearchParams({ ...!this.combined && board.filters.value, ...board.today.parameters() }), {
           headers: board.headers(this.lastID ? { "Last-Event-ID": this.lastID } : {}),
           signal: this.abort.signal,
           take: (event) => {
             this.heard = board.now();
+            opened = Math.min(opened, this.heard);
             tries = 0;
             wait = event.retry ?? wait;
             if (event.id !== null) this.lastID = event.id;
             board.take(event);
           },
         });
-        // The server has ended it: when it stops, and whenever a JWT expires that the proxy will renew.
-        if (board.signIn.active && board.now() - opened > silence) wait = pause(0);
-        else board.head.fails("noConnection");
       } catch (error) {
-        board.refused(error);
-        if (error.status === 400 && this.lastID) this.lastID = ""; // of a deployment that is gone
+        failure = error;
       }
+      // Load balancers cut long responses, and the server ends one when its JWT expires. The next attempt shows real trouble.
+      if (board.now() - opened > silence) wait = pause(0);
+      else board.refused(failure ?? {});
+      if (failure?.status === 400) this.lastID = ""; // of a deployment that is gone
       this.heard = Infinity;
       this.tick();
       await this.rest(this.hurry ? 0 : wait ?? pause(tries));

@@ -1,7 +1,7 @@
 // Tables that spreadsheets open as they are meant. Pure.
 
-// What a spreadsheet would take for a number, a date, a formula or a truth value.
-const changed = /^\s*[=+\-@]|^\s*[(.$€£¥₩]*\s*\d|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s./-]*\d|^(true|false)$|^\s|\s$/i;
+// What a spreadsheet would take for a number, a date, a formula, an error or a truth value.
+const changed = /^\s*[=+\-@]|^#[a-z][\w/]*[!?]?$|^\s*[(.$€£¥₩]*\s*\d|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s./-]*\d|^(true|false)$|^\s|\s$/i;
 
 /** longest is how much text a formula may hold. */
 const longest = 255;

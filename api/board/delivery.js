@@ -3,7 +3,6 @@
 import { correctionLine } from "./closing.js";
 import { legs, link, row } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
-import { pastClaimText } from "./notes.js";
 import { onlyAtRisk, reasons } from "./reasons.js";
 
 export class Delivery {
@@ -63,7 +62,7 @@ export class Delivery {
       if (turn !== this.turn || id !== this.id) return; // another question by now
       Object.assign(this, { found, why: "", seen: { at: board.now(), asOf: found.as_of } });
     } catch (error) {
-      if (turn !== this.turn || id !== this.id || this.found && error.status !== 404) return; // it stays, and grows old
+      if (turn !== this.turn || id !== this.id || this.found && error.status !== 404 && !error.redirected) return; // it stays, and grows old
       const window = board.words.span(board.numbers.answer?.closed_window_seconds ?? 86_400);
       Object.assign(this, { found: null, seen: null, why: error.status === 404 ? board.words.text("notFound", { window }) :
         board.words.text("notAsked", { why: board.whyNot(error) }) });
@@ -80,7 +79,6 @@ export class Delivery {
     put(at("delivery-title"), id);
     put(at("standing"), ...(found ? this.standing(found, now) : [make("p", {}, why)]));
     put(at("attributes"), ...(found ? this.board.attributes.facts(found) : []));
-    put(at("notes"), ...(found?.notes ?? []).map((note) => make("li", {}, pastClaimText(note, this.board.words, now))));
     put(at("facts"), ...(found ? this.facts(found, now) : []));
     put(at("timeline"), ...(found ? this.timeline(found, now) : []));
     at("timeline-partial").hidden = !found?.stays_partial;

@@ -1,15 +1,23 @@
 // What the people at the desk share: limits, and who has taken which delivery.
 
 import { at, make, put } from "./dom.js";
+import { isOpen, refusal } from "./results.js";
 
 /** until is the end of something as people type it, in their zone; nothing without one. */
 export const until = (typed) => typed.trim() ? { until: typed.trim(), zone: Intl.DateTimeFormat().resolvedOptions().timeZone } : {};
+
+/** newID returns an ID for a note or a batch. crypto.randomUUID exists only with HTTPS. */
+export const newID = () => Array.from(crypto.getRandomValues(new Uint32Array(4)), (n) => n.toString(36)).join("");
+
+/** decided is the time after a lost response by which the service has saved a change or given up, in milliseconds. */
+const decided = 12_000;
 
 export class Desk {
   constructor(board) {
     this.board = board;
     this.rules = null; // the answer of /v1/rules; null before the first one
     this.versions = {};
+    this.every = 30_000; // no event announces a changed permission
   }
 
   listen() {
@@ -53,7 +61,11 @@ export class Desk {
 
   /** look asks for the limits, and for who the reader is. */
   async look() {
+    const before = this.rules?.you;
     this.rules = await this.board.get("v1/rules").catch(() => this.rules); // the header reports the failure
+    if (!before || JSON.stringify(before) === JSON.stringify(this.rules.you)) return;
+    this.board.list.look();
+    this.board.show();
   }
 
   /** heard takes in that limits or taken deliveries have changed, or, with the versions of
@@ -69,30 +81,32 @@ export class Desk {
     if (limits !== known) for (const part of [this.board.overview, this.board.promises]) part.look();
   }
 
-  /** change sends a change in the name of the reader, and returns why it was refused: ""
-   * if it was saved. */
-  async change(method, path, body) { return (await this.attempt(method, path, body)).why; }
-
-  /** attempt is change, and also returns the HTTP status of a refusal. */
+  /** attempt sends a change in the name of the reader. It returns the answer, or else why there is none, whether it
+   * is open if the change was saved, and the type of the problem. */
   async attempt(method, path, body) {
-    const by = this.rules.you.name ? {} : { by: await this.me() };
-    if (by.by === "") return { why: this.board.words.text("needName"), status: 0 };
+    const { board } = this, by = this.rules.you.name ? {} : { by: await this.me() };
+    if (by.by === "") return { why: board.words.text("needName"), open: false, answer: null, type: "" };
     try {
-      await this.board.change(method, path, { ...body, ...by });
-      return { why: "", status: 0 };
+      return { why: "", open: false, answer: await (await board.change(method, path, { ...body, ...by })).json(), type: "" };
     } catch (error) {
-      return { why: this.refusal(error), status: error.status ?? 0 };
+      if (error.status === 401 && !error.signInRequired) board.token.rejected();
+      if (error.status === 403) this.look();
+      return { why: refusal(error, board.words), open: isOpen(error), answer: null, type: error.problem?.type ?? "" };
     }
   }
 
-  refusal({ status, message, problem, signInRequired }) {
-    const { words: w } = this.board;
-    if (signInRequired) return w.text("signInToSave");
-    // A proxy that gives up does not know what became of the change.
-    if (!status || status >= 500 && !problem.type?.startsWith("/problems/")) return w.text("maybeSaved");
-    if (problem.taken) return w.text("alreadyTaken", { by: problem.taken.by, time: w.minute(problem.taken.at, this.board.serverNow()) });
-    if (problem.type === "/problems/not-saved") return problem.detail; // it may have been
-    return w.text("notSaved", { why: problem.errors?.map((e) => w.refusal(e)).join("; ") || problem.detail || message });
+  /** takeBack withdraws a note of the reader, or undoes their batch. */
+  takeBack(path) { return this.attempt("DELETE", path + "?" + new URLSearchParams({ by: this.name }), {}); }
+
+  /** findOut reads a path until evidence finds a change whose response was lost, and returns what it has found.
+   * It returns false once the change can no longer be saved. */
+  async findOut(path, evidence) {
+    for (const lost = this.board.now(); ;) {
+      await new Promise((resolve) => setTimeout(resolve, 2_000));
+      const late = this.board.now() - lost > decided && this.board.head.countsState === "current"; // or else the replica may be cut off
+      const found = await this.board.get(path).then((answer) => evidence(answer) || false, (error) => error.status === 404 ? false : null);
+      if (found || found === false && late) return found;
+    }
   }
 
   show() {

@@ -3,7 +3,7 @@
 import { csv, stamp } from "./csv.js";
 import { most, row } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
-import { pastClaimText } from "./notes.js";
+import { noteText } from "./notes.js";
 import { reasons } from "./reasons.js";
 
 const minutes = (seconds) => Math.round(seconds / 6) / 10;
@@ -16,7 +16,7 @@ export class Download {
     this.read = null; // how many deliveries were read; null: none is asked for
   }
 
-  listen() { at("csv").addEventListener("click", () => this.start()); }
+  listen() { at("csv").addEventListener("click", ({ detail: clicks }) => { if (clicks <= 1) this.start(); }); } // a double click would stop it
 
   /** start saves the file; once more ends that. */
   async start() {
@@ -25,12 +25,12 @@ export class Download {
       this.read = null;
       return this.show();
     }
-    const found = new Map(); // a delivery that moves on may be on two pages
+    const found = this.found = new Map(); // a delivery that moves on may be on two pages
     try {
       this.read = 0;
       for (const path of board.list.questions(most)) for (let cursor = ""; cursor !== null;) {
         const answer = await board.get(path + (cursor && "&cursor=" + encodeURIComponent(cursor)));
-        if (this.read === null) return undefined;
+        if (this.read === null || this.found !== found) return undefined;
         for (const d of answer.deliveries) found.set(d.delivery_id, d);
         this.read = found.size;
         cursor = answer.next_cursor;
@@ -38,8 +38,9 @@ export class Download {
       }
       this.save(csv(this.lines([...found.values()])));
     } catch (error) {
-      board.head.say(board.words.text("notAsked", { why: board.whyNot(error) }));
-      put(at("list-end"), at("announcement").textContent);
+      if (this.read === null || this.found !== found) return undefined;
+      put(at("csv-why"), board.words.text("noFile", { why: board.whyNot(error) }));
+      at("csv-why").showPopover();
     }
     this.read = null;
     return this.show();
@@ -79,8 +80,8 @@ export class Download {
       ...(deliveries.some((d) => d.starts_at) ? [["startsAt", (d) => date(d.starts_at)]] : []),
       ...(deliveries.some((d) => d.silent_after_seconds) ? [["silent", (d) => yes(row(d, now).silence !== null)]] : []),
       ...(this.board.list.attention ? [["reason", (d) => reasons(d, w, now).join(", ")]] : []),
-      ...(deliveries.some((d) => d.past_claims) ? [["pastClaims", (d) => d.past_claims?.map((claim) => pastClaimText(claim, w, now)).join("; ")]] : []),
-      ...(deliveries.some((d) => d.notes) ? [["notes", (d) => d.notes?.map((note) => pastClaimText(note, w, now)).join("; ")]] : []),
+      ...(deliveries.some((d) => d.past_claims) ? [["pastClaims", (d) => d.past_claims?.map((claim) => noteText(claim, w, now)).join("; ")]] : []),
+      ...(deliveries.some((d) => d.note_log) ? [["notes", (d) => d.note_log?.map((note) => noteText(note, w, now)).join("; ")]] : []),
     ];
   }
 

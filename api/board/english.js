@@ -7,6 +7,7 @@ export const english = {
   without_region: "no region", without_service: "no service", without_store_id: "no store", none: "none",
   any_label: "{label}: all", without_label: "{label}: none", find_label: "Find: {label}",
   token: "API token", useToken: "Use for this tab", needToken: "This service requires an API token.", wrongToken: "The token is invalid or was revoked.",
+  enterToken: "Enter a token", changeToken: "Change the token", forgetToken: "Forget the token",
   signedInAs: "Signed in as {name}", signIn: "Sign in (new tab)", needSignIn: "This service requires you to sign in.", noAccess: "Your account has no access to this board.",
   signInExpired: "Your sign-in has expired. Sign in, then return to this tab: it keeps what you typed.", signInToSave: "Not saved: sign in again, then repeat the change.",
   countsOnly: "This replica has the role counts. For stuck deliveries, promises, lists and thresholds, open the board of a replica with the role api.",
@@ -41,8 +42,9 @@ export const english = {
   reason: "Reason", timeLeft: "due in {age}", timeLate: "overdue {age}", stuckFor: "stuck {age}", resolved: "resolved", noLongerKnown: "no longer known",
   newRows: "{n} new", refresh: "Refresh list",
   selectRow: "Select {id}", selectAll: "Select all rows", selected: "{n} selected", selectedOf: "{n} of {total} selected", undo: "Undo", undoneSome: "Restored {n} of {total}.", snoozeEnds: "Until {time}.", selection: "Selected deliveries", dismiss: "Clear the selection and the result",
-  savingSome: "Saving: {n} of {total}", claimedSome: "Claimed {n} of {total}.", snoozedSome: "Snoozed {n} of {total}.", releasedSome: "Released {n} of {total}.",
-  notLive: "Not saved: no longer live.", notSent: "Not sent after that failure, and still selected.",
+  saving: "Saving…", claimedSome: "Claimed {n} of {total}.", snoozedSome: "Snoozed {n} of {total}.", releasedSome: "Released {n} of {total}.",
+  notLive: "Not saved: no longer live.", changedSince: "Changed since, and left as it is:", nothingToRelease: "Nothing to release:", alreadyYours: "Already yours:",
+  restNotSaved: "The deliveries that are still selected were not saved.", nothingToUndo: "There is nothing to undo, or the change is too old.",
 
   byPriority: "stuck while at risk, then newly overdue", byID: "by ID",
   byPriorityWhy: "1. Both stuck and at risk, due soonest first. 2. Overdue, newest first. 3. Stuck, newest first. 4. Only at risk. 5. Snoozed.",
@@ -50,12 +52,12 @@ export const english = {
 
   attribute_courier: "Courier", attribute_reason: "Reported reason", attribute_tracking_number: "Tracking number",
   sentAt: "as of {time}", sentColumn: "{label} as of", listColumns: "Columns of the list", listWith: "List the live deliveries with {label}: {value}",
-  onlyTheList: "Filters only this list, not the figures above.", removeFilter: "Remove this filter", alsoFound: "Also found: {filter}",
+  onlyTheList: "Filters only this list, not the figures above.", removeFilter: "Remove this filter", alsoFound: "Also found: {filter}", alsoClosed: "Also closed deliveries: {filter}",
   findHintTracking: "ID or tracking number", noValueFound: "No delivery has it as a whole value either ({labels}).",
 
   colleagues: "Colleagues", colleaguesTitle: "List a colleague's deliveries", noColleagues: "Nobody else has claimed a delivery.", everybody: "Everybody",
   takeOverSelected: "Take over", takeOverSome: { one: "Take over {n} delivery?", other: "Take over {n} deliveries?" }, cancel: "Cancel",
-  takeOverWhy: "Your colleagues' notes are kept. You cannot undo a takeover.", tookOverSome: "Took over {n} of {total}.", notes: "Notes",
+  takeOverWhy: "Your colleagues' notes and snoozes are kept.", tookOverSome: "Took over {n} of {total}.", notes: "Notes",
 
   stuckList: "Stuck deliveries", liveList: "Live deliveries", foundIDs: "Found “{find}”",
   worstFirst: "furthest over the threshold first", newlyStuckFirst: "newly stuck first", newlyOverdueFirst: "newly overdue first",
@@ -66,7 +68,7 @@ export const english = {
   nothingFound: "No delivery has this in its delivery ID or order ID. Stores and notes are not searched. Closed deliveries can be found for {window}.",
   notFoundHere: "No results with the current filters ({filters}).", everywhere: "Search everywhere", foundClosed: "{id} is closed, and does not match the current filters.",
   unknownValue: "{dimension} “{value}”: no delivery has this value. Check its spelling.",
-  notAsked: "Request failed: {why}.", csv: "CSV", csvRead: "{n} read – stop",
+  notAsked: "Request failed: {why}.", noFile: "No file was saved: {why}. Try again.", csv: "CSV", csvRead: "{n} read – stop",
 
   delivery: "Delivery", status: "Status", inStatus: "In status", limit: "Threshold", order: "Order", region: "Region", service: "Service", store_id: "Store", takenBy: "Claimed by",
   since: "Since", minutesInStatus: "Minutes in status", limitInMinutes: "Limit in minutes", takenByColumn: "Taken by", snoozedUntil: "Snoozed until", timeZone: "Time zone", // CSV columns: spreadsheets refer to them
@@ -79,8 +81,14 @@ export const english = {
   you: "you", takenByNobody: "Unclaimed.", youHave: "Claimed by you since {time}", hasIt: "Claimed by {by} since {time}", aloneUntil: "snoozed until {time}",
   pastClaims: "Earlier claims", pastNote: "{by}, {time}: {note}", pastClaim: "last claimed by {by} at {time}",
   note: "Note", alone: "Snooze until", notSnoozed: "not snoozed", snoozeFor: "Snooze for",
-  take: "Claim", save: "Save", takeOver: "Take over from {by}", giveBack: "Release",
-  alreadyTaken: "Not saved: claimed by {by} since {time}.", notSaved: "Not saved: {why}.", maybeSaved: "No response. The next update shows whether the change was saved.", needName: "Not saved: enter your name.",
+  take: "Claim", save: "Save", takeOver: "Take over from {by}", giveBack: "Release", addNote: "Add note", withdraw: "Withdraw", draft: "not saved: {note}",
+  alreadyTaken: "Not saved: claimed by {by} since {time}.", notSaved: "Not saved: {why}.", maybeSaved: "No confirmation yet. Checking whether the change was saved…", needName: "Not saved: enter your name.",
+  tryLater: "Not saved: the service cannot save right now. Try again in a moment, and tell your platform team if this lasts.",
+  tokenToSave: "Not saved: enter a valid token, then repeat the change.", notAllowed: "Not saved: you do not have the permission. Ask your platform team.",
+  notAuthor: "Not saved: only the author can take this back.", alreadyClosed: "Not saved: the delivery has got another status meanwhile.",
+  notesFull: "The note was not saved: there is no room for more notes. Withdraw an old note, or tell your platform team.",
+  changedMeanwhile: "Not saved: a colleague has just changed these working days. The form now has their changes and yours. Check it, and click Set again.",
+  seeTable: "The table shows what is saved now.", forPlatformTeam: "Not saved. Send this to your platform team: “{why}”.",
   readOnly: "Read-only", readOnlyWhy: "This board is read-only: you cannot claim deliveries or change thresholds. To get write access, send this to your platform team: “{why}”.",
   whoAreYou: "Your name", whoWhy: "Others at the desk see it next to your claims. It is stored in this browser.", whoUse: "Continue", myName: "My name",
 
@@ -113,6 +121,8 @@ export const english = {
   behind: { one: "{n} record behind", other: "{n} records behind" },
   lagging: "the service is behind Kafka", noKafka: "no recent response from Kafka", sourceTrouble: "a source is not being read",
   noConnection: "no connection", noAnswer: "no response", recovering: "the service is recovering", noToken: "no valid token", unproved: "age unknown",
+  listOld: "the list is not being updated", badFilter: "a filter in the address is not valid", noPermission: "no permission", serviceError: "the service has an error",
+  redirected: "a proxy has redirected the request, so tell your platform team",
 
   notProved: "Not proved by this export: {counts}", on_time: "On time",
   comparison_line: "Compared with the database {age} ago: {result}",

@@ -11,6 +11,7 @@ export class Head {
     this.seen = null;  // how current the last answer was: {at, asOf}
     this.trouble = ""; // what is wrong with the connection
     this.said = "";
+    this.countsState = "waiting";
   }
 
   /** asOf takes in how old the numbers are, and returns what that makes them. */
@@ -25,15 +26,17 @@ export class Head {
     this.show();
   }
 
-  /** show draws the line, and returns whether the numbers are fresh. With a warning, it never calls them current. */
+  /** show draws the line, and returns whether the counts are fresh. With a warning, it never calls them current. */
   show() {
     const { words: w, warnings } = this.board, now = this.board.serverNow();
-    const { state, age, why } = judge(this.seen, this.board.now(), this.trouble);
+    const ofCounts = judge(this.seen, this.board.now(), this.trouble), ofList = judge(this.board.list.seen, this.board.now(), "", listTolerance);
+    const listIsOld = ofCounts.state === "current" && ofList.state === "notCurrent" && !this.board.countsOnly;
+    const { state, age, why } = listIsOld ? { ...ofList, why: "listOld" } : ofCounts;
     const meanings = warnings.draw(), doubtful = state === "current" && meanings.length > 0, verdict = w.text(doubtful ? "mayBeWrong" : state);
     document.body.classList.toggle("doubtful", doubtful);
     document.body.classList.toggle("not-current", state === "notCurrent");
     document.body.classList.toggle("waiting", state === "waiting");
-    const asOf = this.seen?.asOf, reason = why === "old" ? w.text(whyOld(this.seen, this.board.now())) : w.has(why) ? w.text(why) : why;
+    const asOf = this.seen?.asOf, reason = why === "old" ? w.text(whyOld(this.seen, this.board.now())) : why && w.text(why);
     const parts = [reason];
     // Beside a warning, "at most 1 s old" would read as an all-clear.
     if (state === "current" && !doubtful) parts.push(w.text("atMost", { age: w.age(Math.ceil(age)) }));
@@ -56,7 +59,7 @@ export class Head {
     put(at("position"), asOf ? asOf.position || "0" : "–");
     put(at("replica"), asOf?.replica ? " · " + w.text("answeredBy", { replica: asOf.replica }) : "");
     for (const e of document.querySelectorAll("[data-outdated]")) put(e, this.outdated(this.board[e.dataset.outdated].seen));
-    return state;
+    return (this.countsState = ofCounts.state);
   }
 
   /** outdated says that an answer beside the stream is not current; nothing if it is. */

@@ -11,7 +11,7 @@ export function letter({ key, code }) {
 export class Keys {
   constructor(board) {
     this.board = board;
-    const { list, delivery, address, taking, desk, queue, selection, batch } = board, shared = () => desk.shared;
+    const { list, delivery, taking, desk, queue, selection, batch } = board, shared = () => desk.shared;
     const some = () => selection.ids.size > 0, target = () => some() ? batch : taking; // the selection, or else the open delivery
     const may = () => some() || taking.possible, selectable = () => selection.possible, rules = () => Boolean(desk.rules);
     // Each with what it does, and when there is such a thing.
@@ -37,7 +37,7 @@ export class Keys {
       ["w", "keyWall", () => board.wall.toggle()], ["?", "keys", () => this.open()],
       ["Esc", "keyEscape", () => {}],
     ];
-    this.escape = () => address.has("wall") ? board.wall.toggle() : batch.open && !delivery.covers ? batch.dismiss() :
+    this.escape = () => board.wall.on ? board.wall.toggle() : batch.open && !delivery.covers ? batch.dismiss() :
       delivery.id ? delivery.close() : list.everything({ show: null });
   }
 

@@ -7,6 +7,7 @@ export const korean = {
   without_region: "지역 없음", without_service: "배달사 없음", without_store_id: "매장 없음", none: "없음",
   any_label: "전체 {label}", without_label: "{label} 없음", find_label: "{label} 찾기",
   token: "API 토큰", useToken: "이 탭에서 사용", needToken: "이 서비스는 토큰이 필요합니다.", wrongToken: "토큰이 올바르지 않거나 만료되었습니다.",
+  enterToken: "토큰 입력", changeToken: "토큰 변경", forgetToken: "토큰 지우기",
   signedInAs: "{name} 계정으로 로그인됨", signIn: "로그인 (새 탭)", needSignIn: "이 서비스는 로그인이 필요합니다.", noAccess: "이 계정에는 보드 접근 권한이 없습니다.",
   signInExpired: "로그인이 만료되었습니다. 로그인한 뒤 이 탭으로 돌아오세요. 입력한 내용은 유지됩니다.", signInToSave: "저장되지 않았습니다. 다시 로그인한 뒤 변경을 반복하세요.",
   countsOnly: "이 레플리카는 counts 역할입니다. 정체된 배달, 약속 시간, 목록, 기준 시간은 api 역할 레플리카의 보드에서 확인하세요.",
@@ -41,8 +42,9 @@ export const korean = {
   reason: "사유", timeLeft: "{age} 남음", timeLate: "{age} 지연", stuckFor: "{age} 정체", resolved: "해소됨", noLongerKnown: "조회되지 않음",
   newRows: "새 항목 {n}건", refresh: "목록 새로 고침",
   selectRow: "{id} 선택", selectAll: "모든 행 선택", selected: "{n}건 선택됨", selectedOf: "{total}건 중 {n}건 선택됨", undo: "실행 취소", undoneSome: "{total}건 중 {n}건을 되돌렸습니다.", snoozeEnds: "{time}까지.", selection: "선택한 배달", dismiss: "선택과 결과 지우기",
-  savingSome: "저장 중: {total}건 중 {n}건", claimedSome: "{total}건 중 {n}건을 맡았습니다.", snoozedSome: "{total}건 중 {n}건을 보류했습니다.", releasedSome: "{total}건 중 {n}건의 담당을 해제했습니다.",
-  notLive: "저장되지 않았습니다. 이미 종료된 배달입니다.", notSent: "앞선 실패로 전송하지 않았으며, 선택은 유지됩니다.",
+  saving: "저장 중…", claimedSome: "{total}건 중 {n}건을 맡았습니다.", snoozedSome: "{total}건 중 {n}건을 보류했습니다.", releasedSome: "{total}건 중 {n}건의 담당을 해제했습니다.",
+  notLive: "저장되지 않았습니다. 이미 종료된 배달입니다.", changedSince: "그 뒤에 변경되어 그대로 두었습니다:", nothingToRelease: "해제할 담당이 없습니다:", alreadyYours: "이미 내 담당입니다:",
+  restNotSaved: "선택된 채로 남은 배달은 저장되지 않았습니다.", nothingToUndo: "되돌릴 변경이 없거나 너무 오래되었습니다.",
 
   byPriority: "정체된 지연 위험, 최근 지연 순", byID: "ID 순",
   byPriorityWhy: "1. 정체이면서 지연 위험(약속 시각이 이른 순) 2. 지연(최근 순) 3. 정체(최근 순) 4. 지연 위험 5. 보류",
@@ -50,12 +52,12 @@ export const korean = {
 
   attribute_courier: "배달원", attribute_reason: "보고된 사유", attribute_tracking_number: "운송장 번호",
   sentAt: "{time} 기준", sentColumn: "{label} 기준 시각", listColumns: "목록의 열", listWith: "진행 중인 배달 보기({label}: {value})",
-  onlyTheList: "이 목록에만 적용되며, 위의 수치에는 적용되지 않습니다.", removeFilter: "필터 해제", alsoFound: "다른 결과: {filter}",
+  onlyTheList: "이 목록에만 적용되며, 위의 수치에는 적용되지 않습니다.", removeFilter: "필터 해제", alsoFound: "다른 결과: {filter}", alsoClosed: "종료된 배달에도 있음: {filter}",
   findHintTracking: "ID 또는 운송장 번호", noValueFound: "값 전체가 일치하는 배달도 없습니다({labels}).",
 
   colleagues: "동료", colleaguesTitle: "동료의 배달 보기", noColleagues: "배달을 맡은 다른 담당자가 없습니다.", everybody: "모든 담당자",
   takeOverSelected: "넘겨받기", takeOverSome: { other: "배달 {n}건을 넘겨받을까요?" }, cancel: "취소",
-  takeOverWhy: "동료의 메모는 유지됩니다. 넘겨받기는 실행 취소할 수 없습니다.", tookOverSome: "{total}건 중 {n}건을 넘겨받았습니다.", notes: "메모 이력",
+  takeOverWhy: "동료의 메모와 보류는 유지됩니다.", tookOverSome: "{total}건 중 {n}건을 넘겨받았습니다.", notes: "메모 이력",
 
   stuckList: "정체된 배달", liveList: "진행 중인 배달", foundIDs: "“{find}” 검색 결과",
   worstFirst: "기준을 많이 넘긴 순", newlyStuckFirst: "최근 정체된 순", newlyOverdueFirst: "최근 지연된 순",
@@ -66,7 +68,7 @@ export const korean = {
   nothingFound: "배달 ID나 주문 ID에 이 문자가 들어 있는 배달이 없습니다. 매장과 메모는 검색되지 않습니다. 종료된 배달은 {window} 동안 찾을 수 있습니다.",
   notFoundHere: "필터({filters})가 적용되어 있으며, 이 범위에는 검색 결과가 없습니다.", everywhere: "전체에서 찾기", foundClosed: "{id} 배달은 종료되었으며 현재 필터에 해당하지 않습니다.",
   unknownValue: "{dimension} “{value}”: 이 값을 가진 배달이 없습니다. 철자를 확인하세요.",
-  notAsked: "조회할 수 없습니다: {why}.", csv: "CSV", csvRead: "{n}건 읽음 – 중지",
+  notAsked: "조회할 수 없습니다: {why}.", noFile: "파일을 저장하지 못했습니다: {why}. 다시 시도하세요.", csv: "CSV", csvRead: "{n}건 읽음 – 중지",
 
   delivery: "배달", status: "상태", inStatus: "상태 경과", limit: "기준", order: "주문", region: "지역", service: "배달사", store_id: "매장", takenBy: "담당",
   since: "시작", minutesInStatus: "경과(분)", limitInMinutes: "기준(분)", takenByColumn: "담당", snoozedUntil: "보류 기한", timeZone: "시간대",
@@ -79,8 +81,14 @@ export const korean = {
   you: "나", takenByNobody: "담당자가 없습니다.", youHave: "{time}부터 내가 담당", hasIt: "{time}부터 {by} 담당", aloneUntil: "{time}까지 보류",
   pastClaims: "이전 담당", pastNote: "{by}, {time}: {note}", pastClaim: "이전 담당 {by}, {time}",
   note: "메모", alone: "보류 기한", notSnoozed: "보류 안 함", snoozeFor: "보류 시간",
-  take: "내가 맡기", save: "저장", takeOver: "{by}에게서 넘겨받기", giveBack: "담당 해제",
-  alreadyTaken: "저장되지 않았습니다. {time}부터 {by} 담당입니다.", notSaved: "저장되지 않았습니다: {why}.", maybeSaved: "응답이 없습니다. 다음에 표시되는 내용이 저장된 내용입니다.", needName: "저장되지 않았습니다. 이름이 필요합니다.",
+  take: "내가 맡기", save: "저장", takeOver: "{by}에게서 넘겨받기", giveBack: "담당 해제", addNote: "메모 추가", withdraw: "철회", draft: "저장 안 됨: {note}",
+  alreadyTaken: "저장되지 않았습니다. {time}부터 {by} 담당입니다.", notSaved: "저장되지 않았습니다: {why}.", maybeSaved: "아직 응답이 없습니다. 저장되었는지 확인하고 있습니다…", needName: "저장되지 않았습니다. 이름이 필요합니다.",
+  tryLater: "저장되지 않았습니다. 지금은 서비스가 저장할 수 없습니다. 잠시 후 다시 시도하고, 계속되면 플랫폼 팀에 알려 주세요.",
+  tokenToSave: "저장되지 않았습니다. 유효한 토큰을 입력한 뒤 변경을 반복하세요.", notAllowed: "저장되지 않았습니다. 권한이 없습니다. 플랫폼 팀에 문의하세요.",
+  notAuthor: "저장되지 않았습니다. 작성자만 되돌릴 수 있습니다.", alreadyClosed: "저장되지 않았습니다. 그사이 배달의 상태가 바뀌었습니다.",
+  notesFull: "메모가 저장되지 않았습니다. 메모를 더 보관할 공간이 없습니다. 이전 메모를 철회하거나 플랫폼 팀에 알려 주세요.",
+  changedMeanwhile: "저장되지 않았습니다. 동료가 방금 이 영업일을 변경했습니다. 양식에 동료의 변경과 내 변경을 함께 표시했으니 확인한 뒤 다시 적용하세요.",
+  seeTable: "현재 저장된 내용은 표에서 확인하세요.", forPlatformTeam: "저장되지 않았습니다. 다음 내용을 플랫폼 팀에 전달하세요: “{why}”.",
   readOnly: "읽기 전용", readOnlyWhy: "이 보드는 읽기 전용이므로 배달을 맡거나 기준을 바꿀 수 없습니다. 쓰기 권한이 필요하면 다음 내용을 플랫폼 팀에 전달하세요: “{why}”.",
   whoAreYou: "이름", whoWhy: "맡은 배달 옆에 표시되어 다른 담당자도 볼 수 있습니다. 이 브라우저에 저장됩니다.", whoUse: "사용", myName: "내 이름",
 
@@ -112,6 +120,8 @@ export const korean = {
   lastEvent: "마지막 이벤트 {age} 전", noEvents: "이벤트 없음", rejected: { other: "거부된 이벤트 {n}건" }, behind: { other: "{n}건 밀림" },
   lagging: "서비스가 Kafka보다 뒤처져 있음", noKafka: "Kafka의 최근 응답 없음", sourceTrouble: "읽지 못하는 소스가 있음",
   noConnection: "연결 없음", noAnswer: "응답 없음", recovering: "서비스 준비 중", noToken: "유효한 토큰 없음", unproved: "최신 여부가 확인되지 않음",
+  listOld: "목록이 갱신되지 않음", badFilter: "주소의 필터가 올바르지 않음", noPermission: "권한 없음", serviceError: "서비스 오류",
+  redirected: "프록시가 요청을 다른 주소로 보냈으니 플랫폼 팀에 알려 주세요",
 
   notProved: "미확인: {counts}", on_time: "정시율",
   comparison_line: "{age} 전 데이터베이스와 비교: {result}",
@@ -161,7 +171,9 @@ export const korean = {
 /** refusals say what a field takes that was refused. The service says it in English. */
 export const refusals = {
   after: "기준은 40분, 1시간 30분, 없음처럼 입력하세요", until: "기한은 22:00, 2시간, 2026-12-31 22:00처럼 앞으로의 시각으로 입력하세요",
-  note: "메모는 500자까지 쓸 수 있습니다", by: "이름은 1자에서 64자까지입니다",
+  note: "메모는 500자까지 쓸 수 있습니다", by: "이름은 1자에서 64자까지입니다", reason: "사유는 1자에서 500자까지 입력하세요",
+  status: "이 상태는 사용할 수 없거나 설정된 기준이 너무 많습니다", id: "담당 중인 배달이 너무 많으니 필요 없는 담당을 해제하세요",
+  deliveries: "한 번에 2,000건까지 변경할 수 있습니다", batch_id: "이미 되돌린 변경이니 선택을 지우고 다시 선택하세요",
   days: "요일을 하나 이상 선택하세요", zone: "시간대는 Asia/Seoul처럼 입력하세요",
   holidays: "휴일은 한 줄에 하나씩 2026-12-25 또는 2027-02-06~2027-02-09처럼 1,000일까지 입력하세요",
 };

@@ -35,7 +35,8 @@ export class Limits {
   get status() {
     const { list, delivery } = this.board;
     const [most] = Object.entries(list.stuck?.stuck ?? {}).sort(([, a], [, b]) => b - a);
-    return list.status ?? (delivery.found?.closed ? null : delivery.found?.status) ?? most?.[0] ?? this.lines[0].status;
+    const live = this.lines.map((line) => line.status);
+    return [list.status, delivery.found?.status, most?.[0]].find((status) => live.includes(status)) ?? live[0];
   }
 
   /** open shows the limits, ready for one of the deliveries that the page is about. */
@@ -52,7 +53,7 @@ export class Limits {
   begin() {
     const [where] = Object.entries(this.board.filters.value), of = where ? Object.fromEntries([where]) : {};
     put(at("limits-error"), "");
-    if (this.ofCalendars) return this.board.calendars.fill(of);
+    if (this.ofCalendars) return this.board.calendars.resume(of);
     const { status } = this, line = (about) => this.lines.find((l) => l.status === status && place(l.where) === place(about)); // the one that holds
     return this.fill(line(of) ?? { ...line({}), where: of, until: null });
   }
@@ -87,20 +88,29 @@ export class Limits {
     return this.send("PUT", line, { after: after + minutes, ...until(at("limit-until").value) });
   }
 
+  /** send makes a change, and returns the result of its request. */
   async send(method, { status = "", where, until: ends = null }, body) {
+    if (this.sending) return null;
     this.sending = true;
     this.show();
     // If somebody else has ended it meanwhile, the limit below it stays.
     const query = new URLSearchParams(ends ? { ...where, only: "temporary" } : where).toString();
     const [path, subject] = this.ofCalendars ? [this.rule, "calendar"] : [this.rule + "/" + encodeURIComponent(status), "limit"];
-    const why = await this.board.desk.change(method, "v1/rules/" + path + (query && "?" + query), body);
+    const { desk } = this.board, before = desk.rules.version;
+    const result = await desk.attempt(method, "v1/rules/" + path + (query && "?" + query), body);
+    const { why } = result;
     put(at("limits-error"), why);
+    if (result.open) desk.findOut("v1/rules", (rules) => rules.version > before).then((changed) => {
+      if (at("limits-error").textContent === why) put(at("limits-error"), this.board.words.text(changed ? "seeTable" : "tryLater"));
+    });
     // What is shown is what the service says, not what was sent.
     await this.board.learn().catch(() => {});
     this.sending = false;
     this.board.list.look();
     this.show();
     if (!why) this.board.head.say(this.board.words.text(subject + (method === "PUT" ? "Set" : "Removed")));
+    else at("limits-error").scrollIntoView({ block: "nearest" });
+    return result;
   }
 
   // ---- the drawing

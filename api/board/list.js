@@ -15,6 +15,7 @@ export class List {
     this.asked = "";     // the question that was answered
     this.listed = null;  // the answer
     this.stuck = null;   // how many are stuck, and the worst one
+    this.stuckAsked = ""; // the question for that
     this.counting = null; // the latest request for that, which a claim does not repeat
     this.whose = {};     // how many are nobody's, and the reader's
     this.why = "";       // what went wrong with the question
@@ -162,11 +163,12 @@ export class List {
   /** of lists those of somebody: mine, nobody's; once more, everybody's. */
   async of(whose) {
     if (whose === "mine" && !await this.board.desk.me()) return;
-    this.board.address.choose({ whose: whose === this.mine ? null : whose, ...this.toLive });
+    this.board.address.choose({ whose: whose === this.mine ? null : whose, ...this.toLive, ...whose === "mine" && this.attention && { show: null } });
   }
 
   chosen() {
     if (this.answered) return;
+    if (this.plain(1) !== this.stuckAsked) this.stuck = null; // it belongs to another filter
     this.many = page;
     this.look();
   }
@@ -203,17 +205,19 @@ export class List {
     const { board } = this, asked = this.question(0), turn = ++this.turn;
     if (!board.statuses.length) return;
     const { shared, name } = board.desk;
-    const count = async (whose, possible) => possible && !this.closed ? (await board.get(this.question(1, { whose, order: "since" }))).total : undefined;
+    const count = async (choices, possible) => possible && !this.closed ? (await board.get(this.question(1, { ...choices, order: "since" }))).total : undefined;
+    // The number on a button is that of the list which the button shows.
+    const own = { whose: name, attention: this.attention && this.mine === "mine" };
     this.counting ??= board.get(this.plain(1));
     try {
-      const [listed, all, nobody, mine] = await Promise.all([this.answer(), this.counting, count("", shared), count(name, shared && name)]);
+      const [listed, all, nobody, mine] = await Promise.all([this.answer(), this.counting, count({ whose: "" }, shared), count(own, shared && name)]);
       if (turn !== this.turn) return this.looking;
       if (asked !== this.question(0)) return; // another question by now
       const seen = { at: board.now(), asOf: listed.as_of };
       if (this.find && listed.total === 0 && asked !== this.asked) board.search.ended(this.find);
       if (this.find && listed.total === 0) board.search.byValue(this.find); // each time, because a request may have failed
       board.queue.take(listed, asked === this.asked);
-      Object.assign(this, { asked, listed, stuck: all, whose: { nobody, mine }, why: "", seen });
+      Object.assign(this, { asked, listed, stuck: all, stuckAsked: this.plain(1), whose: { nobody, mine }, why: "", seen });
       board.attributes.notice(listed.deliveries);
       board.numbers.takeProblems("stuck", all.total);
       this.hasLastEvents ||= listed.deliveries.some((d) => !d.closed && (d.silent_after_seconds || Date.parse(d.last_event_at) > Date.parse(d.since)));
@@ -221,9 +225,10 @@ export class List {
       if (listed.deliveries.some((d) => d.promised_by && !d.closed)) board.promises.noticed();
     } catch (error) {
       this.counting = null;
+      this.seen ??= { at: board.now(), asOf: { staleness_seconds: 0 } }; // a list that was never read grows old too
       if (turn !== this.turn || asked === this.asked) return; // it stays, and grows old
       board.queue.take({ deliveries: [], total: 0 }, false);
-      Object.assign(this, { asked, listed: null, why: board.whyNot(error) });
+      Object.assign(this, { asked, listed: null, whose: {}, why: board.whyNot(error) });
     }
     board.alarm.judge(this.stuck?.total);
     board.show();

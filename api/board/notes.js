@@ -1,24 +1,21 @@
-// The claims of a delivery that have ended, and their notes, in words. Pure.
+// The notes of a delivery, and its claims that have ended, in words. Pure.
 
-/** @typedef {import("./reasons.js").PastClaim} PastClaim */
+/** @typedef {import("./reasons.js").Note} Note */
 
 /**
- * Returns the ended claim that a row shows, if any. A current claim with a note needs the room itself.
+ * Returns the note or ended claim that a row shows, if any.
  * @param {import("./reasons.js").Delivery} delivery
- * @returns {PastClaim | undefined}
+ * @returns {Note | undefined}
  */
-export function pastClaimOfRow({ taken, notes = [], past_claims: past = notes }) {
-  if (taken?.note) return undefined;
-  return past.find((claim) => claim.note) ?? (taken ? undefined : past[0]);
-}
+export const noteOfRow = ({ note_log: notes, past_claims: past }) => notes?.[0] ?? past?.[0];
 
 /**
- * Writes an ended claim: "early shift, 10:29: refund promised".
- * @param {PastClaim} claim
+ * Writes a note, or an ended claim without one: "early shift, 10:29: refund promised".
+ * @param {Note} note
  * @param {import("./words.js").Words} w
  * @param {number} now by the clock of the server
  * @returns {string}
  */
-export function pastClaimText({ by, note, at }, w, now) {
+export function noteText({ by, note, at }, w, now) {
   return w.text(note ? "pastNote" : "pastClaim", { by, note, time: w.minute(at, now) });
 }

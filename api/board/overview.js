@@ -93,10 +93,10 @@ export class Overview {
   /** @returns {string[]} the statuses that have a column */
   get columns() { return this.board.inOrder(this.statuses, Boolean(this.answer?.counts?.UNKNOWN) || this.sort === "UNKNOWN"); }
 
-  /** The sorted column: a status, or an order of the API. Among stores or couriers, a share of one in one would say little. */
+  /** The sorted column: a status, or an order of the API. */
   get sort() {
     const known = ["natural", "live", "stuck", "stuck_share", ...this.promises ? ["overdue"] : [], ...this.statuses];
-    return known.find((sort) => sort === this.board.address.get("sort")) ?? (this.by === "store_id" || this.byAttribute ? "stuck" : "stuck_share");
+    return known.find((sort) => sort === this.board.address.get("sort")) ?? "stuck";
   }
 
   /** The request. It ignores the filter on its own dimension, so that a chosen row stays among the others. */

@@ -4,7 +4,7 @@ import { row } from "./deliveries.js";
 
 /**
  * @typedef {{by: string, note: string, until: string | null, at: string}} Claim
- * @typedef {{by: string, note: string, at: string}} PastClaim
+ * @typedef {{by: string, note: string, at: string, note_id?: string}} Note Or a claim that has ended.
  * @typedef {object} Delivery As the API sends it.
  * @property {string} delivery_id
  * @property {string} since
@@ -16,8 +16,8 @@ import { row } from "./deliveries.js";
  * @property {string} [promised_by]
  * @property {string} [silent_at]
  * @property {Claim} [taken]
- * @property {PastClaim[]} [past_claims]
- * @property {PastClaim[]} [notes]
+ * @property {Note[]} [note_log]
+ * @property {Note[]} [past_claims]
  * @property {string} [owner]
  */
 

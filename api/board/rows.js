@@ -2,7 +2,7 @@
 
 import { most } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
-import { pastClaimOfRow, pastClaimText } from "./notes.js";
+import { noteOfRow, noteText } from "./notes.js";
 import { onlyAtRisk, reasons } from "./reasons.js";
 
 const cell = (text, name = "") => make("td", { class: name }, text);
@@ -17,7 +17,7 @@ export class Rows {
   }
 
   show() {
-    const { words: w } = this.board, { list } = this, total = list.listed?.total;
+    const { words: w } = this.board, { list } = this, total = list.answered ? list.listed?.total : undefined;
     const title = list.find ? w.text("foundIDs", list) : w.text((list.late ? "late" : list.closed ? "closed" : list.kind === "all" ? "live" : list.kind) + "List");
     const whose = list.colleague || this.board.wall.on && list.mine ? " · " + this.whose() : ""; // a wall hides the buttons
     put(at("list-title"), title + (list.status ? ": " + this.board.label(list.status) : "") + whose, " ",
@@ -73,7 +73,7 @@ export class Rows {
 
   /** buttons choose which deliveries are listed, and whose. */
   buttons() {
-    const { words: w, desk } = this.board, { kind, closed, mine, whose } = this.list;
+    const { words: w, desk } = this.board, { kind, closed, mine } = this.list, whose = this.list.answered ? this.list.whose : {};
     const button = (value, pressed, text, n) => {
       const count = n === undefined ? [] : [" ", make("b", {}, w.number(n))];
       return make("button", { type: "button", value, "aria-pressed": String(pressed) }, w.text(text), ...count);
@@ -118,18 +118,19 @@ export class Rows {
       unclaimed: why.length > 0 && !d.taken && (!absent || checked), "only-at-risk": onlyAtRisk(d, now),
     };
     const time = (when) => when ? w.minute(when, now) : "";
+    const promised = d.closed && d.first_promised_by || d.promised_by; // a closed delivery is judged by its first promise
     const start = !d.closed && Date.parse(d.starts_at) > Date.parse(d.since) ? [" ", make("span", { class: "note" }, w.text("startsAtTime", { time: time(d.starts_at) }))] : [];
     return make("tr", { "data-id": id, class: Object.keys(classes).filter((name) => classes[name]).join(" ") },
       ...(selection.possible ? [make("td", { class: "pick" }, ...(gone || d.closed ? [] : [selection.checkbox(id)]))] : []),
       make("td", { class: "id" }, make("button", { type: "button", "aria-pressed": String(id === delivery.id) }, id),
-        make("small", {}, ...(d.taken ? [make("b", {}, this.person(d.taken)), " · "] : []), [this.board.label(d.status), d.dimensions[dimensions[0]]].filter(Boolean).join(" · ")),
-        ...this.board.attributes.line(d), make("small", {}, this.note(d))),
+        make("small", {}, ...(d.taken ? [make("b", {}, this.person(d.taken)), " · "] : []), [this.snooze(d), this.board.label(d.status), d.dimensions[dimensions[0]]].filter(Boolean).join(" · ")),
+        ...this.board.attributes.line(d), make("small", {}, ...this.draft(d), this.note(d))),
       ...(this.list.closed ? [] : [make("td", { class: "why" }, ...(resolved ? [this.outcome(d, gone)] : why.flatMap((text, i) => [i ? " " : "", make("span", {}, text)])))]),
       make("td", { class: "status" }, this.board.label(d.status), ...start),
       cell(d.closed ? this.closing(d) : w.age(seconds), "number age"),
       cell(limit === null ? "–" : w.span(limit), "number side limit"),
       ...(this.list.hasLastEvents ? [cell(time(d.last_event_at), "number side")] : []),
-      ...(promises.used ? [cell([d.closed && d.promise && w.text("promise_" + d.promise), time(d.promised_by)].filter(Boolean).join(" "), "number side promise")] : []),
+      ...(promises.used ? [cell([d.closed && d.promise && w.text("promise_" + d.promise), time(promised)].filter(Boolean).join(" "), "number side promise")] : []),
       ...dimensions.map((name, i) => cell(d.dimensions[name] ?? "", side(i))),
       cell(d.order_id, "side more"), ...this.board.attributes.cells(d),
       ...(desk.shared ? [this.takenBy(d)] : []));
@@ -148,16 +149,27 @@ export class Rows {
   }
 
   takenBy(d) {
-    const { words: w } = this.board, { taken } = d, note = this.note(d);
-    if (!taken) return make("td", { class: "taken", title: note }, note);
-    const until = taken.until && w.text("aloneUntil", { time: w.minute(taken.until, this.board.serverNow()) });
-    return make("td", { class: "taken", title: note }, make("b", {}, this.person(taken)), " " + [until, note].filter(Boolean).join(" · "));
+    const note = this.note(d), claim = d.taken ? [make("b", {}, this.person(d.taken)), " "] : [];
+    return make("td", { class: "taken", title: note }, ...claim, ...this.draft(d), [this.snooze(d), note].filter(Boolean).join(" · "));
   }
 
-  /** note is that of the claim, or else an ended claim with its author and time. */
+  snooze({ taken }) {
+    const { words: w } = this.board;
+    return taken?.until && w.text("aloneUntil", { time: w.minute(taken.until, this.board.serverNow()) });
+  }
+
+  /** draft shows a note that the reader has typed, and left unsaved. */
+  draft(d) {
+    const note = this.board.taking.draft(d.delivery_id);
+    return note ? [make("span", { class: "draft" }, this.board.words.text("draft", { note })), " "] : [];
+  }
+
+  /** note is the latest note. It has its author and time, unless the holder has written it in this claim. */
   note(d) {
-    const past = pastClaimOfRow(d);
-    return past ? pastClaimText({ ...past, by: this.person(past) }, this.board.words, this.board.serverNow()) : d.taken?.note ?? "";
+    const { taken } = d, latest = noteOfRow(d);
+    if (!latest) return taken?.note ?? "";
+    if (latest.by === taken?.by && latest.note === taken.note && latest.at >= taken.at) return latest.note;
+    return noteText({ ...latest, by: this.person(latest) }, this.board.words, this.board.serverNow());
   }
 
   /** person is the author of a claim. Everybody reads a wall, so nobody is "you" there. */

@@ -73,7 +73,7 @@ export class Search {
 
   /** byValue lists the deliveries with this value of an attribute. After Enter, it opens the only one. */
   async byValue(typed) {
-    const only = await this.board.attributes.search(typed);
+    const [only] = await this.board.attributes.search(typed);
     if (only && this.entered) this.board.delivery.open(only.delivery_id, false);
   }
 
@@ -85,7 +85,7 @@ export class Search {
     this.entered = true;
     const exact = await this.byID(id) ?? await this.byOrder(id);
     await board.list.looking;
-    if (!exact && board.list.listed?.total === 0) await this.byValue(id);
+    if (!exact) await this.byValue(id); // a whole value comes before a part of an ID
     if (board.list.find !== id) return; // another search by now
     const found = board.list.listed?.deliveries ?? [];
     if (exact) open(exact);

@@ -8,7 +8,6 @@ import { at, put } from "./dom.js";
  * @typedef {object} Page The parts of the board that this module uses.
  * @property {{text(key: string, values?: object): string}} words
  * @property {{rules: {you: {name: string, signed_in?: boolean}} | null, look(): Promise<void>}} desk
- * @property {() => void} show
  */
 
 export class SignIn {
@@ -19,6 +18,12 @@ export class SignIn {
     this.failure = null;
     this.notice = /** @type {HTMLElement} */ (at("sign-in"));
     this.name = /** @type {HTMLElement} */ (at("signed-in"));
+  }
+
+  listen() {
+    // A modal dialog disables all else, so the notice moves into the open one, and back.
+    const observer = new MutationObserver(() => this.show());
+    for (const dialog of document.querySelectorAll("dialog")) observer.observe(dialog, { attributeFilter: ["open"] });
   }
 
   /** Whether the proxy's JWT identified the reader when the page last asked. */
@@ -36,7 +41,8 @@ export class SignIn {
       const response = await request;
       if (this.failure) {
         this.failure = null;
-        this.board.desk.look().then(() => this.board.show()); // somebody else may have signed in
+        this.show();
+        this.board.desk.look(); // somebody else may have signed in
       }
       return response;
     } catch (error) {
@@ -53,6 +59,11 @@ export class SignIn {
 
   show() {
     const { words, desk } = this.board, { failure } = this;
+    const dialog = document.querySelector("dialog[open]");
+    if (this.notice.closest("dialog") !== dialog) {
+      if (dialog) dialog.prepend(this.notice);
+      else at("counts")?.before(this.notice);
+    }
     this.notice.hidden = !failure;
     put(at("sign-in-why"), !failure ? "" : words.text(!failure.signInRequired ? "noAccess" : this.active ? "signInExpired" : "needSignIn"));
     put(at("sign-in-detail"), failure?.problem?.detail ?? "");

@@ -1,24 +1,32 @@
-// Who takes care of the open delivery: take it, with a note, leave it alone for a while,
-// or give it back.
+// Who takes care of the open delivery: take it, leave it alone for a while, or give it back. A typed note is saved with each of these.
 
-import { until } from "./desk.js";
+import { newID, until } from "./desk.js";
 import { at, make, put } from "./dom.js";
-import { pastClaimText } from "./notes.js";
+import { noteText } from "./notes.js";
+import { shortfall } from "./results.js";
 
 /** toRead is how long a refusal must have been shown, in milliseconds, to count as seen when the reader goes on. */
 const toRead = 3_000;
 
+const pathOf = (id) => "v1/deliveries/" + encodeURIComponent(id);
+
 export class Taking {
   constructor(board) {
     this.board = board;
-    this.of = "";  // what the fields are about
-    this.filled = {}; // what they were filled with, by ID
+    this.id = null; // of the delivery that the fields are about
+    this.drafts = new Map(); // the typed notes of the other deliveries, by ID
+    this.end = ""; // what the field of the snooze was filled with
     this.why = ""; // why the last change was refused
     this.sending = new Set(); // the IDs whose change is under way; the reader need not wait for them
+    this.unconfirmed = new Map(); // by ID, a request that may have been saved: {terms, key}
   }
 
   listen() {
-    at("taking").addEventListener("submit", (e) => { e.preventDefault(); this.take(); });
+    at("taking").addEventListener("submit", (e) => {
+      e.preventDefault();
+      if (this.possible) this.take();
+      else this.addNote();
+    });
     // Somebody may have claimed it while the note was being written. Enter does not take it from them: the button is next.
     at("taking").addEventListener("keydown", (e) => {
       if (e.key === "Enter" && e.repeat) e.preventDefault();
@@ -28,6 +36,10 @@ export class Taking {
     });
     at("alone-spans").addEventListener("click", (e) => { if (e.target.value) this.snooze(e.target.value); });
     at("give-back").addEventListener("click", () => this.giveBack());
+    at("add-note").addEventListener("click", () => this.typed ? this.addNote() : at("note").focus());
+    at("notes").addEventListener("click", ({ target, detail: clicks }) => {
+      if (target.tagName === "BUTTON" && clicks <= 1) this.withdraw(target.value); // the next note moves under the pointer
+    });
   }
 
   /** taken says who has the open delivery. */
@@ -44,6 +56,14 @@ export class Taking {
     return desk.may && Boolean(delivery.found) && !delivery.found.closed;
   }
 
+  get typed() { return at("note").value.trim(); }
+
+  /** draft is the note that was typed for a delivery, and left unsaved. */
+  draft(id) {
+    if (id === this.board.delivery.id || this.sending.has(id)) return "";
+    return id === this.id ? this.typed : this.drafts.get(id) ?? "";
+  }
+
   /** toggle takes the open delivery, or gives it back. What somebody else has is not taken by
    * one key: the button that takes it over is next. */
   toggle() {
@@ -53,57 +73,106 @@ export class Taking {
 
   snooze(span) { return this.others ? at("take").focus() : this.take(span); }
 
-  take(end = at("alone").value) {
-    const body = { note: at("note").value.trim(), until: "", ...until(end) };
-    if (this.others) body.from = this.taken.by; // whom the reader saw
-    if (body.from && end === this.filled.alone) delete body.until; // the service keeps it to the second
-    return this.send("PUT", "", body);
+  /** take sends no end unless the reader has changed it, because the field lacks the seconds and the day. */
+  take(end = at("alone").value) { return this.act({ action: "claim", ...end !== this.end && { until: "", ...until(end) } }, this.taken?.by); }
+
+  giveBack() { return this.act({ action: "release" }); }
+
+  /** act sends a batch of one, which saves the claim and the note together. from is whom the reader saw. */
+  act(action, from) {
+    const { board } = this, { id, typed: note } = this, body = { ...action, note, deliveries: [{ delivery_id: id, from }] };
+    if (!this.possible) return undefined;
+    return this.send(note, JSON.stringify(action), async (key) => {
+      const path = "v1/batches/" + key, result = await board.desk.attempt("PUT", path, body);
+      const why = result.why || shortfall(result.answer.results[0], board.words, board.serverNow());
+      return { why, saved: result.open && board.desk.findOut(path, () => true) };
+    });
   }
 
-  giveBack() { return this.send("DELETE", "?" + new URLSearchParams({ from: this.board.desk.name }), {}); }
+  /** addNote saves the typed note without a claim, and returns why that failed. */
+  addNote() {
+    const { desk } = this.board, { id, typed: note } = this;
+    return note && this.send(note, "", async (key) => {
+      const { why, open } = await desk.attempt("PUT", pathOf(id) + "/notes/" + key, { note });
+      return { why, saved: open && desk.findOut(pathOf(id), (found) => found.note_log?.some((n) => n.note_id === key)) };
+    });
+  }
 
-  async send(method, query, body) {
-    const { board } = this, { id } = board.delivery;
-    if (!this.possible || this.sending.has(id)) return;
+  withdraw(noteID) {
+    const { desk } = this.board, { id } = this;
+    return this.send("", noteID, async () => {
+      const { why, open } = await desk.takeBack(pathOf(id) + "/notes/" + noteID);
+      return { why, saved: open && desk.findOut(pathOf(id), (found) => !found.note_log?.some((n) => n.note_id === noteID)) };
+    });
+  }
+
+  /** send makes a request about the open delivery, and returns why it failed. If its response is lost, the request
+   * resolves saved later. A repeated request gets the same key, so that its note is saved once. */
+  async send(note, terms, request) {
+    const { board, id } = this, earlier = this.unconfirmed.get(id);
+    if (this.sending.has(id)) return board.words.text("saving");
+    const attempt = { terms: terms + note, key: earlier?.terms === terms + note ? earlier.key : newID() };
     this.sending.add(id);
     if (at("taking").contains(document.activeElement)) board.queue.focus(); // so that the next key is no part of the note
     this.show();
-    const why = await board.desk.change(method, "v1/deliveries/" + encodeURIComponent(id) + "/taken" + query, body);
-    if (id === board.delivery.id) Object.assign(this, { why, refusedAt: board.now() });
-    else if (why) board.batch.report(id, why); // the reader has gone on
+    const { why, saved } = await request(attempt.key);
     this.sending.delete(id);
-    // What is shown is what the service says, not what was sent.
+    if (saved) {
+      this.unconfirmed.set(id, attempt);
+      saved.then((is) => this.unconfirmed.get(id) === attempt && this.ended(id, note, is ? "" : board.words.text("tryLater")));
+    }
+    await this.ended(id, note, why);
+    return why;
+  }
+
+  /** ended shows the result of a request. What is shown is what the service says, not what was sent. */
+  async ended(id, note, why) {
+    const { board } = this;
+    if (id === this.id) Object.assign(this, { why, refusedAt: board.now() });
+    board.batch.report(id, id === this.id ? "" : why); // the reader may have gone on
+    if (!why) {
+      this.unconfirmed.delete(id);
+      if (this.drafts.get(id) === note) this.drafts.delete(id);
+      if (id === this.id && this.typed === note) at("note").value = "";
+      if (id === this.id) at("alone").value = this.end;
+    }
     await Promise.all([board.delivery.look(), board.list.look()]);
     this.show(); // also if the service could not be read
-    if (!why && id === board.delivery.id) board.head.say(at("taken").textContent);
+    if (why && id === this.id) at("taking-why").scrollIntoView({ block: "nearest" });
+    else if (id === this.id) board.head.say(at("taken").textContent);
+  }
+
+  /** turn gives the fields to the delivery that is open now. */
+  turn() {
+    const { board } = this, { id } = board.delivery;
+    if (this.why && board.now() - this.refusedAt < toRead) board.batch.report(this.id, this.why);
+    if (this.typed) this.drafts.set(this.id, this.typed);
+    at("note").value = this.drafts.get(id) ?? "";
+    this.drafts.delete(id);
+    Object.assign(this, { id, why: "" });
+    at("alone").value = this.end = "";
   }
 
   show() {
-    const { words: w, desk, delivery: { found } } = this.board, taken = found?.taken, now = this.board.serverNow();
-    at("taking").hidden = !desk.rules && !desk.shared || !found || found.closed;
-    if (this.why && this.id !== this.board.delivery.id) {
-      if (this.board.now() - this.refusedAt < toRead) this.board.batch.report(this.id, this.why);
-      this.why = "";
-    }
+    const { words: w, desk, delivery: { id, found } } = this.board, { taken, possible } = this, now = this.board.serverNow();
+    if (id !== this.id) this.turn();
+    at("taking").hidden = !found || !desk.rules || found.closed && !desk.may && !found.note_log;
     if (at("taking").hidden) return;
-    const of = found.delivery_id + (taken ? ` ${taken.at} ${taken.by}` : "");
-    const present = { note: taken?.note ?? "", alone: taken?.until ? w.typed(taken.until, now) : "" };
-    const other = this.id !== found.delivery_id;
-    for (const [id, value] of Object.entries(present)) {
-      // A note that is being written stays when others take the delivery, and when the reader's claim ends.
-      const replaced = of !== this.of && (this.mine || this.had && id !== "note");
-      const outdated = at(id).value === this.filled[id] && value !== this.filled[id];
-      if (other || replaced || outdated) at(id).value = value;
-    }
-    Object.assign(this, { of, id: found.delivery_id, had: this.mine, filled: present });
+    const end = taken?.until ? w.typed(taken.until, now) : "";
+    if (at("alone").value === this.end) at("alone").value = end;
+    this.end = end;
     const who = !taken ? w.text("takenByNobody") : w.text(this.mine ? "youHave" : "hasIt", { by: taken.by, time: w.minute(taken.at, now) });
-    put(at("taken"), [who, taken?.note, taken?.until && w.text("aloneUntil", { time: w.minute(taken.until, now) })].filter(Boolean).join(" · "));
-    put(at("past-claims"), ...(found.past_claims ?? []).map((claim) => make("li", {}, pastClaimText(claim, w, now))));
+    const owner = !taken && found.owner && noteText({ ...found.past_claims[0], note: "" }, w, now);
+    put(at("taken"), found.closed ? "" : [who, owner, taken?.until && w.text("aloneUntil", { time: w.minute(taken.until, now) })].filter(Boolean).join(" · "));
+    put(at("notes"), ...(found.note_log ?? []).map((note) => make("li", {}, make("span", {}, noteText(note, w, now)),
+      ...desk.may && note.by === desk.name ? [make("button", { type: "button", value: note.note_id }, w.text("withdraw"))] : [])));
     at("taking-fields").hidden = !desk.may;
-    put(at("taking-not"), desk.whyNot);
+    put(at("taking-not"), found.closed ? "" : desk.whyNot);
     put(at("take"), !taken ? w.text("take") : this.mine ? w.text("save") : w.text("takeOver", taken));
-    at("give-back").hidden = !this.mine && found.owner !== desk.name;
-    for (const button of at("taking").querySelectorAll("button")) button.disabled = this.sending.has(found.delivery_id) || this.others && Boolean(button.value);
+    at("take").hidden = at("snooze").hidden = !possible;
+    at("add-note").hidden = this.mine;
+    at("give-back").hidden = !found.owner || found.owner !== desk.name;
+    for (const button of at("taking").querySelectorAll("button")) button.disabled = this.sending.has(id) || this.others && Boolean(button.dataset.span);
     put(at("taking-why"), this.why);
   }
 }

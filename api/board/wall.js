@@ -15,7 +15,7 @@ export class Wall {
     this.token = null; // that the cookie was set for
   }
 
-  get on() { return this.board.address.has("wall"); }
+  get on() { return ![null, "0", "false"].includes(this.board.address.get("wall")); }
 
   listen() {
     at("wall").addEventListener("click", () => this.toggle());
@@ -38,14 +38,16 @@ export class Wall {
   }
 
   /** stayLoggedIn asks for a cookie that may only read, with which a wall goes on after the
-   * browser was started anew. */
+   * browser was started anew. A tab that has only visited the wall view gives it back. */
   async stayLoggedIn() {
-    const token = sessionStorage.getItem("token");
-    if (!this.on || !token || token === this.token) return;
-    try {
-      await this.board.change("POST", "v1/session", {});
-      this.token = token;
-    } catch { /* the next look tries again */ }
+    const token = this.board.token.value;
+    if (this.on && token && token !== this.token) await this.board.change("POST", "v1/session", {}).then(() => { this.token = token; }, () => {}); // the next look tries again
+    if (!this.on && this.token) await this.logOut();
+  }
+
+  async logOut() {
+    this.token = null;
+    await this.board.change("DELETE", "v1/session", {}).catch(() => {}); // rejected if there is no cookie
   }
 
   /** stayAwake keeps the screen on, where the browser lets it. */

@@ -42,6 +42,18 @@ export function aboutCounts(all = []) {
 }
 
 /**
+ * Returns one warning for the rejected events of each source, because the desk's text does not name their reasons.
+ * @param {Warning[]} warnings
+ */
+export function summed(warnings) {
+  return warnings.flatMap((warning) => {
+    if (warning.type !== "events_refused") return [warning];
+    const alike = warnings.filter(({ type, source }) => type === warning.type && source === warning.source);
+    return alike[0] === warning ? [{ ...warning, count: alike.reduce((sum, { count = 0 }) => sum + count, 0) }] : [];
+  });
+}
+
+/**
  * Says what a warning means for the desk.
  * @param {Warning} warning
  * @param {Words} w
@@ -109,7 +121,7 @@ export class Warnings {
   /** Draws the warnings, and returns what they mean. */
   draw() {
     const { words: w, wall } = this.board, { active } = this, now = this.board.serverNow();
-    const meanings = active.map((warning) => meaning(warning, w, now)), distinct = [...new Set(meanings)];
+    const meanings = active.map((warning) => meaning(warning, w, now)), distinct = [...new Set(summed(active).map((warning) => meaning(warning, w, now)))];
     // The header stays on the screen, so it must leave room for the deliveries. A wall has no Details for the rest.
     const most = wall.on ? 6 : matchMedia("(max-width: 58rem)").matches ? 2 : 4, rest = distinct.length - most;
     put(at("meanings"), ...distinct.slice(0, most).map((text) => make("li", {}, text)), ...rest > 0 ? [make("li", {}, w.count("moreWarnings", rest))] : []);

@@ -106,7 +106,7 @@ func TestADispatcherFollowsACourier(t *testing.T) {
 			look(late, "4-takeover")
 			click(t, late, "#handover-confirm")
 			waitText(t, late, "batch-done", "Took over 3 of 3.")
-			waitValue(t, late, `document.getElementById("batch-undo").hidden`, "true")
+			waitValue(t, late, `document.getElementById("batch-undo").hidden`, "false")
 			waitText(t, early, "whose", "Mine 0")
 
 			c.scan(1, "DELIVERED", 0, "")
@@ -118,7 +118,7 @@ func TestADispatcherFollowsACourier(t *testing.T) {
 			click(t, late, "#show-late")
 			waitText(t, late, "list-title", "Late deliveries 1")
 			click(t, late, "#list [data-id=P-1] button")
-			waitValue(t, late, withoutTimes("#notes li"), "late shift, TIME: second attempt tonight|early shift, TIME: refund promised")
+			waitValue(t, late, withoutTimes("#notes span"), "late shift, TIME: second attempt tonight|early shift, TIME: refund promised")
 			look(late, "5-closed")
 
 			require.NoError(t, late.Go("http://"+c.replica.HTTP+"/?lang=ko&theme=dark&attr.courier=R-4"))

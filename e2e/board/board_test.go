@@ -222,7 +222,7 @@ func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
 	old := waitShown(t, page, "that the numbers grow old", isNotCurrent)
 	require.Regexp(t, `no recent response from Kafka · numbers from \d\d:\d\d:\d\d, \d+ (s|min) old`, old.Words)
 	require.Equal(t, before.Live, old.Live)
-	waitText(t, page, "limits-error", "nothing was saved")
+	waitText(t, page, "limits-error", "Not saved: the service cannot save right now.")
 	waitValue(t, page, thresholdLines, "2 h default, , Change")
 	click(t, page, "#limits .close")
 	require.NoError(t, page.Screenshot("not-current"))
@@ -241,7 +241,7 @@ func TestTheBoardAsksForTheToken(t *testing.T) {
 	harness.AwaitReady(t, r)
 	page := openBoard(t, r, "")
 	asks := func() (string, bool) {
-		why, err := browser.Eval[string](page, `document.getElementById("login").hidden ? "" : document.getElementById("login-why").textContent`)
+		why, err := browser.Eval[string](page, `!document.getElementById("login").open ? "" : document.getElementById("login-why").textContent`)
 		require.NoError(t, err)
 		return why, why != ""
 	}
@@ -286,6 +286,7 @@ func TestTenHoursOnTheBoard(t *testing.T) {
 		window.board = new Board(() => window.clock);
 		board.statuses = (await (await fetch("/v1/statuses")).json()).statuses;
 		board.connection.heard = window.clock;
+		board.list.ask = async () => {}; // without timers, its list would grow old
 		board.speak();
 		window.n = 0;
 		window.passMinute = () => {

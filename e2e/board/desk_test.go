@@ -93,10 +93,9 @@ func TestTwoPeopleAtTheBoard(t *testing.T) {
 		fillIn(t, kim, "#alone", "2 h")
 		click(t, kim, "#take")
 		_, snooze, _ := strings.Cut(waitText(t, park, "taken", "snoozed until"), " · ")
-		require.Contains(t, snooze, "at the door")
-		waitValue(t, park, `document.getElementById("note").value`, "at the door")
 		click(t, park, "#take")
 		require.Contains(t, waitText(t, kim, "taken", "Claimed by park"), snooze)
+		waitValue(t, park, shownNotes, "kim, TIME: at the door")
 	})
 
 	t.Run("who may only read changes nothing", func(t *testing.T) {

@@ -3,6 +3,7 @@
 package board_test
 
 import (
+	"net/http"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -28,13 +29,14 @@ func TestAHandoverOnTheBoard(t *testing.T) {
 	early, late := openQueue(t, r, "of-early"), openQueue(t, r, "of-late")
 	const all = "moved,snoozed,released"
 	waitValue(t, early, listedIDs, all)
-	notes, earlier := withoutTimes("#list td.taken"), withoutTimes("#past-claims li")
+	notes, earlier := withoutTimes("#list td.taken"), shownNotes
 
 	t.Run("a note outlasts the status, and so does one that is being written", func(t *testing.T) {
 		press(t, early, "jnrefund promised, <b>do not call</b>\r")
 		waitText(t, early, "taken", "Claimed by you")
 		press(t, early, "na draft")
 		d.Produce(d.RecordWith("moved", "DELIVERING", -1))
+		waitText(t, early, "taken", "Unclaimed")
 		waitValue(t, early, earlier, "early shift, TIME: refund promised, <b>do not call</b>")
 		waitValue(t, early, `document.getElementById("note").value`, "a draft")
 		press(t, early, escape)
@@ -42,6 +44,7 @@ func TestAHandoverOnTheBoard(t *testing.T) {
 	t.Run("a snooze returns the delivery to its owner", func(t *testing.T) {
 		press(t, early, "jncall back\t3s\r")
 		waitValue(t, early, earlier, "early shift, TIME: call back")
+		waitText(t, early, "taken", "Unclaimed")
 		waitValue(t, early, texts("#whose button"), "Unclaimed 3|Mine 2")
 	})
 	t.Run("the key that releases a claim keeps its note", func(t *testing.T) {
@@ -49,6 +52,7 @@ func TestAHandoverOnTheBoard(t *testing.T) {
 		waitText(t, early, "taken", "Claimed by you")
 		waitValue(t, early, `document.getElementById("take").disabled`, "false")
 		press(t, early, "t")
+		waitText(t, early, "taken", "Unclaimed")
 		waitValue(t, early, earlier, "early shift, TIME: address is wrong")
 		press(t, early, "m")
 		waitValue(t, early, listedIDs, "snoozed,moved")
@@ -64,7 +68,7 @@ func TestAHandoverOnTheBoard(t *testing.T) {
 	})
 	t.Run("the late shift takes over, and both notes stay", func(t *testing.T) {
 		press(t, late, "jnsecond courier sent\r")
-		waitValue(t, late, withoutTimes("#taken, #past-claims li"), "Claimed by you since TIME · second courier sent|early shift, TIME: refund promised, <b>do not call</b>")
+		waitValue(t, late, withoutTimes("#taken, #notes span"), "Claimed by you since TIME|late shift, TIME: second courier sent|early shift, TIME: refund promised, <b>do not call</b>")
 		for _, size := range [][2]int64{{200, 200}, {1440, 900}} {
 			require.NoError(t, late.Size(size[0], size[1]))
 			middleOf(t, late, "#delivery") // waits for the new layout
@@ -84,13 +88,8 @@ func TestAHandoverOnTheBoard(t *testing.T) {
 		d.Produce(d.RecordWith("moved", "DELIVERED", 0))
 		waitValue(t, late, withoutTimes("#list [data-id=moved] :is(.why, .taken)"), "Delivered|you, TIME: second courier sent")
 		claimAs(t, r, "late", "released")
-		log, err := d.Client.ReadAll(t.Context(), d.Topic("delivery-desk"))
-		require.NoError(t, err)
-		stored := map[string]bool{}
-		for _, record := range log[0] {
-			stored[string(record.Key)] = record.Value != nil
-		}
-		require.Equal(t, map[string]bool{"taken/moved": true, "taken/snoozed": true, "taken/released": true}, stored)
+		_, moved := harness.RequestAs(t, r, "late", http.MethodGet, "/v1/deliveries/moved", "")
+		require.Len(t, moved["notes"], 2)
 	})
 	for _, page := range []*browser.Page{early, late} {
 		require.Empty(t, page.Problems())

@@ -81,7 +81,7 @@ func fillIn(t *testing.T, page *browser.Page, selector, value string) {
 func logIn(t *testing.T, page *browser.Page, token string) {
 	t.Helper()
 	fillIn(t, page, "#token", token)
-	click(t, page, "#login button")
+	click(t, page, "#login .main")
 	waitShown(t, page, "that it is current", isCurrent)
 }
 

@@ -88,7 +88,8 @@ func TestTheListOfTheBoard(t *testing.T) {
 		fillIn(t, page, "#note", "called")
 		fillIn(t, page, "#alone", "2 h")
 		click(t, page, "#take")
-		waitText(t, page, "taken", "called · snoozed until")
+		waitText(t, page, "taken", "snoozed until")
+		waitText(t, page, "notes", "called")
 		waitValue(t, page, `Array.from(document.querySelectorAll("#list tr.unclaimed"), (r) => r.dataset.id)`, "D-Abc-1,000123")
 		click(t, page, "#fresh") // the open delivery holds the rows in place
 		waitValue(t, page, listed, "D-Abc-1,000123,D-Abc-2")
@@ -123,7 +124,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		for _, cells := range lines {
 			got = append(got, cells[0]+"|"+strings.Join(cells[5:8], "|"))
 		}
-		require.Equal(t, []string{"Taken by", "Note", "Store", "Snoozed until", "Time zone", "Last event", "Earlier claims"}, lines[0][8:])
+		require.Equal(t, []string{"Taken by", "Note", "Store", "Snoozed until", "Time zone", "Last event", "Earlier claims", "Notes"}, lines[0][8:])
 		require.NotEmpty(t, lines[1][12])
 		require.Equal(t, []string{"\ufeffDelivery|Limit in minutes|Region|Service", "D-Abc-1|30|seoul|bike", "D-Abc-2|30|seoul|car", `="000123"|30|jeju|bike`}, got)
 	})

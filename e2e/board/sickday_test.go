@@ -42,23 +42,6 @@ func takeOverAll(t *testing.T, page *browser.Page, colleague string) {
 	click(t, page, "#batch-close")
 }
 
-// undoWithOneFailure undoes a batch of three, while the first request that saves a note fails. It then undoes the rest.
-// If arrives is true, the service gets that request, and only the response is lost.
-func undoWithOneFailure(t *testing.T, page *browser.Page, note string, arrives bool) {
-	t.Helper()
-	do(t, page, fmt.Sprintf(`const send = fetch;
-		window.fetch = async (path, options) => {
-			if (!options?.body?.includes(%q)) return send(path, options);
-			window.fetch = send;
-			if (%t) await send(path, options);
-			throw new TypeError("Failed to fetch");
-		};`, note, arrives))
-	click(t, page, "#batch-undo")
-	waitText(t, page, "batch-done", "Restored 2 of 3.")
-	click(t, page, "#batch-undo")
-	waitText(t, page, "batch-done", "Restored 1 of 1.")
-}
-
 // The steps are those of "how-to/work-the-desk.md".
 func TestASickCourierAHandoverAndBackAndACall(t *testing.T) {
 	t.Parallel()
@@ -77,7 +60,7 @@ func TestASickCourierAHandoverAndBackAndACall(t *testing.T) {
 			click(t, early, "#list [data-id=P-2] button")
 			fillIn(t, early, "#note", "refund promised")
 			click(t, early, "#take")
-			waitText(t, early, "taken", "refund promised")
+			waitText(t, early, "notes", "refund promised")
 			click(t, early, "#close")
 
 			if screen == "phone" {
@@ -99,15 +82,12 @@ func TestASickCourierAHandoverAndBackAndACall(t *testing.T) {
 				waitValue(t, early, texts("#list td.taken"), fmt.Sprintf("you %[1]s|you %[1]s|you %[1]s", note))
 			}
 			claimAll("courier is sick")
-			for _, arrives := range []bool{false, true} {
-				claimAll("wrong list")
-				undoWithOneFailure(t, early, "refund promised", arrives) // by then, the first request has withdrawn both notes of P-2
-				click(t, early, "#batch-close")
-				waitValue(t, early, texts("#list td.taken"), "you courier is sick|you courier is sick|you courier is sick")
-			}
+			claimAll("wrong list")
+			undoAll(t, early, 3)
+			waitValue(t, early, texts("#list td.taken"), "you courier is sick|you courier is sick|you courier is sick")
 			click(t, early, "#list [data-id=P-2] button")
-			panel := withoutTimes("#taken, #past-claims li")
-			waitValue(t, early, panel, "Claimed by you since TIME · courier is sick|early shift, TIME: refund promised")
+			panel := withoutTimes("#taken, #notes span")
+			waitValue(t, early, panel, "Claimed by you since TIME|early shift, TIME: courier is sick|early shift, TIME: refund promised")
 			look(early, "2-notes")
 			click(t, early, "#close")
 
@@ -115,14 +95,14 @@ func TestASickCourierAHandoverAndBackAndACall(t *testing.T) {
 			takeOverAll(t, late, "early shift")
 			takeOverAll(t, early, "late shift")
 			click(t, late, "#list [data-id=P-2] button")
-			waitValue(t, late, panel, "Claimed by early shift since TIME · courier is sick|"+notes)
+			waitValue(t, late, panel, "Claimed by early shift since TIME|"+notes)
 			look(late, "3-back")
 			click(t, late, "#close")
 
 			c.scan(2, "DELIVERED", 0, "")
 			waitValue(t, late, texts("#total"), "5")
 			press(t, late, "/00340432de\r")
-			waitValue(t, late, withoutTimes("#delivery-title, #standing, #notes li"), "P-2|Delivered|"+notes)
+			waitValue(t, late, withoutTimes("#delivery-title, #standing, #notes span"), "P-2|Delivered|"+notes)
 			look(late, "4-call")
 			click(t, late, "#close")
 			waitValue(t, late, texts("#list-title, #list-filter button"), "Closed deliveries 1|Tracking number: 00340432DE")

@@ -204,7 +204,7 @@ func TestTwoPeopleSignInThroughOAuth2Proxy(t *testing.T) {
 		do(t, day, `tab.close();`)
 		waitValue(t, day, shownOf, "signed-in")
 		click(t, day, "#take")
-		waitText(t, day, "taken", "the rider calls back")
+		waitText(t, day, "notes", "the rider calls back")
 	})
 
 	t.Run("a renewed JWT keeps the board current", func(t *testing.T) {
@@ -265,6 +265,6 @@ func TestTheBoardBehindAProxyThatRedirects(t *testing.T) {
 		jwt.Store(valid)
 		waitValue(t, page, shownOf, "signed-in")
 		click(t, page, "#take")
-		waitText(t, page, "taken", note)
+		waitText(t, page, "notes", note)
 	}
 }

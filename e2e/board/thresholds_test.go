@@ -82,7 +82,7 @@ func TestThresholdsOnTheBoard(t *testing.T) {
 
 	givesUp.Store(true)
 	setThreshold(t, page, "10m", "")
-	waitText(t, page, "limits-error", "No response.")
+	waitText(t, page, "limits-error", "The table shows what is saved now.")
 	waitValue(t, page, thresholdLines, "10 min, forever, Change, Reset to default")
 	require.Empty(t, page.Problems())
 }

@@ -1,0 +1,88 @@
+// The API token of this tab: entering, changing and forgetting it. The form is a modal dialog, so it is in view above any
+// other dialog, and what was typed there stays.
+
+import { at, put } from "./dom.js";
+
+/** @param {string} id */
+const element = (id) => /** @type {HTMLElement} */ (at(id));
+
+/**
+ * Returns a token without the invisible characters that copying adds, or "" if a header cannot carry it.
+ * @param {string} typed
+ */
+function usable(typed) {
+  const token = typed.replace(/[\s\p{Cf}]/gu, "");
+  return /^[!-~]+$/.test(token) ? token : "";
+}
+
+export class Token {
+  /** @param {import("./board.js").Board} board */
+  constructor(board) {
+    this.board = board;
+    this.required = false; // the service has rejected the last request
+    this.why = ""; // the name of the text above the field
+    this.dialog = /** @type {HTMLDialogElement} */ (at("login"));
+    this.field = /** @type {HTMLInputElement} */ (at("token"));
+  }
+
+  get value() { return usable(sessionStorage.getItem("token") ?? ""); }
+
+  listen() {
+    this.dialog.addEventListener("submit", (event) => {
+      event.preventDefault();
+      this.use(usable(this.field.value));
+    });
+    for (const id of ["token-button", "read-only-token"]) element(id).addEventListener("click", () => this.open(""));
+    for (const id of ["forget-button", "login-forget"]) element(id).addEventListener("click", () => this.forget());
+  }
+
+  /** @param {string} why */
+  open(why) {
+    this.why = why;
+    if (!this.dialog.open) this.dialog.showModal();
+    this.show();
+  }
+
+  /** Takes in that the service wants another token. */
+  rejected() {
+    if (this.required && this.dialog.open) return;
+    this.required = true;
+    this.open(this.value ? "wrongToken" : "needToken");
+  }
+
+  /** Takes in that the service has admitted the page. */
+  accepted() {
+    if (this.required) this.dialog.close();
+    this.required = false;
+  }
+
+  /** @param {string} token */
+  use(token) {
+    this.field.value = "";
+    if (!token) {
+      this.open("wrongToken");
+      return;
+    }
+    sessionStorage.setItem("token", token);
+    this.required = false;
+    this.dialog.close();
+    this.board.wall.stayLoggedIn();
+    this.board.connection.reconnect();
+  }
+
+  /** Forgets the token and the wall view's cookie. The reload leaves nothing of this person's work to the next one. */
+  async forget() {
+    sessionStorage.removeItem("token");
+    await this.board.wall.logOut();
+    location.reload();
+  }
+
+  show() {
+    const { words: w, desk, signIn } = this.board, accepted = Boolean(this.value || desk.rules?.you.tokens_accepted && !signIn.active);
+    element("token-button").hidden = element("read-only-token").hidden = !accepted && !this.required;
+    element("forget-button").hidden = !accepted;
+    element("login-forget").hidden = !this.value;
+    put(element("token-button"), w?.text(this.value ? "changeToken" : "enterToken"));
+    put(element("login-why"), this.why && w?.text(this.why));
+  }
+}
