@@ -92,7 +92,7 @@ func TestHostileInput(t *testing.T) {
 				continue // a row is an object
 			}
 			want := c.want
-			if c.value == "{}" && (place == "delivery row" || place == "debezium cloud") {
+			if c.want == codecs.MissingField && (place == "delivery row" || place == "debezium cloud") {
 				want = ignored // an update without a status
 			}
 			format, value, headers := put(c.value)

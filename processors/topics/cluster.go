@@ -103,7 +103,7 @@ type New struct {
 func Plan(specs []Spec, existing map[string]Topic, partitions int32, factor int16) ([]New, error) {
 	table := Topic{}
 	for _, spec := range specs {
-		if spec.Kind == Table && spec.Partitions == 0 && spec.Without == "" {
+		if spec.Kind == Table && spec.Partitions == 0 && !spec.internal {
 			table = existing[spec.Name]
 			if _, ok := existing[specs[0].Name]; !ok && table.Partitions > 0 && partitions > 0 && partitions != table.Partitions {
 				return nil, fmt.Errorf("--partitions=%d does not match topic %s, which has %d: a table needs as many partitions as its input. "+

@@ -147,14 +147,6 @@ func incidentValues(f *Facts, w *codecs.Warning, incidents []codecs.Incident) ma
 	return values
 }
 
-// ForLog returns the detail of w without delivery IDs, which logs must not contain.
-func ForLog(w *codecs.Warning) string {
-	if w.Type == StreamTimeAhead {
-		return "an event moved stream time into the future: deliverystat warnings list names it, and the fix"
-	}
-	return w.Detail
-}
-
 func offsets(in codecs.Incident) string {
 	if in.To-in.From == 1 {
 		return fmt.Sprintf("partition %d offset %d", in.Partition, in.From)

@@ -111,12 +111,6 @@ func TestTheRepairOfLateEventsIsToReconcile(t *testing.T) {
 	}
 }
 
-func TestTheLogGetsNoDeliveryID(t *testing.T) {
-	w := warnings.OfIncidents(&warnings.Facts{}, []codecs.Incident{{Cause: codecs.CauseFutureEvent, To: 1, Count: 1, Delivery: "D-4711"}})[0]
-	require.Contains(t, w.Detail, "D-4711")
-	require.NotContains(t, warnings.ForLog(&w), "D-4711")
-}
-
 func TestTheRepairOfRejectedIgnoredAndSkippedEventsIsToReread(t *testing.T) {
 	for source, want := range map[string]string{"orders": "deliverystat reread orders", "": "deliverystat reread"} {
 		counts := &codecs.Counts{Refusals: []codecs.Refusal{{Source: source, Reason: codecs.MissingField, Count: 3}, {Source: source, Reason: codecs.AllIgnored}}}

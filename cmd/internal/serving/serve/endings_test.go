@@ -151,12 +151,18 @@ func TestServeNeedsTheACLsOfTheEndings(t *testing.T) {
 	r.cluster.ControlKey(int16(kmsg.Metadata), func(asked kmsg.Request) (kmsg.Response, error, bool) {
 		r.cluster.KeepControl()
 		request := asked.(*kmsg.MetadataRequest)
-		if !request.IncludeTopicAuthorizedOperations || len(request.Topics) != 1 || *request.Topics[0].Topic != endingsTopic {
+		if !request.IncludeTopicAuthorizedOperations {
 			return nil, nil, false
 		}
-		response, topic := request.ResponseKind().(*kmsg.MetadataResponse), kmsg.NewMetadataResponseTopic()
-		topic.Topic, topic.AuthorizedOperations = request.Topics[0].Topic, 1<<sarama.AclOperationRead|1<<sarama.AclOperationDescribeConfigs
-		response.Topics = append(response.Topics, topic)
+		response := request.ResponseKind().(*kmsg.MetadataResponse)
+		for _, asked := range request.Topics {
+			topic := kmsg.NewMetadataResponseTopic()
+			topic.Topic, topic.AuthorizedOperations = asked.Topic, 1<<sarama.AclOperationRead|1<<sarama.AclOperationDescribeConfigs
+			if *asked.Topic != endingsTopic {
+				topic.AuthorizedOperations |= 1 << sarama.AclOperationWrite
+			}
+			response.Topics = append(response.Topics, topic)
+		}
 		return response, nil, true
 	})
 
@@ -232,7 +238,7 @@ func TestNoFlagOpensATableOfAnUnknownSemanticsVersion(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--accept-new-meaning"}, {"--accept-new-meaning", "--roles=api"}} {
 		got := clitest.Invoke(t, r.serveLine(flags...)...)
 		require.Equal(t, 2, got.Code, "%v: %s", flags, got.Stderr)
-		require.Contains(t, got.Stderr, "the table has semantics version 5, which this release does not know and no flag opens")
+		require.Contains(t, got.Stderr, "the table has the counting rules of a later release, which no flag opens")
 	}
 	for _, command := range [][]string{{"verify"}, {"explain", "D-1"}, {"remove", "D-1", "--reason=test"}} {
 		require.Contains(t, clitest.Invoke(t, append(command, r.broker)...).Stderr, `rules is "5" in the table`, command)

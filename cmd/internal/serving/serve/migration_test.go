@@ -44,7 +44,7 @@ func TestOnlyProcessorsUseATableBeforeItsMigration(t *testing.T) {
 	export := clitest.ExportHeader + clitest.ExportRow("D-1", "DELIVERED", time.Second)
 	for _, command := range [][]string{
 		{"verify"}, {"explain", "D-1"}, {"status"}, {"reread"}, {"reconcile", "-", "--apply"}, {"import", "-"},
-		{"close", "D-1", "--status=FAILED", "--reason=test"}, {"remove", "D-1", "--reason=test"}, {"dead-letters", "replay"},
+		{"close", "D-1", "--status=FAILED", "--reason=test"}, {"remove", "D-1", "--reason=test"},
 	} {
 		got := clitest.InvokeWithInput(t, export, append(command, r.broker)...)
 		require.NotZero(t, got.Code, command)

@@ -78,7 +78,6 @@ func TestAMissingSourceFailsTheCheck(t *testing.T) {
 	require.Contains(t, itself.Stderr, "--sources: status-tallies is written by this deployment")
 }
 
-// Installs of a release that had fewer features upgrade without a new topic.
 func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 	testtier.Slow(t)
 	address := clitest.StartBroker(t)
@@ -87,17 +86,17 @@ func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 		clitest.MakeTopic(t, address, name, 2, nil)
 	}
 	clitest.MakeTopic(t, address, "latest-delivery-table", 2, map[string]string{"cleanup.policy": "compact"})
+	clitest.MakeTopic(t, address, "delivery-endings", 2, map[string]string{"cleanup.policy": "compact"})
 	clitest.MakeTopic(t, address, "count-per-status-table", 1, map[string]string{"cleanup.policy": "compact"})
 	clitest.MakeTopic(t, address, "status-tallies", 1, nil)
 
 	checked := clitest.Invoke(t, "topics", "check", broker, "--allow-unsafe")
 
 	require.Equal(t, 0, checked.Code, checked.Stdout+checked.Stderr)
-	require.Contains(t, checked.Stdout, "warning: topic delivery-endings does not exist: until it is created, no table can remember the endings of evicted deliveries\n")
 	require.True(t, strings.HasSuffix(checked.Stdout, "warning: topic delivery-desk does not exist: until it is created, thresholds change only with a restart, and deliveries cannot be claimed\n"+
 		"warning: topic counts-history does not exist: until it is created, no history of the counts is recorded\n"+
 		"create the missing topics with: deliverystat topics create "+broker+" --allow-unsafe=true --replication-factor=1\n"+
-		"6 topics are configured correctly\n"), checked.Stdout)
+		"7 topics are configured correctly\n"), checked.Stdout)
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 	_, stop := clitest.Background(t, "serve", broker, "--allow-unsafe", "--state-dir="+t.TempDir(), "--http-address="+httpAddress, "--admin-address="+admin)
 	clitest.Eventually(t, "it is ready", func() (string, bool) {
@@ -190,7 +189,7 @@ func TestServeNamesMissingTopicsAndTheCommandThatMakesThem(t *testing.T) {
 
 	require.Equal(t, 2, got.Code)
 	require.Equal(t, []string{"deliverystat: topic check failed: topic orders does not exist; " +
-		"topic x-latest-delivery-table does not exist; topic x-status-tallies does not exist; " +
+		"topic x-delivery-endings does not exist; topic x-latest-delivery-table does not exist; topic x-status-tallies does not exist; " +
 		"topic x-count-per-status-table does not exist; topic x-delivery-events-dead-letter does not exist; topic x-delivery-summaries does not exist; " +
 		"a single broker can lose data; to accept that for development and tests, add --allow-unsafe; " +
 		"create the missing topics with: deliverystat topics create --kafka-brokers=" + address + " --topic-prefix=x- --events-topic=orders --replication-factor=1 --allow-unsafe"}, got.Lines())

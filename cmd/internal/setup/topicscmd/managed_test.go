@@ -103,7 +103,7 @@ func TestNoTableIsCreatedThatCannotBeCompacted(t *testing.T) {
 	require.Equal(t, 2, got.Code)
 	require.Contains(t, got.Stdout, "created delivery-events\n")
 	require.Len(t, got.Lines(), 1)
-	require.Contains(t, got.Stderr, "creating topic latest-delivery-table: ")
+	require.Contains(t, got.Stderr, "creating topic delivery-endings: ")
 	require.Contains(t, got.Stderr, "topics create --dry-run prints the commands to create the topics manually")
 }
 
