@@ -58,7 +58,7 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) *problemError 
 			return state.Release(id, request.By, request.From, time.Now(), a.deliveryState)
 		}
 		records, err := state.Take(&request, time.Now(), a.deliveryState)
-		if full, _ = errors.AsType[*desk.NotesFullError](err); full != nil {
+		if full = nil; errors.As(err, &full) {
 			return records, nil
 		}
 		return records, err

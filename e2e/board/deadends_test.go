@@ -237,7 +237,7 @@ func TestARedirectOfOnePathIsNoSignIn(t *testing.T) {
 	d.Produce(d.RecordWith("WH/OUT/00012", "CREATED", -400))
 	ingress := behindIngress(t, r, func(w http.ResponseWriter, q *http.Request, service http.Handler) {
 		if strings.Contains(q.URL.RawPath, "%2F") {
-			http.Redirect(w, q, q.URL.Path, http.StatusTemporaryRedirect)
+			http.Redirect(w, q, q.URL.Path, http.StatusTemporaryRedirect) //nolint:gosec // G710: the imitated proxy does that
 			return
 		}
 		service.ServeHTTP(w, q)

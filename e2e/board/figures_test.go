@@ -4,7 +4,6 @@ package board_test
 
 import (
 	"fmt"
-	"net/http"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -68,7 +67,7 @@ func TestASaveOverAColleaguesWorkingDaysIsRefused(t *testing.T) {
 		click(t, page, "#limits-rule [value=working-days]")
 		waitValue(t, page, form, "Mon Tue Wed Thu Fri|Asia/Seoul|")
 
-		changeAs(t, r, "park", http.MethodPut, "/v1/rules/working-days", `{"days":["Mon-Fri"],"zone":"Asia/Tokyo","holidays":["2030-12-25"]}`)
+		changeAs(t, r, "park", "/v1/rules/working-days", `{"days":["Mon-Fri"],"zone":"Asia/Tokyo","holidays":["2030-12-25"]}`)
 		click(t, page, "#calendar-days [value=Sat]")
 		fillIn(t, page, "#calendar-holidays", "2031-01-01")
 		click(t, page, "#calendar-form button")

@@ -45,10 +45,10 @@ func requireInView(t *testing.T, page *browser.Page, selector string) {
 }
 
 // changeAs sends a change through the API until it is saved. Kafka may be too slow for the first attempt.
-func changeAs(t *testing.T, r *replica.Replica, who, method, path, body string) {
+func changeAs(t *testing.T, r *replica.Replica, who, path, body string) {
 	t.Helper()
 	harness.Eventually(t, who+" has changed "+path, func() (string, bool) {
-		code, response := harness.RequestAs(t, r, who, method, path, body)
+		code, response := harness.RequestAs(t, r, who, http.MethodPut, path, body)
 		return fmt.Sprint(response), code == http.StatusOK
 	})
 }
@@ -149,7 +149,7 @@ func TestUndoTakesBackOnlyItsBatch(t *testing.T) {
 	})
 	t.Run("seven notes of a colleague, who is the owner", func(t *testing.T) {
 		for i := range 7 {
-			changeAs(t, two, "park", http.MethodPut, "/v1/deliveries/S-05/taken", fmt.Sprintf(`{"note":"call %d"}`, i))
+			changeAs(t, two, "park", "/v1/deliveries/S-05/taken", fmt.Sprintf(`{"note":"call %d"}`, i))
 		}
 		d.Produce(d.RecordWith("S-05", "PICKED_UP", -1))
 		awaitStored(t, one, "S-05", "[status,owner]", `["PICKED_UP","park"]`)
@@ -158,8 +158,8 @@ func TestUndoTakesBackOnlyItsBatch(t *testing.T) {
 		awaitStored(t, two, "S-05", "[owner,note_log.#.note]", `["park",["call 6","call 5","call 4","call 3","call 2","call 1","call 0"]]`)
 	})
 	t.Run("a takeover, a batch and a new status", func(t *testing.T) {
-		changeAs(t, two, "park", http.MethodPut, "/v1/deliveries/S-06/taken", `{"note":"by park"}`)
-		changeAs(t, two, "kim", http.MethodPut, "/v1/deliveries/S-06/taken", `{"from":"park"}`)
+		changeAs(t, two, "park", "/v1/deliveries/S-06/taken", `{"note":"by park"}`)
+		changeAs(t, two, "kim", "/v1/deliveries/S-06/taken", `{"from":"park"}`)
 		waitValue(t, page, withoutTimes("#list [data-id=S-06] .taken"), "you park, TIME: by park")
 		inBatch(t, page, "#batch-claim", "wrong list", "Claimed 1 of 1.", "S-06")
 		d.Produce(d.RecordWith("S-06", "PICKED_UP", -1))
@@ -168,7 +168,7 @@ func TestUndoTakesBackOnlyItsBatch(t *testing.T) {
 		awaitStored(t, one, "S-06", "[taken,owner,"+storedNotes+"]", `["kim",[["park","by park"]]]`)
 	})
 	t.Run("a takeover is undone, although the response of Undo is lost", func(t *testing.T) {
-		changeAs(t, two, "park", http.MethodPut, "/v1/deliveries/S-07/taken", `{"note":"by park"}`)
+		changeAs(t, two, "park", "/v1/deliveries/S-07/taken", `{"note":"by park"}`)
 		waitValue(t, page, texts("#list [data-id=S-07] .taken"), "park by park")
 		click(t, page, "#list [data-id=S-07] input")
 		click(t, page, "#batch-take-over")
@@ -224,7 +224,7 @@ func TestATypedNoteIsSavedWithEachAction(t *testing.T) {
 		waitText(t, page, "list-title", "Needs attention 5")
 
 		// Equal notes are several notes, and only their author withdraws them.
-		changeAs(t, r, "park", http.MethodPut, "/v1/deliveries/S-01/taken", `{"note":"`+refund+`"}`)
+		changeAs(t, r, "park", "/v1/deliveries/S-01/taken", `{"note":"`+refund+`"}`)
 		waitText(t, page, "list", refund)
 		inPanel(t, page, "S-01", "#add-note", "no answer")
 		waitText(t, page, "taken", "Claimed by park")
@@ -267,7 +267,7 @@ func TestATypedNoteIsSavedWithEachAction(t *testing.T) {
 
 		// A note keeps the end of a snooze that is about to end.
 		end := time.Now().Add(50 * time.Second).UTC().Format(time.RFC3339)
-		changeAs(t, r, "kim", http.MethodPut, "/v1/deliveries/S-05/taken", `{"until":"`+end+`"}`)
+		changeAs(t, r, "kim", "/v1/deliveries/S-05/taken", `{"until":"`+end+`"}`)
 		waitText(t, page, "whose", "Mine 2")
 		inPanel(t, page, "S-05", "#take", "in the last minute")
 		awaitStored(t, r, "S-05", "taken.until", `"`+end+`"`)
