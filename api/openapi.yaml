@@ -806,8 +806,15 @@ paths:
       description: Lists the deliveries that the batch has changed, as far as this replica knows. Use it if a response was lost.
       parameters: [*batchID]
       responses:
-        <<: *batchResponses
+        "200": *batch
         "304": {$ref: "#/components/responses/NotModified"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     delete:
       operationId: undoBatch
       tags: [desk]
