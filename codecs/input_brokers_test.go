@@ -220,12 +220,9 @@ func TestCloudEventsWithoutExtensionAttributes(t *testing.T) {
 		require.Equal(t, int64(1773453702123456000), e.OccurredAt, name)
 		require.Empty(t, e.EventID, name)
 	}
-	for name, data := range map[string]string{
-		"deleted":           `{"before":` + before + `,"after":null}`,
-		"touched after end": `{"before":` + row + `,"after":` + strings.Replace(row, "17734537", "17734538", 1) + `}`,
-	} {
-		require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, latest(t, "D-1", plain(data)), name)
-	}
+	touched := `{"before":` + row + `,"after":` + strings.Replace(row, "17734537", "17734538", 1) + `}`
+	require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, latest(t, "D-1", plain(touched)))
+	require.Equal(t, codecs.CorrectionRemove, accepted(t, "D-1", plain(`{"before":`+before+`,"after":null}`)).Correction.Kind)
 }
 
 // Unix time has no leap seconds: one is the first second of the next month.

@@ -54,7 +54,7 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 	}
 	commit, committed := f.commitTime()
 	if f.deleted && !ordered && !f.mapping.readsCommit() && c.removal == rowDeleted {
-		committed = false // the setting removed has chosen the delete, and the profile dates no change by its commit
+		committed = false // the profile dates no change by its commit
 	}
 	if !committed && ordered {
 		c.orderByRecord(r)
@@ -167,8 +167,10 @@ func (f *fields) parseLogTime(v jsonvalue.Value) (int64, bool) {
 // update, as in every update that Flink writes. So those deletes, and removals, keep the row's time.
 func (f *fields) deleteTime(r *Record, own int64, out *Decoded) (int64, bool) {
 	c := f.change
+	// Without a mapping, the row's last event may have moved from updated_at towards its commit.
+	mayPrecedeRow := f.mapping == nil && c.untimed && c.removal == rowDeleted
 	switch {
-	case own != 0 && (c.Tool == changeevent.Debezium || c.removal != ""):
+	case own != 0 && !mayPrecedeRow && (c.Tool == changeevent.Debezium || c.removal != ""):
 		return own, true
 	case max(own, r.Timestamp) < MinEventTime:
 		out.reject(MissingField, "occurred_at is missing: the delete has no commit time, and its record no timestamp")

@@ -33,6 +33,7 @@ type Decoder struct {
 	strict         bool     // see RejectingIncomplete
 	splitting      bool     // has only the value, so it skips the filters on other parts of the record
 	ignoresDeletes bool     // the profile has deleted: ignore
+	keepsDeleted   bool     // see ForTable
 	tracesDeletes  bool     // see traceDeletes
 	unindexed      bool     // scans for each lookup: the reference of differential tests
 	usage          *Usage   // see Observed
@@ -109,7 +110,7 @@ func (d *Decoder) Decode(r *Record, out *Decoded) {
 	if f != nil && f.change != nil && f.change.second != nil && !d.sampled && !d.anyKey { // the record of a sample has been split
 		out.Cause = CauseIDChanged // a record of the input can be only one event of one delivery
 	}
-	d.traceDeletes(r)
+	d.traceDeletes(r, out)
 }
 
 // decode decodes a single event. For a list of events, it returns the list and the fields around

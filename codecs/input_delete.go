@@ -220,6 +220,8 @@ func (s *scope) applyDelete() bool {
 	case f.mapping.followsDeletes() && !f.mapping.removesDeleted:
 	case f.mapping.followsDeletes() || s.findMark() == marked:
 		c.removal = rowDeleted
+	case s.deletesDelivery():
+		c.removal, c.requires = rowDeleted, RequiresKnown // so the cleanup of old rows adds nothing to the table
 	default:
 		return false
 	}
@@ -236,6 +238,15 @@ func (s *scope) applyDelete() bool {
 	f.deleted, f.eventID = true, jsonvalue.Value{}
 	f.status = textValue(f.mapping.statusOfDelete(l, was, c.removal))
 	return true
+}
+
+// deletesDelivery reports whether a delete shows by itself, without a profile, that its row was the delivery.
+func (s *scope) deletesDelivery() bool {
+	c := s.f.change
+	if !s.d.RemovesDeleted() || c.Tool != changeevent.Debezium || !c.keyed {
+		return false
+	}
+	return !s.isOfOutbox() && !namesOutbox(s.original(HeaderSampleTopic, s.r.Topic))
 }
 
 // statusOfDelete returns the status of the event that a delete becomes. A removal needs one too, although

@@ -79,5 +79,4 @@ func TestDeletedRows(t *testing.T) {
 	d.Decode(record(`{"id":7}`, []byte(postgres("d", `{"id":7,"delivery_id":"","status":""}`, "null"))), &out)
 	require.Equal(t, codecs.MissingField, out.Reason)
 	require.Contains(t, out.Detail, "REPLICA IDENTITY FULL")
-	require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, latest(t, "D-1", postgres("d", row, "null")), "unless a profile says so")
 }

@@ -48,7 +48,7 @@ func (e *Element) Value() []byte {
 // DecodeAll decodes a record that may hold several events. For each event, in order, it sets out as
 // [Decoder.Decode] does and calls each.
 func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
-	defer d.traceDeletes(r)
+	defer d.traceDeletes(r, out)
 	list, f := d.decode(r, out)
 	if f == nil {
 		each(Element{Index: -1, record: r.Value})

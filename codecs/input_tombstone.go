@@ -101,10 +101,13 @@ func needsEnvelope(filter mappingFilter) bool {
 		len(p) > 1 && slices.Contains([]string{"source", "metadata", "ns", "table"}, first) || first == "table" || first == "database"
 }
 
-// traceDeletes is for a delete under a profile without the setting deleted. The delete counts nothing, so each
+// traceDeletes is for a delete under a profile without the setting deleted. If the delete counts nothing, each
 // delivery that deleted: remove would have removed is in doubt.
-func (d *Decoder) traceDeletes(r *Record) {
+func (d *Decoder) traceDeletes(r *Record, decoded *Decoded) {
 	if r.Trace == nil || !r.Trace.Deletes || d.mapping.followsDeletes() || d.ignoresDeletes {
+		return
+	}
+	if d.RemovesDeleted() && decoded.Event.Correction.FromStream() {
 		return
 	}
 	if namesOutbox((&scope{d: d, r: r}).original(HeaderSampleTopic, r.Topic)) {

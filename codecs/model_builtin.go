@@ -10,6 +10,8 @@ func builtinStatuses() []StatusInfo {
 	}
 	delivered := terminal("DELIVERED", "배달 완료", "Delivered")
 	delivered.Successful = true
+	failed := terminal("FAILED", "배달 실패", "Failed")
+	failed.FailedAttempt = true
 	return []StatusInfo{
 		live("CREATED", "접수", "Created"),
 		live("ASSIGNED", "배차 완료", "Assigned"),
@@ -20,6 +22,6 @@ func builtinStatuses() []StatusInfo {
 		delivered,
 		terminal("CANCELLED", "취소", "Cancelled"),
 		terminal("RETURNED", "반송 완료", "Returned"),
-		terminal("FAILED", "배달 실패", "Failed"),
+		failed,
 	}
 }

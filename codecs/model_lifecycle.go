@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -35,13 +36,17 @@ type Lifecycle struct {
 	synonyms map[string][]string
 
 	bySpelling, bySynonym spellings
+
+	mayContinue       bool
+	longestProtection time.Duration
 }
 
 // BuiltinLifecycle returns the lifecycle used unless a profile gives another.
 func BuiltinLifecycle() *Lifecycle { return newLifecycle(builtinStatuses()) }
 
 // NewLifecycle returns a lifecycle of statuses in rank order, after UNKNOWN and before the
-// synthetic terminal status ABANDONED. If none is marked as successful, their names decide. The error lists all problems.
+// synthetic terminal status ABANDONED. If none is marked as successful, their names decide. The names also decide which
+// statuses are failed attempts. The error lists all problems.
 func NewLifecycle(statuses []StatusInfo) (*Lifecycle, error) {
 	var problems []error
 	for _, f := range checkStatuses(statuses) {
@@ -50,7 +55,9 @@ func NewLifecycle(statuses []StatusInfo) (*Lifecycle, error) {
 	if len(problems) > 0 {
 		return nil, errors.Join(problems...)
 	}
-	return newLifecycle(withDefaultSuccess(statuses, nil)), nil
+	statuses = slices.Clone(withDefaultSuccess(statuses, nil))
+	markFailedAttempts(statuses)
+	return newLifecycle(statuses), nil
 }
 
 func newLifecycle(statuses []StatusInfo) *Lifecycle {
@@ -82,6 +89,7 @@ func (l *Lifecycle) add(info StatusInfo) {
 	l.statuses = append(l.statuses, info)
 	l.checksums = append(l.checksums, checksum(info.Name))
 	l.hasFinal = l.hasFinal || info.Final
+	l.mayContinue, l.longestProtection = l.mayContinue || l.Continues(s), max(l.longestProtection, info.Protection)
 	l.byName[info.Name] = s
 	l.bySentName[info.Name] = s
 	for _, alias := range info.Aliases {
@@ -262,5 +270,5 @@ func (l *Lifecycle) Resolve(name string) Status {
 }
 
 // Version identifies the lifecycle: equal versions mean equal names, ranks,
-// terminal and final marks, and aliases. Labels and successful marks do not matter.
+// terminal and final marks, and aliases. Labels, successful marks and [OutcomeMarks] do not matter.
 func (l *Lifecycle) Version() string { return l.version }

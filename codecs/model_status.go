@@ -1,5 +1,7 @@
 package codecs
 
+import "time"
+
 // Status is the rank of a status in a [Lifecycle], 0 for UNKNOWN. Stored messages have the name or
 // its checksum instead, so that a changed lifecycle cannot reinterpret them.
 type Status uint8
@@ -17,4 +19,10 @@ type StatusInfo struct {
 	Final    bool              // terminal, and ordered after all events whose status is not final
 	// Successful marks a terminal status as an outcome that the customer wanted; see [Lifecycle.Successful].
 	Successful bool
+	// FailedAttempt marks a terminal status after which the same delivery may be tried again.
+	FailedAttempt bool
+	// Protection is for how long after the report of a terminal status a live event changes nothing.
+	Protection time.Duration
+
+	wasFinal bool // a built-in profile protects it, and tables may have stored that profile with this status as final
 }

@@ -140,6 +140,12 @@ func (p *Profile) Describe() []string {
 		if info.Final {
 			line += ", final"
 		}
+		if info.Protection > 0 {
+			line += ", protected for " + info.Protection.String()
+		}
+		if info.FailedAttempt {
+			line += ", a failed attempt"
+		}
 		if info.Successful {
 			line += ", successful"
 		}

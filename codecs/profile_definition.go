@@ -152,3 +152,16 @@ func (d *Decoder) Describe() []string { return d.mapping.lines() }
 func (d *Decoder) Reading() string {
 	return fmt.Sprintf("%08x", xxhash.Sum64String(fmt.Sprintln(d.format, d.Mapping(), d.statuses))>>32)
 }
+
+// RemovesDeleted reports whether d, which then has no mapping, removes the delivery of a row that Debezium reports as deleted.
+func (d *Decoder) RemovesDeleted() bool {
+	return d.mapping == nil && !d.ignoresDeletes && !d.keepsDeleted
+}
+
+// ForTable returns d with the two stored settings that a definition lacks. l must have the statuses of d.
+func (d *Decoder) ForTable(l *Lifecycle, removesDeleted bool) *Decoder {
+	other := *d
+	other.lifecycle, other.keepsDeleted = l, !removesDeleted
+	other.ignoresDeletes = d.ignoresDeletes && !removesDeleted
+	return &other
+}

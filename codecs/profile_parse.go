@@ -46,6 +46,8 @@ func (e *ProfileError) Error() string {
 //	aliases:              # other names that producers send
 //	  배달완료: GONE
 //	final: [GONE]         # terminal statuses that no later event replaces
+//	protect: {DONE: 6h}   # for so long after such an outcome, a live event changes nothing
+//	failed_attempts: []   # the outcomes that a second attempt may follow; by default, their names decide
 //	successful: [GONE]    # the outcomes that customers want; by default, their names decide
 //	dimension_labels:
 //	  store_id: {en: Warehouse}
@@ -179,7 +181,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 			p.name = r.name(m.value)
 		case "extends":
 			base = r.extends(m)
-		case "lifecycle", "aliases", "final", "successful":
+		case "lifecycle", "aliases", "final", "protect", "failed_attempts", "successful":
 			sections[m.key] = m.value
 		case "dimension_labels":
 			p.dimensionLabels = r.dimensionLabels(m.value)
@@ -194,7 +196,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 				sections[m.key] = m.value
 				continue
 			}
-			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final, successful, dimension_labels, delivery_url, attributes, attribute_labels and event", m.key)
+			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final, protect, failed_attempts, successful, dimension_labels, delivery_url, attributes, attribute_labels and event", m.key)
 		}
 	}
 	if root.Kind == yaml.MappingNode && p.name == "" {
@@ -204,7 +206,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 	if root.Kind == yaml.MappingNode && base.lifecycle == nil && len(sections) == 0 && !displays {
 		r.errorf(root.Line, "profile defines nothing: add lifecycle, aliases or event")
 	}
-	p.lifecycle = r.lifecycle(base.lifecycle, sections["lifecycle"], sections["aliases"], sections["final"], sections["successful"])
+	p.lifecycle = r.lifecycle(base.lifecycle, sections)
 	if p.lifecycle != nil && base.lifecycle != nil {
 		p.lifecycle.setSynonyms(base.lifecycle.synonyms)
 	}

@@ -7,9 +7,10 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// lifecycle parses the statuses and aliases of a profile, with defaults from base. Every argument
-// may be nil. It returns nil after an error.
-func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final, successful *yaml.Node) *Lifecycle {
+// lifecycle parses the statuses and aliases of a profile, with defaults from base, which may be nil.
+// It returns nil after an error.
+func (r *profileReader) lifecycle(base *Lifecycle, sections map[string]*yaml.Node) *Lifecycle {
+	list, aliases, final, successful := sections["lifecycle"], sections["aliases"], sections["final"], sections["successful"]
 	before := len(r.problems)
 	statuses, lines := builtinStatuses(), []int(nil)
 	if base != nil {
@@ -44,6 +45,8 @@ func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final, success
 	for _, i := range r.terminalStatuses(successful, "successful", statuses) {
 		statuses[i].Successful = true
 	}
+	r.failedAttempts(sections["failed_attempts"], statuses)
+	r.protections(sections["protect"], statuses)
 	for _, f := range checkStatuses(statuses) {
 		switch {
 		case f.isAlias:

@@ -37,6 +37,9 @@ func (p *Profile) SourceWarnings(deployment *Lifecycle) []string {
 		if counted, ok := deployment.Parse(s.Name); s.Final && (!ok || !deployment.Final(counted)) {
 			warnings = append(warnings, fmt.Sprintf("final has no effect on %s in the profile of a source: set it in --profile", s.Name))
 		}
+		if counted, ok := deployment.Parse(s.Name); s.Protection > 0 && (!ok || deployment.Protection(counted) == 0 && !deployment.Final(counted)) {
+			warnings = append(warnings, fmt.Sprintf("protect has no effect on %s in the profile of a source: set it in --profile", s.Name))
+		}
 	}
 	if p.mapping != nil && p.mapping.deleted != "" {
 		if _, ok := newSpellings(deployment)[spelling(p.mapping.deleted)]; !ok {

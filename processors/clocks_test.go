@@ -108,10 +108,12 @@ func runUntilCleanup(t *testing.T, runtimes ...*exactlyonce.Runtime) {
 // does from an hour on.
 func strictBroker(t *testing.T, topics processors.Topics, accepts time.Duration) []string {
 	t.Helper()
-	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", topics.Events, topics.Endings, topics.Tallies, topics.DeadLetters, topics.Summaries))
+	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", topics.Events, topics.Tallies, topics.DeadLetters, topics.Summaries))
 	require.NoError(t, err)
 	t.Cleanup(c.Close)
-	require.NoError(t, c.CreateTopic(topics.DeliveryTable, 1, map[string]string{"cleanup.policy": "compact"}))
+	for _, table := range []string{topics.DeliveryTable, topics.Endings} {
+		require.NoError(t, c.CreateTopic(table, 1, map[string]string{"cleanup.policy": "compact"}))
+	}
 	c.ControlKey(int16(kmsg.Produce), func(request kmsg.Request) (kmsg.Response, error, bool) {
 		c.KeepControl()
 		r, ok := request.(*kmsg.ProduceRequest)

@@ -12,6 +12,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/counting/countingtest"
+	"deliverystat/processors"
 )
 
 // unmigrate gives the partition an earlier semantics version, in which it has no endings.
@@ -20,6 +21,9 @@ func (f *firstStage) unmigrate(version int) {
 	require.NoError(f.t, countingtest.Unmigrate(row, version))
 	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
 	clear(f.side)
+	if f.cfg.Rollout == nil { // as in serve
+		f.cfg.Rollout, _ = processors.NewRollout(nil)
+	}
 }
 
 func TestAPartitionIsMigratedByItsFirstCommit(t *testing.T) {
@@ -31,7 +35,8 @@ func TestAPartitionIsMigratedByItsFirstCommit(t *testing.T) {
 		f.crash()
 		f.step(0)
 
-		require.Equal(t, rememberingSettings().Values(), f.checkpointRow().Settings, "version %d", version)
+		// Until all processors are new, one of the previous release may take the partition over.
+		require.Equal(t, countingtest.WithoutOutcomeSettings(rememberingSettings().Values()), f.checkpointRow().Settings, "version %d", version)
 		require.Empty(t, cmp.Diff(rows, f.deliveries()))
 		require.Equal(t, counts, told(f.tallies()))
 		require.Equal(t, []codecs.Cause{"profile_changed"}, f.causes(), "the earlier version has dropped the promises")
@@ -98,9 +103,9 @@ func TestAMigrationNeedsTheSettingsOfTheTable(t *testing.T) {
 
 // A rolling restart begins the second replica only when the first is ready, which needs the counts.
 func TestTheCountsContinueWhileThePartitionsAreMigrated(t *testing.T) {
-	f := newFleet(t, 2, withLateness(5*time.Second))
+	f := newFleet(t, 2, withoutOutcomeSettings(t, withLateness(5*time.Second)))
 	for r := range 2 {
-		require.True(t, f.restart(r, withLateness(time.Minute), false))
+		require.True(t, f.restart(r, withoutOutcomeSettings(t, withLateness(time.Minute)), false))
 	}
 	f.requireSettings("2 1m0s")
 	for _, p := range f.partitions {
@@ -116,7 +121,8 @@ func TestTheCountsContinueWhileThePartitionsAreMigrated(t *testing.T) {
 
 	require.True(t, f.restart(1, withLateness(time.Minute), false))
 	require.Empty(t, counting.Unmigrated(f.rows()))
-	f.requireSettings("2 1m0s")
+	f.requireSettings("3 1m0s")
+	require.Equal(t, withLateness(time.Minute).Values(), f.rows()[1].Settings)
 }
 
 // A processor that knows no endings can have written the checkpoint row of a table that had them.

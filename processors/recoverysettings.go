@@ -154,10 +154,13 @@ func (c *LatestDeliveryConfig) recordedSettings(row *codecs.Progress) (counting.
 	return counting.SettingsLog{Settings: s, Decoder: decoder, Entries: entries}, nil
 }
 
-// settingsOf is [counting.SettingsOf], but prefers the equal settings of the process, which have its labels and synonyms.
+// settingsOf is [counting.SettingsOf], but prefers the profile of the process, which has labels and synonyms.
 func (c *LatestDeliveryConfig) settingsOf(recorded *codecs.NumberedSettings) (*counting.Settings, *codecs.Decoder, error) {
 	if c.Settings.CheckSettings(recorded.Values) == nil {
 		return c.Settings, c.Decoder, nil
+	}
+	if s, decoder, ok := c.Settings.AsStored(recorded.Values, c.Decoder); ok {
+		return s, decoder, nil
 	}
 	return counting.SettingsOf(recorded)
 }

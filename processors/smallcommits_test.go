@@ -23,10 +23,10 @@ func TestAnEventOfASourceWaitsForNoSmallCommitOfALaterStage(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	topics, settings := processors.NewTopics("", ""), eternalSettings()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", topics.Events, topics.Endings, topics.Tallies, topics.DeadLetters, topics.Summaries))
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", topics.Events, topics.Tallies, topics.DeadLetters, topics.Summaries))
 	require.NoError(t, err)
 	t.Cleanup(cluster.Close)
-	for _, table := range []string{topics.DeliveryTable, topics.CountsTable} {
+	for _, table := range []string{topics.DeliveryTable, topics.Endings, topics.CountsTable} {
 		require.NoError(t, cluster.CreateTopic(table, 1, map[string]string{"cleanup.policy": "compact"}))
 	}
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, settings.Lifecycle)

@@ -135,7 +135,7 @@ func TestWatermarkWithAReopeningInTheEpochOfTheEviction(t *testing.T) {
 		f.drain()
 		f.check(map[string]string{"a": "RETURNING", "x": "CREATED"}, map[string]int64{"live CREATED": 1, "live RETURNING": 1})
 		require.Len(t, mustRow(t, f, "a").Timeline, 1)
-		require.Equal(t, sec(1*hour), mustRow(t, f, "a").Horizon)
+		require.Empty(t, mustRow(t, f, "a").Attributes[codecs.Region].Value)
 	}
 }
 

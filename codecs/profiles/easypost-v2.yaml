@@ -4,10 +4,12 @@
 # Source: https://docs.easypost.com/docs/trackers. EasyPost assumes UTC for a scan whose
 # place it does not know, so such a closing may be off by the offset of that place.
 #
-# These statuses are final, because an earlier step may be reported after their scan.
+# DELIVERED is protected, because an earlier step may be reported after its scan.
+# RETURN_TO_SENDER is final, because some carriers report the arrival at the sender as DELIVERED.
 name: easypost-v2
 extends: easypost
-final: [DELIVERED, RETURN_TO_SENDER]
+protect: {DELIVERED: 6h}
+final: [RETURN_TO_SENDER]
 event:
   closed_at:
     DELIVERED: result.tracking_details.-1.datetime

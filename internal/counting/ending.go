@@ -94,7 +94,8 @@ func (s *Settings) CanBegin(e *codecs.Event) bool {
 	if s.Lifecycle.Terminal(e.Status) || isDelete(e.Correction) {
 		return false
 	}
-	return e.Status == s.Lifecycle.First() || !s.Lifecycle.HasFinal()
+	l := s.Lifecycle
+	return e.Status == l.First() || !l.HasFinal() && (e.Status == codecs.Unknown || !l.MayContinue())
 }
 
 // EndingCodec encodes and decodes endings, and reuses its memory. It is not safe for concurrent use.
@@ -162,7 +163,7 @@ func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
 }
 
 // AffectsUntil returns the order time up to which every event must look up this ending. A later event needs the
-// ending only if the event is terminal or follows a final status.
+// ending only if [Settings.CanBegin] is false for it.
 //
 // Example: for DELIVERED at 10:00, the result is 11:00. After a repeat of DELIVERED at 15:00, the
 // result is 15:00 and not 16:00, because the closing has not moved. Otherwise each repeat would make all new
@@ -234,6 +235,6 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 func (s *Settings) isRedundantStep(before, e, after *codecs.OrderKey) bool {
 	l := s.Lifecycle
 	allLive := !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status)
-	withinLateness := after.OccurredAt <= AddDuration(before.OccurredAt, s.Lateness-s.TerminalSkew)
+	withinLateness := after.OccurredAt <= AddDuration(before.OccurredAt, s.Lateness-s.TerminalSkew-l.LongestProtection())
 	return allLive && withinLateness && e.Status != l.First()
 }

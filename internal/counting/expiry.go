@@ -1,6 +1,7 @@
 package counting
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"time"
@@ -19,7 +20,7 @@ type StreamTime struct {
 	// Reach is the order time up to which endings have expired or were never recorded.
 	// A running partition keeps only a lower bound here.
 	Reach        int64
-	EndingsUntil int64 // no ending affects a later event, unless that repeats its outcome or follows a final one
+	EndingsUntil int64 // no ending affects a later event, for which Settings.CanBegin holds
 	InputStart   int64 // as in codecs.Endings
 }
 
@@ -87,7 +88,7 @@ func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 		return st
 	case s.Lifecycle.Terminal(row.Winner.Status):
 		// The latest event time can be after the closing. The row is kept until that is past the allowed lateness.
-		due := AddDuration(MaxEventTime(row), s.Lateness)
+		due := AddDuration(MaxEventTime(row), s.keepsClosed(row.Winner.Status))
 		return s.closedState(row.Winner.Status, s.ClosedAt(row), max(due, s.heldUntil(row.Changed)), at)
 	}
 	return s.liveOrAbandonedState(row, at)
@@ -148,6 +149,15 @@ func (s *Settings) AbandonedState(closedAt int64, at StreamTime) RowState {
 // a delivery, and an ending could not be looked up for each. So it keeps its row for as long as an ending would last.
 func (s *Settings) keepsAbandoned() time.Duration {
 	return max(s.Lateness, s.RememberEndings)
+}
+
+// keepsClosed returns how long the row of a delivery with this outcome is kept. An ending has neither the order ID nor
+// the attributes, so after a failed attempt the row waits for the next one, as long as a live row would.
+func (s *Settings) keepsClosed(outcome codecs.Status) time.Duration {
+	if !s.Lifecycle.FailedAttempt(outcome) {
+		return s.Lateness
+	}
+	return max(s.Lateness, min(cmp.Or(s.AbandonAfter, s.RememberEndings), s.RememberEndings))
 }
 
 // closedState returns the state of a closed row that is evicted when stream time passes due.

@@ -78,7 +78,9 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 			return true
 		}
 	}
-	return closing != codecs.Unknown && lastLive > closedAt
+	// A live status can win a tie by its rank or its sequence, and is then overruled.
+	tiesWithProtected := lastLive == closedAt && s.Lifecycle.Protection(closing) > 0
+	return closing != codecs.Unknown && (lastLive > closedAt || tiesWithProtected)
 }
 
 // sequenceContradictsRank reports whether two events have the same time, and their sequences order them against
@@ -280,9 +282,12 @@ func (h *history) current(events []codecs.OrderKey) (start int, closing *codecs.
 		if closing != nil && reuse.StartsDelivery(closing.Status, closing.OccurredAt, e.Status, e.OccurredAt) {
 			start, closing = i, nil
 		}
+		if h.isOverruled(events[start:], e) {
+			continue
+		}
 		closing = closingAfter(l, closing, e)
 		if h.settings.firstSuccessor(events[start:i], e) >= 0 {
-			closing = h.settings.closingInSequence(events[start : i+1])
+			closing = h.settings.closingInSequence(h.withoutOverruled(events[start : i+1]))
 		}
 	}
 	for start > 0 && h.orderTime(&events[start-1]) == h.orderTime(&events[start]) {
@@ -381,13 +386,16 @@ func (h *history) keepCandidates() {
 }
 
 // since returns when the status of the latest event began, given the events and corrections of the current delivery.
-// An event with another status interrupts the stay, with two exceptions. A final status is interrupted only by another
-// final status. A closing that came from a correction, and was superseded, interrupts nothing.
+// An event with another status interrupts the stay, with three exceptions. A final status is interrupted only by another
+// final status. An overruled event interrupts no outcome. A closing that came from a correction, and was superseded, interrupts nothing.
 //
 // Example: with ASSIGNED at 09:00 and at 10:00, the status began at 09:00. After a late PICKED_UP at 09:30, the
 // status began at 10:00.
 func (h *history) since(events []codecs.OrderKey, latest *codecs.OrderKey, corrections []codecs.CorrectedEvent) int64 {
 	l := h.settings.Lifecycle
+	if l.Terminal(latest.Status) {
+		events = h.withoutOverruled(events)
+	}
 	events = h.settings.inSequence(events)
 	since, interruption := latest.OccurredAt, -1
 	for i, e := range events {

@@ -39,7 +39,7 @@ func (e *MigrationError) Error() string {
 // CheckMigration returns a *MigrationError unless s has the settings of checkpoint rows that need the migration.
 func (s *Settings) CheckMigration(rows ...*codecs.Progress) error {
 	for _, row := range rows {
-		differences := slices.DeleteFunc(s.differences(row.Settings), func(d SettingDifference) bool {
+		differences := slices.DeleteFunc(s.migrated().differences(row.Settings), func(d SettingDifference) bool {
 			if d.Name == "mapping" && s.Decoder != nil {
 				return slices.Contains(s.Decoder.FormerMappings(), d.Stored)
 			}
@@ -52,6 +52,15 @@ func (s *Settings) CheckMigration(rows ...*codecs.Progress) error {
 	return nil
 }
 
+// migrated returns s without the settings that a table gains once all processors know them. So during a rolling
+// restart, a processor that does not know them can take over a migrated partition.
+func (s *Settings) migrated() *Settings {
+	other := *s
+	other.Lifecycle, _ = s.Lifecycle.AsStored(s.Lifecycle.FormerVersion(), codecs.OutcomeMarks{}) // no mark, so no error
+	other.RemovesDeleted = false
+	return &other
+}
+
 // Migrate returns the settings with which a partition continues after a checkpoint row that needs the migration.
 //
 // They keep the number of the former settings. With another number, the counts would wait until all partitions have it,
@@ -61,7 +70,8 @@ func (s *Settings) Migrate(row *codecs.Progress, d *codecs.Decoder) (SettingsLog
 		return SettingsLog{}, err
 	}
 	entries, err := row.NumberedSettings()
-	log := NewSettingsLog(s, d)
+	migrated := s.migrated()
+	log := NewSettingsLog(migrated, migrated.DecoderFor(d))
 	if len(entries) > 0 {
 		former := entries[len(entries)-1]
 		log.Last().Number, log.Last().ClosedFrom = former.Number, former.ClosedFrom

@@ -38,7 +38,8 @@ type Settings struct {
 	// is kept.
 	RememberEndings time.Duration
 
-	EventsFormat string // Decoder.Format of the input
+	EventsFormat   string // Decoder.Format of the input
+	RemovesDeleted bool   // Decoder.RemovesDeleted of the input
 
 	Decoder *codecs.Decoder // to describe a changed mapping; may be nil
 
@@ -62,6 +63,7 @@ func DefaultSettings() *Settings {
 		AbandonAfter:   168 * time.Hour,
 		MaxFuture:      10 * time.Minute,
 		KeyPartitioner: DefaultPartitioner,
+		RemovesDeleted: true,
 
 		RememberEndings: 720 * time.Hour,
 	}
@@ -101,6 +103,12 @@ func (s *Settings) Validate(allowUnsafe bool) error {
 // SetDecoder sets the format and the mapping to those of d, which decodes the input.
 func (s *Settings) SetDecoder(d *codecs.Decoder) {
 	s.EventsFormat, s.Mapping, s.Decoder = d.Format(), d.Mapping(), d
+	s.RemovesDeleted = d.RemovesDeleted()
+}
+
+// DecoderFor returns d as it reads the input of a table with the settings s. d must have their statuses and mapping.
+func (s *Settings) DecoderFor(d *codecs.Decoder) *codecs.Decoder {
+	return d.ForTable(s.Lifecycle, s.RemovesDeleted)
 }
 
 // FutureMargin is how far the timestamp of a record may be ahead of the true time. The check
@@ -124,7 +132,7 @@ func ParseDimensions(names []string) ([]codecs.Attribute, error) {
 }
 
 // Values returns the names and values of all settings, as checkpoint rows store them. Their order is a part of
-// the stored hash. An empty mapping is omitted.
+// the stored hash. The settings that a table may lack are omitted while they are empty, so that it keeps its hash.
 func (s *Settings) Values() []codecs.Setting {
 	values := []codecs.Setting{
 		{Name: "abandon-after", Value: s.AbandonAfter.String()},
@@ -138,14 +146,32 @@ func (s *Settings) Values() []codecs.Setting {
 		{Name: "order-by", Value: string(s.OrderBy)},
 		{Name: "terminal-skew", Value: s.TerminalSkew.String()},
 	}
-	if s.Mapping != "" {
-		values = append(values, codecs.Setting{Name: "mapping", Value: s.Mapping})
+	marks, deletedRows := s.Lifecycle.OutcomeMarks(), ""
+	if s.RemovesDeleted {
+		deletedRows = "remove"
+	}
+	for _, v := range []codecs.Setting{
+		{Name: "mapping", Value: s.Mapping},
+		{Name: failedAttemptsSetting, Value: marks.FailedAttempts},
+		{Name: protectSetting, Value: marks.Protections},
+		{Name: deletedRowsSetting, Value: deletedRows},
+	} {
+		if v.Value != "" {
+			values = append(values, v)
+		}
 	}
 	return append(values,
 		codecs.Setting{Name: "remember-endings", Value: s.RememberEndings.String()},
 		codecs.Setting{Name: versionSetting, Value: version},
 	)
 }
+
+// The names of the settings that follow from the profile, but are in neither of its hashes.
+const (
+	failedAttemptsSetting = "failed-attempts"
+	protectSetting        = "protect"
+	deletedRowsSetting    = "deleted-rows"
+)
 
 // Checkpoint rows store the version of the counting rules among the settings. A table of an earlier version is
 // migrated; see migration.go. A table of any other version is never opened.

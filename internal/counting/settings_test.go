@@ -11,7 +11,7 @@ import (
 
 func TestHashDependsOnEverySetting(t *testing.T) {
 	base := defaultSettings()
-	lifecycle, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "NEW"}, {Name: "DONE", Terminal: true}})
+	lifecycle, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "NEW"}, {Name: "FAILED", Terminal: true}})
 	require.NoError(t, err)
 	for name, alter := range map[string]func(*counting.Settings){
 		"lifecycle":        func(s *counting.Settings) { s.Lifecycle = lifecycle },
@@ -24,6 +24,9 @@ func TestHashDependsOnEverySetting(t *testing.T) {
 		"events-topic":     func(s *counting.Settings) { s.EventsTopic = "orders" },
 		"key-partitioner":  func(s *counting.Settings) { s.KeyPartitioner = "crc32" },
 		"mapping":          func(s *counting.Settings) { s.Mapping = "0123456789abcdef" },
+		"deleted-rows":     func(s *counting.Settings) { s.RemovesDeleted = !s.RemovesDeleted },
+		"failed-attempts":  func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "failed_attempts: []") },
+		"protect":          func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "protect: {DELIVERED: 6h}") },
 		"dimensions":       func(s *counting.Settings) { s.Dimensions = []codecs.Attribute{codecs.Service} },
 	} {
 		s := defaultSettings()

@@ -66,6 +66,10 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 			c.addNames(former.Lifecycle, s.Lifecycle)
 		case "mapping":
 			c.addMapping(former.mappingLines(), s.mappingLines())
+		case failedAttemptsSetting, protectSetting:
+			c.addOutcomes(former.Lifecycle, s.Lifecycle)
+		case deletedRowsSetting:
+			c.addDeletes(former, s)
 		case "dimensions":
 			c.addDimensions(former, s)
 		case "abandon-after":
@@ -140,10 +144,49 @@ func (c *SettingsChange) addStatuses(was, is *codecs.Lifecycle) {
 		case was.Terminal(old) && !is.Terminal(status):
 			c.add("closed deliveries in "+name+" reopen, unless they were evicted", needsFlag|needsReread)
 		}
-		if status < previous || was.Final(old) != is.Final(status) {
+		builtinChanged := was.Final(old) && is.WasFinal(status) // see addOutcomes
+		if status < previous || was.Final(old) != is.Final(status) && !builtinChanged {
 			c.addOrder()
 		}
 		previous = status
+	}
+}
+
+// addOutcomes adds the effects of other failed attempts and protections. What a new release adds by default needs
+// neither the flag nor reread, because no operator has asked for it.
+func (c *SettingsChange) addOutcomes(was, is *codecs.Lifecycle) {
+	for old := was.First(); old < was.Abandoned(); old++ {
+		name := was.Name(old)
+		status, kept := is.Lookup(name)
+		if !kept {
+			continue
+		}
+		switch failed := is.FailedAttempt(status); {
+		case failed && !was.FailedAttempt(old):
+			c.add("from now on, a further attempt after "+name+" continues the delivery", 0)
+		case !failed && was.FailedAttempt(old):
+			c.add("from now on, a much later event after "+name+" starts a new delivery", needsFlag|needsReread)
+		}
+		effect := "from its next event, a delivery is protected for " + is.Protection(status).String() + " after " + name
+		switch before, after := was.Protection(old), is.Protection(status); {
+		case after < before:
+			c.add(effect, needsFlag|needsReread)
+		case was.Final(old) && is.WasFinal(status):
+			c.add(effect, 0)
+		case after > before:
+			c.add(effect, needsReread)
+		}
+	}
+}
+
+// addDeletes adds the effect of another reading of deleted rows. A change of the mapping has its own effects.
+func (c *SettingsChange) addDeletes(was, is *Settings) {
+	switch {
+	case was.Mapping != is.Mapping:
+	case is.RemovesDeleted:
+		c.add("from now on, a row that Debezium reports as deleted removes its live delivery", 0)
+	default:
+		c.add(onlyNewRecords, needsFlag|needsReread)
 	}
 }
 

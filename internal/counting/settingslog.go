@@ -10,14 +10,20 @@ import (
 	"deliverystat/codecs"
 )
 
-// ParseSettings is the reverse of [Settings.Values], given the lifecycle whose version is among the values.
+// ParseSettings is the reverse of [Settings.Values], given a lifecycle that [codecs.Lifecycle.HasVersion] of the values.
 // It returns [ErrNotMigrated] for the settings of a table that needs the migration.
 func ParseSettings(stored []codecs.Setting, l *codecs.Lifecycle) (*Settings, error) {
 	if NeedsMigration(stored) {
 		return nil, ErrNotMigrated
 	}
+	marks := codecs.OutcomeMarks{FailedAttempts: ValueOf(stored, failedAttemptsSetting), Protections: ValueOf(stored, protectSetting)}
+	l, err := l.AsStored(ValueOf(stored, "lifecycle"), marks)
+	if err != nil {
+		return nil, fmt.Errorf("reading settings of the table: %w", err)
+	}
 	s := &Settings{
-		Lifecycle: l, OrderBy: Order(ValueOf(stored, "order-by")), Mapping: ValueOf(stored, "mapping"),
+		RemovesDeleted: ValueOf(stored, deletedRowsSetting) != "",
+		Lifecycle:      l, OrderBy: Order(ValueOf(stored, "order-by")), Mapping: ValueOf(stored, "mapping"),
 		EventsFormat: ValueOf(stored, "events-format"), EventsTopic: ValueOf(stored, "events-topic"), KeyPartitioner: ValueOf(stored, "key-partitioner"),
 	}
 	durations := map[string]*time.Duration{
@@ -28,7 +34,6 @@ func ParseSettings(stored []codecs.Setting, l *codecs.Lifecycle) (*Settings, err
 		"terminal-skew":    &s.TerminalSkew,
 	}
 	for _, v := range stored {
-		var err error
 		if d := durations[v.Name]; d != nil {
 			*d, err = time.ParseDuration(v.Value)
 		} else if v.Name == "dimensions" && v.Value != "" {
@@ -59,6 +64,7 @@ func SettingsOf(recorded *codecs.NumberedSettings) (*Settings, *codecs.Decoder, 
 	if err != nil {
 		return nil, nil, err
 	}
+	d = s.DecoderFor(d)
 	if s.Mapping != "" {
 		mapping := s.Mapping
 		s.SetDecoder(d)
@@ -68,6 +74,18 @@ func SettingsOf(recorded *codecs.NumberedSettings) (*Settings, *codecs.Decoder, 
 	}
 	s.Decoder = d
 	return s, d, nil
+}
+
+// AsStored returns stored settings that have the statuses, the format and the mapping of s, and their decoder. d is that
+// of s. Unlike the result of [SettingsOf], they have what the profile says and no table stores, such as which outcomes are
+// successful.
+func (s *Settings) AsStored(stored []codecs.Setting, d *codecs.Decoder) (_ *Settings, _ *codecs.Decoder, ok bool) {
+	other, err := ParseSettings(stored, s.Lifecycle)
+	if err != nil || other.Mapping != s.Mapping || other.EventsFormat != s.EventsFormat {
+		return nil, nil, false
+	}
+	other.Decoder = other.DecoderFor(d)
+	return other, other.Decoder, true
 }
 
 // SettingsLog is the current settings of a partition, with the ones before.

@@ -156,6 +156,7 @@ func (h *history) endOf(events []codecs.OrderKey) (closed, removed bool) {
 // Example: with a terminal skew of 10 minutes, DELIVERED at 10:00 is ordered at 10:10. A removal at 10:05 is the
 // latest event all the same.
 func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
+	events = h.withoutOverruled(events)
 	latest := slices.MaxFunc(events, h.compareRanked)
 	if len(h.corrections) == 0 {
 		return latest

@@ -74,7 +74,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	if err != nil {
 		return false, err
 	}
-	if row == nil && ending != nil && !s.RowState(ending, now).Closed {
+	if row == nil && ending != nil && !s.RowState(ending, now).Closed && !hasProtectedOutcome(s.Lifecycle, ending) {
 		ending = nil // it was evicted while its status was terminal, so the table lacks a live delivery
 	}
 	if reflects(s, row, ending, e) {

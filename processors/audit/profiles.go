@@ -22,7 +22,7 @@ func (all Profiles) ParseSettings(stored []codecs.Setting) (*counting.Settings, 
 	if counting.NeedsMigration(stored) {
 		return nil, &UnusableError{counting.ErrNotMigrated}
 	}
-	i := slices.IndexFunc(all, func(p *codecs.Profile) bool { return p.Lifecycle().Version() == counting.ValueOf(stored, "lifecycle") })
+	i := slices.IndexFunc(all, func(p *codecs.Profile) bool { return p.Lifecycle().HasVersion(counting.ValueOf(stored, "lifecycle")) })
 	if i < 0 {
 		return nil, ErrProfile
 	}
@@ -37,10 +37,10 @@ func (all Profiles) NewDecoder(s *counting.Settings) (*codecs.Decoder, error) {
 		if err != nil {
 			return nil, fmt.Errorf("reading events: %w", err)
 		}
-		return d, nil
+		return s.DecoderFor(d), nil
 	}
 	for _, p := range all {
-		if p.Lifecycle().Version() != s.Lifecycle.Version() {
+		if !p.Lifecycle().HasVersion(s.Lifecycle.Version()) {
 			continue
 		}
 		d, err := p.NewDecoder(s.EventsFormat)
@@ -48,7 +48,7 @@ func (all Profiles) NewDecoder(s *counting.Settings) (*codecs.Decoder, error) {
 			return nil, fmt.Errorf("reading events: %w", err)
 		}
 		if d.Mapping() == s.Mapping {
-			return d, nil
+			return s.DecoderFor(d), nil
 		}
 	}
 	return nil, ErrProfile

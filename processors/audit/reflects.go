@@ -84,9 +84,9 @@ func mayBeForgotten(s *counting.Settings, row, ending *codecs.Row, e *codecs.Eve
 	if l.ReadHistory(ending.History, &h) != nil {
 		return false
 	}
-	rules := counting.Settings{Lifecycle: l}
 	start := slices.IndexFunc(h.Events, func(known codecs.OrderKey) bool {
-		return rules.CanBegin(&codecs.Event{Status: known.Status})
+		// Unlike Settings.CanBegin, this also holds for a table that had no failed attempts or protections then.
+		return known.Status == l.First() || !l.Terminal(known.Status) && !l.HasFinal()
 	})
 	first := h.Events[0]
 	switch {
@@ -129,4 +129,10 @@ func hasEvent(timeline []codecs.StatusTimes, status codecs.Status, at int64) boo
 func revived(s *counting.Settings, row *codecs.Row, e *codecs.Event, at counting.StreamTime) bool {
 	return row != nil && s.Lifecycle.Terminal(e.Status) && !s.RowState(row, at).Closed && row.Corrections == "" &&
 		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e, at).Row.Winner.Status)
+}
+
+// hasProtectedOutcome reports whether an ending may date from settings in which its outcome was final. The later
+// events of such an ending had no effect then, and only the next event of the delivery applies the protection.
+func hasProtectedOutcome(l *codecs.Lifecycle, ending *codecs.Row) bool {
+	return slices.ContainsFunc(ending.Timeline, func(t codecs.StatusTimes) bool { return l.WasFinal(t.Status) })
 }

@@ -32,7 +32,7 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 	}
 
 	t.Run("a skipped final status has left the delivery live", func(t *testing.T) {
-		x := tableOf(event("b", "CREATED", 0), event("a", "FAILED", 10), event("a", "RETURNING", 50))
+		x := tableOf(event("b", "CREATED", 0), event("a", "CANCELLED", 10), event("a", "RETURNING", 50))
 
 		require.Equal(t,
 			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
@@ -40,14 +40,14 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 	})
 	t.Run("a skipped final status precedes a repeat of the first status", func(t *testing.T) {
 		x := tableOf(event("b", "CREATED", 0), event("a", "PICKED_UP", 5), event("a", "CREATED", 8),
-			event("a", "FAILED", 10), event("b", "CREATED", 50), event("a", "RETURNING", 20))
+			event("a", "CANCELLED", 10), event("b", "CREATED", 50), event("a", "RETURNING", 20))
 
 		require.Equal(t,
 			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
 			faultsOf(t, x, []codecs.Event{event("a", "DELIVERED", 6)}))
 	})
 	t.Run("a skipped final status has the time of the first event", func(t *testing.T) {
-		x := tableOf(event("b", "CREATED", 0), event("a", "CREATED", 10), event("a", "FAILED", 12), event("b", "CREATED", 50))
+		x := tableOf(event("b", "CREATED", 0), event("a", "CREATED", 10), event("a", "CANCELLED", 12), event("b", "CREATED", 50))
 
 		require.Equal(t,
 			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
@@ -56,7 +56,7 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 	t.Run("an ending was replaced before the status became final", func(t *testing.T) {
 		log := []codecs.Event{
 			event("a", "DELIVERED", 0), event("b", "CREATED", 30),
-			event("a", "PICKED_UP", 60), event("a", "FAILED", 61), event("b", "CREATED", 100),
+			event("a", "PICKED_UP", 60), event("a", "CANCELLED", 61), event("b", "CREATED", 100),
 		}
 		replay := processors.NewReplay(counting.DefaultSettings())
 		for _, e := range log {
@@ -69,7 +69,7 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 
 	reused := []codecs.Event{
 		event("a", "DELIVERED", 0), event("a", "DELIVERED", 50),
-		event("a", "CREATED", 60), event("a", "FAILED", 61), event("b", "CREATED", 100),
+		event("a", "CREATED", 60), event("a", "CANCELLED", 61), event("b", "CREATED", 100),
 	}
 	t.Run("a late scan precedes the forgotten events of an earlier delivery", func(t *testing.T) {
 		x := tableOf(append(reused, event("a", "PICKED_UP", 45))...)

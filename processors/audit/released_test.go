@@ -16,6 +16,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/counting/countingtest"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
@@ -168,7 +169,7 @@ func migrated(t *testing.T, profiles audit.Profiles, stored []codecs.Setting) []
 		own := counting.DefaultSettings()
 		own.Lifecycle = p.Lifecycle()
 		own.SetDecoder(decoder)
-		values := own.Values()
+		values := countingtest.WithoutOutcomeSettings(own.Values())
 		for i, v := range values {
 			if !slices.Contains([]string{"lifecycle", "mapping", "remember-endings", "rules"}, v.Name) {
 				values[i].Value = counting.ValueOf(stored, v.Name)

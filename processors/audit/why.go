@@ -30,6 +30,8 @@ func (x *Explanation) why(v counting.Verdict, row, next *codecs.Row, e *codecs.E
 		return "it is a duplicate of the newest event" + note
 	case v.Result == counting.Stale && next.Correction().Marked() && e.OccurredAt > next.Winner.OccurredAt:
 		return "the delivery stays removed, because the record does not have the field of the profile's setting removed" + note
+	case v.Result == counting.Stale && e.Correction == nil && x.settings.Overrules(next, e.Status, e.OccurredAt):
+		return "a protected outcome overrules this live event, which only adds to the timeline" + note
 	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0) && hasReports(x.settings.Lifecycle, next):
 		return fmt.Sprintf("%s is the latest event, because the log or the report orders changes, and their own times only date them%s", x.event(&next.Winner), note)
 	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0):

@@ -55,11 +55,13 @@ func Rules() *rapid.Generator[referencemodel.Rules] {
 	})
 }
 
-// Lifecycles returns the built-in lifecycle with no, one and two final statuses.
+// Lifecycles returns the built-in lifecycle with no, one and two final statuses, and with protections of some seconds.
 func Lifecycles() []*codecs.Lifecycle {
 	all := []*codecs.Lifecycle{codecs.BuiltinLifecycle()}
-	for _, final := range []string{"DELIVERED", "DELIVERED, CANCELLED"} {
-		p, err := codecs.ParseProfile([]byte("name: p\nfinal: [" + final + "]"))
+	for _, settings := range []string{
+		"final: [DELIVERED]", "final: [DELIVERED, CANCELLED]", "protect: {DELIVERED: 3s}", "protect: {DELIVERED: 8s}\nfinal: [CANCELLED]",
+	} {
+		p, err := codecs.ParseProfile([]byte("name: p\n" + settings))
 		if err != nil {
 			panic(err)
 		}

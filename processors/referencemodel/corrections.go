@@ -16,8 +16,10 @@ func (r *Rules) removed(events []codecs.Event) bool {
 	isRemoval := func(e *codecs.Event) bool { return e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove }
 	unskewed := *r
 	unskewed.TerminalSkew = 0
-	last := slices.MaxFunc(events, func(a, b codecs.Event) int { return unskewed.compareOccurrence(new(keyOf(&a)), new(keyOf(&b))) })
-	return isRemoval(r.newest(events, every)) || isRemoval(&last) && !last.Correction.FromStream()
+	keys := keysOf(events)
+	effective := slices.DeleteFunc(slices.Clone(events), func(e codecs.Event) bool { return r.overruled(keys, new(keyOf(&e))) })
+	last := slices.MaxFunc(effective, func(a, b codecs.Event) int { return unskewed.compareOccurrence(new(keyOf(&a)), new(keyOf(&b))) })
+	return isRemoval(r.latest(events)) || isRemoval(&last) && !last.Correction.FromStream()
 }
 
 // withoutYielding replays events, and leaves out the guessed closings and the repeats that a real event refutes, and the deletes of
@@ -42,7 +44,7 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 			continue
 		case c.DeletedRow == codecs.DeletedKey && kept == nil:
 			e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, DeletedRow: c.DeletedRow}
-		case c.DeletedRow != "" && kept != nil && (r.removed(kept) || r.Lifecycle.Terminal(r.newest(r.current(kept), every).Status)):
+		case c.DeletedRow != "" && kept != nil && (r.removed(kept) || r.Lifecycle.Terminal(r.latest(r.current(kept)).Status)):
 			continue
 		}
 		kept = append(kept, e)

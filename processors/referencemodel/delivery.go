@@ -26,9 +26,12 @@ func (r *Rules) Starts(events []codecs.Event) []codecs.Event {
 		if closing != nil && r.startsDelivery(closing.status, closing.at, e.status, e.at) {
 			starts, first, closing = append(starts, sorted[i]), i, nil
 		}
+		if r.overruled(keys[first:], e) {
+			continue
+		}
 		closing = r.closingAfter(closing, e)
 		if r.successor(keys[first:i], e) >= 0 {
-			closing = r.closingOf(keys[first : i+1])
+			closing = r.closingOf(r.effective(keys[first : i+1]))
 		}
 	}
 	return starts
@@ -57,7 +60,9 @@ func keysOf(events []codecs.Event) []key {
 // startsDelivery repeats the rule of production, so it would repeat a mistake too. TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom
 // checks both without any such rule.
 func (r *Rules) startsDelivery(outcome codecs.Status, closedAt int64, status codecs.Status, at int64) bool {
-	return status != outcome && at > closedAt+int64(r.Lateness) && (!r.final(outcome) || status == firstStatus)
+	continues := r.Lifecycle.FailedAttempt(outcome) || r.Lifecycle.Protection(outcome) > 0
+	onlyTheFirst := r.final(outcome) || continues && status != codecs.Unknown
+	return status != outcome && at > closedAt+int64(r.Lateness) && (!onlyTheFirst || status == firstStatus)
 }
 
 func (r *Rules) final(s codecs.Status) bool { return r.Lifecycle.Final(s) }
@@ -80,7 +85,11 @@ func (r *Rules) current(events []codecs.Event) []codecs.Event {
 	return slices.DeleteFunc(slices.Clone(events), func(e codecs.Event) bool { return r.orderTime(&e) < start })
 }
 
-func every(*codecs.Event) bool { return true }
+// latest returns the event that sets the status, among those of one delivery.
+func (r *Rules) latest(events []codecs.Event) *codecs.Event {
+	keys := keysOf(events)
+	return r.newest(events, func(e *codecs.Event) bool { return !r.overruled(keys, new(keyOf(e))) })
+}
 
 // newest returns the greatest event that satisfies ok, or nil.
 func (r *Rules) newest(events []codecs.Event, ok func(*codecs.Event) bool) *codecs.Event {
@@ -97,7 +106,7 @@ func (r *Rules) newest(events []codecs.Event, ok func(*codecs.Event) bool) *code
 // the time of the abandonment, and the event time is that of its newest event.
 func (r *Rules) delivery(events []codecs.Event, streamTime int64) codecs.Delivery {
 	events = r.current(events)
-	newest := r.newest(events, every)
+	newest := r.latest(events)
 	d := codecs.Delivery{
 		ID: newest.DeliveryID, Status: newest.Status, RawStatus: newest.RawStatus, OccurredAt: newest.OccurredAt,
 		Since: r.since(newest, events), ClosedAt: codecs.None, Timeline: timeline(events), ScheduleTimes: r.schedule(events),

@@ -159,7 +159,7 @@ func (m *Fast) place(id string, r *fastRow) {
 	} else if !terminal {
 		status = m.Rules.Lifecycle.Abandoned()
 	}
-	switch evictAt := m.Rules.evictAfter(max(closes, r.lastOfDelivery), r.changed, !terminal); {
+	switch evictAt := m.Rules.evictAfter(max(closes, r.lastOfDelivery), r.changed, status); {
 	case evictAt >= m.Clock:
 		m.wake(id, r, evictAt)
 	case m.LastRecord < m.FirstRecord+int64(m.Rules.Lateness):

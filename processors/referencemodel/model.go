@@ -117,7 +117,7 @@ func (m *Model) merge(e *codecs.Event) Result {
 }
 
 func (m *Model) isNewest(e *codecs.Event, l *retained) bool {
-	return m.Rules.compare(e, m.Rules.newest(m.Rules.current(l.events), every)) == 0
+	return m.Rules.compare(e, m.Rules.latest(m.Rules.current(l.events))) == 0
 }
 
 // evict removes all rows that are due.
@@ -136,7 +136,7 @@ func (m *Model) evict() {
 			continue
 		}
 		abandoned := d.Status == m.Rules.Lifecycle.Abandoned()
-		if l.keptUntil = m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), l.changed, abandoned); l.keptUntil >= m.Clock {
+		if l.keptUntil = m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), l.changed, d.Status); l.keptUntil >= m.Clock {
 			continue
 		}
 		m.Horizon = max(m.Horizon, m.Rules.lastOrderTime(l.events))

@@ -38,7 +38,7 @@ func (u *Unbounded) Stays(id string) (stays []codecs.StatusStart) {
 	slices.SortFunc(events, func(a, b codecs.Event) int {
 		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Status, b.Status))
 	})
-	newest := u.Rules.newest(events, every)
+	newest := u.Rules.latest(events)
 	since := u.Rules.since(newest, events)
 	for _, e := range events {
 		earlier := e.OccurredAt < since || e.OccurredAt == since && e.Status != newest.Status

@@ -43,10 +43,11 @@ type key struct {
 	eventID   string
 	status    codecs.Status
 	sequenced bool
+	author    author
 }
 
 func keyOf(e *codecs.Event) key {
-	k := key{at: e.OccurredAt, hash: e.Hash, eventID: e.EventID, status: e.Status, sequenced: e.Sequenced}
+	k := key{at: e.OccurredAt, hash: e.Hash, eventID: e.EventID, status: e.Status, sequenced: e.Sequenced, author: authorOf(e)}
 	if e.Sequenced {
 		k.sequence = e.Sequence
 	}
@@ -65,11 +66,19 @@ func (r *Rules) skewed(at int64, s codecs.Status) int64 {
 
 // evictAfter returns the stream time after which a closed row is evicted. last is its latest event time
 // or its abandonment, and changed is the stream time of its last change.
-func (r *Rules) evictAfter(last, changed int64, abandoned bool) int64 {
-	if abandoned {
+func (r *Rules) evictAfter(last, changed int64, outcome codecs.Status) int64 {
+	if outcome == r.Lifecycle.Abandoned() {
 		return last + int64(max(r.Lateness, r.RememberEndings))
 	}
-	return max(last+int64(r.Lateness), changed+int64(r.Lateness/2))
+	kept := r.Lateness
+	if r.Lifecycle.FailedAttempt(outcome) {
+		waits := r.RememberEndings
+		if r.AbandonAfter > 0 {
+			waits = min(waits, r.AbandonAfter)
+		}
+		kept = max(kept, waits)
+	}
+	return max(last+int64(kept), changed+int64(r.Lateness/2))
 }
 
 // reach returns the order time up to which events of unknown deliveries are late.

@@ -58,6 +58,9 @@ func (r *Rules) closingAfter(closing, e *key) *key {
 // for inSequence. An event interrupts no stay that begins at its own time.
 func (r *Rules) stayStart(newest *key, sorted []key) int64 {
 	start := newest.at
+	if r.Lifecycle.Terminal(newest.status) {
+		sorted = r.effective(sorted)
+	}
 	ordered := r.inSequence(sorted)
 	var interruption *key
 	for i, e := range slices.Backward(ordered) {

@@ -64,7 +64,7 @@ func (s *sortedEvents) add(r *Rules, e fastEvent) bool {
 		return false
 	}
 	s.events = slices.Insert(s.events, at, e)
-	if at == 0 || at < len(s.events)-1 {
+	if at == 0 || at < len(s.events)-1 || r.Lifecycle.Protection(e.status) > 0 { // it may overrule an event of its own time
 		at = 0
 		s.begin(0)
 	}
@@ -95,11 +95,18 @@ func (s *sortedEvents) pass(r *Rules, i int32) {
 			s.include(r, j)
 		}
 	}
-	s.closing = r.closingAfter(s.closing, &e.key) // add repeats the pass if it moves an event
+	if !s.overruled(r, i) {
+		s.closing = r.closingAfter(s.closing, &e.key) // add repeats the pass if it moves an event
+	}
 	if r.BySequence {
-		s.closing = r.closingOf(keysOfFast(s.events[s.start : i+1]))
+		s.closing = r.closingOf(r.effective(keysOfFast(s.events[s.start : i+1])))
 	}
 	s.include(r, i)
+}
+
+// overruled reports whether a protection overrules an event of the current delivery.
+func (s *sortedEvents) overruled(r *Rules, i int32) bool {
+	return r.Lifecycle.LongestProtection() > 0 && r.overruled(keysOfFast(s.events[s.first:]), &s.events[i].key)
 }
 
 func keysOfFast(events []fastEvent) []key {
@@ -114,7 +121,7 @@ func keysOfFast(events []fastEvent) []key {
 func (s *sortedEvents) include(r *Rules, i int32) {
 	e := &s.events[i]
 	newer := func(than int32) bool { return than == noEvent || r.compareKeys(&e.key, &s.events[than].key) > 0 }
-	if newer(s.newest) {
+	if newer(s.newest) && !s.overruled(r, i) {
 		s.newest = i
 	}
 	for a, sum := range e.checksums {

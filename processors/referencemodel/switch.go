@@ -19,7 +19,7 @@ func (m *Model) Switch(rules Rules) {
 		if d := m.state(l); d.Status == former.Lifecycle.Abandoned() {
 			l.abandoned = abandonment{at: d.ClosedAt, after: lastEventTime(l.events)}
 		}
-		rules.rename(l.events, former.Lifecycle, former.newest(former.current(l.events), every))
+		rules.rename(l.events, former.Lifecycle, former.latest(former.current(l.events)))
 	}
 	for _, l := range m.endings {
 		rules.rename(l.events, former.Lifecycle, nil)

@@ -7,9 +7,19 @@ import (
 	"deliverystat/codecs"
 )
 
+// WithoutOutcomeSettings returns settings as a table stores them that has no failed attempts and no protections,
+// and that keeps the delivery of a deleted row.
+func WithoutOutcomeSettings(values []codecs.Setting) []codecs.Setting {
+	return without(values, "failed-attempts", "protect", "deleted-rows")
+}
+
+func without(values []codecs.Setting, names ...string) []codecs.Setting {
+	return slices.DeleteFunc(slices.Clone(values), func(s codecs.Setting) bool { return slices.Contains(names, s.Name) })
+}
+
 // FormerValues returns settings as a table of the semantics version 1, 2 or 3 stores them.
 func FormerValues(values []codecs.Setting, version int) []codecs.Setting {
-	values = slices.DeleteFunc(slices.Clone(values), func(s codecs.Setting) bool { return s.Name == "rules" || s.Name == "remember-endings" })
+	values = without(WithoutOutcomeSettings(values), "rules", "remember-endings")
 	if version > 1 {
 		values = append(values, codecs.Setting{Name: "rules", Value: strconv.Itoa(version)})
 	}

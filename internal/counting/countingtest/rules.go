@@ -26,8 +26,9 @@ func AnyRules(t *rapid.T) referencemodel.Rules {
 		MaxFuture:    AnyDuration(0, 5).Draw(t, "maxFuture"),
 		TerminalSkew: AnyDuration(0, 2).Draw(t, "skew"),
 	}
-	if final := rapid.SampledFrom([]string{"", "DELIVERED", "DELIVERED, CANCELLED"}).Draw(t, "final"); final != "" {
-		p, err := codecs.ParseProfile([]byte("name: p\nfinal: [" + final + "]"))
+	profiles := []string{"", "final: [DELIVERED]", "final: [DELIVERED, CANCELLED]", "protect: {DELIVERED: 1s}", "protect: {DELIVERED: 3s}\nfinal: [CANCELLED]"}
+	if profile := rapid.SampledFrom(profiles).Draw(t, "profile"); profile != "" {
+		p, err := codecs.ParseProfile([]byte("name: p\n" + profile))
 		require.NoError(t, err)
 		s.Lifecycle = p.Lifecycle()
 	}

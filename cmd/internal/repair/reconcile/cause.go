@@ -23,18 +23,21 @@ const (
 	causeSince         = "status_time"
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
+	causeOverruledScan = "overruled_scan"
 	causeUnknownStatus = "unknown_status"
 	causeIgnoredStatus = "ignored_status"
 )
 
 func isUncorrectable(cause string) bool {
-	return cause == causeFinalStatus || cause == causeUnknownStatus
+	return cause == causeFinalStatus || cause == causeOverruledScan || cause == causeUnknownStatus
 }
 
 // cause returns the likely cause of a difference, as far as the table shows.
 func (c *comparer) cause(d *delivery, v verdict, st counting.RowState) string {
 	closing := v == otherClosing || v == sameCounts
 	switch {
+	case c.overrulesScan(d):
+		return causeOverruledScan
 	case c.mayHaveReturned(d, st):
 		return causeNewerEvent
 	case d.marked != nil:
@@ -110,6 +113,7 @@ func advice(cause string) string {
 		causeSince:         "the status began at another time in deliverystat",
 		causeNewerEvent:    "an event that is dated after the row contradicts it",
 		causeFinalStatus:   "the profile declares deliverystat's status final, so no correction can replace it now",
+		causeOverruledScan: "the row follows a live event after an outcome that the profile protects or declares final",
 		causeUnknownStatus: "the exported status is not in the lifecycle, so it is not applied; add an alias to the profile",
 		causeIgnoredStatus: "a filter of the profile ignores the exported status, so the row is treated as missing",
 	}[cause]

@@ -14,7 +14,8 @@
 //  4. Could that repeat be a new attempt (mayHaveReturned)? Then the event wins. Example: the row has FAILED at 11:00,
 //     and the only events are DELIVERING at 10:00 and at 20:01.
 //  5. Does the profile ignore the exported outcome (overruledByFinal)? Then the difference is left out. Example: the
-//     row has RETURNED at 12:00, after a final DELIVERED at 10:00.
+//     row has RETURNED at 12:00, after a final DELIVERED at 10:00. So is a live row that follows a stray scan
+//     (overrulesScan).
 //  6. Is the row at least as new as the event (order)? Then the row wins, subject to 9. Example: the row has DELIVERED
 //     at 11:00, and the last event is PICKED_UP at 10:00.
 //  7. Is the older row a step forward that no event has reported (missedStep)? Then the row wins, subject to 9.

@@ -262,7 +262,7 @@ func (l *ledger) set(i, partition int32, row *codecs.Row) {
 	}
 	l.tableRow[i] = tableRowOf(l.settings, partition, row)
 	l.followReuse(i)
-	l.tableRow[i].relateTo(&l.exported[i], l.settings.Lifecycle, row)
+	l.tableRow[i].relateTo(&l.exported[i], l.settings, row)
 	e := l.exported[i].Event()
 	keep := l.settings.Lifecycle.Terminal(row.Winner.Status) && row.Winner.Status != e.Status
 	for a, value := range e.Attributes {

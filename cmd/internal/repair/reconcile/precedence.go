@@ -122,6 +122,17 @@ func (c *comparer) overruledByFinal(d *delivery) bool {
 	return followsClosing || !c.counts(d.closedAt)
 }
 
+// overrulesScan reports whether the database has followed a live event after an outcome, which the profile tells the
+// table to ignore. Under a final status, only an event that the table has seen proves that.
+func (c *comparer) overrulesScan(d *delivery) bool {
+	l := c.settings.Lifecycle
+	if d.export == nil || !d.present || d.removed || !l.Terminal(d.status) || l.Terminal(d.export.Status) {
+		return false
+	}
+	hadScan := d.hadExported && d.isReported() && d.realOther >= d.closedAt && d.export.OccurredAt > d.closedAt
+	return d.protects || l.Final(d.status) && hadScan && !c.reusesID(d) && d.export.OccurredAt <= d.realOther+c.tolerance()
+}
+
 // mayHaveReturned reports whether an event has repeated the table's status after the export, so that the database may
 // have that status by now. That is ruled out only if the database has moved on, and has ignored an earlier repeat.
 func (c *comparer) mayHaveReturned(d *delivery, st counting.RowState) bool {

@@ -40,7 +40,7 @@ func (why reason) advice() string {
 			"stop those events, or declare the outcome final in the profile, and take a new export",
 		leftTrailing: "newer events have left the exported status; " + warnings.IfDatabaseTrails +
 			"if the database is right, as after events that were resent with new times, run " + warnings.RepairCommand,
-		leftFinal:     "a final status overrules their outcome; to count that outcome, add it to final in the profile",
+		leftFinal:     "a final or protected status overrules their exported status; to count an exported outcome, add it to final in the profile",
 		leftDesk:      "they were closed or removed by hand; if that was a mistake, " + restore,
 		leftAbandoned: "they had no event within --abandon-after; if they are still under way, " + restore,
 		leftChanged: "they were abandoned, or closed or removed by hand, but the database has a later change, " +
@@ -63,7 +63,7 @@ func (c *comparer) whyLeft(d *delivery, v verdict, st counting.RowState, cause s
 	isAbandoned := v == missing && !st.Forgotten && !st.Removed || cause == causeAbandoned
 	endedByHand := d.origin == byHand || d.removedByHand
 	switch {
-	case c.overruledByFinal(d):
+	case c.overruledByFinal(d), cause == causeOverruledScan:
 		return leftFinal
 	case !c.repairs && cause == causeNewerEvent:
 		return c.whyEventWins(d, st)

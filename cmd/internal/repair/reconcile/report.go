@@ -138,8 +138,8 @@ func (r *Report) having(match func(*Difference) bool) (n int) {
 	return n
 }
 
-// Remaining returns how many differences were not corrected. Intended differences are no task of --repair, and an
-// outcome that a final status overrules is no task of any run.
+// Remaining returns how many differences were not corrected. Intended differences are no task of --repair, and a
+// status that a final or protected one overrules is no task of any run.
 func (r *Report) Remaining() int {
 	return r.having(func(d *Difference) bool {
 		isLeftOut := d.intended && r.repairs || d.left == leftFinal
@@ -331,7 +331,7 @@ func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Differ
 		out.exportTime, out.tableTime = exportedClosing(d.export), d.closedAt
 		details = append(details, "closed at "+bothTimes())
 	}
-	if out.left == leftFinal {
+	if out.left == leftFinal && out.Cause == causeFinalStatus {
 		details = append(details, "to count "+out.exportStatus+", add it to final in the profile")
 	}
 	if out.Cause == causeFinalStatus && !out.intended && c.contradictsFinalCorrection(d) {

@@ -1,0 +1,46 @@
+package reconcile
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestAnOverruledScanIsNoMissedEvent(t *testing.T) {
+	const delivered = "a CREATED 09:00; a DELIVERED 10:00"
+	for name, c := range map[string]struct{ profile, events, row string }{
+		"after a protected outcome": {"protect: {DELIVERED: 1h}", delivered + "; a DELIVERING 10:30", "a DELIVERING 10:30"},
+		"whose event is lost":       {"protect: {DELIVERED: 1h}", delivered, "a DELIVERING 10:30"},
+		"after a final outcome":     {"final: [DELIVERED]", delivered + "; a DELIVERING 11:30", "a DELIVERING 11:30"},
+	} {
+		for _, flags := range []string{"", "--repair", "--repair --record"} {
+			report := example{events: c.events, rows: c.row, flags: flags, profile: c.profile}.count(t).report()
+
+			require.Len(t, report.Differences, 1, name)
+			require.Equal(t, "overruled_scan", report.Differences[0].Cause, name)
+			require.Zero(t, report.Remaining(), name)
+			require.Empty(t, report.verdict().Causes, "%s: the warning leaves it out", name)
+		}
+	}
+}
+
+func TestALostScanAfterTheProtectionIsRepaired(t *testing.T) {
+	table := example{events: "a CREATED 09:00; a DELIVERED 10:00", rows: "a DELIVERING 11:30", flags: "--repair", profile: "protect: {DELIVERED: 1h}"}.count(t)
+	require.Equal(t, "missed_event", table.report().Differences[0].Cause)
+
+	table.apply()
+
+	require.Empty(t, table.report().Differences)
+}
+
+// The correction is dated before the scan, which must stay overruled.
+func TestARepairOfAProtectedOutcomeDoesNotApplyItsStrayScan(t *testing.T) {
+	table := example{
+		events: "a CREATED 09:00; a DELIVERED 10:00; a DELIVERING 10:30", rows: "a CANCELLED 10:10 closed_at=10:10",
+		flags: "--repair", profile: "protect: {DELIVERED: 1h}",
+	}.count(t)
+
+	table.apply()
+
+	require.Empty(t, table.report().Differences)
+}

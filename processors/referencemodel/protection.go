@@ -1,0 +1,56 @@
+package referencemodel
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// author says who has written an event, as far as a protection depends on that.
+type author uint8
+
+const (
+	byProducer   author = iota
+	byCorrection        // sets a status
+	byRemoval           // a removal, or the delete of a database row
+)
+
+func authorOf(e *codecs.Event) author {
+	switch c := e.Correction; {
+	case c != nil && (c.Kind == codecs.CorrectionRemove || c.DeletedRow != ""):
+		return byRemoval
+	case c.Recorded():
+		return byCorrection
+	}
+	return byProducer
+}
+
+// overruled reports whether e is a live event within the protection of an outcome among the events of its delivery.
+func (r *Rules) overruled(events []key, e *key) bool {
+	if r.Lifecycle.LongestProtection() == 0 || r.Lifecycle.Terminal(e.status) || e.author != byProducer {
+		return false
+	}
+	inTime := func(a, b key) int {
+		return cmp.Or(cmp.Compare(r.skewed(a.at, a.status), r.skewed(b.at, b.status)), r.compareOccurrence(&a, &b))
+	}
+	until := int64(codecs.None)
+	for _, earlier := range slices.SortedFunc(slices.Values(events), inTime) {
+		switch period := r.Lifecycle.Protection(earlier.status); {
+		case inTime(earlier, *e) >= 0, earlier.author == byRemoval:
+		case period > 0:
+			until = max(until, earlier.at+int64(period))
+		case earlier.author == byCorrection && !r.Lifecycle.Terminal(earlier.status):
+			until = codecs.None
+		}
+	}
+	return e.at <= until
+}
+
+// effective returns the events of a delivery that are not overruled.
+func (r *Rules) effective(events []key) []key {
+	if r.Lifecycle.LongestProtection() == 0 {
+		return events
+	}
+	return slices.DeleteFunc(slices.Clone(events), func(e key) bool { return r.overruled(events, &e) })
+}
