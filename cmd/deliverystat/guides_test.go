@@ -185,7 +185,7 @@ func TestGuideUpgrade(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/upgrade.md")
 	a.open()
-	a.follow("flag", "topics", "restart", "check")
+	a.follow("topics", "restart", "check")
 	a.requireCountsOfTheTable()
 	a.finish("upgrade") // docs/guides_test.go compares it with deploy/README.md
 }

@@ -67,7 +67,9 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 		}
 
 		got := w.table.Row("a")
-		if row.OccurredAt < last {
+		delivered, _ := s.Lifecycle.Parse("DELIVERED")
+		winsAsFinal := s.Lifecycle.Final(row.Status) && !s.Lifecycle.Final(delivered) // at any time, as a real event does
+		if row.OccurredAt < last && !winsAsFinal {
 			require.Equal(t, causeNewerEvent, report.Differences[0].Cause, "a real event wins, before and after its eviction")
 			require.Nil(t, got)
 			return

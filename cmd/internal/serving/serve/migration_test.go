@@ -51,11 +51,12 @@ func TestOnlyProcessorsUseATableBeforeItsMigration(t *testing.T) {
 		require.Contains(t, got.Stdout+got.Stderr, notMigrated, command)
 	}
 	admin := clitest.FreeAddress(t)
-	clitest.Background(t, r.serveLine("--roles=api", "--instance-id=api", "--state-dir="+t.TempDir(), "--admin-address="+admin)...)
+	_, log, _ := clitest.Logged(t, r.serveLine("--roles=api", "--instance-id=api", "--state-dir="+t.TempDir(), "--admin-address="+admin)...)
 	clitest.Eventually(t, "the API replica says why it is not ready", func() (string, bool) {
-		code, body := clitest.Get(t, "http://"+admin+"/readyz")
-		return body, code == http.StatusServiceUnavailable && strings.Contains(body, notMigrated)
+		return log.String(), strings.Contains(log.String(), notMigrated)
 	})
+	code, _ := clitest.Get(t, "http://"+admin+"/readyz")
+	require.Equal(t, http.StatusServiceUnavailable, code)
 
 	r.serve()
 
