@@ -117,6 +117,17 @@ func TestAValueThatAChangeStreamDidNotSendClearsNothing(t *testing.T) {
 	require.Equal(t, "courier cleared", describeNamed(t, d, fmt.Sprintf(update, `,"driver":null`)))
 }
 
+func TestAnUnsetFieldOfMongoDBIsANull(t *testing.T) {
+	d := namedSource(t, "event: {delivery_id: _id, status: steps.-1.status, occurred_at: at}\nattributes: {courier: {path: driver.name, null_clears: true}}")
+	update := `{"operationType":"update","clusterTime":1,"documentKey":{"_id":"D-1"},` +
+		`"fullDocument":{"_id":"D-1","steps":[{"status":"ASSIGNED"}],"at":"2026-11-30T10:00:00Z"%s},"updateDescription":{"updatedFields":{},"removedFields":[%q]}}`
+
+	require.Equal(t, "courier cleared", describeNamed(t, d, fmt.Sprintf(update, "", "driver")))
+	require.Equal(t, "courier cleared", describeNamed(t, d, fmt.Sprintf(update, `,"driver":{}`, "driver.name")))
+	require.Empty(t, describeNamed(t, d, fmt.Sprintf(update, "", "note")))
+	require.Empty(t, describeNamed(t, d, fmt.Sprintf(update, "", "steps.0.note")))
+}
+
 func TestANullInPlaceOfTheWholeRowClearsNothing(t *testing.T) {
 	d := namedSource(t, "event: {delivery_id: before.delivery_id, status: [after.status, before.status], occurred_at: before.occurred_at}\n"+
 		"attributes: {courier: {path: after.driver, null_clears: true}}")

@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonpath"
+	"deliverystat/internal/formats/changeevent"
 	"deliverystat/internal/text/plural"
 )
 
@@ -66,6 +67,7 @@ type Usage struct {
 	used       map[string]bool // fields, attributes, filters, "deleted", "removed", "truncated" and "events"
 	keyedIDs   int
 	deletes    int // that had no effect, because the profile does not set deleted
+	nulls      changeevent.NullCheck
 }
 
 // Observed returns a decoder like d that records its usage. Only one goroutine may use it.
@@ -76,6 +78,9 @@ func (d *Decoder) Observed() (*Decoder, *Usage) {
 }
 
 func (u *Usage) note(f *fields) {
+	if u != nil && f.change != nil {
+		u.nulls.Add(&f.change.Change)
+	}
 	if u == nil || u.mapping == nil {
 		return
 	}
@@ -119,6 +124,9 @@ func (u *Usage) Notes() (notes []string) {
 	if u.deletes > 0 {
 		notes = append(notes, "the profile does not set deleted, so "+plural.Count(u.deletes, "delete")+" had no effect: "+
 			"set deleted: remove under event, or deleted: ignore if a delete does not end a delivery")
+	}
+	if advice := u.nulls.Advice(); advice != "" {
+		notes = append(notes, advice)
 	}
 	for _, rule := range u.attributes {
 		if !u.used["attribute "+rule.field] {

@@ -19,18 +19,23 @@ func (e Envelope) Describe(c *Change) {
 	}
 	absent, set, unknown, touched := c.Row == "", map[string]any{}, map[string]any{}, map[string]bool{}
 	for path, value := range gjson.Parse(e.row(description.Get("updatedFields"))).ForEach {
-		now := gjson.Parse(c.Row)
-		for name := range strings.SplitSeq(path.Str, ".") {
-			now = e.Inner(now, name)
-		}
+		now, _ := e.inDocument(c.Row, path.Str)
 		// Extended JSON has several spellings of a value, and Debezium mixes them.
 		alike := !strings.Contains(now.Raw, `"$`) || now.Get("$date").Exists() && now.Get("$date").Type == value.Get("$date").Type
 		if unknown[path.Str] = nil; absent || now.Exists() && alike && !reflect.DeepEqual(now.Value(), value.Value()) {
 			set[path.Str] = json.RawMessage(value.Raw)
 		}
 	}
+	removed := map[string]any{} // as nulls, because a missing field means "unchanged"
 	for _, path := range description.Get("removedFields").Array() {
 		unknown[path.Str] = nil
+		switch now, inArray := e.inDocument(c.Row, path.Str); {
+		case inArray: // no profile takes a null from there, and with would turn the array into an object
+		case now.Type == gjson.Null:
+			removed[path.Str] = nil
+		default: // a later update has set the field again
+			set[path.Str] = nil
+		}
 	}
 	for path := range unknown {
 		name, _, _ := strings.Cut(path, ".")
@@ -42,11 +47,22 @@ func (e Envelope) Describe(c *Change) {
 	case c.Before != "": // the pre-image has the other fields as they were
 		c.Row = merge(c.Row, Columns(c.Before, func(name string, _ gjson.Result) bool { return !touched[name] }))
 	default: // the other fields are as before, and the old values of these are unknown
-		if c.Before = with(c.Row, unknown); !c.Overtaken {
+		if c.Before = with(c.Row, unknown); !c.Overtaken && len(removed) == 0 {
 			return // the usual case, in which the document is right as it is
 		}
 	}
+	maps.Copy(set, removed)
 	c.Row = with(c.Row, set)
+}
+
+// inDocument returns the value at a path such as "to.city", and whether the path leads through an array.
+func (e Envelope) inDocument(document, path string) (value gjson.Result, inArray bool) {
+	value = gjson.Parse(document)
+	for name := range strings.SplitSeq(path, ".") {
+		inArray = inArray || value.IsArray()
+		value = e.Inner(value, name)
+	}
+	return value, inArray
 }
 
 // maxDepth is the deepest nesting of a MongoDB document.

@@ -71,6 +71,22 @@ func TestProfileCheckShowsWhatASampleIsReadAs(t *testing.T) {
 }
 
 // A file with one error in thousands of records has one line that says so.
+func TestProfileCheckNamesTheSettingForTheNullsOfDMS(t *testing.T) {
+	profile, sample := filepath.Join(t.TempDir(), "mine.yaml"), filepath.Join(t.TempDir(), "sample.jsonl")
+	for _, event := range []string{"{delivery_id: id, status: state, occurred_at: $commit}", "{delivery_id: data.id, status: data.state, occurred_at: metadata.timestamp}"} {
+		for column, isNamed := range map[string]bool{``: true, `,"deleted_at":null`: false} {
+			clitest.WriteFile(t, profile, "name: mine\nevent: "+event)
+			clitest.WriteFile(t, sample, `{"data":{"id":"P1","state":"CREATED"`+column+`},`+
+				`"metadata":{"record-type":"data","operation":"insert","timestamp":"2026-03-14T10:00:00Z"}}`)
+
+			got := clitest.Invoke(t, "profile", "check", profile, "--sample="+sample)
+
+			require.Equal(t, 0, got.Code, got.Stderr)
+			require.Equal(t, isNamed, strings.Contains(got.Stdout, "set IncludeNullAndEmpty on its endpoint"), got.Stdout)
+		}
+	}
+}
+
 func TestProfileCheckSumsUpASample(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "sample.jsonl")
 	clitest.WriteFile(t, path, strings.Repeat(`{"delivery_id":"D-1","status":"Unterwegs","occurred_at":"2026-11-30T10:00:00Z"}`+"\n", 50)+

@@ -1,0 +1,37 @@
+package trial_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+// Soft-delete libraries for MongoDB restore a document with $unset.
+func TestAnUnsetFieldRestoresADocument(t *testing.T) {
+	const profile = "event: {delivery_id: _id, status: state, occurred_at: $commit, removed: {deleted_at: [$set]}}"
+	for name, form := range map[string]func(second int, document, description string) string{
+		"change stream": func(second int, document, description string) string {
+			return fmt.Sprintf(`{"operationType":"update","wallTime":{"$date":%d000},"documentKey":{"_id":"P1"},"fullDocument":%s,"updateDescription":%s}`,
+				1777881600+second, document, description)
+		},
+		"Debezium": func(second int, document, description string) string {
+			return fmt.Sprintf(`{"op":"u","source":{"connector":"mongodb","ts_ms":%d000},"after":%q,"updateDescription":%s}`,
+				1777881600+second, document, description)
+		},
+	} {
+		var records []codecs.Record
+		for second, update := range []struct{ document, description, counts string }{
+			{`{"_id":"P1","state":"ASSIGNED"}`, `{"updatedFields":{"state":"ASSIGNED"}}`, "live: ASSIGNED 1; closed: none"},
+			{`{"_id":"P1","state":"ASSIGNED","deleted_at":7}`, `{"updatedFields":{"deleted_at":7}}`, "live: none; closed: none"},
+			{`{"_id":"P1","state":"ASSIGNED"}`, `{"updatedFields":{},"removedFields":["deleted_at"]}`, "live: ASSIGNED 1; closed: none"},
+			{`{"_id":"P1","state":"DELIVERED"}`, `{"updatedFields":{"state":"DELIVERED"}}`, "live: none; closed: DELIVERED 1"},
+		} {
+			records = append(records, codecs.Record{Value: []byte(form(second, update.document, update.description))})
+
+			require.Equal(t, update.counts, countsOf(republished(t, profile, records)), "%s, update %d", name, second)
+		}
+	}
+}
