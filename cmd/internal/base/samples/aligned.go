@@ -75,7 +75,7 @@ func (a *aligned) start(lines int) *form {
 		}
 		names = append(names, cells...)
 	}
-	if filled(names) < 2 || slices.ContainsFunc(names, isData) {
+	if filled(names) < 2 || !areNames(names) {
 		return nil
 	}
 	a.w.passLines(lines)

@@ -30,7 +30,7 @@ func newDrawn(w *window, head []string) *form {
 	}
 	d := &drawn{w: w, framed: strings.TrimSpace(upright.Split(head[first], 2)[0]) == ""}
 	names := d.cells(head[first])
-	if filled(names) < 2 || slices.ContainsFunc(names, isData) {
+	if filled(names) < 2 || !areNames(names) {
 		return nil
 	}
 	// The header may have further lines, with the types of the columns.

@@ -92,11 +92,11 @@ func trySeparator(text string, separator rune) (l layout, fitting int, named boo
 	}
 	fitting = widths[width]
 	i := slices.IndexFunc(all, func(row []string) bool {
-		return len(row) == width && filled(row)*3 >= maxFilled*2 && !slices.ContainsFunc(row, isData)
+		return len(row) == width && filled(row)*3 >= maxFilled*2 && areNames(row)
 	})
 	// Rows may omit their empty last cells, so the header may be wider than most.
 	if above := slices.IndexFunc(all, func(row []string) bool { return len(row) == width }) - 1; above >= 0 && (i < 0 || i > above+1) &&
-		len(all[above]) > width && strings.ContainsRune(likelySeparators, separator) && !slices.ContainsFunc(all[above], isData) {
+		len(all[above]) > width && strings.ContainsRune(likelySeparators, separator) && areNames(all[above]) {
 		i = above
 	}
 	if i < 0 {
@@ -118,7 +118,21 @@ func filled(row []string) (n int) {
 	return n
 }
 
-// isData reports whether a cell is a number or a time, and so not a column name.
+// timeOrLongNumber matches what no name of a column has.
+var timeOrLongNumber = regexp.MustCompile(`\d{5}|\d[-/:.]\d+[-/:.]\d|\d:\d`)
+
+// areNames reports whether a row can be a header row. Names such as SLA_2026 or P95 look like data, so a row with such
+// cells must have mostly other names, among them that of an ID or a status.
+func areNames(row []string) bool {
+	data := slices.DeleteFunc(slices.Clone(row), func(cell string) bool { return !isData(cell) })
+	isKeyColumn := func(cell string) bool {
+		return idName.MatchString(cell) && !strings.EqualFold(cell, "no") || strings.Contains(Fold(cell), "status")
+	}
+	return len(data) == 0 ||
+		2*len(data) <= filled(row) && !slices.ContainsFunc(data, timeOrLongNumber.MatchString) && slices.ContainsFunc(row, isKeyColumn)
+}
+
+// isData reports whether a cell looks like a number or a time.
 func isData(cell string) bool {
 	digits, letters := 0, 0
 	for _, r := range cell {

@@ -237,8 +237,19 @@ func (r *Reader) checkText(to *Record) {
 	}
 }
 
-// EncodingNote returns a sentence about the records so far that are not UTF-8, or "" if there are none.
-func (r *Reader) EncodingNote() string {
+// Omissions returns those notes that are about records which give no event.
+func (r *Reader) Omissions() (notes []string) {
+	if note := r.encodingNote(); note != "" {
+		notes = append(notes, note)
+	}
+	if t, ok := r.records.(*table); ok && t.alone > 0 {
+		notes = append(notes, fmt.Sprintf("%d rows have only one cell", t.alone))
+	}
+	return notes
+}
+
+// encodingNote returns a sentence about the records so far that are not UTF-8, or "" if there are none.
+func (r *Reader) encodingNote() string {
 	if r.damaged.n == 0 {
 		return ""
 	}
@@ -282,7 +293,7 @@ func (r *Reader) TimeIsUpdatedAt() bool {
 // error.
 func (r *Reader) Notes() []string {
 	var notes []string
-	if note := r.EncodingNote(); note != "" {
+	if note := r.encodingNote(); note != "" {
 		notes = append(notes, note)
 	}
 	if r.records != nil {

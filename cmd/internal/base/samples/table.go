@@ -146,6 +146,8 @@ func (t *table) next(r *Record) error {
 			return fileError("the client left out rows in line %d: export all of them, for example as CSV", one.line)
 		case cells == 0, isRuler(row), slices.Equal(row, t.names), isRemark(row[0]): // concatenated tables repeat the header row
 			continue
+		case one.fault == "" && cells == 1 && len(t.names) > 2 && hasSeparators(row[0], len(t.names)-1):
+			one.fault = "the row has another separator than the header row: use one separator in the whole file"
 		case one.fault != "", cells == 1 && t.strict && looksLikeRow(row):
 		case cells == 1 && len(t.names) > 2: // a total
 			t.alone++
@@ -206,8 +208,12 @@ func (t *table) convert(row []string, r *Record) {
 // separator, and not a total, a remark or the continuation of a cell.
 func looksLikeRow(row []string) bool {
 	cell := row[0]
-	return cell != "" && !isTotal(row) && (!strings.ContainsFunc(cell, unicode.IsSpace) ||
-		slices.ContainsFunc([]rune(likelySeparators), func(r rune) bool { return strings.Count(cell, string(r)) > 1 }))
+	return cell != "" && !isTotal(row) && (!strings.ContainsFunc(cell, unicode.IsSpace) || hasSeparators(cell, 2))
+}
+
+// hasSeparators reports whether a cell has one of the likely separators at least twice, and at least n times.
+func hasSeparators(cell string, n int) bool {
+	return slices.ContainsFunc([]rune(likelySeparators), func(r rune) bool { return strings.Count(cell, string(r)) >= max(2, n) })
 }
 
 func (t *table) notes() []string {

@@ -123,7 +123,7 @@ func (r *Reader) unwrapRows(v *values, skipped int) (source, error) {
 		if err != nil {
 			return nil, err
 		}
-		if at.names = header.cells; slices.ContainsFunc(at.names, isData) {
+		if at.names = header.cells; !areNames(at.names) {
 			return nil, fileError("the rows at %.60q have no column names before them: export them as objects, or as CSV", at.path)
 		}
 	}

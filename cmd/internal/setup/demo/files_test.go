@@ -52,7 +52,7 @@ func TestDemoReadsWholeRecords(t *testing.T) {
 		"a scan after the end": {
 			"", scanned,
 			map[string]int{"CREATED": 1, "DELIVERING": 1},
-			[]string{`1 delivery was reopened by a later event and counts as live ("D-1" went from DELIVERED to DELIVERING)`, "set final: [DELIVERED]", "region was trimmed in 1 event, the first in line 2"},
+			[]string{`In 1 delivery, a live event within 6 hours undid the outcome ("D-1" went from DELIVERED to DELIVERING)`, "set protect: {DELIVERED: 6h}", "region was trimmed in 1 event, the first in line 2"},
 		},
 		"a final status": {"final: [DELIVERED]", scanned, map[string]int{"CREATED": 1, "DELIVERED": 1}, nil},
 		"long steps": {

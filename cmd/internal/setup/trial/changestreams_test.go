@@ -192,8 +192,8 @@ func republished(t *testing.T, profile string, records []codecs.Record) (events 
 
 func countsOf(events []codecs.Event) string { return trialOf(events).Counts() }
 
-func trialOf(events []codecs.Event) *trial.Trial {
-	counted := trial.New(counting.DefaultSettings())
+func trialOf(events []codecs.Event) *trial.Review {
+	counted := trial.NewReview(counting.DefaultSettings())
 	for i := range events {
 		counted.Add(&events[i])
 	}
@@ -295,7 +295,7 @@ func TestAMovedRowIsNotCancelled(t *testing.T) {
 	events := republished(t, "event: {deleted: CANCELLED}", records)
 	for _, order := range []string{"logged", "reversed"} {
 		require.Equal(t, "live: CREATED 1, ASSIGNED 1; closed: CANCELLED 1", countsOf(events), order)
-		require.Empty(t, trialOf(events).Reopened(), order)
+		require.Empty(t, trialOf(events).Findings(), order)
 		slices.Reverse(events)
 	}
 }

@@ -25,6 +25,9 @@ type Review struct {
 type moment struct {
 	at     int64
 	status codecs.Status
+
+	reportedAt int64 // as at, unless a closing was reported after its time
+	corrects   bool  // the event is a correction, or the delete of a row
 }
 
 func byTime(a, b moment) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.status, b.status)) }
@@ -37,12 +40,15 @@ func NewReview(settings *counting.Settings) *Review {
 // Add applies e, in any order.
 func (t *Review) Add(e *codecs.Event) {
 	t.Trial.Add(e)
-	t.moments[e.DeliveryID] = append(t.moments[e.DeliveryID], moment{e.OccurredAt, e.Status})
+	t.moments[e.DeliveryID] = append(t.moments[e.DeliveryID], moment{
+		at: e.OccurredAt, status: e.Status, reportedAt: max(e.OccurredAt, e.ReportedAt), corrects: e.Correction != nil,
+	})
 }
 
 // Findings returns a sentence for each sign that the settings do not fit the events, with what to set.
 func (t *Review) Findings() []string {
-	return slices.DeleteFunc([]string{t.Reopened(), t.longSteps()}, func(text string) bool { return text == "" })
+	all := append(t.undoneOutcomes(), t.successesAfterReturns(), t.longSteps())
+	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
 
 // silences returns, for each live status, the longest time without an event of each delivery that continued, sorted.

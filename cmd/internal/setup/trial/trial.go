@@ -5,9 +5,7 @@ package trial
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/compact/closings"
@@ -186,42 +184,4 @@ func (t *Trial) Counts() string {
 		text += fmt.Sprintf("; of all closed ones, on time: %d, late: %d", judged[codecs.OnTime], judged[codecs.Late])
 	}
 	return text
-}
-
-// Reopened says how many deliveries are live although they had a terminal status, and what to
-// set. It returns "" if there are none.
-func (t *Trial) Reopened() string {
-	l := t.settings.Lifecycle
-	n, example := 0, ""
-	ends := map[string]bool{}
-	for id, row := range t.counted {
-		i := slices.IndexFunc(row.Timeline, func(s codecs.StatusTimes) bool { return l.Terminal(s.Status) && !t.isHalfOfAnUpdate(row, s) })
-		if i < 0 || t.state(id).Closed {
-			continue
-		}
-		n++
-		end := l.Name(row.Timeline[i].Status)
-		ends[end] = true
-		if one := fmt.Sprintf("%q went from %s to %s", id, end, l.Name(row.Winner.Status)); example == "" || one < example {
-			example = one
-		}
-	}
-	if n == 0 {
-		return ""
-	}
-	what := fmt.Sprintf("%d deliveries were reopened by a later event and count", n)
-	if n == 1 {
-		what = "1 delivery was reopened by a later event and counts"
-	}
-	return fmt.Sprintf("%s as live (%s) until abandoned. If nothing can follow these statuses, set final: [%s] in the profile", what, example, strings.Join(slices.Sorted(maps.Keys(ends)), ", "))
-}
-
-// isHalfOfAnUpdate reports whether the closing of row has the very time of a live status, as the delete of a
-// moved row does. Declaring its status final would keep such deliveries closed.
-func (t *Trial) isHalfOfAnUpdate(row *codecs.Row, closing codecs.StatusTimes) bool {
-	var history codecs.History
-	_ = t.settings.Lifecycle.ReadHistory(row.History, &history) // only a reopened row has one
-	live := func(status codecs.Status) bool { return !t.settings.Lifecycle.Terminal(status) }
-	return row.Winner.Sequenced() && (slices.ContainsFunc(history.Events, func(e codecs.OrderKey) bool { return live(e.Status) && e.OccurredAt == closing.Last }) ||
-		slices.ContainsFunc(row.Timeline, func(s codecs.StatusTimes) bool { return live(s.Status) && s.Last == closing.Last }))
 }

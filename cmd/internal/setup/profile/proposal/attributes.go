@@ -10,6 +10,9 @@ import (
 	"deliverystat/codecs"
 )
 
+// exactName is the lowest score of a name that means a dimension by itself, as city does.
+const exactName = 0.9
+
 // findAttributes chooses the fields for order_id, store_id, region and service by their names. A field qualifies if its
 // value changes in at most half of the deliveries that have several events, or if the field has the attribute's own
 // name. A constant is no dimension. A compound name such as deliveryRegion is used only if no exact name fits.
@@ -30,8 +33,9 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 				return false
 			}
 			isPerson := f.name == "_courier_" && len(f.values) > maxCarriers
-			return hasOwnName || (kept(f) && !isPerson)
-		}), 0.9)
+			isNamed := f.score(hints) >= exactName && !f.previous // however deeply it is nested
+			return isNamed && (hasOwnName || kept(f) && !isPerson)
+		}), 0)
 		if r.attributes[i].field == nil {
 			r.attributes[i] = s.pick(s.named(hints, used, func(f *field) bool {
 				return f.score(hints) == compoundName && r.groupsDeliveries(s, f) && kept(f)

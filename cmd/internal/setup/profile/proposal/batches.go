@@ -33,6 +33,9 @@ func (s *Sample) splitLists(r *roles) bool {
 		all.batch = cmp.Or(s.occasionalBatch(r), s.keyedBatch(r))
 	}
 	if all.each == "" && all.batch == "" {
+		all.batch, all.isHistory = s.unreadHistory(r), true
+	}
+	if all.each == "" && all.batch == "" {
 		return false
 	}
 	if all.batch != "" && s.given.stopped && !s.given.has("events") {
@@ -96,6 +99,31 @@ func (s *Sample) keyedBatch(r *roles) string {
 		return ""
 	}
 	return all.batch
+}
+
+// unreadHistory returns the path of the list that has the status, if its newest elements do not stand for the others.
+// That is so if they have each delivery in only one status, as the responses of a tracking API do, or if they lack some
+// status. Otherwise it returns "".
+func (s *Sample) unreadHistory(r *roles) string {
+	path, _, inList := strings.Cut(r.status.path, ".-1.")
+	l := s.lists[path]
+	if !inList || r.status.outer || l == nil || !l.several {
+		return ""
+	}
+	mayBeEvents := s.given.value("events") == path || l.timed > 0 && !r.status.given // writer.events asks about the others
+	if !mayBeEvents {
+		return ""
+	}
+	all := &Sample{origin: s.origin, batch: path}
+	for i := range s.examined {
+		all.Add(&s.examined[i])
+	}
+	status := all.byPath[strings.TrimPrefix(r.status.path, path+".-1.")]
+	changed, _ := r.changes(s, r.status.field, nil)
+	if status != nil && (changed == 0 || len(status.values) > len(r.status.values)) {
+		return path
+	}
+	return ""
 }
 
 // rowsOfBatch returns a row for each event of an object. record has the values of the envelopes, and limit bounds

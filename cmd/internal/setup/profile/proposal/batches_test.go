@@ -161,16 +161,18 @@ func TestAGivenPathIntoOneElementIsKeptAndAskedAbout(t *testing.T) {
 	}
 }
 
+// inDoubt begins a proposal that has asked only about the ID and the status.
+const inDoubt = "# The delivery ID or the status is in doubt\n"
+
 func TestAnIDThatIsChosenWithinTheListMakesItABatch(t *testing.T) {
 	records := batched(`{"batch_id":"B#N","scans":[#L]}`, scans(strings.Replace(plainScan, "parcel_id", "barcode", 1)))
-	first := proposeForTopics(t, records, nil)
-	require.True(t, first.InDoubt, first.YAML)
 
-	answered := edited(t, first.YAML, "^  delivery_id: .*", "  delivery_id: scans.-1.barcode")
-	second := proposeForTopics(t, records, givenProfile(t, answered))
+	for _, given := range []*proposal.Given{nil, givenProfile(t, inDoubt+"event: {delivery_id: scans.-1.barcode}")} {
+		p := proposeForTopics(t, records, given)
 
-	require.Contains(t, second.YAML, scanCounts)
-	require.Empty(t, second.Questions)
+		require.Contains(t, p.YAML, scanCounts)
+		require.Empty(t, p.Questions)
+	}
 }
 
 func TestAKindOfEventInABatchIsFiltered(t *testing.T) {
@@ -251,10 +253,8 @@ func TestAKeyedHistoryIsNoBatch(t *testing.T) {
 
 func TestTheTimeOfAnEventIsOfferedOnceAnAnswerShowsTheBatch(t *testing.T) {
 	records := batched(`{"batch_id":"B#N","uploaded_at":"#T","scans":[#L]}`, scans(strings.Replace(plainScan, "parcel_id", "barcode", 1)))
-	answered := edited(t, proposeForTopics(t, records, nil).YAML, "^  delivery_id: .*", "  delivery_id: scans.-1.barcode")
-	answered = edited(t, answered, "^  occurred_at: .*", "  occurred_at: uploaded_at")
 
-	p := proposeForTopics(t, records, givenProfile(t, answered))
+	p := proposeForTopics(t, records, givenProfile(t, inDoubt+"event: {delivery_id: scans.-1.barcode, occurred_at: uploaded_at}"))
 
 	require.Contains(t, p.YAML, "# ? Should occurred_at be scanned_at,")
 }

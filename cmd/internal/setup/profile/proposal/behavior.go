@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 )
 
@@ -221,28 +222,40 @@ func (s *Sample) mayReplace(early, late *field) bool {
 	return mostlyCorrespond && mayBeID
 }
 
+// maxCurrentStatuses is the number of the best candidates whose previous value is sought in the others. Comparing all
+// pairs would take a time that is quadratic in the columns with few values.
+const maxCurrentStatuses = 10
+
 // withoutPreviousStatuses removes each candidate that holds the status which another candidate had one event earlier.
 func (r *roles) withoutPreviousStatuses(s *Sample, all []candidate) []candidate {
+	best := slices.SortedStableFunc(slices.Values(all), func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
+	best = best[:min(len(best), maxCurrentStatuses)]
+	deliveries := sync.OnceValue(func() (sorted [][]int) {
+		times := s.roughTimes()
+		for _, rows := range r.groups {
+			sorted = append(sorted, slices.SortedStableFunc(slices.Values(rows), func(a, b int) int { return cmp.Compare(times[a], times[b]) }))
+		}
+		return sorted
+	})
 	return slices.DeleteFunc(slices.Clone(all), func(old candidate) bool {
-		isPrevious := slices.ContainsFunc(all, func(c candidate) bool { return r.lagsBehind(s, old.field, c.field) })
+		isPrevious := slices.ContainsFunc(best, func(c candidate) bool { return s.lagsBehind(old.field, c.field, deliveries) })
 		old.previous = old.previous || isPrevious
 		return isPrevious
 	})
 }
 
 // lagsBehind reports whether old has the former value of current in most changes of current. The status also lags
-// behind a planned next step, but it reaches the ends, where no further step is planned.
-func (r *roles) lagsBehind(s *Sample, old, current *field) bool {
+// behind a planned next step, but it reaches the ends, where no further step is planned. deliveries returns
+// the rows of each delivery in the order of their times.
+func (s *Sample) lagsBehind(old, current *field, deliveries func() [][]int) bool {
 	if old == current || overlap(old, current) == 0 {
 		return false
 	}
 	if 2*ends(old) > ends(current) || !isFew(old.filled()-current.filled(), old.n) {
 		return false
 	}
-	times := s.roughTimes()
 	var changes, lagging int
-	for _, rows := range r.groups {
-		rows = slices.SortedStableFunc(slices.Values(rows), func(a, b int) int { return cmp.Compare(times[a], times[b]) })
+	for _, rows := range deliveries() {
 		for n, i := range rows[1:] {
 			former := s.rows[rows[n]].text(current)
 			if former == "" || former == s.rows[i].text(current) {

@@ -17,6 +17,8 @@ type stream struct {
 	byConnector bool             // changes have the connector's clock instead of a commit time
 	opless      bool             // changes name no operation, so an update looks like an insert
 	truncated   bool
+	outbox      bool // some record is a row of an outbox
+	nullCheck   changeevent.NullCheck
 	deleted     int           // rows that were deleted
 	tombstones  int           // records with a key and no value
 	shift       time.Duration // the error of the commit times; see correctCommits
@@ -38,6 +40,7 @@ func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (r
 		return nil
 	}
 	s.tool = cmp.Or(c.Tool, s.tool)
+	s.nullCheck.Add(c)
 	s.byConnector = s.byConnector || c.ByConnector
 	s.truncated = s.truncated || c.Op == changeevent.Truncate
 	s.opless = s.opless || c.Tool == changeevent.Flattened && c.OpName == ""
@@ -322,6 +325,9 @@ func (w *writer) doubtStream() {
 	}
 	if r.kind != deliveryTable {
 		return
+	}
+	if advice := s.nullCheck.Advice(); advice != "" {
+		w.line("  # In the sample, %s.", advice)
 	}
 	if s.byConnector {
 		w.line("  # The changes have no commit time, so the connector's clock orders them, and the row's time dates them. To have it sent, see docs/reference/change-streams.md.")

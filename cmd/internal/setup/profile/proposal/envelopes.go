@@ -29,6 +29,7 @@ func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 	}
 	for range 5 {
 		v = unquoted(v)
+		s.outbox = s.outbox || isOutbox(v)
 		inner := "payload"
 		change, isChange := changeevent.Of(v)
 		switch payload := unquoted(v.Get(inner)); {

@@ -1,13 +1,16 @@
 package proposal
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/internal/text/plural"
 )
 
 // File returns the file at path, or stdin for "-", as the input of a proposal.
@@ -24,26 +27,33 @@ func File(ctx context.Context, path string, encoding samples.Encoding, stdin io.
 			return exit.With(exit.Usage, err)
 		}
 		defer func() { _ = file.Close() }() // only read from
-		source.Truncated, err = readFile(ctx, file, add)
-		source.EncodingNote = file.EncodingNote()
-		return err
+		return source.readFile(ctx, file, add)
 	}
 	return source
 }
 
-func readFile(ctx context.Context, file *samples.Reader, add AddFunc) (truncated bool, _ error) {
+func (s *Source) readFile(ctx context.Context, file *samples.Reader, add AddFunc) error {
+	tooLong := 0
+	s.Truncated = true
 	for range MaxRecords {
 		var record samples.Record
-		switch err := file.Read(&record); {
-		case errors.Is(err, io.EOF):
-			return false, nil
+		err := cmp.Or(ctx.Err(), file.Read(&record))
+		if errors.Is(err, io.EOF) {
+			s.Truncated = false
+			break
+		}
+		switch {
 		case err != nil:
-			return false, err
-		case ctx.Err() != nil:
-			return false, ctx.Err()
-		case !record.TooLong:
+			return err
+		case record.TooLong:
+			tooLong++
+		default:
 			add(&record, 0)
 		}
 	}
-	return true, nil
+	s.Omissions = file.Omissions()
+	if tooLong > 0 {
+		s.Omissions = append(s.Omissions, fmt.Sprintf("the size of %s exceeds %d bytes", plural.Count(tooLong, "record"), samples.MaxRecord))
+	}
+	return nil
 }

@@ -57,7 +57,7 @@ func ParseGiven(profile []byte) (*Given, error) {
 	g.stopped = g.hasLine(doubtHeading)
 	g.proposed = !g.stopped && (g.hasLine(proposalHeading) || g.top.value("name") == defaultName)
 	if g.stopped {
-		g.top.remove("lifecycle", "aliases", "final", "successful", "dimension_labels")
+		g.top.remove("lifecycle", "aliases", "final", "successful", "failed_attempts", "protect", "dimension_labels")
 		g.remove("only", "except", "deleted", "removed", "unix_times")
 	}
 	if err := g.parseStatuses(); err != nil {

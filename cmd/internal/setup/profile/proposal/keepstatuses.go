@@ -79,7 +79,7 @@ func (w *writer) givenStatuses() (kept, outdated []*keptStatus) {
 	}
 	if !g.top.sets("lifecycle") {
 		known, unknown := g.coverage(w.roles.status.field)
-		usesBuiltin := g.proposed || slices.ContainsFunc([]string{"extends", "aliases", "final", "successful"}, g.top.sets)
+		usesBuiltin := g.proposed || slices.ContainsFunc([]string{"extends", "aliases", "final", "successful", "failed_attempts", "protect"}, g.top.sets)
 		if !usesBuiltin || known < unknown || s.statusChanged {
 			return nil, nil
 		}

@@ -273,8 +273,9 @@ func TestAStatusThatMostDeliveriesLeaveIsNoEnd(t *testing.T) {
 
 	p := proposeForTopics(t, records, nil)
 
-	require.Len(t, p.Questions, 1, p.YAML)
-	require.Contains(t, p.Questions[0], "1 delivery was reopened")
+	require.Empty(t, p.Questions)
+	require.Contains(t, p.Assumed, "terminal statuses: DELIVERED (successful), CANCELLED")
+	require.Contains(t, p.YAML, "# In 1 delivery, a live event closely follows the outcome")
 }
 
 // The field names are those of public projects on GitHub. The events are generated.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,7 +34,7 @@ type Source struct {
 	Truncated  bool      // set by Read if it has left out the end of a file
 	Now        time.Time // until when the records are complete; zero for a file, where that is unknown
 
-	EncodingNote string // set by Read if records of a file are not UTF-8
+	Omissions []string // set by Read: a reason for each kind of record of a file that it has left out
 
 	Extents []trial.TopicExtent // set by Read if there are several topics
 }
@@ -135,11 +137,12 @@ func (p *Proposal) summarize() {
 	var written struct {
 		Extends string
 		Event   section
+		Protect section
 	}
 	if p.Profile == nil || yaml.Unmarshal([]byte(p.YAML), &written) != nil {
 		return
 	}
-	p.Native = written.Extends == codecs.BuiltinProfileName && len(written.Event) == 0
+	p.Native = written.Extends == codecs.BuiltinProfileName && len(written.Event)+len(written.Protect) == 0
 	assume := func(what, value string) {
 		if value != "" {
 			p.Assumed = append(p.Assumed, oneLine(fmt.Sprintf("%s: %s", what, value)))
@@ -168,6 +171,7 @@ func (p *Proposal) summarize() {
 	}
 	assume("live statuses", strings.Join(live, ", "))
 	assume("terminal statuses", strings.Join(terminal, ", "))
+	assume("protected against stray scans", strings.Join(slices.Sorted(maps.Keys(written.Protect)), ", "))
 }
 
 // comments returns the settings as YAML comments.

@@ -84,6 +84,7 @@ func (s *Sample) replayWith(p *codecs.Profile, settings *counting.Settings, orde
 	s.decode(p, func(one *samples.Record, out *codecs.Decoded) bool {
 		switch e, verdict := &out.Event, settings.ValidateEvent(out, one.AsWritten().Timestamp, false); {
 		case verdict.Reason != "":
+			verdict.Detail = cmp.Or(one.Fault, verdict.Detail)
 			if len(s.origin.topics) > 1 {
 				verdict.Detail = "topic " + one.Topic + ": " + verdict.Detail
 			}
@@ -101,9 +102,10 @@ func (s *Sample) replayWith(p *codecs.Profile, settings *counting.Settings, orde
 			last[e.DeliveryID] = e.Status
 			// The last event does not always decide the status. The order of events within one record means nothing,
 			// and a delete from a change stream has no effect on a delivery that has closed or has a later event.
-			// In both cases, expect the counted status.
-			if one == previous || e.Correction.FromStream() {
-				last[e.DeliveryID] = counted.Status(e.DeliveryID)
+			// Nor need an event change a final or protected outcome. In all these cases, expect the counted status.
+			status, l := counted.Status(e.DeliveryID), settings.Lifecycle
+			if one == previous || e.Correction.FromStream() || l.Final(status) || l.Protection(status) > 0 {
+				last[e.DeliveryID] = status
 			}
 			previous = one
 		}

@@ -316,7 +316,7 @@ func (s *Sample) deliveries(status *field) (all []candidate) {
 			named = 0
 		}
 		isRare := max(2, 2*len(s.topics))*f.n < status.n
-		isOfBatch := f.outer && s.batch != "" // such as the key, which all events of the record share
+		isOfBatch := f.outer && s.batch != "" && !s.isHistory // such as the key, which all events of the record share
 		if f == status || !f.onlyTextsAndNumbers() || isRare || isOfBatch {
 			continue
 		}

@@ -62,9 +62,10 @@ type Sample struct {
 	each      string // the path of a list of delivery IDs, which gives a row for each element
 	nth, size int    // the element that is being collected, and the length of that list
 
-	batch    string       // the path of the list of events; see batches.go
-	elements gjson.Result // that list in the record that is being collected
-	arrays   bool         // some record is itself a list of events
+	batch     string       // the path of the list of events; see batches.go
+	elements  gjson.Result // that list in the record that is being collected
+	isHistory bool         // that list has the events of one delivery
+	arrays    bool         // some record is itself a list of events
 }
 
 // origin says how a sample was taken from its source.
@@ -75,7 +76,7 @@ type origin struct {
 	share     float64   // the sampled fraction of the deliveries; 0 if the sample was not taken by ID
 	byOtherID bool      // the sample was taken by another field than the proposed ID
 	truncated bool      // see [Source]
-	notUTF8   string    // see [Source.EncodingNote]
+	omissions []string  // see [Source]
 	now       time.Time // see [Source]
 	extents   []trial.TopicExtent
 }

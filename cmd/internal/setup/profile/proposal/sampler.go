@@ -156,8 +156,8 @@ func (s *sampler) sample(source *Source, given *Given) *Sample {
 	}
 	sample.origin = origin{
 		name: source.Name, topics: source.Topics, records: s.read, truncated: source.Truncated, now: source.Now,
-		notUTF8: source.EncodingNote,
-		extents: source.Extents,
+		omissions: source.Omissions,
+		extents:   source.Extents,
 	}
 	if s.ids != nil && len(sample.examined) == sample.records {
 		sample.origin.share = float64(s.limit) / math.MaxUint64

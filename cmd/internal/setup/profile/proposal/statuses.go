@@ -229,46 +229,29 @@ func shortener(names []string) func(string) string {
 // follow collects the evidence of the statuses from their order and times within deliveries. It returns in how many
 // deliveries one status precedes another.
 func (s *Sample) follow(r *roles, bySent map[string]*status) map[[2]*status]int {
-	times := make([]int64, len(s.rows))
-	if r.time.field != nil {
-		times, _ = s.read(r.time.field, r.times)
-	}
+	deliveries, end := s.visits(r, bySent)
+	withoutStrayScans(deliveries, end)
 	var paths [][]*status // each status once
 	var steps []int64     // how long each took
-	precedes, follows, since, end := map[[2]*status]int{}, map[[2]*status]int{}, map[*status][]int64{}, int64(0)
-	// A delivery that first appears in an update counts as unexplained only in the second half of the sample. In the
-	// first half, the delivery's earlier statuses may simply precede the sample.
-	for _, rows := range r.groups {
-		var path []*status
-		var last *status
-		var entered int64
-		for _, i := range rows {
-			one, at := bySent[s.rows[i].text(r.sent)], cmp.Or(times[i], s.rows[i].sent)
-			end = max(end, at)
-			if one == nil || one == last {
-				continue
-			}
-			one.visits++
-			if last != nil {
-				steps = append(steps, at-entered)
-				follows[[2]*status{last, one}]++
-			} else if s.rows[i].afterGap {
-				one.cut++
-			} else if s.rows[i].blind && 2*i > len(s.rows) { // see unexplained
-				one.unexplained++
-			}
-			last, entered = one, at
-			if !slices.Contains(path, one) {
-				for _, before := range path {
-					precedes[[2]*status{before, one}]++
-				}
-				path = append(path, one)
+	precedes, follows, since := map[[2]*status]int{}, map[[2]*status]int{}, map[*status][]int64{}
+	for _, visits := range deliveries {
+		// A delivery that first appears in an update counts as unexplained only in the second half of the sample. In the
+		// first half, the delivery's earlier statuses may simply precede the sample.
+		if first := visits[0]; s.rows[first.row].afterGap {
+			first.status.cut++
+		} else if s.rows[first.row].blind && 2*first.row > len(s.rows) { // see unexplained
+			first.status.unexplained++
+		}
+		for i, v := range visits {
+			v.status.visits++
+			if i > 0 {
+				steps = append(steps, v.at-visits[i-1].at)
+				follows[[2]*status{visits[i-1].status, v.status}]++
 			}
 		}
-		if last != nil {
-			last.rest++
-			paths, since[last] = append(paths, path), append(since[last], entered)
-		}
+		last := visits[len(visits)-1]
+		last.status.rest++
+		paths, since[last.status] = append(paths, countOrder(visits, precedes)), append(since[last.status], last.at)
 	}
 	for _, path := range paths {
 		for i, one := range path {
@@ -302,6 +285,42 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) map[[2]*status]int 
 		}
 	}
 	return precedes
+}
+
+// visits returns the visits of each delivery that has any, and the latest time of the sample.
+func (s *Sample) visits(r *roles, bySent map[string]*status) (deliveries [][]visit, end int64) {
+	times := make([]int64, len(s.rows))
+	if r.time.field != nil {
+		times, _ = s.read(r.time.field, r.times)
+	}
+	for _, rows := range r.groups {
+		var visits []visit
+		for _, i := range rows {
+			one, at := bySent[s.rows[i].text(r.sent)], cmp.Or(times[i], s.rows[i].sent)
+			end = max(end, at)
+			if one != nil && (len(visits) == 0 || one != visits[len(visits)-1].status) {
+				visits = append(visits, visit{status: one, at: at, row: i})
+			}
+		}
+		if len(visits) > 0 {
+			deliveries = append(deliveries, visits)
+		}
+	}
+	return deliveries, end
+}
+
+// countOrder returns the statuses of a delivery in the order of their first visits, and counts each pair in precedes.
+func countOrder(visits []visit, precedes map[[2]*status]int) (path []*status) {
+	for _, v := range visits {
+		if slices.Contains(path, v.status) {
+			continue
+		}
+		for _, before := range path {
+			precedes[[2]*status{before, v.status}]++
+		}
+		path = append(path, v.status)
+	}
+	return path
 }
 
 var accents = regexp.MustCompile(`\p{Mn}`)

@@ -63,7 +63,7 @@ func TestAStepThatRecursIsCounted(t *testing.T) {
 func TestAPingWithAnUnknownNameIsCountedUntilItsQuestionIsAnswered(t *testing.T) {
 	for name, c := range map[string]struct{ closed, counted string }{
 		"between the steps":      {"CREATED tick PICKED_UP tick gps DELIVERED", "closed: DELIVERED 5"},
-		"also after the closing": {"CREATED tick PICKED_UP tick DELIVERED tick", "5 deliveries were reopened"},
+		"also after the closing": {"CREATED tick PICKED_UP tick DELIVERED tick", "In 5 deliveries, a live event closely follows the outcome"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := journeys(repeat(5, c.closed, "CREATED tick", "CREATED PICKED_UP"), parcelEvent)

@@ -158,8 +158,8 @@ func (s *Sample) heading(deliveries int) string {
 		head += fmt.Sprintf(".\n# Only %d records of %d deliveries were examined: consecutive records, "+
 			"and others with rare values.\n", len(s.examined), deliveries)
 	}
-	if o.notUTF8 != "" {
-		head += "# ? Some records were left out, because " + o.notUTF8 + ".\n"
+	for _, reason := range o.omissions {
+		head += "# ? Some records were left out, because " + reason + ".\n"
 	}
 	if o.truncated {
 		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
@@ -283,6 +283,8 @@ func (w *writer) optionalKeys() {
 	w.filter("only", false)
 	w.filter("except", true)
 	w.doubts()
+	w.keepSections() // what may follow an outcome changes the on-time rates
+	w.protect()
 	w.otherTimes()
 }
 

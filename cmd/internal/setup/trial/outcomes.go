@@ -1,0 +1,156 @@
+package trial
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/text/plural"
+)
+
+// This file has the findings about events that contradict an outcome.
+
+// StrayPeriod is how long after an outcome a live event is taken for a stray scan. In the public tracking histories of
+// three carriers, stray scans came within five hours, and scans of parcels that were still travelling after at least 17.
+const StrayPeriod = 6 * time.Hour
+
+// ProtectSetting returns the profile's setting that protects these statuses for [StrayPeriod].
+func ProtectSetting(statuses []string) string {
+	var entries []string
+	for _, name := range statuses {
+		entries = append(entries, fmt.Sprintf("%s: %dh", name, StrayPeriod/time.Hour))
+	}
+	return "protect: {" + strings.Join(entries, ", ") + "}"
+}
+
+// contradictions are the deliveries in which one kind of event has followed another.
+type contradictions struct {
+	ids      map[string]bool
+	statuses map[codecs.Status]bool // of the earlier events
+	example  string
+}
+
+func (c *contradictions) add(l *codecs.Lifecycle, id string, earlier, later codecs.Status) {
+	if c.ids == nil {
+		c.ids, c.statuses = map[string]bool{}, map[codecs.Status]bool{}
+	}
+	c.ids[id], c.statuses[earlier] = true, true
+	one := fmt.Sprintf("%q went from %s to %s", id, l.Name(earlier), l.Name(later))
+	c.example = min(cmp.Or(c.example, one), one)
+}
+
+// names returns the names of those earlier statuses for which selects returns true.
+func (c *contradictions) names(l *codecs.Lifecycle, selects func(codecs.Status) bool) (names []string) {
+	for _, status := range slices.Sorted(maps.Keys(c.statuses)) {
+		if selects(status) {
+			names = append(names, l.Name(status))
+		}
+	}
+	return names
+}
+
+// undone returns the deliveries whose outcome a live event has undone, within [StrayPeriod] and later. The events
+// that the profile expects are left out: a new attempt, an overruled scan, and the first event of a reused ID.
+func (t *Review) undone() (early, late contradictions) {
+	l := t.settings.Lifecycle
+	for id := range t.counted {
+		events := t.moments[id]
+		slices.SortFunc(events, func(a, b moment) int { return cmp.Or(cmp.Compare(a.reportedAt, b.reportedAt), byTime(a, b)) })
+		var outcome *moment
+		for i := range events {
+			e := &events[i]
+			switch {
+			case e.corrects, l.FailedAttempt(e.status), l.Final(e.status):
+				outcome = nil
+			case l.Terminal(e.status):
+				outcome = e
+			case outcome == nil:
+			case l.Protection(outcome.status) > 0 && time.Duration(e.at-outcome.reportedAt) <= l.Protection(outcome.status):
+			case e.status == l.First() && time.Duration(e.at-outcome.at) > t.settings.Lateness:
+				outcome = nil
+			case time.Duration(e.at-outcome.reportedAt) <= StrayPeriod:
+				early.add(l, id, outcome.status, e.status)
+				outcome = nil
+			default:
+				late.add(l, id, outcome.status, e.status)
+				outcome = nil
+			}
+		}
+	}
+	return early, late
+}
+
+// StrayScans returns the successful outcomes that a live event has undone within [StrayPeriod], and in how many deliveries
+// that has happened to any outcome.
+func (t *Review) StrayScans() (outcomes []string, deliveries int) {
+	early, _ := t.undone()
+	return early.names(t.settings.Lifecycle, t.mayProtect), len(early.ids)
+}
+
+func (t *Review) mayProtect(status codecs.Status) bool {
+	l := t.settings.Lifecycle
+	return l.Successful(status) && l.Protection(status) == 0
+}
+
+// undoneOutcomes says in how many deliveries a live event has undone an outcome, and what to set.
+func (t *Review) undoneOutcomes() (findings []string) {
+	l := t.settings.Lifecycle
+	isProtected := func(status codecs.Status) bool { return l.Protection(status) > 0 }
+	unsuccessful := func(status codecs.Status) bool { return !l.Successful(status) && !isProtected(status) }
+	describe := func(c *contradictions, when, ifScans, ifUnsuccessful string) {
+		if len(c.ids) == 0 {
+			return
+		}
+		text := fmt.Sprintf("In %s, a live event %s undid the outcome (%s)", plural.Count(len(c.ids), "delivery"), when, c.example)
+		if names := c.names(l, t.mayProtect); len(names) > 0 {
+			text += fmt.Sprintf(ifScans, ProtectSetting(names))
+		}
+		if names := c.names(l, unsuccessful); len(names) > 0 {
+			text += fmt.Sprintf(ifUnsuccessful, strings.Join(names, ", "))
+		}
+		if names := c.names(l, isProtected); len(names) > 0 {
+			text += ". After " + strings.Join(names, " or ") + ", the same delivery is then live until its next outcome"
+		}
+		findings = append(findings, text)
+	}
+	early, late := t.undone()
+	hours := plural.Count(int(StrayPeriod/time.Hour), "hour")
+	describe(&early, "within "+hours,
+		". If such events are stray scans, and are not corrections, set %s in the profile",
+		". If nothing can follow such an outcome, set final: [%s] in the profile")
+	describe(&late, "after more than "+hours,
+		". If such events continue the same delivery, and are not corrections, set %s in the profile",
+		". If the same delivery is tried again after such an outcome, add %s to failed_attempts in the profile")
+	return findings
+}
+
+var returnName = regexp.MustCompile(`RETURN|(^|_)(RTO|RTS)(_|$)`)
+
+// successesAfterReturns asks about the deliveries that count as successful after their return had begun. Some carriers
+// report the arrival at the sender as a delivery. It returns "" if there are none.
+func (t *Review) successesAfterReturns() string {
+	l := t.settings.Lifecycle
+	var found contradictions
+	for id, row := range t.counted {
+		if !l.Successful(row.Winner.Status) {
+			continue
+		}
+		for _, s := range row.Timeline {
+			if !l.Successful(s.Status) && s.First <= row.Winner.OccurredAt && returnName.MatchString(l.Name(s.Status)) {
+				found.add(l, id, s.Status, row.Winner.Status)
+			}
+		}
+	}
+	if len(found.ids) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("In %s, a success followed a return (%s). Did the parcel arrive at its sender? "+
+		"If so, give %s terminal: true and final: true in the profile's lifecycle, so that it stays the outcome",
+		plural.Count(len(found.ids), "delivery"), found.example,
+		strings.Join(found.names(l, func(codecs.Status) bool { return true }), ", "))
+}
