@@ -20,6 +20,19 @@ type Position struct {
 	// Excess is nil unless a partition has lost counted records. Next keeps its value then, and new records get lower
 	// offsets. Excess[p] is how far Next[p] is beyond the records that are counted in the shorter log.
 	Excess []int64
+	// Forwarded is nil unless a partition has forwarded a record. The copies of the records below Forwarded[p] are later
+	// in the input, so the position may not reflect them yet.
+	Forwarded []int64
+}
+
+// SetForwarded sets [Progress.Forwarded] of a partition. Next must have its final length.
+func (p *Position) SetForwarded(partition int, forwarded int64) {
+	if p.Forwarded == nil && forwarded != 0 {
+		p.Forwarded = make([]int64, len(p.Next))
+	}
+	if p.Forwarded != nil {
+		p.Forwarded[partition] = forwarded
+	}
 }
 
 // SetExcess sets the excess of a partition. Next must have its final length.
@@ -37,7 +50,7 @@ func (p Position) Counted() Position {
 	if p.Excess == nil {
 		return p
 	}
-	counted := Position{TopicID: p.TopicID, Next: slices.Clone(p.Next)}
+	counted := Position{TopicID: p.TopicID, Next: slices.Clone(p.Next), Forwarded: p.Forwarded}
 	for partition, excess := range p.Excess {
 		counted.Next[partition] -= excess
 	}

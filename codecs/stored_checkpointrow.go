@@ -46,6 +46,9 @@ type Progress struct {
 	Excess int64
 	// Processed is set only with Excess. The records below this offset may have been processed before the loss.
 	Processed int64
+
+	// Forwarded is 1 + the offset of the last record that was forwarded to the partition of its delivery; 0 if none was.
+	Forwarded int64
 }
 
 // Counted returns the first offset of the present input log that the rows may not reflect.
@@ -98,6 +101,8 @@ type PartitionCounts struct {
 	Unknown      []UnknownStatus
 	LastEvents   LastEvents
 	Excess       int64 // as in Progress
+	Forwarded    int64 // as in Progress
+	WrappedKeys  bool  // as in Tally
 }
 
 // CountsProgress is the checkpoint row of the table count-per-status.

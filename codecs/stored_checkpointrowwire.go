@@ -28,6 +28,7 @@ func (p *Progress) fields(c *wire.Coder) {
 	wire.Repeated(c, 21, &p.Deletes, Incident{}, (*Incident).fields)
 	c.Int(22, &p.Excess)
 	c.Int(23, &p.Processed)
+	c.Int(24, &p.Forwarded)
 }
 
 func (s *PartitionSettings) fields(c *wire.Coder) {
@@ -85,6 +86,8 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 	wire.Repeated(c, 19, &p.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
 	lastEventsFields(c, 20, &p.LastEvents)
 	c.Int(23, &p.Excess)
+	c.Int(25, &p.Forwarded)
+	c.Bool(26, &p.WrappedKeys)
 }
 
 // AppendProgress appends the bytes of p.

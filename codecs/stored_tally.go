@@ -50,7 +50,10 @@ type Tally struct {
 	Audited int64
 	Drift   []StatusCount
 
-	Excess int64 // as in Progress
+	Excess    int64 // as in Progress
+	Forwarded int64 // as in Progress
+	// WrappedKeys says that the partition has had a row whose plain ID hashes to another partition.
+	WrappedKeys bool
 }
 
 // Audit is the result of the last audit of an input partition. For each status, a difference is

@@ -30,6 +30,8 @@ func (t *Tally) fields(c *wire.Coder) {
 	wire.Repeated(c, 24, &t.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
 	lastEventsFields(c, 25, &t.LastEvents)
 	c.Int(28, &t.Excess)
+	c.Int(30, &t.Forwarded)
+	c.Bool(31, &t.WrappedKeys)
 }
 
 func (s *ScopeCounts) fields(c *wire.Coder) {
