@@ -69,6 +69,9 @@ func (w *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, er
 		} else {
 			from := w.records[i-len(w.rows)]
 			r.Key, r.Value, r.TimestampDelta = bytesOf(from.Key), from.Value, clock.ahead(now, from.NotBefore)
+			if from.Backdated {
+				r.TimestampDelta = from.NotBefore.Sub(now)
+			}
 			first := len(m.headers)
 			for h := range from.Headers {
 				m.headers = append(m.headers, &from.Headers[h])
@@ -102,6 +105,11 @@ func batchOf(now time.Time, records []*sarama.Record) *sarama.RecordBatch {
 		Version:        2,
 		FirstTimestamp: now, MaxTimestamp: now.Add(ahead), LastOffsetDelta: int32(len(records) - 1), Records: records,
 	}
+}
+
+// hasOwnTimestamps reports whether a record of batch has another timestamp than the broker time.
+func hasOwnTimestamps(batch *sarama.RecordBatch) bool {
+	return slices.ContainsFunc(batch.Records, func(r *sarama.Record) bool { return r.TimestampDelta != 0 })
 }
 
 // restamped returns a copy of batch in which every timestamp is now.

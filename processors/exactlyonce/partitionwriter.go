@@ -131,9 +131,11 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 				offsets[w.topicPartition] = result.Offset + int64(w.batch.LastOffsetDelta)
 			}
 			w.acknowledged()
-		case errors.Is(result.Err, sarama.ErrInvalidTimestamp) && w.batch.MaxTimestamp.After(w.batch.FirstTimestamp):
+		case errors.Is(result.Err, sarama.ErrInvalidTimestamp) && hasOwnTimestamps(w.batch):
 			// The topic has a stricter timestamp limit. Nothing was written, so the sequence numbers are still free.
-			p.clock.maxAhead = 0
+			if w.batch.MaxTimestamp.After(w.batch.FirstTimestamp) {
+				p.clock.maxAhead = 0
+			}
 			w.batch = restamped(w.batch, p.clock.now())
 			retriable = result.Err
 		case result.Retriable:

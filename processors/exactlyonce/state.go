@@ -166,6 +166,7 @@ type Emitted struct {
 	Lazy       LazyValue // replaces Value, if not nil
 	Headers    []kafka.Header
 	NotBefore  time.Time // see Writer.RecordNotBefore
+	Backdated  bool      // NotBefore is the timestamp even if it is in the past; see Writer.RecordAt
 }
 
 // LazyValue is a record value that is encoded only when it is sent, into reused memory. Values are encoded
@@ -201,4 +202,9 @@ func (w *Writer) LazyRecord(topic, key string, value LazyValue) {
 // next consumer would decide differently.
 func (w *Writer) RecordNotBefore(t time.Time, topic, key string, value []byte, headers []kafka.Header) {
 	w.Records = append(w.Records, Emitted{Topic: topic, Key: key, Value: value, Headers: headers, NotBefore: t})
+}
+
+// RecordAt is Record with the timestamp t. If the brokers refuse t, or set their own time, the record has the broker time.
+func (w *Writer) RecordAt(t time.Time, topic, key string, value []byte, headers []kafka.Header) {
+	w.Records = append(w.Records, Emitted{Topic: topic, Key: key, Value: value, Headers: headers, NotBefore: t, Backdated: true})
 }
