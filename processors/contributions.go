@@ -100,6 +100,8 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 		Unknown:      t.Unknown,
 		LastEvents:   lastEvents,
 		Excess:       t.Excess,
+		Forwarded:    t.Forwarded,
+		WrappedKeys:  t.WrappedKeys,
 	}
 	return drift
 }

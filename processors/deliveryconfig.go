@@ -10,6 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/kafka"
 	"deliverystat/processors/records"
 )
 
@@ -29,6 +30,9 @@ type LatestDeliveryConfig struct {
 	// SourceDecoders are those of Sources, by topic. If one reads differently than before, responses warn until
 	// deliverystat reread has run.
 	SourceDecoders map[string]*codecs.Decoder
+
+	// Forwarding, if not nil, lets events with the wrong key or partition be forwarded instead of rejected.
+	Forwarding Forwarding
 
 	// AcceptNewMeaning allows tables that were written with other settings.
 	AcceptNewMeaning bool
@@ -87,7 +91,7 @@ func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 	for _, source := range cfg.Sources {
 		cfg.Runtime.InputWriters = append(cfg.Runtime.InputWriters, cfg.Topics.NormalizeGroup(source))
 	}
-	cfg.Runtime.WaitedUpstream = records.IsRepublished
+	cfg.Runtime.WaitedUpstream = func(r *kafka.Record) bool { return records.IsRepublished(r) || records.IsForwarded(r) }
 	cfg.Runtime.PartitionsAdded = func(was, is int) error { return &PartitionsError{cfg.Topics.Events, was, is} }
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newDeliveryState(&cfg) }
 	return exactlyonce.New(cfg.Runtime)

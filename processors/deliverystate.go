@@ -33,7 +33,10 @@ type deliveryState struct {
 	next       int64            // next offset to consume
 	position   int64            // the greatest next that the table of topicID ever had
 	truncation truncation
-	budget     int // bytes that an epoch may write; 0 is no limit
+	budget     int   // bytes that an epoch may write; 0 is no limit
+	forwarded  int64 // as in codecs.Progress
+
+	processedBefore int64 // truncation.processed before the current record
 
 	table         tableSettings
 	settingsLog   codecs.SettingsLog       // for the checkpoint row
@@ -48,7 +51,8 @@ func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
 
 // consume processes one record of the input.
 func (d *deliveryState) consume(r *kafka.Record) error {
-	streamTime, processed, in := d.stream.Clock, d.truncation.processed, &d.current
+	in := &d.current
+	d.processedBefore = d.truncation.processed
 	d.Skip(r.Topic, r.Offset+1)
 	d.sampler.records++
 	d.ctx.record = r
@@ -56,6 +60,15 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	in.Record.Key, in.Record.Value = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)), r.Value //nolint:gosec // valid as long as r, which does not change
 	d.table.Decoder.Decode(&in.Record, &in.Decoded)
 	misplaced := kafka.Hasher(d.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, d.assignment.Partitions)
+	if misplaced && in.Decoded.Outcome == codecs.IsEvent || in.Decoded.Reason == codecs.KeyMismatch {
+		return d.consumeMisplaced(r)
+	}
+	return d.apply(r, false, "")
+}
+
+// apply counts or rejects the current record. obstacle is why a misplaced record was not forwarded, or "".
+func (d *deliveryState) apply(r *kafka.Record, misplaced bool, obstacle string) error {
+	streamTime, in := d.stream.Clock, &d.current
 	verdict, err := d.process(&in.Record, &in.Decoded, misplaced)
 	if err != nil {
 		return err
@@ -65,8 +78,11 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	} else {
 		d.running.stats.repairs.Count(&in.Decoded, verdict)
 	}
-	ticket := d.monitor.Observe(r, in, verdict, d.scratch.message.change, streamTime, processed)
+	ticket := d.monitor.Observe(r, in, verdict, d.scratch.message.change, streamTime, d.processedBefore)
 	if verdict.Reason != "" { // not through Emit: goka.Headers is a map, and would lose order and duplicates
+		if obstacle != "" {
+			verdict.Detail += "; the event was not forwarded, because " + obstacle
+		}
 		d.running.deadLetters = append(d.running.deadLetters, records.DeadLetterOf(r, *verdict, ticket))
 	}
 	return d.monitor.ObserveDeletes(r, in, verdict)
@@ -192,6 +208,8 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Scopes:       d.tally.flush(full),
 		Audited:      codecs.None,
 		Excess:       d.excess(),
+		Forwarded:    d.forwarded,
+		WrappedKeys:  !d.placement.byID,
 	}
 	d.monitor.AddToTally(t)
 	return t
@@ -213,6 +231,7 @@ func (d *deliveryState) checkpointRow() *codecs.Progress {
 		SettingsLog: d.settingsLog,
 		Deferred:    d.settingsState.Deferred,
 		Excess:      d.excess(),
+		Forwarded:   d.forwarded,
 	}
 	if row.Excess > 0 {
 		row.Processed = max(d.truncation.processed, d.next)

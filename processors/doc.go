@@ -35,6 +35,7 @@
 // latest-delivery, in the order in which an event meets the files:
 //
 //	deliveryconfig.go, deliverystate.go   the stage, and the state of a partition in the runtime
+//	forward.go                            copies an event with another key or partition to that of its delivery
 //	prefetch.go                           loads the rows of the next records of a backlog
 //	partition.go, gokacontext.go          run the steps below, and the callbacks
 //	latestdelivery.go                     the callbacks; delivery.go and replacement.go have their messages
@@ -75,7 +76,8 @@
 //  1. The record timestamp advances the partition's record times ([StreamTime]).
 //  2. The record is decoded and validated ([Settings.ValidateEvent]). It is rejected if it is in
 //     the wrong partition, has an implausible event time, or lacks a required sequence. A record
-//     that is rejected or ignored here changes nothing else.
+//     that is rejected or ignored here changes nothing else. A valid event with the wrong key or
+//     partition is forwarded if possible ([Forwarding]), and likewise changes nothing else.
 //  3. Stream time advances to the event time, if that is later.
 //  4. onExpiry abandons or evicts all rows that are due, in order of due time and then of key.
 //  5. onEvent rejects the event as late, ignores it as a duplicate, merges it into its row or ending, or

@@ -18,6 +18,7 @@ type epoch struct {
 	tombstones  []string // rows that were evicted in earlier epochs
 	endings     endingChanges
 	deadLetters []records.DeadLetter
+	copies      []records.Copy // of forwarded events
 	summaries   []summary
 	stats       epochStats
 
@@ -51,10 +52,14 @@ func (ep *epoch) add(e *entry) {
 func (ep *epoch) recycle() {
 	clear(ep.changes)
 	clear(ep.deadLetters)
+	clear(ep.copies)
 	clear(ep.summaries)
 	clear(ep.endings.all)
 	ep.stats.reset()
-	*ep = epoch{changes: ep.changes[:0], endings: endingChanges{all: ep.endings.all[:0]}, deadLetters: ep.deadLetters[:0], summaries: ep.summaries[:0], stats: ep.stats}
+	*ep = epoch{
+		changes: ep.changes[:0], endings: endingChanges{all: ep.endings.all[:0]},
+		deadLetters: ep.deadLetters[:0], copies: ep.copies[:0], summaries: ep.summaries[:0], stats: ep.stats,
+	}
 }
 
 // deliveryEpoch writes an epoch of latest-delivery to Kafka.
@@ -68,7 +73,7 @@ type deliveryEpoch struct {
 // has all rows of the epoch.
 func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 	w.Rows = slices.Grow(w.Rows, len(ep.changes)+len(ep.tombstones)+1)
-	w.Records = slices.Grow(w.Records, len(ep.summaries)+len(ep.deadLetters)+1)
+	w.Records = slices.Grow(w.Records, len(ep.summaries)+len(ep.deadLetters)+len(ep.copies)+1)
 	for _, key := range ep.tombstones { // first, because a key may have a new row since
 		w.Row(key, nil)
 	}
@@ -98,6 +103,10 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 	for i := range ep.deadLetters {
 		key, value, headers := ep.deadLetters[i].Record()
 		w.Record(ep.topics.DeadLetters, key, value, headers)
+	}
+	for i := range ep.copies {
+		c := &ep.copies[i]
+		w.RecordAt(c.Timestamp, ep.topics.Events, c.Key, c.Value, c.Headers)
 	}
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 type Metrics struct {
 	events      [counting.NumResults]prometheus.Counter
 	reread      prometheus.Counter
+	forwarded   prometheus.Counter
 	deadLetters map[codecs.Reason]prometheus.Counter
 	reopened    prometheus.Counter
 	abandoned   prometheus.Counter
@@ -67,6 +68,10 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 		repairs:     newRepairMetric(f),
 		transitions: transitions,
 		durations:   newDurationVecs(f),
+		forwarded: f.NewCounter(prometheus.CounterOpts{
+			Name: "deliverystat_events_forwarded_total",
+			Help: "Events with another key or partition that were copied to the partition of their delivery.",
+		}),
 		reopened: f.NewCounter(prometheus.CounterOpts{
 			Name: "deliverystat_reopened_total",
 			Help: "Closed deliveries reopened by a newer event.",
@@ -127,6 +132,7 @@ func (m *Metrics) add(s *epochStats, now time.Time) {
 		m.events[r].Add(float64(n))
 	}
 	m.reread.Add(float64(s.reread))
+	m.forwarded.Add(float64(s.forwarded))
 	for reason, n := range s.reasons {
 		m.deadLetters[reason].Add(float64(n))
 	}
@@ -160,6 +166,7 @@ type epochStats struct {
 	reasons     map[codecs.Reason]int64
 	transitions []int64 // (from+1) * (statuses+1) + to + 1
 	reread      int64
+	forwarded   int64
 	reopened    int64
 	abandoned   int64
 	lost        int64

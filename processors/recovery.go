@@ -187,6 +187,9 @@ func (d *deliveryState) startAt(start inputStart, row *codecs.Progress, in *exac
 	in.Start, in.Lost, d.running.stats.lost = start.offset, start.lost, start.lost
 	d.topicID, d.next, d.position = in.TopicID, start.offset, start.position
 	d.truncation = findTruncation(row, *in, start.reason)
+	if row != nil && row.TopicID == in.TopicID {
+		d.forwarded = row.Forwarded
+	}
 	d.tallies = tallySchedule{fullEvery: d.cfg.FullTallyEvery, fullTallyAt: start.fullTallyAt}
 	switch {
 	case start.fullTallyAt > 0:

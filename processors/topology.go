@@ -30,11 +30,13 @@ type Topics struct {
 	prefix string
 }
 
+const defaultInput = "delivery-events"
+
 // NewTopics returns the default names with the given prefix. If events is not "", it is the
 // name of the input, without the prefix.
 func NewTopics(prefix, events string) Topics {
 	t := Topics{
-		Events:        prefix + "delivery-events",
+		Events:        prefix + defaultInput,
 		DeliveryTable: prefix + "latest-delivery-table",
 		Endings:       prefix + "delivery-endings",
 		Tallies:       prefix + "status-tallies",
@@ -55,6 +57,10 @@ func NewTopics(prefix, events string) Topics {
 	}
 	return t
 }
+
+// OwnsInput reports whether the input has its default name. Any other topic may have consumers that expect only the
+// records of its producers, so no event is forwarded in it.
+func (t *Topics) OwnsInput() bool { return t.Events == t.prefix+defaultInput }
 
 // Outputs returns the topics that every deployment writes, without the input.
 func (t *Topics) Outputs() []string {

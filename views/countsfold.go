@@ -105,6 +105,7 @@ func (t *CountsFold) snapshot(checkpoint *codecs.CountsProgress) *codecs.Counts 
 		p := &checkpoint.Partitions[i]
 		c.Position.Next[i] = p.Position
 		c.Position.SetExcess(i, p.Excess)
+		c.Position.SetForwarded(i, p.Forwarded)
 		c.Complete = c.Complete && p.Full
 		c.Audited = min(c.Audited, p.Audit.At)
 		// Not the sum: an error in the counts of a partition is in the table too.

@@ -201,6 +201,7 @@ func joinCheckpoints(checkpoints []*codecs.Progress) (at codecs.Reflected, ok bo
 		}
 		at.TopicID, at.Next[i], at.EventTime = p.TopicID, p.Position, max(at.EventTime, p.Clock)
 		at.SetExcess(i, p.Excess)
+		at.SetForwarded(i, p.Forwarded)
 	}
 	return at, true
 }
@@ -210,7 +211,13 @@ func (d *Deliveries) Wait(ctx context.Context, p codecs.Position) error {
 	if err := d.awaitPosition(ctx, p); err != nil {
 		return err
 	}
-	return d.freshness.awaitCounted(ctx, p, func() codecs.Position { return d.positionIn(p) })
+	return d.freshness.awaitCounted(ctx, p, func() codecs.Position {
+		at := d.positionIn(p)
+		if at.Forwarded != nil { // the copies may be in any partition
+			at, _ = d.Position() // empty if it is not ready
+		}
+		return at
+	})
 }
 
 // awaitPosition blocks until the position of the state stores reaches p.

@@ -27,7 +27,7 @@
 // A staleness of s means that the result reflects everything that read_committed consumers could
 // read s ago. It is measured on this process's clock from the moment the request for the end
 // offsets was sent, so it is an upper bound and not an estimate. Transaction markers and aborted
-// records do not make a result stale. While the brokers are unreachable, staleness grows.
+// records do not make a result stale. A forwarded event is unread until its copy is counted. While the brokers are unreachable, staleness grows.
 //
 // # Limits
 //

@@ -24,8 +24,8 @@ func (f *Freshness) countedPositions() (all []codecs.Position) {
 // excessWait covers a probe and the next small commit.
 const excessWait = 3 * time.Second
 
-// awaitCounted waits until a view whose position has reached want has also counted the records below want. current
-// returns the position of the view. f may be nil.
+// awaitCounted waits until a view whose position has reached want has also counted the records below want, and the
+// copies of those that were forwarded. current returns the position of the view. f may be nil.
 //
 // After a truncation, an offset of want is either that of a new record, or a position from a response, which is beyond the
 // log. A probe from after the call tells them apart. For the latter, the view must have all that the probe has found.
@@ -41,7 +41,7 @@ func (f *Freshness) awaitCounted(ctx context.Context, want codecs.Position, curr
 			want, limited = limitTo(want, e.newest().High), true
 		}
 		rolledBack := e != nil && e.rolledBack
-		if !rolledBack && e.pastGaps(current().Counted()).Reaches(want) {
+		if !rolledBack && f.reflects(e, current().Counted(), want) {
 			return true
 		}
 		f.schedule.activate(activeAfterTrouble)

@@ -20,7 +20,7 @@ const maxGaps = 8
 type observation struct {
 	*Probe
 	began       time.Time       // before all requests of the probe
-	republished codecs.Position // only in a handover: the source offsets whose events are below Stable
+	republished codecs.Position // only in a handover: the offsets whose republished or forwarded events are below Stable
 }
 
 // gap is a range of offsets [from, to) of one partition without a committed record: only transaction

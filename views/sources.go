@@ -128,7 +128,7 @@ func (s *Sources) Status() []codecs.SourceStatus {
 func (s *Sources) Of(p codecs.Position) codecs.Freshness {
 	p = p.Counted()
 	input, now := s.input.history.Load(), time.Now()
-	f := codecs.Freshness{Age: input.age(p, now)}
+	f := codecs.Freshness{Age: s.input.age(input, p, now)}
 	s.addRemoved(&f, now)
 	lagKnown, unproved := f.Lag >= 0, int64(0)
 	for _, topic := range s.topics() {

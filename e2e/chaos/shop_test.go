@@ -29,6 +29,7 @@ type shop struct {
 	topic, group string       // the producers' topic, and the group that consumes it
 	partitions   int32
 	flags        []string // that name the topic
+	inputFlags   []string // those that readers need too
 	workers      []*replica.Replica
 	began        time.Time
 
@@ -83,7 +84,7 @@ func (s *shop) start(flags ...string) {
 	s.T.Helper()
 	working := slices.Concat(s.flags, flags)
 	s.replicas = nil
-	for i, flags := range [][]string{working, working, {"--roles=api"}, {"--roles=counts"}} {
+	for i, flags := range [][]string{working, working, append([]string{"--roles=api"}, s.inputFlags...), append([]string{"--roles=counts"}, s.inputFlags...)} {
 		one := s.NewReplicaWith(replica.Options{Name: fmt.Sprint(s.Prefix, i), Flags: serveFlags(flags...)})
 		require.NoError(s.T, one.Start())
 		s.replicas = append(s.replicas, one)

@@ -41,6 +41,7 @@ func TestAResponseIsCorrectOrSaysWhyNot(t *testing.T) {
 		{"input partitions added", input, slow, addInputPartitions},
 		{"second partitioner on a source", source, quick, secondPartitionerOnSource},
 		{"second partitioner on the input", input, quick, secondPartitionerOnInput},
+		{"second partitioner on a named input", input, quick, secondPartitionerOnUsersInput},
 		{"source deleted", source, quick, deleteSource},
 		{"registry outage", source, slow, registryOutage},
 		{"write quota", source, slow, writeQuota},
@@ -170,8 +171,21 @@ func secondPartitionerOnSource(s *shop) {
 	s.expectExact()
 }
 
+// The events are forwarded. No response may pass for current between an original and its copy.
 func secondPartitionerOnInput(s *shop) {
+	s.open()
+	s.send(kafka.CRC32Partition, s.events(100, "PICKED_UP", -2*time.Hour))
+	s.expectExact()
+	s.whileDown(func() { s.send(kafka.CRC32Partition, s.events(200, "DELIVERED", -time.Hour)) })
+	s.expectExact()
+}
+
+func secondPartitionerOnUsersInput(s *shop) {
 	const cause = "events_misplaced/wrong_partition"
+	s.topic = s.Prefix + "parcels"
+	s.Input, s.flags = s.topic, []string{"--events-topic=" + s.topic}
+	s.inputFlags = s.flags
+	s.command("topics", "create", "--partitions=4", "--replication-factor=1")
 	s.open()
 	s.send(kafka.CRC32Partition, s.events(20, "DELIVERED", -time.Hour))
 	require.Contains(s.T, s.expectWarning(cause).Detail, "partitioner=murmur2_random")

@@ -304,7 +304,12 @@ var silences = []control{
 	{
 		"incidents are not sent with the counts",
 		[]edit{{"views/countsfold.go", "c.Incidents = append(c.Incidents, p.Incidents...)", ""}},
-		"TestAResponseIsCorrectOrSaysWhyNot/second_partitioner_on_the_input", "is wrong and looks healthy",
+		"TestAResponseIsCorrectOrSaysWhyNot/second_partitioner_on_a_named_input", "is wrong and looks healthy",
+	},
+	{
+		"a forwarded event is read before its copy is counted",
+		[]edit{{"views/freshnessforwarded.go", "proved.Next[i] = min(p.Next[i], consumed)", ""}},
+		"TestAForwardedEventIsUnreadUntilItsCopyIsCounted", "no probe has seen the copy",
 	},
 	{
 		"the balance is not in the response",

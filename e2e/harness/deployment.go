@@ -46,6 +46,17 @@ func Install(t *testing.T) *Deployment {
 	return d
 }
 
+// InstallWithUsersInput is [Install] with an input that lacks the default name. Events with the wrong key or partition are
+// rejected there.
+func InstallWithUsersInput(t *testing.T) *Deployment {
+	t.Helper()
+	d := NewDeployment(t)
+	d.Input = d.Topic("parcels")
+	d.Flags = []string{"--events-topic=" + d.Input}
+	d.CreateTopics("--partitions=" + strconv.Itoa(Partitions))
+	return d
+}
+
 // NewDeployment returns a deployment on the shared broker. Its topics do not exist yet. They are deleted when the
 // test ends, because thousands of partitions would slow the broker down for later tests.
 func NewDeployment(t *testing.T) *Deployment {

@@ -40,7 +40,7 @@ func TestADeploymentInUseFollowsTheAdviceAboutKeys(t *testing.T) {
 	for _, producer := range mistakenProducers() {
 		t.Run(producer.name, func(t *testing.T) {
 			t.Parallel()
-			d := harness.Install(t)
+			d := harness.InstallWithUsersInput(t)
 			for i := range 25 {
 				d.Produce(d.RecordWith(fmt.Sprint("OLD-", i), "PICKED_UP", -5))
 			}
@@ -60,12 +60,13 @@ func TestANewDeploymentFollowsTheAdviceAboutKeys(t *testing.T) {
 	for _, producer := range mistakenProducers() {
 		t.Run(producer.name, func(t *testing.T) {
 			t.Parallel()
-			d := harness.Install(t)
+			d := harness.InstallWithUsersInput(t)
 			r, shell, advice := producer.misplaceTenEvents(t, d)
 			flags := strings.Fields(advised(t, `run topics create and serve with (\S+ \S+) `, advice))
 
 			_, err := r.Stop()
 			require.NoError(t, err)
+			d.Flags = nil // the advice is to omit --events-topic
 			d.CreateTopics(flags...)
 			r.SetFlags(append(flags, "--allow-unsafe")...)
 			require.NoError(t, r.Start())

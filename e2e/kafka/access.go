@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -90,6 +91,23 @@ func (c *Client) Allow(ctx context.Context, permissions ...Permission) error {
 				return fmt.Errorf("allowing %+v: %w", p, r.Err)
 			}
 		}
+	}
+	return nil
+}
+
+// RevokeOnTopic removes a permission on a topic that is named literally.
+func (c *Client) RevokeOnTopic(ctx context.Context, p Permission) error {
+	operation, err := kmsg.ParseACLOperation(p.Operation)
+	if err != nil {
+		return fmt.Errorf("revoking %+v: %w", p, err)
+	}
+	b := kadm.NewACLs().Allow("User:" + p.User).AllowHosts("*").Operations(operation).ResourcePatternType(kadm.ACLPatternLiteral).Topics(p.Name)
+	results, err := kadm.NewClient(c.kgo).DeleteACLs(ctx, b)
+	for _, r := range results {
+		err = errors.Join(err, r.Err)
+	}
+	if err != nil {
+		return fmt.Errorf("revoking %+v: %w", p, err)
 	}
 	return nil
 }

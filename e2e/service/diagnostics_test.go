@@ -39,7 +39,7 @@ func moveGroup(d *harness.Deployment, group, topic string, offset int64) {
 
 func TestDiagnosticsShowASecondPartitioner(t *testing.T) {
 	t.Parallel()
-	d := harness.Install(t)
+	d := harness.InstallWithUsersInput(t)
 	id := idIn(2, 0)
 	misplaced := d.Record(id, "DELIVERED", 1)
 	misplaced.Partition = 5
@@ -52,7 +52,7 @@ func TestDiagnosticsShowASecondPartitioner(t *testing.T) {
 	for _, command := range []string{"verify --from=events", "verify --from=events --url=http://" + one.HTTP} {
 		require.NotContains(t, diagnose(d, command, 1, `rejected as wrong_partition: 1 event of \S+/5 .* never took effect; .*partitioner=murmur2_random`), "no difference")
 	}
-	const shown = `delivery-events/5 +0 .* DELIVERED .* refused: wrong_partition`
+	const shown = `parcels/5 +0 .* DELIVERED .* refused: wrong_partition`
 	require.NotContains(t, diagnose(d, "explain "+id, 0, shown), "the table agrees")
 
 	d.MustRun([]string{"dead-letters", "replay"})

@@ -72,14 +72,15 @@ func hostiles() []hostile {
 		hostile{"100,000-deep field of an event", text("H-4"), event("H-4", `"note":`+deep), "unreadable"},
 		hostile{"NUL", text("H-5"), text("\x00"), "unreadable"},
 		hostile{"invalid UTF-8", text("H-6"), bytes.ReplaceAll(created("H-6", "note", "x"), []byte("x"), []byte("\xff\xfe")), "unreadable"},
-		hostile{"key that is no UTF-8", text("\xff\xfe"), created("H-7", "", nil), "key_mismatch"},
+		hostile{"key that is no UTF-8", text("\xff\xfe"), created("H-7", "", nil), "forwarded"},
 		hostile{"sequence of 400 kB", text("H-8"), created("H-8", "sequence", strings.Repeat("r", 400_000)), "wrong_type"},
-		hostile{"empty key", text(""), created("H-9", "", nil), "key_mismatch"},
+		hostile{"empty key", text(""), created("H-9", "", nil), "forwarded"},
+		hostile{"5 MB event with a foreign key", text("order-1"), created("H-18", "note", strings.Repeat("x", huge)), "key_mismatch"},
 		hostile{"null value", text("H-10"), nil, "ignored"},
 		hostile{"empty value", text("H-11"), text(""), "unreadable"},
 		hostile{"null", text("H-12"), text("null"), "ignored"},
 		hostile{"empty string", text("H-13"), text(`""`), "unreadable"},
-		hostile{"the progress key", text(checkpointKey), created("H-14", "", nil), "key_mismatch"},
+		hostile{"the progress key", text(checkpointKey), created("H-14", "", nil), "forwarded"},
 		hostile{"the progress key and no value", text(checkpointKey), nil, "ignored"},
 		hostile{"duplicate keys", text("H-15"), event("H-15", `"status":"DELIVERED","status":"CREATED"`), "applied"},
 		hostile{"sequence beyond 64 bits", text("H-16"), event("H-16", `"sequence":99999999999999999999`), "wrong_type"},
@@ -110,10 +111,10 @@ func TestHostileInput(t *testing.T) {
 		at := fmt.Sprintf("%d/%d", record.Partition, offset)
 		sent[at] = h
 		switch h.result {
-		case "applied":
+		case "applied", "forwarded":
 			truth.Counts["CREATED"]++
 			truth.Live++
-			results[h.result]++
+			results["applied"]++
 		case "ignored":
 			results[h.result]++
 		default:
@@ -152,7 +153,7 @@ func TestHostileInput(t *testing.T) {
 			}
 			sum := sha256.Sum256(h.value)
 			require.Equal(t, hex.EncodeToString(sum[:]), headers["deliverystat.value.sha256"])
-			require.Equal(t, strconv.Itoa(huge), headers["deliverystat.value.length"])
+			require.Equal(t, strconv.Itoa(len(h.value)), headers["deliverystat.value.length"])
 			require.True(t, bytes.HasPrefix(h.value, letter.Value) && len(letter.Value) > 500_000)
 		}
 	}
@@ -162,6 +163,7 @@ func TestHostileInput(t *testing.T) {
 	require.Len(t, got, len(want))
 	m, err := r.Metrics(t.Context())
 	require.NoError(t, err)
+	require.EqualValues(t, 3, m["deliverystat_events_forwarded_total"])
 	require.Equal(t, harness.NonZero(results), harness.NonZero(m.By("deliverystat_events_total", "result")))
 	for _, h := range hostiles() {
 		if h.result == "applied" {

@@ -96,10 +96,10 @@ func TestCountsOfAnIdlePartitionSurviveItsOwner(t *testing.T) {
 }
 
 // A record that a producer with another partitioner put into the wrong
-// partition would split a delivery in two: it is rejected, and named.
+// partition would split a delivery in two. In the user's own topic, it is rejected, and named.
 func TestAStrayRecordIsADeadLetter(t *testing.T) {
 	t.Parallel()
-	d := harness.Install(t)
+	d := harness.InstallWithUsersInput(t)
 	good, stray := d.Record(idIn(2, 0), "CREATED", 0), d.Record(idIn(2, 1), "CREATED", 0)
 	stray.Partition = 6
 	d.Produce(good, stray)
@@ -118,7 +118,7 @@ func TestAStrayRecordIsADeadLetter(t *testing.T) {
 // hash they use. With that setting, it counts.
 func TestAnInputOfAnotherPartitionerIsNamed(t *testing.T) {
 	t.Parallel()
-	d := harness.Install(t)
+	d := harness.InstallWithUsersInput(t)
 	records := make([]kafka.Record, 0, 200)
 	for p := range int32(harness.Partitions) {
 		for n := range 25 {

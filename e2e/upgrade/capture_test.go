@@ -524,6 +524,7 @@ func applyCorrections(d *harness.Deployment, in *installation, r *replica.Replic
 	d.Produce(counted...)
 	misplaced := in.happened("misplaced", "CREATED", 1)
 	misplaced.Partition = (misplaced.Partition + 1) % in.Partitions
+	misplaced.Headers = []kafka.Header{{Key: "deliverystat.forwarded"}} // a copy is rejected instead of forwarded again
 	d.Produce(misplaced)
 	d.AwaitSources(in.Sources)
 	d.CountsAtEnd(r)

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // Record returns a Kafka record in the form that a decoder reads. The result shares the value and the headers with r.
@@ -14,7 +14,7 @@ func Record(r *kafka.Record) *codecs.Record {
 		Key:       string(r.Key),
 		Value:     r.Value,
 		Topic:     r.Topic,
-		Timestamp: counting.RecordTime(r.Timestamp),
+		Timestamp: records.Timestamp(r),
 		Headers: func() []codecs.Header {
 			headers := make([]codecs.Header, len(r.Headers))
 			for i, h := range r.Headers {

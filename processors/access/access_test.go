@@ -59,7 +59,9 @@ Write on transactional IDs shared-desk/*
 Read on topic x-counts-history
 DescribeConfigs on topic x-counts-history`, names(apiOnly))
 	require.Equal(t, `Write on topic x-counts-history
-DescribeConfigs on topic x-counts-history`, names(works))
+DescribeConfigs on topic x-counts-history
+Write on topic x-delivery-events`, names(works))
+	require.NotContains(t, names(access.Optional(access.Deployment{Topics: processors.NewTopics("x-", "orders"), Processors: true})), "orders")
 	require.Equal(t, `Read on topic shared-desk
 Write on topic shared-desk
 DescribeConfigs on topic shared-desk

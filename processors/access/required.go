@@ -99,6 +99,9 @@ func Optional(d Deployment) []Permission {
 	if d.Processors {
 		l.topic(d.Topics.History, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
 	}
+	if d.Processors && d.Topics.OwnsInput() {
+		l.permissions = append(l.permissions, Forwarding(d.Topics))
+	}
 	if d.Processors && d.Notify {
 		l.topic(d.Topics.Notifications, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
 		l.topic(d.Topics.OpenNotifications, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
@@ -121,6 +124,11 @@ func Optional(d Deployment) []Permission {
 		}
 	}
 	return l.permissions
+}
+
+// Forwarding returns the permission with which processors forward the events that have the wrong key or partition.
+func Forwarding(topics processors.Topics) Permission {
+	return Permission{Resource{sarama.AclResourceTopic, topics.Events}, sarama.AclOperationWrite}
 }
 
 // list collects distinct permissions.

@@ -28,6 +28,7 @@ type DeliveryReport struct {
 	TableEnding *Ending
 
 	tableRow, tableEnding *codecs.Row // either may be nil
+	forwarded             originals   // those of the delivery
 }
 
 // Explain explains the delivery id by all events in the given input partition. If partition is
@@ -156,6 +157,7 @@ func (s *Source) replay(
 		if !apply(r.Offset, table.Record(r), kafka.Hasher(x.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, in.partitions)) {
 			return nil
 		}
+		x.noteCopy(r)
 	}
 	compare()
 	return nil

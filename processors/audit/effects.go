@@ -19,6 +19,8 @@ type effects struct {
 	endings  *endingSet // nil if the table has none
 	complete []bool     // by partition: the input has all events of the table
 
+	forwarded originals // complete once lookups begin
+
 	mu          sync.Mutex
 	retractions map[string][]retraction // by delivery ID; unchanged once lookups begin
 	pending     map[uint64]bool         // hashes of the events in the input beyond the position of the table

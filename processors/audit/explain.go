@@ -30,7 +30,7 @@ const (
 // Step is one record of a delivery with its result, or a change of the state of the delivery.
 type Step struct {
 	Offset int64  // of the record that caused the step, which may be of another delivery
-	What   string // applied, duplicate, stale, late, refused, ignored, replaced, repaired, or one of the above
+	What   string // applied, duplicate, stale, late, refused, forwarded, ignored, replaced, repaired, or one of the above
 	Why    string // one sentence
 
 	// Own is true for a record of the delivery itself. Only then are the other fields set.

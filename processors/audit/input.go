@@ -98,8 +98,8 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 	if err != nil {
 		return err
 	}
-	if len(s.Sources) > 0 {
-		// The commit marker of republished events may come after that of their source's offset.
+	if len(s.Sources) > 0 || x.rows.hasForwarded() {
+		// The commit marker of republished or forwarded events may come after that of their original's offset.
 		if end, err = s.log(s.Topics.Events, in.id).End(); err != nil {
 			return err
 		}
@@ -130,6 +130,7 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		if err != nil {
 			return fmt.Errorf("reading %s/%d: %w", s.Topics.Events, in.id, err)
 		}
+		x.forwarded.addOriginalOf(r)
 		switch replaced := replacementIn(r, in.codec); {
 		case replaced != nil && r.Offset < in.target:
 			x.addRetraction(r, replaced)
@@ -188,6 +189,9 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		valid := verdict.Result == counting.Applied
 		if in.incomplete == "" {
 			verdict = replay.Apply(rec, &d, misplaced)
+		}
+		if (misplaced || verdict.Reason == codecs.KeyMismatch) && x.forwarded.has(r) {
+			continue // its copy is looked up
 		}
 		if verdict.Reason != "" {
 			x.count(rejected, placeOf(r, verdict.Reason))

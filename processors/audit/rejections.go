@@ -93,6 +93,9 @@ func (f *rejectionSearch) deadLetter(ctx context.Context, letter *kafka.Record) 
 func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known counting.Verdict) error {
 	x, recorded := f.x, counting.RecordTime(r.Timestamp)
 	if r.Topic == x.Topic && known.Reason == "" {
+		if x.forwarded.has(r) {
+			return nil
+		}
 		var d codecs.Decoded
 		x.decoder.Decode(table.Record(r), &d)
 		if known = x.settings.ValidateEvent(&d, recorded, kafka.Hasher(x.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, f.partitions)); known.Reason == "" {

@@ -36,6 +36,9 @@ const (
 // headers that are added here.
 const MaxValueBytes = exactlyonce.MaxRecordBytes - 100_000
 
+// headerOverhead is more than the bytes that a header takes besides its key and its value.
+const headerOverhead = 16
+
 // DeadLetter is a rejected record with its reason.
 type DeadLetter struct {
 	topic     string
@@ -77,7 +80,7 @@ func (d *DeadLetter) Record() (key string, value []byte, headers []kafka.Header)
 			continue
 		}
 		headers = append(headers, *h)
-		size += len(h.Key) + len(h.Value) + 16
+		size += len(h.Key) + len(h.Value) + headerOverhead
 	}
 	if size > MaxValueBytes {
 		headers = headers[:0]

@@ -35,7 +35,7 @@ func (in *Decoded) Init(topic string) {
 
 // Reset copies the headers and the timestamp of the next record. The caller sets the key and the value.
 func (in *Decoded) Reset(r *kafka.Record) {
-	in.headers, in.Zoneless, in.Record.Timestamp = r.Headers, false, counting.RecordTime(r.Timestamp)
+	in.headers, in.Zoneless, in.Record.Timestamp = r.Headers, false, Timestamp(r)
 	in.Trace.Begin()
 }
 
@@ -60,6 +60,9 @@ func (in *Decoded) Incident(r *kafka.Record, source string, now func() time.Time
 	}
 	return codecs.Incident{Cause: d.Cause, Source: source, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at}, true
 }
+
+// Pass takes the place of [Decoded.Incident] for a record that was forwarded.
+func (in *Decoded) Pass(r *kafka.Record) { in.next = r.Offset + 1 }
 
 // minCompactionAge is less than the age at which compaction usually reaches a record, whose segment must be closed first.
 const minCompactionAge = 10 * time.Minute

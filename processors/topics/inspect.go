@@ -161,6 +161,14 @@ func (i *inspection) size() {
 	}
 }
 
+// TooSmallForBatches returns the setting that keeps the service from writing to a topic, with the value that it needs, or "".
+func TooSmallForBatches(topic Topic) string {
+	if got, ok := (&inspection{topic: topic}).number(maxMessageBytes); ok && got < requiredMessageBytes {
+		return fmt.Sprintf("%s=%d, which must be at least %d", maxMessageBytes, got, requiredMessageBytes)
+	}
+	return ""
+}
+
 func (i *inspection) input() {
 	if i.topic.Settings[timestampType] != "LogAppendTime" {
 		ahead, ok := i.number(timestampAfter)

@@ -21,13 +21,12 @@ type Tally struct{ Live, Delivered, Cancelled, Abandoned int }
 // that, because the lag refers to the end offsets that the replica has last requested.
 func (s *Served) atEndOfInput(t *testing.T) string {
 	t.Helper()
-	const input = "delivery-events"
 	client := ClientOf(t, s.Address)
-	partitions, err := client.Partitions(input)
+	partitions, err := client.Partitions(s.input())
 	require.NoError(t, err)
 	var ends []string
 	for _, p := range partitions {
-		log := kafka.Log{Client: client, Topic: input, Partition: p}
+		log := kafka.Log{Client: client, Topic: s.input(), Partition: p}
 		_, end, err := log.VisibleBounds(t.Context(), 0)
 		require.NoError(t, err)
 		ends = append(ends, fmt.Sprintf("%d:%d", p, end))

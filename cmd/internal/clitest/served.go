@@ -1,6 +1,7 @@
 package clitest
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"net/http"
@@ -22,6 +23,7 @@ type Served struct {
 	Address     string // of the broker
 	Broker      string // the flag --kafka-brokers
 	HTTP, Admin string // the addresses of the service
+	Input       string // the input topic, if it does not have the default name
 	Stop        func() Outcome
 }
 
@@ -38,6 +40,22 @@ func ServeAt(t *testing.T, address, partitions string, flags ...string) *Served 
 	return ServeInstalled(t, address, flags...)
 }
 
+// UsersInput is an input without the default name, so that events with the wrong key or partition are rejected.
+const UsersInput = "parcels"
+
+// UsersInputFlag selects [UsersInput].
+const UsersInputFlag = "--events-topic=" + UsersInput
+
+// ServeUsersInput is ServeFor with [UsersInput].
+func ServeUsersInput(t *testing.T, partitions string, flags ...string) *Served {
+	t.Helper()
+	address := StartBroker(t)
+	require.Zero(t, Invoke(t, "topics", "create", "--kafka-brokers="+address, UsersInputFlag, "--partitions="+partitions, "--replication-factor=1").Code)
+	s := ServeInstalled(t, address, append([]string{UsersInputFlag}, flags...)...)
+	s.Input = UsersInput
+	return s
+}
+
 // ServeInstalled is ServeAt without creating any topic.
 func ServeInstalled(t *testing.T, address string, flags ...string) *Served {
 	t.Helper()
@@ -49,6 +67,8 @@ func ServeInstalled(t *testing.T, address string, flags ...string) *Served {
 	AwaitReady(t, s.Admin)
 	return s
 }
+
+func (s *Served) input() string { return cmp.Or(s.Input, "delivery-events") }
 
 // Await waits until the counts are as given and reflect the whole input.
 func (s *Served) Await(t *testing.T, part string) {
@@ -85,7 +105,7 @@ func (s *Served) DeliveryField(t *testing.T, id, path string) string {
 // EvictUntilToday advances stream time with the live delivery "today", and waits until a delivery has its ending.
 func (s *Served) EvictUntilToday(t *testing.T, id string, flags ...string) {
 	t.Helper()
-	Send(t, s.Address, Event("today", "CREATED", time.Minute))
+	SendTo(t, s.Address, s.input(), Event("today", "CREATED", time.Minute))
 	Eventually(t, id+" has an ending", func() (string, bool) {
 		got := Invoke(t, append([]string{"explain", s.Broker, id}, flags...)...)
 		read := regexp.MustCompile(`to (position \d+),`).FindStringSubmatch(got.Stdout)

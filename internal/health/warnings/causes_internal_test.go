@@ -154,7 +154,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		if c.Expiry == WithRequest || c.Reason == "demo_limit" {
 			continue // the tests of the API and of the demo have their texts
 		}
-		text := strings.NewReplacer("${caution}", "", "${start_over}", "").Replace(c.Text) // sentences that do not apply to these facts
+		text := strings.NewReplacer("${caution}", "", "${start_over}", "", "${forwarding}", "").Replace(c.Text) // sentences that do not apply to these facts
 		filled := "^" + regexp.MustCompile(`\\\$\\\{\w+\\\}`).ReplaceAllString(regexp.QuoteMeta(text), ".+") + "$"
 		require.True(t, slices.ContainsFunc(all, func(w codecs.Warning) bool {
 			return w.Type == c.Type && (c.Reason == "" || w.Reason == string(c.Reason)) && regexp.MustCompile(filled).MatchString(w.Detail)

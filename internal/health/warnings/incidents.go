@@ -134,7 +134,7 @@ func incidentValues(f *Facts, w *codecs.Warning, incidents []codecs.Incident) ma
 		values["unread"] = "ACLs or errors hide whether it has unread records"
 	}
 	if w.Type == EventsMisplaced {
-		values["start_over"] = startOver(f, w.Count)
+		values["forwarding"], values["start_over"] = forwardingAdvice(f), startOver(f, w.Count)
 	}
 	needed := Describing(w).DisprovedBy
 	if needed != comparison.CoversLittle && f.Comparison.Scheduled(needed, f.Now) {

@@ -70,6 +70,15 @@ func OfRejections(f *Facts) []codecs.Warning {
 	})
 }
 
+// forwardingAdvice returns the remedy that precedes the repair of the producer, or "" for an input in which nothing is
+// forwarded. A replica that serves a warning cannot see the ACLs of the processors.
+func forwardingAdvice(f *Facts) string {
+	if !f.OwnsInput {
+		return ""
+	}
+	return "if the processors lack the ACL Write on topic " + f.Input + ", grant it, so that they forward such events; otherwise, "
+}
+
 // startOver returns the sentence that offers a new prefix, or "" for a deployment that is evidently in use: it has
 // sources, was compared with a database, or has more deliveries than misplaced records.
 func startOver(f *Facts, misplaced int64) string {

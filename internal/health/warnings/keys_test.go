@@ -79,3 +79,11 @@ func TestOnlyANewDeploymentIsOfferedANewPrefix(t *testing.T) {
 		require.Regexp(t, "record key .* run deliverystat reread.* acknowledge events_misplaced$", warnings.Of(f)[1].Detail, name)
 	}
 }
+
+func TestTheACLForForwardingIsNamedOnlyForTheDefaultInput(t *testing.T) {
+	f := withoutKeys()
+	f.Input = "delivery-events"
+	require.NotContains(t, warnings.Of(f)[1].Detail, "ACL")
+	f.OwnsInput = true
+	require.Contains(t, warnings.Of(f)[1].Detail, "if the processors lack the ACL Write on topic delivery-events, grant it")
+}

@@ -48,6 +48,7 @@ const (
 type Facts struct {
 	Counts       *codecs.Counts
 	Input        string // the name of the input topic, for advice
+	OwnsInput    bool   // the input has its default name, so processors forward events with the wrong key or partition if they may
 	Acknowledged func(*codecs.Incident) bool
 	Calendar     *codecs.Calendar // see [GeneralCalendar]
 	// ReadUntil returns the time up to which the counts reflect a topic, or the zero time if that is unknown. [Of] calls

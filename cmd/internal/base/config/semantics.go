@@ -18,7 +18,7 @@ type Naming struct {
 	EventsTopic    string `help:"Input topic, whose events are counted (default delivery-events)." placeholder:"TOPIC" group:"Topics"`
 	DeskTopic      string `help:"Topic for thresholds, claims and acknowledgments (default delivery-desk)." placeholder:"TOPIC" group:"Topics"`
 	HistoryTopic   string `help:"Topic for per-minute counts (default counts-history)." placeholder:"TOPIC" group:"Topics"`
-	KeyPartitioner string `help:"Partitioner of the input's producers: murmur2 (Java, Debezium), crc32 (librdkafka) or fnv1a (Sarama)." default:"murmur2" oneof:"murmur2,crc32,fnv1a" group:"Topics"`
+	KeyPartitioner string `help:"Partitioner that assigns each delivery to a partition of the input: murmur2 (Java, Debezium), crc32 (librdkafka) or fnv1a (Sarama)." default:"murmur2" oneof:"murmur2,crc32,fnv1a" group:"Topics"`
 }
 
 // Check implements [Checker].

@@ -75,10 +75,11 @@ func (r *Reader) recordedFacts(ctx context.Context) (*warnings.Facts, error) {
 		incidents = append(incidents, row.Incidents...)
 	}
 	facts := &warnings.Facts{
-		Counts: &codecs.Counts{EventTime: codecs.None, Incidents: incidents},
-		Input:  r.Topics.Events,
-		Now:    time.Now().In(cmp.Or(r.Zone, time.UTC)),
-		Cache:  &warnings.Cache{},
+		Counts:    &codecs.Counts{EventTime: codecs.None, Incidents: incidents},
+		Input:     r.Topics.Events,
+		OwnsInput: r.Topics.OwnsInput(),
+		Now:       time.Now().In(cmp.Or(r.Zone, time.UTC)),
+		Cache:     &warnings.Cache{},
 	}
 	counted, err := audit.CountsProgress(ctx, client, r.Topics.CountsTable)
 	if err != nil || counted == nil {

@@ -34,14 +34,24 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 		}
 	}
 	// The commit marker of republished events may follow that of their source's offset.
+	if err := t.awaitInput(ctx, visit); err != nil {
+		return err
+	}
+	if slices.ContainsFunc(t.checkpoints, func(c *codecs.Progress) bool { return c != nil && c.Forwarded > 0 }) {
+		if err := t.awaitInput(ctx, visit); err != nil { // for the copies of the events that were forwarded meanwhile
+			return err
+		}
+	}
+	return t.checkKeys()
+}
+
+// awaitInput advances until the table has consumed the records that the input holds now.
+func (t *Table) awaitInput(ctx context.Context, visit Visitor) error {
 	_, input, err := t.StableRanges(ctx, t.Topics.Events)
 	if err != nil {
 		return err
 	}
-	if err := t.awaitRows(ctx, input, visit); err != nil {
-		return err
-	}
-	return t.checkKeys()
+	return t.awaitRows(ctx, input, visit)
 }
 
 // AwaitCounted advances until the table and the published counts reflect a position.

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/records"
 )
 
 // keyFormat is how the producers of the input encode a delivery ID as a record key. A converter
@@ -31,9 +32,20 @@ func detectKeyFormat(ctx context.Context, client sarama.Client, topic string) (b
 	if err != nil {
 		return best, false, err
 	}
+	sample := slices.Concat(partitions...)
+	type place struct {
+		partition int32
+		offset    int64
+	}
+	forwarded := map[place]bool{} // their keys may be anything, and their copies have the keys that count
+	for _, r := range sample {
+		if original, ok := records.OriginalOf(r); ok {
+			forwarded[place{original.Partition, original.Offset}] = true
+		}
+	}
 	counts := map[keyFormat]int{}
-	for _, r := range slices.Concat(partitions...) {
-		if r.Value == nil || len(r.Key) == 0 {
+	for _, r := range sample {
+		if r.Value == nil || len(r.Key) == 0 || forwarded[place{r.Partition, r.Offset}] {
 			continue
 		}
 		format := keyFormatOf(string(r.Key))

@@ -19,12 +19,12 @@ import (
 func TestACorrectedDeadLetterCountsOnce(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := clitest.ServeFor(t, "4")
+	s := clitest.ServeUsersInput(t, "4")
 	wrong := clitest.Event("D-2", "CREATED", time.Minute)
 	wrong.Key, wrong.Headers = "D-1", map[string]string{"trace": "t1"}
-	clitest.Send(t, s.Address, wrong)
+	clitest.SendTo(t, s.Address, s.Input, wrong)
 	s.AwaitDeadLetters(t, 1)
-	clitest.Send(t, s.Address, clitest.Record{Key: "D-3", Value: "\xff\x00"}, clitest.Event("D-4", "CREATED", time.Minute))
+	clitest.SendTo(t, s.Address, s.Input, clitest.Record{Key: "D-3", Value: "\xff\x00"}, clitest.Event("D-4", "CREATED", time.Minute))
 	s.Await(t, `"CREATED":1`)
 	deadLetters := s.AwaitDeadLetters(t, 2)
 	require.Contains(t, deadLetters[0], `"reason":"key_mismatch"`)
@@ -43,24 +43,24 @@ func TestACorrectedDeadLetterCountsOnce(t *testing.T) {
 
 	path := filepath.Join(t.TempDir(), "mended.jsonl")
 	clitest.WriteFile(t, path, strings.Replace(deadLetters[0], `"key":"D-1"`, `"key":"D-2"`, 1)+"\n")
-	dry := clitest.Invoke(t, "dead-letters", "replay", s.Broker, "--from="+path, "--dry-run")
+	dry := clitest.Invoke(t, "dead-letters", "replay", s.Broker, clitest.UsersInputFlag, "--from="+path, "--dry-run")
 	require.Equal(t, 0, dry.Code, dry.Stderr)
-	require.Contains(t, dry.Stdout, "\n1 would be sent to delivery-events\n")
+	require.Contains(t, dry.Stdout, "\n1 would be sent to parcels\n")
 	for range 2 {
-		replayed := clitest.Invoke(t, "dead-letters", "replay", s.Broker, "--from="+path)
+		replayed := clitest.Invoke(t, "dead-letters", "replay", s.Broker, clitest.UsersInputFlag, "--from="+path)
 		require.Equal(t, 0, replayed.Code, replayed.Stderr)
-		require.Equal(t, "1 sent to delivery-events\n", replayed.Stdout)
+		require.Equal(t, "1 sent to parcels\n", replayed.Stdout)
 	}
-	clitest.Send(t, s.Address, clitest.Event("D-5", "ASSIGNED", time.Minute))
+	clitest.SendTo(t, s.Address, s.Input, clitest.Event("D-5", "ASSIGNED", time.Minute))
 	s.Await(t, `"ASSIGNED":1`)
 	s.Await(t, `"CREATED":2`)
-	require.Equal(t, 0, clitest.Invoke(t, "verify", s.Broker, "--from=events").Code)
-	explained := clitest.Invoke(t, "explain", s.Broker, "D-2")
+	require.Equal(t, 0, clitest.Invoke(t, "verify", s.Broker, clitest.UsersInputFlag, "--from=events").Code)
+	explained := clitest.Invoke(t, "explain", s.Broker, clitest.UsersInputFlag, "D-2")
 	require.Equal(t, 0, explained.Code, explained.Stdout)
 	require.Contains(t, explained.Stdout, "it is a duplicate of the newest event")
 
-	uncorrected := clitest.Invoke(t, "dead-letters", "replay", s.Broker, "--reason=unreadable", "--limit=1")
-	require.Equal(t, "1 sent to delivery-events\n", uncorrected.Stdout)
+	uncorrected := clitest.Invoke(t, "dead-letters", "replay", s.Broker, clitest.UsersInputFlag, "--reason=unreadable", "--limit=1")
+	require.Equal(t, "1 sent to parcels\n", uncorrected.Stdout)
 	s.AwaitDeadLetters(t, 3)
 }
 

@@ -15,16 +15,16 @@ import (
 func TestADeadLetterAloneSelectsItsDelivery(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := clitest.ServeFor(t, "1")
+	s := clitest.ServeUsersInput(t, "1")
 	rejected := clitest.Event("live", "PICKED_UP", time.Minute)
 	rejected.Key = "wrong"
-	clitest.Send(t, s.Address, clitest.OldEvent("live", "CREATED", 3*time.Hour), rejected)
+	clitest.SendTo(t, s.Address, s.Input, clitest.OldEvent("live", "CREATED", 3*time.Hour), rejected)
 	s.AwaitDeadLetters(t, 1)
 	s.Administer(t, func(admin sarama.ClusterAdmin) error {
-		return admin.DeleteRecords("delivery-events", map[int32]int64{0: 2})
+		return admin.DeleteRecords(s.Input, map[int32]int64{0: 2})
 	})
 
-	got := clitest.Invoke(t, "reread", s.Broker, "--since=1h")
+	got := clitest.Invoke(t, "reread", s.Broker, clitest.UsersInputFlag, "--since=1h")
 
 	require.Zero(t, got.Code, got.Stderr)
 	require.Contains(t, got.Stdout, "live: status CREATED")

@@ -46,10 +46,10 @@ func newShop(t *testing.T, partitions int32, event string, serveFlags ...string)
 	return s
 }
 
-// newInputShop is a deployment without sources.
-func newInputShop(t *testing.T) *shop {
+// newInputShop is a deployment without sources, which rejects events with the wrong key or partition.
+func newInputShop(t *testing.T, partitions string) *shop {
 	t.Helper()
-	s := &shop{t: t, Served: clitest.ServeFor(t, "2")}
+	s := &shop{t: t, Served: clitest.ServeUsersInput(t, partitions), flags: []string{clitest.UsersInputFlag}}
 	s.client = clitest.ClientOf(t, s.Address)
 	return s
 }
@@ -366,33 +366,33 @@ func TestRereadTakesTheRecordsOfAFormerTopicFromTheDeadLetters(t *testing.T) {
 func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := newInputShop(t)
+	s := newInputShop(t, "2")
 	misplaced := map[string]string{}
 	for _, r := range created("A", "status", 20) {
 		if key := []byte(r.Key); kafka.CRC32.Partition(key, 2) != kafka.Murmur2.Partition(key, 2) && len(misplaced) < 4 {
 			misplaced[r.Key] = r.Value
 		}
 	}
-	clitest.SendBy(t, s.Address, "delivery-events", kafka.CRC32, misplaced)
+	clitest.SendBy(t, s.Address, s.Input, kafka.CRC32, misplaced)
 	byOrder := created("B", "status", 3)
 	for i := range byOrder {
 		byOrder[i].Key = fmt.Sprint("order-", i)
 	}
-	clitest.Send(t, s.Address, slices.Concat(byOrder, created("C", "status", 10))...)
+	clitest.SendTo(t, s.Address, s.Input, slices.Concat(byOrder, created("C", "status", 10))...)
 	counts := s.awaitState(10, 7, "events_refused/key_mismatch", "events_refused/wrong_partition", "events_misplaced/key_mismatch", "events_misplaced/wrong_partition")
 
 	for _, n := range []int{7, 0} {
 		got := s.repair(counts)
 		require.Zero(t, got.Code, got.Stderr)
-		require.Regexp(t, fmt.Sprintf("(?s)^delivery-events: read 17 records and 0 dead letters, published %d events to delivery-events\n"+
+		require.Regexp(t, fmt.Sprintf("(?s)^parcels: read 17 records and 0 dead letters, published %d events to parcels\n"+
 			".*%s$", n, settledLine(n)), got.Stdout)
 		s.awaitState(17, 0)
 	}
-	require.Contains(t, s.reread("delivery-events").Stdout, "read 17 records and 0 dead letters, published 0 events")
+	require.Contains(t, s.reread(s.Input).Stdout, "read 17 records and 0 dead letters, published 0 events")
 	s.awaitState(17, 0)
 	var reports int
-	for p, end := range s.ends("delivery-events") {
-		for r, err := range kafka.Records(t.Context(), s.client, "delivery-events", int32(p), 0, end) {
+	for p, end := range s.ends(s.Input) {
+		for r, err := range kafka.Records(t.Context(), s.client, s.Input, int32(p), 0, end) {
 			if require.NoError(t, err); r.Value == nil {
 				reports++
 				require.EqualValues(t, p, kafka.Murmur2.Partition(r.Key, 2), "serve checks the partitioner of the input")
@@ -400,7 +400,7 @@ func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 		}
 	}
 	require.Positive(t, reports)
-	require.Equal(t, "0 sent; skipped: 7 already replayed\n", clitest.Invoke(t, "dead-letters", "replay", s.Broker).Stdout)
+	require.Equal(t, "0 sent; skipped: 7 already replayed\n", clitest.Invoke(t, "dead-letters", "replay", s.Broker, clitest.UsersInputFlag).Stdout)
 }
 
 func TestRereadUsesTheSchemaRegistry(t *testing.T) {
@@ -509,11 +509,10 @@ func newAgedShop(t *testing.T, remembered string, live, rejected int64, records 
 func TestRereadDoesNotEndTheFirstDay(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	s := &shop{t: t, Served: clitest.ServeFor(t, "1")}
-	s.client = clitest.ClientOf(t, s.Address)
+	s := newInputShop(t, "1")
 	misplaced := aged("A", "status", "CREATED", 48*time.Hour)
 	misplaced.Key = "order-1"
-	clitest.Send(t, s.Address, misplaced)
+	clitest.SendTo(t, s.Address, s.Input, misplaced)
 	s.awaitState(0, 1, "events_misplaced/key_mismatch")
 
 	require.Zero(t, s.reread().Code)

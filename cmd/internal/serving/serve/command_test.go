@@ -246,11 +246,11 @@ func TestAFirstStartOnAnotherPartitionerIsRejected(t *testing.T) {
 	testtier.Slow(t)
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
-	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=4", "--replication-factor=1").Code)
-	require.Equal(t, 0, clitest.Invoke(t, "simulate", broker, "--events=300", "--deliveries=60", "--key-partitioner="+string(kafka.CRC32)).Code)
+	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, clitest.UsersInputFlag, "--partitions=4", "--replication-factor=1").Code)
+	require.Equal(t, 0, clitest.Invoke(t, "simulate", broker, clitest.UsersInputFlag, "--events=300", "--deliveries=60", "--key-partitioner="+string(kafka.CRC32)).Code)
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 	serve := []string{
-		"serve", broker, "--allow-unsafe", "--state-dir=" + t.TempDir(), "--instance-id=one", "--session-timeout=6s",
+		"serve", broker, clitest.UsersInputFlag, "--allow-unsafe", "--state-dir=" + t.TempDir(), "--instance-id=one", "--session-timeout=6s",
 		"--http-address=" + httpAddress, "--admin-address=" + admin, "--log-level=error",
 	}
 
@@ -258,7 +258,7 @@ func TestAFirstStartOnAnotherPartitionerIsRejected(t *testing.T) {
 
 	require.Equal(t, 2, got.Code)
 	require.Len(t, got.Lines(), 1)
-	require.Contains(t, got.Stderr, "keys of topic delivery-events do not match --key-partitioner=murmur2")
+	require.Contains(t, got.Stderr, "keys of topic parcels do not match --key-partitioner=murmur2")
 	require.Contains(t, got.Stderr, "--key-partitioner=crc32 would match")
 
 	_, stop := clitest.Background(t, append(serve, "--key-partitioner=crc32")...)

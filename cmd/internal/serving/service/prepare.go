@@ -84,7 +84,9 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 	}
 	partitions = existing[s.topics.Events].Partitions
 	if s.o.Has(config.RoleProcessors) {
-		err = s.checkKeys(ctx, cluster, partitions)
+		if err = s.prepareForwarding(cluster.Client, existing[s.topics.Events]); err == nil {
+			err = s.checkKeys(ctx, cluster, partitions)
+		}
 	}
 	if err == nil {
 		err = s.checkSettings(ctx, cluster, partitions)
@@ -179,15 +181,15 @@ func (s *Service) checkFindings(cluster *brokers.Cluster, findings []topics.Find
 	return fmt.Errorf("topic check failed: %s; %s", strings.Join(problems, "; "), advice)
 }
 
-// checkKeys rejects a first start if the keys of the input do not match --key-partitioner: every record
-// would become a dead letter.
+// checkKeys rejects a first start if the keys of the input do not match --key-partitioner, and its events are not
+// forwarded: every record would become a dead letter.
 func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, partitions int32) error {
 	empty, err := s.tableIsEmpty(cluster, partitions)
 	if err != nil || !empty || partitions == 1 {
 		return err
 	}
-	sample, err := topics.TakeSample(ctx, cluster.Client, s.topics.Events, partitions, s.hasForeignKey)
-	if err != nil {
+	sample, err := topics.TakeSample(ctx, cluster.Client, s.topics.Events, partitions, s.sampleKey)
+	if err != nil || s.forwards() {
 		return err
 	}
 	placement := topics.Place(sample.Keys, partitions)
@@ -195,22 +197,30 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 	if !contradicts {
 		return nil
 	}
+	var obstacle string
+	if s.forwarding != nil {
+		obstacle = "; such events are not forwarded, because " + s.forwarding.Obstacle()
+	}
 	if 2*sample.Foreign > sample.Records {
-		return exit.With(exit.Usage, fmt.Errorf("the keys of topic %s are not the delivery IDs, in %d of %d sampled records: %s",
-			s.topics.Events, sample.Foreign, sample.Records, keyadvice.StartOver(s.topics.Events)))
+		return exit.With(exit.Usage, fmt.Errorf("the keys of topic %s are not the delivery IDs, in %d of %d sampled records: %s%s",
+			s.topics.Events, sample.Foreign, sample.Records, keyadvice.StartOver(s.topics.Events), obstacle))
 	}
 	advice := "partitions were added, or the producers use an unknown partitioner: " + keyadvice.StartOver(s.topics.Events)
 	if better != "" {
 		advice = "--key-partitioner=" + string(better) + " would match"
 	}
-	return exit.With(exit.Usage, fmt.Errorf("keys of topic %s do not match --key-partitioner=%s: %d of %d sampled keys are in another partition; %s",
-		s.topics.Events, s.o.Hasher(), placement.Keys-placement.Right[s.o.Hasher()], placement.Keys, advice))
+	return exit.With(exit.Usage, fmt.Errorf("keys of topic %s do not match --key-partitioner=%s: %d of %d sampled keys are in another partition; %s%s",
+		s.topics.Events, s.o.Hasher(), placement.Keys-placement.Right[s.o.Hasher()], placement.Keys, advice, obstacle))
 }
 
-// hasForeignKey reports whether the key of a record differs from its delivery ID.
-func (s *Service) hasForeignKey(m *kafka.Record) bool {
+// sampleKey reports whether the key of a record is not its delivery ID. It notes a key that wraps the ID, because the
+// processors may meet an event without a key before the table has any row.
+func (s *Service) sampleKey(m *kafka.Record) (foreign bool) {
 	var decoded codecs.Decoded
 	s.decoder.Decode(table.Record(m), &decoded)
+	if s.forwarding != nil && decoded.Outcome == codecs.IsEvent && decoded.Event.DeliveryID != string(m.Key) {
+		s.forwarding.sampledWrapped.Store(true)
+	}
 	return decoded.Reason == codecs.KeyMismatch
 }
 

@@ -114,6 +114,9 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 	if s.o.Has(config.RoleProcessors) {
 		p.views = append(p.views, start(ctx, "rollout", fail, s.followRollout))
 	}
+	if s.forwarding != nil {
+		p.views = append(p.views, start(ctx, "ACL check", fail, s.followForwardingAccess))
+	}
 	if s.unusedTable {
 		p.views = append(p.views, start(ctx, "settings guard", fail, func(ctx context.Context) error {
 			return s.guardUnusedTable(ctx, partitions)

@@ -61,6 +61,8 @@ type Service struct {
 
 	sourceDecoders map[string]*codecs.Decoder // by topic; set by checkSettings
 
+	forwarding *forwarding // nil without the role processors, or if the input has not its default name; set by prepare
+
 	// unusedTable says that a change was accepted only because the table had never counted; set by checkSettings.
 	unusedTable bool
 
@@ -243,11 +245,15 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	if s.o.Has(config.RoleAPI) {
 		rows.AwaitReaders = s.views.Deliveries.AwaitIndex
 	}
-	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
+	cfg := processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.settings, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning || s.unusedTable,
 		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, SourceDecoders: s.sourceDecoders, Rollout: s.rollout,
-	})
+	}
+	if s.forwarding != nil {
+		cfg.Forwarding = s.forwarding
+	}
+	deliveries, err := processors.NewLatestDelivery(cfg)
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,7 @@ func (s *Service) interruptedOf(counts *codecs.Counts) []codecs.Interruption {
 func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
 	f := &warnings.Facts{
 		Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now().In(cmp.Or(codecs.Zone(s.o.TimeZone), time.UTC)),
-		Input: s.topics.Events, Sources: s.views.Sources.Status(), Removed: s.views.Sources.Removed(),
+		Input: s.topics.Events, OwnsInput: s.topics.OwnsInput(), Sources: s.views.Sources.Status(), Removed: s.views.Sources.Removed(),
 		Cache: &s.silences, ReadUntil: func(source string) time.Time { return s.readUntil(counts.Position, source) },
 	}
 	if s.desk == nil { // processors alone may not read the acknowledgments or the working days
