@@ -2,6 +2,7 @@ package processors_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -67,4 +68,25 @@ func (r *fakeRuntime) restart() {
 	clear(r.side)
 	r.log, r.emitted, r.committed = nil, nil, -1
 	r.assign()
+}
+
+// BenchmarkForwardedEvent is what the callback does for the original of a forwarded event.
+func BenchmarkForwardedEvent(b *testing.B) {
+	for name, key := range map[string]string{"another partitioner": remoteID, "no key": ""} {
+		b.Run(name, func(b *testing.B) {
+			original := keyed(key, wire(remoteID, "CREATED", 1, "region", "seoul", "service", "courier-a", "order_id", "O-1"))
+			f := newFirstStage(b, counting.DefaultSettings(), slices.Repeat([]fakeRecord{original}, 5_000)...)
+			f.partitions, f.cfg.Forwarding = 2, fixedForwarding{}
+			f.assign()
+			b.ReportAllocs()
+			for b.Loop() {
+				if f.next == f.input.end() {
+					b.StopTimer()
+					f.restart()
+					b.StartTimer()
+				}
+				f.consume(1)
+			}
+		})
+	}
 }
