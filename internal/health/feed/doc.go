@@ -9,6 +9,7 @@
 // Whether a topic has stopped depends on the wall clock and on the working days, so each reader judges that itself.
 // [Judge] returns the one state of a topic that the notifications, the board, the warnings and the alerts share.
 // [Gaps] applies the same rules to the earlier pauses of the topic, and returns those for which no backlog has arrived.
+// It adds the shorter stops of a feed that fills every slot (shortstops.go).
 //
 // A judgment answers five questions, each in its own file:
 //

@@ -7,7 +7,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// Gap is an interruption or a silence that has ended without its backlog.
+// Gap is an interruption, a silence or a short stop of a steady feed that has ended without its backlog.
 type Gap struct {
 	From, To time.Time // the events between these times are missing
 	Began    int64     // as [codecs.Feed.Current] was during the silence; before From if a part of the backlog has arrived
@@ -24,7 +24,13 @@ func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all [
 	whole := newStretch(f, f.Last, time.UnixMilli(f.Last).In(zone), calendar)
 	pause := new(*whole) // reused, because it is large
 	var began, resumed int64
-	for from, to := range whole.pauses(whole.first) {
+	for from, to := range whole.pauses(whole.first, minShortStop) {
+		if to-from/slot*slot < minSilence {
+			if gap, found := whole.shortGap(pause, from, to); found {
+				all = append(all, gap)
+			}
+			continue
+		}
 		// Records with only old events divide a pause, but do not end its silence.
 		newest := whole.hourOf(from).newest
 		if newest == 0 || newest > resumed-minSilence {
@@ -60,9 +66,9 @@ func Digest(f *codecs.Feed) (sum int64) {
 	return sum
 }
 
-// pauses yields the start and the end of each pause after since that is long enough to be an interruption. The times
+// pauses yields the start and the end of each pause after since that has at least a length. The times
 // are only as exact as slots, except for the last record of each hour, whose time is stored.
-func (b *baseline) pauses(since int64) iter.Seq2[int64, int64] {
+func (b *baseline) pauses(since, length int64) iter.Seq2[int64, int64] {
 	return func(yield func(from, to int64) bool) {
 		var previous int64
 		for at := max(since, b.first) / slot * slot; at <= b.end; at += slot {
@@ -73,7 +79,7 @@ func (b *baseline) pauses(since int64) iter.Seq2[int64, int64] {
 			if last/slot == previous/slot {
 				from = last
 			}
-			if previous != 0 && at-previous >= minSilence {
+			if previous != 0 && at-previous >= length {
 				if !yield(from, at) {
 					return
 				}
@@ -118,10 +124,7 @@ func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
 	if !status.Missing {
 		return Gap{}, false
 	}
-	// The events of the last slot are not late. A backlog that is still arriving is judged as far as it has come.
-	age := pause.usualAge()
-	due := min(to-slot, s.feed.Newest-s.feed.Unproved+age)
-	parts := pause.parts(&s.baseline, due, age)
+	parts := s.partsOf(pause, to)
 	unfilled, found := firstUnfilled(parts)
 	if !found {
 		return Gap{}, false
@@ -130,6 +133,14 @@ func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
 		From: time.UnixMilli(unfilled), To: time.UnixMilli(to), Silent: status.State == Silent, Live: s.hourOf(from).live,
 		outage: showsOutage(parts),
 	}, true
+}
+
+// partsOf returns those parts of a pause within s whose backlog would be known by now. The events of the last slot are
+// not late. A backlog that is still arriving is judged as far as it has come.
+func (s *stretch) partsOf(pause *stretch, to int64) []pausePart {
+	age := pause.usualAge()
+	due := min(to-slot, s.feed.Newest-s.feed.Unproved+age)
+	return pause.parts(&s.baseline, due, age)
 }
 
 // countsLateEvents reports whether the late events of a pause were counted. A stored hour may lack that count.

@@ -54,7 +54,7 @@ func (s *stretch) judgeByRecentHours(stop int64) Status {
 // A gap is taken to repeat daily, without its whole days, unless the feed has had events in those hours since.
 // A gap from the same weekday is also taken to repeat weekly, at its full length.
 func (s *stretch) recentlyClosed(stop int64) (all []closedHours) {
-	for from, to := range s.pauses(stop - week - 2*sameTime) {
+	for from, to := range s.pauses(stop-week-2*sameTime, minSilence) {
 		sinceThen := stop - from + sameTime
 		if to-from < minClosed || sinceThen < day || sinceThen%day > 2*sameTime {
 			continue
