@@ -209,6 +209,10 @@ bench-notify: ## CPU time, latency and failover of notifications, with a million
 bench-join: bin/$(PREVIOUS) ## How stale a replica gets while another joins with an empty disk, beside the last release, with a million live parcels
 	$(call E2E,1) -v -run TestTheStalenessWhileAReplicaJoins ./e2e/service -join-beside=$(abspath $<)
 
+.PHONY: bench-desk
+bench-desk: ## The times of a batch of 500 claims, and of its Undo
+	$(call E2E,1) -v -run TestTheTimesOfBatches ./e2e/service -bench-desk
+
 .PHONY: bench-memory
 bench-memory: bin/$(PREVIOUS) ## Memory and CPU time for a million and for 100,000 live parcels, beside the last release and Kafka Streams
 	$(call E2E,1) -v -run TestTheMemoryOfLiveParcels ./e2e/service -memory-beside=$(abspath $<)

@@ -55,7 +55,7 @@ x-problem-types:
   - {type: /problems/unauthorized, title: Bearer token required, status: 401, meaning: "The bearer token is missing or invalid."}
   - {type: /problems/sign-in-required, title: Sign-in required, status: 401, meaning: "The JWT of the sign-in proxy is missing, expired or invalid."}
   - {type: /problems/forbidden, title: Not allowed, status: 403, meaning: "The token lacks the write permission, or the deployment is read-only."}
-  - {type: /problems/cross-origin, title: Page of another origin, status: 403, meaning: "A browser sent a cross-origin write."}
+  - {type: /problems/cross-origin, title: Page of another origin, status: 403, meaning: "A browser sent a cross-origin write, or an API without authentication got a Host that is neither loopback nor that of --api-public-origin."}
   - {type: /problems/not-found, title: No such path, status: 404, meaning: "The API has no such path."}
   - {type: /problems/unknown-status, title: Unknown status, status: 404, meaning: "The lifecycle has no such status; aliases are not accepted."}
   - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed within the window, at the position in `as_of`."}
