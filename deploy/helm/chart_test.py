@@ -1,5 +1,6 @@
 """Renders the chart with the values of common platforms, and of the latest release. .ci/chart runs it."""
 
+import http.server
 import json
 import pathlib
 import re
@@ -8,6 +9,7 @@ import subprocess
 import sys
 import tarfile
 import tempfile
+import threading
 import unittest
 
 import yaml
@@ -21,7 +23,7 @@ TOKENS = {"tokenSecret": "deliverystat-tokens"}
 IDS = {"runAsUser", "runAsGroup", "fsGroup"}
 
 
-def render(*files, chart=CHART, kinds=(), **values):
+def render(*files, chart=CHART, kinds=(), flags=(), **values):
     """Returns the objects by kind and name. The cluster has these kinds besides the built-in ones.
 
     Without a file of values, the API has a token Secret unless values has "api".
@@ -31,6 +33,7 @@ def render(*files, chart=CHART, kinds=(), **values):
     if not files and chart == CHART:
         values = {"api": TOKENS} | values
     command += [f"--api-versions={kind}" for kind in kinds]
+    command += flags
     try:
         text = subprocess.run(command, input=json.dumps(values), capture_output=True, text=True, check=True).stdout
     except subprocess.CalledProcessError as refusal:
@@ -269,6 +272,50 @@ class ChartTest(unittest.TestCase):
                 },
                 topic["metadata"]["annotations"],
             )
+
+    def cluster_with(self, *topics):
+        """Starts an API server that has only these KafkaTopics, and returns the flags that make Helm ask it."""
+        group = "/apis/kafka.strimzi.io/v1"
+        collection = f"{group}/namespaces/kafka/kafkatopics"
+        responses = {
+            group: {"kind": "APIResourceList", "resources": [{"name": "kafkatopics", "kind": "KafkaTopic", "namespaced": True}]},
+            collection: {"apiVersion": "kafka.strimzi.io/v1", "kind": "KafkaTopicList", "items": topics},
+        }
+        responses |= {f"{collection}/{topic['metadata']['name']}": topic for topic in topics}
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                found = responses.get(self.path.partition("?")[0])
+                self.send_response(200 if found else 404)
+                self.send_header("Content-Type", "application/json")
+                self.end_headers()
+                self.wfile.write(json.dumps(found or {}).encode())
+
+            def log_message(self, *_):
+                pass
+
+        server = http.server.HTTPServer(("127.0.0.1", 0), Handler)
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        kubeconfig = self.work / "kubeconfig"
+        kubeconfig.touch(0o600)
+        return ["--dry-run=server", f"--kubeconfig={kubeconfig}", f"--kube-apiserver=http://127.0.0.1:{server.server_port}"]
+
+    def test_only_a_new_topic_of_summaries_gets_63_days_unasked(self):
+        def topic(flags=(), **chosen):
+            strimzi = {"enabled": True, "cluster": "main", "namespace": "kafka"} | chosen
+            return render(DEFAULT, flags=flags, strimzi=strimzi)["KafkaTopic", "delivery-summaries"]
+
+        def days(*flags, **chosen):
+            return topic(flags, **chosen)["spec"]["config"]["retention.ms"] / 86_400_000
+
+        self.assertEqual(63, days(*self.cluster_with()))
+        self.assertEqual(7, days(), "without access to the cluster, the topic may exist")
+        for existing in (7, 30):
+            cluster = self.cluster_with(topic(summariesRetention=f"{existing}d"))
+            self.assertEqual(existing, days(*cluster))
+            self.assertEqual(63, days(*cluster, summariesRetention="63d"))
 
     def test_labels_are_valid_with_the_versions_of_flux(self):
         chart = shutil.copytree(CHART, self.work / "chart")

@@ -1175,7 +1175,7 @@ spec:
     min.insync.replicas: 2
     unclean.leader.election.enable: false
     cleanup.policy: delete
-    retention.ms: 604800000
+    retention.ms: 5443200000
 ---
 # Source: deliverystat/templates/strimzi.yaml
 apiVersion: kafka.strimzi.io/v1
@@ -1891,7 +1891,7 @@ spec:
       - alert: DeliverystatArchiveBehind
         annotations:
           description: The last successful run was {{ $value | humanizeDuration }} ago.
-            Kafka deletes summaries after 7 days.
+            Summaries that expire in Kafka before a run are lost.
           runbook_url: https://runbooks.example/DeliverystatArchiveBehind.md
           summary: '{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
             }}{{ . }}/{{ end }}{{ $labels.cronjob }} has not succeeded for two days'

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/process"
@@ -85,7 +86,7 @@ func TestGokaExamplesWorkFromAnotherModule(t *testing.T) {
 		status := []string{"CREATED", "DELIVERING", "DELIVERED", "DELIVERED", "CANCELLED"}[i%5]
 		fmt.Fprintln(&events, id, status, store)
 		if status == "DELIVERED" {
-			charges[id] = fmt.Sprintf(`{"store_id":%q,"fee":3000}`, store)
+			charges[id] = fmt.Sprintf(`[{"store_id":%q,"fee":3000}]`, store)
 		}
 	}
 	require.Equal(t, "emitted 200 events to "+d.Events()+"\n", example("emitter", events.String()))
@@ -104,6 +105,9 @@ func TestGokaExamplesWorkFromAnotherModule(t *testing.T) {
 				t.Fatalf("settlement exited with code %d:\n%s", settlement.ExitCode(), out)
 			}
 			rows, err := tableRows(d, "settlement-table")
+			for id, row := range rows {
+				rows[id] = gjson.Get(row, "#.{store_id,fee}").Raw
+			}
 			return fmt.Sprint(rows, err), maps.Equal(rows, charges)
 		})
 		require.NoError(t, settlement.Stop(t.Context()))
@@ -118,7 +122,7 @@ func TestGokaExamplesWorkFromAnotherModule(t *testing.T) {
 		Closed: map[string]int64{"DELIVERED": 78, "CANCELLED": 40, "RETURNED": 1},
 	})
 	delete(charges, "D-2")
-	charges["D-3"] = `{"store_id":"S-3","fee":4500}`
+	charges["D-3"] = `[{"store_id":"S-3","fee":4500}]`
 	requireSettled()
 	out, err := os.ReadFile(log)
 	require.NoError(t, err)

@@ -4,25 +4,31 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
+	"time"
 
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
 )
 
-// charge is what a store owes for one delivery.
+// allowedLateness is the --allowed-lateness of serve. A new delivery with the same ID opens only after that time.
+const allowedLateness = 24 * time.Hour
+
+// charge is what a store owes for one delivery. The row of an ID has a charge for each delivery that has used that ID.
 type charge struct {
-	StoreID string `json:"store_id"`
-	Fee     int64  `json:"fee"`
+	StoreID  string    `json:"store_id"`
+	Fee      int64     `json:"fee"`
+	ClosedAt time.Time `json:"closed_at"`
 }
 
 // chargeFor returns the charge for a delivery with this summary, or nil if it is free.
 func chargeFor(s *codecs.Summary) *charge {
 	switch s.Outcome {
 	case "DELIVERED":
-		return &charge{StoreID: s.StoreID, Fee: 3000}
+		return &charge{StoreID: s.StoreID, Fee: 3000, ClosedAt: s.ClosedAt}
 	case "RETURNED":
-		return &charge{StoreID: s.StoreID, Fee: 4500}
+		return &charge{StoreID: s.StoreID, Fee: 4500, ClosedAt: s.ClosedAt}
 	case codecs.ReopenedName: // a retraction: the delivery is live again, or was removed
 		return nil
 	default: // cancelled, failed or abandoned
@@ -36,40 +42,47 @@ func graph(prefix string, log io.Writer) *goka.GroupGraph {
 		goka.Input(goka.Stream(prefix+"delivery-summaries"), new(codecs.SummaryCodec), func(ctx goka.Context, message any) {
 			settle(ctx, message.(*codecs.Summary), log)
 		}),
-		goka.Persist(new(chargeCodec)),
+		goka.Persist(new(chargesCodec)),
 	)
 }
 
-// settle replaces the charge of a delivery. It is idempotent because the row depends on the last
-// summary alone: redelivered summaries arrive in their original order and end in the same row. A
-// running total per store would count them twice.
+// settle replaces the charge of a delivery, and keeps those of earlier deliveries with the same ID. It is idempotent:
+// redelivered summaries arrive in their original order and end in the same row. A running total per store would count
+// them twice.
 func settle(ctx goka.Context, summary *codecs.Summary, log io.Writer) {
-	previous, _ := ctx.Value().(*charge)
-	next := chargeFor(summary)
+	previous, _ := ctx.Value().([]charge)
+	next := slices.DeleteFunc(slices.Clone(previous), func(c charge) bool {
+		return !summary.OpenedAt.After(c.ClosedAt.Add(allowedLateness))
+	})
+	kept := len(next)
+	if c := chargeFor(summary); c != nil {
+		next = append(next, *c)
+	}
 	// Write even an unchanged row: the previous write may not have reached Kafka.
-	if next == nil {
+	if len(next) == 0 {
 		ctx.Delete()
 	} else {
 		ctx.SetValue(next)
 	}
 
-	if previous != nil && next != nil && *previous == *next {
+	if slices.EqualFunc(previous, next, func(a, b charge) bool { return a.StoreID == b.StoreID && a.Fee == b.Fee }) {
 		return
 	}
-	if previous != nil {
-		_, _ = fmt.Fprintf(log, "retract %s store=%s fee=%d outcome=%s\n", ctx.Key(), previous.StoreID, previous.Fee, summary.Outcome)
+	for _, c := range previous[kept:] {
+		_, _ = fmt.Fprintf(log, "retract %s store=%s fee=%d outcome=%s\n", ctx.Key(), c.StoreID, c.Fee, summary.Outcome)
 	}
-	if next != nil {
-		_, _ = fmt.Fprintf(log, "charge %s store=%s fee=%d outcome=%s\n", ctx.Key(), next.StoreID, next.Fee, summary.Outcome)
+	for _, c := range next[kept:] {
+		_, _ = fmt.Fprintf(log, "charge %s store=%s fee=%d outcome=%s\n", ctx.Key(), c.StoreID, c.Fee, summary.Outcome)
 	}
 }
 
-// chargeCodec stores a *charge as JSON.
-type chargeCodec struct{}
+// chargesCodec stores a []charge as JSON.
+type chargesCodec struct{}
 
-func (chargeCodec) Encode(value any) ([]byte, error) { return json.Marshal(value) }
+func (chargesCodec) Encode(value any) ([]byte, error) { return json.Marshal(value) }
 
-func (chargeCodec) Decode(data []byte) (any, error) {
-	c := new(charge)
-	return c, json.Unmarshal(data, c)
+func (chargesCodec) Decode(data []byte) (any, error) {
+	var charges []charge
+	err := json.Unmarshal(data, &charges)
+	return charges, err
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Unforced returns a finding for each setting of the created topics that the cluster rejected or
@@ -52,6 +53,16 @@ func Commands(missing []New, specs []Spec, findings []Finding, broker string) []
 		}
 	}
 	return commands
+}
+
+// LongerRetention returns the command that gives a topic the retention of its specification, or nil if the topic is
+// missing or has at least that retention.
+func LongerRetention(name string, specs []Spec, existing map[string]Topic, broker string) []string {
+	spec := specs[slices.IndexFunc(specs, func(s Spec) bool { return s.Name == name })]
+	wanted, _ := strconv.ParseInt(spec.Settings[retention], 10, 64) // Specs has formatted it
+	i := inspection{spec: spec, topic: existing[name]}
+	i.atLeast(Warning, retention, time.Duration(wanted)*time.Millisecond)
+	return slices.Concat(Commands(nil, specs, i.findings, broker)...)
 }
 
 // wanted returns the value that a setting should have.

@@ -36,6 +36,9 @@ const (
 // historyRetention covers five weeks, so that a day can be compared with the same weekday.
 const historyRetention = 36 * 24 * time.Hour
 
+// SummaryRetention covers two months and a day, so that last month can be archived on any day of this month.
+const SummaryRetention = 63 * 24 * time.Hour
+
 // Kind is what a topic is for.
 type Kind int
 
@@ -116,7 +119,7 @@ func Specs(names processors.Topics, window Window, replicationFactor int16) []Sp
 		{Name: names.Tallies, Kind: Stream, Partitions: 1, Written: true, Settings: stream(24 * time.Hour)},
 		{Name: names.CountsTable, Kind: Table, Partitions: 1, Written: true, Settings: table()},
 		{Name: names.DeadLetters, Kind: Stream, Written: true, Settings: stream(30 * 24 * time.Hour)},
-		{Name: names.Summaries, Kind: Stream, Written: true, Settings: stream(7 * 24 * time.Hour)},
+		{Name: names.Summaries, Kind: Stream, Written: true, Settings: stream(SummaryRetention)},
 		{
 			Name: names.Desk, Kind: Table, Partitions: 1, Written: true, Settings: desk,
 			Without: "thresholds change only with a restart, and deliveries cannot be claimed",
@@ -139,12 +142,16 @@ func ReadOnly(specs []Spec) []Spec {
 	return slices.DeleteFunc(slices.Clone(specs), func(s Spec) bool { return s.internal || s.Kind == Stream && s.Without == "" })
 }
 
-// WithNotifications adds the topics of --notify to the result of [Specs]. They have the settings of the summaries and of the desk.
+// WithNotifications adds the topics of --notify to the result of [Specs]. They have the settings of the summaries and of the desk,
+// but notifications are kept for only a week.
 func WithNotifications(specs []Spec, names processors.Topics) []Spec {
 	like := func(other, name string) Spec {
 		spec := specs[slices.IndexFunc(specs, func(s Spec) bool { return s.Name == other })]
 		spec.Name, spec.Without, spec.internal = name, "no notifications are written", true
 		return spec
 	}
-	return append(slices.Clip(specs), like(names.Summaries, names.Notifications), like(names.Desk, names.OpenNotifications))
+	notifications := like(names.Summaries, names.Notifications)
+	notifications.Settings = maps.Clone(notifications.Settings)
+	notifications.Settings[retention] = ms(7 * 24 * time.Hour)
+	return append(slices.Clip(specs), notifications, like(names.Desk, names.OpenNotifications))
 }

@@ -297,6 +297,10 @@ strimzi:
   input: null
   # -- Input retention, in hours or days. Must exceed `allowed-lateness` plus `abandon-after`.
   inputRetention: 216h
+  # -- Retention of the summaries, in hours or days. `63d` lets `archive` find all of last month. By default, an existing
+  # topic keeps its retention, and a new one gets 63 days. Set this value with Argo CD or `helm template`: they cannot
+  # tell whether the topic exists, so they render 7 days.
+  summariesRetention: ""
   user:
     # -- Create a KafkaUser with the ACLs from `deliverystat topics acls`, including those that `reread` and `reconcile`
     # need in a pod. Its Secret, named after the release, is in the Kafka resource's namespace; copy it if the

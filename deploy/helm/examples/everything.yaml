@@ -84,3 +84,4 @@ strimzi:
   enabled: true
   cluster: main
   namespace: kafka
+  summariesRetention: 63d

@@ -31,17 +31,21 @@ CALL system.sync_partition_metadata('default', 'delivery_summaries', 'ADD');
 
 -- Neither engine has parameterized views, so materialize the month. For another cutoff day, change 2026-12-10.
 CREATE TABLE november AS
-SELECT delivery_id, outcome, status, region, service, opened_at, closed_at, starts_at, delay_seconds, timeline,
+SELECT delivery_id, outcome, status, region, service, opened_at, closed_at, closed_on, starts_at, delay_seconds, timeline,
   coalesce(stays, transform(timeline, s -> CAST(ROW(s.status, s.first, s.seconds) AS row(status varchar, since timestamp, seconds double)))) AS stays,
   coalesce(partial, contains(zip_with(timeline, slice(timeline, 2, 256), (s, later) -> s.last > later.first), true), false) AS partial
-FROM (SELECT *, row_number() OVER (PARTITION BY delivery_id ORDER BY dt DESC, kafka_offset DESC) AS latest
+FROM (SELECT *, date(at_timezone(with_timezone(closed_at, 'UTC'), zone)) AS closed_on,
+        lead(outcome) OVER (PARTITION BY delivery_id ORDER BY dt, kafka_offset) AS next_outcome,
+        min(opened_at) OVER (PARTITION BY delivery_id ORDER BY dt, kafka_offset ROWS BETWEEN 1 FOLLOWING AND UNBOUNDED FOLLOWING) AS later_opening
       FROM delivery_summaries
+      CROSS JOIN (VALUES ('UTC', 24)) AS settings(zone, allowed_lateness_hours)    -- days and the month begin in this zone, such as 'Asia/Seoul'
       WHERE dt BETWEEN '2026-10-31' AND '2026-12-10' AND outcome IS NOT NULL)    -- previous day through cutoff
-WHERE latest = 1 AND outcome <> 'REOPENED'
-  AND closed_at >= TIMESTAMP '2026-11-01' AND closed_at < TIMESTAMP '2026-12-01';
+WHERE outcome <> 'REOPENED' AND next_outcome IS DISTINCT FROM 'REOPENED'
+  AND (later_opening IS NULL OR later_opening > date_add('hour', allowed_lateness_hours, closed_at))    -- the ID was used again
+  AND closed_on BETWEEN DATE '2026-11-01' AND DATE '2026-11-30';
 
 -- daily deliveries
-SELECT date(closed_at) AS day, count(*) AS deliveries, count_if(outcome = 'DELIVERED') AS delivered
+SELECT closed_on AS day, count(*) AS deliveries, count_if(outcome = 'DELIVERED') AS delivered
 FROM november GROUP BY 1 ORDER BY 1;
 
 -- on-time rate
@@ -49,10 +53,10 @@ SELECT service, 100e0 * count_if(delay_seconds <= 0) / nullif(count(delay_second
   100e0 * count(delay_seconds) / count(*) AS coverage_percent
 FROM november WHERE outcome = 'DELIVERED' GROUP BY 1 ORDER BY 1;
 
--- time per status
+-- time per status. Athena and Trino expand an array of rows differently, so each field is an array of its own.
 SELECT region, service, t.status, count(*) AS deliveries,
   approx_percentile(t.seconds, 0.5) / 60 AS p50_minutes, approx_percentile(t.seconds, 0.95) / 60 AS p95_minutes
-FROM november CROSS JOIN UNNEST(timeline) AS t(status, first_at, last_at, seconds)
+FROM november CROSS JOIN UNNEST(transform(timeline, s -> s.status), transform(timeline, s -> s.seconds)) AS t(status, seconds)
 WHERE t.status <> outcome AND NOT partial GROUP BY 1, 2, 3 ORDER BY 1, 2, 3;
 
 -- cancellation rate
@@ -61,7 +65,9 @@ SELECT service, 100e0 * count_if(outcome = 'CANCELLED') / count(*) AS cancelled_
 -- threshold violations
 SELECT region, service, status, count(*) AS broken, max(seconds) / 60 - max(minutes) AS worst_by_minutes
 FROM (SELECT region, service, t.status, t.seconds - greatest(0, coalesce(date_diff('second', t.since, starts_at), 0)) AS seconds
-      FROM november CROSS JOIN UNNEST(stays) AS t(status, since, seconds) WHERE NOT partial) AS waits
+      FROM november
+      CROSS JOIN UNNEST(transform(stays, s -> s.status), transform(stays, s -> s.since), transform(stays, s -> s.seconds)) AS t(status, since, seconds)
+      WHERE NOT partial) AS waits
 JOIN (VALUES ('CREATED', 10), ('ASSIGNED', 20), ('DELIVERING', 45)) AS thresholds(status, minutes) USING (status)
 WHERE seconds > 60 * minutes GROUP BY 1, 2, 3 ORDER BY 1, 2, 3;
 
@@ -74,9 +80,10 @@ FROM november LEFT JOIN (VALUES ('courier-a', 'DELIVERED', 3300), ('courier-b', 
   USING (service, outcome)
 GROUP BY 1, 2 ORDER BY 1, 2;
 
--- November's deliveries at an instant
+-- November's deliveries at an instant in UTC
 SELECT t.status, count(*) AS deliveries
-FROM november CROSS JOIN UNNEST(stays) AS t(status, since, seconds)
+FROM november
+CROSS JOIN UNNEST(transform(stays, s -> s.status), transform(stays, s -> s.since), transform(stays, s -> s.seconds)) AS t(status, since, seconds)
 WHERE t.since <= TIMESTAMP '2026-11-14 12:00'
   AND date_add('millisecond', CAST(1000 * t.seconds AS bigint), t.since) > TIMESTAMP '2026-11-14 12:00'
 GROUP BY 1 ORDER BY 1;

@@ -1,7 +1,8 @@
 -- DuckDB definitions for the files of deliverystat archive; see docs/reference/archive.md.
 -- Adapt the time zone, the path and the month. For S3, the path is 's3://books/deliveries/dt=*/*.parquet'.
 
-SET TimeZone = 'UTC';    -- or 'Asia/Seoul'
+SET TimeZone = 'UTC';    -- in which days and months begin, such as 'Asia/Seoul'
+CREATE MACRO allowed_lateness() AS INTERVAL 24 HOUR;    -- as in serve
 
 CREATE VIEW summary_files AS
 FROM read_parquet('archive/dt=*/*.parquet', hive_partitioning = true, union_by_name = true)
@@ -19,10 +20,13 @@ SELECT * REPLACE (
 FROM summary_files;
 
 -- deliveries closed between two dates, as known through day `books`
+-- A row counts unless a later row of its ID cancels it, or describes the same delivery. A reused ID opens later.
 CREATE MACRO deliveries(since, until, books := current_date) AS TABLE
 SELECT * FROM delivery_summaries
 WHERE dt BETWEEN since::DATE - 1 AND books::DATE AND outcome IS NOT NULL
-QUALIFY row_number() OVER (PARTITION BY delivery_id ORDER BY dt DESC, kafka_offset DESC) = 1
+WINDOW later AS (PARTITION BY delivery_id ORDER BY dt, kafka_offset ROWS BETWEEN 1 FOLLOWING AND UNBOUNDED FOLLOWING)
+QUALIFY first_value(outcome) OVER later IS DISTINCT FROM 'REOPENED'
+    AND coalesce(min(opened_at) OVER later > closed_at + allowed_lateness(), true)
     AND outcome <> 'REOPENED' AND closed_at::DATE BETWEEN since::DATE AND until::DATE;
 
 CREATE VIEW november AS FROM deliveries('2026-11-01', '2026-11-30');

@@ -54,9 +54,14 @@ FROM deliveries('2026-11-01', current_date) WHERE correction IS NOT NULL ORDER B
 
 .print ### as-known
 -- What changed after November was settled at the end of the 30th.
+-- books is a UTC day, so west of Greenwich, use the next day. nth tells the deliveries of a reused ID apart.
+CREATE MACRO numbered(through) AS TABLE
+SELECT *, row_number() OVER (PARTITION BY delivery_id ORDER BY closed_at) AS nth
+FROM deliveries('2026-11-01', '2026-11-30', books := through);
+
 SELECT delivery_id, was.outcome AS was, is_now.outcome AS is_now
-FROM deliveries('2026-11-01', '2026-11-30', books := '2026-11-30') AS was
-FULL JOIN november AS is_now USING (delivery_id)
+FROM numbered('2026-11-30') AS was
+FULL JOIN numbered(current_date) AS is_now USING (delivery_id, nth)
 WHERE was.outcome IS DISTINCT FROM is_now.outcome OR was.service IS DISTINCT FROM is_now.service
 ORDER BY ALL;
 

@@ -87,7 +87,7 @@ func (a *Archive) Run(ctx context.Context) error {
 	if written+len(truncated) == 0 {
 		a.Say("nothing to do: the last complete day is %s", last)
 	}
-	return errors.Join(a.truncatedError(truncated), a.checkContinuity(ctx, starts, last))
+	return errors.Join(a.truncatedError(truncated, firstComplete), a.checkContinuity(ctx, starts, last))
 }
 
 // firstCompleteDay returns the first day of which no record was deleted. If the retention is hidden, an
@@ -242,13 +242,13 @@ func (a *Archive) extentOf(ctx context.Context, d Day, starts []logStart, firstC
 }
 
 // truncatedError reports the days that retention has truncated. Every run fails with it until --since accepts
-// the loss, because a single report is easily missed.
-func (a *Archive) truncatedError(truncated []Day) error {
+// the loss, because a single report is easily missed. The advised day is one that the topic still has.
+func (a *Archive) truncatedError(truncated []Day, firstComplete Day) error {
 	if len(truncated) == 0 {
 		return nil
 	}
 	return fmt.Errorf("%s no longer has all records of %s, which are not archived: to continue without them, pass --since=%s",
-		a.Log.Topic, ranges(truncated), truncated[len(truncated)-1]+1)
+		a.Log.Topic, ranges(truncated), max(truncated[len(truncated)-1]+1, firstComplete))
 }
 
 // checkContinuity checks that each day up to last begins where the previous one ends, as far back as the log

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
@@ -44,6 +46,13 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	}
 	for _, note := range slices.Concat(r.Notes, r.Change) {
 		p.Printf("note: %s\n", note)
+	}
+	// A shorter retention can be deliberate, because summaries may have personal data. So only this command mentions it.
+	summaries := c.Topics().Summaries
+	if words := topics.LongerRetention(summaries, cluster.Specs, cluster.Existing, strings.Join(c.KafkaBrokers, ",")); words != nil {
+		p.Printf("note: topic %s keeps under %d days, so archive may not find all of last month. "+
+			"To keep that many, set the chart's strimzi.summariesRetention, or without Strimzi, run:\n  %s\n",
+			summaries, topics.SummaryRetention/(24*time.Hour), config.Quoted(append(words, c.ToolFlags()...)...))
 	}
 	failures := len(r.Failures) + len(r.MissingSources)
 	missing := slices.ContainsFunc(r.Findings, func(f topics.Finding) bool { return f.Missing })

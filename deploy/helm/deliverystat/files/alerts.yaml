@@ -353,7 +353,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }} has not succeeded for two days"
-          description: The last successful run was {{ $value | humanizeDuration }} ago. Kafka deletes summaries after 7 days.
+          description: The last successful run was {{ $value | humanizeDuration }} ago. Summaries that expire in Kafka before a run are lost.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatArchiveBehind.md
       - alert: DeliverystatComparisonOverdue
         # The gauge exists only after a recorded comparison, and has already waited for three intervals.
