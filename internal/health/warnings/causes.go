@@ -80,7 +80,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason:      codecs.CauseTopicReplaced,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "${topic} was recreated or truncated, so any records that were still unread are lost: " +
+		Text: "${topic} was recreated or truncated, so any records that were still unread are lost: ${reread_first}" +
 			"if there were some, publish them again, or run " + reconcile + "${afterwards}",
 	},
 	{
@@ -593,11 +593,20 @@ func valuesOf(w *codecs.Warning) map[string]string {
 	if all["acknowledge"] = "deliverystat warnings acknowledge " + w.Type; w.Source != "" {
 		all["topic"], all["reread"], all["acknowledge"] = "source "+w.Source, all["reread"]+" "+w.Source, all["acknowledge"]+" "+w.Source
 	}
+	if NeedsRereadFirst(w) {
+		all["reread_first"] = "even if there were none, run deliverystat reread, because its earlier corrections may be lost too; "
+	}
 	if all["records"] = all["count"] + " records of " + all["topic"]; w.Count == 1 {
 		all["records"] = "1 record of " + all["topic"]
 	}
 	all["afterwards"] = ", then deliverystat warnings acknowledge " + w.Type
 	return all
+}
+
+// NeedsRereadFirst reports whether w says that the input was truncated. The processor then counts the remaining events
+// again, including those that a lost replacement had retracted.
+func NeedsRereadFirst(w *codecs.Warning) bool {
+	return w.Source == "" && w.Reason == string(codecs.CauseTopicReplaced)
 }
 
 // Types returns the types of the warnings that concern the counts as a whole, and so have a metric.

@@ -20,16 +20,18 @@ func TestADetailHasTheValuesOfItsIncidents(t *testing.T) {
 		return all
 	}
 	for want, incidents := range map[string][]codecs.Incident{
-		"up to 1 record of the input":   {{Cause: "retention", Count: 1}},
-		"up to 2 records of source a":   {{Cause: "retention", Count: 2, Source: "a"}},
-		"been 5:45 hours ahead of":      {{Cause: "zone", To: 345}},
-		"been 3:30 hours behind":        {{Cause: "zone", To: -210}},
-		"it has up to 7 unread records": {{Cause: "source_removed", Count: 7}},
-		"hide whether it has unread":    {{Cause: "source_removed"}},
-		"the counts are right":          {{Cause: "rows_missing"}},
-		"acknowledge events_lost":       {{Cause: "rows_missing", At: 1}, {Cause: "rows_missing", Partition: 1}},
-		"(partition 0, 1, 2, 3, 4, 5)":  partitions(6),
-		"3, 4, 5 and 2 more)":           partitions(8),
+		"up to 1 record of the input":        {{Cause: "retention", Count: 1}},
+		"up to 2 records of source a":        {{Cause: "retention", Count: 2, Source: "a"}},
+		"been 5:45 hours ahead of":           {{Cause: "zone", To: 345}},
+		"been 3:30 hours behind":             {{Cause: "zone", To: -210}},
+		"it has up to 7 unread records":      {{Cause: "source_removed", Count: 7}},
+		"hide whether it has unread":         {{Cause: "source_removed"}},
+		"were none, run deliverystat reread": {{Cause: "topic_replaced"}},
+		"are lost: if there were some":       {{Cause: "topic_replaced", Source: "a"}},
+		"the counts are right":               {{Cause: "rows_missing"}},
+		"acknowledge events_lost":            {{Cause: "rows_missing", At: 1}, {Cause: "rows_missing", Partition: 1}},
+		"(partition 0, 1, 2, 3, 4, 5)":       partitions(6),
+		"3, 4, 5 and 2 more)":                partitions(8),
 	} {
 		all := warnings.Of(&warnings.Facts{Counts: &codecs.Counts{Incidents: incidents}})
 

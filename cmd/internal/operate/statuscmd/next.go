@@ -39,7 +39,7 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 		return in.serve()
 	}
 	switch repair := warnings.Describing(w).Repair; {
-	case repair == warnings.RereadAll:
+	case repair == warnings.RereadAll, warnings.NeedsRereadFirst(w):
 		return in.parsed.NextCommand("reread")
 	case repair == warnings.RereadOffsets:
 		return in.parsed.NextCommand("reread", in.eventsTopic(w.Source))
