@@ -111,15 +111,20 @@ func Next(previous *Record, run *Run) *Record {
 // So the ended differences must outnumber the present ones, or none may have lasted for calmRuns.
 func (run *Run) hasHealed(previous *Record) bool {
 	w, remaining := previous.Warning, run.remaining(previous)
-	switch {
-	case w == nil, run.Suspect, run.LargeShare(), remaining >= run.Threshold():
+	if w == nil || run.Suspect || run.LargeShare() || remaining >= run.Threshold() {
 		return false
-	case run.Repaired >= run.Threshold(), len(w.Lasting) == 0: // the latter if refusals have raised the warning
+	}
+	ended := sum(w.Lasting) - remaining
+	switch {
+	case len(w.Lasting) == 0: // refusals have raised the warning
+		return true
+	// The job repairs a steady loss in each run, so its repairs count only if differences of the warning have ended too.
+	case min(run.Repaired, ended) >= run.Threshold() && ended+run.Repaired > run.Differences():
 		return true
 	case isLargeShare(2*run.Differences(), run.Live): // a fault that affects each delivery only briefly
 		return false
 	}
-	return sum(w.Lasting)-remaining > run.Differences() || run.calm(previous) >= calmRuns
+	return ended > run.Differences() || run.calm(previous) >= calmRuns
 }
 
 // remaining counts the deliveries that have differed in the previous run too.

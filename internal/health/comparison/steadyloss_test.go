@@ -57,3 +57,27 @@ func successes(random *rand.Rand, trials int64, probability float64) (n int64) {
 	}
 	return n
 }
+
+// Each run repairs eight lost events and finds eight more. Two or three further differences wait for a person.
+func TestTheRepairsOfASteadyLossDoNotEndTheWarning(t *testing.T) {
+	var record *comparison.Record
+	var since time.Time
+	for i, waiting := range []int64{3, 3, 2, 3, 3, 2, 3, 3, 2} {
+		job := run(15*i, 1000, 0, waiting)
+		lost := run(15*i, 1000, int64(100+8*i), 8)
+		job.Keys["missed_event"] = append(job.Keys["missed_event"], lost.Keys["missed_event"]...)
+		job.Contradicted = append(job.Contradicted, lost.Contradicted...)
+		job.Causes["missed_event"] += 8
+		job.Repaired = 8 + int64(i%4)
+
+		record = comparison.Next(record, job)
+
+		if i == 1 {
+			since = record.Warning.Since
+		}
+		if i > 1 {
+			require.NotNil(t, record.Warning, "run %d", i)
+			require.Equal(t, since, record.Warning.Since, "run %d", i)
+		}
+	}
+}
