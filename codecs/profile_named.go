@@ -1,19 +1,22 @@
 package codecs
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/cespare/xxhash/v2"
 	"gopkg.in/yaml.v3"
 
+	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/internal/formats/named"
 )
 
 // settingNullClears is the key by which a profile lets a null clear an attribute.
 const settingNullClears = "null_clears"
 
-// namedSections holds the sections attributes and attribute_labels. They are in no hash and no checkpoint row.
+// namedSections holds the sections attributes and attribute_labels. They are no part of the table's settings.
 type namedSections struct {
 	rules  []mappingRule                // ordered by name
 	labels map[string]map[string]string // by name and language
@@ -60,6 +63,16 @@ func (p *Profile) describeNamed() (lines []string) {
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// AttributeReading returns a short hash of how d maps named attributes. Like [Decoder.Reading], it must not change
+// between releases.
+func (d *Decoder) AttributeReading() string {
+	var text []byte
+	for _, rule := range d.attributes {
+		text = fmt.Appendf(text, "%q %q %q %t\n", rule.field, jsonpath.Strings(rule.paths), jsonpath.Strings(rule.parts), rule.nullClears)
+	}
+	return fmt.Sprintf("%08x", xxhash.Sum64(text)>>32)
 }
 
 // namedSections parses both sections, either of which may be nil. A label needs no path, because native events and

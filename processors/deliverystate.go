@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"slices"
 	"unsafe"
 
 	"deliverystat/codecs"
@@ -30,8 +31,9 @@ type deliveryState struct {
 	current    records.Decoded
 	topicID    string
 	described  []codecs.Setting // for the checkpoint row
-	next       int64            // next offset to consume
-	position   int64            // the greatest next that the table of topicID ever had
+	attributes replacement.AttributeReadings
+	next       int64 // next offset to consume
+	position   int64 // the greatest next that the table of topicID ever had
 	truncation truncation
 	budget     int   // bytes that an epoch may write; 0 is no limit
 	forwarded  int64 // as in codecs.Progress
@@ -78,6 +80,9 @@ func (d *deliveryState) apply(r *kafka.Record, misplaced bool, obstacle string) 
 	} else {
 		d.running.stats.repairs.Count(&in.Decoded, verdict)
 	}
+	if r.Value == nil {
+		d.noteReread(r)
+	}
 	ticket := d.monitor.Observe(r, in, verdict, d.scratch.message.change, streamTime, d.processedBefore)
 	if verdict.Reason != "" { // not through Emit: goka.Headers is a map, and would lose order and duplicates
 		if obstacle != "" {
@@ -86,6 +91,15 @@ func (d *deliveryState) apply(r *kafka.Record, misplaced bool, obstacle string) 
 		d.running.deadLetters = append(d.running.deadLetters, records.DeadLetterOf(r, *verdict, ticket))
 	}
 	return d.monitor.ObserveDeletes(r, in, verdict)
+}
+
+// noteReread records it if a record says that reread has applied the mappings of named attributes.
+func (d *deliveryState) noteReread(r *kafka.Record) {
+	for _, h := range r.Headers {
+		if string(h.Key) == replacement.AttributesHeader {
+			d.attributes.Reread(replacement.ParseReadings(string(h.Value)))
+		}
+	}
 }
 
 // Coalesced implements exactlyonce.Coalescer.
@@ -224,7 +238,7 @@ func (d *deliveryState) checkpointRow() *codecs.Progress {
 		Horizon:     d.stream.Horizon,
 		FirstRecord: d.stream.FirstRecord,
 		LastRecord:  d.stream.LastRecord,
-		Described:   d.placement.describe(d.described),
+		Described:   slices.Concat(d.placement.describe(d.described), d.attributes.Describe()),
 		Partitions:  d.assignment.Partitions,
 		Settings:    d.settings.Values(),
 		Rows:        d.rowCount(),

@@ -39,6 +39,18 @@ func repairing(id, text string, at float64) fakeRecord {
 	return fakeRecord{key: id, value: r.Encode()}.arriving(at)
 }
 
+// retractingKim returns a replacement that reads the event of second 10 again, which had the courier Kim.
+func retractingKim(add fakeRecord) fakeRecord {
+	codec, record := replacement.NewCodec(codecs.BuiltinLifecycle()), replacing(nil, add)
+	r, err := codec.Decode(record.value)
+	if err != nil {
+		panic(err)
+	}
+	r.RetractNamed = named.Of(named.Value{Name: "courier", Text: "Kim", Stamp: named.Stamp{At: sec(10)}})
+	record.value = codec.Encode(r)[0]
+	return record
+}
+
 func TestTheCourierOfADelivery(t *testing.T) {
 	closedByHand := fakeRecord{key: "a", value: fmt.Appendf(nil,
 		`{"deliverystat_correction":{"kind":"close","by":"desk","reason":"lost","as_of":%[1]q},"delivery_id":"a","status":"FAILED","occurred_at":%[1]q}`,
@@ -79,8 +91,16 @@ func TestTheCourierOfADelivery(t *testing.T) {
 			summarized: []string{"Kim"},
 		},
 		"is not inherited if the closing arrives last": {after: []fakeRecord{wire("a", "CREATED", 40), wire("a", "DELIVERED", 11)}},
-		"is not compared by a replacement": {
-			after: []fakeRecord{replacing([]float64{10}, carriedBy("Lee", "ASSIGNED", 10))}, want: "Kim",
+		"is read again": {after: []fakeRecord{retractingKim(carriedBy("Ahn", "ASSIGNED", 10))}, want: "Ahn"},
+		"is retracted":  {after: []fakeRecord{retractingKim(wire("a", "ASSIGNED", 10))}},
+		"is not retracted once repaired": {
+			after: []fakeRecord{repairing("a", "Lee", 10), retractingKim(carriedBy("Ahn", "ASSIGNED", 10))}, want: "Lee",
+		},
+		"is read again for one new summary": {
+			after: []fakeRecord{
+				wire("a", "DELIVERED", 11), retractingKim(carriedBy("Ahn", "ASSIGNED", 10)), retractingKim(carriedBy("Ahn", "ASSIGNED", 10)),
+			},
+			want: "Ahn", summarized: []string{"Kim", "Ahn"},
 		},
 		"survives a replacement": {after: []fakeRecord{replacing([]float64{10}, wire("a", "PICKED_UP", 10))}, want: "Kim"},
 		"survives later times":   {after: []fakeRecord{replacing([]float64{10}, wire("a", "ASSIGNED", 20))}, want: "Kim"},

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/formats/named"
 )
 
 // Replacement corrects what an earlier profile has counted for one delivery ID. A row does not know the records
@@ -19,6 +20,12 @@ type Replacement struct {
 	// Summarize asks for a new summary even if nothing changes. New settings can change the outcome that is read
 	// from an ending, and no summary has said so.
 	Summarize bool
+
+	// RetractNamed has the named attributes that an earlier profile has read, and the current one does not. A stored
+	// value is dropped if it has the same name, text and time, so a repaired value stays.
+	RetractNamed named.Values
+	// AddNamed has stamped values that no event of Add carries, such as those of repairs.
+	AddNamed named.Values
 }
 
 // Replace applies r to the row and the ending of a delivery ID, either of which may be nil. It returns the row that
@@ -40,7 +47,7 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 		// In the usual case, the stored row has no other events that r could retract.
 		rowHasHistory := row != nil && row.History != ""
 		if known == nil || !rowHasHistory && !s.Reused(known) {
-			return known, false
+			return r.changeOnlyNamed(row, known)
 		}
 	}
 	h := &history{settings: s}
@@ -60,7 +67,7 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 		}
 	}
 	if !losesEvent && isStored(next) {
-		return known, false
+		return r.changeOnlyNamed(row, known)
 	}
 	if next != nil {
 		next.Changed = 0 // no further events are on their way, so the row need not be held

@@ -49,7 +49,8 @@ type Stamp struct {
 	Rank     uint8 // of the event's status
 }
 
-func (s Stamp) compare(other Stamp) int {
+// Compare orders two stamps like [cmp.Compare].
+func (s Stamp) Compare(other Stamp) int {
 	if s.At != other.At {
 		return cmp.Compare(s.At, other.At)
 	}
@@ -59,7 +60,7 @@ func (s Stamp) compare(other Stamp) int {
 // Above returns the least stamp that outranks both a and b. It has the later of their times, so every event with a later
 // time outranks the result.
 func Above(a, b Stamp) Stamp {
-	if a.compare(b) < 0 {
+	if a.Compare(b) < 0 {
 		a = b
 	}
 	switch {
@@ -218,12 +219,12 @@ func (all Values) With(event Values, stamp Stamp) Values {
 		}
 		if i == len(merged) || merged[i].Name != v.Name {
 			merged = slices.Insert(merged, i, v)
-		} else if order := stamp.compare(merged[i].Stamp); order > 0 || order == 0 && v.Text > merged[i].Text {
+		} else if order := stamp.Compare(merged[i].Stamp); order > 0 || order == 0 && v.Text > merged[i].Text {
 			merged[i] = v
 		}
 	}
 	if len(merged) > Max {
-		slices.SortStableFunc(merged, func(a, b Value) int { return b.compare(a.Stamp) })
+		slices.SortStableFunc(merged, func(a, b Value) int { return b.Compare(a.Stamp) })
 		merged = merged[:Max]
 		slices.SortFunc(merged, func(a, b Value) int { return strings.Compare(a.Name, b.Name) })
 	}

@@ -4,6 +4,7 @@
 package replacement
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/named"
 )
 
 // prefix begins each record. It has the mark of a correction, so no profile applies to the record.
@@ -80,6 +82,11 @@ func (c Codec) Decode(value []byte) (*Record, error) {
 		r.Retract = append(r.Retract, at.UnixNano())
 	}
 	slices.Sort(r.Retract)
+	for _, m := range r.attributeMembers() {
+		if err := m.decode(gjson.Get(text, m.name)); err != nil {
+			return nil, fmt.Errorf("%s of a replacement is invalid: %w", m.name, err)
+		}
+	}
 	for _, item := range add.Array() {
 		e, err := c.DecodeEvent([]byte(item.Get("event").Raw))
 		if err != nil {
@@ -91,6 +98,36 @@ func (c Codec) Decode(value []byte) (*Record, error) {
 		r.Add, r.Origins = append(r.Add, e), append(r.Origins, item.Get("origin").Str)
 	}
 	return r, nil
+}
+
+// attributeMember is an optional member of a replacement that lists stamped values.
+type attributeMember struct {
+	name   string
+	values *named.Values
+}
+
+func (r *Record) attributeMembers() [2]attributeMember {
+	return [2]attributeMember{{"retract_attributes", &r.RetractNamed}, {"add_attributes", &r.AddNamed}}
+}
+
+func (m attributeMember) decode(member gjson.Result) (err error) {
+	if !member.Exists() {
+		return nil
+	}
+	var list []stampedValue
+	if json.Unmarshal([]byte(member.Raw), &list) != nil {
+		return errors.New("it must list attributes")
+	}
+	*m.values, err = stampedValues(list)
+	return err
+}
+
+func (m attributeMember) appendTo(object []byte) []byte {
+	if *m.values == "" {
+		return object
+	}
+	list, _ := json.Marshal(stampedJSON(*m.values)) //nolint:errchkjson // it has only strings, integers and times of this era
+	return fmt.Appendf(object, ",%q:%s", m.name, list)
 }
 
 // splitBytes is the size at which a record is continued in another. Brokers accept 1 MB by default.
@@ -117,6 +154,11 @@ func (c Codec) Encode(r *Record) (values [][]byte) {
 		value := fmt.Appendf(nil, `%s"delivery_id":%s,"retract":[%s],"add":[%s]`, prefix, gjson.AppendJSONString(nil, r.DeliveryID), times, events)
 		if r.Summarize {
 			value = append(value, `,"summarize":true`...)
+		}
+		if isLast := len(retract) == 0 && i == len(r.Add); isLast { // a retraction of events can drop attributes
+			for _, m := range r.attributeMembers() {
+				value = m.appendTo(value)
+			}
 		}
 		values = append(values, append(value, '}'))
 	}

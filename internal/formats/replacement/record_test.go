@@ -2,6 +2,7 @@ package replacement_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,6 +27,22 @@ func TestTheDocumentedFormat(t *testing.T) {
 	require.Equal(t, []string{"orders/3/1207/-1"}, r.Origins)
 	require.Equal(t, "서울", r.Add[0].Attributes[codecs.Region])
 	require.Equal(t, [][]byte{[]byte(documented)}, codec.Encode(r))
+}
+
+const withAttributes = `{"deliverystat_correction":{"kind":"replace"},"delivery_id":"D-1","retract":[],"add":[],` +
+	`"retract_attributes":[{"name":"courier","value":"17","at":"2026-11-30T01:00:00Z","rank":2}],` +
+	`"add_attributes":[{"name":"courier","value":"Kim","at":"2026-11-30T02:00:00Z","sequence":7,"rank":3}]}`
+
+func TestAReplacementOfAttributesSurvivesItsEncoding(t *testing.T) {
+	codec := replacement.NewCodec(codecs.BuiltinLifecycle())
+
+	r, err := codec.Decode([]byte(withAttributes))
+
+	require.NoError(t, err)
+	require.Equal(t, []string{"17", "Kim"}, []string{r.RetractNamed.Get("courier"), r.AddNamed.Get("courier")})
+	require.Equal(t, [][]byte{[]byte(withAttributes)}, codec.Encode(r))
+	_, err = codec.Decode([]byte(strings.Replace(withAttributes, "courier", "Courier!", 1)))
+	require.ErrorContains(t, err, "retract_attributes")
 }
 
 func TestNoDecoderTakesAReplacementForAnEvent(t *testing.T) {
@@ -71,6 +88,7 @@ func TestALargeReplacementIsSplitByTime(t *testing.T) {
 }
 
 func FuzzDecode(f *testing.F) {
+	f.Add([]byte(withAttributes))
 	f.Add([]byte(documented))
 	codec := replacement.NewCodec(codecs.BuiltinLifecycle())
 	f.Fuzz(func(t *testing.T, value []byte) {

@@ -32,27 +32,17 @@ type Repair struct {
 }
 
 type repairJSON struct {
-	DeliveryID string          `json:"attributes_of"`
-	Values     []repairedValue `json:"attributes"`
-	By         string          `json:"by"`
-	AsOf       time.Time       `json:"as_of"`
-	NewestRow  time.Time       `json:"newest_row"`
-}
-
-type repairedValue struct {
-	Name     string    `json:"name"`
-	Text     string    `json:"value"` // "" clears
-	At       time.Time `json:"at"`
-	Sequence int64     `json:"sequence,omitempty"`
-	Rank     uint8     `json:"rank"`
+	DeliveryID string         `json:"attributes_of"`
+	Values     []stampedValue `json:"attributes"`
+	By         string         `json:"by"`
+	AsOf       time.Time      `json:"as_of"`
+	NewestRow  time.Time      `json:"newest_row"`
 }
 
 // Encode returns the value of the record.
 func (r *Repair) Encode() []byte {
 	out := repairJSON{DeliveryID: r.DeliveryID, By: r.By, AsOf: r.AsOf.UTC(), NewestRow: r.NewestRow.UTC()}
-	for v := range named.Stored(r.Values) {
-		out.Values = append(out.Values, repairedValue{v.Name, v.Text, time.Unix(0, v.At).UTC(), v.Sequence, v.Rank})
-	}
+	out.Values = stampedJSON(r.Values)
 	object, _ := json.Marshal(&out) //nolint:errchkjson // it has only strings, integers and times of this era
 	return append([]byte(repairPrefix), object[len("{"):]...)
 }
@@ -63,21 +53,9 @@ func DecodeRepair(value []byte) (*Repair, error) {
 	if json.Unmarshal(value, &in) != nil || !codecs.ValidID(in.DeliveryID) {
 		return nil, errors.New("a repair of attributes must be JSON with a valid attributes_of and the list attributes")
 	}
-	values := make([]named.Value, len(in.Values))
-	texts := make(map[string]string, len(in.Values))
-	for i, v := range in.Values {
-		if i > 0 && v.Name <= in.Values[i-1].Name {
-			return nil, errors.New("the attributes of a repair must be distinct and in alphabetical order")
-		}
-		at := v.At.UnixNano()
-		if !time.Unix(0, at).Equal(v.At) {
-			return nil, errors.New("an attribute of a repair has no valid time")
-		}
-		texts[v.Name] = v.Text
-		values[i] = named.Value{Name: v.Name, Text: v.Text, Stamp: named.Stamp{At: at, Sequence: v.Sequence, Rank: v.Rank}}
-	}
-	if _, err := codecs.NewNamedAttributes(texts); err != nil {
+	values, err := stampedValues(in.Values)
+	if err != nil {
 		return nil, fmt.Errorf("a repair of attributes is invalid: %w", err)
 	}
-	return &Repair{DeliveryID: in.DeliveryID, Values: named.Of(values...), By: in.By, AsOf: in.AsOf, NewestRow: in.NewestRow}, nil
+	return &Repair{DeliveryID: in.DeliveryID, Values: values, By: in.By, AsOf: in.AsOf, NewestRow: in.NewestRow}, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/codecs"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/processors/audit"
 )
 
@@ -33,4 +34,13 @@ func CountedOffsets(counts []codecs.PartitionCounts, topicID string, n int) []in
 		}
 	}
 	return next
+}
+
+// outdatedAttributes returns [State.OutdatedAttributes], in alphabetical order.
+func outdatedAttributes(rows []*codecs.Progress) (sources []string) {
+	for _, row := range rows {
+		sources = append(sources, replacement.AttributeReadingsIn(row).Outdated...)
+	}
+	slices.Sort(sources)
+	return slices.Compact(sources)
 }

@@ -38,6 +38,8 @@ func NewReader(cluster *brokers.Cluster, flags *config.Deployment, zone *time.Lo
 type State struct {
 	Facts *warnings.Facts
 	Notes []string // about what is unknown
+	// OutdatedAttributes has the sources whose mapping of named attributes has changed since their last reread.
+	OutdatedAttributes []string
 
 	Desk    *desk.State // nil without the desk topic or its ACL
 	DeskErr error       // why Desk is nil
@@ -45,11 +47,15 @@ type State struct {
 
 // Read returns the current state. The facts read the lag only when a warning depends on it, so ctx must outlast them.
 func (r *Reader) Read(ctx context.Context) (*State, error) {
-	facts, err := r.recordedFacts(ctx)
+	rows, err := CheckpointRows(ctx, r.Cluster, r.Topics.DeliveryTable)
 	if err != nil {
 		return nil, err
 	}
-	state := &State{Facts: facts}
+	facts, err := r.recordedFacts(ctx, rows)
+	if err != nil {
+		return nil, err
+	}
+	state := &State{Facts: facts, OutdatedAttributes: outdatedAttributes(rows)}
 	sources, err := r.ReadSources(ctx)
 	if err != nil { // the tables are still worth a report, and such a source makes responses stale
 		state.Notes = append(state.Notes, "the state of a source is unknown: "+err.Error())
@@ -60,14 +66,10 @@ func (r *Reader) Read(ctx context.Context) (*State, error) {
 	return state, r.readDesk(ctx, state)
 }
 
-// recordedFacts returns the facts that the checkpoint rows of both tables hold.
-func (r *Reader) recordedFacts(ctx context.Context) (*warnings.Facts, error) {
+// recordedFacts returns the facts that the checkpoint rows of both tables hold. rows are those of the delivery table.
+func (r *Reader) recordedFacts(ctx context.Context, rows []*codecs.Progress) (*warnings.Facts, error) {
 	client := r.Cluster.Client
-	rows, err := CheckpointRows(ctx, r.Cluster, r.Topics.DeliveryTable)
-	if err == nil {
-		err = r.Cluster.Require(r.Topics.CountsTable)
-	}
-	if err != nil {
+	if err := r.Cluster.Require(r.Topics.CountsTable); err != nil {
 		return nil, err
 	}
 	var incidents []codecs.Incident // the counts may not have the newest ones yet

@@ -43,6 +43,7 @@ const (
 	letterEntry                   // an event of a dead letter; its offset may be that of another record by now
 	leftOutEntry                  // an event from before --since as it is read now, which only the guards see
 	futureEntry                   // an event that is now rejected as future, which only the guards see
+	repairEntry                   // a repair of named attributes, which neither retracts nor adds an event
 )
 
 // entry is one thing that was read about a delivery.
@@ -93,7 +94,8 @@ func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase, earlier bool) {
 // addOld adds the old reading of an input record, decoded with the settings of that time, and returns the outcome of
 // that decoding. first is where the event was first read. current is as in [entry].
 func (c *collection) addOld(r *kafka.Record, first origin, current bool) codecs.Outcome {
-	if replacement.IsRepair(r.Value) { // it neither retracts nor adds an event
+	if replacement.IsRepair(r.Value) {
+		c.add(unit{r.Partition, replacement.DeliveryID(r.Value)}, &entry{kind: repairEntry, value: r.Value})
 		return codecs.IsIgnored
 	}
 	then, earlier := c.phaseOf(r)

@@ -10,6 +10,7 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/named"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
 )
@@ -39,6 +40,9 @@ type delivery struct {
 	old, fresh  []tracedEvent // the old and the new readings, without retracted events
 	surveyed    []tracedEvent // new readings that only the guards see
 	named       []int64       // the times that earlier replacements retract, even rejected replacements
+
+	replaced []codecs.Event // the old readings with named attributes that earlier replacements have retracted or read again
+	repairs  named.Values   // the latest repaired values
 }
 
 // delivery decodes the entries of a unit.
@@ -62,6 +66,10 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 			d.row = e.value
 		case e.kind == endingEntry:
 			d.ending = e.value
+		case e.kind == repairEntry:
+			if r, err := replacement.DecodeRepair(e.value); err == nil { // the processors have rejected an invalid one too
+				d.repairs = named.Merge(d.repairs, r.Values)
+			}
 		case replacement.Is(e.value):
 			if r, err := c.codec.Decode(e.value); err == nil { // the processors have rejected an invalid one too
 				d.apply(list, r, e)
@@ -100,8 +108,13 @@ func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 	d.named = append(d.named, r.Retract...)
 	*list = slices.DeleteFunc(*list, func(earlier tracedEvent) bool {
 		inScope := e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic
-		return inScope && r.Retracts(earlier.OccurredAt)
+		isRetracted := inScope && r.Retracts(earlier.OccurredAt)
+		if isRetracted && earlier.Named != "" {
+			d.replaced = append(d.replaced, earlier.Event)
+		}
+		return isRetracted
 	})
+	earlier := len(*list)
 	for i, event := range r.Add {
 		// If a source has passed the replacement on, the event has the origin of the replacement in that source.
 		added := tracedEvent{event, e, e.origin, false}
@@ -113,6 +126,27 @@ func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 		}
 		*list = append(*list, added)
 	}
+	d.dropFormerValues((*list)[:earlier], (*list)[earlier:])
+}
+
+// eventKey is the same for the duplicates of an event in one topic. Named attributes are no part of it.
+type eventKey struct {
+	hash  uint64
+	topic string
+}
+
+func (e *tracedEvent) key() eventKey { return eventKey{e.Hash, e.origin.topic} }
+
+// superseded returns the old events whose records this run has read again. Duplicates of such an event in the same topic
+// are superseded too, although their records may have expired.
+func (d *delivery) superseded(s *scope) map[eventKey]bool {
+	all := make(map[eventKey]bool, len(d.old))
+	for i := range d.old {
+		if e := &d.old[i]; s.supersedes(e) {
+			all[e.key()] = true
+		}
+	}
+	return all
 }
 
 // record returns the replacement that gives d its new reading. The replacement retracts only the times of old events
@@ -130,38 +164,27 @@ func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 // reads PICKED_UP. The replacement retracts 10:00, and adds PICKED_UP. It also adds CREATED if all is true, or if
 // CREATED has the time 10:00 too.
 func (d *delivery) record(s *scope, all bool) *replacement.Record {
-	type key struct {
-		hash  uint64
-		topic string
-	}
 	events := slices.DeleteFunc(slices.Clone(d.fresh), func(e tracedEvent) bool { return e.copied && s.supersedes(&e) })
-	fresh, superseded := make(map[uint64]bool, len(events)), make(map[key]bool, len(d.old))
+	fresh, superseded := make(map[uint64]bool, len(events)), d.superseded(s)
 	for i := range events {
 		fresh[events[i].Hash] = true
 	}
-	for i := range d.old {
-		// An old event is superseded if this run has read the event's record again. Duplicates of that event in the
-		// same topic are superseded too, although their records may have expired.
-		if e := &d.old[i]; s.supersedes(e) {
-			superseded[key{e.Hash, e.origin.topic}] = true
-		}
-	}
-	named := slices.Clone(d.named)
+	times := slices.Clone(d.named)
 	wanted := func(e *tracedEvent) bool { return all || e.entry.kind == wantedEntry }
 	for i := range d.old {
 		e := &d.old[i]
-		isSuperseded := superseded[key{e.Hash, e.origin.topic}]
+		isSuperseded := superseded[e.key()]
 		readsDifferently := isSuperseded && !fresh[e.Hash]
 		// Under earlier settings, the table may have counted the same event with another status.
 		needsNewSettings := e.entry.earlier && (isSuperseded || wanted(e))
 		if readsDifferently || needsNewSettings {
-			named = append(named, e.OccurredAt)
+			times = append(times, e.OccurredAt)
 		}
 	}
-	slices.Sort(named)
-	r := &replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id, Retract: slices.Compact(named)}}
+	slices.Sort(times)
+	r := &replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id, Retract: slices.Compact(times)}}
 	for _, e := range d.old {
-		if !superseded[key{e.Hash, e.origin.topic}] && (wanted(&e) || r.Retracts(e.OccurredAt)) {
+		if !superseded[e.key()] && (wanted(&e) || r.Retracts(e.OccurredAt)) {
 			e.origin = s.origin(&e)
 			events = append(events, e)
 		}
@@ -177,11 +200,11 @@ func (d *delivery) record(s *scope, all bool) *replacement.Record {
 // Example: during a run, the input gets PICKED_UP at 10:00, the run's replacement, and DELIVERED at 10:30.
 // Only PICKED_UP is returned.
 func overtaken(entries []entry) []entry {
-	isReplacement := func(e entry) bool { return replacement.Is(e.value) }
+	isReplacement := func(e entry) bool { return replacement.Is(e.value) && e.kind != repairEntry }
 	for len(entries) > 0 && !isReplacement(entries[len(entries)-1]) {
 		entries = entries[:len(entries)-1]
 	}
-	return slices.DeleteFunc(entries, isReplacement)
+	return slices.DeleteFunc(entries, func(e entry) bool { return replacement.Is(e.value) })
 }
 
 // withEvents adds the events to r in the order of their times. Among duplicates in one topic, the event with the
@@ -194,10 +217,10 @@ func withEvents(r *replacement.Record, events []tracedEvent) *replacement.Record
 	slices.SortFunc(events, func(a, b tracedEvent) int {
 		return cmp.Or(
 			cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash),
-			cmp.Compare(a.origin.topic, b.origin.topic), cmp.Compare(b.origin.offset, a.origin.offset),
+			cmp.Compare(a.origin.topic, b.origin.topic), cmp.Compare(a.Named, b.Named), cmp.Compare(b.origin.offset, a.origin.offset),
 		)
 	})
-	isDuplicate := func(a, b tracedEvent) bool { return a.Hash == b.Hash && a.origin.topic == b.origin.topic }
+	isDuplicate := func(a, b tracedEvent) bool { return a.key() == b.key() && a.Named == b.Named }
 	events = slices.CompactFunc(events, isDuplicate)
 	r.Add, r.Origins = slices.Grow(r.Add, len(events)), slices.Grow(r.Origins, len(events))
 	for _, e := range events {
@@ -212,6 +235,9 @@ type decision struct {
 	before, after *codecs.Row // nil if the table has nothing
 	changed       bool
 	former        *counting.Settings // the settings under which users have last seen the delivery
+
+	formerValues named.Values // the named attributes that users have last seen
+	staleSummary bool         // the summary has other named attributes, but its events are too incomplete to replace it
 }
 
 // decide applies the replacement of d to its row and ending, as the processor will. correcting are the settings with
@@ -240,6 +266,7 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 			}
 		}
 	}
+	x.correctValues(d, s, c.settings, row, ending, at)
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	if !x.changed || x.before == nil || x.after == nil {
 		return x, nil
@@ -294,6 +321,7 @@ func outrankedCorrection(id string, before, after *codecs.Row) (e codecs.Event, 
 			e.Attributes[a] = value.Value
 		}
 	}
+	e.Named = valuesOfLatest(before)
 	return e, true
 }
 

@@ -29,6 +29,7 @@ func (r *run) describe(d *delivery, x *decision) error {
 		}
 		at := counting.StreamTimeOf(c.rows[d.partition])
 		changes = differences(facts(x.former, before, at), facts(c.settings, x.after, at))
+		changes = strings.Trim(changes+", "+describeValues(x), ", ")
 	}
 	if x.changed || changes != "" {
 		r.report.Corrected++
@@ -37,6 +38,18 @@ func (r *run) describe(d *delivery, x *decision) error {
 		r.report.Examples = slices.Insert(examples[:min(len(examples), maxExamples-1)], rank, codecs.Printable(d.id+": "+changes))
 	}
 	return nil
+}
+
+// describeValues names the attributes that change. It shows no values, because they can be personal data.
+func describeValues(x *decision) string {
+	if !x.changed || x.before == nil || x.after == nil {
+		return ""
+	}
+	var parts []string
+	for _, name := range changedNames(x.formerValues, x.after.CurrentNamed()) {
+		parts = append(parts, "another "+name)
+	}
+	return strings.Join(parts, ", ")
 }
 
 // facts returns what users see of a delivery. The result is nil for a delivery that is absent or removed.

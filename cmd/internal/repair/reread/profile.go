@@ -47,7 +47,8 @@ func (r *run) compareSources(ctx context.Context) (sources string, differ bool, 
 
 // readsDifferently reports whether the processor that has written a checkpoint row has another profile than the run.
 func (r *run) readsDifferently(row *codecs.Progress) bool {
-	return len(r.profileHashes.Changed(replacement.RecordedIn(row))) > 0
+	mapsOtherAttributes := len(r.attributeHashes.Changed(replacement.AttributeReadingsIn(row).Current)) > 0
+	return mapsOtherAttributes || len(r.profileHashes.Changed(replacement.RecordedIn(row))) > 0
 }
 
 // chooseProfile sets the decoder of the input. The decoder follows the table's profile, unless a dry run tries out the
@@ -70,4 +71,13 @@ func (r *run) chooseProfile() (err error) {
 		r.report.Notes = append(r.report.Notes, "--profile was ignored, because the processors run a built-in one: to apply it, restart them with it, and run the command again")
 	}
 	return err
+}
+
+// endAttributeNote tells the processor of a partition that the named attributes follow the current mappings, if its
+// checkpoint row says otherwise and the run has read all that it can.
+func (r *run) endAttributeNote(partition int32) {
+	isComplete := r.Since.IsZero() || r.scope.changed()
+	if isComplete && len(replacement.AttributeReadingsIn(r.rows[partition]).Outdated) > 0 {
+		r.addHeader(partition, kafka.Header{Key: []byte(replacement.AttributesHeader), Value: []byte(r.attributeHashes.String())})
+	}
 }

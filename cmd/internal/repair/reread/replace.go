@@ -141,6 +141,9 @@ func (r *run) compareAll(ctx context.Context) error {
 			}
 			return nil
 		}
+		if x.staleSummary && !x.changed {
+			r.report.StaleSummaries++
+		}
 		var headers []kafka.Header
 		if r.inDoubt(d, &x) {
 			r.report.InDoubt, r.report.FirstInDoubt = r.report.InDoubt+1, min(d.id, cmp.Or(r.report.FirstInDoubt, d.id))

@@ -26,8 +26,10 @@ type Report struct {
 	Examples     []string // descriptions of some corrected deliveries
 	InDoubt      int64    // deliveries that may differ from what the profile would have given from the start
 	FirstInDoubt string
-	Incomplete   []string // topics that have lost records which only the new profile might count
-	Oversized    []string // IDs with too many records to compare; then nothing is settled
+	// StaleSummaries counts the evicted deliveries whose summaries keep the named attributes of an earlier mapping.
+	StaleSummaries int64
+	Incomplete     []string // topics that have lost records which only the new profile might count
+	Oversized      []string // IDs with too many records to compare; then nothing is settled
 
 	LeftUncorrected bool  // some records before --since need the new profile, and were not corrected
 	Refusal         error // of the guards; only a dry run goes on after it
@@ -104,6 +106,10 @@ func (r *Report) Write(w io.Writer) error {
 	}
 	for _, example := range r.Examples {
 		b.WriteString("  " + example + "\n")
+	}
+	if r.StaleSummaries > 0 {
+		fmt.Fprintf(&b, "left the named attributes in the summaries of %s, because not all their events were read\n",
+			plural.Count(r.StaleSummaries, "delivery"))
 	}
 	if r.Settled.Rejected > 0 {
 		fmt.Fprintf(&b, "%s %s, for which no warning remains\n", settled, plural.Count(r.Settled.Rejected, "rejected event"))

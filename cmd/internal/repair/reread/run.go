@@ -46,21 +46,22 @@ type run struct {
 	Options
 	publisher
 
-	readers       map[string]*republish.Reader // of the sources that are read
-	input         *codecs.Decoder
-	profileHashes replacement.Readings // identify the current profile of each topic that is read
-	profileHeader kafka.Header         // carries profileHashes
-	began         time.Time
-	trial         bool        // a dry run with another lifecycle or mapping than the table's
-	collection    *collection // nil until the run has chosen the position of the table
-	survey        *survey     // likewise
-	judgment      judgment
-	changes       changes
-	lastIgnored   map[string]int64 // by topic: timestamp in milliseconds of the last record that the processors ignored
-	scope         scope
-	accounts      accounts
-	bookkeeping   bookkeeping
-	report        *Report
+	readers         map[string]*republish.Reader // of the sources that are read
+	input           *codecs.Decoder
+	profileHashes   replacement.Readings // identify the current profile of each topic that is read
+	profileHeader   kafka.Header         // carries profileHashes
+	attributeHashes replacement.Readings // identify the mappings of the named attributes of the sources that are read
+	began           time.Time
+	trial           bool        // a dry run with another lifecycle or mapping than the table's
+	collection      *collection // nil until the run has chosen the position of the table
+	survey          *survey     // likewise
+	judgment        judgment
+	changes         changes
+	lastIgnored     map[string]int64 // by topic: timestamp in milliseconds of the last record that the processors ignored
+	scope           scope
+	accounts        accounts
+	bookkeeping     bookkeeping
+	report          *Report
 }
 
 // Run reads the records again, publishes the resulting events, and clears the warnings about events that are no longer
@@ -155,6 +156,7 @@ func (r *run) addReaders() {
 		r.report.topic(r.accounts.input)
 	}
 	r.profileHashes = replacement.ReadingsOf(r.input, decoders)
+	r.attributeHashes = replacement.AttributeReadingsOf(decoders)
 	r.profileHeader = kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.profileHashes.String())}
 }
 
@@ -312,6 +314,7 @@ func (r *run) settle(ctx context.Context) error {
 		for _, h := range headers {
 			r.addHeader(int32(p), h)
 		}
+		r.endAttributeNote(int32(p))
 	}
 	return r.drain(ctx)
 }

@@ -1,0 +1,181 @@
+package reread
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/named"
+)
+
+// This file corrects named attributes. An event is the same with any named attributes, so a replacement retracts no
+// event for their sake. It names the wrong values instead, and the values that reconcile has repaired stay.
+
+// dropFormerValues removes the named attributes of the earlier readings of the events that a replacement has added.
+func (d *delivery) dropFormerValues(earlier, added []tracedEvent) {
+	isAdded := make(map[eventKey]bool, len(added))
+	for i := range added {
+		isAdded[added[i].key()] = true
+	}
+	for i := range earlier {
+		if e := &earlier[i]; e.Named != "" && isAdded[e.key()] {
+			d.replaced = append(d.replaced, e.Event)
+			e.Named = ""
+		}
+	}
+}
+
+// readings are the events of a delivery, as one profile has read them.
+type readings []codecs.Event
+
+// values returns the named attributes of a row that has only these events.
+func (events readings) values() (values named.Values) {
+	for i := range events {
+		values = values.With(events[i].Named, counting.StampOf(&events[i]))
+	}
+	return values
+}
+
+// carry reports whether one of the events has a value, at the value's time.
+func (events readings) carry(v *named.Value) bool {
+	return slices.ContainsFunc(events, func(e codecs.Event) bool {
+		its, found := named.Find(e.Named, v.Name)
+		return e.OccurredAt == v.At && found && its.Text == v.Text
+	})
+}
+
+// readingsOf returns the events with named attributes before and after a replacement that adds some events.
+func (d *delivery) readingsOf(s *scope, added []codecs.Event) (old, fresh readings) {
+	var superseded map[eventKey]bool
+	for i := range d.old {
+		e := &d.old[i]
+		if e.Named == "" {
+			continue
+		}
+		if superseded == nil {
+			superseded = d.superseded(s)
+		}
+		old = append(old, e.Event)
+		if !superseded[e.key()] {
+			fresh = append(fresh, e.Event)
+		}
+	}
+	for i := range added {
+		if added[i].Named != "" {
+			fresh = append(fresh, added[i])
+		}
+	}
+	return old, fresh
+}
+
+// correctValues completes a replacement, so that the delivery gets the named attributes of the new readings. row and
+// ending may be nil.
+func (x *decision) correctValues(d *delivery, s *scope, settings *counting.Settings, row, ending *codecs.Row, at counting.StreamTime) {
+	old, fresh := d.readingsOf(s, x.Add)
+	switch {
+	case row != nil:
+		x.formerValues = row.CurrentNamed()
+		x.correctRow(d, settings.Lifecycle, row, old, fresh)
+	case ending != nil:
+		x.formerValues = named.Merge(old.values(), d.repairs).Since(ending.OpenedAt())
+		x.AddNamed = d.repairs // an ending has lost them
+		if sameTexts(x.formerValues, named.Merge(fresh.values(), d.repairs).Since(ending.OpenedAt())) {
+			return
+		}
+		x.summarizeValues(d, settings, ending, at)
+	}
+}
+
+// correctRow retracts the values of a row that only an earlier reading has, and keeps its repaired values.
+//
+// Example: ASSIGNED at 09:00 has the courier Kim, and PICKED_UP at 10:00 was read with the courier 17. If that event now
+// has no courier, 17 is retracted, and Kim returns.
+func (x *decision) correctRow(d *delivery, l *codecs.Lifecycle, row *codecs.Row, old, fresh readings) {
+	var wrong, repaired []named.Value
+	for v := range named.Stored(row.Named) {
+		switch {
+		case fresh.carry(&v):
+		case old.carry(&v), readings(d.replaced).carry(&v):
+			wrong = append(wrong, v)
+		case counting.IsFromExport(l, row, &v):
+			if x.Retracts(v.At) {
+				v.Stamp = stampAmong(x.Add, v.Stamp)
+				repaired = append(repaired, v)
+			}
+		case d.hasOnlyNewReadingOf(&v):
+			wrong = append(wrong, v)
+		}
+	}
+	x.RetractNamed, x.AddNamed = named.Of(wrong...), named.Of(repaired...)
+	if len(wrong) > 0 { // with --since, the replacement lacks the events whose values return
+		x.AddNamed = named.Merge(x.AddNamed, fresh.values())
+	}
+}
+
+// hasOnlyNewReadingOf reports whether a source has retained the event of a stored value longer than the input has, and
+// that event now has the same attribute.
+func (d *delivery) hasOnlyNewReadingOf(v *named.Value) bool {
+	return !slices.ContainsFunc(d.old, occursAt(v.At)) && slices.ContainsFunc(d.fresh, func(e tracedEvent) bool {
+		_, found := named.Find(e.Named, v.Name)
+		return found && counting.StampOf(&e.Event) == v.Stamp
+	})
+}
+
+// stampAmong returns the stamp of a repaired value whose time is retracted. The value stays above the events of that
+// time. If those events have moved, it stays above all events.
+func stampAmong(events []codecs.Event, repaired named.Stamp) (stamp named.Stamp) {
+	keepsTime := slices.ContainsFunc(events, func(e codecs.Event) bool { return e.OccurredAt == repaired.At })
+	if keepsTime || len(events) == 0 {
+		stamp = repaired
+	}
+	for i := range events {
+		its := counting.StampOf(&events[i])
+		if (!keepsTime || its.At == repaired.At) && its.Compare(stamp) >= 0 {
+			stamp = named.Above(its, its)
+		}
+	}
+	return stamp
+}
+
+// summarizeValues asks for a new summary of an evicted delivery whose named attributes have changed. The summary is made
+// of the events, so it would lose facts if some events or repairs had expired.
+func (x *decision) summarizeValues(d *delivery, s *counting.Settings, ending *codecs.Row, at counting.StreamTime) {
+	if !slices.ContainsFunc(d.old, occursAt(ending.OpenedAt())) {
+		return // the input no longer says which values the summary has
+	}
+	trial := x.Replacement
+	trial.Summarize = true
+	after, _ := s.Replace(nil, ending, &trial, at)
+	if after != nil && after.Partial() {
+		x.staleSummary = true
+		return
+	}
+	x.Summarize = true
+}
+
+// valuesOfLatest returns the named attributes that the latest event of a row has carried, without their stamps.
+func valuesOfLatest(row *codecs.Row) named.Values {
+	var values []named.Value
+	for v := range named.Stored(row.Named) {
+		if v.At == row.Winner.OccurredAt && v.Rank == uint8(row.Winner.Status) {
+			values = append(values, named.Value{Name: v.Name, Text: v.Text})
+		}
+	}
+	return named.Of(values...)
+}
+
+// sameTexts reports whether users see the same named attributes.
+func sameTexts(a, b named.Values) bool { return len(changedNames(a, b)) == 0 }
+
+// changedNames returns the attributes whose texts differ, in alphabetical order.
+func changedNames(a, b named.Values) (names []string) {
+	for _, values := range []named.Values{a, b} {
+		for v := range values.All() {
+			if a.Get(v.Name) != b.Get(v.Name) {
+				names = append(names, v.Name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
