@@ -15,6 +15,7 @@ import (
 //   - The row has the batch's status and a later time, and its delivery has had no event since the batch. The row then
 //     may continue a script. After a statement, only a row that shares its time with another may be a further chunk.
 //   - The row has any status, and the time of a statement or a time within a script. One update can set several statuses.
+//     For a closed row, both the closing time and the time of the last update count.
 //   - The row has a later time, but may have differed since the batch. Another update has then moved the row's time.
 
 // Batch is a group of rows that were updated faster than the business.
@@ -130,10 +131,16 @@ func (b *Batch) claim(c *Change, refusedBefore bool) {
 }
 
 func (b *Batch) hasTimeOf(c *Change) bool {
-	at := c.RowAt()
-	if at.IsZero() {
+	if !c.WrittenAt.IsZero() && b.hasTime(c.WrittenAt) {
+		return true
+	}
+	if c.RowAt().IsZero() {
 		return b.updates[c.update()]
 	}
+	return b.hasTime(c.RowAt())
+}
+
+func (b *Batch) hasTime(at time.Time) bool {
 	return b.times[at.UnixNano()] || b.IsScript && b.overlaps(at, at)
 }
 

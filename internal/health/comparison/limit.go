@@ -43,6 +43,9 @@ type Change struct {
 	// UpdatedAt replaces StepAt if the row's time follows the event too closely to show a step. Such a row can still
 	// belong to a batch.
 	UpdatedAt time.Time
+	// WrittenAt is the last update of a row that StepAt or UpdatedAt dates by its closing time, or zero. A statement can
+	// backdate that closing time.
+	WrittenAt time.Time
 	// LacksStart means that the change only adds values, and that the first event of the delivery is missing.
 	LacksStart bool
 	// Confirmed means that the previous run has found the difference too.
@@ -82,20 +85,22 @@ type Limit struct {
 	Precision time.Duration
 }
 
-// Apply marks the changes that are left to a person.
-func (l *Limit) Apply(changes []Change) {
+// Apply marks the changes that are left to a person. It reports whether the export seems to be that of another database.
+func (l *Limit) Apply(changes []Change) (refusesAll bool) {
 	count := int64(len(changes))
 	areMany := count+l.Relabeled >= minLargeShare && isLargeShare(count+int64(len(l.Uncorrectable)), l.Live)
 	// A refused batch shrinks as real events overwrite its rows, and must not pass as a small share then.
 	hasBatch := (areMany || l.RefusedBefore) && l.refuseBatches(changes)
+	refusesAll = isLargeShare(l.unlikeLossesPerDay(changes), l.business())
 	switch {
-	case isLargeShare(l.unlikeLossesPerDay(changes), l.business()):
+	case refusesAll:
 		for i := range changes {
 			changes[i].Refused = true
 		}
 	case areMany, hasBatch: // the rest of a mistake is no small share
 		l.allowOnlyLosses(changes)
 	}
+	return refusesAll
 }
 
 // unlikeLossesPerDay counts the differences that no job corrects, or not in large numbers, because their rows show no

@@ -52,8 +52,10 @@ type Result struct {
 	Causes map[string]int64 `json:"causes,omitempty"`
 	// Suspect means that a scheduled repair has refused corrections, because the export may be faulty.
 	Suspect bool `json:"suspect,omitempty"`
-	// LeftOut counts the further differences that the desk, --abandon-after or a final status has caused.
+	// LeftOut counts the further differences that the desk or a final status has caused, and the forgotten ones.
 	LeftOut int64 `json:"left_out,omitempty"`
+	// Forgotten counts the old live rows of the export that the table knows nothing of.
+	Forgotten int64 `json:"forgotten,omitempty"`
 	// Repaired counts the further differences that the run has corrected.
 	Repaired int64 `json:"repaired,omitempty"`
 	// Absent is how many of the differences are deliveries that the export lacks.

@@ -16,6 +16,7 @@ import (
 	"deliverystat/desk"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/topics"
@@ -126,6 +127,7 @@ func (in *inspection) checkCounting(ctx context.Context) error {
 	in.checkProgress(watched, facts)
 	in.checkWarnings(facts)
 	in.checkCounts(facts.Counts)
+	in.checkAttributes(state.OutdatedAttributes)
 	in.checkComparison(facts)
 	return in.checkNotifications(ctx, facts)
 }
@@ -209,6 +211,16 @@ func (in *inspection) checkCounts(counts *codecs.Counts) {
 	}
 }
 
+// checkAttributes leaves out a retired source, which reread cannot read.
+func (in *inspection) checkAttributes(outdated []string) {
+	for _, source := range in.report.Sources {
+		if slices.Contains(outdated, source.Topic) {
+			in.addNotes("the mapping of the named attributes of " + source.Topic + " has changed, and earlier events keep the values " +
+				"that were read then: run " + in.parsed.NextCommand("reread"))
+		}
+	}
+}
+
 func (in *inspection) checkComparison(facts *warnings.Facts) {
 	record := facts.Comparison
 	if record == nil {
@@ -216,13 +228,18 @@ func (in *inspection) checkComparison(facts *warnings.Facts) {
 	}
 	in.report.Comparison = &lastComparison{
 		Differences: record.Differences(), Repaired: record.Repaired, LeftOut: record.LeftOut, NotProved: record.NotProved,
-		Overdue: record.Overdue(facts.Now), Stalled: record.Stall != nil,
+		Forgotten: record.Forgotten, Overdue: record.Overdue(facts.Now), Stalled: record.Stall != nil,
 	}
 	if a := record.Attributes; a != nil {
 		in.report.Comparison.Attributes = &comparedAttributes{Differences: a.Differences, Repaired: a.Repaired}
 	}
 	if !record.ComparedAt.IsZero() {
 		in.report.Comparison.ComparedAt = new(record.ComparedAt.UTC())
+	}
+	if record.Forgotten > 0 {
+		in.addNotes(fmt.Sprintf("the counts lack %s of the database, older than --abandon-after and unknown to deliverystat: "+
+			"close such rows in the database, or, if they are under way, export only them and run %s",
+			plural.Count(record.Forgotten, "live row"), in.reconcile("--apply", "--partial")))
 	}
 	recordAgain := in.reconcile("--record=" + record.Interval().String())
 	switch overdue := in.report.Comparison.Overdue; {

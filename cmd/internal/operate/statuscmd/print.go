@@ -129,7 +129,7 @@ func describeComparison(c *lastComparison, now time.Time) string {
 		verdict += "; " + plural.Thousands(c.Repaired) + " repaired"
 	}
 	if c.LeftOut > 0 {
-		verdict += "; " + plural.Thousands(c.LeftOut) + " left out as abandoned, ended by hand, or final"
+		verdict += "; " + plural.Thousands(c.LeftOut) + " left out as forgotten, ended by hand, or final"
 	}
 	if len(c.NotProved) > 0 {
 		verdict += "; not proved: " + strings.Join(c.NotProved, ", ")

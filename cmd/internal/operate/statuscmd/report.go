@@ -61,6 +61,7 @@ type lastComparison struct {
 	Differences int64      `json:"differences"`
 	Repaired    int64      `json:"repaired,omitempty"`
 	LeftOut     int64      `json:"left_out,omitempty"`
+	Forgotten   int64      `json:"forgotten,omitempty"`
 	NotProved   []string   `json:"not_proved,omitempty"`
 	Overdue     bool       `json:"overdue"`
 	Stalled     bool       `json:"stalled,omitempty"`
