@@ -3,6 +3,7 @@ package samples
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -14,12 +15,14 @@ const frameSize = 5
 
 // values finds the JSON values of a text in any layout: one per line, pretty-printed, in an array,
 // or concatenated. Brackets and commas between values are skipped, so a fragment of an array works
-// too.
+// too, unless strict is set and the array does not end.
 //
 // After a truncated value, the search resumes at its second line. The next value must start on a
 // line that is indented no deeper.
 type values struct {
 	*window
+	strict bool // see Reader.Strict
+	arrays int  // that have begun between the values, and have not ended
 
 	nth    int  // number of values that began in this line
 	lead   int  // indentation of this line
@@ -46,7 +49,7 @@ func (v *values) next(r *Record) error {
 // read reads the next value. If keyed is set, that may be the key of the value after it.
 func (v *values) read(r *Record, keyed bool) error {
 	if v.lost != 0 && !v.findNext() || !v.toValue() {
-		return v.end()
+		return v.endOfValues()
 	}
 	v.nth++
 	r.Place = placeOf(v.line, v.nth)
@@ -54,6 +57,26 @@ func (v *values) read(r *Record, keyed bool) error {
 		return v.readValue(r, keyed)
 	}
 	return v.readLine(r)
+}
+
+// endOfValues returns the error that follows the last value.
+func (v *values) endOfValues() error {
+	err := v.end()
+	if v.strict && v.arrays > 0 && errors.Is(err, io.EOF) {
+		return fileError("the JSON array does not end with ]: the file was truncated, so export it again")
+	}
+	return err
+}
+
+// countArrays notes the brackets in a text that belongs to no value.
+func (v *values) countArrays(text ...byte) {
+	for _, c := range text {
+		if c == '[' {
+			v.arrays++
+		} else if c == ']' && v.arrays > 0 {
+			v.arrays--
+		}
+	}
 }
 
 func (v *values) notes() []string { return nil }
@@ -79,6 +102,7 @@ func (v *values) toValue() bool {
 	for {
 		n := 0
 		for n < len(v.text) && n < chunk && isBetween(v.text[n]) { // frameAt reads on, so the window must move
+			v.countArrays(v.text[n])
 			if v.text[n] == 0 && v.frameAt(n) {
 				n += frameSize - 1
 			}
@@ -216,6 +240,7 @@ func (v *values) mayBegin() bool {
 	rest := bytes.TrimLeft(line, " \t}],")
 	switch {
 	case len(rest) == 0:
+		v.countArrays(line...)
 		return false
 	case rest[0] == '{':
 		v.advance(len(line) - len(rest))
@@ -261,6 +286,7 @@ func (v *values) readLine(r *Record) error {
 		}
 	}
 	line := bytes.TrimSpace(v.advance(n))
+	v.countArrays(line...)
 	if r.TooLong = r.TooLong || len(line) > MaxRecord; !r.TooLong {
 		r.Value = slices.Clip(line)
 		r.splitKey()

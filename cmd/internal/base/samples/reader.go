@@ -91,7 +91,7 @@ type Reader struct {
 	// delivery_id.
 	NamesAsWritten bool
 	// Strict returns a row with only its first cell, such as an ID without a status, instead of
-	// skipping it as a footer.
+	// skipping it as a footer. It also refuses a JSON array that does not end.
 	Strict bool
 	// KeepLists returns a file that is one JSON object around an array as one record, if it is small
 	// enough. Otherwise each element is a record.
@@ -177,7 +177,7 @@ func (r *Reader) start() (source, error) {
 	}
 	w := &window{from: text, line: 1}
 	if !w.holdsTable() {
-		return r.unwrapRows(&values{window: w, inLead: true}, 0)
+		return r.unwrapRows(&values{window: w, strict: r.Strict, inLead: true}, 0)
 	}
 	if !IsText(w.firstLine()) {
 		return nil, fileError("%s", NotUTF8)

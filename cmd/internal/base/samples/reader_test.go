@@ -182,6 +182,34 @@ func TestTheEndOfAFileMayBreakARecord(t *testing.T) {
 	require.Equal(t, []string{"line 1", "line 2"}, places)
 }
 
+// A client that writes row by row can die after any byte.
+func TestAStrictReaderAcceptsAnArrayOnlyWithItsEnd(t *testing.T) {
+	isAccepted := func(text string) bool {
+		reader := samples.NewReader(strings.NewReader(text))
+		reader.Strict = true
+		for {
+			var record samples.Record
+			if err := reader.Read(&record); err != nil {
+				return errors.Is(err, io.EOF)
+			}
+		}
+	}
+	const bracket = `{"delivery_id":"]","status":"[","items":[1]}`
+	for _, whole := range []string{
+		"[" + first + "," + second + "," + bracket + "]",
+		"[\r\n  " + first + ",\r\n  " + bracket + ",\r\n  " + second + "\r\n]",
+		"[" + first + ", \n " + second + "]",
+	} {
+		require.True(t, isAccepted(whole+"\n"), whole)
+		require.True(t, isAccepted(whole+"\n"+whole), "one array for each page")
+		for n := strings.Index(whole, first) + len(first); n < len(whole); n++ {
+			require.False(t, isAccepted(whole[:n]), whole[:n])
+			require.False(t, isAccepted(whole+"\n"+whole[:n]), whole[:n])
+		}
+	}
+	require.True(t, isAccepted(first+"\n"+bracket+"\n"))
+}
+
 func TestPlaces(t *testing.T) {
 	_, places, _ := read(t, strings.NewReader("\n["+first+","+second+",\n\n"+first+"]"))
 	require.Equal(t, []string{"line 2", "line 2, record 2", "line 4"}, places)
