@@ -141,7 +141,8 @@ func stampAmong(events []codecs.Event, repaired named.Stamp) (stamp named.Stamp)
 // of the events, so it would lose facts if some events or repairs had expired.
 func (x *decision) summarizeValues(d *delivery, s *counting.Settings, ending *codecs.Row, at counting.StreamTime) {
 	if !slices.ContainsFunc(d.old, occursAt(ending.OpenedAt())) {
-		return // the input no longer says which values the summary has
+		x.staleSummary = true // the input no longer says which values the summary has, or which were repaired
+		return
 	}
 	trial := x.Replacement
 	trial.Summarize = true

@@ -237,7 +237,7 @@ type decision struct {
 	former        *counting.Settings // the settings under which users have last seen the delivery
 
 	formerValues named.Values // the named attributes that users have last seen
-	staleSummary bool         // the summary has other named attributes, but its events are too incomplete to replace it
+	staleSummary bool         // the summary may have other named attributes, but its events are too incomplete to replace it
 }
 
 // decide applies the replacement of d to its row and ending, as the processor will. correcting are the settings with

@@ -73,11 +73,16 @@ func (r *run) chooseProfile() (err error) {
 	return err
 }
 
+// hasOutdatedAttributes reports whether an earlier mapping has read named attributes of a partition.
+func (r *run) hasOutdatedAttributes(partition int32) bool {
+	return len(replacement.AttributeReadingsIn(r.rows[partition]).Outdated) > 0
+}
+
 // endAttributeNote tells the processor of a partition that the named attributes follow the current mappings, if its
 // checkpoint row says otherwise and the run has read all that it can.
 func (r *run) endAttributeNote(partition int32) {
 	isComplete := r.Since.IsZero() || r.scope.changed()
-	if isComplete && len(replacement.AttributeReadingsIn(r.rows[partition]).Outdated) > 0 {
+	if isComplete && r.hasOutdatedAttributes(partition) {
 		r.addHeader(partition, kafka.Header{Key: []byte(replacement.AttributesHeader), Value: []byte(r.attributeHashes.String())})
 	}
 }

@@ -108,7 +108,7 @@ func (r *Report) Write(w io.Writer) error {
 		b.WriteString("  " + example + "\n")
 	}
 	if r.StaleSummaries > 0 {
-		fmt.Fprintf(&b, "left the named attributes in the summaries of %s, because not all their events were read\n",
+		fmt.Fprintf(&b, "left the named attributes in the summaries of %s, because Kafka has deleted some of their events\n",
 			plural.Count(r.StaleSummaries, "delivery"))
 	}
 	if r.Settled.Rejected > 0 {
