@@ -1613,7 +1613,7 @@ components:
           description: The result of that comparison. Absent if `compared_at` is null.
           required: [differences, overdue]
           properties:
-            differences: {type: integer, minimum: 0, description: "The deliveries that differed, without those that are abandoned, that the desk has closed or removed, or whose final status overrules the exported outcome."}
+            differences: {type: integer, minimum: 0, description: "The deliveries that differed, without old live rows that deliverystat has forgotten, and without those that the desk has closed or removed, or whose final status overrules the exported outcome."}
             left_out: {type: integer, minimum: 1, description: The number of those others. Absent if it is 0.}
             repaired: {type: integer, minimum: 1, description: "The deliveries that this comparison has corrected, which are not in `differences`. Absent if it is 0."}
             overdue: {type: boolean, description: Three promised comparisons in a row are missing.}
@@ -1624,12 +1624,12 @@ components:
             attributes:
               type: object
               description: |
-                The result for the named attributes of live deliveries. It is in none of the other figures, and raises no warning.
+                The result for the named attributes of live and recently closed deliveries. It is in none of the other figures, and raises no warning.
                 Absent if the export has no column of an attribute.
               required: [compared, differences]
               properties:
                 compared: {type: array, items: {type: string}, description: The names of the attributes that were compared.}
-                differences: {type: integer, minimum: 0, description: The live deliveries in which an attribute still differs.}
+                differences: {type: integer, minimum: 0, description: The deliveries in which an attribute still differs.}
                 repaired: {type: integer, minimum: 1, description: The further deliveries whose attributes this comparison has repaired. Absent if it is 0.}
                 disputed:
                   type: array

@@ -2,9 +2,11 @@ package codecs
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
@@ -74,4 +76,26 @@ func (p *Profile) DeletedOutcome() string {
 		return ""
 	}
 	return p.mapping.deleted
+}
+
+// Members returns the names in the paths that the mapping and the named attributes read, in any order.
+func (p *Profile) Members() (names []string) {
+	var paths []jsonpath.Path
+	rules := p.namedRules()
+	if m := p.mapping; m != nil {
+		rules, paths = slices.Concat(rules, m.rules, m.closings), append(paths, m.events)
+		for _, filter := range slices.Concat(m.filters, m.marks) {
+			paths = append(paths, filter.path)
+		}
+	}
+	for _, rule := range rules {
+		paths = slices.Concat(paths, rule.paths, rule.times, rule.parts)
+	}
+	for _, path := range paths {
+		names = append(names, path.Name()) // a table can have a column with dots in its name
+		for i := range path {
+			names = append(names, path[i:i+1].Name())
+		}
+	}
+	return names
 }

@@ -78,8 +78,12 @@ func TestTheCourierOfADelivery(t *testing.T) {
 		"is repaired for good":        {after: []fakeRecord{repairing("a", "Ahn", 10), carriedBy("Kim", "ASSIGNED", 10)}, want: "Ahn"},
 		"is cleared by a repair":      {after: []fakeRecord{repairing("a", "", 10)}},
 		"ignores an overtaken repair": {after: []fakeRecord{carriedBy("Ahn", "ASSIGNED", 11), repairing("a", "Lee", 10)}, want: "Ahn"},
-		"is not repaired once closed": {
-			after: []fakeRecord{wire("a", "DELIVERED", 11), repairing("a", "Lee", 11)}, want: "Kim", summarized: []string{"Kim"},
+		"is repaired in the summary once": {
+			after: []fakeRecord{wire("a", "DELIVERED", 11), repairing("a", "Lee", 11), repairing("a", "Lee", 11)},
+			want:  "Lee", summarized: []string{"Kim", "Lee"},
+		},
+		"of the closing outranks an earlier repair": {
+			after: []fakeRecord{carriedBy("Ahn", "DELIVERED", 11), repairing("a", "Lee", 10)}, want: "Ahn", summarized: []string{"Ahn"},
 		},
 		"survives a correction": {after: []fakeRecord{closedByHand}, want: "Kim", summarized: []string{"Kim"}},
 		"renews the summary once": {

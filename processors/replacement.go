@@ -87,22 +87,21 @@ func (p *partition) replace(rec *codecs.Record) (counting.Verdict, error) {
 	return counting.Verdict{}, p.expire()
 }
 
-// onRepair merges stamped values into the named attributes of a live delivery. Nothing else changes.
+// onRepair merges stamped values into the named attributes of a row. A closed delivery gets a new summary.
 func (l *latestDelivery) onRepair(ctx goka.Context, msg any) {
 	old := ctx.Value().(*delivery)
 	l.updateNamed(ctx, old, named.Merge(old.row.Named, msg.(*replacement.Repair).Values))
 }
 
 // repair is [partition.replace] for a repair of named attributes. The verdict and the expiry are those of a replacement
-// that changes nothing. A delivery that has closed since the
-// comparison keeps its values, because its summary has them.
+// that changes nothing. An evicted delivery has no values to repair.
 func (p *partition) repair(rec *codecs.Record) (counting.Verdict, error) {
 	r, err := replacement.DecodeRepair(rec.Value)
 	if err != nil {
 		return counting.Verdict{Result: counting.Refused, Reason: codecs.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
 	}
 	unchanged := counting.Verdict{Result: counting.Duplicate}
-	if err := p.expire(); err != nil || !p.IsLive(r.DeliveryID) {
+	if err := p.expire(); err != nil || p.index.entries.get(r.DeliveryID) == nil {
 		return unchanged, err
 	}
 	key, e, row, err := p.load(r.DeliveryID)

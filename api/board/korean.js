@@ -130,7 +130,7 @@ export const korean = {
   comparison_some: "{n}건 불일치",
   comparison_repaired: "{n}건 보정",
   comparison_leftOut: "{n}건 제외",
-  comparison_whyLeftOut: "제외: 오랫동안 이벤트가 없거나, 수동으로 종료 또는 삭제되었거나, 최종 상태여서 데이터베이스와 다른 배달",
+  comparison_whyLeftOut: "제외: 너무 오래되어 기록이 없거나, 수동으로 종료 또는 삭제되었거나, 최종 상태여서 데이터베이스와 다른 배달",
   comparison_attributes: "속성: {result}",
   comparison_compared: "진행 중인 배달에서 비교한 속성: {labels}",
   comparison_disputed: "값이 대부분 달라 보정하지 않은 속성: {labels}. 플랫폼 팀에 알려 주세요",

@@ -87,8 +87,8 @@ func (x *Explanation) addRepair(step Step, r *codecs.Record, verdict counting.Ve
 	}
 	step.What, step.Why = "repaired", fmt.Sprintf("reconcile by %s has found %s in the export as of %s; a later event wins",
 		repair.By, named.Describe(repair.Values), counting.FormatTime(repair.AsOf.UnixNano()))
-	if d, known := x.Delivery(); !known || d.Closed {
-		step.What, step.Why = "ignored", "a repair of attributes applies only to a live delivery"
+	if x.replay.Row(x.ID) == nil {
+		step.What, step.Why = "ignored", "a repair of attributes does not apply to an unknown or evicted delivery"
 	}
 	x.Steps = append(x.Steps, step)
 }

@@ -22,7 +22,7 @@ func IsRepair(value []byte) bool {
 	return len(value) > len(repairPrefix) && string(value[:len(repairPrefix)]) == repairPrefix
 }
 
-// Repair gives a live delivery the named attributes that an export has. It is no event.
+// Repair gives a delivery the named attributes that an export has. It is no event.
 type Repair struct {
 	DeliveryID string
 	Values     named.Values // each with the stamp that orders it among the events

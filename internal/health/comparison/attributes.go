@@ -8,12 +8,12 @@ import (
 // minDisputed is how many contradicted values show a wrong column. Fewer can be the usual losses of a small company.
 const minDisputed = 10
 
-// Attributes is what one comparison has found in the named attributes of live deliveries. No count depends on an
+// Attributes is what one comparison has found in the named attributes. No count depends on an
 // attribute, so these differences raise no warning and enter no limit.
 type Attributes struct {
 	// Compared has the names of the attributes that the export has, in alphabetical order.
 	Compared []string `json:"compared"`
-	// Differences counts the live deliveries in which an attribute still differs after the run.
+	// Differences counts the deliveries in which an attribute still differs after the run.
 	Differences int64 `json:"differences"`
 	// Repaired counts the further deliveries whose attributes the run has repaired.
 	Repaired int64 `json:"repaired,omitempty"`

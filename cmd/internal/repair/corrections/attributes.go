@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/named"
 	"deliverystat/internal/text/plural"
 )
@@ -111,7 +112,7 @@ func (a *Attributes) Visit(l *codecs.Lifecycle, id string, row *codecs.Row) {
 			a.seen, a.holders = map[string]bool{}, map[uint64]uint64{}
 		}
 		for v := range named.Stored(row.CurrentNamed()) {
-			held |= a.visitValue(v)
+			held |= a.visitValue(v, IsPadded(v.Text) && counting.IsFromExport(l, row, &v))
 		}
 	}
 	switch {
@@ -122,8 +123,9 @@ func (a *Attributes) Visit(l *codecs.Lifecycle, id string, row *codecs.Row) {
 	}
 }
 
-// visitValue returns the bit of the value's column, or 0 if the file lacks the column or a profile has its name.
-func (a *Attributes) visitValue(v named.Value) uint64 {
+// visitValue returns the bit of the value's column, or 0 if the file lacks the column or a profile has its name. The
+// padding of an earlier export is no spelling to keep.
+func (a *Attributes) visitValue(v named.Value, paddedByExport bool) uint64 {
 	if !a.seen[v.Name] {
 		a.seen[strings.Clone(v.Name)] = true
 	}
@@ -135,7 +137,7 @@ func (a *Attributes) visitValue(v named.Value) uint64 {
 		a.cleared |= 1 << i
 	}
 	plain := PlainValue(v.Text)
-	if _, wanted := a.spellings[named.Value{Name: v.Name, Text: plain}]; wanted || plain != v.Text {
+	if _, wanted := a.spellings[named.Value{Name: v.Name, Text: plain}]; (wanted || plain != v.Text) && !paddedByExport {
 		a.setSpelling(a.columns[i], plain, v.Text)
 	}
 	if _, inProfile := a.clears[v.Name]; inProfile {
@@ -164,14 +166,15 @@ func (a *Attributes) Names() []string {
 }
 
 // Of returns what a row says about some attributes. An empty cell says nothing, unless a profile clears the attribute.
-// A value has the spelling of the table, where that differs in blanks or in the form of accents.
+// A value has the spelling of the table, where that differs in blanks or in the form of accents. Any other value loses
+// its padding.
 func (a *Attributes) Of(row *Row, names []string) (values []named.Value) {
 	for v := range named.Stored(row.Named()) {
 		if !slices.Contains(names, v.Name) || v.Text == "" && !a.clears[v.Name] {
 			continue
 		}
 		if len(a.spellings) > 0 && v.Text != "" {
-			v.Text = cmp.Or(a.spellings[named.Value{Name: v.Name, Text: PlainValue(v.Text)}], v.Text)
+			v.Text = cmp.Or(a.spellings[named.Value{Name: v.Name, Text: PlainValue(v.Text)}], strings.TrimSpace(v.Text))
 		}
 		values = append(values, v)
 	}

@@ -43,6 +43,9 @@ func columnNames() (names [numColumns]string) {
 	return names
 }
 
+// maxNames limits the names that are remembered, because IDs may be used as names.
+const maxNames = 10_000
+
 // columns holds the recognized fields of one row at a time.
 type columns struct {
 	names  [numColumns]string
@@ -61,6 +64,7 @@ type meaning struct {
 	anyStatus bool   // see timeName
 	subject   string
 	attribute string // see attributeOf
+	hasValue  bool   // in any row, at the top level
 }
 
 func newColumns() columns { return columns{names: columnNames(), byName: map[string]meaning{}} }
@@ -74,6 +78,10 @@ func (c *columns) read(value []byte, numbers bool) {
 	}
 	for name, v := range c.object.ForEach {
 		found := c.named(name.Str)
+		if !found.hasValue && v.Type != gjson.Null && len(c.byName) < maxNames {
+			found.hasValue = true
+			c.byName[strings.Clone(name.Str)] = found
+		}
 		if found.attribute != "" {
 			c.attributes = append(c.attributes, attributeCell{found.attribute, v})
 		}
@@ -87,7 +95,6 @@ func (c *columns) read(value []byte, numbers bool) {
 }
 
 func (c *columns) named(name string) meaning {
-	const maxNames = 10_000 // IDs may be used as names
 	found, known := c.byName[name]
 	if known {
 		return found
@@ -135,4 +142,19 @@ func (c *columns) native() []byte {
 		}
 	}
 	return append(b, '}')
+}
+
+// unreadColumns returns [File.UnreadColumns], in alphabetical order.
+func (f *rowReader) unreadColumns() (names []string) {
+	mapped := map[string]bool{}
+	for _, member := range f.format.Profile.Members() {
+		mapped[samples.Fold(member)] = true
+	}
+	for name, m := range f.columns.byName {
+		if m.hasValue && m.column < 0 && m.attribute == "" && !mapped[m.folded] {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }

@@ -40,6 +40,9 @@ type File struct {
 	// LoneOccurredAt means that only the name occurred_at dates the statuses. Without another time beside it, that
 	// column may be a renamed updated_at.
 	LoneOccurredAt bool
+	// UnreadColumns has the columns that have values, but that neither their name nor the profile gives a meaning. It lacks
+	// those of named attributes.
+	UnreadColumns []string
 	// Attributes describes the columns of named attributes.
 	Attributes Attributes
 

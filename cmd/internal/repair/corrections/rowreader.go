@@ -106,6 +106,7 @@ func (f *rowReader) finish(notes []string) (*File, error) {
 	}
 	f.preferMapped()
 	f.acceptTimeless()
+	f.UnreadColumns = f.unreadColumns()
 	if f.hasAmbiguous {
 		f.Notes = append(f.Notes, "times in the hour that the end of daylight saving repeats are not proved: "+
 			"export times in UTC, or with their offset")

@@ -12,6 +12,9 @@ import (
 // CHAR(n) column, and some programs save an accented letter as two characters.
 func PlainValue(value string) string { return norm.NFC.String(strings.TrimSpace(value)) }
 
+// IsPadded reports whether a value has surrounding blanks, as that of a CHAR(n) column has.
+func IsPadded(value string) bool { return len(strings.TrimSpace(value)) < len(value) }
+
 // ValueSpellings knows how the table spells the values of attributes. Another spelling would split the group.
 type ValueSpellings map[attributeValue]string
 

@@ -19,7 +19,8 @@ type attributePolicy struct {
 	previous   *comparison.Record // may be nil
 	comparedAt time.Time
 	scheduled  bool
-	left       string // why the run repairs nothing; "" if it may repair
+	left       string          // why the run repairs nothing; "" if it may repair
+	waiting    map[string]bool // the IDs of the rows that the job leaves to a person
 	// shortage has kept the run from finding out which stored values are newer than the export. It is usually nil.
 	shortage *memory.ExceededError
 
@@ -45,7 +46,7 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 			}
 		}
 	}
-	unconfirmed, unchecked, damaged := 0, 0, map[damagedColumn]int{}
+	unconfirmed, unchecked, waiting, damaged := 0, 0, 0, map[damagedColumn]int{}
 	for d, findings := range c.all() {
 		if p.repairs(d, findings) != "" {
 			p.toRepair++
@@ -59,6 +60,8 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 				p.vouched[f.exported.Name]++
 			}
 			switch column := r.column(f); {
+			case p.waiting[d.id]:
+				waiting++
 			case column.damageOf(f) != corrections.Undamaged:
 				damaged[damagedColumn{column.Name, column.damageOf(f)}]++
 			case p.isUnchecked(f):
@@ -79,6 +82,10 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 			}
 		}
 	}
+	if waiting > 0 && p.left == "" {
+		r.Advice = append(r.Advice, fmt.Sprintf("left %s of rows that wait for a person: "+
+			"the repair of their other differences repairs those values too", plural.Count(waiting, "value")))
+	}
 	if unchecked > 0 {
 		r.Advice = append(r.Advice, fmt.Sprintf("left %s, because %v to check whether the stored ones are newer than the export: "+
 			"raise the limit, see %s", plural.Count(unchecked, "value"), p.shortage, memory.Guide))
@@ -95,7 +102,7 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 // and would then pass for agreement in later runs.
 func (p *attributePolicy) allows(d *delivery, f *finding) bool {
 	switch {
-	case !f.verdict.differs(), p.left != "", p.report.column(f).Disputed:
+	case !f.verdict.differs(), p.left != "", p.waiting[d.id], p.report.column(f).Disputed:
 		return false
 	case p.report.column(f).damageOf(f) != corrections.Undamaged, p.isUnchecked(f):
 		return false

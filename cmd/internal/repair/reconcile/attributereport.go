@@ -14,7 +14,7 @@ import (
 // maxExamples is how many deliveries a report names for each attribute.
 const maxExamples = 3
 
-// AttributeReport is the result of comparing the named attributes of live deliveries. It has no values, because they can be
+// AttributeReport is the result of comparing the named attributes. It has no values, because they can be
 // personal data, and the output of a job is logged.
 type AttributeReport struct {
 	// Differences counts the deliveries in which an attribute still differs, and Repaired the further ones in which
@@ -36,12 +36,13 @@ type AttributeCount struct {
 	Missing      int    `json:"missing"`
 	Contradicted int    `json:"contradicted"`
 	TooRecent    int    `json:"too_recent"`
-	// Disputed means that the column was left, because it contradicts most values.
+	// Disputed means that the column was left, because it contradicts most values, or all that events have carried.
 	Disputed bool `json:"disputed"`
 	// Examples has the IDs of some deliveries that differ, beginning with the contradicted ones.
 	Examples []string `json:"examples"`
 
-	damages []corrections.Damage // that its equal values show
+	damages  []corrections.Damage // that its equal values show
+	evidence columnEvidence
 }
 
 func (c *attributeComparer) report() *AttributeReport {
@@ -60,8 +61,7 @@ func (c *attributeComparer) report() *AttributeReport {
 		}
 	}
 	for i := range r.Columns {
-		column := &r.Columns[i]
-		column.Disputed = comparison.Disputed(column.Contradicted, column.Equal+column.Contradicted)
+		_, _, r.Columns[i].Disputed = r.Columns[i].evidence.dispute()
 	}
 	return r
 }
@@ -71,7 +71,9 @@ func (r *AttributeReport) column(f *finding) *AttributeCount {
 }
 
 func (c *AttributeCount) add(id string, f *finding) {
+	c.evidence.add(f)
 	switch f.verdict {
+	case valueOfClosing:
 	case valueEqual:
 		c.Equal++
 		if f.damage != corrections.Undamaged && !slices.Contains(c.damages, f.damage) {
@@ -100,12 +102,13 @@ func (c *AttributeCount) damageOf(f *finding) corrections.Damage {
 }
 
 func (c *AttributeCount) describeDispute() string {
-	return fmt.Sprintf("the export contradicts %d of %d values of %s, so the job leaves that attribute; "+
+	values, origin, _ := c.evidence.dispute()
+	return fmt.Sprintf("the export contradicts %d of %d values of %s%s, so the job leaves that attribute; "+
 		"check that attr_%[3]s has what the events have, such as a name and not an ID; if the export is right, run --repair without --record",
-		c.Contradicted, c.Equal+c.Contradicted, c.Name)
+		values.contradicting, values.total(), c.Name, origin)
 }
 
-// describeReplaced does not claim that the values have changed, because a repair leaves a delivery alone that has closed since.
+// describeReplaced does not claim that the values have changed, because a newer event can outrank a repair.
 func (c *AttributeCount) describeReplaced(n int) string {
 	return fmt.Sprintf("this run has published repairs for %d of %d values of %s; "+
 		"check that attr_%[3]s has what the events have, such as a name and not an ID; "+
@@ -147,7 +150,7 @@ func (r *AttributeReport) print(b *strings.Builder) {
 	if slices.ContainsFunc(r.Columns, func(c AttributeCount) bool { return c.TooRecent > 0 }) {
 		b.WriteString("TOO RECENT: values that may be newer than the export, which a later export decides.\n")
 	}
-	fmt.Fprintf(b, "attributes differ in %s", plural.Count(r.Differences, "live delivery"))
+	fmt.Fprintf(b, "attributes differ in %s", plural.Count(r.Differences, "delivery"))
 	printCount(b, ", and were repaired in %d", r.Repaired)
 	b.WriteString("\n")
 	for _, line := range r.Advice {

@@ -19,7 +19,7 @@ import (
 )
 
 // reconcileAttributes adds the named attributes to a report, and repairs them with Apply or Repair. It follows the
-// corrections, so that a delivery which they have added gets its values in the same run. No count depends on an
+// corrections, so that a delivery which they have made live gets its values in the same run. No count depends on an
 // attribute, so a lack of memory here must not cost the verdict on the counts.
 func (r *run) reconcileAttributes(ctx context.Context, report *Report) error {
 	columns := &r.ledger.named
@@ -44,6 +44,9 @@ func (r *run) reconcileAttributes(ctx context.Context, report *Report) error {
 	policy := &attributePolicy{report: found, previous: r.Previous, comparedAt: report.asOf, scheduled: r.ledger.scheduled}
 	policy.shortage = shortage
 	policy.left = r.whyAttributesAreLeft(report)
+	if policy.scheduled {
+		policy.waiting = report.waitingForAPerson()
+	}
 	policy.decide(c)
 	if policy.toRepair == 0 {
 		return nil
@@ -65,8 +68,22 @@ func (r *run) whyAttributesAreLeft(report *Report) string {
 		return "--repair writes the exported values"
 	case report.refused:
 		return leftByGuard.advice()
+	case report.ofOtherDatabase:
+		return leftLargeShare.advice()
 	}
 	return ""
+}
+
+// waitingForAPerson returns the IDs of the differences that no later job corrects as they are. The mistake behind such a
+// row may have changed its attributes too.
+func (r *Report) waitingForAPerson() map[string]bool {
+	ids := map[string]bool{}
+	for i := range r.Differences {
+		if d := &r.Differences[i]; d.left != "" && d.left != leftUnconfirmed && d.line != 0 {
+			ids[d.ID] = true
+		}
+	}
+	return ids
 }
 
 // awaitValues waits for the events in flight, and then finds out which differing values have arrived after the export.

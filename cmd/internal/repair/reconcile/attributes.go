@@ -9,16 +9,30 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/formats/named"
 )
 
-// This file compares the named attributes of live deliveries. The comparison runs after that of the counts, and feeds
-// nothing back into it.
+// This file compares the named attributes of the deliveries that have a row in the table. The comparison runs after
+// that of the counts, and feeds nothing back into it.
 
-// tableAttributes is what the comparison of named attributes needs of a live row.
+// tableAttributes is what the comparison of named attributes needs of a row.
 type tableAttributes struct {
-	values   named.Values
-	openedAt int64
+	values     named.Values
+	openedAt   int64
+	fromExport uint8 // a bit for each of the values, in their order; see [counting.IsFromExport]
+}
+
+// find returns a stored value, which is zero if there is none, and whether an event has carried it.
+func (a *tableAttributes) find(name string) (_ named.Value, fromEvent bool) {
+	bit := uint8(1)
+	for v := range named.Stored(a.values) {
+		if v.Name == name {
+			return v, a.fromExport&bit == 0
+		}
+		bit <<= 1
+	}
+	return named.Value{}, false
 }
 
 // setAttributes records the named attributes of an exported delivery. row may be nil.
@@ -26,12 +40,18 @@ func (l *ledger) setAttributes(i int32, row *codecs.Row) {
 	if !l.named.HasColumns() {
 		return
 	}
-	if l.tableAttributes == nil {
-		l.tableAttributes = make([]tableAttributes, len(l.exported))
-	}
 	l.tableAttributes[i] = tableAttributes{}
-	if row != nil && !l.settings.Lifecycle.Terminal(row.Winner.Status) {
-		l.tableAttributes[i] = tableAttributes{named.Values(strings.Clone(string(row.CurrentNamed()))), row.OpenedAt()}
+	if row == nil {
+		return
+	}
+	stored := &l.tableAttributes[i]
+	stored.values, stored.openedAt = named.Values(strings.Clone(string(row.CurrentNamed()))), row.OpenedAt()
+	bit := uint8(1)
+	for v := range named.Stored(stored.values) {
+		if counting.IsFromExport(l.settings.Lifecycle, row, &v) {
+			stored.fromExport |= bit
+		}
+		bit <<= 1
 	}
 }
 
@@ -41,6 +61,7 @@ type valueVerdict uint8
 const (
 	valueEqual        valueVerdict = iota
 	valueTooRecent                 // the table's value may be newer than the export
+	valueOfClosing                 // the closing event has another value, which no lost event can explain
 	valueMissing                   // the first of the verdicts that are differences
 	valueContradicted              // the export has another value, or none
 )
@@ -53,6 +74,9 @@ type finding struct {
 	exported named.Value        // with the stamp of its repair
 	stored   named.Value        // zero if no event has carried the attribute
 	damage   corrections.Damage // without which the exported value would be the stored one
+
+	fromEvent bool // an event has carried the stored value, so it can confirm or refute the export's column
+	closed    bool // the delivery is closed
 }
 
 // key identifies a contradiction across runs.
@@ -76,27 +100,26 @@ type laterValues struct {
 	repaired                 map[attributeOf]bool // from a newer export
 }
 
-// all yields the findings of each delivery that is live on both sides. The findings are valid until the next delivery.
+// all yields the findings of each delivery that is live on both sides, or has the same closing on both sides. The findings
+// are valid until the next delivery.
 func (c *attributeComparer) all() iter.Seq2[*delivery, []finding] {
 	return func(yield func(*delivery, []finding) bool) {
 		var findings []finding
 		var d delivery
-		for i := range c.tableAttributes {
-			d = c.at(int32(i))
-			if !c.liveOnBothSides(&d) {
+		for i := range int32(len(c.tableAttributes)) {
+			d = c.at(i)
+			closed := c.hasSameClosing(&d)
+			if !closed && !c.liveOnBothSides(&d) {
 				continue
 			}
 			findings = findings[:0]
 			for _, exported := range c.named.Of(d.export, c.names) {
-				f := finding{exported: exported}
-				f.stored, _ = named.Find(c.tableAttributes[i].values, exported.Name)
-				if f.stored.Text == "" && exported.Text == "" {
+				f := c.compareValue(i, exported)
+				f.closed = closed
+				if exported.Text == "" && (closed || f.stored.Text == "") { // as in an event, a closing clears nothing
 					continue
 				}
-				agrees, damage := c.named.Agrees(d.export, exported.Text, f.stored.Text)
-				if agrees {
-					f.verdict, f.damage = valueEqual, damage
-				} else {
+				if f.verdict == valueContradicted {
 					f.verdict = c.judge(&d, &f)
 				}
 				f.exported.Stamp = named.Above(f.stored.Stamp, latestExported(&d, c.tableAttributes[i].openedAt))
@@ -107,6 +130,32 @@ func (c *attributeComparer) all() iter.Seq2[*delivery, []finding] {
 			}
 		}
 	}
+}
+
+// compareValue compares an exported value of the row with the index i. Two values that do not agree are contradicted,
+// whatever their times are. A value that an earlier export has padded counts as missing, because nothing is lost with it.
+func (c *attributeComparer) compareValue(i int32, exported named.Value) finding {
+	f := finding{exported: exported, verdict: valueContradicted}
+	f.stored, f.fromEvent = c.tableAttributes[i].find(exported.Name)
+	agrees, damage := c.named.Agrees(&c.exported[i], exported.Text, f.stored.Text)
+	switch {
+	case !agrees:
+	case !f.fromEvent && f.stored.Text != exported.Text && corrections.IsPadded(f.stored.Text) && damage == corrections.Undamaged:
+		f.verdict = valueMissing
+	default:
+		f.verdict, f.damage = valueEqual, damage
+	}
+	return f
+}
+
+// hasSameClosing reports whether both sides agree on the closing of a delivery that is not evicted yet. The event that
+// named its courier may have been lost although the closing has arrived.
+func (c *attributeComparer) hasSameClosing(d *delivery) bool {
+	if d.export == nil || d.ended || !c.settings.Lifecycle.Terminal(d.export.Status) || c.usedAgain(d) {
+		return false
+	}
+	st := c.state(&d.tableRow)
+	return !st.Forgotten && !st.Removed && st.Status == d.export.Status
 }
 
 func (c *attributeComparer) liveOnBothSides(d *delivery) bool {
@@ -125,6 +174,8 @@ func (c *attributeComparer) judge(d *delivery, f *finding) valueVerdict {
 		return valueTooRecent // the row may be that of an earlier delivery with this ID
 	case !wasCarried:
 		return valueMissing
+	case f.closed && f.fromEvent && f.stored.At >= d.since:
+		return valueOfClosing
 	case !c.reflects(d, f.stored.At), c.later.repaired[attributeOf{d.id, f.stored.Name}]:
 		return valueTooRecent
 	case f.stored.Text == "" && f.stored.At < d.export.OccurredAt:

@@ -107,7 +107,7 @@ func TestTheJobFillsAttributesAtOnceAndReplacesThemInTheSecondRun(t *testing.T) 
 
 	second := f.Reconcile(t, export, f.profile, "--as-of=now", "--repair", "--record=15m")
 	require.Equal(t, 0, second.Code, second.Stderr)
-	require.Contains(t, second.Stdout, "attributes differ in 0 live deliveries, and were repaired in 2\n")
+	require.Contains(t, second.Stdout, "attributes differ in 0 deliveries, and were repaired in 2\n")
 	require.NotRegexp(t, "Kim|Lee|Ahn", second.Stdout+second.Stderr+report.Raw)
 	f.awaitCouriers(map[string]string{"reassigned": "Lee", "withdrawn": "", "closed": "Kim"})
 	require.Equal(t, before, unchanged())
@@ -163,11 +163,12 @@ func TestTheJobReplacesAnAttributeOnlyIfTwoExportsAgree(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	f := newFleet(t, clitest.ServeFor(t, "1"))
-	clitest.Send(t, f.Address, f.event("a", "ASSIGNED", 1, "Kim"))
-	f.job(fleetHeader + f.row("a", "ASSIGNED", 9, "Lee"))
+	clitest.Send(t, f.Address, f.event("a", "ASSIGNED", 1, "Kim"), f.event("same", "ASSIGNED", 1, "Kim"))
+	others := fleetHeader + f.row("same", "ASSIGNED", 1, "Kim")
+	f.job(others + f.row("a", "ASSIGNED", 9, "Lee"))
 
-	require.Equal(t, "[1,0,[0,0,1,0]]", figures(f.job(fleetHeader+f.row("a", "ASSIGNED", 9, "Ahn"))))
-	require.Equal(t, "[0,1,[0,0,1,0]]", figures(f.job(fleetHeader+f.row("a", "ASSIGNED", 9, "Ahn"))))
+	require.Equal(t, "[1,0,[1,0,1,0]]", figures(f.job(others+f.row("a", "ASSIGNED", 9, "Ahn"))))
+	require.Equal(t, "[0,1,[1,0,1,0]]", figures(f.job(others+f.row("a", "ASSIGNED", 9, "Ahn"))))
 }
 
 func TestAJobThatAGuardRefusesFillsNoAttribute(t *testing.T) {

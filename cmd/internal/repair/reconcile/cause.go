@@ -99,7 +99,7 @@ func (c *comparer) abandoned(last, at int64) bool {
 func advice(cause string) string {
 	return map[string]string{
 		causeNeverSeen:     "no event of the delivery is counted",
-		causeAbandoned:     "no event within --abandon-after; raise that if deliveries are silent for longer",
+		causeAbandoned:     "no event within --abandon-after, although the database has the delivery as live",
 		causeMissedEvent:   "no counted event has the exported status, or ends a delivery that the export lacks",
 		causeDeadLetter:    "an event was rejected; see deliverystat dead-letters list",
 		causeClosedByHand:  "closed by hand, but not in the database",

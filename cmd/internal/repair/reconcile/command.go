@@ -37,8 +37,8 @@ type Command struct {
 	Partial        bool          `help:"The export has only some deliveries: do not report missing deliveries."`
 	Record         string        `help:"Store the result for the API and the board. Give the time until the next run, or once. Exit code 1 then means the warning differs_from_database." placeholder:"INTERVAL"`
 	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
-	Repair         bool          `help:"Correct what lost or wrong events have caused. With --record, only if two runs in a row find it."`
-	Apply          bool          `help:"Correct every difference: also revive abandoned deliveries, and undo close and remove."`
+	Repair         bool          `help:"Correct what lost or wrong events have caused, and keep the live rows from being abandoned. With --record, only if two runs in a row find it."`
+	Apply          bool          `help:"Correct every difference: also add old live rows that deliverystat has forgotten, and undo close and remove."`
 	CloseMissing   string        `help:"Give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
 	RemoveMissing  bool          `help:"Remove the live and closed deliveries that the export lacks."`
 	AllowMassClose bool          `help:"Same as --override=mass-close."`
@@ -99,7 +99,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		o.Progress.Clear()
 		switch {
 		case report == nil && recorder != nil:
-			return recorder.recordRefusal(ctx, err)
+			return recorder.recordRefusal(ctx, err, &o)
 		case report == nil:
 			return err
 		case err != nil:
@@ -131,6 +131,9 @@ func (c *Command) options(p *command.Process) Options {
 		o.Saved, o.Finished = info.ModTime(), info.ModTime()
 	}
 	o.AsOf, _ = ParseAsOf(c.AsOf, mark.AsOf, o.Saved) // Check has parsed it
+	if o.Records {
+		o.Interval, _ = parseInterval(c.Record) // likewise
+	}
 	return o
 }
 
@@ -167,7 +170,6 @@ func (c *Command) openRecorder(ctx context.Context, p *command.Process) (r *reco
 		return r, nil
 	}
 	r = &recorder{topics: c.Topics()}
-	r.interval, _ = parseInterval(c.Record) // Check has parsed it
 	r.topic, r.cluster, err = (&command.DeskFlags{Deployment: c.Deployment}).OpenDesk(ctx, p)
 	return r, err
 }

@@ -238,10 +238,7 @@ func TestTheVerdictDisclosesEachMishapThatDoesNotWarn(t *testing.T) {
 	for want, mishap := range map[string]func(*store, *order){
 		`"repaired":2`:             lost("DELIVERED"),
 		`"not_proved":["overdue"]`: unpublished(func(o *order) { o.promised = 0 }),
-		`"left_out":2`: func(s *store, o *order) {
-			o.changed = 9 * clitest.Day
-			s.send(*o)
-		},
+		`"left_out":2`:             func(_ *store, o *order) { o.changed = 9 * clitest.Day },
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
@@ -107,10 +108,10 @@ func TestTheVerdictLeavesOutWhatWasIntended(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
-	clitest.Send(t, s.Address, clitest.OldEvent("silent", "PICKED_UP", 8*clitest.Day), clitest.OldEvent("closed-long-ago", "PICKED_UP", 3*clitest.Day))
+	clitest.Send(t, s.Address, clitest.OldEvent("closed-long-ago", "PICKED_UP", 3*clitest.Day))
 	s.CloseByCommand(t, "closed-long-ago")
 	s.EvictUntilToday(t, "closed-long-ago")
-	export := clitest.ExportHeader + clitest.ExportRow("silent", "PICKED_UP", 8*clitest.Day) + clitest.ExportRow("closed-long-ago", "PICKED_UP", 3*clitest.Day) +
+	export := clitest.ExportHeader + clitest.ExportRow("forgotten", "PICKED_UP", 50*clitest.Day) + clitest.ExportRow("closed-long-ago", "PICKED_UP", 3*clitest.Day) +
 		clitest.ExportRow("today", "CREATED", time.Minute) + liveRows(t, s, "D-", 3)
 	s.CloseByCommand(t, "D-0")
 	require.Zero(t, clitest.Invoke(t, "remove", s.Broker, "D-1", "--reason=test order").Code)
@@ -119,9 +120,12 @@ func TestTheVerdictLeavesOutWhatWasIntended(t *testing.T) {
 	got := record(t, s, export, 0, "--output=json")
 
 	require.Equal(t, map[string]string{
-		"silent": "missing abandoned", "closed-long-ago": "other_status closed_by_hand", "D-0": "other_status closed_by_hand", "D-1": "missing removed",
+		"forgotten": "missing abandoned", "closed-long-ago": "other_status closed_by_hand", "D-0": "other_status closed_by_hand", "D-1": "missing removed",
 	}, clitest.Causes(t, got))
 	awaitMember(t, s, "/v1/counts", "as_of.comparison", `{"differences":0,"overdue":false,"left_out":4}`)
+	status := gjson.Parse(clitest.Invoke(t, "status", s.Broker, "--output=json").Stdout)
+	require.Equal(t, "[4,1]", status.Get("comparison.[left_out,forgotten]").Raw)
+	require.Contains(t, status.Get("notes").Raw, "the counts lack 1 live row of the database")
 	require.Equal(t, 1, s.Reconcile(t, export, "--as-of=now").Code)
 }
 

@@ -32,7 +32,7 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	}
 	events := c.replace(d, st, mark)
 	switch e := events[len(events)-1]; {
-	case c.repairs, !c.nearlyAbandoned(e.Status, e.OccurredAt):
+	case !c.nearlyAbandoned(e.Status, e.OccurredAt):
 		return append(c.replacePromise(d, mark), events...)
 	case c.replacesClosing(d): // on its own, the repeat would start a new delivery
 		return append(events, c.repeat(e))
@@ -182,10 +182,10 @@ func (c *comparer) undelete(d *delivery, e codecs.Event) (events []codecs.Event)
 // delivery. A repeat is a correction that confirms the status at a recent time. The other corrections of this run may
 // already advance stream time far enough to abandon the delivery.
 func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event {
-	if c.repairs {
+	if !d.present || !c.nearlyAbandoned(d.status, max(d.newest, d.schedule[startsAt])) {
 		return nil
 	}
-	if v, _ := c.compare(d); v != equal || !c.nearlyAbandoned(d.status, max(d.newest, d.schedule[startsAt])) {
+	if v, _ := c.compare(d); v != equal {
 		return nil
 	}
 	e := c.exportedEvent(d)
@@ -248,9 +248,12 @@ func (c *comparer) stateSince(d *delivery, e *codecs.Event) {
 }
 
 // corrections yields all events to publish, each with the difference that the event corrects. The difference is nil for
-// an event that only keeps a delivery live.
+// an event that only keeps a delivery live. A run that a guard has refused yields nothing.
 func (c *comparer) corrections(r *Report, closeAs *codecs.Status, mark *codecs.Correction) iter.Seq2[codecs.Event, *Difference] {
 	return func(yield func(codecs.Event, *Difference) bool) {
+		if r.refused {
+			return
+		}
 		for d := range c.all() {
 			for _, e := range c.keepLive(&d, mark) {
 				if !yield(e, nil) {

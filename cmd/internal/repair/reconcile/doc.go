@@ -42,5 +42,6 @@
 // # Files
 //
 // ledger.go holds both sides, and compare.go finds the differences. precedence.go and repair.go decide which of them
-// are corrected, and correct.go with which events. Only run.go, deadletters.go and record.go use Kafka.
+// are corrected, and correct.go with which events. The files attribute*.go do the same for named attributes.
+// Only run.go, attributerun.go, deadletters.go and record.go use Kafka.
 package reconcile

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
@@ -74,7 +75,26 @@ func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusa
 	if endsMissing {
 		all = append(all, c.checkGroups(r), c.checkMassClose(r, newer))
 	}
-	return append(all, c.checkMassChange(r), c.checkRenamedGroups(r))
+	return append(all, c.checkMassChange(r), c.checkRenamedGroups(r), c.checkUnreadDimension(r))
+}
+
+// checkUnreadDimension rejects a first load whose file may have a dimension under another name, such as area for
+// region. The added deliveries would be in no region. A repair is not refused, because a job must not stop for a spare
+// column.
+func (c *comparer) checkUnreadDimension(r *Report) *corrections.Refusal {
+	lacking := slices.IndexFunc(c.settings.Dimensions, func(a codecs.Attribute) bool { return c.carried[a] && !c.columns[a] })
+	if c.repairs || lacking < 0 || len(c.unreadColumns) == 0 {
+		return nil
+	}
+	added := r.having(func(d *Difference) bool {
+		return d.kind == missing && d.left == "" && !isUncorrectable(d.Cause) && !c.lookup(d.ID).present
+	})
+	if added == 0 {
+		return nil
+	}
+	return corrections.GuardMissingRegion.Refuse("the export would add %s without the %s that the events have, and these columns were not read: %.200s; "+
+		"export the right column AS %[2]s, or leave the others out",
+		plural.Count(added, "delivery"), c.settings.Dimensions[lacking], codecs.Printable(strings.Join(c.unreadColumns, ", ")))
 }
 
 // checkMassClose rejects an export that may be empty, cut off or older than --as-of says. newer is the number of

@@ -13,6 +13,7 @@ import (
 // the previous run has not found, because a single run finds events that are merely late. previous may be nil.
 func (c *comparer) limitJob(r *Report, previous *comparison.Record) {
 	differences, changes := c.judge(r, previous)
+	c.leaveNewRevivals(r, previous)
 	r.describeBatches(differences, changes)
 	for i, d := range differences {
 		switch {
@@ -23,6 +24,21 @@ func (c *comparer) limitJob(r *Report, previous *comparison.Record) {
 		}
 	}
 	r.dated = datedRows(differences, changes)
+}
+
+// leaveNewRevivals leaves the revivals that the previous run has not found. No limit applies to a revival: it shows no
+// lost step, and only withdraws the guess that a silent delivery has ended.
+func (c *comparer) leaveNewRevivals(r *Report, previous *comparison.Record) {
+	run := r.verdict()
+	for d := range r.correctable() {
+		if !d.revives {
+			continue
+		}
+		abandonedAt := c.state(new(c.lookup(d.ID).tableRow)).ClosedAt
+		if !previous.Confirms(run, d.key(), time.Unix(0, abandonedAt)) {
+			d.left = leftUnconfirmed
+		}
+	}
 }
 
 // datedRows returns [comparison.Run.Dated].
@@ -41,7 +57,7 @@ func datedRows(differences []*Difference, changes []comparison.Change) []uint32 
 	return keys
 }
 
-// judge applies the limit to the correctable differences, and returns the result for each.
+// judge applies the limit to the correctable differences except revivals, and returns the result for each.
 func (c *comparer) judge(r *Report, previous *comparison.Record) ([]*Difference, []comparison.Change) {
 	run := r.verdict()
 	limit := comparison.Limit{
@@ -52,7 +68,7 @@ func (c *comparer) judge(r *Report, previous *comparison.Record) ([]*Difference,
 		limit.RefusedBefore = previous.Suspect
 	}
 	c.addUncorrectable(&limit, r)
-	differences := slices.Collect(r.correctable())
+	differences := slices.DeleteFunc(slices.Collect(r.correctable()), func(d *Difference) bool { return d.revives })
 	changes := make([]comparison.Change, len(differences))
 	for i, d := range differences {
 		change := c.changeOf(d)
@@ -64,7 +80,7 @@ func (c *comparer) judge(r *Report, previous *comparison.Record) ([]*Difference,
 		change.AgreedAt, change.IsDated = previous.AgreedAt(d.ID), previous.Dates(rowKey(d, &change))
 		changes[i] = change
 	}
-	limit.Apply(changes)
+	r.ofOtherDatabase = limit.Apply(changes)
 	return differences, changes
 }
 
@@ -79,7 +95,7 @@ func (c *comparer) addUncorrectable(limit *comparison.Limit, r *Report) {
 	relabeledClosings := comparison.Days{End: limit.ComparedAt}
 	for i := range r.Differences {
 		d := &r.Differences[i]
-		if d.left == "" || d.intended {
+		if d.left == "" || d.intended || d.revives {
 			continue
 		}
 		at := time.Unix(0, max(d.tableTime, d.exportTime))
@@ -129,7 +145,11 @@ func (c *comparer) changeOf(difference *Difference) comparison.Change {
 	if d.present {
 		change.EventAt = time.Unix(0, d.occurredAt)
 	}
-	switch row := cmp.Or(d.export, d.marked); {
+	row := cmp.Or(d.export, d.marked)
+	if row != nil && row.ClosedAt != 0 {
+		change.WrittenAt = time.Unix(0, row.OccurredAt)
+	}
+	switch {
 	case row == nil:
 	case difference.kind == otherAttributes, difference.kind == otherSchedule:
 		change.LacksStart = d.opened == 0 && c.onlyAddsValues(&d)

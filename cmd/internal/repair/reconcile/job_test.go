@@ -122,6 +122,21 @@ func TestARowJustAfterItsEventBelongsToARefusedStatement(t *testing.T) {
 	require.Equal(t, 10, report.having(func(d *Difference) bool { return d.left == leftLargeShare }))
 }
 
+// The statement has set closed_at to the promise where that had passed, so those rows have many closing times.
+func TestBackdatedClosingsWaitWithTheirStatement(t *testing.T) {
+	const business = "; 480*live CREATED 12:00; 3000*done DELIVERED 10:00-2d" + current
+	events, rows := "80*a PICKED_UP 17:00", "80*a DELIVERED updated_at=19:30 closed_at=19:30"
+	for i := range 40 {
+		events += fmt.Sprintf("; b%d PICKED_UP 17:00", i)
+		rows += fmt.Sprintf("; b%d DELIVERED updated_at=19:30 closed_at=18:%02d", i, i)
+	}
+
+	report, _ := example{events: events + business, rows: rows + business, flags: "--repair --record"}.count(t).secondRun()
+
+	require.Len(t, report.Differences, 120)
+	require.Equal(t, 120, report.having(func(d *Difference) bool { return d.left == leftLargeShare }))
+}
+
 // secondRun returns the report of a job whose previous run has found the same differences, and the record of that run.
 func (x *exampleTable) secondRun() (*Report, *comparison.Record) {
 	x.t.Helper()

@@ -35,6 +35,7 @@ type ledger struct {
 	timeless       map[string]timelessRow
 	ambiguous      map[string]bool // see corrections.File
 	loneOccurredAt bool            // likewise
+	unreadColumns  []string        // likewise
 	ignored        corrections.IgnoredStatuses
 
 	named           corrections.Attributes
@@ -58,10 +59,11 @@ type ledger struct {
 	partial       bool // deliveries that the export lacks are not compared
 	removeMissing bool
 	closeMissing  bool
-	repairs       bool // --repair
-	scheduled     bool // --repair with --record
-	keepsStarts   bool // --repair, or --record without --apply; see beganBeforeReport
-	keepsFinal    bool // without --apply; see overruledByFinal
+	repairs       bool          // --repair
+	scheduled     bool          // --repair with --record
+	keepsStarts   bool          // --repair, or --record without --apply; see beganBeforeReport
+	keepsFinal    bool          // without --apply; see overruledByFinal
+	interval      time.Duration // until the next recorded run, or 0
 	overrides     corrections.Overrides
 	deleted       []codecs.Status // outcomes that a profile gives to deleted rows, which no export has
 	// finished means that the as-of time is when the export's query ended. The query has read the database earlier.
@@ -108,7 +110,7 @@ func newLedger(s *counting.Settings, file *corrections.File) *ledger {
 		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
 		zone: time.UTC, limits: &codecs.Limits{}, spellings: corrections.ValueSpellings{},
 		timeless: map[string]timelessRow{}, ambiguous: file.Ambiguous, loneOccurredAt: file.LoneOccurredAt,
-		ignored: file.IgnoredStatuses, named: file.Attributes,
+		ignored: file.IgnoredStatuses, named: file.Attributes, unreadColumns: file.UnreadColumns,
 	}
 	for id, status := range file.Timeless {
 		l.timeless[id] = timelessRow{status: status}
@@ -145,6 +147,9 @@ func newLedger(s *counting.Settings, file *corrections.File) *ledger {
 		l.choose(i, slices.Insert(rows, 0, l.exported[i]))
 	}
 	l.tableRow, l.precision = make([]tableRow, len(l.exported)), units[0]
+	if l.named.HasColumns() {
+		l.tableAttributes = make([]tableAttributes, len(l.exported))
+	}
 	l.latest = l.newest
 	return l
 }
@@ -166,6 +171,7 @@ func (l *ledger) configure(o *Options) {
 	l.scheduled = o.Repair && o.Records
 	l.keepsStarts = o.Repair || o.Records && !o.Apply
 	l.keepsFinal = !o.Apply
+	l.interval = o.Interval
 	l.overrides = o.Overrides
 	l.deleted = o.Deleted
 	l.finished = o.AsOf.Equal(o.Finished)
@@ -284,11 +290,14 @@ func contradicts(exported, table string) bool {
 }
 
 // exportedEvent returns the event of a delivery's exported row. Its attributes have the spelling that they have in the
-// delivery's own events, or else in those of other deliveries.
+// delivery's own events, or else in those of other deliveries. A new value loses its padding.
 func (l *ledger) exportedEvent(d *delivery) codecs.Event {
 	e := d.export.Event()
 	if d.present && d.attributes == nil {
 		return e
+	}
+	for a, value := range e.Attributes {
+		e.Attributes[a] = strings.TrimSpace(value)
 	}
 	l.spellings.Restore(&e)
 	for a, value := range e.Attributes {

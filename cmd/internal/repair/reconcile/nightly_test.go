@@ -32,7 +32,7 @@ func TestANightlyRunKeepsDeliveriesLiveUntilTheNext(t *testing.T) {
 				x.add(codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
 				report, _ := p.reconcile(t, x)
 				if next < day {
-					require.Contains(t, report.Notes, fmt.Sprintf("--apply keeps silent deliveries live for only %v: run it that often, or raise --abandon-after", time.Duration(next)))
+					require.Contains(t, report.Notes, fmt.Sprintf("--repair and --apply keep silent deliveries live for only %v: run the command that often, or raise --abandon-after", time.Duration(next)))
 				}
 				sent := len(p.published)
 				p.reconcile(t, x)
@@ -76,7 +76,7 @@ func TestOnlyARunThatKeepsADeliveryLiveSaysForHowLong(t *testing.T) {
 	}{
 		"--apply":           {func(*comparer) {}, true, period + "1 corrected, 0 remaining\n"},
 		"a failed revival":  {func(*comparer) {}, false, "0 corrected, 1 remaining\n"},
-		"--repair":          {func(c *comparer) { c.repairs = true }, true, "1 corrected, 0 remaining\n"},
+		"--repair":          {func(c *comparer) { c.repairs = true }, true, period + "1 corrected, 0 remaining\n"},
 		"--abandon-after=0": {func(c *comparer) { c.settings.AbandonAfter = 0 }, true, "1 corrected, 0 remaining\n"},
 	} {
 		c := emptyShop(t, epoch+40*day).comparer(&export{at: epoch + 40*day})

@@ -39,10 +39,9 @@ func parseInterval(text string) (time.Duration, error) {
 
 // recorder stores the verdicts of runs in the desk topic.
 type recorder struct {
-	topic    *store.Topic
-	cluster  *brokers.Cluster
-	topics   processors.Topics
-	interval time.Duration
+	topic   *store.Topic
+	cluster *brokers.Cluster
+	topics  processors.Topics
 }
 
 // verdict returns the run to record. Corrected differences are left out. Intended differences, such as a delivery that
@@ -62,6 +61,9 @@ func (r *Report) verdict() *comparison.Run {
 		if d.Corrected {
 			run.Repaired++
 			continue
+		}
+		if d.forgotten {
+			run.Forgotten++
 		}
 		if d.intended {
 			run.LeftOut++
@@ -93,7 +95,7 @@ func (d *Difference) key() uint32 {
 
 // recordRefusal records the refusal if err comes from the guard zone or ids, because the events may be at fault as well
 // as the export. The result is the error that the command returns.
-func (r *recorder) recordRefusal(ctx context.Context, err error) error {
+func (r *recorder) recordRefusal(ctx context.Context, err error, o *Options) error {
 	refused, byGuard := errors.AsType[*refusedError](err)
 	refusal, _ := errors.AsType[*corrections.Refusal](err)
 	if !byGuard || refusal.Guard != corrections.GuardZone && refusal.Guard != corrections.GuardIDs {
@@ -101,7 +103,7 @@ func (r *recorder) recordRefusal(ctx context.Context, err error) error {
 	}
 	run := &comparison.Run{Result: comparison.Result{ComparedAt: refused.asOf.UTC()}, Refused: refusal.Reason}
 	run.OtherIDs = refusal.Guard == corrections.GuardIDs
-	_, recordErr := r.store(ctx, run, &Options{})
+	_, recordErr := r.store(ctx, run, o)
 	if recordErr != nil {
 		return errors.Join(err, recordErr)
 	}
@@ -145,7 +147,7 @@ func describeVerdict(run *comparison.Run) string {
 		text += fmt.Sprintf(" and %d repaired", run.Repaired)
 	}
 	if run.LeftOut > 0 {
-		text += fmt.Sprintf(", without the %d that are abandoned, ended by hand, or final", run.LeftOut)
+		text += fmt.Sprintf(", without the %d that are forgotten, ended by hand, or final", run.LeftOut)
 	}
 	if run.Differences() > 0 {
 		text += fmt.Sprintf("; responses warn if %d or more last for two runs", run.Threshold())
@@ -166,7 +168,7 @@ func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (
 	if err != nil {
 		return result, fmt.Errorf("reading the warnings: %w", err)
 	}
-	run.Interval, run.Now = r.interval, time.Now().UTC()
+	run.Interval, run.Now = o.Interval, time.Now().UTC()
 	result.state, err = r.topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
 		next := comparison.Next(state.Comparison(), run)
 		current.SetDesk(state)

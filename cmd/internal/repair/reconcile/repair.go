@@ -40,10 +40,11 @@ func (why reason) advice() string {
 			"stop those events, or declare the outcome final in the profile, and take a new export",
 		leftTrailing: "newer events have left the exported status; " + warnings.IfDatabaseTrails +
 			"if the database is right, as after events that were resent with new times, run " + warnings.RepairCommand,
-		leftFinal:     "a final or protected status overrules their exported status; to count an exported outcome, add it to final in the profile",
-		leftDesk:      "they were closed or removed by hand; if that was a mistake, " + restore,
-		leftAbandoned: "they had no event within --abandon-after; if they are still under way, " + restore,
-		leftChanged: "they were abandoned, or closed or removed by hand, but the database has a later change, " +
+		leftFinal: "a final or protected status overrules their exported status; to count an exported outcome, add it to final in the profile",
+		leftDesk:  "they were closed or removed by hand; if that was a mistake, " + restore,
+		leftAbandoned: "deliverystat has forgotten or never seen them, and their rows are older than --abandon-after; " +
+			"if they are still under way, " + restore,
+		leftChanged: "they were closed or removed by hand, but the database has a later change, " +
 			"so they count as differences; if the database is right, " + restore,
 		leftAbsent: "the export lacks them; look some of them up in the database, " +
 			"and only if their rows were deleted or never existed, add --remove-missing",
@@ -60,7 +61,6 @@ func (why reason) advice() string {
 
 // whyLeft returns why a difference must not be corrected.
 func (c *comparer) whyLeft(d *delivery, v verdict, st counting.RowState, cause string) reason {
-	isAbandoned := v == missing && !st.Forgotten && !st.Removed || cause == causeAbandoned
 	endedByHand := d.origin == byHand || d.removedByHand
 	switch {
 	case c.overruledByFinal(d), cause == causeOverruledScan:
@@ -71,11 +71,11 @@ func (c *comparer) whyLeft(d *delivery, v verdict, st counting.RowState, cause s
 		return ""
 	case isUncorrectable(cause) && !c.intended(d, cause, st):
 		return leftUncorrectable
-	case (endedByHand || isAbandoned) && !c.intended(d, cause, st):
+	case endedByHand && !c.intended(d, cause, st):
 		return leftChanged
 	case endedByHand:
 		return leftDesk
-	case isAbandoned:
+	case isForgottenAndSilent(cause, st):
 		return leftAbandoned
 	case c.scheduled && (st.Removed || c.movesBackwards(d) || c.contradictsFinalCorrection(d) && !c.reusesID(d)):
 		return leftForPerson

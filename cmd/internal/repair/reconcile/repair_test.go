@@ -45,7 +45,7 @@ func TestWhatARepairCorrectsAndLeaves(t *testing.T) {
 			"a CREATED 10:00; a CREATED 12:00 by=remove", "a CREATED 10:00", current, "", leftDesk, "",
 		},
 		"by hand, and absent":    {byHand, "", "; y FAILED 09:00" + current, "--remove-missing", leftDesk, ""},
-		"abandoned":              {"a CREATED 10:00-7d", "a CREATED 10:00-7d", current, "", leftAbandoned, ""},
+		"abandoned":              {"a CREATED 10:00-7d", "a CREATED 10:00-7d", current, "", "", "CREATED 10:00"},
 		"abandoned at once":      {"", "a CREATED 10:00-8d", current, "", leftAbandoned, ""},
 		"abandoned, then closed": {"a CREATED 10:00-7d", "a FAILED 11:00", current, "", "", "FAILED 11:00"},
 
@@ -122,12 +122,12 @@ func TestAStatusThatArrivedAfterTheExportIsNoDifferenceEvenIfItIsRepeated(t *tes
 	}
 }
 
-func TestARepairPublishesNothingThatNoVerdictCounts(t *testing.T) {
+func TestARepairPublishesKeepAlivesButNoTimeThatChangesNoCount(t *testing.T) {
 	x := example{
 		events: "silent CREATED 23:00-7d; shifted DELIVERED 14:00" + current,
 		rows:   "silent CREATED 23:00-7d; shifted DELIVERED 11:00; unseen CREATED 23:00-7d" + current,
 	}
-	for flags, want := range map[string][]string{"--repair": {"unseen"}, "": {"silent", "unseen", "unseen", "shifted"}} {
+	for flags, want := range map[string][]string{"--repair": {"silent", "unseen", "unseen"}, "": {"silent", "unseen", "unseen", "shifted"}} {
 		x.flags = flags
 		c := x.count(t).comparer()
 		var published []string

@@ -41,6 +41,8 @@ type Report struct {
 	Attributes *AttributeReport `json:"attributes,omitempty"`
 	refused    bool             // a guard has refused the corrections of a job
 
+	ofOtherDatabase bool // the limit of a job has refused all corrections
+
 	harmless []Difference // the closing times that change no count
 	unproved []string     // the names of the counts in NotProved
 	coverage comparison.Coverage
@@ -85,7 +87,9 @@ type Difference struct {
 	Corrected bool
 
 	kind                      verdict
-	intended                  bool // caused on purpose, by an operator, --abandon-after or a final status
+	intended                  bool // caused on purpose, by an operator or a final status, or else forgotten
+	forgotten                 bool // see isForgottenAndSilent
+	revives                   bool // the table holds the delivery as abandoned, and the export has it as live
 	live                      bool // in the table
 	uncounted                 bool // a closing that is too old for the served counts on both sides
 	line                      int32
@@ -162,7 +166,7 @@ func (c *comparer) report(at codecs.Position) *Report {
 	r := &Report{AsOf: corrections.Instant(c.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len()), Aliases: c.aliases(), asOf: time.Unix(0, c.asOf)}
 	r.repairs = c.repairs
 	r.newestRow = c.newestRow()
-	if !c.repairs && c.settings.AbandonAfter > 0 {
+	if c.settings.AbandonAfter > 0 {
 		r.keptFor = c.keptFor()
 	}
 	unproved, unseen := newGaps(c), int64(codecs.None)
@@ -240,8 +244,9 @@ func (c *comparer) addNotes(r *Report, unseen int64) {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
 			corrections.Instant(unseen), corrections.Instant(c.eventTime)))
 	}
-	if r.keptFor > 0 && r.keptFor <= 24*time.Hour {
-		r.Notes = append(r.Notes, fmt.Sprintf("--apply keeps silent deliveries live for only %v: run it that often, or raise --abandon-after", r.keptFor))
+	if r.keptFor > 0 && r.keptFor <= cmp.Or(c.interval, 24*time.Hour) {
+		r.Notes = append(r.Notes, fmt.Sprintf("--repair and --apply keep silent deliveries live for only %v: "+
+			"run the command that often, or raise --abandon-after", r.keptFor))
 	}
 	if ignored := r.ignoredAmong(func(*Difference) bool { return true }); len(ignored) > 0 {
 		r.Notes = append(r.Notes, c.describeIgnored(ignored))
@@ -281,8 +286,8 @@ func (c *Count) add(v verdict, export, table int) {
 	}
 }
 
-// intended reports whether an operator or --abandon-after has caused a difference. The difference is not intended if
-// the status in the database has changed since. The event of that change would have replaced the table's status, so the
+// intended reports whether an operator has caused a difference, or may have. The difference is not intended if the
+// status in the database has changed since. The event of that change would have replaced the table's status, so the
 // event must have been lost.
 //
 // Example: an operator cancels an ASSIGNED delivery at 12:00. An exported ASSIGNED is an intended difference. An
@@ -297,10 +302,13 @@ func (c *comparer) intended(d *delivery, cause string, st counting.RowState) boo
 		hasKnownStatus := e.Status == d.status || e.Status == d.realStatus
 		return mayPrecedeCorrection || hasKnownStatus
 	}
-	if cause != causeAbandoned {
-		return false
-	}
-	return st.Forgotten || e.Status == d.status || c.abandoned(e.OccurredAt, c.eventTime)
+	return isForgottenAndSilent(cause, st)
+}
+
+// isForgottenAndSilent reports whether the export has an old live row of which the table knows nothing. The desk may
+// have closed that delivery by hand before the endings begin, so only --apply adds it.
+func isForgottenAndSilent(cause string, st counting.RowState) bool {
+	return st.Forgotten && cause == causeAbandoned
 }
 
 func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Difference {
@@ -309,6 +317,8 @@ func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Differ
 	out.left = c.whyLeft(d, v, st, out.Cause)
 	out.intended = out.left == leftFinal || c.intended(d, out.Cause, st)
 	out.live = !st.Forgotten && !st.Closed
+	out.forgotten = isForgottenAndSilent(out.Cause, st)
+	out.revives = v == missing && !st.Forgotten && !st.Removed
 	if e := d.export; e != nil {
 		inNoCount := st.Forgotten || st.Removed || st.Closed && !c.counts(st.ClosedAt)
 		out.uncounted = inNoCount && lifecycle.Terminal(e.Status) && !c.counts(exportedClosing(e))

@@ -38,6 +38,8 @@ type Options struct {
 	// Records means that the verdict is stored. Previous is the stored verdict before this run, or nil.
 	Records  bool
 	Previous *comparison.Record
+	// Interval is the promised time until the next recorded run, or 0.
+	Interval time.Duration
 
 	Apply, Repair bool
 	CloseMissing  *codecs.Status // nil leaves deliveries alone that the export lacks
@@ -229,9 +231,11 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 		return err
 	}
 	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}
+	attributes := newAttributeCarrier(c)
 	var published []*Difference
 	records := func(yield func(*corrections.Record) bool) {
 		for e, difference := range c.corrections(report, r.CloseMissing, mark) {
+			attributes.addTo(&e)
 			record := &corrections.Record{Event: e, AcceptLate: !c.reaches(e.OccurredAt)}
 			// This correction closes or removes a delivery that the export lacks, which says nothing about the progress
 			// of the real events. So the record gets a timestamp that does not start the eviction of other deliveries.

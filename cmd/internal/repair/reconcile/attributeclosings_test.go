@@ -1,0 +1,86 @@
+package reconcile_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
+)
+
+const closingsHeader = "delivery_id,status,updated_at,attr_courier,closed_at\n"
+
+func (f *fleet) closedRow(id string, minute int, courier string) string {
+	return f.row(id, "DELIVERED", minute, courier, f.at(minute).Format(time.RFC3339))
+}
+
+// A consumer that acts on the first summary must not pay the former courier.
+func TestTheSummaryOfARepairedClosingHasTheExportedCourier(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for name, runs := range map[string][][]string{
+		"repair": {{"--repair"}}, "apply": {{"--apply"}}, "job": {{"--repair", "--record=15m"}, {"--repair", "--record=15m"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFleet(t, clitest.ServeFor(t, "1"))
+			clitest.Send(t, f.Address, f.event("reassigned", "ASSIGNED", 1, "Kim"), f.event("released", "ASSIGNED", 1, "Kim"),
+				f.event("undated", "ASSIGNED", 1, "Kim"), f.event("live", "ASSIGNED", 1, "Kim"))
+			f.reconcile(fleetHeader+f.row("undated", "ASSIGNED", 1, "Park"), "--repair", "--partial")
+			export := closingsHeader + f.closedRow("reassigned", 10, "Lee") + f.closedRow("released", 10, "") +
+				f.closedRow("unseen", 10, "Ahn") + f.row("undated", "DELIVERED", 10, "Ahn", "") + f.row("live", "ASSIGNED", 1, "Kim", "")
+
+			for _, flags := range runs {
+				f.reconcile(export, flags...)
+			}
+
+			f.AwaitSummarized(t, "attributes.courier", map[string]string{"reassigned": "Lee", "released": "Kim", "unseen": "Ahn", "undated": "Ahn"})
+			f.RequireVerified(t)
+		})
+	}
+}
+
+// Only the assignments name the courier, and the closings have arrived.
+func TestALostAssignmentIsRepairedAfterTheClosing(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	clitest.Send(t, f.Address, f.event("reassigned", "ASSIGNED", 1, "Kim"), f.event("same", "ASSIGNED", 1, "Kim"),
+		f.event("released", "ASSIGNED", 1, "Kim"), f.event("named", "DELIVERED", 10, "Kim"))
+	export := closingsHeader + f.closedRow("named", 10, "Lee")
+	for id, courier := range map[string]string{"reassigned": "Lee", "same": "Kim", "released": "", "unassigned": "Ahn"} {
+		clitest.Send(t, f.Address, f.event(id, "DELIVERED", 10, ""))
+		export += f.closedRow(id, 10, courier)
+	}
+
+	require.Equal(t, "[1,1,[1,1,1,0]]", figures(f.job(export)))
+	require.Equal(t, "[0,1,[2,0,1,0]]", figures(f.job(export)))
+
+	f.AwaitSummarized(t, "attributes.courier",
+		map[string]string{"reassigned": "Kim Lee", "unassigned": "- Ahn", "same": "Kim", "released": "Kim", "named": "Kim"})
+	require.Contains(t, clitest.Invoke(t, "explain", f.Broker, "reassigned").Stdout, `has found courier="Lee" in the export`)
+	f.RequireVerified(t)
+}
+
+func TestClosedDeliveriesDoNotVouchForAMistakeInAllLiveRows(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	var events []clitest.Record
+	export := closingsHeader
+	for i := range 40 {
+		events = append(events, f.event(fmt.Sprint("closed", i), "DELIVERED", 1, "Kim"))
+		export += f.closedRow(fmt.Sprint("closed", i), 1, "Kim")
+	}
+	for i := range 10 {
+		events = append(events, f.event(fmt.Sprint("live", i), "ASSIGNED", 1, "Kim"))
+		export += f.row(fmt.Sprint("live", i), "ASSIGNED", 1, "Lee", "")
+	}
+	clitest.Send(t, f.Address, events...)
+	f.job(export)
+
+	require.Equal(t, "[10,0,[40,0,10,0]]", figures(f.job(export)))
+}
