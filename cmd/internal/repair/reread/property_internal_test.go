@@ -60,6 +60,7 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 
 		w.requireFresh()
 		w.requireExactOrWarned()
+		w.requireFreshValues()
 		for _, m := range w.begin().batch.Pending {
 			id := fmt.Sprintf("%s", m.Key)
 			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
@@ -75,7 +76,7 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 // choices are the settings that a user may get wrong.
 type choices struct {
 	id, region, promise, zone, filter string
-	aliases, hub, final               string
+	aliases, hub, final, attributes   string
 	skew                              time.Duration
 	order                             counting.Order
 }
@@ -84,7 +85,8 @@ func (c choices) profile() string {
 	return fmt.Sprintf(`name: p
 event: {delivery_id: %s, status: state, occurred_at: at, sequence: n, region: %s, zone: %s%s%s}
 lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: AT_HUB%s}, {name: DELIVERED, terminal: true%s}, {name: CANCELLED, terminal: true}]
-aliases: {sent: PICKED_UP%s}`, c.id, c.region, c.zone, c.promise, c.filter, c.hub, c.final, c.aliases)
+aliases: {sent: PICKED_UP%s}
+%s`, c.id, c.region, c.zone, c.promise, c.filter, c.hub, c.final, c.aliases, c.attributes)
 }
 
 // sourceRecord is what a producer sends, or an operator.
@@ -184,6 +186,9 @@ func (w *world) changed() choices {
 	}
 	for range 4 {
 		oneOf(w, edits...)()
+	}
+	if !w.direct {
+		c.attributes = oneOf(w, c.attributes, "", "attributes: {courier: to}", "attributes: {courier: depot}", "attributes: {courier: to, van: kind}")
 	}
 	// Times in two zones contradict the sequences, and then even the oracle depends on when it has evicted a row.
 	if w.sourceStart > 0 && w.inputStart == 0 {
@@ -470,6 +475,19 @@ func (w *world) requireFresh() {
 func (w *world) requireExactOrWarned() {
 	if !w.inDoubt {
 		w.requireSame(w.oracle(w.source), w.shownIfCounted)
+	}
+}
+
+// requireFreshValues requires the named attributes of the last profile, unless a topic or an eviction has lost events.
+func (w *world) requireFreshValues() {
+	if w.sourceStart > 0 {
+		return
+	}
+	for id, want := range w.oracle(w.source).Rows() {
+		got := w.table.Row(id)
+		if got != nil && !got.Partial() && !want.Partial() && !counting.SameNamed(got, want) {
+			w.fail(id, "delivery %s has the attributes %v, want %v", id, got.CurrentNamed().Map(), want.CurrentNamed().Map())
+		}
 	}
 }
 
