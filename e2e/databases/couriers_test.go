@@ -5,6 +5,7 @@ package databases_test
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -101,8 +102,10 @@ func TestEachCouriersListEqualsTheDatabase(t *testing.T) {
 	harness.AwaitValue(t, d.served, "/v1/counts", "as_of.comparison.attributes.differences", first.Get("attributes.differences").Raw)
 	d.publish(d.work(15))
 	second := d.reconcile("--record=15m")
-	require.Zero(t, second.Get("attributes.differences").Int(), second.Raw)
-	if second.Get("differences.#(corrected==false)").Exists() { // the job leaves a status that moves backwards to a person
+	// A withdrawal moves the status backwards, so the job leaves that row to a person, with its courier.
+	waiting := second.Get(`differences.#(left=="needs_a_person")#|#`).Int()
+	require.Equal(t, waiting, second.Get("attributes.differences").Int(), second.Raw)
+	if waiting > 0 {
 		d.reconcile()
 	}
 	d.requireCounted(t, d.served)
@@ -113,18 +116,23 @@ func TestEachCouriersListEqualsTheDatabase(t *testing.T) {
 }
 
 // work lets the company make ten changes a minute, and returns their events.
-func (d *dispatch) work(minutes int) (events []kafka.Record) {
+func (d *dispatch) work(minutes int) []kafka.Record {
 	t := d.T
 	t.Helper()
 	d.sql(t, fmt.Sprintf(`TRUNCATE events; DO $$ BEGIN PERFORM setseed(%f);
 FOR i IN 1..%d LOOP CALL work(timestamptz '%s' + i * interval '6 seconds'); END LOOP; END $$;`,
-		d.Created.Sub(d.now).Hours()/10, 10*minutes, d.now.Format(time.RFC3339)))
+		math.Mod(d.Created.Sub(d.now).Hours()/10, 1), 10*minutes, d.now.Format(time.RFC3339)))
 	d.now = d.now.Add(time.Duration(minutes) * time.Minute)
-	for line := range strings.Lines(d.sql(t, "SELECT payload FROM events ORDER BY n;")) {
+	events := d.events()
+	require.Len(t, events, 10*minutes)
+	return events
+}
+
+func (d *dispatch) events() (events []kafka.Record) {
+	for line := range strings.Lines(d.sql(d.T, "SELECT payload FROM events ORDER BY n;")) {
 		partition := int32(len(events) % harness.Partitions) // so that the events of a parcel overtake each other
 		events = append(events, kafka.Record{Topic: d.source, Partition: partition, Timestamp: gjson.Get(line, "at").Time(), Value: []byte(line)})
 	}
-	require.Len(t, events, 10*minutes)
 	return events
 }
 

@@ -1,5 +1,5 @@
 // Package databases compares the counts with real tables, through outboxes and change streams. Besides Kafka, it
-// needs PostgreSQL, MySQL, and Kafka Connect with Debezium.
+// needs PostgreSQL, MySQL, Kafka Connect with Debezium, and Python to install DuckDB.
 //
 //	make e2e-databases
 package databases

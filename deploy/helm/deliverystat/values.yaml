@@ -214,7 +214,7 @@ comparison:
   # -- Query that exports the deliveries from your database, for a CronJob that runs `reconcile --record`. The client reads it
   # unchanged from standard input. Empty disables the job. See `examples/compare-postgres.yaml` and `examples/compare-mysql.yaml`.
   query: ""
-  # -- Correct the differences that two runs in a row have found (`reconcile --repair`). Recommended.
+  # -- Correct the differences that two runs in a row have found, and keep waiting deliveries live (`reconcile --repair`). Recommended.
   repair: false
   # -- Time between two runs, which sets both the schedule and `--record`: minutes that divide an hour, hours that divide a day, or `1d`.
   # `once` suspends the CronJob, and a run that you start promises no further one.

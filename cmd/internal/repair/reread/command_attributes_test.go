@@ -32,11 +32,17 @@ func ridden(id, status string, ago time.Duration, riderID, name string) clitest.
 func newEvictingShop(t *testing.T, event string) *shop {
 	t.Helper()
 	address := clitest.Install(t)
+	clitest.Send(t, address, clitest.OldEvent("first", "CREATED", 5*clitest.Day))
+	return newShopAt(t, address, event)
+}
+
+// newShopAt is newShop on topics that exist.
+func newShopAt(t *testing.T, address, event string) *shop {
+	t.Helper()
 	clitest.MakeTopic(t, address, "orders", 1, nil)
 	s := &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
 	s.flags = []string{"--sources=orders=" + s.profile}
 	s.setProfile(event)
-	clitest.Send(t, address, clitest.OldEvent("first", "CREATED", 5*clitest.Day))
 	s.Served = clitest.ServeInstalled(t, address, s.flags...)
 	return s
 }
