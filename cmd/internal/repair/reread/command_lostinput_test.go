@@ -43,10 +43,11 @@ func TestStatusAsksForRereadAfterTheInputHasLostAReplacement(t *testing.T) {
 	require.Zero(t, clitest.Invoke(t, "topics", "create", s.Broker, "--partitions=1", "--replication-factor=1").Code)
 	clitest.Send(t, address, kept...)
 	s.Served = clitest.ServeInstalled(t, address, s.flags[0])
-	s.awaitState(0, 0, "events_lost/topic_replaced")
+	s.Await(t, `"reason":"topic_replaced"`)
+	s.AwaitCounts(t, map[string]int{"DELIVERED": 1})
 
 	status := clitest.Invoke(t, slices.Concat([]string{"status", s.Broker, "--allow-unsafe", "--output=json"}, s.flags)...)
-	require.Contains(t, gjson.Get(status.Stdout, "problems.0.command").Str, "deliverystat reread")
+	require.Contains(t, gjson.Get(status.Stdout, `problems.#(detail%"*recreated or truncated*").command`).Str, "deliverystat reread")
 	require.Zero(t, s.reread().Code)
 	s.AwaitCounts(t, map[string]int{"PICKED_UP": 1})
 }
