@@ -131,7 +131,7 @@ export const english = {
   comparison_some: "{n} differ",
   comparison_repaired: "{n} repaired",
   comparison_leftOut: "{n} left out",
-  comparison_whyLeftOut: "Left out: deliveries that differ because they are too old to be remembered, were closed or removed by hand, or have a final status",
+  comparison_whyLeftOut: "Left out: deliveries that differ because they are old and forgotten, were closed or removed by hand, or have a final status",
   comparison_attributes: "attributes: {result}",
   comparison_compared: "Compared for live deliveries: {labels}",
   comparison_disputed: "Not repaired, because most values differ: {labels}. Tell your platform team",

@@ -66,7 +66,7 @@ func TestTheComparisonOnTheBoard(t *testing.T) {
 			"2 repaired · 39 left out")
 		waitValue(t, page, line+`.title.split("\n")[1]`, "Not proved by this export: Stuck, On time")
 		waitValue(t, page, "["+line+".checkVisibility(), "+amber+"]", "true,false")
-		waitValue(t, page, line+`.title.includes("abandoned")`, "true")
+		waitValue(t, page, line+`.title.includes("forgotten")`, "true")
 		require.NoError(t, page.Screenshot("comparison-desk"))
 		// After such a jump the page reconnects, and a response would set its clock right again.
 		do(t, page, `window.fetch = () => new Promise(() => {}); const now = Date.now; Date.now = () => now() + 3600e3`)

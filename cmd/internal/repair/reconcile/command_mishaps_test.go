@@ -160,9 +160,9 @@ func TestEachMishapThatWarnsIsRepairedAsPrinted(t *testing.T) {
 		"hard deletes":              {unpublished(func(o *order) { o.deleted = true }), removal},
 		"changed IDs":               {unpublished(func(o *order) { o.id += "-2" }), "--override=ids " + removal},
 		"a mass postponement":       {unpublished(func(o *order) { o.promised = -clitest.Day }), massChange},
-		"ignored deletes": {func(s *store, o *order) {
+		"ignored deletes": {func(s *store, o *order) { // of Maxwell, because those of Debezium apply without a profile
 			s.send(*o)
-			s.send(o.after(time.Hour, o.status), "{", `{"op":"d","source":{"table":"orders"},"after":null,"before":{`, "}", "}}")
+			s.send(o.after(time.Hour, o.status), "{", `{"database":"shop","table":"orders","type":"delete","data":{`, "}", "}}")
 			o.deleted = true
 		}, removal},
 		"a load test": {func(s *store, o *order) {
