@@ -158,6 +158,9 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	if err := d.endingsLog.sweep(d.partition, d.assignment.Side); err != nil {
 		return failedEpoch{err}
 	}
+	if err := d.warmEarly(); err != nil {
+		return failedEpoch{err}
+	}
 	if !sendTally && !startAudit && d.deferred.next() == nil && len(d.running.endings.all) == 0 {
 		return nil
 	}
@@ -177,7 +180,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	if sendTally {
 		ep.tally, d.tallies.last = d.newTally(full), now
 		if sample {
-			ep.tally.LastEvents = d.sampler.take(d.index, d.tally.live(), d.assignment, now)
+			ep.tally.LastEvents = d.sampler.take(d.index, &d.cold, d.tally.live(), d.assignment, now)
 		}
 		if audited != nil {
 			ep.tally.Audited, ep.tally.Drift = audited.At, audited.Rows

@@ -40,6 +40,7 @@
 //	partition.go, gokacontext.go          run the steps below, and the callbacks
 //	latestdelivery.go                     the callbacks; delivery.go and replacement.go have their messages
 //	index.go, entrymap.go                 what stays in memory of each row, by ID and by due time
+//	coldrows.go                           the live rows of which only a hash stays in memory
 //	rows.go, rowcache.go                  the bytes of the rows
 //	endings.go, recentendings.go          what remains of evicted rows; endingslog.go writes and deletes it
 //	tally.go, scopes.go, scopetable.go    the counts of a partition

@@ -209,13 +209,13 @@ func TestTheEndingOfAnOrdinaryDeliveryIsSmall(t *testing.T) {
 
 // countedReads counts the lookups in a table, each of which costs more than all events of a delivery.
 type countedReads struct {
-	exactlyonce.SideTable
+	exactlyonce.Table
 	n *int
 }
 
 func (c countedReads) Get(key string) ([]byte, error) {
 	*c.n++
-	return c.SideTable.Get(key)
+	return c.Table.Get(key)
 }
 
 // A delivery ends every millisecond, and another begins with an event that is half a second behind.

@@ -60,7 +60,7 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codec
 
 // sweep adds the tombstones of some expired endings to the running epoch. Lookups ignore those already, so
 // no result depends on when they are deleted. Retention by the brokers would follow the wall clock.
-func (x *endingsLog) sweep(p *partition, table exactlyonce.SideTable) error {
+func (x *endingsLog) sweep(p *partition, table exactlyonce.Table) error {
 	reach := p.settings.Reach(p.stream)
 	if !x.sweeping {
 		if x.state.Swept != codecs.None && reach <= counting.AddDuration(x.state.Swept, max(p.settings.RememberEndings, p.settings.Lateness)/sweepsPerPeriod) {

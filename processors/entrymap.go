@@ -23,9 +23,8 @@ type entrySlot struct {
 	entry *entry // nil if the slot is free
 }
 
-// newEntryMap returns a map with room for n entries.
-func newEntryMap(n int) entryMap {
-	return entryMap{seed: maphash.MakeSeed(), slots: make([]entrySlot, 8+n+n/3)}
+func newEntryMap() entryMap {
+	return entryMap{seed: maphash.MakeSeed(), slots: make([]entrySlot, 8)}
 }
 
 // home returns the slot at which the search for a hash begins.

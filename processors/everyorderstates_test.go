@@ -125,7 +125,7 @@ func (x *explorer) restore(from storedState) {
 	p := x.partition
 	x.committed = from
 	p.stream = from.stream
-	p.index = newIndex(0)
+	p.index = newIndex()
 	p.tally.held = 0
 	p.ended.recent.othersUntil = from.stream.EndingsUntil
 	if from.row != "" {

@@ -74,5 +74,11 @@ func Consume(s exactlyonce.State, r *kafka.Record) error {
 // MaxValueBytes is the limit for what is written of a record.
 const MaxValueBytes = records.MaxValueBytes
 
-// IndexSlots returns the size of the map of the first stage's deliveries.
-func IndexSlots(s exactlyonce.State) int { return len(s.(*deliveryState).index.entries.slots) }
+// Entries returns how many rows of the first stage are not cold.
+func Entries(s exactlyonce.State) int { return s.(*deliveryState).index.entries.used }
+
+// Collide gives key the hash of the cold row of another key.
+func Collide(s exactlyonce.State, key, other string) {
+	c := &s.(*deliveryState).cold
+	c.orderTimes[c.hash(key)] = c.orderTimes[c.hash(other)]
+}

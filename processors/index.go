@@ -7,7 +7,7 @@ import (
 	"deliverystat/internal/counting"
 )
 
-// entry is the part of a row that always stays in memory. It is enough to update the counts
+// entry is the part of a row that stays in memory, unless the row is one of the [coldRows]. It is enough to update the counts
 // and to expire the row without reading it.
 type entry struct {
 	key       string
@@ -48,8 +48,7 @@ type index struct {
 	closed  dueQueue
 }
 
-// newIndex returns an empty index with capacity for n entries.
-func newIndex(n int) *index { return &index{entries: newEntryMap(n)} }
+func newIndex() *index { return &index{entries: newEntryMap()} }
 
 // queue returns the queue of e.
 func (x *index) queue(e *entry) *dueQueue {

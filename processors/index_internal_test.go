@@ -25,7 +25,7 @@ import (
 // whichever way due times move.
 func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		x := newIndex(0)
+		x := newIndex()
 		due := rapid.Map(rapid.IntRange(0, 12), func(n int) int64 {
 			if n == 12 {
 				return math.MaxInt64
@@ -87,7 +87,7 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 
 func TestPropertyEntryMapIsAMap(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		m, want := newEntryMap(rapid.IntRange(0, 20).Draw(t, "room")), map[string]*entry{}
+		m, want := newEntryMap(), map[string]*entry{}
 		for _, n := range rapid.SliceOfN(rapid.IntRange(0, 40), 100, 200).Draw(t, "added or removed") {
 			key := fmt.Sprint(n)
 			if e := want[key]; e != nil {
@@ -109,7 +109,7 @@ func TestPropertyEntryMapIsAMap(t *testing.T) {
 
 func TestEntryMapFindsWhatWasLoaded(t *testing.T) {
 	for _, n := range []int{0, 1, 256, 1000} {
-		m := newEntryMap(n / 2) // the number of rows is an estimate
+		m := newEntryMap()
 		for i := range n {
 			m.load(&entry{key: fmt.Sprint(i)})
 		}
@@ -123,7 +123,7 @@ func TestEntryMapFindsWhatWasLoaded(t *testing.T) {
 }
 
 func TestEntryMapTellsKeysOfOneHashApart(t *testing.T) {
-	m, a := newEntryMap(0), &entry{key: "a"}
+	m, a := newEntryMap(), &entry{key: "a"}
 	m.place(entrySlot{maphash.String(m.seed, "a"), &entry{key: "b"}})
 	require.Nil(t, m.get("a"))
 	m.add(a)

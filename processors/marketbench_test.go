@@ -13,6 +13,7 @@ import (
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/simulator"
+	"deliverystat/processors/tablestore"
 )
 
 // countedTable is the table of a partition, and counts what is read of it: each such
@@ -25,6 +26,10 @@ type countedTable struct {
 func (t *countedTable) Get(key string) ([]byte, error) {
 	t.reads++
 	return t.rows[key], nil
+}
+
+func (t *countedTable) Scan(after string, n int) ([]tablestore.Change, error) {
+	return mapTable(t.rows).Scan(after, n)
 }
 
 func (t *countedTable) Rows() (int, iter.Seq2[string, []byte], func() error) {

@@ -18,13 +18,14 @@ import (
 )
 
 // partition runs the callbacks of latest-delivery for one partition, and is their table. It decides
-// when each callback runs, and keeps what they write: an index of all rows, a cache, and the changes of
+// when each callback runs, and keeps what they write: an index of the rows, a cache, and the changes of
 // the running and the committing epoch. Its only I/O is reading rows and endings that are not in memory.
 type partition struct {
 	latestDelivery
 	ctx txContext
 
 	index         *index
+	cold          coldRows
 	rows          rowCache
 	running       *epoch
 	committing    *epoch // being committed, or nil
@@ -41,7 +42,7 @@ type partition struct {
 
 func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key string) ([]byte, error)) *partition {
 	p := &partition{
-		index:         newIndex(0),
+		index:         newIndex(),
 		rows:          newRowCache(cachedRows),
 		running:       newEpoch(1, s.Lifecycle),
 		deferred:      newDeferredWrites(),
@@ -93,9 +94,9 @@ func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced boo
 
 // Row implements monitor.Table. The row is valid until the next one is read.
 func (p *partition) Row(id string) (*codecs.Row, error) {
-	e := p.index.entries.get(id)
-	if e == nil {
-		return nil, nil //nolint:nilnil // the table lacks the delivery
+	e, err := p.find(id)
+	if err != nil {
+		return nil, err
 	}
 	return p.row(e)
 }
@@ -103,12 +104,15 @@ func (p *partition) Row(id string) (*codecs.Row, error) {
 // IsLive implements monitor.Table.
 func (p *partition) IsLive(id string) bool {
 	e := p.index.entries.get(id)
-	return e != nil && !e.closed
+	return e != nil && !e.closed || e == nil && p.cold.has(id)
 }
 
 // load returns the key, the entry and the row of a delivery for a callback. The last two are nil if the table lacks it.
 func (p *partition) load(id string) (key string, e *entry, row *codecs.Row, err error) {
-	if e = p.index.entries.get(id); e != nil {
+	if e, err = p.find(id); err != nil {
+		return "", nil, nil, err
+	}
+	if e != nil {
 		row, err = p.row(e)
 		return e.key, e, row, err
 	}
@@ -153,6 +157,9 @@ func (p *partition) applyEvent(msg *eventMessage) error {
 // expire calls onExpiry for all rows that are due, in order of due time and then of key. Goka's
 // VisitAll would scan the whole table, at no defined offset.
 func (p *partition) expire() error {
+	if err := p.warmDue(); err != nil {
+		return err
+	}
 	for {
 		e := p.index.next(p.stream.Clock, p.settings.CanForget(p.stream))
 		if e == nil {
@@ -291,7 +298,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 		return nil, err
 	}
 	p.placement.add(key)
-	d := delivery{RowState: p.settings.RowState(row, p.stream), orderTime: p.settings.GreatestOrderTime(row), held: p.settings.IsHeld(row), row: row}
+	d := p.storedDelivery(row, p.stream)
 	if d.Forgotten {
 		p.settings.Evict(&p.stream, d.RowState, d.orderTime) // changes nothing unless the settings have changed
 		evicted = newEntry(key, &d)
@@ -299,10 +306,13 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 		return evicted, nil
 	}
 	d.scopes = p.tally.setOf(&d, 0)
-	e := newEntry(key, &d)
-	p.index.load(e)
 	p.unknown.Set(key, d.RowState, row, p.settings.Lifecycle)
 	p.tally.add(&d, +1)
+	if !d.summaryDue() && p.cool(key, d.RowState, d.orderTime) {
+		return nil, nil
+	}
+	e := newEntry(key, &d)
+	p.index.load(e)
 	if backlog {
 		p.prepareEnding(e, row)
 	}
@@ -312,8 +322,15 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 	return nil, nil
 }
 
+// storedDelivery returns the value of a committed row, without its scopes.
+func (p *partition) storedDelivery(row *codecs.Row, at counting.StreamTime) delivery {
+	return delivery{RowState: p.settings.RowState(row, at), orderTime: p.settings.GreatestOrderTime(row), held: p.settings.IsHeld(row), row: row}
+}
+
 // rowCount returns how many rows the table has once all epochs up to the running one are committed.
-func (p *partition) rowCount() int64 { return int64(p.index.entries.used + len(p.deferred.tombstones)) }
+func (p *partition) rowCount() int64 {
+	return int64(p.index.entries.used + len(p.cold.orderTimes) + len(p.deferred.tombstones))
+}
 
 // endEpoch ends the running epoch and begins the next one. It adds at most the given numbers of
 // deferred tombstones and summaries.
@@ -337,4 +354,5 @@ func (p *partition) endEpoch(tombstones, summaries int) (*epoch, error) {
 func (p *partition) committed() {
 	p.committing.recycle()
 	p.committing, p.spare = nil, p.committing
+	p.coolDropped()
 }

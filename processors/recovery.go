@@ -30,7 +30,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	d.assignment = a
 	d.log = d.log.With("partition", a.Partition)
 	in := a.Inputs[0]
-	checkpointRow, err := readCheckpointRow(a)
+	checkpointRow, err := readCheckpointRow(a.Table)
 	if err != nil {
 		return err
 	}
@@ -140,11 +140,8 @@ func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *
 	if former := d.table.former; former != nil {
 		d.stream = settings.Inherit(former, d.stream)
 	}
-	n, rows, failed := a.Rows()
-	if checkpointRow != nil && checkpointRow.Rows > 0 { // n is estimated from the size on disk, and the rows of parcels are large
-		n = int(checkpointRow.Rows + checkpointRow.Rows/8) // without spare room, the next new delivery would double the map
-	}
-	d.index = newIndex(n)
+	_, rows, failed := a.Rows()
+	d.cold = newColdRows()
 	if checkpointRow == nil {
 		for range rows {
 			return exactlyonce.Permanent(errNoCheckpointRow)

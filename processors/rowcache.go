@@ -11,6 +11,7 @@ type rowCache struct {
 	room       int // bytes by which a row can grow where it is
 	generation uint32
 	young, old []*entry
+	dropped    []*entry // live entries that have lost their rows since the last commit; see coolDropped
 	packed     codecs.PackedRow
 }
 
@@ -74,6 +75,8 @@ func (c *rowCache) touch(e *entry) {
 // dropIfUnused drops the row of e if it is in neither generation, and is not dirty.
 func (c *rowCache) dropIfUnused(e *entry) {
 	if c.generation-e.touched > 1 && !e.dirty && !e.rowIsEnding {
-		e.row = nil
+		if e.row = nil; !e.closed {
+			c.dropped = append(c.dropped, e)
+		}
 	}
 }

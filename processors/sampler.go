@@ -32,15 +32,22 @@ func (s *sampler) due(now time.Time) bool {
 	return s.records > 0 && (s.scanned <= freeScan+scannedPerRecord*s.records || now.Sub(s.taken) >= sampleEvery)
 }
 
-// take returns a sample of the entries of x, of which so many are live.
-func (s *sampler) take(x *index, live int64, a *exactlyonce.Assignment, now time.Time) codecs.LastEvents {
+// take returns a sample of the entries of x and the cold rows, of which so many are live.
+func (s *sampler) take(x *index, cold *coldRows, live int64, a *exactlyonce.Assignment, now time.Time) codecs.LastEvents {
 	*s = sampler{taken: now, times: s.times[:0]}
+	share := int(min(live, maxSampled) * int64(len(cold.orderTimes)) / max(1, live))
+	for _, at := range cold.orderTimes {
+		if len(s.times) == share {
+			break
+		}
+		s.scanned, s.times = s.scanned+1, append(s.times, at)
+	}
 	for e := range x.entries.all() {
 		s.scanned++
 		if !e.closed {
 			s.times = append(s.times, e.orderTime)
 		}
-		if len(s.times) == maxSampled || s.scanned == maxScanned {
+		if len(s.times) >= maxSampled || s.scanned == maxScanned {
 			break
 		}
 	}

@@ -75,7 +75,7 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 		return
 	}
 	a.counted = nil
-	checkpointRow, err := readCheckpointRow(at) // the epoch has one
+	checkpointRow, err := readCheckpointRow(at.Table) // the epoch has one
 	if err != nil {
 		a.log.Warn("audit skipped", "err", err)
 		return

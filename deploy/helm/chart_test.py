@@ -418,6 +418,7 @@ class ChartTest(unittest.TestCase):
     def test_the_sizes_of_the_manual_reach_the_replicas(self):
         for example, memory, gomemlimit, disk in (
             ("small-shop", "640Mi", "256MiB", "1Gi"),
+            ("million-parcels", "1280Mi", "800MiB", "4Gi"),
             ("default", "2Gi", "1400MiB", "4Gi"),
             ("carrier", "8Gi", "7372MiB", "8Gi"),
         ):

@@ -30,7 +30,7 @@ func TestASmallShopFitsItsChartValues(t *testing.T) {
 		statuses: []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"},
 	}
 	shop.install(harness.NewDeployment(t))
-	p := newPod(shop.d, renderPod(t, "--values=examples/small-shop.yaml"), "--stuck-after=5m")
+	p := newPod(shop, renderPod(t, "--values=examples/small-shop.yaml"), "--stuck-after=5m")
 
 	p.start()
 	peak := p.requireFits("a backlog of five weeks", shop.live())
@@ -53,7 +53,7 @@ func TestACarrierFitsItsChartValues(t *testing.T) {
 		fmt.Sprintf("--set=persistence.size=%dMi", min(carrier.disk/share, defaults.disk)>>20))
 	sample := parcelSample()
 	sample.install(harness.NewDeployment(t))
-	p := newPod(sample.d, values, "--stuck-after=72h") // 4% of the live parcels are stuck
+	p := newPod(sample, values, "--stuck-after=72h") // 4% of the live parcels are stuck
 	p.start()
 	p.awaitLive(sample.live())
 	p.stopAndWipe()
@@ -108,15 +108,17 @@ func bytesOf(t *testing.T, quantity string) int64 {
 type pod struct {
 	*replica.Replica
 	podValues
-	d *harness.Deployment
+	d      *harness.Deployment
+	source string
 }
 
-func newPod(d *harness.Deployment, values podValues, flags ...string) *pod {
+func newPod(input *traffic, values podValues, flags ...string) *pod {
+	d := input.d
 	d.Env = []string{
 		"DELIVERYSTAT_NOTIFY=true", "DELIVERYSTAT_DIMENSIONS=region", "DELIVERYSTAT_ALLOW_UNSAFE=true",
 		"GOMEMLIMIT=" + values.heapLimit,
 	}
-	return &pod{d.NewReplicaWith(replica.Options{Name: "one", Flags: slices.Concat(d.Flags, flags)}), values, d}
+	return &pod{d.NewReplicaWith(replica.Options{Name: "one", Flags: slices.Concat(d.Flags, flags)}), values, d, input.topic}
 }
 
 func (p *pod) start() {
@@ -130,18 +132,11 @@ func (p *pod) stopAndWipe() {
 	require.NoError(p.d.T, p.WipeDisk())
 }
 
-// awaitLive waits until the replica has counted all events, and serves that many live deliveries.
+// awaitLive waits until the replica has counted all events, and serves that many live deliveries. It waits for the
+// position of the last event, because a scan changes no count, and the lag stays 0 until the next probe.
 func (p *pod) awaitLive(want int) {
-	harness.Eventually(p.d.T, fmt.Sprint(want, " deliveries are live"), func() (string, bool) {
-		harness.RequireRunning(p.d.T, p.Replica)
-		counts, err := p.Counts(p.d.T.Context(), "")
-		if err != nil {
-			return err.Error(), false
-		}
-		isBehind := func(s replica.Source) bool { return s.LagRecords == nil || *s.LagRecords > 0 }
-		current := !counts.AsOf.Stale && counts.AsOf.LagRecords == 0 && !slices.ContainsFunc(counts.AsOf.Sources, isBehind)
-		return fmt.Sprintf("%+v", counts), current && counts.Live == int64(want)
-	})
+	p.d.AwaitSources(map[string]int32{p.source: harness.Partitions})
+	require.EqualValues(p.d.T, want, p.d.CountsAtEnd(p.Replica).Live)
 }
 
 // requireFits waits until all parts of the replica are in use, and returns the peak RSS of the replica.

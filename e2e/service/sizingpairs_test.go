@@ -36,38 +36,52 @@ func benchmarkOfMemory(t *testing.T) {
 	harness.AllowLongWaits(t) // the input is large
 }
 
+const (
+	millionParcels = 250 // times the live parcels of the sample
+	smallerPod     = "--values=examples/million-parcels.yaml"
+)
+
 func TestTheMemoryOfLiveParcels(t *testing.T) {
 	benchmarkOfMemory(t)
-	for name, factor := range map[string]int{"a million": 250, "a tenth": 25} {
+	for name, factor := range map[string]int{"a million": millionParcels, "a tenth": millionParcels / 10} {
 		t.Run(name, func(t *testing.T) { measureParcels(t, factor) })
 	}
 }
 
-// measureParcels runs each binary with the GOMEMLIMIT of its own chart. Each backlog makes the rows a little longer, so
-// the order of the binaries is symmetric.
-func measureParcels(t *testing.T, factor int) {
+// installParcels returns a deployment whose table has factor times the parcels of the sample. Its last events have this age.
+func installParcels(t *testing.T, factor int, age time.Duration) *traffic {
 	t.Helper()
 	harness.AllowLongWaits(t)
-	defaults, sample := renderPod(t), parcelSample()
-	sample.install(harness.NewDeployment(t))
-	first := newPod(sample.d, defaults, "--stuck-after=72h")
+	d, sample := harness.NewDeployment(t), parcelSample()
+	d.Created = d.Created.Add(-age)
+	sample.install(d)
+	first := newPod(sample, renderPod(t), "--stuck-after=72h")
 	first.start()
 	first.awaitLive(sample.live())
 	first.stopAndWipe()
 	sample.multiplyRows(factor)
-	live := factor * sample.live()
+	return sample
+}
 
-	earlier := replica.Binary(*memoryBeside)
+// startIndexed starts a replica with an empty disk, and waits until its index is complete.
+func startIndexed(sample *traffic, values podValues, live int) *pod {
+	p := newPod(sample, values, "--stuck-after=72h")
+	p.start()
+	p.awaitLive(live)
+	p.await("/v1/deliveries?attention=true")
+	return p
+}
+
+// measureParcels runs the earlier binary with the chart's defaults, and this one in the smaller pod of the manual. Each
+// backlog makes the rows a little longer, so the order of the binaries is symmetric.
+func measureParcels(t *testing.T, factor int) {
+	t.Helper()
+	sample := installParcels(t, factor, 0)
+	live, earlier := factor*sample.live(), replica.Binary(*memoryBeside)
+	values := map[replica.Binary]podValues{earlier: renderPod(t), harness.Binary: renderPod(t, smallerPod)}
 	for _, binary := range []replica.Binary{earlier, harness.Binary, harness.Binary, earlier} {
-		values := defaults
-		if binary == earlier {
-			values.heapLimit = "1843MiB"
-		}
 		sample.d.Binary = binary
-		p := newPod(sample.d, values, "--stuck-after=72h")
-		p.start()
-		p.awaitLive(live)
-		p.await("/v1/deliveries?attention=true") // its index is complete
+		p := startIndexed(sample, values[binary], live)
 		before, err := p.Process().Usage()
 		require.NoError(t, err)
 		for scanned := 0; scanned < scannedSamples; scanned += factor {
@@ -81,10 +95,51 @@ func measureParcels(t *testing.T, factor int) {
 		require.NoError(t, err)
 		heap, err := p.LiveHeap(t.Context())
 		require.NoError(t, err)
-		t.Logf("%s, %d live parcels: the backlog took %.1f s of CPU time, with a peak RSS of %d MiB; at rest RSS %d MiB, live heap %.0f MiB",
-			filepath.Base(string(binary)), live, (after.CPU - before.CPU).Seconds(), after.PeakRSS>>20, rss>>20, heap/(1<<20))
+		t.Logf("%s, GOMEMLIMIT=%s, %d live parcels: the backlog took %.1f s of CPU time, with a peak RSS of %d MiB; at rest RSS %d MiB, live heap %.0f MiB",
+			filepath.Base(string(binary)), p.heapLimit, live, (after.CPU - before.CPU).Seconds(), after.PeakRSS>>20, rss>>20, heap/(1<<20))
+		p.requireRoomFor(after.PeakRSS, []string{"verify"})
 		p.stopAndWipe()
 	}
+}
+
+// After six days without events, all parcels are due soon, so the processors scan their tables. After eight, all are abandoned.
+func TestTheMemoryOfLiveParcelsAfterAJumpInTime(t *testing.T) {
+	benchmarkOfMemory(t)
+	const arrivals = 64 // some for each partition
+	for days, survivors := range map[int]int{6: millionParcels, 8: 0} {
+		t.Run(fmt.Sprint(days, " days"), func(t *testing.T) {
+			sample := installParcels(t, millionParcels, time.Duration(days)*24*time.Hour)
+			p := startIndexed(sample, renderPod(t, smallerPod), millionParcels*sample.live())
+			awaitRest(t, p.Process())
+
+			var waits []time.Duration
+			for round := range 20 {
+				var events []kafka.Record
+				for n := range arrivals {
+					events = append(events, sample.event(millionParcels*sample.deliveries()+round*arrivals+n, 0, time.Now()))
+				}
+				began := time.Now()
+				sample.produce(events)
+				p.pollLive(survivors*sample.live() + (round+1)*arrivals)
+				waits = append(waits, time.Since(began).Round(10*time.Millisecond))
+			}
+
+			awaitRest(t, p.Process())
+			usage, err := p.Process().Usage()
+			require.NoError(t, err)
+			t.Logf("a jump of %d days: a peak RSS of %d MiB; new events were counted after %v", days, usage.PeakRSS>>20, waits)
+			require.Less(t, usage.PeakRSS, p.memory)
+		})
+	}
+}
+
+// pollLive returns as soon as the replica serves that many live deliveries.
+func (p *pod) pollLive(want int) {
+	wait := harness.Wait{Interval: 10 * time.Millisecond}
+	wait.Until(p.d.T, fmt.Sprint(want, " deliveries are live"), func() (string, bool) {
+		counts, err := p.Counts(p.d.T.Context(), "")
+		return fmt.Sprint(counts.Live, err), err == nil && counts.Live == int64(want)
+	})
 }
 
 // awaitRest waits until a process has used under a tenth of a core for five seconds. Compactions outlast a backlog.

@@ -55,7 +55,7 @@ type ledger struct {
 	started   bool
 	committed int            // epochs
 	starts    chan<- Input   // may be nil
-	side      SideTable      // nil without one
+	side      Table          // nil without one
 	cut       map[string]int // the rows of the last epoch
 	err       error          // of Committed
 }

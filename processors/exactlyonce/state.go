@@ -94,7 +94,7 @@ type Assignment struct {
 	// covers them all; else nil. It is valid during Recover. Partitions that are assigned together share the slice.
 	AllTables []Table
 	// Side is the same partition of [Config.SideTable]; nil without one.
-	Side SideTable
+	Side Table
 	// SideLogStart is the log start offset of that partition at the assignment. Compaction does not move it.
 	SideLogStart int64
 	// Loss is set if this process has read records of the table that Kafka has lost since. Later assignments repeat it.
@@ -124,21 +124,16 @@ func (a *Assignment) FirstRecord(topic string, from int64) int64 {
 	return next
 }
 
-// Table is the committed content of a table partition.
-type Table interface {
-	Get(key string) ([]byte, error)
-	// Rows is [Assignment.Rows].
-	Rows() (n int, rows iter.Seq2[string, []byte], failed func() error)
-}
-
-// SideTable is the committed content of a partition of [Config.SideTable]. As [Assignment.Get], its
+// Table is the committed content of a partition of the table, or of [Config.SideTable]. As [Assignment.Get], its
 // methods may be called throughout the assignment; within State.Committed, they see that epoch.
-type SideTable interface {
+type Table interface {
 	// Get returns the value of key, or nil.
 	Get(key string) ([]byte, error)
 	// Scan returns the first n rows whose keys are greater than after, in key order and without
 	// tombstones. It returns fewer only at the end of the table. The rows may be kept, but not changed.
 	Scan(after string, n int) ([]tablestore.Change, error)
+	// Rows is [Assignment.Rows].
+	Rows() (n int, rows iter.Seq2[string, []byte], failed func() error)
 }
 
 // Rows returns a snapshot of about n committed rows, in any order; within State.Committed, it includes that
