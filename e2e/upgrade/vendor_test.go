@@ -23,7 +23,7 @@ func TestARollingUpgradeGivesAVendorProfileItsNewRules(t *testing.T) {
 	d.CreateTopics(fmt.Sprint("--partitions=", harness.Partitions))
 	var replicas []*replica.Replica
 	for _, name := range []string{"one", "two"} {
-		replicas = append(replicas, newReplaceable(d, name, []string{"--allow-unsafe", "--session-timeout=60s"}))
+		replicas = append(replicas, newReplaceable(d, name, append([]string{"--allow-unsafe", "--session-timeout=60s"}, d.Flags...)))
 		replaceBinary(d, replicas[len(replicas)-1], releasedBinary(t))
 	}
 	d.AwaitShared(replicas...)

@@ -12,6 +12,7 @@ import (
 	"deliverystat/api"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/processors/exactlyonce"
 )
@@ -37,6 +38,9 @@ func (s *Service) readyChecks() []api.Check {
 	checks := []api.Check{{Name: "not_draining", OK: !s.draining.Load(), Detail: "stopping"}}
 	if s.o.Has(config.RoleCounts) {
 		ready, reasons := s.views.Ready()
+		if s.awaitsMigration.Load() {
+			reasons = []string{counting.ErrNotMigrated.Error()}
+		}
 		others := slices.DeleteFunc(s.warnings(), func(w codecs.Warning) bool { return w.Type == warnings.EventsRefused }) // see events_accepted
 		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), warningsCheck("counts_reliable", others))
 	}

@@ -13,6 +13,7 @@ import (
 	"deliverystat/cmd/internal/base/deployment"
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/table"
 	"deliverystat/internal/text/keyadvice"
 	"deliverystat/processors"
@@ -30,6 +31,7 @@ func (s *Service) prepare(ctx context.Context) (partitions int32, err error) {
 	s.checkSchemaRegistry(ctx)
 	for {
 		partitions, err = s.inspectCluster(ctx)
+		s.awaitsMigration.Store(errors.Is(err, counting.ErrNotMigrated))
 		if err == nil || ctx.Err() != nil || exit.Code(err) == exit.Usage || errors.Is(err, errInstanceInUse) {
 			return partitions, err
 		}
