@@ -176,6 +176,8 @@ func TestATokenFileOfCommentsDeniesEverybody(t *testing.T) {
 		byCookie.expect("counts", 0)
 
 		require.NoError(t, os.WriteFile(path, []byte("# last\n"), 0o600))
+		byToken.expect("as_of", 2500*time.Millisecond) // the file is read again after five seconds
+		byCookie.expect("as_of", 2500*time.Millisecond)
 		_, more := byToken.read()
 		require.False(t, more)
 		_, more = byCookie.read()

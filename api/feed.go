@@ -16,8 +16,8 @@ const (
 	// events a second on average. One that was delayed can be followed by the next at once.
 	feedInterval = 250 * time.Millisecond
 	// heartbeat is the maximum interval between events. An event without new counts reports their age,
-	// and detects disconnected clients.
-	heartbeat = 5 * time.Second
+	// and detects disconnected clients. The board adds it to the staleness, so the sum must stay below the board's tolerance.
+	heartbeat = 2500 * time.Millisecond
 )
 
 // feed notifies the clients of the stream of new frames. Its goroutine runs only while there are

@@ -306,7 +306,7 @@ paths:
         |---|---|---|
         | `counts` | `Counts`, with the position and the topic ID in `id:` | first, and whenever the position advances or the warnings change, on average at most 4 per second; equal counts can be repeated |
         | `desk` | `StreamDesk` | directly after the first event, and within a second after a threshold or claim changes or expires: reload what you display |
-        | `as_of` | `StreamAsOf` | when `stale` changes, and after 5 s without another event: the position is unchanged, and this is the current staleness |
+        | `as_of` | `StreamAsOf` | when `stale` changes, and after 2.5 s without another event: the position is unchanged, and this is the current staleness |
         | `unavailable` | `StreamUnavailable` | instead of `counts` while they are older than `--max-staleness`, not counted by that dimension in all partitions, not available from `closed_since`, older than `Last-Event-ID`, or while the replica is too busy to compute or send them (`overloaded`); immediately, then at least every 5 s |
 
         Clients must accept unknown events. The `as_of` of an event is computed just before it is sent. With `by` and more than
@@ -1303,7 +1303,7 @@ components:
     Wait:
       name: wait
       in: query
-      description: How long to wait for `min_position`, at most 30 s. A wait below 2 s is extended by up to 1 s, because few events are committed only once a second.
+      description: How long to wait for `min_position`, at most 30 s. A wait below 750 ms is extended by up to 375 ms, which is the time between commits of few events.
       schema: {$ref: "#/components/schemas/Duration"}
       example: 2s
     MaxStaleness:

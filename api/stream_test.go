@@ -168,10 +168,10 @@ func TestStreamSaysWhatChangedAtMostFourTimesASecond(t *testing.T) {
 		require.Greater(t, last, int64(18+150), "the newest, not the next")
 		if last < 217 { // the last change may or may not be in the eighth event
 			s.expect("counts", 2250*time.Millisecond)
-			s.expect("as_of", 7250*time.Millisecond)
+			s.expect("as_of", 4750*time.Millisecond)
 			return
 		}
-		s.expect("as_of", 7*time.Second)
+		s.expect("as_of", 4500*time.Millisecond)
 	})
 }
 
@@ -181,16 +181,16 @@ func TestStreamHasAHeartbeat(t *testing.T) {
 		server := serve(t, w.api(t))
 		s := server.subscribe(streamPath)
 		s.expect("counts", 0)
-		s.expect("as_of", 5*time.Second)
+		s.expect("as_of", 2500*time.Millisecond)
 		w.freshness.set(7*time.Second, true)
-		e := s.expect("as_of", 10*time.Second)
+		e := s.expect("as_of", 5*time.Second)
 		require.Contains(t, e.data, `"staleness_seconds":7,`)
 
 		// A client that joins later waits no longer than the others.
 		<-time.After(time.Second)
 		late := server.subscribe(streamPath)
 		late.expect("counts", 0)
-		late.expect("as_of", 4*time.Second)
+		late.expect("as_of", 1500*time.Millisecond)
 	})
 }
 
@@ -215,11 +215,11 @@ func TestStreamSaysWhenTheCountsAreTooOld(t *testing.T) {
 		<-time.After(100 * time.Millisecond)
 		w.freshness.set(5*time.Minute+1, true)
 		s.expectProblem("too-stale", 250*time.Millisecond)
-		s.expectProblem("too-stale", 5250*time.Millisecond)
+		s.expectProblem("too-stale", 2750*time.Millisecond)
 		w.freshness.set(0, false)
-		s.expectProblem("too-stale", 10250*time.Millisecond)
+		s.expectProblem("too-stale", 5250*time.Millisecond)
 		w.freshness.set(5*time.Minute, true)
-		s.expect("counts", 10500*time.Millisecond)
+		s.expect("counts", 5500*time.Millisecond)
 	})
 }
 
@@ -362,7 +362,9 @@ func TestAStreamEndsWhenItsTokenIsWithdrawn(t *testing.T) {
 		first.expect("counts", 0)
 		second.expect("counts", 0)
 		require.NoError(t, os.WriteFile(path, []byte("second\n"), 0o600))
-		second.expect("as_of", 5*time.Second)
+		first.expect("as_of", 2500*time.Millisecond)
+		second.expect("as_of", 2500*time.Millisecond)
+		second.expect("as_of", 5*time.Second) // the file is read again after five seconds
 		_, more := first.read()
 		require.False(t, more)
 	})

@@ -125,7 +125,7 @@ func TestAStreamOfGroupsReportsTheStateAfterItsWait(t *testing.T) {
 		e := s.expect("counts", 3100*time.Millisecond)
 		require.Equal(t, "0:1042,1:998,2:20@t1", e.id)
 		require.Contains(t, e.data, `"staleness_seconds":3,`)
-		require.Contains(t, s.expect("as_of", 8250*time.Millisecond).data, `2:20"`)
+		require.Contains(t, s.expect("as_of", 5750*time.Millisecond).data, `2:20"`)
 	})
 }
 
@@ -139,7 +139,7 @@ func TestAStreamDoesNotReportAProblemThatEndedDuringItsWait(t *testing.T) {
 		w.freshness.set(0, true)
 		release()
 		s.expect("counts", 1100*time.Millisecond)
-		s.expect("as_of", 6250*time.Millisecond)
+		s.expect("as_of", 3750*time.Millisecond)
 	})
 }
 

@@ -18,7 +18,7 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
-// idleReplica watches a sourceWorld with an IdleInterval and a SmallCommitInterval of a second.
+// idleReplica watches a sourceWorld with an IdleInterval of a second, and the default SmallCommitInterval.
 type idleReplica struct {
 	*sourceWorld
 	replica *Replica
@@ -41,7 +41,7 @@ func (l countedLog) Probe(ctx context.Context) (*Probe, error) {
 // startIdle returns when 10 records were counted a minute and 900 ms ago.
 func startIdle(t *testing.T) *idleReplica {
 	t.Helper()
-	return startIdleFrom(t, &Replica{smallCommitInterval: time.Second})
+	return startIdleFrom(t, &Replica{smallCommitInterval: 375 * time.Millisecond})
 }
 
 // startIdleFrom is like startIdle. It keeps the settings of a replica, and replaces its connections to Kafka.
@@ -114,54 +114,17 @@ func TestALateCommitIsNoTrouble(t *testing.T) {
 	})
 }
 
-func TestACommitIsProbedAtTheNextInterval(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := startIdle(t)
-		r.after(200*time.Millisecond, 10, func() {})
-
-		f := r.after(150*time.Millisecond, 13, func() {
-			r.ends, r.committed, r.stable, r.high = []int64{4, 9}, []int64{4, 9}, 13, 13
-			r.count(13)
-		})
-
-		require.Equal(t, []int64{4, 9}, f.Sources[0].Position.Next)
-		require.Equal(t, 50*time.Millisecond, f.Staleness)
-	})
-}
-
-func TestOfManySourcesOnlyThoseWithUnreadRecordsAreProbedAfterACommit(t *testing.T) {
-	for unread, probesOfEach := range []int{0, 1} {
-		synctest.Test(t, func(t *testing.T) {
-			r, sources := startIdle(t), []string{"orders", "b", "c", "d", "e"}
-			count := func(position int64) {
-				at := codecs.Position{TopicID: "input", Next: []int64{position}}
-				r.replica.Counts.current.Store(&published{counts: &codecs.Counts{Sources: sources, Position: at}})
-			}
-			r.after(10*time.Second, 10, func() { count(10) })
-			r.after(200*time.Millisecond, 10, func() { r.ends = []int64{4, 6 + int64(unread)} })
-			r.probes.Store(0)
-
-			r.after(150*time.Millisecond, 11, func() {
-				r.stable, r.high = 11, 11
-				count(11)
-			})
-
-			require.EqualValues(t, 1+probesOfEach*len(sources), r.probes.Load(), "the input, and the sources")
-		})
-	}
-}
-
-// steadyTraffic sends ten events a second to the source. Each whole second begins a commit, which takes 50 ms.
+// steadyTraffic sends ten events a second to the source. A commit begins every 375 ms, and takes 50 ms.
 func (r *idleReplica) steadyTraffic(ctx context.Context) {
 	var inCommit int64
-	for kafka.Pause(ctx, 10*time.Millisecond) == nil {
+	for kafka.Pause(ctx, 5*time.Millisecond) == nil {
 		r.mu.Lock()
-		switch ms := time.Now().UnixMilli() % 1000; {
+		switch ms := time.Now().UnixMilli(); {
 		case ms%100 == 30:
 			r.ends = []int64{4, r.ends[1] + 1}
-		case ms == 0:
+		case ms%375 == 0:
 			inCommit = r.ends[1]
-		case ms == 50:
+		case ms%375 == 50 && inCommit > 0:
 			r.committed = []int64{4, inCommit}
 			r.stable = 4 + inCommit
 			r.high = r.stable
@@ -185,17 +148,34 @@ func (r *idleReplica) staleness() time.Duration {
 	return r.sources.Of(r.replica.Counts.Snapshot().Position).Staleness
 }
 
-func TestASmallCommitCostsOneProbe(t *testing.T) {
+func TestASmallCommitCostsNoProbe(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startSteady(t)
-		require.InDelta(t, 2, r.probesPerSecond(), 0.01, "one more than without events")
+		require.InDelta(t, 1, r.probesPerSecond(), 0.01, "as without events")
 
 		var highest time.Duration
-		for range 100 {
+		for range 300 {
 			<-time.After(10 * time.Millisecond)
 			highest = max(highest, r.staleness())
 		}
-		require.Equal(t, 1200*time.Millisecond, highest)
+		require.InDelta(t, 2, highest.Seconds(), 0.1)
+	})
+}
+
+func TestRepeatedRequestsForOneSecondAreMetAtASteadyLowRate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startSteady(t)
+		for _, pause := range []time.Duration{0, 130 * time.Millisecond, 710 * time.Millisecond, 5 * time.Second, 2 * time.Minute} {
+			for range 10 {
+				<-time.After(pause)
+				began := time.Now()
+
+				r.replica.Refresh(t.Context(), time.Second)
+
+				require.Less(t, r.staleness(), time.Second, "after a pause of %s", pause)
+				require.Less(t, time.Since(began), 500*time.Millisecond, "after a pause of %s", pause)
+			}
+		}
 	})
 }
 

@@ -1,7 +1,7 @@
 // When the page may call its numbers current. Pure.
 
 /** tolerance is the age in seconds up to which numbers are current. The stream
- * proves their age at least every five seconds. */
+ * reports their age every 2.5 seconds, and a healthy replica can be over two seconds behind. */
 export const tolerance = 7;
 
 /** listTolerance is the same of lists, which are asked for every ten seconds. */

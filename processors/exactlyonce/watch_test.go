@@ -141,7 +141,7 @@ func TestASilentConsumerEndsTheAttempt(t *testing.T) {
 	w := newWorld(t, cluster.ListenAddrs())
 	r := w.replica(t, "a")
 	var ended endings
-	silent, kept := silence(t, cluster, w.Input, kafka.ClientConfig{}.Sarama().Consumer.MaxWaitTime, func() bool { return ended.stalls() > 0 })
+	silent, kept := silence(t, cluster, w.Input, idlePoll, func() bool { return ended.stalls() > 0 })
 	stop := r.inProcess(t, func(c *Config) {
 		c.Observer, c.StallAfter = &ended, stallAfter
 	})

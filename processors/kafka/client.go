@@ -12,7 +12,7 @@ import (
 	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
-// consumerWait is a consumer's fetch.max.wait.ms. It is short because a rebalance waits for the
+// consumerWait is a consumer's fetch.max.wait.ms. It is short because closing a consumer waits for the
 // pending fetch.
 const consumerWait = 250 * time.Millisecond
 

@@ -15,11 +15,11 @@ func TestIntervalsAtLowTraffic(t *testing.T) {
 		commitInterval, staleAfter, maxStaleness time.Duration
 		usual, small, idleProbes                 time.Duration
 	}{
-		"defaults":               {0, 30 * time.Second, 5 * time.Minute, 50 * ms, time.Second, time.Second},
+		"defaults":               {0, 30 * time.Second, 5 * time.Minute, 50 * ms, 375 * ms, time.Second},
 		"--commit-interval=50ms": {50 * ms, 30 * time.Second, 5 * time.Minute, 50 * ms, 0, time.Second},
 		"--commit-interval=2s":   {2 * time.Second, 30 * time.Second, 5 * time.Minute, 2 * time.Second, 0, time.Second},
 		"--stale-after=2s":       {0, 2 * time.Second, 5 * time.Minute, 50 * ms, 200 * ms, 200 * ms},
-		"--max-staleness=5s":     {0, 30 * time.Second, 5 * time.Second, 50 * ms, 500 * ms, 500 * ms},
+		"--max-staleness=5s":     {0, 30 * time.Second, 5 * time.Second, 50 * ms, 375 * ms, 500 * ms},
 	} {
 		s := config.Serve{CommitInterval: c.commitInterval, MaxStaleness: c.maxStaleness}
 		s.StaleAfter = c.staleAfter

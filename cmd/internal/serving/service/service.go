@@ -80,10 +80,9 @@ type Service struct {
 	httpListener, adminListener net.Listener
 	httpServer, adminServer     *http.Server
 
-	started atomic.Bool // topics are checked, views and processors run
-
 	awaitsMigration atomic.Bool // the replica cannot start until the processors have migrated the table
 
+	started  atomic.Bool // topics are checked, views and processors run
 	draining atomic.Bool
 	working  atomic.Bool // the processors have recovered once
 	// completing is set from the start of a processor with new settings until the rollout has settled.

@@ -18,7 +18,7 @@ import (
 func TestRequestsWaitForSmallCommitsOnlyWithoutAnExplicitCommitInterval(t *testing.T) {
 	var s Service
 	s.o.StaleAfter, s.o.MaxStaleness = time.Minute, time.Hour
-	require.Equal(t, time.Second, s.viewsConfig().SmallCommitInterval)
+	require.Equal(t, 375*time.Millisecond, s.viewsConfig().SmallCommitInterval)
 
 	s.o.CommitInterval = 50 * time.Millisecond
 	require.Zero(t, s.viewsConfig().SmallCommitInterval)
