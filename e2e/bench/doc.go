@@ -18,6 +18,9 @@
 // deliveries that were closed in the last day. Pathway and Kafka Streams read the same records. They do nothing with
 // promises or regions and evict nothing, so their counts must equal the latest statuses of all deliveries.
 //
+// The same events are also keyed by delivery, and read as the input with --profile. Then neither deliverystat nor Kafka
+// Streams has to repartition them.
+//
 // The other inputs span an hour, in which nothing is evicted (shape.go). Native events of about 200 bytes are keyed by
 // delivery and read directly. These are read through --sources: the same company JSON; the company events as Avro,
 // with a stand-in for the registry; Debezium change events without schemas; and native events.

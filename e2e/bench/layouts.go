@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -115,9 +114,9 @@ func (l *layoutRun) fillSources(ctx context.Context, events int) (err error) {
 }
 
 func (l *layoutRun) install(ctx context.Context) error {
-	profile := filepath.Join(l.dir, companyShape.key+".yaml")
-	if err := os.WriteFile(profile, []byte(companyShape.profile), 0o600); err != nil {
-		return fmt.Errorf("writing a profile: %w", err)
+	profile, err := l.writeProfile(companyShape)
+	if err != nil {
+		return err
 	}
 	sources := "--sources=" + strings.Join(l.sources, "="+profile+",") + "=" + profile
 	for i := range l.cost.replicas {

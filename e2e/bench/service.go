@@ -28,6 +28,16 @@ func installBoth(ctx context.Context, s *stage, topic string) (system, error) {
 	return r, err
 }
 
+// installKeyed reads a topic of keyedShape as the input.
+func installKeyed(ctx context.Context, s *stage, topic string) (system, error) {
+	profile, err := s.writeProfile(keyedShape)
+	if err != nil {
+		return nil, err
+	}
+	r, err := s.install(ctx, topic, "--profile="+profile, "--dimensions=region")
+	return r, err
+}
+
 // install makes the topics of a new installation on the input topic and prepares
 // a replica of it.
 func (s *stage) install(ctx context.Context, topic string, flags ...string) (*service, error) {
@@ -84,6 +94,15 @@ func (r *service) reflects(ctx context.Context, p probe) error {
 	a, err := r.Get(ctx, fmt.Sprintf("/v1/counts?min_position=%d:%d&wait=30s", p.partition, p.offset+1))
 	if err == nil && a.Status != http.StatusOK {
 		err = fmt.Errorf("asking for a probe: %d %s", a.Status, a.Body)
+	}
+	return err
+}
+
+// checkEndings fails unless nearly all of the evictions that are due have been committed, and so were measured.
+func (r *service) checkEndings(ctx context.Context, due int64) error {
+	endings, err := r.stage.client.ReadAll(ctx, r.prefix+"delivery-endings")
+	if written := int64(len(slices.Concat(endings...))); err == nil && written < due*9/10 {
+		err = fmt.Errorf("%d endings were written, want about %d", written, due)
 	}
 	return err
 }

@@ -19,7 +19,8 @@ import (
 type shape struct {
 	key     string
 	value   func(e *codecs.Event, status string) []byte
-	profile string // by which the topic is read as a source; "" for a topic that is read directly
+	profile string // "" for native events
+	isInput bool   // the topic is read as the input, although it has a profile
 
 	promises, uuids bool // in every event
 	days            int  // of event time; 0 for an hour
@@ -49,12 +50,16 @@ var (
 
 	// ordinaryShape is companyShape over so many days that most closed deliveries are evicted.
 	ordinaryShape = &shape{key: "ordinary", value: companyValue, profile: companyProfile, promises: true, uuids: true, days: 6}
+	// keyedShape is ordinaryShape without the republishing, which the peers do not need either.
+	keyedShape = &shape{key: "keyed", value: companyValue, profile: companyProfile, isInput: true, promises: true, uuids: true, days: 6}
 )
+
+func (s *shape) isSource() bool { return s.profile != "" && !s.isInput }
 
 // record returns an event keyed by its delivery or, in a source, by its order.
 func (s *shape) record(e *codecs.Event, status string) kafka.Record {
 	key := []byte(e.DeliveryID)
-	if s.profile != "" {
+	if s.isSource() {
 		key = []byte("O-" + e.DeliveryID) // each delivery has its own order, but most events do not name it
 	}
 	return kafka.Record{Partition: kafka.JavaPartition(key, partitions), Key: key, Value: s.value(e, status)}

@@ -31,9 +31,9 @@ func throughSource(key, name string, of *shape, flags ...string) contestant {
 
 func (s *stage) installSourced(ctx context.Context, topic string, of *shape, flags ...string) (*sourced, error) {
 	prefix := s.newPrefix()
-	profile := filepath.Join(s.dir, of.key+".yaml")
-	if err := os.WriteFile(profile, []byte(of.profile), 0o600); err != nil {
-		return nil, fmt.Errorf("writing a profile: %w", err)
+	profile, err := s.writeProfile(of)
+	if err != nil {
+		return nil, err
 	}
 	source := "--sources=" + topic + "=" + profile
 	flags = append(slices.Clone(flags), source)
@@ -62,6 +62,15 @@ func (s *stage) installSourced(ctx context.Context, topic string, of *shape, fla
 	return &sourced{service: &service{Replica: r, stage: s, prefix: prefix}, topic: topic, profile: profile, flags: flags}, err
 }
 
+// writeProfile returns the path of a file with the profile of a shape.
+func (s *stage) writeProfile(of *shape) (string, error) {
+	path := filepath.Join(s.dir, of.key+".yaml")
+	if err := os.WriteFile(path, []byte(of.profile), 0o600); err != nil {
+		return "", fmt.Errorf("writing a profile: %w", err)
+	}
+	return path, nil
+}
+
 // backdate makes an installation look older than a day, because a younger one evicts nothing. It begins each
 // partition of the empty input with an old tombstone, which is ignored but for its timestamp.
 func (s *stage) backdate(ctx context.Context, input string) error {
@@ -70,15 +79,6 @@ func (s *stage) backdate(ctx context.Context, input string) error {
 		records[p] = kafka.Record{Topic: input, Partition: int32(p), Key: []byte("first"), Timestamp: time.Now().Add(-day - time.Hour)}
 	}
 	_, err := s.client.Produce(ctx, records...)
-	return err
-}
-
-// checkEndings fails unless nearly all of the evictions that are due have been committed, and so were measured.
-func (r *sourced) checkEndings(ctx context.Context, due int64) error {
-	endings, err := r.stage.client.ReadAll(ctx, r.prefix+"delivery-endings")
-	if written := int64(len(slices.Concat(endings...))); err == nil && written < due*9/10 {
-		err = fmt.Errorf("%d endings were written, want about %d", written, due)
-	}
 	return err
 }
 

@@ -118,6 +118,11 @@ func (s *stage) load(ctx context.Context, topic string, of *shape, n, deliveries
 	if err := s.create(ctx, kafka.Topic{Name: topic}); err != nil {
 		return nil, err
 	}
+	if of.isInput && of.days > 0 {
+		if err := s.backdate(ctx, topic); err != nil {
+			return nil, err
+		}
+	}
 	fmt.Printf("producing %d events of about %d deliveries (%s)\n", n, deliveries, of.key)
 	in, err := newInput(of, n, deliveries, repeats)
 	if err != nil {

@@ -55,6 +55,7 @@ var contestants = []contestant{
 	{"two-replicas", "deliverystat, two replicas of both roles", installTwo, nil, direct},
 	throughSource("source", "native events with a profile", flatShape),
 	throughSource("ordinary", "company JSON, six days", ordinaryShape),
+	{"keyed", "deliverystat, company JSON, six days, as the input", installKeyed, nil, keyedShape},
 	throughSource("company", "company JSON", companyShape),
 	throughSource("attributes", "company JSON, three named attributes", attributesShape),
 	throughSource("debezium", "Debezium change events", changeShape),
@@ -62,6 +63,8 @@ var contestants = []contestant{
 	throughSource("notifying", "`--notify`", companyShape, "--notify"),
 	against("pathway-ordinary", "Pathway 0.33, company JSON, six days", peers.Nested(peers.Pathway)).reading(ordinaryShape),
 	against("kafka-streams-ordinary", "Kafka Streams 4.4, `exactly_once_v2`, company JSON, six days", peers.Nested(peers.KafkaStreams)).reading(ordinaryShape),
+	against("kafka-streams-keyed", "Kafka Streams 4.4, `exactly_once_v2`, company JSON, six days, keyed by delivery",
+		peers.With("keyed=true", peers.Nested(peers.KafkaStreams))).reading(keyedShape),
 	against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`", peers.Nested(peers.KafkaStreams)).reading(companyShape),
 	// An event waits for several commits there, so this interval gives about the p95 latency that deliverystat has at 10 events/s.
 	against("kafka-streams-company-slower", "Kafka Streams, `commit.interval.ms=250`",

@@ -65,7 +65,7 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 	// The broker's JIT compiler would take a core from the first entrants. To the broker, all sources are alike.
 	warm := map[bool]bool{}
 	for _, e := range entrants {
-		source := e.shape.profile != ""
+		source := e.shape.isSource()
 		if !e.ours || warm[source] {
 			continue
 		}
@@ -77,7 +77,7 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 	all := make([]series[measurement], len(entrants))
 	for round := range o.rounds + o.moreRounds {
 		for i, e := range inTurn(round, entrants) {
-			if round >= o.rounds && e.shape != ordinaryShape && e.shape != companyShape {
+			if round >= o.rounds && e.shape != ordinaryShape && e.shape != keyedShape && e.shape != companyShape {
 				continue
 			}
 			m, err := e.run()
@@ -91,6 +91,11 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 		r.throughput = slices.Clone(all) // whole rounds only
 	}
 	return nil
+}
+
+// evicting is a system that evicts closed deliveries.
+type evicting interface {
+	checkEndings(ctx context.Context, due int64) error
 }
 
 // full runs a system until its counts are exact.
@@ -119,7 +124,7 @@ func (s *stage) full(ctx context.Context, c contestant, topic string, in *input)
 	if m, err = done(); err != nil {
 		return m, err
 	}
-	if r, ok := sut.(*sourced); ok && in.shape.days > 0 {
+	if r, ok := sut.(evicting); ok && in.shape.days > 0 {
 		if err := r.checkEndings(ctx, off(in.latestStatuses(), want)); err != nil {
 			return m, err
 		}

@@ -27,7 +27,8 @@ import org.apache.kafka.streams.state.KeyValueStore;
  * The latest event of each delivery by event time, and the deliveries per status, in Kafka Streams.
  *
  * <p>Arguments: brokers, input topic, topic of the counts, application ID, state directory, then
- * settings of Kafka Streams as name=value; nested=true is for company events.
+ * settings of Kafka Streams as name=value; nested=true is for company events,
+ * which are keyed by order unless keyed=true.
  */
 public final class KafkaStreamsPeer {
   @JsonIgnoreProperties(ignoreUnknown = true)
@@ -71,7 +72,8 @@ public final class KafkaStreamsPeer {
       config.put(setting[0], setting[1]);
     }
     boolean nested = config.remove("nested") != null;
-    KafkaStreams streams = new KafkaStreams(topology(args[1], args[2], nested), config);
+    boolean keyed = config.remove("keyed") != null;
+    KafkaStreams streams = new KafkaStreams(topology(args[1], args[2], nested, keyed), config);
     streams.setStateListener((now, before) -> {
       if (now == KafkaStreams.State.RUNNING) {
         ready();
@@ -85,11 +87,20 @@ public final class KafkaStreamsPeer {
     streams.start();
   }
 
-  private static Topology topology(String events, String counts, boolean nested) {
+  private static Topology topology(String events, String counts, boolean nested, boolean keyed) {
     StreamsBuilder builder = new StreamsBuilder();
     KStream<String, byte[]> input = builder.stream(events, Consumed.with(Serdes.String(), Serdes.ByteArray()));
-    // Only the time and the status go through the repartition topic.
-    (nested ? input.map((order, value) -> byDelivery(value)) : input.mapValues(value -> parse(value)))
+    KStream<String, Latest> parsed;
+    if (!nested) {
+      parsed = input.mapValues(value -> parse(value));
+    } else if (keyed) {
+      // This topic begins with tombstones.
+      parsed = input.filter((id, value) -> value != null).mapValues(value -> byDelivery(value).value);
+    } else {
+      // Only the time and the status go through the repartition topic.
+      parsed = input.map((order, value) -> byDelivery(value));
+    }
+    parsed
         .groupByKey(Grouped.with(Serdes.String(), LATEST))
         .aggregate(() -> null, (id, event, latest) -> latest != null && latest.at >= event.at ? latest : event,
             Materialized.<String, Latest, KeyValueStore<Bytes, byte[]>>as("latest")
