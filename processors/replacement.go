@@ -101,12 +101,16 @@ func (p *partition) repair(rec *codecs.Record) (counting.Verdict, error) {
 		return counting.Verdict{Result: counting.Refused, Reason: codecs.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
 	}
 	unchanged := counting.Verdict{Result: counting.Duplicate}
-	if err := p.expire(); err != nil || p.index.entries.get(r.DeliveryID) == nil {
+	if err := p.expire(); err != nil {
 		return unchanged, err
 	}
-	key, e, row, err := p.load(r.DeliveryID)
+	e, err := p.find(r.DeliveryID)
+	if err != nil || e == nil {
+		return unchanged, err
+	}
+	row, err := p.row(e)
 	if err == nil {
-		_, err = p.call(p.onRepair, key, e, row, r)
+		_, err = p.call(p.onRepair, e.key, e, row, r)
 	}
 	return unchanged, err
 }
