@@ -562,7 +562,8 @@ func TestStrimziMakesTheSameTopicsAndPermissions(t *testing.T) {
 				required = append(required, p.String())
 			}
 		}
-		require.ElementsMatch(t, required, allowed)
+		slices.Sort(required)
+		require.ElementsMatch(t, slices.Compact(required), allowed) // sources and forwarding both write to the input
 	})
 }
 

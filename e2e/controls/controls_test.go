@@ -163,8 +163,8 @@ var controls = []control{
 	{
 		"a scan after a final status starts a new delivery, in the reference model too",
 		[]edit{
-			{rules + "reuse.go", "return !r.Lifecycle.Final(outcome) || status == r.Lifecycle.First()", "return true"},
-			{counts + "referencemodel/delivery.go", " && (!r.final(outcome) || status == firstStatus)", ""},
+			{rules + "reuse.go", "return !l.Final(outcome)", "return true"},
+			{counts + "referencemodel/delivery.go", "r.final(outcome) || ", ""},
 		},
 		"TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom", "differs from the delivery that was built|has neither a row nor an ending",
 	},

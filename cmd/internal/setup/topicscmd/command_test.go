@@ -82,9 +82,10 @@ func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 	testtier.Slow(t)
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
-	for _, name := range []string{"delivery-events", "delivery-events-dead-letter", "delivery-summaries"} {
+	for _, name := range []string{"delivery-events", "delivery-events-dead-letter"} {
 		clitest.MakeTopic(t, address, name, 2, nil)
 	}
+	clitest.MakeTopic(t, address, "delivery-summaries", 2, map[string]string{"retention.ms": "5443200000"}) // 63 days
 	clitest.MakeTopic(t, address, "latest-delivery-table", 2, map[string]string{"cleanup.policy": "compact"})
 	clitest.MakeTopic(t, address, "delivery-endings", 2, map[string]string{"cleanup.policy": "compact"})
 	clitest.MakeTopic(t, address, "count-per-status-table", 1, map[string]string{"cleanup.policy": "compact"})
