@@ -20,7 +20,7 @@ func TestAlertsOfTheGuide(t *testing.T) {
 	rules, dir := example(t, page, "rules"), t.TempDir()
 	byRegion := regexp.MustCompile(`deliverystat_\w*deliveries`).ReplaceAllString(rules, "${0}_by_region")
 	byRegion = strings.ReplaceAll(byRegion, "max by (cluster, namespace, job)", "max by (cluster, namespace, job, region)")
-	written := map[string]string{"deliveries.yaml": rules, "regions.yaml": byRegion}
+	written := map[string]string{"deliveries.yaml": rules, "regions.yaml": byRegion, "waiting.yaml": example(t, page, "waiting")}
 	for _, path := range []string{"testdata/deliveries_test.yaml", "../deploy/prometheus/recording.yaml", "../deploy/prometheus/alerts.yaml"} {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)

@@ -44,6 +44,7 @@ type Collector struct {
 	newestEvent, lag, values, open   *prometheus.Desc
 	staleness, audited, sourceLag    *prometheus.Desc
 	stuckStaleness                   *prometheus.Desc
+	waiting, waitingByRegion         *prometheus.Desc
 	rejected, sourceEvent            *prometheus.Desc
 
 	successfulStatus         *prometheus.Desc
@@ -83,6 +84,10 @@ func NewCollector(cfg CollectorConfig) *Collector {
 			"Deliveries that closed since midnight in the time zone, by terminal status; absent while the window starts later.", "status", "time_zone"),
 		stuck: global("stuck_deliveries",
 			"Live deliveries that have been in this status for longer than their threshold, by the replica's clock.", "status"),
+		waiting: global("waiting_deliveries",
+			"Live deliveries that have been in this status for longer than older_than, by the replica's clock.", "status", "older_than"),
+		waitingByRegion: global("waiting_deliveries_by_region",
+			"Waiting deliveries for the same values as deliverystat_deliveries_by_region.", "region", "status", "older_than"),
 		drift: global("count_drift",
 			"Recounted minus counted deliveries in the last audit; any value other than 0 is an error.", "status"),
 		newestEvent: global("newest_event_timestamp_seconds",

@@ -215,7 +215,10 @@ deliverystat_stuck_staleness_seconds 0.2
 # TYPE deliverystat_successful_status gauge
 deliverystat_successful_status{status="DELIVERED"} 1
 `
-		require.NoError(t, testutil.GatherAndCompare(s.registry, strings.NewReader(expected)))
+		// The many series of waiting deliveries have their own test.
+		names := slices.DeleteFunc(s.names(t), func(name string) bool { return strings.HasPrefix(name, "deliverystat_waiting_") })
+		require.NoError(t, testutil.GatherAndCompare(s.registry, strings.NewReader(expected), names...))
+		require.Len(t, names, strings.Count(expected, "# TYPE "))
 		problems, err := testutil.GatherAndLint(s.registry)
 		require.NoError(t, err)
 		require.Empty(t, problems)

@@ -41,6 +41,7 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, d *Deliveries, lab
 		return
 	}
 	c.byStatus(ch, c.stuck, groups.All, stuckOf)
+	c.collectWaits(ch, d, q.Now, labelled)
 	c.collectPromises(ch, &c.promises, groups.Promises)
 	for i, own := range labelled {
 		series := summedStats{}
@@ -76,6 +77,7 @@ func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, d *Deliverie
 		stats[i].Stuck = int32(n)
 	}
 	c.byStatus(ch, c.stuck, stats, stuckOf)
+	c.collectWaits(ch, d, q.Now, nil)
 }
 
 // collectAge exports the staleness of the index, and reports whether it is low enough to export its counts.

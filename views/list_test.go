@@ -30,6 +30,7 @@ type modelled struct {
 	partition                  int32
 	status                     codecs.Status
 	since, promise             int64         // promise is 0 if there is none
+	start                      int64         // of a scheduled order; 0 if it is none
 	attributes                 []named.Value // an empty text is a cleared attribute
 }
 
@@ -44,8 +45,8 @@ func (m modelled) change() tablestore.Change {
 	row.Attributes[codecs.Region].Value, row.Attributes[codecs.Service].Value = m.region, m.service
 	row.Attributes[codecs.OrderID].Value = m.order
 	row.Named = named.Values("").With(named.Of(m.attributes...), named.Stamp{At: m.since})
-	if m.promise != 0 {
-		row.Schedule = codecs.Schedule{{PromisedBy: m.promise, OccurredAt: m.since, Status: m.status}}
+	if m.promise != 0 || m.start != 0 {
+		row.Schedule = codecs.Schedule{{PromisedBy: m.promise, StartsAt: m.start, OccurredAt: m.since, Status: m.status}}
 	}
 	return tablestore.Change{Key: m.id, Value: builtin.AppendRow(nil, &row)}
 }

@@ -1,5 +1,5 @@
 # Cases for the rules of docs/how-to/alert-on-deliveries.md. alerts_test.go writes the rule files.
-rule_files: [recording.yaml, alerts.yaml, deliveries.yaml, regions.yaml]
+rule_files: [recording.yaml, alerts.yaml, deliveries.yaml, regions.yaml, waiting.yaml]
 tests:
   - name: both fire after 10 minutes, with the share of all statuses
     interval: 1m
@@ -101,3 +101,22 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: "n", job: j, region: busan, severity: warning, team: operations}
             exp_annotations: {summary: 20% of the promised deliveries are overdue}
+  - name: over 20 deliveries wait in one city, by a current replica of a deployment whose feed runs
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_waiting_deliveries_by_region{namespace="n", job="j", instance="a", region="busan", status="CREATED", older_than="10m"}', values: 21x20}
+      - {series: 'deliverystat_waiting_deliveries_by_region{namespace="n", job="j", instance="b", region="busan", status="CREATED", older_than="10m"}', values: 21x20}
+      - {series: 'deliverystat_waiting_deliveries_by_region{namespace="n", job="j", instance="a", region="seoul", status="CREATED", older_than="10m"}', values: 20x20}
+      - {series: 'deliverystat_waiting_deliveries_by_region{namespace="n", job="j", instance="b", region="seoul", status="CREATED", older_than="10m"}', values: 20x20}
+      - {series: 'deliverystat_waiting_deliveries_by_region{namespace="n", job="j", instance="a", region="seoul", status="CREATED", older_than="5m"}', values: 90x20}
+      - {series: 'deliverystat_waiting_deliveries_by_region{namespace="n", job="j", instance="a", region="_other", status="CREATED", older_than="10m"}', values: 90x20}
+      - {series: 'deliverystat_waiting_deliveries_by_region{namespace="n", job="j", instance="behind", region="seoul", status="CREATED", older_than="10m"}', values: 90x20}
+      - {series: 'deliverystat_staleness_seconds{namespace="n", job="j", instance="behind"}', values: 600x20}
+      - {series: 'deliverystat_waiting_deliveries_by_region{namespace="n", job="stopped", instance="c", region="jeju", status="CREATED", older_than="10m"}', values: 90x20}
+      - {series: 'deliverystat_source_silent{namespace="n", job="stopped", instance="c", source="orders"}', values: 1x20}
+    alert_rule_test:
+      - alertname: DeliveriesWaitForACourier
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {namespace: "n", job: j, region: busan, severity: warning, team: operations}
+            exp_annotations: {summary: 21 deliveries in busan have waited for a courier for over 10 minutes}
