@@ -63,7 +63,7 @@ func (a *API) completeCounts() *codecs.Counts {
 // queryCounts parses a request for counts, and returns it with the newest counts. It has a problem
 // if it is invalid, or needs rows that this replica lacks.
 func (a *API) queryCounts(r *http.Request, spec querySpec) (*codecs.Counts, query, *problemError) {
-	spec.dimensions, spec.filters = a.options.Dimensions, true
+	spec.dimensions, spec.filters, spec.attributes = a.options.Dimensions, true, a.options.AttributeNames
 	snapshot := a.completeCounts()
 	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(snapshot), spec)
 	if len(errs) > 0 {

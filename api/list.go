@@ -25,6 +25,7 @@ const detailNoLists = "this replica is still recovering its tables or indexing l
 func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemError {
 	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(a.completeCounts()), querySpec{
 		dimensions: a.options.Dimensions, multiDimension: true, params: append(listParams(), consistencyParams()...), lifecycle: a.options.Lifecycle,
+		attributes: a.options.AttributeNames,
 	})
 	if len(errs) > 0 {
 		return invalid(errs...)

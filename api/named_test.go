@@ -41,6 +41,20 @@ func TestAFilterByAnUnknownAttributeWarns(t *testing.T) {
 	}
 }
 
+func TestARefusalNamesTheAttributeWithItsPrefix(t *testing.T) {
+	t.Parallel()
+	w := listWorld(t, 0)
+	w.options.AttributeNames = func() []string { return []string{"courier"} }
+	a := w.api(t)
+	for request, want := range map[string]string{
+		"/v1/counts?by=courier":      "write by=attr.courier",
+		"/v1/counts?courier=Kim":     "write attr.courier",
+		"/v1/deliveries?courier=Kim": "write attr.courier",
+	} {
+		require.Contains(t, gjson.GetBytes(get(t, a, request).body, "errors.0.detail").Str, want, request)
+	}
+}
+
 func TestCountsByAnAttributeHaveLiveAndStuck(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -26,7 +26,7 @@ func TestEveryErrorOfAQueryIsReported(t *testing.T) {
 		"/v1/counts?access_token=abc":             {{"access_token", known}},
 		"/v1/counts?REGION=seoul":                 {{"REGION", known}},
 		"/v1/counts?status=CREATED":               {{"status", known}},
-		"/v1/counts?by=status":                    {{"by", `"status" is not a counted dimension; valid dimensions: region, service`}},
+		"/v1/counts?by=status":                    {{"by", `"status" is not a counted dimension; valid dimensions: region, service; for an attribute, write by=attr.status`}},
 		"/v1/counts?by=store_id":                  {{"by", "this deployment does not count by store_id: restart the replicas with --dimensions=region,service,store_id"}},
 		"/v1/counts/CREATED?store_id=S-1":         {{"store_id", "this deployment does not count by store_id: restart the replicas with --dimensions=region,service,store_id"}},
 		"/v1/counts?by=":                          {{"by", `"" is not a counted dimension; valid dimensions: region, service`}},
@@ -66,7 +66,7 @@ func TestEveryErrorOfAQueryIsReported(t *testing.T) {
 		"/openapi.yaml?v=1":                      {{"v", "unknown parameter; this path accepts none"}},
 		"/board/board.css?v=1":                   {{"v", "unknown parameter; this path accepts none"}},
 		"/v1/counts?" + strings.Repeat("x", 200): {{strings.Repeat("x", 80) + "…", known}},
-		"/v1/counts?wait=x&colour=red&by=x&x=1":  {{"by", `"x" is not a counted dimension; valid dimensions: region, service`}, {"colour", known}, {"wait", duration}, {"wait", "requires min_position"}, {"x", known}},
+		"/v1/counts?wait=x&colour=red&by=x&x=1":  {{"by", `"x" is not a counted dimension; valid dimensions: region, service; for an attribute, write by=attr.x`}, {"colour", known}, {"wait", duration}, {"wait", "requires min_position"}, {"x", known}},
 		"/v1/counts?min_position=0:x&max_staleness=x": {
 			{"max_staleness", "must be a duration of at least 0s, such as 10s"}, {"min_position", `reading offset of "0:x": invalid syntax`},
 		},

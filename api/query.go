@@ -164,6 +164,12 @@ type querySpec struct {
 	groups         bool // paramOrder and paramLimit are about groups
 	params         []string
 	lifecycle      *codecs.Lifecycle // for paramStatus
+	attributes     func() []string   // as Options.AttributeNames, for advice
+}
+
+// isAttribute reports whether a name that lacks its prefix is that of a named attribute.
+func (s *querySpec) isAttribute(name string) bool {
+	return s.attributes != nil && slices.Contains(s.attributes(), name)
 }
 
 // countable reports whether serve could count by a dimension of this name.

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
+	"deliverystat/internal/formats/named"
 	"deliverystat/internal/text/duration"
 )
 
@@ -107,6 +108,8 @@ func (p *queryParser) parse(name string, values []string) error {
 		return p.parseNamedFilter(name[len(namedPrefix):], values[0])
 	case p.filters && countable(name):
 		return p.notCounted(name)
+	case p.isAttribute(name):
+		return fmt.Errorf("%s is an attribute, which filters live deliveries: write %s%[1]s", name, namedPrefix)
 	}
 	return fmt.Errorf("unknown parameter; valid parameters: %s", listOf(slices.Concat(p.dimensions, p.params)))
 }
@@ -129,7 +132,11 @@ func (p *queryParser) parseBy(value string) error {
 	case countable(value):
 		return p.notCounted(value)
 	}
-	return fmt.Errorf("%q is not a counted dimension; valid dimensions: %s", clip(value), listOf(p.dimensions))
+	refusal := fmt.Sprintf("%q is not a counted dimension; valid dimensions: %s", clip(value), listOf(p.dimensions))
+	if p.multiDimension && named.ValidName(value) { // whether a delivery has that attribute depends on the hour
+		refusal += "; for an attribute, write " + paramBy + "=" + namedPrefix + value
+	}
+	return errors.New(refusal)
 }
 
 func (p *queryParser) parseMinPosition(value string) (err error) {
