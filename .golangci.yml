@@ -70,6 +70,7 @@ linters:
           deny:
             - {pkg: github.com/stretchr/testify, desc: for tests only}
             - {pkg: pgregory.net/rapid, desc: for tests only}
+            - {pkg: github.com/creack/pty, desc: for tests only}
             - {pkg: go.uber.org/goleak, desc: for tests only}
             - {pkg: github.com/cloudevents, desc: for tests only}
             - {pkg: github.com/google/go-cmp, desc: for tests only}

@@ -36,26 +36,37 @@ func (r Refusal) Incident() Incident {
 
 // String returns the cause and the fix.
 func (r Refusal) String() string {
-	topic, reread := "the input", "deliverystat reread" // without --since, which would leave the warning profile_changed
+	reread := "deliverystat reread" // without --since, which would leave the warning profile_changed
 	if r.Source != "" {
-		topic, reread = "source "+r.Source, reread+" "+r.Source
+		reread += " " + r.Source
 	}
 	if r.Reason == AllIgnored {
-		return "all records of " + topic + " were ignored in the last 24 hours, or since it was first read, so it adds nothing to the counts: " +
+		return "all records of " + r.topic() + " were ignored in the last 24 hours, or since it was first read, so it adds nothing to the counts: " +
 			"check only and except in the profile with deliverystat profile check --sample, restart with the corrected one, " +
 			"and run " + reread
 	}
-	events := fmt.Sprintf("%d events of %s were rejected (%s) and are", r.Count, topic, r.Reason)
-	if r.Count == 1 {
-		events = fmt.Sprintf("1 event of %s was rejected (%s) and is", topic, r.Reason)
-	}
 	const acknowledge = "deliverystat warnings acknowledge events_refused"
 	if r.Reason == TooLate {
-		return fmt.Sprintf("%s not counted: %s. Then, or at once for a backfill or a source's history of deliveries that ended long ago, run %s",
-			events, r.Reason.Remedy(), acknowledge)
+		return fmt.Sprintf("%s: %s. Then, or at once for a backfill or a source's history of deliveries that ended long ago, run %s",
+			r.Finding(), r.Reason.Remedy(), acknowledge)
 	}
-	return fmt.Sprintf("%s not counted: %s; then run %s. If that cannot count them, run deliverystat reconcile FILE --as-of=now --repair with a current export, then %s",
-		events, r.Reason.Remedy(), reread, acknowledge)
+	return fmt.Sprintf("%s: %s; then run %s. If that cannot count them, run deliverystat reconcile FILE --as-of=now --repair with a current export, then %s",
+		r.Finding(), r.Reason.Remedy(), reread, acknowledge)
+}
+
+// Finding returns how many events were rejected, and why. It is how the text of rejected events begins.
+func (r Refusal) Finding() string {
+	if r.Count == 1 {
+		return fmt.Sprintf("1 event of %s was rejected (%s) and is not counted", r.topic(), r.Reason)
+	}
+	return fmt.Sprintf("%d events of %s were rejected (%s) and are not counted", r.Count, r.topic(), r.Reason)
+}
+
+func (r Refusal) topic() string {
+	if r.Source == "" {
+		return "the input"
+	}
+	return "source " + r.Source
 }
 
 // Remedy returns what an operator can do about events that are rejected for reason r.

@@ -14,6 +14,7 @@ type Warning struct {
 	Statuses  []string         `json:"statuses,omitempty"` // unknown ones, as producers sent them
 	Causes    map[string]int64 `json:"causes,omitempty"`   // the differences from the database, by cause
 	Detail    string           `json:"detail"`             // the cause and the fix, for people
+	Finding   string           `json:"-"`                  // the beginning of Detail, without the fix; "" if that is unknown
 }
 
 // Interruption says that a topic which was busy has stopped, although that is no warning yet.

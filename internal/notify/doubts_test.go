@@ -134,6 +134,7 @@ func TestJunkRecordsConcernOnlyDeliveriesWithoutALaterEvent(t *testing.T) {
 
 	require.Equal(t, []codecs.Warning{{
 		Type: "events_refused", Source: "orders", Reason: "unreadable",
+		Finding: "notifications about deliveries without an event since 2026-12-17T12:10:00Z are not safe, because of the warning events_refused",
 		Detail: "notifications about deliveries without an event since 2026-12-17T12:10:00Z are not safe, " +
 			"because of the warning events_refused: repair the rejected records, or, if they do not matter, " +
 			"run deliverystat warnings acknowledge events_refused orders",

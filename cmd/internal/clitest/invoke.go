@@ -3,12 +3,17 @@ package clitest
 import (
 	"bytes"
 	"context"
+	"os"
 	"regexp"
 	"strings"
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/base/terminal/terminaltest"
 	"deliverystat/cmd/internal/cli"
 )
 
@@ -38,6 +43,22 @@ func InvokeWith(t *testing.T, env []string, args ...string) Outcome {
 	var stdout, stderr Buffer
 	code := cli.Run(t.Context(), command.Process{Args: args, Env: env, Stdin: strings.NewReader(""), Stdout: &stdout, Stderr: &stderr})
 	return Outcome{code, stdout.String(), stderr.String()}
+}
+
+// InvokeInTerminal runs a command in a terminal of 120 columns. Stdout of the outcome has what stays on the screen,
+// from both streams.
+func InvokeInTerminal(t *testing.T, env []string, args ...string) (got Outcome) {
+	t.Helper()
+	written := terminaltest.Capture(t, 120, func(tty *os.File) {
+		got.Code = cli.Run(t.Context(), command.Process{Args: args, Env: env, Stdin: strings.NewReader(""), Stdout: tty, Stderr: tty})
+	})
+	got.Stdout = regexp.MustCompile(`(?m)^.*\r\x1b\[K`).ReplaceAllString(written, "") // the progress
+	for line := range strings.Lines(got.Stdout) {
+		if !strings.HasPrefix(line, "    run: ") {
+			require.LessOrEqual(t, terminal.Width(strings.TrimSuffix(line, "\n")), 120, got.Stdout)
+		}
+	}
+	return got
 }
 
 // Background runs a command until stop is called, which returns what it left.

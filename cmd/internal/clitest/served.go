@@ -5,7 +5,6 @@ import (
 	"context"
 	"io"
 	"net/http"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -107,9 +106,10 @@ func (s *Served) EvictUntilToday(t *testing.T, id string, flags ...string) {
 	t.Helper()
 	SendTo(t, s.Address, s.input(), Event("today", "CREATED", time.Minute))
 	Eventually(t, id+" has an ending", func() (string, bool) {
-		got := Invoke(t, append([]string{"explain", s.Broker, id}, flags...)...)
-		read := regexp.MustCompile(`to (position \d+),`).FindStringSubmatch(got.Stdout)
-		return got.Stdout + got.Stderr, strings.Contains(got.Stdout, "\nending: ") && strings.HasSuffix(got.Stdout, "agrees at "+read[1]+"\n")
+		got := Invoke(t, append([]string{"explain", s.Broker, id, "--output=json"}, flags...)...)
+		x := gjson.Parse(got.Stdout)
+		processed := x.Get("table.agrees").Bool() && x.Get("table.position").Int() >= x.Get("searched.to_position").Int()
+		return got.Stdout + got.Stderr, x.Get("state").Str == "evicted" && processed
 	})
 }
 

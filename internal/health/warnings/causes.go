@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/comparison"
@@ -24,7 +25,7 @@ type Cause struct {
 	// DisprovedBy is the coverage with which two comparisons without differences end the warning. With CoversLittle, none do.
 	DisprovedBy comparison.Coverage
 	Unread      bool   // records never reached the table, so verify cannot have compared them
-	Text        string // what has happened and the fix; [incidentValues] or the detecting code has the value of each ${name}
+	Text        string // what has happened and, after the first colon, the fix; [incidentValues] or the detecting code has the value of each ${name}
 }
 
 // causes has every cause of a warning. TestTheManualAndTheAPIDescribeEachCause says where else a new one belongs.
@@ -583,7 +584,14 @@ func find(matches func(Cause) bool) Cause {
 func Described(w codecs.Warning, values map[string]string) codecs.Warning {
 	all := valuesOf(&w)
 	maps.Copy(all, values)
-	w.Detail = os.Expand(Describing(&w).Text, func(name string) string { return all[name] })
+	return withText(w, Describing(&w).Text, all)
+}
+
+// withText sets the detail and the finding of w from a text like that of a [Cause].
+func withText(w codecs.Warning, text string, values map[string]string) codecs.Warning {
+	value := func(name string) string { return values[name] }
+	finding, _, _ := strings.Cut(text, ": ")
+	w.Finding, w.Detail = os.Expand(finding, value), os.Expand(text, value)
 	return w
 }
 

@@ -62,7 +62,8 @@ func ofState(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 			if r.Reason == codecs.AllIgnored || areDeletesWithoutID(f, &r) {
 				continue
 			}
-			if !yield(r.Incident(), Described(w, map[string]string{"rejection": describeRefusal(f, &r)})) {
+			w = Described(w, map[string]string{"rejection": describeRefusal(f, &r)})
+			if w.Finding = r.Finding(); !yield(r.Incident(), w) {
 				return
 			}
 		}

@@ -1,7 +1,6 @@
 package warnings
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -69,10 +68,7 @@ func (d *Doubt) Warning() codecs.Warning {
 	w := codecs.Warning{Type: d.Type, Source: d.Source, Reason: d.Reason, Field: d.Field}
 	values := valuesOf(&w)
 	values["from"] = d.From.UTC().Format(time.RFC3339)
-	w.Detail = os.Expand(d.scope()+" are not safe, because "+d.causeAndRemedy(), func(name string) string {
-		return values[name]
-	})
-	return w
+	return withText(w, d.scope()+" are not safe, because "+d.causeAndRemedy(), values)
 }
 
 func (d *Doubt) scope() string {

@@ -43,7 +43,8 @@ func TestIncidentsAreGroupedByTopicAndCause(t *testing.T) {
 	require.Len(t, all, 2)
 	require.Contains(t, all[0].Detail, "--sources")
 	require.Contains(t, all[1].Detail, "partition 0 offsets 10-19, partition 3 offset 7")
-	all[0].Detail, all[1].Detail = "", ""
+	require.Equal(t, "a consumer group offset reset skipped up to 11 records of source orders (partition 0 offsets 10-19, partition 3 offset 7)", all[1].Finding)
+	all[0].Detail, all[1].Detail, all[0].Finding, all[1].Finding = "", "", "", ""
 	require.Equal(t, []codecs.Warning{
 		{Type: "events_misplaced", Reason: "wrong_partition", Count: 5},
 		{Type: "events_skipped", Source: "orders", Reason: "offset_reset", Count: 11},
@@ -96,7 +97,7 @@ func TestDifferentSourcesAreAWarningAfter15Minutes(t *testing.T) {
 	facts.Now = since.Add(15 * time.Minute)
 	all := warnings.Of(facts)
 	require.Len(t, all, 1)
-	require.Equal(t, codecs.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail}, all[0])
+	require.Equal(t, codecs.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail, Finding: all[0].Finding}, all[0])
 }
 
 func TestTheRepairOfLateEventsIsToReconcile(t *testing.T) {
@@ -128,7 +129,7 @@ func TestTheRepairOfRejectedIgnoredAndSkippedEventsIsToReread(t *testing.T) {
 func TestMissingEndingsAreLostEvents(t *testing.T) {
 	all := warnings.OfIncidents(&warnings.Facts{}, []codecs.Incident{{Cause: codecs.CauseEndingsMissing, Partition: 4}, {Cause: codecs.CauseEndingsMissing, Partition: 1}})
 	require.Len(t, all, 1)
-	require.Equal(t, codecs.Warning{Type: "events_lost", Reason: "endings_missing", Detail: all[0].Detail}, all[0])
+	require.Equal(t, codecs.Warning{Type: "events_lost", Reason: "endings_missing", Detail: all[0].Detail, Finding: all[0].Finding}, all[0])
 	require.Contains(t, all[0].Detail, "the table has lost its endings (partition 1, 4)")
 }
 
@@ -149,7 +150,7 @@ func TestProcessorsWithoutACommonSourceWarnWithinAMinute(t *testing.T) {
 
 		require.Len(t, all, want, lists)
 		if want > 0 {
-			require.Equal(t, codecs.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail}, all[0])
+			require.Equal(t, codecs.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail, Finding: all[0].Finding}, all[0])
 			require.Contains(t, all[0].Detail, "--topic-prefix")
 		}
 	}

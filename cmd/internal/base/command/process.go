@@ -1,13 +1,10 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"log/slog"
-	"strings"
-	"text/tabwriter"
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/cmd/internal/base/config"
@@ -40,7 +37,7 @@ type Process struct {
 	progress *terminal.Progress
 	memory   *memory.Budget
 	heap     *heapPacer
-	printErr error // the first failure of Printf or PrintTable
+	out      *terminal.Printer
 }
 
 // Execute runs a command, and then closes the connections that the command has opened.
@@ -49,8 +46,11 @@ func (p *Process) Execute(ctx context.Context, c Command) error {
 	for _, cluster := range p.clusters {
 		cluster.Close()
 	}
-	if err == nil && p.printErr != nil {
-		return fmt.Errorf("printing: %w", p.printErr)
+	if err != nil {
+		p.Out().MakeRoom()
+	}
+	if printErr := p.Out().Err(); err == nil && printErr != nil {
+		return fmt.Errorf("printing: %w", printErr)
 	}
 	return err
 }
@@ -81,30 +81,43 @@ func (p *Process) RequireCreated(cluster *brokers.Cluster, names ...string) erro
 	return fmt.Errorf("%w; check --topic-prefix, or create the missing topics with: %s", err, create)
 }
 
-// Printf prints to standard output. If that fails, the command goes on, and fails at its end.
-func (p *Process) Printf(format string, args ...any) {
-	_, err := fmt.Fprintf(p.Stdout, format, args...)
-	p.printErr = cmp.Or(p.printErr, err)
+// Out returns the printer of standard output. If it fails, the command goes on, and fails at its end.
+func (p *Process) Out() *terminal.Printer {
+	if p.out == nil {
+		p.out = terminal.NewPrinter(p.Stdout)
+		p.out.All = p.Parsed != nil && p.Parsed.ShowsAll()
+	}
+	return p.out
 }
 
-// PrintTable is Printf for aligned columns.
-func (p *Process) PrintTable(rows [][]string) {
-	table := tabwriter.NewWriter(p.Stdout, 0, 0, 2, ' ', 0)
-	for _, row := range rows {
-		_, _ = fmt.Fprintln(table, strings.Join(row, "\t")) // Flush returns the error
-	}
-	p.printErr = cmp.Or(p.printErr, table.Flush())
-}
+// Printf prints text that needs no layout, and has no stored text.
+func (p *Process) Printf(format string, args ...any) { p.Out().Raw(fmt.Sprintf(format, args...)) }
 
 // NewLogger returns the logger that --log-level and --log-format describe.
 func NewLogger(w io.Writer, c *config.Common) *slog.Logger {
-	var level slog.Level
-	_ = level.UnmarshalText([]byte(c.LogLevel)) // its four values were checked
-	options := &slog.HandlerOptions{Level: level, ReplaceAttr: config.RedactKeytab}
+	options := logOptions(c)
 	if c.LogFormat == "text" || c.LogFormat == "auto" && terminal.Is(w) {
 		return slog.New(slog.NewTextHandler(w, options))
 	}
 	return slog.New(slog.NewJSONHandler(w, options))
+}
+
+// NewReportLogger returns the logger of a command that prints its report to the same terminal: text without times.
+func NewReportLogger(w io.Writer, c *config.Common) *slog.Logger {
+	options := logOptions(c)
+	options.ReplaceAttr = func(groups []string, a slog.Attr) slog.Attr {
+		if a.Key == slog.TimeKey {
+			return slog.Attr{}
+		}
+		return config.RedactKeytab(groups, a)
+	}
+	return slog.New(slog.NewTextHandler(w, options))
+}
+
+func logOptions(c *config.Common) *slog.HandlerOptions {
+	var level slog.Level
+	_ = level.UnmarshalText([]byte(c.LogLevel)) // its four values were checked
+	return &slog.HandlerOptions{Level: level, ReplaceAttr: config.RedactKeytab}
 }
 
 // Progress returns the progress of the command: a line if standard error is a terminal, and otherwise log entries.

@@ -52,6 +52,11 @@ func (m models) root(options []kong.Option) *kong.Node {
 	return kong.Must(reflect.New(m.grammar).Interface(), options...).Model.Node
 }
 
+// Model returns the model of all commands of a grammar, which is as for [Parse].
+func Model(grammar any) *kong.Node {
+	return kong.Must(grammar, (&parse{}).modelOptions()...).Model.Node
+}
+
 // allFlagNames returns the names of the flags of all commands.
 func (m models) allFlagNames() []string { return flagNames(m.root(m.options)) }
 

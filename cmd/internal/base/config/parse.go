@@ -76,7 +76,7 @@ func Parse(grammar any, in Invocation, options ...kong.Option) (*Parsed, error) 
 		}
 		rest, name := withoutUnknownFlag(in.Args, err)
 		if name == "" {
-			p.problems.AddLine("%v", err)
+			p.problems.AddLine("%s", unknownCommand(err))
 			return nil, &UsageError{append(unknown, p.problems.lines...)}
 		}
 		in.Args, unknown = rest, append(unknown, unknownFlag(name, err))
@@ -117,14 +117,12 @@ type parse struct {
 
 func (p *parse) parse(grammar any, in Invocation, options []kong.Option) (*kong.Context, error) {
 	options = slices.Concat([]kong.Option{
-		kong.Name("deliverystat"),
 		kong.Writers(in.Stdout, in.Stderr),
 		kong.Exit(func(int) { p.helped = true }),
-		kong.Vars{"profiles": strings.Join(codecs.BuiltinProfiles(), ", ")},
 		kong.ValueFormatter(helpWithEnv),
 		kong.WithBeforeResolve(p.openFile),
 		kong.Resolvers(kong.ResolverFunc(p.resolve)),
-	}, p.mappers(), options)
+	}, p.modelOptions(), options)
 	p.models = models{reflect.TypeOf(grammar).Elem(), options}
 	p.known = sync.OnceValue(p.models.allFlagNames)
 	k, err := kong.New(grammar, p.models.forArguments(in.Args)...)
@@ -132,6 +130,11 @@ func (p *parse) parse(grammar any, in Invocation, options []kong.Option) (*kong.
 		return nil, fmt.Errorf("building the command line: %w", err)
 	}
 	return k.Parse(in.Args)
+}
+
+// modelOptions returns the options without which kong cannot build a model.
+func (p *parse) modelOptions() []kong.Option {
+	return append(p.mappers(), kong.Name("deliverystat"), kong.Vars{"profiles": strings.Join(codecs.BuiltinProfiles(), ", ")})
 }
 
 func (p *parse) finish(ctx *kong.Context, unknown []string) (*Parsed, error) {
@@ -270,10 +273,18 @@ func (p *Parsed) given() map[string]string {
 	return given
 }
 
+// shared is given without the flags that concern only the report of this invocation.
+func (p *Parsed) shared() map[string]string {
+	shared := p.given()
+	delete(shared, "output")
+	delete(shared, "all")
+	return shared
+}
+
 // CommandLine returns a command line for another command, with those of its flags that this invocation
 // has set, from any source.
 func (p *Parsed) CommandLine(command string) string {
-	return strings.Join(slices.Concat([]string{"deliverystat", command}, asArguments(p.models.flagsOf(command), p.given())), " ")
+	return strings.Join(slices.Concat([]string{"deliverystat", command}, asArguments(p.models.flagsOf(command), p.shared())), " ")
 }
 
 // PrintACLs returns the command line of topics acls for this deployment. A SASL user name becomes the principal.
@@ -289,11 +300,14 @@ func (p *Parsed) PrintACLs() string {
 }
 
 // NextCommand returns a command line for another command that runs in the same environment. So it repeats only the
-// flags that were arguments, and not the output format or the timeout, which differ between commands.
+// flags that were arguments, and not the output format, the timeout or --dry-run.
 func (p *Parsed) NextCommand(command string, args ...string) string {
-	given := p.given()
-	delete(given, "output")
+	given := p.shared()
 	delete(given, "timeout")
+	delete(given, "dry-run")
+	if command != p.Context.Selected().Path() {
+		delete(given, "override") // each command has its own guards
+	}
 	for _, step := range p.Context.Path {
 		if step.Flag != nil && step.Resolved {
 			delete(given, step.Flag.Name)

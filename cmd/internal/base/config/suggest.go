@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -79,6 +80,31 @@ func unknownSetting(key string, known []string) string {
 		return fmt.Sprintf("unknown setting %q, did you mean %q?", key, setting)
 	}
 	return fmt.Sprintf("unknown setting %q", key)
+}
+
+// unknownCommand returns the message of kong's error. For a word that is no command, it lists the commands. As in
+// withoutUnknownFlag, only the text of the error has that word.
+func unknownCommand(err error) string {
+	word, unexpected := strings.CutPrefix(err.Error(), "unexpected argument ")
+	failed, ok := errors.AsType[*kong.ParseError](err)
+	if !unexpected || !ok || failed.Context == nil {
+		return err.Error()
+	}
+	parent := cmp.Or(failed.Context.Selected(), failed.Context.Model.Node)
+	if len(parent.Children) == 0 {
+		return err.Error()
+	}
+	word, _, _ = strings.Cut(word, ", did you mean")
+	var commands []string
+	for _, child := range parent.Children {
+		commands = append(commands, child.Name)
+	}
+	slices.Sort(commands)
+	alternatives := "The commands of " + parent.FullPath() + " are: " + strings.Join(commands, ", ")
+	if meant := suggestion(word, commands); meant != "" {
+		return fmt.Sprintf("unknown command %q, did you mean %q? %s", word, meant, alternatives)
+	}
+	return fmt.Sprintf("unknown command %q. %s", word, alternatives)
 }
 
 // unknownFlag returns the message for kong's error about an unknown flag. A synonym replaces kong's suggestions,

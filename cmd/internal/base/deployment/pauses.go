@@ -11,14 +11,6 @@ import (
 // notableBacklog is the age of an unread record from which the processors are behind.
 const notableBacklog = 5 * time.Minute
 
-// DoubtLine says which notifications are not safe and why. A gap has that effect also without a warning.
-func DoubtLine(doubt *warnings.Doubt) string {
-	if doubt.Type == warnings.SourceGap || doubt.Type == warnings.SourceSilent {
-		return "gap: " + doubt.Warning().Detail
-	}
-	return "doubt: " + doubt.Warning().Detail
-}
-
 // Pauses returns what holds the notifications back, as far as Kafka shows it.
 func Pauses(facts *warnings.Facts, input string) (all []notify.Pause) {
 	countedUntil := facts.Now

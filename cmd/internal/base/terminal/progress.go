@@ -75,7 +75,7 @@ func (p *Progress) Changed() time.Time {
 func (p *Progress) draw(text string) {
 	p.drawn = time.Now()
 	if p.Terminal != nil {
-		_, _ = io.WriteString(p.Terminal, "\r\x1b[K"+text) // progress is not worth failing for
+		_, _ = io.WriteString(p.Terminal, "\r\x1b[K"+Escape(text)) // progress is not worth failing for
 	}
 	if p.logged.IsZero() { // a short command logs nothing
 		p.logged = p.drawn

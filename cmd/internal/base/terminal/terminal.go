@@ -1,19 +1,28 @@
 package terminal
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"os"
+
+	"golang.org/x/term"
 )
 
 // Is reports whether a standard stream is a terminal.
-func Is(w any) bool {
-	f, ok := w.(*os.File)
+func Is(stream any) bool { return columns(stream) > 0 }
+
+// columns returns the width of a stream that is a terminal, and otherwise 0.
+func columns(stream any) int {
+	f, ok := stream.(*os.File)
 	if !ok {
-		return false
+		return 0
 	}
-	info, err := f.Stat()
-	return err == nil && info.Mode()&os.ModeCharDevice != 0
+	width, _, err := term.GetSize(int(f.Fd()))
+	if err != nil {
+		return 0
+	}
+	return cmp.Or(width, proseWidth) // the terminal of a container can lack a size
 }
 
 // Interruptible returns a reader of from that fails when ctx ends. A read of standard input cannot

@@ -85,7 +85,8 @@ func TestASourceInAvroWaitsForItsRegistry(t *testing.T) {
 	got = clitest.Invoke(t, "verify", "--from=events", s.Broker, "--sources=orders,parcels",
 		"--schema-registry-url="+server.URL, "--schema-registry-user=reader", "--schema-registry-password-file="+password)
 	require.Equal(t, 0, got.Code, got.Stdout+got.Stderr)
-	require.Contains(t, got.Stdout, "note: rejected as unknown_schema: 1 event of orders/0 in offsets 1 to 1\nno difference")
+	require.Contains(t, got.Stdout, "note: rejected as unknown_schema: 1 event of orders/0 in offsets 1 to 1\n")
+	require.Contains(t, got.Stdout, "no difference")
 	require.NotContains(t, got.Stdout, "not compared")
 
 	proposed := clitest.Invoke(t, "profile", "propose", s.Broker, "--topic=orders", "--schema-registry-url="+server.URL, "--schema-registry-user=reader", "--schema-registry-password-file="+password)

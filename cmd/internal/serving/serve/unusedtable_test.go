@@ -48,8 +48,9 @@ func TestAProfileAndRereadRepairATableThatHasRejectedEverything(t *testing.T) {
 			for _, from := range []string{"--from=table", "--from=events"} {
 				verified := clitest.Invoke(t, "verify", s.Broker, sources, from)
 				require.Zero(t, verified.Code, verified.Stderr)
-				require.Regexp(t, `no delivery is counted at .*has rejected 13 events; .*\n$`, verified.Stdout)
-				_, printed, _ := strings.Cut(verified.Stdout, "for the reasons, run: deliverystat ")
+				require.Regexp(t, `^No delivery is counted, because .*has rejected 13 events\.\n`, verified.Stdout)
+				_, printed, _ := strings.Cut(verified.Stdout, "run: deliverystat ")
+				printed, _, _ = strings.Cut(printed, "\n")
 				listed := clitest.Invoke(t, strings.Fields(printed)...)
 				require.Zero(t, listed.Code, listed.Stderr)
 				require.Contains(t, listed.Stdout, "P-6")
@@ -92,7 +93,7 @@ func TestATableWhoseRowsWereAllEvictedRefusesNewSettings(t *testing.T) {
 		clitest.OldEvent("D-1", "DELIVERED", 3*clitest.Day), clitest.Event("D-1", "DELIVERED", time.Minute))
 	s.Await(t, `"events_read":2`)
 	require.Contains(t, s.RequireVerified(t), "no difference: 0 live and 0 closed")
-	require.Contains(t, clitest.Invoke(t, "explain", s.Broker, "D-1").Stdout, "row: none\nending: DELIVERED")
+	require.Contains(t, clitest.Invoke(t, "explain", s.Broker, "D-1").Stdout, "D-1 closed as DELIVERED at ")
 	require.Zero(t, s.Stop().Code)
 
 	refused := clitest.Invoke(t, otherReplica(t, s)...)

@@ -5,6 +5,7 @@ import (
 	_ "embed"
 
 	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/serving/buildinfo"
 	"deliverystat/codecs"
 )
@@ -20,15 +21,26 @@ var licenses string
 // Command is deliverystat version.
 type Command struct {
 	Licenses bool `help:"Print the licenses of all included modules instead."`
+	config.OutputFlag
 }
 
 // Run implements command.Command.
 func (c *Command) Run(_ context.Context, p *command.Process) error {
+	if c.Licenses && c.WantsJSON() {
+		p.Out().JSON(map[string]string{"licenses": licenses})
+		return nil
+	}
 	if c.Licenses {
 		p.Printf("%s", licenses)
 		return nil
 	}
 	b := buildinfo.Read()
+	if c.WantsJSON() {
+		p.Out().JSON(map[string]string{
+			"version": b.Version, "revision": b.Revision, "go": b.GoVersion, "goka": b.Goka, "sarama": b.Sarama, "tzdata": codecs.ZoneDatabase,
+		})
+		return nil
+	}
 	p.Printf("deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
 		b.Version, b.Revision, b.GoVersion, b.Goka, b.Sarama, codecs.ZoneDatabase)
 	return nil
