@@ -1,0 +1,9 @@
+package countscmd_test
+
+import (
+	"testing"
+
+	"deliverystat/cmd/internal/clitest"
+)
+
+func TestMain(m *testing.M) { clitest.Main(m) }
