@@ -226,14 +226,14 @@ func TestEventsThatYieldMoveNeitherTheOpeningNorTheTimeInStatus(t *testing.T) {
 
 func TestExplainSaysWhatYields(t *testing.T) {
 	t.Parallel()
-	const yields = "2026-11-30T10:00:04Z CANCELLED is the latest event, because a removal holds against older events, and deletes and guessed closings yield"
+	const yields = "CANCELLED at 2026-11-30T10:00:04Z is the latest event, because a removal holds against older events, and deletes and guessed closings yield"
 	s := rememberingSettings()
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	for why, records := range map[string][]fakeRecord{
 		"the delete yields, because the delivery was not live before it, or its row has only moved": {wire("a", "DELIVERED", 2), deleted("", codecs.DeletedKey, 3)},
 		"the correction yields to a real event, or belongs to an earlier delivery of the ID":        {wire("a", "DELIVERED", 4), guessed("DELIVERED", 2, 30)},
-		"2026-11-30T10:00:04Z DELIVERED orders after 2026-11-30T10:00:02Z DELIVERED by event time":  {guessed("DELIVERED", 2, 30), wire("a", "DELIVERED", 4)},
+		"it follows DELIVERED at 2026-11-30T10:00:02Z by event time":                                {guessed("DELIVERED", 2, 30), wire("a", "DELIVERED", 4)},
 		yields: {guessed("FAILED", 4, 30), wire("a", "CANCELLED", 4)},
 	} {
 		x := audit.NewExplanation(s, decoder, "a")

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -24,8 +25,11 @@ type DeliveryReport struct {
 	// NotCompared says why the row of the table was not compared; "" if it was.
 	NotCompared string
 	Difference  string // what differs from the row of the table; "" if nothing, or not compared
-	// TableEnding is the ending that the table has; nil if it has a row, or nothing.
-	TableEnding *Ending
+
+	// What the table has of the delivery. At most one is not nil.
+	TableDelivery *codecs.Delivery
+	TableRemoval  *codecs.Correction
+	TableEnding   *Ending
 
 	tableRow, tableEnding *codecs.Row // either may be nil
 	forwarded             originals   // those of the delivery
@@ -67,7 +71,7 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	if err := s.readDelivery(ctx, x, stored, settings); err != nil {
 		return nil, err
 	}
-	x.TableEnding = endingOf(settings, x.tableEnding, counting.StreamTimeOf(checkpoint))
+	x.describeTable(settings, counting.StreamTimeOf(checkpoint))
 	if err := s.explain(ctx, x, &replayInput{n, checkpoint, recorded}); err != nil {
 		return x, err
 	}
@@ -87,6 +91,19 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 		x.Notes = append(x.Notes, fmt.Sprintf("offsets before %d were processed %s, so their results may have differed", from, how))
 	}
 	return x, s.findRejections(ctx, x, n)
+}
+
+// describeTable sets what the table has of the delivery at its stream time.
+func (x *DeliveryReport) describeTable(s *counting.Settings, at counting.StreamTime) {
+	if d, ok := deliver(s, x.ID, x.tableRow, at); ok {
+		x.TableDelivery = &d
+		return
+	}
+	if row := cmp.Or(x.tableRow, x.tableEnding); row != nil && s.RowState(row, at).Removed {
+		x.TableRemoval = row.Correction()
+		return
+	}
+	x.TableEnding = endingOf(s, x.tableEnding, at)
 }
 
 // replayInput is what the replay of a partition needs besides its records.
@@ -157,6 +174,7 @@ func (s *Source) replay(
 		if !apply(r.Offset, table.Record(r), kafka.Hasher(x.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, in.partitions)) {
 			return nil
 		}
+		x.locate(r)
 		x.noteCopy(r)
 	}
 	compare()

@@ -27,14 +27,19 @@ const (
 	Changed   = "new settings" // the table has changed its settings
 )
 
+// Rejected is the value of Step.What for a record that is a dead letter, unless it is late.
+const Rejected = "rejected"
+
 // Step is one record of a delivery with its result, or a change of the state of the delivery.
 type Step struct {
 	Offset int64  // of the record that caused the step, which may be of another delivery
-	What   string // applied, duplicate, stale, late, refused, forwarded, ignored, replaced, repaired, or one of the above
+	What   string // applied, duplicate, stale, late, rejected, forwarded, ignored, replaced, repaired, or one of the above
 	Why    string // one sentence
+	Usual  bool   // it is what anybody would expect, so Why is of little interest
 
 	// Own is true for a record of the delivery itself. Only then are the other fields set.
 	Own      bool
+	Origin   Location      // where its producer has written it; set by Source.Explain
 	Recorded int64         // timestamp of the record, Unix nanoseconds
 	Event    *codecs.Event // nil if the record could not be read as one
 	Reason   codecs.Reason // of a dead letter
@@ -92,7 +97,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 		if ended && x.settings.Absorbs(row, next) {
 			step.Why, next = x.whyAbsorbed(next), row
 		} else {
-			step.Why = x.why(verdict, row, next, &d.Event)
+			step.Why, step.Usual = x.why(verdict, row, next, &d.Event), x.isUsual(verdict, row, next, &d.Event)
 		}
 	case counting.Late:
 		step.What, step.Why = "late", verdict.Detail
@@ -102,7 +107,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 			step.Why = "the delete does not concern the delivery: it is unknown or removed, or another row with its ID was cleaned up"
 		}
 	default:
-		step.What, step.Why = "refused", verdict.Detail
+		step.What, step.Why = Rejected, verdict.Detail
 	}
 	x.Steps = append(x.Steps, step)
 	x.addChange(offset, row, next, ended)
@@ -188,6 +193,7 @@ func (x *Explanation) addEviction(offset int64, row *codecs.Row, at counting.Str
 	if ending := endingOf(x.settings, row, at); ending != nil {
 		x.ending = row
 		x.addStep(offset, Evicted, why+"; its ending is remembered until stream time "+counting.FormatTime(ending.Until))
+		x.Steps[len(x.Steps)-1].Usual = true
 		return
 	}
 	x.addStep(offset, Forgotten, why)
@@ -220,6 +226,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 		x.addStep(offset, Abandoned, x.whyAbandoned(next, is, at))
 	case is.Closed && (ended || !was.Closed || is.Status != was.Status || moved):
 		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), counting.FormatTime(is.ClosedAt)))
+		x.Steps[len(x.Steps)-1].Usual = !was.Closed && is.ClosedAt == next.Winner.OccurredAt
 	case was.Closed && !is.Closed:
 		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
 	}
@@ -236,14 +243,6 @@ func (x *Explanation) addStep(offset int64, what, why string) {
 // false if the delivery is unknown, removed or evicted.
 func (x *Explanation) Delivery() (d codecs.Delivery, ok bool) {
 	return deliver(x.settings, x.ID, x.replay.Row(x.ID), x.replay.StreamTime())
-}
-
-// Removal returns the correction that has removed the delivery, or nil.
-func (x *Explanation) Removal() *codecs.Correction {
-	if row := x.replay.Row(x.ID); row != nil && x.settings.RowState(row, x.replay.StreamTime()).Removed {
-		return row.Correction()
-	}
-	return nil
 }
 
 // Ending returns the ending after the records so far. It is nil unless the delivery is evicted and remembered.

@@ -112,7 +112,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			require.Equal(t, verdict.Reason, own[0].Reason)
 			switch verdict.Result {
 			case referencemodel.DeadLetter:
-				require.Contains(t, []string{"late", "refused"}, own[0].What)
+				require.Contains(t, []string{"late", "rejected"}, own[0].What)
 			default:
 				require.Equal(t, string(verdict.Result), own[0].What, processorstest.Describe(records))
 			}
@@ -164,16 +164,16 @@ func TestExplanationsInWords(t *testing.T) {
 
 	require.Equal(t, [][2]string{
 		{"applied", "it is the first event of the delivery"},
-		{"applied", "2026-11-30T12:00:03Z DELIVERING orders after 2026-11-30T12:00:00Z CREATED by event time"},
-		{"stale", "2026-11-30T12:00:01Z PICKED_UP orders before 2026-11-30T12:00:03Z DELIVERING by event time; it adds to the row's timeline or attributes"},
-		{"stale", "2026-11-30T12:00:01Z PICKED_UP orders before 2026-11-30T12:00:03Z DELIVERING by event time; it adds nothing to the row"},
+		{"applied", "it follows CREATED at 2026-11-30T12:00:00Z by event time"},
+		{"stale", "DELIVERING at 2026-11-30T12:00:03Z is later by event time, so it only adds to the timeline or the attributes"},
+		{"stale", "DELIVERING at 2026-11-30T12:00:03Z is later by event time, so it changes nothing"},
 		{"duplicate", "it is a duplicate of the newest event"},
-		{"stale", "2026-11-30T12:00:03Z ASSIGNED orders before 2026-11-30T12:00:03Z DELIVERING by lifecycle rank; it adds to the row's timeline or attributes"},
+		{"stale", "DELIVERING at 2026-11-30T12:00:03Z is later by lifecycle rank, so it only adds to the timeline or the attributes"},
 		{"ignored", "the record is not a delivery event"},
-		{"refused", x.Steps[7].Why},
-		{"applied", "2026-11-30T12:00:05Z DELIVERED orders after 2026-11-30T12:00:03Z DELIVERING by event time"},
+		{"rejected", x.Steps[7].Why},
+		{"applied", "it follows DELIVERING at 2026-11-30T12:00:03Z by event time"},
 		{"closed", "DELIVERED at 2026-11-30T12:00:05Z closes the delivery"},
-		{"applied", "2026-11-30T12:00:06Z RETURNING orders after 2026-11-30T12:00:05Z DELIVERED by event time"},
+		{"applied", "it follows DELIVERED at 2026-11-30T12:00:05Z by event time"},
 		{"re-opened", "it is now RETURNING, was DELIVERED"},
 		{"abandoned", "no event since 2026-11-30T12:00:06Z, and the partition's stream time, 2026-11-30T12:01:07Z, is more than abandon-after 1m0s past it"},
 		{"forgotten", "it closed at 2026-11-30T12:01:06Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than allowed-lateness 10s past that; the eviction watermark is 2026-11-30T12:00:06Z"},
@@ -221,7 +221,7 @@ func TestExplanationsOfEndingsInWords(t *testing.T) {
 		{"applied", "it is stamped too long after the closing to continue that delivery"},
 		{"new delivery", "it starts at 2026-12-06T12:00:00Z, more than allowed-lateness 24h0m0s after the ID's previous delivery closed, and inherits nothing"},
 		{"stale", "it belongs to an earlier delivery of the ID"},
-		{"applied", "2026-12-07T12:00:00Z CANCELLED orders after 2026-12-06T12:00:00Z CREATED by event time"},
+		{"applied", "it follows CREATED at 2026-12-06T12:00:00Z by event time"},
 		{"closed", "CANCELLED at 2026-12-07T12:00:00Z closes the delivery"},
 		{"evicted", "it closed at 2026-12-07T12:00:00Z, and the partition's stream time, 2026-12-09T12:00:00Z, is more than allowed-lateness 24h0m0s past that; " +
 			"the eviction watermark is 2026-12-07T12:00:00Z; its ending is remembered until stream time 2027-01-06T12:00:00Z"},
@@ -238,7 +238,7 @@ func TestAnExplanationNamesTheSequenceThatDecidesATie(t *testing.T) {
 	} {
 		x.Record(int64(offset), &codecs.Record{Key: "a", Value: []byte(value), Timestamp: noon.UnixNano()}, false)
 	}
-	require.Equal(t, "2026-11-30T12:00:00Z CREATED orders after 2026-11-30T12:00:00Z ASSIGNED by sequence 0, none", stepsOf(x)[1][1])
+	require.Equal(t, "it follows ASSIGNED at 2026-11-30T12:00:00Z by sequence 0, none", stepsOf(x)[1][1])
 }
 
 // The row of such an event is held, because it has just changed.

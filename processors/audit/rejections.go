@@ -113,7 +113,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known cou
 			return nil
 		}
 		found := Rejection{Topic: r.Topic, Partition: r.Partition, Step: Step{
-			Offset: r.Offset, What: "refused", Why: verdict.Detail, Own: true, Recorded: recorded, Reason: verdict.Reason,
+			Offset: r.Offset, What: Rejected, Why: verdict.Detail, Own: true, Origin: originOf(r), Recorded: recorded, Reason: verdict.Reason,
 		}}
 		id := string(r.Key)
 		if d.Outcome == codecs.IsEvent {

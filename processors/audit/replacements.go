@@ -61,7 +61,7 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict counti
 	x.ending = x.replay.Ending(x.ID)
 	record, err := replacement.NewCodec(x.settings.Lifecycle).Decode(r.Value)
 	if err != nil || verdict.Reason != "" {
-		step.What, step.Why = "refused", verdict.Detail
+		step.What, step.Why = Rejected, verdict.Detail
 		x.Steps = append(x.Steps, step)
 		return
 	}
@@ -81,7 +81,7 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict counti
 func (x *Explanation) addRepair(step Step, r *codecs.Record, verdict counting.Verdict) {
 	repair, err := replacement.DecodeRepair(r.Value)
 	if err != nil || verdict.Reason != "" {
-		step.What, step.Why = "refused", verdict.Detail
+		step.What, step.Why = Rejected, verdict.Detail
 		x.Steps = append(x.Steps, step)
 		return
 	}

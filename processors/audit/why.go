@@ -37,13 +37,21 @@ func (x *Explanation) why(v counting.Verdict, row, next *codecs.Row, e *codecs.E
 	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0):
 		return fmt.Sprintf("%s is the latest event, because a removal holds against older events, and deletes and guessed closings yield%s", x.event(&next.Winner), note)
 	case v.Result == counting.Applied:
-		return fmt.Sprintf("%s orders after %s by %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), note)
+		return fmt.Sprintf("it follows %s by %s%s", x.event(&row.Winner), x.decisive(&key, &row.Winner), note)
 	}
-	effect := "it adds to the row's timeline or attributes"
+	effect := "it only adds to the timeline or the attributes"
 	if next == row {
-		effect = "it adds nothing to the row"
+		effect = "it changes nothing"
 	}
-	return fmt.Sprintf("%s orders before %s by %s; %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), effect, note)
+	return fmt.Sprintf("%s is later by %s, so %s%s", x.event(&row.Winner), x.decisive(&key, &row.Winner), effect, note)
+}
+
+// isUsual reports whether an event simply begins or continues its delivery. The event has changed row to next.
+func (x *Explanation) isUsual(v counting.Verdict, row, next *codecs.Row, e *codecs.Event) bool {
+	if v.Result != counting.Applied || v.Detail != "" {
+		return false
+	}
+	return row == nil || !x.settings.Restarts(row, next) && e.OccurredAt > row.Winner.OccurredAt && next.Winner.OccurredAt == e.OccurredAt
 }
 
 // hasReports reports whether row has events that are ordered by their reports.
@@ -63,9 +71,9 @@ func (x *Explanation) whyRestarted(row *codecs.Row) string {
 		counting.FormatTime(row.OpenedAt()), x.settings.Lateness)
 }
 
-// event describes an event by its time and status.
+// event describes an event by its status and time.
 func (x *Explanation) event(key *codecs.OrderKey) string {
-	text := counting.FormatTime(key.OccurredAt) + " " + x.settings.Lifecycle.Name(key.Status)
+	text := x.settings.Lifecycle.Name(key.Status) + " at " + counting.FormatTime(key.OccurredAt)
 	if skew := x.settings.TerminalSkew; skew > 0 && x.settings.Lifecycle.Terminal(key.Status) {
 		text += " (+ " + skew.String() + ")"
 	}

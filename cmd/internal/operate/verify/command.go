@@ -3,7 +3,6 @@ package verify
 import (
 	"context"
 	"net/url"
-	"slices"
 	"time"
 
 	"deliverystat/api"
@@ -13,9 +12,6 @@ import (
 	"deliverystat/cmd/internal/base/deployment"
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/base/memory"
-	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/text/plural"
 	"deliverystat/processors/audit"
 )
 
@@ -30,6 +26,8 @@ type Command struct {
 	APICAFile    string        `name:"api-ca-file" help:"Additional CA certificates for --url, or the replica's own certificate (PEM)." placeholder:"FILE"`
 	From         string        `help:"What to recount: table (the stored row of each delivery) or events (all events that the input and the sources retain)." default:"table" oneof:"table,events"`
 	Timeout      time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"10m"`
+	config.OutputFlag
+	config.AllFlag
 
 	replica API // at --url; set by Check
 }
@@ -75,12 +73,12 @@ func (c *Command) verify(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	var report *audit.Report
+	var found *audit.Report
 	if c.URL == "" {
-		report, err = source.Tables(ctx, c.From == "events")
+		found, err = source.Tables(ctx, c.From == "events")
 	} else {
 		defer c.replica.Client.CloseIdleConnections()
-		report, err = source.Replica(ctx, &c.replica, c.From == "events")
+		found, err = source.Replica(ctx, &c.replica, c.From == "events")
 	}
 	if err != nil {
 		return err
@@ -89,39 +87,16 @@ func (c *Command) verify(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	report.Notes = append(report.Notes, state.Notes...)
-	// A warning is the only trace of records that were skipped or lost and then deleted, so it fails a comparison with the events.
-	var losses []string
-	for _, w := range state.Warnings() {
-		if c.From == "events" && warnings.Describing(&w).Unread {
-			losses = append(losses, deployment.WarningLine(&w))
-		} else {
-			report.Notes = append(report.Notes, deployment.WarningLine(&w))
-		}
-	}
-	var whyEmpty string
-	if report.Deliveries.Live+report.Deliveries.Closed == 0 {
-		whyEmpty = explainEmpty(state.Facts.Counts, p.Parsed)
-	}
+	found.Notes = append(found.Notes, state.Notes...)
+	r := newReport(found, state.Warnings(), c.From == "events")
+	r.conclude(found, state.Facts.Counts, p.Parsed)
 	p.Progress().Clear()
-	return Conclude(p.Stdout, report, losses, whyEmpty)
-}
-
-// explainEmpty returns why counts have no delivery although the topics have records, and what to run. It returns "" if
-// the counts show no such reason.
-func explainEmpty(counts *codecs.Counts, parsed *config.Parsed) string {
-	var rejected int64
-	for _, r := range counts.Rejected {
-		rejected += r.Count
+	if c.WantsJSON() {
+		p.Out().JSON(r)
+	} else {
+		r.print(p)
 	}
-	switch {
-	case rejected > 0:
-		return "deliverystat has rejected " + plural.Count(int(rejected), "event") +
-			"; for the reasons, run: " + parsed.NextCommand("dead-letters list")
-	case slices.ContainsFunc(counts.Refusals, func(r codecs.Refusal) bool { return r.Reason == codecs.AllIgnored }):
-		return "the profile ignores all records; for the repair, run: " + parsed.NextCommand("status")
-	}
-	return ""
+	return r.failure
 }
 
 // openAudit connects, and returns the audit of a deployment whose tables exist and match its input.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
@@ -57,6 +58,10 @@ func TestVerifyFindsARowThatWasNotCounted(t *testing.T) {
 	require.NotContains(t, got.Stdout, "contribution of partition 0")
 	require.Len(t, got.Lines(), 1)
 	require.Contains(t, got.Stderr, "counts differ in 2 places from the rows of latest-delivery-table")
+	require.True(t, strings.HasPrefix(got.Stdout, "The counts differ from the recount in 2 places.\n"), got.Stdout)
+	asJSON := clitest.Invoke(t, "verify", broker, "--output=json")
+	require.Equal(t, 1, asJSON.Code)
+	require.Equal(t, `[false,"counts_differ",2]`, gjson.Get(asJSON.Stdout, "[ok,result,differences.#]").Raw)
 }
 
 func TestVerifyNamesAMissingTopic(t *testing.T) {

@@ -20,18 +20,19 @@ func TestExplainShowsTheEndingAfterTheEventsAreGone(t *testing.T) {
 	s := clitest.ServeFor(t, "1")
 	delivered := clitest.OldEvent("a", "DELIVERED", 5*clitest.Day)
 	at := gjson.Get(delivered.Value, "occurred_at").Time()
-	ending := fmt.Sprintf("DELIVERED, closed at %s, remembered until stream time %s\n", at.Format(time.RFC3339Nano), at.Add(30*clitest.Day).Format(time.RFC3339Nano))
+	ending := fmt.Sprintf("(?s)^a closed as DELIVERED at %s, .*\nEnding +remembered until stream time %s\n",
+		at.Format(time.RFC3339Nano), at.Add(30*clitest.Day).Format(time.RFC3339Nano))
 	clitest.Send(t, s.Address, delivered)
 	s.EvictUntilToday(t, "a")
 
-	require.Contains(t, clitest.Invoke(t, "explain", s.Broker, "a").Stdout, "\nrow: none\nending: "+ending+"the table agrees at position 2\n")
+	require.Regexp(t, ending+"Check +the table agrees at position 2\n", clitest.Invoke(t, "explain", s.Broker, "a").Stdout)
 
 	s.Administer(t, func(admin sarama.ClusterAdmin) error {
 		return admin.DeleteRecords("delivery-events", map[int32]int64{0: 1})
 	})
 	got := clitest.Invoke(t, "explain", s.Broker, "a")
 	require.Zero(t, got.Code, got.Stderr)
-	require.Contains(t, got.Stdout, "\nrow: none\nending in the table: "+ending)
+	require.Regexp(t, ending+"Check +not compared", got.Stdout)
 }
 
 // The table has skipped an old CANCELLED, which only the ending can show, and the end of a live delivery.

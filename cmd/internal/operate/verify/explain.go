@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"deliverystat/cmd/internal/base/command"
@@ -10,6 +11,7 @@ import (
 	"deliverystat/cmd/internal/base/deployment"
 	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/text/plural"
 )
 
 // ExplainCommand is deliverystat explain.
@@ -20,6 +22,8 @@ type ExplainCommand struct {
 	ID        string        `arg:"" help:"Delivery ID." name:"id"`
 	Partition int32         `help:"Input partition to read; -1 finds it from the row or the ID." default:"-1"`
 	Timeout   time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"10m"`
+	config.OutputFlag
+	config.AllFlag
 }
 
 // Check implements config.Checker.
@@ -47,23 +51,52 @@ func (c *ExplainCommand) explain(ctx context.Context, p *command.Process) error 
 	if err != nil {
 		return err
 	}
-	p.Progress().Clear()
-	if err := Print(p.Stdout, x); err != nil {
-		return err
-	}
 	state, err := deployment.NewReader(cluster, &c.Deployment, time.UTC).Read(ctx) // the types below do not depend on the zone
 	if err != nil {
 		return err
 	}
+	e := newExplanation(x)
 	for _, w := range state.Warnings() {
 		switch w.Type {
 		// The other types show in the delivery's own events.
 		case warnings.EventsSkipped, warnings.EventsLost, warnings.SourceUnavailable:
-			p.Printf("note: events of this delivery may be missing: %s\n", deployment.WarningLine(&w))
+			e.Warnings = append(e.Warnings, w)
 		}
+	}
+	e.NotSearched = append([]string{}, slices.Concat(c.Names(), state.Facts.Counts.Sources)...)
+	slices.Sort(e.NotSearched)
+	e.NotSearched = slices.Compact(e.NotSearched)
+	e.conclude(p.Parsed)
+	p.Progress().Clear()
+	if c.WantsJSON() {
+		p.Out().JSON(e)
+	} else {
+		e.print(p)
 	}
 	if x.Difference != "" {
 		return fmt.Errorf("the table differs from the events of %s at position %d", c.ID, x.Position)
 	}
 	return nil
+}
+
+// conclude sets the verdict, with what calls for a next command if anything does.
+func (e *explanation) conclude(parsed *config.Parsed) {
+	e.Verdict = e.verdict()
+	qualify := func(sentence string) {
+		if e.State != stateNotCounted { // whose verdict has the reason
+			e.Verdict += " " + sentence
+		}
+	}
+	switch {
+	case e.Table.Difference != "":
+		e.Command = parsed.NextCommand("verify") + " --from=events"
+	case slices.ContainsFunc(e.Steps, func(s step) bool { return s.Pending }):
+		qualify("A later record is not processed yet.")
+		e.Command = parsed.NextCommand("status")
+	case e.Table.Lacks > 0, e.State == stateNotCounted && slices.ContainsFunc(e.Steps, func(s step) bool { return s.Rejection != "" }):
+		qualify("That leaves out " + plural.Count(e.Table.Lacks, "rejected record") + ".")
+		e.Command = parsed.NextCommand("dead-letters list")
+	case len(e.Warnings) > 0:
+		e.Command = parsed.NextCommand("status")
+	}
 }

@@ -21,8 +21,9 @@ func TestVerifySaysThatAllRecordsWereIgnored(t *testing.T) {
 	}
 	s.Await(t, "events_ignored")
 
-	verdict, printed, _ := strings.Cut(s.RequireVerified(t, profile), "; for the repair, run: deliverystat ")
+	verdict, printed, _ := strings.Cut(s.RequireVerified(t, profile), "\n    run: deliverystat ")
+	printed, _, _ = strings.Cut(printed, "\n")
 
-	require.Regexp(t, `no delivery is counted at position \S+ the profile ignores all records$`, verdict)
+	require.Equal(t, "No delivery is counted, because the profile ignores all records.", verdict)
 	require.Contains(t, clitest.Invoke(t, strings.Fields(printed)...).Stdout, "events_ignored")
 }

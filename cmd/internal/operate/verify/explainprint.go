@@ -1,0 +1,161 @@
+package verify
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/processors/audit"
+)
+
+// print prints the verdict, the steps, what the table has, and what was searched.
+func (e *explanation) print(p *command.Process) {
+	out := p.Out()
+	out.Line("%s", e.Verdict)
+	out.Run(e.Command)
+	p.PrintWarnings("note: events of this delivery may be missing: ", e.Warnings)
+	out.Lines("note: ", e.Notes)
+	out.Gap()
+	printSteps(out, e.Steps)
+	out.Gap()
+	out.Table(e.details())
+}
+
+// printSteps cuts the earliest steps, because the latest ones decide the status.
+func printSteps(out *terminal.Printer, steps []step) {
+	var rows [][]string
+	attributes := map[string]string{}
+	for i, s := range steps {
+		if s.Result == audit.Closed && s.Usual && i > 0 && steps[i-1].Record != nil {
+			rows[len(rows)-1][3] += ", closed"
+			continue
+		}
+		row := []string{"-", "-", cmp.Or(s.Status, "-"), s.Result, s.note(attributes)}
+		if s.Record != nil {
+			row[0] = s.Record.String()
+		}
+		if !s.OccurredAt.IsZero() {
+			row[1] = format(s.OccurredAt)
+		}
+		if s.RawStatus != "" {
+			row[2] += " (" + s.RawStatus + ")"
+		}
+		rows = append(rows, row)
+	}
+	if len(rows) == 0 {
+		return
+	}
+	cut := len(rows) - out.Shown(len(rows))
+	if cut > 0 {
+		out.Line("%d earlier steps are left out, which --all shows", cut)
+	}
+	out.Table(append([][]string{{"RECORD", "OCCURRED", "STATUS", "RESULT", "NOTE"}}, rows[cut:]...))
+}
+
+// note returns the reason of a surprising step, and the attributes that differ from known, which it updates.
+func (s *step) note(known map[string]string) string {
+	var parts []string
+	if s.Pending {
+		parts = append(parts, "not processed yet")
+	}
+	switch {
+	case s.Correction != nil && s.Usual:
+		parts = append(parts, describeCorrection(s.Correction))
+	case s.Correction != nil:
+		parts = append(parts, describeCorrection(s.Correction), s.Reason)
+	case s.Rejection != "" && string(s.Rejection) != s.Result:
+		parts = append(parts, string(s.Rejection)+": "+s.Reason)
+	case !s.Usual:
+		parts = append(parts, s.Reason)
+	}
+	changed := map[string]string{}
+	for name, value := range s.Attributes {
+		if s.Rejection == "" && value != known[name] {
+			changed[name], known[name] = value, value
+		}
+	}
+	if len(changed) > 0 {
+		parts = append(parts, describeValues(changed))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func describeValues(values map[string]string) string {
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if values[name] == "" {
+			parts = append(parts, name+" cleared")
+		} else {
+			parts = append(parts, name+"="+strconv.Quote(values[name]))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (e *explanation) details() (rows [][]string) {
+	add := func(label, text string) {
+		if text != "" {
+			rows = append(rows, []string{label, text})
+		}
+	}
+	if d := e.Delivery; d != nil {
+		add("Timeline", describeTimeline(d.Timeline))
+		add("Dimensions", describeValues(d.Dimensions))
+		attributes := maps.Clone(d.Attributes)
+		maps.DeleteFunc(attributes, func(_, value string) bool { return value == "" })
+		add("Attributes", describeValues(attributes))
+	}
+	if e.Ending != nil {
+		add("Ending", "remembered until stream time "+format(e.Ending.Until))
+	}
+	if e.State != stateNotFound { // nothing agrees with nothing
+		add("Check", e.Table.String())
+	}
+	s := &e.Searched
+	add("Searched", fmt.Sprintf("the table, the rejected records, and partition %d of %s from offset %d to position %d", s.Partition, s.Topic, s.From, s.To))
+	var gaps []string
+	if len(e.NotSearched) > 0 {
+		gaps = append(gaps, "records of "+strings.Join(e.NotSearched, ", ")+" that the profile ignores, or that are not read yet")
+	}
+	if s.From > 0 {
+		gaps = append(gaps, "the earlier offsets, which retention has deleted")
+	}
+	if e.State == stateNotFound {
+		gaps = append(gaps, "other partitions; if a converter wraps the keys, specify --partition")
+	}
+	add("Not searched", strings.Join(gaps, "; "))
+	return rows
+}
+
+func describeTimeline(timeline []stay) string {
+	var parts []string
+	for _, s := range slices.SortedStableFunc(slices.Values(timeline), func(a, b stay) int { return a.First.Compare(b.First) }) {
+		text := s.Status + " " + format(s.First)
+		if !s.Last.Equal(s.First) {
+			text += " to " + format(s.Last)
+		}
+		if s.CorrectedBy != "" {
+			text += " (correction by " + s.CorrectedBy + ")"
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, ", ")
+}
+
+// String returns the result of the comparison.
+func (c *comparison) String() string {
+	switch {
+	case c.Agrees == nil:
+		return fmt.Sprintf("not compared with the table at position %d, because %s", c.Position, c.NotCompared)
+	case !*c.Agrees:
+		return fmt.Sprintf("the table differs at position %d", c.Position)
+	case c.Lacks > 0:
+		return fmt.Sprintf("the table matches this partition at position %d, but lacks %d of the rejected records", c.Position, c.Lacks)
+	}
+	return fmt.Sprintf("the table agrees at position %d", c.Position)
+}
