@@ -13,13 +13,14 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/deployment"
 	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 )
 
 // Command shows or changes the thresholds and working days of all replicas.
 type Command struct {
-	Get   getCommand   `cmd:"" help:"Show the thresholds and working days, and who set them." example:"rules get --kafka-brokers=localhost:9092"`
+	Get   getCommand   `cmd:"" help:"Show each threshold in force with its origin, and the working days." example:"rules get --kafka-brokers=localhost:9092"`
 	Set   setCommand   `cmd:"" help:"Set thresholds or working days. All replicas apply the change within a second." example:"rules set stuck-after PICKED_UP=40m --where=region=jeju --until=22:00 --kafka-brokers=localhost:9092"`
 	Unset unsetCommand `cmd:"" help:"Remove a threshold or the working days. If a threshold has a temporary override, only the override is removed." example:"rules unset stuck-after PICKED_UP --kafka-brokers=localhost:9092"`
 }
@@ -27,6 +28,7 @@ type Command struct {
 // changeOptions are the flags of set and unset.
 type changeOptions struct {
 	command.DeskFlags
+	stuckFlag
 
 	Where string `help:"Only for deliveries with this value of a counted dimension." placeholder:"region=VALUE"`
 	By    string `help:"Author of the change (default: your user name)." placeholder:"NAME"`
@@ -181,7 +183,11 @@ func (o *changeOptions) change(ctx context.Context, p *command.Process, rule str
 	if err != nil {
 		return err
 	}
-	terms, err := o.terms(ctx, cluster, zone(p.Env))
+	terms, err := termsOf(ctx, &o.Deployment, cluster, zone(p.Env))
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	defaults, err := o.defaults(desk.Rule(rule), terms.Lifecycle, p.Parsed)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
@@ -212,9 +218,9 @@ func (o *changeOptions) change(ctx context.Context, p *command.Process, rule str
 	}
 	o.warnOfUnknown(ctx, p, cluster, subject, change.where)
 	if rule == desk.WorkingDaysRule {
-		printCalendars(p, now.WorkingDays.Calendars, terms.Zone, terms.Now)
+		printCalendars(p.Out(), now.WorkingDays.Calendars, terms.Zone, terms.Now)
 	} else {
-		printThresholds(p, desk.Rule(rule), now.Thresholds(desk.Rule(rule)).Valid(terms.Now), terms.Zone)
+		printThresholds(p.Out(), desk.Rule(rule), inForce(desk.Rule(rule), defaults, now.Thresholds(desk.Rule(rule)).Valid(terms.Now)), terms.Zone)
 	}
 	return nil
 }
@@ -233,14 +239,14 @@ func (o *changeOptions) warnOfUnknown(ctx context.Context, p *command.Process, c
 		past, err := codecs.ReadPastCounts(records[0].Value)
 		same := func(s codecs.ScopeCounts) bool { return strings.EqualFold(s.Scope, dimension+"="+value) }
 		if err == nil && past.Has(dimension) && !slices.ContainsFunc(past.Scopes, same) {
-			_, _ = fmt.Fprintf(p.Stderr, "deliverystat: warning: the %s is set, but the latest history record has no delivery with %s=%s\n", subject, dimension, value) // only advice
+			terminal.NewPrinter(p.Stderr).Line("deliverystat: warning: the %s is set, but the latest history record has no delivery with %s=%s", subject, dimension, value)
 		}
 	}
 }
 
-// terms returns the context for parsing the arguments, given the settings of the deployment's table. It
+// termsOf returns the context for parsing the arguments, given the settings of the deployment's table. It
 // rejects another lifecycle, because replicas ignore the thresholds of unknown statuses.
-func (o *changeOptions) terms(ctx context.Context, cluster *brokers.Cluster, zone *time.Location) (*desk.Terms, error) {
+func termsOf(ctx context.Context, o *config.Deployment, cluster *brokers.Cluster, zone *time.Location) (*desk.Terms, error) {
 	terms := &desk.Terms{Lifecycle: o.Lifecycle(), Zone: zone, Now: time.Now()}
 	rows, err := deployment.CheckpointRows(ctx, cluster, o.Topics().DeliveryTable)
 	if err != nil || len(rows) == 0 {

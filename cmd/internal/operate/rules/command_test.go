@@ -11,6 +11,7 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -30,7 +31,7 @@ func TestRulesAreChangedWhileTheServiceRuns(t *testing.T) {
 		"or create the missing topics with: deliverystat topics create " + broker + " --replication-factor=1 --allow-unsafe"}, missing.Lines())
 
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
-	require.Equal(t, "no thresholds are set: the defaults of serve --stuck-after apply\n", clitest.Invoke(t, "rules", "get", broker).Stdout)
+	require.Contains(t, clitest.Columns(clitest.Invoke(t, "rules", "get", broker).Stdout), "\nPICKED_UP|30m|-|-|default\n")
 	address, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 	_, stop := clitest.Background(t, "serve", broker, "--allow-unsafe", "--dimensions=region", "--state-dir="+t.TempDir(), "--http-address="+address, "--admin-address="+admin)
 	clitest.Eventually(t, "it is ready", func() (string, bool) {
@@ -41,10 +42,10 @@ func TestRulesAreChangedWhileTheServiceRuns(t *testing.T) {
 	set := clitest.InvokeWith(t, zone, "rules", "set", "stuck-after", "picked up=40 min", "CREATED=never", "--where=region=Jeju", "--until=2h", "--by=kim", broker)
 
 	require.Equal(t, 0, set.Code, set.Stderr)
-	require.Regexp(t, `^STATUS\|STUCK AFTER\|WHERE\|UNTIL\|SET BY\|SET AT
-PICKED_UP\|40m\|region=Jeju\|20\d\d-\d\d-\d\d \d\d:\d\d KST\|kim\|20\d\d-\d\d-\d\d \d\d:\d\d KST
-CREATED\|never\|region=Jeju\|20.* KST\|kim\|20.* KST
-$`, clitest.Columns(set.Stdout))
+	require.Regexp(t, `
+PICKED_UP\|40m\|region=Jeju\|20\d\d-\d\d-\d\d \d\d:\d\d KST\|set by kim, 20\d\d-\d\d-\d\d \d\d:\d\d KST
+CREATED\|never\|region=Jeju\|20.* KST\|set by kim, 20.* KST
+`, clitest.Columns(set.Stdout))
 	clitest.Eventually(t, "the service has it", func() (string, bool) {
 		_, body := clitest.Get(t, "http://"+address+"/v1/rules")
 		return body, strings.HasPrefix(body, `{"version":1,`) && strings.Contains(body, `"where":{"region":"Jeju"},"after_seconds":2400`)
@@ -57,6 +58,7 @@ $`, clitest.Columns(set.Stdout))
 	require.Equal(t, "no such threshold is set; nothing changed\n", clitest.Invoke(t, "rules", "unset", "stuck-after", "PICKED_UP", broker).Stdout)
 	got := clitest.Invoke(t, "rules", "get", "--changes", broker)
 	_, changes, _ := strings.Cut(clitest.Columns(got.Stdout), "\nchanges\n")
+	changes, _, _ = strings.Cut(changes, "\n\n")
 	var what []string
 	for line := range strings.Lines(changes) {
 		what = append(what, strings.Join(strings.Split(line, "|")[:3], " "))
@@ -85,6 +87,39 @@ $`, clitest.Columns(set.Stdout))
 	require.Equal(t, 6, strings.Count(all, "1h30m"), all)
 	require.Equal(t, 1, strings.Count(all, "CREATED|2h"), all)
 	require.Equal(t, 0, stop().Code)
+}
+
+func TestGetShowsEveryThresholdInForceWithItsOrigin(t *testing.T) {
+	t.Parallel()
+	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	settings := []string{"DELIVERYSTAT_STUCK_AFTER=CREATED=10m,ASSIGNED=20m,PICKED_UP=1h", "TZ=UTC"}
+	require.Zero(t, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
+	for _, change := range []string{"CREATED=15m", "ASSIGNED=2h --until=3h", "PICKED_UP=90m --where=region=jeju"} {
+		require.Zero(t, clitest.Invoke(t, strings.Fields("rules set stuck-after --by=kim "+change+" "+broker)...).Code)
+	}
+
+	got := clitest.InvokeWith(t, settings, "rules", "get", broker)
+
+	require.Equal(t, `STATUS|STUCK AFTER|WHERE|UNTIL|ORIGIN
+UNKNOWN|never|-|-|--stuck-after
+CREATED|15m|-|-|set by kim, TIME
+ASSIGNED|2h|-|TIME, then 20m|set by kim, TIME
+PICKUP_REQUESTED|never|-|-|--stuck-after
+PICKED_UP|1h|-|-|--stuck-after
+DELIVERING|never|-|-|--stuck-after
+RETURNING|never|-|-|--stuck-after
+PICKED_UP|1h30m|region=jeju|-|set by kim, TIME
+
+no silent-after threshold is set
+
+no at-risk-within threshold is set: the default of 10m applies to each status
+
+no working days are set: thresholds count every day
+`, regexp.MustCompile(`20\S+ \S+ UTC`).ReplaceAllString(clitest.Columns(got.Stdout), "TIME"))
+	asJSON := clitest.InvokeWith(t, settings, "rules", "get", "-o", "json", broker).Stdout
+	require.Equal(t, `[900,"rule"]`, gjson.Get(asJSON, `in_force.#(status=="CREATED").[after_seconds,origin]`).Raw)
+	require.Equal(t, `[3600,"setting"]`, gjson.Get(asJSON, `in_force.#(status=="PICKED_UP").[after_seconds,origin]`).Raw)
+	require.Equal(t, asJSON, clitest.InvokeWith(t, settings, "rules", "get", "--json", broker).Stdout)
 }
 
 func TestRulesNeedTheProfileOfTheInstall(t *testing.T) {
@@ -180,7 +215,7 @@ func TestRulesSetSilenceMarginAndWorkingDays(t *testing.T) {
 	run := func(args string) string {
 		result := clitest.Invoke(t, rules(args)...)
 		require.Equal(t, 0, result.Code, result.Stderr)
-		return regexp.MustCompile(`\|(SET BY|kim)\|.*`).ReplaceAllString(clitest.Columns(result.Stdout), "")
+		return regexp.MustCompile(`\|(SET BY\||kim\||ORIGIN|set by kim).*`).ReplaceAllString(clitest.Columns(result.Stdout), "")
 	}
 	holidays := filepath.Join(t.TempDir(), "holidays.csv")
 	clitest.WriteFile(t, holidays, "\ufeffDate,Name\r\n2099-01-01,New Year\r\n\r\n2020/12/25,Christmas\r\n")
@@ -191,18 +226,24 @@ func TestRulesSetSilenceMarginAndWorkingDays(t *testing.T) {
 	run("set working-days 월 ~ 토 --where=region=KR --by=kim")
 	run("set working-days all --where=service=food --by=kim")
 
-	require.Equal(t, `no thresholds are set: the defaults of serve --stuck-after apply
-
-STATUS|SILENT AFTER|WHERE|UNTIL
+	_, afterStuck, _ := strings.Cut(run("get"), "\n\n")
+	require.Equal(t, `STATUS|SILENT AFTER|WHERE|UNTIL
 DELIVERING|1d|-|-
 
 STATUS|AT RISK WITHIN|WHERE|UNTIL
+UNKNOWN|10m|-|-|default
+CREATED|10m|-|-|default
+ASSIGNED|10m|-|-|default
+PICKUP_REQUESTED|10m|-|-|default
+PICKED_UP|10m|-|-|default
+DELIVERING|10m|-|-|default
+RETURNING|10m|-|-|default
 CREATED|2h|region=KR|-
 
 WORKING DAYS|ZONE|HOLIDAYS|NEXT HOLIDAY|WHERE
 Mon-Sat|Asia/Seoul|5|2099-01-01|region=KR
 Mon-Sun|-|0|-|service=food
-`, run("get"))
+`, afterStuck)
 	require.Contains(t, run("get --changes"), "\nMon-Fri|Asia/Seoul|5|")
 	require.Regexp(t, `(?s)"silent_after": \{.*"thresholds": .*"after_seconds": 86400.*"working_days": .*"2099-02-07"`, run("get --json"))
 
@@ -217,7 +258,7 @@ Mon-Sun|-|0|-|service=food
 		require.Equal(t, 2, rejected.Code, args)
 		require.Contains(t, rejected.Lines(), "deliverystat: "+want, args)
 	}
-	require.Equal(t, "no at-risk margins are set: the default of 10m applies\n", run("unset at-risk-within all --where=region=kr"))
+	require.Equal(t, "no at-risk-within threshold is set: the default of 10m applies to each status\n", run("unset at-risk-within all --where=region=kr"))
 	run("unset working-days --where=region=KR")
 	require.Equal(t, "no such calendar is set; nothing changed\n", run("unset working-days"))
 	require.Equal(t, "no working days are set: thresholds count every day\n", run("unset working-days --where=service=food"))

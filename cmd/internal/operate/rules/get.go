@@ -3,21 +3,25 @@ package rules
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/desk"
 )
 
 type getCommand struct {
 	command.DeskFlags
+	stuckFlag
+	config.OutputFlag
 
 	Changes bool `help:"Also show recent changes, newest first."`
-	JSON    bool `name:"json" help:"Print the stored records as JSON."`
+	JSON    bool `name:"json" help:"Same as --output=json."`
 }
 
 // Run implements command.Command.
@@ -30,71 +34,93 @@ func (c *getCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	if c.JSON {
-		return printRulesJSON(p, set)
-	}
 	now, zone := time.Now(), zone(p.Env)
+	_, otherStatuses := termsOf(ctx, &c.Deployment, cluster, zone)
+	tables := map[desk.Rule][]threshold{}
 	for _, rule := range desk.Rules() {
-		thresholds := set.Thresholds(rule)
-		if rule != desk.StuckAfter {
-			if thresholds.Version == 0 {
-				continue
+		var defaults []threshold
+		if otherStatuses == nil {
+			if defaults, err = c.defaults(rule, c.Lifecycle(), p.Parsed); err != nil {
+				return exit.With(exit.Usage, err)
 			}
-			p.Printf("\n")
 		}
-		printThresholds(p, rule, thresholds.Valid(now), zone)
-		if c.Changes {
-			p.Printf("\nchanges\n")
-			printLimits(p, rule, thresholds.Changes, zone)
+		tables[rule] = inForce(rule, defaults, set.Thresholds(rule).Valid(now))
+	}
+	out := p.Out()
+	if c.JSON || c.WantsJSON() {
+		printRulesJSON(out, set, tables)
+		return nil
+	}
+	if otherStatuses != nil {
+		out.Line("note: the defaults are left out, because %v", otherStatuses)
+	}
+	for _, rule := range desk.Rules() {
+		out.Gap()
+		printThresholds(out, rule, tables[rule], zone)
+		if changes := set.Thresholds(rule).Changes; c.Changes && len(changes) > 0 {
+			out.Gap()
+			out.Line("changes")
+			printChanges(out, rule, changes, zone)
 		}
 	}
-	if set.WorkingDays.Version > 0 {
-		p.Printf("\n")
-		printCalendars(p, set.WorkingDays.Calendars, zone, now)
-		if c.Changes {
-			p.Printf("\nchanges\n")
-			printCalendars(p, set.WorkingDays.Changes, zone, now)
-		}
+	out.Gap()
+	printCalendars(out, set.WorkingDays.Calendars, zone, now)
+	if changes := set.WorkingDays.Changes; c.Changes && len(changes) > 0 {
+		out.Gap()
+		out.Line("changes")
+		printCalendars(out, changes, zone, now)
 	}
 	return nil
 }
 
 // printRulesJSON prints the record of the stuck thresholds, with a member for each other rule that was ever set.
-func printRulesJSON(p *command.Process, set *desk.State) error {
+func printRulesJSON(out *terminal.Printer, set *desk.State, tables map[desk.Rule][]threshold) {
 	stored := func(rule desk.Rule) any {
 		if thresholds := set.Thresholds(rule); thresholds.Version > 0 {
 			return thresholds.Stored(rule)
 		}
 		return nil
 	}
-	e := json.NewEncoder(p.Stdout)
-	e.SetIndent("", "  ")
-	e.SetEscapeHTML(false)
-	return e.Encode(struct {
+	all := []threshold{}
+	for _, rule := range desk.Rules() {
+		all = append(all, tables[rule]...)
+	}
+	out.IndentedJSON(struct {
 		desk.Limits
 
 		SilentAfter  any              `json:"silent_after,omitempty"`
 		AtRiskWithin any              `json:"at_risk_within,omitempty"`
 		WorkingDays  desk.WorkingDays `json:"working_days,omitzero"`
-	}{set.Limits, stored(desk.SilentAfter), stored(desk.AtRiskWithin), set.WorkingDays})
+		InForce      []threshold      `json:"in_force"`
+	}{set.Limits, stored(desk.SilentAfter), stored(desk.AtRiskWithin), set.WorkingDays, all}, "  ")
 }
 
-// printThresholds prints the effective thresholds of a rule, or else its default.
-func printThresholds(p *command.Process, rule desk.Rule, valid []desk.Limit, zone *time.Location) {
-	if len(valid) > 0 {
-		printLimits(p, rule, valid, zone)
+func title(rule desk.Rule) string { return strings.ToUpper(strings.ReplaceAll(string(rule), "-", " ")) }
+
+// printThresholds prints the thresholds of a rule that are in force.
+func printThresholds(out *terminal.Printer, rule desk.Rule, all []threshold, zone *time.Location) {
+	if len(all) == 0 {
+		out.Line("no %s threshold is set", rule)
 		return
 	}
-	p.Printf("%s\n", map[desk.Rule]string{
-		desk.StuckAfter:   "no thresholds are set: the defaults of serve --stuck-after apply",
-		desk.SilentAfter:  "no silence thresholds are set",
-		desk.AtRiskWithin: "no at-risk margins are set: the default of " + desk.DurationText(new(int64(desk.DefaultMargin/time.Second))) + " applies",
-	}[rule])
+	isSet := func(t threshold) bool { return t.Origin != originDefault }
+	if rule == desk.AtRiskWithin && !slices.ContainsFunc(all, isSet) {
+		out.Line("no %s threshold is set: the default of %s applies to each status", rule, desk.DurationText(all[0].After))
+		return
+	}
+	rows := [][]string{{"STATUS", title(rule), "WHERE", "UNTIL", "ORIGIN"}}
+	for i := range all {
+		rows = append(rows, all[i].row(zone))
+	}
+	out.Table(rows)
+	if rule == desk.StuckAfter && slices.ContainsFunc(all, func(t threshold) bool { return !isSet(t) }) {
+		out.Line("note: the default applies only if serve has no --stuck-after; otherwise give this command the same settings")
+	}
 }
 
-func printLimits(p *command.Process, rule desk.Rule, thresholds []desk.Limit, zone *time.Location) {
-	rows := [][]string{{"STATUS", strings.ToUpper(strings.ReplaceAll(string(rule), "-", " ")), "WHERE", "UNTIL", "SET BY", "SET AT"}}
-	for _, l := range thresholds {
+func printChanges(out *terminal.Printer, rule desk.Rule, changes []desk.Limit, zone *time.Location) {
+	rows := [][]string{{"STATUS", title(rule), "WHERE", "UNTIL", "SET BY", "SET AT"}}
+	for _, l := range changes {
 		after, until := desk.DurationText(l.After), "-"
 		if l.Removed {
 			after = "removed"
@@ -104,12 +130,12 @@ func printLimits(p *command.Process, rule desk.Rule, thresholds []desk.Limit, zo
 		}
 		rows = append(rows, []string{l.Status, after, whereText(l.Where), until, l.By, shortTime(l.At, zone)})
 	}
-	p.PrintTable(rows)
+	out.Table(rows)
 }
 
-func printCalendars(p *command.Process, calendars []desk.Calendar, zone *time.Location, now time.Time) {
+func printCalendars(out *terminal.Printer, calendars []desk.Calendar, zone *time.Location, now time.Time) {
 	if len(calendars) == 0 {
-		p.Printf("no working days are set: thresholds count every day\n")
+		out.Line("no working days are set: thresholds count every day")
 		return
 	}
 	rows := [][]string{{"WORKING DAYS", "ZONE", "HOLIDAYS", "NEXT HOLIDAY", "WHERE", "SET BY", "SET AT"}}
@@ -123,7 +149,7 @@ func printCalendars(p *command.Process, calendars []desk.Calendar, zone *time.Lo
 		}
 		rows = append(rows, []string{days, cmp.Or(c.Zone, "-"), strconv.Itoa(len(c.Holidays)), next, whereText(c.Where), c.By, shortTime(c.At, zone)})
 	}
-	p.PrintTable(rows)
+	out.Table(rows)
 }
 
 func whereText(where map[string]string) string {

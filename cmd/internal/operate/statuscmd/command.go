@@ -4,7 +4,6 @@ package statuscmd
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -18,7 +17,8 @@ import (
 
 // Command has all flags of serve, so that the same arguments, variables and configuration file fit both.
 type Command struct {
-	Output  string        `help:"Output format: text or json." default:"text" oneof:"text,json" argsonly:""`
+	config.OutputFlag
+	config.AllFlag
 	Timeout time.Duration `help:"Timeout of the command." default:"1m" argsonly:""`
 
 	config.Kafka
@@ -57,14 +57,10 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return cluster.ListMissingACLs(err, c.Deployment(), p.Parsed.PrintACLs())
 	}
-	if c.Output == "json" {
-		encoder := json.NewEncoder(p.Stdout)
-		encoder.SetEscapeHTML(false)
-		if err := encoder.Encode(in.report); err != nil {
-			return fmt.Errorf("printing: %w", err)
-		}
+	if c.WantsJSON() {
+		p.Out().JSON(in.report)
 	} else {
-		printReport(p, in.report, time.Now())
+		printReport(p.Out(), in.report, time.Now())
 	}
 	if !in.report.OK {
 		return errors.New("found " + plural.Count(len(in.report.Problems), "problem"))

@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/deployment"
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/health/warnings"
@@ -46,11 +48,20 @@ func (in *inspection) run(ctx context.Context) error {
 	return err
 }
 
-func (in *inspection) addProblem(kind, detail, command string) {
-	in.report.Problems = append(in.report.Problems, problem{Type: kind, Detail: codecs.Printable(detail), Command: command})
+func (in *inspection) addProblem(kind, detail, next string) {
+	in.addCutProblem(kind, terminal.Message{Text: detail, Command: next})
 }
 
-func (in *inspection) addNotes(notes ...string) { in.report.Notes = append(in.report.Notes, notes...) }
+// addCutProblem adds a problem of which a terminal shows only the finding.
+func (in *inspection) addCutProblem(kind string, m terminal.Message) {
+	in.report.Problems = append(in.report.Problems, problem{kind, codecs.Printable(m.Text), m.Command, m.Finding, m.Page})
+}
+
+func (in *inspection) addNotes(notes ...string) {
+	for _, note := range notes {
+		in.report.Notes = append(in.report.Notes, terminal.Message{Text: note})
+	}
+}
 
 // checkTopics reports whether the topics exist that the other checks read.
 func (in *inspection) checkTopics(ctx context.Context) (hasTables bool, err error) {
@@ -166,18 +177,23 @@ func (in *inspection) stopped() bool {
 
 func (in *inspection) checkWarnings(facts *warnings.Facts) {
 	all := warnings.Of(facts)
-	if in.settings.Output != "json" {
+	if !in.settings.WantsJSON() {
 		all = warnings.WithoutRepeats(all)
 	}
 	for _, w := range all {
 		in.report.Warnings = append(in.report.Warnings, w)
-		in.addProblem(w.Type, w.Detail, in.commandFor(&w))
+		m := command.WarningMessage("", &w)
+		m.Command = in.commandFor(&w)
+		in.addCutProblem(w.Type, m)
 	}
 	for _, stop := range warnings.Interrupted(facts) {
-		detail := fmt.Sprintf("topic %s was busy, and has had no event since %s: check its producer, and whether the database has newer changes; "+
-			"if the pause is expected, run deliverystat warnings acknowledge source_silent %[1]s",
-			cmp.Or(stop.Source, in.topics.Events), stop.EventTime.Format(time.RFC3339))
-		in.addProblem(sourceInterrupted, detail, in.reconcile())
+		topic := cmp.Or(stop.Source, in.topics.Events)
+		finding := fmt.Sprintf("topic %s was busy, and has had no event since %s: check its producer", topic, stop.EventTime.Format(time.RFC3339))
+		in.addCutProblem(sourceInterrupted, terminal.Message{
+			Finding: finding, Command: in.reconcile(), Page: "docs/troubleshooting/a-feed-has-stopped.md",
+			Text: finding + ", and whether the database has newer changes; " +
+				"if the pause is expected, run deliverystat warnings acknowledge source_silent " + topic,
+		})
 	}
 }
 
@@ -186,6 +202,9 @@ func (in *inspection) checkCounts(counts *codecs.Counts) {
 	wrong := slices.Collect(maps.Keys(counts.Drift)) // as the last audits have found
 	for _, c := range counts.All.Counts {
 		live += c.Live
+		if c.Status == codecs.UnknownName {
+			in.report.unknown = c.Live
+		}
 		if c.Live < 0 {
 			wrong = append(wrong, c.Status)
 		}

@@ -6,11 +6,14 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/deployment"
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/cmd/internal/serving/notifier"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/notify"
+	"deliverystat/internal/text/duration"
 	"deliverystat/internal/text/plural"
 )
 
@@ -63,9 +66,11 @@ func (in *inspection) addDoubts(facts *warnings.Facts) {
 			n.Doubts = append(n.Doubts, w.Type)
 		}
 		if doubt.Widespread(facts) && w.Type != warnings.SourceSilent {
-			in.addProblem(notificationsUnsafe, w.Detail, in.commandFor(&w))
+			m := command.WarningMessage("", &w)
+			m.Command, m.Page = in.commandFor(&w), command.DoubtsPage
+			in.addCutProblem(notificationsUnsafe, m)
 		} else {
-			in.addNotes(deployment.DoubtLine(&doubt))
+			in.report.Notes = append(in.report.Notes, command.DoubtMessage(&w))
 		}
 	}
 }
@@ -79,10 +84,12 @@ func (in *inspection) checkUnpaged(inDoubt int, facts *warnings.Facts) {
 	}
 	for _, doubt := range warnings.Doubts(facts, new(warnings.CompletenessOf(facts))) {
 		if doubt.Acknowledged && (doubt.To.IsZero() || facts.CleanAt().Before(doubt.To)) {
-			detail := "nobody was paged for " + plural.Count(inDoubt, "open notification") + ", and acknowledging " +
-				doubt.Type + " does not prove that the counts are right: repair the counts, " +
-				"then wait for the next run of your comparison job, or run " + in.reconcile("--record=once")
-			in.addProblem(notificationsUnsafe, detail, in.repair())
+			finding := "nobody was paged for " + plural.Count(inDoubt, "open notification") + ", and acknowledging " +
+				doubt.Type + " does not prove that the counts are right"
+			in.addCutProblem(notificationsUnsafe, terminal.Message{
+				Finding: finding, Command: in.repair(), Page: command.DoubtsPage,
+				Text: finding + ": repair the counts, then wait for the next run of your comparison job, or run " + in.reconcile("--record=once"),
+			})
 			return
 		}
 	}
@@ -96,7 +103,7 @@ func (in *inspection) checkWriter(progressed, now time.Time) {
 		in.addNotes("no replica has begun to write notifications: a replica needs --notify and the role api for that")
 	case now.Sub(progressed) > notifier.StalledAfter:
 		in.report.Notifications.Stalled = true
-		detail := "the writer of notifications last made progress " + ago(progressed, now) +
+		detail := "the writer of notifications last made progress " + duration.Since(progressed, now) +
 			": check that a replica with --notify and the role api is ready, and that no Kafka quota or ACL stops its writes"
 		in.addProblem(notificationsStalled, detail, in.readiness())
 	}

@@ -6,28 +6,41 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/codecs"
+	"deliverystat/internal/text/duration"
 	"deliverystat/internal/text/plural"
 )
 
-func printReport(p *command.Process, r *report, now time.Time) {
+// printReport prints the verdict, the problems, the state of the deployment, and the notes.
+func printReport(out *terminal.Printer, r *report, now time.Time) {
+	switch n := len(r.Problems); n {
+	case 0:
+		out.Line("All is well.")
+	case 1:
+		out.Line("Found 1 problem.")
+	default:
+		out.Line("Found %d problems. Begin with the first, which may cause the others.", n)
+	}
+	out.Gap()
+	shown := r.Problems[:out.Shown(len(r.Problems))]
+	for _, p := range shown {
+		out.Message("problem: ", terminal.Message{Text: p.Detail, Finding: p.finding, Command: p.Command, Page: p.page})
+	}
+	out.More(len(r.Problems) - len(shown))
+	if slices.ContainsFunc(shown, func(p problem) bool { return strings.Contains(p.Command, exportFile) }) {
+		out.Gap()
+		out.Line("%s is a current export of your database, as in docs/how-to/compare-with-the-database.md.", exportFile)
+	}
+	out.Gap()
 	rows := [][]string{{"Topics", describeTopics(r.Topics)}}
 	if r.Input != nil { // else the tables are missing
 		rows = append(rows, countingRows(r, now)...)
 	}
-	p.PrintTable(rows)
-	p.Printf("\n")
+	out.Table(rows)
+	out.Gap()
 	for _, note := range r.Notes {
-		p.Printf("note: %s\n", note)
-	}
-	for _, problem := range r.Problems {
-		p.Printf("problem: %s\n    run: %s\n", problem.Detail, problem.Command)
-	}
-	if slices.ContainsFunc(r.Problems, func(p problem) bool { return strings.Contains(p.Command, exportFile) }) {
-		p.Printf("\n%s is a current export of your database, as in docs/how-to/compare-with-the-database.md.\n", exportFile)
-	}
-	if r.OK {
-		p.Printf("All is well.\n")
+		out.Message("note: ", note)
 	}
 }
 
@@ -47,12 +60,19 @@ func countingRows(r *report, now time.Time) [][]string {
 	}
 	return append(rows,
 		[]string{"Input", describeProgress(*r.Input, now)},
-		[]string{"Live deliveries", plural.Thousands(*r.Live)},
+		[]string{"Live deliveries", describeLive(*r.Live, r.unknown)},
 		[]string{"Rejected events", listOrNone(rejected)},
 		[]string{"Warnings", listOrNone(types)},
 		[]string{"Notifications", describeNotifications(r.Notifications, now)},
 		[]string{"Database", describeComparison(r.Comparison, now)},
 	)
+}
+
+func describeLive(live, unknown int64) string {
+	if unknown == 0 {
+		return plural.Thousands(live)
+	}
+	return plural.Thousands(live) + ", of which " + plural.Thousands(unknown) + " " + codecs.UnknownName
 }
 
 func listOrNone(items []string) string {
@@ -86,7 +106,7 @@ func describeProgress(t topicProgress, now time.Time) string {
 		lag = plural.Thousands(*t.Lag)
 	}
 	if t.NewestEvent != nil {
-		newest = "newest event " + ago(*t.NewestEvent, now)
+		newest = "newest event " + duration.Since(*t.NewestEvent, now)
 	}
 	return t.Topic + ": lag " + lag + ", " + newest
 }
@@ -109,7 +129,7 @@ func describeNotifications(n notifications, now time.Time) string {
 		text += ", " + plural.Thousands(int64(*n.InDoubt)) + " open and in doubt"
 	}
 	if n.LastWritten != nil {
-		text += ", last written " + ago(*n.LastWritten, now)
+		text += ", last written " + duration.Since(*n.LastWritten, now)
 	}
 	return text
 }
@@ -143,22 +163,5 @@ func describeComparison(c *lastComparison, now time.Time) string {
 	if c.Stalled {
 		verdict += "; the export is stalled"
 	}
-	return "compared " + ago(*c.ComparedAt, now) + ": " + verdict
-}
-
-// ago rounds down to the largest unit of which there are two.
-func ago(at, now time.Time) string {
-	const day = 24 * time.Hour
-	switch age := now.Sub(at); {
-	case age < -time.Minute:
-		return "at " + at.Format(time.RFC3339) + ", in the future"
-	case age < 2*time.Minute:
-		return fmt.Sprintf("%d s ago", max(0, age/time.Second))
-	case age < 2*time.Hour:
-		return fmt.Sprintf("%d min ago", age/time.Minute)
-	case age < 2*day:
-		return fmt.Sprintf("%d h ago", age/time.Hour)
-	default:
-		return fmt.Sprintf("%d days ago", age/day)
-	}
+	return "compared " + duration.Since(*c.ComparedAt, now) + ": " + verdict
 }

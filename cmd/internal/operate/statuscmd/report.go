@@ -3,28 +3,31 @@ package statuscmd
 import (
 	"time"
 
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
 )
 
 // report is the output of --output=json. A member is null while it cannot be known.
 type report struct {
-	OK            bool             `json:"ok"`
-	Topics        topicsState      `json:"topics"`
-	Processors    []string         `json:"processors"`
-	Sources       []topicProgress  `json:"sources"`
-	Input         *topicProgress   `json:"input"`
-	Live          *int64           `json:"live"`
-	Rejected      []rejected       `json:"rejected_events"`
-	Warnings      []codecs.Warning `json:"warnings"`
-	Notifications notifications    `json:"notifications"`
-	Comparison    *lastComparison  `json:"comparison"`
-	Problems      []problem        `json:"problems"`
-	Notes         []string         `json:"notes"`
+	OK            bool               `json:"ok"`
+	Topics        topicsState        `json:"topics"`
+	Processors    []string           `json:"processors"`
+	Sources       []topicProgress    `json:"sources"`
+	Input         *topicProgress     `json:"input"`
+	Live          *int64             `json:"live"`
+	Rejected      []rejected         `json:"rejected_events"`
+	Warnings      []codecs.Warning   `json:"warnings"`
+	Notifications notifications      `json:"notifications"`
+	Comparison    *lastComparison    `json:"comparison"`
+	Problems      []problem          `json:"problems"`
+	Notes         []terminal.Message `json:"notes"`
+
+	unknown int64 // live deliveries in the status UNKNOWN
 }
 
 func newReport() *report {
 	return &report{
-		Sources: []topicProgress{}, Rejected: []rejected{}, Warnings: []codecs.Warning{}, Problems: []problem{}, Notes: []string{},
+		Sources: []topicProgress{}, Rejected: []rejected{}, Warnings: []codecs.Warning{}, Problems: []problem{}, Notes: []terminal.Message{},
 		Notifications: notifications{Pauses: []string{}, Doubts: []string{}},
 	}
 }
@@ -80,6 +83,8 @@ type problem struct {
 	Type    string `json:"type"`
 	Detail  string `json:"detail"`
 	Command string `json:"command"`
+
+	finding, page string // as in terminal.Message
 }
 
 // The types of problems that are no warnings.

@@ -3,7 +3,6 @@ package warningscmd
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -28,6 +27,8 @@ const warningsTimeout = time.Minute
 type listCommand struct {
 	command.DeskFlags
 	config.ZoneFlag
+	config.OutputFlag
+	config.AllFlag
 }
 
 // Check implements config.Checker.
@@ -51,36 +52,20 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	if state.DeskErr != nil { // the list would lack differs_from_database, and look complete
 		return state.DeskErr
 	}
-	for _, note := range state.Notes {
-		p.Printf("note: %s\n", note)
-	}
 	incidents := warnings.Incidents(state.Facts)
-	lines := incidentLines(state.Facts, incidents, state.Desk)
-	if len(lines) == 0 {
-		lines = []string{"no recorded warnings"}
+	l := newList(state, incidents, c.Topics().Events, cluster.Require(c.Topics().Notifications) == nil)
+	if c.WantsJSON() {
+		p.Out().JSON(l)
+	} else {
+		l.print(p)
 	}
-	printLines(p, lines)
-	printLines(p, stateLines(state, c.Topics().Events, cluster.Require(c.Topics().Notifications) == nil))
-	printRewind(p, incidents, c.Topics().Events)
 	return nil
-}
-
-// printRewind prints the first skipped offset of every partition, since a warning names only a few.
-func printRewind(p *command.Process, incidents []codecs.Incident, input string) {
-	var lines []string
-	for _, in := range incidents {
-		if in.Cause == codecs.CauseOffsetReset {
-			lines = append(lines, fmt.Sprintf("%s,%d,%d\n", cmp.Or(in.Source, input), in.Partition, in.From))
-		}
-	}
-	if slices.Sort(lines); lines != nil {
-		p.Printf("\nFirst skipped offsets, for kafka-consumer-groups.sh --reset-offsets --from-file:\n%s", strings.Join(lines, ""))
-	}
 }
 
 type acknowledgeCommand struct {
 	command.DeskFlags
 	config.ZoneFlag
+	config.AllFlag
 
 	Type  string `arg:"" help:"differs_from_database, events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent, source_gap or events_ignored."`
 	Topic string `arg:"" optional:"" help:"Only the warnings about this source, or the input (default: all)."`
@@ -132,11 +117,12 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 		return err
 	}
 	if len(chosen) == 0 {
-		p.Printf("no unacknowledged warning of type %s\n", strings.TrimSuffix(c.Type+" about "+c.Topic, " about "))
+		p.Out().Line("no unacknowledged warning of type %s", strings.TrimSuffix(c.Type+" about "+c.Topic, " about "))
 		// The name of the topic may be mistyped.
-		printLines(p, incidentLines(facts, warnings.IncidentsOf(facts, c.Type), state))
+		printRecorded(p, recordedOf(facts, warnings.IncidentsOf(facts, c.Type), state))
 	}
-	lines := incidentLines(facts, chosen, state)
+	printRecorded(p, recordedOf(facts, chosen, state))
+	var lines []string
 	for _, in := range interrupted {
 		if c.Type == warnings.SourceSilent && slices.ContainsFunc(chosen, func(c codecs.Incident) bool { return c.Source == in.Source }) {
 			lines = append(lines, "acknowledged the interruption of topic "+cmp.Or(in.Source, c.Topics().Events))
@@ -152,6 +138,6 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	if effect != "" && cluster.Require(c.Topics().Notifications) == nil {
 		lines = append(lines, "paging: "+effect)
 	}
-	printLines(p, lines)
+	p.Out().Lines("", lines)
 	return nil
 }
