@@ -1,7 +1,6 @@
 package backfill
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -18,6 +17,7 @@ type Command struct {
 	corrections.Flags
 	corrections.FileFlags
 	config.Semantics
+	config.OutputFlag
 
 	DryRun      bool `help:"Report what would be published, and write nothing."`
 	SkipInvalid bool `help:"Publish the valid rows even if others are invalid."`
@@ -49,6 +49,11 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		if table.Progress.Clear(); err != nil {
 			return err
 		}
-		return cmp.Or(report.Write(p.Stdout), report.Err())
+		if c.WantsJSON() {
+			p.Out().JSON(report.forJSON())
+		} else {
+			p.Out().Text(report.text())
+		}
+		return report.Err()
 	})
 }

@@ -3,7 +3,6 @@ package backfill
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -50,8 +49,8 @@ func (r *Report) Err() error {
 	return fmt.Errorf("some rows were left out, or their deliveries abandoned: %d late, %d invalid, %d abandoned", len(r.late), r.Invalid, len(r.abandoned))
 }
 
-// Write prints the report.
-func (r *Report) Write(w io.Writer) error {
+// text returns the report for people.
+func (r *Report) text() string {
 	var b strings.Builder
 	published := "published and counted"
 	switch {
@@ -94,8 +93,25 @@ func (r *Report) Write(w io.Writer) error {
 	if r.warning != "" {
 		fmt.Fprintf(&b, "warning: %s\n", r.warning)
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return b.String()
+}
+
+// forJSON returns the output of --output=json.
+func (r *Report) forJSON() any {
+	notes := append([]string{}, r.notes...)
+	if r.warning != "" {
+		notes = append(notes, r.warning)
+	}
+	return map[string]any{
+		"ok": r.Err() == nil, "dry_run": r.dryRun, "notes": notes,
+		"rows": map[string]int{
+			"total": r.Rows, "published": r.Published, "late": len(r.late), "redundant": r.Redundant, "beyond_endings": r.BeyondReach,
+			"removed": r.Removed, "ignored": r.Ignored, "invalid": r.Invalid, "unknown_status": r.Unknown.Count,
+		},
+		"deliveries": map[string]int{
+			"live": r.Live, "closed": r.Closed, "abandoned": len(r.abandoned), "removed": len(r.removed), "undated": r.undated,
+		},
+	}
 }
 
 func lines(rows []corrections.Row) string {

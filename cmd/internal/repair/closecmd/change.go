@@ -3,7 +3,6 @@ package closecmd
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -30,7 +29,7 @@ type change struct {
 
 // closeDeliveries closes live and abandoned deliveries by hand, waits until that is counted, and prints the
 // result for each. It returns an error if any of them is not closed with that status afterwards.
-func closeDeliveries(ctx context.Context, t *corrections.Table, ids []string, status codecs.Status, mark *codecs.Correction, dryRun bool, out io.Writer) error {
+func closeDeliveries(ctx context.Context, t *corrections.Table, ids []string, status codecs.Status, mark *codecs.Correction, dryRun bool, out *results) error {
 	l := t.Settings.Lifecycle
 	return apply(ctx, t, ids, dryRun, out, change{
 		result: "closed as " + l.Name(status),
@@ -52,7 +51,7 @@ func closeDeliveries(ctx context.Context, t *corrections.Table, ids []string, st
 }
 
 // removeDeliveries is like closeDeliveries, but removes deliveries in any status from all counts.
-func removeDeliveries(ctx context.Context, t *corrections.Table, ids []string, mark *codecs.Correction, dryRun bool, out io.Writer) error {
+func removeDeliveries(ctx context.Context, t *corrections.Table, ids []string, mark *codecs.Correction, dryRun bool, out *results) error {
 	return apply(ctx, t, ids, dryRun, out, change{
 		result: "removed",
 		judge: func(d *named) (already, obstacle string) {
@@ -67,16 +66,14 @@ func removeDeliveries(ctx context.Context, t *corrections.Table, ids []string, m
 	})
 }
 
-func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool, out io.Writer, c change) error {
+func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool, out *results, c change) error {
 	deliveries, visit, err := find(ctx, t, ids)
 	if err != nil {
 		return err
 	}
-	const notFound = "ended so long ago that the table has forgotten it"
 	times := t.StreamTimes()
 	var records []*corrections.Record
-	var report strings.Builder
-	seen, failed := map[string]bool{}, 0
+	seen := map[string]bool{}
 	for _, id := range ids {
 		if seen[id] {
 			continue
@@ -84,25 +81,20 @@ func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool,
 		seen[id] = true
 		d := deliveries[id]
 		if d == nil {
-			failed++
-			fmt.Fprintf(&report, "%s: not found; it was never seen, or %s\n", id, notFound)
+			out.add(id, notFound, "not found; it was never seen, or ended so long ago that the table has forgotten it")
 			continue
 		}
 		switch already, obstacle := c.judge(d); {
 		case already != "":
-			fmt.Fprintf(&report, "%s: already %s\n", id, already)
+			out.add(id, unneeded, "already "+already)
 		case obstacle != "":
-			failed++
-			fmt.Fprintf(&report, "%s: not changed; %s\n", id, obstacle)
+			out.add(id, notChanged, "not changed; "+obstacle)
 		default:
 			records = append(records, c.record(id, d, times[t.PartitionOf(id)]))
 		}
 	}
 	t.Progress.Clear()
-	if _, err := io.WriteString(out, report.String()); err != nil {
-		return err
-	}
-	report.Reset()
+	out.flush()
 	if !dryRun && len(records) > 0 {
 		at, err := t.Publish(ctx, slices.Values(records), nil)
 		if err == nil {
@@ -120,20 +112,19 @@ func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool,
 		}
 		switch {
 		case dryRun:
-			fmt.Fprintf(&report, "%s: would be %s; it is %s\n", r.DeliveryID, c.result, now)
+			out.add(r.DeliveryID, wouldChange, "would be "+c.result+"; it is "+now)
 		case done:
-			fmt.Fprintf(&report, "%s: %s\n", r.DeliveryID, c.result)
+			out.add(r.DeliveryID, changed, c.result)
 		default:
-			failed++
 			verb, _, _ := strings.Cut(c.result, " ")
-			fmt.Fprintf(&report, "%s: not %s; it is %s, and deliverystat explain shows why\n", r.DeliveryID, verb, now)
+			out.add(r.DeliveryID, notChanged, "not "+verb+"; it is "+now+", and deliverystat explain shows why")
 		}
 	}
 	t.Progress.Clear()
-	if _, err := io.WriteString(out, report.String()); err != nil || failed == 0 {
-		return err
+	if out.finish(); out.failed == 0 {
+		return nil
 	}
-	return fmt.Errorf("%d of %d deliveries cannot be %s", failed, len(seen), c.result)
+	return fmt.Errorf("%d of %d deliveries cannot be %s", out.failed, len(seen), c.result)
 }
 
 // find returns the current state of deliveries, nil for those that the table does not know, and the visitor that

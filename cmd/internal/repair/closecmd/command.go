@@ -19,6 +19,7 @@ import (
 type CloseCommand struct {
 	corrections.Flags `set:"required_reason= (required)"`
 	samples.EncodingFlag
+	config.OutputFlag
 
 	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or no ID, the IDs are read from standard input, one per line."`
 	Status string      `help:"Terminal status (required)." placeholder:"STATUS"`
@@ -39,12 +40,13 @@ func (c *CloseCommand) Check(problems *config.Problems) {
 
 // Run implements command.Command.
 func (c *CloseCommand) Run(ctx context.Context, p *command.Process) error {
-	return withIDs(ctx, p, &c.Flags, "close", c.IDs, c.Encoding, func(ctx context.Context, table *corrections.Table, ids []string) error {
+	out := &results{out: p.Out(), asJSON: c.WantsJSON()}
+	return withIDs(ctx, p, &c.Flags, out, "close", c.IDs, c.Encoding, func(ctx context.Context, table *corrections.Table, ids []string) error {
 		status, err := table.Settings.Lifecycle.FindTerminal(c.Status)
 		if err != nil {
 			return exit.With(exit.Usage, fmt.Errorf("--status: %w", err))
 		}
-		return closeDeliveries(ctx, table, ids, status, c.Mark(codecs.CorrectionClose, ""), c.DryRun, p.Stdout)
+		return closeDeliveries(ctx, table, ids, status, c.Mark(codecs.CorrectionClose, ""), c.DryRun, out)
 	})
 }
 
@@ -52,6 +54,7 @@ func (c *CloseCommand) Run(ctx context.Context, p *command.Process) error {
 type RemoveCommand struct {
 	corrections.Flags `set:"required_reason= (required)"`
 	samples.EncodingFlag
+	config.OutputFlag
 
 	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or no ID, the IDs are read from standard input, one per line."`
 	DryRun bool        `help:"Report what would be removed, and write nothing."`
@@ -68,8 +71,9 @@ func (c *RemoveCommand) Check(problems *config.Problems) {
 
 // Run implements command.Command.
 func (c *RemoveCommand) Run(ctx context.Context, p *command.Process) error {
-	return withIDs(ctx, p, &c.Flags, "remove", c.IDs, c.Encoding, func(ctx context.Context, table *corrections.Table, ids []string) error {
-		return removeDeliveries(ctx, table, ids, c.Mark(codecs.CorrectionRemove, ""), c.DryRun, p.Stdout)
+	out := &results{out: p.Out(), asJSON: c.WantsJSON()}
+	return withIDs(ctx, p, &c.Flags, out, "remove", c.IDs, c.Encoding, func(ctx context.Context, table *corrections.Table, ids []string) error {
+		return removeDeliveries(ctx, table, ids, c.Mark(codecs.CorrectionRemove, ""), c.DryRun, out)
 	})
 }
 
@@ -77,7 +81,7 @@ func (c *RemoveCommand) Run(ctx context.Context, p *command.Process) error {
 type deliveryIDs []string
 
 // withIDs calls f with the table and the IDs of the arguments and of standard input, unless there are none. name is that of the command.
-func withIDs(ctx context.Context, p *command.Process, o *corrections.Flags, name string, args deliveryIDs, encoding samples.Encoding,
+func withIDs(ctx context.Context, p *command.Process, o *corrections.Flags, out *results, name string, args deliveryIDs, encoding samples.Encoding,
 	f func(context.Context, *corrections.Table, []string) error,
 ) error {
 	return o.RunLong(ctx, p, name, func(ctx context.Context) error {
@@ -86,6 +90,7 @@ func withIDs(ctx context.Context, p *command.Process, o *corrections.Flags, name
 			return exit.With(exit.Usage, err)
 		}
 		if len(ids) == 0 {
+			out.finish()
 			_, err := fmt.Fprintln(p.Stderr, "no delivery IDs on standard input; nothing to "+name)
 			return err
 		}

@@ -27,7 +27,7 @@ func TestRemoveByCommand(t *testing.T) {
 	require.Equal(t, 1, got.Code)
 	require.Equal(t, "live: already removed\nnobody: not found; it was never seen, or ended so long ago that the table has forgotten it\n", got.Stdout)
 	require.Equal(t, "live: not changed; it was removed\n", clitest.Invoke(t, "close", "live", "--status=FAILED", "--reason=lost", s.Broker).Stdout)
-	require.Contains(t, clitest.Invoke(t, "explain", "done", s.Broker).Stdout, "row: removed by night desk (test orders)\n")
+	require.Contains(t, clitest.Invoke(t, "explain", "done", s.Broker).Stdout, "done is in no count, because it was removed by night desk (test orders).\n")
 	code, _ := clitest.Get(t, "http://"+s.HTTP+"/v1/deliveries/done")
 	require.Equal(t, http.StatusNotFound, code)
 

@@ -178,7 +178,7 @@ func TestOtherRowsAreSkippedUntilOneHasAnotherKeyEncoding(t *testing.T) {
 			_, err := a.find("d-30")
 			require.ErrorContains(t, err, "1 deliveries were produced with another key encoding")
 		}
-		require.Contains(t, clitest.Invoke(t, "explain", id, a.Broker).Stdout, "row: PICKED_UP")
+		require.Contains(t, clitest.Invoke(t, "explain", id, a.Broker).Stdout, " is counted as PICKED_UP")
 	}
 	requireNoticed()
 

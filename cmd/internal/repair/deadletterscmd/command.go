@@ -89,7 +89,8 @@ func (o *filterFlags) forEach(deadLetters iter.Seq2[*deadletters.Letter, error],
 type listCommand struct {
 	filterFlags
 
-	Output string `help:"Output format: table, or json (complete records, one per line, as replay --from reads them)." default:"table" oneof:"table,json"`
+	Output string `short:"o" help:"Output format: text (or table), or json (complete records, one per line, as replay --from reads them)." default:"text" oneof:"text,table,json"`
+	config.AllFlag
 }
 
 // Run implements command.Command.
@@ -99,7 +100,7 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	printer := deadletters.NewTable(p.Stdout)
+	printer := deadletters.NewList(p.Out())
 	err = c.forEach(deadletters.Read(ctx, cluster.Client, topic, c.filter.Since), func(l *deadletters.Letter) (bool, error) {
 		if c.Output == "json" {
 			return true, deadletters.PrintJSON(p.Stdout, l)
@@ -109,12 +110,17 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	return printer.Close()
+	if c.Output != "json" {
+		printer.Close()
+	}
+	return nil
 }
 
 type replayCommand struct {
 	filterFlags
 	samples.EncodingFlag
+	config.OutputFlag
+	config.AllFlag
 
 	From       string `help:"Replay the records in this file, an edited output of list --output=json; - for standard input." placeholder:"FILE|-"`
 	AcceptLate bool   `help:"Replay late events too, and have the late events counted. A late event can revive a delivery that has ended, so prefer reconcile --repair."`
@@ -163,7 +169,7 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 		}
 		deadLetters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, c.filter.Since)
 	}
-	printer := deadletters.NewTable(p.Stdout)
+	printer := deadletters.NewList(p.Out())
 	if !c.DryRun {
 		if err := replay.Connect(ctx, cluster.Config); err != nil {
 			return exit.With(exit.Unreachable, err)
@@ -171,7 +177,7 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 	}
 	err = c.forEach(deadLetters, func(l *deadletters.Letter) (bool, error) {
 		chosen, err := replay.Offer(ctx, l)
-		if chosen && c.DryRun {
+		if chosen && c.DryRun && !c.WantsJSON() {
 			err = printer.Print(l)
 		}
 		return chosen, err
@@ -179,8 +185,8 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 	if err = replay.Close(ctx, err); err != nil {
 		return fmt.Errorf("stopped after %d dead letters were sent: %w; it is safe to run the command again", replay.Sent, err)
 	}
-	if err := printer.Close(); err != nil {
-		return err
+	if c.DryRun && !c.WantsJSON() {
+		printer.Close()
 	}
 	return c.conclude(p, replay)
 }
@@ -247,9 +253,17 @@ func (c *replayCommand) conclude(p *command.Process, replay *deadletters.Replay)
 	if left := replay.LeftOut(); left != "" {
 		text += "; skipped: " + left
 	}
-	p.Printf("%s\n", text)
-	if n := replay.Incomplete + replay.Elsewhere + replay.Dated; n > 0 {
-		return fmt.Errorf("%d dead letters cannot be replayed", n)
+	impossible := replay.Incomplete + replay.Elsewhere + replay.Dated
+	if c.WantsJSON() {
+		p.Out().JSON(map[string]any{"ok": impossible == 0, "dry_run": c.DryRun, "sent": replay.Sent, "skipped": map[string]int{
+			"late": replay.Late, "already_replayed": replay.Settled, "truncated": replay.Incomplete,
+			"other_topic": replay.Elsewhere, "replacement": replay.Replacements, "record_timestamp": replay.Dated,
+		}})
+	} else {
+		p.Out().Line("%s", text)
+	}
+	if impossible > 0 {
+		return fmt.Errorf("%d dead letters cannot be replayed", impossible)
 	}
 	return nil
 }

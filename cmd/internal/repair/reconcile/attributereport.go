@@ -1,11 +1,13 @@
 package reconcile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
-	"text/tabwriter"
 
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/text/plural"
@@ -133,27 +135,27 @@ func (r *AttributeReport) verdict() *comparison.Attributes {
 }
 
 // print prints nothing for nil.
-func (r *AttributeReport) print(b *strings.Builder) {
+func (r *AttributeReport) print(out *terminal.Printer) {
 	if r == nil {
 		return
 	}
-	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0) // fails only where b does
-	_, _ = fmt.Fprintln(table, "\nATTRIBUTE\tEQUAL\tMISSING\tCONTRADICTED\tTOO RECENT\tSUCH AS")
+	rows := [][]string{{"ATTRIBUTE", "EQUAL", "MISSING", "CONTRADICTED", "TOO RECENT", "SUCH AS"}}
 	for _, c := range r.Columns {
-		examples := "-"
-		if len(c.Examples) > 0 {
-			examples = strings.Join(c.Examples, ", ")
-		}
-		_, _ = fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%s\n", c.Name, c.Equal, c.Missing, c.Contradicted, c.TooRecent, examples)
+		rows = append(rows, []string{
+			c.Name, strconv.Itoa(c.Equal), strconv.Itoa(c.Missing), strconv.Itoa(c.Contradicted), strconv.Itoa(c.TooRecent),
+			cmp.Or(strings.Join(c.Examples, ", "), "-"),
+		})
 	}
-	_ = table.Flush()
+	out.Table(rows)
 	if slices.ContainsFunc(r.Columns, func(c AttributeCount) bool { return c.TooRecent > 0 }) {
-		b.WriteString("TOO RECENT: values that may be newer than the export, which a later export decides.\n")
+		out.Line("TOO RECENT: values that may be newer than the export, which a later export decides.")
 	}
-	fmt.Fprintf(b, "attributes differ in %s", plural.Count(r.Differences, "delivery"))
-	printCount(b, ", and were repaired in %d", r.Repaired)
-	b.WriteString("\n")
+	summary := "attributes differ in " + plural.Count(r.Differences, "delivery")
+	if r.Repaired > 0 {
+		summary += fmt.Sprintf(", and were repaired in %d", r.Repaired)
+	}
+	out.Line("%s", summary)
 	for _, line := range r.Advice {
-		fmt.Fprintf(b, "  %s\n", line)
+		out.Line("  %s", line)
 	}
 }

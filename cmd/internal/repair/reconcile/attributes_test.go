@@ -115,9 +115,9 @@ func TestTheJobFillsAttributesAtOnceAndReplacesThemInTheSecondRun(t *testing.T) 
 
 	explained := clitest.Invoke(t, "explain", f.Broker, "withdrawn")
 	require.Equal(t, 0, explained.Code, explained.Stderr)
-	require.Contains(t, explained.Stdout, `; with courier="Kim"`)
+	require.Contains(t, explained.Stdout, `  courier="Kim"`)
 	require.Contains(t, explained.Stdout, "reconcile by night job has found courier cleared in the export")
-	require.Contains(t, explained.Stdout, "  named attributes: courier cleared\n")
+	require.JSONEq(t, `{"courier":""}`, gjson.Get(clitest.Invoke(t, "explain", f.Broker, "withdrawn", "-o", "json").Stdout, "delivery.attributes").Raw)
 	f.RequireVerified(t)
 
 	// A repeat of the old event loses. A phone's event wins, although it is older than the exported row.

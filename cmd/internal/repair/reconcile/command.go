@@ -13,6 +13,7 @@ import (
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/desk"
@@ -31,20 +32,21 @@ const defaultReason = "differed from the database export"
 type Command struct {
 	corrections.Flags
 	corrections.FileFlags
+	config.AllFlag
 
 	AsOf           string        `help:"When the export's query began: an RFC 3339 time, a duration ago, or now. For a file, now is when the file was saved (default: the newest row's time)." placeholder:"TIME"`
 	InFlight       time.Duration `help:"How long an event may need to reach Kafka. Differences are reported only after this wait." default:"10s"`
 	Partial        bool          `help:"The export has only some deliveries: do not report missing deliveries."`
 	Record         string        `help:"Store the result for the API and the board. Give the time until the next run, or once. Exit code 1 then means the warning differs_from_database." placeholder:"INTERVAL"`
-	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
+	Output         string        `short:"o" help:"text, json, or csv (which lists the differences)." default:"text" oneof:"text,json,csv"`
 	Repair         bool          `help:"Correct what lost or wrong events have caused, and keep the live rows from being abandoned. With --record, only if two runs in a row find it."`
 	Apply          bool          `help:"Correct every difference: also add old live rows that deliverystat has forgotten, and undo close and remove."`
 	CloseMissing   string        `help:"Give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
 	RemoveMissing  bool          `help:"Remove the live and closed deliveries that the export lacks."`
 	AllowMassClose bool          `help:"Same as --override=mass-close."`
 
-	TimeZone   string `help:"As for serve. A delivery differs if its two closing times fall on different days in this zone." default:"UTC" placeholder:"ZONE"`
-	StuckAfter string `help:"As for serve. Two start times of a status differ if only one of the times makes the delivery stuck." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
+	TimeZone   string `help:"As for serve. Closing times on two days differ." default:"UTC" placeholder:"ZONE"`
+	StuckAfter string `help:"As for serve. Two start times of a status differ if only one makes it stuck." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
 }
 
 // Check implements config.Checker.
@@ -97,6 +99,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		}
 		report, err := c.compare(ctx, p, table, &o)
 		o.Progress.Clear()
+		sequel := c.sequel(p, err)
 		switch {
 		case report == nil && recorder != nil:
 			return recorder.recordRefusal(ctx, err, &o)
@@ -108,8 +111,23 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		default:
 			err = report.Err()
 		}
-		return cmp.Or(report.Write(p.Stdout, p.Stderr, c.Output), err)
+		aside := terminal.NewPrinter(p.Stderr)
+		aside.All = c.All
+		return cmp.Or(report.Write(p.Out(), aside, c.Output, sequel), err)
 	})
+}
+
+// sequel returns the commands that the report may advise. stopped is the error of the comparison.
+func (c *Command) sequel(p *command.Process, stopped error) Sequel {
+	s := Sequel{Stopped: stopped}
+	if p.Parsed == nil {
+		return s
+	}
+	s.Explain = func(id string) string { return p.Parsed.NextCommand("explain", id) }
+	if c.File != "-" && c.Record == "" { // a pipe cannot be read again, and a job repairs by other rules
+		s.Repair = p.Parsed.NextCommand("reconcile", c.File) + " --repair"
+	}
+	return s
 }
 
 // options returns those that need no connection. It is called first, because its time dates a pipe.

@@ -27,12 +27,14 @@ func TestApplySaysThatSilentDeliveriesAreAbandonedLater(t *testing.T) {
 	}
 
 	export += clitest.ExportRow("ancient", "ASSIGNED", 10*clitest.Day)
-	require.Contains(t, apply(), "\n"+later+"1 corrected, 0 remaining\n")
+	report := apply()
+	require.Contains(t, report, ": 1 corrected, 0 remaining.")
+	require.Contains(t, report, "\n"+later)
 
 	clitest.Send(t, s.Address, clitest.OldEvent("nearly", "PICKED_UP", nearlyAWeek))
 	s.AwaitCounts(t, map[string]int{"CREATED": 1, "ASSIGNED": 1, "PICKED_UP": 1})
 	export += clitest.ExportRow("nearly", "PICKED_UP", nearlyAWeek)
-	require.Contains(t, apply(), "\n1 kept live, which were about to be abandoned\n"+later+"0 corrected, 0 remaining\n")
+	require.Contains(t, apply(), "\n1 kept live, which were about to be abandoned\n"+later)
 }
 
 func TestAnExportThatIsTooOldForAShortAbandonAfterNamesThatSetting(t *testing.T) {

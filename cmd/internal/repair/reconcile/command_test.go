@@ -66,7 +66,7 @@ func TestReconcileNamesEachDifferenceAndCorrectsIt(t *testing.T) {
 	require.Equal(t, 0, verified.Code, verified.Stdout+verified.Stderr)
 	explained := clitest.Invoke(t, "explain", s.Broker, "ghost")
 	require.Equal(t, 0, explained.Code, explained.Stderr)
-	require.Contains(t, explained.Stdout, "published with reconcile by night job (first day)")
+	require.Contains(t, explained.Stdout, "a correction with reconcile by night job (first day)")
 }
 
 func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {

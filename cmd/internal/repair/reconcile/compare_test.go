@@ -1,11 +1,13 @@
 package reconcile
 
 import (
+	"io"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/internal/counting"
 )
 
@@ -275,7 +277,7 @@ func TestAReportSaysWhyRowsWereNotCompared(t *testing.T) {
 	r := example{rows: "3*old DELIVERED 10:00-40d; 2*undated DELIVERED updated_at=10:00"}.count(t).report()
 	var text strings.Builder
 
-	require.NoError(t, r.Write(&text, &text, "text"))
+	require.NoError(t, r.Write(terminal.NewPrinter(&text), terminal.NewPrinter(io.Discard), "text", Sequel{}))
 
 	require.Contains(t, text.String(), "3 closed rows not compared, because they may have ended too long ago")
 	require.Contains(t, text.String(), "2 closed rows not compared, because deliverystat lacks them")

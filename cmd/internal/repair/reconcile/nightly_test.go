@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 )
@@ -74,10 +75,10 @@ func TestOnlyARunThatKeepsADeliveryLiveSaysForHowLong(t *testing.T) {
 		corrected bool
 		want      string
 	}{
-		"--apply":           {func(*comparer) {}, true, period + "1 corrected, 0 remaining\n"},
-		"a failed revival":  {func(*comparer) {}, false, "0 corrected, 1 remaining\n"},
-		"--repair":          {func(c *comparer) { c.repairs = true }, true, period + "1 corrected, 0 remaining\n"},
-		"--abandon-after=0": {func(c *comparer) { c.settings.AbandonAfter = 0 }, true, "1 corrected, 0 remaining\n"},
+		"--apply":           {func(*comparer) {}, true, period},
+		"a failed revival":  {func(*comparer) {}, false, ""},
+		"--repair":          {func(c *comparer) { c.repairs = true }, true, period},
+		"--abandon-after=0": {func(c *comparer) { c.settings.AbandonAfter = 0 }, true, ""},
 	} {
 		c := emptyShop(t, epoch+40*day).comparer(&export{at: epoch + 40*day})
 		test.change(c)
@@ -85,7 +86,7 @@ func TestOnlyARunThatKeepsADeliveryLiveSaysForHowLong(t *testing.T) {
 		report.Applied, report.Differences = true, []Difference{{Cause: causeAbandoned, Corrected: test.corrected}}
 		var printed strings.Builder
 
-		report.printCorrections(&printed)
+		report.printCorrections(terminal.NewPrinter(&printed))
 
 		require.Equal(t, test.want, printed.String(), name)
 	}

@@ -1,10 +1,13 @@
 package reconcile
 
 import (
+	"io"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/cmd/internal/base/terminal"
 )
 
 func TestNoUnattendedCommandUndoesANewerEvent(t *testing.T) {
@@ -60,7 +63,7 @@ func TestAnOutcomeThatFinalOverrulesIsLeftOut(t *testing.T) {
 			require.Zero(t, r.verdict().Differences(), x)
 			require.EqualValues(t, 1, r.verdict().LeftOut, x)
 			var text strings.Builder
-			require.NoError(t, r.Write(&text, nil, "text"))
+			require.NoError(t, r.Write(terminal.NewPrinter(&text), terminal.NewPrinter(io.Discard), "text", Sequel{}))
 			require.Regexp(t, `0 different\n1 left out: .* add it to final in the profile`, text.String())
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/cmd/internal/repair/corrections"
 )
 
@@ -21,15 +22,17 @@ func (v verdict) name() string {
 	}[v]
 }
 
-// Write prints the report as text, json or csv. With csv, the summary goes to aside.
-func (r *Report) Write(out, aside io.Writer, format string) error {
+// Write prints the report as text, json or csv. With csv, the text without its list goes to aside.
+func (r *Report) Write(out, aside *terminal.Printer, format string, s Sequel) error {
 	switch format {
 	case "json":
-		return r.writeJSON(out)
+		return r.writeJSON(out.Writer())
 	case "csv":
-		return errors.Join(r.writeSummary(aside), r.writeCSV(out))
+		r.printText(aside, s, false)
+		return errors.Join(aside.Err(), r.writeCSV(out.Writer()))
 	}
-	return errors.Join(r.writeList(out), r.writeSummary(out))
+	r.printText(out, s, true)
+	return out.Err()
 }
 
 // listed is a difference in JSON and CSV.
@@ -63,13 +66,13 @@ func (r *Report) writeJSON(w io.Writer) error {
 		return err
 	}
 	out := bufio.NewWriter(w) // keeps the first error
-	_, _ = fmt.Fprintf(out, `%s,"differences":[`, text[:len(text)-1])
+	_, _ = fmt.Fprintf(out, `%s,"differences":[`, terminal.EscapeJSON(string(text[:len(text)-1])))
 	separator := "\n"
 	for i := range r.Differences {
 		if text, err = json.Marshal(r.Differences[i].listed()); err != nil {
 			return err
 		}
-		_, _ = fmt.Fprintf(out, "%s%s", separator, text)
+		_, _ = fmt.Fprintf(out, "%s%s", separator, terminal.EscapeJSON(string(text)))
 		separator = ",\n"
 	}
 	_, _ = out.WriteString("]}\n")

@@ -50,7 +50,7 @@ func (why reason) advice() string {
 			"and only if their rows were deleted or never existed, add --remove-missing",
 		leftIgnored: "the profile ignores their exported status; " + countIgnoredStatus + "; " +
 			"only if deliveries in that status must not be counted, add --remove-missing",
-		leftUncorrectable: "no flag corrects them now; see their causes and the notes above",
+		leftUncorrectable: "no flag corrects them now; see their causes and the notes below",
 		leftForPerson:     "they would move backwards, return, or leave a final status; if the database is right, run --repair without --record",
 		leftUnconfirmed:   "the next run corrects them if it finds them too",
 		leftLargeShare: "many deliveries differ, and the job cannot tell lost events from a mistaken update or a faulty query; " +

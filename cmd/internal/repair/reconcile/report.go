@@ -2,6 +2,7 @@ package reconcile
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -102,21 +103,28 @@ type Difference struct {
 
 // Err returns an error unless the export and the table agree now.
 func (r *Report) Err() error {
+	n := r.Remaining()
+	if n == 0 {
+		return nil
+	}
+	return errors.New(strings.TrimSuffix(fmt.Sprintf("differences remaining: %d; %s", n, r.adviceOnRemaining()), "; "))
+}
+
+// adviceOnRemaining says how to correct the remaining differences, or returns "".
+func (r *Report) adviceOnRemaining() string {
 	switch n := r.Remaining(); {
 	case n == 0:
-		return nil
 	case r.repairs:
-		return fmt.Errorf("differences remaining: %d; the lines that begin with \"left\" say what corrects them", n)
+		return `the lines that begin with "left" say what corrects them`
 	case len(r.ignoredAmong(func(d *Difference) bool { return !d.Corrected })) > 0:
-		return fmt.Errorf("differences remaining: %d; see the note about the status that the profile ignores", n)
+		return "see the note about the status that the profile ignores"
 	case r.Applied && !r.endsMissing && r.absent(liveOnlyHere) == n:
-		return fmt.Errorf("differences remaining: %d; if the export is complete and current, --close-missing=STATUS closes the deliveries that it lacks, "+
-			"and --remove-missing removes them from all counts", n)
+		return "if the export is complete and current, --close-missing=STATUS closes the deliveries that it lacks, " +
+			"and --remove-missing removes them from all counts"
 	case r.Applied && r.absent(closedOnlyHere) > 0 && r.absent(liveOnlyHere)+r.absent(closedOnlyHere) >= n:
-		return fmt.Errorf("differences remaining: %d; if the export is complete and current, --remove-missing removes the deliveries that it lacks", n)
-	default:
-		return fmt.Errorf("differences remaining: %d", n)
+		return "if the export is complete and current, --remove-missing removes the deliveries that it lacks"
 	}
+	return ""
 }
 
 // correctable yields the differences, and then the closing times that change no count, unless they are left.
@@ -144,11 +152,11 @@ func (r *Report) having(match func(*Difference) bool) (n int) {
 
 // Remaining returns how many differences were not corrected. Intended differences are no task of --repair, and a
 // status that a final or protected one overrules is no task of any run.
-func (r *Report) Remaining() int {
-	return r.having(func(d *Difference) bool {
-		isLeftOut := d.intended && r.repairs || d.left == leftFinal
-		return !d.Corrected && !isLeftOut
-	})
+func (r *Report) Remaining() int { return r.having(r.remains) }
+
+func (r *Report) remains(d *Difference) bool {
+	isLeftOut := d.intended && r.repairs || d.left == leftFinal
+	return !d.Corrected && !isLeftOut
 }
 
 func (r *Report) count(kind verdict) int {

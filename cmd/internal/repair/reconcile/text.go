@@ -3,21 +3,55 @@ package reconcile
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
-	"text/tabwriter"
 
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
 	"deliverystat/internal/text/plural"
 )
 
-// maxListed is how many differences the text report lists.
-const maxListed = 100
+const (
+	// maxListed bounds the log of a job whose export is wrong. --all lifts it.
+	maxListed = 100
+	// pageLength is how many differences are aligned together, so that a list of any length needs little memory.
+	pageLength = 1000
+)
 
-// writeList prints the differences that affect a served count, beginning with those that a person must check.
-func (r *Report) writeList(w io.Writer) error {
+// printText prints the verdict, the differences by cause, the list of them if withList, and the figures behind them.
+func (r *Report) printText(out *terminal.Printer, s Sequel, withList bool) {
+	r.printVerdict(out, s)
+	out.Gap()
+	r.printDifferences(out)
+	r.printCorrections(out)
+	printCount(out, "%d may have changed after the export's query began, and are left to the next run", r.TooRecent)
+	printCount(out, "%d closed rows not compared, because they may have ended too long ago for deliverystat to know",
+		r.NotCompared-r.undated)
+	printCount(out, "%d closed rows not compared, because deliverystat lacks them and the export has no closing time: "+
+		"add the column closed_at", r.undated)
+	if len(r.NotProved) > 0 {
+		out.Line("not proved by this export: %s", strings.Join(r.NotProved, "; "))
+	}
+	if withList {
+		out.Gap()
+		r.printList(out)
+	}
+	out.Gap()
+	r.printCounts(out)
+	out.Gap()
+	r.Attributes.print(out)
+	out.Gap()
+	if len(r.Aliases) > 0 {
+		out.Line("aliases applied to the export and the events alike, so check them yourself: %s", describeAliases(r.Aliases))
+	}
+	out.Lines("note: ", r.Notes)
+	out.Line("export as of %s, deliverystat at position %s", r.AsOf, r.Position)
+}
+
+// printList prints the differences that affect a served count, beginning with those that a person must check.
+func (r *Report) printList(out *terminal.Printer) {
 	var suspect, open, settled []*Difference
 	for i := range r.Differences {
 		switch d := &r.Differences[i]; {
@@ -31,20 +65,18 @@ func (r *Report) writeList(w io.Writer) error {
 		}
 	}
 	all := slices.Concat(suspect, open, settled)
-	if len(all) == 0 {
-		return nil
+	shown := out.Shown(len(all))
+	if !out.All {
+		shown = min(shown, maxListed)
 	}
-	var b strings.Builder
-	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0) // fails only where b does
-	_, _ = fmt.Fprintln(table, "DELIVERY\tDIFFERENCE\tEXPORT\tDELIVERYSTAT\tCAUSE")
-	for _, d := range all[:min(len(all), maxListed)] {
-		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n",
-			d.ID, d.kind.name(), cmp.Or(d.exportStatus, "-"), cmp.Or(d.tableStatus, "-"), d.describeCause())
+	for page := range slices.Chunk(all[:shown], pageLength) {
+		rows := [][]string{{"DELIVERY", "DIFFERENCE", "EXPORT", "DELIVERYSTAT", "CAUSE"}}
+		for _, d := range page {
+			rows = append(rows, []string{d.ID, d.kind.name(), cmp.Or(d.exportStatus, "-"), cmp.Or(d.tableStatus, "-"), d.describeCause()})
+		}
+		out.Table(rows)
 	}
-	_ = table.Flush()
-	printCount(&b, "and %d more, which --output=csv lists\n", len(all)-maxListed)
-	_, err := fmt.Fprintln(w, b.String())
-	return err
+	out.More(len(all) - shown)
 }
 
 func (d *Difference) describeCause() string {
@@ -61,35 +93,8 @@ func (d *Difference) describeCause() string {
 	return text
 }
 
-// writeSummary prints everything but the list of differences. The result comes last, where a terminal shows it.
-func (r *Report) writeSummary(w io.Writer) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "export as of %s, deliverystat at position %s\n", r.AsOf, r.Position)
-	if len(r.Aliases) > 0 {
-		fmt.Fprintf(&b, "aliases applied to the export and the events alike, so check them yourself: %s\n",
-			describeAliases(r.Aliases))
-	}
-	for _, note := range r.Notes {
-		fmt.Fprintf(&b, "note: %s\n", note)
-	}
-	r.Attributes.print(&b)
-	r.printCounts(&b)
-	r.printDifferences(&b)
-	printCount(&b, "%d may have changed after the export's query began, and are left to the next run\n", r.TooRecent)
-	printCount(&b, "%d closed rows not compared, because they may have ended too long ago for deliverystat to know\n",
-		r.NotCompared-r.undated)
-	printCount(&b, "%d closed rows not compared, because deliverystat lacks them and the export has no closing time: "+
-		"add the column closed_at\n", r.undated)
-	if len(r.NotProved) > 0 {
-		fmt.Fprintf(&b, "not proved by this export: %s\n", strings.Join(r.NotProved, "; "))
-	}
-	r.printCorrections(&b)
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
 // printCounts prints the counts without the differences that are in no served count.
-func (r *Report) printCounts(b *strings.Builder) {
+func (r *Report) printCounts(out *terminal.Printer) {
 	exported := map[string]int{}
 	stored := map[string]int{}
 	for i := range r.Differences {
@@ -98,19 +103,18 @@ func (r *Report) printCounts(b *strings.Builder) {
 			stored[d.tableStatus]++
 		}
 	}
-	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0) // fails only where b does
-	_, _ = fmt.Fprintln(table, "\nSTATUS\tEXPORT\tDELIVERYSTAT\tMOVED\tDIFFERENCE")
+	rows := [][]string{{"STATUS", "EXPORT", "DELIVERYSTAT", "MOVED", "DIFFERENCE"}}
 	for _, c := range r.Counts {
 		c.add(missing, -exported[c.Status], -stored[c.Status])
-		_, _ = fmt.Fprintf(table, "%s\t%d\t%d\t%s\t%s\n", c.Status, c.Export, c.Table, signed(c.Moved), signed(c.Difference))
+		rows = append(rows, []string{c.Status, strconv.Itoa(c.Export), strconv.Itoa(c.Table), signed(c.Moved), signed(c.Difference)})
 	}
-	_ = table.Flush()
+	out.Numbers(rows)
 	if slices.ContainsFunc(r.Counts, func(c Count) bool { return c.Moved != 0 }) {
-		b.WriteString("MOVED: status changes after the export, which are no differences.\n")
+		out.Line("MOVED: status changes after the export, which are no differences.")
 	}
 }
 
-func (r *Report) printDifferences(b *strings.Builder) {
+func (r *Report) printDifferences(out *terminal.Printer) {
 	var counted int
 	kinds := map[verdict]int{}
 	causes := map[string]int{}
@@ -121,24 +125,22 @@ func (r *Report) printDifferences(b *strings.Builder) {
 			causes[d.Cause]++
 		}
 	}
-	fmt.Fprintf(b, "\n%d equal, %d moved after the export, %d different", r.Equal, r.Moved, counted)
-	separator := ":"
+	var byKind []string
 	for _, kind := range slices.Sorted(maps.Keys(kinds)) {
-		fmt.Fprintf(b, "%s %d %s", separator, kinds[kind], kind.phrase())
-		separator = ","
+		byKind = append(byKind, fmt.Sprintf("%d %s", kinds[kind], kind.phrase()))
 	}
-	b.WriteString("\n")
+	out.Line("%d equal, %d moved after the export, %d different%s", r.Equal, r.Moved, counted, strings.TrimSuffix(": "+strings.Join(byKind, ", "), ": "))
 	for _, cause := range slices.Sorted(maps.Keys(causes)) {
-		fmt.Fprintf(b, "  %d %s: %s\n", causes[cause], cause, advice(cause))
+		out.Line("  %d %s: %s", causes[cause], cause, advice(cause))
 	}
 	if counted > 0 {
-		b.WriteString("  deliverystat explain DELIVERY shows the events of a delivery, and what each has changed\n")
+		out.Line("  deliverystat explain DELIVERY shows the events of a delivery, and what each has changed")
 	}
 	overruled := r.having(func(d *Difference) bool { return d.left == leftFinal })
 	if !r.Applied { // otherwise printCorrections has them
-		printCount(b, "%d left out: "+leftFinal.advice()+"\n", overruled)
+		printCount(out, "%d left out: "+leftFinal.advice(), overruled)
 	}
-	printCount(b, "%d older closings differ too, but the board and the API no longer count closings of that age; --output=csv lists them\n",
+	printCount(out, "%d older closings differ too, but the board and the API no longer count closings of that age; --output=csv lists them",
 		len(r.Differences)-counted-overruled)
 }
 
@@ -156,7 +158,7 @@ func (v verdict) phrase() string {
 }
 
 // printCorrections prints what the run has corrected, and what it has left.
-func (r *Report) printCorrections(b *strings.Builder) {
+func (r *Report) printCorrections(out *terminal.Printer) {
 	if !r.Applied {
 		return
 	}
@@ -167,25 +169,20 @@ func (r *Report) printCorrections(b *strings.Builder) {
 		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(left)) {
-		fmt.Fprintf(b, "left %d (%s): %s\n", left[why], why, why.advice())
+		out.Line("left %d (%s): %s", left[why], why, why.advice())
 	}
-	printCount(b, "%d kept live, which were about to be abandoned\n", r.KeptLive)
+	printCount(out, "%d kept live, which were about to be abandoned", r.KeptLive)
 	revived := r.having(func(d *Difference) bool { return d.Corrected && d.Cause == causeAbandoned })
 	if r.keptFor > 0 && r.KeptLive+revived > 0 {
-		fmt.Fprintf(b, "silent deliveries stay live for at least %v after the export; without an event, they are abandoned later\n", r.keptFor)
+		out.Line("silent deliveries stay live for at least %v after the export; without an event, they are abandoned later", r.keptFor)
 	}
-	corrected := r.having(func(d *Difference) bool { return d.Corrected })
-	older := r.having(func(d *Difference) bool { return d.Corrected && d.uncounted })
-	printCount(b, "%d of the older closings corrected\n", older)
-	fmt.Fprintf(b, "%d corrected, %d remaining", corrected-older, r.Remaining())
-	printCount(b, ", %d left out on purpose", len(r.Differences)-corrected-r.Remaining())
-	b.WriteString("\n")
+	printCount(out, "%d of the older closings corrected", r.having(func(d *Difference) bool { return d.Corrected && d.uncounted }))
 }
 
 // printCount prints a number if it is positive.
-func printCount(b *strings.Builder, format string, n int) {
+func printCount(out *terminal.Printer, format string, n int) {
 	if n > 0 {
-		fmt.Fprintf(b, format, n)
+		out.Line(format, n)
 	}
 }
 

@@ -123,8 +123,8 @@ func (l *logAccount) repaired(c *deadLetter) bool {
 
 // Balance counts the events that the ledger and the incidents know to be missing.
 type Balance struct {
-	Rejected int64
-	Skipped  int64 // an upper bound, like the count of the incidents
+	Rejected int64 `json:"rejected"`
+	Skipped  int64 `json:"skipped"` // an upper bound, like the count of the incidents
 }
 
 // settlement is the outcome of a run.

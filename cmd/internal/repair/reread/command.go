@@ -1,7 +1,6 @@
 package reread
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,6 +26,7 @@ type Command struct {
 	Timeout time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"24h"`
 
 	Override []string `help:"Guards (checks of the profile) to switch off, comma-separated: events-ignored, event-time-shifted, field-missing. Use only if the profile is right for the earlier events too." placeholder:"GUARD" repeatable:"" argsonly:""`
+	config.OutputFlag
 
 	since time.Time // set by Check
 }
@@ -60,12 +60,35 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		if err != nil {
 			return err
 		}
-		return cmp.Or(report.Write(p.Stdout), report.Err())
+		if next := c.next(p.Parsed, report); c.WantsJSON() {
+			p.Out().JSON(report.forJSON(next))
+		} else {
+			report.print(p.Out(), next)
+		}
+		return report.Err()
 	})
 	if errors.Is(err, audit.ErrProfile) {
 		return fmt.Errorf("%w; a new one applies once all processors have restarted with it", err)
 	}
 	return err
+}
+
+// next returns the command that the verdict of a report calls for, or "".
+func (c *Command) next(parsed *config.Parsed, r *Report) string {
+	switch {
+	case r.Refusal != nil, r.NeedsRestart, len(r.Oversized) > 0:
+	case r.DryRun && c.Source != "":
+		return parsed.NextCommand("reread", c.Source)
+	case r.DryRun:
+		return parsed.NextCommand("reread")
+	case r.Left.Rejected > 0:
+		return parsed.NextCommand("dead-letters list")
+	case r.Left.Skipped > 0:
+		return parsed.NextCommand("status") // which has the repair of that warning
+	case len(r.doubts()) > 0:
+		return parsed.NextCommand("reconcile", "export.csv", "--as-of=now", "--repair")
+	}
+	return ""
 }
 
 // options reads the profiles as serve does.

@@ -35,7 +35,7 @@ func TestRereadLeavesOutAnIDWithTooManyRecords(t *testing.T) {
 	dry, got := s.reread("--dry-run"), s.reread()
 
 	require.Equal(t, []int{1, 1}, []int{dry.Code, got.Code})
-	require.Contains(t, dry.Stdout, "would correct 1 delivery\n  A: region north -> south\n")
+	require.Regexp(t, `(?s)would correct 1 delivery\..*\nFor example:\n  A: region north -> south\n`, dry.Stdout)
 	require.Contains(t, dry.Stderr, advice)
 	require.Contains(t, got.Stderr, advice)
 	s.awaitState(2, 0, profileChanged)

@@ -66,5 +66,5 @@ func TestVerifyAndRereadAgreeWithDeletesAndCorrectionsInEveryOrder(t *testing.T)
 	s.awaitState(24, 0)
 	s.AwaitCounts(t, map[string]int{"DELIVERING": 24, "RETURNED": 24})
 	s.RequireVerified(t, flags...)
-	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries\n")
+	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries.")
 }

@@ -64,17 +64,17 @@ func TestRereadReplacesOnceAndCanBeUndone(t *testing.T) {
 	got := s.repair(s.awaitState(2, 0, profileChanged))
 
 	require.Zero(t, got.Code, got.Stderr)
-	require.Equal(t, "orders: read 3 records and 0 dead letters, published 3 events to delivery-events\n"+
-		"corrected 2 deliveries\n  A: region north -> south\n  B: region north -> south\n", got.Stdout)
+	require.Equal(t, "This run has corrected 2 deliveries.\n\nFor example:\n  A: region north -> south\n  B: region north -> south\n\n"+
+		"orders: read 3 records and 0 dead letters, published 3 events to delivery-events\n", got.Stdout)
 	s.awaitState(2, 0)
 	require.Equal(t, map[string]int64{"south": 2}, s.regions())
 	s.RequireVerified(t, s.flags...)
 	explained := clitest.Invoke(t, slices.Concat([]string{"explain", "B", s.Broker}, s.flags)...)
 	require.Zero(t, explained.Code, explained.Stdout)
-	require.Regexp(t, `replaced +reread retracts the events at \[\S+Z\] and adds \[\S+Z CREATED\]`, explained.Stdout)
+	require.Regexp(t, `replaced +reread retracts the events at \[\S+Z\] and adds \[CREATED at \S+Z\]`, explained.Stdout)
 
 	written := s.ends("delivery-events")
-	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries\n")
+	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries.")
 	require.Equal(t, written, s.ends("delivery-events"))
 
 	s.restart(func() { s.setProfile(byDepot) })
@@ -138,7 +138,7 @@ func TestRereadKeepsACorrectionAheadOfTheEventsThatItCorrected(t *testing.T) {
 	require.Zero(t, got.Code, got.Stderr)
 	require.Contains(t, got.Stdout, "note: 1 delivery may still be counted wrongly")
 	require.EqualValues(t, 1, s.awaitState(1, 0, inDoubt).Get("closed.CANCELLED").Int())
-	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries\n")
+	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries.")
 }
 
 func TestRereadRefusesAPromiseThatTheProcessorsDoNotRead(t *testing.T) {
@@ -171,7 +171,7 @@ func TestADryRunTriesAnyProfileOnTheInput(t *testing.T) {
 	got := s.reread("--dry-run")
 
 	require.Zero(t, got.Code, got.Stderr)
-	require.Contains(t, got.Stdout, "would correct 2 deliveries\n  A: region north -> south\n  hub: closed_at none -> ")
+	require.Regexp(t, `(?s)would correct 2 deliveries\..*\nFor example:\n  A: region north -> south\n  hub: closed_at none -> `, got.Stdout)
 	require.Contains(t, got.Stdout, "note: the processors have another profile")
 	require.Equal(t, 2, s.reread().Code)
 	require.Equal(t, written, s.ends("delivery-events"))
@@ -257,7 +257,7 @@ func TestRereadPrefersASourceToItsCopyInAFormerInput(t *testing.T) {
 
 	s.awaitState(20, 0)
 	require.Equal(t, map[string]int64{"south": 20}, s.regions())
-	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries\n")
+	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries.")
 }
 
 func TestRereadRetractsNothingAtATimeThatTheInputHasLost(t *testing.T) {
@@ -368,7 +368,7 @@ func TestRereadSummarizesAnEvictedDeliveryWhoseOutcomeTheRestartHasChanged(t *te
 	s.awaitState(4, 0)
 	s.restart(func() { s.setProfile(byDepot + fmt.Sprintf(lifecycle, "")) })
 
-	require.Contains(t, s.reread().Stdout, "corrected 2 deliveries\n  A: status FAILED -> DELIVERED")
+	require.Regexp(t, `(?s)corrected 2 deliveries\..*\nFor example:\n  A: status FAILED -> DELIVERED`, s.reread().Stdout)
 
 	last := map[string]string{}
 	for p, end := range s.ends("delivery-summaries") {
@@ -378,7 +378,7 @@ func TestRereadSummarizesAnEvictedDeliveryWhoseOutcomeTheRestartHasChanged(t *te
 		}
 	}
 	require.Equal(t, map[string]string{"A": "DELIVERED", "B": "DELIVERED"}, last)
-	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries\n")
+	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries.")
 }
 
 // The deliveries arrived before the midnight that ends their promised day, and were reported after it.

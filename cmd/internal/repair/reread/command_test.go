@@ -167,7 +167,8 @@ func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
 	require.Contains(t, early.Stderr, "differ from those of the running processors (sources: orders)")
 	dry := s.reread("--dry-run")
 	require.Zero(t, dry.Code, dry.Stderr)
-	require.Contains(t, dry.Stdout, "orders: read 30 records and 0 dead letters, would publish 20 events to delivery-events\nwould correct 20 deliveries\n  B0: not counted -> CREATED\n")
+	require.Contains(t, dry.Stdout, "orders: read 30 records and 0 dead letters, would publish 20 events to delivery-events\n")
+	require.Contains(t, dry.Stdout, "would correct 20 deliveries. First restart all processors with this profile.\n\nFor example:\n  B0: not counted -> CREATED\n")
 	require.Contains(t, dry.Stdout, "would settle 20 rejected events, for which no warning remains\nnote: without --dry-run, this would be refused")
 	require.Equal(t, input, s.ends("delivery-events"))
 
@@ -176,7 +177,7 @@ func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
 	for _, settled := range []int{20, 0} {
 		got := s.repair(counts)
 		require.Zero(t, got.Code, got.Stderr)
-		require.Regexp(t, fmt.Sprintf("(?s)^orders: read 30 records and 0 dead letters, published %d events to delivery-events\ncorrected %[1]d deliveries\n"+
+		require.Regexp(t, fmt.Sprintf("(?s)^This run has corrected %d deliveries.\n.*orders: read 30 records and 0 dead letters, published %[1]d events to delivery-events\n"+
 			".*%s$", settled, settledLine(settled)), got.Stdout)
 		after := s.awaitState(30, 0)
 		require.WithinDuration(t, gjson.Get(newest.Value, "occurred_at").Time(), after.Get("as_of.sources.0.event_time").Time(), time.Millisecond)
@@ -384,7 +385,7 @@ func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 	for _, n := range []int{7, 0} {
 		got := s.repair(counts)
 		require.Zero(t, got.Code, got.Stderr)
-		require.Regexp(t, fmt.Sprintf("(?s)^parcels: read 17 records and 0 dead letters, published %d events to parcels\n"+
+		require.Regexp(t, fmt.Sprintf("(?s)\nparcels: read 17 records and 0 dead letters, published %d events to parcels\n"+
 			".*%s$", n, settledLine(n)), got.Stdout)
 		s.awaitState(17, 0)
 	}
@@ -546,7 +547,7 @@ func TestVerifyClaimsOnlyTheLossThatItFinds(t *testing.T) {
 		skipped        []clitest.Record
 		stdout, stderr string
 	}{
-		"duplicates": {counted, "no difference: 5 live and 0 closed deliveries", "deliverystat: no event that was compared is missing from the table"},
+		"duplicates": {counted, "No event that was compared is missing, but", "deliverystat: no event that was compared is missing from the table"},
 		"new events": {created("B", "status", 2), "skipped: ", "deliverystat: events are missing from the table"},
 	} {
 		t.Run(name, func(t *testing.T) {

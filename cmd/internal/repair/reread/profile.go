@@ -65,7 +65,7 @@ func (r *run) chooseProfile() (err error) {
 	switch differs := own.Mapping() != settings.Mapping || own.Lifecycle().Version() != settings.Lifecycle.Version(); {
 	case differs && r.DryRun:
 		r.table.TryProfile(own)
-		r.input, r.trial, err = own, true, nil
+		r.input, r.trial, r.report.NeedsRestart, err = own, true, true, nil
 		r.report.Notes = append(r.report.Notes, "the processors have another profile: restart them with this one, which may already correct some deliveries, and run the command without --dry-run")
 	case differs && err == nil:
 		r.report.Notes = append(r.report.Notes, "--profile was ignored, because the processors run a built-in one: to apply it, restart them with it, and run the command again")

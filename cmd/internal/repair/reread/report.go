@@ -2,7 +2,6 @@ package reread
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -14,50 +13,53 @@ import (
 
 // Report is the outcome of a run, or the expected outcome of a dry run.
 type Report struct {
-	DryRun        bool
-	Input         string
-	Topics        []*Topic
-	Settled, Left Balance
-	Warnings      []string  // the types of the warnings that the events in Left can cause
-	Earliest      time.Time // no event since this time was too old to publish; zero if there is no limit
-	Notes         []string
+	DryRun   bool      `json:"dry_run"`
+	Input    string    `json:"-"`
+	Topics   []*Topic  `json:"topics"`
+	Settled  Balance   `json:"settled"`
+	Left     Balance   `json:"left"`
+	Warnings []string  `json:"-"`                 // the types of the warnings that the events in Left can cause
+	Earliest time.Time `json:"earliest,omitzero"` // no event since this time was too old to publish; zero if there is no limit
+	Notes    []string  `json:"-"`
 
-	Corrected    int64    // deliveries
-	Examples     []string // descriptions of some corrected deliveries
-	InDoubt      int64    // deliveries that may differ from what the profile would have given from the start
-	FirstInDoubt string
+	Corrected    int64    `json:"corrected"` // deliveries
+	Examples     []string `json:"-"`         // descriptions of some corrected deliveries
+	InDoubt      int64    `json:"in_doubt"`  // deliveries that may differ from what the profile would have given from the start
+	FirstInDoubt string   `json:"-"`
 	// StaleSummaries counts the evicted deliveries whose summaries keep the named attributes of an earlier mapping.
-	StaleSummaries int64
-	Incomplete     []string // topics that have lost records which only the new profile might count
-	Oversized      []string // IDs with too many records to compare; then nothing is settled
+	StaleSummaries int64    `json:"stale_summaries"`
+	Incomplete     []string `json:"-"` // topics that have lost records which only the new profile might count
+	Oversized      []string `json:"-"` // IDs with too many records to compare; then nothing is settled
 
-	LeftUncorrected bool  // some records before --since need the new profile, and were not corrected
-	Refusal         error // of the guards; only a dry run goes on after it
+	LeftUncorrected bool  `json:"-"`             // some records before --since need the new profile, and were not corrected
+	NeedsRestart    bool  `json:"needs_restart"` // a dry run has tried a profile that the processors do not have
+	Refusal         error `json:"-"`             // of the guards; only a dry run goes on after it
 }
 
 // Topic counts what was read of a source or of the input.
 type Topic struct {
-	Name        string
-	Records     int64 // read from the topic
-	DeadLetters int64 // read instead of their records
+	Name        string `json:"topic"`
+	Records     int64  `json:"records"`      // read from the topic
+	DeadLetters int64  `json:"dead_letters"` // read instead of their records
 
 	// Events, by outcome.
-	Published, Ignored int64
-	Invalid            []Invalid
-	TooOld             int64
-	RejectedOnArrival  int64 // published events that the processors have rejected
+	Published         int64     `json:"published"`
+	Ignored           int64     `json:"ignored"`
+	Invalid           []Invalid `json:"invalid,omitempty"`
+	TooOld            int64     `json:"too_old"`
+	RejectedOnArrival int64     `json:"rejected_on_arrival"` // published events that the processors have rejected
 
-	Older     int64 // offsets that were not read, because all their events are too old
-	Truncated int64 // dead letters that do not hold their whole record
+	Older     int64 `json:"older_records"` // offsets that were not read, because all their events are too old
+	Truncated int64 `json:"truncated"`     // dead letters that do not hold their whole record
 
-	activity
+	activity `json:"-"`
 }
 
 // Invalid counts the events that the current profile rejects for one reason.
 type Invalid struct {
-	Reason codecs.Reason
-	Count  int64
-	First  string // where the first such event is, and what is wrong with that event
+	Reason codecs.Reason `json:"reason"`
+	Count  int64         `json:"count"`
+	First  string        `json:"first"` // where the first such event is, and what is wrong with that event
 }
 
 func (r *Report) topic(name string) *Topic {
@@ -74,59 +76,6 @@ func (t *Topic) addInvalid(reason codecs.Reason, detail string, o origin, events
 		return
 	}
 	t.Invalid = append(t.Invalid, Invalid{reason, events, fmt.Sprintf("partition %d offset %d: %s", o.partition, o.offset, codecs.Printable(detail))})
-}
-
-// Write prints the report.
-func (r *Report) Write(w io.Writer) error {
-	var b strings.Builder
-	line := func(n int64, format string, args ...any) {
-		if n > 0 {
-			fmt.Fprintf(&b, format+"\n", append([]any{n}, args...)...)
-		}
-	}
-	published, corrected, settled := "published", "corrected", "settled"
-	if r.DryRun {
-		published, corrected, settled = "would publish", "would correct", "would settle"
-	}
-	earliest := r.Earliest.Format(time.RFC3339)
-	for _, t := range r.Topics {
-		fmt.Fprintf(&b, "%s: read %d records and %d dead letters, %s %d events to %s\n", t.Name, t.Records, t.DeadLetters, published, t.Published, r.Input)
-		line(t.Ignored, "  %d ignored")
-		for _, in := range t.Invalid {
-			line(in.Count, "  %d still invalid (%s), first at %s", in.Reason, in.First)
-		}
-		line(t.TooOld, "  %d left out: before %s, the table may have forgotten their deliveries", earliest)
-		line(t.Older, "  up to %d older records left out: they are from before %s", earliest)
-		line(t.Truncated, "  %d left out: their dead letters are truncated, and the topic no longer has them")
-		line(t.RejectedOnArrival, "  %d rejected on arrival: see deliverystat dead-letters list")
-	}
-	fmt.Fprintf(&b, "%s %s\n", corrected, plural.Count(r.Corrected, "delivery"))
-	if r.Corrected > 0 && len(r.Examples) == 0 {
-		b.WriteString("  only in their timelines, so no count changes\n")
-	}
-	for _, example := range r.Examples {
-		b.WriteString("  " + example + "\n")
-	}
-	if r.StaleSummaries > 0 {
-		fmt.Fprintf(&b, "left the named attributes in the summaries of %s, because Kafka has deleted some of their events\n",
-			plural.Count(r.StaleSummaries, "delivery"))
-	}
-	if r.Settled.Rejected > 0 {
-		fmt.Fprintf(&b, "%s %s, for which no warning remains\n", settled, plural.Count(r.Settled.Rejected, "rejected event"))
-	}
-	if r.Settled.Skipped > 0 {
-		fmt.Fprintf(&b, "%s up to %s, for which no warning remains\n", settled, plural.Count(r.Settled.Skipped, "skipped record"))
-	}
-	for _, note := range r.Notes {
-		b.WriteString("note: " + note + "\n")
-	}
-	for _, note := range r.doubts() {
-		b.WriteString("note: " + note + "\n")
-	}
-	if _, err := io.WriteString(w, b.String()); err != nil {
-		return fmt.Errorf("printing the report: %w", err)
-	}
-	return nil
 }
 
 // doubts returns the reasons why the counts may still be wrong, followed by the fix. The result is nil without a
@@ -158,6 +107,16 @@ func (r *Report) Err() error {
 		return fmt.Errorf("left out %s with over %d records, such as %q, so nothing was settled: if the table should not have them, "+
 			"run deliverystat remove with each, then deliverystat warnings acknowledge profile_changed", plural.Count(len(ids), "delivery ID"), maxValues, slices.Min(ids))
 	}
+	missing := r.describeMissing()
+	if missing == "" {
+		return nil
+	}
+	return fmt.Errorf("%s: if another profile or an earlier --since cannot count them, run %s with a current export%s",
+		missing, warnings.RepairCommand, r.adviceAfterRepair())
+}
+
+// describeMissing counts the events that are known to be missing after the run. It returns "" if there are none.
+func (r *Report) describeMissing() string {
 	var invalid int64
 	for _, t := range r.Topics {
 		for _, in := range t.Invalid {
@@ -165,19 +124,18 @@ func (r *Report) Err() error {
 		}
 	}
 	var parts []string
-	add := func(n int64, format string) {
-		if n > 0 {
-			parts = append(parts, fmt.Sprintf(format, n))
+	add := func(n int64, one, many string) {
+		switch {
+		case n == 1:
+			parts = append(parts, one)
+		case n > 1:
+			parts = append(parts, fmt.Sprintf(many, n))
 		}
 	}
-	add(invalid, "%d events are still invalid")
-	add(r.Left.Rejected, "%d rejected events stay outstanding")
-	add(r.Left.Skipped, "up to %d skipped records stay uncounted")
-	if parts == nil {
-		return nil
-	}
-	return fmt.Errorf("%s: if another profile or an earlier --since cannot count them, run %s with a current export%s",
-		strings.Join(parts, ", "), warnings.RepairCommand, r.adviceAfterRepair())
+	add(invalid, "1 event is still invalid", "%d events are still invalid")
+	add(r.Left.Rejected, "1 rejected event stays outstanding", "%d rejected events stay outstanding")
+	add(r.Left.Skipped, "up to 1 skipped record stays uncounted", "up to %d skipped records stay uncounted")
+	return strings.Join(parts, ", ")
 }
 
 // adviceAfterRepair returns how to end the warnings about the events that are left, or "" if none are left.

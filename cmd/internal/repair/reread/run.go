@@ -205,6 +205,7 @@ func (r *run) prepare(ctx context.Context) error {
 		if !r.DryRun { // a dry run may try out a profile
 			return exit.With(exit.Usage, refusal)
 		}
+		r.report.NeedsRestart = true
 		r.report.Notes = append(r.report.Notes, "without --dry-run, this would be refused: "+refusal.Error())
 	}
 	if err := r.readActivity(ctx); err != nil {

@@ -1,0 +1,70 @@
+package reconcile
+
+import (
+	"fmt"
+	"slices"
+
+	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/internal/text/plural"
+)
+
+// Sequel has what the beginning of a text report needs from outside the comparison.
+type Sequel struct {
+	Stopped error                  // why the run has not finished, or nil
+	Repair  string                 // the command line that repairs from the same export; "" if there is none
+	Explain func(id string) string // returns the command line of explain; may be nil
+}
+
+// printVerdict says whether the counts agree with the export, and what to do next.
+func (r *Report) printVerdict(out *terminal.Printer, s Sequel) {
+	remaining := r.Remaining()
+	switch {
+	case s.Stopped != nil:
+		out.Line("The run has stopped: %v", s.Stopped)
+		return
+	case r.Applied && remaining > 0:
+		out.Line("Differences remain: %s", r.describeCorrections())
+	case r.Applied:
+		out.Line("The counts agree with the export%s: %s", r.reservation(), r.describeCorrections())
+	case remaining > 0:
+		out.Line("Found %s from the export, and changed nothing.", plural.Count(remaining, "difference"))
+	default:
+		out.Line("The counts agree with the export%s.", r.reservation())
+	}
+	attributesDiffer := r.Attributes != nil && r.Attributes.Differences > 0
+	if attributesDiffer {
+		out.Line("Attributes differ in %s, which changes no count per status.", plural.Count(r.Attributes.Differences, "delivery"))
+	}
+	switch advice := r.adviceOnRemaining(); {
+	case advice != "":
+		out.Line("Next: %s.", advice)
+	case !r.Applied && (remaining > 0 || attributesDiffer):
+		out.Line("If the export is right, --repair corrects what lost or wrong events have caused.")
+		out.Run(s.Repair)
+	case remaining > 0 && s.Explain != nil:
+		first := slices.IndexFunc(r.Differences, func(d Difference) bool { return r.remains(&d) })
+		out.Run(s.Explain(r.Differences[first].ID))
+	}
+}
+
+// reservation qualifies an agreement with what the run has not decided.
+func (r *Report) reservation() string {
+	if len(r.NotProved) > 0 || r.TooRecent+r.NotCompared > 0 || r.leftOut() > 0 {
+		return ", except as noted below"
+	}
+	return ""
+}
+
+// leftOut returns how many differences are no task of this run.
+func (r *Report) leftOut() int {
+	return r.having(func(d *Difference) bool { return !d.Corrected }) - r.Remaining()
+}
+
+func (r *Report) describeCorrections() string {
+	corrected := r.having(func(d *Difference) bool { return d.Corrected && !d.uncounted })
+	text := fmt.Sprintf("%d corrected, %d remaining", corrected, r.Remaining())
+	if n := r.leftOut(); n > 0 {
+		text += fmt.Sprintf(", %d left out on purpose", n)
+	}
+	return text + "."
+}
