@@ -137,7 +137,7 @@ func TestGuideAlertOnDeliveries(t *testing.T) {
 	a.write("acme.yaml", strings.Replace(acmeProfile, "}", ", promised_by: due}", 1))
 	a.open()
 	a.follow("gauges")
-	a.finish("rules", "promtool") // docs/alerts_test.go
+	a.finish("rules", "waiting", "promtool") // docs/alerts_test.go
 }
 
 func TestGuideNotifyYourServices(t *testing.T) {

@@ -38,8 +38,8 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 		args string
 		want []string
 	}{
-		{"unknown command", "count", []string{
-			`unexpected argument count`,
+		{"unknown command", "rules list", []string{
+			`unknown command "list". The commands of deliverystat rules are: get, set, unset`,
 		}},
 		{"unknown flag", "serve --kafka-brokers=a:1 --alowd-lateness=1h", []string{
 			`unknown flag --alowd-lateness, did you mean "--allowed-lateness"?`,

@@ -3,6 +3,7 @@ package cli
 import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/operate/archive"
+	"deliverystat/cmd/internal/operate/countscmd"
 	"deliverystat/cmd/internal/operate/rules"
 	"deliverystat/cmd/internal/operate/statuscmd"
 	"deliverystat/cmd/internal/operate/verify"
@@ -34,9 +35,10 @@ type Grammar struct {
 	Serve       serve.Command          `kong:"cmd,help='Count the deliveries in a Kafka topic and serve the counts over HTTP.',group='Service commands',mainflags='kafka-brokers topic-prefix sources profile dimensions time-zone stuck-after abandon-after api-token-file instance-id state-dir',example='serve --kafka-brokers=localhost:9092 --sources=my-events --instance-id=one'"`
 	Simulate    simulatecmd.Command    `cmd:"" help:"Produce simulated delivery events, and optionally their expected counts." group:"Service commands" example:"simulate --kafka-brokers=localhost:9092 --events=10000 --duplicates=0.1"`
 	Topics      topicscmd.Command      `cmd:"" help:"Create or check the topics, or print their ACLs." group:"Setup commands"`
+	Counts      countscmd.Command      `kong:"cmd,help='Print the counts of deliveries per status.',group='Diagnostic commands',example='counts --kafka-brokers=localhost:9092',example='counts --kafka-brokers=localhost:9092 --by=region --watch'"`
 	Status      statuscmd.Command      `kong:"cmd,help='Say whether all is well, and what to run next. Changes nothing.',group='Diagnostic commands',example='status --kafka-brokers=localhost:9092 --sources=my-events'"`
 	Verify      verify.Command         `cmd:"" help:"Recount the deliveries, and compare with the published counts." group:"Diagnostic commands" example:"verify --kafka-brokers=localhost:9092 --from=events"`
-	Explain     verify.ExplainCommand  `cmd:"" help:"Show each event of one delivery, and the effect of the event." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`
+	Explain     verify.ExplainCommand  `cmd:"" help:"Say how one delivery is counted, and which events have caused that." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`
 	DeadLetters deadletterscmd.Command `cmd:"" help:"List or replay rejected records." group:"Diagnostic commands"`
 	Warnings    warningscmd.Command    `cmd:"" help:"List or acknowledge warnings about missing events, missing fields and silent sources." group:"Diagnostic commands"`
 	Rules       rules.Command          `cmd:"" help:"Show or change thresholds and working days while the service runs." group:"Operations commands"`
@@ -49,5 +51,6 @@ type Grammar struct {
 	Outbox      outbox.Command         `cmd:"" help:"Check the pipeline from your outbox table to Kafka." group:"Diagnostic commands"`
 	Leave       leave.Command          `cmd:"" help:"Remove a stopped replica from the consumer groups, so that other replicas get its partitions immediately." group:"Operations commands" mainflags:"instance-id sources" example:"leave --kafka-brokers=localhost:9092 --instance-id=two"`
 	Profile     profile.Command        `cmd:"" help:"Check or propose a profile, which maps your field names and statuses." group:"Setup commands"`
+	Completion  completionCommand      `cmd:"" help:"Print the script with which a shell completes commands and flags." group:"Setup commands" example:"completion bash"`
 	Version     version.Command        `cmd:"" help:"Print the version." group:"Diagnostic commands" example:"version"`
 }

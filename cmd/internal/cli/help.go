@@ -104,6 +104,9 @@ func addCommands(p *page, node *kong.Node) {
 func flagEntries(flags []*kong.Flag) (entries []entry) {
 	for _, f := range flags {
 		e := entry{"--" + f.Name, f.Help}
+		if f.Short != 0 {
+			e.name = fmt.Sprintf("-%c, %s", f.Short, e.name)
+		}
 		if !f.IsBool() {
 			e.name += "=" + f.FormatPlaceHolder()
 		}

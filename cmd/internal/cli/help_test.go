@@ -63,7 +63,7 @@ func helpOf(t *testing.T, args string) string {
 
 // describedFlags returns the names of the flags that have an entry in a help text, in order.
 func describedFlags(help string) (names []string) {
-	for _, match := range regexp.MustCompile(`(?m)^(?:  |  -h, |      )--([a-z0-9-]+)(?:=|  |$)`).FindAllStringSubmatch(help, -1) {
+	for _, match := range regexp.MustCompile(`(?m)^(?:  |  -[how], |      )--([a-z0-9-]+)(?:=|  |$)`).FindAllStringSubmatch(help, -1) {
 		names = append(names, match[1])
 	}
 	return names
@@ -234,6 +234,9 @@ func (g *flagGroups) add(flags []*kong.Flag) {
 
 func flagItem(f *kong.Flag) string {
 	name := "--" + f.Name
+	if f.Short != 0 {
+		name = fmt.Sprintf("-%c`, `%s", f.Short, name)
+	}
 	switch {
 	case f.Default != "":
 		name += "=" + f.Default

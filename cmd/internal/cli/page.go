@@ -3,7 +3,8 @@ package cli
 import (
 	"fmt"
 	"strings"
-	"unicode/utf8"
+
+	"deliverystat/cmd/internal/base/terminal"
 )
 
 const (
@@ -24,7 +25,7 @@ func (p *page) line(text string) { p.text.WriteString(text + "\n") }
 
 func (p *page) paragraph(text string) {
 	if text != "" {
-		p.line("\n" + strings.Join(wrap(text, pageWidth), "\n"))
+		p.line("\n" + strings.Join(terminal.Wrap(text, pageWidth), "\n"))
 	}
 }
 
@@ -32,7 +33,7 @@ func (p *page) paragraph(text string) {
 func (p *page) examples(commands []string) {
 	p.line("\nExamples:")
 	for _, command := range commands {
-		p.line("  " + strings.Join(wrap(command, pageWidth-len(`     \`)), " \\\n    "))
+		p.line("  " + strings.Join(terminal.Wrap(command, pageWidth-len(`     \`)), " \\\n    "))
 	}
 }
 
@@ -44,15 +45,15 @@ func (p *page) section(title string, entries []entry) {
 	p.line("\n" + title + ":")
 	nameWidth := 0
 	for _, e := range entries {
-		nameWidth = max(nameWidth, min(width(e.name), maxNameWidth))
+		nameWidth = max(nameWidth, min(terminal.Width(e.name), maxNameWidth))
 	}
 	for _, e := range entries {
 		name := e.name
-		if width(name) > nameWidth {
+		if terminal.Width(name) > nameWidth {
 			p.line("  " + name)
 			name = ""
 		}
-		for _, text := range wrap(e.text, pageWidth-nameWidth-4) {
+		for _, text := range terminal.Wrap(e.text, pageWidth-nameWidth-4) {
 			p.line(fmt.Sprintf("  %-*s  %s", nameWidth, name, text))
 			name = ""
 		}
@@ -61,20 +62,5 @@ func (p *page) section(title string, entries []entry) {
 
 // note adds text without an empty line before it, and indents the lines after the first.
 func (p *page) note(text string) {
-	p.line(strings.Join(wrap(text, pageWidth-2), "\n  "))
+	p.line(strings.Join(terminal.Wrap(text, pageWidth-2), "\n  "))
 }
-
-// wrap breaks text at spaces into lines of at most maxWidth characters.
-func wrap(text string, maxWidth int) (lines []string) {
-	for word := range strings.FieldsSeq(text) {
-		last := len(lines) - 1
-		if last >= 0 && width(lines[last])+1+width(word) <= maxWidth {
-			lines[last] += " " + word
-		} else {
-			lines = append(lines, word)
-		}
-	}
-	return lines
-}
-
-func width(text string) int { return utf8.RuneCountInString(text) }

@@ -16,18 +16,25 @@ import (
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/desk"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/audit"
 )
 
-// Run executes one invocation and returns its exit code. Each error is one line
-// on stderr; several usage errors are one line each.
+// Run executes one invocation and returns its exit code. Each error is one message
+// on stderr; several usage errors are one message each.
 func Run(ctx context.Context, p command.Process) int {
 	if len(p.Args) == 0 { // a script that has lost its command must still fail
 		p.Args, p.Stdout = []string{"--help"}, p.Stderr
 		Run(ctx, p)
 		return exit.Usage
+	}
+	if isCompletionRequest(p.Args[0]) {
+		return report(p.Stderr, complete(ctx, &p))
+	}
+	if p.Args[0] == "completion" { // a shell starts in any folder, where DELIVERYSTAT_CONFIG may name no file
+		p.Env = nil
 	}
 	var grammar Grammar
 	parsed, err := config.Parse(&grammar, config.Invocation{Args: resolveAliases(p.Args), Env: p.Env, Stdout: p.Stdout, Stderr: p.Stderr},
@@ -40,6 +47,9 @@ func Run(ctx context.Context, p command.Process) int {
 	}
 	p.Parsed, p.Common = parsed, &grammar.Common
 	p.Logger = command.NewLogger(p.Stderr, p.Common)
+	if parsed.Reports() && terminal.Is(p.Stderr) && !parsed.IsArgument("log-format") { // the settings have the format of serve
+		p.Logger = command.NewReportLogger(p.Stderr, p.Common)
+	}
 	if p.Owned {
 		sarama.Logger = slog.NewLogLogger(p.Logger.Handler(), slog.LevelDebug)
 	}
@@ -82,16 +92,17 @@ func report(w io.Writer, err error) int {
 	if err == nil {
 		return exit.OK
 	}
+	out := terminal.NewPrinter(w) // there is no other place to report its failure to
 	if usage, ok := errors.AsType[*config.UsageError](err); ok {
 		for _, problem := range usage.Problems {
-			_, _ = fmt.Fprintln(w, "deliverystat: "+problem) // there is no other place to report to
+			out.Line("deliverystat: %s", problem)
 		}
 		return exit.Usage
 	}
 	if kafkaapi.Forbidden(err) {
 		err = fmt.Errorf("%w; deploy/kafka/README.md#acls lists the required ACLs", err)
 	}
-	_, _ = fmt.Fprintln(w, "deliverystat: "+oneLine(err)) // as above
+	out.Line("deliverystat: %s", oneLine(err))
 	switch {
 	case errors.As(err, new(*audit.UnusableError)):
 		err = exit.With(exit.Usage, err)

@@ -23,9 +23,9 @@ const (
 
 // Link is one condition for events to arrive completely and in order.
 type Link struct {
-	Name  string
-	State State
-	Text  string // what was seen; if it is wrong, also what to do
+	Name  string `json:"name"`
+	State State  `json:"state"`
+	Text  string `json:"detail"` // what was seen; if it is wrong, also what to do
 }
 
 // Topic describes the checked topic.

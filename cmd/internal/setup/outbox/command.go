@@ -31,6 +31,7 @@ type checkCommand struct {
 	ConnectCAFile string        `name:"connect-ca-file" help:"Additional CA certificates for --connect (PEM)." placeholder:"FILE"`
 	Last          int           `help:"Number of latest records to check." default:"10000"`
 	Timeout       time.Duration `help:"Timeout of the command." default:"1m"`
+	config.OutputFlag
 
 	connectClient *http.Client // set by Check
 }
@@ -81,11 +82,11 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 		}
 		connectors = append([]Connector{}, found...) // nil would mean that Kafka Connect was not asked
 	}
-	return printLinks(p, Check(topic, tail, connectors))
+	return c.printLinks(p, Check(topic, tail, connectors))
 }
 
 // printLinks prints a line for each link. It returns an error if one is wrong.
-func printLinks(p *command.Process, links []Link) error {
+func (c *checkCommand) printLinks(p *command.Process, links []Link) error {
 	var rows [][]string
 	wrong := 0
 	for _, l := range links {
@@ -94,7 +95,11 @@ func printLinks(p *command.Process, links []Link) error {
 		}
 		rows = append(rows, []string{l.Name, string(l.State), l.Text})
 	}
-	p.PrintTable(rows)
+	if c.WantsJSON() {
+		p.Out().JSON(map[string]any{"ok": wrong == 0, "checks": links})
+	} else {
+		p.Out().Table(rows)
+	}
 	if wrong > 0 {
 		return fmt.Errorf("%d of %d outbox checks failed", wrong, len(links))
 	}

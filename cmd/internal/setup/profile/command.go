@@ -1,11 +1,9 @@
 package profile
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"strings"
 
@@ -32,6 +30,7 @@ type checkCommand struct {
 	FailOnUnknown bool   `help:"Also exit with 1 if the sample has unknown statuses."`
 
 	samples.EncodingFlag
+	config.OutputFlag
 }
 
 // Check implements config.Checker.
@@ -46,46 +45,48 @@ func (c *checkCommand) Check(problems *config.Problems) {
 
 // Run implements command.Command.
 func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
+	r := &checkReport{Errors: []string{}, Profile: []string{}, Warnings: []string{}, Notes: []string{}}
+	err := c.fill(ctx, p, r)
+	r.OK = err == nil
+	switch {
+	case len(r.Errors)+len(r.Profile) == 0: // the file could not be opened
+	case c.WantsJSON():
+		p.Out().JSON(r)
+	default:
+		r.print(p.Out())
+	}
+	return err
+}
+
+// fill checks the profile, and the sample if there is one.
+func (c *checkCommand) fill(ctx context.Context, p *command.Process, r *checkReport) error {
 	profile, err := config.ReadProfile(c.File)
+	if errors.Is(err, fs.ErrNotExist) || errors.As(err, new(*fs.PathError)) {
+		return exit.With(exit.Usage, err)
+	}
 	if err != nil {
-		return c.printErrors(p.Stdout, err)
+		r.Errors = strings.Split(err.Error(), "\n")
+		return fmt.Errorf("profile %s is invalid: %s", c.File, plural.Count(len(r.Errors), "error"))
 	}
-	lines := profile.Describe()
-	for _, warning := range profile.Warnings() {
-		lines = append(lines, "Warning: "+warning+".")
-	}
+	r.Profile, r.Warnings = profile.Describe(), append(r.Warnings, profile.Warnings()...)
 	if len(profile.Attributes()) > 0 && len(c.Sources) == 0 {
-		lines = append(lines, "Note: "+config.AttributesNeedSource+".")
+		r.Notes = append(r.Notes, config.AttributesNeedSource)
 	}
-	if _, err := fmt.Fprintln(p.Stdout, strings.Join(lines, "\n")); err != nil {
-		return fmt.Errorf("printing profile: %w", err)
-	}
-	check := &sampleCheck{out: bufio.NewWriter(p.Stdout), profile: profile}
+	check := &sampleCheck{profile: profile}
 	switch {
 	case len(c.Topic) > 0:
 		records, schemas, err := c.read(ctx, p)
 		if err != nil {
 			return err
 		}
-		return check.report(check.readTopics(c.Topic, records, schemas), c.FailOnUnknown)
+		return check.conclude(r, check.readTopics(c.Topic, records, schemas), c.FailOnUnknown)
 	case c.Sample != "":
 		sample, err := samples.OpenEvents(c.Sample, p.Stdin, func(r *samples.Reader) { r.Encoding, r.KeepLists = c.Encoding, profile.Several() })
 		if err != nil {
 			return exit.With(exit.Usage, fmt.Errorf("--sample: %w", err))
 		}
 		defer func() { _ = sample.Close() }() // only read from
-		return check.report(check.readFile(sample), c.FailOnUnknown)
+		return check.conclude(r, check.readFile(sample), c.FailOnUnknown)
 	}
 	return nil
-}
-
-// printErrors prints the errors of a profile, one per line.
-func (c *checkCommand) printErrors(w io.Writer, err error) error {
-	if errors.Is(err, fs.ErrNotExist) || errors.As(err, new(*fs.PathError)) {
-		return exit.With(exit.Usage, err)
-	}
-	if _, printErr := fmt.Fprintln(w, err); printErr != nil {
-		return fmt.Errorf("printing errors: %w", printErr)
-	}
-	return fmt.Errorf("profile %s is invalid: %s", c.File, plural.Count(strings.Count(err.Error(), "\n")+1, "error"))
 }

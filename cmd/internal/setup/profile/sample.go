@@ -1,7 +1,6 @@
 package profile
 
 import (
-	"bufio"
 	"cmp"
 	"errors"
 	"fmt"
@@ -29,13 +28,13 @@ const maxShown = 20
 
 // sampleCheck shows how a profile reads a file or a topic: the first events, and a summary.
 type sampleCheck struct {
-	out     *bufio.Writer // Flush returns the error of any write
 	profile *codecs.Profile
 
 	feed            *samples.Feed
 	order           *trial.LogOrder
 	resting         *trial.IgnoredStatuses
 	events, ignored int
+	first           []string // descriptions of the first records
 	notes, warnings []string
 	inTopic         string // names the topic of the current record, if there are several
 }
@@ -129,27 +128,22 @@ func (c *sampleCheck) add(decoded *codecs.Decoded, verdict counting.Verdict, at 
 		c.events++
 	}
 	if c.events+c.ignored <= maxShown {
-		_, _ = fmt.Fprintf(c.out, "%s: %s\n", at, c.inTopic+describeDecoded(decoded, c.profile.Lifecycle())) // see out
+		c.first = append(c.first, fmt.Sprintf("%s: %s", at, c.inTopic+describeDecoded(decoded, c.profile.Lifecycle())))
 	}
 }
 
-// report prints the summary. It returns readErr, or else an error if the profile does not fit the sample.
-func (c *sampleCheck) report(readErr error, failOnUnknown bool) error {
+// conclude adds the sample to r. It returns readErr, or else an error if the profile does not fit the sample.
+func (c *sampleCheck) conclude(r *checkReport, readErr error, failOnUnknown bool) error {
 	if c.feed == nil {
 		return readErr
 	}
 	rejected := c.feed.Refused()
 	total := c.events + c.ignored + rejected
-	_, _ = fmt.Fprintf(c.out, "%s: %s, %d ignored, %d rejected\n", plural.Count(total, "record"), plural.Count(c.events, "event"), c.ignored, rejected) // see out
-	_, _ = c.feed.WriteTo(c.out)                                                                                                                        // see out
-	for _, note := range slices.Concat(c.notes, c.feed.Notes(), c.resting.Findings()) {
-		_, _ = fmt.Fprintf(c.out, "Note: %s.\n", note) // see out
-	}
-	for _, warning := range c.warnings {
-		_, _ = fmt.Fprintf(c.out, "Warning: %s.\n", warning) // see out
-	}
-	if err := c.out.Flush(); err != nil {
-		return fmt.Errorf("printing sample: %w", err)
+	r.Sample = &sampleReport{
+		Records: total, Events: c.events, Ignored: c.ignored, Rejected: rejected, UnknownStatuses: c.feed.UnknownStatuses(),
+		First: append([]string{}, c.first...), Findings: append([]string{}, c.feed.Findings()...),
+		Warnings: append([]string{}, c.warnings...), Notes: append([]string{}, slices.Concat(c.notes, c.feed.Notes(), c.resting.Findings())...),
+		summary: c.feed,
 	}
 	switch contradiction := c.order.Contradiction(); {
 	case readErr != nil:

@@ -17,6 +17,7 @@ import (
 type checkCommand struct {
 	commonFlags
 	config.Counting
+	config.OutputFlag
 
 	AcceptNewMeaning bool `help:"Describe a change of the settings as serve would apply it with this flag." group:"Counting"`
 }
@@ -37,38 +38,85 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 		return err
 	}
 	r := cluster.Check(ctx)
-	labels := map[topics.Weight]string{topics.Warning: "warning", topics.Unsafe: "unsafe", topics.Broken: "wrong"}
+	report := c.newReport(r, cluster)
+	create := topics.OnBrokers(p.Parsed.CommandLine("topics create"), cluster.Size())
+	err = failureOf(r, cluster, create)
+	if report.OK = err == nil; c.WantsJSON() {
+		p.Out().JSON(report)
+		return err
+	}
+	out := p.Out()
+	for _, f := range report.Findings {
+		out.Line("%s: %s", f.Level, f.Detail)
+	}
+	for _, note := range report.Notes {
+		out.Line("note: %s", note.Detail)
+		out.Run(note.Command)
+	}
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(r.Findings, isMissing) {
+		out.Raw("create the missing topics with: " + create + "\n")
+	}
+	checked := plural.Count(r.Existing, "topic")
+	if len(c.Names()) > 0 {
+		checked += " and " + plural.Count(len(c.Names()), "source")
+	}
+	out.Line("%s are configured correctly", checked)
+	return nil
+}
+
+// checkReport is the output of topics check --output=json.
+type checkReport struct {
+	OK       bool      `json:"ok"`
+	Findings []finding `json:"findings"`
+	Notes    []note    `json:"notes"`
+}
+
+type finding struct {
+	Level  string `json:"level"`
+	Detail string `json:"detail"`
+}
+
+type note struct {
+	Detail  string `json:"detail"`
+	Command string `json:"command,omitempty"`
+}
+
+func (c *checkCommand) newReport(r *deployment.TopicsReport, cluster *deployment.Topics) *checkReport {
+	report := &checkReport{Findings: []finding{}, Notes: []note{}}
+	levels := map[topics.Weight]string{topics.Warning: "warning", topics.Unsafe: "unsafe", topics.Broken: "wrong"}
 	for _, f := range mergeUnreplicated(r.Findings) {
-		p.Printf("%s: %s\n", labels[f.Weight], f.Text)
+		report.Findings = append(report.Findings, finding{levels[f.Weight], f.Text})
 	}
 	for _, name := range r.MissingSources {
-		p.Printf("wrong: source %s does not exist\n", name)
+		report.Findings = append(report.Findings, finding{levels[topics.Broken], "source " + name + " does not exist"})
 	}
-	for _, note := range slices.Concat(r.Notes, r.Change) {
-		p.Printf("note: %s\n", note)
+	for _, text := range slices.Concat(r.Notes, r.Change) {
+		report.Notes = append(report.Notes, note{Detail: text})
 	}
 	// A shorter retention can be deliberate, because summaries may have personal data. So only this command mentions it.
 	summaries := c.Topics().Summaries
 	if words := topics.LongerRetention(summaries, cluster.Specs, cluster.Existing, strings.Join(c.KafkaBrokers, ",")); words != nil {
-		p.Printf("note: topic %s keeps under %d days, so archive may not find all of last month. "+
-			"To keep that many, set the chart's strimzi.summariesRetention, or without Strimzi, run:\n  %s\n",
-			summaries, topics.SummaryRetention/(24*time.Hour), config.Quoted(append(words, c.ToolFlags()...)...))
+		detail := fmt.Sprintf("topic %s keeps under %d days, so archive may not find all of last month. "+
+			"To keep that many, set the chart's strimzi.summariesRetention, or without Strimzi, change the topic",
+			summaries, topics.SummaryRetention/(24*time.Hour))
+		report.Notes = append(report.Notes, note{detail, config.Quoted(append(words, c.ToolFlags()...)...)})
 	}
+	return report
+}
+
+func isMissing(f topics.Finding) bool { return f.Missing }
+
+// failureOf returns nil if the check has passed. create is the command line of topics create.
+func failureOf(r *deployment.TopicsReport, cluster *deployment.Topics, create string) error {
 	failures := len(r.Failures) + len(r.MissingSources)
-	missing := slices.ContainsFunc(r.Findings, func(f topics.Finding) bool { return f.Missing })
+	missing := slices.ContainsFunc(r.Findings, isMissing)
 	wrongSettings := slices.ContainsFunc(r.Failures, func(f topics.Finding) bool { return f.Setting != "" })
 	unsafe := slices.ContainsFunc(r.Failures, func(f topics.Finding) bool { return f.Weight == topics.Unsafe })
-	create := topics.OnBrokers(p.Parsed.CommandLine("topics create"), cluster.Size())
 	switch {
 	case failures == 0:
-		if missing {
-			p.Printf("create the missing topics with: %s\n", create)
-		}
-		checked := plural.Count(r.Existing, "topic")
-		if len(c.Names()) > 0 {
-			checked += " and " + plural.Count(len(c.Names()), "source")
-		}
-		p.Printf("%s are configured correctly\n", checked)
 		return nil
 	case missing && !r.PartitionsAdded:
 		return fmt.Errorf("topic check failed with %s; create the missing topics with: %s", plural.Count(failures, "error"), create)

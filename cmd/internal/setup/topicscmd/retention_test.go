@@ -53,5 +53,5 @@ func TestAnExistingTopicOfSummariesKeepsItsRetentionAndGetsANote(t *testing.T) {
 	require.Equal(t, 0, checked.Code, checked.Stdout)
 	require.Contains(t, checked.Stdout, "note: topic delivery-summaries keeps under 63 days")
 	require.Contains(t, strings.Split(checked.Stdout, "\n"),
-		"  kafka-configs.sh --bootstrap-server "+address+" --alter --entity-type topics --entity-name delivery-summaries --add-config retention.ms=5443200000")
+		"    run: kafka-configs.sh --bootstrap-server "+address+" --alter --entity-type topics --entity-name delivery-summaries --add-config retention.ms=5443200000")
 }
