@@ -171,7 +171,7 @@ func requireQuietRuns(t *testing.T, f *comparedFeed) {
 			f.lag(t)
 		}
 		result := f.runJob(t, 0)
-		require.Contains(t, result.Stdout, "\n0 corrected, ")
+		require.Contains(t, result.Stdout, ": 0 corrected, ")
 		if strings.Contains(result.Stdout, "note: recorded 0 differences") {
 			clean++
 		} else {

@@ -58,6 +58,7 @@ func TestTheFirstDayPrintsWhatThePageShows(t *testing.T) {
 	n.followTo("export-postgres", "export.csv")
 	n.follow("preview", 1)
 	n.follow("apply", 0)
+	n.repeat("terminal-counts")
 	n.repeat("counts")
 	n.follow("table-counts", 0)
 

@@ -30,6 +30,12 @@ func TestTheREADMEAndTwoReplicasRunAsPrinted(t *testing.T) {
 	commands := local(readme[0])
 	t.Log(shell.run(commands))
 	shell.awaitOutput(commands[strings.LastIndex(commands, "curl "):], readme[1])
+	inTerminal, err := guide.Examples("../../README.md", "terminal")
+	require.NoError(t, err)
+	for _, step := range guide.Session(local(inTerminal[0])) {
+		got := shell.run(step.Command)
+		require.True(t, guide.Shows(step.Output, got+"\n"), "%s prints\n%s", step.Command, got)
+	}
 	require.Contains(t, shell.run(local("deliverystat status --kafka-brokers=localhost:9092 --allow-unsafe")), "All is well.")
 
 	files, err := guide.Read([]string{page}, pairs...)

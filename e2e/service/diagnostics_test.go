@@ -52,7 +52,7 @@ func TestDiagnosticsShowASecondPartitioner(t *testing.T) {
 	for _, command := range []string{"verify --from=events", "verify --from=events --url=http://" + one.HTTP} {
 		require.NotContains(t, diagnose(d, command, 1, `rejected as wrong_partition: 1 event of \S+/5 .* never took effect; .*partitioner=murmur2_random`), "no difference")
 	}
-	const shown = `parcels/5 +0 .* DELIVERED .* refused: wrong_partition`
+	const shown = `parcels/5/0 .* DELIVERED +rejected +wrong_partition`
 	require.NotContains(t, diagnose(d, "explain "+id, 0, shown), "the table agrees")
 
 	d.MustRun([]string{"dead-letters", "replay"})
@@ -105,8 +105,8 @@ func TestDiagnosticsCoverSources(t *testing.T) {
 	one := d.Serve("one")
 	awaitWave(d, one, "CREATED")
 	diagnose(d, "verify --from=events", 0, "note: rejected as invalid_time: 1 event of "+source, "no difference: 300 live")
-	diagnose(d, "explain W-1", 0, source+`/0 +0 .* refused: invalid_time`)
-	require.NotContains(t, diagnose(d, "explain W-2", 0, "the table agrees"), "refused")
+	diagnose(d, "explain W-1", 0, source+`/0/0 .* rejected +invalid_time`)
+	require.NotRegexp(t, ` rejected  `, diagnose(d, "explain W-2", 0, "the table agrees"))
 
 	stopCleanly(t, one)
 	wave(d, source, 1, "DELIVERED", 1)
@@ -186,7 +186,7 @@ func TestAddingAStatusAndADimension(t *testing.T) {
 			// Of two replicas that start at once, each can be ready before it has seen the other's settings.
 			harness.AwaitWarningTypes(t, one, "profile_changed")
 			harness.AwaitWarningTypes(t, two, "profile_changed")
-			diagnose(d, "verify --from=events", 0, "^note: warning profile_changed", "(?m)^no difference: 1 live and 2 closed")
+			diagnose(d, "verify --from=events", 0, "(?m)^note: warning profile_changed", "^There is no difference: 1 live and 2 closed")
 			diagnose(d, "reread", 0, "corrected 3 deliveries") // as the new terminal status asks
 			d.RequireExact(harness.Truth{Counts: map[string]int64{"HELD": 1}, Live: 1, Closed: map[string]int64{"LOST": 1, "DONE": 1}}, one, two)
 			counts, err := two.Counts(t.Context(), "region=seoul")

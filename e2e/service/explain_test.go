@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
 	"deliverystat/e2e/harness"
@@ -48,21 +49,24 @@ func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 	rows, endings := map[string]int{}, 0
 	for i := 0; i < len(keys); i += 211 {
 		id := keys[i]
-		got := d.Run([]string{"explain", id})
+		got := d.Run([]string{"explain", id, "--output=json"})
 
 		require.Zero(t, got.ExitCode, "%s%s", got.Stdout, got.Stderr)
-		require.Contains(t, got.Stdout, "\nthe table agrees at position ")
-		row := "row: none\n"
+		x := gjson.Parse(got.Stdout)
+		require.True(t, x.Get("table.agrees").Bool(), got.Stdout)
 		model := models[processorstest.Partition([]byte(id), harness.Partitions)]
-		if want, ok := model.Endings()[id]; ok {
-			row += "ending: " + rules.Lifecycle.Name(want.Status) + ", closed at " + time.Unix(0, want.ClosedAt).UTC().Format(time.RFC3339Nano)
+		row, hasRow := model.Rows()[id]
+		ending, hasEnding := model.Endings()[id]
+		require.Equal(t, hasRow, x.Get("delivery").IsObject(), got.Stdout)
+		if hasRow {
+			require.Equal(t, rules.Lifecycle.Name(row.Status), x.Get("delivery.status").Str)
+			require.Equal(t, row.Since, x.Get("delivery.since").Time().UnixNano())
+		} else if hasEnding {
+			require.Equal(t, rules.Lifecycle.Name(ending.Status), x.Get("ending.status").Str)
+			require.Equal(t, ending.ClosedAt, x.Get("ending.closed_at").Time().UnixNano())
 			endings++
 		}
-		if want, ok := model.Rows()[id]; ok {
-			row = "row: " + rules.Lifecycle.Name(want.Status) + " since " + time.Unix(0, want.Since).UTC().Format(time.RFC3339Nano)
-		}
-		require.Contains(t, got.Stdout, "\n"+row)
-		rows[row[:8]]++
+		rows[x.Get("state").Str]++
 	}
 	require.Greater(t, len(rows), 1, "some are evicted, some are not: %v", rows)
 	require.Positive(t, endings)
@@ -73,6 +77,6 @@ func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 	require.NoError(t, d.Client.DeleteRecords(t.Context(), d.Events(), p, 5))
 	cut := d.Run([]string{"explain", last})
 	require.Zero(t, cut.ExitCode, cut.Stderr)
-	require.Contains(t, cut.Stdout, "note: retention deleted offsets 0 to 4")
+	require.Contains(t, cut.Stdout, "because retention deleted offsets 0 to 4")
 	require.Contains(t, d.VerifyMalformed(), "starts at offset 5")
 }

@@ -58,7 +58,7 @@ func TestAForwardedEventKeepsItsTime(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, original.Timestamp.UnixMilli(), eventTime.UnixMilli())
 			diagnose(d, "verify --from=events", 0, "no difference: 1 live")
-			diagnose(d, "explain "+id, 0, "forwarded from partition 5, offset 0", "the table agrees")
+			diagnose(d, "explain "+id, 0, `/5/0 .* applied`, "the table agrees")
 			diagnose(d, "reread "+d.Events(), 0, "published 0 events")
 		})
 	}

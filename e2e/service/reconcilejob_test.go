@@ -111,7 +111,7 @@ func TestTheJobLeavesMistakesAlone(t *testing.T) {
 			c := newCarrier(t, "", 0)
 			mistake(c)
 
-			require.Contains(t, c.runJob(1), "\n0 corrected")
+			require.Contains(t, c.runJob(1), ": 0 corrected")
 
 			c.requireLive(900, true)
 		})
@@ -137,7 +137,7 @@ func TestTheJobHealsALargeLossInItsSecondRun(t *testing.T) {
 	c.happen(steps{"rush", 4500, "DELIVERING", 80 * time.Minute, 20 * time.Minute})
 	c.update(steps{"rush", 4500, "DELIVERED", time.Hour, 20 * time.Minute})
 
-	require.Contains(t, c.runJob(0), "\n4500 corrected")
+	require.Contains(t, c.runJob(0), ": 4500 corrected")
 
 	c.requireLive(900, false)
 }
@@ -160,7 +160,7 @@ func TestTheJobWarnsOfItsOwnWrongFinalClosings(t *testing.T) {
 	c.happen(steps{"new", 40, "CREATED", 0, 0})
 	c.MustRun(strings.Fields(strings.Replace(printed[2], "FILE", c.export(), 1)))
 	c.now = time.Now()
-	require.Regexp(t, `\n0 corrected, 0 remaining\n`, c.runJob(0))
+	require.Regexp(t, `: 0 corrected, 0 remaining.`, c.runJob(0))
 	c.requireLive(934, false)
 }
 
@@ -205,6 +205,6 @@ func TestTheAdviceForAnIgnoredStatusCountsThatStatus(t *testing.T) {
 
 	c.AwaitStatus(c.served, "depot-199", "AT_HUB")
 	c.now = time.Now()
-	require.Contains(t, c.runJob(0), "\n0 corrected, 0 remaining\n")
+	require.Contains(t, c.runJob(0), ": 0 corrected, 0 remaining.")
 	c.requireLive(900, false)
 }

@@ -35,14 +35,14 @@ func TestTheJobRepairsALossBesideABatch(t *testing.T) {
 	report := c.runJob(1)
 
 	c.requireLive(872, true)
-	require.Contains(t, report, "\n30 corrected, 43 remaining")
+	require.Contains(t, report, ": 30 corrected, 43 remaining")
 	require.Equal(t, map[string]int{"depot": 43}, suspectGroups(report))
 
 	// Five rows of the batch are touched, and two more cancellations are lost.
 	c.now = c.now.Add(30 * time.Minute)
 	c.update(steps{"depot", 5, "CANCELLED", 29 * time.Minute, 5 * time.Minute})
 	c.update(steps{"new", 2, "CANCELLED", 22 * time.Minute, 4 * time.Minute})
-	require.Contains(t, c.runJob(1), "\n2 corrected, 43 remaining")
+	require.Contains(t, c.runJob(1), ": 2 corrected, 43 remaining")
 
 	look := c.Run([]string{"reconcile", c.export(), "--as-of=" + c.now.Format(time.RFC3339), "--in-flight=0s"})
 	require.Equal(t, map[string]int{"depot": 43}, suspectGroups(look.Stdout))
@@ -95,7 +95,7 @@ func TestLateEventsKeepNoWarningAfterARepairByHand(t *testing.T) {
 	}
 	c.update(steps{"out", 20, "DELIVERED", time.Hour, 20 * time.Minute})
 	require.Equal(t, []int{0, 1}, []int{record(1), record(2)})
-	require.Contains(t, c.repair(0).Stdout, "\n20 corrected, 0 remaining")
+	require.Contains(t, c.repair(0).Stdout, ": 20 corrected, 0 remaining")
 
 	require.Zero(t, record(3))
 

@@ -152,7 +152,8 @@ func TestRereadTakesTheDeletedHeadOfASourceFromTheDeadLetters(t *testing.T) {
 	result := d.Run(reread)
 
 	require.Zero(t, result.ExitCode, result.Stderr)
-	require.Contains(t, result.Stdout, "read 60 records and 120 dead letters, published 180 events to "+d.Events()+"\ncorrected 180 deliveries\n")
+	require.Contains(t, result.Stdout, "read 60 records and 120 dead letters, published 180 events to "+d.Events()+"\n")
+	require.Contains(t, result.Stdout, "corrected 180 deliveries.")
 	require.Contains(t, result.Stdout, "\nsettled 180 rejected events")
 	require.Contains(t, result.Stdout, "note: 300 deliveries may still be counted wrongly", "their first events are no longer in the source")
 	warnings := d.CountsAtEnd(d.one).Warnings

@@ -27,7 +27,7 @@ func TestCommandsRaiseNoFalseAlarmAfterATruncation(t *testing.T) {
 		require.NoError(t, err)
 	}
 	verifyEvents, explainLost := []string{"verify", "--from=events"}, []string{"explain", idIn(scenario.Emptied, 1)}
-	const lostNote = "note: the input was truncated"
+	const lostNote = "because the input was truncated"
 
 	t.Log("no processor has noticed the loss")
 	stop()
@@ -53,7 +53,7 @@ func TestCommandsRaiseNoFalseAlarmAfterATruncation(t *testing.T) {
 	undecided := fmt.Sprintf("all CREATED: live %d, recounted %d; closed 0, recounted 0; %s/0 was truncated", s.Live-1, s.Live, s.Events())
 	verifyOld := verifyResponse(t, response)
 	requireOutput(s, verifyOld, 0, undecided)
-	require.Regexp(t, `\nundecided: a response differs from the rows of .*\n$`, s.Run(verifyOld).Stdout)
+	require.Regexp(t, `^The result is undecided: a response differs`, s.Run(verifyOld).Stdout)
 
 	t.Log("unprocessed events below the position are not skipped events")
 	stop()

@@ -45,7 +45,7 @@ func TestATruncatedInputHidesNoLag(t *testing.T) {
 	}
 	export := s.WriteFile("export.csv", strings.Join(rows, ""))
 	repair := s.Run([]string{"reconcile", export}, "--as-of=now", "--in-flight=0s", "--partial", "--repair")
-	require.Contains(t, repair.Stdout, "\n40 corrected, 0 remaining", repair.Stderr)
+	require.Contains(t, repair.Stdout, ": 40 corrected, 0 remaining", repair.Stderr)
 	s.Live += lost
 	s.AwaitCurrent(reader, counter)
 

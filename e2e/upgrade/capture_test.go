@@ -12,7 +12,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/harness"
@@ -294,10 +294,10 @@ func (in *installation) ask(d *harness.Deployment, r *replica.Replica) responses
 	}
 	for _, id := range in.IDs {
 		a.HTTP["deliveries/"+id] = ask(d.T, r, "deliveries/"+id)
-		explained := d.Run([]string{"explain", id})
+		explained := d.Run([]string{"explain", id, "--output=json"})
 		require.Zero(d.T, explained.ExitCode, "%s%s", explained.Stdout, explained.Stderr)
-		require.Contains(d.T, explained.Stdout, "\nthe table agrees at position ")
-		a.Explain[id] = explainedLines(explained.Stdout)
+		require.True(d.T, gjson.Get(explained.Stdout, "table.agrees").Bool(), explained.Stdout)
+		a.Explain[id] = explainedLines(gjson.Parse(explained.Stdout))
 	}
 	letters := d.Run([]string{"dead-letters", "list"}, "--output=json")
 	require.Zero(d.T, letters.ExitCode, letters.Stderr)
@@ -307,28 +307,6 @@ func (in *installation) ask(d *harness.Deployment, r *replica.Replica) responses
 	d.MustRun([]string{"verify"})
 	d.VerifyMalformed()
 	return a
-}
-
-// column is the space between two columns that explain prints.
-var column = regexp.MustCompile(`\s{2,}`)
-
-// explainedLines returns what explain says happened, and the row. It leaves out where and when a
-// record was written, which differs each time for those that come from a source, and
-// the words for why, which are the last column.
-func explainedLines(explained string) (lines []string) {
-	for line := range strings.Lines(explained) {
-		line = strings.TrimRight(line, "\n")
-		columns := column.Split(line, -1)
-		_, err := strconv.Atoi(columns[0])
-		switch {
-		case err == nil:
-			first := min(2, len(columns)-2) // an expiry has no time of its own
-			lines = append(lines, strings.Join(columns[first:len(columns)-1], " | "))
-		case strings.HasPrefix(line, "row: "), strings.HasPrefix(line, "  "):
-			lines = append(lines, line)
-		}
-	}
-	return lines
 }
 
 // ask returns the body of a successful response.

@@ -53,11 +53,11 @@ func (in *installation) migrates(d *harness.Deployment, release string) {
 	if len(in.Sources) > 0 {
 		command = append(command, in.Serve[len(in.Serve)-1]) // --sources
 	}
-	require.Contains(t, d.Run(command).Stdout, "\ncorrected ") // the exit code is 1 if an event is still invalid
+	require.Contains(t, d.Run(command).Stdout, "This run has corrected ") // the exit code is 1 if an event is still invalid
 	in.sendNext(d)
 	d.AwaitSources(in.Sources)
 	require.NotContains(t, harness.WarningTypes(d.CountsAtEnd(r).Warnings), scenario.ProfileChanged)
-	require.Contains(t, d.Run([]string{"verify", "--from=events"}).Stdout, "\nno difference: ")
+	require.Contains(t, d.Run([]string{"verify", "--from=events"}).Stdout, "There is no difference: ")
 	harness.RequireZeroMetrics(t, r, "deliverystat_input_lost_total", "deliverystat_count_drift")
 	require.NotContains(t, harness.FullLog(t, r), `"level":"ERROR"`)
 }
