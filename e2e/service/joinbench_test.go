@@ -5,7 +5,6 @@ package service_test
 import (
 	"flag"
 	"fmt"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -22,40 +21,36 @@ func TestTheStalenessWhileAReplicaJoins(t *testing.T) {
 	if *joinBeside == "" {
 		t.Skip("make bench-join runs this benchmark")
 	}
+	runInTurns(t, replica.Binary(*joinBeside), measureJoin)
+}
+
+func measureJoin(t *testing.T, binary replica.Binary) {
+	t.Helper()
 	harness.AllowLongWaits(t) // the input is large
 	d := harness.NewDeployment(t)
+	d.Binary = binary
 	sample := parcelSample()
 	sample.install(d)
-	d.Flags = []string{"--sources=" + sample.topic + "=" + d.WriteFile("profile.yaml", trafficProfile)}
-	newReplica := func(name string, binary replica.Binary) *pod {
+	newReplica := func(name string) *pod {
 		flags := append([]string{"--allow-unsafe", "--dimensions=region", "--stuck-after=72h"}, d.Flags...)
-		return &pod{Replica: d.NewReplicaWith(replica.Options{Name: name, Binary: binary, Flags: flags}), d: d}
+		return &pod{Replica: d.NewReplicaWith(replica.Options{Name: name, Flags: flags}), d: d, source: sample.topic}
 	}
-	first := newReplica("one", harness.Binary)
-	first.start()
-	first.awaitLive(sample.live())
-	first.stopAndWipe()
-	const factor = 250
-	sample.multiplyRows(factor)
-	live := factor * sample.live()
+	one, two := newReplica("one"), newReplica("two")
+	one.start()
+	one.awaitLive(sample.live())
+	one.stopAndWipe()
+	sample.multiplyRows(millionParcels)
+	live := millionParcels * sample.live()
 
-	earlier := replica.Binary(*joinBeside)
-	for _, binary := range []replica.Binary{earlier, harness.Binary, harness.Binary, earlier} {
-		one, two := newReplica("one", binary), newReplica("two", binary)
-		one.start()
-		one.awaitLive(live)
-		one.await("/v1/deliveries?attention=true") // its index is complete
-		began := time.Now()
-		require.NoError(t, two.Start())
-		worst := worstStalenessUntilReady(sample, one, two)
-		t.Logf("%s, %d live parcels: the first replica was at most %.1f s stale, and the second was ready after %.0f s",
-			filepath.Base(string(binary)), live, worst, time.Since(began).Seconds())
-		two.awaitLive(live)
-		two.stopAndWipe()
-		d.MustRun([]string{"leave"}, "--instance-id=two")
-		_, err := one.Stop()
-		require.NoError(t, err)
-	}
+	one.start()
+	one.awaitLive(live)
+	one.await("/v1/deliveries?attention=true") // its index is complete
+	began := time.Now()
+	require.NoError(t, two.Start())
+	worst := worstStalenessUntilReady(sample, one, two)
+	t.Logf("%d live parcels: the first replica was at most %.1f s stale, and the second was ready after %.0f s",
+		live, worst, time.Since(began).Seconds())
+	two.awaitLive(live)
 }
 
 // worstStalenessUntilReady sends scans until an added replica is ready, and the first replica is current again.

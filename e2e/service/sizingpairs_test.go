@@ -41,19 +41,33 @@ const (
 	smallerPod     = "--values=examples/million-parcels.yaml"
 )
 
+// The earlier binary has the chart's defaults, and this one the smaller pod of the manual.
 func TestTheMemoryOfLiveParcels(t *testing.T) {
 	benchmarkOfMemory(t)
+	earlier := replica.Binary(*memoryBeside)
+	values := map[replica.Binary]podValues{earlier: renderPod(t), harness.Binary: renderPod(t, smallerPod)}
 	for name, factor := range map[string]int{"a million": millionParcels, "a tenth": millionParcels / 10} {
-		t.Run(name, func(t *testing.T) { measureParcels(t, factor) })
+		t.Run(name, func(t *testing.T) {
+			runInTurns(t, earlier, func(t *testing.T, binary replica.Binary) { measureParcels(t, binary, values[binary], factor) })
+		})
+	}
+}
+
+// runInTurns runs a benchmark twice with each binary, in a symmetric order. Each run needs its own deployment, because a
+// release refuses a table that has newer settings.
+func runInTurns(t *testing.T, earlier replica.Binary, run func(*testing.T, replica.Binary)) {
+	t.Helper()
+	for _, binary := range []replica.Binary{earlier, harness.Binary, harness.Binary, earlier} {
+		t.Run(filepath.Base(string(binary)), func(t *testing.T) { run(t, binary) })
 	}
 }
 
 // installParcels returns a deployment whose table has factor times the parcels of the sample. Its last events have this age.
-func installParcels(t *testing.T, factor int, age time.Duration) *traffic {
+func installParcels(t *testing.T, binary replica.Binary, factor int, age time.Duration) *traffic {
 	t.Helper()
 	harness.AllowLongWaits(t)
 	d, sample := harness.NewDeployment(t), parcelSample()
-	d.Created = d.Created.Add(-age)
+	d.Binary, d.Created = binary, d.Created.Add(-age)
 	sample.install(d)
 	first := newPod(sample, renderPod(t), "--stuck-after=72h")
 	first.start()
@@ -72,34 +86,28 @@ func startIndexed(sample *traffic, values podValues, live int) *pod {
 	return p
 }
 
-// measureParcels runs the earlier binary with the chart's defaults, and this one in the smaller pod of the manual. Each
-// backlog makes the rows a little longer, so the order of the binaries is symmetric.
-func measureParcels(t *testing.T, factor int) {
+// measureParcels reports the cost of a backlog of scans.
+func measureParcels(t *testing.T, binary replica.Binary, values podValues, factor int) {
 	t.Helper()
-	sample := installParcels(t, factor, 0)
-	live, earlier := factor*sample.live(), replica.Binary(*memoryBeside)
-	values := map[replica.Binary]podValues{earlier: renderPod(t), harness.Binary: renderPod(t, smallerPod)}
-	for _, binary := range []replica.Binary{earlier, harness.Binary, harness.Binary, earlier} {
-		sample.d.Binary = binary
-		p := startIndexed(sample, values[binary], live)
-		before, err := p.Process().Usage()
-		require.NoError(t, err)
-		for scanned := 0; scanned < scannedSamples; scanned += factor {
-			sample.scanAgain(0, min(factor, scannedSamples-scanned)*sample.deliveries())
-		}
-		p.awaitLive(live)
-		after, err := p.Process().Usage()
-		require.NoError(t, err)
-		awaitRest(t, p.Process())
-		rss, err := p.Process().RSS()
-		require.NoError(t, err)
-		heap, err := p.LiveHeap(t.Context())
-		require.NoError(t, err)
-		t.Logf("%s, GOMEMLIMIT=%s, %d live parcels: the backlog took %.1f s of CPU time, with a peak RSS of %d MiB; at rest RSS %d MiB, live heap %.0f MiB",
-			filepath.Base(string(binary)), p.heapLimit, live, (after.CPU - before.CPU).Seconds(), after.PeakRSS>>20, rss>>20, heap/(1<<20))
-		p.requireRoomFor(after.PeakRSS, []string{"verify"})
-		p.stopAndWipe()
+	sample := installParcels(t, binary, factor, 0)
+	live := factor * sample.live()
+	p := startIndexed(sample, values, live)
+	before, err := p.Process().Usage()
+	require.NoError(t, err)
+	for scanned := 0; scanned < scannedSamples; scanned += factor {
+		sample.scanAgain(0, min(factor, scannedSamples-scanned)*sample.deliveries())
 	}
+	p.awaitLive(live)
+	after, err := p.Process().Usage()
+	require.NoError(t, err)
+	awaitRest(t, p.Process())
+	rss, err := p.Process().RSS()
+	require.NoError(t, err)
+	heap, err := p.LiveHeap(t.Context())
+	require.NoError(t, err)
+	t.Logf("GOMEMLIMIT=%s, %d live parcels: the backlog took %.1f s of CPU time, with a peak RSS of %d MiB; at rest RSS %d MiB, live heap %.0f MiB",
+		p.heapLimit, live, (after.CPU - before.CPU).Seconds(), after.PeakRSS>>20, rss>>20, heap/(1<<20))
+	p.requireRoomFor(after.PeakRSS, []string{"verify"})
 }
 
 // After six days without events, all parcels are due soon, so the processors scan their tables. After eight, all are abandoned.
@@ -108,7 +116,7 @@ func TestTheMemoryOfLiveParcelsAfterAJumpInTime(t *testing.T) {
 	const arrivals = 64 // some for each partition
 	for days, survivors := range map[int]int{6: millionParcels, 8: 0} {
 		t.Run(fmt.Sprint(days, " days"), func(t *testing.T) {
-			sample := installParcels(t, millionParcels, time.Duration(days)*24*time.Hour)
+			sample := installParcels(t, harness.Binary, millionParcels, time.Duration(days)*24*time.Hour)
 			p := startIndexed(sample, renderPod(t, smallerPod), millionParcels*sample.live())
 			awaitRest(t, p.Process())
 
