@@ -113,7 +113,7 @@ func (a *API) deliveryState(id string) desk.Standing {
 	if !ready {
 		return desk.Standing{Unknown: true}
 	}
-	out := desk.Standing{At: at.Position, Stale: a.inputFreshnessOf(at.Position).stale}
+	out := desk.Standing{At: at.Position, Stale: a.inputFreshnessOf(at.Position).stale, Removed: d.Removed}
 	if found {
 		out.Live, out.Closed = !d.Closed, d.Closed
 		out.Status, out.Since, out.Began = a.options.Lifecycle.Name(d.Status), time.Unix(0, d.Since), began(&d)

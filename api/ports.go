@@ -20,7 +20,7 @@ type Counts interface {
 // Deliveries provides the rows of the delivery table.
 type Deliveries interface {
 	// Get returns the delivery, or found false if it is neither live nor closed
-	// within the window. ready is false before the first recovery.
+	// within the window. d then has at most Removed. ready is false before the first recovery.
 	// at is what the result reflects: the position of the delivery's partition,
 	// the others being -1, or of all partitions if it was not found. So
 	// len(at.Next) is always the number of partitions.

@@ -71,6 +71,7 @@ type Delivery struct {
 	Named      NamedAttributes
 	Closed     bool
 	ClosedAt   int64 // None while live
+	Removed    bool  // is all that a lookup says about a removed delivery, until its eviction
 
 	Correction  *Correction // that set the current status, or nil
 	Corrections Corrections // of the statuses in Timeline

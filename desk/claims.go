@@ -65,6 +65,7 @@ type Standing struct {
 	Began   time.Time // its first event
 	Live    bool
 	Closed  bool            // the delivery has closed, and is not evicted yet
+	Removed bool            // the delivery was removed, and a correction can still restore it
 	At      codecs.Position // the input position of this state
 	Unknown bool            // the replica is still recovering
 	Stale   bool            // the replica is behind, or does not know whether it is

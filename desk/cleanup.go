@@ -41,7 +41,7 @@ func (d *draft) dropObsolete() bool {
 // isObsolete reports whether the delivery of a note was evicted. Positions cannot show that after a change of the input
 // topic, or if the ID is in use again. The note then stays as long as a claim would.
 func (d *draft) isObsolete(note NoteRecord) bool {
-	absent := !d.standing.Unknown && !d.standing.Live && !d.standing.Closed
+	absent := !d.standing.Unknown && !d.standing.Live && !d.standing.Closed && !d.standing.Removed
 	old := d.now.Sub(note.At) > maxClaimAge
 	return absent && (old || note.reachedBy(d.standing)) || old && note.Precedes(d.standing.Began)
 }
@@ -91,7 +91,8 @@ func (e *edit) makeRoomForClaim(d *draft) error {
 	return nil
 }
 
-// makeRoomForNote deletes the notes of evicted deliveries, and then those of closed ones, if a note would exceed the bound.
+// makeRoomForNote deletes the notes of evicted deliveries, and then those of closed or removed ones, if a note would
+// exceed the bound.
 func (e *edit) makeRoomForNote(size int) error {
 	bound := e.state.limits().noteBytes
 	if e.noteBytes+size > bound {
@@ -101,10 +102,13 @@ func (e *edit) makeRoomForNote(size int) error {
 					return time.Time{}, true
 				}
 				last := other.Notes[len(other.Notes)-1]
-				return last.At, other.standing.Closed && (last.reachedBy(other.standing) || last.TopicID != other.standing.At.TopicID)
+				ended := other.standing.Closed || other.standing.Removed
+				return last.At, ended && (last.reachedBy(other.standing) || last.TopicID != other.standing.At.TopicID)
 			},
 			func(other *draft) {
-				other.Handling = Handling{} // the claim has a copy of a note
+				if other.dropObsolete(); len(other.Notes) > 0 {
+					other.Handling = Handling{} // the claim has a copy of a note
+				}
 				e.noteBytes -= sizeOfNotes(other.id, e.state.notes[other.id])
 			})
 	}

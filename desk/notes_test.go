@@ -204,6 +204,22 @@ func TestAtTheBoundTheNotesOfClosedDeliveriesGoFirst(t *testing.T) {
 	require.Contains(t, s.InForce(codecs.BuiltinLifecycle(), nil, now).Taken, "f", "the claim is saved")
 }
 
+func TestAtTheBoundTheClaimOfAReusedIDStays(t *testing.T) {
+	t.Parallel()
+	text, later := strings.Repeat("x", 500), now.AddDate(0, 0, 40)
+	m, s := market{"reused": live("PICKED_UP", -time.Hour, 17), "other": live("PICKED_UP", -time.Hour, 17)}, desk.WithBounds(100, 1000)
+	s = claim(t, s, m, desk.Taking{ID: "reused", By: "kim", Note: text})
+	m["reused"] = desk.Standing{Live: true, Status: "CREATED", Since: now.Add(time.Hour), Began: now.Add(time.Hour), At: at(20)}
+	records, err := s.Take(&desk.Taking{ID: "reused", By: "lee"}, now.AddDate(0, 0, 29), m.lookup)
+	require.NoError(t, err)
+	s = applied(t, s, records)
+
+	records, err = s.Take(&desk.Taking{ID: "other", By: "park", Note: text}, later, m.lookup)
+
+	require.NoError(t, err)
+	require.Equal(t, "lee", applied(t, s, records).Taken["reused"].By)
+}
+
 func TestAtTheBoundEndedClaimsGiveWayWithoutTheirNotes(t *testing.T) {
 	t.Parallel()
 	m, s := market{}, desk.WithBounds(2, 1<<20)

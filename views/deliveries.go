@@ -120,7 +120,7 @@ func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflect
 		id = "" // reads only the checkpoint rows
 	}
 	checkpoints := make([]*codecs.Progress, n)
-	first := d.cfg.Hasher.Partition([]byte(id), n)
+	first, removed := d.cfg.Hasher.Partition([]byte(id), n), false
 	for i := range n {
 		partition := (first + i) % n
 		row, p, err := d.read(partition, id)
@@ -140,9 +140,10 @@ func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflect
 			at, ready = joinCheckpoints(checkpoints)
 			return delivery, at, true, ready
 		}
+		removed = removed || !d.cfg.Settings.RowState(row, counting.StreamTimeOf(p)).Forgotten
 	}
 	at, ready = joinCheckpoints(checkpoints)
-	return codecs.Delivery{}, at, false, ready
+	return codecs.Delivery{Removed: removed}, at, false, ready
 }
 
 // Row returns the row of a delivery, with its partition and that partition's checkpoint row.

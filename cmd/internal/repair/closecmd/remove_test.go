@@ -1,11 +1,13 @@
 package closecmd_test
 
 import (
+	"fmt"
 	"net/http"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
@@ -40,4 +42,32 @@ func TestRemoveByCommand(t *testing.T) {
 	require.Equal(t, map[string]string{"done": "missing removed"}, clitest.Causes(t, got))
 	s.AwaitCounts(t, map[string]int{"CREATED": 1, "ASSIGNED": 1, "PICKED_UP": 1, "DELIVERED": 1})
 	s.RequireVerified(t)
+}
+
+func TestTheNotesOfARemovedDeliveryReturnWithIt(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeWithCloser(t, "1")
+	clitest.Send(t, s.Address, clitest.Event("mistake", "CREATED", time.Hour), clitest.Event("other", "CREATED", time.Hour))
+	awaitResponse := func(id string, want int) {
+		clitest.Eventually(t, fmt.Sprint(id, " has the status ", want), func() (string, bool) {
+			code, body := s.AsCloser(t, http.MethodGet, "deliveries/"+id, "")
+			return body, code == want
+		})
+	}
+	awaitResponse("other", http.StatusOK)
+	addNote := func(id, text string) {
+		code, body := s.AsCloser(t, http.MethodPut, "deliveries/"+id+"/taken", `{"note":"`+text+`"}`)
+		require.Equal(t, http.StatusOK, code, body)
+	}
+	addNote("mistake", "refund promised")
+
+	require.Zero(t, clitest.Invoke(t, "remove", s.Broker, "--reason=test orders", "mistake").Code)
+	awaitResponse("mistake", http.StatusNotFound)
+	addNote("other", "each change deletes obsolete notes")
+	clitest.Send(t, s.Address, clitest.Event("mistake", "ASSIGNED", 0))
+	awaitResponse("mistake", http.StatusOK)
+
+	_, body := s.AsCloser(t, http.MethodGet, "deliveries/mistake", "")
+	require.Equal(t, `["refund promised"]`, gjson.Get(body, "note_log.#.note").Raw)
 }
