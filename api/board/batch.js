@@ -157,7 +157,7 @@ export class Batch {
   }
 
   /**
-   * Takes in results. A delivery whose note was refused stays selected, which keeps the note in its field.
+   * Takes in results. A delivery whose note was not saved stays selected, which keeps the note in its field.
    * @param {Sent} batch
    * @param {Result[]} results
    */
@@ -165,7 +165,8 @@ export class Batch {
     for (const result of results) {
       batch.results.set(result.delivery_id, result);
       batch.undoable ||= result.outcome === "changed" || Boolean(result.note_id);
-      if (!result.note_refused) this.board.selection.ids.delete(result.delivery_id);
+      const lacksNote = result.note_refused || result.taken && field("batch-note").value.trim();
+      if (!lacksNote) this.board.selection.ids.delete(result.delivery_id);
     }
   }
 

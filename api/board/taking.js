@@ -84,8 +84,8 @@ export class Taking {
     if (!this.possible) return undefined;
     return this.send(note, JSON.stringify(action), async (key) => {
       const path = "v1/batches/" + key, result = await board.desk.attempt("PUT", path, body);
-      const why = result.why || shortfall(result.answer.results[0], board.words, board.serverNow());
-      return { why, saved: result.open && board.desk.findOut(path, () => true) };
+      const verdict = ({ results }) => ({ why: shortfall(results[0], board.words, board.serverNow()) });
+      return { why: result.why || verdict(result.answer).why, saved: result.open && board.desk.findOut(path, verdict) };
     });
   }
 
@@ -107,7 +107,7 @@ export class Taking {
   }
 
   /** send makes a request about the open delivery, and returns why it failed. If its response is lost, the request
-   * resolves saved later. A repeated request gets the same key, so that its note is saved once. */
+   * resolves saved later, with the reason if only a part was saved. A repeated request gets the same key, so that its note is saved once. */
   async send(note, terms, request) {
     const { board, id } = this, earlier = this.unconfirmed.get(id);
     if (this.sending.has(id)) return board.words.text("saving");
@@ -119,7 +119,7 @@ export class Taking {
     this.sending.delete(id);
     if (saved) {
       this.unconfirmed.set(id, attempt);
-      saved.then((is) => this.unconfirmed.get(id) === attempt && this.ended(id, note, is ? "" : board.words.text("tryLater")));
+      saved.then((is) => this.unconfirmed.get(id) === attempt && this.ended(id, note, is ? is.why ?? "" : board.words.text("tryLater")));
     }
     await this.ended(id, note, why);
     return why;

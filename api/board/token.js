@@ -70,9 +70,10 @@ export class Token {
     this.board.connection.reconnect();
   }
 
-  /** Forgets the token and the wall view's cookie. The reload leaves nothing of this person's work to the next one. */
+  /** Forgets the token, the name and the wall view's cookie. The reload leaves nothing of this person's work to the next one. */
   async forget() {
     sessionStorage.removeItem("token");
+    localStorage.removeItem("name");
     await this.board.wall.logOut();
     location.reload();
   }

@@ -90,8 +90,10 @@ func TestATokenIsEnteredChangedAndForgotten(t *testing.T) {
 		waitValue(t, page, visibleText("#read-only"), "Read-only")
 
 		click(t, page, "#menu-button")
+		do(t, page, `localStorage.setItem("name", "kim")`) // as with a token without a name
 		click(t, page, "#forget-button")
 		waitValue(t, page, asksForToken, "This service requires an API token.")
+		waitValue(t, page, `localStorage.getItem("name")`, "null")
 		awaitCookie(false)
 	})
 }

@@ -274,6 +274,26 @@ func TestATypedNoteIsSavedWithEachAction(t *testing.T) {
 	})
 }
 
+func TestANoteOfTheBarOutlastsARefusedClaim(t *testing.T) {
+	t.Parallel()
+	d := harness.Install(t)
+	r := serveQueue(d, "one")
+	produceStuck(d, 1)
+	page := openQueue(t, r, "of-kim")
+	waitText(t, page, "list-title", "Needs attention 1")
+	claimAs(t, r, "park", "S-01")
+	waitText(t, page, "list", "park")
+	click(t, page, "#list [data-id=S-01] input")
+	fillIn(t, page, "#batch-note", "no answer")
+	click(t, page, "#batch-claim")
+	waitText(t, page, "batch-done", "Claimed 0 of 1.")
+
+	click(t, page, "#batch-take-over")
+	click(t, page, "#handover-confirm")
+
+	awaitStored(t, r, "S-01", "[taken.by,"+storedNotes+"]", `["kim",[["kim","no answer"]]]`)
+}
+
 func TestThePanelFindsOutWhatWasSaved(t *testing.T) {
 	t.Parallel()
 	d := harness.Install(t)
