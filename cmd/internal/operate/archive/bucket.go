@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/minio/minio-go/v7"
@@ -130,20 +131,20 @@ func newBucket(ctx context.Context, s S3, name, prefix string) (*bucket, error) 
 func (b *bucket) Name(d Day) string { return "s3://" + b.name + "/" + b.prefix + pathOf(d) }
 
 // Days implements [Store].
-func (b *bucket) Days(ctx context.Context) ([]Day, error) {
+func (b *bucket) Days(ctx context.Context) (map[Day]time.Time, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // ends the listing
-	var days []Day
+	days := map[Day]time.Time{}
 	for object := range b.client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: b.prefix + dayPrefix, Recursive: true}) {
 		if object.Err != nil {
 			return nil, b.explain(object.Err, "s3:ListBucket")
 		}
 		folder, file, _ := strings.Cut(strings.TrimPrefix(object.Key, b.prefix), "/")
 		if d, ok := dayOf(folder, file); ok {
-			days = append(days, d)
+			days[d] = object.LastModified
 		}
 	}
-	return sortDays(days), ctx.Err()
+	return days, ctx.Err()
 }
 
 // Extent implements [Store].

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"deliverystat/cmd/internal/base/exit"
 )
@@ -27,12 +28,12 @@ func newFolder(path string) (*folder, error) {
 func (f *folder) Name(d Day) string { return filepath.Join(f.path, filepath.FromSlash(pathOf(d))) }
 
 // Days implements [Store].
-func (f *folder) Days(context.Context) ([]Day, error) {
+func (f *folder) Days(context.Context) (map[Day]time.Time, error) {
 	folders, err := os.ReadDir(f.path)
 	if err != nil {
 		return nil, explainDiskError(f.path, err)
 	}
-	var days []Day
+	days := map[Day]time.Time{}
 	for _, entry := range folders {
 		if _, ok := dayOf(entry.Name(), objectName); !ok {
 			continue
@@ -42,12 +43,18 @@ func (f *folder) Days(context.Context) ([]Day, error) {
 			return nil, explainDiskError(f.path, err)
 		}
 		for _, file := range files {
-			if d, ok := dayOf(entry.Name(), file.Name()); ok {
-				days = append(days, d)
+			d, ok := dayOf(entry.Name(), file.Name())
+			if !ok {
+				continue
 			}
+			info, err := file.Info()
+			if err != nil {
+				return nil, explainDiskError(f.path, err)
+			}
+			days[d] = info.ModTime()
 		}
 	}
-	return sortDays(days), nil
+	return days, nil
 }
 
 // Extent implements [Store].

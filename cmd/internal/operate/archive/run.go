@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -40,10 +41,11 @@ type Archive struct {
 // day, or if consecutive objects are not contiguous.
 func (a *Archive) Run(ctx context.Context) error {
 	a.extents = map[Day]*Extent{}
-	var err error
-	if a.archived, err = a.Store.Days(ctx); err != nil {
+	writtenAt, err := a.Store.Days(ctx)
+	if err != nil {
 		return err
 	}
+	a.archived = slices.Sorted(maps.Keys(writtenAt))
 	if err := a.checkTopic(ctx); err != nil {
 		return err
 	}
@@ -61,7 +63,7 @@ func (a *Archive) Run(ctx context.Context) error {
 		return nil
 	}
 	last := DayOf(a.Now.Add(-Margin)) - 1
-	if first = a.first(max(first, firstComplete)); first > last {
+	if first = a.first(max(first, firstComplete), writtenAt); first > last {
 		a.Say("nothing to do: the first day is %s, which is complete at %s",
 			first, (first + 1).Start().Add(Margin).Format("2006-01-02 15:04 UTC"))
 		return nil
@@ -87,7 +89,7 @@ func (a *Archive) Run(ctx context.Context) error {
 	if written+len(truncated) == 0 {
 		a.Say("nothing to do: the last complete day is %s", last)
 	}
-	return errors.Join(a.truncatedError(truncated, firstComplete), a.checkContinuity(ctx, starts, last))
+	return errors.Join(a.truncatedError(truncated), a.checkContinuity(ctx, starts, last))
 }
 
 // firstCompleteDay returns the first day of which no record was deleted. If the retention is hidden, an
@@ -106,10 +108,15 @@ func (a *Archive) firstCompleteDay(starts []logStart) (Day, error) {
 	}
 }
 
-// first returns the first day that must have an object. A new archive begins with the given day.
-func (a *Archive) first(first Day) Day {
+// first returns the first day that must have an object. first is the first complete day of the log, with which a new
+// archive begins.
+//
+// A lifecycle rule deletes objects in the order in which they were written. So a day that was rewritten, as for an
+// erasure, outlives the next days. Days that are missing before the object that was written first have expired.
+func (a *Archive) first(first Day, writtenAt map[Day]time.Time) Day {
 	if len(a.archived) > 0 {
-		first = a.archived[0]
+		writtenFirst := slices.MinFunc(a.archived, func(x, y Day) int { return writtenAt[x].Compare(writtenAt[y]) })
+		first = max(a.archived[0], min(first, writtenFirst))
 	}
 	if a.Since != nil {
 		first = max(first, *a.Since)
@@ -242,13 +249,13 @@ func (a *Archive) extentOf(ctx context.Context, d Day, starts []logStart, firstC
 }
 
 // truncatedError reports the days that retention has truncated. Every run fails with it until --since accepts
-// the loss, because a single report is easily missed. The advised day is one that the topic still has.
-func (a *Archive) truncatedError(truncated []Day, firstComplete Day) error {
+// the loss, because a single report is easily missed.
+func (a *Archive) truncatedError(truncated []Day) error {
 	if len(truncated) == 0 {
 		return nil
 	}
 	return fmt.Errorf("%s no longer has all records of %s, which are not archived: to continue without them, pass --since=%s",
-		a.Log.Topic, ranges(truncated), max(truncated[len(truncated)-1]+1, firstComplete))
+		a.Log.Topic, ranges(truncated), truncated[len(truncated)-1]+1)
 }
 
 // checkContinuity checks that each day up to last begins where the previous one ends, as far back as the log

@@ -5,15 +5,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 )
 
 // Store holds one object per day.
 type Store interface {
-	// Days returns the archived days, in order.
-	Days(ctx context.Context) ([]Day, error)
+	// Days returns the archived days, each with the time at which its object was last written.
+	Days(ctx context.Context) (map[Day]time.Time, error)
 	// Extent returns the extent of a day, or nil if the object or its metadata is missing.
 	Extent(ctx context.Context, d Day) (*Extent, error)
 	// Create begins the object of a day.
@@ -48,12 +47,6 @@ func dayOf(folder, file string) (Day, bool) {
 	}
 	d, err := ParseDay(text)
 	return d, err == nil
-}
-
-// sortDays sorts days and removes duplicates.
-func sortDays(days []Day) []Day {
-	slices.Sort(days)
-	return slices.Compact(days)
 }
 
 const (
