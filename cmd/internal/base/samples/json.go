@@ -286,10 +286,12 @@ func (v *values) readLine(r *Record) error {
 		}
 	}
 	line := bytes.TrimSpace(v.advance(n))
-	v.countArrays(line...)
 	if r.TooLong = r.TooLong || len(line) > MaxRecord; !r.TooLong {
 		r.Value = slices.Clip(line)
 		r.splitKey()
+	}
+	if r.TooLong || len(r.Value) == len(line) { // a key and a value may have any brackets
+		v.countArrays(line...)
 	}
 	return nil
 }

@@ -208,6 +208,7 @@ func TestAStrictReaderAcceptsAnArrayOnlyWithItsEnd(t *testing.T) {
 		}
 	}
 	require.True(t, isAccepted(first+"\n"+bracket+"\n"))
+	require.True(t, isAccepted("D-1\t"+`{"status":"CREATED","note":"gate [B"}`+"\n"), "a console consumer prints the key")
 }
 
 func TestPlaces(t *testing.T) {

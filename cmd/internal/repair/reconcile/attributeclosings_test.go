@@ -2,6 +2,7 @@ package reconcile_test
 
 import (
 	"fmt"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -63,6 +64,21 @@ func TestALostAssignmentIsRepairedAfterTheClosing(t *testing.T) {
 		map[string]string{"reassigned": "Kim Lee", "unassigned": "- Ahn", "same": "Kim", "released": "Kim", "named": "Kim"})
 	require.Contains(t, clitest.Invoke(t, "explain", f.Broker, "reassigned").Stdout, `has found courier="Lee" in the export`)
 	f.RequireVerified(t)
+}
+
+func TestTheCourierOfAnOverruledScanIsRepaired(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "profile.yaml")
+	clitest.WriteFile(t, path, "name: scans\nprotect: {DELIVERED: 6h}\n")
+	f := newFleet(t, clitest.ServeFor(t, "1", "--profile="+path))
+	clitest.Send(t, f.Address, f.event("scanned", "DELIVERED", 10, "Kim"), f.event("scanned", "DELIVERING", 70, "Depot"))
+	f.awaitCouriers(map[string]string{"scanned": "Depot"})
+	clitest.Send(t, f.Address, f.event("newest", "ASSIGNED", 90, "Lee"))
+
+	f.reconcile(closingsHeader+f.closedRow("scanned", 10, "Kim")+f.row("newest", "ASSIGNED", 90, "Lee", ""), "--repair")
+
+	f.awaitCouriers(map[string]string{"scanned": "Kim"})
 }
 
 func TestClosedDeliveriesDoNotVouchForAMistakeInAllLiveRows(t *testing.T) {

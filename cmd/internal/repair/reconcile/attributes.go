@@ -174,7 +174,7 @@ func (c *attributeComparer) judge(d *delivery, f *finding) valueVerdict {
 		return valueTooRecent // the row may be that of an earlier delivery with this ID
 	case !wasCarried:
 		return valueMissing
-	case f.closed && f.fromEvent && f.stored.At >= d.since:
+	case f.closed && f.fromEvent && f.stored.At >= d.since && f.stored.Rank == uint8(d.status): // not of an overruled scan
 		return valueOfClosing
 	case !c.reflects(d, f.stored.At), c.later.repaired[attributeOf{d.id, f.stored.Name}]:
 		return valueTooRecent

@@ -90,7 +90,7 @@ type Difference struct {
 	kind                      verdict
 	intended                  bool // caused on purpose, by an operator or a final status, or else forgotten
 	forgotten                 bool // see isForgottenAndSilent
-	revives                   bool // the table holds the delivery as abandoned, and the export has it as live
+	revives                   bool // the table holds the delivery as abandoned, and the export has its last live status
 	live                      bool // in the table
 	uncounted                 bool // a closing that is too old for the served counts on both sides
 	line                      int32
@@ -326,8 +326,8 @@ func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Differ
 	out.intended = out.left == leftFinal || c.intended(d, out.Cause, st)
 	out.live = !st.Forgotten && !st.Closed
 	out.forgotten = isForgottenAndSilent(out.Cause, st)
-	out.revives = v == missing && !st.Forgotten && !st.Removed
 	if e := d.export; e != nil {
+		out.revives = v == missing && !st.Forgotten && !st.Removed && e.Status == d.status
 		inNoCount := st.Forgotten || st.Removed || st.Closed && !c.counts(st.ClosedAt)
 		out.uncounted = inNoCount && lifecycle.Terminal(e.Status) && !c.counts(exportedClosing(e))
 		out.line, out.exportStatus, out.exportTime = e.Line, lifecycle.Name(e.Status), e.OccurredAt

@@ -24,6 +24,17 @@ func TestARevivalNeedsTwoRunsAndIsOutsideTheLimitOfTheJob(t *testing.T) {
 	require.Equal(t, 122, second.having(func(d *Difference) bool { return d.left == "" }))
 }
 
+func TestTheLimitOfTheJobAppliesToAnAbandonedDeliveryWithAnotherStatus(t *testing.T) {
+	const live = "; 20*live CREATED 12:00" + current
+	table := example{
+		events: "60*abandoned PICKED_UP 10:00-7d" + live, rows: "60*abandoned DELIVERING 12:30" + live, flags: "--repair --record",
+	}.count(t)
+
+	second, _ := table.secondRun()
+
+	require.Equal(t, 60, second.having(func(d *Difference) bool { return d.left == leftLargeShare }))
+}
+
 func TestAJobThatAGuardRefusesKeepsNothingLive(t *testing.T) {
 	const waiting = "abandoned PICKED_UP 10:00-7d; nearly PICKED_UP 23:00-7d; 200*live CREATED 12:00" + current
 	for region, want := range map[string][]string{"busan": {"nearly", "abandoned"}, "pusan": nil} {
