@@ -8,7 +8,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// This file is all that concerns tables of the counting rules 1 to 3. Their rows have the current format, and their
+// This file migrates tables of the counting rules 1 to 3. Their rows have the current format, and their
 // checkpoint rows have no endings, which the first recovery begins. So the migration of a partition only replaces the
 // settings in its checkpoint row, in the transaction of an ordinary commit.
 

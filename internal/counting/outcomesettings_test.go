@@ -58,7 +58,7 @@ func TestWhatAChangeOfTheOutcomesNeeds(t *testing.T) {
 		"a protection is shortened":   {protected, false, "protect: {DELIVERED: 1h}", all},
 		"a failed attempt is dropped": {plain, false, "failed_attempts: []", all},
 		"a failed attempt is added":   {plain, false, "failed_attempts: [FAILED, RETURNED]", nothing},
-		"deletes are ignored":         {plain, false, "event: {deleted: ignore}", all},
+		"deletes are ignored":         {plain, false, "event: {deleted: ignore}", reread},
 	} {
 		change, err := settingsWith(t, c.is).ChangeOf(tableOf(t, c.was, c.earlier))
 

@@ -185,8 +185,8 @@ func (c *SettingsChange) addDeletes(was, is *Settings) {
 	case was.Mapping != is.Mapping:
 	case is.RemovesDeleted:
 		c.add("from now on, a row that Debezium reports as deleted removes its live delivery", 0)
-	default:
-		c.add(onlyNewRecords, needsFlag|needsReread)
+	default: // only deleted: ignore does this, which the warning delete_ignored advises with a plain restart
+		c.add(onlyNewRecords, needsReread)
 	}
 }
 
