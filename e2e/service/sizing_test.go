@@ -133,10 +133,14 @@ func (p *pod) stopAndWipe() {
 }
 
 // awaitLive waits until the replica has counted all events, and serves that many live deliveries. It waits for the
-// position of the last event, because a scan changes no count, and the lag stays 0 until the next probe.
+// position of the last event, because a scan changes no count, and the lag stays 0 until the next probe. It also waits
+// for the count, because multiplied rows change no position.
 func (p *pod) awaitLive(want int) {
 	p.d.AwaitSources(map[string]int32{p.source: harness.Partitions})
-	require.EqualValues(p.d.T, want, p.d.CountsAtEnd(p.Replica).Live)
+	harness.Eventually(p.d.T, fmt.Sprint(want, " deliveries are live"), func() (string, bool) {
+		live := p.d.CountsAtEnd(p.Replica).Live
+		return fmt.Sprint(live), live == int64(want)
+	})
 }
 
 // requireFits waits until all parts of the replica are in use, and returns the peak RSS of the replica.

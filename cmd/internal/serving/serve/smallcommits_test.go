@@ -13,8 +13,10 @@ import (
 	"deliverystat/internal/testtier"
 )
 
+const smallCommitInterval = 375 * time.Millisecond
+
 // A slow machine only allows more commits, so the result does not depend on its speed.
-func TestASteadyLowRateIsCommittedOnceASecond(t *testing.T) {
+func TestASteadyLowRateIsCommittedOnceInEachInterval(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "2")
@@ -37,7 +39,7 @@ func TestASteadyLowRateIsCommittedOnceASecond(t *testing.T) {
 	s.Await(t, `"CREATED":50`)
 
 	const atOnce, withoutEvents = 10, 3
-	require.LessOrEqual(t, commits()-before, atOnce+withoutEvents+int(time.Since(began)/time.Second)+1)
+	require.LessOrEqual(t, commits()-before, atOnce+withoutEvents+int(time.Since(began)/smallCommitInterval)+1)
 }
 
 // A slow machine only makes the request longer.
@@ -50,5 +52,5 @@ func TestAShortWaitLastsUntilAfterTheNextSmallCommit(t *testing.T) {
 	_, body := clitest.Get(t, "http://"+s.HTTP+"/v1/counts?min_position=0:100&wait=1ms")
 
 	require.Contains(t, body, "position-not-reached")
-	require.Greater(t, time.Since(began), time.Second)
+	require.Greater(t, time.Since(began), smallCommitInterval)
 }
