@@ -34,7 +34,7 @@ type closedRows struct {
 	blocks  []*closedBlock // by slot in the file
 	open    *closedBlock
 	unused  []*closedBlock
-	scratch []byte // for remove
+	scratch []byte // for one record
 	longest int    // an upper bound of the size of a record
 
 	seed     maphash.Seed
@@ -67,6 +67,7 @@ type closedBlock struct {
 	removed []uint64    // by record: one bit
 	values  bloomFilter // of the named attributes
 	current int         // records that are not removed
+	oldest  int64       // the earliest closing time
 	newest  int64       // the latest closing time
 	readers atomic.Int32
 }
@@ -111,38 +112,56 @@ func newClosedRows() *closedRows {
 
 func (c *closedRows) hash(s string) uint32 { return uint32(maphash.String(c.seed, s)) }
 
+func (c *closedRows) hashBytes(b []byte) uint32 { return uint32(maphash.Bytes(c.seed, b)) }
+
 // add indexes a delivery that is not in the index.
-func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, values named.Values, state counting.RowState, punctuality codecs.Punctuality) {
-	size := closedHeader + binary.MaxVarintLen16 + len(id) + binary.MaxVarintLen16 + maxValuesSize(values)
+func (c *closedRows) add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality codecs.Punctuality) {
+	c.scratch = c.appendRecord(c.scratch[:0], id, attributes, values, state, punctuality)
+	c.store(c.scratch)
+}
+
+// appendRecord appends the record of a delivery, whose number is left to store. It counts the names of the values.
+func (c *closedRows) appendRecord(
+	b []byte, id string, attributes attributes, values named.Values, state counting.RowState, punctuality codecs.Punctuality,
+) []byte {
+	b = append(binary.LittleEndian.AppendUint16(b, 0), byte(state.Status))
+	b = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b, uint64(state.ClosedAt)), uint64(state.Due))
+	b = append(binary.AppendUvarint(append(b, byte(punctuality)), uint64(len(id))), id...)
 	for _, value := range attributes {
-		size += binary.MaxVarintLen16 + len(value)
+		b = append(binary.AppendUvarint(b, uint64(len(value))), value...)
 	}
-	if c.open == nil || c.open.size+size > closedBlockSize {
+	encoded := c.addValues(values)
+	return append(binary.AppendUvarint(b, uint64(len(encoded))), encoded...)
+}
+
+// store copies a record of appendRecord into the open block.
+func (c *closedRows) store(record []byte) {
+	if c.open == nil || c.open.size+len(record) > closedBlockSize {
 		c.nextBlock()
 	}
 	if c.err != nil {
 		return
 	}
+	var r closedRecord
+	readClosed(record, 0, &r)
 	b := c.open
 	ref, number := closedRef(b.slot<<closedBlockBits|b.size), len(b.orders)
-	b.bytes = append(binary.LittleEndian.AppendUint16(b.bytes, uint16(number)), byte(state.Status))
-	b.bytes = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b.bytes, uint64(state.ClosedAt)), uint64(state.Due))
-	b.bytes = append(binary.AppendUvarint(append(b.bytes, byte(punctuality)), uint64(len(id))), id...)
-	for _, value := range attributes {
-		b.bytes = append(binary.AppendUvarint(b.bytes, uint64(len(value))), value...)
-	}
-	encoded := c.addValues(values)
-	b.bytes = append(binary.AppendUvarint(b.bytes, uint64(len(encoded))), encoded...)
-	b.orders = append(b.orders, uint16(c.hash(attributes[codecs.OrderID])))
+	b.bytes = append(b.bytes, record...)
+	binary.LittleEndian.PutUint16(b.bytes[b.size:], uint16(number))
+	b.orders = append(b.orders, uint16(c.hashBytes(r.attributes[codecs.OrderID])))
 	if number%64 == 0 {
 		b.removed = append(b.removed, 0)
 	}
-	c.count(b.bytes[b.size:], +1)
-	b.size, b.current, b.newest, c.longest = len(b.bytes), b.current+1, max(b.newest, state.ClosedAt), max(c.longest, size)
+	for name, text := range r.values.all() {
+		c.openHashes = append(c.openHashes, c.hashValue(name, text))
+	}
+	c.count(record, +1)
+	b.size, b.current, c.longest = len(b.bytes), b.current+1, max(c.longest, len(record))
+	b.oldest, b.newest = min(b.oldest, r.closedAt), max(b.newest, r.closedAt)
 
-	hash := c.hash(id)
+	hash := c.hashBytes(r.id)
 	if _, inUse := c.ids[hash]; inUse {
-		c.collided[string([]byte(id))] = ref // id may share the memory of a whole batch
+		c.collided[string(r.id)] = ref
 	} else {
 		c.ids[hash] = ref
 	}
@@ -203,7 +222,7 @@ func (c *closedRows) free(b *closedBlock) {
 // nextBlock writes the open block to the file and opens another.
 func (c *closedRows) nextBlock() {
 	// Reusing the buffers matters: their garbage would raise the peak memory of a start by a third.
-	next := &closedBlock{slot: len(c.blocks), newest: math.MinInt64}
+	next := &closedBlock{slot: len(c.blocks), oldest: math.MaxInt64, newest: math.MinInt64}
 	if full := c.open; full != nil && full.current == 0 {
 		c.free(full)
 	} else if full != nil {
@@ -272,6 +291,8 @@ type pinnedBlock struct {
 	size    int
 	bytes   []byte
 	removed []uint64
+
+	oldest, newest int64
 }
 
 // snapshot pins the blocks that may have deliveries of an order, if it is not "", that have these values, and that closed
@@ -284,7 +305,7 @@ func (c *closedRows) snapshot(order string, values closedValueFilter, since int6
 		}
 		if (order == "" || slices.Contains(b.orders, hash)) && c.mayMatch(b, values) {
 			b.readers.Add(1)
-			s.blocks = append(s.blocks, pinnedBlock{b, b.size, b.bytes, slices.Clone(b.removed)})
+			s.blocks = append(s.blocks, pinnedBlock{b, b.size, b.bytes, slices.Clone(b.removed), b.oldest, b.newest})
 		}
 	}
 	return s

@@ -23,7 +23,7 @@ func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
 		seen[c.hash(id)] = id
 	}
 	add := func(id string) {
-		c.add(id, &attributes{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: 2}, codecs.NotJudged)
+		c.add(id, attributes{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: 2}, codecs.NotJudged)
 	}
 	listed := func() (ids []string) {
 		s := c.snapshot("", nil, math.MinInt64)
@@ -48,7 +48,7 @@ func TestLateListsOnlyTheDeliveriesThatMissedAPromise(t *testing.T) {
 	x := New(counting.DefaultSettings(), "", nil)
 	x.Build(0).End(true)
 	for id, punctuality := range map[string]codecs.Punctuality{"late": codecs.Late, "on time": codecs.OnTime, "no promise": codecs.NotJudged} {
-		x.partition(0).rows.closed.add(id, &attributes{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: math.MaxInt64}, punctuality)
+		x.partition(0).rows.closed.add(id, attributes{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: math.MaxInt64}, punctuality)
 	}
 	locked := x.Lock(1)
 	scan := locked.ScanClosed(&codecs.LiveQuery{Closed: true, Late: true, Limit: 9})

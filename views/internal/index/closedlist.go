@@ -70,36 +70,65 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 		return Page{}, s.err
 	}
 	out, first, buffer := Page{counts: make([]int64, s.statuses)}, newFirstRows(s.q), make([]byte, closedBlockSize)
-	for number := range s.partitions {
-		p := &s.partitions[number]
-		for _, b := range slices.Backward(p.blocks) { // roughly newest first, which rejects the rest early
-			if err := ctx.Err(); err != nil {
-				return Page{}, err
+	isFirstPage := s.q.After == nil // which alone has the counts
+	for _, b := range s.newestFirst() {
+		if !isFirstPage && s.q.Order == codecs.ByClosing && b.outside(&first) {
+			continue
+		}
+		if err := ctx.Err(); err != nil {
+			return Page{}, err
+		}
+		p := &s.partitions[b.partition]
+		err := p.scan(b.pinnedBlock, buffer, func(r *closedRecord) {
+			if r.due < p.evictedBefore || !s.matches(r) || !p.values.matches(r.values) {
+				return
 			}
-			err := p.scan(&b, buffer, func(r *closedRecord) {
-				if r.due < p.evictedBefore || !s.matches(r) || !p.values.matches(r.values) {
-					return
-				}
-				if out.counts[r.status]++; s.q.Status != nil && *s.q.Status != r.status {
-					return
-				}
+			if isFirstPage {
+				out.counts[r.status]++
+			}
+			if s.q.Status != nil && *s.q.Status != r.status {
+				return
+			}
+			if isFirstPage {
 				out.total++
-				row := Entry{ID: r.id, Partition: int32(number), block: b.block, record: r.number}
-				if s.q.Order == codecs.ByClosing {
-					row.time = -r.closedAt
-				}
-				if s.q.Limit > 0 && first.wants(&row) {
-					row.ID = bytes.Clone(row.ID)
-					first.keep(row)
-				}
-			})
-			if err != nil {
-				return Page{}, err
 			}
+			row := Entry{ID: r.id, Partition: b.partition, block: b.block, record: r.number}
+			if s.q.Order == codecs.ByClosing {
+				row.time = -r.closedAt
+			}
+			if s.q.Limit > 0 && first.wants(&row) {
+				row.ID = bytes.Clone(row.ID)
+				first.keep(row)
+			}
+		})
+		if err != nil {
+			return Page{}, err
 		}
 	}
 	out.Entries, out.more = first.end()
 	return out, nil
+}
+
+// scannedBlock is a block of one of the partitions of a scan.
+type scannedBlock struct {
+	*pinnedBlock
+	partition int32
+}
+
+// newestFirst returns the blocks of all partitions. In this order, the end of a page is known early.
+func (s *ClosedScan) newestFirst() (blocks []scannedBlock) {
+	for number, p := range s.partitions {
+		for i := range p.blocks {
+			blocks = append(blocks, scannedBlock{&p.blocks[i], int32(number)})
+		}
+	}
+	slices.SortFunc(blocks, func(a, b scannedBlock) int { return cmp.Compare(b.newest, a.newest) })
+	return blocks
+}
+
+// outside reports whether all records of a block precede the cursor or follow the page, in the order ByClosing.
+func (b *pinnedBlock) outside(first *firstRows) bool {
+	return -b.oldest < first.after.time || first.last != nil && -b.newest > first.last.time
 }
 
 // matches applies all filters but the status and the named attributes.

@@ -1,6 +1,7 @@
 package index
 
 import (
+	"bytes"
 	"encoding/binary"
 	"hash/maphash"
 	"iter"
@@ -39,7 +40,7 @@ func (v closedValues) text(name intern.ID) []byte {
 	return nil
 }
 
-// addValues counts the names of a record that goes into the open block. The result is valid until the next call.
+// addValues encodes the values of a new record, and counts their names. The result is valid until the next call.
 func (c *closedRows) addValues(values named.Values) closedValues {
 	c.values = c.values[:0]
 	for v := range values.All() {
@@ -47,17 +48,8 @@ func (c *closedRows) addValues(values named.Values) closedValues {
 		*c.names.Value(name)++
 		c.values = binary.AppendUvarint(binary.AppendUvarint(c.values, uint64(name)), uint64(len(v.Text)))
 		c.values = append(c.values, v.Text...)
-		c.openHashes = append(c.openHashes, c.hashValue(name, v.Text))
 	}
 	return c.values
-}
-
-// maxValuesSize is an upper bound of the size of the result of addValues.
-func maxValuesSize(values named.Values) (size int) {
-	for v := range values.All() {
-		size += binary.MaxVarintLen32 + binary.MaxVarintLen16 + len(v.Text)
-	}
-	return size
 }
 
 // removeValues undoes the counting of addValues for the record at the start of b.
@@ -72,8 +64,8 @@ func (c *closedRows) removeValues(b []byte) {
 	}
 }
 
-func (c *closedRows) hashValue(name intern.ID, text string) uint64 {
-	return maphash.String(c.seed, text) + uint64(name)
+func (c *closedRows) hashValue(name intern.ID, text []byte) uint64 {
+	return maphash.Bytes(c.seed, text) + uint64(name)
 }
 
 // closedValueFilter selects closed deliveries by their named attributes. The ID of a name is reused only after the last
@@ -82,26 +74,26 @@ type closedValueFilter []wantedValue
 
 type wantedValue struct {
 	name intern.ID // 0 if no record has the name
-	text string    // "" stands for no value
+	text []byte    // empty stands for no value
 }
 
 // valueFilter returns the filter for the records that have all these texts. The caller holds the partition's lock.
 func (c *closedRows) valueFilter(texts map[string]string) (f closedValueFilter) {
 	for name, text := range texts {
-		f = append(f, wantedValue{c.names.Find(name), text})
+		f = append(f, wantedValue{c.names.Find(name), []byte(text)})
 	}
 	return f
 }
 
 func (f closedValueFilter) matches(values closedValues) bool {
-	return !slices.ContainsFunc(f, func(w wantedValue) bool { return string(values.text(w.name)) != w.text })
+	return !slices.ContainsFunc(f, func(w wantedValue) bool { return !bytes.Equal(values.text(w.name), w.text) })
 }
 
 // mayMatch reports whether a block may have a record that matches f.
 func (c *closedRows) mayMatch(b *closedBlock, f closedValueFilter) bool {
 	lacks := func(w wantedValue) bool {
 		switch {
-		case w.text == "":
+		case len(w.text) == 0:
 			return false
 		case b == c.open:
 			return !slices.Contains(c.openHashes, c.hashValue(w.name, w.text))

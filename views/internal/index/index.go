@@ -144,7 +144,7 @@ func (p *partitionIndex) put(id string, row *codecs.Row) {
 		return
 	}
 	p.rows.remove(id)
-	p.rows.addClosed(id, row, state)
+	p.rows.addClosed(p.rows.closed, id, row, state)
 }
 
 // LogUnreadable logs a row that cannot be decoded.
@@ -159,6 +159,7 @@ type Builder struct {
 	index     *Index
 	partition *partitionIndex
 	rows      *liveRows
+	closed    closedBatch
 	added     int
 	buffer    codecs.RowBuffer
 }
@@ -175,7 +176,7 @@ func (x *Index) Build(partition int32) *Builder {
 	}
 	p.rows, p.newer = newLiveRows(p.settings), map[string]struct{}{}
 	p.rows.closed.dir, p.rows.closed.logger = x.dir, x.logger
-	return &Builder{index: x, partition: p, rows: p.rows}
+	return &Builder{index: x, partition: p, rows: p.rows, closed: closedBatch{rows: p.rows.closed}}
 }
 
 // After sampleRows rows, a build reserves room for the whole table, in their proportion of live and
@@ -196,15 +197,19 @@ func (b *Builder) Add(id string, value []byte) bool {
 		return false
 	}
 	if b.added++; b.added == sampleRows {
+		b.closed.flush(p.newer) // reserve counts the indexed rows
 		b.rows.reserve(b.Expected)
 	}
 	if _, newer := p.newer[id]; newer {
 		return true
 	}
 	if state := p.settings.RowState(row, p.at); state.Closed {
-		b.rows.addClosed(id, row, state)
+		b.rows.addClosed(&b.closed, id, row, state)
 	} else {
 		b.rows.load(id, row, state)
+	}
+	if b.closed.full() {
+		b.closed.flush(p.newer)
 	}
 	return true
 }
@@ -217,6 +222,7 @@ func (b *Builder) End(complete bool) {
 	if p.rows != b.rows {
 		return
 	}
+	b.closed.flush(p.newer)
 	if p.newer = nil; !complete {
 		p.closeFile()
 		p.rows = nil

@@ -144,7 +144,7 @@ func (t *liveRows) load(id string, row *codecs.Row, state counting.RowState) {
 }
 
 // addClosed indexes a closed delivery that is not in the index, unless it was removed.
-func (t *liveRows) addClosed(id string, row *codecs.Row, state counting.RowState) {
+func (t *liveRows) addClosed(to closedAdder, id string, row *codecs.Row, state counting.RowState) {
 	if state.Removed {
 		return
 	}
@@ -152,7 +152,7 @@ func (t *liveRows) addClosed(id string, row *codecs.Row, state counting.RowState
 	values[codecs.OrderID] = row.Attributes[codecs.OrderID].Value
 	t.promised = t.promised || row.Schedule.Times().PromisedBy != 0
 	punctuality := t.settings.Lifecycle.PunctualityOf(row, codecs.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
-	t.closed.add(id, &values, row.CurrentNamed(), state, punctuality)
+	to.add(id, values, row.CurrentNamed(), state, punctuality)
 }
 
 func (t *liveRows) remove(id string) {
@@ -207,7 +207,7 @@ func (t *liveRows) expire(streamTime int64) {
 		id, values := string(t.id(n)), t.values(r.group)
 		values[codecs.OrderID] = string(t.texts.get(r.text).order)
 		state := t.settings.AbandonedState(t.settings.AbandonsAt(r.active), counting.NewStreamTime())
-		t.closed.add(id, &values, t.named.of(n), state, codecs.NotJudged)
+		t.closed.add(id, values, t.named.of(n), state, codecs.NotJudged)
 		t.removeRow(n)
 	}
 }
