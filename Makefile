@@ -189,7 +189,7 @@ bench-reconcile: ## Time and memory of import and reconcile beside verify, for 1
 
 # Both binaries are built without a CPU profile.
 BENCH_COMMANDS = go run ./e2e/bench commands -baseline=$(abspath $<)
-WITHOUT_REPLAYS := -only='^(verify$$|close|explain|reconcile|import|bare)'
+WITHOUT_REPLAYS := -only='^(all pages|counts|verify$$|close|explain|reconcile|import|archive|bare)'
 
 .PHONY: bench-commands
 bench-commands: bin/$(PREVIOUS) ## The commands on day 30 beside the last release, at three sizes; needs 10 GB of disk (BENCHFLAGS)

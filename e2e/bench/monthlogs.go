@@ -13,13 +13,15 @@ const (
 	tombstoneDays = 7 // delete.retention.ms, for which the markers of emptied transactions stay too
 	// maxInputDeliveries limits the input, which only three commands read, and which would take longest to write.
 	maxInputDeliveries = 900_000
+	// summaryDays includes the last complete day, which a daily run of archive writes.
+	summaryDays = 3
 	// uncompactedHours is between min.compaction.lag.ms and the time that fills a segment of the table.
 	uncompactedHours = 6
 	// evictionMargin is the number of ticks after which the stream time of every partition has passed an eviction.
 	evictionMargin = 100
 )
 
-// monthLogs writes the input, the table and the endings as the service and Kafka's log cleaner leave them.
+// monthLogs writes the input, the table, the endings and the summaries as the service and Kafka's log cleaner leave them.
 type monthLogs struct {
 	*month
 	parts [partitions]monthPartition
@@ -31,8 +33,8 @@ type monthLogs struct {
 }
 
 type monthPartition struct {
-	input, table, endings *logWriter
-	checkpoint            *codecs.Progress
+	input, table, endings, summaries *logWriter
+	checkpoint                       *codecs.Progress
 }
 
 // writeLogs writes the ticks before until. prefix begins the folders of the partitions, and checkpoints are the rows of
@@ -46,13 +48,15 @@ func (m *month) writeLogs(prefix string, checkpoints []*codecs.Progress, until i
 		dir := func(topic string) string { return fmt.Sprintf("%s%s-%d", prefix, topic, p) }
 		l.parts[p] = monthPartition{
 			input: newLogWriter(dir(inputName), int64(l.inputFrom)), table: newLogWriter(dir(tableName), 0),
-			endings: newLogWriter(dir(endingsName), 0), checkpoint: checkpoints[p],
+			endings: newLogWriter(dir(endingsName), 0), summaries: newLogWriter(dir(summariesName), 0),
+			checkpoint: checkpoints[p],
 		}
 		l.parts[p].table.commit(m.time(0).UnixMilli(), 0) // compaction leaves the log start offset at 0
 	}
 	for tick := l.lifetime(); tick < until; tick++ {
 		l.evict(tick)
 		l.addEvents(tick)
+		l.addSummary(tick)
 		if endsEpoch(tick) || tick == until-1 {
 			for p := range l.parts {
 				l.commit(&l.parts[p], tick)
@@ -61,7 +65,7 @@ func (m *month) writeLogs(prefix string, checkpoints []*codecs.Progress, until i
 	}
 	var err error
 	for _, part := range l.parts {
-		for _, w := range []*logWriter{part.input, part.table, part.endings} {
+		for _, w := range []*logWriter{part.input, part.table, part.endings, part.summaries} {
 			w.closeSegment()
 			err = errors.Join(err, w.err)
 		}
@@ -114,6 +118,16 @@ func (l *monthLogs) addEvents(tick int) {
 	}
 }
 
+func (l *monthLogs) addSummary(tick int) {
+	if tick < l.ticks-summaryDays*l.perDay {
+		return
+	}
+	n := tick - lastStep*l.gap
+	id, _, p := monthID(n)
+	row := l.row(id, n, lastStep)
+	l.parts[p].summaries.add(id, l.rules.Lifecycle.AppendSummary(nil, id, row, row.Summarized))
+}
+
 func (l *monthLogs) commit(part *monthPartition, tick int) {
 	const recordsPerEpoch = 5 // of a partition of the table: four rows and the checkpoint row
 	now := l.time(tick)
@@ -123,6 +137,9 @@ func (l *monthLogs) commit(part *monthPartition, tick int) {
 		row.Next = part.input.next
 		row.Position = row.Next
 		part.input.commit(now.UnixMilli(), 0)
+	}
+	if part.summaries.count > 0 {
+		part.summaries.commit(now.UnixMilli(), 0)
 	}
 	switch {
 	case part.endings.count == 0:

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/e2e/external/broker"
@@ -16,9 +15,10 @@ import (
 
 // The names of topics after their prefix.
 const (
-	inputName   = "delivery-events"
-	tableName   = "latest-delivery-table"
-	endingsName = "delivery-endings"
+	inputName     = "delivery-events"
+	tableName     = "latest-delivery-table"
+	endingsName   = "delivery-endings"
+	summariesName = "delivery-summaries"
 )
 
 // servedTicks are the last ticks of the month, which the service processes itself in 120 epochs.
@@ -62,7 +62,7 @@ func (b *commandsBench) installMonth(ctx context.Context, perDay int) error {
 
 // firstCheckpoints runs the service on the empty input, and returns its checkpoint rows.
 func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*codecs.Progress, err error) {
-	if b.server, err = b.replica("one", b.prefix, b.prefix+inputName, endingsFlags...); err != nil {
+	if err := b.newServer(b.binary); err != nil {
 		return nil, err
 	}
 	if err := b.startServer(ctx); err != nil {
@@ -85,28 +85,6 @@ func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*codecs.Pr
 	return rows, nil
 }
 
-// startServer returns once the replica has recovered all partitions and its counts are current.
-func (b *commandsBench) startServer(ctx context.Context) error {
-	if err := b.server.Start(); err != nil {
-		return err
-	}
-	return await(ctx, b.server.Process(), "current counts", 20*pollInterval, func() (bool, error) {
-		c, unready := b.server.Counts(ctx, "")
-		return unready == nil && !c.AsOf.Stale, nil
-	})
-}
-
-func (b *commandsBench) measureStart(ctx context.Context) error {
-	began := time.Now()
-	if err := b.startServer(ctx); err != nil {
-		return err
-	}
-	u, err := b.server.Process().Usage()
-	fmt.Printf("From an empty disk to current counts: %.0f s, %.1f CPU s, peak RSS %d MB, %d MB read.\n",
-		time.Since(began).Seconds(), u.CPU.Seconds(), u.PeakRSS/1e6, bytesRead(b.server.Process())/1e6)
-	return err
-}
-
 // measureLogs lets the service process the last epochs, and reports the size and the growth of each topic.
 func (b *commandsBench) measureLogs(ctx context.Context) error {
 	const warmUp = 160 // ticks in which the service still writes what its recovery has caused
@@ -114,7 +92,7 @@ func (b *commandsBench) measureLogs(ctx context.Context) error {
 	if err := b.serveTicks(ctx, first, first+warmUp); err != nil {
 		return err
 	}
-	names := []string{inputName, tableName, endingsName, "status-tallies", "count-per-status-table", "delivery-summaries"}
+	names := []string{inputName, tableName, endingsName, "status-tallies", "count-per-status-table", summariesName}
 	before := each(names, b.topicBytes)
 	if err := b.serveTicks(ctx, first+warmUp, b.month.ticks); err != nil {
 		return err
