@@ -2,7 +2,6 @@ package audit
 
 import (
 	"slices"
-	"sync"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
@@ -43,34 +42,13 @@ func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bo
 // reports whether a stored ending is valid, has only live events and then one closing, and e is that closing or a live
 // event before it.
 func plainlyEnded(s *counting.Settings, valid *codecs.Endings, stored []byte, e *codecs.Event) bool {
-	orderedByTime := s.OrderBy != counting.BySequence && e.Correction == nil && e.ReportedAt == 0
-	generation, encoded, err := codecs.ReadEnding(stored)
-	if err != nil || generation != valid.Generation || !orderedByTime {
+	closing, plain := s.PlainClosing(stored, valid.Generation)
+	if !plain || closing.OccurredAt <= valid.Reach || e.Correction != nil || e.ReportedAt != 0 {
 		return false
-	}
-	h := histories.Get().(*codecs.History)
-	defer histories.Put(h)
-	if s.Lifecycle.ReadHistory(encoded, h) != nil || h.Corrections != "" || len(h.Reports) > 0 {
-		return false
-	}
-	closing := h.Events[len(h.Events)-1]
-	if !s.Lifecycle.Terminal(closing.Status) || closing.OccurredAt <= valid.Reach {
-		return false
-	}
-	leadsToClosing := func(status codecs.Status, at int64) bool {
-		return !s.Lifecycle.Terminal(status) && at < closing.OccurredAt
-	}
-	for _, earlier := range h.Events[:len(h.Events)-1] {
-		if !leadsToClosing(earlier.Status, earlier.OccurredAt) {
-			return false
-		}
 	}
 	isClosing := e.Status == closing.Status && e.OccurredAt == closing.OccurredAt
-	return isClosing || leadsToClosing(e.Status, e.OccurredAt)
+	return isClosing || s.LeadsTo(&closing, e.Status, e.OccurredAt)
 }
-
-//nolint:gochecknoglobals // a pool has to be shared to be of use
-var histories = sync.Pool{New: func() any { return new(codecs.History) }}
 
 // mayBeForgotten reports whether e may belong to an earlier delivery of the ID, whose ending this one has replaced.
 // Only a new delivery replaces an ending, so e must be older than the first event that can begin one.

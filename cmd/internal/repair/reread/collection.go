@@ -120,6 +120,9 @@ func (c *collection) addOld(r *kafka.Record, first origin, current bool) codecs.
 
 // addEvent adds an entry whose value is an event.
 func (c *collection) addEvent(partition int32, e *entry, event *codecs.Event, l *codecs.Lifecycle) {
+	if !c.selected.has(event.DeliveryID) { // saves the encoding
+		return
+	}
 	c.event = codecs.AppendNative(c.event[:0], event, l)
 	e.value = c.event
 	c.add(unit{partition, event.DeliveryID}, e)

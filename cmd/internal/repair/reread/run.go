@@ -231,10 +231,13 @@ func (r *run) catchUp(ctx context.Context) error {
 // records yields the records of the spans. It reads one span at a time, because each open span takes the memory of a fetch.
 func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafka.Record, error] {
 	return func(yield func(*kafka.Record, error) bool) {
-		for one := range slices.Chunk(spans, 1) {
-			for record, err := range brokers.Merge(ctx, r.table.Client, one) {
-				more := yield(record, err)
-				if !more || err != nil {
+		for _, s := range spans {
+			for record, err := range kafka.Records(ctx, r.table.Client, s.Topic, s.Partition, s.From, s.To) {
+				if err != nil {
+					yield(nil, fmt.Errorf("reading %s/%d: %w", s.Topic, s.Partition, err))
+					return
+				}
+				if !yield(record, nil) {
 					return
 				}
 			}

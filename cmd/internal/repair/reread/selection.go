@@ -50,6 +50,11 @@ func (r *run) selects() bool {
 // selectStored selects a delivery if even an empty replacement changes its row or its ending, as it may if other
 // settings or earlier counting rules have written them.
 func (c *collection) selectStored(d *delivery) {
+	if d.row == nil { // most of a long run would go to building the rows of endings
+		if _, plain := c.settings.PlainClosing(d.ending, c.rows[d.partition].Endings.Generation); plain {
+			return
+		}
+	}
 	if c.selected.has(d.id) {
 		return
 	}

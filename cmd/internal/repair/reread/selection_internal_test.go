@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
@@ -79,6 +81,25 @@ func TestOnlyARunWithSinceAndWithoutAProfileChangeSelects(t *testing.T) {
 		change(r)
 		require.False(t, r.selects(), name)
 	}
+}
+
+func TestAPlainEndingIsLeftOutWithoutBuildingItsRow(t *testing.T) { //nolint:paralleltest // it counts the allocations of the process
+	s := counting.DefaultSettings()
+	c := newCollection(s, false)
+	c.rows, c.selected = []*codecs.Progress{{Endings: codecs.Endings{Generation: 1}}}, newSelection()
+	endingAfter := func(status string) *delivery {
+		row := s.Merge(nil, countingtest.Event("CREATED", 0), counting.NewStreamTime()).Row
+		row = s.Merge(row, countingtest.Event(status, 60), counting.NewStreamTime()).Row
+		return &delivery{unit: unit{0, status}, ending: codecs.AppendEnding(nil, 1, s.NewEndingCodec().Append(nil, row))}
+	}
+	closed := endingAfter("DELIVERED")
+
+	allocations := testing.AllocsPerRun(100, func() { c.selectStored(closed) })
+
+	require.Less(t, allocations, 5.0) // the race detector empties pools at random
+	require.False(t, c.selected.has("DELIVERED"))
+	c.selectStored(endingAfter("PICKED_UP")) // as if that status had been terminal
+	require.True(t, c.selected.has("PICKED_UP"))
 }
 
 func (w *world) selectStored(c *collection) {
