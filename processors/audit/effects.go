@@ -67,7 +67,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	now := counting.StreamTimeOf(table.Progress())
 	var stored []byte
 	if found, ok := x.endings.find(e.DeliveryID); ok && found.partition == home {
-		stored = []byte(found.value)
+		stored = found.value
 	}
 	if table.Value(e.DeliveryID) == nil && plainlyEnded(s, &table.Progress().Endings, stored, e) {
 		return false, nil

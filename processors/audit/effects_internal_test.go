@@ -2,7 +2,6 @@ package audit
 
 import (
 	"fmt"
-	"hash/maphash"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -56,11 +55,12 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 		now := replay.StreamTime()
 		table.snapshot.Checkpoint = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
 		table.snapshot.Checkpoint.Endings = codecs.Endings{Generation: 1, Reach: s.Reach(now), Until: now.EndingsUntil, InputStart: codecs.None}
-		endings := &endingSet{seed: maphash.MakeSeed(), stored: map[uint64]storedEnding{}}
+		endings := newEndingSet()
 		for _, e := range log {
 			if ending := replay.Ending(e.DeliveryID); ending != nil {
 				value := codecs.AppendEnding(nil, 1, s.NewEndingCodec().Append(nil, ending))
-				endings.stored[maphash.String(endings.seed, e.DeliveryID)] = storedEnding{value: string(value)}
+				endings.want(e.DeliveryID)
+				endings.add(0, e.DeliveryID, value)
 			}
 		}
 		faults := func(start int, log []codecs.Event) []string {

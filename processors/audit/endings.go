@@ -3,9 +3,7 @@ package audit
 import (
 	"context"
 	"errors"
-	"hash/maphash"
 	"slices"
-	"sync"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
@@ -38,52 +36,6 @@ func endingsError(err error) error {
 		return &UnusableError{err}
 	}
 	return err
-}
-
-// endingSet has the endings of the deliveries that some logs name. The logs are usually retained for a
-// fraction of --remember-endings, so it is much smaller than the topic. It keeps a hash in place of an ID.
-type endingSet struct {
-	seed maphash.Seed
-
-	mu     sync.Mutex // until all endings are added
-	stored map[uint64]storedEnding
-}
-
-type storedEnding struct {
-	value     string // "" if there is none
-	partition int32
-}
-
-func newEndingSet() *endingSet {
-	return &endingSet{seed: maphash.MakeSeed(), stored: map[uint64]storedEnding{}}
-}
-
-// want makes add keep the ending of a delivery. set may be nil.
-func (set *endingSet) want(id string) {
-	if set == nil {
-		return
-	}
-	set.mu.Lock()
-	defer set.mu.Unlock()
-	set.stored[maphash.String(set.seed, id)] = storedEnding{}
-}
-
-// add applies a record of the endings topic.
-func (set *endingSet) add(partition int32, id string, value []byte) {
-	key := maphash.String(set.seed, id)
-	set.mu.Lock()
-	defer set.mu.Unlock()
-	if known, wanted := set.stored[key]; wanted && (value != nil || known.partition == partition) {
-		set.stored[key] = storedEnding{string(value), partition}
-	}
-}
-
-// find returns the stored ending of a delivery. set may be nil.
-func (set *endingSet) find(id string) (ending storedEnding, found bool) {
-	if set != nil {
-		ending = set.stored[maphash.String(set.seed, id)]
-	}
-	return ending, ending.value != ""
 }
 
 // hasEndings reports whether any partition has evicted a delivery with an ending.
