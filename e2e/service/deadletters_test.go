@@ -87,7 +87,7 @@ func TestALateEventIsAppliedOnDemand(t *testing.T) {
 
 	reread := d.Run([]string{"reread"})
 	require.Equal(t, 1, reread.ExitCode)
-	require.Contains(t, reread.Stdout, "published 0 events to "+d.Events()+"\n  2 left out")
+	require.Contains(t, reread.Stdout, "published 0 events to "+d.Events()+"\n  3 left out", "all events of the forgotten delivery")
 	require.Contains(t, reread.Stderr, "deliverystat reconcile FILE --as-of=now --repair")
 	without := d.Run([]string{"dead-letters", "replay"}, "--delivery-id=a")
 	require.Zero(t, without.ExitCode, without.Stderr)
