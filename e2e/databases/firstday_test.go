@@ -61,7 +61,7 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 			run("deliverystat import history.csv")
 			report := run(scenario.FirstDayExamples(t, "export-"+c.dialect, "apply")).Stdout
 
-			_, summary, _ := strings.Cut(report, "\nexport as of ")
+			summary, _, _ := strings.Cut(report, "\nDELIVERY ")
 			t.Log(summary)
 			for _, cause := range []string{"never_seen", "missed_event", "marked_removed", "not_exported", "event_time", "event_attributes"} {
 				require.Contains(t, summary, " "+cause+": ")
