@@ -6,18 +6,18 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strconv"
 	"time"
 
 	"deliverystat/e2e/process"
 )
 
-// commandCost is the result of a command.
+// commandCost is what a command, a start or a list has used.
 type commandCost struct {
-	name                     string
 	cpu                      time.Duration
 	peakRSS, read, temporary int64
-	output                   string
-	stopped                  bool // at maxBaselineCPU
+	ids                      string // of a list: their checksum
+	stopped                  bool   // at maxBaselineCPU
 }
 
 // maxBaselineCPU ends a command of the baseline, so that a slow one cannot dominate a run.
@@ -31,31 +31,38 @@ func (c commandCost) String() string {
 	return text
 }
 
-func printCostHeader() {
-	fmt.Println("\n| CPU s / peak RSS MB / MB read | baseline | this binary | ratio of CPU s | same output |")
-	fmt.Println("|---|---|---|---|---|")
+// namedCost is a row of the results.
+type namedCost struct {
+	name string
+	commandCost
 }
 
-// printCost prints a row without a baseline.
-func printCost(c commandCost) { fmt.Printf("| %s | | %v | | |\n", c.name, c) }
-
-// printCosts prints a row that compares the baseline with the measured binary.
-func printCosts(old, now commandCost) {
-	ratio := now.cpu.Seconds() / old.cpu.Seconds()
-	if old.stopped {
-		fmt.Printf("| %s | stopped at %v | %v | below %.3f | |\n", now.name, old, now, ratio)
-		return
-	}
-	same := old.output == now.output
-	fmt.Printf("| %s | %v | %v | %.3f | %t |\n", now.name, old, now, ratio, same)
-	if !same {
-		fmt.Fprintf(os.Stderr, "baseline:\n%s\nthis binary:\n%s\n", old.output, now.output)
+// printCosts prints the costs of the measured binary, each beside that of the baseline, if there is one.
+func printCosts(baseline, measured []namedCost) {
+	fmt.Println("\n| CPU s / peak RSS MB / MB read | baseline | this binary | ratio of CPU s | same IDs |")
+	fmt.Println("|---|---|---|---|---|")
+	for _, now := range measured {
+		i := slices.IndexFunc(baseline, func(old namedCost) bool { return old.name == now.name })
+		if i < 0 {
+			fmt.Printf("| %s | | %v | | |\n", now.name, now)
+			continue
+		}
+		old := baseline[i]
+		ratio := now.cpu.Seconds() / old.cpu.Seconds()
+		if old.stopped {
+			fmt.Printf("| %s | stopped at %v | %v | below %.3f | |\n", now.name, old, now, ratio)
+			continue
+		}
+		same := ""
+		if now.ids != "" {
+			same = strconv.FormatBool(old.ids == now.ids)
+		}
+		fmt.Printf("| %s | %v | %v | %.3f | %s |\n", now.name, old, now, ratio, same)
 	}
 }
 
 // cost runs a command that must succeed.
-func (b *commandsBench) cost(ctx context.Context, name, binary string, args ...string) (c commandCost, err error) {
-	c.name = name
+func (b *commandsBench) cost(ctx context.Context, binary string, args ...string) (c commandCost, err error) {
 	dir, err := os.MkdirTemp(b.dir, "command-")
 	if err != nil {
 		return c, fmt.Errorf("making a folder: %w", err)
@@ -80,7 +87,6 @@ func (b *commandsBench) cost(ctx context.Context, name, binary string, args ...s
 	}
 	output, err := os.ReadFile(dir + ".log")
 	c.cpu = p.CPU()
-	c.output = string(output)
 	if p.ExitCode() != 0 {
 		return c, fmt.Errorf("%s %v has exited with code %d: %.2000s", binary, args, p.ExitCode(), output)
 	}

@@ -24,6 +24,7 @@ type commandsBench struct {
 	prefix   string
 	month    *month
 	server   *replica.Replica
+	costs    []namedCost // of the binary that is being measured
 }
 
 func runCommands(ctx context.Context, args []string) (err error) {
@@ -52,7 +53,7 @@ func runCommands(ctx context.Context, args []string) (err error) {
 	fmt.Printf("\n%d deliveries a day, %s, load average %s.\n", *perDay, cpuModel(), load())
 	err = b.confine(*cgroup)
 	if err == nil {
-		err = b.measureAll(ctx, *perDay)
+		err = b.compare(ctx, *perDay)
 	}
 	if *wait {
 		fmt.Printf("\nWaiting with %v in %s; error: %v\n", b.connection(), b.dir, err)
@@ -77,12 +78,34 @@ func (b *commandsBench) connection() []string {
 	}
 }
 
+// compare gives each binary an installation of its own, because a release cannot open the table of a later one.
+func (b *commandsBench) compare(ctx context.Context, perDay int) error {
+	var baseline []namedCost
+	if b.baseline != "" {
+		measured := b.binary
+		b.binary = replica.Binary(b.baseline)
+		if err := b.measureAll(ctx, perDay); err != nil {
+			return fmt.Errorf("measuring the baseline: %w", err)
+		}
+		if err := b.clear(b.prefix); err != nil {
+			return err
+		}
+		b.binary, baseline, b.costs = measured, b.costs, nil
+	}
+	err := b.measureAll(ctx, perDay)
+	if err == nil {
+		err = b.bare(ctx)
+	}
+	printCosts(baseline, b.costs)
+	return err
+}
+
 func (b *commandsBench) measureAll(ctx context.Context, perDay int) error {
 	if err := b.installMonth(ctx, perDay); err != nil {
 		return err
 	}
-	defer func() { _ = b.server.Kill() }() // it has stopped, unless a step has failed
-	for _, step := range []func(context.Context) error{b.measureServers, b.measureLogs, b.inPod, b.inJobs, b.bare} {
+	defer b.server.Kill() //nolint:errcheck // it has stopped, unless a step has failed
+	for _, step := range []func(context.Context) error{b.measureServer, b.measureLogs, b.inPod, b.inJobs} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -92,16 +115,15 @@ func (b *commandsBench) measureAll(ctx context.Context, perDay int) error {
 
 // inPod measures the commands that the runbooks run beside a replica, and then stops the replica.
 func (b *commandsBench) inPod(ctx context.Context) error {
-	printCostHeader()
 	since := b.month.end.Add(-2 * time.Hour).Format(time.RFC3339)
 	live, _, _ := monthID(b.month.ticks - 2*b.month.gap)
 	return errors.Join(
-		b.alone(ctx, "counts", string(b.binary), append([]string{"counts", "--by=region"}, b.connection()...)...),
-		b.pair(ctx, "verify", "verify"),
-		b.pair(ctx, "close", "close", live, "--status=CANCELLED", "--reason=benchmark", "--dry-run"),
-		b.pair(ctx, "explain", "explain", live),
-		b.pair(ctx, "verify --from events", "verify", "--from=events"),
-		b.pair(ctx, "reread --since=2h", "reread", "--dry-run", "--since="+since),
+		b.counts(ctx),
+		b.run(ctx, "verify", "verify"),
+		b.run(ctx, "close", "close", live, "--status=CANCELLED", "--reason=benchmark", "--dry-run"),
+		b.run(ctx, "explain", "explain", live),
+		b.run(ctx, "verify --from events", "verify", "--from=events"),
+		b.run(ctx, "reread --since=2h", "reread", "--dry-run", "--since="+since),
 		stopReplica(b.server),
 	)
 }
@@ -121,9 +143,9 @@ func (b *commandsBench) inJobs(ctx context.Context) error {
 		return []string{"reconcile", file, "--record=1h", asOf, "--in-flight=0s", "--override=age"}
 	}
 	return errors.Join(
-		b.pair(ctx, "reconcile", compare(equal)...),
-		b.pair(ctx, "reconcile, 100 unknown IDs", compare(more)...),
-		b.pair(ctx, "import", "import", few, "--dry-run"),
+		b.run(ctx, "reconcile", compare(equal)...),
+		b.run(ctx, "reconcile, 100 unknown IDs", compare(more)...),
+		b.run(ctx, "import", "import", few, "--dry-run"),
 		b.archive(ctx),
 	)
 }
@@ -132,43 +154,46 @@ func (b *commandsBench) inJobs(ctx context.Context) error {
 func (b *commandsBench) archive(ctx context.Context) error {
 	const margin = 15 * time.Minute // after which a day is complete
 	yesterday := b.month.end.Add(-margin - day).UTC().Format(time.DateOnly)
-	args := []string{"archive", "--to=" + filepath.Join(b.dir, "archive"), "--since=" + yesterday}
-	return b.alone(ctx, "archive", string(b.binary), append(args, b.connection()...)...)
+	args := []string{"archive", "--to=" + filepath.Join(b.dir, b.prefix, "archive"), "--since=" + yesterday}
+	return b.measure(ctx, "archive", string(b.binary), append(args, b.connection()...)...)
 }
 
-// pair runs a command with both binaries, unless -only excludes its name. The corrections must be dry runs.
-func (b *commandsBench) pair(ctx context.Context, name string, args ...string) error {
-	args = slices.Concat(args, b.connection(), []string{"--timeout=24h", "--log-level=warn"})
-	if b.baseline == "" || !b.only.MatchString(name) {
-		return b.alone(ctx, name, string(b.binary), args...)
-	}
-	old, err := b.cost(ctx, name, b.baseline, args...)
-	if err != nil {
+// counts measures that command, unless the binary is from before it.
+func (b *commandsBench) counts(ctx context.Context) error {
+	help, err := b.binary.Run(ctx, nil, "counts", "--help")
+	if err != nil || help.ExitCode != 0 {
 		return err
 	}
-	now, err := b.cost(ctx, name, string(b.binary), args...)
-	if err == nil {
-		printCosts(old, now)
-	}
-	return err
+	return b.run(ctx, "counts --by=region", "counts", "--by=region")
 }
 
-// alone runs a command with one binary, unless -only excludes its name.
-func (b *commandsBench) alone(ctx context.Context, name, binary string, args ...string) error {
+// run measures a command that takes --timeout. The corrections must be dry runs.
+func (b *commandsBench) run(ctx context.Context, name string, args ...string) error {
+	args = slices.Concat(args, b.connection(), []string{"--timeout=24h", "--log-level=warn"})
+	return b.measure(ctx, name, string(b.binary), args...)
+}
+
+// measure records the cost of a process, unless -only excludes its name.
+func (b *commandsBench) measure(ctx context.Context, name, binary string, args ...string) error {
 	if !b.only.MatchString(name) {
 		return nil
 	}
-	c, err := b.cost(ctx, name, binary, args...)
+	c, err := b.cost(ctx, binary, args...)
 	if err == nil {
-		printCost(c)
+		b.record(name, c)
 	}
 	return err
+}
+
+func (b *commandsBench) record(name string, c commandCost) {
+	fmt.Printf("%s: %v\n", name, c) // a run takes minutes
+	b.costs = append(b.costs, namedCost{name, c})
 }
 
 // bare measures a process that only fetches a topic.
 func (b *commandsBench) bare(ctx context.Context) error {
 	fetch := func(topic string) error {
-		return b.alone(ctx, "bare consumer of "+topic, os.Args[0], "fetch", b.cluster.Addresses(), b.prefix+topic)
+		return b.measure(ctx, "bare consumer of "+topic, os.Args[0], "fetch", b.cluster.Addresses(), b.prefix+topic)
 	}
 	return errors.Join(fetch(tableName), fetch(endingsName))
 }

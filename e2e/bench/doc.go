@@ -94,7 +94,7 @@
 //
 //	go run ./e2e/bench notify -live=1000000 -open=50000
 //
-// So are the commands, the start and Kafka's disk space after a month of steady traffic (make bench-commands):
+// So are the commands, the lists, the start and Kafka's disk space after a month of steady traffic (make bench-commands):
 //
 //	go run ./e2e/bench commands -baseline=bin/eb8c7ad2 -per-day=100000
 //

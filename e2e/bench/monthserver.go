@@ -3,15 +3,12 @@ package main
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"path/filepath"
 	"time"
-
-	"deliverystat/e2e/replica"
 )
 
 // pagedLists are the lists that are read to their end. The live list is short, so its pages are small.
@@ -19,49 +16,6 @@ var pagedLists = []struct{ name, query string }{
 	{"all pages of the live list", "limit=50"},
 	{"all pages of the closed list", "limit=500&closed=true"},
 	{"all pages of the closed list, by ID", "limit=500&closed=true&order=id"},
-}
-
-// measureServers measures the start and the lists of each binary. It leaves a replica of the measured binary running.
-func (b *commandsBench) measureServers(ctx context.Context) error {
-	var old []commandCost
-	if b.baseline != "" {
-		if err := b.newServer(replica.Binary(b.baseline)); err != nil {
-			return err
-		}
-		var err error
-		if old, err = b.serverCosts(ctx); err != nil {
-			return err
-		}
-		if err := errors.Join(stopReplica(b.server), b.server.WipeDisk()); err != nil {
-			return err
-		}
-	}
-	if err := b.newServer(b.binary); err != nil {
-		return err
-	}
-	now, err := b.serverCosts(ctx)
-	if err != nil {
-		return err
-	}
-	printCostHeader()
-	for i, c := range now {
-		if old == nil {
-			printCost(c)
-		} else {
-			printCosts(old[i], c)
-		}
-	}
-	return nil
-}
-
-// newServer prepares the replica of the installation with a binary.
-func (b *commandsBench) newServer(binary replica.Binary) (err error) {
-	b.server, err = replica.New(replica.Options{
-		Binary: binary, Brokers: b.cluster.Addresses(), Prefix: b.prefix, Name: "one",
-		Dir: filepath.Join(b.dir, b.prefix), Env: b.env,
-		Flags: append([]string{"--events-topic=" + b.prefix + inputName, "--allow-unsafe"}, endingsFlags...),
-	})
-	return err
 }
 
 // startServer returns once the replica has recovered all partitions and its counts are current.
@@ -75,29 +29,27 @@ func (b *commandsBench) startServer(ctx context.Context) error {
 	})
 }
 
-// serverCosts starts the replica, and returns the costs of the start and of each list.
-func (b *commandsBench) serverCosts(ctx context.Context) ([]commandCost, error) {
+// measureServer measures the start and the lists, and leaves the replica running.
+func (b *commandsBench) measureServer(ctx context.Context) error {
 	if err := b.startServer(ctx); err != nil {
-		return nil, err
+		return err
 	}
 	start, err := b.serverCost()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	start.name = "start with an empty disk"
-	costs := []commandCost{start}
+	b.record("start with an empty disk", start)
 	for _, list := range pagedLists {
 		if !b.only.MatchString(list.name) {
 			continue
 		}
 		c, err := b.listCost(ctx, list.query)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		c.name = list.name
-		costs = append(costs, c)
+		b.record(list.name, c)
 	}
-	return costs, nil
+	return nil
 }
 
 // serverCost returns what the replica has used since its start.
@@ -116,10 +68,10 @@ func (b *commandsBench) listCost(ctx context.Context, query string) (c commandCo
 	if err != nil {
 		return c, err
 	}
-	var output string
+	var ids string
 	rounds := int64(0)
 	for after := before; after.cpu-before.cpu < leastCPU; {
-		if output, err = b.readList(ctx, query); err != nil {
+		if ids, err = b.readList(ctx, query); err != nil {
 			return c, err
 		}
 		if after, err = b.serverCost(); err != nil {
@@ -128,7 +80,7 @@ func (b *commandsBench) listCost(ctx context.Context, query string) (c commandCo
 		rounds++
 		c = commandCost{
 			cpu: (after.cpu - before.cpu) / time.Duration(rounds), peakRSS: after.peakRSS,
-			read: (after.read - before.read) / rounds, output: output,
+			read: (after.read - before.read) / rounds, ids: ids,
 		}
 	}
 	return c, nil
@@ -161,7 +113,7 @@ func (b *commandsBench) readList(ctx context.Context, query string) (string, err
 			_, _ = fmt.Fprintln(ids, d.ID) // a hash never fails
 		}
 		if page.NextCursor == "" {
-			return fmt.Sprintf("%x", ids.Sum(nil)), nil
+			return hex.EncodeToString(ids.Sum(nil)), nil
 		}
 		cursor = "&cursor=" + url.QueryEscape(page.NextCursor)
 	}

@@ -62,7 +62,7 @@ func (b *commandsBench) installMonth(ctx context.Context, perDay int) error {
 
 // firstCheckpoints runs the service on the empty input, and returns its checkpoint rows.
 func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*codecs.Progress, err error) {
-	if err := b.newServer(b.binary); err != nil {
+	if b.server, err = b.replica("one", b.prefix, b.prefix+inputName, endingsFlags...); err != nil {
 		return nil, err
 	}
 	if err := b.startServer(ctx); err != nil {
