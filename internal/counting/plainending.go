@@ -2,23 +2,20 @@ package counting
 
 import (
 	"slices"
-	"sync"
 
 	"deliverystat/codecs"
 )
 
 // PlainClosing returns the closing of a stored ending of this generation, if all its other events are live and
 // earlier, and nothing but their times orders them. Most endings are such, and their outcome is then known without
-// the cost of building a row. ok is false for any other value.
+// the cost of building a row. ok is false for any other value. h is memory for the decoding.
 //
 // Example: CREATED at 09:00 and DELIVERED at 10:00 are plain. They are not after a further PICKED_UP at 10:30.
-func (s *Settings) PlainClosing(stored []byte, generation int64) (closing codecs.OrderKey, ok bool) {
+func (s *Settings) PlainClosing(stored []byte, generation int64, h *codecs.History) (closing codecs.OrderKey, ok bool) {
 	itsGeneration, encoded, err := codecs.ReadEnding(stored)
 	if err != nil || itsGeneration != generation || s.OrderBy == BySequence {
 		return closing, false
 	}
-	h := histories.Get().(*codecs.History)
-	defer histories.Put(h)
 	if s.Lifecycle.ReadHistory(encoded, h) != nil || h.Corrections != "" || len(h.Reports) > 0 {
 		return closing, false
 	}
@@ -32,6 +29,3 @@ func (s *Settings) PlainClosing(stored []byte, generation int64) (closing codecs
 func (s *Settings) LeadsTo(closing *codecs.OrderKey, status codecs.Status, occurredAt int64) bool {
 	return !s.Lifecycle.Terminal(status) && occurredAt < closing.OccurredAt
 }
-
-//nolint:gochecknoglobals // a pool has to be shared to be of use
-var histories = sync.Pool{New: func() any { return new(codecs.History) }}

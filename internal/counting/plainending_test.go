@@ -45,7 +45,7 @@ func TestPropertyAnEmptyReplacementLeavesAPlainEndingUnchanged(t *testing.T) {
 		ending, err := read.NewEndingCodec().Decode(stored, 1, codecs.None)
 		require.NoError(t, err)
 
-		closing, isPlain := read.PlainClosing(stored, 1)
+		closing, isPlain := read.PlainClosing(stored, 1, &codecs.History{})
 
 		_, changes := read.Replace(nil, ending, &counting.Replacement{}, counting.NewStreamTime())
 		if changes {

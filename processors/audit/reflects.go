@@ -2,6 +2,7 @@ package audit
 
 import (
 	"slices"
+	"sync"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
@@ -42,13 +43,18 @@ func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bo
 // reports whether a stored ending is valid, has only live events and then one closing, and e is that closing or a live
 // event before it.
 func plainlyEnded(s *counting.Settings, valid *codecs.Endings, stored []byte, e *codecs.Event) bool {
-	closing, plain := s.PlainClosing(stored, valid.Generation)
+	h := histories.Get().(*codecs.History)
+	defer histories.Put(h)
+	closing, plain := s.PlainClosing(stored, valid.Generation, h)
 	if !plain || closing.OccurredAt <= valid.Reach || e.Correction != nil || e.ReportedAt != 0 {
 		return false
 	}
 	isClosing := e.Status == closing.Status && e.OccurredAt == closing.OccurredAt
 	return isClosing || s.LeadsTo(&closing, e.Status, e.OccurredAt)
 }
+
+//nolint:gochecknoglobals // a pool has to be shared to be of use
+var histories = sync.Pool{New: func() any { return new(codecs.History) }}
 
 // mayBeForgotten reports whether e may belong to an earlier delivery of the ID, whose ending this one has replaced.
 // Only a new delivery replaces an ending, so e must be older than the first event that can begin one.

@@ -29,6 +29,7 @@ type collection struct {
 	topics  []string // the topics of all origins; an encoded entry has an index into this list
 	encoded []byte
 	event   []byte
+	history codecs.History // memory for selectStored
 }
 
 type entryKind int64

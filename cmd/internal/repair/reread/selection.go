@@ -51,7 +51,7 @@ func (r *run) selects() bool {
 // settings or earlier counting rules have written them.
 func (c *collection) selectStored(d *delivery) {
 	if d.row == nil { // most of a long run would go to building the rows of endings
-		if _, plain := c.settings.PlainClosing(d.ending, c.rows[d.partition].Endings.Generation); plain {
+		if _, plain := c.settings.PlainClosing(d.ending, c.rows[d.partition].Endings.Generation, &c.history); plain {
 			return
 		}
 	}

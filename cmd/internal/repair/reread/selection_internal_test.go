@@ -96,7 +96,7 @@ func TestAPlainEndingIsLeftOutWithoutBuildingItsRow(t *testing.T) { //nolint:par
 
 	allocations := testing.AllocsPerRun(100, func() { c.selectStored(closed) })
 
-	require.Less(t, allocations, 5.0) // the race detector empties pools at random
+	require.Zero(t, allocations)
 	require.False(t, c.selected.has("DELIVERED"))
 	c.selectStored(endingAfter("PICKED_UP")) // as if that status had been terminal
 	require.True(t, c.selected.has("PICKED_UP"))
