@@ -94,7 +94,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		})
 		switch {
 		case c.Watch && ctx.Err() != nil:
-			return nil
+			return nil //nolint:nilerr // Ctrl-C is how --watch ends
 		case err != nil:
 			return err
 		case shown == nil || p.Out().IsTerminal() && !c.WantsJSON() || r.differsFrom(shown):
@@ -102,7 +102,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			shown = r
 		}
 		if !c.Watch || p.Out().Err() != nil || kafka.Pause(ctx, watchInterval) != nil {
-			return nil //nolint:nilerr // Ctrl-C is how --watch ends, and the process reports a failure to print
+			return nil //nolint:nilerr // as above, and the process reports a failure to print
 		}
 	}
 }

@@ -119,7 +119,7 @@ no working days are set: thresholds count every day
 	asJSON := clitest.InvokeWith(t, settings, "rules", "get", "-o", "json", broker).Stdout
 	require.Equal(t, `[900,"rule"]`, gjson.Get(asJSON, `in_force.#(status=="CREATED").[after_seconds,origin]`).Raw)
 	require.Equal(t, `[3600,"setting"]`, gjson.Get(asJSON, `in_force.#(status=="PICKED_UP").[after_seconds,origin]`).Raw)
-	require.Equal(t, asJSON, clitest.InvokeWith(t, settings, "rules", "get", "--json", broker).Stdout)
+	require.JSONEq(t, asJSON, clitest.InvokeWith(t, settings, "rules", "get", "--json", broker).Stdout)
 }
 
 func TestRulesNeedTheProfileOfTheInstall(t *testing.T) {
