@@ -29,6 +29,14 @@ func replacing(times []float64, add ...fakeRecord) fakeRecord {
 	return fakeRecord{key: "a", value: codec.Encode(r)[0]}.arriving(60)
 }
 
+// The live delivery has no summary, so the retraction is for the earlier one.
+func TestAReplacementThatDropsAReusedIDRetractsItsSummary(t *testing.T) {
+	f := run(t, daySettings(), wire("a", "DELIVERED", 1), wire("a", "CREATED", 3*day), replacing([]float64{1, 3 * day}).arriving(3*day))
+
+	require.Empty(t, f.statuses())
+	require.Equal(t, []string{"DELIVERED", "REOPENED"}, f.outcomesOfA())
+}
+
 func TestAReplacement(t *testing.T) {
 	// Delivery b moves stream time to second 50, so what closed before second 45 is evicted.
 	closedByHand := fakeRecord{key: "a", value: []byte(`{"deliverystat_correction":{"kind":"close","by":"desk","reason":"lost","as_of":"` +

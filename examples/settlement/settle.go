@@ -20,15 +20,16 @@ type charge struct {
 	StoreID  string    `json:"store_id"`
 	Fee      int64     `json:"fee"`
 	ClosedAt time.Time `json:"closed_at"`
+	Latest   bool      `json:"latest"` // the charge is for the latest summary of its ID
 }
 
 // chargeFor returns the charge for a delivery with this summary, or nil if it is free.
 func chargeFor(s *codecs.Summary) *charge {
 	switch s.Outcome {
 	case "DELIVERED":
-		return &charge{StoreID: s.StoreID, Fee: 3000, ClosedAt: s.ClosedAt}
+		return &charge{StoreID: s.StoreID, Fee: 3000, ClosedAt: s.ClosedAt, Latest: true}
 	case "RETURNED":
-		return &charge{StoreID: s.StoreID, Fee: 4500, ClosedAt: s.ClosedAt}
+		return &charge{StoreID: s.StoreID, Fee: 4500, ClosedAt: s.ClosedAt, Latest: true}
 	case codecs.ReopenedName: // a retraction: the delivery is live again, or was removed
 		return nil
 	default: // cancelled, failed or abandoned
@@ -52,8 +53,14 @@ func graph(prefix string, log io.Writer) *goka.GroupGraph {
 func settle(ctx goka.Context, summary *codecs.Summary, log io.Writer) {
 	previous, _ := ctx.Value().([]charge)
 	next := slices.DeleteFunc(slices.Clone(previous), func(c charge) bool {
-		return !summary.OpenedAt.After(c.ClosedAt.Add(allowedLateness))
+		sameDelivery := !summary.OpenedAt.After(c.ClosedAt.Add(allowedLateness))
+		// If reread drops a reused ID, the retraction has the times of the later delivery.
+		retracted := c.Latest && summary.Outcome == codecs.ReopenedName
+		return sameDelivery || retracted
 	})
+	for i := range next {
+		next[i].Latest = false
+	}
 	kept := len(next)
 	if c := chargeFor(summary); c != nil {
 		next = append(next, *c)

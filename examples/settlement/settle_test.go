@@ -55,6 +55,8 @@ func TestTheLastSummaryDecides(t *testing.T) {
 		{"DELIVERED DELIVERED@72", []int64{3000, 3000}, charged + charged},
 		{"DELIVERED CANCELLED@72", []int64{3000}, charged},
 		{"DELIVERED DELIVERED@72 REOPENED@72", []int64{3000}, charged + charged + "retract D-1 store=S-9 fee=3000 outcome=REOPENED\n"},
+		{"DELIVERED CANCELLED@72 REOPENED@72", []int64{3000}, charged},
+		{"DELIVERED REOPENED@72", nil, charged + "retract D-1 store=S-9 fee=3000 outcome=REOPENED\n"}, // reread has dropped a reused ID
 		{"ABANDONED", nil, ""},
 		{"REOPENED", nil, ""},
 		{"DELIVERED REOPENED REOPENED", nil, charged + "retract D-1 store=S-9 fee=3000 outcome=REOPENED\n"},
