@@ -77,6 +77,30 @@ func TestABatchIsSavedAndUndone(t *testing.T) {
 	requireProblem(t, send(t, a, http.MethodDelete, "/v1/batches/2?by=kim", ""), "batch-not-found")
 }
 
+func TestAReplicaThatRecoversChangesNoClaimAndNoNote(t *testing.T) {
+	t.Parallel()
+	w, d := deskWorld(t)
+	w.deliveries.set(at(-1, -1, 17), rowOf("a"))
+	a := w.api(t)
+	const batch = `{"by":"kim","action":"claim","note":"called","deliveries":[{"delivery_id":"a"}]}`
+	require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/batches/1", batch).StatusCode)
+	before := d.InForce().State
+	w.deliveries.notReady = true
+
+	for _, r := range []struct{ method, target, body string }{
+		{http.MethodPut, "/v1/deliveries/a/taken", `{"by":"kim"}`},
+		{http.MethodPut, "/v1/deliveries/a/notes/1", `{"by":"kim","note":"no answer"}`},
+		{http.MethodPut, "/v1/batches/2", batch},
+		{http.MethodDelete, "/v1/batches/1?by=kim", ""},
+	} {
+		got := send(t, a, r.method, r.target, r.body)
+
+		requireProblem(t, got, "recovering")
+		require.Equal(t, "2", got.Header.Get("Retry-After"), r)
+		require.Same(t, before, d.InForce().State, r)
+	}
+}
+
 func TestAnInvalidBatchIsRejected(t *testing.T) {
 	t.Parallel()
 	w, _ := deskWorld(t)

@@ -47,6 +47,10 @@ func TestAStreamSaysWhenClaimsAreOutsideItsFilter(t *testing.T) {
 		change(http.MethodDelete, "/v1/deliveries/near/taken?by=kim", "")
 		require.False(t, nextIsOutside(), "one of two changes is inside")
 
+		claim("far", `{"by":"kim","note":"called again"}`)
+		change(http.MethodPut, "/v1/deliveries/near/notes/1", `{"by":"park","note":"customer called"}`)
+		require.False(t, nextIsOutside(), "a note without a claim is inside")
+
 		claim("far", `{"by":"kim","until":"2m"}`)
 		require.True(t, nextIsOutside())
 		require.True(t, nextIsOutside(), "the end of the snooze")

@@ -64,6 +64,18 @@ func TestANoteStaysUntilTheDeliveryIsEvicted(t *testing.T) {
 	require.Empty(t, s.Taken)
 }
 
+func TestARecoveringReplicaDeletesNoOldNote(t *testing.T) {
+	t.Parallel()
+	m := allLive("recovering", "other")
+	s := addNote(t, &desk.State{}, m, "recovering", "1", "kim", "refund promised")
+	m["recovering"] = desk.Standing{Unknown: true}
+
+	records, err := s.Take(&desk.Taking{ID: "other", By: "park"}, now.AddDate(0, 3, 0), m.lookup)
+
+	require.NoError(t, err)
+	require.Equal(t, []string{"kim: refund promised"}, notesOf(applied(t, s, records), "recovering"))
+}
+
 func TestTheNoteOfAClaim(t *testing.T) {
 	t.Parallel()
 	m, s := market{"D": live("PICKED_UP", -time.Hour, 17)}, &desk.State{}
@@ -202,6 +214,17 @@ func TestAtTheBoundTheNotesOfClosedDeliveriesGoFirst(t *testing.T) {
 	require.ErrorAs(t, take("f", 5), new(*desk.NotesFullError))
 	require.Equal(t, []string{"a", "d", "e"}, withNotes())
 	require.Contains(t, s.InForce(codecs.BuiltinLifecycle(), nil, now).Taken, "f", "the claim is saved")
+}
+
+func TestAtTheBoundAReplicaThatIsBehindKeepsTheNotesOfAReopenedDelivery(t *testing.T) {
+	t.Parallel()
+	text, m := strings.Repeat("x", 500), allLive("reopened", "other")
+	s := addNote(t, desk.WithBounds(100, 1000), m, "reopened", "1", "kim", text)
+	m["reopened"] = desk.Standing{Closed: true, At: at(16)} // before the reopening
+
+	_, err := s.AddNote("other", "1", "park", text, now, m.lookup)
+
+	require.ErrorAs(t, err, new(*desk.NotesFullError))
 }
 
 func TestAtTheBoundTheClaimOfAReusedIDStays(t *testing.T) {

@@ -134,6 +134,13 @@ func TestWhatFollowsAProtectedOutcome(t *testing.T) {
 	requireInAnyOrder(t, "extends: built-in", `DELIVERING in "west" from 0`, created, delivered, wire("a", "DELIVERING", 10.5*hour))
 }
 
+func TestACorrectionToALiveStatusEndsAProtection(t *testing.T) {
+	correction := wire("a", "DELIVERING", 11*hour).corrected(codecs.CorrectionReconcile, -1)
+
+	requireInAnyOrder(t, sixHours, `RETURNING in "" from 0`,
+		wire("a", "CREATED", 0), wire("a", "DELIVERED", 10*hour), correction, wire("a", "RETURNING", 12*hour))
+}
+
 func TestAProtectionCountsFromTheReport(t *testing.T) {
 	const profile = sixHours + "\nevent: {closed_at: arrived}"
 	reported := wire("a", "DELIVERED", 20*hour, "arrived", time.Unix(0, sec(10*hour)).UTC().Format(time.RFC3339))

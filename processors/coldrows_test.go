@@ -90,6 +90,19 @@ func TestARowThatBecomesColdBehindTheScanIsAbandonedInTime(t *testing.T) {
 	require.Equal(t, map[string]int64{"live CREATED": 4, "closed ABANDONED": 1}, toldCounts(f))
 }
 
+func TestARowThatStaysColdInAScanIsAbandonedInTime(t *testing.T) {
+	f := run(t, shortSettings(), wire("early", "CREATED", 0), wire("a", "CREATED", 8))
+	f.crash()
+	require.Zero(t, processors.Entries(f.state))
+	f.produce(wire("clock", "CREATED", 16))
+	f.drain() // the scan finds that only the early row is due soon
+
+	f.produce(wire("clock", "CREATED", 29))
+	f.drain()
+
+	require.Equal(t, []string{"ABANDONED"}, f.outcomesOfA())
+}
+
 func TestAJumpInTimeAbandonsAllColdRows(t *testing.T) {
 	const n = 2500
 	f := coldStage(t, n)

@@ -52,6 +52,18 @@ func TestADeletedRowRemovesItsDeliveryWithoutAProfile(t *testing.T) {
 	}
 }
 
+func TestADeleteInTheTopicOfAnOutboxRemovesNothing(t *testing.T) {
+	row := columns{"delivery_id": "a", "status": "PICKED_UP"}
+	for topic, want := range map[string]string{"shop.deliveries": "", "shop.outbox": "PICKED_UP"} {
+		f := newFirstStage(t, daySettings(), changeOf("a", "changes", "c", 10, row), changeOf("a", "changes", "d", 20, row))
+		f.cfg.Topics.Events, f.input.name = topic, topic
+		f.assign()
+		f.drain()
+
+		require.Equal(t, want, f.statuses()["a"], topic)
+	}
+}
+
 // A replay must give the rows of the table, so the delete follows the stored settings and not the binary.
 func TestADeletedRowStaysUntilTheTableHasThatSetting(t *testing.T) {
 	f := newFleet(t, 2, withoutOutcomeSettings(t, daySettings()))

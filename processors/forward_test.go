@@ -127,6 +127,25 @@ func TestWhatIsNotForwardedIsADeadLetter(t *testing.T) {
 	}
 }
 
+func TestATallyTellsOtherPartitionsOfWrappedKeys(t *testing.T) {
+	quotedID, quoted := quotedIn(0)
+	f := forwardingStage(t, fixedForwarding{}, wire(localID, "CREATED", 1))
+	reported := func() bool {
+		f.drain()
+		tallies := f.tallies()
+		return tallies[len(tallies)-1].WrappedKeys
+	}
+	f.assign()
+	require.False(t, reported())
+
+	f.produce(keyed(quoted, wire(quotedID, "CREATED", 1)))
+	require.True(t, reported())
+
+	f.crash()
+	f.produce(wire(localID, "ASSIGNED", 2))
+	require.True(t, reported(), "after a restart")
+}
+
 func TestAKeyThatTheProfileReadsIsNotReplaced(t *testing.T) {
 	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, order_id: $key}\n"))
 	require.NoError(t, err)

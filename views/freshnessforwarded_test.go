@@ -1,6 +1,7 @@
 package views_test
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/views"
 )
 
 // forwarding moves the position, whose partition 0 has forwarded the record at offset 10.
@@ -60,5 +62,34 @@ func TestANewReplicaKnowsNoStalenessBeforeTheCopiesAreCounted(t *testing.T) {
 		passed := s.forwarding(11, 20)
 		f := watch(t, &fakeLog{topicID: topicA, stable: []int64{11, 20}, high: []int64{11, 21}}, s) // the marker of the copy is late
 		require.Equal(t, seen{0, 0, false}, of(f, passed))
+	})
+}
+
+func TestAMinPositionWaitsForTheCopyOfAForwardedEvent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		table := newFakeTable(1)
+		table.recovered.Store(true)
+		log := &fakeLog{topicID: topicA, stable: []int64{11, 21}, visible: map[int32]int64{0: 11, 1: 21}} // the copy is at 1:20
+		r := views.NewReplica(newCounts(t, table), newDeliveries(newFakeTable(2)), views.FreshnessConfig{Log: log, Interval: interval, Logger: quiet()})
+		start(t, r.Freshness.Run)
+		forwarded := func(p *codecs.PartitionCounts) {
+			if p.Partition == 0 {
+				p.Forwarded = 11
+			}
+		}
+		awaitOriginal := func() (*codecs.Counts, error) {
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			return r.Counts.Wait(ctx, codecs.Position{Next: []int64{11, -1}})
+		}
+
+		table.write(0, countsCheckpointOf(forwarded, topicA, 11, 20))
+		_, err := awaitOriginal()
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+
+		table.write(0, total("", live("CREATED", 1)), countsCheckpointOf(forwarded, topicA, 11, 21))
+		got, err := awaitOriginal()
+		require.NoError(t, err)
+		require.Equal(t, []codecs.StatusCount{live("CREATED", 1)}, got.All.Counts)
 	})
 }

@@ -66,6 +66,7 @@ func (c *cluster) replica(t *testing.T) *store.Store {
 	s := store.New(store.Config{
 		Topic:     store.Topic{Client: kafka.ClientConfig{Brokers: c.ListenAddrs(), ClientID: "test"}, Name: "desk", Writer: "desk/writer"},
 		Lifecycle: codecs.BuiltinLifecycle(), Logger: slog.New(slog.DiscardHandler),
+		MayWrite: func(sarama.Client) error { return nil },
 	})
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
@@ -173,6 +174,26 @@ func TestOneOfTwoConcurrentClaimsWins(t *testing.T) {
 		return len(one.InForce().Taken) == 1 && len(two.InForce().Taken) == 1 && one.InForce().Taken["D"] == two.InForce().Taken["D"]
 	})
 	require.Equal(t, claimed.Taken.By, one.InForce().Taken["D"].By)
+}
+
+func TestANoteInsideAStoredClaimGetsItsOwnRecord(t *testing.T) {
+	t.Parallel()
+	s := newCluster(t, "desk").replica(t)
+	awaitRead(t, s)
+	writeClaim := func(value []byte) {
+		require.NoError(t, s.Change(t.Context(), func(*desk.State) ([]desk.Record, error) {
+			return []desk.Record{{Key: "taken/D", Value: value}}, nil
+		}))
+	}
+
+	writeClaim([]byte(`{"by":"kim","note":"refund promised","until":null,"at":"2026-12-24T11:20:00Z",
+		"status":"PICKED_UP","since":"2026-12-24T10:30:00Z","position":"1:17","topic_id":"t1"}`))
+	eventually(t, "the note is migrated", func() bool { return len(s.InForce().State.MigrateNotes()) == 0 })
+	writeClaim(nil)
+
+	notes := s.InForce().State.Handling("D").Notes
+	require.Len(t, notes, 1)
+	require.Equal(t, "refund promised", notes[0].Text)
 }
 
 // The topic may come later, and another one of that name too. Nobody has to restart anything.

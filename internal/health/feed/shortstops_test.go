@@ -34,6 +34,17 @@ func TestAStopOf15MinutesLeavesAGapUntilItsBacklogHasArrived(t *testing.T) {
 	}
 }
 
+func TestTheGapOfAShortStopStaysWhileTheFeedContinues(t *testing.T) {
+	counts, stop := nineDays(0)
+	resumed := stop.Add(15 * time.Minute)
+
+	counts.steady(resumed, resumed.Add(day), 0)
+
+	gaps := feed.Gaps(counts.commit(), time.UTC, nil)
+	require.Len(t, gaps, 1)
+	require.WithinDuration(t, stop, gaps[0].From, 5*time.Minute)
+}
+
 func TestWhichShortStopsLeaveNoGap(t *testing.T) {
 	stop := time.Date(2026, 12, 10, 12, 1, 0, 0, time.UTC)
 	isStopped := func(at time.Time, length time.Duration) bool { return at.After(stop) && !at.After(stop.Add(length)) }

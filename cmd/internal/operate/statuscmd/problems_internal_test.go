@@ -134,6 +134,27 @@ func TestADoubtAboutMostDeliveriesIsAProblem(t *testing.T) {
 	}
 }
 
+func TestAShortStopOfASourceIsNamed(t *testing.T) {
+	stop := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	now := stop.Add(3 * time.Hour)
+	d := healthtest.New(t, "orders")
+	d.Steady("orders", stop.AddDate(0, 0, -3), stop.Add(-time.Minute))
+	d.Steady("orders", stop.Add(15*time.Minute), now)
+	d.AddLive(stop.Add(-10*time.Minute), 10)
+	d.AddLive(now, 90)
+	facts := &warnings.Facts{Counts: d.Commit(now), Now: now}
+	in := offlineInspection(t)
+	in.report.Notifications.Enabled = true
+
+	in.addDoubts(facts)
+
+	require.Empty(t, warnings.Of(facts))
+	require.Empty(t, in.report.Problems)
+	require.Equal(t, "on, not all safe because of source_gap", describeNotifications(in.report.Notifications, now))
+	require.Len(t, in.report.Notes, 1)
+	require.Contains(t, in.report.Notes[0].Text, "source orders")
+}
+
 func TestDifferencesOfAttributesAreShownButAreNoProblem(t *testing.T) {
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 	record := &comparison.Record{}

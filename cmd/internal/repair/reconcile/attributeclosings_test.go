@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
@@ -42,6 +43,34 @@ func TestTheSummaryOfARepairedClosingHasTheExportedCourier(t *testing.T) {
 			f.RequireVerified(t)
 		})
 	}
+}
+
+func TestAClosingOfTheJobTakesNoValueFromADisputedColumn(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	clitest.Send(t, f.Address, f.event("ended", "ASSIGNED", 1, "Kim"), f.event("live", "ASSIGNED", 1, "Kim"))
+	withIDs := closingsHeader + f.closedRow("ended", 10, "17") + f.row("live", "ASSIGNED", 1, "17", "")
+
+	f.job(withIDs)
+	f.job(withIDs)
+
+	f.AwaitSummarized(t, "attributes.courier", map[string]string{"ended": "Kim"})
+}
+
+func TestTheRowOfAnEarlierDeliveryGivesNoCourierToALaterOneWithItsID(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	const threeDaysAgo = -3 * 24 * 60
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	clitest.Send(t, f.Address, f.event("reused", "CREATED", 1, ""), f.event("reused", "DELIVERED", 10, ""), f.event("newest", "ASSIGNED", 90, "Lee"))
+	export := closingsHeader + f.closedRow("reused", threeDaysAgo, "Kim") + f.row("newest", "ASSIGNED", 90, "Lee", "")
+
+	got := f.Reconcile(t, export, f.profile, "--as-of=now", "--output=json", "--repair")
+
+	require.Equal(t, 1, got.Code, "the export lacks the later delivery")
+	require.Equal(t, "[0,0,[1,0,0,0]]", figures(gjson.Parse(got.Stdout)))
+	f.AwaitSummarized(t, "attributes.courier", map[string]string{"reused": "-"})
 }
 
 // Only the assignments name the courier, and the closings have arrived.

@@ -136,6 +136,22 @@ func TestRereadCorrectsAWronglyMappedAttribute(t *testing.T) {
 	s.AwaitSummarized(t, "attributes.courier", map[string]string{"evicted": "17 Kim 17", "closed": "18 Lee 18"})
 }
 
+func TestRereadSinceLeavesTheNoteAboutAttributes(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := newShop(t, 1, courierByID)
+	clitest.SendTo(t, s.Address, "orders", ridden("early", "ASSIGNED", time.Hour, "17", "Kim"), ridden("late", "ASSIGNED", time.Minute, "18", "Lee"))
+	s.awaitState(2, 0)
+	s.remap(courierByName)
+
+	got := s.reread("--since=10m")
+
+	require.Zero(t, got.Code, got.Stdout+got.Stderr)
+	s.awaitCouriers(map[string]string{"early": "17", "late": "Lee"})
+	s.Await(t, `"live":2`)
+	require.Contains(t, s.statusNotes(), attributeNote)
+}
+
 func TestRereadKeepsARepairedAttributeWhileItReplacesTheEvents(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()

@@ -224,7 +224,7 @@ func (w *world) configure(c choices) {
 	case former == nil:
 		w.table, w.log = processors.NewReplay(s), counting.NewSettingsLog(rules, w.decoder)
 	case former.Hash() != s.Hash():
-		w.log = w.log.Change(w.log.Last().Number+1, rules, w.decoder, counting.StreamTime(w.table.StreamTime()))
+		w.log = w.log.Change(w.log.Last().Number+1, rules, w.decoder, w.table.StreamTime())
 		w.log.Begin(int64(len(w.input)))
 		w.table.Switch(s)
 		w.warn("")
@@ -520,7 +520,7 @@ func (w *world) shownIfCounted(table *processors.Replay, id string) string {
 	if row == nil {
 		return "not counted"
 	}
-	_, counted := c.counted(row, counting.StreamTime(table.StreamTime()))
+	_, counted := c.counted(row, table.StreamTime())
 	if !counted {
 		return "not counted"
 	}
