@@ -188,7 +188,7 @@ func withoutOutcomeSettings(t *testing.T, s *counting.Settings) *counting.Settin
 
 func TestAnExistingTableGainsTheFailedAttemptsOnceAllProcessorsAreNew(t *testing.T) {
 	f := newFleet(t, 2, withoutOutcomeSettings(t, daySettings()))
-	owner := f.partitions[f.partitionOf("a")]
+	owner := f.partitions[f.partitionOfA()]
 	owner.produce(wire("a", "CREATED", 0, "region", "west").arriving(3*day), wire("a", "FAILED", 10*hour).arriving(3*day), wire("a", "DELIVERING", 3*day))
 	owner.drain()
 	require.Equal(t, `DELIVERING in "" from 72`, owner.describe())
@@ -207,6 +207,7 @@ func TestAnExistingTableGainsTheFailedAttemptsOnceAllProcessorsAreNew(t *testing
 	require.Equal(t, owner.recount(), told(owner.tallies()))
 }
 
-func (f *fleet) partitionOf(id string) int32 {
-	return kafka.Hasher(counting.DefaultPartitioner).Partition([]byte(id), int32(len(f.partitions)))
+// partitionOfA returns the partition of the delivery "a".
+func (f *fleet) partitionOfA() int32 {
+	return kafka.Hasher(counting.DefaultPartitioner).Partition([]byte("a"), int32(len(f.partitions)))
 }

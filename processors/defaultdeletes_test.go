@@ -67,15 +67,15 @@ func TestADeleteInTheTopicOfAnOutboxRemovesNothing(t *testing.T) {
 // A replay must give the rows of the table, so the delete follows the stored settings and not the binary.
 func TestADeletedRowStaysUntilTheTableHasThatSetting(t *testing.T) {
 	f := newFleet(t, 2, withoutOutcomeSettings(t, daySettings()))
-	require.True(t, f.restart(int(f.partitionOf("a")), daySettings(), false))
+	require.True(t, f.restart(int(f.partitionOfA()), daySettings(), false))
 	f.settle()
-	owner, row := f.partitions[f.partitionOf("a")], columns{"delivery_id": "a", "status": "CREATED"}
+	owner, row := f.partitions[f.partitionOfA()], columns{"delivery_id": "a", "status": "CREATED"}
 
 	owner.produce(changeOf("a", "deliveries", "c", 10, row), changeOf("a", "deliveries", "d", 20, row))
 	owner.drain()
 	require.Equal(t, "CREATED", owner.statuses()["a"])
 
-	require.True(t, f.restart(1-int(f.partitionOf("a")), daySettings(), false))
+	require.True(t, f.restart(1-int(f.partitionOfA()), daySettings(), false))
 	f.settle()
 	owner.produce(changeOf("a", "deliveries", "d", 30, row))
 	owner.drain()

@@ -237,8 +237,8 @@ func liveOf(c *codecs.Counts) (n int64) {
 }
 
 // bothPaths runs a test on a source of three partitions, and on the input.
-func bothPaths(t *testing.T, test func(t *testing.T, p *deployment, topic string), changes ...func(*counting.Settings)) {
+func bothPaths(t *testing.T, test func(t *testing.T, p *deployment, topic string)) {
 	t.Helper()
-	t.Run("source", func(t *testing.T) { test(t, newDeployment(t, 3, 2, changes...), "orders") })
-	t.Run("input", func(t *testing.T) { test(t, newDeployment(t, 0, 2, changes...), "") })
+	t.Run("source", func(t *testing.T) { test(t, newDeployment(t, 3, 2), "orders") })
+	t.Run("input", func(t *testing.T) { test(t, newDeployment(t, 0, 2), "") })
 }

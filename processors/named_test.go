@@ -241,7 +241,6 @@ func TestASourcePassesRepairsOn(t *testing.T) {
 	record := repairing("a", "Lee", 1)
 	record.key = `"a"`
 	s := newSource(t, record)
-	s.cfg.Decoder = s.cfg.Decoder
 
 	s.assign()
 	s.drain()

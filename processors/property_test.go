@@ -83,53 +83,16 @@ func anyRecord(t *rapid.T, now float64) fakeRecord {
 	return rec
 }
 
-// expectation is what the reference model says after a number of records.
+// expectation is the state of a table after a number of records.
 type expectation struct {
 	deliveries map[string]codecs.Delivery
 	stream     counting.StreamTime
 	counts     counts
 }
 
-// expectations asks the model about every prefix of the input. The model does not say what an ending
-// loses of arbitrary events, so a table with endings is compared with a replay, which has neither epochs
-// nor crashes. TestPropertyVerdicts and unbounded_test.go compare that with the models.
+// expectations replays every prefix of the input, without epochs or crashes. The model does not say what an ending
+// loses of arbitrary events. TestPropertyVerdicts and unbounded_test.go compare the replay with the models.
 func expectations(t failer, f *firstStage) []expectation {
-	s := f.cfg.Settings
-	return replayed(t, f)
-	m := referencemodel.New(versionOf(s))
-	expect := func() expectation {
-		e := expectation{
-			deliveries: m.Rows(),
-			stream: counting.StreamTime{
-				Clock: m.Clock, Horizon: m.Horizon, FirstRecord: m.FirstRecord, LastRecord: m.LastRecord, Reach: m.Reach, EndingsUntil: codecs.None, InputStart: codecs.None,
-			},
-			counts: counts{},
-		}
-		for _, scope := range m.Scopes() {
-			e.counts[scope] = map[string]int64{}
-			live, closed := m.Counts(scope)
-			for name, n := range live {
-				if n != 0 {
-					e.counts[scope]["live "+name] = int64(n)
-				}
-			}
-			for name, n := range closed {
-				if n != 0 {
-					e.counts[scope]["closed "+name] = int64(n)
-				}
-			}
-		}
-		return e
-	}
-	all := []expectation{expect()}
-	for _, rec := range f.input.records {
-		m.Apply(entryOf(t, f, rec))
-		all = append(all, expect())
-	}
-	return all
-}
-
-func replayed(t failer, f *firstStage) []expectation {
 	s, replay := f.cfg.Settings, processors.NewReplay(f.cfg.Settings)
 	expect := func() expectation {
 		deliveries := deliveriesOf(t, s, replay)

@@ -153,7 +153,6 @@ func TestASourcePassesReplacementsOn(t *testing.T) {
 	record := replacing([]float64{1})
 	record.key = `"a"`
 	s := newSource(t, wire("a", "CREATED", 1), record)
-	s.cfg.Decoder = s.cfg.Decoder
 
 	s.assign()
 	s.drain()

@@ -43,8 +43,14 @@ func TestOnlyProcessorsUseATableBeforeItsMigration(t *testing.T) {
 	require.Zero(t, r.repair(r.refusal()).Code)
 	export := clitest.ExportHeader + clitest.ExportRow("D-1", "DELIVERED", time.Second)
 	for _, command := range [][]string{
-		{"verify"}, {"explain", "D-1"}, {"status"}, {"reread"}, {"reconcile", "-", "--apply"}, {"import", "-"},
-		{"close", "D-1", "--status=FAILED", "--reason=test"}, {"remove", "D-1", "--reason=test"},
+		{"verify"},
+		{"explain", "D-1"},
+		{"status"},
+		{"reread"},
+		{"reconcile", "-", "--apply"},
+		{"import", "-"},
+		{"close", "D-1", "--status=FAILED", "--reason=test"},
+		{"remove", "D-1", "--reason=test"},
 	} {
 		got := clitest.InvokeWithInput(t, export, append(command, r.broker)...)
 		require.NotZero(t, got.Code, command)

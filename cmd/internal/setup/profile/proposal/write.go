@@ -158,13 +158,14 @@ func (s *Sample) heading(deliveries int) string {
 		head += fmt.Sprintf(".\n# Only %d records of %d deliveries were examined: consecutive records, "+
 			"and others with rare values.\n", len(s.examined), deliveries)
 	}
+	var questions strings.Builder
 	for _, reason := range o.omissions {
-		head += "# ? Some records were left out, because " + reason + ".\n"
+		questions.WriteString("# ? Some records were left out, because " + reason + ".\n")
 	}
 	if o.truncated {
-		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
+		questions.WriteString("# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n")
 	}
-	return head
+	return head + questions.String()
 }
 
 // names lists the fields of the sample.
