@@ -90,9 +90,3 @@ func ParseInteger(s string) (int64, bool) {
 	n, err := strconv.ParseInt(s, 10, 64)
 	return n, err == nil
 }
-
-// IsInteger reports whether s consists of digits after an optional minus sign.
-func IsInteger(s string) bool {
-	digits := strings.TrimPrefix(s, "-")
-	return s != "" && SkipDigits(digits, 0) == len(digits)
-}

@@ -85,21 +85,8 @@ func readTimeNumber(text string, wall bool, c Parser) (nanos int64, problem stri
 	return nanos, ""
 }
 
-// ParseUnix parses integer seconds, milliseconds, microseconds or nanoseconds since 1970. The
-// magnitude decides the unit: 10^11 is the year 5138 in seconds and 1973 in milliseconds.
-func ParseUnix(s string) (int64, bool) {
-	n, ok := jsonvalue.ParseInteger(s)
-	if !ok {
-		return 0, false
-	}
-	unit := unixUnit(n)
-	if n > math.MaxInt64/unit || n < math.MinInt64/unit {
-		return 0, false
-	}
-	return n * unit, true
-}
-
-// unixUnit returns the nanoseconds of the unit that n is in.
+// unixUnit returns the nanoseconds of the unit that n is in. The magnitude decides: 10^11 is the year 5138 in seconds,
+// and 1973 in milliseconds.
 func unixUnit(n int64) int64 {
 	switch {
 	case n > -1e11 && n < 1e11:
