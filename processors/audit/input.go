@@ -193,6 +193,15 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		if (misplaced || verdict.Reason == codecs.KeyMismatch) && x.forwarded.has(r) {
 			continue // its copy is looked up
 		}
+		isMisplaced := verdict.Reason == codecs.WrongPartition || verdict.Reason == codecs.KeyMismatch
+		var otherwise counting.Verdict // with the right key and partition
+		if isMisplaced {
+			anyKey.Decode(rec, &d)
+			otherwise = settings.ValidateEvent(&d, rec.Timestamp, false)
+		}
+		if otherwise.Reason != "" && s.Topics.OwnsInput() && records.MayForward(r) {
+			verdict = otherwise // as in its dead letter, because the processor would have forwarded a valid event
+		}
 		if verdict.Reason != "" {
 			x.count(rejected, placeOf(r, verdict.Reason))
 		}
@@ -206,11 +215,8 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 			}
 		case valid:
 			err = lookUp(&d.Event, r)
-		case verdict.Reason == codecs.WrongPartition, verdict.Reason == codecs.KeyMismatch:
-			// If only its key or partition is wrong, the event belongs in the counts.
-			if anyKey.Decode(rec, &d); settings.ValidateEvent(&d, rec.Timestamp, false).Result == counting.Applied {
-				_, err = x.lookUp(&d.Event, placeOf(r, verdict.Reason), x.home(d.Event.DeliveryID), false)
-			}
+		case isMisplaced && otherwise.Result == counting.Applied: // the event belongs in the counts
+			_, err = x.lookUp(&d.Event, placeOf(r, verdict.Reason), x.home(d.Event.DeliveryID), false)
 		}
 		if err != nil {
 			return nil, err

@@ -87,7 +87,7 @@ func logUnusedSettings(logger *slog.Logger, parsed *config.Parsed) {
 	}
 }
 
-// report prints err and returns its exit code.
+// report prints err and returns its exit code. Many errors have a command, so none is wrapped.
 func report(w io.Writer, err error) int {
 	if err == nil {
 		return exit.OK
@@ -95,14 +95,14 @@ func report(w io.Writer, err error) int {
 	out := terminal.NewPrinter(w) // there is no other place to report its failure to
 	if usage, ok := errors.AsType[*config.UsageError](err); ok {
 		for _, problem := range usage.Problems {
-			out.Line("deliverystat: %s", problem)
+			out.Unwrapped("deliverystat: " + problem)
 		}
 		return exit.Usage
 	}
 	if kafkaapi.Forbidden(err) {
 		err = fmt.Errorf("%w; deploy/kafka/README.md#acls lists the required ACLs", err)
 	}
-	out.Line("deliverystat: %s", oneLine(err))
+	out.Unwrapped("deliverystat: " + oneLine(err))
 	switch {
 	case errors.As(err, new(*audit.UnusableError)):
 		err = exit.With(exit.Usage, err)

@@ -63,3 +63,12 @@ func TestOnATerminalEachReportBeginsWithItsVerdictAndIsCut(t *testing.T) {
 	printed := regexp.MustCompile(`run: deliverystat (.*)`).FindStringSubmatch(run("reconcile " + export + " --as-of=now"))
 	require.Regexp(t, `^The counts agree with the export.*: 20 corrected, 0 remaining\.\n`, run(printed[1]))
 }
+
+func TestOnATerminalTheCommandInAnErrorStaysOnOneLine(t *testing.T) {
+	t.Parallel()
+	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+
+	got := clitest.InvokeInTerminal(t, nil, "rules", "get", broker).Stdout
+
+	require.Contains(t, got, "with: deliverystat topics create "+broker+" --replication-factor=1 --allow-unsafe\n")
+}

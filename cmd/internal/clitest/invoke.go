@@ -54,7 +54,7 @@ func InvokeInTerminal(t *testing.T, env []string, args ...string) (got Outcome) 
 	})
 	got.Stdout = regexp.MustCompile(`(?m)^.*\r\x1b\[K`).ReplaceAllString(written, "") // the progress
 	for line := range strings.Lines(got.Stdout) {
-		if !strings.HasPrefix(line, "    run: ") {
+		if !strings.HasPrefix(line, "    run: ") && !strings.HasPrefix(line, "deliverystat: ") { // commands and errors never wrap
 			require.LessOrEqual(t, terminal.Width(strings.TrimSuffix(line, "\n")), 120, got.Stdout)
 		}
 	}

@@ -33,9 +33,14 @@ func OfComparison(r *comparison.Record) (in codecs.Incident, w codecs.Warning, h
 		return in, Described(w, map[string]string{"refusal": r.Refusal.Reason}), true
 	}
 	w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Count: r.Differences(), Causes: r.Causes}
-	return in, Described(w, map[string]string{
-		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "caution": RepairCaution(r),
-	}), true
+	caution := RepairCaution(r)
+	w = Described(w, map[string]string{
+		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "caution": caution,
+	})
+	if caution != "" { // a terminal shows only the finding
+		w.Finding += ": " + strings.TrimSuffix(caution, "; ")
+	}
+	return in, w, true
 }
 
 // IfDatabaseTrails precedes the advice of a repair that would undo newer events.

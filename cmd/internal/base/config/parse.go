@@ -300,13 +300,16 @@ func (p *Parsed) PrintACLs() string {
 }
 
 // NextCommand returns a command line for another command that runs in the same environment. So it repeats only the
-// flags that were arguments, and not the output format, the timeout or --dry-run.
+// flags that were arguments, and not the output format, the timeout or --dry-run. A flag in args replaces that of
+// this invocation.
 func (p *Parsed) NextCommand(command string, args ...string) string {
 	given := p.shared()
 	delete(given, "timeout")
 	delete(given, "dry-run")
 	if command != p.Context.Selected().Path() {
 		delete(given, "override") // each command has its own guards
+		delete(given, "since")    // and its own selection, which could hide the answer
+		delete(given, "partition")
 	}
 	for _, step := range p.Context.Path {
 		if step.Flag != nil && step.Resolved {
@@ -316,6 +319,9 @@ func (p *Parsed) NextCommand(command string, args ...string) string {
 	words := []string{"deliverystat", command}
 	for _, arg := range args {
 		words = append(words, quoted(arg))
+		if name, _, _ := strings.Cut(arg, "="); strings.HasPrefix(name, "--") {
+			delete(given, name[2:])
+		}
 	}
 	flags := slices.Concat(p.Context.Model.Flags, p.models.flagsOf(command))
 	return strings.Join(append(words, asArguments(flags, given)...), " ")

@@ -43,6 +43,8 @@ type State struct {
 
 	Desk    *desk.State // nil without the desk topic or its ACL
 	DeskErr error       // why Desk is nil
+
+	progress *progress // nil if nothing has been counted
 }
 
 // Read returns the current state. The facts read the lag only when a warning depends on it, so ctx must outlast them.
@@ -51,23 +53,22 @@ func (r *Reader) Read(ctx context.Context) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	facts, err := r.recordedFacts(ctx, rows)
+	state, err := r.recordedState(ctx, rows)
 	if err != nil {
 		return nil, err
 	}
-	state := &State{Facts: facts, OutdatedAttributes: outdatedAttributes(rows)}
 	sources, err := r.ReadSources(ctx)
 	if err != nil { // the tables are still worth a report, and such a source makes responses stale
 		state.Notes = append(state.Notes, "the state of a source is unknown: "+err.Error())
 	}
 	for _, source := range sources {
-		facts.Sources = append(facts.Sources, source.Status)
+		state.Facts.Sources = append(state.Facts.Sources, source.Status)
 	}
 	return state, r.readDesk(ctx, state)
 }
 
-// recordedFacts returns the facts that the checkpoint rows of both tables hold. rows are those of the delivery table.
-func (r *Reader) recordedFacts(ctx context.Context, rows []*codecs.Progress) (*warnings.Facts, error) {
+// recordedState returns the state that the checkpoint rows of both tables hold. rows are those of the delivery table.
+func (r *Reader) recordedState(ctx context.Context, rows []*codecs.Progress) (*State, error) {
 	client := r.Cluster.Client
 	if err := r.Cluster.Require(r.Topics.CountsTable); err != nil {
 		return nil, err
@@ -83,19 +84,20 @@ func (r *Reader) recordedFacts(ctx context.Context, rows []*codecs.Progress) (*w
 		Now:       time.Now().In(cmp.Or(r.Zone, time.UTC)),
 		Cache:     &warnings.Cache{},
 	}
+	state := &State{Facts: facts, OutdatedAttributes: outdatedAttributes(rows)}
 	counted, err := audit.CountsProgress(ctx, client, r.Topics.CountsTable)
 	if err != nil || counted == nil {
-		return facts, err
+		return state, err
 	}
 	facts.Counts, err = totalCounts(ctx, client, r.Topics.CountsTable, counted)
 	if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", r.Topics.CountsTable, err)
 	}
 	facts.Counts.Incidents = incidents
-	read := &progress{reader: r, counted: counted.Partitions, now: facts.Now, known: map[string]time.Time{}}
-	facts.ReadUntil = func(source string) time.Time { return read.readUntil(ctx, source) }
+	state.progress = &progress{reader: r, counted: counted.Partitions, now: facts.Now, known: map[string]probed{}}
+	facts.ReadUntil = func(source string) time.Time { return state.progress.readUntil(ctx, source) }
 	facts.Removed = views.ProbeRemoved(ctx, &views.Config{Client: r.Cluster.Config, Topics: r.Topics}, facts.Counts.Removed)
-	return facts, nil
+	return state, nil
 }
 
 func (r *Reader) readDesk(ctx context.Context, state *State) error {

@@ -100,9 +100,12 @@ func (p *Printer) Text(lines string) {
 // Run prints the command to run next, if there is one. It is never wrapped, so that it can be copied.
 func (p *Printer) Run(command string) {
 	if command != "" {
-		p.Raw(continuation + "run: " + Escape(command) + "\n")
+		p.Unwrapped(continuation + "run: " + command)
 	}
 }
+
+// Unwrapped prints a message on one line, so that a command in it can be copied.
+func (p *Printer) Unwrapped(message string) { p.Raw(Escape(message) + "\n") }
 
 // See names the page of the manual that has the rest of a message.
 func (p *Printer) See(page string) { p.Raw(continuation + "see: " + page + "\n") }

@@ -36,6 +36,8 @@ func TestAnErasureBesideALifecycleRuleFailsNoRun(t *testing.T) {
 		said, err := l.run(folder, fmt.Sprint(day, " 12:00"))
 		require.NoError(t, err, "on day %d", day)
 		require.Contains(t, said, fmt.Sprintf("dt=2026-11-%d/delivery-summaries.parquet: 1 records", day-1))
+		days := []string{"03", "03 to 2026-11-04", "03 to 2026-11-04, 2026-11-06", "03 to 2026-11-04, 2026-11-06 to 2026-11-07"}[i]
+		require.Contains(t, said, "treating as expired, because they are missing before the file that was written first: 2026-11-"+days+"\n")
 	}
 
 	l.cut(0, 22) // the job has not run for a week

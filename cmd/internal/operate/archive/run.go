@@ -63,7 +63,9 @@ func (a *Archive) Run(ctx context.Context) error {
 		return nil
 	}
 	last := DayOf(a.Now.Add(-Margin)) - 1
-	if first = a.first(max(first, firstComplete), writtenAt); first > last {
+	first = a.first(max(first, firstComplete), writtenAt)
+	a.sayExpired(first)
+	if first > last {
 		a.Say("nothing to do: the first day is %s, which is complete at %s",
 			first, (first + 1).Start().Add(Margin).Format("2006-01-02 15:04 UTC"))
 		return nil
@@ -122,6 +124,22 @@ func (a *Archive) first(first Day, writtenAt map[Day]time.Time) Day {
 		first = max(first, *a.Since)
 	}
 	return first
+}
+
+// sayExpired names the missing days that [Archive.first] has passed over, because the cause may also be a loss.
+func (a *Archive) sayExpired(first Day) {
+	if len(a.archived) == 0 {
+		return
+	}
+	var expired []Day
+	for d := a.archived[0]; d < first; d++ {
+		if !slices.Contains(a.archived, d) && (a.Since == nil || d >= *a.Since) {
+			expired = append(expired, d)
+		}
+	}
+	if len(expired) > 0 {
+		a.Say("treating as expired, because they are missing before the file that was written first: %s", ranges(expired))
+	}
 }
 
 // checkTopic rejects an archive of another topic: two deployments that share a folder would each skip the days

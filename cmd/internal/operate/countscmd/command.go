@@ -2,6 +2,7 @@
 package countscmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -136,7 +137,15 @@ func (c *Command) read(ctx context.Context, p *command.Process, reader *deployme
 	r := newReport(snapshot, lifecycle, c.By, c.Where)
 	r.Warnings = append(r.Warnings, state.Warnings()...)
 	r.Notes = append(r.Notes, state.Notes...)
-	r.AsOf.Staleness, r.AsOf.Stale = staleness.Seconds(), staleness > c.StaleAfter
+	for _, source := range append([]string{""}, state.Facts.Counts.Sources...) {
+		if err := state.BacklogErr(ctx, source); err != nil {
+			topic := cmp.Or(source, c.Topics().Events)
+			r.AsOf.Unverified = append(r.AsOf.Unverified, topic)
+			r.Notes = append(r.Notes, fmt.Sprintf("reading the backlog of %s: %v", topic, err))
+		}
+	}
+	r.AsOf.Staleness, r.AsOf.behind = staleness.Seconds(), staleness > c.StaleAfter
+	r.AsOf.Stale = r.AsOf.behind || len(r.AsOf.Unverified) > 0
 	return r, nil
 }
 

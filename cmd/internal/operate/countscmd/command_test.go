@@ -11,8 +11,10 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/codecs"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/audit"
 )
 
 func inRegion(region string, e clitest.Record) clitest.Record {
@@ -122,6 +124,24 @@ func TestCountsPrintsNoZerosBeforeAnythingIsCounted(t *testing.T) {
 	require.Equal(t, 1, got.Code)
 	require.Empty(t, got.Stdout)
 	require.Contains(t, got.Stderr, "run: deliverystat status "+broker)
+}
+
+func TestCountsPrintsNothingWhileAPartitionIsMissing(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := served(t)
+	require.Zero(t, s.Stop().Code)
+	const topic = "count-per-status-table"
+	checkpoint, err := audit.CountsProgress(t.Context(), clitest.ClientOf(t, s.Address), topic)
+	require.NoError(t, err)
+	checkpoint.Partitions[1].Full = false
+	clitest.SendTo(t, s.Address, topic, clitest.Record{Key: codecs.ProgressKey, Value: string(codecs.AppendCountsProgress(nil, checkpoint))})
+
+	got := clitest.Invoke(t, "counts", s.Broker)
+
+	require.Equal(t, 1, got.Code, got.Stdout)
+	require.Empty(t, got.Stdout)
+	require.Contains(t, got.Stderr, "does not have the counts of all partitions yet")
 }
 
 func TestATerminalShowsTheLargestGroups(t *testing.T) {

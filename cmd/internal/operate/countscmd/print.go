@@ -67,6 +67,10 @@ func describeAge(a *asOf, now time.Time) string {
 	if !a.Stale {
 		return "The counts are current. " + newest
 	}
+	if !a.behind {
+		return "It is unknown whether the counts are current, because this command cannot read the backlog of " +
+			strings.Join(a.Unverified, ", ") + ". " + newest
+	}
 	oldest := now.Add(-time.Duration(a.Staleness * float64(time.Second)))
 	return "The counts are stale: a record from " + duration.Since(oldest, now) + " is not counted yet. " + newest
 }

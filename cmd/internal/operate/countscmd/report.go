@@ -31,6 +31,10 @@ type asOf struct {
 	Staleness float64    `json:"staleness_seconds"`
 	Stale     bool       `json:"stale"`
 	Rejected  int64      `json:"rejected_events"`
+	// Unverified has the topics whose backlog could not be read. Staleness may leave them out.
+	Unverified []string `json:"unverified_topics"`
+
+	behind bool // a record that is known to be too old is not counted yet
 }
 
 // tally has the counts of some deliveries, by status.
@@ -121,7 +125,7 @@ func newReport(counts *codecs.Counts, lifecycle *codecs.Lifecycle, by, where str
 		}
 		slices.SortStableFunc(r.Groups, func(a, b group) int { return cmp.Compare(b.Live, a.Live) })
 	}
-	r.AsOf = asOf{Position: counts.Position.String(), EventTime: timeOf(counts.EventTime)}
+	r.AsOf = asOf{Position: counts.Position.String(), EventTime: timeOf(counts.EventTime), Unverified: []string{}}
 	if counts.Window != nil {
 		r.ClosedSince = timeOf(counts.Window.Since)
 	}
@@ -141,7 +145,7 @@ func timeOf(nanoseconds int64) *time.Time {
 // differsFrom reports whether a count or a reason for doubt has changed. The age and the position do not matter.
 func (r *report) differsFrom(earlier *report) bool {
 	essence := func(r *report) []any {
-		return []any{r.tally, r.Groups, r.Warnings, r.Notes, r.AsOf.Stale, r.AsOf.Rejected}
+		return []any{r.tally, r.Groups, r.Warnings, r.Notes, r.AsOf.behind, r.AsOf.Rejected}
 	}
 	return !reflect.DeepEqual(essence(r), essence(earlier))
 }

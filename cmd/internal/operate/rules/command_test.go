@@ -43,8 +43,8 @@ func TestRulesAreChangedWhileTheServiceRuns(t *testing.T) {
 
 	require.Equal(t, 0, set.Code, set.Stderr)
 	require.Regexp(t, `
-PICKED_UP\|40m\|region=Jeju\|20\d\d-\d\d-\d\d \d\d:\d\d KST\|set by kim, 20\d\d-\d\d-\d\d \d\d:\d\d KST
-CREATED\|never\|region=Jeju\|20.* KST\|set by kim, 20.* KST
+PICKED_UP\|40m\|region=Jeju\|20\d\d-\d\d-\d\d \d\d:\d\d KST, then 30m\|set by kim, 20\d\d-\d\d-\d\d \d\d:\d\d KST
+CREATED\|never\|region=Jeju\|20.* KST, then 30m\|set by kim, 20.* KST
 `, clitest.Columns(set.Stdout))
 	clitest.Eventually(t, "the service has it", func() (string, bool) {
 		_, body := clitest.Get(t, "http://"+address+"/v1/rules")
@@ -135,6 +135,8 @@ func TestRulesNeedTheProfileOfTheInstall(t *testing.T) {
 
 	require.Equal(t, 2, rejected.Code, rejected.Stdout)
 	require.Contains(t, rejected.Stderr, "pass the same --profile")
+	asJSON := clitest.Invoke(t, "rules", "get", "-o", "json", s.Broker).Stdout
+	require.Regexp(t, "^the defaults are left out, because .*pass the same --profile", gjson.Get(asJSON, "notes.0").Str)
 	set := clitest.Invoke(t, "rules", "set", "stuck-after", "all=40m", s.Broker, "--profile="+path)
 	require.Contains(t, clitest.Columns(set.Stdout), "WAITING|40m", set.Stderr)
 	require.NotContains(t, set.Stdout, "CREATED")
@@ -262,4 +264,20 @@ Mon-Sun|-|0|-|service=food
 	run("unset working-days --where=region=KR")
 	require.Equal(t, "no such calendar is set; nothing changed\n", run("unset working-days"))
 	require.Equal(t, "no working days are set: thresholds count every day\n", run("unset working-days --where=service=food"))
+}
+
+func TestAnOverrideForOneRegionIsFollowedByTheGeneralThresholdOfThatTime(t *testing.T) {
+	t.Parallel()
+	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	require.Zero(t, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
+	for _, change := range []string{
+		"CREATED=5h ASSIGNED=5h PICKED_UP=5h DELIVERING=5h RETURNING=5h --where=region=jeju --until=2h",
+		"ASSIGNED=10m", "PICKED_UP=20m --until=1h", "DELIVERING=40m --until=3h",
+	} {
+		require.Zero(t, clitest.Invoke(t, strings.Fields("rules set stuck-after "+change+" "+broker)...).Code)
+	}
+
+	got := clitest.Invoke(t, "rules", "get", "-o", "json", broker).Stdout
+
+	require.Equal(t, "[1800,600,1800,2400,1800]", gjson.Get(got, `in_force.#(where.region=="jeju")#.then.after_seconds`).Raw)
 }

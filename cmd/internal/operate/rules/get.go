@@ -46,14 +46,16 @@ func (c *getCommand) Run(ctx context.Context, p *command.Process) error {
 		}
 		tables[rule] = inForce(rule, defaults, set.Thresholds(rule).Valid(now))
 	}
+	notes := []string{}
+	if otherStatuses != nil {
+		notes = append(notes, "the defaults are left out, because "+otherStatuses.Error())
+	}
 	out := p.Out()
 	if c.JSON || c.WantsJSON() {
-		printRulesJSON(out, set, tables)
+		printRulesJSON(out, set, tables, notes)
 		return nil
 	}
-	if otherStatuses != nil {
-		out.Line("note: the defaults are left out, because %v", otherStatuses)
-	}
+	out.Lines("note: ", notes)
 	for _, rule := range desk.Rules() {
 		out.Gap()
 		printThresholds(out, rule, tables[rule], zone)
@@ -74,7 +76,7 @@ func (c *getCommand) Run(ctx context.Context, p *command.Process) error {
 }
 
 // printRulesJSON prints the record of the stuck thresholds, with a member for each other rule that was ever set.
-func printRulesJSON(out *terminal.Printer, set *desk.State, tables map[desk.Rule][]threshold) {
+func printRulesJSON(out *terminal.Printer, set *desk.State, tables map[desk.Rule][]threshold, notes []string) {
 	stored := func(rule desk.Rule) any {
 		if thresholds := set.Thresholds(rule); thresholds.Version > 0 {
 			return thresholds.Stored(rule)
@@ -92,7 +94,8 @@ func printRulesJSON(out *terminal.Printer, set *desk.State, tables map[desk.Rule
 		AtRiskWithin any              `json:"at_risk_within,omitempty"`
 		WorkingDays  desk.WorkingDays `json:"working_days,omitzero"`
 		InForce      []threshold      `json:"in_force"`
-	}{set.Limits, stored(desk.SilentAfter), stored(desk.AtRiskWithin), set.WorkingDays, all}, "  ")
+		Notes        []string         `json:"notes"`
+	}{set.Limits, stored(desk.SilentAfter), stored(desk.AtRiskWithin), set.WorkingDays, all, notes}, "  ")
 }
 
 func title(rule desk.Rule) string { return strings.ToUpper(strings.ReplaceAll(string(rule), "-", " ")) }

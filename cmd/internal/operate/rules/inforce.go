@@ -30,7 +30,7 @@ type threshold struct {
 	Until  *time.Time        `json:"until"`
 	By     string            `json:"changed_by,omitempty"`
 	At     time.Time         `json:"changed_at,omitzero"`
-	Then   *threshold        `json:"then,omitempty"` // what an override has replaced
+	Then   *threshold        `json:"then,omitempty"` // what applies after an override
 }
 
 // stuckFlag gives the commands the defaults of the replicas, which Kafka does not have.
@@ -83,8 +83,26 @@ func inForce(rule desk.Rule, defaults []threshold, valid []desk.Limit) []thresho
 		}
 		all[i] = t
 	}
+	for i := range all {
+		if t := &all[i]; t.Until != nil && t.Then == nil && len(t.Where) > 0 {
+			t.Then = generalAt(all, t.Status, *t.Until)
+		}
+	}
 	slices.SortStableFunc(all, func(a, b threshold) int { return cmp.Compare(len(a.Where), len(b.Where)) })
 	return all
+}
+
+// generalAt returns the threshold of a status that will apply at a time to the deliveries without one of their own, or nil.
+func generalAt(all []threshold, status string, at time.Time) *threshold {
+	i := slices.IndexFunc(all, func(t threshold) bool { return t.Status == status && len(t.Where) == 0 })
+	if i < 0 {
+		return nil
+	}
+	general := all[i]
+	if general.Until != nil && !general.Until.After(at) {
+		return general.Then
+	}
+	return &general
 }
 
 func (t *threshold) row(zone *time.Location) []string {

@@ -256,3 +256,14 @@ func TestAnAcknowledgmentDoesNotHideTheDeliveriesThatWereNotPaged(t *testing.T) 
 	awaitInDoubt("0")
 	d.await()
 }
+
+func TestStatusShowsHowManyLiveDeliveriesAreUnknown(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	d, _ := install(t, append(twoLive(), clitest.Event("D-4", "AT_HUB", time.Minute)))
+
+	clitest.Eventually(t, "status has the figure", func() (string, bool) {
+		got := clitest.Columns(d.invoke("status").Stdout)
+		return got, strings.Contains(got, "\nLive deliveries|3, of which 1 UNKNOWN\n")
+	})
+}

@@ -120,7 +120,12 @@ func TestStatusDoesNotAdviseTheRepairThatTheJobHasRefused(t *testing.T) {
 
 	problem := d.awaitLive(40, "differs_from_database").Problems[0]
 
-	require.Equal(t, 1, d.runAsPrinted(problem.Command).Code, "the command only lists the differences")
+	listed := d.runAsPrinted(problem.Command)
+	require.Equal(t, 1, listed.Code, "the command only lists the differences")
+	require.Regexp(t, `\nCaution: .*check some of the rows`, listed.Stdout)
+	require.NotContains(t, listed.Stdout, "run: ")
+	onTerminal := clitest.InvokeInTerminal(t, nil, "status", d.config()).Stdout
+	require.Contains(t, strings.Join(strings.Fields(onTerminal), " "), "check some of the rows, and repair only if they are right")
 	require.Regexp(t, `a faulty query.*check some of the rows.*--repair`, problem.Detail)
 	d.awaitLive(40, "differs_from_database")
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
@@ -63,11 +64,8 @@ func (in *inspection) createTopics(args ...string) string {
 	return topics.OnBrokers(in.parsed.NextCommand("topics create", args...), in.cluster.Size())
 }
 
-// exportFile is the name that the manual gives an export of the database.
-const exportFile = "export.csv"
-
 func (in *inspection) reconcile(args ...string) string {
-	return in.parsed.NextCommand("reconcile", append([]string{exportFile, "--as-of=now"}, args...)...)
+	return in.parsed.NextCommand("reconcile", append([]string{command.ExportFile, "--as-of=now"}, args...)...)
 }
 
 // repair only lists the differences if a person has to check the export first.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
 	"deliverystat/internal/text/duration"
@@ -28,9 +29,9 @@ func printReport(out *terminal.Printer, r *report, now time.Time) {
 		out.Message("problem: ", terminal.Message{Text: p.Detail, Finding: p.finding, Command: p.Command, Page: p.page})
 	}
 	out.More(len(r.Problems) - len(shown))
-	if slices.ContainsFunc(shown, func(p problem) bool { return strings.Contains(p.Command, exportFile) }) {
+	if slices.ContainsFunc(shown, func(p problem) bool { return strings.Contains(p.Command, command.ExportFile) }) {
 		out.Gap()
-		out.Line("%s is a current export of your database, as in docs/how-to/compare-with-the-database.md.", exportFile)
+		out.Line("%s", command.ExportNote)
 	}
 	out.Gap()
 	rows := [][]string{{"Topics", describeTopics(r.Topics)}}

@@ -56,6 +56,7 @@ func (c *ExplainCommand) explain(ctx context.Context, p *command.Process) error 
 		return err
 	}
 	e := newExplanation(x)
+	e.Searched.WholeTable = c.Partition < 0
 	for _, w := range state.Warnings() {
 		switch w.Type {
 		// The other types show in the delivery's own events.
@@ -87,14 +88,15 @@ func (e *explanation) conclude(parsed *config.Parsed) {
 			e.Verdict += " " + sentence
 		}
 	}
+	leftOut := e.Table.Lacks + e.rejectedSinceApplied()
 	switch {
 	case e.Table.Difference != "":
 		e.Command = parsed.NextCommand("verify") + " --from=events"
 	case slices.ContainsFunc(e.Steps, func(s step) bool { return s.Pending }):
 		qualify("A later record is not processed yet.")
 		e.Command = parsed.NextCommand("status")
-	case e.Table.Lacks > 0, e.State == stateNotCounted && slices.ContainsFunc(e.Steps, func(s step) bool { return s.Rejection != "" }):
-		qualify("That leaves out " + plural.Count(e.Table.Lacks, "rejected record") + ".")
+	case leftOut > 0, e.State == stateNotCounted && slices.ContainsFunc(e.Steps, func(s step) bool { return s.Rejection != "" }):
+		qualify("That leaves out " + plural.Count(leftOut, "rejected record") + ".")
 		e.Command = parsed.NextCommand("dead-letters list")
 	case len(e.Warnings) > 0:
 		e.Command = parsed.NextCommand("status")

@@ -117,7 +117,11 @@ func (e *explanation) details() (rows [][]string) {
 		add("Check", e.Table.String())
 	}
 	s := &e.Searched
-	add("Searched", fmt.Sprintf("the table, the rejected records, and partition %d of %s from offset %d to position %d", s.Partition, s.Topic, s.From, s.To))
+	table := "the table"
+	if !s.WholeTable {
+		table = fmt.Sprintf("partition %d of the table", s.Partition)
+	}
+	add("Searched", fmt.Sprintf("%s, the rejected records, and partition %d of %s from offset %d to position %d", table, s.Partition, s.Topic, s.From, s.To))
 	var gaps []string
 	if len(e.NotSearched) > 0 {
 		gaps = append(gaps, "records of "+strings.Join(e.NotSearched, ", ")+" that the profile ignores, or that are not read yet")
@@ -125,7 +129,9 @@ func (e *explanation) details() (rows [][]string) {
 	if s.From > 0 {
 		gaps = append(gaps, "the earlier offsets, which retention has deleted")
 	}
-	if e.State == stateNotFound {
+	if !s.WholeTable {
+		gaps = append(gaps, "other partitions")
+	} else if e.State == stateNotFound {
 		gaps = append(gaps, "other partitions; if a converter wraps the keys, specify --partition")
 	}
 	add("Not searched", strings.Join(gaps, "; "))

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -96,6 +97,8 @@ type searched struct {
 	Partition int32  `json:"partition"`
 	From      int64  `json:"from_offset"`
 	To        int64  `json:"to_position"`
+	// WholeTable is false if the table was searched only in Partition.
+	WholeTable bool `json:"whole_table"`
 }
 
 func utc(nanoseconds int64) time.Time { return time.Unix(0, nanoseconds).UTC() }
@@ -105,7 +108,7 @@ func newExplanation(x *audit.DeliveryReport) *explanation {
 	e := &explanation{
 		ID: x.ID, Removal: x.TableRemoval, Steps: []step{},
 		Table:    comparison{Position: x.Position, Difference: x.Difference, NotCompared: x.NotCompared},
-		Searched: searched{x.Topic, x.Partition, x.Start, x.End},
+		Searched: searched{Topic: x.Topic, Partition: x.Partition, From: x.Start, To: x.End},
 		Warnings: []codecs.Warning{}, Notes: append([]string{}, x.Notes...),
 	}
 	if x.NotCompared == "" {
@@ -197,7 +200,12 @@ func (e *explanation) verdict() string {
 		return e.ID + " closed as " + e.Ending.Status + " at " + format(e.Ending.ClosedAt) + ", which is before the window of the closed counts."
 	case stateRemoved:
 		return e.ID + " is in no count, because it was removed by " + e.Removal.By + " (" + e.Removal.Reason + ")."
-	case stateNotFound:
+	}
+	if !e.Searched.WholeTable {
+		return fmt.Sprintf("%s was not found in partition %d of the table. Without --partition, explain searches the whole table.",
+			e.ID, e.Searched.Partition)
+	}
+	if e.State == stateNotFound {
 		return e.ID + " was not found. Check the ID, including its case."
 	}
 	return e.ID + " is in no count, because " + e.whyNotCounted() + "."
@@ -224,6 +232,21 @@ func (e *explanation) cause() string {
 		}
 	}
 	return ""
+}
+
+// rejectedSinceApplied counts the rejected records of the partition that follow the last step to set the status.
+// An earlier one was superseded, or has been resent.
+func (e *explanation) rejectedSinceApplied() (n int) {
+	for _, s := range e.Steps {
+		switch {
+		case s.Offset == nil: // comparison.Lacks counts it
+		case s.Rejection != "":
+			n++
+		case s.Result == "applied", s.Result == "replaced":
+			n = 0
+		}
+	}
+	return n
 }
 
 func (e *explanation) whyNotCounted() string {

@@ -99,7 +99,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		}
 		report, err := c.compare(ctx, p, table, &o)
 		o.Progress.Clear()
-		sequel := c.sequel(p, err)
+		sequel := c.sequel(p, &o, err)
 		switch {
 		case report == nil && recorder != nil:
 			return recorder.recordRefusal(ctx, err, &o)
@@ -118,14 +118,18 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 }
 
 // sequel returns the commands that the report may advise. stopped is the error of the comparison.
-func (c *Command) sequel(p *command.Process, stopped error) Sequel {
+func (c *Command) sequel(p *command.Process, o *Options, stopped error) Sequel {
 	s := Sequel{Stopped: stopped}
+	s.Suspect = o.Previous != nil && o.Previous.Suspect
 	if p.Parsed == nil {
 		return s
 	}
 	s.Explain = func(id string) string { return p.Parsed.NextCommand("explain", id) }
-	if c.File != "-" && c.Record == "" { // a pipe cannot be read again, and a job repairs by other rules
-		s.Repair = p.Parsed.NextCommand("reconcile", c.File) + " --repair"
+	info, err := os.Stat(c.File)
+	isFile := c.File != "-" && err == nil && info.Mode().IsRegular()
+	if isFile && c.Record == "" { // a pipe cannot be read again, and a job repairs by other rules
+		args := append([]string{c.File}, command.PinnedTime("as-of", c.AsOf, o.AsOf)...)
+		s.Repair = p.Parsed.NextCommand("reconcile", args...) + " --repair"
 	}
 	return s
 }

@@ -3,8 +3,11 @@ package reconcile
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/text/plural"
 )
 
@@ -12,6 +15,7 @@ import (
 type Sequel struct {
 	Stopped error                  // why the run has not finished, or nil
 	Repair  string                 // the command line that repairs from the same export; "" if there is none
+	Suspect bool                   // the recorded job has refused corrections
 	Explain func(id string) string // returns the command line of explain; may be nil
 }
 
@@ -40,11 +44,22 @@ func (r *Report) printVerdict(out *terminal.Printer, s Sequel) {
 		out.Line("Next: %s.", advice)
 	case !r.Applied && (remaining > 0 || attributesDiffer):
 		out.Line("If the export is right, --repair corrects what lost or wrong events have caused.")
-		out.Run(s.Repair)
+		if caution := r.repairCaution(s.Suspect); caution != "" {
+			out.Line("Caution: %s.", caution)
+		} else {
+			out.Run(s.Repair)
+		}
 	case remaining > 0 && s.Explain != nil:
 		first := slices.IndexFunc(r.Differences, func(d Difference) bool { return r.remains(&d) })
 		out.Run(s.Explain(r.Differences[first].ID))
 	}
+}
+
+// repairCaution returns what the warning about these differences would tell a person to check first, or "".
+func (r *Report) repairCaution(suspect bool) string {
+	record := &comparison.Record{Result: r.verdict().Result}
+	record.Suspect = suspect
+	return strings.TrimSuffix(warnings.RepairCaution(record), "; ")
 }
 
 // reservation qualifies an agreement with what the run has not decided.

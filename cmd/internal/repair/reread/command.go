@@ -77,16 +77,18 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 func (c *Command) next(parsed *config.Parsed, r *Report) string {
 	switch {
 	case r.Refusal != nil, r.NeedsRestart, len(r.Oversized) > 0:
-	case r.DryRun && c.Source != "":
-		return parsed.NextCommand("reread", c.Source)
-	case r.DryRun:
-		return parsed.NextCommand("reread")
+	case r.DryRun && r.hasEffect():
+		args := command.PinnedTime("since", c.Since, c.since)
+		if c.Source != "" {
+			args = slices.Insert(args, 0, c.Source)
+		}
+		return parsed.NextCommand("reread", args...)
 	case r.Left.Rejected > 0:
 		return parsed.NextCommand("dead-letters list")
 	case r.Left.Skipped > 0:
 		return parsed.NextCommand("status") // which has the repair of that warning
 	case len(r.doubts()) > 0:
-		return parsed.NextCommand("reconcile", "export.csv", "--as-of=now", "--repair")
+		return parsed.NextCommand("reconcile", command.ExportFile, "--as-of=now") // which knows whether a repair may harm
 	}
 	return ""
 }

@@ -76,6 +76,10 @@ func TestAWarningStaysUntilTheDeliveriesInDoubtAreRepaired(t *testing.T) {
 
 	require.Zero(t, got.Code, got.Stderr)
 	require.Contains(t, got.Stdout, "note: 60 deliveries may still be counted wrongly")
+	require.Regexp(t, `^This run has corrected 40 deliveries\. Some deliveries may still be counted wrongly, as noted below\.
+    run: deliverystat reconcile export\.csv --as-of=now .*
+export\.csv is a current export of your database`, got.Stdout)
+	require.NotRegexp(t, "run: .*--repair", got.Stdout, "reconcile knows whether a repair may harm")
 	s.awaitState(100, 0, inDoubt)
 	require.Equal(t, map[string]int64{"north": 60, "south": 40}, s.regions())
 	for _, incidents := range s.incidentsSinceTheFirst() {

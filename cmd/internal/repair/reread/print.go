@@ -2,8 +2,10 @@ package reread
 
 import (
 	"slices"
+	"strings"
 	"time"
 
+	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/internal/text/plural"
 )
@@ -49,6 +51,9 @@ func (r *Report) verdict() string {
 func (r *Report) print(out *terminal.Printer, next string) {
 	out.Line("%s", r.verdict())
 	out.Run(next)
+	if strings.Contains(next, command.ExportFile) {
+		out.Line("%s", command.ExportNote)
+	}
 	out.Gap()
 	switch {
 	case len(r.Examples) > 0:

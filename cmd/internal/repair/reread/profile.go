@@ -83,6 +83,7 @@ func (r *run) hasOutdatedAttributes(partition int32) bool {
 func (r *run) endAttributeNote(partition int32) {
 	isComplete := r.Since.IsZero() || r.scope.changed()
 	if isComplete && r.hasOutdatedAttributes(partition) {
+		r.report.settles = true
 		r.addHeader(partition, kafka.Header{Key: []byte(replacement.AttributesHeader), Value: []byte(r.attributeHashes.String())})
 	}
 }

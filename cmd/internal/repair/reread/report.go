@@ -34,6 +34,14 @@ type Report struct {
 	LeftUncorrected bool  `json:"-"`             // some records before --since need the new profile, and were not corrected
 	NeedsRestart    bool  `json:"needs_restart"` // a dry run has tried a profile that the processors do not have
 	Refusal         error `json:"-"`             // of the guards; only a dry run goes on after it
+
+	settles bool // the run sends the processors a report that can end a warning or a note
+}
+
+// hasEffect reports whether the run changes a delivery, a warning or a note.
+func (r *Report) hasEffect() bool {
+	publishes := slices.ContainsFunc(r.Topics, func(t *Topic) bool { return t.Published > 0 })
+	return r.Corrected > 0 || publishes || r.settles
 }
 
 // Topic counts what was read of a source or of the input.

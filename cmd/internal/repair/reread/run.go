@@ -314,6 +314,7 @@ func (r *run) settle(ctx context.Context) error {
 				headers = append(headers, r.profileHeader)
 			}
 			headers = append(headers, reportHeader(report))
+			r.report.settles = true
 		}
 		for _, h := range headers {
 			r.addHeader(int32(p), h)
