@@ -59,19 +59,18 @@ func (p *partition) cool(key string, state counting.RowState, orderTime int64) b
 	return true
 }
 
-// coolDropped removes the entries whose rows have left the cache. No epoch may be committing.
+// coolDropped removes the entries whose rows have left the cache. No epoch may be committing. A live row that the
+// running epoch has changed is dirty, and so is still in the cache.
 func (p *partition) coolDropped() {
-	var uncommitted []*entry
 	for _, e := range p.rows.dropped {
-		switch {
-		case e.row != nil || e.needsSummary || p.index.entries.get(e.key) != e:
-		case e.epoch == p.running.number:
-			uncommitted = append(uncommitted, e)
-		case p.cool(e.key, e.state(), e.orderTime):
+		if e.row != nil || e.needsSummary || p.index.entries.get(e.key) != e {
+			continue
+		}
+		if p.cool(e.key, e.state(), e.orderTime) {
 			p.index.remove(e)
 		}
 	}
-	p.rows.dropped = uncommitted
+	p.rows.dropped = nil
 }
 
 // find returns the entry of a delivery, or nil if the table lacks it.
