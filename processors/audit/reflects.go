@@ -13,6 +13,8 @@ func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bo
 	switch {
 	case row != nil && rowHas(s, row, e):
 		return true
+	case row != nil && s.Lifecycle.WasFinal(row.Winner.Status) && hasEvent(row.Timeline, e.Status, e.OccurredAt):
+		return true // e was overruled while the outcome was final, and only the next event applies the protection
 	case row == nil && ending == nil:
 		return false
 	case row != nil && row.History == "" && (ending == nil || e.OccurredAt >= row.OpenedAt()):
