@@ -65,6 +65,12 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict counti
 		x.Steps = append(x.Steps, step)
 		return
 	}
+	is := describe(x.replay.Row(x.ID))
+	if len(record.Retract) == 0 && record.RetractNamed != "" && was == is {
+		step.What, step.Why = "repaired", "reread has read the attributes again, and retracts "+named.Describe(record.RetractNamed)
+		x.Steps = append(x.Steps, step)
+		return
+	}
 	var retracted, added []string
 	for _, at := range record.Retract {
 		retracted = append(retracted, counting.FormatTime(at))
@@ -73,7 +79,7 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict counti
 		added = append(added, x.event(new(counting.KeyOf(&record.Add[i]))))
 	}
 	step.What, step.Why = "replaced", fmt.Sprintf("reread retracts the events at [%s] and adds [%s]; it was %s, and is now %s",
-		strings.Join(retracted, ", "), strings.Join(added, ", "), was, describe(x.replay.Row(x.ID)))
+		strings.Join(retracted, ", "), strings.Join(added, ", "), was, is)
 	x.Steps = append(x.Steps, step)
 }
 

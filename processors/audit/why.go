@@ -32,6 +32,8 @@ func (x *Explanation) why(v counting.Verdict, row, next *codecs.Row, e *codecs.E
 		return "the delivery stays removed, because the record does not have the field of the profile's setting removed" + note
 	case v.Result == counting.Stale && e.Correction == nil && x.settings.Overrules(next, e.Status, e.OccurredAt):
 		return "a protected outcome overrules this live event, which only adds to the timeline" + note
+	case v.Result == counting.Applied && row.Correction() == nil && x.settings.Overrules(next, row.Winner.Status, row.Winner.OccurredAt):
+		return fmt.Sprintf("this outcome is protected, so it overrules %s%s", x.event(&row.Winner), note)
 	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0) && hasReports(x.settings.Lifecycle, next):
 		return fmt.Sprintf("%s is the latest event, because the log or the report orders changes, and their own times only date them%s", x.event(&next.Winner), note)
 	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0):

@@ -128,4 +128,7 @@ func TestClosedDeliveriesDoNotVouchForAMistakeInAllLiveRows(t *testing.T) {
 	f.job(export)
 
 	require.Equal(t, "[10,0,[40,0,10,0]]", figures(f.job(export)))
+	listed := listFromFile(t, f.Served, export, f.profile, "--as-of=now")
+	require.Contains(t, listed, "Caution: --repair would write attr_courier")
+	require.NotContains(t, listed, "run: ")
 }

@@ -55,8 +55,14 @@ func (r *Report) printVerdict(out *terminal.Printer, s Sequel) {
 	}
 }
 
-// repairCaution returns what the warning about these differences would tell a person to check first, or "".
+// repairCaution returns what the warning about these differences would tell a person to check first, or "". A repair
+// by hand also writes a disputed column.
 func (r *Report) repairCaution(suspect bool) string {
+	if r.Attributes != nil {
+		if i := slices.IndexFunc(r.Attributes.Columns, func(c AttributeCount) bool { return c.Disputed }); i >= 0 {
+			return "--repair would write attr_" + r.Attributes.Columns[i].Name + ", which contradicts the events, so first check that column and --encoding"
+		}
+	}
 	record := &comparison.Record{Result: r.verdict().Result}
 	record.Suspect = suspect
 	return strings.TrimSuffix(warnings.RepairCaution(record), "; ")

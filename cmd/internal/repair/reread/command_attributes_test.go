@@ -123,6 +123,9 @@ func TestRereadCorrectsAWronglyMappedAttribute(t *testing.T) {
 	require.Contains(t, got.Stdout, "live: another courier")
 	s.awaitCouriers(map[string]string{"live": "Ahn", "nameless": "", "earlier": "Kim", "repaired": "Choi", "right": "Park", "closed": "Lee"})
 	s.AwaitSummarized(t, "attributes.courier", map[string]string{"evicted": "17 Kim", "closed": "18 Lee"})
+	explained := clitest.Invoke(t, "explain", s.Broker, "live").Stdout
+	require.Contains(t, explained, "because its latest event is orders/0/4")
+	require.Contains(t, explained, `reread has read the attributes again, and retracts courier="99"`)
 	s.awaitAttributeNote(false)
 	s.awaitState(7, 0)
 	s.RequireVerified(t, s.flags...)
