@@ -292,6 +292,11 @@ var controls = []control{
 		[]edit{{counts + "partition.go", "\treturn p.writeTombstone(evicted)\n", "\tif !evicted.needsEnding {\n\t\treturn nil\n\t}\n\treturn p.writeTombstone(evicted)\n"}},
 		"TestACrashRepeatsNoSummaryOfAnEvictedDelivery", "a recovery repeats the summary",
 	},
+	{
+		"a forwarded event is read before its copy is counted",
+		[]edit{{"views/freshnessforwarded.go", "proved.Next[i] = min(p.Next[i], consumed)", ""}},
+		"TestAForwardedEventIsUnreadUntilItsCopyIsCounted", "no probe has seen the copy",
+	},
 }
 
 // auditFinding is what the chaos suite says if a replica's own audit finds wrong counts.
@@ -305,11 +310,6 @@ var silences = []control{
 		"incidents are not sent with the counts",
 		[]edit{{"views/countsfold.go", "c.Incidents = append(c.Incidents, p.Incidents...)", ""}},
 		"TestAResponseIsCorrectOrSaysWhyNot/second_partitioner_on_a_named_input", "is wrong and looks healthy",
-	},
-	{
-		"a forwarded event is read before its copy is counted",
-		[]edit{{"views/freshnessforwarded.go", "proved.Next[i] = min(p.Next[i], consumed)", ""}},
-		"TestAForwardedEventIsUnreadUntilItsCopyIsCounted", "no probe has seen the copy",
 	},
 	{
 		"the balance is not in the response",
