@@ -130,6 +130,7 @@ export class Limits {
     put(at("limits-why"), w.text("why-" + this.rule) + " " + w.text("limitsWhy"));
     at("limits-table").hidden = ofCalendars;
     at("calendars").hidden = at("calendar-form").hidden = !ofCalendars;
+    for (const save of at("limits").querySelectorAll("button.main")) save.disabled = this.sending; // or a click would be ignored
     if (ofCalendars) calendars.draw();
     const head = (name) => make("th", { scope: "col", class: name === "limit" ? "number" : "" }, w.text(name));
     put(at("limits-table").tHead.rows[0], ...["status", "limitOf", "limit", "until", "changedBy"].map(head), make("td", {}));

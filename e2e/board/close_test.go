@@ -24,8 +24,11 @@ func TestClosingByHand(t *testing.T) {
 	t.Parallel()
 	s := harness.StartSecured(t, time.Hour)
 	d := harness.NewDeploymentOn(t, s.Cluster)
+	d.Input = d.Topic("parcels") // the processors may write to an input with the default name
+	input := "--events-topic=" + d.Input
+	d.Flags = []string{input}
 	d.CreateTopics("--partitions=2")
-	require.NoError(t, s.Client.Allow(t.Context(), harness.ACLs(d, "answers", "--roles=processors,api")...))
+	require.NoError(t, s.Client.Allow(t.Context(), harness.ACLs(d, "answers", input, "--roles=processors,api")...))
 	tokens := filepath.Join(t.TempDir(), "tokens")
 	require.NoError(t, os.WriteFile(tokens, []byte("day-token day desk write\nnight-token night desk write,close\n"), 0o600))
 	login := slices.Clip(s.CreateUser("answers"))
@@ -61,7 +64,7 @@ func TestClosingByHand(t *testing.T) {
 	require.Equal(t, 2, denied.ExitCode, denied.Stderr)
 	require.Contains(t, denied.Stderr, "topics acls --roles=corrections")
 
-	require.NoError(t, s.Client.Allow(t.Context(), harness.ACLs(d, "answers", "--roles=corrections")...))
+	require.NoError(t, s.Client.Allow(t.Context(), harness.ACLs(d, "answers", input, "--roles=corrections")...))
 	harness.Eventually(t, "the brokers know the ACL", func() (string, bool) {
 		result := d.Run([]string{"close"}, closeOther...)
 		return result.Stderr, result.ExitCode == 0
