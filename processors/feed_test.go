@@ -52,7 +52,7 @@ func TestADeadFeedIsSilentUntilItsEventsAreRecentAgain(t *testing.T) {
 		silent := warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(3*day + 40*60)})
 		require.Len(t, silent, 1)
 		require.Contains(t, silent[0].Detail, "is 45 minutes old")
-		silent[0].Detail = ""
+		silent[0].Detail, silent[0].Finding = "", ""
 		require.Equal(t, codecs.Warning{Type: "source_silent", Source: topic, EventTime: clockAt(3*day - 300)}, silent[0])
 		require.Equal(t, []string{"source_silent"}, warningsAt(p.restart(), 3*day+40*60))
 
