@@ -103,10 +103,10 @@ func TestReconcileSaysThatOnlyAttributesDiffer(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	f := newFleet(t, clitest.ServeFor(t, "1"))
-	clitest.Send(t, f.Address, f.event("a", "ASSIGNED", 1, "Kim"))
-	f.Await(t, `"live":1`)
+	clitest.Send(t, f.Address, f.event("a", "ASSIGNED", 1, "Kim"), f.event("agrees", "ASSIGNED", 1, "Kim"))
+	f.Await(t, `"live":2`)
 
-	got := listFromFile(t, f.Served, fleetHeader+f.row("a", "ASSIGNED", 30, "Lee"), "--as-of=now")
+	got := listFromFile(t, f.Served, fleetHeader+f.row("a", "ASSIGNED", 30, "Lee")+f.row("agrees", "ASSIGNED", 1, "Kim"), "--as-of=now")
 
 	require.Regexp(t, `^The counts agree with the export.*
 Attributes differ in 1 delivery, which changes no count per status\.
