@@ -49,6 +49,14 @@ func (c *Counts) CountsBy(dimension string) bool {
 	return c.Uniform || slices.Contains(c.Dimensions, dimension)
 }
 
+// RejectedEvents returns the number of rejected events, of all topics and reasons.
+func (c *Counts) RejectedEvents() (n int64) {
+	for _, r := range c.Rejected {
+		n += r.Count
+	}
+	return n
+}
+
 // ClosedWindow is the span of event time whose closed deliveries a snapshot counts.
 type ClosedWindow struct {
 	Length time.Duration // the allowed lateness

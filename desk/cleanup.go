@@ -98,7 +98,8 @@ func (e *edit) makeRoomForNote(size int) error {
 	if e.noteBytes+size > bound {
 		e.free(&e.closedNotes, maps.Keys(e.state.notes), func() bool { return e.noteBytes+size <= bound-bound/spareShare },
 			func(other *draft) (time.Time, bool) {
-				if other.dropObsolete(); len(other.Notes) == 0 {
+				other.dropObsolete()
+				if len(other.Notes) == 0 {
 					return time.Time{}, true
 				}
 				last := other.Notes[len(other.Notes)-1]
@@ -106,7 +107,8 @@ func (e *edit) makeRoomForNote(size int) error {
 				return last.At, ended && (last.reachedBy(other.standing) || last.TopicID != other.standing.At.TopicID)
 			},
 			func(other *draft) {
-				if other.dropObsolete(); len(other.Notes) > 0 {
+				other.dropObsolete()
+				if len(other.Notes) > 0 {
 					other.Handling = Handling{} // the claim has a copy of a note
 				}
 				e.noteBytes -= sizeOfNotes(other.id, e.state.notes[other.id])

@@ -108,7 +108,8 @@ func (p *partition) decodeCold(key string, value []byte) (delivery, error) {
 
 // warm gives a cold row an entry.
 func (p *partition) warm(key string, d *delivery) *entry {
-	if delete(p.cold.orderTimes, p.cold.hash(key)); len(p.cold.orderTimes) == 0 {
+	delete(p.cold.orderTimes, p.cold.hash(key))
+	if len(p.cold.orderTimes) == 0 {
 		p.cold.orderTimes = map[uint64]int64{} // a map never shrinks
 	}
 	d.scopes = p.tally.setOf(d, 0)

@@ -75,7 +75,8 @@ func (c *rowCache) touch(e *entry) {
 // dropIfUnused drops the row of e if it is in neither generation, and is not dirty.
 func (c *rowCache) dropIfUnused(e *entry) {
 	if c.generation-e.touched > 1 && !e.dirty && !e.rowIsEnding {
-		if e.row = nil; !e.closed {
+		e.row = nil
+		if !e.closed {
 			c.dropped = append(c.dropped, e)
 		}
 	}

@@ -14,9 +14,7 @@ import (
 // topic whose events are only waiting to be counted has not stopped. input is the name of the input topic.
 func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time, input string) Pause {
 	f.Warnings = warnings.Of(health)
-	for _, r := range health.Counts.Rejected {
-		f.Rejected += r.Count
-	}
+	f.Rejected += health.Counts.RejectedEvents()
 	changed, found := warnings.AwaitsReread(health)
 	if found {
 		f.ProfileChangedAt = time.Unix(0, changed.At)

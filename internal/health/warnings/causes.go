@@ -2,11 +2,7 @@ package warnings
 
 import (
 	"cmp"
-	"maps"
-	"os"
 	"slices"
-	"strconv"
-	"strings"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/comparison"
@@ -578,37 +574,6 @@ func find(matches func(Cause) bool) Cause {
 		return causes[i]
 	}
 	return Cause{Type: EventsLost, Reach: AnyRow, Text: "events of ${topic} may be missing (${offsets}): recorded by a later release"}
-}
-
-// Described returns w with the text of its cause as the detail. values has those of the text that w itself lacks.
-func Described(w codecs.Warning, values map[string]string) codecs.Warning {
-	all := valuesOf(&w)
-	maps.Copy(all, values)
-	return withText(w, Describing(&w).Text, all)
-}
-
-// withText sets the detail and the finding of w from a text like that of a [Cause].
-func withText(w codecs.Warning, text string, values map[string]string) codecs.Warning {
-	value := func(name string) string { return values[name] }
-	finding, _, _ := strings.Cut(text, ": ")
-	w.Finding, w.Detail = os.Expand(finding, value), os.Expand(text, value)
-	return w
-}
-
-// valuesOf returns the values that any text about w may use.
-func valuesOf(w *codecs.Warning) map[string]string {
-	all := map[string]string{"type": w.Type, "reason": w.Reason, "count": strconv.FormatInt(w.Count, 10), "topic": "the input", "reread": "deliverystat reread"}
-	if all["acknowledge"] = "deliverystat warnings acknowledge " + w.Type; w.Source != "" {
-		all["topic"], all["reread"], all["acknowledge"] = "source "+w.Source, all["reread"]+" "+w.Source, all["acknowledge"]+" "+w.Source
-	}
-	if NeedsRereadFirst(w) {
-		all["reread_first"] = "even if there were none, run deliverystat reread, because its earlier corrections may be lost too; "
-	}
-	if all["records"] = all["count"] + " records of " + all["topic"]; w.Count == 1 {
-		all["records"] = "1 record of " + all["topic"]
-	}
-	all["afterwards"] = ", then deliverystat warnings acknowledge " + w.Type
-	return all
 }
 
 // NeedsRereadFirst reports whether w says that the input was truncated. The processor then counts the remaining events

@@ -63,7 +63,8 @@ func ofState(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 				continue
 			}
 			w = Described(w, map[string]string{"rejection": describeRefusal(f, &r)})
-			if w.Finding = r.Finding(); !yield(r.Incident(), w) {
+			w.Finding = r.Finding()
+			if !yield(r.Incident(), w) {
 				return
 			}
 		}

@@ -38,6 +38,8 @@ func NewReader(cluster *brokers.Cluster, flags *config.Deployment, zone *time.Lo
 type State struct {
 	Facts *warnings.Facts
 	Notes []string // about what is unknown
+	// CheckpointRows are those of the delivery table.
+	CheckpointRows []*codecs.Progress
 	// OutdatedAttributes has the sources whose mapping of named attributes has changed since their last reread.
 	OutdatedAttributes []string
 
@@ -84,7 +86,7 @@ func (r *Reader) recordedState(ctx context.Context, rows []*codecs.Progress) (*S
 		Now:       time.Now().In(cmp.Or(r.Zone, time.UTC)),
 		Cache:     &warnings.Cache{},
 	}
-	state := &State{Facts: facts, OutdatedAttributes: outdatedAttributes(rows)}
+	state := &State{Facts: facts, CheckpointRows: rows, OutdatedAttributes: outdatedAttributes(rows)}
 	counted, err := audit.CountsProgress(ctx, client, r.Topics.CountsTable)
 	if err != nil || counted == nil {
 		return state, err

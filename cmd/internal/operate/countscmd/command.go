@@ -103,7 +103,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			shown = r
 		}
 		if !c.Watch || p.Out().Err() != nil || kafka.Pause(ctx, watchInterval) != nil {
-			return nil //nolint:nilerr // as above, and the process reports a failure to print
+			return nil //nolint:nilerr // Ctrl-C ends the pause, and the process reports a failure to print
 		}
 	}
 }
@@ -120,10 +120,7 @@ func (c *Command) read(ctx context.Context, p *command.Process, reader *deployme
 	if err != nil {
 		return nil, err
 	}
-	rows, err := deployment.CheckpointRows(ctx, reader.Cluster, c.Topics().DeliveryTable)
-	if err != nil {
-		return nil, err
-	}
+	rows := state.CheckpointRows
 	if snapshot == nil || !snapshot.Complete || len(rows) == 0 {
 		return nil, errors.New("the counts table does not have the counts of all partitions yet; for the cause, run: " + p.Parsed.NextCommand("status"))
 	}

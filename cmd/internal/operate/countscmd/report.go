@@ -96,7 +96,8 @@ func (s statuses) tally(scope codecs.ScopeCounts) tally {
 		t.Closed[name] = 0
 	}
 	for _, c := range scope.Counts {
-		if t.Live += c.Live; c.Live != 0 {
+		t.Live += c.Live
+		if c.Live != 0 {
 			t.Counts[c.Status] = c.Live
 		}
 		if c.Closed != 0 {
@@ -112,7 +113,8 @@ func newReport(counts *codecs.Counts, lifecycle *codecs.Lifecycle, by, where str
 	selected := counts.All
 	if where != "" {
 		var found bool
-		if selected, found = counts.Group(where); !found {
+		selected, found = counts.Group(where)
+		if !found {
 			dimension, _, _ := strings.Cut(where, "=")
 			r.Notes = append(r.Notes, "no live or recently closed delivery has "+where+"; the case matters, and --by="+dimension+" lists the values")
 		}
@@ -125,12 +127,11 @@ func newReport(counts *codecs.Counts, lifecycle *codecs.Lifecycle, by, where str
 		}
 		slices.SortStableFunc(r.Groups, func(a, b group) int { return cmp.Compare(b.Live, a.Live) })
 	}
-	r.AsOf = asOf{Position: counts.Position.String(), EventTime: timeOf(counts.EventTime), Unverified: []string{}}
+	r.AsOf = asOf{
+		Position: counts.Position.String(), EventTime: timeOf(counts.EventTime), Rejected: counts.RejectedEvents(), Unverified: []string{},
+	}
 	if counts.Window != nil {
 		r.ClosedSince = timeOf(counts.Window.Since)
-	}
-	for _, rejected := range counts.Rejected {
-		r.AsOf.Rejected += rejected.Count
 	}
 	return r
 }

@@ -93,11 +93,7 @@ func (r *report) conclude(found *audit.Report, counts *codecs.Counts, parsed *co
 // explainEmpty returns why counts could have no delivery although the topics have records, and what to run. It returns ""
 // if the counts show no such reason.
 func explainEmpty(counts *codecs.Counts, parsed *config.Parsed) (reason, next string) {
-	var rejected int64
-	for _, r := range counts.Rejected {
-		rejected += r.Count
-	}
-	switch {
+	switch rejected := counts.RejectedEvents(); {
 	case rejected > 0:
 		return "deliverystat has rejected " + plural.Count(rejected, "event"), parsed.NextCommand("dead-letters list")
 	case slices.ContainsFunc(counts.Refusals, func(r codecs.Refusal) bool { return r.Reason == codecs.AllIgnored }):

@@ -121,7 +121,8 @@ func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool,
 		}
 	}
 	t.Progress.Clear()
-	if out.finish(); out.failed == 0 {
+	out.finish()
+	if out.failed == 0 {
 		return nil
 	}
 	return fmt.Errorf("%d of %d deliveries cannot be %s", out.failed, len(seen), c.result)

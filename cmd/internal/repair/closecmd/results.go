@@ -42,7 +42,8 @@ func (r *results) flush() {
 
 // finish prints what is not printed yet.
 func (r *results) finish() {
-	if r.flush(); r.asJSON {
+	r.flush()
+	if r.asJSON {
 		r.out.JSON(map[string]any{"ok": r.failed == 0, "deliveries": append([]result{}, r.all...)})
 	}
 }

@@ -119,11 +119,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 
 // sequel returns the commands that the report may advise. stopped is the error of the comparison.
 func (c *Command) sequel(p *command.Process, o *Options, stopped error) Sequel {
-	s := Sequel{Stopped: stopped}
-	s.Suspect = o.Previous != nil && o.Previous.Suspect
-	if p.Parsed == nil {
-		return s
-	}
+	s := Sequel{Stopped: stopped, Suspect: o.Previous != nil && o.Previous.Suspect}
 	s.Explain = func(id string) string { return p.Parsed.NextCommand("explain", id) }
 	info, err := os.Stat(c.File)
 	isFile := c.File != "-" && err == nil && info.Mode().IsRegular()
