@@ -18,7 +18,7 @@ import (
 
 var (
 	// continuesFirstDay matches the pages whose readers have the token and the prefix of First day.
-	continuesFirstDay = regexp.MustCompile(`^(docs/start/first-day|docs/how-to/|docs/troubleshooting/|deploy/runbooks/|deploy/README|deploy/disasters)`)
+	continuesFirstDay = regexp.MustCompile(`^(docs/start/first-day|docs/how-to/|docs/troubleshooting/|deploy/runbooks/|deploy/README|deploy/disasters|deploy/remove)`)
 	shellBlock        = regexp.MustCompile("(?ms)^ *```(?:sh|console)\n(.*?)^ *```")
 	replicaURL        = regexp.MustCompile(`http://[^/]+:80[89][01]`)
 )
@@ -87,18 +87,31 @@ func TestFailedRequestsFailVisibly(t *testing.T) {
 	}
 }
 
-// A topic without the prefix may belong to another team. ${PREFIX?} stops the command if the variable is not set.
-func TestCommandsNameTopicsWithTheirPrefix(t *testing.T) {
-	var topics []string
-	for _, row := range regexp.MustCompile("(?m)^\\| `([a-z]+-[a-z-]+)`").FindAllStringSubmatch(files(t, "topics.md")["docs/reference/topics.md"], -1) {
+// documentedTopics returns the names in the table of topics.
+func documentedTopics(t *testing.T) (topics []string) {
+	t.Helper()
+	table, _, _ := strings.Cut(files(t, "topics.md")["docs/reference/topics.md"], "\n## ")
+	for _, row := range regexp.MustCompile("(?m)^\\| `([a-z]+-[a-z-]+)`").FindAllStringSubmatch(table, -1) {
 		topics = append(topics, row[1])
 	}
 	require.Contains(t, topics, "delivery-events")
-	anyTopic := strings.Join(topics, "|")
+	return topics
+}
+
+// A topic without the prefix may belong to another team. ${PREFIX?} stops the command if the variable is not set.
+func TestCommandsNameTopicsWithTheirPrefix(t *testing.T) {
+	anyTopic := strings.Join(documentedTopics(t), "|") + "|latest-delivery|count-per-status" // and the consumer groups
 	prefixed := regexp.MustCompile(`(\$\{PREFIX\?\}|acme-|v2-)(` + anyTopic + `|\(.*\))`)
 	for command, page := range guideCommands(t, anyTopic) {
 		require.NotRegexp(t, anyTopic, prefixed.ReplaceAllString(command, ""), "%s: %s", page, command)
 	}
+}
+
+// The guide to a removal names every topic of the reference, and no other.
+func TestARemovalDeletesEveryTopic(t *testing.T) {
+	pattern := regexp.MustCompile(`\((.*)\)`).FindStringSubmatch(example(t, "../deploy/remove.md", "topics"))
+	require.NotNil(t, pattern)
+	require.ElementsMatch(t, documentedTopics(t), strings.Split(pattern[1], "|"))
 }
 
 // A command uses only variables that First day sets, or that the legend of the runbooks explains.

@@ -190,7 +190,7 @@ func (d *dispatch) archivedRates() []string {
 	require.NoError(t, err, "installing DuckDB")
 	definitions, err := os.ReadFile("../../docs/reference/archive/definitions.sql")
 	require.NoError(t, err)
-	query := strings.Replace(scenario.ReferenceExample(t, "archive.md", "couriers"), "last_month", "deliveries(current_date - 30, current_date)", 1)
+	query := strings.Replace(scenario.ReferenceExample(t, "../how-to/monthly-reports.md", "couriers"), "last_month", "deliveries(current_date - 30, current_date)", 1)
 	duckdb := exec.CommandContext(t.Context(), strings.TrimSpace(string(program)), "-csv", "-noheader", "-bail", "-init", "/dev/null")
 	duckdb.Dir, duckdb.Stdin = d.Dir, strings.NewReader(string(definitions)+query)
 	out, err := duckdb.CombinedOutput()

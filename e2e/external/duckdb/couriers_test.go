@@ -14,13 +14,13 @@ import (
 func courierRates(t *testing.T, folder, today string) string {
 	t.Helper()
 	definitions := strings.ReplaceAll(sqlFile(t, "definitions.sql"), "current_date", "DATE '"+today+"'")
-	return run(t, folder, definitions+example(t, "couriers"))
+	return run(t, folder, definitions+example(t, reportsPage, "couriers"))
 }
 
 func TestLastMonthsOnTimeRatePerCourier(t *testing.T) {
 	const header = "courier,delivered,promised,on_time_percent\n"
 	mixed := goldenArchive(t, "v1", "v2", "v3", "v4")
-	require.Equal(t, example(t, "couriers-result"), courierRates(t, mixed, "2026-12-31"))
+	require.Equal(t, example(t, reportsPage, "couriers-result"), courierRates(t, mixed, "2026-12-31"))
 	require.Equal(t, header+"NULL,1,0,NULL\n", courierRates(t, mixed, "2027-01-01"), "only D-6 was delivered in December")
 	require.Equal(t, header+"NULL,10,3,66.7\n", courierRates(t, goldenArchive(t, "v1", "v2", "v3"), "2026-12-31"), "no file has attributes")
 }
@@ -36,7 +36,7 @@ func TestOneCourierIsErased(t *testing.T) {
 	folder := goldenArchive(t, "v1", "v2", "v3", "v4")
 	before := run(t, folder, others+columns+metadata)
 
-	require.Equal(t, "erased from 4 summaries in 2 files\n", run(t, folder, example(t, "erase-courier")))
+	require.Equal(t, "erased from 4 summaries in 2 files\n", run(t, folder, example(t, personalDataPage, "erase-courier")))
 
 	require.Equal(t, `delivery_id,attributes
 V4-1,{tracking_number=001}
@@ -49,11 +49,11 @@ V4-6,{}
 `, run(t, folder, attributes))
 	require.Equal(t, before, run(t, folder, others+columns+metadata))
 	require.Equal(t, "courier,delivered,promised,on_time_percent\nLee,3,2,100.0\nNULL,13,6,66.7\n", courierRates(t, folder, "2026-12-31"))
-	require.Equal(t, "erased from 0 summaries in 0 files\n", run(t, folder, example(t, "erase-courier")), "a second run")
+	require.Equal(t, "erased from 0 summaries in 0 files\n", run(t, folder, example(t, personalDataPage, "erase-courier")), "a second run")
 }
 
 func TestErasingACourierFromAnArchiveWithoutAttributes(t *testing.T) {
-	require.Equal(t, "erased from 0 summaries in 0 files\n", run(t, goldenArchive(t, "v1", "v3"), example(t, "erase-courier")))
+	require.Equal(t, "erased from 0 summaries in 0 files\n", run(t, goldenArchive(t, "v1", "v3"), example(t, personalDataPage, "erase-courier")))
 }
 
 func TestACourierIsErasedFromDimensionsAndReasons(t *testing.T) {
@@ -82,9 +82,9 @@ func TestACourierIsErasedFromDimensionsAndReasons(t *testing.T) {
 				return slices.Contains(c.erased, id)
 			})
 			require.Len(t, want, len(before)-len(c.erased))
-			condition := strings.ReplaceAll(example(t, c.example), "Kim", c.courier)
+			condition := strings.ReplaceAll(example(t, personalDataPage, c.example), "Kim", c.courier)
 
-			run(t, folder, strings.Replace(example(t, "erase"), "order_id IN ('O-1')", condition, 1))
+			run(t, folder, strings.Replace(example(t, personalDataPage, "erase"), "order_id IN ('O-1')", condition, 1))
 
 			require.Equal(t, want, strings.Split(run(t, folder, rowsOfEach), "\n"))
 		})

@@ -20,15 +20,21 @@ import (
 // metadata lists what the next run of archive needs to know of each file.
 const metadata = "SELECT file_name, key::VARCHAR, value::VARCHAR FROM parquet_kv_metadata('archive/dt=*/*.parquet') ORDER BY ALL;"
 
-// example returns the SQL that is marked with name in docs/reference/archive.md.
-func example(t *testing.T, name string) string {
+// The pages with SQL examples, below docs.
+const (
+	reportsPage      = "how-to/monthly-reports.md"
+	personalDataPage = "reference/personal-data.md"
+)
+
+// example returns the SQL that is marked with name in a page.
+func example(t *testing.T, page, name string) string {
 	t.Helper()
-	blocks, err := guide.Examples("../../../docs/reference/archive.md", name)
+	blocks, err := guide.Examples("../../../docs/"+page, name)
 	require.NoError(t, err)
 	return strings.Join(blocks, "")
 }
 
-// sqlFile returns a file to which docs/reference/archive.md links.
+// sqlFile returns a file of docs/reference/archive, to which the pages link.
 func sqlFile(t *testing.T, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("../../../docs/reference/archive", name))
@@ -68,7 +74,7 @@ func ask(t *testing.T, folder, title, query string) map[string]string {
 	var script strings.Builder
 	script.WriteString(sqlFile(t, "definitions.sql") + sqlFile(t, "queries.sql"))
 	for _, name := range []string{"daily", "closed-month"} {
-		script.WriteString(".print ### " + name + "\n" + example(t, name) + "\n")
+		script.WriteString(".print ### " + name + "\n" + example(t, reportsPage, name) + "\n")
 	}
 	script.WriteString(".print ### " + title + "\n" + query + "\n")
 	results := map[string]string{}
@@ -144,7 +150,7 @@ func TestAPersonsDeliveriesAreErased(t *testing.T) {
 	others := run(t, folder, fmt.Sprintf(rows, "delivery_id IN ('D-3', 'D-4', 'D-5', 'D-7') OR delivery_id LIKE 'V%'"))
 	before := run(t, folder, metadata)
 
-	run(t, folder, example(t, "erase"))
+	run(t, folder, example(t, personalDataPage, "erase"))
 
 	require.Equal(t, others, run(t, folder, fmt.Sprintf(rows, "true")))
 	require.Equal(t, 22, strings.Count(others, "\n"), "a title and what is left")

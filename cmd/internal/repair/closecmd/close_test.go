@@ -164,7 +164,7 @@ func TestClosingOnATopicThatRejectsOldTimestamps(t *testing.T) {
 	s.AwaitTally(t, clitest.Tally{Live: 1, Delivered: 1, Cancelled: 1})
 }
 
-// SECURITY.md promises that delivery IDs are not logged at the default level.
+// docs/reference/personal-data.md promises that delivery IDs are not logged at the default level.
 func TestAClosingIsLoggedByItsPosition(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
