@@ -13,4 +13,16 @@
 //   - Only its author removes a note, except for the cleanup in cleanup.go.
 //   - A stored claim can contain notes that have no record of their own. [State.MigrateNotes] gives them one,
 //     and so does an edit, in the transaction that replaces the claim.
+//
+// # Notes and limits
+//
+//   - A note in PUT /v1/deliveries/ID/taken adds a note, unless the current claim already has that text. Without the
+//     member, the current claim keeps its note, also in a takeover. An empty text takes the note off the claim, and
+//     withdraws the note if the holder wrote it.
+//   - Each change of a claim or a note also deletes some records of evicted deliveries.
+//   - owners in /v1/rules lists the names for the filter owner. A name can remain after its deliveries have closed.
+//   - A later batch deletes the records of an expired one, which include the text of each replaced claim's note.
+//   - At the limit of 10,000 claims, the oldest ended claims are deleted, but not their notes.
+//   - rules set warns if the latest history record lacks the --where value. The check needs readable history, and a
+//     dimension with at most 30 values.
 package desk

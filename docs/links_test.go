@@ -13,12 +13,15 @@ import (
 	"deliverystat/internal/testtier"
 )
 
-// anchors returns the fragments that GitHub derives from the headings of a page.
+// anchors returns the fragments that GitHub derives from the headings of a page, and those of its HTML anchors.
 func anchors(page string) map[string]bool {
 	found := map[string]bool{"": true}
 	for _, title := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(fenced.ReplaceAllString(page, ""), -1) {
 		anchor := regexp.MustCompile(`[^\p{L}\p{N} _-]`).ReplaceAllString(strings.ToLower(title[1]), "")
 		found[strings.ReplaceAll(anchor, " ", "-")] = true
+	}
+	for _, anchor := range regexp.MustCompile(`<a id="([^"]+)">`).FindAllStringSubmatch(page, -1) {
+		found[anchor[1]] = true
 	}
 	return found
 }

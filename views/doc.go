@@ -50,4 +50,20 @@
 //     desk's rules and the successful outcomes, and counts closed deliveries from its own index. So none of
 //     those is a setting of the table, and a summary has a delay instead of a verdict.
 //   - Snapshots share their unchanged groups, so an update costs only what it changes.
+//
+// # After a truncation of the input
+//
+//   - Lag, staleness and status use the offset that the processor has read.
+//   - A min_position within the log waits for that record. A position beyond the log, as in a response, waits for all
+//     records that the partition has at the time of the request. A replica must ask Kafka which of the two it is. So
+//     such a request can take up to three seconds, even without wait.
+//   - A replica sees a truncation only while the log is shorter than the position. If the log has grown again before
+//     the next probe, min_position can pass a new record until the processor has compared the logs.
+//
+// # Staleness in special cases
+//
+//   - Once a deployment has forwarded an event, the staleness of a single delivery covers all partitions, because any
+//     of them may hold its next event.
+//   - With more than four sources, the replica checks the quiet sources less often, so the staleness can be about a
+//     second larger.
 package views

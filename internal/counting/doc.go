@@ -25,4 +25,34 @@
 //
 // The examples in the comments have the built-in statuses, and their times are event times. examples_test.go runs them.
 // A row's Winner is its latest event by the order of order.go.
+//
+// # Ties and rare cases
+//
+//   - Between two values of an attribute with the same event time, ties go to the higher sequence, then the later
+//     status, then the greater text. A cleared value is the least text.
+//   - Events with one time and status are stored as one. Arrival order can then decide a dimension or the order ID if
+//     those events disagree about it, or if the first of them disagrees with an event between their sequences.
+//   - If sequences order two events of one time against their ranks, and a later event follows, the row may keep only
+//     the order of the ranks. A correction or a delete can then have the wrong effect.
+//   - An event with another status interrupts only a status that began at an earlier time, whatever the sequences of
+//     equal times are. So after ASSIGNED and PICKED_UP at 10:00, and ASSIGNED again at 14:00, since is 10:00.
+//   - If time, sequence and rank are equal, a real event is later than a correction or a delete.
+//   - A later closing with another outcome follows an estimate that is not final, as that closing would have followed
+//     the lost event. The estimate then stays in the timeline.
+//   - An event with another status has no stay if the event is stamped after the start of the current status. An
+//     example is a live event within --terminal-skew after the closing.
+//   - Events that a final status outranks start no stay, unless another final status follows: RETURNING between a final
+//     DELIVERED and a final RETURNED has a stay.
+//   - A row stays for half of --allowed-lateness if old events, as from a new source, have just changed its summary.
+//     That applies to at most 200,000 rows per partition.
+//
+// # Changes of the settings
+//
+//   - Each table partition records the last 32 versions of the settings, and the input offset from which each version
+//     applies.
+//   - verify --from events and explain switch settings at the same offsets. They read earlier profiles from the table.
+//   - Every commit includes the compressed profile. With many hundreds of aliases, a longer --commit-interval reduces
+//     that overhead of some kilobytes per partition.
+//   - A backlog that evicts thousands of deliveries per commit delays a change of the settings.
+//   - A replica that owns all partitions applies a change before reading any record.
 package counting

@@ -21,6 +21,12 @@
 //     (status.go), unless the pause lacks only a few events (lull.go).
 //  5. Has the topic paused at this time of day recently? Then the topic has new opening hours, and questions 3 and 4
 //     leave out the closed hours (hours.go). Once such a pause has repeated, it hides no events (repeats.go).
+//
+// # Short stops and quiet hours
+//
+//   - An interruption or a silence can leave a gap. So can a stop of 15 minutes that lacks 25 events, if the source
+//     usually has an event in every five minutes. That gap has no warning, but status names it.
+//   - If the source is not usually busy at that time, an interruption and its wait end after four hours.
 package feed
 
 import "time"

@@ -44,4 +44,67 @@
 // ledger.go holds both sides, and compare.go finds the differences. precedence.go and repair.go decide which of them
 // are corrected, and correct.go with which events. The files attribute*.go do the same for named attributes.
 // Only run.go, attributerun.go, deadletters.go and record.go use Kafka.
+//
+// # Exports and reports
+//
+//   - A JSON array must end with ]. Otherwise the file is refused as truncated.
+//   - For reconcile, a row whose main time is missing, invalid or in the future is neither proved nor corrected. If
+//     most rows are like that, the exit code is 2.
+//   - A time without a zone in the hour that daylight saving repeats is not proved. Prefer exports in UTC.
+//   - A lone occurred_at may be a renamed updated_at, so it never moves the start of a status later. It does if the
+//     export has updated_at too. A profile does not change which columns date a status.
+//   - A closed delivery that only one side has is no difference if the absence proves nothing. For example, the table
+//     has forgotten a delivery of last year, no export has a deleted row, and a query may leave out all cancelled
+//     deliveries. reconcile assumes such a query if over 10 deliveries have an outcome that no row has.
+//   - A run that only lists differences prints the command that repairs them, if the export is a regular file. If a
+//     difference has the cause newer_event, a column is disputed, or the job has refused corrections, a line Caution:
+//     says what to check instead.
+//   - missing-region also refuses a file with area in place of region, because the added deliveries would be in no
+//     region. That takes three conditions: the events carry a counted dimension that the file lacks, a column other
+//     than attr_NAME was not read, and the run would add a delivery. This check does not apply to --repair, so a spare
+//     column never stops the job.
+//   - A delivery gets a keep-alive if its last event would let it be abandoned within 30 hours. With the default
+//     settings, a keep-alive is at most one day older than the export, so that delivery stays live for at least six
+//     days.
+//
+// # The job
+//
+// Package comparison has the limit of a run and the rules of its warning. They have these effects:
+//
+//   - The differences that no job corrects are measured for each day of the export. So a week of known differences,
+//     such as refunds in a status that the lifecycle lacks, blocks no repair.
+//   - A revival with the delivery's last status is outside the limit of a run, because it only withdraws the guess that
+//     a silent delivery has ended.
+//   - The job copies wrong statuses in a small share of the deliveries. That includes the rest of a batch, once real
+//     events have overwritten all but nine of its rows, or other updates have moved their times.
+//   - While a batch waits, so do the differences that show no lost step, such as a step within a minute of the last
+//     event. Those are not marked as suspect.
+//   - The differences of a steady loss vary from run to run, and must not end and raise the warning
+//     differs_from_database in turn. So if the new differences are as many as those that have ended, the warning stays
+//     until none has lasted for four runs.
+//   - A run with fewer than 3 differences, or fewer than 0.1%, always ends the warning.
+//   - The verdict has the key database-comparison, and contains no delivery IDs. Above 1,000 differences, the number of
+//     repeated differences is an estimate.
+//
+// # Attributes
+//
+//   - A column is disputed if it contradicts at least 10, and over half, of the values of live deliveries.
+//   - A column is disputed if it contradicts as many of the values that events have carried, in live or in closed
+//     deliveries. The values of earlier exports are left out, because they would confirm their own column.
+//   - A column is disputed if it contradicts a value that an event has carried, and agrees with no such value.
+//   - Surrounding blanks, as in a CHAR(n) column, are no difference. They are stored only if events spell the value
+//     that way, and the next repair removes those of an earlier export.
+//   - A number that has lost its leading zeros, or has another format, counts as equal. The other numbers of that
+//     column may be damaged too, so the run writes none of them, and says so. An exported number with more leading
+//     zeros than the stored one is a difference.
+//   - Likewise, M?ller counts as equal to a stored Müller, and the run then writes no value of that column that
+//     contains a question mark.
+//   - The job takes no value from a row that waits for a person, because the same mistake may have changed the value.
+//     If everything waits, the job writes no value at all.
+//   - If memory runs short for the attributes, the run fills only those that a delivery has never had, and says so. The
+//     result on the counts is still recorded.
+//   - A repaired value is ordered just after the stored value and the delivery's latest event. So a repeat of an old
+//     event loses, and any later event wins, even one that a phone sends late.
+//   - A correction that closes or creates a delivery carries the values of its row, so the first summary has them.
+//   - A value that the closing event itself has carried stays.
 package reconcile

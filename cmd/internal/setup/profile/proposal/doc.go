@@ -54,4 +54,107 @@
 //   - The closing time comes with a terminal status, and precedes the event time.
 //   - The start is named like one, and work rarely begins earlier.
 //   - Successful statuses and attributes go by their names. An attribute also needs several values.
+//
+// # Statuses and ignored records
+//
+// Each item names what the sample has, and then what the proposal does.
+//
+//   - Records without an ID or a status: rejects a few stray ones, and a question has their number. Ignores more by a
+//     filter, with a question if they may be steps.
+//   - Records without a time: rejects a few stray ones. Gives more the record timestamp, with a question.
+//   - Two times that order the statuses differently, such as those of a scan and of its late upload: chooses by name.
+//     If the chosen time is the delayed one, a question offers the other time.
+//   - A field that marks the way back, such as type: RTO or is_return: true: joins the field to the status, and counts
+//     those deliveries as RETURNING or RETURNED. A question asks, unless deliveries repeat a status when the field
+//     changes.
+//   - A status or kind of event that is named like noise: location, rating, or a recurring name that ends in updated,
+//     changed or refreshed: ignores it.
+//   - An unknown status that recurs or follows the closing, such as at_hub or a ping: counts it. A question offers the
+//     filter.
+//   - Another kind of event that only repeats the status: counts it. A question offers the filter, and the kind as the
+//     status.
+//   - Several outcomes that may be a success: marks all as successful. Each gets one question, except the most frequent
+//     if its name is a known success. A name such as RTO_DELIVERED always gets a question.
+//   - A live event within six hours after a success: protects that outcome for six hours, and says so. For an outbox or
+//     a change stream, such an event is a correction, so only a question counts them.
+//   - Any other live event that undoes an outcome: counts it. A question has the number of deliveries, and the setting
+//     for that case.
+//   - A success after a return, as when a carrier reports the arrival at the sender as DELIVERED: counts a success. A
+//     question says how to keep the return as the outcome.
+//   - A status with characters outside ASCII: keeps the text as the label: {name: LIVRE, labels: {en: livré}}.
+//   - Native events with a few rejected records or unknown statuses: keeps the built-in profile. Those statuses count
+//     as UNKNOWN, and a question lists them.
+//   - The proposal recognizes an outbox by a column such as aggregate_id, by the router's header id, or by outbox in
+//     the topic's name.
+//
+// # Couriers
+//
+//   - Events that repeat the courier: lets a null clear the courier (null_clears).
+//   - The courier mostly in the assignment alone: omits null_clears, because some serializers write null for every
+//     unset field.
+//   - A rider and a driver in one delivery: offers the driver as the courier. A comment names the rider, who is usually
+//     the passenger.
+//   - A new courier in a kind of event that is ignored, or may be a ping: names that kind in a question. Only counted
+//     events change an attribute, so the producer should send the current status with the courier.
+//
+// # Lists, topics and files
+//
+//   - If the proposal chooses a time of the whole record as the event time, a question offers the time of each event
+//     instead. A record that is itself an array needs no events.
+//   - A record may hold the history of one delivery, as the response of a tracking API does. The proposal sets events
+//     for it, unless a record arrives for each step, so that the newest element is enough.
+//   - A path such as scans.0.due gives all events of a record the value of one element. profile check warns of such a
+//     path, and proposing again asks about it.
+//   - If the topics name a field differently, the profile lists the paths, as in status: [newStatus, status]. The ID is
+//     recognized by its values.
+//   - If a topic has no status field, the name of the topic is the status: $topic. A question names each field that may
+//     be the status instead.
+//   - A question names each topic of which no record is counted, and each topic with closings that has a shorter
+//     retention than the others.
+//   - A question counts the rows of a file that were left out, such as rows with one cell. A row with another separator
+//     than the header row is rejected.
+//
+// # Questions
+//
+//   - Questions whose answers change a count come first. Those about an equivalent ID, a dimension or an attribute
+//     follow the statuses.
+//   - The proposal asks only about the ID and the status if the sample speaks against one of these paths, as when the
+//     supposed ID begins again after an end, or if another plausible field would give other counts.
+//   - A second ID that corresponds one to one gives the same counts, so one question names all such IDs.
+//   - An answer or a later sample can change the evidence for another status. If the sample then contradicts whether
+//     that status ends a delivery, and no proposal has asked about it, a question does. The given value stays until the
+//     user edits it.
+//   - If the given proposal asked only about the ID or the status, its statuses, labels, filters and deletes are
+//     derived again.
+//
+// # The given profile
+//
+// Each item names a part of the given profile, and then what becomes of it in the new proposal.
+//
+//   - Paths: kept. The ID and the status count as confirmed. Only the question whether the parcels of an order are the
+//     deliveries is repeated.
+//   - The lifecycle, aliases, labels, final, successful, protect, failed_attempts: kept, and new statuses are added.
+//     After a change of status, only the statuses that the new field has are kept, and one question lists those that
+//     were lost.
+//   - Filters: kept, unless they were for the former status or ID.
+//   - zone, dates: kept, unless the sample proves another offset or order. The name of a zone is always kept.
+//   - attributes and any other key: kept, if it is valid.
+//   - A filter or an optional key that the user has removed from a proposal: left out, except order_id and the filter
+//     for records without an ID. A change of status derives the filters and closed_at again.
+//
+// # Change streams
+//
+// Each item names what the sample shows, and then what the proposal has.
+//
+//   - Updates bring the new statuses, so the table has one row per delivery: $commit first, and deleted: remove.
+//   - Inserts bring the new statuses, so the table is a history or an outbox: a time column, and deleted: ignore.
+//   - A column such as deleted_at or is_deleted, or an operation such as REMOVE: removed.
+//   - The commit times are in a local zone: the row's time, and removed instead of deleted.
+//
+// # The promise
+//
+//   - A time is mapped only if its name suggests a promise or a deadline. For another time, a question has the line to
+//     add.
+//   - A time that no delivery meets is not mapped, unless the field is the native promised_by.
+//   - A time that most deliveries revise counts as an estimate, unless its name says that the time is a promise.
 package proposal
