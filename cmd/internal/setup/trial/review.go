@@ -80,7 +80,7 @@ func (t *Review) outlastSilences() time.Duration {
 	needed := t.settings.AbandonAfter
 	for _, all := range t.silences() {
 		if i := len(all) - 1 - max(1, len(all)/100); i >= 0 && all[i] > t.settings.AbandonAfter {
-			needed = max(needed, all[i]+all[i]/2)
+			needed = max(needed, withMargin(all[i]))
 		}
 	}
 	return time.Duration(days(needed)) * day
@@ -104,9 +104,37 @@ func (t *Review) longSteps() string {
 	if len(steps) == 0 {
 		return ""
 	}
-	// A sample lacks the silences that have not ended yet, which are the longest.
 	return fmt.Sprintf("Deliveries continued after they had counted as %s: %s. To keep them live, set --abandon-after=%dh",
-		codecs.AbandonedName, strings.Join(steps, "; "), 24*days(longest+longest/2))
+		codecs.AbandonedName, strings.Join(steps, "; "), 24*days(withMargin(longest)))
 }
+
+// QuestionAboutAbandoned asks whether the deliveries that are abandoned at the end of the sample are still waiting, and
+// names the value that keeps them live. It returns "" if there are none. No sample can tell a long wait from a lost event.
+func (t *Review) QuestionAboutAbandoned() string {
+	l, end := t.settings.Lifecycle, counting.NewStreamTime()
+	end.Clock = slices.Max(t.clocks[:]) // a deployment has other partitions, any of which may get that far
+	silences := map[codecs.Status][]time.Duration{}
+	for _, row := range t.counted {
+		if t.settings.RowState(row, end).Status == l.Abandoned() && !l.Terminal(row.Winner.Status) {
+			silences[row.Winner.Status] = append(silences[row.Winner.Status], time.Duration(end.Clock-counting.ActiveAt(row)))
+		}
+	}
+	if len(silences) == 0 {
+		return ""
+	}
+	var steps []string
+	var longest time.Duration
+	for _, status := range slices.Sorted(maps.Keys(silences)) {
+		all := silences[status]
+		steps = append(steps, fmt.Sprintf("%d in %s, for up to %s", len(all), l.Name(status), plural.Count(days(slices.Max(all)), "day")))
+		longest = max(longest, slices.Max(all))
+	}
+	return fmt.Sprintf("Are these deliveries still waiting? They will count as %s, because they have had no event for %s: %s. "+
+		"If so, set abandon-after: %s.",
+		codecs.AbandonedName, plural.Count(days(t.settings.AbandonAfter), "day"), strings.Join(steps, "; "), InDays(withMargin(longest)))
+}
+
+// withMargin returns the value of --abandon-after for a silence. A sample lacks the longest silences, which have not ended yet.
+func withMargin(silence time.Duration) time.Duration { return silence + silence/2 }
 
 func days(d time.Duration) int { return int((d + day - 1) / day) }

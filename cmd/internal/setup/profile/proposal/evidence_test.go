@@ -94,7 +94,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"an ETA":                    {pings("pickup_eta_changed"), []string{"live: CREATED 1, ASSIGNED 1, PICKED_UP 3", "? Is it right to ignore", noEnd}},
 		"a time slot":               {pings("pickup_slot_updated"), []string{"status: [pickup_slot_updated]", "? Is it right to ignore", noEnd}},
 		"a creation time":           {debezium(still), []string{counts, "occurred_at: [$commit, $record]"}},
-		"a snapshot without a time": {strings.Replace(debezium(still), `"op":"c"`, `"op":"r"`, 1), []string{"? No time column was recognized"}},
+		"a snapshot without a time": {strings.Replace(debezium(still), `"op":"c"`, `"op":"r"`, 1), []string{"? No time column was recognized", "? Are these deliveries still waiting?"}},
 		"a cleanup":                 {debezium(row) + journeys([]string{"", "", "-", "-"}, `{"op":"d","before":{"id":#D},`+strings.Replace(source, "#X", "1774350000000", 1)), []string{counts}},
 		"a misnamed time":           {journeys(usual, `{"parcel_id":#D,"status":"#S","timestamp":"#B","sent_at":"#T"}`), []string{counts, "occurred_at: sent_at", "advances in 3 of 3"}},
 		"only a fixed time":         {journeys(usual, still), []string{counts, "? created_at does not advance"}},

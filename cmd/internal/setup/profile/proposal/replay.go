@@ -112,6 +112,7 @@ func (s *Sample) replayWith(p *codecs.Profile, settings *counting.Settings, orde
 		return true
 	})
 	questions := append(summary.Findings(), counted.Findings()...)
+	questions = append(questions, counted.QuestionAboutAbandoned())
 	if events == 0 {
 		questions = append(questions, "No record is counted. Are the paths and filters right?")
 	}
