@@ -29,6 +29,7 @@ type effects struct {
 	spans       spans
 	faults      []string
 	notes       []string
+	remedy      Remedy // for the state of the sources
 }
 
 // rowless is the latest event of a delivery that has neither a row nor an ending, and whose events are
@@ -153,5 +154,6 @@ func (x *effects) report(r *Report) {
 	}
 	faults, notes := x.spans.lines()
 	r.Faults = slices.Sorted(slices.Values(append(faults, x.faults...)))
+	r.Remedy = max(x.spans.remedy(), x.remedy)
 	r.Notes = slices.Sorted(slices.Values(append(notes, x.notes...)))
 }

@@ -28,6 +28,7 @@ const stallTimeout = 40 * time.Second
 type consumed struct {
 	parts         []sourcePartition
 	faults, notes []string
+	remedy        Remedy
 }
 
 type sourcePartition struct {
@@ -47,6 +48,7 @@ func (s *Source) consumedSources(ctx context.Context) (*consumed, error) {
 		switch _, missing := errors.AsType[*kafka.TopicError](err); {
 		case missing:
 			c.faults = append(c.faults, "source "+topic+" does not exist")
+			c.remedy = CheckSources
 		case kafkaapi.Forbidden(err):
 			c.notes = append(c.notes, fmt.Sprintf("not compared: source %s: %v", topic, err))
 		case err != nil:
@@ -87,6 +89,7 @@ func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Dur
 		switch at := max(now[p], r.Start); {
 		case stalled(p):
 			c.notes = append(c.notes, fmt.Sprintf("not consumed: %s/%d has been stalled at offset %d of %d for %v", topic, p, at, r.End, wait.Round(time.Second)))
+			c.remedy = CheckSources
 		case at < r.End:
 			c.notes = append(c.notes, fmt.Sprintf("not compared: offsets %d to %d of %s/%d, which are being consumed", at, r.End-1, topic, p))
 			r.End = at
@@ -122,6 +125,7 @@ func committed(source sourceprogress.Reader, topic kafka.TopicIdentity) ([]int64
 // compareSources looks up each consumed event of the sources in the table.
 func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) error {
 	x.faults, x.notes = append(x.faults, c.faults...), append(x.notes, c.notes...)
+	x.remedy = c.remedy
 	settings := x.rows.Settings[0]
 	return s.readSources(ctx, settings, c, func(r *kafka.Record, d *codecs.Decoded) (err error) {
 		switch verdict := settings.ValidateEvent(d, counting.RecordTime(r.Timestamp), false); {

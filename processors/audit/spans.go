@@ -59,6 +59,20 @@ func (all spans) add(what outcome, at place, id string) {
 	all[key] = s
 }
 
+// remedy returns the first step toward the repair of the spans that are faults.
+func (all spans) remedy() (first Remedy) {
+	for key := range all {
+		switch key.outcome {
+		case withoutEffect:
+			return Reread
+		case liveAgain:
+			first = Reconcile
+		default:
+		}
+	}
+	return first
+}
+
 // lines describes each span, in no particular order.
 func (all spans) lines() (faults, notes []string) {
 	for key, s := range all {

@@ -38,11 +38,25 @@ type Report struct {
 	// Faults describe valid events that never took effect, and sources that do not exist. Like
 	// Findings, they fail a verification.
 	Faults []string
+	// Remedy is what to begin with if there are Faults.
+	Remedy Remedy
 	// Notes describe rejected events, and what could not be compared.
 	Notes []string
 	// Undecided means that a response differs from the recount, but newer events may be the cause. Notes has the difference.
 	Undecided bool
 }
+
+// Remedy is the first step toward the repair of faults. Where several apply, the greatest comes first, because its
+// fault may cause the others.
+type Remedy uint8
+
+// The remedies.
+const (
+	NoRemedy     Remedy = iota
+	Reconcile           // ended deliveries are live again
+	Reread              // a topic retains events that the table lacks
+	CheckSources        // a source does not exist, or is not consumed
+)
 
 // add adds findings. The time buckets of closed deliveries differ whenever their counts do, so they give
 // one finding, and only if nothing else differs.

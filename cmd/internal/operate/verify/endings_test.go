@@ -52,6 +52,7 @@ func TestVerifyChecksOldEventsOfASource(t *testing.T) {
 
 	require.Equal(t, 1, got.Code, got.Stdout+got.Stderr)
 	require.Contains(t, got.Stdout, "\nskipped: 2 events of orders/0 in offsets 4 to 5 (first: delivery \"ended\") never took effect\n")
+	require.Regexp(t, "^deliverystat status ", advice(t, got), "no processor consumes the source")
 }
 
 // Before the migration, an event was late, a settlement closed a delivery again, and --accept-late revived one.
@@ -83,6 +84,7 @@ func TestVerifyAndExplainOnAMigratedTable(t *testing.T) {
 	got := clitest.Invoke(t, "verify", s.Broker, "--from=events")
 	require.Equal(t, 1, got.Code, got.Stdout)
 	require.Contains(t, got.Stdout, "\nrevived: 1 event of delivery-events/0 in offsets 1 to 1 (first: delivery \"revived\") ended deliveries that are live again")
+	require.Equal(t, "deliverystat reconcile export.csv --as-of=now "+s.Broker, advice(t, got))
 
 	repaired := s.Reconcile(t, clitest.ExportHeader+clitest.ExportRow("revived", "DELIVERED", 5*clitest.Day), "--repair", "--partial", "--as-of=now")
 	require.Zero(t, repaired.Code, repaired.Stdout+repaired.Stderr)

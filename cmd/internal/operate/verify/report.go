@@ -63,11 +63,11 @@ func (r *report) conclude(found *audit.Report, counts *codecs.Counts, parsed *co
 		r.failure = fmt.Errorf("counts differ in %d places from the %s at position %s", len(found.Findings), r.Recounted, r.Position)
 		if slices.ContainsFunc(found.Findings, func(f audit.Finding) bool { return strings.HasSuffix(f.Where, "against its events") }) {
 			r.Verdict += " Their events may have been counted by earlier rules, which reread repairs."
-			r.Command = parsed.NextCommand("reread") + " --dry-run"
+			r.Command = commandFor(audit.Reread, parsed)
 		}
 	case len(r.Faults) > 0:
 		r.Result, r.Verdict = "events_missing", "The table lacks events, or a source does not exist."
-		r.Command = parsed.NextCommand("status")
+		r.Command = commandFor(found.Remedy, parsed)
 		r.failure = fmt.Errorf("events are missing from the table at position %s, or a source does not exist", r.Position)
 	case slices.ContainsFunc(r.Warnings, r.isLoss):
 		r.Result = "records_lost"
@@ -90,6 +90,18 @@ func (r *report) conclude(found *audit.Report, counts *codecs.Counts, parsed *co
 	r.OK = r.failure == nil
 }
 
+// commandFor returns the command that begins a remedy. It changes nothing, and prints the next step.
+func commandFor(remedy audit.Remedy, parsed *config.Parsed) string {
+	switch remedy {
+	case audit.Reread:
+		return parsed.NextCommand("reread") + " --dry-run"
+	case audit.Reconcile:
+		return parsed.NextCommand("reconcile", command.ExportFile, "--as-of=now")
+	default:
+		return parsed.NextCommand("status")
+	}
+}
+
 // explainEmpty returns why counts could have no delivery although the topics have records, and what to run. It returns ""
 // if the counts show no such reason.
 func explainEmpty(counts *codecs.Counts, parsed *config.Parsed) (reason, next string) {
@@ -106,6 +118,9 @@ func (r *report) print(p *command.Process) {
 	out := p.Out()
 	out.Line("%s", r.Verdict)
 	out.Run(r.Command)
+	if strings.Contains(r.Command, command.ExportFile) {
+		out.Line("%s", command.ExportNote)
+	}
 	if !r.OK {
 		out.See(verifyPage)
 	}

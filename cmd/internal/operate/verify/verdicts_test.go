@@ -5,11 +5,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
@@ -83,7 +85,7 @@ func TestExplainSaysThatADeliveryWasAbandoned(t *testing.T) {
 	require.Regexp(t, `^a is closed as ABANDONED since \S+, because it has had no event for --abandon-after\.\n`, got)
 }
 
-func TestVerifySaysThatTheTableLacksAnEvent(t *testing.T) {
+func TestVerifyAdvisesTheRepairOfAnEventThatTheTableLacks(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeUsersInput(t, "1")
@@ -96,7 +98,67 @@ func TestVerifySaysThatTheTableLacksAnEvent(t *testing.T) {
 
 	require.Equal(t, 1, got.Code, got.Stdout)
 	require.Equal(t, `["events_missing","The table lacks events, or a source does not exist."]`, gjson.Get(got.Stdout, "[result,verdict]").Raw)
-	require.Regexp(t, "^deliverystat status ", gjson.Get(got.Stdout, "command").Str)
+
+	dryRun := runAsPrinted(t, gjson.Get(got.Stdout, "command").Str)
+	require.Regexp(t, `\n    run: deliverystat reread `, dryRun.Stdout)
+	repaired := runAsPrinted(t, advice(t, dryRun))
+
+	require.Zero(t, repaired.Code, repaired.Stdout+repaired.Stderr)
+	s.AwaitTally(t, clitest.Tally{Live: 1})
+	s.RequireVerified(t, clitest.UsersInputFlag)
+}
+
+func TestVerifyAdvisesTheRepairOfSkippedEventsThatHaveNoWarning(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	address := clitest.StartBroker(t)
+	clitest.MakeTopic(t, address, "orders", 1, nil)
+	clitest.SendTo(t, address, "orders", clitest.Event("a", "CREATED", time.Hour))
+	s := clitest.ServeAt(t, address, "1", "--sources=orders")
+	s.Await(t, `"live":1`)
+	require.Zero(t, s.Stop().Code)
+	clitest.SendTo(t, address, "orders", clitest.Event("a", "DELIVERED", time.Minute))
+	require.Zero(t, clitest.Invoke(t, "leave", s.Broker, "--instance-id=one", "--sources=orders").Code)
+	resetOffset(t, address, "orders", 2)
+	clitest.SendTo(t, address, "orders", clitest.Event("b", "CREATED", time.Minute))
+	s = clitest.ServeInstalled(t, address, "--sources=orders")
+	s.Await(t, `"events_skipped"`)
+	acknowledged := clitest.Invoke(t, "warnings", "acknowledge", "events_skipped", s.Broker)
+	require.Zero(t, acknowledged.Code, acknowledged.Stderr)
+
+	got := clitest.Invoke(t, "verify", s.Broker, "--from=events", "--sources=orders")
+
+	require.Contains(t, got.Stdout, "\nskipped: 1 event of orders/0 ")
+	repaired := runAsPrinted(t, advice(t, runAsPrinted(t, advice(t, got))))
+	require.Zero(t, repaired.Code, repaired.Stdout+repaired.Stderr)
+	s.AwaitTally(t, clitest.Tally{Live: 1, Delivered: 1})
+	s.RequireVerified(t, "--sources=orders")
+}
+
+// resetOffset commits an offset for the only partition of a source, as an operator does.
+func resetOffset(t *testing.T, address, source string, offset int64) {
+	t.Helper()
+	group := new(processors.NewTopics("", "")).NormalizeGroup(source)
+	coordinator, err := clitest.ClientOf(t, address).Coordinator(group)
+	require.NoError(t, err)
+	request := &sarama.OffsetCommitRequest{Version: 2, ConsumerGroup: group, ConsumerGroupGeneration: -1, RetentionTime: -1}
+	request.AddBlock(source, 0, offset, 0, "")
+	response, err := coordinator.CommitOffset(request)
+	require.NoError(t, err)
+	require.Equal(t, sarama.ErrNoError, response.Errors[source][0])
+}
+
+func TestVerifyAdvisesStatusIfASourceDoesNotExist(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	clitest.Send(t, s.Address, eventAt("a", "CREATED", "10:00", ""))
+	s.Await(t, `"live":1`)
+
+	got := clitest.Invoke(t, "verify", s.Broker, "--from=events", "--sources=misspelled")
+
+	require.Equal(t, 1, got.Code, got.Stdout)
+	require.Contains(t, runAsPrinted(t, advice(t, got)).Stdout, "source misspelled does not exist")
 }
 
 func TestVerifyGivesTheReasonOfTheDeadLetterForAnInvalidEventWithAnotherKey(t *testing.T) {
