@@ -24,6 +24,11 @@ func (d *deployment) statusMember(path string) gjson.Result {
 	return gjson.Get(d.invoke("status", "--output=json").Stdout, path)
 }
 
+func firstLine(got clitest.Outcome) string {
+	line, _, _ := strings.Cut(got.Stdout, "\n")
+	return line
+}
+
 // secondAttempts returns the events of three deliveries that are under way again, and their rows from before that.
 func secondAttempts() (events []clitest.Record, rows []string) {
 	for i := range 3 {
@@ -53,6 +58,47 @@ func TestTheDoubtsOfOneComparisonEndAsPrinted(t *testing.T) {
 	}
 	d.awaitLive(1)
 	require.JSONEq(t, `[]`, d.statusMember("notifications.doubts").Raw)
+}
+
+func TestTheVerdictNamesDifferencesThatOnlyOneRunHasFound(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	d, _ := install(t, twoLive())
+	d.awaitLive(2)
+	d.export(clitest.ExportRow("D-1", "CREATED", 5*time.Minute), clitest.ExportRow("D-2", "DELIVERED", time.Minute))
+	require.Zero(t, d.runJob("--as-of=now --record=once").Code)
+	d.awaitLive(2)
+
+	got := d.invoke("status")
+
+	require.Zero(t, got.Code)
+	require.Equal(t, "Found no problem, but the last comparison with the database has 1 difference.", firstLine(got))
+
+	require.Zero(t, d.runJob("--as-of=now").Code)
+	d.awaitLive(1)
+	require.Zero(t, d.runJob("--as-of=now --record=once").Code)
+	require.Equal(t, "All is well.", firstLine(d.invoke("status")))
+}
+
+func TestTheVerdictNamesAComparisonThatWasRefusedOnce(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	var events []clitest.Record
+	var rows []string
+	for i := range 40 {
+		events = append(events, clitest.OldEvent(fmt.Sprint("D-", i), "DELIVERING", time.Hour))
+		rows = append(rows, clitest.ExportRow(fmt.Sprint("other-", i), "DELIVERING", time.Hour))
+	}
+	d, _ := install(t, events)
+	d.awaitLive(40)
+	d.export(rows...)
+	d.runJob("--as-of=now --record=once")
+	d.awaitLive(40)
+
+	got := d.invoke("status")
+
+	require.Zero(t, got.Code)
+	require.Regexp(t, "^Found no problem, but the last export of the database could not be compared, because .+", firstLine(got))
 }
 
 func TestAStalledExportIsNamedAndBlamesNoCount(t *testing.T) {

@@ -252,6 +252,9 @@ func (in *inspection) checkComparison(facts *warnings.Facts) {
 	if a := record.Attributes; a != nil {
 		in.report.Comparison.Attributes = &comparedAttributes{Differences: a.Differences, Repaired: a.Repaired}
 	}
+	if record.Refusal != nil {
+		in.report.Comparison.refusal = record.Refusal.Reason
+	}
 	if !record.ComparedAt.IsZero() {
 		in.report.Comparison.ComparedAt = new(record.ComparedAt.UTC())
 	}

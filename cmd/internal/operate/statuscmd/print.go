@@ -17,7 +17,7 @@ import (
 func printReport(out *terminal.Printer, r *report, now time.Time) {
 	switch n := len(r.Problems); n {
 	case 0:
-		out.Line("All is well.")
+		out.Line("%s", verdictWithoutProblems(r.Comparison))
 	case 1:
 		out.Line("Found 1 problem.")
 	default:
@@ -43,6 +43,18 @@ func printReport(out *terminal.Printer, r *report, now time.Time) {
 	for _, note := range r.Notes {
 		out.Message("note: ", note)
 	}
+}
+
+// verdictWithoutProblems names what the last comparison, which may be nil, has found. That is no problem until
+// the next run finds it too, but the counts may be wrong already.
+func verdictWithoutProblems(c *lastComparison) string {
+	switch {
+	case c != nil && c.refusal != "":
+		return "Found no problem, but the last export of the database could not be compared, because " + c.refusal + "."
+	case c != nil && c.Differences > 0:
+		return "Found no problem, but the last comparison with the database has " + plural.Count(c.Differences, "difference") + "."
+	}
+	return "All is well."
 }
 
 func countingRows(r *report, now time.Time) [][]string {

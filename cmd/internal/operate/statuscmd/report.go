@@ -70,6 +70,8 @@ type lastComparison struct {
 	Stalled     bool       `json:"stalled,omitempty"`
 
 	Attributes *comparedAttributes `json:"attributes,omitempty"`
+
+	refusal string // why a guard has refused the latest run; the other fields are then those of an earlier run
 }
 
 // comparedAttributes counts live deliveries. No count depends on a named attribute, so a difference is no problem.
