@@ -78,4 +78,13 @@
 //     bytes for each group.
 //   - The index of closed deliveries is a temporary file in --state-dir, which also has their named attributes. If that
 //     directory is not writable, the index stays in memory. Lists of closed deliveries run one at a time.
+//
+// # Shared results and sign-in
+//
+//   - Equal aggregates share one computation, and so do the first pages of equal lists. The result includes every
+//     event, threshold and claim that the replica knew when the request arrived.
+//   - The keys of JWTs are fetched every five minutes. An unknown key also triggers a fetch, at most every ten seconds.
+//     A withdrawn key is rejected after the next fetch.
+//   - 128 KiB of headers fit 200 groups with 84-character names, even if a proxy repeats them in a cookie and in
+//     X-Forwarded-Groups.
 package api

@@ -11,4 +11,13 @@
 //
 // The cost of a record is linear in its size, and bounded, although a few bytes can declare a
 // million elements or a string of any length (limit.go).
+//
+// # Speed and headers
+//
+//   - Avro is fastest without an envelope, and without profile paths through maps or arrays. A record is slower to
+//     decode if it has several events, an envelope other than Debezium's, or a recursive, fixed, time-*,
+//     local-timestamp-* or VariableScaleDecimal value.
+//   - Producers sometimes copy headers from other records. A schema ID before the value is therefore tried first, and a
+//     JSON value needs no schema.
+//   - IDs above 2³¹ − 1 are rejected without a lookup.
 package schemas

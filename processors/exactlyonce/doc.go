@@ -94,4 +94,13 @@
 //     under one name. See TestOnKafka.
 //   - Readers see only complete epochs, and never an older one. A partial epoch would mix two positions. See
 //     TestReadersSeeCompleteEpochsOnly.
+//
+// # Empty and full disks
+//
+//   - If no other replica is processing, or as soon as Kafka has removed the lost ones, a replica with an empty disk
+//     joins the consumer group at once.
+//   - A replica that restarts within --session-timeout, and then finds its state stores damaged, joins first, and its
+//     partitions stall during the restore.
+//   - On a full disk, a replica with --roles=processors first deletes the local copies of other replicas' partitions,
+//     which may free enough space.
 package exactlyonce

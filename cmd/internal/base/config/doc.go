@@ -20,4 +20,13 @@
 //
 // The option structs hold the flags that commands share, and build the configuration of other
 // packages from them.
+//
+// # Certificates and tokens
+//
+//   - As in Java, a broker certificate without DNS names is verified by common name, unless a CA restricts DNS names.
+//     This requires such a certificate on the bootstrap broker at startup, and all brokers must advertise host names.
+//   - A JDK's cacerts works as a truststore, with any password from JDK 18 on.
+//   - A process shares one OAuth token among its connections. It renews the token after 80% of its lifetime or five
+//     minutes, and keeps it until it expires if that fails. Without expires_in or an exp claim, the lifetime is one
+//     minute.
 package config

@@ -107,4 +107,9 @@
 //     event loses, and any later event wins, even one that a phone sends late.
 //   - A correction that closes or creates a delivery carries the values of its row, so the first summary has them.
 //   - A value that the closing event itself has carried stays.
+//
+// # Confirmed times
+//
+//   - A row confirms the time of a delivery, as the end of a warning may require, if a column dates the status, or if
+//     updated_at equals the start of the status in deliverystat.
 package reconcile

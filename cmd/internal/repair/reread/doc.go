@@ -18,4 +18,11 @@
 //  6. If some deliveries could not be checked, record that doubt, and wait until responses show its warning
 //     (doubt.go, lost.go).
 //  7. Only then send the reports that settle rejected events and repair incidents (accounts.go).
+//
+// # Thresholds and temporary files
+//
+//   - events-ignored needs at least three ignored records that were counted, event-time-shifted at least three shifted
+//     times, and field-missing at least three deliveries that are left without the field.
+//   - With --since, a run stores only the deliveries that can change. After a change of the profile, it stores all of
+//     them, because the guards also compare the earlier records.
 package reread
