@@ -11,7 +11,7 @@ func TestNoAdvisedRepairRemovesDeliveriesOrOverridesAGuard(t *testing.T) {
 	command := regexp.MustCompile(`deliverystat reconcile FILE((?: --\S+)*)`)
 	flags := map[string]bool{}
 	for _, c := range causes {
-		for _, match := range command.FindAllStringSubmatch(c.Text, -1) {
+		for _, match := range command.FindAllStringSubmatch(detailOf(c.Finding, c.Advice), -1) {
 			flags[match[1]] = true
 		}
 	}

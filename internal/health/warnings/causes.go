@@ -20,8 +20,10 @@ type Cause struct {
 	Reach  Reach
 	// DisprovedBy is the coverage with which two comparisons without differences end the warning. With CoversLittle, none do.
 	DisprovedBy comparison.Coverage
-	Unread      bool   // records never reached the table, so verify cannot have compared them
-	Text        string // what has happened and, after the first colon, the fix; [incidentValues] or the detecting code has the value of each ${name}
+	Unread      bool // records never reached the table, so verify cannot have compared them
+	// Finding says what has happened, and is all that a terminal shows. The detail of the warning continues with Advice, if there
+	// is any. [incidentValues] or the detecting code has the value of each ${name} in both.
+	Finding, Advice string
 }
 
 // causes has every cause of a warning. TestTheManualAndTheAPIDescribeEachCause says where else a new one belongs.
@@ -33,16 +35,17 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Unread:      true,
-		Text:        "a consumer group offset reset skipped up to ${records} (${offsets}): " + rereadOrReconcile,
+		Finding:     "a consumer group offset reset skipped up to ${records} (${offsets})",
+		Advice:      rereadOrReconcile,
 	},
 	{
-		Type:   EventsSkipped,
-		Reason: codecs.CauseSourceRemoved,
-		Expiry: Never,
-		Reach:  AnyRow,
-		Unread: true,
-		Text: "no processor consumes ${topic} any more, and ${unread}: add it to --sources again, or, " +
-			"if it is retired, run " + acknowledge,
+		Type:    EventsSkipped,
+		Reason:  codecs.CauseSourceRemoved,
+		Expiry:  Never,
+		Reach:   AnyRow,
+		Unread:  true,
+		Finding: "no processor consumes ${topic} any more, and ${unread}",
+		Advice:  "add it to --sources again, or, if it is retired, run " + acknowledge,
 	},
 	{
 		Type:        EventsSkipped,
@@ -50,8 +53,8 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Unread:      true,
-		Text: "up to ${records} that an offset reset had skipped came too late when read again (${offsets}): run " +
-			reconcile + "${afterwards}",
+		Finding:     "up to ${records} that an offset reset had skipped came too late when read again (${offsets})",
+		Advice:      "run " + reconcile + "${afterwards}",
 	},
 	{
 		Type:        EventsSkipped,
@@ -59,8 +62,9 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Unread:      true,
-		Text: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind " +
-			"(input ${offsets}): when it has caught up, run " + reconcile + "${afterwards}",
+		Finding: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind " +
+			"(input ${offsets})",
+		Advice: "when it has caught up, run " + reconcile + "${afterwards}",
 	},
 
 	{
@@ -69,16 +73,16 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Unread:      true,
-		Text: "Kafka deleted up to ${records} unread (${offsets}): " +
-			"publish the current status of the affected deliveries again, or run " + reconcile + "${afterwards}",
+		Finding:     "Kafka deleted up to ${records} unread (${offsets})",
+		Advice:      "publish the current status of the affected deliveries again, or run " + reconcile + "${afterwards}",
 	},
 	{
 		Type:        EventsLost,
 		Reason:      codecs.CauseTopicReplaced,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "${topic} was recreated or truncated, so any records that were still unread are lost: ${reread_first}" +
-			"if there were some, publish them again, or run " + reconcile + "${afterwards}",
+		Finding:     "${topic} was recreated or truncated, so any records that were still unread are lost",
+		Advice:      "${reread_first}if there were some, publish them again, or run " + reconcile + "${afterwards}",
 	},
 	{
 		Type:        EventsLost,
@@ -86,18 +90,17 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Merge:       MergeCounts,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "Kafka has gone back in time, as after a restore from an older copy, " +
-			"so events that were counted may be missing (partition ${partitions}): " +
-			"run " + reconcile + "${afterwards}",
+		Finding: "Kafka has gone back in time, as after a restore from an older copy, " +
+			"so events that were counted may be missing (partition ${partitions})",
+		Advice: "run " + reconcile + "${afterwards}",
 	},
 	{
 		Type:        EventsLost,
 		Reason:      codecs.CauseTableRebuilt,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "the table was rebuilt from an input that lacks its oldest records (${offsets}): " +
-			"if live deliveries are older than its retention, publish their status again, or run " + reconcile +
-			"${afterwards}",
+		Finding:     "the table was rebuilt from an input that lacks its oldest records (${offsets})",
+		Advice:      "if live deliveries are older than its retention, publish their status again, or run " + reconcile + "${afterwards}",
 	},
 	{
 		Type:        EventsLost,
@@ -105,9 +108,9 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Merge:       MergeCounts,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "the restored latest-delivery table lacks ${count} rows (partition ${partitions}), " +
-			"as when Kafka deletes its records: set its cleanup.policy to compact, and run " + reconcile +
-			"${afterwards}",
+		Finding: "the restored latest-delivery table lacks ${count} rows (partition ${partitions}), " +
+			"as when Kafka deletes its records",
+		Advice: "set its cleanup.policy to compact, and run " + reconcile + "${afterwards}",
 	},
 	{
 		Type:   EventsLost,
@@ -115,10 +118,9 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Merge:  MergeCounts,
 		Expiry: WithEndings,
 		Reach:  RowsBefore,
-		Text: "the table has lost its endings (partition ${partitions}), " +
-			"so a delivery that ended or was removed may be counted again: " +
-			"set cleanup.policy of the topic delivery-endings to compact; then run " + reconcile +
-			", then " + acknowledge,
+		Finding: "the table has lost its endings (partition ${partitions}), " +
+			"so a delivery that ended or was removed may be counted again",
+		Advice: "set cleanup.policy of the topic delivery-endings to compact; then run " + reconcile + ", then " + acknowledge,
 	},
 	{
 		Type:        EventsLost,
@@ -127,14 +129,16 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Unread:      true,
-		Text:        "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile,
+		Finding:     "a broker lost up to ${records} from a committed transaction (${offsets})",
+		Advice:      rereadOrReconcile,
 	},
 	{
 		Type:        EventsLost,
 		Reason:      codecs.CauseTruncated,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " + removeDeleted +
+		Finding:     "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted",
+		Advice: removeDeleted +
 			". If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile",
 	},
 	{
@@ -142,28 +146,28 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason:      codecs.CauseDeleteWithoutID,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), " +
-			"so their deliveries stay live: have the database log whole rows " +
-			"(PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " +
-			removeDeleted,
+		Finding:     "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live",
+		Advice: "have the database log whole rows " +
+			"(PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " + removeDeleted,
 	},
 	{
 		Type:        EventsLost,
 		Reason:      codecs.CauseDeleteWithoutTime,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "deletes have only a composite key and no commit time (${records}, ${offsets}), " +
-			"so rows that have only moved to another partition count as deleted: have the connector send that time " +
-			"(ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " + restoreDeleted,
+		Finding: "deletes have only a composite key and no commit time (${records}, ${offsets}), " +
+			"so rows that have only moved to another partition count as deleted",
+		Advice: "have the connector send that time (ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " +
+			restoreDeleted,
 	},
 	{
 		Type:        EventsLost,
 		Reason:      codecs.CauseDeleteAsTombstone,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "${topic} has only a tombstone for a deleted row (${offsets}), " +
-			"and its key does not tell which delivery that was, so the delivery stays live: " +
-			"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and " +
+		Finding: "${topic} has only a tombstone for a deleted row (${offsets}), " +
+			"and its key does not tell which delivery that was, so the delivery stays live",
+		Advice: "have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and " +
 			"add.fields=op,source.ts_ms,source.lsn), " + removeDeleted,
 	},
 	{
@@ -171,10 +175,10 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason:      codecs.CauseDeleteUndecided,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "deletes of ${topic} have a key that is not the delivery ID, " +
+		Finding: "deletes of ${topic} have a key that is not the delivery ID, " +
 			"and too little of their rows to tell which delivery they concern (near ${offsets}), " +
-			"so the delete of another row may have ended a delivery, or that of its own row may have been ignored: " +
-			"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL), " +
+			"so the delete of another row may have ended a delivery, or that of its own row may have been ignored",
+		Advice: "have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL), " +
 			"and list a time column that is never null in occurred_at, " + restoreDeleted,
 	},
 	{
@@ -182,8 +186,9 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason:      codecs.CauseDeleteIgnored,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, " +
-			"because the profile does not set deleted: set deleted: remove, or deleted: STATUS, " +
+		Finding: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, " +
+			"because the profile does not set deleted",
+		Advice: "set deleted: remove, or deleted: STATUS, " +
 			"under event in the profile, restart, and run deliverystat reread; or, " +
 			"if a delete does not end a delivery, set deleted: ignore, and restart",
 	},
@@ -192,24 +197,25 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason:      codecs.CauseIDChanged,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +
-			"read this topic with --sources under a new --topic-prefix; or " + removeDeleted,
+		Finding:     "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted",
+		Advice:      "read this topic with --sources under a new --topic-prefix; or " + removeDeleted,
 	},
 
 	{
-		Type:   EventsMisplaced,
-		Reason: codecs.CauseWrongPartition,
-		Repair: RereadMisplaced,
-		Reach:  RowsBefore,
-		Text: "rejected ${records} because a producer uses a different partitioner than --key-partitioner " +
-			"(${offsets}): " + fixKeys,
+		Type:    EventsMisplaced,
+		Reason:  codecs.CauseWrongPartition,
+		Repair:  RereadMisplaced,
+		Reach:   RowsBefore,
+		Finding: "rejected ${records} because a producer uses a different partitioner than --key-partitioner (${offsets})",
+		Advice:  fixKeys,
 	},
 	{
-		Type:   EventsMisplaced,
-		Reason: codecs.CauseKeyMismatch,
-		Repair: RereadMisplaced,
-		Reach:  RowsBefore,
-		Text:   "rejected ${records} because the key is missing or is not the delivery ID (${offsets}): " + fixKeys,
+		Type:    EventsMisplaced,
+		Reason:  codecs.CauseKeyMismatch,
+		Repair:  RereadMisplaced,
+		Reach:   RowsBefore,
+		Finding: "rejected ${records} because the key is missing or is not the delivery ID (${offsets})",
+		Advice:  fixKeys,
 	},
 
 	{
@@ -217,24 +223,25 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason: codecs.CauseFutureEvent,
 		Merge:  KeepLatest,
 		Reach:  RowsBefore,
-		Text: "stream time was moved into the future (${future}), " +
+		Finding: "stream time was moved into the future (${future}), " +
 			"so later events can be treated as out of order or rejected as late, deliveries expire early, " +
-			"and closed counts are too low: fix the producer's clock, and rebuild without that record; or, " +
+			"and closed counts are too low",
+		Advice: "fix the producer's clock, and rebuild without that record; or, " +
 			"once that time has passed, correct the delivery and run " + acknowledge,
 	},
 
 	{
-		Type:   EventsRefused,
-		Reason: codecs.CauseBeforeUpgrade,
-		Reach:  RowsBefore,
-		Text: "most recent events of ${topic} were rejected before the upgrade, and are not in rejected_events: " +
-			"fix what deliverystat dead-letters list shows, run ${reread}, then " + acknowledge,
+		Type:    EventsRefused,
+		Reason:  codecs.CauseBeforeUpgrade,
+		Reach:   RowsBefore,
+		Finding: "most recent events of ${topic} were rejected before the upgrade, and are not in rejected_events",
+		Advice:  "fix what deliverystat dead-letters list shows, run ${reread}, then " + acknowledge,
 	},
 	{ // last of its type, because it has any other reason
-		Type:   EventsRefused,
-		Repair: RereadRejected,
-		Reach:  RowsBefore,
-		Text:   "${rejection}",
+		Type:    EventsRefused,
+		Repair:  RereadRejected,
+		Reach:   RowsBefore,
+		Finding: "${rejection}",
 	},
 
 	{
@@ -242,8 +249,9 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason: CauseProfileChanged,
 		Repair: RereadAll,
 		Reach:  RowsBefore,
-		Text: "the profile or the settings with which ${topic} is counted have changed, " +
-			"and earlier events are still counted as they were read then: run deliverystat reread",
+		Finding: "the profile or the settings with which ${topic} is counted have changed, " +
+			"and earlier events are still counted as they were read then",
+		Advice: "run deliverystat reread",
 	},
 	{
 		Type:        ProfileChanged,
@@ -251,9 +259,9 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Merge:       MergeCounts,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversTimes,
-		Text: "reread could not correct everything, so some deliveries may be missing, " +
-			"or still be counted as an earlier profile read them: run " + RepairCommand +
-			" with a current and complete export" + followOutput,
+		Finding: "reread could not correct everything, so some deliveries may be missing, " +
+			"or still be counted as an earlier profile read them",
+		Advice: "run " + RepairCommand + " with a current and complete export" + followOutput,
 	},
 
 	{
@@ -261,88 +269,84 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason: codecs.CauseZone,
 		Repair: RereadShift,
 		Reach:  RowsBefore,
-		Text: "event times of ${topic} that have no zone of their own have been ${shift} their " +
-			"record timestamps for an hour or more, so closed and stuck counts may be wrong: " +
-			"correct zone in the profile, restart, and run ${reread}; or, if the times are right, run " +
-			acknowledge,
+		Finding: "event times of ${topic} that have no zone of their own have been ${shift} their " +
+			"record timestamps for an hour or more, so closed and stuck counts may be wrong",
+		Advice: "correct zone in the profile, restart, and run ${reread}; or, if the times are right, run " + acknowledge,
 	},
 	{
 		Type:   EventTimeShifted,
 		Reason: codecs.CauseUnixTimes,
 		Repair: RereadShift,
 		Reach:  RowsBefore,
-		Text: "the times of the rows of ${topic} are ${shift} their commit times, " +
-			"because numbers in a row are read as local times, so closed, stuck, " +
-			"overdue and on-time counts may be wrong: set unix_times: utc under event in the profile, restart, " +
-			"and run deliverystat reread",
+		Finding: "the times of the rows of ${topic} are ${shift} their commit times, " +
+			"because numbers in a row are read as local times, so closed, stuck, overdue and on-time counts may be wrong",
+		Advice: "set unix_times: utc under event in the profile, restart, and run deliverystat reread",
 	},
 	{
 		Type:   EventTimeShifted,
 		Reason: codecs.CauseCommitTime,
 		Repair: RereadShift,
 		Reach:  RowsBefore,
-		Text: "the commit times of ${topic} are ${shift} their record timestamps, as if they were local times, " +
-			"so closed, stuck and on-time counts may be wrong: correct the time zone of the connector; " +
-			"or date the changes by a column " +
+		Finding: "the commit times of ${topic} are ${shift} their record timestamps, as if they were local times, " +
+			"so closed, stuck and on-time counts may be wrong",
+		Advice: "correct the time zone of the connector; or date the changes by a column " +
 			"(remove the commit time from occurred_at in the profile, and replace deleted by removed: {op: [d]}), " +
-			"restart, and run deliverystat reread; or, if the connector lags by exactly that much, run " +
-			acknowledge,
+			"restart, and run deliverystat reread; or, if the connector lags by exactly that much, run " + acknowledge,
 	},
 
 	{
-		Type:   FieldMissing,
-		Reason: feed.Absent,
-		Repair: RereadField,
-		Reach:  RowsWithoutField,
-		Text: "${count} new deliveries of ${topic} have had no ${field} since ${since}, although most used to, " +
-			"so ${effect}: if the producer has renamed it, list both the new and the old path in the profile, " +
-			fixField,
+		Type:    FieldMissing,
+		Reason:  feed.Absent,
+		Repair:  RereadField,
+		Reach:   RowsWithoutField,
+		Finding: "${count} new deliveries of ${topic} have had no ${field} since ${since}, although most used to, " + "so ${effect}",
+		Advice:  "if the producer has renamed it, list both the new and the old path in the profile, " + fixField,
 	},
 	{
-		Type:   FieldMissing,
-		Reason: feed.Unreadable,
-		Repair: RereadField,
-		Reach:  RowsWithoutField,
-		Text: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}: it ${problem}; " +
-			"correct the profile, " + fixField,
+		Type:    FieldMissing,
+		Reason:  feed.Unreadable,
+		Repair:  RereadField,
+		Reach:   RowsWithoutField,
+		Finding: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}",
+		Advice:  "it ${problem}; correct the profile, " + fixField,
 	},
 
 	{
 		Type:   SourceSilent,
 		Expiry: WithSilence,
 		Reach:  RowsBefore,
-		Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, " +
-			"stuck and overdue counts may be too high, and closed ones too low: check its connector or producer, " +
-			"and let it catch up; if it has lost events, run " + reconcile + "; or, if the silence is expected, " +
-			"run ${acknowledge}",
+		Finding: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, " +
+			"stuck and overdue counts may be too high, and closed ones too low",
+		Advice: "check its connector or producer, and let it catch up; if it has lost events, run " + reconcile +
+			"; or, if the silence is expected, run ${acknowledge}",
 	},
 	{
 		Type:   SourceGap,
 		Expiry: WithSilence,
 		Reach:  RowsBefore,
-		Text: "${topic} was silent from ${from} to ${to} and has sent no backlog, " +
+		Finding: "${topic} was silent from ${from} to ${to} and has sent no backlog, " +
 			"and about ${count} live deliveries have had no event since, so live, " +
-			"stuck and overdue counts may be too high, and closed ones too low: " +
-			"have the producer send the missing events, or run " + RepairCommand +
+			"stuck and overdue counts may be too high, and closed ones too low",
+		Advice: "have the producer send the missing events, or run " + RepairCommand +
 			" with a current and complete export; once the counts are repaired, or if no events are missing, " +
 			"run ${acknowledge}",
 	},
 	{
-		Type:   EventsIgnored,
-		Expiry: WithSilence,
-		Reach:  AnyRow,
-		Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
-			"check only and except in the profile with deliverystat profile check, restart with the corrected one, " +
+		Type:    EventsIgnored,
+		Expiry:  WithSilence,
+		Reach:   AnyRow,
+		Finding: "all recent records of ${topic} were ignored, so it adds nothing to the counts",
+		Advice: "check only and except in the profile with deliverystat profile check, restart with the corrected one, " +
 			"and run ${reread}; or, if none of them is a delivery event, run ${acknowledge}",
 	},
 
 	{
-		Type:   DiffersFromDatabase,
-		Reason: reasonDeliveries,
-		Expiry: WithComparison,
-		Reach:  AnyRow,
-		Text: "${count} deliveries differ from the database export of ${exported} (${causes}): ${caution}" +
-			"deliverystat reconcile FILE --as-of=now lists them; run " + reconcile +
+		Type:    DiffersFromDatabase,
+		Reason:  reasonDeliveries,
+		Expiry:  WithComparison,
+		Reach:   AnyRow,
+		Finding: "${count} deliveries differ from the database export of ${exported} (${causes})",
+		Advice: "${caution}deliverystat reconcile FILE --as-of=now lists them; run " + reconcile +
 			" that has the recently closed rows too; the output says what to do about any that remain, " +
 			"and the next recorded comparison then ends this warning",
 	},
@@ -351,7 +355,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason: reasonZone,
 		Expiry: WithComparison,
 		Reach:  AnyRow,
-		Text: "two database exports in a row could not be compared, because ${refusal}; if the profile is wrong, " +
+		Finding: "two database exports in a row could not be compared, because ${refusal}; if the profile is wrong, " +
 			"correct it, restart, and run deliverystat reread; the next recorded comparison ends this warning",
 	},
 	{
@@ -359,98 +363,101 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason: reasonIDs,
 		Expiry: WithComparison,
 		Reach:  AnyRow,
-		Text: "two database exports in a row could not be compared, because ${refusal}; " +
-			"if the export has the wrong IDs, correct its query; otherwise run " + reconcile + ", " +
-			"and follow its output; the next recorded comparison ends this warning",
+		Finding: "two database exports in a row could not be compared, because ${refusal}; " +
+			"if the export has the wrong IDs, correct its query; otherwise run " + reconcile +
+			", and follow its output; the next recorded comparison ends this warning",
 	},
 
 	{
 		Type:   UnknownStatuses,
 		Expiry: WithCondition,
 		Reach:  UnknownRows,
-		Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does " +
-			"not list their statuses${names}, and some may have ended: add the statuses to the profile",
+		Finding: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does " +
+			"not list their statuses${names}, and some may have ended",
+		Advice: "add the statuses to the profile",
 	},
 	{
-		Type:   SourceUnavailable,
-		Reason: "not_found",
-		Expiry: WithCondition,
-		Reach:  AnyRow,
-		Text:   "${topic} does not exist: check its spelling, create it, or remove it from --sources",
+		Type:    SourceUnavailable,
+		Reason:  "not_found",
+		Expiry:  WithCondition,
+		Reach:   AnyRow,
+		Finding: "${topic} does not exist",
+		Advice:  "check its spelling, create it, or remove it from --sources",
 	},
 	{
-		Type:   SourceUnavailable,
-		Reason: "stalled",
-		Expiry: WithCondition,
-		Reach:  AnyRow,
-		Text: "${topic} has unread records and does not advance in partition ${partitions}: " +
-			"check /readyz and the logs of the processors, the schema registry if there is one, " +
+		Type:    SourceUnavailable,
+		Reason:  "stalled",
+		Expiry:  WithCondition,
+		Reach:   AnyRow,
+		Finding: "${topic} has unread records and does not advance in partition ${partitions}",
+		Advice: "check /readyz and the logs of the processors, the schema registry if there is one, " +
 			"and the source for a hanging transaction",
 	},
 	{
-		Type:   SourceUnavailable,
-		Reason: "unassigned",
-		Expiry: WithCondition,
-		Reach:  AnyRow,
-		Text: "${topic} has no consumer for partition ${partitions}: " +
-			"start a replica with the processors role and this topic in --sources, or check its /readyz",
+		Type:    SourceUnavailable,
+		Reason:  "unassigned",
+		Expiry:  WithCondition,
+		Reach:   AnyRow,
+		Finding: "${topic} has no consumer for partition ${partitions}",
+		Advice:  "start a replica with the processors role and this topic in --sources, or check its /readyz",
 	},
 	{
 		Type:   SourceUnavailable,
 		Reason: "unread",
 		Expiry: WithCondition,
 		Reach:  AnyRow,
-		Text: "the newest counted event of ${topic} is ${age} old, " +
-			"and the processors have not read the topic up to the present: " +
-			"check that deliverystat serve is running and ready, and let it catch up",
+		Finding: "the newest counted event of ${topic} is ${age} old, " +
+			"and the processors have not read the topic up to the present",
+		Advice: "check that deliverystat serve is running and ready, and let it catch up",
 	},
 	{
-		Type:   SourceUnverified,
-		Reason: "unauthorized",
-		Expiry: WithCondition,
-		Reach:  AnyRow,
-		Text: "this replica cannot tell whether ${topic} is up to date, so lag and staleness exclude it: " +
-			"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints",
+		Type:    SourceUnverified,
+		Reason:  "unauthorized",
+		Expiry:  WithCondition,
+		Reach:   AnyRow,
+		Finding: "this replica cannot tell whether ${topic} is up to date, so lag and staleness exclude it",
+		Advice:  "grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints",
 	},
 	{
 		Type:   EventsSkipped,
 		Reason: CauseDemoLimit,
 		Expiry: WithCondition,
 		Reach:  NoRow,
-		Text: "${topic} is larger than the demo's limit, so the counts are from the records since ${since}, " +
-			"and older deliveries are missing: " +
-			"count the whole topic with deliverystat serve (docs/start/first-day.md)",
+		Finding: "${topic} is larger than the demo's limit, so the counts are from the records since ${since}, " +
+			"and older deliveries are missing",
+		Advice: "count the whole topic with deliverystat serve (docs/start/first-day.md)",
 	},
 	{
-		Type:   InputRepartitioned,
-		Expiry: WithCondition,
-		Reach:  AnyRow,
-		Text:   "${error}",
+		Type:    InputRepartitioned,
+		Expiry:  WithCondition,
+		Reach:   AnyRow,
+		Finding: "${error}",
 	},
 	{
 		Type:   ClosedInexact,
 		Expiry: WithCondition,
 		Reach:  NoRow,
-		Text: "closed counts may include deliveries from before the window, " +
-			"because a partition was last processed with different settings:  " +
-			"finish the rollout; live counts are exact",
+		Finding: "closed counts may include deliveries from before the window, " +
+			"because a partition was last processed with different settings",
+		Advice: "finish the rollout; live counts are exact",
 	},
 	{
 		Type:   SettingsDiffer,
 		Reason: "sources",
 		Expiry: WithCondition,
 		Reach:  AnyRow,
-		Text: "the processors have had different --sources or source profiles since ${since}, " +
-			"so whether an event is counted depends on who reads it: ${advice}",
+		Finding: "the processors have had different --sources or source profiles since ${since}, " +
+			"so whether an event is counted depends on who reads it",
+		Advice: "${advice}",
 	},
 	{
 		Type:   SettingsDiffer,
 		Reason: "table",
 		Expiry: WithCondition,
 		Reach:  AnyRow,
-		Text: "this replica has other settings than the table, " +
-			"so it may show a delivery in another status than the table counts it in: finish the rollout, " +
-			"because new settings apply once all processors have them; " +
+		Finding: "this replica has other settings than the table, " +
+			"so it may show a delivery in another status than the table counts it in",
+		Advice: "finish the rollout, because new settings apply once all processors have them; " +
 			"or restart this replica with the settings of the table",
 	},
 
@@ -458,22 +465,25 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Type:   TooManyValues,
 		Expiry: WithRequest,
 		Reach:  NoRow,
-		Text: "the dimension ${reason} has more than ${limit} values, so it probably holds an ID; " +
-			"the counts are exact, but each value needs memory: correct its field in the profile or the producer, " +
+		Finding: "the dimension ${reason} has more than ${limit} values, so it probably holds an ID; " +
+			"the counts are exact, but each value needs memory",
+		Advice: "correct its field in the profile or the producer, " +
 			"or restart the replicas with --dimensions=${others} --accept-new-meaning",
 	},
 	{
-		Type:   UnknownValue,
-		Expiry: WithRequest,
-		Reach:  NoRow,
-		Text: "no live or recently closed delivery has this value of ${reason}: a filter matches one value exactly, " +
+		Type:    UnknownValue,
+		Expiry:  WithRequest,
+		Reach:   NoRow,
+		Finding: "no live or recently closed delivery has this value of ${reason}",
+		Advice: "a filter matches one value exactly, " +
 			"including its case, and /v1/counts?by=${reason}&limit=100 lists the values",
 	},
 	{
-		Type:   ValuesLeftOut,
-		Expiry: WithRequest,
-		Reach:  NoRow,
-		Text:   "only the 30 values of ${dimension} with the most deliveries are kept: the groups are incomplete",
+		Type:    ValuesLeftOut,
+		Expiry:  WithRequest,
+		Reach:   NoRow,
+		Finding: "only the 30 values of ${dimension} with the most deliveries are kept",
+		Advice:  "the groups are incomplete",
 	},
 }
 
@@ -573,7 +583,12 @@ func find(matches func(Cause) bool) Cause {
 	if i := slices.IndexFunc(causes, matches); i >= 0 {
 		return causes[i]
 	}
-	return Cause{Type: EventsLost, Reach: AnyRow, Text: "events of ${topic} may be missing (${offsets}): recorded by a later release"}
+	return Cause{
+		Type:    EventsLost,
+		Reach:   AnyRow,
+		Finding: "events of ${topic} may be missing (${offsets})",
+		Advice:  "recorded by a later release",
+	}
 }
 
 // NeedsRereadFirst reports whether w says that the input was truncated. The processor then counts the remaining events

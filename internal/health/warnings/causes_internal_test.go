@@ -154,12 +154,18 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		if c.Expiry == WithRequest || c.Reason == "demo_limit" {
 			continue // the tests of the API and of the demo have their texts
 		}
-		text := strings.NewReplacer("${caution}", "", "${start_over}", "", "${forwarding}", "").Replace(c.Text) // sentences that do not apply to these facts
+		text := strings.NewReplacer("${caution}", "", "${start_over}", "", "${forwarding}", "").Replace(detailOf(c.Finding, c.Advice)) // sentences that do not apply to these facts
 		filled := "^" + regexp.MustCompile(`\\\$\\\{\w+\\\}`).ReplaceAllString(regexp.QuoteMeta(text), ".+") + "$"
 		require.True(t, slices.ContainsFunc(all, func(w codecs.Warning) bool {
 			return w.Type == c.Type && (c.Reason == "" || w.Reason == string(c.Reason)) && regexp.MustCompile(filled).MatchString(w.Detail)
 		}), "%s is not among %+v", nameOf(c.Type, c.Reason), all)
 	}
+}
+
+func TestAFindingMayHaveAColon(t *testing.T) {
+	w := withText(codecs.Warning{}, "the profile has deleted: ignore", "correct it", nil)
+
+	require.Equal(t, codecs.Warning{Finding: "the profile has deleted: ignore", Detail: "the profile has deleted: ignore: correct it"}, w)
 }
 
 func TestDeletesWithoutAnIDHaveOneWarning(t *testing.T) {

@@ -68,7 +68,8 @@ func (d *Doubt) Warning() codecs.Warning {
 	w := codecs.Warning{Type: d.Type, Source: d.Source, Reason: d.Reason, Field: d.Field}
 	values := valuesOf(&w)
 	values["from"] = d.From.UTC().Format(time.RFC3339)
-	return withText(w, d.scope()+" are not safe, because "+d.causeAndRemedy(), values)
+	cause, remedy := d.causeAndRemedy()
+	return withText(w, d.scope()+" are not safe, because "+cause, remedy, values)
 }
 
 func (d *Doubt) scope() string {
@@ -86,31 +87,31 @@ func (d *Doubt) scope() string {
 	}
 }
 
-func (d *Doubt) causeAndRemedy() string {
-	const ofWarning = "of the warning ${type}: "
+func (d *Doubt) causeAndRemedy() (cause, remedy string) {
+	const ofWarning = "of the warning ${type}"
 	switch {
 	case d.Type == SourceSilent:
-		return "${topic} has had no event since ${from}: unless it has closed, check its producer"
+		return "${topic} has had no event since ${from}", "unless it has closed, check its producer"
 	case d.Type == SourceGap:
-		return "${topic} stopped at ${from} and has sent no backlog: have the producer send it, or " + compareAndRecord +
+		return "${topic} stopped at ${from} and has sent no backlog", "have the producer send it, or " + compareAndRecord +
 			"; or, if no events are missing, run ${acknowledge}"
 	case isAboutDifferences(d.Type, d.Reason):
 		return d.contradictionAndRemedy()
 	case d.few:
-		return ofWarning + "repair the rejected records, or, if they do not matter, run ${acknowledge}"
+		return ofWarning, "repair the rejected records, or, if they do not matter, run ${acknowledge}"
 	case d.To.IsZero(), misreadsEvents(d.Type), d.Type == StreamTimeAhead:
-		return ofWarning + "do what that warning says"
+		return ofWarning, "do what that warning says"
 	default:
-		return ofWarning + "do what that warning says; unless reread ends the warning, " + compareAndRecord
+		return ofWarning, "do what that warning says; unless reread ends the warning, " + compareAndRecord
 	}
 }
 
-func (d *Doubt) contradictionAndRemedy() string {
-	text := "the last recorded export contradicts too many deliveries to list them: "
+func (d *Doubt) contradictionAndRemedy() (cause, remedy string) {
+	remedy = d.caution + "to end all doubts, " + compareAndRecord
 	if d.Listed > 0 {
-		text = "the last recorded export contradicts them: the next status change of a delivery ends its doubt; "
+		return "the last recorded export contradicts them", "the next status change of a delivery ends its doubt; " + remedy
 	}
-	return text + d.caution + "to end all doubts, " + compareAndRecord
+	return "the last recorded export contradicts too many deliveries to list them", remedy
 }
 
 // EffectOfAcknowledging says what the acknowledgment of some incidents does to notifications. It returns "" if those

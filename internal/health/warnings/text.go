@@ -4,7 +4,6 @@ import (
 	"maps"
 	"os"
 	"strconv"
-	"strings"
 
 	"deliverystat/codecs"
 )
@@ -13,15 +12,22 @@ import (
 func Described(w codecs.Warning, values map[string]string) codecs.Warning {
 	all := valuesOf(&w)
 	maps.Copy(all, values)
-	return withText(w, Describing(&w).Text, all)
+	cause := Describing(&w)
+	return withText(w, cause.Finding, cause.Advice, all)
 }
 
-// withText sets the detail and the finding of w from a text like that of a [Cause].
-func withText(w codecs.Warning, text string, values map[string]string) codecs.Warning {
+// withText sets the detail and the finding of w from texts like those of a [Cause].
+func withText(w codecs.Warning, finding, advice string, values map[string]string) codecs.Warning {
 	value := func(name string) string { return values[name] }
-	finding, _, _ := strings.Cut(text, ": ")
-	w.Finding, w.Detail = os.Expand(finding, value), os.Expand(text, value)
+	w.Finding, w.Detail = os.Expand(finding, value), os.Expand(detailOf(finding, advice), value)
 	return w
+}
+
+func detailOf(finding, advice string) string {
+	if advice == "" {
+		return finding
+	}
+	return finding + ": " + advice
 }
 
 // valuesOf returns the values that any text about w may use.

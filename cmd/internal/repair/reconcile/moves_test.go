@@ -74,7 +74,7 @@ func (p *partitionedTable) export() *export {
 
 // repair does what the warning prints.
 func (p *partitionedTable) repair(t *rapid.T, x *export, overrides ...corrections.Guard) {
-	require.Contains(t, warnings.CauseOf(&codecs.Incident{Cause: codecs.CauseDeleteWithoutTime}).Text, "reconcile FILE --as-of=START --repair with")
+	require.Contains(t, warnings.CauseOf(&codecs.Incident{Cause: codecs.CauseDeleteWithoutTime}).Advice, "reconcile FILE --as-of=START --repair with")
 	o := &Options{Repair: true, Overrides: overrides}
 	c := p.comparer(x)
 	c.repairs = true
