@@ -14,26 +14,10 @@ import (
 	"deliverystat/processors"
 )
 
-// Changes of a delivery. They are values of Step.What, like the results of its events.
-const (
-	Closed    = "closed"       // an event has closed it
-	Abandoned = "abandoned"    // closed because no event came
-	Reopened  = "re-opened"    // live again
-	Forgotten = "forgotten"    // evicted without an ending, or its ending has expired: the delivery is unknown again
-	Evicted   = "evicted"      // only its ending remains
-	Removed   = "removed"      // a correction has taken it out of all counts
-	Restored  = "restored"     // a later event has undone that
-	Restarted = "new delivery" // the ID is used again
-	Changed   = "new settings" // the table has changed its settings
-)
-
-// Rejected is the value of Step.What for a record that is a dead letter, unless it is late.
-const Rejected = "rejected"
-
 // Step is one record of a delivery with its result, or a change of the state of the delivery.
 type Step struct {
-	Offset int64  // of the record that caused the step, which may be of another delivery
-	What   string // applied, duplicate, stale, late, rejected, forwarded, ignored, replaced, repaired, or one of the above
+	Offset int64 // of the record that caused the step, which may be of another delivery
+	What   Result
 	Why    string // one sentence
 	Usual  bool   // it is what anybody would expect, so Why is of little interest
 
@@ -75,7 +59,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	if !x.isOwn(r, &d) {
 		return
 	}
-	step := Step{Offset: offset, Own: true, Recorded: r.Timestamp, Reason: verdict.Reason}
+	step := Step{Offset: offset, What: resultOf(verdict.Result), Own: true, Recorded: r.Timestamp, Reason: verdict.Reason}
 	if replacement.IsRepair(r.Value) {
 		x.addRepair(step, r, verdict)
 		return
@@ -93,21 +77,18 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	switch verdict.Result {
 	case counting.Applied, counting.Duplicate, counting.Stale:
 		next = x.settings.Merge(row, &d.Event, x.replay.StreamTime()).Row
-		step.What = verdict.Result.String()
 		if ended && x.settings.Absorbs(row, next) {
 			step.Why, next = x.whyAbsorbed(next), row
 		} else {
 			step.Why, step.Usual = x.why(verdict, row, next, &d.Event), x.isUsual(verdict, row, next, &d.Event)
 		}
-	case counting.Late:
-		step.What, step.Why = "late", verdict.Detail
 	case counting.Ignored:
-		step.What, step.Why = verdict.Result.String(), "the record is not a delivery event"
+		step.Why = "the record is not a delivery event"
 		if d.Outcome == codecs.IsEvent {
 			step.Why = "the delete does not concern the delivery: it is unknown or removed, or another row with its ID was cleaned up"
 		}
 	default:
-		step.What, step.Why = Rejected, verdict.Detail
+		step.Why = verdict.Detail
 	}
 	x.Steps = append(x.Steps, step)
 	x.addChange(offset, row, next, ended)
@@ -235,7 +216,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 	}
 }
 
-func (x *Explanation) addStep(offset int64, what, why string) {
+func (x *Explanation) addStep(offset int64, what Result, why string) {
 	x.Steps = append(x.Steps, Step{Offset: offset, What: what, Why: why})
 }
 

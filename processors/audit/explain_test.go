@@ -39,7 +39,7 @@ func stateOf(steps []audit.Step) string {
 	state := ""
 	for _, s := range steps {
 		switch s.What {
-		case "applied":
+		case audit.Applied:
 			if state == "" {
 				state = "live"
 			}
@@ -112,9 +112,9 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			require.Equal(t, verdict.Reason, own[0].Reason)
 			switch verdict.Result {
 			case referencemodel.DeadLetter:
-				require.Contains(t, []string{"late", "rejected"}, own[0].What)
+				require.Contains(t, []audit.Result{audit.Late, audit.Rejected}, own[0].What)
 			default:
-				require.Equal(t, string(verdict.Result), own[0].What, processorstest.Describe(records))
+				require.Equal(t, audit.Result(verdict.Result), own[0].What, processorstest.Describe(records))
 			}
 		}
 	})
@@ -124,7 +124,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 func stepsOf(x *audit.Explanation) [][2]string {
 	var said [][2]string
 	for _, s := range x.Steps {
-		said = append(said, [2]string{s.What, s.Why})
+		said = append(said, [2]string{string(s.What), s.Why})
 	}
 	return said
 }

@@ -12,9 +12,6 @@ import (
 // A replay rejects an event with the wrong key or partition, which changes the rows as forwarding it does. Only the copy
 // shows that the processors have forwarded the event.
 
-// Forwarded is the value of Step.What for an event whose copy is counted in its place.
-const Forwarded = "forwarded"
-
 // originals is a set of forwarded records of the input, with one bit for each. It is safe for concurrent use.
 type originals struct {
 	mu   sync.Mutex

@@ -67,7 +67,7 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict counti
 	}
 	is := describe(x.replay.Row(x.ID))
 	if len(record.Retract) == 0 && record.RetractNamed != "" && was == is {
-		step.What, step.Why = "repaired", "reread has read the attributes again, and retracts "+named.Describe(record.RetractNamed)
+		step.What, step.Why = Repaired, "reread has read the attributes again, and retracts "+named.Describe(record.RetractNamed)
 		x.Steps = append(x.Steps, step)
 		return
 	}
@@ -78,7 +78,7 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict counti
 	for i := range record.Add {
 		added = append(added, x.event(new(counting.KeyOf(&record.Add[i]))))
 	}
-	step.What, step.Why = "replaced", fmt.Sprintf("reread retracts the events at [%s] and adds [%s]; it was %s, and is now %s",
+	step.What, step.Why = Replaced, fmt.Sprintf("reread retracts the events at [%s] and adds [%s]; it was %s, and is now %s",
 		strings.Join(retracted, ", "), strings.Join(added, ", "), was, is)
 	x.Steps = append(x.Steps, step)
 }
@@ -91,10 +91,10 @@ func (x *Explanation) addRepair(step Step, r *codecs.Record, verdict counting.Ve
 		x.Steps = append(x.Steps, step)
 		return
 	}
-	step.What, step.Why = "repaired", fmt.Sprintf("reconcile by %s has found %s in the export as of %s; a later event wins",
+	step.What, step.Why = Repaired, fmt.Sprintf("reconcile by %s has found %s in the export as of %s; a later event wins",
 		repair.By, named.Describe(repair.Values), counting.FormatTime(repair.AsOf.UnixNano()))
 	if x.replay.Row(x.ID) == nil {
-		step.What, step.Why = "ignored", "a repair of attributes does not apply to an unknown or evicted delivery"
+		step.What, step.Why = Ignored, "a repair of attributes does not apply to an unknown or evicted delivery"
 	}
 	x.Steps = append(x.Steps, step)
 }

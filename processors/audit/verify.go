@@ -35,6 +35,9 @@ type Report struct {
 	Position   codecs.Position
 	Recounted  string // names what was counted
 
+	// RowsDiffer means that some Findings are between the rows of a partition and a replay of its events.
+	RowsDiffer bool
+
 	// Faults describe valid events that never took effect, and sources that do not exist. Like
 	// Findings, they fail a verification.
 	Faults []string
@@ -118,7 +121,9 @@ func (s *Source) tables(ctx context.Context, attempt int, fromEvents bool) (*Rep
 		}
 		r.Recounted += " and " + s.compared(sources)
 		for p, part := range events.Parts {
-			r.add(fmt.Sprintf("rows of partition %d against its events", p), Compare(rows.Parts[p], part))
+			differences := Compare(rows.Parts[p], part)
+			r.add(fmt.Sprintf("rows of partition %d against its events", p), differences)
+			r.RowsDiffer = r.RowsDiffer || len(differences) > 0
 		}
 		r.compare(s, published, events)
 	}

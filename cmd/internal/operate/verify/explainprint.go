@@ -35,7 +35,7 @@ func printSteps(out *terminal.Printer, steps []step) {
 			rows[len(rows)-1][3] += ", closed"
 			continue
 		}
-		row := []string{"-", "-", cmp.Or(s.Status, "-"), s.Result, s.note(attributes)}
+		row := []string{"-", "-", cmp.Or(s.Status, "-"), string(s.Result), s.note(attributes)}
 		if s.Record != nil {
 			row[0] = s.Record.String()
 		}
@@ -68,7 +68,7 @@ func (s *step) note(known map[string]string) string {
 		parts = append(parts, describeCorrection(s.Correction))
 	case s.Correction != nil:
 		parts = append(parts, describeCorrection(s.Correction), s.Reason)
-	case s.Rejection != "" && string(s.Rejection) != s.Result:
+	case s.Rejection != "" && s.Result != audit.Late:
 		parts = append(parts, string(s.Rejection)+": "+s.Reason)
 	case !s.Usual:
 		parts = append(parts, s.Reason)

@@ -75,7 +75,7 @@ type step struct {
 	Attributes map[string]string  `json:"attributes,omitempty"` // "" clears one
 	Correction *codecs.Correction `json:"correction,omitempty"`
 
-	Result    string        `json:"result"`
+	Result    audit.Result  `json:"result"`
 	Rejection codecs.Reason `json:"rejection,omitempty"`
 	Reason    string        `json:"reason"`
 	Usual     bool          `json:"usual"`
@@ -218,14 +218,14 @@ func (e *explanation) cause() string {
 		case s.Pending:
 		case s.Result == audit.Abandoned && e.State == stateClosed:
 			return ", because it has had no event for --abandon-after"
-		case s.Result == "replaced":
+		case s.Result == audit.Replaced:
 			return ", because reread has replaced its events"
-		case s.Result != "applied":
+		case s.Result != audit.Applied:
 		case s.Status != e.Delivery.Status:
 			return ""
 		case s.Correction != nil:
 			return ", because of " + describeCorrection(s.Correction)
-		case s.RawStatus != "" && s.Status == "UNKNOWN":
+		case s.RawStatus != "" && s.Status == codecs.UnknownName:
 			return ", because the profile does not list the status " + s.RawStatus + " of its latest event, " + s.Record.String()
 		default:
 			return ", because its latest event is " + s.Record.String()
@@ -242,7 +242,7 @@ func (e *explanation) rejectedSinceApplied() (n int) {
 		case s.Offset == nil: // comparison.Lacks counts it
 		case s.Rejection != "":
 			n++
-		case s.Result == "applied", s.Result == "replaced":
+		case s.Result == audit.Applied, s.Result == audit.Replaced:
 			n = 0
 		}
 	}

@@ -61,7 +61,7 @@ func (r *report) conclude(found *audit.Report, counts *codecs.Counts, parsed *co
 		r.Result = "counts_differ"
 		r.Verdict = "The counts differ from the recount in " + plural.Count(len(found.Findings), "place") + "."
 		r.failure = fmt.Errorf("counts differ in %d places from the %s at position %s", len(found.Findings), r.Recounted, r.Position)
-		if slices.ContainsFunc(found.Findings, func(f audit.Finding) bool { return strings.HasSuffix(f.Where, "against its events") }) {
+		if found.RowsDiffer {
 			r.Verdict += " Their events may have been counted by earlier rules, which reread repairs."
 			r.Command = commandFor(audit.Reread, parsed)
 		}

@@ -148,6 +148,23 @@ func resetOffset(t *testing.T, address, source string, offset int64) {
 	require.Equal(t, sarama.ErrNoError, response.Errors[source][0])
 }
 
+func TestVerifyAdvisesRereadOnlyIfRowsDifferFromTheirEvents(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "2")
+	clitest.Send(t, s.Address, clitest.Event("a", "CREATED", time.Minute), clitest.Event("b", "CREATED", time.Minute), clitest.Event("c", "CREATED", time.Minute))
+	s.Await(t, `"CREATED":3`)
+	require.Zero(t, s.Stop().Code)
+	forgeRow(t, s.Address)
+
+	for from, want := range map[string]string{"table": "", "events": "deliverystat reread " + s.Broker + " --dry-run"} {
+		got := clitest.Invoke(t, "verify", s.Broker, "--from="+from, "-o", "json").Stdout
+
+		require.Equal(t, "counts_differ", gjson.Get(got, "result").Str)
+		require.Equal(t, want, gjson.Get(got, "command").Str)
+	}
+}
+
 func TestVerifyAdvisesStatusIfASourceDoesNotExist(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
