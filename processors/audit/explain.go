@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/named"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
@@ -27,6 +28,7 @@ type Step struct {
 	Recorded int64         // timestamp of the record, Unix nanoseconds
 	Event    *codecs.Event // nil if the record could not be read as one
 	Reason   codecs.Reason // of a dead letter
+	Changes  named.Values  // the named attributes to which Event has given another text
 }
 
 // Explanation explains the state of one delivery. It needs all records of its partition in log
@@ -54,8 +56,14 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	var d codecs.Decoded
 	x.decoder.Decode(r, &d)
 	row, before := x.replay.Row(x.ID), x.replay.StreamTime()
+	var stored named.Values
+	if row != nil {
+		stored = row.Named // which the replay may change in place
+	}
 	verdict := x.replay.Apply(r, &d, misplaced)
-	row = x.expire(offset, row, before)
+	if row = x.expire(offset, row, before); row == nil {
+		stored = ""
+	}
 	if !x.isOwn(r, &d) {
 		return
 	}
@@ -81,6 +89,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 			step.Why, next = x.whyAbsorbed(next), row
 		} else {
 			step.Why, step.Usual = x.why(verdict, row, next, &d.Event), x.isUsual(verdict, row, next, &d.Event)
+			step.Changes = changedValues(stored, next, &d.Event)
 		}
 	case counting.Ignored:
 		step.Why = "the record is not a delivery event"
@@ -92,6 +101,17 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	}
 	x.Steps = append(x.Steps, step)
 	x.addChange(offset, row, next, ended)
+}
+
+// changedValues returns the named attributes whose texts e changes. stored are those before e, and next is the row after
+// it. A value loses against one with a later stamp, and a new delivery of the ID inherits none.
+func changedValues(stored named.Values, next *codecs.Row, e *codecs.Event) named.Values {
+	if next == nil {
+		return ""
+	}
+	was, is := stored.Since(next.OpenedAt()), stored.With(e.Named, counting.StampOf(e)).Since(next.OpenedAt())
+	isUnchanged := func(v named.Value) bool { return v.Text == was.Get(v.Name) }
+	return named.Of(slices.DeleteFunc(slices.Collect(named.Stored(is)), isUnchanged)...)
 }
 
 // enter changes the settings before the next record.

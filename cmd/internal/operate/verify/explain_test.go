@@ -91,6 +91,36 @@ orders/0/3|2026-12-01T10:10:00Z|PICKED_UP|applied
 	require.Contains(t, got, "\nNot searched|records of orders that the profile ignores, or that are not read yet\n")
 }
 
+func TestExplainNotesOnlyTheAttributesThatAnEventHasChanged(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	address := clitest.StartBroker(t)
+	clitest.MakeTopic(t, address, "orders", 1, nil)
+	profile := filepath.Join(t.TempDir(), "profile.yaml")
+	clitest.WriteFile(t, profile, "name: x\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at}\n"+
+		"attributes:\n  courier: {path: rider, null_clears: true}\n  van: {path: van}\n")
+	flags := []string{"--sources=orders", "--profile=" + profile}
+	clitest.SendTo(t, address, "orders",
+		eventAt("a", "ASSIGNED", "10:05", `,"rider":"Kim"`),
+		eventAt("a", "CREATED", "10:00", `,"rider":null`),
+		eventAt("a", "ASSIGNED", "10:02", `,"rider":"Lee","van":"V-1"`),
+		eventAt("a", "PICKED_UP", "10:10", `,"rider":"Kim"`),
+		eventAt("a", "DELIVERING", "10:20", `,"rider":null`))
+	s := clitest.ServeAt(t, address, "1", flags...)
+	s.Await(t, `"DELIVERING":1`)
+
+	got := clitest.Columns(clitest.Invoke(t, append([]string{"explain", s.Broker, "a"}, flags...)...).Stdout)
+
+	const stale = "stale|ASSIGNED at 2026-12-01T10:05:00Z is later by event time, so it only adds to the timeline or the attributes"
+	require.Contains(t, got, `
+orders/0/0|2026-12-01T10:05:00Z|ASSIGNED|applied|courier="Kim"
+orders/0/1|2026-12-01T10:00:00Z|CREATED|`+stale+`
+orders/0/2|2026-12-01T10:02:00Z|ASSIGNED|`+stale+`; van="V-1"
+orders/0/3|2026-12-01T10:10:00Z|PICKED_UP|applied
+orders/0/4|2026-12-01T10:20:00Z|DELIVERING|applied|courier cleared
+`)
+}
+
 func TestExplainAnswersForTheTableWhileAnEventWaits(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/internal/formats/named"
 	"deliverystat/processors/audit"
 )
 
@@ -29,13 +30,12 @@ func (e *explanation) print(p *command.Process) {
 // printSteps cuts the earliest steps, because the latest ones decide the status.
 func printSteps(out *terminal.Printer, steps []step) {
 	var rows [][]string
-	attributes := map[string]string{}
 	for i, s := range steps {
 		if s.Result == audit.Closed && s.Usual && i > 0 && steps[i-1].Record != nil {
 			rows[len(rows)-1][3] += ", closed"
 			continue
 		}
-		row := []string{"-", "-", cmp.Or(s.Status, "-"), string(s.Result), s.note(attributes)}
+		row := []string{"-", "-", cmp.Or(s.Status, "-"), string(s.Result), s.note()}
 		if s.Record != nil {
 			row[0] = s.Record.String()
 		}
@@ -57,8 +57,8 @@ func printSteps(out *terminal.Printer, steps []step) {
 	out.Table(append([][]string{{"RECORD", "OCCURRED", "STATUS", "RESULT", "NOTE"}}, rows[cut:]...))
 }
 
-// note returns the reason of a surprising step, and the attributes that differ from known, which it updates.
-func (s *step) note(known map[string]string) string {
+// note returns the reason of a surprising step, and the attributes that it has changed.
+func (s *step) note() string {
 	var parts []string
 	if s.Pending {
 		parts = append(parts, "not processed yet")
@@ -73,14 +73,8 @@ func (s *step) note(known map[string]string) string {
 	case !s.Usual:
 		parts = append(parts, s.Reason)
 	}
-	changed := map[string]string{}
-	for name, value := range s.Attributes {
-		if s.Rejection == "" && value != known[name] {
-			changed[name], known[name] = value, value
-		}
-	}
-	if len(changed) > 0 {
-		parts = append(parts, describeValues(changed))
+	if s.changes != "" {
+		parts = append(parts, named.Describe(s.changes))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -88,11 +82,7 @@ func (s *step) note(known map[string]string) string {
 func describeValues(values map[string]string) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if values[name] == "" {
-			parts = append(parts, name+" cleared")
-		} else {
-			parts = append(parts, name+"="+strconv.Quote(values[name]))
-		}
+		parts = append(parts, name+"="+strconv.Quote(values[name]))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -80,6 +80,8 @@ type step struct {
 	Reason    string        `json:"reason"`
 	Usual     bool          `json:"usual"`
 	Pending   bool          `json:"pending"` // the processors have not reached it
+
+	changes named.Values // those of Attributes that have changed the delivery
 }
 
 // comparison says whether the table has what the events give.
@@ -146,7 +148,7 @@ func newExplanation(x *audit.DeliveryReport) *explanation {
 }
 
 func newStep(lifecycle *codecs.Lifecycle, from *audit.Step) step {
-	s := step{Result: from.What, Rejection: from.Reason, Reason: from.Why, Usual: from.Usual}
+	s := step{Result: from.What, Rejection: from.Reason, Reason: from.Why, Usual: from.Usual, changes: from.Changes}
 	if from.Own {
 		s.Record = new(from.Origin)
 	}
