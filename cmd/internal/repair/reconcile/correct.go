@@ -189,11 +189,21 @@ func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event
 		return nil
 	}
 	e := c.exportedEvent(d)
-	e.Correction, e.Sequence, e.Sequenced = mark, d.sequence, d.sequenced
+	e.Correction, e.Sequence, e.Sequenced = keepAliveMark(mark), d.sequence, d.sequenced
 	e.PromisedBy, e.StartsAt, e.OccurredAt = 0, 0, max(e.OccurredAt, d.realAt) // the table's times may be more precise
 	c.stateLastEvent(&e, d.lastEvent)
 	c.stateSince(d, &e)
 	return []codecs.Event{c.repeat(e)}
+}
+
+// keepAliveMark returns the mark, which may be nil, for a delivery that does not differ. A reason that the user gave stays.
+func keepAliveMark(mark *codecs.Correction) *codecs.Correction {
+	if mark == nil || mark.Reason != defaultReason {
+		return mark
+	}
+	kept := *mark
+	kept.Reason = "keep-alive: still live in the database"
+	return &kept
 }
 
 // keptFor is how long after the export a repeat must keep a delivery live: until the next night's run, even if that run is

@@ -142,6 +142,27 @@ func TestARepairPublishesKeepAlivesButNoTimeThatChangesNoCount(t *testing.T) {
 	}
 }
 
+// explain, the API and the board show the reason.
+func TestTheReasonOfAKeepAliveClaimsNoDifference(t *testing.T) {
+	x := example{
+		events: "silent CREATED 23:00-7d; lost CREATED 10:00" + current,
+		rows:   "silent CREATED 23:00-7d; lost ASSIGNED 11:00" + current,
+	}
+	for given, want := range map[string]map[string]string{
+		defaultReason: {"silent": "keep-alive: still live in the database", "lost": "differed from the database export"},
+		"audit":       {"silent": "audit", "lost": "audit"},
+	} {
+		c := x.count(t).comparer()
+		reasons := map[string]string{}
+
+		for e := range c.corrections(c.report(codecs.Position{}), nil, &codecs.Correction{Reason: given}) {
+			reasons[e.DeliveryID] = e.Correction.Reason
+		}
+
+		require.Equal(t, want, reasons)
+	}
+}
+
 func TestAJobCorrectsOnlyWhatItsPreviousRunHasFoundToo(t *testing.T) {
 	lost := func(n int) example {
 		return example{
