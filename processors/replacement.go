@@ -32,10 +32,14 @@ func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 		l.emitSummary(ctx, old)
 	}
 	known := l.settings.Recall(old.storedRow(), ending)
-	summarized := known != nil && (old == nil || old.Closed && !old.Removed || l.settings.Reused(known))
+	dropped := l.settings.DroppedEarlier(known, row, in.Replacement)
+	for _, earlier := range dropped {
+		ctx.Emit(l.summaries, ctx.Key(), &delivery{row: earlier}) // it is not closed, so this says REOPENED
+	}
+	summarized := known != nil && (old == nil || old.Closed && !old.Removed || len(dropped) == 0 && l.settings.Reused(known))
 	if row == nil { // only the earlier profile has produced this ID
 		if summarized {
-			ctx.Emit(l.summaries, ctx.Key(), &delivery{row: known}) // it is not closed, so this says REOPENED
+			ctx.Emit(l.summaries, ctx.Key(), &delivery{row: known})
 		}
 		if old != nil {
 			l.tally.add(old, -1) // retraction

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
@@ -35,6 +36,39 @@ func TestAReplacementThatDropsAReusedIDRetractsItsSummary(t *testing.T) {
 
 	require.Empty(t, f.statuses())
 	require.Equal(t, []string{"DELIVERED", "REOPENED"}, f.outcomesOfA())
+}
+
+// A consumer finds the summary that a retraction cancels by its opened_at.
+func TestAReplacementRetractsTheSummaryOfEachDeliveryThatItDrops(t *testing.T) {
+	summary := func(outcome string, opened float64) string { return outcome + " " + stamp(opened) }
+	first, second := summary("DELIVERED", 1), summary("RETURNED", 3*day)
+	for name, c := range map[string]struct {
+		retracted []float64
+		want      []string
+	}{
+		"both":       {[]float64{1, 3 * day}, []string{first, second, summary("REOPENED", 1), summary("REOPENED", 3*day)}},
+		"the first":  {[]float64{1}, []string{first, second, summary("REOPENED", 1), second}},
+		"the second": {[]float64{3 * day}, []string{first, second, first}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			replacement := replacing(c.retracted).arriving(3 * day)
+
+			f := run(t, daySettings(), wire("a", "DELIVERED", 1), wire("a", "RETURNED", 3*day), replacement, replacement)
+
+			var got []string
+			for _, value := range f.summaries()["a"] {
+				got = append(got, outcomeOf(t, value)+" "+gjson.Get(value, "opened_at").Str)
+			}
+			require.Equal(t, c.want, got)
+		})
+	}
+}
+
+func TestAReplacementThatDropsAnIDRetractsThreeDeliveries(t *testing.T) {
+	f := run(t, daySettings(), wire("a", "DELIVERED", 1), wire("a", "RETURNED", 3*day), wire("a", "DELIVERED", 6*day),
+		replacing([]float64{1, 3 * day, 6 * day}).arriving(6*day))
+
+	require.Equal(t, []string{"DELIVERED", "RETURNED", "DELIVERED", "REOPENED", "REOPENED", "REOPENED"}, f.outcomesOfA())
 }
 
 func TestAReplacement(t *testing.T) {

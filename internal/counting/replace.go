@@ -176,6 +176,49 @@ func (s *Settings) Reused(row *codecs.Row) bool {
 	return start > 0
 }
 
+// DroppedEarlier returns the earlier deliveries in known that r has dropped, the latest first. next is what r has made
+// of known, and both may be nil. A delivery that has become a part of next is not dropped. The result is empty while
+// next has an earlier delivery, because the retraction of a summary also cancels the later summaries of its ID.
+func (s *Settings) DroppedEarlier(known, next *codecs.Row, r *Replacement) (dropped []*codecs.Row) {
+	if known == nil || next != nil && s.Reused(next) {
+		return nil
+	}
+	isDropped := func(earlier *codecs.Row) bool {
+		if next == nil {
+			return true
+		}
+		_, retracted := slices.BinarySearch(r.Retract, earlier.Winner.OccurredAt)
+		addedAgain := slices.ContainsFunc(r.Add, func(e codecs.Event) bool { return e.OccurredAt < next.OpenedAt() })
+		return retracted && !addedAgain && AddDuration(s.ClosedAt(earlier), s.Lateness) < next.OpenedAt()
+	}
+	for earlier := s.previousDelivery(known); earlier != nil; earlier = s.previousDelivery(earlier) {
+		if isDropped(earlier) {
+			dropped = append(dropped, earlier)
+		}
+	}
+	return dropped
+}
+
+// previousDelivery returns the row of the delivery that has used the ID before the current one of row, or nil.
+func (s *Settings) previousDelivery(row *codecs.Row) *codecs.Row {
+	if row.History == "" {
+		return nil
+	}
+	h := &history{settings: s}
+	h.addRow(row)
+	events, _ := h.counted()
+	first, _ := h.current(events)
+	if first == 0 {
+		return nil
+	}
+	start := h.orderTime(&events[first])
+	h.removeEvents(func(e codecs.OrderKey) bool { return h.orderTime(&e) >= start })
+	if len(h.events) == 0 {
+		return nil
+	}
+	return h.row()
+}
+
 // retract removes and returns the events at the given times, with all that they carried. It leaves the corrections
 // of operators and of reconcile, because no profile has read those. It does remove the deletes of a change stream.
 //
