@@ -54,7 +54,7 @@ func settle(ctx goka.Context, summary *codecs.Summary, log io.Writer) {
 	previous, _ := ctx.Value().([]charge)
 	next := slices.DeleteFunc(slices.Clone(previous), func(c charge) bool {
 		sameDelivery := !summary.OpenedAt.After(c.ClosedAt.Add(allowedLateness))
-		// If reread drops a reused ID, the retraction has the times of the later delivery.
+		// After a reread, the retraction can have the times of a later delivery with the same ID.
 		retracted := c.Latest && summary.Outcome == codecs.ReopenedName
 		return sameDelivery || retracted
 	})
