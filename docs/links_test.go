@@ -20,9 +20,6 @@ func anchors(page string) map[string]bool {
 		anchor := regexp.MustCompile(`[^\p{L}\p{N} _-]`).ReplaceAllString(strings.ToLower(title[1]), "")
 		found[strings.ReplaceAll(anchor, " ", "-")] = true
 	}
-	for _, anchor := range regexp.MustCompile(`<a id="([^"]+)">`).FindAllStringSubmatch(page, -1) {
-		found[anchor[1]] = true
-	}
 	return found
 }
 
