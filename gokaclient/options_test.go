@@ -20,6 +20,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/gokaclient"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 var (
@@ -33,10 +34,7 @@ const patience = time.Minute
 
 func newCluster(t *testing.T, options ...kfake.Opt) *kfake.Cluster {
 	t.Helper()
-	cluster, err := kfake.NewCluster(append(options, kfake.NumBrokers(1), kfake.AllowAutoTopicCreation())...)
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	return cluster
+	return kafkatest.Start(t, append(options, kfake.AllowAutoTopicCreation())...)
 }
 
 // connect returns a client that partitions as the Java client does.

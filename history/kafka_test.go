@@ -17,6 +17,7 @@ import (
 	"deliverystat/history"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const topic = "counts-history"
@@ -36,9 +37,7 @@ func run(t *testing.T, f func(context.Context) error) {
 func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(100, topic)) // of which only the first is read
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(100, topic)) // of which only the first is read
 	client := kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}
 	logger := slog.New(slog.DiscardHandler)
 
@@ -111,12 +110,8 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 func TestNothingIsWrittenWhileASourceLags(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic, "orders", "empty"))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic("orders"))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, topic, "orders", "empty"))
+	client := kafkatest.Connect(t, cluster, kgo.DefaultProduceTopic("orders"))
 	admin := kadm.NewClient(client)
 	require.NoError(t, client.ProduceSync(t.Context(), kgo.StringRecord("1"), kgo.StringRecord("2")).FirstErr())
 	var asked, staleness atomic.Int64

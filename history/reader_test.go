@@ -13,6 +13,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/history"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // cancelOnWrite is a log that ends a context with its first line.
@@ -24,12 +25,8 @@ func (cancel cancelOnWrite) Write(line []byte) (int, error) {
 }
 
 func TestAReaderStopsWithinAFetch(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic(topic))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, topic))
+	client := kafkatest.Connect(t, cluster, kgo.DefaultProduceTopic(topic))
 	now := time.Now()
 	point := func(at time.Time) *kgo.Record {
 		return &kgo.Record{Value: codecs.AppendPastCounts(nil, past(1)), Timestamp: at}

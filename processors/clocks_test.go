@@ -19,6 +19,7 @@ import (
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // An event from a source is counted whatever the wall clock of the replica says, and a
@@ -108,9 +109,7 @@ func runUntilCleanup(t *testing.T, runtimes ...*exactlyonce.Runtime) {
 // does from an hour on.
 func strictBroker(t *testing.T, topics processors.Topics, accepts time.Duration) []string {
 	t.Helper()
-	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", topics.Events, topics.Tallies, topics.DeadLetters, topics.Summaries))
-	require.NoError(t, err)
-	t.Cleanup(c.Close)
+	c := kafkatest.Start(t, kfake.SeedTopics(1, "orders", topics.Events, topics.Tallies, topics.DeadLetters, topics.Summaries))
 	for _, table := range []string{topics.DeliveryTable, topics.Endings} {
 		require.NoError(t, c.CreateTopic(table, 1, map[string]string{"cleanup.policy": "compact"}))
 	}

@@ -16,6 +16,7 @@ import (
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // Only the first stage may wait, or the waits would add up. Here a later stage that waited would never commit the eleventh event.
@@ -23,9 +24,7 @@ func TestAnEventOfASourceWaitsForNoSmallCommitOfALaterStage(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	topics, settings := processors.NewTopics("", ""), eternalSettings()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", topics.Events, topics.Tallies, topics.DeadLetters, topics.Summaries))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, "orders", topics.Events, topics.Tallies, topics.DeadLetters, topics.Summaries))
 	for _, table := range []string{topics.DeliveryTable, topics.Endings, topics.CountsTable} {
 		require.NoError(t, cluster.CreateTopic(table, 1, map[string]string{"cleanup.policy": "compact"}))
 	}
@@ -45,9 +44,7 @@ func TestAnEventOfASourceWaitsForNoSmallCommitOfALaterStage(t *testing.T) {
 	counts, err := processors.NewCountPerStatus(processors.CountPerStatusConfig{Runtime: runtime(time.Hour), Topics: topics, Settings: settings, InputPartitions: 1})
 	require.NoError(t, err)
 	runUntilCleanup(t, source, rows, counts)
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ConsumeTopics(topics.CountsTable))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	client := kafkatest.Connect(t, cluster, kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ConsumeTopics(topics.CountsTable))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 

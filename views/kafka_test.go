@@ -18,6 +18,7 @@ import (
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
 )
@@ -32,12 +33,8 @@ type broker struct {
 
 func newBroker(t *testing.T, brokers int) *broker {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(brokers))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	cluster := kafkatest.Start(t, kfake.NumBrokers(brokers))
+	client := kafkatest.Connect(t, cluster)
 	return &broker{Cluster: cluster, admin: kadm.NewClient(client)}
 }
 

@@ -8,11 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // TruncatedLog is a log whose lower end offsets always stem from a truncation.
@@ -28,12 +28,8 @@ func (ElectingLog) endsBefore(context.Context, int32, int64) bool { return false
 // A broker that shuts down reports its partitions without a leader, under an epoch that an older copy never reaches.
 func TestATruncationIsFoundAlthoughTheLeaderEpochHasGoneBack(t *testing.T) {
 	testtier.Slow(t)
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "input"))
-	require.NoError(t, err)
-	t.Cleanup(broker.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(broker.ListenAddrs()...))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	broker := kafkatest.Start(t, kfake.SeedTopics(1, "input"))
+	client := kafkatest.Connect(t, broker)
 	leaderless, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), client)
 	require.NoError(t, err)
 	p := &leaderless.Topics[0].Partitions[0]

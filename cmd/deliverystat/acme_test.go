@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const (
@@ -44,7 +44,7 @@ func newAcme(t *testing.T, page string) *acme {
 	t.Helper()
 	a := &acme{reader: newReader(t, page), now: time.Now().UTC().Truncate(time.Second), table: map[int]*acmeRow{}}
 	a.edit = func(_ int, event string) string { return event }
-	clitest.MakeTopic(t, a.broker, "my-events", 1, nil)
+	kafkatest.MakeTopic(t, a.broker, "my-events", 1, nil)
 	a.write("acme.yaml", acmeProfile)
 	// In place of PostgreSQL, on which the e2e tests run the query.
 	a.write("psql", "#!/bin/sh\ncat table.csv\n")

@@ -7,11 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -30,7 +30,7 @@ func TestBehaviour(t *testing.T) {
 			testtier.Slow(t)
 		}
 		t.Parallel()
-		d := harness.NewDeploymentOn(t, harness.ClusterAt(clitest.StartBroker(t)))
+		d := harness.NewDeploymentOn(t, harness.ClusterAt(kafkatest.StartBroker(t)))
 		d.Binary = replica.Binary(self)
 		d.Env = []string{asProgram + "=1"}
 		return behavior.Start(d, behavior.Config{Partitions: 4, Replicas: 2}, rules)

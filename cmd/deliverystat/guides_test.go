@@ -11,6 +11,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // Each test follows one page of docs/how-to or docs/troubleshooting; see [reader].
@@ -110,7 +111,7 @@ func TestGuideAddASource(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/add-a-source.md")
 	a.open()
-	clitest.MakeTopic(t, a.broker, "partner-events", 1, nil)
+	kafkatest.MakeTopic(t, a.broker, "partner-events", 1, nil)
 	partner := strings.NewReplacer(`"parcel"`, `"tracking_no"`, `"state":"PICKED_UP"`, `"scan":"ON_BOARD"`, `"state":"DELIVERED"`, `"scan":"HANDED_OVER"`)
 	a.edit = func(_ int, event string) string { return partner.Replace(event) }
 	for number := 1; number <= 20; number++ { // old scans of deliveries that have ended, and stay so
@@ -274,7 +275,7 @@ func TestGuideRetireASource(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/retire-a-source.md")
 	a.open()
-	clitest.MakeTopic(t, a.broker, "partner-events", 1, nil)
+	kafkatest.MakeTopic(t, a.broker, "partner-events", 1, nil)
 	for number := 1001; number <= 1003; number++ {
 		a.change("partner-events", number, "PICKED_UP", 30*time.Minute)
 	}

@@ -19,6 +19,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // reader follows one page of the manual in a shell of its own, in which deliverystat is the test
@@ -42,9 +43,7 @@ func newReader(t *testing.T, page string) *reader {
 		_, err := exec.LookPath(program)
 		require.NoError(t, err, "the guides need %s", program)
 	}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(3)) // so that no command warns of unsafe topics
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.NumBrokers(3)) // so that no command warns of unsafe topics
 	r := &reader{
 		t: t, page: filepath.Join("..", "..", "docs", page), dir: t.TempDir(), broker: cluster.ListenAddrs()[0],
 		addresses: map[string]string{}, replicas: map[string]func(){}, followed: map[string]bool{},

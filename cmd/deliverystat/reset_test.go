@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // resettingListener resets the connection of a command at one request.
@@ -53,13 +54,11 @@ func (c resettingConn) Read(b []byte) (int, error) {
 func serveResetting(t *testing.T) (*clitest.Served, *resettingListener) {
 	t.Helper()
 	listener := &resettingListener{}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"),
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, "orders"),
 		kfake.ListenFn(func(network, address string) (_ net.Listener, err error) {
 			listener.Listener, err = (&net.ListenConfig{}).Listen(t.Context(), network, address)
 			return listener, err
 		}))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
 	s := clitest.ServeAt(t, cluster.ListenAddrs()[0], "1", "--sources=orders")
 	clitest.SendTo(t, s.Address, "orders", clitest.Event("D-1", "CREATED", time.Minute))
 	s.AwaitCounts(t, map[string]int{"CREATED": 1})

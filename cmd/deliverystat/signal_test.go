@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // The first signal stops a service in good order, which may take long. Another
@@ -22,7 +23,7 @@ func TestASecondSignalEndsTheProcess(t *testing.T) {
 	for name, signal := range map[string]syscall.Signal{"SIGINT": syscall.SIGINT, "SIGTERM": syscall.SIGTERM} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			broker := "--kafka-brokers=" + clitest.StartBroker(t)
+			broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 			require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
 			self, err := os.Executable()
 			require.NoError(t, err)

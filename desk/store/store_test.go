@@ -22,6 +22,7 @@ import (
 	"deliverystat/desk/store"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const timeout = 30 * time.Second
@@ -41,12 +42,8 @@ type cluster struct {
 
 func newCluster(t *testing.T, topics ...string) *cluster {
 	t.Helper()
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(fake.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(fake.ListenAddrs()...))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	fake := kafkatest.Start(t)
+	client := kafkatest.Connect(t, fake)
 	c := &cluster{fake, client}
 	for _, topic := range topics {
 		c.create(t, topic)
@@ -225,9 +222,8 @@ func TestALostCommitResponseIsResolved(t *testing.T) {
 			c := newCluster(t, "desk")
 			s := c.replica(t)
 			awaitRead(t, s)
-			other, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...))
-			require.NoError(t, err)
-			defer other.Close()
+			other := kafkatest.Connect(t, c)
+			var err error
 			// The producer must get an error after which it does not retry the commit.
 			var commits atomic.Int32
 			c.ControlKey(int16(kmsg.EndTxn), func(r kmsg.Request) (kmsg.Response, error, bool) {

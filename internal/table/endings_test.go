@@ -14,6 +14,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/table"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const (
@@ -30,12 +31,8 @@ type broker struct {
 // newBroker has one epoch of generation 1, and two of generation 2.
 func newBroker(t *testing.T) *broker {
 	t.Helper()
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(fake.Close)
-	producer, err := kgo.NewClient(kgo.SeedBrokers(fake.ListenAddrs()...), kgo.DefaultProduceTopic(topic))
-	require.NoError(t, err)
-	t.Cleanup(producer.Close)
+	fake := kafkatest.Start(t, kfake.SeedTopics(1, topic))
+	producer := kafkatest.Connect(t, fake, kgo.DefaultProduceTopic(topic))
 	cluster, err := kafka.NewCluster(kafka.ClientConfig{Brokers: fake.ListenAddrs(), ClientID: "test"}, topic)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })

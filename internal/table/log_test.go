@@ -15,6 +15,7 @@ import (
 	"deliverystat/internal/kafkaio/readtrace"
 	"deliverystat/internal/table"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const tableTopic = "table"
@@ -28,12 +29,8 @@ type partition struct {
 
 func newPartition(t *testing.T, values ...string) *partition {
 	t.Helper()
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, tableTopic))
-	require.NoError(t, err)
-	t.Cleanup(fake.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(fake.ListenAddrs()...), kgo.DefaultProduceTopic(tableTopic))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	fake := kafkatest.Start(t, kfake.SeedTopics(1, tableTopic))
+	client := kafkatest.Connect(t, fake, kgo.DefaultProduceTopic(tableTopic))
 	cluster, err := kafka.NewCluster(kafka.ClientConfig{Brokers: fake.ListenAddrs(), ClientID: "test"}, tableTopic)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })

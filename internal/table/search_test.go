@@ -17,6 +17,7 @@ import (
 	"deliverystat/internal/table"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // history writes random epochs to a table and to its endings, with the same keys and values in both.
@@ -33,14 +34,10 @@ type history struct {
 
 func newHistory(t *testing.T, seed uint64) *history {
 	t.Helper()
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(fake.Close)
-	producer, err := kgo.NewClient(kgo.SeedBrokers(fake.ListenAddrs()...), kgo.TransactionalID("t"), kgo.ProducerLinger(0))
-	require.NoError(t, err)
-	t.Cleanup(producer.Close)
+	fake := kafkatest.Start(t)
+	producer := kafkatest.Connect(t, fake, kgo.TransactionalID("t"), kgo.ProducerLinger(0))
 	compacted := map[string]*string{"cleanup.policy": new("compact")}
-	_, err = kadm.NewClient(producer).CreateTopics(t.Context(), 1, 1, compacted, tableTopic, topic)
+	_, err := kadm.NewClient(producer).CreateTopics(t.Context(), 1, 1, compacted, tableTopic, topic)
 	require.NoError(t, err)
 	client, err := kafka.NewCluster(kafka.ClientConfig{Brokers: fake.ListenAddrs(), ClientID: "test"}, tableTopic)
 	require.NoError(t, err)

@@ -10,16 +10,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestAResetOffsetDoesNotProveThatASourceWasConsumed(t *testing.T) {
 	const topic = "orders"
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(fake.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(fake.ListenAddrs()...), kgo.DefaultProduceTopic(topic))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	fake := kafkatest.Start(t, kfake.SeedTopics(1, topic))
+	client := kafkatest.Connect(t, fake, kgo.DefaultProduceTopic(topic))
 	require.NoError(t, client.ProduceSync(t.Context(), kgo.StringRecord("1"), kgo.StringRecord("2")).FirstErr())
 	cluster, err := kafka.NewCluster(kafka.ClientConfig{Brokers: fake.ListenAddrs(), ClientID: "test"}, topic)
 	require.NoError(t, err)

@@ -12,15 +12,14 @@ import (
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // verify exits with 3 for a timeout, and with 1 for a finding.
 func TestATimeoutIsAFindingOnlyAfterTheWholeTableWasRead(t *testing.T) {
 	t.Parallel()
 	topics := processors.Topics{DeliveryTable: "rows", CountsTable: "counts"}
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(2, "rows"), kfake.SeedTopics(1, "counts"))
-	require.NoError(t, err)
-	t.Cleanup(fake.Close)
+	fake := kafkatest.Start(t, kfake.SeedTopics(2, "rows"), kfake.SeedTopics(1, "counts"))
 	cluster, err := kafka.NewCluster(kafka.ClientConfig{Brokers: fake.ListenAddrs(), ClientID: "test"}, "rows")
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })

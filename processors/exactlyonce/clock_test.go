@@ -4,19 +4,17 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // brokerAhead is a broker whose clock is ahead of ours.
 func brokerAhead(t *testing.T, ahead time.Duration) []string {
 	t.Helper()
-	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
-	require.NoError(t, err)
-	t.Cleanup(c.Close)
+	c := kafkatest.Start(t, kfake.DefaultNumPartitions(1))
 	c.ControlKey(int16(kmsg.DescribeTransactions), func(request kmsg.Request) (kmsg.Response, error, bool) {
 		c.KeepControl()
 		described := request.ResponseKind().(*kmsg.DescribeTransactionsResponse)

@@ -9,15 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // A metadata request for all topics waits for the leaders of unrelated ones too. So none is sent, not
 // even after a leader has moved.
 func TestOtherTopicsWithoutALeaderDelayNothing(t *testing.T) {
 	testtier.Slow(t)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "strangers"))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, "strangers"))
 	w := newWorld(t, cluster.ListenAddrs())
 	w.produce(t, 400)
 	strangers := cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Metadata}, Topic: "strangers", Partitions: []int32{0}, Err: kerr.LeaderNotAvailable, Count: -1})

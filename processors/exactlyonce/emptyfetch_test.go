@@ -13,15 +13,14 @@ import (
 
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // offloaded returns a world with unread input. While withhold is true for the wait of a fetch, the
 // broker responds like one with tiered storage: with the true end offsets, and without a batch.
 func offloaded(t *testing.T, withhold func(wait time.Duration) bool) *world {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.DefaultNumPartitions(1))
 	w := newWorld(t, cluster.ListenAddrs())
 	w.produce(t, 200)
 	ends, err := kadm.NewClient(w.client).ListEndOffsets(t.Context(), w.Input)

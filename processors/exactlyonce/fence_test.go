@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestAFenceIsLoggedWithItsOutcome(t *testing.T) {
@@ -26,9 +27,7 @@ func TestAFenceIsLoggedWithItsOutcome(t *testing.T) {
 		"denied":   {sarama.ErrTransactionalIDAuthorizationFailed, entry{failed, sarama.ErrTransactionalIDAuthorizationFailed.Error()}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			broker, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
-			require.NoError(t, err)
-			t.Cleanup(broker.Close)
+			broker := kafkatest.Start(t, kfake.DefaultNumPartitions(1))
 			w := newWorld(t, broker.ListenAddrs())
 			w.open(t, "dead").add(t, w.table(), 0)
 			broker.ControlKey(int16(kmsg.InitProducerID), func(request kmsg.Request) (kmsg.Response, error, bool) {

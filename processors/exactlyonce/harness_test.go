@@ -29,6 +29,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // The test application counts the records of each key. That is not idempotent,
@@ -343,9 +344,7 @@ type world struct {
 
 func fakeBroker(t *testing.T, options ...kfake.Opt) []string {
 	t.Helper()
-	c, err := kfake.NewCluster(append(options, kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))...)
-	require.NoError(t, err)
-	t.Cleanup(c.Close)
+	c := kafkatest.Start(t, append(options, kfake.DefaultNumPartitions(1))...)
 	return c.ListenAddrs()
 }
 

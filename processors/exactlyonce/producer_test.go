@@ -16,11 +16,11 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/tablestore"
 )
 
@@ -207,9 +207,7 @@ func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
 		"another process has the name": {first: kmsg.AddOffsetsToTxn, fenced: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			broker, err := kfake.NewCluster(kfake.NumBrokers(1))
-			require.NoError(t, err)
-			t.Cleanup(broker.Close)
+			broker := kafkatest.Start(t)
 			w := newWorld(t, broker.ListenAddrs())
 			cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
 			require.NoError(t, cfg.complete())

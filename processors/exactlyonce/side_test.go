@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/tablestore"
 )
 
@@ -132,9 +133,7 @@ func TestARecreatedSideTableIsEmptyAtTheNextAssignment(t *testing.T) {
 	testtier.Slow(t)
 	for name, stallTimeout := range map[string]time.Duration{"at an epoch": time.Hour, "while idle": stallAfter} {
 		t.Run(name, func(t *testing.T) {
-			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1), kfake.MaxVersions(kversion.V4_0_0()))
-			require.NoError(t, err)
-			t.Cleanup(cluster.Close)
+			cluster := kafkatest.Start(t, kfake.DefaultNumPartitions(1), kfake.MaxVersions(kversion.V4_0_0()))
 			w := newWorld(t, cluster.ListenAddrs())
 			cfg := w.replica(t, "a").config(slog.New(slog.NewTextHandler(t.Output(), nil)))
 			cfg.StallAfter = stallTimeout

@@ -23,6 +23,7 @@ import (
 
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // slowStandby is a standby whose fetches of a topic wait until release, as if the topic were large.
@@ -231,10 +232,7 @@ func twoFakeBrokers(t *testing.T) *kfake.Cluster {
 	t.Helper()
 	testtier.Slow(t)
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(2))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	return cluster
+	return kafkatest.Start(t, kfake.NumBrokers(2))
 }
 
 func TestARestoringStandbyTakesOverAfterTheCoordinatorHasMoved(t *testing.T) {

@@ -21,6 +21,7 @@ import (
 
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // endings counts the ends of attempts by reason.
@@ -135,9 +136,7 @@ func silence(t *testing.T, cluster *kfake.Cluster, topic string, waits time.Dura
 // A stuck Sarama consumer differs from an idle partition in that other clients can read the records.
 func TestASilentConsumerEndsTheAttempt(t *testing.T) {
 	testtier.Slow(t)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.DefaultNumPartitions(1))
 	w := newWorld(t, cluster.ListenAddrs())
 	r := w.replica(t, "a")
 	var ended endings
@@ -161,9 +160,7 @@ func TestASilentConsumerEndsTheAttempt(t *testing.T) {
 // withoutDisk returns a replica that has a whole table to recover.
 func withoutDisk(t *testing.T) (*kfake.Cluster, *world, replica) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.DefaultNumPartitions(1))
 	w := newWorld(t, cluster.ListenAddrs())
 	r := w.replica(t, "a")
 	stop := r.inProcess(t, nil)
@@ -275,9 +272,7 @@ func TestAStoppedProcessorHasPassedTheTrailingMarkers(t *testing.T) {
 }
 
 func stopBeforeAMarker(t *testing.T, lookupDelay time.Duration) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.DefaultNumPartitions(1))
 	w := newWorld(t, cluster.ListenAddrs())
 	r := w.replica(t, "a")
 	stop := r.inProcess(t, func(c *Config) { c.StallAfter = time.Hour })
@@ -333,9 +328,7 @@ func TestARecreatedTableIsRebuilt(t *testing.T) {
 	for name, stallTimeout := range map[string]time.Duration{"at an epoch": time.Hour, "while idle": stallAfter} {
 		t.Run(name, func(t *testing.T) {
 			// Brokers before Kafka 4.5 take what a producer goes on with in a new log.
-			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1), kfake.MaxVersions(kversion.V4_0_0()))
-			require.NoError(t, err)
-			t.Cleanup(cluster.Close)
+			cluster := kafkatest.Start(t, kfake.DefaultNumPartitions(1), kfake.MaxVersions(kversion.V4_0_0()))
 			w := newWorld(t, cluster.ListenAddrs())
 			w.Side = "" // it would outlive the table
 			r := w.replica(t, "a")

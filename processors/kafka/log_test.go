@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // Compaction leaves batches without records. A fetch may bring nothing else: at the
@@ -71,9 +73,7 @@ func newBatch(first, last int64, value []byte, left ...int64) logBatch {
 func compactedLog(t *testing.T, segments [][]logBatch) (log *Log, end int64) {
 	t.Helper()
 	const topic = "compacted"
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, topic))
 	for _, segment := range segments {
 		end = segment[len(segment)-1].last + 1
 	}
@@ -126,9 +126,7 @@ func TestOnlyRetriableErrorsAreRetried(t *testing.T) {
 			sarama.ErrNotLeaderForPartition: true, sarama.ErrOffsetNotAvailable: true,
 		} {
 			t.Run(key.Name()+" "+strconv.Itoa(int(code)), func(t *testing.T) {
-				fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
-				require.NoError(t, err)
-				t.Cleanup(fake.Close)
+				fake := kafkatest.Start(t, kfake.SeedTopics(1, topic))
 				fake.ControlKey(int16(key), func(r kmsg.Request) (kmsg.Response, error, bool) { // the first request only
 					response := r.ResponseKind()
 					switch r := response.(type) {
@@ -156,9 +154,7 @@ func TestOnlyRetriableErrorsAreRetried(t *testing.T) {
 // Sarama asks twice, which is too quick for an election. Commands such as verify would fail.
 func TestVisibleBoundsWaitsForALeaderElection(t *testing.T) {
 	const topic = "events"
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(fake.Close)
+	fake := kafkatest.Start(t, kfake.SeedTopics(1, topic))
 	config := sarama.NewConfig()
 	config.Producer.Return.Successes = true
 	producer, err := sarama.NewSyncProducer(fake.ListenAddrs(), config)
@@ -193,9 +189,7 @@ func TestVisibleBoundsWaitsForALeaderElection(t *testing.T) {
 // A former leader responds as a follower, whose log may be behind.
 func TestOutOfRangeFromAFormerLeaderIsRetried(t *testing.T) {
 	const topic = "events"
-	fake, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(fake.Close)
+	fake := kafkatest.Start(t, kfake.NumBrokers(2), kfake.SeedTopics(1, topic))
 	cluster, err := NewCluster(ClientConfig{Brokers: fake.ListenAddrs()}, topic)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })

@@ -5,25 +5,21 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // tableOn is a table topic with one partition on a broker in memory.
 func tableOn(t *testing.T, retention string) (*kafka.Cluster, *kgo.Client) {
 	t.Helper()
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(broker.Close)
+	broker := kafkatest.Start(t)
 	require.NoError(t, broker.CreateTopic("rows", 1, map[string]string{"cleanup.policy": "compact", "delete.retention.ms": retention}))
 	c, err := kafka.NewCluster(kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: "test"}, "rows")
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, c.Close()) })
-	client, err := kgo.NewClient(kgo.SeedBrokers(broker.ListenAddrs()...), kgo.DefaultProduceTopic("rows"), kgo.TransactionalID("writer"))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	client := kafkatest.Connect(t, broker, kgo.DefaultProduceTopic("rows"), kgo.TransactionalID("writer"))
 	return c, client
 }
 

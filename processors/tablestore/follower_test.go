@@ -24,6 +24,7 @@ import (
 
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const patience = 30 * time.Second
@@ -39,12 +40,8 @@ type ledger struct {
 
 func newLedger(t *testing.T) *ledger {
 	t.Helper()
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(broker.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(broker.ListenAddrs()...))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	broker := kafkatest.Start(t)
+	client := kafkatest.Connect(t, broker)
 	l := &ledger{Cluster: broker, admin: kadm.NewClient(client)}
 	l.create(t)
 	return l
@@ -59,9 +56,7 @@ func (l *ledger) create(t *testing.T) {
 // commit writes rows in a transaction of their own.
 func (l *ledger) commit(t *testing.T, partition int32, rows ...Change) (last int64) {
 	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(l.ListenAddrs()...), kgo.TransactionalID("writer"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	require.NoError(t, err)
-	defer client.Close()
+	client := kafkatest.Connect(t, l, kgo.TransactionalID("writer"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	require.NoError(t, client.BeginTransaction())
 	for _, row := range rows {
 		record := &kgo.Record{Topic: "ledger", Partition: partition, Key: []byte(row.Key), Value: row.Value}

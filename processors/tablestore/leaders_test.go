@@ -11,11 +11,11 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // outage makes the broker of a ledger report partition 1 with a high leader epoch, and optionally as offline.
@@ -26,9 +26,7 @@ type outage struct {
 
 func (l *ledger) beginOutage(t *testing.T, isOffline bool) *outage {
 	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(l.ListenAddrs()...))
-	require.NoError(t, err)
-	defer client.Close()
+	client := kafkatest.Connect(t, l)
 	healthy, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), client)
 	require.NoError(t, err)
 	partitions := healthy.Topics[0].Partitions

@@ -11,18 +11,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/topics"
 )
 
 // A quota on tiered storage can outlast every attempt to sample, and serve would never start.
 func TestASampleLeavesOutWithheldRecords(t *testing.T) {
 	const topic = "events"
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(broker.Close)
-	producer, err := kgo.NewClient(kgo.SeedBrokers(broker.ListenAddrs()...))
-	require.NoError(t, err)
-	t.Cleanup(producer.Close)
+	broker := kafkatest.Start(t, kfake.SeedTopics(1, topic))
+	producer := kafkatest.Connect(t, broker)
 	require.NoError(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: topic, Key: []byte("D-1")}).FirstErr())
 	ctx, endSampling := context.WithCancel(t.Context())
 	defer endSampling()

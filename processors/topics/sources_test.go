@@ -5,15 +5,13 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kfake"
 
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/topics"
 )
 
 func TestOnlyCompactedSourcesHaveAFinding(t *testing.T) {
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(broker.Close)
+	broker := kafkatest.Start(t)
 	config := sarama.NewConfig()
 	config.Metadata.AllowAutoTopicCreation = false
 	admin, err := sarama.NewClusterAdmin(broker.ListenAddrs(), config)

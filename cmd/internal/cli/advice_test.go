@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func fileWith(t *testing.T, text string) string {
@@ -78,7 +79,7 @@ func TestSettingsInASecondYAMLDocumentGetAWarning(t *testing.T) {
 func TestTheAdviceForMissingTopicsCreatesThem(t *testing.T) {
 	t.Parallel()
 	for _, command := range []string{"rules get", "simulate --events=1", "close D-1 --status=CANCELLED --reason=test"} {
-		flags := " --topic-prefix=acme. --kafka-brokers=" + clitest.StartBroker(t)
+		flags := " --topic-prefix=acme. --kafka-brokers=" + kafkatest.StartBroker(t)
 
 		got := clitest.Invoke(t, strings.Fields(command+flags)...)
 
@@ -89,9 +90,7 @@ func TestTheAdviceForMissingTopicsCreatesThem(t *testing.T) {
 
 func TestEveryCommandNamesAnUnreachableAdvertisedAddress(t *testing.T) {
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t)
 	closed := netip.MustParseAddrPort(clitest.FreeAddress(t))
 	cluster.ControlKey(kmsg.Metadata.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
@@ -111,10 +110,7 @@ func TestEveryCommandNamesAnUnreachableAdvertisedAddress(t *testing.T) {
 
 func TestStatusListsAllMissingACLs(t *testing.T) {
 	t.Parallel()
-	cluster, err := kfake.NewCluster(
-		kfake.NumBrokers(1), kfake.EnableSASL(), kfake.EnableACLs(), kfake.User("PLAIN", "counter", "secret"))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.EnableSASL(), kfake.EnableACLs(), kfake.User("PLAIN", "counter", "secret"))
 	flags := []string{
 		"--kafka-brokers=" + cluster.ListenAddrs()[0], "--topic-prefix=acme.", "--sources=orders",
 		"--kafka-sasl-mechanism=PLAIN", "--kafka-sasl-user=counter", "--kafka-sasl-password-file=" + fileWith(t, "secret"),

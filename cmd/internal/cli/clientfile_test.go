@@ -16,6 +16,7 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestEachCommandWithBrokersTakesAClientFile(t *testing.T) {
@@ -46,9 +47,7 @@ func TestAHalfWrittenKeytabStaysOutOfTheLog(t *testing.T) {
 }
 
 func TestAClientFileIsAllThatACommandNeeds(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "hunter2"))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "hunter2"))
 	broker, path := cluster.ListenAddrs()[0], filepath.Join(t.TempDir(), "client.properties")
 	clitest.WriteFile(t, path, "bootstrap.servers="+broker+`
 security.protocol=SASL_PLAINTEXT

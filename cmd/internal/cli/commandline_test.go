@@ -16,6 +16,7 @@ import (
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestWithoutArgumentsTheHelpIsPrinted(t *testing.T) {
@@ -178,15 +179,13 @@ func TestBrokersMayBeOutOfReachLater(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, l.Close())
 	var first string
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ListenFn(func(network, address string) (net.Listener, error) {
+	kafkatest.Start(t, kfake.ListenFn(func(network, address string) (net.Listener, error) {
 		inner, err := net.Listen(network, address)
 		if err == nil {
 			first = inner.Addr().String()
 		}
 		return elsewhere{inner, l.Addr()}, err
 	}))
-	require.NoError(t, err)
-	defer cluster.Close()
 	for _, command := range []string{
 		"topics check", "topics create", "leave --instance-id=one", "verify", "explain D-1", "dead-letters list", "simulate --events=1", "archive --to=books",
 	} {

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // The deployment has rejected 40 events, and has lost the last event of 20 of its 100 deliveries.
@@ -66,7 +67,7 @@ func TestOnATerminalEachReportBeginsWithItsVerdictAndIsCut(t *testing.T) {
 
 func TestOnATerminalTheCommandInAnErrorStaysOnOneLine(t *testing.T) {
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 
 	got := clitest.InvokeInTerminal(t, nil, "rules", "get", broker).Stdout
 

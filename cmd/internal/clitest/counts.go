@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/simulator"
 )
 
@@ -21,7 +22,7 @@ type Tally struct{ Live, Delivered, Cancelled, Abandoned int }
 // that, because the lag refers to the end offsets that the replica has last requested.
 func (s *Served) atEndOfInput(t *testing.T) string {
 	t.Helper()
-	client := ClientOf(t, s.Address)
+	client := kafkatest.ClientOf(t, s.Address)
 	partitions, err := client.Partitions(s.input())
 	require.NoError(t, err)
 	var ends []string

@@ -11,12 +11,13 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // Values returns the committed values of a topic as a JSON array, one partition after another.
 func (s *Served) Values(t *testing.T, topic string) gjson.Result {
 	t.Helper()
-	client := ClientOf(t, s.Address)
+	client := kafkatest.ClientOf(t, s.Address)
 	partitions, err := client.Partitions(topic)
 	require.NoError(t, err)
 	var values []string

@@ -14,6 +14,7 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/records"
 )
 
@@ -29,7 +30,7 @@ type Served struct {
 // ServeFor starts a broker, creates the topics with so many partitions, and runs serve with flags until the test ends.
 func ServeFor(t *testing.T, partitions string, flags ...string) *Served {
 	t.Helper()
-	return ServeAt(t, StartBroker(t), partitions, flags...)
+	return ServeAt(t, kafkatest.StartBroker(t), partitions, flags...)
 }
 
 // ServeAt is ServeFor on the broker at address.
@@ -48,7 +49,7 @@ const UsersInputFlag = "--events-topic=" + UsersInput
 // ServeUsersInput is ServeFor with [UsersInput].
 func ServeUsersInput(t *testing.T, partitions string, flags ...string) *Served {
 	t.Helper()
-	address := StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	require.Zero(t, Invoke(t, "topics", "create", "--kafka-brokers="+address, UsersInputFlag, "--partitions="+partitions, "--replication-factor=1").Code)
 	s := ServeInstalled(t, address, append([]string{UsersInputFlag}, flags...)...)
 	s.Input = UsersInput

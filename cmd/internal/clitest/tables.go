@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting/countingtest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // NoEndings makes serve forget a delivery as soon as it evicts the row.
@@ -25,7 +26,7 @@ func ServeWithCloser(t *testing.T, partitions string, flags ...string) *Served {
 // Install starts a broker with the topics, of one partition each.
 func Install(t *testing.T) (address string) {
 	t.Helper()
-	address = StartBroker(t)
+	address = kafkatest.StartBroker(t)
 	require.Zero(t, Invoke(t, "topics", "create", "--kafka-brokers="+address, "--partitions=1", "--replication-factor=1").Code)
 	return address
 }

@@ -16,17 +16,14 @@ import (
 
 	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestATopicIsFollowedFromItsStartAndAfterItIsRecreated(t *testing.T) {
 	const name = "followed"
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, name))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, name))
 	connect := func() *kgo.Client {
-		client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic(name))
-		require.NoError(t, err)
-		t.Cleanup(client.Close)
+		client := kafkatest.Connect(t, cluster, kgo.DefaultProduceTopic(name))
 		return client
 	}
 	produce := func(values ...string) {
@@ -37,7 +34,7 @@ func TestATopicIsFollowedFromItsStartAndAfterItIsRecreated(t *testing.T) {
 	}
 	admin := kadm.NewClient(connect())
 	produce("deleted", "a")
-	_, err = admin.DeleteRecords(t.Context(), kadm.Offsets{name: {0: {Topic: name, At: 1}}})
+	_, err := admin.DeleteRecords(t.Context(), kadm.Offsets{name: {0: {Topic: name, At: 1}}})
 	require.NoError(t, err)
 
 	var (
@@ -98,12 +95,8 @@ func TestATopicIsFollowedFromItsStartAndAfterItIsRecreated(t *testing.T) {
 // Apply may skip the rest of a fetch at shutdown, so the consumer must not be told that it has every record.
 func TestAConsumerThatIsStoppedInApplyHasNotCaughtUp(t *testing.T) {
 	const name = "followed"
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, name))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic(name))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, name))
+	client := kafkatest.Connect(t, cluster, kgo.DefaultProduceTopic(name))
 	require.NoError(t, client.ProduceSync(t.Context(), kgo.StringRecord("a")).FirstErr())
 
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -130,9 +123,7 @@ func TestAConsumerThatIsStoppedInApplyHasNotCaughtUp(t *testing.T) {
 // The broker never answers the second fetch, so only the closing of the connection can end Run.
 func TestOnlyAnIdleFetchWaitsAndAShutdownInterruptsIt(t *testing.T) {
 	const name = "followed"
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, name))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, name))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	waits := make(chan int32, 2)

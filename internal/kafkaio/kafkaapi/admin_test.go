@@ -9,15 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // Sarama remembers the coordinator of a group, so repeating the request is not enough.
 func TestARequestFollowsAGroupToItsNewCoordinator(t *testing.T) {
 	t.Parallel()
 	const group = "counting"
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(3))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.NumBrokers(3))
 	client, err := sarama.NewClient(cluster.ListenAddrs(), sarama.NewConfig())
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, client.Close()) })

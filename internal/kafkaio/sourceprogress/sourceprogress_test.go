@@ -14,6 +14,7 @@ import (
 
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const topic, group = "orders", "normalize-orders"
@@ -25,9 +26,7 @@ type fixture struct {
 
 func start(t *testing.T) *fixture {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(4, topic))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(4, topic))
 	client, err := kafka.NewCluster(kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, topic)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, client.Close()) })

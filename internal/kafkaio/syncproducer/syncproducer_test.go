@@ -10,16 +10,14 @@ import (
 
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const topic = "events"
 
 func newCluster(t *testing.T) *kfake.Cluster {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(3, topic))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	return cluster
+	return kafkatest.Start(t, kfake.SeedTopics(3, topic))
 }
 
 func message() *sarama.ProducerMessage {

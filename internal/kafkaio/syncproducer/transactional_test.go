@@ -17,6 +17,7 @@ import (
 
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func fence(t *testing.T, cluster *kfake.Cluster) *syncproducer.Transactional {
@@ -65,9 +66,7 @@ func requireTombstones(t *testing.T, client sarama.Client, want ...string) {
 
 func otherClient(t *testing.T, cluster *kfake.Cluster) *kgo.Broker {
 	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.MaxVersions(kversion.V3_6_0()))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	client := kafkatest.Connect(t, cluster, kgo.MaxVersions(kversion.V3_6_0()))
 	return client.SeedBrokers()[0]
 }
 
@@ -254,9 +253,7 @@ func TestAbortLeavesATransactionOpenWhileRecordsMayArrive(t *testing.T) {
 
 func TestATransactionFollowsTheLeadersAndTheCoordinator(t *testing.T) {
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.NumBrokers(3), kfake.SeedTopics(1, topic))
 	p := fence(t, cluster)
 
 	for node, key := range []string{"a", "b", "c"} {

@@ -15,6 +15,7 @@ import (
 
 	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const (
@@ -24,9 +25,7 @@ const (
 
 func open(t *testing.T) (*kfake.Cluster, *Producer) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.NumBrokers(3), kfake.SeedTopics(1, topic))
 	config := kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}
 	client, err := kafka.Connect(config.Brokers, config.Sarama(), topic)
 	require.NoError(t, err)

@@ -17,17 +17,12 @@ import (
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // A connection error names the flag that is wrong.
 func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 	t.Parallel()
-	start := func(options ...kfake.Opt) string {
-		cluster, err := kfake.NewCluster(append(options, kfake.NumBrokers(1))...)
-		require.NoError(t, err)
-		t.Cleanup(cluster.Close)
-		return cluster.ListenAddrs()[0]
-	}
 	example := httptest.NewTLSServer(http.NotFoundHandler())
 	certificates := example.TLS.Certificates
 	example.Close()
@@ -49,10 +44,10 @@ func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 		names  string
 	}{
 		"nobody listens":        {closed.Addr().String(), nil, "check --kafka-brokers"},
-		"plain text to TLS":     {start(kfake.TLS(&tls.Config{Certificates: certificates})), nil, "it may require TLS (--kafka-tls-enable"},
-		"an unknown authority":  {start(kfake.TLS(&tls.Config{Certificates: certificates})), withTLS, "set --kafka-tls-ca-file to the CA certificate"},
-		"no client certificate": {start(kfake.TLS(&tls.Config{Certificates: certificates, ClientAuth: tls.RequireAnyClientCert, MaxVersion: tls.VersionTLS12})), trusting, "may require a client certificate"}, //nolint:gosec // G402: in TLS 1.3 the alert races with the first request
-		"a wrong password":      {start(kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right")), withLogin, "authentication failed (--kafka-sasl-mechanism"},
+		"plain text to TLS":     {kafkatest.StartBroker(t, kfake.TLS(&tls.Config{Certificates: certificates})), nil, "it may require TLS (--kafka-tls-enable"},
+		"an unknown authority":  {kafkatest.StartBroker(t, kfake.TLS(&tls.Config{Certificates: certificates})), withTLS, "set --kafka-tls-ca-file to the CA certificate"},
+		"no client certificate": {kafkatest.StartBroker(t, kfake.TLS(&tls.Config{Certificates: certificates, ClientAuth: tls.RequireAnyClientCert, MaxVersion: tls.VersionTLS12})), trusting, "may require a client certificate"}, //nolint:gosec // G402: in TLS 1.3 the alert races with the first request
+		"a wrong password":      {kafkatest.StartBroker(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right")), withLogin, "authentication failed (--kafka-sasl-mechanism"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -65,9 +60,7 @@ func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 
 func TestAFailedConnectionNamesTheProperty(t *testing.T) {
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right"))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "me", "right"))
 	cluster.ControlKey(kmsg.SASLHandshake.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
 		response := r.ResponseKind().(*kmsg.SASLHandshakeResponse)
@@ -75,7 +68,7 @@ func TestAFailedConnectionNamesTheProperty(t *testing.T) {
 		return response, nil, true
 	})
 
-	_, err = brokers.Connect(t.Context(), kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test", PropertiesFile: "client.properties", Tune: func(c *sarama.Config) {
+	_, err := brokers.Connect(t.Context(), kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test", PropertiesFile: "client.properties", Tune: func(c *sarama.Config) {
 		c.Net.SASL.Enable, c.Net.SASL.User, c.Net.SASL.Password, c.Net.SASL.Mechanism = true, "me", "right", sarama.SASLTypePlaintext
 	}}, slog.New(slog.DiscardHandler))
 

@@ -1,7 +1,6 @@
 package brokers_test
 
 import (
-	"slices"
 	"strconv"
 	"sync/atomic"
 	"testing"
@@ -14,12 +13,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestLastCountsCommittedRecordsAndNotOffsets(t *testing.T) {
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "parcels", 4, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "parcels", 4, nil)
 	producer, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.DefaultProduceTopic("parcels"),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.TransactionalID("connector"))
 	require.NoError(t, err)
@@ -60,7 +59,7 @@ func TestLastCountsCommittedRecordsAndNotOffsets(t *testing.T) {
 	abort(3, 70)
 	begin(3, 5) // stays open
 
-	client := clitest.ClientOf(t, address)
+	client := kafkatest.ClientOf(t, address)
 	for last, sizes := range map[int64][]int{
 		1:           {1, 1, 0, 1},
 		9:           {3, 3, 0, 3},
@@ -86,12 +85,12 @@ func TestLastCountsCommittedRecordsAndNotOffsets(t *testing.T) {
 // withThousandParcels returns a broker whose topic parcels has 1,000 records in one partition.
 func withThousandParcels(t *testing.T) (*kfake.Cluster, sarama.Client) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "parcels"))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	address := cluster.ListenAddrs()[0]
-	clitest.SendTo(t, address, "parcels", slices.Repeat([]clitest.Record{{Value: "a scan"}}, 1000)...)
-	return cluster, clitest.ClientOf(t, address)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, "parcels"))
+	producer := kafkatest.Connect(t, cluster, kgo.DefaultProduceTopic("parcels"), kgo.ProducerLinger(0))
+	for range 1000 { // each in a batch of its own
+		require.NoError(t, producer.ProduceSync(t.Context(), kgo.StringRecord("a scan")).FirstErr())
+	}
+	return cluster, kafkatest.ClientOf(t, cluster.ListenAddrs()[0])
 }
 
 func TestLastFetchesOnlyTheEndOfATopic(t *testing.T) {

@@ -10,15 +10,14 @@ import (
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // A larger cluster must not get the advice to add --allow-unsafe, even if the user has named only one of its brokers.
 func TestHasOneBrokerCountsTheWholeCluster(t *testing.T) {
 	t.Parallel()
 	for size, want := range map[int]bool{1: true, 2: false} {
-		cluster, err := kfake.NewCluster(kfake.NumBrokers(size))
-		require.NoError(t, err)
-		t.Cleanup(cluster.Close)
+		cluster := kafkatest.Start(t, kfake.NumBrokers(size))
 		config := kafka.ClientConfig{Brokers: cluster.ListenAddrs()[:1], ClientID: "test"}
 		connected, err := brokers.Connect(t.Context(), config, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
@@ -40,9 +39,7 @@ func (withStoppedBrokers) DescribeTopics([]string) ([]*sarama.TopicMetadata, err
 
 func TestAnOutageDoesNotShrinkTheCluster(t *testing.T) {
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t)
 	config := kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}
 	connected, err := brokers.Connect(t.Context(), config, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)

@@ -22,6 +22,7 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // connection is a command with all connection flags.
@@ -141,9 +142,7 @@ func TestTuningPropertiesAreListedAndTwoApply(t *testing.T) {
 }
 
 func TestCredentialsInTheClientFileAreReloaded(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-512", "new", "hunter2"))
-	require.NoError(t, err)
-	defer cluster.Close()
+	cluster := kafkatest.Start(t, kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-512", "new", "hunter2"))
 	const common = "bootstrap.servers=a:1\nsecurity.protocol=sasl_plaintext\nsasl.mechanisms=SCRAM-SHA-512\n"
 	c, s := connectionOf(t, common+"sasl.username=old\nsasl.password=revoked")
 
@@ -247,9 +246,7 @@ func TestKerberosKeepsTheLastValidKeytab(t *testing.T) {
 	require.ErrorContains(t, err, "it has no key for you@R, only for me@R")
 	_, s := connectionOf(t, "bootstrap.servers=a:1", args...)
 	require.Equal(t, "me", s.Net.SASL.GSSAPI.Username)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	defer cluster.Close()
+	cluster := kafkatest.Start(t)
 
 	require.NoError(t, keys.AddEntry("me", "R", "rotated", time.Now(), 2, etypeID.AES128_CTS_HMAC_SHA1_96))
 	rotated, err := keys.Marshal()

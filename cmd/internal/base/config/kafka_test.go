@@ -19,6 +19,7 @@ import (
 
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // reach connects to a broker as the flags in k say.
@@ -38,9 +39,7 @@ func reach(t *testing.T, k config.Kafka) error {
 func TestLogin(t *testing.T) {
 	for _, mechanism := range []string{"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"} {
 		t.Run(mechanism, func(t *testing.T) {
-			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser(mechanism, "me", "hunter2"))
-			require.NoError(t, err)
-			defer cluster.Close()
+			cluster := kafkatest.Start(t, kfake.EnableSASL(), kfake.Superuser(mechanism, "me", "hunter2"))
 			k := config.Kafka{
 				KafkaBrokers: cluster.ListenAddrs(), KafkaSASLMechanism: mechanism,
 				KafkaSASLUser: "me", KafkaSASLPasswordFile: file(t, "hunter2\n"),
@@ -56,9 +55,7 @@ func TestLogin(t *testing.T) {
 
 // A configuration that was made before takes the password of the day.
 func TestAChangedPasswordIsReadAtTheNextLogin(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-512", "me", "hunter2"))
-	require.NoError(t, err)
-	defer cluster.Close()
+	cluster := kafkatest.Start(t, kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-512", "me", "hunter2"))
 	k := config.Kafka{
 		KafkaBrokers: cluster.ListenAddrs(), KafkaSASLMechanism: "SCRAM-SHA-512",
 		KafkaSASLUser: "me", KafkaSASLPasswordFile: file(t, "of yesterday\n"),
@@ -130,9 +127,7 @@ func TestSettingsOfALoginGoTogether(t *testing.T) {
 // where it is given as an authority.
 func TestTLS(t *testing.T) {
 	certificate, authority := selfSigned(t)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.TLS(&tls.Config{Certificates: []tls.Certificate{certificate}}))
-	require.NoError(t, err)
-	defer cluster.Close()
+	cluster := kafkatest.Start(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{certificate}}))
 
 	require.NoError(t, reach(t, config.Kafka{KafkaBrokers: cluster.ListenAddrs(), KafkaTLSCAFile: file(t, authority)}))
 	require.Error(t, reach(t, config.Kafka{KafkaBrokers: cluster.ListenAddrs(), KafkaTLSEnable: true}))

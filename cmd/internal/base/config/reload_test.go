@@ -19,6 +19,7 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // running returns the configuration of a Kafka client that was created before a file changed.
@@ -114,9 +115,7 @@ func TestABrokenCredentialFileKeepsThePreviousValue(t *testing.T) {
 			return func() string { return client.Sarama().Net.SASL.Password }
 		}},
 		"SCRAM password": {secret, "authenticated", func(t *testing.T, path string, logger *slog.Logger) func() string {
-			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-256", "me", secret))
-			require.NoError(t, err)
-			t.Cleanup(cluster.Close)
+			cluster := kafkatest.Start(t, kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-256", "me", secret))
 			c := running(t, config.Kafka{KafkaSASLMechanism: "SCRAM-SHA-256", KafkaSASLUser: "me", KafkaSASLPasswordFile: path}, logger)
 			return func() string {
 				connected, err := kafka.Connect(cluster.ListenAddrs(), c, "any")

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"deliverystat/cmd/internal/base/config"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // A server gets the certificate of another CA. A running client must refuse it until the CA file is replaced too.
@@ -24,9 +25,7 @@ func TestARunningClientTrustsARenewedCA(t *testing.T) {
 	// Each returns a function that makes a request on a new connection.
 	clients := map[string]func(t *testing.T, server *tls.Config, caFile string) func() error{
 		"Kafka": func(t *testing.T, server *tls.Config, caFile string) func() error {
-			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.TLS(server))
-			require.NoError(t, err)
-			t.Cleanup(cluster.Close)
+			cluster := kafkatest.Start(t, kfake.TLS(server))
 			c := running(t, config.Kafka{KafkaTLSCAFile: caFile}, quiet)
 			return func() error {
 				client, err := sarama.NewClient(cluster.ListenAddrs(), withMetadata(c))

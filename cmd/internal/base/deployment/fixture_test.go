@@ -15,6 +15,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/txn"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // acme is a deployment without a replica. None of the settings that a reader uses has its default, so a test fails
@@ -34,14 +35,11 @@ func newAcme(t *testing.T) *acme {
 		Sourcing:  config.Sourcing{Sources: []string{"returns", "orders=korean"}},
 		Staleness: config.Staleness{StaleAfter: time.Hour},
 	}
-	broker, err := kfake.NewCluster(
-		kfake.NumBrokers(1),
+	broker := kafkatest.Start(t,
 		kfake.SeedTopics(3, "orders"),
 		kfake.SeedTopics(2, "scans", "acme-latest-delivery-table"),
 		kfake.SeedTopics(1, "acme-count-per-status-table"),
 	)
-	require.NoError(t, err)
-	t.Cleanup(broker.Close)
 	client := kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: "test"}
 	cluster, err := brokers.Connect(t.Context(), client, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)

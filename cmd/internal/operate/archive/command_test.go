@@ -13,12 +13,13 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestArchiveWritesFinishedDays(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
 	client, err := kgo.NewClient(kgo.SeedBrokers(address))
@@ -43,7 +44,7 @@ func TestArchiveWritesFinishedDays(t *testing.T) {
 }
 
 func TestArchiveNamesWhatIsWrong(t *testing.T) {
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	dir := t.TempDir()
 	file := filepath.Join(dir, "file")
 	clitest.WriteFile(t, file, "")

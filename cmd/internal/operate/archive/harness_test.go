@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/operate/archive"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const topic = "delivery-summaries"
@@ -31,12 +32,8 @@ type log struct {
 
 func newLog(t *testing.T, partitions int32) *log {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(partitions, topic))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(partitions, topic))
+	client := kafkatest.Connect(t, cluster, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	return &log{t, cluster, client, topic}
 }
 

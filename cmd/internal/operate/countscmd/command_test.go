@@ -15,6 +15,7 @@ import (
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func inRegion(region string, e clitest.Record) clitest.Record {
@@ -116,7 +117,7 @@ func TestCountsSaysThatItIsStaleOrLacksEvents(t *testing.T) {
 
 func TestCountsPrintsNoZerosBeforeAnythingIsCounted(t *testing.T) {
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Zero(t, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
 
 	got := clitest.Invoke(t, "counts", broker)
@@ -132,7 +133,7 @@ func TestCountsPrintsNothingWhileAPartitionIsMissing(t *testing.T) {
 	s := served(t)
 	require.Zero(t, s.Stop().Code)
 	const topic = "count-per-status-table"
-	checkpoint, err := audit.CountsProgress(t.Context(), clitest.ClientOf(t, s.Address), topic)
+	checkpoint, err := audit.CountsProgress(t.Context(), kafkatest.ClientOf(t, s.Address), topic)
 	require.NoError(t, err)
 	checkpoint.Partitions[1].Full = false
 	clitest.SendTo(t, s.Address, topic, clitest.Record{Key: codecs.ProgressKey, Value: string(codecs.AppendCountsProgress(nil, checkpoint))})

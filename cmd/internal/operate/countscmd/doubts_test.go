@@ -12,14 +12,13 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // behindItsSource is a stopped deployment whose source has a record from ten minutes ago that is not counted.
 func behindItsSource(t *testing.T) (cluster *kfake.Cluster, broker string) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster = kafkatest.Start(t, kfake.SeedTopics(1, "orders"))
 	s := clitest.ServeAt(t, cluster.ListenAddrs()[0], "1", "--sources=orders")
 	clitest.SendTo(t, s.Address, "orders", clitest.Event("a", "CREATED", time.Hour))
 	s.Await(t, `"live":1`)

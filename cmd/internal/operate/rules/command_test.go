@@ -12,17 +12,17 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // What one command sets is in force in a service that runs, and the next command shows it.
 func TestRulesAreChangedWhileTheServiceRuns(t *testing.T) {
 	testtier.Slow(t)
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	zone := []string{"TZ=Asia/Seoul"}
 
 	missing := clitest.Invoke(t, "rules", "get", broker)
@@ -91,7 +91,7 @@ CREATED\|never\|region=Jeju\|20.* KST, then 30m\|set by kim, 20.* KST
 
 func TestGetShowsEveryThresholdInForceWithItsOrigin(t *testing.T) {
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	settings := []string{"DELIVERYSTAT_STUCK_AFTER=CREATED=10m,ASSIGNED=20m,PICKED_UP=1h", "TZ=UTC"}
 	require.Zero(t, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
 	for _, change := range []string{"CREATED=15m", "ASSIGNED=2h --until=3h", "PICKED_UP=90m --where=region=jeju"} {
@@ -167,9 +167,7 @@ func TestGaugesFollowAThreshold(t *testing.T) {
 func TestDeskReadReportsWhetherThresholdsAreFollowed(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t)
 	var errorCode, rejected atomic.Int32
 	cluster.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
@@ -211,7 +209,7 @@ func TestDeskReadReportsWhetherThresholdsAreFollowed(t *testing.T) {
 func TestRulesSetSilenceMarginAndWorkingDays(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
 	rules := func(args string) []string { return append(strings.Fields("rules "+args), broker) }
 	run := func(args string) string {
@@ -268,7 +266,7 @@ Mon-Sun|-|0|-|service=food
 
 func TestAnOverrideForOneRegionIsFollowedByTheGeneralThresholdOfThatTime(t *testing.T) {
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Zero(t, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
 	for _, change := range []string{
 		"CREATED=5h ASSIGNED=5h PICKED_UP=5h DELIVERING=5h RETURNING=5h --where=region=jeju --until=2h",

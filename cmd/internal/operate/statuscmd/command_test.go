@@ -17,12 +17,13 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestStatusLeadsFromAnEmptyBrokerToCounts(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	d := newDeployment(t, clitest.StartBroker(t), "my-events")
+	d := newDeployment(t, kafkatest.StartBroker(t), "my-events")
 	d.createSource()
 
 	require.Zero(t, d.runAsPrinted(d.await("topics_missing").Problems[0].Command).Code)
@@ -50,9 +51,9 @@ func TestStatusExitsLikeTheOtherCommands(t *testing.T) {
 
 func TestAMisconfiguredTopicLeadsToItsRepair(t *testing.T) {
 	t.Parallel()
-	d := newDeployment(t, clitest.StartBroker(t), "my-events")
+	d := newDeployment(t, kafkatest.StartBroker(t), "my-events")
 	d.createSource()
-	clitest.MakeTopic(t, d.broker, "count-per-status-table", 1, map[string]string{"cleanup.policy": "delete"})
+	kafkatest.MakeTopic(t, d.broker, "count-per-status-table", 1, map[string]string{"cleanup.policy": "delete"})
 	d.runAsPrinted(d.await("topics_missing", "topic_misconfigured").Problems[0].Command)
 
 	got := d.runAsPrinted(d.await("topic_misconfigured", "no_processor", "nothing_counted").Problems[0].Command)
@@ -92,7 +93,7 @@ func TestASourceThatIsMissingOrNotConsumedIsAProblem(t *testing.T) {
 	require.Contains(t, missing.Detail, "partner does not exist: check its spelling")
 	require.Equal(t, "kafka-topics.sh --bootstrap-server "+d.broker+" --list", missing.Command)
 
-	clitest.MakeTopic(t, d.broker, "partner", 1, nil)
+	kafkatest.MakeTopic(t, d.broker, "partner", 1, nil)
 	clitest.SendTo(t, d.broker, "partner", clitest.Event("P-1", "CREATED", 0))
 	found := d.await("source_unavailable").Problems[0]
 	require.Contains(t, found.Detail, "source partner has no consumer")
@@ -188,7 +189,7 @@ func TestDriftLeadsToVerify(t *testing.T) {
 	d, stop := install(t, twoLive())
 	d.awaitLive(2)
 	stop()
-	row, err := audit.CountsProgress(t.Context(), clitest.ClientOf(t, d.broker), table)
+	row, err := audit.CountsProgress(t.Context(), kafkatest.ClientOf(t, d.broker), table)
 	require.NoError(t, err)
 	row.Partitions[0].Audit.Rows = []codecs.StatusCount{{Status: "CREATED", Live: -7}}
 	totals := []codecs.StatusCount{{Status: "CREATED", Live: 8}, {Status: "PICKED_UP", Live: -1}}

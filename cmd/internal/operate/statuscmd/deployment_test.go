@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // deployment is one team's settings on a broker. As in First day, they are in one file.
@@ -47,7 +48,7 @@ func (d *deployment) invoke(args ...string) clitest.Outcome {
 // install creates a source with these records and the topics, and serves them.
 func install(t *testing.T, records []clitest.Record, settings ...string) (d *deployment, stop func() clitest.Outcome) {
 	t.Helper()
-	d = newDeployment(t, clitest.StartBroker(t), "my-events", settings...)
+	d = newDeployment(t, kafkatest.StartBroker(t), "my-events", settings...)
 	d.createSource(records...)
 	require.Zero(t, d.invoke("topics", "create").Code)
 	return d, d.serve()
@@ -55,7 +56,7 @@ func install(t *testing.T, records []clitest.Record, settings ...string) (d *dep
 
 func (d *deployment) createSource(records ...clitest.Record) {
 	d.t.Helper()
-	clitest.MakeTopic(d.t, d.broker, d.source, 1, nil)
+	kafkatest.MakeTopic(d.t, d.broker, d.source, 1, nil)
 	clitest.SendTo(d.t, d.broker, d.source, records...)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestADimensionThatNoSourceMapsIsANote(t *testing.T) {
@@ -43,9 +44,9 @@ func TestACorrectedTypoInSourcesIsNoOtherDeployment(t *testing.T) {
 func TestUnknownStatusesLeadToACheckOfEverySource(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	d := newDeployment(t, clitest.StartBroker(t), "my-events,partner,seoul=korean")
+	d := newDeployment(t, kafkatest.StartBroker(t), "my-events,partner,seoul=korean")
 	for topic, status := range map[string]string{"my-events": "CREATED", "partner": "AT_CUSTOMS", "seoul": "IN_LOCKER"} {
-		clitest.MakeTopic(t, d.broker, topic, 1, nil)
+		kafkatest.MakeTopic(t, d.broker, topic, 1, nil)
 		clitest.SendTo(t, d.broker, topic, clitest.Event(topic+"-1", status, 0))
 	}
 	require.Zero(t, d.invoke("topics", "create").Code)

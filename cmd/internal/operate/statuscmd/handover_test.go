@@ -4,18 +4,16 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // A record moves to the input just before status learns how far the source was read.
 func TestARecordThatHasLeftItsSourceIsLagOfTheInput(t *testing.T) {
 	t.Parallel()
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(broker.Close)
+	broker := kafkatest.Start(t)
 	d := newDeployment(t, broker.ListenAddrs()[0], "my-events")
 	d.createSource()
 	require.Zero(t, d.runAsPrinted(d.await("topics_missing").Problems[0].Command).Code)

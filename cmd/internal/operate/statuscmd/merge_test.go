@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // team returns a deployment whose source has live deliveries and a closed one, and the rows of its database.
@@ -38,7 +39,7 @@ func (d *deployment) counts(path string) string {
 func TestASecondTeamIsToldAndItsMergeIsUndoneAsPrinted(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := clitest.StartBroker(t)
+	broker := kafkatest.StartBroker(t)
 	food, database := team(t, broker, "food", 43, 5*time.Hour)
 	parcel, _ := team(t, broker, "parcel", 24, time.Hour)
 	require.Zero(t, food.invoke("topics", "create").Code)

@@ -9,14 +9,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestAnUnreadableTopicFailsOnlyTheCommandsThatDependOnIt(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(broker.Close)
+	broker := kafkatest.Start(t)
 	d := newDeployment(t, broker.ListenAddrs()[0], "my-events")
 	d.createSource(twoLive()...)
 	require.Zero(t, d.invoke("topics", "create").Code)

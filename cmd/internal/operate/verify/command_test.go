@@ -12,11 +12,12 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // What the tokens of a replica are read from gives verify the one to send.
 func TestVerifyReadsTokensAsServeDoes(t *testing.T) {
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
 	path := filepath.Join(t.TempDir(), "tokens")
 	clitest.WriteFile(t, path, "# board\n\n first \nsecond\n")
@@ -37,7 +38,7 @@ func TestVerifyReadsTokensAsServeDoes(t *testing.T) {
 // Somebody wrote a row into the table by hand: verify finds it, and says where.
 func TestVerifyFindsARowThatWasNotCounted(t *testing.T) {
 	testtier.Slow(t)
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=2", "--replication-factor=1").Code)
@@ -65,7 +66,7 @@ func TestVerifyFindsARowThatWasNotCounted(t *testing.T) {
 }
 
 func TestVerifyNamesAMissingTopic(t *testing.T) {
-	got := clitest.Invoke(t, "verify", "--kafka-brokers="+clitest.StartBroker(t))
+	got := clitest.Invoke(t, "verify", "--kafka-brokers="+kafkatest.StartBroker(t))
 
 	require.Equal(t, 2, got.Code)
 	require.Equal(t, []string{"deliverystat: topic latest-delivery-table does not exist; " +
@@ -77,7 +78,7 @@ func TestVerifyNamesAMissingTopic(t *testing.T) {
 func TestVerifyTakesWhatItNeedsFromTheTable(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	httpAddress, admin, profile := clitest.FreeAddress(t), clitest.FreeAddress(t), filepath.Join(t.TempDir(), "profile.yaml")
 	clitest.WriteFile(t, profile, "name: x\nevent: {delivery_id: id, status: status, occurred_at: at}\n")
 	for _, used := range []string{"built-in", "korean", profile} {

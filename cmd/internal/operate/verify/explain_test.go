@@ -14,6 +14,7 @@ import (
 	"deliverystat/internal/formats/named"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // eventAt is a native event at a time of 1 December 2026, with further members.
@@ -65,7 +66,7 @@ Not searched  other partitions; if a converter wraps the keys, specify --partiti
 func TestExplainLocatesEventsInTheSourceAndSaysWhatItHasNotSearched(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	admin, err := sarama.NewClusterAdmin([]string{address}, sarama.NewConfig())
 	require.NoError(t, err)
 	require.NoError(t, admin.CreateTopic("orders", &sarama.TopicDetail{NumPartitions: 1, ReplicationFactor: 1}, false))
@@ -94,8 +95,8 @@ orders/0/3|2026-12-01T10:10:00Z|PICKED_UP|applied
 func TestExplainNotesOnlyTheAttributesThatAnEventHasChanged(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "orders", 1, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
 	profile := filepath.Join(t.TempDir(), "profile.yaml")
 	clitest.WriteFile(t, profile, "name: x\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at}\n"+
 		"attributes:\n  courier: {path: rider, null_clears: true}\n  van: {path: van}\n")
@@ -193,7 +194,7 @@ func TestExplainReportsEventsRemovedByRetention(t *testing.T) {
 }
 
 func TestExplainNeedsATableAndAPartitionOfTheInput(t *testing.T) {
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	missing := clitest.Invoke(t, "explain", broker, "a")
 	require.Equal(t, 2, missing.Code)
 	require.Contains(t, missing.Stderr, "topic latest-delivery-table does not exist")

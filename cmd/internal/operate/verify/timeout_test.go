@@ -7,13 +7,13 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // The counts table lacks the counts of a partition, so verify polls it until the timeout.
@@ -36,9 +36,7 @@ func TestATableIsBehindOnlyIfTheBrokerRespondsUntilTheTimeout(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-			require.NoError(t, err)
-			t.Cleanup(cluster.Close)
+			cluster := kafkatest.Start(t)
 			broker := "--kafka-brokers=" + cluster.ListenAddrs()[0]
 			require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
 			commitIncompleteCounts(t, cluster.ListenAddrs())

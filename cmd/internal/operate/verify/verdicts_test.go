@@ -13,6 +13,7 @@ import (
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestExplainSaysThatItsVerdictLeavesOutARejectedRecord(t *testing.T) {
@@ -30,8 +31,8 @@ func TestExplainSaysThatItsVerdictLeavesOutARejectedRecord(t *testing.T) {
 func TestExplainSaysThatItsVerdictLeavesOutARecordThatASourceHasRejected(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "orders", 1, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
 	clitest.SendTo(t, address, "orders", eventAt("a", "CREATED", "10:00", ""), eventAt("a", "DELIVERED", "noon", ""))
 	s := clitest.ServeAt(t, address, "1", "--sources=orders")
 	s.Await(t, `"rejected_events":1`)
@@ -111,8 +112,8 @@ func TestVerifyAdvisesTheRepairOfAnEventThatTheTableLacks(t *testing.T) {
 func TestVerifyAdvisesTheRepairOfSkippedEventsThatHaveNoWarning(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "orders", 1, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
 	clitest.SendTo(t, address, "orders", clitest.Event("a", "CREATED", time.Hour))
 	s := clitest.ServeAt(t, address, "1", "--sources=orders")
 	s.Await(t, `"live":1`)
@@ -139,7 +140,7 @@ func TestVerifyAdvisesTheRepairOfSkippedEventsThatHaveNoWarning(t *testing.T) {
 func resetOffset(t *testing.T, address, source string, offset int64) {
 	t.Helper()
 	group := new(processors.NewTopics("", "")).NormalizeGroup(source)
-	coordinator, err := clitest.ClientOf(t, address).Coordinator(group)
+	coordinator, err := kafkatest.ClientOf(t, address).Coordinator(group)
 	require.NoError(t, err)
 	request := &sarama.OffsetCommitRequest{Version: 2, ConsumerGroup: group, ConsumerGroupGeneration: -1, RetentionTime: -1}
 	request.AddBlock(source, 0, offset, 0, "")

@@ -11,11 +11,12 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestImportIntoANewDeployment(t *testing.T) {
 	testtier.Slow(t)
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=3", "--replication-factor=1").Code)
 	file := clitest.ExportHeader + clitest.ExportRow("a", "DELIVERED", time.Hour) + clitest.ExportRow("a", "CREATED", 2*time.Hour) + clitest.ExportRow("b", "ASSIGNED", 5*clitest.Day) +
@@ -130,7 +131,7 @@ func TestAnImportedClosingIsOrderedByItsReport(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	profile := "--profile=" + clitest.ProfileWithEvent(t, "closed_at: done")
-	s := clitest.ServeAt(t, clitest.StartBroker(t), "1", profile)
+	s := clitest.ServeAt(t, kafkatest.StartBroker(t), "1", profile)
 	ago := func(d time.Duration) string { return time.Now().Add(-d).UTC().Format(time.RFC3339) }
 	file := "delivery_id,status,occurred_at,done\n" +
 		"a,DELIVERING," + ago(2*time.Hour) + ",\n" +

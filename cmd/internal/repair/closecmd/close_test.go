@@ -11,11 +11,11 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func closeByAPI(t *testing.T, s *clitest.Served, id string) {
@@ -135,9 +135,7 @@ func TestClosingDoesNotStartEviction(t *testing.T) {
 func TestClosingOnATopicThatRejectsOldTimestamps(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(broker.Close)
+	broker := kafkatest.Start(t)
 	s := clitest.ServeAt(t, broker.ListenAddrs()[0], "1")
 	clitest.Send(t, s.Address, clitest.OldEvent("a", "PICKED_UP", 10*clitest.Day), clitest.OldEvent("b", "PICKED_UP", 10*clitest.Day), clitest.OldEvent("c", "DELIVERED", 10*clitest.Day))
 	s.AwaitTally(t, clitest.Tally{Live: 2, Delivered: 1})
@@ -170,7 +168,7 @@ func TestAClosingIsLoggedByItsPosition(t *testing.T) {
 	t.Parallel()
 	tokens := filepath.Join(t.TempDir(), "tokens")
 	clitest.WriteFile(t, tokens, "closer night desk write,close\n")
-	s := &clitest.Served{Address: clitest.StartBroker(t), HTTP: clitest.FreeAddress(t), Admin: clitest.FreeAddress(t)}
+	s := &clitest.Served{Address: kafkatest.StartBroker(t), HTTP: clitest.FreeAddress(t), Admin: clitest.FreeAddress(t)}
 	s.Broker = "--kafka-brokers=" + s.Address
 	require.Zero(t, clitest.Invoke(t, "topics", "create", s.Broker, "--partitions=1", "--replication-factor=1").Code)
 	_, log, _ := clitest.Logged(t, "serve", s.Broker, "--allow-unsafe", "--instance-id=one", "--log-format=json", "--api-token-file="+tokens,

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // cancelOnWrite is a terminal that cancels the command when it shows progress.
@@ -23,12 +24,8 @@ func (cancel cancelOnWrite) Write(b []byte) (int, error) {
 
 func TestCatchingUpWaitsForAProcessorAfterAnOffsetReset(t *testing.T) {
 	const topic = "orders"
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
-	require.NoError(t, err)
-	t.Cleanup(fake.Close)
-	client, err := kgo.NewClient(kgo.SeedBrokers(fake.ListenAddrs()...), kgo.DefaultProduceTopic(topic))
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	fake := kafkatest.Start(t, kfake.SeedTopics(1, topic))
+	client := kafkatest.Connect(t, fake, kgo.DefaultProduceTopic(topic))
 	require.NoError(t, client.ProduceSync(t.Context(), kgo.StringRecord("1"), kgo.StringRecord("2")).FirstErr())
 	cluster, err := kafka.NewCluster(kafka.ClientConfig{Brokers: fake.ListenAddrs(), ClientID: "test"}, topic)
 	require.NoError(t, err)

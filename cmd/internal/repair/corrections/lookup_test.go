@@ -20,6 +20,7 @@ import (
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // aged is a deployment with three partitions. Its deliveries d-0 to d-29 and why? have endings, and d-30 to d-44 rows.
@@ -46,7 +47,7 @@ func newAged(t *testing.T, key func(id string) string) *aged {
 	clitest.Send(t, s.Address, records...)
 	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
 	a := &aged{Served: s, t: t, deployment: corrections.Deployment{
-		Client: clitest.ClientOf(t, s.Address), Topics: processors.NewTopics("", "delivery-events"),
+		Client: kafkatest.ClientOf(t, s.Address), Topics: processors.NewTopics("", "delivery-events"),
 		Profiles: audit.Profiles{profile},
 	}}
 	clitest.Eventually(t, "the tombstones are written", func() (string, bool) {

@@ -9,11 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestACorrectedDeadLetterCountsOnce(t *testing.T) {
@@ -121,8 +121,8 @@ func TestATruncatedDeadLetterIsNotReplayed(t *testing.T) {
 // What was rejected in a source goes back to the source, if that is named.
 func TestADeadLetterOfASourceGoesBackThere(t *testing.T) {
 	testtier.Slow(t)
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "orders", 1, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
 	s := clitest.ServeAt(t, address, "1", "--sources=orders")
 	clitest.SendTo(t, address, "orders", clitest.Record{Key: "O-1", Value: "{"})
 	s.AwaitDeadLetters(t, 1)
@@ -159,9 +159,7 @@ func TestAnErrorInAFileOfDeadLettersIsNamed(t *testing.T) {
 
 func TestAReplayWithoutAProducerIsUnreachable(t *testing.T) {
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t)
 	broker := "--kafka-brokers=" + cluster.ListenAddrs()[0]
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
 	cluster.ControlKey(int16(kmsg.InitProducerID), func(r kmsg.Request) (kmsg.Response, error, bool) {

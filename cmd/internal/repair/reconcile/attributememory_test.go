@@ -18,6 +18,7 @@ import (
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestALackOfMemoryForAttributesFailsNoRun(t *testing.T) {
@@ -36,7 +37,7 @@ func TestALackOfMemoryForAttributesFailsNoRun(t *testing.T) {
 	f.Await(t, `"live":4097`)
 	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
 	table, err := corrections.Open(t.Context(), corrections.Deployment{
-		Client: clitest.ClientOf(t, f.Address), Config: kafka.ClientConfig{Brokers: []string{f.Address}},
+		Client: kafkatest.ClientOf(t, f.Address), Config: kafka.ClientConfig{Brokers: []string{f.Address}},
 		Topics: processors.NewTopics("", "delivery-events"), Profiles: audit.Profiles{profile},
 	}, nil)
 	require.NoError(t, err)

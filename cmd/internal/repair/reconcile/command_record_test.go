@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // liveRows sends a CREATED event of n deliveries, and returns their rows.
@@ -205,8 +206,8 @@ func TestMissedRunsAreNoWarning(t *testing.T) {
 func TestTwoCleanComparisonsEndTheWarningThatTheyDisprove(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := clitest.StartBroker(t)
-	clitest.MakeTopic(t, broker, "orders", 1, nil)
+	broker := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, broker, "orders", 1, nil)
 	profile := profileFile(t, "event: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, deleted: remove}")
 	s := clitest.ServeAt(t, broker, "1", "--sources=orders="+profile)
 	change := func(id, status string) clitest.Record {

@@ -9,12 +9,13 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestTheJobKeepsWaitingParcelsLive(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	require.Zero(t, clitest.Invoke(t, "topics", "create", "--kafka-brokers="+address, "--partitions=1", "--replication-factor=1", "--notify").Code)
 	s := clitest.ServeInstalled(t, address, "--notify", "--notify-delay=0s")
 	export := clitest.ExportHeader

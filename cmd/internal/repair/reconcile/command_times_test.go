@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const onlyStuckUnproved = `^\["the stuck counts of 1 live deliveries [^"]*"\]$`
@@ -128,8 +129,8 @@ func TestAChangeThatWasCommittedAfterTheExportIsNoDifference(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	for topic, flags := range map[string][]string{"delivery-events": nil, "orders": {"--sources=orders"}} {
-		broker := clitest.StartBroker(t)
-		clitest.MakeTopic(t, broker, "orders", 1, nil)
+		broker := kafkatest.StartBroker(t)
+		kafkatest.MakeTopic(t, broker, "orders", 1, nil)
 		s := clitest.ServeAt(t, broker, "1", flags...)
 		ghost := clitest.Event("ghost", "CREATED", time.Hour)
 		clitest.SendTo(t, broker, topic, ghost, clitest.Event("offline", "PICKED_UP", time.Hour), clitest.Event("updated", "PICKED_UP", time.Hour))
@@ -176,8 +177,8 @@ func TestReconcileNeedsNoDeskTopicUnlessItRecords(t *testing.T) {
 func TestABacklogThatIsReadAfterTheExportHidesNoDifference(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := clitest.StartBroker(t)
-	clitest.MakeTopic(t, broker, "orders", 1, nil)
+	broker := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, broker, "orders", 1, nil)
 	clitest.SendTo(t, broker, "orders", clitest.OldEvent("ghost", "CREATED", 2*time.Hour), clitest.OldEvent("same", "CREATED", 2*time.Hour))
 	s := clitest.ServeAt(t, broker, "1", "--sources=orders")
 

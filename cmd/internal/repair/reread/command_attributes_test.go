@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const (
@@ -39,8 +40,8 @@ func newEvictingShop(t *testing.T, event string) *shop {
 // newShopAt is newShop on topics that exist.
 func newShopAt(t *testing.T, address, event string) *shop {
 	t.Helper()
-	clitest.MakeTopic(t, address, "orders", 1, nil)
-	s := &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
+	s := &shop{t: t, client: kafkatest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
 	s.flags = []string{"--sources=orders=" + s.profile}
 	s.setProfile(event)
 	s.Served = clitest.ServeInstalled(t, address, s.flags...)

@@ -12,7 +12,6 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
@@ -20,6 +19,7 @@ import (
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const inDoubt = "profile_changed/deliveries_in_doubt"
@@ -124,12 +124,10 @@ func (s *shop) incidentsSinceTheFirst() map[int32][][]codecs.Incident {
 // newCompactedShop is like newShop with a compacted source. It also returns the function that compacts it.
 func newCompactedShop(t *testing.T, event string) (s *shop, compact func()) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t)
 	address := cluster.ListenAddrs()[0]
-	clitest.MakeTopic(t, address, "orders", 1, map[string]string{"cleanup.policy": "compact"})
-	s = &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
+	kafkatest.MakeTopic(t, address, "orders", 1, map[string]string{"cleanup.policy": "compact"})
+	s = &shop{t: t, client: kafkatest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
 	s.flags = []string{"--sources=orders=" + s.profile}
 	s.setProfile(event)
 	s.Served = clitest.ServeAt(t, address, "2", s.flags...)

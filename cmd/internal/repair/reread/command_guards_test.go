@@ -14,6 +14,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const basicPaths = "{delivery_id: parcel, status: state, occurred_at: at, "
@@ -24,8 +25,8 @@ func newShopOn(t *testing.T, topic, event string) *shop {
 	if topic == "orders" {
 		return newShop(t, 2, event, "--dimensions=region")
 	}
-	address := clitest.StartBroker(t)
-	s := &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
+	address := kafkatest.StartBroker(t)
+	s := &shop{t: t, client: kafkatest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
 	s.flags, s.serveFlags = []string{"--profile=" + s.profile}, []string{"--dimensions=region", "--accept-new-meaning"}
 	s.setProfile(event)
 	s.Served = clitest.ServeAt(t, address, "2", slices.Concat(s.flags, s.serveFlags)...)

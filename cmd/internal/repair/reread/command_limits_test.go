@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // listOf returns one record with the events of several.
@@ -78,7 +79,7 @@ func TestRereadDoubtsWhatAStreamTimeInTheFutureHasExpired(t *testing.T) {
 		return r
 	}
 	address := clitest.Install(t)
-	clitest.MakeTopic(t, address, "orders", 1, nil)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
 	s := &shop{t: t, profile: t.TempDir() + "/orders.yaml"}
 	s.flags = []string{"--sources=orders=" + s.profile}
 	clitest.SendTo(t, address, "orders", inSeoul("closed", "DELIVERED", 20*time.Hour), inSeoul("live", "CREATED", time.Minute))
@@ -120,7 +121,7 @@ func TestRereadChangesNothingIfTheEndingsAreUnreadable(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := newAgedShop(t, "720h", 1, 1, aged("A", "phase", "CREATED", time.Hour), aged("B", "status", "CREATED", time.Minute))
-	s.client = clitest.ClientOf(t, s.Address)
+	s.client = kafkatest.ClientOf(t, s.Address)
 	clitest.Eventually(t, "the first delivery has left an ending", func() (string, bool) {
 		ends := s.ends("delivery-endings")
 		return fmt.Sprint(ends), ends[0] > 0

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // Each order of three records is a delivery of its own: once as it is, and once with a duplicate of each record.
@@ -57,8 +58,8 @@ func TestVerifyAndRereadAgreeWithDeletesAndCorrectionsInEveryOrder(t *testing.T)
 	clitest.WriteFile(t, profile, "name: table\nfinal: [CANCELLED]\n"+
 		"event: {delivery_id: id, status: status, occurred_at: [$commit, at], deleted: CANCELLED, removed: {gone: [true]}}")
 	flags := []string{"--profile=" + profile, "--sources=orders"}
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "orders", 3, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders", 3, nil)
 	clitest.SendTo(t, address, "orders", records...)
 
 	s := &shop{t: t, flags: flags, Served: clitest.ServeAt(t, address, "2", flags...)}

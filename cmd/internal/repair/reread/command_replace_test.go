@@ -16,6 +16,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const (
@@ -157,8 +158,8 @@ func TestADryRunTriesAnyProfileOnTheInput(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	const lifecycle = "\nlifecycle: [{name: CREATED}, {name: AT_HUB%s}, {name: DELIVERED, terminal: true}]"
-	address := clitest.StartBroker(t)
-	s := &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
+	address := kafkatest.StartBroker(t)
+	s := &shop{t: t, client: kafkatest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
 	s.flags = []string{"--profile=" + s.profile}
 	s.setProfile(byDepot + fmt.Sprintf(lifecycle, ""))
 	s.Served = clitest.ServeAt(t, address, "2", s.flags...)
@@ -180,10 +181,10 @@ func TestADryRunTriesAnyProfileOnTheInput(t *testing.T) {
 // newTwoSourceShop has the sources orders, which is read by depot, and other.
 func newTwoSourceShop(t *testing.T, otherEvent string) *shop {
 	t.Helper()
-	address, directory := clitest.StartBroker(t), t.TempDir()
-	clitest.MakeTopic(t, address, "orders", 1, nil)
-	clitest.MakeTopic(t, address, "other", 1, nil)
-	s := &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(directory, "orders.yaml"), serveFlags: []string{"--dimensions=region"}}
+	address, directory := kafkatest.StartBroker(t), t.TempDir()
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
+	kafkatest.MakeTopic(t, address, "other", 1, nil)
+	s := &shop{t: t, client: kafkatest.ClientOf(t, address), profile: filepath.Join(directory, "orders.yaml"), serveFlags: []string{"--dimensions=region"}}
 	clitest.WriteFile(t, filepath.Join(directory, "other.yaml"), "name: other\nevent: "+otherEvent+"\n")
 	s.flags = []string{"--sources=orders=" + s.profile + ",other=" + filepath.Join(directory, "other.yaml")}
 	s.setProfile(byDepot)
@@ -297,8 +298,8 @@ func TestRereadMovesALiveDeliveryThatIsOlderThanTheReach(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.Install(t)
-	clitest.MakeTopic(t, address, "orders", 1, nil)
-	s := &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
+	s := &shop{t: t, client: kafkatest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
 	s.flags = []string{"--sources=orders=" + s.profile}
 	s.setProfile(byDepot)
 	clitest.Send(t, address, aged("first", "status", "CANCELLED", 100*time.Hour))
@@ -356,8 +357,8 @@ func TestRereadSummarizesAnEvictedDeliveryWhoseOutcomeTheRestartHasChanged(t *te
 	testtier.Slow(t)
 	t.Parallel()
 	const lifecycle = "\nlifecycle: [{name: DELIVERING}, {name: DELIVERED, terminal: true}, {name: FAILED, terminal: true%s}]"
-	address := clitest.StartBroker(t)
-	s := &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml"), serveFlags: []string{"--accept-new-meaning"}}
+	address := kafkatest.StartBroker(t)
+	s := &shop{t: t, client: kafkatest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml"), serveFlags: []string{"--accept-new-meaning"}}
 	s.flags = []string{"--profile=" + s.profile}
 	s.setProfile(byDepot + fmt.Sprintf(lifecycle, ", final: true"))
 	s.Served = clitest.ServeAt(t, address, "2", s.flags...)

@@ -21,6 +21,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/records"
 )
 
@@ -37,9 +38,9 @@ type shop struct {
 
 func newShop(t *testing.T, partitions int32, event string, serveFlags ...string) *shop {
 	t.Helper()
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "orders", partitions, nil)
-	s := &shop{t: t, client: clitest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml"), serveFlags: serveFlags}
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders", partitions, nil)
+	s := &shop{t: t, client: kafkatest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml"), serveFlags: serveFlags}
 	s.flags = []string{"--sources=orders=" + s.profile}
 	s.setProfile(event)
 	s.Served = clitest.ServeAt(t, address, "2", slices.Concat(s.flags, serveFlags)...)
@@ -50,7 +51,7 @@ func newShop(t *testing.T, partitions int32, event string, serveFlags ...string)
 func newInputShop(t *testing.T, partitions string) *shop {
 	t.Helper()
 	s := &shop{t: t, Served: clitest.ServeUsersInput(t, partitions), flags: []string{clitest.UsersInputFlag}}
-	s.client = clitest.ClientOf(t, s.Address)
+	s.client = kafkatest.ClientOf(t, s.Address)
 	return s
 }
 
@@ -351,7 +352,7 @@ func TestRereadTakesTheRecordsOfAFormerTopicFromTheDeadLetters(t *testing.T) {
 		admin, err := sarama.NewClusterAdminFromClient(s.client)
 		require.NoError(t, err)
 		require.NoError(t, admin.DeleteTopic("orders"))
-		clitest.MakeTopic(t, s.Address, "orders", 1, nil)
+		kafkatest.MakeTopic(t, s.Address, "orders", 1, nil)
 		clitest.SendTo(t, s.Address, "orders", created("C", "phase", 6)...)
 		s.setProfile(bothFields)
 	})
@@ -489,7 +490,7 @@ func TestRereadCountsAnEventThatItsOwnRunWouldMakeLate(t *testing.T) {
 func newAgedShop(t *testing.T, remembered string, live, rejected int64, records ...clitest.Record) *shop {
 	t.Helper()
 	address := clitest.Install(t)
-	clitest.MakeTopic(t, address, "orders", 1, nil)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
 	s := &shop{t: t, profile: filepath.Join(t.TempDir(), "orders.yaml")}
 	s.flags = []string{"--sources=orders=" + s.profile}
 	clitest.Send(t, address, aged("first", "status", "CANCELLED", 100*time.Hour))

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // newUndatedShop returns a deployment whose events take their time from the record. The first event of A has
@@ -21,7 +22,7 @@ func newUndatedShop(t *testing.T) *shop {
 	s.setProfile("{delivery_id: delivery_id, status: status, occurred_at: [occurred_at, $record]}")
 	s.flags = []string{"--profile=" + s.profile, clitest.UsersInputFlag}
 	s.Served = clitest.ServeUsersInput(t, "1", s.flags[0])
-	s.client = clitest.ClientOf(t, s.Address)
+	s.client = kafkatest.ClientOf(t, s.Address)
 	dated := clitest.Event("B", "CREATED", time.Minute)
 	dated.Key = "order-2"
 	clitest.SendTo(t, s.Address, s.Input, clitest.Record{Key: "order-1", Value: `{"delivery_id":"A","status":"CREATED"}`, Ago: 73 * time.Hour},

@@ -11,6 +11,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
 	"deliverystat/internal/text/keyadvice"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // members returns how many members a group has.
@@ -30,9 +31,9 @@ func members(t *testing.T, broker, group string) int {
 func TestAReplicaThatLeftIsInNoGroup(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
-	clitest.MakeTopic(t, address, "orders", 1, nil)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=2", "--replication-factor=1").Code)
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 	serve := []string{
@@ -75,7 +76,7 @@ func TestAReplicaThatLeftIsInNoGroup(t *testing.T) {
 func TestALiveReplicaRejoinsAfterLeave(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=2", "--replication-factor=1").Code)
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)

@@ -13,20 +13,20 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // One replica counts a simulated market exactly, and every way to verify it
 // agrees, while it runs and after.
 func TestServeCountsASimulatedMarket(t *testing.T) {
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=4", "--replication-factor=1").Code)
 	_, stop := clitest.Background(t, "serve", broker, "--allow-unsafe", "--dimensions=region", "--instance-id=one", "--session-timeout=6s",
@@ -135,9 +135,7 @@ func TestServeCanBeStoppedWithoutABroker(t *testing.T) {
 func TestServeWaitsForABroker(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t)
 	address := cluster.ListenAddrs()[0]
 	s := &clitest.Served{Address: address, HTTP: clitest.FreeAddress(t), Admin: clitest.FreeAddress(t), Broker: "--kafka-brokers=" + address}
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", s.Broker, "--partitions=1", "--replication-factor=1").Code)
@@ -163,8 +161,8 @@ func TestServeWaitsForABroker(t *testing.T) {
 func TestASourceOfChangeEventsIsCounted(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "orders.deliveries", 1, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders.deliveries", 1, nil)
 	const format = "--events-format=debezium-change"
 	s := clitest.ServeAt(t, address, "2", "--sources=orders.deliveries", format)
 	row := clitest.Event("D-1", "ASSIGNED", time.Minute).Value
@@ -184,7 +182,7 @@ func TestASourceOfChangeEventsIsCounted(t *testing.T) {
 func TestAMissingSourceIsNamed(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
@@ -206,7 +204,7 @@ func TestAMissingSourceIsNamed(t *testing.T) {
 
 	_, stop = clitest.Background(t, serve...)
 	named(true)
-	clitest.MakeTopic(t, address, "orders", 3, nil)
+	kafkatest.MakeTopic(t, address, "orders", 3, nil)
 	named(false)
 	require.Equal(t, clitest.Outcome{}, stop())
 }
@@ -216,9 +214,9 @@ func TestAMissingSourceIsNamed(t *testing.T) {
 func TestAFirstStartOnForeignKeysNamesSources(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
-	clitest.MakeTopic(t, address, "orders", 4, nil)
+	kafkatest.MakeTopic(t, address, "orders", 4, nil)
 	records := map[string]string{}
 	for i := range 50 {
 		records[fmt.Sprintf("O-%d", i)] = clitest.Event(fmt.Sprintf("D-%d", i), "CREATED", 0).Value
@@ -244,7 +242,7 @@ func TestAFirstStartOnForeignKeysNamesSources(t *testing.T) {
 // All keys of the input lie where librdkafka puts them.
 func TestAFirstStartOnAnotherPartitionerIsRejected(t *testing.T) {
 	testtier.Slow(t)
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, clitest.UsersInputFlag, "--partitions=4", "--replication-factor=1").Code)
 	require.Equal(t, 0, clitest.Invoke(t, "simulate", broker, clitest.UsersInputFlag, "--events=300", "--deliveries=60", "--key-partitioner="+string(kafka.CRC32)).Code)
@@ -269,9 +267,7 @@ func TestAFirstStartOnAnotherPartitionerIsRejected(t *testing.T) {
 // startBrokerCountingJoins starts a broker that counts the requests to join the group latest-delivery.
 func startBrokerCountingJoins(t *testing.T) (address string, joins *atomic.Int64) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t)
 	joins = new(atomic.Int64)
 	cluster.ControlKey(int16(kmsg.JoinGroup), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
@@ -331,7 +327,7 @@ func TestOtherSettingsAreRejected(t *testing.T) {
 	require.Equal(t, 2, got.Code)
 	require.Contains(t, got.Stderr, `events-format is "auto" in the table but "cloudevents" in the configuration`)
 
-	clitest.MakeTopic(t, address, "orders", 1, nil)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
 	got = clitest.Invoke(t, append(serve, "--events-topic=orders")...)
 
 	require.Equal(t, 2, got.Code, "two inputs in one table would never get apart again")
@@ -342,7 +338,7 @@ func TestOtherSettingsAreRejected(t *testing.T) {
 func TestServeNeedsItsStateDirectory(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
 	state, admin := t.TempDir(), clitest.FreeAddress(t)
 	serve := []string{"serve", broker, "--allow-unsafe", "--session-timeout=6s", "--http-address=127.0.0.1:0", "--log-level=error"}
@@ -398,7 +394,7 @@ func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 func TestAnotherPartitionerWaitsForTheOthers(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
 	httpAddress, oldAdmin, admin := clitest.FreeAddress(t), clitest.FreeAddress(t), clitest.FreeAddress(t)
 	serve := []string{"serve", broker, "--allow-unsafe", "--session-timeout=6s", "--log-format=text"}
@@ -429,7 +425,7 @@ func TestAnotherPartitionerWaitsForTheOthers(t *testing.T) {
 func TestRolesCanBeSplit(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=2", "--replication-factor=1").Code)
 	httpAddress, works, responses := clitest.FreeAddress(t), clitest.FreeAddress(t), clitest.FreeAddress(t)
 	_, stopWork := clitest.Background(t, "serve", broker, "--allow-unsafe", "--roles=processors", "--instance-id=works", "--session-timeout=6s",
@@ -463,7 +459,7 @@ func TestRolesCanBeSplit(t *testing.T) {
 func TestASessionTimeoutThatTheBrokersRejectIsNamed(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
 
 	got := clitest.Invoke(t, "serve", broker, "--allow-unsafe", "--instance-id=one", "--state-dir="+t.TempDir(), "--session-timeout=48h",
@@ -478,9 +474,7 @@ func TestASessionTimeoutThatTheBrokersRejectIsNamed(t *testing.T) {
 func TestServeStopsWithoutABroker(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	defer cluster.Close()
+	cluster := kafkatest.Start(t)
 	broker := "--kafka-brokers=" + cluster.ListenAddrs()[0]
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=4", "--replication-factor=1").Code)
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)

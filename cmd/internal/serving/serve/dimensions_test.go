@@ -15,6 +15,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // sendWithOwnStores creates n deliveries in one region, each with its ID as its store.
@@ -38,7 +39,7 @@ func TestADimensionThatHoldsAnIDIsReportedAndRemovedAsPrinted(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	const deliveries = 100_001
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	s := &clitest.Served{Address: address, Broker: "--kafka-brokers=" + address, HTTP: clitest.FreeAddress(t), Admin: clitest.FreeAddress(t)}
 	require.Zero(t, clitest.Invoke(t, "topics", "create", s.Broker, "--partitions=1", "--replication-factor=1").Code)
 	own := []string{"--allow-unsafe", "--instance-id=one", "--session-timeout=6s", "--state-dir=" + t.TempDir(), "--http-address=" + s.HTTP, "--admin-address=" + s.Admin}

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestServeSaysThatADirectInputMapsNoAttributes(t *testing.T) {
@@ -14,7 +15,7 @@ func TestServeSaysThatADirectInputMapsNoAttributes(t *testing.T) {
 	clitest.WriteFile(t, profile, "name: mine\nextends: built-in\nattributes: {courier: rider}\n")
 
 	// The broker has no topics, so serve exits after its warnings.
-	got := clitest.Invoke(t, "serve", "--kafka-brokers="+clitest.StartBroker(t), "--profile="+profile, "--instance-id=one",
+	got := clitest.Invoke(t, "serve", "--kafka-brokers="+kafkatest.StartBroker(t), "--profile="+profile, "--instance-id=one",
 		"--state-dir="+t.TempDir(), "--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0")
 
 	require.Contains(t, got.Stderr, "attributes has no effect on a direct input")

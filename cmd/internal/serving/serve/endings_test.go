@@ -19,6 +19,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const endingsTopic = "delivery-endings"
@@ -35,13 +36,12 @@ type endingsRig struct {
 
 func newEndingsRig(t *testing.T) *endingsRig {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t)
 	r := &endingsRig{t: t, cluster: cluster, broker: "--kafka-brokers=" + cluster.ListenAddrs()[0], state: t.TempDir()}
 	require.Zero(t, clitest.Invoke(t, "topics", "create", r.broker, "--partitions=1", "--replication-factor=1").Code)
 	config := sarama.NewConfig()
 	config.Producer.Return.Successes, config.Consumer.IsolationLevel = true, sarama.ReadCommitted
+	var err error
 	r.client, err = sarama.NewClient(cluster.ListenAddrs(), config)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, r.client.Close()) })
@@ -138,7 +138,7 @@ func TestAMisconfiguredEndingsTopicIsRefused(t *testing.T) {
 	} {
 		r := newEndingsRig(t)
 		r.deleteEndings()
-		clitest.MakeTopic(t, r.cluster.ListenAddrs()[0], endingsTopic, tt.partitions, map[string]string{"cleanup.policy": tt.policy})
+		kafkatest.MakeTopic(t, r.cluster.ListenAddrs()[0], endingsTopic, tt.partitions, map[string]string{"cleanup.policy": tt.policy})
 
 		require.Contains(t, r.refusal(), "topic delivery-endings "+want)
 	}

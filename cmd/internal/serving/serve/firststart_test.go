@@ -13,12 +13,13 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestTheAdviceForOneBrokerLeadsToTheBoard(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	flags := []string{
 		broker, "--instance-id=one", "--state-dir=" + t.TempDir(), "--http-address=:0", "--api-allow-anonymous", "--admin-address=127.0.0.1:0",
 	}
@@ -45,8 +46,8 @@ func TestTheAdviceForOneBrokerLeadsToTheBoard(t *testing.T) {
 func TestTheAPIHasTheUsersStatusNamesEventsAndZone(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "orders", 2, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders", 2, nil)
 	clitest.SendTo(t, address, "orders", clitest.OldEvent("D-1", "created", 30*time.Hour),
 		clitest.Event("D-1", "picked_up", time.Hour), clitest.Event("D-2", "picked_up", time.Minute),
 		clitest.Event("D-3", "created", time.Minute))

@@ -11,6 +11,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // quotedEvent returns an event with a quoted key, which belongs to one of two partitions. Its plain ID belongs to partition 0.
@@ -52,7 +53,7 @@ func TestAForeignKeyIsNotForwardedIfAnotherPartitionHasAQuotedKey(t *testing.T) 
 func TestAForeignKeyIsNotForwardedIfTheFirstStartHasFoundAQuotedKey(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	require.Zero(t, clitest.Invoke(t, "topics", "create", "--kafka-brokers="+address, "--partitions=2", "--replication-factor=1").Code)
 	clitest.Send(t, address, quotedEvent(0))
 

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // An input that is written by transactions ends in markers that nobody can read. All
@@ -18,7 +19,7 @@ import (
 func TestGroupsReachTheEndOfATransactionalInput(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	admin := clitest.FreeAddress(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=2", "--replication-factor=1").Code)

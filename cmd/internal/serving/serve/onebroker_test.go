@@ -11,12 +11,13 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestAStartOnOneBrokerLogsTheGivenSettingsAndEachCauseOnce(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Zero(t, clitest.Invoke(t, "topics", "create", broker, "--partitions=2", "--replication-factor=1").Code)
 	admin := clitest.FreeAddress(t)
 	_, stop := clitest.Background(t, "serve", broker, "--allow-unsafe", "--log-format=json",

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // Every replica reports rejected events, whatever its role, and logs that once. Good events do not
@@ -18,7 +19,7 @@ import (
 func TestRejectedEventsAreOutstandingUntilTheyAreCounted(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=3", "--replication-factor=1").Code)
 	now := time.Now().UTC().Format(time.RFC3339)

@@ -17,6 +17,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // A source whose records are Avro is counted as any other. While its registry is down it
@@ -44,9 +45,9 @@ func TestASourceInAvroWaitsForItsRegistry(t *testing.T) {
 	t.Cleanup(server.Close)
 	password := filepath.Join(t.TempDir(), "password")
 	clitest.WriteFile(t, password, "secret\n")
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "orders", 1, nil)
-	clitest.MakeTopic(t, address, "parcels", 1, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
+	kafkatest.MakeTopic(t, address, "parcels", 1, nil)
 	s := clitest.ServeAt(t, address, "2", "--sources=orders,parcels", "--schema-registry-url="+server.URL, "--schema-registry-user=reader", "--schema-registry-password-file="+password)
 	framed := func(id uint32, schema string, v any) string {
 		payload, err := avro.MustParse(schema).Encode(v)

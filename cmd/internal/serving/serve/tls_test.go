@@ -13,6 +13,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/external/broker"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // With a certificate, the API is served over TLS, and the demo says so.
@@ -50,7 +51,7 @@ func TestTheAPIIsServedOverTLS(t *testing.T) {
 // An authority of one's own need not be known: the certificate that it gave the
 // replica is enough.
 func TestVerifyTrustsTheCertificateOfTheReplica(t *testing.T) {
-	kafka := "--kafka-brokers=" + clitest.StartBroker(t)
+	kafka := "--kafka-brokers=" + kafkatest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", kafka, "--replication-factor=1").Code)
 	authority, err := broker.NewAuthority()
 	require.NoError(t, err)

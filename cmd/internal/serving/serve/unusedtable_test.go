@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const carrierProfile = `name: carrier
@@ -39,8 +40,8 @@ func TestAProfileAndRereadRepairATableThatHasRejectedEverything(t *testing.T) {
 	for topic, sources := range map[string]string{"scans": "--sources=scans", "delivery-events": "--sources="} {
 		t.Run(topic, func(t *testing.T) {
 			t.Parallel()
-			address := clitest.StartBroker(t)
-			clitest.MakeTopic(t, address, "scans", 2, nil)
+			address := kafkatest.StartBroker(t)
+			kafkatest.MakeTopic(t, address, "scans", 2, nil)
 			s := clitest.ServeAt(t, address, "3", sources)
 			clitest.SendTo(t, address, topic, carrierScans()...)
 			s.Await(t, `"replica":"one","rejected_events":13`)

@@ -26,6 +26,7 @@ import (
 	"deliverystat/cmd/internal/setup/demo/mirror"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/processorstest/companytest"
 )
 
@@ -37,9 +38,7 @@ type usersCluster struct {
 }
 
 func newUsersCluster(t *testing.T, topic string, more ...string) *usersCluster {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(3, append(more, topic)...))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, kfake.SeedTopics(3, append(more, topic)...))
 	return &usersCluster{Cluster: cluster, t: t, address: cluster.ListenAddrs()[0], topic: topic, http: clitest.FreeAddress(t)}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // scanBatches returns lists of five events. Of the ten deliveries, two are late.
@@ -34,12 +35,12 @@ func scanBatches() (lists []string) {
 }
 
 func TestAFileAndATopicOfBatchesGetTheSameProposal(t *testing.T) {
-	brokers, dir := clitest.StartBroker(t), t.TempDir()
+	brokers, dir := kafkatest.StartBroker(t), t.TempDir()
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers))
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
 	for topic, envelope := range map[string]string{"objects": `{"scans":%s}`, "arrays": "%s"} {
-		clitest.MakeTopic(t, brokers, topic, 1, nil)
+		kafkatest.MakeTopic(t, brokers, topic, 1, nil)
 		var lines string
 		for _, list := range scanBatches() {
 			value := fmt.Sprintf(envelope, list)

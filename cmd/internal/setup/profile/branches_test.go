@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 const (
@@ -53,7 +54,7 @@ func TestTheBranchOfAOneofOrAUnionIsTheStatus(t *testing.T) {
 	registry.SeedSchema("union-value", 1, 2, sr.Schema{Schema: unionSchema})
 	events, err := os.ReadFile("proposal/testdata/oneof.jsonl")
 	require.NoError(t, err)
-	brokers, profile := clitest.StartBroker(t), filepath.Join(t.TempDir(), "steps.yaml")
+	brokers, profile := kafkatest.StartBroker(t), filepath.Join(t.TempDir(), "steps.yaml")
 	steps := []string{"packing_started", "delivery_started", "delivery_finished"}
 	for topic, encode := range map[string]func(int64, string, int) []byte{"oneof": asOneof, "union": asUnion} {
 		var records []clitest.Record
@@ -62,7 +63,7 @@ func TestTheBranchOfAOneofOrAUnionIsTheStatus(t *testing.T) {
 			branch := slices.IndexFunc(steps, func(step string) bool { return gjson.Get(line, step).Exists() })
 			records = append(records, clitest.Record{Key: fmt.Sprint(order), Value: string(encode(order, gjson.Get(line, "time").Str, branch))})
 		}
-		clitest.MakeTopic(t, brokers, topic, 3, nil)
+		kafkatest.MakeTopic(t, brokers, topic, 3, nil)
 		clitest.SendTo(t, brokers, topic, records...)
 		invoke := func(args ...string) string {
 			got := clitest.Invoke(t, append(args, "--topic="+topic, "--kafka-brokers="+brokers, "--schema-registry-url="+registry.URL())...)

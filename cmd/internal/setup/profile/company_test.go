@@ -17,6 +17,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/processors/processorstest/companytest"
 )
 
@@ -24,7 +25,7 @@ func TestACarriersTopicAndFileGiveTheSameUsableProposal(t *testing.T) {
 	testtier.Slow(t)
 	thursday := time.Date(2026, time.March, 19, 3, 0, 0, 0, time.UTC)
 	w := companytest.Parcels().Simulate(companytest.Options{End: thursday, Days: 3, Older: 5, PerDay: 1500, Late: 0.02})
-	brokers := clitest.StartBroker(t)
+	brokers := kafkatest.StartBroker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	require.NoError(t, err)
 	t.Cleanup(client.Close)

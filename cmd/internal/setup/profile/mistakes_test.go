@@ -12,14 +12,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // scanTopic publishes 30 scans of 10 parcels with times two hours east of UTC, and returns a function that checks a
 // profile with more keys under event. The newest scan of each parcel has the status at_hub.
 func scanTopic(t *testing.T, layout string) (check func(keys string) clitest.Outcome) {
 	t.Helper()
-	brokers := clitest.StartBroker(t)
-	clitest.MakeTopic(t, brokers, "scans", 3, nil)
+	brokers := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, brokers, "scans", 3, nil)
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.DefaultProduceTopic("scans"))
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
@@ -55,8 +56,8 @@ func TestProfileCheckNoticesAWrongZone(t *testing.T) {
 }
 
 func TestProfileCheckTakesNoLateBatchForAWrongZone(t *testing.T) {
-	brokers := clitest.StartBroker(t)
-	clitest.MakeTopic(t, brokers, "scans", 1, nil)
+	brokers := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, brokers, "scans", 1, nil)
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.DefaultProduceTopic("scans"))
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
@@ -136,14 +137,14 @@ func TestProfileCheckSaysThatOnlySourcesMapAttributes(t *testing.T) {
 func proposeAfterExpiry(t *testing.T, shortened string) (proposed string, begins time.Time) {
 	t.Helper()
 	const orders, lost = 200, 120
-	brokers := clitest.StartBroker(t)
+	brokers := kafkatest.StartBroker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers))
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
 	start := time.Now().UTC().Add(-20 * time.Hour)
 	var records []*kgo.Record
 	for step, topic := range []string{"created", "delivered"} {
-		clitest.MakeTopic(t, brokers, topic, 1, nil)
+		kafkatest.MakeTopic(t, brokers, topic, 1, nil)
 		for order := range orders {
 			at := start.Add(time.Duration(5*order+30*step) * time.Minute)
 			value := fmt.Appendf(nil, `{"order_id":%d,"at":%q}`, order, at.Format(time.RFC3339))

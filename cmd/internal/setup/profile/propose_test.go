@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // What is proposed for a sample reads that sample.
@@ -64,7 +65,7 @@ func TestAProposalKeepsThePathsOfAProfile(t *testing.T) {
 }
 
 func TestAProfileIsProposedForATopic(t *testing.T) {
-	brokers := clitest.StartBroker(t)
+	brokers := kafkatest.StartBroker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.DefaultProduceTopic("parcels"))
 	require.NoError(t, err)
 	t.Cleanup(client.Close)

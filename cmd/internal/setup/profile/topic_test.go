@@ -11,10 +11,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestProfileCheckReadsATopicAsASource(t *testing.T) {
-	brokers := clitest.StartBroker(t)
+	brokers := kafkatest.StartBroker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.DefaultProduceTopic("parcels"))
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
@@ -51,13 +52,13 @@ func TestProfileCheckReadsATopicAsASource(t *testing.T) {
 }
 
 func TestProfileCheckReadsAsManyRecordsOfUnequalPartitionsAsAsked(t *testing.T) {
-	brokers := clitest.StartBroker(t)
+	brokers := kafkatest.StartBroker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
 	var records []*kgo.Record
 	for topic, sizes := range map[string][]int{"parcels": {70, 0, 43}, "returns": {2, 25}} {
-		clitest.MakeTopic(t, brokers, topic, int32(len(sizes)), nil)
+		kafkatest.MakeTopic(t, brokers, topic, int32(len(sizes)), nil)
 		for partition, size := range sizes {
 			for range size {
 				event := fmt.Appendf(nil, `{"delivery_id":"P-%d","status":"CREATED","occurred_at":1700000000}`, len(records))

@@ -7,11 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // A busy broker misses the timeout of one request. It then says so, or says nothing.
@@ -35,9 +35,7 @@ func TestTopicsCreateSurvivesARequestThatTimesOut(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-			require.NoError(t, err)
-			t.Cleanup(cluster.Close)
+			cluster := kafkatest.Start(t)
 			var missed atomic.Bool
 			cluster.ControlKey(test.key.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 				if m, ok := r.(*kmsg.MetadataRequest); ok && len(m.Topics) == 0 { // still connecting

@@ -17,10 +17,11 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestTopicsAreCreatedOnce(t *testing.T) {
-	broker := "--kafka-brokers=" + clitest.StartBroker(t)
+	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
 
 	first := clitest.Invoke(t, "topics", "create", broker, "--topic-prefix=a-", "--partitions=3", "--replication-factor=1")
 
@@ -46,10 +47,10 @@ func TestTopicsAreCreatedOnce(t *testing.T) {
 // Serve goes on without a source that does not exist, but a check is asked whether
 // all is there. With sources we write to the input, so batches must fit there too.
 func TestAMissingSourceFailsTheCheck(t *testing.T) {
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
-	clitest.MakeTopic(t, address, "delivery-events", 2, map[string]string{"max.message.bytes": "1000"})
-	clitest.MakeTopic(t, address, "orders", 2, nil)
+	kafkatest.MakeTopic(t, address, "delivery-events", 2, map[string]string{"max.message.bytes": "1000"})
+	kafkatest.MakeTopic(t, address, "orders", 2, nil)
 
 	created := clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1", "--sources=orders,parcels=easypost")
 	checked := clitest.Invoke(t, "topics", "check", broker, "--allow-unsafe", "--sources=orders,parcels=easypost")
@@ -67,8 +68,8 @@ func TestAMissingSourceFailsTheCheck(t *testing.T) {
 	require.Equal(t, 0, without.Code, without.Stdout)
 	require.Contains(t, without.Stdout, "9 topics are configured correctly\n")
 
-	clitest.MakeTopic(t, address, "parcels", 2, nil)
-	clitest.MakeTopic(t, address, "big", 2, nil)
+	kafkatest.MakeTopic(t, address, "parcels", 2, nil)
+	kafkatest.MakeTopic(t, address, "big", 2, nil)
 	again := clitest.Invoke(t, "topics", "check", broker, "--allow-unsafe", "--events-topic=big", "--sources=orders,parcels=easypost")
 	require.Equal(t, 0, again.Code, again.Stdout)
 	require.Contains(t, again.Stdout, "\n9 topics and 2 sources are configured correctly\n")
@@ -80,16 +81,16 @@ func TestAMissingSourceFailsTheCheck(t *testing.T) {
 
 func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 	testtier.Slow(t)
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	for _, name := range []string{"delivery-events", "delivery-events-dead-letter"} {
-		clitest.MakeTopic(t, address, name, 2, nil)
+		kafkatest.MakeTopic(t, address, name, 2, nil)
 	}
-	clitest.MakeTopic(t, address, "delivery-summaries", 2, map[string]string{"retention.ms": "5443200000"}) // 63 days
-	clitest.MakeTopic(t, address, "latest-delivery-table", 2, map[string]string{"cleanup.policy": "compact"})
-	clitest.MakeTopic(t, address, "delivery-endings", 2, map[string]string{"cleanup.policy": "compact"})
-	clitest.MakeTopic(t, address, "count-per-status-table", 1, map[string]string{"cleanup.policy": "compact"})
-	clitest.MakeTopic(t, address, "status-tallies", 1, nil)
+	kafkatest.MakeTopic(t, address, "delivery-summaries", 2, map[string]string{"retention.ms": "5443200000"}) // 63 days
+	kafkatest.MakeTopic(t, address, "latest-delivery-table", 2, map[string]string{"cleanup.policy": "compact"})
+	kafkatest.MakeTopic(t, address, "delivery-endings", 2, map[string]string{"cleanup.policy": "compact"})
+	kafkatest.MakeTopic(t, address, "count-per-status-table", 1, map[string]string{"cleanup.policy": "compact"})
+	kafkatest.MakeTopic(t, address, "status-tallies", 1, nil)
 
 	checked := clitest.Invoke(t, "topics", "check", broker, "--allow-unsafe")
 
@@ -113,9 +114,7 @@ func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 // A pipeline whose user may only make the topics of a former release goes on working.
 func TestTopicsOfFeaturesMayBeForbidden(t *testing.T) {
 	testtier.Slow(t)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	defer cluster.Close()
+	cluster := kafkatest.Start(t)
 	cluster.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
 		request := r.(*kmsg.CreateTopicsRequest)
@@ -137,8 +136,8 @@ func TestTopicsOfFeaturesMayBeForbidden(t *testing.T) {
 }
 
 func TestTablesTakeThePartitionsOfAnInputThatExists(t *testing.T) {
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "delivery-events", 5, nil)
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "delivery-events", 5, nil)
 
 	got := clitest.Invoke(t, "topics", "create", "--kafka-brokers="+address, "--partitions=3", "--replication-factor=1")
 
@@ -156,10 +155,10 @@ func TestTablesTakeThePartitionsOfAnInputThatExists(t *testing.T) {
 }
 
 func TestWrongTopicsAreNamed(t *testing.T) {
-	address := clitest.StartBroker(t)
-	clitest.MakeTopic(t, address, "delivery-events", 4, nil)
-	clitest.MakeTopic(t, address, "latest-delivery-table", 5, map[string]string{"cleanup.policy": "compact"})
-	clitest.MakeTopic(t, address, "count-per-status-table", 1, map[string]string{"cleanup.policy": "delete"})
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "delivery-events", 4, nil)
+	kafkatest.MakeTopic(t, address, "latest-delivery-table", 5, map[string]string{"cleanup.policy": "compact"})
+	kafkatest.MakeTopic(t, address, "count-per-status-table", 1, map[string]string{"cleanup.policy": "delete"})
 
 	created := clitest.Invoke(t, "topics", "create", "--kafka-brokers="+address, "--replication-factor=1")
 	checked := clitest.Invoke(t, "topics", "check", "--kafka-brokers="+address, "--allow-unsafe")
@@ -183,7 +182,7 @@ func TestWrongTopicsAreNamed(t *testing.T) {
 }
 
 func TestServeNamesMissingTopicsAndTheCommandThatMakesThem(t *testing.T) {
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 
 	got := clitest.Invoke(t, "serve", "--kafka-brokers="+address, "--topic-prefix=x-", "--events-topic=orders", "--state-dir="+t.TempDir(),
 		"--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0", "--log-level=error")
@@ -202,10 +201,8 @@ func TestThePrintedLineMakesTheTopics(t *testing.T) {
 	example := httptest.NewTLSServer(http.NotFoundHandler())
 	example.Close()
 	pair, text := clitest.Certificate(t, example)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.TLS(&tls.Config{Certificates: []tls.Certificate{pair}}),
+	cluster := kafkatest.Start(t, kfake.TLS(&tls.Config{Certificates: []tls.Certificate{pair}}),
 		kfake.EnableSASL(), kfake.Superuser("SCRAM-SHA-512", "me", "hunter2"))
-	require.NoError(t, err)
-	defer cluster.Close()
 	authority, password := filepath.Join(t.TempDir(), "ca.pem"), filepath.Join(t.TempDir(), "password")
 	clitest.WriteFile(t, authority, text)
 	clitest.WriteFile(t, password, "hunter2\n")
@@ -232,7 +229,7 @@ func TestThePrintedLineMakesTheTopics(t *testing.T) {
 
 // Both are unsafe where one broker is all there is, so serve says how to go on.
 func TestServeRejectsUnsafeTopics(t *testing.T) {
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", "--kafka-brokers="+address, "--replication-factor=1").Code)
 
 	got := clitest.Invoke(t, "serve", "--kafka-brokers="+address, "--state-dir="+t.TempDir(),
@@ -244,7 +241,7 @@ func TestServeRejectsUnsafeTopics(t *testing.T) {
 }
 
 func TestMoreReplicasThanBrokers(t *testing.T) {
-	got := clitest.Invoke(t, "topics", "create", "--kafka-brokers="+clitest.StartBroker(t))
+	got := clitest.Invoke(t, "topics", "create", "--kafka-brokers="+kafkatest.StartBroker(t))
 
 	require.Equal(t, 2, got.Code)
 	require.Equal(t, []string{"deliverystat: creating topic delivery-events with --replication-factor=3: not enough brokers; set --replication-factor to at most the number of brokers; " +
@@ -253,10 +250,10 @@ func TestMoreReplicasThanBrokers(t *testing.T) {
 
 func TestACompactedSourceIsNoted(t *testing.T) {
 	testtier.Slow(t)
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	flags := []string{"--kafka-brokers=" + address, "--sources=orders,parcels", "--allow-unsafe"}
-	clitest.MakeTopic(t, address, "orders", 2, map[string]string{"cleanup.policy": "compact,delete"})
-	clitest.MakeTopic(t, address, "parcels", 2, nil)
+	kafkatest.MakeTopic(t, address, "orders", 2, map[string]string{"cleanup.policy": "compact,delete"})
+	kafkatest.MakeTopic(t, address, "parcels", 2, nil)
 	require.Zero(t, clitest.Invoke(t, append([]string{"topics", "create", "--replication-factor=1"}, flags...)...).Code)
 	const finding = "source orders has cleanup.policy=compact,delete: an event that is compacted away before it is read is lost without a warning"
 

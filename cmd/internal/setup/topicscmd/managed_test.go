@@ -12,14 +12,13 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 // managed is a cluster whose operator decides on the settings of topics.
 func managed(t *testing.T) (cluster *kfake.Cluster, flag string) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(3))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
+	cluster = kafkatest.Start(t, kfake.NumBrokers(3))
 	return cluster, "--kafka-brokers=" + cluster.ListenAddrs()[0]
 }
 
@@ -128,7 +127,7 @@ func TestADryRunPrintsCommandsAndChangesNothing(t *testing.T) {
 	t.Parallel()
 	_, broker := managed(t)
 	address := strings.TrimPrefix(broker, "--kafka-brokers=")
-	clitest.MakeTopic(t, address, "orders", 5, map[string]string{"cleanup.policy": "compact", "retention.ms": "-1", "message.timestamp.type": "LogAppendTime", "min.insync.replicas": "2"})
+	kafkatest.MakeTopic(t, address, "orders", 5, map[string]string{"cleanup.policy": "compact", "retention.ms": "-1", "message.timestamp.type": "LogAppendTime", "min.insync.replicas": "2"})
 
 	for range 2 {
 		got := clitest.Invoke(t, "topics", "create", broker, "--events-topic=orders", "--dry-run")
@@ -146,9 +145,9 @@ func TestADryRunPrintsCommandsAndChangesNothing(t *testing.T) {
 // An input that does not fit its tables would be rejected by serve, whatever is allowed.
 func TestANewInputFitsTablesThatExist(t *testing.T) {
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	create := []string{"topics", "create", "--kafka-brokers=" + address, "--replication-factor=1"}
-	clitest.MakeTopic(t, address, "orders", 4, nil)
+	kafkatest.MakeTopic(t, address, "orders", 4, nil)
 	require.Equal(t, 0, clitest.Invoke(t, append(create, "--events-topic=orders")...).Code)
 
 	wrong := clitest.Invoke(t, append(create, "--sources=orders", "--partitions=8")...)

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/processors/kafka/kafkatest"
 )
 
 func retentionOf(t *testing.T, address, topic string) string {
@@ -28,7 +29,7 @@ func retentionOf(t *testing.T, address, topic string) string {
 
 func TestANewDeploymentKeepsSummariesFor63DaysAndNotificationsFor7(t *testing.T) {
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 
 	created := clitest.Invoke(t, "topics", "create", "--kafka-brokers="+address, "--replication-factor=1", "--notify")
 
@@ -41,9 +42,9 @@ func TestANewDeploymentKeepsSummariesFor63DaysAndNotificationsFor7(t *testing.T)
 
 func TestAnExistingTopicOfSummariesKeepsItsRetentionAndGetsANote(t *testing.T) {
 	t.Parallel()
-	address := clitest.StartBroker(t)
+	address := kafkatest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
-	clitest.MakeTopic(t, address, "delivery-summaries", 2, map[string]string{"retention.ms": "604800000"})
+	kafkatest.MakeTopic(t, address, "delivery-summaries", 2, map[string]string{"retention.ms": "604800000"})
 
 	created := clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1", "--partitions=2")
 	checked := clitest.Invoke(t, "topics", "check", broker, "--allow-unsafe")

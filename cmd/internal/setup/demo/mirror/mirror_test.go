@@ -19,6 +19,7 @@ import (
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/kafka/kafkatest"
 	"deliverystat/views"
 )
 
@@ -39,9 +40,7 @@ func newFixture(t *testing.T, limit Size, more ...string) *fixture {
 	topics := append([]string{"scans"}, more...)
 	logger := slog.New(slog.DiscardHandler)
 	start := func(options ...kfake.Opt) (*kfake.Cluster, *brokers.Cluster) {
-		broker, err := kfake.NewCluster(append(options, kfake.NumBrokers(1))...)
-		require.NoError(t, err)
-		t.Cleanup(broker.Close)
+		broker := kafkatest.Start(t, options...)
 		cluster, err := brokers.Connect(t.Context(), kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: "test"}, logger)
 		require.NoError(t, err)
 		t.Cleanup(cluster.Close)
