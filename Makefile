@@ -28,13 +28,13 @@ lint fmt: export GOLANGCI_LINT_CACHE ?= $(shell go env GOCACHE)/lint$(CURDIR)
 TAGS := slow,e2e,chaos,controls,kubernetes
 
 # The transactions, stores and views. The longest are first, so that no core idles at the end.
-RACE_IN_CI := ./processors/exactlyonce/... ./views/... ./processors/tablestore ./desk/store ./internal/kafkaio/...
+RACE_IN_CI := ./kafka/exactlyonce/... ./views/... ./kafka/tablestore ./desk/store ./internal/kafkaio/...
 
 # The other packages in which a race is possible: their code or tests start a goroutine, synchronize, or use a server.
 # A sync.Once alone does not count. With the race detector, these packages are too slow for CI.
 CONCURRENCY := ^[[:space:]]*go |\.Go\(|AfterFunc|"sync/|sync\.[^O]|httptest|clitest|kfake|fakebroker|sarama|goka|/kafka"
 WITH_CONCURRENCY = $(sort $(dir $(shell grep -rlE '$(CONCURRENCY)' --include=*.go --exclude-dir=testdata \
-	./api ./cmd ./desk ./gokaclient ./history ./internal ./processors ./e2e/bench ./e2e/process)))
+	./api ./cmd ./desk ./gokaclient ./views/history ./internal ./processors ./e2e/bench ./e2e/process)))
 RACE_REMAINING = $(patsubst deliverystat/%,./%,$(filter-out $(shell go list $(RACE_IN_CI)),$(shell go list $(WITH_CONCURRENCY))))
 
 # Packages below e2e that need a real Kafka.
@@ -54,8 +54,8 @@ E2E = E2E_PATIENT=1 go test -tags e2e -count=1 -p 1 -parallel $1 -timeout 90m $(
 TESTS_IN = -run '^($(or $(call TEST_NAMES,$1),$(error no tests in the files "$1")))$$'
 TEST_NAMES = $(shell grep -ho '^func Test[[:alnum:]_]*' $1 </dev/null | cut -c6- | paste -sd '|' -)
 
-# The test files of processors/exactlyonce that need a real Kafka. The slow tier runs the others.
-EXACTLY_ONCE = $(shell grep -l '^//go:build e2e$$' processors/exactlyonce/*_test.go)
+# The test files of kafka/exactlyonce that need a real Kafka. The slow tier runs the others.
+EXACTLY_ONCE = $(shell grep -l '^//go:build e2e$$' kafka/exactlyonce/*_test.go)
 
 # Tests with a broker in memory mostly wait, so more of them run at once than there are cores.
 WAITING := -p 3 -parallel 4
@@ -257,7 +257,7 @@ e2e-service: ## Counts, warnings, repairs, notifications and logins; the helpers
 
 .PHONY: e2e-exactlyonce
 e2e-exactlyonce: ## A failure at each step of a transaction, on a real Kafka
-	$(call E2E,8) $(call TESTS_IN,$(EXACTLY_ONCE)) $(E2EFLAGS) ./processors/exactlyonce
+	$(call E2E,8) $(call TESTS_IN,$(EXACTLY_ONCE)) $(E2EFLAGS) ./kafka/exactlyonce
 
 .PHONY: e2e-board
 e2e-board: $(NODE_TOOLS) ## The board in Chromium
@@ -378,7 +378,7 @@ generate: ## Regenerate the generated files
 
 .PHONY: zones
 zones: ## Refresh the embedded time zone database (needs python3 with pip)
-	codecs/internal/timeparse/zoneinfo/refresh
+	internal/timeparse/zoneinfo/refresh
 
 .PHONY: check-generate
 check-generate: ## Fail if a generated file or go.mod is not current

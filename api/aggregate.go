@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 )
 
 // An aggregate is a request for counts that groups them or reads the index, so its cost grows with the

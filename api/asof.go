@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/ledger"
+	"deliverystat/health/ledger"
 )
 
 // freshness describes how current a response is.

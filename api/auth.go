@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"deliverystat/internal/access/apiaccess"
-	"deliverystat/internal/access/reload"
+	"deliverystat/internal/reload"
 )
 
 // Token is a line of a token file.

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/history"
 	"deliverystat/internal/testtier"
+	"deliverystat/views/history"
 )
 
 // statsIn returns the status statistics of deliveries in CREATED and in ASSIGNED.

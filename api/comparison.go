@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 // appendComparison appends the members of as_of about the comparison with the database.

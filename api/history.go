@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 )
 
 // History provides the counts that were recorded in the past.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/named"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
+	"deliverystat/model/named"
 )
 
 // namedPrefix marks a named attribute in a request, so that no name can collide with a parameter.

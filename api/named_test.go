@@ -11,8 +11,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/formats/named"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
+	"deliverystat/model/named"
 )
 
 func TestOnlyAValueOfAnotherEventHasATime(t *testing.T) {

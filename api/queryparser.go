@@ -12,8 +12,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
-	"deliverystat/internal/formats/named"
 	"deliverystat/internal/text/duration"
+	"deliverystat/model/named"
 )
 
 // queryParser builds a query from the parameters of one request, and collects all errors.

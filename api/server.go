@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
-	"deliverystat/internal/access/reload"
-	"deliverystat/internal/access/tlsconfig"
+	"deliverystat/internal/reload"
+	"deliverystat/internal/tlsconfig"
 )
 
 // NewServer returns the server of the public address. Its limits suit small requests, and responses

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/history"
 	"deliverystat/internal/testtier"
+	"deliverystat/views/history"
 )
 
 // slowReader is the connection of a client that reads nothing until open is closed.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 )
 
 // withUnknownValues adds a warning to the member warnings for each filter of q whose value the

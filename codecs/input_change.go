@@ -7,9 +7,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/jsonvalue"
 )
 
 // A change event reports an insert, update or delete of a row, which is either an outbox row or the

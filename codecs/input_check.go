@@ -5,9 +5,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/jsonvalue"
 	"deliverystat/internal/text/keyadvice"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/named"
+	"deliverystat/internal/jsonvalue"
+	"deliverystat/model/named"
 )
 
 // This file finds the named attributes that an event clears.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/named"
+	"deliverystat/model/named"
 )
 
 const clearingPaths = "attributes:\n" +

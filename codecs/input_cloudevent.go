@@ -6,7 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // A CloudEvent carries an event, in any supported format, as its data. In structured mode, the

@@ -8,9 +8,9 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/codecs/internal/timeparse"
-	"deliverystat/internal/formats/changeevent"
+	"deliverystat/codecs/changeevent"
+	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/timeparse"
 )
 
 // A table holds what was committed last, whatever its time columns say: PostgreSQL's now() is the

@@ -14,7 +14,7 @@ import (
 const (
 	correctionMember = "deliverystat_correction"
 	correctionPrefix = `{"` + correctionMember + `":`
-	// A replacement is no single event. Only latest-delivery applies it; see internal/formats/replacement.
+	// A replacement is no single event. Only latest-delivery applies it; see counting/replacement.
 	replacementPrefix = correctionPrefix + `{"kind":"replace"},`
 )
 

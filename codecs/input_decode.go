@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // The input formats that NewDecoder knows.

@@ -8,10 +8,10 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/codecs/internal/timeparse"
-	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/timeparse"
 )
 
 // This file reads a delete that has a value. If its key is the delivery ID, the table judges it. With any other key,

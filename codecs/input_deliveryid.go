@@ -5,7 +5,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // DeliveryID returns the delivery ID in a value, for callers that must key an unkeyed record. It

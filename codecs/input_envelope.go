@@ -5,9 +5,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/connectschema"
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/jsonvalue"
 )
 
 // maxWraps limits nested envelopes: a CloudEvent, a schema, a change event, and one to spare.

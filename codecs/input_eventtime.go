@@ -6,8 +6,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/codecs/internal/timeparse"
+	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/timeparse"
 )
 
 // MinEventTime is the earliest accepted event time, 2015-01-01 UTC, in Unix nanoseconds. An older

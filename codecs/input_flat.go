@@ -5,7 +5,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // scanFlat validates text and collects its fields in one pass, which halves the cost of decoding

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // Schema registry serializers prefix each value with a frame: a zero byte and a schema ID of four

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // An event whose delivery ID is an array, such as the scan of a pallet, applies to each of those

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // A record may hold several events: a JSON array, or an object with an array at the profile's path

@@ -7,10 +7,10 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/changeevent"
 	"deliverystat/internal/formats/novalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // The setting removed says which records remove their delivery: those with a flag, a time that is set, or no new row.

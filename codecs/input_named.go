@@ -3,9 +3,9 @@ package codecs
 import (
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/changeevent"
-	"deliverystat/internal/formats/named"
+	"deliverystat/codecs/changeevent"
+	"deliverystat/internal/jsonvalue"
+	"deliverystat/model/named"
 )
 
 // Named attributes are read after a record has been accepted, and their rules are no part of the mapping. So they

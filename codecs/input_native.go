@@ -5,7 +5,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // fields holds the unvalidated fields of an event, from its value, envelopes and headers.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // Repairs is the set of optional fields of an event that were invalid, and were trimmed or

@@ -5,7 +5,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // Debezium's outbox EventRouter writes a row's payload as one of

@@ -7,8 +7,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/changeevent"
+	"deliverystat/codecs/changeevent"
+	"deliverystat/internal/jsonvalue"
 )
 
 // This file reads a change event, and what it says about the row before the change.

@@ -5,9 +5,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/jsonvalue"
 )
 
 // Projection is the tree of the members that a [Projector] reads. A deserializer sets the values of its leaves.

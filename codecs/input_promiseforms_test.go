@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/codecs/internal/timeparse"
+	"deliverystat/internal/timeparse"
 )
 
 func TestMidnightStandsForItsDay(t *testing.T) {

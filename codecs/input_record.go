@@ -1,6 +1,6 @@
 package codecs
 
-import "deliverystat/internal/formats/changeevent"
+import "deliverystat/codecs/changeevent"
 
 // Header is one record header.
 type Header struct {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/internal/formats/changeevent"
 	"deliverystat/internal/text/plural"
 )
 

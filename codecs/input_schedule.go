@@ -7,8 +7,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/codecs/internal/timeparse"
+	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/timeparse"
 )
 
 // The schedule of an event is its promised time and its start time. Both are

@@ -7,9 +7,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/jsonvalue"
 )
 
 // Plain paths are evaluated while a value is unwrapped. Paths with a root, joined fields and

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/changeevent"
+	"deliverystat/codecs/changeevent"
 )
 
 // Most records of a shared topic may be ignored, so the processors must not decode those records twice.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/internal/formats/changeevent"
 )
 
 // A tombstone is a record without a value, or with null in the envelope of a converter. Most follow a delete that has said

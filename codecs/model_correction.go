@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"deliverystat/codecs/internal/wire"
+	"deliverystat/internal/wire"
 )
 
 // The kinds of [Correction], named after the commands that publish them.

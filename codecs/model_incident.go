@@ -1,6 +1,6 @@
 package codecs
 
-import "deliverystat/codecs/internal/wire"
+import "deliverystat/internal/wire"
 
 // Cause is what happened in an [Incident]. It is the reason of the resulting [Warning].
 type Cause string

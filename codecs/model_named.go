@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"deliverystat/internal/formats/named"
+	"deliverystat/model/named"
 )
 
 // NamedAttributes holds the attributes that a user names, such as a courier. No count depends on them. The method

@@ -1,6 +1,6 @@
 package codecs
 
-import "deliverystat/codecs/internal/wire"
+import "deliverystat/internal/wire"
 
 // None is the value of a time that is not set, such as the eviction watermark before any eviction.
 const None = wire.NoTime

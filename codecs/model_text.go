@@ -3,7 +3,7 @@ package codecs
 import (
 	"unicode/utf8"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // maxText is the maximum length of an ID, status name or attribute, in bytes.

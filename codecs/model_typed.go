@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"deliverystat/codecs/internal/timeparse"
+	"deliverystat/internal/timeparse"
 )
 
 // Find resolves a name that a person typed: a canonical name or alias in any spelling ("picked

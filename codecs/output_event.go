@@ -3,7 +3,7 @@ package codecs
 import (
 	"strconv"
 
-	"deliverystat/internal/formats/named"
+	"deliverystat/model/named"
 )
 
 // EncodeNative returns e as the JSON of a native event. Decoding it gives e

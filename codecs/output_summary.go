@@ -9,8 +9,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/formats/named"
+	"deliverystat/internal/jsonvalue"
+	"deliverystat/model/named"
 )
 
 // ReopenedName is the outcome of a summary that retracts the previous one.

@@ -7,7 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // A database export rarely has the layout of the topic, but its times and statuses come from the same system.

@@ -9,7 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // mappingFilter is one entry of only, except or removed.

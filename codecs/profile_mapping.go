@@ -10,8 +10,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/codecs/internal/timeparse"
+	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/timeparse"
 )
 
 // mapping locates the fields of an event that is not native, and says how to interpret their

@@ -10,7 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/internal/formats/named"
+	"deliverystat/model/named"
 )
 
 // settingNullClears is the key by which a profile lets a null clear an attribute.

@@ -8,7 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/codecs/internal/timeparse"
+	"deliverystat/internal/timeparse"
 )
 
 // mapping parses the section "event", with defaults from base, which may be nil.

@@ -1,6 +1,6 @@
 package codecs
 
-import "deliverystat/codecs/internal/wire"
+import "deliverystat/internal/wire"
 
 // The numbers below are those of deliverystat.proto.
 

@@ -3,10 +3,10 @@ package codecs
 import (
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"deliverystat/codecs/internal/wire"
+	"deliverystat/internal/wire"
 )
 
-// These types store what a topic usually sends, which internal/health/feed maintains and judges. Their times are in
+// These types store what a topic usually sends, which health/feed maintains and judges. Their times are in
 // Unix milliseconds, with 0 for none.
 
 // Arrivals is what a system of record has sent to a topic in one hour. Corrections, replays and ignored records are not

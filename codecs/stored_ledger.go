@@ -1,6 +1,6 @@
 package codecs
 
-// These types store the ledger of rejected events, which internal/health/ledger maintains. Their
+// These types store the ledger of rejected events, which health/ledger maintains. Their
 // times are record timestamps in Unix milliseconds, with 0 for none.
 
 // Series is the rejected events of one partition, reason and day. They are numbered from 0, so the

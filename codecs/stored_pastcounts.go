@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs/internal/wire"
+	"deliverystat/internal/wire"
 )
 
 // PastCounts is a record of the history topic: the counts that were served at one time.

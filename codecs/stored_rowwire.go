@@ -9,7 +9,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"deliverystat/codecs/internal/wire"
+	"deliverystat/internal/wire"
 )
 
 // Fields of the messages Row, AttributeKey, OrderKey and Closing.

@@ -1,6 +1,6 @@
 package codecs
 
-import "deliverystat/codecs/internal/wire"
+import "deliverystat/internal/wire"
 
 // Checkpoint is a source checkpoint (not the checkpoint row, [Progress]): how far one partition of
 // a source has been republished. It is stored in the table, so it survives a reset or the expiry of

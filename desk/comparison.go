@@ -3,7 +3,7 @@ package desk
 import (
 	"encoding/json"
 
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 // comparisonKey is the key of the record with the verdict of reconcile --record.

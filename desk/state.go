@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 // The record keys are text, so that operators can read the topic with Kafka's own tools.

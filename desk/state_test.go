@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 func TestAnAcknowledgmentCoversOneOccurrence(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"github.com/lovoo/goka/storage"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/processors/tablestore"
+	"deliverystat/counting/closings"
+	"deliverystat/health/warnings"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/views"
 )
 

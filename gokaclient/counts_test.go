@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/closings"
 	"deliverystat/gokaclient"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 )
 
 // countsTable is a view under Goka's tester, with a way to write raw rows to its table.

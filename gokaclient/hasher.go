@@ -5,7 +5,7 @@ import (
 	"hash"
 	"math"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // murmur2 is the key hash of Kafka's Java client and so of Debezium, with the sign bit cleared.

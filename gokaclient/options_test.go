@@ -20,7 +20,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/gokaclient"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 var (

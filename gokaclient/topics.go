@@ -9,8 +9,8 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/lovoo/goka"
 
+	"deliverystat/kafka"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
 )
 
 // ErrReservedGroup means that a processor's group ends in latest-delivery or count-per-status. It

@@ -10,9 +10,9 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/ledger"
+	"deliverystat/health/ledger"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/counting/countingtest"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
+	"deliverystat/kafka"
 )
 
 // runProfile counts records with the default settings, the dimension region, and a profile.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
 )
 
 // Within an epoch an event allocates nothing; the end of the epoch then allocates each changed row. Once in a

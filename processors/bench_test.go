@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // BenchmarkApply is the pure decision for an event that wins over a row of

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 type columns = map[string]any

@@ -16,10 +16,10 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/kafkatest"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
 )
 
 // An event from a source is counted whatever the wall clock of the replica says, and a

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // scannedPerEpoch is how many rows one epoch checks for their due time, in a few milliseconds.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/tablestore"
 )
 
 // coldStage returns a restarted stage with n live deliveries. They are abandoned after second 20.

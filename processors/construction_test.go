@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/referencemodel"
 )
 
 // The reference model states the rule for a reused ID as production does, so it would share a mistake. This test

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/counting/closings"
+	"deliverystat/health/warnings"
 )
 
 // contributions runs the callbacks of count-per-status, and is their table: the counts of each input

@@ -5,8 +5,8 @@ import (
 	"iter"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/intern"
-	"deliverystat/internal/compact/packed"
+	"deliverystat/internal/intern"
+	"deliverystat/model/packed"
 )
 
 // totalRow takes the place of the partition in the row of a total.

@@ -13,12 +13,12 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/feed"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/counting/closings"
+	"deliverystat/health/feed"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 )
 
 // CountPerStatusConfig configures the second stage of one process.

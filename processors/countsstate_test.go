@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/views"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // A record of an evicted delivery makes its deferred summary due at once. The evicted row cannot record that its summary was

@@ -2,8 +2,8 @@ package processors
 
 import (
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/feed"
+	"deliverystat/counting"
+	"deliverystat/health/feed"
 	"deliverystat/processors/records"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/kafka/exactlyonce"
 )
 
 func TestAByteBudgetSpreadsTombstonesOverEpochs(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/records"
 )
 

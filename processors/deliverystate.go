@@ -8,9 +8,9 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/monitor"
 	"deliverystat/processors/records"
 )

@@ -16,12 +16,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
 	"deliverystat/processors/records"
-	"deliverystat/processors/tablestore"
 )
 
 func firstSettings() codecs.SettingsLog {

@@ -10,10 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/ledger"
+	"deliverystat/counting"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
 	"deliverystat/processors/monitor"
 )
 

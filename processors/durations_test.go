@@ -9,9 +9,9 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
-	"deliverystat/processors/referencemodel"
 )
 
 // observed returns the number of observations and their sum in milliseconds, by status.

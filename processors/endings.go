@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/tablestore"
+	"deliverystat/counting"
+	"deliverystat/kafka/tablestore"
 )
 
 // endingsTable is the table that the callbacks of latest-delivery join and emit to. Its committed endings

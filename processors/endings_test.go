@@ -10,10 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
 )
 
 // rememberingSettings evict after 5 seconds, and remember endings for 100.

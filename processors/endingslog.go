@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/counting"
+	"deliverystat/kafka/exactlyonce"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/counting"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/records"
 )
 

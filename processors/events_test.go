@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/counting/countingtest"
+	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
 )
 
 // Short names, because the tables of the tests use them on each line.

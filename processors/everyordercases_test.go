@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // knownResult is a set of records whose status follows from the manual.

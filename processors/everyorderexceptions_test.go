@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // exception is a class of sets whose result may depend on the order of arrival. docs/reference/limits.md#order-of-events

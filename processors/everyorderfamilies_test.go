@@ -3,7 +3,7 @@ package processors
 import (
 	"time"
 
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // family is an alphabet of TestEveryOrderOfArrival with its settings. Many records of an alphabet have the same time,

@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/records"
 	"deliverystat/processors/republish"
 )

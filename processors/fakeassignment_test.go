@@ -8,9 +8,9 @@ import (
 
 	"github.com/lovoo/goka"
 
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/tablestore"
 )
 
 // newAssignment returns an assignment whose table holds rows. The State sees what is

@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/tablestore"
 )
 
 // fakeTopic is one partition of a topic.

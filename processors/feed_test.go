@@ -11,13 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/comparison"
-	"deliverystat/internal/health/feed"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/counting"
+	"deliverystat/health/comparison"
+	"deliverystat/health/feed"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
 	"deliverystat/processors/records"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/kafka"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 

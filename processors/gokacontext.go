@@ -8,8 +8,8 @@ import (
 
 	"github.com/lovoo/goka"
 
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 )
 
 // txContext is the goka.Context of production. Goka's own sends each write to Kafka at once; this one

@@ -7,8 +7,8 @@ import (
 	"github.com/lovoo/goka"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 )
 
 func TestContextDescribesTheRecord(t *testing.T) {

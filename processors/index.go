@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // entry is the part of a row that stays in memory, unless the row is one of the [coldRows]. It is enough to update the counts

@@ -4,8 +4,8 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/feed"
+	"deliverystat/counting"
+	"deliverystat/health/feed"
 )
 
 // latestDelivery is the first Goka processor. It folds events into a table with one row per delivery

@@ -12,12 +12,12 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/counting/countingtest"
+	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 )
 
 // The laws below are about the decisions alone: no epochs, no broker. A failure

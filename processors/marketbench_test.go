@@ -8,12 +8,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
 	"deliverystat/processors/simulator"
-	"deliverystat/processors/tablestore"
 )
 
 // countedTable is the table of a partition, and counts what is read of it: each such

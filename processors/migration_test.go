@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/counting/countingtest"
+	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
 	"deliverystat/processors"
 )
 

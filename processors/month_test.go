@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/comparison"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/notify"
+	"deliverystat/counting"
+	"deliverystat/health/comparison"
+	"deliverystat/health/warnings"
+	"deliverystat/notify"
 	"deliverystat/processors"
 	"deliverystat/views"
 )

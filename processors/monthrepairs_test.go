@@ -8,12 +8,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/health/feed"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/health/feed"
+	"deliverystat/health/ledger"
+	"deliverystat/health/warnings"
+	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/comparison"
+	"deliverystat/health/warnings"
 )
 
 const (

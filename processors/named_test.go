@@ -12,10 +12,10 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
-	"deliverystat/internal/formats/replacement"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
 	"deliverystat/internal/testtier"
+	"deliverystat/model/named"
 	"deliverystat/processors"
 )
 

@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/counting/countingtest"
+	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
 	"deliverystat/internal/testtier"
 )
 

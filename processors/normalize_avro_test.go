@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
-	"deliverystat/schemas"
+	"deliverystat/codecs/schemas"
+	"deliverystat/kafka"
 )
 
 // countingSchemas counts the records that are converted whole, and the attempts to project one.

@@ -15,10 +15,10 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/records"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 	"deliverystat/processors/processorstest/companytest"
 )
 

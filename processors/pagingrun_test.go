@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 	"deliverystat/processors/processorstest/companytest"
 )
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/kafka"
 )
 
 // placement decides whether a checkpoint row gets the entry [counting.PlacedByID]. The zero value never adds it.

@@ -4,7 +4,7 @@ import (
 	"hash/maphash"
 	"runtime"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // Prefetch implements exactlyonce.Prefetcher. In a backlog, the next event of a delivery comes

@@ -16,10 +16,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/notify"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/referencemodel"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/tablestore"
+	"deliverystat/notify"
 	"deliverystat/views"
 )
 

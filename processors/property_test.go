@@ -13,12 +13,12 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/counting/countingtest"
+	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/referencemodel"
 )
 
 // The properties below are checked on random inputs. A failure prints how to

@@ -8,12 +8,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/counting/closings"
+	"deliverystat/counting/referencemodel"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/records"
-	"deliverystat/processors/referencemodel"
 	"deliverystat/views"
 )
 

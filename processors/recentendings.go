@@ -4,7 +4,7 @@ import (
 	"hash/maphash"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/monitor"
 )
 

@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/counting"
+	"deliverystat/kafka/exactlyonce"
 )
 
 // tableSettings are the settings with which a partition runs during one assignment.

@@ -4,9 +4,9 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
-	"deliverystat/internal/formats/replacement"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/model/named"
 )
 
 // replacementMessage is the message of [latestDelivery.onReplace].

@@ -8,10 +8,10 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
 )
 
 // replacing returns a replacement for delivery a that arrives at second 60. It retracts the times, in seconds.

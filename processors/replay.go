@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // Replay applies the records of one input partition in memory, exactly as the first stage

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/tablestore"
 )
 
 func TestEachLossOfTheTableIsRecordedOnce(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/counting"
+	"deliverystat/health/warnings"
 )
 
 // Rollout changes the settings of a table while its processors restart one by one.

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/feed"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/health/feed"
+	"deliverystat/kafka/exactlyonce"
 )
 
 const (

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/simulator"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/referencemodel"
+	"deliverystat/counting/referencemodel"
 )
 
 // limit is a case in which the manual does not promise the result of the unbounded model.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/intern"
-	"deliverystat/internal/compact/packed"
+	"deliverystat/internal/intern"
+	"deliverystat/model/packed"
 )
 
 // AllScope is the scope of all deliveries.

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/compact/intern"
-	"deliverystat/internal/compact/packed"
+	"deliverystat/counting/closings"
+	"deliverystat/internal/intern"
+	"deliverystat/model/packed"
 )
 
 // scopeTable holds the counts of a partition by the name of the scope. A store_id has few deliveries in one

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/counting"
+	"deliverystat/kafka/exactlyonce"
 )
 
 // maxFirstAuditDelay is the time after an assignment within which all its partitions are audited

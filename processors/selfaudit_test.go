@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
 )
 
 // audited is a first stage that audits, some deliveries of it, and the second

@@ -11,13 +11,13 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/counting/countingtest"
+	"deliverystat/counting"
+	"deliverystat/counting/closings"
+	"deliverystat/counting/countingtest"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 )
 
 // configure gives the process of the next recovery other settings.

@@ -13,10 +13,10 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/kafkatest"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
 )
 
 // Only the first stage may wait, or the waits would add up. Here a later stage that waited would never commit the eleventh event.

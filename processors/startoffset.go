@@ -2,7 +2,7 @@ package processors
 
 import (
 	"deliverystat/codecs"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/kafka/exactlyonce"
 )
 
 // These pure functions decide where each stage begins to read a partition. They get the runtime's

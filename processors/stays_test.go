@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 func summaryAfter(t *testing.T, s *counting.Settings, records ...fakeRecord) (summary codecs.Summary) {

@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/simulator"
 )
 

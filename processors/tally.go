@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/compact/intern"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/counting/closings"
+	"deliverystat/internal/intern"
 )
 
 // tally holds the counts of one partition by scope. Each transition changes them by −1 and +1,

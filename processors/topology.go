@@ -7,7 +7,7 @@ import (
 	"github.com/lovoo/goka/codec"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/kafka/exactlyonce"
 )
 
 // Topics has the names of all topics and consumer groups of a deployment.

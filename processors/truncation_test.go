@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // truncated returns a stage that has counted a rejected event and five deliveries, and whose input then keeps two records.

@@ -12,11 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/referencemodel"
 	"deliverystat/views"
 )
 

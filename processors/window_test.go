@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/counting/closings"
 	"deliverystat/internal/testtier"
 	"deliverystat/views"
 )

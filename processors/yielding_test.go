@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/audit"
+	"deliverystat/operations/inspect/audit"
 )
 
 // deleted is the delete of a change stream under deleted: remove, or with the status of the profile.

@@ -10,7 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/views"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/tablestore"
 )
 
 // BenchmarkLiveIndex measures the index of a million live rows in eight partitions, 20 regions and seven

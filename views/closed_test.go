@@ -15,9 +15,9 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/named"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/tablestore"
+	"deliverystat/model/named"
 	"deliverystat/views"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
+	"deliverystat/counting/closings"
 )
 
 // steadyCounts returns the counts at the current time if, every quarter of an hour, one delivery closes

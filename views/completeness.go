@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // A replica can restore a table that has lost rows while the owner of the partition still has them on

@@ -9,9 +9,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/processors/tablestore"
+	"deliverystat/counting"
+	"deliverystat/health/warnings"
+	"deliverystat/kafka/tablestore"
 )
 
 // Counts is the view of the table count-per-status: one immutable snapshot of all scopes at one position,

@@ -7,11 +7,11 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/health/feed"
-	"deliverystat/internal/health/ledger"
+	"deliverystat/counting/closings"
+	"deliverystat/health/feed"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/processors"
-	"deliverystat/processors/tablestore"
 )
 
 // CountsFold makes snapshots of the table count-per-status from the log of the table. It is not

@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/btree"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/compact/packed"
+	"deliverystat/counting/closings"
+	"deliverystat/model/packed"
 	"deliverystat/processors"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/processors/tablestore"
+	"deliverystat/counting/closings"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/views"
 )
 

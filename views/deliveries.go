@@ -16,10 +16,10 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/tablestore"
+	"deliverystat/counting"
+	"deliverystat/health/warnings"
+	"deliverystat/kafka"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/views/internal/index"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/tablestore"
+	"deliverystat/counting"
+	"deliverystat/kafka"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/views"
 )
 

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/views/internal/index"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/tablestore"
 )
 
 func TestListsAreBuiltFromTheScanOfARecovery(t *testing.T) {

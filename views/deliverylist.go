@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
+	"deliverystat/counting/closings"
 	"deliverystat/views/internal/index"
 )
 

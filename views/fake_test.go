@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/tablestore"
 )
 
 // fakeTable is an in-memory table whose changelog the test writes.

@@ -16,10 +16,10 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
-	"deliverystat/processors/tablestore"
 	"deliverystat/views"
 )
 

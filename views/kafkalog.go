@@ -12,7 +12,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // requestTimeout bounds each request of a KafkaLog, and so the time to shut down.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/sourceprogress"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/sourceprogress"
 )
 
 // kafkaSource is the sourceLog of a topic on Kafka. It needs Describe on the topic and on the group.

@@ -16,11 +16,11 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/counting"
 	"deliverystat/internal/attention"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/tablestore"
+	"deliverystat/model/named"
 	"deliverystat/views"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/internal/backoff"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // pollUntil calls done at once and then every interval. It returns true when done does, or false if

@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/kafka"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/tablestore"
 )
 
 // idleReplica watches a sourceWorld with an IdleInterval of a second, and the default SmallCommitInterval.

@@ -9,10 +9,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/kafka"
+	"deliverystat/kafka/tablestore"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/tablestore"
 )
 
 // Config describes the tables that a replica views.

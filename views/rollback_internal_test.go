@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 )
 
 // TruncatedLog is a log whose lower end offsets always stem from a truncation.

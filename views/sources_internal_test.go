@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
 )
 

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"time"
 
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka/tablestore"
 )
 
 // Table is the state store of a table topic, which a view reads. [tablestore.Follower] implements it.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 )
 
 func TestThePageChangesWithEachFileThatItLoads(t *testing.T) {

@@ -7,12 +7,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
-	"deliverystat/processors/referencemodel"
+	"deliverystat/kafka/kafkatest"
 )
 
 // asProgram makes the test binary act as the program, so that a replica is a

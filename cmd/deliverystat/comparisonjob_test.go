@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/cli"
+	"deliverystat/cmd/internal/config"
 )
 
 const comparisonJob = "deliverystat-database-comparison"

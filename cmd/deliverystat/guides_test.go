@@ -11,7 +11,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // Each test follows one page of docs/how-to or docs/troubleshooting; see [reader].

@@ -13,8 +13,8 @@ import (
 	// where the system has none.
 	_ "golang.org/x/crypto/x509roots/fallback"
 
-	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/cli"
+	"deliverystat/cmd/internal/command"
 )
 
 func main() {

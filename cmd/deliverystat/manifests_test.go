@@ -19,13 +19,13 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/api"
-	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/operate/archive"
+	"deliverystat/cmd/internal/service"
 	"deliverystat/cmd/internal/serving/serve"
-	"deliverystat/cmd/internal/serving/service"
-	"deliverystat/processors/access"
+	"deliverystat/operations/inspect/acl"
 	"deliverystat/processors/topics"
 )
 
@@ -75,7 +75,7 @@ type object struct {
 		Partitions, Replicas int32
 		Config               map[string]string
 		Authorization        struct {
-			ACLs []acl `yaml:"acls"`
+			ACLs []listedACL `yaml:"acls"`
 		}
 	}
 }
@@ -91,7 +91,7 @@ type named struct {
 	MountPath string `yaml:"mountPath"`
 }
 
-type acl struct {
+type listedACL struct {
 	Resource struct {
 		Type, Name  string
 		PatternType string `yaml:"patternType"`
@@ -548,16 +548,16 @@ func TestStrimziMakesTheSameTopicsAndPermissions(t *testing.T) {
 		for _, a := range m.kind("KafkaUser")[0].Spec.Authorization.ACLs {
 			for _, operation := range a.Operations {
 				require.Equal(t, a.Resource.Type == "transactionalId", a.Resource.PatternType == "prefix")
-				allowed = append(allowed, operation+" on "+access.Resource{Kind: kinds[a.Resource.Type], Name: a.Resource.Name}.String())
+				allowed = append(allowed, operation+" on "+acl.Resource{Kind: kinds[a.Resource.Type], Name: a.Resource.Name}.String())
 			}
 		}
-		d := access.Deployment{Topics: c.Topics(), Processors: true, API: true, Corrections: true, Notify: true, Archive: len(m.kind("CronJob")) > 0}
+		d := acl.Deployment{Topics: c.Topics(), Processors: true, API: true, Corrections: true, Notify: true, Archive: len(m.kind("CronJob")) > 0}
 		for _, source := range c.SourceList() {
 			d.Sources = append(d.Sources, source.Topic)
 		}
 		require.NotEmpty(t, d.Sources)
 		var required []string
-		for _, p := range append(access.Required(d), access.Optional(d)...) {
+		for _, p := range append(acl.Required(d), acl.Optional(d)...) {
 			if !strings.HasPrefix(p.String(), "Describe on group") { // which Read implies
 				required = append(required, p.String())
 			}

@@ -16,9 +16,9 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/codecs/schemas"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
-	"deliverystat/schemas"
 )
 
 // manual returns the README and the pages of docs.

@@ -13,13 +13,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 
-	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
+	"deliverystat/codecs/schemas"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
-	"deliverystat/schemas"
 )
 
 // rule is an alert or a recording rule.

@@ -19,7 +19,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // reader follows one page of the manual in a shell of its own, in which deliverystat is the test

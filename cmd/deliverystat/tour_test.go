@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/internal/command"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
 )
@@ -105,7 +105,7 @@ func TestTourNamesExistingCode(t *testing.T) {
 		return string(text)
 	}
 	page := read(tourPage)
-	code := read("../../processors/latestdelivery.go") + read("../../processors/countperstatus.go") + read("../../internal/counting/order.go")
+	code := read("../../processors/latestdelivery.go") + read("../../processors/countperstatus.go") + read("../../counting/order.go")
 	functions := regexp.MustCompile("`([A-Z]?[a-z]+[A-Z]\\w+)`").FindAllStringSubmatch(page, -1)
 	require.NotEmpty(t, functions)
 	for _, function := range functions {

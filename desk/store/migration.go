@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/desk"
 	"deliverystat/internal/backoff"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // migrationInterval is the longest time between two checks. The time is random, so that usually one replica does the work.

@@ -14,8 +14,8 @@ import (
 	"deliverystat/desk"
 	"deliverystat/internal/backoff"
 	"deliverystat/internal/kafkaio/follow"
-	"deliverystat/internal/kafkaio/syncproducer"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/syncproducer"
 )
 
 // Config configures a Store.

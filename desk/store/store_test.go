@@ -21,8 +21,8 @@ import (
 	"deliverystat/desk"
 	"deliverystat/desk/store"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 )
 
 const timeout = 30 * time.Second

@@ -15,8 +15,8 @@ import (
 	"deliverystat/desk"
 	"deliverystat/internal/backoff"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/kafkaio/syncproducer"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/syncproducer"
 )
 
 // Patience is the timeout of [Store.Change], after which it fails as unconfirmed.

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 )
 
 // Features lists the failures that a harness can inject. Tests that need a missing one are skipped.

@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/behavior"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 )
 
 // ideal is a service that is the model itself, so that the suite is known to

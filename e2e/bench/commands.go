@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"deliverystat/e2e/replica"
-	"deliverystat/internal/table"
-	productkafka "deliverystat/processors/kafka"
+	productkafka "deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 )
 
 // commandsBench measures the commands and lists on an installation that is a month old, optionally beside a baseline.

@@ -105,10 +105,10 @@
 //	go test ./views -run '^$' -bench LiveIndex  # lists over a million live deliveries
 //	go test ./views -run '^$' -bench Attention  # the same for attention=true
 //	go test ./api ./views -run '^$' -bench 'Stores|ClosedIndex'  # many stores, and closed deliveries
-//	go test ./history -run '^$' -bench .        # five weeks of history
-//	go test ./processors/tablestore -run '^$' -bench Restore  # single reads before and after compaction
+//	go test ./views/history -run '^$' -bench .        # five weeks of history
+//	go test ./kafka/tablestore -run '^$' -bench Restore  # single reads before and after compaction
 //	go test ./codecs -run '^$' -bench .         # event and row codecs
-//	go test ./schemas -run '^$' -bench Source   # the ways to decode JSON and Avro
+//	go test ./codecs/schemas -run '^$' -bench Source   # the ways to decode JSON and Avro
 //	go run ./e2e/bench -only=throughput -systems=deliverystat,promises      # what a promise in every event costs
 //	go run ./e2e/bench -only=throughput -systems=deliverystat,two-replicas  # faster only on separate cores
 //

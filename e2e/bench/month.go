@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/counting"
 	"deliverystat/e2e/kafka"
-	"deliverystat/internal/counting"
 )
 
 // month is steady traffic that ends now. Time is counted in ticks: delivery n begins at tick n.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 const (

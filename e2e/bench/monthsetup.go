@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 
 	"deliverystat/codecs"
+	"deliverystat/counting"
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/kafka"
-	"deliverystat/internal/counting"
 )
 
 // The names of topics after their prefix.

@@ -16,7 +16,7 @@ import (
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/scenario"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 )
 
 // The events of a source never get to the input if they are rejected, and the board of

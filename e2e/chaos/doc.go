@@ -21,6 +21,6 @@
 // that includes the slow faults. With SOURCE=1 the writers use a source, and each of its events must
 // reach the input exactly once.
 //
-// The binary is a black box here. The tests of processors/exactlyonce cover failures at each step
+// The binary is a black box here. The tests of kafka/exactlyonce cover failures at each step
 // of an epoch within one process.
 package chaos

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/notifications"
-	"deliverystat/processors/referencemodel"
 )
 
 // All event times are more than a minute before the start of the replicas. So a live delivery is stuck exactly while

@@ -17,13 +17,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/chaos"
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/simulator"
 )
 

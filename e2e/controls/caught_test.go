@@ -47,7 +47,7 @@ func TestEachSilenceIsCaught(t *testing.T) {
 func (c *control) testedIn(t *testing.T) string {
 	t.Helper()
 	test, _, _ := strings.Cut(c.caughtBy, "/")
-	folders := []string{filepath.Dir(c.edits[0].file), counts, "processors/exactlyonce", "internal/health/feed", "cmd/internal/setup/trial"}
+	folders := []string{filepath.Dir(c.edits[0].file), counts, "kafka/exactlyonce", "health/feed", "operations/setup/trial"}
 	i := slices.IndexFunc(folders, func(folder string) bool { return hasTest(t, folder, test) })
 	require.NotEqual(t, -1, i, "none of %v has %s", folders, test)
 	return folders[i]

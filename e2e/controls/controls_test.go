@@ -22,12 +22,12 @@ type control struct {
 type edit struct{ file, right, wrong string }
 
 const (
-	runtime = "processors/exactlyonce/"
-	stores  = "processors/tablestore/"
+	runtime = "kafka/exactlyonce/"
+	stores  = "kafka/tablestore/"
 	counts  = "processors/"
-	rules   = "internal/counting/"
-	writer  = "cmd/internal/serving/notifier/"
-	awaited = "internal/health/warnings/completeness.go"
+	rules   = "counting/"
+	writer  = "notify/notifier/"
+	awaited = "health/warnings/completeness.go"
 )
 
 // The three rules of the design, each broken where it is decided.
@@ -190,7 +190,7 @@ var controls = []control{
 	{
 		"a transaction has no group metadata",
 		[]edit{{
-			"internal/kafkaio/txn/producer.go",
+			"kafka/txn/producer.go",
 			"GenerationID: meta.GenerationID, MemberID: meta.MemberID, GroupInstanceID: meta.GroupInstanceID", "GenerationID: -1",
 		}},
 		"TestOnFakeBroker/a_zombie_that_has_written_nothing_yet_is_fenced/with_events", "goes back",
@@ -254,7 +254,7 @@ var controls = []control{
 	},
 	{
 		"an empty fetch passes an offset",
-		[]edit{{"processors/kafka/emptyfetch.go", "\t\t\temptyUpTo = end\n", "\t\t\tif !repeated {\n\t\t\t\treturn fetchResult{block, pos + 1, wait}, nil\n\t\t\t}\n"}},
+		[]edit{{"kafka/emptyfetch.go", "\t\t\temptyUpTo = end\n", "\t\t\tif !repeated {\n\t\t\t\treturn fetchResult{block, pos + 1, wait}, nil\n\t\t\t}\n"}},
 		"TestAnEmptyFetchIsRepeated/no_batch", `expected: []string{"0", "1", "2"}`,
 	},
 	{
@@ -274,17 +274,17 @@ var controls = []control{
 	},
 	{
 		"the notification clock follows an event before the other partitions are processed",
-		[]edit{{"internal/notify/clock.go", " && !s.observed[0].countsAt.After(s.readUntil)", ""}},
+		[]edit{{"notify/clock.go", " && !s.observed[0].countsAt.After(s.readUntil)", ""}},
 		"TestAReplayCountsOnlyOnceAllOfItHasBeenProcessed", "slow partition stuck raised",
 	},
 	{
 		"a notification after a gap is safe",
-		[]edit{{"internal/notify/doubts.go", "if hasLaterEvent || ", "if true || hasLaterEvent || "}},
+		[]edit{{"notify/doubts.go", "if hasLaterEvent || ", "if true || hasLaterEvent || "}},
 		"TestOnlyADeliveryWhoseLastEventIsBeforeAGapIsNotSafe", "before stuck raised time_in_status unsafe",
 	},
 	{
 		"notifications are raised from rows that await reread",
-		[]edit{{"internal/notify/pause.go", "wanted = append(wanted, Pause{Cause: ProfileChanged})", ""}},
+		[]edit{{"notify/pause.go", "wanted = append(wanted, Pause{Cause: ProfileChanged})", ""}},
 		"TestNothingIsRaisedBetweenAChangedProfileAndItsReread", "in rejected events stuck raised",
 	},
 	{
@@ -313,7 +313,7 @@ var silences = []control{
 	},
 	{
 		"the balance is not in the response",
-		[]edit{{"internal/health/ledger/summary.go", "c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]", "outstanding = outstanding[n:]"}},
+		[]edit{{"health/ledger/summary.go", "c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]", "outstanding = outstanding[n:]"}},
 		"TestAResponseIsCorrectOrSaysWhyNot/a_release_without_time_zones", "neither counted nor ignored",
 	},
 	{

@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/kafka"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 )
 
 // ModelHistory reads the input, and returns the reference model's counts at each position, also by dimensions.

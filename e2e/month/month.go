@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/referencemodel"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/processors/simulator"
 )
 

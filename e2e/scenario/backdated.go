@@ -12,10 +12,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
-	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/simulator"
 )
 

@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
-	"deliverystat/processors/referencemodel"
 )
 
 // OperationsDay returns the events of 400 deliveries, some duplicated and some out of order. A live

@@ -10,11 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
-	"deliverystat/processors/referencemodel"
 )
 
 // Two processes on a real Kafka behave as the model says. The behaviour that

@@ -13,10 +13,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
-	"deliverystat/processors/referencemodel"
 )
 
 // 300,000 events counted by two dimensions, then ten thousand values of one of

@@ -10,10 +10,10 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 )
 
 // A market in which deliveries close, are abandoned and evicted within seconds: what explain says of a

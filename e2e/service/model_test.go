@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
-	"deliverystat/processors/referencemodel"
 )
 
 // idIn returns the n-th delivery ID that belongs to a partition.

@@ -19,13 +19,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 	"deliverystat/e2e/scenario"
-	"deliverystat/internal/counting"
 	"deliverystat/processors/processorstest"
-	"deliverystat/processors/referencemodel"
 )
 
 const rolloutPartitions = 4

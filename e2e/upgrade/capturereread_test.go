@@ -14,12 +14,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
+	"deliverystat/counting/replacement"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/notifications"
 	"deliverystat/e2e/replica"
 	"deliverystat/e2e/scenario"
-	"deliverystat/internal/formats/replacement"
 )
 
 // misreadingProfile takes the order for the delivery, and the planned status for the real one, where an event has them.

@@ -12,9 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/scenario"
-	"deliverystat/internal/counting"
 )
 
 // The tests in this file let the latest release create a table without the endings topic, which gives that table

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/feed"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/health/feed"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/records"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/changeevent"
-	"deliverystat/processors/kafka"
+	"deliverystat/codecs/changeevent"
+	"deliverystat/counting"
+	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/health/warnings"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 )
 
 // maxIncidents bounds what one partition of the input keeps. The oldest is dropped first.

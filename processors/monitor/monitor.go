@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/health/feed"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/health/feed"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/records"
 )
 

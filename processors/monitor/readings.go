@@ -2,10 +2,10 @@ package monitor
 
 import (
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/health/warnings"
+	"deliverystat/kafka"
 )
 
 // ProfileChanged records that the input before an offset has events that a topic's profile would now read differently.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/ledger"
+	"deliverystat/counting"
+	"deliverystat/health/ledger"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/referencemodel"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/processors/simulator"
 )
 

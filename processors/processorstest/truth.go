@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/referencemodel"
+	"deliverystat/counting/referencemodel"
 )
 
 // LogRecord is one record of the input as the broker has it.

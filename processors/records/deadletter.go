@@ -5,10 +5,10 @@ import (
 	"encoding/hex"
 	"strconv"
 
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 )
 
 // The headers that a dead letter has in addition to those of its record. The names of the

@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/changeevent"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/kafka"
+	"deliverystat/codecs/changeevent"
+	"deliverystat/counting"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
 )
 
 // Decoded is the record that a partition is processing. Its memory is reused for the next one.

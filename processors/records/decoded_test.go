@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/changeevent"
-	"deliverystat/processors/kafka"
+	"deliverystat/codecs/changeevent"
+	"deliverystat/kafka"
 )
 
 // HeaderSourceDoubt holds a [changeevent.Doubt] as JSON. Its record has the delivery ID as its key, the headers

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/internal/counting"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/kafka"
 )
 
 // HeaderForwarded marks the copy of an event that had the wrong key or partition. Its value is the partition, the offset

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/kafka"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
 )
 
 // The headers of a republished event name the record of the source that it came from. Dead

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
 	"deliverystat/processors/monitor"
 	"deliverystat/processors/records"
 )

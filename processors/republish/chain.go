@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/kafka/exactlyonce"
 )
 
 // A broker that fails while it completes a transaction can commit the offsets of a source and lose

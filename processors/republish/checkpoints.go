@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/monitor"
 	"deliverystat/processors/records"
 )

@@ -7,9 +7,9 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/kafka"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/records"
 )
 

@@ -5,10 +5,10 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/changeevent"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/kafka"
+	"deliverystat/codecs/changeevent"
+	"deliverystat/counting"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 

@@ -1,7 +1,7 @@
 package republish
 
 import (
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/monitor"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/kafka/exactlyonce"
 	"deliverystat/processors/monitor"
 )
 

@@ -3,7 +3,7 @@ package simulator
 import (
 	"math/rand/v2"
 
-	"deliverystat/processors/referencemodel"
+	"deliverystat/counting/referencemodel"
 )
 
 // Market produces the records of a simulated delivery market. It is an

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/referencemodel"
+	"deliverystat/counting/referencemodel"
 )
 
 // Options configure a [Market]. Shares are of Events, from 0 to 1, and are met exactly as long as

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/simulator"
 )
 

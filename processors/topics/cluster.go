@@ -12,7 +12,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // DefaultReplicas is the replication factor of new topics: one broker may fail while another is

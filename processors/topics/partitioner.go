@@ -10,7 +10,7 @@ import (
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // Bounds of a sample: enough keys to recognize a hash, in little time.

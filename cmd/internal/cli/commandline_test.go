@@ -11,12 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 func TestWithoutArgumentsTheHelpIsPrinted(t *testing.T) {

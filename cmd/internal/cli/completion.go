@@ -9,8 +9,8 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/spf13/cobra"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 )
 
 // kong has no completion, so cobra provides the scripts and answers their requests, from a copy of kong's model.

@@ -1,7 +1,8 @@
 package cli
 
 import (
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/demo"
 	"deliverystat/cmd/internal/operate/archive"
 	"deliverystat/cmd/internal/operate/countscmd"
 	"deliverystat/cmd/internal/operate/rules"
@@ -16,7 +17,6 @@ import (
 	"deliverystat/cmd/internal/serving/leave"
 	"deliverystat/cmd/internal/serving/serve"
 	"deliverystat/cmd/internal/serving/version"
-	"deliverystat/cmd/internal/setup/demo"
 	"deliverystat/cmd/internal/setup/outbox"
 	"deliverystat/cmd/internal/setup/profile"
 	"deliverystat/cmd/internal/setup/simulatecmd"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/config"
 )
 
 // helpAllFlag is --help-all. Like --help, it prints before any value is checked, so it needs no arguments.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/internal/terminal"
 )
 
 const (

@@ -13,13 +13,13 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/alecthomas/kong"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/desk"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/processors/audit"
+	"deliverystat/internal/terminal"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
 )
 
 // Run executes one invocation and returns its exit code. Each error is one message

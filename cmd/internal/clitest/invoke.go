@@ -11,10 +11,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/terminal"
-	"deliverystat/cmd/internal/base/terminal/terminaltest"
 	"deliverystat/cmd/internal/cli"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/internal/terminal"
+	"deliverystat/internal/terminal/terminaltest"
 )
 
 // Outcome is what an invocation left.

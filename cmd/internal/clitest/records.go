@@ -7,7 +7,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // Record is a record that a test puts into the input.

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting/countingtest"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/counting/countingtest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // NoEndings makes serve forget a delivery as soon as it evicts the row.

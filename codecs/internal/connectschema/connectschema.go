@@ -9,7 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 const (

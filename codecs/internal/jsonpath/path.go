@@ -12,7 +12,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/jsonvalue"
 )
 
 // Path locates a JSON value, as in "data.courier.id". A number selects an array element, counted

@@ -10,7 +10,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 const (

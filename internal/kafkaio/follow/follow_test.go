@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/kafkaio/follow"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 )
 
 func TestATopicIsFollowedFromItsStartAndAfterItIsRecreated(t *testing.T) {

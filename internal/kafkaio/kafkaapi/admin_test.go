@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // Sarama remembers the coordinator of a group, so repeating the request is not enough.

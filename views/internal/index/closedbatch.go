@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
+	"deliverystat/counting"
+	"deliverystat/model/named"
 )
 
 // closedBatchSize bounds the memory of a build. A page of a list reads about one block of each batch.

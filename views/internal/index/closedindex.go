@@ -14,9 +14,9 @@ import (
 	"sync/atomic"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/intern"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
+	"deliverystat/counting"
+	"deliverystat/internal/intern"
+	"deliverystat/model/named"
 )
 
 // closedRows indexes the closed deliveries of one partition that are still in the table.

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {

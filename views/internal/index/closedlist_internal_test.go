@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/tablestore"
+	"deliverystat/counting"
+	"deliverystat/kafka/tablestore"
 )
 
 const someTime = int64(1_790_000_000e9)

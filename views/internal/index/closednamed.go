@@ -8,8 +8,8 @@ import (
 	"math/bits"
 	"slices"
 
-	"deliverystat/internal/compact/intern"
-	"deliverystat/internal/formats/named"
+	"deliverystat/internal/intern"
+	"deliverystat/model/named"
 )
 
 // closedValues is the named attributes in the record of a closed delivery. Each is the ID of its name in closedRows.names

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/compact/intern"
+	"deliverystat/counting/closings"
+	"deliverystat/internal/intern"
 )
 
 // closedTally counts the records of [closedRows] by dimension values, time bucket, status and punctuality.

@@ -15,8 +15,8 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/tablestore"
+	"deliverystat/counting"
+	"deliverystat/kafka/tablestore"
 )
 
 // Index indexes all partitions of the table. It is safe for concurrent use.

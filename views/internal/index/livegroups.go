@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/closings"
+	"deliverystat/counting/closings"
 )
 
 // Groups aggregates the live deliveries that match q; the caller sets At and Window. With promises, it also counts the closed ones

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/compact/intern"
-	"deliverystat/internal/formats/named"
+	"deliverystat/internal/intern"
+	"deliverystat/model/named"
 )
 
 // liveNamed indexes the named attributes of the live rows. They are no part of a row's group, because their

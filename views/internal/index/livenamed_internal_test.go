@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/counting"
 	"deliverystat/internal/attention"
-	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
 )
 

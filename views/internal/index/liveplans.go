@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // plan has the optional times of a live row, each 0 if there is none. Plans are not in

@@ -8,9 +8,9 @@ import (
 	"github.com/tidwall/btree"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/compact/intern"
-	"deliverystat/internal/compact/packed"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/internal/intern"
+	"deliverystat/model/packed"
 )
 
 // liveRows indexes the live deliveries of one partition by delivery ID, by order ID, and by status and the

@@ -12,8 +12,8 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/operate/archive"
+	"deliverystat/operations/exit"
 )
 
 // Each record is in exactly one object, that of its timestamp's day. A record with an out-of-order timestamp

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // BenchmarkObject writes 100,000 summaries as they are on an ordinary day.

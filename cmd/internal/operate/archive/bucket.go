@@ -17,8 +17,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/minio/minio-go/v7"
 
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/internal/access/tlsconfig"
+	"deliverystat/internal/tlsconfig"
+	"deliverystat/operations/exit"
 )
 
 // maxSinglePutBytes is S3's limit for a single upload, which cannot leave parts behind. Larger objects use

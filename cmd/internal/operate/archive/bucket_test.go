@@ -16,9 +16,9 @@ import (
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/operate/archive"
 	"deliverystat/internal/testtier"
+	"deliverystat/operations/exit"
 )
 
 // credentials sets those of the environment, and keeps away all others.

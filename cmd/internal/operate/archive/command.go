@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
 )
 

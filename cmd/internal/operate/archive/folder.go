@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/operations/exit"
 )
 
 // folder keeps objects as files.

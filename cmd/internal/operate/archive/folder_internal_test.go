@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/operations/exit"
 )
 
 // The errors are constructed, because the tests may run as root and the disk is not full.

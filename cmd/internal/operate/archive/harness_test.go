@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/operate/archive"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 const topic = "delivery-summaries"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 	"deliverystat/processors/topics"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/operations/exit"
 )
 
 // login finds credentials in the standard order: the environment, the files of the AWS CLI, then the role of

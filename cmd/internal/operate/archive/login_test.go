@@ -14,8 +14,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/operate/archive"
+	"deliverystat/operations/exit"
 )
 
 // roles is a fake of Amazon's credential services.

@@ -8,7 +8,7 @@ import (
 	"github.com/parquet-go/parquet-go"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/internal/terminal"
 )
 
 // A line on a terminal gives way to what is printed for good.

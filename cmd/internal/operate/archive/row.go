@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // Row is a record of delivery-summaries as analysts see it. Columns are only ever added. All but told_at and

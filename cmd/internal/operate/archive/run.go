@@ -11,8 +11,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
 )
 
 // Margin is how long after its end a day counts as complete. Producers set a record's timestamp shortly before

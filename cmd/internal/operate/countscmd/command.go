@@ -11,15 +11,15 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/memory"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/internal/memory"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
 )
 
 // watchInterval is the pause between two readings of --watch.

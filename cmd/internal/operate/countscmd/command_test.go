@@ -14,8 +14,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
+	"deliverystat/operations/inspect/audit"
 )
 
 func inRegion(region string, e clitest.Record) clitest.Record {

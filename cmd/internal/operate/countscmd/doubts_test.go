@@ -12,7 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // behindItsSource is a stopped deployment whose source has a record from ten minutes ago that is not counted.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 )
 
 // report is the output of --output=json. Its members have the names and the meaning that they have in the API.

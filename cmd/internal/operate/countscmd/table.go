@@ -9,9 +9,9 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/tablestore"
+	"deliverystat/kafka"
+	"deliverystat/kafka/tablestore"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/views"
 )
 

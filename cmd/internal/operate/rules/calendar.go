@@ -5,8 +5,8 @@ import (
 	"os"
 	"strings"
 
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/codecs/samples"
 	"deliverystat/desk"
 )
 

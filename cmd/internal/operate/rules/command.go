@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/internal/terminal"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/brokers"
 )
 
 // Command shows or changes the thresholds and working days of all replicas.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 )

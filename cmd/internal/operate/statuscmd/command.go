@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/deployment"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/internal/text/plural"
 )

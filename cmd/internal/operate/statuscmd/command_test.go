@@ -16,8 +16,8 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
+	"deliverystat/operations/inspect/audit"
 )
 
 func TestStatusLeadsFromAnEmptyBrokerToCounts(t *testing.T) {

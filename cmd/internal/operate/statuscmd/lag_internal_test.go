@@ -5,9 +5,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/deployment"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/kafka/sourceprogress"
 )
 
 func TestTheLagOfATopicIsTheSumOfItsPartitions(t *testing.T) {

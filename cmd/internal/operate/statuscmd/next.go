@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/health/warnings"
+	"deliverystat/kafka/sourceprogress"
 	"deliverystat/processors/topics"
 )
 

@@ -5,16 +5,16 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/cmd/internal/base/terminal"
-	"deliverystat/cmd/internal/serving/notifier"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/deployment"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/notify"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/duration"
 	"deliverystat/internal/text/plural"
+	"deliverystat/notify"
+	"deliverystat/notify/notifier"
+	"deliverystat/operations/inspect/brokers"
 )
 
 func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Facts) error {

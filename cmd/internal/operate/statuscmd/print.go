@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/command"
 	"deliverystat/codecs"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/duration"
 	"deliverystat/internal/text/plural"
 )

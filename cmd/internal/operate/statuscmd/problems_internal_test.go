@@ -6,12 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
-	"deliverystat/internal/health/healthtest"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/notify"
+	"deliverystat/health/comparison"
+	"deliverystat/health/healthtest"
+	"deliverystat/health/warnings"
+	"deliverystat/notify"
 )
 
 // offlineInspection returns an inspection with the default settings, for the checks that need no broker.

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/base/deployment"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/sourceprogress"
 )
 
 // catchUpTime is far longer than healthy processors need for a record, apart from their commit intervals.

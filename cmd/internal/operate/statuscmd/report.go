@@ -3,8 +3,8 @@ package statuscmd
 import (
 	"time"
 
-	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
+	"deliverystat/internal/terminal"
 )
 
 // report is the output of --output=json. A member is null while it cannot be known.

@@ -14,11 +14,11 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
 )
 
 // API is a running replica.

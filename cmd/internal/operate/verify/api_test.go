@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/operate/verify"
+	"deliverystat/operations/exit"
 )
 
 // replica responds to requests without a network.

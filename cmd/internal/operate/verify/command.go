@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"deliverystat/api"
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/memory"
-	"deliverystat/processors/audit"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
+	"deliverystat/internal/memory"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/brokers"
 )
 
 // Command is deliverystat verify.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/cmd/internal/base/memory"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
+	"deliverystat/health/warnings"
+	"deliverystat/internal/memory"
 	"deliverystat/internal/text/plural"
 )
 

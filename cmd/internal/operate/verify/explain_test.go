@@ -11,10 +11,10 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/internal/formats/named"
-	"deliverystat/internal/formats/replacement"
+	"deliverystat/counting/replacement"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
+	"deliverystat/model/named"
 )
 
 // eventAt is a native event at a time of 1 December 2026, with further members.

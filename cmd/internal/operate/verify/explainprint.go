@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/terminal"
-	"deliverystat/internal/formats/named"
-	"deliverystat/processors/audit"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/internal/terminal"
+	"deliverystat/model/named"
+	"deliverystat/operations/inspect/audit"
 )
 
 // print prints the verdict, the steps, what the table has, and what was searched.

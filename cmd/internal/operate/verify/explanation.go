@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/named"
-	"deliverystat/processors/audit"
+	"deliverystat/model/named"
+	"deliverystat/operations/inspect/audit"
 )
 
 // The states of an explained delivery.

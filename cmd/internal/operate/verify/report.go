@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors/audit"
+	"deliverystat/operations/inspect/audit"
 )
 
 // verifyPage is the page of the manual that has the meaning and the repair of each finding.

@@ -9,11 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
+	"deliverystat/operations/exit"
 )
 
 // The counts table lacks the counts of a partition, so verify polls it until the timeout.

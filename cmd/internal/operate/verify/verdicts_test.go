@@ -11,9 +11,9 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestExplainSaysThatItsVerdictLeavesOutARejectedRecord(t *testing.T) {

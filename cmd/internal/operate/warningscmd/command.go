@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/deployment"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 )
 
 // Command shows and acknowledges the incidents that the processors have recorded.

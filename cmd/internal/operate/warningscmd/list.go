@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/deployment"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 )
 
 // list is the output of warnings list --output=json.

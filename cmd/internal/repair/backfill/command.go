@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/text/plural"
+	"deliverystat/operations/exit"
 )
 
 // Command is deliverystat import.

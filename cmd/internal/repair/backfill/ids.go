@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/memory"
 )
 
 // budgetPerAbsent is how many bytes of the memory limit allow one absent delivery. The delivery takes a small part of

@@ -11,8 +11,8 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
+	"deliverystat/counting"
+	"deliverystat/model/named"
 )
 
 // plan decides which events are published and in which order, and predicts the result.

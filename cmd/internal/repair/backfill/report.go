@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // Report accounts for every row: Rows = Published + Redundant + BeyondReach + late + Removed + Ignored + Invalid.

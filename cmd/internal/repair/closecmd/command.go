@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/samples"
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/codecs/samples"
+	"deliverystat/internal/terminal"
+	"deliverystat/operations/exit"
 )
 
 // CloseCommand is deliverystat close.

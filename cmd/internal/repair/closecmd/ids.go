@@ -7,8 +7,8 @@ import (
 	"io"
 	"strings"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/codecs"
+	"deliverystat/codecs/samples"
 )
 
 // maxIDs is the maximum number of deliveries that one command closes by hand.

@@ -1,6 +1,6 @@
 package closecmd
 
-import "deliverystat/cmd/internal/base/terminal"
+import "deliverystat/internal/terminal"
 
 // The results for one delivery.
 const (

@@ -9,9 +9,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/named"
+	"deliverystat/codecs/samples"
+	"deliverystat/model/named"
 )
 
 // attributePrefix begins the columns that have named attributes. Without a prefix, a column such as reason would be

@@ -9,11 +9,11 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
+	"deliverystat/counting"
 	"deliverystat/internal/text/plural"
+	"deliverystat/model/named"
 )
 
 // maxAttributeColumns is the number of bits in a set of columns.

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/kafkaio/sourceprogress"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/sourceprogress"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
 )
 
 // CatchUp advances until the table reflects everything that the sources and the input hold now.

@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/cmd/internal/base/terminal"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/internal/terminal"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 )
 
 // cancelOnWrite is a terminal that cancels the command when it shows progress.

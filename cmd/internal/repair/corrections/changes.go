@@ -10,10 +10,10 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
 

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/brokers"
 )
 
 // Closing returns the event that closes a delivery in a partition whose stream time is at. It is
@@ -37,7 +37,7 @@ type Closer struct {
 }
 
 // Close publishes the event that closes a delivery whose row is in the given partition, which has
-// the stream time at, and returns the position that reflects it. A missing ACL is an *access.MissingError.
+// the stream time at, and returns the position that reflects it. A missing ACL is an *acl.MissingError.
 func (c *Closer) Close(ctx context.Context, id string, partition int32, at counting.StreamTime, latest *codecs.OrderKey,
 	status codecs.Status, mark *codecs.Correction,
 ) (codecs.Position, error) {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/codecs"
+	"deliverystat/codecs/samples"
 )
 
 // column is a top-level field of a row that is recognized by its name, in any case and with any separators.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/codecs"
+	"deliverystat/codecs/samples"
 )
 
 // damagedRows counts the rows of an export in which bytes that are not UTF-8 have made a value unusable.

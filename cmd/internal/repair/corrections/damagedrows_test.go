@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/codecs/samples"
+	"deliverystat/counting"
 )
 
 // withDamage returns a file of ASCII rows. The column of the first row has a character that was cut in half.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // Supersede moves e just far enough in the event order to follow latest, so that every real event

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/table"
+	"deliverystat/counting"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/table"
 )
 
 // ReadEndings passes the endings of the wanted deliveries to visit, from where its last call ended up to

@@ -8,11 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/cmd/internal/base/memory"
-	"deliverystat/cmd/internal/base/samples"
-	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/codecs/samples"
+	"deliverystat/counting"
+	"deliverystat/internal/memory"
+	"deliverystat/internal/terminal"
 )
 
 // MaxRows is the maximum number of rows of a file, which is held in memory.

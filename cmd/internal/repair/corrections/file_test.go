@@ -9,11 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
-	"deliverystat/cmd/internal/base/memory"
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/codecs/samples"
+	"deliverystat/counting"
+	"deliverystat/internal/memory"
 )
 
 func read(t testing.TB, text, zone string) *corrections.File {

@@ -7,14 +7,14 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/memory"
-	"deliverystat/cmd/internal/base/samples"
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/codecs/samples"
+	"deliverystat/counting"
+	"deliverystat/internal/memory"
+	"deliverystat/internal/terminal"
+	"deliverystat/operations/exit"
 )
 
 // FileFlags are the argument and the flags that describe a file of rows.

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/memory"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
+	"deliverystat/counting"
 	"deliverystat/desk"
-	"deliverystat/internal/counting"
+	"deliverystat/internal/memory"
 )
 
 // Flags are the flags of import, reconcile, close and remove.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/operations/exit"
 )
 
 // Guard is the name of a check that rejects a file which is probably wrong.

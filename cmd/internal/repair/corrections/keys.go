@@ -10,8 +10,8 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors/records"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 )
 
 // SkipOtherRows is for a command that needs only the rows of some deliveries. It passes those rows to visit, and

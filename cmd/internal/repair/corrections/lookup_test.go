@@ -12,15 +12,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/codecs/samples"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
+	"deliverystat/operations/inspect/audit"
 	"deliverystat/processors"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
 )
 
 // aged is a deployment with three partitions. Its deliveries d-0 to d-29 and why? have endings, and d-30 to d-44 rows.

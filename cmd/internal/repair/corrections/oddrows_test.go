@@ -6,10 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/codecs/samples"
+	"deliverystat/counting"
 )
 
 // readOddExport reads an export with the native names or those of a profile. $T stands for a valid time.

@@ -10,11 +10,11 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/syncproducer"
-	"deliverystat/processors/access"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/syncproducer"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/acl"
 	"deliverystat/processors/records"
 )
 
@@ -46,12 +46,12 @@ func (in *input) partitionOf(id string) int32 {
 	return in.config.Hasher.Partition(in.keys.key(id), in.partitions)
 }
 
-// checkAccess returns an *access.MissingError unless the client may write the input.
+// checkAccess returns an *acl.MissingError unless the client may write the input.
 func checkAccess(client sarama.Client, topic string) error {
-	err := access.Check(client, []access.Permission{{
-		Resource: access.Resource{Kind: sarama.AclResourceTopic, Name: topic}, Operation: sarama.AclOperationWrite,
+	err := acl.Check(client, []acl.Permission{{
+		Resource: acl.Resource{Kind: sarama.AclResourceTopic, Name: topic}, Operation: sarama.AclOperationWrite,
 	}})
-	if _, missing := errors.AsType[*access.MissingError](err); missing {
+	if _, missing := errors.AsType[*acl.MissingError](err); missing {
 		return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections prints the commands that grant them", err))
 	}
 	return nil // if the check itself fails, the producer reports a missing ACL

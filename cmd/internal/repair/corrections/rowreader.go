@@ -11,9 +11,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/codecs/samples"
+	"deliverystat/counting"
 	"deliverystat/internal/formats/novalue"
 	"deliverystat/internal/text/plural"
 )

@@ -6,10 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/codecs/samples"
+	"deliverystat/counting"
 )
 
 // datesClosing reports whether the time of the only row of a file counts as that of its status. $T stands for that time.

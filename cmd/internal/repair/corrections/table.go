@@ -13,15 +13,15 @@ import (
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/memory"
-	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/table"
+	"deliverystat/counting"
+	"deliverystat/internal/memory"
+	"deliverystat/internal/terminal"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka"
 )
 
 // parallel is how many partitions are read at the same time.

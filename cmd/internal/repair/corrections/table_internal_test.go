@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/kafka"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
 )
 
 // By default, a closed delivery is evicted after a day and remembered for 30 days. A live one is abandoned after 7 days,

@@ -8,8 +8,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/codecs"
+	"deliverystat/codecs/samples"
 	"deliverystat/internal/text/plural"
 )
 

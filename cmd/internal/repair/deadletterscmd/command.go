@@ -12,15 +12,15 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/samples"
-	"deliverystat/cmd/internal/repair/deadletters"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
-	"deliverystat/processors/audit"
+	"deliverystat/codecs/samples"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/repair/deadletters"
 )
 
 // Command is deliverystat dead-letters.

@@ -3,7 +3,7 @@ package reconcile
 import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/named"
+	"deliverystat/model/named"
 )
 
 // attributeCarrier gives the named attributes of a row to the correction that closes or creates its delivery. A repair

@@ -1,6 +1,6 @@
 package reconcile
 
-import "deliverystat/internal/health/comparison"
+import "deliverystat/health/comparison"
 
 // columnEvidence decides whether a column has something else than the events, such as an ID in place of a name.
 type columnEvidence struct {

@@ -9,16 +9,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/cmd/internal/repair/reconcile"
 	"deliverystat/codecs"
+	"deliverystat/codecs/samples"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
+	"deliverystat/operations/inspect/audit"
 	"deliverystat/processors"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
 )
 
 func TestALackOfMemoryForAttributesFailsNoRun(t *testing.T) {

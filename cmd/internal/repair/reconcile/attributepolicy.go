@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/internal/formats/named"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
+	"deliverystat/internal/memory"
 	"deliverystat/internal/text/plural"
+	"deliverystat/model/named"
 )
 
 // attributePolicy decides which differences of named attributes a run repairs. A person's run repairs all. The job

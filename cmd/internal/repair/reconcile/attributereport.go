@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
 )
 

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/named"
-	"deliverystat/internal/formats/replacement"
+	"deliverystat/counting/replacement"
+	"deliverystat/internal/memory"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/model/named"
 )
 
 // reconcileAttributes adds the named attributes to a report, and repairs them with Apply or Repair. It follows the

@@ -9,8 +9,8 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
+	"deliverystat/counting"
+	"deliverystat/model/named"
 )
 
 // This file compares the named attributes of the deliveries that have a row in the table. The comparison runs after

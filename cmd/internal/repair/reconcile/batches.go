@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 // showBatches marks the rows that the job has left as a batch, in a run that changes nothing. A person looks at that

@@ -3,7 +3,7 @@ package reconcile
 import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // The likely causes of a difference.

@@ -10,18 +10,18 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/counting"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
-	"deliverystat/internal/counting"
 	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
 )
 
 // defaultReason is the reason of corrections without --reason. It is a stored format: reconcile recognizes its own

@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/internal/command"
 	"deliverystat/internal/testtier"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // verdict is the result of comparing one delivery in the export (a file from the user's database) with the same

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/terminal"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
+	"deliverystat/internal/terminal"
 )
 
 func TestEachDifferenceHasItsCauseAndItsCorrection(t *testing.T) {

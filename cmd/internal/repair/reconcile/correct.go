@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // correct returns the events that remove a difference, in the order in which the events must be published. closeAs is

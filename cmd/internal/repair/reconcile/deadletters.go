@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/repair/deadletters"
 	"deliverystat/codecs"
+	"deliverystat/operations/repair/deadletters"
 )
 
 // findDeadLetters names a dead letter (a rejected record) as the cause of a difference, if the rejected record may be

@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/repair/deadletters"
 	"deliverystat/codecs"
+	"deliverystat/operations/repair/deadletters"
 )
 
 func TestADeadLetterBelongsToTheDeliveryThatItsSourceNames(t *testing.T) {

@@ -3,8 +3,8 @@ package reconcile
 import (
 	"context"
 
-	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/internal/memory"
 )
 
 // RunAttributesWithoutMemory is the last step of [Run], after the earlier steps have used up the memory.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/text/plural"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/counting"
+	"deliverystat/health/comparison"
 	"deliverystat/internal/text/plural"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 // limitJob leaves the differences that exceed the [comparison.Limit] of a scheduled repair. It also leaves those that

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 // The job runs at 19:45 and 20:00. Few deliveries are live, and 400 closed two days ago, before a day off.

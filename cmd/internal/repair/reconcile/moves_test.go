@@ -11,8 +11,8 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/counting"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )

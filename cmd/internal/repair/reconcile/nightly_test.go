@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/testtier"
 )
 

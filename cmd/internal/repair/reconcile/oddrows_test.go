@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 func TestARowWithoutAUsableTimeIsPresentAndNotProved(t *testing.T) {

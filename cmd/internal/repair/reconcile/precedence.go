@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // This file decides whether an exported row or the table has the later state of a delivery. The time of a row cannot

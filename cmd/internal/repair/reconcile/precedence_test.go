@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/internal/terminal"
 )
 
 func TestNoUnattendedCommandUndoesANewerEvent(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/internal/terminal"
 )
 
 func (v verdict) name() string {

@@ -10,18 +10,18 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
-	"deliverystat/internal/health/comparison"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/comparison"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/text/duration"
 	"deliverystat/internal/text/plural"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors"
 )
 

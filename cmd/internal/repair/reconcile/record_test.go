@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 func TestAVerdictCountsTheDifferencesThatRemain(t *testing.T) {

@@ -2,8 +2,8 @@ package reconcile
 
 import (
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/counting"
+	"deliverystat/health/warnings"
 )
 
 // reason says why a run leaves a difference as it is. It is "" for a difference that may be corrected.

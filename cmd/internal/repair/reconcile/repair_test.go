@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
+	"deliverystat/internal/terminal"
 )
 
 // current is a delivery whose row shows that an export is as recent as it claims.

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/codecs/samples"
+	"deliverystat/counting"
+	"deliverystat/health/comparison"
 	"deliverystat/internal/text/plural"
 )
 

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/duration"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // pollInterval is how often the table is advanced while events may be in flight.

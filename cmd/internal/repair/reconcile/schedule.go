@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // scheduleTimes are the latest promised time and start time of a delivery; 0 for none.

@@ -10,7 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )

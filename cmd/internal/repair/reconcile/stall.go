@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/health/comparison"
 )
 
 // minLacking is how many status changes an export must lack to be stalled. Fewer differences raise no warning.

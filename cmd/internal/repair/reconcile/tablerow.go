@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 // tableRow is the part of a table row that the comparison needs. For an evicted delivery, the values come from the

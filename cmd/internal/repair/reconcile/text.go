@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/codecs"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
 )
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/cmd/internal/base/terminal"
-	"deliverystat/internal/health/comparison"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/comparison"
+	"deliverystat/health/warnings"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
 )
 

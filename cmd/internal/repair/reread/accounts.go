@@ -6,8 +6,8 @@ import (
 	"sort"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/ledger"
+	"deliverystat/health/warnings"
 )
 
 // accounts decides which missing events a run has made up for. Two kinds of records in the table's checkpoint rows

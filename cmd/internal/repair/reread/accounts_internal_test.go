@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/ledger"
+	"deliverystat/counting"
+	"deliverystat/health/ledger"
 )
 
 var orders, input = topicPartition{"orders", 0}, topicPartition{"input", 0}

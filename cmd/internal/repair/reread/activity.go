@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/feed"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka"
+	"deliverystat/health/feed"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/audit"
 	"deliverystat/processors/records"
 )
 

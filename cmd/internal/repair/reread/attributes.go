@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
+	"deliverystat/counting"
+	"deliverystat/model/named"
 )
 
 // This file corrects named attributes. An event is the same with any named attributes, so a replacement retracts no

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
 

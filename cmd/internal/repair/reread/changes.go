@@ -4,9 +4,9 @@ import (
 	"math"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting/replacement"
+	"deliverystat/health/warnings"
+	"deliverystat/kafka"
 )
 
 // changes says which topics were read with an earlier profile. The keys are a topic and a partition of the input. The

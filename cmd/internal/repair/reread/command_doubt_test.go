@@ -16,10 +16,10 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 )
 
 const inDoubt = "profile_changed/deliveries_in_doubt"

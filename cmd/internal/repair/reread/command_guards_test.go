@@ -14,7 +14,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 const basicPaths = "{delivery_id: parcel, status: state, occurred_at: at, "

@@ -11,7 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // The input loses only its newest records, which were all counted. They include the replacement, but not the event that it retracts.

@@ -15,8 +15,8 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 )
 
 const (

@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/repair/deadletters"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
+	"deliverystat/operations/repair/deadletters"
 	"deliverystat/processors/records"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/table"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/model/named"
+	"deliverystat/operations/inspect/table"
 )
 
 // The examples in this file are run by decide_internal_test.go. Their times are event times.

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
 )
 
 // These tests run the examples in the comments of decide.go. Change an example and its test together.

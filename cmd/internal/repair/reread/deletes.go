@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
 )
 
 func isUndated(e tracedEvent) bool { return e.Correction != nil && e.Correction.Undated }

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
+	"deliverystat/counting"
 )
 
 const maxExamples = 5

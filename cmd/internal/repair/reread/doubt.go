@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
 )
 
 // doubtHeader returns the header that raises the warning deliveries_in_doubt. A delivery is in doubt if the run cannot

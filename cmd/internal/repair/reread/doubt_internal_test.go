@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/counting"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/kafka"
 )
 
 // scan is an event of the parcel P1 at an hour of one day. Its record has no time zone.

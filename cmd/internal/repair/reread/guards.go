@@ -10,8 +10,8 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/feed"
-	"deliverystat/internal/health/ledger"
+	"deliverystat/health/feed"
+	"deliverystat/health/ledger"
 )
 
 // A profile that was edited to fit a producer's new events may misread the earlier events. The guards stop a run with

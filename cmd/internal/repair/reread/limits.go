@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/counting"
+	"deliverystat/health/warnings"
 )
 
 // limits holds, for each partition of the input, the time up to which the table may have forgotten deliveries, or

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // The table knows nothing of a record that the earlier profile has ignored. If retention or compaction has removed such

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/brokers"
 )
 
 // plan returns the offsets to read of some topics.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/processors/audit"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
 )
 
 // A processor that has just restarted reports its profiles with its first tally, which is the counts of one partition.

@@ -17,13 +17,13 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/table"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
 	"deliverystat/processors/records"
 )
 

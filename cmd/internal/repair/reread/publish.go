@@ -10,10 +10,10 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/kafkaio/sourceprogress"
-	"deliverystat/internal/kafkaio/syncproducer"
-	"deliverystat/processors/audit"
+	"deliverystat/counting"
+	"deliverystat/kafka/sourceprogress"
+	"deliverystat/kafka/syncproducer"
+	"deliverystat/operations/inspect/audit"
 )
 
 // window bounds the lag that a run adds to live events, which share the input: at most twice

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/changeevent"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/health/ledger"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/codecs/changeevent"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/health/ledger"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
 

@@ -11,13 +11,13 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
 )
 
 // dryRunCatchUp is how long a dry run waits for the processors to catch up. The wait is short, because the processors

@@ -12,13 +12,13 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/replacement"
+	"deliverystat/counting/replacement"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors/records"
 	"deliverystat/processors/republish"
 )

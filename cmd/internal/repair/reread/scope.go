@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
 

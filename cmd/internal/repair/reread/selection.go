@@ -4,13 +4,13 @@ import (
 	"context"
 	"hash/maphash"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/repair/deadletters"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/replacement"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
+	"deliverystat/operations/repair/deadletters"
 	"deliverystat/processors/republish"
 )
 

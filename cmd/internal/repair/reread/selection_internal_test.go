@@ -9,11 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/counting/countingtest"
-	"deliverystat/internal/health/warnings"
+	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // The table has old readings and rejected replacements, but no warning says so, as after an acknowledgment.

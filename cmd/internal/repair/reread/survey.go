@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/feed"
-	"deliverystat/internal/health/ledger"
+	"deliverystat/health/feed"
+	"deliverystat/health/ledger"
 )
 
 // survey compares the old and the new reading of each record before anything is published. The old reading is the event

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 
-	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/codecs"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
 )
 
 // findPositions returns the checkpoint row up to which each partition of the table will be read. The error is a

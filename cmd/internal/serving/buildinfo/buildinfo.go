@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"runtime/debug"
 
-	"deliverystat/cmd/internal/serving/service"
+	"deliverystat/cmd/internal/service"
 )
 
 // Build describes the binary. Missing values are "unknown".

@@ -11,7 +11,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
 	"deliverystat/internal/text/keyadvice"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // members returns how many members a group has.

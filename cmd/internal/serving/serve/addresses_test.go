@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/internal/config"
 )
 
 func TestOnlyACredentialOrTheFlagOpensTheAPI(t *testing.T) {

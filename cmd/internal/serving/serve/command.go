@@ -7,11 +7,11 @@ import (
 	"strings"
 	"sync"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/service"
 	"deliverystat/cmd/internal/serving/buildinfo"
-	"deliverystat/cmd/internal/serving/service"
+	"deliverystat/operations/exit"
 )
 
 // Command runs the service against a real Kafka.

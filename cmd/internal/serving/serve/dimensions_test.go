@@ -15,7 +15,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // sendWithOwnStores creates n deliveries in one region, each with its ID as its store.

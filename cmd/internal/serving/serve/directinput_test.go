@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 func TestServeSaysThatADirectInputMapsNoAttributes(t *testing.T) {

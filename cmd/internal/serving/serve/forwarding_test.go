@@ -10,8 +10,8 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 )
 
 // quotedEvent returns an event with a quoted key, which belongs to one of two partitions. Its plain ID belongs to partition 0.

@@ -11,7 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // Every replica reports rejected events, whatever its role, and logs that once. Good events do not

@@ -13,7 +13,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/external/broker"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // With a certificate, the API is served over TLS, and the demo says so.

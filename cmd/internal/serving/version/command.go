@@ -4,8 +4,8 @@ import (
 	"context"
 	_ "embed"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/serving/buildinfo"
 	"deliverystat/codecs"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 const (

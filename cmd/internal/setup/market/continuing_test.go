@@ -13,7 +13,7 @@ import (
 	"deliverystat/cmd/internal/setup/simulate"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // topic has three partitions. Partition 2 loses the records from lostFrom on, as when a producer is killed.

@@ -6,7 +6,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/named"
+	"deliverystat/model/named"
 )
 
 // fleet is the number of couriers of one service in one region. In the largest region, each has about four deliveries.

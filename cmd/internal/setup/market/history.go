@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/counting"
+	"deliverystat/counting/closings"
 	"deliverystat/desk"
-	"deliverystat/internal/compact/closings"
-	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 

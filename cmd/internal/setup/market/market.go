@@ -11,7 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/setup/simulate"
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 	"deliverystat/processors/simulator"
 )
 

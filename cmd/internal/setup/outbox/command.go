@@ -11,10 +11,10 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/processors/kafka"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
 )
 
 // Command is deliverystat outbox.

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/operations/exit"
 )
 
 // Connect is the REST API of a Kafka Connect cluster.

@@ -11,9 +11,9 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/setup/outbox"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
 )
 
 const partitions = 4

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // Record is the origin of one record of the topic, as its headers describe it.

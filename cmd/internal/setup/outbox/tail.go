@@ -10,8 +10,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/brokers"
 )
 
 // Tail checks the newest records of a topic. The records of each partition must be added in order.

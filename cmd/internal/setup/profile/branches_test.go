@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 const (
@@ -52,7 +52,7 @@ func TestTheBranchOfAOneofOrAUnionIsTheStatus(t *testing.T) {
 	t.Cleanup(registry.Close)
 	registry.SeedSchema("oneof-value", 1, 1, sr.Schema{Schema: oneofSchema, Type: sr.TypeProtobuf})
 	registry.SeedSchema("union-value", 1, 2, sr.Schema{Schema: unionSchema})
-	events, err := os.ReadFile("proposal/testdata/oneof.jsonl")
+	events, err := os.ReadFile("../../../../operations/setup/proposal/testdata/oneof.jsonl")
 	require.NoError(t, err)
 	brokers, profile := kafkatest.StartBroker(t), filepath.Join(t.TempDir(), "steps.yaml")
 	steps := []string{"packing_started", "delivery_started", "delivery_finished"}

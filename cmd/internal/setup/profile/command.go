@@ -7,11 +7,11 @@ import (
 	"io/fs"
 	"strings"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/codecs/samples"
 	"deliverystat/internal/text/plural"
+	"deliverystat/operations/exit"
 )
 
 // Command is deliverystat profile.

@@ -13,11 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 	"deliverystat/processors/processorstest/companytest"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/processors/kafka/kafkatest"
+	"deliverystat/kafka/kafkatest"
 )
 
 // scanTopic publishes 30 scans of 10 parcels with times two hours east of UTC, and returns a function that checks a

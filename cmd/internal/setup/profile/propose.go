@@ -6,12 +6,12 @@ import (
 	"io"
 	"os"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/samples"
-	"deliverystat/cmd/internal/setup/profile/proposal"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/setup/profile/topicsample"
+	"deliverystat/codecs/samples"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/setup/proposal"
 )
 
 type proposeCommand struct {

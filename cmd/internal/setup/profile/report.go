@@ -4,7 +4,7 @@ import (
 	"io"
 	"strings"
 
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
 )
 

@@ -9,14 +9,14 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/cmd/internal/base/samples"
-	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
-	"deliverystat/internal/counting"
-	"deliverystat/internal/formats/named"
-	"deliverystat/internal/table"
+	"deliverystat/codecs/samples"
+	"deliverystat/counting"
 	"deliverystat/internal/text/plural"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/model/named"
+	"deliverystat/operations/inspect/table"
+	"deliverystat/operations/setup/trial"
 	"deliverystat/processors/republish"
 )
 

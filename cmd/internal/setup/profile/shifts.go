@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/feed"
+	"deliverystat/health/feed"
 )
 
 // shift is a distance between event times and record timestamps that a wrong time zone would cause.

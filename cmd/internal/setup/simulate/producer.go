@@ -9,8 +9,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/syncproducer"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
+	"deliverystat/kafka/syncproducer"
 )
 
 // Record is one record to send.

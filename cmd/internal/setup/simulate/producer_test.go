@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 )
 
 // Close waits for the records that are sent again while their partition has no leader.

@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"deliverystat/processors/kafka"
+	"deliverystat/kafka"
 	"deliverystat/processors/simulator"
 )
 

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/setup/simulate"
+	"deliverystat/internal/terminal"
+	"deliverystat/operations/exit"
 	"deliverystat/processors/simulator"
 )
 

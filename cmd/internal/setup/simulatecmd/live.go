@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/setup/market"
 	"deliverystat/cmd/internal/setup/simulate"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/brokers"
 )
 
 // searchedRecords at the end of the input reach back beyond what a user has sent since the last run.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/setup/topicscmd/iampolicy"
-	"deliverystat/processors/access"
+	"deliverystat/operations/inspect/acl"
 )
 
 //go:generate sh -c "go run ../../../deliverystat topics acls > ../../../../deploy/kafka/acls.txt"
@@ -39,7 +39,7 @@ func (c *aclsCommand) Check(problems *config.Problems) {
 
 // Run implements command.Command.
 func (c *aclsCommand) Run(_ context.Context, p *command.Process) error {
-	d := access.Deployment{
+	d := acl.Deployment{
 		Topics:     c.Topics(),
 		Sources:    (&config.Sourcing{Sources: c.Sources}).Names(),
 		Processors: slices.Contains(c.Roles, config.RoleProcessors),
@@ -50,8 +50,8 @@ func (c *aclsCommand) Run(_ context.Context, p *command.Process) error {
 
 		Corrections: slices.Contains(c.Roles, "corrections"),
 	}
-	permissions := append(access.Required(d), access.Optional(d)...)
-	lines := access.Commands(permissions, strings.Join(c.KafkaBrokers, ","), c.Principal)
+	permissions := append(acl.Required(d), acl.Optional(d)...)
+	lines := acl.Commands(permissions, strings.Join(c.KafkaBrokers, ","), c.Principal)
 	for i := range lines {
 		lines[i] = strings.TrimSpace(lines[i] + " " + config.Quoted(c.ToolFlags()...))
 	}

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/command"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors/topics"
 )
 

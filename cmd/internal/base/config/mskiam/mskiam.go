@@ -16,7 +16,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 
-	"deliverystat/cmd/internal/base/config/oauth"
+	"deliverystat/kafka/oauth"
 )
 
 // Options choose the identity. With none, it is that of the AWS SDK's default credential chain.

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/schemas"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/codecs/schemas"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/brokers"
 )
 
 // Open returns topics of a cluster. They are read with the schema registry, if the flags name one.

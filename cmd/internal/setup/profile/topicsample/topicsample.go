@@ -11,13 +11,13 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/base/brokers"
-	"deliverystat/cmd/internal/base/samples"
-	"deliverystat/cmd/internal/setup/profile/proposal"
-	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
-	"deliverystat/internal/table"
-	"deliverystat/processors/kafka"
+	"deliverystat/codecs/samples"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
+	"deliverystat/operations/setup/proposal"
+	"deliverystat/operations/setup/trial"
 	"deliverystat/processors/republish"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/processors/access"
+	"deliverystat/operations/inspect/acl"
 )
 
 // clusterARN matches the ARN of an Amazon MSK cluster: its prefix, and its name with its ID.
@@ -22,7 +22,7 @@ type statement struct {
 }
 
 // For returns the IAM policy that grants permissions on an Amazon MSK cluster. It fails if cluster is not the ARN of one.
-func For(permissions []access.Permission, cluster string) (string, error) {
+func For(permissions []acl.Permission, cluster string) (string, error) {
 	arn := clusterARN.FindStringSubmatch(cluster)
 	if arn == nil {
 		return "", fmt.Errorf("want arn:aws:kafka:REGION:ACCOUNT:cluster/NAME/ID, got %q", cluster)
@@ -61,7 +61,7 @@ func For(permissions []access.Permission, cluster string) (string, error) {
 }
 
 // translate returns the resource type, the name and the actions of p. Unlike Kafka's ACLs, no action implies Describe.
-func translate(p access.Permission) (kind, name string, actions []string) {
+func translate(p acl.Permission) (kind, name string, actions []string) {
 	var byOperation map[sarama.AclOperation]string
 	switch name = p.Resource.Name; p.Resource.Kind {
 	case sarama.AclResourceTopic:

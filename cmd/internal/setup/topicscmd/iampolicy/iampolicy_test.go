@@ -8,14 +8,14 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/setup/topicscmd/iampolicy"
+	"deliverystat/operations/inspect/acl"
 	"deliverystat/processors"
-	"deliverystat/processors/access"
 )
 
 func TestTheIAMPolicyHasEachActionWithItsPrerequisites(t *testing.T) {
 	const prefix, cluster = "arn:aws:kafka:eu-central-1:111122223333:", "/delivery/0a1b2c3d-1111-2222-3333-444455556666-1"
-	d := access.Deployment{Topics: processors.NewTopics("", ""), Processors: true, API: true, Archive: true, Sources: []string{"orders"}}
-	policy, err := iampolicy.For(append(access.Required(d), access.Optional(d)...), prefix+"cluster"+cluster)
+	d := acl.Deployment{Topics: processors.NewTopics("", ""), Processors: true, API: true, Archive: true, Sources: []string{"orders"}}
+	policy, err := iampolicy.For(append(acl.Required(d), acl.Optional(d)...), prefix+"cluster"+cluster)
 	require.NoError(t, err)
 	require.Less(t, len(strings.Join(strings.Fields(policy), "")), 6144, "the limit of a managed policy")
 

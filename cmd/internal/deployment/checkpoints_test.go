@@ -1,0 +1,20 @@
+package deployment_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/cmd/internal/deployment"
+	"deliverystat/codecs"
+)
+
+func TestCountedOffsetsAreThoseOfThePresentLog(t *testing.T) {
+	counts := []codecs.PartitionCounts{
+		{Partition: 0, TopicID: "present", Position: 1017, Excess: 993},
+		{Partition: 1, TopicID: "present", Position: 58},
+		{Partition: 2, TopicID: "former", Position: 7},
+	}
+
+	require.Equal(t, []int64{24, 58, 0}, deployment.CountedOffsets(counts, "present", 3))
+}

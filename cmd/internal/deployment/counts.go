@@ -1,0 +1,30 @@
+package deployment
+
+import (
+	"context"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/codecs"
+	"deliverystat/health/feed"
+	"deliverystat/kafka"
+	"deliverystat/kafka/tablestore"
+	"deliverystat/operations/inspect/table"
+	"deliverystat/processors"
+	"deliverystat/views"
+)
+
+// totalCounts returns the counts at a checkpoint row of the counts table, without groups and closed deliveries.
+// Unlike a replica, it reads only the end of the table.
+func totalCounts(ctx context.Context, client sarama.Client, topic string, checkpoint *codecs.CountsProgress) (*codecs.Counts, error) {
+	values, err := table.LastValues(ctx, &kafka.Log{Client: client, Topic: topic}, codecs.TotalKey(processors.AllScope), feed.PastKey())
+	if err != nil {
+		return nil, err
+	}
+	var rows []tablestore.Change
+	for key, value := range values {
+		rows = append(rows, tablestore.Change{Key: key, Value: value})
+	}
+	rows = append(rows, tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendCountsProgress(nil, checkpoint)})
+	return views.NewCountsFold(0).Apply(rows)
+}

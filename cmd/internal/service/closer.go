@@ -1,0 +1,35 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"deliverystat/api"
+	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/codecs"
+	"deliverystat/counting"
+	"deliverystat/operations/inspect/acl"
+)
+
+// closer implements api.Closer.
+type closer struct{ *Service }
+
+// Close implements api.Closer.
+func (s closer) Close(ctx context.Context, id string, status codecs.Status, mark *codecs.Correction) (codecs.Position, error) {
+	row, partition, checkpointRow, err := s.views.Deliveries.Row(id)
+	switch {
+	case err != nil:
+		return codecs.Position{}, err
+	case counting.NeedsMigration(checkpointRow.Settings):
+		return codecs.Position{}, fmt.Errorf("%w: %w", api.ErrCloseDenied, counting.ErrNotMigrated)
+	case s.settings.Lifecycle.Terminal(row.Winner.Status): // it has ended since the API read it
+		return codecs.Position{}, nil
+	}
+	input := corrections.Closer{Config: s.o.Client, Topic: s.topics.Events, Settings: s.settings, Logger: s.log}
+	at, err := input.Close(ctx, id, partition, counting.StreamTimeOf(checkpointRow), &row.Winner, status, mark)
+	if errors.As(err, new(*acl.MissingError)) {
+		err = fmt.Errorf("%w: %w", api.ErrCloseDenied, err)
+	}
+	return at, err
+}

@@ -1,0 +1,20 @@
+package service
+
+import (
+	"regexp"
+
+	"deliverystat/codecs"
+	"deliverystat/health/warnings"
+)
+
+// quoted matches what the verb %q prints.
+var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+
+// withoutDeliveryIDs returns the detail of w for probes and logs, which need no credential. Two types of warnings quote
+// delivery IDs, and nothing else. The refusal of a comparison is stored as text, so its IDs are known only by their quotes.
+func withoutDeliveryIDs(w *codecs.Warning) string {
+	if w.Type != warnings.StreamTimeAhead && w.Type != warnings.DiffersFromDatabase {
+		return w.Detail
+	}
+	return quoted.ReplaceAllLiteralString(w.Detail, "[redacted]")
+}

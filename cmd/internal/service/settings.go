@@ -1,0 +1,113 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"deliverystat/cmd/internal/config"
+	"deliverystat/codecs"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/kafka"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/brokers"
+	"deliverystat/processors"
+)
+
+// checkSettings compares this replica's settings with those stored in the table. It runs before the replica
+// joins the group, so one that is refused does not disturb the others.
+func (s *Service) checkSettings(ctx context.Context, cluster *brokers.Cluster, partitions int32) error {
+	rows, err := audit.Progress(ctx, cluster.Client, s.topics.DeliveryTable, partitions)
+	if err != nil {
+		return err
+	}
+	if s.sourceDecoders, err = s.o.SourceDecoders(); err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	unmigrated := counting.Unmigrated(rows)
+	if err := s.checkMigration(cluster, unmigrated); err != nil {
+		return err
+	}
+	change, err := config.ChangeOf(s.settings, rows, s.o.AcceptNewMeaning)
+	if _, laterRules := errors.AsType[*counting.SettingsError](err); laterRules {
+		return exit.With(exit.Usage, err)
+	} else if change != nil {
+		err = s.checkChange(cluster, change)
+	}
+	if err != nil {
+		return err
+	}
+	s.unusedTable = change != nil && change.Unused
+	if s.rollout, err = processors.NewRollout(rows); err != nil {
+		return err
+	}
+	readings := replacement.ReadingsOf(s.decoder, s.sourceDecoders)
+	otherProfile := slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return len(readings.Changed(replacement.RecordedIn(row))) > 0 })
+	s.completing.Store(s.o.Has(config.RoleProcessors) && (change != nil || len(unmigrated) > 0 || otherProfile))
+	return nil
+}
+
+// checkMigration returns an error if this replica must not start on partitions with these checkpoint rows, which
+// need the migration. The processors migrate them when they recover. Unless the error has an exit code, it is retried.
+func (s *Service) checkMigration(cluster *brokers.Cluster, rows []*codecs.Progress) error {
+	if len(rows) == 0 {
+		return nil
+	}
+	if !s.o.Has(config.RoleProcessors) {
+		return counting.ErrNotMigrated
+	}
+	if err := s.settings.CheckMigration(rows...); err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	// A processor that records no numbered settings cannot take over a migrated partition.
+	if slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return row.SettingsLog == "" }) {
+		return s.requireAlone(cluster, "a release before 0.4.0 has written the table, so its migration")
+	}
+	return nil
+}
+
+// requireAlone returns an error while the group has other processors. what is the step that they hold up.
+func (s *Service) requireAlone(cluster *brokers.Cluster, what string) error {
+	others, err := kafka.Members(cluster.Admin, s.topics.DeliveryGroup)
+	if err != nil {
+		return err
+	}
+	if delete(others, s.o.Name()); len(others) > 0 {
+		return fmt.Errorf("%s requires all processors to be stopped, but group %s still has %s (a stopped one leaves after its session timeout)",
+			what, s.topics.DeliveryGroup, strings.Join(slices.Sorted(maps.Keys(others)), ", "))
+	}
+	return nil
+}
+
+// refusal returns an error if a change needs --accept-new-meaning, and the flag is not set.
+func (s *Service) refusal(change *config.Change) error {
+	if change == nil || change.Addition || change.Unused || s.o.AcceptNewMeaning {
+		return nil
+	}
+	description := strings.Join(config.DescribeChange(change), ". ")
+	if s.otherDeploymentNote != "" { // first, because accepting the change would damage the counts of that deployment
+		description = s.otherDeploymentNote + ". Otherwise, " + description
+	}
+	return exit.With(exit.Usage, fmt.Errorf("%s. To keep the table as it is, start with its settings", description))
+}
+
+// checkChange returns the refusal of a change, if there is one. If the change cannot be made by a
+// rolling restart, it returns an error that is retried until the other processors have left the group.
+func (s *Service) checkChange(cluster *brokers.Cluster, change *config.Change) error {
+	if err := s.refusal(change); err != nil {
+		return err
+	}
+	description := strings.Join(config.DescribeChange(change), ". ")
+	if change.Stop != "" && s.o.Has(config.RoleProcessors) {
+		if err := s.requireAlone(cluster, "this change"); err != nil {
+			return fmt.Errorf("%w; %s", err, description)
+		}
+	}
+	s.log.Info("the table will change to the settings of this replica once all processors have them", "change", description)
+	return nil
+}

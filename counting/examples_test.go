@@ -1,0 +1,278 @@
+package counting_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+)
+
+// These tests run the examples in the comments of the rules. Change an example and its test together.
+
+// example has the settings that the comments assume, and makes events from clock times.
+type example struct{ *counting.Settings }
+
+func newExample() example {
+	return example{&counting.Settings{
+		Lifecycle: codecs.BuiltinLifecycle(), OrderBy: counting.ByEventTime,
+		Lateness: time.Hour, RememberEndings: 5 * time.Hour,
+	}}
+}
+
+// newFinalExample is newExample with DELIVERED as a final status.
+func newFinalExample(t *testing.T) example {
+	t.Helper()
+	profile, err := codecs.ParseProfile([]byte(`name: p
+event: {delivery_id: id, status: state, occurred_at: at}
+lifecycle: [{name: CREATED}, {name: ASSIGNED}, {name: PICKED_UP}, {name: DELIVERED, terminal: true, final: true}]`))
+	require.NoError(t, err)
+	x := newExample()
+	x.Lifecycle = profile.Lifecycle()
+	return x
+}
+
+func clockTime(clock string) time.Time {
+	at, err := time.Parse("2006-01-02 15:04", "2026-03-02 "+clock)
+	if err != nil {
+		panic(err)
+	}
+	return at
+}
+
+func clockNanos(clock string) int64 { return clockTime(clock).UnixNano() }
+func clockOf(nanos int64) string    { return time.Unix(0, nanos).UTC().Format("15:04") }
+
+// event returns the event that a text such as "ASSIGNED 10:00" describes.
+func (x example) event(text string, changes ...func(*codecs.Event)) *codecs.Event {
+	name, clock, _ := strings.Cut(text, " ")
+	e := &codecs.Event{DeliveryID: "a", OccurredAt: clockNanos(clock)}
+	e.Status, _ = x.Lifecycle.Parse(name)
+	for _, change := range changes {
+		change(e)
+	}
+	e.Hash = x.Lifecycle.HashEvent(e)
+	return e
+}
+
+func (x example) corrected(text string, c codecs.Correction) *codecs.Event {
+	c.By = "test"
+	return x.event(text, func(e *codecs.Event) {
+		if c.AsOf.IsZero() {
+			c.AsOf = time.Unix(0, e.OccurredAt).UTC()
+		}
+		e.Correction = &c
+	})
+}
+
+func (x example) deleted(clock string, c codecs.Correction) *codecs.Event {
+	if c.Kind == "" {
+		c.Kind = codecs.CorrectionDelete
+	}
+	if c.DeletedRow == "" {
+		c.DeletedRow = codecs.DeletedComplete
+	}
+	return x.corrected("CANCELLED "+clock, c)
+}
+
+// estimated returns DELIVERED as reconcile estimates it from an export of 14:00.
+func (x example) estimated(clock string) *codecs.Event {
+	return x.corrected("DELIVERED "+clock, codecs.Correction{Kind: codecs.CorrectionReconcile, AsOf: clockTime("14:00")})
+}
+
+func (x example) reported(text, clock string, topic uint16) *codecs.Event {
+	return x.event(text, func(e *codecs.Event) { e.ReportedAt, e.ReportedIn = clockNanos(clock), topic })
+}
+
+// row merges events in order. Each is a *codecs.Event or a text.
+func (x example) row(events ...any) (row *codecs.Row) {
+	for _, e := range events {
+		if text, ok := e.(string); ok {
+			e = x.event(text)
+		}
+		row = x.Merge(row, e.(*codecs.Event), counting.NewStreamTime()).Row
+	}
+	return row
+}
+
+// describe returns the status of a row, its start, and the opening of the delivery.
+func (x example) describe(row *codecs.Row) string {
+	if x.RowState(row, counting.NewStreamTime()).Removed {
+		return "removed"
+	}
+	return x.Lifecycle.Name(row.Winner.Status) + " " + clockOf(row.StatusSince()) + ", opened " + clockOf(row.OpenedAt())
+}
+
+// ending returns what the eviction of a row leaves.
+func (x example) ending(t *testing.T, row *codecs.Row) *codecs.Row {
+	t.Helper()
+	codec := x.NewEndingCodec()
+	ending, err := codec.Decode(codecs.AppendEnding(nil, 1, codec.Append(nil, row)), 1, codecs.None)
+	require.NoError(t, err)
+	require.NotNil(t, ending)
+	return ending
+}
+
+func TestExamplesOfMerging(t *testing.T) {
+	x, final, skewed := newExample(), newFinalExample(t), newExample()
+	skewed.TerminalSkew = 10 * time.Minute
+	deleted := func(clock string) *codecs.Event { return x.deleted(clock, codecs.Correction{}) }
+	repeat := x.corrected("ASSIGNED 12:00", codecs.Correction{Kind: codecs.CorrectionReconcile, LastEventAt: clockTime("10:00")})
+	keyOnly := x.deleted("10:00", codecs.Correction{DeletedRow: codecs.DeletedKey})
+	tombstone := x.deleted("10:30", codecs.Correction{Undated: true})
+	marked := x.deleted("10:30", codecs.Correction{Kind: codecs.CorrectionRemove, Reason: "the row is marked as removed"})
+	unmarked := x.event("PICKED_UP 10:40", func(e *codecs.Event) { e.Unmarked = true })
+	removal := x.corrected("PICKED_UP 10:05", codecs.Correction{Kind: codecs.CorrectionRemove})
+	byOperator := x.corrected("PICKED_UP 10:00", codecs.Correction{Kind: codecs.CorrectionClose})
+	pickup := x.reported("PICKED_UP 10:00", "10:05", 1)
+
+	for _, c := range []struct {
+		rule   string
+		x      example
+		events []any
+		want   string
+	}{
+		{"a cleanup", x, []any{"DELIVERED 10:00", deleted("10:30")}, "DELIVERED 10:00, opened 10:00"},
+		{"overtakes", x, []any{"ASSIGNED 10:00", repeat, "PICKED_UP 11:00"}, "PICKED_UP 11:00, opened 10:00"},
+		{"changedBefore", x, []any{"ASSIGNED 10:00", repeat, deleted("11:00")}, "CANCELLED 11:00, opened 10:00"},
+		{"a moved row", x, []any{"CREATED 10:00", deleted("10:30"), x.event("PICKED_UP 10:30", sequence(2))}, "PICKED_UP 10:30, opened 10:00"},
+		{"a key alone", x, []any{keyOnly}, "removed"},
+		{"a key before an event", x, []any{keyOnly, "CREATED 10:30"}, "CREATED 10:30, opened 10:30"},
+		{"latest", skewed, []any{"DELIVERED 10:00", removal}, "removed"},
+		{"an estimate and the closing", x, []any{"PICKED_UP 10:00", x.estimated("10:01"), "DELIVERED 11:00"}, "DELIVERED 11:00, opened 10:00"},
+		{"an estimate and a delete", x, []any{"PICKED_UP 10:00", x.estimated("10:01"), deleted("11:00")}, "CANCELLED 11:00, opened 10:00"},
+		{"an estimate and a live event", x, []any{"PICKED_UP 10:00", x.estimated("10:01"), "PICKED_UP 12:00"}, "PICKED_UP 10:00, opened 10:00"},
+		{"an estimate and a rating", x, []any{"PICKED_UP 10:00", x.estimated("10:01"), "DELIVERED 16:00"}, "DELIVERED 10:01, opened 10:00"},
+		{"reuse: reopened", x, []any{"DELIVERED 10:00", "ASSIGNED 10:30"}, "ASSIGNED 10:30, opened 10:00"},
+		{"reuse: new", x, []any{"DELIVERED 10:00", "ASSIGNED 11:30"}, "ASSIGNED 11:30, opened 11:30"},
+		{"reuse: a settlement", x, []any{"DELIVERED 10:00", "DELIVERED 11:30"}, "DELIVERED 10:00, opened 10:00"},
+		{"reuse: a scan", final, []any{"DELIVERED 10:00", "ASSIGNED 11:30"}, "DELIVERED 10:00, opened 10:00"},
+		{"reuse: the first status", final, []any{"DELIVERED 10:00", "CREATED 11:30"}, "CREATED 11:30, opened 11:30"},
+		{"Undoes: a later event", x, []any{"ASSIGNED 10:00", tombstone, "PICKED_UP 10:10"}, "PICKED_UP 10:10, opened 10:00"},
+		{"Undoes: a duplicate", x, []any{"ASSIGNED 10:00", tombstone, "ASSIGNED 10:00"}, "ASSIGNED 10:00, opened 10:00"},
+		{"Undoes: an older event", x, []any{"ASSIGNED 10:00", tombstone, "CREATED 09:50"}, "CANCELLED 10:30, opened 09:50"},
+		{"staysRemoved", x, []any{"CREATED 10:00", marked, "PICKED_UP 10:40"}, "removed"},
+		{"staysRemoved: unmarked", x, []any{"CREATED 10:00", marked, unmarked}, "PICKED_UP 10:40, opened 10:00"},
+		{"a split", x, []any{"CREATED 09:00", "ASSIGNED 12:00", "CANCELLED 10:00"}, "ASSIGNED 12:00, opened 12:00"},
+		{"a join", x, []any{"CREATED 09:00", "ASSIGNED 12:00", "CANCELLED 10:00", "CREATED 10:30"}, "ASSIGNED 12:00, opened 09:00"},
+		{"needsMiddleTime", x, []any{"ASSIGNED 09:00", "ASSIGNED 09:50", "ASSIGNED 10:40", "CANCELLED 09:10"}, "ASSIGNED 09:50, opened 09:00"},
+		{"current", x, []any{"DELIVERED 10:00", "CREATED 12:00", "DELIVERED 13:00", "DELIVERED 13:30"}, "DELIVERED 13:00, opened 12:00"},
+		{"since", x, []any{"ASSIGNED 09:00", "ASSIGNED 10:00"}, "ASSIGNED 09:00, opened 09:00"},
+		{"since: interrupted", x, []any{"ASSIGNED 09:00", "ASSIGNED 10:00", "PICKED_UP 09:30"}, "ASSIGNED 10:00, opened 09:00"},
+		{"reports of one topic", x, []any{pickup, x.reported("ASSIGNED 09:30", "10:20", 1)}, "ASSIGNED 09:30, opened 09:30"},
+		{"reports of two topics", x, []any{pickup, x.reported("ASSIGNED 09:30", "10:20", 2)}, "PICKED_UP 10:00, opened 09:30"},
+		{"follows", x, []any{byOperator, x.reported("ASSIGNED 09:30", "10:20", 1)}, "PICKED_UP 10:00, opened 09:30"},
+		{"lastOfOthersBefore", x, []any{"PICKED_UP 10:10", x.reported("DELIVERED 10:00", "10:30", 1)}, "DELIVERED 10:00, opened 10:00"},
+	} {
+		t.Run(c.rule, func(t *testing.T) { require.Equal(t, c.want, c.x.describe(c.x.row(c.events...))) })
+	}
+}
+
+func TestExamplesOfHistories(t *testing.T) {
+	x, final := newExample(), newFinalExample(t)
+
+	require.Empty(t, x.row("DELIVERED 10:00", x.estimated("10:00")).Corrections)
+	require.Empty(t, x.row(x.estimated("10:00"), "DELIVERED 10:00").Corrections)
+	require.NotEmpty(t, x.row(x.estimated("12:00")).Corrections)
+	require.Empty(t, x.row(x.estimated("12:00"), "DELIVERED 11:00").Corrections)
+	require.True(t, x.Restarts(x.row("DELIVERED 10:00"), x.row("DELIVERED 10:00", "CREATED 12:00")))
+	require.True(t, x.Joins(x.row("CANCELLED 10:00", "ASSIGNED 12:00"), x.row("CANCELLED 10:00", "ASSIGNED 12:00", "CREATED 10:30")))
+
+	require.Empty(t, x.row("DELIVERED 10:00", "PICKED_UP 09:30").History)
+	require.NotEmpty(t, x.row("DELIVERED 10:00", "PICKED_UP 10:30").History)
+	require.NotEmpty(t, x.row("DELIVERED 10:00", "CANCELLED 09:00").History)
+	require.NotEmpty(t, x.row(x.event("PICKED_UP 10:00", sequence(1)), x.event("ASSIGNED 10:00", sequence(2))).History)
+
+	closing, scan := final.event("DELIVERED 10:00", region("north")), final.event("PICKED_UP 13:00", region("south"))
+	require.Equal(t, "north", final.row(closing, scan).Attributes[codecs.Region].Value)
+	require.Equal(t, "south", final.row(closing, scan, "CREATED 12:00").Attributes[codecs.Region].Value)
+
+	pings := []any{"CANCELLED 09:58", "PICKED_UP 10:00"} // the closing makes the row keep a history from the start
+	for minute := range 69 {
+		pings = append(pings, "PICKED_UP "+clockOf(clockNanos("10:01")+int64(minute)*int64(time.Minute)))
+	}
+	thinned := x.row(pings...)
+	require.Equal(t, "10:07", clockOf(thinned.ThinnedUntil))
+	require.Equal(t, "10:00", clockOf(thinned.StatusSince()))
+}
+
+func TestExamplesOfDeletes(t *testing.T) {
+	x := newExample()
+	cleanup := x.deleted("10:30", codecs.Correction{Requires: codecs.RequiresClosed})
+	require.True(t, x.AdmitDelete(x.row("DELIVERED 10:00"), cleanup))
+	require.False(t, x.AdmitDelete(x.row("PICKED_UP 10:00"), cleanup))
+	require.False(t, x.AdmitDelete(x.row("DELIVERED 11:00"), cleanup))
+
+	undated := x.deleted("09:00", codecs.Correction{Undated: true})
+	require.True(t, x.AdmitDelete(x.row("PICKED_UP 10:00"), undated))
+	require.Equal(t, clockNanos("10:00")+1, undated.OccurredAt)
+
+	require.True(t, x.EndedByDelete(x.row("PICKED_UP 10:00", x.deleted("10:30", codecs.Correction{}))))
+	require.True(t, x.CleanedUp(x.row("DELIVERED 10:00", x.deleted("10:30", codecs.Correction{}))))
+}
+
+func TestExamplesOfEndings(t *testing.T) {
+	x := newExample()
+	row := x.row("DELIVERED 10:00")
+	ending := x.ending(t, row)
+	after := func(ending *codecs.Row, text string) *codecs.Row {
+		return x.Merge(ending, x.event(text), counting.NewStreamTime()).Row
+	}
+
+	at := counting.NewStreamTime()
+	state := x.RowState(row, at)
+	x.Evict(&at, state, x.GreatestOrderTime(row))
+	require.Equal(t, []string{"11:00", "10:00", "11:00"}, []string{clockOf(state.Due), clockOf(at.Horizon), clockOf(at.EndingsUntil)})
+	require.False(t, x.MayHaveEnded(nil, x.event("CREATED 11:30"), &at))
+	require.True(t, x.MayHaveEnded(nil, x.event("CREATED 10:30"), &at))
+	require.True(t, x.MayHaveEnded(nil, x.event("DELIVERED 11:30"), &at))
+	x.NoteYielding(&at, x.reported("DELIVERED 10:00", "13:00", 1))
+	require.Equal(t, "13:00", clockOf(at.EndingsUntil))
+	x.NoteYielding(&at, x.estimated("10:01"))
+	require.Equal(t, "15:00", clockOf(at.EndingsUntil))
+	at.Clock, at.Horizon = clockNanos("18:00"), clockNanos("17:00")
+	require.Equal(t, "13:00", clockOf(x.Reach(at)))
+
+	for text, want := range map[string]bool{
+		"PICKED_UP 09:30": true, "DELIVERED 15:00": true, "DELIVERED 09:58": true, "DELIVERED 08:30": false,
+	} {
+		require.Equal(t, want, x.Absorbs(ending, after(ending, text)), text)
+	}
+	require.Equal(t, "11:00", clockOf(x.AffectsUntil(ending)))
+	require.Equal(t, "15:00", clockOf(x.AffectsUntil(after(ending, "DELIVERED 15:00"))))
+
+	keepsAssigned := func(pickup string) bool {
+		ending := x.ending(t, x.row("CREATED 09:00", "ASSIGNED 09:20", pickup, "DELIVERED 12:00"))
+		return slices.ContainsFunc(ending.Timeline, func(t codecs.StatusTimes) bool { return t.Status == status("ASSIGNED") })
+	}
+	require.False(t, keepsAssigned("PICKED_UP 09:40"))
+	require.True(t, keepsAssigned("PICKED_UP 10:15"))
+	require.True(t, x.Reused(x.row("CREATED 09:00", "PICKED_UP 10:15", "CANCELLED 09:10")))
+}
+
+func TestExamplesOfReplacements(t *testing.T) {
+	x := newExample()
+	replace := func(row *codecs.Row, retract []string, add ...*codecs.Event) string {
+		r := &counting.Replacement{DeliveryID: "a"}
+		for _, clock := range retract {
+			r.Retract = append(r.Retract, clockNanos(clock))
+		}
+		for _, e := range add {
+			r.Add = append(r.Add, *e)
+		}
+		next, _ := x.Replace(row, nil, r, counting.NewStreamTime())
+		return x.describe(next)
+	}
+	byOperator := x.corrected("PICKED_UP 10:00", codecs.Correction{Kind: codecs.CorrectionClose})
+	tombstone := x.deleted("10:00", codecs.Correction{Undated: true})
+	marked := x.deleted("10:00", codecs.Correction{Kind: codecs.CorrectionRemove, Reason: "the row is marked as removed", Undated: true})
+
+	require.Equal(t, "PICKED_UP 10:00, opened 09:00", replace(x.row("CREATED 09:00", "DELIVERED 10:00"), []string{"10:00"}, x.event("PICKED_UP 10:00")))
+	require.Equal(t, "PICKED_UP 10:00, opened 10:00", replace(x.row("ASSIGNED 09:00", byOperator), []string{"09:00", "10:00"}))
+	require.Equal(t, "PICKED_UP 10:30, opened 10:30", replace(nil, nil, tombstone, x.event("PICKED_UP 10:30")))
+	require.Equal(t, "removed", replace(nil, nil, marked, x.event("PICKED_UP 10:30")))
+}

@@ -1,0 +1,107 @@
+package counting
+
+import (
+	"maps"
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/model/named"
+)
+
+// Named attributes are merged beside the counting: [Settings.MergeInto], histories and endings never see them. So no
+// verdict or count can depend on them.
+
+// NamedAfter returns the named attributes of row, which may be nil, after e.
+func NamedAfter(row *codecs.Row, e *codecs.Event) named.Values {
+	if row == nil {
+		return withNamed("", e)
+	}
+	return withNamed(row.Named, e)
+}
+
+func withNamed(values named.Values, e *codecs.Event) named.Values {
+	if e.Named == "" {
+		return values
+	}
+	return values.With(e.Named, StampOf(e))
+}
+
+// StampOf returns the stamp of the named attributes of e.
+func StampOf(e *codecs.Event) named.Stamp {
+	return named.Stamp{At: e.OccurredAt, Sequence: e.Sequence, Rank: uint8(e.Status)}
+}
+
+// SameNamed reports whether the current deliveries of two rows have the same texts in their named attributes.
+func SameNamed(a, b *codecs.Row) bool {
+	return maps.Equal(a.CurrentNamed().Map(), b.CurrentNamed().Map())
+}
+
+// IsFromExport reports whether reconcile has written a value of row, by a repair or with a correction. Any other value
+// has the time and the status of an event, and a repair is stamped above those.
+func IsFromExport(l *codecs.Lifecycle, row *codecs.Row, v *named.Value) bool {
+	stamp := codecs.OrderKey{OccurredAt: v.At, Status: codecs.Status(v.Rank)}
+	isCorrection := func(c codecs.CorrectedEvent) bool {
+		return c.Kind == codecs.CorrectionReconcile && IsAt(l, &c, &stamp)
+	}
+	hasEvent := func(t codecs.StatusTimes) bool { return t.Status == stamp.Status && t.First <= v.At && v.At <= t.Last }
+	return !slices.ContainsFunc(row.Timeline, hasEvent) || slices.ContainsFunc(row.Corrections.All(), isCorrection)
+}
+
+// changeOnlyNamed returns the result of a replacement that changes no event of known, which is row together with its ending.
+// Both may be nil. An ending has no named attributes to change.
+func (r *Replacement) changeOnlyNamed(row, known *codecs.Row) (next *codecs.Row, changed bool) {
+	if row == nil {
+		return known, false
+	}
+	values := r.namedAfter(row, known)
+	if values == known.Named {
+		return known, false
+	}
+	next = new(*known)
+	next.Named = values
+	if SameNamed(known, next) {
+		return known, false
+	}
+	return next, true
+}
+
+// retractsValue reports whether r names a stored value. The rest of the stamp depends on the lifecycle, which may have changed.
+func (r *Replacement) retractsValue(v *named.Value) bool {
+	retracted, found := named.Find(r.RetractNamed, v.Name)
+	return found && retracted.Text == v.Text && retracted.At == v.At
+}
+
+// namedAfter returns the named attributes of next, which r has made of row. row may be nil.
+//
+// The value of a retracted event stays, unless r retracts the value too, or an added event has that attribute. If no
+// added event has the value's time, the time moves into the span of next. An earlier time would hide the value, and a
+// later time would outrank the values of new events.
+//
+// Example: a wrong zone has dated a courier at 19:00. The replacement moves all events to between 09:00 and 10:00,
+// and has no courier. The courier stays, with the time 10:00.
+func (r *Replacement) namedAfter(row, next *codecs.Row) named.Values {
+	var kept []named.Value
+	if row != nil {
+		for v := range named.Stored(row.Named) {
+			_, retracted := slices.BinarySearch(r.Retract, v.At)
+			hasName := func(e codecs.Event) bool {
+				_, found := named.Find(e.Named, v.Name)
+				return found
+			}
+			hasTime := func(e codecs.Event) bool { return e.OccurredAt == v.At }
+			switch {
+			case r.retractsValue(&v), retracted && slices.ContainsFunc(r.Add, hasName):
+			case !retracted || slices.ContainsFunc(r.Add, hasTime):
+				kept = append(kept, v)
+			case v.At >= row.OpenedAt():
+				v.At = min(max(v.At, next.OpenedAt()), MaxEventTime(next))
+				kept = append(kept, v)
+			}
+		}
+	}
+	values := named.Of(kept...)
+	for i := range r.Add {
+		values = withNamed(values, &r.Add[i])
+	}
+	return named.Merge(values, r.AddNamed)
+}

@@ -1,0 +1,27 @@
+package counting_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+)
+
+// An event from before a row makes the processor recall the ending of the ID, which has no named attributes.
+func TestARowKeepsItsNamedAttributesWhenAnEndingIsRecalled(t *testing.T) {
+	s := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour}
+	rowOf := func(status string, at time.Duration, attributes map[string]string) *codecs.Row {
+		values, err := codecs.NewNamedAttributes(attributes)
+		require.NoError(t, err)
+		e := &codecs.Event{DeliveryID: "D", OccurredAt: int64(at), Named: values}
+		e.Status, _ = s.Lifecycle.Lookup(status)
+		return s.Merge(nil, e, counting.NewStreamTime()).Row
+	}
+
+	both := s.Recall(rowOf("CREATED", 100*time.Hour, map[string]string{"courier": "Kim"}), rowOf("DELIVERED", time.Hour, nil))
+
+	require.Equal(t, "Kim", both.CurrentNamed().Get("courier"))
+}

@@ -1,0 +1,246 @@
+package counting
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/model/named"
+)
+
+// Replacement corrects what an earlier profile has counted for one delivery ID. A row does not know the records
+// that it was made from, so a replacement names events by their times. The events that it does not name stay,
+// because their records may have expired from every topic.
+//
+// Example: a row has CREATED at 09:00, and DELIVERED at 10:00 from a wrongly mapped status. A replacement retracts
+// 10:00 and adds PICKED_UP at 10:00. The delivery is then PICKED_UP, and still opened at 09:00.
+type Replacement struct {
+	DeliveryID string
+	Retract    []int64 // event times, in ascending order
+	Add        []codecs.Event
+	// Summarize asks for a new summary even if nothing changes. New settings can change the outcome that is read
+	// from an ending, and no summary has said so.
+	Summarize bool
+
+	// RetractNamed has the named attributes that an earlier profile has read, and the current one does not. A stored
+	// value is dropped if it has the same name, text and time, so a repaired value stays.
+	RetractNamed named.Values
+	// AddNamed has stamped values that no event of Add carries, such as those of repairs.
+	AddNamed named.Values
+}
+
+// Replace applies r to the row and the ending of a delivery ID, either of which may be nil. It returns the row that
+// takes the place of both, or nil if no event remains. changed is false if both can stay as they are, as they can
+// when a replacement is repeated. No event of r is late, because reread has compared r with the table.
+func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTime) (next *codecs.Row, changed bool) {
+	known := s.Recall(row, ending)
+	added := s.withAddedEvents(nil, r, at)
+	isStored := func(other *codecs.Row) bool {
+		switch {
+		case known == nil || other == nil:
+			return known == other
+		case row == nil:
+			return !r.Summarize && s.sameOutcome(ending, other)
+		}
+		return s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
+	}
+	if isStored(added) {
+		// In the usual case, the stored row has no other events that r could retract.
+		rowHasHistory := row != nil && row.History != ""
+		if known == nil || !rowHasHistory && !s.Reused(known) {
+			return r.changeOnlyNamed(row, known)
+		}
+	}
+	h := &history{settings: s}
+	losesEvent := false // also if the event belongs to an earlier delivery of the ID
+	if known != nil {
+		h.addRow(known)
+		retracted := h.retract(r.Retract)
+		losesEvent = slices.ContainsFunc(retracted, func(e codecs.OrderKey) bool { return !r.adds(&e) })
+	}
+	next = added
+	if len(h.events) > 0 {
+		// added is preferred if the remaining events change nothing: a simple row is smaller, and is not partial
+		// as a row from an ending is.
+		merged := s.withAddedEvents(h.row(), r, at)
+		if added == nil || !s.sameRow(merged, added) || s.Reused(merged) {
+			next = merged
+		}
+	}
+	if !losesEvent && isStored(next) {
+		return r.changeOnlyNamed(row, known)
+	}
+	if next != nil {
+		next.Changed = 0 // no further events are on their way, so the row need not be held
+		s.keepAbandoned(known, next)
+		next.Named = r.namedAfter(row, next)
+	}
+	return next, true
+}
+
+// adds reports whether r adds an event with the time and the status of e.
+func (r *Replacement) adds(e *codecs.OrderKey) bool {
+	return slices.ContainsFunc(r.Add, func(added codecs.Event) bool {
+		return added.OccurredAt == e.OccurredAt && added.Status == e.Status
+	})
+}
+
+// withAddedEvents returns row, which may be nil, after the events that r adds.
+func (s *Settings) withAddedEvents(row *codecs.Row, r *Replacement, at StreamTime) *codecs.Row {
+	for _, dependsOnRow := range []bool{false, true} { // a delete that depends on the row needs the other events first
+		for i := range r.Add {
+			if s.DependsOnRow(&r.Add[i]) == dependsOnRow {
+				row = s.mergeReplaced(row, r.Add[i], at)
+			}
+		}
+	}
+	// A history keeps the raw status, ID and hash only of its latest event. An event that became the latest through
+	// a later merge has lost those values, so it is merged again. Otherwise a repeat of the replacement would bring
+	// the values back, and change the row.
+	for i := range r.Add {
+		key := KeyOf(&r.Add[i])
+		if row != nil && row.History != "" && sameTimeAndStatus(&key, &row.Winner) {
+			row = s.mergeReplaced(row, r.Add[i], at)
+		}
+	}
+	return row
+}
+
+// mergeReplaced is Merge for an event of a replacement. reread has already placed the undated deletes by the log of
+// their partition. So an event that is stamped after such a delete has also arrived after it.
+//
+// Example: a replacement adds an undated delete at 10:00 and PICKED_UP at 10:30. The delete is dropped, and the
+// delivery is PICKED_UP. A soft delete would be kept.
+func (s *Settings) mergeReplaced(row *codecs.Row, e codecs.Event, at StreamTime) *codecs.Row {
+	switch {
+	case !s.DependsOnRow(&e):
+	case !e.Correction.Undated || row == nil || MaxEventTime(row) < e.OccurredAt:
+		if !s.AdmitDelete(row, &e) {
+			return row
+		}
+	case !e.Correction.Marked() || removed(row):
+		return row
+	}
+	return s.MergeInto(row, &e, s.CompareToLatest(row, &e), at, &MergeBuffer{replacing: true}).Row
+}
+
+// sameRow reports whether the current deliveries of two rows look the same, and have the same latest event.
+func (s *Settings) sameRow(a, b *codecs.Row) bool {
+	// A latest event that was recalled from an ending has lost its hash.
+	sameEvent := a.Winner.Hash == b.Winner.Hash || a.Winner.Hash == 0 && a.Winner.Sequence == b.Winner.Sequence
+	sameTimes := a.StatusSince() == b.StatusSince() && a.Schedule.Times() == b.Schedule.Times()
+	if !sameEvent || !sameTimes || !sameDelivery(a, b) {
+		return false
+	}
+	if a.History == "" && b.History == "" {
+		return true
+	}
+	return slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b)
+}
+
+// statusChanges returns the events of the current delivery that change its status. Unlike the stays of the row, the
+// result does not depend on which sequences the row has kept.
+func (s *Settings) statusChanges(row *codecs.Row) (changes []codecs.StatusStart) {
+	h := &history{settings: s}
+	h.addRow(row)
+	for _, e := range h.byEventTime() {
+		if n := len(changes); e.OccurredAt >= row.OpenedAt() && (n == 0 || changes[n-1].Status != e.Status) {
+			changes = append(changes, codecs.StatusStart{Status: e.Status, Since: e.OccurredAt})
+		}
+	}
+	return changes
+}
+
+// sameOutcome is sameRow for what an ending keeps. It is false if the status of b is not terminal, because the
+// ending must then become a row again.
+func (s *Settings) sameOutcome(ending, b *codecs.Row) bool {
+	if !s.Lifecycle.Terminal(b.Winner.Status) || !sameTimeAndStatus(&ending.Winner, &b.Winner) {
+		return false
+	}
+	sameSpan := ending.OpenedAt() == b.OpenedAt() && s.ClosedAt(ending) == s.ClosedAt(b)
+	if !sameSpan || ending.Schedule.Times() != b.Schedule.Times() || ending.Corrections != b.Corrections {
+		return false
+	}
+	differs := func(d codecs.Attribute) bool { return ending.Attributes[d].Value != b.Attributes[d].Value }
+	return !slices.ContainsFunc(s.Dimensions, differs)
+}
+
+// Reused reports whether row has an earlier delivery of its ID before the current one.
+func (s *Settings) Reused(row *codecs.Row) bool {
+	if row.History == "" {
+		return false
+	}
+	h := &history{settings: s}
+	h.addRow(row)
+	events, _ := h.counted()
+	start, _ := h.current(events)
+	return start > 0
+}
+
+// DroppedEarlier returns the earlier deliveries in known that r has dropped, the latest first. next is what r has made
+// of known, and both may be nil. A delivery that has become a part of next is not dropped. The result is empty while
+// next has an earlier delivery, because the retraction of a summary also cancels the later summaries of its ID.
+func (s *Settings) DroppedEarlier(known, next *codecs.Row, r *Replacement) (dropped []*codecs.Row) {
+	if known == nil || next != nil && s.Reused(next) {
+		return nil
+	}
+	isDropped := func(earlier *codecs.Row) bool {
+		if next == nil {
+			return true
+		}
+		_, retracted := slices.BinarySearch(r.Retract, earlier.Winner.OccurredAt)
+		addedAgain := slices.ContainsFunc(r.Add, func(e codecs.Event) bool { return e.OccurredAt < next.OpenedAt() })
+		return retracted && !addedAgain && AddDuration(s.ClosedAt(earlier), s.Lateness) < next.OpenedAt()
+	}
+	for earlier := s.previousDelivery(known); earlier != nil; earlier = s.previousDelivery(earlier) {
+		if isDropped(earlier) {
+			dropped = append(dropped, earlier)
+		}
+	}
+	return dropped
+}
+
+// previousDelivery returns the row of the delivery that has used the ID before the current one of row, or nil.
+func (s *Settings) previousDelivery(row *codecs.Row) *codecs.Row {
+	if row.History == "" {
+		return nil
+	}
+	h := &history{settings: s}
+	h.addRow(row)
+	events, _ := h.counted()
+	first, _ := h.current(events)
+	if first == 0 {
+		return nil
+	}
+	start := h.orderTime(&events[first])
+	h.removeEvents(func(e codecs.OrderKey) bool { return h.orderTime(&e) >= start })
+	if len(h.events) == 0 {
+		return nil
+	}
+	return h.row()
+}
+
+// retract removes and returns the events at the given times, with all that they carried. It leaves the corrections
+// of operators and of reconcile, because no profile has read those. It does remove the deletes of a change stream.
+//
+// Example: a row has ASSIGNED at 09:00, and an operator's correction to PICKED_UP at 10:00. After the retraction of
+// both times, only the correction is left.
+func (h *history) retract(times []int64) (removed []codecs.OrderKey) {
+	named := func(at int64) bool {
+		_, found := slices.BinarySearch(times, at)
+		return found
+	}
+	for _, c := range h.corrections {
+		// A replacement names an undated delete by the time of its record, but AdmitDelete may have moved the delete.
+		if c.Undated && named(c.AsOf.UnixNano()) {
+			times = append(slices.Clip(times), c.OccurredAt)
+			slices.Sort(times)
+		}
+	}
+	h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
+		return c.FromStream() && named(c.OccurredAt)
+	})
+	retracted := func(e codecs.OrderKey) bool { return named(e.OccurredAt) && h.correctionOf(&e) == nil }
+	removed = slices.DeleteFunc(slices.Clone(h.events), func(e codecs.OrderKey) bool { return !retracted(e) })
+	h.removeEvents(retracted)
+	return removed
+}

@@ -1,0 +1,35 @@
+package counting_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+)
+
+func TestAReplacementKeepsAllOfAnEventThatOnlyALaterOneMakesTheLatest(t *testing.T) {
+	profile, err := codecs.ParseProfile([]byte(`name: p
+event: {delivery_id: id, status: state, occurred_at: at}
+lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: DELIVERED, terminal: true, final: true}]`))
+	require.NoError(t, err)
+	s := &counting.Settings{Lifecycle: profile.Lifecycle(), Lateness: time.Hour}
+	created := s.Lifecycle.First()
+	pickedUp, delivered := created+1, created+2
+	require.Equal(t, "DELIVERED", s.Lifecycle.Name(delivered))
+	// The final status outranks the pickup, until the last event starts a new delivery.
+	r := &counting.Replacement{DeliveryID: "a", Add: []codecs.Event{
+		{Status: delivered, OccurredAt: int64(time.Hour), Hash: 1},
+		{Status: pickedUp, OccurredAt: int64(9 * time.Hour), Hash: 2, RawStatus: "sent", EventID: "e2"},
+		{Status: created, OccurredAt: int64(9 * time.Hour), Hash: 3},
+	}}
+
+	row, _ := s.Replace(nil, nil, r, counting.StreamTime{})
+	_, changedAgain := s.Replace(row, nil, r, counting.StreamTime{})
+
+	require.False(t, changedAgain, "the second replacement changes the row")
+	require.Equal(t, counting.KeyOf(&r.Add[1]), row.Winner)
+	require.Equal(t, "sent", row.RawStatus)
+}

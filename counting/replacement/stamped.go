@@ -1,0 +1,46 @@
+package replacement
+
+import (
+	"errors"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/model/named"
+)
+
+// stampedValue is the JSON of a named attribute with the stamp that orders it among the events.
+type stampedValue struct {
+	Name     string    `json:"name"`
+	Text     string    `json:"value"` // "" clears
+	At       time.Time `json:"at"`
+	Sequence int64     `json:"sequence,omitempty"`
+	Rank     uint8     `json:"rank"`
+}
+
+func stampedJSON(values named.Values) (list []stampedValue) {
+	for v := range named.Stored(values) {
+		list = append(list, stampedValue{v.Name, v.Text, time.Unix(0, v.At).UTC(), v.Sequence, v.Rank})
+	}
+	return list
+}
+
+// stampedValues is the reverse of stampedJSON.
+func stampedValues(list []stampedValue) (named.Values, error) {
+	values := make([]named.Value, len(list))
+	texts := make(map[string]string, len(list))
+	for i, v := range list {
+		if i > 0 && v.Name <= list[i-1].Name {
+			return "", errors.New("the attributes must be distinct and in alphabetical order")
+		}
+		at := v.At.UnixNano()
+		if !time.Unix(0, at).Equal(v.At) {
+			return "", errors.New("an attribute has no valid time")
+		}
+		texts[v.Name] = v.Text
+		values[i] = named.Value{Name: v.Name, Text: v.Text, Stamp: named.Stamp{At: at, Sequence: v.Sequence, Rank: v.Rank}}
+	}
+	if _, err := codecs.NewNamedAttributes(texts); err != nil {
+		return "", err
+	}
+	return named.Of(values...), nil
+}

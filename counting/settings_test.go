@@ -1,0 +1,71 @@
+package counting_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+)
+
+func TestHashDependsOnEverySetting(t *testing.T) {
+	base := defaultSettings()
+	lifecycle, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "NEW"}, {Name: "FAILED", Terminal: true}})
+	require.NoError(t, err)
+	for name, alter := range map[string]func(*counting.Settings){
+		"lifecycle":        func(s *counting.Settings) { s.Lifecycle = lifecycle },
+		"order-by":         func(s *counting.Settings) { s.OrderBy = counting.BySequence },
+		"allowed-lateness": func(s *counting.Settings) { s.Lateness++ },
+		"abandon-after":    func(s *counting.Settings) { s.AbandonAfter++ },
+		"max-future":       func(s *counting.Settings) { s.MaxFuture++ },
+		"terminal-skew":    func(s *counting.Settings) { s.TerminalSkew++ },
+		"events-format":    func(s *counting.Settings) { s.EventsFormat = codecs.FormatNative },
+		"events-topic":     func(s *counting.Settings) { s.EventsTopic = "orders" },
+		"key-partitioner":  func(s *counting.Settings) { s.KeyPartitioner = "crc32" },
+		"mapping":          func(s *counting.Settings) { s.Mapping = "0123456789abcdef" },
+		"deleted-rows":     func(s *counting.Settings) { s.RemovesDeleted = !s.RemovesDeleted },
+		"failed-attempts":  func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "failed_attempts: []") },
+		"protect":          func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "protect: {DELIVERED: 6h}") },
+		"dimensions":       func(s *counting.Settings) { s.Dimensions = []codecs.Attribute{codecs.Service} },
+	} {
+		s := defaultSettings()
+		require.Equal(t, base.Hash(), s.Hash())
+		require.NoError(t, s.CheckSettings(base.Values()))
+		alter(s)
+		require.NotEqual(t, base.Hash(), s.Hash(), name)
+		require.Error(t, base.CheckSettings(s.Values()), name)
+		var differ *counting.SettingsError
+		require.ErrorAs(t, s.CheckSettings(base.Values()), &differ)
+		require.Len(t, differ.Differences, 1)
+		require.Equal(t, name, differ.Differences[0].Name)
+	}
+}
+
+func TestTheOrderOfDimensionsIsNoSetting(t *testing.T) {
+	s, other := defaultSettings(), defaultSettings()
+	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
+	other.Dimensions = []codecs.Attribute{codecs.Service, codecs.Region}
+	require.NoError(t, s.CheckSettings(other.Values()))
+	require.Equal(t, s.Hash(), other.Hash())
+}
+
+func TestCheckSettingsOfAnotherRelease(t *testing.T) {
+	s := defaultSettings()
+	stored := append(s.Values()[1:], codecs.Setting{Name: "moon-phase", Value: "full"})
+	var differ *counting.SettingsError
+	require.ErrorAs(t, s.CheckSettings(stored), &differ)
+	require.Equal(t, []counting.SettingDifference{
+		{Name: "abandon-after", Stored: "", Configured: "168h0m0s"},
+		{Name: "moon-phase", Stored: "full", Configured: ""},
+	}, differ.Differences)
+}
+
+func TestParseDimensions(t *testing.T) {
+	got, err := counting.ParseDimensions([]string{"service", "region"})
+	require.NoError(t, err)
+	require.Equal(t, []codecs.Attribute{codecs.Service, codecs.Region}, got)
+	_, err = counting.ParseDimensions([]string{"city", "region", "zip"})
+	require.ErrorContains(t, err, `"city"`)
+	require.ErrorContains(t, err, `"zip"`)
+}

@@ -1,0 +1,95 @@
+package counting_test
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
+	"deliverystat/internal/testtier"
+	"deliverystat/processors/processorstest"
+)
+
+// FuzzApply: for any multiset of events of one delivery of which none is late,
+// the row is the same in whatever order they are observed, as is where it stands
+// at any clock.
+func FuzzApply(f *testing.F) { f.Fuzz(rapid.MakeFuzz(applyCommutes)) }
+
+// TestLawApplyCommutes is what FuzzApply fuzzes, on random inputs.
+func TestLawApplyCommutes(t *testing.T) { testtier.Check(t, applyCommutes) }
+
+func applyCommutes(t *rapid.T) {
+	settings := settingsOf(processorstest.Rules().Draw(t, "rules"))
+	at := counting.NewStreamTime()
+	at.Horizon = rapid.OneOf(rapid.Just(int64(codecs.None)), rapid.Int64Range(sec(-20), sec(-5))).Draw(t, "horizon")
+	text := rapid.SampledFrom([]string{"", "a", "b"})
+	statuses := rapid.SampledFrom([]codecs.Status{codecs.Unknown, status("CREATED"), status("ASSIGNED"), status("DELIVERED"), status("FAILED")})
+	events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *codecs.Event {
+		e := &codecs.Event{
+			DeliveryID: "D",
+			Status:     statuses.Draw(t, "status"),
+			OccurredAt: sec(float64(rapid.IntRange(0, 2).Draw(t, "at"))),
+			Sequence:   rapid.Int64Range(0, 1).Draw(t, "sequence"),
+			EventID:    rapid.SampledFrom([]string{"", "", "a"}).Draw(t, "event"),
+		}
+		e.Sequenced = e.Sequence > 0 || rapid.Bool().Draw(t, "sequenced")
+		for _, a := range []codecs.Attribute{codecs.Region, codecs.OrderID} {
+			e.Attributes[a] = text.Draw(t, "attribute")
+		}
+		e.Hash = settings.Lifecycle.HashEvent(e)
+		return e
+	}), rapid.SampledFrom([]int{1, 2, 6, 10}).Draw(t, "least events"), 12).Draw(t, "events")
+
+	events = countingtest.Unambiguous(rulesOf(settings), events)
+
+	observe := func(events []*codecs.Event) *codecs.Row {
+		var row *codecs.Row
+		for _, e := range events {
+			tr := settings.Apply(row, e, at)
+			require.NotEqual(t, counting.Late, tr.Result)
+			row = tr.Row
+		}
+		return row
+	}
+	want := observe(events)
+	got := observe(rapid.Permutation(append(events, events[:len(events)/2]...)).Draw(t, "permuted"))
+	if diff := cmp.Diff(want, got, countingtest.ByArrival()); diff != "" {
+		t.Fatalf("(-in one order +in another):\n%s", diff)
+	}
+	at.FirstRecord, at.LastRecord = 0, math.MaxInt64
+	for at.Clock = sec(0); at.Clock < sec(70); at.Clock += int64(3 * time.Second) {
+		require.Equal(t, settings.RowState(want, at), settings.RowState(got, at))
+	}
+	require.Equal(t, want.StatusSince(), got.StatusSince())
+}
+
+// Events of one delivery give the same row in whatever order they arrive, and
+// however often.
+func TestPropertyApplyCommutes(t *testing.T) {
+	testtier.Check(t, func(t *rapid.T) {
+		s := settingsOf(countingtest.AnyRules(t))
+		events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *codecs.Event {
+			e := event(rapid.SampledFrom([]string{"UNKNOWN", "CREATED", "ASSIGNED", "DELIVERED", "FAILED"}).Draw(t, "status"),
+				float64(rapid.IntRange(0, 3).Draw(t, "at")))
+			e.Sequence = rapid.Int64Range(0, 2).Draw(t, "sequence")
+			e.Sequenced = e.Sequence > 0 || rapid.Bool().Draw(t, "sequenced")
+			e.EventID = rapid.SampledFrom([]string{"", "a", "b"}).Draw(t, "eventID")
+			e.RawStatus = rapid.SampledFrom([]string{"", "x"}).Draw(t, "raw")
+			for a := range e.Attributes {
+				e.Attributes[a] = rapid.SampledFrom([]string{"", "p", "q"}).Draw(t, "attribute")
+			}
+			e.Hash = codecs.BuiltinLifecycle().HashEvent(e)
+			return e
+		}), 1, 8).Draw(t, "events")
+		events = countingtest.Unambiguous(rulesOf(s), events)
+		want := fold(s, events...)
+		require.Empty(t, cmp.Diff(want, fold(s, rapid.Permutation(events).Draw(t, "permuted")...), countingtest.ByArrival()))
+		require.Empty(t, cmp.Diff(want, fold(s, append(events, events...)...), countingtest.ByArrival()))
+	})
+}

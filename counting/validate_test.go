@@ -1,0 +1,53 @@
+package counting_test
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+)
+
+func TestValidateEvent(t *testing.T) {
+	s := shortSettings()
+	s.MaxFuture = 10 * time.Second
+	bySequence := *s
+	bySequence.OrderBy = counting.BySequence
+	old := event("CREATED", 0)
+	old.OccurredAt = time.Date(2014, 12, 31, 23, 59, 59, 999999999, time.UTC).UnixNano()
+	first := event("CREATED", 0)
+	first.OccurredAt = time.Date(2015, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano()
+	tests := []struct {
+		name      string
+		settings  *counting.Settings
+		decoded   codecs.Decoded
+		timestamp int64
+		misplaced bool
+		want      counting.Result
+		reason    codecs.Reason
+	}{
+		{"an event", s, codecs.Decoded{Event: *event("CREATED", 1)}, sec(1), false, counting.Applied, ""},
+		{"ignored", s, codecs.Decoded{Outcome: codecs.IsIgnored}, sec(1), true, counting.Ignored, ""},
+		{"rejected", s, codecs.Decoded{Outcome: codecs.IsRefused, Reason: codecs.Unreadable, Detail: "x"}, sec(1), true, counting.Refused, codecs.Unreadable},
+		{"misplaced", s, codecs.Decoded{Event: *event("CREATED", 1)}, sec(1), true, counting.Refused, codecs.WrongPartition},
+		{"before 2015", s, codecs.Decoded{Event: *old}, sec(1), false, counting.Refused, codecs.InvalidTime},
+		{"2015", s, codecs.Decoded{Event: *first}, sec(1), false, counting.Applied, ""},
+		{"as late as allowed", s, codecs.Decoded{Event: *event("CREATED", 11)}, sec(1), false, counting.Applied, ""},
+		{"later than the record", s, codecs.Decoded{Event: *event("CREATED", 11.001)}, sec(1), false, counting.Refused, codecs.Future},
+		{"no record timestamp", s, codecs.Decoded{Event: *event("CREATED", 1)}, codecs.None, false, counting.Refused, codecs.Future},
+		{"an absurd record timestamp", s, codecs.Decoded{Event: *event("CREATED", 1)}, math.MaxInt64, false, counting.Applied, ""},
+		{"no sequence", &bySequence, codecs.Decoded{Event: *event("CREATED", 1)}, sec(1), false, counting.Refused, codecs.NoSequence},
+		{"a sequence of 0", &bySequence, codecs.Decoded{Event: *event("CREATED", 1, sequence(0))}, sec(1), false, counting.Applied, ""},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			got := tt.settings.ValidateEvent(&tt.decoded, tt.timestamp, tt.misplaced)
+			require.Equal(t, tt.want, got.Result)
+			require.Equal(t, tt.reason, got.Reason)
+			require.Equal(t, tt.reason != "", got.Detail != "")
+		})
+	}
+}

@@ -1,0 +1,210 @@
+package notify
+
+import (
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/health/comparison"
+	"deliverystat/health/feed"
+	"deliverystat/health/warnings"
+)
+
+// This file asks three questions about a doubt and a condition of a delivery:
+//
+//   - concerns: can the doubt have made the condition false? A new condition is then unsafe, unless the doubt is
+//     acknowledged.
+//   - isHeldBy: does a doubt that concerns an unsafe condition keep that condition from being raised again as safe?
+//     An unacknowledged doubt always does, so the table has the answer after the acknowledgment.
+//   - hasEvidence: may the condition be raised again? That needs the evidence in the table, for each doubt.
+//
+//	Doubt               | concerns                   | isHeldBy, if acknowledged   | hasEvidence
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	Has an end (To),    | Deliveries without an      | Until an export from To on  | An event from To on, or an
+//	such as a gap       | event or export since To   | agrees with the delivery    | export that agrees
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	Has no end, such as | All deliveries             | Only a condition that had   | The end of the doubt, or the
+//	a removed source    |                            | this doubt, or no event     | acknowledgment and an export
+//	                    |                            | since From; until an export | from DueAt and From on that
+//	                    |                            | agrees                      | agrees
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	A missing field     | Deliveries with an event   | As above: a dimension has   | As above, or the delivery gets
+//	                    | since From, if the kind of | no end, and a time has one  | the missing dimension or start
+//	                    | condition needs the field  |                             |
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	Unknown statuses    | Deliveries in UNKNOWN      | Cannot be acknowledged      | A known status, also if the
+//	                    |                            |                             | warning has ended
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	The comparison      | The listed deliveries that | Cannot be acknowledged      | Another status, a correction,
+//	lists deliveries    | have not changed since     |                             | or a list without the delivery
+//
+// No evidence counts during a pause, while a source is unread, or for a row that nothing has confirmed within
+// maxUnconfirmed.
+
+// doubtEnded is the reason of a cleared record whose condition is raised again as safe.
+const doubtEnded = "doubt_ended"
+
+const (
+	// maxUnconfirmed is shorter than the time after which a gap leaves the baseline of its topic. A doubt that has
+	// only been forgotten is no evidence.
+	maxUnconfirmed = 14 * 24 * time.Hour
+	// reviewPerRow spaces the rounds that read the rows of all notifications in doubt, to a thousand rows a second.
+	reviewPerRow = time.Millisecond
+)
+
+// knownAt returns the latest time at which the row of a delivery is known to have been right.
+func knownAt(d *codecs.Delivery) time.Time {
+	known := time.Unix(0, d.LastEventAt)
+	if d.Correction != nil && d.Correction.Kind == codecs.CorrectionReconcile {
+		return later(known, d.Correction.AsOf)
+	}
+	return known
+}
+
+// changedAt returns when a delivery last changed its status, or was corrected from an export. An event that repeats the
+// status does not count, because a tracker goes on after a lost closing.
+func changedAt(d *codecs.Delivery) time.Time {
+	changed := time.Unix(0, d.Since)
+	for _, c := range d.Corrections.All() {
+		if c.Kind == codecs.CorrectionReconcile {
+			changed = later(changed, c.AsOf)
+		}
+	}
+	return changed
+}
+
+// doubtsAbout returns why a condition of a delivery would not be safe if it were raised now.
+func (s *State) doubtsAbout(k kind, d *codecs.Delivery, f *Facts) (reasons []codecs.Warning) {
+	var all []warnings.Doubt
+	for i := range f.Doubts {
+		if doubt := &f.Doubts[i]; !doubt.Acknowledged && s.concerns(doubt, k, d, f) {
+			all = append(all, *doubt)
+		}
+	}
+	for _, doubt := range warnings.Newest(all) {
+		reasons = append(reasons, doubt.Warning())
+	}
+	for _, p := range s.checkpoint.Pauses {
+		detail := "notifications are not safe, because this wait has run out: " + Pause{p.Cause, p.Topic}.String()
+		reasons = append(reasons, codecs.Warning{Type: string(p.Cause), Source: p.Topic, Detail: detail})
+	}
+	return reasons
+}
+
+// concerns reports whether the cause of a doubt can have made a condition of a delivery false at the clock.
+func (s *State) concerns(doubt *warnings.Doubt, k kind, d *codecs.Delivery, f *Facts) bool {
+	if doubt.Listed > 0 {
+		return f.Comparison.Contradicts(comparison.LiveDelivery{ID: d.ID, Status: s.lifecycle.Name(d.Status)}, changedAt(d))
+	}
+	hasLaterEvent := !doubt.To.IsZero() && !knownAt(d).Before(doubt.To)
+	wasCompared := doubt.RefutedBy(f.Comparison.AgreedAt(d.ID))
+	if hasLaterEvent || wasCompared || !doubt.From.Before(s.checkpoint.Clock) {
+		return false
+	}
+	switch doubt.Reach() {
+	case warnings.UnknownRows:
+		return s.isUnknown(d)
+	case warnings.RowsWithoutField:
+		return !knownAt(d).Before(doubt.From) && s.dependsOnField(doubt, k, d)
+	default:
+		return true
+	}
+}
+
+func (s *State) isUnknown(d *codecs.Delivery) bool { return s.lifecycle.Name(d.Status) == "UNKNOWN" }
+
+// dependsOnField reports whether the missing field of a doubt could have prevented a condition.
+func (s *State) dependsOnField(doubt *warnings.Doubt, k kind, d *codecs.Delivery) bool {
+	dimension, isDimension := codecs.ParseAttribute(doubt.Field)
+	switch {
+	case isDimension:
+		return k != overdue && d.Attributes[dimension] == "" && hasRuleFor(s.rules.limits, dimension)
+	case doubt.Field == "starts_at": // an unreadable value may have postponed a known start
+		return k == stuck && (d.StartsAt == 0 || doubt.Reason == string(feed.Unreadable))
+	default:
+		return k != stuck
+	}
+}
+
+func hasRuleFor(l *codecs.Limits, dimension codecs.Attribute) bool {
+	if l == nil {
+		return false
+	}
+	isThreshold := func(v codecs.ValueLimit) bool { return v.Dimension == dimension }
+	isCalendar := func(v codecs.ValueCalendar) bool { return v.Where != nil && v.Where.Dimension == dimension }
+	return slices.ContainsFunc(l.Where, isThreshold) || slices.ContainsFunc(l.Calendars, isCalendar) ||
+		hasRuleFor(l.Silence, dimension) || hasRuleFor(l.AtRisk, dimension)
+}
+
+func (c *condition) noteDoubts(doubts []codecs.Warning) {
+	c.InDoubt = len(doubts) > 0
+	for i := range doubts {
+		c.DoubtTypes = append(c.DoubtTypes, doubts[i].Type)
+	}
+}
+
+// awaitsEvidence reports whether c may still be raised again. Its successor is safe, so that happens at most once.
+// c may be nil.
+func (c *condition) awaitsEvidence() bool { return c != nil && c.InDoubt && !c.Backdated }
+
+// successor returns the safe condition that replaces an open one whose doubt has ended, or nil.
+//
+// The evidence can be ahead of the rows: a backlog may still be arriving, or the corrections of a comparison may be
+// unread. So the clock must first pass the time at which the evidence appeared.
+func (s *State) successor(k kind, c *condition, d *codecs.Delivery, f *Facts) *condition {
+	if !c.awaitsEvidence() {
+		return nil
+	}
+	if !s.hasEvidence(k, c, d, f) {
+		c.evidenceAt = time.Time{}
+		return nil
+	}
+	if c.evidenceAt.IsZero() {
+		c.evidenceAt = s.now
+	}
+	if s.checkpoint.Clock.Before(c.evidenceAt) {
+		return nil
+	}
+	next := s.raise(k, d, f)
+	if next != nil {
+		next.Backdated = false // it was news when it was first raised, and nobody has been paged for it
+	}
+	return next
+}
+
+// hasEvidence reports whether more than an acknowledgment has ended each doubt about an open condition.
+func (s *State) hasEvidence(k kind, c *condition, d *codecs.Delivery, f *Facts) bool {
+	agreedAt := f.Comparison.AgreedAt(d.ID)
+	mayBeForgotten := s.now.Sub(later(knownAt(d), agreedAt)) > maxUnconfirmed
+	// That warning also ends when other deliveries lower its share.
+	stillUnknown := s.isUnknown(d) && c.wasDoubtedFor(warnings.UnknownStatuses)
+	if len(f.UnreadSources) > 0 || len(s.checkpoint.Pauses) > 0 || mayBeForgotten || stillUnknown {
+		return false
+	}
+	for i := range f.Doubts {
+		doubt := &f.Doubts[i]
+		if s.concerns(doubt, k, d, f) && c.isHeldBy(doubt, d, agreedAt) {
+			return false
+		}
+	}
+	return true
+}
+
+// isHeldBy reports whether a doubt that concerns c keeps c from being raised again.
+func (c *condition) isHeldBy(doubt *warnings.Doubt, d *codecs.Delivery, agreedAt time.Time) bool {
+	switch {
+	case !doubt.Acknowledged:
+		return true
+	case !doubt.To.IsZero():
+		return agreedAt.Before(doubt.To)
+	default:
+		// A cause without an end, such as a retired source, must not hold the conditions of all later doubts.
+		isAffected := c.wasDoubtedFor(doubt.Type) || !knownAt(d).After(doubt.From)
+		return isAffected && agreedAt.Before(later(c.DueAt, doubt.From))
+	}
+}
+
+// wasDoubtedFor reports whether c may have been raised in a doubt of this type. A stored condition may lack the types.
+func (c *condition) wasDoubtedFor(doubtType string) bool {
+	return len(c.DoubtTypes) == 0 || slices.Contains(c.DoubtTypes, doubtType)
+}

@@ -1,0 +1,105 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/IBM/sarama"
+	"golang.org/x/sync/errgroup"
+
+	"deliverystat/codecs"
+	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
+	"deliverystat/processors"
+	"deliverystat/processors/monitor"
+)
+
+// Progress returns the newest checkpoint row of each partition of the table latest-delivery, nil
+// where there is none.
+func Progress(ctx context.Context, client sarama.Client, table string, partitions int32) ([]*codecs.Progress, error) {
+	all := make([]*codecs.Progress, partitions)
+	group, ctx := errgroup.WithContext(ctx)
+	for p := range partitions {
+		group.Go(func() (err error) {
+			all[p], err = newestCheckpoint(ctx, client, table, p, codecs.ReadProgress)
+			if err != nil {
+				return fmt.Errorf("reading the checkpoint of %s/%d: %w", table, p, err)
+			}
+			return nil
+		})
+	}
+	return all, group.Wait()
+}
+
+// CountsProgress returns the newest checkpoint row of the table count-per-status, nil if there is none.
+func CountsProgress(ctx context.Context, client sarama.Client, table string) (*codecs.CountsProgress, error) {
+	checkpoint, err := newestCheckpoint(ctx, client, table, 0, codecs.ReadCountsProgress)
+	if err != nil {
+		return nil, fmt.Errorf("reading the checkpoint of %s: %w", table, err)
+	}
+	return checkpoint, nil
+}
+
+// commitTime is how long the other records of a committed epoch may take to become visible.
+const commitTime = 5 * time.Second
+
+// newestCheckpoint reads the last record of a partition, which is a checkpoint row. Only while an
+// epoch is being committed it can be another row, and then the checkpoint row follows. In a table
+// of another program there is none, which the recovery reports.
+func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic string, partition int32, read func([]byte) (*P, error)) (*P, error) {
+	log := kafka.Log{Client: client, Topic: topic, Partition: partition}
+	for began := time.Now(); ; {
+		oldest, end, err := log.VisibleBounds(ctx, 0)
+		if err != nil || end == oldest {
+			return nil, err
+		}
+		for r, err := range kafka.Records(ctx, client, topic, partition, end-1, end) {
+			if err != nil {
+				return nil, err
+			}
+			if string(r.Key) == codecs.ProgressKey {
+				return read(r.Value)
+			}
+		}
+		if err := kafka.Pause(ctx, table.PollInterval); err != nil || time.Since(began) > commitTime {
+			return nil, err
+		}
+	}
+}
+
+// Checkpoints returns the source checkpoints of all input partitions: those in their checkpoint
+// rows, and those in the records that latest-delivery has yet to read.
+func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (monitor.Checkpoints, error) {
+	input, err := kafka.DescribeTopic(client, topics.Events)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := Progress(ctx, client, topics.DeliveryTable, int32(input.Partitions))
+	if err != nil {
+		return nil, err
+	}
+	var all monitor.Checkpoints
+	for i, row := range rows {
+		partition := int32(i)
+		log := kafka.Log{Client: client, Topic: topics.Events, Partition: partition}
+		from, end, err := log.Bounds()
+		if err != nil {
+			return nil, err
+		}
+		var seen monitor.Checkpoints
+		if row != nil {
+			if seen = row.Sources; row.TopicID == input.ID {
+				from = max(from, row.Counted())
+			}
+		}
+		for r, err := range kafka.Records(ctx, client, topics.Events, partition, from, end) {
+			if err != nil {
+				return nil, err
+			}
+			seen.Read(r)
+		}
+		all = append(all, seen...)
+	}
+	return all, nil
+}

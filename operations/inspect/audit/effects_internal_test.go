@@ -1,0 +1,240 @@
+package audit
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+	"deliverystat/internal/testtier"
+	"deliverystat/processors"
+	"deliverystat/processors/processorstest"
+)
+
+// Histories with late, duplicated and evicted events, of which retention has deleted any part. An
+// intact table must pass, and one that skipped the newest event must not.
+func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
+	base := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano()
+	for seed := range testtier.Seeds(t, 300) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		s := counting.DefaultSettings()
+		s.RememberEndings = time.Duration(seed%5) * 10 * time.Second
+		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
+		s.Dimensions = []codecs.Attribute{codecs.Region}
+		if seed%2 == 0 {
+			s.OrderBy = counting.BySequence
+		}
+		event := func(second int) codecs.Event {
+			e := codecs.Event{
+				DeliveryID: fmt.Sprint("d", random.IntN(15)), Status: codecs.Status(random.IntN(s.Lifecycle.Len() - 1)),
+				OccurredAt: base + int64(second)*int64(time.Second), Sequenced: true, Sequence: random.Int64N(9),
+			}
+			e.Attributes[codecs.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
+			e.Hash = s.Lifecycle.HashEvent(&e)
+			return e
+		}
+		replay, table := processors.NewReplay(s), NewDeliveryTable(0)
+		var log []codecs.Event
+		for i := range 100 {
+			e := event(i - random.IntN(40))
+			log = append(log, e)
+			before := replay.Row(e.DeliveryID)
+			verdict := replay.Apply(&codecs.Record{Timestamp: base + int64(i)*int64(time.Second)}, &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}, false)
+			// Rows that expire stay, as if their tombstones were pending.
+			if row := replay.Row(e.DeliveryID); row != nil {
+				table.snapshot.Rows[e.DeliveryID] = s.Lifecycle.AppendRow(nil, row)
+			} else if before != nil || verdict.Result != counting.Late {
+				delete(table.snapshot.Rows, e.DeliveryID)
+			}
+		}
+		now := replay.StreamTime()
+		table.snapshot.Checkpoint = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
+		table.snapshot.Checkpoint.Endings = codecs.Endings{Generation: 1, Reach: s.Reach(now), Until: now.EndingsUntil, InputStart: codecs.None}
+		endings := newEndingSet()
+		for _, e := range log {
+			if ending := replay.Ending(e.DeliveryID); ending != nil {
+				value := codecs.AppendEnding(nil, 1, s.NewEndingCodec().Append(nil, ending))
+				endings.want(e.DeliveryID)
+				endings.add(0, e.DeliveryID, value)
+			}
+		}
+		faults := func(start int, log []codecs.Event) []string {
+			x := &effects{
+				rows:     recounted(t, s, table),
+				endings:  endings,
+				complete: []bool{start == 0}, rowless: map[string]rowless{}, spans: spans{},
+			}
+			for i := range log {
+				_, err := x.lookUp(&log[i], place{topic: "source", offset: int64(i)}, 0, false)
+				require.NoError(t, err)
+				if i >= start && i < 100 {
+					_, err = x.lookUp(&log[i], place{topic: "input", offset: int64(i)}, 0, true)
+					require.NoError(t, err)
+				}
+			}
+			var r Report
+			x.report(&r)
+			return r.Faults
+		}
+		for _, start := range []int{0, random.IntN(100)} {
+			require.Empty(t, faults(start, log), "seed %d", seed)
+			// A repeated closing or an earlier sequence would change no count, and an ending does not keep such events.
+			skipped := event(100)
+			skipped.Status, _ = s.Lifecycle.Parse("PICKED_UP")
+			skipped.Sequence = 9
+			skipped.Hash = s.Lifecycle.HashEvent(&skipped)
+			want := fmt.Sprintf("skipped: 1 event of source/0 in offsets 100 to 100 (first: delivery %q) never took effect", skipped.DeliveryID)
+			require.Equal(t, []string{want}, faults(start, append(slices.Clip(log), skipped)), "seed %d", seed)
+		}
+	}
+}
+
+// effectsOf returns the lookups in a table that equals replay.
+func effectsOf(t *testing.T, s *counting.Settings, replay *processors.Replay, ids []string) *effects {
+	t.Helper()
+	now, table, endings := replay.StreamTime(), NewDeliveryTable(0), newEndingSet()
+	table.snapshot.Checkpoint = &codecs.Progress{
+		Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord,
+		Endings: codecs.Endings{Generation: 1, Reach: now.Reach, InputStart: codecs.None},
+	}
+	for _, id := range ids {
+		if row := replay.Row(id); row != nil {
+			table.snapshot.Rows[id] = s.Lifecycle.AppendRow(nil, row)
+		}
+		if ending := replay.Ending(id); ending != nil {
+			endings.want(id)
+			endings.add(0, id, codecs.AppendEnding(nil, 1, []byte(ending.History)))
+		}
+	}
+	return &effects{
+		rows: recounted(t, s, table), endings: endings,
+		complete: []bool{false}, rowless: map[string]rowless{}, spans: spans{},
+	}
+}
+
+func faultsOf(t *testing.T, x *effects, log []codecs.Event) []string {
+	t.Helper()
+	for i := range log {
+		_, err := x.lookUp(&log[i], place{topic: "source", offset: int64(i)}, 0, false)
+		require.NoError(t, err)
+	}
+	var r Report
+	x.report(&r)
+	return r.Faults
+}
+
+// IDs are reused, reopened and repeated in any order. An intact table must pass, and one that skipped an event
+// that would change a live count must not, however old that is within the reach.
+func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
+	base, lifecycles, found := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano(), processorstest.Lifecycles(), 0
+	for seed := range testtier.Seeds(t, 1000) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		s := counting.DefaultSettings()
+		s.Lifecycle, s.Dimensions = lifecycles[random.IntN(len(lifecycles))], []codecs.Attribute{codecs.Region}
+		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
+		s.RememberEndings = time.Duration(random.IntN(150)) * time.Second
+		var ids []string
+		for i := range 25 {
+			ids = append(ids, fmt.Sprint("d", i))
+		}
+		event := func(second int) codecs.Event {
+			e := codecs.Event{
+				DeliveryID: ids[random.IntN(len(ids))], Status: codecs.Status(random.IntN(s.Lifecycle.Len() - 1)),
+				OccurredAt: base + int64(second)*int64(time.Second), EventID: fmt.Sprint(random.Int()),
+			}
+			if seed%2 == 0 && !s.Lifecycle.HasFinal() { // else a reused ID needs its first event first
+				s.OrderBy, e.Sequenced, e.Sequence = counting.BySequence, true, s.OrderTime(e.OccurredAt, e.Status)
+			}
+			e.Attributes[codecs.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
+			e.Hash = s.Lifecycle.HashEvent(&e)
+			return e
+		}
+		replay := processors.NewReplay(s)
+		apply := func(e codecs.Event, second int) {
+			replay.Apply(&codecs.Record{Timestamp: base + int64(second)*int64(time.Second)}, &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}, false)
+		}
+		var log []codecs.Event
+		for i := range 100 {
+			log = append(log, event(i-random.IntN(40)))
+			apply(log[i], i)
+		}
+		for _, fault := range faultsOf(t, effectsOf(t, s, replay, ids), log) {
+			require.Regexp(t, "^revived: ", fault, "seed %d: only an expired ending may leave a wrong row", seed)
+			require.Less(t, s.RememberEndings, 60*time.Second, "seed %d", seed)
+		}
+
+		skipped, x := event(99-random.IntN(60)), effectsOf(t, s, replay, ids)
+		live := func() string {
+			if row := replay.Row(skipped.DeliveryID); row != nil && !s.RowState(row, replay.StreamTime()).Closed {
+				return s.Lifecycle.Name(row.Winner.Status)
+			}
+			return ""
+		}
+		before, now := live(), replay.StreamTime()
+		if apply(skipped, 99); live() != before && skipped.OccurredAt > now.Reach && skipped.OccurredAt <= now.Clock {
+			found++
+			want := fmt.Sprintf("skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery %q) never took effect", skipped.DeliveryID)
+			require.Equal(t, []string{want}, faultsOf(t, x, []codecs.Event{skipped}), "seed %d", seed)
+		}
+	}
+	if testtier.Thorough(t) {
+		require.Greater(t, found, 50)
+	}
+}
+
+func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
+	s, now := counting.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
+	delivered, _ := s.Lifecycle.Parse("DELIVERED")
+	replay := processors.NewReplay(s)
+	replay.Apply(&codecs.Record{Timestamp: now.UnixNano()}, &codecs.Decoded{Event: codecs.Event{DeliveryID: "new", OccurredAt: now.UnixNano()}}, false)
+	x := effectsOf(t, s, replay, nil)
+	checkpointRow := x.rows.tables[0].Progress() // rebuilt a week ago, and idle since
+	checkpointRow.Endings.InputStart = counting.NoRecordYet
+	checkpointRow.Described = []codecs.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(now.AddDate(0, 0, -7).UnixNano())}}
+
+	faults := faultsOf(t, x, []codecs.Event{
+		{DeliveryID: "before", Status: delivered, OccurredAt: now.AddDate(0, 0, -8).UnixNano()},
+		{DeliveryID: "after", Status: delivered, OccurredAt: now.AddDate(0, 0, -6).UnixNano()},
+	})
+
+	require.Equal(t, []string{`skipped: 1 event of source/0 in offsets 1 to 1 (first: delivery "after") never took effect`}, faults)
+}
+
+// After a rewind, the table has changed a row later than the log says, and still holds it.
+func TestAHeldRowIsNoDifference(t *testing.T) {
+	s, now := counting.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
+	event := func(id, name string, days int) codecs.Event {
+		status, _ := s.Lifecycle.Parse(name)
+		return codecs.Event{DeliveryID: id, Status: status, OccurredAt: now.AddDate(0, 0, days).UnixNano()}
+	}
+	replayOf := func(log ...codecs.Event) *processors.Replay {
+		replay := processors.NewReplay(s)
+		for _, e := range log {
+			replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
+		}
+		return replay
+	}
+	first, created, ended, last := event("b", "CREATED", -6), event("a", "CREATED", -5), event("a", "DELIVERED", -4), event("b", "ASSIGNED", 0)
+	rewound := replayOf(first, created, last, ended)
+	table, counts := effectsOf(t, s, rewound, []string{"a", "b"}).rows.tables[0], countsOf(rewound.Tally())
+	require.Equal(t, Count{Live: 1, Closed: 1}, counts.Deliveries())
+
+	got, err := replayedCounts(s, replayOf(first, created, ended, last), table, counts)
+	require.NoError(t, err)
+	require.Empty(t, Compare(counts, got))
+
+	got, err = replayedCounts(s, replayOf(first, created, last), table, counts)
+	require.NoError(t, err)
+	require.Equal(t, Count{Live: 2}, got.Deliveries(), "a delivery that the events leave live is a difference")
+}
+
+// recounted returns the rows of a table with one partition.
+func recounted(t *testing.T, s *counting.Settings, table *DeliveryTable) *Recounted {
+	t.Helper()
+	return &Recounted{Settings: []*counting.Settings{s}, tables: []*DeliveryTable{table}}
+}

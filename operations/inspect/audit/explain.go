@@ -1,0 +1,361 @@
+package audit
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+	"deliverystat/counting/replacement"
+	"deliverystat/model/named"
+	"deliverystat/operations/inspect/table"
+	"deliverystat/processors"
+)
+
+// Step is one record of a delivery with its result, or a change of the state of the delivery.
+type Step struct {
+	Offset int64 // of the record that caused the step, which may be of another delivery
+	What   Result
+	Why    string // one sentence
+	Usual  bool   // it is what anybody would expect, so Why is of little interest
+
+	// Own is true for a record of the delivery itself. Only then are the other fields set.
+	Own      bool
+	Origin   Location      // where its producer has written it; set by Source.Explain
+	Recorded int64         // timestamp of the record, Unix nanoseconds
+	Event    *codecs.Event // nil if the record could not be read as one
+	Reason   codecs.Reason // of a dead letter
+	Changes  named.Values  // the named attributes to which Event has given another text
+}
+
+// Explanation explains the state of one delivery. It needs all records of its partition in log
+// order, because the events of other deliveries advance stream time. All decisions are made by a
+// [processors.Replay]; an Explanation only describes them.
+type Explanation struct {
+	ID         string
+	Steps      []Step
+	Rejections []Rejection // found by Source.Explain
+	Notes      []string    // what limits the explanation
+
+	settings *counting.Settings
+	decoder  *codecs.Decoder
+	replay   *processors.Replay
+	ending   *codecs.Row // as in replay, which would decode it for each record
+}
+
+// NewExplanation returns an explanation before the first record.
+func NewExplanation(s *counting.Settings, d *codecs.Decoder, id string) *Explanation {
+	return &Explanation{ID: id, settings: s, decoder: d, replay: processors.NewReplay(s)}
+}
+
+// Record processes the next record. misplaced means that its key belongs to another partition.
+func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
+	var d codecs.Decoded
+	x.decoder.Decode(r, &d)
+	row, before := x.replay.Row(x.ID), x.replay.StreamTime()
+	var stored named.Values
+	if row != nil {
+		stored = row.Named // which the replay may change in place
+	}
+	verdict := x.replay.Apply(r, &d, misplaced)
+	if row = x.expire(offset, row, before); row == nil {
+		stored = ""
+	}
+	if !x.isOwn(r, &d) {
+		return
+	}
+	step := Step{Offset: offset, What: resultOf(verdict.Result), Own: true, Recorded: r.Timestamp, Reason: verdict.Reason}
+	if replacement.IsRepair(r.Value) {
+		x.addRepair(step, r, verdict)
+		return
+	}
+	if replacement.Is(r.Value) {
+		x.addReplacement(step, r, verdict, row)
+		return
+	}
+	ended := row == nil && x.ending != nil
+	row, x.ending = x.settings.Recall(row, x.ending), x.replay.Ending(x.ID)
+	if d.Outcome == codecs.IsEvent {
+		step.Event = &d.Event
+	}
+	next := row
+	switch verdict.Result {
+	case counting.Applied, counting.Duplicate, counting.Stale:
+		next = x.settings.Merge(row, &d.Event, x.replay.StreamTime()).Row
+		if ended && x.settings.Absorbs(row, next) {
+			step.Why, next = x.whyAbsorbed(next), row
+		} else {
+			step.Why, step.Usual = x.why(verdict, row, next, &d.Event), x.isUsual(verdict, row, next, &d.Event)
+			step.Changes = changedValues(stored, next, &d.Event)
+		}
+	case counting.Ignored:
+		step.Why = "the record is not a delivery event"
+		if d.Outcome == codecs.IsEvent {
+			step.Why = "the delete does not concern the delivery: it is unknown or removed, or another row with its ID was cleaned up"
+		}
+	default:
+		step.Why = verdict.Detail
+	}
+	x.Steps = append(x.Steps, step)
+	x.addChange(offset, row, next, ended)
+}
+
+// changedValues returns the named attributes whose texts e changes. stored are those before e, and next is the row after
+// it. A value loses against one with a later stamp, and a new delivery of the ID inherits none.
+func changedValues(stored named.Values, next *codecs.Row, e *codecs.Event) named.Values {
+	if next == nil {
+		return ""
+	}
+	was, is := stored.Since(next.OpenedAt()), stored.With(e.Named, counting.StampOf(e)).Since(next.OpenedAt())
+	isUnchanged := func(v named.Value) bool { return v.Text == was.Get(v.Name) }
+	return named.Of(slices.DeleteFunc(slices.Collect(named.Stored(is)), isUnchanged)...)
+}
+
+// enter changes the settings before the next record.
+func (x *Explanation) enter(p *table.Phase) {
+	former := x.settings.Lifecycle
+	was, existed := x.Delivery()
+	for _, step := range x.Steps {
+		if step.Event != nil {
+			translate(step.Event, former, p.Settings.Lifecycle)
+		}
+	}
+	x.replay.Switch(p.Settings)
+	x.settings, x.decoder, x.ending = p.Settings, p.Decoder, x.replay.Ending(x.ID)
+	why := fmt.Sprintf("settings number %d apply from this offset", p.Number)
+	if !existed {
+		if x.ending != nil && x.Ending() == nil {
+			x.addStep(p.From, Changed, why+", under which its outcome is not terminal; it was evicted, so it is not counted until an event is read again")
+		}
+		return
+	}
+	is, exists := x.Delivery()
+	name := p.Settings.Lifecycle.Name(is.Status)
+	switch {
+	case !exists && x.ending != nil:
+		x.addStep(p.From, Evicted, why+", under which only its ending is kept")
+	case !exists:
+		x.addStep(p.From, Forgotten, why+", under which it is evicted")
+	case is.Closed && !was.Closed:
+		x.addStep(p.From, Closed, fmt.Sprintf("%s, under which it closed as %s at %s", why, name, counting.FormatTime(is.ClosedAt)))
+	case was.Closed && !is.Closed:
+		x.addStep(p.From, Reopened, why+", under which it is live as "+name)
+	case name != former.Name(was.Status):
+		x.addStep(p.From, Changed, fmt.Sprintf("%s, under which it is %s, no longer %s", why, name, former.Name(was.Status)))
+	default:
+		x.addStep(p.From, Changed, why)
+	}
+}
+
+// isOwn reports whether r is a record of the delivery, by its content or by its key.
+func (x *Explanation) isOwn(r *codecs.Record, d *codecs.Decoded) bool {
+	switch {
+	case d.Outcome == codecs.IsEvent:
+		return d.Event.DeliveryID == x.ID
+	case replacement.Is(r.Value):
+		return replacement.DeliveryID(r.Value) == x.ID
+	case r.Key == x.ID:
+		return true
+	case d.Outcome == codecs.IsRefused:
+		id, ok := x.decoder.DeliveryIDOf(r)
+		return ok && id == x.ID
+	}
+	return false
+}
+
+// expire adds a step if the delivery was abandoned or evicted since the stream time before, or its ending
+// has expired. It returns nil if it was evicted.
+func (x *Explanation) expire(offset int64, row *codecs.Row, before counting.StreamTime) *codecs.Row {
+	at := x.replay.StreamTime()
+	if x.ending != nil && x.settings.GreatestOrderTime(x.ending) <= at.Reach {
+		if x.ending = nil; row == nil {
+			x.addStep(offset, Forgotten, "its ending has expired: the endings now reach back to "+counting.FormatTime(at.Reach))
+		}
+	}
+	if row == nil {
+		return nil
+	}
+	was, is := x.settings.RowState(row, before), x.settings.RowState(row, at)
+	if is.Closed && !was.Closed {
+		x.addStep(offset, Abandoned, x.whyAbandoned(row, is, at))
+	}
+	if is.Forgotten {
+		x.addEviction(offset, row, at)
+		return nil
+	}
+	return row
+}
+
+func (x *Explanation) addEviction(offset int64, row *codecs.Row, at counting.StreamTime) {
+	why := x.whyEvicted(x.settings.RowState(row, at), at)
+	if ending := endingOf(x.settings, row, at); ending != nil {
+		x.ending = row
+		x.addStep(offset, Evicted, why+"; its ending is remembered until stream time "+counting.FormatTime(ending.Until))
+		x.Steps[len(x.Steps)-1].Usual = true
+		return
+	}
+	x.addStep(offset, Forgotten, why)
+}
+
+// addChange adds a step if the event that changed row to next has also changed its state. ended
+// means that row is an ending.
+func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool) {
+	if next == row {
+		return
+	}
+	at := x.replay.StreamTime()
+	var was counting.RowState
+	if x.settings.Restarts(row, next) {
+		x.addStep(offset, Restarted, x.whyRestarted(next))
+	} else if row != nil {
+		was = x.settings.RowState(row, at)
+	}
+	is := x.settings.RowState(next, at)
+	name := x.settings.Lifecycle.Name
+	moved := x.settings.Lifecycle.Terminal(is.Status) &&
+		(is.ClosedAt > was.ClosedAt || is.ClosedAt != was.ClosedAt && is.ClosedAt != next.StatusSince())
+	switch {
+	case is.Removed && was.Removed:
+	case is.Removed:
+		x.addStep(offset, Removed, "it is in no count until a later event arrives")
+	case was.Removed:
+		x.addStep(offset, Restored, "it is counted again, as "+name(is.Status))
+	case is.Closed && is.Status == x.settings.Lifecycle.Abandoned() && !was.Closed:
+		x.addStep(offset, Abandoned, x.whyAbandoned(next, is, at))
+	case is.Closed && (ended || !was.Closed || is.Status != was.Status || moved):
+		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), counting.FormatTime(is.ClosedAt)))
+		x.Steps[len(x.Steps)-1].Usual = !was.Closed && is.ClosedAt == next.Winner.OccurredAt
+	case was.Closed && !is.Closed:
+		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
+	}
+	if is.Forgotten {
+		x.addEviction(offset, next, at)
+	}
+}
+
+func (x *Explanation) addStep(offset int64, what Result, why string) {
+	x.Steps = append(x.Steps, Step{Offset: offset, What: what, Why: why})
+}
+
+// Delivery returns the delivery after the records so far, in the form that readers see. ok is
+// false if the delivery is unknown, removed or evicted.
+func (x *Explanation) Delivery() (d codecs.Delivery, ok bool) {
+	return deliver(x.settings, x.ID, x.replay.Row(x.ID), x.replay.StreamTime())
+}
+
+// Ending returns the ending after the records so far. It is nil unless the delivery is evicted and remembered.
+func (x *Explanation) Ending() *Ending {
+	if x.replay.Row(x.ID) != nil {
+		return nil
+	}
+	return endingOf(x.settings, x.replay.Ending(x.ID), x.replay.StreamTime())
+}
+
+// compareWithEnding is Compare for a table that may have an ending in place of a row. A row that is held
+// past its eviction counts as its ending.
+func (x *Explanation) compareWithEnding(row, ending *codecs.Row, checkpoint *codecs.Progress) string {
+	s, at := x.settings, counting.StreamTimeOf(checkpoint)
+	replayed := x.replay.Row(x.ID)
+	if row != nil && (replayed != nil || !held(s, row, at)) || replayed != nil && !held(s, replayed, at) {
+		return x.Compare(row, checkpoint)
+	}
+	describe := func(e *Ending) string {
+		if e == nil {
+			return "none"
+		}
+		return s.Lifecycle.Name(e.Status) + " at " + counting.FormatTime(e.ClosedAt)
+	}
+	got, want := describe(endingOf(s, cmp.Or(row, ending), at)), describe(endingOf(s, cmp.Or(replayed, x.replay.Ending(x.ID)), at))
+	if got == want {
+		return ""
+	}
+	return fmt.Sprintf("the ending is %s in the table but %s according to the events", got, want)
+}
+
+// Compare compares the delivery with its row in the table, which is nil if there is none.
+// checkpoint is the checkpoint row of the table, and must be of the same position. Compare returns
+// the differences that readers can see, or "".
+func (x *Explanation) Compare(row *codecs.Row, checkpoint *codecs.Progress) string {
+	want, wanted := x.Delivery()
+	got, found := deliver(x.settings, x.ID, row, counting.StreamTimeOf(checkpoint))
+	switch {
+	case wanted && !found:
+		return "the table has no row, but the events produce one"
+	case !wanted && found:
+		return "the table has a row, but the events produce none"
+	case wanted:
+		return x.differences(got, want)
+	}
+	return ""
+}
+
+// differences describes how the delivery in the table differs from want.
+func (x *Explanation) differences(got, want codecs.Delivery) string {
+	if x.predatesStatus(got.Timeline, want.Timeline) {
+		x.Notes = append(x.Notes, "events that were applied before the profile mapped their status stay UNKNOWN in the table's timeline, "+
+			"where the delivery has had its status since "+counting.FormatTime(got.Since))
+		got.Timeline, got.Since = want.Timeline, want.Since
+	}
+	var parts []string
+	add := func(what string, got, want any) {
+		if !reflect.DeepEqual(got, want) {
+			parts = append(parts, fmt.Sprintf("%s is %v in the table but %v according to the events", what, got, want))
+		}
+	}
+	name := x.settings.Lifecycle.Name
+	add("status", name(got.Status), name(want.Status))
+	add("raw status", got.RawStatus, want.RawStatus)
+	add("event time", counting.FormatTime(got.OccurredAt), counting.FormatTime(want.OccurredAt))
+	add("since", counting.FormatTime(got.Since), counting.FormatTime(want.Since))
+	add("closed at", counting.FormatTime(got.ClosedAt), counting.FormatTime(want.ClosedAt))
+	for a := range codecs.NumAttributes {
+		add(a.String(), got.Attributes[a], want.Attributes[a])
+	}
+	for s := range x.settings.Lifecycle.Len() {
+		status := codecs.Status(s)
+		add("timeline of "+name(status), times(got, status), times(want, status))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// predatesStatus reports whether two timelines differ only in that got has events as UNKNOWN whose
+// status the profile knows by now. A row keeps the name that was sent for its latest event only.
+func (x *Explanation) predatesStatus(got, want []codecs.StatusTimes) bool {
+	if len(got) == 0 || got[0].Status != codecs.Unknown || slices.Equal(got, want) {
+		return false
+	}
+	for _, t := range got { // each of its times is that of an event
+		for _, at := range []int64{t.First, t.Last} {
+			if !slices.ContainsFunc(x.Steps, func(s Step) bool {
+				return s.Event != nil && s.Event.OccurredAt == at && (t.Status == s.Event.Status || t.Status == codecs.Unknown)
+			}) {
+				return false
+			}
+		}
+	}
+	return !slices.ContainsFunc(want, func(t codecs.StatusTimes) bool {
+		return !hasEvent(got, t.Status, t.First) || !hasEvent(got, t.Status, t.Last)
+	})
+}
+
+// times returns the times of a status in the timeline of d.
+func times(d codecs.Delivery, status codecs.Status) string {
+	for _, t := range d.Timeline {
+		if t.Status == status {
+			return counting.FormatTime(t.First) + " to " + counting.FormatTime(t.Last)
+		}
+	}
+	return "nothing"
+}
+
+func deliver(s *counting.Settings, id string, row *codecs.Row, at counting.StreamTime) (codecs.Delivery, bool) {
+	if row == nil {
+		return codecs.Delivery{}, false
+	}
+	return s.Delivery(id, row, &codecs.Progress{
+		Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
+	})
+}

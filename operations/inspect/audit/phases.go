@@ -1,0 +1,52 @@
+package audit
+
+import (
+	"cmp"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+	"deliverystat/operations/inspect/table"
+)
+
+// phasesOf returns the phases that a checkpoint row has recorded. own are the settings of that row.
+func (s *Source) phasesOf(checkpoint *codecs.Progress, own *counting.Settings) (table.Phases, error) {
+	decoder, err := s.Profiles.NewDecoder(own)
+	if err != nil {
+		return nil, err
+	}
+	return table.PhasesOf(checkpoint, func(recorded *codecs.NumberedSettings, current bool) (*counting.Settings, *codecs.Decoder, error) {
+		if current { // the configured profile has the labels and synonyms
+			return own, decoder, nil
+		}
+		return counting.SettingsOf(recorded)
+	})
+}
+
+// unknownBefore returns the offset before which a replay need not agree with the table, and how the records were
+// processed until then. how is "" if the replay is exact.
+func unknownBefore(all table.Phases, checkpoint *codecs.Progress) (offset int64, how string) {
+	switch from := checkpoint.Endings.From; {
+	case from > 0:
+		return from, "without the current endings"
+	case all[0].From > 0:
+		return all[0].From, "with settings that the table no longer records"
+	}
+	return 0, ""
+}
+
+// translate gives an event that was decoded in one lifecycle the status that it has in the timeline of a row
+// under another one.
+func translate(e *codecs.Event, from, to *codecs.Lifecycle) {
+	sent := cmp.Or(e.RawStatus, from.Name(e.Status))
+	if e.Status, _ = to.Parse(from.Name(e.Status)); sent != to.Name(e.Status) {
+		e.RawStatus = sent
+	}
+}
+
+// resolveAgain gives an event of an earlier phase its status under s. It returns false if an alias has moved, because
+// a row then has one status for it as its latest event, and another in its timeline.
+func resolveAgain(e *codecs.Event, former *codecs.Lifecycle, s *counting.Settings) bool {
+	inTimeline, _ := s.Lifecycle.Parse(former.Name(e.Status))
+	e.Status = s.Lifecycle.Resolve(cmp.Or(e.RawStatus, former.Name(e.Status)))
+	return inTimeline == e.Status || inTimeline == codecs.Unknown
+}

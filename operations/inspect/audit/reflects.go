@@ -1,0 +1,124 @@
+package audit
+
+import (
+	"slices"
+	"sync"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+)
+
+// reflects reports whether the row and the ending of a delivery show that e was applied. Either may be nil.
+func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
+	switch {
+	case row != nil && rowHas(s, row, e):
+		return true
+	case row != nil && s.Lifecycle.WasFinal(row.Winner.Status) && hasEvent(row.Timeline, e.Status, e.OccurredAt):
+		return true // e was overruled while the outcome was final, and only the next event applies the protection
+	case row == nil && ending == nil:
+		return false
+	case row != nil && row.History == "" && (ending == nil || e.OccurredAt >= row.OpenedAt()):
+		return false
+	case ending != nil && mayBeForgotten(s, row, ending, e):
+		return true
+	}
+	// An ending keeps only some events, and a row only those of the ID's current delivery. So all that can be
+	// checked is that e would change no count.
+	known := s.Recall(row, ending)
+	merged := s.Merge(known, e, counting.NewStreamTime()).Row
+	switch {
+	case row == nil:
+		return merged.Winner.Status == known.Winner.Status && merged.StatusSince() <= known.StatusSince()
+	case merged.Winner.Status != known.Winner.Status || merged.Winner.OccurredAt != known.Winner.OccurredAt:
+		return false
+	}
+	return !slices.ContainsFunc(s.Dimensions, func(d codecs.Attribute) bool {
+		was := known.Attributes[d]
+		if was.Key == nil {
+			was.Key = &known.Winner
+		}
+		return merged.Attributes[d].Value != was.Value && was.Key.OccurredAt != e.OccurredAt // what broke a tie is not kept
+	})
+}
+
+// plainlyEnded is a shortcut of [reflects] for most events of an old log, which saves building and merging a row. It
+// reports whether a stored ending is valid, has only live events and then one closing, and e is that closing or a live
+// event before it.
+func plainlyEnded(s *counting.Settings, valid *codecs.Endings, stored []byte, e *codecs.Event) bool {
+	h := histories.Get().(*codecs.History)
+	defer histories.Put(h)
+	closing, plain := s.PlainClosing(stored, valid.Generation, h)
+	if !plain || closing.OccurredAt <= valid.Reach || e.Correction != nil || e.ReportedAt != 0 {
+		return false
+	}
+	isClosing := e.Status == closing.Status && e.OccurredAt == closing.OccurredAt
+	return isClosing || s.LeadsTo(&closing, e.Status, e.OccurredAt)
+}
+
+//nolint:gochecknoglobals // a pool has to be shared to be of use
+var histories = sync.Pool{New: func() any { return new(codecs.History) }}
+
+// mayBeForgotten reports whether e may belong to an earlier delivery of the ID, whose ending this one has replaced.
+// Only a new delivery replaces an ending, so e must be older than the first event that can begin one.
+//
+// A delivery with a row is in the counts, so the check is stricter: e must be older than all events of the ending.
+// An ending in which no event can begin a delivery may date from a profile with other final statuses. That does not
+// excuse a final status that a row lacks, because the delivery could wrongly count as live.
+func mayBeForgotten(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
+	var h codecs.History
+	l := s.Lifecycle
+	if l.ReadHistory(ending.History, &h) != nil {
+		return false
+	}
+	start := slices.IndexFunc(h.Events, func(known codecs.OrderKey) bool {
+		// Unlike Settings.CanBegin, this also holds for a table that had no failed attempts or protections then.
+		return known.Status == l.First() || !l.Terminal(known.Status) && !l.HasFinal()
+	})
+	first := h.Events[0]
+	switch {
+	case row == nil && start >= 0:
+		first = h.Events[start]
+	case row != nil && start < 0 && l.Final(e.Status):
+		return false
+	}
+	return s.OrderTime(e.OccurredAt, e.Status) < s.OrderTime(first.OccurredAt, first.Status)
+}
+
+// rowHas reports whether row is not older than e, and its timeline covers e.
+func rowHas(s *counting.Settings, row *codecs.Row, e *codecs.Event) bool {
+	key := counting.KeyOf(e)
+	newer := func(than *codecs.OrderKey) bool {
+		key.Hash = than.Hash // which changes when a profile maps one more field
+		return s.Compare(&key, than) > 0
+	}
+	if newer(&row.Winner) {
+		return false
+	}
+	for _, d := range s.Dimensions {
+		if has := row.Attributes[d]; e.Attributes[d] != "" && (has.Value == "" || has.Key != nil && newer(has.Key)) {
+			return false
+		}
+	}
+	return hasEvent(row.Timeline, e.Status, e.OccurredAt)
+}
+
+// hasEvent reports whether a timeline covers an event. One that was applied before the profile had
+// its status stays UNKNOWN there.
+func hasEvent(timeline []codecs.StatusTimes, status codecs.Status, at int64) bool {
+	return slices.ContainsFunc(timeline, func(t codecs.StatusTimes) bool {
+		return (t.Status == status || t.Status == codecs.Unknown) && t.First <= at && at <= t.Last
+	})
+}
+
+// revived reports whether row is live from events that precede the terminal event e. That happens when old
+// events are accepted without an ending. A correction may make a delivery live on purpose.
+func revived(s *counting.Settings, row *codecs.Row, e *codecs.Event, at counting.StreamTime) bool {
+	return row != nil && s.Lifecycle.Terminal(e.Status) && !s.RowState(row, at).Closed && row.Corrections == "" &&
+		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e, at).Row.Winner.Status)
+}
+
+// hasProtectedOutcome reports whether an ending may date from settings in which its outcome was final. The later
+// events of such an ending had no effect then, and only the next event of the delivery applies the protection.
+func hasProtectedOutcome(l *codecs.Lifecycle, ending *codecs.Row) bool {
+	return slices.ContainsFunc(ending.Timeline, func(t codecs.StatusTimes) bool { return l.WasFinal(t.Status) })
+}

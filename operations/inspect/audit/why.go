@@ -1,0 +1,133 @@
+package audit
+
+import (
+	"fmt"
+	"strconv"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+)
+
+// why explains the verdict on an event that was not rejected. The event has changed row to next.
+func (x *Explanation) why(v counting.Verdict, row, next *codecs.Row, e *codecs.Event) string {
+	note := ""
+	if v.Detail != "" {
+		note = "; " + v.Detail
+	}
+	key := counting.KeyOf(e)
+	switch {
+	case row == nil:
+		return "it is the first event of the delivery" + note
+	case x.settings.Restarts(row, next) && e.OccurredAt >= next.OpenedAt():
+		return "it is stamped too long after the closing to continue that delivery" + note
+	case e.Correction.FromStream() && !hasEvent(next.Timeline, e.Status, e.OccurredAt):
+		return "the delete yields, because the delivery was not live before it, or its row has only moved" + note
+	case e.Correction.Recorded() && !hasEvent(next.Timeline, e.Status, e.OccurredAt):
+		return "the correction yields to a real event, or belongs to an earlier delivery of the ID" + note
+	case e.OccurredAt < next.OpenedAt():
+		return "it belongs to an earlier delivery of the ID" + note
+	case v.Result == counting.Duplicate:
+		return "it is a duplicate of the newest event" + note
+	case v.Result == counting.Stale && next.Correction().Marked() && e.OccurredAt > next.Winner.OccurredAt:
+		return "the delivery stays removed, because the record does not have the field of the profile's setting removed" + note
+	case v.Result == counting.Stale && e.Correction == nil && x.settings.Overrules(next, e.Status, e.OccurredAt):
+		return "a protected outcome overrules this live event, which only adds to the timeline" + note
+	case v.Result == counting.Applied && row.Correction() == nil && x.settings.Overrules(next, row.Winner.Status, row.Winner.OccurredAt):
+		return fmt.Sprintf("this outcome is protected, so it overrules %s%s", x.event(&row.Winner), note)
+	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0) && hasReports(x.settings.Lifecycle, next):
+		return fmt.Sprintf("%s is the latest event, because the log or the report orders changes, and their own times only date them%s", x.event(&next.Winner), note)
+	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0):
+		return fmt.Sprintf("%s is the latest event, because a removal holds against older events, and deletes and guessed closings yield%s", x.event(&next.Winner), note)
+	case v.Result == counting.Applied:
+		return fmt.Sprintf("it follows %s by %s%s", x.event(&row.Winner), x.decisive(&key, &row.Winner), note)
+	}
+	effect := "it only adds to the timeline or the attributes"
+	if next == row {
+		effect = "it changes nothing"
+	}
+	return fmt.Sprintf("%s is later by %s, so %s%s", x.event(&row.Winner), x.decisive(&key, &row.Winner), effect, note)
+}
+
+// isUsual reports whether an event simply begins or continues its delivery. The event has changed row to next.
+func (x *Explanation) isUsual(v counting.Verdict, row, next *codecs.Row, e *codecs.Event) bool {
+	if v.Result != counting.Applied || v.Detail != "" {
+		return false
+	}
+	return row == nil || !x.settings.Restarts(row, next) && e.OccurredAt > row.Winner.OccurredAt && next.Winner.OccurredAt == e.OccurredAt
+}
+
+// hasReports reports whether row has events that are ordered by their reports.
+func hasReports(l *codecs.Lifecycle, row *codecs.Row) bool {
+	var h codecs.History
+	return l.ReadHistory(row.History, &h) == nil && len(h.Reports) > 0
+}
+
+// whyAbsorbed explains an event that has changed only the ending, to merged.
+func (x *Explanation) whyAbsorbed(merged *codecs.Row) string {
+	return fmt.Sprintf("the delivery ended as %s at %s, and stays ended; no count changes",
+		x.settings.Lifecycle.Name(merged.Winner.Status), counting.FormatTime(x.settings.ClosedAt(merged)))
+}
+
+func (x *Explanation) whyRestarted(row *codecs.Row) string {
+	return fmt.Sprintf("it starts at %s, more than allowed-lateness %s after the ID's previous delivery closed, and inherits nothing",
+		counting.FormatTime(row.OpenedAt()), x.settings.Lateness)
+}
+
+// event describes an event by its status and time.
+func (x *Explanation) event(key *codecs.OrderKey) string {
+	text := x.settings.Lifecycle.Name(key.Status) + " at " + counting.FormatTime(key.OccurredAt)
+	if skew := x.settings.TerminalSkew; skew > 0 && x.settings.Lifecycle.Terminal(key.Status) {
+		text += " (+ " + skew.String() + ")"
+	}
+	return text
+}
+
+// decisive names the first criterion of the order by which a and b differ.
+func (x *Explanation) decisive(a, b *codecs.OrderKey) string {
+	s := x.settings
+	sequences := sequence(a) + ", " + sequence(b)
+	differ := a.Sequence != b.Sequence || a.Sequenced() != b.Sequenced()
+	switch {
+	case s.Lifecycle.Final(a.Status) != s.Lifecycle.Final(b.Status):
+		return "final status"
+	case s.OrderBy == counting.BySequence && differ:
+		return "sequence " + sequences
+	case s.OrderTime(a.OccurredAt, a.Status) != s.OrderTime(b.OccurredAt, b.Status):
+		return "event time"
+	case differ:
+		return "sequence " + sequences
+	case a.Status != b.Status:
+		return "lifecycle rank"
+	case a.EventID != b.EventID:
+		return fmt.Sprintf("event ID %q, %q", a.EventID, b.EventID)
+	}
+	return "content hash"
+}
+
+func sequence(key *codecs.OrderKey) string {
+	if !key.Sequenced() {
+		return "none"
+	}
+	return strconv.FormatInt(key.Sequence, 10)
+}
+
+func (x *Explanation) whyAbandoned(row *codecs.Row, st counting.RowState, at counting.StreamTime) string {
+	since := counting.FormatTime(st.ClosedAt - int64(x.settings.AbandonAfter))
+	if row.Schedule.Times().StartsAt == counting.ActiveAt(row) {
+		since = "its scheduled start, " + since
+	}
+	return fmt.Sprintf("no event since %s, and the partition's stream time, %s, is more than abandon-after %s past it",
+		since, counting.FormatTime(at.Clock), x.settings.AbandonAfter)
+}
+
+func (x *Explanation) whyEvicted(st counting.RowState, at counting.StreamTime) string {
+	if st.Removed {
+		return fmt.Sprintf("its removal was remembered until %s, and the partition's stream time is %s", counting.FormatTime(st.Due), counting.FormatTime(at.Clock))
+	}
+	if s := x.settings; st.Status == s.Lifecycle.Abandoned() && s.RememberEndings > s.Lateness {
+		return fmt.Sprintf("it was abandoned at %s, and the partition's stream time, %s, is more than remember-endings %s past that",
+			counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Clock), s.RememberEndings)
+	}
+	return fmt.Sprintf("it closed at %s, and the partition's stream time, %s, is more than allowed-lateness %s past that; the eviction watermark is %s",
+		counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Clock), x.settings.Lateness, counting.FormatTime(at.Horizon))
+}

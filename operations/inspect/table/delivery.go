@@ -1,0 +1,62 @@
+package table
+
+import (
+	"fmt"
+
+	"deliverystat/codecs"
+	"deliverystat/counting"
+)
+
+// Stored is what the table and the endings topic hold for one delivery.
+type Stored struct {
+	ID          string
+	Row, Ending []byte // empty if there is no record, or a tombstone
+}
+
+// Delivery returns the row and the ending that the processor would find at a checkpoint row. Either may be nil,
+// and both may point into the stored values. An ending is nil if it has expired, or is of another generation.
+// The error names the delivery, and wraps that of the decoding.
+//
+// A processor can write the tombstone of an evicted row several epochs after the eviction. Delivery returns the same
+// before and after that epoch.
+func Delivery(s *counting.Settings, checkpoint *codecs.Progress, stored Stored) (row, ending *codecs.Row, err error) {
+	if len(stored.Row) > 0 {
+		row, err = s.ReadRow(&codecs.RowBuffer{}, stored.Row)
+		if err != nil {
+			return nil, nil, fmt.Errorf("reading the row of %q: %w", stored.ID, err)
+		}
+	}
+	return settle(s, checkpoint, stored, row)
+}
+
+// Known reports whether the processor still knows the delivery of a stored row at a checkpoint row: by that row, or by
+// the ending that the row leaves. A reader that sees one row at a time must treat any other row as its tombstone.
+func Known(s *counting.Settings, checkpoint *codecs.Progress, id string, row *codecs.Row) (bool, error) {
+	// The ending of a simple row has the row's latest event, so it need not be built to see that it is within the reach.
+	simple := row != nil && row.History == "" && row.Corrections == ""
+	leavesEnding := simple && s.Lifecycle.Terminal(row.Winner.Status)
+	if leavesEnding && row.Winner.OccurredAt > checkpoint.Endings.Reach {
+		return true, nil
+	}
+	row, ending, err := settle(s, checkpoint, Stored{ID: id}, row)
+	return row != nil || ending != nil, err
+}
+
+// settle is Delivery for a row that is decoded already, or nil.
+func settle(s *counting.Settings, checkpoint *codecs.Progress, stored Stored, row *codecs.Row) (_, ending *codecs.Row, err error) {
+	if row != nil {
+		if state := s.RowState(row, counting.StreamTimeOf(checkpoint)); state.Forgotten {
+			if s.LeavesEnding(state) { // the new ending overwrites the stored one, even if the new one has expired
+				stored.Ending = codecs.AppendEnding(nil, checkpoint.Endings.Generation, s.NewEndingCodec().Append(nil, row))
+			}
+			row = nil
+		}
+	}
+	if len(stored.Ending) > 0 { // most deliveries have no ending, and need no codec
+		ending, err = s.NewEndingCodec().Decode(stored.Ending, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
+		if err != nil {
+			return nil, nil, fmt.Errorf("reading the ending of %q: %w", stored.ID, err)
+		}
+	}
+	return row, ending, nil
+}
