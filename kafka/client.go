@@ -9,7 +9,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/backoff"
-	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // consumerWait is a consumer's fetch.max.wait.ms. It is short because closing a consumer waits for the
@@ -62,7 +61,7 @@ func (c ClientConfig) Sarama() *sarama.Config {
 	s.ChannelBufferSize = 256
 	s.RackID = c.Rack
 	s.Producer.Compression = c.Compression.Codec()
-	s.Producer.CompressionLevel = kafkaapi.CompressionLevel(s.Producer.Compression)
+	s.Producer.CompressionLevel = CompressionLevel(s.Producer.Compression)
 	if c.Tune != nil {
 		c.Tune(s)
 	}
@@ -117,16 +116,6 @@ func (c ClientConfig) Until(ctx context.Context) ClientConfig {
 func Backoff(minDelay, maxDelay time.Duration) func(retries, maxRetries int) time.Duration {
 	b := backoff.Exponential{Min: minDelay, Max: maxDelay}
 	return func(retries, _ int) time.Duration { return b.Delay(retries) }
-}
-
-// Pause waits for d, or until ctx is done.
-func Pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
 }
 
 // Compression is a value of Kafka's compression.type: none, gzip, snappy, lz4 or zstd.

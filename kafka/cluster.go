@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
-
-	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // Cluster looks up topic metadata and offsets, and retries during leader elections.
@@ -69,7 +67,7 @@ func (c *Cluster) ForgetTopics() {
 
 // DescribeTopic returns the identity of a topic as it is now.
 func DescribeTopic(client sarama.Client, topic string) (TopicIdentity, error) {
-	admin, err := kafkaapi.NewAdmin(client) // not closed: that would close client
+	admin, err := NewAdmin(client) // not closed: that would close client
 	if err != nil {
 		return TopicIdentity{}, fmt.Errorf("describing topic %s: %w", topic, err)
 	}
@@ -106,7 +104,7 @@ func (c *Cluster) CompareTopic(topic string) (was, is TopicIdentity, err error) 
 
 // TopicConfig returns the value of one topic setting.
 func (c *Cluster) TopicConfig(topic, name string) (string, error) {
-	admin, err := kafkaapi.NewAdmin(c.Client)
+	admin, err := NewAdmin(c.Client)
 	if err != nil {
 		return "", err
 	}
@@ -179,13 +177,13 @@ func (t *StallTimer) Stands(at ReadPosition, now time.Time) bool {
 // instance ID, or by client ID where a member is not static. A group that does not exist
 // has none.
 func Members(admin sarama.ClusterAdmin, group string) (map[string]string, error) {
-	described, err := kafkaapi.DescribeGroup(admin, group)
+	described, err := DescribeGroup(admin, group)
 	if err != nil {
 		return nil, err
 	}
 	members := map[string]string{}
 	for _, m := range described.Members {
-		members[kafkaapi.InstanceOf(m)] = m.MemberId
+		members[InstanceOf(m)] = m.MemberId
 	}
 	return members, nil
 }

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+
+	"deliverystat/internal/backoff"
 )
 
 // A response without a batch says nothing about the requested offset. Brokers send one
@@ -80,7 +82,7 @@ func (l *Log) read(ctx context.Context, pos int64, limit int32, wait time.Durati
 		}
 		err = ctx.Err()
 		if repeated {
-			err = Pause(ctx, wait-time.Since(sent)) // a broker may respond at once
+			err = backoff.Pause(ctx, wait-time.Since(sent)) // a broker may respond at once
 		}
 		empty := &EmptyFetchError{Topic: l.Topic, Partition: l.Partition, Offset: pos, Waited: time.Since(began), Throttled: throttled}
 		if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/backoff"
 )
 
 // VisibleEnd returns 1 + the offset of the last committed record in [from, end)
@@ -89,7 +89,7 @@ func (l *Log) lastCommitted(ctx context.Context, pos, end int64) (int64, error) 
 		if !l.AwaitOpen || stable >= end {
 			break // nothing is left to read below end
 		}
-		if err := Pause(ctx, 20*time.Millisecond); err != nil {
+		if err := backoff.Pause(ctx, 20*time.Millisecond); err != nil {
 			return 0, err
 		}
 	}
@@ -190,8 +190,8 @@ const (
 )
 
 // request describes a request to the leader.
-func (l *Log) request(budget time.Duration) kafkaapi.Request {
-	return kafkaapi.Request{Client: l.Client, Topic: l.Topic, Budget: budget}
+func (l *Log) request(budget time.Duration) Request {
+	return Request{Client: l.Client, Topic: l.Topic, Budget: budget}
 }
 
 // fetchFromLeader fetches, and repeats that after retriable errors.

@@ -5,16 +5,14 @@ import (
 	"fmt"
 
 	"github.com/IBM/sarama"
-
-	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // Start returns the log start offset. Like [Log.End] and [Log.Bounds], it fails after one metadata
 // refresh, except on the client of a command. [Log.OffsetAt] always waits for a leader election.
-func (l *Log) Start() (int64, error) { return kafkaapi.Result(l.request(0), l.start) }
+func (l *Log) Start() (int64, error) { return Result(l.request(0), l.start) }
 
 // End returns the high watermark.
-func (l *Log) End() (int64, error) { return kafkaapi.Result(l.request(0), l.end) }
+func (l *Log) End() (int64, error) { return Result(l.request(0), l.end) }
 
 func (l *Log) start() (int64, error) { return l.offset(sarama.OffsetOldest, "start") }
 func (l *Log) end() (int64, error)   { return l.offset(sarama.OffsetNewest, "end") }
@@ -63,7 +61,7 @@ func (l *Log) OffsetAt(ctx context.Context, at int64, isolation sarama.Isolation
 		if err != nil {
 			return fmt.Errorf("finding the leader of %s/%d: %w", l.Topic, l.Partition, err)
 		}
-		blocks, err := kafkaapi.ListOffsets(l.Client.Config().Version, l.Topic, map[int32]*sarama.Broker{l.Partition: leader}, at, isolation)
+		blocks, err := ListOffsets(l.Client.Config().Version, l.Topic, map[int32]*sarama.Broker{l.Partition: leader}, at, isolation)
 		if err == nil {
 			offset, timestamp = blocks[l.Partition].Offset, blocks[l.Partition].Timestamp
 		}

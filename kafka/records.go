@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
-
-	"deliverystat/internal/kafkaio/readtrace"
 )
 
 // Header is a header of a record.
@@ -64,7 +62,7 @@ func Records(ctx context.Context, client sarama.Client, topic string, partition 
 				return
 			}
 			if pos < block.next && block.next < to {
-				readtrace.Report(ctx, readtrace.Fetch{
+				TraceFetch(ctx, FetchTrace{
 					Topic: topic, Partition: partition, Records: records, From: from, Next: block.next, To: to,
 				})
 			}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 )
 
 // A replica can restore a table that has lost rows while the owner of the partition still has them on
@@ -36,7 +36,7 @@ func (d *Deliveries) noteRows(partition int32, c rowCount) {
 
 // recountIncomplete notices when missing rows are written again or evicted, until ctx ends.
 func (d *Deliveries) recountIncomplete(ctx context.Context) {
-	for kafka.Pause(ctx, recountInterval) == nil {
+	for backoff.Pause(ctx, recountInterval) == nil {
 		for partition := range d.missing.Range {
 			var c rowCount
 			_, rows, failed := d.table.Rows(partition.(int32), func() {})

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/views/internal/index"
 )
@@ -40,7 +40,7 @@ func (d *Deliveries) keepIndexed(ctx context.Context) {
 				return
 			}
 			d.cfg.Logger.Warn("failed to index live deliveries; retrying", "err", err)
-			_ = kafka.Pause(ctx, time.Second) // the loop sees that ctx has ended
+			_ = backoff.Pause(ctx, time.Second) // the loop sees that ctx has ended
 			continue
 		}
 		d.cfg.Logger.Info("indexed live deliveries", "took", time.Since(began))

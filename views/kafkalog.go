@@ -11,7 +11,6 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 )
 
@@ -171,7 +170,7 @@ func (l *KafkaLog) ends(leaders []int32, at int64, isolation sarama.IsolationLev
 		}
 		brokers[int32(partition)] = leader
 	}
-	blocks, err := kafkaapi.ListOffsets(l.client.Config().Version, l.topic, brokers, at, isolation)
+	blocks, err := kafka.ListOffsets(l.client.Config().Version, l.topic, brokers, at, isolation)
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/processors"
@@ -117,7 +118,7 @@ func TestALateCommitIsNoTrouble(t *testing.T) {
 // steadyTraffic sends ten events a second to the source. A commit begins every 375 ms, and takes 50 ms.
 func (r *idleReplica) steadyTraffic(ctx context.Context) {
 	var inCommit int64
-	for kafka.Pause(ctx, 5*time.Millisecond) == nil {
+	for backoff.Pause(ctx, 5*time.Millisecond) == nil {
 		r.mu.Lock()
 		switch ms := time.Now().UnixMilli(); {
 		case ms%100 == 30:

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 )
 
 // removedSource is the state of a source that no processor has in --sources any more.
@@ -86,10 +86,10 @@ func (s *Sources) Removed() (incidents []codecs.Incident) {
 // ProbeRemoved is [Sources.Removed] for a command, with one successful probe of each source.
 // It needs the Client and Topics of cfg.
 func ProbeRemoved(ctx context.Context, cfg *Config, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
-	deadline := time.Now().Add(kafkaapi.ElectionBudget)
+	deadline := time.Now().Add(kafka.ElectionBudget)
 	for i := range removed {
 		var found removedSource
-		err := kafkaapi.Request{Budget: time.Until(deadline)}.Do(ctx, func() (err error) {
+		err := kafka.Request{Budget: time.Until(deadline)}.Do(ctx, func() (err error) {
 			count := unreadCounter{log: newKafkaSource(cfg, removed[i].Source)}
 			defer func() { _ = count.log.Close() }() // it only reads
 			found, err = count.probe(ctx, &removed[i])

@@ -208,7 +208,7 @@ func (r *Registry) wait(ctx context.Context, id ref, at topicPartition, offset i
 			r.markWaiting(at, offset, id, a.Err)
 		case <-ctx.Done():
 		}
-		if kafka.Pause(ctx, retry.Next()) != nil {
+		if backoff.Pause(ctx, retry.Next()) != nil {
 			r.endWait(at, false)
 			return
 		}

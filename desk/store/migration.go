@@ -7,7 +7,6 @@ import (
 
 	"deliverystat/desk"
 	"deliverystat/internal/backoff"
-	"deliverystat/kafka"
 )
 
 // migrationInterval is the longest time between two checks. The time is random, so that usually one replica does the work.
@@ -18,7 +17,7 @@ const migrationInterval = time.Second
 func (s *Store) migrateNotes(ctx context.Context) {
 	var checked *desk.State
 	retry := backoff.Exponential{Min: minBackoff, Max: maxBackoff}
-	for kafka.Pause(ctx, rand.N(migrationInterval)) == nil {
+	for backoff.Pause(ctx, rand.N(migrationInterval)) == nil {
 		state := s.InForce().State
 		if state == checked || s.Off() != "" {
 			continue
@@ -31,7 +30,7 @@ func (s *Store) migrateNotes(ctx context.Context) {
 		err := s.Change(ctx, func(now *desk.State) ([]desk.Record, error) { return now.MigrateNotes(), nil })
 		if err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn("failed to migrate notes; retrying", "topic", s.cfg.Name, "err", err)
-			_ = kafka.Pause(ctx, retry.Next()) // the loop sees that ctx has ended
+			_ = backoff.Pause(ctx, retry.Next()) // the loop sees that ctx has ended
 		}
 	}
 }

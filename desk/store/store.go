@@ -13,7 +13,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/backoff"
-	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
 )
@@ -122,7 +121,7 @@ func (s *Store) Run(ctx context.Context) error {
 		checked        time.Time
 	)
 	retry := backoff.Exponential{Min: minBackoff, Max: maxBackoff}
-	topic := follow.Topic{
+	topic := kafka.Follower{
 		Client: syncproducer.FailFast(ctx, s.cfg.Client), Name: s.cfg.Name, Resume: s.resume, Apply: s.apply,
 		CaughtUp: func(client sarama.Client) {
 			if now := time.Now(); now.Sub(checked) >= permissionsInterval {

@@ -14,7 +14,6 @@ import (
 
 	"deliverystat/desk"
 	"deliverystat/internal/backoff"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
 )
@@ -33,7 +32,7 @@ type Topic struct {
 // state that was read so far, and may be empty. It waits for the replacement of a crashed broker,
 // and takes no longer than 30 seconds.
 func (t *Topic) Change(ctx context.Context, base *desk.State, decide desk.Decide) (*desk.State, error) {
-	ctx, cancel := context.WithTimeout(ctx, kafkaapi.ElectionBudget)
+	ctx, cancel := context.WithTimeout(ctx, kafka.ElectionBudget)
 	defer cancel()
 	type result struct {
 		state *desk.State
@@ -79,11 +78,11 @@ func (c *change) run(ctx context.Context, base *desk.State) (*desk.State, error)
 			return state, nil
 		case rejected:
 			return nil, rejection.error
-		case kafkaapi.Forbidden(err) && c.written == nil:
+		case kafka.Forbidden(err) && c.written == nil:
 			return nil, fmt.Errorf("%w; %s", err, aclHint)
 		}
 		// The jitter keeps two writers from fencing each other in turns.
-		if ctx.Err() != nil || kafkaapi.Forbidden(err) || kafka.Pause(ctx, rand.N(retry.Next())) != nil {
+		if ctx.Err() != nil || kafka.Forbidden(err) || backoff.Pause(ctx, rand.N(retry.Next())) != nil {
 			return nil, &desk.UnconfirmedError{Maybe: c.written != nil, Cause: err}
 		}
 	}

@@ -13,7 +13,6 @@ import (
 
 	"deliverystat/e2e/replica"
 	productkafka "deliverystat/kafka"
-	"deliverystat/operations/inspect/table"
 )
 
 // commandsBench measures the commands and lists on an installation that is a month old, optionally beside a baseline.
@@ -207,7 +206,7 @@ func runFetch(ctx context.Context, address, topic string) error {
 	defer client.Close() //nolint:errcheck // only read
 	for p := range int32(partitions) {
 		log := &productkafka.Log{Client: client, Topic: topic, Partition: p}
-		if _, err := table.ReadLog(ctx, log, 0, func(*productkafka.Record) error { return nil }, nil); err != nil {
+		if _, err := productkafka.ReadLog(ctx, log, 0, func(*productkafka.Record) error { return nil }, nil); err != nil {
 			return err
 		}
 	}

@@ -2,6 +2,7 @@
 package backoff
 
 import (
+	"context"
 	"time"
 )
 
@@ -33,4 +34,14 @@ func (b *Exponential) Reset() { b.retries = 0 }
 // wake the process at the same moments, and waking up is most of the CPU time of an idle replica.
 func Aligned(since time.Time, period time.Duration) time.Duration {
 	return min(period, time.Until(since.Truncate(period).Add(period))) // the clock may have been set back
+}
+
+// Pause waits for d, or until ctx is done.
+func Pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
 }

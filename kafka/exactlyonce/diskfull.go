@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -29,7 +30,7 @@ func (r *Runtime) yieldPartitions(ctx context.Context) {
 	if err := r.leave(ctx); err != nil {
 		r.cfg.Logger.Warn("failed to leave consumer group; other members wait for the session timeout", "err", err)
 	}
-	for r.stores.Writable() != nil && kafka.Pause(ctx, time.Second) == nil {
+	for r.stores.Writable() != nil && backoff.Pause(ctx, time.Second) == nil {
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
@@ -31,7 +32,7 @@ func offloaded(t *testing.T, withhold func(wait time.Duration) bool) *world {
 		if len(fetch.Topics) == 0 || fetch.Topics[0].Topic != w.Input || !withhold(time.Duration(fetch.MaxWaitMillis)*time.Millisecond) {
 			return nil, nil, false
 		}
-		_ = kafka.Pause(t.Context(), time.Millisecond) // keeps the consumer from spinning
+		_ = backoff.Pause(t.Context(), time.Millisecond) // keeps the consumer from spinning
 		topic := kmsg.FetchResponseTopic{Topic: w.Input}
 		for _, asked := range fetch.Topics[0].Partitions {
 			p, end := kmsg.NewFetchResponseTopicPartition(), ends[w.Input][asked.Partition].Offset

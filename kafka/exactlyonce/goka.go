@@ -13,6 +13,7 @@ import (
 	"github.com/lovoo/goka/codec"
 	"github.com/lovoo/goka/storage"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
 )
@@ -53,7 +54,7 @@ func newProcessor(a *Attempt) (*goka.Processor, error) {
 		goka.WithConsumerGroupBuilder(func(brokers []string, name, _ string) (sarama.ConsumerGroup, error) {
 			member := a.cfg.member()
 			member.Consumer.Group.Member.UserData = a.memberData()
-			kafka.CloseAfter(a.ctx, member)
+			kafka.CloseAtShutdown(a.ctx, member)
 			client, err := kafka.Connect(brokers, member, a.cfg.Graph.InputStreams().Topics()[0])
 			if err != nil {
 				return nil, err
@@ -141,7 +142,7 @@ func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerG
 		default:
 			pendingSince = time.Time{}
 		}
-		if kafka.Pause(ctx, minRejoinInterval-time.Since(start)) != nil {
+		if backoff.Pause(ctx, minRejoinInterval-time.Since(start)) != nil {
 			return nil //nolint:nilerr // cancellation is not an error
 		}
 	}

@@ -28,6 +28,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 )
@@ -447,7 +448,7 @@ func wait(t *testing.T, limit time.Duration, ok func() bool, state func() string
 		if time.Now().After(end) {
 			t.Fatalf("waited %v; %s", limit, state())
 		}
-		_ = kafka.Pause(t.Context(), 10*time.Millisecond)
+		_ = backoff.Pause(t.Context(), 10*time.Millisecond)
 	}
 }
 

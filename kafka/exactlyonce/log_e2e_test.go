@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -95,7 +96,7 @@ func visibleEndOfCompactedTail(t *testing.T, brokers []string) {
 	require.NoError(t, err)
 	defer func() { require.NoError(t, client.Close()) }()
 	write(true, []byte("v"), 100)
-	_ = kafka.Pause(t.Context(), 600*time.Millisecond) // the next write rolls the segment
+	_ = backoff.Pause(t.Context(), 600*time.Millisecond) // the next write rolls the segment
 	write(true, nil, 100)
 	visible := -1
 	wait(t, 120*time.Second, func() bool {
@@ -140,7 +141,7 @@ func compactionEmptiesABatch(t *testing.T, brokers []string) {
 	write := func(p *kgo.Client, key string, value []byte, beforeTheMarker time.Duration) {
 		require.NoError(t, p.BeginTransaction())
 		require.NoError(t, p.ProduceSync(t.Context(), &kgo.Record{Key: []byte(key), Value: value}).FirstErr())
-		_ = kafka.Pause(t.Context(), beforeTheMarker)
+		_ = backoff.Pause(t.Context(), beforeTheMarker)
 		require.NoError(t, p.EndTransaction(t.Context(), kgo.TryCommit))
 		w.waitVisible(t, topic) // brokers respond before they have written the marker
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/kafka/txn"
 )
@@ -114,7 +114,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 				return nil, err
 			}
 			w.batch.Codec = p.cfg.Client.Compression.Codec()
-			w.batch.CompressionLevel = kafkaapi.CompressionLevel(w.batch.Codec)
+			w.batch.CompressionLevel = kafka.CompressionLevel(w.batch.Codec)
 			p.txn.Sequence(w.topic, w.partition, w.batch)
 		}
 		size += w.size

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"deliverystat/internal/backoff"
-	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
 )
 
@@ -114,7 +113,7 @@ func (r *Runtime) run(ctx context.Context) error {
 		if r.cfg.hasTable {
 			r.yieldPartitions(ctx)
 		}
-		_ = kafka.Pause(ctx, delay/2+rand.N(delay)) // the next attempt sees that ctx has ended
+		_ = backoff.Pause(ctx, delay/2+rand.N(delay)) // the next attempt sees that ctx has ended
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -269,7 +270,7 @@ func (s *session) committedOffsets() (*sarama.OffsetFetchResponse, error) {
 		if try == 20 {
 			return nil, fmt.Errorf("fetching the committed offsets of %s: %w", a.cfg.group, err)
 		}
-		if err := kafka.Pause(s.Context(), 100*time.Millisecond); err != nil {
+		if err := backoff.Pause(s.Context(), 100*time.Millisecond); err != nil {
 			return nil, err
 		}
 		_ = a.cluster.RefreshCoordinator(a.cfg.group) // the next try reports any lasting error

@@ -8,6 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -103,7 +104,7 @@ func (c *truncationCheck) finds(offset int64, differs func(context.Context, *kaf
 			return true
 		}
 		// An election is no failure. The watchdog ends the attempt if the partition stays unread although it has a leader.
-		if kafka.Pause(ctx, 100*time.Millisecond) != nil {
+		if backoff.Pause(ctx, 100*time.Millisecond) != nil {
 			return false
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -38,7 +38,7 @@ func (r *Runtime) warmUp(ctx context.Context) {
 		if failing = err != nil; failing {
 			w.close() // Sarama would keep asking a broker that is no longer the coordinator
 		}
-		if join || kafka.Pause(ctx, warmUpInterval) != nil {
+		if join || backoff.Pause(ctx, warmUpInterval) != nil {
 			return
 		}
 	}
@@ -83,7 +83,7 @@ func (w *warmUp) step(ctx context.Context) (join bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	group, err := kafkaapi.DescribeGroup(admin, w.cfg.group)
+	group, err := kafka.DescribeGroup(admin, w.cfg.group)
 	if err != nil {
 		return false, err
 	}
@@ -109,7 +109,7 @@ func (w *warmUp) step(ctx context.Context) (join bool, err error) {
 }
 
 func (w *warmUp) isThisInstance(member *sarama.GroupMemberDescription) bool {
-	return kafkaapi.InstanceOf(member) == w.cfg.Instance
+	return kafka.InstanceOf(member) == w.cfg.Instance
 }
 
 // othersProcess reports whether the group has another member that is not restoring. It may wait for every broker.
@@ -119,7 +119,7 @@ func (w *warmUp) othersProcess(admin sarama.ClusterAdmin, group *sarama.GroupDes
 		switch {
 		case w.isThisInstance(member):
 		case mayBeRestoring(member):
-			marked = append(marked, transactionalID(w.cfg.group, kafkaapi.InstanceOf(member)))
+			marked = append(marked, transactionalID(w.cfg.group, kafka.InstanceOf(member)))
 		default:
 			return true
 		}

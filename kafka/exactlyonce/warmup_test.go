@@ -21,8 +21,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 )
 
@@ -64,7 +64,7 @@ func (r replica) runSlowly(t *testing.T, topic string, changes ...func(*Config))
 	s.Runtime, s.stop = r.run(t, func(c *Config) {
 		longSession(c)
 		c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &s.log), nil))
-		c.Client.Tune = func(s *sarama.Config) { kafkaapi.Dialer{Open: dial}.Install(s) }
+		c.Client.Tune = func(s *sarama.Config) { kafka.Dialer{Open: dial}.Install(s) }
 		for _, change := range changes {
 			change(c)
 		}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -37,7 +38,7 @@ func (s *session) watch() {
 				return
 			}
 		}
-		if kafka.Pause(s.Context(), a.cfg.StallAfter/checksPerTimeout) != nil {
+		if backoff.Pause(s.Context(), a.cfg.StallAfter/checksPerTimeout) != nil {
 			return
 		}
 		if err := s.topicsChanged(); err != nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
@@ -115,7 +116,7 @@ func silence(t *testing.T, cluster *kfake.Cluster, topic string, waits time.Dura
 			return nil, nil, false
 		}
 		// Keeps the consumer from spinning. SleepControl has a data race when one connection sleeps repeatedly.
-		_ = kafka.Pause(t.Context(), time.Millisecond)
+		_ = backoff.Pause(t.Context(), time.Millisecond)
 		kept.Add(1)
 		response := fetch.ResponseKind().(*kmsg.FetchResponse)
 		for _, topic := range fetch.Topics {
@@ -281,7 +282,7 @@ func stopBeforeAMarker(t *testing.T, lookupDelay time.Duration) {
 	aborted := w.open(t, "aborted-in-"+w.Input)
 	aborted.add(t, w.Input, 1)
 	aborted.abort(t)
-	delay := sync.OnceFunc(func() { _ = kafka.Pause(t.Context(), lookupDelay) })
+	delay := sync.OnceFunc(func() { _ = backoff.Pause(t.Context(), lookupDelay) })
 	cluster.ControlKey(int16(kmsg.ListOffsets), func(kmsg.Request) (kmsg.Response, error, bool) {
 		delay()
 		return nil, nil, false

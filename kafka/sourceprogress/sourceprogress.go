@@ -9,7 +9,6 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 )
@@ -135,7 +134,7 @@ func (r Reader) request(send func(*sarama.Broker) error) error {
 	if r.NoRetry {
 		return attempt()
 	}
-	return kafkaapi.Request{Client: r.Client, Group: r.Group, Budget: coordinatorBudget}.Do(context.Background(), attempt)
+	return kafka.Request{Client: r.Client, Group: r.Group, Budget: coordinatorBudget}.Do(context.Background(), attempt)
 }
 
 func partitionIDs(n int) []int32 {

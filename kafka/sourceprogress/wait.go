@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 )
 
 // StallTimeout exceeds the default session timeout, after which the partitions of a dead replica move.
@@ -35,7 +35,7 @@ func (w Wait) Until(ctx context.Context, poll func() (remaining int64, err error
 		if time.Since(since) >= w.Timeout {
 			return remaining, nil
 		}
-		if err := kafka.Pause(ctx, pollInterval); err != nil {
+		if err := backoff.Pause(ctx, pollInterval); err != nil {
 			return remaining, err
 		}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 )
 
@@ -22,7 +21,7 @@ const (
 type Batch struct {
 	Client      kafka.ClientConfig
 	Partitioner sarama.PartitionerConstructor
-	// Budget is how long a write, or the lookup of a leader, is repeated; default [kafkaapi.ElectionBudget].
+	// Budget is how long a write, or the lookup of a leader, is repeated; default [kafka.ElectionBudget].
 	Budget time.Duration
 	// Restamp, if set, returns another timestamp for a record. Once the topic has rejected a timestamp as too old,
 	// the pending records are sent again with it, and so are all later ones. Some may thus arrive twice.
@@ -54,7 +53,7 @@ func (b *Batch) Full() bool { return len(b.Pending) >= maxBatchRecords || b.byte
 func (b *Batch) Connect(ctx context.Context, topic string) (err error) {
 	if b.producer == nil {
 		b.producer, err = openSender(ctx, senderConfig{
-			client: b.Client, topic: topic, partitioner: b.Partitioner, budget: cmp.Or(b.Budget, kafkaapi.ElectionBudget),
+			client: b.Client, topic: topic, partitioner: b.Partitioner, budget: cmp.Or(b.Budget, kafka.ElectionBudget),
 		})
 	}
 	return err

@@ -22,7 +22,7 @@ const transactionTimeout = 10 * time.Second
 func Fence(ctx context.Context, c kafka.ClientConfig, topic, transactionalID string, partitioner sarama.PartitionerConstructor) (*Transactional, error) {
 	s := FailFast(ctx, c).Sarama()
 	s.Producer.Partitioner = partitioner
-	kafka.CloseAfter(ctx, s)
+	kafka.CloseAtShutdown(ctx, s)
 	client, err := kafka.Connect(c.Brokers, s, topic)
 	if err != nil {
 		return nil, err

@@ -9,7 +9,6 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 )
@@ -44,7 +43,7 @@ func openSender(ctx context.Context, c senderConfig) (*sender, error) {
 	var s *sender
 	opened := make(chan error)
 	go func() {
-		err := kafkaapi.Request{Budget: c.budget}.Do(ctx, func() (err error) {
+		err := kafka.Request{Budget: c.budget}.Do(ctx, func() (err error) {
 			s, err = connectSender(ctx, c)
 			return err
 		})
@@ -81,8 +80,8 @@ func connectSender(ctx context.Context, c senderConfig) (*sender, error) {
 	config.Producer.Retry.BackoffFunc = delay
 	config.Metadata.Retry.Max = retries
 	config.Metadata.Retry.BackoffFunc = delay
-	config.Metadata.Timeout = max(c.budget, kafkaapi.ElectionBudget) // also limits a first attempt
-	kafka.CloseAfter(ctx, config)
+	config.Metadata.Timeout = max(c.budget, kafka.ElectionBudget) // also limits a first attempt
+	kafka.CloseAtShutdown(ctx, config)
 	client, err := kafka.Connect(c.client.Brokers, config, c.topic)
 	if err != nil {
 		stop()
@@ -119,7 +118,7 @@ func (s *sender) send(ctx context.Context, messages []*sarama.ProducerMessage) (
 		case failed := <-s.producer.Errors():
 			open--
 			err = cmp.Or(err, failed.Err)
-			if kafkaapi.Retriable(failed.Err) { // so the retries are spent
+			if kafka.Retriable(failed.Err) { // so the retries are spent
 				return acknowledged, failed.Err
 			}
 		case <-silence.C:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -74,7 +75,7 @@ func (r *changelogReader) fetch(ctx context.Context, changelog *kafka.Log, pos i
 		return 0, err
 	}
 	if next == pos { // a new leader does not know yet that the rows are committed
-		return pos, kafka.Pause(ctx, changelogWait)
+		return pos, backoff.Pause(ctx, changelogWait)
 	}
 	r.fetched = len(rows)
 	r.copy.next.Store(min(next, r.end))

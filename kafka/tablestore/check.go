@@ -10,7 +10,6 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 )
 
@@ -114,7 +113,7 @@ func TopicSetting(c *kafka.Cluster, topic, name string) (string, error) {
 		return "", err
 	}
 	entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: topic}) //nolint:staticcheck // one resource is all that is asked for
-	if err != nil && !kafkaapi.Unsupported(err) && !kafkaapi.Forbidden(err) {
+	if err != nil && !kafka.Unsupported(err) && !kafka.Forbidden(err) {
 		return "", fmt.Errorf("describing the configuration of topic %s: %w", topic, err)
 	}
 	for _, e := range entries {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 )
 
@@ -88,7 +87,7 @@ func (c *sharedConsumer) connect() (*connection, error) {
 	config := c.client.Until(ctx).Sarama()
 	config.Consumer.MaxWaitTime = c.wait
 	config.Consumer.Retry.Backoff = 200 * time.Millisecond
-	kafkaapi.CloseAfter(ctx, config, 0)
+	kafka.CloseAfter(ctx, config, 0)
 	client, err := kafka.Connect(c.client.Brokers, config, c.table)
 	if err != nil {
 		disconnect()

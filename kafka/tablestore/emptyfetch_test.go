@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/testtier"
-	"deliverystat/kafka"
 )
 
 // A broker throttles a fetch by responding without partitions, which does not mean that they are idle.
@@ -22,7 +22,7 @@ func TestAFollowerReportsWithheldRows(t *testing.T) {
 		if !throttled.Load() {
 			return nil, nil, false
 		}
-		_ = kafka.Pause(t.Context(), time.Millisecond) // keeps the consumer from spinning
+		_ = backoff.Pause(t.Context(), time.Millisecond) // keeps the consumer from spinning
 		response := request.ResponseKind().(*kmsg.FetchResponse)
 		response.ThrottleMillis = 1
 		return response, nil, true

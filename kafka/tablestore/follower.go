@@ -79,7 +79,7 @@ func repeat(ctx context.Context, log *slog.Logger, interrupted func() bool, do f
 		}
 		delay := retry.Next()
 		log.Warn("failed to consume table; restarting", "err", err, "pause", delay)
-		_ = kafka.Pause(ctx, delay) // the loop sees that ctx has ended
+		_ = backoff.Pause(ctx, delay) // the loop sees that ctx has ended
 	}
 }
 
@@ -112,7 +112,7 @@ func (f *Follower) follow(parent context.Context) error {
 		partitions.Go(func() { k.run(ctx) })
 	}
 	leaders := leaderCheck{table: f.cfg.Table, copies: copies}
-	for kafka.Pause(ctx, f.cfg.StallAfter/checksPerTimeout) == nil {
+	for backoff.Pause(ctx, f.cfg.StallAfter/checksPerTimeout) == nil {
 		if _, _, err := cluster.CompareTopic(f.cfg.Table); err != nil {
 			return err
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 )
 
 // leaderCheck finds clients that can no longer learn the leader of a partition. Sarama ignores metadata with a lower leader
@@ -43,7 +43,7 @@ func (c *leaderCheck) partitionsWithLeader(client sarama.Client) []*sarama.Parti
 	if !slices.ContainsFunc(c.copies, (*Copy).needsFollower) {
 		return nil
 	}
-	admin, err := kafkaapi.NewAdmin(client) // not closed: that would close client
+	admin, err := kafka.NewAdmin(client) // not closed: that would close client
 	if err != nil {
 		return nil
 	}

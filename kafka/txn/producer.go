@@ -10,7 +10,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/backoff"
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 )
 
 // Config configures a [Producer]. The caller closes the clients.
@@ -87,7 +87,7 @@ func (p *Producer) initProducerID(coordinator *sarama.Broker) error {
 	if err != nil {
 		return err
 	}
-	if err := kafkaapi.ErrorOf(response.Err); err != nil {
+	if err := kafka.ErrorOf(response.Err); err != nil {
 		return err
 	}
 	p.identity = Identity{response.ProducerID, response.ProducerEpoch}
@@ -148,7 +148,7 @@ func (p *Producer) addGroup(coordinator *sarama.Broker, group string) error {
 	if err != nil {
 		return err
 	}
-	return kafkaapi.ErrorOf(response.Err)
+	return kafka.ErrorOf(response.Err)
 }
 
 func (p *Producer) addPartitions(coordinator *sarama.Broker, partitions map[string][]int32) error {
@@ -169,7 +169,7 @@ func partitionError(byTopic map[string][]*sarama.PartitionError) (err error) {
 			if result.Err == sarama.ErrNoError {
 				continue
 			}
-			err = fmt.Errorf("%s/%d: %w", topic, result.Partition, kafkaapi.ErrorOf(result.Err))
+			err = fmt.Errorf("%s/%d: %w", topic, result.Partition, kafka.ErrorOf(result.Err))
 			if result.Err != sarama.ErrOperationNotAttempted { // which means that another partition has the cause
 				return err
 			}
@@ -206,7 +206,7 @@ func (p *Producer) StartTime(ctx context.Context) (began time.Time, err error) {
 			return err
 		}
 		for _, state := range response.TransactionStates { // there is only one
-			if err := kafkaapi.ErrorOf(state.ErrorCode); err != nil {
+			if err := kafka.ErrorOf(state.ErrorCode); err != nil {
 				return err
 			}
 			if state.TransactionStartTime > 0 {
@@ -240,6 +240,6 @@ func (p *Producer) end(ctx context.Context, commit bool) error {
 		if err != nil {
 			return err
 		}
-		return kafkaapi.ErrorOf(response.Err)
+		return kafka.ErrorOf(response.Err)
 	})
 }

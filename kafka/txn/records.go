@@ -10,7 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -112,8 +112,8 @@ func (e *exchange) resultOf(b Batch) Result {
 	if block == nil {
 		return b.failure(sarama.ErrIncompleteResponse, false)
 	}
-	if err := kafkaapi.ErrorOf(block.Err); err != nil {
-		return b.failure(err, kafkaapi.Retriable(err))
+	if err := kafka.ErrorOf(block.Err); err != nil {
+		return b.failure(err, kafka.Retriable(err))
 	}
 	return Result{Offset: block.Offset}
 }
@@ -136,7 +136,7 @@ func (p *Producer) throttle(broker int32, pause time.Duration) {
 // call of [Producer.Produce], commits in time under any write quota.
 func (p *Producer) AwaitQuota(ctx context.Context) error {
 	if pause := time.Until(p.pausedUntil); pause > 0 {
-		if err := kafka.Pause(ctx, pause); err != nil {
+		if err := backoff.Pause(ctx, pause); err != nil {
 			return fmt.Errorf("waiting for a write quota: %w", err)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/backoff"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 )
 
@@ -34,7 +33,7 @@ func (p *Producer) retry(ctx context.Context, delays backoff.Exponential, attemp
 		defer cancel()
 	}
 	for retriable != nil && err == nil {
-		if kafka.Pause(ctx, delays.Next()) != nil {
+		if backoff.Pause(ctx, delays.Next()) != nil {
 			return fmt.Errorf("retries timed out: %w", retriable)
 		}
 		// With ErrConcurrentTransactions, the right broker is still completing the previous transaction.
@@ -84,7 +83,7 @@ func (p *Producer) attemptAt(find func() (*sarama.Broker, error), request func(*
 }
 
 func classify(err error) (retriable, final error) {
-	if err != nil && kafkaapi.Retriable(err) {
+	if err != nil && kafka.Retriable(err) {
 		return err, nil
 	}
 	return nil, err

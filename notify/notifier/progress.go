@@ -9,7 +9,6 @@ import (
 
 	"deliverystat/kafka"
 	"deliverystat/notify"
-	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 )
 
@@ -44,7 +43,7 @@ func lastCheckpoint(ctx context.Context, log *kafka.Log) (oldest Progress, err e
 	if err != nil {
 		return oldest, err
 	}
-	newest, err := table.FindLast(ctx, log, start, end, func(r *kafka.Record) bool {
+	newest, err := kafka.FindLast(ctx, log, start, end, func(r *kafka.Record) bool {
 		if oldest.At.IsZero() || r.Timestamp.Before(oldest.At) {
 			oldest.At = r.Timestamp
 		}

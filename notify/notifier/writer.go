@@ -16,7 +16,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/backoff"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
 	"deliverystat/notify"
@@ -78,7 +77,7 @@ func (w *Writer) Run(ctx context.Context, createTopics string) {
 			}
 			pause = retry.Next()
 		}
-		_ = kafka.Pause(ctx, pause) // the loop sees that ctx has ended
+		_ = backoff.Pause(ctx, pause) // the loop sees that ctx has ended
 	}
 }
 
@@ -89,7 +88,7 @@ func explain(err error, createTopics string) string {
 		return fmt.Sprintf("notifications are off: %v; run: %s", err, createTopics)
 	case errors.Is(err, syncproducer.ErrNotCompacted):
 		return fmt.Sprintf("notifications are off: %v; run the commands printed by: %s --dry-run", err, createTopics)
-	case errors.As(err, new(*acl.MissingError)), kafkaapi.Forbidden(err):
+	case errors.As(err, new(*acl.MissingError)), kafka.Forbidden(err):
 		return fmt.Sprintf("notifications are off: %v; grant the ACLs printed by: deliverystat topics acls --notify", err)
 	}
 	return err.Error()
@@ -142,7 +141,7 @@ var errBehind = errors.New("this replica has not caught up with the input and th
 // observations yields the state of the replica once per interval, while the process is the owner.
 func (w *Writer) observations(ctx context.Context) iter.Seq[*Replica] {
 	return func(yield func(*Replica) bool) {
-		for kafka.Pause(ctx, w.cfg.Interval) == nil && w.cfg.Owner() {
+		for backoff.Pause(ctx, w.cfg.Interval) == nil && w.cfg.Owner() {
 			if r, err := w.cfg.Observe(); err != nil {
 				w.paused(err)
 			} else if !yield(r) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -44,7 +44,7 @@ func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 		switch {
 		case errors.Is(d.Err, sarama.ErrUnknownTopicOrPartition):
 			continue
-		case optional[d.Name] && kafkaapi.Forbidden(d.Err): // unusable, whether or not it exists
+		case optional[d.Name] && kafka.Forbidden(d.Err): // unusable, whether or not it exists
 			continue
 		case !errors.Is(d.Err, sarama.ErrNoError):
 			return nil, fmt.Errorf("describing topic %s: %w", d.Name, d.Err)
@@ -56,7 +56,7 @@ func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 			}
 		}
 		entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: d.Name})
-		if err != nil && !kafkaapi.Unsupported(err) && !kafkaapi.Forbidden(err) {
+		if err != nil && !kafka.Unsupported(err) && !kafka.Forbidden(err) {
 			return nil, fmt.Errorf("describing the configuration of topic %s: %w", d.Name, err)
 		}
 		for _, e := range entries {
@@ -128,7 +128,7 @@ const defaultPartitions = 8
 // of a table.
 func Create(admin Admin, topic New) error {
 	err := admin.CreateTopic(topic.Name, topic.detail(topic.Settings), false)
-	if err != nil && kafkaapi.Unsupported(err) {
+	if err != nil && kafka.Unsupported(err) {
 		accepted := topic.accepted(admin)
 		if _, ok := accepted[cleanupPolicy]; ok || topic.Kind != Table {
 			err = admin.CreateTopic(topic.Name, topic.detail(accepted), false)
@@ -142,7 +142,7 @@ func Create(admin Admin, topic New) error {
 			"set --replication-factor to at most the number of brokers; "+
 			"for a single broker, add --replication-factor=1 --allow-unsafe, and give serve --allow-unsafe too",
 			topic.Name, topic.ReplicationFactor)
-	case kafkaapi.Unsupported(err), kafkaapi.Forbidden(err):
+	case kafka.Unsupported(err), kafka.Forbidden(err):
 		return fmt.Errorf("creating topic %s: %w; topics create --dry-run prints the commands to create the topics manually", topic.Name, err)
 	default:
 		return fmt.Errorf("creating topic %s: %w", topic.Name, err)
@@ -204,7 +204,7 @@ func Appear(ctx context.Context, admin Admin, specs []Spec) (map[string]Topic, e
 		case len(existing) == len(specs):
 			return existing, nil
 		}
-		if err := kafka.Pause(ctx, appearPollInterval); err != nil {
+		if err := backoff.Pause(ctx, appearPollInterval); err != nil {
 			return nil, fmt.Errorf("waiting for %d topics to appear on all brokers: %w", len(specs), err)
 		}
 	}

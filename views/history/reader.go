@@ -8,7 +8,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/backoff"
-	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/kafka"
 )
 
@@ -28,7 +27,7 @@ func (r *Reader) Run(ctx context.Context) error {
 		failing  bool
 	)
 	retry := backoff.Exponential{Min: time.Second, Max: time.Minute}
-	topic := follow.Topic{
+	topic := kafka.Follower{
 		Client: r.Client, Name: r.Topic,
 		Resume: func(id string) int64 {
 			if id != topicID {

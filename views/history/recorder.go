@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/health/ledger"
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/topk"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
@@ -73,7 +74,7 @@ func NewRecorder(cfg RecorderConfig) *Recorder {
 func (r *Recorder) Run(ctx context.Context) error {
 	const pollInterval = time.Second
 	defer r.producer.Close()
-	for kafka.Pause(ctx, pollInterval) == nil {
+	for backoff.Pause(ctx, pollInterval) == nil {
 		if !r.cfg.Owner() {
 			r.producer.Close()
 			continue
@@ -111,7 +112,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 		}
 		if err != nil {
 			r.producer.Close()
-			_ = kafka.Pause(ctx, 10*pollInterval) // the loop sees that ctx has ended
+			_ = backoff.Pause(ctx, 10*pollInterval) // the loop sees that ctx has ended
 		}
 	}
 	return nil

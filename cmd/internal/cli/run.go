@@ -16,8 +16,8 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/desk"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/terminal"
+	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 )
@@ -99,7 +99,7 @@ func report(w io.Writer, err error) int {
 		}
 		return exit.Usage
 	}
-	if kafkaapi.Forbidden(err) {
+	if kafka.Forbidden(err) {
 		err = fmt.Errorf("%w; deploy/kafka/README.md#acls lists the required ACLs", err)
 	}
 	out.Unwrapped("deliverystat: " + oneLine(err))

@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/internal/kafkaio/readtrace"
 	"deliverystat/internal/memory"
 	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
+	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 )
 
@@ -59,7 +59,7 @@ func (s *supervisor) run(parent context.Context, work func(context.Context) erro
 	if !s.total {
 		watcher.Go(func() { s.stopWhenStalled(ctx) })
 	}
-	err := work(readtrace.With(stoppable{ctx, parent}, s.observe))
+	err := work(kafka.WithFetchTrace(stoppable{ctx, parent}, s.observe))
 	return s.explain(err, context.Cause(ctx))
 }
 
@@ -84,7 +84,7 @@ func (s *supervisor) explain(err, cause error) error {
 		err, s.timeout)
 }
 
-func (s *supervisor) observe(f readtrace.Fetch) {
+func (s *supervisor) observe(f kafka.FetchTrace) {
 	if err := s.memory.Reserve(0); err != nil {
 		s.stop(err)
 	}

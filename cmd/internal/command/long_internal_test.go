@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/kafkaio/readtrace"
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/memory"
 	"deliverystat/internal/terminal"
 	"deliverystat/kafka"
@@ -20,7 +20,7 @@ import (
 )
 
 func fetch(ctx context.Context) {
-	readtrace.Report(ctx, readtrace.Fetch{Topic: "endings", Partition: 3, Records: 1000, From: 10, Next: 20, To: 50})
+	kafka.TraceFetch(ctx, kafka.FetchTrace{Topic: "endings", Partition: 3, Records: 1000, From: 10, Next: 20, To: 50})
 }
 
 // eachSecond returns work that takes a step each second, in a derived context as parallel reads do.
@@ -30,7 +30,7 @@ func eachSecond(seconds int, step func(ctx context.Context, second int)) func(co
 		defer cancel()
 		for second := range seconds {
 			step(ctx, second)
-			if err := kafka.Pause(ctx, time.Second); err != nil {
+			if err := backoff.Pause(ctx, time.Second); err != nil {
 				return err
 			}
 		}
@@ -50,7 +50,7 @@ func TestTheDefaultTimeoutEndsOnlyACommandWithoutProgress(t *testing.T) {
 		"reading":     {func(ctx context.Context, _ int) { fetch(ctx) }, false, 300, ""},
 		"falling lag": {func(_ context.Context, second int) { progress.Show("%d behind", 300-second) }, false, 300, ""},
 		"stalled lag": {func(_ context.Context, n int) { progress.Show("%d behind", max(5, 95-n)) }, false, 150, stalled},
-		"retrying":    {func(ctx context.Context, _ int) { fetch(readtrace.Repeating(ctx)) }, false, 60, stalled},
+		"retrying":    {func(ctx context.Context, _ int) { fetch(kafka.WithRepeatedFetches(ctx)) }, false, 60, stalled},
 		"flag set":    {func(ctx context.Context, _ int) { fetch(ctx) }, true, 60, "--timeout=1m0s has elapsed"},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -20,7 +20,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 )
@@ -87,13 +86,13 @@ func TestFlagsOverrideTheClientFile(t *testing.T) {
 		"--kafka-sasl-mechanism=OAUTHBEARER --kafka-sasl-token-file=" + other: "[a:1] tls=true OAUTHBEARER",
 	} {
 		c, s := connectionOf(t, plainFile, strings.Fields(args)...)
-		got := fmt.Sprintf("%v tls=%t %s %s %s", c.KafkaBrokers, kafkaapi.UsesTLS(s), s.Net.SASL.Mechanism, s.Net.SASL.User, s.Net.SASL.Password)
+		got := fmt.Sprintf("%v tls=%t %s %s %s", c.KafkaBrokers, kafka.UsesTLS(s), s.Net.SASL.Mechanism, s.Net.SASL.User, s.Net.SASL.Password)
 		require.Equal(t, want, strings.TrimSpace(got), args)
 	}
 
 	cert, key := keyPair(t)
 	_, s := connectionOf(t, keystoreFile, "--kafka-tls-cert-file="+file(t, cert), "--kafka-tls-key-file="+file(t, key))
-	pair, err := kafkaapi.DialerOf(s).TLS().GetClientCertificate(nil)
+	pair, err := kafka.DialerOf(s).TLS().GetClientCertificate(nil)
 	require.NoError(t, err)
 	require.Equal(t, cert, pemOf(pair.Certificate[0]))
 }
@@ -205,7 +204,7 @@ func TestMSKIsOAuthBearerOverTLS(t *testing.T) {
 	_, s := connectionOf(t, "bootstrap.servers=a:1", "--kafka-sasl-mechanism=AWS_MSK_IAM", "--kafka-aws-region=eu-west-1")
 
 	require.NoError(t, s.Validate())
-	require.True(t, kafkaapi.UsesTLS(s))
+	require.True(t, kafka.UsesTLS(s))
 	require.EqualValues(t, sarama.SASLTypeOAuth, s.Net.SASL.Mechanism)
 	signed, err := base64.RawURLEncoding.DecodeString(token(t, s))
 	require.NoError(t, err)

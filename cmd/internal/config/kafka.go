@@ -11,7 +11,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/config/clientprops"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/tlsconfig"
 	"deliverystat/kafka"
 )
@@ -101,9 +100,9 @@ func (k *Kafka) Client(id string, hasher kafka.Hasher, logger *slog.Logger) (kaf
 		}
 		return config
 	}
-	hosts := kafkaapi.NewHosts(k.KafkaBrokers, logger)
+	hosts := kafka.NewHosts(k.KafkaBrokers, logger)
 	client.Tune = func(c *sarama.Config) {
-		dialer := kafkaapi.DialerOf(c)
+		dialer := kafka.DialerOf(c)
 		dialer.Hosts = hosts
 		if transport != nil {
 			dialer.TLS = connectionTLS

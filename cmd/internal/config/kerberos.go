@@ -17,8 +17,8 @@ import (
 	krb5credentials "github.com/jcmturner/gokrb5/v8/credentials"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/reload"
+	"deliverystat/kafka"
 )
 
 // kerberos is Sarama's settings for GSSAPI, without the password. Sarama reads the files for each
@@ -137,7 +137,7 @@ func (c *kerberos) apply(s *sarama.Config) {
 	s.Net.SASL.GSSAPI = c.GSSAPIConfig
 	s.Net.SASL.GSSAPI.Password = s.Net.SASL.Password
 	s.Net.ResolveCanonicalBootstrapServers = c.canonicalBrokers
-	dialer := kafkaapi.DialerOf(s)
+	dialer := kafka.DialerOf(s)
 	open := dialer.Open
 	dialer.Open = func(network, address string) (net.Conn, error) {
 		c.refresh()

@@ -17,7 +17,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 )
@@ -135,7 +134,7 @@ func TestABrokenCredentialFileKeepsThePreviousValue(t *testing.T) {
 		"client certificate": {cert, cert, func(t *testing.T, path string, logger *slog.Logger) func() string {
 			c := running(t, config.Kafka{KafkaTLSCertFile: path, KafkaTLSKeyFile: file(t, key)}, logger)
 			return func() string {
-				pair, err := kafkaapi.DialerOf(c).TLS().GetClientCertificate(nil)
+				pair, err := kafka.DialerOf(c).TLS().GetClientCertificate(nil)
 				require.NoError(t, err)
 				return pemOf(pair.Certificate[0])
 			}
@@ -146,7 +145,7 @@ func TestABrokenCredentialFileKeepsThePreviousValue(t *testing.T) {
 			want := x509.NewCertPool()
 			want.AppendCertsFromPEM([]byte(cert))
 			return func() string {
-				return fmt.Sprint("trusted: ", want.Equal(kafkaapi.DialerOf(client.Sarama()).TLS().RootCAs))
+				return fmt.Sprint("trusted: ", want.Equal(kafka.DialerOf(client.Sarama()).TLS().RootCAs))
 			}
 		}},
 		"registry password": {secret, secret, func(t *testing.T, path string, logger *slog.Logger) func() string {

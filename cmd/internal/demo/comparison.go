@@ -9,7 +9,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/cmd/internal/repair/reconcile"
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 )
 
 // comparisonInterval is the chart's default. Each run reads the whole table.
@@ -23,7 +23,7 @@ func (o *Options) compareRegularly(ctx context.Context, db *database, brokers []
 		if err != nil && ctx.Err() == nil {
 			o.Logger.Warn("the comparison with the simulated database has failed", "error", err)
 		}
-		err = kafka.Pause(ctx, comparisonInterval)
+		err = backoff.Pause(ctx, comparisonInterval)
 		if err != nil {
 			return err
 		}

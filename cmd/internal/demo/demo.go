@@ -18,7 +18,7 @@ import (
 	"deliverystat/cmd/internal/service"
 	"deliverystat/cmd/internal/setup/market"
 	"deliverystat/codecs/samples"
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/setup/trial"
 	"deliverystat/processors/topics"
@@ -199,7 +199,7 @@ func createTopics(cluster *brokers.Cluster, serve *config.Serve) error {
 // await returns once condition holds, or the error of ctx.
 func await(ctx context.Context, condition func() bool) error {
 	for !condition() {
-		if err := kafka.Pause(ctx, 20*time.Millisecond); err != nil {
+		if err := backoff.Pause(ctx, 20*time.Millisecond); err != nil {
 			return err
 		}
 	}

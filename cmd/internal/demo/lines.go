@@ -15,6 +15,7 @@ import (
 	"deliverystat/cmd/internal/setup/simulate"
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
+	"deliverystat/kafka"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/repair/deadletters"
 	"deliverystat/operations/setup/trial"
@@ -51,7 +52,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 		return err
 	}
 	o.loading.Store(false)
-	deadLetters, err := brokers.Last(ctx, cluster.Client, brokers.All, o.Topics().DeadLetters)
+	deadLetters, err := kafka.LastOfTopics(ctx, cluster.Client, kafka.AllRecords, o.Topics().DeadLetters)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 	"deliverystat/desk"
 	"deliverystat/desk/store"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
@@ -112,7 +112,7 @@ func (r *Reader) readDesk(ctx context.Context, state *State) error {
 	switch {
 	case err == nil:
 		state.SetDesk(read)
-	case kafkaapi.Forbidden(err):
+	case kafka.Forbidden(err):
 		state.Notes = append(state.Notes,
 			"acknowledgments and the last comparison are unknown without the Read permission on topic "+r.Topics.Desk)
 	case exit.Code(err) != exit.Usage: // which means that the topic is missing

@@ -8,7 +8,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/health/ledger"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/audit"
 )
@@ -43,7 +42,7 @@ func (r *Reader) ReadSources(ctx context.Context) ([]Source, error) {
 	for _, topic := range SourceNames(r.Sources, counted) {
 		source, err := r.readSource(ctx, topic)
 		switch {
-		case kafkaapi.Forbidden(err):
+		case kafka.Forbidden(err):
 			source.Status.State = codecs.SourceUnauthorized
 		case errors.As(err, new(*kafka.TopicError)):
 			source.Status.State = codecs.SourceNotFound

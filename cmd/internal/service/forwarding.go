@@ -10,6 +10,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/acl"
 	"deliverystat/processors/topics"
@@ -79,7 +80,7 @@ func (s *Service) followForwardingAccess(ctx context.Context) error {
 			_ = client.Close() // it only reads
 		}
 	}()
-	for kafka.Pause(ctx, accessInterval) == nil {
+	for backoff.Pause(ctx, accessInterval) == nil {
 		var err error
 		if client == nil {
 			client, err = kafka.Connect(s.o.Client.Brokers, s.o.Client.Until(ctx).Sarama(), s.topics.Events)

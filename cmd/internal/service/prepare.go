@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/text/keyadvice"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
@@ -36,7 +37,7 @@ func (s *Service) prepare(ctx context.Context) (partitions int32, err error) {
 			return partitions, err
 		}
 		s.log.Warn("failed to check the topics; retrying", "err", err)
-		if err := kafka.Pause(ctx, pause); err != nil {
+		if err := backoff.Pause(ctx, pause); err != nil {
 			return 0, err
 		}
 	}

@@ -5,13 +5,13 @@ import (
 	"net"
 	"time"
 
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 )
 
 // logWhenReady returns when it has logged that the replica is ready, or when ctx ends.
 func (s *Service) logWhenReady(ctx context.Context) {
 	for !s.Ready() {
-		if kafka.Pause(ctx, 200*time.Millisecond) != nil {
+		if backoff.Pause(ctx, 200*time.Millisecond) != nil {
 			return
 		}
 	}

@@ -22,7 +22,7 @@ func (s *Service) followRollout(ctx context.Context) error {
 	runtime := s.groups()[s.topics.DeliveryGroup]
 	// Each restart restores the rows, and each read opens connections, so neither is repeated at once.
 	retry := backoff.Exponential{Min: rolloutPollInterval, Max: 30 * time.Second}
-	for pause := rolloutPollInterval; kafka.Pause(ctx, pause) == nil; {
+	for pause := rolloutPollInterval; backoff.Pause(ctx, pause) == nil; {
 		all, read := s.views.Counts.Partitions(), false
 		restart, err := s.rollout.Plan(all, s.running(), func() (*codecs.Progress, error) {
 			read = true

@@ -7,14 +7,14 @@ import (
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 )
 
 // guardUnusedTable watches a change that was accepted because the table had never counted. Such a change waits for the
 // other processors, which may count deliveries meanwhile. Then guardUnusedTable returns the error that a new start
 // would have. It returns nil once the table has the settings of this replica.
 func (s *Service) guardUnusedTable(ctx context.Context, partitions int32) error {
-	for kafka.Pause(ctx, time.Second) == nil {
+	for backoff.Pause(ctx, time.Second) == nil {
 		counts := s.views.Counts.Snapshot()
 		if counts == nil || (!counts.Uniform && counts.EventTime == codecs.None) {
 			continue

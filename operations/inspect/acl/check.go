@@ -10,7 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 )
 
 // MissingError lists the permissions that a principal lacks.
@@ -68,14 +68,14 @@ func grants(client sarama.Client, permissions []Permission) (map[Resource]operat
 			topics = append(topics, r.Name)
 			continue
 		}
-		request := kafkaapi.Request{Client: client, Group: r.Name}
-		allowed, err := kafkaapi.Result(request, func() (operations, error) { return onGroup(client, r.Name) })
+		request := kafka.Request{Client: client, Group: r.Name}
+		allowed, err := kafka.Result(request, func() (operations, error) { return onGroup(client, r.Name) })
 		if err != nil {
 			return nil, err
 		}
 		granted[r] = allowed
 	}
-	request := kafkaapi.Request{Client: client}
+	request := kafka.Request{Client: client}
 	return granted, request.Do(context.Background(), func() error { return addTopicGrants(granted, client, topics) })
 }
 

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 	"deliverystat/processors/monitor"
 )
@@ -62,7 +62,7 @@ func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic st
 				return read(r.Value)
 			}
 		}
-		if err := kafka.Pause(ctx, table.PollInterval); err != nil || time.Since(began) > commitTime {
+		if err := backoff.Pause(ctx, kafka.PollInterval); err != nil || time.Since(began) > commitTime {
 			return nil, err
 		}
 	}

@@ -70,7 +70,7 @@ func (s *Source) scan(ctx context.Context, topic string, visit func(context.Cont
 		return err
 	}
 	return inParallel(ctx, identity.Partitions, func(ctx context.Context, p int) error {
-		_, err := table.ReadLog(ctx, s.log(topic, int32(p)), 0, func(r *kafka.Record) error { return visit(ctx, r) }, nil)
+		_, err := kafka.ReadLog(ctx, s.log(topic, int32(p)), 0, func(r *kafka.Record) error { return visit(ctx, r) }, nil)
 		return err
 	})
 }

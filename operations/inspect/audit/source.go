@@ -12,7 +12,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/closings"
-	"deliverystat/internal/kafkaio/readtrace"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
@@ -67,7 +66,7 @@ func (s *Source) Published(ctx context.Context) (*PublishedCounts, error) {
 // stayedBehind reports whether a table was read to its end, and did not catch up before the timeout. That is a finding
 // about the table. A timeout during the first reading says nothing about the table, so it stays a timeout.
 func stayedBehind(err error) bool {
-	return errors.Is(err, context.DeadlineExceeded) && errors.As(err, new(table.WaitError))
+	return errors.Is(err, context.DeadlineExceeded) && errors.As(err, new(kafka.WaitError))
 }
 
 // errMissed means that a table partition cannot be read at a position any more.
@@ -80,7 +79,7 @@ func attemptContext(ctx context.Context, attempt int) context.Context {
 	if attempt < usualAttempts {
 		return ctx
 	}
-	return readtrace.Repeating(ctx)
+	return kafka.WithRepeatedFetches(ctx)
 }
 
 // Recounted are counts that an audit has made from rows or events.

@@ -12,7 +12,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
 	"deliverystat/operations/inspect/table"
@@ -49,7 +48,7 @@ func (s *Source) consumedSources(ctx context.Context) (*consumed, error) {
 		case missing:
 			c.faults = append(c.faults, "source "+topic+" does not exist")
 			c.remedy = CheckSources
-		case kafkaapi.Forbidden(err):
+		case kafka.Forbidden(err):
 			c.notes = append(c.notes, fmt.Sprintf("not compared: source %s: %v", topic, err))
 		case err != nil:
 			return nil, err

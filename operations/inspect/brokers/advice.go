@@ -13,7 +13,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/jcmturner/gokrb5/v8/krberror"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 )
 
 // advised adds to a connection error the flags that may be wrong, if the error reveals them, and the
@@ -56,7 +56,7 @@ func advice(err error, s *sarama.Config) (text, properties string) {
 		return "SASL authentication failed: check --kafka-sasl-mechanism, --kafka-sasl-user and --kafka-sasl-password-file", login
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return "no broker is listening at this address: check --kafka-brokers", address
-	case kafkaapi.UsesTLS(s) && errors.Is(err, os.ErrDeadlineExceeded):
+	case kafka.UsesTLS(s) && errors.Is(err, os.ErrDeadlineExceeded):
 		return "the broker does not respond: it may not use TLS on this port; check --kafka-brokers and the --kafka-tls flags", protocol
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, syscall.ECONNRESET):
 	case s.Net.SASL.Enable && errors.Is(err, sarama.ErrOutOfBrokers) && !errors.As(err, &network) && s.Net.SASL.TokenProvider == nil:
@@ -67,7 +67,7 @@ func advice(err error, s *sarama.Config) (text, properties string) {
 	}
 	// The broker closed the connection without an error response.
 	reason := "it may require TLS (--kafka-tls-enable, --kafka-tls-ca-file)"
-	if kafkaapi.UsesTLS(s) {
+	if kafka.UsesTLS(s) {
 		reason = "it may not use TLS on this port"
 	}
 	if s.Net.SASL.Enable {

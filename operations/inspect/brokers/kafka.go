@@ -11,7 +11,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 )
@@ -43,7 +43,7 @@ func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 	s := cfg.Sarama()
 	s.Net.ReadTimeout = responseTimeout
 	opener := &opener{bootstrap: cfg.Brokers}
-	dialer := kafkaapi.DialerOf(s)
+	dialer := kafka.DialerOf(s)
 	dialer.Open = opener.until(ctx)
 	dialer.Install(s)
 	s.Consumer.MaxWaitTime = 10 * time.Millisecond // small reads, and then it is closed
@@ -61,8 +61,8 @@ func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 	opener.bootstrapped.Store(true)
 	var admin sarama.ClusterAdmin
 	if err = reachAdvertised(client, cfg.Brokers); err == nil {
-		client = kafkaapi.WithRetries(ctx, client, logger)
-		admin, err = kafkaapi.NewAdmin(client)
+		client = kafka.WithRetries(ctx, client, logger)
+		admin, err = kafka.NewAdmin(client)
 	}
 	if err != nil {
 		_ = client.Close() // err is the one to report
@@ -88,7 +88,7 @@ func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*C
 			logger.Warn("waiting for Kafka", "brokers", strings.Join(cfg.Brokers, ","), "err", err)
 			logged = time.Now()
 		}
-		if err := kafka.Pause(ctx, pause); err != nil {
+		if err := backoff.Pause(ctx, pause); err != nil {
 			return nil, err
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 )
 
 // dialTimeout outlasts a resolver that waits five seconds for its first name server.
@@ -24,7 +24,7 @@ type opener struct {
 }
 
 // until returns a dialer that ends with ctx, because stopping must not wait for a broker that does not respond.
-func (o *opener) until(ctx context.Context) kafkaapi.DialFunc {
+func (o *opener) until(ctx context.Context) kafka.DialFunc {
 	return func(network, address string) (net.Conn, error) {
 		if err, known := o.timedOut.Load(address); known && !o.bootstrapped.Load() {
 			return nil, err.(error)

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/acl"
 	"deliverystat/processors/topics"
@@ -37,7 +37,7 @@ func (c *Cluster) RequireAccess(d acl.Deployment, printACLs string) error {
 // ListMissingACLs replaces an authorization error, which names only one resource, by the error of RequireAccess.
 // It returns any other error unchanged.
 func (c *Cluster) ListMissingACLs(err error, d acl.Deployment, printACLs string) error {
-	if !kafkaapi.Forbidden(err) {
+	if !kafka.Forbidden(err) {
 		return err
 	}
 	if all := c.RequireAccess(d, printACLs); errors.As(all, new(*acl.MissingError)) {

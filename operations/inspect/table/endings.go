@@ -77,7 +77,7 @@ func (r *EndingsReader) read(ctx context.Context, target *codecs.Endings, visit 
 			return err
 		}
 	}
-	_, err := ReadLog(ctx, &r.log, r.next, func(record *kafka.Record) error {
+	_, err := kafka.ReadLog(ctx, &r.log, r.next, func(record *kafka.Record) error {
 		if !isCheckpoint(record) {
 			return visit(codecs.EndingID(string(record.Key)), record.Value)
 		}

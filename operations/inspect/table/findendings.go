@@ -53,15 +53,15 @@ func (r *EndingsReader) find(
 	for i, id := range ids {
 		keys[i] = codecs.EndingKey(id)
 	}
-	versions, err := findVersions(ctx, &r.log, max(start, marker-depth(marker-start)), marker, keys)
+	versions, err := kafka.FindVersions(ctx, &r.log, max(start, marker-depth(marker-start)), marker, keys)
 	if err != nil {
 		return found, err
 	}
 	found.From = marker
 	for i, key := range keys {
-		if last := versions[key]; last.offset != absent {
-			found.Values[i] = last.value
-			found.From = min(found.From, last.offset)
+		if last := versions[key]; last.Offset != kafka.NoOffset {
+			found.Values[i] = last.Value
+			found.From = min(found.From, last.Offset)
 		}
 	}
 	return found, nil
@@ -76,7 +76,7 @@ func (r *EndingsReader) findMarker(ctx context.Context, target *codecs.Endings) 
 	if err != nil {
 		return 0, 0, err
 	}
-	last, err := FindLast(ctx, &r.log, start, end, func(record *kafka.Record) bool {
+	last, err := kafka.FindLast(ctx, &r.log, start, end, func(record *kafka.Record) bool {
 		if !isCheckpoint(record) {
 			return false
 		}

@@ -28,7 +28,7 @@ func Newest(ctx context.Context, client sarama.Client, topic string, partition i
 	if err != nil {
 		return nil, readError(&at.log, err)
 	}
-	last, err := FindLast(ctx, &at.log, start, end, isCheckpoint)
+	last, err := kafka.FindLast(ctx, &at.log, start, end, isCheckpoint)
 	if last != nil {
 		at.start = start
 		at.end = last.Offset + 1
@@ -45,11 +45,11 @@ func (at *Position) PlacedByID() bool {
 
 // Find returns the rows of those deliveries that have one. It reads back only as far as their last changes.
 func (at *Position) Find(ctx context.Context, ids ...string) (map[string][]byte, error) {
-	versions, err := findVersions(ctx, &at.log, at.start, at.end, ids)
+	versions, err := kafka.FindVersions(ctx, &at.log, at.start, at.end, ids)
 	rows := map[string][]byte{}
 	for id, last := range versions {
-		if last.value != nil {
-			rows[id] = last.value
+		if last.Value != nil {
+			rows[id] = last.Value
 		}
 	}
 	return rows, readError(&at.log, err)
@@ -90,4 +90,13 @@ func readError(log *kafka.Log, err error) error {
 		return nil
 	}
 	return fmt.Errorf("reading %s/%d: %w", log.Topic, log.Partition, err)
+}
+
+// LastValues returns the newest committed value of each key that has one. It reads back only as far as those.
+func LastValues(ctx context.Context, log *kafka.Log, keys ...string) (map[string][]byte, error) {
+	start, end, err := log.VisibleBounds(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	return (&Position{log: *log, start: start, end: end}).Find(ctx, keys...)
 }

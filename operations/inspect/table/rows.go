@@ -36,7 +36,7 @@ func (r *RowsReader) Advance(ctx context.Context, visit func(*kafka.Record) erro
 		return nil
 	}
 	var err error
-	r.next, err = ReadLog(ctx, &r.log, r.next, apply, func() bool { return atCheckpoint })
+	r.next, err = kafka.ReadLog(ctx, &r.log, r.next, apply, func() bool { return atCheckpoint })
 	if err == nil && last != nil {
 		r.checkpoint, err = codecs.ReadProgress(last.Value)
 	}

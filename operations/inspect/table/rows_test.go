@@ -5,25 +5,31 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 	"deliverystat/operations/inspect/table"
 )
 
+const tableTopic = "table"
+
 func TestAReaderAndASnapshotEndAtACheckpointRow(t *testing.T) {
 	t.Parallel()
-	tb := newPartition(t)
+	broker := kafkatest.Start(t, kfake.SeedTopics(1, tableTopic))
+	producer := kafkatest.Connect(t, broker, kgo.DefaultProduceTopic(tableTopic))
+	log := &kafka.Log{Client: kafkatest.ClientOf(t, broker.ListenAddrs()[0]), Topic: tableTopic}
 	write := func(key string, value []byte) {
-		require.NoError(t, tb.client.ProduceSync(t.Context(), &kgo.Record{Key: []byte(key), Value: value}).FirstErr())
+		require.NoError(t, producer.ProduceSync(t.Context(), &kgo.Record{Key: []byte(key), Value: value}).FirstErr())
 	}
 	endEpoch := func(position int64) {
 		write(codecs.ProgressKey, codecs.AppendProgress(nil, &codecs.Progress{Position: position}))
 	}
 	rowsAt := func(target int64) map[string][]byte {
 		snapshot := table.NewSnapshot(target)
-		require.NoError(t, table.Load(t.Context(), tb.log, snapshot.Apply, nil))
+		require.NoError(t, table.Load(t.Context(), log, snapshot.Apply, nil))
 		return snapshot.Rows
 	}
 	first := map[string][]byte{"a": []byte("1")}
@@ -33,7 +39,7 @@ func TestAReaderAndASnapshotEndAtACheckpointRow(t *testing.T) {
 	require.Equal(t, first, rowsAt(math.MaxInt64), "a snapshot omits an incomplete epoch")
 
 	rows := map[string][]byte{}
-	checkpoint, err := table.NewRowsReader(tb.log.Client, tableTopic, 0).Advance(t.Context(), func(r *kafka.Record) error {
+	checkpoint, err := table.NewRowsReader(log.Client, tableTopic, 0).Advance(t.Context(), func(r *kafka.Record) error {
 		if string(r.Key) == "b" { // the read has already taken its end offset
 			write("a", nil)
 			endEpoch(2)

@@ -13,10 +13,10 @@ import (
 )
 
 // Load passes the keys and values of a partition to apply, from the start of the log. apply may keep the values.
-// done is as for [ReadLog].
+// done is as for [kafka.ReadLog].
 func Load(ctx context.Context, log *kafka.Log, apply func(key string, value []byte) error, done func() bool) error {
 	// Without a clone, each row would keep all records of its batch in memory.
-	_, err := ReadLog(ctx, log, 0, func(r *kafka.Record) error { return apply(string(r.Key), bytes.Clone(r.Value)) }, done)
+	_, err := kafka.ReadLog(ctx, log, 0, func(r *kafka.Record) error { return apply(string(r.Key), bytes.Clone(r.Value)) }, done)
 	return readError(log, err)
 }
 
@@ -86,7 +86,7 @@ func (s *Snapshot) Load(ctx context.Context, log *kafka.Log) error {
 		s.endEpoch(head)
 		return nil
 	}
-	_, err := ReadLog(ctx, log, 0, apply, func() bool { return s.Reached() || s.Missed() })
+	_, err := kafka.ReadLog(ctx, log, 0, apply, func() bool { return s.Reached() || s.Missed() })
 	return readError(log, err)
 }
 

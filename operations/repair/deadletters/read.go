@@ -11,7 +11,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/brokers"
 )
 
 // Read yields the dead letters that read-committed readers can see when it is
@@ -24,7 +23,7 @@ func Read(ctx context.Context, client sarama.Client, topic string, since time.Ti
 			yield(nil, fmt.Errorf("reading %s: %w", topic, err))
 			return
 		}
-		for r, err := range brokers.Merge(ctx, client, spans) {
+		for r, err := range kafka.Merge(ctx, client, spans) {
 			if err != nil {
 				yield(nil, err)
 				return
@@ -37,10 +36,10 @@ func Read(ctx context.Context, client sarama.Client, topic string, since time.Ti
 }
 
 // spansSince returns, for each partition that has any, the visible records from the first one at since or later.
-func spansSince(ctx context.Context, client sarama.Client, topic string, since time.Time) (spans []brokers.Span, err error) {
+func spansSince(ctx context.Context, client sarama.Client, topic string, since time.Time) (spans []kafka.Span, err error) {
 	partitions, err := client.Partitions(topic)
 	for i := 0; i < len(partitions) && err == nil; i++ {
-		log, span := kafka.Log{Client: client, Topic: topic, Partition: partitions[i]}, brokers.Span{Topic: topic, Partition: partitions[i]}
+		log, span := kafka.Log{Client: client, Topic: topic, Partition: partitions[i]}, kafka.Span{Topic: topic, Partition: partitions[i]}
 		if !since.IsZero() {
 			span.From, _, err = log.OffsetAt(ctx, since.UnixMilli(), sarama.ReadUncommitted)
 		}

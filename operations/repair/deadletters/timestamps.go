@@ -10,7 +10,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 	"deliverystat/processors/topics"
 )
 
@@ -41,7 +41,7 @@ type timestampPolicy struct {
 
 // describeTimestamps returns the policy of a topic.
 func describeTimestamps(client sarama.Client, topic string) (*timestampPolicy, error) {
-	admin, err := kafkaapi.NewAdmin(client) // closing it would close the client
+	admin, err := kafka.NewAdmin(client) // closing it would close the client
 	if err != nil {
 		return nil, fmt.Errorf("describing topic %s: %w", topic, err)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
 	"deliverystat/operations/inspect/brokers"
@@ -147,7 +148,7 @@ func (t *topicCopy) follow(ctx context.Context) error {
 			t.Logger.Warn("failed to read the topic; retrying, while the counts grow stale", "topic", t.name, "err", err)
 		}
 		failing = err != nil
-		_ = kafka.Pause(ctx, pollInterval) // the loop sees that ctx has ended
+		_ = backoff.Pause(ctx, pollInterval) // the loop sees that ctx has ended
 	}
 	return ctx.Err()
 }

@@ -78,7 +78,7 @@ func (f *fixture) poll() error { return f.copyNew(f.t.Context()) }
 
 // contents returns the committed records of a cluster from a time on, without their offsets.
 func (f *fixture) contents(of *brokers.Cluster, since time.Time) (records []kafka.Record) {
-	partitions, err := brokers.Last(f.t.Context(), of.Client, brokers.All, "scans")
+	partitions, err := kafka.LastOfTopics(f.t.Context(), of.Client, kafka.AllRecords, "scans")
 	require.NoError(f.t, err)
 	for _, partition := range partitions {
 		for _, r := range partition {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/processors/topics"
 )
@@ -133,7 +134,7 @@ func (l *Log) awaitStable(ctx context.Context, partition int32, till int64) erro
 		if !reported && l.Waiting != nil {
 			l.Waiting(partition, stable)
 		}
-		if err := kafka.Pause(ctx, 200*time.Millisecond); err != nil {
+		if err := backoff.Pause(ctx, 200*time.Millisecond); err != nil {
 			return err
 		}
 	}

@@ -16,8 +16,8 @@ import (
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/memory"
-	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 )
@@ -102,7 +102,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			c.print(p, r)
 			shown = r
 		}
-		if !c.Watch || p.Out().Err() != nil || kafka.Pause(ctx, watchInterval) != nil {
+		if !c.Watch || p.Out().Err() != nil || backoff.Pause(ctx, watchInterval) != nil {
 			return nil //nolint:nilerr // Ctrl-C ends the pause, and the process reports a failure to print
 		}
 	}

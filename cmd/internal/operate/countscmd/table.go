@@ -11,7 +11,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
-	"deliverystat/operations/inspect/table"
 	"deliverystat/views"
 )
 
@@ -33,7 +32,7 @@ func newCountsTable(client sarama.Client, topic string) *countsTable {
 // only the last version of each row, of which the log has one for each commit of the last hour.
 func (t *countsTable) read(ctx context.Context) (_ *codecs.Counts, err error) {
 	committed := map[string][]byte{}
-	t.next, err = table.ReadLog(ctx, t.log, t.next, func(r *kafka.Record) error {
+	t.next, err = kafka.ReadLog(ctx, t.log, t.next, func(r *kafka.Record) error {
 		t.pending[string(r.Key)] = bytes.Clone(r.Value)
 		if string(r.Key) == codecs.ProgressKey {
 			maps.Copy(committed, t.pending)

@@ -14,6 +14,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/terminal"
+	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
 )
@@ -231,7 +232,7 @@ func (o *changeOptions) warnOfUnknown(ctx context.Context, p *command.Process, c
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // the rule is already saved
 	defer cancel()
 	for dimension, value := range where {
-		found, err := brokers.Last(ctx, cluster.Client, 1, o.Topics().History)
+		found, err := kafka.LastOfTopics(ctx, cluster.Client, 1, o.Topics().History)
 		records := slices.Concat(found...)
 		if err != nil || len(records) == 0 {
 			return

@@ -15,7 +15,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
 	"deliverystat/kafka"
@@ -153,7 +152,7 @@ func (in *inspection) checkThresholds(state *desk.State) {
 
 func (in *inspection) checkProcessors() error {
 	members, err := kafka.Members(in.cluster.Admin, in.topics.DeliveryGroup)
-	if kafkaapi.Forbidden(err) {
+	if kafka.Forbidden(err) {
 		in.addNotes("the processors are unknown without the Describe permission on consumer group " + in.topics.DeliveryGroup)
 		return nil
 	}

@@ -8,13 +8,12 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/duration"
 	"deliverystat/internal/text/plural"
+	"deliverystat/kafka"
 	"deliverystat/notify"
 	"deliverystat/notify/notifier"
-	"deliverystat/operations/inspect/brokers"
 )
 
 func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Facts) error {
@@ -27,7 +26,7 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 	in.addDoubts(facts)
 	last, err := notifier.LastProgress(ctx, in.cluster.Client, in.topics)
 	switch {
-	case kafkaapi.Forbidden(err):
+	case kafka.Forbidden(err):
 		in.addNotes("the progress of the notifications is unknown without the Read permission on topic " + in.topics.OpenNotifications)
 	case err != nil:
 		return err
@@ -35,8 +34,8 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 		in.checkWriter(last.At, facts.Now)
 		in.checkUnpaged(last.InDoubt, facts)
 	}
-	partitions, err := brokers.Last(ctx, in.cluster.Client, 1, in.topics.Notifications)
-	if kafkaapi.Forbidden(err) { // the replicas only write this topic
+	partitions, err := kafka.LastOfTopics(ctx, in.cluster.Client, 1, in.topics.Notifications)
+	if kafka.Forbidden(err) { // the replicas only write this topic
 		return nil
 	}
 	for _, r := range slices.Concat(partitions...) {

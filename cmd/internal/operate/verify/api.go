@@ -16,7 +16,7 @@ import (
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 )
@@ -61,7 +61,7 @@ func (a *API) Counts(ctx context.Context, by string) (*audit.Answer, error) {
 		if err == nil {
 			return b.toAudit(by)
 		}
-		if !retry || kafka.Pause(ctx, 500*time.Millisecond) != nil {
+		if !retry || backoff.Pause(ctx, 500*time.Millisecond) != nil {
 			return nil, err
 		}
 	}

@@ -8,7 +8,6 @@ import (
 
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
 	"deliverystat/operations/exit"
@@ -23,7 +22,7 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 	}
 	for _, source := range deployment.SourceNames(t.Sources, counted) {
 		switch err := t.AwaitSource(ctx, source); {
-		case kafkaapi.Forbidden(err):
+		case kafka.Forbidden(err):
 			return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections --sources=%s prints the ACLs", err, source))
 		case errors.As(err, new(*kafka.TopicError)):
 			if note := "source " + source + " does not exist"; !slices.Contains(t.Notes, note) {

@@ -11,7 +11,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors/records"
 )
 
@@ -28,7 +27,7 @@ const keySample = 1000
 
 // detectKeyFormat returns the most frequent format among the newest events of a topic, and whether it has any.
 func detectKeyFormat(ctx context.Context, client sarama.Client, topic string) (best keyFormat, sampled bool, err error) {
-	partitions, err := brokers.Last(ctx, client, keySample, topic)
+	partitions, err := kafka.LastOfTopics(ctx, client, keySample, topic)
 	if err != nil {
 		return best, false, err
 	}

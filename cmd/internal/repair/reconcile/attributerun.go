@@ -12,9 +12,9 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/counting/replacement"
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/memory"
 	"deliverystat/internal/text/plural"
-	"deliverystat/kafka"
 	"deliverystat/model/named"
 )
 
@@ -89,7 +89,7 @@ func (r *Report) waitingForAPerson() map[string]bool {
 // awaitValues waits for the events in flight, and then finds out which differing values have arrived after the export.
 func (r *run) awaitValues(ctx context.Context, c *attributeComparer) error {
 	r.Progress.Show("waiting for events in flight")
-	if err := kafka.Pause(ctx, max(0, r.InFlight-time.Since(r.Finished))); err != nil {
+	if err := backoff.Pause(ctx, max(0, r.InFlight-time.Since(r.Finished))); err != nil {
 		return err
 	}
 	if err := r.catchUp(ctx); err != nil {

@@ -17,7 +17,6 @@ import (
 	"deliverystat/counting"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/plural"
 	"deliverystat/kafka"
@@ -171,7 +170,7 @@ func (c *Command) addTableOptions(ctx context.Context, o *Options, table *correc
 	}
 	state, err := (&store.Topic{Name: table.Topics.Desk}).Read(ctx, table.Client)
 	switch {
-	case kafkaapi.Forbidden(err), errors.As(err, new(*kafka.TopicError)), errors.Is(err, sarama.ErrUnknownTopicOrPartition): // the desk topic is optional
+	case kafka.Forbidden(err), errors.As(err, new(*kafka.TopicError)), errors.Is(err, sarama.ErrUnknownTopicOrPartition): // the desk topic is optional
 		state = &desk.State{}
 	case err != nil:
 		return fmt.Errorf("reading the thresholds: %w", err)

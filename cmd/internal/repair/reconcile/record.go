@@ -17,9 +17,9 @@ import (
 	"deliverystat/desk/store"
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/text/duration"
 	"deliverystat/internal/text/plural"
+	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors"
@@ -184,7 +184,7 @@ func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (
 		acknowledgment := desk.Acknowledgment{By: o.By, At: run.Now, Note: "two comparisons with the database found no differences"}
 		return append(state.SetComparison(next), state.Acknowledge(acknowledgment, disproved, warnings.Incidents(facts))...), nil
 	})
-	if kafkaapi.Forbidden(err) {
+	if kafka.Forbidden(err) {
 		return result, exit.With(exit.Usage, fmt.Errorf("recording the verdict needs the ACLs of deliverystat topics acls --roles=corrections: %w", err))
 	}
 	if err != nil {

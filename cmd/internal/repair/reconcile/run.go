@@ -11,9 +11,9 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/health/comparison"
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/terminal"
 	"deliverystat/internal/text/duration"
-	"deliverystat/kafka"
 )
 
 // pollInterval is how often the table is advanced while events may be in flight.
@@ -174,7 +174,7 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 		r.Progress.Show("waiting for events in flight: %d differences so far", len(open))
 		last := time.Since(since) >= r.InFlight
 		if !last {
-			if err := kafka.Pause(ctx, pollInterval); err != nil {
+			if err := backoff.Pause(ctx, pollInterval); err != nil {
 				return err
 			}
 		}

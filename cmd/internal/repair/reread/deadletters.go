@@ -8,7 +8,6 @@ import (
 
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/repair/deadletters"
 	"deliverystat/processors/records"
@@ -101,12 +100,12 @@ func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadl
 
 // deadLetterSpans returns all offsets of the dead letter topic. The function waits for open transactions, because a
 // transaction's dead letters may become visible later than the transaction's other records.
-func (r *run) deadLetterSpans(ctx context.Context) ([]brokers.Span, error) {
+func (r *run) deadLetterSpans(ctx context.Context) ([]kafka.Span, error) {
 	topic := r.table.Topics.DeadLetters
 	_, ranges, err := r.table.StableRanges(ctx, topic)
-	spans := make([]brokers.Span, len(ranges))
+	spans := make([]kafka.Span, len(ranges))
 	for p, retained := range ranges {
-		spans[p] = brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}
+		spans[p] = kafka.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}
 	}
 	return spans, err
 }
@@ -115,7 +114,7 @@ func (r *run) deadLetterSpans(ctx context.Context) ([]brokers.Span, error) {
 // example, an event may have become too old while waiting in the input. earlier are the offsets of the dead letter
 // topic before the run published anything. A rejected replacement is an error, because the run must then settle
 // nothing.
-func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
+func (r *run) findRejected(ctx context.Context, earlier []kafka.Span) error {
 	if r.DryRun {
 		return nil
 	}
@@ -126,7 +125,7 @@ func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
 	for p := range min(len(spans), len(earlier)) {
 		spans[p].From = max(spans[p].From, earlier[p].To)
 	}
-	for record, err := range brokers.Merge(ctx, r.table.Client, spans) {
+	for record, err := range kafka.Merge(ctx, r.table.Client, spans) {
 		if err != nil {
 			return err
 		}

@@ -9,11 +9,10 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/brokers"
 )
 
 // plan returns the offsets to read of some topics.
-func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span, err error) {
+func (r *run) plan(ctx context.Context, topics ...string) (spans []kafka.Span, err error) {
 	for _, topic := range topics {
 		isInput := topic == r.accounts.input
 		_, ranges, err := r.table.StableRanges(ctx, topic)
@@ -24,7 +23,7 @@ func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span,
 			return nil, err
 		}
 		for p, retained := range ranges {
-			span, to := brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}, int64(math.MaxInt64)
+			span, to := kafka.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}, int64(math.MaxInt64)
 			if isInput { // only as far as the table was read, because a later event would look like a difference
 				to = r.collection.rows[p].Counted()
 			}
@@ -40,7 +39,7 @@ func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span,
 
 // planSpan moves the start of a span past the records that are too old or before --since. planSpan also records in the
 // accounts that the remaining records are read up to the offset to.
-func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error {
+func (r *run) planSpan(ctx context.Context, span *kafka.Span, to int64) error {
 	useful, err := r.offsetAt(ctx, span, r.firstUseful())
 	if err != nil {
 		return err
@@ -99,7 +98,7 @@ func (r *run) firstUseful() time.Time {
 
 // offsetAt returns the first offset of a span whose record timestamp is not before since. Without such a record, the
 // result is the end of the span.
-func (r *run) offsetAt(ctx context.Context, span *brokers.Span, since time.Time) (int64, error) {
+func (r *run) offsetAt(ctx context.Context, span *kafka.Span, since time.Time) (int64, error) {
 	if since.UnixMilli() <= 0 || span.From >= span.To {
 		return span.From, nil
 	}

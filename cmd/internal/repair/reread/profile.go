@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting/replacement"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
@@ -34,7 +35,7 @@ func (r *run) compareSources(ctx context.Context) (sources string, differ bool, 
 		case i < 0 && len(counted) > 0:
 			return counted[0].Sources, false, nil
 		case time.Now().Before(deadline):
-			if err := kafka.Pause(ctx, tallyInterval); err != nil {
+			if err := backoff.Pause(ctx, tallyInterval); err != nil {
 				return "", false, err
 			}
 		case i < 0:

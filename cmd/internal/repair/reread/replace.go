@@ -16,7 +16,6 @@ import (
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -107,14 +106,14 @@ func (r *run) replaceAll(ctx context.Context) error {
 	if err := r.drain(ctx); err != nil || r.DryRun {
 		return err
 	}
-	var meanwhile []brokers.Span
+	var meanwhile []kafka.Span
 	for p, row := range r.collection.rows {
 		// Retention may have emptied the partition.
 		start, err := (&kafka.Log{Client: r.table.Client, Topic: r.accounts.input, Partition: int32(p)}).Start()
 		if err != nil {
 			return err
 		}
-		meanwhile = append(meanwhile, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: max(start, row.Counted()), To: r.sent[p].End})
+		meanwhile = append(meanwhile, kafka.Span{Topic: r.accounts.input, Partition: int32(p), From: max(start, row.Counted()), To: r.sent[p].End})
 	}
 	if err := r.restoreOvertaken(ctx, r.records(ctx, meanwhile)); err != nil {
 		return err

@@ -15,10 +15,8 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/counting/replacement"
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors/records"
 	"deliverystat/processors/republish"
 )
@@ -85,7 +83,7 @@ func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, err
 		}
 	}()
 	switch err := r.execute(ctx); {
-	case kafkaapi.Forbidden(err):
+	case kafka.Forbidden(err):
 		return nil, exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections, with the same --sources, prints the ACLs", err))
 	case err != nil && r.wrote:
 		return nil, corrections.Unfinished(err)
@@ -229,7 +227,7 @@ func (r *run) catchUp(ctx context.Context) error {
 }
 
 // records yields the records of the spans. It reads one span at a time, because each open span takes the memory of a fetch.
-func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafka.Record, error] {
+func (r *run) records(ctx context.Context, spans []kafka.Span) iter.Seq2[*kafka.Record, error] {
 	return func(yield func(*kafka.Record, error) bool) {
 		for _, s := range spans {
 			for record, err := range kafka.Records(ctx, r.table.Client, s.Topic, s.Partition, s.From, s.To) {
@@ -246,7 +244,7 @@ func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafk
 }
 
 // publishAll reads the dead letters and the spans, publishes the results, and waits until the results are processed.
-func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
+func (r *run) publishAll(ctx context.Context, spans []kafka.Span) error {
 	if err := r.readDeadLetters(ctx); err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/repair/deadletters"
 	"deliverystat/processors/republish"
@@ -68,7 +67,7 @@ func (c *collection) selectStored(d *delivery) {
 
 // selectDeliveries limits the collection to the deliveries whose replacement may not be empty, at the price of one
 // more pass over the spans. The dead letters must have been read, so that this pass sees at least the same ones.
-func (r *run) selectDeliveries(ctx context.Context, spans []brokers.Span) error {
+func (r *run) selectDeliveries(ctx context.Context, spans []kafka.Span) error {
 	s := r.newSelector()
 	err := r.eachDeadLetter(ctx, func(record *kafka.Record, _ *deadletters.Letter, _ origin) error {
 		if record.Timestamp.Before(r.Since) {

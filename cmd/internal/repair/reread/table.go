@@ -7,7 +7,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -31,7 +30,7 @@ func (r *run) findPositions(ctx context.Context) ([]*codecs.Progress, error) {
 
 // collectTable adds the table's rows and endings (the records of evicted deliveries) to the collection. spans are
 // the records that the run will read afterwards.
-func (r *run) collectTable(ctx context.Context, spans []brokers.Span) error {
+func (r *run) collectTable(ctx context.Context, spans []kafka.Span) error {
 	if r.selects() {
 		if err := r.selectDeliveries(ctx, spans); err != nil {
 			return err

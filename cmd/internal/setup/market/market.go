@@ -11,7 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/setup/simulate"
 	"deliverystat/codecs"
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/simulator"
 )
 
@@ -122,7 +122,7 @@ func (m *Market) send(ctx context.Context, to Sender, due *dueRecord) error {
 func (m *Market) Run(ctx context.Context, to Sender) (err error) {
 	const interval = 20 * time.Millisecond
 	for err == nil {
-		err = errors.Join(m.SendUntil(ctx, to, time.Now()), kafka.Pause(ctx, interval))
+		err = errors.Join(m.SendUntil(ctx, to, time.Now()), backoff.Pause(ctx, interval))
 	}
 	return err
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/brokers"
 )
 
 // Tail checks the newest records of a topic. The records of each partition must be added in order.
@@ -158,7 +157,7 @@ func (t *Tail) delay(r *Record) {
 
 // Read returns a [Tail] of the last committed records of topic.
 func Read(ctx context.Context, client sarama.Client, topic string, hasher kafka.Hasher, last int) (*Tail, error) {
-	found, err := brokers.Last(ctx, client, int64(last), topic)
+	found, err := kafka.LastOfTopics(ctx, client, int64(last), topic)
 	if err != nil {
 		return nil, err
 	}

@@ -10,7 +10,6 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/setup/profile/topicsample"
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors/republish"
 	"deliverystat/processors/topics"
 )
@@ -62,7 +61,7 @@ func (c *checkCommand) read(ctx context.Context, p *command.Process) ([]*kafka.R
 	if err != nil {
 		return nil, nil, err
 	}
-	partitions, err := brokers.Last(ctx, topic.Client, int64(c.Last), c.Topic...)
+	partitions, err := kafka.LastOfTopics(ctx, topic.Client, int64(c.Last), c.Topic...)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
 )
@@ -51,7 +52,7 @@ func NewProducer(ctx context.Context, client kafka.ClientConfig, topic string, a
 		defer giveUp()
 		select {
 		case <-ctx.Done():
-			_ = kafka.Pause(sending, stopWait) // the producer may finish earlier
+			_ = backoff.Pause(sending, stopWait) // the producer may finish earlier
 		case <-sending.Done():
 		}
 	}()

@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/simulator"
 )
 
@@ -84,5 +84,5 @@ func (p *Pace) Wait(ctx context.Context) error {
 	if due.Sub(now) < time.Millisecond {
 		return ctx.Err()
 	}
-	return kafka.Pause(ctx, due.Sub(now))
+	return backoff.Pause(ctx, due.Sub(now))
 }

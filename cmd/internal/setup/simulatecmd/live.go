@@ -9,6 +9,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/setup/market"
 	"deliverystat/cmd/internal/setup/simulate"
+	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
 )
@@ -33,7 +34,7 @@ func checkLive(p *command.Process) error {
 // runLive sends the market until ctx ends, which is its ordinary end.
 func (c *Command) runLive(ctx context.Context, p *command.Process, cluster *brokers.Cluster) error {
 	topic := c.Topics().Events
-	sent, err := brokers.Last(ctx, cluster.Client, searchedRecords, topic)
+	sent, err := kafka.LastOfTopics(ctx, cluster.Client, searchedRecords, topic)
 	if err != nil {
 		return err
 	}

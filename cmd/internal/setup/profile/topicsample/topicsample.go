@@ -14,7 +14,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/setup/proposal"
 	"deliverystat/operations/setup/trial"
@@ -86,8 +85,8 @@ func (t *Topics) extent(ctx context.Context, topic string) (trial.TopicExtent, e
 
 // spans returns the offsets to read. Each partition contributes the same fraction of its records, so that partitions
 // of unequal size cover about the same period.
-func (t *Topics) spans(ctx context.Context) ([]brokers.Span, error) {
-	var spans []brokers.Span
+func (t *Topics) spans(ctx context.Context) ([]kafka.Span, error) {
+	var spans []kafka.Span
 	for _, name := range t.Names {
 		whole, err := t.wholeSpans(ctx, name)
 		if err != nil {
@@ -103,12 +102,12 @@ func (t *Topics) spans(ctx context.Context) ([]brokers.Span, error) {
 	return spans, nil
 }
 
-func (t *Topics) wholeSpans(ctx context.Context, topic string) ([]brokers.Span, error) {
+func (t *Topics) wholeSpans(ctx context.Context, topic string) ([]kafka.Span, error) {
 	partitions, err := t.Client.Partitions(topic)
 	if err != nil {
 		return nil, err
 	}
-	var spans []brokers.Span
+	var spans []kafka.Span
 	for _, p := range partitions {
 		log := kafka.Log{Client: t.Client, Topic: topic, Partition: p}
 		oldest, newest, err := log.Bounds()
@@ -119,12 +118,12 @@ func (t *Topics) wholeSpans(ctx context.Context, topic string) ([]brokers.Span, 
 		if err != nil {
 			return nil, err
 		}
-		spans = append(spans, brokers.Span{Topic: topic, Partition: p, From: oldest, To: end})
+		spans = append(spans, kafka.Span{Topic: topic, Partition: p, From: oldest, To: end})
 	}
 	return spans, nil
 }
 
-func offsets(spans []brokers.Span) (n int64) {
+func offsets(spans []kafka.Span) (n int64) {
 	for _, span := range spans {
 		n += span.To - span.From
 	}
@@ -151,7 +150,7 @@ func (t *Topics) read(ctx context.Context, add proposal.AddFunc) error {
 	return nil
 }
 
-func (t *Topics) readSpan(ctx context.Context, span brokers.Span, add proposal.AddFunc, progress func(int64)) error {
+func (t *Topics) readSpan(ctx context.Context, span kafka.Span, add proposal.AddFunc, progress func(int64)) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	stalled := time.AfterFunc(patience, func() {

@@ -1,12 +1,10 @@
-package table
+package kafka
 
 import (
 	"bytes"
 	"context"
 	"iter"
 	"slices"
-
-	"deliverystat/kafka"
 )
 
 // firstSpan is the number of offsets with which a search begins. It covers a few epochs of steady traffic.
@@ -29,11 +27,11 @@ func backward(start, end, shortest int64) iter.Seq2[int64, int64] {
 
 // FindLast returns the last committed record in [start, end) that matches, or nil.
 func FindLast(
-	ctx context.Context, log *kafka.Log, start, end int64, matches func(*kafka.Record) bool,
-) (*kafka.Record, error) {
-	var last *kafka.Record
+	ctx context.Context, log *Log, start, end int64, matches func(*Record) bool,
+) (*Record, error) {
+	var last *Record
 	for from, to := range backward(start, end, firstSpan) {
-		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
+		for r, err := range Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
 			if err != nil {
 				return nil, err
 			}
@@ -49,15 +47,15 @@ func FindLast(
 }
 
 // LastRecords returns the last n committed records in [start, end), in log order, or all if there are fewer.
-func LastRecords(ctx context.Context, log *kafka.Log, start, end, n int64) ([]*kafka.Record, error) {
-	var found []*kafka.Record
+func LastRecords(ctx context.Context, log *Log, start, end, n int64) ([]*Record, error) {
+	var found []*Record
 	for from, to := range backward(start, end, n) {
 		missing := n - int64(len(found))
 		if missing <= 0 {
 			break
 		}
-		var older []*kafka.Record
-		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
+		var older []*Record
+		for r, err := range Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
 			if err != nil {
 				return nil, err
 			}
@@ -71,46 +69,38 @@ func LastRecords(ctx context.Context, log *kafka.Log, start, end, n int64) ([]*k
 	return found, nil
 }
 
-// LastValues returns the newest committed value of each key that has one. It reads back only as far as those.
-func LastValues(ctx context.Context, log *kafka.Log, keys ...string) (map[string][]byte, error) {
-	start, end, err := log.VisibleBounds(ctx, 0)
-	if err != nil {
-		return nil, err
-	}
-	return (&Position{log: *log, start: start, end: end}).Find(ctx, keys...)
+// Version is the last record of a key.
+type Version struct {
+	Offset int64  // NoOffset if the key has no record
+	Value  []byte // nil for a tombstone
 }
 
-// version is the last record of a key.
-type version struct {
-	offset int64  // absent if the key has no record
-	value  []byte // nil for a tombstone
-}
+// NoOffset is the offset of a key without a record.
+const NoOffset = -1
 
-const absent = -1
-
-// findVersions returns the last committed record in [start, end) of each key. It stops once all keys have one.
-func findVersions(ctx context.Context, log *kafka.Log, start, end int64, keys []string) (map[string]*version, error) {
-	versions := make(map[string]*version, len(keys))
+// FindVersions returns the last committed record in [start, end) of each key. It stops once all keys have one.
+func FindVersions(ctx context.Context, log *Log, start, end int64, keys []string) (map[string]*Version, error) {
+	versions := make(map[string]*Version, len(keys))
 	for _, key := range keys {
-		versions[key] = &version{offset: absent}
+		versions[key] = &Version{Offset: NoOffset}
 	}
 	missing := len(versions)
 	for from, to := range backward(start, end, firstSpan) {
 		if missing == 0 {
 			break
 		}
-		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
+		for r, err := range Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
 			if err != nil {
 				return nil, err
 			}
 			known := versions[string(r.Key)]
-			if known == nil || known.offset > r.Offset {
+			if known == nil || known.Offset > r.Offset {
 				continue
 			}
-			if known.offset == absent {
+			if known.Offset == NoOffset {
 				missing--
 			}
-			*known = version{r.Offset, bytes.Clone(r.Value)}
+			*known = Version{r.Offset, bytes.Clone(r.Value)}
 		}
 	}
 	return versions, nil

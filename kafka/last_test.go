@@ -1,4 +1,4 @@
-package brokers_test
+package kafka_test
 
 import (
 	"strconv"
@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
-	"deliverystat/operations/inspect/brokers"
 )
 
 func TestLastCountsCommittedRecordsAndNotOffsets(t *testing.T) {
@@ -61,15 +61,15 @@ func TestLastCountsCommittedRecordsAndNotOffsets(t *testing.T) {
 
 	client := kafkatest.ClientOf(t, address)
 	for last, sizes := range map[int64][]int{
-		1:           {1, 1, 0, 1},
-		9:           {3, 3, 0, 3},
-		30:          {13, 4, 0, 13},
-		100:         {56, 4, 0, 40},
-		203:         {159, 4, 0, 40},
-		205:         {160, 4, 0, 40},
-		brokers.All: {160, 4, 0, 40},
+		1:                {1, 1, 0, 1},
+		9:                {3, 3, 0, 3},
+		30:               {13, 4, 0, 13},
+		100:              {56, 4, 0, 40},
+		203:              {159, 4, 0, 40},
+		205:              {160, 4, 0, 40},
+		kafka.AllRecords: {160, 4, 0, 40},
 	} {
-		found, err := brokers.Last(t.Context(), client, last, "parcels")
+		found, err := kafka.LastOfTopics(t.Context(), client, last, "parcels")
 		require.NoError(t, err)
 		require.Len(t, found, len(sizes))
 		for partition, all := range committed {
@@ -103,7 +103,7 @@ func TestLastFetchesOnlyTheEndOfATopic(t *testing.T) {
 		return nil, nil, false
 	})
 
-	_, err := brokers.Last(t.Context(), client, 300, "parcels")
+	_, err := kafka.LastOfTopics(t.Context(), client, 300, "parcels")
 
 	require.NoError(t, err)
 	require.EqualValues(t, 700, lowest.Load())
@@ -125,7 +125,7 @@ func TestLastReportsADeniedFetch(t *testing.T) {
 				return &kmsg.FetchResponse{Version: r.GetVersion(), Topics: topics}, nil, true
 			})
 
-			_, err := brokers.Last(t.Context(), client, 300, "parcels")
+			_, err := kafka.LastOfTopics(t.Context(), client, 300, "parcels")
 
 			require.ErrorIs(t, err, sarama.ErrTopicAuthorizationFailed)
 		})

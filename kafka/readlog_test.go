@@ -1,4 +1,4 @@
-package table_test
+package kafka_test
 
 import (
 	"context"
@@ -12,13 +12,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/internal/kafkaio/readtrace"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
-	"deliverystat/operations/inspect/table"
 )
 
-const tableTopic = "table"
+const logTopic = "log"
 
 // partition is a partition, and the values that were read from it.
 type partition struct {
@@ -29,12 +27,12 @@ type partition struct {
 
 func newPartition(t *testing.T, values ...string) *partition {
 	t.Helper()
-	fake := kafkatest.Start(t, kfake.SeedTopics(1, tableTopic))
-	client := kafkatest.Connect(t, fake, kgo.DefaultProduceTopic(tableTopic))
-	cluster, err := kafka.NewCluster(kafka.ClientConfig{Brokers: fake.ListenAddrs(), ClientID: "test"}, tableTopic)
+	fake := kafkatest.Start(t, kfake.SeedTopics(1, logTopic))
+	client := kafkatest.Connect(t, fake, kgo.DefaultProduceTopic(logTopic))
+	cluster, err := kafka.NewCluster(kafka.ClientConfig{Brokers: fake.ListenAddrs(), ClientID: "test"}, logTopic)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
-	tb := &partition{log: &kafka.Log{Client: cluster, Topic: tableTopic}, client: client}
+	tb := &partition{log: &kafka.Log{Client: cluster, Topic: logTopic}, client: client}
 	tb.produce(t, values...)
 	return tb
 }
@@ -54,7 +52,7 @@ func (tb *partition) apply(r *kafka.Record) error {
 func TestReadPollsUntilDoneAndResumes(t *testing.T) {
 	t.Parallel()
 	tb := newPartition(t, "a")
-	next, err := table.ReadLog(t.Context(), tb.log, 0, tb.apply, func() bool {
+	next, err := kafka.ReadLog(t.Context(), tb.log, 0, tb.apply, func() bool {
 		if len(tb.values) == 1 {
 			tb.produce(t, "b", "checkpoint")
 		}
@@ -64,7 +62,7 @@ func TestReadPollsUntilDoneAndResumes(t *testing.T) {
 	require.EqualValues(t, 3, next)
 
 	tb.produce(t, "c")
-	next, err = table.ReadLog(t.Context(), tb.log, next, tb.apply, nil)
+	next, err = kafka.ReadLog(t.Context(), tb.log, next, tb.apply, nil)
 	require.NoError(t, err)
 	require.EqualValues(t, 4, next)
 	require.Equal(t, []string{"a", "b", "checkpoint", "c"}, tb.values)
@@ -73,12 +71,12 @@ func TestReadPollsUntilDoneAndResumes(t *testing.T) {
 func TestOnlyTheFirstReadSkipsDeletedOffsets(t *testing.T) {
 	t.Parallel()
 	tb := newPartition(t, "a", "b", "c")
-	_, err := kadm.NewClient(tb.client).DeleteRecords(t.Context(), kadm.Offsets{tableTopic: {0: {Topic: tableTopic, At: 2}}})
+	_, err := kadm.NewClient(tb.client).DeleteRecords(t.Context(), kadm.Offsets{logTopic: {0: {Topic: logTopic, At: 2}}})
 	require.NoError(t, err)
 
-	_, err = table.ReadLog(t.Context(), tb.log, 1, tb.apply, nil)
+	_, err = kafka.ReadLog(t.Context(), tb.log, 1, tb.apply, nil)
 	require.ErrorIs(t, err, sarama.ErrOffsetOutOfRange)
-	_, err = table.ReadLog(t.Context(), tb.log, 0, tb.apply, nil)
+	_, err = kafka.ReadLog(t.Context(), tb.log, 0, tb.apply, nil)
 	require.NoError(t, err)
 	require.Equal(t, []string{"c"}, tb.values)
 }
@@ -86,14 +84,14 @@ func TestOnlyTheFirstReadSkipsDeletedOffsets(t *testing.T) {
 func TestReadStopsAtAnErrorOrCancellation(t *testing.T) {
 	t.Parallel()
 	tb := newPartition(t, "a")
-	_, err := table.ReadLog(t.Context(), tb.log, 0, func(*kafka.Record) error { return io.ErrUnexpectedEOF }, nil)
+	_, err := kafka.ReadLog(t.Context(), tb.log, 0, func(*kafka.Record) error { return io.ErrUnexpectedEOF }, nil)
 	require.ErrorIs(t, err, io.ErrUnexpectedEOF)
 
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	_, err = table.ReadLog(ctx, tb.log, 0, tb.apply, func() bool { cancel(); return false })
+	_, err = kafka.ReadLog(ctx, tb.log, 0, tb.apply, func() bool { cancel(); return false })
 	require.ErrorIs(t, err, context.Canceled)
-	require.ErrorAs(t, err, new(table.WaitError))
+	require.ErrorAs(t, err, new(kafka.WaitError))
 }
 
 func TestOnlyAnErrorAfterTheFirstReadIsAWaitError(t *testing.T) {
@@ -105,10 +103,10 @@ func TestOnlyAnErrorAfterTheFirstReadIsAWaitError(t *testing.T) {
 		return false
 	}
 
-	_, err := table.ReadLog(t.Context(), tb.log, 0, fail, produce)
-	require.ErrorAs(t, err, new(table.WaitError))
+	_, err := kafka.ReadLog(t.Context(), tb.log, 0, fail, produce)
+	require.ErrorAs(t, err, new(kafka.WaitError))
 
-	_, err = table.ReadLog(t.Context(), tb.log, 0, fail, produce)
+	_, err = kafka.ReadLog(t.Context(), tb.log, 0, fail, produce)
 	require.Equal(t, io.ErrUnexpectedEOF, err)
 }
 
@@ -117,13 +115,13 @@ func TestOnlyAReadOfSeveralFetchesIsProgress(t *testing.T) {
 	large := make([]byte, 100<<10) // more than a first fetch
 	_, _ = rand.Read(large)        // never fails
 	tb := newPartition(t, string(large), "a", "b")
-	var fetches []readtrace.Fetch
-	ctx := readtrace.With(t.Context(), func(f readtrace.Fetch) { fetches = append(fetches, f) })
+	var fetches []kafka.FetchTrace
+	ctx := kafka.WithFetchTrace(t.Context(), func(f kafka.FetchTrace) { fetches = append(fetches, f) })
 
 	for _, from := range []int64{0, 1} {
-		_, err := table.ReadLog(ctx, tb.log, from, tb.apply, nil)
+		_, err := kafka.ReadLog(ctx, tb.log, from, tb.apply, nil)
 		require.NoError(t, err)
 	}
 
-	require.Equal(t, []readtrace.Fetch{{Topic: tableTopic, Records: 1, Next: 1, To: 3}}, fetches)
+	require.Equal(t, []kafka.FetchTrace{{Topic: logTopic, Records: 1, Next: 1, To: 3}}, fetches)
 }

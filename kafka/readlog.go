@@ -1,10 +1,10 @@
-package table
+package kafka
 
 import (
 	"context"
 	"time"
 
-	"deliverystat/kafka"
+	"deliverystat/internal/backoff"
 )
 
 // PollInterval is the delay between two reads of a table that is not far enough yet.
@@ -22,14 +22,14 @@ func (e WaitError) Unwrap() error { return e.error }
 // offset to continue at. It then polls for more until done reports true, typically at a checkpoint
 // row; a nil done reads once. 0 means the log start offset. If any other next offset was deleted,
 // ReadLog fails, because the caller would miss rows.
-func ReadLog(ctx context.Context, log *kafka.Log, next int64, apply func(*kafka.Record) error, done func() bool) (int64, error) {
+func ReadLog(ctx context.Context, log *Log, next int64, apply func(*Record) error, done func() bool) (int64, error) {
 	readAt := time.Now()
 	next, err := readToEnd(ctx, log, next, apply)
 	if err != nil {
 		return next, err
 	}
 	for done != nil && !done() {
-		if err := kafka.Pause(ctx, PollInterval); err != nil {
+		if err := backoff.Pause(ctx, PollInterval); err != nil {
 			return next, errorSince(readAt, err)
 		}
 		began := time.Now()
@@ -50,7 +50,7 @@ func errorSince(readAt time.Time, err error) error {
 	return WaitError{err}
 }
 
-func readToEnd(ctx context.Context, log *kafka.Log, next int64, apply func(*kafka.Record) error) (int64, error) {
+func readToEnd(ctx context.Context, log *Log, next int64, apply func(*Record) error) (int64, error) {
 	start, end, err := log.VisibleBounds(ctx, next)
 	if err != nil {
 		return next, err
@@ -58,7 +58,7 @@ func readToEnd(ctx context.Context, log *kafka.Log, next int64, apply func(*kafk
 	if next == 0 {
 		next = start
 	}
-	for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, next, end) {
+	for r, err := range Records(ctx, log.Client, log.Topic, log.Partition, next, end) {
 		if err == nil {
 			err = apply(r)
 		}

@@ -1,4 +1,4 @@
-package follow_test
+package kafka_test
 
 import (
 	"context"
@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 )
@@ -43,7 +42,7 @@ func TestATopicIsFollowedFromItsStartAndAfterItIsRecreated(t *testing.T) {
 		values   []string
 		caughtUp = make(chan []string, 1)
 	)
-	topic := follow.Topic{
+	topic := kafka.Follower{
 		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs()}, Name: name,
 		Resume: func(topicID string) int64 {
 			if topicID != id {
@@ -102,7 +101,7 @@ func TestAConsumerThatIsStoppedInApplyHasNotCaughtUp(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var applied, caughtUp bool
-	topic := follow.Topic{
+	topic := kafka.Follower{
 		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs()}, Name: name,
 		Resume: func(string) int64 { return 0 },
 		Apply: func(_ []*kafka.Record, next int64) int64 {
@@ -137,7 +136,7 @@ func TestOnlyAnIdleFetchWaitsAndAShutdownInterruptsIt(t *testing.T) {
 		}
 		return nil, nil, isSecond
 	})
-	topic := follow.Topic{
+	topic := kafka.Follower{
 		Client:   kafka.ClientConfig{Brokers: cluster.ListenAddrs(), Tune: func(s *sarama.Config) { s.Net.ReadTimeout = time.Hour }},
 		Name:     name,
 		Resume:   func(string) int64 { return 0 },

@@ -1,4 +1,4 @@
-package kafkaapi
+package kafka
 
 import (
 	"context"

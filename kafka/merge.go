@@ -1,4 +1,4 @@
-package brokers
+package kafka
 
 import (
 	"context"
@@ -6,8 +6,6 @@ import (
 	"iter"
 
 	"github.com/IBM/sarama"
-
-	"deliverystat/kafka"
 )
 
 // Span is the offsets [From, To) of a partition.
@@ -19,13 +17,13 @@ type Span struct {
 
 // Merge yields the committed records of all spans in order of timestamp, and within a span in order
 // of offset. An error ends the iteration.
-func Merge(ctx context.Context, client sarama.Client, spans []Span) iter.Seq2[*kafka.Record, error] {
+func Merge(ctx context.Context, client sarama.Client, spans []Span) iter.Seq2[*Record, error] {
 	type cursor struct {
 		Span
-		next func() (*kafka.Record, error, bool)
-		head *kafka.Record // nil at the end
+		next func() (*Record, error, bool)
+		head *Record // nil at the end
 	}
-	return func(yield func(*kafka.Record, error) bool) {
+	return func(yield func(*Record, error) bool) {
 		advance := func(c *cursor) bool {
 			var err error
 			if c.head, err, _ = c.next(); err != nil {
@@ -35,7 +33,7 @@ func Merge(ctx context.Context, client sarama.Client, spans []Span) iter.Seq2[*k
 		}
 		cursors := make([]cursor, len(spans))
 		for i, s := range spans {
-			next, stop := iter.Pull2(kafka.Records(ctx, client, s.Topic, s.Partition, s.From, s.To))
+			next, stop := iter.Pull2(Records(ctx, client, s.Topic, s.Partition, s.From, s.To))
 			defer stop()
 			if cursors[i] = (cursor{Span: s, next: next}); !advance(&cursors[i]) {
 				return

@@ -1,4 +1,4 @@
-package kafkaapi_test
+package kafka_test
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 )
 
 // metadata is a client whose lookups have one result.
@@ -27,7 +27,7 @@ func (m metadata) RefreshMetadata(...string) error { return m.err }
 // failFor sends a request that fails for some time, and returns after how many whole seconds the request has ended.
 func failFor(client sarama.Client, failure error, lasts time.Duration) (seconds int, err error) {
 	began := time.Now()
-	return kafkaapi.Result(kafkaapi.Request{Client: client, Topic: "orders"}, func() (int, error) {
+	return kafka.Result(kafka.Request{Client: client, Topic: "orders"}, func() (int, error) {
 		if time.Since(began) >= lasts {
 			failure = nil
 		}
@@ -52,7 +52,7 @@ func TestACommandWaitsOnlyForWhatAnElectionCanCure(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), cmp.Or(c.timeout, time.Hour))
 			defer cancel()
-			client := kafkaapi.WithRetries(ctx, metadata{err: c.lookup}, slog.New(slog.DiscardHandler))
+			client := kafka.WithRetries(ctx, metadata{err: c.lookup}, slog.New(slog.DiscardHandler))
 			seconds, err := failFor(client, c.failure, 20*time.Second)
 			require.ErrorIs(t, err, c.want, name)
 			require.Equal(t, c.seconds, seconds, name)
@@ -63,7 +63,7 @@ func TestACommandWaitsOnlyForWhatAnElectionCanCure(t *testing.T) {
 func TestALastingFaultCostsACommandOneBudgetAndAProbeNone(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		command := kafkaapi.WithRetries(t.Context(), metadata{}, slog.New(slog.DiscardHandler))
+		command := kafka.WithRetries(t.Context(), metadata{}, slog.New(slog.DiscardHandler))
 		var waited []int
 		for _, client := range []sarama.Client{metadata{}, command, command} {
 			seconds, err := failFor(client, sarama.ErrLeaderNotAvailable, time.Hour)

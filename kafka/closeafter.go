@@ -1,4 +1,4 @@
-package kafkaapi
+package kafka
 
 import (
 	"context"
@@ -34,3 +34,8 @@ func (c *closingConn) Close() error {
 	c.stop()
 	return c.Conn.Close()
 }
+
+// CloseAtShutdown makes the connections of the clients of s close a second after ctx is done. Sarama
+// cannot cancel a JoinGroup request, to which the broker responds only when all members
+// have rejoined: a shutdown would wait for them.
+func CloseAtShutdown(ctx context.Context, s *sarama.Config) { CloseAfter(ctx, s, time.Second) }

@@ -11,7 +11,6 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/kafka"
 )
 
@@ -21,12 +20,12 @@ func TestCloseAfterKeepsTLSForBrokersOnly(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, silent.Close()) })
 	s := sarama.NewConfig()
-	dialer := kafkaapi.DialerOf(s)
+	dialer := kafka.DialerOf(s)
 	dialer.TLS = func() *tls.Config { return &tls.Config{} }
 	dialer.Install(s)
 	s.Net.ReadTimeout = 10 * time.Millisecond
 
-	kafka.CloseAfter(context.WithoutCancel(t.Context()), s)
+	kafka.CloseAtShutdown(context.WithoutCancel(t.Context()), s)
 
 	_, err = s.Net.Proxy.Dialer.Dial("tcp", silent.Addr().String())
 	require.ErrorIs(t, err, os.ErrDeadlineExceeded, "a broker must answer the handshake")

@@ -1,4 +1,4 @@
-package brokers
+package kafka
 
 import (
 	"context"
@@ -8,18 +8,15 @@ import (
 
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
-
-	"deliverystat/kafka"
-	"deliverystat/operations/inspect/table"
 )
 
-// All makes Last return every record of a topic.
-const All = math.MaxInt64
+// AllRecords makes Last return every record of a topic.
+const AllRecords = math.MaxInt64
 
-// Last returns the newest committed records of topics, by partition: about last in total, and at least one from each
+// LastOfTopics returns the newest committed records of topics, by partition: about last in total, and at least one from each
 // partition that has any. The partitions have equal shares, so that a check also sees the quiet partitions. The larger
 // partitions make up for those that have fewer records. Aborted records do not count, but take time to read.
-func Last(ctx context.Context, client sarama.Client, last int64, topics ...string) ([][]*kafka.Record, error) {
+func LastOfTopics(ctx context.Context, client sarama.Client, last int64, topics ...string) ([][]*Record, error) {
 	var tails []*tail
 	for _, topic := range topics {
 		partitions, err := client.Partitions(topic)
@@ -27,7 +24,7 @@ func Last(ctx context.Context, client sarama.Client, last int64, topics ...strin
 			return nil, fmt.Errorf("reading %s: %w", topic, err)
 		}
 		for _, p := range partitions {
-			tails = append(tails, &tail{log: kafka.Log{Client: client, Topic: topic, Partition: p}})
+			tails = append(tails, &tail{log: Log{Client: client, Topic: topic, Partition: p}})
 		}
 	}
 	err := forEach(tails, func(t *tail) (err error) {
@@ -44,7 +41,7 @@ func Last(ctx context.Context, client sarama.Client, last int64, topics ...strin
 			return nil, err
 		}
 	}
-	found := make([][]*kafka.Record, len(tails))
+	found := make([][]*Record, len(tails))
 	for i, t := range tails {
 		found[i] = t.records
 	}
@@ -53,15 +50,15 @@ func Last(ctx context.Context, client sarama.Client, last int64, topics ...strin
 
 // tail is the newest committed records of a partition.
 type tail struct {
-	log        kafka.Log
+	log        Log
 	start, end int64 // the offsets [start, end) have not been read yet
-	records    []*kafka.Record
+	records    []*Record
 }
 
 // extend reads older records until the tail has size records, or the whole partition. size must grow with each call.
 func (t *tail) extend(ctx context.Context, size int64) error {
 	missing := size - int64(len(t.records))
-	older, err := table.LastRecords(ctx, &t.log, t.start, t.end, missing)
+	older, err := LastRecords(ctx, &t.log, t.start, t.end, missing)
 	if err != nil {
 		return err
 	}
@@ -88,7 +85,7 @@ func forEach(tails []*tail, visit func(*tail) error) error {
 	return group.Wait()
 }
 
-// largestShare returns how many records each tail may contribute to a total: at least 1, or [All] if all fit.
+// largestShare returns how many records each tail may contribute to a total: at least 1, or [AllRecords] if all fit.
 // It assumes that each unread offset has a record.
 func largestShare(tails []*tail, total int64) int64 {
 	sizes := make([]int64, len(tails))
@@ -102,5 +99,5 @@ func largestShare(tails []*tail, total int64) int64 {
 		}
 		total -= size
 	}
-	return All
+	return AllRecords
 }

@@ -1,4 +1,4 @@
-package kafkaapi_test
+package kafka_test
 
 import (
 	"log/slog"
@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 )
 
@@ -20,7 +20,7 @@ func TestARequestFollowsAGroupToItsNewCoordinator(t *testing.T) {
 	client, err := sarama.NewClient(cluster.ListenAddrs(), sarama.NewConfig())
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, client.Close()) })
-	admin, err := kafkaapi.NewAdmin(kafkaapi.WithRetries(t.Context(), client, slog.New(slog.DiscardHandler)))
+	admin, err := kafka.NewAdmin(kafka.WithRetries(t.Context(), client, slog.New(slog.DiscardHandler)))
 	require.NoError(t, err)
 	former, err := client.Coordinator(group)
 	require.NoError(t, err)
