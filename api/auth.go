@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/access/apiaccess"
+	"deliverystat/api/access"
 	"deliverystat/internal/reload"
 )
 
@@ -42,11 +42,11 @@ type knownToken struct {
 func NewTokens(path string, logger *slog.Logger) (*Tokens, error) {
 	started := false
 	known, err := reload.New(reload.Periodic, logger, func(contents [][]byte) ([]knownToken, error) {
-		tokens, err := apiaccess.ParseTokens(contents[0])
+		tokens, err := access.ParseTokens(contents[0])
 		switch {
-		case errors.Is(err, apiaccess.ErrNoTokens):
+		case errors.Is(err, access.ErrNoTokens):
 			logger.Warn("token file has no tokens; denying all requests", "file", path)
-		case started && errors.Is(err, apiaccess.ErrInvalidLine):
+		case started && errors.Is(err, access.ErrInvalidLine):
 			logger.Warn("token file has an invalid line; only the valid lines apply", "file", path, "valid_lines", len(tokens), "err", err)
 		case err != nil:
 			return nil, err
@@ -103,7 +103,7 @@ func sessionOf(token string) string {
 // ReadTokens returns the tokens of the file at path: at least one. Unlike [NewTokens], it
 // rejects a file with only comments.
 func ReadTokens(path string) ([]Token, error) {
-	parsed, err := apiaccess.ReadTokens(path)
+	parsed, err := access.ReadTokens(path)
 	if err != nil {
 		return nil, err
 	}

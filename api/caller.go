@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"strings"
 
-	"deliverystat/internal/access/apiaccess"
+	"deliverystat/api/access"
 )
 
 // Identity is a person who signed in, with their permissions.
-type Identity = apiaccess.Identity
+type Identity = access.Identity
 
 // SignIn verifies the JWT that an authenticating proxy forwards.
 type SignIn interface {
@@ -83,7 +83,7 @@ const detailGroupsOmitted = "the issuer has left your groups out of the JWT, as 
 func (a *API) signedIn(ctx context.Context, jwt string) caller {
 	identity, err := a.options.SignIn.Verify(ctx, jwt)
 	switch {
-	case errors.Is(err, apiaccess.ErrNoKeys):
+	case errors.Is(err, access.ErrNoKeys):
 		return caller{credential: byJWT, problem: problemSignInUnavailable, detail: err.Error() + "; see the log of the replica"}
 	case err != nil:
 		return caller{credential: byJWT, problem: problemSignInRequired, detail: err.Error()}

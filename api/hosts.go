@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"deliverystat/internal/access/apiaccess"
+	"deliverystat/api/access"
 )
 
 // rejectForeignHosts protects an API that has no authentication. Another site can point its own name at a loopback
@@ -15,9 +15,9 @@ func (a *API) rejectForeignHosts(next http.Handler) http.Handler {
 		return next
 	}
 	_, publicHost, hasPublicHost := strings.Cut(a.options.PublicOrigin, "://")
-	publicName := apiaccess.HostName(publicHost) // without the port, which some proxies drop
+	publicName := access.HostName(publicHost) // without the port, which some proxies drop
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if apiaccess.IsLoopbackHost(r.Host) || hasPublicHost && apiaccess.HostName(r.Host) == publicName {
+		if access.IsLoopbackHost(r.Host) || hasPublicHost && access.HostName(r.Host) == publicName {
 			next.ServeHTTP(w, r)
 			return
 		}
@@ -31,7 +31,7 @@ func (a *API) rejectForeignHosts(next http.Handler) http.Handler {
 func requireLocal(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		local, known := r.Context().Value(http.LocalAddrContextKey).(net.Addr)
-		if known && apiaccess.IsLoopback(local.String()) && apiaccess.IsLoopback(r.RemoteAddr) && apiaccess.IsLoopbackHost(r.Host) {
+		if known && access.IsLoopback(local.String()) && access.IsLoopback(r.RemoteAddr) && access.IsLoopbackHost(r.Host) {
 			next.ServeHTTP(w, r)
 			return
 		}

@@ -12,7 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
-	"deliverystat/internal/text/duration"
+	"deliverystat/internal/humanize"
 	"deliverystat/model/named"
 )
 
@@ -150,7 +150,7 @@ func (p *queryParser) parseMinPosition(value string) (err error) {
 }
 
 func (p *queryParser) parseWait(value string) (err error) {
-	if p.wait, err = duration.Parse(value); err != nil || p.wait < 0 || p.wait > MaxWait {
+	if p.wait, err = humanize.ParseDuration(value); err != nil || p.wait < 0 || p.wait > MaxWait {
 		return fmt.Errorf("must be a duration between 0s and %s, such as 500ms", MaxWait)
 	}
 	return nil
@@ -197,7 +197,7 @@ func (p *queryParser) parseSnoozed(value string) error {
 }
 
 func (p *queryParser) parseStep(value string) error {
-	p.step, _ = duration.Parse(value) // 0 on error
+	p.step, _ = humanize.ParseDuration(value) // 0 on error
 	if p.step < time.Minute || p.step%time.Minute != 0 {
 		return errors.New("must be whole minutes, hours or days, such as 5m, 1h or 1d")
 	}
@@ -227,7 +227,7 @@ func parseBool(dst *bool, value string) error {
 }
 
 func parseAge(dst *time.Duration, value, example string) (err error) {
-	if *dst, err = duration.Parse(value); err != nil || *dst < 0 {
+	if *dst, err = humanize.ParseDuration(value); err != nil || *dst < 0 {
 		return errors.New("must be a duration of at least 0s, such as " + example)
 	}
 	return nil

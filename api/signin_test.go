@@ -16,9 +16,9 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/api/access"
+	"deliverystat/api/access/signintest"
 	"deliverystat/codecs"
-	"deliverystat/internal/access/signin"
-	"deliverystat/internal/access/signin/signintest"
 )
 
 // signInWorld is a desk with a live delivery D-1, at which the groups staff, desk and leads sign in.
@@ -26,7 +26,7 @@ func signInWorld(t *testing.T, issuer *signintest.Issuer, tokens ...string) *wor
 	t.Helper()
 	w, _ := deskWorld(t, tokens...)
 	w.deliveries.set(at(-1, -1, 17), codecs.Delivery{ID: "D-1", Since: eventTime})
-	verifier, err := signin.New(signin.Config{
+	verifier, err := access.NewVerifier(access.VerifierConfig{
 		Issuer: issuer.URL, Audiences: []string{signintest.Audience}, Transport: issuer, Now: time.Now,
 		NameClaims: []string{"email", "sub"}, GroupsClaim: "groups",
 		ReadGroups: []string{"staff"}, WriteGroups: []string{"desk"}, CloseGroups: []string{"leads"},

@@ -9,8 +9,8 @@ import (
 
 	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/internal/formats/novalue"
 	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/timeparse"
 )
 
 // The setting removed says which records remove their delivery: those with a flag, a time that is set, or no new row.
@@ -54,7 +54,7 @@ func (s *scope) findMark() (state markState) {
 
 // isSet reports whether v is more than what a column holds until it is set: null, false, or an empty, zero or endless time.
 func isSet(v jsonvalue.Value) bool {
-	return !v.Absent() && !isUnset(v) && !novalue.IsUnset(v.Text)
+	return !v.Absent() && !isUnset(v) && !timeparse.IsUnset(v.Text)
 }
 
 // has reports whether the event or an object around it has a member at p, even if that is null.

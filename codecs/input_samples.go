@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // A record of a file is keyed by its delivery ID before the demo puts it into the input. These
@@ -122,7 +122,7 @@ func (u *Usage) Notes() (notes []string) {
 			`For serve, confirm that in a profile, with "delivery_id: $key" under "event"`, u.keyedIDs))
 	}
 	if u.deletes > 0 {
-		notes = append(notes, "the profile does not set deleted, so "+plural.Count(u.deletes, "delete")+" had no effect: "+
+		notes = append(notes, "the profile does not set deleted, so "+humanize.Count(u.deletes, "delete")+" had no effect: "+
 			"set deleted: remove under event, or deleted: ignore if a delete does not end a delivery")
 	}
 	if advice := u.nulls.Advice(); advice != "" {

@@ -1,6 +1,6 @@
 package codecs
 
-import "deliverystat/internal/formats/logposition"
+import "deliverystat/codecs/changeevent"
 
 // firstPosition precedes every log position. A snapshot reads all outbox rows at one late position,
 // which does not order them and must not rank them above events from the log.
@@ -12,6 +12,6 @@ const firstPosition = `{"lsn":0}`
 // by the row lock, and so are the outbox rows that they write. Positions of different deliveries
 // need not follow commit order, and those of different or restored databases are unrelated.
 func sequenceOf(source string) (int64, bool) {
-	p := logposition.Parse(source)
+	p := changeevent.ParseLogPosition(source)
 	return p.Sequence()
 }

@@ -5,7 +5,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"deliverystat/internal/text/duration"
+	"deliverystat/internal/humanize"
 )
 
 // failedAttempts marks the statuses that the setting n lists. If n is nil, their names decide.
@@ -42,7 +42,7 @@ func (r *profileReader) protections(n *yaml.Node, statuses []StatusInfo) {
 		if !ok {
 			continue
 		}
-		period, err := duration.Parse(text)
+		period, err := humanize.ParseDuration(text)
 		switch i := slices.IndexFunc(statuses, func(s StatusInfo) bool { return s.Name == m.key && s.Terminal }); {
 		case i < 0:
 			r.errorf(m.line, "protect names %s, which is not a terminal status of the lifecycle", m.key)

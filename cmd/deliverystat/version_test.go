@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/cmd/internal/serving/buildinfo"
+	"deliverystat/cmd/internal/service"
 )
 
 // The linker records the versions of the libraries only for a main package, so these tests are not in package version.
@@ -26,7 +26,7 @@ func TestLicensesGoWithTheBinary(t *testing.T) {
 	got := clitest.Invoke(t, "version", "--licenses")
 
 	require.Equal(t, 0, got.Code)
-	build := buildinfo.Read()
+	build := service.ReadBuildInfo()
 	require.Regexp(t, `(?m)^github.com/lovoo/goka `+regexp.QuoteMeta(build.Goka)+` +BSD-3-Clause$`, got.Stdout)
 	require.Regexp(t, `(?m)^github.com/IBM/sarama `+regexp.QuoteMeta(build.Sarama)+` +MIT$`, got.Stdout)
 	require.Contains(t, got.Stdout, "Redistributions in binary form must reproduce the above\ncopyright notice")

@@ -8,8 +8,6 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
-
-	"deliverystat/internal/formats/logposition"
 )
 
 // Tool is the name of the software that wrote a change event.
@@ -116,9 +114,9 @@ func (c *Change) Previous() string {
 
 // Sequence returns the log position as an integer that keeps the order of the changes of a row.
 func (c *Change) Sequence() (int64, bool) {
-	p := logposition.ParseMember(c.position)
+	p := ParseLogPositionMember(c.position)
 	if c.Tool == Flattened {
-		p = logposition.ParseFlattened(c.Row)
+		p = ParseFlattenedLogPosition(c.Row)
 	}
 	return p.Sequence()
 }

@@ -9,7 +9,7 @@ import (
 	"os"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // MaxRecord is the maximum size of a record in bytes. With its key, it fits Kafka's limit of 1 MiB.
@@ -254,7 +254,7 @@ func (r *Reader) encodingNote() string {
 		return ""
 	}
 	return fmt.Sprintf("the text of %s is not UTF-8, such as in %s: unless those characters are damaged, %s",
-		plural.Count(r.damaged.n, "record"), r.damaged.first, EncodingAdvice)
+		humanize.Count(r.damaged.n, "record"), r.damaged.first, EncodingAdvice)
 }
 
 // split reduces a record to its first event, and queues the others.

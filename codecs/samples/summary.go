@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // Summary reports the outcomes of a file's records, with one line per reason. The zero value is
@@ -154,11 +154,11 @@ func (s *Summary) unknownStatuses() (heading string, statuses []string) {
 func (s *Summary) notes() (all []string) {
 	for _, what := range byCount(s.repaired) {
 		c := s.repaired[what]
-		all = append(all, fmt.Sprintf("Note: %s in %s, the first in %s: %s.", what, plural.Count(c.n, "event"), c.first, c.detail))
+		all = append(all, fmt.Sprintf("Note: %s in %s, the first in %s: %s.", what, humanize.Count(c.n, "event"), c.first, c.detail))
 	}
 	if c := s.shortened; c.n > 0 {
 		all = append(all, fmt.Sprintf("Warning: the delivery IDs of %s were shortened by a spreadsheet, the first in %s to %q. "+
-			"Different deliveries with the same short ID are counted as one. %s.", plural.Count(c.n, "event"), c.first, c.detail, UnshortenAdvice))
+			"Different deliveries with the same short ID are counted as one. %s.", humanize.Count(c.n, "event"), c.first, c.detail, UnshortenAdvice))
 	}
 	return all
 }

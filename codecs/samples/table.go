@@ -12,7 +12,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/formats/novalue"
 )
 
 // row is one row of a table, in any form.
@@ -307,8 +306,19 @@ func trimCell(cell string) string {
 	if inside, ok := strings.CutPrefix(cell, `="`); ok && strings.HasSuffix(inside, `"`) {
 		cell = strings.TrimSuffix(inside, `"`)
 	}
-	if novalue.IsNull(cell) {
+	if isNull(cell) {
 		return ""
 	}
 	return cell
+}
+
+// isNull reports whether a cell of a table is how a database client prints a null.
+func isNull(cell string) bool {
+	switch cell {
+	case `\N`, "NULL", "null", "ᴺᵁᴸᴸ", "∅", "␀", "¤":
+		return true
+	}
+	inBrackets := len(cell) == len("[null]") && strings.ContainsAny(cell[:1], "[(<{") &&
+		strings.ContainsAny(cell[5:], "])>}")
+	return inBrackets && strings.EqualFold(cell[1:5], "null")
 }

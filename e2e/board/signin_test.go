@@ -22,11 +22,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/api/access/signintest"
 	"deliverystat/e2e/external/browser"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"
-	"deliverystat/internal/access/signin/signintest"
 )
 
 // provider is an OpenID Connect provider without passwords: /login sets the account of a browser. An

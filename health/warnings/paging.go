@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/health/feed"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // recentDoubt is how long most deliveries stay live without an event.
@@ -75,7 +75,7 @@ func (d *Doubt) Warning() codecs.Warning {
 func (d *Doubt) scope() string {
 	switch reach := d.Reach(); {
 	case d.Listed > 0:
-		return "notifications about up to " + plural.Count(d.Listed, "delivery")
+		return "notifications about up to " + humanize.Count(d.Listed, "delivery")
 	case reach == UnknownRows:
 		return "notifications about deliveries in the status UNKNOWN"
 	case reach == RowsWithoutField:

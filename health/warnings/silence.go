@@ -7,7 +7,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // Watched reports whether a topic is compared with its past.
@@ -207,10 +207,10 @@ func topicOf(c *codecs.Counts, source string) *codecs.TopicLedger {
 func age(d time.Duration) string {
 	switch hours := int(d.Hours()); {
 	case hours < 2:
-		return plural.Count(int(d.Minutes()), "minute")
+		return humanize.Count(int(d.Minutes()), "minute")
 	case hours < 72:
-		return plural.Count(hours, "hour")
+		return humanize.Count(hours, "hour")
 	default:
-		return plural.Count(hours/24, "day")
+		return humanize.Count(hours/24, "day")
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jedib0t/go-pretty/v6/text"
 
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 const (
@@ -121,7 +121,7 @@ func (p *Printer) Shown(n int) int {
 // More says how to see the n items that were cut from a list, if there are any.
 func (p *Printer) More(n int) {
 	if n > 0 {
-		p.Line("and %s more, which --all shows", plural.Thousands(n))
+		p.Line("and %s more, which --all shows", humanize.Thousands(n))
 	}
 }
 

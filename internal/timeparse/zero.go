@@ -5,7 +5,6 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/internal/formats/novalue"
 	"deliverystat/internal/jsonvalue"
 )
 
@@ -15,7 +14,7 @@ func IsZero(v jsonvalue.Value) bool { return isZero(v, 0) }
 
 func isZero(v jsonvalue.Value, depth int) bool {
 	if v.Kind != gjson.JSON {
-		return novalue.IsZeroTime(strings.TrimSpace(v.Text))
+		return isZeroTime(strings.TrimSpace(v.Text))
 	}
 	value := gjson.Parse(v.Text)
 	year := value.Get("year")
@@ -31,4 +30,36 @@ func isZero(v jsonvalue.Value, depth int) bool {
 		return zero
 	})
 	return zero
+}
+
+// IsUnset reports whether text is what a flag or a time holds until it is set: false, or an empty, zero or endless
+// time. The meaning of stored events depends on the result. Events and exports share this rule, so a column means
+// the same on both sides of a comparison.
+func IsUnset(text string) bool {
+	const zeroBit = "aa=="             // MySQL's BIT(1), in base64
+	if strings.HasPrefix(text, "20") { // nearly every time
+		return false
+	}
+	switch strings.ToLower(text) {
+	case "false", "f", "n", "no", "null", zeroBit:
+		return true
+	}
+	return isZeroTime(strings.TrimSpace(text)) || strings.HasPrefix(text, "9999-")
+}
+
+// isZeroTime reports whether text is empty, 0, the first day of 1970 or of the year 1, or MySQL's zero date.
+func isZeroTime(text string) bool {
+	if strings.HasPrefix(text, "20") { // nearly every time
+		return false
+	}
+	if rest, ok := strings.CutPrefix(text, "/Date("); ok {
+		text = strings.TrimSuffix(rest, ")/")
+	}
+	// The numbers are the year 1 in Unix time of any unit, and in days.
+	for _, prefix := range [...]string{"0000-", "0001-01-01", "1970-01-01", "-62135", "-719162"} {
+		if strings.HasPrefix(text, prefix) {
+			return true
+		}
+	}
+	return strings.Trim(text, "0.") == ""
 }

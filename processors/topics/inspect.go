@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/processors"
 )
 
@@ -60,7 +60,7 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 				added := processors.PartitionsError{Input: specs[0].Name, Was: int(topic.Partitions), Is: int(want)}
 				cause = ": " + added.Error()
 			}
-			i.add(Broken, "", "has %s%s", plural.Count(int(topic.Partitions), "partition"), cause)
+			i.add(Broken, "", "has %s%s", humanize.Count(int(topic.Partitions), "partition"), cause)
 		}
 		i.unreported()
 		i.policy()

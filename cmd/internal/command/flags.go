@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/desk"
-	"deliverystat/internal/text/duration"
+	"deliverystat/internal/humanize"
 )
 
 // ParseSince returns the time that --since names; zero without the flag.
@@ -15,7 +15,7 @@ func ParseSince(text string, problems *config.Problems) time.Time {
 	if text == "" {
 		return time.Time{}
 	}
-	if at, err := duration.Ago(text, time.Now()); err == nil {
+	if at, err := humanize.Ago(text, time.Now()); err == nil {
 		return at
 	}
 	at, err := time.Parse(time.RFC3339Nano, text)

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/memory"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 )
@@ -96,7 +96,7 @@ func (s *supervisor) observe(f kafka.FetchTrace) {
 	}
 	s.records += int64(f.Records)
 	s.progress.ShowDetail(fmt.Sprintf("reading %s/%d: %d%%, %s records in all",
-		f.Topic, f.Partition, 100*(f.Next-f.From)/(f.To-f.From), plural.Thousands(s.records)))
+		f.Topic, f.Partition, 100*(f.Next-f.From)/(f.To-f.From), humanize.Thousands(s.records)))
 }
 
 func (s *supervisor) stopWhenStalled(ctx context.Context) {

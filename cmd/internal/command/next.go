@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/text/duration"
+	"deliverystat/internal/humanize"
 )
 
 // ExportFile is the name that the manual and the printed commands give an export of the database.
@@ -16,7 +16,7 @@ const ExportNote = ExportFile + " is a current export of your database, as in do
 // PinnedTime returns the argument with which a later command gets the same time from a flag. text is the value of the
 // flag, and at is what it has meant. The result is nil unless text is a duration, which would mean a later time by then.
 func PinnedTime(flag, text string, at time.Time) []string {
-	if _, err := duration.Ago(strings.TrimSpace(text), at); err != nil {
+	if _, err := humanize.Ago(strings.TrimSpace(text), at); err != nil {
 		return nil
 	}
 	return []string{"--" + flag + "=" + at.UTC().Format(time.RFC3339Nano)}

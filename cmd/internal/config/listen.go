@@ -5,7 +5,7 @@ import (
 	"crypto/tls"
 	"net"
 
-	"deliverystat/internal/access/apiaccess"
+	"deliverystat/api/access"
 )
 
 // WaysToOpenTheAPI names the flags with which the API may serve other machines.
@@ -29,7 +29,7 @@ func (s *Serve) LoopbackOnly() bool { return !s.HasCredential() && !s.APIAllowAn
 func (l *Listen) CheckFor(s *Serve, problems *Problems) {
 	l.HTTPAddress = cmp.Or(l.HTTPAddress, "127.0.0.1:8080")
 	checkAddress("http-address", l.HTTPAddress, problems)
-	if s.Has(RoleCounts) && s.LoopbackOnly() && !apiaccess.IsLoopback(l.HTTPAddress) {
+	if s.Has(RoleCounts) && s.LoopbackOnly() && !access.IsLoopback(l.HTTPAddress) {
 		problems.Add("http-address", "%q is not a loopback address, so other machines could read every delivery without a credential: %s",
 			l.HTTPAddress, WaysToOpenTheAPI)
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/xdg-go/scram"
 
-	"deliverystat/cmd/internal/base/config/mskiam"
 	"deliverystat/kafka/oauth"
 )
 
@@ -131,7 +130,7 @@ func (k *Kafka) bearer(client func() credentials, logger *slog.Logger) (sarama.A
 }
 
 func (k *Kafka) iam(logger *slog.Logger) (sarama.AccessTokenProvider, error) {
-	sign, err := mskiam.New(mskiam.Options{
+	sign, err := oauth.NewMSKSigner(oauth.MSKOptions{
 		Brokers: k.KafkaBrokers, Region: k.KafkaAWSRegion, Profile: k.client.value("kafka-aws-profile"), RoleARN: k.KafkaAWSRoleARN,
 		SessionName: k.client.value("kafka-aws-role-session-name"), ExternalID: k.client.value("kafka-aws-role-external-id"),
 		STSRegion: k.client.value("kafka-aws-sts-region"),

@@ -10,7 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"deliverystat/internal/text/duration"
+	"deliverystat/internal/humanize"
 )
 
 // collecting is a kong mapper that records a bad value and continues, where kong would stop at the
@@ -105,7 +105,7 @@ func readDuration(ctx *kong.DecodeContext, target reflect.Value) error {
 	if err := ctx.Scan.PopValueInto("duration", &value); err != nil {
 		return err
 	}
-	d, err := duration.Parse(value)
+	d, err := humanize.ParseDuration(value)
 	if err != nil {
 		return errors.New(`want a duration such as 50ms, 30s, 24h, 7d, got "` + value + `"`)
 	}

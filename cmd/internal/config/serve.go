@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/api/access"
 	"deliverystat/codecs"
-	"deliverystat/internal/access/apiaccess"
-	"deliverystat/internal/text/duration"
+	"deliverystat/internal/humanize"
 	"deliverystat/operations/inspect/acl"
 )
 
@@ -156,15 +156,15 @@ func (s *Serve) Check(problems *Problems) {
 	_, err := s.Stuck(s.Lifecycle())
 	problems.AddError("stuck-after", err)
 	if s.APITokenFile != "" {
-		if _, err := apiaccess.ReadTokens(s.APITokenFile); err != nil && !errors.Is(err, apiaccess.ErrNoTokens) {
+		if _, err := access.ReadTokens(s.APITokenFile); err != nil && !errors.Is(err, access.ErrNoTokens) {
 			problems.Add("api-token-file", "%v", err)
 		}
 	}
 	if s.APIPublicOrigin != "" {
-		problems.AddError("api-public-origin", apiaccess.CheckOrigin(s.APIPublicOrigin))
+		problems.AddError("api-public-origin", access.CheckOrigin(s.APIPublicOrigin))
 	}
 	for _, origin := range s.APIAllowedOrigins {
-		problems.AddError("api-allowed-origins", apiaccess.CheckOrigin(origin))
+		problems.AddError("api-allowed-origins", access.CheckOrigin(origin))
 	}
 }
 
@@ -186,7 +186,7 @@ func (s *Serve) Deployment() acl.Deployment {
 func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, error) {
 	stuck := map[codecs.Status]time.Duration{}
 	if !strings.Contains(s.StuckAfter, "=") {
-		d, err := duration.Parse(s.StuckAfter)
+		d, err := humanize.ParseDuration(s.StuckAfter)
 		if err != nil || d <= 0 {
 			return nil, fmt.Errorf("want a positive duration such as 30m, or STATUS=DURATION,…, got %q", s.StuckAfter)
 		}
@@ -203,7 +203,7 @@ func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, err
 		if !ok || l.Terminal(status) {
 			return nil, fmt.Errorf("%q is not a live status", name)
 		}
-		d, err := duration.Parse(value)
+		d, err := humanize.ParseDuration(value)
 		if err != nil || d <= 0 {
 			return nil, fmt.Errorf("%s: want a positive duration, got %q", name, value)
 		}

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"deliverystat/internal/access/signin"
+	"deliverystat/api/access"
 	"deliverystat/internal/tlsconfig"
 )
 
@@ -42,8 +42,8 @@ func (s *SignIn) Check(problems *Problems) {
 		problems.Add("api-jwt-read-groups", "nobody could sign in: name groups here, in --api-jwt-write-groups or in --api-jwt-close-groups; * is everybody")
 	}
 	if c.KeysURL != "" {
-		problems.AddError("api-jwt-keys-url", signin.CheckURL(c.KeysURL))
-	} else if err := signin.CheckURL(c.Issuer); err != nil {
+		problems.AddError("api-jwt-keys-url", access.CheckIssuerURL(c.KeysURL))
+	} else if err := access.CheckIssuerURL(c.Issuer); err != nil {
 		problems.Add("api-jwt-issuer", "%v; any other issuer needs --api-jwt-keys-url", err)
 	}
 	if !headerName.MatchString(s.APIJWTHeader) {
@@ -58,8 +58,8 @@ func (s *SignIn) Check(problems *Problems) {
 }
 
 // Verification returns the settings of the verifier, without those of [SignIn.IssuerTLS].
-func (s *SignIn) Verification() signin.Config {
-	return signin.Config{
+func (s *SignIn) Verification() access.VerifierConfig {
+	return access.VerifierConfig{
 		Issuer: s.APIJWTIssuer, Audiences: items(s.APIJWTAudience), KeysURL: s.APIJWTKeysURL,
 		NameClaims: items(s.APIJWTNameClaim), GroupsClaim: s.APIJWTGroupsClaim,
 		ReadGroups: items(s.APIJWTReadGroups), WriteGroups: items(s.APIJWTWriteGroups), CloseGroups: items(s.APIJWTCloseGroups),

@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/serving/buildinfo"
+	"deliverystat/cmd/internal/service"
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
 	"deliverystat/operations/exit"
@@ -87,7 +87,7 @@ func (c *Command) options(p *command.Process) Options {
 	}
 	options := Options{
 		Serve: c.Serve, Listen: c.Listen, Rate: c.Rate, Seed: uint64(c.Seed), Exports: c.exports(p.Parsed),
-		Out: p.Stdout, Effective: p.Parsed.Effective(), Build: buildinfo.Read().Build, Logger: p.Logger,
+		Out: p.Stdout, Effective: p.Parsed.Effective(), Build: service.ReadBuildInfo().Build, Logger: p.Logger,
 	}
 	if p.Common.LogLevel == "info" { // the demo logs only warnings, unless debug logging is enabled
 		options.Logger = command.NewLogger(p.Stderr, &config.Common{LogFormat: p.Common.LogFormat, LogLevel: "warn"})

@@ -16,10 +16,10 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/demo/mirror"
 	"deliverystat/cmd/internal/service"
-	"deliverystat/cmd/internal/setup/market"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/backoff"
 	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/setup/market"
 	"deliverystat/operations/setup/trial"
 	"deliverystat/processors/topics"
 )

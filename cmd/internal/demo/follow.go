@@ -12,8 +12,8 @@ import (
 	"deliverystat/cmd/internal/demo/mirror"
 	"deliverystat/cmd/internal/service"
 	"deliverystat/health/warnings"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 	"deliverystat/operations/inspect/brokers"
 )
 
@@ -57,7 +57,7 @@ func (t *Topic) explain(err error) error {
 	case errors.Is(err, mirror.ErrFull):
 		return fmt.Errorf("%w of %s records or %d MB, because it keeps all records in memory: start the demo again to count "+
 			"the newest records, or count the whole topic with deliverystat serve (docs/start/first-day.md)",
-			err, plural.Thousands(t.Limit.Records), t.Limit.Bytes/1e6)
+			err, humanize.Thousands(t.Limit.Records), t.Limit.Bytes/1e6)
 	case errors.Is(err, mirror.ErrChanged):
 		return fmt.Errorf("%w: start the demo again", err)
 	default:
@@ -89,10 +89,10 @@ func (o *Options) awaitBacklog(ctx context.Context, s *service.Service, copied *
 
 func (t *Topic) progress(backlog mirror.Backlog, lag int64) string {
 	if !backlog.Selected || lag < 0 {
-		return fmt.Sprintf("Reading %s: %s records so far", t.name(), plural.Thousands(backlog.Records))
+		return fmt.Sprintf("Reading %s: %s records so far", t.name(), humanize.Thousands(backlog.Records))
 	}
 	counted := max(0, backlog.Records-lag)
-	return fmt.Sprintf("Counting %s: %s of %s records", t.name(), plural.Thousands(counted), plural.Thousands(backlog.Records))
+	return fmt.Sprintf("Counting %s: %s of %s records", t.name(), humanize.Thousands(counted), humanize.Thousands(backlog.Records))
 }
 
 // summary says what has been counted, and what is missing.
@@ -103,12 +103,12 @@ func (t *Topic) summary(backlog mirror.Backlog, r service.Reading, deliveries st
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "Caught up with %s after %s: %s. The demo keeps following new records.\n",
-		t.name(), plural.Count(backlog.Records, "record"), plural.Count(live, "live delivery"))
+		t.name(), humanize.Count(backlog.Records, "record"), humanize.Count(live, "live delivery"))
 	b.WriteString(deliveries)
 	b.WriteString(t.starts(backlog))
 	misread := len(r.Counts.Rejected) > 0
 	for _, rejected := range r.Counts.Rejected {
-		fmt.Fprintf(&b, "Rejected as %s: %s.\n", rejected.Reason, plural.Count(rejected.Count, "event"))
+		fmt.Fprintf(&b, "Rejected as %s: %s.\n", rejected.Reason, humanize.Count(rejected.Count, "event"))
 	}
 	for _, w := range r.Warnings {
 		if w.Type == warnings.EventsRefused {
@@ -133,7 +133,7 @@ func (t *Topic) starts(backlog mirror.Backlog) string {
 	}
 	var b strings.Builder
 	for _, topic := range backlog.Topics {
-		fmt.Fprintf(&b, "Topic %s: %s", topic.Name, plural.Count(topic.Records, "record"))
+		fmt.Fprintf(&b, "Topic %s: %s", topic.Name, humanize.Count(topic.Records, "record"))
 		if !topic.Since.IsZero() {
 			b.WriteString(" since " + topic.Since.UTC().Format(time.RFC3339))
 		}

@@ -12,12 +12,12 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"deliverystat/cmd/internal/service"
-	"deliverystat/cmd/internal/setup/simulate"
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/repair/deadletters"
+	"deliverystat/operations/setup/market"
 	"deliverystat/operations/setup/trial"
 )
 
@@ -29,7 +29,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 	}
 	o.Events.Split = decoder.Split       // the demo has no source to split records with several events
 	sent := map[[2]int64]samples.Place{} // the location of each record in the file, by partition and offset
-	producer, err := simulate.NewProducer(ctx, cluster.Config, o.Topics().Events, func(partition int32, offset, place int64) {
+	producer, err := market.NewProducer(ctx, cluster.Config, o.Topics().Events, func(partition int32, offset, place int64) {
 		sent[[2]int64{int64(partition), offset}] = samples.Place(place)
 	})
 	if err != nil {
@@ -78,8 +78,8 @@ func awaitCounted(ctx context.Context, s *service.Service, records int64) error 
 const tooLong codecs.Reason = "too_long"
 
 // sendRecords sends the records of a file, and adds their events to counted.
-func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *simulate.Producer, counted *trial.Review, answer answerFunc) error {
-	pace := simulate.NewPace(o.Rate)
+func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *market.Producer, counted *trial.Review, answer answerFunc) error {
+	pace := market.NewPace(o.Rate)
 	var read samples.Record
 	var decoded codecs.Decoded
 	for {
@@ -100,7 +100,7 @@ func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *simul
 			counted.Add(&decoded.Event)
 		}
 		feed.Rekey(&read, &decoded)
-		record := simulate.Record{Key: read.Key, Value: read.Value, Headers: read.Headers, Time: read.Time, Tag: int64(read.Place)}
+		record := market.Record{Key: read.Key, Value: read.Value, Headers: read.Headers, Time: read.Time, Tag: int64(read.Place)}
 		if err := to.Send(ctx, record); err != nil {
 			return err
 		}

@@ -8,10 +8,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/cmd/internal/service"
-	"deliverystat/cmd/internal/setup/market"
-	"deliverystat/cmd/internal/setup/simulate"
 	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/operations/setup/market"
 	"deliverystat/operations/setup/trial"
 )
 
@@ -32,7 +31,7 @@ func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*c
 	if err := o.writeHistory(ctx, client, past); err != nil {
 		return nil, err
 	}
-	producer, err := simulate.NewProducer(ctx, client, o.Topics().Events, nil)
+	producer, err := market.NewProducer(ctx, client, o.Topics().Events, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -44,13 +43,13 @@ func (o *Options) writeHistory(ctx context.Context, client kafka.ClientConfig, p
 	if err != nil {
 		return err
 	}
-	producer, err := simulate.NewProducer(ctx, client, o.Topics().History, nil)
+	producer, err := market.NewProducer(ctx, client, o.Topics().History, nil)
 	if err != nil {
 		return err
 	}
 	for counts := range past.History(o.Settings(o.Lifecycle()), thresholds) {
 		counts.Position.Next = make([]int64, trial.Partitions)
-		if err := producer.Send(ctx, simulate.Record{Value: codecs.AppendPastCounts(nil, &counts), Time: counts.EventTime}); err != nil {
+		if err := producer.Send(ctx, market.Record{Value: codecs.AppendPastCounts(nil, &counts), Time: counts.EventTime}); err != nil {
 			return errors.Join(err, producer.Close())
 		}
 	}
@@ -59,7 +58,7 @@ func (o *Options) writeHistory(ctx context.Context, client kafka.ClientConfig, p
 
 // produceLive produces events, and compares the counts with the database, until ctx ends.
 func (c *company) produceLive(ctx context.Context, o *Options, s *service.Service, client kafka.ClientConfig) error {
-	producer, err := simulate.NewProducer(ctx, client, o.Topics().Events, nil)
+	producer, err := market.NewProducer(ctx, client, o.Topics().Events, nil)
 	if err != nil {
 		return err
 	}

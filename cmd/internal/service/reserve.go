@@ -8,8 +8,8 @@ import (
 	"syscall"
 
 	"deliverystat/api"
+	"deliverystat/api/access"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/internal/access/apiaccess"
 )
 
 // reserve takes the addresses and the state directory. It tries all of them, so that one start reports every conflict.
@@ -72,14 +72,14 @@ func (s *Service) logAddresses() {
 	case address == "":
 	case s.o.LoopbackOnly():
 		s.logLoopback("--http-address", address, config.WaysToOpenTheAPI)
-	case apiaccess.IsLoopback(address):
+	case access.IsLoopback(address):
 		s.logLoopback("--http-address", address, "set --http-address=:8080")
 	case s.o.HasCredential():
 		s.log.Info("listening for other machines", "flag", "--http-address", "address", address)
 	default:
 		s.log.Warn("listening for other machines without authentication", "flag", "--http-address", "address", address)
 	}
-	if admin := s.AdminAddress(); apiaccess.IsLoopback(admin) {
+	if admin := s.AdminAddress(); access.IsLoopback(admin) {
 		s.logLoopback("--admin-address", admin, "set --admin-address=:8081")
 	} else {
 		s.log.Info("listening for other machines", "flag", "--admin-address", "address", admin)

@@ -19,13 +19,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"deliverystat/api"
+	"deliverystat/api/access"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
 	"deliverystat/codecs/schemas"
 	"deliverystat/counting"
 	"deliverystat/desk/store"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/access/signin"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/tablestore"
@@ -57,7 +57,7 @@ type Service struct {
 	views  *views.Replica     // it has Deliveries only with the role api
 	desk   *store.Store       // nil without the role counts; never written without the role api
 	api    *api.API           // nil without the role counts
-	signIn *signin.Verifier   // nil without --api-jwt-issuer
+	signIn *access.Verifier   // nil without --api-jwt-issuer
 
 	sourceDecoders map[string]*codecs.Decoder // by topic; set by checkSettings
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/api"
-	"deliverystat/internal/access/signin"
+	"deliverystat/api/access"
 )
 
 // newSignIn returns the API's verifier of JWTs, or nil without --api-jwt-issuer.
@@ -18,7 +18,7 @@ func (s *Service) newSignIn() (_ api.SignIn, err error) {
 	if config.TLS, err = client.Load(); err != nil {
 		return nil, err
 	}
-	if s.signIn, err = signin.New(config); err != nil {
+	if s.signIn, err = access.NewVerifier(config); err != nil {
 		return nil, err
 	}
 	return s.signIn, nil

@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
 )
 
@@ -150,7 +150,7 @@ func (x *effects) report(r *Report) {
 		}
 	}
 	if x.tooOld > 0 {
-		x.note("not compared: %s older than the endings reach", plural.Count(x.tooOld, "event"))
+		x.note("not compared: %s older than the endings reach", humanize.Count(x.tooOld, "event"))
 	}
 	faults, notes := x.spans.lines()
 	r.Faults = slices.Sorted(slices.Values(append(faults, x.faults...)))

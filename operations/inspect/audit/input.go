@@ -11,7 +11,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
@@ -224,7 +224,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 	}
 	if in.incomplete != "" {
 		x.note("partly compared: %s/%d %s, and has the latest event of %d of %s",
-			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural.Count(len(x.rows.tables[in.id].snapshot.Rows), "row"))
+			s.Topics.Events, in.id, in.incomplete, len(confirmed), humanize.Count(len(x.rows.tables[in.id].snapshot.Rows), "row"))
 		return x.rows.Parts[in.id], nil
 	}
 	remaining.Advance(math.MaxInt64, enter)

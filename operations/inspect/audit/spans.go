@@ -6,8 +6,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/text/keyadvice"
-	"deliverystat/internal/text/plural"
 	"deliverystat/kafka"
 )
 
@@ -76,7 +76,7 @@ func (all spans) remedy() (first Remedy) {
 // lines describes each span, in no particular order.
 func (all spans) lines() (faults, notes []string) {
 	for key, s := range all {
-		where := fmt.Sprintf("%s of %s/%d in offsets %d to %d", plural.Count(s.n, "event"), key.topic, key.partition, s.first, s.last)
+		where := fmt.Sprintf("%s of %s/%d in offsets %d to %d", humanize.Count(s.n, "event"), key.topic, key.partition, s.first, s.last)
 		if s.id != "" {
 			where += fmt.Sprintf(" (first: delivery %q)", s.id)
 		}

@@ -12,8 +12,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/testtier"
-	"deliverystat/internal/text/duration"
 	"deliverystat/operations/setup/proposal"
 	"deliverystat/processors/processorstest/companytest"
 )
@@ -68,7 +68,7 @@ func thresholdsOf(t *testing.T, stuckAfter string) map[string]time.Duration {
 	all := map[string]time.Duration{}
 	for pair := range strings.SplitSeq(stuckAfter, ",") {
 		status, text, _ := strings.Cut(pair, "=")
-		after, err := duration.Parse(text)
+		after, err := humanize.ParseDuration(text)
 		require.NoError(t, err)
 		all[status] = after
 	}

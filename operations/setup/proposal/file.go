@@ -9,7 +9,7 @@ import (
 	"os"
 
 	"deliverystat/codecs/samples"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/operations/exit"
 )
 
@@ -53,7 +53,7 @@ func (s *Source) readFile(ctx context.Context, file *samples.Reader, add AddFunc
 	}
 	s.Omissions = file.Omissions()
 	if tooLong > 0 {
-		s.Omissions = append(s.Omissions, fmt.Sprintf("the size of %s exceeds %d bytes", plural.Count(tooLong, "record"), samples.MaxRecord))
+		s.Omissions = append(s.Omissions, fmt.Sprintf("the size of %s exceeds %d bytes", humanize.Count(tooLong, "record"), samples.MaxRecord))
 	}
 	return nil
 }

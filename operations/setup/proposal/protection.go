@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/operations/setup/trial"
 )
 
@@ -35,7 +35,7 @@ func (w *writer) protect() {
 	})
 	if outcomes, deliveries := counted.StrayScans(); len(outcomes) > 0 {
 		w.rest += fmt.Sprintf("# In %s, a live event closely follows the outcome, as a stray scan does. With this key, it changes nothing.\n"+
-			"# If such events are corrections, remove the key.\n%s\n", plural.Count(deliveries, "delivery"), trial.ProtectSetting(outcomes))
+			"# If such events are corrections, remove the key.\n%s\n", humanize.Count(deliveries, "delivery"), trial.ProtectSetting(outcomes))
 	}
 }
 

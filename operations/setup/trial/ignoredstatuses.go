@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // maxIgnoredListed bounds the findings, because a filter with only can ignore any number of statuses.
@@ -83,7 +83,7 @@ func (s *IgnoredStatuses) Findings() (findings []string) {
 	statuses := slices.SortedFunc(maps.Keys(resting), func(a, b string) int {
 		return cmp.Or(resting[b]-resting[a], cmp.Compare(a, b))
 	})
-	all := plural.Count(len(s.latest), "delivery")
+	all := humanize.Count(len(s.latest), "delivery")
 	if s.partial {
 		all = "the first " + all
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // This file has the findings about events that contradict an outcome.
@@ -106,7 +106,7 @@ func (t *Review) undoneOutcomes() (findings []string) {
 		if len(c.ids) == 0 {
 			return
 		}
-		text := fmt.Sprintf("In %s, a live event %s undid the outcome (%s)", plural.Count(len(c.ids), "delivery"), when, c.example)
+		text := fmt.Sprintf("In %s, a live event %s undid the outcome (%s)", humanize.Count(len(c.ids), "delivery"), when, c.example)
 		if names := c.names(l, t.mayProtect); len(names) > 0 {
 			text += fmt.Sprintf(ifScans, ProtectSetting(names))
 		}
@@ -119,7 +119,7 @@ func (t *Review) undoneOutcomes() (findings []string) {
 		findings = append(findings, text)
 	}
 	early, late := t.undone()
-	hours := plural.Count(int(StrayPeriod/time.Hour), "hour")
+	hours := humanize.Count(int(StrayPeriod/time.Hour), "hour")
 	describe(&early, "within "+hours,
 		". If such events are stray scans, and are not corrections, set %s in the profile",
 		". If nothing can follow such an outcome, set final: [%s] in the profile")
@@ -151,6 +151,6 @@ func (t *Review) successesAfterReturns() string {
 	}
 	return fmt.Sprintf("In %s, a success followed a return (%s). Did the parcel arrive at its sender? "+
 		"If so, give %s terminal: true and final: true in the profile's lifecycle, so that it stays the outcome",
-		plural.Count(len(found.ids), "delivery"), found.example,
+		humanize.Count(len(found.ids), "delivery"), found.example,
 		strings.Join(found.names(l, func(codecs.Status) bool { return true }), ", "))
 }

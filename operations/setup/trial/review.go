@@ -10,7 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 const day = 24 * time.Hour
@@ -97,7 +97,7 @@ func (t *Review) longSteps() string {
 		all := silences[status]
 		if usual := all[len(all)-1-len(all)/100]; limit > 0 && usual > limit {
 			within, _ := slices.BinarySearch(all, limit+1)
-			steps = append(steps, fmt.Sprintf("%d in %s, after up to %s", len(all)-within, l.Name(status), plural.Count(days(usual), "day")))
+			steps = append(steps, fmt.Sprintf("%d in %s, after up to %s", len(all)-within, l.Name(status), humanize.Count(days(usual), "day")))
 			longest = max(longest, usual)
 		}
 	}
@@ -126,12 +126,12 @@ func (t *Review) QuestionAboutAbandoned() string {
 	var longest time.Duration
 	for _, status := range slices.Sorted(maps.Keys(silences)) {
 		all := silences[status]
-		steps = append(steps, fmt.Sprintf("%d in %s, for up to %s", len(all), l.Name(status), plural.Count(days(slices.Max(all)), "day")))
+		steps = append(steps, fmt.Sprintf("%d in %s, for up to %s", len(all), l.Name(status), humanize.Count(days(slices.Max(all)), "day")))
 		longest = max(longest, slices.Max(all))
 	}
 	return fmt.Sprintf("Are these deliveries still waiting? They will count as %s, because they have had no event for %s: %s. "+
 		"If so, set abandon-after: %s.",
-		codecs.AbandonedName, plural.Count(days(t.settings.AbandonAfter), "day"), strings.Join(steps, "; "), InDays(withMargin(longest)))
+		codecs.AbandonedName, humanize.Count(days(t.settings.AbandonAfter), "day"), strings.Join(steps, "; "), InDays(withMargin(longest)))
 }
 
 // withMargin returns the value of --abandon-after for a silence. A sample lacks the longest silences, which have not ended yet.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/text/duration"
+	"deliverystat/internal/humanize"
 )
 
 const (
@@ -80,7 +80,7 @@ func (t *Review) Thresholds(now time.Time) Thresholds {
 		}
 		rounded := roundUp(usual[i] + usual[i]/4)
 		pairs = append(pairs, l.Name(status)+"="+rounded)
-		threshold, _ := duration.Parse(rounded) // roundUp writes valid durations
+		threshold, _ := humanize.ParseDuration(rounded) // roundUp writes valid durations
 		found.AbandonAfter = max(found.AbandonAfter, AbandonAfter(threshold))
 	}
 	found.StuckAfter = strings.Join(pairs, ",")

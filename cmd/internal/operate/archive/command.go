@@ -7,8 +7,8 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 )
 
 // Command is deliverystat archive.
@@ -73,5 +73,5 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 }
 
 func showArchiving(line *terminal.Progress, d Day, done, of int64) {
-	line.Show("%s: %s of %s records, %d%%", d, plural.Thousands(done), plural.Thousands(of), 100*done/max(1, of))
+	line.Show("%s: %s of %s records, %d%%", d, humanize.Thousands(done), humanize.Thousands(of), 100*done/max(1, of))
 }

@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/command"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/duration"
-	"deliverystat/internal/text/plural"
 )
 
 func (c *Command) print(p *command.Process, r *report) {
@@ -25,7 +24,7 @@ func (c *Command) print(p *command.Process, r *report) {
 	out.Line("%s", describeAge(&r.AsOf, time.Now()))
 	p.PrintWarnings("", r.Warnings)
 	if r.AsOf.Rejected > 0 {
-		out.Line("note: the counts lack %s", plural.Count(r.AsOf.Rejected, "rejected event"))
+		out.Line("note: the counts lack %s", humanize.Count(r.AsOf.Rejected, "rejected event"))
 	}
 	switch {
 	case r.AsOf.Stale, len(r.Warnings) > 0:
@@ -45,14 +44,14 @@ func (c *Command) print(p *command.Process, r *report) {
 }
 
 func (c *Command) headline(r *report) string {
-	text := plural.Thousands(r.Live) + " live deliveries"
+	text := humanize.Thousands(r.Live) + " live deliveries"
 	if r.Live == 1 {
 		text = "1 live delivery"
 	}
 	if c.Where != "" {
 		text += " with " + c.Where
 	}
-	text += ", and " + plural.Thousands(r.allClosed()) + " closed"
+	text += ", and " + humanize.Thousands(r.allClosed()) + " closed"
 	if r.ClosedSince != nil {
 		text += " since " + r.ClosedSince.In(c.Zone()).Format("2006-01-02 15:04 MST")
 	}
@@ -62,7 +61,7 @@ func (c *Command) headline(r *report) string {
 func describeAge(a *asOf, now time.Time) string {
 	newest := "No event has been counted."
 	if a.EventTime != nil {
-		newest = "Newest event: " + duration.Since(*a.EventTime, now) + "."
+		newest = "Newest event: " + humanize.Since(*a.EventTime, now) + "."
 	}
 	if !a.Stale {
 		return "The counts are current. " + newest
@@ -72,16 +71,16 @@ func describeAge(a *asOf, now time.Time) string {
 			strings.Join(a.Unverified, ", ") + ". " + newest
 	}
 	oldest := now.Add(-time.Duration(a.Staleness * float64(time.Second)))
-	return "The counts are stale: a record from " + duration.Since(oldest, now) + " is not counted yet. " + newest
+	return "The counts are stale: a record from " + humanize.Since(oldest, now) + " is not counted yet. " + newest
 }
 
 func printStatuses(out *terminal.Printer, r *report) {
 	rows := [][]string{{"STATUS", "LIVE", "CLOSED"}}
 	for _, status := range r.statuses.live {
-		rows = append(rows, []string{status, plural.Thousands(r.Counts[status]), ""})
+		rows = append(rows, []string{status, humanize.Thousands(r.Counts[status]), ""})
 	}
 	for _, status := range r.statuses.closed {
-		rows = append(rows, []string{status, "", plural.Thousands(r.Closed[status])})
+		rows = append(rows, []string{status, "", humanize.Thousands(r.Closed[status])})
 	}
 	out.Numbers(rows)
 }
@@ -98,9 +97,9 @@ func printGroups(out *terminal.Printer, r *report, dimension string) {
 		rows := [][]string{append([]string{strings.ToUpper(dimension), total}, statuses...)}
 		for _, g := range groups {
 			sum, counts := countsOf(&g.tally)
-			row := []string{cmp.Or(g.value, "(none)"), plural.Thousands(sum)}
+			row := []string{cmp.Or(g.value, "(none)"), humanize.Thousands(sum)}
 			for _, status := range statuses {
-				row = append(row, plural.Thousands(counts[status]))
+				row = append(row, humanize.Thousands(counts[status]))
 			}
 			rows = append(rows, row)
 		}

@@ -12,7 +12,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // Command has all flags of serve, so that the same arguments, variables and configuration file fit both.
@@ -63,7 +63,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		printReport(p.Out(), in.report, time.Now())
 	}
 	if !in.report.OK {
-		return errors.New("found " + plural.Count(len(in.report.Problems), "problem"))
+		return errors.New("found " + humanize.Count(len(in.report.Problems), "problem"))
 	}
 	return nil
 }

@@ -15,8 +15,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/health/warnings"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors"
@@ -260,7 +260,7 @@ func (in *inspection) checkComparison(facts *warnings.Facts) {
 	if record.Forgotten > 0 {
 		in.addNotes(fmt.Sprintf("the counts lack %s of the database, older than --abandon-after and unknown to deliverystat: "+
 			"close such rows in the database, or, if they are under way, export only them and run %s",
-			plural.Count(record.Forgotten, "live row"), in.reconcile("--apply", "--partial")))
+			humanize.Count(record.Forgotten, "live row"), in.reconcile("--apply", "--partial")))
 	}
 	recordAgain := in.reconcile("--record=" + record.Interval().String())
 	switch overdue := in.report.Comparison.Overdue; {

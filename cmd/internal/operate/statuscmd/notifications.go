@@ -8,9 +8,8 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/health/warnings"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/duration"
-	"deliverystat/internal/text/plural"
 	"deliverystat/kafka"
 	"deliverystat/notify"
 	"deliverystat/notify/notifier"
@@ -83,7 +82,7 @@ func (in *inspection) checkUnpaged(inDoubt int, facts *warnings.Facts) {
 	}
 	for _, doubt := range warnings.Doubts(facts, new(warnings.CompletenessOf(facts))) {
 		if doubt.Acknowledged && (doubt.To.IsZero() || facts.CleanAt().Before(doubt.To)) {
-			finding := "nobody was paged for " + plural.Count(inDoubt, "open notification") + ", and acknowledging " +
+			finding := "nobody was paged for " + humanize.Count(inDoubt, "open notification") + ", and acknowledging " +
 				doubt.Type + " does not prove that the counts are right"
 			in.addCutProblem(notificationsUnsafe, terminal.Message{
 				Finding: finding, Command: in.repair(), Page: command.DoubtsPage,
@@ -102,7 +101,7 @@ func (in *inspection) checkWriter(progressed, now time.Time) {
 		in.addNotes("no replica has begun to write notifications: a replica needs --notify and the role api for that")
 	case now.Sub(progressed) > notifier.StalledAfter:
 		in.report.Notifications.Stalled = true
-		detail := "the writer of notifications last made progress " + duration.Since(progressed, now) +
+		detail := "the writer of notifications last made progress " + humanize.Since(progressed, now) +
 			": check that a replica with --notify and the role api is ready, and that no Kafka quota or ACL stops its writes"
 		in.addProblem(notificationsStalled, detail, in.readiness())
 	}

@@ -8,9 +8,8 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/codecs"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/duration"
-	"deliverystat/internal/text/plural"
 )
 
 // printReport prints the verdict, the problems, the state of the deployment, and the notes.
@@ -52,7 +51,7 @@ func verdictWithoutProblems(c *lastComparison) string {
 	case c != nil && c.refusal != "":
 		return "Found no problem, but the last export of the database could not be compared, because " + c.refusal + "."
 	case c != nil && c.Differences > 0:
-		return "Found no problem, but the last comparison with the database has " + plural.Count(c.Differences, "difference") + "."
+		return "Found no problem, but the last comparison with the database has " + humanize.Count(c.Differences, "difference") + "."
 	}
 	return "All is well."
 }
@@ -64,7 +63,7 @@ func countingRows(r *report, now time.Time) [][]string {
 	}
 	var rejected, types []string
 	for _, e := range r.Rejected {
-		rejected = append(rejected, fmt.Sprintf("%s %s in %s", plural.Thousands(e.Count), e.Reason, e.Topic))
+		rejected = append(rejected, fmt.Sprintf("%s %s in %s", humanize.Thousands(e.Count), e.Reason, e.Topic))
 	}
 	for _, w := range r.Warnings {
 		if !slices.Contains(types, w.Type) {
@@ -83,9 +82,9 @@ func countingRows(r *report, now time.Time) [][]string {
 
 func describeLive(live, unknown int64) string {
 	if unknown == 0 {
-		return plural.Thousands(live)
+		return humanize.Thousands(live)
 	}
-	return plural.Thousands(live) + ", of which " + plural.Thousands(unknown) + " " + codecs.UnknownName
+	return humanize.Thousands(live) + ", of which " + humanize.Thousands(unknown) + " " + codecs.UnknownName
 }
 
 func listOrNone(items []string) string {
@@ -116,10 +115,10 @@ func describeProcessors(names []string) string {
 func describeProgress(t topicProgress, now time.Time) string {
 	lag, newest := "unknown", "no event counted"
 	if t.Lag != nil {
-		lag = plural.Thousands(*t.Lag)
+		lag = humanize.Thousands(*t.Lag)
 	}
 	if t.NewestEvent != nil {
-		newest = "newest event " + duration.Since(*t.NewestEvent, now)
+		newest = "newest event " + humanize.Since(*t.NewestEvent, now)
 	}
 	return t.Topic + ": lag " + lag + ", " + newest
 }
@@ -139,10 +138,10 @@ func describeNotifications(n notifications, now time.Time) string {
 		text += ", not all safe because of " + strings.Join(n.Doubts, " and ")
 	}
 	if n.InDoubt != nil && *n.InDoubt > 0 {
-		text += ", " + plural.Thousands(int64(*n.InDoubt)) + " open and in doubt"
+		text += ", " + humanize.Thousands(int64(*n.InDoubt)) + " open and in doubt"
 	}
 	if n.LastWritten != nil {
-		text += ", last written " + duration.Since(*n.LastWritten, now)
+		text += ", last written " + humanize.Since(*n.LastWritten, now)
 	}
 	return text
 }
@@ -156,25 +155,25 @@ func describeComparison(c *lastComparison, now time.Time) string {
 	}
 	verdict := "no differences"
 	if c.Differences > 0 {
-		verdict = plural.Count(c.Differences, "difference")
+		verdict = humanize.Count(c.Differences, "difference")
 	}
 	if c.Repaired > 0 {
-		verdict += "; " + plural.Thousands(c.Repaired) + " repaired"
+		verdict += "; " + humanize.Thousands(c.Repaired) + " repaired"
 	}
 	if c.LeftOut > 0 {
-		verdict += "; " + plural.Thousands(c.LeftOut) + " left out as forgotten, ended by hand, or final"
+		verdict += "; " + humanize.Thousands(c.LeftOut) + " left out as forgotten, ended by hand, or final"
 	}
 	if len(c.NotProved) > 0 {
 		verdict += "; not proved: " + strings.Join(c.NotProved, ", ")
 	}
 	if a := c.Attributes; a != nil && a.Differences > 0 {
-		verdict += "; attributes differ in " + plural.Count(a.Differences, "live delivery")
+		verdict += "; attributes differ in " + humanize.Count(a.Differences, "live delivery")
 	}
 	if a := c.Attributes; a != nil && a.Repaired > 0 {
-		verdict += "; attributes repaired in " + plural.Thousands(a.Repaired)
+		verdict += "; attributes repaired in " + humanize.Thousands(a.Repaired)
 	}
 	if c.Stalled {
 		verdict += "; the export is stalled"
 	}
-	return "compared " + duration.Since(*c.ComparedAt, now) + ": " + verdict
+	return "compared " + humanize.Since(*c.ComparedAt, now) + ": " + verdict
 }

@@ -9,7 +9,7 @@ import (
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
 )
@@ -159,7 +159,7 @@ func (in *inspection) checkTransactions(b *deployment.Backlog) {
 // checkBacklog accepts a backlog that shrinks, as long as responses are not stale.
 func (in *inspection) checkBacklog(w *watch, topic string, facts *warnings.Facts) {
 	const advice = ": check that the replicas are running and ready; the partitions of a stopped replica move after --session-timeout"
-	unread := "topic " + topic + " has " + plural.Count(w.lag, "unprocessed record")
+	unread := "topic " + topic + " has " + humanize.Count(w.lag, "unprocessed record")
 	switch {
 	case w.lag == w.firstLag:
 		in.addProblem(behind, unread+", and the processors do not advance"+advice, in.readiness())

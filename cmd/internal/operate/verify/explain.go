@@ -10,8 +10,8 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/health/warnings"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/memory"
-	"deliverystat/internal/text/plural"
 )
 
 // ExplainCommand is deliverystat explain.
@@ -96,7 +96,7 @@ func (e *explanation) conclude(parsed *config.Parsed) {
 		qualify("A later record is not processed yet.")
 		e.Command = parsed.NextCommand("status")
 	case leftOut > 0, e.State == stateNotCounted && slices.ContainsFunc(e.Steps, func(s step) bool { return s.Rejection != "" }):
-		qualify("That leaves out " + plural.Count(leftOut, "rejected record") + ".")
+		qualify("That leaves out " + humanize.Count(leftOut, "rejected record") + ".")
 		e.Command = parsed.NextCommand("dead-letters list")
 	case len(e.Warnings) > 0:
 		e.Command = parsed.NextCommand("status")

@@ -10,7 +10,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/operations/inspect/audit"
 )
 
@@ -59,7 +59,7 @@ func (r *report) conclude(found *audit.Report, counts *codecs.Counts, parsed *co
 	switch {
 	case len(found.Findings) > 0:
 		r.Result = "counts_differ"
-		r.Verdict = "The counts differ from the recount in " + plural.Count(len(found.Findings), "place") + "."
+		r.Verdict = "The counts differ from the recount in " + humanize.Count(len(found.Findings), "place") + "."
 		r.failure = fmt.Errorf("counts differ in %d places from the %s at position %s", len(found.Findings), r.Recounted, r.Position)
 		if found.RowsDiffer {
 			r.Verdict += " Their events may have been counted by earlier rules, which reread repairs."
@@ -107,7 +107,7 @@ func commandFor(remedy audit.Remedy, parsed *config.Parsed) string {
 func explainEmpty(counts *codecs.Counts, parsed *config.Parsed) (reason, next string) {
 	switch rejected := counts.RejectedEvents(); {
 	case rejected > 0:
-		return "deliverystat has rejected " + plural.Count(rejected, "event"), parsed.NextCommand("dead-letters list")
+		return "deliverystat has rejected " + humanize.Count(rejected, "event"), parsed.NextCommand("dead-letters list")
 	case slices.ContainsFunc(counts.Refusals, func(r codecs.Refusal) bool { return r.Reason == codecs.AllIgnored }):
 		return "the profile ignores all records", parsed.NextCommand("status")
 	}

@@ -8,7 +8,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/operations/exit"
 )
 
@@ -40,7 +40,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		}
 		file.Attributes.UseProfiles(&c.Deployment, &c.FileFlags)
 		if file.Invalid.Count > 0 && !c.SkipInvalid {
-			return exit.With(exit.Usage, fmt.Errorf("the file has %s, so nothing was written: fix the causes above, or add --skip-invalid", plural.Count(file.Invalid.Count, "invalid row")))
+			return exit.With(exit.Usage, fmt.Errorf("the file has %s, so nothing was written: fix the causes above, or add --skip-invalid", humanize.Count(file.Invalid.Count, "invalid row")))
 		}
 		report, err := Run(ctx, table, file, Options{
 			DryRun: c.DryRun, AcceptLate: c.AcceptLate, Overrides: c.Overrides(),

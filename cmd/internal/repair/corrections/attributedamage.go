@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // Damage is what a program has done to the values of a column. Only a value that the table has too can show it.
@@ -33,7 +33,7 @@ func (d Damage) Describe(name string, values int) string {
 	if d == ReplacedCharacters {
 		cause = "other values of that column have a question mark in place of a character: export in UTF-8"
 	}
-	return fmt.Sprintf("%s%s is not written for %s, because %s", attributePrefix, name, plural.Count(values, "delivery"), cause)
+	return fmt.Sprintf("%s%s is not written for %s, because %s", attributePrefix, name, humanize.Count(values, "delivery"), cause)
 }
 
 // Agrees reports whether the text of a row is the stored text, or what saving the file has made of that text. Saving

@@ -12,7 +12,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
 	"deliverystat/counting"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/model/named"
 )
 
@@ -203,7 +203,7 @@ func (a *Attributes) Notes(names []string) (notes []string) {
 		}
 		if p := a.unreadable[name]; p != nil {
 			notes = append(notes, fmt.Sprintf("%s%s was ignored in %s, such as %s",
-				attributePrefix, name, plural.Count(p.Count, "row"), strings.TrimSpace(p.first[0])))
+				attributePrefix, name, humanize.Count(p.Count, "row"), strings.TrimSpace(p.first[0])))
 		}
 	}
 	return notes

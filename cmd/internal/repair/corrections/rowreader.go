@@ -14,8 +14,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
-	"deliverystat/internal/formats/novalue"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
+	"deliverystat/internal/timeparse"
 )
 
 // rowReader decodes the records of a file with the profile, or else by the native field names, which an
@@ -115,17 +115,17 @@ func (f *rowReader) finish(notes []string) (*File, error) {
 		f.Notes = append(f.Notes, "times without a zone were read in "+zone+", the zone of the profile; --zone names another")
 	}
 	if f.deleted > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("a column marks %s as deleted, which has no effect on the counts: to remove such rows, export that column AS removed", plural.Count(f.deleted, "row")))
+		f.Notes = append(f.Notes, fmt.Sprintf("a column marks %s as deleted, which has no effect on the counts: to remove such rows, export that column AS removed", humanize.Count(f.deleted, "row")))
 	}
 	for _, status := range slices.Sorted(maps.Keys(f.reopened)) {
 		f.Notes = append(f.Notes, fmt.Sprintf("closed_at is set in %s with the live status %s: unless those deliveries were reopened, check the aliases of the profile",
-			plural.Count(f.reopened[status], "row"), f.settings.Lifecycle.Name(status)))
+			humanize.Count(f.reopened[status], "row"), f.settings.Lifecycle.Name(status)))
 	}
 	if f.unclear.Count > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("closed_at was ignored in %s, such as %s", plural.Count(f.unclear.Count, "row"), strings.TrimSpace(f.unclear.first[0])))
+		f.Notes = append(f.Notes, fmt.Sprintf("closed_at was ignored in %s, such as %s", humanize.Count(f.unclear.Count, "row"), strings.TrimSpace(f.unclear.first[0])))
 	}
 	if f.dropped.Count > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("promised_by or starts_at was ignored in %s, such as %s", plural.Count(f.dropped.Count, "row"), strings.TrimSpace(f.dropped.first[0])))
+		f.Notes = append(f.Notes, fmt.Sprintf("promised_by or starts_at was ignored in %s, such as %s", humanize.Count(f.dropped.Count, "row"), strings.TrimSpace(f.dropped.first[0])))
 	}
 	return f.File, nil
 }
@@ -360,7 +360,7 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 // readClosedAt reads the column closed_at. A live row may have one because its delivery was reopened, but a wrong alias looks the same.
 func (f *rowReader) readClosedAt(row *Row, e *codecs.Event) {
 	v := f.columns.values[columnClosedAt]
-	if novalue.IsUnset(v.String()) {
+	if timeparse.IsUnset(v.String()) {
 		return
 	}
 	at := f.time(v, e)
@@ -406,7 +406,7 @@ func (f *rowReader) noteUnread(row *Row, i column, why string) {
 
 // flag reads a Boolean as database clients print it. A time, as in deleted_at, is true.
 func (f *rowReader) flag(v gjson.Result, e *codecs.Event) (value, valid bool) {
-	if novalue.IsUnset(v.String()) {
+	if timeparse.IsUnset(v.String()) {
 		return false, true
 	}
 	switch strings.ToLower(v.String()) {

@@ -10,7 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // timelessRows counts the rows of an export that have an ID and a known status, but no usable time. For example,
@@ -71,5 +71,5 @@ func (f *rowReader) acceptTimeless() {
 	f.Invalid = Problems{}
 	f.Notes = append(f.Notes, fmt.Sprintf("the time is missing, invalid or in the future in %s, such as line %d; "+
 		"for a time that can be null, export coalesce(updated_at, created_at) AS updated_at",
-		plural.Count(t.count, "row"), t.firstLine))
+		humanize.Count(t.count, "row"), t.firstLine))
 }

@@ -7,8 +7,8 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/health/comparison"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/memory"
-	"deliverystat/internal/text/plural"
 	"deliverystat/model/named"
 )
 
@@ -84,17 +84,17 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 	}
 	if waiting > 0 && p.left == "" {
 		r.Advice = append(r.Advice, fmt.Sprintf("left %s of rows that wait for a person: "+
-			"the repair of their other differences repairs those values too", plural.Count(waiting, "value")))
+			"the repair of their other differences repairs those values too", humanize.Count(waiting, "value")))
 	}
 	if unchecked > 0 {
 		r.Advice = append(r.Advice, fmt.Sprintf("left %s, because %v to check whether the stored ones are newer than the export: "+
-			"raise the limit, see %s", plural.Count(unchecked, "value"), p.shortage, memory.Guide))
+			"raise the limit, see %s", humanize.Count(unchecked, "value"), p.shortage, memory.Guide))
 	}
 	switch {
 	case p.left != "" && r.Differences > 0:
 		r.Advice = append(r.Advice, p.left)
 	case unconfirmed > 0:
-		r.Advice = append(r.Advice, fmt.Sprintf("left %s (%s): %s", plural.Count(unconfirmed, "value"), leftUnconfirmed, leftUnconfirmed.advice()))
+		r.Advice = append(r.Advice, fmt.Sprintf("left %s (%s): %s", humanize.Count(unconfirmed, "value"), leftUnconfirmed, leftUnconfirmed.advice()))
 	}
 }
 
@@ -152,6 +152,6 @@ func (p *attributePolicy) recount(c *attributeComparer) {
 	r := p.report
 	r.Differences, r.Repaired = remaining, min(p.toRepair, max(0, r.Differences-remaining))
 	if ignored > 0 {
-		r.Advice = append(r.Advice, fmt.Sprintf("the repair has not changed %s: run the command again", plural.Count(ignored, "delivery")))
+		r.Advice = append(r.Advice, fmt.Sprintf("the repair has not changed %s: run the command again", humanize.Count(ignored, "delivery")))
 	}
 }

@@ -9,8 +9,8 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/health/comparison"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 )
 
 // maxExamples is how many deliveries a report names for each attribute.
@@ -150,7 +150,7 @@ func (r *AttributeReport) print(out *terminal.Printer) {
 	if slices.ContainsFunc(r.Columns, func(c AttributeCount) bool { return c.TooRecent > 0 }) {
 		out.Line("TOO RECENT: values that may be newer than the export, which a later export decides.")
 	}
-	summary := "attributes differ in " + plural.Count(r.Differences, "delivery")
+	summary := "attributes differ in " + humanize.Count(r.Differences, "delivery")
 	if r.Repaired > 0 {
 		summary += fmt.Sprintf(", and were repaired in %d", r.Repaired)
 	}

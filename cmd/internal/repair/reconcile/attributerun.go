@@ -13,8 +13,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/backoff"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/memory"
-	"deliverystat/internal/text/plural"
 	"deliverystat/model/named"
 )
 
@@ -54,7 +54,7 @@ func (r *run) reconcileAttributes(ctx context.Context, report *Report) error {
 	switch err := r.repairAttributes(ctx, c, policy); {
 	case errors.As(err, &shortage):
 		found.Advice = append(found.Advice, fmt.Sprintf("the repairs of %s were published, but still count as differences, "+
-			"because %v to read them back; see %s", plural.Count(policy.toRepair, "delivery"), shortage, memory.Guide))
+			"because %v to read them back; see %s", humanize.Count(policy.toRepair, "delivery"), shortage, memory.Guide))
 	case err != nil:
 		return corrections.Unfinished(err)
 	}

@@ -17,8 +17,8 @@ import (
 	"deliverystat/counting"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 )
@@ -207,7 +207,7 @@ func (c *Command) compare(
 	}
 	if export.Invalid.Count > 0 {
 		return nil, exit.With(exit.Usage, fmt.Errorf("the export has %s, so nothing was compared or written: "+
-			"fix the causes above", plural.Count(export.Invalid.Count, "invalid row")))
+			"fix the causes above", humanize.Count(export.Invalid.Count, "invalid row")))
 	}
 	o.Finished = cmp.Or(o.Finished, time.Now())
 	return Run(ctx, table, export, *o)

@@ -15,7 +15,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
-	"deliverystat/internal/text/duration"
+	"deliverystat/internal/humanize"
 	"deliverystat/processors"
 )
 
@@ -43,7 +43,7 @@ func exampleTime(t *testing.T, text string) time.Time {
 	clock, earlier, _ := strings.Cut(text, "-")
 	at, err := time.Parse(time.DateTime, "2025-11-20 "+(clock + ":00")[:8])
 	require.NoError(t, err)
-	age, err := duration.Parse(cmp.Or(earlier, "0s"))
+	age, err := humanize.ParseDuration(cmp.Or(earlier, "0s"))
 	require.NoError(t, err)
 	return at.Add(-age)
 }

@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // This file handles a final status that a correction has set, and that the database contradicts. The counting rules
@@ -57,5 +57,5 @@ func (r *Report) noteFinalCorrections() {
 	r.Notes = append(r.Notes, fmt.Sprintf(
 		"corrections have given %s a final status that the export contradicts, and no event can replace that status yet; "+
 			"once the topic has an event from %s or later, run %s with a new export that still has those rows",
-		plural.Count(count, "delivery"), corrections.Instant(last), warnings.RepairCommand))
+		humanize.Count(count, "delivery"), corrections.Instant(last), warnings.RepairCommand))
 }

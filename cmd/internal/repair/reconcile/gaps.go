@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/counting"
 	"deliverystat/health/comparison"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // The names of the counts in the API field as_of.comparison.not_proved. That field can also name dimensions.
@@ -228,7 +228,7 @@ func (g *gaps) addTo(r *Report) {
 		slices.Sort(differing)
 		r.Notes = append(r.Notes, fmt.Sprintf("deliverystat lacks the exported status of %s without a usable time, such as %s: "+
 			"such a row is not in the counts below, and is corrected only once the query gives it a time",
-			plural.Count(len(differing), "row"), strings.Join(differing[:min(len(differing), few)], ", ")))
+			humanize.Count(len(differing), "row"), strings.Join(differing[:min(len(differing), few)], ", ")))
 	}
 	r.NotProved = []string{}
 	if g.partial {

@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // checkAge rejects an outdated export, such as the last file of a job that has stopped. Nearly all deliveries would
@@ -58,7 +58,7 @@ func (c *comparer) checkEmpty(hasHeader bool) *corrections.Refusal {
 	if len(ignored) > 0 {
 		return corrections.GuardEmpty.Refuse("no row can be compared: %s", c.describeIgnored(ignored))
 	}
-	return corrections.GuardEmpty.Refuse("the export is empty, but deliverystat has %s: check that the query has succeeded", plural.Count(live, "live delivery"))
+	return corrections.GuardEmpty.Refuse("the export is empty, but deliverystat has %s: check that the query has succeeded", humanize.Count(live, "live delivery"))
 }
 
 // checkCorrections runs the guards that judge an export by the corrections that the run would publish. The result may
@@ -94,7 +94,7 @@ func (c *comparer) checkUnreadDimension(r *Report) *corrections.Refusal {
 	}
 	return corrections.GuardMissingRegion.Refuse("the export would add %s without the %s that the events have, and these columns were not read: %.200s; "+
 		"export the right column AS %[2]s, or leave the others out",
-		plural.Count(added, "delivery"), c.settings.Dimensions[lacking], codecs.Printable(strings.Join(c.unreadColumns, ", ")))
+		humanize.Count(added, "delivery"), c.settings.Dimensions[lacking], codecs.Printable(strings.Join(c.unreadColumns, ", ")))
 }
 
 // checkMassClose rejects an export that may be empty, cut off or older than --as-of says. newer is the number of

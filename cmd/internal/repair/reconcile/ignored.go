@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // This file names the counted deliveries whose exported row has a status that the profile ignores. They are compared
@@ -45,5 +45,5 @@ func (l *ledger) describeIgnored(ids []string) string {
 		parts = append(parts, fmt.Sprintf("%d %q", rows[status], status))
 	}
 	return fmt.Sprintf("the export has %s in a status (%s) that the profile ignores by the filter %s; %s",
-		plural.Count(len(ids), "counted delivery"), strings.Join(parts, ", "), l.ignored.Filter, countIgnoredStatus)
+		humanize.Count(len(ids), "counted delivery"), strings.Join(parts, ", "), l.ignored.Filter, countIgnoredStatus)
 }

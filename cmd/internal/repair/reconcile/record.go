@@ -17,8 +17,7 @@ import (
 	"deliverystat/desk/store"
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/text/duration"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
@@ -30,7 +29,7 @@ func parseInterval(text string) (time.Duration, error) {
 	if text == "once" {
 		return 0, nil
 	}
-	interval, err := duration.Parse(text)
+	interval, err := humanize.ParseDuration(text)
 	if err != nil || interval < time.Second {
 		return 0, fmt.Errorf("want the time until the next run, such as 15m or 1d, or once, got %.64q", text)
 	}
@@ -142,7 +141,7 @@ func (r *recorder) record(ctx context.Context, report *Report, o *Options) error
 }
 
 func describeVerdict(run *comparison.Run) string {
-	text := "recorded " + plural.Count(run.Differences(), "difference")
+	text := "recorded " + humanize.Count(run.Differences(), "difference")
 	if run.Repaired > 0 {
 		text += fmt.Sprintf(" and %d repaired", run.Repaired)
 	}

@@ -14,7 +14,7 @@ import (
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/health/comparison"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // Report is the result of a run. Its counts are from before any correction.
@@ -246,7 +246,7 @@ func (c *comparer) report(at codecs.Position) *Report {
 func (c *comparer) addNotes(r *Report, unseen int64) {
 	if len(r.harmless) > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("the closing times of %s, such as %q, differ by about an hour or more within their day; --apply sets the exported ones",
-			plural.Count(len(r.harmless), "delivery"), r.harmless[0].ID))
+			humanize.Count(len(r.harmless), "delivery"), r.harmless[0].ID))
 	}
 	if c.eventTime != codecs.None && c.eventTime+c.tolerance() < unseen {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",

@@ -12,8 +12,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/internal/backoff"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/duration"
 )
 
 // pollInterval is how often the table is advanced while events may be in flight.
@@ -282,7 +282,7 @@ func ParseAsOf(text string, now, saved time.Time) (time.Time, error) {
 	if strings.EqualFold(text, "now") {
 		return saved, nil
 	}
-	if at, err := duration.Ago(text, now); err == nil {
+	if at, err := humanize.Ago(text, now); err == nil {
 		return at, nil
 	}
 	// psql prints the second layout.

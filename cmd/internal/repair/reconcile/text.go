@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 )
 
 const (
@@ -189,7 +189,7 @@ func printCount(out *terminal.Printer, format string, n int) {
 func describeAliases(all []Alias) string {
 	var parts []string
 	for _, a := range all {
-		parts = append(parts, fmt.Sprintf("%q as %s in %s", a.Name, a.Status, plural.Count(a.Rows, "row")))
+		parts = append(parts, fmt.Sprintf("%q as %s in %s", a.Name, a.Status, humanize.Count(a.Rows, "row")))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -7,8 +7,8 @@ import (
 
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 )
 
 // Sequel has what the beginning of a text report needs from outside the comparison.
@@ -31,13 +31,13 @@ func (r *Report) printVerdict(out *terminal.Printer, s Sequel) {
 	case r.Applied:
 		out.Line("The counts agree with the export%s: %s", r.reservation(), r.describeCorrections())
 	case remaining > 0:
-		out.Line("Found %s from the export, and changed nothing.", plural.Count(remaining, "difference"))
+		out.Line("Found %s from the export, and changed nothing.", humanize.Count(remaining, "difference"))
 	default:
 		out.Line("The counts agree with the export%s.", r.reservation())
 	}
 	attributesDiffer := r.Attributes != nil && r.Attributes.Differences > 0
 	if attributesDiffer {
-		out.Line("Attributes differ in %s, which changes no count per status.", plural.Count(r.Attributes.Differences, "delivery"))
+		out.Line("Attributes differ in %s, which changes no count per status.", humanize.Count(r.Attributes.Differences, "delivery"))
 	}
 	switch advice := r.adviceOnRemaining(); {
 	case advice != "":

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/command"
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 )
 
 // reportJSON is the output of --output=json.
@@ -28,9 +28,9 @@ func (r *Report) forJSON(next string) reportJSON {
 
 // verdict says what the run has done or would do, and whether that is all.
 func (r *Report) verdict() string {
-	text := "This run has corrected " + plural.Count(r.Corrected, "delivery") + "."
+	text := "This run has corrected " + humanize.Count(r.Corrected, "delivery") + "."
 	if r.DryRun {
-		text = "Without --dry-run, this run would correct " + plural.Count(r.Corrected, "delivery") + "."
+		text = "Without --dry-run, this run would correct " + humanize.Count(r.Corrected, "delivery") + "."
 	}
 	switch missing := r.describeMissing(); {
 	case r.Refusal != nil:
@@ -38,7 +38,7 @@ func (r *Report) verdict() string {
 	case r.NeedsRestart:
 		text += " First restart all processors with this profile."
 	case len(r.Oversized) > 0:
-		text += " It leaves out " + plural.Count(len(r.Oversized), "delivery ID") + " with too many records."
+		text += " It leaves out " + humanize.Count(len(r.Oversized), "delivery ID") + " with too many records."
 	case missing != "":
 		text += " That is not all: " + missing + "."
 	case len(r.doubts()) > 0:
@@ -75,13 +75,13 @@ func (r *Report) print(out *terminal.Printer, next string) {
 	}
 	if r.StaleSummaries > 0 {
 		out.Line("left the named attributes in the summaries of %s, because Kafka has deleted some of their events",
-			plural.Count(r.StaleSummaries, "delivery"))
+			humanize.Count(r.StaleSummaries, "delivery"))
 	}
 	if r.Settled.Rejected > 0 {
-		out.Line("%s %s, for which no warning remains", settled, plural.Count(r.Settled.Rejected, "rejected event"))
+		out.Line("%s %s, for which no warning remains", settled, humanize.Count(r.Settled.Rejected, "rejected event"))
 	}
 	if r.Settled.Skipped > 0 {
-		out.Line("%s up to %s, for which no warning remains", settled, plural.Count(r.Settled.Skipped, "skipped record"))
+		out.Line("%s up to %s, for which no warning remains", settled, humanize.Count(r.Settled.Skipped, "skipped record"))
 	}
 	for _, note := range slices.Concat(r.Notes, r.doubts()) {
 		out.Line("note: %s", note)

@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // Report is the outcome of a run, or the expected outcome of a dry run.
@@ -91,7 +91,7 @@ func (t *Topic) addInvalid(reason codecs.Reason, detail string, o origin, events
 func (r *Report) doubts() (notes []string) {
 	if r.InDoubt > 0 {
 		notes = append(notes, fmt.Sprintf("%s may still be counted wrongly (%q), because of corrections, events that could not be read again, or a stream time in the future",
-			plural.Count(r.InDoubt, "delivery"), r.FirstInDoubt))
+			humanize.Count(r.InDoubt, "delivery"), r.FirstInDoubt))
 	}
 	for _, topic := range r.Incomplete {
 		notes = append(notes, topic+" has lost records of deliveries that may still be live, so those that the earlier profile ignored are missing")
@@ -113,7 +113,7 @@ func (r *Report) Err() error {
 	}
 	if ids := r.Oversized; len(ids) > 0 {
 		return fmt.Errorf("left out %s with over %d records, such as %q, so nothing was settled: if the table should not have them, "+
-			"run deliverystat remove with each, then deliverystat warnings acknowledge profile_changed", plural.Count(len(ids), "delivery ID"), maxValues, slices.Min(ids))
+			"run deliverystat remove with each, then deliverystat warnings acknowledge profile_changed", humanize.Count(len(ids), "delivery ID"), maxValues, slices.Min(ids))
 	}
 	missing := r.describeMissing()
 	if missing == "" {

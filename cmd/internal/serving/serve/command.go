@@ -10,7 +10,6 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/service"
-	"deliverystat/cmd/internal/serving/buildinfo"
 	"deliverystat/operations/exit"
 )
 
@@ -62,7 +61,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	s, err := service.New(ctx, service.Options{
 		Serve: c.Serve, Instance: c.Instance, Listen: c.Listen,
 		Client: client, Effective: p.Parsed.Effective(), Given: given, CreateTopics: p.Parsed.CommandLine("topics create"),
-		PrintACLs: p.Parsed.PrintACLs(), Build: buildinfo.Read().Build, Logger: p.Logger,
+		PrintACLs: p.Parsed.PrintACLs(), Build: service.ReadBuildInfo().Build, Logger: p.Logger,
 	})
 	if service.IsConflict(err) {
 		return c.explainConflicts(err)

@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/serving/buildinfo"
+	"deliverystat/cmd/internal/service"
 	"deliverystat/codecs"
 )
 
@@ -34,7 +34,7 @@ func (c *Command) Run(_ context.Context, p *command.Process) error {
 		p.Printf("%s", licenses)
 		return nil
 	}
-	b := buildinfo.Read()
+	b := service.ReadBuildInfo()
 	if c.WantsJSON() {
 		p.Out().JSON(map[string]string{
 			"version": b.Version, "revision": b.Revision, "go": b.GoVersion, "goka": b.Goka, "sarama": b.Sarama, "tzdata": codecs.ZoneDatabase,

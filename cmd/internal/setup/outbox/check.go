@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // State is what is known of a link between the database and the topic.
@@ -151,7 +151,7 @@ func (t *Tail) onePartition(connectors []Connector) Link {
 		l.add(fmt.Sprintf("%d of %d records are not in the partition of their key: %s; another producer writes to the topic, or partitions were added",
 			t.misplaced.count, t.records, t.misplaced.first))
 	default:
-		l.Text = fmt.Sprintf("%s records of %s keys, all partitioned by %s", plural.Thousands(t.records), plural.Thousands(len(t.keys)), t.hasher)
+		l.Text = fmt.Sprintf("%s records of %s keys, all partitioned by %s", humanize.Thousands(t.records), humanize.Thousands(len(t.keys)), t.hasher)
 	}
 	for _, c := range connectors {
 		c.checkPlacement(&l)
@@ -171,15 +171,15 @@ func (t *Tail) commitOrder(connectors []Connector) Link {
 		l.State = NotSeen
 		l.Text = fmt.Sprintf("%s of %s records could not be compared with earlier records of their key (first: %s): "+
 			"the log position is missing, or from another log, as after a failover; no other record is out of order",
-			plural.Thousands(t.uncompared.count), plural.Thousands(t.records), t.uncompared.first)
+			humanize.Thousands(t.uncompared.count), humanize.Thousands(t.records), t.uncompared.first)
 	default:
-		l.State, l.Text = OK, fmt.Sprintf("none of %s is out of order", plural.Thousands(t.placed))
+		l.State, l.Text = OK, fmt.Sprintf("none of %s is out of order", humanize.Thousands(t.placed))
 	}
 	for _, c := range connectors {
 		c.checkOrder(&l)
 	}
 	if t.repeated > 0 {
-		l.Text += fmt.Sprintf("; %s repeated, as after a restart", plural.Thousands(t.repeated))
+		l.Text += fmt.Sprintf("; %s repeated, as after a restart", humanize.Thousands(t.repeated))
 	}
 	return l
 }

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 )
 
 // defaultMaxRequest is Kafka's max.request.size for producers that set none.
@@ -33,7 +33,7 @@ func nothingDropped(topic Topic, connectors []Connector) Link {
 		largest = min(largest, topic.MaxMessageBytes)
 	}
 	if l.State == OK {
-		l.Text = fmt.Sprintf("an event that cannot be sent stops its connector, as would an event of more than %s bytes", plural.Thousands(largest))
+		l.Text = fmt.Sprintf("an event that cannot be sent stops its connector, as would an event of more than %s bytes", humanize.Thousands(largest))
 	}
 	return l
 }

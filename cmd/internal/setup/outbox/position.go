@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"strconv"
 
-	"deliverystat/internal/formats/logposition"
+	"deliverystat/codecs/changeevent"
 )
 
 // Position is the position of a change in the database log. It is read from Debezium's source block, which the
@@ -43,7 +43,7 @@ type sourceBlock struct {
 // change after a PostgreSQL connector starts.
 func (b *sourceBlock) position(raw []byte) Position {
 	if b.File != "" {
-		parsed := logposition.Parse(string(raw))
+		parsed := changeevent.ParseLogPosition(string(raw))
 		at, ok := parsed.Binlog()
 		return Position{
 			log:   b.Connector + " server " + b.ServerID.String() + " binlog " + at.Name,

@@ -10,7 +10,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs/samples"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/operations/exit"
 )
 
@@ -66,7 +66,7 @@ func (c *checkCommand) fill(ctx context.Context, p *command.Process, r *checkRep
 	}
 	if err != nil {
 		r.Errors = strings.Split(err.Error(), "\n")
-		return fmt.Errorf("profile %s is invalid: %s", c.File, plural.Count(len(r.Errors), "error"))
+		return fmt.Errorf("profile %s is invalid: %s", c.File, humanize.Count(len(r.Errors), "error"))
 	}
 	r.Profile, r.Warnings = profile.Describe(), append(r.Warnings, profile.Warnings()...)
 	if len(profile.Attributes()) > 0 && len(c.Sources) == 0 {

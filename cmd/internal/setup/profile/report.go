@@ -4,8 +4,8 @@ import (
 	"io"
 	"strings"
 
+	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
-	"deliverystat/internal/text/plural"
 )
 
 // checkReport is the output of profile check --output=json.
@@ -48,7 +48,7 @@ func (r *checkReport) print(out *terminal.Printer) {
 		return
 	}
 	each("%s", s.First)
-	out.Line("%s: %s, %d ignored, %d rejected", plural.Count(s.Records, "record"), plural.Count(s.Events, "event"), s.Ignored, s.Rejected)
+	out.Line("%s: %s, %d ignored, %d rejected", humanize.Count(s.Records, "record"), humanize.Count(s.Events, "event"), s.Ignored, s.Rejected)
 	var summary strings.Builder
 	_, _ = s.summary.WriteTo(&summary) // fails only where a Builder does
 	out.Text(summary.String())

@@ -12,7 +12,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
 	"deliverystat/model/named"
 	"deliverystat/operations/inspect/table"
@@ -108,7 +108,7 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 	}
 	for _, topic := range topics {
 		if len(topics) > 1 {
-			c.notes = append(c.notes, "the sample has "+plural.Count(shifted[topic].events(), "event")+" of topic "+topic)
+			c.notes = append(c.notes, "the sample has "+humanize.Count(shifted[topic].events(), "event")+" of topic "+topic)
 		}
 		if warning := shifted[topic].warning(topic); warning != "" {
 			c.warnings = append(c.warnings, warning)

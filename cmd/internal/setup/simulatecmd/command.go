@@ -12,9 +12,9 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/setup/simulate"
 	"deliverystat/internal/terminal"
 	"deliverystat/operations/exit"
+	"deliverystat/operations/setup/market"
 	"deliverystat/processors/simulator"
 )
 
@@ -90,14 +90,14 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	producer, err := simulate.NewProducer(ctx, cluster.Config, topic, nil)
+	producer, err := market.NewProducer(ctx, cluster.Config, topic, nil)
 	if err != nil {
 		return exit.With(exit.Unreachable, err)
 	}
 	if terminal.Is(p.Stderr) {
-		defer simulate.Progress(p.Stderr, c.Events, producer.Sent)()
+		defer market.Progress(p.Stderr, c.Events, producer.Sent)()
 	}
-	err = simulate.Produce(ctx, simulated.Next, producer, c.Rate)
+	err = market.Produce(ctx, simulated.Next, producer, c.Rate)
 	if err = cmp.Or(err, producer.Close()); err != nil {
 		return fmt.Errorf("stopped after %d of %d events: %w", producer.Sent(), c.Events, err)
 	}

@@ -7,11 +7,10 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/command"
-	"deliverystat/cmd/internal/setup/market"
-	"deliverystat/cmd/internal/setup/simulate"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/setup/market"
 )
 
 // searchedRecords at the end of the input reach back beyond what a user has sent since the last run.
@@ -39,7 +38,7 @@ func (c *Command) runLive(ctx context.Context, p *command.Process, cluster *brok
 		return err
 	}
 	m := market.Continuing(c.Lifecycle(), uint64(c.Seed), slices.Concat(sent...), time.Now())
-	producer, err := simulate.NewProducer(ctx, cluster.Config, topic, nil)
+	producer, err := market.NewProducer(ctx, cluster.Config, topic, nil)
 	if err != nil {
 		return exit.With(exit.Unreachable, err)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/setup/topicscmd/iampolicy"
 	"deliverystat/operations/inspect/acl"
 )
 
@@ -32,7 +31,7 @@ func (c *aclsCommand) Check(problems *config.Problems) {
 	if kind, name, ok := strings.Cut(c.Principal, ":"); !ok || kind == "" || name == "" {
 		problems.Add("principal", "want TYPE:NAME, such as User:deliverystat, got %q", c.Principal)
 	}
-	if _, err := iampolicy.For(nil, c.MSKCluster); c.MSKCluster != "" && err != nil {
+	if _, err := acl.IAMPolicy(nil, c.MSKCluster); c.MSKCluster != "" && err != nil {
 		problems.Add("msk-cluster", "%v", err)
 	}
 }
@@ -56,7 +55,7 @@ func (c *aclsCommand) Run(_ context.Context, p *command.Process) error {
 		lines[i] = strings.TrimSpace(lines[i] + " " + config.Quoted(c.ToolFlags()...))
 	}
 	if c.MSKCluster != "" {
-		policy, err := iampolicy.For(permissions, c.MSKCluster)
+		policy, err := acl.IAMPolicy(permissions, c.MSKCluster)
 		if err != nil {
 			return err
 		}

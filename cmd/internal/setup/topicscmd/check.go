@@ -10,7 +10,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/internal/text/plural"
+	"deliverystat/internal/humanize"
 	"deliverystat/processors/topics"
 )
 
@@ -59,9 +59,9 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	if slices.ContainsFunc(r.Findings, isMissing) {
 		out.Raw("create the missing topics with: " + create + "\n")
 	}
-	checked := plural.Count(r.Existing, "topic")
+	checked := humanize.Count(r.Existing, "topic")
 	if len(c.Names()) > 0 {
-		checked += " and " + plural.Count(len(c.Names()), "source")
+		checked += " and " + humanize.Count(len(c.Names()), "source")
 	}
 	out.Line("%s are configured correctly", checked)
 	return nil
@@ -119,13 +119,13 @@ func failureOf(r *deployment.TopicsReport, cluster *deployment.Topics, create st
 	case failures == 0:
 		return nil
 	case missing && !r.PartitionsAdded:
-		return fmt.Errorf("topic check failed with %s; create the missing topics with: %s", plural.Count(failures, "error"), create)
+		return fmt.Errorf("topic check failed with %s; create the missing topics with: %s", humanize.Count(failures, "error"), create)
 	case wrongSettings:
-		return fmt.Errorf("topic check failed with %s; to print the commands that fix the settings, run: %s --dry-run", plural.Count(failures, "error"), create)
+		return fmt.Errorf("topic check failed with %s; to print the commands that fix the settings, run: %s --dry-run", humanize.Count(failures, "error"), create)
 	case unsafe && cluster.HasOneBroker():
-		return fmt.Errorf("topic check failed with %s; %s", plural.Count(failures, "error"), config.OneBrokerAdvice)
+		return fmt.Errorf("topic check failed with %s; %s", humanize.Count(failures, "error"), config.OneBrokerAdvice)
 	default:
-		return fmt.Errorf("topic check failed with %s", plural.Count(failures, "error"))
+		return fmt.Errorf("topic check failed with %s", humanize.Count(failures, "error"))
 	}
 }
 
