@@ -6,6 +6,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
+	"deliverystat/operations/inspect/table"
 )
 
 // Backlog has the offsets that a source or the input held at one moment, to compare with the progress of the processors.
@@ -52,5 +53,5 @@ func (b *Backlog) Next(counted []codecs.PartitionCounts) ([]int64, error) {
 	if b.Reader.Group != "" {
 		return b.Reader.Committed(b.identity)
 	}
-	return CountedOffsets(counted, b.identity.ID, len(b.Ranges)), nil
+	return table.CountedOffsets(counted, b.identity.ID, len(b.Ranges)), nil
 }

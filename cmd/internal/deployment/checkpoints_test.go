@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
+	"deliverystat/operations/inspect/table"
 )
 
 func TestCountedOffsetsAreThoseOfThePresentLog(t *testing.T) {
@@ -16,5 +16,5 @@ func TestCountedOffsetsAreThoseOfThePresentLog(t *testing.T) {
 		{Partition: 2, TopicID: "former", Position: 7},
 	}
 
-	require.Equal(t, []int64{24, 58, 0}, deployment.CountedOffsets(counts, "present", 3))
+	require.Equal(t, []int64{24, 58, 0}, table.CountedOffsets(counts, "present", 3))
 }

@@ -14,8 +14,8 @@ import (
 	"deliverystat/health/warnings"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 	"deliverystat/views"
 )
@@ -87,7 +87,7 @@ func (r *Reader) recordedState(ctx context.Context, rows []*codecs.Progress) (*S
 		Cache:     &warnings.Cache{},
 	}
 	state := &State{Facts: facts, CheckpointRows: rows, OutdatedAttributes: outdatedAttributes(rows)}
-	counted, err := audit.CountsProgress(ctx, client, r.Topics.CountsTable)
+	counted, err := table.CountsCheckpointRow(ctx, client, r.Topics.CountsTable)
 	if err != nil || counted == nil {
 		return state, err
 	}

@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/health/ledger"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 // Source is the state of a source topic.
@@ -23,13 +22,6 @@ func (r *Reader) CountedPartitions(ctx context.Context) ([]codecs.PartitionCount
 	return (&audit.Source{Client: r.Cluster.Client, Topics: r.Topics}).CountedPartitions(ctx)
 }
 
-// SourceNames returns the configured sources and the sources that the processors report, in order.
-func SourceNames(configured []string, counted []codecs.PartitionCounts) []string {
-	names := slices.Concat(configured, ledger.Sources(counted))
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
 // ReadSources returns all sources, in order. One reading cannot show that a consumer stands still, so a source is
 // stalled only behind a hanging transaction. After an error, the result has the sources that could be read.
 func (r *Reader) ReadSources(ctx context.Context) ([]Source, error) {
@@ -39,7 +31,7 @@ func (r *Reader) ReadSources(ctx context.Context) ([]Source, error) {
 	}
 	var all []Source
 	var failures []error
-	for _, topic := range SourceNames(r.Sources, counted) {
+	for _, topic := range table.SourceNames(r.Sources, counted) {
 		source, err := r.readSource(ctx, topic)
 		switch {
 		case kafka.Forbidden(err):

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
+	"deliverystat/operations/inspect/table"
 )
 
 // setGroup makes the broker describe the consumer group of orders, whose only member owns some partitions.
@@ -81,5 +81,5 @@ func TestOffsetsOfAReplacedInputDoNotCount(t *testing.T) {
 		{Partition: 2, TopicID: "current", Position: 7},
 		{Partition: 3, TopicID: "current", Position: 4},
 	}
-	require.Equal(t, []int64{0, 0, 7}, deployment.CountedOffsets(counted, "current", 3))
+	require.Equal(t, []int64{0, 0, 7}, table.CountedOffsets(counted, "current", 3))
 }

@@ -14,6 +14,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 	"deliverystat/processors/topics"
 )
@@ -136,7 +137,7 @@ func (c *Topics) Check(ctx context.Context) *TopicsReport {
 // compareSettings adds what serve would say about the settings, if they differ from those of the table.
 func (c *Topics) compareSettings(ctx context.Context, r *TopicsReport) error {
 	names := c.settings.Topics()
-	table, ok := c.Existing[names.DeliveryTable]
+	tableTopic, ok := c.Existing[names.DeliveryTable]
 	if !ok {
 		return nil
 	}
@@ -146,7 +147,7 @@ func (c *Topics) compareSettings(ctx context.Context, r *TopicsReport) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, tableTimeout)
 	defer cancel()
-	rows, err := audit.Progress(ctx, c.Client, names.DeliveryTable, table.Partitions)
+	rows, err := table.CheckpointRows(ctx, c.Client, names.DeliveryTable, tableTopic.Partitions)
 	if err != nil {
 		return err
 	}

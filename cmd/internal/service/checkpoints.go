@@ -7,7 +7,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/monitor"
 )
 
@@ -28,7 +28,7 @@ func (s *Service) checkpoints() func(context.Context) (monitor.Checkpoints, erro
 				return nil, err
 			}
 			defer func() { _ = cluster.Close() }() // it only reads
-			return audit.Checkpoints(ctx, cluster, &s.topics)
+			return table.SourceCheckpoints(ctx, cluster, &s.topics)
 		})
 		if err != nil {
 			return nil, err

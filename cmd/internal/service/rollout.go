@@ -8,7 +8,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 const (
@@ -71,7 +71,7 @@ func (s *Service) checkpointRows(ctx context.Context, n int32) ([]*codecs.Progre
 		return nil, err
 	}
 	defer func() { _ = cluster.Close() }() // it only reads
-	return audit.Progress(ctx, cluster, s.topics.DeliveryTable, n)
+	return table.CheckpointRows(ctx, cluster, s.topics.DeliveryTable, n)
 }
 
 // rolloutCheck keeps the last processor of a rollout unready until its settings are in effect. So they are when

@@ -14,15 +14,15 @@ import (
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 )
 
 // checkSettings compares this replica's settings with those stored in the table. It runs before the replica
 // joins the group, so one that is refused does not disturb the others.
 func (s *Service) checkSettings(ctx context.Context, cluster *brokers.Cluster, partitions int32) error {
-	rows, err := audit.Progress(ctx, cluster.Client, s.topics.DeliveryTable, partitions)
+	rows, err := table.CheckpointRows(ctx, cluster.Client, s.topics.DeliveryTable, partitions)
 	if err != nil {
 		return err
 	}

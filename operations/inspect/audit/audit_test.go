@@ -13,6 +13,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 // noon is the time at which the tests' deliveries begin.
@@ -55,18 +56,18 @@ type written struct {
 	value []byte
 }
 
-func tableAt(t *testing.T, target int64, log []written) *audit.DeliveryTable {
+func tableAt(t *testing.T, target int64, log []written) *table.Snapshot {
 	t.Helper()
-	f := audit.NewDeliveryTable(target)
+	f := table.NewSnapshot(target)
 	for _, w := range log {
 		require.NoError(t, f.Apply(w.key, w.value))
 	}
 	return f
 }
 
-func recount(t *testing.T, f *audit.DeliveryTable) audit.Counts {
+func recount(t *testing.T, f *table.Snapshot) audit.Counts {
 	t.Helper()
-	counts, err := f.Recount(settings())
+	counts, err := audit.RecountRows(f, settings())
 	require.NoError(t, err)
 	return counts
 }
@@ -117,7 +118,7 @@ func TestAPositionThatIsNotInTheLogIsMissed(t *testing.T) {
 	require.False(t, missed.Reached())
 	require.False(t, ahead.Missed())
 	require.False(t, ahead.Reached())
-	require.EqualValues(t, 3, ahead.Progress().Position)
+	require.EqualValues(t, 3, ahead.Checkpoint.Position)
 }
 
 // The owner evicted a delivery and wrote its tombstone an epoch later, at the same position.
@@ -249,10 +250,10 @@ func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 }
 
 func TestUnreadableRowsAreErrors(t *testing.T) {
-	require.Error(t, audit.NewDeliveryTable(1).Apply(codecs.ProgressKey, []byte("?")))
+	require.Error(t, table.NewSnapshot(1).Apply(codecs.ProgressKey, []byte("?")))
 	require.Error(t, audit.NewCountsTable().Apply(codecs.ProgressKey, []byte("?")))
 	f := tableAt(t, 1, []written{{"D-1", []byte(strings.Repeat("\xff", 20))}, {codecs.ProgressKey, checkpointRow(1, 0)}})
-	_, err := f.Recount(settings())
+	_, err := audit.RecountRows(f, settings())
 	require.ErrorContains(t, err, `reading the row of delivery "D-1"`)
 }
 

@@ -21,12 +21,12 @@
 //
 // So an audit reads the counts first. They set a target position for each partition. Then it
 // reads each partition of the table up to the last checkpoint row of that position, see
-// [DeliveryTable]. The service need not stop, and partitions can have different positions.
+// [table.Snapshot]. The service need not stop, and partitions can have different positions.
 //
 // The table is compacted, so a row before the target may be missing if it was written again
 // after the target. Compaction spares records that are younger than min.compaction.lag.ms, which
 // is an hour or more. So the result is exact if the target is the end of the log, or younger
-// than that. If the counts are further behind, [DeliveryTable.Missed] reports it, and an audit
+// than that. If the counts are further behind, [table.Snapshot.Missed] reports it, and an audit
 // is possible again when they have caught up.
 //
 // The input is not compacted. A replay from offset 0 is exact for any position. Where retention

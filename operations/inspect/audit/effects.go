@@ -10,6 +10,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 )
 
 // effects looks up events in the rows and endings of the table. Unlike a replay, that needs no earlier events,
@@ -46,8 +47,8 @@ type rowless struct {
 func (x *effects) home(id string) int32 {
 	tables := x.rows.tables
 	p := kafka.Hasher(x.rows.Settings[0].KeyPartitioner).Partition([]byte(id), int32(len(tables)))
-	if tables[p].Value(id) == nil { // other producers may wrap the key
-		if i := slices.IndexFunc(tables, func(t *DeliveryTable) bool { return t.Value(id) != nil }); i >= 0 {
+	if tables[p].Rows[id] == nil { // other producers may wrap the key
+		if i := slices.IndexFunc(tables, func(t *table.Snapshot) bool { return t.Rows[id] != nil }); i >= 0 {
 			return int32(i)
 		}
 		if ending, found := x.endings.find(id); found {
@@ -65,15 +66,15 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 		return false, nil
 	}
 	s, table := x.rows.Settings[home], x.rows.tables[home]
-	now := counting.StreamTimeOf(table.Progress())
+	now := counting.StreamTimeOf(table.Checkpoint)
 	var stored []byte
 	if found, ok := x.endings.find(e.DeliveryID); ok && found.partition == home {
 		stored = found.value
 	}
-	if table.Value(e.DeliveryID) == nil && plainlyEnded(s, &table.Progress().Endings, stored, e) {
+	if table.Rows[e.DeliveryID] == nil && plainlyEnded(s, &table.Checkpoint.Endings, stored, e) {
 		return false, nil
 	}
-	row, ending, err := table.delivery(x.rows.Settings[home], e.DeliveryID, stored)
+	row, ending, err := deliveryIn(table, x.rows.Settings[home], e.DeliveryID, stored)
 	if err != nil {
 		return false, err
 	}
@@ -85,7 +86,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	}
 	reach := now.Reach
 	if !inInput { // a rebuilt table has not seen what its input had lost
-		reach = max(reach, s.OrderTime(counting.SeenFrom(table.Progress()), e.Status))
+		reach = max(reach, s.OrderTime(counting.SeenFrom(table.Checkpoint), e.Status))
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -107,7 +108,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 }
 
 func (x *effects) addRowless(e *codecs.Event, r rowless) {
-	s, now := x.rows.Settings[r.home], counting.StreamTimeOf(x.rows.tables[r.home].Progress())
+	s, now := x.rows.Settings[r.home], counting.StreamTimeOf(x.rows.tables[r.home].Checkpoint)
 	r.key.Hash = 0 // as in rowHas
 	if known, ok := x.rowless[e.DeliveryID]; ok {
 		if c := s.Compare(&r.key, &known.key); c < 0 || c == 0 && !r.inInput {

@@ -12,6 +12,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
@@ -38,7 +39,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 			e.Hash = s.Lifecycle.HashEvent(&e)
 			return e
 		}
-		replay, table := processors.NewReplay(s), NewDeliveryTable(0)
+		replay, snapshot := processors.NewReplay(s), table.NewSnapshot(0)
 		var log []codecs.Event
 		for i := range 100 {
 			e := event(i - random.IntN(40))
@@ -47,14 +48,14 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 			verdict := replay.Apply(&codecs.Record{Timestamp: base + int64(i)*int64(time.Second)}, &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}, false)
 			// Rows that expire stay, as if their tombstones were pending.
 			if row := replay.Row(e.DeliveryID); row != nil {
-				table.snapshot.Rows[e.DeliveryID] = s.Lifecycle.AppendRow(nil, row)
+				snapshot.Rows[e.DeliveryID] = s.Lifecycle.AppendRow(nil, row)
 			} else if before != nil || verdict.Result != counting.Late {
-				delete(table.snapshot.Rows, e.DeliveryID)
+				delete(snapshot.Rows, e.DeliveryID)
 			}
 		}
 		now := replay.StreamTime()
-		table.snapshot.Checkpoint = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
-		table.snapshot.Checkpoint.Endings = codecs.Endings{Generation: 1, Reach: s.Reach(now), Until: now.EndingsUntil, InputStart: codecs.None}
+		snapshot.Checkpoint = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
+		snapshot.Checkpoint.Endings = codecs.Endings{Generation: 1, Reach: s.Reach(now), Until: now.EndingsUntil, InputStart: codecs.None}
 		endings := newEndingSet()
 		for _, e := range log {
 			if ending := replay.Ending(e.DeliveryID); ending != nil {
@@ -65,7 +66,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 		}
 		faults := func(start int, log []codecs.Event) []string {
 			x := &effects{
-				rows:     recounted(t, s, table),
+				rows:     recounted(t, s, snapshot),
 				endings:  endings,
 				complete: []bool{start == 0}, rowless: map[string]rowless{}, spans: spans{},
 			}
@@ -97,14 +98,14 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 // effectsOf returns the lookups in a table that equals replay.
 func effectsOf(t *testing.T, s *counting.Settings, replay *processors.Replay, ids []string) *effects {
 	t.Helper()
-	now, table, endings := replay.StreamTime(), NewDeliveryTable(0), newEndingSet()
-	table.snapshot.Checkpoint = &codecs.Progress{
+	now, snapshot, endings := replay.StreamTime(), table.NewSnapshot(0), newEndingSet()
+	snapshot.Checkpoint = &codecs.Progress{
 		Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord,
 		Endings: codecs.Endings{Generation: 1, Reach: now.Reach, InputStart: codecs.None},
 	}
 	for _, id := range ids {
 		if row := replay.Row(id); row != nil {
-			table.snapshot.Rows[id] = s.Lifecycle.AppendRow(nil, row)
+			snapshot.Rows[id] = s.Lifecycle.AppendRow(nil, row)
 		}
 		if ending := replay.Ending(id); ending != nil {
 			endings.want(id)
@@ -112,7 +113,7 @@ func effectsOf(t *testing.T, s *counting.Settings, replay *processors.Replay, id
 		}
 	}
 	return &effects{
-		rows: recounted(t, s, table), endings: endings,
+		rows: recounted(t, s, snapshot), endings: endings,
 		complete: []bool{false}, rowless: map[string]rowless{}, spans: spans{},
 	}
 }
@@ -193,7 +194,7 @@ func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
 	replay := processors.NewReplay(s)
 	replay.Apply(&codecs.Record{Timestamp: now.UnixNano()}, &codecs.Decoded{Event: codecs.Event{DeliveryID: "new", OccurredAt: now.UnixNano()}}, false)
 	x := effectsOf(t, s, replay, nil)
-	checkpointRow := x.rows.tables[0].Progress() // rebuilt a week ago, and idle since
+	checkpointRow := x.rows.tables[0].Checkpoint // rebuilt a week ago, and idle since
 	checkpointRow.Endings.InputStart = counting.NoRecordYet
 	checkpointRow.Described = []codecs.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(now.AddDate(0, 0, -7).UnixNano())}}
 
@@ -221,20 +222,20 @@ func TestAHeldRowIsNoDifference(t *testing.T) {
 	}
 	first, created, ended, last := event("b", "CREATED", -6), event("a", "CREATED", -5), event("a", "DELIVERED", -4), event("b", "ASSIGNED", 0)
 	rewound := replayOf(first, created, last, ended)
-	table, counts := effectsOf(t, s, rewound, []string{"a", "b"}).rows.tables[0], countsOf(rewound.Tally())
+	snapshot, counts := effectsOf(t, s, rewound, []string{"a", "b"}).rows.tables[0], countsOf(rewound.Tally())
 	require.Equal(t, Count{Live: 1, Closed: 1}, counts.Deliveries())
 
-	got, err := replayedCounts(s, replayOf(first, created, ended, last), table, counts)
+	got, err := replayedCounts(s, replayOf(first, created, ended, last), snapshot, counts)
 	require.NoError(t, err)
 	require.Empty(t, Compare(counts, got))
 
-	got, err = replayedCounts(s, replayOf(first, created, last), table, counts)
+	got, err = replayedCounts(s, replayOf(first, created, last), snapshot, counts)
 	require.NoError(t, err)
 	require.Equal(t, Count{Live: 2}, got.Deliveries(), "a delivery that the events leave live is a difference")
 }
 
 // recounted returns the rows of a table with one partition.
-func recounted(t *testing.T, s *counting.Settings, table *DeliveryTable) *Recounted {
+func recounted(t *testing.T, s *counting.Settings, snapshot *table.Snapshot) *Recounted {
 	t.Helper()
-	return &Recounted{Settings: []*counting.Settings{s}, tables: []*DeliveryTable{table}}
+	return &Recounted{Settings: []*counting.Settings{s}, tables: []*table.Snapshot{snapshot}}
 }

@@ -40,8 +40,8 @@ func endingsError(err error) error {
 
 // hasEndings reports whether any partition has evicted a delivery with an ending.
 func (r *Recounted) hasEndings() bool {
-	return slices.ContainsFunc(r.tables, func(t *DeliveryTable) bool {
-		return t.Progress().Endings.Generation > 0 && t.Progress().Endings.Until != codecs.None
+	return slices.ContainsFunc(r.tables, func(t *table.Snapshot) bool {
+		return t.Checkpoint.Endings.Generation > 0 && t.Checkpoint.Endings.Until != codecs.None
 	})
 }
 
@@ -60,14 +60,14 @@ func (s *Source) collectEndings(ctx context.Context, set *endingSet, rows *Recou
 		return err
 	}
 	return endingsError(inParallel(ctx, len(rows.tables), func(ctx context.Context, p int) error {
-		return s.endings(int32(p)).Advance(ctx, rows.tables[p].Progress(), func(id string, value []byte) error {
+		return s.endings(int32(p)).Advance(ctx, rows.tables[p].Checkpoint, func(id string, value []byte) error {
 			set.add(int32(p), id, value)
 			return nil
 		})
 	}))
 }
 
-// delivery returns the row and the ending of a delivery; see [table.Delivery]. ending is its stored value, or nil.
-func (t *DeliveryTable) delivery(s *counting.Settings, id string, ending []byte) (_, _ *codecs.Row, _ error) {
-	return table.Delivery(s, t.Progress(), table.Stored{ID: id, Row: t.Value(id), Ending: ending})
+// deliveryIn returns the row and the ending of a delivery; see [table.Delivery]. ending is its stored value, or nil.
+func deliveryIn(t *table.Snapshot, s *counting.Settings, id string, ending []byte) (_, _ *codecs.Row, _ error) {
+	return table.Delivery(s, t.Checkpoint, table.Stored{ID: id, Row: t.Rows[id], Ending: ending})
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
 
@@ -49,7 +50,7 @@ func (all *originals) has(r *kafka.Record) bool {
 
 // hasForwarded reports whether a partition has forwarded an event.
 func (r *Recounted) hasForwarded() bool {
-	return slices.ContainsFunc(r.tables, func(t *DeliveryTable) bool { return t.Progress().Forwarded > 0 })
+	return slices.ContainsFunc(r.tables, func(t *table.Snapshot) bool { return t.Checkpoint.Forwarded > 0 })
 }
 
 // noteCopy completes the steps after r was replayed, if r is a forwarded copy of an event of the delivery.

@@ -90,7 +90,7 @@ func inParallel(ctx context.Context, n int, f func(ctx context.Context, i int) e
 // It also notes whose endings are needed.
 func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, topicID string) (err error) {
 	rows, settings := x.rows.tables[in.id], x.rows.Settings[in.id]
-	if in.phases, err = s.phasesOf(rows.Progress(), settings); err != nil {
+	if in.phases, err = s.phasesOf(rows.Checkpoint, settings); err != nil {
 		return err
 	}
 	in.decoder, in.codec = in.phases.Current().Decoder, replacement.NewCodec(settings.Lifecycle)
@@ -104,13 +104,13 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 			return err
 		}
 	}
-	loss, err := s.findLoss(rows.Progress(), in.id, func() (bool, error) { return rows.snapshot.InputRecreated(), nil })
+	loss, err := s.findLoss(rows.Checkpoint, in.id, func() (bool, error) { return rows.InputRecreated(), nil })
 	if err != nil {
 		return err
 	}
-	in.start, in.target = start, max(start, min(rows.Progress().Counted(), end))
+	in.start, in.target = start, max(start, min(rows.Checkpoint.Counted(), end))
 	switch {
-	case rows.Progress().TopicID != topicID:
+	case rows.Checkpoint.TopicID != topicID:
 		in.target, in.incomplete = start, "was recreated and not read since"
 	case loss.unrecorded:
 		in.target, in.incomplete = start, loss.how
@@ -119,7 +119,7 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 	case start > 0:
 		in.incomplete = fmt.Sprintf("starts at offset %d", start)
 	default:
-		if before, why := unknownBefore(in.phases, rows.Progress()); why != "" {
+		if before, why := unknownBefore(in.phases, rows.Checkpoint); why != "" {
 			in.incomplete = fmt.Sprintf("was processed %s before offset %d", why, before)
 		}
 	}
@@ -224,7 +224,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 	}
 	if in.incomplete != "" {
 		x.note("partly compared: %s/%d %s, and has the latest event of %d of %s",
-			s.Topics.Events, in.id, in.incomplete, len(confirmed), humanize.Count(len(x.rows.tables[in.id].snapshot.Rows), "row"))
+			s.Topics.Events, in.id, in.incomplete, len(confirmed), humanize.Count(len(x.rows.tables[in.id].Rows), "row"))
 		return x.rows.Parts[in.id], nil
 	}
 	remaining.Advance(math.MaxInt64, enter)
@@ -234,7 +234,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 // replayedCounts returns the counts of a replay, with the table's held rows in place of its own. A row is held
 // past its eviction if it has just changed, and that depends on when its events were processed: after a
 // rewind, for example, later than the log says.
-func replayedCounts(s *counting.Settings, replay *processors.Replay, stored *DeliveryTable, tableCounts Counts) (Counts, error) {
+func replayedCounts(s *counting.Settings, replay *processors.Replay, stored *table.Snapshot, tableCounts Counts) (Counts, error) {
 	counts := countsOf(replay.Tally())
 	if len(Compare(tableCounts, counts)) == 0 {
 		return counts, nil
@@ -246,7 +246,7 @@ func replayedCounts(s *counting.Settings, replay *processors.Replay, stored *Del
 		}
 	}
 	var buffer codecs.RowBuffer
-	for id, value := range stored.snapshot.Rows {
+	for id, value := range stored.Rows {
 		if row, err := s.ReadRow(&buffer, value); err == nil && rows[id] == nil && held(s, row, at) { // Source.Rows has reported an error
 			rows[id] = value
 		}

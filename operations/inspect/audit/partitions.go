@@ -13,6 +13,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 )
 
@@ -20,16 +21,16 @@ import (
 // after the tables were first written, even if the table was extended or recreated to match. Topics that
 // do not exist are no error.
 func (s *Source) CheckPartitions(ctx context.Context) error {
-	table, err := s.identity(s.Topics.DeliveryTable)
+	tableTopic, err := s.identity(s.Topics.DeliveryTable)
 	if err != nil {
 		return err
 	}
-	rows, err := Progress(ctx, s.Client, s.Topics.DeliveryTable, int32(table.Partitions))
+	rows, err := table.CheckpointRows(ctx, s.Client, s.Topics.DeliveryTable, int32(tableTopic.Partitions))
 	if err != nil {
 		return err
 	}
 	name, hasher, unrecorded := s.Topics.Events, kafka.Murmur2, false
-	counts := []int{table.Partitions} // that the tables were built for; 0 is unknown
+	counts := []int{tableTopic.Partitions} // that the tables were built for; 0 is unknown
 	for _, row := range rows {
 		if row != nil {
 			name = cmp.Or(counting.ValueOf(row.Settings, "events-topic"), name)
@@ -40,7 +41,7 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 	}
 	input, err := s.identity(name)
 	if errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // the tables can be verified without access to the input
-		input, err = kafka.TopicIdentity{Partitions: table.Partitions}, nil
+		input, err = kafka.TopicIdentity{Partitions: tableTopic.Partitions}, nil
 	}
 	if err != nil {
 		return err
@@ -56,7 +57,7 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 		}
 	}
 	if unrecorded {
-		keys, err := s.oldestKeys(ctx, table.Partitions)
+		keys, err := s.oldestKeys(ctx, tableTopic.Partitions)
 		if err != nil {
 			return err
 		}
@@ -85,7 +86,7 @@ func (s *Source) CountedPartitions(ctx context.Context) ([]codecs.PartitionCount
 	if table, err := s.identity(s.Topics.CountsTable); err != nil || table.Partitions == 0 {
 		return nil, err
 	}
-	checkpoint, err := CountsProgress(ctx, s.Client, s.Topics.CountsTable)
+	checkpoint, err := table.CountsCheckpointRow(ctx, s.Client, s.Topics.CountsTable)
 	if checkpoint == nil {
 		return nil, err
 	}

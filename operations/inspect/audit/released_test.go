@@ -19,6 +19,7 @@ import (
 	"deliverystat/counting/countingtest"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 )
 
@@ -94,7 +95,7 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 					return
 				}
 				require.Empty(t, audit.Compare(rows, published.Totals), "the rows")
-				if counting.NeedsMigration(tableOf(t, logs[i]["latest-delivery-table"][0]).Progress().Settings) {
+				if counting.NeedsMigration(tableOf(t, logs[i]["latest-delivery-table"][0]).Checkpoint.Settings) {
 					return // its events were counted by other rules
 				}
 				for status, n := range in.Stored.HTTP.Counts.Closed {
@@ -116,13 +117,13 @@ type closedDelivery struct {
 func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []logged, input [][]logged, rows, replayed audit.Counts) (closed []closedDelivery) {
 	t.Helper()
 	table := tableOf(t, log)
-	stored := table.Progress().Settings
+	stored := table.Checkpoint.Settings
 	if counting.NeedsMigration(stored) {
 		stored = migrated(t, profiles, stored)
 	}
 	settings, err := profiles.ParseSettings(stored)
 	require.NoError(t, err)
-	counts, err := table.Recount(settings)
+	counts, err := audit.RecountRows(table, settings)
 	require.NoError(t, err)
 	rows.AddAll(counts)
 
@@ -185,9 +186,9 @@ func migrated(t *testing.T, profiles audit.Profiles, stored []codecs.Setting) []
 	return nil
 }
 
-func tableOf(t *testing.T, log []logged) *audit.DeliveryTable {
+func tableOf(t *testing.T, log []logged) *table.Snapshot {
 	t.Helper()
-	table := audit.NewDeliveryTable(math.MaxInt64)
+	table := table.NewSnapshot(math.MaxInt64)
 	for _, r := range log {
 		require.NoError(t, table.Apply(r.Key, r.Value))
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 
 	"github.com/IBM/sarama"
 
@@ -87,7 +86,7 @@ type Recounted struct {
 	Parts    []Counts             // by partition of the input
 	Settings []*counting.Settings // of each partition
 
-	tables []*DeliveryTable // if rows were counted
+	tables []*table.Snapshot // if rows were counted
 }
 
 // Total returns the sum over all partitions.
@@ -125,20 +124,20 @@ func (s *Source) recount(ctx context.Context, at codecs.Position, keepRows bool)
 			return nil, err
 		}
 		if !keepRows {
-			t.snapshot = table.Snapshot{Target: target, Checkpoint: t.Progress(), Standing: t.snapshot.Standing}
+			*t = table.Snapshot{Target: target, Checkpoint: t.Checkpoint, Standing: t.Standing}
 		}
 	}
 	return r, nil
 }
 
 // loadRows returns a partition of the table at a position.
-func (s *Source) loadRows(ctx context.Context, p int32, target, excess int64) (*DeliveryTable, error) {
-	t := NewDeliveryTable(target)
-	t.snapshot.Excess = excess
-	switch err := t.snapshot.Load(ctx, s.log(s.Topics.DeliveryTable, p)); {
+func (s *Source) loadRows(ctx context.Context, p int32, target, excess int64) (*table.Snapshot, error) {
+	t := table.NewSnapshot(target)
+	t.Excess = excess
+	switch err := t.Load(ctx, s.log(s.Topics.DeliveryTable, p)); {
 	case stayedBehind(err):
 		at := int64(-1)
-		if checkpoint := t.Progress(); checkpoint != nil {
+		if checkpoint := t.Checkpoint; checkpoint != nil {
 			at = checkpoint.Position
 		}
 		return nil, fmt.Errorf("waiting for the rows: partition %d of the table is at position %d, the counts are at %d",
@@ -152,8 +151,8 @@ func (s *Source) loadRows(ctx context.Context, p int32, target, excess int64) (*
 }
 
 // addPartition counts the next partition of the table.
-func (s *Source) addPartition(r *Recounted, t *DeliveryTable) error {
-	settings, err := s.settings(t.Progress())
+func (s *Source) addPartition(r *Recounted, t *table.Snapshot) error {
+	settings, err := s.settings(t.Checkpoint)
 	if err != nil {
 		return err
 	}
@@ -161,12 +160,12 @@ func (s *Source) addPartition(r *Recounted, t *DeliveryTable) error {
 	r.tables = append(r.tables, t)
 	r.Settings = append(r.Settings, settings)
 	if settings.Hash() != r.Settings[0].Hash() {
-		if numberOf(t.Progress()) != numberOf(r.tables[0].Progress()) {
+		if numberOf(t.Checkpoint) != numberOf(r.tables[0].Checkpoint) {
 			return errMissed // the settings are changing
 		}
 		return fmt.Errorf("partition %d was written with different settings than partition 0", p)
 	}
-	counts, err := t.tally(settings)
+	counts, err := recountTally(t, settings)
 	if err != nil {
 		return fmt.Errorf("partition %d: %w", p, err)
 	}
@@ -226,10 +225,4 @@ func (c Counts) row(scope string) codecs.ScopeCounts {
 		row.Counts = append(row.Counts, codecs.StatusCount{Status: status, Live: n.Live, Closed: n.Closed})
 	}
 	return row
-}
-
-// tally is Recount with the time buckets of closed deliveries.
-func (t *DeliveryTable) tally(s *counting.Settings) (Counts, error) {
-	scopes, err := processors.RecountTally(s, counting.StreamTimeOf(t.Progress()), maps.All(t.snapshot.Rows))
-	return countsOf(scopes), err
 }

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting/closings"
+	"deliverystat/operations/inspect/table"
 )
 
 // Finding is a count that differs from the recount.
@@ -104,7 +105,7 @@ func (s *Source) tables(ctx context.Context, attempt int, fromEvents bool) (*Rep
 		return nil, err
 	}
 	for p, known := range published.Partitions {
-		if number := known.Settings.Number; number != 0 && number < numberOf(rows.tables[p].Progress()) { // changed at this position
+		if number := known.Settings.Number; number != 0 && number < numberOf(rows.tables[p].Checkpoint) { // changed at this position
 			return nil, errMissed
 		}
 	}
@@ -210,7 +211,7 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 		if err != nil {
 			return nil, err
 		}
-		standing := slices.IndexFunc(recount.tables, func(t *DeliveryTable) bool { return t.snapshot.Standing })
+		standing := slices.IndexFunc(recount.tables, func(t *table.Snapshot) bool { return t.Standing })
 		if fromEvents {
 			if recount, err = s.compareLogs(ctx, recount, sources, logs); err != nil {
 				return nil, err

@@ -52,8 +52,8 @@ type Snapshot struct {
 }
 
 // NewSnapshot returns an empty snapshot with a target position.
-func NewSnapshot(target int64) Snapshot {
-	return Snapshot{Target: target, Rows: map[string][]byte{}, pending: Epoch{}}
+func NewSnapshot(target int64) *Snapshot {
+	return &Snapshot{Target: target, Rows: map[string][]byte{}, pending: Epoch{}}
 }
 
 // Apply applies the next record of the log; a nil value is a tombstone. It ignores the epochs that lead beyond

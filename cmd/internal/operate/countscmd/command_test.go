@@ -15,7 +15,7 @@ import (
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 func inRegion(region string, e clitest.Record) clitest.Record {
@@ -133,7 +133,7 @@ func TestCountsPrintsNothingWhileAPartitionIsMissing(t *testing.T) {
 	s := served(t)
 	require.Zero(t, s.Stop().Code)
 	const topic = "count-per-status-table"
-	checkpoint, err := audit.CountsProgress(t.Context(), kafkatest.ClientOf(t, s.Address), topic)
+	checkpoint, err := table.CountsCheckpointRow(t.Context(), kafkatest.ClientOf(t, s.Address), topic)
 	require.NoError(t, err)
 	checkpoint.Partitions[1].Full = false
 	clitest.SendTo(t, s.Address, topic, clitest.Record{Key: codecs.ProgressKey, Value: string(codecs.AppendCountsProgress(nil, checkpoint))})

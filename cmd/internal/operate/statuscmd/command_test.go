@@ -17,7 +17,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 func TestStatusLeadsFromAnEmptyBrokerToCounts(t *testing.T) {
@@ -185,15 +185,15 @@ func TestAnOverdueComparisonIsRecordedAsPrinted(t *testing.T) {
 func TestDriftLeadsToVerify(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	const table = "count-per-status-table"
+	const tableTopic = "count-per-status-table"
 	d, stop := install(t, twoLive())
 	d.awaitLive(2)
 	stop()
-	row, err := audit.CountsProgress(t.Context(), kafkatest.ClientOf(t, d.broker), table)
+	row, err := table.CountsCheckpointRow(t.Context(), kafkatest.ClientOf(t, d.broker), tableTopic)
 	require.NoError(t, err)
 	row.Partitions[0].Audit.Rows = []codecs.StatusCount{{Status: "CREATED", Live: -7}}
 	totals := []codecs.StatusCount{{Status: "CREATED", Live: 8}, {Status: "PICKED_UP", Live: -1}}
-	clitest.SendTo(t, d.broker, table,
+	clitest.SendTo(t, d.broker, tableTopic,
 		clitest.Record{Key: codecs.TotalKey(""), Value: string(codecs.AppendCounts(nil, totals))},
 		clitest.Record{Key: codecs.ProgressKey, Value: string(codecs.AppendCountsProgress(nil, row))})
 

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 // CatchUp advances until the table reflects everything that the sources and the input hold now.
@@ -20,7 +20,7 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 	if err != nil {
 		return err
 	}
-	for _, source := range deployment.SourceNames(t.Sources, counted) {
+	for _, source := range table.SourceNames(t.Sources, counted) {
 		switch err := t.AwaitSource(ctx, source); {
 		case kafka.Forbidden(err):
 			return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections --sources=%s prints the ACLs", err, source))
@@ -144,6 +144,6 @@ func (t *Table) AwaitProcessed(ctx context.Context, target []sourceprogress.Rang
 func (t *Table) awaitCounts(ctx context.Context, group string, target []sourceprogress.Range) error {
 	return t.await(ctx, group, target, func() ([]int64, error) {
 		counted, err := t.audit().CountedPartitions(ctx)
-		return deployment.CountedOffsets(counted, t.topicID, len(target)), err
+		return table.CountedOffsets(counted, t.topicID, len(target)), err
 	})
 }

@@ -86,7 +86,7 @@ func Open(ctx context.Context, d Deployment, initial *counting.Settings) (*Table
 		return nil, err
 	}
 	t := &Table{Deployment: d, Settings: initial, New: true, strays: map[stray]bool{}}
-	if t.checkpoints, err = audit.Progress(ctx, d.Client, d.Topics.DeliveryTable, int32(identity.Partitions)); err != nil {
+	if t.checkpoints, err = table.CheckpointRows(ctx, d.Client, d.Topics.DeliveryTable, int32(identity.Partitions)); err != nil {
 		return nil, err
 	}
 	for p, c := range t.checkpoints {

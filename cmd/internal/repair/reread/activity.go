@@ -11,7 +11,7 @@ import (
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
 
@@ -54,7 +54,7 @@ func (a *activity) add(d *codecs.Decoded, timestamp int64, shift codecs.Shift) {
 
 // readActivity reads what the processor count-per-status has recorded about the topics.
 func (r *run) readActivity(ctx context.Context) error {
-	counted, err := audit.CountsProgress(ctx, r.table.Client, r.table.Topics.CountsTable)
+	counted, err := table.CountsCheckpointRow(ctx, r.table.Client, r.table.Topics.CountsTable)
 	for i := 0; counted != nil && i < len(counted.Topics); i++ {
 		known := counted.Topics[i]
 		r.lastIgnored[r.accounts.topic(known.Source)] = known.LastIgnored

@@ -13,7 +13,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/kafka/sourceprogress"
 	"deliverystat/kafka/syncproducer"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 // window bounds the lag that a run adds to live events, which share the input: at most twice
@@ -46,7 +46,7 @@ func newPublisher(table *corrections.Table, dryRun bool, partitions int) publish
 
 // refresh reads the checkpoint rows again.
 func (p *publisher) refresh(ctx context.Context) (err error) {
-	if p.rows, err = audit.Progress(ctx, p.table.Client, p.table.Topics.DeliveryTable, int32(len(p.sent))); err == nil {
+	if p.rows, err = table.CheckpointRows(ctx, p.table.Client, p.table.Topics.DeliveryTable, int32(len(p.sent))); err == nil {
 		p.limits = limitsOf(p.rows)
 	}
 	return err

@@ -1,23 +1,25 @@
-package audit
+package table
 
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
+	"deliverystat/health/ledger"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/processors"
 	"deliverystat/processors/monitor"
 )
 
-// Progress returns the newest checkpoint row of each partition of the table latest-delivery, nil
+// CheckpointRows returns the newest checkpoint row of each partition of the table latest-delivery, nil
 // where there is none.
-func Progress(ctx context.Context, client sarama.Client, table string, partitions int32) ([]*codecs.Progress, error) {
+func CheckpointRows(ctx context.Context, client sarama.Client, table string, partitions int32) ([]*codecs.Progress, error) {
 	all := make([]*codecs.Progress, partitions)
 	group, ctx := errgroup.WithContext(ctx)
 	for p := range partitions {
@@ -32,8 +34,8 @@ func Progress(ctx context.Context, client sarama.Client, table string, partition
 	return all, group.Wait()
 }
 
-// CountsProgress returns the newest checkpoint row of the table count-per-status, nil if there is none.
-func CountsProgress(ctx context.Context, client sarama.Client, table string) (*codecs.CountsProgress, error) {
+// CountsCheckpointRow returns the newest checkpoint row of the table count-per-status, nil if there is none.
+func CountsCheckpointRow(ctx context.Context, client sarama.Client, table string) (*codecs.CountsProgress, error) {
 	checkpoint, err := newestCheckpoint(ctx, client, table, 0, codecs.ReadCountsProgress)
 	if err != nil {
 		return nil, fmt.Errorf("reading the checkpoint of %s: %w", table, err)
@@ -46,7 +48,8 @@ const commitTime = 5 * time.Second
 
 // newestCheckpoint reads the last record of a partition, which is a checkpoint row. Only while an
 // epoch is being committed it can be another row, and then the checkpoint row follows. In a table
-// of another program there is none, which the recovery reports.
+// of another program there is none, which the recovery reports. Unlike [Newest], it therefore never searches
+// backward, which would read the whole of such a table.
 func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic string, partition int32, read func([]byte) (*P, error)) (*P, error) {
 	log := kafka.Log{Client: client, Topic: topic, Partition: partition}
 	for began := time.Now(); ; {
@@ -68,14 +71,14 @@ func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic st
 	}
 }
 
-// Checkpoints returns the source checkpoints of all input partitions: those in their checkpoint
+// SourceCheckpoints returns the source checkpoints of all input partitions: those in their checkpoint
 // rows, and those in the records that latest-delivery has yet to read.
-func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (monitor.Checkpoints, error) {
+func SourceCheckpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (monitor.Checkpoints, error) {
 	input, err := kafka.DescribeTopic(client, topics.Events)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := Progress(ctx, client, topics.DeliveryTable, int32(input.Partitions))
+	rows, err := CheckpointRows(ctx, client, topics.DeliveryTable, int32(input.Partitions))
 	if err != nil {
 		return nil, err
 	}
@@ -102,4 +105,23 @@ func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.T
 		all = append(all, seen...)
 	}
 	return all, nil
+}
+
+// CountedOffsets returns the next offset that the counts lack in each of n partitions of the input. The offset is 0 where the
+// counts have read no topic of this ID.
+func CountedOffsets(counts []codecs.PartitionCounts, topicID string, n int) []int64 {
+	next := make([]int64, n)
+	for _, c := range counts {
+		if c.TopicID == topicID && int(c.Partition) < n {
+			next[c.Partition] = c.Position - c.Excess
+		}
+	}
+	return next
+}
+
+// SourceNames returns the configured sources and the sources that the processors report, in order.
+func SourceNames(configured []string, counted []codecs.PartitionCounts) []string {
+	names := slices.Concat(configured, ledger.Sources(counted))
+	slices.Sort(names)
+	return slices.Compact(names)
 }
