@@ -25,12 +25,12 @@ func benchmarkRow(_ *codecs.Lifecycle) *codecs.Row {
 func BenchmarkRow(b *testing.B) {
 	l := codecs.BuiltinLifecycle()
 	row := benchmarkRow(l)
-	wire := l.AppendRow(nil, row)
+	wire := codecs.AppendRow(l, nil, row)
 	b.Run("append", func(b *testing.B) {
 		b.ReportAllocs()
 		buf := make([]byte, 0, 1024)
 		for b.Loop() {
-			buf = l.AppendRow(buf[:0], row)
+			buf = codecs.AppendRow(l, buf[:0], row)
 		}
 	})
 	b.Run("read into a buffer", func(b *testing.B) {
@@ -45,7 +45,7 @@ func BenchmarkRow(b *testing.B) {
 	b.Run("read", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			if _, err := l.ReadRow(wire); err != nil {
+			if _, err := codecs.ReadRow(l, wire); err != nil {
 				b.Fatal(err)
 			}
 		}

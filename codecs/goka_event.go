@@ -36,7 +36,7 @@ type EventCodec struct {
 
 func (c *EventCodec) prepare() {
 	c.once.Do(func() {
-		c.lifecycle = newLifecycle(nil)
+		c.lifecycle = LifecycleOf(nil)
 		decoder, _ := NewDecoder(FormatNative, c.lifecycle) // fails only for an unknown format
 		c.decoder = decoder.AnyKey()
 	})
@@ -52,7 +52,7 @@ func (c *EventCodec) Encode(value any) ([]byte, error) {
 	e := Event{
 		DeliveryID: in.DeliveryID, EventID: in.EventID, RawStatus: in.Status, OccurredAt: in.OccurredAt.UnixNano(),
 		Attributes: [NumAttributes]string{OrderID: in.OrderID, StoreID: in.StoreID, Region: in.Region, Service: in.Service},
-		PromisedBy: optionalNanos(in.PromisedBy), StartsAt: optionalNanos(in.StartsAt), Named: in.Attributes,
+		PromisedBy: OptionalNanos(in.PromisedBy), StartsAt: OptionalNanos(in.StartsAt), Named: in.Attributes,
 	}
 	if in.Sequence != nil {
 		e.Sequence, e.Sequenced = *in.Sequence, true
@@ -70,7 +70,7 @@ func (c *EventCodec) Encode(value any) ([]byte, error) {
 		return nil, fmt.Errorf("encoding event of delivery %q: %w", in.DeliveryID, err)
 	}
 	sameAttributes := out.Attributes == e.Attributes && maps.Equal(out.Named.Map(), e.Named.Map())
-	if out.DeliveryID != e.DeliveryID || out.EventID != e.EventID || !sameAttributes || c.lifecycle.sentName(out) != in.Status {
+	if out.DeliveryID != e.DeliveryID || out.EventID != e.EventID || !sameAttributes || c.lifecycle.SentName(out) != in.Status {
 		return nil, fmt.Errorf("encoding event of delivery %q: a field is not valid UTF-8, or holds a reserved value", in.DeliveryID)
 	}
 	if !optionalTime(out.PromisedBy).Equal(in.PromisedBy) || !optionalTime(out.StartsAt).Equal(in.StartsAt) {
@@ -88,7 +88,7 @@ func (c *EventCodec) Decode(data []byte) (any, error) {
 		return nil, fmt.Errorf("decoding event: %w", err)
 	}
 	out := &NativeEvent{
-		DeliveryID: e.DeliveryID, Status: c.lifecycle.sentName(e), OccurredAt: time.Unix(0, e.OccurredAt).UTC(), EventID: e.EventID,
+		DeliveryID: e.DeliveryID, Status: c.lifecycle.SentName(e), OccurredAt: time.Unix(0, e.OccurredAt).UTC(), EventID: e.EventID,
 		OrderID: e.Attributes[OrderID], StoreID: e.Attributes[StoreID], Region: e.Attributes[Region], Service: e.Attributes[Service],
 		PromisedBy: optionalTime(e.PromisedBy), StartsAt: optionalTime(e.StartsAt), Attributes: e.Named,
 	}
@@ -109,13 +109,6 @@ func (c *EventCodec) read(data []byte) (*Event, error) {
 	default:
 		return nil, fmt.Errorf("%s: value holds no event", Unreadable)
 	}
-}
-
-func optionalNanos(t time.Time) int64 {
-	if t.IsZero() {
-		return 0
-	}
-	return t.UnixNano()
 }
 
 func optionalTime(nanos int64) time.Time {

@@ -211,7 +211,7 @@ func summaryTexts(to *map[string]string, object *gjson.Result) bool {
 }
 
 func summaryCorrection(to **Correction, value *gjson.Result) (ok bool) {
-	*to, ok = readCorrection(value.Raw)
+	*to, ok = ReadCorrection(value.Raw)
 	return ok
 }
 

@@ -124,8 +124,8 @@ func writtenSummaries() [][]byte {
 		row.Attributes[a].Value = "<서울> " + codecs.Attribute(a).String()
 	}
 	return [][]byte{
-		lifecycle.AppendSummary(nil, `D "1"`, row, codecs.Closing{Status: lifecycle.Abandoned(), ClosedAt: opened + 604_809_123_456_789}),
-		lifecycle.AppendSummary(nil, `D "1"`, row, codecs.Closing{}),
+		codecs.AppendSummary(lifecycle, nil, `D "1"`, row, codecs.Closing{Status: lifecycle.Abandoned(), ClosedAt: opened + 604_809_123_456_789}),
+		codecs.AppendSummary(lifecycle, nil, `D "1"`, row, codecs.Closing{}),
 	}
 }
 

@@ -97,10 +97,10 @@ func (d *Decoder) resolveStatus(name string) (Status, string) {
 		return status, name
 	}
 	// Rows store names and resolve them again when read, so a normalized name must be canonical.
-	if status, known := d.spellings[spelling(name)]; known {
+	if status, known := d.spellings[Spelling(name)]; known {
 		return status, d.lifecycle.Name(status)
 	}
-	if status, known := d.synonyms[spelling(name)]; known {
+	if status, known := d.synonyms[Spelling(name)]; known {
 		return status, d.lifecycle.Name(status)
 	}
 	return status, name
@@ -182,9 +182,9 @@ func (f *fields) checkStatus(out *Decoded) (string, bool) {
 			detail += ": map numeric statuses with aliases in a profile (--profile)"
 		}
 		out.reject(WrongType, detail)
-	case len(f.status.Text) > maxText:
+	case len(f.status.Text) > MaxText:
 		out.reject(WrongType, fmt.Sprintf("status has %d bytes, more than 256", len(f.status.Text)))
-	case f.status.Note != jsonvalue.PrintableASCII && !printable(f.status.Text):
+	case f.status.Note != jsonvalue.PrintableASCII && !IsPrintable(f.status.Text):
 		out.reject(WrongType, "status has control characters")
 	default:
 		return f.status.Text, true

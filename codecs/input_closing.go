@@ -57,7 +57,7 @@ func (d *Decoder) dateClosing(r *Record, f *fields, out *Decoded) {
 	case at < MinEventTime || time.Duration(e.OccurredAt-at) > maxReportDelay:
 		out.drop(closedAtBits, v, "is more than 30 days before the event time")
 	case at < e.OccurredAt:
-		e.setReport(e.OccurredAt, r.Topic)
+		setReport(e, e.OccurredAt, r.Topic)
 		e.OccurredAt = at
 	}
 }

@@ -70,7 +70,7 @@ func (f *fields) openCloudEvent(e *envelope, object gjson.Result) opened {
 
 // attribute returns the text of an attribute, or "" if it is not a valid event field.
 func attribute(v jsonvalue.Value) string {
-	if v.Kind != gjson.String || len(v.Text) > maxText || !printable(v.Text) {
+	if v.Kind != gjson.String || len(v.Text) > MaxText || !IsPrintable(v.Text) {
 		return ""
 	}
 	return v.Text
@@ -80,7 +80,7 @@ func attribute(v jsonvalue.Value) string {
 func (f *fields) readCloudHeader(h *Header) {
 	switch name := strings.TrimPrefix(h.Key, cloudHeader); name {
 	case "specversion":
-		if isVersion1(textOf(h.Value)) {
+		if isVersion1(TextOf(h.Value)) {
 			f.seen |= cloudEvents
 		}
 	case "id":
@@ -90,9 +90,9 @@ func (f *fields) readCloudHeader(h *Header) {
 	case "subject":
 		f.cloud.subject = headerText(h.Value).Text
 	case "type":
-		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(textOf(h.Value), debeziumType)
+		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(TextOf(h.Value), debeziumType)
 	case "source":
-		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(textOf(h.Value), debeziumSource)
+		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(TextOf(h.Value), debeziumSource)
 	default:
 		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(name, debeziumAttribute)
 	}

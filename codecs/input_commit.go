@@ -53,7 +53,7 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 		return f.checkTime(r, out)
 	}
 	commit, committed := f.commitTime()
-	if f.deleted && !ordered && !f.mapping.readsCommit() && c.removal == rowDeleted {
+	if f.deleted && !ordered && !f.mapping.readsCommit() && c.removal == RowDeleted {
 		committed = false // the profile dates no change by its commit
 	}
 	if !committed && ordered {
@@ -109,7 +109,7 @@ func (f *fields) checkReport(r *Record, e *Event) {
 	e.Unmarked = f.unmarked || f.unmarkedFlag.Kind == gjson.True
 	switch {
 	case f.change != nil && f.change.reportedAt != 0:
-		e.setReport(f.change.reportedAt, r.Topic)
+		setReport(e, f.change.reportedAt, r.Topic)
 	case !f.reportedAt.Absent():
 		at, _ := timeparse.ParseRFC3339(f.reportedAt.Text)
 		topic, _ := strconv.ParseUint(f.reportedIn.Text, 10, 16)
@@ -121,7 +121,7 @@ func (f *fields) checkReport(r *Record, e *Event) {
 }
 
 // setReport records that a topic has reported e at some time, unless e has a later report.
-func (e *Event) setReport(at int64, topic string) {
+func setReport(e *Event, at int64, topic string) {
 	e.ReportedAt, e.ReportedIn = max(e.ReportedAt, e.OccurredAt, at), uint16(xxhash.Sum64String(topic))
 }
 
@@ -168,7 +168,7 @@ func (f *fields) parseLogTime(v jsonvalue.Value) (int64, bool) {
 func (f *fields) deleteTime(r *Record, own int64, out *Decoded) (int64, bool) {
 	c := f.change
 	// Without a mapping, the row's last event may have moved from updated_at towards its commit.
-	mayPrecedeRow := f.mapping == nil && c.untimed && c.removal == rowDeleted
+	mayPrecedeRow := f.mapping == nil && c.untimed && c.removal == RowDeleted
 	switch {
 	case own != 0 && !mayPrecedeRow && (c.Tool == changeevent.Debezium || c.removal != ""):
 		return own, true

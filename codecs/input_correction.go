@@ -32,14 +32,14 @@ func (d *Decoder) forCorrections() *Decoder {
 }
 
 func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
-	if strings.HasPrefix(textOf(r.Value), replacementPrefix) {
+	if strings.HasPrefix(TextOf(r.Value), replacementPrefix) {
 		out.Outcome = IsIgnored
 		return
 	}
 	if d.forCorrections().decodeWrapped(r, out); out.Outcome != IsEvent {
 		return
 	}
-	c, ok := readCorrection(gjson.GetBytes(r.Value, correctionMember).Raw)
+	c, ok := ReadCorrection(gjson.GetBytes(r.Value, correctionMember).Raw)
 	if !ok {
 		out.reject(WrongType, fmt.Sprintf("%s needs kind, by and reason as text of 1 to %d bytes, and as_of as a time in RFC 3339",
 			correctionMember, MaxCorrectionText))
@@ -55,13 +55,13 @@ func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
 	out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
 }
 
-func readCorrection(object string) (*Correction, bool) {
+func ReadCorrection(object string) (*Correction, bool) {
 	c := &Correction{}
 	if json.Unmarshal([]byte(object), c) != nil {
 		return nil, false
 	}
 	for _, text := range []string{c.Kind, c.By, c.Reason} {
-		if text == "" || len(text) > MaxCorrectionText || !printable(text) {
+		if text == "" || len(text) > MaxCorrectionText || !IsPrintable(text) {
 			return nil, false
 		}
 	}
@@ -75,13 +75,13 @@ func readCorrection(object string) (*Correction, bool) {
 	return c, c.AsOf.Equal(time.Unix(0, c.AsOf.UnixNano())) // rows store nanoseconds
 }
 
-// appendCorrection appends the member name and a comma, unless c is nil.
-func appendCorrection(b []byte, name string, c *Correction) []byte {
+// AppendCorrection appends the member name and a comma, unless c is nil.
+func AppendCorrection(b []byte, name string, c *Correction) []byte {
 	if c == nil {
 		return b
 	}
 	b = append(append(append(b, '"'), name...), `":{`...)
-	b = appendMember(appendMember(appendMember(b, "kind", c.Kind), "by", c.By), "reason", c.Reason)
+	b = AppendMember(AppendMember(AppendMember(b, "kind", c.Kind), "by", c.By), "reason", c.Reason)
 	b = c.AsOf.UTC().AppendFormat(append(b, `"as_of":"`...), time.RFC3339Nano)
 	if !c.ClosedAt.IsZero() {
 		b = c.ClosedAt.UTC().AppendFormat(append(b, `","closed_at":"`...), time.RFC3339Nano)

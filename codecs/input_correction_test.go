@@ -51,13 +51,13 @@ func FuzzCorrection(f *testing.F) {
 		decoder.Decode(&codecs.Record{Value: codecs.EncodeNative(e, lifecycle)}, &again)
 		require.Equal(t, d, again)
 
-		row, err := lifecycle.ReadRow(lifecycle.AppendRow(nil, &codecs.Row{
+		row, err := codecs.ReadRow(lifecycle, codecs.AppendRow(lifecycle, nil, &codecs.Row{
 			Winner:   codecs.OrderKey{OccurredAt: e.OccurredAt, Status: e.Status, Hash: e.Hash},
 			Timeline: []codecs.StatusTimes{{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt}}, Corrections: codecs.Corrections("").With(lifecycle, e),
 		}))
 		require.NoError(t, err)
 		var summary codecs.Summary
-		require.NoError(t, codecs.ReadSummary(lifecycle.AppendSummary(nil, "D", row, codecs.Closing{}), &summary))
+		require.NoError(t, codecs.ReadSummary(codecs.AppendSummary(lifecycle, nil, "D", row, codecs.Closing{}), &summary))
 		require.Equal(t, e.Correction, summary.Correction)
 		require.Equal(t, e.Correction, summary.Timeline[0].Correction)
 	})

@@ -3,7 +3,6 @@ package codecs
 import (
 	"fmt"
 	"strings"
-	"unsafe"
 
 	"deliverystat/internal/jsonvalue"
 )
@@ -45,14 +44,14 @@ type Decoder struct {
 
 	// statuses maps the status names of a source that the lifecycle lacks to canonical names.
 	statuses  map[string]string
-	spellings spellings // alternative spellings of known names
-	synonyms  spellings // see Lifecycle.synonyms
+	spellings Spellings // alternative spellings of known names
+	synonyms  Spellings // see Lifecycle.synonyms
 }
 
 // NewDecoder returns a decoder of native events in one of Formats. For other field names, use
 // [Profile.NewDecoder].
 func NewDecoder(format string, lifecycle *Lifecycle) (*Decoder, error) {
-	d := &Decoder{lifecycle: lifecycle, format: format, spellings: newSpellings(lifecycle), synonyms: lifecycle.synonymsIn(lifecycle)}
+	d := &Decoder{lifecycle: lifecycle, format: format, spellings: NewSpellings(lifecycle), synonyms: lifecycle.SynonymsIn(lifecycle)}
 	switch format {
 	case FormatAuto:
 		d.allowed = payloads | changes | cloudEvents
@@ -125,13 +124,13 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 		d.decodeCorrection(r, out)
 		return "", nil
 	}
-	if d.mapping.isFlat() && !(d.mapping.knowsZone() && (strings.Contains(textOf(r.Value), `"__op"`) || strings.Contains(textOf(r.Value), `"__deleted"`))) { // the zone applies to a flattened row
+	if d.mapping.isFlat() && !(d.mapping.knowsZone() && (strings.Contains(TextOf(r.Value), `"__op"`) || strings.Contains(TextOf(r.Value), `"__deleted"`))) { // the zone applies to a flattened row
 		var f fields // a composite literal would be built elsewhere and copied
 		f.mapping = d.mapping
-		if f.scanFlat(textOf(r.Value)) && f.isPlain() {
+		if f.scanFlat(TextOf(r.Value)) && f.isPlain() {
 			noteDelete(r, f.hasDeletedFlag())
 			if d.attributes != nil {
-				f.layers = []layer{{raw: textOf(r.Value), kind: wholeValue}, {raw: textOf(r.Value), kind: plainLayer}}
+				f.layers = []layer{{raw: TextOf(r.Value), kind: wholeValue}, {raw: TextOf(r.Value), kind: plainLayer}}
 			}
 			d.complete(r, &f, out)
 			return "", nil
@@ -230,9 +229,3 @@ const (
 	nothing                     // a value to ignore, such as null
 	unknownShape                // JSON, but of no known shape
 )
-
-// textOf returns b as a string without copying. b must not change afterwards, and any substring
-// keeps all of b in memory.
-func textOf(b []byte) string {
-	return unsafe.String(unsafe.SliceData(b), len(b)) //nolint:gosec // a copy of each value would cost more than reading it
-}

@@ -20,13 +20,8 @@ import (
 // headerNewKey is on the delete with which Debezium starts the update of a primary key.
 const headerNewKey = "__debezium.newkey"
 
-// The reasons of corrections, which rows and summaries show. rowDeleted and rowMarked are a stored format:
-// [Correction.FromStream] and [Correction.Marked] compare them with stored texts, so never reword them.
-const (
-	rowDeleted = "the row was deleted"
-	rowMarked  = "the row is marked as removed"
-	idChanged  = "the row has another delivery ID now"
-)
+// idChanged is the reason of a correction, which rows and summaries show.
+const idChanged = "the row has another delivery ID now"
 
 // checkDelete is checkChange for a delete.
 func (s *scope) checkDelete(out *Decoded) {
@@ -219,9 +214,9 @@ func (s *scope) applyDelete() bool {
 		c.removal = idChanged
 	case f.mapping.followsDeletes() && !f.mapping.removesDeleted:
 	case f.mapping.followsDeletes() || s.findMark() == marked:
-		c.removal = rowDeleted
+		c.removal = RowDeleted
 	case s.deletesDelivery():
-		c.removal, c.requires = rowDeleted, RequiresKnown // so the cleanup of old rows adds nothing to the table
+		c.removal, c.requires = RowDeleted, RequiresKnown // so the cleanup of old rows adds nothing to the table
 	default:
 		return false
 	}
@@ -284,7 +279,7 @@ func (s *scope) idOfKey() jsonvalue.Value {
 
 // correction returns the mark of a removal, or of the status that a deleted row gets.
 func (c *change) correction(at int64) *Correction {
-	mark := &Correction{Kind: CorrectionRemove, By: string(c.Tool), Reason: cmp.Or(c.removal, rowDeleted), AsOf: time.Unix(0, max(at, c.reportedAt)).UTC()}
+	mark := &Correction{Kind: CorrectionRemove, By: string(c.Tool), Reason: cmp.Or(c.removal, RowDeleted), AsOf: time.Unix(0, max(at, c.reportedAt)).UTC()}
 	if c.removal == "" {
 		mark.Kind = CorrectionDelete
 	}
@@ -300,7 +295,7 @@ func (c *change) correction(at int64) *Correction {
 // adviceOnDeletes says how to make the tool send the whole of a deleted row.
 func (c *change) adviceOnDeletes() string {
 	switch {
-	case c.removal == rowMarked:
+	case c.removal == RowMarked:
 		return "add a path in the record key to delivery_id in the profile, such as $key.id"
 	case c.IsDocument():
 		return "enable changeStreamPreAndPostImages on the collection, and pre-images in the connector"

@@ -28,7 +28,7 @@ func FuzzScanFlat(f *testing.F) {
 		for _, v := range fast.all() {
 			if v.Note == jsonvalue.PrintableASCII {
 				require.Equal(t, gjson.String, v.Kind)
-				require.True(t, printable(v.Text))
+				require.True(t, IsPrintable(v.Text))
 			}
 			v.Note = 0
 		}

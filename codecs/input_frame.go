@@ -58,7 +58,7 @@ func isBinary(text string) bool {
 
 // textOf returns a value as JSON text, or the reason why it is invalid.
 func (d *Decoder) textOf(x *jsonvalue.Index, value []byte) (text, problem string) {
-	text = strings.TrimPrefix(unframed(textOf(value), false), "\ufeff")
+	text = strings.TrimPrefix(unframed(TextOf(value), false), "\ufeff")
 	if problem = x.Validate(text); problem != "" {
 		problem = cmp.Or(frameProblem(text), problem)
 	}

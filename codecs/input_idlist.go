@@ -44,7 +44,7 @@ func (f *fields) rejectList(out *Decoded) {
 
 // addDeliveries reports an event for each of the IDs in the event e.
 func (x *expansion) addDeliveries(ids string, e Element) {
-	value := textOf(e.Value())
+	value := TextOf(e.Value())
 	n, _ := elements(ids)
 	place, found := locate(value, ids, maxWraps)
 	if !found {

@@ -75,7 +75,7 @@ func (s *scope) checkMarked(out *Decoded) bool {
 		return false
 	}
 	s.resolve()
-	removal := &change{Change: changeevent.Change{Tool: byMark, Op: changeevent.Delete}, removal: rowMarked, keyOnly: f.status.Absent()}
+	removal := &change{Change: changeevent.Change{Tool: byMark, Op: changeevent.Delete}, removal: RowMarked, keyOnly: f.status.Absent()}
 	own := f.change
 	if removal.keyOnly { // so the filters skip the columns that it lacks
 		f.change = removal
@@ -102,7 +102,7 @@ func (s *scope) checkMarked(out *Decoded) bool {
 		was, removal.keyOnly = Unknown, true
 		f.attributes = [NumAttributes]jsonvalue.Value{}
 	}
-	f.status, f.eventID, f.schedule = textValue(f.mapping.statusOfDelete(l, was, rowMarked)), jsonvalue.Value{}, schedule{}
+	f.status, f.eventID, f.schedule = textValue(f.mapping.statusOfDelete(l, was, RowMarked)), jsonvalue.Value{}, schedule{}
 	if f.occurredAt.Absent() && (own == nil || !own.Committed.Exists()) {
 		removal.undated = true
 		f.occurredAt = textValue(time.Unix(0, max(s.r.Timestamp, MinEventTime)).UTC().Format(time.RFC3339Nano))

@@ -80,7 +80,7 @@ func (f *fields) repairOptional(out *Decoded) {
 
 // isClean is the quick test that nearly every value passes.
 func isClean(v *jsonvalue.Value) bool {
-	return v.Absent() || v.Note == jsonvalue.PrintableASCII && len(v.Text) <= maxText
+	return v.Absent() || v.Note == jsonvalue.PrintableASCII && len(v.Text) <= MaxText
 }
 
 func (f *fields) repair(field int, v *jsonvalue.Value, out *Decoded) {
@@ -97,7 +97,7 @@ func repairText(v *jsonvalue.Value) Repairs {
 	case v.Kind != gjson.String || v.Note == jsonvalue.BinaryDecimal:
 		*v = jsonvalue.Value{}
 		return dropped
-	case len(v.Text) <= maxText && printable(v.Text):
+	case len(v.Text) <= MaxText && IsPrintable(v.Text):
 		return 0
 	}
 	if v.Text = trim(v.Text); v.Text == "" {
@@ -116,11 +116,11 @@ func (f *fields) isDefault(v jsonvalue.Value) bool {
 func trim(text string) string {
 	var b strings.Builder
 	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return unicode.IsControl(r) || unicode.IsSpace(r) }) {
-		if b.Len() > maxText {
+		if b.Len() > MaxText {
 			break
 		}
-		b.WriteString(word[:min(len(word), maxText+utf8.UTFMax)])
+		b.WriteString(word[:min(len(word), MaxText+utf8.UTFMax)])
 		b.WriteByte(' ')
 	}
-	return strings.TrimSpace(strings.ToValidUTF8(b.String()[:min(b.Len(), maxText)], ""))
+	return strings.TrimSpace(strings.ToValidUTF8(b.String()[:min(b.Len(), MaxText)], ""))
 }

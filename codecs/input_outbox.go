@@ -73,7 +73,7 @@ func (d *Decoder) readHeaders(f *fields, headers []Header) {
 
 // headerText reads a header value as text: plain, quoted or with a schema.
 func headerText(b []byte) jsonvalue.Value {
-	text := textValue(unwrapText(textOf(b)))
+	text := textValue(unwrapText(TextOf(b)))
 	return textValue(attribute(text))
 }
 

@@ -82,7 +82,7 @@ func (p *Projector) DecodeJSON(r *Record, out *Decoded) bool {
 		return !isCorrection(r.Value) // filters do not apply to corrections
 	}
 	defer p.reset()
-	return p.scanner.Scan(textOf(r.Value)) && p.decodeLeaves(r, out)
+	return p.scanner.Scan(TextOf(r.Value)) && p.decodeLeaves(r, out)
 }
 
 // ignore reports whether a filter on the key, a header or the topic excludes r, and then sets out.

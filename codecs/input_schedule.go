@@ -49,7 +49,7 @@ func (s *schedule) absent() bool { return s.promisedBy.Absent() && s.startsAt.Ab
 
 // MayHaveStart reports whether the event of a rejected record may have a start time, which d could not read.
 func (d *Decoder) MayHaveStart(value []byte) bool {
-	text := strings.ToLower(textOf(value))
+	text := strings.ToLower(TextOf(value))
 	return d.mapping.has(fieldStartsAt) || strings.Contains(text, fieldStartsAt) || strings.Contains(text, "startsat")
 }
 

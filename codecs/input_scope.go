@@ -212,7 +212,7 @@ func (s *scope) joinStatus(rule *mappingRule) jsonvalue.Value {
 		if i > 0 {
 			v = jsonvalue.Value{Kind: gjson.String, Text: all.Text + joinSeparator + v.Text}
 		}
-		if all = v; len(v.Text) <= maxText {
+		if all = v; len(v.Text) <= MaxText {
 			if status, _ := s.d.resolveStatus(v.Text); status != Unknown {
 				known = v
 			}
@@ -273,7 +273,7 @@ func (s *scope) header(name string) (string, bool) {
 	}
 	for _, h := range slices.Backward(s.headers) {
 		if h.Key == name {
-			return textOf(h.Value), true
+			return TextOf(h.Value), true
 		}
 	}
 	return "", false

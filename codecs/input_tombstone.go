@@ -57,7 +57,7 @@ func (d *Decoder) decodeTombstone(r *Record, out *Decoded) {
 func (d *Decoder) applyTombstone(r *Record, id string, out *Decoded) {
 	c := change{Change: changeevent.Change{Tool: byTombstone}, keyOnly: true, undated: true, requires: RequiresKnown}
 	if d.mapping.removesDeleted {
-		c.removal = rowDeleted
+		c.removal = RowDeleted
 	}
 	status, _ := d.resolveStatus(d.mapping.statusOfDelete(d.lifecycle, Unknown, c.removal))
 	at := max(r.Timestamp, MinEventTime)

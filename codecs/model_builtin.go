@@ -1,7 +1,7 @@
 package codecs
 
-// builtinStatuses are those of food and parcel delivery, in rank order.
-func builtinStatuses() []StatusInfo {
+// BuiltinStatuses are those of food and parcel delivery, in rank order.
+func BuiltinStatuses() []StatusInfo {
 	live := func(name, ko, en string, aliases ...string) StatusInfo {
 		return StatusInfo{Name: name, Aliases: aliases, Labels: map[string]string{"ko": ko, "en": en}}
 	}

@@ -74,12 +74,12 @@ func (c *Correction) Recorded() bool {
 // FromStream reports whether c marks the delete of a change stream, which the system of record has sent. A stored correction
 // may show that only by its reason. It is false for nil.
 func (c *Correction) FromStream() bool {
-	return c != nil && (c.DeletedRow != "" || c.Kind == CorrectionRemove && c.Reason == rowDeleted || c.Marked())
+	return c != nil && (c.DeletedRow != "" || c.Kind == CorrectionRemove && c.Reason == RowDeleted || c.Marked())
 }
 
 // Marked reports whether c marks a record that matches the setting removed of its profile. It is false for nil.
 func (c *Correction) Marked() bool {
-	return c != nil && c.Kind == CorrectionRemove && c.Reason == rowMarked
+	return c != nil && c.Kind == CorrectionRemove && c.Reason == RowMarked
 }
 
 // Corrections holds the latest correction of each status of a row. It stays encoded, because
@@ -133,7 +133,7 @@ func (e *CorrectedEvent) rank() int64 {
 func (e *CorrectedEvent) fields(c *wire.Coder) {
 	asOf := e.AsOf.UnixNano()
 	optional := func(field protowire.Number, t *time.Time) {
-		nanos := optionalNanos(*t)
+		nanos := OptionalNanos(*t)
 		if c.Int(field, &nanos); nanos != 0 {
 			*t = time.Unix(0, nanos).UTC()
 		}
@@ -157,7 +157,8 @@ func (e *CorrectedEvent) fields(c *wire.Coder) {
 	e.AsOf = time.Unix(0, asOf).UTC()
 }
 
-func (c Corrections) read() ([]CorrectedEvent, error) {
+// Read returns the entries, or an error if c is damaged.
+func (c Corrections) Read() ([]CorrectedEvent, error) {
 	if c == "" {
 		return nil, nil // before anything escapes to the heap
 	}
@@ -166,7 +167,7 @@ func (c Corrections) read() ([]CorrectedEvent, error) {
 
 // All returns the entries, ordered by status name.
 func (c Corrections) All() []CorrectedEvent {
-	all, _ := c.read() // validated when the row was read
+	all, _ := c.Read() // validated when the row was read
 	return all
 }
 
@@ -228,3 +229,18 @@ func (c Corrections) find(match func(CorrectedEvent) bool) *Correction {
 	}
 	return nil
 }
+
+// OptionalNanos returns t in Unix nanoseconds, or 0 for the zero time.
+func OptionalNanos(t time.Time) int64 {
+	if t.IsZero() {
+		return 0
+	}
+	return t.UnixNano()
+}
+
+// These reasons of corrections are a stored format: [Correction.FromStream] and [Correction.Marked] compare them
+// with stored texts, so never reword them.
+const (
+	RowDeleted = "the row was deleted"
+	RowMarked  = "the row is marked as removed"
+)

@@ -12,7 +12,7 @@ func (l *Lifecycle) HashEvent(e *Event) uint64 {
 	var buf [512]byte
 	b := appendHashed(buf[:0], e.DeliveryID)
 	b = appendHashed(b, e.EventID)
-	b = appendHashed(b, l.sentName(e))
+	b = appendHashed(b, l.SentName(e))
 	b = binary.LittleEndian.AppendUint64(b, uint64(e.OccurredAt))
 	if e.Sequenced {
 		b = append(b, 1)
@@ -41,8 +41,8 @@ func appendHashed(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-// sentName returns the status name as the producer sent it.
-func (l *Lifecycle) sentName(e *Event) string {
+// SentName returns the status name as the producer sent it.
+func (l *Lifecycle) SentName(e *Event) string {
 	if e.RawStatus != "" {
 		return e.RawStatus
 	}

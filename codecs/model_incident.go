@@ -1,7 +1,5 @@
 package codecs
 
-import "deliverystat/internal/wire"
-
 // Cause is what happened in an [Incident]. It is the reason of the resulting [Warning].
 type Cause string
 
@@ -57,19 +55,4 @@ type Incident struct {
 	Rewound   bool   // the source's group was reset to before From, so the range now counts as lag
 	Field     string // the event field that is absent or unreadable during whole hours; "" for other causes
 	Problem   string // why it is unreadable
-}
-
-func (i *Incident) fields(c *wire.Coder) {
-	c.Name(1, (*string)(&i.Cause))
-	c.Text(2, &i.Source)
-	c.Int32(3, &i.Partition)
-	c.Int(4, &i.From)
-	c.Int(5, &i.To)
-	c.Int(6, &i.Count)
-	c.Int(7, &i.At)
-	c.Text(8, &i.Delivery)
-	c.Bool(9, &i.Rewound)
-	c.Int(10, &i.Clock)
-	c.Name(11, &i.Field)
-	c.Text(12, &i.Problem)
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"iter"
 	"maps"
 	"slices"
 	"strconv"
@@ -35,32 +36,33 @@ type Lifecycle struct {
 	// Unlike aliases they are not part of the version, so existing tables still open.
 	synonyms map[string][]string
 
-	bySpelling, bySynonym spellings
+	bySpelling, bySynonym Spellings
 
 	mayContinue       bool
 	longestProtection time.Duration
 }
 
 // BuiltinLifecycle returns the lifecycle used unless a profile gives another.
-func BuiltinLifecycle() *Lifecycle { return newLifecycle(builtinStatuses()) }
+func BuiltinLifecycle() *Lifecycle { return LifecycleOf(BuiltinStatuses()) }
 
 // NewLifecycle returns a lifecycle of statuses in rank order, after UNKNOWN and before the
 // synthetic terminal status ABANDONED. If none is marked as successful, their names decide. The names also decide which
 // statuses are failed attempts. The error lists all problems.
 func NewLifecycle(statuses []StatusInfo) (*Lifecycle, error) {
 	var problems []error
-	for _, f := range checkStatuses(statuses) {
-		problems = append(problems, errors.New(f.text))
+	for _, f := range CheckStatuses(statuses) {
+		problems = append(problems, errors.New(f.Text))
 	}
 	if len(problems) > 0 {
 		return nil, errors.Join(problems...)
 	}
-	statuses = slices.Clone(withDefaultSuccess(statuses, nil))
-	markFailedAttempts(statuses)
-	return newLifecycle(statuses), nil
+	statuses = slices.Clone(WithDefaultSuccess(statuses, nil))
+	MarkFailedAttempts(statuses)
+	return LifecycleOf(statuses), nil
 }
 
-func newLifecycle(statuses []StatusInfo) *Lifecycle {
+// LifecycleOf is [NewLifecycle] for statuses that [CheckStatuses] has accepted. It adds no marks.
+func LifecycleOf(statuses []StatusInfo) *Lifecycle {
 	l := &Lifecycle{
 		statuses:   make([]StatusInfo, 0, len(statuses)+2),
 		byName:     make(map[string]Status, len(statuses)+2),
@@ -73,14 +75,23 @@ func newLifecycle(statuses []StatusInfo) *Lifecycle {
 	l.add(StatusInfo{Name: AbandonedName, Terminal: true, Labels: map[string]string{"ko": "방치됨", "en": "Abandoned"}})
 	delete(l.bySentName, AbandonedName)
 	l.version, l.wideCodes = l.hash(), needsWideCodes(l.checksums)
-	l.bySpelling = newSpellings(l)
+	l.bySpelling = NewSpellings(l)
 	return l
 }
 
-func (l *Lifecycle) setSynonyms(synonyms map[string][]string) {
-	l.synonyms = synonyms
-	l.bySynonym = l.synonymsIn(l)
+// WithSynonyms returns l with further names by status, which are no part of its version.
+func (l *Lifecycle) WithSynonyms(synonyms map[string][]string) *Lifecycle {
+	with := *l
+	with.synonyms = synonyms
+	with.bySynonym = with.SynonymsIn(&with)
+	return &with
 }
+
+// Synonyms returns the argument of [Lifecycle.WithSynonyms]. The result must not be changed.
+func (l *Lifecycle) Synonyms() map[string][]string { return l.synonyms }
+
+// SentNames yields the names and aliases that producers may send, with their statuses.
+func (l *Lifecycle) SentNames() iter.Seq2[string, Status] { return maps.All(l.bySentName) }
 
 func (l *Lifecycle) add(info StatusInfo) {
 	s := Status(len(l.statuses))
@@ -99,11 +110,14 @@ func (l *Lifecycle) add(info StatusInfo) {
 
 func checksum(name string) uint32 { return crc32.ChecksumIEEE([]byte(name)) }
 
-// withChecksum returns the status whose name or, after a rename, alias has this checksum, or else
-// UNKNOWN. ABANDONED is derived, never stored.
-func (l *Lifecycle) withChecksum(sum uint32) Status { return l.withChecksumBits(sum, ^uint32(0)) }
+// Checksum returns what rows store in place of the name of s.
+func (l *Lifecycle) Checksum(s Status) uint32 { return l.checksums[s] }
 
-// withChecksumBits is withChecksum for the bits of a checksum that are in mask.
+// WithChecksum returns the status whose name or, after a rename, alias has this checksum, or else
+// UNKNOWN. ABANDONED is derived, never stored.
+func (l *Lifecycle) WithChecksum(sum uint32) Status { return l.withChecksumBits(sum, ^uint32(0)) }
+
+// withChecksumBits is WithChecksum for the bits of a checksum that are in mask.
 func (l *Lifecycle) withChecksumBits(sum, mask uint32) Status {
 	for s, other := range l.checksums[:l.Abandoned()] {
 		if other&mask == sum {
@@ -139,18 +153,19 @@ func (l *Lifecycle) hash() string {
 	return fmt.Sprintf("%016x", h.Sum64())
 }
 
-type statusProblem struct {
-	status  int    // index of the invalid status; -1 for the list itself
-	alias   string // the invalid alias, if isAlias
-	isAlias bool
-	text    string
+// StatusProblem is a reason why statuses form no lifecycle.
+type StatusProblem struct {
+	Status  int    // index of the invalid status; -1 for the list itself
+	Alias   string // the invalid alias, if IsAlias
+	IsAlias bool
+	Text    string
 }
 
-// checkStatuses returns all problems in status order, followed by those of aliases.
-func checkStatuses(statuses []StatusInfo) []statusProblem {
-	var problems []statusProblem
+// CheckStatuses returns all problems in status order, followed by those of aliases.
+func CheckStatuses(statuses []StatusInfo) []StatusProblem {
+	var problems []StatusProblem
 	errorf := func(i int, format string, args ...any) {
-		problems = append(problems, statusProblem{status: i, text: fmt.Sprintf(format, args...)})
+		problems = append(problems, StatusProblem{Status: i, Text: fmt.Sprintf(format, args...)})
 	}
 	if len(statuses) == 0 {
 		errorf(-1, "lifecycle has no statuses")
@@ -168,7 +183,7 @@ func checkStatuses(statuses []StatusInfo) []statusProblem {
 		case s.Name == ReopenedName:
 			errorf(i, "status %s cannot be defined: it is reserved for the summary of a reopened delivery", s.Name)
 		case !validStatusName(s.Name):
-			errorf(i, "status name %q is not 1 to %d bytes of [A-Z][A-Z0-9_]*", s.Name, maxText)
+			errorf(i, "status name %q is not 1 to %d bytes of [A-Z][A-Z0-9_]*", s.Name, MaxText)
 		case names[s.Name]:
 			errorf(i, "status %s is defined twice", s.Name)
 		case s.Final && !s.Terminal:
@@ -184,18 +199,18 @@ func checkStatuses(statuses []StatusInfo) []statusProblem {
 	return append(problems, checkAliases(statuses, names)...)
 }
 
-func checkAliases(statuses []StatusInfo, names map[string]bool) []statusProblem {
-	var problems []statusProblem
+func checkAliases(statuses []StatusInfo, names map[string]bool) []StatusProblem {
+	var problems []StatusProblem
 	owner := map[string]string{}
 	for i, s := range statuses {
 		for _, alias := range s.Aliases {
 			errorf := func(format string, args ...any) {
-				problems = append(problems, statusProblem{i, alias, true, fmt.Sprintf(format, args...)})
+				problems = append(problems, StatusProblem{i, alias, true, fmt.Sprintf(format, args...)})
 			}
 			other, exists := owner[alias]
 			switch {
-			case alias == "" || len(alias) > maxText || !printable(alias):
-				errorf("alias %q of %s is not 1 to %d bytes of UTF-8 without control characters", alias, s.Name, maxText)
+			case alias == "" || len(alias) > MaxText || !IsPrintable(alias):
+				errorf("alias %q of %s is not 1 to %d bytes of UTF-8 without control characters", alias, s.Name, MaxText)
 			case names[alias]:
 				errorf("alias %s of %s is the name of a status", alias, s.Name)
 			case exists:
@@ -208,7 +223,7 @@ func checkAliases(statuses []StatusInfo, names map[string]bool) []statusProblem 
 }
 
 func validStatusName(s string) bool {
-	if s == "" || len(s) > maxText || s[0] < 'A' || s[0] > 'Z' {
+	if s == "" || len(s) > MaxText || s[0] < 'A' || s[0] > 'Z' {
 		return false
 	}
 	return strings.Trim(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == ""
@@ -217,8 +232,8 @@ func validStatusName(s string) bool {
 // Len returns the number of statuses, UNKNOWN and ABANDONED included.
 func (l *Lifecycle) Len() int { return len(l.statuses) }
 
-// defined returns the statuses that a profile defines: all but UNKNOWN and ABANDONED.
-func (l *Lifecycle) defined() []StatusInfo { return slices.Clone(l.statuses[1:l.Abandoned()]) }
+// Defined returns the statuses that a profile defines: all but UNKNOWN and ABANDONED.
+func (l *Lifecycle) Defined() []StatusInfo { return slices.Clone(l.statuses[1:l.Abandoned()]) }
 
 // Info describes s. Its aliases and labels must not be changed.
 func (l *Lifecycle) Info(s Status) StatusInfo { return l.statuses[s] }
@@ -262,7 +277,7 @@ func (l *Lifecycle) Resolve(name string) Status {
 	if known {
 		return status
 	}
-	spelled := spelling(name)
+	spelled := Spelling(name)
 	if status, known = l.bySpelling[spelled]; known {
 		return status
 	}
@@ -272,3 +287,6 @@ func (l *Lifecycle) Resolve(name string) Status {
 // Version identifies the lifecycle: equal versions mean equal names, ranks,
 // terminal and final marks, and aliases. Labels, successful marks and [OutcomeMarks] do not matter.
 func (l *Lifecycle) Version() string { return l.version }
+
+// ReopenedName is the outcome of a summary that retracts the previous one.
+const ReopenedName = "REOPENED"

@@ -8,7 +8,7 @@ import (
 
 // ChangesFrom describes how l differs from former.
 func (l *Lifecycle) ChangesFrom(former *Lifecycle) string {
-	was, is := former.defined(), l.defined()
+	was, is := former.Defined(), l.Defined()
 	var changes, orderWas, orderIs []string
 	add := func(format string, args ...any) { changes = append(changes, fmt.Sprintf(format, args...)) }
 	kind := map[bool]string{false: "live", true: "terminal"}

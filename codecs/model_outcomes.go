@@ -16,8 +16,8 @@ var (
 	lastOutcomeName   = regexp.MustCompile(`CANCEL|RETURN|(^|_)(RTO|RTS)(_|$)`)
 )
 
-// markFailedAttempts marks the terminal statuses whose names say that an attempt has failed.
-func markFailedAttempts(statuses []StatusInfo) {
+// MarkFailedAttempts marks the terminal statuses whose names say that an attempt has failed.
+func MarkFailedAttempts(statuses []StatusInfo) {
 	for i := range statuses {
 		s := &statuses[i]
 		s.FailedAttempt = s.Terminal && !s.Final && failedAttemptName.MatchString(s.Name) && !lastOutcomeName.MatchString(s.Name)
@@ -40,7 +40,7 @@ func (l *Lifecycle) Continues(s Status) bool { return l.FailedAttempt(s) || l.Pr
 func (l *Lifecycle) MayContinue() bool { return l.mayContinue }
 
 // WasFinal reports whether a table may have s as final only because a built-in profile, which now protects s, said so.
-func (l *Lifecycle) WasFinal(s Status) bool { return l.statuses[s].wasFinal }
+func (l *Lifecycle) WasFinal(s Status) bool { return l.statuses[s].WasFinal }
 
 // OutcomeMarks are the failed attempts and the protections of a lifecycle, as a table stores them.
 type OutcomeMarks struct {
@@ -68,12 +68,12 @@ func (l *Lifecycle) HasVersion(version string) bool {
 }
 
 // FormerVersion returns the version that l has if each status of [Lifecycle.WasFinal] is final.
-func (l *Lifecycle) FormerVersion() string { return newLifecycle(l.withFormerFinals()).version }
+func (l *Lifecycle) FormerVersion() string { return LifecycleOf(l.withFormerFinals()).version }
 
 func (l *Lifecycle) withFormerFinals() []StatusInfo {
-	statuses := l.defined()
+	statuses := l.Defined()
 	for i := range statuses {
-		statuses[i].Final = statuses[i].Final || statuses[i].wasFinal
+		statuses[i].Final = statuses[i].Final || statuses[i].WasFinal
 	}
 	return statuses
 }
@@ -81,7 +81,7 @@ func (l *Lifecycle) withFormerFinals() []StatusInfo {
 // AsStored returns l with the version and the marks that a table has stored. The result keeps what no table stores,
 // such as labels. The caller must compare its version and marks, because a stored name may be unknown to l.
 func (l *Lifecycle) AsStored(version string, marks OutcomeMarks) (*Lifecycle, error) {
-	statuses := l.defined()
+	statuses := l.Defined()
 	if version != l.version {
 		statuses = l.withFormerFinals()
 	} else if marks == l.OutcomeMarks() {
@@ -100,7 +100,5 @@ func (l *Lifecycle) AsStored(version string, marks OutcomeMarks) (*Lifecycle, er
 		s := &statuses[i]
 		s.FailedAttempt, s.Protection = slices.Contains(failed, s.Name), protections[s.Name]
 	}
-	stored := newLifecycle(statuses)
-	stored.setSynonyms(l.synonyms)
-	return stored, nil
+	return LifecycleOf(statuses).WithSynonyms(l.synonyms), nil
 }

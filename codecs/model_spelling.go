@@ -7,15 +7,16 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// spellings maps normalized names to statuses, which matches "Delivered", "picked-up", "pickedUp"
+// Spellings maps normalized names to statuses, which matches "Delivered", "picked-up", "pickedUp"
 // and "Canceled". They are not aliases, which would change the lifecycle version of every table.
-type spellings map[string]Status
+type Spellings map[string]Status
 
-func newSpellings(l *Lifecycle) spellings {
-	all := spellings{}
-	excluded := []string{spelling(UnknownName), ""}
+// NewSpellings returns the spellings of the names and aliases of l, except the ambiguous ones.
+func NewSpellings(l *Lifecycle) Spellings {
+	all := Spellings{}
+	excluded := []string{Spelling(UnknownName), ""}
 	for name, status := range l.bySentName {
-		spelled := spelling(name)
+		spelled := Spelling(name)
 		if other, exists := all[spelled]; exists && other != status {
 			excluded = append(excluded, spelled) // ambiguous, so only exact names match
 		}
@@ -27,25 +28,25 @@ func newSpellings(l *Lifecycle) spellings {
 	return all
 }
 
-// synonymsIn returns the synonyms of l for the statuses that are also in counted.
-func (l *Lifecycle) synonymsIn(counted *Lifecycle) spellings {
-	all := spellings{}
+// SynonymsIn returns the synonyms of l for the statuses that are also in counted.
+func (l *Lifecycle) SynonymsIn(counted *Lifecycle) Spellings {
+	all := Spellings{}
 	for name, synonyms := range l.synonyms {
 		if status, ok := counted.Parse(name); ok {
 			for _, synonym := range synonyms {
-				all[spelling(synonym)] = status
+				all[Spelling(synonym)] = status
 			}
 		}
 	}
 	return all
 }
 
-// spelling normalizes a name. It ignores case, and hyphens, underscores, spaces and dots next to
+// Spelling normalizes a name. It ignores case, and hyphens, underscores, spaces and dots next to
 // letters, and equates cancelled with canceled. It also composes Korean syllables, which macOS
 // decomposes, and folds full-width letters.
 //
 // Names may be numbers, and -1 is not 1, nor 1.0 the same as 10.
-func spelling(name string) string {
+func Spelling(name string) string {
 	var b strings.Builder
 	b.Grow(len(name))
 	separated, afterLetter := false, false

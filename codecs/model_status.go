@@ -24,5 +24,6 @@ type StatusInfo struct {
 	// Protection is for how long after the report of a terminal status a live event changes nothing.
 	Protection time.Duration
 
-	wasFinal bool // a built-in profile protects it, and tables may have stored that profile with this status as final
+	// WasFinal says that a built-in profile protects it, and tables may have stored that profile with this status as final.
+	WasFinal bool
 }

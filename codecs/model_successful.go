@@ -9,9 +9,9 @@ import (
 var unsuccessfulName = regexp.MustCompile(`FAIL|CANCEL|RETURN|ERROR|EXPIRE|LOST|VOID|REJECT|REFUS|DECLIN|ABORT|DAMAGE|DESTROY|DISPOS|DISCARD|DELETE|` +
 	`EXCEPTION|MISS|STOLEN|REFUND|TIME(D_)?OUT|INCOMPLETE|UNDELIVER|UNSUCCESS|UNCLAIM|UNCOLLECT|UNFULFIL|(^|_)(NOT?|RTO|RTS)(_|$)`)
 
-// withDefaultSuccess returns statuses if one of them is marked as successful. Otherwise it marks the
+// WithDefaultSuccess returns statuses if one of them is marked as successful. Otherwise it marks the
 // terminal ones by their names, except those in unsuccessful.
-func withDefaultSuccess(statuses []StatusInfo, unsuccessful []string) []StatusInfo {
+func WithDefaultSuccess(statuses []StatusInfo, unsuccessful []string) []StatusInfo {
 	if slices.ContainsFunc(statuses, func(s StatusInfo) bool { return s.Successful }) {
 		return statuses
 	}

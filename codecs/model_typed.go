@@ -22,14 +22,14 @@ func (l *Lifecycle) Find(name string) (Status, bool) {
 	if s, ok := l.Parse(name); ok {
 		return s, true
 	}
-	spelled := spelling(name)
+	spelled := Spelling(name)
 	if s, ok := l.bySpelling[spelled]; ok {
 		return s, true
 	}
 	found, matches := Unknown, 0
 	for i, s := range l.statuses {
 		labels := slices.AppendSeq([]string{s.Name}, maps.Values(s.Labels))
-		if spelled != "" && slices.ContainsFunc(labels, func(label string) bool { return spelling(label) == spelled }) {
+		if spelled != "" && slices.ContainsFunc(labels, func(label string) bool { return Spelling(label) == spelled }) {
 			found, matches = Status(i), matches+1
 		}
 	}

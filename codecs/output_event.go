@@ -12,14 +12,14 @@ func EncodeNative(e *Event, l *Lifecycle) []byte { return AppendNative(make([]by
 
 // AppendNative appends what [EncodeNative] returns.
 func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
-	b = appendCorrection(append(b, '{'), correctionMember, e.Correction)
+	b = AppendCorrection(append(b, '{'), correctionMember, e.Correction)
 	if e.EventID != "" {
-		b = appendMember(b, "event_id", e.EventID)
+		b = AppendMember(b, "event_id", e.EventID)
 	}
-	b = appendMember(b, "delivery_id", e.DeliveryID)
-	b = appendMember(b, "status", l.sentName(e))
-	var times timeWriter
-	b = append(times.append(append(b, `"occurred_at":"`...), e.OccurredAt), `",`...)
+	b = AppendMember(b, "delivery_id", e.DeliveryID)
+	b = AppendMember(b, "status", l.SentName(e))
+	var times TimeWriter
+	b = append(times.Append(append(b, `"occurred_at":"`...), e.OccurredAt), `",`...)
 	if e.Sequenced {
 		b = append(b, `"sequence":`...)
 		b = strconv.AppendInt(b, e.Sequence, 10)
@@ -27,13 +27,13 @@ func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 	}
 	for a, v := range e.Attributes {
 		if v != "" {
-			b = appendMember(b, Attribute(a).String(), v)
+			b = AppendMember(b, Attribute(a).String(), v)
 		}
 	}
 	b = appendNamed(b, e.Named)
-	b = times.appendOptional(times.appendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
+	b = times.AppendOptional(times.AppendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
 	if e.ReportedAt != 0 {
-		b = times.appendMember(b, memberReportedAt, e.ReportedAt)
+		b = times.AppendMember(b, memberReportedAt, e.ReportedAt)
 		b = append(strconv.AppendUint(append(b, `"`+memberReportedIn+`":`...), uint64(e.ReportedIn), 10), ',')
 	}
 	if e.Unmarked {
@@ -52,7 +52,7 @@ func appendNamed(b []byte, values NamedAttributes) []byte {
 			continue
 		}
 		b = append(append(b, `"`+namedPrefix...), v.Name...)
-		b = appendValue(b, v.Text)
+		b = AppendValue(b, v.Text)
 	}
 	if clears {
 		b = appendCleared(b, values)

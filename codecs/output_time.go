@@ -1,16 +1,19 @@
 package codecs
 
-import "time"
+import (
+	"strconv"
+	"time"
+)
 
-// timeWriter formats UTC times as time.RFC3339Nano, five times as fast as package time. It caches
+// TimeWriter formats UTC times as time.RFC3339Nano, five times as fast as package time. It caches
 // the date, because the times of a delivery rarely span more than two days.
-type timeWriter struct {
+type TimeWriter struct {
 	day  int64 // since 1970
 	date [len("2006-01-02")]byte
 }
 
-// append appends a time in Unix nanoseconds.
-func (w *timeWriter) append(b []byte, nanos int64) []byte {
+// Append appends a time in Unix nanoseconds.
+func (w *TimeWriter) Append(b []byte, nanos int64) []byte {
 	const day = int64(24 * time.Hour)
 	days, rest := nanos/day, nanos%day
 	if rest < 0 {
@@ -41,4 +44,27 @@ func appendFraction(b []byte, nanos int64) []byte {
 		b = append(b, digit(rest/1e8))
 	}
 	return b
+}
+
+// AppendMember appends a member with a time, and a comma.
+func (w *TimeWriter) AppendMember(b []byte, name string, nanos int64) []byte {
+	b = append(append(append(b, '"'), name...), `":"`...)
+	return append(w.Append(b, nanos), `",`...)
+}
+
+// AppendOptional is appendMember for a time that is 0 if there is none.
+func (w *TimeWriter) AppendOptional(b []byte, name string, nanos int64) []byte {
+	if nanos == 0 {
+		return b
+	}
+	return w.AppendMember(b, name, nanos)
+}
+
+// AppendSeconds appends nanoseconds as seconds, exactly.
+func AppendSeconds(b []byte, nanos int64) []byte {
+	seconds, fraction := nanos/int64(time.Second), nanos%int64(time.Second)
+	if nanos < 0 {
+		b, seconds, fraction = append(b, '-'), -seconds, -fraction
+	}
+	return appendFraction(strconv.AppendInt(b, seconds, 10), fraction)
 }

@@ -111,15 +111,15 @@ func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decod
 	d.mapping, d.ignoresDeletes = p.mapping, p.ignoresDeletes
 	d.attributes, d.sampleAttributes = p.namedRules(), p.namedRules()
 	d.statuses = map[string]string{}
-	maps.Copy(d.synonyms, p.lifecycle.synonymsIn(deployment))
-	for sent, status := range p.lifecycle.bySentName {
+	maps.Copy(d.synonyms, p.lifecycle.SynonymsIn(deployment))
+	for sent, status := range p.lifecycle.SentNames() {
 		name := p.lifecycle.Name(status)
 		_, known := deployment.Parse(sent)
 		if _, counted := deployment.Parse(name); !known && counted {
 			d.statuses[sent] = name
 		}
 	}
-	for spelled, status := range newSpellings(p.lifecycle) {
+	for spelled, status := range NewSpellings(p.lifecycle) {
 		counted, ok := deployment.Parse(p.lifecycle.Name(status))
 		if _, known := d.spellings[spelled]; ok && !known {
 			d.spellings[spelled] = counted
@@ -131,7 +131,7 @@ func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decod
 // Describe returns lines that list the statuses in rank order, their aliases, and the mapped paths.
 func (p *Profile) Describe() []string {
 	lines := []string{"profile " + p.name + ", lifecycle " + p.lifecycle.Version()}
-	for s := range p.lifecycle.statuses {
+	for s := range p.lifecycle.Len() {
 		info := p.lifecycle.Info(Status(s))
 		line := fmt.Sprintf("  status %d %s", s, info.Name)
 		if info.Terminal {
@@ -149,7 +149,7 @@ func (p *Profile) Describe() []string {
 		if info.Successful {
 			line += ", successful"
 		}
-		if names := slices.Concat(info.Aliases, p.lifecycle.synonyms[info.Name]); len(names) > 0 {
+		if names := slices.Concat(info.Aliases, p.lifecycle.Synonyms()[info.Name]); len(names) > 0 {
 			line += ", also " + strings.Join(names, ", ")
 		}
 		lines = append(lines, line)

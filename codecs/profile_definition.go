@@ -38,13 +38,13 @@ func (d *Decoder) Definition() json.RawMessage {
 		out.Format = d.format
 	}
 	l := d.lifecycle
-	if p := builtinWithLifecycle(l.version); p != nil && maps.EqualFunc(p.lifecycle.synonyms, l.synonyms, slices.Equal) {
+	if p := builtinWithLifecycle(l.Version()); p != nil && maps.EqualFunc(p.lifecycle.Synonyms(), l.Synonyms(), slices.Equal) {
 		out.Builtin = p.name
 	} else {
-		for _, s := range l.defined() {
+		for _, s := range l.Defined() {
 			out.Statuses = append(out.Statuses, definedStatus{s.Name, s.Terminal, s.Final, s.Aliases})
 		}
-		out.Synonyms = l.synonyms
+		out.Synonyms = l.Synonyms()
 	}
 	if d.mapping != nil {
 		out.Extends, out.Event = d.mapping.extends, d.mapping.source
@@ -57,7 +57,7 @@ func (d *Decoder) Definition() json.RawMessage {
 // lifecycles of the profiles whose names end in -v2 are stored in full.
 func builtinWithLifecycle(version string) *Profile {
 	for _, name := range BuiltinProfiles() {
-		if p, _ := BuiltinProfile(name); p.lifecycle.version == version && !strings.HasSuffix(name, "-v2") {
+		if p, _ := BuiltinProfile(name); p.lifecycle.Version() == version && !strings.HasSuffix(name, "-v2") {
 			return p
 		}
 	}
@@ -115,10 +115,10 @@ func (in *definition) lifecycle() (*Lifecycle, error) {
 		statuses = append(statuses, StatusInfo{Name: s.Name, Terminal: s.Terminal, Final: s.Final, Aliases: s.Aliases})
 	}
 	l, err := NewLifecycle(statuses)
-	if err == nil {
-		l.setSynonyms(in.Synonyms)
+	if err != nil {
+		return nil, err
 	}
-	return l, err
+	return l.WithSynonyms(in.Synonyms), nil
 }
 
 // sourceOf returns a valid section of a profile as YAML that stands alone.

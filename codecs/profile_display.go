@@ -87,7 +87,7 @@ func checkDeliveryURL(template string) (problem string) {
 	u, err := url.Parse(expand("1"))
 	other, otherErr := url.Parse(expand("2"))
 	switch {
-	case len(template) > maxDeliveryURL || !printable(template) || strings.ContainsAny(template, ` \"<>`):
+	case len(template) > maxDeliveryURL || !IsPrintable(template) || strings.ContainsAny(template, ` \"<>`):
 		return fmt.Sprintf("must have at most %d bytes, with spaces, quotes and other special characters percent-encoded", maxDeliveryURL)
 	case err != nil || otherErr != nil || u.Hostname() == "" || !strings.HasPrefix(template, "https://") && !strings.HasPrefix(template, "http://"):
 		return "must be an http or https URL"

@@ -29,22 +29,22 @@ func (filter *mappingFilter) matches(v jsonvalue.Value) bool {
 		return true // as psql writes a boolean
 	}
 	return slices.Contains(filter.values, v.Text) ||
-		filter.statuses != nil && len(v.Text) <= maxText && filter.statuses[spelling(v.Text)]
+		filter.statuses != nil && len(v.Text) <= MaxText && filter.statuses[Spelling(v.Text)]
 }
 
 // matchSpellings makes filter match every name of the statuses that it lists.
 func (filter *mappingFilter) matchSpellings(l *Lifecycle) {
 	filter.statuses = map[string]bool{}
-	known := l.synonymsIn(l)
-	maps.Copy(known, newSpellings(l))
+	known := l.SynonymsIn(l)
+	maps.Copy(known, NewSpellings(l))
 	for _, value := range filter.values {
-		listed, ok := known[spelling(value)]
+		listed, ok := known[Spelling(value)]
 		if _, exact := l.Parse(value); exact && !ok {
 			continue // another status is spelled the same
 		}
-		filter.statuses[spelling(value)] = true
+		filter.statuses[Spelling(value)] = true
 		// An alias matches only itself, so that one name of a status can be excluded.
-		if ok && spelling(l.Name(listed)) == spelling(value) {
+		if ok && Spelling(l.Name(listed)) == Spelling(value) {
 			for name, status := range known {
 				filter.statuses[name] = filter.statuses[name] || status == listed
 			}

@@ -208,14 +208,14 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 	}
 	p.lifecycle = r.lifecycle(base.lifecycle, sections)
 	if p.lifecycle != nil && base.lifecycle != nil {
-		p.lifecycle.setSynonyms(base.lifecycle.synonyms)
+		p.lifecycle = p.lifecycle.WithSynonyms(base.lifecycle.Synonyms())
 	}
 	if synonyms := sections["synonyms"]; p.lifecycle != nil && synonyms != nil {
 		all := map[string][]string{}
 		for _, m := range r.members(synonyms, "synonyms") {
 			all[m.key] = r.texts(m.value, m.key)
 		}
-		p.lifecycle.setSynonyms(all)
+		p.lifecycle = p.lifecycle.WithSynonyms(all)
 	}
 	p.named = r.namedSections(sections["attributes"], sections["attribute_labels"])
 	p.mapping = base.mapping

@@ -12,9 +12,9 @@ import (
 func (r *profileReader) lifecycle(base *Lifecycle, sections map[string]*yaml.Node) *Lifecycle {
 	list, aliases, final, successful := sections["lifecycle"], sections["aliases"], sections["final"], sections["successful"]
 	before := len(r.problems)
-	statuses, lines := builtinStatuses(), []int(nil)
+	statuses, lines := BuiltinStatuses(), []int(nil)
 	if base != nil {
-		statuses = base.defined()
+		statuses = base.Defined()
 	}
 	if list != nil {
 		statuses, lines = r.statuses(list)
@@ -47,20 +47,20 @@ func (r *profileReader) lifecycle(base *Lifecycle, sections map[string]*yaml.Nod
 	}
 	r.failedAttempts(sections["failed_attempts"], statuses)
 	r.protections(sections["protect"], statuses)
-	for _, f := range checkStatuses(statuses) {
+	for _, f := range CheckStatuses(statuses) {
 		switch {
-		case f.isAlias:
-			r.errorf(aliasLines[f.alias], "%s", f.text)
-		case f.status >= 0:
-			r.errorf(lines[f.status], "%s", f.text)
+		case f.IsAlias:
+			r.errorf(aliasLines[f.Alias], "%s", f.Text)
+		case f.Status >= 0:
+			r.errorf(lines[f.Status], "%s", f.Text)
 		default:
-			r.errorf(list.Line, "%s", f.text)
+			r.errorf(list.Line, "%s", f.Text)
 		}
 	}
 	if len(r.problems) > before {
 		return nil
 	}
-	return newLifecycle(withDefaultSuccess(statuses, r.unsuccessful))
+	return LifecycleOf(WithDefaultSuccess(statuses, r.unsuccessful))
 }
 
 // terminalStatuses returns the indexes of the statuses that the setting n lists. n may be nil.
@@ -164,8 +164,8 @@ func (r *profileReader) labels(n *yaml.Node) map[string]string {
 			r.errorf(m.line, "%q is not a language code such as ko or en", m.key)
 		}
 		label, ok := r.text(m.value, "label "+m.key)
-		if ok && (len(label) > maxText || !printable(label)) {
-			r.errorf(m.line, "label %s is not 1 to %d bytes without control characters", m.key, maxText)
+		if ok && (len(label) > MaxText || !IsPrintable(label)) {
+			r.errorf(m.line, "label %s is not 1 to %d bytes without control characters", m.key, MaxText)
 		}
 		labels[m.key] = label
 	}

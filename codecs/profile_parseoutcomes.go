@@ -11,7 +11,7 @@ import (
 // failedAttempts marks the statuses that the setting n lists. If n is nil, their names decide.
 func (r *profileReader) failedAttempts(n *yaml.Node, statuses []StatusInfo) {
 	if n == nil {
-		markFailedAttempts(statuses)
+		MarkFailedAttempts(statuses)
 		return
 	}
 	for i := range statuses {
@@ -31,7 +31,7 @@ func (r *profileReader) failedAttempts(n *yaml.Node, statuses []StatusInfo) {
 func (r *profileReader) protections(n *yaml.Node, statuses []StatusInfo) {
 	for i := range statuses {
 		if s := &statuses[i]; n != nil || s.Final || s.FailedAttempt {
-			s.Protection, s.wasFinal = 0, false
+			s.Protection, s.WasFinal = 0, false
 		}
 	}
 	if n == nil {
@@ -53,7 +53,7 @@ func (r *profileReader) protections(n *yaml.Node, statuses []StatusInfo) {
 		case statuses[i].FailedAttempt:
 			r.errorf(m.line, "protect names %s, which is a failed attempt, so it would hide the next attempt: set failed_attempts without it", m.key)
 		default:
-			statuses[i].Protection, statuses[i].wasFinal = period, r.builtin
+			statuses[i].Protection, statuses[i].WasFinal = period, r.builtin
 		}
 	}
 }

@@ -33,7 +33,7 @@ func (p *Profile) Warnings() []string {
 // a lifecycle of its own.
 func (p *Profile) SourceWarnings(deployment *Lifecycle) []string {
 	warnings := p.Warnings()
-	for _, s := range p.lifecycle.defined() {
+	for _, s := range p.lifecycle.Defined() {
 		if counted, ok := deployment.Parse(s.Name); s.Final && (!ok || !deployment.Final(counted)) {
 			warnings = append(warnings, fmt.Sprintf("final has no effect on %s in the profile of a source: set it in --profile", s.Name))
 		}
@@ -42,7 +42,7 @@ func (p *Profile) SourceWarnings(deployment *Lifecycle) []string {
 		}
 	}
 	if p.mapping != nil && p.mapping.deleted != "" {
-		if _, ok := newSpellings(deployment)[spelling(p.mapping.deleted)]; !ok {
+		if _, ok := NewSpellings(deployment)[Spelling(p.mapping.deleted)]; !ok {
 			warnings = append(warnings, "deleted rows count as UNKNOWN, because --profile has no status "+p.mapping.deleted)
 		}
 	}

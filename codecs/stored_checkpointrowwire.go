@@ -4,7 +4,7 @@ import "deliverystat/internal/wire"
 
 // The numbers below are those of deliverystat.proto.
 
-func (p *Progress) fields(c *wire.Coder) {
+func progressFields(p *Progress, c *wire.Coder) {
 	c.Versioned()
 	c.Text(2, &p.TopicID)
 	c.Int(3, &p.Next)
@@ -13,25 +13,25 @@ func (p *Progress) fields(c *wire.Coder) {
 	c.Time(6, &p.Horizon)
 	c.Time(7, &p.FirstRecord)
 	c.Time(8, &p.LastRecord)
-	wire.Repeated(c, 9, &p.Settings, Setting{}, (*Setting).fields)
-	wire.Repeated(c, 10, &p.Recent, Recent{}, (*Recent).fields)
-	wire.Repeated(c, 11, &p.Incidents, Incident{}, (*Incident).fields)
-	wire.Repeated(c, 12, &p.Sources, SourceOffsets{}, (*SourceOffsets).fields)
+	wire.Repeated(c, 9, &p.Settings, Setting{}, settingFields)
+	wire.Repeated(c, 10, &p.Recent, Recent{}, recentFields)
+	wire.Repeated(c, 11, &p.Incidents, Incident{}, incidentFields)
+	wire.Repeated(c, 12, &p.Sources, SourceOffsets{}, sourceOffsetsFields)
 	c.Int32(13, &p.Partitions)
-	wire.Repeated(c, 14, &p.Described, Setting{}, (*Setting).fields)
-	wire.Repeated(c, 15, &p.Rejected, Series{}, (*Series).fields)
+	wire.Repeated(c, 14, &p.Described, Setting{}, settingFields)
+	wire.Repeated(c, 15, &p.Rejected, Series{}, seriesFields)
 	c.Int(16, &p.Rows)
-	wire.Optional(c, 17, &p.Endings, (*Endings).fields)
+	wire.Optional(c, 17, &p.Endings, endingsFields)
 	c.Text(18, (*string)(&p.SettingsLog))
 	c.Bool(19, &p.Deferred)
 	c.Text(20, &p.Scheduled)
-	wire.Repeated(c, 21, &p.Deletes, Incident{}, (*Incident).fields)
+	wire.Repeated(c, 21, &p.Deletes, Incident{}, incidentFields)
 	c.Int(22, &p.Excess)
 	c.Int(23, &p.Processed)
 	c.Int(24, &p.Forwarded)
 }
 
-func (s *PartitionSettings) fields(c *wire.Coder) {
+func partitionSettingsFields(s *PartitionSettings, c *wire.Coder) {
 	c.Int(1, &s.Number)
 	c.Text(2, &s.Dimensions)
 	c.Hash(3, &s.Proposed)
@@ -39,7 +39,7 @@ func (s *PartitionSettings) fields(c *wire.Coder) {
 	c.Bool(5, &s.Pending)
 }
 
-func (e *Endings) fields(c *wire.Coder) {
+func endingsFields(e *Endings, c *wire.Coder) {
 	c.Int(1, &e.Reach)
 	c.Int(2, &e.Until)
 	c.Int(3, &e.InputStart)
@@ -50,22 +50,22 @@ func (e *Endings) fields(c *wire.Coder) {
 	c.Int(8, &e.From)
 }
 
-func (s *Setting) fields(c *wire.Coder) {
+func settingFields(s *Setting, c *wire.Coder) {
 	c.Text(1, &s.Name)
 	c.Text(2, &s.Value)
 }
 
-func (p *CountsProgress) fields(c *wire.Coder) {
+func countsProgressFields(p *CountsProgress, c *wire.Coder) {
 	c.Versioned()
 	c.Text(2, &p.TopicID)
 	c.Int(3, &p.Next)
-	wire.Repeated(c, 4, &p.Partitions, PartitionCounts{Clock: None, Horizon: None, Audit: Audit{At: None}}, (*PartitionCounts).fields)
-	wire.Repeated(c, 5, &p.Topics, TopicLedger{}, (*TopicLedger).fields)
+	wire.Repeated(c, 4, &p.Partitions, PartitionCounts{Clock: None, Horizon: None, Audit: Audit{At: None}}, partitionCountsFields)
+	wire.Repeated(c, 5, &p.Topics, TopicLedger{}, topicLedgerFields)
 	c.Int(6, &p.DifferSince)
 	c.Int(7, &p.Rows)
 }
 
-func (p *PartitionCounts) fields(c *wire.Coder) {
+func partitionCountsFields(p *PartitionCounts, c *wire.Coder) {
 	c.Int32(1, &p.Partition)
 	c.Text(2, &p.TopicID)
 	c.Int(3, &p.Position)
@@ -74,16 +74,16 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 	c.Hash(6, &p.SettingsHash)
 	c.Bool(7, &p.Full)
 	c.Time(8, &p.Audit.At)
-	wire.Repeated(c, 9, &p.Audit.Rows, StatusCount{}, (*StatusCount).fields)
-	wire.Repeated(c, 10, &p.Audit.Table, StatusCount{}, (*StatusCount).fields)
-	wire.Repeated(c, 12, &p.Incidents, Incident{}, (*Incident).fields)
+	wire.Repeated(c, 9, &p.Audit.Rows, StatusCount{}, statusCountFields)
+	wire.Repeated(c, 10, &p.Audit.Table, StatusCount{}, statusCountFields)
+	wire.Repeated(c, 12, &p.Incidents, Incident{}, incidentFields)
 	c.Text(13, &p.Sources)
-	wire.Repeated(c, 14, &p.Rejected, Balance{}, (*Balance).fields)
+	wire.Repeated(c, 14, &p.Rejected, Balance{}, balanceFields)
 	c.Hash(15, &p.SourcesHash)
 	c.Hash(16, &p.OtherHash)
 	c.Int(17, &p.Audit.DriftAt)
-	wire.Optional(c, 18, &p.Settings, (*PartitionSettings).fields)
-	wire.Repeated(c, 19, &p.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
+	wire.Optional(c, 18, &p.Settings, partitionSettingsFields)
+	wire.Repeated(c, 19, &p.Unknown, UnknownStatus{}, unknownStatusFields)
 	lastEventsFields(c, 20, &p.LastEvents)
 	c.Int(23, &p.Excess)
 	c.Int(25, &p.Forwarded)
@@ -91,17 +91,19 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 }
 
 // AppendProgress appends the bytes of p.
-func AppendProgress(b []byte, p *Progress) []byte { return wire.AppendFields(b, p.fields) }
+func AppendProgress(b []byte, p *Progress) []byte { return wire.Append(b, p, progressFields) }
 
 // ReadProgress reads the bytes of a checkpoint row of latest-delivery.
 func ReadProgress(b []byte) (*Progress, error) {
-	return wire.Read(b, "checkpoint row", Progress{Clock: None, Horizon: None, FirstRecord: None, LastRecord: None}, (*Progress).fields)
+	return wire.Read(b, "checkpoint row", Progress{Clock: None, Horizon: None, FirstRecord: None, LastRecord: None}, progressFields)
 }
 
 // AppendCountsProgress appends the bytes of p.
-func AppendCountsProgress(b []byte, p *CountsProgress) []byte { return wire.AppendFields(b, p.fields) }
+func AppendCountsProgress(b []byte, p *CountsProgress) []byte {
+	return wire.Append(b, p, countsProgressFields)
+}
 
 // ReadCountsProgress reads the bytes of the checkpoint row of count-per-status.
 func ReadCountsProgress(b []byte) (*CountsProgress, error) {
-	return wire.Read(b, "counts checkpoint row", CountsProgress{}, (*CountsProgress).fields)
+	return wire.Read(b, "counts checkpoint row", CountsProgress{}, countsProgressFields)
 }

@@ -27,8 +27,8 @@ func ParseCountsKey(key string) (partition int32, scope string, total, ok bool) 
 	}
 	rest, contribution := strings.CutPrefix(key, contributionPrefix)
 	number, scope, found := strings.Cut(rest, "/")
-	n, err := parseDigits(number, 31)
-	if !contribution || !found || err != nil || strconv.FormatInt(n, 10) != number {
+	n, err := strconv.ParseUint(number, 10, 31)
+	if !contribution || !found || err != nil || strconv.FormatUint(n, 10) != number {
 		return 0, "", false, false
 	}
 	return int32(n), scope, false, true

@@ -76,7 +76,7 @@ func ReadEnding(b []byte) (generation int64, history string, err error) {
 	if n <= 0 {
 		return 0, "", errEnding
 	}
-	return generation, textOf(b[n:]), nil
+	return generation, TextOf(b[n:]), nil
 }
 
 // AppendEndingsMarker appends the value of the marker, which repeats two fields of [Endings].

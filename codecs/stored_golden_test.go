@@ -91,7 +91,7 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 		},
 	}
 	for name, want := range rows {
-		got, err := l.ReadRow(goldenBytes(t, name, l.AppendRow(nil, want)))
+		got, err := codecs.ReadRow(l, goldenBytes(t, name, codecs.AppendRow(l, nil, want)))
 		require.NoError(t, err, name)
 		require.Equal(t, want, got, name)
 	}

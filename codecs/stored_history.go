@@ -93,7 +93,7 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	}
 	if len(h.Schedule) > 0 {
 		var buffer [64]byte
-		schedule := appendSchedule(buffer[:0], h.Schedule, h.Events[0].OccurredAt, l)
+		schedule := AppendSchedule(buffer[:0], h.Schedule, h.Events[0].OccurredAt, l)
 		b = append(binary.AppendUvarint(append(b, historySchedule), uint64(len(schedule))), schedule...)
 	}
 	if h.Corrections != "" {
@@ -148,7 +148,7 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 			h.Corrections = Corrections(value)
 		case place == historySchedule:
 			var err error
-			if h.Schedule, err = readSchedule(h.Schedule, []byte(value), h.Events[0].OccurredAt, l); err != nil {
+			if h.Schedule, err = ReadSchedule(h.Schedule, []byte(value), h.Events[0].OccurredAt, l); err != nil {
 				return err
 			}
 		case place == historyUnmarked:
@@ -160,7 +160,7 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 			h.Attributes = append(h.Attributes, CarriedAttribute{a, event, value})
 		}
 	}
-	if _, err := h.Corrections.read(); r.failed || err != nil {
+	if _, err := h.Corrections.Read(); r.failed || err != nil {
 		return errHistory
 	}
 	return nil

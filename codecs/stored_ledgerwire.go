@@ -4,7 +4,7 @@ import "deliverystat/internal/wire"
 
 // The numbers below are those of deliverystat.proto.
 
-func (s *Series) fields(c *wire.Coder) {
+func seriesFields(s *Series, c *wire.Coder) {
 	c.Hash(1, &s.ID)
 	c.Name(2, &s.Source)
 	c.Name(3, (*string)(&s.Reason))
@@ -14,43 +14,43 @@ func (s *Series) fields(c *wire.Coder) {
 	c.Int(7, &s.First)
 	c.Int(8, &s.At)
 	c.Int(9, &s.Count)
-	wire.Repeated(c, 10, &s.Settled, Range{}, (*Range).fields)
+	wire.Repeated(c, 10, &s.Settled, Range{}, rangeFields)
 	c.Int(11, &s.Carried)
 	c.Int(12, &s.Last)
 	c.Bool(13, &s.Rewound)
 }
 
-func (r *Range) fields(c *wire.Coder) {
+func rangeFields(r *Range, c *wire.Coder) {
 	c.Int(1, &r.From)
 	c.Int(2, &r.To)
 }
 
-func (b *Balance) fields(c *wire.Coder) {
+func balanceFields(b *Balance, c *wire.Coder) {
 	c.Name(1, &b.Source)
 	c.Name(2, (*string)(&b.Reason))
 	c.Int(3, &b.Day)
 	c.Int(4, &b.Count)
 }
 
-func (a *Activity) fields(c *wire.Coder) {
+func activityFields(a *Activity, c *wire.Coder) {
 	c.Name(1, &a.Source)
 	c.Int(2, &a.Start)
 	c.Int(3, &a.Events)
 	c.Int(4, &a.First)
 	c.Int(5, &a.Last)
-	wire.Repeated(c, 6, &a.Rejected, ReasonCount{}, (*ReasonCount).fields)
+	wire.Repeated(c, 6, &a.Rejected, ReasonCount{}, reasonCountFields)
 	c.Int(7, &a.LastRejected)
 	c.Int(8, &a.Ignored)
 	c.Int(9, &a.LastIgnored)
 	c.Int(10, &a.Zoneless)
-	wire.Optional(c, 11, &a.Shift, (*Shift).fields)
+	wire.Optional(c, 11, &a.Shift, shiftFields)
 	c.Int(12, &a.Replayed)
 	c.Int(13, &a.Unshifted)
-	wire.Optional(c, 14, &a.Arrivals, (*Arrivals).fields)
-	wire.Repeated(c, 16, &a.Steps, Step{}, (*Step).fields)
+	wire.Optional(c, 14, &a.Arrivals, arrivalsFields)
+	wire.Repeated(c, 16, &a.Steps, Step{}, stepFields)
 }
 
-func (s *Shift) fields(c *wire.Coder) {
+func shiftFields(s *Shift, c *wire.Coder) {
 	c.Int(1, &s.Minutes)
 	c.Int(2, &s.Events)
 	c.Int(3, &s.First)
@@ -59,29 +59,29 @@ func (s *Shift) fields(c *wire.Coder) {
 	c.Bool(6, &s.Proved)
 }
 
-func (w *Window) fields(c *wire.Coder) {
-	w.Activity.fields(c)
-	wire.Optional(c, 15, &w.Alarm, (*Alarm).fields)
+func windowFields(w *Window, c *wire.Coder) {
+	activityFields(&w.Activity, c)
+	wire.Optional(c, 15, &w.Alarm, alarmFields)
 }
 
-func (a *Alarm) fields(c *wire.Coder) {
+func alarmFields(a *Alarm, c *wire.Coder) {
 	c.Int(1, &a.At)
 	c.Int(2, &a.Rejected)
 	c.Int(3, &a.Events)
 	c.Int(4, &a.Seen)
 }
 
-func (t *TopicLedger) fields(c *wire.Coder) {
+func topicLedgerFields(t *TopicLedger, c *wire.Coder) {
 	c.Name(1, &t.Source)
-	wire.Repeated(c, 2, &t.Hours, Window{}, (*Window).fields)
-	wire.Repeated(c, 3, &t.Days, Window{}, (*Window).fields)
+	wire.Repeated(c, 2, &t.Hours, Window{}, windowFields)
+	wire.Repeated(c, 3, &t.Days, Window{}, windowFields)
 	c.Int(4, &t.LastEvent)
 	c.Int(5, &t.Ignored)
 	c.Int(6, &t.LastIgnored)
-	wire.Optional(c, 7, &t.Shift, (*Shift).fields)
+	wire.Optional(c, 7, &t.Shift, shiftFields)
 	c.Bool(8, &t.ShiftEnded)
 	c.Int(9, &t.EventTime)
-	wire.Repeated(c, 10, &t.Consumed, PartitionOffset{}, (*PartitionOffset).fields)
+	wire.Repeated(c, 10, &t.Consumed, PartitionOffset{}, partitionOffsetFields)
 	c.Text(11, &t.TopicID)
 	c.Int(12, &t.Raised)
 	// Each commit writes these, and differences are shorter.
@@ -92,8 +92,8 @@ func (t *TopicLedger) fields(c *wire.Coder) {
 	if c.Int(15, &behind); last != f.Last || last-lag != f.Newest || last-behind != f.Current { // one was read
 		f.Last, f.Newest, f.Current = last, last-lag, last-behind
 	}
-	wire.Repeated(c, 16, &t.Feed.Recent, Arrivals{}, (*Arrivals).fields)
-	wire.Repeated(c, 17, &t.Feed.Fields, Incident{}, (*Incident).fields)
+	wire.Repeated(c, 16, &t.Feed.Recent, Arrivals{}, arrivalsFields)
+	wire.Repeated(c, 17, &t.Feed.Fields, Incident{}, incidentFields)
 	c.Int(18, &t.Feed.Unproved)
 	c.Int(19, &t.Feed.SilentAt)
 	c.Ints(20, t.Feed.Steps[:])
@@ -102,15 +102,15 @@ func (t *TopicLedger) fields(c *wire.Coder) {
 }
 
 // Field 2 is reserved: stored reports have estimates in it.
-func (r *Report) fields(c *wire.Coder) {
+func reportFields(r *Report, c *wire.Coder) {
 	c.Versioned()
-	wire.Repeated(c, 3, &r.Activity, Activity{}, (*Activity).fields)
-	wire.Repeated(c, 4, &r.Series, Series{}, (*Series).fields)
+	wire.Repeated(c, 3, &r.Activity, Activity{}, activityFields)
+	wire.Repeated(c, 4, &r.Series, Series{}, seriesFields)
 	c.Hash(5, &r.SourcesHash)
-	wire.Repeated(c, 6, &r.Repairs, Repair{}, (*Repair).fields)
+	wire.Repeated(c, 6, &r.Repairs, Repair{}, repairFields)
 }
 
-func (r *Repair) fields(c *wire.Coder) {
+func repairFields(r *Repair, c *wire.Coder) {
 	c.Name(1, (*string)(&r.Cause))
 	c.Name(2, &r.Source)
 	c.Int32(3, &r.Partition)
@@ -121,9 +121,9 @@ func (r *Repair) fields(c *wire.Coder) {
 }
 
 // AppendReport appends the bytes of r.
-func AppendReport(b []byte, r *Report) []byte { return wire.AppendFields(b, r.fields) }
+func AppendReport(b []byte, r *Report) []byte { return wire.Append(b, r, reportFields) }
 
 // ReadReport reads what AppendReport wrote.
 func ReadReport(b []byte) (*Report, error) {
-	return wire.Read(b, "source report", Report{}, (*Report).fields)
+	return wire.Read(b, "source report", Report{}, reportFields)
 }

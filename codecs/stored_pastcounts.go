@@ -1,12 +1,9 @@
 package codecs
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
-
-	"deliverystat/internal/wire"
 )
 
 // PastCounts is a record of the history topic: the counts that were served at one time.
@@ -71,18 +68,6 @@ func (p *PastCounts) StaysOf(l *Lifecycle, scope string) []Stays {
 	return byRank
 }
 
-func (s *ScopeStays) fields(c *wire.Coder) {
-	wire.Repeated(c, 1, &s.Statuses, StatusStays{}, (*StatusStays).fields)
-}
-
-func (s *StatusStays) fields(c *wire.Coder) {
-	c.Name(1, &s.Status)
-	c.Int32(2, &s.Live)
-	c.Int32(3, &s.Stuck)
-	c.Int32(4, &s.Median)
-	c.Int32(5, &s.P90)
-}
-
 // PromisesOf returns the promise counts of a scope, or nil if they were not recorded.
 func (p *PastCounts) PromisesOf(scope string) *PromiseCounts {
 	if _, known := p.Scope(scope); !known || len(p.Promises) != len(p.Scopes) || len(p.Promises) == 0 {
@@ -92,15 +77,6 @@ func (p *PastCounts) PromisesOf(scope string) *PromiseCounts {
 		return &p.Promises[i]
 	}
 	return &PromiseCounts{}
-}
-
-func (p *PromiseCounts) fields(c *wire.Coder) {
-	c.Int32(1, &p.WithPromise)
-	c.Int32(2, &p.Overdue)
-	c.Int32(3, &p.AtRisk)
-	c.Int32(4, &p.Closed)
-	c.Int32(5, &p.OnTime)
-	c.Int32(6, &p.Late)
 }
 
 // Scope returns the counts of a scope, or false if they are not known: its dimension was not
@@ -118,45 +94,4 @@ func (p *PastCounts) Scope(scope string) (ScopeCounts, bool) {
 // Has reports whether all values of a dimension are included.
 func (p *PastCounts) Has(dimension string) bool {
 	return slices.Contains(strings.Split(p.Complete, ","), dimension)
-}
-
-// fields describes a record, whose position is a text.
-func (p *PastCounts) fields(position *string) func(*wire.Coder) {
-	return func(c *wire.Coder) {
-		c.Versioned()
-		c.Text(2, &p.Position.TopicID)
-		c.Text(3, position)
-		c.Time(4, &p.EventTime)
-		c.Int(5, (*int64)(&p.Staleness))
-		c.Int(6, (*int64)(&p.Window))
-		wire.Repeated(c, 7, &p.Scopes, ScopeCounts{}, (*ScopeCounts).fields)
-		c.Text(8, &p.Complete)
-		c.Int(9, &p.ClosedSince)
-		c.Text(10, &p.Warnings)
-		wire.Repeated(c, 11, &p.Stays, ScopeStays{}, (*ScopeStays).fields)
-		wire.Repeated(c, 12, &p.Promises, PromiseCounts{}, (*PromiseCounts).fields)
-		c.Int(13, &p.EventsRead)
-	}
-}
-
-// AppendPastCounts appends the bytes of p.
-func AppendPastCounts(b []byte, p *PastCounts) []byte {
-	position := p.Position.String()
-	return wire.AppendFields(b, p.fields(&position))
-}
-
-// ReadPastCounts reads the bytes of a record of the history.
-func ReadPastCounts(b []byte) (*PastCounts, error) {
-	p, position := &PastCounts{EventTime: None}, ""
-	if err := wire.ReadFields(b, "past counts", p.fields(&position)); err != nil {
-		return nil, err
-	}
-	if position != "" {
-		read, err := ParsePosition(position, 0)
-		if err != nil {
-			return nil, fmt.Errorf("reading past counts of %d bytes: %w", len(b), err)
-		}
-		p.Position.Next = read.Next
-	}
-	return p, nil
 }

@@ -32,7 +32,7 @@ func (b PackedRow) Pack(r *Row) PackedRow {
 	}
 	if b = b.flag(len(r.Schedule) > 0); len(r.Schedule) > 0 {
 		size := len(b)
-		b = appendSchedule(append(b, 0, 0), r.Schedule, r.Winner.OccurredAt, nil)
+		b = AppendSchedule(append(b, 0, 0), r.Schedule, r.Winner.OccurredAt, nil)
 		binary.LittleEndian.PutUint16(b[size:], uint16(len(b)-size-2))
 	}
 	var last *OrderKey
@@ -97,7 +97,7 @@ func (buf *RowBuffer) Unpack(b PackedRow) *Row {
 	if r.Schedule = nil; u.byte() != 0 {
 		start := u.at + 2
 		u.at = start + int(binary.LittleEndian.Uint16(b[u.at:]))
-		buf.schedule, _ = readSchedule(buf.schedule[:0], b[start:u.at], r.Winner.OccurredAt, nil) // Pack has written it
+		buf.schedule, _ = ReadSchedule(buf.schedule[:0], b[start:u.at], r.Winner.OccurredAt, nil) // Pack has written it
 		r.Schedule = buf.schedule
 	}
 	var last *OrderKey
@@ -163,5 +163,5 @@ func (u *unpacker) text() string {
 	size, n := binary.Uvarint(u.row[u.at:])
 	start := u.at + n
 	u.at = start + int(size)
-	return textOf(u.row[start:u.at])
+	return TextOf(u.row[start:u.at])
 }

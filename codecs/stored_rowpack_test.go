@@ -20,7 +20,7 @@ func TestPropertyPackedRowIsTheRowOfTheTable(t *testing.T) {
 		var buffer codecs.RowBuffer
 		var packed codecs.PackedRow
 		for _, row := range rapid.SliceOfN(anyRow(l), 1, 4).Draw(t, "rows") {
-			stored, err := l.ReadRow(l.AppendRow(nil, row))
+			stored, err := codecs.ReadRow(l, codecs.AppendRow(l, nil, row))
 			require.NoError(t, err)
 			for _, from := range []*codecs.Row{row, stored} {
 				packed = packed.Pack(from)

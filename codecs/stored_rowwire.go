@@ -51,13 +51,13 @@ const (
 var errTimeline = errors.New("timeline does not have a time for each status")
 
 // AppendRow appends the bytes of r.
-func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
+func AppendRow(l *Lifecycle, b []byte, r *Row) []byte {
 	b = wire.AppendVersion(b)
-	b = l.appendOrderKey(b, rowWinner, &r.Winner)
+	b = appendOrderKey(l, b, rowWinner, &r.Winner)
 	b = wire.AppendText(b, rowRawStatus, r.RawStatus)
-	b = l.appendAttributes(b, &r.Attributes)
+	b = appendAttributes(l, b, &r.Attributes)
 	if len(r.Timeline) > 0 {
-		b = l.appendTimeline(b, r.Timeline, r.Winner.OccurredAt)
+		b = appendTimeline(l, b, r.Timeline, r.Winner.OccurredAt)
 	}
 	b = wire.AppendOptionalTime(b, rowHorizon, r.Horizon)
 	if r.Summarized != (Closing{}) {
@@ -82,7 +82,7 @@ func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
 	if len(r.Schedule) > 0 {
 		b = wire.BeginMessage(b, rowSchedule)
 		start := len(b)
-		b = wire.EndMessage(appendSchedule(b, r.Schedule, r.Winner.OccurredAt, l), start)
+		b = wire.EndMessage(AppendSchedule(b, r.Schedule, r.Winner.OccurredAt, l), start)
 	}
 	b = wire.AppendInt(b, rowThinnedUntil, r.ThinnedUntil)
 	b = wire.AppendInt(b, rowPartialUntil, r.PartialUntil)
@@ -90,7 +90,7 @@ func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
 	return wire.AppendText(b, rowNamed, string(r.Named))
 }
 
-func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValue) []byte {
+func appendAttributes(l *Lifecycle, b []byte, all *[NumAttributes]AttributeValue) []byte {
 	n := len(all)
 	for n > 0 && all[n-1].Value == "" {
 		n--
@@ -112,7 +112,7 @@ func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValu
 		written |= indexes
 		b = wire.BeginMessage(b, rowAttributeKeys)
 		start := len(b)
-		b = l.appendOrderKey(b, attributeKey, all[a].Key)
+		b = appendOrderKey(l, b, attributeKey, all[a].Key)
 		b = wire.AppendUint(b, attributePlaces, indexes)
 		b = wire.EndMessage(b, start)
 	}
@@ -121,11 +121,11 @@ func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValu
 
 // appendTimeline writes times as differences, which are shorter. An overflow cancels out on
 // reading.
-func (l *Lifecycle) appendTimeline(b []byte, timeline []StatusTimes, latest int64) []byte {
+func appendTimeline(l *Lifecycle, b []byte, timeline []StatusTimes, latest int64) []byte {
 	b = protowire.AppendVarint(wire.AppendTag(b, rowStatuses, protowire.BytesType), uint64(4*len(timeline)))
 	lasting := 0
 	for i := range timeline {
-		b = binary.LittleEndian.AppendUint32(b, l.checksums[timeline[i].Status])
+		b = binary.LittleEndian.AppendUint32(b, l.Checksum(timeline[i].Status))
 		if timeline[i].Last != timeline[i].First {
 			lasting = i + 1
 		}
@@ -147,7 +147,7 @@ func (l *Lifecycle) appendTimeline(b []byte, timeline []StatusTimes, latest int6
 	return wire.EndMessage(b, start)
 }
 
-func (l *Lifecycle) appendOrderKey(b []byte, field protowire.Number, k *OrderKey) []byte {
+func appendOrderKey(l *Lifecycle, b []byte, field protowire.Number, k *OrderKey) []byte {
 	b = wire.BeginMessage(b, field)
 	start := len(b)
 	b = wire.AppendTime(b, keyOccurredAt, k.OccurredAt)
@@ -168,7 +168,7 @@ type inlineRow struct {
 // ReadRow decodes a row. If another lifecycle wrote it, the latest event's status is resolved again
 // from the name that was sent, and renamed statuses get their new names. Other statuses become
 // UNKNOWN; the latest event then keeps its name as the raw status.
-func (l *Lifecycle) ReadRow(b []byte) (*Row, error) {
+func ReadRow(l *Lifecycle, b []byte) (*Row, error) {
 	inline := &inlineRow{}
 	inline.Timeline = inline.timeline[:0]
 	r := rowReader{Reader: wire.NewReader(bytes.Clone(b)), lifecycle: l}
@@ -275,11 +275,11 @@ func (r *rowReader) read(row *Row) error {
 		}
 	}
 	if r.Err == nil {
-		_, err := row.Corrections.read()
+		_, err := row.Corrections.Read()
 		r.Err = cmp.Or(r.timeline(row, statuses, first, last), r.repeats(row, repeats), err)
 	}
 	if r.Err == nil && len(schedule) > 0 {
-		r.schedule, r.Err = readSchedule(r.schedule, schedule, row.Winner.OccurredAt, r.lifecycle)
+		r.schedule, r.Err = ReadSchedule(r.schedule, schedule, row.Winner.OccurredAt, r.lifecycle)
 		row.Schedule = r.schedule
 	}
 	if r.Err == nil && row.History != "" {
@@ -288,47 +288,11 @@ func (r *rowReader) read(row *Row) error {
 	if err := r.Finish("row", version); err != nil {
 		return err
 	}
-	r.lifecycle.resolve(row, latestName)
+	r.lifecycle.ResolveRow(row, latestName)
 	return nil
 }
 
-// resolve sets the status of the latest event from the name that was sent, in the current
-// lifecycle. name is the canonical name that the row was written with.
-func (l *Lifecycle) resolve(row *Row, name string) {
-	sent, was := cmp.Or(row.RawStatus, name), row.Winner.Status
-	row.RawStatus = ""
-	if sent == l.Name(was) {
-		return
-	}
-	row.Winner.Status, _ = l.Parse(sent)
-	if sent != l.Name(row.Winner.Status) {
-		row.RawStatus = sent
-	}
-	if row.Winner.Status != was {
-		row.Timeline = reassignLatest(row, was)
-	}
-}
-
-// ResolveUnknown gives an UNKNOWN row the status of which its raw status is another spelling, if there is one.
-func (l *Lifecycle) ResolveUnknown(row *Row) {
-	if row.Winner.Status != Unknown || row.RawStatus == "" {
-		return
-	}
-	if row.Winner.Status = l.Resolve(row.RawStatus); row.Winner.Status != Unknown {
-		row.RawStatus, row.Timeline = "", reassignLatest(row, Unknown)
-	}
-}
-
-// reassignLatest returns the timeline with the latest event's time moved from the status was to its
-// current one. The entry of was remains if other events had that status too.
-func reassignLatest(row *Row, was Status) []StatusTimes {
-	own := StatusTimes{Status: was, First: row.Winner.OccurredAt, Last: row.Winner.OccurredAt}
-	times := slices.DeleteFunc(row.Timeline, func(t StatusTimes) bool { return t == own })
-	own.Status = row.Winner.Status
-	return normalTimeline(append(times, own))
-}
-
-func (r *rowReader) string() string { return textOf(r.Bytes()) }
+func (r *rowReader) string() string { return TextOf(r.Bytes()) }
 
 func (r *rowReader) orderKey(k *OrderKey) (name string) {
 	outer := r.Enter()
@@ -362,7 +326,7 @@ func (r *rowReader) closing(o *Closing) {
 	for r.Next() {
 		switch r.Field {
 		case closingStatus:
-			o.Status = r.lifecycle.byName[r.string()]
+			o.Status, _ = r.lifecycle.Lookup(r.string())
 		case closingAt:
 			o.ClosedAt = r.Time()
 		default:
@@ -412,7 +376,7 @@ func (r *rowReader) timeline(row *Row, statuses, first, last []byte) error {
 		}
 		first = first[n:]
 		t := StatusTimes{
-			Status: r.lifecycle.withChecksum(binary.LittleEndian.Uint32(statuses)),
+			Status: r.lifecycle.WithChecksum(binary.LittleEndian.Uint32(statuses)),
 			First:  row.Winner.OccurredAt + protowire.DecodeZigZag(sinceLatest),
 		}
 		t.Last = t.First
@@ -429,7 +393,7 @@ func (r *rowReader) timeline(row *Row, statuses, first, last []byte) error {
 	if len(statuses)+len(first)+len(last) > 0 {
 		return errTimeline
 	}
-	row.Timeline = normalTimeline(row.Timeline)
+	row.Timeline = NormalTimeline(row.Timeline)
 	return nil
 }
 
@@ -445,29 +409,4 @@ func (r *rowReader) repeats(row *Row, b []byte) error {
 		row.Repeats = r.times
 	}
 	return nil
-}
-
-// normalTimeline puts a timeline that was written under another lifecycle in
-// the order of this one, with one entry per status.
-func normalTimeline(t []StatusTimes) []StatusTimes {
-	if len(t) == 0 {
-		return nil
-	}
-	rising := 1
-	for rising < len(t) && t[rising-1].Status < t[rising].Status {
-		rising++
-	}
-	if rising == len(t) {
-		return t[:rising:rising]
-	}
-	slices.SortFunc(t, func(a, b StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
-	merged := t[:1]
-	for _, next := range t[1:] {
-		if last := &merged[len(merged)-1]; last.Status == next.Status {
-			last.First, last.Last = min(last.First, next.First), max(last.Last, next.Last)
-		} else {
-			merged = append(merged, next)
-		}
-	}
-	return slices.Clip(merged)
 }

@@ -15,9 +15,9 @@ const (
 
 var errSchedule = errors.New("the schedule is truncated, or has an unknown format")
 
-// appendSchedule appends s with its times as differences from base, or from those of the entry before,
+// AppendSchedule appends s with its times as differences from base, or from those of the entry before,
 // which they usually repeat. Without a lifecycle, statuses are stored by rank, as in a [PackedRow].
-func appendSchedule(b []byte, s Schedule, base int64, l *Lifecycle) []byte {
+func AppendSchedule(b []byte, s Schedule, base int64, l *Lifecycle) []byte {
 	promise, start := base, base
 	for i := range s {
 		e, flags := &s[i], len(b)
@@ -43,8 +43,8 @@ func appendSchedule(b []byte, s Schedule, base int64, l *Lifecycle) []byte {
 	return b
 }
 
-// readSchedule appends the entries in b to s.
-func readSchedule(s Schedule, b []byte, base int64, l *Lifecycle) (Schedule, error) {
+// ReadSchedule appends the entries in b to s.
+func ReadSchedule(s Schedule, b []byte, base int64, l *Lifecycle) (Schedule, error) {
 	failed := false
 	varint := func() int64 {
 		v, n := binary.Varint(b)
@@ -60,7 +60,7 @@ func readSchedule(s Schedule, b []byte, base int64, l *Lifecycle) (Schedule, err
 		case len(b) < 5 || flags > scheduledFlags:
 			return s, errSchedule
 		default:
-			e.Status, b = l.withChecksum(binary.LittleEndian.Uint32(b[1:])), b[5:]
+			e.Status, b = l.WithChecksum(binary.LittleEndian.Uint32(b[1:])), b[5:]
 		}
 		e.OccurredAt = base + varint()
 		if flags&scheduledPromise != 0 {

@@ -307,7 +307,7 @@ func TestBytesMatchTheSchema(t *testing.T) {
 	t.Run("Row", func(t *testing.T) {
 		testtier.Check(t, func(t *rapid.T) {
 			r := anyRow(l).Draw(t, "row")
-			holdsTo(t, message("Row"), r, rowObject(l, r), l.AppendRow(nil, r), l.ReadRow)
+			holdsTo(t, message("Row"), r, rowObject(l, r), codecs.AppendRow(l, nil, r), func(b []byte) (*codecs.Row, error) { return codecs.ReadRow(l, b) })
 		})
 	})
 	t.Run("Progress", func(t *testing.T) {

@@ -1,7 +1,5 @@
 package codecs
 
-import "deliverystat/internal/wire"
-
 // Checkpoint is a source checkpoint (not the checkpoint row, [Progress]): how far one partition of
 // a source has been republished. It is stored in the table, so it survives a reset or the expiry of
 // the group's offsets. It travels in an event header, because existing ACLs would not cover a new
@@ -35,38 +33,4 @@ type SourceOffsets struct {
 type PartitionOffset struct {
 	Partition int32
 	Next      int64
-}
-
-func (p *Checkpoint) fields(c *wire.Coder) {
-	c.Versioned()
-	c.Text(2, &p.Source)
-	c.Text(3, &p.TopicID)
-	c.Int32(4, &p.Partition)
-	c.Int(5, &p.Next)
-	c.Bool(6, &p.Resumed)
-	wire.Repeated(c, 7, &p.Incidents, Incident{}, (*Incident).fields)
-	c.Int32(8, &p.PartitionCount)
-	c.Int(9, &p.Previous)
-	c.Int(10, &p.EventTime)
-}
-
-func (s *SourceOffsets) fields(c *wire.Coder) {
-	c.Text(1, &s.Source)
-	c.Text(2, &s.TopicID)
-	wire.Repeated(c, 3, &s.Partitions, PartitionOffset{}, (*PartitionOffset).fields)
-	c.Int32(4, &s.PartitionCount)
-	c.Int(5, &s.EventTime)
-}
-
-func (p *PartitionOffset) fields(c *wire.Coder) {
-	c.Int32(1, &p.Partition)
-	c.Int(2, &p.Next)
-}
-
-// AppendCheckpoint appends the bytes of p.
-func AppendCheckpoint(b []byte, p *Checkpoint) []byte { return wire.AppendFields(b, p.fields) }
-
-// ReadCheckpoint reads what AppendCheckpoint wrote.
-func ReadCheckpoint(b []byte) (*Checkpoint, error) {
-	return wire.Read(b, "source checkpoint", Checkpoint{}, (*Checkpoint).fields)
 }

@@ -4,7 +4,7 @@ import "deliverystat/internal/wire"
 
 // The numbers below are those of deliverystat.proto.
 
-func (t *Tally) fields(c *wire.Coder) {
+func tallyFields(t *Tally, c *wire.Coder) {
 	c.Versioned()
 	c.Int32(2, &t.Partition)
 	c.Text(3, &t.TopicID)
@@ -15,65 +15,80 @@ func (t *Tally) fields(c *wire.Coder) {
 	c.Time(8, &t.Clock)
 	c.Time(9, &t.Horizon)
 	c.Hash(10, &t.SettingsHash)
-	wire.Repeated(c, 11, &t.Scopes, ScopeCounts{}, (*ScopeCounts).fields)
+	wire.Repeated(c, 11, &t.Scopes, ScopeCounts{}, scopeCountsFields)
 	c.Bool(12, &t.Check)
 	c.Time(13, &t.Audited)
-	wire.Repeated(c, 14, &t.Drift, StatusCount{}, (*StatusCount).fields)
-	wire.Repeated(c, 16, &t.Incidents, Incident{}, (*Incident).fields)
+	wire.Repeated(c, 14, &t.Drift, StatusCount{}, statusCountFields)
+	wire.Repeated(c, 16, &t.Incidents, Incident{}, incidentFields)
 	c.Text(17, &t.Sources)
 	c.Hash(18, &t.SourcesHash)
 	c.Hash(19, &t.OtherHash)
-	wire.Repeated(c, 20, &t.Rejected, Balance{}, (*Balance).fields)
-	wire.Repeated(c, 21, &t.Consumed, SourceOffsets{}, (*SourceOffsets).fields)
-	wire.Repeated(c, 22, &t.Activity, Activity{}, (*Activity).fields)
-	wire.Optional(c, 23, &t.Settings, (*PartitionSettings).fields)
-	wire.Repeated(c, 24, &t.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
+	wire.Repeated(c, 20, &t.Rejected, Balance{}, balanceFields)
+	wire.Repeated(c, 21, &t.Consumed, SourceOffsets{}, sourceOffsetsFields)
+	wire.Repeated(c, 22, &t.Activity, Activity{}, activityFields)
+	wire.Optional(c, 23, &t.Settings, partitionSettingsFields)
+	wire.Repeated(c, 24, &t.Unknown, UnknownStatus{}, unknownStatusFields)
 	lastEventsFields(c, 25, &t.LastEvents)
 	c.Int(28, &t.Excess)
 	c.Int(30, &t.Forwarded)
 	c.Bool(31, &t.WrappedKeys)
 }
 
-func (s *ScopeCounts) fields(c *wire.Coder) {
+func scopeCountsFields(s *ScopeCounts, c *wire.Coder) {
 	c.Text(1, &s.Scope)
-	wire.Repeated(c, 2, &s.Counts, StatusCount{}, (*StatusCount).fields)
+	wire.Repeated(c, 2, &s.Counts, StatusCount{}, statusCountFields)
 }
 
-func (s *StatusCount) fields(c *wire.Coder) {
+func statusCountFields(s *StatusCount, c *wire.Coder) {
 	c.Name(1, &s.Status)
 	c.Int(2, &s.Live)
 	c.Int(3, &s.Closed)
 }
 
 // AppendTally appends the bytes of t.
-func AppendTally(b []byte, t *Tally) []byte { return wire.AppendFields(b, t.fields) }
+func AppendTally(b []byte, t *Tally) []byte { return wire.Append(b, t, tallyFields) }
 
 // ReadTally reads the bytes of a tally.
 func ReadTally(b []byte) (*Tally, error) {
-	return wire.Read(b, "tally", Tally{Clock: None, Horizon: None, Audited: None}, (*Tally).fields)
+	return wire.Read(b, "tally", Tally{Clock: None, Horizon: None, Audited: None}, tallyFields)
 }
 
 // AppendCounts appends the bytes of a contribution or total row: the counts of one scope.
 func AppendCounts(b []byte, counts []StatusCount) []byte {
-	return wire.AppendFields(b, wire.List(&counts, StatusCount{}, (*StatusCount).fields))
+	return wire.AppendFields(b, wire.List(&counts, StatusCount{}, statusCountFields))
 }
 
 // ReadCounts reads the bytes of a contribution or total row.
 func ReadCounts(b []byte) ([]StatusCount, error) {
-	return wire.ReadList(b, "counts row", StatusCount{}, (*StatusCount).fields)
+	return wire.ReadList(b, "counts row", StatusCount{}, statusCountFields)
 }
 
-func (r *Recent) fields(c *wire.Coder) {
+func recentFields(r *Recent, c *wire.Coder) {
 	c.Text(1, &r.Source)
 	c.Int32(2, &r.Partition)
 	c.Int(3, &r.Period)
 	c.Int(4, &r.Events)
-	wire.Repeated(c, 5, &r.Refused, ReasonCount{}, (*ReasonCount).fields)
+	wire.Repeated(c, 5, &r.Refused, ReasonCount{}, reasonCountFields)
 	c.Int(6, &r.Ignored)
 	c.Int(7, &r.Seen)
 }
 
-func (r *ReasonCount) fields(c *wire.Coder) {
+func reasonCountFields(r *ReasonCount, c *wire.Coder) {
 	c.Name(1, (*string)(&r.Reason))
 	c.Int(2, &r.Events)
+}
+
+func incidentFields(i *Incident, c *wire.Coder) {
+	c.Name(1, (*string)(&i.Cause))
+	c.Text(2, &i.Source)
+	c.Int32(3, &i.Partition)
+	c.Int(4, &i.From)
+	c.Int(5, &i.To)
+	c.Int(6, &i.Count)
+	c.Int(7, &i.At)
+	c.Text(8, &i.Delivery)
+	c.Bool(9, &i.Rewound)
+	c.Int(10, &i.Clock)
+	c.Name(11, &i.Field)
+	c.Text(12, &i.Problem)
 }

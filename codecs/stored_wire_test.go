@@ -26,12 +26,12 @@ func readers() []reader {
 	row := benchmarkRow(l)
 	row.Attributes[codecs.Region].Key = &codecs.OrderKey{OccurredAt: 1, Status: 3, EventID: strings.Repeat("e", 200)}
 	return []reader{
-		{"row", l.AppendRow(nil, row), func(b []byte) ([]byte, error) {
-			v, err := l.ReadRow(b)
+		{"row", codecs.AppendRow(l, nil, row), func(b []byte) ([]byte, error) {
+			v, err := codecs.ReadRow(l, b)
 			if err != nil {
 				return nil, err
 			}
-			return l.AppendRow(nil, v), nil
+			return codecs.AppendRow(l, nil, v), nil
 		}},
 		{
 			"checkpoint row",
@@ -203,12 +203,12 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 		},
 	}
 	row.Attributes[codecs.Region] = codecs.AttributeValue{Value: "seoul", Key: &codecs.OrderKey{OccurredAt: 8, Status: 4}}
-	b := old.AppendRow(nil, row)
+	b := codecs.AppendRow(old, nil, row)
 
 	// Other ranks, B and C are gone.
 	l, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "D", Terminal: true}, {Name: "E"}, {Name: "A"}})
 	require.NoError(t, err)
-	got, err := l.ReadRow(b)
+	got, err := codecs.ReadRow(l, b)
 	require.NoError(t, err)
 	require.Equal(t, codecs.OrderKey{OccurredAt: 9, Status: codecs.Unknown, EventID: "e"}, got.Winner)
 	require.Equal(t, "B", got.RawStatus)
@@ -218,7 +218,7 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 	// ABANDONED is never stored.
 	row.Winner.Status = old.Abandoned()
 	row.Timeline = append(row.Timeline, codecs.StatusTimes{Status: old.Abandoned(), First: 10, Last: 11})
-	got, err = old.ReadRow(old.AppendRow(nil, row))
+	got, err = codecs.ReadRow(old, codecs.AppendRow(old, nil, row))
 	require.NoError(t, err)
 	require.Equal(t, codecs.Unknown, got.Winner.Status)
 	require.Equal(t, codecs.StatusTimes{Status: codecs.Unknown, First: 5, Last: 11}, got.Timeline[0])
@@ -226,7 +226,7 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 
 	// A name that the producer sent is kept.
 	row.Winner.Status, row.RawStatus = 2, "b"
-	got, err = l.ReadRow(old.AppendRow(nil, row))
+	got, err = codecs.ReadRow(l, codecs.AppendRow(old, nil, row))
 	require.NoError(t, err)
 	require.Equal(t, "b", got.RawStatus)
 }
@@ -234,8 +234,8 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 // Strings of what was read are not part of the bytes.
 func TestReadKeepsNothingOfItsInput(t *testing.T) {
 	l := codecs.BuiltinLifecycle()
-	b := l.AppendRow(nil, benchmarkRow(l))
-	row, err := l.ReadRow(b)
+	b := codecs.AppendRow(l, nil, benchmarkRow(l))
+	row, err := codecs.ReadRow(l, b)
 	require.NoError(t, err)
 	clear(b)
 	require.Equal(t, benchmarkRow(l), row)
@@ -250,8 +250,8 @@ func TestAppendKeepsWhatIsBefore(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		row := anyRow(l).Draw(t, "row")
 		before := rapid.SliceOfN(rapid.Byte(), 0, 300).Draw(t, "before")
-		b := l.AppendRow(bytes.Clone(before), row)
-		if !bytes.HasPrefix(b, before) || !bytes.Equal(b[len(before):], l.AppendRow(nil, row)) {
+		b := codecs.AppendRow(l, bytes.Clone(before), row)
+		if !bytes.HasPrefix(b, before) || !bytes.Equal(b[len(before):], codecs.AppendRow(l, nil, row)) {
 			t.Fatal("appending is not the same as encoding alone")
 		}
 	})
@@ -267,7 +267,7 @@ func TestFieldsEndWithTheirMessage(t *testing.T) {
 		"message": {8, 1, 0x2a, 2, 0x0a, 2, 0x18, 0},
 		"unknown": {8, 1, 0x12, 2, 0x7a, 2, 0x18, 0},
 	} {
-		_, err := codecs.BuiltinLifecycle().ReadRow(b)
+		_, err := codecs.ReadRow(codecs.BuiltinLifecycle(), b)
 		require.ErrorContains(t, err, "unexpected EOF", name)
 	}
 }
@@ -282,7 +282,7 @@ func TestTimelineHasTimesForEachStatus(t *testing.T) {
 		"part of a status": {8, 1, 0x32, 5, 1, 2, 3, 4, 5, 0x3a, 1, 0},
 		"part of a time":   {8, 1, 0x32, 4, 1, 2, 3, 4, 0x3a, 1, 0x80},
 	} {
-		_, err := codecs.BuiltinLifecycle().ReadRow(b)
+		_, err := codecs.ReadRow(codecs.BuiltinLifecycle(), b)
 		require.ErrorContains(t, err, "timeline does not have a time for each status", name)
 	}
 }
@@ -294,9 +294,9 @@ func TestKeyOfSeveralAttributesIsWrittenOnce(t *testing.T) {
 	for _, a := range []codecs.Attribute{codecs.OrderID, codecs.StoreID, codecs.Service} {
 		row.Attributes[a].Key = &codecs.OrderKey{OccurredAt: 1, Status: 1, EventID: "the first event"}
 	}
-	b := l.AppendRow(nil, row)
+	b := codecs.AppendRow(l, nil, row)
 	require.Equal(t, 1, bytes.Count(b, []byte("the first event")))
-	got, err := l.ReadRow(b)
+	got, err := codecs.ReadRow(l, b)
 	require.NoError(t, err)
 	require.Equal(t, row, got)
 }

@@ -67,7 +67,7 @@ func TestStaysBeyondTheLimitAreRightOrPartial(t *testing.T) {
 		} else {
 			require.Equal(t, want, s.Lifecycle.Stays(nil, row, codecs.Closing{}), "round %d", round)
 		}
-		require.Less(t, len(s.Lifecycle.AppendRow(nil, row)), 400)
+		require.Less(t, len(codecs.AppendRow(s.Lifecycle, nil, row)), 400)
 		if row.Partial() {
 			partial++
 		} else if len(events) > 100 {

@@ -104,7 +104,7 @@ func TestAnUndoneClosingInterruptsNothingAfterItsStatusWasRenamed(t *testing.T) 
 	row = merge(before, row, "CREATED", 3, nil)
 	require.Equal(t, sec(1), row.StatusSince())
 
-	row, err := after.ReadRow(&codecs.RowBuffer{}, before.Lifecycle.AppendRow(nil, row))
+	row, err := after.ReadRow(&codecs.RowBuffer{}, codecs.AppendRow(before.Lifecycle, nil, row))
 	require.NoError(t, err)
 	require.Equal(t, sec(1), merge(after, row, "CREATED", 4, nil).StatusSince())
 }

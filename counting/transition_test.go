@@ -86,9 +86,9 @@ func TestApplyNeverChangesTheRowItIsGiven(t *testing.T) {
 	}
 	var row *codecs.Row
 	for _, e := range events {
-		before := s.Lifecycle.AppendRow(nil, orEmpty(row))
+		before := codecs.AppendRow(s.Lifecycle, nil, orEmpty(row))
 		next := s.Apply(row, e, counting.NewStreamTime()).Row
-		require.Equal(t, before, s.Lifecycle.AppendRow(nil, orEmpty(row)))
+		require.Equal(t, before, codecs.AppendRow(s.Lifecycle, nil, orEmpty(row)))
 		row = next
 	}
 }

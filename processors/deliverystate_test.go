@@ -373,7 +373,7 @@ func TestADeferredTombstoneIsDroppedIfTheKeyIsWrittenAgain(t *testing.T) {
 
 func mustRow(t *testing.T, f *firstStage, key string) *codecs.Row {
 	t.Helper()
-	row, err := f.cfg.Settings.Lifecycle.ReadRow(f.table[key])
+	row, err := codecs.ReadRow(f.cfg.Settings.Lifecycle, f.table[key])
 	require.NoError(t, err)
 	return row
 }
@@ -538,7 +538,7 @@ func TestEpochIsWrittenBesideTheNextOne(t *testing.T) {
 	var rows int
 	for _, row := range w.Rows {
 		if row.Key != codecs.ProgressKey {
-			row, err := f.cfg.Settings.Lifecycle.ReadRow(row.Value)
+			row, err := codecs.ReadRow(f.cfg.Settings.Lifecycle, row.Value)
 			require.NoError(t, err)
 			require.Equal(t, status("CREATED"), row.Winner.Status)
 			rows++

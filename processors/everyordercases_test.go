@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/codecs"
 	"deliverystat/counting"
 )
 
@@ -110,6 +111,6 @@ func TestAReplacementRepairsTheWrongRowsOfRelease060(t *testing.T) {
 		repaired, changed := s.Replace(row, nil, replacement, counting.NewStreamTime())
 
 		require.True(t, changed, wrong.Arrival)
-		require.Equal(t, c.status, statusOf(s.Lifecycle.AppendRow(nil, repaired)), wrong.Arrival)
+		require.Equal(t, c.status, statusOf(codecs.AppendRow(s.Lifecycle, nil, repaired)), wrong.Arrival)
 	}
 }

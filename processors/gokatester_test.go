@@ -101,7 +101,7 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	summaries := &funcCodec{
 		func(value any) ([]byte, error) {
 			d := value.(*delivery)
-			return l.settings.Lifecycle.AppendSummary(nil, "see the key", d.row, d.Closing()), nil
+			return codecs.AppendSummary(l.settings.Lifecycle, nil, "see the key", d.row, d.Closing()), nil
 		},
 		codecs.SummaryCodec{}.Decode,
 	}
@@ -125,14 +125,14 @@ func deliveryCodec(l *latestDelivery) goka.Codec {
 	return &funcCodec{
 		func(value any) ([]byte, error) {
 			d := value.(*delivery)
-			return json.Marshal(stored{d.RowState, l.settings.Lifecycle.AppendRow(nil, d.row)})
+			return json.Marshal(stored{d.RowState, codecs.AppendRow(l.settings.Lifecycle, nil, d.row)})
 		},
 		func(data []byte) (any, error) {
 			var s stored
 			if err := json.Unmarshal(data, &s); err != nil {
 				return nil, err
 			}
-			row, err := l.settings.Lifecycle.ReadRow(s.Row)
+			row, err := codecs.ReadRow(l.settings.Lifecycle, s.Row)
 			if err != nil {
 				return nil, err
 			}

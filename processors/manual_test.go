@@ -86,5 +86,5 @@ func TestSummaryOfTheManualIsSent(t *testing.T) {
 		replay.Apply(&codecs.Record{Key: "D-1", Timestamp: at.UnixNano()}, &codecs.Decoded{Event: event}, false)
 		end = codecs.Closing{Status: event.Status, ClosedAt: event.OccurredAt}
 	}
-	require.JSONEq(t, example, string(settings.Lifecycle.AppendSummary(nil, "D-1", replay.Row("D-1"), end)))
+	require.JSONEq(t, example, string(codecs.AppendSummary(settings.Lifecycle, nil, "D-1", replay.Row("D-1"), end)))
 }

@@ -46,7 +46,7 @@ func (r *Replay) Switch(s *counting.Settings) {
 	former, stream, rows := r.p.settings, r.p.stream, map[string][]byte{}
 	for id, row := range r.Rows() {
 		if rows[id] = r.stored[id]; rows[id] == nil {
-			rows[id] = former.Lifecycle.AppendRow(nil, row)
+			rows[id] = codecs.AppendRow(former.Lifecycle, nil, row)
 		}
 	}
 	r.begin(s)

@@ -82,6 +82,6 @@ func (p *partition) encodeDirty() {
 }
 
 func (p *partition) encode(row *codecs.Row) []byte {
-	p.scratch.bytes = p.settings.Lifecycle.AppendRow(p.scratch.bytes[:0], row)
+	p.scratch.bytes = codecs.AppendRow(p.settings.Lifecycle, p.scratch.bytes[:0], row)
 	return bytes.Clone(p.scratch.bytes)
 }

@@ -23,7 +23,7 @@ type summaryEncoder struct {
 
 // AppendTo implements exactlyonce.LazyValue.
 func (s *summary) AppendTo(b []byte) []byte {
-	return s.encoder.lifecycle.AppendSummary(b, s.key, s.encoder.buffer.Unpack(s.row), s.closing)
+	return codecs.AppendSummary(s.encoder.lifecycle, b, s.key, s.encoder.buffer.Unpack(s.row), s.closing)
 }
 
 // addSummary adds a value that a callback has emitted to the running epoch.

@@ -50,7 +50,7 @@ func checkLastSummaries(t failer, f *firstStage) {
 	l := f.cfg.Settings.Lifecycle
 	told := f.summaries()
 	for id, d := range f.deliveries() {
-		row, err := l.ReadRow(f.table[id])
+		row, err := codecs.ReadRow(l, f.table[id])
 		require.NoError(t, err)
 		if !d.Closed {
 			require.Zero(t, row.Summarized, id)
@@ -59,7 +59,7 @@ func checkLastSummaries(t failer, f *firstStage) {
 		closing := codecs.Closing{Status: d.Status, ClosedAt: d.ClosedAt}
 		require.Equal(t, closing, row.Summarized, id)
 		require.NotEmpty(t, told[id], id)
-		require.Equal(t, string(l.AppendSummary(nil, id, row, closing)), told[id][len(told[id])-1])
+		require.Equal(t, string(codecs.AppendSummary(l, nil, id, row, closing)), told[id][len(told[id])-1])
 	}
 }
 

@@ -30,7 +30,7 @@ func (m *market) inTable(t require.TestingT) (all []codecs.Delivery) {
 			if id == codecs.ProgressKey {
 				continue
 			}
-			row, err := builtin.ReadRow(value)
+			row, err := codecs.ReadRow(builtin, value)
 			require.NoError(t, err)
 			if d, found := m.settings.Delivery(id, row, checkpoint); found {
 				all = append(all, d)

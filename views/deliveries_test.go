@@ -55,7 +55,7 @@ func status(t *testing.T, name string) codecs.Status {
 func rowIn(t *testing.T, id, name string, at int64) tablestore.Change {
 	t.Helper()
 	s := status(t, name)
-	return tablestore.Change{Key: id, Value: codecs.BuiltinLifecycle().AppendRow(nil, &codecs.Row{
+	return tablestore.Change{Key: id, Value: codecs.AppendRow(codecs.BuiltinLifecycle(), nil, &codecs.Row{
 		Winner:   codecs.OrderKey{OccurredAt: at, Status: s},
 		Timeline: []codecs.StatusTimes{{Status: s, First: at, Last: at}},
 		Horizon:  codecs.None,

@@ -48,7 +48,7 @@ func (m modelled) change() tablestore.Change {
 	if m.promise != 0 || m.start != 0 {
 		row.Schedule = codecs.Schedule{{PromisedBy: m.promise, StartsAt: m.start, OccurredAt: m.since, Status: m.status}}
 	}
-	return tablestore.Change{Key: m.id, Value: builtin.AppendRow(nil, &row)}
+	return tablestore.Change{Key: m.id, Value: codecs.AppendRow(builtin, nil, &row)}
 }
 
 // snoozed reports whether a list puts the delivery after all others.

@@ -33,7 +33,7 @@ func TestTheIndexHasADeliveryClosedAtTheStartOfItsTerminalStatus(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	delivered := status(t, "DELIVERED")
-	table.rows[0]["D"] = codecs.BuiltinLifecycle().AppendRow(nil, &codecs.Row{
+	table.rows[0]["D"] = codecs.AppendRow(codecs.BuiltinLifecycle(), nil, &codecs.Row{
 		Winner:   codecs.OrderKey{OccurredAt: epoch, Status: delivered},
 		Timeline: []codecs.StatusTimes{{Status: delivered, First: epoch - 2*hour, Last: epoch}},
 		Horizon:  codecs.None,

@@ -107,7 +107,7 @@ func (l *monthLogs) addEvents(tick int) {
 			id, _, p := monthID(n)
 			row := l.row(id, n, step)
 			part := &l.parts[p]
-			part.table.add(id, l.rules.Lifecycle.AppendRow(nil, row))
+			part.table.add(id, codecs.AppendRow(l.rules.Lifecycle, nil, row))
 			part.checkpoint.Clock = max(part.checkpoint.Clock, row.Winner.OccurredAt)
 		}
 	}
@@ -125,7 +125,7 @@ func (l *monthLogs) addSummary(tick int) {
 	n := tick - lastStep*l.gap
 	id, _, p := monthID(n)
 	row := l.row(id, n, lastStep)
-	l.parts[p].summaries.add(id, l.rules.Lifecycle.AppendSummary(nil, id, row, row.Summarized))
+	l.parts[p].summaries.add(id, codecs.AppendSummary(l.rules.Lifecycle, nil, id, row, row.Summarized))
 }
 
 func (l *monthLogs) commit(part *monthPartition, tick int) {

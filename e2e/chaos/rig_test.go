@@ -322,7 +322,7 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 			// A repeated event may hold a recalled row longer than the model does.
 			maps.DeleteFunc(rows, func(id string, _ []byte) bool { return want[id].ID == "" && models[p].Recalled(id) })
 			for id, delivery := range want {
-				row, err := r.rules.Lifecycle.ReadRow(rows[id])
+				row, err := codecs.ReadRow(r.rules.Lifecycle, rows[id])
 				require.NoError(r.T, err, "row of %s in partition %d", id, p)
 				require.Equal(r.T, delivery.OccurredAt, row.Winner.OccurredAt, "row of %s", id)
 				if !models[p].Recalled(id) { // else it has only what its ending had

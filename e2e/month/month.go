@@ -108,7 +108,7 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 	}
 	var summaries []Summary
 	emit := func(id string, row *codecs.Row, closing codecs.Closing, at int64) {
-		summaries = append(summaries, Summary{time.Unix(0, at).UTC(), id, lifecycle.AppendSummary(nil, id, row, closing)})
+		summaries = append(summaries, Summary{time.Unix(0, at).UTC(), id, codecs.AppendSummary(lifecycle, nil, id, row, closing)})
 	}
 	delivered, _ := lifecycle.Lookup("DELIVERED")
 	returning, _ := lifecycle.Lookup("RETURNING")

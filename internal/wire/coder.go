@@ -22,6 +22,11 @@ func AppendFields(b []byte, fields func(*Coder)) []byte {
 	return c.out
 }
 
+// Append appends v as the message that fields describes.
+func Append[T any](b []byte, v *T, fields func(*T, *Coder)) []byte {
+	return AppendFields(b, func(c *Coder) { fields(v, c) })
+}
+
 // ReadFields decodes b into the fields described. what names the message in errors.
 func ReadFields(b []byte, what string, fields func(*Coder)) error {
 	m := NewReader(b)

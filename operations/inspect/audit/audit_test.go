@@ -38,7 +38,7 @@ func row(t *testing.T, status, region string, after time.Duration) []byte {
 		Horizon:  codecs.None,
 	}
 	r.Attributes[codecs.Region].Value = region
-	return l.AppendRow(nil, r)
+	return codecs.AppendRow(l, nil, r)
 }
 
 // checkpointRow is the bytes of a checkpoint row. The log spans days, so that rows can

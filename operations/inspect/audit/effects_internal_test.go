@@ -48,7 +48,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 			verdict := replay.Apply(&codecs.Record{Timestamp: base + int64(i)*int64(time.Second)}, &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}, false)
 			// Rows that expire stay, as if their tombstones were pending.
 			if row := replay.Row(e.DeliveryID); row != nil {
-				snapshot.Rows[e.DeliveryID] = s.Lifecycle.AppendRow(nil, row)
+				snapshot.Rows[e.DeliveryID] = codecs.AppendRow(s.Lifecycle, nil, row)
 			} else if before != nil || verdict.Result != counting.Late {
 				delete(snapshot.Rows, e.DeliveryID)
 			}
@@ -105,7 +105,7 @@ func effectsOf(t *testing.T, s *counting.Settings, replay *processors.Replay, id
 	}
 	for _, id := range ids {
 		if row := replay.Row(id); row != nil {
-			snapshot.Rows[id] = s.Lifecycle.AppendRow(nil, row)
+			snapshot.Rows[id] = codecs.AppendRow(s.Lifecycle, nil, row)
 		}
 		if ending := replay.Ending(id); ending != nil {
 			endings.want(id)

@@ -269,7 +269,7 @@ func TestExplanationsCompareWithTheTable(t *testing.T) {
 	x.Record(0, &codecs.Record{Key: "a", Value: value, Timestamp: noon.UnixNano()}, false)
 	at := &codecs.Progress{Clock: noon.UnixNano(), Horizon: codecs.None, FirstRecord: noon.UnixNano(), LastRecord: noon.UnixNano()}
 	read := func(b []byte) *codecs.Row {
-		r, err := s.Lifecycle.ReadRow(b)
+		r, err := codecs.ReadRow(s.Lifecycle, b)
 		require.NoError(t, err)
 		return r
 	}

@@ -242,7 +242,7 @@ func replayedCounts(s *counting.Settings, replay *processors.Replay, stored *tab
 	at, rows := replay.StreamTime(), map[string][]byte{}
 	for id, row := range replay.Rows() {
 		if !held(s, row, at) {
-			rows[id] = s.Lifecycle.AppendRow(nil, row)
+			rows[id] = codecs.AppendRow(s.Lifecycle, nil, row)
 		}
 	}
 	var buffer codecs.RowBuffer

@@ -119,7 +119,7 @@ func TestPropertyShortcutsAgreeWithTheDecodedEnding(t *testing.T) {
 			row = s.Merge(row, c.event("d", c.IntN(40)), counting.NewStreamTime()).Row
 		}
 
-		kept, left, err := table.Delivery(s, checkpoint, table.Stored{Row: s.Lifecycle.AppendRow(nil, row)})
+		kept, left, err := table.Delivery(s, checkpoint, table.Stored{Row: codecs.AppendRow(s.Lifecycle, nil, row)})
 		require.NoError(t, err)
 		known, err := table.Known(s, checkpoint, "d", row)
 		require.NoError(t, err)

@@ -41,7 +41,7 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 			}
 			apply("a", "CREATED", day(0))
 			apply("a", c.status, day(1))
-			stored := table.Stored{ID: "a", Row: s.Lifecycle.AppendRow(nil, replay.Row("a"))}
+			stored := table.Stored{ID: "a", Row: codecs.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
 			apply("b", "CREATED", day(c.today))
 			at := replay.StreamTime()
 			checkpoint := &codecs.Progress{

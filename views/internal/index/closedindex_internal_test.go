@@ -68,7 +68,7 @@ func TestAnOverestimatedIndexIsTrimmed(t *testing.T) {
 	builder := New(settings, "", nil).Build(0)
 	index := builder.rows
 	row := &codecs.Row{Winner: codecs.OrderKey{Status: 1}, Timeline: []codecs.StatusTimes{{Status: 1}}, Horizon: codecs.None}
-	require.True(t, builder.Add("a", settings.Lifecycle.AppendRow(nil, row)))
+	require.True(t, builder.Add("a", codecs.AppendRow(settings.Lifecycle, nil, row)))
 	index.reserve(100_000)
 	require.Greater(t, cap(index.rows), 100_000)
 

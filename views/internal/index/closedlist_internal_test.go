@@ -20,7 +20,7 @@ const someTime = int64(1_790_000_000e9)
 func rowAt(s *counting.Settings, status string, at int64) []byte {
 	e := &codecs.Event{OccurredAt: at}
 	e.Status, _ = s.Lifecycle.Parse(status)
-	return s.Lifecycle.AppendRow(nil, s.Merge(nil, e, counting.NewStreamTime()).Row)
+	return codecs.AppendRow(s.Lifecycle, nil, s.Merge(nil, e, counting.NewStreamTime()).Row)
 }
 
 // countedFile counts the reads of a file.

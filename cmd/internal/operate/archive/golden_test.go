@@ -47,7 +47,7 @@ func (l *log) story(archivedIDs, id, attributes, text string) {
 			closing = codecs.Closing{Status: status, ClosedAt: instant}
 		}
 	}
-	l.append(0, archivedIDs, id, string(lifecycle.AppendSummary(nil, id, row, closing)))
+	l.append(0, archivedIDs, id, string(codecs.AppendSummary(lifecycle, nil, id, row, closing)))
 }
 
 // pairs reads "region=seoul service=courier-a".

@@ -27,7 +27,7 @@ func forgeRow(t *testing.T, broker string) {
 	created, ok := l.Lookup("CREATED")
 	require.True(t, ok)
 	checkpointRow := clitest.LastCheckpointRow(t, client, partition)
-	row := l.AppendRow(nil, &codecs.Row{
+	row := codecs.AppendRow(l, nil, &codecs.Row{
 		Winner:   codecs.OrderKey{OccurredAt: checkpointRow.Clock, Status: created},
 		Timeline: []codecs.StatusTimes{{Status: created, First: checkpointRow.Clock, Last: checkpointRow.Clock}},
 		Horizon:  codecs.None,

@@ -36,7 +36,7 @@ func TestARowThatTheProcessorHasForgottenIsReadAsItsTombstone(t *testing.T) {
 				replay.Apply(&codecs.Record{Timestamp: at}, &codecs.Decoded{Event: e}, false)
 			}
 			apply("a", c.status, day(1))
-			stored := &kafka.Record{Key: []byte("a"), Value: s.Lifecycle.AppendRow(nil, replay.Row("a"))}
+			stored := &kafka.Record{Key: []byte("a"), Value: codecs.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
 			apply("b", "CREATED", day(c.today))
 			at := replay.StreamTime()
 			checkpoint := &codecs.Progress{

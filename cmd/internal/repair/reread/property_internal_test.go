@@ -375,7 +375,7 @@ func (w *world) newRun(since time.Time) *run {
 func (w *world) read(r *run, records []*kafka.Record) {
 	for id := range w.ids {
 		if row := w.table.Row(id); row != nil {
-			r.collection.add(unit{0, id}, &entry{kind: rowEntry, value: w.settings.Lifecycle.AppendRow(nil, row)})
+			r.collection.add(unit{0, id}, &entry{kind: rowEntry, value: codecs.AppendRow(w.settings.Lifecycle, nil, row)})
 		}
 		if ending := w.table.Ending(id); ending != nil {
 			r.collection.add(unit{0, id}, &entry{kind: endingEntry, value: codecs.AppendEnding(nil, 1, w.log.Settings.NewEndingCodec().Append(nil, ending))})

@@ -109,7 +109,7 @@ func (w *world) selectStored(c *collection) {
 		case row != nil && ending != nil:
 			c.selected.add(id)
 		case row != nil:
-			d.row = w.settings.Lifecycle.AppendRow(nil, row)
+			d.row = codecs.AppendRow(w.settings.Lifecycle, nil, row)
 		case ending != nil:
 			d.ending = codecs.AppendEnding(nil, 1, c.settings.NewEndingCodec().Append(nil, ending))
 		}
