@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // An aggregate is a request for counts that groups them or reads the index, so its cost grows with the
@@ -19,8 +19,8 @@ import (
 
 // aggregateKey identifies equal aggregates.
 type aggregateKey struct {
-	path, query string         // see query.canonical
-	thresholds  *codecs.Limits // nil unless the query needs the index
+	path, query string        // see query.canonical
+	thresholds  *model.Limits // nil unless the query needs the index
 }
 
 // aggregate is the shared part of a response, also of a list.
@@ -32,14 +32,14 @@ type aggregate struct {
 	tag      string   // covers the query, the position and head
 	empty    bool     // it was read from the index, and no delivery matches its filters
 
-	warning *codecs.Warning // about the dimension of the groups or the value of a named attribute, or nil
+	warning *model.Warning // about the dimension of the groups or the value of a named attribute, or nil
 }
 
 // reading says what a result was computed from.
 type reading struct {
-	at       codecs.Reflected
-	snapshot *codecs.Counts // nil if the result is from the index
-	now      time.Time      // when the read began
+	at       model.Reflected
+	snapshot *model.Counts // nil if the result is from the index
+	now      time.Time     // when the read began
 }
 
 // indexKey identifies equal queries of the index. All pages and orders of a breakdown have the same.
@@ -47,16 +47,16 @@ type indexKey struct {
 	by, where           string
 	durations, promises bool
 	closedSince         int64
-	thresholds          *codecs.Limits
+	thresholds          *model.Limits
 }
 
 type indexedGroups struct {
 	reading
-	codecs.LiveGroups
+	model.LiveGroups
 }
 
 // getAggregate serves an aggregate.
-func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q *query) *problemError {
+func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *model.Counts, q *query) *problemError {
 	key := aggregateKey{path: r.URL.Path, query: q.canonical()}
 	var current func(*reading) bool
 	if q.needsIndex() || q.combined() {
@@ -145,7 +145,7 @@ func (a *API) aggregateCounts(q *query) (*aggregate, error) {
 	if problem := countsProblem(snapshot, q); problem != nil {
 		return nil, problem
 	}
-	at := codecs.Reflected{Position: snapshot.Position, EventTime: snapshot.EventTime}
+	at := model.Reflected{Position: snapshot.Position, EventTime: snapshot.EventTime}
 	head := a.encodeCounts(snapshot, q.scope(), q)
 	return &aggregate{reading: reading{at: at, snapshot: snapshot, now: now}, head: &content{bytes: head}}, nil
 }
@@ -154,7 +154,7 @@ func (a *API) aggregateCounts(q *query) (*aggregate, error) {
 // counts come from the index, and cover only live deliveries.
 func (a *API) aggregateCombined(ctx context.Context, q *query) (*aggregate, error) {
 	now := time.Now()
-	page, ready := a.options.Deliveries.List(ctx, &codecs.LiveQuery{Status: q.status, Where: q.where, Named: q.named})
+	page, ready := a.options.Deliveries.List(ctx, &model.LiveQuery{Status: q.status, Where: q.where, Named: q.named})
 	if !ready {
 		return nil, problemRecovering.with(detailNoLists)
 	}
@@ -162,7 +162,7 @@ func (a *API) aggregateCombined(ctx context.Context, q *query) (*aggregate, erro
 	if q.status != nil {
 		head = append(head, members(countOfStatus{Status: a.options.Lifecycle.Name(*q.status), Count: page.Total})...)
 	} else {
-		head = a.encoder.appendTallies(head, func(s codecs.Status) int64 { return page.Counts[s] }, page.Total, nil)
+		head = a.encoder.appendTallies(head, func(s model.Status) int64 { return page.Counts[s] }, page.Total, nil)
 		head = append(append(head, ','), members(a.windowOf(nil, 0))...)
 	}
 	return &aggregate{reading: reading{at: page.At, now: now}, head: &content{bytes: head}, empty: page.Total == 0}, nil
@@ -170,7 +170,7 @@ func (a *API) aggregateCombined(ctx context.Context, q *query) (*aggregate, erro
 
 // aggregateIndex computes stuck counts, durations or promises. stuck=true adds members instead of
 // filtering, because a share needs both numbers at one position.
-func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.Limits, current func(*reading) bool) (*aggregate, error) {
+func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *model.Limits, current func(*reading) bool) (*aggregate, error) {
 	found, err := a.readIndex(ctx, q, thresholds, current)
 	if err != nil {
 		return nil, err
@@ -179,7 +179,7 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.L
 		return nil, problem
 	}
 	b := breakdown{
-		total:  indexedGroup(&codecs.LiveGroup{Stays: found.All, Promises: found.Promises}),
+		total:  indexedGroup(&model.LiveGroup{Stays: found.All, Promises: found.Promises}),
 		window: a.windowOf(found.Window, q.closedSince),
 	}
 	if len(found.Lists) > 0 {
@@ -192,21 +192,21 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.L
 	if q.durations && !q.usesNamed() { // the history has no named attributes
 		b.lastWeek = a.weekBefore(found.now)
 	}
-	empty := codecs.SumStays(found.All).Live == 0 && codecs.SumPromises(found.Promises).Closed == 0
+	empty := model.SumStays(found.All).Live == 0 && model.SumPromises(found.Promises).Closed == 0
 	return &aggregate{reading: found.reading, head: &content{bytes: a.encodeBreakdown(q, &b)}, empty: empty}, nil
 }
 
 // readIndex returns the groups of q. They are shared, and must not be changed.
-func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits, current func(*reading) bool) (*indexedGroups, error) {
+func (a *API) readIndex(ctx context.Context, q *query, thresholds *model.Limits, current func(*reading) bool) (*indexedGroups, error) {
 	key := indexKey{q.by, fmt.Sprintf("%q %q", q.where, q.named), q.durations, q.promises, q.closedSince, thresholds}
 	return a.indexReads.get(ctx, key, func(got *indexedGroups) bool { return current(&got.reading) }, func() (*indexedGroups, error) {
 		now := time.Now()
-		groupQuery := codecs.GroupQuery{
+		groupQuery := model.GroupQuery{
 			Where: q.where, Limits: thresholds, Now: now.UnixNano(), Durations: q.durations, Promises: q.promises, ClosedSince: q.closedSince,
 			Named: q.named, ByNamed: q.byNamed(), Compact: true,
 		}
-		if dimension, ok := codecs.ParseAttribute(q.by); ok {
-			groupQuery.By = [][]codecs.Attribute{{dimension}}
+		if dimension, ok := model.ParseAttribute(q.by); ok {
+			groupQuery.By = [][]model.Attribute{{dimension}}
 		}
 		found, ready := a.options.Groups(ctx, &groupQuery)
 		if !ready {

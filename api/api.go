@@ -12,8 +12,8 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // API is the handler of the public address. It is safe for concurrent use.
@@ -31,7 +31,7 @@ type API struct {
 	bodies       atomic.Pointer[bodies]
 	aggregates   flights[aggregateKey, *aggregate]
 	lists        flights[listKey, *aggregate]
-	claimChanges flights[deskChange, []codecs.Delivery]
+	claimChanges flights[deskChange, []model.Delivery]
 	indexReads   flights[indexKey, *indexedGroups]
 	encoder      *encoder
 	feed         feed

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/ledger"
+	"deliverystat/model"
 )
 
 // freshness describes how current a response is.
@@ -16,15 +16,15 @@ type freshness struct {
 	staleness time.Duration
 	known     bool // staleness has a known upper bound
 	stale     bool // beyond Options.StaleAfter, or unknown
-	sources   []codecs.SourceFreshness
-	counts    *codecs.Counts // for rejected events and the states of sources; may be nil
+	sources   []model.SourceFreshness
+	counts    *model.Counts // for rejected events and the states of sources; may be nil
 }
 
 // freshnessOf returns the freshness of p, including sources. Rejected events are those of the newest
 // counts.
-func (a *API) freshnessOf(p codecs.Position) freshness { return a.freshnessWith(p, a.completeCounts()) }
+func (a *API) freshnessOf(p model.Position) freshness { return a.freshnessWith(p, a.completeCounts()) }
 
-func (a *API) freshnessWith(p codecs.Position, counts *codecs.Counts) freshness {
+func (a *API) freshnessWith(p model.Position, counts *model.Counts) freshness {
 	if a.options.Sources == nil {
 		f := a.inputFreshnessOf(p)
 		f.counts = counts
@@ -39,7 +39,7 @@ func (a *API) freshnessWith(p codecs.Position, counts *codecs.Counts) freshness 
 
 // inputFreshnessOf returns the freshness of p relative to the input alone. It decides when the stream
 // and claims become unavailable: one lagging source must not disable them for all deliveries.
-func (a *API) inputFreshnessOf(p codecs.Position) freshness {
+func (a *API) inputFreshnessOf(p model.Position) freshness {
 	lag, staleness, known := a.options.Freshness.Of(p)
 	return freshness{lag: lag, staleness: staleness, known: known, stale: !known || staleness > a.options.StaleAfter}
 }
@@ -98,7 +98,7 @@ func appendEventsRead(b []byte, n int64) []byte {
 }
 
 // appendRejected appends the member rejected_events and, unless that is 0, the member rejected.
-func appendRejected(b []byte, all []codecs.Rejected) []byte {
+func appendRejected(b []byte, all []model.Rejected) []byte {
 	var total int64
 	for _, r := range all {
 		total += r.Count
@@ -119,7 +119,7 @@ func appendRejected(b []byte, all []codecs.Rejected) []byte {
 }
 
 // appendInterrupted appends the member interrupted, unless no topic is.
-func (a *API) appendInterrupted(b []byte, counts *codecs.Counts) []byte {
+func (a *API) appendInterrupted(b []byte, counts *model.Counts) []byte {
 	if a.options.Interrupted == nil {
 		return b
 	}
@@ -131,7 +131,7 @@ func (a *API) appendInterrupted(b []byte, counts *codecs.Counts) []byte {
 }
 
 // appendSource appends an element of as_of.sources. counts may be nil.
-func appendSource(b []byte, s *codecs.SourceFreshness, counts *codecs.Counts) []byte {
+func appendSource(b []byte, s *model.SourceFreshness, counts *model.Counts) []byte {
 	b = append(append(b, `{"topic":`...), mustMarshal(s.Topic)...)
 	b = append(append(b, `,"state":"`...), s.State...)
 	b = append(append(b, `","position":"`...), s.Position.String()...)
@@ -144,7 +144,7 @@ func appendSource(b []byte, s *codecs.SourceFreshness, counts *codecs.Counts) []
 				rejected += r.Count
 			}
 		}
-		b = appendTime(append(b, `,"event_time":`...), cmp.Or(counts.EventTimes[s.Topic], codecs.None))
+		b = appendTime(append(b, `,"event_time":`...), cmp.Or(counts.EventTimes[s.Topic], model.None))
 		b = strconv.AppendInt(append(b, `,"rejected_events":`...), rejected, 10)
 	}
 	return append(b, '}')
@@ -165,9 +165,9 @@ func (f freshness) appendAge(b []byte) []byte {
 }
 
 // appendTime appends a time in Unix nanoseconds as JSON: RFC 3339 in UTC, or
-// null for codecs.None.
+// null for model.None.
 func appendTime(b []byte, ns int64) []byte {
-	if ns == codecs.None {
+	if ns == model.None {
 		return append(b, "null"...)
 	}
 	b = append(b, '"')

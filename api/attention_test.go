@@ -8,28 +8,27 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/attention"
+	"deliverystat/model"
 )
 
 func TestAttentionCombinesWithOtherFilters(t *testing.T) {
 	t.Parallel()
 	type selection struct {
-		promise codecs.Punctuality
+		promise model.Punctuality
 		stuck   bool
-		order   codecs.ListOrder
+		order   model.ListOrder
 	}
 	for query, want := range map[string]selection{
-		"attention=true":                {attention.Any, true, attention.ByUrgency},
-		"attention=true&order=urgency":  {attention.Any, true, attention.ByUrgency},
-		"attention=true&order=priority": {attention.Any, true, attention.ByPriority},
-		"attention=true&order=id":       {attention.Any, true, codecs.ByID},
-		"attention=true&older_than=1h":  {attention.Any, true, attention.ByUrgency},
-		"attention=true&stuck=true":     {codecs.NotJudged, true, attention.ByUrgency},
-		"attention=true&overdue=true":   {codecs.Overdue, false, attention.ByUrgency},
-		"attention=true&at_risk=true":   {codecs.AtRisk, false, attention.ByUrgency},
-		"attention=false&overdue=true":  {codecs.Overdue, false, codecs.ByPromise},
-		"attention=false&region=abroad": {codecs.NotJudged, false, codecs.ByID},
+		"attention=true":                {model.NeedsAttention, true, model.ByUrgency},
+		"attention=true&order=urgency":  {model.NeedsAttention, true, model.ByUrgency},
+		"attention=true&order=priority": {model.NeedsAttention, true, model.ByPriority},
+		"attention=true&order=id":       {model.NeedsAttention, true, model.ByID},
+		"attention=true&older_than=1h":  {model.NeedsAttention, true, model.ByUrgency},
+		"attention=true&stuck=true":     {model.NotJudged, true, model.ByUrgency},
+		"attention=true&overdue=true":   {model.Overdue, false, model.ByUrgency},
+		"attention=true&at_risk=true":   {model.AtRisk, false, model.ByUrgency},
+		"attention=false&overdue=true":  {model.Overdue, false, model.ByPromise},
+		"attention=false&region=abroad": {model.NotJudged, false, model.ByID},
 	} {
 		w := newWorld(t)
 		require.Equal(t, http.StatusOK, get(t, w.api(t), "/v1/deliveries?"+query).StatusCode, query)
@@ -65,7 +64,7 @@ func TestAllPagesOfAttentionAreJudgedAtTheTimeOfTheFirst(t *testing.T) {
 			requireCursorError(t, get(t, w.api(t), "/v1/deliveries?limit=1&cursor="+cursor))
 			cursor, _ = get(t, w.api(t), path+"&cursor="+cursor).object(t)["next_cursor"].(string)
 			require.Equal(t, began, w.deliveries.asked.Now)
-			require.Equal(t, &codecs.LiveKey{Time: rowOf("").Since, ID: last, Partition: 2}, w.deliveries.asked.After)
+			require.Equal(t, &model.LiveKey{Time: rowOf("").Since, ID: last, Partition: 2}, w.deliveries.asked.After)
 		}
 		get(t, w.api(t), path)
 		require.Equal(t, began+int64(2*time.Hour), w.deliveries.asked.Now, "a new first page")

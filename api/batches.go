@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 const pathBatch = "/v1/batches/{batch_id}"
@@ -74,7 +75,7 @@ func (a *API) saveBatch(w http.ResponseWriter, r *http.Request) *problemError {
 	}
 	batch := desk.Batch{By: terms.By, Release: c.Action == "release", Note: terms.Note, Until: terms.Until, KeepUntil: c.given["until"] == nil}
 	for _, d := range c.Deliveries {
-		batch.Deliveries = append(batch.Deliveries, desk.BatchDelivery{ID: d.ID, From: codecs.Printable(d.From)})
+		batch.Deliveries = append(batch.Deliveries, desk.BatchDelivery{ID: d.ID, From: model.Printable(d.From)})
 	}
 	return a.changeBatch(w, r, func(state *desk.State, id string) ([]desk.Record, []desk.Result, error) {
 		batch.ID = id
@@ -91,7 +92,7 @@ func checkBatch(c *change) (errs []paramError) {
 	}
 	listed := map[string]bool{}
 	for _, d := range c.Deliveries {
-		if !codecs.ValidID(d.ID) || listed[d.ID] {
+		if !model.ValidID(d.ID) || listed[d.ID] {
 			return append(errs, paramError{"deliveries", fmt.Sprintf("%q is no delivery ID, or is given more than once", clip(d.ID))})
 		}
 		listed[d.ID] = true

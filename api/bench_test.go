@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // discard is a ResponseWriter that keeps nothing.
@@ -26,11 +26,11 @@ func wideWorld(t testing.TB, n int) *api.API {
 	t.Helper()
 	w := newWorld(t)
 	s := snapshot()
-	s.Position = codecs.Position{TopicID: "t1", Next: make([]int64, n)}
+	s.Position = model.Position{TopicID: "t1", Next: make([]int64, n)}
 	for p := range s.Position.Next {
 		s.Position.Next[p] = 1_000_000 + int64(p)
 		scope := fmt.Sprintf("region=r%d", p)
-		s.Groups[scope] = codecs.ScopeCounts{Scope: scope, Counts: []codecs.StatusCount{{Status: "CREATED", Live: 1}}}
+		s.Groups[scope] = model.ScopeCounts{Scope: scope, Counts: []model.StatusCount{{Status: "CREATED", Live: 1}}}
 	}
 	w.counts.set(s)
 	w.options.Registerer = prometheus.NewRegistry()
@@ -61,12 +61,12 @@ func BenchmarkCounts(b *testing.B) {
 func BenchmarkStores(b *testing.B) {
 	const stores = 50_000
 	w, counts := newWorld(b), withRegions(stores)
-	index := codecs.LiveGroups{All: statsIn(codecs.Stays{Live: stores}, codecs.Stays{}), By: make([][]codecs.LiveGroup, 1), At: codecs.Reflected{Position: counts.Position}}
+	index := model.LiveGroups{All: statsIn(model.Stays{Live: stores}, model.Stays{}), By: make([][]model.LiveGroup, 1), At: model.Reflected{Position: counts.Position}}
 	for i := range int32(stores) {
-		stats := statsIn(codecs.Stays{Live: 1 + i%3, Stuck: i % 2, Median: i, P90: i}, codecs.Stays{})
-		index.By[0] = append(index.By[0], codecs.LiveGroup{Values: [2]string{fmt.Sprint("S-", i*7919%stores)}, Stays: stats})
+		stats := statsIn(model.Stays{Live: 1 + i%3, Stuck: i % 2, Median: i, P90: i}, model.Stays{})
+		index.By[0] = append(index.By[0], model.LiveGroup{Values: [2]string{fmt.Sprint("S-", i*7919%stores)}, Stays: stats})
 	}
-	w.options.Groups = func(context.Context, *codecs.GroupQuery) (codecs.LiveGroups, bool) { return index, true }
+	w.options.Groups = func(context.Context, *model.GroupQuery) (model.LiveGroups, bool) { return index, true }
 	a := w.api(b)
 	for _, query := range []string{"", "&order=live&limit=100", "&stuck=true&durations=true", "&stuck=true&order=stuck&limit=5"} {
 		b.Run("by=region"+query, func(b *testing.B) {

@@ -5,17 +5,17 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // breakdown is a response of /v1/counts before it is encoded.
 type breakdown struct {
 	total    group
 	groups   []group
-	indexed  codecs.GroupList // in place of groups; may be nil
+	indexed  model.GroupList // in place of groups; may be nil
 	window   closedWindow
-	lastWeek *pastMinute                                 // nil if not requested or not recorded
-	narrow   func(codecs.ScopeCounts) codecs.ScopeCounts // returns the counts to show; may be nil
+	lastWeek *pastMinute                               // nil if not requested or not recorded
+	narrow   func(model.ScopeCounts) model.ScopeCounts // returns the counts to show; may be nil
 }
 
 // groupReader returns the number of groups, and a function that returns one of them. A group is valid until the next
@@ -24,7 +24,7 @@ func (b *breakdown) groupReader() (n int, read func(i int) *group) {
 	if b.indexed == nil {
 		return len(b.groups), func(i int) *group { return &b.groups[i] }
 	}
-	var buffer codecs.LiveGroup
+	var buffer model.LiveGroup
 	var current group
 	return b.indexed.Len(), func(i int) *group {
 		b.indexed.Read(i, &buffer)
@@ -36,35 +36,35 @@ func (b *breakdown) groupReader() (n int, read func(i int) *group) {
 // group is the deliveries with one value of a dimension, or all that were requested.
 type group struct {
 	value  string
-	counts *codecs.ScopeCounts // nil if the group comes from the index
-	stats  []codecs.Stays      // by rank; nil unless requested
+	counts *model.ScopeCounts // nil if the group comes from the index
+	stats  []model.Stays      // by rank; nil unless requested
 
-	promises       *codecs.PromiseCounts  // nil unless requested
-	promisesByRank []codecs.PromiseCounts // likewise, and only from the index, whose closed counts they are too
+	promises       *model.PromiseCounts  // nil unless requested
+	promisesByRank []model.PromiseCounts // likewise, and only from the index, whose closed counts they are too
 }
 
-func indexedGroup(g *codecs.LiveGroup) group {
+func indexedGroup(g *model.LiveGroup) group {
 	out := group{value: g.Values[0], stats: g.Stays, promisesByRank: g.Promises}
 	if g.Promises != nil {
-		out.promises = new(codecs.SumPromises(g.Promises))
+		out.promises = new(model.SumPromises(g.Promises))
 	}
 	return out
 }
 
 type pastMinute struct {
-	*codecs.PastCounts
+	*model.PastCounts
 	at time.Time
 }
 
 // encodeCounts returns the head of a response with the counts of a scope, and the groups of q.
-func (a *API) encodeCounts(snapshot *codecs.Counts, scope string, q *query) []byte {
+func (a *API) encodeCounts(snapshot *model.Counts, scope string, q *query) []byte {
 	b := countedBreakdown(snapshot, scope, "", a.windowOf(snapshot.Window, q.closedSince))
 	if q.paged { // no order depends on the closed deliveries, so only those of the page are counted
 		b.groups = countedGroups(snapshot, q.by, snapshot.LiveGroupsOf)
 	} else {
 		b.groups = countedGroups(snapshot, q.by, snapshot.GroupsOf)
 	}
-	b.narrow = func(c codecs.ScopeCounts) codecs.ScopeCounts {
+	b.narrow = func(c model.ScopeCounts) model.ScopeCounts {
 		if q.paged && c.Scope != "" {
 			c = scopeOf(snapshot, c.Scope)
 		}
@@ -77,17 +77,17 @@ func (a *API) encodeCounts(snapshot *codecs.Counts, scope string, q *query) []by
 }
 
 // countedBreakdown returns a scope of a snapshot and the groups of a dimension, without status statistics.
-func countedBreakdown(snapshot *codecs.Counts, scope, dimension string, window closedWindow) breakdown {
+func countedBreakdown(snapshot *model.Counts, scope, dimension string, window closedWindow) breakdown {
 	groups := countedGroups(snapshot, dimension, snapshot.GroupsOf)
 	return breakdown{total: group{counts: new(scopeOf(snapshot, scope))}, groups: groups, window: window}
 }
 
 // countedGroups returns the groups that read yields for a dimension, which may be "".
-func countedGroups(snapshot *codecs.Counts, dimension string, read func(string) iter.Seq[codecs.ScopeCounts]) []group {
+func countedGroups(snapshot *model.Counts, dimension string, read func(string) iter.Seq[model.ScopeCounts]) []group {
 	if dimension == "" {
 		return nil
 	}
-	scopes := slices.AppendSeq(make([]codecs.ScopeCounts, 0, snapshot.Values(dimension)), read(dimension))
+	scopes := slices.AppendSeq(make([]model.ScopeCounts, 0, snapshot.Values(dimension)), read(dimension))
 	groups := make([]group, len(scopes))
 	for i := range scopes {
 		groups[i] = group{value: scopes[i].Scope[len(dimension)+1:], counts: &scopes[i]}
@@ -165,8 +165,8 @@ const sampledGroups = 64
 func (a *API) appendGroup(out []byte, q *query, b *breakdown, g *group) []byte {
 	switch {
 	case g.counts == nil:
-		live := func(s codecs.Status) int64 { return int64(g.stats[s].Live) }
-		out = a.encoder.appendTallies(out, live, int64(codecs.SumStays(g.stats).Live), g.promisesByRank)
+		live := func(s model.Status) int64 { return int64(g.stats[s].Live) }
+		out = a.encoder.appendTallies(out, live, int64(model.SumStays(g.stats).Live), g.promisesByRank)
 	case b.narrow != nil:
 		out = a.encoder.appendScope(out, b.narrow(*g.counts))
 	default:

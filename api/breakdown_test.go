@@ -12,14 +12,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/views/history"
 )
 
 // statsIn returns the status statistics of deliveries in CREATED and in ASSIGNED.
-func statsIn(created, assigned codecs.Stays) []codecs.Stays {
-	stats := make([]codecs.Stays, codecs.BuiltinLifecycle().Len())
+func statsIn(created, assigned model.Stays) []model.Stays {
+	stats := make([]model.Stays, model.BuiltinLifecycle().Len())
 	stats[1], stats[2] = created, assigned
 	return stats
 }
@@ -27,17 +28,17 @@ func statsIn(created, assigned codecs.Stays) []codecs.Stays {
 func worldWithGroups(t *testing.T) *world {
 	t.Helper()
 	w := newWorld(t)
-	w.options.Groups = func(_ context.Context, q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
-		out := codecs.LiveGroups{
-			All: statsIn(codecs.Stays{Live: 25, Stuck: 6, Median: 60, P90: 600}, codecs.Stays{Live: 7, Stuck: 1, Median: 5, P90: 9}),
-			At:  codecs.Reflected{Position: at(1, 2, 3), EventTime: eventTime},
+	w.options.Groups = func(_ context.Context, q *model.GroupQuery) (model.LiveGroups, bool) {
+		out := model.LiveGroups{
+			All: statsIn(model.Stays{Live: 25, Stuck: 6, Median: 60, P90: 600}, model.Stays{Live: 7, Stuck: 1, Median: 5, P90: 9}),
+			At:  model.Reflected{Position: at(1, 2, 3), EventTime: eventTime},
 		}
 		if q.By != nil {
-			out.By = [][]codecs.LiveGroup{{
-				{Values: [2]string{"r-10"}, Stays: statsIn(codecs.Stays{Live: 20, Stuck: 3, Median: 50, P90: 700}, codecs.Stays{})},
-				{Values: [2]string{"R-9"}, Stays: statsIn(codecs.Stays{Live: 1, Stuck: 1, Median: 90, P90: 90}, codecs.Stays{Live: 1})},
-				{Values: [2]string{"r-2"}, Stays: statsIn(codecs.Stays{Live: 4, Stuck: 2, Median: 70, P90: 80}, codecs.Stays{})},
-				{Values: [2]string{""}, Stays: statsIn(codecs.Stays{}, codecs.Stays{Live: 6, Stuck: 1, Median: 5, P90: 9})},
+			out.By = [][]model.LiveGroup{{
+				{Values: [2]string{"r-10"}, Stays: statsIn(model.Stays{Live: 20, Stuck: 3, Median: 50, P90: 700}, model.Stays{})},
+				{Values: [2]string{"R-9"}, Stays: statsIn(model.Stays{Live: 1, Stuck: 1, Median: 90, P90: 90}, model.Stays{Live: 1})},
+				{Values: [2]string{"r-2"}, Stays: statsIn(model.Stays{Live: 4, Stuck: 2, Median: 70, P90: 80}, model.Stays{})},
+				{Values: [2]string{""}, Stays: statsIn(model.Stays{}, model.Stays{Live: 6, Stuck: 1, Median: 5, P90: 9})},
 			}}
 		}
 		return out, true
@@ -84,12 +85,12 @@ func TestStuckCountsAndDurationsNowAndInTheHistory(t *testing.T) {
 	t.Parallel()
 	w, past := worldWithGroups(t), &history.History{}
 	then := time.Now().Add(-7*24*time.Hour - 2*time.Minute).Truncate(time.Minute).UTC()
-	recorded := codecs.NewScopeStays(w.options.Lifecycle, statsIn(codecs.Stays{Live: 3, Stuck: 2, Median: 30, P90: 40}, codecs.Stays{}))
-	counts := []codecs.StatusCount{{Status: "CREATED", Live: 3}}
-	record := codecs.PastCounts{Position: at(1, 1, 1), Scopes: []codecs.ScopeCounts{{Counts: counts}, {Scope: "region=r-2", Counts: counts}}}
-	require.NoError(t, past.Add(then.Add(time.Minute), codecs.AppendPastCounts(nil, &record))) // as an older release writes it
-	record.Stays = []codecs.ScopeStays{recorded, recorded}
-	require.NoError(t, past.Add(then, codecs.AppendPastCounts(nil, &record)))
+	recorded := model.NewScopeStays(w.options.Lifecycle, statsIn(model.Stays{Live: 3, Stuck: 2, Median: 30, P90: 40}, model.Stays{}))
+	counts := []model.StatusCount{{Status: "CREATED", Live: 3}}
+	record := model.PastCounts{Position: at(1, 1, 1), Scopes: []model.ScopeCounts{{Counts: counts}, {Scope: "region=r-2", Counts: counts}}}
+	require.NoError(t, past.Add(then.Add(time.Minute), stored.AppendPastCounts(nil, &record))) // as an older release writes it
+	record.Stays = []model.ScopeStays{recorded, recorded}
+	require.NoError(t, past.Add(then, stored.AppendPastCounts(nil, &record)))
 	w.options.History = loadedHistory{past}
 	a := w.api(t)
 	asJSON := func(v any) string {

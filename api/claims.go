@@ -12,7 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/deliveryjson"
+	"deliverystat/model"
 )
 
 // claimResponse is the response to a claim or a release.
@@ -22,9 +22,9 @@ type claimResponse struct {
 }
 
 func showClaim(t *desk.Taken) *codecs.DeliveryClaim {
-	out := &codecs.DeliveryClaim{By: t.By, Note: t.Note, At: deliveryjson.Time(t.At.UnixNano())}
+	out := &codecs.DeliveryClaim{By: t.By, Note: t.Note, At: codecs.FormatTime(t.At.UnixNano())}
 	if t.Until != nil {
-		out.Until = new(deliveryjson.Time(t.Until.UnixNano()))
+		out.Until = new(codecs.FormatTime(t.Until.UnixNano()))
 	}
 	return out
 }
@@ -80,7 +80,7 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) *problemError 
 // readTaking validates what a claim and a batch have in common. errs are the errors of the request so far.
 func (a *API) readTaking(sender caller, c *change, errs []paramError) (desk.Taking, *problemError) {
 	request := desk.Taking{
-		From: codecs.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil && c.From != "",
+		From: model.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil && c.From != "",
 	}
 	terms, more := a.terms(c, time.Now())
 	if errs = append(errs, more...); len(errs) > 0 {
@@ -101,7 +101,7 @@ func (a *API) readTaking(sender caller, c *change, errs []paramError) (desk.Taki
 // deliveryID returns the ID in the path of a request.
 func deliveryID(r *http.Request) (string, *problemError) {
 	id, err := url.PathUnescape(chi.URLParam(r, "id"))
-	if err != nil || !codecs.ValidID(id) {
+	if err != nil || !model.ValidID(id) {
 		return "", problemInvalidDeliveryID.with(detailDeliveryID)
 	}
 	return id, nil

@@ -7,15 +7,15 @@ import (
 	"net/http"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // Closer closes deliveries by hand.
 type Closer interface {
 	// Close publishes an event with a terminal status, and returns the position that reflects it.
 	// Its error wraps [ErrCloseDenied] if the service cannot publish corrections.
-	Close(ctx context.Context, id string, status codecs.Status, mark *codecs.Correction) (codecs.Position, error)
+	Close(ctx context.Context, id string, status model.Status, mark *model.Correction) (model.Position, error)
 }
 
 // ErrCloseDenied means that the service lacks the ACL for corrections, or is being upgraded.
@@ -26,10 +26,10 @@ const closeTimeout = 10 * time.Second
 
 // closed is the response to a request to close a delivery.
 type closed struct {
-	ID         string             `json:"delivery_id"`
-	Status     string             `json:"status"`
-	Correction *codecs.Correction `json:"correction,omitempty"`
-	Position   string             `json:"position"`
+	ID         string            `json:"delivery_id"`
+	Status     string            `json:"status"`
+	Correction *model.Correction `json:"correction,omitempty"`
+	Position   string            `json:"position"`
 }
 
 // closeDenied returns why the caller cannot close deliveries, or "".
@@ -81,7 +81,7 @@ func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) *problemErro
 	}
 }
 
-func (a *API) readClosing(w http.ResponseWriter, r *http.Request, sender caller) (codecs.Status, *codecs.Correction, []paramError) {
+func (a *API) readClosing(w http.ResponseWriter, r *http.Request, sender caller) (model.Status, *model.Correction, []paramError) {
 	c, errs := readBody(w, r, "status", "reason", "by")
 	if errs = append(errs, noParameters(r.URL.RawQuery)...); len(errs) > 0 {
 		return 0, nil, errs
@@ -90,7 +90,7 @@ func (a *API) readClosing(w http.ResponseWriter, r *http.Request, sender caller)
 	if err != nil {
 		errs = append(errs, paramError{"status", err.Error()})
 	}
-	mark := &codecs.Correction{Kind: codecs.CorrectionClose, AsOf: time.Now()}
+	mark := &model.Correction{Kind: model.CorrectionClose, AsOf: time.Now()}
 	if mark.Reason, err = desk.Note(c.Reason); err != nil || mark.Reason == "" {
 		errs = append(errs, paramError{"reason", "want 1 to 500 characters"})
 	}
@@ -102,8 +102,8 @@ func (a *API) readClosing(w http.ResponseWriter, r *http.Request, sender caller)
 }
 
 // publishClosing responds once this replica has counted the event.
-func (a *API) publishClosing(w http.ResponseWriter, r *http.Request, id string, status codecs.Status, mark *codecs.Correction) *problemError {
-	var position codecs.Position
+func (a *API) publishClosing(w http.ResponseWriter, r *http.Request, id string, status model.Status, mark *model.Correction) *problemError {
+	var position model.Position
 	err := a.await(r.Context(), closeTimeout, func(ctx context.Context) (err error) {
 		if position, err = a.options.Closer.Close(ctx, id, status, mark); err != nil {
 			return err

@@ -7,18 +7,18 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 const seoulMidnight = "closed_since=2026-11-30T00:00:00%2B09:00"
 
 // withWindow gives s a window from 01:15 of a day in November. Narrowed, each scope has one
 // closing for each hour before eventTime.
-func withWindow(s *codecs.Counts, day int) *codecs.Counts {
-	s.Window = &codecs.ClosedWindow{
+func withWindow(s *model.Counts, day int) *model.Counts {
+	s.Window = &model.ClosedWindow{
 		Length: 24 * time.Hour, Step: 15 * time.Minute, Since: time.Date(2026, 11, day, 1, 15, 0, 0, time.UTC).UnixNano(),
-		Narrow: func(_ codecs.ScopeCounts, since int64) codecs.ScopeCounts {
-			return codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "FAILED", Closed: max(0, eventTime-since) / int64(time.Hour)}}}
+		Narrow: func(_ model.ScopeCounts, since int64) model.ScopeCounts {
+			return model.ScopeCounts{Counts: []model.StatusCount{{Status: "FAILED", Closed: max(0, eventTime-since) / int64(time.Hour)}}}
 		},
 	}
 	return s

@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
+	"deliverystat/model"
 )
 
 // appendComparison appends the members of as_of about the comparison with the database.
@@ -13,7 +13,7 @@ func (a *API) appendComparison(b []byte) []byte {
 	r := a.inForce().State.Comparison()
 	b = append(b, `,"compared_at":`...)
 	if r == nil || r.ComparedAt.IsZero() {
-		return appendTime(b, codecs.None)
+		return appendTime(b, model.None)
 	}
 	b = appendTime(b, r.ComparedAt.UnixNano())
 	b = strconv.AppendInt(append(b, `,"comparison":{"differences":`...), r.Differences(), 10)

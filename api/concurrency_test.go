@@ -9,17 +9,17 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // numbered is a snapshot in which everything says n.
-func numbered(n int64) *codecs.Counts {
+func numbered(n int64) *model.Counts {
 	s := snapshot()
 	s.Position.Next[0] = n
-	s.All.Counts = []codecs.StatusCount{{Status: "ASSIGNED", Live: 1}, {Status: "CREATED", Live: n}, {Status: "DELIVERED", Closed: n}}
-	s.Groups = map[string]codecs.ScopeCounts{
-		"region=a": {Counts: []codecs.StatusCount{{Status: "CREATED", Live: n}, {Status: "DELIVERED", Closed: n}}},
-		"region=b": {Counts: []codecs.StatusCount{{Status: "ASSIGNED", Live: 1}}},
+	s.All.Counts = []model.StatusCount{{Status: "ASSIGNED", Live: 1}, {Status: "CREATED", Live: n}, {Status: "DELIVERED", Closed: n}}
+	s.Groups = map[string]model.ScopeCounts{
+		"region=a": {Counts: []model.StatusCount{{Status: "CREATED", Live: n}, {Status: "DELIVERED", Closed: n}}},
+		"region=b": {Counts: []model.StatusCount{{Status: "ASSIGNED", Live: 1}}},
 	}
 	return s
 }
@@ -61,7 +61,7 @@ func TestResponsesHaveOnePositionWhileSnapshotsAreSwapped(t *testing.T) {
 					t.Errorf("%s: %v", recorder.Body, err)
 					return
 				}
-				p, err := codecs.ParsePosition(got.AsOf.Position, 3)
+				p, err := model.ParsePosition(got.AsOf.Position, 3)
 				if err != nil {
 					t.Error(err)
 					return

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func TestETagStandsForPositionAndContent(t *testing.T) {
@@ -56,7 +56,7 @@ func TestETagChangesWithPositionAndQuery(t *testing.T) {
 
 	alike := snapshot() // all is in one region
 	alike.Position.Next[0]++
-	alike.Groups = map[string]codecs.ScopeCounts{"region=seoul": alike.All}
+	alike.Groups = map[string]model.ScopeCounts{"region=seoul": alike.All}
 	w.counts.set(alike)
 	for _, path := range []string{"/v1/counts", "/v1/counts/CREATED", "/v1/deliveries"} {
 		note("all: "+path, path)
@@ -74,12 +74,12 @@ func TestETagChangesWithPositionAndQuery(t *testing.T) {
 	other := snapshot()
 	other.Position.TopicID = "t2"
 	w.counts.set(other)
-	w.deliveries.set(codecs.Position{TopicID: "t2", Next: []int64{-1, -1, 17}})
+	w.deliveries.set(model.Position{TopicID: "t2", Next: []int64{-1, -1, 17}})
 	note("counts of another topic", "/v1/counts")
 	note("delivery of another topic", "/v1/deliveries/D-1")
 
 	abandoned := rowOf("D-1") // by another setting, at the same position
-	abandoned.Status, abandoned.Closed = codecs.BuiltinLifecycle().Abandoned(), true
+	abandoned.Status, abandoned.Closed = model.BuiltinLifecycle().Abandoned(), true
 	w.deliveries.set(at(-1, -1, 17), abandoned)
 	note("delivery abandoned", "/v1/deliveries/D-1")
 }

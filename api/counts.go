@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 const typeJSON = "application/json"
@@ -53,7 +53,7 @@ func (a *API) getCount(w http.ResponseWriter, r *http.Request) *problemError {
 }
 
 // completeCounts returns the newest counts, nil before the first recovery.
-func (a *API) completeCounts() *codecs.Counts {
+func (a *API) completeCounts() *model.Counts {
 	if snapshot := a.options.Counts.Snapshot(); snapshot != nil && snapshot.Complete {
 		return snapshot
 	}
@@ -62,7 +62,7 @@ func (a *API) completeCounts() *codecs.Counts {
 
 // queryCounts parses a request for counts, and returns it with the newest counts. It has a problem
 // if it is invalid, or needs rows that this replica lacks.
-func (a *API) queryCounts(r *http.Request, spec querySpec) (*codecs.Counts, query, *problemError) {
+func (a *API) queryCounts(r *http.Request, spec querySpec) (*model.Counts, query, *problemError) {
 	spec.dimensions, spec.filters, spec.attributes = a.options.Dimensions, true, a.options.AttributeNames
 	snapshot := a.completeCounts()
 	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(snapshot), spec)
@@ -73,7 +73,7 @@ func (a *API) queryCounts(r *http.Request, spec querySpec) (*codecs.Counts, quer
 }
 
 // partitionsOf returns the partition count of the input, or 0 before the first recovery.
-func partitionsOf(snapshot *codecs.Counts) int {
+func partitionsOf(snapshot *model.Counts) int {
 	if snapshot == nil {
 		return 0
 	}
@@ -82,7 +82,7 @@ func partitionsOf(snapshot *codecs.Counts) int {
 
 // readCounts returns a snapshot that satisfies q: the given one, or a later one if q waits for a
 // position or limits the staleness.
-func (a *API) readCounts(r *http.Request, snapshot *codecs.Counts, q query) (*codecs.Counts, *problemError) {
+func (a *API) readCounts(r *http.Request, snapshot *model.Counts, q query) (*model.Counts, *problemError) {
 	if snapshot != nil && q.hasPosition {
 		err := a.await(r.Context(), a.positionTimeout(q.wait), func(ctx context.Context) (err error) {
 			snapshot, err = a.options.Counts.Wait(ctx, q.position)
@@ -99,7 +99,7 @@ func (a *API) readCounts(r *http.Request, snapshot *codecs.Counts, q query) (*co
 }
 
 // countsProblem returns why a snapshot, which may be nil, cannot serve q; nil if it can.
-func countsProblem(snapshot *codecs.Counts, q *query) *problemError {
+func countsProblem(snapshot *model.Counts, q *query) *problemError {
 	switch {
 	case snapshot == nil:
 		return problemRecovering.with(detailRecovering)
@@ -110,7 +110,7 @@ func countsProblem(snapshot *codecs.Counts, q *query) *problemError {
 }
 
 // respondCounts sends the cached body with this key, from a snapshot that satisfies q.
-func (a *API) respondCounts(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q query, key bodyKey) *problemError {
+func (a *API) respondCounts(w http.ResponseWriter, r *http.Request, newest *model.Counts, q query, key bodyKey) *problemError {
 	snapshot, problem := a.readCounts(r, newest, q)
 	if problem != nil {
 		return problem

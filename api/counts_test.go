@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func TestCountsHaveEveryStatusInLifecycleOrder(t *testing.T) {
@@ -34,7 +34,7 @@ func TestCountsWarnWhenMostEventsAreRejected(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	rejected := snapshot()
-	rejected.Refusals = []codecs.Refusal{{Reason: codecs.KeyMismatch, Share: 1}, {Source: "주문", Reason: codecs.MissingField, Share: 0.501}}
+	rejected.Refusals = []model.Refusal{{Reason: model.KeyMismatch, Share: 1}, {Source: "주문", Reason: model.MissingField, Share: 0.501}}
 	w.counts.set(rejected)
 	a := w.api(t)
 	for _, path := range []string{"/v1/counts", "/v1/counts?region=seoul", "/v1/counts?by=region", "/v1/counts/CREATED"} {
@@ -155,8 +155,8 @@ func TestStatusesOutsideTheLifecycleAreCounted(t *testing.T) {
 	w := newWorld(t)
 	odd := snapshot()
 	odd.All.Counts = append(odd.All.Counts,
-		codecs.StatusCount{Status: "WAITING", Live: 2, Closed: 0}, codecs.StatusCount{Status: "LOST", Closed: 5},
-		codecs.StatusCount{Status: "FAILED", Live: 7}, codecs.StatusCount{Status: "RETURNING", Closed: 6})
+		model.StatusCount{Status: "WAITING", Live: 2, Closed: 0}, model.StatusCount{Status: "LOST", Closed: 5},
+		model.StatusCount{Status: "FAILED", Live: 7}, model.StatusCount{Status: "RETURNING", Closed: 6})
 	w.counts.set(odd)
 	object := get(t, w.api(t), "/v1/counts").object(t)
 	counts, closed := object["counts"].(map[string]any), object["closed"].(map[string]any)
@@ -176,7 +176,7 @@ func TestAsOf(t *testing.T) {
 		header    string
 	}{
 		{freshnessResult{12, 1500 * time.Microsecond, true}, eventTime, `"2026-11-30T01:00:00.123456Z","lag_records":12,"staleness_seconds":0.0015,"stale":false`, "0.0015"},
-		{freshnessResult{0, 1500001 * time.Nanosecond, true}, codecs.None, `null,"lag_records":0,"staleness_seconds":0.001501,"stale":false`, "0.001501"},
+		{freshnessResult{0, 1500001 * time.Nanosecond, true}, model.None, `null,"lag_records":0,"staleness_seconds":0.001501,"stale":false`, "0.001501"},
 		{freshnessResult{0, 30 * time.Second, true}, 1, `"1970-01-01T00:00:00.000000001Z","lag_records":0,"staleness_seconds":30,"stale":false`, "30"},
 		{freshnessResult{0, 30*time.Second + 1, true}, 0, `"1970-01-01T00:00:00Z","lag_records":0,"staleness_seconds":30.000001,"stale":true`, "30.000001"},
 		{freshnessResult{7, 0, false}, 0, `"1970-01-01T00:00:00Z","lag_records":7,"staleness_seconds":null,"stale":true`, ""},
@@ -275,7 +275,7 @@ func TestManyValuesOfADimension(t *testing.T) {
 	s := snapshot()
 	for i := range 1000 {
 		scope := fmt.Sprintf("service=s%d", i)
-		s.Groups[scope] = codecs.ScopeCounts{Scope: scope, Counts: []codecs.StatusCount{{Status: "CREATED", Live: int64(i)}}}
+		s.Groups[scope] = model.ScopeCounts{Scope: scope, Counts: []model.StatusCount{{Status: "CREATED", Live: int64(i)}}}
 	}
 	w.counts.set(s)
 	a := w.api(t)
@@ -296,8 +296,8 @@ func TestCountsOfSeveralDimensionsAtOnce(t *testing.T) {
 	require.Equal(t, `{"counts":{"UNKNOWN":0,"CREATED":0,"ASSIGNED":0,"PICKUP_REQUESTED":0,"PICKED_UP":3,"DELIVERING":0,"RETURNING":0},`+
 		`"live":3,"closed":{},"closed_window_seconds":86400,"closed_since":null,"as_of":{"position":"0:1042,1:998,2:17","event_time":"2026-11-30T01:00:01.123456Z",`+
 		`"lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0","rejected_events":0,"compared_at":null}}`+"\n", string(got.body))
-	both := append(where(codecs.Region, "a"), where(codecs.Service, "b")...)
-	require.Equal(t, &codecs.LiveQuery{Where: both}, w.deliveries.asked)
+	both := append(where(model.Region, "a"), where(model.Service, "b")...)
+	require.Equal(t, &model.LiveQuery{Where: both}, w.deliveries.asked)
 	require.Equal(t, http.StatusNotModified, get(t, a, "/v1/counts?service=b&region=a&min_position=2:17", "If-None-Match", got.Header.Get("ETag")).StatusCode)
 
 	one := get(t, a, "/v1/counts/PICKED_UP?region=a&service=b").object(t)
@@ -313,8 +313,8 @@ func TestCountsOfSeveralDimensionsAtOnce(t *testing.T) {
 func TestResponsesFromRowsHaveTheWarningsOfTheRows(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.options.Incidents = func() []codecs.Incident {
-		return []codecs.Incident{{Cause: codecs.CauseRetention, From: 4, To: 7, Count: 3}}
+	w.options.Incidents = func() []model.Incident {
+		return []model.Incident{{Cause: model.CauseRetention, From: 4, To: 7, Count: 3}}
 	}
 	a := w.api(t)
 	for _, target := range []string{"/v1/deliveries", "/v1/counts?region=seoul&service=bike"} {
@@ -324,16 +324,16 @@ func TestResponsesFromRowsHaveTheWarningsOfTheRows(t *testing.T) {
 
 	// Freshness accounts for the repair of a source only once the counts show it.
 	skipped := snapshot()
-	skipped.Incidents = []codecs.Incident{{Cause: codecs.CauseOffsetReset, Source: "orders", From: 1, To: 4, Count: 3}}
+	skipped.Incidents = []model.Incident{{Cause: model.CauseOffsetReset, Source: "orders", From: 1, To: 4, Count: 3}}
 	w.options.Counts = newFakeCounts(skipped)
 	require.Contains(t, string(get(t, w.api(t), "/v1/deliveries").body), `"type":"events_skipped"`)
 }
 
 type twoSources struct{}
 
-func (twoSources) Of(codecs.Position) codecs.Freshness {
-	return codecs.Freshness{Age: codecs.Age{Known: true}, Sources: []codecs.SourceFreshness{
-		{Topic: "orders", State: codecs.SourceConsuming}, {Topic: "parcels", State: codecs.SourceConsuming},
+func (twoSources) Of(model.Position) model.Freshness {
+	return model.Freshness{Age: model.Age{Known: true}, Sources: []model.SourceFreshness{
+		{Topic: "orders", State: model.SourceConsuming}, {Topic: "parcels", State: model.SourceConsuming},
 	}}
 }
 
@@ -341,8 +341,8 @@ func TestAsOfHasTheRejectedEventsAndTheNewestEventOfEachSource(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	counts := snapshot()
-	counts.Rejected = []codecs.Rejected{
-		{Reason: codecs.TooLate, Count: 1}, {Source: "orders", Reason: codecs.InvalidTime, Count: 600}, {Source: "orders", Reason: codecs.Unreadable, Count: 2},
+	counts.Rejected = []model.Rejected{
+		{Reason: model.TooLate, Count: 1}, {Source: "orders", Reason: model.InvalidTime, Count: 600}, {Source: "orders", Reason: model.Unreadable, Count: 2},
 	}
 	counts.EventTimes = map[string]int64{"orders": time.Date(2026, 11, 30, 1, 0, 0, 0, time.UTC).UnixNano()}
 	w.counts.set(counts)

@@ -3,7 +3,7 @@ package api
 import (
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // noScope, followed by a dimension, is a scope that no snapshot has. All values of that dimension
@@ -14,7 +14,7 @@ const noScope = "\x00"
 type bodyKey struct {
 	scope    string
 	ofStatus bool // the body has only the count of status
-	status   codecs.Status
+	status   model.Status
 
 	closedSince int64 // as in query
 }
@@ -27,7 +27,7 @@ type body struct {
 
 // bodies shares the encoded responses of one snapshot among all clients, each for a second. It is safe for concurrent use.
 type bodies struct {
-	snapshot *codecs.Counts
+	snapshot *model.Counts
 	warnings string // the JSON member; it can change while the snapshot does not
 	position string
 	asOf     []byte // the result of asOfHead
@@ -35,7 +35,7 @@ type bodies struct {
 	encoded flights[bodyKey, *body]
 }
 
-func (a *API) bodiesOf(snapshot *codecs.Counts) *bodies {
+func (a *API) bodiesOf(snapshot *model.Counts) *bodies {
 	warnings := a.warningsOf(snapshot)
 	if b := a.bodies.Load(); b != nil && b.snapshot == snapshot && b.warnings == warnings {
 		return b
@@ -81,7 +81,7 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 }
 
 // encode returns the head of a body.
-func (a *API) encode(snapshot *codecs.Counts, key bodyKey) []byte {
+func (a *API) encode(snapshot *model.Counts, key bodyKey) []byte {
 	if !key.ofStatus {
 		return a.encodeCounts(snapshot, key.scope, &query{closedSince: key.closedSince})
 	}
@@ -105,7 +105,7 @@ type countOfStatus struct {
 }
 
 // scopeOf returns the counts of a scope, which are empty if the snapshot lacks it.
-func scopeOf(snapshot *codecs.Counts, scope string) codecs.ScopeCounts {
+func scopeOf(snapshot *model.Counts, scope string) model.ScopeCounts {
 	if scope == "" {
 		return snapshot.All
 	}

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // A cursor is a version byte, a checksum, and the sort key of the last item of a page. It needs no
@@ -69,7 +69,7 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 }
 
 // nextCursor returns the cursor of the page that starts after key.
-func (q *query) nextCursor(key *codecs.LiveKey) string {
+func (q *query) nextCursor(key *model.LiveKey) string {
 	var sortKey []byte
 	if q.attention {
 		sortKey = binary.AppendVarint(nil, q.judgedAt)
@@ -103,6 +103,6 @@ func (q *query) readCursor() error {
 	if n <= 0 || m <= 0 || partition > math.MaxInt32 {
 		return errors.New(detailCursor)
 	}
-	q.after = &codecs.LiveKey{Time: since, Partition: int32(partition), ID: string(sortKey[n+m:])}
+	q.after = &model.LiveKey{Time: since, Partition: int32(partition), ID: string(sortKey[n+m:])}
 	return nil
 }

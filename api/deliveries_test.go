@@ -9,25 +9,25 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
-func rowOf(id string) codecs.Delivery {
-	lifecycle := codecs.BuiltinLifecycle()
+func rowOf(id string) model.Delivery {
+	lifecycle := model.BuiltinLifecycle()
 	created, _ := lifecycle.Lookup("CREATED")
 	picked, _ := lifecycle.Lookup("PICKED_UP")
-	d := codecs.Delivery{
+	d := model.Delivery{
 		ID: id, Status: picked, RawStatus: "픽업", OccurredAt: eventTime, Since: eventTime - int64(time.Minute),
-		Timeline: []codecs.StatusTimes{
+		Timeline: []model.StatusTimes{
 			{Status: created, First: eventTime - int64(time.Hour), Last: eventTime - int64(time.Hour)},
 			{Status: picked, First: eventTime - int64(time.Minute), Last: eventTime},
 		},
-		ClosedAt: codecs.None, LastEventAt: eventTime,
-		Stays: []codecs.StatusStart{{Status: created, Since: eventTime - int64(time.Hour)}, {Status: picked, Since: eventTime - int64(time.Minute)}},
+		ClosedAt: model.None, LastEventAt: eventTime,
+		Stays: []model.StatusStart{{Status: created, Since: eventTime - int64(time.Hour)}, {Status: picked, Since: eventTime - int64(time.Minute)}},
 	}
-	d.Attributes[codecs.OrderID] = "O-77"
-	d.Attributes[codecs.Region] = "seoul"
-	d.Attributes[codecs.StoreID] = "S-9"
+	d.Attributes[model.OrderID] = "O-77"
+	d.Attributes[model.Region] = "seoul"
+	d.Attributes[model.StoreID] = "S-9"
 	return d
 }
 
@@ -54,7 +54,7 @@ func TestClosedDelivery(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	d := rowOf("D-1")
-	d.Status, d.Closed, d.ClosedAt = codecs.BuiltinLifecycle().Abandoned(), true, eventTime+int64(168*time.Hour)
+	d.Status, d.Closed, d.ClosedAt = model.BuiltinLifecycle().Abandoned(), true, eventTime+int64(168*time.Hour)
 	w.deliveries.set(at(-1, -1, 17), d)
 	object := get(t, w.api(t), "/v1/deliveries/D-1").object(t)
 	require.Equal(t, "ABANDONED", object["status"])

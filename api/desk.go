@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // Desk holds the thresholds and claims that the operations desk sets at runtime.
@@ -38,7 +38,7 @@ func (a *API) inForce() *desk.InForce {
 	return a.options.Desk.InForce()
 }
 
-func (a *API) thresholds() *codecs.Limits { return a.inForce().Limits }
+func (a *API) thresholds() *model.Limits { return a.inForce().Limits }
 
 // change is the body of a write request.
 type change struct {
@@ -143,7 +143,7 @@ func formOf(target any) string {
 func (a *API) terms(c *change, now time.Time) (*desk.Terms, []paramError) {
 	t := &desk.Terms{Lifecycle: a.options.Lifecycle, Dimensions: append([]string{}, a.options.Dimensions...), Now: now}
 	if zone := strings.TrimSpace(c.Zone); zone != "" {
-		if t.Zone = codecs.Zone(zone); t.Zone == nil {
+		if t.Zone = model.Zone(zone); t.Zone == nil {
 			return t, []paramError{{"zone", fmt.Sprintf("%q is not an IANA time zone such as Asia/Seoul", clip(zone))}}
 		}
 	}
@@ -158,7 +158,7 @@ func (sender caller) author(by string) (string, error) {
 		}
 		return desk.Name("by", by)
 	}
-	if by = codecs.Printable(by); by != "" && by != sender.Name {
+	if by = model.Printable(by); by != "" && by != sender.Name {
 		return "", &desk.Refusal{Field: "by", Reason: "the bearer token already identifies you as " + sender.Name + ": omit by"}
 	}
 	return sender.Name, nil

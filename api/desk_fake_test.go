@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // memoryDesk is a Desk that keeps its records in memory.
@@ -24,12 +24,12 @@ func (d *memoryDesk) InForce() *desk.InForce {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.known == nil || !d.known.Holds(d.state, time.Now()) {
-		d.known = d.state.InForce(codecs.BuiltinLifecycle(), map[codecs.Status]time.Duration{5: 40 * time.Minute}, time.Now())
+		d.known = d.state.InForce(model.BuiltinLifecycle(), map[model.Status]time.Duration{5: 40 * time.Minute}, time.Now())
 	}
 	return d.known
 }
 
-func (d *memoryDesk) Taken() map[string]codecs.Taken { return d.InForce().Taken }
+func (d *memoryDesk) Taken() map[string]model.Taken { return d.InForce().Taken }
 
 func (d *memoryDesk) Off() string {
 	d.mu.Lock()

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // Every open board hears of every claim, but a claim changes only the lists that can contain its delivery. So a stream with
@@ -18,7 +18,7 @@ const maxLocatedClaims = 100
 type deskChange struct{ before, after *desk.InForce }
 
 // deskEvent returns the event that announces a changed or expired threshold or claim. change.before is nil for a new stream.
-func (a *API) deskEvent(change deskChange, filter []codecs.DimensionValue) []byte {
+func (a *API) deskEvent(change deskChange, filter []model.DimensionValue) []byte {
 	data := mustMarshal(struct {
 		Limits  int64 `json:"limits_version"`
 		Taken   int64 `json:"taken_version"`
@@ -28,23 +28,23 @@ func (a *API) deskEvent(change deskChange, filter []codecs.DimensionValue) []byt
 }
 
 // claimsAreOutside reports whether claims have changed, and the filter is known to exclude all their deliveries.
-func (a *API) claimsAreOutside(change deskChange, filter []codecs.DimensionValue) bool {
+func (a *API) claimsAreOutside(change deskChange, filter []model.DimensionValue) bool {
 	if change.before == nil || len(filter) == 0 || a.options.CountsOnly {
 		return false
 	}
-	claimed := a.claimChanges.memoize(change, func() []codecs.Delivery { return a.locateClaims(change) })
+	claimed := a.claimChanges.memoize(change, func() []model.Delivery { return a.locateClaims(change) })
 	where := filter[0] // a stream has at most one
-	isInside := func(d codecs.Delivery) bool { return d.Attributes[where.Dimension] == where.Value }
+	isInside := func(d model.Delivery) bool { return d.Attributes[where.Dimension] == where.Value }
 	return len(claimed) > 0 && !slices.ContainsFunc(claimed, isInside)
 }
 
 // locateClaims returns the deliveries whose claims or notes have changed, or nil unless it knows them all.
-func (a *API) locateClaims(change deskChange) []codecs.Delivery {
+func (a *API) locateClaims(change deskChange) []model.Delivery {
 	ids := desk.ChangedDeliveries(change.before, change.after)
 	if len(ids) > maxLocatedClaims {
 		return nil
 	}
-	claimed := make([]codecs.Delivery, 0, len(ids))
+	claimed := make([]model.Delivery, 0, len(ids))
 	for id := range ids {
 		d, _, found, _ := a.options.Deliveries.Get(id)
 		if !found {

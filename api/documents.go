@@ -10,8 +10,8 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"deliverystat/api/board"
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 //go:embed openapi.yaml
@@ -152,12 +152,12 @@ func statusesDocument(o *Options, dimensions []string, attributes attributeNames
 		TimeZone: o.TimeZone, Attributes: attributes.live, ClosedAttributes: attributes.closed, AttributeLabels: o.AttributeLabels,
 	}
 	for rank := range lifecycle.Len() {
-		info := lifecycle.Info(codecs.Status(rank))
+		info := lifecycle.Info(model.Status(rank))
 		s := status{
 			Name: info.Name, Rank: rank, Terminal: info.Terminal, Successful: info.Successful,
 			Aliases: append([]string{}, info.Aliases...), Labels: maps.Collect(maps.All(info.Labels)), // never null
 		}
-		if after := now.Limits.Status[codecs.Status(rank)]; after > 0 {
+		if after := now.Limits.Status[model.Status(rank)]; after > 0 {
 			s.StuckAfter = new(after.Seconds())
 		}
 		out.Statuses = append(out.Statuses, s)

@@ -11,13 +11,13 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/api/board"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func TestStatuses(t *testing.T) {
 	t.Parallel()
 	object := get(t, newWorld(t).api(t), "/v1/statuses").object(t)
-	require.Equal(t, codecs.BuiltinLifecycle().Version(), object["version"])
+	require.Equal(t, model.BuiltinLifecycle().Version(), object["version"])
 	var names []string
 	for rank, s := range object["statuses"].([]any) {
 		status := s.(map[string]any)
@@ -52,7 +52,7 @@ func TestStatusesHaveTheClockToTheMillisecond(t *testing.T) {
 func TestStatusesOfAProfile(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	lifecycle, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "OPEN"}, {Name: "DONE", Terminal: true}})
+	lifecycle, err := model.NewLifecycle([]model.StatusInfo{{Name: "OPEN"}, {Name: "DONE", Terminal: true}})
 	require.NoError(t, err)
 	w.options.Lifecycle = lifecycle
 	w.options.DimensionLabels = map[string]map[string]string{"store_id": {"en": "Warehouse"}}

@@ -3,11 +3,11 @@ package api
 import (
 	"github.com/go-chi/chi/v5"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // BodiesOf returns a pointer to the cache of the encoded responses of a snapshot.
-func (a *API) BodiesOf(snapshot *codecs.Counts) any { return a.bodiesOf(snapshot) }
+func (a *API) BodiesOf(snapshot *model.Counts) any { return a.bodiesOf(snapshot) }
 
 // Routes lets tests walk the routes.
 func (a *API) Routes() chi.Routes { return a.router }

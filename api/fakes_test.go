@@ -13,25 +13,25 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // fakeCounts is a Counts whose snapshot tests set.
 type fakeCounts struct {
-	current atomic.Pointer[codecs.Counts]
+	current atomic.Pointer[model.Counts]
 	mu      sync.Mutex
 	changed chan struct{}
 }
 
-func newFakeCounts(c *codecs.Counts) *fakeCounts {
+func newFakeCounts(c *model.Counts) *fakeCounts {
 	f := &fakeCounts{changed: make(chan struct{})}
 	f.current.Store(c)
 	return f
 }
 
-func (f *fakeCounts) Snapshot() *codecs.Counts { return f.current.Load() }
+func (f *fakeCounts) Snapshot() *model.Counts { return f.current.Load() }
 
-func (f *fakeCounts) set(c *codecs.Counts) {
+func (f *fakeCounts) set(c *model.Counts) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.current.Store(c)
@@ -39,7 +39,7 @@ func (f *fakeCounts) set(c *codecs.Counts) {
 	f.changed = make(chan struct{})
 }
 
-func (f *fakeCounts) Wait(ctx context.Context, p codecs.Position) (*codecs.Counts, error) {
+func (f *fakeCounts) Wait(ctx context.Context, p model.Position) (*model.Counts, error) {
 	for {
 		f.mu.Lock()
 		changed := f.changed
@@ -58,34 +58,34 @@ func (f *fakeCounts) Wait(ctx context.Context, p codecs.Position) (*codecs.Count
 // fakeDeliveries is a Deliveries of one partition of three.
 type fakeDeliveries struct {
 	mu        sync.Mutex
-	rows      map[string]codecs.Delivery
-	at        codecs.Position
+	rows      map[string]model.Delivery
+	at        model.Position
 	notReady  bool
 	changed   chan struct{}
 	panicking bool
-	asked     *codecs.LiveQuery // in the last list
+	asked     *model.LiveQuery // in the last list
 }
 
-func (f *fakeDeliveries) Get(id string) (codecs.Delivery, codecs.Reflected, bool, bool) {
+func (f *fakeDeliveries) Get(id string) (model.Delivery, model.Reflected, bool, bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.panicking {
 		panic("secret of the inside")
 	}
 	if f.notReady {
-		return codecs.Delivery{}, codecs.Reflected{}, false, false
+		return model.Delivery{}, model.Reflected{}, false, false
 	}
 	d, found := f.rows[id]
-	return d, codecs.Reflected{Position: f.at, EventTime: newestEvent}, found, true
+	return d, model.Reflected{Position: f.at, EventTime: newestEvent}, found, true
 }
 
 // List returns all rows in key order, and records the query.
-func (f *fakeDeliveries) List(_ context.Context, q *codecs.LiveQuery) (codecs.LivePage, bool) {
+func (f *fakeDeliveries) List(_ context.Context, q *model.LiveQuery) (model.LivePage, bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.asked = q
-	page := codecs.LivePage{
-		Total: int64(len(f.rows)), Counts: make([]int64, codecs.BuiltinLifecycle().Len()), At: codecs.Reflected{Position: f.at, EventTime: newestEvent},
+	page := model.LivePage{
+		Total: int64(len(f.rows)), Counts: make([]int64, model.BuiltinLifecycle().Len()), At: model.Reflected{Position: f.at, EventTime: newestEvent},
 	}
 	for _, id := range slices.Sorted(maps.Keys(f.rows)) {
 		if q.After == nil || id > q.After.ID {
@@ -98,12 +98,12 @@ func (f *fakeDeliveries) List(_ context.Context, q *codecs.LiveQuery) (codecs.Li
 	} else if len(page.Deliveries) > q.Limit {
 		page.Deliveries = page.Deliveries[:q.Limit]
 		last := page.Deliveries[q.Limit-1]
-		page.Next = &codecs.LiveKey{Time: last.Since, ID: last.ID, Partition: 2}
+		page.Next = &model.LiveKey{Time: last.Since, ID: last.ID, Partition: 2}
 	}
 	return page, !f.notReady
 }
 
-func (f *fakeDeliveries) set(at codecs.Position, rows ...codecs.Delivery) {
+func (f *fakeDeliveries) set(at model.Position, rows ...model.Delivery) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, d := range rows {
@@ -114,7 +114,7 @@ func (f *fakeDeliveries) set(at codecs.Position, rows ...codecs.Delivery) {
 	f.changed = make(chan struct{})
 }
 
-func (f *fakeDeliveries) Wait(ctx context.Context, p codecs.Position) error {
+func (f *fakeDeliveries) Wait(ctx context.Context, p model.Position) error {
 	for {
 		f.mu.Lock()
 		reached, changed := f.at.Reaches(p), f.changed
@@ -142,7 +142,7 @@ type freshnessResult struct {
 	known     bool
 }
 
-func (f *fakeFreshness) Of(codecs.Position) (int64, time.Duration, bool) {
+func (f *fakeFreshness) Of(model.Position) (int64, time.Duration, bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.lag, f.staleness, f.known
@@ -163,7 +163,7 @@ type world struct {
 }
 
 // at builds a position of topic t1.
-func at(next ...int64) codecs.Position { return codecs.Position{TopicID: "t1", Next: next} }
+func at(next ...int64) model.Position { return model.Position{TopicID: "t1", Next: next} }
 
 // eventTime is 2026-11-30T01:00:00.123456Z.
 var eventTime = time.Date(2026, 11, 30, 1, 0, 0, 123456000, time.UTC).UnixNano()
@@ -174,18 +174,18 @@ var newestEvent = eventTime + int64(time.Second)
 
 // snapshot is what the fakes show at first: 4 live and 11 closed deliveries, in
 // two regions and one without.
-func snapshot() *codecs.Counts {
-	return &codecs.Counts{
+func snapshot() *model.Counts {
+	return &model.Counts{
 		Position: at(1042, 998, 17), EventTime: eventTime, Complete: true, Uniform: true,
-		All: codecs.ScopeCounts{Counts: []codecs.StatusCount{
+		All: model.ScopeCounts{Counts: []model.StatusCount{
 			{Status: "CANCELLED", Closed: 1}, {Status: "CREATED", Live: 3}, {Status: "DELIVERED", Closed: 10}, {Status: "PICKED_UP", Live: 1},
 		}},
-		Groups: map[string]codecs.ScopeCounts{
-			"region=": {Scope: "region=", Counts: []codecs.StatusCount{{Status: "CREATED", Live: 1}}},
-			"region=seoul": {Scope: "region=seoul", Counts: []codecs.StatusCount{
+		Groups: map[string]model.ScopeCounts{
+			"region=": {Scope: "region=", Counts: []model.StatusCount{{Status: "CREATED", Live: 1}}},
+			"region=seoul": {Scope: "region=seoul", Counts: []model.StatusCount{
 				{Status: "CREATED", Live: 2}, {Status: "DELIVERED", Closed: 9},
 			}},
-			"region=busan & 부산": {Scope: "region=busan & 부산", Counts: []codecs.StatusCount{
+			"region=busan & 부산": {Scope: "region=busan & 부산", Counts: []model.StatusCount{
 				{Status: "CANCELLED", Closed: 1}, {Status: "DELIVERED", Closed: 1}, {Status: "PICKED_UP", Live: 1},
 			}},
 		},
@@ -197,14 +197,14 @@ func newWorld(t testing.TB) *world {
 	w := &world{
 		counts: newFakeCounts(snapshot()),
 		deliveries: &fakeDeliveries{
-			rows: map[string]codecs.Delivery{}, at: at(-1, -1, 17), changed: make(chan struct{}),
+			rows: map[string]model.Delivery{}, at: at(-1, -1, 17), changed: make(chan struct{}),
 		},
 		freshness: &fakeFreshness{freshnessResult: freshnessResult{staleness: 40 * time.Millisecond, known: true}},
 	}
 	w.options = api.Options{
 		Counts: w.counts, Deliveries: w.deliveries, Freshness: w.freshness,
-		Lifecycle: codecs.BuiltinLifecycle(), Dimensions: []string{"region", "service"},
-		StuckAfter:   map[codecs.Status]time.Duration{5: 40 * time.Minute},
+		Lifecycle: model.BuiltinLifecycle(), Dimensions: []string{"region", "service"},
+		StuckAfter:   map[model.Status]time.Duration{5: 40 * time.Minute},
 		ClosedWindow: 24 * time.Hour, StaleAfter: 30 * time.Second, MaxStaleness: 5 * time.Minute,
 		Replica: "deliverystat-0", Logger: slog.New(slog.DiscardHandler),
 	}

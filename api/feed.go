@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 const (
@@ -105,7 +105,7 @@ func (f *feed) wake(ctx context.Context) {
 // frame is the state that the stream sends at one time. Each body is encoded once for all clients.
 type frame struct {
 	at       time.Time
-	snapshot *codecs.Counts
+	snapshot *model.Counts
 	bodies   *bodies
 	asOf     []byte // the as_of object
 	stale    bool
@@ -118,7 +118,7 @@ type frame struct {
 // newFrame returns the frame of the current snapshot, which must exist.
 func (a *API) newFrame() *frame { return a.frameOf(a.options.Counts.Snapshot()) }
 
-func (a *API) frameOf(snapshot *codecs.Counts) *frame {
+func (a *API) frameOf(snapshot *model.Counts) *frame {
 	f, input := a.freshnessWith(snapshot.Position, snapshot), a.inputFreshnessOf(snapshot.Position)
 	fr := &frame{
 		at: time.Now(), snapshot: snapshot, bodies: a.bodiesOf(snapshot),

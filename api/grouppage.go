@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/topk"
+	"deliverystat/model"
 )
 
 // The orders of groups. All but the first two put the greatest first.
@@ -30,7 +30,7 @@ func pagingParams() []string {
 // rankedGroup is a group with its sort key, in the form that cursors store: ascending by Time, then
 // Partition, then ID, which is the value.
 type rankedGroup struct {
-	codecs.LiveKey
+	model.LiveKey
 	index int // for the function of groupReader
 }
 
@@ -38,7 +38,7 @@ type rankedGroup struct {
 func groupsByValue(n int, read func(i int) *group) []rankedGroup {
 	all := make([]rankedGroup, n)
 	for i := range all {
-		all[i] = rankedGroup{codecs.LiveKey{ID: read(i).value}, i}
+		all[i] = rankedGroup{model.LiveKey{ID: read(i).value}, i}
 	}
 	slices.SortFunc(all, func(x, y rankedGroup) int { return strings.Compare(x.ID, y.ID) })
 	return all
@@ -51,7 +51,7 @@ func (a *API) pageOfGroups(q *query, n int, read func(i int) *group) (page []ran
 	if q.groupOrder != orderValue {
 		byValue = compareNaturally
 	}
-	compare := func(x, y codecs.LiveKey) int {
+	compare := func(x, y model.LiveKey) int {
 		if c := cmp.Or(cmp.Compare(x.Time, y.Time), cmp.Compare(x.Partition, y.Partition)); c != 0 {
 			return c
 		}
@@ -78,13 +78,13 @@ func (a *API) pageOfGroups(q *query, n int, read func(i int) *group) (page []ran
 	return ranked, total, next
 }
 
-func (a *API) sortKeyOf(q *query, g *group) codecs.LiveKey {
-	var s codecs.Stays
+func (a *API) sortKeyOf(q *query, g *group) model.LiveKey {
+	var s model.Stays
 	switch {
 	case g.stats != nil && q.orderStatus != nil:
 		s = g.stats[*q.orderStatus]
 	case g.stats != nil:
-		s = codecs.SumStays(g.stats)
+		s = model.SumStays(g.stats)
 	case q.orderStatus != nil:
 		s.Live = int32(countOf(a.options.Lifecycle, *g.counts, *q.orderStatus))
 	default:
@@ -92,7 +92,7 @@ func (a *API) sortKeyOf(q *query, g *group) codecs.LiveKey {
 			s.Live += int32(c.Live)
 		}
 	}
-	key := codecs.LiveKey{ID: g.value}
+	key := model.LiveKey{ID: g.value}
 	switch q.groupOrder {
 	case orderLive:
 		key.Time = -int64(s.Live)

@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/deliveryjson"
+	"deliverystat/model"
 )
 
 // shownDelivery is a delivery in a response, with its owner and its notes.
@@ -34,9 +34,9 @@ const maxPastClaims = 6
 
 // deskView is what a response needs of the desk, read once for all its deliveries.
 type deskView struct {
-	claims     map[string]codecs.Taken
+	claims     map[string]model.Taken
 	state      *desk.State
-	thresholds *codecs.Limits
+	thresholds *model.Limits
 }
 
 func (a *API) viewDesk() deskView {
@@ -45,8 +45,8 @@ func (a *API) viewDesk() deskView {
 }
 
 // showDelivery returns the JSON form of d at the time now.
-func (a *API) showDelivery(d *codecs.Delivery, view deskView, now int64) shownDelivery {
-	out := shownDelivery{DeliveryObject: deliveryjson.Of(a.options.Lifecycle, d, view.claims, view.thresholds, now)}
+func (a *API) showDelivery(d *model.Delivery, view deskView, now int64) shownDelivery {
+	out := shownDelivery{DeliveryObject: codecs.DeliveryObjectOf(a.options.Lifecycle, d, view.claims, view.thresholds, now)}
 	handling, start := view.state.Handling(d.ID), began(d)
 	var ofClaim shownNote // what the owner has written in the latest claim
 	if claim := handling.Claim; claim != nil && !d.Closed && !claim.Precedes(start) {
@@ -55,7 +55,7 @@ func (a *API) showDelivery(d *codecs.Delivery, view deskView, now int64) shownDe
 			ofClaim = showNote(note)
 		}
 		if out.Taken == nil {
-			out.PastClaims = []shownNote{{By: claim.By, Note: ofClaim.Note, At: deliveryjson.Time(claim.At.UnixNano())}}
+			out.PastClaims = []shownNote{{By: claim.By, Note: ofClaim.Note, At: codecs.FormatTime(claim.At.UnixNano())}}
 		}
 	}
 	for i := range slices.Backward(handling.Notes) {
@@ -75,11 +75,11 @@ func (a *API) showDelivery(d *codecs.Delivery, view deskView, now int64) shownDe
 }
 
 func showNote(n *desk.NoteRecord) shownNote {
-	return shownNote{ID: n.ID, By: n.By, Note: n.Text, At: deliveryjson.Time(n.At.UnixNano())}
+	return shownNote{ID: n.ID, By: n.By, Note: n.Text, At: codecs.FormatTime(n.At.UnixNano())}
 }
 
 // began returns the time of the first event of d. Older records of the desk are about an earlier delivery with its ID.
-func began(d *codecs.Delivery) time.Time {
+func began(d *model.Delivery) time.Time {
 	first := d.Since
 	for _, status := range d.Timeline {
 		first = min(first, status.First)

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 func TestEndedClaimsStayInTheDelivery(t *testing.T) {
@@ -54,7 +54,7 @@ func TestEndedClaimsStayInTheDelivery(t *testing.T) {
 
 		before := row
 		row.Since += int64(48 * time.Hour)
-		row.Timeline = []codecs.StatusTimes{{Status: row.Status, First: row.Since, Last: row.Since}}
+		row.Timeline = []model.StatusTimes{{Status: row.Status, First: row.Since, Last: row.Since}}
 		w.deliveries.set(at(-1, -1, 19), row)
 		require.Equal(t, "<nil>, <nil>, <nil>", shown(), "a later delivery with the same ID")
 		require.False(t, owns("late"))
@@ -148,7 +148,7 @@ func TestEqualNotesOfSeveralPeopleKeepTheirAuthors(t *testing.T) {
 		w, _ := deskWorld(t)
 		a, row := w.api(t), rowOf("D")
 		row.Since = time.Now().UnixNano()
-		row.Timeline = []codecs.StatusTimes{{Status: row.Status, First: row.Since, Last: row.Since}}
+		row.Timeline = []model.StatusTimes{{Status: row.Status, First: row.Since, Last: row.Since}}
 		w.deliveries.set(at(-1, -1, 17), row)
 		for _, by := range []string{"early", "late", "night"} {
 			until := time.Now().Add(time.Hour).Format(time.RFC3339)
@@ -173,7 +173,7 @@ func TestAClosedDeliveryHasNoNotesOfAnEarlierDeliveryWithItsID(t *testing.T) {
 		for i, note := range []string{"about the first", "about the second"} {
 			<-time.After(48 * time.Hour)
 			row.Since = time.Now().UnixNano()
-			row.Timeline = []codecs.StatusTimes{{Status: row.Status, First: row.Since, Last: row.Since}}
+			row.Timeline = []model.StatusTimes{{Status: row.Status, First: row.Since, Last: row.Since}}
 			w.deliveries.set(at(-1, -1, int64(17+i)), row)
 			require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/D/taken", `{"by":"early","note":"`+note+`"}`).StatusCode)
 		}

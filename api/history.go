@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // History provides the counts that were recorded in the past.
@@ -17,9 +17,9 @@ type History interface {
 	// Read reports whether the history topic was read to its end. Until then, a gap means nothing.
 	Read() bool
 	// At returns the record of the minute that contains t, or nil.
-	At(t time.Time) *codecs.PastCounts
+	At(t time.Time) *model.PastCounts
 	// Range yields the first record of each step in [from, to), with its minute.
-	Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *codecs.PastCounts]
+	Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *model.PastCounts]
 }
 
 const pathHistory = "/v1/counts/history"
@@ -68,7 +68,7 @@ func (a *API) encodeHistory(q *query, from, to time.Time, step time.Duration) []
 }
 
 // appendPoint appends the counts of a scope at one time.
-func (a *API) appendPoint(out []byte, q *query, at time.Time, past *codecs.PastCounts, scope codecs.ScopeCounts) []byte {
+func (a *API) appendPoint(out []byte, q *query, at time.Time, past *model.PastCounts, scope model.ScopeCounts) []byte {
 	out = append(appendTime(append(out, `{"at":`...), at.UnixNano()), ',')
 	out = a.encoder.appendStats(a.encoder.appendScope(out, scope), past.StaysOf(a.options.Lifecycle, q.scope()), true, q.durations)
 	out = appendPromises(out, past.PromisesOf(q.scope()))
@@ -117,7 +117,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) *p
 	if past == nil {
 		return problemNoHistory.with(fmt.Sprintf("no counts were recorded in the minute of %s: see "+pathHistory, q.at.Format(time.RFC3339)))
 	}
-	counts := &codecs.Counts{Position: past.Position, EventTime: past.EventTime, Groups: map[string]codecs.ScopeCounts{}}
+	counts := &model.Counts{Position: past.Position, EventTime: past.EventTime, Groups: map[string]model.ScopeCounts{}}
 	for _, scope := range past.Scopes {
 		if scope.Scope == "" {
 			counts.All = scope
@@ -133,7 +133,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) *p
 		if counts.Values(q.by) == 0 {
 			return problemNoHistory.with(fmt.Sprintf("the dimension %s was not counted at that time", q.by))
 		}
-		warned = append(warned, warnings.Described(codecs.Warning{Type: warnings.ValuesLeftOut}, map[string]string{"dimension": q.by}))
+		warned = append(warned, warnings.Described(model.Warning{Type: warnings.ValuesLeftOut}, map[string]string{"dimension": q.by}))
 	}
 	b := countedBreakdown(counts, q.scope(), q.by, pastWindow(past))
 	a.addRecorded(&b.total, q.scope(), q, past)
@@ -154,7 +154,7 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) *p
 }
 
 // recordAt returns the record of a minute or nil, and releases a.historySlot.
-func (a *API) recordAt(t time.Time) *codecs.PastCounts {
+func (a *API) recordAt(t time.Time) *model.PastCounts {
 	defer func() { <-a.historySlot }()
 	if a.options.History == nil {
 		return nil
@@ -163,7 +163,7 @@ func (a *API) recordAt(t time.Time) *codecs.PastCounts {
 }
 
 // addRecorded gives g the status statistics and the promise counts of its scope, if q asks for them and they were recorded.
-func (a *API) addRecorded(g *group, scope string, q *query, past *codecs.PastCounts) {
+func (a *API) addRecorded(g *group, scope string, q *query, past *model.PastCounts) {
 	if q.stuck || q.durations {
 		g.stats = past.StaysOf(a.options.Lifecycle, scope)
 	}

@@ -9,18 +9,18 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // fakeHistory has records for some minutes.
-type fakeHistory map[time.Time]*codecs.PastCounts
+type fakeHistory map[time.Time]*model.PastCounts
 
 func (f fakeHistory) Read() bool { return true }
 
-func (f fakeHistory) At(t time.Time) *codecs.PastCounts { return f[t.UTC().Truncate(time.Minute)] }
+func (f fakeHistory) At(t time.Time) *model.PastCounts { return f[t.UTC().Truncate(time.Minute)] }
 
-func (f fakeHistory) Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *codecs.PastCounts] {
-	return func(yield func(time.Time, *codecs.PastCounts) bool) {
+func (f fakeHistory) Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *model.PastCounts] {
+	return func(yield func(time.Time, *model.PastCounts) bool) {
 		for t := from.UTC(); t.Before(to); t = t.Add(step) {
 			if past := f[t]; past != nil && !yield(t, past) {
 				return
@@ -36,9 +36,9 @@ func historyWorld(t *testing.T) *world {
 	t.Helper()
 	w := newWorld(t)
 	now := snapshot()
-	w.options.History = fakeHistory{noon: &codecs.PastCounts{
+	w.options.History = fakeHistory{noon: &model.PastCounts{
 		Position: now.Position, EventTime: eventTime, Staleness: 40 * time.Millisecond, Window: 12 * time.Hour,
-		Scopes: []codecs.ScopeCounts{now.All, now.Groups["region=seoul"]}, Complete: "service", EventsRead: 11,
+		Scopes: []model.ScopeCounts{now.All, now.Groups["region=seoul"]}, Complete: "service", EventsRead: 11,
 		ClosedSince: time.Date(2026, 11, 29, 13, 5, 0, 0, time.UTC).UnixNano(),
 	}}
 	return w

@@ -10,9 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/attention"
+	"deliverystat/model"
 )
 
 const pathList = "/v1/deliveries"
@@ -96,7 +95,7 @@ func (a *API) computeList(ctx context.Context, key listKey, q *query) (*aggregat
 func (q *query) listsWholeOrder() bool {
 	isFirstLivePage := !q.closed && q.cursor == ""
 	filtersByHandler := q.claimedBy != nil || q.owner != ""
-	filtersByTime := q.stuck || q.olderThan >= 0 || q.promise() != codecs.NotJudged
+	filtersByTime := q.stuck || q.olderThan >= 0 || q.promise() != model.NotJudged
 	filtered := q.status != nil || q.named != nil || filtersByHandler || filtersByTime
 	return q.orderID != "" && isFirstLivePage && !filtered
 }
@@ -104,8 +103,8 @@ func (q *query) listsWholeOrder() bool {
 // liveQuery converts q to a query of the index. Being stuck describes the present, so it uses the
 // replica's wall clock; nothing stored or counted depends on it. The closed deliveries of an order get
 // a member of their own, so that total keeps its meaning.
-func (a *API) liveQuery(q *query, view deskView) *codecs.LiveQuery {
-	out := &codecs.LiveQuery{
+func (a *API) liveQuery(q *query, view deskView) *model.LiveQuery {
+	out := &model.LiveQuery{
 		Status: q.status, Where: q.where, Named: q.named, OrderID: q.orderID, Search: q.search,
 		TakenBy: q.claimedBy, Taken: view.claims,
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
@@ -119,10 +118,10 @@ func (a *API) liveQuery(q *query, view deskView) *codecs.LiveQuery {
 	if q.olderThan >= 0 {
 		out.Before = q.judgedAt - int64(q.olderThan)
 	}
-	if q.stuck || out.Promise == attention.Any {
+	if q.stuck || out.Promise == model.NeedsAttention {
 		out.Stuck = view.thresholds
 	}
-	if q.stuck || out.Promise != codecs.NotJudged {
+	if q.stuck || out.Promise != model.NotJudged {
 		out.Now = q.judgedAt
 	}
 	if q.atRisk || q.attention {
@@ -133,7 +132,7 @@ func (a *API) liveQuery(q *query, view deskView) *codecs.LiveQuery {
 
 // ignoreNameCase returns a query that matches taken_by case-insensitively. It leaves q unchanged, so that
 // responses show names as they are stored.
-func ignoreNameCase(q *codecs.LiveQuery) *codecs.LiveQuery {
+func ignoreNameCase(q *model.LiveQuery) *model.LiveQuery {
 	if q.TakenBy == nil || *q.TakenBy == "" {
 		return q
 	}
@@ -172,14 +171,14 @@ type deliveryList struct {
 	NextCursor *string         `json:"next_cursor"`
 }
 
-func (a *API) showPage(q *query, view deskView, page *codecs.LivePage, now int64) *deliveryList {
+func (a *API) showPage(q *query, view deskView, page *model.LivePage, now int64) *deliveryList {
 	out := &deliveryList{Deliveries: make([]shownDelivery, 0, len(page.Deliveries))}
 	for i := range page.Deliveries {
 		out.Deliveries = append(out.Deliveries, a.showDelivery(&page.Deliveries[i], view, now))
 	}
 	if q.cursor == "" {
 		out.Total = &page.Total
-		count := func(s codecs.Status) int64 { return page.Counts[s] }
+		count := func(s model.Status) int64 { return page.Counts[s] }
 		if q.stuck {
 			out.Stuck = appendCounts(nil, a.encoder.live, count)
 		}

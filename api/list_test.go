@@ -12,15 +12,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // listWorld has so many live deliveries.
 func listWorld(t testing.TB, n int) *world {
 	t.Helper()
 	w := newWorld(t)
-	var rows []codecs.Delivery
+	var rows []model.Delivery
 	for i := range n {
 		rows = append(rows, rowOf(fmt.Sprintf("D-%03d 배달", i)))
 	}
@@ -45,32 +45,32 @@ func TestListShowsRowsAsTheDeliveryDoes(t *testing.T) {
 	}
 }
 
-func where(dimension codecs.Attribute, value string) []codecs.DimensionValue {
-	return []codecs.DimensionValue{{Dimension: dimension, Value: value}}
+func where(dimension model.Attribute, value string) []model.DimensionValue {
+	return []model.DimensionValue{{Dimension: dimension, Value: value}}
 }
 
 func TestListParametersBecomeTheIndexQuery(t *testing.T) {
-	created, _ := codecs.BuiltinLifecycle().Lookup("CREATED")
+	created, _ := model.BuiltinLifecycle().Lookup("CREATED")
 	const now = 1 // stands for the time of the request
-	stuck := (&desk.State{}).InForce(codecs.BuiltinLifecycle(), map[codecs.Status]time.Duration{5: 40 * time.Minute}, time.Now()).Limits
-	for query, want := range map[string]codecs.LiveQuery{
+	stuck := (&desk.State{}).InForce(model.BuiltinLifecycle(), map[model.Status]time.Duration{5: 40 * time.Minute}, time.Now()).Limits
+	for query, want := range map[string]model.LiveQuery{
 		"":                                    {Limit: 50},
 		"?limit=500":                          {Limit: 500},
 		"?status=CREATED&limit=1":             {Status: &created, Limit: 1},
-		"?region=":                            {Where: where(codecs.Region, ""), Limit: 50},
-		"?service=%EB%B0%B0&order_id=O%2F1":   {Where: where(codecs.Service, "배"), OrderID: "O/1", WithClosed: true, Limit: 50},
-		"?older_than=30m&region=seoul":        {Where: where(codecs.Region, "seoul"), Order: codecs.BySince, Before: -int64(30 * time.Minute), Limit: 50},
-		"?older_than=2d12h":                   {Order: codecs.BySince, Before: -int64(60 * time.Hour), Limit: 50},
-		"?older_than=0s":                      {Order: codecs.BySince, Before: now, Limit: 50},
-		"?older_than=2562047h&status=CREATED": {Status: &created, Order: codecs.BySince, Before: -int64(2562047 * time.Hour), Limit: 50},
-		"?service=b&region=a&search=+d-1+":    {Where: append(where(codecs.Region, "a"), where(codecs.Service, "b")...), Search: "d-1", Limit: 50},
+		"?region=":                            {Where: where(model.Region, ""), Limit: 50},
+		"?service=%EB%B0%B0&order_id=O%2F1":   {Where: where(model.Service, "배"), OrderID: "O/1", WithClosed: true, Limit: 50},
+		"?older_than=30m&region=seoul":        {Where: where(model.Region, "seoul"), Order: model.BySince, Before: -int64(30 * time.Minute), Limit: 50},
+		"?older_than=2d12h":                   {Order: model.BySince, Before: -int64(60 * time.Hour), Limit: 50},
+		"?older_than=0s":                      {Order: model.BySince, Before: now, Limit: 50},
+		"?older_than=2562047h&status=CREATED": {Status: &created, Order: model.BySince, Before: -int64(2562047 * time.Hour), Limit: 50},
+		"?service=b&region=a&search=+d-1+":    {Where: append(where(model.Region, "a"), where(model.Service, "b")...), Search: "d-1", Limit: 50},
 		"?stuck=true&order=id":                {Stuck: stuck, Limit: 50},
 		"?older_than=1h&order=id":             {Before: -int64(time.Hour), Limit: 50},
-		"?order=since":                        {Order: codecs.BySince, Limit: 50},
+		"?order=since":                        {Order: model.BySince, Limit: 50},
 		"?taken_by=kim":                       {TakenBy: new("kim"), Limit: 50},
 		"?taken_by=":                          {TakenBy: new(""), Limit: 50},
-		"?stuck=true":                         {Stuck: stuck, Order: codecs.ByExcess, Limit: 50},
-		"?stuck=true&older_than=1h":           {Stuck: stuck, Order: codecs.ByExcess, Before: -int64(time.Hour), Limit: 50},
+		"?stuck=true":                         {Stuck: stuck, Order: model.ByExcess, Limit: 50},
+		"?stuck=true&older_than=1h":           {Stuck: stuck, Order: model.ByExcess, Before: -int64(time.Hour), Limit: 50},
 	} {
 		loadValidator()
 		synctest.Test(t, func(t *testing.T) {
@@ -132,7 +132,7 @@ func TestACursorBelongsToItsQuery(t *testing.T) {
 		question, "/v1/deliveries?older_than=1m&limit=9&status=PICKED_UP&region=seoul&order_id=O-77&max_staleness=1h",
 	} {
 		require.Equal(t, http.StatusOK, get(t, a, same+"&cursor="+cursor).StatusCode, same)
-		require.Equal(t, &codecs.LiveKey{Time: rowOf("").Since, ID: "D-000 배달", Partition: 2}, w.deliveries.asked.After)
+		require.Equal(t, &model.LiveKey{Time: rowOf("").Since, ID: "D-000 배달", Partition: 2}, w.deliveries.asked.After)
 	}
 	other := []string{
 		"/v1/deliveries?limit=1", "/v1/deliveries?status=PICKED_UP&region=seoul&order_id=O-77",
@@ -235,7 +235,7 @@ func TestCursorsOfOlderReleasesGoOnWorking(t *testing.T) {
 func TestStuckDeliveriesHaveCountsAndThresholds(t *testing.T) {
 	t.Parallel()
 	w := listWorld(t, 3)
-	w.options.StuckAfter = map[codecs.Status]time.Duration{rowOf("").Status: 40 * time.Minute}
+	w.options.StuckAfter = map[model.Status]time.Duration{rowOf("").Status: 40 * time.Minute}
 	a := w.api(t)
 	list := get(t, a, "/v1/deliveries?stuck=true&limit=1").object(t)
 	require.Equal(t, map[string]any{
@@ -250,7 +250,7 @@ func TestStuckDeliveriesHaveCountsAndThresholds(t *testing.T) {
 type fakeDesk struct {
 	*memoryDesk
 
-	taken map[string]codecs.Taken
+	taken map[string]model.Taken
 }
 
 func (d fakeDesk) InForce() *desk.InForce {
@@ -263,10 +263,10 @@ func TestRowsShowTheirClaims(t *testing.T) {
 	t.Parallel()
 	w := listWorld(t, 3)
 	row := rowOf("")
-	w.options.Desk = fakeDesk{newMemoryDesk(), map[string]codecs.Taken{
-		"D-000 배달": {By: "kim", Note: "called", At: eventTime, Until: codecs.None, Status: row.Status, Since: row.Since},
+	w.options.Desk = fakeDesk{newMemoryDesk(), map[string]model.Taken{
+		"D-000 배달": {By: "kim", Note: "called", At: eventTime, Until: model.None, Status: row.Status, Since: row.Since},
 		"D-001 배달": {By: "park", At: eventTime, Until: eventTime, Status: row.Status, Since: row.Since},
-		"D-002 배달": {By: "lee", At: eventTime, Until: codecs.None, Status: row.Status + 1, Since: row.Since}, // it has moved on
+		"D-002 배달": {By: "lee", At: eventTime, Until: model.None, Status: row.Status + 1, Since: row.Since}, // it has moved on
 	}}
 	a := w.api(t)
 	rows := get(t, a, "/v1/deliveries?taken_by=kim").object(t)["deliveries"].([]any)

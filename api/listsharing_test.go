@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // scannedDeliveries counts its lists, and applies their filter by ID. Each list reads the rows, and then waits for open.
@@ -23,10 +23,10 @@ type scannedDeliveries struct {
 	open  chan struct{}
 }
 
-func (s *scannedDeliveries) List(ctx context.Context, q *codecs.LiveQuery) (codecs.LivePage, bool) {
+func (s *scannedDeliveries) List(ctx context.Context, q *model.LiveQuery) (model.LivePage, bool) {
 	s.scans.Add(1)
 	page, ready := s.fakeDeliveries.List(ctx, q)
-	page.Deliveries = slices.DeleteFunc(page.Deliveries, func(d codecs.Delivery) bool { return q.IDs != nil && !q.IDs[d.ID] })
+	page.Deliveries = slices.DeleteFunc(page.Deliveries, func(d model.Delivery) bool { return q.IDs != nil && !q.IDs[d.ID] })
 	<-s.open
 	return page, ready
 }
@@ -35,7 +35,7 @@ func newScannedAPI(t *testing.T) (*api.API, *scannedDeliveries) {
 	t.Helper()
 	w := newIndexWorld(t)
 	since := time.Now().UnixNano()
-	w.deliveries.set(at(1, 2, 3), codecs.Delivery{ID: "D-1", Since: since}, codecs.Delivery{ID: "D-2", Since: since})
+	w.deliveries.set(at(1, 2, 3), model.Delivery{ID: "D-1", Since: since}, model.Delivery{ID: "D-2", Since: since})
 	rows := &scannedDeliveries{fakeDeliveries: w.deliveries, open: w.open}
 	w.options.Deliveries, w.options.Desk, w.options.OpenToAll = rows, newMemoryDesk(), true
 	return w.api(t), rows

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -72,10 +72,10 @@ func (p *queryParser) checkNamedCounts() {
 // unknownNamed returns a warning about the first filter of q whose value no live delivery has, or nil. For a list of closed
 // deliveries, those are searched too. Without the warning, a misspelled name or value would look like a courier who has
 // nothing left to deliver.
-func (a *API) unknownNamed(ctx context.Context, q *query) *codecs.Warning {
+func (a *API) unknownNamed(ctx context.Context, q *query) *model.Warning {
 	for _, name := range slices.Sorted(maps.Keys(q.named)) {
 		noneHas := func(closed bool) bool {
-			page, ready := a.options.Deliveries.List(ctx, &codecs.LiveQuery{Named: map[string]string{name: q.named[name]}, Closed: closed})
+			page, ready := a.options.Deliveries.List(ctx, &model.LiveQuery{Named: map[string]string{name: q.named[name]}, Closed: closed})
 			return ready && page.Total == 0
 		}
 		if !noneHas(false) || q.closed && !noneHas(true) {
@@ -85,7 +85,7 @@ func (a *API) unknownNamed(ctx context.Context, q *query) *codecs.Warning {
 		if q.closed {
 			searched = "live or closed"
 		}
-		w := warnings.Described(codecs.Warning{Type: warnings.UnknownValue, Reason: namedPrefix + name}, nil)
+		w := warnings.Described(model.Warning{Type: warnings.UnknownValue, Reason: namedPrefix + name}, nil)
 		w.Detail = fmt.Sprintf("no %[2]s delivery has this value of %[1]s: a filter matches one value exactly, including its case, "+
 			"and /v1/counts?by=%[1]s&limit=100 lists the values of live deliveries", w.Reason, searched)
 		return &w
@@ -95,12 +95,12 @@ func (a *API) unknownNamed(ctx context.Context, q *query) *codecs.Warning {
 
 // unknownGrouping returns a warning if q groups by a name that no live delivery has, or nil. The only group would have
 // the empty value, as if no delivery had a courier yet.
-func (a *API) unknownGrouping(q *query) *codecs.Warning {
+func (a *API) unknownGrouping(q *query) *model.Warning {
 	name := q.byNamed()
 	if name == "" || a.options.AttributeNames == nil || slices.Contains(a.options.AttributeNames(), name) {
 		return nil
 	}
-	w := warnings.Described(codecs.Warning{Type: warnings.UnknownValue, Reason: q.by}, nil)
+	w := warnings.Described(model.Warning{Type: warnings.UnknownValue, Reason: q.by}, nil)
 	w.Detail = fmt.Sprintf("no live delivery has the attribute %s: /v1/statuses lists the names", name)
 	return &w
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/health/comparison"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -60,12 +60,12 @@ func TestCountsByAnAttributeHaveLiveAndStuck(t *testing.T) {
 	w := newWorld(t)
 	w.options.AttributeNames = func() []string { return []string{"courier"} }
 	w.options.AttributeLabels = map[string]map[string]string{"courier": {"en": "Rider"}}
-	w.options.RowsPosition = func() (codecs.Position, bool) { return at(1, 2, 3), true } // so that requests can share a read
-	w.options.Groups = func(_ context.Context, q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
-		stays := make([]codecs.Stays, w.options.Lifecycle.Len())
-		stays[1] = codecs.Stays{Live: 3, Stuck: 2}
-		group := codecs.LiveGroup{Values: [2]string{q.ByNamed + " of " + q.Named["hub"]}, Stays: stays}
-		return codecs.LiveGroups{All: stays, By: [][]codecs.LiveGroup{{group}}, At: codecs.Reflected{Position: at(1, 2, 3)}}, true
+	w.options.RowsPosition = func() (model.Position, bool) { return at(1, 2, 3), true } // so that requests can share a read
+	w.options.Groups = func(_ context.Context, q *model.GroupQuery) (model.LiveGroups, bool) {
+		stays := make([]model.Stays, w.options.Lifecycle.Len())
+		stays[1] = model.Stays{Live: 3, Stuck: 2}
+		group := model.LiveGroup{Values: [2]string{q.ByNamed + " of " + q.Named["hub"]}, Stays: stays}
+		return model.LiveGroups{All: stays, By: [][]model.LiveGroup{{group}}, At: model.Reflected{Position: at(1, 2, 3)}}, true
 	}
 	a := w.api(t)
 	for _, hub := range []string{"east", "west"} {
@@ -97,7 +97,7 @@ func TestAnAttributeFiltersClosedDeliveries(t *testing.T) {
 // onlyClosed has no live deliveries, and none that a search finds.
 type onlyClosed struct{ *fakeDeliveries }
 
-func (f onlyClosed) List(ctx context.Context, q *codecs.LiveQuery) (codecs.LivePage, bool) {
+func (f onlyClosed) List(ctx context.Context, q *model.LiveQuery) (model.LivePage, bool) {
 	page, ready := f.fakeDeliveries.List(ctx, q)
 	if !q.Closed || q.Search != "" {
 		page.Total, page.Deliveries = 0, nil

@@ -13,7 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // MaxWait is the longest time that a request may ask to wait for a position.
@@ -43,10 +43,10 @@ type Options struct {
 	// SmallCommitInterval should be that of the processors. It extends a short wait for min_position.
 	SmallCommitInterval time.Duration
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
-	Groups func(context.Context, *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool)
+	Groups func(context.Context, *model.GroupQuery) (groups model.LiveGroups, ready bool)
 	// RowsPosition returns the position of all partitions of Deliveries. Requests at one position share a result
 	// of Groups or of a list; nil: only requests that arrive before its computation begins.
-	RowsPosition func() (position codecs.Position, known bool)
+	RowsPosition func() (position model.Position, known bool)
 	// HasPromises reports whether a delivery has had a promise; nil: never.
 	HasPromises func() bool
 	// AttributeNames returns the named attributes that live deliveries have; nil: none.
@@ -54,26 +54,26 @@ type Options struct {
 	// ClosedAttributeNames returns the named attributes that closed deliveries have; nil: none.
 	ClosedAttributeNames func() []string
 	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
-	Warnings func(*codecs.Counts) []codecs.Warning
+	Warnings func(*model.Counts) []model.Warning
 	// Interrupted returns the topics that were busy and have stopped, without having a warning; nil: none.
-	Interrupted func(*codecs.Counts) []codecs.Interruption
+	Interrupted func(*model.Counts) []model.Interruption
 	// Incidents returns those of the delivery table, which can be ahead of the counts; nil: those of the counts.
-	Incidents func() []codecs.Incident
+	Incidents func() []model.Incident
 
-	Lifecycle    *codecs.Lifecycle
+	Lifecycle    *model.Lifecycle
 	Dimensions   []string      // counted dimensions, in configured order: "region", "service"
 	ClosedWindow time.Duration // how long closed deliveries are kept: --allowed-lateness
 	StaleAfter   time.Duration // beyond this staleness a response has stale: true
 	MaxStaleness time.Duration // beyond this staleness the stream sends unavailable
 	Replica      string        // the name of this process in as_of
 
-	DimensionLabels map[string]map[string]string // see [codecs.Profile.DimensionLabels]
-	AttributeLabels map[string]map[string]string // see [codecs.Profile.AttributeLabels]
-	DeliveryURL     string                       // see [codecs.Profile.DeliveryURL]
+	DimensionLabels map[string]map[string]string // see [input.Profile.DimensionLabels]
+	AttributeLabels map[string]map[string]string // see [input.Profile.AttributeLabels]
+	DeliveryURL     string                       // see [input.Profile.DeliveryURL]
 	TimeZone        string                       // whose midnight begins the day on the board; "": that of the browser
 
 	// StuckAfter has the default threshold of each live status. A status without an entry has none.
-	StuckAfter map[codecs.Status]time.Duration
+	StuckAfter map[model.Status]time.Duration
 
 	Desk      Desk // nil: thresholds and claims cannot be changed
 	OpenToAll bool // without Tokens and SignIn, allow writes by everybody instead of nobody
@@ -139,10 +139,10 @@ func (o *Options) validate() error {
 	o.MaxInFlight = cmp.Or(o.MaxInFlight, DefaultMaxInFlight)
 	o.MaxStreams = cmp.Or(o.MaxStreams, DefaultMaxStreams)
 	if o.Groups == nil {
-		o.Groups = func(context.Context, *codecs.GroupQuery) (codecs.LiveGroups, bool) { return codecs.LiveGroups{}, false }
+		o.Groups = func(context.Context, *model.GroupQuery) (model.LiveGroups, bool) { return model.LiveGroups{}, false }
 	}
 	if o.RowsPosition == nil {
-		o.RowsPosition = func() (codecs.Position, bool) { return codecs.Position{}, false }
+		o.RowsPosition = func() (model.Position, bool) { return model.Position{}, false }
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return errors.Join(errs...)

@@ -9,8 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/attention"
+	"deliverystat/model"
 )
 
 // The query parameters that are not dimensions.
@@ -65,28 +64,28 @@ const maxSearch = 256
 type query struct {
 	values url.Values // the parameters as they were sent
 
-	where []codecs.DimensionValue // filters, sorted by dimension name
-	by    string                  // groups by this dimension or named attribute, if not ""
-	named map[string]string       // filters by named attributes; nil without any
+	where []model.DimensionValue // filters, sorted by dimension name
+	by    string                 // groups by this dimension or named attribute, if not ""
+	named map[string]string      // filters by named attributes; nil without any
 
 	closedSince int64 // Unix nanoseconds; 0: the start of the window
 
-	status          *codecs.Status // live deliveries with this status, if not nil
-	orderID         string         // and of this order, if not ""
-	search          string         // and with this in their ID or that of the order, if not ""
-	claimedBy       *string        // and claimed by this person, if not nil; "" is unclaimed
-	owner           string         // and last claimed, but not released, by this person, if not ""
-	stuck           bool           // and in their status for longer than its threshold
-	overdue, atRisk bool           // and past its promise, or within the margin of it
-	attention       bool           // and stuck, overdue or at risk
-	olderThan       time.Duration  // and longer in their status than this; negative: any
-	order           codecs.ListOrder
+	status          *model.Status // live deliveries with this status, if not nil
+	orderID         string        // and of this order, if not ""
+	search          string        // and with this in their ID or that of the order, if not ""
+	claimedBy       *string       // and claimed by this person, if not nil; "" is unclaimed
+	owner           string        // and last claimed, but not released, by this person, if not ""
+	stuck           bool          // and in their status for longer than its threshold
+	overdue, atRisk bool          // and past its promise, or within the margin of it
+	attention       bool          // and stuck, overdue or at risk
+	olderThan       time.Duration // and longer in their status than this; negative: any
+	order           model.ListOrder
 	limit           int
 	cursor          string
-	after           *codecs.LiveKey // the sort key in cursor
-	judgedAt        int64           // with attention, the time of the first page in Unix nanoseconds
-	closed          bool            // closed deliveries instead of live ones
-	late            bool            // of the closed ones, those that missed their first promise
+	after           *model.LiveKey // the sort key in cursor
+	judgedAt        int64          // with attention, the time of the first page in Unix nanoseconds
+	closed          bool           // closed deliveries instead of live ones
+	late            bool           // of the closed ones, those that missed their first promise
 	snoozedLast     bool
 
 	durations   bool
@@ -94,9 +93,9 @@ type query struct {
 	minLive     int32 // the least denominator of the order stuck_share
 	paged       bool  // one of pagingParams was given
 	groupOrder  string
-	orderStatus *codecs.Status // groups are ordered by their numbers in this status; nil: in all
+	orderStatus *model.Status // groups are ordered by their numbers in this status; nil: in all
 
-	position     codecs.Position // min_position
+	position     model.Position // min_position
 	hasPosition  bool
 	wait         time.Duration
 	maxStaleness time.Duration // negative: any
@@ -123,9 +122,9 @@ func (q *query) scope() string {
 }
 
 // countedIn reports whether a snapshot has every dimension by which q filters or groups.
-func (q *query) countedIn(snapshot *codecs.Counts) bool {
+func (q *query) countedIn(snapshot *model.Counts) bool {
 	return (q.by == "" || snapshot.CountsBy(q.by)) &&
-		!slices.ContainsFunc(q.where, func(w codecs.DimensionValue) bool { return !snapshot.CountsBy(w.Dimension.String()) })
+		!slices.ContainsFunc(q.where, func(w model.DimensionValue) bool { return !snapshot.CountsBy(w.Dimension.String()) })
 }
 
 // combined reports whether q filters by several dimensions or by a named attribute, which only the index can count.
@@ -139,17 +138,17 @@ func (q *query) needsIndex() bool {
 // aggregate reports whether the cost of q, a query for current counts, grows with the state.
 func (q *query) aggregate() bool { return q.by != "" || q.combined() || q.needsIndex() }
 
-// promise returns the punctuality by which a list is filtered, or codecs.NotJudged.
-func (q *query) promise() codecs.Punctuality {
+// promise returns the punctuality by which a list is filtered, or model.NotJudged.
+func (q *query) promise() model.Punctuality {
 	switch {
 	case q.overdue:
-		return codecs.Overdue
+		return model.Overdue
 	case q.atRisk:
-		return codecs.AtRisk
+		return model.AtRisk
 	case q.attention && !q.stuck: // each of the three filters selects a part of it
-		return attention.Any
+		return model.NeedsAttention
 	}
-	return codecs.NotJudged
+	return model.NotJudged
 }
 
 func (q *query) countsKey() bodyKey {
@@ -163,8 +162,8 @@ type querySpec struct {
 	multiDimension bool // filters can be combined, and can name attributes
 	groups         bool // paramOrder and paramLimit are about groups
 	params         []string
-	lifecycle      *codecs.Lifecycle // for paramStatus
-	attributes     func() []string   // as Options.AttributeNames, for advice
+	lifecycle      *model.Lifecycle // for paramStatus
+	attributes     func() []string  // as Options.AttributeNames, for advice
 }
 
 // isAttribute reports whether a name that lacks its prefix is that of a named attribute.
@@ -174,8 +173,8 @@ func (s *querySpec) isAttribute(name string) bool {
 
 // countable reports whether serve could count by a dimension of this name.
 func countable(name string) bool {
-	attribute, ok := codecs.ParseAttribute(name)
-	return ok && attribute != codecs.OrderID
+	attribute, ok := model.ParseAttribute(name)
+	return ok && attribute != model.OrderID
 }
 
 // notCounted returns the error for a dimension that this deployment does not count by.
@@ -195,27 +194,27 @@ func listParams() []string {
 // consistencyParams returns the parameters of every read whose response has one position.
 func consistencyParams() []string { return []string{paramMinPosition, paramWait, paramMaxStaleness} }
 
-func listOrders() map[string]codecs.ListOrder {
-	return map[string]codecs.ListOrder{
-		"id": codecs.ByID, "since": codecs.BySince, "excess": codecs.ByExcess, "closed_at": codecs.ByClosing, "promise": codecs.ByPromise, "recent": codecs.ByRecency,
-		"urgency": attention.ByUrgency, "priority": attention.ByPriority,
+func listOrders() map[string]model.ListOrder {
+	return map[string]model.ListOrder{
+		"id": model.ByID, "since": model.BySince, "excess": model.ByExcess, "closed_at": model.ByClosing, "promise": model.ByPromise, "recent": model.ByRecency,
+		"urgency": model.ByUrgency, "priority": model.ByPriority,
 	}
 }
 
-func (q *query) defaultOrder() codecs.ListOrder {
+func (q *query) defaultOrder() model.ListOrder {
 	switch {
 	case q.closed:
-		return codecs.ByClosing
+		return model.ByClosing
 	case q.attention:
-		return attention.ByUrgency
+		return model.ByUrgency
 	case q.stuck:
-		return codecs.ByExcess
+		return model.ByExcess
 	case q.overdue || q.atRisk:
-		return codecs.ByPromise
+		return model.ByPromise
 	case q.olderThan >= 0:
-		return codecs.BySince
+		return model.BySince
 	default:
-		return codecs.ByID
+		return model.ByID
 	}
 }
 

@@ -10,9 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/attention"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -115,8 +114,8 @@ func (p *queryParser) parse(name string, values []string) error {
 }
 
 func (p *queryParser) parseFilter(name, value string) error {
-	dimension, _ := codecs.ParseAttribute(name) // every counted dimension is an attribute
-	p.where = append(p.where, codecs.DimensionValue{Dimension: dimension, Value: value})
+	dimension, _ := model.ParseAttribute(name) // every counted dimension is an attribute
+	p.where = append(p.where, model.DimensionValue{Dimension: dimension, Value: value})
 	if p.combined() && !p.multiDimension {
 		return fmt.Errorf("cannot be combined with %s here: closed deliveries are counted by one dimension at a time", p.where[0].Dimension)
 	}
@@ -143,7 +142,7 @@ func (p *queryParser) parseMinPosition(value string) (err error) {
 	if p.hasPosition = true; value == "" {
 		return errors.New("must be a position such as 3:1043 or 0:17,3:1043")
 	}
-	if p.position, err = codecs.ParsePosition(value, p.partitions); err != nil {
+	if p.position, err = model.ParsePosition(value, p.partitions); err != nil {
 		return errors.New(clip(err.Error()))
 	}
 	return nil
@@ -345,17 +344,17 @@ func (p *queryParser) checkList() {
 	}
 	order, known := listOrders()[p.values.Get(paramOrder)]
 	switch {
-	case p.closed && (!known || order != codecs.ByID && order != codecs.ByClosing):
+	case p.closed && (!known || order != model.ByID && order != model.ByClosing):
 		p.reject(paramOrder, "must be id or closed_at for closed deliveries")
-	case !known || !p.closed && order == codecs.ByClosing:
+	case !known || !p.closed && order == model.ByClosing:
 		p.reject(paramOrder, "must be id, since, excess, promise, recent, urgency or priority")
-	case order == codecs.ByExcess && !p.stuck:
+	case order == model.ByExcess && !p.stuck:
 		p.reject(paramOrder, "excess requires %s", paramStuck)
-	case order == codecs.ByPromise && !p.overdue && !p.atRisk:
+	case order == model.ByPromise && !p.overdue && !p.atRisk:
 		p.reject(paramOrder, "promise requires %s or %s", paramOverdue, paramAtRisk)
-	case order == codecs.ByRecency && !p.stuck && !p.overdue:
+	case order == model.ByRecency && !p.stuck && !p.overdue:
 		p.reject(paramOrder, "recent requires %s or %s", paramStuck, paramOverdue)
-	case attention.Ranks(order) && !p.attention:
+	case model.RanksByAttention(order) && !p.attention:
 		p.reject(paramOrder, "%s requires %s", p.values.Get(paramOrder), paramAttention)
 	}
 	p.order = order

@@ -11,8 +11,8 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // rules is the response of GET /v1/rules.
@@ -61,11 +61,11 @@ type callerInfo struct {
 
 func (a *API) showRules(sender caller) *rules {
 	state := a.inForce().State
-	stuck := a.showRule(state.Thresholds(desk.StuckAfter), func(s codecs.Status) time.Duration { return a.options.StuckAfter[s] })
+	stuck := a.showRule(state.Thresholds(desk.StuckAfter), func(s model.Status) time.Duration { return a.options.StuckAfter[s] })
 	out := &rules{
 		Version: state.Version(), StuckAfter: stuck.Thresholds, Defaults: stuck.Defaults, Changes: stuck.Changes,
-		SilentAfter:  a.showRule(state.Thresholds(desk.SilentAfter), func(codecs.Status) time.Duration { return 0 }),
-		AtRiskWithin: a.showRule(state.Thresholds(desk.AtRiskWithin), func(codecs.Status) time.Duration { return desk.DefaultMargin }),
+		SilentAfter:  a.showRule(state.Thresholds(desk.SilentAfter), func(model.Status) time.Duration { return 0 }),
+		AtRiskWithin: a.showRule(state.Thresholds(desk.AtRiskWithin), func(model.Status) time.Duration { return desk.DefaultMargin }),
 		WorkingDays:  workingDays{state.WorkingDays.Version, append([]desk.Calendar{}, state.WorkingDays.Calendars...), append([]desk.Calendar{}, state.WorkingDays.Changes...)},
 		You:          callerInfo{Name: sender.Name, SignedIn: sender.credential == byJWT, WhyNot: cmp.Or(sender.writeDenied(), a.deskDisabled())},
 	}
@@ -74,7 +74,7 @@ func (a *API) showRules(sender caller) *rules {
 	return out
 }
 
-func (a *API) showRule(set *desk.Limits, defaultOf func(codecs.Status) time.Duration) thresholdRule {
+func (a *API) showRule(set *desk.Limits, defaultOf func(model.Status) time.Duration) thresholdRule {
 	// Empty lists are encoded as [], not null.
 	out := thresholdRule{Thresholds: append([]desk.Limit{}, set.Valid(time.Now())...), Changes: append([]desk.Limit{}, set.Changes...)}
 	for _, s := range a.encoder.live {

@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 const overview = "/v1/counts?by=region&stuck=true&durations=true"
@@ -35,12 +35,12 @@ func newIndexWorld(t *testing.T) *indexWorld {
 	t.Helper()
 	w := &indexWorld{world: worldWithGroups(t), open: make(chan struct{})}
 	w.deliveries.set(at(1, 2, 3))
-	w.options.RowsPosition = func() (codecs.Position, bool) {
+	w.options.RowsPosition = func() (model.Position, bool) {
 		_, at, _, ready := w.deliveries.Get("")
 		return at.Position, ready
 	}
 	groups := w.options.Groups
-	w.options.Groups = func(ctx context.Context, q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
+	w.options.Groups = func(ctx context.Context, q *model.GroupQuery) (model.LiveGroups, bool) {
 		w.queries.Add(1)
 		found, _ := groups(ctx, q)
 		position, ready := w.options.RowsPosition()
@@ -49,7 +49,7 @@ func newIndexWorld(t *testing.T) *indexWorld {
 		case <-w.open:
 			return found, ready
 		case <-ctx.Done():
-			return codecs.LiveGroups{}, false
+			return model.LiveGroups{}, false
 		}
 	}
 	return w
@@ -122,7 +122,7 @@ func TestARequestNeverGetsAnEarlierPositionThanItsReplicaHad(t *testing.T) {
 		requireAt(t, "0:1,1:2,2:4", slices.Concat(writer(), late())...)
 		require.EqualValues(t, 2, w.queries.Load())
 
-		w.deliveries.set(codecs.Position{TopicID: "recreated", Next: []int64{0, 0, 1}})
+		w.deliveries.set(model.Position{TopicID: "recreated", Next: []int64{0, 0, 1}})
 		requireAt(t, "0:0,1:0,2:1", get(t, a, overview))
 	})
 }
@@ -156,14 +156,14 @@ func TestASharedAggregateHasTheWarningsAndTheStalenessOfEachRequest(t *testing.T
 	synctest.Test(t, func(t *testing.T) {
 		w := newIndexWorld(t)
 		close(w.open)
-		var warnings []codecs.Warning
-		w.options.Warnings = func(*codecs.Counts) []codecs.Warning { return warnings }
+		var warnings []model.Warning
+		w.options.Warnings = func(*model.Counts) []model.Warning { return warnings }
 		a := w.api(t)
 		for _, target := range []string{overview, "/v1/counts?by=region", "/v1/counts?region=seoul&service=a"} {
 			warnings = nil
 			w.freshness.set(time.Second, true)
 			etag := get(t, a, target).Header.Get("ETag")
-			warnings = []codecs.Warning{{Type: "events_lost", Detail: "some"}}
+			warnings = []model.Warning{{Type: "events_lost", Detail: "some"}}
 			w.freshness.set(time.Minute, true)
 			got := get(t, a, target, "If-None-Match", etag).object(t)
 			require.Equal(t, "events_lost", got["warnings"].([]any)[0].(map[string]any)["type"], target)
@@ -211,7 +211,7 @@ func TestAPanicFailsOnlyTheRequestThatComputes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newIndexWorld(t)
 		groups := w.options.Groups
-		w.options.Groups = func(ctx context.Context, q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
+		w.options.Groups = func(ctx context.Context, q *model.GroupQuery) (model.LiveGroups, bool) {
 			found, ready := groups(ctx, q)
 			if w.queries.Load() == 1 {
 				panic("first query")
@@ -243,38 +243,38 @@ func TestCombinedCountsAreSharedAtOnePosition(t *testing.T) {
 	})
 }
 
-// regions is a codecs.GroupIndex with one delivery in each region. It counts its iterations, which wait for
+// regions is a model.GroupIndex with one delivery in each region. It counts its iterations, which wait for
 // open unless that is nil.
 type regions struct {
-	scopes     []codecs.ScopeCounts
+	scopes     []model.ScopeCounts
 	iterations atomic.Int32
 	open       chan struct{}
 }
 
 // withRegions returns a snapshot with n regions, whose Index is a *regions.
-func withRegions(n int) *codecs.Counts {
-	index, one := &regions{}, []codecs.StatusCount{{Status: "CREATED", Live: 1}}
+func withRegions(n int) *model.Counts {
+	index, one := &regions{}, []model.StatusCount{{Status: "CREATED", Live: 1}}
 	for i := range n {
-		index.scopes = append(index.scopes, codecs.ScopeCounts{Scope: fmt.Sprintf("region=r%06d", i), Counts: one})
+		index.scopes = append(index.scopes, model.ScopeCounts{Scope: fmt.Sprintf("region=r%06d", i), Counts: one})
 	}
 	s := snapshot()
-	s.All, s.Groups, s.Index = codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "CREATED", Live: int64(n)}}}, nil, index
+	s.All, s.Groups, s.Index = model.ScopeCounts{Counts: []model.StatusCount{{Status: "CREATED", Live: int64(n)}}}, nil, index
 	return s
 }
 
-func (r *regions) Get(scope string) (codecs.ScopeCounts, bool) {
-	if i := slices.IndexFunc(r.scopes, func(s codecs.ScopeCounts) bool { return s.Scope == scope }); i >= 0 {
+func (r *regions) Get(scope string) (model.ScopeCounts, bool) {
+	if i := slices.IndexFunc(r.scopes, func(s model.ScopeCounts) bool { return s.Scope == scope }); i >= 0 {
 		return r.scopes[i], true
 	}
-	return codecs.ScopeCounts{}, false
+	return model.ScopeCounts{}, false
 }
 
-func (r *regions) WithPrefix(prefix string, _ bool) iter.Seq[codecs.ScopeCounts] {
+func (r *regions) WithPrefix(prefix string, _ bool) iter.Seq[model.ScopeCounts] {
 	if r.iterations.Add(1); r.open != nil {
 		<-r.open
 	}
 	if !strings.HasPrefix("region=", prefix) {
-		return slices.Values([]codecs.ScopeCounts(nil))
+		return slices.Values([]model.ScopeCounts(nil))
 	}
 	return slices.Values(r.scopes)
 }
@@ -324,11 +324,11 @@ func TestSharedBodiesAreCompressedWithTheirOwnEnd(t *testing.T) {
 	for _, n := range []int{20, 1000} {
 		w := newWorld(t)
 		w.counts.set(withRegions(n))
-		var warnings []codecs.Warning
-		w.options.Warnings = func(*codecs.Counts) []codecs.Warning { return warnings }
+		var warnings []model.Warning
+		w.options.Warnings = func(*model.Counts) []model.Warning { return warnings }
 		a := w.api(t)
 		for _, length := range []int{1, 70_000, 2} { // an uncompressed block has at most 65,535 bytes
-			warnings = []codecs.Warning{{Type: "events_lost", Detail: strings.Repeat("x", length)}}
+			warnings = []model.Warning{{Type: "events_lost", Detail: strings.Repeat("x", length)}}
 			got := get(t, a, "/v1/counts?by=region", "Accept-Encoding", "gzip")
 			require.Equal(t, "gzip", got.Header.Get("Content-Encoding"))
 			require.Equal(t, get(t, a, "/v1/counts?by=region").body, got.body)
@@ -398,7 +398,7 @@ func TestPagesOfManyGroupsHaveEachGroupOnce(t *testing.T) {
 	var want []string
 	for live := 9; live >= 0; live-- {
 		for i := live; i < len(scopes); i += 10 {
-			scopes[i].Counts = []codecs.StatusCount{{Status: "CREATED", Live: int64(1 + live)}}
+			scopes[i].Counts = []model.StatusCount{{Status: "CREATED", Live: int64(1 + live)}}
 			want = append(want, strings.TrimPrefix(scopes[i].Scope, "region="))
 		}
 	}

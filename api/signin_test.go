@@ -18,14 +18,14 @@ import (
 
 	"deliverystat/api/access"
 	"deliverystat/api/access/signintest"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // signInWorld is a desk with a live delivery D-1, at which the groups staff, desk and leads sign in.
 func signInWorld(t *testing.T, issuer *signintest.Issuer, tokens ...string) *world {
 	t.Helper()
 	w, _ := deskWorld(t, tokens...)
-	w.deliveries.set(at(-1, -1, 17), codecs.Delivery{ID: "D-1", Since: eventTime})
+	w.deliveries.set(at(-1, -1, 17), model.Delivery{ID: "D-1", Since: eventTime})
 	verifier, err := access.NewVerifier(access.VerifierConfig{
 		Issuer: issuer.URL, Audiences: []string{signintest.Audience}, Transport: issuer, Now: time.Now,
 		NameClaims: []string{"email", "sub"}, GroupsClaim: "groups",
@@ -83,8 +83,8 @@ func TestAnInvalidJWTIsUnauthorized(t *testing.T) {
 // recordingCloser closes a delivery at once.
 type recordingCloser struct{ deliveries *fakeDeliveries }
 
-func (c recordingCloser) Close(_ context.Context, id string, status codecs.Status, mark *codecs.Correction) (codecs.Position, error) {
-	c.deliveries.set(at(-1, -1, 17), codecs.Delivery{ID: id, Status: status, Closed: true, Correction: mark})
+func (c recordingCloser) Close(_ context.Context, id string, status model.Status, mark *model.Correction) (model.Position, error) {
+	c.deliveries.set(at(-1, -1, 17), model.Delivery{ID: id, Status: status, Closed: true, Correction: mark})
 	return at(-1, -1, 17), nil
 }
 

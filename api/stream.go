@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // streamWriteTimeout limits the write of one event. A slower client is disconnected, and resumes with
@@ -65,7 +65,7 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) *problemError
 type stream struct {
 	api   *API
 	query query
-	since codecs.Position // from Last-Event-ID; no earlier counts are sent
+	since model.Position // from Last-Event-ID; no earlier counts are sent
 	w     http.ResponseWriter
 	r     *http.Request
 
@@ -148,7 +148,7 @@ func (s *stream) sendCounts(now *frame, head *content, warnings string) error {
 		return s.sendState(now, problemOverloaded.with(detailSending))
 	}
 	defer s.api.sending.release(head)
-	s.sent, s.since = now.bodies, codecs.Position{}
+	s.sent, s.since = now.bodies, model.Position{}
 	s.problem, s.stale, s.sentAt = problemType{}, now.stale, now.at
 	return s.write(now.countsStart, head.bytes, []byte(warnings), now.countsEnd, s.deskEvent(now))
 }
@@ -216,15 +216,15 @@ func (s *stream) problemOf(now *frame) *problemError {
 
 // eventID returns the ID with which a client resumes. It includes the topic ID, because the offsets of
 // a recreated topic start again.
-func eventID(p codecs.Position) string { return p.String() + "@" + p.TopicID }
+func eventID(p model.Position) string { return p.String() + "@" + p.TopicID }
 
 // parseEventID parses the result of eventID, or a bare position, which refers to the current topic. ""
 // is the zero position.
-func parseEventID(id string) (codecs.Position, error) {
+func parseEventID(id string) (model.Position, error) {
 	offsets, topic, _ := strings.Cut(id, "@")
-	p, err := codecs.ParsePosition(offsets, 0)
+	p, err := model.ParsePosition(offsets, 0)
 	if err != nil && offsets != "" {
-		return codecs.Position{}, fmt.Errorf("is not an event ID of this stream: %w", err)
+		return model.Position{}, fmt.Errorf("is not an event ID of this stream: %w", err)
 	}
 	p.TopicID = topic
 	return p, nil

@@ -21,7 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 const streamPath = "/v1/counts/stream"
@@ -114,7 +114,7 @@ func bubble(t *testing.T, f func(t *testing.T)) {
 }
 
 // moved is the snapshot with partition 2 at next.
-func moved(next int64) *codecs.Counts {
+func moved(next int64) *model.Counts {
 	s := snapshot()
 	s.Position.Next[2] = next
 	return s
@@ -160,7 +160,7 @@ func TestStreamSaysWhatChangedAtMostFourTimesASecond(t *testing.T) {
 		last := int64(17)
 		for i := 1; i <= 8; i++ {
 			e := s.expect("counts", time.Duration(i)*250*time.Millisecond)
-			p, err := codecs.ParsePosition(strings.TrimSuffix(e.id, "@t1"), 3)
+			p, err := model.ParsePosition(strings.TrimSuffix(e.id, "@t1"), 3)
 			require.NoError(t, err)
 			require.Greater(t, p.Next[2], last, "goes back or stands still")
 			last = p.Next[2]
@@ -263,7 +263,7 @@ func TestStreamResumesOnARecreatedTopic(t *testing.T) {
 		s := serve(t, w.api(t)).subscribe(streamPath, "Last-Event-ID", "2:17@t1")
 		s.expect("counts", 0)
 		anew := snapshot()
-		anew.Position = codecs.Position{TopicID: "t2", Next: []int64{1, 0, 0}}
+		anew.Position = model.Position{TopicID: "t2", Next: []int64{1, 0, 0}}
 		w.counts.set(anew)
 		require.Equal(t, "0:1,1:0,2:0@t2", s.expect("counts", 250*time.Millisecond).id)
 	})
@@ -421,7 +421,7 @@ func (s *served) follow(events int, end int64) error {
 				continue
 			}
 			id = string(field)
-			p, err := codecs.ParsePosition(strings.TrimSuffix(id, "@t1"), 3)
+			p, err := model.ParsePosition(strings.TrimSuffix(id, "@t1"), 3)
 			if err != nil {
 				return err
 			}

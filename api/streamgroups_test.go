@@ -14,13 +14,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 const groupStream = streamPath + "?by=region"
 
 // blockedRegions returns a snapshot with many regions and partition 2 at next. Encoding them waits for open.
-func blockedRegions(next int64, open chan struct{}) *codecs.Counts {
+func blockedRegions(next int64, open chan struct{}) *model.Counts {
 	counts := withRegions(2001)
 	counts.Position.Next[2], counts.Index.(*regions).open = next, open
 	return counts
@@ -77,11 +77,11 @@ func TestStreamsOfGroupsHaveTheirOwnWindowAndTheCurrentWarnings(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		w, lostAt := newWorld(t), time.Now().Add(100*time.Millisecond)
 		w.counts.set(withWindow(snapshot(), 29))
-		w.options.Warnings = func(*codecs.Counts) []codecs.Warning {
+		w.options.Warnings = func(*model.Counts) []model.Warning {
 			if time.Now().Before(lostAt) {
 				return nil
 			}
-			return []codecs.Warning{{Type: "events_lost", Detail: "3 events"}}
+			return []model.Warning{{Type: "events_lost", Detail: "3 events"}}
 		}
 		server := serve(t, w.api(t))
 		whole, today := server.subscribe(groupStream), server.subscribe(groupStream+"&"+seoulMidnight)

@@ -7,27 +7,27 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // encoder writes the numbers of one scope as JSON members. It does not allocate, because a response may
 // have 100,000 scopes.
 type encoder struct {
-	lifecycle      *codecs.Lifecycle
+	lifecycle      *model.Lifecycle
 	live, terminal []encodedStatus // in lifecycle order
 	byName         []encodedStatus // all statuses
 }
 
 type encodedStatus struct {
-	status codecs.Status
+	status model.Status
 	name   string
 	key    string // name as JSON, with a colon
 }
 
-func newEncoder(lifecycle *codecs.Lifecycle) *encoder {
+func newEncoder(lifecycle *model.Lifecycle) *encoder {
 	e := &encoder{lifecycle: lifecycle}
 	for i := range lifecycle.Len() {
-		s := encodedStatus{status: codecs.Status(i), name: lifecycle.Name(codecs.Status(i))}
+		s := encodedStatus{status: model.Status(i), name: lifecycle.Name(model.Status(i))}
 		if s.key = string(mustMarshal(s.name)) + ":"; lifecycle.Terminal(s.status) {
 			e.terminal = append(e.terminal, s)
 		} else {
@@ -40,7 +40,7 @@ func newEncoder(lifecycle *codecs.Lifecycle) *encoder {
 }
 
 // appendScope appends the members counts, live and closed, with a count for every status, including zeros.
-func (e *encoder) appendScope(b []byte, scope codecs.ScopeCounts) []byte {
+func (e *encoder) appendScope(b []byte, scope model.ScopeCounts) []byte {
 	var live int64
 	for _, c := range scope.Counts {
 		live += c.Live
@@ -53,7 +53,7 @@ func (e *encoder) appendScope(b []byte, scope codecs.ScopeCounts) []byte {
 // appendCounted appends the live or the closed counts of a scope, and ends their object. Statuses that the
 // lifecycle lacks come last: a partition may still use an older lifecycle, and without them the counts
 // would not add up to live.
-func (e *encoder) appendCounted(b []byte, scope codecs.ScopeCounts, closed bool) []byte {
+func (e *encoder) appendCounted(b []byte, scope model.ScopeCounts, closed bool) []byte {
 	statuses := e.live
 	if closed {
 		statuses = e.terminal
@@ -77,20 +77,20 @@ func (e *encoder) appendCounted(b []byte, scope codecs.ScopeCounts, closed bool)
 }
 
 // appendTallies is appendScope for numbers from the index. closed is by rank, or nil if it was not counted.
-func (e *encoder) appendTallies(b []byte, count func(codecs.Status) int64, live int64, closed []codecs.PromiseCounts) []byte {
+func (e *encoder) appendTallies(b []byte, count func(model.Status) int64, live int64, closed []model.PromiseCounts) []byte {
 	b = appendCounts(append(b, `"counts":`...), e.live, count)
 	b = append(strconv.AppendInt(append(b, `,"live":`...), live, 10), `,"closed":`...)
 	if closed == nil {
 		return append(b, "{}"...)
 	}
-	return appendCounts(b, e.terminal, func(s codecs.Status) int64 { return int64(closed[s].Closed) })
+	return appendCounts(b, e.terminal, func(s model.Status) int64 { return int64(closed[s].Closed) })
 }
 
 // appendStats appends the requested members, each after a comma; none if stats is nil.
-func (e *encoder) appendStats(b []byte, stats []codecs.Stays, stuck, durations bool) []byte {
+func (e *encoder) appendStats(b []byte, stats []model.Stays, stuck, durations bool) []byte {
 	if stats != nil && stuck {
-		b = appendCounts(append(b, `,"stuck":`...), e.live, func(s codecs.Status) int64 { return int64(stats[s].Stuck) })
-		b = strconv.AppendInt(append(b, `,"stuck_total":`...), int64(codecs.SumStays(stats).Stuck), 10)
+		b = appendCounts(append(b, `,"stuck":`...), e.live, func(s model.Status) int64 { return int64(stats[s].Stuck) })
+		b = strconv.AppendInt(append(b, `,"stuck_total":`...), int64(model.SumStays(stats).Stuck), 10)
 	}
 	if durations {
 		b = e.appendDurations(b, "durations", stats)
@@ -99,7 +99,7 @@ func (e *encoder) appendStats(b []byte, stats []codecs.Stays, stuck, durations b
 }
 
 // appendDurations appends a comma and a member with the percentiles of the time in status, unless stats is nil.
-func (e *encoder) appendDurations(b []byte, member string, stats []codecs.Stays) []byte {
+func (e *encoder) appendDurations(b []byte, member string, stats []model.Stays) []byte {
 	if stats == nil {
 		return b
 	}
@@ -113,7 +113,7 @@ func (e *encoder) appendDurations(b []byte, member string, stats []codecs.Stays)
 	return endObject(b)
 }
 
-func appendCounts(b []byte, statuses []encodedStatus, count func(codecs.Status) int64) []byte {
+func appendCounts(b []byte, statuses []encodedStatus, count func(model.Status) int64) []byte {
 	b = append(b, '{')
 	for _, s := range statuses {
 		b = append(strconv.AppendInt(append(b, s.key...), count(s.status), 10), ',')
@@ -143,11 +143,11 @@ func appendString(b []byte, s string) []byte {
 
 // countOf returns the count of s in a scope: of live deliveries, or of closed
 // ones if s is terminal.
-func countOf(lifecycle *codecs.Lifecycle, scope codecs.ScopeCounts, s codecs.Status) int64 {
+func countOf(lifecycle *model.Lifecycle, scope model.ScopeCounts, s model.Status) int64 {
 	return countByName(scope, lifecycle.Name(s), lifecycle.Terminal(s))
 }
 
-func countByName(scope codecs.ScopeCounts, status string, closed bool) int64 {
+func countByName(scope model.ScopeCounts, status string, closed bool) int64 {
 	for _, c := range scope.Counts {
 		if c.Status == status {
 			if closed {
@@ -160,7 +160,7 @@ func countByName(scope codecs.ScopeCounts, status string, closed bool) int64 {
 }
 
 // appendPromises appends a comma and the member promises, unless counts is nil.
-func appendPromises(b []byte, counts *codecs.PromiseCounts) []byte {
+func appendPromises(b []byte, counts *model.PromiseCounts) []byte {
 	if counts == nil {
 		return b
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // withUnknownValues adds a warning to the member warnings for each filter of q whose value the
@@ -25,15 +25,15 @@ func (a *API) withUnknownValues(member string, q *query) string {
 
 // withUnknownValue adds the warning about a filter by one dimension to the member warnings.
 func withUnknownValue(member, dimension string) string {
-	return withWarning(member, new(warnings.Described(codecs.Warning{Type: warnings.UnknownValue, Reason: dimension}, nil)))
+	return withWarning(member, new(warnings.Described(model.Warning{Type: warnings.UnknownValue, Reason: dimension}, nil)))
 }
 
 // withWarning adds w, unless it is nil, to the member warnings.
-func withWarning(member string, w *codecs.Warning) string {
+func withWarning(member string, w *model.Warning) string {
 	if w == nil {
 		return member
 	}
-	added := warningsMember([]codecs.Warning{*w})
+	added := warningsMember([]model.Warning{*w})
 	if member == "" {
 		return added
 	}
@@ -42,7 +42,7 @@ func withWarning(member string, w *codecs.Warning) string {
 }
 
 // warningsOf returns the member warnings for a response from a snapshot, which may be nil.
-func (a *API) warningsOf(snapshot *codecs.Counts) string {
+func (a *API) warningsOf(snapshot *model.Counts) string {
 	switch {
 	case snapshot == nil:
 		return ""
@@ -59,17 +59,17 @@ func (a *API) rowWarnings() string {
 	if a.options.Incidents == nil {
 		return a.warningsOf(snapshot)
 	}
-	var counts codecs.Counts
+	var counts model.Counts
 	if snapshot != nil {
 		counts = *snapshot
 	}
 	// A skip in a source stays until the counts show its repair, because only then does freshness cover it.
-	skip := func(in codecs.Incident) bool {
-		return in.Source != "" && in.Cause == codecs.CauseOffsetReset && !in.Rewound
+	skip := func(in model.Incident) bool {
+		return in.Source != "" && in.Cause == model.CauseOffsetReset && !in.Rewound
 	}
 	incidents := a.options.Incidents()
 	for _, in := range counts.Incidents {
-		same := func(other codecs.Incident) bool {
+		same := func(other model.Incident) bool {
 			return skip(other) && other.Source == in.Source && other.Partition == in.Partition
 		}
 		if skip(in) && !slices.ContainsFunc(incidents, same) {
@@ -81,7 +81,7 @@ func (a *API) rowWarnings() string {
 }
 
 // warningsMember returns the member warnings with its leading comma, or "" if there are none.
-func warningsMember(all []codecs.Warning) string {
+func warningsMember(all []model.Warning) string {
 	if len(all) == 0 {
 		return ""
 	}
@@ -89,11 +89,11 @@ func warningsMember(all []codecs.Warning) string {
 }
 
 // pastWarnings returns the warnings of a history record. The history keeps only their types.
-func pastWarnings(past *codecs.PastCounts) []codecs.Warning {
-	var all []codecs.Warning
+func pastWarnings(past *model.PastCounts) []model.Warning {
+	var all []model.Warning
 	for kind := range strings.SplitSeq(past.Warnings, ",") {
 		if kind != "" {
-			all = append(all, codecs.Warning{Type: kind, Detail: "the counts had this warning when they were recorded"})
+			all = append(all, model.Warning{Type: kind, Detail: "the counts had this warning when they were recorded"})
 		}
 	}
 	return all

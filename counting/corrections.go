@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // A row with a correction or a delete has a history. That history keeps the real events and the latest corrections as
@@ -22,13 +22,13 @@ import (
 const maxCorrections = 16
 
 // isKept reports whether a history keeps c. Imported events count as real events.
-func isKept(c *codecs.Correction) bool { return c.Recorded() || isDelete(c) }
+func isKept(c *model.Correction) bool { return c.Recorded() || isDelete(c) }
 
 // addCorrections adds the corrections that h does not have yet. A row and its history may both hold a delete, but
 // only the copy in the history is marked as a delete. So a marked copy replaces the known one.
-func (h *history) addCorrections(all ...codecs.CorrectedEvent) {
+func (h *history) addCorrections(all ...model.CorrectedEvent) {
 	for _, c := range all {
-		i := slices.IndexFunc(h.corrections, func(known codecs.CorrectedEvent) bool { return known.Hash == c.Hash })
+		i := slices.IndexFunc(h.corrections, func(known model.CorrectedEvent) bool { return known.Hash == c.Hash })
 		if i < 0 {
 			h.corrections = append(h.corrections, c)
 		} else if isDelete(&c.Correction) {
@@ -40,7 +40,7 @@ func (h *history) addCorrections(all ...codecs.CorrectedEvent) {
 
 // identify adds the corrections of a row or an ending, and gives the hash of each to one of its stored events.
 // Among equal events, [history.compare] has put the real one first.
-func (h *history) identify(events []codecs.OrderKey, corrections codecs.Corrections) {
+func (h *history) identify(events []model.OrderKey, corrections model.Corrections) {
 	for _, c := range corrections.All() {
 		h.addCorrections(c)
 		key := h.keyOf(&c)
@@ -60,8 +60,8 @@ func (h *history) identify(events []codecs.OrderKey, corrections codecs.Correcti
 }
 
 func lastWithoutHash(
-	events []codecs.OrderKey, key *codecs.OrderKey, same func(a, b *codecs.OrderKey) bool,
-) *codecs.OrderKey {
+	events []model.OrderKey, key *model.OrderKey, same func(a, b *model.OrderKey) bool,
+) *model.OrderKey {
 	for i := range slices.Backward(events) {
 		if events[i].Hash == 0 && same(&events[i], key) {
 			return &events[i]
@@ -71,23 +71,23 @@ func lastWithoutHash(
 }
 
 // sameStoredEvent reports whether a and b agree in all that a history stores of an event.
-func sameStoredEvent(a, b *codecs.OrderKey) bool {
+func sameStoredEvent(a, b *model.OrderKey) bool {
 	return sameTimeAndStatus(a, b) && compareSequence(a, b) == 0
 }
 
-func sameButForMissingSequence(a, b *codecs.OrderKey) bool {
+func sameButForMissingSequence(a, b *model.OrderKey) bool {
 	return sameTimeAndStatus(a, b) && a.Sequenced() != b.Sequenced()
 }
 
 // sameFact reports whether a and b are one correction, or are real events with one time and status.
-func (h *history) sameFact(a, b *codecs.OrderKey) bool {
+func (h *history) sameFact(a, b *model.OrderKey) bool {
 	return sameTimeAndStatus(a, b) && h.correctionOf(a) == h.correctionOf(b)
 }
 
 // compareRealLast orders a real event after a correction, and returns 0 for any other pair. It decides the ties for
 // which [Settings.Compare] uses the event ID and the hash, because a stored real event has neither.
-func (h *history) compareRealLast(a, b *codecs.OrderKey) int {
-	rank := func(e *codecs.OrderKey) int {
+func (h *history) compareRealLast(a, b *model.OrderKey) int {
+	rank := func(e *model.OrderKey) int {
 		if h.correctionOf(e) == nil {
 			return 1
 		}
@@ -96,15 +96,15 @@ func (h *history) compareRealLast(a, b *codecs.OrderKey) int {
 	return cmp.Compare(rank(a), rank(b))
 }
 
-func (h *history) keyOf(c *codecs.CorrectedEvent) codecs.OrderKey {
+func (h *history) keyOf(c *model.CorrectedEvent) model.OrderKey {
 	status, _ := h.settings.Lifecycle.Parse(c.Status) // it may have been renamed
-	return KeyOf(&codecs.Event{
+	return KeyOf(&model.Event{
 		OccurredAt: c.OccurredAt, Status: status, Sequence: c.Sequence, Sequenced: c.Sequenced, Hash: c.Hash,
 	})
 }
 
 // IsAt reports whether e has the time and the status of the correction c. The status may have been renamed since.
-func IsAt(l *codecs.Lifecycle, c *codecs.CorrectedEvent, e *codecs.OrderKey) bool {
+func IsAt(l *model.Lifecycle, c *model.CorrectedEvent, e *model.OrderKey) bool {
 	if e.OccurredAt != c.OccurredAt {
 		return false
 	}
@@ -113,12 +113,12 @@ func IsAt(l *codecs.Lifecycle, c *codecs.CorrectedEvent, e *codecs.OrderKey) boo
 }
 
 // isEventOf reports whether e is the event of the correction c.
-func (h *history) isEventOf(c *codecs.CorrectedEvent, e *codecs.OrderKey) bool {
+func (h *history) isEventOf(c *model.CorrectedEvent, e *model.OrderKey) bool {
 	return e.Hash == c.Hash && IsAt(h.settings.Lifecycle, c, e)
 }
 
 // correctionOf returns the correction of an event, or nil for a real event.
-func (h *history) correctionOf(e *codecs.OrderKey) *codecs.CorrectedEvent {
+func (h *history) correctionOf(e *model.OrderKey) *model.CorrectedEvent {
 	for i := range h.corrections {
 		if h.isEventOf(&h.corrections[i], e) {
 			return &h.corrections[i]
@@ -128,7 +128,7 @@ func (h *history) correctionOf(e *codecs.OrderKey) *codecs.CorrectedEvent {
 }
 
 // eventOf returns the event that has stated a promised time or a start time. A schedule has no hashes.
-func (h *history) eventOf(scheduled codecs.Scheduled) codecs.OrderKey {
+func (h *history) eventOf(scheduled model.Scheduled) model.OrderKey {
 	e := scheduled.Key()
 	for i := range h.corrections {
 		key := h.keyOf(&h.corrections[i])
@@ -144,17 +144,17 @@ func (h *history) eventOf(scheduled codecs.Scheduled) codecs.OrderKey {
 //
 // Example: an operator removes a PICKED_UP delivery at 10:30, and a soft delete keeps the row's time, 10:00. The soft
 // delete is the latest event that counts, so the row shows the soft delete.
-func (h *history) shownIn(row *codecs.Row, counted []codecs.CorrectedEvent) codecs.Corrections {
+func (h *history) shownIn(row *model.Row, counted []model.CorrectedEvent) model.Corrections {
 	if winner := h.correctionOf(&row.Winner); winner != nil {
-		counted = slices.DeleteFunc(counted, func(c codecs.CorrectedEvent) bool {
+		counted = slices.DeleteFunc(counted, func(c model.CorrectedEvent) bool {
 			return c.Status == winner.Status && c.Hash != winner.Hash
 		})
 	}
-	return codecs.CorrectionsOf(counted).Latest().Since(row.OpenedAt())
+	return model.CorrectionsOf(counted).Latest().Since(row.OpenedAt())
 }
 
 // kept returns the corrections that a history must store: the latest maxCorrections, and those that the row shows.
-func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
+func (h *history) kept(shown model.Corrections) model.Corrections {
 	if len(h.corrections) == 0 {
 		return ""
 	}
@@ -162,15 +162,15 @@ func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
 	older := max(0, len(h.corrections)-maxCorrections)
 	kept := slices.Clone(h.corrections[older:])
 	for _, c := range h.corrections[:older] {
-		if slices.ContainsFunc(shown.All(), func(other codecs.CorrectedEvent) bool { return other.Hash == c.Hash }) {
+		if slices.ContainsFunc(shown.All(), func(other model.CorrectedEvent) bool { return other.Hash == c.Hash }) {
 			kept = append(kept, c)
 		}
 	}
-	return codecs.CorrectionsOf(kept)
+	return model.CorrectionsOf(kept)
 }
 
 func (h *history) sortCorrections() {
-	slices.SortFunc(h.corrections, func(a, b codecs.CorrectedEvent) int {
+	slices.SortFunc(h.corrections, func(a, b model.CorrectedEvent) int {
 		return h.compareUnskewed(h.keyOf(&a), h.keyOf(&b))
 	})
 }

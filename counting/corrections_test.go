@@ -7,11 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
-func (x example) stays(row *codecs.Row) (stays []string) {
+func (x example) stays(row *model.Row) (stays []string) {
 	closing := x.RowState(row, counting.NewStreamTime()).Closing()
 	for _, stay := range x.Lifecycle.Stays(nil, row, closing) {
 		stays = append(stays, x.Lifecycle.Name(stay.Status)+" "+clockOf(stay.Since))
@@ -21,7 +21,7 @@ func (x example) stays(row *codecs.Row) (stays []string) {
 
 func TestAnEarlierCorrectionOfTheSameStatusKeepsItsStay(t *testing.T) {
 	x := newExample()
-	exported := codecs.Correction{Kind: codecs.CorrectionReconcile}
+	exported := model.Correction{Kind: model.CorrectionReconcile}
 
 	row := x.row(x.corrected("ASSIGNED 09:00", exported), "PICKED_UP 09:30", x.corrected("ASSIGNED 10:00", exported))
 
@@ -40,7 +40,7 @@ func TestAScanOfAnEarlierDeliveryStartsNoStay(t *testing.T) {
 
 func TestALateEventOverridesTheLatest16KeepAlives(t *testing.T) {
 	x := newExample()
-	keepAlive := codecs.Correction{Kind: codecs.CorrectionReconcile, LastEventAt: clockTime("09:00")}
+	keepAlive := model.Correction{Kind: model.CorrectionReconcile, LastEventAt: clockTime("09:00")}
 	for keepAlives, want := range map[int]string{16: "PICKED_UP", 17: "ASSIGNED"} {
 		events := []any{"ASSIGNED 09:00"}
 		for minute := range keepAlives {
@@ -57,7 +57,7 @@ func TestALateEventOverridesTheLatest16KeepAlives(t *testing.T) {
 func TestARemovalInASimpleRowHoldsAgainstAnOlderEvent(t *testing.T) {
 	x := newExample()
 	for _, storedSequence := range []int64{0, 7} {
-		removal := x.corrected("PICKED_UP 10:00", codecs.Correction{Kind: codecs.CorrectionRemove})
+		removal := x.corrected("PICKED_UP 10:00", model.Correction{Kind: model.CorrectionRemove})
 		removal.Sequence, removal.Sequenced = 7, true
 		row := x.row("PICKED_UP 09:30", "PICKED_UP 10:00")
 		row.Winner = counting.KeyOf(removal)
@@ -74,9 +74,9 @@ func TestARemovalInASimpleRowHoldsAgainstAnOlderEvent(t *testing.T) {
 
 func TestADuplicateWithoutTheMarkEndsASoftDelete(t *testing.T) {
 	x := newExample()
-	unmarked := x.event("PICKED_UP 10:30", func(e *codecs.Event) { e.Unmarked = true })
-	softDelete := x.corrected("ASSIGNED 10:00", codecs.Correction{
-		Kind: codecs.CorrectionRemove, Reason: "the row is marked as removed", DeletedRow: codecs.DeletedComplete,
+	unmarked := x.event("PICKED_UP 10:30", func(e *model.Event) { e.Unmarked = true })
+	softDelete := x.corrected("ASSIGNED 10:00", model.Correction{
+		Kind: model.CorrectionRemove, Reason: "the row is marked as removed", DeletedRow: model.DeletedComplete,
 	})
 
 	row := x.row("PICKED_UP 10:30", unmarked, softDelete)
@@ -86,7 +86,7 @@ func TestADuplicateWithoutTheMarkEndsASoftDelete(t *testing.T) {
 
 func TestADeleteAfterAnUpdateOfItsCommitHoldsWhenTheIDIsReused(t *testing.T) {
 	x := newExample()
-	deleted := x.deleted("10:00", codecs.Correction{})
+	deleted := x.deleted("10:00", model.Correction{})
 	sequence(2)(deleted)
 
 	row := x.row(x.event("PICKED_UP 10:00", sequence(1)), deleted, x.event("CREATED 12:00", sequence(3)))

@@ -3,7 +3,7 @@ package counting
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Only the table knows whether the delivery of a deleted database row is live. So the decoder passes a delete on,
@@ -12,10 +12,10 @@ import (
 // An undated delete, such as a tombstone, has only the timestamp of its record. A marked row is a database row
 // that matches the setting removed of the profile: a soft delete.
 
-func isDelete(c *codecs.Correction) bool { return c != nil && c.DeletedRow != "" }
+func isDelete(c *model.Correction) bool { return c != nil && c.DeletedRow != "" }
 
 // DependsOnRow reports whether e is a delete that needs [Settings.AdmitDelete].
-func (s *Settings) DependsOnRow(e *codecs.Event) bool {
+func (s *Settings) DependsOnRow(e *model.Event) bool {
 	if !isDelete(e.Correction) {
 		return false
 	}
@@ -29,7 +29,7 @@ func (s *Settings) DependsOnRow(e *codecs.Event) bool {
 // Example: a delete at 10:30 that requires a closed delivery is admitted after DELIVERED at 10:00. The same delete
 // is ignored after PICKED_UP at 10:00, and after DELIVERED at 11:00. An undated delete whose record has the time
 // 09:00 is placed one nanosecond after PICKED_UP at 10:00.
-func (s *Settings) AdmitDelete(row *codecs.Row, e *codecs.Event) bool {
+func (s *Settings) AdmitDelete(row *model.Row, e *model.Event) bool {
 	c := e.Correction
 	if row == nil {
 		return c.Requires == ""
@@ -38,17 +38,17 @@ func (s *Settings) AdmitDelete(row *codecs.Row, e *codecs.Event) bool {
 	if c.Requires != "" && removed(row) {
 		return false
 	}
-	if c.Requires == codecs.RequiresClosed && (!closed || s.ClosedAt(row) > e.OccurredAt) {
+	if c.Requires == model.RequiresClosed && (!closed || s.ClosedAt(row) > e.OccurredAt) {
 		return false
 	}
 	if c.Undated {
 		if closed {
 			// A cleanup needs no time. Its record time must not move stream time past the backlog of a connector.
-			e.OccurredAt = codecs.None
+			e.OccurredAt = model.None
 		}
 		e.OccurredAt = max(e.OccurredAt, MaxEventTime(row)+1)
 		e.Sequence, e.Sequenced = max(e.Sequence, row.Winner.Sequence), true
-		e.Attributes = [codecs.NumAttributes]string{} // they would hide the earlier ones after the delete is dropped
+		e.Attributes = [model.NumAttributes]string{} // they would hide the earlier ones after the delete is dropped
 	}
 	return true
 }
@@ -61,7 +61,7 @@ func (s *Settings) AdmitDelete(row *codecs.Row, e *codecs.Event) bool {
 //
 // Example: the log has ASSIGNED at 10:00, and then a tombstone with the record time 10:30. A following PICKED_UP
 // at 10:10 undoes the delete, and so does a following ASSIGNED at 10:00. CREATED at 09:50 does not.
-func Undoes(e *codecs.Event, c *codecs.Correction, latest int64) bool {
+func Undoes(e *model.Event, c *model.Correction, latest int64) bool {
 	if !c.Undated || e.Correction != nil {
 		return false
 	}
@@ -71,7 +71,7 @@ func Undoes(e *codecs.Event, c *codecs.Correction, latest int64) bool {
 
 // EndedByDelete reports whether the latest event of row is a delete that has ended a live delivery, as a delete
 // at 10:30 does after PICKED_UP at 10:00.
-func (s *Settings) EndedByDelete(row *codecs.Row) bool {
+func (s *Settings) EndedByDelete(row *model.Row) bool {
 	if row.History == "" {
 		return false
 	}
@@ -83,34 +83,34 @@ func (s *Settings) EndedByDelete(row *codecs.Row) bool {
 
 // CleanedUp reports whether a delete has followed the closing of row, such as a delete at 10:30 after DELIVERED at
 // 10:00. No count shows that delete, but reconcile then expects that no export has the delivery.
-func (s *Settings) CleanedUp(row *codecs.Row) bool {
-	var h codecs.History
+func (s *Settings) CleanedUp(row *model.Row) bool {
+	var h model.History
 	if !s.Lifecycle.Terminal(row.Winner.Status) || s.Lifecycle.ReadHistory(row.History, &h) != nil {
 		return false
 	}
-	return slices.ContainsFunc(h.Corrections.All(), func(c codecs.CorrectedEvent) bool {
+	return slices.ContainsFunc(h.Corrections.All(), func(c model.CorrectedEvent) bool {
 		return isDelete(&c.Correction) && c.OccurredAt >= row.Winner.OccurredAt
 	})
 }
 
 // dropUndatedDeletes drops the deletes that e undoes; see [Undoes]. Event times cannot decide that: an undated
 // delete has the time of its record, which is after the next commits of the database if the connector lags.
-func (h *history) dropUndatedDeletes(e *codecs.Event) {
-	if !slices.ContainsFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return c.Undated }) {
+func (h *history) dropUndatedDeletes(e *model.Event) {
+	if !slices.ContainsFunc(h.corrections, func(c model.CorrectedEvent) bool { return c.Undated }) {
 		return
 	}
-	latest := int64(codecs.None)
+	latest := int64(model.None)
 	for i := range h.events {
 		c := h.correctionOf(&h.events[i])
 		if c == nil || !c.Undated {
 			latest = max(latest, h.events[i].OccurredAt)
 		}
 	}
-	h.removeEvents(func(key codecs.OrderKey) bool {
+	h.removeEvents(func(key model.OrderKey) bool {
 		c := h.correctionOf(&key)
 		return c != nil && Undoes(e, &c.Correction, latest)
 	})
-	h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
+	h.corrections = slices.DeleteFunc(h.corrections, func(c model.CorrectedEvent) bool {
 		return Undoes(e, &c.Correction, latest)
 	})
 }
@@ -123,14 +123,14 @@ func (h *history) dropUndatedDeletes(e *codecs.Event) {
 //
 // Example: CREATED at 12:00 has lost its sequence to PICKED_UP at 12:30. A delayed delete at 10:30 precedes both.
 func (h *history) beforeDelete(
-	deleted codecs.OrderKey, events []codecs.OrderKey,
-) (before []codecs.OrderKey, closed, removed bool) {
-	before = slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool {
+	deleted model.OrderKey, events []model.OrderKey,
+) (before []model.OrderKey, closed, removed bool) {
+	before = slices.DeleteFunc(slices.Clone(events), func(e model.OrderKey) bool {
 		return h.compareUnskewed(e, deleted) > 0
 	})
 	ranked := before
 	if h.settings.OrderBy == BySequence && len(before) < len(events) {
-		before = slices.DeleteFunc(before, func(e codecs.OrderKey) bool {
+		before = slices.DeleteFunc(before, func(e model.OrderKey) bool {
 			return !e.Sequenced() && h.placedAt(&e) > h.placedAt(&deleted)
 		})
 		ranked = withLastSequence(before, deleted.Sequence)
@@ -140,7 +140,7 @@ func (h *history) beforeDelete(
 }
 
 // withLastSequence returns a copy of events. If the last event by time has lost its sequence, the copy has the given one.
-func withLastSequence(events []codecs.OrderKey, sequence int64) []codecs.OrderKey {
+func withLastSequence(events []model.OrderKey, sequence int64) []model.OrderKey {
 	if len(events) == 0 {
 		return nil
 	}
@@ -159,7 +159,7 @@ func withLastSequence(events []codecs.OrderKey, sequence int64) []codecs.OrderKe
 //
 // A simple row keeps only the sequence of its latest event, so the insert may have lost its sequence before the delete
 // arrives. Therefore any event at the time of the delete is enough if a later change in the log continues the delivery.
-func (h *history) hasMoved(c *codecs.CorrectedEvent, events []codecs.OrderKey) bool {
+func (h *history) hasMoved(c *model.CorrectedEvent, events []model.OrderKey) bool {
 	key := h.keyOf(c)
 	tied := false
 	for _, e := range events {
@@ -174,7 +174,7 @@ func (h *history) hasMoved(c *codecs.CorrectedEvent, events []codecs.OrderKey) b
 	if !tied || c.Marked() || !c.Sequenced {
 		return false
 	}
-	next := slices.IndexFunc(events, func(e codecs.OrderKey) bool {
+	next := slices.IndexFunc(events, func(e model.OrderKey) bool {
 		return e.OccurredAt > c.OccurredAt && e.Sequence > c.Sequence && h.correctionOf(&e) == nil
 	})
 	if next < 0 {
@@ -205,9 +205,9 @@ func (h *history) restoredAt() int64 {
 
 // statusSetAt returns the time at which the delivery got its status according to an operator or an export, or 0 if c
 // states no such time.
-func statusSetAt(c *codecs.CorrectedEvent) int64 {
+func statusSetAt(c *model.CorrectedEvent) int64 {
 	switch {
-	case !c.Recorded() || c.Kind == codecs.CorrectionRemove:
+	case !c.Recorded() || c.Kind == model.CorrectionRemove:
 		return 0
 	case !isRepeat(&c.Correction):
 		return c.OccurredAt
@@ -220,8 +220,8 @@ func statusSetAt(c *codecs.CorrectedEvent) int64 {
 // restoredByRepeatAt returns the time of the first repeat that reconcile has derived from the soft delete itself, or 0.
 // The input can have such a repeat, which restores a delivery without saying that the mark is gone. The
 // repeat names the soft delete as the last event: by its time, and by its sequence if another event has that time too.
-func (h *history) restoredByRepeatAt(mark *codecs.CorrectedEvent) int64 {
-	sharesTime := slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return e.OccurredAt == mark.OccurredAt })
+func (h *history) restoredByRepeatAt(mark *model.CorrectedEvent) int64 {
+	sharesTime := slices.ContainsFunc(h.events, func(e model.OrderKey) bool { return e.OccurredAt == mark.OccurredAt })
 	for _, c := range h.corrections {
 		namesTime := isRepeat(&c.Correction) && c.LastEventAt.UnixNano() == mark.OccurredAt
 		if namesTime && (!sharesTime || c.Sequence >= mark.Sequence) {
@@ -232,7 +232,7 @@ func (h *history) restoredByRepeatAt(mark *codecs.CorrectedEvent) int64 {
 }
 
 // withUnmarked returns merged, which is the simple row after e, with the time of the latest unmarked event.
-func withUnmarked(row, merged *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
+func withUnmarked(row, merged *model.Row, e *model.Event, buffer *MergeBuffer) *model.Row {
 	var at int64
 	if row != nil {
 		at = row.UnmarkedAt

@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 )
 
 // An ending is what remains of an evicted row: a history with only the event times, dimensions and promises that a
@@ -18,7 +19,7 @@ import (
 // Example: a delivery is DELIVERED at 10:00, and its row is evicted when stream time passes 11:00. Then a delayed
 // PICKED_UP at 09:30 arrives. Without the ending, that event would be counted as a new live delivery.
 
-// Reach returns the order time up to which endings have expired or were never recorded, or codecs.None.
+// Reach returns the order time up to which endings have expired or were never recorded, or model.None.
 // An event of an unknown delivery is late if its order time is not after the reach.
 //
 // Example: endings are remembered for 5 hours, stream time is 18:00, and rows up to 17:00 have been evicted.
@@ -44,9 +45,9 @@ func (s *Settings) Evict(at *StreamTime, st RowState, orderTime int64) {
 //
 // Example: e is a closing at 10:01 that reconcile has estimated from an export of 14:00. An event up to 15:00 can
 // refute the estimate, so EndingsUntil rises to 15:00.
-func (s *Settings) NoteYielding(at *StreamTime, e *codecs.Event) {
+func (s *Settings) NoteYielding(at *StreamTime, e *model.Event) {
 	if e.Correction != nil {
-		at.EndingsUntil = max(at.EndingsUntil, refutableUntil(new(codecs.CorrectedEventOf(s.Lifecycle, e))))
+		at.EndingsUntil = max(at.EndingsUntil, refutableUntil(new(model.CorrectedEventOf(s.Lifecycle, e))))
 	}
 	// A closing also wins over the events between its event time and its report. The eviction covers only the
 	// allowed lateness after the event time. So a closing at 10:00 that is reported at 13:00 needs 13:00 here.
@@ -70,32 +71,32 @@ func (s *Settings) LeavesEnding(st RowState) bool {
 //
 // Example: EndingsUntil is 11:00, and the delivery has no row. CREATED at 11:30 needs no lookup. CREATED at 10:30
 // needs one, and so does DELIVERED at 11:30, which may repeat an outcome.
-func (s *Settings) MayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime) bool {
-	if at.EndingsUntil == codecs.None {
+func (s *Settings) MayHaveEnded(row *model.Row, e *model.Event, at *StreamTime) bool {
+	if at.EndingsUntil == model.None {
 		return false
 	}
 	orderTime := s.OrderTime(e.OccurredAt, e.Status)
 	if row == nil {
 		return orderTime <= at.EndingsUntil || !s.CanBegin(e)
 	}
-	notAfterEvent := func(t codecs.StatusTimes) bool {
+	notAfterEvent := func(t model.StatusTimes) bool {
 		// Whether a correction yields depends on the events before its event time, without the terminal skew.
 		if e.Correction != nil && t.First > e.OccurredAt {
 			return false
 		}
 		return s.OrderTime(t.First, t.Status) <= orderTime
 	}
-	return row.Horizon != codecs.None && !slices.ContainsFunc(row.Timeline, notAfterEvent)
+	return row.Horizon != model.None && !slices.ContainsFunc(row.Timeline, notAfterEvent)
 }
 
 // CanBegin reports whether e starts a new delivery after any ending, provided that e is stamped late enough.
 // CanBegin saves the lookups that [ReuseRule.StartsDelivery] makes useless, so the two must change together.
-func (s *Settings) CanBegin(e *codecs.Event) bool {
+func (s *Settings) CanBegin(e *model.Event) bool {
 	if s.Lifecycle.Terminal(e.Status) || isDelete(e.Correction) {
 		return false
 	}
 	l := s.Lifecycle
-	return e.Status == l.First() || !l.HasFinal() && (e.Status == codecs.Unknown || !l.MayContinue())
+	return e.Status == l.First() || !l.HasFinal() && (e.Status == model.Unknown || !l.MayContinue())
 }
 
 // EndingCodec encodes and decodes endings, and reuses its memory. It is not safe for concurrent use.
@@ -106,7 +107,7 @@ func (s *Settings) NewEndingCodec() *EndingCodec { return &EndingCodec{history{s
 
 // Decode returns an ending as a row, which points into value. It returns nil if the ending has expired, or
 // belongs to an earlier table.
-func (h *EndingCodec) Decode(value []byte, generation, reach int64) (*codecs.Row, error) {
+func (h *EndingCodec) Decode(value []byte, generation, reach int64) (*model.Row, error) {
 	if valid, err := h.Load(value, generation, reach); !valid {
 		return nil, err
 	}
@@ -121,18 +122,18 @@ func (h *EndingCodec) Load(value []byte, generation, reach int64) (valid bool, e
 		return false, nil
 	}
 	h.reset()
-	itsGeneration, encoded, err := codecs.ReadEnding(value)
+	itsGeneration, encoded, err := stored.ReadEnding(value)
 	if err == nil && itsGeneration == generation {
 		err = h.addStored(encoded, "")
 	}
 	if err != nil {
 		return false, fmt.Errorf("decoding an ending: %w", err)
 	}
-	return slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return h.orderTime(&e) > reach }), nil
+	return slices.ContainsFunc(h.events, func(e model.OrderKey) bool { return h.orderTime(&e) > reach }), nil
 }
 
 // Recall merges a row and an ending of one ID into one row. Either may be nil.
-func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
+func (s *Settings) Recall(row, ending *model.Row) *model.Row {
 	if row == nil || ending == nil {
 		return cmp.Or(row, ending)
 	}
@@ -155,7 +156,7 @@ func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
 //
 // The ending does not absorb DELIVERED at 08:30, which is earlier by more than the allowed lateness. The event of
 // 10:00 was then only a repeat, and the summary with that time must be replaced.
-func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
+func (s *Settings) Absorbs(ending, merged *model.Row) bool {
 	outcome, was, is := ending.Winner.Status, s.ClosedAt(ending), s.ClosedAt(merged)
 	sameOutcome := s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome
 	sameClosing := is <= was && was <= AddDuration(is, s.Lateness)
@@ -168,7 +169,7 @@ func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
 // Example: for DELIVERED at 10:00, the result is 11:00. After a repeat of DELIVERED at 15:00, the
 // result is 15:00 and not 16:00, because the closing has not moved. Otherwise each repeat would make all new
 // deliveries of the next hour look up an ending.
-func (s *Settings) AffectsUntil(ending *codecs.Row) int64 {
+func (s *Settings) AffectsUntil(ending *model.Row) int64 {
 	h := &history{settings: s}
 	h.addRow(ending)
 	events, _ := h.counted()
@@ -188,13 +189,13 @@ func (s *Settings) AffectsUntil(ending *codecs.Row) int64 {
 }
 
 // SameEnding reports whether two rows leave the same ending.
-func (s *Settings) SameEnding(a, b *codecs.Row) bool {
+func (s *Settings) SameEnding(a, b *model.Row) bool {
 	h := s.NewEndingCodec()
 	return a == b || bytes.Equal(h.Append(nil, a), h.Append(nil, b))
 }
 
 // Append appends the history that the eviction of row leaves.
-func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
+func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	s := h.settings
 	h.reset()
 	h.addRow(row)
@@ -232,7 +233,7 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 //
 // Example: between CREATED at 09:00 and PICKED_UP at 09:40, the ending omits ASSIGNED at 09:20. With PICKED_UP at
 // 10:15, the ending keeps ASSIGNED. Without it, a late CANCELLED at 09:10 would make PICKED_UP a new delivery.
-func (s *Settings) isRedundantStep(before, e, after *codecs.OrderKey) bool {
+func (s *Settings) isRedundantStep(before, e, after *model.OrderKey) bool {
 	l := s.Lifecycle
 	allLive := !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status)
 	withinLateness := after.OccurredAt <= AddDuration(before.OccurredAt, s.Lateness-s.TerminalSkew-l.LongestProtection())

@@ -8,8 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // These tests run the examples in the comments of the rules. Change an example and its test together.
@@ -19,7 +21,7 @@ type example struct{ *counting.Settings }
 
 func newExample() example {
 	return example{&counting.Settings{
-		Lifecycle: codecs.BuiltinLifecycle(), OrderBy: counting.ByEventTime,
+		Lifecycle: model.BuiltinLifecycle(), OrderBy: counting.ByEventTime,
 		Lateness: time.Hour, RememberEndings: 5 * time.Hour,
 	}}
 }
@@ -27,7 +29,7 @@ func newExample() example {
 // newFinalExample is newExample with DELIVERED as a final status.
 func newFinalExample(t *testing.T) example {
 	t.Helper()
-	profile, err := codecs.ParseProfile([]byte(`name: p
+	profile, err := input.ParseProfile([]byte(`name: p
 event: {delivery_id: id, status: state, occurred_at: at}
 lifecycle: [{name: CREATED}, {name: ASSIGNED}, {name: PICKED_UP}, {name: DELIVERED, terminal: true, final: true}]`))
 	require.NoError(t, err)
@@ -48,9 +50,9 @@ func clockNanos(clock string) int64 { return clockTime(clock).UnixNano() }
 func clockOf(nanos int64) string    { return time.Unix(0, nanos).UTC().Format("15:04") }
 
 // event returns the event that a text such as "ASSIGNED 10:00" describes.
-func (x example) event(text string, changes ...func(*codecs.Event)) *codecs.Event {
+func (x example) event(text string, changes ...func(*model.Event)) *model.Event {
 	name, clock, _ := strings.Cut(text, " ")
-	e := &codecs.Event{DeliveryID: "a", OccurredAt: clockNanos(clock)}
+	e := &model.Event{DeliveryID: "a", OccurredAt: clockNanos(clock)}
 	e.Status, _ = x.Lifecycle.Parse(name)
 	for _, change := range changes {
 		change(e)
@@ -59,9 +61,9 @@ func (x example) event(text string, changes ...func(*codecs.Event)) *codecs.Even
 	return e
 }
 
-func (x example) corrected(text string, c codecs.Correction) *codecs.Event {
+func (x example) corrected(text string, c model.Correction) *model.Event {
 	c.By = "test"
-	return x.event(text, func(e *codecs.Event) {
+	return x.event(text, func(e *model.Event) {
 		if c.AsOf.IsZero() {
 			c.AsOf = time.Unix(0, e.OccurredAt).UTC()
 		}
@@ -69,38 +71,38 @@ func (x example) corrected(text string, c codecs.Correction) *codecs.Event {
 	})
 }
 
-func (x example) deleted(clock string, c codecs.Correction) *codecs.Event {
+func (x example) deleted(clock string, c model.Correction) *model.Event {
 	if c.Kind == "" {
-		c.Kind = codecs.CorrectionDelete
+		c.Kind = model.CorrectionDelete
 	}
 	if c.DeletedRow == "" {
-		c.DeletedRow = codecs.DeletedComplete
+		c.DeletedRow = model.DeletedComplete
 	}
 	return x.corrected("CANCELLED "+clock, c)
 }
 
 // estimated returns DELIVERED as reconcile estimates it from an export of 14:00.
-func (x example) estimated(clock string) *codecs.Event {
-	return x.corrected("DELIVERED "+clock, codecs.Correction{Kind: codecs.CorrectionReconcile, AsOf: clockTime("14:00")})
+func (x example) estimated(clock string) *model.Event {
+	return x.corrected("DELIVERED "+clock, model.Correction{Kind: model.CorrectionReconcile, AsOf: clockTime("14:00")})
 }
 
-func (x example) reported(text, clock string, topic uint16) *codecs.Event {
-	return x.event(text, func(e *codecs.Event) { e.ReportedAt, e.ReportedIn = clockNanos(clock), topic })
+func (x example) reported(text, clock string, topic uint16) *model.Event {
+	return x.event(text, func(e *model.Event) { e.ReportedAt, e.ReportedIn = clockNanos(clock), topic })
 }
 
-// row merges events in order. Each is a *codecs.Event or a text.
-func (x example) row(events ...any) (row *codecs.Row) {
+// row merges events in order. Each is a *model.Event or a text.
+func (x example) row(events ...any) (row *model.Row) {
 	for _, e := range events {
 		if text, ok := e.(string); ok {
 			e = x.event(text)
 		}
-		row = x.Merge(row, e.(*codecs.Event), counting.NewStreamTime()).Row
+		row = x.Merge(row, e.(*model.Event), counting.NewStreamTime()).Row
 	}
 	return row
 }
 
 // describe returns the status of a row, its start, and the opening of the delivery.
-func (x example) describe(row *codecs.Row) string {
+func (x example) describe(row *model.Row) string {
 	if x.RowState(row, counting.NewStreamTime()).Removed {
 		return "removed"
 	}
@@ -108,10 +110,10 @@ func (x example) describe(row *codecs.Row) string {
 }
 
 // ending returns what the eviction of a row leaves.
-func (x example) ending(t *testing.T, row *codecs.Row) *codecs.Row {
+func (x example) ending(t *testing.T, row *model.Row) *model.Row {
 	t.Helper()
 	codec := x.NewEndingCodec()
-	ending, err := codec.Decode(codecs.AppendEnding(nil, 1, codec.Append(nil, row)), 1, codecs.None)
+	ending, err := codec.Decode(stored.AppendEnding(nil, 1, codec.Append(nil, row)), 1, model.None)
 	require.NoError(t, err)
 	require.NotNil(t, ending)
 	return ending
@@ -120,14 +122,14 @@ func (x example) ending(t *testing.T, row *codecs.Row) *codecs.Row {
 func TestExamplesOfMerging(t *testing.T) {
 	x, final, skewed := newExample(), newFinalExample(t), newExample()
 	skewed.TerminalSkew = 10 * time.Minute
-	deleted := func(clock string) *codecs.Event { return x.deleted(clock, codecs.Correction{}) }
-	repeat := x.corrected("ASSIGNED 12:00", codecs.Correction{Kind: codecs.CorrectionReconcile, LastEventAt: clockTime("10:00")})
-	keyOnly := x.deleted("10:00", codecs.Correction{DeletedRow: codecs.DeletedKey})
-	tombstone := x.deleted("10:30", codecs.Correction{Undated: true})
-	marked := x.deleted("10:30", codecs.Correction{Kind: codecs.CorrectionRemove, Reason: "the row is marked as removed"})
-	unmarked := x.event("PICKED_UP 10:40", func(e *codecs.Event) { e.Unmarked = true })
-	removal := x.corrected("PICKED_UP 10:05", codecs.Correction{Kind: codecs.CorrectionRemove})
-	byOperator := x.corrected("PICKED_UP 10:00", codecs.Correction{Kind: codecs.CorrectionClose})
+	deleted := func(clock string) *model.Event { return x.deleted(clock, model.Correction{}) }
+	repeat := x.corrected("ASSIGNED 12:00", model.Correction{Kind: model.CorrectionReconcile, LastEventAt: clockTime("10:00")})
+	keyOnly := x.deleted("10:00", model.Correction{DeletedRow: model.DeletedKey})
+	tombstone := x.deleted("10:30", model.Correction{Undated: true})
+	marked := x.deleted("10:30", model.Correction{Kind: model.CorrectionRemove, Reason: "the row is marked as removed"})
+	unmarked := x.event("PICKED_UP 10:40", func(e *model.Event) { e.Unmarked = true })
+	removal := x.corrected("PICKED_UP 10:05", model.Correction{Kind: model.CorrectionRemove})
+	byOperator := x.corrected("PICKED_UP 10:00", model.Correction{Kind: model.CorrectionClose})
 	pickup := x.reported("PICKED_UP 10:00", "10:05", 1)
 
 	for _, c := range []struct {
@@ -188,8 +190,8 @@ func TestExamplesOfHistories(t *testing.T) {
 	require.NotEmpty(t, x.row(x.event("PICKED_UP 10:00", sequence(1)), x.event("ASSIGNED 10:00", sequence(2))).History)
 
 	closing, scan := final.event("DELIVERED 10:00", region("north")), final.event("PICKED_UP 13:00", region("south"))
-	require.Equal(t, "north", final.row(closing, scan).Attributes[codecs.Region].Value)
-	require.Equal(t, "south", final.row(closing, scan, "CREATED 12:00").Attributes[codecs.Region].Value)
+	require.Equal(t, "north", final.row(closing, scan).Attributes[model.Region].Value)
+	require.Equal(t, "south", final.row(closing, scan, "CREATED 12:00").Attributes[model.Region].Value)
 
 	pings := []any{"CANCELLED 09:58", "PICKED_UP 10:00"} // the closing makes the row keep a history from the start
 	for minute := range 69 {
@@ -202,24 +204,24 @@ func TestExamplesOfHistories(t *testing.T) {
 
 func TestExamplesOfDeletes(t *testing.T) {
 	x := newExample()
-	cleanup := x.deleted("10:30", codecs.Correction{Requires: codecs.RequiresClosed})
+	cleanup := x.deleted("10:30", model.Correction{Requires: model.RequiresClosed})
 	require.True(t, x.AdmitDelete(x.row("DELIVERED 10:00"), cleanup))
 	require.False(t, x.AdmitDelete(x.row("PICKED_UP 10:00"), cleanup))
 	require.False(t, x.AdmitDelete(x.row("DELIVERED 11:00"), cleanup))
 
-	undated := x.deleted("09:00", codecs.Correction{Undated: true})
+	undated := x.deleted("09:00", model.Correction{Undated: true})
 	require.True(t, x.AdmitDelete(x.row("PICKED_UP 10:00"), undated))
 	require.Equal(t, clockNanos("10:00")+1, undated.OccurredAt)
 
-	require.True(t, x.EndedByDelete(x.row("PICKED_UP 10:00", x.deleted("10:30", codecs.Correction{}))))
-	require.True(t, x.CleanedUp(x.row("DELIVERED 10:00", x.deleted("10:30", codecs.Correction{}))))
+	require.True(t, x.EndedByDelete(x.row("PICKED_UP 10:00", x.deleted("10:30", model.Correction{}))))
+	require.True(t, x.CleanedUp(x.row("DELIVERED 10:00", x.deleted("10:30", model.Correction{}))))
 }
 
 func TestExamplesOfEndings(t *testing.T) {
 	x := newExample()
 	row := x.row("DELIVERED 10:00")
 	ending := x.ending(t, row)
-	after := func(ending *codecs.Row, text string) *codecs.Row {
+	after := func(ending *model.Row, text string) *model.Row {
 		return x.Merge(ending, x.event(text), counting.NewStreamTime()).Row
 	}
 
@@ -247,7 +249,7 @@ func TestExamplesOfEndings(t *testing.T) {
 
 	keepsAssigned := func(pickup string) bool {
 		ending := x.ending(t, x.row("CREATED 09:00", "ASSIGNED 09:20", pickup, "DELIVERED 12:00"))
-		return slices.ContainsFunc(ending.Timeline, func(t codecs.StatusTimes) bool { return t.Status == status("ASSIGNED") })
+		return slices.ContainsFunc(ending.Timeline, func(t model.StatusTimes) bool { return t.Status == status("ASSIGNED") })
 	}
 	require.False(t, keepsAssigned("PICKED_UP 09:40"))
 	require.True(t, keepsAssigned("PICKED_UP 10:15"))
@@ -256,7 +258,7 @@ func TestExamplesOfEndings(t *testing.T) {
 
 func TestExamplesOfReplacements(t *testing.T) {
 	x := newExample()
-	replace := func(row *codecs.Row, retract []string, add ...*codecs.Event) string {
+	replace := func(row *model.Row, retract []string, add ...*model.Event) string {
 		r := &counting.Replacement{DeliveryID: "a"}
 		for _, clock := range retract {
 			r.Retract = append(r.Retract, clockNanos(clock))
@@ -267,9 +269,9 @@ func TestExamplesOfReplacements(t *testing.T) {
 		next, _ := x.Replace(row, nil, r, counting.NewStreamTime())
 		return x.describe(next)
 	}
-	byOperator := x.corrected("PICKED_UP 10:00", codecs.Correction{Kind: codecs.CorrectionClose})
-	tombstone := x.deleted("10:00", codecs.Correction{Undated: true})
-	marked := x.deleted("10:00", codecs.Correction{Kind: codecs.CorrectionRemove, Reason: "the row is marked as removed", Undated: true})
+	byOperator := x.corrected("PICKED_UP 10:00", model.Correction{Kind: model.CorrectionClose})
+	tombstone := x.deleted("10:00", model.Correction{Undated: true})
+	marked := x.deleted("10:00", model.Correction{Kind: model.CorrectionRemove, Reason: "the row is marked as removed", Undated: true})
 
 	require.Equal(t, "PICKED_UP 10:00, opened 09:00", replace(x.row("CREATED 09:00", "DELIVERED 10:00"), []string{"10:00"}, x.event("PICKED_UP 10:00")))
 	require.Equal(t, "PICKED_UP 10:00, opened 10:00", replace(x.row("ASSIGNED 09:00", byOperator), []string{"09:00", "10:00"}))

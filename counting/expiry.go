@@ -6,34 +6,34 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // StreamTime is how far time has advanced in one partition. It depends only on the records
 // that were read from the partition, never on the wall clock, so replays and replicas agree.
 type StreamTime struct {
-	Clock       int64 // stream time: the latest event time of all valid events; codecs.None before the first
-	Horizon     int64 // eviction watermark: the latest order time in evicted rows; codecs.None if there are none
-	FirstRecord int64 // the timestamp of the first record; codecs.None before it
-	LastRecord  int64 // the latest timestamp of all records; codecs.None before the first
+	Clock       int64 // stream time: the latest event time of all valid events; model.None before the first
+	Horizon     int64 // eviction watermark: the latest order time in evicted rows; model.None if there are none
+	FirstRecord int64 // the timestamp of the first record; model.None before it
+	LastRecord  int64 // the latest timestamp of all records; model.None before the first
 
 	// Reach is the order time up to which endings have expired or were never recorded.
 	// A running partition keeps only a lower bound here.
 	Reach        int64
 	EndingsUntil int64 // no ending affects a later event, for which Settings.CanBegin holds
-	InputStart   int64 // as in codecs.Endings
+	InputStart   int64 // as in model.Endings
 }
 
 // NoRecordYet is the InputStart of a table whose input has lost its oldest records, until [StreamTime.Record] lowers
 // it.
 const NoRecordYet = math.MaxInt64
 
-// BegunAt names the entry of codecs.Progress.Described with the wall clock time at which such a table began.
+// BegunAt names the entry of model.Progress.Described with the wall clock time at which such a table began.
 const BegunAt = "begun-at"
 
 // SeenFrom returns the time from which a table has seen all of its input: its InputStart, or the time at which it began
 // if a partition was idle then. That depends on the wall clock, so it is for commands, and never for the reach.
-func SeenFrom(checkpointRow *codecs.Progress) int64 {
+func SeenFrom(checkpointRow *model.Progress) int64 {
 	if begun, err := strconv.ParseInt(ValueOf(checkpointRow.Described, BegunAt), 10, 64); err == nil {
 		return min(begun, checkpointRow.Endings.InputStart)
 	}
@@ -42,20 +42,20 @@ func SeenFrom(checkpointRow *codecs.Progress) int64 {
 
 // NewStreamTime returns the stream time before the first record.
 func NewStreamTime() StreamTime {
-	return StreamTime{codecs.None, codecs.None, codecs.None, codecs.None, codecs.None, codecs.None, codecs.None}
+	return StreamTime{model.None, model.None, model.None, model.None, model.None, model.None, model.None}
 }
 
 // StreamTimeOf returns the stream time that a checkpoint row has recorded.
-func StreamTimeOf(p *codecs.Progress) StreamTime {
+func StreamTimeOf(p *model.Progress) StreamTime {
 	if p.Endings.Generation == 0 { // no ending was recorded
-		return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Horizon, codecs.None, codecs.None}
+		return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Horizon, model.None, model.None}
 	}
 	return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until, p.Endings.InputStart}
 }
 
 // Record advances the record times by a record with timestamp t.
 func (at *StreamTime) Record(t int64) {
-	if at.FirstRecord == codecs.None {
+	if at.FirstRecord == model.None {
 		at.FirstRecord, at.InputStart = t, min(at.InputStart, t)
 	}
 	at.LastRecord = max(at.LastRecord, t)
@@ -65,14 +65,14 @@ func (at *StreamTime) Record(t int64) {
 // must span more than the allowed lateness. Before that the input may still be an initial
 // snapshot, whose events come in random order and only look late.
 func (s *Settings) CanForget(at StreamTime) bool {
-	return at.FirstRecord != codecs.None && at.LastRecord >= AddDuration(at.FirstRecord, s.Lateness)
+	return at.FirstRecord != model.None && at.LastRecord >= AddDuration(at.FirstRecord, s.Lateness)
 }
 
 // RowState is the state of a delivery at a given stream time.
 type RowState struct {
-	Status    codecs.Status // may be ABANDONED, which no event says
+	Status    model.Status // may be ABANDONED, which no event says
 	Closed    bool
-	ClosedAt  int64 // codecs.None while live
+	ClosedAt  int64 // model.None while live
 	Due       int64 // the state changes when stream time passes this time; math.MaxInt64 if never
 	Forgotten bool  // evicted: the delivery is unknown again, even if its tombstone is not written yet
 	// Removed means that the delivery is in no count. It is Closed too, but has no outcome and no ClosedAt.
@@ -80,10 +80,10 @@ type RowState struct {
 }
 
 // RowState derives the state of a delivery from its row and the stream time of its partition.
-func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
+func (s *Settings) RowState(row *model.Row, at StreamTime) RowState {
 	switch {
 	case removed(row):
-		st := s.closedState(row.Winner.Status, codecs.None, AddDuration(MaxEventTime(row), s.keepsAbandoned()), at)
+		st := s.closedState(row.Winner.Status, model.None, AddDuration(MaxEventTime(row), s.keepsAbandoned()), at)
 		st.Removed = true
 		return st
 	case s.Lifecycle.Terminal(row.Winner.Status):
@@ -95,7 +95,7 @@ func (s *Settings) RowState(row *codecs.Row, at StreamTime) RowState {
 }
 
 // liveOrAbandonedState is the state of a row whose status is not terminal.
-func (s *Settings) liveOrAbandonedState(row *codecs.Row, at StreamTime) RowState {
+func (s *Settings) liveOrAbandonedState(row *model.Row, at StreamTime) RowState {
 	if row.Summarized.Status == s.Lifecycle.Abandoned() { // whatever --abandon-after is by now
 		return s.AbandonedState(row.Summarized.ClosedAt, at)
 	}
@@ -103,7 +103,7 @@ func (s *Settings) liveOrAbandonedState(row *codecs.Row, at StreamTime) RowState
 	if end < at.Clock {
 		return s.AbandonedState(end, at)
 	}
-	return RowState{Status: row.Winner.Status, ClosedAt: codecs.None, Due: end}
+	return RowState{Status: row.Winner.Status, ClosedAt: model.None, Due: end}
 }
 
 // AbandonsAt returns the stream time after which a live delivery is abandoned, given its [ActiveAt]; math.MaxInt64 if
@@ -116,17 +116,17 @@ func (s *Settings) AbandonsAt(active int64) int64 {
 }
 
 // removed reports whether the latest event of row is a removal.
-func removed(row *codecs.Row) bool {
+func removed(row *model.Row) bool {
 	if row.Corrections == "" {
 		return false
 	}
 	c := row.Correction()
-	return c != nil && c.Kind == codecs.CorrectionRemove
+	return c != nil && c.Kind == model.CorrectionRemove
 }
 
 // ClosedAt returns when a row with a terminal status closed, also if its delivery was removed. That is when the status
 // began, so repeating it does not close the delivery again. A correction within that stay can state another time.
-func (s *Settings) ClosedAt(row *codecs.Row) int64 {
+func (s *Settings) ClosedAt(row *model.Row) int64 {
 	since := row.StatusSince()
 	if row.Corrections != "" {
 		if at, stated := s.Lifecycle.StatedClosing(row, since); stated {
@@ -153,7 +153,7 @@ func (s *Settings) keepsAbandoned() time.Duration {
 
 // keepsClosed returns how long the row of a delivery with this outcome is kept. An ending has neither the order ID nor
 // the attributes, so after a failed attempt the row waits for the next one, as long as a live row would.
-func (s *Settings) keepsClosed(outcome codecs.Status) time.Duration {
+func (s *Settings) keepsClosed(outcome model.Status) time.Duration {
 	if !s.Lifecycle.FailedAttempt(outcome) {
 		return s.Lateness
 	}
@@ -161,7 +161,7 @@ func (s *Settings) keepsClosed(outcome codecs.Status) time.Duration {
 }
 
 // closedState returns the state of a closed row that is evicted when stream time passes due.
-func (s *Settings) closedState(status codecs.Status, closedAt, due int64, at StreamTime) RowState {
+func (s *Settings) closedState(status model.Status, closedAt, due int64, at StreamTime) RowState {
 	return RowState{
 		Status:    status,
 		Closed:    true,
@@ -172,16 +172,16 @@ func (s *Settings) closedState(status codecs.Status, closedAt, due int64, at Str
 }
 
 // IsHeld reports whether a closed row stays beyond its due time because an old event has changed it; see heldUntil.
-func (s *Settings) IsHeld(row *codecs.Row) bool {
+func (s *Settings) IsHeld(row *model.Row) bool {
 	return row.Changed != 0 && s.Lifecycle.Terminal(row.Winner.Status)
 }
 
 // Closing returns what the last summary of a delivery in this state must say.
-func (st RowState) Closing() codecs.Closing {
+func (st RowState) Closing() model.Closing {
 	if !st.Closed || st.Removed {
-		return codecs.Closing{}
+		return model.Closing{}
 	}
-	return codecs.Closing{Status: st.Status, ClosedAt: st.ClosedAt}
+	return model.Closing{Status: st.Status, ClosedAt: st.ClosedAt}
 }
 
 // Retention returns for how much stream time a missed event can affect a count: its delivery is

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 func TestRowState(t *testing.T) {
@@ -24,13 +24,13 @@ func TestRowState(t *testing.T) {
 	type standing = counting.RowState
 	tests := []struct {
 		name       string
-		row        *codecs.Row
+		row        *model.Row
 		streamTime float64
 		gate       bool
 		want       standing
 	}{
-		{"live", live, 2, true, standing{status("ASSIGNED"), false, codecs.None, sec(22), false, false}},
-		{"live at the last moment", live, 22, true, standing{status("ASSIGNED"), false, codecs.None, sec(22), false, false}},
+		{"live", live, 2, true, standing{status("ASSIGNED"), false, model.None, sec(22), false, false}},
+		{"live at the last moment", live, 22, true, standing{status("ASSIGNED"), false, model.None, sec(22), false, false}},
 		{"abandoned beyond it", live, 22.001, true, standing{abandoned, true, sec(22), sec(27), false, false}},
 		{"abandoned at its last moment", live, 27, true, standing{abandoned, true, sec(22), sec(27), false, false}},
 		{"abandoned and evicted", live, 27.001, true, standing{abandoned, true, sec(22), sec(27), true, false}},
@@ -40,12 +40,12 @@ func TestRowState(t *testing.T) {
 		{"evicted beyond it", closed, 8.001, true, standing{status("DELIVERED"), true, sec(3), sec(8), true, false}},
 		{"not while the gate is shut", closed, 100, false, standing{status("DELIVERED"), true, sec(3), sec(8), false, false}},
 		{"evicted beyond the greatest merged time", backdated, 11, true, standing{status("DELIVERED"), true, sec(2), sec(11), false, false}},
-		{"a clock error beyond the lateness starts a new delivery", reused, 14, true, standing{status("ASSIGNED"), false, codecs.None, sec(29), false, false}},
-		{"the greatest merged time counts", behind, 28, true, standing{status("PICKED_UP"), false, codecs.None, sec(29), false, false}},
+		{"a clock error beyond the lateness starts a new delivery", reused, 14, true, standing{status("ASSIGNED"), false, model.None, sec(29), false, false}},
+		{"the greatest merged time counts", behind, 28, true, standing{status("PICKED_UP"), false, model.None, sec(29), false, false}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			at := counting.StreamTime{Clock: sec(tt.streamTime), Horizon: codecs.None, FirstRecord: sec(0), LastRecord: sec(4.999)}
+			at := counting.StreamTime{Clock: sec(tt.streamTime), Horizon: model.None, FirstRecord: sec(0), LastRecord: sec(4.999)}
 			if tt.gate {
 				at.LastRecord = sec(5)
 			}
@@ -56,15 +56,15 @@ func TestRowState(t *testing.T) {
 
 func TestRowStateWithoutAbandonment(t *testing.T) {
 	s := eternalSettings()
-	at := counting.StreamTime{Clock: sec(1e9), Horizon: codecs.None, FirstRecord: sec(0), LastRecord: sec(1e9)}
-	require.Equal(t, counting.RowState{Status: status("CREATED"), ClosedAt: codecs.None, Due: math.MaxInt64},
+	at := counting.StreamTime{Clock: sec(1e9), Horizon: model.None, FirstRecord: sec(0), LastRecord: sec(1e9)}
+	require.Equal(t, counting.RowState{Status: status("CREATED"), ClosedAt: model.None, Due: math.MaxInt64},
 		s.RowState(fold(s, event("CREATED", 1)), at))
 }
 
 func TestRowStateWithAbsurdDurations(t *testing.T) {
 	s := shortSettings()
 	s.AbandonAfter, s.Lateness = math.MaxInt64, math.MaxInt64
-	at := counting.StreamTime{Clock: sec(1e6), Horizon: codecs.None, FirstRecord: sec(0), LastRecord: sec(1e6)}
+	at := counting.StreamTime{Clock: sec(1e6), Horizon: model.None, FirstRecord: sec(0), LastRecord: sec(1e6)}
 	require.False(t, s.RowState(fold(s, event("CREATED", 1)), at).Closed)
 	require.False(t, s.RowState(fold(s, event("DELIVERED", 1)), at).Forgotten)
 }

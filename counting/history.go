@@ -5,13 +5,13 @@ import (
 	"math"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Most rows are simple: they have no correction, their statuses follow each other, and at most one is terminal and
 // comes last. The first and last time of each status then describe the row, and transition.go merges an event in place.
 //
-// Any other row lists its events in codecs.Row.History, and is derived from that
+// Any other row lists its events in model.Row.History, and is derived from that
 // list anew after each event. That is slower, but no order of arrival needs a rule of its own.
 //
 // The examples in this file have an allowed lateness of one hour.
@@ -25,30 +25,30 @@ const maxHistory = 64
 // history collects what rows, endings and events say about one delivery ID.
 type history struct {
 	settings    *Settings
-	events      []codecs.OrderKey // after sort: by order time and rank, one for each fact; see sameFact
+	events      []model.OrderKey // after sort: by order time and rank, one for each fact; see sameFact
 	attributes  []carried
 	rawStatuses []carried
-	corrections []codecs.CorrectedEvent
-	schedule    codecs.Schedule
+	corrections []model.CorrectedEvent
+	schedule    model.Schedule
 	reports     []report
-	placements  []placement          // derived from reports, by place
-	unmarked    int64                // as codecs.Row.UnmarkedAt, or a later statusSetAt
-	thinned     int64                // as codecs.Row.ThinnedUntil
-	partial     int64                // as codecs.Row.PartialUntil
-	times       []codecs.StatusStart // memory for addRow
-	stored      codecs.History       // memory for decoding and encoding
+	placements  []placement         // derived from reports, by place
+	unmarked    int64               // as model.Row.UnmarkedAt, or a later statusSetAt
+	thinned     int64               // as model.Row.ThinnedUntil
+	partial     int64               // as model.Row.PartialUntil
+	times       []model.StatusStart // memory for addRow
+	stored      model.History       // memory for decoding and encoding
 }
 
 // carried is the value of an attribute or a raw status, with the event that has carried it.
 type carried struct {
-	attribute codecs.Attribute
+	attribute model.Attribute
 	value     string
-	by        codecs.OrderKey
+	by        model.OrderKey
 }
 
 // needsHistory reports whether row is not simple after e. For example, a row with DELIVERED at 10:00 stays simple
 // after PICKED_UP at 09:30. That row needs a history after PICKED_UP at 10:30, and after CANCELLED at any time.
-func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
+func (s *Settings) needsHistory(row *model.Row, e *model.Event) bool {
 	if row.History != "" || row.Corrections != "" {
 		return true
 	}
@@ -59,9 +59,9 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	if s.OrderBy == BySequence && sequenceContradictsTime(KeyOf(e), row.Winner) {
 		return true
 	}
-	closing, closedAt, lastLive := codecs.Unknown, int64(0), e.OccurredAt
+	closing, closedAt, lastLive := model.Unknown, int64(0), e.OccurredAt
 	if s.Lifecycle.Terminal(e.Status) {
-		closing, closedAt, lastLive = e.Status, e.OccurredAt, codecs.None
+		closing, closedAt, lastLive = e.Status, e.OccurredAt, model.None
 	}
 	for _, t := range row.Timeline {
 		if t.Status == e.Status && s.needsMiddleTime(t, e.OccurredAt) {
@@ -70,7 +70,7 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 		switch {
 		case !s.Lifecycle.Terminal(t.Status):
 			lastLive = max(lastLive, t.Last)
-		case closing == codecs.Unknown:
+		case closing == model.Unknown:
 			closing, closedAt = t.Status, t.First
 		case closing == t.Status:
 			closedAt = min(closedAt, t.First)
@@ -80,13 +80,13 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	}
 	// A live status can win a tie by its rank or its sequence, and is then overruled.
 	tiesWithProtected := lastLive == closedAt && s.Lifecycle.Protection(closing) > 0
-	return closing != codecs.Unknown && (lastLive > closedAt || tiesWithProtected)
+	return closing != model.Unknown && (lastLive > closedAt || tiesWithProtected)
 }
 
 // sequenceContradictsRank reports whether two events have the same time, and their sequences order them against
 // the ranks of their statuses. A timeline orders equal times by rank, so it would give the following stay to the
 // wrong status. An example is PICKED_UP at 10:00 with sequence 1, and ASSIGNED at 10:00 with sequence 2.
-func sequenceContradictsRank(e *codecs.Event, latest *codecs.OrderKey) bool {
+func sequenceContradictsRank(e *model.Event, latest *model.OrderKey) bool {
 	if e.OccurredAt != latest.OccurredAt || !e.Sequenced || !latest.Sequenced() {
 		return false
 	}
@@ -99,13 +99,13 @@ func sequenceContradictsRank(e *codecs.Event, latest *codecs.OrderKey) bool {
 //
 // Example: ASSIGNED is sent at 09:00, 09:50 and 10:40. After a late CANCELLED at 09:10, only the event of 09:50
 // shows that the delivery was reopened, and that 10:40 starts no new one.
-func (s *Settings) needsMiddleTime(t codecs.StatusTimes, occurredAt int64) bool {
+func (s *Settings) needsMiddleTime(t model.StatusTimes, occurredAt int64) bool {
 	isThirdTime := t.First != t.Last && t.First != occurredAt && t.Last != occurredAt
 	return isThirdTime && max(t.Last, occurredAt) > AddDuration(min(t.First, occurredAt), s.Lateness)
 }
 
 // mergeHistory returns row after e, or row itself if e adds nothing. row may be nil. It reuses the memory of buffer.
-func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime, buffer *MergeBuffer) *codecs.Row {
+func (s *Settings) mergeHistory(row *model.Row, e *model.Event, at StreamTime, buffer *MergeBuffer) *model.Row {
 	h := &buffer.history
 	h.settings = s
 	h.reset()
@@ -134,7 +134,7 @@ func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime,
 // interruptedBy reports whether e is a new event between two events that share another status. An example is
 // PICKED_UP at 09:30 between ASSIGNED at 09:00 and ASSIGNED at 10:00. The stay after e then starts at the next
 // repeat, so its start is uncertain if repeats have been dropped.
-func (h *history) interruptedBy(e *codecs.Event) bool {
+func (h *history) interruptedBy(e *model.Event) bool {
 	events := h.byEventTime()
 	i, known := slices.BinarySearchFunc(events, KeyOf(e), compareEventTimes)
 	if known || i == 0 || i == len(events) {
@@ -144,11 +144,11 @@ func (h *history) interruptedBy(e *codecs.Event) bool {
 }
 
 // byEventTime returns the events in the order of stays, which ignores the terminal skew.
-func (h *history) byEventTime() []codecs.OrderKey {
+func (h *history) byEventTime() []model.OrderKey {
 	return slices.SortedFunc(slices.Values(h.events), compareEventTimes)
 }
 
-func compareEventTimes(a, b codecs.OrderKey) int {
+func compareEventTimes(a, b model.OrderKey) int {
 	return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Status, b.Status))
 }
 
@@ -160,7 +160,7 @@ func (h *history) reset() {
 }
 
 // addStored adds an encoded history. shown are the corrections of its row. The history repeats them if it has others.
-func (h *history) addStored(encoded string, shown codecs.Corrections) error {
+func (h *history) addStored(encoded string, shown model.Corrections) error {
 	if err := h.settings.Lifecycle.ReadHistory(encoded, &h.stored); err != nil {
 		return err //nolint:wrapcheck // callers name the row or the ending
 	}
@@ -176,14 +176,14 @@ func (h *history) addStored(encoded string, shown codecs.Corrections) error {
 	return nil
 }
 
-func (h *history) addRow(row *codecs.Row) {
+func (h *history) addRow(row *model.Row) {
 	if row.History != "" {
 		_ = h.addStored(row.History, row.Corrections) // validated when the row was read
 	} else {
 		first := len(h.events)
 		h.times = row.EventTimes(h.times[:0])
 		for _, t := range h.times {
-			h.events = append(h.events, codecs.OrderKey{OccurredAt: t.Since, Status: t.Status})
+			h.events = append(h.events, model.OrderKey{OccurredAt: t.Since, Status: t.Status})
 		}
 		h.identify(h.events[first:], row.Corrections) // a stored simple row can have corrections
 	}
@@ -195,7 +195,7 @@ func (h *history) addRow(row *codecs.Row) {
 	}
 	for i := range row.Attributes {
 		if a := &row.Attributes[i]; a.Value != "" {
-			h.attributes = append(h.attributes, carried{codecs.Attribute(i), a.Value, *cmp.Or(a.Key, &row.Winner)})
+			h.attributes = append(h.attributes, carried{model.Attribute(i), a.Value, *cmp.Or(a.Key, &row.Winner)})
 			if a.Key != nil {
 				h.events = append(h.events, *a.Key)
 			}
@@ -203,14 +203,14 @@ func (h *history) addRow(row *codecs.Row) {
 	}
 }
 
-func (h *history) addEvent(e *codecs.Event) {
+func (h *history) addEvent(e *model.Event) {
 	if isDelete(e.Correction) {
 		// A stored row can have a delete as a real event. If e is the latest event again, no copy without the
 		// hash may remain, because that copy would stay a real event.
 		h.sort()
 	}
 	if isKept(e.Correction) {
-		h.addCorrections(codecs.CorrectedEventOf(h.settings.Lifecycle, e))
+		h.addCorrections(model.CorrectedEventOf(h.settings.Lifecycle, e))
 	}
 	key := KeyOf(e)
 	h.events = append(h.events, key)
@@ -223,7 +223,7 @@ func (h *history) addEvent(e *codecs.Event) {
 	h.rawStatuses = append(h.rawStatuses, carried{value: e.RawStatus, by: key})
 	for a, value := range e.Attributes {
 		if value != "" {
-			h.attributes = append(h.attributes, carried{codecs.Attribute(a), value, key})
+			h.attributes = append(h.attributes, carried{model.Attribute(a), value, key})
 		}
 	}
 	if scheduled, some := scheduledBy(e); some {
@@ -232,11 +232,11 @@ func (h *history) addEvent(e *codecs.Event) {
 }
 
 // removeEvents removes some events with all that they carried.
-func (h *history) removeEvents(chosen func(codecs.OrderKey) bool) {
+func (h *history) removeEvents(chosen func(model.OrderKey) bool) {
 	h.events = slices.DeleteFunc(h.events, chosen)
 	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return chosen(a.by) })
 	h.rawStatuses = slices.DeleteFunc(h.rawStatuses, func(a carried) bool { return chosen(a.by) })
-	h.schedule = slices.DeleteFunc(h.schedule, func(e codecs.Scheduled) bool { return chosen(h.eventOf(e)) })
+	h.schedule = slices.DeleteFunc(h.schedule, func(e model.Scheduled) bool { return chosen(h.eventOf(e)) })
 	h.reports = slices.DeleteFunc(h.reports, func(r report) bool { return chosen(r.event) })
 }
 
@@ -244,12 +244,12 @@ func (h *history) removeEvents(chosen func(codecs.OrderKey) bool) {
 func (h *history) sort() {
 	slices.SortFunc(h.events, h.compare)
 	if len(h.corrections) == 0 {
-		h.events = slices.CompactFunc(h.events, func(a, b codecs.OrderKey) bool { return sameTimeAndStatus(&a, &b) })
+		h.events = slices.CompactFunc(h.events, func(a, b model.OrderKey) bool { return sameTimeAndStatus(&a, &b) })
 		return
 	}
 	kept := h.events[:0]
 	for _, e := range h.events { // the report of a correction can place it between two copies of another fact
-		if !slices.ContainsFunc(kept, func(other codecs.OrderKey) bool { return h.sameFact(&other, &e) }) {
+		if !slices.ContainsFunc(kept, func(other model.OrderKey) bool { return h.sameFact(&other, &e) }) {
 			kept = append(kept, e)
 		}
 	}
@@ -257,7 +257,7 @@ func (h *history) sort() {
 }
 
 // compare orders by time alone, because the sequences of a reused ID begin again.
-func (h *history) compare(a, b codecs.OrderKey) int {
+func (h *history) compare(a, b model.OrderKey) int {
 	if c := cmp.Compare(h.orderTime(&a), h.orderTime(&b)); c != 0 {
 		return c
 	}
@@ -275,7 +275,7 @@ func (h *history) compare(a, b codecs.OrderKey) int {
 //
 // Example: of DELIVERED at 10:00, CREATED at 12:00, DELIVERED at 13:00 and DELIVERED at 13:30, the current delivery
 // starts at 12:00, and its closing is the event of 13:00.
-func (h *history) current(events []codecs.OrderKey) (start int, closing *codecs.OrderKey) {
+func (h *history) current(events []model.OrderKey) (start int, closing *model.OrderKey) {
 	l, reuse := h.settings.Lifecycle, ReuseRule{h.settings.Lifecycle, h.settings.Lateness}
 	for i := range events {
 		e := &events[i]
@@ -297,7 +297,7 @@ func (h *history) current(events []codecs.OrderKey) (start int, closing *codecs.
 }
 
 // closingAfter returns the closing of a delivery after its next event. A closing is nil while the delivery is live.
-func closingAfter(l *codecs.Lifecycle, closing, next *codecs.OrderKey) *codecs.OrderKey {
+func closingAfter(l *model.Lifecycle, closing, next *model.OrderKey) *model.OrderKey {
 	switch {
 	case closing != nil && keepsClosing(l, closing.Status, next.Status):
 		return closing
@@ -309,12 +309,12 @@ func closingAfter(l *codecs.Lifecycle, closing, next *codecs.OrderKey) *codecs.O
 
 // keepsClosing reports whether an event with this status leaves an earlier closing in place: the event repeats the
 // outcome, or a final outcome outranks the event.
-func keepsClosing(l *codecs.Lifecycle, outcome, status codecs.Status) bool {
+func keepsClosing(l *model.Lifecycle, outcome, status model.Status) bool {
 	return status == outcome || l.Final(outcome) && !l.Final(status)
 }
 
 // row derives the row of the current delivery. Its strings point into what was added.
-func (h *history) row() *codecs.Row {
+func (h *history) row() *model.Row {
 	events, shown := h.counted()
 	first, _ := h.current(events)
 	start := int64(math.MinInt64) // an event that yields still has its attributes, and may be the first
@@ -322,22 +322,22 @@ func (h *history) row() *codecs.Row {
 	if first > 0 {
 		start = h.orderTime(&events[0])
 	}
-	row := &codecs.Row{Horizon: codecs.None, Winner: h.latest(events)}
+	row := &model.Row{Horizon: model.None, Winner: h.latest(events)}
 	for _, raw := range h.rawStatuses {
 		if raw.by == row.Winner {
 			row.RawStatus = raw.value
 		}
 	}
 	for _, e := range events {
-		n := slices.IndexFunc(row.Timeline, func(t codecs.StatusTimes) bool { return t.Status == e.Status })
+		n := slices.IndexFunc(row.Timeline, func(t model.StatusTimes) bool { return t.Status == e.Status })
 		if n >= 0 {
 			t := &row.Timeline[n]
 			t.First, t.Last = min(t.First, e.OccurredAt), max(t.Last, e.OccurredAt)
 		} else {
-			row.Timeline = append(row.Timeline, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
+			row.Timeline = append(row.Timeline, model.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
 		}
 	}
-	slices.SortFunc(row.Timeline, func(a, b codecs.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
+	slices.SortFunc(row.Timeline, func(a, b model.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
 	row.Since = h.since(events, &row.Winner, shown)
 	row.Corrections = h.shownIn(row, shown)
 
@@ -391,7 +391,7 @@ func (h *history) keepCandidates() {
 //
 // Example: with ASSIGNED at 09:00 and at 10:00, the status began at 09:00. After a late PICKED_UP at 09:30, the
 // status began at 10:00.
-func (h *history) since(events []codecs.OrderKey, latest *codecs.OrderKey, corrections []codecs.CorrectedEvent) int64 {
+func (h *history) since(events []model.OrderKey, latest *model.OrderKey, corrections []model.CorrectedEvent) int64 {
 	l := h.settings.Lifecycle
 	if l.Terminal(latest.Status) {
 		events = h.withoutOverruled(events)
@@ -399,7 +399,7 @@ func (h *history) since(events []codecs.OrderKey, latest *codecs.OrderKey, corre
 	events = h.settings.inSequence(events)
 	since, interruption := latest.OccurredAt, -1
 	for i, e := range events {
-		undone := slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
+		undone := slices.ContainsFunc(corrections, func(c model.CorrectedEvent) bool {
 			return c.Terminal && IsAt(l, &c, &e)
 		})
 		outranked := l.Final(latest.Status) && !l.Final(e.Status)
@@ -425,11 +425,11 @@ func (h *history) since(events []codecs.OrderKey, latest *codecs.OrderKey, corre
 //
 // Example: a delivery is CANCELLED at 09:58, and then has PICKED_UP each minute from 10:00 to 11:09. Of those 71
 // events, the history drops the seven from 10:01 to 10:07.
-func (h *history) limit(row *codecs.Row, start int64) {
+func (h *history) limit(row *model.Row, start int64) {
 	if len(h.events) <= maxHistory {
 		return
 	}
-	first := slices.IndexFunc(h.events, func(e codecs.OrderKey) bool { return h.orderTime(&e) >= start })
+	first := slices.IndexFunc(h.events, func(e model.OrderKey) bool { return h.orderTime(&e) >= start })
 	if first > 0 {
 		h.events, h.attributes, h.schedule = h.events[first:], nil, nil
 	}
@@ -455,23 +455,23 @@ func (h *history) limit(row *codecs.Row, start int64) {
 }
 
 // showsTimeOf reports whether row shows the time of e, as the start of its status or in its timeline.
-func showsTimeOf(row *codecs.Row, e *codecs.OrderKey) bool {
-	return e.OccurredAt == row.Since || slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool {
+func showsTimeOf(row *model.Row, e *model.OrderKey) bool {
+	return e.OccurredAt == row.Since || slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool {
 		return t.Status == e.Status && (t.First == e.OccurredAt || t.Last == e.OccurredAt)
 	})
 }
 
 // appendTo appends the encoded events and attributes, with corrections unless a row holds them all.
-func (h *history) appendTo(b []byte, corrections codecs.Corrections) []byte {
+func (h *history) appendTo(b []byte, corrections model.Corrections) []byte {
 	h.stored.Attributes = h.stored.Attributes[:0]
 	for i := range h.attributes {
 		a := &h.attributes[i]
-		if n := slices.IndexFunc(h.events, func(e codecs.OrderKey) bool { return h.sameFact(&e, &a.by) }); n >= 0 {
-			h.stored.Attributes = append(h.stored.Attributes, codecs.CarriedAttribute{Attribute: a.attribute, Event: n, Value: a.value})
+		if n := slices.IndexFunc(h.events, func(e model.OrderKey) bool { return h.sameFact(&e, &a.by) }); n >= 0 {
+			h.stored.Attributes = append(h.stored.Attributes, model.CarriedAttribute{Attribute: a.attribute, Event: n, Value: a.value})
 		}
 	}
 	h.stored.Reports = h.storedReports(h.stored.Reports[:0])
-	return h.settings.Lifecycle.AppendHistory(b, &codecs.History{
+	return h.settings.Lifecycle.AppendHistory(b, &model.History{
 		Events: h.events, Attributes: h.stored.Attributes, Schedule: h.schedule, Corrections: corrections,
 		Reports: h.stored.Reports, UnmarkedAt: h.unmarked,
 	})
@@ -481,13 +481,13 @@ func (h *history) appendTo(b []byte, corrections codecs.Corrections) []byte {
 //
 // Example: row has CANCELLED at 10:00, and a second delivery from ASSIGNED at 12:00. A late CREATED at 10:30
 // reopens the first delivery, so next includes the closing of 10:00.
-func (s *Settings) Joins(row, next *codecs.Row) bool {
+func (s *Settings) Joins(row, next *model.Row) bool {
 	if row.History == "" || next.OpenedAt() >= row.OpenedAt() {
 		return false
 	}
 	h := &history{settings: s}
 	h.addRow(row)
-	return slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool {
+	return slices.ContainsFunc(h.events, func(e model.OrderKey) bool {
 		return s.Lifecycle.Terminal(e.Status) && next.OpenedAt() <= e.OccurredAt && e.OccurredAt < row.OpenedAt()
 	})
 }

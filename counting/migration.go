@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // This file migrates tables of the counting rules 1 to 3. Their rows have the current format, and their
@@ -17,13 +18,13 @@ var ErrNotMigrated = errors.New("the table has the counting rules of an earlier 
 	"restart every processor with this release, which migrates the table (docs/how-to/upgrade.md)")
 
 // NeedsMigration reports whether stored settings are those of the counting rules 1 to 3. The first are not named.
-func NeedsMigration(stored []codecs.Setting) bool {
+func NeedsMigration(stored []model.Setting) bool {
 	return len(stored) > 0 && slices.Contains([]string{"", "2", "3"}, ValueOf(stored, versionSetting))
 }
 
 // Unmigrated returns the checkpoint rows that need the migration. rows may have nil entries.
-func Unmigrated(rows []*codecs.Progress) []*codecs.Progress {
-	return slices.DeleteFunc(slices.Clone(rows), func(row *codecs.Progress) bool { return row == nil || !NeedsMigration(row.Settings) })
+func Unmigrated(rows []*model.Progress) []*model.Progress {
+	return slices.DeleteFunc(slices.Clone(rows), func(row *model.Progress) bool { return row == nil || !NeedsMigration(row.Settings) })
 }
 
 // MigrationError is returned for settings that would change a table and migrate it at once. The effect of a change
@@ -37,7 +38,7 @@ func (e *MigrationError) Error() string {
 }
 
 // CheckMigration returns a *MigrationError unless s has the settings of checkpoint rows that need the migration.
-func (s *Settings) CheckMigration(rows ...*codecs.Progress) error {
+func (s *Settings) CheckMigration(rows ...*model.Progress) error {
 	for _, row := range rows {
 		differences := slices.DeleteFunc(s.migrated().differences(row.Settings), func(d SettingDifference) bool {
 			if d.Name == "mapping" && s.Decoder != nil {
@@ -56,7 +57,7 @@ func (s *Settings) CheckMigration(rows ...*codecs.Progress) error {
 // restart, a processor that does not know them can take over a migrated partition.
 func (s *Settings) migrated() *Settings {
 	other := *s
-	other.Lifecycle, _ = s.Lifecycle.AsStored(s.Lifecycle.FormerVersion(), codecs.OutcomeMarks{}) // no mark, so no error
+	other.Lifecycle, _ = s.Lifecycle.AsStored(s.Lifecycle.FormerVersion(), model.OutcomeMarks{}) // no mark, so no error
 	other.RemovesDeleted = false
 	return &other
 }
@@ -65,7 +66,7 @@ func (s *Settings) migrated() *Settings {
 //
 // They keep the number of the former settings. With another number, the counts would wait until all partitions have it,
 // so the first restarted replica could not become ready, and a rolling restart would never reach the second.
-func (s *Settings) Migrate(row *codecs.Progress, d *codecs.Decoder) (SettingsLog, error) {
+func (s *Settings) Migrate(row *model.Progress, d *input.Decoder) (SettingsLog, error) {
 	if err := s.CheckMigration(row); err != nil {
 		return SettingsLog{}, err
 	}

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -12,14 +12,14 @@ import (
 // verdict or count can depend on them.
 
 // NamedAfter returns the named attributes of row, which may be nil, after e.
-func NamedAfter(row *codecs.Row, e *codecs.Event) named.Values {
+func NamedAfter(row *model.Row, e *model.Event) named.Values {
 	if row == nil {
 		return withNamed("", e)
 	}
 	return withNamed(row.Named, e)
 }
 
-func withNamed(values named.Values, e *codecs.Event) named.Values {
+func withNamed(values named.Values, e *model.Event) named.Values {
 	if e.Named == "" {
 		return values
 	}
@@ -27,29 +27,29 @@ func withNamed(values named.Values, e *codecs.Event) named.Values {
 }
 
 // StampOf returns the stamp of the named attributes of e.
-func StampOf(e *codecs.Event) named.Stamp {
+func StampOf(e *model.Event) named.Stamp {
 	return named.Stamp{At: e.OccurredAt, Sequence: e.Sequence, Rank: uint8(e.Status)}
 }
 
 // SameNamed reports whether the current deliveries of two rows have the same texts in their named attributes.
-func SameNamed(a, b *codecs.Row) bool {
+func SameNamed(a, b *model.Row) bool {
 	return maps.Equal(a.CurrentNamed().Map(), b.CurrentNamed().Map())
 }
 
 // IsFromExport reports whether reconcile has written a value of row, by a repair or with a correction. Any other value
 // has the time and the status of an event, and a repair is stamped above those.
-func IsFromExport(l *codecs.Lifecycle, row *codecs.Row, v *named.Value) bool {
-	stamp := codecs.OrderKey{OccurredAt: v.At, Status: codecs.Status(v.Rank)}
-	isCorrection := func(c codecs.CorrectedEvent) bool {
-		return c.Kind == codecs.CorrectionReconcile && IsAt(l, &c, &stamp)
+func IsFromExport(l *model.Lifecycle, row *model.Row, v *named.Value) bool {
+	stamp := model.OrderKey{OccurredAt: v.At, Status: model.Status(v.Rank)}
+	isCorrection := func(c model.CorrectedEvent) bool {
+		return c.Kind == model.CorrectionReconcile && IsAt(l, &c, &stamp)
 	}
-	hasEvent := func(t codecs.StatusTimes) bool { return t.Status == stamp.Status && t.First <= v.At && v.At <= t.Last }
+	hasEvent := func(t model.StatusTimes) bool { return t.Status == stamp.Status && t.First <= v.At && v.At <= t.Last }
 	return !slices.ContainsFunc(row.Timeline, hasEvent) || slices.ContainsFunc(row.Corrections.All(), isCorrection)
 }
 
 // changeOnlyNamed returns the result of a replacement that changes no event of known, which is row together with its ending.
 // Both may be nil. An ending has no named attributes to change.
-func (r *Replacement) changeOnlyNamed(row, known *codecs.Row) (next *codecs.Row, changed bool) {
+func (r *Replacement) changeOnlyNamed(row, known *model.Row) (next *model.Row, changed bool) {
 	if row == nil {
 		return known, false
 	}
@@ -79,16 +79,16 @@ func (r *Replacement) retractsValue(v *named.Value) bool {
 //
 // Example: a wrong zone has dated a courier at 19:00. The replacement moves all events to between 09:00 and 10:00,
 // and has no courier. The courier stays, with the time 10:00.
-func (r *Replacement) namedAfter(row, next *codecs.Row) named.Values {
+func (r *Replacement) namedAfter(row, next *model.Row) named.Values {
 	var kept []named.Value
 	if row != nil {
 		for v := range named.Stored(row.Named) {
 			_, retracted := slices.BinarySearch(r.Retract, v.At)
-			hasName := func(e codecs.Event) bool {
+			hasName := func(e model.Event) bool {
 				_, found := named.Find(e.Named, v.Name)
 				return found
 			}
-			hasTime := func(e codecs.Event) bool { return e.OccurredAt == v.At }
+			hasTime := func(e model.Event) bool { return e.OccurredAt == v.At }
 			switch {
 			case r.retractsValue(&v), retracted && slices.ContainsFunc(r.Add, hasName):
 			case !retracted || slices.ContainsFunc(r.Add, hasTime):

@@ -8,15 +8,16 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // An event from before a row makes the processor recall the ending of the ID, which has no named attributes.
 func TestARowKeepsItsNamedAttributesWhenAnEndingIsRecalled(t *testing.T) {
-	s := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour}
-	rowOf := func(status string, at time.Duration, attributes map[string]string) *codecs.Row {
+	s := &counting.Settings{Lifecycle: model.BuiltinLifecycle(), Lateness: time.Hour}
+	rowOf := func(status string, at time.Duration, attributes map[string]string) *model.Row {
 		values, err := codecs.NewNamedAttributes(attributes)
 		require.NoError(t, err)
-		e := &codecs.Event{DeliveryID: "D", OccurredAt: int64(at), Named: values}
+		e := &model.Event{DeliveryID: "D", OccurredAt: int64(at), Named: values}
 		e.Status, _ = s.Lifecycle.Lookup(status)
 		return s.Merge(nil, e, counting.NewStreamTime()).Row
 	}

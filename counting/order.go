@@ -5,15 +5,15 @@ import (
 	"math"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // AddDuration adds d to the time t. None stays None. The sum does not overflow, however
 // absurd the timestamp of a record is.
 func AddDuration(t int64, d time.Duration) int64 {
 	switch sum := t + int64(d); {
-	case t == codecs.None:
-		return codecs.None
+	case t == model.None:
+		return model.None
 	case d > 0 && sum < t:
 		return math.MaxInt64
 	default:
@@ -23,7 +23,7 @@ func AddDuration(t int64, d time.Duration) int64 {
 
 // OrderTime returns the time by which an event is ordered: its event time, plus the
 // terminal skew if its status is terminal.
-func (s *Settings) OrderTime(occurredAt int64, status codecs.Status) int64 {
+func (s *Settings) OrderTime(occurredAt int64, status model.Status) int64 {
 	if s.Lifecycle.Terminal(status) {
 		return AddDuration(occurredAt, s.TerminalSkew)
 	}
@@ -36,7 +36,7 @@ func (s *Settings) OrderTime(occurredAt int64, status codecs.Status) int64 {
 //
 // If two events have the same time, their sequences decide, then the ranks of their
 // statuses. A final status is newer than any other.
-func (s *Settings) Compare(a, b *codecs.OrderKey) int {
+func (s *Settings) Compare(a, b *model.OrderKey) int {
 	if final := s.Lifecycle.Final(a.Status); final != s.Lifecycle.Final(b.Status) {
 		if final {
 			return 1
@@ -47,7 +47,7 @@ func (s *Settings) Compare(a, b *codecs.OrderKey) int {
 }
 
 // compareOccurrence is Compare without the precedence of final statuses.
-func (s *Settings) compareOccurrence(a, b *codecs.OrderKey) int {
+func (s *Settings) compareOccurrence(a, b *model.OrderKey) int {
 	if s.OrderBy == BySequence {
 		if c := compareSequence(a, b); c != 0 {
 			return c
@@ -69,7 +69,7 @@ func (s *Settings) compareOccurrence(a, b *codecs.OrderKey) int {
 }
 
 // compareSequence compares the sequences of a and b. An event without a sequence is the lowest.
-func compareSequence(a, b *codecs.OrderKey) int {
+func compareSequence(a, b *model.OrderKey) int {
 	if a.Sequenced() != b.Sequenced() {
 		if a.Sequenced() {
 			return 1
@@ -80,8 +80,8 @@ func compareSequence(a, b *codecs.OrderKey) int {
 }
 
 // KeyOf returns the key by which e is ordered.
-func KeyOf(e *codecs.Event) codecs.OrderKey {
-	return codecs.OrderKey{
+func KeyOf(e *model.Event) model.OrderKey {
+	return model.OrderKey{
 		OccurredAt:   e.OccurredAt,
 		Status:       e.Status,
 		ZeroSequence: e.Sequenced && e.Sequence == 0,
@@ -92,8 +92,8 @@ func KeyOf(e *codecs.Event) codecs.OrderKey {
 }
 
 // MaxEventTime returns the latest event time in row.
-func MaxEventTime(row *codecs.Row) int64 {
-	latest := int64(codecs.None)
+func MaxEventTime(row *model.Row) int64 {
+	latest := int64(model.None)
 	for i := range row.Timeline {
 		latest = max(latest, row.Timeline[i].Last)
 	}
@@ -102,8 +102,8 @@ func MaxEventTime(row *codecs.Row) int64 {
 
 // GreatestOrderTime returns the latest order time of all events in row. When the row is
 // evicted, the eviction watermark rises to it.
-func (s *Settings) GreatestOrderTime(row *codecs.Row) int64 {
-	latest := int64(codecs.None)
+func (s *Settings) GreatestOrderTime(row *model.Row) int64 {
+	latest := int64(model.None)
 	for i := range row.Timeline {
 		t := &row.Timeline[i]
 		latest = max(latest, s.OrderTime(t.Last, t.Status))
@@ -113,7 +113,7 @@ func (s *Settings) GreatestOrderTime(row *codecs.Row) int64 {
 
 // CompareToLatest is the event-time comparison: only an event that is newer than the latest event of
 // the row sets the status, whichever arrives first. [Settings.Compare] breaks ties.
-func (s *Settings) CompareToLatest(row *codecs.Row, e *codecs.Event) Result {
+func (s *Settings) CompareToLatest(row *model.Row, e *model.Event) Result {
 	if row == nil {
 		return Applied
 	}

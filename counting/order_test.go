@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // Each pair differs in one component of the order key that the components
@@ -23,7 +23,7 @@ func TestCompareByEachComponent(t *testing.T) {
 	tests := []struct {
 		name           string
 		settings       *counting.Settings
-		smaller, event *codecs.Event
+		smaller, event *model.Event
 	}{
 		{"time before rank", byTime, event("DELIVERED", 1), event("CREATED", 2)},
 		{"time before sequence", byTime, event("CREATED", 1, sequence(9)), event("CREATED", 2, sequence(1))},
@@ -72,6 +72,6 @@ func TestGreatestOrderTime(t *testing.T) {
 
 func TestAddDurationSaturates(t *testing.T) {
 	require.Equal(t, int64(3), counting.AddDuration(1, 2))
-	require.Equal(t, int64(codecs.None), counting.AddDuration(codecs.None, 5))
+	require.Equal(t, int64(model.None), counting.AddDuration(model.None, 5))
 	require.Equal(t, int64(math.MaxInt64), counting.AddDuration(math.MaxInt64-1, 5))
 }

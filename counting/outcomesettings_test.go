@@ -5,16 +5,17 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
+	"deliverystat/model"
 )
 
 func settingsWith(t *testing.T, profile string) *counting.Settings {
 	t.Helper()
-	p, err := codecs.ParseProfile([]byte("name: p\n" + profile))
+	p, err := input.ParseProfile([]byte("name: p\n" + profile))
 	require.NoError(t, err)
-	d, err := p.NewDecoder(codecs.FormatAuto)
+	d, err := p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	s := counting.DefaultSettings()
 	s.Lifecycle = p.Lifecycle()
@@ -22,20 +23,20 @@ func settingsWith(t *testing.T, profile string) *counting.Settings {
 	return s
 }
 
-func lifecycleWith(t *testing.T, profile string) *codecs.Lifecycle {
+func lifecycleWith(t *testing.T, profile string) *model.Lifecycle {
 	t.Helper()
 	return settingsWith(t, profile).Lifecycle
 }
 
 // tableOf returns the checkpoint row of a table with a profile. An earlier table lacks the settings of the outcomes.
-func tableOf(t *testing.T, profile string, earlier bool) []*codecs.Progress {
+func tableOf(t *testing.T, profile string, earlier bool) []*model.Progress {
 	t.Helper()
 	s := settingsWith(t, profile)
-	row := &codecs.Progress{Settings: s.Values(), SettingsLog: codecs.NewSettingsLog(counting.NewSettingsLog(s, s.Decoder).Entries)}
+	row := &model.Progress{Settings: s.Values(), SettingsLog: model.NewSettingsLog(counting.NewSettingsLog(s, s.Decoder).Entries)}
 	if earlier {
 		row.Settings = countingtest.WithoutOutcomeSettings(row.Settings)
 	}
-	return []*codecs.Progress{row}
+	return []*model.Progress{row}
 }
 
 func TestWhatAChangeOfTheOutcomesNeeds(t *testing.T) {
@@ -85,7 +86,7 @@ func TestStoredSettingsKeepWhatOnlyTheProfileSays(t *testing.T) {
 	require.True(t, ok)
 	returned, _ := stored.Lifecycle.Lookup("RETURNED")
 	require.True(t, stored.Lifecycle.Successful(returned))
-	require.Equal(t, codecs.OutcomeMarks{}, stored.Lifecycle.OutcomeMarks())
+	require.Equal(t, model.OutcomeMarks{}, stored.Lifecycle.OutcomeMarks())
 	require.False(t, decoder.RemovesDeleted())
 }
 
@@ -97,6 +98,6 @@ func TestTheOutcomesOfATableAreReadBack(t *testing.T) {
 	s, decoder, err := counting.SettingsOf(&entries[0])
 
 	require.NoError(t, err)
-	require.Equal(t, codecs.OutcomeMarks{FailedAttempts: "RETURNED,FAILED", Protections: "DELIVERED=1h30m0s,CANCELLED=24h0m0s"}, s.Lifecycle.OutcomeMarks())
+	require.Equal(t, model.OutcomeMarks{FailedAttempts: "RETURNED,FAILED", Protections: "DELIVERED=1h30m0s,CANCELLED=24h0m0s"}, s.Lifecycle.OutcomeMarks())
 	require.True(t, decoder.RemovesDeleted())
 }

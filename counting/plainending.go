@@ -3,7 +3,8 @@ package counting
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 )
 
 // PlainClosing returns the closing of a stored ending of this generation, if all its other events are live and
@@ -11,8 +12,8 @@ import (
 // the cost of building a row. ok is false for any other value. h is memory for the decoding.
 //
 // Example: CREATED at 09:00 and DELIVERED at 10:00 are plain. They are not after a further PICKED_UP at 10:30.
-func (s *Settings) PlainClosing(stored []byte, generation int64, h *codecs.History) (closing codecs.OrderKey, ok bool) {
-	itsGeneration, encoded, err := codecs.ReadEnding(stored)
+func (s *Settings) PlainClosing(saved []byte, generation int64, h *model.History) (closing model.OrderKey, ok bool) {
+	itsGeneration, encoded, err := stored.ReadEnding(saved)
 	if err != nil || itsGeneration != generation || s.OrderBy == BySequence {
 		return closing, false
 	}
@@ -21,11 +22,11 @@ func (s *Settings) PlainClosing(stored []byte, generation int64, h *codecs.Histo
 	}
 	last := len(h.Events) - 1
 	closing = h.Events[last]
-	competes := func(e codecs.OrderKey) bool { return !s.LeadsTo(&closing, e.Status, e.OccurredAt) }
+	competes := func(e model.OrderKey) bool { return !s.LeadsTo(&closing, e.Status, e.OccurredAt) }
 	return closing, s.Lifecycle.Terminal(closing.Status) && !slices.ContainsFunc(h.Events[:last], competes)
 }
 
 // LeadsTo reports whether an event has a live status and occurred before a closing.
-func (s *Settings) LeadsTo(closing *codecs.OrderKey, status codecs.Status, occurredAt int64) bool {
+func (s *Settings) LeadsTo(closing *model.OrderKey, status model.Status, occurredAt int64) bool {
 	return !s.Lifecycle.Terminal(status) && occurredAt < closing.OccurredAt
 }

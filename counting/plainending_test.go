@@ -7,18 +7,20 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // reread relies on this. The ending is read with other settings than it was written with.
 func TestPropertyAnEmptyReplacementLeavesAPlainEndingUnchanged(t *testing.T) {
 	t.Parallel()
-	lifecycles := []*codecs.Lifecycle{codecs.BuiltinLifecycle()}
+	lifecycles := []*model.Lifecycle{model.BuiltinLifecycle()}
 	for _, profile := range []string{"final: [DELIVERED]", "protect: {DELIVERED: 8s}\nfinal: [CANCELLED]"} {
-		p, err := codecs.ParseProfile([]byte("name: p\n" + profile))
+		p, err := input.ParseProfile([]byte("name: p\n" + profile))
 		require.NoError(t, err)
 		lifecycles = append(lifecycles, p.Lifecycle())
 	}
@@ -30,22 +32,22 @@ func TestPropertyAnEmptyReplacementLeavesAPlainEndingUnchanged(t *testing.T) {
 			s.Lifecycle = lifecycles[random.IntN(len(lifecycles))]
 			s.Lateness = time.Duration(3+random.IntN(20)) * time.Second
 			s.TerminalSkew = time.Duration(random.IntN(3)) * time.Second
-			s.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}[:random.IntN(3)]
+			s.Dimensions = []model.Attribute{model.Region, model.Service}[:random.IntN(3)]
 			if random.IntN(4) == 0 {
 				s.OrderBy = counting.BySequence
 			}
 			return s
 		}
 		written, read := anySettings(), anySettings()
-		var row *codecs.Row
+		var row *model.Row
 		for range 1 + random.IntN(5) {
 			row = written.Merge(row, anyStep(random, written.Lifecycle), counting.NewStreamTime()).Row
 		}
-		stored := codecs.AppendEnding(nil, 1, written.NewEndingCodec().Append(nil, row))
-		ending, err := read.NewEndingCodec().Decode(stored, 1, codecs.None)
+		stored := stored.AppendEnding(nil, 1, written.NewEndingCodec().Append(nil, row))
+		ending, err := read.NewEndingCodec().Decode(stored, 1, model.None)
 		require.NoError(t, err)
 
-		closing, isPlain := read.PlainClosing(stored, 1, &codecs.History{})
+		closing, isPlain := read.PlainClosing(stored, 1, &model.History{})
 
 		_, changes := read.Replace(nil, ending, &counting.Replacement{}, counting.NewStreamTime())
 		if changes {
@@ -62,11 +64,11 @@ func TestPropertyAnEmptyReplacementLeavesAPlainEndingUnchanged(t *testing.T) {
 }
 
 // anyStep returns an event with any status, within half a minute.
-func anyStep(random *rand.Rand, l *codecs.Lifecycle) *codecs.Event {
+func anyStep(random *rand.Rand, l *model.Lifecycle) *model.Event {
 	anyTime := func() int64 { return countingtest.Sec(float64(random.IntN(30))) }
-	e := &codecs.Event{Status: codecs.Status(random.IntN(l.Len() - 1)), OccurredAt: anyTime(), Unmarked: random.IntN(8) == 0}
-	e.Attributes[codecs.Region] = []string{"", "north", "south"}[random.IntN(3)]
-	e.Attributes[codecs.Service] = []string{"", "", "express"}[random.IntN(3)]
+	e := &model.Event{Status: model.Status(random.IntN(l.Len() - 1)), OccurredAt: anyTime(), Unmarked: random.IntN(8) == 0}
+	e.Attributes[model.Region] = []string{"", "north", "south"}[random.IntN(3)]
+	e.Attributes[model.Service] = []string{"", "", "express"}[random.IntN(3)]
 	if e.Sequenced = random.IntN(2) == 0; e.Sequenced {
 		e.Sequence = random.Int64N(9)
 	}
@@ -74,7 +76,7 @@ func anyStep(random *rand.Rand, l *codecs.Lifecycle) *codecs.Event {
 	case 0:
 		e.ReportedAt = e.OccurredAt + int64(20*time.Second)
 	case 1:
-		e.Correction = &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", AsOf: time.Unix(0, e.OccurredAt)}
+		e.Correction = &model.Correction{Kind: model.CorrectionReconcile, By: "test", AsOf: time.Unix(0, e.OccurredAt)}
 	case 2, 3:
 		e.PromisedBy = anyTime()
 	case 4:

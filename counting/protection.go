@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // In a feed of scans, a depot may scan a parcel that is already delivered. A profile can protect such an outcome for a
@@ -17,35 +17,35 @@ import (
 
 // isOverruled reports whether a protected closing among the events of one delivery overrules e. A correction is never
 // overruled, and one that makes the delivery live ends the protection.
-func (h *history) isOverruled(events []codecs.OrderKey, e *codecs.OrderKey) bool {
+func (h *history) isOverruled(events []model.OrderKey, e *model.OrderKey) bool {
 	l := h.settings.Lifecycle
 	if l.LongestProtection() == 0 || l.Terminal(e.Status) || h.correctionOf(e) != nil {
 		return false
 	}
-	return slices.ContainsFunc(events, func(closing codecs.OrderKey) bool {
+	return slices.ContainsFunc(events, func(closing model.OrderKey) bool {
 		if h.placedAt(e) > h.protectedUntil(&closing) || !h.precedes(&closing, e) {
 			return false
 		}
-		return !slices.ContainsFunc(events, func(other codecs.OrderKey) bool {
+		return !slices.ContainsFunc(events, func(other model.OrderKey) bool {
 			return h.revives(&other) && h.precedes(&closing, &other) && h.precedes(&other, e)
 		})
 	})
 }
 
 // withoutOverruled returns the events of one delivery that can set its status.
-func (h *history) withoutOverruled(events []codecs.OrderKey) []codecs.OrderKey {
+func (h *history) withoutOverruled(events []model.OrderKey) []model.OrderKey {
 	if h.settings.Lifecycle.LongestProtection() == 0 {
 		return events
 	}
-	return slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool { return h.isOverruled(events, &e) })
+	return slices.DeleteFunc(slices.Clone(events), func(e model.OrderKey) bool { return h.isOverruled(events, &e) })
 }
 
-// protectedUntil returns the end of the protection that an event gives, or codecs.None. A removal and a delete
+// protectedUntil returns the end of the protection that an event gives, or model.None. A removal and a delete
 // only borrow a status, so they give none.
-func (h *history) protectedUntil(closing *codecs.OrderKey) int64 {
+func (h *history) protectedUntil(closing *model.OrderKey) int64 {
 	period := h.settings.Lifecycle.Protection(closing.Status)
 	if period == 0 || h.removes(closing) {
-		return codecs.None
+		return model.None
 	}
 	reported := closing.OccurredAt
 	if i := slices.IndexFunc(h.reports, func(r report) bool { return sameTimeAndStatus(&r.event, closing) }); i >= 0 {
@@ -54,23 +54,23 @@ func (h *history) protectedUntil(closing *codecs.OrderKey) int64 {
 	return AddDuration(reported, period)
 }
 
-func (h *history) removes(e *codecs.OrderKey) bool {
+func (h *history) removes(e *model.OrderKey) bool {
 	c := h.correctionOf(e)
-	return c != nil && (c.Kind == codecs.CorrectionRemove || isDelete(&c.Correction))
+	return c != nil && (c.Kind == model.CorrectionRemove || isDelete(&c.Correction))
 }
 
 // revives reports whether e is a correction that says that the delivery is live.
-func (h *history) revives(e *codecs.OrderKey) bool {
+func (h *history) revives(e *model.OrderKey) bool {
 	return !h.settings.Lifecycle.Terminal(e.Status) && h.correctionOf(e) != nil && !h.removes(e)
 }
 
 // precedes orders by time even with [BySequence], because a protection is a period of time.
-func (h *history) precedes(a, b *codecs.OrderKey) bool {
+func (h *history) precedes(a, b *model.OrderKey) bool {
 	return cmp.Or(cmp.Compare(h.orderTime(a), h.orderTime(b)), h.comparePlaced(h.settings, *a, *b)) < 0
 }
 
 // Overrules reports whether a protection of row's delivery would overrule a real event with this live status and time.
-func (s *Settings) Overrules(row *codecs.Row, status codecs.Status, occurredAt int64) bool {
+func (s *Settings) Overrules(row *model.Row, status model.Status, occurredAt int64) bool {
 	if s.Lifecycle.LongestProtection() == 0 {
 		return false
 	}
@@ -78,5 +78,5 @@ func (s *Settings) Overrules(row *codecs.Row, status codecs.Status, occurredAt i
 	h.addRow(row)
 	events, _ := h.counted()
 	start, _ := h.current(events)
-	return h.isOverruled(events[start:], &codecs.OrderKey{Status: status, OccurredAt: occurredAt})
+	return h.isOverruled(events[start:], &model.OrderKey{Status: status, OccurredAt: occurredAt})
 }

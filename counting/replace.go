@@ -3,7 +3,7 @@ package counting
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -16,7 +16,7 @@ import (
 type Replacement struct {
 	DeliveryID string
 	Retract    []int64 // event times, in ascending order
-	Add        []codecs.Event
+	Add        []model.Event
 	// Summarize asks for a new summary even if nothing changes. New settings can change the outcome that is read
 	// from an ending, and no summary has said so.
 	Summarize bool
@@ -31,10 +31,10 @@ type Replacement struct {
 // Replace applies r to the row and the ending of a delivery ID, either of which may be nil. It returns the row that
 // takes the place of both, or nil if no event remains. changed is false if both can stay as they are, as they can
 // when a replacement is repeated. No event of r is late, because reread has compared r with the table.
-func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTime) (next *codecs.Row, changed bool) {
+func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime) (next *model.Row, changed bool) {
 	known := s.Recall(row, ending)
 	added := s.withAddedEvents(nil, r, at)
-	isStored := func(other *codecs.Row) bool {
+	isStored := func(other *model.Row) bool {
 		switch {
 		case known == nil || other == nil:
 			return known == other
@@ -55,7 +55,7 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 	if known != nil {
 		h.addRow(known)
 		retracted := h.retract(r.Retract)
-		losesEvent = slices.ContainsFunc(retracted, func(e codecs.OrderKey) bool { return !r.adds(&e) })
+		losesEvent = slices.ContainsFunc(retracted, func(e model.OrderKey) bool { return !r.adds(&e) })
 	}
 	next = added
 	if len(h.events) > 0 {
@@ -78,14 +78,14 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 }
 
 // adds reports whether r adds an event with the time and the status of e.
-func (r *Replacement) adds(e *codecs.OrderKey) bool {
-	return slices.ContainsFunc(r.Add, func(added codecs.Event) bool {
+func (r *Replacement) adds(e *model.OrderKey) bool {
+	return slices.ContainsFunc(r.Add, func(added model.Event) bool {
 		return added.OccurredAt == e.OccurredAt && added.Status == e.Status
 	})
 }
 
 // withAddedEvents returns row, which may be nil, after the events that r adds.
-func (s *Settings) withAddedEvents(row *codecs.Row, r *Replacement, at StreamTime) *codecs.Row {
+func (s *Settings) withAddedEvents(row *model.Row, r *Replacement, at StreamTime) *model.Row {
 	for _, dependsOnRow := range []bool{false, true} { // a delete that depends on the row needs the other events first
 		for i := range r.Add {
 			if s.DependsOnRow(&r.Add[i]) == dependsOnRow {
@@ -110,7 +110,7 @@ func (s *Settings) withAddedEvents(row *codecs.Row, r *Replacement, at StreamTim
 //
 // Example: a replacement adds an undated delete at 10:00 and PICKED_UP at 10:30. The delete is dropped, and the
 // delivery is PICKED_UP. A soft delete would be kept.
-func (s *Settings) mergeReplaced(row *codecs.Row, e codecs.Event, at StreamTime) *codecs.Row {
+func (s *Settings) mergeReplaced(row *model.Row, e model.Event, at StreamTime) *model.Row {
 	switch {
 	case !s.DependsOnRow(&e):
 	case !e.Correction.Undated || row == nil || MaxEventTime(row) < e.OccurredAt:
@@ -124,7 +124,7 @@ func (s *Settings) mergeReplaced(row *codecs.Row, e codecs.Event, at StreamTime)
 }
 
 // sameRow reports whether the current deliveries of two rows look the same, and have the same latest event.
-func (s *Settings) sameRow(a, b *codecs.Row) bool {
+func (s *Settings) sameRow(a, b *model.Row) bool {
 	// A latest event that was recalled from an ending has lost its hash.
 	sameEvent := a.Winner.Hash == b.Winner.Hash || a.Winner.Hash == 0 && a.Winner.Sequence == b.Winner.Sequence
 	sameTimes := a.StatusSince() == b.StatusSince() && a.Schedule.Times() == b.Schedule.Times()
@@ -139,12 +139,12 @@ func (s *Settings) sameRow(a, b *codecs.Row) bool {
 
 // statusChanges returns the events of the current delivery that change its status. Unlike the stays of the row, the
 // result does not depend on which sequences the row has kept.
-func (s *Settings) statusChanges(row *codecs.Row) (changes []codecs.StatusStart) {
+func (s *Settings) statusChanges(row *model.Row) (changes []model.StatusStart) {
 	h := &history{settings: s}
 	h.addRow(row)
 	for _, e := range h.byEventTime() {
 		if n := len(changes); e.OccurredAt >= row.OpenedAt() && (n == 0 || changes[n-1].Status != e.Status) {
-			changes = append(changes, codecs.StatusStart{Status: e.Status, Since: e.OccurredAt})
+			changes = append(changes, model.StatusStart{Status: e.Status, Since: e.OccurredAt})
 		}
 	}
 	return changes
@@ -152,7 +152,7 @@ func (s *Settings) statusChanges(row *codecs.Row) (changes []codecs.StatusStart)
 
 // sameOutcome is sameRow for what an ending keeps. It is false if the status of b is not terminal, because the
 // ending must then become a row again.
-func (s *Settings) sameOutcome(ending, b *codecs.Row) bool {
+func (s *Settings) sameOutcome(ending, b *model.Row) bool {
 	if !s.Lifecycle.Terminal(b.Winner.Status) || !sameTimeAndStatus(&ending.Winner, &b.Winner) {
 		return false
 	}
@@ -160,12 +160,12 @@ func (s *Settings) sameOutcome(ending, b *codecs.Row) bool {
 	if !sameSpan || ending.Schedule.Times() != b.Schedule.Times() || ending.Corrections != b.Corrections {
 		return false
 	}
-	differs := func(d codecs.Attribute) bool { return ending.Attributes[d].Value != b.Attributes[d].Value }
+	differs := func(d model.Attribute) bool { return ending.Attributes[d].Value != b.Attributes[d].Value }
 	return !slices.ContainsFunc(s.Dimensions, differs)
 }
 
 // Reused reports whether row has an earlier delivery of its ID before the current one.
-func (s *Settings) Reused(row *codecs.Row) bool {
+func (s *Settings) Reused(row *model.Row) bool {
 	if row.History == "" {
 		return false
 	}
@@ -179,16 +179,16 @@ func (s *Settings) Reused(row *codecs.Row) bool {
 // DroppedEarlier returns the earlier deliveries in known that r has dropped, the latest first. next is what r has made
 // of known, and both may be nil. A delivery that has become a part of next is not dropped. The result is empty while
 // next has an earlier delivery, because the retraction of a summary also cancels the later summaries of its ID.
-func (s *Settings) DroppedEarlier(known, next *codecs.Row, r *Replacement) (dropped []*codecs.Row) {
+func (s *Settings) DroppedEarlier(known, next *model.Row, r *Replacement) (dropped []*model.Row) {
 	if known == nil || next != nil && s.Reused(next) {
 		return nil
 	}
-	isDropped := func(earlier *codecs.Row) bool {
+	isDropped := func(earlier *model.Row) bool {
 		if next == nil {
 			return true
 		}
 		_, retracted := slices.BinarySearch(r.Retract, earlier.Winner.OccurredAt)
-		addedAgain := slices.ContainsFunc(r.Add, func(e codecs.Event) bool { return e.OccurredAt < next.OpenedAt() })
+		addedAgain := slices.ContainsFunc(r.Add, func(e model.Event) bool { return e.OccurredAt < next.OpenedAt() })
 		return retracted && !addedAgain && AddDuration(s.ClosedAt(earlier), s.Lateness) < next.OpenedAt()
 	}
 	for earlier := s.previousDelivery(known); earlier != nil; earlier = s.previousDelivery(earlier) {
@@ -200,7 +200,7 @@ func (s *Settings) DroppedEarlier(known, next *codecs.Row, r *Replacement) (drop
 }
 
 // previousDelivery returns the row of the delivery that has used the ID before the current one of row, or nil.
-func (s *Settings) previousDelivery(row *codecs.Row) *codecs.Row {
+func (s *Settings) previousDelivery(row *model.Row) *model.Row {
 	if row.History == "" {
 		return nil
 	}
@@ -212,7 +212,7 @@ func (s *Settings) previousDelivery(row *codecs.Row) *codecs.Row {
 		return nil
 	}
 	start := h.orderTime(&events[first])
-	h.removeEvents(func(e codecs.OrderKey) bool { return h.orderTime(&e) >= start })
+	h.removeEvents(func(e model.OrderKey) bool { return h.orderTime(&e) >= start })
 	if len(h.events) == 0 {
 		return nil
 	}
@@ -224,7 +224,7 @@ func (s *Settings) previousDelivery(row *codecs.Row) *codecs.Row {
 //
 // Example: a row has ASSIGNED at 09:00, and an operator's correction to PICKED_UP at 10:00. After the retraction of
 // both times, only the correction is left.
-func (h *history) retract(times []int64) (removed []codecs.OrderKey) {
+func (h *history) retract(times []int64) (removed []model.OrderKey) {
 	named := func(at int64) bool {
 		_, found := slices.BinarySearch(times, at)
 		return found
@@ -236,11 +236,11 @@ func (h *history) retract(times []int64) (removed []codecs.OrderKey) {
 			slices.Sort(times)
 		}
 	}
-	h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
+	h.corrections = slices.DeleteFunc(h.corrections, func(c model.CorrectedEvent) bool {
 		return c.FromStream() && named(c.OccurredAt)
 	})
-	retracted := func(e codecs.OrderKey) bool { return named(e.OccurredAt) && h.correctionOf(&e) == nil }
-	removed = slices.DeleteFunc(slices.Clone(h.events), func(e codecs.OrderKey) bool { return !retracted(e) })
+	retracted := func(e model.OrderKey) bool { return named(e.OccurredAt) && h.correctionOf(&e) == nil }
+	removed = slices.DeleteFunc(slices.Clone(h.events), func(e model.OrderKey) bool { return !retracted(e) })
 	h.removeEvents(retracted)
 	return removed
 }

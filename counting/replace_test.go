@@ -6,12 +6,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 func TestAReplacementKeepsAllOfAnEventThatOnlyALaterOneMakesTheLatest(t *testing.T) {
-	profile, err := codecs.ParseProfile([]byte(`name: p
+	profile, err := input.ParseProfile([]byte(`name: p
 event: {delivery_id: id, status: state, occurred_at: at}
 lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: DELIVERED, terminal: true, final: true}]`))
 	require.NoError(t, err)
@@ -20,7 +21,7 @@ lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: DELIVERED, terminal: true
 	pickedUp, delivered := created+1, created+2
 	require.Equal(t, "DELIVERED", s.Lifecycle.Name(delivered))
 	// The final status outranks the pickup, until the last event starts a new delivery.
-	r := &counting.Replacement{DeliveryID: "a", Add: []codecs.Event{
+	r := &counting.Replacement{DeliveryID: "a", Add: []model.Event{
 		{Status: delivered, OccurredAt: int64(time.Hour), Hash: 1},
 		{Status: pickedUp, OccurredAt: int64(9 * time.Hour), Hash: 2, RawStatus: "sent", EventID: "e2"},
 		{Status: created, OccurredAt: int64(9 * time.Hour), Hash: 3},

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
-// An event may have been reported later than it happened: see codecs.Event.ReportedAt. The time of the report then
+// An event may have been reported later than it happened: see model.Event.ReportedAt. The time of the report then
 // orders the event, and the event time only dates it.
 //
 // Comparing the time of a report with event times would let the backlog of one connector overtake the events of all
@@ -20,16 +20,16 @@ import (
 
 // report says when the events with one event time and status were last reported, and in which topic.
 type report struct {
-	event codecs.OrderKey
+	event model.OrderKey
 	at    int64
-	in    uint16 // as codecs.Event.ReportedIn
+	in    uint16 // as model.Event.ReportedIn
 }
 
 // placement is the place of an event that has a report or a correction.
 type placement struct {
 	report
-	correction *codecs.CorrectedEvent // nil for an ordinary event
-	time       int64                  // replaces the event time in comparisons
+	correction *model.CorrectedEvent // nil for an ordinary event
+	time       int64                 // replaces the event time in comparisons
 }
 
 func (h *history) addReport(added report) {
@@ -89,7 +89,7 @@ func (p *placement) follows(earlier *placement) bool {
 
 // affectsOrder reports whether p moves its event, or may break a tie.
 func (h *history) affectsOrder(p placement) bool {
-	ties := func(e codecs.OrderKey) bool { return e.OccurredAt == p.time && e.Status != p.event.Status }
+	ties := func(e model.OrderKey) bool { return e.OccurredAt == p.time && e.Status != p.event.Status }
 	return p.time != p.event.OccurredAt || p.correction != nil || slices.ContainsFunc(h.events, ties)
 }
 
@@ -99,7 +99,7 @@ func (h *history) affectsOrder(p placement) bool {
 // Example: a record of 10:30 says DELIVERED with the closing time 10:00, and PICKED_UP is stamped 10:10.
 // The closing is placed at 10:10, so PICKED_UP does not reopen the delivery.
 func (h *history) lastOfOthersBefore(r report) int64 {
-	last := int64(codecs.None)
+	last := int64(model.None)
 	for _, e := range slices.Backward(h.events) {
 		if e.OccurredAt <= last || h.compareReports(report{event: e, at: e.OccurredAt}, r) >= 0 {
 			continue
@@ -122,7 +122,7 @@ func (h *history) compareReports(a, b report) int {
 
 // placementOf returns the placement of e, or nil if e is placed at its event time. A delete may share its time and
 // status with another event, so the placement of a correction must match e itself.
-func (h *history) placementOf(e *codecs.OrderKey) (found *placement) {
+func (h *history) placementOf(e *model.OrderKey) (found *placement) {
 	for i := range h.placements {
 		switch p := &h.placements[i]; {
 		case !sameTimeAndStatus(&p.event, e):
@@ -136,7 +136,7 @@ func (h *history) placementOf(e *codecs.OrderKey) (found *placement) {
 }
 
 // placedAt returns the event time by which e is compared.
-func (h *history) placedAt(e *codecs.OrderKey) int64 {
+func (h *history) placedAt(e *model.OrderKey) int64 {
 	if p := h.placementOf(e); p != nil {
 		return p.time
 	}
@@ -146,7 +146,7 @@ func (h *history) placedAt(e *codecs.OrderKey) int64 {
 // breakTie orders two events that are placed at the same time by the times of their reports. It returns 0 for two
 // events with the same event time and different sequences, so that the sequences decide as usual. The input
 // may have one of the two without a report.
-func (h *history) breakTie(a, b *codecs.OrderKey) int {
+func (h *history) breakTie(a, b *model.OrderKey) int {
 	if len(h.placements) == 0 {
 		return 0
 	}
@@ -154,7 +154,7 @@ func (h *history) breakTie(a, b *codecs.OrderKey) int {
 	if a.OccurredAt == b.OccurredAt && sequencesDiffer {
 		return 0
 	}
-	reported := func(e *codecs.OrderKey) int64 {
+	reported := func(e *model.OrderKey) int64 {
 		if p := h.placementOf(e); p != nil {
 			return p.at
 		}
@@ -163,12 +163,12 @@ func (h *history) breakTie(a, b *codecs.OrderKey) int {
 	return cmp.Compare(reported(a), reported(b))
 }
 
-func (h *history) orderTime(e *codecs.OrderKey) int64 {
+func (h *history) orderTime(e *model.OrderKey) int64 {
 	return h.settings.OrderTime(h.placedAt(e), e.Status)
 }
 
 // comparePlaced is [Settings.compareOccurrence] for events in their places.
-func (h *history) comparePlaced(s *Settings, a, b codecs.OrderKey) int {
+func (h *history) comparePlaced(s *Settings, a, b model.OrderKey) int {
 	placedA, placedB := a, b
 	placedA.OccurredAt, placedB.OccurredAt = h.placedAt(&a), h.placedAt(&b)
 	order := s.compareOccurrence(&placedA, &placedB)
@@ -182,7 +182,7 @@ func (h *history) comparePlaced(s *Settings, a, b codecs.OrderKey) int {
 }
 
 // compareRanked is [Settings.Compare] for events in their places.
-func (h *history) compareRanked(a, b codecs.OrderKey) int {
+func (h *history) compareRanked(a, b model.OrderKey) int {
 	if l := h.settings.Lifecycle; l.Final(a.Status) != l.Final(b.Status) {
 		return h.settings.Compare(&a, &b)
 	}
@@ -191,7 +191,7 @@ func (h *history) compareRanked(a, b codecs.OrderKey) int {
 
 // compareUnskewed orders events as they happened: without the terminal skew, and without the precedence of final
 // statuses.
-func (h *history) compareUnskewed(a, b codecs.OrderKey) int {
+func (h *history) compareUnskewed(a, b model.OrderKey) int {
 	return h.comparePlaced(h.unskewed(), a, b)
 }
 
@@ -200,11 +200,11 @@ func (h *history) unskewed() *Settings {
 }
 
 // storedReports appends the reports of the events that h still has.
-func (h *history) storedReports(all []codecs.EventReport) []codecs.EventReport {
+func (h *history) storedReports(all []model.EventReport) []model.EventReport {
 	for i := 0; i < len(h.events) && len(h.reports) > 0; i++ {
 		n := slices.IndexFunc(h.reports, func(r report) bool { return sameTimeAndStatus(&r.event, &h.events[i]) })
 		if n >= 0 {
-			all = append(all, codecs.EventReport{Event: i, At: h.reports[n].at, In: h.reports[n].in})
+			all = append(all, model.EventReport{Event: i, At: h.reports[n].at, In: h.reports[n].in})
 		}
 	}
 	return all

@@ -3,12 +3,12 @@ package counting
 import (
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // ReuseRule says when a closed delivery's ID is used for a new one.
 type ReuseRule struct {
-	Lifecycle *codecs.Lifecycle
+	Lifecycle *model.Lifecycle
 	Lateness  time.Duration // --allowed-lateness
 }
 
@@ -26,7 +26,7 @@ func (r ReuseRule) ReusableAfter(closedAt int64) int64 { return AddDuration(clos
 // Example, with an allowed lateness of one hour: after DELIVERED at 10:00, ASSIGNED at 10:30 reopens the same delivery,
 // and ASSIGNED at 11:30 starts a new one. DELIVERED at 11:30 starts none. If DELIVERED is final, only CREATED starts
 // one at 11:30. After FAILED at 10:00, CREATED at 11:30 starts one, and ASSIGNED at 11:30 is a second attempt.
-func (r ReuseRule) StartsDelivery(outcome codecs.Status, closedAt int64, status codecs.Status, occurredAt int64) bool {
+func (r ReuseRule) StartsDelivery(outcome model.Status, closedAt int64, status model.Status, occurredAt int64) bool {
 	if status == outcome || occurredAt <= r.ReusableAfter(closedAt) {
 		return false
 	}
@@ -34,7 +34,7 @@ func (r ReuseRule) StartsDelivery(outcome codecs.Status, closedAt int64, status 
 	case status == l.First():
 		return true
 	case l.Continues(outcome):
-		return status == codecs.Unknown
+		return status == model.Unknown
 	default:
 		return !l.Final(outcome)
 	}

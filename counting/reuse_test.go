@@ -5,12 +5,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // inEveryOrder calls check with the row that each permutation of events gives.
-func inEveryOrder(s *counting.Settings, events []*codecs.Event, check func(*codecs.Row)) {
+func inEveryOrder(s *counting.Settings, events []*model.Event, check func(*model.Row)) {
 	var permute func(n int)
 	permute = func(n int) {
 		if n == len(events) {
@@ -27,24 +27,24 @@ func inEveryOrder(s *counting.Settings, events []*codecs.Event, check func(*code
 
 // The allowed lateness is 5 seconds.
 func TestWhichEventsBelongToTheCurrentDeliveryOfAnID(t *testing.T) {
-	seoul := func() *codecs.Event { return event("CREATED", 0, region("seoul")) }
+	seoul := func() *model.Event { return event("CREATED", 0, region("seoul")) }
 	for name, c := range map[string]struct {
-		events         []*codecs.Event
+		events         []*model.Event
 		status, region string
 		opened, since  float64
 	}{
-		"reopened in time":        {[]*codecs.Event{seoul(), event("DELIVERED", 1), event("RETURNING", 6)}, "RETURNING", "seoul", 0, 6},
-		"reused":                  {[]*codecs.Event{seoul(), event("DELIVERED", 1), event("CREATED", 7), event("ASSIGNED", 8)}, "ASSIGNED", "", 7, 8},
-		"a long return":           {[]*codecs.Event{seoul(), event("DELIVERED", 1), event("RETURNING", 2), event("RETURNED", 30)}, "RETURNED", "seoul", 0, 30},
-		"settled":                 {[]*codecs.Event{seoul(), event("DELIVERED", 1), event("DELIVERED", 30)}, "DELIVERED", "seoul", 0, 1},
-		"delivered again":         {[]*codecs.Event{seoul(), event("DELIVERED", 1), event("DELIVERING", 2), event("DELIVERED", 30), event("DELIVERED", 60)}, "DELIVERED", "seoul", 0, 30},
-		"a repeat does not wait":  {[]*codecs.Event{seoul(), event("DELIVERED", 1), event("DELIVERED", 5), event("RETURNING", 7)}, "RETURNING", "", 7, 7},
-		"only a repeat continues": {[]*codecs.Event{seoul(), event("ASSIGNED", 1), event("FAILED", 2), event("ASSIGNED", 3), event("ASSIGNED", 30), event("PICKED_UP", 31)}, "PICKED_UP", "seoul", 0, 31},
+		"reopened in time":        {[]*model.Event{seoul(), event("DELIVERED", 1), event("RETURNING", 6)}, "RETURNING", "seoul", 0, 6},
+		"reused":                  {[]*model.Event{seoul(), event("DELIVERED", 1), event("CREATED", 7), event("ASSIGNED", 8)}, "ASSIGNED", "", 7, 8},
+		"a long return":           {[]*model.Event{seoul(), event("DELIVERED", 1), event("RETURNING", 2), event("RETURNED", 30)}, "RETURNED", "seoul", 0, 30},
+		"settled":                 {[]*model.Event{seoul(), event("DELIVERED", 1), event("DELIVERED", 30)}, "DELIVERED", "seoul", 0, 1},
+		"delivered again":         {[]*model.Event{seoul(), event("DELIVERED", 1), event("DELIVERING", 2), event("DELIVERED", 30), event("DELIVERED", 60)}, "DELIVERED", "seoul", 0, 30},
+		"a repeat does not wait":  {[]*model.Event{seoul(), event("DELIVERED", 1), event("DELIVERED", 5), event("RETURNING", 7)}, "RETURNING", "", 7, 7},
+		"only a repeat continues": {[]*model.Event{seoul(), event("ASSIGNED", 1), event("FAILED", 2), event("ASSIGNED", 3), event("ASSIGNED", 30), event("PICKED_UP", 31)}, "PICKED_UP", "seoul", 0, 31},
 	} {
 		s := rememberingSettings()
-		inEveryOrder(s, c.events, func(row *codecs.Row) {
+		inEveryOrder(s, c.events, func(row *model.Row) {
 			require.Equal(t, c.status, s.Lifecycle.Name(row.Winner.Status), name)
-			require.Equal(t, c.region, row.Attributes[codecs.Region].Value, name)
+			require.Equal(t, c.region, row.Attributes[model.Region].Value, name)
 			require.Equal(t, sec(c.since), row.StatusSince(), name)
 			opened := row.Timeline[0].First
 			for _, times := range row.Timeline {

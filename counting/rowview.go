@@ -1,6 +1,6 @@
 package counting
 
-import "deliverystat/codecs"
+import "deliverystat/model"
 
 // Delivery returns the row of a delivery in the form that readers see. checkpointRow is the record that ends the newest
 // commit of the row's partition, and supplies the stream time. Delivery returns false if the delivery
@@ -10,12 +10,12 @@ import "deliverystat/codecs"
 //
 // Example: after CREATED at 10:00, and PICKED_UP at 10:10 and again at 10:20, OccurredAt is 10:20 and Since is 10:10.
 // If the delivery is abandoned a week later, its status is ABANDONED, and Since is the time of the abandonment.
-func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Progress) (codecs.Delivery, bool) {
+func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.Progress) (model.Delivery, bool) {
 	st := s.RowState(row, StreamTimeOf(checkpointRow))
 	if st.Forgotten || st.Removed {
-		return codecs.Delivery{}, false
+		return model.Delivery{}, false
 	}
-	d := codecs.Delivery{
+	d := model.Delivery{
 		ID:         id,
 		Status:     st.Status,
 		RawStatus:  row.RawStatus,
@@ -30,13 +30,13 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 		Corrections: row.Corrections,
 
 		LastEventAt:   LastEventAt(row),
-		Stays:         s.Lifecycle.Stays(make([]codecs.StatusStart, 0, len(row.Timeline)+1), row, st.Closing()),
+		Stays:         s.Lifecycle.Stays(make([]model.StatusStart, 0, len(row.Timeline)+1), row, st.Closing()),
 		Partial:       row.Partial(),
 		ScheduleTimes: row.Schedule.Times(),
 		Punctuality:   s.Lifecycle.PunctualityOf(row, st.Closing()),
 	}
 	if st.Status != row.Winner.Status {
-		d.Stays = append(d.Stays, codecs.StatusStart{Status: st.Status, Since: st.ClosedAt})
+		d.Stays = append(d.Stays, model.StatusStart{Status: st.Status, Since: st.ClosedAt})
 	}
 	if st.Closed { // an abandonment or a correction may have set another time than the events
 		d.Since = st.ClosedAt

@@ -3,11 +3,11 @@ package counting
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // sameStoredRow reports whether two rows agree in all that [history.row] derives.
-func sameStoredRow(a, b *codecs.Row) bool {
+func sameStoredRow(a, b *model.Row) bool {
 	if a.History != b.History || a.Winner != b.Winner {
 		return false
 	}
@@ -18,7 +18,7 @@ func sameStoredRow(a, b *codecs.Row) bool {
 }
 
 // SameSummary reports whether two rows with the same closing have the same summary.
-func (s *Settings) SameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
+func (s *Settings) SameSummary(a, b *model.Row, closing model.Closing) bool {
 	if !sameDelivery(a, b) || !SameNamed(a, b) {
 		return false
 	}
@@ -29,19 +29,19 @@ func (s *Settings) SameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
 }
 
 // sameDelivery reports whether two rows have the same latest event, timeline, attributes and corrections.
-func sameDelivery(a, b *codecs.Row) bool {
+func sameDelivery(a, b *model.Row) bool {
 	if !sameTimeAndStatus(&a.Winner, &b.Winner) || a.RawStatus != b.RawStatus || !slices.Equal(a.Timeline, b.Timeline) {
 		return false
 	}
 	// The hash of the latest event tells whether that event is one of the corrections.
 	sameCorrections := a.Corrections == b.Corrections && (a.Corrections == "" || a.Winner.Hash == b.Winner.Hash)
-	sameValue := func(x, y codecs.AttributeValue) bool { return x.Value == y.Value }
+	sameValue := func(x, y model.AttributeValue) bool { return x.Value == y.Value }
 	return sameCorrections && slices.EqualFunc(a.Attributes[:], b.Attributes[:], sameValue)
 }
 
 // sameKeys reports whether each attribute comes from the same event in both rows.
-func sameKeys(a, b *codecs.Row) bool {
-	return slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool {
+func sameKeys(a, b *model.Row) bool {
+	return slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y model.AttributeValue) bool {
 		if x.Key == nil || y.Key == nil {
 			return x.Key == y.Key
 		}
@@ -49,6 +49,6 @@ func sameKeys(a, b *codecs.Row) bool {
 	})
 }
 
-func sameTimeAndStatus(a, b *codecs.OrderKey) bool {
+func sameTimeAndStatus(a, b *model.OrderKey) bool {
 	return a.OccurredAt == b.OccurredAt && a.Status == b.Status
 }

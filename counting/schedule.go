@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Only the first and the latest promise and the latest start count. A row still keeps the first and the last event with
@@ -13,8 +13,8 @@ import (
 // maxScheduled bounds a schedule that is revised by every event, as an estimate is.
 const maxScheduled = 16
 
-func scheduledBy(e *codecs.Event) (scheduled codecs.Scheduled, some bool) {
-	return codecs.Scheduled{
+func scheduledBy(e *model.Event) (scheduled model.Scheduled, some bool) {
+	return model.Scheduled{
 		PromisedBy: e.PromisedBy, StartsAt: e.StartsAt,
 		OccurredAt: e.OccurredAt, Status: e.Status, Sequence: e.Sequence, ZeroSequence: e.Sequenced && e.Sequence == 0,
 	}, e.PromisedBy != 0 || e.StartsAt != 0
@@ -22,14 +22,14 @@ func scheduledBy(e *codecs.Event) (scheduled codecs.Scheduled, some bool) {
 
 // compareScheduled orders the events that have stated times. Of two events that only their IDs would order, the later
 // time wins.
-func (s *Settings) compareScheduled(a, b codecs.Scheduled) int {
+func (s *Settings) compareScheduled(a, b model.Scheduled) int {
 	keyA, keyB := a.Key(), b.Key()
 	return cmp.Or(s.compareOccurrence(&keyA, &keyB), cmp.Compare(a.PromisedBy, b.PromisedBy), cmp.Compare(a.StartsAt, b.StartsAt))
 }
 
 // withSchedule returns merged, which is row after e, with the schedule of both.
-func (s *Settings) withSchedule(row, merged *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
-	var schedule codecs.Schedule
+func (s *Settings) withSchedule(row, merged *model.Row, e *model.Event, buffer *MergeBuffer) *model.Row {
+	var schedule model.Schedule
 	if row != nil {
 		schedule = row.Schedule
 	}
@@ -52,12 +52,12 @@ func (s *Settings) withSchedule(row, merged *codecs.Row, e *codecs.Event, buffer
 }
 
 // pruned removes the entries of a sorted schedule that decide nothing, and then the oldest that do not count now.
-func pruned(schedule codecs.Schedule) codecs.Schedule {
+func pruned(schedule model.Schedule) model.Schedule {
 	schedule = slices.Compact(schedule)
 	for i := len(schedule) - 2; i >= 0; i-- {
 		e, before, after := &schedule[i], schedule[:i], schedule[i+1:]
-		samePromise := func(other codecs.Scheduled) bool { return other.PromisedBy == e.PromisedBy }
-		sameStart := func(other codecs.Scheduled) bool { return other.StartsAt == e.StartsAt }
+		samePromise := func(other model.Scheduled) bool { return other.PromisedBy == e.PromisedBy }
+		sameStart := func(other model.Scheduled) bool { return other.StartsAt == e.StartsAt }
 		promiseIsRedundant := e.PromisedBy == 0 ||
 			slices.ContainsFunc(before, samePromise) && slices.ContainsFunc(after, samePromise)
 		if promiseIsRedundant && (e.StartsAt == 0 || slices.ContainsFunc(after, sameStart)) {
@@ -79,8 +79,8 @@ func pruned(schedule codecs.Schedule) codecs.Schedule {
 
 // splitSchedule returns the schedule of the delivery that starts at an order time, and leaves that of the earlier ones
 // in h.
-func (h *history) splitSchedule(start int64) (current codecs.Schedule) {
-	slices.SortFunc(h.schedule, func(a, b codecs.Scheduled) int {
+func (h *history) splitSchedule(start int64) (current model.Schedule) {
+	slices.SortFunc(h.schedule, func(a, b model.Scheduled) int {
 		return cmp.Or(h.comparePlaced(h.settings, h.eventOf(a), h.eventOf(b)), h.settings.compareScheduled(a, b))
 	})
 	earlier := h.schedule[:0]
@@ -96,11 +96,11 @@ func (h *history) splitSchedule(start int64) (current codecs.Schedule) {
 }
 
 // ActiveAt returns the time from which --abandon-after runs: the latest event time, or the start if that is later.
-func ActiveAt(row *codecs.Row) int64 { return max(MaxEventTime(row), row.Schedule.Times().StartsAt) }
+func ActiveAt(row *model.Row) int64 { return max(MaxEventTime(row), row.Schedule.Times().StartsAt) }
 
 // LastEventAt returns the latest event time of a delivery, apart from a correction that only keeps it from being
 // abandoned.
-func LastEventAt(row *codecs.Row) int64 {
+func LastEventAt(row *model.Row) int64 {
 	if row.Corrections != "" {
 		if c := row.Correction(); c != nil && !c.LastEventAt.IsZero() {
 			return c.LastEventAt.UnixNano()

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // A history is sorted by time, because only the times can tell the deliveries of a reused ID apart: their sequences may
@@ -15,7 +15,7 @@ import (
 
 // sequenceContradictsTime reports whether the sequences of two events order them against their times. An example is
 // DELIVERED at 10:00 with sequence 1, and PICKED_UP at 09:59 with sequence 2.
-func sequenceContradictsTime(a, b codecs.OrderKey) bool {
+func sequenceContradictsTime(a, b model.OrderKey) bool {
 	if !a.Sequenced() || !b.Sequenced() {
 		return false
 	}
@@ -24,7 +24,7 @@ func sequenceContradictsTime(a, b codecs.OrderKey) bool {
 
 // firstSuccessor returns the index of the first event that follows e by its sequence although its time is earlier, or
 // -1. The allowed lateness bounds the error of a clock. Beyond it, the lower sequence of e is that of a reused ID.
-func (s *Settings) firstSuccessor(events []codecs.OrderKey, e *codecs.OrderKey) int {
+func (s *Settings) firstSuccessor(events []model.OrderKey, e *model.OrderKey) int {
 	if s.OrderBy != BySequence {
 		return -1
 	}
@@ -39,7 +39,7 @@ func (s *Settings) firstSuccessor(events []codecs.OrderKey, e *codecs.OrderKey) 
 }
 
 // reorders reports whether [Settings.inSequence] changes the order of sorted events.
-func (s *Settings) reorders(events []codecs.OrderKey) bool {
+func (s *Settings) reorders(events []model.OrderKey) bool {
 	for i := range events {
 		if s.firstSuccessor(events[:i], &events[i]) >= 0 {
 			return true
@@ -55,7 +55,7 @@ func (s *Settings) reorders(events []codecs.OrderKey) bool {
 //
 // Example: a simple row has PICKED_UP at 10:01, and DELIVERING at 10:02 with sequence 3. After DELIVERED at 10:00 with
 // sequence 4, both events move before DELIVERED.
-func (s *Settings) inSequence(events []codecs.OrderKey) []codecs.OrderKey {
+func (s *Settings) inSequence(events []model.OrderKey) []model.OrderKey {
 	if !s.reorders(events) {
 		return events
 	}
@@ -80,8 +80,8 @@ func (s *Settings) inSequence(events []codecs.OrderKey) []codecs.OrderKey {
 
 // closingInSequence returns the event that has closed a delivery with these sorted events, or nil. Among repeats of the
 // outcome, that is the event with the earliest time, as in [history.since].
-func (s *Settings) closingInSequence(events []codecs.OrderKey) (closing *codecs.OrderKey) {
-	if !slices.ContainsFunc(events, func(e codecs.OrderKey) bool { return s.Lifecycle.Terminal(e.Status) }) {
+func (s *Settings) closingInSequence(events []model.OrderKey) (closing *model.OrderKey) {
+	if !slices.ContainsFunc(events, func(e model.OrderKey) bool { return s.Lifecycle.Terminal(e.Status) }) {
 		return nil // saves the ordering for a live delivery with many events
 	}
 	ordered := s.inSequence(events)

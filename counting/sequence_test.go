@@ -8,13 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // step is an event with a sequence.
-func step(number int64, name string, second float64) *codecs.Event {
+func step(number int64, name string, second float64) *model.Event {
 	return event(name, second, sequence(number))
 }
 
@@ -26,10 +27,10 @@ func sequenceSettings() *counting.Settings {
 
 // The allowed lateness is 5 seconds.
 func TestSequencesDecideTheClosing(t *testing.T) {
-	clockBehind := []*codecs.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 11), step(3, "DELIVERED", 10)}
-	after := func(later ...*codecs.Event) []*codecs.Event { return slices.Concat(clockBehind, later) }
+	clockBehind := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 11), step(3, "DELIVERED", 10)}
+	after := func(later ...*model.Event) []*model.Event { return slices.Concat(clockBehind, later) }
 	for name, c := range map[string]struct {
-		arrivals []*codecs.Event
+		arrivals []*model.Event
 		want     outline
 	}{
 		"a rating closes nothing": {after(step(4, "DELIVERED", 30)), outline{"DELIVERED", sec(1), sec(10)}},
@@ -39,27 +40,27 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 		"a reused ID whose sequences continue": {after(step(4, "CREATED", 16)), outline{"CREATED", sec(16), sec(16)}},
 		"a reopening":                          {after(step(4, "RETURNING", 14)), outline{"RETURNING", sec(1), sec(14)}},
 		"the clock is behind several steps": {
-			[]*codecs.Event{step(1, "ASSIGNED", 11), step(2, "PICKED_UP", 12), step(3, "DELIVERING", 13), step(4, "DELIVERED", 10), step(5, "DELIVERED", 30)},
+			[]*model.Event{step(1, "ASSIGNED", 11), step(2, "PICKED_UP", 12), step(3, "DELIVERING", 13), step(4, "DELIVERED", 10), step(5, "DELIVERED", 30)},
 			outline{"DELIVERED", sec(10), sec(10)},
 		},
 		"a reopening whose clock is behind has no later reuse": {
-			[]*codecs.Event{step(1, "CREATED", 1), step(2, "FAILED", 11), step(3, "RETURNING", 10), step(4, "RETURNED", 30)},
+			[]*model.Event{step(1, "CREATED", 1), step(2, "FAILED", 11), step(3, "RETURNING", 10), step(4, "RETURNED", 30)},
 			outline{"RETURNED", sec(1), sec(30)},
 		},
 		"the lateness counts from the second closing": {
-			[]*codecs.Event{step(1, "FAILED", 10), step(2, "DELIVERING", 14), step(3, "FAILED", 13), step(4, "RETURNING", 17)},
+			[]*model.Event{step(1, "FAILED", 10), step(2, "DELIVERING", 14), step(3, "FAILED", 13), step(4, "RETURNING", 17)},
 			outline{"RETURNING", sec(10), sec(17)},
 		},
 		"a live status begins with its first event": {
-			[]*codecs.Event{step(1, "ASSIGNED", 11), step(2, "PICKED_UP", 10), step(3, "PICKED_UP", 30)},
+			[]*model.Event{step(1, "ASSIGNED", 11), step(2, "PICKED_UP", 10), step(3, "PICKED_UP", 30)},
 			outline{"PICKED_UP", sec(10), sec(10)},
 		},
 		"the times stand in for a sequence that the row has dropped": { // see docs/reference/limits.md#order-by-sequence
-			[]*codecs.Event{step(3, "DELIVERED", 10), step(4, "DELIVERED", 30), step(2, "DELIVERING", 11)},
+			[]*model.Event{step(3, "DELIVERED", 10), step(4, "DELIVERED", 30), step(2, "DELIVERING", 11)},
 			outline{"DELIVERED", sec(10), sec(30)},
 		},
 		"sequences restart twice, and the first closing is lost": {
-			[]*codecs.Event{step(7, "PICKED_UP", 1), step(1, "CREATED", 20), step(2, "DELIVERED", 21), step(1, "CREATED", 40)},
+			[]*model.Event{step(7, "PICKED_UP", 1), step(1, "CREATED", 20), step(2, "DELIVERED", 21), step(1, "CREATED", 40)},
 			outline{"CREATED", sec(40), sec(40)},
 		},
 	} {
@@ -70,22 +71,22 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 }
 
 func TestASequenceCorrectsAClockErrorOfExactlyTheAllowedLateness(t *testing.T) {
-	arrivals := []*codecs.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 15), step(3, "DELIVERED", 10), step(4, "DELIVERED", 30)}
+	arrivals := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 15), step(3, "DELIVERED", 10), step(4, "DELIVERED", 30)}
 
 	require.Equal(t, outline{"DELIVERED", sec(1), sec(10)}, foldInOrderOf(counting.BySequence, arrivals))
 }
 
 func TestSequencesDecideWhetherAnEstimateFollowsARealClosing(t *testing.T) {
-	estimated := func(e *codecs.Event) {
+	estimated := func(e *model.Event) {
 		at := time.Unix(0, e.OccurredAt)
-		e.Correction = &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "desk", AsOf: at, ClosedAt: at, Estimated: true}
+		e.Correction = &model.Correction{Kind: model.CorrectionReconcile, By: "desk", AsOf: at, ClosedAt: at, Estimated: true}
 	}
 	for name, c := range map[string]struct {
-		real     []*codecs.Event
+		real     []*model.Event
 		closedAt float64
 	}{
-		"the delivery was closed":   {[]*codecs.Event{step(1, "DELIVERING", 11), step(2, "DELIVERED", 10)}, 10},
-		"the delivery was reopened": {[]*codecs.Event{step(1, "DELIVERED", 11), step(2, "RETURNING", 10)}, 13},
+		"the delivery was closed":   {[]*model.Event{step(1, "DELIVERING", 11), step(2, "DELIVERED", 10)}, 10},
+		"the delivery was reopened": {[]*model.Event{step(1, "DELIVERED", 11), step(2, "RETURNING", 10)}, 13},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, estimate := sequenceSettings(), event("DELIVERED", 13, sequence(2), estimated, hash(1))
@@ -100,7 +101,7 @@ func TestSequencesDecideWhetherAnEstimateFollowsARealClosing(t *testing.T) {
 
 func TestOnlyAContradictionGivesASequencedRowAHistory(t *testing.T) {
 	s := sequenceSettings()
-	events := []*codecs.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 9), step(3, "DELIVERED", 10), step(4, "DELIVERED", 30)}
+	events := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 9), step(3, "DELIVERED", 10), step(4, "DELIVERED", 30)}
 	testtier.Check(t, func(t *rapid.T) {
 		require.Empty(t, fold(s, rapid.Permutation(events).Draw(t, "arrivals")...).History)
 	})
@@ -112,7 +113,7 @@ func TestAnEndingKeepsAStepThatFollowsAClosingByItsSequence(t *testing.T) {
 	row := fold(s, step(3, "DELIVERED", 10), step(1, "PICKED_UP", 11), step(4, "RETURNING", 12), step(2, "DELIVERING", 13), step(5, "DELIVERED", 14))
 	codec := s.NewEndingCodec()
 
-	ending, err := codec.Decode(codecs.AppendEnding(nil, 1, codec.Append(nil, row)), 1, codecs.None)
+	ending, err := codec.Decode(stored.AppendEnding(nil, 1, codec.Append(nil, row)), 1, model.None)
 
 	require.NoError(t, err)
 	require.Equal(t, sec(14), s.ClosedAt(row))
@@ -121,10 +122,10 @@ func TestAnEndingKeepsAStepThatFollowsAClosingByItsSequence(t *testing.T) {
 
 // drawDelivery draws the events of a closed delivery in their true order, with clock errors of up to 15 seconds. They span
 // less than 100 seconds, apart from a rating. No two have one time, and CREATED has the earliest.
-func drawDelivery(t *rapid.T, firstSequence int64, begins float64) []*codecs.Event {
+func drawDelivery(t *rapid.T, firstSequence int64, begins float64) []*model.Event {
 	statuses := rapid.SampledFrom([]string{"ASSIGNED", "DELIVERING", "DELIVERING", "DELIVERED", "DELIVERED", "FAILED"})
 	names := append(rapid.SliceOfN(statuses, 1, 8).Draw(t, "statuses"), "DELIVERED")
-	events := []*codecs.Event{step(firstSequence, "CREATED", begins)}
+	events := []*model.Event{step(firstSequence, "CREATED", begins)}
 	for i, name := range names {
 		clockError := rapid.SampledFrom([]float64{0, 0, -15, -7, 7, 15}).Draw(t, "clock error")
 		events = append(events, step(firstSequence+int64(len(events)), name, begins+20+5.01*float64(i)+clockError))
@@ -133,9 +134,9 @@ func drawDelivery(t *rapid.T, firstSequence int64, begins float64) []*codecs.Eve
 }
 
 // trueOutline returns the outline of one delivery whose events are in their true order.
-func trueOutline(events []*codecs.Event) outline {
+func trueOutline(events []*model.Event) outline {
 	last := events[len(events)-1]
-	want := outline{codecs.BuiltinLifecycle().Name(last.Status), events[0].OccurredAt, last.OccurredAt}
+	want := outline{model.BuiltinLifecycle().Name(last.Status), events[0].OccurredAt, last.OccurredAt}
 	for _, e := range slices.Backward(events) {
 		if e.Status != last.Status {
 			break
@@ -149,12 +150,12 @@ func trueOutline(events []*codecs.Event) outline {
 func TestPropertyClockErrorsDoNotChangeTheOrderOfSequences(t *testing.T) {
 	s := sequenceSettings()
 	s.Lateness = 100 * time.Second
-	outlineOf := func(events []*codecs.Event) outline {
+	outlineOf := func(events []*model.Event) outline {
 		row := fold(s, events...)
 		return outline{s.Lifecycle.Name(row.Winner.Status), row.OpenedAt(), row.StatusSince()}
 	}
 	testtier.Check(t, func(t *rapid.T) {
-		var all []*codecs.Event
+		var all []*model.Event
 		var want outline
 		sequencesPerDelivery := rapid.SampledFrom([]int64{0, 20}).Draw(t, "sequences per delivery") // with 0, they restart
 		for n := range rapid.Int64Range(1, 3).Draw(t, "deliveries") {

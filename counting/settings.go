@@ -10,7 +10,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // Order is the first criterion by which the events of a delivery are ordered.
@@ -25,13 +26,13 @@ const (
 // Settings are the settings that affect rows and counts. A table records its own, and a rollout
 // changes them. A Settings must not be modified while it is in use.
 type Settings struct {
-	Lifecycle    *codecs.Lifecycle
+	Lifecycle    *model.Lifecycle
 	OrderBy      Order
 	Lateness     time.Duration // --allowed-lateness
 	AbandonAfter time.Duration // --abandon-after; 0 = never
 	MaxFuture    time.Duration // --max-future
 	TerminalSkew time.Duration // --terminal-skew
-	Dimensions   []codecs.Attribute
+	Dimensions   []model.Attribute
 	Mapping      string // Decoder.Mapping of the input, "" for native events
 
 	// RememberEndings is --remember-endings: for how much stream time the ending of an evicted delivery
@@ -41,7 +42,7 @@ type Settings struct {
 	EventsFormat   string // Decoder.Format of the input
 	RemovesDeleted bool   // Decoder.RemovesDeleted of the input
 
-	Decoder *codecs.Decoder // to describe a changed mapping; may be nil
+	Decoder *input.Decoder // to describe a changed mapping; may be nil
 
 	// EventsTopic is the name of the input. A table must not mix the events of two inputs.
 	EventsTopic string
@@ -57,7 +58,7 @@ const DefaultPartitioner = "murmur2"
 // DefaultSettings returns the default settings.
 func DefaultSettings() *Settings {
 	return &Settings{
-		Lifecycle:      codecs.BuiltinLifecycle(),
+		Lifecycle:      model.BuiltinLifecycle(),
 		OrderBy:        ByEventTime,
 		Lateness:       24 * time.Hour,
 		AbandonAfter:   168 * time.Hour,
@@ -91,9 +92,9 @@ func (s *Settings) Validate(allowUnsafe bool) error {
 		check(s.Lateness > 0 && s.Lateness <= s.MaxFuture+FutureMargin,
 			"allowed-lateness: %s does not exceed max-future %s + %s (set allow-unsafe to override)", s.Lateness, s.MaxFuture, FutureMargin)
 	}
-	seen := map[codecs.Attribute]bool{}
+	seen := map[model.Attribute]bool{}
 	for _, d := range s.Dimensions {
-		check(d >= codecs.NumAttributes, "dimensions: no attribute number %d", d)
+		check(d >= model.NumAttributes, "dimensions: no attribute number %d", d)
 		check(seen[d], "dimensions: %s is listed twice", d)
 		seen[d] = true
 	}
@@ -101,13 +102,13 @@ func (s *Settings) Validate(allowUnsafe bool) error {
 }
 
 // SetDecoder sets the format and the mapping to those of d, which decodes the input.
-func (s *Settings) SetDecoder(d *codecs.Decoder) {
+func (s *Settings) SetDecoder(d *input.Decoder) {
 	s.EventsFormat, s.Mapping, s.Decoder = d.Format(), d.Mapping(), d
 	s.RemovesDeleted = d.RemovesDeleted()
 }
 
 // DecoderFor returns d as it reads the input of a table with the settings s. d must have their statuses and mapping.
-func (s *Settings) DecoderFor(d *codecs.Decoder) *codecs.Decoder {
+func (s *Settings) DecoderFor(d *input.Decoder) *input.Decoder {
 	return d.ForTable(s.Lifecycle, s.RemovesDeleted)
 }
 
@@ -117,11 +118,11 @@ const FutureMargin = time.Hour
 
 // ParseDimensions returns the attributes with the given names. Its error contains all unknown
 // names.
-func ParseDimensions(names []string) ([]codecs.Attribute, error) {
-	var dimensions []codecs.Attribute
+func ParseDimensions(names []string) ([]model.Attribute, error) {
+	var dimensions []model.Attribute
 	var errs []error
 	for _, name := range names {
-		d, ok := codecs.ParseAttribute(name)
+		d, ok := model.ParseAttribute(name)
 		if !ok {
 			errs = append(errs, fmt.Errorf("dimensions: %q is not an attribute of the native event", name))
 			continue
@@ -133,8 +134,8 @@ func ParseDimensions(names []string) ([]codecs.Attribute, error) {
 
 // Values returns the names and values of all settings, as checkpoint rows store them. Their order is a part of
 // the stored hash. The settings that a table may lack are omitted while they are empty, so that it keeps its hash.
-func (s *Settings) Values() []codecs.Setting {
-	values := []codecs.Setting{
+func (s *Settings) Values() []model.Setting {
+	values := []model.Setting{
 		{Name: "abandon-after", Value: s.AbandonAfter.String()},
 		{Name: "allowed-lateness", Value: s.Lateness.String()},
 		{Name: "dimensions", Value: s.DimensionNames()},
@@ -150,7 +151,7 @@ func (s *Settings) Values() []codecs.Setting {
 	if s.RemovesDeleted {
 		deletedRows = "remove"
 	}
-	for _, v := range []codecs.Setting{
+	for _, v := range []model.Setting{
 		{Name: "mapping", Value: s.Mapping},
 		{Name: failedAttemptsSetting, Value: marks.FailedAttempts},
 		{Name: protectSetting, Value: marks.Protections},
@@ -161,8 +162,8 @@ func (s *Settings) Values() []codecs.Setting {
 		}
 	}
 	return append(values,
-		codecs.Setting{Name: "remember-endings", Value: s.RememberEndings.String()},
-		codecs.Setting{Name: versionSetting, Value: version},
+		model.Setting{Name: "remember-endings", Value: s.RememberEndings.String()},
+		model.Setting{Name: versionSetting, Value: version},
 	)
 }
 
@@ -181,7 +182,7 @@ const (
 )
 
 // IsOfLaterRules reports whether stored settings name counting rules that this release does not know.
-func IsOfLaterRules(stored []codecs.Setting) bool {
+func IsOfLaterRules(stored []model.Setting) bool {
 	named := ValueOf(stored, versionSetting)
 	return named != "" && named != version && !NeedsMigration(stored)
 }
@@ -237,7 +238,7 @@ func (e *SettingsError) List() string {
 }
 
 // CheckSettings compares s with the settings in a checkpoint row. Its error is a *SettingsError.
-func (s *Settings) CheckSettings(stored []codecs.Setting) error {
+func (s *Settings) CheckSettings(stored []model.Setting) error {
 	if differences := s.differences(stored); len(differences) > 0 {
 		return &SettingsError{Differences: differences}
 	}
@@ -245,7 +246,7 @@ func (s *Settings) CheckSettings(stored []codecs.Setting) error {
 }
 
 // differences returns the settings whose stored value differs from that in s.
-func (s *Settings) differences(stored []codecs.Setting) []SettingDifference {
+func (s *Settings) differences(stored []model.Setting) []SettingDifference {
 	var differences []SettingDifference
 	left := map[string]string{}
 	for _, v := range stored {

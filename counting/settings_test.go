@@ -5,13 +5,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 func TestHashDependsOnEverySetting(t *testing.T) {
 	base := defaultSettings()
-	lifecycle, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "NEW"}, {Name: "FAILED", Terminal: true}})
+	lifecycle, err := model.NewLifecycle([]model.StatusInfo{{Name: "NEW"}, {Name: "FAILED", Terminal: true}})
 	require.NoError(t, err)
 	for name, alter := range map[string]func(*counting.Settings){
 		"lifecycle":        func(s *counting.Settings) { s.Lifecycle = lifecycle },
@@ -20,14 +21,14 @@ func TestHashDependsOnEverySetting(t *testing.T) {
 		"abandon-after":    func(s *counting.Settings) { s.AbandonAfter++ },
 		"max-future":       func(s *counting.Settings) { s.MaxFuture++ },
 		"terminal-skew":    func(s *counting.Settings) { s.TerminalSkew++ },
-		"events-format":    func(s *counting.Settings) { s.EventsFormat = codecs.FormatNative },
+		"events-format":    func(s *counting.Settings) { s.EventsFormat = input.FormatNative },
 		"events-topic":     func(s *counting.Settings) { s.EventsTopic = "orders" },
 		"key-partitioner":  func(s *counting.Settings) { s.KeyPartitioner = "crc32" },
 		"mapping":          func(s *counting.Settings) { s.Mapping = "0123456789abcdef" },
 		"deleted-rows":     func(s *counting.Settings) { s.RemovesDeleted = !s.RemovesDeleted },
 		"failed-attempts":  func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "failed_attempts: []") },
 		"protect":          func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "protect: {DELIVERED: 6h}") },
-		"dimensions":       func(s *counting.Settings) { s.Dimensions = []codecs.Attribute{codecs.Service} },
+		"dimensions":       func(s *counting.Settings) { s.Dimensions = []model.Attribute{model.Service} },
 	} {
 		s := defaultSettings()
 		require.Equal(t, base.Hash(), s.Hash())
@@ -44,15 +45,15 @@ func TestHashDependsOnEverySetting(t *testing.T) {
 
 func TestTheOrderOfDimensionsIsNoSetting(t *testing.T) {
 	s, other := defaultSettings(), defaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
-	other.Dimensions = []codecs.Attribute{codecs.Service, codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region, model.Service}
+	other.Dimensions = []model.Attribute{model.Service, model.Region}
 	require.NoError(t, s.CheckSettings(other.Values()))
 	require.Equal(t, s.Hash(), other.Hash())
 }
 
 func TestCheckSettingsOfAnotherRelease(t *testing.T) {
 	s := defaultSettings()
-	stored := append(s.Values()[1:], codecs.Setting{Name: "moon-phase", Value: "full"})
+	stored := append(s.Values()[1:], model.Setting{Name: "moon-phase", Value: "full"})
 	var differ *counting.SettingsError
 	require.ErrorAs(t, s.CheckSettings(stored), &differ)
 	require.Equal(t, []counting.SettingDifference{
@@ -64,7 +65,7 @@ func TestCheckSettingsOfAnotherRelease(t *testing.T) {
 func TestParseDimensions(t *testing.T) {
 	got, err := counting.ParseDimensions([]string{"service", "region"})
 	require.NoError(t, err)
-	require.Equal(t, []codecs.Attribute{codecs.Service, codecs.Region}, got)
+	require.Equal(t, []model.Attribute{model.Service, model.Region}, got)
 	_, err = counting.ParseDimensions([]string{"city", "region", "zip"})
 	require.ErrorContains(t, err, `"city"`)
 	require.ErrorContains(t, err, `"zip"`)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // SettingsChange is what configured settings would change in a table.
@@ -23,8 +23,8 @@ type SettingsChange struct {
 // ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
 // has none. It returns nil if they are equal. It leaves out the rows that need the migration. For counting rules
 // that it does not know, it returns an error that wraps a *SettingsError.
-func (s *Settings) ChangeOf(rows []*codecs.Progress) (*SettingsChange, error) {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(row *codecs.Progress) bool { return row == nil || NeedsMigration(row.Settings) })
+func (s *Settings) ChangeOf(rows []*model.Progress) (*SettingsChange, error) {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row *model.Progress) bool { return row == nil || NeedsMigration(row.Settings) })
 	for _, row := range rows {
 		if IsOfLaterRules(row.Settings) {
 			return nil, fmt.Errorf("the table has the counting rules of a later release, which no flag opens: "+
@@ -125,11 +125,11 @@ func (c *SettingsChange) addOrder() {
 }
 
 // addStatuses adds the effects on the statuses that both lifecycles have.
-func (c *SettingsChange) addStatuses(was, is *codecs.Lifecycle) {
+func (c *SettingsChange) addStatuses(was, is *model.Lifecycle) {
 	if is.HasFinal() && is.Name(is.First()) != was.Name(was.First()) {
 		c.add("after a final status, only "+is.Name(is.First())+" starts a new delivery", needsReread)
 	}
-	previous := codecs.Unknown
+	previous := model.Unknown
 	for old := was.First(); old < was.Abandoned(); old++ {
 		name := was.Name(old)
 		status, kept := is.Lookup(name)
@@ -154,7 +154,7 @@ func (c *SettingsChange) addStatuses(was, is *codecs.Lifecycle) {
 
 // addOutcomes adds the effects of other failed attempts and protections. What a new release adds by default needs
 // neither the flag nor reread, because no operator has asked for it.
-func (c *SettingsChange) addOutcomes(was, is *codecs.Lifecycle) {
+func (c *SettingsChange) addOutcomes(was, is *model.Lifecycle) {
 	for old := was.First(); old < was.Abandoned(); old++ {
 		name := was.Name(old)
 		status, kept := is.Lookup(name)
@@ -191,8 +191,8 @@ func (c *SettingsChange) addDeletes(was, is *Settings) {
 }
 
 // addNames adds the effects on the deliveries whose latest event was sent with a name of either lifecycle.
-func (c *SettingsChange) addNames(was, is *codecs.Lifecycle) {
-	for _, l := range []*codecs.Lifecycle{is, was} {
+func (c *SettingsChange) addNames(was, is *model.Lifecycle) {
+	for _, l := range []*model.Lifecycle{is, was} {
 		for s := l.First(); s < l.Abandoned(); s++ {
 			for _, name := range append([]string{l.Name(s)}, l.Info(s).Aliases...) {
 				from, to := was.Resolve(name), is.Resolve(name)
@@ -200,7 +200,7 @@ func (c *SettingsChange) addNames(was, is *codecs.Lifecycle) {
 				_, existed := was.Lookup(is.Name(to))
 				switch {
 				case was.Name(from) == is.Name(to):
-				case from == codecs.Unknown:
+				case from == model.Unknown:
 					c.add("UNKNOWN deliveries whose status is now listed get that status", 0)
 					// UNKNOWN is live too. Any other name may repeat a status or end a delivery, also in an event that
 					// is not the latest.
@@ -234,7 +234,7 @@ func (c *SettingsChange) addMapping(was, is []string) {
 		}
 		changes = append(changes, fmt.Sprintf("%q %s", line, map[bool]string{true: "added", false: "removed"}[added]))
 		subject, _, _ := strings.Cut(line, " ")
-		switch _, isAttribute := codecs.ParseAttribute(subject); {
+		switch _, isAttribute := model.ParseAttribute(subject); {
 		case isAttribute && added:
 			c.add("existing deliveries lack a newly mapped attribute until their next event", needsReread)
 		case (subject == "promised_by" || subject == "starts_at") && added:

@@ -7,16 +7,18 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 )
 
-// ParseSettings is the reverse of [Settings.Values], given a lifecycle that [codecs.Lifecycle.HasVersion] of the values.
+// ParseSettings is the reverse of [Settings.Values], given a lifecycle that [model.Lifecycle.HasVersion] of the values.
 // It returns [ErrNotMigrated] for the settings of a table that needs the migration.
-func ParseSettings(stored []codecs.Setting, l *codecs.Lifecycle) (*Settings, error) {
+func ParseSettings(stored []model.Setting, l *model.Lifecycle) (*Settings, error) {
 	if NeedsMigration(stored) {
 		return nil, ErrNotMigrated
 	}
-	marks := codecs.OutcomeMarks{FailedAttempts: ValueOf(stored, failedAttemptsSetting), Protections: ValueOf(stored, protectSetting)}
+	marks := model.OutcomeMarks{FailedAttempts: ValueOf(stored, failedAttemptsSetting), Protections: ValueOf(stored, protectSetting)}
 	l, err := l.AsStored(ValueOf(stored, "lifecycle"), marks)
 	if err != nil {
 		return nil, fmt.Errorf("reading settings of the table: %w", err)
@@ -52,11 +54,11 @@ func ParseSettings(stored []codecs.Setting, l *codecs.Lifecycle) (*Settings, err
 
 // SettingsOf returns the settings that a checkpoint row has recorded, and the decoder of the input under them.
 // It fails for settings of a newer release, and with [ErrNotMigrated].
-func SettingsOf(recorded *codecs.NumberedSettings) (*Settings, *codecs.Decoder, error) {
+func SettingsOf(recorded *model.NumberedSettings) (*Settings, *input.Decoder, error) {
 	if NeedsMigration(recorded.Values) {
 		return nil, nil, ErrNotMigrated
 	}
-	d, err := codecs.ParseDefinition(recorded.Profile)
+	d, err := input.ParseDefinition(recorded.Profile)
 	if err != nil {
 		return nil, nil, fmt.Errorf("reading settings %d of the table: %w", recorded.Number, err)
 	}
@@ -79,7 +81,7 @@ func SettingsOf(recorded *codecs.NumberedSettings) (*Settings, *codecs.Decoder, 
 // AsStored returns stored settings that have the statuses, the format and the mapping of s, and their decoder. d is that
 // of s. Unlike the result of [SettingsOf], they have what the profile says and no table stores, such as which outcomes are
 // successful.
-func (s *Settings) AsStored(stored []codecs.Setting, d *codecs.Decoder) (_ *Settings, _ *codecs.Decoder, ok bool) {
+func (s *Settings) AsStored(stored []model.Setting, d *input.Decoder) (_ *Settings, _ *input.Decoder, ok bool) {
 	other, err := ParseSettings(stored, s.Lifecycle)
 	if err != nil || other.Mapping != s.Mapping || other.EventsFormat != s.EventsFormat {
 		return nil, nil, false
@@ -91,24 +93,24 @@ func (s *Settings) AsStored(stored []codecs.Setting, d *codecs.Decoder) (_ *Sett
 // SettingsLog is the current settings of a partition, with the ones before.
 type SettingsLog struct {
 	Settings *Settings
-	Decoder  *codecs.Decoder
-	Entries  []codecs.NumberedSettings // never empty
+	Decoder  *input.Decoder
+	Entries  []model.NumberedSettings // never empty
 }
 
 // Last returns the entry of the current settings.
-func (l *SettingsLog) Last() *codecs.NumberedSettings { return &l.Entries[len(l.Entries)-1] }
+func (l *SettingsLog) Last() *model.NumberedSettings { return &l.Entries[len(l.Entries)-1] }
 
 // NewSettingsLog returns the log of a partition of which no earlier settings are known.
-func NewSettingsLog(s *Settings, d *codecs.Decoder) SettingsLog {
-	return SettingsLog{s, d, []codecs.NumberedSettings{{Number: 1, Values: s.Values(), Profile: d.Definition()}}}
+func NewSettingsLog(s *Settings, d *input.Decoder) SettingsLog {
+	return SettingsLog{s, d, []model.NumberedSettings{{Number: 1, Values: s.Values(), Profile: d.Definition()}}}
 }
 
 // Change returns l with further settings, which apply from the given stream time on.
-func (l *SettingsLog) Change(number int64, s *Settings, d *codecs.Decoder, at StreamTime) SettingsLog {
+func (l *SettingsLog) Change(number int64, s *Settings, d *input.Decoder, at StreamTime) SettingsLog {
 	next := NewSettingsLog(s, d)
 	next.Last().Number, next.Last().ClosedFrom = number, l.Last().ClosedFrom
 	// The eviction watermark covers terminal events only: an abandoned delivery closes long after its last event.
-	if kept := l.Settings.keepsAbandoned(); l.Settings.AbandonAfter > 0 && kept < s.Lateness && at.Horizon != codecs.None {
+	if kept := l.Settings.keepsAbandoned(); l.Settings.AbandonAfter > 0 && kept < s.Lateness && at.Horizon != model.None {
 		next.Last().ClosedFrom = max(next.Last().ClosedFrom, AddDuration(at.Clock, -kept))
 	}
 	next.Entries = append(slices.Clip(l.Entries), next.Entries...)
@@ -124,7 +126,7 @@ func (l *SettingsLog) Begin(offset int64) {
 }
 
 // NumberOf returns the number under which a log last had the settings s, or 0.
-func NumberOf(entries []codecs.NumberedSettings, s *Settings) int64 {
+func NumberOf(entries []model.NumberedSettings, s *Settings) int64 {
 	for _, e := range slices.Backward(entries) {
 		if s.CheckSettings(e.Values) == nil {
 			return e.Number
@@ -134,7 +136,7 @@ func NumberOf(entries []codecs.NumberedSettings, s *Settings) int64 {
 }
 
 // NewestRow returns the checkpoint row with the highest number of settings, or nil if all rows are nil.
-func NewestRow(rows []*codecs.Progress) (newest *codecs.Progress, entries []codecs.NumberedSettings, err error) {
+func NewestRow(rows []*model.Progress) (newest *model.Progress, entries []model.NumberedSettings, err error) {
 	var number int64
 	for _, row := range rows {
 		if row == nil {
@@ -155,7 +157,7 @@ func NewestRow(rows []*codecs.Progress) (newest *codecs.Progress, entries []code
 // Inherit returns the stream time of a partition whose settings change from former to s.
 func (s *Settings) Inherit(former *Settings, at StreamTime) StreamTime {
 	at.Reach = former.Reach(at)
-	if at.EndingsUntil != codecs.None { // endings now affect later events
+	if at.EndingsUntil != model.None { // endings now affect later events
 		at.EndingsUntil = AddDuration(at.EndingsUntil, max(0, s.Lateness-former.Lateness)+max(0, s.TerminalSkew-former.TerminalSkew))
 	}
 	if s.TerminalSkew > former.TerminalSkew || s.Lifecycle.Version() != former.Lifecycle.Version() {
@@ -165,9 +167,9 @@ func (s *Settings) Inherit(former *Settings, at StreamTime) StreamTime {
 	return at
 }
 
-// ReadRow decodes a row into buffer, as [codecs.RowBuffer.Read] does. If the lifecycle has gained the status of
+// ReadRow decodes a row into buffer, as [stored.RowBuffer.Read] does. If the lifecycle has gained the status of
 // an UNKNOWN delivery since the row was written, in any spelling, the row gets that status.
-func (s *Settings) ReadRow(buffer *codecs.RowBuffer, value []byte) (*codecs.Row, error) {
+func (s *Settings) ReadRow(buffer *stored.RowBuffer, value []byte) (*model.Row, error) {
 	row, err := buffer.Read(s.Lifecycle, value)
 	if err == nil {
 		s.Lifecycle.ResolveUnknown(row)
@@ -176,7 +178,7 @@ func (s *Settings) ReadRow(buffer *codecs.RowBuffer, value []byte) (*codecs.Row,
 }
 
 // WindowWatermarkAt is [Settings.WindowWatermark] for the partition that has written a checkpoint row.
-func (s *Settings) WindowWatermarkAt(checkpointRow *codecs.Progress) int64 {
+func (s *Settings) WindowWatermarkAt(checkpointRow *model.Progress) int64 {
 	entries, _ := checkpointRow.NumberedSettings()
 	if len(entries) == 0 {
 		return checkpointRow.Horizon
@@ -185,7 +187,7 @@ func (s *Settings) WindowWatermarkAt(checkpointRow *codecs.Progress) int64 {
 }
 
 // WindowWatermark returns the order time up to which a partition may lack closed deliveries.
-func (s *Settings) WindowWatermark(evictionWatermark int64, current *codecs.NumberedSettings) int64 {
+func (s *Settings) WindowWatermark(evictionWatermark int64, current *model.NumberedSettings) int64 {
 	if current.ClosedFrom == 0 {
 		return evictionWatermark
 	}

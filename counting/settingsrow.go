@@ -1,9 +1,9 @@
 package counting
 
-import "deliverystat/codecs"
+import "deliverystat/model"
 
 // ValueOf returns the value of a setting, or "" if there is none.
-func ValueOf(settings []codecs.Setting, name string) string {
+func ValueOf(settings []model.Setting, name string) string {
 	for _, s := range settings {
 		if s.Name == name {
 			return s.Value
@@ -13,7 +13,7 @@ func ValueOf(settings []codecs.Setting, name string) string {
 }
 
 // recorded returns the current settings of a checkpoint row, or nil if this release cannot use them.
-func recorded(row *codecs.Progress) *Settings {
+func recorded(row *model.Progress) *Settings {
 	entries, _ := row.NumberedSettings()
 	if len(entries) == 0 {
 		return nil
@@ -23,7 +23,7 @@ func recorded(row *codecs.Progress) *Settings {
 }
 
 // LifecycleChanges describes how l differs from the lifecycle of a checkpoint row.
-func LifecycleChanges(l *codecs.Lifecycle, row *codecs.Progress) string {
+func LifecycleChanges(l *model.Lifecycle, row *model.Progress) string {
 	if former := recorded(row); former != nil {
 		return l.ChangesFrom(former.Lifecycle)
 	}
@@ -31,7 +31,7 @@ func LifecycleChanges(l *codecs.Lifecycle, row *codecs.Progress) string {
 }
 
 // CheckRow is [Settings.CheckSettings] with an error that says what has changed in the profile.
-func (s *Settings) CheckRow(row *codecs.Progress) error {
+func (s *Settings) CheckRow(row *model.Progress) error {
 	err := s.CheckSettings(row.Settings)
 	if err == nil {
 		return nil

@@ -8,25 +8,26 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func TestSince(t *testing.T) {
 	s := shortSettings()
 	tests := []struct {
 		name   string
-		events []*codecs.Event
+		events []*model.Event
 		want   float64
 	}{
-		{"one event", []*codecs.Event{event("CREATED", 1)}, 1},
-		{"the first of equal statuses", []*codecs.Event{event("CREATED", 1), event("ASSIGNED", 2), event("ASSIGNED", 4)}, 2},
-		{"another status at the same time", []*codecs.Event{event("CREATED", 2), event("ASSIGNED", 2), event("ASSIGNED", 4)}, 2},
-		{"another status in between", []*codecs.Event{event("ASSIGNED", 2), event("PICKED_UP", 3), event("ASSIGNED", 4)}, 4},
-		{"a stale one in between", []*codecs.Event{event("ASSIGNED", 2), event("ASSIGNED", 4), event("PICKED_UP", 3)}, 4},
-		{"back again and repeated", []*codecs.Event{event("ASSIGNED", 2), event("PICKED_UP", 3), event("ASSIGNED", 4), event("ASSIGNED", 5)}, 4},
+		{"one event", []*model.Event{event("CREATED", 1)}, 1},
+		{"the first of equal statuses", []*model.Event{event("CREATED", 1), event("ASSIGNED", 2), event("ASSIGNED", 4)}, 2},
+		{"another status at the same time", []*model.Event{event("CREATED", 2), event("ASSIGNED", 2), event("ASSIGNED", 4)}, 2},
+		{"another status in between", []*model.Event{event("ASSIGNED", 2), event("PICKED_UP", 3), event("ASSIGNED", 4)}, 4},
+		{"a stale one in between", []*model.Event{event("ASSIGNED", 2), event("ASSIGNED", 4), event("PICKED_UP", 3)}, 4},
+		{"back again and repeated", []*model.Event{event("ASSIGNED", 2), event("PICKED_UP", 3), event("ASSIGNED", 4), event("ASSIGNED", 5)}, 4},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -44,8 +45,8 @@ func TestSinceDependsOnNeitherArrivalOrderNorDuplicates(t *testing.T) {
 		if rules.BySequence = round%3 == 0; rules.BySequence {
 			s.OrderBy = counting.BySequence
 		}
-		model := referencemodel.New(rules)
-		var events []*codecs.Event
+		reference := referencemodel.New(rules)
+		var events []*model.Event
 		times := make([]float64, 1+random.IntN(17))
 		for i := range times {
 			times[i] = float64(random.IntN(30))
@@ -58,11 +59,11 @@ func TestSinceDependsOnNeitherArrivalOrderNorDuplicates(t *testing.T) {
 		}
 		for i, at := range times {
 			e := event(names[random.IntN(len(names))], at, sequence(int64(i+1)))
-			model.Apply(referencemodel.Entry{Timestamp: sec(30), Event: e})
+			reference.Apply(referencemodel.Entry{Timestamp: sec(30), Event: e})
 			events = append(events, e)
 		}
 		row := fold(s, events...)
-		want := model.Rows()[events[0].DeliveryID]
+		want := reference.Rows()[events[0].DeliveryID]
 
 		events = append(events, events[:len(events)/2]...)
 		random.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
@@ -85,26 +86,26 @@ func TestAStoredRowWithoutRepeatsKeepsTheSinceThatItShowed(t *testing.T) {
 }
 
 func TestAnUndoneClosingInterruptsNothingAfterItsStatusWasRenamed(t *testing.T) {
-	with := func(outcome codecs.StatusInfo) *counting.Settings {
-		l, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "CREATED"}, outcome})
+	with := func(outcome model.StatusInfo) *counting.Settings {
+		l, err := model.NewLifecycle([]model.StatusInfo{{Name: "CREATED"}, outcome})
 		require.NoError(t, err)
 		s := defaultSettings()
 		s.Lifecycle = l
 		return s
 	}
-	before, after := with(codecs.StatusInfo{Name: "CANCELLED", Terminal: true}), with(codecs.StatusInfo{Name: "VOID", Terminal: true, Aliases: []string{"CANCELLED"}})
-	merge := func(s *counting.Settings, row *codecs.Row, name string, at float64, mark *codecs.Correction) *codecs.Row {
+	before, after := with(model.StatusInfo{Name: "CANCELLED", Terminal: true}), with(model.StatusInfo{Name: "VOID", Terminal: true, Aliases: []string{"CANCELLED"}})
+	merge := func(s *counting.Settings, row *model.Row, name string, at float64, mark *model.Correction) *model.Row {
 		status, _ := s.Lifecycle.Parse(name)
-		e := &codecs.Event{DeliveryID: "a", Status: status, OccurredAt: sec(at), Correction: mark}
+		e := &model.Event{DeliveryID: "a", Status: status, OccurredAt: sec(at), Correction: mark}
 		e.Hash = s.Lifecycle.HashEvent(e)
 		return s.Merge(row, e, counting.NewStreamTime()).Row
 	}
 	row := merge(before, nil, "CREATED", 1, nil)
-	row = merge(before, row, "CANCELLED", 2, &codecs.Correction{Kind: codecs.CorrectionClose, By: "desk", AsOf: time.Unix(0, sec(2))})
+	row = merge(before, row, "CANCELLED", 2, &model.Correction{Kind: model.CorrectionClose, By: "desk", AsOf: time.Unix(0, sec(2))})
 	row = merge(before, row, "CREATED", 3, nil)
 	require.Equal(t, sec(1), row.StatusSince())
 
-	row, err := after.ReadRow(&codecs.RowBuffer{}, codecs.AppendRow(before.Lifecycle, nil, row))
+	row, err := after.ReadRow(&stored.RowBuffer{}, stored.AppendRow(before.Lifecycle, nil, row))
 	require.NoError(t, err)
 	require.Equal(t, sec(1), merge(after, row, "CREATED", 4, nil).StatusSince())
 }

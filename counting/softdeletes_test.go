@@ -5,11 +5,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
-var softDeleteMark = codecs.Correction{
-	Kind: codecs.CorrectionRemove, Reason: "the row is marked as removed", DeletedRow: codecs.DeletedComplete,
+var softDeleteMark = model.Correction{
+	Kind: model.CorrectionRemove, Reason: "the row is marked as removed", DeletedRow: model.DeletedComplete,
 }
 
 func TestASoftDeleteThatKeepsTheTimeOfItsRowIsNoMove(t *testing.T) {
@@ -25,8 +25,8 @@ func TestASoftDeleteThatKeepsTheTimeOfItsRowIsNoMove(t *testing.T) {
 func TestARepeatEndsASoftDeleteOnlyIfItsStatusBeganLater(t *testing.T) {
 	x := newExample()
 	for since, removed := range map[string]bool{"09:30": true, "10:20": false} {
-		repeat := x.corrected("PICKED_UP 11:00", codecs.Correction{
-			Kind: codecs.CorrectionReconcile, LastEventAt: clockTime("10:30"), Since: clockTime(since),
+		repeat := x.corrected("PICKED_UP 11:00", model.Correction{
+			Kind: model.CorrectionReconcile, LastEventAt: clockTime("10:30"), Since: clockTime(since),
 		})
 
 		row := x.row("ASSIGNED 09:00", "PICKED_UP 10:30", repeat, x.corrected("ASSIGNED 10:00", softDeleteMark))

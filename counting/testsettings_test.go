@@ -3,15 +3,15 @@ package counting_test
 import (
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 )
 
 // defaultSettings are written out, so that the expected values of the tests do not follow a change of the defaults.
 func defaultSettings() *counting.Settings {
 	return &counting.Settings{
-		Lifecycle:       codecs.BuiltinLifecycle(),
+		Lifecycle:       model.BuiltinLifecycle(),
 		OrderBy:         counting.ByEventTime,
 		Lateness:        24 * time.Hour,
 		AbandonAfter:    168 * time.Hour,
@@ -24,12 +24,12 @@ func defaultSettings() *counting.Settings {
 // shortSettings abandon and evict within seconds.
 func shortSettings() *counting.Settings {
 	return &counting.Settings{
-		Lifecycle:    codecs.BuiltinLifecycle(),
+		Lifecycle:    model.BuiltinLifecycle(),
 		OrderBy:      counting.ByEventTime,
 		Lateness:     5 * time.Second,
 		AbandonAfter: 20 * time.Second,
 		MaxFuture:    time.Hour,
-		Dimensions:   []codecs.Attribute{codecs.Region},
+		Dimensions:   []model.Attribute{model.Region},
 	}
 }
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Result is the outcome of processing a record.
@@ -36,13 +36,13 @@ func (r Result) String() string {
 // Transition is the outcome of applying an event to a row.
 type Transition struct {
 	Result Result
-	Row    *codecs.Row // the new row; the same pointer if nothing changed
+	Row    *model.Row // the new row; the same pointer if nothing changed
 }
 
 // Apply applies e to row, which is nil if the delivery is unknown; see [Settings.Recall] for an evicted
 // one. It is a pure function: it returns a new row instead of changing row. The new row may share
 // memory with the old one.
-func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
+func (s *Settings) Apply(row *model.Row, e *model.Event, at StreamTime) Transition {
 	if _, late := s.LateVerdict(row, e, at); late {
 		return Transition{Late, row}
 	}
@@ -52,42 +52,42 @@ func (s *Settings) Apply(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 // MergeBuffer is the memory for a new row. A partition reuses one buffer for all events,
 // because it saves each row at once.
 type MergeBuffer struct {
-	row      codecs.Row
-	times    []codecs.StatusTimes // the timeline of row
-	repeats  []int64              // of row
-	schedule codecs.Schedule      // of row
-	key      codecs.OrderKey      // the key of attributes that came from an older event
-	history  history              // for a row that is not simple
+	row      model.Row
+	times    []model.StatusTimes // the timeline of row
+	repeats  []int64             // of row
+	schedule model.Schedule      // of row
+	key      model.OrderKey      // the key of attributes that came from an older event
+	history  history             // for a row that is not simple
 
 	replacing bool // the events come from a replacement, so their order is not that of the log
 }
 
 // empty returns an empty row whose timeline has capacity for n entries.
-func (b *MergeBuffer) empty(n int) *codecs.Row {
+func (b *MergeBuffer) empty(n int) *model.Row {
 	if cap(b.times) < n {
-		b.times = make([]codecs.StatusTimes, 0, n)
+		b.times = make([]model.StatusTimes, 0, n)
 	}
-	b.row = codecs.Row{Timeline: b.times[:0]}
+	b.row = model.Row{Timeline: b.times[:0]}
 	return &b.row
 }
 
 // LateVerdict returns the verdict on an event that may belong to an evicted delivery of which nothing is
 // remembered, and false for any other.
-func (s *Settings) LateVerdict(row *codecs.Row, e *codecs.Event, at StreamTime) (_ Verdict, late bool) {
+func (s *Settings) LateVerdict(row *model.Row, e *model.Event, at StreamTime) (_ Verdict, late bool) {
 	if row != nil {
 		return Verdict{}, false
 	}
 	reach, orderTime := s.Reach(at), s.OrderTime(e.OccurredAt, e.Status)
-	if reach == codecs.None || orderTime > reach {
+	if reach == model.None || orderTime > reach {
 		return Verdict{}, false
 	}
-	return Verdict{Late, codecs.TooLate, fmt.Sprintf("the order time %s is not after %s, up to which the endings of deliveries are not remembered",
+	return Verdict{Late, model.TooLate, fmt.Sprintf("the order time %s is not after %s, up to which the endings of deliveries are not remembered",
 		FormatTime(orderTime), FormatTime(reach))}, true
 }
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
 // may have asked for that, with the accept-late header.
-func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
+func (s *Settings) Merge(row *model.Row, e *model.Event, at StreamTime) Transition {
 	if s.DependsOnRow(e) {
 		e = new(*e)
 		if !s.AdmitDelete(row, e) {
@@ -104,11 +104,11 @@ func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
 // the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete]. The caller adds [NamedAfter].
-func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
+func (s *Settings) MergeInto(row *model.Row, e *model.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
 	if order == Duplicate && !duplicateMayAdd(e) {
 		return Transition{Duplicate, row}
 	}
-	var merged *codecs.Row
+	var merged *model.Row
 	simple := e.ReportedAt == 0 && !isKept(e.Correction)
 	if simple && row != nil {
 		simple = !s.needsHistory(row, e)
@@ -135,13 +135,13 @@ func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at 
 
 // duplicateMayAdd reports whether e can change a row although it equals the latest event. The hash covers neither its
 // report nor whether it is unmarked, and a stored row may have the same delete as an ordinary event.
-func duplicateMayAdd(e *codecs.Event) bool {
+func duplicateMayAdd(e *model.Event) bool {
 	return isDelete(e.Correction) || e.ReportedAt != 0 || e.Unmarked
 }
 
 // keepAbandoned keeps the abandonment of row, which may be nil, unless merged has a later event. An older one
 // would otherwise revive the delivery if --abandon-after has been raised since.
-func (s *Settings) keepAbandoned(row, merged *codecs.Row) {
+func (s *Settings) keepAbandoned(row, merged *model.Row) {
 	if row == nil || merged == row {
 		return
 	}
@@ -152,7 +152,7 @@ func (s *Settings) keepAbandoned(row, merged *codecs.Row) {
 
 // hold sets the time from which [Settings.heldUntil] keeps merged, which is row after e. Only a row of old events
 // needs one: any other stays long enough anyway.
-func (s *Settings) hold(row, merged *codecs.Row, e *codecs.Event, at StreamTime) {
+func (s *Settings) hold(row, merged *model.Row, e *model.Event, at StreamTime) {
 	merged.Changed = 0
 	onlyOldEvents := s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(MaxEventTime(merged)) < at.Clock
 	if !onlyOldEvents {
@@ -166,8 +166,8 @@ func (s *Settings) hold(row, merged *codecs.Row, e *codecs.Event, at StreamTime)
 }
 
 // mergeSimple is the merge for a row that needs no history.
-func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) *codecs.Row {
-	var merged *codecs.Row
+func (s *Settings) mergeSimple(row *model.Row, e *model.Event, order Result, at StreamTime, buffer *MergeBuffer) *model.Row {
+	var merged *model.Row
 	if row == nil {
 		merged = firstRow(e, at.Horizon, buffer)
 	} else {
@@ -183,10 +183,10 @@ func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, a
 }
 
 // firstRow returns the row of a delivery after its first event.
-func firstRow(e *codecs.Event, watermark int64, next *MergeBuffer) *codecs.Row {
+func firstRow(e *model.Event, watermark int64, next *MergeBuffer) *model.Row {
 	row := next.empty(1)
 	row.Winner, row.RawStatus, row.Horizon = KeyOf(e), e.RawStatus, watermark
-	row.Timeline = append(row.Timeline, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
+	row.Timeline = append(row.Timeline, model.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
 	for a, value := range e.Attributes {
 		row.Attributes[a].Value = value
 	}
@@ -195,7 +195,7 @@ func firstRow(e *codecs.Event, watermark int64, next *MergeBuffer) *codecs.Row {
 
 // withEvent completes next, which has the times of row and e, by the latest event and the attributes. It returns
 // row itself if e adds nothing.
-func (s *Settings) withEvent(next, row *codecs.Row, e *codecs.Event, order Result, buffer *MergeBuffer) *codecs.Row {
+func (s *Settings) withEvent(next, row *model.Row, e *model.Event, order Result, buffer *MergeBuffer) *model.Row {
 	if order == Applied {
 		return supersede(next, row, e, buffer)
 	}
@@ -203,7 +203,7 @@ func (s *Settings) withEvent(next, row *codecs.Row, e *codecs.Event, order Resul
 }
 
 // supersede is withEvent for an e that is newer than the latest event of row.
-func supersede(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
+func supersede(next, row *model.Row, e *model.Event, buffer *MergeBuffer) *model.Row {
 	next.Winner, next.RawStatus, next.Horizon = KeyOf(e), e.RawStatus, row.Horizon
 	for a := range next.Attributes {
 		old := &row.Attributes[a]
@@ -216,14 +216,14 @@ func supersede(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *cod
 			next.Attributes[a] = *old
 		default:
 			buffer.key = row.Winner
-			next.Attributes[a] = codecs.AttributeValue{Value: old.Value, Key: &buffer.key}
+			next.Attributes[a] = model.AttributeValue{Value: old.Value, Key: &buffer.key}
 		}
 	}
 	return next
 }
 
 // mergeStale is withEvent for an e that is older than the latest event of row.
-func (s *Settings) mergeStale(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
+func (s *Settings) mergeStale(next, row *model.Row, e *model.Event, buffer *MergeBuffer) *model.Row {
 	buffer.key = KeyOf(e)
 	attributes, changed := s.mergeAttributes(row, e, &buffer.key)
 	sameRepeats := slices.Equal(next.Repeats, row.Repeats) && next.ThinnedUntil == row.ThinnedUntil
@@ -237,7 +237,7 @@ func (s *Settings) mergeStale(next, row *codecs.Row, e *codecs.Event, buffer *Me
 
 // mergeAttributes merges the attributes of e, which is older than the latest event and has the
 // given key, into those of row. It also reports whether they changed.
-func (s *Settings) mergeAttributes(row *codecs.Row, e *codecs.Event, key *codecs.OrderKey) ([codecs.NumAttributes]codecs.AttributeValue, bool) {
+func (s *Settings) mergeAttributes(row *model.Row, e *model.Event, key *model.OrderKey) ([model.NumAttributes]model.AttributeValue, bool) {
 	attributes, changed := row.Attributes, false
 	for a := range attributes {
 		known := &attributes[a]
@@ -245,7 +245,7 @@ func (s *Settings) mergeAttributes(row *codecs.Row, e *codecs.Event, key *codecs
 			continue
 		}
 		if known.Value == "" || known.Key != nil && s.Compare(key, known.Key) > 0 {
-			*known, changed = codecs.AttributeValue{Value: e.Attributes[a], Key: key}, true
+			*known, changed = model.AttributeValue{Value: e.Attributes[a], Key: key}, true
 		}
 	}
 	return attributes, changed

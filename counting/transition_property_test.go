@@ -9,10 +9,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
 
@@ -27,11 +27,11 @@ func TestLawApplyCommutes(t *testing.T) { testtier.Check(t, applyCommutes) }
 func applyCommutes(t *rapid.T) {
 	settings := settingsOf(processorstest.Rules().Draw(t, "rules"))
 	at := counting.NewStreamTime()
-	at.Horizon = rapid.OneOf(rapid.Just(int64(codecs.None)), rapid.Int64Range(sec(-20), sec(-5))).Draw(t, "horizon")
+	at.Horizon = rapid.OneOf(rapid.Just(int64(model.None)), rapid.Int64Range(sec(-20), sec(-5))).Draw(t, "horizon")
 	text := rapid.SampledFrom([]string{"", "a", "b"})
-	statuses := rapid.SampledFrom([]codecs.Status{codecs.Unknown, status("CREATED"), status("ASSIGNED"), status("DELIVERED"), status("FAILED")})
-	events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *codecs.Event {
-		e := &codecs.Event{
+	statuses := rapid.SampledFrom([]model.Status{model.Unknown, status("CREATED"), status("ASSIGNED"), status("DELIVERED"), status("FAILED")})
+	events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *model.Event {
+		e := &model.Event{
 			DeliveryID: "D",
 			Status:     statuses.Draw(t, "status"),
 			OccurredAt: sec(float64(rapid.IntRange(0, 2).Draw(t, "at"))),
@@ -39,7 +39,7 @@ func applyCommutes(t *rapid.T) {
 			EventID:    rapid.SampledFrom([]string{"", "", "a"}).Draw(t, "event"),
 		}
 		e.Sequenced = e.Sequence > 0 || rapid.Bool().Draw(t, "sequenced")
-		for _, a := range []codecs.Attribute{codecs.Region, codecs.OrderID} {
+		for _, a := range []model.Attribute{model.Region, model.OrderID} {
 			e.Attributes[a] = text.Draw(t, "attribute")
 		}
 		e.Hash = settings.Lifecycle.HashEvent(e)
@@ -48,8 +48,8 @@ func applyCommutes(t *rapid.T) {
 
 	events = countingtest.Unambiguous(rulesOf(settings), events)
 
-	observe := func(events []*codecs.Event) *codecs.Row {
-		var row *codecs.Row
+	observe := func(events []*model.Event) *model.Row {
+		var row *model.Row
 		for _, e := range events {
 			tr := settings.Apply(row, e, at)
 			require.NotEqual(t, counting.Late, tr.Result)
@@ -74,7 +74,7 @@ func applyCommutes(t *rapid.T) {
 func TestPropertyApplyCommutes(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		s := settingsOf(countingtest.AnyRules(t))
-		events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *codecs.Event {
+		events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *model.Event {
 			e := event(rapid.SampledFrom([]string{"UNKNOWN", "CREATED", "ASSIGNED", "DELIVERED", "FAILED"}).Draw(t, "status"),
 				float64(rapid.IntRange(0, 3).Draw(t, "at")))
 			e.Sequence = rapid.Int64Range(0, 2).Draw(t, "sequence")
@@ -84,7 +84,7 @@ func TestPropertyApplyCommutes(t *testing.T) {
 			for a := range e.Attributes {
 				e.Attributes[a] = rapid.SampledFrom([]string{"", "p", "q"}).Draw(t, "attribute")
 			}
-			e.Hash = codecs.BuiltinLifecycle().HashEvent(e)
+			e.Hash = model.BuiltinLifecycle().HashEvent(e)
 			return e
 		}), 1, 8).Draw(t, "events")
 		events = countingtest.Unambiguous(rulesOf(s), events)

@@ -7,8 +7,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 func TestApplyFirstEvent(t *testing.T) {
@@ -16,13 +17,13 @@ func TestApplyFirstEvent(t *testing.T) {
 	at := counting.NewStreamTime()
 	at.Horizon = sec(-100)
 	got := s.Apply(nil, event("UNKNOWN", 1, eventID("e1"), sequence(4), region("seoul"), rawStatus("배차"), hash(7)), at)
-	want := &codecs.Row{
-		Winner:    codecs.OrderKey{OccurredAt: sec(1), Status: codecs.Unknown, Sequence: 4, EventID: "e1", Hash: 7},
+	want := &model.Row{
+		Winner:    model.OrderKey{OccurredAt: sec(1), Status: model.Unknown, Sequence: 4, EventID: "e1", Hash: 7},
 		RawStatus: "배차",
-		Timeline:  []codecs.StatusTimes{{Status: codecs.Unknown, First: sec(1), Last: sec(1)}},
+		Timeline:  []model.StatusTimes{{Status: model.Unknown, First: sec(1), Last: sec(1)}},
 		Horizon:   sec(-100),
 	}
-	want.Attributes[codecs.Region].Value = "seoul"
+	want.Attributes[model.Region].Value = "seoul"
 	require.Equal(t, counting.Applied, got.Result)
 	require.Empty(t, cmp.Diff(want, got.Row))
 }
@@ -45,7 +46,7 @@ func TestApplyStaleEventThatAddsNothingKeepsTheRow(t *testing.T) {
 
 func TestAttributeComesFromTheGreatestEventThatCarriesIt(t *testing.T) {
 	s := shortSettings()
-	key := func(e *codecs.Event) *codecs.OrderKey {
+	key := func(e *model.Event) *model.OrderKey {
 		k := counting.KeyOf(e)
 		return &k
 	}
@@ -54,11 +55,11 @@ func TestAttributeComesFromTheGreatestEventThatCarriesIt(t *testing.T) {
 	picked := event("PICKED_UP", 3)
 	delivering := event("DELIVERING", 4, region("busan"))
 
-	type value = codecs.AttributeValue
-	check := func(row *codecs.Row, wantRegion, wantService value) {
+	type value = model.AttributeValue
+	check := func(row *model.Row, wantRegion, wantService value) {
 		t.Helper()
-		require.Equal(t, wantRegion, row.Attributes[codecs.Region])
-		require.Equal(t, wantService, row.Attributes[codecs.Service])
+		require.Equal(t, wantRegion, row.Attributes[model.Region])
+		require.Equal(t, wantService, row.Attributes[model.Service])
 	}
 	row := fold(s, created)
 	check(row, value{Value: "seoul"}, value{Value: "a"})
@@ -80,22 +81,22 @@ func TestAttributeComesFromTheGreatestEventThatCarriesIt(t *testing.T) {
 
 func TestApplyNeverChangesTheRowItIsGiven(t *testing.T) {
 	s := shortSettings()
-	events := []*codecs.Event{
+	events := []*model.Event{
 		event("CREATED", 2, region("seoul")), event("ASSIGNED", 3), event("CREATED", 1, service("a")),
 		event("CREATED", 4, region("busan")), event("DELIVERED", 5),
 	}
-	var row *codecs.Row
+	var row *model.Row
 	for _, e := range events {
-		before := codecs.AppendRow(s.Lifecycle, nil, orEmpty(row))
+		before := stored.AppendRow(s.Lifecycle, nil, orEmpty(row))
 		next := s.Apply(row, e, counting.NewStreamTime()).Row
-		require.Equal(t, before, codecs.AppendRow(s.Lifecycle, nil, orEmpty(row)))
+		require.Equal(t, before, stored.AppendRow(s.Lifecycle, nil, orEmpty(row)))
 		row = next
 	}
 }
 
-func orEmpty(row *codecs.Row) *codecs.Row {
+func orEmpty(row *model.Row) *model.Row {
 	if row == nil {
-		return &codecs.Row{}
+		return &model.Row{}
 	}
 	return row
 }
@@ -105,7 +106,7 @@ func TestApplyRejectsOldEventsOfUnknownDeliveries(t *testing.T) {
 	s.TerminalSkew = 2 * time.Second
 	at := counting.NewStreamTime()
 	at.Clock, at.Horizon = sec(20), sec(10)
-	observe := func(row *codecs.Row, e *codecs.Event) counting.Result {
+	observe := func(row *model.Row, e *model.Event) counting.Result {
 		got := s.Apply(row, e, at)
 		if got.Result == counting.Late {
 			require.Same(t, row, got.Row)

@@ -4,55 +4,56 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // Verdict is the result of a record with its reason, if the record was rejected or was
 // late and applied nevertheless.
 type Verdict struct {
 	Result Result
-	Reason codecs.Reason // of the dead letter; "" unless Late or Refused
-	Detail string        // one sentence for people
+	Reason model.Reason // of the dead letter; "" unless Late or Refused
+	Detail string       // one sentence for people
 }
 
 // ValidateEvent decides whether a decoded record is a plausible event. timestamp is that of
 // the record; misplaced means that its key belongs to another partition. The result depends
 // on the record alone, not on what came before it.
-func (s *Settings) ValidateEvent(d *codecs.Decoded, timestamp int64, misplaced bool) Verdict {
+func (s *Settings) ValidateEvent(d *input.Decoded, timestamp int64, misplaced bool) Verdict {
 	switch d.Outcome {
-	case codecs.IsIgnored:
+	case input.IsIgnored:
 		return Verdict{Result: Ignored}
-	case codecs.IsRefused:
+	case input.IsRefused:
 		return Verdict{Refused, d.Reason, d.Detail}
-	case codecs.IsEvent:
+	case input.IsEvent:
 	}
 	e := &d.Event
 	if misplaced {
-		return Verdict{Refused, codecs.WrongPartition, "the record key hashes to a different partition"}
+		return Verdict{Refused, model.WrongPartition, "the record key hashes to a different partition"}
 	}
 	if v := s.ValidateTime(e, timestamp); v.Reason != "" {
 		return v
 	}
 	if s.OrderBy == BySequence && !e.Sequenced {
-		return Verdict{Refused, codecs.NoSequence, "events are ordered by sequence, but this event has none"}
+		return Verdict{Refused, model.NoSequence, "events are ordered by sequence, but this event has none"}
 	}
 	return Verdict{}
 }
 
 // ValidateTime is the part of [Settings.ValidateEvent] that protects stream time.
-func (s *Settings) ValidateTime(e *codecs.Event, timestamp int64) Verdict {
+func (s *Settings) ValidateTime(e *model.Event, timestamp int64) Verdict {
 	switch {
-	case e.OccurredAt < codecs.MinEventTime:
-		return Verdict{Refused, codecs.InvalidTime, fmt.Sprintf("the event time %s is before 2015", FormatTime(e.OccurredAt))}
+	case e.OccurredAt < input.MinEventTime:
+		return Verdict{Refused, model.InvalidTime, fmt.Sprintf("the event time %s is before 2015", FormatTime(e.OccurredAt))}
 	case e.OccurredAt > AddDuration(timestamp, s.MaxFuture):
-		return Verdict{Refused, codecs.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", FormatTime(e.OccurredAt), FormatTime(timestamp), s.MaxFuture)}
+		return Verdict{Refused, model.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", FormatTime(e.OccurredAt), FormatTime(timestamp), s.MaxFuture)}
 	}
 	return Verdict{}
 }
 
-// FormatTime formats a time, which may be codecs.None, for people.
+// FormatTime formats a time, which may be model.None, for people.
 func FormatTime(t int64) string {
-	if t == codecs.None {
+	if t == model.None {
 		return "none"
 	}
 	return time.Unix(0, t).UTC().Format(time.RFC3339Nano)

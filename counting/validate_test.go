@@ -7,8 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 func TestValidateEvent(t *testing.T) {
@@ -23,24 +24,24 @@ func TestValidateEvent(t *testing.T) {
 	tests := []struct {
 		name      string
 		settings  *counting.Settings
-		decoded   codecs.Decoded
+		decoded   input.Decoded
 		timestamp int64
 		misplaced bool
 		want      counting.Result
-		reason    codecs.Reason
+		reason    model.Reason
 	}{
-		{"an event", s, codecs.Decoded{Event: *event("CREATED", 1)}, sec(1), false, counting.Applied, ""},
-		{"ignored", s, codecs.Decoded{Outcome: codecs.IsIgnored}, sec(1), true, counting.Ignored, ""},
-		{"rejected", s, codecs.Decoded{Outcome: codecs.IsRefused, Reason: codecs.Unreadable, Detail: "x"}, sec(1), true, counting.Refused, codecs.Unreadable},
-		{"misplaced", s, codecs.Decoded{Event: *event("CREATED", 1)}, sec(1), true, counting.Refused, codecs.WrongPartition},
-		{"before 2015", s, codecs.Decoded{Event: *old}, sec(1), false, counting.Refused, codecs.InvalidTime},
-		{"2015", s, codecs.Decoded{Event: *first}, sec(1), false, counting.Applied, ""},
-		{"as late as allowed", s, codecs.Decoded{Event: *event("CREATED", 11)}, sec(1), false, counting.Applied, ""},
-		{"later than the record", s, codecs.Decoded{Event: *event("CREATED", 11.001)}, sec(1), false, counting.Refused, codecs.Future},
-		{"no record timestamp", s, codecs.Decoded{Event: *event("CREATED", 1)}, codecs.None, false, counting.Refused, codecs.Future},
-		{"an absurd record timestamp", s, codecs.Decoded{Event: *event("CREATED", 1)}, math.MaxInt64, false, counting.Applied, ""},
-		{"no sequence", &bySequence, codecs.Decoded{Event: *event("CREATED", 1)}, sec(1), false, counting.Refused, codecs.NoSequence},
-		{"a sequence of 0", &bySequence, codecs.Decoded{Event: *event("CREATED", 1, sequence(0))}, sec(1), false, counting.Applied, ""},
+		{"an event", s, input.Decoded{Event: *event("CREATED", 1)}, sec(1), false, counting.Applied, ""},
+		{"ignored", s, input.Decoded{Outcome: input.IsIgnored}, sec(1), true, counting.Ignored, ""},
+		{"rejected", s, input.Decoded{Outcome: input.IsRefused, Reason: model.Unreadable, Detail: "x"}, sec(1), true, counting.Refused, model.Unreadable},
+		{"misplaced", s, input.Decoded{Event: *event("CREATED", 1)}, sec(1), true, counting.Refused, model.WrongPartition},
+		{"before 2015", s, input.Decoded{Event: *old}, sec(1), false, counting.Refused, model.InvalidTime},
+		{"2015", s, input.Decoded{Event: *first}, sec(1), false, counting.Applied, ""},
+		{"as late as allowed", s, input.Decoded{Event: *event("CREATED", 11)}, sec(1), false, counting.Applied, ""},
+		{"later than the record", s, input.Decoded{Event: *event("CREATED", 11.001)}, sec(1), false, counting.Refused, model.Future},
+		{"no record timestamp", s, input.Decoded{Event: *event("CREATED", 1)}, model.None, false, counting.Refused, model.Future},
+		{"an absurd record timestamp", s, input.Decoded{Event: *event("CREATED", 1)}, math.MaxInt64, false, counting.Applied, ""},
+		{"no sequence", &bySequence, input.Decoded{Event: *event("CREATED", 1)}, sec(1), false, counting.Refused, model.NoSequence},
+		{"a sequence of 0", &bySequence, input.Decoded{Event: *event("CREATED", 1, sequence(0))}, sec(1), false, counting.Applied, ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // An event that yields has no effect on the status of its delivery. Three kinds of events can yield:
@@ -27,22 +27,22 @@ const estimateSlack = time.Hour
 
 // isEstimatedClosing reports whether reconcile has published c without the true closing time.
 // The caller must check that the status of the event is terminal.
-func isEstimatedClosing(c *codecs.Correction) bool {
-	if c == nil || c.Kind != codecs.CorrectionReconcile {
+func isEstimatedClosing(c *model.Correction) bool {
+	if c == nil || c.Kind != model.CorrectionReconcile {
 		return false
 	}
 	return c.ClosedAt.IsZero() || c.Estimated
 }
 
 // isRepeat reports whether c confirms a live status at a time after the last event of the delivery.
-func isRepeat(c *codecs.Correction) bool { return c != nil && !c.LastEventAt.IsZero() }
+func isRepeat(c *model.Correction) bool { return c != nil && !c.LastEventAt.IsZero() }
 
 // overtakes reports whether c is a repeat that would hide a change of status which reconcile did not know.
 // The change is given by its status and its event time.
 //
 // Example: the last known event is ASSIGNED at 10:00, and reconcile repeats ASSIGNED at 12:00. Then PICKED_UP
 // at 11:00 arrives. The repeat overtakes that event, so the repeat yields and the delivery is PICKED_UP.
-func (s *Settings) overtakes(c *codecs.CorrectedEvent, status codecs.Status, occurredAt int64) bool {
+func (s *Settings) overtakes(c *model.CorrectedEvent, status model.Status, occurredAt int64) bool {
 	repeated, _ := s.Lifecycle.Parse(c.Status)
 	if !isRepeat(&c.Correction) || status == repeated {
 		return false
@@ -52,7 +52,7 @@ func (s *Settings) overtakes(c *codecs.CorrectedEvent, status codecs.Status, occ
 
 // counted sorts the events of h. It returns the events that do not yield, and the corrections of those events
 // that a row shows.
-func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedEvent) {
+func (h *history) counted() (events []model.OrderKey, shown []model.CorrectedEvent) {
 	h.confirmEstimates()
 	h.place()
 	if len(h.corrections) == 0 {
@@ -60,11 +60,11 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 		return h.events, nil
 	}
 	h.sortCorrections()
-	var deletes []codecs.CorrectedEvent
+	var deletes []model.CorrectedEvent
 	for _, c := range h.corrections {
 		if isDelete(&c.Correction) {
 			deletes = append(deletes, c)
-			h.events = slices.DeleteFunc(h.events, func(e codecs.OrderKey) bool { return h.isEventOf(&c, &e) })
+			h.events = slices.DeleteFunc(h.events, func(e model.OrderKey) bool { return h.isEventOf(&c, &e) })
 		}
 	}
 	h.sort()
@@ -73,7 +73,7 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 		switch {
 		case isDelete(&c.Correction):
 		case h.correctionYields(&c, deletes):
-			events = slices.DeleteFunc(events, func(e codecs.OrderKey) bool { return h.isEventOf(&c, &e) })
+			events = slices.DeleteFunc(events, func(e model.OrderKey) bool { return h.isEventOf(&c, &e) })
 		default:
 			shown = append(shown, c)
 		}
@@ -90,18 +90,18 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 		// A delete that has only the key, and no event before it, does not show that the delivery was live:
 		// the database row may have been filtered out, or closed long ago.
 		// Example: such a delete at 10:00 yields to CREATED at 10:30. Alone, it leaves a row that is in no count.
-		unknown := len(before) == 0 && c.DeletedRow == codecs.DeletedKey
+		unknown := len(before) == 0 && c.DeletedRow == model.DeletedKey
 		alreadyEnded := closed || removed
 		precedesFirstEvent := unknown && len(events) > 0
 		if moved || alreadyEnded || precedesFirstEvent {
 			// The event of a delete that yields is stored only if identify would take another event for it.
-			if slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return sameStoredEvent(&e, &key) }) {
+			if slices.ContainsFunc(h.events, func(e model.OrderKey) bool { return sameStoredEvent(&e, &key) }) {
 				h.events = append(h.events, key)
 			}
 			continue
 		}
 		if unknown { // the row of the ID needs an event, but is in no count
-			c.Kind = codecs.CorrectionRemove
+			c.Kind = model.CorrectionRemove
 		}
 		c.DeletedRow, c.Undated = "", false
 		if c.Recorded() {
@@ -121,7 +121,7 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 // arrival, the row shows no correction.
 func (h *history) confirmEstimates() {
 	for i, c := range slices.Backward(h.corrections) {
-		confirms := func(e codecs.OrderKey) bool { return IsAt(h.settings.Lifecycle, &c, &e) && h.correctionOf(&e) == nil }
+		confirms := func(e model.OrderKey) bool { return IsAt(h.settings.Lifecycle, &c, &e) && h.correctionOf(&e) == nil }
 		if c.Terminal && isEstimatedClosing(&c.Correction) && slices.ContainsFunc(h.events, confirms) {
 			h.corrections = slices.Delete(h.corrections, i, i+1)
 		}
@@ -129,7 +129,7 @@ func (h *history) confirmEstimates() {
 }
 
 // correctionYields reports whether c is an estimated closing or a repeat that yields.
-func (h *history) correctionYields(c *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
+func (h *history) correctionYields(c *model.CorrectedEvent, deletes []model.CorrectedEvent) bool {
 	if c.Terminal && isEstimatedClosing(&c.Correction) && h.refutesEstimate(c, deletes) {
 		return true
 	}
@@ -137,13 +137,13 @@ func (h *history) correctionYields(c *codecs.CorrectedEvent, deletes []codecs.Co
 }
 
 // endOf reports whether sorted events leave their delivery closed, or else removed.
-func (h *history) endOf(events []codecs.OrderKey) (closed, removed bool) {
+func (h *history) endOf(events []model.OrderKey) (closed, removed bool) {
 	if len(events) == 0 {
 		return false, false
 	}
 	start, _ := h.current(events)
 	latest := h.latest(events[start:])
-	if c := h.correctionOf(&latest); c != nil && c.Kind == codecs.CorrectionRemove {
+	if c := h.correctionOf(&latest); c != nil && c.Kind == model.CorrectionRemove {
 		return false, true
 	}
 	return h.settings.Lifecycle.Terminal(latest.Status), false
@@ -155,14 +155,14 @@ func (h *history) endOf(events []codecs.OrderKey) (closed, removed bool) {
 //
 // Example: with a terminal skew of 10 minutes, DELIVERED at 10:00 is ordered at 10:10. A removal at 10:05 is the
 // latest event all the same.
-func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
+func (h *history) latest(events []model.OrderKey) model.OrderKey {
 	events = h.withoutOverruled(events)
 	latest := slices.MaxFunc(events, h.compareRanked)
 	if len(h.corrections) == 0 {
 		return latest
 	}
 	last := slices.MaxFunc(events, h.compareUnskewed)
-	if c := h.correctionOf(&last); c != nil && c.Kind == codecs.CorrectionRemove && !c.FromStream() {
+	if c := h.correctionOf(&last); c != nil && c.Kind == model.CorrectionRemove && !c.FromStream() {
 		return last
 	}
 	return latest
@@ -173,8 +173,8 @@ func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 //
 // Example: the last known event is ASSIGNED at 10:00, and reconcile repeats ASSIGNED at 12:00. A delayed delete at
 // 11:00 still ends the delivery.
-func (h *history) changedBefore(repeat *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
-	changes := func(e codecs.OrderKey) bool {
+func (h *history) changedBefore(repeat *model.CorrectedEvent, deletes []model.CorrectedEvent) bool {
+	changes := func(e model.OrderKey) bool {
 		return h.settings.overtakes(repeat, e.Status, e.OccurredAt) && h.correctionOf(&e) == nil
 	}
 	if slices.ContainsFunc(h.events, changes) {
@@ -183,7 +183,7 @@ func (h *history) changedBefore(repeat *codecs.CorrectedEvent, deletes []codecs.
 	// If the last known event is a delete, the correction restores the delivery. Reconcile has then seen the
 	// later deletes too, so those change nothing.
 	known := repeat.LastEventAt.UnixNano()
-	first := slices.IndexFunc(deletes, func(d codecs.CorrectedEvent) bool { return d.OccurredAt >= known })
+	first := slices.IndexFunc(deletes, func(d model.CorrectedEvent) bool { return d.OccurredAt >= known })
 	return first >= 0 && known < deletes[first].OccurredAt && deletes[first].OccurredAt < repeat.OccurredAt
 }
 
@@ -198,9 +198,9 @@ func (h *history) changedBefore(repeat *codecs.CorrectedEvent, deletes []codecs.
 //   - PICKED_UP at 12:00. After a closing at 10:01, that event would wrongly start a new delivery.
 //
 // The estimate does not yield to DELIVERED at 16:00, which is too long after the export.
-func (h *history) refutesEstimate(estimate *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
+func (h *history) refutesEstimate(estimate *model.CorrectedEvent, deletes []model.CorrectedEvent) bool {
 	// estimateSlack does not apply here, because a delete after the export is a cleanup.
-	deletedBeforeExport := slices.ContainsFunc(deletes, func(d codecs.CorrectedEvent) bool {
+	deletedBeforeExport := slices.ContainsFunc(deletes, func(d model.CorrectedEvent) bool {
 		return estimate.OccurredAt < d.OccurredAt && d.OccurredAt <= estimate.AsOf.UnixNano()
 	})
 	if deletedBeforeExport {
@@ -214,7 +214,7 @@ func (h *history) refutesEstimate(estimate *codecs.CorrectedEvent, deletes []cod
 //
 // Example: the database row was last changed at 12:00, so reconcile estimates DELIVERED at 12:00. A delayed
 // DELIVERED at 11:00 refutes the estimate.
-func (h *history) closedBeforeEstimate(estimate *codecs.CorrectedEvent) bool {
+func (h *history) closedBeforeEstimate(estimate *model.CorrectedEvent) bool {
 	l, outcome := h.settings.Lifecycle, h.keyOf(estimate).Status
 	for _, e := range slices.Backward(h.eventsBefore(estimate)) {
 		c := h.correctionOf(&e)
@@ -241,12 +241,12 @@ func (h *history) closedBeforeEstimate(estimate *codecs.CorrectedEvent) bool {
 }
 
 // eventsBefore returns the other events up to the time of an estimated closing, in the order in which they happened.
-func (h *history) eventsBefore(estimate *codecs.CorrectedEvent) []codecs.OrderKey {
-	events := slices.DeleteFunc(slices.Clone(h.events), func(e codecs.OrderKey) bool {
+func (h *history) eventsBefore(estimate *model.CorrectedEvent) []model.OrderKey {
+	events := slices.DeleteFunc(slices.Clone(h.events), func(e model.OrderKey) bool {
 		return e.OccurredAt > estimate.OccurredAt || h.isEventOf(estimate, &e)
 	})
 	// A higher sequence can reopen a delivery at the time of its closing, so the ranks alone cannot break a tie.
-	slices.SortFunc(events, func(a, b codecs.OrderKey) int {
+	slices.SortFunc(events, func(a, b model.OrderKey) int {
 		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), h.compareRanked(a, b))
 	})
 	start, _ := h.current(events)
@@ -255,7 +255,7 @@ func (h *history) eventsBefore(estimate *codecs.CorrectedEvent) []codecs.OrderKe
 
 // refutedByLaterEvent reports whether a real event at or after an estimated closing is the real closing, or shows
 // that the delivery was still live. events are in the order of their event times.
-func (h *history) refutedByLaterEvent(estimate *codecs.CorrectedEvent, events []codecs.OrderKey) bool {
+func (h *history) refutedByLaterEvent(estimate *model.CorrectedEvent, events []model.OrderKey) bool {
 	l, outcome := h.settings.Lifecycle, h.keyOf(estimate).Status
 	reuse := ReuseRule{l, h.settings.Lateness}
 	for _, e := range events {
@@ -277,14 +277,14 @@ func (h *history) refutedByLaterEvent(estimate *codecs.CorrectedEvent, events []
 	return false
 }
 
-// refutableUntil returns the latest time of an event that can change whether c yields, or codecs.None if c
+// refutableUntil returns the latest time of an event that can change whether c yields, or model.None if c
 // never yields. For example, that time is 15:00 for a closing that was estimated from an export of 14:00.
-func refutableUntil(c *codecs.CorrectedEvent) int64 {
+func refutableUntil(c *model.CorrectedEvent) int64 {
 	switch {
 	case isDelete(&c.Correction), isRepeat(&c.Correction):
 		return c.OccurredAt
 	case !c.Terminal || !isEstimatedClosing(&c.Correction):
-		return codecs.None
+		return model.None
 	case c.Estimated && c.OccurredAt > c.ClosedAt.UnixNano()+1: // stamped with the last change of the database row
 		return max(c.AsOf.UnixNano(), AddDuration(c.OccurredAt, estimateSlack))
 	}
@@ -295,7 +295,7 @@ func refutableUntil(c *codecs.CorrectedEvent) int64 {
 // alone does not prove that, because the opening time also moves when the first event of a delivery yields.
 //
 // Example: row closed with DELIVERED at 10:00. After CREATED at 12:00, next is a later delivery.
-func (s *Settings) Restarts(row, next *codecs.Row) bool {
+func (s *Settings) Restarts(row, next *model.Row) bool {
 	if row == nil || next.OpenedAt() <= row.OpenedAt() {
 		return false
 	}

@@ -7,39 +7,39 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func TestWhatReconcileStatesAboutALiveDelivery(t *testing.T) {
-	s := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour, RememberEndings: time.Hour}
+	s := &counting.Settings{Lifecycle: model.BuiltinLifecycle(), Lateness: time.Hour, RememberEndings: time.Hour}
 	at := func(second float64) time.Time { return time.Unix(0, sec(second)).UTC() }
-	marked := func(name string, second float64, mark *codecs.Correction) *codecs.Event {
-		e := &codecs.Event{DeliveryID: "a", Status: status(name), OccurredAt: sec(second), Correction: mark}
+	marked := func(name string, second float64, mark *model.Correction) *model.Event {
+		e := &model.Event{DeliveryID: "a", Status: status(name), OccurredAt: sec(second), Correction: mark}
 		e.Hash = s.Lifecycle.HashEvent(e)
 		return e
 	}
-	sent := func(name string, second float64) *codecs.Event { return marked(name, second, nil) }
-	repeat := func(second float64, since time.Time) *codecs.Event {
-		return marked("ASSIGNED", second, &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "job", Reason: "r", AsOf: at(second + 50), LastEventAt: at(10), Since: since})
+	sent := func(name string, second float64) *model.Event { return marked(name, second, nil) }
+	repeat := func(second float64, since time.Time) *model.Event {
+		return marked("ASSIGNED", second, &model.Correction{Kind: model.CorrectionReconcile, By: "job", Reason: "r", AsOf: at(second + 50), LastEventAt: at(10), Since: since})
 	}
 	night1, night2 := repeat(100, time.Time{}), repeat(200, time.Time{})
-	deleted := marked("CANCELLED", 20, &codecs.Correction{Kind: codecs.CorrectionDelete, By: "db", Reason: "r", AsOf: at(20), DeletedRow: codecs.DeletedComplete})
+	deleted := marked("CANCELLED", 20, &model.Correction{Kind: model.CorrectionDelete, By: "db", Reason: "r", AsOf: at(20), DeletedRow: model.DeletedComplete})
 	for name, c := range map[string]struct {
-		events []*codecs.Event
+		events []*model.Event
 		status string
 		since  float64
 	}{
-		"a repeat keeps the status":                    {[]*codecs.Event{night1, sent("CREATED", 5)}, "ASSIGNED", 10},
-		"a repeat yields to a delayed status":          {[]*codecs.Event{night1, sent("PICKED_UP", 20)}, "PICKED_UP", 20},
-		"the repeats of two nights yield to a closing": {[]*codecs.Event{night1, night2, sent("DELIVERED", 20)}, "DELIVERED", 20},
-		"a repeat yields to a delayed delete":          {[]*codecs.Event{night1, deleted}, "CANCELLED", 20},
-		"a real return to the status counts":           {[]*codecs.Event{night1, sent("PICKED_UP", 20), sent("ASSIGNED", 30)}, "ASSIGNED", 30},
-		"a later start of the status":                  {[]*codecs.Event{repeat(100, at(90))}, "ASSIGNED", 90},
-		"an earlier start of the status":               {[]*codecs.Event{sent("CREATED", 5), repeat(100, at(2))}, "ASSIGNED", 2},
-		"a stated start outlasts a real repeat":        {[]*codecs.Event{repeat(100, at(90)), sent("ASSIGNED", 150)}, "ASSIGNED", 90},
-		"a stated start ends with its stay":            {[]*codecs.Event{repeat(100, at(90)), sent("PICKED_UP", 150), sent("ASSIGNED", 160)}, "ASSIGNED", 160},
+		"a repeat keeps the status":                    {[]*model.Event{night1, sent("CREATED", 5)}, "ASSIGNED", 10},
+		"a repeat yields to a delayed status":          {[]*model.Event{night1, sent("PICKED_UP", 20)}, "PICKED_UP", 20},
+		"the repeats of two nights yield to a closing": {[]*model.Event{night1, night2, sent("DELIVERED", 20)}, "DELIVERED", 20},
+		"a repeat yields to a delayed delete":          {[]*model.Event{night1, deleted}, "CANCELLED", 20},
+		"a real return to the status counts":           {[]*model.Event{night1, sent("PICKED_UP", 20), sent("ASSIGNED", 30)}, "ASSIGNED", 30},
+		"a later start of the status":                  {[]*model.Event{repeat(100, at(90))}, "ASSIGNED", 90},
+		"an earlier start of the status":               {[]*model.Event{sent("CREATED", 5), repeat(100, at(2))}, "ASSIGNED", 2},
+		"a stated start outlasts a real repeat":        {[]*model.Event{repeat(100, at(90)), sent("ASSIGNED", 150)}, "ASSIGNED", 90},
+		"a stated start ends with its stay":            {[]*model.Event{repeat(100, at(90)), sent("PICKED_UP", 150), sent("ASSIGNED", 160)}, "ASSIGNED", 160},
 	} {
 		t.Run(name, func(t *testing.T) {
 			testtier.Check(t, func(t *rapid.T) {
@@ -54,9 +54,9 @@ func TestWhatReconcileStatesAboutALiveDelivery(t *testing.T) {
 
 // A producer that sends whole seconds orders the events of one second by their sequences.
 func TestAnEstimatedClosingAfterTwoEventsOfOneTime(t *testing.T) {
-	estimate := event("DELIVERED", 12, sequence(2), hash(1), func(e *codecs.Event) {
-		e.Correction = &codecs.Correction{
-			Kind: codecs.CorrectionReconcile, By: "job", Reason: "r", AsOf: time.Unix(0, sec(100)).UTC(),
+	estimate := event("DELIVERED", 12, sequence(2), hash(1), func(e *model.Event) {
+		e.Correction = &model.Correction{
+			Kind: model.CorrectionReconcile, By: "job", Reason: "r", AsOf: time.Unix(0, sec(100)).UTC(),
 		}
 	})
 	for name, c := range map[string]struct {
@@ -68,7 +68,7 @@ func TestAnEstimatedClosingAfterTwoEventsOfOneTime(t *testing.T) {
 		"yields to an outcome with a lower rank": {"FAILED", "DELIVERED", 10},
 	} {
 		t.Run(name, func(t *testing.T) {
-			events := []*codecs.Event{event(c.first, 10, sequence(1)), event(c.second, 10, sequence(2)), estimate}
+			events := []*model.Event{event(c.first, 10, sequence(1)), event(c.second, 10, sequence(2)), estimate}
 			testtier.Check(t, func(t *rapid.T) {
 				s := rememberingSettings()
 				s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
@@ -85,9 +85,9 @@ func TestAnEstimatedClosingAfterTwoEventsOfOneTime(t *testing.T) {
 func TestAnEstimatedClosingYieldsToAClosingThatWinsByTheTerminalSkew(t *testing.T) {
 	s := rememberingSettings()
 	s.TerminalSkew = time.Second
-	estimate := event("DELIVERED", 12, sequence(2), hash(1), func(e *codecs.Event) {
-		e.Correction = &codecs.Correction{
-			Kind: codecs.CorrectionReconcile, By: "job", Reason: "r", AsOf: time.Unix(0, sec(100)).UTC(),
+	estimate := event("DELIVERED", 12, sequence(2), hash(1), func(e *model.Event) {
+		e.Correction = &model.Correction{
+			Kind: model.CorrectionReconcile, By: "job", Reason: "r", AsOf: time.Unix(0, sec(100)).UTC(),
 		}
 	})
 
@@ -100,8 +100,8 @@ func TestAnEstimatedClosingYieldsToAClosingThatWinsByTheTerminalSkew(t *testing.
 
 // A closing by hand that a real event has superseded interrupts nothing, however often it was made.
 func TestARepeatedOutcomeKeepsItsTimeAfterTwoSupersededClosings(t *testing.T) {
-	byHand := func(e *codecs.Event) {
-		e.Correction = &codecs.Correction{Kind: codecs.CorrectionClose, By: "desk", Reason: "r", AsOf: time.Unix(0, e.OccurredAt).UTC()}
+	byHand := func(e *model.Event) {
+		e.Correction = &model.Correction{Kind: model.CorrectionClose, By: "desk", Reason: "r", AsOf: time.Unix(0, e.OccurredAt).UTC()}
 	}
 
 	row := fold(rememberingSettings(),

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // acknowledgedKey is the key of the record with all acknowledgments.
@@ -26,12 +26,12 @@ type Acknowledgment struct {
 
 // fingerprint changes when an incident occurs again, so that an acknowledgment never covers what
 // its author has not seen.
-func fingerprint(in *codecs.Incident) string {
+func fingerprint(in *model.Incident) string {
 	return strconv.FormatUint(xxhash.Sum64(fmt.Appendf(nil, "%s%s %s %d %d %d", in.Cause, in.Field, in.Source, in.Partition, in.To, in.At)), 36)
 }
 
 // Acknowledgment returns the acknowledgment of an incident, or nil.
-func (s *State) Acknowledgment(in *codecs.Incident) *Acknowledgment {
+func (s *State) Acknowledgment(in *model.Incident) *Acknowledgment {
 	if len(s.acknowledged) == 0 {
 		return nil
 	}
@@ -46,9 +46,9 @@ func (s *State) Acknowledgment(in *codecs.Incident) *Acknowledgment {
 
 // Acknowledge returns the record by which a acknowledges the chosen incidents. It keeps only those
 // earlier acknowledgments that cover one of the current incidents.
-func (s *State) Acknowledge(a Acknowledgment, chosen, current []codecs.Incident) []Record {
+func (s *State) Acknowledge(a Acknowledgment, chosen, current []model.Incident) []Record {
 	all := slices.DeleteFunc(slices.Clone(s.acknowledged), func(previous Acknowledgment) bool {
-		return !slices.ContainsFunc(current, func(in codecs.Incident) bool { return slices.Contains(previous.Incidents, fingerprint(&in)) })
+		return !slices.ContainsFunc(current, func(in model.Incident) bool { return slices.Contains(previous.Incidents, fingerprint(&in)) })
 	})
 	a.At, a.Incidents = a.At.UTC().Truncate(time.Second), nil
 	for i := range chosen {

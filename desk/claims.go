@@ -4,7 +4,7 @@ import (
 	"crypto/rand"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Bounds of one record.
@@ -48,7 +48,7 @@ func seenOf(d Standing) seen {
 
 // reachedBy reports whether d is at least as recent as the state in which the record was written.
 func (s *seen) reachedBy(d Standing) bool {
-	position, err := codecs.ParsePosition(s.Position, 0)
+	position, err := model.ParsePosition(s.Position, 0)
 	return err == nil && d.At.TopicID == s.TopicID && d.At.Reaches(position)
 }
 
@@ -64,11 +64,11 @@ type Standing struct {
 	Since   time.Time
 	Began   time.Time // its first event
 	Live    bool
-	Closed  bool            // the delivery has closed, and is not evicted yet
-	Removed bool            // the delivery was removed, and a correction can still restore it
-	At      codecs.Position // the input position of this state
-	Unknown bool            // the replica is still recovering
-	Stale   bool            // the replica is behind, or does not know whether it is
+	Closed  bool           // the delivery has closed, and is not evicted yet
+	Removed bool           // the delivery was removed, and a correction can still restore it
+	At      model.Position // the input position of this state
+	Unknown bool           // the replica is still recovering
+	Stale   bool           // the replica is behind, or does not know whether it is
 }
 
 // Standings looks up the state of a delivery on this replica.
@@ -180,15 +180,15 @@ func (d *draft) release(by, from string) (bool, error) {
 }
 
 // inForce returns the unexpired claims in the form that lists use, and the next expiry.
-func (s *State) inForce(lifecycle *codecs.Lifecycle, now time.Time) (map[string]codecs.Taken, time.Time) {
-	out := make(map[string]codecs.Taken, len(s.Taken))
+func (s *State) inForce(lifecycle *model.Lifecycle, now time.Time) (map[string]model.Taken, time.Time) {
+	out := make(map[string]model.Taken, len(s.Taken))
 	var ends time.Time
 	for id, t := range s.Taken {
 		status, known := lifecycle.Lookup(t.Status)
 		if !known || t.Released {
 			continue
 		}
-		claim := codecs.Taken{By: t.By, Note: t.Note, At: t.At.UnixNano(), Until: codecs.None, Status: status, Since: t.Since.UnixNano()}
+		claim := model.Taken{By: t.By, Note: t.Note, At: t.At.UnixNano(), Until: model.None, Status: status, Since: t.Since.UnixNano()}
 		if t.Until != nil {
 			if !now.Before(*t.Until) {
 				continue

@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // market has the state of each delivery.
@@ -18,8 +18,8 @@ type market map[string]desk.Standing
 
 func (m market) lookup(id string) desk.Standing { return m[id] }
 
-func at(offset int64) codecs.Position {
-	return codecs.Position{TopicID: "t1", Next: []int64{-1, offset}}
+func at(offset int64) model.Position {
+	return model.Position{TopicID: "t1", Next: []int64{-1, offset}}
 }
 
 func live(status string, since time.Duration, offset int64) desk.Standing {
@@ -54,7 +54,7 @@ func TestADeliveryHasAtMostOneClaim(t *testing.T) {
 	records, err := s.Release("D", "lee", "park", now, m.lookup)
 	require.NoError(t, err)
 	s = applied(t, s, records)
-	require.Empty(t, s.InForce(codecs.BuiltinLifecycle(), nil, now).Taken)
+	require.Empty(t, s.InForce(model.BuiltinLifecycle(), nil, now).Taken)
 	records, err = s.Release("D", "lee", "", now, m.lookup)
 	require.NoError(t, err)
 	require.Empty(t, records)
@@ -80,8 +80,8 @@ func TestAClaimEndsWithTheNextStatus(t *testing.T) {
 		"not known":                    {desk.Standing{Unknown: true}, false},
 		"closed":                       {desk.Standing{At: at(18)}, true},
 		"not there yet":                {desk.Standing{At: at(3)}, false},
-		"of another input, later":      {desk.Standing{Status: "DELIVERING", Since: now, Live: true, At: codecs.Position{TopicID: "t2", Next: []int64{3}}}, true},
-		"of another input, unknown":    {desk.Standing{At: codecs.Position{TopicID: "t2", Next: []int64{3}}}, false},
+		"of another input, later":      {desk.Standing{Status: "DELIVERING", Since: now, Live: true, At: model.Position{TopicID: "t2", Next: []int64{3}}}, true},
+		"of another input, unknown":    {desk.Standing{At: model.Position{TopicID: "t2", Next: []int64{3}}}, false},
 	} {
 		_, err := s.Release("D", "park", "", now, market{"D": test.stands}.lookup)
 		require.Equal(t, test.over, err == nil, name)
@@ -92,8 +92,8 @@ func TestAClaimEndsWithTheNextStatus(t *testing.T) {
 	until := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Until: now.Add(time.Hour)})
 	_, err := until.Take(&desk.Taking{ID: "D", By: "park"}, now.Add(time.Hour), m.lookup)
 	require.NoError(t, err, "its time is up")
-	lifecycle := codecs.BuiltinLifecycle()
-	require.Equal(t, map[string]codecs.Taken{"D": {
+	lifecycle := model.BuiltinLifecycle()
+	require.Equal(t, map[string]model.Taken{"D": {
 		By: "kim", At: now.UnixNano(), Until: now.Add(time.Hour).UnixNano(), Status: 4, Since: now.Add(-time.Hour).UnixNano(),
 	}}, until.InForce(lifecycle, nil, now).Taken)
 	require.Empty(t, until.InForce(lifecycle, nil, now.Add(time.Hour)).Taken)
@@ -174,7 +174,7 @@ func TestATakeoverKeepsTheNoteAndTheSnooze(t *testing.T) {
 func TestOnlyAReplicaThatHasSeenADeliveryCloseDeletesItsClaim(t *testing.T) {
 	t.Parallel()
 	const fiveWeeks = 35 * 24 * time.Hour
-	position := func(next ...int64) codecs.Position { return codecs.Position{TopicID: "t1", Next: next} }
+	position := func(next ...int64) model.Position { return model.Position{TopicID: "t1", Next: next} }
 	claimed := desk.Standing{Status: "CREATED", Since: now, Live: true, At: position(40, 17)}
 	s := claim(t, &desk.State{}, market{"D": claimed}, desk.Taking{ID: "D", By: "desk"})
 	for name, test := range map[string]struct {
@@ -189,7 +189,7 @@ func TestOnlyAReplicaThatHasSeenADeliveryCloseDeletesItsClaim(t *testing.T) {
 		"live for 35 days":              {stands: claimed, age: fiveWeeks, kept: true},
 		"live for longer":               {stands: claimed, age: fiveWeeks + time.Second},
 		"another input": {
-			stands: desk.Standing{At: codecs.Position{TopicID: "t2", Next: []int64{90, 90}}}, kept: true,
+			stands: desk.Standing{At: model.Position{TopicID: "t2", Next: []int64{90, 90}}}, kept: true,
 		},
 	} {
 		m := market{"D": test.stands, "other": claimed}

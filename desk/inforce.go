@@ -4,21 +4,21 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // InForce has the effective thresholds and claims, until one changes or expires. It is immutable.
 type InForce struct {
 	State  *State
-	Limits *codecs.Limits
-	Taken  map[string]codecs.Taken // claims by delivery ID; each lasts until the delivery's next status
+	Limits *model.Limits
+	Taken  map[string]model.Taken // claims by delivery ID; each lasts until the delivery's next status
 
 	ends time.Time // the first expiry; zero: none
 }
 
 // InForce returns the thresholds and claims that are effective at now. defaults apply to statuses
 // without a stuck threshold.
-func (s *State) InForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status]time.Duration, now time.Time) *InForce {
+func (s *State) InForce(lifecycle *model.Lifecycle, defaults map[model.Status]time.Duration, now time.Time) *InForce {
 	out := &InForce{State: s}
 	var stuckEnds, silenceEnds, marginEnds, claimsEnd time.Time
 	out.Limits, stuckEnds = s.Limits.inForce(lifecycle, defaults, now)
@@ -32,10 +32,10 @@ func (s *State) InForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status]
 	return out
 }
 
-func defaultMargins(lifecycle *codecs.Lifecycle) map[codecs.Status]time.Duration {
-	margins := map[codecs.Status]time.Duration{}
+func defaultMargins(lifecycle *model.Lifecycle) map[model.Status]time.Duration {
+	margins := map[model.Status]time.Duration{}
 	for i := range lifecycle.Len() {
-		if status := codecs.Status(i); !lifecycle.Terminal(status) {
+		if status := model.Status(i); !lifecycle.Terminal(status) {
 			margins[status] = DefaultMargin
 		}
 	}
@@ -61,7 +61,7 @@ func (f *InForce) Holds(state *State, now time.Time) bool {
 func ChangedDeliveries(before, after *InForce) map[string]bool {
 	ids := map[string]bool{}
 	addChangedKeys(ids, before.State.Taken, after.State.Taken, func(a, b Taken) bool { return a == b })
-	addChangedKeys(ids, before.Taken, after.Taken, func(a, b codecs.Taken) bool { return a == b }) // a snooze ends without a record
+	addChangedKeys(ids, before.Taken, after.Taken, func(a, b model.Taken) bool { return a == b }) // a snooze ends without a record
 	addChangedKeys(ids, before.State.notes, after.State.notes, slices.Equal)
 	return ids
 }

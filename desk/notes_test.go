@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // notesOf returns the notes of a delivery, the oldest first.
@@ -213,7 +213,7 @@ func TestAtTheBoundTheNotesOfClosedDeliveriesGoFirst(t *testing.T) {
 	require.Equal(t, []string{"a", "d", "e"}, withNotes())
 	require.ErrorAs(t, take("f", 5), new(*desk.NotesFullError))
 	require.Equal(t, []string{"a", "d", "e"}, withNotes())
-	require.Contains(t, s.InForce(codecs.BuiltinLifecycle(), nil, now).Taken, "f", "the claim is saved")
+	require.Contains(t, s.InForce(model.BuiltinLifecycle(), nil, now).Taken, "f", "the claim is saved")
 }
 
 func TestAtTheBoundAReplicaThatIsBehindKeepsTheNotesOfAReopenedDelivery(t *testing.T) {

@@ -6,15 +6,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/health/comparison"
+	"deliverystat/model"
 )
 
 func TestAnAcknowledgmentCoversOneOccurrence(t *testing.T) {
 	t.Parallel()
-	seen := codecs.Incident{Cause: "absent", Field: "region", Source: "orders", Partition: 2, To: 9, At: 5}
-	chosen := []codecs.Incident{seen, {Cause: "retention"}}
+	seen := model.Incident{Cause: "absent", Field: "region", Source: "orders", Partition: 2, To: 9, At: 5}
+	chosen := []model.Incident{seen, {Cause: "retention"}}
 	s := &desk.State{}
 	s = applied(t, s, s.Acknowledge(desk.Acknowledgment{By: "on-call", At: now.Add(time.Millisecond)}, chosen, chosen))
 
@@ -22,13 +22,13 @@ func TestAnAcknowledgmentCoversOneOccurrence(t *testing.T) {
 		require.Equal(t, "on-call", s.Acknowledgment(&in).By)
 		require.Equal(t, now.UTC(), s.Acknowledgment(&in).At)
 	}
-	for name, change := range map[string]func(*codecs.Incident){
-		"cause":     func(in *codecs.Incident) { in.Cause = "unreadable" },
-		"field":     func(in *codecs.Incident) { in.Field = "service" },
-		"source":    func(in *codecs.Incident) { in.Source = "partner" },
-		"partition": func(in *codecs.Incident) { in.Partition++ },
-		"offsets":   func(in *codecs.Incident) { in.To++ },
-		"time":      func(in *codecs.Incident) { in.At++ },
+	for name, change := range map[string]func(*model.Incident){
+		"cause":     func(in *model.Incident) { in.Cause = "unreadable" },
+		"field":     func(in *model.Incident) { in.Field = "service" },
+		"source":    func(in *model.Incident) { in.Source = "partner" },
+		"partition": func(in *model.Incident) { in.Partition++ },
+		"offsets":   func(in *model.Incident) { in.To++ },
+		"time":      func(in *model.Incident) { in.At++ },
 	} {
 		other := seen
 		change(&other)
@@ -38,7 +38,7 @@ func TestAnAcknowledgmentCoversOneOccurrence(t *testing.T) {
 
 func TestAnAcknowledgmentIsKeptWhileItsIncidentLasts(t *testing.T) {
 	t.Parallel()
-	all := []codecs.Incident{{At: 1}, {At: 2}, {At: 3}}
+	all := []model.Incident{{At: 1}, {At: 2}, {At: 3}}
 	s := &desk.State{}
 	s = applied(t, s, s.Acknowledge(desk.Acknowledgment{By: "first"}, all[:1], all))
 	s = applied(t, s, s.Acknowledge(desk.Acknowledgment{By: "second"}, all[1:2], all))
@@ -74,7 +74,7 @@ func TestEachChangeOutdatesWhatIsInForce(t *testing.T) {
 	s := &desk.State{}
 	changed := map[string]*desk.State{
 		"a claim":           claim(t, s, m, desk.Taking{ID: "D", By: "desk"}),
-		"an acknowledgment": applied(t, s, s.Acknowledge(desk.Acknowledgment{}, []codecs.Incident{{}}, nil)),
+		"an acknowledgment": applied(t, s, s.Acknowledge(desk.Acknowledgment{}, []model.Incident{{}}, nil)),
 		"a verdict":         applied(t, s, s.SetComparison(&comparison.Record{})),
 		"working days":      setCalendar(t, s, "", "Mon-Fri", "Asia/Seoul"),
 	}
@@ -83,7 +83,7 @@ func TestEachChangeOutdatesWhatIsInForce(t *testing.T) {
 		require.NoError(t, err)
 		changed[string(rule)] = applied(t, s, records)
 	}
-	before := s.InForce(codecs.BuiltinLifecycle(), nil, now)
+	before := s.InForce(model.BuiltinLifecycle(), nil, now)
 
 	require.True(t, before.Holds(applied(t, s, []desk.Record{{Key: "of-a-later-release"}}), now))
 	for name, after := range changed {
@@ -106,7 +106,7 @@ func TestWhatIsInForceEndsWithTheFirstExpiry(t *testing.T) {
 
 		for hours := range 4 {
 			from := now.Add(time.Duration(hours) * time.Hour)
-			inForce := s.InForce(codecs.BuiltinLifecycle(), nil, from)
+			inForce := s.InForce(model.BuiltinLifecycle(), nil, from)
 
 			require.True(t, inForce.Holds(s, from.Add(59*time.Minute)), "%s from %v", rule, from)
 			require.False(t, inForce.Holds(s, from.Add(time.Hour)), "%s from %v", rule, from)
@@ -133,10 +133,10 @@ func TestAThresholdOfAnotherLifecycleHasNoEffect(t *testing.T) {
 	t.Parallel()
 	const stored = `{"version":1,"stuck_after":[{"status":"AT_HUB","after_seconds":5},
 		{"status":"DELIVERED","after_seconds":5},{"status":"CREATED","after_seconds":60}]}`
-	lifecycle := codecs.BuiltinLifecycle()
+	lifecycle := model.BuiltinLifecycle()
 
 	s := applied(t, &desk.State{}, []desk.Record{{Key: "stuck-after", Value: []byte(stored)}})
 
-	want := map[codecs.Status]time.Duration{lifecycle.First(): time.Minute}
+	want := map[model.Status]time.Duration{lifecycle.First(): time.Minute}
 	require.Equal(t, want, s.InForce(lifecycle, nil, now).Limits.Status)
 }

@@ -11,12 +11,12 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Terms parses the input of an operator, in the context of a deployment and a time zone.
 type Terms struct {
-	Lifecycle  *codecs.Lifecycle
+	Lifecycle  *model.Lifecycle
 	Dimensions []string       // the counted dimensions; nil if unknown
 	Zone       *time.Location // of the operator; nil: a time must include its offset
 	Now        time.Time
@@ -73,14 +73,14 @@ func (t *Terms) where(dimension, value string) (map[string]string, error) {
 		return map[string]string{}, nil
 	}
 	name := strings.ToLower(strings.TrimSpace(dimension))
-	attribute, ok := codecs.ParseAttribute(name)
+	attribute, ok := model.ParseAttribute(name)
 	switch {
-	case !ok || attribute == codecs.OrderID:
+	case !ok || attribute == model.OrderID:
 		return nil, reject(name, "%q is not a dimension: %s", clip(name), t.counted())
 	case t.Dimensions != nil && !slices.Contains(t.Dimensions, name):
 		return nil, reject(name, "%s is not a counted dimension, so it cannot have thresholds: %s (see --dimensions)", name, t.counted())
 	}
-	if value = strings.TrimSpace(value); len(value) > 256 || value != codecs.Printable(value) {
+	if value = strings.TrimSpace(value); len(value) > 256 || value != model.Printable(value) {
 		return nil, reject(name, "the value of %s must be at most 256 bytes without control characters", name)
 	}
 	return map[string]string{name: value}, nil
@@ -109,7 +109,7 @@ func (t *Terms) Statuses(typed string) []string {
 func (t *Terms) live() []string {
 	var names []string
 	for i := range t.Lifecycle.Len() {
-		if s := codecs.Status(i); !t.Lifecycle.Terminal(s) {
+		if s := model.Status(i); !t.Lifecycle.Terminal(s) {
 			names = append(names, t.Lifecycle.Name(s))
 		}
 	}
@@ -301,7 +301,7 @@ func number(digits string) int {
 
 // Name normalizes the name of a person. Its error is a *Refusal of field.
 func Name(field, text string) (string, error) {
-	name := codecs.Printable(text)
+	name := model.Printable(text)
 	if name == "" || utf8.RuneCountInString(name) > maxName {
 		return "", reject(field, "the name must have 1 to %d characters", maxName)
 	}
@@ -310,7 +310,7 @@ func Name(field, text string) (string, error) {
 
 // Note normalizes a note to one line of printable text. It returns a *Refusal if that is too long.
 func Note(text string) (string, error) {
-	note := codecs.Printable(text)
+	note := model.Printable(text)
 	if n := utf8.RuneCountInString(note); n > maxNote {
 		return "", reject("note", "the note has %d characters, and the maximum is %d", n, maxNote)
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Bounds of the thresholds record, far above normal use.
@@ -182,8 +182,8 @@ func (s *State) SetThresholds(rule Rule, changes []Limit, by string, now time.Ti
 
 // inForce returns the thresholds in the form that views use, and the next expiry. It skips statuses and
 // dimensions that this replica does not know, as from another release or profile.
-func (l *Limits) inForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status]time.Duration, now time.Time) (*codecs.Limits, time.Time) {
-	out := &codecs.Limits{Status: maps.Collect(maps.All(defaults))} // never nil
+func (l *Limits) inForce(lifecycle *model.Lifecycle, defaults map[model.Status]time.Duration, now time.Time) (*model.Limits, time.Time) {
+	out := &model.Limits{Status: maps.Collect(maps.All(defaults))} // never nil
 	var ends time.Time
 	for _, threshold := range l.Valid(now) {
 		if threshold.Until != nil {
@@ -201,8 +201,8 @@ func (l *Limits) inForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status
 			out.Status[status] = after
 		}
 		for name, value := range threshold.Where {
-			if dimension, ok := codecs.ParseAttribute(name); ok {
-				out.Where = append(out.Where, codecs.ValueLimit{Status: status, Dimension: dimension, Value: value, After: after})
+			if dimension, ok := model.ParseAttribute(name); ok {
+				out.Where = append(out.Where, model.ValueLimit{Status: status, Dimension: dimension, Value: value, After: after})
 			}
 		}
 	}

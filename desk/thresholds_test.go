@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // set changes thresholds and applies the resulting records.
@@ -76,7 +76,7 @@ func TestAnOverrideKeepsThePermanentThreshold(t *testing.T) {
 	s = set(t, s, now, "kim", threshold(t, "PICKED_UP", "", "", "2h", "21:00"))
 	s = set(t, s, now, "kim", threshold(t, "PICKED_UP", "", "", "90m", "22:00"))
 	at := func(s *desk.State, when time.Time) time.Duration {
-		return s.InForce(codecs.BuiltinLifecycle(), nil, when).Limits.Status[4]
+		return s.InForce(model.BuiltinLifecycle(), nil, when).Limits.Status[4]
 	}
 	require.Equal(t, 90*time.Minute, at(s, now))
 	require.Equal(t, 40*time.Minute, at(s, now.Add(2*time.Hour)))
@@ -108,15 +108,15 @@ func TestARemovalDeletesTheOverrideFirst(t *testing.T) {
 // Views, lists and tiles use the effective thresholds.
 func TestEffectiveThresholds(t *testing.T) {
 	t.Parallel()
-	lifecycle := codecs.BuiltinLifecycle()
-	const created, pickedUp = codecs.Status(1), codecs.Status(4)
-	defaults := map[codecs.Status]time.Duration{created: time.Hour, pickedUp: time.Hour}
+	lifecycle := model.BuiltinLifecycle()
+	const created, pickedUp = model.Status(1), model.Status(4)
+	defaults := map[model.Status]time.Duration{created: time.Hour, pickedUp: time.Hour}
 	s := set(t, &desk.State{}, now, "kim",
 		threshold(t, "CREATED", "", "", "never", ""), threshold(t, "PICKED_UP", "", "", "40m", "22:00"), threshold(t, "PICKED_UP", "region", "jeju", "2h", ""))
 
 	before := s.InForce(lifecycle, defaults, now)
-	require.Equal(t, map[codecs.Status]time.Duration{created: 0, pickedUp: 40 * time.Minute}, before.Limits.Status)
-	require.Equal(t, []codecs.ValueLimit{{Status: pickedUp, Dimension: codecs.Region, Value: "jeju", After: 2 * time.Hour}}, before.Limits.Where)
+	require.Equal(t, map[model.Status]time.Duration{created: 0, pickedUp: 40 * time.Minute}, before.Limits.Status)
+	require.Equal(t, []model.ValueLimit{{Status: pickedUp, Dimension: model.Region, Value: "jeju", After: 2 * time.Hour}}, before.Limits.Where)
 	require.True(t, before.Holds(s, now.Add(89*time.Minute)))
 	require.False(t, before.Holds(s, now.Add(90*time.Minute)), "22:00 in Seoul")
 
@@ -124,7 +124,7 @@ func TestEffectiveThresholds(t *testing.T) {
 	require.Equal(t, time.Hour, after.Limits.Status[pickedUp], "the default is valid again")
 	require.True(t, after.Holds(s, now.Add(24*365*time.Hour)))
 	require.False(t, after.Holds(set(t, s, now, "kim", threshold(t, "CREATED", "", "", "1h", "")), now))
-	require.Equal(t, map[codecs.Status]time.Duration{created: time.Hour, pickedUp: time.Hour}, defaults)
+	require.Equal(t, map[model.Status]time.Duration{created: time.Hour, pickedUp: time.Hour}, defaults)
 }
 
 func TestTheThresholdsRecordIsBounded(t *testing.T) {
@@ -183,7 +183,7 @@ func FuzzApply(f *testing.F) {
 		m := market{"D": live("CREATED", 0, 5)}
 		_, _ = s.Take(&desk.Taking{ID: "D", By: "kim", Note: "y"}, now, m.lookup)
 		_, _, _ = s.Undo("1", "kim", now, m.lookup)
-		_ = s.InForce(codecs.BuiltinLifecycle(), nil, now)
+		_ = s.InForce(model.BuiltinLifecycle(), nil, now)
 		records, err := s.SetLimits([]desk.Limit{{Status: "CREATED", After: new(int64(60))}}, "kim", now)
 		if err != nil {
 			return
@@ -196,8 +196,8 @@ func FuzzApply(f *testing.F) {
 
 func TestEachRuleHasItsOwnRecord(t *testing.T) {
 	t.Parallel()
-	lifecycle := codecs.BuiltinLifecycle()
-	const created, pickedUp = codecs.Status(1), codecs.Status(4)
+	lifecycle := model.BuiltinLifecycle()
+	const created, pickedUp = model.Status(1), model.Status(4)
 	s := &desk.State{}
 	before := s.InForce(lifecycle, nil, now)
 	require.Nil(t, before.Limits.Silence)

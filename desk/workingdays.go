@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // WorkingDaysRule is the name of the rule that sets calendars, and the key of its record.
@@ -44,7 +44,7 @@ type Calendar struct {
 
 	// clock is built on first use, because that takes milliseconds, and reading the topic passes many
 	// states that are never used. It is nil without days off.
-	clock func() *codecs.Calendar
+	clock func() *model.Calendar
 }
 
 func (c *Calendar) hasDaysOff() bool { return len(c.Days) < len(weekdays()) || len(c.Holidays) > 0 }
@@ -81,12 +81,12 @@ func (c *Calendar) prepare() error {
 	if !c.hasDaysOff() {
 		return nil
 	}
-	zone := codecs.Zone(c.Zone)
+	zone := model.Zone(c.Zone)
 	if zone == nil {
 		return fmt.Errorf("unknown time zone %q", clip(c.Zone))
 	}
-	c.clock = sync.OnceValue(func() *codecs.Calendar {
-		return codecs.NewCalendar(zone, func(date time.Time) bool { return working[date.Weekday()] && !holidays[date.Unix()] })
+	c.clock = sync.OnceValue(func() *model.Calendar {
+		return model.NewCalendar(zone, func(date time.Time) bool { return working[date.Weekday()] && !holidays[date.Unix()] })
 	})
 	return nil
 }
@@ -161,20 +161,20 @@ func (w *WorkingDays) CheckUnchanged(c Calendar, version int64) error {
 
 // inForce returns the calendars in the form that views use, in ascending precedence. It skips dimensions
 // that this replica does not know.
-func (w *WorkingDays) inForce() []codecs.ValueCalendar {
-	var general, specific, exempt []codecs.ValueCalendar
+func (w *WorkingDays) inForce() []model.ValueCalendar {
+	var general, specific, exempt []model.ValueCalendar
 	for _, c := range w.Calendars {
-		var clock *codecs.Calendar
+		var clock *model.Calendar
 		list := &exempt
 		if c.clock != nil {
 			clock, list = c.clock(), &specific
 		}
 		if len(c.Where) == 0 {
-			general = append(general, codecs.ValueCalendar{Calendar: clock})
+			general = append(general, model.ValueCalendar{Calendar: clock})
 		}
 		for name, value := range c.Where {
-			if dimension, ok := codecs.ParseAttribute(name); ok {
-				*list = append(*list, codecs.ValueCalendar{Where: &codecs.DimensionValue{Dimension: dimension, Value: value}, Calendar: clock})
+			if dimension, ok := model.ParseAttribute(name); ok {
+				*list = append(*list, model.ValueCalendar{Where: &model.DimensionValue{Dimension: dimension, Value: value}, Calendar: clock})
 			}
 		}
 	}

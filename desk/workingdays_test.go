@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 func setCalendar(t *testing.T, s *desk.State, where, days, zone string, holidays ...string) *desk.State {
@@ -79,15 +79,15 @@ func TestCalendarPrecedence(t *testing.T) {
 	s := setCalendar(t, &desk.State{}, "service=food", "all", "")
 	s = setCalendar(t, s, "region=KR", "Mon-Fri", "Asia/Seoul", "2026-12-25", "2026-12-28")
 	s = setCalendar(t, s, "", "Mon-Sat", "Europe/Berlin", "2026-12-25")
-	limits := s.InForce(codecs.BuiltinLifecycle(), nil, now).Limits
+	limits := s.InForce(model.BuiltinLifecycle(), nil, now).Limits
 	dayLater := func(region, service string) string {
-		var attributes [codecs.NumAttributes]string
-		attributes[codecs.Region], attributes[codecs.Service] = region, service
+		var attributes [model.NumAttributes]string
+		attributes[model.Region], attributes[model.Service] = region, service
 		return time.Unix(0, limits.CalendarOf(&attributes).Add(now.UnixNano(), 24*time.Hour)).UTC().Format("Mon 15:04")
 	}
 	require.Equal(t, []string{"Tue 11:30", "Sat 11:30", "Fri 11:30"}, []string{dayLater("kr", "post"), dayLater("DE", "post"), dayLater("KR", "food")})
 
-	next := setCalendar(t, s, "region=FR", "Mon-Fri", "Europe/Paris").InForce(codecs.BuiltinLifecycle(), nil, now).Limits
+	next := setCalendar(t, s, "region=FR", "Mon-Fri", "Europe/Paris").InForce(model.BuiltinLifecycle(), nil, now).Limits
 	require.Same(t, limits.Calendars[0].Calendar, next.Calendars[0].Calendar, "an unchanged calendar is built once")
 }
 
@@ -110,7 +110,7 @@ func TestACalendarKeepsWhatAChangeOmits(t *testing.T) {
 	records, err := s.SetCalendar(removal, "kim", now)
 	require.NoError(t, err)
 	s = applied(t, s, records)
-	require.Empty(t, s.InForce(codecs.BuiltinLifecycle(), nil, now).Limits.Calendars)
+	require.Empty(t, s.InForce(model.BuiltinLifecycle(), nil, now).Limits.Calendars)
 	require.Len(t, s.WorkingDays.Changes, 3)
 	records, err = s.SetCalendar(removal, "kim", now)
 	require.NoError(t, err)

@@ -14,6 +14,7 @@ import (
 	"deliverystat/counting/closings"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -37,7 +38,7 @@ type Counts struct {
 	// Warnings are the reasons why the counts may be wrong, as far as the table records them.
 	// Unlike in the API, they include acknowledged ones, know no working days, and omit the state of sources and
 	// input_repartitioned. So source_silent also appears if the processors have stopped.
-	Warnings []codecs.Warning `json:"warnings,omitempty"`
+	Warnings []model.Warning `json:"warnings,omitempty"`
 }
 
 // CountsView is a Goka view of count-per-status-table.
@@ -51,7 +52,7 @@ type CountsView struct {
 
 	mu     sync.Mutex
 	fold   *views.CountsFold
-	newest *codecs.Counts
+	newest *model.Counts
 
 	judged *warnings.Cache
 }
@@ -122,7 +123,7 @@ func (v *CountsView) Counts() (*Counts, error) {
 }
 
 // readUntil returns the time up to which the counts show that the processors have read a topic.
-func readUntil(c *codecs.Counts, source string) time.Time {
+func readUntil(c *model.Counts, source string) time.Time {
 	for i := range c.Topics {
 		t := &c.Topics[i]
 		if t.Source == source {
@@ -145,7 +146,7 @@ func (v *CountsView) serving() bool {
 }
 
 func timeOf(nanos int64) time.Time {
-	if nanos == codecs.None {
+	if nanos == model.None {
 		return time.Time{}
 	}
 	return time.Unix(0, nanos).UTC()

@@ -10,9 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting/closings"
 	"deliverystat/gokaclient"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // countsTable is a view under Goka's tester, with a way to write raw rows to its table.
@@ -38,18 +40,18 @@ func (c *countsTable) write(key string, value []byte) {
 	c.tester.Catchup()
 }
 
-func (c *countsTable) row(key string, counts ...codecs.StatusCount) {
-	c.write(key, codecs.AppendCounts(nil, counts))
+func (c *countsTable) row(key string, counts ...model.StatusCount) {
+	c.write(key, stored.AppendCounts(nil, counts))
 }
 
-func (c *countsTable) checkpoint(partitions ...codecs.PartitionCounts) {
-	c.write(codecs.ProgressKey, codecs.AppendCountsProgress(nil, &codecs.CountsProgress{Partitions: partitions}))
+func (c *countsTable) checkpoint(partitions ...model.PartitionCounts) {
+	c.write(model.ProgressKey, stored.AppendCountsProgress(nil, &model.CountsProgress{Partitions: partitions}))
 }
 
 var noon = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
-func reported(partition int32, position int64) codecs.PartitionCounts {
-	return codecs.PartitionCounts{Partition: partition, Position: position, Full: true, Clock: noon.UnixNano(), Horizon: codecs.None}
+func reported(partition int32, position int64) model.PartitionCounts {
+	return model.PartitionCounts{Partition: partition, Position: position, Full: true, Clock: noon.UnixNano(), Horizon: model.None}
 }
 
 func (c *countsTable) await(t *testing.T, want error) *gokaclient.Counts {
@@ -71,13 +73,13 @@ func TestCountsAreNeverPartial(t *testing.T) {
 	table.tester.Catchup()
 	table.await(t, gokaclient.ErrIncomplete)
 
-	table.row(codecs.TotalKey(""), codecs.StatusCount{Status: "CREATED", Live: 2})
-	table.checkpoint(reported(0, 2), codecs.PartitionCounts{Partition: 1, Position: -1})
+	table.row(codecs.TotalKey(""), model.StatusCount{Status: "CREATED", Live: 2})
+	table.checkpoint(reported(0, 2), model.PartitionCounts{Partition: 1, Position: -1})
 	table.await(t, gokaclient.ErrIncomplete)
 
-	table.row(codecs.TotalKey(""), codecs.StatusCount{Status: "CREATED", Live: 5})
+	table.row(codecs.TotalKey(""), model.StatusCount{Status: "CREATED", Live: 5})
 	table.checkpoint(reported(0, 2), reported(1, 3))
-	table.row(codecs.TotalKey(""), codecs.StatusCount{Status: "CREATED", Live: 6}) // half a transaction
+	table.row(codecs.TotalKey(""), model.StatusCount{Status: "CREATED", Live: 6}) // half a transaction
 	counts := table.await(t, nil)
 	require.Equal(t, map[string]int64{"CREATED": 5}, counts.Live)
 	require.Equal(t, "0:2,1:3", counts.Position)
@@ -94,8 +96,8 @@ func TestCountsSayWhyTheyMayBeWrong(t *testing.T) {
 	table := newCountsTable(t)
 	start(t, table.Run)
 	partition := reported(0, 9)
-	partition.Incidents = []codecs.Incident{{Cause: codecs.CauseRetention, From: 2, To: 5, Count: 3}}
-	table.row(codecs.TotalKey(""), codecs.StatusCount{Status: "DELIVERED", Closed: 4})
+	partition.Incidents = []model.Incident{{Cause: model.CauseRetention, From: 2, To: 5, Count: 3}}
+	table.row(codecs.TotalKey(""), model.StatusCount{Status: "DELIVERED", Closed: 4})
 	table.checkpoint(partition)
 
 	counts := table.await(t, nil)
@@ -110,14 +112,14 @@ func TestAFeedIsSilentOnlyIfTheProcessorsHaveSeenThat(t *testing.T) {
 	table := newCountsTable(t)
 	start(t, table.Run)
 	last := time.Now().Add(-8 * time.Hour).Truncate(time.Hour)
-	feed := codecs.Feed{Last: last.UnixMilli(), Newest: last.UnixMilli()}
+	feed := model.Feed{Last: last.UnixMilli(), Newest: last.UnixMilli()}
 	for h := range int64(100) {
-		feed.Recent = append(feed.Recent, codecs.Arrivals{Hour: last.Unix()/3600 - 100 + h, Events: 600, Slots: 0xfff})
+		feed.Recent = append(feed.Recent, model.Arrivals{Hour: last.Unix()/3600 - 100 + h, Events: 600, Slots: 0xfff})
 	}
 	for silentAt, want := range map[int64]string{0: "source_unavailable", last.Add(time.Hour).UnixMilli(): "source_silent"} {
 		feed.SilentAt = silentAt
-		table.write(codecs.ProgressKey, codecs.AppendCountsProgress(nil, &codecs.CountsProgress{
-			Partitions: []codecs.PartitionCounts{reported(0, 9)}, Topics: []codecs.TopicLedger{{Feed: feed}},
+		table.write(model.ProgressKey, stored.AppendCountsProgress(nil, &model.CountsProgress{
+			Partitions: []model.PartitionCounts{reported(0, 9)}, Topics: []model.TopicLedger{{Feed: feed}},
 		}))
 		var types []string
 		for _, w := range table.await(t, nil).Warnings {
@@ -130,7 +132,7 @@ func TestAFeedIsSilentOnlyIfTheProcessorsHaveSeenThat(t *testing.T) {
 func TestOnlyTotalsAreVisibleAsRows(t *testing.T) {
 	table := newCountsTable(t)
 	start(t, table.Run)
-	created := codecs.StatusCount{Status: "CREATED", Live: 1}
+	created := model.StatusCount{Status: "CREATED", Live: 1}
 	for _, scope := range []string{"", "region=seoul", "region=busan", closings.Marker} {
 		table.row(codecs.ContributionKey(0, scope), created)
 		table.row(codecs.TotalKey(scope), created)

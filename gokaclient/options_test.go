@@ -18,9 +18,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/gokaclient"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 )
 
 var (
@@ -179,7 +181,7 @@ func TestAProcessorLooksUpAndJoinsIdleTransactionalTopics(t *testing.T) {
 	totals := func(created int64) *kgo.Record {
 		return &kgo.Record{
 			Topic: "count-per-status-table", Key: []byte(codecs.TotalKey("")),
-			Value: codecs.AppendCounts(nil, []codecs.StatusCount{{Status: "CREATED", Live: created}}),
+			Value: stored.AppendCounts(nil, []model.StatusCount{{Status: "CREATED", Live: created}}),
 		}
 	}
 	transact(t, writer, abort, numbered("in", 20, "aborted")...)

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 	"deliverystat/notify"
 )
 
@@ -21,7 +21,7 @@ func TestATransactionIsBoundedInBytesAndKeepsAClearingWithItsSuccessor(t *testin
 		for i := range deliveries {
 			w.event(strconv.Itoa(i), "CREATED", 0)
 		}
-		w.follow(warnings.Facts{Counts: &codecs.Counts{}, OtherSettings: true})
+		w.follow(warnings.Facts{Counts: &model.Counts{}, OtherSettings: true})
 		_, err := w.round(time.Hour)
 		require.NoError(t, err)
 		w.facts = nil
@@ -29,7 +29,7 @@ func TestATransactionIsBoundedInBytesAndKeepsAClearingWithItsSuccessor(t *testin
 		now := w.now.Add(delay)
 		f := &notify.Facts{
 			Now: now, ReadUntil: now, CompleteUntil: now, Table: w, Limits: w.rules.limits(),
-			Warnings: []codecs.Warning{{Detail: strings.Repeat("x", detail)}},
+			Warnings: []model.Warning{{Detail: strings.Repeat("x", detail)}},
 		}
 		var records int
 

@@ -8,7 +8,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/deliveryjson"
+	"deliverystat/model"
 )
 
 type kind int
@@ -56,8 +56,8 @@ type condition struct {
 }
 
 // from returns the time of a delivery from which the due time is derived for a reason.
-func from(reason string, d *codecs.Delivery) int64 {
-	switch waiting, active := deliveryjson.Starts(d); reason {
+func from(reason string, d *model.Delivery) int64 {
+	switch waiting, active := codecs.ThresholdStarts(d); reason {
 	case timeInStatus:
 		return waiting
 	case silence:
@@ -66,26 +66,26 @@ func from(reason string, d *codecs.Delivery) int64 {
 	return d.PromisedBy
 }
 
-func dimensionsOf(d *codecs.Delivery) uint64 {
+func dimensionsOf(d *model.Delivery) uint64 {
 	values := d.Attributes
-	values[codecs.OrderID] = "" // no rule depends on it
+	values[model.OrderID] = "" // no rule depends on it
 	return xxhash.Sum64String(strings.Join(values[:], "\x00"))
 }
 
 // due returns when and why a live delivery gets a condition under some rules, and whether it has it at the clock.
-func (s *State) due(k kind, d *codecs.Delivery, limits *codecs.Limits) (at int64, reason string, holds bool) {
+func (s *State) due(k kind, d *model.Delivery, limits *model.Limits) (at int64, reason string, holds bool) {
 	switch clock := s.checkpoint.Clock.UnixNano(); k {
 	case stuck:
-		waiting, active := deliveryjson.Starts(d)
+		waiting, active := codecs.ThresholdStarts(d)
 		at, reason = limits.StuckAt(d.Status, &d.Attributes, waiting, active), silence
 		if after := limits.Of(d.Status, &d.Attributes); after > 0 && limits.CalendarOf(&d.Attributes).Add(waiting, after) == at {
 			reason = timeInStatus
 		}
 		return at, reason, at < clock
 	case atRisk:
-		return d.PromisedBy - int64(limits.AtRisk.Of(d.Status, &d.Attributes)), promiseNear, limits.Punctuality(d, clock) == codecs.AtRisk
+		return d.PromisedBy - int64(limits.AtRisk.Of(d.Status, &d.Attributes)), promiseNear, limits.Punctuality(d, clock) == model.AtRisk
 	default:
-		return d.PromisedBy, promisePassed, limits.Punctuality(d, clock) == codecs.Overdue
+		return d.PromisedBy, promisePassed, limits.Punctuality(d, clock) == model.Overdue
 	}
 }
 
@@ -93,7 +93,7 @@ func (s *State) due(k kind, d *codecs.Delivery, limits *codecs.Limits) (at int64
 func (c *condition) covers(k kind, status string) bool { return k != stuck || c.Status == status }
 
 // clearedBy returns the reason for which c has ended, or "" if it lasts. d is nil if the table does not have the delivery.
-func (s *State) clearedBy(k kind, c *condition, d *codecs.Delivery) string {
+func (s *State) clearedBy(k kind, c *condition, d *model.Delivery) string {
 	if d == nil {
 		return "removed"
 	}
@@ -103,13 +103,13 @@ func (s *State) clearedBy(k kind, c *condition, d *codecs.Delivery) string {
 		return holds && c.covers(k, status)
 	}
 	switch changed := from(c.Reason, d) != c.From; {
-	case d.Closed && status == codecs.AbandonedName:
+	case d.Closed && status == model.AbandonedName:
 		return "abandoned"
 	case d.Closed:
 		return "closed"
 	case lasts(s.rules):
 		return ""
-	case k == atRisk && s.rules.limits.Punctuality(d, s.checkpoint.Clock.UnixNano()) == codecs.Overdue:
+	case k == atRisk && s.rules.limits.Punctuality(d, s.checkpoint.Clock.UnixNano()) == model.Overdue:
 		return "overdue"
 	case k == atRisk && s.stillAtRisk(d):
 		return ""
@@ -126,12 +126,12 @@ func (s *State) clearedBy(k kind, c *condition, d *codecs.Delivery) string {
 
 // stillAtRisk reports whether a delivery has reached its margin by the wall clock. The row is newer than the clock, so a
 // revised promise can seem to be outside the margin. Clearing that notification would only raise it again.
-func (s *State) stillAtRisk(d *codecs.Delivery) bool {
-	return s.rules.limits.Punctuality(d, min(s.now.UnixNano(), d.PromisedBy)) == codecs.AtRisk
+func (s *State) stillAtRisk(d *model.Delivery) bool {
+	return s.rules.limits.Punctuality(d, min(s.now.UnixNano(), d.PromisedBy)) == model.AtRisk
 }
 
 // raise returns the condition that a live delivery has at the clock, without its doubts, or nil.
-func (s *State) raise(k kind, d *codecs.Delivery, f *Facts) *condition {
+func (s *State) raise(k kind, d *model.Delivery, f *Facts) *condition {
 	at, reason, holds := s.due(k, d, s.rules.limits)
 	if !holds {
 		return nil
@@ -158,7 +158,7 @@ func (s *State) raise(k kind, d *codecs.Delivery, f *Facts) *condition {
 }
 
 // promisedAt returns the time of the event since which a delivery has had its promise, or 0 if its row has just gone.
-func promisedAt(table Table, d *codecs.Delivery) (at int64) {
+func promisedAt(table Table, d *model.Delivery) (at int64) {
 	row, _, _, err := table.Row(d.ID)
 	if err != nil {
 		return 0

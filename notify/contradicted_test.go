@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
-func healthyFeed() warnings.Facts { return warnings.Facts{Counts: &codecs.Counts{}} }
+func healthyFeed() warnings.Facts { return warnings.Facts{Counts: &model.Counts{}} }
 
 func otherIDs(n int) (ids []string) {
 	for i := range n {
@@ -26,16 +26,16 @@ func TestAComparisonPutsExactlyTheContradictedDeliveriesInDoubt(t *testing.T) {
 	accepted := func(health warnings.Facts) warnings.Facts {
 		return acknowledged(health, minute(21), warnings.DiffersFromDatabase)
 	}
-	corrected := func(asOf time.Time) func(*codecs.Delivery) {
-		mark := codecs.Correction{Kind: codecs.CorrectionReconcile, AsOf: asOf}
-		return func(d *codecs.Delivery) {
-			d.Corrections = codecs.CorrectionsOf([]codecs.CorrectedEvent{{Correction: mark, Status: "CREATED"}})
+	corrected := func(asOf time.Time) func(*model.Delivery) {
+		mark := model.Correction{Kind: model.CorrectionReconcile, AsOf: asOf}
+		return func(d *model.Delivery) {
+			d.Corrections = model.CorrectionsOf([]model.CorrectedEvent{{Correction: mark, Status: "CREATED"}})
 		}
 	}
 	listed, later := twice("D-1"), minute(25).UnixNano()
 	for name, c := range map[string]struct {
 		health warnings.Facts
-		change func(*codecs.Delivery)
+		change func(*model.Delivery)
 		want   string
 	}{
 		"one difference":           {listed, nil, raisedInDoubt},
@@ -44,9 +44,9 @@ func TestAComparisonPutsExactlyTheContradictedDeliveriesInDoubt(t *testing.T) {
 		"an overflow":              {twice(otherIDs(1001)...), nil, raisedInDoubt},
 		"an acknowledged overflow": {accepted(twice(otherIDs(1001)...)), nil, raisedAsSafe},
 		"a later agreement":        {compared(listed, minute(35), "D-2"), nil, raisedAsSafe},
-		"a repeated status":        {listed, func(d *codecs.Delivery) { d.LastEventAt = later }, raisedInDoubt},
-		"a return to the status":   {listed, func(d *codecs.Delivery) { d.Since = later }, raisedAsSafe},
-		"a late status change":     {listed, func(d *codecs.Delivery) { d.Status = statusOf("PICKED_UP") }, raisedAsSafe},
+		"a repeated status":        {listed, func(d *model.Delivery) { d.LastEventAt = later }, raisedInDoubt},
+		"a return to the status":   {listed, func(d *model.Delivery) { d.Since = later }, raisedAsSafe},
+		"a late status change":     {listed, func(d *model.Delivery) { d.Status = statusOf("PICKED_UP") }, raisedAsSafe},
 		"an earlier correction":    {listed, corrected(minute(5)), raisedInDoubt},
 		"a correction":             {listed, corrected(minute(20)), raisedAsSafe},
 	} {

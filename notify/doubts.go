@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/feed"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // This file asks three questions about a doubt and a condition of a delivery:
@@ -53,9 +53,9 @@ const (
 )
 
 // knownAt returns the latest time at which the row of a delivery is known to have been right.
-func knownAt(d *codecs.Delivery) time.Time {
+func knownAt(d *model.Delivery) time.Time {
 	known := time.Unix(0, d.LastEventAt)
-	if d.Correction != nil && d.Correction.Kind == codecs.CorrectionReconcile {
+	if d.Correction != nil && d.Correction.Kind == model.CorrectionReconcile {
 		return later(known, d.Correction.AsOf)
 	}
 	return known
@@ -63,10 +63,10 @@ func knownAt(d *codecs.Delivery) time.Time {
 
 // changedAt returns when a delivery last changed its status, or was corrected from an export. An event that repeats the
 // status does not count, because a tracker goes on after a lost closing.
-func changedAt(d *codecs.Delivery) time.Time {
+func changedAt(d *model.Delivery) time.Time {
 	changed := time.Unix(0, d.Since)
 	for _, c := range d.Corrections.All() {
-		if c.Kind == codecs.CorrectionReconcile {
+		if c.Kind == model.CorrectionReconcile {
 			changed = later(changed, c.AsOf)
 		}
 	}
@@ -74,7 +74,7 @@ func changedAt(d *codecs.Delivery) time.Time {
 }
 
 // doubtsAbout returns why a condition of a delivery would not be safe if it were raised now.
-func (s *State) doubtsAbout(k kind, d *codecs.Delivery, f *Facts) (reasons []codecs.Warning) {
+func (s *State) doubtsAbout(k kind, d *model.Delivery, f *Facts) (reasons []model.Warning) {
 	var all []warnings.Doubt
 	for i := range f.Doubts {
 		if doubt := &f.Doubts[i]; !doubt.Acknowledged && s.concerns(doubt, k, d, f) {
@@ -86,13 +86,13 @@ func (s *State) doubtsAbout(k kind, d *codecs.Delivery, f *Facts) (reasons []cod
 	}
 	for _, p := range s.checkpoint.Pauses {
 		detail := "notifications are not safe, because this wait has run out: " + Pause{p.Cause, p.Topic}.String()
-		reasons = append(reasons, codecs.Warning{Type: string(p.Cause), Source: p.Topic, Detail: detail})
+		reasons = append(reasons, model.Warning{Type: string(p.Cause), Source: p.Topic, Detail: detail})
 	}
 	return reasons
 }
 
 // concerns reports whether the cause of a doubt can have made a condition of a delivery false at the clock.
-func (s *State) concerns(doubt *warnings.Doubt, k kind, d *codecs.Delivery, f *Facts) bool {
+func (s *State) concerns(doubt *warnings.Doubt, k kind, d *model.Delivery, f *Facts) bool {
 	if doubt.Listed > 0 {
 		return f.Comparison.Contradicts(comparison.LiveDelivery{ID: d.ID, Status: s.lifecycle.Name(d.Status)}, changedAt(d))
 	}
@@ -111,11 +111,11 @@ func (s *State) concerns(doubt *warnings.Doubt, k kind, d *codecs.Delivery, f *F
 	}
 }
 
-func (s *State) isUnknown(d *codecs.Delivery) bool { return s.lifecycle.Name(d.Status) == "UNKNOWN" }
+func (s *State) isUnknown(d *model.Delivery) bool { return s.lifecycle.Name(d.Status) == "UNKNOWN" }
 
 // dependsOnField reports whether the missing field of a doubt could have prevented a condition.
-func (s *State) dependsOnField(doubt *warnings.Doubt, k kind, d *codecs.Delivery) bool {
-	dimension, isDimension := codecs.ParseAttribute(doubt.Field)
+func (s *State) dependsOnField(doubt *warnings.Doubt, k kind, d *model.Delivery) bool {
+	dimension, isDimension := model.ParseAttribute(doubt.Field)
 	switch {
 	case isDimension:
 		return k != overdue && d.Attributes[dimension] == "" && hasRuleFor(s.rules.limits, dimension)
@@ -126,17 +126,17 @@ func (s *State) dependsOnField(doubt *warnings.Doubt, k kind, d *codecs.Delivery
 	}
 }
 
-func hasRuleFor(l *codecs.Limits, dimension codecs.Attribute) bool {
+func hasRuleFor(l *model.Limits, dimension model.Attribute) bool {
 	if l == nil {
 		return false
 	}
-	isThreshold := func(v codecs.ValueLimit) bool { return v.Dimension == dimension }
-	isCalendar := func(v codecs.ValueCalendar) bool { return v.Where != nil && v.Where.Dimension == dimension }
+	isThreshold := func(v model.ValueLimit) bool { return v.Dimension == dimension }
+	isCalendar := func(v model.ValueCalendar) bool { return v.Where != nil && v.Where.Dimension == dimension }
 	return slices.ContainsFunc(l.Where, isThreshold) || slices.ContainsFunc(l.Calendars, isCalendar) ||
 		hasRuleFor(l.Silence, dimension) || hasRuleFor(l.AtRisk, dimension)
 }
 
-func (c *condition) noteDoubts(doubts []codecs.Warning) {
+func (c *condition) noteDoubts(doubts []model.Warning) {
 	c.InDoubt = len(doubts) > 0
 	for i := range doubts {
 		c.DoubtTypes = append(c.DoubtTypes, doubts[i].Type)
@@ -151,7 +151,7 @@ func (c *condition) awaitsEvidence() bool { return c != nil && c.InDoubt && !c.B
 //
 // The evidence can be ahead of the rows: a backlog may still be arriving, or the corrections of a comparison may be
 // unread. So the clock must first pass the time at which the evidence appeared.
-func (s *State) successor(k kind, c *condition, d *codecs.Delivery, f *Facts) *condition {
+func (s *State) successor(k kind, c *condition, d *model.Delivery, f *Facts) *condition {
 	if !c.awaitsEvidence() {
 		return nil
 	}
@@ -173,7 +173,7 @@ func (s *State) successor(k kind, c *condition, d *codecs.Delivery, f *Facts) *c
 }
 
 // hasEvidence reports whether more than an acknowledgment has ended each doubt about an open condition.
-func (s *State) hasEvidence(k kind, c *condition, d *codecs.Delivery, f *Facts) bool {
+func (s *State) hasEvidence(k kind, c *condition, d *model.Delivery, f *Facts) bool {
 	agreedAt := f.Comparison.AgreedAt(d.ID)
 	mayBeForgotten := s.now.Sub(later(knownAt(d), agreedAt)) > maxUnconfirmed
 	// That warning also ends when other deliveries lower its share.
@@ -191,7 +191,7 @@ func (s *State) hasEvidence(k kind, c *condition, d *codecs.Delivery, f *Facts) 
 }
 
 // isHeldBy reports whether a doubt that concerns c keeps c from being raised again.
-func (c *condition) isHeldBy(doubt *warnings.Doubt, d *codecs.Delivery, agreedAt time.Time) bool {
+func (c *condition) isHeldBy(doubt *warnings.Doubt, d *model.Delivery, agreedAt time.Time) bool {
 	switch {
 	case !doubt.Acknowledged:
 		return true

@@ -8,10 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/healthtest"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 	"deliverystat/notify"
 )
 
@@ -24,7 +24,7 @@ const (
 func acknowledged(health warnings.Facts, now time.Time, types ...string) warnings.Facts {
 	health.Now = now
 	chosen := warnings.IncidentsOf(&health, types...)
-	health.Acknowledged = func(in *codecs.Incident) bool { return slices.Contains(chosen, *in) }
+	health.Acknowledged = func(in *model.Incident) bool { return slices.Contains(chosen, *in) }
 	return health
 }
 
@@ -39,8 +39,8 @@ func compared(health warnings.Facts, exported time.Time, differing ...string) wa
 	return health
 }
 
-func withIncident(in codecs.Incident) warnings.Facts {
-	return warnings.Facts{Counts: &codecs.Counts{Incidents: []codecs.Incident{in}}}
+func withIncident(in model.Incident) warnings.Facts {
+	return warnings.Facts{Counts: &model.Counts{Incidents: []model.Incident{in}}}
 }
 
 // inDoubt returns a world at 15:00, in which D-1 has had no event since noon and was just raised.
@@ -81,7 +81,7 @@ func TestAfterALossOfTwoHoursOnlyEvidenceRaisesAgain(t *testing.T) {
 	}
 	gap, retired := outage(false), outage(false)
 	retired.Counts.Sources = []string{"partner"}
-	loss := withIncident(codecs.Incident{Cause: codecs.CauseRetention, Count: 2, At: minute(130).UnixNano()})
+	loss := withIncident(model.Incident{Cause: model.CauseRetention, Count: 2, At: minute(130).UnixNano()})
 	now := minute(180)
 	for name, c := range map[string]struct {
 		before, after warnings.Facts
@@ -93,7 +93,7 @@ func TestAfterALossOfTwoHoursOnlyEvidenceRaisesAgain(t *testing.T) {
 		"the source is retired":         {gap, retired, false},
 		"retired and compared":          {gap, compared(retired, minute(205)), true},
 		"the backlog":                   {gap, outage(true), true},
-		"reread":                        {loss, warnings.Facts{Counts: &codecs.Counts{}}, true},
+		"reread":                        {loss, warnings.Facts{Counts: &model.Counts{}}, true},
 		"a comparison after a gap":      {gap, compared(gap, now), true},
 		"a comparison after a loss":     {loss, compared(loss, now), true},
 		"acknowledged, then compared":   {gap, compared(acknowledged(gap, now, "source_gap"), now), true},
@@ -118,7 +118,7 @@ func junk(t *testing.T, records int) warnings.Facts {
 	t.Helper()
 	d := healthtest.New(t, "orders")
 	d.Steady("orders", noon.Add(-threeDays), minute(10))
-	d.Reject("orders", minute(10), codecs.Unreadable, records)
+	d.Reject("orders", minute(10), model.Unreadable, records)
 	d.Commit(minute(100)) // the processors are behind
 	d.Steady("orders", minute(11), minute(200))
 	return warnings.Facts{Counts: d.Commit(minute(200))}
@@ -132,7 +132,7 @@ func TestJunkRecordsConcernOnlyDeliveriesWithoutALaterEvent(t *testing.T) {
 
 	records := w.expect(time.Hour, raisedInDoubt, "D-2 stuck raised time_in_status")
 
-	require.Equal(t, []codecs.Warning{{
+	require.Equal(t, []model.Warning{{
 		Type: "events_refused", Source: "orders", Reason: "unreadable",
 		Finding: "notifications about deliveries without an event since 2026-12-17T12:10:00Z are not safe, because of the warning events_refused",
 		Detail: "notifications about deliveries without an event since 2026-12-17T12:10:00Z are not safe, " +
@@ -157,7 +157,7 @@ func TestAnAcknowledgmentRaisesAgainOnlyAfterAFewRejectedRecords(t *testing.T) {
 }
 
 func TestAnAcknowledgedCauseWithoutAnEndHoldsOnlyItsOwnNotifications(t *testing.T) {
-	shift := withIncident(codecs.Incident{Cause: codecs.CauseZone, At: minute(-600).UnixNano()})
+	shift := withIncident(model.Incident{Cause: model.CauseZone, At: minute(-600).UnixNano()})
 	accepted := acknowledged(shift, noon, "event_time_shifted")
 
 	other := inDoubt(t, junk(t, 3))
@@ -189,7 +189,7 @@ func TestALaterEventOrACorrectionRaisesItsDeliveryAgain(t *testing.T) {
 	require.Equal(t, w.written[0].DueAt, w.written[2].DueAt)
 
 	w = inDoubt(t, junk(t, 50))
-	w.rows["D-1"].Correction = &codecs.Correction{Kind: codecs.CorrectionReconcile, AsOf: w.now}
+	w.rows["D-1"].Correction = &model.Correction{Kind: model.CorrectionReconcile, AsOf: w.now}
 	w.expectRaisedAgain(true)
 }
 
@@ -230,7 +230,7 @@ func TestABackdatedOrForgottenDoubtIsNotRaisedAgain(t *testing.T) {
 	w.now = noon.AddDate(0, 0, 14)
 	w.facts = nil
 	w.expectRaisedAgain(false)
-	w.follow(compared(warnings.Facts{Counts: &codecs.Counts{}}, w.now))
+	w.follow(compared(warnings.Facts{Counts: &model.Counts{}}, w.now))
 	w.expectRaisedAgain(true)
 }
 
@@ -238,7 +238,7 @@ func TestAnUnknownStatusConcernsOnlyItsOwnDeliveries(t *testing.T) {
 	w := enabled(t)
 	w.promise(w.event("D-1", "UNKNOWN", 0), time.Minute)
 	w.promise(w.event("D-2", "CREATED", 0), time.Minute)
-	counts := &codecs.Counts{All: codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "UNKNOWN", Live: 5}}}}
+	counts := &model.Counts{All: model.ScopeCounts{Counts: []model.StatusCount{{Status: "UNKNOWN", Live: 5}}}}
 	w.follow(warnings.Facts{Counts: counts})
 	w.expect(5*time.Minute, "D-1 overdue raised promise_passed unsafe", "D-2 overdue raised promise_passed")
 
@@ -272,13 +272,13 @@ func TestAMissingFieldConcernsOnlyTheConditionsThatDependOnIt(t *testing.T) {
 		}
 		w.expect(0)
 		d := w.event("D-1", "CREATED", 0)
-		d.Attributes[codecs.Region] = c.region
+		d.Attributes[model.Region] = c.region
 		if c.starts {
 			d.StartsAt = d.Since
 		}
 		w.promise(d, time.Hour)
-		w.follow(withIncident(codecs.Incident{
-			Cause: codecs.Cause(c.cause), Field: c.field,
+		w.follow(withIncident(model.Incident{
+			Cause: model.Cause(c.cause), Field: c.field,
 			At: minute(60 * c.hour).UnixNano(), Clock: minute(60*c.hour + 60).UnixNano(),
 		}))
 
@@ -298,8 +298,8 @@ func TestAMissingDimensionConcernsASilenceRuleForThatDimension(t *testing.T) {
 		w := newWorld(t)
 		w.rules = rules{silence: 15 * time.Minute, silenceInSeoul: 5 * time.Hour}
 		w.expect(0)
-		w.event("D-1", "CREATED", 0).Attributes[codecs.Region] = region
-		w.follow(withIncident(codecs.Incident{Cause: "absent", Field: "region", At: minute(0).UnixNano(), Clock: minute(60).UnixNano()}))
+		w.event("D-1", "CREATED", 0).Attributes[model.Region] = region
+		w.follow(withIncident(model.Incident{Cause: "absent", Field: "region", At: minute(0).UnixNano(), Clock: minute(60).UnixNano()}))
 
 		w.expect(3*time.Hour, want)
 	}

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/healthtest"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 	"deliverystat/notify"
 )
 
@@ -29,16 +29,16 @@ func (w *world) follow(health warnings.Facts) {
 
 func TestAWarningThatMayConcernADeliveryMakesItsRecordUnsafe(t *testing.T) {
 	t.Parallel()
-	incident := func(cause codecs.Cause) warnings.Facts {
-		in := codecs.Incident{Cause: cause, Source: "orders", To: 5000, Count: 5000, At: minute(10).UnixNano()}
-		return warnings.Facts{Counts: &codecs.Counts{Incidents: []codecs.Incident{in}}}
+	incident := func(cause model.Cause) warnings.Facts {
+		in := model.Incident{Cause: cause, Source: "orders", To: 5000, Count: 5000, At: minute(10).UnixNano()}
+		return warnings.Facts{Counts: &model.Counts{Incidents: []model.Incident{in}}}
 	}
-	acknowledged := incident(codecs.CauseRetention)
-	acknowledged.Acknowledged = func(*codecs.Incident) bool { return true }
-	alsoInexact := incident(codecs.CauseRetention)
+	acknowledged := incident(model.CauseRetention)
+	acknowledged.Acknowledged = func(*model.Incident) bool { return true }
+	alsoInexact := incident(model.CauseRetention)
 	alsoInexact.Counts.ClosedInexact = true
-	empty := &codecs.Counts{}
-	stalled := []codecs.SourceStatus{{Topic: "orders", State: codecs.SourceStalled}}
+	empty := &model.Counts{}
+	stalled := []model.SourceStatus{{Topic: "orders", State: model.SourceStalled}}
 	for name, c := range map[string]struct {
 		health   warnings.Facts
 		warnings []string
@@ -46,13 +46,13 @@ func TestAWarningThatMayConcernADeliveryMakesItsRecordUnsafe(t *testing.T) {
 	}{
 		"no warning":           {warnings.Facts{Counts: empty}, nil, true},
 		"an acknowledged loss": {acknowledged, nil, true},
-		"a loss":               {incident(codecs.CauseRetention), []string{"events_lost"}, false},
-		"an offset reset":      {incident(codecs.CauseOffsetReset), []string{"events_skipped"}, false},
-		"a wrong zone":         {incident(codecs.CauseZone), []string{"event_time_shifted"}, false},
+		"a loss":               {incident(model.CauseRetention), []string{"events_lost"}, false},
+		"an offset reset":      {incident(model.CauseOffsetReset), []string{"events_skipped"}, false},
+		"a wrong zone":         {incident(model.CauseZone), []string{"event_time_shifted"}, false},
 		"an unknown cause":     {incident("of_a_later_release"), []string{"events_lost"}, false},
 		"two warnings":         {alsoInexact, []string{"events_lost", "closed_inexact"}, false},
 		"only closed counts": {
-			warnings.Facts{Counts: &codecs.Counts{ClosedInexact: true}}, []string{"closed_inexact"}, true,
+			warnings.Facts{Counts: &model.Counts{ClosedInexact: true}}, []string{"closed_inexact"}, true,
 		},
 		"a stalled source": {warnings.Facts{Counts: empty, Sources: stalled}, []string{"source_unavailable"}, false},
 		"more partitions": {
@@ -82,8 +82,8 @@ func TestARecordHasTheRejectedEventsOfAllSources(t *testing.T) {
 	w := enabled(t)
 	w.event("D-1", "CREATED", 0)
 	d := healthtest.New(t, "orders", "partner")
-	d.Reject("orders", minute(-600), codecs.InvalidTime, 2)
-	d.Reject("partner", minute(-600), codecs.Unreadable, 1)
+	d.Reject("orders", minute(-600), model.InvalidTime, 2)
+	d.Reject("partner", minute(-600), model.Unreadable, 1)
 	w.follow(warnings.Facts{Counts: d.Commit(noon)})
 
 	records := w.expect(40*time.Minute, "D-1 stuck raised time_in_status")
@@ -104,13 +104,13 @@ func TestADeliveryIsSafeOnlyIfItIsKnownFromAfterEveryGap(t *testing.T) {
 		result := comparison.Result{ComparedAt: minute(exported), Coverage: coverage}
 		return comparison.Next(nil, &comparison.Run{Result: result})
 	}
-	corrected := func(asOf int) *codecs.Correction {
-		return &codecs.Correction{Kind: codecs.CorrectionReconcile, AsOf: minute(asOf)}
+	corrected := func(asOf int) *model.Correction {
+		return &model.Correction{Kind: model.CorrectionReconcile, AsOf: minute(asOf)}
 	}
-	imported := &codecs.Correction{Kind: codecs.CorrectionImport, AsOf: minute(310)}
+	imported := &model.Correction{Kind: model.CorrectionImport, AsOf: minute(310)}
 	for name, c := range map[string]struct {
 		lastEvent  int
-		correction *codecs.Correction
+		correction *model.Correction
 		compared   *comparison.Record
 		safe       bool
 	}{
@@ -203,7 +203,7 @@ func TestALullIsNotReportedAsASourceThatIsBehind(t *testing.T) {
 func TestAChangedProfilePausesForAnHourAfterItsLastChange(t *testing.T) {
 	w := enabled(t)
 	w.event("D-1", "CREATED", 0)
-	w.follow(warnings.Facts{Counts: &codecs.Counts{Incidents: []codecs.Incident{
+	w.follow(warnings.Facts{Counts: &model.Counts{Incidents: []model.Incident{
 		{Cause: warnings.CauseProfileChanged, Partition: 0, At: minute(10).UnixNano()},
 		{Cause: warnings.CauseProfileChanged, Partition: 1, At: minute(-90).UnixNano()},
 	}}})

@@ -12,6 +12,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/notify"
 )
 
@@ -71,7 +72,7 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 		case 2:
 			d.StartsAt = w.now.Add(minutes(t, "start", -60, 20)).UnixNano()
 		case 3:
-			d.Attributes[codecs.Region] = "seoul"
+			d.Attributes[model.Region] = "seoul"
 		}
 	}
 	testtier.Check(t, func(t *rapid.T) {

@@ -12,14 +12,14 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
-	"deliverystat/internal/deliveryjson"
+	"deliverystat/model"
 )
 
 // Table has the deliveries, as views.Deliveries does.
 type Table interface {
-	Attention(ctx context.Context, limits *codecs.Limits, now int64, yield func(id []byte, status codecs.Status, stuck bool, promise codecs.Punctuality)) (ready bool)
-	Get(id string) (delivery codecs.Delivery, at codecs.Reflected, found, ready bool)
-	Row(id string) (row *codecs.Row, partition int32, checkpoint *codecs.Progress, err error)
+	Attention(ctx context.Context, limits *model.Limits, now int64, yield func(id []byte, status model.Status, stuck bool, promise model.Punctuality)) (ready bool)
+	Get(id string) (delivery model.Delivery, at model.Reflected, found, ready bool)
+	Row(id string) (row *model.Row, partition int32, checkpoint *model.Progress, err error)
 }
 
 // Facts are the inputs of a round.
@@ -34,11 +34,11 @@ type Facts struct {
 	UsualLag                 time.Duration // by which CompleteUntil is behind even if all producers are healthy
 
 	Table        Table
-	RowsMissing  bool           // a delivery that the table lacks may still be live
-	Limits       *codecs.Limits // immutable; each version has its own
-	RulesVersion int64          // of the desk state that Limits are from
-	Claims       map[string]codecs.Taken
-	Warnings     []codecs.Warning
+	RowsMissing  bool          // a delivery that the table lacks may still be live
+	Limits       *model.Limits // immutable; each version has its own
+	RulesVersion int64         // of the desk state that Limits are from
+	Claims       map[string]model.Taken
+	Warnings     []model.Warning
 	Doubts       []warnings.Doubt
 	Comparison   *comparison.Record // or nil
 	Rejected     int64              // outstanding events
@@ -145,13 +145,13 @@ func (s *State) adoptRules(f *Facts) {
 // differences returns the deliveries for which the index disagrees with the open notifications, and from time to
 // time those with a notification in doubt. Only their rows are read.
 func (s *State) differences(ctx context.Context, table Table) (ids []string, ready bool) {
-	ready = table.Attention(ctx, s.rules.limits, s.checkpoint.Clock.UnixNano(), func(id []byte, status codecs.Status, isStuck bool, promise codecs.Punctuality) {
+	ready = table.Attention(ctx, s.rules.limits, s.checkpoint.Clock.UnixNano(), func(id []byte, status model.Status, isStuck bool, promise model.Punctuality) {
 		d := s.open[string(id)]
 		if d == nil {
 			ids = append(ids, string(id))
 			return
 		}
-		for k, holds := range [numKinds]bool{isStuck, promise == codecs.AtRisk, promise == codecs.Overdue} {
+		for k, holds := range [numKinds]bool{isStuck, promise == model.AtRisk, promise == model.Overdue} {
 			if c := d.conditions[k]; holds != (c != nil) || holds && !c.covers(kind(k), s.lifecycle.Name(status)) {
 				return
 			}
@@ -180,20 +180,20 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 	if !ready || !found && f.RowsMissing {
 		return ready
 	}
-	var d *codecs.Delivery
+	var d *model.Delivery
 	var object *codecs.DeliveryObject
 	if found {
-		d, object = &row, new(deliveryjson.Brief(s.lifecycle, &row, f.Claims, f.Limits, s.checkpoint.Clock.UnixNano()))
+		d, object = &row, new(codecs.BriefDeliveryObject(s.lifecycle, &row, f.Claims, f.Limits, s.checkpoint.Clock.UnixNano()))
 	}
 	var open [numKinds]*condition
 	if known := s.open[id]; known != nil {
 		open = known.conditions
 	}
-	record := func(k kind, c *condition, state, reason string, doubts []codecs.Warning) *codecs.Notification {
+	record := func(k kind, c *condition, state, reason string, doubts []model.Warning) *codecs.Notification {
 		return &codecs.Notification{
 			ID: c.ID, DeliveryID: id, Kind: Kinds()[k], State: state, Reason: reason, DueAt: c.DueAt, JudgedAt: s.checkpoint.Clock,
 			Backdated: c.Backdated, Safe: !c.Backdated && !c.InDoubt, Doubts: doubts,
-			Warnings: append([]codecs.Warning{}, f.Warnings...), RejectedEvents: f.Rejected, Delivery: object,
+			Warnings: append([]model.Warning{}, f.Warnings...), RejectedEvents: f.Rejected, Delivery: object,
 		}
 	}
 	for k := range numKinds {
@@ -214,7 +214,7 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 
 // change returns the reason for which the open condition of a kind ends, or "", and the condition to raise, or nil.
 // open is nil if there is none, and d is nil if the table does not have the delivery.
-func (s *State) change(k kind, open *condition, d *codecs.Delivery, f *Facts) (cleared string, next *condition) {
+func (s *State) change(k kind, open *condition, d *model.Delivery, f *Facts) (cleared string, next *condition) {
 	if open != nil {
 		cleared = s.clearedBy(k, open, d)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/notify"
 )
@@ -46,7 +47,7 @@ func TestANotificationNamesTheCourier(t *testing.T) {
 
 func TestAClearedNotificationHasItsReason(t *testing.T) {
 	t.Parallel()
-	type change = func(w *world, d *codecs.Delivery)
+	type change = func(w *world, d *model.Delivery)
 	stuck := func(w *world) { w.expect(32*time.Minute, "D-1 stuck raised time_in_status") }
 	silent := func(w *world) {
 		w.rules.silence = 5 * time.Minute
@@ -62,9 +63,9 @@ func TestAClearedNotificationHasItsReason(t *testing.T) {
 		w.expect(17*time.Minute, "D-1 overdue raised promise_passed")
 	}
 	event := func(status string, age time.Duration) change {
-		return func(w *world, _ *codecs.Delivery) { w.event("D-1", status, age) }
+		return func(w *world, _ *model.Delivery) { w.event("D-1", status, age) }
 	}
-	postpone := func(w *world, d *codecs.Delivery) { w.promise(d, time.Hour) }
+	postpone := func(w *world, d *model.Delivery) { w.promise(d, time.Hour) }
 	for name, c := range map[string]struct {
 		raise  func(*world)
 		change change
@@ -75,13 +76,13 @@ func TestAClearedNotificationHasItsReason(t *testing.T) {
 		"late next status": {stuck, event("ASSIGNED", 31*time.Minute), []string{"stuck cleared status_changed", "stuck raised time_in_status"}},
 		"delivered":        {stuck, event("DELIVERED", 0), []string{"stuck cleared closed"}},
 		"abandoned":        {stuck, event("ABANDONED", 0), []string{"stuck cleared abandoned"}},
-		"removed":          {stuck, func(w *world, _ *codecs.Delivery) { clear(w.rows) }, []string{"stuck cleared removed"}},
-		"lost":             {stuck, func(w *world, _ *codecs.Delivery) { clear(w.rows); w.rowsMissing = true }, nil},
-		"later start":      {stuck, func(w *world, d *codecs.Delivery) { d.StartsAt = w.now.UnixNano() }, []string{"stuck cleared event"}},
+		"removed":          {stuck, func(w *world, _ *model.Delivery) { clear(w.rows) }, []string{"stuck cleared removed"}},
+		"lost":             {stuck, func(w *world, _ *model.Delivery) { clear(w.rows); w.rowsMissing = true }, nil},
+		"later start":      {stuck, func(w *world, d *model.Delivery) { d.StartsAt = w.now.UnixNano() }, []string{"stuck cleared event"}},
 		"end of a silence": {silent, event("CREATED", 0), []string{"stuck cleared event"}},
-		"higher threshold": {stuck, func(w *world, _ *codecs.Delivery) { w.rules.stuck = time.Hour }, []string{"stuck cleared rules_changed"}},
-		"higher flag after another event": {stuck, func(w *world, _ *codecs.Delivery) {
-			w.event("D-1", "CREATED", 0).Attributes[codecs.OrderID], w.rules.stuck = "O-1", time.Hour
+		"higher threshold": {stuck, func(w *world, _ *model.Delivery) { w.rules.stuck = time.Hour }, []string{"stuck cleared rules_changed"}},
+		"higher flag after another event": {stuck, func(w *world, _ *model.Delivery) {
+			w.event("D-1", "CREATED", 0).Attributes[model.OrderID], w.rules.stuck = "O-1", time.Hour
 			w.restart()
 		}, []string{"stuck cleared rules_changed"}},
 		"region with a higher threshold": {func(w *world) {
@@ -89,16 +90,16 @@ func TestAClearedNotificationHasItsReason(t *testing.T) {
 			w.expect(0)
 			w.expect(2 * delay)
 			stuck(w)
-		}, func(_ *world, d *codecs.Delivery) { d.Attributes[codecs.Region] = "seoul" }, []string{"stuck cleared event"}},
+		}, func(_ *world, d *model.Delivery) { d.Attributes[model.Region] = "seoul" }, []string{"stuck cleared event"}},
 		"promise passes": {
-			atRisk, func(w *world, _ *codecs.Delivery) { w.now = w.now.Add(10 * time.Minute) },
+			atRisk, func(w *world, _ *model.Delivery) { w.now = w.now.Add(10 * time.Minute) },
 			[]string{"at_risk cleared overdue", "overdue raised promise_passed"},
 		},
 		"at risk in the next status":  {atRisk, event("ASSIGNED", 0), nil},
 		"status without a margin":     {atRisk, event("DELIVERING", 0), []string{"at_risk cleared status_changed"}},
 		"at risk, and then postponed": {atRisk, postpone, []string{"at_risk cleared promise_changed"}},
 		"overdue, and then postponed": {overdue, postpone, []string{"overdue cleared promise_changed"}},
-		"smaller margin after the next status": {atRisk, func(w *world, _ *codecs.Delivery) {
+		"smaller margin after the next status": {atRisk, func(w *world, _ *model.Delivery) {
 			w.event("D-1", "ASSIGNED", 0)
 			w.expect(time.Second)
 			w.rules.margin = time.Minute
@@ -147,7 +148,7 @@ func TestWhatALowerThresholdOrAnImportMakesDueIsBackdated(t *testing.T) {
 	w.expect(time.Second, "old stuck raised time_in_status backdated")
 	w.event("imported", "CREATED", time.Hour)
 	w.expect(time.Second, "imported stuck raised time_in_status backdated")
-	w.event("reconciled", "CREATED", 12*time.Minute).Correction = &codecs.Correction{Kind: codecs.CorrectionReconcile, AsOf: w.now}
+	w.event("reconciled", "CREATED", 12*time.Minute).Correction = &model.Correction{Kind: model.CorrectionReconcile, AsOf: w.now}
 	w.awaitedSince = time.Time{}
 	w.expect(time.Second)
 	w.expect(12*time.Minute, "ahead of the clock stuck raised time_in_status backdated", "new stuck raised time_in_status", "reconciled stuck raised time_in_status backdated")
@@ -310,7 +311,7 @@ func TestRecordsAreAsTheirSchemaSaysAndSurviveTheCodec(t *testing.T) {
 
 	d := w.event(`D-"1"`, "CREATED", 0)
 	w.promise(d, 0)
-	d.Timeline, d.Stays = []codecs.StatusTimes{{Status: d.Status}}, []codecs.StatusStart{{Status: d.Status}}
+	d.Timeline, d.Stays = []model.StatusTimes{{Status: d.Status}}, []model.StatusStart{{Status: d.Status}}
 	_, _ = w.round(time.Hour)
 	clear(w.rows)
 	_, _ = w.round(time.Second)

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 	"deliverystat/notify"
 )
 
@@ -20,7 +20,7 @@ func TestOnlyADeliveryWhoseLastEventIsBeforeAGapIsNotSafe(t *testing.T) {
 		f.Doubts = []warnings.Doubt{{Type: "source_gap", From: noon.Add(time.Minute), To: noon.Add(15 * time.Minute)}}
 	}
 	w.event("after", "CREATED", 0)
-	w.rows["reconciled"].Correction = &codecs.Correction{Kind: codecs.CorrectionReconcile, AsOf: w.now}
+	w.rows["reconciled"].Correction = &model.Correction{Kind: model.CorrectionReconcile, AsOf: w.now}
 	w.expect(40*time.Minute, "after stuck raised time_in_status", "before stuck raised time_in_status unsafe", "reconciled stuck raised time_in_status")
 
 	w.facts = nil

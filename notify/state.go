@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // CheckpointKey and KIND/ID are the keys of the topic of open notifications. A reader ignores others.
@@ -45,7 +45,7 @@ func InDoubt(value []byte) (int, error) {
 
 // State is what one writer knows. It must be discarded after a failed commit, whose outcome is unknown.
 type State struct {
-	lifecycle *codecs.Lifecycle
+	lifecycle *model.Lifecycle
 	delay     time.Duration
 
 	checkpoint checkpoint
@@ -74,12 +74,12 @@ type delivery struct {
 }
 
 type rules struct {
-	limits *codecs.Limits
+	limits *model.Limits
 	until  time.Time
 }
 
 // NewState returns the state of an empty topic.
-func NewState(lifecycle *codecs.Lifecycle, delay time.Duration) *State {
+func NewState(lifecycle *model.Lifecycle, delay time.Duration) *State {
 	return &State{lifecycle: lifecycle, delay: delay, open: map[string]*delivery{}}
 }
 

@@ -12,21 +12,22 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/notify"
 )
 
 const delay = time.Minute
 
 var (
-	lifecycle = codecs.BuiltinLifecycle()
+	lifecycle = model.BuiltinLifecycle()
 	noon      = time.Date(2026, 12, 17, 12, 0, 0, 0, time.UTC)
 	errCommit = errors.New("the commit was not confirmed")
 )
 
-func statusOf(name string) codecs.Status {
+func statusOf(name string) model.Status {
 	for i := range lifecycle.Len() {
-		if lifecycle.Name(codecs.Status(i)) == name {
-			return codecs.Status(i)
+		if lifecycle.Name(model.Status(i)) == name {
+			return model.Status(i)
 		}
 	}
 	panic(name)
@@ -35,23 +36,23 @@ func statusOf(name string) codecs.Status {
 // rules are those of the manual, without the types of the code. A zero duration means none.
 type rules struct{ stuck, stuckInSeoul, silence, silenceInSeoul, margin time.Duration }
 
-func (r rules) limits() *codecs.Limits {
-	all := func(d time.Duration) *codecs.Limits {
-		return &codecs.Limits{Status: map[codecs.Status]time.Duration{statusOf("CREATED"): d, statusOf("ASSIGNED"): d, statusOf("PICKED_UP"): d}}
+func (r rules) limits() *model.Limits {
+	all := func(d time.Duration) *model.Limits {
+		return &model.Limits{Status: map[model.Status]time.Duration{statusOf("CREATED"): d, statusOf("ASSIGNED"): d, statusOf("PICKED_UP"): d}}
 	}
 	l := all(r.stuck)
 	l.Silence, l.AtRisk = all(r.silence), all(r.margin)
 	if r.stuckInSeoul > 0 {
-		l.Where = []codecs.ValueLimit{{Status: statusOf("CREATED"), Dimension: codecs.Region, Value: "seoul", After: r.stuckInSeoul}}
+		l.Where = []model.ValueLimit{{Status: statusOf("CREATED"), Dimension: model.Region, Value: "seoul", After: r.stuckInSeoul}}
 	}
 	if r.silenceInSeoul > 0 {
-		l.Silence.Where = []codecs.ValueLimit{{Status: statusOf("CREATED"), Dimension: codecs.Region, Value: "seoul", After: r.silenceInSeoul}}
+		l.Silence.Where = []model.ValueLimit{{Status: statusOf("CREATED"), Dimension: model.Region, Value: "seoul", After: r.silenceInSeoul}}
 	}
 	return l
 }
 
 // kinds is the model: the conditions of a delivery at a time.
-func (r rules) kinds(d *codecs.Delivery, at time.Time) (all []string) {
+func (r rules) kinds(d *model.Delivery, at time.Time) (all []string) {
 	if d == nil || d.Closed {
 		return nil
 	}
@@ -59,7 +60,7 @@ func (r rules) kinds(d *codecs.Delivery, at time.Time) (all []string) {
 		return threshold > 0 && at.Sub(time.Unix(0, max(since, d.StartsAt))) > threshold
 	}
 	threshold, silence := r.stuck, r.silence
-	if d.Status == statusOf("CREATED") && d.Attributes[codecs.Region] == "seoul" {
+	if d.Status == statusOf("CREATED") && d.Attributes[model.Region] == "seoul" {
 		threshold, silence = cmp.Or(r.stuckInSeoul, threshold), cmp.Or(r.silenceInSeoul, silence)
 	}
 	if exceeds(d.Since, threshold) || exceeds(d.LastEventAt, silence) {
@@ -80,9 +81,9 @@ type world struct {
 	t     require.TestingT
 	now   time.Time
 	rules rules
-	rows  map[string]*codecs.Delivery
+	rows  map[string]*model.Delivery
 
-	schedules map[*codecs.Delivery]codecs.Schedule
+	schedules map[*model.Delivery]model.Schedule
 
 	staleness    time.Duration // negative: unknown
 	awaitedSince time.Time     // the newest event time of an awaited source; zero if there is none
@@ -99,8 +100,8 @@ type world struct {
 }
 
 func newWorld(t require.TestingT) *world {
-	w := &world{t: t, now: noon, rules: rules{stuck: 30 * time.Minute, margin: 10 * time.Minute}, rows: map[string]*codecs.Delivery{}, readable: -1, open: map[string][]byte{}}
-	w.schedules = map[*codecs.Delivery]codecs.Schedule{}
+	w := &world{t: t, now: noon, rules: rules{stuck: 30 * time.Minute, margin: 10 * time.Minute}, rows: map[string]*model.Delivery{}, readable: -1, open: map[string][]byte{}}
+	w.schedules = map[*model.Delivery]model.Schedule{}
 	w.restart()
 	return w
 }
@@ -113,16 +114,16 @@ func (w *world) restart() {
 }
 
 // event applies an event of an age.
-func (w *world) event(id, status string, age time.Duration) *codecs.Delivery {
+func (w *world) event(id, status string, age time.Duration) *model.Delivery {
 	at, d := w.now.Add(-age).UnixNano(), w.rows[id]
 	if d == nil {
-		d = &codecs.Delivery{ID: id, Status: statusOf(status), Since: at}
+		d = &model.Delivery{ID: id, Status: statusOf(status), Since: at}
 		w.rows[id] = d
 	}
 	if d.Status != statusOf(status) {
 		d.Status, d.Since = statusOf(status), max(at, d.LastEventAt)
 	}
-	d.LastEventAt, d.ClosedAt = max(at, d.LastEventAt), codecs.None
+	d.LastEventAt, d.ClosedAt = max(at, d.LastEventAt), model.None
 	if d.Closed = lifecycle.Terminal(d.Status); d.Closed {
 		d.ClosedAt = d.Since
 	}
@@ -130,21 +131,21 @@ func (w *world) event(id, status string, age time.Duration) *codecs.Delivery {
 }
 
 // promise gives the last event of a delivery a promise.
-func (w *world) promise(d *codecs.Delivery, in time.Duration) {
+func (w *world) promise(d *model.Delivery, in time.Duration) {
 	if d.PromisedBy = w.now.Add(in).UnixNano(); d.FirstPromisedBy == 0 {
 		d.FirstPromisedBy = d.PromisedBy
 	}
-	w.schedules[d] = append(w.schedules[d], codecs.Scheduled{PromisedBy: d.PromisedBy, OccurredAt: d.LastEventAt})
+	w.schedules[d] = append(w.schedules[d], model.Scheduled{PromisedBy: d.PromisedBy, OccurredAt: d.LastEventAt})
 }
 
-func (w *world) Row(id string) (*codecs.Row, int32, *codecs.Progress, error) {
-	return &codecs.Row{Schedule: w.schedules[w.rows[id]]}, 0, nil, nil
+func (w *world) Row(id string) (*model.Row, int32, *model.Progress, error) {
+	return &model.Row{Schedule: w.schedules[w.rows[id]]}, 0, nil, nil
 }
 
-func (w *world) Attention(_ context.Context, _ *codecs.Limits, now int64, yield func([]byte, codecs.Status, bool, codecs.Punctuality)) bool {
+func (w *world) Attention(_ context.Context, _ *model.Limits, now int64, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
 	for _, id := range slices.Sorted(maps.Keys(w.rows)) {
 		if kinds := w.rules.kinds(w.rows[id], time.Unix(0, now)); len(kinds) > 0 {
-			promise := map[string]codecs.Punctuality{"at_risk": codecs.AtRisk, "overdue": codecs.Overdue}[kinds[len(kinds)-1]]
+			promise := map[string]model.Punctuality{"at_risk": model.AtRisk, "overdue": model.Overdue}[kinds[len(kinds)-1]]
 			yield([]byte(id), w.rows[id].Status, kinds[0] == "stuck", promise)
 		}
 	}
@@ -154,14 +155,14 @@ func (w *world) Attention(_ context.Context, _ *codecs.Limits, now int64, yield 
 	return true
 }
 
-func (w *world) Get(id string) (d codecs.Delivery, _ codecs.Reflected, found, ready bool) {
+func (w *world) Get(id string) (d model.Delivery, _ model.Reflected, found, ready bool) {
 	if w.readable == 0 {
-		return d, codecs.Reflected{}, false, false
+		return d, model.Reflected{}, false, false
 	}
 	if w.readable--; w.rows[id] != nil {
 		d, found = *w.rows[id], true
 	}
-	return d, codecs.Reflected{}, found, true
+	return d, model.Reflected{}, found, true
 }
 
 func (w *world) commit(b *notify.Batch) error {

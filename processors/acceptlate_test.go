@@ -6,7 +6,7 @@ import (
 	"github.com/lovoo/goka"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -53,7 +53,7 @@ func TestAcceptLateAffectsOnlyLateEvents(t *testing.T) {
 	for _, l := range f.letters() {
 		reasons = append(reasons, string(l.Headers[records.HeaderReason]))
 	}
-	require.Equal(t, []string{string(codecs.TooLate), string(codecs.Unreadable), string(codecs.Future)}, reasons)
+	require.Equal(t, []string{string(model.TooLate), string(model.Unreadable), string(model.Future)}, reasons)
 }
 
 // The event closes its delivery further back than closed deliveries are kept. Like any old event that changes

@@ -9,10 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/ledger"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -22,7 +23,7 @@ func TestGoodEventsDoNotEndTheWarningAboutRejectedOnes(t *testing.T) {
 		c := p.count(zoneless("bad", 3, 20, 0.1)...)
 		want := []string{topic + "/invalid_time 3"}
 		require.Equal(t, want, warned(c))
-		require.Equal(t, []codecs.Rejected{{Source: topic, Reason: codecs.InvalidTime, Count: 3}}, c.Rejected)
+		require.Equal(t, []model.Rejected{{Source: topic, Reason: model.InvalidTime, Count: 3}}, c.Rejected)
 		require.InDelta(t, 0.03, c.Refusals[0].Share, 0.001)
 
 		require.Equal(t, want, warned(p.count(events("b", 2000, 30, 0.1)...)), "in the same hour")
@@ -97,7 +98,7 @@ func TestAReplaySettlesEachEventOnce(t *testing.T) {
 	require.EqualValues(t, 100, outstanding(p.replay(one)), "the same one again")
 	c := p.replay(p.letters())
 	require.Empty(t, warned(c))
-	require.Equal(t, []codecs.Rejected{{Source: "orders", Reason: codecs.Unreadable, Count: 1}}, c.Rejected)
+	require.Equal(t, []model.Rejected{{Source: "orders", Reason: model.Unreadable, Count: 1}}, c.Rejected)
 	require.EqualValues(t, 100, liveOf(c))
 
 	p.useProfile(`{zone: "Z"}`)
@@ -132,7 +133,7 @@ func TestAnEventInTheWrongPartitionIsSettledInTheRightOne(t *testing.T) {
 		p.inputs[(p.inputOf(r.key).partition+1)%3].produce(r)
 	}
 	p.now = p.now.Add(time.Minute)
-	require.Equal(t, []codecs.Rejected{{Reason: codecs.WrongPartition, Count: 60}}, p.run().Rejected)
+	require.Equal(t, []model.Rejected{{Reason: model.WrongPartition, Count: 60}}, p.run().Rejected)
 	for range 2 {
 		c := p.replay(p.letters())
 		require.Empty(t, c.Rejected)
@@ -142,7 +143,7 @@ func TestAnEventInTheWrongPartitionIsSettledInTheRightOne(t *testing.T) {
 
 func TestARewindNeitherDoublesNorHidesRejectedEvents(t *testing.T) {
 	bothPaths(t, func(t *testing.T, p *deployment, topic string) {
-		rewind := func() *codecs.Counts {
+		rewind := func() *model.Counts {
 			for _, src := range p.sources {
 				src.reset(0)
 			}
@@ -183,13 +184,13 @@ func TestAReplayThatComesTooLateKeepsAWarning(t *testing.T) {
 	p.count(events("busy", 1000, 60*hour, 1)...)
 	p.useProfile(`{zone: "Z"}`)
 	c := p.replay(p.letters())
-	require.Equal(t, []codecs.Rejected{{Source: "orders", Reason: codecs.TooLate, Count: 5}}, c.Rejected)
+	require.Equal(t, []model.Rejected{{Source: "orders", Reason: model.TooLate, Count: 5}}, c.Rejected)
 	require.Equal(t, []string{"orders/late 5"}, warned(c))
 }
 
 func TestTheWarningIsRenewedOnlyByEventsThatWouldRaiseIt(t *testing.T) {
 	p := newDeployment(t, 2, 2)
-	raised := func(c *codecs.Counts) int64 { return c.Refusals[0].Incident().At }
+	raised := func(c *model.Counts) int64 { return c.Refusals[0].Incident().At }
 	garbage := slices.Repeat([]fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(70)}, 20)
 	first := raised(p.count(slices.Concat(zoneless("bad", 600, 1, 0.1), garbage)...))
 	p.count(events("a", 1000, 100, 0.1)...)
@@ -267,7 +268,7 @@ func TestTheCheckpointRowOfTheCountsStaysSmall(t *testing.T) {
 	c := p.restart()
 	require.Equal(t, outstanding(c), c.Refusals[0].Count)
 	require.InDelta(t, 96, outstanding(c)/72, 6, "90 days after the batch that booked them")
-	require.Less(t, len(p.second.table[codecs.ProgressKey]), 25_000)
+	require.Less(t, len(p.second.table[model.ProgressKey]), 25_000)
 }
 
 func TestTheWarningSurvivesTheLossOfTheCountsTable(t *testing.T) {
@@ -281,27 +282,27 @@ func TestTheEstimateOfAnOlderReleaseKeepsItsWarning(t *testing.T) {
 	p := newDeployment(t, 1, 1)
 	p.count(wire("a", "CREATED", 1))
 	older := p.inputs[0].checkpointRow()
-	older.Recent = []codecs.Recent{
-		{Source: "orders", Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []codecs.ReasonCount{{Reason: codecs.MissingField, Events: 40}}},
-		{Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []codecs.ReasonCount{{Reason: codecs.Unreadable, Events: 4}}},
+	older.Recent = []model.Recent{
+		{Source: "orders", Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []model.ReasonCount{{Reason: model.MissingField, Events: 40}}},
+		{Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []model.ReasonCount{{Reason: model.Unreadable, Events: 4}}},
 	}
-	p.inputs[0].table[codecs.ProgressKey] = codecs.AppendProgress(nil, older)
+	p.inputs[0].table[model.ProgressKey] = stored.AppendProgress(nil, older)
 	for range 2 {
 		c := p.restart()
-		require.Equal(t, []codecs.Incident{{Cause: codecs.CauseBeforeUpgrade, Source: "orders", To: 40, Count: 40, At: sec(0)}}, c.Incidents)
+		require.Equal(t, []model.Incident{{Cause: model.CauseBeforeUpgrade, Source: "orders", To: 40, Count: 40, At: sec(0)}}, c.Incidents)
 		require.Empty(t, c.Rejected)
 	}
 }
 
 // Anybody may write records without a value, with whatever headers.
 func TestInvalidHeadersDoNotChangeTheBalance(t *testing.T) {
-	invalid := &codecs.Report{
-		Activity: []codecs.Activity{{Source: "\xff", Events: 1}},
-		Series:   []codecs.Series{{ID: 1, Source: "a b", Reason: codecs.Future, Count: 9}, {ID: 2, Source: "a", Reason: "other", Count: 9}},
+	invalid := &model.Report{
+		Activity: []model.Activity{{Source: "\xff", Events: 1}},
+		Series:   []model.Series{{ID: 1, Source: "a b", Reason: model.Future, Count: 9}, {ID: 2, Source: "a", Reason: "other", Count: 9}},
 	}
 	p := newDeployment(t, 0, 1)
 	for _, key := range []string{records.HeaderSourceReport, ledger.Header} {
-		for _, value := range [][]byte{nil, []byte("{}"), codecs.AppendReport(nil, invalid), codecs.AppendReport(nil, invalid)[:5]} {
+		for _, value := range [][]byte{nil, []byte("{}"), stored.AppendReport(nil, invalid), stored.AppendReport(nil, invalid)[:5]} {
 			p.write(fakeRecord{more: []*kafka.Header{{Key: []byte(key), Value: value}}}.arriving(1))
 		}
 	}
@@ -362,8 +363,8 @@ func reread(input []fakeRecord, headers ...*kafka.Header) []fakeRecord {
 	return input
 }
 
-func report(r *codecs.Report) fakeRecord {
-	return fakeRecord{more: []*kafka.Header{{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}}}.arriving(100)
+func report(r *model.Report) fakeRecord {
+	return fakeRecord{more: []*kafka.Header{{Key: []byte(records.HeaderSourceReport), Value: stored.AppendReport(nil, r)}}}.arriving(100)
 }
 
 func TestRereadEventsDoNotLowerTheShareOfRejectedOnes(t *testing.T) {
@@ -391,7 +392,7 @@ func TestARepairEndsOnlyTheOccurrencesThatItCovers(t *testing.T) {
 	}
 	p.count(records...)
 	repair := func(from, to, left, firstLeft int64) (found [][3]int64) {
-		r := report(&codecs.Report{Repairs: []codecs.Repair{{Cause: codecs.CauseKeyMismatch, From: from, To: to, Left: left, FirstLeft: firstLeft}}})
+		r := report(&model.Report{Repairs: []model.Repair{{Cause: model.CauseKeyMismatch, From: from, To: to, Left: left, FirstLeft: firstLeft}}})
 		for _, in := range p.count(r, r).Incidents {
 			found = append(found, [3]int64{in.From, in.To, in.Count})
 		}
@@ -420,8 +421,8 @@ func TestLostEndingsAreReportedForAsLongAsTheyCanChangeACount(t *testing.T) {
 	p.inputs[0].cfg.Settings.RememberEndings, p.inputs[0].cfg.AcceptNewMeaning = 30*24*time.Hour, true
 	p.count(wire("a", "CREATED", 0))
 	row := p.inputs[0].checkpointRow()
-	row.Incidents = []codecs.Incident{{Cause: codecs.CauseEndingsMissing, At: sec(0)}}
-	p.inputs[0].table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
+	row.Incidents = []model.Incident{{Cause: model.CauseEndingsMissing, At: sec(0)}}
+	p.inputs[0].table[model.ProgressKey] = stored.AppendProgress(nil, row)
 	p.restart()
 	require.Equal(t, row.Incidents, p.count(wire("b", "CREATED", 38*day)).Incidents, "30 days of endings, and then 8 as for any event")
 	require.Empty(t, p.count(wire("c", "CREATED", 38*day+1)).Incidents)

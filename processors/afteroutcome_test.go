@@ -10,20 +10,22 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // runProfile counts records with the default settings, the dimension region, and a profile.
 func runProfile(t *testing.T, profile string, records ...fakeRecord) *firstStage {
 	t.Helper()
-	p, err := codecs.ParseProfile([]byte("name: p\n" + profile))
+	p, err := input.ParseProfile([]byte("name: p\n" + profile))
 	require.NoError(t, err)
 	s := daySettings()
 	s.Lifecycle = p.Lifecycle()
 	f := newFirstStage(t, s, records...)
-	f.cfg.Decoder, err = p.NewDecoder(codecs.FormatAuto)
+	f.cfg.Decoder, err = p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	s.SetDecoder(f.cfg.Decoder)
 	f.assign()
@@ -34,7 +36,7 @@ func runProfile(t *testing.T, profile string, records ...fakeRecord) *firstStage
 // describe returns the status of the delivery a, its region, and the hours at which it opened and closed.
 func (f *firstStage) describe() string {
 	d, hours := f.deliveries()["a"], func(at int64) float64 { return time.Duration(at - sec(0)).Hours() }
-	text := fmt.Sprintf("%s in %q from %g", f.cfg.Settings.Lifecycle.Name(d.Status), d.Attributes[codecs.Region], hours(mustRow(f.t.(*testing.T), f, "a").OpenedAt()))
+	text := fmt.Sprintf("%s in %q from %g", f.cfg.Settings.Lifecycle.Name(d.Status), d.Attributes[model.Region], hours(mustRow(f.t.(*testing.T), f, "a").OpenedAt()))
 	if d.Closed {
 		text += fmt.Sprint(" to ", hours(d.ClosedAt))
 	}
@@ -135,7 +137,7 @@ func TestWhatFollowsAProtectedOutcome(t *testing.T) {
 }
 
 func TestACorrectionToALiveStatusEndsAProtection(t *testing.T) {
-	correction := wire("a", "DELIVERING", 11*hour).corrected(codecs.CorrectionReconcile, -1)
+	correction := wire("a", "DELIVERING", 11*hour).corrected(model.CorrectionReconcile, -1)
 
 	requireInAnyOrder(t, sixHours, `RETURNING in "" from 0`,
 		wire("a", "CREATED", 0), wire("a", "DELIVERED", 10*hour), correction, wire("a", "RETURNING", 12*hour))
@@ -200,7 +202,7 @@ func TestAnExistingTableGainsTheFailedAttemptsOnceAllProcessorsAreNew(t *testing
 	owner.produce(wire("a", "RETURNING", 3*day+hour))
 	owner.drain()
 
-	require.NotContains(t, owner.causes(), codecs.Cause("profile_changed"))
+	require.NotContains(t, owner.causes(), model.Cause("profile_changed"))
 	require.Equal(t, `RETURNING in "west" from 0`, owner.describe())
 	summaries := owner.summaries()["a"]
 	require.Contains(t, summaries[len(summaries)-1], `"outcome":"REOPENED"`, "the failure is no longer an outcome")

@@ -11,8 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 type columns = map[string]any
@@ -24,11 +25,11 @@ type stream struct {
 	forwarded int
 }
 
-func streamDecoder(t *testing.T, mapping string) *codecs.Decoder {
+func streamDecoder(t *testing.T, mapping string) *input.Decoder {
 	t.Helper()
-	profile, err := codecs.ParseProfile([]byte("name: p\nextends: built-in\nevent: {delivery_id: id, status: state, " + mapping + "}"))
+	profile, err := input.ParseProfile([]byte("name: p\nextends: built-in\nevent: {delivery_id: id, status: state, " + mapping + "}"))
 	require.NoError(t, err)
-	decoder, err := profile.NewDecoder(codecs.FormatAuto)
+	decoder, err := profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	return decoder
 }
@@ -45,7 +46,7 @@ func newStream(t *testing.T, mapping string, direct bool) *stream {
 		s.firstStage, s.source = newFirstStage(t, settings), newSource(t)
 		s.source.cfg.Settings, s.source.cfg.Decoder = settings, decoder.AnyKey()
 		s.source.cfg.Now = s.cfg.Now
-		s.cfg.Sources, s.cfg.SourceDecoders = []string{"orders"}, map[string]*codecs.Decoder{"orders": decoder.AnyKey()}
+		s.cfg.Sources, s.cfg.SourceDecoders = []string{"orders"}, map[string]*input.Decoder{"orders": decoder.AnyKey()}
 		s.source.assign()
 	}
 	s.now = minute(610)
@@ -82,7 +83,7 @@ func (s *stream) counts() string {
 }
 
 // causesAfter returns the causes of the published incidents when some time has passed.
-func (s *stream) causesAfter(d time.Duration) (causes []codecs.Cause) {
+func (s *stream) causesAfter(d time.Duration) (causes []model.Cause) {
 	s.now = s.now.Add(d)
 	s.drain()
 	tallies := s.tallies()

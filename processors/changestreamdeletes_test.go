@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 const (
@@ -81,7 +81,7 @@ func TestACleanupOfOldRowsLeavesNothingInTheTable(t *testing.T) {
 	s := newStream(t, removing, false)
 	s.send(debezium(byID, "d", 3, parcel("DELIVERED", 1)), tombstone(`{"id":"P2"}`))
 	require.Empty(t, s.deliveries())
-	require.EqualValues(t, codecs.None, s.checkpointRow().Clock)
+	require.EqualValues(t, model.None, s.checkpointRow().Clock)
 	require.Zero(t, s.checkpointRow().Rows)
 }
 
@@ -93,11 +93,11 @@ func TestADeleteWithAnotherKeyIsFilteredByItsRow(t *testing.T) {
 		return r
 	}
 	insert := debezium(first, "c", 1, row("parcel", "PICKED_UP"))
-	undecided, lone := []codecs.Cause{codecs.CauseDeleteUndecided}, []codecs.Cause{codecs.CauseDeleteAsTombstone}
+	undecided, lone := []model.Cause{model.CauseDeleteUndecided}, []model.Cause{model.CauseDeleteAsTombstone}
 	for name, c := range map[string]struct {
 		log    []fakeRecord
 		want   string
-		causes []codecs.Cause
+		causes []model.Cause
 	}{
 		"another kind":           {[]fakeRecord{debezium(second, "d", 2, row("letter", "CREATED")), tombstone(second)}, "[PICKED_UP 1]", nil},
 		"its own row":            {[]fakeRecord{debezium(first, "d", 2, row("parcel", "PICKED_UP")), tombstone(first)}, "[]", nil},
@@ -122,13 +122,13 @@ func TestTheDeleteOfAnotherRowEndsNoDelivery(t *testing.T) {
 	for name, c := range map[string]struct {
 		mapping string
 		log     []fakeRecord
-		causes  []codecs.Cause
+		causes  []model.Cause
 	}{
 		"of another table": {removing + ", only: {source.table: [parcels]}", []fakeRecord{debezium(byID, "c", 1, parcel("CREATED", 1)), order, tombstone(byID)}, nil},
 		"of any table": {
-			removing + ", only: {source.table: [parcels]}", []fakeRecord{debezium(byID, "c", 1, parcel("CREATED", 1)), tombstone(byID)}, []codecs.Cause{codecs.CauseDeleteAsTombstone},
+			removing + ", only: {source.table: [parcels]}", []fakeRecord{debezium(byID, "c", 1, parcel("CREATED", 1)), tombstone(byID)}, []model.Cause{model.CauseDeleteAsTombstone},
 		},
-		"a key that only looks like an ID": {removing, []fakeRecord{flat("7", "CREATED", 1), tombstone("P1")}, []codecs.Cause{codecs.CauseDeleteAsTombstone}},
+		"a key that only looks like an ID": {removing, []fakeRecord{flat("7", "CREATED", 1), tombstone("P1")}, []model.Cause{model.CauseDeleteAsTombstone}},
 		"an earlier attempt":               {removing, []fakeRecord{debezium(`{"serial":2}`, "c", 2, parcel("CREATED", 2)), debezium(`{"serial":1}`, "d", 3, parcel("FAILED", 1))}, nil},
 	} {
 		s := newStream(t, c.mapping, false)
@@ -139,7 +139,7 @@ func TestTheDeleteOfAnotherRowEndsNoDelivery(t *testing.T) {
 }
 
 func TestADeleteWithoutTheSettingWarnsWhileItsDeliveryIsLive(t *testing.T) {
-	live, ignored := parcel("PICKED_UP", 1), []codecs.Cause{codecs.CauseDeleteIgnored}
+	live, ignored := parcel("PICKED_UP", 1), []model.Cause{model.CauseDeleteIgnored}
 	insert := debezium("P1", "c", 1, live)
 	for name, deleted := range map[string][]fakeRecord{
 		"a delete":         {debezium("P1", "d", 2, live), tombstone("P1")},
@@ -168,7 +168,7 @@ func TestAFlattenedDeleteWarnsWithoutAProfile(t *testing.T) {
 	deleted := wire("a", "CREATED", 1)
 	deleted.value = append([]byte(`{"__deleted":"true",`), deleted.value[1:]...)
 	s := &stream{firstStage: run(t, counting.DefaultSettings(), wire("a", "CREATED", 1), deleted)}
-	require.Equal(t, []codecs.Cause{codecs.CauseDeleteIgnored}, s.causesAfter(time.Minute))
+	require.Equal(t, []model.Cause{model.CauseDeleteIgnored}, s.causesAfter(time.Minute))
 }
 
 func TestDeletesThatNeedNoSetting(t *testing.T) {
@@ -196,7 +196,7 @@ func TestDeletesThatNeedNoSetting(t *testing.T) {
 func TestDeletedIgnoreEndsTheWarningAndChangesNoReading(t *testing.T) {
 	s := newStream(t, "occurred_at: changed", false)
 	s.send(flat(byID, "PICKED_UP", 1), tombstone(byID))
-	require.Equal(t, []codecs.Cause{codecs.CauseDeleteIgnored}, s.causesAfter(time.Minute))
+	require.Equal(t, []model.Cause{model.CauseDeleteIgnored}, s.causesAfter(time.Minute))
 
 	ignoring := streamDecoder(t, "occurred_at: changed, deleted: ignore").AnyKey()
 	s.source.cfg.Decoder, s.cfg.SourceDecoders["orders"] = ignoring, ignoring
@@ -218,7 +218,7 @@ func TestManyMovedRowsHideNoDelete(t *testing.T) {
 	s.send(slices.Concat(inserts, deletes)...)
 	require.Len(t, s.checkpointRow().Deletes, 32)
 	s.send(inserts...)
-	require.Equal(t, []codecs.Cause{codecs.CauseDeleteIgnored}, s.causesAfter(time.Minute))
+	require.Equal(t, []model.Cause{model.CauseDeleteIgnored}, s.causesAfter(time.Minute))
 }
 
 func TestAMarkRemovesItsDeliveryInAnyOrder(t *testing.T) {
@@ -279,7 +279,7 @@ func TestADeleteThatTheProfileMarksIgnoresItsCommitTime(t *testing.T) {
 }
 
 func TestATombstoneWhoseKeyWasMistakenAfterARestartWarns(t *testing.T) {
-	for key, want := range map[string][]codecs.Cause{"P1": {codecs.CauseDeleteUndecided}, "8": nil} {
+	for key, want := range map[string][]model.Cause{"P1": {model.CauseDeleteUndecided}, "8": nil} {
 		s := newStream(t, removing, false)
 		s.send(flat("7", "CREATED", 1))
 		s.source.crash()

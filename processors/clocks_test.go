@@ -14,11 +14,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -61,7 +62,7 @@ func TestClocksOfReplicasDecideNothing(t *testing.T) {
 				require.NoError(t, fetches.Err())
 				fetches.EachRecord(func(r *kgo.Record) {
 					switch {
-					case string(r.Key) == codecs.ProgressKey:
+					case string(r.Key) == model.ProgressKey:
 					case r.Topic == topics.DeliveryTable:
 						became[string(r.Key)] = "counted"
 					default:
@@ -79,7 +80,7 @@ func runSource(t *testing.T, brokers []string, topics processors.Topics, now fun
 	t.Helper()
 	s := eternalSettings()
 	s.MaxFuture = 10 * time.Minute
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	runtime := exactlyonce.Config{
 		Client: kafka.ClientConfig{Brokers: brokers}, Instance: "a", StateDir: t.TempDir(), Now: now,

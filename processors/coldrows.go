@@ -7,8 +7,8 @@ import (
 	"math"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // scannedPerEpoch is how many rows one epoch checks for their due time, in a few milliseconds.
@@ -148,7 +148,7 @@ func (p *partition) scanCold() error {
 	}
 	for _, row := range rows {
 		c.cursor = row.Key
-		if row.Key == codecs.ProgressKey || !c.has(row.Key) || p.index.entries.get(row.Key) != nil {
+		if row.Key == model.ProgressKey || !c.has(row.Key) || p.index.entries.get(row.Key) != nil {
 			continue
 		}
 		d, err := p.decodeCold(row.Key, row.Value)

@@ -9,10 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // The reference model states the rule for a reused ID as production does, so it would share a mistake. This test
@@ -31,13 +32,13 @@ type builtEvent struct {
 // truth is what a delivery was built to be.
 type truth struct {
 	Status, Region     string
-	OpenedAt, ClosedAt int64 // ClosedAt is codecs.None for a live one
+	OpenedAt, ClosedAt int64 // ClosedAt is model.None for a live one
 }
 
 // builder builds the deliveries of one ID, one after the other.
 type builder struct {
 	*rand.Rand
-	lifecycle *codecs.Lifecycle
+	lifecycle *model.Lifecycle
 	events    []builtEvent
 	now       int
 }
@@ -59,7 +60,7 @@ func (b *builder) final(name string) bool {
 func (b *builder) delivery(first, region string, staysLive bool) truth {
 	b.after(0, first)
 	b.events[len(b.events)-1].region = region
-	is := truth{Status: first, Region: region, OpenedAt: sec(float64(b.now)), ClosedAt: codecs.None}
+	is := truth{Status: first, Region: region, OpenedAt: sec(float64(b.now)), ClosedAt: model.None}
 	for reopened := false; ; reopened = true {
 		for range b.IntN(3) {
 			is.Status = b.oneOf("ASSIGNED", "PICKED_UP", "DELIVERING")
@@ -89,7 +90,7 @@ func (b *builder) delivery(first, region string, staysLive bool) truth {
 }
 
 // reusedID builds up to three deliveries under one ID, and returns their events and the truth of the last.
-func reusedID(random *rand.Rand, l *codecs.Lifecycle, id string) ([]builtEvent, truth) {
+func reusedID(random *rand.Rand, l *model.Lifecycle, id string) ([]builtEvent, truth) {
 	b := &builder{Rand: random, lifecycle: l, now: random.IntN(100 * hour)}
 	var last truth
 	for left, first := b.IntN(3), "CREATED"; ; left-- {
@@ -126,7 +127,7 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 	for seed := range testtier.Seeds(t, scenarios) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		s := inHours(int(seed % 3))
-		s.AbandonAfter, s.Dimensions = 0, []codecs.Attribute{codecs.Region}
+		s.AbandonAfter, s.Dimensions = 0, []model.Attribute{model.Region}
 		s.RememberEndings *= 3 // longer than any scenario
 		want, events := map[string]truth{}, []builtEvent(nil)
 		for i := range 8 {
@@ -144,13 +145,13 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 		}
 
 		f := newFirstStage(t, s)
-		model := referencemodel.NewUnbounded(referencemodel.Rules{Lifecycle: s.Lifecycle, Lateness: s.Lateness, MaxFuture: s.MaxFuture})
+		reference := referencemodel.NewUnbounded(referencemodel.Rules{Lifecycle: s.Lifecycle, Lateness: s.Lateness, MaxFuture: s.MaxFuture})
 		for _, e := range events {
 			record := wire(e.id, e.status, float64(e.at), "region", e.region).arriving(float64(e.arrives))
 			f.produce(record)
-			var d codecs.Decoded
+			var d input.Decoded
 			f.cfg.Decoder.Decode(record.decodable(), &d)
-			model.Add(0, referencemodel.Entry{Event: &d.Event, Timestamp: record.timestamp.UnixNano()})
+			reference.Add(0, referencemodel.Entry{Event: &d.Event, Timestamp: record.timestamp.UnixNano()})
 		}
 		f.assign()
 		f.drain()
@@ -161,11 +162,11 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 			d, kept := rows[id]
 			if !kept {
 				require.NotNil(t, endings[id], "seed %d: %s has neither a row nor an ending", seed, id)
-				d, _ = s.Delivery(id, endings[id], &codecs.Progress{Clock: codecs.None})
+				d, _ = s.Delivery(id, endings[id], &model.Progress{Clock: model.None})
 				evicted++
 			}
 			require.Equal(t, is, truthOf(s, d), "seed %d: %s differs from the delivery that was built", seed, id)
-			modelled, _ := model.Delivery(id)
+			modelled, _ := reference.Delivery(id)
 			require.Equal(t, is, truthOf(s, modelled), "seed %d: %s in the reference model", seed, id)
 		}
 	}
@@ -174,7 +175,7 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 	}
 }
 
-func truthOf(s *counting.Settings, d codecs.Delivery) truth {
-	opened := slices.MinFunc(d.Timeline, func(a, b codecs.StatusTimes) int { return cmp.Compare(a.First, b.First) })
-	return truth{s.Lifecycle.Name(d.Status), d.Attributes[codecs.Region], opened.First, d.ClosedAt}
+func truthOf(s *counting.Settings, d model.Delivery) truth {
+	opened := slices.MinFunc(d.Timeline, func(a, b model.StatusTimes) int { return cmp.Compare(a.First, b.First) })
+	return truth{s.Lifecycle.Name(d.Status), d.Attributes[model.Region], opened.First, d.ClosedAt}
 }

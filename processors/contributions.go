@@ -7,26 +7,27 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/counting/closings"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // contributions runs the callbacks of count-per-status, and is their table: the counts of each input
 // partition in each scope, and their totals. It does no I/O.
 type contributions struct {
 	ctx        txContext
-	partitions []codecs.PartitionCounts // by input partition
+	partitions []model.PartitionCounts // by input partition
 	rows       countRows
-	changed    map[string][]codecs.StatusCount // by row key, in the running epoch
+	changed    map[string][]model.StatusCount // by row key, in the running epoch
 }
 
 func newContributions(partitions int32) *contributions {
 	c := &contributions{
 		rows:    newCountRows(partitions),
-		changed: map[string][]codecs.StatusCount{},
+		changed: map[string][]model.StatusCount{},
 	}
 	c.ctx.loopback = c.loopback
 	for p := range partitions {
-		c.partitions = append(c.partitions, codecs.PartitionCounts{
-			Partition: p, Position: -1, Clock: codecs.None, Horizon: codecs.None, Audit: codecs.Audit{At: codecs.None},
+		c.partitions = append(c.partitions, model.PartitionCounts{
+			Partition: p, Position: -1, Clock: model.None, Horizon: model.None, Audit: model.Audit{At: model.None},
 		})
 	}
 	return c
@@ -34,7 +35,7 @@ func newContributions(partitions int32) *contributions {
 
 // outdated reports whether a tally is older than the counts: it is read again, or comes from a rebuild
 // that has not caught up yet.
-func (c *contributions) outdated(t *codecs.Tally) bool {
+func (c *contributions) outdated(t *model.Tally) bool {
 	known := &c.partitions[t.Partition]
 	isBehind := known.TopicID == t.TopicID && t.Position < known.Position
 	return isBehind && !warnings.RolledBackSince(known.Incidents, t.Incidents)
@@ -47,27 +48,27 @@ const minDriftAge = 15 * time.Minute
 //
 // A full tally of the same position as the counts must not change them. drift contains the
 // changes, if there are any: then the counts were wrong.
-func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.StatusCount) {
+func (c *contributions) apply(t *model.Tally, now time.Time) (drift []model.StatusCount) {
 	known := &c.partitions[t.Partition]
 	same := known.TopicID == t.TopicID
 	sameEvents := same && t.Position == known.Position && t.Excess == known.Excess
 	checked := t.Full && known.Full && sameEvents && t.SettingsHash == known.SettingsHash
 	complete := *t
 	if t.Full || !same {
-		var stored []codecs.ScopeCounts
+		var stored []model.ScopeCounts
 		if complete.Scopes, stored = c.rows.changes(t.Partition, t.Scopes); checked {
 			drift = c.drift(t.Partition, complete.Scopes, stored)
 		}
 	}
 	audit := known.Audit
 	if !same {
-		audit = codecs.Audit{At: codecs.None}
+		audit = model.Audit{At: model.None}
 	}
 	mayClear := audit.DriftAt < now.Add(-minDriftAge).UnixNano()
 	if len(drift) > 0 || checked && t.Check && mayClear {
 		audit.Table = drift
 	}
-	if t.Audited != codecs.None {
+	if t.Audited != model.None {
 		if audit.At = t.Audited; len(t.Drift) > 0 || mayClear {
 			audit.Rows = t.Drift
 		}
@@ -82,7 +83,7 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 	if t.LastEvents.Taken {
 		lastEvents = t.LastEvents
 	}
-	*known = codecs.PartitionCounts{
+	*known = model.PartitionCounts{
 		Partition:    t.Partition,
 		TopicID:      t.TopicID,
 		Position:     t.Position,
@@ -108,9 +109,9 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 
 // drift returns by how much the changed scopes of a full tally differ from the stored ones. Buckets come
 // and go with an upgrade or a rollback, which is no drift.
-func (c *contributions) drift(partition int32, changed, stored []codecs.ScopeCounts) []codecs.StatusCount {
+func (c *contributions) drift(partition int32, changed, stored []model.ScopeCounts) []model.StatusCount {
 	_, hasBuckets := c.rows.get(partition, closings.Marker)
-	if hasBuckets && !slices.ContainsFunc(changed, func(sc codecs.ScopeCounts) bool { return sc.Scope == closings.Marker }) {
+	if hasBuckets && !slices.ContainsFunc(changed, func(sc model.ScopeCounts) bool { return sc.Scope == closings.Marker }) {
 		return difference(changed, stored)
 	}
 	return difference(withoutBuckets(changed), withoutBuckets(stored))
@@ -130,7 +131,7 @@ func (c *contributions) loopback(key string, msg any) {
 	if !written {
 		return
 	}
-	counts, exists := value.([]codecs.StatusCount)
+	counts, exists := value.([]model.StatusCount)
 	c.changed[key] = counts
 	c.rows.set(partition, scope, counts, exists)
 }
@@ -150,7 +151,7 @@ func (c *contributions) markAllIncomplete() {
 // was different.
 func (c *contributions) recount() (wrong []string) {
 	for id := range c.rows.scopes.All() {
-		var difference []codecs.StatusCount
+		var difference []model.StatusCount
 		stored, contributed := false, false
 		for partition, counts := range c.rows.scopes.Value(id).all() {
 			if partition == totalRow {
@@ -169,7 +170,7 @@ func (c *contributions) recount() (wrong []string) {
 		c.loopback(codecs.TotalKey(scope), difference)
 	}
 	if _, stored := c.rows.get(totalRow, AllScope); !stored {
-		c.loopback(codecs.TotalKey(AllScope), []codecs.StatusCount{})
+		c.loopback(codecs.TotalKey(AllScope), []model.StatusCount{})
 	}
 	return wrong
 }
@@ -179,13 +180,13 @@ type partialTallies map[int32]*partialTally
 
 // partialTally holds the first parts of one tally.
 type partialTally struct {
-	tally *codecs.Tally // with the scopes of all parts so far
-	from  int64         // offset of part 0
+	tally *model.Tally // with the scopes of all parts so far
+	from  int64        // offset of part 0
 }
 
 // add adds the part at offset. It returns the complete tally with the last part. lost means that parts
 // are missing. Since all parts are written in one transaction, records must have been lost.
-func (a partialTallies) add(t *codecs.Tally, offset int64) (complete *codecs.Tally, lost bool) {
+func (a partialTallies) add(t *model.Tally, offset int64) (complete *model.Tally, lost bool) {
 	held := a[t.Partition]
 	if held != nil && !held.continues(t) {
 		delete(a, t.Partition)
@@ -209,7 +210,7 @@ func (a partialTallies) add(t *codecs.Tally, offset int64) (complete *codecs.Tal
 	return held.tally, lost
 }
 
-func (h *partialTally) continues(t *codecs.Tally) bool {
+func (h *partialTally) continues(t *model.Tally) bool {
 	w := h.tally
 	return t.Part == w.Part+1 && t.Parts == w.Parts && t.Position == w.Position && t.TopicID == w.TopicID && t.Full == w.Full
 }

@@ -8,58 +8,59 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
 func TestRowsShowCorrectionsInAnyOrderOfArrival(t *testing.T) {
 	s := counting.DefaultSettings()
 	start := time.Date(2026, 11, 30, 1, 0, 0, 0, time.UTC)
-	mark := func(kind, by string) *codecs.Correction {
-		return &codecs.Correction{Kind: kind, By: by, Reason: "test", AsOf: start}
+	mark := func(kind, by string) *model.Correction {
+		return &model.Correction{Kind: kind, By: by, Reason: "test", AsOf: start}
 	}
-	at := func(minute int, name string, c *codecs.Correction) codecs.Event {
+	at := func(minute int, name string, c *model.Correction) model.Event {
 		status, _ := s.Lifecycle.Parse(name)
-		e := codecs.Event{DeliveryID: "D", Status: status, OccurredAt: start.Add(time.Duration(minute) * time.Minute).UnixNano(), Correction: c}
+		e := model.Event{DeliveryID: "D", Status: status, OccurredAt: start.Add(time.Duration(minute) * time.Minute).UnixNano(), Correction: c}
 		e.Hash = s.Lifecycle.HashEvent(&e)
 		return e
 	}
-	history := []codecs.Event{
-		at(0, "CREATED", mark(codecs.CorrectionImport, "backfill")),
+	history := []model.Event{
+		at(0, "CREATED", mark(model.CorrectionImport, "backfill")),
 		at(1, "ASSIGNED", nil), at(4, "ASSIGNED", nil),
-		at(2, "ASSIGNED", mark(codecs.CorrectionReconcile, "first run")), at(3, "ASSIGNED", mark(codecs.CorrectionReconcile, "second run")),
-		at(5, "CANCELLED", mark(codecs.CorrectionClose, "night desk")),
+		at(2, "ASSIGNED", mark(model.CorrectionReconcile, "first run")), at(3, "ASSIGNED", mark(model.CorrectionReconcile, "second run")),
+		at(5, "CANCELLED", mark(model.CorrectionClose, "night desk")),
 	}
 	t.Run("a closing that was undone does not interrupt the stay", func(t *testing.T) {
 		replay := processors.NewReplay(s)
-		for _, e := range append(slices.Clone(history), at(6, "ASSIGNED", mark(codecs.CorrectionReconcile, "third run"))) {
-			replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
+		for _, e := range append(slices.Clone(history), at(6, "ASSIGNED", mark(model.CorrectionReconcile, "third run"))) {
+			replay.Apply(&input.Record{Timestamp: e.OccurredAt}, &input.Decoded{Event: e}, false)
 		}
 		require.Equal(t, start.Add(time.Minute).UnixNano(), replay.Row("D").StatusSince())
 	})
 	for name, c := range map[string]struct {
-		more    []codecs.Event
-		current *codecs.Correction
+		more    []model.Event
+		current *model.Correction
 	}{
-		"the correction is the latest event": {nil, mark(codecs.CorrectionClose, "night desk")},
-		"a real event is newer":              {[]codecs.Event{at(6, "DELIVERED", nil)}, nil},
-		"the original event arrives too":     {[]codecs.Event{at(5, "CANCELLED", nil)}, nil},
+		"the correction is the latest event": {nil, mark(model.CorrectionClose, "night desk")},
+		"a real event is newer":              {[]model.Event{at(6, "DELIVERED", nil)}, nil},
+		"the original event arrives too":     {[]model.Event{at(5, "CANCELLED", nil)}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			testtier.Check(t, func(t *rapid.T) {
 				replay := processors.NewReplay(s)
 				for _, e := range rapid.Permutation(append(c.more, history...)).Draw(t, "arrival") {
-					replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
+					replay.Apply(&input.Record{Timestamp: e.OccurredAt}, &input.Decoded{Event: e}, false)
 				}
 
-				d, _ := s.Delivery("D", replay.Row("D"), &codecs.Progress{Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None})
+				d, _ := s.Delivery("D", replay.Row("D"), &model.Progress{Clock: model.None, Horizon: model.None, FirstRecord: model.None})
 
 				require.Equal(t, c.current, d.Correction)
 				require.Nil(t, d.Corrections.OfStatus("CREATED"))
-				require.Equal(t, mark(codecs.CorrectionReconcile, "second run"), d.Corrections.OfStatus("ASSIGNED"))
-				require.Equal(t, mark(codecs.CorrectionClose, "night desk"), d.Corrections.OfStatus("CANCELLED"))
+				require.Equal(t, mark(model.CorrectionReconcile, "second run"), d.Corrections.OfStatus("ASSIGNED"))
+				require.Equal(t, mark(model.CorrectionClose, "night desk"), d.Corrections.OfStatus("CANCELLED"))
 			})
 		})
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // countPerStatusGraph returns the group graph of the second Goka processor, which adds up the counts
@@ -27,7 +28,7 @@ func countPerStatusGraph(t *Topics, tallies, counts goka.Codec) *goka.GroupGraph
 
 // onTally rekeys a tally, which has the absolute counts of one partition in the scopes that changed.
 func onTally(ctx goka.Context, msg any) {
-	tally := msg.(*codecs.Tally)
+	tally := msg.(*model.Tally)
 	for _, sc := range tally.Scopes {
 		ctx.Loopback(codecs.ContributionKey(tally.Partition, sc.Scope), normalCounts(sc.Counts))
 	}
@@ -35,7 +36,7 @@ func onTally(ctx goka.Context, msg any) {
 
 // onLoopback dispatches by key, because Goka allows one loopback callback per group.
 func onLoopback(ctx goka.Context, msg any) {
-	counts := msg.([]codecs.StatusCount)
+	counts := msg.([]model.StatusCount)
 	if _, scope, isTotal, _ := codecs.ParseCountsKey(ctx.Key()); isTotal {
 		addToTotal(ctx, scope, counts)
 	} else {
@@ -45,8 +46,8 @@ func onLoopback(ctx goka.Context, msg any) {
 
 // replaceContribution replaces the counts of one partition in one scope, and retracts the previous
 // ones from the total. So a tally that is read twice changes nothing.
-func replaceContribution(ctx goka.Context, scope string, counts []codecs.StatusCount) {
-	previous, _ := ctx.Value().([]codecs.StatusCount)
+func replaceContribution(ctx goka.Context, scope string, counts []model.StatusCount) {
+	previous, _ := ctx.Value().([]model.StatusCount)
 	if slices.Equal(previous, counts) {
 		return
 	}
@@ -59,8 +60,8 @@ func replaceContribution(ctx goka.Context, scope string, counts []codecs.StatusC
 }
 
 // addToTotal adds a difference to the total of a scope.
-func addToTotal(ctx goka.Context, scope string, difference []codecs.StatusCount) {
-	total, _ := ctx.Value().([]codecs.StatusCount)
+func addToTotal(ctx goka.Context, scope string, difference []model.StatusCount) {
+	total, _ := ctx.Value().([]model.StatusCount)
 	total = addCounts(total, difference, +1)
 	if len(total) == 0 && scope != AllScope { // readers need the total of all deliveries even if it is 0
 		ctx.Delete() // tombstone

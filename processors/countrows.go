@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"iter"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/intern"
+	"deliverystat/model"
 	"deliverystat/model/packed"
 )
 
@@ -54,13 +54,13 @@ func appendScopeRow(b []byte, partition int32, counts packed.Counts) []byte {
 }
 
 // get returns a row, or false if it does not exist.
-func (r *countRows) get(partition int32, scope string) ([]codecs.StatusCount, bool) {
+func (r *countRows) get(partition int32, scope string) ([]model.StatusCount, bool) {
 	counts, exists := r.scopes.Value(r.scopes.Find(scope)).get(partition)
 	return r.names.Unpack(counts), exists
 }
 
 // set writes a row, or deletes it unless it exists.
-func (r *countRows) set(partition int32, scope string, counts []codecs.StatusCount, exists bool) {
+func (r *countRows) set(partition int32, scope string, counts []model.StatusCount, exists bool) {
 	id, next := r.scopes.Add(scope), make([]byte, 0, 512)
 	for p, other := range r.scopes.Value(id).all() {
 		if p == partition {
@@ -88,7 +88,7 @@ func (r *countRows) total() (n int64) {
 
 // changes compares all scopes of a partition with its rows. It returns those that differ, as they are in
 // scopes and in the rows. A scope that only one side has is empty in the other.
-func (r *countRows) changes(partition int32, scopes []codecs.ScopeCounts) (next, stored []codecs.ScopeCounts) {
+func (r *countRows) changes(partition int32, scopes []model.ScopeCounts) (next, stored []model.ScopeCounts) {
 	seen, unseen := make([]bool, r.scopes.End()), r.counts[partition+1]
 	for _, sc := range scopes {
 		id := r.scopes.Find(sc.Scope)
@@ -97,7 +97,7 @@ func (r *countRows) changes(partition int32, scopes []codecs.ScopeCounts) (next,
 			seen[id], unseen = true, unseen-1
 		}
 		if counts != r.names.Pack(normalCounts(sc.Counts)) {
-			next, stored = append(next, sc), append(stored, codecs.ScopeCounts{Scope: sc.Scope, Counts: r.names.Unpack(counts)})
+			next, stored = append(next, sc), append(stored, model.ScopeCounts{Scope: sc.Scope, Counts: r.names.Unpack(counts)})
 		}
 	}
 	for id := range r.scopes.All() {
@@ -106,7 +106,7 @@ func (r *countRows) changes(partition int32, scopes []codecs.ScopeCounts) (next,
 		}
 		if counts, exists := r.scopes.Value(id).get(partition); exists && !seen[id] {
 			scope := r.scopes.Key(id)
-			next, stored = append(next, codecs.ScopeCounts{Scope: scope}), append(stored, codecs.ScopeCounts{Scope: scope, Counts: r.names.Unpack(counts)})
+			next, stored = append(next, model.ScopeCounts{Scope: scope}), append(stored, model.ScopeCounts{Scope: scope, Counts: r.names.Unpack(counts)})
 			unseen--
 		}
 	}

@@ -13,12 +13,14 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/closings"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 )
 
 // CountPerStatusConfig configures the second stage of one process.
@@ -95,7 +97,7 @@ func newCountsState(cfg *CountPerStatusConfig) *countsState {
 func (c *countsState) consume(r *kafka.Record) error {
 	c.ctx.record, c.next = r, r.Offset+1
 	c.dirty = true
-	t, err := codecs.ReadTally(r.Value)
+	t, err := stored.ReadTally(r.Value)
 	if err == nil && (t.Partition < 0 || t.Partition >= c.cfg.InputPartitions) {
 		err = fmt.Errorf("partition %d is out of range for an input with %d partitions", t.Partition, c.cfg.InputPartitions)
 	}
@@ -142,7 +144,7 @@ func (c *countsState) Cut() exactlyonce.Epoch {
 	if !c.dirty && !silent {
 		return nil
 	}
-	ep := countsEpoch{rows: c.changed, checkpointRow: codecs.CountsProgress{
+	ep := countsEpoch{rows: c.changed, checkpointRow: model.CountsProgress{
 		TopicID: c.topicID,
 		// Parts of an unfinished tally are read again after a restart.
 		Next:       c.partialTallies.first(c.next),
@@ -152,10 +154,10 @@ func (c *countsState) Cut() exactlyonce.Epoch {
 	// The row exists once a partition has sent a full tally.
 	if counts, exists := c.rows.get(totalRow, closings.Marker); (c.monitor.PastsDue() || c.changed[feed.PastKey()] != nil) && exists {
 		delete(ep.rows, feed.PastKey())
-		ep.pastRow = c.monitor.AppendPasts(codecs.AppendCounts(nil, counts))
+		ep.pastRow = c.monitor.AppendPasts(stored.AppendCounts(nil, counts))
 	}
 	c.monitor.Checkpoint(&ep.checkpointRow, c.cfg.Now())
-	c.changed, c.dirty = map[string][]codecs.StatusCount{}, false
+	c.changed, c.dirty = map[string][]model.StatusCount{}, false
 	for key, counts := range ep.rows {
 		if negative(counts) {
 			c.log.Error("negative count", "row", key)
@@ -169,16 +171,16 @@ func (c *countsState) Committed() {}
 
 // countsEpoch writes an epoch of count-per-status.
 type countsEpoch struct {
-	rows          map[string][]codecs.StatusCount // nil is a tombstone
-	pastRow       []byte                          // nil if it is not written
-	checkpointRow codecs.CountsProgress
+	rows          map[string][]model.StatusCount // nil is a tombstone
+	pastRow       []byte                         // nil if it is not written
+	checkpointRow model.CountsProgress
 }
 
 // Write implements exactlyonce.Epoch. The checkpoint row is the last row.
 func (ep countsEpoch) Write(w *exactlyonce.Writer) error {
 	for _, key := range slices.Sorted(maps.Keys(ep.rows)) {
 		if counts := ep.rows[key]; counts != nil {
-			w.Row(key, codecs.AppendCounts(nil, counts))
+			w.Row(key, stored.AppendCounts(nil, counts))
 		} else {
 			w.Row(key, nil)
 		}
@@ -186,21 +188,21 @@ func (ep countsEpoch) Write(w *exactlyonce.Writer) error {
 	if ep.pastRow != nil {
 		w.Row(feed.PastKey(), ep.pastRow)
 	}
-	w.Row(codecs.ProgressKey, codecs.AppendCountsProgress(nil, &ep.checkpointRow))
+	w.Row(model.ProgressKey, stored.AppendCountsProgress(nil, &ep.checkpointRow))
 	return nil
 }
 
 // Recover implements exactlyonce.State.
 func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 	c.ctx.group, c.ctx.assignment, c.ctx.record = goka.Group(c.cfg.Topics.CountsGroup), a, &kafka.Record{}
-	var checkpointRow *codecs.CountsProgress
-	var pasts []codecs.TopicLedger
+	var checkpointRow *model.CountsProgress
+	var pasts []model.TopicLedger
 	_, rows, failed := a.Rows()
 	known := false
 	for key, value := range rows {
-		if key == codecs.ProgressKey {
+		if key == model.ProgressKey {
 			var err error
-			if checkpointRow, err = codecs.ReadCountsProgress(value); err != nil {
+			if checkpointRow, err = stored.ReadCountsProgress(value); err != nil {
 				return fmt.Errorf("decoding the checkpoint row: %w", err)
 			}
 			continue
@@ -208,7 +210,7 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 		known = true
 		err := c.recoverRow(key, value)
 		if key == feed.PastKey() && err == nil {
-			pasts, err = codecs.ReadPasts(value)
+			pasts, err = stored.ReadPasts(value)
 		}
 		if err != nil {
 			return err
@@ -245,7 +247,7 @@ func (c *countsState) recoverRow(key string, value []byte) error {
 	if !ok || !total && p >= c.cfg.InputPartitions {
 		return exactlyonce.Permanent(fmt.Errorf("unexpected row %q in the count-per-status table for %d input partitions", key, c.cfg.InputPartitions))
 	}
-	counts, err := codecs.ReadCounts(value)
+	counts, err := stored.ReadCounts(value)
 	if err != nil {
 		return fmt.Errorf("decoding row %q: %w", key, err)
 	}
@@ -258,7 +260,7 @@ func (c *countsState) recoverRow(key string, value []byte) error {
 
 // start makes reading begin. If tallies may be missing, the counts of all partitions are incomplete until
 // their next full tallies, which contain everything that was lost.
-func (c *countsState) start(row *codecs.CountsProgress, in *exactlyonce.Input) {
+func (c *countsState) start(row *model.CountsProgress, in *exactlyonce.Input) {
 	offset, reason := chooseTallyStart(row, *in)
 	c.topicID, c.next, in.Start, in.Lost = in.TopicID, offset, offset, 0
 	switch reason {

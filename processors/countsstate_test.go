@@ -7,35 +7,37 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
 // tallyOf is a full tally of one part; changes alter it.
-func tallyOf(partition int32, position int64, scopes ...codecs.ScopeCounts) *codecs.Tally {
-	return &codecs.Tally{
+func tallyOf(partition int32, position int64, scopes ...model.ScopeCounts) *model.Tally {
+	return &model.Tally{
 		Partition: partition, TopicID: "events-1", Full: true, Parts: 1, Position: position,
-		Clock: sec(float64(position)), Horizon: codecs.None, SettingsHash: 7, Scopes: scopes, Audited: codecs.None,
+		Clock: sec(float64(position)), Horizon: model.None, SettingsHash: 7, Scopes: scopes, Audited: model.None,
 	}
 }
 
 // partial makes a tally of changes only.
-func partial(t *codecs.Tally) *codecs.Tally {
+func partial(t *model.Tally) *model.Tally {
 	t.Full = false
 	return t
 }
 
 // part makes a tally part i of n.
-func part(t *codecs.Tally, i, n int32) *codecs.Tally {
+func part(t *model.Tally, i, n int32) *model.Tally {
 	t.Part, t.Parts = i, n
 	return t
 }
 
-func live(scope string, created int64) codecs.ScopeCounts {
-	return codecs.ScopeCounts{Scope: scope, Counts: []codecs.StatusCount{{Status: "CREATED", Live: created}}}
+func live(scope string, created int64) model.ScopeCounts {
+	return model.ScopeCounts{Scope: scope, Counts: []model.StatusCount{{Status: "CREATED", Live: created}}}
 }
 
-func gone(scope string) codecs.ScopeCounts { return codecs.ScopeCounts{Scope: scope} }
+func gone(scope string) model.ScopeCounts { return model.ScopeCounts{Scope: scope} }
 
 // created are the counts of live deliveries in CREATED by scope.
 func (s *secondStage) created() map[string]int64 {
@@ -46,7 +48,7 @@ func (s *secondStage) created() map[string]int64 {
 	return created
 }
 
-func startSecondStage(t *testing.T, partitions int32, tallies ...*codecs.Tally) *secondStage {
+func startSecondStage(t *testing.T, partitions int32, tallies ...*model.Tally) *secondStage {
 	t.Helper()
 	s := newSecondStage(t, partitions)
 	s.feed(tallies...)
@@ -63,7 +65,7 @@ func TestTotalsAreTheSumsOfThePartitions(t *testing.T) {
 	snapshot := s.snapshot()
 	require.True(t, snapshot.Complete)
 	require.True(t, snapshot.Uniform)
-	require.Equal(t, codecs.Position{TopicID: "events-1", Next: []int64{5, 8}}, snapshot.Position)
+	require.Equal(t, model.Position{TopicID: "events-1", Next: []int64{5, 8}}, snapshot.Position)
 	require.Equal(t, sec(8), snapshot.EventTime)
 }
 
@@ -130,7 +132,7 @@ func TestTallyOfANewInputTopicReplacesTheOld(t *testing.T) {
 	s.drain()
 	require.Equal(t, map[string]int64{"": 1}, s.created())
 	require.False(t, s.snapshot().Complete, "it has not told all")
-	require.Equal(t, codecs.Position{TopicID: "events-2", Next: []int64{1}}, s.snapshot().Position)
+	require.Equal(t, model.Position{TopicID: "events-2", Next: []int64{1}}, s.snapshot().Position)
 }
 
 func TestMixedInputTopicsAreIncomplete(t *testing.T) {
@@ -152,7 +154,7 @@ func TestEmptyScopesAreDeletedButNotAll(t *testing.T) {
 	s := startSecondStage(t, 1, tallyOf(0, 5, live("", 1), live("region=a", 1)))
 	s.feed(partial(tallyOf(0, 6, gone(""), gone("region=a"))))
 	s.drain()
-	require.Equal(t, []string{codecs.ProgressKey, codecs.TotalKey("")}, sortedKeys(s.table))
+	require.Equal(t, []string{model.ProgressKey, codecs.TotalKey("")}, sortedKeys(s.table))
 	require.Equal(t, counts{"": {}}, s.counts())
 }
 
@@ -170,7 +172,7 @@ func TestPartsTakeEffectTogether(t *testing.T) {
 	for range 2 {
 		s.step(1)
 		require.Equal(t, map[string]int64{"": 3, "region=a": 3}, s.created())
-		checkpointRow, err := codecs.ReadCountsProgress(s.table[codecs.ProgressKey])
+		checkpointRow, err := stored.ReadCountsProgress(s.table[model.ProgressKey])
 		require.NoError(t, err)
 		require.Equal(t, int64(1), checkpointRow.Next, "the first part that did not take effect")
 	}
@@ -198,11 +200,11 @@ func TestCrashBetweenThePartsReadsThemAgain(t *testing.T) {
 func TestMissingPartsMakeAPartitionIncomplete(t *testing.T) {
 	tests := []struct {
 		name    string
-		tallies []*codecs.Tally
+		tallies []*model.Tally
 	}{
-		{"the first is trimmed", []*codecs.Tally{part(tallyOf(0, 6, live("", 4)), 1, 2)}},
-		{"the last is lost", []*codecs.Tally{part(tallyOf(0, 6, live("", 4)), 0, 2), partial(tallyOf(0, 7, live("", 5)))}},
-		{"one between", []*codecs.Tally{part(tallyOf(0, 6, live("", 4)), 0, 3), part(tallyOf(0, 6, live("region=a", 4)), 2, 3)}},
+		{"the first is trimmed", []*model.Tally{part(tallyOf(0, 6, live("", 4)), 1, 2)}},
+		{"the last is lost", []*model.Tally{part(tallyOf(0, 6, live("", 4)), 0, 2), partial(tallyOf(0, 7, live("", 5)))}},
+		{"one between", []*model.Tally{part(tallyOf(0, 6, live("", 4)), 0, 3), part(tallyOf(0, 6, live("region=a", 4)), 2, 3)}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -227,14 +229,14 @@ func TestUnreadableTalliesMakeAPartitionIncomplete(t *testing.T) {
 		{"of a partition", "1", []byte{0xff}, []bool{true, false}},
 		{"null", "1", nil, []bool{true, false}},
 		{"of no partition", "x", []byte{0xff}, []bool{false, false}},
-		{"of a partition that is not there", "2", codecs.AppendTally(nil, tallyOf(2, 1, live("", 1))), []bool{false, false}},
+		{"of a partition that is not there", "2", stored.AppendTally(nil, tallyOf(2, 1, live("", 1))), []bool{false, false}},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			s := startSecondStage(t, 2, tallyOf(0, 5, live("", 3)), tallyOf(1, 5, live("", 3)))
 			s.feedRaw(tt.key, tt.value)
 			s.drain()
-			checkpointRow, err := codecs.ReadCountsProgress(s.table[codecs.ProgressKey])
+			checkpointRow, err := stored.ReadCountsProgress(s.table[model.ProgressKey])
 			require.NoError(t, err)
 			for p, full := range tt.want {
 				require.Equal(t, full, checkpointRow.Partitions[p].Full, "partition %d", p)
@@ -285,8 +287,8 @@ func TestStartOfReadingTallies(t *testing.T) {
 
 func TestWrongTotalsAreCorrectedFromTheContributions(t *testing.T) {
 	s := startSecondStage(t, 2, tallyOf(0, 5, live("", 3), live("region=a", 3)), tallyOf(1, 5, live("", 1), live("region=b", 1)))
-	s.table[codecs.TotalKey("")] = codecs.AppendCounts(nil, []codecs.StatusCount{{Status: "CREATED", Live: 99}})
-	s.table[codecs.TotalKey("region=x")] = codecs.AppendCounts(nil, []codecs.StatusCount{{Status: "CREATED", Live: 1}})
+	s.table[codecs.TotalKey("")] = stored.AppendCounts(nil, []model.StatusCount{{Status: "CREATED", Live: 99}})
+	s.table[codecs.TotalKey("region=x")] = stored.AppendCounts(nil, []model.StatusCount{{Status: "CREATED", Live: 1}})
 	delete(s.table, codecs.TotalKey("region=b"))
 	s.assign()
 	s.drain()
@@ -301,7 +303,7 @@ func TestCountsTableOfAnotherKindIsRejected(t *testing.T) {
 	s.cfg.InputPartitions = 1
 	require.ErrorContains(t, s.tryAssign(), "unexpected row")
 	s.cfg.InputPartitions = 2
-	delete(s.table, codecs.ProgressKey)
+	delete(s.table, model.ProgressKey)
 	require.ErrorContains(t, s.tryAssign(), "no checkpoint row")
 }
 
@@ -311,14 +313,14 @@ func TestCountsSnapshotsAreImmutable(t *testing.T) {
 	first, err := table.Apply(s.log)
 	require.NoError(t, err)
 	want := *first
-	want.Groups = map[string]codecs.ScopeCounts{"region=a": live("region=a", 3)}
+	want.Groups = map[string]model.ScopeCounts{"region=a": live("region=a", 3)}
 	s.log = nil
 	s.feed(tallyOf(0, 6, live("", 4), live("region=b", 4)))
 	s.drain()
 	second, err := table.Apply(s.log)
 	require.NoError(t, err)
 	require.Empty(t, cmp.Diff(&want, first))
-	require.Equal(t, map[string]codecs.ScopeCounts{"region=b": live("region=b", 4)}, second.Groups)
+	require.Equal(t, map[string]model.ScopeCounts{"region=b": live("region=b", 4)}, second.Groups)
 	same, err := table.Apply(nil)
 	require.NoError(t, err)
 	require.Same(t, second, same)
@@ -326,7 +328,7 @@ func TestCountsSnapshotsAreImmutable(t *testing.T) {
 
 func TestCountsTableRejectsInvalidRows(t *testing.T) {
 	for _, c := range []tablestore.Change{
-		{Key: codecs.ProgressKey, Value: []byte{0xff}},
+		{Key: model.ProgressKey, Value: []byte{0xff}},
 		{Key: codecs.TotalKey(""), Value: []byte{0xff}},
 		{Key: "stranger"},
 	} {
@@ -336,7 +338,7 @@ func TestCountsTableRejectsInvalidRows(t *testing.T) {
 }
 
 func TestCountsThatLostRowsAreIncompleteUntilAFullTally(t *testing.T) {
-	full := func() *codecs.Tally { return tallyOf(0, 6, live("", 4), live("region=a", 2), live("region=b", 2)) }
+	full := func() *model.Tally { return tallyOf(0, 6, live("", 4), live("region=a", 2), live("region=b", 2)) }
 	s := startSecondStage(t, 1, tallyOf(0, 5, live("", 3), live("region=a", 2), live("region=b", 1)))
 	head := len(s.log)
 	s.feed(partial(tallyOf(0, 6, live("", 4), live("region=b", 2))))

@@ -1,22 +1,23 @@
 package processors
 
 import (
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
 // eventMessage is the message of [latestDelivery.onEvent].
 type eventMessage struct {
-	event   *codecs.Event    // valid
-	record  *codecs.Record   // for its headers
+	event   *model.Event     // valid
+	record  *input.Record    // for its headers
 	verdict counting.Verdict // set by the callback, for metrics and the dead letter
 	change  feed.Change      // set by the callback, for the warning field_missing
 }
 
 // admit reports false if an event is late and lacks [HeaderAcceptLate]. It sets the verdict of a late event.
-func (l *latestDelivery) admit(row *codecs.Row, in *eventMessage) bool {
+func (l *latestDelivery) admit(row *model.Row, in *eventMessage) bool {
 	switch verdict, late := l.settings.LateVerdict(row, in.event, l.stream); {
 	case !late:
 	case records.AcceptsLate(in.record):
@@ -37,12 +38,12 @@ type delivery struct {
 	held      bool     // closed by an old event; see counting.Settings.IsHeld
 
 	// In production, onExpiry gets neither the row nor ClosedAt, so that an eviction reads no disk.
-	row *codecs.Row
+	row *model.Row
 }
 
 // deliveryOf returns the value for a row that replaces old, which may be nil. The value is valid until
 // the next callback.
-func (l *latestDelivery) deliveryOf(row *codecs.Row, old *delivery) *delivery {
+func (l *latestDelivery) deliveryOf(row *model.Row, old *delivery) *delivery {
 	var scopes scopeSet
 	if old != nil {
 		scopes = old.scopes
@@ -58,14 +59,14 @@ func (l *latestDelivery) deliveryOf(row *codecs.Row, old *delivery) *delivery {
 const maxHeld = 200_000
 
 // limitHeld keeps row, which replaces old, from being held beyond maxHeld.
-func (l *latestDelivery) limitHeld(old *delivery, row *codecs.Row) {
+func (l *latestDelivery) limitHeld(old *delivery, row *model.Row) {
 	if l.tally.held >= maxHeld && (old == nil || !old.held) {
 		row.Changed = 0
 	}
 }
 
 // storedRow returns the row of d, or nil if d is nil.
-func (d *delivery) storedRow() *codecs.Row {
+func (d *delivery) storedRow() *model.Row {
 	if d == nil {
 		return nil
 	}

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
@@ -21,7 +21,7 @@ type LatestDeliveryConfig struct {
 	Runtime  exactlyonce.Config
 	Topics   Topics
 	Settings *counting.Settings
-	Decoder  *codecs.Decoder
+	Decoder  *input.Decoder
 	Metrics  *Metrics // default: counted and not exported
 	Sources  []string // topics that [NewNormalize] republishes to the input, if any
 	// SourcesHash identifies Sources and their profiles, so that processors that differ in them are
@@ -29,7 +29,7 @@ type LatestDeliveryConfig struct {
 	SourcesHash uint64
 	// SourceDecoders are those of Sources, by topic. If one reads differently than before, responses warn until
 	// deliverystat reread has run.
-	SourceDecoders map[string]*codecs.Decoder
+	SourceDecoders map[string]*input.Decoder
 
 	// Forwarding, if not nil, lets events with the wrong key or partition be forwarded instead of rejected.
 	Forwarding Forwarding

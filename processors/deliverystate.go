@@ -7,10 +7,11 @@ import (
 	"slices"
 	"unsafe"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/monitor"
 	"deliverystat/processors/records"
 )
@@ -30,19 +31,19 @@ type deliveryState struct {
 	assignment *exactlyonce.Assignment
 	current    records.Decoded
 	topicID    string
-	described  []codecs.Setting // for the checkpoint row
+	described  []model.Setting // for the checkpoint row
 	attributes replacement.AttributeReadings
 	next       int64 // next offset to consume
 	position   int64 // the greatest next that the table of topicID ever had
 	truncation truncation
 	budget     int   // bytes that an epoch may write; 0 is no limit
-	forwarded  int64 // as in codecs.Progress
+	forwarded  int64 // as in model.Progress
 
 	processedBefore int64 // truncation.processed before the current record
 
 	table         tableSettings
-	settingsLog   codecs.SettingsLog       // for the checkpoint row
-	settingsState codecs.PartitionSettings // as in the last tally
+	settingsLog   model.SettingsLog       // for the checkpoint row
+	settingsState model.PartitionSettings // as in the last tally
 }
 
 func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
@@ -62,7 +63,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	in.Record.Key, in.Record.Value = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)), r.Value //nolint:gosec // valid as long as r, which does not change
 	d.table.Decoder.Decode(&in.Record, &in.Decoded)
 	misplaced := kafka.Hasher(d.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, d.assignment.Partitions)
-	if misplaced && in.Decoded.Outcome == codecs.IsEvent || in.Decoded.Reason == codecs.KeyMismatch {
+	if misplaced && in.Decoded.Outcome == input.IsEvent || in.Decoded.Reason == model.KeyMismatch {
 		return d.consumeMisplaced(r)
 	}
 	return d.apply(r, false, "")
@@ -119,7 +120,7 @@ func (d *deliveryState) Skip(_ string, next int64) {
 	d.running.consumed = true
 }
 
-// excess returns the value of codecs.Progress.Excess.
+// excess returns the value of model.Progress.Excess.
 func (d *deliveryState) excess() int64 {
 	if !d.truncation.happened {
 		return 0
@@ -212,8 +213,8 @@ func (d *deliveryState) deferredLimits() (tombstones, summaries int) {
 }
 
 // newTally returns a tally of all counts if full is true, and else of those that have changed.
-func (d *deliveryState) newTally(full bool) *codecs.Tally {
-	t := &codecs.Tally{
+func (d *deliveryState) newTally(full bool) *model.Tally {
+	t := &model.Tally{
 		Partition:    d.assignment.Partition,
 		TopicID:      d.topicID,
 		Full:         full,
@@ -223,7 +224,7 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		SettingsHash: d.settings.Hash(),
 		Settings:     d.settingsState,
 		Scopes:       d.tally.flush(full),
-		Audited:      codecs.None,
+		Audited:      model.None,
 		Excess:       d.excess(),
 		Forwarded:    d.forwarded,
 		WrappedKeys:  !d.placement.byID,
@@ -232,8 +233,8 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 	return t
 }
 
-func (d *deliveryState) checkpointRow() *codecs.Progress {
-	row := &codecs.Progress{
+func (d *deliveryState) checkpointRow() *model.Progress {
+	row := &model.Progress{
 		TopicID:     d.topicID,
 		Next:        d.next,
 		Position:    d.position,

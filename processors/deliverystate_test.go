@@ -15,23 +15,24 @@ import (
 	"github.com/lovoo/goka"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/records"
 )
 
-func firstSettings() codecs.SettingsLog {
-	return codecs.NewSettingsLog([]codecs.NumberedSettings{{Number: 1, Profile: []byte(`{"lifecycle":"built-in"}`)}})
+func firstSettings() model.SettingsLog {
+	return model.NewSettingsLog([]model.NumberedSettings{{Number: 1, Profile: []byte(`{"lifecycle":"built-in"}`)}})
 }
 
 // usualEntries are those of Progress.Described. The reading must never change: a table would take another hash for a
 // changed profile.
-func usualEntries() []codecs.Setting {
-	return []codecs.Setting{{Name: "reading", Value: "=1c36061e"}, {Name: "placed-by-id", Value: "true"}}
+func usualEntries() []model.Setting {
+	return []model.Setting{{Name: "reading", Value: "=1c36061e"}, {Name: "placed-by-id", Value: "true"}}
 }
 
 func TestFirstEpochHasAFullTally(t *testing.T) {
@@ -39,16 +40,16 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 	f.assign()
 	require.True(t, f.endEpoch())
 	f.commit()
-	require.Equal(t, []*codecs.Tally{{
-		TopicID: "events-1", Full: true, Parts: 1, Clock: codecs.None, Horizon: codecs.None,
-		SettingsHash: shortSettings().Hash(), Scopes: []codecs.ScopeCounts{{}}, Audited: codecs.None, LastEvents: codecs.LastEvents{Taken: true},
-		Settings: codecs.PartitionSettings{Number: 1, Dimensions: "region", Proposed: shortSettings().Hash()},
+	require.Equal(t, []*model.Tally{{
+		TopicID: "events-1", Full: true, Parts: 1, Clock: model.None, Horizon: model.None,
+		SettingsHash: shortSettings().Hash(), Scopes: []model.ScopeCounts{{}}, Audited: model.None, LastEvents: model.LastEvents{Taken: true},
+		Settings: model.PartitionSettings{Number: 1, Dimensions: "region", Proposed: shortSettings().Hash()},
 	}}, f.tallies())
-	require.Empty(t, cmp.Diff(&codecs.Progress{
+	require.Empty(t, cmp.Diff(&model.Progress{
 		Partitions: 1,
-		TopicID:    "events-1", Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
+		TopicID:    "events-1", Clock: model.None, Horizon: model.None, FirstRecord: model.None, LastRecord: model.None,
 		Settings: shortSettings().Values(), SettingsLog: firstSettings(), Described: usualEntries(),
-		Endings: codecs.Endings{Reach: codecs.None, Until: codecs.None, InputStart: codecs.None, Generation: 1, Epochs: 1},
+		Endings: model.Endings{Reach: model.None, Until: model.None, InputStart: model.None, Generation: 1, Epochs: 1},
 	}, f.checkpointRow()))
 	require.False(t, f.endEpoch(), "nothing more to say")
 }
@@ -79,15 +80,15 @@ func TestATallyHasTheScopesThatChanged(t *testing.T) {
 	f.step(1)
 	tallies := f.tallies()
 	require.Len(t, tallies, 4)
-	created := func(n int64) []codecs.StatusCount { return []codecs.StatusCount{{Status: "CREATED", Live: n}} }
-	require.Equal(t, []codecs.ScopeCounts{
+	created := func(n int64) []model.StatusCount { return []model.StatusCount{{Status: "CREATED", Live: n}} }
+	require.Equal(t, []model.ScopeCounts{
 		{Scope: "", Counts: created(2)}, {Scope: "region=busan", Counts: created(1)}, {Scope: "region=seoul", Counts: created(1)},
 	}, tallies[1].Scopes)
 	require.Empty(t, tallies[2].Scopes)
 	require.Equal(t, int64(3), tallies[2].Position, "a duplicate moves the position all the same")
-	require.Equal(t, []codecs.ScopeCounts{
-		{Scope: "", Counts: []codecs.StatusCount{{Status: "CREATED", Live: 1}, {Status: "DELIVERED", Closed: 1}}},
-		{Scope: "region=busan", Counts: []codecs.StatusCount{{Status: "DELIVERED", Closed: 1}}},
+	require.Equal(t, []model.ScopeCounts{
+		{Scope: "", Counts: []model.StatusCount{{Status: "CREATED", Live: 1}, {Status: "DELIVERED", Closed: 1}}},
+		{Scope: "region=busan", Counts: []model.StatusCount{{Status: "DELIVERED", Closed: 1}}},
 	}, tallies[3].Scopes)
 	for _, tally := range tallies[1:] {
 		require.False(t, tally.Full)
@@ -113,12 +114,12 @@ func TestFullTallyIsRepeatedWhenItsTimeHasCome(t *testing.T) {
 
 func TestCheckpointRowIsWrittenLast(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "DELIVERED", 2), wire("c", "CREATED", 9))
-	require.Equal(t, codecs.ProgressKey, f.log[len(f.log)-1].Key)
-	require.Empty(t, cmp.Diff(&codecs.Progress{
+	require.Equal(t, model.ProgressKey, f.log[len(f.log)-1].Key)
+	require.Empty(t, cmp.Diff(&model.Progress{
 		Partitions: 1,
 		TopicID:    "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
 		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(), Described: usualEntries(),
-		Endings: codecs.Endings{Reach: sec(2), Until: sec(7), InputStart: codecs.None, Generation: 1, Epochs: 1, Swept: sec(2)},
+		Endings: model.Endings{Reach: sec(2), Until: sec(7), InputStart: model.None, Generation: 1, Epochs: 1, Swept: sec(2)},
 	}, f.checkpointRow()))
 }
 
@@ -130,7 +131,7 @@ func TestOneRowPerChangedKeyAndEpoch(t *testing.T) {
 	for _, c := range f.log {
 		keys = append(keys, c.Key)
 	}
-	require.Equal(t, []string{"a", "b", codecs.ProgressKey}, keys)
+	require.Equal(t, []string{"a", "b", model.ProgressKey}, keys)
 }
 
 func TestDeadLetterKeepsTheRecord(t *testing.T) {
@@ -232,7 +233,7 @@ func TestRejectsATableOfOtherSettings(t *testing.T) {
 
 func TestRejectsRowsWithoutACheckpointRow(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1))
-	delete(f.table, codecs.ProgressKey)
+	delete(f.table, model.ProgressKey)
 	require.ErrorContains(t, f.tryAssign(), "no checkpoint row")
 }
 
@@ -371,9 +372,9 @@ func TestADeferredTombstoneIsDroppedIfTheKeyIsWrittenAgain(t *testing.T) {
 	require.Equal(t, sec(2), mustRow(t, f, "b").Horizon)
 }
 
-func mustRow(t *testing.T, f *firstStage, key string) *codecs.Row {
+func mustRow(t *testing.T, f *firstStage, key string) *model.Row {
 	t.Helper()
-	row, err := codecs.ReadRow(f.cfg.Settings.Lifecycle, f.table[key])
+	row, err := stored.ReadRow(f.cfg.Settings.Lifecycle, f.table[key])
 	require.NoError(t, err)
 	return row
 }
@@ -435,7 +436,7 @@ func TestRowsAreFoundInTheCacheTheEpochsAndTheTable(t *testing.T) {
 // copies: whatever is kept would keep all that was fetched with the record.
 func TestStateKeepsNothingOfARecord(t *testing.T) {
 	s := shortSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	records := []fakeRecord{
 		wire("a", "CREATED", 1, "region", "seoul", "order_id", "o-a"), wire("b", "CREATED", 1, "region", "busan"),
 		wire("a", "sent", 2, "event_id", "e-2"), wire("b", "DELIVERED", 2), wire("a", "DELIVERED", 3, "region", "jeju"),
@@ -537,8 +538,8 @@ func TestEpochIsWrittenBesideTheNextOne(t *testing.T) {
 	require.NoError(t, <-written)
 	var rows int
 	for _, row := range w.Rows {
-		if row.Key != codecs.ProgressKey {
-			row, err := codecs.ReadRow(f.cfg.Settings.Lifecycle, row.Value)
+		if row.Key != model.ProgressKey {
+			row, err := stored.ReadRow(f.cfg.Settings.Lifecycle, row.Value)
 			require.NoError(t, err)
 			require.Equal(t, status("CREATED"), row.Winner.Status)
 			rows++

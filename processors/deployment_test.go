@@ -9,10 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/monitor"
 )
@@ -84,7 +85,7 @@ func (p *deployment) write(records ...fakeRecord) {
 }
 
 // count writes records, and returns the counts that reflect them.
-func (p *deployment) count(records ...fakeRecord) *codecs.Counts {
+func (p *deployment) count(records ...fakeRecord) *model.Counts {
 	p.write(records...)
 	return p.run()
 }
@@ -94,7 +95,7 @@ func (p *deployment) inputOf(key string) *firstStage {
 }
 
 // run lets every stage consume all that there is.
-func (p *deployment) run() *codecs.Counts {
+func (p *deployment) run() *model.Counts {
 	for _, src := range p.sources {
 		src.drain()
 	}
@@ -102,7 +103,7 @@ func (p *deployment) run() *codecs.Counts {
 }
 
 // forward is run without the sources.
-func (p *deployment) forward() *codecs.Counts {
+func (p *deployment) forward() *model.Counts {
 	for _, src := range p.sources {
 		for _, e := range p.fresh(src.fakeRuntime, "delivery-events") {
 			if f := p.inputOf(e.Key); p.lose == nil || !p.lose(f.partition) {
@@ -136,7 +137,7 @@ func (p *deployment) recordOf(e emittedRecord) fakeRecord {
 }
 
 // restart replaces every state by one that is recovered from what was committed.
-func (p *deployment) restart() *codecs.Counts {
+func (p *deployment) restart() *model.Counts {
 	p.now = p.now.Add(time.Millisecond)
 	for _, src := range p.sources {
 		src.crash()
@@ -150,9 +151,9 @@ func (p *deployment) restart() *codecs.Counts {
 
 // useProfile restarts the sources with an event mapping.
 func (p *deployment) useProfile(event string) {
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: " + event))
+	profile, err := input.ParseProfile([]byte("name: p\nevent: " + event))
 	require.NoError(p.t, err)
-	decoder, err := profile.NewSourceDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+	decoder, err := profile.NewSourceDecoder(input.FormatAuto, model.BuiltinLifecycle())
 	require.NoError(p.t, err)
 	for _, src := range p.sources {
 		src.cfg.Decoder = decoder.AnyKey()
@@ -189,7 +190,7 @@ type letter struct {
 	to *fakeTopic
 }
 
-func (p *deployment) replay(letters []letter) *codecs.Counts {
+func (p *deployment) replay(letters []letter) *model.Counts {
 	for _, l := range letters {
 		l.to.records = append(l.to.records, l.fakeRecord)
 	}
@@ -215,21 +216,21 @@ func zoneless(prefix string, n int, from, apart float64) []fakeRecord {
 }
 
 // warned describes the warnings about rejected and ignored records.
-func warned(c *codecs.Counts) (all []string) {
+func warned(c *model.Counts) (all []string) {
 	for _, r := range c.Refusals {
 		all = append(all, fmt.Sprintf("%s/%s %d", r.Source, r.Reason, r.Count))
 	}
 	return all
 }
 
-func outstanding(c *codecs.Counts) (n int64) {
+func outstanding(c *model.Counts) (n int64) {
 	for _, r := range c.Rejected {
 		n += r.Count
 	}
 	return n
 }
 
-func liveOf(c *codecs.Counts) (n int64) {
+func liveOf(c *model.Counts) (n int64) {
 	for _, s := range c.All.Counts {
 		n += s.Live
 	}

@@ -151,8 +151,8 @@
 //	CanForget, Forgotten    can evict, evicted
 //	Refused                 rejected
 //	Checkpoints             source checkpoints
-//	codecs.Progress         checkpoint row
-//	codecs.Row.Winner       latest event
+//	model.Progress         checkpoint row
+//	model.Row.Winner       latest event
 //
 // # Tallies and recovery
 //

@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // durationBuckets returns buckets in seconds: close together up to two hours, for food, and wider
@@ -39,10 +39,10 @@ func newDurationVecs(f promauto.Factory) durationVecs {
 }
 
 // byRank returns the histogram of each status. ABANDONED has none, because no event ends such a delivery.
-func (v durationVecs) byRank(l *codecs.Lifecycle) []prometheus.Observer {
+func (v durationVecs) byRank(l *model.Lifecycle) []prometheus.Observer {
 	all := make([]prometheus.Observer, l.Len())
 	for i := range all {
-		switch status := codecs.Status(i); {
+		switch status := model.Status(i); {
 		case !l.Terminal(status):
 			all[i] = v.inStatus.WithLabelValues(l.Name(status))
 		case status != l.Abandoned():
@@ -54,14 +54,14 @@ func (v durationVecs) byRank(l *codecs.Lifecycle) []prometheus.Observer {
 
 // duration is an observation for the histogram of a status.
 type duration struct {
-	status codecs.Status
+	status model.Status
 	length time.Duration
 }
 
 // addDurations records the time in a status, and the total time, that end when row replaces old. They
 // are never revised: waiting for the closing would delay those of a parcel by days. With terminal skew
 // or sequence numbers, the latest event can be older than the status before it; that counts as 0.
-func (s *epochStats) addDurations(l *codecs.Lifecycle, old, row *codecs.Row) {
+func (s *epochStats) addDurations(l *model.Lifecycle, old, row *model.Row) {
 	from, to, end := old.Winner.Status, row.Winner.Status, row.Winner.OccurredAt
 	if from == to || l.Terminal(from) || row.Correction() != nil { // a correction's time need not be that of the change
 		return

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -74,19 +74,19 @@ func TestPropertyDurationsEqualTheReferenceModel(t *testing.T) {
 		}
 		f.drain()
 
-		model, want := referencemodel.New(versionOf(s)), map[string][2]int64{}
-		add := func(kind string, status codecs.Status, length int64) {
+		reference, want := referencemodel.New(versionOf(s)), map[string][2]int64{}
+		add := func(kind string, status model.Status, length int64) {
 			key := kind + " " + s.Lifecycle.Name(status)
 			want[key] = [2]int64{want[key][0] + 1, want[key][1] + (max(0, length)+5e5)/1e6}
 		}
 		for _, record := range f.input.records {
-			before := model.Rows()
-			model.Apply(entryOf(t, f, record))
+			before := reference.Rows()
+			reference.Apply(entryOf(t, f, record))
 			for id, old := range before {
-				now, kept := model.Rows()[id]
+				now, kept := reference.Rows()[id]
 				if !kept { // closed and evicted by this record
 					if e := entryOf(t, f, record).Event; !old.Closed {
-						now = codecs.Delivery{Status: e.Status, OccurredAt: e.OccurredAt, Closed: true, Timeline: old.Timeline}
+						now = model.Delivery{Status: e.Status, OccurredAt: e.OccurredAt, Closed: true, Timeline: old.Timeline}
 					}
 				}
 				if old.Closed || now.Status == old.Status {

@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"fmt"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 )
 
 // endingsTable is the table that the callbacks of latest-delivery join and emit to. Its committed endings
@@ -45,7 +46,7 @@ func (c *endingChanges) find(key string) (value []byte, found bool) {
 	return c.all[i].Value, true
 }
 
-// joinEnding returns the ending of a delivery as a *codecs.Row, or nil. If the event can begin a delivery,
+// joinEnding returns the ending of a delivery as a *model.Row, or nil. If the event can begin a delivery,
 // it also returns nil for an ending that is too old to affect it, whether or not the filters knew that.
 func (p *partition) joinEnding(id string) (any, error) {
 	e := p.scratch.message.event // nil during a replacement
@@ -61,8 +62,8 @@ func (p *partition) joinEnding(id string) (any, error) {
 }
 
 // ending returns the ending of a delivery as a row, or nil.
-func (p *partition) ending(id string) (*codecs.Row, error) {
-	key := codecs.EndingKey(id)
+func (p *partition) ending(id string) (*model.Row, error) {
+	key := stored.EndingKey(id)
 	value, ok := p.running.endings.find(key)
 	if !ok && p.committing != nil {
 		value, ok = p.committing.endings.find(key)
@@ -80,7 +81,7 @@ func (p *partition) ending(id string) (*codecs.Row, error) {
 // ending is written with the tombstone. A nil value deletes the ending.
 func (p *partition) addEnding(id string, value any) {
 	if value == nil {
-		p.running.endings.put(codecs.EndingKey(id), nil)
+		p.running.endings.put(stored.EndingKey(id), nil)
 		return
 	}
 	p.ended.recent.add(id, &p.stream)
@@ -92,18 +93,18 @@ func (p *partition) addEnding(id string, value any) {
 }
 
 // encodeEnding returns the history of the ending of row. It is valid until the next call.
-func (p *partition) encodeEnding(row *codecs.Row) []byte {
+func (p *partition) encodeEnding(row *model.Row) []byte {
 	p.ended.bytes = p.ended.codec.Append(p.ended.bytes[:0], row)
 	return p.ended.bytes
 }
 
 func (p *partition) putEnding(id string, history []byte) {
-	p.running.endings.put(codecs.EndingKey(id), codecs.AppendEnding(make([]byte, 0, 1+len(history)), p.ended.generation, history))
+	p.running.endings.put(stored.EndingKey(id), stored.AppendEnding(make([]byte, 0, 1+len(history)), p.ended.generation, history))
 }
 
 // prepareEnding keeps the ending of a closed row that is not cached in its entry. Reading the row from disk
 // at its eviction costs over a quarter of the throughput on a backlog.
-func (p *partition) prepareEnding(e *entry, row *codecs.Row) {
+func (p *partition) prepareEnding(e *entry, row *model.Row) {
 	if e.closed && p.settings.LeavesEnding(e.state()) && p.settings.CanForget(p.stream) {
 		e.row, e.rowIsEnding = bytes.Clone(p.encodeEnding(row)), true
 	}

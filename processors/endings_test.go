@@ -9,10 +9,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -32,7 +34,7 @@ func afterAnEviction(t *testing.T) *firstStage {
 	return f
 }
 
-func (f *firstStage) causes() (all []codecs.Cause) {
+func (f *firstStage) causes() (all []model.Cause) {
 	for _, in := range f.checkpointRow().Incidents {
 		all = append(all, in.Cause)
 	}
@@ -67,7 +69,7 @@ func TestAnEventIsLateOnlyBeyondTheReachOfTheEndings(t *testing.T) {
 		wire("old", "CREATED", 30).arriving(130), wire("new", "CREATED", 31).arriving(130), wire("B", "CREATED", 2).arriving(130))
 	f.drain()
 
-	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
+	require.Equal(t, []model.Reason{model.TooLate}, f.reasons())
 	require.Equal(t, map[string]string{"B": "ASSIGNED", "new": "CREATED"}, f.statuses())
 }
 
@@ -83,7 +85,7 @@ func TestRaisingRememberEndingsDoesNotBringExpiredOnesBack(t *testing.T) {
 	f.produce(wire("A", "CREATED", 0).arriving(130))
 	f.drain()
 
-	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
+	require.Equal(t, []model.Reason{model.TooLate}, f.reasons())
 }
 
 func TestExpiredEndingsAreDeletedOverSeveralEpochs(t *testing.T) {
@@ -123,8 +125,8 @@ func TestLostEndingsMakeOldEventsLateAndAreReported(t *testing.T) {
 			f.drain()
 
 			require.Equal(t, map[string]string{"B": "CREATED"}, f.statuses())
-			require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
-			require.Equal(t, []codecs.Cause{codecs.CauseEndingsMissing}, f.causes())
+			require.Equal(t, []model.Reason{model.TooLate}, f.reasons())
+			require.Equal(t, []model.Cause{model.CauseEndingsMissing}, f.causes())
 
 			generation := f.checkpointRow().Endings.Generation
 			f.crash()
@@ -167,9 +169,9 @@ func TestTheEndingsOfARebuiltTableReachOnlyAsFarAsItsInput(t *testing.T) {
 	f.drain()
 
 	require.Equal(t, map[string]string{"Z": "CREATED", "within": "CREATED"}, f.statuses())
-	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
+	require.Equal(t, []model.Reason{model.TooLate}, f.reasons())
 	require.Equal(t, sec(7), f.checkpointRow().Endings.InputStart)
-	require.EqualValues(t, codecs.None, afterAnEviction(t).checkpointRow().Endings.InputStart)
+	require.EqualValues(t, model.None, afterAnEviction(t).checkpointRow().Endings.InputStart)
 }
 
 func TestTheReachOfARebuiltTableDoesNotDependOnTheWallClock(t *testing.T) {
@@ -193,7 +195,7 @@ func TestTheReachOfARebuiltTableDoesNotDependOnTheWallClock(t *testing.T) {
 func TestTheEndingOfAnOrdinaryDeliveryIsSmall(t *testing.T) {
 	const id = "123e4567-e89b-12d3-a456-42661417400f"
 	s := counting.DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	f := newFirstStage(t, s)
 	for i, name := range []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"} {
 		f.produce(wire(id, name, float64(i)*600.125, "region", "seoul", "order_id", "O-123456789", "event_id", id))
@@ -202,7 +204,7 @@ func TestTheEndingOfAnOrdinaryDeliveryIsSmall(t *testing.T) {
 	f.assign()
 	f.drain()
 
-	key := codecs.EndingKey(id)
+	key := stored.EndingKey(id)
 	require.NotEmpty(t, f.side[key])
 	require.LessOrEqual(t, len(key)+len(f.side[key]), 48)
 }
@@ -302,7 +304,7 @@ func TestTheHistoryOfASourceHoldsALimitedNumberOfRows(t *testing.T) {
 	apply := func(id, name string, at, arrives float64) {
 		e := event(name, at)
 		e.DeliveryID = id
-		replay.Apply(&codecs.Record{Timestamp: sec(arrives)}, &codecs.Decoded{Event: *e}, false)
+		replay.Apply(&input.Record{Timestamp: sec(arrives)}, &input.Decoded{Event: *e}, false)
 	}
 	apply("Z", "CREATED", 0, 0)
 	apply("Z", "ASSIGNED", 50, 50)

@@ -3,9 +3,10 @@ package processors
 import (
 	"fmt"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 )
 
 const (
@@ -21,7 +22,7 @@ const (
 // So each epoch that writes endings ends in a marker, which the checkpoint row repeats. If the two disagree,
 // a new generation begins, and no stored ending counts any more.
 type endingsLog struct {
-	state     codecs.Endings // without Reach, Until and InputStart, which stream time has
+	state     model.Endings // without Reach, Until and InputStart, which stream time has
 	markerDue bool
 
 	sweeping bool
@@ -31,11 +32,11 @@ type endingsLog struct {
 
 // recover restores the log from a checkpoint row, which may be nil. lost reports that valid endings are missing.
 // The reach of the partition then moves up to its eviction watermark, as in a table that never had any.
-func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codecs.Progress) (lost bool, err error) {
+func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *model.Progress) (lost bool, err error) {
 	var generation, epochs int64
-	marker, err := a.Side.Get(codecs.ProgressKey)
+	marker, err := a.Side.Get(model.ProgressKey)
 	if marker != nil {
-		generation, epochs, err = codecs.ReadEndingsMarker(marker)
+		generation, epochs, err = stored.ReadEndingsMarker(marker)
 	}
 	if err != nil {
 		return false, fmt.Errorf("reading the marker of the endings: %w", err)
@@ -47,11 +48,11 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codec
 		p.stream.InputStart = counting.NoRecordYet
 	}
 	if was := x.state; was.Generation == 0 || was.Generation != generation || was.Epochs != epochs || was.LogStart < a.SideLogStart {
-		x.state = codecs.Endings{Generation: max(was.Generation, generation) + 1, LogStart: a.SideLogStart, Swept: codecs.None}
+		x.state = model.Endings{Generation: max(was.Generation, generation) + 1, LogStart: a.SideLogStart, Swept: model.None}
 		if x.markerDue = true; row != nil {
 			x.state.From = row.Position
 		}
-		lost = lost || was.Generation > 0 && was.Until != codecs.None
+		lost = lost || was.Generation > 0 && was.Until != model.None
 		p.stream.Reach = max(p.stream.Reach, p.stream.Horizon)
 	}
 	p.ended.generation, p.ended.readCommitted = x.state.Generation, a.Side.Get
@@ -63,7 +64,7 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *codec
 func (x *endingsLog) sweep(p *partition, table exactlyonce.Table) error {
 	reach := p.settings.Reach(p.stream)
 	if !x.sweeping {
-		if x.state.Swept != codecs.None && reach <= counting.AddDuration(x.state.Swept, max(p.settings.RememberEndings, p.settings.Lateness)/sweepsPerPeriod) {
+		if x.state.Swept != model.None && reach <= counting.AddDuration(x.state.Swept, max(p.settings.RememberEndings, p.settings.Lateness)/sweepsPerPeriod) {
 			return nil
 		}
 		x.sweeping, x.sweepTo, x.cursor = true, max(reach, 0), ""
@@ -75,7 +76,7 @@ func (x *endingsLog) sweep(p *partition, table exactlyonce.Table) error {
 	for _, e := range endings {
 		x.cursor = e.Key
 		// A record that cannot be decoded is not from this program, and must not stop the partition.
-		if valid, _ := p.ended.codec.Load(e.Value, x.state.Generation, reach); valid || e.Key == codecs.ProgressKey {
+		if valid, _ := p.ended.codec.Load(e.Value, x.state.Generation, reach); valid || e.Key == model.ProgressKey {
 			continue
 		}
 		if _, rewritten := p.running.endings.find(e.Key); !rewritten {
@@ -89,10 +90,10 @@ func (x *endingsLog) sweep(p *partition, table exactlyonce.Table) error {
 }
 
 // endEpoch gives an epoch that has ended its marker, if it needs one, and returns the state for its checkpoint row.
-func (x *endingsLog) endEpoch(p *partition, ep *epoch) codecs.Endings {
+func (x *endingsLog) endEpoch(p *partition, ep *epoch) model.Endings {
 	if len(ep.endings.all) > 0 || x.markerDue {
 		x.state.Epochs++
-		ep.endingsMarker, x.markerDue = codecs.AppendEndingsMarker(nil, x.state.Generation, x.state.Epochs), false
+		ep.endingsMarker, x.markerDue = stored.AppendEndingsMarker(nil, x.state.Generation, x.state.Epochs), false
 	}
 	x.state.Reach, x.state.Until, x.state.InputStart = p.settings.Reach(p.stream), p.stream.EndingsUntil, p.stream.InputStart
 	return x.state

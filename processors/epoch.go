@@ -4,9 +4,10 @@ import (
 	"slices"
 	"strconv"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -23,10 +24,10 @@ type epoch struct {
 	stats       epochStats
 
 	// Set when the epoch ends.
-	checkpointRow *codecs.Progress
-	endingsMarker []byte        // nil if the epoch writes nothing to the endings topic
-	tally         *codecs.Tally // nil if no count or position has changed
-	check         *codecs.Tally // a full tally that begins an audit; nil if none begins
+	checkpointRow *model.Progress
+	endingsMarker []byte       // nil if the epoch writes nothing to the endings topic
+	tally         *model.Tally // nil if no count or position has changed
+	check         *model.Tally // a full tally that begins an audit; nil if none begins
 }
 
 // change is a changed row, encoded. Once the epoch has ended, a nil row is a tombstone, and only the
@@ -36,7 +37,7 @@ type change struct {
 	row   []byte
 }
 
-func newEpoch(number uint32, l *codecs.Lifecycle) *epoch {
+func newEpoch(number uint32, l *model.Lifecycle) *epoch {
 	return &epoch{number: number, stats: newEpochStats(l)}
 }
 
@@ -82,16 +83,16 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 	}
 	if ep.endingsMarker != nil {
 		w.SideRows = append(slices.Grow(w.SideRows, len(ep.endings.all)+1), ep.endings.all...)
-		w.SideRow(codecs.ProgressKey, ep.endingsMarker)
+		w.SideRow(model.ProgressKey, ep.endingsMarker)
 	}
-	w.Row(codecs.ProgressKey, codecs.AppendProgress(nil, ep.checkpointRow))
-	for _, tally := range []*codecs.Tally{ep.tally, ep.check} {
+	w.Row(model.ProgressKey, stored.AppendProgress(nil, ep.checkpointRow))
+	for _, tally := range []*model.Tally{ep.tally, ep.check} {
 		if tally == nil {
 			continue
 		}
 		key := TallyKey(tally.Partition)
 		for _, part := range SplitTally(tally, records.MaxValueBytes) {
-			w.Record(ep.topics.Tallies, key, codecs.AppendTally(nil, part), nil)
+			w.Record(ep.topics.Tallies, key, stored.AppendTally(nil, part), nil)
 		}
 	}
 	encoder := &summaryEncoder{lifecycle: ep.settings.Lifecycle}

@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
+	"deliverystat/model"
 )
 
 // Short names, because the tables of the tests use them on each line.
@@ -21,12 +21,12 @@ var (
 // shortSettings live and evict within seconds.
 func shortSettings() *counting.Settings {
 	return &counting.Settings{
-		Lifecycle:    codecs.BuiltinLifecycle(),
+		Lifecycle:    model.BuiltinLifecycle(),
 		OrderBy:      counting.ByEventTime,
 		Lateness:     5 * time.Second,
 		AbandonAfter: 20 * time.Second,
 		MaxFuture:    time.Hour,
-		Dimensions:   []codecs.Attribute{codecs.Region},
+		Dimensions:   []model.Attribute{model.Region},
 	}
 }
 
@@ -38,8 +38,8 @@ func eternalSettings() *counting.Settings {
 }
 
 // fold observes events one after the other in an unchanging stream.
-func fold(s *counting.Settings, events ...*codecs.Event) *codecs.Row {
-	var row *codecs.Row
+func fold(s *counting.Settings, events ...*model.Event) *model.Row {
+	var row *model.Row
 	for _, e := range events {
 		row = s.Apply(row, e, counting.NewStreamTime()).Row
 	}

@@ -9,9 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 var maxRecords = flag.Int("records", 3, "the size of the largest sets of TestEveryOrderOfArrival")
@@ -38,11 +39,11 @@ func TestEveryOrderOfArrival(t *testing.T) {
 
 func (f *family) settings(t *testing.T, final bool) *counting.Settings {
 	s := counting.DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	s.TerminalSkew = f.skew
 	s.OrderBy = cmp.Or(f.orderBy, s.OrderBy)
 	if final {
-		profile, err := codecs.ParseProfile([]byte("name: p\nfinal: [" + cmp.Or(f.final, "DELIVERED") + "]"))
+		profile, err := input.ParseProfile([]byte("name: p\nfinal: [" + cmp.Or(f.final, "DELIVERED") + "]"))
 		require.NoError(t, err)
 		s.Lifecycle = profile.Lifecycle()
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 )
 
@@ -85,13 +85,13 @@ func TestAReplacementRepairsTheWrongRowsOfRelease060(t *testing.T) {
 	t.Parallel()
 	file, err := os.ReadFile("testdata/wrong-rows-0.6.0.json")
 	require.NoError(t, err)
-	var stored map[string]struct {
+	var saved map[string]struct {
 		Arrival string
 		Row     []byte
 	}
-	require.NoError(t, json.Unmarshal(file, &stored))
-	require.NotEmpty(t, stored)
-	for name, wrong := range stored {
+	require.NoError(t, json.Unmarshal(file, &saved))
+	require.NotEmpty(t, saved)
+	for name, wrong := range saved {
 		c := knownResults[name]
 		s := knownRecords.settings(t, c.final)
 		x := newExplorer(t, s, false)
@@ -111,6 +111,6 @@ func TestAReplacementRepairsTheWrongRowsOfRelease060(t *testing.T) {
 		repaired, changed := s.Replace(row, nil, replacement, counting.NewStreamTime())
 
 		require.True(t, changed, wrong.Arrival)
-		require.Equal(t, c.status, statusOf(codecs.AppendRow(s.Lifecycle, nil, repaired)), wrong.Arrival)
+		require.Equal(t, c.status, statusOf(stored.AppendRow(s.Lifecycle, nil, repaired)), wrong.Arrival)
 	}
 }

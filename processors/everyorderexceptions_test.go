@@ -3,8 +3,8 @@ package processors
 import (
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // exception is a class of sets whose result may depend on the order of arrival. docs/reference/limits.md#order-of-events
@@ -92,7 +92,7 @@ func hasMoveBeforeUnsequencedEvent(_ *counting.Settings, set []*sample) bool {
 // place of the closing. That changes the status only if a removal has a final status too.
 func hasReportAtChangeAfterRemoval(s *counting.Settings, set []*sample) bool {
 	hasFinalRemoval := slices.ContainsFunc(set, func(e *sample) bool {
-		return e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove && s.Lifecycle.Final(e.Status)
+		return e.Correction != nil && e.Correction.Kind == model.CorrectionRemove && s.Lifecycle.Final(e.Status)
 	})
 	return hasFinalRemoval && hasPair(set, func(closing, change *sample) bool {
 		return closing.ReportedAt == change.OccurredAt && isFollowed(set, change, byAnyEvent)
@@ -103,7 +103,7 @@ func hasReportAtChangeAfterRemoval(s *counting.Settings, set []*sample) bool {
 // would double the size of an ending.
 func hasTieOfRegions(_ *counting.Settings, set []*sample) bool {
 	return hasPair(set, func(a, b *sample) bool {
-		first, second := a.Attributes[codecs.Region], b.Attributes[codecs.Region]
+		first, second := a.Attributes[model.Region], b.Attributes[model.Region]
 		disagree := first != "" && second != "" && first != second
 		return disagree && a.OccurredAt == b.OccurredAt && a.Status == b.Status
 	})

@@ -7,7 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // The records of TestEveryOrderOfArrival. All belong to one delivery, and their times are minutes after 10:00.
@@ -26,7 +27,7 @@ func minuteText(minute int) string { return minuteTime(minute).Format(time.RFC33
 
 // sample is a record of the input.
 type sample struct {
-	codecs.Event
+	model.Event
 	name string
 	// position is set if the record has a place that no other record can have, such as a position in a database log.
 	position string
@@ -35,61 +36,61 @@ type sample struct {
 // alphabet collects the records from which sets are drawn. The records pass through the real decoders.
 type alphabet struct {
 	t         *testing.T
-	lifecycle *codecs.Lifecycle
+	lifecycle *model.Lifecycle
 	samples   []*sample
 }
 
-func (a *alphabet) decode(decoder *codecs.Decoder, record *codecs.Record) codecs.Event {
-	var decoded codecs.Decoded
+func (a *alphabet) decode(decoder *input.Decoder, record *input.Record) model.Event {
+	var decoded input.Decoded
 	decoder.Decode(record, &decoded)
-	require.Equal(a.t, codecs.IsEvent, decoded.Outcome, "%s: %s", record.Value, decoded.Detail)
+	require.Equal(a.t, input.IsEvent, decoded.Outcome, "%s: %s", record.Value, decoded.Detail)
 	return decoded.Event
 }
 
 // publish adds e in the form in which the input has it.
-func (a *alphabet) publish(name, position string, e codecs.Event) {
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, a.lifecycle)
+func (a *alphabet) publish(name, position string, e model.Event) {
+	decoder, err := input.NewDecoder(input.FormatAuto, a.lifecycle)
 	require.NoError(a.t, err)
-	record := &codecs.Record{Key: sampleID, Value: codecs.EncodeNative(&e, a.lifecycle)}
+	record := &input.Record{Key: sampleID, Value: input.EncodeNative(&e, a.lifecycle)}
 	a.samples = append(a.samples, &sample{a.decode(decoder, record), name, position})
 }
 
 // read returns the event that a source makes of a record. A nil value is a tombstone.
-func (a *alphabet) read(topic, mapping string, sent int, value []byte) codecs.Event {
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: status, " + mapping + "}"))
+func (a *alphabet) read(topic, mapping string, sent int, value []byte) model.Event {
+	profile, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: status, " + mapping + "}"))
 	require.NoError(a.t, err)
-	decoder, err := profile.NewSourceDecoder(codecs.FormatAuto, a.lifecycle)
+	decoder, err := profile.NewSourceDecoder(input.FormatAuto, a.lifecycle)
 	require.NoError(a.t, err)
-	return a.decode(decoder.AnyKey(), &codecs.Record{
+	return a.decode(decoder.AnyKey(), &input.Record{
 		Topic: topic, Key: sampleKey, Value: value, Timestamp: minuteTime(sent).Add(time.Second).UnixNano(),
 	})
 }
 
-func (a *alphabet) event(status string, minute int) codecs.Event {
+func (a *alphabet) event(status string, minute int) model.Event {
 	known, found := a.lifecycle.Lookup(status)
 	require.True(a.t, found, status)
-	return codecs.Event{DeliveryID: sampleID, Status: known, OccurredAt: minuteTime(minute).UnixNano()}
+	return model.Event{DeliveryID: sampleID, Status: known, OccurredAt: minuteTime(minute).UnixNano()}
 }
 
 // detail adds a field to an event, and returns the text for the name of the record.
-type detail func(e *codecs.Event) string
+type detail func(e *model.Event) string
 
 func withSequence(n int) detail {
-	return func(e *codecs.Event) string {
+	return func(e *model.Event) string {
 		e.Sequence, e.Sequenced = int64(n), true
 		return fmt.Sprint(" #", n)
 	}
 }
 
 func withRegion(region string) detail {
-	return func(e *codecs.Event) string {
-		e.Attributes[codecs.Region] = region
+	return func(e *model.Event) string {
+		e.Attributes[model.Region] = region
 		return " in " + region
 	}
 }
 
 func withPromise(minute int) detail {
-	return func(e *codecs.Event) string {
+	return func(e *model.Event) string {
 		e.PromisedBy = minuteTime(minute).UnixNano()
 		return fmt.Sprint(" promised by ", minute)
 	}
@@ -190,7 +191,7 @@ func (a *alphabet) corrections(minute int, details ...detail) {
 	at := minuteTime(minute)
 	requested := minuteTime(minute + 1)
 	exported := minuteTime(minute + 17)
-	add := func(name, status string, c codecs.Correction) {
+	add := func(name, status string, c model.Correction) {
 		c.By = "test"
 		c.Reason = "test"
 		e := a.event(status, minute)
@@ -201,12 +202,12 @@ func (a *alphabet) corrections(minute int, details ...detail) {
 		}
 		a.publish(name, fmt.Sprint("correction ", minute), e)
 	}
-	const reconcile = codecs.CorrectionReconcile
-	add("close", "CANCELLED", codecs.Correction{Kind: codecs.CorrectionClose, AsOf: requested})
-	add("remove", "PICKED_UP", codecs.Correction{Kind: codecs.CorrectionRemove, AsOf: requested})
-	add("remove", "DELIVERED", codecs.Correction{Kind: codecs.CorrectionRemove, AsOf: requested, ClosedAt: at})
-	add("reconcile", "PICKED_UP", codecs.Correction{Kind: reconcile, AsOf: exported})
-	add("reconcile", "DELIVERED", codecs.Correction{Kind: reconcile, AsOf: exported, ClosedAt: at})
-	add("estimate", "DELIVERED", codecs.Correction{Kind: reconcile, AsOf: exported})
-	add("keep-alive", "PICKED_UP", codecs.Correction{Kind: reconcile, AsOf: exported, LastEventAt: minuteTime(0)})
+	const reconcile = model.CorrectionReconcile
+	add("close", "CANCELLED", model.Correction{Kind: model.CorrectionClose, AsOf: requested})
+	add("remove", "PICKED_UP", model.Correction{Kind: model.CorrectionRemove, AsOf: requested})
+	add("remove", "DELIVERED", model.Correction{Kind: model.CorrectionRemove, AsOf: requested, ClosedAt: at})
+	add("reconcile", "PICKED_UP", model.Correction{Kind: reconcile, AsOf: exported})
+	add("reconcile", "DELIVERED", model.Correction{Kind: reconcile, AsOf: exported, ClosedAt: at})
+	add("estimate", "DELIVERED", model.Correction{Kind: reconcile, AsOf: exported})
+	add("keep-alive", "PICKED_UP", model.Correction{Kind: reconcile, AsOf: exported, LastEventAt: minuteTime(0)})
 }

@@ -8,8 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // storedState is all that a partition with one delivery has committed.
@@ -111,8 +112,8 @@ func (x *explorer) step(from storedState, next *sample) storedState {
 		x.check(p.expire())
 		return x.commit()
 	}
-	record := &codecs.Record{Timestamp: from.stream.LastRecord}
-	verdict, err := p.process(record, &codecs.Decoded{Event: next.Event}, false)
+	record := &input.Record{Timestamp: from.stream.LastRecord}
+	verdict, err := p.process(record, &input.Decoded{Event: next.Event}, false)
 	x.check(err)
 	if verdict.Reason != "" {
 		x.t.Fatalf("%s is rejected: %s", next.name, verdict.Detail)
@@ -189,7 +190,7 @@ func (x *explorer) result(state storedState) map[string]any {
 	return map[string]any{
 		aspectStatus:   s.Lifecycle.Name(st.Status),
 		aspectPromises: [...]any{row.Schedule.Times(), s.Lifecycle.PunctualityOf(row, st.Closing())},
-		aspectRegion:   strings.Clone(row.Attributes[codecs.Region].Value),
+		aspectRegion:   strings.Clone(row.Attributes[model.Region].Value),
 		aspectSince:    counting.FormatTime(since),
 	}
 }

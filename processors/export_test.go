@@ -3,9 +3,9 @@ package processors
 import (
 	"sync"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 	"deliverystat/processors/republish"
 )
@@ -36,7 +36,7 @@ func AwaitRecount(s exactlyonce.State) {
 }
 
 // CorruptCounts makes the running counts of the first stage wrong by n.
-func CorruptCounts(s exactlyonce.State, scope string, status codecs.Status, n int64) {
+func CorruptCounts(s exactlyonce.State, scope string, status model.Status, n int64) {
 	scopes := s.(*deliveryState).tally.scopes
 	scopes.unpack(scopes.Add(scope)).counts.add(status, false, int32(n))
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/lovoo/goka"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/tablestore"
@@ -31,13 +31,13 @@ type fakeRecord struct {
 }
 
 // decodable is r as the decoder takes it.
-func (r fakeRecord) decodable() *codecs.Record {
-	return &codecs.Record{
+func (r fakeRecord) decodable() *input.Record {
+	return &input.Record{
 		Key: r.key, Value: r.value, Timestamp: r.timestamp.UnixNano(),
-		Headers: func() []codecs.Header {
-			headers := make([]codecs.Header, 0, len(r.headers))
+		Headers: func() []input.Header {
+			headers := make([]input.Header, 0, len(r.headers))
 			for name, v := range r.headers {
-				headers = append(headers, codecs.Header{Key: name, Value: v})
+				headers = append(headers, input.Header{Key: name, Value: v})
 			}
 			return headers
 		},

@@ -10,13 +10,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/health/comparison"
 	"deliverystat/health/feed"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/records"
 )
@@ -29,7 +30,7 @@ func bothCurrentPaths(t *testing.T, test func(t *testing.T, p *deployment, topic
 }
 
 // warningsAt describes the warnings of a response at a time.
-func warningsAt(c *codecs.Counts, at float64) (all []string) {
+func warningsAt(c *model.Counts, at float64) (all []string) {
 	for _, w := range warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(at)}) {
 		parts := slices.DeleteFunc([]string{w.Type, w.Reason, w.Field, strconv.FormatInt(w.Count, 10)}, func(s string) bool { return s == "" || s == "0" })
 		all = append(all, strings.Join(parts, " "))
@@ -53,7 +54,7 @@ func TestADeadFeedIsSilentUntilItsEventsAreRecentAgain(t *testing.T) {
 		require.Len(t, silent, 1)
 		require.Contains(t, silent[0].Detail, "is 45 minutes old")
 		silent[0].Detail, silent[0].Finding = "", ""
-		require.Equal(t, codecs.Warning{Type: "source_silent", Source: topic, EventTime: clockAt(3*day - 300)}, silent[0])
+		require.Equal(t, model.Warning{Type: "source_silent", Source: topic, EventTime: clockAt(3*day - 300)}, silent[0])
 		require.Equal(t, []string{"source_silent"}, warningsAt(p.restart(), 3*day+40*60))
 
 		const now = 5 * day
@@ -140,7 +141,7 @@ func TestIgnoredRecordsAreJudgedByThePastOrElseByWorkingTime(t *testing.T) {
 	p.useProfile("{except: {status: [PING]}}")
 	c := p.count(slices.Concat(events("a", 100, 0, 1), pings(hour, 30*hour))...)
 	require.Equal(t, []string{"events_ignored"}, warningsAt(c, 30*hour))
-	tuesdaysOff := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != time.Tuesday })
+	tuesdaysOff := model.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != time.Tuesday })
 	require.Empty(t, warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(30 * hour), Calendar: tuesdaysOff}))
 }
 
@@ -158,7 +159,7 @@ func TestThePastIsRarelyWrittenAndARestartForgetsNothing(t *testing.T) {
 	}
 	before := writes()
 	require.Positive(t, before)
-	var c *codecs.Counts
+	var c *model.Counts
 	for _, r := range parcels(21*day, 22*day) {
 		c = p.count(r)
 	}
@@ -273,7 +274,7 @@ func TestTenDeliveriesWithOneUnknownStatusForAnHourWarn(t *testing.T) {
 	p.now = clockAt(1000 + hour + 60)
 	require.Empty(t, warningsAt(p.run(), 0), "nine for an hour; and no profile helps if the producer itself says UNKNOWN")
 	p.now = clockAt(2000 + hour + 60)
-	for _, c := range []*codecs.Counts{p.run(), p.restart()} {
+	for _, c := range []*model.Counts{p.run(), p.restart()} {
 		require.Equal(t, []string{"unknown_statuses 30"}, warningsAt(c, 0))
 		require.Equal(t, []string{"UNKNOWN", "AT_NEIGHBOR", "AT_HUB"}, warnings.Of(&warnings.Facts{Counts: c})[0].Statuses)
 	}
@@ -328,12 +329,12 @@ func TestAnEventThatALongMaxFutureAdmitsMovesStreamTimeWithAWarning(t *testing.T
 
 // olderRelease rewrites the checkpoint row of the counts as a release that does not know the feeds.
 func (p *deployment) olderRelease() {
-	row, err := codecs.ReadCountsProgress(p.second.table[codecs.ProgressKey])
+	row, err := stored.ReadCountsProgress(p.second.table[model.ProgressKey])
 	require.NoError(p.t, err)
 	for i := range row.Topics {
-		row.Topics[i].Feed = codecs.Feed{}
+		row.Topics[i].Feed = model.Feed{}
 	}
-	p.second.table[codecs.ProgressKey] = codecs.AppendCountsProgress(nil, row)
+	p.second.table[model.ProgressKey] = stored.AppendCountsProgress(nil, row)
 }
 
 func TestAfterARollbackThePastIsLearnedAnew(t *testing.T) {
@@ -352,12 +353,12 @@ func TestEventsThatAnOlderReleaseHasReadAreNoSilence(t *testing.T) {
 	p.write(parcels(3*day, 3*day+2*hour)...)
 	input.drain()
 	for _, e := range p.fresh(input.fakeRuntime, input.cfg.Topics.Tallies) {
-		tally, err := codecs.ReadTally(e.Value)
+		tally, err := stored.ReadTally(e.Value)
 		require.NoError(t, err)
 		for i := range tally.Activity {
-			tally.Activity[i].Arrivals = codecs.Arrivals{}
+			tally.Activity[i].Arrivals = model.Arrivals{}
 		}
-		p.second.feedRaw(e.Key, codecs.AppendTally(nil, tally))
+		p.second.feedRaw(e.Key, stored.AppendTally(nil, tally))
 	}
 	c := p.run()
 	require.Empty(t, warningsAt(c, 3*day+2*hour))
@@ -365,10 +366,10 @@ func TestEventsThatAnOlderReleaseHasReadAreNoSilence(t *testing.T) {
 }
 
 func TestOnlyTheFirstPartOfATallyHasItsActivity(t *testing.T) {
-	tally := &codecs.Tally{Activity: []codecs.Activity{{Events: 1}}, Scopes: []codecs.ScopeCounts{{Scope: "region=a"}, {Scope: "region=b"}}}
+	tally := &model.Tally{Activity: []model.Activity{{Events: 1}}, Scopes: []model.ScopeCounts{{Scope: "region=a"}, {Scope: "region=b"}}}
 	parts := processors.SplitTally(tally, 1)
 	require.Len(t, parts, 2)
-	require.Equal(t, [][]codecs.Activity{{{Events: 1}}, nil}, [][]codecs.Activity{parts[0].Activity, parts[1].Activity})
+	require.Equal(t, [][]model.Activity{{{Events: 1}}, nil}, [][]model.Activity{parts[0].Activity, parts[1].Activity})
 }
 
 func TestASettlementInAnotherPartitionOutlivesTheScheduledEventThatItSettles(t *testing.T) {
@@ -394,13 +395,13 @@ func TestSkippedEventsOfAFeedWithStartTimesAreReportedWhileAnOrderCouldBeLive(t 
 
 func TestAFieldThatASecondSourceAddsIsMissedToo(t *testing.T) {
 	p := newDeployment(t, 0, 1)
-	send := func(from, to float64, more ...string) *codecs.Counts {
+	send := func(from, to float64, more ...string) *model.Counts {
 		for _, r := range parcels(from, to) {
 			scan := wire(r.key, "PICKED_UP", r.timestamp.Sub(epochStart).Seconds()+60, more...)
 			scan.more = []*kafka.Header{{Key: []byte(records.HeaderSourceTopic), Value: []byte("carrier")}}
-			scan.more = append(scan.more, &kafka.Header{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, &codecs.Report{
-				Activity: []codecs.Activity{{Source: "carrier", Start: scan.timestamp.Unix() / 3600, Events: 1, First: scan.timestamp.UnixMilli(), Last: scan.timestamp.UnixMilli()}},
-			})}, &kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{Source: "carrier"})})
+			scan.more = append(scan.more, &kafka.Header{Key: []byte(records.HeaderSourceReport), Value: stored.AppendReport(nil, &model.Report{
+				Activity: []model.Activity{{Source: "carrier", Start: scan.timestamp.Unix() / 3600, Events: 1, First: scan.timestamp.UnixMilli(), Last: scan.timestamp.UnixMilli()}},
+			})}, &kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, &model.Checkpoint{Source: "carrier"})})
 			p.write(r, scan)
 		}
 		return p.run()
@@ -499,7 +500,7 @@ func TestAGapThatIsAcknowledgedAfterItsRepairDoesNotWarnAgain(t *testing.T) {
 	require.Equal(t, acknowledged, warnings.Incidents(behind), "but it keeps its acknowledgment")
 	c := p.count(lateDeliveries...)
 	require.Equal(t, []string{"source_gap 10"}, warningsAt(c, resumed+120), "without the acknowledgment")
-	isAcknowledged := func(in *codecs.Incident) bool { return slices.Contains(acknowledged, *in) }
+	isAcknowledged := func(in *model.Incident) bool { return slices.Contains(acknowledged, *in) }
 	require.Empty(t, warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(resumed + 120), Acknowledged: isAcknowledged}))
 }
 

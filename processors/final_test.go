@@ -6,11 +6,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 func TestAFinalStatusHoldsInAnyOrderOfArrival(t *testing.T) {
-	p, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED, RETURNED]"))
+	p, err := input.ParseProfile([]byte("name: p\nfinal: [DELIVERED, RETURNED]"))
 	require.NoError(t, err)
 	s := eternalSettings()
 	s.Lifecycle = p.Lifecycle()
@@ -30,7 +30,7 @@ func TestAFinalStatusHoldsInAnyOrderOfArrival(t *testing.T) {
 }
 
 func TestAFinalStatusEndsWithTheEviction(t *testing.T) {
-	p, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
+	p, err := input.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
 	require.NoError(t, err)
 	s := eternalSettings()
 	s.Lifecycle = p.Lifecycle()

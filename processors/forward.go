@@ -4,9 +4,10 @@ import (
 	"reflect"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -37,7 +38,7 @@ func (d *deliveryState) consumeMisplaced(r *kafka.Record) error {
 	}
 	record, decoded := in.Record, in.Decoded
 	record.Trace = nil // it has seen the record
-	rekeyed := decoded.Reason == codecs.KeyMismatch
+	rekeyed := decoded.Reason == model.KeyMismatch
 	if rekeyed {
 		d.table.Decoder.AnyKey().Decode(&record, &decoded)
 	}
@@ -66,13 +67,13 @@ func (d *deliveryState) consumeMisplaced(r *kafka.Record) error {
 }
 
 // obstacleToPlainKey returns why an event cannot be forwarded as this record, whose key is the plain delivery ID, or "".
-func (d *deliveryState) obstacleToPlainKey(record *codecs.Record, event *codecs.Event) string {
+func (d *deliveryState) obstacleToPlainKey(record *input.Record, event *model.Event) string {
 	if !d.placement.byID || d.cfg.Forwarding.WrappedKeys() {
 		return obstacleWrappedKeys
 	}
-	var copied codecs.Decoded
+	var copied input.Decoded
 	d.table.Decoder.Decode(record, &copied)
-	if copied.Outcome != codecs.IsEvent || !reflect.DeepEqual(&copied.Event, event) { // a profile may read the key
+	if copied.Outcome != input.IsEvent || !reflect.DeepEqual(&copied.Event, event) { // a profile may read the key
 		return obstacleKeyIsRead
 	}
 	return ""
@@ -80,7 +81,7 @@ func (d *deliveryState) obstacleToPlainKey(record *codecs.Record, event *codecs.
 
 // pass changes the partition as a rejected record does, and counts nothing. So a replay need not know whether a record
 // was forwarded or rejected.
-func (p *partition) pass(rec *codecs.Record) error {
+func (p *partition) pass(rec *input.Record) error {
 	p.stream.Record(rec.Timestamp)
 	return p.expire()
 }

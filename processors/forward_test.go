@@ -8,9 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -85,7 +86,7 @@ func TestAValidEventIsForwardedOnce(t *testing.T) {
 			require.Empty(t, f.letters())
 			row := f.checkpointRow()
 			require.EqualValues(t, 1, row.Forwarded)
-			require.EqualValues(t, codecs.None, row.Clock, "the original does not advance stream time")
+			require.EqualValues(t, model.None, row.Clock, "the original does not advance stream time")
 			require.Zero(t, row.Rows)
 			require.Empty(t, row.Incidents)
 			require.Empty(t, row.Rejected)
@@ -101,18 +102,18 @@ func TestWhatIsNotForwardedIsADeadLetter(t *testing.T) {
 	for name, c := range map[string]struct {
 		forwarding fixedForwarding
 		input      []fakeRecord
-		reason     codecs.Reason
+		reason     model.Reason
 		message    string
 	}{
-		"no ACL":                 {fixedForwarding{obstacle: "of an ACL"}, []fakeRecord{misplaced}, codecs.WrongPartition, "not forwarded, because of an ACL"},
-		"wrapped keys elsewhere": {fixedForwarding{wrapped: true}, []fakeRecord{unkeyed}, codecs.KeyMismatch, "wrapped keys"},
-		"wrapped keys here":      {fixedForwarding{}, []fakeRecord{keyed(quoted, wire(quotedID, "CREATED", 1)), unkeyed}, codecs.KeyMismatch, "wrapped keys"},
-		"a copy":                 {fixedForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderForwarded, misplaced)}, codecs.WrongPartition, ""},
-		"a source checkpoint":    {fixedForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderSourceCheckpoint, misplaced)}, codecs.WrongPartition, ""},
-		"a source report":        {fixedForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderSourceReport, misplaced)}, codecs.WrongPartition, ""},
-		"too large":              {fixedForwarding{}, []fakeRecord{wire(remoteID, "CREATED", 1, "note", strings.Repeat("x", 1<<20))}, codecs.WrongPartition, "too large"},
-		"from the future":        {fixedForwarding{}, []fakeRecord{future}, codecs.Future, ""},
-		"no key and no status":   {fixedForwarding{}, []fakeRecord{keyed("", wire(remoteID, "", 1))}, codecs.MissingField, "status"},
+		"no ACL":                 {fixedForwarding{obstacle: "of an ACL"}, []fakeRecord{misplaced}, model.WrongPartition, "not forwarded, because of an ACL"},
+		"wrapped keys elsewhere": {fixedForwarding{wrapped: true}, []fakeRecord{unkeyed}, model.KeyMismatch, "wrapped keys"},
+		"wrapped keys here":      {fixedForwarding{}, []fakeRecord{keyed(quoted, wire(quotedID, "CREATED", 1)), unkeyed}, model.KeyMismatch, "wrapped keys"},
+		"a copy":                 {fixedForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderForwarded, misplaced)}, model.WrongPartition, ""},
+		"a source checkpoint":    {fixedForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderSourceCheckpoint, misplaced)}, model.WrongPartition, ""},
+		"a source report":        {fixedForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderSourceReport, misplaced)}, model.WrongPartition, ""},
+		"too large":              {fixedForwarding{}, []fakeRecord{wire(remoteID, "CREATED", 1, "note", strings.Repeat("x", 1<<20))}, model.WrongPartition, "too large"},
+		"from the future":        {fixedForwarding{}, []fakeRecord{future}, model.Future, ""},
+		"no key and no status":   {fixedForwarding{}, []fakeRecord{keyed("", wire(remoteID, "", 1))}, model.MissingField, "status"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := forwardingStage(t, c.forwarding, c.input...)
@@ -120,7 +121,7 @@ func TestWhatIsNotForwardedIsADeadLetter(t *testing.T) {
 			f.drain()
 
 			require.Empty(t, f.to("delivery-events"))
-			require.Equal(t, []codecs.Reason{c.reason}, f.reasons())
+			require.Equal(t, []model.Reason{c.reason}, f.reasons())
 			require.Contains(t, string(f.letters()[0].Headers[records.HeaderMessage]), c.message)
 			require.Zero(t, f.checkpointRow().Forwarded)
 		})
@@ -147,10 +148,10 @@ func TestATallyTellsOtherPartitionsOfWrappedKeys(t *testing.T) {
 }
 
 func TestAKeyThatTheProfileReadsIsNotReplaced(t *testing.T) {
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, order_id: $key}\n"))
+	profile, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, order_id: $key}\n"))
 	require.NoError(t, err)
 	f := forwardingStage(t, fixedForwarding{}, keyed("order-1", wire(remoteID, "CREATED", 1)))
-	f.cfg.Decoder, err = profile.NewDecoder(codecs.FormatAuto)
+	f.cfg.Decoder, err = profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	f.cfg.Settings.SetDecoder(f.cfg.Decoder)
 	f.assign()

@@ -13,13 +13,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // counts are numbers of deliveries by status.
 type counts map[string]int64
 
-func countsByStatus(list []codecs.StatusCount) counts {
+func countsByStatus(list []model.StatusCount) counts {
 	all := counts{}
 	for _, c := range list {
 		all[c.Status] = c.Live + c.Closed
@@ -80,7 +83,7 @@ func (c *funcCodec) Decode(data []byte) (any, error)  { return c.decode(data) }
 type stockLatestDelivery struct {
 	stockProcessor
 	callbacks *latestDelivery
-	decoder   *codecs.Decoder
+	decoder   *input.Decoder
 	emitted   *tester.QueueTracker
 	ended     *tester.QueueTracker
 }
@@ -90,7 +93,7 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	p := &stockLatestDelivery{stockProcessor: stockProcessor{topics: NewTopics("", "")}}
 	l := &latestDelivery{settings: counting.DefaultSettings(), summaries: goka.Stream(p.topics.Summaries), endings: goka.Table(p.topics.Endings), stream: counting.NewStreamTime()}
 	l.tally = newTally(l.settings, &l.stream)
-	decoder, err := codecs.NewDecoder(codecs.FormatNative, l.settings.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatNative, l.settings.Lifecycle)
 	require.NoError(t, err)
 	p.callbacks, p.decoder = l, decoder.AnyKey()
 
@@ -107,7 +110,7 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	}
 	endings := &funcCodec{
 		func(value any) ([]byte, error) {
-			return codecs.AppendEnding(nil, 0, l.settings.NewEndingCodec().Append(nil, value.(*delivery).row)), nil
+			return stored.AppendEnding(nil, 0, l.settings.NewEndingCodec().Append(nil, value.(*delivery).row)), nil
 		},
 		func(data []byte) (any, error) { return l.settings.NewEndingCodec().Decode(data, 0, 0) },
 	}
@@ -118,21 +121,21 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 
 // deliveryCodec stores the state beside the row. Production keeps that in its index.
 func deliveryCodec(l *latestDelivery) goka.Codec {
-	type stored struct {
+	type saved struct {
 		State counting.RowState
 		Row   []byte
 	}
 	return &funcCodec{
 		func(value any) ([]byte, error) {
 			d := value.(*delivery)
-			return json.Marshal(stored{d.RowState, codecs.AppendRow(l.settings.Lifecycle, nil, d.row)})
+			return json.Marshal(saved{d.RowState, stored.AppendRow(l.settings.Lifecycle, nil, d.row)})
 		},
 		func(data []byte) (any, error) {
-			var s stored
+			var s saved
 			if err := json.Unmarshal(data, &s); err != nil {
 				return nil, err
 			}
-			row, err := codecs.ReadRow(l.settings.Lifecycle, s.Row)
+			row, err := stored.ReadRow(l.settings.Lifecycle, s.Row)
 			if err != nil {
 				return nil, err
 			}
@@ -142,8 +145,8 @@ func deliveryCodec(l *latestDelivery) goka.Codec {
 }
 
 func (p *stockLatestDelivery) message(data []byte) *eventMessage {
-	var decoded codecs.Decoded
-	record := &codecs.Record{Value: data}
+	var decoded input.Decoded
+	record := &input.Record{Value: data}
 	p.decoder.Decode(record, &decoded)
 	return &eventMessage{event: &decoded.Event, record: record}
 }
@@ -201,12 +204,12 @@ func startCountPerStatus(t *testing.T) *stockCountPerStatus {
 	t.Helper()
 	p := &stockCountPerStatus{stockProcessor{topics: NewTopics("", "")}}
 	tallies := &funcCodec{
-		func(value any) ([]byte, error) { return codecs.AppendTally(nil, value.(*codecs.Tally)), nil },
-		func(data []byte) (any, error) { return codecs.ReadTally(data) },
+		func(value any) ([]byte, error) { return stored.AppendTally(nil, value.(*model.Tally)), nil },
+		func(data []byte) (any, error) { return stored.ReadTally(data) },
 	}
 	rows := &funcCodec{
-		func(value any) ([]byte, error) { return codecs.AppendCounts(nil, value.([]codecs.StatusCount)), nil },
-		func(data []byte) (any, error) { return codecs.ReadCounts(data) },
+		func(value any) ([]byte, error) { return stored.AppendCounts(nil, value.([]model.StatusCount)), nil },
+		func(data []byte) (any, error) { return stored.ReadCounts(data) },
 	}
 	p.start(t, countPerStatusGraph(&p.topics, tallies, rows))
 	return p
@@ -214,15 +217,15 @@ func startCountPerStatus(t *testing.T) *stockCountPerStatus {
 
 // send consumes a tally of one scope.
 func (p *stockCountPerStatus) send(partition int32, scope string, live counts) {
-	sc := codecs.ScopeCounts{Scope: scope}
+	sc := model.ScopeCounts{Scope: scope}
 	for status, n := range live {
-		sc.Counts = append(sc.Counts, codecs.StatusCount{Status: status, Live: n})
+		sc.Counts = append(sc.Counts, model.StatusCount{Status: status, Live: n})
 	}
-	p.tester.Consume(p.topics.Tallies, TallyKey(partition), &codecs.Tally{Partition: partition, Scopes: []codecs.ScopeCounts{sc}})
+	p.tester.Consume(p.topics.Tallies, TallyKey(partition), &model.Tally{Partition: partition, Scopes: []model.ScopeCounts{sc}})
 }
 
 func (p *stockCountPerStatus) total(scope string) counts {
-	return countsByStatus(p.tester.TableValue(p.table, codecs.TotalKey(scope)).([]codecs.StatusCount))
+	return countsByStatus(p.tester.TableValue(p.table, codecs.TotalKey(scope)).([]model.StatusCount))
 }
 
 // endingsEdges returns the edges of the endings: a table that the processor both writes and joins.

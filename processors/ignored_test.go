@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 const exceptPings = "{except: {status: [PING]}}"
@@ -21,10 +21,10 @@ func pings(n int, at float64) []fakeRecord {
 
 func TestATopicThatIsIgnoredWholeIsReported(t *testing.T) {
 	bothPaths(t, func(t *testing.T, p *deployment, topic string) {
-		profile, err := codecs.ParseProfile([]byte("name: p\nevent: " + exceptPings))
+		profile, err := input.ParseProfile([]byte("name: p\nevent: " + exceptPings))
 		require.NoError(t, err)
 		for i := 0; topic == "" && i < len(p.inputs); i++ {
-			p.inputs[i].cfg.Decoder, err = profile.NewDecoder(codecs.FormatAuto)
+			p.inputs[i].cfg.Decoder, err = profile.NewDecoder(input.FormatAuto)
 			require.NoError(t, err)
 		}
 		p.useProfile(exceptPings)

@@ -10,8 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors/monitor"
 	"deliverystat/processors/records"
 )
@@ -232,16 +233,16 @@ func TestTheRecordThatMovedStreamTimeAheadIsRecorded(t *testing.T) {
 
 	f.produce(wire("ahead", "CREATED", 6600), wire("next", "CREATED", 3601))
 	f.drain()
-	require.Equal(t, []codecs.Incident{
-		{Cause: codecs.CauseFutureEvent, From: 2, To: 3, Count: 1, At: sec(6600), Delivery: "ahead"},
+	require.Equal(t, []model.Incident{
+		{Cause: model.CauseFutureEvent, From: 2, To: 3, Count: 1, At: sec(6600), Delivery: "ahead"},
 	}, f.checkpointRow().Incidents)
 }
 
 func TestIncidentsAreFoundInTheTableOfAnOlderRelease(t *testing.T) {
 	f := run(t, eternalSettings(), wire("ahead", "CREATED", 9000), wrongKey(2))
 	older := f.checkpointRow()
-	older.Incidents, older.Recent = nil, []codecs.Recent{{Period: 1, Events: 2, Refused: []codecs.ReasonCount{{Reason: codecs.KeyMismatch, Events: 1}}}}
-	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, older)
+	older.Incidents, older.Recent = nil, []model.Recent{{Period: 1, Events: 2, Refused: []model.ReasonCount{{Reason: model.KeyMismatch, Events: 1}}}}
+	f.table[model.ProgressKey] = stored.AppendProgress(nil, older)
 	f.crash()
 	f.drain()
 	require.Equal(t, []string{"future_event 0 in [0,0)", "key_mismatch 1 in [0,2)"}, f.incidents())

@@ -3,15 +3,16 @@ package processors
 import (
 	"math"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // entry is the part of a row that stays in memory, unless the row is one of the [coldRows]. It is enough to update the counts
 // and to expire the row without reading it.
 type entry struct {
 	key       string
-	row       codecs.PackedRow // if it is in memory
+	row       stored.PackedRow // if it is in memory
 	due       int64            // the state of the row changes when stream time passes this time
 	orderTime int64            // the latest order time of all events in the row
 	scopes    scopeSet         // in which the row is counted; 0 if it was removed
@@ -19,7 +20,7 @@ type entry struct {
 	slot      int32            // position in the changes of the epoch
 	epoch     uint32           // the last one that has changed the row, 0 for none
 	touched   uint32           // generation of the row cache
-	status    codecs.Status
+	status    model.Status
 	closed    bool
 	held      bool
 	dirty     bool // its row has changed, and is not encoded yet
@@ -36,7 +37,7 @@ func newEntry(key string, d *delivery) *entry {
 
 // state returns the state of the row, without ClosedAt.
 func (e *entry) state() counting.RowState {
-	return counting.RowState{Status: e.status, Closed: e.closed, ClosedAt: codecs.None, Due: e.due, Removed: e.scopes == 0}
+	return counting.RowState{Status: e.status, Closed: e.closed, ClosedAt: model.None, Due: e.due, Removed: e.scopes == 0}
 }
 
 // index finds the entries of a partition by key and by due time. Live and closed rows have
@@ -73,7 +74,7 @@ func (x *index) load(e *entry) {
 }
 
 // update sets the state of e.
-func (x *index) update(e *entry, status codecs.Status, closed bool, due int64) {
+func (x *index) update(e *entry, status model.Status, closed bool, due int64) {
 	if e.closed != closed {
 		x.queue(e).remove(e)
 		e.closed = closed

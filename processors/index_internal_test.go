@@ -16,9 +16,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // The index gives what a search through all entries gives, in the same order,
@@ -133,12 +135,12 @@ func TestEntryMapTellsKeysOfOneHashApart(t *testing.T) {
 // What is empty leaves nothing in memory, however many values come and go.
 func TestTallyRemovesEmptyScopes(t *testing.T) {
 	s := counting.DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	tl := newTally(s, new(counting.NewStreamTime()))
 	for i := range 10 {
-		row := &codecs.Row{}
-		row.Attributes[codecs.Region].Value = fmt.Sprint(i)
-		d := &delivery{RowState: counting.RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, 0)}
+		row := &model.Row{}
+		row.Attributes[model.Region].Value = fmt.Sprint(i)
+		d := &delivery{RowState: counting.RowState{Status: 1, ClosedAt: model.None}, scopes: tl.setOf(&delivery{row: row}, 0)}
 		tl.add(d, +1)
 		if i%2 == 0 {
 			tl.flush(false)
@@ -156,12 +158,12 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 // which must not stay in memory for them.
 func TestTallyCopiesTheValuesOfARow(t *testing.T) {
 	s := counting.DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	value := []byte("seoul")
-	row := &codecs.Row{}
-	row.Attributes[codecs.Region].Value = unsafe.String(&value[0], len(value)) //nolint:gosec // what the decoder does with the bytes of a record
+	row := &model.Row{}
+	row.Attributes[model.Region].Value = unsafe.String(&value[0], len(value)) //nolint:gosec // what the decoder does with the bytes of a record
 	tl := newTally(s, new(counting.NewStreamTime()))
-	tl.add(&delivery{RowState: counting.RowState{Status: 1, ClosedAt: codecs.None}, scopes: tl.setOf(&delivery{row: row}, 0)}, +1)
+	tl.add(&delivery{RowState: counting.RowState{Status: 1, ClosedAt: model.None}, scopes: tl.setOf(&delivery{row: row}, 0)}, +1)
 
 	copy(value, "#####")
 
@@ -198,8 +200,8 @@ func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
 		return n
 	}
 	for i := range 102 {
-		event := codecs.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: codecs.MinEventTime}
-		_, err := p.process(&codecs.Record{Timestamp: codecs.MinEventTime}, &codecs.Decoded{Event: event}, false)
+		event := model.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: input.MinEventTime}
+		_, err := p.process(&input.Record{Timestamp: input.MinEventTime}, &input.Decoded{Event: event}, false)
 		require.NoError(t, err)
 	}
 	require.Equal(t, 102, cached(), "nothing else has them")
@@ -216,8 +218,8 @@ func TestTheRowCacheShrinksForManyLiveDeliveriesAndDoesNotSwing(t *testing.T) {
 	live := 0
 	for _, step := range []struct{ live, rows int }{{320, 160}, {321, 20}} {
 		for ; live < step.live; live++ {
-			event := codecs.Event{DeliveryID: fmt.Sprint(live), Status: 1, OccurredAt: codecs.MinEventTime}
-			_, err := p.process(&codecs.Record{Timestamp: codecs.MinEventTime}, &codecs.Decoded{Event: event}, false)
+			event := model.Event{DeliveryID: fmt.Sprint(live), Status: 1, OccurredAt: input.MinEventTime}
+			_, err := p.process(&input.Record{Timestamp: input.MinEventTime}, &input.Decoded{Event: event}, false)
 			require.NoError(t, err)
 		}
 		_, err := p.endEpoch(0, 0)
@@ -233,34 +235,34 @@ func TestTheRowCacheShrinksForManyLiveDeliveriesAndDoesNotSwing(t *testing.T) {
 
 func TestAbandonedRowsTakeNoPlaceInTheCache(t *testing.T) {
 	p := newPartition(counting.DefaultSettings(), 10, nil)
-	_, err := p.row(&entry{closed: true, row: codecs.PackedRow(nil).Pack(&codecs.Row{})})
+	_, err := p.row(&entry{closed: true, row: stored.PackedRow(nil).Pack(&model.Row{})})
 	require.NoError(t, err)
 	require.Empty(t, p.rows.young)
 }
 
 // Nearly all events are about live deliveries: a row that closes leaves its room to them.
 func TestRowCacheKeepsNoClosedRows(t *testing.T) {
-	c, row := newRowCache(10), &codecs.Row{RawStatus: "x"}
+	c, row := newRowCache(10), &model.Row{RawStatus: "x"}
 	e := &entry{}
 	c.keep(e, row)
-	require.Equal(t, row, new(codecs.RowBuffer).Unpack(e.row))
+	require.Equal(t, row, new(stored.RowBuffer).Unpack(e.row))
 	e.closed = true
 	c.keep(e, row)
 	require.Nil(t, e.row)
 
 	c = rowCache{}
 	c.keep(e, row)
-	require.Equal(t, row, new(codecs.RowBuffer).Unpack(e.row), "without a table, memory is all there is")
+	require.Equal(t, row, new(stored.RowBuffer).Unpack(e.row), "without a table, memory is all there is")
 }
 
 // A log of years is replayed in the memory of its last days.
 func TestReplayRemovesEvictedDeliveries(t *testing.T) {
 	r := NewReplay(counting.DefaultSettings())
 	apply := func(id string, day int) {
-		at := codecs.MinEventTime + int64(day)*int64(24*time.Hour)
-		delivered, _ := codecs.BuiltinLifecycle().Parse("DELIVERED")
-		event := codecs.Event{DeliveryID: id, Status: delivered, OccurredAt: at}
-		require.Equal(t, counting.Applied, r.Apply(&codecs.Record{Key: id, Timestamp: at}, &codecs.Decoded{Event: event}, false).Result)
+		at := input.MinEventTime + int64(day)*int64(24*time.Hour)
+		delivered, _ := model.BuiltinLifecycle().Parse("DELIVERED")
+		event := model.Event{DeliveryID: id, Status: delivered, OccurredAt: at}
+		require.Equal(t, counting.Applied, r.Apply(&input.Record{Key: id, Timestamp: at}, &input.Decoded{Event: event}, false).Result)
 	}
 	apply("a", 0)
 	first := weak.Make(r.p.index.entries.get("a"))
@@ -276,8 +278,8 @@ func TestReplayRemovesEvictedDeliveries(t *testing.T) {
 func TestARowOfAReplayStaysAsItWas(t *testing.T) {
 	r := NewReplay(counting.DefaultSettings())
 	apply := func(eventID string) {
-		event := codecs.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: codecs.MinEventTime}
-		require.Equal(t, counting.Applied, r.Apply(&codecs.Record{Key: "a", Timestamp: codecs.MinEventTime}, &codecs.Decoded{Event: event}, false).Result)
+		event := model.Event{DeliveryID: "a", EventID: eventID, Status: 1, OccurredAt: input.MinEventTime}
+		require.Equal(t, counting.Applied, r.Apply(&input.Record{Key: "a", Timestamp: input.MinEventTime}, &input.Decoded{Event: event}, false).Result)
 	}
 	apply("e1")
 	before := r.Row("a")

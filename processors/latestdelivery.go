@@ -3,9 +3,9 @@ package processors
 import (
 	"github.com/lovoo/goka"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // latestDelivery is the first Goka processor. It folds events into a table with one row per delivery
@@ -48,7 +48,7 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	old, _ := ctx.Value().(*delivery) // nil if the delivery is unknown or was evicted
 	known := old.storedRow()
 	if l.settings.MayHaveEnded(known, in.event, &l.stream) {
-		ending, _ := ctx.Join(l.endings).(*codecs.Row)
+		ending, _ := ctx.Join(l.endings).(*model.Row)
 		known = l.settings.Recall(known, ending)
 	}
 
@@ -79,7 +79,7 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 }
 
 // updateNamed stores the named attributes after a record that adds nothing else. No count changes.
-func (l *latestDelivery) updateNamed(ctx goka.Context, old *delivery, values codecs.NamedAttributes) {
+func (l *latestDelivery) updateNamed(ctx goka.Context, old *delivery, values model.NamedAttributes) {
 	if values == old.row.Named {
 		return
 	}
@@ -96,7 +96,7 @@ func (l *latestDelivery) updateNamed(ctx goka.Context, old *delivery, values cod
 }
 
 // updateEnding stores what an event adds to a delivery that stays ended. No count changes.
-func (l *latestDelivery) updateEnding(ctx goka.Context, in *eventMessage, ending, merged *codecs.Row) {
+func (l *latestDelivery) updateEnding(ctx goka.Context, in *eventMessage, ending, merged *model.Row) {
 	if in.verdict.Result == counting.Applied {
 		in.verdict.Result = counting.Duplicate // it repeats the outcome
 	}
@@ -149,11 +149,11 @@ func (l *latestDelivery) retractAndAdd(old, next *delivery) {
 
 // summarizeChange emits a summary when a delivery closes, or when a closed one changes, reopens or is removed.
 // known is the row of old together with its ending; both may be nil.
-func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known *codecs.Row, next *delivery) {
+func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known *model.Row, next *delivery) {
 	if old != nil && old.summaryDue() {
 		l.emitSummary(ctx, old)
 	}
-	next.row.Summarized = codecs.Closing{}
+	next.row.Summarized = model.Closing{}
 	switch {
 	case next.Closed && old != nil && old.Closing() == next.Closing() && l.settings.SameSummary(old.row, next.row, next.Closing()):
 		next.row.Summarized = next.Closing() // another summary would say the same
@@ -163,7 +163,7 @@ func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known 
 }
 
 // reopens reports whether next, which is live or removed, had an outcome before. A new delivery of a reused ID had none.
-func (l *latestDelivery) reopens(old *delivery, known *codecs.Row, next *delivery) bool {
+func (l *latestDelivery) reopens(old *delivery, known *model.Row, next *delivery) bool {
 	if known == nil || next.row.History == "" {
 		return old != nil && old.Closed && !old.Removed
 	}

@@ -11,11 +11,12 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
@@ -40,7 +41,7 @@ func settingsOf(r referencemodel.Rules) *counting.Settings {
 
 // partitionState is all that one partition says after some records.
 type partitionState struct {
-	Rows   map[string]codecs.Row
+	Rows   map[string]model.Row
 	Counts map[string]map[string]int64 // by scope and status; closed ones have their terminal status
 	Stream counting.StreamTime
 }
@@ -49,11 +50,11 @@ type partitionState struct {
 type reader struct {
 	*processors.Replay
 	settings *counting.Settings
-	decoder  *codecs.Decoder
+	decoder  *input.Decoder
 }
 
 func newReader(s *counting.Settings) *reader {
-	d, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	d, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	if err != nil {
 		panic(err)
 	}
@@ -63,8 +64,8 @@ func newReader(s *counting.Settings) *reader {
 func (r *reader) read(records ...processorstest.Record) []counting.Verdict {
 	var verdicts []counting.Verdict
 	for _, rec := range records {
-		var d codecs.Decoded
-		record := codecs.Record{Key: rec.Key, Value: rec.Value, Timestamp: rec.Timestamp.UnixNano()}
+		var d input.Decoded
+		record := input.Record{Key: rec.Key, Value: rec.Value, Timestamp: rec.Timestamp.UnixNano()}
 		r.decoder.Decode(&record, &d)
 		verdicts = append(verdicts, r.Apply(&record, &d, false))
 	}
@@ -73,14 +74,14 @@ func (r *reader) read(records ...processorstest.Record) []counting.Verdict {
 
 // readCovered reads and returns the records of which the reference model says that nothing is lost.
 func (r *reader) readCovered(rules referencemodel.Rules, records []processorstest.Record) (read []processorstest.Record) {
-	model, coverage := referencemodel.New(rules), countingtest.ModelCoverage{}
+	reference, coverage := referencemodel.New(rules), countingtest.ModelCoverage{}
 	for i, e := range processorstest.Entries(r.decoder, records) {
-		if coverage.Admit(model, e) {
-			model.Apply(e)
+		if coverage.Admit(reference, e) {
+			reference.Apply(e)
 			read = append(read, records[i])
 		}
 	}
-	read = slices.DeleteFunc(read, func(rec processorstest.Record) bool { return model.Recalled(rec.Key) })
+	read = slices.DeleteFunc(read, func(rec processorstest.Record) bool { return reference.Recalled(rec.Key) })
 	if len(read) < len(records) { // stream time differs without the others
 		return r.readCovered(rules, read)
 	}
@@ -89,7 +90,7 @@ func (r *reader) readCovered(rules referencemodel.Rules, records []processorstes
 }
 
 func (r *reader) state() partitionState {
-	s := partitionState{map[string]codecs.Row{}, map[string]map[string]int64{}, r.StreamTime()}
+	s := partitionState{map[string]model.Row{}, map[string]map[string]int64{}, r.StreamTime()}
 	for id, row := range r.Rows() {
 		s.Rows[id] = *row
 	}
@@ -228,8 +229,8 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 		settings := settingsOf(version)
 		records := processorstest.Records(60).Draw(t, "records")
 		r := newReader(settings)
-		newest := map[string]codecs.Row{}
-		lastWatermark := int64(codecs.None)
+		newest := map[string]model.Row{}
+		lastWatermark := int64(model.None)
 		for i, rec := range records {
 			r.read(rec)
 			if r.StreamTime().Horizon < lastWatermark {
@@ -267,7 +268,7 @@ func TestLawPartitionsDoNotMatter(t *testing.T) {
 		one := newReader(settings)
 		one.read(records...)
 		want := one.state()
-		got := partitionState{Rows: map[string]codecs.Row{}, Counts: map[string]map[string]int64{}, Stream: want.Stream}
+		got := partitionState{Rows: map[string]model.Row{}, Counts: map[string]map[string]int64{}, Stream: want.Stream}
 		many := make([]*reader, n)
 		for i := range many {
 			many[i] = newReader(settings)

@@ -11,7 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -33,13 +35,13 @@ func TestExampleOfTheCountingPageIsTrue(t *testing.T) {
 		at, err := time.Parse("2 Jan 15:04 2006", cells[3]+" 2026")
 		require.NoError(t, err)
 		arrived = max(arrived, at.UnixNano())
-		event := codecs.Event{DeliveryID: cells[1], OccurredAt: at.UnixNano()}
+		event := model.Event{DeliveryID: cells[1], OccurredAt: at.UnixNano()}
 		var known bool
 		event.Status, known = settings.Lifecycle.Parse(cells[2])
 		require.True(t, known, row)
 		event.Hash = settings.Lifecycle.HashEvent(&event)
 
-		verdict := replay.Apply(&codecs.Record{Key: cells[1], Timestamp: arrived}, &codecs.Decoded{Event: event}, false)
+		verdict := replay.Apply(&input.Record{Key: cells[1], Timestamp: arrived}, &input.Decoded{Event: event}, false)
 
 		result := verdict.Result.String()
 		if verdict.Reason != "" {
@@ -52,7 +54,7 @@ func TestExampleOfTheCountingPageIsTrue(t *testing.T) {
 }
 
 // formatTime returns the counts of all deliveries as the page has them.
-func formatTime(scopes []codecs.ScopeCounts) (live, closed string) {
+func formatTime(scopes []model.ScopeCounts) (live, closed string) {
 	var alive, ended []string
 	for _, scope := range scopes {
 		for _, c := range scope.Counts {
@@ -76,15 +78,15 @@ func TestSummaryOfTheManualIsSent(t *testing.T) {
 	example, _, _ = strings.Cut(example, "```")
 	settings := counting.DefaultSettings()
 	replay := processors.NewReplay(settings)
-	var end codecs.Closing
+	var end model.Closing
 	for _, step := range []struct{ status, at string }{{"CREATED", "01:00"}, {"PICKED_UP", "01:12"}, {"DELIVERED", "01:30"}} {
 		at, err := time.Parse("2006-01-02 15:04", "2026-11-30 "+step.at)
 		require.NoError(t, err)
-		event := codecs.Event{DeliveryID: "D-1", OccurredAt: at.UnixNano()}
+		event := model.Event{DeliveryID: "D-1", OccurredAt: at.UnixNano()}
 		event.Status, _ = settings.Lifecycle.Parse(step.status)
-		event.Attributes[codecs.OrderID], event.Attributes[codecs.Region] = "O-77", "seoul"
-		replay.Apply(&codecs.Record{Key: "D-1", Timestamp: at.UnixNano()}, &codecs.Decoded{Event: event}, false)
-		end = codecs.Closing{Status: event.Status, ClosedAt: event.OccurredAt}
+		event.Attributes[model.OrderID], event.Attributes[model.Region] = "O-77", "seoul"
+		replay.Apply(&input.Record{Key: "D-1", Timestamp: at.UnixNano()}, &input.Decoded{Event: event}, false)
+		end = model.Closing{Status: event.Status, ClosedAt: event.OccurredAt}
 	}
 	require.JSONEq(t, example, string(codecs.AppendSummary(settings.Lifecycle, nil, "D-1", replay.Row("D-1"), end)))
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
@@ -70,7 +70,7 @@ func benchmarkMarket(b *testing.B, promised float64, span time.Duration) {
 	const events, epoch, batch = 1_000_000, 200_000, 64
 	records := market(b, events, events/6, promised, span)
 	s := counting.DefaultSettings()
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(b, err)
 	reads, written := 0, 0
 	b.ReportAllocs()

@@ -7,8 +7,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -19,7 +20,7 @@ type Metrics struct {
 	events      [counting.NumResults]prometheus.Counter
 	reread      prometheus.Counter
 	forwarded   prometheus.Counter
-	deadLetters map[codecs.Reason]prometheus.Counter
+	deadLetters map[model.Reason]prometheus.Counter
 	reopened    prometheus.Counter
 	abandoned   prometheus.Counter
 	lost        prometheus.Counter
@@ -48,7 +49,7 @@ func delayBuckets() []float64 {
 
 // NewMetrics registers the metrics with reg, which may be nil. All series exist from the start
 // with value 0, so that Prometheus sees the first increase.
-func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
+func NewMetrics(reg prometheus.Registerer, l *model.Lifecycle) *Metrics {
 	f := promauto.With(reg)
 	events := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "deliverystat_events_total",
@@ -63,7 +64,7 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 		Help: "Status transitions of deliveries. A first event counts as from=none, and an eviction as to=none.",
 	}, []string{"from", "to"})
 	m := &Metrics{
-		deadLetters: map[codecs.Reason]prometheus.Counter{},
+		deadLetters: map[model.Reason]prometheus.Counter{},
 		reread:      events.WithLabelValues("reread"),
 		repairs:     newRepairMetric(f),
 		transitions: transitions,
@@ -96,7 +97,7 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 	for r := range counting.NumResults {
 		m.events[r] = events.WithLabelValues(r.String())
 	}
-	for _, r := range codecs.Reasons() {
+	for _, r := range model.Reasons() {
 		m.deadLetters[r] = deadLetters.WithLabelValues(string(r))
 	}
 	m.seriesOf(l)
@@ -104,14 +105,14 @@ func NewMetrics(reg prometheus.Registerer, l *codecs.Lifecycle) *Metrics {
 }
 
 // seriesOf returns the series of a lifecycle, and creates them at the first call.
-func (m *Metrics) seriesOf(l *codecs.Lifecycle) *statusSeries {
+func (m *Metrics) seriesOf(l *model.Lifecycle) *statusSeries {
 	if known, ok := m.byLifecycle.Load(l.Version()); ok {
 		return known.(*statusSeries)
 	}
 	series := &statusSeries{durations: m.durations.byRank(l)}
 	names := []string{NoStatus}
 	for s := range l.Len() {
-		names = append(names, l.Name(codecs.Status(s)))
+		names = append(names, l.Name(model.Status(s)))
 	}
 	for _, from := range names {
 		for _, to := range names {
@@ -159,11 +160,11 @@ const noStatus = -1
 
 // epochStats are the numbers of one epoch. They are added to the metrics at its commit.
 type epochStats struct {
-	lifecycle   *codecs.Lifecycle
+	lifecycle   *model.Lifecycle
 	statuses    int
-	abandon     codecs.Status
+	abandon     model.Status
 	results     [counting.NumResults]int64
-	reasons     map[codecs.Reason]int64
+	reasons     map[model.Reason]int64
 	transitions []int64 // (from+1) * (statuses+1) + to + 1
 	reread      int64
 	forwarded   int64
@@ -175,13 +176,13 @@ type epochStats struct {
 	durations   []duration
 }
 
-func newEpochStats(l *codecs.Lifecycle) epochStats {
+func newEpochStats(l *model.Lifecycle) epochStats {
 	n := l.Len()
 	return epochStats{
 		lifecycle:   l,
 		statuses:    n,
 		abandon:     l.Abandoned(),
-		reasons:     map[codecs.Reason]int64{},
+		reasons:     map[model.Reason]int64{},
 		transitions: make([]int64, (n+1)*(n+1)),
 	}
 }
@@ -244,7 +245,7 @@ func newRepairMetric(f promauto.Factory) repairMetric {
 		Name: "deliverystat_invalid_attributes_total",
 		Help: "Invalid optional fields of accepted events, by field and action: trimmed or dropped. Counted at commit; sum over replicas.",
 	}, []string{"field", "action"})}
-	m.add(records.RepairCounts{codecs.AllRepairs | codecs.ScheduleRepairs | codecs.ClosingRepairs | codecs.NamedRepairs: 0})
+	m.add(records.RepairCounts{input.AllRepairs | input.ScheduleRepairs | input.ClosingRepairs | input.NamedRepairs: 0})
 	return m
 }
 

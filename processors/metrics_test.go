@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -58,7 +58,7 @@ func TestEverySeriesStartsAtZero(t *testing.T) {
 	for _, result := range []string{"applied", "duplicate", "stale", "ignored", "dead_letter"} {
 		require.Zero(t, value(t, reg, "deliverystat_events_total", "result", result))
 	}
-	for _, reason := range codecs.Reasons() {
+	for _, reason := range model.Reasons() {
 		require.Zero(t, value(t, reg, "deliverystat_dead_letters_total", "reason", string(reason)))
 	}
 	require.Zero(t, value(t, reg, "deliverystat_transitions_total", "from", "none", "to", "CREATED"))

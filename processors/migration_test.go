@@ -9,9 +9,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -19,7 +20,7 @@ import (
 func (f *firstStage) unmigrate(version int) {
 	row := f.checkpointRow()
 	require.NoError(f.t, countingtest.Unmigrate(row, version))
-	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
+	f.table[model.ProgressKey] = stored.AppendProgress(nil, row)
 	clear(f.side)
 	if f.cfg.Rollout == nil { // as in serve
 		f.cfg.Rollout, _ = processors.NewRollout(nil)
@@ -39,13 +40,13 @@ func TestAPartitionIsMigratedByItsFirstCommit(t *testing.T) {
 		require.Equal(t, countingtest.WithoutOutcomeSettings(rememberingSettings().Values()), f.checkpointRow().Settings, "version %d", version)
 		require.Empty(t, cmp.Diff(rows, f.deliveries()))
 		require.Equal(t, counts, told(f.tallies()))
-		require.Equal(t, []codecs.Cause{"profile_changed"}, f.causes(), "the earlier version has dropped the promises")
+		require.Equal(t, []model.Cause{"profile_changed"}, f.causes(), "the earlier version has dropped the promises")
 
 		f.produce(wire("B", "ASSIGNED", 60), wire("A", "CREATED", 0).arriving(60), wire("C", "CREATED", 47).arriving(60), wire("D", "CREATED", 2).arriving(60))
 		f.drain()
 
 		require.Equal(t, map[string]string{"B": "ASSIGNED", "D": "CREATED"}, f.statuses())
-		require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons(), "A was evicted without an ending, and must not become live")
+		require.Equal(t, []model.Reason{model.TooLate}, f.reasons(), "A was evicted without an ending, and must not become live")
 	}
 }
 
@@ -66,7 +67,7 @@ func TestAMigrationThatIsKilledBeforeItsCommitBeginsAgain(t *testing.T) {
 
 	require.Equal(t, map[string]string{"B": "ASSIGNED"}, f.statuses())
 	require.Equal(t, map[string]int64{"live ASSIGNED": 1}, told(f.tallies())[""])
-	require.Equal(t, []codecs.Cause{"profile_changed"}, f.causes())
+	require.Equal(t, []model.Cause{"profile_changed"}, f.causes())
 	require.Equal(t, migrated.SettingsLog, f.checkpointRow().SettingsLog)
 	require.Equal(t, migrated.Incidents, f.checkpointRow().Incidents, "a later incident would undo the acknowledgment")
 }
@@ -88,7 +89,7 @@ func TestAMigrationWritesPendingTombstones(t *testing.T) {
 
 	require.False(t, counting.NeedsMigration(f.checkpointRow().Settings))
 	require.False(t, f.checkpointRow().Deferred)
-	require.ElementsMatch(t, []string{codecs.ProgressKey, "D"}, slices.Collect(maps.Keys(f.table)))
+	require.ElementsMatch(t, []string{model.ProgressKey, "D"}, slices.Collect(maps.Keys(f.table)))
 	require.Equal(t, map[string]int64{"live CREATED": 1}, told(f.tallies())[""])
 }
 
@@ -115,7 +116,7 @@ func TestTheCountsContinueWhileThePartitionsAreMigrated(t *testing.T) {
 	require.True(t, f.restart(0, withLateness(time.Minute), false))
 
 	require.Len(t, counting.Unmigrated(f.rows()), 1)
-	require.False(t, codecs.Switching(f.published()))
+	require.False(t, model.Switching(f.published()))
 	require.True(t, f.counts.snapshot().Complete)
 	require.True(t, f.replicas[0].rollout.Settled(f.published(), f.owned(0)))
 
@@ -135,7 +136,7 @@ func TestATableThatComesBackWithoutItsEndingsReportsTheLoss(t *testing.T) {
 	for range 2 {
 		f.crash()
 		f.drain()
-		require.ElementsMatch(t, []codecs.Cause{"profile_changed", codecs.CauseEndingsMissing}, f.causes())
+		require.ElementsMatch(t, []model.Cause{"profile_changed", model.CauseEndingsMissing}, f.causes())
 	}
 }
 
@@ -143,9 +144,9 @@ func TestATableThatComesBackWithoutItsEndingsReportsTheLoss(t *testing.T) {
 func TestATableOfAnUnknownSemanticsVersionIsNeverOpened(t *testing.T) {
 	f := run(t, eternalSettings(), wire("a", "CREATED", 1))
 	row := f.checkpointRow()
-	row.Settings[len(row.Settings)-1] = codecs.Setting{Name: "rules", Value: "5"}
-	row.SettingsLog = codecs.NewSettingsLog([]codecs.NumberedSettings{{Number: 1, Values: row.Settings, Profile: f.cfg.Decoder.Definition()}})
-	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
+	row.Settings[len(row.Settings)-1] = model.Setting{Name: "rules", Value: "5"}
+	row.SettingsLog = model.NewSettingsLog([]model.NumberedSettings{{Number: 1, Values: row.Settings, Profile: f.cfg.Decoder.Definition()}})
+	f.table[model.ProgressKey] = stored.AppendProgress(nil, row)
 	want := []counting.SettingDifference{{Name: "rules", Stored: "5", Configured: "4"}}
 
 	for _, accept := range []bool{false, true} {
@@ -154,7 +155,7 @@ func TestATableOfAnUnknownSemanticsVersionIsNeverOpened(t *testing.T) {
 		require.ErrorAs(t, f.tryAssign(), &differ, "accept: %v", accept)
 		require.Equal(t, want, differ.Differences)
 
-		_, err := f.cfg.Settings.ChangeOf([]*codecs.Progress{nil, row})
+		_, err := f.cfg.Settings.ChangeOf([]*model.Progress{nil, row})
 		require.ErrorAs(t, err, &differ, "accept: %v", accept)
 		require.Equal(t, want, differ.Differences)
 	}

@@ -12,9 +12,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 	"deliverystat/notify"
 	"deliverystat/processors"
 	"deliverystat/views"
@@ -25,15 +28,15 @@ import (
 type monthDeployment struct {
 	*deployment
 	settings *counting.Settings
-	limits   *codecs.Limits
+	limits   *model.Limits
 	delay    time.Duration
 	unread   string // the source that has not been read to its end yet, if any
 
 	table        *monthTable
 	fold         *views.CountsFold
-	counts       *codecs.Counts
+	counts       *model.Counts
 	cache        *warnings.Cache
-	acknowledged []codecs.Incident
+	acknowledged []model.Incident
 	comparison   *comparison.Record
 
 	writer *notify.State
@@ -46,7 +49,7 @@ type monthDeployment struct {
 
 func newMonthDeployment(t *testing.T) *monthDeployment {
 	t.Helper()
-	p := newNotifyingDeployment(t, codecs.BuiltinLifecycle(), monthLimits(), monthDelay)
+	p := newNotifyingDeployment(t, model.BuiltinLifecycle(), monthLimits(), monthDelay)
 	for _, name := range []string{ownSource, slowSource, batchSource} {
 		p.addSource(name, p.profileOf(name, "status"))
 	}
@@ -54,7 +57,7 @@ func newMonthDeployment(t *testing.T) *monthDeployment {
 }
 
 // newNotifyingDeployment returns a deployment without sources. delay is --notify-delay.
-func newNotifyingDeployment(t *testing.T, l *codecs.Lifecycle, limits *codecs.Limits, delay time.Duration) *monthDeployment {
+func newNotifyingDeployment(t *testing.T, l *model.Lifecycle, limits *model.Limits, delay time.Duration) *monthDeployment {
 	t.Helper()
 	// Each round leaves much garbage beside a small heap, so the default would collect all the time.
 	percent := debug.SetGCPercent(400)
@@ -65,31 +68,31 @@ func newNotifyingDeployment(t *testing.T, l *codecs.Lifecycle, limits *codecs.Li
 	p.deployment = newDeployment(t, 0, 2, func(s *counting.Settings) {
 		*s = *counting.DefaultSettings()
 		s.Lifecycle = l
-		s.Dimensions = []codecs.Attribute{codecs.Service}
+		s.Dimensions = []model.Attribute{model.Service}
 		p.settings = s
 	})
-	p.table = &monthTable{p: p, live: map[string]codecs.Delivery{}}
+	p.table = &monthTable{p: p, live: map[string]model.Delivery{}}
 	p.restartWriter()
 	return p
 }
 
 // monthLimits returns the rules of the database as the desk stores them.
-func monthLimits() *codecs.Limits {
-	l := &codecs.Limits{Status: map[codecs.Status]time.Duration{}, AtRisk: &codecs.Limits{Status: map[codecs.Status]time.Duration{}}}
+func monthLimits() *model.Limits {
+	l := &model.Limits{Status: map[model.Status]time.Duration{}, AtRisk: &model.Limits{Status: map[model.Status]time.Duration{}}}
 	for _, name := range []string{"CREATED", "ASSIGNED", "PICKED_UP"} {
 		l.Status[status(name)] = parcelStuckAfter
-		l.Where = append(l.Where, codecs.ValueLimit{Status: status(name), Dimension: codecs.Service, Value: "food", After: foodStuckAfter})
+		l.Where = append(l.Where, model.ValueLimit{Status: status(name), Dimension: model.Service, Value: "food", After: foodStuckAfter})
 		l.AtRisk.Status[status(name)] = monthAtRiskWithin
 	}
-	l.Calendars = []codecs.ValueCalendar{
-		{Calendar: codecs.NewCalendar(time.UTC, func(date time.Time) bool { return !isMonthHoliday(date) })},
-		{Where: &codecs.DimensionValue{Dimension: codecs.Service, Value: "food"}},
+	l.Calendars = []model.ValueCalendar{
+		{Calendar: model.NewCalendar(time.UTC, func(date time.Time) bool { return !isMonthHoliday(date) })},
+		{Where: &model.DimensionValue{Dimension: model.Service, Value: "food"}},
 	}
 	return l
 }
 
 // addSource restarts the processors with one more source, which has one partition.
-func (p *monthDeployment) addSource(name string, profile *codecs.Profile) {
+func (p *monthDeployment) addSource(name string, profile *input.Profile) {
 	src := newSource(p.t)
 	src.partition, src.input.name, src.input.id = 0, name, name+"-1"
 	src.cfg.Source, src.cfg.Settings, src.cfg.Metrics = name, p.settings, nil
@@ -105,21 +108,21 @@ func (p *monthDeployment) source(name string) *source {
 }
 
 // profileOf returns a profile that has these paths for the status.
-func (p *monthDeployment) profileOf(name, statusPaths string) *codecs.Profile {
+func (p *monthDeployment) profileOf(name, statusPaths string) *input.Profile {
 	mapping := "{delivery_id: delivery_id, occurred_at: occurred_at, service: service, promised_by: promised_by, status: " + statusPaths + "}"
-	profile, err := codecs.ParseProfile([]byte("name: " + name + "\nevent: " + mapping))
+	profile, err := input.ParseProfile([]byte("name: " + name + "\nevent: " + mapping))
 	require.NoError(p.t, err)
 	return profile
 }
 
 // setProfile restarts the processors with a profile for a source.
-func (p *monthDeployment) setProfile(name string, profile *codecs.Profile) {
-	decoder, err := profile.NewSourceDecoder(codecs.FormatAuto, p.settings.Lifecycle)
+func (p *monthDeployment) setProfile(name string, profile *input.Profile) {
+	decoder, err := profile.NewSourceDecoder(input.FormatAuto, p.settings.Lifecycle)
 	require.NoError(p.t, err)
 	p.source(name).cfg.Decoder = decoder.AnyKey()
 
 	hash := p.inputs[0].cfg.SourcesHash + 1
-	decoders := map[string]*codecs.Decoder{}
+	decoders := map[string]*input.Decoder{}
 	for _, src := range p.sources {
 		src.cfg.SourcesHash = hash
 		decoders[src.cfg.Source] = src.cfg.Decoder
@@ -177,7 +180,7 @@ func (p *monthDeployment) health() *warnings.Facts {
 	return &warnings.Facts{
 		Counts: p.counts, Now: p.now, Calendar: warnings.GeneralCalendar(p.limits), Cache: p.cache,
 		Comparison:   p.comparison,
-		Acknowledged: func(in *codecs.Incident) bool { return slices.Contains(p.acknowledged, *in) },
+		Acknowledged: func(in *model.Incident) bool { return slices.Contains(p.acknowledged, *in) },
 		ReadUntil: func(source string) time.Time {
 			if source == p.unread {
 				return time.Time{}
@@ -188,7 +191,7 @@ func (p *monthDeployment) health() *warnings.Facts {
 }
 
 // round runs a round of the writer, and returns its records and the active warnings.
-func (p *monthDeployment) round(ctx context.Context) (written []codecs.Notification, active []codecs.Warning) {
+func (p *monthDeployment) round(ctx context.Context) (written []codecs.Notification, active []model.Warning) {
 	facts := &notify.Facts{Now: p.now, ReadUntil: p.now, Table: p.table, Limits: p.limits}
 	for _, src := range p.sources {
 		if src.cfg.Source == p.unread {
@@ -231,8 +234,8 @@ func (p *monthDeployment) noteWait(wait string) {
 // monthTable is a notify.Table of the rows that latest-delivery has committed.
 type monthTable struct {
 	p           *monthDeployment
-	live        map[string]codecs.Delivery // it stands for the index of the view
-	checkpoints [2]*codecs.Progress
+	live        map[string]model.Delivery // it stands for the index of the view
+	checkpoints [2]*model.Progress
 }
 
 // follow applies the changelog of a partition.
@@ -242,7 +245,7 @@ func (m *monthTable) follow(f *firstStage) {
 	}
 	m.checkpoints[f.partition] = f.checkpointRow()
 	for _, change := range f.log {
-		if change.Key != codecs.ProgressKey {
+		if change.Key != model.ProgressKey {
 			m.index(change.Key)
 		}
 	}
@@ -257,27 +260,27 @@ func (m *monthTable) index(id string) {
 	}
 }
 
-func (m *monthTable) Row(id string) (*codecs.Row, int32, *codecs.Progress, error) {
+func (m *monthTable) Row(id string) (*model.Row, int32, *model.Progress, error) {
 	f := m.p.inputOf(id)
 	checkpoint := m.checkpoints[f.partition]
-	row, err := m.p.settings.ReadRow(&codecs.RowBuffer{}, f.table[id])
+	row, err := m.p.settings.ReadRow(&stored.RowBuffer{}, f.table[id])
 	return row, f.partition, checkpoint, err
 }
 
-func (m *monthTable) Get(id string) (d codecs.Delivery, _ codecs.Reflected, found, ready bool) {
+func (m *monthTable) Get(id string) (d model.Delivery, _ model.Reflected, found, ready bool) {
 	if m.p.inputOf(id).table[id] != nil {
 		row, _, checkpoint, err := m.Row(id)
 		require.NoError(m.p.t, err)
 		d, found = m.p.settings.Delivery(id, row, checkpoint)
 	}
-	return d, codecs.Reflected{}, found, true
+	return d, model.Reflected{}, found, true
 }
 
-func (m *monthTable) Attention(_ context.Context, limits *codecs.Limits, now int64, yield func([]byte, codecs.Status, bool, codecs.Punctuality)) bool {
+func (m *monthTable) Attention(_ context.Context, limits *model.Limits, now int64, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
 	for id, d := range m.live {
 		stuck := limits.StuckAt(d.Status, &d.Attributes, d.Since, d.LastEventAt) < now
 		promise := limits.Punctuality(&d, now)
-		if stuck || promise != codecs.NotJudged {
+		if stuck || promise != model.NotJudged {
 			yield([]byte(id), d.Status, stuck, promise)
 		}
 	}

@@ -7,13 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -23,7 +24,7 @@ import (
 func (p *monthDeployment) requireAdvice(warningType, command string) {
 	p.t.Helper()
 	active := warnings.Of(p.health())
-	i := slices.IndexFunc(active, func(w codecs.Warning) bool { return w.Type == warningType })
+	i := slices.IndexFunc(active, func(w model.Warning) bool { return w.Type == warningType })
 	require.GreaterOrEqual(p.t, i, 0, "no %s at %s, only %v", warningType, p.now, active)
 	require.Contains(p.t, active[i].Detail, command)
 }
@@ -33,9 +34,9 @@ func (p *monthDeployment) publishReplacements(name string, wasRejected func(fake
 	src := p.source(name)
 	all, differing := map[string]*replacement.Record{}, map[string]bool{}
 	for _, record := range src.input.records {
-		var decoded codecs.Decoded
+		var decoded input.Decoded
 		src.cfg.Decoder.Decode(record.decodable(), &decoded)
-		require.Equal(p.t, codecs.IsEvent, decoded.Outcome, decoded.Detail)
+		require.Equal(p.t, input.IsEvent, decoded.Outcome, decoded.Detail)
 		r := all[record.key]
 		if r == nil {
 			r = &replacement.Record{Replacement: counting.Replacement{DeliveryID: record.key}}
@@ -85,8 +86,8 @@ func (p *monthDeployment) publishReports(name string) {
 	}
 }
 
-func settlementOf(row *codecs.Progress) *codecs.Report {
-	r := &codecs.Report{}
+func settlementOf(row *model.Progress) *model.Report {
+	r := &model.Report{}
 	for _, series := range row.Rejected {
 		all := ledger.Last(&series, series.Partition).Settlement(0)
 		all.Settled[0].From = 0
@@ -94,7 +95,7 @@ func settlementOf(row *codecs.Progress) *codecs.Report {
 	}
 	for _, in := range row.Incidents {
 		if in.Cause == warnings.CauseProfileChanged {
-			r.Repairs = append(r.Repairs, codecs.Repair{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To})
+			r.Repairs = append(r.Repairs, model.Repair{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To})
 		}
 	}
 	return r

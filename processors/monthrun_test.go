@@ -8,6 +8,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 const (
@@ -33,7 +34,7 @@ type monthRecord struct {
 }
 
 type monthWarning struct {
-	codecs.Warning
+	model.Warning
 	at time.Time
 }
 

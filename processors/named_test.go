@@ -11,10 +11,11 @@ import (
 	"github.com/tidwall/gjson"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/processors"
 )
@@ -33,7 +34,7 @@ func withdrawn(status string, at float64) fakeRecord {
 
 // repairing returns a repair of the courier that arrives at a second. Its stamp is above that of an ASSIGNED event at the same second.
 func repairing(id, text string, at float64) fakeRecord {
-	assigned, _ := codecs.BuiltinLifecycle().Parse("ASSIGNED")
+	assigned, _ := model.BuiltinLifecycle().Parse("ASSIGNED")
 	stamp := named.Above(named.Stamp{}, named.Stamp{At: sec(at), Rank: uint8(assigned)})
 	r := replacement.Repair{DeliveryID: id, Values: named.Of(named.Value{Name: "courier", Text: text, Stamp: stamp})}
 	return fakeRecord{key: id, value: r.Encode()}.arriving(at)
@@ -41,7 +42,7 @@ func repairing(id, text string, at float64) fakeRecord {
 
 // retractingKim returns a replacement that reads the event of second 10 again, which had the courier Kim.
 func retractingKim(add fakeRecord) fakeRecord {
-	codec, record := replacement.NewCodec(codecs.BuiltinLifecycle()), replacing(nil, add)
+	codec, record := replacement.NewCodec(model.BuiltinLifecycle()), replacing(nil, add)
 	r, err := codec.Decode(record.value)
 	if err != nil {
 		panic(err)
@@ -136,13 +137,13 @@ func TestTheCourierOfADelivery(t *testing.T) {
 
 // replayNative returns a replay, and a function that applies a record to it.
 func replayNative(t *rapid.T, s *counting.Settings) (*processors.Replay, func(fakeRecord) counting.Verdict) {
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	replay := processors.NewReplay(s)
 	return replay, func(r fakeRecord) counting.Verdict {
-		record, decoded := &codecs.Record{Key: r.key, Value: r.value, Timestamp: r.timestamp.UnixNano()}, &codecs.Decoded{}
+		record, decoded := &input.Record{Key: r.key, Value: r.value, Timestamp: r.timestamp.UnixNano()}, &input.Decoded{}
 		decoder.Decode(record, decoded)
-		require.NotEqual(t, codecs.IsRefused, decoded.Outcome)
+		require.NotEqual(t, input.IsRefused, decoded.Outcome)
 		return replay.Apply(record, decoded, false)
 	}
 }
@@ -197,7 +198,7 @@ func TestPropertyNamedAttributesAreEqualInAnyOrder(t *testing.T) {
 		return wire("a", status, float64(rapid.IntRange(0, 3).Draw(t, "at")), members...)
 	})
 	testtier.Check(t, func(t *rapid.T) {
-		after := func(records []fakeRecord) codecs.NamedAttributes {
+		after := func(records []fakeRecord) model.NamedAttributes {
 			replay, apply := replayNative(t, rememberingSettings())
 			for _, r := range records {
 				apply(r)

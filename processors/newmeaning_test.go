@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // A changed abandon-after gives what a rebuild gives, in either direction and
@@ -42,7 +42,7 @@ func TestPropertyAnotherAbandonAfterGivesWhatARebuildGives(t *testing.T) {
 	})
 }
 
-func lastEvent(d codecs.Delivery) (last int64) {
+func lastEvent(d model.Delivery) (last int64) {
 	for _, times := range d.Timeline {
 		last = max(last, times.Last)
 	}
@@ -52,7 +52,7 @@ func lastEvent(d codecs.Delivery) (last int64) {
 // A shorter lateness evicts rows at the restart: the eviction watermark is raised over them
 // as if stream time had done it.
 func TestAShorterLatenessRaisesTheWatermark(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []model.Reason) {
 		f := run(t, s, wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 1*hour), wire("x", "CREATED", 10*hour))
 		shorter := *s
 		shorter.Lateness = 5 * time.Hour
@@ -90,7 +90,7 @@ func TestADimensionRemovedAndAddedAgain(t *testing.T) {
 	require.Equal(t, counts{"": {"live ASSIGNED": 1, "closed DELIVERED": 1}}, count())
 
 	again := without
-	again.Dimensions = []codecs.Attribute{codecs.Region}
+	again.Dimensions = []model.Attribute{model.Region}
 	f.reconfigure(&again)
 	require.Equal(t, counts{"": {"live ASSIGNED": 1, "closed DELIVERED": 1}, "region=daegu": {"live ASSIGNED": 1}, "region=busan": {"closed DELIVERED": 1}}, count())
 }
@@ -98,16 +98,16 @@ func TestADimensionRemovedAndAddedAgain(t *testing.T) {
 // A status that is renamed, and a name that gets a meaning, are those of the rows
 // that are there too: nothing re-opens, and all is as after a rebuild.
 func TestAnotherLifecycleIsThatOfTheRowsToo(t *testing.T) {
-	with := func(statuses ...codecs.StatusInfo) *counting.Settings {
-		l, err := codecs.NewLifecycle(statuses)
+	with := func(statuses ...model.StatusInfo) *counting.Settings {
+		l, err := model.NewLifecycle(statuses)
 		require.NoError(t, err)
 		s := daySettings()
 		s.Lifecycle = l
 		return s
 	}
-	before := with(codecs.StatusInfo{Name: "CREATED"}, codecs.StatusInfo{Name: "MOVING", Aliases: []string{"RIDING", "GLIDING"}}, codecs.StatusInfo{Name: "DELIVERED", Terminal: true})
-	after := with(codecs.StatusInfo{Name: "CREATED"}, codecs.StatusInfo{Name: "RIDING"}, codecs.StatusInfo{Name: "MOVING"},
-		codecs.StatusInfo{Name: "DONE", Terminal: true, Aliases: []string{"DELIVERED", "COMPLETED"}})
+	before := with(model.StatusInfo{Name: "CREATED"}, model.StatusInfo{Name: "MOVING", Aliases: []string{"RIDING", "GLIDING"}}, model.StatusInfo{Name: "DELIVERED", Terminal: true})
+	after := with(model.StatusInfo{Name: "CREATED"}, model.StatusInfo{Name: "RIDING"}, model.StatusInfo{Name: "MOVING"},
+		model.StatusInfo{Name: "DONE", Terminal: true, Aliases: []string{"DELIVERED", "COMPLETED"}})
 	records := []fakeRecord{
 		wire("a", "CREATED", 0), wire("a", "DELIVERED", 2), wire("a", "DELIVERED", 3),
 		wire("b", "CREATED", 0), wire("b", "COMPLETED", 2),

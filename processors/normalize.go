@@ -9,7 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
@@ -26,7 +26,7 @@ type NormalizeConfig struct {
 	Topics   Topics
 	Source   string // topic
 	Settings *counting.Settings
-	Decoder  *codecs.Decoder    // of the records of the source; their keys do not matter
+	Decoder  *input.Decoder     // of the records of the source; their keys do not matter
 	Schemas  republish.Schemas  // deserializes records that have a schema; nil for none
 	Metrics  *republish.Metrics // default: counted and not exported
 	Now      func() time.Time

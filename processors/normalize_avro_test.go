@@ -12,9 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/schemas"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // countingSchemas counts the records that are converted whole, and the attempts to project one.
@@ -23,14 +24,14 @@ type countingSchemas struct {
 	whole, attempts, projected int
 }
 
-func (s *countingSchemas) OpenRecord(r *kafka.Record, to *codecs.Record) (codecs.Reason, string) {
+func (s *countingSchemas) OpenRecord(r *kafka.Record, to *input.Record) (model.Reason, string) {
 	s.whole++
 	return s.Registry.OpenRecord(r, to)
 }
 
-func (s *countingSchemas) Projector(p *codecs.Projection) func(*kafka.Record, *codecs.Record) bool {
+func (s *countingSchemas) Projector(p *input.Projection) func(*kafka.Record, *input.Record) bool {
 	project := s.Registry.Projector(p)
-	return func(r *kafka.Record, to *codecs.Record) bool {
+	return func(r *kafka.Record, to *input.Record) bool {
 		s.attempts++
 		ok := project(r, to)
 		if ok {
@@ -56,9 +57,9 @@ func registryWith(t *testing.T, schema string) *countingSchemas {
 func readParcels(t *testing.T, schema string, records ...fakeRecord) (*source, *countingSchemas) {
 	t.Helper()
 	src, registry := newSource(t, records...), registryWith(t, schema)
-	profile, err := codecs.ParseProfile([]byte("name: parcels\nevent: {delivery_id: id, status: state, occurred_at: $record, region: tags.zone}"))
+	profile, err := input.ParseProfile([]byte("name: parcels\nevent: {delivery_id: id, status: state, occurred_at: $record, region: tags.zone}"))
 	require.NoError(t, err)
-	decoder, err := profile.NewDecoder(codecs.FormatAuto)
+	decoder, err := profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	src.cfg.Schemas, src.cfg.Decoder = registry, decoder.AnyKey()
 	src.assign()

@@ -14,10 +14,11 @@ import (
 	"github.com/tidwall/gjson"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/records"
 )
@@ -26,13 +27,13 @@ import (
 type source struct {
 	*fakeRuntime
 	cfg     processors.NormalizeConfig
-	decoder *codecs.Decoder
+	decoder *input.Decoder
 	metrics *prometheus.Registry
 }
 
 func newSource(t failer, records ...fakeRecord) *source {
 	s := shortSettings()
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	src := &source{decoder: decoder.AnyKey(), metrics: prometheus.NewRegistry()}
 	src.cfg = processors.NormalizeConfig{
@@ -71,7 +72,7 @@ func TestNormalizeRepublishesByDeliveryID(t *testing.T) {
 	require.Equal(t, "orders", string(letters[0].Headers[records.HeaderTopic]))
 	require.Equal(t, "5", string(letters[0].Headers[records.HeaderPartition]))
 	require.Equal(t, "1", string(letters[0].Headers[records.HeaderOffset]))
-	require.Equal(t, string(codecs.Unreadable), string(letters[0].Headers[records.HeaderReason]))
+	require.Equal(t, string(model.Unreadable), string(letters[0].Headers[records.HeaderReason]))
 
 	require.NoError(t, testutil.GatherAndCompare(src.metrics, strings.NewReader(`
 # HELP deliverystat_source_events_total Records read from a source, by result. Counted at commit; sum over replicas.
@@ -80,7 +81,7 @@ deliverystat_source_events_total{result="dead_letter",source="orders"} 1
 deliverystat_source_events_total{result="ignored",source="orders"} 1
 deliverystat_source_events_total{result="republished",source="orders"} 1
 `), "deliverystat_source_events_total"))
-	require.Equal(t, 1.0, value(t, src.metrics, "deliverystat_dead_letters_total", "reason", string(codecs.Unreadable)))
+	require.Equal(t, 1.0, value(t, src.metrics, "deliverystat_dead_letters_total", "reason", string(model.Unreadable)))
 	require.Zero(t, value(t, src.metrics, "deliverystat_events_total", "result", "dead_letter"), "nothing was read from the input")
 }
 
@@ -143,7 +144,7 @@ func TestNormalizeRejectsTheFutureOfTheSource(t *testing.T) {
 	src.assign()
 	src.drain()
 	require.Empty(t, src.events())
-	require.Equal(t, string(codecs.Future), string(src.to("delivery-events-dead-letter")[0].Headers[records.HeaderReason]))
+	require.Equal(t, string(model.Future), string(src.to("delivery-events-dead-letter")[0].Headers[records.HeaderReason]))
 }
 
 func TestNormalizeReportsTrimmedRecords(t *testing.T) {
@@ -166,8 +167,8 @@ deliverystat_source_lost_total{source="orders"} 1
 // record.
 func TestPropertyNormalizeIsExactlyOnce(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
-		input := anyInput(t, rapid.IntRange(1, 30).Draw(t, "n"))
-		src := newSource(t, input...)
+		republished := anyInput(t, rapid.IntRange(1, 30).Draw(t, "n"))
+		src := newSource(t, republished...)
 		src.assign()
 		t.Repeat(map[string]func(*rapid.T){
 			"consume": func(t *rapid.T) { src.consume(rapid.IntRange(1, 8).Draw(t, "records")) },
@@ -193,10 +194,10 @@ func TestPropertyNormalizeIsExactlyOnce(t *testing.T) {
 		}
 		src.drain()
 
-		events, letters := map[string]codecs.Decoded{}, map[string]codecs.Reason{}
+		events, letters := map[string]input.Decoded{}, map[string]model.Reason{}
 		for _, rec := range src.events() {
-			var d codecs.Decoded
-			src.decoder.Decode(&codecs.Record{Key: rec.Key, Value: rec.Value}, &d)
+			var d input.Decoded
+			src.decoder.Decode(&input.Record{Key: rec.Key, Value: rec.Value}, &d)
 			offset := string(rec.Headers[records.HeaderSourceOffset])
 			require.NotContains(t, events, offset, "twice")
 			events[offset] = d
@@ -204,12 +205,12 @@ func TestPropertyNormalizeIsExactlyOnce(t *testing.T) {
 		for _, rec := range src.to("delivery-events-dead-letter") {
 			offset := string(rec.Headers[records.HeaderOffset])
 			require.NotContains(t, letters, offset, "twice")
-			letters[offset] = codecs.Reason(rec.Headers[records.HeaderReason])
+			letters[offset] = model.Reason(rec.Headers[records.HeaderReason])
 		}
-		wantEvents, wantLetters := map[string]codecs.Decoded{}, map[string]codecs.Reason{}
-		for i, rec := range input {
-			var d codecs.Decoded
-			src.decoder.Decode(&codecs.Record{Key: rec.key, Value: rec.value}, &d)
+		wantEvents, wantLetters := map[string]input.Decoded{}, map[string]model.Reason{}
+		for i, rec := range republished {
+			var d input.Decoded
+			src.decoder.Decode(&input.Record{Key: rec.key, Value: rec.value}, &d)
 			switch v := src.cfg.Settings.ValidateEvent(&d, rec.timestamp.UnixNano(), false); v.Result {
 			case counting.Ignored:
 			case counting.Refused:
@@ -228,9 +229,9 @@ const listProfile = "name: list\nevent: {events: events}\n"
 
 func newListSource(t failer, records ...fakeRecord) *source {
 	src := newSource(t, records...)
-	profile, err := codecs.ParseProfile([]byte(listProfile))
+	profile, err := input.ParseProfile([]byte(listProfile))
 	require.NoError(t, err)
-	decoder, err := profile.NewSourceDecoder(codecs.FormatAuto, src.cfg.Settings.Lifecycle)
+	decoder, err := profile.NewSourceDecoder(input.FormatAuto, src.cfg.Settings.Lifecycle)
 	require.NoError(t, err)
 	src.decoder = decoder.AnyKey()
 	src.cfg.Decoder = src.decoder
@@ -255,7 +256,7 @@ func TestNormalizeTakesSeveralEventsOfOneRecord(t *testing.T) {
 	require.Len(t, letters, 1)
 	require.Equal(t, "1", string(letters[0].Headers[records.HeaderSourceIndex]))
 	require.Equal(t, "0", string(letters[0].Headers[records.HeaderOffset]))
-	require.Equal(t, string(codecs.InvalidTime), string(letters[0].Headers[records.HeaderReason]))
+	require.Equal(t, string(model.InvalidTime), string(letters[0].Headers[records.HeaderReason]))
 	require.Equal(t, `{"batch":7,"events":[`+broken+`]}`, string(letters[0].Value), "what is sent back is this one alone")
 	require.Equal(t, 1.0, value(t, src.metrics, "deliverystat_source_events_total", "result", "ignored", "source", "orders"))
 }

@@ -8,8 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest/companytest"
 )
 
@@ -69,16 +70,16 @@ func runPaging(t *testing.T, w *pagingWorld, withJob bool) *pagingRun {
 
 func newCompanyDeployment(t *testing.T, w *pagingWorld) *monthDeployment {
 	t.Helper()
-	profile, err := codecs.ParseProfile([]byte(w.Profile()))
+	profile, err := input.ParseProfile([]byte(w.Profile()))
 	require.NoError(t, err)
-	limits := &codecs.Limits{Status: map[codecs.Status]time.Duration{}}
+	limits := &model.Limits{Status: map[model.Status]time.Duration{}}
 	for _, name := range w.Live {
 		live, _ := profile.Lifecycle().Lookup(name)
 		limits.Status[live] = w.stuckAfter
 	}
 	if len(w.DaysOff) > 0 {
 		works := func(date time.Time) bool { return !slices.Contains(w.DaysOff, date.Weekday()) }
-		limits.Calendars = []codecs.ValueCalendar{{Calendar: codecs.NewCalendar(w.Zone, works)}}
+		limits.Calendars = []model.ValueCalendar{{Calendar: model.NewCalendar(w.Zone, works)}}
 	}
 	p := newNotifyingDeployment(t, profile.Lifecycle(), limits, time.Minute)
 	p.now = w.start
@@ -87,7 +88,7 @@ func newCompanyDeployment(t *testing.T, w *pagingWorld) *monthDeployment {
 }
 
 // operate does what the warnings and the command status say. The operator knows whether the company was closed.
-func (m *pagingRun) operate(active []codecs.Warning) {
+func (m *pagingRun) operate(active []model.Warning) {
 	now := m.p.now
 	isWeekday := now.Weekday() != time.Saturday && now.Weekday() != time.Sunday
 	inOffice := isWeekday && 9 <= now.Hour() && now.Hour() < 18
@@ -112,12 +113,12 @@ func (m *pagingRun) operate(active []codecs.Warning) {
 }
 
 // watchAlerts notes when an alert about the source begins to fire without an outage.
-func (m *pagingRun) watchAlerts(active []codecs.Warning) {
+func (m *pagingRun) watchAlerts(active []model.Warning) {
 	now := m.p.now
 	if m.p.behind <= alertAfter-alertFor {
 		m.notBehindAt = now
 	}
-	fires := now.Sub(m.notBehindAt) > max(alertFor, m.round) || slices.ContainsFunc(active, func(w codecs.Warning) bool {
+	fires := now.Sub(m.notBehindAt) > max(alertFor, m.round) || slices.ContainsFunc(active, func(w model.Warning) bool {
 		return w.Type == warnings.SourceSilent || w.Type == warnings.SourceGap
 	})
 	if fires && !m.fires && !m.explainsAlert(now) {

@@ -8,12 +8,13 @@ import (
 
 	"github.com/lovoo/goka"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/health/feed"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/monitor"
 )
 
@@ -53,21 +54,21 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 	p.ctx = txContext{assignment: &exactlyonce.Assignment{}, record: &kafka.Record{}, emit: p.addSummary}
 	p.ended.codec = s.NewEndingCodec()
 	p.ctx.join, p.ctx.emitJoined = p.joinEnding, p.addEnding
-	p.ended.recent, p.replacements = newRecentEndings(codecs.None), replacement.NewCodec(s.Lifecycle)
+	p.ended.recent, p.replacements = newRecentEndings(model.None), replacement.NewCodec(s.Lifecycle)
 	return p
 }
 
 // process handles one record, in the order of "Steps for each record" in doc.go.
 // The verdict is valid until the next call.
-func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced bool) (*counting.Verdict, error) {
+func (p *partition) process(rec *input.Record, d *input.Decoded, misplaced bool) (*counting.Verdict, error) {
 	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
 	msg.change = feed.Change{}
-	if d.Outcome == codecs.IsIgnored && replacement.Is(rec.Value) {
+	if d.Outcome == input.IsIgnored && replacement.Is(rec.Value) {
 		msg.event = nil
 		verdict, err := p.replace(rec)
 		msg.verdict = verdict
-		p.running.stats.count(&msg.verdict, codecs.None)
+		p.running.stats.count(&msg.verdict, model.None)
 		return &msg.verdict, err
 	}
 	msg.event, msg.record, msg.verdict = &d.Event, rec, p.settings.ValidateEvent(d, rec.Timestamp, misplaced)
@@ -93,7 +94,7 @@ func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced boo
 }
 
 // Row implements monitor.Table. The row is valid until the next one is read.
-func (p *partition) Row(id string) (*codecs.Row, error) {
+func (p *partition) Row(id string) (*model.Row, error) {
 	e, err := p.find(id)
 	if err != nil {
 		return nil, err
@@ -108,7 +109,7 @@ func (p *partition) IsLive(id string) bool {
 }
 
 // load returns the key, the entry and the row of a delivery for a callback. The last two are nil if the table lacks it.
-func (p *partition) load(id string) (key string, e *entry, row *codecs.Row, err error) {
+func (p *partition) load(id string) (key string, e *entry, row *model.Row, err error) {
 	if e, err = p.find(id); err != nil {
 		return "", nil, nil, err
 	}
@@ -187,7 +188,7 @@ func (p *partition) summarize(e *entry) error {
 
 // call runs a callback for a key, and stores what it has written. e is nil if the table lacks the key.
 // row is the row of e, or nil if the callback does not need it.
-func (p *partition) call(callback goka.ProcessCallback, key string, e *entry, row *codecs.Row, msg any) (written bool, err error) {
+func (p *partition) call(callback goka.ProcessCallback, key string, e *entry, row *model.Row, msg any) (written bool, err error) {
 	var value any
 	if e != nil {
 		d := &p.scratch.value
@@ -228,7 +229,7 @@ func (p *partition) insert(key string, d *delivery) {
 }
 
 // update replaces the value of e. oldRow is nil if it was not loaded.
-func (p *partition) update(e *entry, oldRow *codecs.Row, d *delivery) {
+func (p *partition) update(e *entry, oldRow *model.Row, d *delivery) {
 	p.running.stats.transition(counted(e.state()), counted(d.RowState))
 	p.unknown.Remove(e.key, e.status)
 	p.unknown.Set(e.key, d.RowState, d.row, p.settings.Lifecycle)
@@ -272,7 +273,7 @@ func (p *partition) remove(e *entry) error {
 func (p *partition) restoreAll(rows iter.Seq2[string, []byte], backlog bool) error {
 	var evicted []*entry
 	for key, value := range rows {
-		if key == codecs.ProgressKey {
+		if key == model.ProgressKey {
 			continue
 		}
 		e, err := p.restore(key, value, backlog)
@@ -323,7 +324,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 }
 
 // storedDelivery returns the value of a committed row, without its scopes.
-func (p *partition) storedDelivery(row *codecs.Row, at counting.StreamTime) delivery {
+func (p *partition) storedDelivery(row *model.Row, at counting.StreamTime) delivery {
 	return delivery{RowState: p.settings.RowState(row, at), orderTime: p.settings.GreatestOrderTime(row), held: p.settings.IsHeld(row), row: row}
 }
 

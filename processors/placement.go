@@ -3,9 +3,9 @@ package processors
 import (
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // placement decides whether a checkpoint row gets the entry [counting.PlacedByID]. The zero value never adds it.
@@ -31,9 +31,9 @@ func (p *placement) add(id string) {
 }
 
 // describe returns the entries of a checkpoint row, given the other ones.
-func (p *placement) describe(others []codecs.Setting) []codecs.Setting {
+func (p *placement) describe(others []model.Setting) []model.Setting {
 	if !p.byID {
 		return others
 	}
-	return append(slices.Clip(others), codecs.Setting{Name: counting.PlacedByID, Value: "true"})
+	return append(slices.Clip(others), model.Setting{Name: counting.PlacedByID, Value: "true"})
 }

@@ -15,10 +15,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/notify"
 	"deliverystat/views"
 )
@@ -47,20 +47,20 @@ func TestPromisesSilenceAndStaysEqualThoseOfTheUnboundedModel(t *testing.T) {
 
 // withPromises moves a scenario by some hours, and lets its events state and revise promises and starts.
 func (g generator) withPromises(sc scenario, later int) scenario {
-	var events []*codecs.Event
+	var events []*model.Event
 	for _, st := range sc.steps {
 		if !slices.Contains(events, st.event) {
 			events = append(events, st.event)
 		}
 	}
-	slices.SortStableFunc(events, func(a, b *codecs.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
-	stated, changed, often := map[string]*codecs.ScheduleTimes{}, map[*codecs.Event]*codecs.Event{}, oneOf(g, 30, 100)
+	slices.SortStableFunc(events, func(a, b *model.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	stated, changed, often := map[string]*model.ScheduleTimes{}, map[*model.Event]*model.Event{}, oneOf(g, 30, 100)
 	for i, original := range events {
 		e := new(*original)
 		e.OccurredAt += int64(later) * int64(time.Hour)
 		ahead := func(hours ...int) int64 { return e.OccurredAt + int64(oneOf(g, hours...))*int64(time.Hour) }
 		if stated[e.DeliveryID] == nil || g.percent(25) { // distinct, so that no promise returns after the ID is reused
-			stated[e.DeliveryID] = &codecs.ScheduleTimes{PromisedBy: ahead(0, 1, 3, 30, 100) + int64(i*g.IntN(2)), StartsAt: ahead(-1, 5, 48, 3*week)}
+			stated[e.DeliveryID] = &model.ScheduleTimes{PromisedBy: ahead(0, 1, 3, 30, 100) + int64(i*g.IntN(2)), StartsAt: ahead(-1, 5, 48, 3*week)}
 		}
 		if g.percent(often) {
 			e.PromisedBy = stated[e.DeliveryID].PromisedBy
@@ -79,13 +79,13 @@ func (g generator) withPromises(sc scenario, later int) scenario {
 
 // deskRules are the same rules for the views, and for the model by region.
 type deskRules struct {
-	limits *codecs.Limits
+	limits *model.Limits
 	model  func(region string) referencemodel.Desk
 }
 
 func someDesks(t *testing.T) (all []deskRules) {
-	everyStatus := func(threshold time.Duration) *codecs.Limits {
-		l := &codecs.Limits{Status: map[codecs.Status]time.Duration{}}
+	everyStatus := func(threshold time.Duration) *model.Limits {
+		l := &model.Limits{Status: map[model.Status]time.Duration{}}
 		for s := range status("DELIVERED") {
 			l.Status[s] = threshold
 		}
@@ -105,16 +105,16 @@ func someDesks(t *testing.T) (all []deskRules) {
 		limits := everyStatus(general.StuckAfter)
 		limits.Silence, limits.AtRisk = everyStatus(general.SilentAfter), everyStatus(general.AtRiskWithin)
 		for s := range status("DELIVERED") {
-			limits.Where = append(limits.Where, codecs.ValueLimit{Status: s, Dimension: codecs.Region, Value: "jeju", After: jeju.StuckAfter})
-			limits.AtRisk.Where = append(limits.AtRisk.Where, codecs.ValueLimit{Status: s, Dimension: codecs.Region, Value: "jeju"})
+			limits.Where = append(limits.Where, model.ValueLimit{Status: s, Dimension: model.Region, Value: "jeju", After: jeju.StuckAfter})
+			limits.AtRisk.Where = append(limits.AtRisk.Where, model.ValueLimit{Status: s, Dimension: model.Region, Value: "jeju"})
 		}
 		if name != "" {
 			general.Working, jeju.Working = working, working
-			limits.Calendars = []codecs.ValueCalendar{{Calendar: codecs.NewCalendar(zone, working)}}
+			limits.Calendars = []model.ValueCalendar{{Calendar: model.NewCalendar(zone, working)}}
 		}
 		if i%2 == 1 {
 			jeju.Working = nil
-			limits.Calendars = append(limits.Calendars, codecs.ValueCalendar{Where: &codecs.DimensionValue{Dimension: codecs.Region, Value: "JEJU"}})
+			limits.Calendars = append(limits.Calendars, model.ValueCalendar{Where: &model.DimensionValue{Dimension: model.Region, Value: "JEJU"}})
 		}
 		all = append(all, deskRules{limits, func(region string) referencemodel.Desk {
 			if region == "jeju" {
@@ -164,30 +164,30 @@ func (v *tableView) follow(f *firstStage) {
 	var changes []tablestore.Change
 	before := v.rows[f.partition]
 	for _, key := range slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(f.table))))) {
-		if key != codecs.ProgressKey && !bytes.Equal(before[key], f.table[key]) {
+		if key != model.ProgressKey && !bytes.Equal(before[key], f.table[key]) {
 			changes = append(changes, tablestore.Change{Key: key, Value: f.table[key]})
 		}
 	}
 	v.rows[f.partition] = maps.Clone(f.table)
-	v.sink.Applied(f.partition, append(changes, tablestore.Change{Key: codecs.ProgressKey, Value: f.table[codecs.ProgressKey]}))
+	v.sink.Applied(f.partition, append(changes, tablestore.Change{Key: model.ProgressKey, Value: f.table[model.ProgressKey]}))
 }
 
 // check compares deliveries, lists and counts with the model, shortly after the newest event and days later.
 func (v *tableView) check(desk deskRules) {
-	newest := v.model.EventTime()
-	if newest == codecs.None {
+	newest := v.reference.EventTime()
+	if newest == model.None {
 		return
 	}
-	all := v.model.Deliveries()
+	all := v.reference.Deliveries()
 	for id, want := range all {
 		got, _, found, _ := v.deliveries.Get(id)
 		if !found {
 			continue
 		}
 		require.Equal(v.t, want.ScheduleTimes, got.ScheduleTimes, id)
-		require.False(v.t, got.Partial && !v.ended[id] && len(v.model.Events(id)) <= 18, "the stays of %s are partial below the limit", id)
-		if !got.Partial && !tiesAgainstRank(v.model.Events(id)) {
-			require.Equal(v.t, v.model.Stays(id), got.Stays, "stays of %s", id)
+		require.False(v.t, got.Partial && !v.ended[id] && len(v.reference.Events(id)) <= 18, "the stays of %s are partial below the limit", id)
+		if !got.Partial && !tiesAgainstRank(v.reference.Events(id)) {
+			require.Equal(v.t, v.reference.Stays(id), got.Stays, "stays of %s", id)
 		}
 		v.reached.count("recurring status", !got.Partial && len(got.Stays) > len(got.Timeline)+1)
 		v.reached.count("partial stays", got.Partial)
@@ -200,38 +200,38 @@ func (v *tableView) check(desk deskRules) {
 
 // tiesAgainstRank reports whether sequences order two events of one time against their ranks. Rows keep that
 // order only if one of them arrives while the other is the latest.
-func tiesAgainstRank(events []codecs.Event) bool {
-	return slices.ContainsFunc(events, func(a codecs.Event) bool {
-		return slices.ContainsFunc(events, func(b codecs.Event) bool {
+func tiesAgainstRank(events []model.Event) bool {
+	return slices.ContainsFunc(events, func(a model.Event) bool {
+		return slices.ContainsFunc(events, func(b model.Event) bool {
 			return a.OccurredAt == b.OccurredAt && (a.Sequence < b.Sequence || !a.Sequenced && b.Sequenced) && a.Status > b.Status
 		})
 	})
 }
 
-func (v *tableView) checkAt(desk deskRules, all map[string]codecs.Delivery, now int64) {
-	since := v.model.Rules.ClosedSince(v.model.EventTime())
+func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now int64) {
+	since := v.reference.Rules.ClosedSince(v.reference.EventTime())
 	want, lists := map[string]int32{}, map[string][]string{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		d := all[id]
 		if d.Closed && d.ClosedAt < since {
 			continue
 		}
-		rules := desk.model(d.Attributes[codecs.Region])
-		is := v.model.Judge(id, rules, now)
+		rules := desk.model(d.Attributes[model.Region])
+		is := v.reference.Judge(id, rules, now)
 		for verdict, holds := range map[string]bool{
 			"stuck": is.Stuck, "overdue": is.Overdue, "at risk": is.AtRisk, "on time": is.OnTime, "late": is.Late,
 			"live": !d.Closed, "closed": d.Closed, "with promise": !d.Closed && d.PromisedBy != 0,
 		} {
 			if v.reached.count(verdict, holds); holds {
-				want[fmt.Sprint(d.Attributes[codecs.Region], d.Status, verdict)]++
+				want[fmt.Sprint(d.Attributes[model.Region], d.Status, verdict)]++
 				lists[verdict] = append(lists[verdict], id)
 			}
 		}
 		v.countPaths(d, rules, is, now)
 	}
 
-	groups, ready := v.deliveries.Groups(context.Background(), &codecs.GroupQuery{
-		By: [][]codecs.Attribute{{codecs.Region}}, Limits: desk.limits, Now: now, Promises: true,
+	groups, ready := v.deliveries.Groups(context.Background(), &model.GroupQuery{
+		By: [][]model.Attribute{{model.Region}}, Limits: desk.limits, Now: now, Promises: true,
 	})
 	require.True(v.t, ready)
 	require.Equal(v.t, since, groups.Window.Since)
@@ -243,31 +243,31 @@ func (v *tableView) checkAt(desk deskRules, all map[string]codecs.Delivery, now 
 				"live": g.Stays[s].Live, "closed": p.Closed, "with promise": p.WithPromise,
 			} {
 				if n != 0 {
-					got[fmt.Sprint(g.Values[0], codecs.Status(s), verdict)] = n
+					got[fmt.Sprint(g.Values[0], model.Status(s), verdict)] = n
 				}
 			}
 		}
 	}
 	require.Equal(v.t, want, got, "counts at hour %d", hourOf(now))
 
-	stuckAt := func(d *codecs.Delivery) int64 {
+	stuckAt := func(d *model.Delivery) int64 {
 		return desk.limits.StuckAt(d.Status, &d.Attributes, max(d.Since, d.StartsAt), max(d.LastEventAt, d.StartsAt))
 	}
-	v.checkList(lists["stuck"], codecs.LiveQuery{Stuck: desk.limits, Now: now, Order: codecs.ByExcess}, stuckAt)
-	v.checkList(lists["stuck"], codecs.LiveQuery{Stuck: desk.limits, Now: now, Order: codecs.ByRecency}, func(d *codecs.Delivery) int64 { return -stuckAt(d) })
-	v.checkList(lists["overdue"], codecs.LiveQuery{Promise: codecs.Overdue, Now: now, Order: codecs.ByRecency}, func(d *codecs.Delivery) int64 { return -d.PromisedBy })
-	v.checkList(lists["at risk"], codecs.LiveQuery{Promise: codecs.AtRisk, Margins: desk.limits.AtRisk, Now: now, Order: codecs.ByPromise},
-		func(d *codecs.Delivery) int64 { return d.PromisedBy })
+	v.checkList(lists["stuck"], model.LiveQuery{Stuck: desk.limits, Now: now, Order: model.ByExcess}, stuckAt)
+	v.checkList(lists["stuck"], model.LiveQuery{Stuck: desk.limits, Now: now, Order: model.ByRecency}, func(d *model.Delivery) int64 { return -stuckAt(d) })
+	v.checkList(lists["overdue"], model.LiveQuery{Promise: model.Overdue, Now: now, Order: model.ByRecency}, func(d *model.Delivery) int64 { return -d.PromisedBy })
+	v.checkList(lists["at risk"], model.LiveQuery{Promise: model.AtRisk, Margins: desk.limits.AtRisk, Now: now, Order: model.ByPromise},
+		func(d *model.Delivery) int64 { return d.PromisedBy })
 	for _, id := range lists["live"] {
 		d, _, _, _ := v.deliveries.Get(id)
 		require.Equal(v.t, slices.Contains(lists["stuck"], id), stuckAt(&d) < now, "stuck_at of %s", id)
-		require.Equal(v.t, slices.Contains(lists["at risk"], id), desk.limits.Punctuality(&d, now) == codecs.AtRisk, "promise of %s", id)
+		require.Equal(v.t, slices.Contains(lists["at risk"], id), desk.limits.Punctuality(&d, now) == model.AtRisk, "promise of %s", id)
 	}
 	v.checkNotifications(lists, desk.limits, time.Unix(0, now))
 }
 
 // checkNotifications requires that a first round raises what the lists have, and that the index then agrees with it.
-func (v *tableView) checkNotifications(lists map[string][]string, limits *codecs.Limits, now time.Time) {
+func (v *tableView) checkNotifications(lists map[string][]string, limits *model.Limits, now time.Time) {
 	state, got := notify.NewState(v.scenario.settings.Lifecycle, 0), map[string][]string{}
 	for range 2 {
 		facts := &notify.Facts{Now: now, ReadUntil: now, CompleteUntil: now, Table: v.deliveries, Limits: limits}
@@ -283,7 +283,7 @@ func (v *tableView) checkNotifications(lists map[string][]string, limits *codecs
 	}
 }
 
-func (v *tableView) countPaths(d codecs.Delivery, rules referencemodel.Desk, is referencemodel.Verdicts, now int64) {
+func (v *tableView) countPaths(d model.Delivery, rules referencemodel.Desk, is referencemodel.Verdicts, now int64) {
 	v.reached.count("late only by the first promise", is.Late && d.ClosedAt <= d.PromisedBy)
 	if d.Closed {
 		return
@@ -292,14 +292,14 @@ func (v *tableView) countPaths(d codecs.Delivery, rules referencemodel.Desk, is 
 	talkative.SilentAfter, everyDay.Working = 0, nil
 	_, then := time.Unix(0, d.Since).In(rules.Zone).Zone()
 	_, offset := time.Unix(0, now).In(rules.Zone).Zone()
-	v.reached.count("stuck only by silence", is.Stuck && !v.model.Judge(d.ID, talkative, now).Stuck)
-	v.reached.count("saved by a non-working day", !is.Stuck && v.model.Judge(d.ID, everyDay, now).Stuck)
+	v.reached.count("stuck only by silence", is.Stuck && !v.reference.Judge(d.ID, talkative, now).Stuck)
+	v.reached.count("saved by a non-working day", !is.Stuck && v.reference.Judge(d.ID, everyDay, now).Stuck)
 	v.reached.count("saved by a start", !is.Stuck && d.StartsAt > now && now-d.Since > int64(week*time.Hour))
 	v.reached.count("waiting across a daylight saving change", !is.Stuck && rules.Working != nil && then != offset)
 }
 
 // checkList requires that the pages of a list have these IDs, in ascending order of a key.
-func (v *tableView) checkList(want []string, q codecs.LiveQuery, key func(*codecs.Delivery) int64) {
+func (v *tableView) checkList(want []string, q model.LiveQuery, key func(*model.Delivery) int64) {
 	var ids []string
 	var keys []int64
 	for q.Limit = 2; ; {

@@ -12,12 +12,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -85,7 +86,7 @@ func anyRecord(t *rapid.T, now float64) fakeRecord {
 
 // expectation is the state of a table after a number of records.
 type expectation struct {
-	deliveries map[string]codecs.Delivery
+	deliveries map[string]model.Delivery
 	stream     counting.StreamTime
 	counts     counts
 }
@@ -96,11 +97,11 @@ func expectations(t failer, f *firstStage) []expectation {
 	s, replay := f.cfg.Settings, processors.NewReplay(f.cfg.Settings)
 	expect := func() expectation {
 		deliveries := deliveriesOf(t, s, replay)
-		return expectation{deliveries, replay.StreamTime(), countDeliveries(s, deliveries, codecs.None)}
+		return expectation{deliveries, replay.StreamTime(), countDeliveries(s, deliveries, model.None)}
 	}
 	all := []expectation{expect()}
 	for _, rec := range f.input.records {
-		var d codecs.Decoded
+		var d input.Decoded
 		f.cfg.Decoder.Decode(rec.decodable(), &d)
 		replay.Apply(rec.decodable(), &d, kafka.Hasher(s.KeyPartitioner).Misplaced([]byte(rec.key), f.partition, f.partitions))
 		all = append(all, expect())
@@ -109,10 +110,10 @@ func expectations(t failer, f *firstStage) []expectation {
 }
 
 // deliveriesOf returns the rows of a replay as readers see them.
-func deliveriesOf(t failer, s *counting.Settings, replay *processors.Replay) map[string]codecs.Delivery {
-	at, deliveries := replay.StreamTime(), map[string]codecs.Delivery{}
-	checkpointRow := &codecs.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
-	checkpointRow.Endings = codecs.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil}
+func deliveriesOf(t failer, s *counting.Settings, replay *processors.Replay) map[string]model.Delivery {
+	at, deliveries := replay.StreamTime(), map[string]model.Delivery{}
+	checkpointRow := &model.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
+	checkpointRow.Endings = model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil}
 	checkpointRow.Settings = s.Values()
 	for id, row := range replay.Rows() {
 		require.Equal(t, row, replay.Row(id))
@@ -125,16 +126,16 @@ func deliveriesOf(t failer, s *counting.Settings, replay *processors.Replay) map
 
 // entryOf is a record as the model reads it.
 func entryOf(_ failer, f *firstStage, rec fakeRecord) referencemodel.Entry {
-	var d codecs.Decoded
+	var d input.Decoded
 	f.cfg.Decoder.Decode(rec.decodable(), &d)
 	_, accepted := rec.headers["deliverystat.accept_late"]
 	e := referencemodel.Entry{Timestamp: rec.timestamp.UnixNano(), AcceptLate: accepted}
 	switch {
-	case d.Outcome == codecs.IsRefused:
+	case d.Outcome == input.IsRefused:
 		e.Reason = d.Reason
-	case d.Outcome == codecs.IsIgnored:
+	case d.Outcome == input.IsIgnored:
 	case kafka.Murmur2.Partition([]byte(rec.key), f.partitions) != f.partition:
-		e.Reason = codecs.WrongPartition
+		e.Reason = model.WrongPartition
 	default:
 		e.Event = &d.Event
 	}
@@ -261,7 +262,7 @@ func TestPropertyVerdicts(t *testing.T) {
 		for _, rec := range f.input.records {
 			fmt.Fprintf(&log, "\n%s %s %s", rec.timestamp.Format("04:05.0"), rec.value, rec.headers)
 			want := m.Apply(entryOf(t, f, rec))
-			var d codecs.Decoded
+			var d input.Decoded
 			record := rec.decodable()
 			f.cfg.Decoder.Decode(record, &d)
 			got := replay.Apply(record, &d, false)

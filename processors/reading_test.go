@@ -7,11 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/closings"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/records"
 	"deliverystat/views"
@@ -26,7 +28,7 @@ type firstStage struct {
 }
 
 func newFirstStage(t failer, s *counting.Settings, records ...fakeRecord) *firstStage {
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	f := &firstStage{now: epochStart}
 	f.cfg = processors.LatestDeliveryConfig{
@@ -63,21 +65,21 @@ func (f *firstStage) produce(records ...fakeRecord) {
 }
 
 // checkpointRow is the committed checkpoint row.
-func (f *firstStage) checkpointRow() *codecs.Progress {
-	p, err := codecs.ReadProgress(f.table[codecs.ProgressKey])
+func (f *firstStage) checkpointRow() *model.Progress {
+	p, err := stored.ReadProgress(f.table[model.ProgressKey])
 	require.NoError(f.t, err)
 	return p
 }
 
 // deliveries are the committed rows as readers see them.
-func (f *firstStage) deliveries() map[string]codecs.Delivery {
-	deliveries := map[string]codecs.Delivery{}
+func (f *firstStage) deliveries() map[string]model.Delivery {
+	deliveries := map[string]model.Delivery{}
 	checkpointRow := f.checkpointRow()
 	for key, value := range f.table {
-		if key == codecs.ProgressKey {
+		if key == model.ProgressKey {
 			continue
 		}
-		row, err := f.cfg.Settings.ReadRow(&codecs.RowBuffer{}, value)
+		row, err := f.cfg.Settings.ReadRow(&stored.RowBuffer{}, value)
 		require.NoError(f.t, err)
 		if d, ok := f.cfg.Settings.Delivery(key, row, checkpointRow); ok {
 			deliveries[key] = referencemodel.Modelled(d)
@@ -87,16 +89,16 @@ func (f *firstStage) deliveries() map[string]codecs.Delivery {
 }
 
 // endings are the committed endings that have not expired.
-func (f *firstStage) endings() map[string]*codecs.Row {
-	endings, checkpointRow := map[string]*codecs.Row{}, f.checkpointRow()
+func (f *firstStage) endings() map[string]*model.Row {
+	endings, checkpointRow := map[string]*model.Row{}, f.checkpointRow()
 	for key, value := range f.side {
-		if key == codecs.ProgressKey {
+		if key == model.ProgressKey {
 			continue
 		}
 		ending, err := f.cfg.Settings.NewEndingCodec().Decode(value, checkpointRow.Endings.Generation, checkpointRow.Endings.Reach)
 		require.NoError(f.t, err)
 		if ending != nil {
-			endings[codecs.EndingID(key)] = ending
+			endings[stored.EndingID(key)] = ending
 		}
 	}
 	return endings
@@ -114,17 +116,17 @@ func (f *firstStage) statuses() map[string]string {
 // rowKeys are the keys of the committed rows, evicted ones included.
 func (f *firstStage) rowKeys() []string {
 	keys := slices.Sorted(maps.Keys(f.table))
-	return slices.DeleteFunc(keys, func(k string) bool { return k == codecs.ProgressKey })
+	return slices.DeleteFunc(keys, func(k string) bool { return k == model.ProgressKey })
 }
 
 // tallies are all tallies that were committed, without the buckets that window_test.go is about.
-func (f *firstStage) tallies() []*codecs.Tally {
-	var tallies []*codecs.Tally
+func (f *firstStage) tallies() []*model.Tally {
+	var tallies []*model.Tally
 	for _, rec := range f.to(f.cfg.Topics.Tallies) {
-		t, err := codecs.ReadTally(rec.Value)
+		t, err := stored.ReadTally(rec.Value)
 		require.NoError(f.t, err)
 		require.Equal(f.t, processors.TallyKey(t.Partition), rec.Key)
-		t.Scopes = slices.DeleteFunc(t.Scopes, func(sc codecs.ScopeCounts) bool { return closings.Reserved(sc.Scope) })
+		t.Scopes = slices.DeleteFunc(t.Scopes, func(sc model.ScopeCounts) bool { return closings.Reserved(sc.Scope) })
 		tallies = append(tallies, t)
 	}
 	return tallies
@@ -134,10 +136,10 @@ func (f *firstStage) tallies() []*codecs.Tally {
 func (f *firstStage) letters() []emittedRecord { return f.to(f.cfg.Topics.DeadLetters) }
 
 // reasons are the reasons of the dead letters, in order.
-func (f *firstStage) reasons() []codecs.Reason {
-	var reasons []codecs.Reason
+func (f *firstStage) reasons() []model.Reason {
+	var reasons []model.Reason
 	for _, rec := range f.letters() {
-		reasons = append(reasons, codecs.Reason(rec.Headers[records.HeaderReason]))
+		reasons = append(reasons, model.Reason(rec.Headers[records.HeaderReason]))
 	}
 	return reasons
 }
@@ -146,7 +148,7 @@ func (f *firstStage) reasons() []codecs.Reason {
 // before it.
 type counts map[string]map[string]int64
 
-func (c counts) add(scope string, list []codecs.StatusCount) {
+func (c counts) add(scope string, list []model.StatusCount) {
 	if c[scope] == nil {
 		c[scope] = map[string]int64{}
 	}
@@ -161,7 +163,7 @@ func (c counts) add(scope string, list []codecs.StatusCount) {
 }
 
 // told are the counts that the tallies of one partition add up to.
-func told(tallies []*codecs.Tally) counts {
+func told(tallies []*model.Tally) counts {
 	c := counts{}
 	for _, t := range tallies {
 		if t.Full && t.Part == 0 {
@@ -178,26 +180,26 @@ func told(tallies []*codecs.Tally) counts {
 }
 
 // recount counts the committed rows one by one.
-func (f *firstStage) recount() counts { return f.recountFrom(codecs.None) }
+func (f *firstStage) recount() counts { return f.recountFrom(model.None) }
 
 // recountFrom leaves out the deliveries that closed before since.
 func (f *firstStage) recountFrom(since int64) counts {
 	return countDeliveries(f.cfg.Settings, f.deliveries(), since)
 }
 
-func countDeliveries(s *counting.Settings, deliveries map[string]codecs.Delivery, since int64) counts {
+func countDeliveries(s *counting.Settings, deliveries map[string]model.Delivery, since int64) counts {
 	c := counts{processors.AllScope: {}}
 	for _, d := range deliveries {
 		if d.Closed && d.ClosedAt < since {
 			continue
 		}
-		n := codecs.StatusCount{Status: s.Lifecycle.Name(d.Status), Live: 1}
+		n := model.StatusCount{Status: s.Lifecycle.Name(d.Status), Live: 1}
 		if d.Closed {
 			n.Live, n.Closed = 0, 1
 		}
-		c.add(processors.AllScope, []codecs.StatusCount{n})
+		c.add(processors.AllScope, []model.StatusCount{n})
 		for _, dim := range s.Dimensions {
-			c.add(processors.DimensionScope(dim, d.Attributes[dim]), []codecs.StatusCount{n})
+			c.add(processors.DimensionScope(dim, d.Attributes[dim]), []model.StatusCount{n})
 		}
 	}
 	return c
@@ -219,9 +221,9 @@ func newSecondStage(t failer, partitions int32) *secondStage {
 }
 
 // feed appends tallies to the input.
-func (s *secondStage) feed(tallies ...*codecs.Tally) {
+func (s *secondStage) feed(tallies ...*model.Tally) {
 	for _, t := range tallies {
-		s.feedRaw(processors.TallyKey(t.Partition), codecs.AppendTally(nil, t))
+		s.feedRaw(processors.TallyKey(t.Partition), stored.AppendTally(nil, t))
 	}
 }
 
@@ -230,7 +232,7 @@ func (s *secondStage) feedRaw(key string, value []byte) {
 }
 
 // snapshot is what a reader of the changelog sees at its end.
-func (s *secondStage) snapshot() *codecs.Counts {
+func (s *secondStage) snapshot() *model.Counts {
 	c, err := views.NewCountsFold(7).Apply(s.log)
 	require.NoError(s.t, err)
 	return c

@@ -3,8 +3,8 @@ package processors
 import (
 	"hash/maphash"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 const (
@@ -40,7 +40,7 @@ func (r *recentEndings) add(id string, at *counting.StreamTime) {
 }
 
 // excludes reports whether it is certain that no ending affects e, which can begin a delivery.
-func (r *recentEndings) excludes(e *codecs.Event) bool {
+func (r *recentEndings) excludes(e *model.Event) bool {
 	bits := r.bits(e.DeliveryID)
 	has := func(filter *[filterBits / 64]uint64) bool {
 		return filter[bits[0]/64]>>(bits[0]%64)&(filter[bits[1]/64]>>(bits[1]%64))&1 == 1

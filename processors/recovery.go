@@ -9,10 +9,11 @@ import (
 
 	"github.com/lovoo/goka"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/monitor"
 )
 
@@ -83,7 +84,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 }
 
 // recordReadings records how each topic is read from now on, and an incident if what the partition has counted was read otherwise.
-func (d *deliveryState) recordReadings(row *codecs.Progress, readings replacement.Readings) {
+func (d *deliveryState) recordReadings(row *model.Progress, readings replacement.Readings) {
 	recorded := replacement.RecordedIn(row)
 	changed := readings.Changed(recorded)
 	if former := d.table.former; d.table.changed && (former == nil || d.settings.ChangeFrom(former).Reread) {
@@ -100,37 +101,37 @@ func (d *deliveryState) recordReadings(row *codecs.Progress, readings replacemen
 		r.recovered(d.assignment.Partition, own)
 	}
 	maps.Copy(recorded, readings) // a source that was removed may come back with another profile
-	d.described = append(d.described, codecs.Setting{Name: replacement.Recorded, Value: recorded.String()})
+	d.described = append(d.described, model.Setting{Name: replacement.Recorded, Value: recorded.String()})
 }
 
 // describe sets what checkpoint rows tell commands about the past of the table.
-func (d *deliveryState) describe(row *codecs.Progress, in *exactlyonce.Input) {
+func (d *deliveryState) describe(row *model.Progress, in *exactlyonce.Input) {
 	switch {
 	case row == nil && in.LogStart > 0:
-		d.described = []codecs.Setting{{Name: counting.BegunAt, Value: strconv.FormatInt(d.cfg.Now().UnixNano(), 10)}}
+		d.described = []model.Setting{{Name: counting.BegunAt, Value: strconv.FormatInt(d.cfg.Now().UnixNano(), 10)}}
 	case row != nil:
-		d.described = slices.DeleteFunc(slices.Clone(row.Described), func(s codecs.Setting) bool { return s.Name != counting.BegunAt })
-		if row.TopicID != in.TopicID || counting.ValueOf(row.Described, codecs.FormerInput) != "" {
-			d.described = append(d.described, codecs.Setting{Name: codecs.FormerInput, Value: "true"})
+		d.described = slices.DeleteFunc(slices.Clone(row.Described), func(s model.Setting) bool { return s.Name != counting.BegunAt })
+		if row.TopicID != in.TopicID || counting.ValueOf(row.Described, model.FormerInput) != "" {
+			d.described = append(d.described, model.Setting{Name: model.FormerInput, Value: "true"})
 		}
 		if d.truncation.happened || counting.WasTruncated(row) {
-			d.described = append(d.described, codecs.Setting{Name: counting.TruncatedInput, Value: "true"})
+			d.described = append(d.described, model.Setting{Name: counting.TruncatedInput, Value: "true"})
 		}
 	}
 }
 
 // recoverEndings checks that the endings belong to the table.
-func (d *deliveryState) recoverEndings(checkpointRow *codecs.Progress) error {
+func (d *deliveryState) recoverEndings(checkpointRow *model.Progress) error {
 	lost, err := d.endingsLog.recover(d.partition, d.assignment, checkpointRow)
 	if lost {
 		d.log.Error("the endings of the table are missing", "topic", d.cfg.Topics.Endings)
-		d.monitor.Add(codecs.Incident{Cause: codecs.CauseEndingsMissing, Partition: d.assignment.Partition, At: d.cfg.Now().UnixNano()})
+		d.monitor.Add(model.Incident{Cause: model.CauseEndingsMissing, Partition: d.assignment.Partition, At: d.cfg.Now().UnixNano()})
 	}
 	return err
 }
 
 // restoreRows rebuilds the index and the counts from the table.
-func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *codecs.Progress) error {
+func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *model.Progress) error {
 	a := d.assignment
 	d.partition = newPartition(settings, d.cfg.CachedRows/int(max(1, a.Partitions)), d.committedRow)
 	d.placement = newPlacement(settings, a.Partition, a.Partitions)
@@ -156,7 +157,7 @@ func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *
 }
 
 // recordSettings prepares what checkpoint rows and tallies say about the settings.
-func (d *deliveryState) recordSettings(row *codecs.Progress, start inputStart) {
+func (d *deliveryState) recordSettings(row *model.Progress, start inputStart) {
 	switch {
 	case start.reason == startTopicRecreated:
 		d.table.Begin(0)
@@ -166,18 +167,18 @@ func (d *deliveryState) recordSettings(row *codecs.Progress, start inputStart) {
 		d.settingsLog = row.SettingsLog
 	}
 	if d.settingsLog == "" {
-		d.settingsLog = codecs.NewSettingsLog(d.table.Entries)
+		d.settingsLog = model.NewSettingsLog(d.table.Entries)
 	}
 	d.settingsState = d.cfg.stateOf(&d.table.SettingsLog)
 }
 
 // readCheckpointRow returns the committed checkpoint row, or nil if there is none.
-func readCheckpointRow(table exactlyonce.Table) (*codecs.Progress, error) {
-	value, err := table.Get(codecs.ProgressKey)
+func readCheckpointRow(table exactlyonce.Table) (*model.Progress, error) {
+	value, err := table.Get(model.ProgressKey)
 	if value == nil || err != nil {
 		return nil, err //nolint:wrapcheck // names the store
 	}
-	checkpointRow, err := codecs.ReadProgress(value)
+	checkpointRow, err := stored.ReadProgress(value)
 	if err != nil {
 		return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 	}
@@ -185,7 +186,7 @@ func readCheckpointRow(table exactlyonce.Table) (*codecs.Progress, error) {
 }
 
 // startAt makes reading begin at start, and logs why if that is unusual.
-func (d *deliveryState) startAt(start inputStart, row *codecs.Progress, in *exactlyonce.Input) {
+func (d *deliveryState) startAt(start inputStart, row *model.Progress, in *exactlyonce.Input) {
 	in.Start, in.Lost, d.running.stats.lost = start.offset, start.lost, start.lost
 	d.topicID, d.next, d.position = in.TopicID, start.offset, start.position
 	d.truncation = findTruncation(row, *in, start.reason)
@@ -201,7 +202,7 @@ func (d *deliveryState) startAt(start inputStart, row *codecs.Progress, in *exac
 		// The new topic may begin with a snapshot in random order. So nothing is evicted until the record
 		// times span the lateness again. A recovery would then restore rows whose tombstones are pending,
 		// so all of those must be written together with the new checkpoint row.
-		d.stream.FirstRecord, d.stream.LastRecord = codecs.None, codecs.None
+		d.stream.FirstRecord, d.stream.LastRecord = model.None, model.None
 		d.deferred.writeAll = true
 	case row == nil || in.Replaced: // a first start, or the runtime has logged it
 	case in.Start != row.Next || in.Ours && in.Committed != row.Next:

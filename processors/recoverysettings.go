@@ -6,9 +6,10 @@ import (
 	"slices"
 	"sync"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 )
 
 // tableSettings are the settings with which a partition runs during one assignment.
@@ -19,7 +20,7 @@ type tableSettings struct {
 }
 
 // settingsFor returns the settings for a partition with the given checkpoint row, which may be nil.
-func (d *deliveryState) settingsFor(row *codecs.Progress) (t tableSettings, err error) {
+func (d *deliveryState) settingsFor(row *model.Progress) (t tableSettings, err error) {
 	cfg := d.cfg
 	switch {
 	case row == nil:
@@ -40,7 +41,7 @@ func (d *deliveryState) settingsFor(row *codecs.Progress) (t tableSettings, err 
 		d.log.Warn("accepted a table that was written with different settings", "err", err)
 		t = tableSettings{SettingsLog: counting.NewSettingsLog(cfg.Settings, cfg.Decoder), changed: true}
 		t.Last().Number = 2
-		t.Entries = slices.Insert(t.Entries, 0, codecs.NumberedSettings{Number: 1, Values: row.Settings})
+		t.Entries = slices.Insert(t.Entries, 0, model.NumberedSettings{Number: 1, Values: row.Settings})
 		return t, nil
 	}
 	number, next, decoder, err := d.nextSettings(&current, row)
@@ -52,7 +53,7 @@ func (d *deliveryState) settingsFor(row *codecs.Progress) (t tableSettings, err 
 }
 
 // nextSettings returns the settings to which a partition changes in this recovery, or nil.
-func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *codecs.Progress) (number int64, _ *counting.Settings, _ *codecs.Decoder, _ error) {
+func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *model.Progress) (number int64, _ *counting.Settings, _ *input.Decoder, _ error) {
 	cfg, r, state := d.cfg, d.cfg.Rollout, d.cfg.stateOf(current)
 	own := cfg.Settings
 	switch {
@@ -109,7 +110,7 @@ func (s *soleDecision) decide(tables []exactlyonce.Table, change func([]exactlyo
 // soleChange returns the number under which a process that owns all partitions changes them at once, or 0. It needs
 // no agreement, and its operator expects that no further record is read with the earlier settings.
 func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (number int64, err error) {
-	rows := make([]*codecs.Progress, len(tables))
+	rows := make([]*model.Progress, len(tables))
 	for p, table := range tables {
 		if rows[p], err = readCheckpointRow(table); err != nil {
 			return 0, err
@@ -123,15 +124,15 @@ func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (number in
 	if err != nil {
 		return 0, nil //nolint:nilerr // the recovery of that partition handles it
 	}
-	if !c.stateOf(&current).Pending || slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return row != nil && row.Deferred }) {
+	if !c.stateOf(&current).Pending || slices.ContainsFunc(rows, func(row *model.Progress) bool { return row != nil && row.Deferred }) {
 		return 0, nil
 	}
 	return current.Last().Number + 1, nil
 }
 
 // stateOf returns what the tallies of a partition say about its settings and those of the process.
-func (c *LatestDeliveryConfig) stateOf(current *counting.SettingsLog) codecs.PartitionSettings {
-	state := codecs.PartitionSettings{Number: current.Last().Number, Dimensions: current.Settings.DimensionNames()}
+func (c *LatestDeliveryConfig) stateOf(current *counting.SettingsLog) model.PartitionSettings {
+	state := model.PartitionSettings{Number: current.Last().Number, Dimensions: current.Settings.DimensionNames()}
 	if differs := c.Settings.Hash() != current.Settings.Hash(); !differs || c.mayChange(current) {
 		state.Proposed, state.Pending = c.Settings.Hash(), differs
 	}
@@ -139,7 +140,7 @@ func (c *LatestDeliveryConfig) stateOf(current *counting.SettingsLog) codecs.Par
 }
 
 // recordedSettings returns the settings in a checkpoint row. It returns a *SettingsError if this release cannot use them.
-func (c *LatestDeliveryConfig) recordedSettings(row *codecs.Progress) (counting.SettingsLog, error) {
+func (c *LatestDeliveryConfig) recordedSettings(row *model.Progress) (counting.SettingsLog, error) {
 	entries, err := row.NumberedSettings()
 	if err != nil {
 		return counting.SettingsLog{}, err //nolint:wrapcheck // names the checkpoint row
@@ -155,7 +156,7 @@ func (c *LatestDeliveryConfig) recordedSettings(row *codecs.Progress) (counting.
 }
 
 // settingsOf is [counting.SettingsOf], but prefers the profile of the process, which has labels and synonyms.
-func (c *LatestDeliveryConfig) settingsOf(recorded *codecs.NumberedSettings) (*counting.Settings, *codecs.Decoder, error) {
+func (c *LatestDeliveryConfig) settingsOf(recorded *model.NumberedSettings) (*counting.Settings, *input.Decoder, error) {
 	if c.Settings.CheckSettings(recorded.Values) == nil {
 		return c.Settings, c.Decoder, nil
 	}

@@ -11,6 +11,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
 
@@ -25,7 +26,7 @@ func (r fakeRecord) corrected(kind string, closedAt float64) fakeRecord {
 }
 
 func removal(status string, at float64) fakeRecord {
-	return wire("a", status, at).corrected(codecs.CorrectionRemove, -1)
+	return wire("a", status, at).corrected(model.CorrectionRemove, -1)
 }
 
 // The allowed lateness is 5 seconds, and endings are remembered for 100.
@@ -115,7 +116,7 @@ func TestAnEventThatWinsATieIsNotTakenForTheRemoval(t *testing.T) {
 
 func TestACorrectionStatesTheClosingTime(t *testing.T) {
 	stating := func(at, closedAt float64) fakeRecord {
-		return wire("a", "DELIVERED", at).corrected(codecs.CorrectionReconcile, closedAt)
+		return wire("a", "DELIVERED", at).corrected(model.CorrectionReconcile, closedAt)
 	}
 	for name, tt := range map[string]struct {
 		records  []fakeRecord
@@ -142,9 +143,9 @@ func TestACorrectionStatesTheClosingTime(t *testing.T) {
 }
 
 func TestAClosingTimeAfterItsCorrectionIsRejected(t *testing.T) {
-	f := run(t, rememberingSettings(), wire("a", "DELIVERED", 1).corrected(codecs.CorrectionReconcile, 2))
+	f := run(t, rememberingSettings(), wire("a", "DELIVERED", 1).corrected(model.CorrectionReconcile, 2))
 
-	require.Equal(t, []codecs.Reason{codecs.InvalidTime}, f.reasons())
+	require.Equal(t, []model.Reason{model.InvalidTime}, f.reasons())
 }
 
 // Removals and stated closing times count as in the unbounded model, in any order of arrival and through crashes.
@@ -166,25 +167,25 @@ func TestCorrectedCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 func (g generator) correction(sc scenario) step {
 	s, of := sc.settings, oneOf(g, sc.steps...).event
 	hour := hourOf(of.OccurredAt) + oneOf(g, 0, 0, 5, 30, week)
-	var earlier []*codecs.Event
+	var earlier []*model.Event
 	for _, st := range sc.steps {
 		if st.event.DeliveryID == of.DeliveryID && hourOf(st.event.OccurredAt) <= hour {
 			earlier = append(earlier, st.event)
 		}
 	}
-	latest := slices.MaxFunc(earlier, func(a, b *codecs.Event) int {
+	latest := slices.MaxFunc(earlier, func(a, b *model.Event) int {
 		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), s.Compare(new(counting.KeyOf(a)), new(counting.KeyOf(b))))
 	})
-	e := &codecs.Event{
+	e := &model.Event{
 		DeliveryID: of.DeliveryID, Status: latest.Status, RawStatus: latest.RawStatus, OccurredAt: max(atHour(hour), latest.OccurredAt) + 1,
 		Sequence: latest.Sequence, Sequenced: latest.Sequenced,
-		Correction: &codecs.Correction{Kind: codecs.CorrectionRemove, By: "desk", Reason: "test", AsOf: epochStart},
+		Correction: &model.Correction{Kind: model.CorrectionRemove, By: "desk", Reason: "test", AsOf: epochStart},
 	}
 	if s.OrderBy == counting.BySequence { // as the commands do, so that the correction follows the known events
-		e.Sequence = slices.MaxFunc(earlier, func(a, b *codecs.Event) int { return cmp.Compare(a.Sequence, b.Sequence) }).Sequence
+		e.Sequence = slices.MaxFunc(earlier, func(a, b *model.Event) int { return cmp.Compare(a.Sequence, b.Sequence) }).Sequence
 	}
 	if s.Lifecycle.Terminal(e.Status) && g.percent(50) {
-		e.Correction.Kind, e.Correction.ClosedAt = codecs.CorrectionReconcile, time.Unix(0, atHour(hour-oneOf(g, 0, 3, 60))).UTC()
+		e.Correction.Kind, e.Correction.ClosedAt = model.CorrectionReconcile, time.Unix(0, atHour(hour-oneOf(g, 0, 3, 60))).UTC()
 	}
 	e.Hash = s.Lifecycle.HashEvent(e)
 	return step{event: e, arrives: hour + 1 + oneOf(g, 0, 0, 0, 30)}
@@ -198,17 +199,17 @@ func checkCorrected(t failer, sc scenario, reached paths) {
 		if c == nil {
 			continue
 		}
-		d, counted := r.model.Delivery(id)
+		d, counted := r.reference.Delivery(id)
 		reached.count("removed at the end", !counted)
-		reached.count("revived", counted && c.Kind == codecs.CorrectionRemove)
+		reached.count("revived", counted && c.Kind == model.CorrectionRemove)
 		reached.count("stated closing time", !c.ClosedAt.IsZero() && d.ClosedAt == c.ClosedAt.UnixNano())
 		summaries := r.stageOf(id).summaries()[id]
-		if len(summaries) == 0 || len(r.model.Rules.Starts(r.model.Events(id))) > 0 {
+		if len(summaries) == 0 || len(r.reference.Rules.Starts(r.reference.Events(id))) > 0 {
 			continue // the last one may be that of an earlier delivery
 		}
 		var last codecs.Summary
 		require.NoError(t, codecs.ReadSummary([]byte(summaries[len(summaries)-1]), &last))
-		want := codecs.ReopenedName
+		want := model.ReopenedName
 		if d.Closed {
 			want = sc.settings.Lifecycle.Name(d.Status)
 		}

@@ -3,9 +3,10 @@ package processors
 import (
 	"github.com/lovoo/goka"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -20,8 +21,8 @@ type replacementMessage struct {
 func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 	in := msg.(*replacementMessage)
 	old, _ := ctx.Value().(*delivery)
-	ending, _ := ctx.Join(l.endings).(*codecs.Row)
-	var row *codecs.Row
+	ending, _ := ctx.Join(l.endings).(*model.Row)
+	var row *model.Row
 	if row, in.changed = l.settings.Replace(old.storedRow(), ending, in.Replacement, l.stream); !in.changed {
 		return
 	}
@@ -49,7 +50,7 @@ func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 	}
 	next := l.deliveryOf(row, old)
 	l.retractAndAdd(old, next)
-	next.row.Summarized = codecs.Closing{}
+	next.row.Summarized = model.Closing{}
 	if next.Closed && !next.Removed || summarized && (!l.settings.Reused(row) || l.reopens(old, known, next)) {
 		l.emitSummary(ctx, next)
 	}
@@ -57,13 +58,13 @@ func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 }
 
 // replace is [partition.process] for a replacement. Its key is not checked: it goes to the partition of the row.
-func (p *partition) replace(rec *codecs.Record) (counting.Verdict, error) {
+func (p *partition) replace(rec *input.Record) (counting.Verdict, error) {
 	if replacement.IsRepair(rec.Value) {
 		return p.repair(rec)
 	}
 	r, err := p.replacements.Decode(rec.Value)
 	if err != nil {
-		return counting.Verdict{Result: counting.Refused, Reason: codecs.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
+		return counting.Verdict{Result: counting.Refused, Reason: model.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
 	}
 	streamTime := p.stream.Clock
 	for i := range r.Add {
@@ -99,10 +100,10 @@ func (l *latestDelivery) onRepair(ctx goka.Context, msg any) {
 
 // repair is [partition.replace] for a repair of named attributes. The verdict and the expiry are those of a replacement
 // that changes nothing. An evicted delivery has no values to repair.
-func (p *partition) repair(rec *codecs.Record) (counting.Verdict, error) {
+func (p *partition) repair(rec *input.Record) (counting.Verdict, error) {
 	r, err := replacement.DecodeRepair(rec.Value)
 	if err != nil {
-		return counting.Verdict{Result: counting.Refused, Reason: codecs.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
+		return counting.Verdict{Result: counting.Refused, Reason: model.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
 	}
 	unchanged := counting.Verdict{Result: counting.Duplicate}
 	if err := p.expire(); err != nil {

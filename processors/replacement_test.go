@@ -7,16 +7,18 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
 // replacing returns a replacement for delivery a that arrives at second 60. It retracts the times, in seconds.
 func replacing(times []float64, add ...fakeRecord) fakeRecord {
-	codec, r := replacement.NewCodec(codecs.BuiltinLifecycle()), &replacement.Record{Replacement: counting.Replacement{DeliveryID: "a"}}
+	codec, r := replacement.NewCodec(model.BuiltinLifecycle()), &replacement.Record{Replacement: counting.Replacement{DeliveryID: "a"}}
 	for _, at := range times {
 		r.Retract = append(r.Retract, sec(at))
 	}
@@ -147,7 +149,7 @@ func TestAReplacement(t *testing.T) {
 			f.drain()
 
 			require.Equal(t, c.status, f.statuses()["a"], "the status after the replacement")
-			require.Equal(t, c.region, f.deliveries()["a"].Attributes[codecs.Region], "the region after the replacement")
+			require.Equal(t, c.region, f.deliveries()["a"].Attributes[model.Region], "the region after the replacement")
 			require.Equal(t, c.outcomes, f.outcomesOfA())
 			require.Equal(t, c.hasEnding, f.endings()["a"] != nil)
 			require.Empty(t, f.reasons())
@@ -170,13 +172,13 @@ func TestAReplacementChangesTheCountsInItsEpoch(t *testing.T) {
 func TestAnUnusableReplacementIsRejectedWhole(t *testing.T) {
 	truncated := replacing([]float64{1})
 	truncated.value = truncated.value[:len(truncated.value)-1]
-	for reason, record := range map[codecs.Reason]fakeRecord{
-		codecs.Future:     replacing([]float64{1}, wire("a", "ASSIGNED", 1), wire("a", "PICKED_UP", 35*day)),
-		codecs.Unreadable: truncated,
+	for reason, record := range map[model.Reason]fakeRecord{
+		model.Future:     replacing([]float64{1}, wire("a", "ASSIGNED", 1), wire("a", "PICKED_UP", 35*day)),
+		model.Unreadable: truncated,
 	} {
 		f := run(t, rememberingSettings(), wire("a", "CREATED", 1), record)
 
-		require.Equal(t, []codecs.Reason{reason}, f.reasons())
+		require.Equal(t, []model.Reason{reason}, f.reasons())
 		require.Equal(t, map[string]string{"a": "CREATED"}, f.statuses())
 		require.Equal(t, sec(1), f.checkpointRow().Clock)
 		require.Len(t, f.checkpointRow().Rejected, 1, "responses count it")
@@ -208,7 +210,7 @@ func (f *firstStage) changedProfiles() (topics []string) {
 // repairOf returns the report with which a run that begins now would end.
 func (f *firstStage) repairOf() fakeRecord {
 	in := f.checkpointRow().Incidents[0]
-	return report(&codecs.Report{Repairs: []codecs.Repair{{Cause: in.Cause, Source: in.Source, From: in.From, To: in.To, FirstLeft: in.To}}})
+	return report(&model.Report{Repairs: []model.Repair{{Cause: in.Cause, Source: in.Source, From: in.From, To: in.To, FirstLeft: in.To}}})
 }
 
 func TestAChangedProfileOfASourceIsRecordedUntilReread(t *testing.T) {
@@ -216,7 +218,7 @@ func TestAChangedProfileOfASourceIsRecordedUntilReread(t *testing.T) {
 	f := p.inputs[0]
 	restartWith := func(event string) {
 		p.useProfile(event)
-		f.cfg.SourceDecoders = map[string]*codecs.Decoder{"orders": p.sources[0].cfg.Decoder}
+		f.cfg.SourceDecoders = map[string]*input.Decoder{"orders": p.sources[0].cfg.Decoder}
 		p.restart()
 	}
 	restartWith("{region: first}")
@@ -258,7 +260,7 @@ func TestEventsThatAnotherProfileHasReadAreRecorded(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newDeployment(t, 1, 1)
-			p.inputs[0].cfg.SourceDecoders = map[string]*codecs.Decoder{"orders": p.sources[0].cfg.Decoder}
+			p.inputs[0].cfg.SourceDecoders = map[string]*input.Decoder{"orders": p.sources[0].cfg.Decoder}
 			p.restart()
 			p.count(wire("a", "CREATED", 1))
 			require.Empty(t, p.inputs[0].changedProfiles())
@@ -275,9 +277,9 @@ func TestAnUpgradeFromAReleaseThatRecordsNoReadingsRaisesNothing(t *testing.T) {
 	f := run(t, rememberingSettings(), wire("a", "CREATED", 1))
 	released := f.checkpointRow()
 	released.Described = nil
-	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, released)
+	f.table[model.ProgressKey] = stored.AppendProgress(nil, released)
 
-	f.cfg.SourceDecoders = map[string]*codecs.Decoder{"orders": f.cfg.Decoder}
+	f.cfg.SourceDecoders = map[string]*input.Decoder{"orders": f.cfg.Decoder}
 	f.crash()
 	f.drain()
 
@@ -288,13 +290,13 @@ func TestAnUpgradeFromAReleaseThatRecordsNoReadingsRaisesNothing(t *testing.T) {
 func TestAProcessorIsNotSettledBeforeTheCountsHaveItsChangedProfile(t *testing.T) {
 	p := newDeployment(t, 1, 1)
 	f := p.inputs[0]
-	f.cfg.SourceDecoders = map[string]*codecs.Decoder{"orders": p.sources[0].cfg.Decoder}
+	f.cfg.SourceDecoders = map[string]*input.Decoder{"orders": p.sources[0].cfg.Decoder}
 	f.cfg.Rollout, _ = processors.NewRollout(nil)
 	p.restart()
 	p.count(wire("a", "CREATED", 1))
 	p.useProfile("{region: to}")
 	settled := func() bool {
-		row, err := codecs.ReadCountsProgress(p.second.table[codecs.ProgressKey])
+		row, err := stored.ReadCountsProgress(p.second.table[model.ProgressKey])
 		require.NoError(t, err)
 		return f.cfg.Rollout.Settled(row.Partitions, []int32{0})
 	}

@@ -6,8 +6,10 @@ import (
 	"math"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // Replay applies the records of one input partition in memory, exactly as the first stage
@@ -46,7 +48,7 @@ func (r *Replay) Switch(s *counting.Settings) {
 	former, stream, rows := r.p.settings, r.p.stream, map[string][]byte{}
 	for id, row := range r.Rows() {
 		if rows[id] = r.stored[id]; rows[id] == nil {
-			rows[id] = codecs.AppendRow(former.Lifecycle, nil, row)
+			rows[id] = stored.AppendRow(former.Lifecycle, nil, row)
 		}
 	}
 	r.begin(s)
@@ -62,7 +64,7 @@ func (r *Replay) Switch(s *counting.Settings) {
 
 // Apply processes the next record, which was decoded to d. misplaced means that its key
 // belongs to another partition.
-func (r *Replay) Apply(rec *codecs.Record, d *codecs.Decoded, misplaced bool) counting.Verdict {
+func (r *Replay) Apply(rec *input.Record, d *input.Decoded, misplaced bool) counting.Verdict {
 	v, _ := r.p.process(rec, d, misplaced) // fails only when it reads a row from a table
 	r.endEpoch()
 	return *v
@@ -87,7 +89,7 @@ func (r *Replay) endEpoch() {
 }
 
 // Ending returns the ending of a delivery as a row, or nil if it has none.
-func (r *Replay) Ending(id string) *codecs.Row {
+func (r *Replay) Ending(id string) *model.Row {
 	row, _ := r.p.ending(id) // fails only when it reads from a table
 	return row
 }
@@ -100,7 +102,7 @@ func (r *Replay) StreamTime() counting.StreamTime {
 }
 
 // Row returns the row of a delivery, or nil if it is unknown or evicted.
-func (r *Replay) Row(id string) *codecs.Row {
+func (r *Replay) Row(id string) *model.Row {
 	e := r.p.index.entries.get(id)
 	if e == nil {
 		return nil
@@ -108,13 +110,13 @@ func (r *Replay) Row(id string) *codecs.Row {
 	return r.decoded(e)
 }
 
-func (r *Replay) decoded(e *entry) *codecs.Row {
-	return new(codecs.RowBuffer).Unpack(slices.Clone(e.row)) // the next event overwrites e.row
+func (r *Replay) decoded(e *entry) *model.Row {
+	return new(stored.RowBuffer).Unpack(slices.Clone(e.row)) // the next event overwrites e.row
 }
 
 // Rows returns all rows that are not evicted, in no particular order.
-func (r *Replay) Rows() iter.Seq2[string, *codecs.Row] {
-	return func(yield func(string, *codecs.Row) bool) {
+func (r *Replay) Rows() iter.Seq2[string, *model.Row] {
+	return func(yield func(string, *model.Row) bool) {
 		for e := range r.p.index.entries.all() {
 			if !yield(e.key, r.decoded(e)) {
 				return
@@ -125,7 +127,7 @@ func (r *Replay) Rows() iter.Seq2[string, *codecs.Row] {
 
 // Counts returns the counts of all scopes that are not empty, and always that of all
 // deliveries.
-func (r *Replay) Counts() []codecs.ScopeCounts { return withoutBuckets(r.Tally()) }
+func (r *Replay) Counts() []model.ScopeCounts { return withoutBuckets(r.Tally()) }
 
 // Tally is Counts with all scopes of a full tally, the reserved ones included.
-func (r *Replay) Tally() []codecs.ScopeCounts { return r.p.tally.flush(true) }
+func (r *Replay) Tally() []model.ScopeCounts { return r.p.tally.flush(true) }

@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 )
 
 func TestEachLossOfTheTableIsRecordedOnce(t *testing.T) {
@@ -33,9 +33,9 @@ func TestEachLossOfTheTableIsRecordedOnce(t *testing.T) {
 
 // A copy of a running broker can have newer counts than deliveries.
 func TestTheCountsFollowATableThatHasGoneBackInTime(t *testing.T) {
-	rolledBack := func(position int64) *codecs.Tally {
+	rolledBack := func(position int64) *model.Tally {
 		tally := tallyOf(0, position, live("", position))
-		tally.Incidents = []codecs.Incident{{Cause: "rolled_back", At: 1}}
+		tally.Incidents = []model.Incident{{Cause: "rolled_back", At: 1}}
 		return tally
 	}
 	s := newSecondStage(t, 1)

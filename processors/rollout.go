@@ -4,9 +4,9 @@ import (
 	"slices"
 	"sync"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // Rollout changes the settings of a table while its processors restart one by one.
@@ -23,22 +23,22 @@ type Rollout struct {
 	mu     sync.Mutex
 	owned  map[int32]ownedSettings // as of the last recovery of each partition in this process
 	agreed agreement
-	first  *codecs.NumberedSettings // of partition 0, while it differs from a partition of this process
+	first  *model.NumberedSettings // of partition 0, while it differs from a partition of this process
 
 	firstHash uint64 // of the settings in first; used only by Plan
 }
 
 type ownedSettings struct {
 	settings *counting.Settings
-	state    codecs.PartitionSettings
+	state    model.PartitionSettings
 	changed  int64 // the position at which the recovery has found another profile; -1 if it has not
 }
 
 // warns reports whether the counts of a partition have the warning about a changed profile, if they need it. A later
 // position has it too, unless reread has ended it since.
-func (o *ownedSettings) warns(counted *codecs.PartitionCounts) bool {
+func (o *ownedSettings) warns(counted *model.PartitionCounts) bool {
 	return o.changed < 0 || counted.Position > o.changed ||
-		slices.ContainsFunc(counted.Incidents, func(in codecs.Incident) bool { return in.Cause == warnings.CauseProfileChanged })
+		slices.ContainsFunc(counted.Incidents, func(in model.Incident) bool { return in.Cause == warnings.CauseProfileChanged })
 }
 
 // agreement is a proposal that the owners of all partitions have made.
@@ -48,7 +48,7 @@ type agreement struct {
 }
 
 // NewRollout returns the rollout of a process that has found these checkpoint rows at its start.
-func NewRollout(rows []*codecs.Progress) (*Rollout, error) {
+func NewRollout(rows []*model.Progress) (*Rollout, error) {
 	r := &Rollout{owned: map[int32]ownedSettings{}}
 	_, entries, err := counting.NewestRow(rows)
 	if len(entries) > 0 {
@@ -59,12 +59,12 @@ func NewRollout(rows []*codecs.Progress) (*Rollout, error) {
 
 // Plan reports whether a partition that this process runs can change its settings now. The caller then restarts
 // the runtime. all is from the table count-per-status, and firstRow reads the checkpoint row of partition 0.
-func (r *Rollout) Plan(all []codecs.PartitionCounts, running []int32, firstRow func() (*codecs.Progress, error)) (restart bool, err error) {
+func (r *Rollout) Plan(all []model.PartitionCounts, running []int32, firstRow func() (*model.Progress, error)) (restart bool, err error) {
 	if len(running) == 0 || len(all) == 0 {
 		return false, nil // a restart is in progress, and needs the last plan
 	}
 	var agreed agreement
-	var first *codecs.NumberedSettings
+	var first *model.NumberedSettings
 	for p, own := range r.reflected(all, running) {
 		// A backlog can make more tombstones and summaries due than one commit writes. A change of settings waits until
 		// they are written, because the settings in force decide which rows are evicted or abandoned.
@@ -72,7 +72,7 @@ func (r *Rollout) Plan(all []codecs.PartitionCounts, running []int32, firstRow f
 			continue
 		}
 		if p == 0 {
-			if !slices.ContainsFunc(all, func(p codecs.PartitionCounts) bool { return p.Settings.Deferred }) {
+			if !slices.ContainsFunc(all, func(p model.PartitionCounts) bool { return p.Settings.Deferred }) {
 				agreed = agreementOf(all)
 			}
 			continue
@@ -94,12 +94,12 @@ func (r *Rollout) Plan(all []codecs.PartitionCounts, running []int32, firstRow f
 }
 
 // Settled reports whether no change is under way: there is none to make, or it waits for another process.
-func (r *Rollout) Settled(all []codecs.PartitionCounts, running []int32) bool {
-	return len(all) > 0 && len(r.reflected(all, running)) == len(running) && !codecs.Switching(all) && agreementOf(all).hash == 0
+func (r *Rollout) Settled(all []model.PartitionCounts, running []int32) bool {
+	return len(all) > 0 && len(r.reflected(all, running)) == len(running) && !model.Switching(all) && agreementOf(all).hash == 0
 }
 
 // reflected returns the running partitions whose last recovery shows in all.
-func (r *Rollout) reflected(all []codecs.PartitionCounts, running []int32) map[int32]ownedSettings {
+func (r *Rollout) reflected(all []model.PartitionCounts, running []int32) map[int32]ownedSettings {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	found := map[int32]ownedSettings{}
@@ -114,7 +114,7 @@ func (r *Rollout) reflected(all []codecs.PartitionCounts, running []int32) map[i
 }
 
 // firstSettings returns the settings of partition 0, or nil if its checkpoint row and its counts do not have the same yet.
-func (r *Rollout) firstSettings(counted *codecs.PartitionCounts, read func() (*codecs.Progress, error)) (*codecs.NumberedSettings, error) {
+func (r *Rollout) firstSettings(counted *model.PartitionCounts, read func() (*model.Progress, error)) (*model.NumberedSettings, error) {
 	if counted.Settings.Number == 0 {
 		return nil, nil // its stored tally has no number
 	}
@@ -125,7 +125,7 @@ func (r *Rollout) firstSettings(counted *codecs.PartitionCounts, read func() (*c
 	if err != nil {
 		return nil, err
 	}
-	_, entries, err := counting.NewestRow([]*codecs.Progress{row})
+	_, entries, err := counting.NewestRow([]*model.Progress{row})
 	if len(entries) == 0 || entries[len(entries)-1].Number != counted.Settings.Number {
 		return nil, err
 	}
@@ -134,7 +134,7 @@ func (r *Rollout) firstSettings(counted *codecs.PartitionCounts, read func() (*c
 }
 
 // agreementOf returns the proposal of all owners, if it is the same and would change a partition.
-func agreementOf(all []codecs.PartitionCounts) agreement {
+func agreementOf(all []model.PartitionCounts) agreement {
 	a, pending := agreement{hash: all[0].Settings.Proposed, over: all[0].Settings.Number}, false
 	for i := range all {
 		p := &all[i].Settings
@@ -151,7 +151,7 @@ func agreementOf(all []codecs.PartitionCounts) agreement {
 
 // follows reports whether a partition with these settings must copy those of partition 0. They differ under one
 // number if replicas with different settings have begun a new table together.
-func follows(s *counting.Settings, number int64, first *codecs.NumberedSettings) bool {
+func follows(s *counting.Settings, number int64, first *model.NumberedSettings) bool {
 	switch {
 	case counting.NeedsMigration(first.Values):
 		return false
@@ -170,7 +170,7 @@ func (r *Rollout) recovered(partition int32, own ownedSettings) {
 }
 
 // planned returns what the last call of Plan has found.
-func (r *Rollout) planned() (agreement, *codecs.NumberedSettings) {
+func (r *Rollout) planned() (agreement, *model.NumberedSettings) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.agreed, r.first

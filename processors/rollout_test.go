@@ -10,11 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -60,7 +61,7 @@ func newFleet(t failer, n int, s ...*counting.Settings) *fleet {
 	return f
 }
 
-func (f *fleet) rows() (rows []*codecs.Progress) {
+func (f *fleet) rows() (rows []*model.Progress) {
 	for _, p := range f.partitions {
 		rows = append(rows, p.checkpointRow())
 	}
@@ -111,7 +112,7 @@ func (f *fleet) move(p, to int) {
 }
 
 // published lets count-per-status read all tallies, and returns its state of the partitions.
-func (f *fleet) published() []codecs.PartitionCounts {
+func (f *fleet) published() []model.PartitionCounts {
 	for p, stage := range f.partitions {
 		tallies := stage.to(stage.cfg.Topics.Tallies)
 		for _, r := range tallies[f.fed[p]:] {
@@ -120,14 +121,14 @@ func (f *fleet) published() []codecs.PartitionCounts {
 		f.fed[p] = len(tallies)
 	}
 	f.counts.drain()
-	row, err := codecs.ReadCountsProgress(f.counts.table[codecs.ProgressKey])
+	row, err := stored.ReadCountsProgress(f.counts.table[model.ProgressKey])
 	require.NoError(f.t, err)
 	return row.Partitions
 }
 
 // plan does what a replica does with a state of the counts table.
-func (f *fleet) plan(r int, all []codecs.PartitionCounts) (restarted bool) {
-	restart, err := f.replicas[r].rollout.Plan(all, f.owned(r), func() (*codecs.Progress, error) { return f.rows()[0], nil })
+func (f *fleet) plan(r int, all []model.PartitionCounts) (restarted bool) {
+	restart, err := f.replicas[r].rollout.Plan(all, f.owned(r), func() (*model.Progress, error) { return f.rows()[0], nil })
 	require.NoError(f.t, err)
 	if restart {
 		_, err = f.replicas[r].rollout.Plan(all, nil, nil) // while it restarts
@@ -187,11 +188,11 @@ func TestSettingsChangeOnceAllOwnersHaveThem(t *testing.T) {
 	require.False(t, f.replicas[1].rollout.Settled(f.published(), f.owned(1)))
 	require.True(t, f.plan(0, f.published()))
 	require.Equal(t, []string{"2 1m0s", "1 5s", "1 5s"}, f.settings())
-	require.True(t, codecs.Switching(f.published()))
+	require.True(t, model.Switching(f.published()))
 	require.False(t, f.replicas[0].rollout.Settled(f.published(), f.owned(0)))
 	require.False(t, f.counts.snapshot().Complete, "the sum is correct under neither")
 	f.requireSettings("2 1m0s")
-	require.False(t, codecs.Switching(f.published()))
+	require.False(t, model.Switching(f.published()))
 	require.True(t, f.counts.snapshot().Complete)
 }
 
@@ -247,7 +248,7 @@ func TestASoleProcessorReadsEachCheckpointRowTwiceInARecovery(t *testing.T) {
 	stage.partitions = partitions
 	stage.assign()
 	stage.drain()
-	rollout, err := processors.NewRollout([]*codecs.Progress{stage.checkpointRow()})
+	rollout, err := processors.NewRollout([]*model.Progress{stage.checkpointRow()})
 	require.NoError(t, err)
 	stage.cfg.Rollout = rollout
 	newState, table := processors.DeliveryStates(stage.cfg), &countedTable{rows: stage.table}
@@ -288,7 +289,7 @@ func TestAChangeToTheTableOfAnOlderReleaseIsNotUndone(t *testing.T) {
 	f := newFleet(t, 1, withLateness(time.Minute))
 	row := f.rows()[0]
 	row.SettingsLog = ""
-	f.partitions[0].table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
+	f.partitions[0].table[model.ProgressKey] = stored.AppendProgress(nil, row)
 	require.True(t, f.restart(0, withLateness(5*time.Second), true))
 
 	require.False(t, f.restart(0, withLateness(time.Minute), false))
@@ -340,7 +341,7 @@ func TestPropertySettingsHaveOneOrder(t *testing.T) {
 	files := []*counting.Settings{withLateness(5 * time.Second), withLateness(6 * time.Second), withLateness(7 * time.Second)}
 	testtier.Check(t, func(t *rapid.T) {
 		f := newFleet(t, 3, files[1])
-		anyOf3, seen := rapid.IntRange(0, 2), [][]codecs.PartitionCounts{f.published()}
+		anyOf3, seen := rapid.IntRange(0, 2), [][]model.PartitionCounts{f.published()}
 		meaning := map[int64]string{}
 		check := func(*rapid.T) {
 			seen = append(seen, f.published())

@@ -1,6 +1,9 @@
 package processors
 
-import "deliverystat/codecs"
+import (
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
+)
 
 // rowCache limits how many entries keep their row in memory. It has two generations, and drops
 // rows that were not used during a whole generation; a dirty one when it is clean again. The
@@ -12,7 +15,7 @@ type rowCache struct {
 	generation uint32
 	young, old []*entry
 	dropped    []*entry // live entries that have lost their rows since the last commit; see coolDropped
-	packed     codecs.PackedRow
+	packed     stored.PackedRow
 }
 
 // typicalGrowth is about by how many bytes the row of a delivery grows after its first event.
@@ -40,14 +43,14 @@ func (c *rowCache) adapt(live int64) {
 // keep caches the row of e, and reports whether it did. It overwrites the previous row, and with it
 // any strings of row that point into that. Rows of closed deliveries are not kept:
 // they hardly ever get another event, and would take the place of rows that do.
-func (c *rowCache) keep(e *entry, row *codecs.Row) bool {
+func (c *rowCache) keep(e *entry, row *model.Row) bool {
 	if e.rowIsEnding = false; e.closed && c.limit > 0 {
 		e.row = nil
 		return false
 	}
 	c.packed = c.packed.Pack(row)
 	if cap(e.row) < len(c.packed) {
-		e.row = make(codecs.PackedRow, 0, len(c.packed)+c.room)
+		e.row = make(stored.PackedRow, 0, len(c.packed)+c.room)
 	}
 	e.row = append(e.row[:0], c.packed...)
 	c.touch(e)

@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"fmt"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 )
 
 // scratch holds the row of the running callback. All other rows are kept as bytes: decoded rows take
 // three times the memory, and a fifth of the CPU time in garbage collection.
 type scratch struct {
-	row     codecs.RowBuffer // the decoded row
+	row     stored.RowBuffer // the decoded row
 	value   delivery         // of the running callback
 	message eventMessage
 	bytes   []byte
@@ -18,7 +19,7 @@ type scratch struct {
 
 // row returns the row of e, or nil if e is nil. The row is valid until the next call, and until
 // e is saved.
-func (p *partition) row(e *entry) (*codecs.Row, error) {
+func (p *partition) row(e *entry) (*model.Row, error) {
 	if e == nil {
 		return nil, nil
 	}
@@ -52,7 +53,7 @@ func (p *partition) encodedRow(e *entry) ([]byte, error) {
 }
 
 // decode decodes a row. The result is valid until the next call.
-func (p *partition) decode(row []byte) (*codecs.Row, error) {
+func (p *partition) decode(row []byte) (*model.Row, error) {
 	decoded, err := p.settings.ReadRow(&p.scratch.row, row)
 	if err != nil {
 		return nil, fmt.Errorf("decoding a row: %w", err)
@@ -62,7 +63,7 @@ func (p *partition) decode(row []byte) (*codecs.Row, error) {
 
 // save writes the row of e in the running epoch. A row that stays in the cache is encoded when
 // the epoch ends, once for all its events; encoding it for each would take a seventh of the CPU time.
-func (p *partition) save(e *entry, row *codecs.Row) {
+func (p *partition) save(e *entry, row *model.Row) {
 	p.running.add(e)
 	if e.dirty = p.rows.keep(e, row); !e.dirty {
 		p.running.changes[e.slot].row = p.encode(row)
@@ -81,7 +82,7 @@ func (p *partition) encodeDirty() {
 	}
 }
 
-func (p *partition) encode(row *codecs.Row) []byte {
-	p.scratch.bytes = codecs.AppendRow(p.settings.Lifecycle, p.scratch.bytes[:0], row)
+func (p *partition) encode(row *model.Row) []byte {
+	p.scratch.bytes = stored.AppendRow(p.settings.Lifecycle, p.scratch.bytes[:0], row)
 	return bytes.Clone(p.scratch.bytes)
 }

@@ -3,9 +3,9 @@ package processors
 import (
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 )
 
 const (
@@ -33,7 +33,7 @@ func (s *sampler) due(now time.Time) bool {
 }
 
 // take returns a sample of the entries of x and the cold rows, of which so many are live.
-func (s *sampler) take(x *index, cold *coldRows, live int64, a *exactlyonce.Assignment, now time.Time) codecs.LastEvents {
+func (s *sampler) take(x *index, cold *coldRows, live int64, a *exactlyonce.Assignment, now time.Time) model.LastEvents {
 	*s = sampler{taken: now, times: s.times[:0]}
 	share := int(min(live, maxSampled) * int64(len(cold.orderTimes)) / max(1, live))
 	for _, at := range cold.orderTimes {

@@ -8,9 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/simulator"
 )
@@ -26,7 +27,7 @@ type scenario struct {
 
 // step is the arrival of an event, and what then happens to its partition.
 type step struct {
-	event   *codecs.Event
+	event   *model.Event
 	arrives int // hour
 	reread  bool
 	then    []action
@@ -46,10 +47,10 @@ const (
 func atHour(h int) int64  { return epochStart.Add(time.Duration(h) * time.Hour).UnixNano() }
 func hourOf(at int64) int { return int((at - atHour(0)) / int64(time.Hour)) }
 
-func (s step) record(l *codecs.Lifecycle) fakeRecord {
+func (s step) record(l *model.Lifecycle) fakeRecord {
 	encode := simulator.Encode
 	if s.event.Correction != nil || s.event.PromisedBy != 0 || s.event.StartsAt != 0 {
-		encode = codecs.EncodeNative
+		encode = input.EncodeNative
 	}
 	return fakeRecord{key: s.event.DeliveryID, value: encode(s.event, l), timestamp: time.Unix(0, atHour(s.arrives))}
 }
@@ -117,26 +118,26 @@ func (g generator) deployment() scenario {
 	s.OrderBy = oneOf(g, counting.ByEventTime, counting.ByEventTime, counting.BySequence)
 	s.TerminalSkew = oneOf(g, 0, 0, time.Hour, 3*time.Hour)
 	s.AbandonAfter = oneOf(g, s.AbandonAfter, s.AbandonAfter, 30*time.Hour, 0)
-	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
+	s.Dimensions = []model.Attribute{model.Region, model.Service}
 	return scenario{settings: s, partitions: oneOf[int32](g, 1, 1, 2), limit: oneOf(g, 1, 2, 1000)}
 }
 
 var lifecycles = processorstest.Lifecycles()
 
 // events draws the events of a few eventful IDs, and of short deliveries that keep stream time going.
-func (g generator) events(s *counting.Settings, span int) (all []*codecs.Event) {
+func (g generator) events(s *counting.Settings, span int) (all []*model.Event) {
 	for i := range 3 + g.IntN(6) {
 		all = append(all, g.story(s, fmt.Sprint("d", i), g.IntN(span))...)
 	}
 	for i := range 20 {
-		all = append(all, g.numbered(s, []*codecs.Event{g.event(fmt.Sprint("tick", i), "DELIVERED", g.IntN(span+2*week))})...)
+		all = append(all, g.numbered(s, []*model.Event{g.event(fmt.Sprint("tick", i), "DELIVERED", g.IntN(span+2*week))})...)
 	}
-	slices.SortStableFunc(all, func(a, b *codecs.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	slices.SortStableFunc(all, func(a, b *model.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
 	return all
 }
 
 // story draws the events of one ID: a delivery, and whatever may follow its end.
-func (g generator) story(s *counting.Settings, id string, at int) (events []*codecs.Event) {
+func (g generator) story(s *counting.Settings, id string, at int) (events []*model.Event) {
 	add := func(status string, after int) {
 		at += after
 		events = append(events, g.event(id, status, at))
@@ -187,20 +188,20 @@ func (g generator) story(s *counting.Settings, id string, at int) (events []*cod
 	return g.numbered(s, g.withClockErrors(s, events))
 }
 
-func (g generator) event(id, name string, hour int) *codecs.Event {
-	e := &codecs.Event{DeliveryID: id, Status: status(name), OccurredAt: atHour(hour)}
-	if e.Status == codecs.Unknown {
+func (g generator) event(id, name string, hour int) *model.Event {
+	e := &model.Event{DeliveryID: id, Status: status(name), OccurredAt: atHour(hour)}
+	if e.Status == model.Unknown {
 		e.RawStatus = "SORTING"
 	}
-	e.Attributes[codecs.Region] = oneOf(g, "", "", "", "seoul", "busan", "jeju")
-	e.Attributes[codecs.Service] = oneOf(g, "", "", "", "", "", "bike", "van")
-	e.Attributes[codecs.OrderID] = oneOf(g, "", "O-1", "O-2")
+	e.Attributes[model.Region] = oneOf(g, "", "", "", "seoul", "busan", "jeju")
+	e.Attributes[model.Service] = oneOf(g, "", "", "", "", "", "bike", "van")
+	e.Attributes[model.OrderID] = oneOf(g, "", "O-1", "O-2")
 	return e
 }
 
 // withClockErrors shifts the times of some events of one ID, so that they contradict the order of the events. Only
 // sequences can correct that.
-func (g generator) withClockErrors(s *counting.Settings, events []*codecs.Event) []*codecs.Event {
+func (g generator) withClockErrors(s *counting.Settings, events []*model.Event) []*model.Event {
 	if s.OrderBy != counting.BySequence {
 		return events
 	}
@@ -214,7 +215,7 @@ func (g generator) withClockErrors(s *counting.Settings, events []*codecs.Event)
 }
 
 // numbered completes the events of one ID. Their sequences follow their order.
-func (g generator) numbered(s *counting.Settings, events []*codecs.Event) []*codecs.Event {
+func (g generator) numbered(s *counting.Settings, events []*model.Event) []*model.Event {
 	sequenced, named := s.OrderBy == counting.BySequence || g.percent(30), g.percent(50)
 	for i, e := range events {
 		if sequenced {
@@ -233,10 +234,10 @@ func (g generator) delay() int {
 }
 
 // outage returns the hour at which an event is published, if the producer of some statuses is down for a while.
-func (g generator) outage(span int) func(*codecs.Event) int {
+func (g generator) outage(span int) func(*model.Event) int {
 	from, affected := g.IntN(span), g.Uint32()
 	until := from + oneOf(g, 0, 60, week, 3*week)
-	return func(e *codecs.Event) int {
+	return func(e *model.Event) int {
 		hour := hourOf(e.OccurredAt)
 		if affected>>e.Status&1 == 1 && hour >= from {
 			return max(hour, until)
@@ -246,7 +247,7 @@ func (g generator) outage(span int) func(*codecs.Event) int {
 }
 
 // reread publishes any part of the events up to an hour again, including those that are still delayed.
-func (g generator) reread(events []*codecs.Event, hour int) (steps []step) {
+func (g generator) reread(events []*model.Event, hour int) (steps []step) {
 	from, share := hour-g.IntN(4*week), oneOf(g, 100, 100, 50)
 	for _, e := range events {
 		if at := hourOf(e.OccurredAt); at >= from && at <= hour && g.percent(share) {

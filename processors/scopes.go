@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/intern"
+	"deliverystat/model"
 	"deliverystat/model/packed"
 )
 
@@ -15,7 +15,7 @@ const AllScope = ""
 
 // DimensionScope returns the scope of the deliveries with a value in a dimension. The value ""
 // stands for deliveries without one.
-func DimensionScope(dimension codecs.Attribute, value string) string {
+func DimensionScope(dimension model.Attribute, value string) string {
 	return dimension.String() + "=" + value
 }
 
@@ -28,7 +28,7 @@ func (s scopeSet) finest() intern.ID { return intern.ID(s >> 32) }
 func (s scopeSet) others() intern.ID { return intern.ID(s) }
 
 // finestFirst sorts dimensions by their usual number of values, which is the order of the attributes.
-func finestFirst(dimensions []codecs.Attribute) []codecs.Attribute {
+func finestFirst(dimensions []model.Attribute) []model.Attribute {
 	return slices.Sorted(slices.Values(dimensions))
 }
 
@@ -59,8 +59,8 @@ func (t *tally) setOf(of *delivery, near scopeSet) scopeSet {
 	return set | scopeSet(t.sets.AddBytes(key))
 }
 
-func (t *tally) matches(set scopeSet, row *codecs.Row) bool {
-	for i, id := range t.scopesOf(make([]intern.ID, 0, codecs.NumAttributes), set) {
+func (t *tally) matches(set scopeSet, row *model.Row) bool {
+	for i, id := range t.scopesOf(make([]intern.ID, 0, model.NumAttributes), set) {
 		if _, value, _ := strings.Cut(t.scopes.Key(id), "="); value != row.Attributes[t.dimensions[i]].Value {
 			return false
 		}

@@ -8,9 +8,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func liveHeap() int64 {
@@ -26,25 +27,25 @@ func TestBothStagesHoldAValueInLittleMemory(t *testing.T) {
 	testtier.Slow(t)
 	const stores, partitions = 20_000, 4
 	s := counting.DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.StoreID}
+	s.Dimensions = []model.Attribute{model.Region, model.StoreID}
 	before := liveHeap()
 
 	first, second := make([]*tally, partitions), newContributions(partitions)
 	for p := range first {
 		first[p] = newTally(s, new(counting.NewStreamTime()))
 		for i := range stores {
-			d := &delivery{RowState: counting.RowState{Status: 1, ClosedAt: codecs.None}, row: &codecs.Row{}}
+			d := &delivery{RowState: counting.RowState{Status: 1, ClosedAt: model.None}, row: &model.Row{}}
 			if p%2 == 1 {
-				d.RowState = counting.RowState{Status: s.Lifecycle.Abandoned(), Closed: true, ClosedAt: codecs.MinEventTime + int64(i)*int64(time.Second)}
+				d.RowState = counting.RowState{Status: s.Lifecycle.Abandoned(), Closed: true, ClosedAt: input.MinEventTime + int64(i)*int64(time.Second)}
 			}
-			d.row.Attributes[codecs.StoreID].Value = fmt.Sprintf("store-%06d", i)
+			d.row.Attributes[model.StoreID].Value = fmt.Sprintf("store-%06d", i)
 			d.scopes = first[p].setOf(d, d.scopes)
 			first[p].add(d, +1)
 		}
-		second.apply(&codecs.Tally{Partition: int32(p), Full: true, Position: 1, Audited: codecs.None, Scopes: first[p].flush(true)}, time.Time{})
+		second.apply(&model.Tally{Partition: int32(p), Full: true, Position: 1, Audited: model.None, Scopes: first[p].flush(true)}, time.Time{})
 	}
 	total, _ := second.rows.get(totalRow, "store_id=store-012345")
-	require.Equal(t, []codecs.StatusCount{{Status: "ABANDONED", Closed: 2}, {Status: "CREATED", Live: 2}}, total)
+	require.Equal(t, []model.StatusCount{{Status: "ABANDONED", Closed: 2}, {Status: "CREATED", Live: 2}}, total)
 	second.changed, second.ctx = nil, txContext{}
 
 	require.Less(t, (liveHeap()-before)/stores, int64(500))

@@ -5,9 +5,9 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
 	"deliverystat/internal/intern"
+	"deliverystat/model"
 	"deliverystat/model/packed"
 )
 
@@ -100,7 +100,7 @@ func (sc *scopeTally) unpack(s string) {
 	for sc.counts = sc.counts[:0]; counts != ""; {
 		live, rest := packed.CutSigned(counts[1:])
 		closed, rest := packed.CutSigned(rest)
-		sc.counts, counts = append(sc.counts, sparseCount{int32(live), int32(closed), codecs.Status(counts[0])}), rest
+		sc.counts, counts = append(sc.counts, sparseCount{int32(live), int32(closed), model.Status(counts[0])}), rest
 	}
 	sc.buckets.Unpack(buckets)
 }
@@ -110,11 +110,11 @@ type sparseCounts []sparseCount
 
 type sparseCount struct {
 	live, closed int32
-	status       codecs.Status
+	status       model.Status
 }
 
-func (s *sparseCounts) add(status codecs.Status, closed bool, n int32) {
-	i, found := slices.BinarySearchFunc(*s, status, func(c sparseCount, status codecs.Status) int { return cmp.Compare(c.status, status) })
+func (s *sparseCounts) add(status model.Status, closed bool, n int32) {
+	i, found := slices.BinarySearchFunc(*s, status, func(c sparseCount, status model.Status) int { return cmp.Compare(c.status, status) })
 	if !found {
 		*s = slices.Insert(*s, i, sparseCount{status: status})
 	}

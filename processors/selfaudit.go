@@ -10,9 +10,10 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 )
 
 // maxFirstAuditDelay is the time after an assignment within which all its partitions are audited
@@ -36,10 +37,10 @@ type selfAudit struct {
 	log       *slog.Logger
 	partition int32
 
-	due     time.Time            // time of the next audit
-	counted []codecs.ScopeCounts // the running counts to compare with; nil if no audit is beginning
-	done    chan struct{}        // closed at the end of the running recount; nil if there is none
-	result  *codecs.Audit        // of the recount; nil if it failed
+	due     time.Time           // time of the next audit
+	counted []model.ScopeCounts // the running counts to compare with; nil if no audit is beginning
+	done    chan struct{}       // closed at the end of the running recount; nil if there is none
+	result  *model.Audit        // of the recount; nil if it failed
 }
 
 // start schedules the audits of an assignment. Each partition has its own time.
@@ -95,7 +96,7 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 		case err != nil:
 			a.log.Warn("audit skipped", "err", err)
 		default:
-			a.result = &codecs.Audit{Rows: difference(recounted, counted)}
+			a.result = &model.Audit{Rows: difference(recounted, counted)}
 		}
 	}()
 }
@@ -103,9 +104,9 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 // takeResult returns the result of an audit once, or nil if there is no new one. If rows and
 // running counts differ, it returns an error that ends the attempt, and the next attempt
 // finds the result.
-func (a *selfAudit) takeResult() (*codecs.Audit, error) {
+func (a *selfAudit) takeResult() (*model.Audit, error) {
 	if known, ok := a.cfg.drifts.LoadAndDelete(a.partition); ok {
-		return known.(*codecs.Audit), nil
+		return known.(*model.Audit), nil
 	}
 	select {
 	case <-a.done: // blocks if it is nil
@@ -127,17 +128,17 @@ func (a *selfAudit) takeResult() (*codecs.Audit, error) {
 }
 
 // Recount counts the rows of a partition at a given stream time.
-func Recount(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
+func Recount(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]model.ScopeCounts, error) {
 	scopes, err := RecountTally(s, at, rows)
 	return withoutBuckets(scopes), err
 }
 
 // RecountTally is Recount with all scopes of a full tally, the reserved ones included.
-func RecountTally(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]codecs.ScopeCounts, error) {
+func RecountTally(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]model.ScopeCounts, error) {
 	t := newTally(s, &at)
-	var row codecs.RowBuffer
+	var row stored.RowBuffer
 	for key, value := range rows {
-		if key == codecs.ProgressKey {
+		if key == model.ProgressKey {
 			continue
 		}
 		r, err := s.ReadRow(&row, value)
@@ -164,12 +165,12 @@ func (e *rowError) Error() string {
 func (e *rowError) Unwrap() error { return e.err }
 
 // difference returns a − b by status, each from the scope where it is greatest.
-func difference(a, b []codecs.ScopeCounts) []codecs.StatusCount {
-	other := make(map[string][]codecs.StatusCount, len(b))
+func difference(a, b []model.ScopeCounts) []model.StatusCount {
+	other := make(map[string][]model.StatusCount, len(b))
 	for _, sc := range b {
 		other[sc.Scope] = normalCounts(sc.Counts)
 	}
-	var all []codecs.StatusCount
+	var all []model.StatusCount
 	for _, sc := range a {
 		all = GreaterDifference(all, addCounts(normalCounts(sc.Counts), other[sc.Scope], -1))
 		delete(other, sc.Scope)
@@ -181,13 +182,13 @@ func difference(a, b []codecs.ScopeCounts) []codecs.StatusCount {
 }
 
 // GreaterDifference returns for each status the one of the two differences that is further from 0.
-func GreaterDifference(a, b []codecs.StatusCount) []codecs.StatusCount {
+func GreaterDifference(a, b []model.StatusCount) []model.StatusCount {
 	if len(b) == 0 {
 		return a
 	}
 	all := slices.Clone(a)
 	for _, d := range b {
-		i, found := slices.BinarySearchFunc(all, d.Status, func(c codecs.StatusCount, status string) int { return cmp.Compare(c.Status, status) })
+		i, found := slices.BinarySearchFunc(all, d.Status, func(c model.StatusCount, status string) int { return cmp.Compare(c.Status, status) })
 		switch {
 		case !found:
 			all = slices.Insert(all, i, d)

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -19,7 +19,7 @@ import (
 // stage that reads its tallies.
 func audited(t *testing.T) (*firstStage, *secondStage) {
 	s := eternalSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	f := newFirstStage(t, s, wire("a", "CREATED", 1, "region", "seoul"), wire("b", "CREATED", 2, "region", "busan"),
 		wire("c", "DELIVERED", 3, "region", "seoul"), wire("d", "ASSIGNED", 4))
 	f.cfg.AuditEvery = time.Hour
@@ -43,7 +43,7 @@ func (s *secondStage) read(f *firstStage) {
 func TestAuditOfRightCounts(t *testing.T) {
 	f, second := audited(t)
 	before := second.counts()
-	require.Equal(t, int64(codecs.None), second.snapshot().Audited, "none has ended")
+	require.Equal(t, int64(model.None), second.snapshot().Audited, "none has ended")
 
 	f.runAudit() // idle: nothing is consumed
 	second.read(f)
@@ -150,9 +150,9 @@ func TestAuditCorrectsWrongCountsOfTheTable(t *testing.T) {
 	f, second := audited(t)
 	right := second.counts()
 	wrong := f.tallies()[len(f.tallies())-1]
-	wrong.Full, wrong.Scopes = false, []codecs.ScopeCounts{
-		{Scope: processors.AllScope, Counts: []codecs.StatusCount{{Status: "CREATED", Live: 7}, {Status: "DELIVERED", Closed: 1}}},
-		{Scope: "region=jeju", Counts: []codecs.StatusCount{{Status: "CREATED", Live: 20}}},
+	wrong.Full, wrong.Scopes = false, []model.ScopeCounts{
+		{Scope: processors.AllScope, Counts: []model.StatusCount{{Status: "CREATED", Live: 7}, {Status: "DELIVERED", Closed: 1}}},
+		{Scope: "region=jeju", Counts: []model.StatusCount{{Status: "CREATED", Live: 20}}},
 	}
 	f.emitted = append(f.emitted, f.to(f.cfg.Topics.Tallies)[0]) // so that offsets agree
 	second.feed(wrong)
@@ -191,7 +191,7 @@ func TestFullTallyCorrectsTheTable(t *testing.T) {
 	f, second := audited(t)
 	right := second.counts()
 	wrong := f.tallies()[len(f.tallies())-1]
-	wrong.Full, wrong.Scopes = false, []codecs.ScopeCounts{{Scope: processors.AllScope}}
+	wrong.Full, wrong.Scopes = false, []model.ScopeCounts{{Scope: processors.AllScope}}
 	f.emitted = append(f.emitted, f.to(f.cfg.Topics.Tallies)[0])
 	second.feed(wrong)
 	second.drain()
@@ -209,33 +209,33 @@ func TestFullTallyCorrectsTheTable(t *testing.T) {
 
 // Full tallies that legitimately change something are not taken for a drift.
 func TestAuditReportsNoDriftForCorrectCounts(t *testing.T) {
-	tally := func(change func(*codecs.Tally)) *codecs.Tally {
-		t := &codecs.Tally{
-			TopicID: "events-1", Full: true, Position: 5, SettingsHash: 1, Clock: codecs.None, Horizon: codecs.None, Audited: codecs.None,
-			Scopes: []codecs.ScopeCounts{{Counts: []codecs.StatusCount{{Status: "CREATED", Live: 1}}}},
+	tally := func(change func(*model.Tally)) *model.Tally {
+		t := &model.Tally{
+			TopicID: "events-1", Full: true, Position: 5, SettingsHash: 1, Clock: model.None, Horizon: model.None, Audited: model.None,
+			Scopes: []model.ScopeCounts{{Counts: []model.StatusCount{{Status: "CREATED", Live: 1}}}},
 		}
 		change(t)
 		return t
 	}
-	for name, change := range map[string]func(*codecs.Tally){
-		"a later position":     func(t *codecs.Tally) { t.Position = 6 },
-		"an earlier position":  func(t *codecs.Tally) { t.Position = 4 },
-		"another topic":        func(t *codecs.Tally) { t.TopicID = "events-2" },
-		"other settings":       func(t *codecs.Tally) { t.SettingsHash = 2 },
-		"not full":             func(t *codecs.Tally) { t.Full = false },
-		"the same once more":   func(t *codecs.Tally) { t.Scopes = tally(func(*codecs.Tally) {}).Scopes },
-		"statuses in no order": func(t *codecs.Tally) { t.Scopes = append(t.Scopes, codecs.ScopeCounts{Scope: "region=x"}) },
-		"after a gap":          func(*codecs.Tally) {},
+	for name, change := range map[string]func(*model.Tally){
+		"a later position":     func(t *model.Tally) { t.Position = 6 },
+		"an earlier position":  func(t *model.Tally) { t.Position = 4 },
+		"another topic":        func(t *model.Tally) { t.TopicID = "events-2" },
+		"other settings":       func(t *model.Tally) { t.SettingsHash = 2 },
+		"not full":             func(t *model.Tally) { t.Full = false },
+		"the same once more":   func(t *model.Tally) { t.Scopes = tally(func(*model.Tally) {}).Scopes },
+		"statuses in no order": func(t *model.Tally) { t.Scopes = append(t.Scopes, model.ScopeCounts{Scope: "region=x"}) },
+		"after a gap":          func(*model.Tally) {},
 	} {
 		t.Run(name, func(t *testing.T) {
 			second := newSecondStage(t, 1)
-			second.feed(tally(func(*codecs.Tally) {}))
+			second.feed(tally(func(*model.Tally) {}))
 			if name == "after a gap" {
 				second.feedRaw("0", []byte("no tally"))
 			}
-			second.feed(tally(func(t *codecs.Tally) {
+			second.feed(tally(func(t *model.Tally) {
 				if name != "statuses in no order" {
-					t.Scopes = []codecs.ScopeCounts{{Counts: []codecs.StatusCount{{Status: "CREATED", Live: 2}}}}
+					t.Scopes = []model.ScopeCounts{{Counts: []model.StatusCount{{Status: "CREATED", Live: 2}}}}
 				}
 				change(t)
 			}))

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -18,7 +18,7 @@ func TestDefaultSettingsAreValid(t *testing.T) {
 func TestValidateReportsEveryFault(t *testing.T) {
 	s := &counting.Settings{
 		OrderBy: "age", Lateness: -1, AbandonAfter: -2, MaxFuture: -3, TerminalSkew: -4,
-		Dimensions: []codecs.Attribute{codecs.Region, codecs.Region, codecs.NumAttributes},
+		Dimensions: []model.Attribute{model.Region, model.Region, model.NumAttributes},
 	}
 	err := s.Validate(true)
 	for _, want := range []string{

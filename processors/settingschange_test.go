@@ -10,24 +10,25 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/closings"
 	"deliverystat/counting/countingtest"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
 
 // configure gives the process of the next recovery other settings.
 func (f *firstStage) configure(s *counting.Settings) {
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(f.t, err)
 	f.cfg.Settings, f.cfg.Decoder = s, decoder
 }
 
-func (f *firstStage) lastSettings() codecs.NumberedSettings {
+func (f *firstStage) lastSettings() model.NumberedSettings {
 	entries, err := f.checkpointRow().NumberedSettings()
 	require.NoError(f.t, err)
 	return entries[len(entries)-1]
@@ -40,7 +41,7 @@ lifecycle: [{name: CREATED}, {name: ASSIGNED}, {name: PICKUP_REQUESTED}, {name: 
 aliases: {IN_TRANSIT: DELIVERING, 배차지연: IN_LOCKER}`
 
 func withLifecycle(t failer, s *counting.Settings, profile string) *counting.Settings {
-	p, err := codecs.ParseProfile([]byte(profile))
+	p, err := input.ParseProfile([]byte(profile))
 	require.NoError(t, err)
 	other := *s
 	other.Lifecycle = p.Lifecycle()
@@ -154,7 +155,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 		{name: "an alias", profile: edit("sent: OUT", "sent: OUT, gone: DONE"), addition: true, effect: "UNKNOWN deliveries", reread: true},
 		{name: "a promise", profile: edit("at: at", "at: at, promised_by: due"), addition: true, effect: "lack promised_by", reread: true},
 		{name: "an attribute", profile: edit("at: at", "at: at, region: area"), addition: true, effect: "newly mapped", reread: true},
-		{name: "a dimension", flags: func(s *counting.Settings) { s.Dimensions = append(s.Dimensions, codecs.Service) }, addition: true, effect: "counted by service"},
+		{name: "a dimension", flags: func(s *counting.Settings) { s.Dimensions = append(s.Dimensions, model.Service) }, addition: true, effect: "counted by service"},
 		{name: "longer abandonment", flags: func(s *counting.Settings) { s.AbandonAfter *= 2 }, addition: true, effect: "stay so"},
 		{name: "no abandonment", flags: func(s *counting.Settings) { s.AbandonAfter = 0 }, addition: true, effect: "stay so"},
 		{name: "longer lateness", flags: func(s *counting.Settings) { s.Lateness *= 2 }, addition: true, effect: "window"},
@@ -175,13 +176,13 @@ func TestWhatAChangeNeeds(t *testing.T) {
 		{name: "the zone", profile: edit("at: at", "at: at, zone: Asia/Seoul"), effect: "only new records", reread: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			configured := func(profile string) (*counting.Settings, *codecs.Decoder) {
-				p, err := codecs.ParseProfile([]byte(profile))
+			configured := func(profile string) (*counting.Settings, *input.Decoder) {
+				p, err := input.ParseProfile([]byte(profile))
 				require.NoError(t, err)
-				d, err := p.NewDecoder(codecs.FormatAuto)
+				d, err := p.NewDecoder(input.FormatAuto)
 				require.NoError(t, err)
 				s := counting.DefaultSettings()
-				s.Lifecycle, s.Dimensions = p.Lifecycle(), []codecs.Attribute{codecs.Region}
+				s.Lifecycle, s.Dimensions = p.Lifecycle(), []model.Attribute{model.Region}
 				s.EventsTopic = "events"
 				s.SetDecoder(d)
 				return s, d
@@ -198,7 +199,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 				s, decoder = configured(c.profile)
 			}
 
-			change, err := s.ChangeOf([]*codecs.Progress{nil, f.checkpointRow()})
+			change, err := s.ChangeOf([]*model.Progress{nil, f.checkpointRow()})
 
 			require.NoError(t, err)
 			require.Equal(t, c.addition, change.Addition)
@@ -219,7 +220,7 @@ func TestChangesThatNeedAllProcessorsStopped(t *testing.T) {
 	row := run(t, shortSettings()).checkpointRow()
 	other := shortSettings()
 	other.EventsTopic = "another"
-	change, err := other.ChangeOf([]*codecs.Progress{row})
+	change, err := other.ChangeOf([]*model.Progress{row})
 	require.NoError(t, err)
 	require.Contains(t, change.Stop, "events-topic")
 }
@@ -231,7 +232,7 @@ func anyAddition(t *rapid.T, s *counting.Settings) *counting.Settings {
 		next = *withLockers(t, s)
 	}
 	if rapid.Bool().Draw(t, "dimension") {
-		next.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
+		next.Dimensions = []model.Attribute{model.Region, model.Service}
 	}
 	if next.AbandonAfter != 0 {
 		next.AbandonAfter += countingtest.AnyDuration(0, 20).Draw(t, "longer")
@@ -278,12 +279,12 @@ func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
 				end = entries[i+1].From
 			}
 			for _, r := range f.input.records[entries[i].From:end] {
-				var d codecs.Decoded
+				var d input.Decoded
 				decoder.Decode(r.decodable(), &d)
 				replay.Apply(r.decodable(), &d, false)
 			}
 		}
-		replayed := map[string]codecs.Delivery{}
+		replayed := map[string]model.Delivery{}
 		for id, row := range replay.Rows() {
 			d, _ := f.cfg.Settings.Delivery(id, row, f.checkpointRow())
 			replayed[id] = referencemodel.Modelled(d)
@@ -299,25 +300,25 @@ func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
 func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		s := withoutEndings(anySettings(t))
-		s.Lifecycle, s.OrderBy, s.TerminalSkew = codecs.BuiltinLifecycle(), counting.ByEventTime, 0
-		replay, model := processors.NewReplay(s), referencemodel.New(versionOf(s))
+		s.Lifecycle, s.OrderBy, s.TerminalSkew = model.BuiltinLifecycle(), counting.ByEventTime, 0
+		replay, reference := processors.NewReplay(s), referencemodel.New(versionOf(s))
 		seen := map[int64]bool{}
 		for _, r := range anyInput(t, 60) {
 			if rapid.IntRange(0, 14).Draw(t, "change") == 14 {
 				s = anyAddition(t, s)
 				s.Lateness += countingtest.AnyDuration(0, 3).Draw(t, "lateness")
 				replay.Switch(s)
-				model.Switch(versionOf(s))
+				reference.Switch(versionOf(s))
 			}
-			decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+			decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 			require.NoError(t, err)
-			var d codecs.Decoded
+			var d input.Decoded
 			if decoder.Decode(r.decodable(), &d); seen[d.Event.OccurredAt] {
 				continue
 			}
 			seen[d.Event.OccurredAt] = true
 			replay.Apply(r.decodable(), &d, false)
-			model.Apply(processorstest.Entry(decoder, &processorstest.LogRecord{
+			reference.Apply(processorstest.Entry(decoder, &processorstest.LogRecord{
 				Record: processorstest.Record{Key: r.key, Value: r.value, Timestamp: r.timestamp}, Headers: r.decodable().Headers,
 			}, false))
 
@@ -325,7 +326,7 @@ func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
 			for _, sc := range replay.Counts() {
 				got.add(sc.Scope, sc.Counts)
 			}
-			require.Equal(t, countDeliveries(s, model.Rows(), codecs.None), got)
+			require.Equal(t, countDeliveries(s, reference.Rows(), model.None), got)
 		}
 	})
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func TestCheckpointRowsRememberARecreatedInput(t *testing.T) {
@@ -15,6 +15,6 @@ func TestCheckpointRowsRememberARecreatedInput(t *testing.T) {
 	for range 2 {
 		f.assign()
 		f.drain()
-		require.Equal(t, append([]codecs.Setting{{Name: codecs.FormerInput, Value: "true"}}, usualEntries()...), f.checkpointRow().Described)
+		require.Equal(t, append([]model.Setting{{Name: model.FormerInput, Value: "true"}}, usualEntries()...), f.checkpointRow().Described)
 	}
 }

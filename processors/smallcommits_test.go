@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
@@ -28,7 +30,7 @@ func TestAnEventOfASourceWaitsForNoSmallCommitOfALaterStage(t *testing.T) {
 	for _, table := range []string{topics.DeliveryTable, topics.Endings, topics.CountsTable} {
 		require.NoError(t, cluster.CreateTopic(table, 1, map[string]string{"cleanup.policy": "compact"}))
 	}
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, settings.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, settings.Lifecycle)
 	require.NoError(t, err)
 	runtime := func(smallCommitInterval time.Duration) exactlyonce.Config {
 		return exactlyonce.Config{
@@ -59,7 +61,7 @@ func TestAnEventOfASourceWaitsForNoSmallCommitOfALaterStage(t *testing.T) {
 				if string(r.Key) != codecs.TotalKey("") {
 					continue
 				}
-				total, err := codecs.ReadCounts(r.Value)
+				total, err := stored.ReadCounts(r.Value)
 				require.NoError(t, err)
 				for _, c := range total {
 					live = max(live, c.Live)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func TestEachSourceHasItsNewestEventTime(t *testing.T) {
@@ -28,7 +28,7 @@ func TestAWrongZoneIsRecordedAfterAnHour(t *testing.T) {
 	require.Empty(t, p.count(zoneless("a", 60, 130*60, 60)...).Shifts, "after 59 minutes")
 	p.restart()
 	shifts := p.count(zoneless("b", 1, 190*60, 60)...).Shifts
-	require.Equal(t, []codecs.Incident{{Cause: codecs.CauseZone, Source: "orders", To: -9 * 60, At: sec(130 * 60)}}, shifts)
+	require.Equal(t, []model.Incident{{Cause: model.CauseZone, Source: "orders", To: -9 * 60, At: sec(130 * 60)}}, shifts)
 	require.Equal(t, shifts, p.count(zoneless("c", 200, 3*day, 60)...).Shifts, "an acknowledgment lasts while it goes on")
 
 	p.useProfile(`{zone: "Z"}`)
@@ -44,8 +44,8 @@ func TestRereadEndsAWrongZone(t *testing.T) {
 	p.useProfile("{zone: Asia/Seoul}")
 	require.Len(t, p.count(zoneless("a", 130, 0, 60)...).Shifts, 1)
 	p.useProfile(`{zone: "Z"}`)
-	readUpTo := func(second float64) *codecs.Counts {
-		p.inputs[0].produce(report(&codecs.Report{Activity: []codecs.Activity{{Source: "orders", Unshifted: sec(second) / 1e6}}}))
+	readUpTo := func(second float64) *model.Counts {
+		p.inputs[0].produce(report(&model.Report{Activity: []model.Activity{{Source: "orders", Unshifted: sec(second) / 1e6}}}))
 		return p.run()
 	}
 
@@ -110,8 +110,8 @@ func TestASourceThatNoProcessorHasIsListedWithItsOffsets(t *testing.T) {
 	require.Empty(t, c.Removed)
 
 	p.inputs[1].cfg.Sources = []string{"parcels"}
-	require.Equal(t, []codecs.SourceOffsets{
-		{Source: "orders", TopicID: "orders-1", Partitions: []codecs.PartitionOffset{{Partition: 0, Next: 11}, {Partition: 1, Next: 10}}},
+	require.Equal(t, []model.SourceOffsets{
+		{Source: "orders", TopicID: "orders-1", Partitions: []model.PartitionOffset{{Partition: 0, Next: 11}, {Partition: 1, Next: 10}}},
 	}, p.restart().Removed)
 	p.inputs[0].cfg.Sources = []string{"orders"}
 	require.Empty(t, p.restart().Removed)
@@ -144,7 +144,7 @@ func TestEventsThatABrokerLostFromATransactionAreRecorded(t *testing.T) {
 			}
 			require.Len(t, c.Incidents, 1)
 			in := c.Incidents[0]
-			require.Equal(t, codecs.Incident{Cause: codecs.CauseTransactionLost, Source: "orders", From: 20, To: in.To, Count: in.To - 20, At: p.now.UnixNano()}, in)
+			require.Equal(t, model.Incident{Cause: model.CauseTransactionLost, Source: "orders", From: 20, To: in.To, Count: in.To - 20, At: p.now.UnixNano()}, in)
 			require.LessOrEqual(t, in.To, int64(40))
 			require.Less(t, liveOf(c), int64(60))
 			require.GreaterOrEqual(t, liveOf(c)+in.Count, int64(60))
@@ -164,5 +164,5 @@ func TestAResetOfTheInputIsNoLostTransaction(t *testing.T) {
 	p.restart()
 	c := p.count(events("c", 5, 20, 1)...)
 	require.Len(t, c.Incidents, 1)
-	require.Equal(t, codecs.CauseOffsetReset, c.Incidents[0].Cause)
+	require.Equal(t, model.CauseOffsetReset, c.Incidents[0].Cause)
 }

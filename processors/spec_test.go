@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -29,7 +29,7 @@ func (f *firstStage) check(wantStatuses map[string]string, wantCounts map[string
 func TestSpecStreamTimeIsTheLatestValidEventTime(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 5), wire("b", "CREATED", 3), wire("c", "CREATED", 99).arriving(-1e5))
 	require.Equal(t, sec(5), f.checkpointRow().Clock)
-	require.Equal(t, []codecs.Reason{codecs.Future}, f.reasons())
+	require.Equal(t, []model.Reason{model.Future}, f.reasons())
 }
 
 func TestSpecNoWallClockDecidesAnything(t *testing.T) {
@@ -92,7 +92,7 @@ func TestSpecSequenceOrderRejectsAnEventWithoutOne(t *testing.T) {
 	s.OrderBy = counting.BySequence
 	f := run(t, s, wire("a", "CREATED", 1))
 	f.check(map[string]string{}, map[string]int64{})
-	require.Equal(t, []codecs.Reason{codecs.NoSequence}, f.reasons())
+	require.Equal(t, []model.Reason{model.NoSequence}, f.reasons())
 }
 
 // Merge.
@@ -150,7 +150,7 @@ func TestSpecALiveRowIsAbandonedByStreamTime(t *testing.T) {
 	require.Equal(t, sec(21), f.deliveries()["a"].ClosedAt)
 	require.Equal(t, sec(21), f.deliveries()["a"].Since)
 	require.Equal(t, "CREATED", f.cfg.Settings.Lifecycle.Name(mustRow(t, f, "a").Winner.Status), "never stored as a winner")
-	require.Equal(t, codecs.Closing{Status: f.cfg.Settings.Lifecycle.Abandoned(), ClosedAt: sec(21)}, mustRow(t, f, "a").Summarized)
+	require.Equal(t, model.Closing{Status: f.cfg.Settings.Lifecycle.Abandoned(), ClosedAt: sec(21)}, mustRow(t, f, "a").Summarized)
 }
 
 func TestSpecAnEventThatRaisesTheTimeReopensTheAbandoned(t *testing.T) {
@@ -203,7 +203,7 @@ func TestSpecNoOldEventRevivesAnEvictedDelivery(t *testing.T) {
 	f.produce(wire("a", "CREATED", 1), wire("a", "DELIVERED", 2), wire("a", "ASSIGNED", 1.5))
 	f.drain()
 	f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
-	require.Equal(t, []codecs.Reason{codecs.TooLate, codecs.TooLate, codecs.TooLate}, f.reasons())
+	require.Equal(t, []model.Reason{model.TooLate, model.TooLate, model.TooLate}, f.reasons())
 }
 
 func TestSpecAnEventNewerThanTheWatermarkCreatesANewRow(t *testing.T) {
@@ -246,7 +246,7 @@ func TestSpecExpiryComesBeforeTheEventThatCausesIt(t *testing.T) {
 	row := mustRow(t, f, "a")
 	require.Equal(t, sec(1), row.Horizon)
 	require.Len(t, row.Timeline, 1, "another life")
-	require.Empty(t, row.Attributes[codecs.Region].Value)
+	require.Empty(t, row.Attributes[model.Region].Value)
 }
 
 func TestSpecAnOldClosingKeepsItsRowForHalfTheLateness(t *testing.T) {
@@ -259,7 +259,7 @@ func TestSpecAnOldClosingKeepsItsRowForHalfTheLateness(t *testing.T) {
 	f.drain()
 	f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
 	require.Equal(t, sec(4), f.checkpointRow().Horizon)
-	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
+	require.Equal(t, []model.Reason{model.TooLate}, f.reasons())
 }
 
 // Refused.
@@ -272,16 +272,16 @@ func TestSpecRejections(t *testing.T) {
 	tests := []struct {
 		name   string
 		record fakeRecord
-		want   codecs.Reason
+		want   model.Reason
 	}{
-		{"not readable", fakeRecord{key: "a", value: []byte("{")}, codecs.Unreadable},
-		{"wrong type", fakeRecord{key: "a", value: []byte(`{"delivery_id":true,"status":"CREATED","occurred_at":"2026-11-30T10:00:00Z"}`)}, codecs.WrongType},
-		{"no status", fakeRecord{key: "a", value: []byte(`{"delivery_id":"a","occurred_at":"2026-11-30T10:00:00Z"}`)}, codecs.MissingField},
-		{"bad ID", wire("a\u0001", "CREATED", 0), codecs.InvalidID},
-		{"key is not the ID", fakeRecord{key: "b", value: wire("a", "CREATED", 0).value}, codecs.KeyMismatch},
-		{"status too long", wire("a", string(long), 0), codecs.WrongType},
-		{"before 2015", wire("a", "CREATED", -1e9), codecs.InvalidTime},
-		{"later than the record", wire("a", "CREATED", 1e5).arriving(0), codecs.Future},
+		{"not readable", fakeRecord{key: "a", value: []byte("{")}, model.Unreadable},
+		{"wrong type", fakeRecord{key: "a", value: []byte(`{"delivery_id":true,"status":"CREATED","occurred_at":"2026-11-30T10:00:00Z"}`)}, model.WrongType},
+		{"no status", fakeRecord{key: "a", value: []byte(`{"delivery_id":"a","occurred_at":"2026-11-30T10:00:00Z"}`)}, model.MissingField},
+		{"bad ID", wire("a\u0001", "CREATED", 0), model.InvalidID},
+		{"key is not the ID", fakeRecord{key: "b", value: wire("a", "CREATED", 0).value}, model.KeyMismatch},
+		{"status too long", wire("a", string(long), 0), model.WrongType},
+		{"before 2015", wire("a", "CREATED", -1e9), model.InvalidTime},
+		{"later than the record", wire("a", "CREATED", 1e5).arriving(0), model.Future},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -290,7 +290,7 @@ func TestSpecRejections(t *testing.T) {
 			}
 			f := run(t, shortSettings(), tt.record, wire("ok", "CREATED", 0))
 			f.check(map[string]string{"ok": "CREATED"}, map[string]int64{"live CREATED": 1})
-			require.Equal(t, []codecs.Reason{tt.want}, f.reasons())
+			require.Equal(t, []model.Reason{tt.want}, f.reasons())
 			require.Equal(t, int64(2), f.checkpointRow().Next, "offsets move on")
 			require.Equal(t, string(tt.record.value), string(f.letters()[0].Value))
 		})
@@ -304,7 +304,7 @@ func TestSpecAnotherPartitionThanTheKeys(t *testing.T) {
 	f.assign()
 	f.drain()
 	f.check(map[string]string{"foobar": "CREATED", "21": "CREATED"}, map[string]int64{"live CREATED": 2})
-	require.Equal(t, []codecs.Reason{codecs.WrongPartition}, f.reasons())
+	require.Equal(t, []model.Reason{model.WrongPartition}, f.reasons())
 	require.Equal(t, "abc", f.letters()[0].Key)
 }
 
@@ -336,7 +336,7 @@ func TestSpecMaxFutureIsMeasuredFromTheRecord(t *testing.T) {
 	s.MaxFuture = 10 * time.Second
 	f := run(t, s, wire("a", "CREATED", 11).arriving(1), wire("b", "CREATED", 11.001).arriving(1))
 	f.check(map[string]string{"a": "CREATED"}, map[string]int64{"live CREATED": 1})
-	require.Equal(t, []codecs.Reason{codecs.Future}, f.reasons())
+	require.Equal(t, []model.Reason{model.Future}, f.reasons())
 }
 
 // sequenced gives a record a sequence.

@@ -16,8 +16,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/simulator"
 )
@@ -100,19 +100,19 @@ type narrator struct {
 	t       *testing.T
 	version referencemodel.Rules
 	*reader
-	model   *referencemodel.Model
-	arrived time.Time // timestamp of the last record
+	reference *referencemodel.Model
+	arrived   time.Time // timestamp of the last record
 }
 
 func (n *narrator) begin(version referencemodel.Rules) {
-	version.Lifecycle = codecs.BuiltinLifecycle()
+	version.Lifecycle = model.BuiltinLifecycle()
 	if version.Lateness == 0 {
 		version.Lateness = 24 * time.Hour
 	}
 	version.MaxFuture = 10 * time.Minute
 	n.version = version
 	n.reader = newReader(settingsOf(version))
-	n.model = referencemodel.New(version)
+	n.reference = referencemodel.New(version)
 	n.arrived = time.Time{}
 }
 
@@ -154,7 +154,7 @@ func (n *narrator) parseVersion(fields []string) referencemodel.Rules {
 			r.BySequence = value == "sequence"
 		case "dimensions":
 			for name := range strings.SplitSeq(value, ",") {
-				d, ok := codecs.ParseAttribute(name)
+				d, ok := model.ParseAttribute(name)
 				require.True(n.t, ok, f)
 				r.Dimensions = append(r.Dimensions, d)
 			}
@@ -179,7 +179,7 @@ func (n *narrator) parseTime(s string) time.Time {
 }
 
 func streamTimeOf(at int64) string {
-	if at == codecs.None {
+	if at == model.None {
 		return "none"
 	}
 	return time.Unix(0, at).UTC().Format(time.TimeOnly)
@@ -191,7 +191,7 @@ func (n *narrator) tellRecord(line string) string {
 	fields := strings.Fields(line)
 	require.GreaterOrEqual(n.t, len(fields), 3, "line %q", line)
 	at := n.parseTime(fields[0])
-	e := codecs.Event{DeliveryID: fields[1], RawStatus: fields[2], OccurredAt: at.UnixNano()}
+	e := model.Event{DeliveryID: fields[1], RawStatus: fields[2], OccurredAt: at.UnixNano()}
 	if at.After(n.arrived) {
 		n.arrived = at
 	}
@@ -207,7 +207,7 @@ func (n *narrator) tellRecord(line string) string {
 		case "event":
 			e.EventID = value
 		default:
-			a, ok := codecs.ParseAttribute(name)
+			a, ok := model.ParseAttribute(name)
 			require.True(n.t, ok, "line %q", line)
 			e.Attributes[a] = value
 		}
@@ -257,20 +257,20 @@ func (n *narrator) statuses() map[string]string {
 }
 
 // askModel tells the model of the record, and compares all it knows.
-func (n *narrator) askModel(record processorstest.Record, result string, reason codecs.Reason, line string) {
-	want := n.model.Apply(processorstest.Entries(n.decoder, []processorstest.Record{record})[0])
+func (n *narrator) askModel(record processorstest.Record, result string, reason model.Reason, line string) {
+	want := n.reference.Apply(processorstest.Entries(n.decoder, []processorstest.Record{record})[0])
 	require.Equal(n.t, string(want.Result), result, "line %q", line)
 	require.Equal(n.t, want.Reason, reason, "line %q", line)
-	require.Equal(n.t, n.model.Horizon, n.StreamTime().Horizon, "line %q", line)
-	if diff := cmp.Diff(n.model.Rows(), n.deliveries()); diff != "" {
+	require.Equal(n.t, n.reference.Horizon, n.StreamTime().Horizon, "line %q", line)
+	if diff := cmp.Diff(n.reference.Rows(), n.deliveries()); diff != "" {
 		n.t.Fatalf("after %q (-model +processors):\n%s", line, diff)
 	}
 }
 
-func (n *narrator) deliveries() map[string]codecs.Delivery {
+func (n *narrator) deliveries() map[string]model.Delivery {
 	at := n.StreamTime()
-	checkpointRow := codecs.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
-	all := map[string]codecs.Delivery{}
+	checkpointRow := model.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
+	all := map[string]model.Delivery{}
 	for id, row := range n.Rows() {
 		if d, ok := n.settings.Delivery(id, row, &checkpointRow); ok {
 			all[id] = referencemodel.Modelled(d)
@@ -291,7 +291,7 @@ func (n *narrator) tellRows() []string {
 		}
 		for a, value := range d.Attributes {
 			if value != "" {
-				fmt.Fprintf(&s, " %s=%s", codecs.Attribute(a), value)
+				fmt.Fprintf(&s, " %s=%s", model.Attribute(a), value)
 			}
 		}
 		if d.Closed {
@@ -316,7 +316,7 @@ func (n *narrator) tellCounts(scope string) []string {
 	counts := n.state().Counts[scope]
 	var live, closed []string
 	for s := range n.version.Lifecycle.Len() {
-		info := n.version.Lifecycle.Info(codecs.Status(s))
+		info := n.version.Lifecycle.Info(model.Status(s))
 		if count := counts[info.Name]; count == 0 {
 			continue
 		} else if said := fmt.Sprintf("%s %d", info.Name, count); info.Terminal {

@@ -4,21 +4,23 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 )
 
 // summary is a record for the topic delivery-summaries. Its JSON is encoded when it is sent: it
 // has four times the size of the row, and would fill a third of the heap on a backlog.
 type summary struct {
 	key     string
-	row     codecs.PackedRow
-	closing codecs.Closing
+	row     stored.PackedRow
+	closing model.Closing
 	encoder *summaryEncoder // set when the epoch is written
 }
 
 // summaryEncoder is what the summaries of an epoch share.
 type summaryEncoder struct {
-	lifecycle *codecs.Lifecycle
-	buffer    codecs.RowBuffer
+	lifecycle *model.Lifecycle
+	buffer    stored.RowBuffer
 }
 
 // AppendTo implements exactlyonce.LazyValue.
@@ -32,6 +34,6 @@ func (p *partition) addSummary(key string, value any) {
 	if !d.Closed {
 		p.running.stats.reopened++
 	}
-	p.scratch.bytes = codecs.PackedRow(p.scratch.bytes).Pack(d.row)
+	p.scratch.bytes = stored.PackedRow(p.scratch.bytes).Pack(d.row)
 	p.running.summaries = append(p.running.summaries, summary{key: key, row: slices.Clone(p.scratch.bytes), closing: d.Closing()})
 }

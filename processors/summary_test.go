@@ -16,7 +16,10 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // summaries are the summaries that were committed, by delivery.
@@ -50,13 +53,13 @@ func checkLastSummaries(t failer, f *firstStage) {
 	l := f.cfg.Settings.Lifecycle
 	told := f.summaries()
 	for id, d := range f.deliveries() {
-		row, err := codecs.ReadRow(l, f.table[id])
+		row, err := stored.ReadRow(l, f.table[id])
 		require.NoError(t, err)
 		if !d.Closed {
 			require.Zero(t, row.Summarized, id)
 			continue
 		}
-		closing := codecs.Closing{Status: d.Status, ClosedAt: d.ClosedAt}
+		closing := model.Closing{Status: d.Status, ClosedAt: d.ClosedAt}
 		require.Equal(t, closing, row.Summarized, id)
 		require.NotEmpty(t, told[id], id)
 		require.Equal(t, string(codecs.AppendSummary(l, nil, id, row, closing)), told[id][len(told[id])-1])
@@ -170,9 +173,9 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 		random := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "order"), 1))
 		last := func() map[string]string {
 			f := newFirstStage(t, s, records...)
-			events := map[string][]codecs.Event{}
+			events := map[string][]model.Event{}
 			for _, r := range records {
-				var d codecs.Decoded
+				var d input.Decoded
 				f.cfg.Decoder.Decode(r.decodable(), &d)
 				events[r.key] = append(events[r.key], d.Event)
 			}
@@ -183,7 +186,7 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 			f.drain()
 			stands := map[string]string{}
 			for id, all := range f.summaries() {
-				if value := all[len(all)-1]; outcomeOf(t, value) != codecs.ReopenedName {
+				if value := all[len(all)-1]; outcomeOf(t, value) != model.ReopenedName {
 					if stands[id] = value; tiesAgainstRank(events[id]) { // the manual lets their stays depend on the order of arrival
 						stands[id] = staysOfSummary.ReplaceAllString(value, "")
 					}

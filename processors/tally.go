@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/closings"
 	"deliverystat/internal/intern"
+	"deliverystat/model"
 )
 
 // tally holds the counts of one partition by scope. Each transition changes them by −1 and +1,
@@ -19,7 +20,7 @@ type tally struct {
 	changed  []*scopeTally // since the last flush
 	held     int64         // rows; see maxHeld
 
-	dimensions []codecs.Attribute // see finestFirst
+	dimensions []model.Attribute // see finestFirst
 	sets       *intern.Table[setUse]
 	emptied    []intern.ID // since the last flush
 	name       []byte      // buffer for the name of a scope
@@ -52,13 +53,13 @@ func (t *tally) add(d *delivery, n int32) {
 	if d.held {
 		t.held += int64(n)
 	}
-	scopes := t.scopesOf(append(make([]intern.ID, 0, 1+codecs.NumAttributes), t.all), d.scopes)
+	scopes := t.scopesOf(append(make([]intern.ID, 0, 1+model.NumAttributes), t.all), d.scopes)
 	for _, id := range scopes {
 		t.touch(id).counts.add(d.Status, d.Closed, n)
 	}
 	t.use(d.scopes.others(), n)
 	// An evicted delivery needs no ClosedAt: its bucket has left the window before.
-	if d.ClosedAt != codecs.None {
+	if d.ClosedAt != model.None {
 		t.addToBucket(scopes, d, int64(n))
 	}
 }
@@ -106,17 +107,17 @@ func (t *tally) trim() {
 }
 
 // withoutBuckets returns the scopes that count deliveries by status.
-func withoutBuckets(scopes []codecs.ScopeCounts) []codecs.ScopeCounts {
-	return slices.DeleteFunc(slices.Clone(scopes), func(sc codecs.ScopeCounts) bool { return closings.Reserved(sc.Scope) })
+func withoutBuckets(scopes []model.ScopeCounts) []model.ScopeCounts {
+	return slices.DeleteFunc(slices.Clone(scopes), func(sc model.ScopeCounts) bool { return closings.Reserved(sc.Scope) })
 }
 
 // flush returns the counts of all scopes if full, or else of those that have changed since the last
 // flush. It removes empty scopes. A changed scope that is empty now is returned without counts.
-func (t *tally) flush(full bool) []codecs.ScopeCounts {
+func (t *tally) flush(full bool) []model.ScopeCounts {
 	t.trim()
-	all := make([]codecs.ScopeCounts, 0, len(t.changed))
+	all := make([]model.ScopeCounts, 0, len(t.changed))
 	if full {
-		all = append(make([]codecs.ScopeCounts, 0, 2*t.scopes.Len()), t.layout.Marker())
+		all = append(make([]model.ScopeCounts, 0, 2*t.scopes.Len()), t.layout.Marker())
 		for id := range t.scopes.All() {
 			if sc := t.scopes.peek(id); id == t.all || len(sc.counts) > 0 {
 				all = t.appendScope(all, t.scopes.Key(id), sc, true)
@@ -137,15 +138,15 @@ func (t *tally) flush(full bool) []codecs.ScopeCounts {
 }
 
 // appendScope appends the counts and the buckets of a scope.
-func (t *tally) appendScope(all []codecs.ScopeCounts, name string, sc *scopeTally, full bool) []codecs.ScopeCounts {
+func (t *tally) appendScope(all []model.ScopeCounts, name string, sc *scopeTally, full bool) []model.ScopeCounts {
 	return sc.buckets.Cut(append(all, t.countsOf(name, sc)), name, full)
 }
 
 // countsOf returns the counts of sc, ordered by the rank of the status.
-func (t *tally) countsOf(name string, sc *scopeTally) codecs.ScopeCounts {
-	counts := codecs.ScopeCounts{Scope: name, Counts: slices.Grow([]codecs.StatusCount(nil), len(sc.counts))}
+func (t *tally) countsOf(name string, sc *scopeTally) model.ScopeCounts {
+	counts := model.ScopeCounts{Scope: name, Counts: slices.Grow([]model.StatusCount(nil), len(sc.counts))}
 	for _, c := range sc.counts {
-		counts.Counts = append(counts.Counts, codecs.StatusCount{
+		counts.Counts = append(counts.Counts, model.StatusCount{
 			Status: t.settings.Lifecycle.Name(c.status), Live: int64(c.live), Closed: int64(c.closed),
 		})
 	}
@@ -154,18 +155,18 @@ func (t *tally) countsOf(name string, sc *scopeTally) codecs.ScopeCounts {
 
 // SplitTally splits t into parts of at most limit bytes, unless a single scope is larger. It sorts
 // scopes and statuses by name.
-func SplitTally(t *codecs.Tally, limit int) []*codecs.Tally {
-	slices.SortFunc(t.Scopes, func(a, b codecs.ScopeCounts) int { return cmp.Compare(a.Scope, b.Scope) })
+func SplitTally(t *model.Tally, limit int) []*model.Tally {
+	slices.SortFunc(t.Scopes, func(a, b model.ScopeCounts) int { return cmp.Compare(a.Scope, b.Scope) })
 	for _, sc := range t.Scopes {
-		slices.SortFunc(sc.Counts, func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
+		slices.SortFunc(sc.Counts, func(a, b model.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
 	}
 	rest := 256 // the size of a tally without its scopes; limit leaves room for a few more entries
 	if len(t.Activity)+len(t.Rejected)+len(t.Incidents)+len(t.Consumed) > 8 || len(t.Unknown)+len(t.LastEvents.Minutes) > 0 {
 		head := *t
 		head.Scopes = nil
-		rest += len(codecs.AppendTally(nil, &head))
+		rest += len(stored.AppendTally(nil, &head))
 	}
-	var parts []*codecs.Tally
+	var parts []*model.Tally
 	size, from := rest, 0
 	end := func(to int) {
 		part := *t
@@ -191,7 +192,7 @@ func SplitTally(t *codecs.Tally, limit int) []*codecs.Tally {
 
 // scopeBytes returns the maximum size of a scope in a tally record: tags, lengths, and two counts
 // of up to ten bytes for each status.
-func scopeBytes(sc codecs.ScopeCounts) int {
+func scopeBytes(sc model.ScopeCounts) int {
 	n := 16 + len(sc.Scope)
 	for _, c := range sc.Counts {
 		n += 32 + len(c.Status)

@@ -9,7 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -18,9 +19,9 @@ func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys
 func TestSplitTallyKeepsEveryScopeInOrder(t *testing.T) {
 	whole := tallyOf(3, 7)
 	for i := range 100 {
-		whole.Scopes = append(whole.Scopes, codecs.ScopeCounts{
+		whole.Scopes = append(whole.Scopes, model.ScopeCounts{
 			Scope:  fmt.Sprintf("region=%02d", 99-i),
-			Counts: []codecs.StatusCount{{Status: "DELIVERED", Closed: 1 << 62}, {Status: "CREATED", Live: -1 << 62}},
+			Counts: []model.StatusCount{{Status: "DELIVERED", Closed: 1 << 62}, {Status: "CREATED", Live: -1 << 62}},
 		})
 	}
 	for _, limit := range []int{1, 500, 1000, 5000, 1 << 20} {
@@ -31,7 +32,7 @@ func TestSplitTallyKeepsEveryScopeInOrder(t *testing.T) {
 			require.Equal(t, int32(len(parts)), p.Parts)
 			require.Equal(t, []any{int32(3), int64(7), true, uint64(7)}, []any{p.Partition, p.Position, p.Full, p.SettingsHash})
 			if limit >= 500 {
-				require.LessOrEqual(t, len(codecs.AppendTally(nil, p)), limit)
+				require.LessOrEqual(t, len(stored.AppendTally(nil, p)), limit)
 			}
 			require.NotEmpty(t, p.Scopes)
 			for _, sc := range p.Scopes {
@@ -81,7 +82,7 @@ func TestMoveBetweenScopes(t *testing.T) {
 // Values are data: one that looks like two stays one.
 func TestScopesOfStrangeValuesDoNotMix(t *testing.T) {
 	s := eternalSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
+	s.Dimensions = []model.Attribute{model.Region, model.Service}
 	f := run(t, s,
 		wire("a", "CREATED", 1, "region", "x", "service", "y=z"),
 		wire("b", "CREATED", 1, "region", "x,service=y", "service", ""),

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -20,17 +20,17 @@ func TestTalliesAndTheCountsTableStaySmall(t *testing.T) {
 		t.Skip("it has no concurrency, and takes seconds")
 	}
 	for _, tt := range []struct {
-		dimension                    codecs.Attribute
+		dimension                    model.Attribute
 		values                       int
 		tallies, writes, full, table int
 	}{
-		{codecs.Region, 17, 1650, 3600, 120_000, 240_000},
-		{codecs.StoreID, 50_000, 1500, 3150, 3_900_000, 8_000_000},
+		{model.Region, 17, 1650, 3600, 120_000, 240_000},
+		{model.StoreID, 50_000, 1500, 3150, 3_900_000, 8_000_000},
 	} {
 		t.Run(tt.dimension.String(), func(t *testing.T) {
 			const day, more = 83_000, 2000
 			s, random := eternalSettings(), rand.New(rand.NewPCG(1, 2))
-			s.Dimensions = []codecs.Attribute{tt.dimension}
+			s.Dimensions = []model.Attribute{tt.dimension}
 			first, second := run(t, s), newSecondStage(t, 1)
 			first.now = first.now.Add(48 * time.Hour) // no event is in the future
 			second.assign()

@@ -5,8 +5,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // truncated returns a stage that has counted a rejected event and five deliveries, and whose input then keeps two records.
@@ -61,7 +62,7 @@ func TestAPositionThatAnOlderReleaseHasLeftBeyondTheLogGetsItsExcess(t *testing.
 	f.step(2)
 	row := f.checkpointRow()
 	row.Excess, row.Processed, row.Described = 0, 0, nil
-	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
+	f.table[model.ProgressKey] = stored.AppendProgress(nil, row)
 
 	f.assign()
 	f.step(0)
@@ -102,7 +103,7 @@ func TestNewEventsOfATruncatedInputAreNoDrift(t *testing.T) {
 	s.assign()
 	s.step(2)
 
-	checkpoint, err := codecs.ReadCountsProgress(s.table[codecs.ProgressKey])
+	checkpoint, err := stored.ReadCountsProgress(s.table[model.ProgressKey])
 	require.NoError(t, err)
 	require.Equal(t, map[string]int64{"": 11}, s.created())
 	require.EqualValues(t, 7, checkpoint.Partitions[0].Excess)

@@ -12,10 +12,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/views"
 )
@@ -76,7 +78,7 @@ func TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel(t *testing.T) {
 		g := newGenerator(seed)
 		sc, added := g.deployment(), oneOf(g, g.Uint32(), ^uint32(0))
 		sc.partitions = 1
-		events := slices.DeleteFunc(g.events(sc.settings, 2*week), func(e *codecs.Event) bool { return hourOf(e.OccurredAt) > 2*week })
+		events := slices.DeleteFunc(g.events(sc.settings, 2*week), func(e *model.Event) bool { return hourOf(e.OccurredAt) > 2*week })
 		var history []step
 		for _, e := range events {
 			if added>>e.Status&1 == 1 && e.DeliveryID[0] == 'd' {
@@ -88,7 +90,7 @@ func TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel(t *testing.T) {
 		if g.percent(50) {
 			g.Shuffle(len(history), func(i, j int) { history[i], history[j] = history[j], history[i] })
 		}
-		now := g.numbered(sc.settings, []*codecs.Event{g.event("now", "CREATED", 2*week)})[0]
+		now := g.numbered(sc.settings, []*model.Event{g.event("now", "CREATED", 2*week)})[0]
 		sc.steps = slices.Concat(sc.steps, []step{{event: now, arrives: 2 * week}}, history)
 		if sc = g.withActions(sc); seed%2 == 1 {
 			sc = g.withPromises(sc, 0)
@@ -109,20 +111,20 @@ func checkAddedHistory(t failer, sc scenario, reached paths) {
 	r.play()
 	r.checkLastSummaries()
 	summaries := r.stages[0].summaries()
-	for id, d := range r.model.Deliveries() {
-		if !d.Closed || earlier.ended[id] || tiesAgainstRank(r.model.Events(id)) {
+	for id, d := range r.reference.Deliveries() {
+		if !d.Closed || earlier.ended[id] || tiesAgainstRank(r.reference.Events(id)) {
 			continue
 		}
 		var got codecs.Summary
 		require.NoError(t, codecs.ReadSummary([]byte(summaries[id][len(summaries[id])-1]), &got))
-		require.Equal(t, summaryOf(r.model, d), got, "last summary of %s", id)
+		require.Equal(t, summaryOf(r.reference, d), got, "last summary of %s", id)
 		reached["whole summary of added history"]++
 	}
 }
 
 // summaryOf returns the summary of a closed delivery, as docs/reference/summaries.md describes it.
-func summaryOf(model *referencemodel.Unbounded, d codecs.Delivery) codecs.Summary {
-	l, stays := model.Rules.Lifecycle, model.Stays(d.ID)
+func summaryOf(reference *referencemodel.Unbounded, d model.Delivery) codecs.Summary {
+	l, stays := reference.Rules.Lifecycle, reference.Stays(d.ID)
 	if d.Status == l.Abandoned() {
 		stays = stays[:len(stays)-1]
 	}
@@ -134,13 +136,13 @@ func summaryOf(model *referencemodel.Unbounded, d codecs.Delivery) codecs.Summar
 	}
 	s := codecs.Summary{
 		DeliveryID: d.ID, Outcome: l.Name(d.Status), Status: l.Name(stays[len(stays)-1].Status), RawStatus: d.RawStatus, ClosedAt: instant(d.ClosedAt),
-		OrderID: d.Attributes[codecs.OrderID], Region: d.Attributes[codecs.Region], Service: d.Attributes[codecs.Service],
+		OrderID: d.Attributes[model.OrderID], Region: d.Attributes[model.Region], Service: d.Attributes[model.Service],
 		PromisedBy: instant(d.PromisedBy), FirstPromisedBy: instant(d.FirstPromisedBy), StartsAt: instant(d.StartsAt),
 	}
 	if d.FirstPromisedBy != 0 && d.Status != l.Abandoned() {
 		s.DelaySeconds = new(time.Duration(d.ClosedAt - d.FirstPromisedBy).Seconds())
 	}
-	total := map[codecs.Status]float64{}
+	total := map[model.Status]float64{}
 	for i, stay := range stays {
 		end := d.ClosedAt
 		if i+1 < len(stays) {
@@ -155,7 +157,7 @@ func summaryOf(model *referencemodel.Unbounded, d codecs.Delivery) codecs.Summar
 	slices.SortStableFunc(s.Timeline, func(a, b codecs.Stay) int { return a.First.Compare(b.First) })
 	s.OpenedAt = s.Timeline[0].First
 	s.DurationSeconds = new(s.ClosedAt.Sub(s.OpenedAt).Seconds())
-	if !(&codecs.Row{Timeline: d.Timeline}).Interleaved() && slices.EqualFunc(s.Timeline, s.Stays, func(t codecs.Stay, stay codecs.SummaryStay) bool {
+	if !(&model.Row{Timeline: d.Timeline}).Interleaved() && slices.EqualFunc(s.Timeline, s.Stays, func(t codecs.Stay, stay codecs.SummaryStay) bool {
 		return t.Status == stay.Status && t.First.Equal(stay.Since)
 	}) {
 		s.Stays = nil
@@ -253,7 +255,7 @@ type rehearsal struct {
 	stages   []*firstStage
 	second   *secondStage
 
-	model     *referencemodel.Unbounded // has the committed events
+	reference *referencemodel.Unbounded // has the committed events
 	steps     [][]step                  // by partition
 	modelled  []int64                   // how many of them the model has
 	forwarded []int                     // how many emitted records were looked at
@@ -267,7 +269,7 @@ type rehearsal struct {
 func newRehearsal(t failer, sc scenario, reached paths) *rehearsal {
 	r := &rehearsal{
 		t: t, scenario: sc, reached: reached, second: newSecondStage(t, sc.partitions), view: views.NewCountsFold(sc.settings.Hash()),
-		model: referencemodel.NewUnbounded(versionOf(sc.settings)), ended: map[string]bool{},
+		reference: referencemodel.NewUnbounded(versionOf(sc.settings)), ended: map[string]bool{},
 		steps: make([][]step, sc.partitions), modelled: make([]int64, sc.partitions), forwarded: make([]int, sc.partitions),
 	}
 	r.second.cfg.Settings = sc.settings
@@ -352,10 +354,10 @@ func (r *rehearsal) forward(f *firstStage) {
 	r.forwarded[p] = len(f.emitted)
 	r.second.drain()
 	for key := range f.side {
-		r.ended[codecs.EndingID(key)] = true
+		r.ended[stored.EndingID(key)] = true
 	}
 	for ; r.modelled[p] < f.committed; r.modelled[p]++ {
-		r.model.Add(p, r.steps[p][r.modelled[p]].entry())
+		r.reference.Add(p, r.steps[p][r.modelled[p]].entry())
 	}
 }
 
@@ -370,7 +372,7 @@ func (r *rehearsal) checkCounts(f *firstStage) {
 	for scope, group := range snapshot.Groups {
 		got.add(scope, group.Counts)
 	}
-	want := countDeliveries(r.scenario.settings, r.model.Deliveries(), r.model.Rules.ClosedSince(r.model.EventTime()))
+	want := countDeliveries(r.scenario.settings, r.reference.Deliveries(), r.reference.Rules.ClosedSince(r.reference.EventTime()))
 	if !maps.EqualFunc(want, got, maps.Equal) {
 		require.Fail(r.t, "counts differ from the unbounded model", "at %v (-want +got):\n%s", r.modelled, cmp.Diff(want, got))
 	}
@@ -383,17 +385,17 @@ func (r *rehearsal) checkCounts(f *firstStage) {
 func (r *rehearsal) observe(st step) {
 	e, l := st.event, r.scenario.settings.Lifecycle
 	id, f := e.DeliveryID, r.stageOf(e.DeliveryID)
-	known, hadRow, hadEnding := slices.Clone(r.model.Events(id)), f.table[id] != nil, f.side[codecs.EndingKey(id)] != nil
-	was, _ := r.model.Delivery(id)
+	known, hadRow, hadEnding := slices.Clone(r.reference.Events(id)), f.table[id] != nil, f.side[stored.EndingKey(id)] != nil
+	was, _ := r.reference.Delivery(id)
 	emitted := len(f.emitted)
 
 	r.publish(st)
 	f.drain()
 	r.checkCounts(f)
 
-	is, _ := r.model.Delivery(id)
+	is, _ := r.reference.Delivery(id)
 	hasRow, ended := f.table[id] != nil, hadEnding && !hadRow
-	same := is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(r.model.Rules.Lateness)
+	same := is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(r.reference.Rules.Lateness)
 	if ended && same {
 		require.False(r.t, hasRow, "an event that leaves the outcome of %s gives it a row", id)
 		for _, record := range f.emitted[emitted:] {
@@ -401,8 +403,8 @@ func (r *rehearsal) observe(st step) {
 		}
 	}
 
-	fresh := len(r.model.Events(id)) > len(known)
-	startsBefore, starts := r.model.Rules.Starts(known), r.model.Rules.Starts(r.model.Events(id))
+	fresh := len(r.reference.Events(id)) > len(known)
+	startsBefore, starts := r.reference.Rules.Starts(known), r.reference.Rules.Starts(r.reference.Events(id))
 	reused := len(starts) > len(startsBefore) && starts[len(starts)-1].Hash == e.Hash
 	earlier := fresh && len(starts) > 0 && e.OccurredAt < starts[len(starts)-1].OccurredAt
 	repeats := 0
@@ -423,9 +425,9 @@ func (r *rehearsal) observe(st step) {
 		"ended delivery is live again":     ended && !is.Closed && !reused,
 		"ID reused before the eviction":    reused && hadRow,
 		"abandoned delivery comes back":    was.Status == l.Abandoned() && is.Status != was.Status,
-		"changed row is held":              hasRow && is.Closed && is.OccurredAt+int64(r.model.Rules.Lateness) < f.checkpointRow().Clock && is.Status != l.Abandoned(),
+		"changed row is held":              hasRow && is.Closed && is.OccurredAt+int64(r.reference.Rules.Lateness) < f.checkpointRow().Clock && is.Status != l.Abandoned(),
 
-		"older event changes the dimensions of an ending":         ended && same && is.Attributes[codecs.Region] != was.Attributes[codecs.Region],
+		"older event changes the dimensions of an ending":         ended && same && is.Attributes[model.Region] != was.Attributes[model.Region],
 		"terminal status repeated after the eviction":             fresh && ended && same && e.Status == is.Status && e.OccurredAt > was.OccurredAt,
 		"scan after an evicted final status":                      fresh && ended && same && !l.Terminal(e.Status) && e.OccurredAt > was.OccurredAt,
 		"ID reused after an evicted final status":                 reused && ended && l.Final(was.Status),
@@ -452,11 +454,11 @@ func (r *rehearsal) checkLastSummaries() {
 				require.NoError(r.t, json.Unmarshal([]byte(all[len(all)-1]), &last))
 				got = referencemodel.Summary{Outcome: last.Outcome, ClosedAt: last.ClosedAt.UnixNano()}
 			}
-			want, closed := r.model.LastSummary(id)
+			want, closed := r.reference.LastSummary(id)
 			if closed && r.ended[id] {
 				got.ClosedAt = min(got.ClosedAt, want.ClosedAt) // an older event emits no summary, even if it is a slightly earlier closing
 			}
-			require.True(r.t, r.model.AllowsLastSummary(id, got), "last summary of %s: got %v of %v, want %v", id, got, summaries[id], want)
+			require.True(r.t, r.reference.AllowsLastSummary(id, got), "last summary of %s: got %v of %v, want %v", id, got, summaries[id], want)
 		}
 	}
 }
@@ -472,7 +474,7 @@ func (r *rehearsal) checkExpiry(f *firstStage) {
 	}
 	g, now := newGenerator(0), r.scenario.steps[len(r.scenario.steps)-1].arrives
 	for _, weeks := range []int{6, 12, 18} { // the first evicts all rows, and the others move the reach beyond them
-		e := g.numbered(r.scenario.settings, []*codecs.Event{g.event(id, "FAILED", now+weeks*week)})[0]
+		e := g.numbered(r.scenario.settings, []*model.Event{g.event(id, "FAILED", now+weeks*week)})[0]
 		f.produce(step{event: e, arrives: now + weeks*week}.record(r.scenario.settings.Lifecycle))
 		f.drain()
 		if weeks == 6 {
@@ -480,8 +482,8 @@ func (r *rehearsal) checkExpiry(f *firstStage) {
 		}
 	}
 	for key := range f.side {
-		if key != codecs.ProgressKey {
-			require.Equal(r.t, id, codecs.EndingID(key), "an expired ending is not deleted")
+		if key != model.ProgressKey {
+			require.Equal(r.t, id, stored.EndingID(key), "an expired ending is not deleted")
 		}
 	}
 }

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // Attacks on the rule that evicting is safe: nothing of an evicted life may
@@ -22,17 +22,17 @@ const hour = 3600.0 // seconds
 // daySettings are the defaults of a deployment.
 func daySettings() *counting.Settings {
 	s := counting.DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	return s
 }
 
 // withAndWithoutEndings runs a test with daySettings with and without endings. late returns the
 // rejections of n events of evicted deliveries: an ending absorbs them, and the eviction watermark rejects them.
-func withAndWithoutEndings(t *testing.T, test func(t *testing.T, s *counting.Settings, late func(n int) []codecs.Reason)) {
+func withAndWithoutEndings(t *testing.T, test func(t *testing.T, s *counting.Settings, late func(n int) []model.Reason)) {
 	t.Helper()
-	t.Run("with endings", func(t *testing.T) { test(t, daySettings(), func(int) []codecs.Reason { return nil }) })
+	t.Run("with endings", func(t *testing.T) { test(t, daySettings(), func(int) []model.Reason { return nil }) })
 	t.Run("without endings", func(t *testing.T) {
-		test(t, withoutEndings(daySettings()), func(n int) []codecs.Reason { return slices.Repeat([]codecs.Reason{codecs.TooLate}, n) })
+		test(t, withoutEndings(daySettings()), func(n int) []model.Reason { return slices.Repeat([]model.Reason{model.TooLate}, n) })
 	})
 }
 
@@ -46,7 +46,7 @@ func (f *firstStage) reconfigure(s *counting.Settings) {
 // After a longer lateness is set, an event may be younger than it and still
 // belong to a life that was evicted under the shorter one.
 func TestWatermarkOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []model.Reason) {
 		f := run(t, s, wire("a", "CREATED", 0), wire("a", "DELIVERED", 1*hour), wire("x", "CREATED", 26*hour))
 		require.NotContains(t, f.statuses(), "a")
 		longer := *s
@@ -63,7 +63,7 @@ func TestWatermarkOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
 // A live event between the event time and the order time of an evicted terminal
 // event belongs to the evicted life.
 func TestWatermarkIsOrderTimeOfASkewedTerminal(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []model.Reason) {
 		s.TerminalSkew = 10 * time.Minute
 		f := run(t, s, wire("a", "DELIVERED", 0), wire("x", "CREATED", 25*hour))
 		require.NotContains(t, f.statuses(), "a")
@@ -108,7 +108,7 @@ func TestWatermarkRejectsNothingOfASlowInitialSnapshot(t *testing.T) {
 
 // The end of a delivery arrives thirty hours after the fact.
 func TestWatermarkOfADeliveryClosedByAnOldEvent(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []model.Reason) {
 		f := run(t, s, wire("a", "CREATED", 0), wire("x", "CREATED", 31*hour))
 		f.produce(wire("a", "DELIVERED", 1*hour), wire("x", "CREATED", 44*hour)) // a row that has changed stays for 12 hours
 		f.drain()
@@ -135,13 +135,13 @@ func TestWatermarkWithAReopeningInTheEpochOfTheEviction(t *testing.T) {
 		f.drain()
 		f.check(map[string]string{"a": "RETURNING", "x": "CREATED"}, map[string]int64{"live CREATED": 1, "live RETURNING": 1})
 		require.Len(t, mustRow(t, f, "a").Timeline, 1)
-		require.Empty(t, mustRow(t, f, "a").Attributes[codecs.Region].Value)
+		require.Empty(t, mustRow(t, f, "a").Attributes[model.Region].Value)
 	}
 }
 
 // All rows are evicted, and another replica takes the empty table over.
 func TestWatermarkSurvivesAnEmptyTable(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []model.Reason) {
 		f := run(t, s, wire("a", "DELIVERED", 0), wire("b", "DELIVERED", 25*hour))
 		f.produce(fakeRecord{key: "z", value: []byte("no event")}.arriving(60 * hour))
 		f.drain()
@@ -154,14 +154,14 @@ func TestWatermarkSurvivesAnEmptyTable(t *testing.T) {
 		f.produce(wire("a", "CREATED", -1), wire("b", "ASSIGNED", 24*hour), wire("c", "CREATED", 59*hour))
 		f.drain()
 		f.check(map[string]string{"y": "FAILED"}, map[string]int64{"closed FAILED": 1})
-		require.Equal(t, append([]codecs.Reason{codecs.Unreadable}, late(3)...), f.reasons())
+		require.Equal(t, append([]model.Reason{model.Unreadable}, late(3)...), f.reasons())
 	})
 }
 
 // Offsets are reset to 0 under an existing table: the position does not go back,
 // and rows do not change.
 func TestWatermarkWithOffsetsResetUnderTheTable(t *testing.T) {
-	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []codecs.Reason) {
+	withAndWithoutEndings(t, func(t *testing.T, s *counting.Settings, late func(int) []model.Reason) {
 		f := run(t, s, wire("a", "CREATED", 0, "region", "seoul"), wire("a", "DELIVERED", 1*hour),
 			wire("x", "CREATED", 20*hour, "region", "busan"), wire("x", "ASSIGNED", 26*hour, "region", "daegu"))
 		before, table := f.checkpointRow(), f.deliveries()

@@ -9,10 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/closings"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -45,15 +46,15 @@ func (p *pipeline) restart(partition int) {
 	p.first[partition].assign()
 }
 
-func (p *pipeline) snapshot() *codecs.Counts {
+func (p *pipeline) snapshot() *model.Counts {
 	for i, f := range p.first {
 		f.step(0)
 		f.drain()
 		for _, record := range f.to(f.cfg.Topics.Tallies)[p.sent[i]:] {
-			tally, err := codecs.ReadTally(record.Value)
+			tally, err := stored.ReadTally(record.Value)
 			require.NoError(f.t, err)
 			tally.Partition = int32(i)
-			tally.Scopes = slices.DeleteFunc(tally.Scopes, func(sc codecs.ScopeCounts) bool { return p.older[i] && closings.Reserved(sc.Scope) })
+			tally.Scopes = slices.DeleteFunc(tally.Scopes, func(sc model.ScopeCounts) bool { return p.older[i] && closings.Reserved(sc.Scope) })
 			p.second.feed(tally)
 			p.sent[i]++
 		}
@@ -68,16 +69,16 @@ func (p *pipeline) snapshot() *codecs.Counts {
 	return c
 }
 
-func requireSameGroups(t require.TestingT, mapped, indexed *codecs.Counts) {
+func requireSameGroups(t require.TestingT, mapped, indexed *model.Counts) {
 	require.Nil(t, indexed.Groups)
 	require.Equal(t, slices.Collect(mapped.GroupsOf("region")), slices.Collect(indexed.GroupsOf("region")))
 	require.Len(t, mapped.Groups, mapped.Values("region"), "there is no other scope")
 	require.Empty(t, slices.Collect(indexed.GroupsOf("reg")))
 	require.GreaterOrEqual(t, indexed.Values("region"), len(mapped.Groups))
-	live := func(c *codecs.Counts) counts {
+	live := func(c *model.Counts) counts {
 		all := counts{}
 		for group := range c.LiveGroupsOf("region") {
-			all.add(group.Scope, slices.DeleteFunc(group.Counts, func(n codecs.StatusCount) bool { return n.Live+n.Closed == 0 }))
+			all.add(group.Scope, slices.DeleteFunc(group.Counts, func(n model.StatusCount) bool { return n.Live+n.Closed == 0 }))
 		}
 		return all
 	}
@@ -93,13 +94,13 @@ func (p *pipeline) recount(since int64) counts {
 	c := counts{}
 	for _, f := range p.first {
 		for _, d := range f.deliveries() {
-			n := codecs.StatusCount{Status: f.cfg.Settings.Lifecycle.Name(d.Status), Live: 1}
+			n := model.StatusCount{Status: f.cfg.Settings.Lifecycle.Name(d.Status), Live: 1}
 			if d.Closed {
 				n.Live, n.Closed = 0, 1
 			}
 			if !d.Closed || d.ClosedAt >= since {
-				c.add("", []codecs.StatusCount{n})
-				c.add("region="+d.Attributes[codecs.Region], []codecs.StatusCount{n})
+				c.add("", []model.StatusCount{n})
+				c.add("region="+d.Attributes[model.Region], []model.StatusCount{n})
 			}
 		}
 	}
@@ -107,9 +108,9 @@ func (p *pipeline) recount(since int64) counts {
 }
 
 // shown returns the counts of a snapshot, narrowed unless since is 0.
-func shown(snapshot *codecs.Counts, since int64) counts {
+func shown(snapshot *model.Counts, since int64) counts {
 	c := counts{}
-	add := func(sc codecs.ScopeCounts) {
+	add := func(sc model.ScopeCounts) {
 		if since != 0 {
 			sc = snapshot.Window.Narrow(sc, since)
 		}

@@ -10,17 +10,18 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
 )
 
 // deleted is the delete of a change stream under deleted: remove, or with the status of the profile.
 func deleted(status, row string, at float64, fields ...string) fakeRecord {
-	kind := codecs.CorrectionDelete
+	kind := model.CorrectionDelete
 	if status == "" {
-		kind, status = codecs.CorrectionRemove, "CREATED"
+		kind, status = model.CorrectionRemove, "CREATED"
 	}
 	r := wire("a", status, at, fields...)
 	r.value = append([]byte(`{"deliverystat_correction":{"kind":"`+kind+`","by":"Debezium","reason":"the row was deleted","as_of":"2026-11-30T01:00:00Z","deleted_row":"`+row+`"},`), r.value[1:]...)
@@ -62,7 +63,7 @@ func permutations(records []fakeRecord) (all [][]fakeRecord) {
 func TestDeletesRemovalsAndGuessesInAnyOrderOfArrival(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	const key, complete = codecs.DeletedKey, codecs.DeletedComplete
+	const key, complete = model.DeletedKey, model.DeletedComplete
 	created, delivered := wire("a", "CREATED", 1, "region", "seoul"), wire("a", "DELIVERED", 2)
 	for name, tt := range map[string]struct {
 		records []fakeRecord
@@ -116,7 +117,7 @@ func TestDeletesRemovalsAndGuessesInAnyOrderOfArrival(t *testing.T) {
 			t.Parallel()
 			s := rememberingSettings()
 			if tt.final {
-				p, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
+				p, err := input.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
 				require.NoError(t, err)
 				s.Lifecycle = p.Lifecycle()
 			}
@@ -130,9 +131,9 @@ func TestDeletesRemovalsAndGuessesInAnyOrderOfArrival(t *testing.T) {
 				for range 2 {
 					got := f.statuses()["a"]
 					if d := f.deliveries()["a"]; got != "" && d.Closed {
-						got += fmt.Sprint(" ", time.Unix(0, d.ClosedAt).Sub(epochStart).Seconds(), " ", d.Attributes[codecs.Region])
+						got += fmt.Sprint(" ", time.Unix(0, d.ClosedAt).Sub(epochStart).Seconds(), " ", d.Attributes[model.Region])
 					} else if got != "" {
-						got += " " + d.Attributes[codecs.Region]
+						got += " " + d.Attributes[model.Region]
 					}
 					require.Equal(t, tt.want, got, order)
 					f.runAudit()
@@ -152,15 +153,15 @@ func TestDeletesAndGuessesAfterAnEviction(t *testing.T) {
 		status   string // of a; "" if it has no row
 		outcomes []string
 	}{
-		"a cleanup sends no summary":  {[]fakeRecord{wire("a", "DELIVERED", 1), deleted("", codecs.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED"}},
-		"nor after the eviction":      {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("CANCELLED", codecs.DeletedKey, 50)}, "", []string{"DELIVERED"}},
-		"the ending remembers it":     {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("", codecs.DeletedKey, 50), wire("a", "CREATED", 40).arriving(50)}, "", []string{"DELIVERED"}},
-		"a later reuse is not hidden": {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("", codecs.DeletedKey, 50), wire("a", "CREATED", 51)}, "CREATED", []string{"DELIVERED"}},
+		"a cleanup sends no summary":  {[]fakeRecord{wire("a", "DELIVERED", 1), deleted("", model.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED"}},
+		"nor after the eviction":      {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("CANCELLED", model.DeletedKey, 50)}, "", []string{"DELIVERED"}},
+		"the ending remembers it":     {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("", model.DeletedKey, 50), wire("a", "CREATED", 40).arriving(50)}, "", []string{"DELIVERED"}},
+		"a later reuse is not hidden": {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("", model.DeletedKey, 50), wire("a", "CREATED", 51)}, "CREATED", []string{"DELIVERED"}},
 		"a delete of 0.4.0 that is read again": {
-			[]fakeRecord{wire("a", "DELIVERED", 1), removal("CREATED", 2), deleted("", codecs.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED", "REOPENED", "DELIVERED"},
+			[]fakeRecord{wire("a", "DELIVERED", 1), removal("CREATED", 2), deleted("", model.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED", "REOPENED", "DELIVERED"},
 		},
 		"and one with a status": {
-			[]fakeRecord{wire("a", "DELIVERED", 1), wire("a", "CANCELLED", 2), deleted("CANCELLED", codecs.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED", "CANCELLED", "DELIVERED"},
+			[]fakeRecord{wire("a", "DELIVERED", 1), wire("a", "CANCELLED", 2), deleted("CANCELLED", model.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED", "CANCELLED", "DELIVERED"},
 		},
 		"a refuted guess is retracted": {[]fakeRecord{guessed("DELIVERED", 10, 30), wire("a", "DELIVERING", 20)}, "DELIVERING", []string{"DELIVERED", "REOPENED"}},
 		"the real closing counts":      {[]fakeRecord{wire("a", "CREATED", 1), guessed("DELIVERED", 1, 50), later, wire("a", "DELIVERED", 48).arriving(50)}, "DELIVERED", []string{"DELIVERED", "DELIVERED"}},
@@ -179,7 +180,7 @@ func TestDeletesAndGuessesAfterAnEviction(t *testing.T) {
 func TestACorrectionJustBeforeAReuseYieldsToTheEvictedClosing(t *testing.T) {
 	t.Parallel()
 	for name, correction := range map[string]fakeRecord{
-		"a delete":             deleted("CANCELLED", codecs.DeletedComplete, 59),
+		"a delete":             deleted("CANCELLED", model.DeletedComplete, 59),
 		"an estimated closing": guessed("DELIVERED", 59, 59.5),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -214,12 +215,12 @@ func TestEventsThatYieldMoveNeitherTheOpeningNorTheTimeInStatus(t *testing.T) {
 		long = append(long, wire("a", "ASSIGNED", 10+float64(i)/10))
 	}
 	for name, records := range map[string][]fakeRecord{
-		"a moved row":               {created, assigned, deleted("", codecs.DeletedKey, 20).sequenced(1), wire("a", "ASSIGNED", 20).sequenced(2)},
-		"a cleanup before a reuse":  {deleted("", codecs.DeletedKey, 0.5), created, assigned},
+		"a moved row":               {created, assigned, deleted("", model.DeletedKey, 20).sequenced(1), wire("a", "ASSIGNED", 20).sequenced(2)},
+		"a cleanup before a reuse":  {deleted("", model.DeletedKey, 0.5), created, assigned},
 		"a guess in a long history": long,
 	} {
 		d := run(t, rememberingSettings(), records...).deliveries()["a"]
-		require.Equal(t, codecs.StatusTimes{Status: status("CREATED"), First: sec(1), Last: sec(1)}, d.Timeline[0], name)
+		require.Equal(t, model.StatusTimes{Status: status("CREATED"), First: sec(1), Last: sec(1)}, d.Timeline[0], name)
 		require.Equal(t, sec(2), d.Since, name)
 	}
 }
@@ -228,17 +229,17 @@ func TestExplainSaysWhatYields(t *testing.T) {
 	t.Parallel()
 	const yields = "CANCELLED at 2026-11-30T10:00:04Z is the latest event, because a removal holds against older events, and deletes and guessed closings yield"
 	s := rememberingSettings()
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	for why, records := range map[string][]fakeRecord{
-		"the delete yields, because the delivery was not live before it, or its row has only moved": {wire("a", "DELIVERED", 2), deleted("", codecs.DeletedKey, 3)},
+		"the delete yields, because the delivery was not live before it, or its row has only moved": {wire("a", "DELIVERED", 2), deleted("", model.DeletedKey, 3)},
 		"the correction yields to a real event, or belongs to an earlier delivery of the ID":        {wire("a", "DELIVERED", 4), guessed("DELIVERED", 2, 30)},
 		"it follows DELIVERED at 2026-11-30T10:00:02Z by event time":                                {guessed("DELIVERED", 2, 30), wire("a", "DELIVERED", 4)},
 		yields: {guessed("FAILED", 4, 30), wire("a", "CANCELLED", 4)},
 	} {
 		x := audit.NewExplanation(s, decoder, "a")
 		for i, r := range records {
-			x.Record(int64(i), &codecs.Record{Key: "a", Value: r.value, Timestamp: counting.RecordTime(r.timestamp)}, false)
+			x.Record(int64(i), &input.Record{Key: "a", Value: r.value, Timestamp: counting.RecordTime(r.timestamp)}, false)
 		}
 		last := slices.IndexFunc(x.Steps, func(step audit.Step) bool { return step.Offset == 1 })
 		require.Equal(t, why, x.Steps[last].Why)
@@ -279,7 +280,7 @@ func checkYielding(t failer, sc scenario, reached paths) {
 	r.play()
 	for _, st := range sc.steps {
 		if e := st.event; e.Correction != nil {
-			counts := slices.ContainsFunc(r.model.Events(e.DeliveryID), func(other codecs.Event) bool { return other.Hash == e.Hash })
+			counts := slices.ContainsFunc(r.reference.Events(e.DeliveryID), func(other model.Event) bool { return other.Hash == e.Hash })
 			reached.count(e.Correction.Kind+" counts", counts)
 			reached.count(e.Correction.Kind+" yields", !counts)
 		}
@@ -304,7 +305,7 @@ func (g generator) denseScenario() scenario {
 	}
 	for i := range 4 { // other deliveries advance stream time, so that the row is evicted
 		hour := week + g.IntN(3*week)
-		tick := g.numbered(sc.settings, []*codecs.Event{g.event(fmt.Sprint("tick", i), "DELIVERED", hour)})[0]
+		tick := g.numbered(sc.settings, []*model.Event{g.event(fmt.Sprint("tick", i), "DELIVERED", hour)})[0]
 		added = append(added, step{event: tick, arrives: hour})
 	}
 	sc.steps = append(sc.steps, added...)
@@ -320,17 +321,17 @@ func (g generator) yielding(sc scenario) (all []step) {
 	st := g.correction(sc)
 	e := st.event
 	e.RawStatus, e.Status = "", status("CREATED")
-	e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, By: "Debezium", Reason: "the row was deleted", AsOf: epochStart, DeletedRow: codecs.DeletedKey}
+	e.Correction = &model.Correction{Kind: model.CorrectionRemove, By: "Debezium", Reason: "the row was deleted", AsOf: epochStart, DeletedRow: model.DeletedKey}
 	switch g.IntN(4) {
 	case 0:
-		e.Status, e.Correction.Kind = status("CANCELLED"), codecs.CorrectionDelete
+		e.Status, e.Correction.Kind = status("CANCELLED"), model.CorrectionDelete
 		if hourOf(e.OccurredAt)%2 == 0 { // not drawn, because no connector sends one delete both with and without its row
-			e.Correction.DeletedRow = codecs.DeletedComplete
+			e.Correction.DeletedRow = model.DeletedComplete
 		}
 	case 1:
 		e.Status, e.OccurredAt = status("DELIVERED"), e.OccurredAt+1
-		e.Correction = &codecs.Correction{
-			Kind: codecs.CorrectionReconcile, By: "desk", Reason: "test", AsOf: time.Unix(0, e.OccurredAt).Add(oneOf(g, 0, 40*time.Hour, week*time.Hour)).UTC(),
+		e.Correction = &model.Correction{
+			Kind: model.CorrectionReconcile, By: "desk", Reason: "test", AsOf: time.Unix(0, e.OccurredAt).Add(oneOf(g, 0, 40*time.Hour, week*time.Hour)).UTC(),
 			ClosedAt: time.Unix(0, e.OccurredAt).Add(-oneOf(g, 0, 30*time.Hour)).UTC(), Estimated: true,
 		}
 	case 2:

@@ -8,36 +8,35 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/attention"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
 // BenchmarkAttention compares the first page of attention=true with that of overdue=true, over a million live
 // deliveries. Each iteration asks for both, so that a change in the machine's speed affects both alike.
 func BenchmarkAttention(b *testing.B) {
-	weekdays := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday()%6 != 0 })
+	weekdays := model.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday()%6 != 0 })
 	for _, promised := range []bool{true, false} {
 		deliveries := millionDeliveries(promised)
 		for _, tt := range []struct {
 			name      string
 			now       time.Duration // since the first delivery; the last one is two hours later
-			calendars []codecs.ValueCalendar
+			calendars []model.ValueCalendar
 		}{
 			{"usual", 2 * time.Hour, nil},
 			{"outage", 210 * time.Minute, nil},
-			{"outage,calendar", 210 * time.Minute, []codecs.ValueCalendar{{Calendar: weekdays}}},
+			{"outage,calendar", 210 * time.Minute, []model.ValueCalendar{{Calendar: weekdays}}},
 		} {
-			thresholds, margins := &codecs.Limits{Status: map[codecs.Status]time.Duration{}, Calendars: tt.calendars}, &codecs.Limits{Status: map[codecs.Status]time.Duration{}}
-			for status := range codecs.Status(7) {
+			thresholds, margins := &model.Limits{Status: map[model.Status]time.Duration{}, Calendars: tt.calendars}, &model.Limits{Status: map[model.Status]time.Duration{}}
+			for status := range model.Status(7) {
 				thresholds.Status[status], margins.Status[status] = 100*time.Minute+time.Duration(status)*time.Minute, 10*time.Minute
 			}
 			now := epoch + int64(tt.now)
 			b.Run(fmt.Sprintf("promises=%v/%s", promised, tt.name), func(b *testing.B) {
 				compareLists(b, deliveries,
-					&codecs.LiveQuery{Promise: attention.Any, Order: attention.ByUrgency, Stuck: thresholds, Margins: margins, Now: now, Limit: 50},
-					&codecs.LiveQuery{Promise: codecs.Overdue, Order: codecs.ByPromise, Now: now, Limit: 50})
+					&model.LiveQuery{Promise: model.NeedsAttention, Order: model.ByUrgency, Stuck: thresholds, Margins: margins, Now: now, Limit: 50},
+					&model.LiveQuery{Promise: model.Overdue, Order: model.ByPromise, Now: now, Limit: 50})
 			})
 		}
 	}
@@ -55,7 +54,7 @@ func millionDeliveries(promised bool) *views.Deliveries {
 		for i := p; i < rows; i += partitions {
 			m := modelled{
 				id: fmt.Sprintf("D-20261130-%06d", i), region: fmt.Sprintf("region-%02d", i%20), order: fmt.Sprintf("O-%06d", i),
-				status: codecs.Status(i / partitions % 7), since: epoch + int64(i)*apart,
+				status: model.Status(i / partitions % 7), since: epoch + int64(i)*apart,
 			}
 			if promised {
 				m.promise = m.since + 110*minute
@@ -68,12 +67,12 @@ func millionDeliveries(promised bool) *views.Deliveries {
 }
 
 // compareLists reports the median time and the total of both lists, and the ratio of the times.
-func compareLists(b *testing.B, deliveries *views.Deliveries, urgent, overdue *codecs.LiveQuery) {
+func compareLists(b *testing.B, deliveries *views.Deliveries, urgent, overdue *model.LiveQuery) {
 	b.Helper()
 	var times [2][]float64
 	var totals [2]int64
 	for b.Loop() {
-		for i, q := range []*codecs.LiveQuery{urgent, overdue} {
+		for i, q := range []*model.LiveQuery{urgent, overdue} {
 			began := time.Now()
 			page, ready := deliveries.List(b.Context(), q)
 			times[i], totals[i] = append(times[i], time.Since(began).Seconds()*1000), page.Total

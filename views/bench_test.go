@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 )
 
 // BenchmarkLiveIndex measures the index of a million live rows in eight partitions, 20 regions and seven
@@ -19,11 +19,11 @@ func BenchmarkLiveIndex(b *testing.B) {
 	table := newFakeTable(partitions)
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
-	lifecycle := codecs.BuiltinLifecycle()
+	lifecycle := model.BuiltinLifecycle()
 	row := func(i, since int) modelled {
 		return modelled{
 			id: fmt.Sprintf("D-20261130-%06d", i), region: fmt.Sprintf("region-%02d", i%20), order: fmt.Sprintf("O-%06d", i/2),
-			status: codecs.Status((i/partitions + since) % 7), since: epoch + int64(since)*apart,
+			status: model.Status((i/partitions + since) % 7), since: epoch + int64(since)*apart,
 		}
 	}
 	heap := func() uint64 {
@@ -53,14 +53,14 @@ func BenchmarkLiveIndex(b *testing.B) {
 		table.rows[p][last.Key] = last.Value
 	}
 
-	status := codecs.Status(3)
-	region7 := []codecs.DimensionValue{{Dimension: codecs.Region, Value: "region-07"}}
-	for name, q := range map[string]codecs.LiveQuery{
+	status := model.Status(3)
+	region7 := []model.DimensionValue{{Dimension: model.Region, Value: "region-07"}}
+	for name, q := range map[string]model.LiveQuery{
 		"list/all":               {Limit: 50},
 		"list/status":            {Status: &status, Limit: 50},
-		"list/region,older_than": {Where: region7, Order: codecs.BySince, Before: epoch + rows/2*apart, Limit: 50},
+		"list/region,older_than": {Where: region7, Order: model.BySince, Before: epoch + rows/2*apart, Limit: 50},
 		"list/status,region,500": {Status: &status, Where: region7, Limit: 500},
-		"list/older_than,after":  {Order: codecs.BySince, Before: epoch + rows*apart, Limit: 50, After: &codecs.LiveKey{Time: epoch + rows/2*apart}},
+		"list/older_than,after":  {Order: model.BySince, Before: epoch + rows*apart, Limit: 50, After: &model.LiveKey{Time: epoch + rows/2*apart}},
 		"list/order":             {OrderID: "O-000123", Limit: 50},
 		"list/search":            {Search: "d-20261130-0001", Limit: 50},
 		"list/search,all":        {Search: "d", Limit: 50},
@@ -76,12 +76,12 @@ func BenchmarkLiveIndex(b *testing.B) {
 		})
 	}
 	b.Run("stuck", func(b *testing.B) {
-		after := map[codecs.Status]time.Duration{}
+		after := map[model.Status]time.Duration{}
 		for i := range lifecycle.Len() {
-			after[codecs.Status(i)] = time.Minute
+			after[model.Status(i)] = time.Minute
 		}
 		for b.Loop() {
-			_, ready := deliveries.Stuck(time.Unix(0, epoch+rows/2*apart).Add(time.Minute), &codecs.Limits{Status: after})
+			_, ready := deliveries.Stuck(time.Unix(0, epoch+rows/2*apart).Add(time.Minute), &model.Limits{Status: after})
 			require.True(b, ready)
 		}
 	})

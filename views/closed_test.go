@@ -14,23 +14,24 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/views"
 )
 
 // inTable returns what a lookup of each row of the table finds.
-func (m *market) inTable(t require.TestingT) (all []codecs.Delivery) {
+func (m *market) inTable(t require.TestingT) (all []model.Delivery) {
 	for _, rows := range m.table.rows {
-		checkpoint, err := codecs.ReadProgress(rows[codecs.ProgressKey])
+		checkpoint, err := stored.ReadProgress(rows[model.ProgressKey])
 		require.NoError(t, err)
 		for id, value := range rows {
-			if id == codecs.ProgressKey {
+			if id == model.ProgressKey {
 				continue
 			}
-			row, err := codecs.ReadRow(builtin, value)
+			row, err := stored.ReadRow(builtin, value)
 			require.NoError(t, err)
 			if d, found := m.settings.Delivery(id, row, checkpoint); found {
 				all = append(all, d)
@@ -40,7 +41,7 @@ func (m *market) inTable(t require.TestingT) (all []codecs.Delivery) {
 	return all
 }
 
-func describe(all []codecs.Delivery) (out []string) {
+func describe(all []model.Delivery) (out []string) {
 	for _, d := range all {
 		out = append(out, fmt.Sprint(d.ID, d.Status, d.ClosedAt, d.Attributes))
 	}
@@ -48,7 +49,7 @@ func describe(all []codecs.Delivery) (out []string) {
 }
 
 // allPages returns the deliveries of all pages, and the total of the first.
-func allPages(t require.TestingT, d *views.Deliveries, q codecs.LiveQuery) (all []codecs.Delivery, total int64) {
+func allPages(t require.TestingT, d *views.Deliveries, q model.LiveQuery) (all []model.Delivery, total int64) {
 	for {
 		page, ready := d.List(context.Background(), &q)
 		require.True(t, ready)
@@ -75,21 +76,21 @@ func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
 			}
 		}
 		drawn := anyQuery(t)
-		q := codecs.LiveQuery{
+		q := model.LiveQuery{
 			Closed: true, Where: drawn.Where, OrderID: drawn.OrderID, Search: drawn.Search, Limit: drawn.Limit,
-			Order:       rapid.SampledFrom([]codecs.ListOrder{codecs.ByID, codecs.ByClosing}).Draw(t, "order"),
+			Order:       rapid.SampledFrom([]model.ListOrder{model.ByID, model.ByClosing}).Draw(t, "order"),
 			ClosedSince: rapid.SampledFrom([]int64{0, epoch + 5, epoch + hour}).Draw(t, "since"),
-			Status:      rapid.SampledFrom([]*codecs.Status{nil, new(codecs.Status(7)), new(builtin.Abandoned())}).Draw(t, "status"),
+			Status:      rapid.SampledFrom([]*model.Status{nil, new(model.Status(7)), new(builtin.Abandoned())}).Draw(t, "status"),
 		}
-		closed := slices.DeleteFunc(m.inTable(t), func(d codecs.Delivery) bool { return !d.Closed })
-		slices.SortStableFunc(closed, func(a, b codecs.Delivery) int {
-			if q.Order == codecs.ByID {
+		closed := slices.DeleteFunc(m.inTable(t), func(d model.Delivery) bool { return !d.Closed })
+		slices.SortStableFunc(closed, func(a, b model.Delivery) int {
+			if q.Order == model.ByID {
 				return strings.Compare(a.ID, b.ID)
 			}
 			return cmp.Or(cmp.Compare(b.ClosedAt, a.ClosedAt), strings.Compare(a.ID, b.ID))
 		})
-		want := slices.DeleteFunc(slices.Clone(closed), func(d codecs.Delivery) bool {
-			row := modelled{id: d.ID, region: d.Attributes[codecs.Region], service: d.Attributes[codecs.Service], order: d.Attributes[codecs.OrderID]}
+		want := slices.DeleteFunc(slices.Clone(closed), func(d model.Delivery) bool {
+			row := modelled{id: d.ID, region: d.Attributes[model.Region], service: d.Attributes[model.Service], order: d.Attributes[model.OrderID]}
 			return !row.wants(&q) || d.ClosedAt < q.ClosedSince || q.Status != nil && d.Status != *q.Status
 		})
 		got, total := allPages(t, m.deliveries, q)
@@ -99,22 +100,22 @@ func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
 		for _, filter := range []map[string]string{{"courier": "x"}, {"hub": ""}, {"van": "x"}, someAttributes.Draw(t, "filter")} {
 			want := slices.Clone(closed)
 			for name, text := range filter {
-				want = slices.DeleteFunc(want, func(d codecs.Delivery) bool { return d.Named.Get(name) != text })
+				want = slices.DeleteFunc(want, func(d model.Delivery) bool { return d.Named.Get(name) != text })
 			}
-			got, _ := allPages(t, m.deliveries, codecs.LiveQuery{Closed: true, Named: filter, Order: q.Order, Limit: q.Limit})
+			got, _ := allPages(t, m.deliveries, model.LiveQuery{Closed: true, Named: filter, Order: q.Order, Limit: q.Limit})
 			require.Equal(t, describe(want), describe(got), filter)
 		}
 
-		page, ready := m.deliveries.List(context.Background(), &codecs.LiveQuery{OrderID: "O-1", WithClosed: true, Limit: 100})
+		page, ready := m.deliveries.List(context.Background(), &model.LiveQuery{OrderID: "O-1", WithClosed: true, Limit: 100})
 		require.True(t, ready)
-		require.ElementsMatch(t, describe(slices.DeleteFunc(closed, func(d codecs.Delivery) bool { return d.Attributes[codecs.OrderID] != "O-1" })), describe(page.Closed))
+		require.ElementsMatch(t, describe(slices.DeleteFunc(closed, func(d model.Delivery) bool { return d.Attributes[model.OrderID] != "O-1" })), describe(page.Closed))
 	})
 }
 
 func closedDelivery(i int) modelled {
 	return modelled{
 		id: fmt.Sprintf("3f2c9a1e-7b4d-4e8a-9c6f-%012d", i), order: fmt.Sprintf("O-%07d", i), region: fmt.Sprintf("region-%02d", i%20),
-		status: codecs.Status(7 + i%4), since: epoch + int64(i)*1e6,
+		status: model.Status(7 + i%4), since: epoch + int64(i)*1e6,
 	}
 }
 
@@ -144,8 +145,8 @@ func TestATrackingNumberFindsAClosedDeliveryUntilItsEviction(t *testing.T) {
 		}
 		m.table.write(0, append(changes, checkpointRowOf(m.settings, topicA, next, epoch))...)
 	}
-	find := func(i int) []codecs.Delivery {
-		found, _ := allPages(t, m.deliveries, codecs.LiveQuery{Closed: true, Named: map[string]string{"tracking_number": trackingNumber(i)}, Limit: 9})
+	find := func(i int) []model.Delivery {
+		found, _ := allPages(t, m.deliveries, model.LiveQuery{Closed: true, Named: map[string]string{"tracking_number": trackingNumber(i)}, Limit: 9})
 		return found
 	}
 
@@ -178,11 +179,11 @@ func TestAClearedAttributeIsInNoNameFilterOrGroup(t *testing.T) {
 	require.Empty(t, m.deliveries.ClosedAttributeNames())
 	for _, closed := range []bool{false, true} {
 		for courier, want := range map[string]int64{"Kim": 0, "": 1} {
-			_, total := allPages(t, m.deliveries, codecs.LiveQuery{Closed: closed, Named: map[string]string{"courier": courier}, Limit: 9})
+			_, total := allPages(t, m.deliveries, model.LiveQuery{Closed: closed, Named: map[string]string{"courier": courier}, Limit: 9})
 			require.Equal(t, want, total)
 		}
 	}
-	groups, _ := m.deliveries.Groups(t.Context(), &codecs.GroupQuery{ByNamed: "courier", Limits: &codecs.Limits{}})
+	groups, _ := m.deliveries.Groups(t.Context(), &model.GroupQuery{ByNamed: "courier", Limits: &model.Limits{}})
 	require.Len(t, groups.By[0], 1)
 	require.Empty(t, groups.By[0][0].Values[0])
 }
@@ -208,9 +209,9 @@ func TestClosedListsWithAndWithoutAWritableDirectory(t *testing.T) {
 				}
 			}
 			m.table.write(0, append(changes, checkpointRowOf(m.settings, topicA, int64(round+1), epoch))...)
-			want := slices.DeleteFunc(m.inTable(t), func(d codecs.Delivery) bool { return !d.Closed })
-			slices.SortFunc(want, func(a, b codecs.Delivery) int { return cmp.Compare(b.ClosedAt, a.ClosedAt) })
-			got, _ := allPages(t, m.deliveries, codecs.LiveQuery{Closed: true, Order: codecs.ByClosing, Limit: 500})
+			want := slices.DeleteFunc(m.inTable(t), func(d model.Delivery) bool { return !d.Closed })
+			slices.SortFunc(want, func(a, b model.Delivery) int { return cmp.Compare(b.ClosedAt, a.ClosedAt) })
+			got, _ := allPages(t, m.deliveries, model.LiveQuery{Closed: true, Order: model.ByClosing, Limit: 500})
 			require.Equal(t, describe(want), describe(got))
 		}
 		left, _ := os.ReadDir(dir)
@@ -235,7 +236,7 @@ func TestAClosedListIsExactWhileItsRowsChange(t *testing.T) {
 		return nil
 	})
 	for range 100 {
-		page, ready := m.deliveries.List(t.Context(), &codecs.LiveQuery{Closed: true, Limit: 1})
+		page, ready := m.deliveries.List(t.Context(), &model.LiveQuery{Closed: true, Limit: 1})
 		require.True(t, ready)
 		require.Equal(t, epoch+page.At.Next[0], page.Deliveries[0].ClosedAt)
 	}
@@ -244,22 +245,22 @@ func TestAClosedListIsExactWhileItsRowsChange(t *testing.T) {
 // BenchmarkClosedIndex measures a million closed deliveries with UUIDs in eight partitions.
 func BenchmarkClosedIndex(b *testing.B) {
 	b.Run("plain", func(b *testing.B) {
-		benchmarkClosedIndex(b, closedDelivery, map[string]codecs.LiveQuery{
-			"outcome": {Closed: true, Status: new(codecs.Status(8)), Order: codecs.ByClosing, Limit: 50},
-			"search":  {Closed: true, Search: "o-0000123", Order: codecs.ByClosing, Limit: 50},
+		benchmarkClosedIndex(b, closedDelivery, map[string]model.LiveQuery{
+			"outcome": {Closed: true, Status: new(model.Status(8)), Order: model.ByClosing, Limit: 50},
+			"search":  {Closed: true, Search: "o-0000123", Order: model.ByClosing, Limit: 50},
 			"order":   {OrderID: "O-0000123", WithClosed: true, Limit: 50},
 		})
 	})
 	b.Run("three attributes", func(b *testing.B) {
-		benchmarkClosedIndex(b, parcel, map[string]codecs.LiveQuery{
-			"search":          {Closed: true, Search: "o-0000123", Order: codecs.ByClosing, Limit: 50},
+		benchmarkClosedIndex(b, parcel, map[string]model.LiveQuery{
+			"search":          {Closed: true, Search: "o-0000123", Order: model.ByClosing, Limit: 50},
 			"tracking number": {Closed: true, Named: map[string]string{"tracking_number": trackingNumber(123)}, Limit: 50},
-			"courier":         {Closed: true, Named: map[string]string{"courier": "C-7"}, Order: codecs.ByClosing, Limit: 50},
+			"courier":         {Closed: true, Named: map[string]string{"courier": "C-7"}, Order: model.ByClosing, Limit: 50},
 		})
 	})
 }
 
-func benchmarkClosedIndex(b *testing.B, delivery func(i int) modelled, queries map[string]codecs.LiveQuery) {
+func benchmarkClosedIndex(b *testing.B, delivery func(i int) modelled, queries map[string]model.LiveQuery) {
 	b.Helper()
 	const rows, partitions = 1_000_000, 8
 	m := newMarket(partitions)

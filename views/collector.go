@@ -10,8 +10,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/topk"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -21,12 +21,12 @@ const otherValue = "_other"
 // CollectorConfig configures a Collector.
 type CollectorConfig struct {
 	Replica      *Replica // without Deliveries, the stuck and promise gauges are absent
-	Lifecycle    *codecs.Lifecycle
-	Dimensions   []codecs.Attribute
-	Limits       func() *codecs.Limits // returns the current stuck thresholds, or nil while they are unknown
-	MaxStaleness time.Duration         // of the input; beyond it, the global gauges are absent
-	MaxValues    int                   // values of a dimension with their own series, default 100; the rest are summed as "_other"
-	Zone         *time.Location        // whose midnight starts the gauges of today, default UTC
+	Lifecycle    *model.Lifecycle
+	Dimensions   []model.Attribute
+	Limits       func() *model.Limits // returns the current stuck thresholds, or nil while they are unknown
+	MaxStaleness time.Duration        // of the input; beyond it, the global gauges are absent
+	MaxValues    int                  // values of a dimension with their own series, default 100; the rest are summed as "_other"
+	Zone         *time.Location       // whose midnight starts the gauges of today, default UTC
 }
 
 // Collector exports the views as Prometheus gauges. Every scrape builds its series from one
@@ -126,7 +126,7 @@ func NewCollector(cfg CollectorConfig) *Collector {
 			"Stuck deliveries by "+d.String()+" and status, for the same values as deliverystat_deliveries_by_"+d.String()+".",
 			d.String(), "status"))
 	}
-	if slices.Contains(cfg.Dimensions, codecs.Region) && slices.Contains(cfg.Dimensions, codecs.Service) {
+	if slices.Contains(cfg.Dimensions, model.Region) && slices.Contains(cfg.Dimensions, model.Service) {
 		c.byPair = global("deliveries_by_region_and_service",
 			"Live deliveries by region, service and latest status; less frequent pairs are summed as "+otherValue+".", "region", "service", "status")
 		c.stuckByPair = global("stuck_deliveries_by_region_and_service",
@@ -152,7 +152,7 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	if counts == nil {
 		return
 	}
-	if counts.Audited != codecs.None {
+	if counts.Audited != model.None {
 		gauge(ch, c.audited, time.Duration(counts.Audited).Seconds())
 	}
 	_, staleness, known := r.Freshness.Of(counts.Position)
@@ -165,7 +165,7 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	}
 	c.collectScope(ch, counts.All)
 	c.collectTopics(ch, counts)
-	if w := counts.Window; w != nil && w.Since != codecs.None {
+	if w := counts.Window; w != nil && w.Since != model.None {
 		gauge(ch, c.closedSince, time.Duration(w.Since).Seconds())
 		gauge(ch, c.window, w.Length.Seconds())
 	}
@@ -183,13 +183,13 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 		c.collectStuck(ch, r.Deliveries, labelled)
 	}
 	// A finding restarts the schedule of audits, so a recurring one can keep another partition from ever being audited.
-	if counts.Audited != codecs.None || len(counts.Drift) > 0 {
+	if counts.Audited != model.None || len(counts.Drift) > 0 {
 		for i := range c.cfg.Lifecycle.Len() {
-			status := c.cfg.Lifecycle.Name(codecs.Status(i))
+			status := c.cfg.Lifecycle.Name(model.Status(i))
 			gauge(ch, c.drift, float64(counts.Drift[status]), status)
 		}
 	}
-	if counts.EventTime != codecs.None {
+	if counts.EventTime != model.None {
 		gauge(ch, c.newestEvent, time.Duration(counts.EventTime).Seconds())
 	}
 	for partition, end := range r.Freshness.Ends(counts.Position) {
@@ -203,18 +203,18 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 
 // collectTopics exports the outstanding rejected events of each topic, and the newest event of each
 // source.
-func (c *Collector) collectTopics(ch chan<- prometheus.Metric, counts *codecs.Counts) {
-	outstanding := map[codecs.Rejected]int64{}
+func (c *Collector) collectTopics(ch chan<- prometheus.Metric, counts *model.Counts) {
+	outstanding := map[model.Rejected]int64{}
 	for _, source := range append([]string{""}, counts.Sources...) {
-		for _, reason := range codecs.Reasons() {
-			outstanding[codecs.Rejected{Source: source, Reason: reason}] = 0
+		for _, reason := range model.Reasons() {
+			outstanding[model.Rejected{Source: source, Reason: reason}] = 0
 		}
 		if at, ok := counts.EventTimes[source]; ok {
 			gauge(ch, c.sourceEvent, time.Duration(at).Seconds(), source)
 		}
 	}
 	for _, r := range counts.Rejected {
-		outstanding[codecs.Rejected{Source: r.Source, Reason: r.Reason}] = r.Count
+		outstanding[model.Rejected{Source: r.Source, Reason: r.Reason}] = r.Count
 	}
 	for r, n := range outstanding {
 		gauge(ch, c.rejected, float64(n), r.Source, string(r.Reason))
@@ -223,7 +223,7 @@ func (c *Collector) collectTopics(ch chan<- prometheus.Metric, counts *codecs.Co
 
 // collectFreshness exports the staleness with the sources included. It is +Inf, so that alerts fire, if
 // the counts have not caught up with a source since this replica started.
-func (c *Collector) collectFreshness(ch chan<- prometheus.Metric, at codecs.Position, ofInput time.Duration) {
+func (c *Collector) collectFreshness(ch chan<- prometheus.Metric, at model.Position, ofInput time.Duration) {
 	seconds := ofInput.Seconds()
 	if sources := c.cfg.Replica.Sources; sources != nil {
 		f := sources.Of(at)
@@ -245,7 +245,7 @@ func gauge(ch chan<- prometheus.Metric, d *prometheus.Desc, v float64, labels ..
 
 // collectScope exports every status of the lifecycle, and any that a processor with another lifecycle
 // counts.
-func (c *Collector) collectScope(ch chan<- prometheus.Metric, scope codecs.ScopeCounts) {
+func (c *Collector) collectScope(ch chan<- prometheus.Metric, scope model.ScopeCounts) {
 	live, closed := c.byName(scope)
 	for status, n := range live {
 		gauge(ch, c.deliveries, float64(n), label(status))
@@ -259,10 +259,10 @@ func (c *Collector) collectScope(ch chan<- prometheus.Metric, scope codecs.Scope
 }
 
 // byName returns the counts of a scope, with 0 for each live and each final status that it lacks.
-func (c *Collector) byName(scope codecs.ScopeCounts) (live, closed map[string]int64) {
+func (c *Collector) byName(scope model.ScopeCounts) (live, closed map[string]int64) {
 	live, closed = map[string]int64{}, map[string]int64{}
 	for i := range c.cfg.Lifecycle.Len() {
-		status := codecs.Status(i)
+		status := model.Status(i)
 		if c.cfg.Lifecycle.Terminal(status) {
 			closed[c.cfg.Lifecycle.Name(status)] = 0
 		} else {
@@ -282,10 +282,10 @@ func (c *Collector) byName(scope codecs.ScopeCounts) (live, closed map[string]in
 
 // collectDimension exports the live counts of the most frequent values of a dimension, and the sum of the
 // others. It returns the label values.
-func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *prometheus.Desc, counts *codecs.Counts, dimension codecs.Attribute) map[string]bool {
+func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *prometheus.Desc, counts *model.Counts, dimension model.Attribute) map[string]bool {
 	type group struct {
 		live int64
-		codecs.ScopeCounts
+		model.ScopeCounts
 	}
 	largest := topk.Selection[group]{K: c.cfg.MaxValues, Compare: func(a, b group) int {
 		return cmp.Or(cmp.Compare(b.live, a.live), cmp.Compare(a.Scope, b.Scope))
@@ -306,7 +306,7 @@ func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *promethe
 	series := map[string]map[string]int64{}
 	add := func(value, status string, n int64) {
 		if series[value] == nil {
-			series[value], _ = c.byName(codecs.ScopeCounts{})
+			series[value], _ = c.byName(model.ScopeCounts{})
 		}
 		if n != 0 {
 			series[value][status] += n

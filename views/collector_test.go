@@ -14,8 +14,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -25,7 +25,7 @@ type scene struct {
 	log                *fakeLog
 	replica            *views.Replica
 	registry           *prometheus.Registry
-	audit              func(*codecs.PartitionCounts) // sets the audit results
+	audit              func(*model.PartitionCounts) // sets the audit results
 }
 
 func newScene(t *testing.T, change func(*views.CollectorConfig)) *scene {
@@ -34,16 +34,16 @@ func newScene(t *testing.T, change func(*views.CollectorConfig)) *scene {
 		counts: newFakeTable(1), deliveries: newFakeTable(2),
 		log:      &fakeLog{topicID: topicA, stable: []int64{4, 6}, high: []int64{4, 9}, visible: map[int32]int64{0: 4, 1: 6}},
 		registry: prometheus.NewPedanticRegistry(),
-		audit:    func(*codecs.PartitionCounts) {},
+		audit:    func(*model.PartitionCounts) {},
 	}
 	s.replica = views.NewReplica(newCounts(t, s.counts),
 		views.NewDeliveries(views.DeliveriesConfig{Settings: settings(), Logger: quiet()}, s.deliveries), views.FreshnessConfig{Log: s.log, Logger: quiet()})
-	thresholds := &codecs.Limits{Status: map[codecs.Status]time.Duration{status(t, "CREATED"): 30 * time.Minute}}
+	thresholds := &model.Limits{Status: map[model.Status]time.Duration{status(t, "CREATED"): 30 * time.Minute}}
 	cfg := views.CollectorConfig{
 		Replica:      s.replica,
-		Lifecycle:    codecs.BuiltinLifecycle(),
-		Dimensions:   []codecs.Attribute{codecs.Region},
-		Limits:       func() *codecs.Limits { return thresholds },
+		Lifecycle:    model.BuiltinLifecycle(),
+		Dimensions:   []model.Attribute{model.Region},
+		Limits:       func() *model.Limits { return thresholds },
 		MaxStaleness: 5 * time.Minute,
 	}
 	change(&cfg)
@@ -92,14 +92,14 @@ func TestCollectorExportsNothingBeforeTheRecovery(t *testing.T) {
 func TestCollectorExportsTheViews(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(*views.CollectorConfig) {})
-		s.audit = func(p *codecs.PartitionCounts) {
-			p.Audit = codecs.Audit{At: int64(100-p.Partition) * int64(time.Second), Rows: []codecs.StatusCount{{Status: "DELIVERED", Closed: -1}}}
+		s.audit = func(p *model.PartitionCounts) {
+			p.Audit = model.Audit{At: int64(100-p.Partition) * int64(time.Second), Rows: []model.StatusCount{{Status: "DELIVERED", Closed: -1}}}
 		}
 		start(t, s.replica.Run)
 		s.recover(t,
-			total("", codecs.StatusCount{Status: "ASSIGNED", Live: 1}, codecs.StatusCount{Status: "CREATED", Live: 2}, codecs.StatusCount{Status: "DELIVERED", Closed: 7}),
+			total("", model.StatusCount{Status: "ASSIGNED", Live: 1}, model.StatusCount{Status: "CREATED", Live: 2}, model.StatusCount{Status: "DELIVERED", Closed: 7}),
 			total("region=", live("ASSIGNED", 1)),
-			total("region=seoul", codecs.StatusCount{Status: "CREATED", Live: 2}, codecs.StatusCount{Status: "DELIVERED", Closed: 7}))
+			total("region=seoul", model.StatusCount{Status: "CREATED", Live: 2}, model.StatusCount{Status: "DELIVERED", Closed: 7}))
 		s.log.set(func(l *fakeLog) { l.stable = []int64{5, 6}; l.visible[0] = 5 })
 		pass(interval)
 		expected := `
@@ -228,19 +228,19 @@ deliverystat_successful_status{status="DELIVERED"} 1
 // A finding restarts the processor and its schedule of audits, so another partition may never get its turn.
 func TestADriftIsExportedAlthoughAPartitionWasNeverAudited(t *testing.T) {
 	for name, c := range map[string]struct {
-		found []codecs.StatusCount
+		found []model.StatusCount
 		want  map[string]float64
 	}{
-		"a finding":  {[]codecs.StatusCount{live("CREATED", -3)}, map[string]float64{"CREATED": -3}},
+		"a finding":  {[]model.StatusCount{live("CREATED", -3)}, map[string]float64{"CREATED": -3}},
 		"no finding": {},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newScene(t, func(*views.CollectorConfig) {})
-				s.audit = func(p *codecs.PartitionCounts) {
-					p.Audit = codecs.Audit{At: codecs.None}
+				s.audit = func(p *model.PartitionCounts) {
+					p.Audit = model.Audit{At: model.None}
 					if p.Partition == 0 {
-						p.Audit = codecs.Audit{At: int64(time.Second), Rows: c.found}
+						p.Audit = model.Audit{At: int64(time.Second), Rows: c.found}
 					}
 				}
 				start(t, s.replica.Run)
@@ -261,7 +261,7 @@ func TestADriftIsExportedAlthoughAPartitionWasNeverAudited(t *testing.T) {
 func TestCollectorHidesGlobalGaugesBeyondMaxStaleness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(*views.CollectorConfig) {})
-		s.audit = func(p *codecs.PartitionCounts) { p.Audit.At = int64(time.Second) }
+		s.audit = func(p *model.PartitionCounts) { p.Audit.At = int64(time.Second) }
 		start(t, s.replica.Run)
 		s.recover(t)
 		require.Contains(t, s.names(t), "deliverystat_deliveries")
@@ -349,7 +349,7 @@ func TestCollectorGivesNoGroupsWhileSettingsDiffer(t *testing.T) {
 		start(t, s.replica.Run)
 		s.recover(t, total("region=a", live("CREATED", 5)))
 		require.Contains(t, s.names(t), "deliverystat_deliveries_by_region")
-		s.counts.write(0, countsCheckpointOf(func(p *codecs.PartitionCounts) { p.SettingsHash++ }, topicA, 4, 6))
+		s.counts.write(0, countsCheckpointOf(func(p *model.PartitionCounts) { p.SettingsHash++ }, topicA, 4, 6))
 		require.NotContains(t, s.names(t), "deliverystat_deliveries_by_region")
 		require.Contains(t, s.names(t), "deliverystat_deliveries")
 	})
@@ -429,7 +429,7 @@ func TestTheIndexIsBuiltOnceAReplicaHasCaughtUp(t *testing.T) {
 		s.deliveries.write(0, checkpointRow(topicA, 9, now))
 		pass(time.Second)
 		requireLists(false)
-		_, listed := s.replica.Deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 1})
+		_, listed := s.replica.Deliveries.List(t.Context(), &model.LiveQuery{Limit: 1})
 		require.True(t, listed)
 	})
 }
@@ -437,7 +437,7 @@ func TestTheIndexIsBuiltOnceAReplicaHasCaughtUp(t *testing.T) {
 func TestStuckGaugesAndPairsHaveBoundedSeries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(cfg *views.CollectorConfig) {
-			cfg.MaxValues, cfg.Dimensions = 1, []codecs.Attribute{codecs.Region, codecs.Service}
+			cfg.MaxValues, cfg.Dimensions = 1, []model.Attribute{model.Region, model.Service}
 		})
 		indexed(s.replica.Deliveries)
 		start(t, s.replica.Run)
@@ -446,8 +446,8 @@ func TestStuckGaugesAndPairsHaveBoundedSeries(t *testing.T) {
 			rows = append(rows, modelled{id: strconv.Itoa(i), region: region, status: status(t, "CREATED"), since: time.Now().UnixNano() - hour}.change())
 		}
 		s.deliveries.write(0, rows...)
-		s.recover(t, total("", codecs.StatusCount{Status: "CREATED", Live: 6}),
-			total("region=seoul", codecs.StatusCount{Status: "CREATED", Live: 3}), total("region=busan", codecs.StatusCount{Status: "CREATED", Live: 1}))
+		s.recover(t, total("", model.StatusCount{Status: "CREATED", Live: 6}),
+			total("region=seoul", model.StatusCount{Status: "CREATED", Live: 3}), total("region=busan", model.StatusCount{Status: "CREATED", Live: 1}))
 		for name, want := range map[string]map[string]float64{
 			"deliverystat_stuck_deliveries_by_region":             {"seoul": 3, "_other": 2},
 			"deliverystat_stuck_deliveries_by_region_and_service": {"seoul": 3, "_other": 2},

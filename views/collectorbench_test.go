@@ -15,23 +15,23 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
 // BenchmarkScrape measures the CPU time of one scrape of a million live deliveries, without and with 100 regions.
 func BenchmarkScrape(b *testing.B) {
 	replica := replicaOfAMillion(b)
-	thresholds := &codecs.Limits{Status: map[codecs.Status]time.Duration{}}
-	for status := range codecs.Status(7) {
+	thresholds := &model.Limits{Status: map[model.Status]time.Duration{}}
+	for status := range model.Status(7) {
 		thresholds.Status[status] = 24 * time.Hour
 	}
-	for _, dimensions := range [][]codecs.Attribute{nil, {codecs.Region}} {
+	for _, dimensions := range [][]model.Attribute{nil, {model.Region}} {
 		registry := prometheus.NewRegistry()
 		registry.MustRegister(views.NewCollector(views.CollectorConfig{
-			Replica: replica, Lifecycle: codecs.BuiltinLifecycle(), Dimensions: dimensions,
-			Limits: func() *codecs.Limits { return thresholds }, MaxStaleness: time.Hour,
+			Replica: replica, Lifecycle: model.BuiltinLifecycle(), Dimensions: dimensions,
+			Limits: func() *model.Limits { return thresholds }, MaxStaleness: time.Hour,
 		}))
 		handler := promhttp.HandlerFor(registry, promhttp.HandlerOpts{})
 		scrape := func() string {
@@ -67,7 +67,7 @@ func replicaOfAMillion(b *testing.B) *views.Replica {
 		for i := p; i < rows; i += partitions {
 			m := modelled{
 				id: fmt.Sprintf("D-%06d", i), region: fmt.Sprintf("region-%02d", i/partitions%regions),
-				status: codecs.Status(i % 7), since: now - int64(i)*apart,
+				status: model.Status(i % 7), since: now - int64(i)*apart,
 			}
 			changes = append(changes, m.change())
 		}

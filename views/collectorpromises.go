@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // promiseGauges are the gauges of promises for one grouping.
@@ -33,16 +33,16 @@ func newPromiseGauges(global func(name, help string, labels ...string) *promethe
 }
 
 // collectPromises exports promise counts by rank, if there are any.
-func (c *Collector) collectPromises(ch chan<- prometheus.Metric, g *promiseGauges, byRank []codecs.PromiseCounts, labels ...string) {
+func (c *Collector) collectPromises(ch chan<- prometheus.Metric, g *promiseGauges, byRank []model.PromiseCounts, labels ...string) {
 	if len(byRank) == 0 {
 		return
 	}
 	export := func(desc *prometheus.Desc, n int32, label string) {
 		gauge(ch, desc, float64(n), append(slices.Clip(labels), label)...)
 	}
-	var successful codecs.PromiseCounts
+	var successful model.PromiseCounts
 	for i, counts := range byRank {
-		switch status, l := codecs.Status(i), c.cfg.Lifecycle; {
+		switch status, l := model.Status(i), c.cfg.Lifecycle; {
 		case !l.Terminal(status):
 			export(g.promised, counts.WithPromise, l.Name(status))
 			export(g.overdue, counts.Overdue, l.Name(status))
@@ -51,7 +51,7 @@ func (c *Collector) collectPromises(ch chan<- prometheus.Metric, g *promiseGauge
 			successful.Add(counts)
 		}
 	}
-	export(g.successful, successful.OnTime, codecs.OnTime.String())
-	export(g.successful, successful.Late, codecs.Late.String())
+	export(g.successful, successful.OnTime, model.OnTime.String())
+	export(g.successful, successful.Late, model.Late.String())
 	export(g.successful, successful.Closed-successful.OnTime-successful.Late, "none")
 }

@@ -7,14 +7,14 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // collectStuck exports the gauges that come from the index, unless it is stale, which it may be while the
 // counts are not. labelled has, for each dimension, the values with their own series among the live
 // counts. Using the same values lets queries divide the two.
 func (c *Collector) collectStuck(ch chan<- prometheus.Metric, d *Deliveries, labelled []map[string]bool) {
-	q := codecs.GroupQuery{Limits: c.cfg.Limits(), Now: time.Now().UnixNano(), Promises: d.HasPromises()}
+	q := model.GroupQuery{Limits: c.cfg.Limits(), Now: time.Now().UnixNano(), Promises: d.HasPromises()}
 	if q.Limits == nil {
 		return
 	}
@@ -25,12 +25,12 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, d *Deliveries, lab
 	for i := range labelled {
 		q.By = append(q.By, c.cfg.Dimensions[i:i+1])
 	}
-	q.Select = func(dimension codecs.Attribute, value string) bool {
+	q.Select = func(dimension model.Attribute, value string) bool {
 		return labelled[slices.Index(c.cfg.Dimensions, dimension)][label(value)]
 	}
 	pairs := c.byPair != nil && len(labelled) > 0
 	if pairs {
-		q.By = append(q.By, []codecs.Attribute{codecs.Region, codecs.Service})
+		q.By = append(q.By, []model.Attribute{model.Region, model.Service})
 	}
 	groups, ready := d.groups(&q)
 	if !ready && q.Promises { // the others do not depend on the file of closed deliveries
@@ -46,7 +46,7 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, d *Deliveries, lab
 	for i, own := range labelled {
 		series := summedStats{}
 		for value := range own {
-			series.add([2]string{value}, &codecs.LiveGroup{Stays: make([]codecs.Stays, len(groups.All)), Promises: make([]codecs.PromiseCounts, len(groups.Promises))})
+			series.add([2]string{value}, &model.LiveGroup{Stays: make([]model.Stays, len(groups.All)), Promises: make([]model.PromiseCounts, len(groups.Promises))})
 		}
 		for _, g := range groups.By[i] {
 			value := label(g.Values[0])
@@ -66,13 +66,13 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, d *Deliveries, lab
 }
 
 // collectStuckTotals is collectStuck without dimensions and promises, which needs no copy of the index.
-func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, d *Deliveries, q *codecs.GroupQuery) {
+func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, d *Deliveries, q *model.GroupQuery) {
 	at, known := d.Position()
 	stuck, ready := d.Stuck(time.Unix(0, q.Now), q.Limits)
 	if !known || !ready || !c.collectAge(ch, at) {
 		return
 	}
-	stats := make([]codecs.Stays, len(stuck))
+	stats := make([]model.Stays, len(stuck))
 	for i, n := range stuck {
 		stats[i].Stuck = int32(n)
 	}
@@ -81,7 +81,7 @@ func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, d *Deliverie
 }
 
 // collectAge exports the staleness of the index, and reports whether it is low enough to export its counts.
-func (c *Collector) collectAge(ch chan<- prometheus.Metric, at codecs.Position) bool {
+func (c *Collector) collectAge(ch chan<- prometheus.Metric, at model.Position) bool {
 	_, staleness, known := c.cfg.Replica.Freshness.Of(at)
 	if !known || staleness > c.cfg.MaxStaleness {
 		return false
@@ -91,9 +91,9 @@ func (c *Collector) collectAge(ch chan<- prometheus.Metric, at codecs.Position) 
 }
 
 // collectPairs exports the most frequent combinations of region and service, and the sum of the rest.
-func (c *Collector) collectPairs(ch chan<- prometheus.Metric, groups []codecs.LiveGroup) {
-	slices.SortFunc(groups, func(a, b codecs.LiveGroup) int {
-		return cmp.Or(cmp.Compare(codecs.SumStays(b.Stays).Live, codecs.SumStays(a.Stays).Live), slices.Compare(a.Values[:], b.Values[:]))
+func (c *Collector) collectPairs(ch chan<- prometheus.Metric, groups []model.LiveGroup) {
+	slices.SortFunc(groups, func(a, b model.LiveGroup) int {
+		return cmp.Or(cmp.Compare(model.SumStays(b.Stays).Live, model.SumStays(a.Stays).Live), slices.Compare(a.Values[:], b.Values[:]))
 	})
 	series := summedStats{}
 	for i, g := range groups {
@@ -104,19 +104,19 @@ func (c *Collector) collectPairs(ch chan<- prometheus.Metric, groups []codecs.Li
 		series.add(values, &g)
 	}
 	for values, sum := range series {
-		c.byStatus(ch, c.byPair, sum.Stays, func(s codecs.Stays) int32 { return s.Live }, values[:]...)
+		c.byStatus(ch, c.byPair, sum.Stays, func(s model.Stays) int32 { return s.Live }, values[:]...)
 		c.byStatus(ch, c.stuckByPair, sum.Stays, stuckOf, values[:]...)
 		c.collectPromises(ch, &c.promisesByPair, sum.Promises, values[:]...)
 	}
 }
 
 // summedStats sums the groups that have the same labels.
-type summedStats map[[2]string]*codecs.LiveGroup
+type summedStats map[[2]string]*model.LiveGroup
 
-func (s summedStats) add(labels [2]string, g *codecs.LiveGroup) {
+func (s summedStats) add(labels [2]string, g *model.LiveGroup) {
 	sum := s[labels]
 	if sum == nil {
-		s[labels] = &codecs.LiveGroup{Stays: slices.Clone(g.Stays), Promises: slices.Clone(g.Promises)}
+		s[labels] = &model.LiveGroup{Stays: slices.Clone(g.Stays), Promises: slices.Clone(g.Promises)}
 		return
 	}
 	for i := range g.Stays {
@@ -128,12 +128,12 @@ func (s summedStats) add(labels [2]string, g *codecs.LiveGroup) {
 	}
 }
 
-func stuckOf(s codecs.Stays) int32 { return s.Stuck }
+func stuckOf(s model.Stays) int32 { return s.Stuck }
 
 // byStatus exports one series for each live status.
-func (c *Collector) byStatus(ch chan<- prometheus.Metric, desc *prometheus.Desc, stats []codecs.Stays, value func(codecs.Stays) int32, labels ...string) {
+func (c *Collector) byStatus(ch chan<- prometheus.Metric, desc *prometheus.Desc, stats []model.Stays, value func(model.Stays) int32, labels ...string) {
 	for i, s := range stats {
-		if status := codecs.Status(i); !c.cfg.Lifecycle.Terminal(status) {
+		if status := model.Status(i); !c.cfg.Lifecycle.Terminal(status) {
 			gauge(ch, desc, float64(value(s)), append(slices.Clip(labels), c.cfg.Lifecycle.Name(status))...)
 		}
 	}

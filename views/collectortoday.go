@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -15,12 +15,12 @@ import (
 //
 // It exports nothing unless the window reaches back to midnight, because a part of the day
 // would look like all of it. labelled is as in collectStuck.
-func (c *Collector) collectToday(ch chan<- prometheus.Metric, counts *codecs.Counts, labelled []map[string]bool) {
-	midnight := codecs.StartOfDay(time.Now().In(c.cfg.Zone), c.cfg.Zone).UnixNano()
+func (c *Collector) collectToday(ch chan<- prometheus.Metric, counts *model.Counts, labelled []map[string]bool) {
+	midnight := model.StartOfDay(time.Now().In(c.cfg.Zone), c.cfg.Zone).UnixNano()
 	if w := counts.Window; w == nil || midnight < w.Since || midnight%int64(w.Step) != 0 {
 		return
 	}
-	closedIn := func(scope codecs.ScopeCounts) map[string]int64 {
+	closedIn := func(scope model.ScopeCounts) map[string]int64 {
 		_, closed := c.byName(counts.Window.Narrow(scope, midnight))
 		return closed
 	}

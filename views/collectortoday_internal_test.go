@@ -9,27 +9,27 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
+	"deliverystat/model"
 )
 
 // steadyCounts returns the counts at the current time if, every quarter of an hour, one delivery closes
 // in seoul and two close elsewhere.
-func steadyCounts(lateness time.Duration) *codecs.Counts {
-	now, layout := time.Now().UnixNano(), closings.NewLayout(codecs.BuiltinLifecycle(), lateness, 0)
-	window := &codecs.ClosedWindow{Length: lateness, Step: layout.Step, Since: layout.Since(now, codecs.None)}
-	window.Narrow = func(scope codecs.ScopeCounts, since int64) codecs.ScopeCounts {
+func steadyCounts(lateness time.Duration) *model.Counts {
+	now, layout := time.Now().UnixNano(), closings.NewLayout(model.BuiltinLifecycle(), lateness, 0)
+	window := &model.ClosedWindow{Length: lateness, Step: layout.Step, Since: layout.Since(now, model.None)}
+	window.Narrow = func(scope model.ScopeCounts, since int64) model.ScopeCounts {
 		quarters := (now-max(since, window.Since))/int64(15*time.Minute) + 1
 		each := map[string]int64{"": 3, "region=seoul": 1}[scope.Scope]
-		return codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "CREATED", Live: 9}, {Status: "DELIVERED", Closed: each * quarters}}}
+		return model.ScopeCounts{Counts: []model.StatusCount{{Status: "CREATED", Live: 9}, {Status: "DELIVERED", Closed: each * quarters}}}
 	}
-	return &codecs.Counts{Window: window, Groups: map[string]codecs.ScopeCounts{"region=seoul": {Scope: "region=seoul"}}}
+	return &model.Counts{Window: window, Groups: map[string]model.ScopeCounts{"region=seoul": {Scope: "region=seoul"}}}
 }
 
 // gatherToday returns the series other than 0 by their label values.
-func gatherToday(t *testing.T, zone *time.Location, counts *codecs.Counts) map[string]float64 {
+func gatherToday(t *testing.T, zone *time.Location, counts *model.Counts) map[string]float64 {
 	t.Helper()
-	c := NewCollector(CollectorConfig{Lifecycle: codecs.BuiltinLifecycle(), Dimensions: []codecs.Attribute{codecs.Region}, Zone: zone})
+	c := NewCollector(CollectorConfig{Lifecycle: model.BuiltinLifecycle(), Dimensions: []model.Attribute{model.Region}, Zone: zone})
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
 		c.collectToday(ch, counts, []map[string]bool{{"seoul": true, otherValue: true}})
@@ -80,12 +80,12 @@ func TestTodayStartsAtLocalMidnightOrIsAbsent(t *testing.T) {
 				if series := "DELIVERED " + c.zone; c.quarters > 0 {
 					want = map[string]float64{series: 3 * c.quarters, "seoul " + series: c.quarters, "_other " + series: 2 * c.quarters}
 				}
-				require.Equal(t, want, gatherToday(t, codecs.Zone(c.zone), steadyCounts(c.lateness)))
+				require.Equal(t, want, gatherToday(t, model.Zone(c.zone), steadyCounts(c.lateness)))
 			})
 		})
 	}
 }
 
 func TestTodayIsAbsentWithoutACommonWindow(t *testing.T) {
-	require.Nil(t, gatherToday(t, nil, &codecs.Counts{ClosedInexact: true}))
+	require.Nil(t, gatherToday(t, nil, &model.Counts{ClosedInexact: true}))
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/views/internal/index"
 )
 
@@ -22,7 +22,7 @@ func (c *Collector) collectWaits(ch chan<- prometheus.Metric, d *Deliveries, now
 	ages, _ := waitAges()
 	statuses := c.cfg.Lifecycle.Len()
 	byRegion, others := map[string]index.Waits{}, index.NewWaits(statuses, len(ages))
-	if i := slices.Index(c.cfg.Dimensions, codecs.Region); i >= 0 && labelled != nil {
+	if i := slices.Index(c.cfg.Dimensions, model.Region); i >= 0 && labelled != nil {
 		for region := range labelled[i] {
 			byRegion[region] = index.NewWaits(statuses, len(ages))
 		}
@@ -58,7 +58,7 @@ func (c *Collector) collectWaits(ch chan<- prometheus.Metric, d *Deliveries, now
 func (c *Collector) exportWaits(ch chan<- prometheus.Metric, desc *prometheus.Desc, waits index.Waits, labels ...string) {
 	_, ages := waitAges()
 	for i, byAge := range waits {
-		if status := codecs.Status(i); !c.cfg.Lifecycle.Terminal(status) {
+		if status := model.Status(i); !c.cfg.Lifecycle.Terminal(status) {
 			for age, n := range byAge {
 				gauge(ch, desc, float64(n), append(slices.Clip(labels), c.cfg.Lifecycle.Name(status), ages[age])...)
 			}

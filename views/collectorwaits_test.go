@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -32,12 +32,12 @@ func (s *scene) waiting(t *testing.T, name string) (nonZero map[string]float64, 
 }
 
 func TestWaitingDeliveriesAreCountedByAgeWhateverTheThresholds(t *testing.T) {
-	for name, dimensions := range map[string][]codecs.Attribute{"by region": {codecs.Service, codecs.Region}, "no dimension": nil} {
+	for name, dimensions := range map[string][]model.Attribute{"by region": {model.Service, model.Region}, "no dimension": nil} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				storm := &codecs.Limits{Status: map[codecs.Status]time.Duration{status(t, "ASSIGNED"): 48 * time.Hour}}
+				storm := &model.Limits{Status: map[model.Status]time.Duration{status(t, "ASSIGNED"): 48 * time.Hour}}
 				s := newScene(t, func(cfg *views.CollectorConfig) {
-					cfg.MaxValues, cfg.Dimensions, cfg.Limits = 1, dimensions, func() *codecs.Limits { return storm }
+					cfg.MaxValues, cfg.Dimensions, cfg.Limits = 1, dimensions, func() *model.Limits { return storm }
 				})
 				indexed(s.replica.Deliveries)
 				start(t, s.replica.Run)

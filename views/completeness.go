@@ -4,8 +4,9 @@ import (
 	"context"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/backoff"
+	"deliverystat/model"
 )
 
 // A replica can restore a table that has lost rows while the owner of the partition still has them on
@@ -18,9 +19,9 @@ const recountInterval = 30 * time.Second
 type rowCount struct{ found, committed int64 }
 
 func (c *rowCount) add(key string, value []byte) {
-	if key != codecs.ProgressKey {
+	if key != model.ProgressKey {
 		c.found++
-	} else if checkpoint, err := codecs.ReadProgress(value); err == nil { // readers report an invalid one
+	} else if checkpoint, err := stored.ReadProgress(value); err == nil { // readers report an invalid one
 		c.committed = checkpoint.Rows
 	}
 }

@@ -8,10 +8,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 )
 
 // Counts is the view of the table count-per-status: one immutable snapshot of all scopes at one position,
@@ -31,14 +31,14 @@ type Counts struct {
 
 	mu      sync.Mutex
 	fold    *CountsFold
-	newest  *codecs.Counts  // of fold, published or not
+	newest  *model.Counts   // of fold, published or not
 	broken  bool            // fold lacks a row that could not be read
 	retired map[string]bool // earlier IDs of the input topic
 }
 
 type published struct {
-	counts *codecs.Counts // nil before the first
-	next   chan struct{}  // closed when there is a newer one
+	counts *model.Counts // nil before the first
+	next   chan struct{} // closed when there is a newer one
 }
 
 // NewCounts returns the view of a table, and registers it as the table's sink.
@@ -84,11 +84,11 @@ func (c *Counts) Run(ctx context.Context) error {
 
 // Snapshot returns the newest counts, or nil before the first. It never blocks. The result must not be
 // modified.
-func (c *Counts) Snapshot() *codecs.Counts { return c.current.Load().counts }
+func (c *Counts) Snapshot() *model.Counts { return c.current.Load().counts }
 
 // Partitions returns the newest state of each input partition, which the snapshot may not reflect. It returns
 // nil until the table has recovered. The result must not be modified.
-func (c *Counts) Partitions() []codecs.PartitionCounts {
+func (c *Counts) Partitions() []model.PartitionCounts {
 	if !c.table.Recovered() {
 		return nil
 	}
@@ -98,7 +98,7 @@ func (c *Counts) Partitions() []codecs.PartitionCounts {
 }
 
 // Wait returns the first snapshot that reflects p, or the context's error.
-func (c *Counts) Wait(ctx context.Context, p codecs.Position) (*codecs.Counts, error) {
+func (c *Counts) Wait(ctx context.Context, p model.Position) (*model.Counts, error) {
 	for {
 		now := c.current.Load()
 		if now.counts != nil && now.counts.Position.Reaches(p) {
@@ -112,9 +112,9 @@ func (c *Counts) Wait(ctx context.Context, p codecs.Position) (*codecs.Counts, e
 	}
 }
 
-func (c *Counts) awaitCounted(ctx context.Context, p codecs.Position) (*codecs.Counts, error) {
+func (c *Counts) awaitCounted(ctx context.Context, p model.Position) (*model.Counts, error) {
 	snapshot := c.Snapshot()
-	err := c.freshness.awaitCounted(ctx, p, func() codecs.Position {
+	err := c.freshness.awaitCounted(ctx, p, func() model.Position {
 		snapshot = c.Snapshot()
 		return snapshot.Position
 	})
@@ -170,7 +170,7 @@ func (c *Counts) publish() {
 }
 
 // follows reports whether a snapshot may replace the current one.
-func (c *Counts) follows(current, candidate *codecs.Counts) bool {
+func (c *Counts) follows(current, candidate *model.Counts) bool {
 	old, next := current.Position, candidate.Position
 	if old.TopicID == next.TopicID {
 		return next.Reaches(old) || warnings.RolledBackSince(current.Incidents, candidate.Incidents)

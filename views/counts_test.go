@@ -8,7 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -19,8 +21,8 @@ func newCounts(t *testing.T, table *fakeTable) *views.Counts {
 }
 
 // live is n live deliveries in status.
-func live(status string, n int64) codecs.StatusCount {
-	return codecs.StatusCount{Status: status, Live: n}
+func live(status string, n int64) model.StatusCount {
+	return model.StatusCount{Status: status, Live: n}
 }
 
 func TestCountsHaveNoSnapshotBeforeTheTableRecovers(t *testing.T) {
@@ -34,15 +36,15 @@ func TestCountsHaveNoSnapshotBeforeTheTableRecovers(t *testing.T) {
 
 		// No further batch comes: the recovery alone makes it appear.
 		table.recovered.Store(true)
-		got, err := counts.Wait(t.Context(), codecs.Position{})
+		got, err := counts.Wait(t.Context(), model.Position{})
 		require.NoError(t, err)
-		require.Equal(t, &codecs.Counts{
-			Position:  codecs.Position{TopicID: topicA, Next: []int64{3}},
+		require.Equal(t, &model.Counts{
+			Position:  model.Position{TopicID: topicA, Next: []int64{3}},
 			EventTime: 3e9,
 			Complete:  true,
 			Uniform:   true, ClosedInexact: true,
-			All:     codecs.ScopeCounts{Counts: []codecs.StatusCount{live("CREATED", 3)}},
-			Audited: codecs.None,
+			All:     model.ScopeCounts{Counts: []model.StatusCount{live("CREATED", 3)}},
+			Audited: model.None,
 		}, got)
 		require.Same(t, got, counts.Snapshot())
 	})
@@ -52,7 +54,7 @@ func TestCountsHaveNoSnapshotBeforeEveryPartitionHasSentAllCounts(t *testing.T) 
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	counts := newCounts(t, table)
-	table.write(0, total("", live("CREATED", 1)), countsCheckpointOf(func(p *codecs.PartitionCounts) {
+	table.write(0, total("", live("CREATED", 1)), countsCheckpointOf(func(p *model.PartitionCounts) {
 		p.Full = p.Partition == 0
 	}, topicA, 3, 4))
 	require.Nil(t, counts.Snapshot())
@@ -60,11 +62,11 @@ func TestCountsHaveNoSnapshotBeforeEveryPartitionHasSentAllCounts(t *testing.T) 
 	require.Equal(t, []int64{3, 5}, counts.Snapshot().Position.Next)
 
 	// After a later gap, the last complete snapshot stays.
-	table.write(0, total("", live("CREATED", 9)), countsCheckpointOf(func(p *codecs.PartitionCounts) {
+	table.write(0, total("", live("CREATED", 9)), countsCheckpointOf(func(p *model.PartitionCounts) {
 		p.Full = p.Partition == 0
 	}, topicA, 4, 6))
 	require.Equal(t, []int64{3, 5}, counts.Snapshot().Position.Next)
-	require.Equal(t, []codecs.StatusCount{live("CREATED", 1)}, counts.Snapshot().All.Counts)
+	require.Equal(t, []model.StatusCount{live("CREATED", 1)}, counts.Snapshot().All.Counts)
 }
 
 func TestCountsShowAllScopesAtOnePosition(t *testing.T) {
@@ -77,17 +79,17 @@ func TestCountsShowAllScopesAtOnePosition(t *testing.T) {
 		total("", live("ASSIGNED", 1), live("CREATED", 1)),
 		total("region=busan", live("ASSIGNED", 1)),
 		total("region=seoul", live("CREATED", 1)),
-		tablestore.Change{Key: codecs.ContributionKey(0, "region=busan"), Value: codecs.AppendCounts([]byte{}, nil)},
+		tablestore.Change{Key: codecs.ContributionKey(0, "region=busan"), Value: stored.AppendCounts([]byte{}, nil)},
 		countsCheckpoint(topicA, 3))
 	after := counts.Snapshot()
-	require.Equal(t, []codecs.StatusCount{live("CREATED", 2)}, before.All.Counts, "a snapshot that was handed out must not change")
-	require.Equal(t, map[string]codecs.ScopeCounts{
-		"region=seoul": {Scope: "region=seoul", Counts: []codecs.StatusCount{live("CREATED", 2)}},
+	require.Equal(t, []model.StatusCount{live("CREATED", 2)}, before.All.Counts, "a snapshot that was handed out must not change")
+	require.Equal(t, map[string]model.ScopeCounts{
+		"region=seoul": {Scope: "region=seoul", Counts: []model.StatusCount{live("CREATED", 2)}},
 	}, before.Groups)
-	require.Equal(t, []codecs.StatusCount{live("ASSIGNED", 1), live("CREATED", 1)}, after.All.Counts)
-	require.Equal(t, map[string]codecs.ScopeCounts{
-		"region=busan": {Scope: "region=busan", Counts: []codecs.StatusCount{live("ASSIGNED", 1)}},
-		"region=seoul": {Scope: "region=seoul", Counts: []codecs.StatusCount{live("CREATED", 1)}},
+	require.Equal(t, []model.StatusCount{live("ASSIGNED", 1), live("CREATED", 1)}, after.All.Counts)
+	require.Equal(t, map[string]model.ScopeCounts{
+		"region=busan": {Scope: "region=busan", Counts: []model.StatusCount{live("ASSIGNED", 1)}},
+		"region=seoul": {Scope: "region=seoul", Counts: []model.StatusCount{live("CREATED", 1)}},
 	}, after.Groups)
 
 	// An empty scope is a tombstone.
@@ -129,9 +131,9 @@ func TestCountsPublishARecoveryThatEndsWithoutAFurtherBatch(t *testing.T) {
 		table.write(0, total("", live("CREATED", 6)), countsCheckpoint(topicA, 6))
 		require.Equal(t, []int64{5}, counts.Snapshot().Position.Next)
 		table.recovered.Store(true)
-		got, err := counts.Wait(t.Context(), codecs.Position{Next: []int64{6}})
+		got, err := counts.Wait(t.Context(), model.Position{Next: []int64{6}})
 		require.NoError(t, err)
-		require.Equal(t, []codecs.StatusCount{live("CREATED", 6)}, got.All.Counts)
+		require.Equal(t, []model.StatusCount{live("CREATED", 6)}, got.All.Counts)
 	})
 }
 
@@ -140,14 +142,14 @@ func TestCountsAcceptANewTopicIDButNoEarlierOne(t *testing.T) {
 	table.recovered.Store(true)
 	counts := newCounts(t, table)
 	table.write(0, countsCheckpoint(topicA, 9, 9))
-	table.write(0, countsCheckpointOf(func(p *codecs.PartitionCounts) {
+	table.write(0, countsCheckpointOf(func(p *model.PartitionCounts) {
 		if p.Partition == 1 {
 			p.TopicID = topicA
 		}
 	}, topicB, 1, 9))
 	require.Equal(t, topicA, counts.Snapshot().Position.TopicID, "a mixture of topic IDs has no position")
 	table.write(0, countsCheckpoint(topicB, 1, 0))
-	require.Equal(t, codecs.Position{TopicID: topicB, Next: []int64{1, 0}}, counts.Snapshot().Position)
+	require.Equal(t, model.Position{TopicID: topicB, Next: []int64{1, 0}}, counts.Snapshot().Position)
 	table.write(0, countsCheckpoint(topicA, 99, 99))
 	require.Equal(t, topicB, counts.Snapshot().Position.TopicID)
 }
@@ -160,7 +162,7 @@ func TestCountsStayAsTheyAreWhenARowCanNotBeRead(t *testing.T) {
 	table.write(0, tablestore.Change{Key: codecs.TotalKey(""), Value: []byte{0xff}}, countsCheckpoint(topicA, 2))
 	table.write(0, countsCheckpoint(topicA, 3))
 	require.Equal(t, []int64{1}, counts.Snapshot().Position.Next)
-	require.Equal(t, []codecs.StatusCount{live("CREATED", 1)}, counts.Snapshot().All.Counts)
+	require.Equal(t, []model.StatusCount{live("CREATED", 1)}, counts.Snapshot().All.Counts)
 }
 
 func TestCountsWaitForAPosition(t *testing.T) {
@@ -172,14 +174,14 @@ func TestCountsWaitForAPosition(t *testing.T) {
 
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()
-		got, err := counts.Wait(ended, codecs.Position{Next: []int64{-1, 1}})
+		got, err := counts.Wait(ended, model.Position{Next: []int64{-1, 1}})
 		require.NoError(t, err, "a reached position returns at once")
 		require.Same(t, counts.Snapshot(), got)
 
 		waiters := make(chan []int64, 3)
 		for range 3 {
 			go func() {
-				got, err := counts.Wait(t.Context(), codecs.Position{Next: []int64{-1, 3}})
+				got, err := counts.Wait(t.Context(), model.Position{Next: []int64{-1, 3}})
 				if err == nil {
 					waiters <- got.Position.Next
 				}
@@ -193,7 +195,7 @@ func TestCountsWaitForAPosition(t *testing.T) {
 		for range 3 {
 			require.Equal(t, []int64{2, 4}, <-waiters)
 		}
-		_, err = counts.Wait(ended, codecs.Position{Next: []int64{9}})
+		_, err = counts.Wait(ended, model.Position{Next: []int64{9}})
 		require.ErrorIs(t, err, context.Canceled)
 	})
 }

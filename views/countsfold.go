@@ -7,26 +7,28 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting/closings"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
 // CountsFold makes snapshots of the table count-per-status from the log of the table. It is not
 // safe for concurrent use, but its snapshots are immutable.
 type CountsFold struct {
-	// OmitGroups leaves codecs.Counts.Groups nil, because each update copies that map. The methods of
+	// OmitGroups leaves model.Counts.Groups nil, because each update copies that map. The methods of
 	// the snapshots, such as Group, return the same. Set it before the first call of Apply.
 	OmitGroups bool
 
 	settings uint64 // the hash of the reader's settings
 	totals   totals
-	newest   *codecs.Counts
+	newest   *model.Counts
 	// partitions are those of the last checkpoint row.
-	partitions []codecs.PartitionCounts
-	pasts      []codecs.TopicLedger
+	partitions []model.PartitionCounts
+	pasts      []model.TopicLedger
 	// restored has the hashes of the keys that were read, until a checkpoint row has confirmed their number.
 	restored map[uint64]struct{}
 	missing  int64 // rows, at the last checkpoint row
@@ -39,11 +41,11 @@ func NewCountsFold(settings uint64) *CountsFold {
 
 // Apply applies rows in log order and returns the counts at the last checkpoint row, or nil before the
 // first. Rows after it wait for the next one, and so do the counts while the partitions change their settings.
-func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
-	var checkpoint *codecs.CountsProgress
+func (t *CountsFold) Apply(rows []tablestore.Change) (*model.Counts, error) {
+	var checkpoint *model.CountsProgress
 	for _, row := range rows {
-		if row.Key == codecs.ProgressKey {
-			p, err := codecs.ReadCountsProgress(row.Value)
+		if row.Key == model.ProgressKey {
+			p, err := stored.ReadCountsProgress(row.Value)
 			if err != nil {
 				return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 			}
@@ -66,15 +68,15 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 		if !affectsSnapshots(scope, total) {
 			continue
 		}
-		var counts []codecs.StatusCount
+		var counts []model.StatusCount
 		var err error
 		if row.Value != nil {
-			if counts, err = codecs.ReadCounts(row.Value); err != nil {
+			if counts, err = stored.ReadCounts(row.Value); err != nil {
 				return nil, fmt.Errorf("decoding row %q: %w", row.Key, err)
 			}
 		}
 		if t.totals.set(partition, scope, counts); scope == closings.Marker && row.Value != nil {
-			if t.pasts, err = codecs.ReadPasts(row.Value); err != nil {
+			if t.pasts, err = stored.ReadPasts(row.Value); err != nil {
 				return nil, fmt.Errorf("decoding row %q: %w", row.Key, err)
 			}
 		}
@@ -82,24 +84,24 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 	if checkpoint == nil {
 		return t.newest, nil
 	}
-	if t.partitions = checkpoint.Partitions; t.newest == nil || !codecs.Switching(t.partitions) {
+	if t.partitions = checkpoint.Partitions; t.newest == nil || !model.Switching(t.partitions) {
 		t.newest = t.snapshot(checkpoint)
 	}
 	return t.newest, nil
 }
 
-func (t *CountsFold) snapshot(checkpoint *codecs.CountsProgress) *codecs.Counts {
-	c := &codecs.Counts{
-		EventTime: codecs.None,
-		Complete:  len(checkpoint.Partitions) > 0 && t.missing == 0 && !codecs.Switching(checkpoint.Partitions),
+func (t *CountsFold) snapshot(checkpoint *model.CountsProgress) *model.Counts {
+	c := &model.Counts{
+		EventTime: model.None,
+		Complete:  len(checkpoint.Partitions) > 0 && t.missing == 0 && !model.Switching(checkpoint.Partitions),
 		Uniform:   true,
 		Audited:   math.MaxInt64,
 	}
 	if len(checkpoint.Partitions) == 0 {
-		c.Audited = codecs.None
+		c.Audited = model.None
 	}
-	watermark := int64(codecs.None)
-	var first *codecs.PartitionCounts
+	watermark := int64(model.None)
+	var first *model.PartitionCounts
 	c.Position.Next = make([]int64, len(checkpoint.Partitions))
 	for i := range checkpoint.Partitions {
 		p := &checkpoint.Partitions[i]

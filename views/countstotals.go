@@ -8,8 +8,8 @@ import (
 
 	"github.com/tidwall/btree"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
+	"deliverystat/model"
 	"deliverystat/model/packed"
 	"deliverystat/processors"
 )
@@ -17,11 +17,11 @@ import (
 // totals turns the rows of count-per-status into the counts of snapshots. The table counts every closed
 // delivery that is not evicted yet; a snapshot counts those within the window.
 type totals struct {
-	all     []codecs.StatusCount
+	all     []model.StatusCount
 	groups  btree.Map[string, packed.Counts] // by scope
 	names   packed.Names
-	values  [codecs.NumAttributes]int // how many of the groups each dimension has
-	marker  []codecs.StatusCount
+	values  [model.NumAttributes]int // how many of the groups each dimension has
+	marker  []model.StatusCount
 	buckets closings.Index
 
 	asMap groupMap
@@ -33,7 +33,7 @@ func affectsSnapshots(scope string, total bool) bool {
 }
 
 // set applies a row that affects snapshots. Nil counts are a tombstone.
-func (t *totals) set(partition int32, scope string, counts []codecs.StatusCount) {
+func (t *totals) set(partition int32, scope string, counts []model.StatusCount) {
 	switch {
 	case scope == processors.AllScope:
 		t.all = counts
@@ -51,7 +51,7 @@ func (t *totals) set(partition int32, scope string, counts []codecs.StatusCount)
 			t.groups.Set(scope, t.names.Pack(counts))
 		}
 		name, _, _ := strings.Cut(scope, "=")
-		if dimension, ok := codecs.ParseAttribute(name); ok {
+		if dimension, ok := model.ParseAttribute(name); ok {
 			t.values[dimension] += t.groups.Len() - before
 		}
 		t.asMap.touch(scope)
@@ -60,14 +60,14 @@ func (t *totals) set(partition int32, scope string, counts []codecs.StatusCount)
 
 // fill sets the counts of c, which has its position and event time. With omitGroups, its cost does not depend
 // on the number of groups.
-func (t *totals) fill(c *codecs.Counts, watermark int64, omitGroups bool) {
-	since := int64(codecs.None)
+func (t *totals) fill(c *model.Counts, watermark int64, omitGroups bool) {
+	since := int64(model.None)
 	if layout := closings.Shared(t.marker, len(c.Position.Next)); layout != nil {
 		since = layout.Since(c.EventTime, watermark)
 		buckets := t.buckets.Snapshot()
-		c.Window = &codecs.ClosedWindow{
+		c.Window = &model.ClosedWindow{
 			Length: layout.Window, Step: layout.Step, Since: since,
-			Narrow: func(sc codecs.ScopeCounts, since int64) codecs.ScopeCounts { return buckets.Narrow(layout, sc, since) },
+			Narrow: func(sc model.ScopeCounts, since int64) model.ScopeCounts { return buckets.Narrow(layout, sc, since) },
 		}
 	}
 	c.ClosedInexact = c.Window == nil
@@ -79,40 +79,40 @@ func (t *totals) fill(c *codecs.Counts, watermark int64, omitGroups bool) {
 	}
 }
 
-// groupIndex implements codecs.GroupIndex. It applies the window to a group when that is read, so that
+// groupIndex implements model.GroupIndex. It applies the window to a group when that is read, so that
 // nothing has to be recounted when the window moves.
 type groupIndex struct {
 	groups *btree.Map[string, packed.Counts]
 	names  packed.Names
-	values [codecs.NumAttributes]int
-	window *codecs.ClosedWindow // may be nil
+	values [model.NumAttributes]int
+	window *model.ClosedWindow // may be nil
 }
 
-func (x *groupIndex) inWindow(scope string, counts []codecs.StatusCount) codecs.ScopeCounts {
-	sc := codecs.ScopeCounts{Scope: scope, Counts: counts}
+func (x *groupIndex) inWindow(scope string, counts []model.StatusCount) model.ScopeCounts {
+	sc := model.ScopeCounts{Scope: scope, Counts: counts}
 	if x.window == nil {
 		return sc
 	}
 	return x.window.Narrow(sc, x.window.Since)
 }
 
-func (x *groupIndex) Get(scope string) (codecs.ScopeCounts, bool) {
+func (x *groupIndex) Get(scope string) (model.ScopeCounts, bool) {
 	counts, _ := x.groups.Get(scope)
 	if sc := x.inWindow(scope, x.names.Unpack(counts)); len(sc.Counts) > 0 {
 		return sc, true
 	}
-	return codecs.ScopeCounts{}, false
+	return model.ScopeCounts{}, false
 }
 
-func (x *groupIndex) WithPrefix(prefix string, liveOnly bool) iter.Seq[codecs.ScopeCounts] {
-	return func(yield func(codecs.ScopeCounts) bool) {
+func (x *groupIndex) WithPrefix(prefix string, liveOnly bool) iter.Seq[model.ScopeCounts] {
+	return func(yield func(model.ScopeCounts) bool) {
 		x.groups.Ascend(prefix, func(scope string, counts packed.Counts) bool {
 			if !strings.HasPrefix(scope, prefix) {
 				return false
 			}
-			sc := codecs.ScopeCounts{Scope: scope, Counts: x.names.Unpack(counts)}
+			sc := model.ScopeCounts{Scope: scope, Counts: x.names.Unpack(counts)}
 			// Without live deliveries, the window decides whether the scope is empty.
-			if !liveOnly || !slices.ContainsFunc(sc.Counts, func(c codecs.StatusCount) bool { return c.Live != 0 }) {
+			if !liveOnly || !slices.ContainsFunc(sc.Counts, func(c model.StatusCount) bool { return c.Live != 0 }) {
 				sc = x.inWindow(scope, sc.Counts)
 			}
 			for i := 0; liveOnly && i < len(sc.Counts); i++ {
@@ -124,17 +124,17 @@ func (x *groupIndex) WithPrefix(prefix string, liveOnly bool) iter.Seq[codecs.Sc
 }
 
 func (x *groupIndex) Values(dimension string) int {
-	if a, ok := codecs.ParseAttribute(dimension); ok {
+	if a, ok := model.ParseAttribute(dimension); ok {
 		return x.values[a]
 	}
 	return 0
 }
 
-// groupMap maintains codecs.Counts.Groups. Snapshots share the map, so it is copied on write.
+// groupMap maintains model.Counts.Groups. Snapshots share the map, so it is copied on write.
 type groupMap struct {
-	groups  map[string]codecs.ScopeCounts
+	groups  map[string]model.ScopeCounts
 	since   int64
-	marker  []codecs.StatusCount
+	marker  []model.StatusCount
 	changed map[string]struct{} // scopes since the last update; nil before the first
 }
 
@@ -145,7 +145,7 @@ func (m *groupMap) touch(scope string) {
 }
 
 // update returns the groups of index. It reads only those that have changed, unless the window has moved.
-func (m *groupMap) update(index *groupIndex, since int64, marker []codecs.StatusCount) map[string]codecs.ScopeCounts {
+func (m *groupMap) update(index *groupIndex, since int64, marker []model.StatusCount) map[string]model.ScopeCounts {
 	scopes := maps.Keys(m.changed)
 	if m.changed == nil || since != m.since || !slices.Equal(marker, m.marker) {
 		scopes, m.groups = slices.Values(index.groups.Keys()), nil
@@ -159,7 +159,7 @@ func (m *groupMap) update(index *groupIndex, since int64, marker []codecs.Status
 			continue
 		}
 		if m.groups == nil {
-			m.groups = make(map[string]codecs.ScopeCounts, index.groups.Len())
+			m.groups = make(map[string]model.ScopeCounts, index.groups.Len())
 		}
 		m.groups[scope] = sc
 	}

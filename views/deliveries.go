@@ -15,11 +15,12 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views/internal/index"
 )
 
@@ -56,14 +57,14 @@ type Deliveries struct {
 	missing     sync.Map   // partition → int64, the rows that its last scan lacked
 
 	mu        sync.Mutex
-	announced map[int32]*codecs.Progress // checkpoint rows of the last batches, which the store may not have published yet
-	next      chan struct{}              // closed at the next batch
+	announced map[int32]*model.Progress // checkpoint rows of the last batches, which the store may not have published yet
+	next      chan struct{}             // closed at the next batch
 }
 
 type decodedCheckpoint struct {
 	raw        []byte
-	checkpoint *codecs.Progress // nil if the view cannot interpret its rows
-	differs    bool             // it has other settings than the view
+	checkpoint *model.Progress // nil if the view cannot interpret its rows
+	differs    bool            // it has other settings than the view
 }
 
 // NewDeliveries returns the view of a table, and registers it as the table's sink.
@@ -77,7 +78,7 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 		searches:     semaphore.NewWeighted(1),
 		aggregations: semaphore.NewWeighted(1),
 		reset:        make(chan struct{}, 1),
-		announced:    map[int32]*codecs.Progress{},
+		announced:    map[int32]*model.Progress{},
 		next:         make(chan struct{}),
 	}
 	table.SendTo(deliveriesSink{d})
@@ -111,15 +112,15 @@ func (d *Deliveries) Partitions() int32 { return d.table.Partitions() }
 // since all were searched. Ready is false before the first recovery, if a row cannot be read, if a
 // searched partition is unprocessed or of another input topic ID than the others, and if the
 // table has the counting rules of a later release.
-func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflected, found, ready bool) {
+func (d *Deliveries) Get(id string) (delivery model.Delivery, at model.Reflected, found, ready bool) {
 	n := d.table.Partitions()
 	if n <= 0 || !d.table.Recovered() {
-		return codecs.Delivery{}, codecs.Reflected{}, false, false
+		return model.Delivery{}, model.Reflected{}, false, false
 	}
-	if !codecs.ValidID(id) {
+	if !model.ValidID(id) {
 		id = "" // reads only the checkpoint rows
 	}
-	checkpoints := make([]*codecs.Progress, n)
+	checkpoints := make([]*model.Progress, n)
 	first, removed := d.cfg.Hasher.Partition([]byte(id), n), false
 	for i := range n {
 		partition := (first + i) % n
@@ -128,7 +129,7 @@ func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflect
 			d.cfg.Logger.Error("failed to read the delivery table", "partition", partition, "err", err)
 		}
 		if err != nil || p == nil {
-			return codecs.Delivery{}, codecs.Reflected{}, false, false
+			return model.Delivery{}, model.Reflected{}, false, false
 		}
 		checkpoints[partition] = p
 		if row == nil {
@@ -143,11 +144,11 @@ func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflect
 		removed = removed || !d.cfg.Settings.RowState(row, counting.StreamTimeOf(p)).Forgotten
 	}
 	at, ready = joinCheckpoints(checkpoints)
-	return codecs.Delivery{Removed: removed}, at, false, ready
+	return model.Delivery{Removed: removed}, at, false, ready
 }
 
 // Row returns the row of a delivery, with its partition and that partition's checkpoint row.
-func (d *Deliveries) Row(id string) (row *codecs.Row, partition int32, checkpoint *codecs.Progress, err error) {
+func (d *Deliveries) Row(id string) (row *model.Row, partition int32, checkpoint *model.Progress, err error) {
 	if _, at, found, _ := d.Get(id); found {
 		partition = int32(slices.IndexFunc(at.Next, func(next int64) bool { return next >= 0 }))
 		row, checkpoint, err = d.read(partition, id)
@@ -159,29 +160,29 @@ func (d *Deliveries) Row(id string) (row *codecs.Row, partition int32, checkpoin
 }
 
 // Position returns the position of every partition, or false if Get would not be ready for an unknown ID.
-func (d *Deliveries) Position() (codecs.Position, bool) {
+func (d *Deliveries) Position() (model.Position, bool) {
 	_, at, _, ready := d.Get("")
 	return at.Position, ready
 }
 
 // Incidents returns the incidents in the last checkpoint rows read, which the counts may not have yet, and
 // one for each partition that lacks rows only on this replica.
-func (d *Deliveries) Incidents() (all []codecs.Incident) {
+func (d *Deliveries) Incidents() (all []model.Incident) {
 	for partition := range d.table.Partitions() {
-		var recorded []codecs.Incident
+		var recorded []model.Incident
 		if last := d.lastCheckpoint(partition); last != nil {
 			recorded = last.Incidents
 		}
 		all = append(all, recorded...)
-		if n, ok := d.missing.Load(partition); ok && !slices.ContainsFunc(recorded, func(r codecs.Incident) bool { return r.Cause == codecs.CauseRowsMissing }) {
-			all = append(all, codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: n.(int64)})
+		if n, ok := d.missing.Load(partition); ok && !slices.ContainsFunc(recorded, func(r model.Incident) bool { return r.Cause == model.CauseRowsMissing }) {
+			all = append(all, model.Incident{Cause: model.CauseRowsMissing, Partition: partition, Count: n.(int64)})
 		}
 	}
 	return all
 }
 
 // lastCheckpoint returns the last checkpoint row that was read of a partition, or nil.
-func (d *Deliveries) lastCheckpoint(partition int32) *codecs.Progress {
+func (d *Deliveries) lastCheckpoint(partition int32) *model.Progress {
 	if last, ok := d.lastRead.Load(partition); ok {
 		return last.(decodedCheckpoint).checkpoint
 	}
@@ -190,15 +191,15 @@ func (d *Deliveries) lastCheckpoint(partition int32) *codecs.Progress {
 
 // joinCheckpoints returns the position of the partitions that have a checkpoint row. It returns false
 // while the input is being recreated: no position describes rows of both topics.
-func joinCheckpoints(checkpoints []*codecs.Progress) (at codecs.Reflected, ok bool) {
-	at = codecs.Reflected{Position: codecs.Position{Next: make([]int64, len(checkpoints))}, EventTime: codecs.None}
+func joinCheckpoints(checkpoints []*model.Progress) (at model.Reflected, ok bool) {
+	at = model.Reflected{Position: model.Position{Next: make([]int64, len(checkpoints))}, EventTime: model.None}
 	for i, p := range checkpoints {
 		if p == nil {
 			at.Next[i] = -1
 			continue
 		}
 		if at.TopicID != "" && at.TopicID != p.TopicID {
-			return codecs.Reflected{}, false
+			return model.Reflected{}, false
 		}
 		at.TopicID, at.Next[i], at.EventTime = p.TopicID, p.Position, max(at.EventTime, p.Clock)
 		at.SetExcess(i, p.Excess)
@@ -208,11 +209,11 @@ func joinCheckpoints(checkpoints []*codecs.Progress) (at codecs.Reflected, ok bo
 }
 
 // Wait blocks until Get reflects p, or returns the context's error.
-func (d *Deliveries) Wait(ctx context.Context, p codecs.Position) error {
+func (d *Deliveries) Wait(ctx context.Context, p model.Position) error {
 	if err := d.awaitPosition(ctx, p); err != nil {
 		return err
 	}
-	return d.freshness.awaitCounted(ctx, p, func() codecs.Position {
+	return d.freshness.awaitCounted(ctx, p, func() model.Position {
 		at := d.positionIn(p)
 		if at.Forwarded != nil { // the copies may be in any partition
 			at, _ = d.Position() // empty if it is not ready
@@ -222,7 +223,7 @@ func (d *Deliveries) Wait(ctx context.Context, p codecs.Position) error {
 }
 
 // awaitPosition blocks until the position of the state stores reaches p.
-func (d *Deliveries) awaitPosition(ctx context.Context, p codecs.Position) error {
+func (d *Deliveries) awaitPosition(ctx context.Context, p model.Position) error {
 	for {
 		d.mu.Lock()
 		next, announcedAll := d.next, true
@@ -250,18 +251,18 @@ func (d *Deliveries) awaitPosition(ctx context.Context, p codecs.Position) error
 }
 
 // reaches reports whether the position of the state stores reaches p now.
-func (d *Deliveries) reaches(p codecs.Position) bool {
+func (d *Deliveries) reaches(p model.Position) bool {
 	at := d.positionIn(p)
 	// In a truncated partition, only the excess tells a position of the index from an earlier one.
 	return d.table.Recovered() && at.Reaches(p) && (p.Excess == nil || at.Counted().Reaches(p.Counted()))
 }
 
 // positionIn returns the position of the state stores in the partitions that p names, and -1 where it is unknown.
-func (d *Deliveries) positionIn(p codecs.Position) codecs.Position {
+func (d *Deliveries) positionIn(p model.Position) model.Position {
 	if !d.table.Recovered() {
-		return codecs.Position{}
+		return model.Position{}
 	}
-	checkpoints := make([]*codecs.Progress, d.table.Partitions())
+	checkpoints := make([]*model.Progress, d.table.Partitions())
 	for partition, offset := range p.Next[:min(len(p.Next), len(checkpoints))] {
 		if offset >= 0 {
 			_, checkpoints[partition], _ = d.read(int32(partition), "") // nil after an error
@@ -272,10 +273,10 @@ func (d *Deliveries) positionIn(p codecs.Position) codecs.Position {
 }
 
 // read returns the row of id, nil if there is none or id is "", and the checkpoint row of the same batch.
-func (d *Deliveries) read(partition int32, id string) (row *codecs.Row, checkpoint *codecs.Progress, err error) {
+func (d *Deliveries) read(partition int32, id string) (row *model.Row, checkpoint *model.Progress, err error) {
 	var value, raw []byte
 	err = d.table.View(partition, func(get func(string) ([]byte, error)) error {
-		if raw, err = get(codecs.ProgressKey); err != nil || id == "" {
+		if raw, err = get(model.ProgressKey); err != nil || id == "" {
 			return err
 		}
 		value, err = get(id)
@@ -295,8 +296,8 @@ func (d *Deliveries) read(partition int32, id string) (row *codecs.Row, checkpoi
 	return row, checkpoint, nil
 }
 
-func (d *Deliveries) readRow(value []byte) (*codecs.Row, error) {
-	return d.cfg.Settings.ReadRow(&codecs.RowBuffer{}, bytes.Clone(value))
+func (d *Deliveries) readRow(value []byte) (*model.Row, error) {
+	return d.cfg.Settings.ReadRow(&stored.RowBuffer{}, bytes.Clone(value))
 }
 
 // SettingsDiffer reports whether a partition has other settings than the view, as during a rollout. The view
@@ -312,14 +313,14 @@ func (d *Deliveries) SettingsDiffer() bool {
 
 // stateBeforeReset is what readers had seen when the state store of a partition was cleared.
 type stateBeforeReset struct {
-	checkpoint *codecs.Progress
-	incidents  []codecs.Incident // of all partitions
+	checkpoint *model.Progress
+	incidents  []model.Incident // of all partitions
 }
 
 // monotonic returns checkpoint, or nil if it is behind the partition's position before a reset. If Kafka has gone
 // back in time, the partition would not reach that position for as long as the lost period. A killed processor may have
 // the evidence of that for only some partitions, so the incident of any partition counts.
-func (d *Deliveries) monotonic(partition int32, checkpoint *codecs.Progress) *codecs.Progress {
+func (d *Deliveries) monotonic(partition int32, checkpoint *model.Progress) *model.Progress {
 	v, wasReset := d.beforeReset.Load(partition)
 	if !wasReset || checkpoint == nil {
 		return checkpoint
@@ -338,7 +339,7 @@ func (d *Deliveries) monotonic(partition int32, checkpoint *codecs.Progress) *co
 
 // decode decodes a checkpoint row, usually from the cache. The result is nil if there is none, or if
 // it has the counting rules of a later release.
-func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, error) {
+func (d *Deliveries) decode(partition int32, raw []byte) (*model.Progress, error) {
 	if raw == nil {
 		return nil, nil
 	}
@@ -348,7 +349,7 @@ func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, erro
 			return last.checkpoint, nil
 		}
 	}
-	checkpoint, err := codecs.ReadProgress(raw)
+	checkpoint, err := stored.ReadProgress(raw)
 	if err != nil {
 		return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 	}
@@ -372,7 +373,7 @@ func (d *Deliveries) decode(partition int32, raw []byte) (*codecs.Progress, erro
 // Stuck counts, by status rank, the live deliveries that exceed their threshold (limits) at the time now.
 // Ready is false before the first recovery and before Index. Being stuck describes the present, so it uses
 // the wall clock; nothing stored or counted depends on it.
-func (d *Deliveries) Stuck(now time.Time, limits *codecs.Limits) (stuck []int64, ready bool) {
+func (d *Deliveries) Stuck(now time.Time, limits *model.Limits) (stuck []int64, ready bool) {
 	if !d.table.Recovered() {
 		return nil, false
 	}
@@ -411,9 +412,9 @@ func signal(ch chan<- struct{}) {
 // Applied implements tablestore.Sink.
 func (s deliveriesSink) Applied(partition int32, rows []tablestore.Change) {
 	d := s.d
-	var checkpoint *codecs.Progress
+	var checkpoint *model.Progress
 	var raw []byte
-	if last := rows[len(rows)-1]; last.Key == codecs.ProgressKey {
+	if last := rows[len(rows)-1]; last.Key == model.ProgressKey {
 		var err error
 		raw = last.Value
 		if checkpoint, err = d.decode(partition, raw); err != nil {

@@ -10,10 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -28,7 +29,7 @@ const (
 // settings are those of the processors and the views: abandoned after 168h, evicted after 24h.
 func settings() *counting.Settings {
 	s := counting.DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	return s
 }
 
@@ -44,9 +45,9 @@ func newDeliveries(table *fakeTable) *views.Deliveries {
 	return indexed(views.NewDeliveries(views.DeliveriesConfig{Settings: settings(), Logger: quiet()}, table))
 }
 
-func status(t *testing.T, name string) codecs.Status {
+func status(t *testing.T, name string) model.Status {
 	t.Helper()
-	s, ok := codecs.BuiltinLifecycle().Lookup(name)
+	s, ok := model.BuiltinLifecycle().Lookup(name)
 	require.True(t, ok, name)
 	return s
 }
@@ -55,10 +56,10 @@ func status(t *testing.T, name string) codecs.Status {
 func rowIn(t *testing.T, id, name string, at int64) tablestore.Change {
 	t.Helper()
 	s := status(t, name)
-	return tablestore.Change{Key: id, Value: codecs.AppendRow(codecs.BuiltinLifecycle(), nil, &codecs.Row{
-		Winner:   codecs.OrderKey{OccurredAt: at, Status: s},
-		Timeline: []codecs.StatusTimes{{Status: s, First: at, Last: at}},
-		Horizon:  codecs.None,
+	return tablestore.Change{Key: id, Value: stored.AppendRow(model.BuiltinLifecycle(), nil, &model.Row{
+		Winner:   model.OrderKey{OccurredAt: at, Status: s},
+		Timeline: []model.StatusTimes{{Status: s, First: at, Last: at}},
+		Horizon:  model.None,
 	})}
 }
 
@@ -71,8 +72,8 @@ func checkpointRow(topicID string, position, streamTime int64) tablestore.Change
 
 // checkpointRowOf is checkpointRow for processors with these settings.
 func checkpointRowOf(s *counting.Settings, topicID string, position, streamTime int64) tablestore.Change {
-	return tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendProgress(nil, &codecs.Progress{
-		TopicID: topicID, Next: position, Position: position, Clock: streamTime, Horizon: codecs.None,
+	return tablestore.Change{Key: model.ProgressKey, Value: stored.AppendProgress(nil, &model.Progress{
+		TopicID: topicID, Next: position, Position: position, Clock: streamTime, Horizon: model.None,
 		FirstRecord: epoch - 48*hour, LastRecord: epoch, Settings: s.Values(),
 	})}
 }
@@ -106,11 +107,11 @@ func TestDeliveriesAreNotReadyBeforeEveryPartitionIsKnown(t *testing.T) {
 	_, ok := deliveries.Position()
 	require.False(t, ok)
 
-	table.write(1, checkpointRow(topicA, 0, codecs.None))
+	table.write(1, checkpointRow(topicA, 0, model.None))
 	_, at, found, ready := deliveries.Get("D-unknown")
 	require.False(t, found)
 	require.True(t, ready)
-	require.Equal(t, codecs.Reflected{Position: codecs.Position{TopicID: topicA, Next: []int64{1, 0}}, EventTime: epoch}, at)
+	require.Equal(t, model.Reflected{Position: model.Position{TopicID: topicA, Next: []int64{1, 0}}, EventTime: epoch}, at)
 }
 
 func TestDeliveriesAreFoundInAnyPartition(t *testing.T) {
@@ -127,7 +128,7 @@ func TestDeliveriesAreFoundInAnyPartition(t *testing.T) {
 	require.True(t, found)
 	require.Equal(t, status(t, "PICKED_UP"), d.Status)
 	require.Equal(t, epoch, d.Since)
-	require.Equal(t, codecs.Reflected{Position: codecs.Position{TopicID: topicA, Next: []int64{-1, -1, 12}}, EventTime: epoch + 1}, at)
+	require.Equal(t, model.Reflected{Position: model.Position{TopicID: topicA, Next: []int64{-1, -1, 12}}, EventTime: epoch + 1}, at)
 }
 
 func TestDeliveriesAreEvaluatedAtTheStreamTimeOfTheirPartition(t *testing.T) {
@@ -168,7 +169,7 @@ func TestDeliveriesReservedKeyIsNoDelivery(t *testing.T) {
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
 	table.write(0, checkpointRow(topicA, 1, epoch))
-	_, _, found, ready := deliveries.Get(codecs.ProgressKey)
+	_, _, found, ready := deliveries.Get(model.ProgressKey)
 	require.False(t, found)
 	require.True(t, ready)
 }
@@ -194,15 +195,15 @@ func TestDeliveriesOfLaterCountingRulesAreUnavailable(t *testing.T) {
 		t.Helper()
 		_, _, found, available := deliveries.Get("D")
 		_, positioned := deliveries.Position()
-		page, listed := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
+		page, listed := deliveries.List(t.Context(), &model.LiveQuery{Limit: 9})
 		require.Equal(t, []bool{want, want, want, want}, []bool{found, available, positioned, listed})
 		require.Equal(t, want, page.Total == 1)
 	}
 	later := func(position int64) tablestore.Change {
-		row, err := codecs.ReadProgress(checkpointRow(topicA, position, epoch+2*hour).Value)
+		row, err := stored.ReadProgress(checkpointRow(topicA, position, epoch+2*hour).Value)
 		require.NoError(t, err)
-		row.Settings[len(row.Settings)-1] = codecs.Setting{Name: "rules", Value: "5"}
-		return tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendProgress(nil, row)}
+		row.Settings[len(row.Settings)-1] = model.Setting{Name: "rules", Value: "5"}
+		return tablestore.Change{Key: model.ProgressKey, Value: stored.AppendProgress(nil, row)}
 	}
 	for range 2 {
 		log.Reset()
@@ -246,8 +247,8 @@ func TestDeliveriesAreMonotonicForOneTopicID(t *testing.T) {
 		table.write(0, row, checkpointRow(step.topicID, step.position, epoch))
 		_, _, found, available := deliveries.Get("D")
 		_, positioned := deliveries.Position()
-		_, listed := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
-		reached := deliveries.Wait(ended, codecs.Position{Next: []int64{1}}) == nil
+		_, listed := deliveries.List(t.Context(), &model.LiveQuery{Limit: 9})
+		reached := deliveries.Wait(ended, model.Position{Next: []int64{1}}) == nil
 		require.Equal(t, []bool{step.want, step.want, step.want, step.want, step.want}, []bool{found, available, positioned, listed, reached}, "%+v", step)
 	}
 }
@@ -261,14 +262,14 @@ func TestDeliveriesWaitUntilReadsReflectAPosition(t *testing.T) {
 
 		ended, cancel := context.WithCancel(t.Context())
 		cancel()
-		require.NoError(t, deliveries.Wait(ended, codecs.Position{Next: []int64{5, -1}}))
-		require.ErrorIs(t, deliveries.Wait(ended, codecs.Position{Next: []int64{6, -1}}), context.Canceled)
-		require.ErrorIs(t, deliveries.Wait(ended, codecs.Position{Next: []int64{-1, 0}}), context.Canceled)
-		require.ErrorIs(t, deliveries.Wait(ended, codecs.Position{Next: []int64{5, -1, 1}}), context.Canceled)
+		require.NoError(t, deliveries.Wait(ended, model.Position{Next: []int64{5, -1}}))
+		require.ErrorIs(t, deliveries.Wait(ended, model.Position{Next: []int64{6, -1}}), context.Canceled)
+		require.ErrorIs(t, deliveries.Wait(ended, model.Position{Next: []int64{-1, 0}}), context.Canceled)
+		require.ErrorIs(t, deliveries.Wait(ended, model.Position{Next: []int64{5, -1, 1}}), context.Canceled)
 
 		done := make(chan bool, 1)
 		go func() {
-			if deliveries.Wait(t.Context(), codecs.Position{Next: []int64{6, 2}}) == nil {
+			if deliveries.Wait(t.Context(), model.Position{Next: []int64{6, 2}}) == nil {
 				_, at, found, _ := deliveries.Get("D")
 				done <- found && at.Next[0] == 6
 			}
@@ -292,21 +293,21 @@ func TestDeliveriesWaitUntilReadsReflectAPosition(t *testing.T) {
 // stuck returns what is stuck by status name after 30 minutes, at epoch + now.
 func stuck(t *testing.T, deliveries *views.Deliveries, now time.Duration) map[string]int64 {
 	t.Helper()
-	after := map[codecs.Status]time.Duration{}
+	after := map[model.Status]time.Duration{}
 	for _, name := range []string{"CREATED", "ASSIGNED", "DELIVERED"} {
 		after[status(t, name)] = 30 * time.Minute
 	}
-	return stuckBeyond(t, deliveries, now, &codecs.Limits{Status: after})
+	return stuckBeyond(t, deliveries, now, &model.Limits{Status: after})
 }
 
-func stuckBeyond(t *testing.T, deliveries *views.Deliveries, now time.Duration, thresholds *codecs.Limits) map[string]int64 {
+func stuckBeyond(t *testing.T, deliveries *views.Deliveries, now time.Duration, thresholds *model.Limits) map[string]int64 {
 	t.Helper()
 	counts, ready := deliveries.Stuck(time.Unix(0, epoch).Add(now), thresholds)
 	require.True(t, ready)
 	out := map[string]int64{}
 	for i, n := range counts {
 		if n != 0 {
-			out[codecs.BuiltinLifecycle().Name(codecs.Status(i))] = n
+			out[model.BuiltinLifecycle().Name(model.Status(i))] = n
 		}
 	}
 	return out
@@ -315,7 +316,7 @@ func stuckBeyond(t *testing.T, deliveries *views.Deliveries, now time.Duration, 
 func TestStuckCountsLiveDeliveriesByHowLongTheyAreInTheirStatus(t *testing.T) {
 	table := newFakeTable(2)
 	deliveries := newDeliveries(table)
-	_, ready := deliveries.Stuck(time.Now(), &codecs.Limits{})
+	_, ready := deliveries.Stuck(time.Now(), &model.Limits{})
 	require.False(t, ready)
 	table.recovered.Store(true)
 
@@ -345,7 +346,7 @@ func TestStuckCountsLiveDeliveriesByHowLongTheyAreInTheirStatus(t *testing.T) {
 	// A reset of the state store clears the index.
 	table.wipe(1)
 	table.recovered.Store(true)
-	_, ready = deliveries.Stuck(time.Unix(0, epoch), &codecs.Limits{})
+	_, ready = deliveries.Stuck(time.Unix(0, epoch), &model.Limits{})
 	require.False(t, ready, "partition 1 is not indexed")
 	indexed(deliveries)
 	require.Equal(t, map[string]int64{"ASSIGNED": 1}, stuck(t, deliveries, 200*time.Hour))

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 )
 
 func TestListsAreBuiltFromTheScanOfARecovery(t *testing.T) {
@@ -42,7 +42,7 @@ func TestListsAreBuiltFromTheScanOfARecovery(t *testing.T) {
 				require.NoError(t, <-done)
 				require.Equal(t, !complete, ownScan)
 				require.Nil(t, scanner.Scan(0, 3), "it is indexed")
-				list, ok := m.deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 10, Order: codecs.ByID})
+				list, ok := m.deliveries.List(t.Context(), &model.LiveQuery{Limit: 10, Order: model.ByID})
 				require.True(t, ok)
 				require.Len(t, list.Deliveries, 2)
 				require.Equal(t, status(t, "CREATED"), list.Deliveries[0].Status)
@@ -67,7 +67,7 @@ func TestABatchReplacesRowsThatAScanHasAlreadyIndexed(t *testing.T) {
 	m.table.write(0, rowIn(t, "c", "ASSIGNED", epoch), checkpoint)
 
 	for name, want := range map[string]int{"CREATED": 0, "ASSIGNED": 2} {
-		list, ok := m.deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 10, Status: new(status(t, name))})
+		list, ok := m.deliveries.List(t.Context(), &model.LiveQuery{Limit: 10, Status: new(status(t, name))})
 		require.True(t, ok)
 		require.EqualValues(t, want, list.Total, name)
 	}

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
+	"deliverystat/model"
 	"deliverystat/views/internal/index"
 )
 
@@ -25,17 +25,17 @@ var errMoved = errors.New("the state store is at a different offset")
 // List returns the deliveries that match q. All rows and the total are as of one position, which
 // names every partition. Ready is false when it is for Get, if the index takes too long to build,
 // and if ctx ends.
-func (d *Deliveries) List(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
-	return withIndex(ctx, d, func() (codecs.LivePage, bool) { return d.list(ctx, q) })
+func (d *Deliveries) List(ctx context.Context, q *model.LiveQuery) (page model.LivePage, ready bool) {
+	return withIndex(ctx, d, func() (model.LivePage, bool) { return d.list(ctx, q) })
 }
 
-func (d *Deliveries) list(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
+func (d *Deliveries) list(ctx context.Context, q *model.LiveQuery) (page model.LivePage, ready bool) {
 	if q.Closed {
 		return d.closedPage(ctx, q)
 	}
 	found := d.search(ctx, q)
 	if ctx.Err() != nil || q.Search != "" && found == nil || d.lists.Acquire(ctx, 1) != nil {
-		return codecs.LivePage{}, false
+		return model.LivePage{}, false
 	}
 	defer d.lists.Release(1)
 	// The first attempt unlocks the index before it reads rows, so that no batch waits for the disk.
@@ -55,7 +55,7 @@ func (d *Deliveries) list(ctx context.Context, q *codecs.LiveQuery) (page codecs
 
 // awaitPublished waits for the store to reach a position of the index, so that a later Get is not
 // behind it.
-func (d *Deliveries) awaitPublished(ctx context.Context, p codecs.Position) error {
+func (d *Deliveries) awaitPublished(ctx context.Context, p model.Position) error {
 	ctx, cancel := context.WithTimeout(ctx, publishTimeout)
 	defer cancel()
 	return d.awaitPosition(ctx, p)
@@ -63,7 +63,7 @@ func (d *Deliveries) awaitPublished(ctx context.Context, p codecs.Position) erro
 
 // search returns nil if q has no search or the index is unavailable. Searches have their own
 // semaphore, so that other lists do not wait for them.
-func (d *Deliveries) search(ctx context.Context, q *codecs.LiveQuery) index.Matches {
+func (d *Deliveries) search(ctx context.Context, q *model.LiveQuery) index.Matches {
 	if q.Search == "" || d.searches.Acquire(ctx, 1) != nil {
 		return nil
 	}
@@ -77,8 +77,8 @@ func (d *Deliveries) search(ctx context.Context, q *codecs.LiveQuery) index.Matc
 // lockedIndex is the locked index with its decoded position.
 type lockedIndex struct {
 	*index.Locked
-	decoded []*codecs.Progress // Checkpoints
-	at      codecs.Reflected
+	decoded []*model.Progress // Checkpoints
+	at      model.Reflected
 }
 
 // lockIndex returns nil if the view is not ready.
@@ -90,7 +90,7 @@ func (d *Deliveries) lockIndex() *lockedIndex {
 	if l.Locked == nil {
 		return nil
 	}
-	l.decoded = make([]*codecs.Progress, len(l.Checkpoints))
+	l.decoded = make([]*model.Progress, len(l.Checkpoints))
 	for i, raw := range l.Checkpoints {
 		checkpoint, _ := d.decode(int32(i), raw) // the sink has logged an unreadable one
 		l.decoded[i] = d.monotonic(int32(i), checkpoint)
@@ -105,19 +105,19 @@ func (d *Deliveries) lockIndex() *lockedIndex {
 
 // listLive is one attempt of List. It may return errMoved, unless keepLocked holds the index until
 // the rows are read.
-func (d *Deliveries) listLive(ctx context.Context, q *codecs.LiveQuery, found index.Matches, keepLocked bool) (page codecs.LivePage, ready bool, err error) {
+func (d *Deliveries) listLive(ctx context.Context, q *model.LiveQuery, found index.Matches, keepLocked bool) (page model.LivePage, ready bool, err error) {
 	locked := d.lockIndex()
 	if locked == nil {
-		return codecs.LivePage{}, false, nil
+		return model.LivePage{}, false, nil
 	}
 	defer locked.Unlock()
 	live := locked.List(q, found)
 	var closed index.Page
 	if q.WithClosed { // one order is in few blocks, so the index can stay locked
-		scan := locked.ScanClosed(&codecs.LiveQuery{Where: q.Where, OrderID: q.OrderID, Order: codecs.ByClosing, Limit: q.Limit})
+		scan := locked.ScanClosed(&model.LiveQuery{Where: q.Where, OrderID: q.OrderID, Order: model.ByClosing, Limit: q.Limit})
 		closed, err = scan.Run(ctx)
 		if scan.Release(); err != nil {
-			return codecs.LivePage{}, false, err
+			return model.LivePage{}, false, err
 		}
 	}
 	if !keepLocked {
@@ -128,7 +128,7 @@ func (d *Deliveries) listLive(ctx context.Context, q *codecs.LiveQuery, found in
 	for i, e := range entries {
 		byPartition[e.Partition] = append(byPartition[e.Partition], i)
 	}
-	deliveries := make([]codecs.Delivery, len(entries))
+	deliveries := make([]model.Delivery, len(entries))
 	for partition, indices := range byPartition {
 		err := d.viewAt(ctx, partition, locked.Checkpoints[partition], keepLocked, func(get func(string) ([]byte, error)) error {
 			for _, i := range indices {
@@ -146,7 +146,7 @@ func (d *Deliveries) listLive(ctx context.Context, q *codecs.LiveQuery, found in
 			return nil
 		})
 		if err != nil {
-			return codecs.LivePage{}, false, fmt.Errorf("reading partition %d of the state store at the offset of its index: %w", partition, err)
+			return model.LivePage{}, false, fmt.Errorf("reading partition %d of the state store at the offset of its index: %w", partition, err)
 		}
 	}
 	page = live.LivePage(locked.at)
@@ -158,7 +158,7 @@ func (d *Deliveries) listLive(ctx context.Context, q *codecs.LiveQuery, found in
 // index is locked it receives no batch, so the store is about to reach that row, and viewAt waits.
 func (d *Deliveries) viewAt(ctx context.Context, partition int32, checkpoint []byte, locked bool, read func(get func(string) ([]byte, error)) error) error {
 	checked := func(get func(string) ([]byte, error)) error {
-		if raw, err := get(codecs.ProgressKey); err != nil || !bytes.Equal(raw, checkpoint) {
+		if raw, err := get(model.ProgressKey); err != nil || !bytes.Equal(raw, checkpoint) {
 			return cmp.Or(err, errMoved)
 		}
 		return read(get)
@@ -179,9 +179,9 @@ func (d *Deliveries) viewAt(ctx context.Context, partition int32, checkpoint []b
 const unlockedAttempts = 3
 
 // closedPage is List for closed deliveries. It scans, so it shares the semaphore of searches.
-func (d *Deliveries) closedPage(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
+func (d *Deliveries) closedPage(ctx context.Context, q *model.LiveQuery) (page model.LivePage, ready bool) {
 	if d.searches.Acquire(ctx, 1) != nil {
-		return codecs.LivePage{}, false
+		return model.LivePage{}, false
 	}
 	defer d.searches.Release(1)
 	err := errMoved
@@ -197,10 +197,10 @@ func (d *Deliveries) closedPage(ctx context.Context, q *codecs.LiveQuery) (page 
 // listClosed is one attempt of closedPage. The scan is too slow to keep the index locked, so the
 // store advances meanwhile. The page is still exact unless one of its rows has changed, in which
 // case listClosed returns errMoved.
-func (d *Deliveries) listClosed(ctx context.Context, q *codecs.LiveQuery, keepLocked bool) (page codecs.LivePage, ready bool, err error) {
+func (d *Deliveries) listClosed(ctx context.Context, q *model.LiveQuery, keepLocked bool) (page model.LivePage, ready bool, err error) {
 	locked := d.lockIndex()
 	if locked == nil {
-		return codecs.LivePage{}, false, nil
+		return model.LivePage{}, false, nil
 	}
 	defer locked.Unlock()
 	scan := locked.ScanClosed(q)
@@ -213,17 +213,17 @@ func (d *Deliveries) listClosed(ctx context.Context, q *codecs.LiveQuery, keepLo
 		err = d.awaitPublished(ctx, locked.at.Position)
 	}
 	if err != nil {
-		return codecs.LivePage{}, false, err
+		return model.LivePage{}, false, err
 	}
 	page = listed.LivePage(locked.at)
 	for i, e := range listed.Entries {
 		row, _, err := d.read(e.Partition, string(e.ID))
 		if err != nil {
-			return codecs.LivePage{}, false, err
+			return model.LivePage{}, false, err
 		}
 		// Checked after the read, because the index receives a change before the store publishes it.
 		if row == nil || !keepLocked && scan.Changed(&e) {
-			return codecs.LivePage{}, false, errMoved
+			return model.LivePage{}, false, errMoved
 		}
 		page.Deliveries[i], _ = d.cfg.Settings.Delivery(string(e.ID), row, locked.decoded[e.Partition])
 	}
@@ -232,10 +232,10 @@ func (d *Deliveries) listClosed(ctx context.Context, q *codecs.LiveQuery, keepLo
 
 // Groups aggregates the live deliveries that match q, all at one position. Ready is false when it
 // is for List.
-func (d *Deliveries) Groups(ctx context.Context, q *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool) {
-	return withIndex(ctx, d, func() (codecs.LiveGroups, bool) {
+func (d *Deliveries) Groups(ctx context.Context, q *model.GroupQuery) (groups model.LiveGroups, ready bool) {
+	return withIndex(ctx, d, func() (model.LiveGroups, bool) {
 		if d.aggregations.Acquire(ctx, 1) != nil {
-			return codecs.LiveGroups{}, false
+			return model.LiveGroups{}, false
 		}
 		defer d.aggregations.Release(1)
 		groups, ready := d.groups(q)
@@ -244,21 +244,21 @@ func (d *Deliveries) Groups(ctx context.Context, q *codecs.GroupQuery) (groups c
 }
 
 // groups is Groups without waiting for the index or for other requests.
-func (d *Deliveries) groups(q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
+func (d *Deliveries) groups(q *model.GroupQuery) (model.LiveGroups, bool) {
 	locked := d.lockIndex()
 	if locked == nil {
-		return codecs.LiveGroups{}, false
+		return model.LiveGroups{}, false
 	}
 	s, own := d.cfg.Settings, *q
 	var layout *closings.Layout
-	var window *codecs.ClosedWindow
+	var window *model.ClosedWindow
 	if q.Promises {
-		watermark := int64(codecs.None)
+		watermark := int64(model.None)
 		for _, checkpoint := range locked.decoded {
 			watermark = max(watermark, s.WindowWatermarkAt(checkpoint))
 		}
 		layout = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew)
-		window = &codecs.ClosedWindow{Length: layout.Window, Step: layout.Step, Since: layout.Since(locked.at.EventTime, watermark)}
+		window = &model.ClosedWindow{Length: layout.Window, Step: layout.Step, Since: layout.Since(locked.at.EventTime, watermark)}
 		own.ClosedSince = max(q.ClosedSince, window.Since)
 	}
 	groups, err := locked.Groups(&own, layout)
@@ -301,7 +301,7 @@ func (d *Deliveries) ClosedAttributeNames() []string {
 
 // Attention calls yield for each live delivery that is stuck, at risk or overdue at the time now, in Unix nanoseconds. It reads
 // no row. The index is locked meanwhile, so yield must be quick; it must not modify id. Ready is false when it is for List.
-func (d *Deliveries) Attention(ctx context.Context, limits *codecs.Limits, now int64, yield func(id []byte, status codecs.Status, stuck bool, promise codecs.Punctuality)) (ready bool) {
+func (d *Deliveries) Attention(ctx context.Context, limits *model.Limits, now int64, yield func(id []byte, status model.Status, stuck bool, promise model.Punctuality)) (ready bool) {
 	locked := d.lockIndex()
 	if locked == nil {
 		return false

@@ -13,7 +13,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 )
 
 // fakeTable is an in-memory table whose changelog the test writes.
@@ -135,26 +137,26 @@ func startUntil(t *testing.T, run func(context.Context) error) (stop func()) {
 const topicA, topicB = "aaaa", "bbbb" // topic IDs
 
 // total is the total row of scope.
-func total(scope string, counts ...codecs.StatusCount) tablestore.Change {
-	return tablestore.Change{Key: codecs.TotalKey(scope), Value: codecs.AppendCounts([]byte{}, counts)}
+func total(scope string, counts ...model.StatusCount) tablestore.Change {
+	return tablestore.Change{Key: codecs.TotalKey(scope), Value: stored.AppendCounts([]byte{}, counts)}
 }
 
 // countsCheckpoint is the checkpoint row of the counts table with one partition per position, all with a
 // full tally and equal settings.
 func countsCheckpoint(topicID string, positions ...int64) tablestore.Change {
-	return countsCheckpointOf(func(*codecs.PartitionCounts) {}, topicID, positions...)
+	return countsCheckpointOf(func(*model.PartitionCounts) {}, topicID, positions...)
 }
 
 // countsCheckpointOf applies change to each partition.
-func countsCheckpointOf(change func(*codecs.PartitionCounts), topicID string, positions ...int64) tablestore.Change {
-	p := codecs.CountsProgress{TopicID: "tallies"}
+func countsCheckpointOf(change func(*model.PartitionCounts), topicID string, positions ...int64) tablestore.Change {
+	p := model.CountsProgress{TopicID: "tallies"}
 	for i, position := range positions {
-		of := codecs.PartitionCounts{
+		of := model.PartitionCounts{
 			Partition: int32(i), TopicID: topicID, Position: position,
-			Clock: position * 1e9, Horizon: codecs.None, SettingsHash: settings().Hash(), Full: true, Audit: codecs.Audit{At: codecs.None},
+			Clock: position * 1e9, Horizon: model.None, SettingsHash: settings().Hash(), Full: true, Audit: model.Audit{At: model.None},
 		}
 		change(&of)
 		p.Partitions = append(p.Partitions, of)
 	}
-	return tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendCountsProgress(nil, &p)}
+	return tablestore.Change{Key: model.ProgressKey, Value: stored.AppendCountsProgress(nil, &p)}
 }

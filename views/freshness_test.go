@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -78,20 +78,20 @@ func (l *fakeLog) lookups() int {
 // movingPosition is a position in topic A that the test moves.
 type movingPosition struct {
 	mu sync.Mutex
-	p  codecs.Position
+	p  model.Position
 }
 
-func (s *movingPosition) at(next ...int64) codecs.Position {
+func (s *movingPosition) at(next ...int64) model.Position {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.p = codecs.Position{TopicID: topicA, Next: next}
+	s.p = model.Position{TopicID: topicA, Next: next}
 	return s.p
 }
 
-func (s *movingPosition) positions() []codecs.Position {
+func (s *movingPosition) positions() []model.Position {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return []codecs.Position{s.p}
+	return []model.Position{s.p}
 }
 
 // watch starts a Freshness of log. It probes at once, and then every interval.
@@ -115,7 +115,7 @@ type seen struct {
 	known     bool
 }
 
-func of(f *views.Freshness, p codecs.Position) seen {
+func of(f *views.Freshness, p model.Position) seen {
 	lag, staleness, known := f.Of(p)
 	return seen{lag, staleness, known}
 }
@@ -213,7 +213,7 @@ func TestStalenessOfAStalledPositionStaysABound(t *testing.T) {
 			pass(interval)
 		}
 		// A position that keeps up is as fresh as ever.
-		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: topicA, Next: []int64{4999}}))
+		require.Equal(t, seen{0, 0, true}, of(f, model.Position{TopicID: topicA, Next: []int64{4999}}))
 		require.LessOrEqual(t, log.lookups(), 1, "once it is known that records follow, the query is not repeated")
 	})
 }
@@ -289,8 +289,8 @@ func TestARecreatedTopicDoesNotMatchOldPositions(t *testing.T) {
 		log.set(func(l *fakeLog) { l.topicID = topicB; l.stable = []int64{1, 2} })
 		pass(10 * interval)
 		require.Equal(t, seen{3, 10 * interval, true}, of(f, p), "all of the new topic is missing, and the old proof gets older")
-		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: topicB, Next: []int64{1, 2}}))
-		require.Equal(t, seen{3, 0, false}, of(f, codecs.Position{TopicID: "cccc", Next: []int64{9, 9}}))
+		require.Equal(t, seen{0, 0, true}, of(f, model.Position{TopicID: topicB, Next: []int64{1, 2}}))
+		require.Equal(t, seen{3, 0, false}, of(f, model.Position{TopicID: "cccc", Next: []int64{9, 9}}))
 	})
 }
 
@@ -304,8 +304,8 @@ func TestATruncatedLogInvalidatesLaterProbes(t *testing.T) {
 		pass(interval)
 		log.set(func(l *fakeLog) { l.stable = []int64{7} })
 		pass(interval)
-		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: topicA, Next: []int64{7}}))
-		require.Equal(t, seen{2, 2 * interval, true}, of(f, codecs.Position{TopicID: topicA, Next: []int64{5}}))
+		require.Equal(t, seen{0, 0, true}, of(f, model.Position{TopicID: topicA, Next: []int64{7}}))
+		require.Equal(t, seen{2, 2 * interval, true}, of(f, model.Position{TopicID: topicA, Next: []int64{5}}))
 
 		// Known gaps are discarded too: other records may be there now.
 		p := s.at(7)
@@ -324,12 +324,12 @@ func TestFreshnessCoversOnlyTheNamedPartitions(t *testing.T) {
 		s.at(10, 20)
 		log := &fakeLog{topicID: topicA, stable: []int64{10, 90}, high: []int64{14, 90}, visible: map[int32]int64{1: 90}}
 		f := watch(t, log, s)
-		require.Equal(t, seen{0, 0, true}, of(f, codecs.Position{TopicID: topicA, Next: []int64{10, -1}}))
-		require.Equal(t, seen{70, 0, false}, of(f, codecs.Position{TopicID: topicA, Next: []int64{-1, 20}}))
-		require.Equal(t, seen{0, 0, false}, of(f, codecs.Position{TopicID: topicA, Next: []int64{-1, -1}}))
-		require.Equal(t, seen{90, 0, false}, of(f, codecs.Position{TopicID: topicA, Next: []int64{10}}), "the topic has more partitions, which are not consumed")
+		require.Equal(t, seen{0, 0, true}, of(f, model.Position{TopicID: topicA, Next: []int64{10, -1}}))
+		require.Equal(t, seen{70, 0, false}, of(f, model.Position{TopicID: topicA, Next: []int64{-1, 20}}))
+		require.Equal(t, seen{0, 0, false}, of(f, model.Position{TopicID: topicA, Next: []int64{-1, -1}}))
+		require.Equal(t, seen{90, 0, false}, of(f, model.Position{TopicID: topicA, Next: []int64{10}}), "the topic has more partitions, which are not consumed")
 		require.Equal(t, []views.PartitionEnd{{Lag: 0, Open: 4}, {Lag: -1, Open: 0}},
-			f.Ends(codecs.Position{TopicID: topicA, Next: []int64{10, -1}}))
+			f.Ends(model.Position{TopicID: topicA, Next: []int64{10, -1}}))
 	})
 }
 

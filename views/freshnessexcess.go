@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // If only the input was truncated, a processor reads the partition again, with a warning. The position keeps its value,
@@ -14,7 +14,7 @@ import (
 // offset of the log is the position without its excess.
 
 // countedPositions returns the counted positions of the views.
-func (f *Freshness) countedPositions() (all []codecs.Position) {
+func (f *Freshness) countedPositions() (all []model.Position) {
 	for _, p := range f.cfg.Positions() {
 		all = append(all, p.Counted())
 	}
@@ -30,7 +30,7 @@ const excessWait = 3 * time.Second
 // After a truncation, an offset of want is either that of a new record, or a position from a response, which is beyond the
 // log. A probe from after the call tells them apart. For the latter, the view must have all that the probe has found.
 // A client may pass the last position without allowing any wait, so the deadline of ctx applies only after excessWait.
-func (f *Freshness) awaitCounted(ctx context.Context, want codecs.Position, current func() codecs.Position) (err error) {
+func (f *Freshness) awaitCounted(ctx context.Context, want model.Position, current func() model.Position) (err error) {
 	if f == nil {
 		return nil
 	}
@@ -54,7 +54,7 @@ func (f *Freshness) awaitCounted(ctx context.Context, want codecs.Position, curr
 }
 
 // limitTo returns p with no offset beyond the end of its partition.
-func limitTo(p codecs.Position, ends []int64) codecs.Position {
+func limitTo(p model.Position, ends []int64) model.Position {
 	p.Next = slices.Clone(p.Next)
 	for i := range min(len(p.Next), len(ends)) {
 		p.Next[i] = min(p.Next[i], ends[i])

@@ -9,8 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -43,12 +44,12 @@ func (r *truncatedReplica) endAt(end int64) {
 // commit writes the tables as a processor does that has read up to next.
 func (r *truncatedReplica) commit(t *testing.T, next int64) {
 	t.Helper()
-	row, err := codecs.ReadProgress(checkpointRow(topicA, keptPosition, epoch).Value)
+	row, err := stored.ReadProgress(checkpointRow(topicA, keptPosition, epoch).Value)
 	require.NoError(t, err)
 	row.Next = next
 	row.Excess = keptPosition - next
-	r.rows.write(0, tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendProgress(nil, row)})
-	withExcess := func(p *codecs.PartitionCounts) { p.Excess = row.Excess }
+	r.rows.write(0, tablestore.Change{Key: model.ProgressKey, Value: stored.AppendProgress(nil, row)})
+	withExcess := func(p *model.PartitionCounts) { p.Excess = row.Excess }
 	r.counts.write(0, total("", live("CREATED", next)), countsCheckpointOf(withExcess, topicA, keptPosition))
 }
 
@@ -57,7 +58,7 @@ func (r *truncatedReplica) requireSeen(t *testing.T, want seen) {
 	t.Helper()
 	rows, ready := r.Deliveries.Position()
 	require.True(t, ready)
-	for _, at := range []codecs.Position{rows, r.Counts.Snapshot().Position} {
+	for _, at := range []model.Position{rows, r.Counts.Snapshot().Position} {
 		require.Equal(t, "0:100", at.String())
 		require.Equal(t, want, of(r.Freshness, at))
 		require.Equal(t, want.lag, r.Sources.Of(at).Lag)
@@ -70,7 +71,7 @@ func (r *truncatedReplica) passes(t *testing.T, offset int64) bool {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
-	want := codecs.Position{Next: []int64{offset}}
+	want := model.Position{Next: []int64{offset}}
 	_, ofCounts := r.Counts.Wait(ctx, want)
 	require.Equal(t, ofCounts, r.Deliveries.Wait(ctx, want))
 	return !errors.Is(ofCounts, context.DeadlineExceeded)

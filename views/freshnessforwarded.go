@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // A processor forwards an event with the wrong key or partition by writing a copy to the input. A position beyond the
@@ -15,7 +15,7 @@ import (
 // reached its high watermarks reflects all records below the earlier position, forwarded or not.
 
 // addHandover records a probe with the positions that the views had before it.
-func (f *Freshness) addHandover(p *Probe, positions []codecs.Position) {
+func (f *Freshness) addHandover(p *Probe, positions []model.Position) {
 	var consumed []int64
 	for _, at := range positions {
 		if at.TopicID != p.TopicID || len(at.Next) < len(p.High) {
@@ -33,7 +33,7 @@ func (f *Freshness) addHandover(p *Probe, positions []codecs.Position) {
 	}
 	if consumed != nil {
 		f.handovers.Store(f.handovers.Load().with(&observation{
-			Probe: &Probe{TopicID: p.TopicID, At: p.At, Stable: p.High}, republished: codecs.Position{TopicID: p.TopicID, Next: consumed},
+			Probe: &Probe{TopicID: p.TopicID, At: p.At, Stable: p.High}, republished: model.Position{TopicID: p.TopicID, Next: consumed},
 		}))
 	}
 }
@@ -43,7 +43,7 @@ func (f *Freshness) addHandover(p *Probe, positions []codecs.Position) {
 //
 // If p names only some partitions, as for one delivery, any other partition may still have to forward an event to them.
 // So the result names all, unless the deployment has never forwarded an event.
-func (f *Freshness) withCopies(e *endHistory, p codecs.Position) (codecs.Position, bool) {
+func (f *Freshness) withCopies(e *endHistory, p model.Position) (model.Position, bool) {
 	if p.Forwarded == nil && (!f.forwards.Load() || !slices.Contains(p.Next, -1)) {
 		return p, true
 	}
@@ -51,7 +51,7 @@ func (f *Freshness) withCopies(e *endHistory, p codecs.Position) (codecs.Positio
 	if handover == nil {
 		return p, false
 	}
-	proved := codecs.Position{TopicID: p.TopicID, Next: slices.Clone(p.Next)}
+	proved := model.Position{TopicID: p.TopicID, Next: slices.Clone(p.Next)}
 	for i, consumed := range handover.republished.Next {
 		switch {
 		case p.Next[i] < 0:
@@ -64,16 +64,16 @@ func (f *Freshness) withCopies(e *endHistory, p codecs.Position) (codecs.Positio
 }
 
 // age is [endHistory.age] for a counted position, with forwarded events as unread until their copies are counted.
-func (f *Freshness) age(e *endHistory, p codecs.Position, now time.Time) codecs.Age {
+func (f *Freshness) age(e *endHistory, p model.Position, now time.Time) model.Age {
 	proved, ok := f.withCopies(e, p)
 	if !ok {
-		return codecs.Age{Lag: e.age(p, now).Lag}
+		return model.Age{Lag: e.age(p, now).Lag}
 	}
 	return e.age(proved, now)
 }
 
 // reflects reports whether the counted position p reflects the records below want, and their copies.
-func (f *Freshness) reflects(e *endHistory, p, want codecs.Position) bool {
+func (f *Freshness) reflects(e *endHistory, p, want model.Position) bool {
 	proved, ok := p, true
 	if p.Forwarded != nil {
 		proved, ok = f.withCopies(e, p)

@@ -8,15 +8,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
 // forwarding moves the position, whose partition 0 has forwarded the record at offset 10.
-func (s *movingPosition) forwarding(next ...int64) codecs.Position {
+func (s *movingPosition) forwarding(next ...int64) model.Position {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.p = codecs.Position{TopicID: topicA, Next: next, Forwarded: []int64{11, 0}}
+	s.p = model.Position{TopicID: topicA, Next: next, Forwarded: []int64{11, 0}}
 	return s.p
 }
 
@@ -47,7 +47,7 @@ func TestOneDeliveryIsAsStaleAsAPartitionThatMayForwardToIt(t *testing.T) {
 		s.forwarding(11, 21)
 		log := &fakeLog{topicID: topicA, stable: []int64{11, 21}}
 		f := watch(t, log, s)
-		delivery := codecs.Position{TopicID: topicA, Next: []int64{-1, 21}}
+		delivery := model.Position{TopicID: topicA, Next: []int64{-1, 21}}
 		require.Equal(t, seen{0, 0, true}, of(f, delivery))
 
 		log.set(func(l *fakeLog) { l.stable, l.visible = []int64{12, 21}, map[int32]int64{0: 12} })
@@ -72,15 +72,15 @@ func TestAMinPositionWaitsForTheCopyOfAForwardedEvent(t *testing.T) {
 		log := &fakeLog{topicID: topicA, stable: []int64{11, 21}, visible: map[int32]int64{0: 11, 1: 21}} // the copy is at 1:20
 		r := views.NewReplica(newCounts(t, table), newDeliveries(newFakeTable(2)), views.FreshnessConfig{Log: log, Interval: interval, Logger: quiet()})
 		start(t, r.Freshness.Run)
-		forwarded := func(p *codecs.PartitionCounts) {
+		forwarded := func(p *model.PartitionCounts) {
 			if p.Partition == 0 {
 				p.Forwarded = 11
 			}
 		}
-		awaitOriginal := func() (*codecs.Counts, error) {
+		awaitOriginal := func() (*model.Counts, error) {
 			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 			defer cancel()
-			return r.Counts.Wait(ctx, codecs.Position{Next: []int64{11, -1}})
+			return r.Counts.Wait(ctx, model.Position{Next: []int64{11, -1}})
 		}
 
 		table.write(0, countsCheckpointOf(forwarded, topicA, 11, 20))
@@ -90,6 +90,6 @@ func TestAMinPositionWaitsForTheCopyOfAForwardedEvent(t *testing.T) {
 		table.write(0, total("", live("CREATED", 1)), countsCheckpointOf(forwarded, topicA, 11, 21))
 		got, err := awaitOriginal()
 		require.NoError(t, err)
-		require.Equal(t, []codecs.StatusCount{live("CREATED", 1)}, got.All.Counts)
+		require.Equal(t, []model.StatusCount{live("CREATED", 1)}, got.All.Counts)
 	})
 }

@@ -3,7 +3,7 @@ package views
 import (
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // gapRetryDelay is the pause after a failed gap query.
@@ -32,7 +32,7 @@ type gapFinder struct {
 }
 
 // queries returns the ranges to check now, and records the positions.
-func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time.Time) []rangeQuery {
+func (s *gapFinder) queries(e *endHistory, positions []model.Position, now time.Time) []rangeQuery {
 	var out []rangeQuery
 	current := map[partitionOffset]bool{}
 	unread := map[partitionOffset]bool{}

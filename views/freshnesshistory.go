@@ -5,7 +5,7 @@ import (
 	"sort"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // resolution is the precision of the history: a probe is dropped once its neighbors are closer to each
@@ -19,8 +19,8 @@ const maxGaps = 8
 // observation is an entry of an endHistory.
 type observation struct {
 	*Probe
-	began       time.Time       // before all requests of the probe
-	republished codecs.Position // only in a handover: the offsets whose republished or forwarded events are below Stable
+	began       time.Time      // before all requests of the probe
+	republished model.Position // only in a handover: the offsets whose republished or forwarded events are below Stable
 }
 
 // gap is a range of offsets [from, to) of one partition without a committed record: only transaction
@@ -132,7 +132,7 @@ func (e *endHistory) visible(partition int, end int64) int64 {
 
 // skipped returns the offsets of p past their gaps, and -1 for partitions that p does not name. It returns
 // false if p names none, has another topic ID, or has too few partitions.
-func (e *endHistory) skipped(p codecs.Position) (next []int64, ok bool) {
+func (e *endHistory) skipped(p model.Position) (next []int64, ok bool) {
 	if p.TopicID != e.topicID || len(p.Next) < len(e.gaps) {
 		return nil, false
 	}
@@ -148,7 +148,7 @@ func (e *endHistory) skipped(p codecs.Position) (next []int64, ok bool) {
 
 // reached returns the newest probe whose end offsets p has reached in every partition that it names, or
 // nil.
-func (e *endHistory) reached(p codecs.Position) *observation {
+func (e *endHistory) reached(p model.Position) *observation {
 	for ; e != nil; e = e.previous {
 		next, ok := e.skipped(p)
 		if !ok {
@@ -174,7 +174,7 @@ func (e *endHistory) newest() *observation { return e.probes[len(e.probes)-1] }
 
 // lag returns the number of offsets from p to the last known committed record of a partition, or false if
 // p does not name the partition.
-func (e *endHistory) lag(partition int, p codecs.Position) (int64, bool) {
+func (e *endHistory) lag(partition int, p model.Position) (int64, bool) {
 	switch end := e.newest().Stable[partition]; {
 	case partition < len(p.Next) && p.Next[partition] < 0:
 		return 0, false
@@ -188,7 +188,7 @@ func (e *endHistory) lag(partition int, p codecs.Position) (int64, bool) {
 }
 
 // pastGaps returns p with each offset moved past the gap that contains it. e may be nil.
-func (e *endHistory) pastGaps(p codecs.Position) codecs.Position {
+func (e *endHistory) pastGaps(p model.Position) model.Position {
 	if e != nil {
 		if next, ok := e.skipped(p); ok {
 			p.Next = next
@@ -198,11 +198,11 @@ func (e *endHistory) pastGaps(p codecs.Position) codecs.Position {
 }
 
 // age returns the lag and staleness of p. e may be nil.
-func (e *endHistory) age(p codecs.Position, now time.Time) codecs.Age {
+func (e *endHistory) age(p model.Position, now time.Time) model.Age {
 	if e == nil || e.rolledBack {
-		return codecs.Age{Lag: -1}
+		return model.Age{Lag: -1}
 	}
-	var age codecs.Age
+	var age model.Age
 	for partition := range e.gaps {
 		n, _ := e.lag(partition, p)
 		age.Lag += n

@@ -3,7 +3,7 @@ package views
 import (
 	"context"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // A position beyond the end of the log usually means that the probe is older than the position. After Kafka has gone
@@ -16,7 +16,7 @@ type endChecker interface {
 
 // rejects reports whether the end of the log has moved back behind a position from before the probe. Such a probe proves
 // nothing. If the records are gone, the earlier probes prove nothing either.
-func (f *Freshness) rejects(ctx context.Context, p *Probe, positions []codecs.Position) bool {
+func (f *Freshness) rejects(ctx context.Context, p *Probe, positions []model.Position) bool {
 	e := f.history.Load()
 	partition, offset, found := beyondEnd(p, positions)
 	if !found || !e.describes(p) {
@@ -39,7 +39,7 @@ func (f *Freshness) rejects(ctx context.Context, p *Probe, positions []codecs.Po
 }
 
 // beyondEnd returns an offset of the counted positions that exceeds the end of its partition.
-func beyondEnd(p *Probe, positions []codecs.Position) (partition int32, offset int64, found bool) {
+func beyondEnd(p *Probe, positions []model.Position) (partition int32, offset int64, found bool) {
 	for _, at := range positions {
 		for i, next := range at.Next[:min(len(at.Next), len(p.High))] {
 			if at.TopicID == p.TopicID && next > p.High[i] {

@@ -13,31 +13,31 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // withoutCounts stands in for the views that a request for groups of the index does not need.
 type withoutCounts struct{}
 
-func (withoutCounts) Snapshot() *codecs.Counts { return nil }
+func (withoutCounts) Snapshot() *model.Counts { return nil }
 
-func (withoutCounts) Wait(ctx context.Context, _ codecs.Position) (*codecs.Counts, error) {
+func (withoutCounts) Wait(ctx context.Context, _ model.Position) (*model.Counts, error) {
 	return nil, ctx.Err()
 }
 
-func (withoutCounts) Of(codecs.Position) (int64, time.Duration, bool) { return 0, 0, true }
+func (withoutCounts) Of(model.Position) (int64, time.Duration, bool) { return 0, 0, true }
 
 // apiOfParcels returns the API of an index with live parcels in eight partitions. Each has its own tracking number and
 // its own service. Only the parcels whose number ends in 77 are stuck.
 func apiOfParcels(t testing.TB, parcels int) *api.API {
-	const partitions, stuck = 8, codecs.Status(4)
+	const partitions, stuck = 8, model.Status(4)
 	m, since := newMarket(partitions), time.Now().Add(-time.Hour).UnixNano()
 	for p := range int32(partitions) {
 		m.table.write(p, checkpointRowOf(m.settings, topicA, 1, since))
 	}
 	for i := range parcels {
 		p := parcel(i)
-		p.service, p.status, p.since = fmt.Sprint("S-", i), codecs.Status(1+i%3), since
+		p.service, p.status, p.since = fmt.Sprint("S-", i), model.Status(1+i%3), since
 		if i%100 == 77 {
 			p.status = stuck
 		}
@@ -46,7 +46,7 @@ func apiOfParcels(t testing.TB, parcels int) *api.API {
 	indexed(m.deliveries)
 	a, err := api.New(api.Options{
 		Counts: withoutCounts{}, Freshness: withoutCounts{}, Deliveries: m.deliveries, Groups: m.deliveries.Groups,
-		Lifecycle: builtin, Dimensions: []string{"region", "service"}, StuckAfter: map[codecs.Status]time.Duration{stuck: time.Minute},
+		Lifecycle: builtin, Dimensions: []string{"region", "service"}, StuckAfter: map[model.Status]time.Duration{stuck: time.Minute},
 		StaleAfter: time.Minute, MaxStaleness: time.Minute, ClosedWindow: time.Hour,
 	})
 	require.NoError(t, err)

@@ -5,13 +5,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 )
 
 func TestTheIndexIsSizedFromTheCheckpointRow(t *testing.T) {
 	table := newFakeTable(3)
-	table.rows[0][codecs.ProgressKey] = codecs.AppendProgress(nil, &codecs.Progress{Rows: 300})
-	table.rows[1][codecs.ProgressKey] = codecs.AppendProgress(nil, &codecs.Progress{})
+	table.rows[0][model.ProgressKey] = stored.AppendProgress(nil, &model.Progress{Rows: 300})
+	table.rows[1][model.ProgressKey] = stored.AppendProgress(nil, &model.Progress{})
 	d := newDeliveries(table)
 
 	require.Equal(t, 300, d.ExpectedRows(0, 900))

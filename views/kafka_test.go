@@ -14,11 +14,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/views"
 )
@@ -175,7 +175,7 @@ func TestKafkaLogAsksOnceForTheEndsOfAnIdleTopic(t *testing.T) {
 func TestOneFetchFindsTheMarkersOfAllPartitions(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 1)
-	position := codecs.Position{TopicID: k.create(t, "in", 3), Next: []int64{1, 2, 1}}
+	position := model.Position{TopicID: k.create(t, "in", 3), Next: []int64{1, 2, 1}}
 	k.commit(t, "in", 0, event("a"))
 	k.commit(t, "in", 1, event("b"), event("c"))
 	k.commit(t, "in", 2, event("d"), event("unread"), event("unread"))
@@ -185,7 +185,7 @@ func TestOneFetchFindsTheMarkersOfAllPartitions(t *testing.T) {
 		return nil, nil, false
 	})
 	f := views.NewFreshness(views.FreshnessConfig{
-		Log: newLog(t, k.config()), Positions: func() []codecs.Position { return []codecs.Position{position} },
+		Log: newLog(t, k.config()), Positions: func() []model.Position { return []model.Position{position} },
 	})
 
 	require.NoError(t, f.ProbeOnce(t.Context()))
@@ -308,7 +308,7 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 	other := 1 - home
 	k.commit(t, "in", home, event("D")) // offset 0, and a marker at 1
 	k.commit(t, topics.DeliveryTable, home, rowIn(t, "D", "CREATED", now), checkpointRow(id, 1, now))
-	k.commit(t, topics.DeliveryTable, other, checkpointRow(id, 0, codecs.None))
+	k.commit(t, topics.DeliveryTable, other, checkpointRow(id, 0, model.None))
 	positions := []int64{0, 0}
 	positions[home] = 1
 	k.commit(t, topics.CountsTable, 0, total("", live("CREATED", 1)), countsCheckpoint(id, positions...))
@@ -335,8 +335,8 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 	t.Run("from nothing", func(t *testing.T) {
 		replica := run(t)
 		counts := replica.Counts.Snapshot()
-		require.Equal(t, codecs.Position{TopicID: id, Next: positions}, counts.Position)
-		require.Equal(t, []codecs.StatusCount{live("CREATED", 1)}, counts.All.Counts)
+		require.Equal(t, model.Position{TopicID: id, Next: positions}, counts.Position)
+		require.Equal(t, []model.StatusCount{live("CREATED", 1)}, counts.All.Counts)
 		lag, _, known := replica.Freshness.Of(counts.Position)
 		require.True(t, known, "the marker at the end of the input is no lag")
 		require.Zero(t, lag)
@@ -355,12 +355,12 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 		put(t, w, topics.CountsTable, 0, total("", live("CREATED", 99)), countsCheckpoint(id, 9, 9))
 		end(t, w, kgo.TryAbort)
 		k.commit(t, topics.CountsTable, 0, total("", live("ASSIGNED", 1)), countsCheckpoint(id, positions...))
-		counts, err := replica.Counts.Wait(t.Context(), codecs.Position{Next: positions})
+		counts, err := replica.Counts.Wait(t.Context(), model.Position{Next: positions})
 		require.NoError(t, err)
-		require.Equal(t, []codecs.StatusCount{live("ASSIGNED", 1)}, counts.All.Counts)
+		require.Equal(t, []model.StatusCount{live("ASSIGNED", 1)}, counts.All.Counts)
 
 		k.commit(t, topics.DeliveryTable, home, rowIn(t, "D", "ASSIGNED", now+1), checkpointRow(id, 3, now+1))
-		wanted := codecs.Position{Next: []int64{-1, -1}}
+		wanted := model.Position{Next: []int64{-1, -1}}
 		wanted.Next[home] = 3
 		require.NoError(t, replica.Deliveries.Wait(t.Context(), wanted))
 		d, _, _, _ = replica.Deliveries.Get("D")
@@ -369,11 +369,11 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 	t.Run("from its disk", func(t *testing.T) {
 		replica := run(t)
 		counts := replica.Counts.Snapshot()
-		require.Equal(t, codecs.Position{TopicID: id, Next: positions}, counts.Position)
-		require.Equal(t, []codecs.StatusCount{live("ASSIGNED", 1)}, counts.All.Counts)
+		require.Equal(t, model.Position{TopicID: id, Next: positions}, counts.Position)
+		require.Equal(t, []model.StatusCount{live("ASSIGNED", 1)}, counts.All.Counts)
 		d, _, _, _ := replica.Deliveries.Get("D")
 		require.Equal(t, status(t, "ASSIGNED"), d.Status)
-		stuck, ready := replica.Deliveries.Stuck(time.Now().Add(time.Hour), &codecs.Limits{Status: map[codecs.Status]time.Duration{status(t, "ASSIGNED"): time.Minute}})
+		stuck, ready := replica.Deliveries.Stuck(time.Now().Add(time.Hour), &model.Limits{Status: map[model.Status]time.Duration{status(t, "ASSIGNED"): time.Minute}})
 		require.True(t, ready)
 		require.Equal(t, int64(1), stuck[status(t, "ASSIGNED")], "the index holds what the disk held")
 	})

@@ -15,11 +15,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
-	"deliverystat/internal/attention"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/views"
 )
@@ -28,61 +28,61 @@ import (
 type modelled struct {
 	id, region, service, order string
 	partition                  int32
-	status                     codecs.Status
+	status                     model.Status
 	since, promise             int64         // promise is 0 if there is none
 	start                      int64         // of a scheduled order; 0 if it is none
 	attributes                 []named.Value // an empty text is a cleared attribute
 }
 
-var builtin = codecs.BuiltinLifecycle()
+var builtin = model.BuiltinLifecycle()
 
 func (m modelled) change() tablestore.Change {
-	row := codecs.Row{
-		Winner:   codecs.OrderKey{OccurredAt: m.since, Status: m.status},
-		Timeline: []codecs.StatusTimes{{Status: m.status, First: m.since, Last: m.since}},
-		Horizon:  codecs.None,
+	row := model.Row{
+		Winner:   model.OrderKey{OccurredAt: m.since, Status: m.status},
+		Timeline: []model.StatusTimes{{Status: m.status, First: m.since, Last: m.since}},
+		Horizon:  model.None,
 	}
-	row.Attributes[codecs.Region].Value, row.Attributes[codecs.Service].Value = m.region, m.service
-	row.Attributes[codecs.OrderID].Value = m.order
+	row.Attributes[model.Region].Value, row.Attributes[model.Service].Value = m.region, m.service
+	row.Attributes[model.OrderID].Value = m.order
 	row.Named = named.Values("").With(named.Of(m.attributes...), named.Stamp{At: m.since})
 	if m.promise != 0 || m.start != 0 {
-		row.Schedule = codecs.Schedule{{PromisedBy: m.promise, StartsAt: m.start, OccurredAt: m.since, Status: m.status}}
+		row.Schedule = model.Schedule{{PromisedBy: m.promise, StartsAt: m.start, OccurredAt: m.since, Status: m.status}}
 	}
-	return tablestore.Change{Key: m.id, Value: codecs.AppendRow(builtin, nil, &row)}
+	return tablestore.Change{Key: m.id, Value: stored.AppendRow(builtin, nil, &row)}
 }
 
 // snoozed reports whether a list puts the delivery after all others.
-func (m modelled) snoozed(q *codecs.LiveQuery) int {
-	if t, ok := q.Taken[m.id]; ok && q.SnoozedLast && q.Order != codecs.ByID && t.Until != codecs.None && t.Holds(m.status, m.since) {
+func (m modelled) snoozed(q *model.LiveQuery) int {
+	if t, ok := q.Taken[m.id]; ok && q.SnoozedLast && q.Order != model.ByID && t.Until != model.None && t.Holds(m.status, m.since) {
 		return 1
 	}
 	return 0
 }
 
-func (m modelled) threshold(limits *codecs.Limits) int64 {
-	return int64(limits.Of(m.status, &[codecs.NumAttributes]string{codecs.Region: m.region}))
+func (m modelled) threshold(limits *model.Limits) int64 {
+	return int64(limits.Of(m.status, &[model.NumAttributes]string{model.Region: m.region}))
 }
 
-func (m modelled) stuck(q *codecs.LiveQuery) bool {
+func (m modelled) stuck(q *model.LiveQuery) bool {
 	return m.threshold(q.Stuck) != 0 && m.since+m.threshold(q.Stuck) < q.Now
 }
 
-func (m modelled) overdue(q *codecs.LiveQuery) bool { return m.promise != 0 && m.promise < q.Now }
+func (m modelled) overdue(q *model.LiveQuery) bool { return m.promise != 0 && m.promise < q.Now }
 
-func (m modelled) atRisk(q *codecs.LiveQuery) bool {
+func (m modelled) atRisk(q *model.LiveQuery) bool {
 	return m.promise >= q.Now && m.threshold(q.Margins) != 0 && m.promise-q.Now <= m.threshold(q.Margins)
 }
 
 // sortKey is what a list is ordered by.
-func (m modelled) sortKey(q *codecs.LiveQuery) []int64 {
-	switch urgency := q.Order == attention.ByUrgency || q.Order == attention.ByPriority; {
-	case q.Order == codecs.BySince:
+func (m modelled) sortKey(q *model.LiveQuery) []int64 {
+	switch urgency := q.Order == model.ByUrgency || q.Order == model.ByPriority; {
+	case q.Order == model.BySince:
 		return []int64{m.since}
-	case q.Order == codecs.ByExcess:
+	case q.Order == model.ByExcess:
 		return []int64{m.since + m.threshold(q.Stuck)}
 	case urgency && m.atRisk(q) && m.stuck(q):
 		return []int64{0, m.promise}
-	case q.Order == attention.ByPriority && m.atRisk(q):
+	case q.Order == model.ByPriority && m.atRisk(q):
 		return []int64{4, m.promise}
 	case urgency && m.atRisk(q):
 		return []int64{1, m.promise}
@@ -95,9 +95,9 @@ func (m modelled) sortKey(q *codecs.LiveQuery) []int64 {
 }
 
 // wants reports whether the delivery matches a query, apart from its status filter.
-func (m modelled) wants(q *codecs.LiveQuery) bool {
+func (m modelled) wants(q *model.LiveQuery) bool {
 	for _, w := range q.Where {
-		if w.Dimension == codecs.Region && w.Value != m.region || w.Dimension == codecs.Service && w.Value != m.service {
+		if w.Dimension == model.Region && w.Value != m.region || w.Dimension == model.Service && w.Value != m.service {
 			return false
 		}
 	}
@@ -110,11 +110,11 @@ func (m modelled) wants(q *codecs.LiveQuery) bool {
 	if q.IDs != nil && !q.IDs[m.id] {
 		return false
 	}
-	if q.Promise == attention.Any {
+	if q.Promise == model.NeedsAttention {
 		if !m.stuck(q) && !m.overdue(q) && !m.atRisk(q) {
 			return false
 		}
-	} else if q.Stuck != nil && !m.stuck(q) || q.Promise == codecs.Overdue && !m.overdue(q) || q.Promise == codecs.AtRisk && !m.atRisk(q) {
+	} else if q.Stuck != nil && !m.stuck(q) || q.Promise == model.Overdue && !m.overdue(q) || q.Promise == model.AtRisk && !m.atRisk(q) {
 		return false
 	}
 	part := strings.ToLower(q.Search)
@@ -123,9 +123,9 @@ func (m modelled) wants(q *codecs.LiveQuery) bool {
 }
 
 // anyQuery draws a list query.
-func anyQuery(t *rapid.T) *codecs.LiveQuery {
-	q := &codecs.LiveQuery{
-		Order: codecs.ListOrder(rapid.IntRange(0, 1).Draw(t, "order")), Limit: rapid.IntRange(1, 9).Draw(t, "limit"),
+func anyQuery(t *rapid.T) *model.LiveQuery {
+	q := &model.LiveQuery{
+		Order: model.ListOrder(rapid.IntRange(0, 1).Draw(t, "order")), Limit: rapid.IntRange(1, 9).Draw(t, "limit"),
 	}
 	with := func(what string) bool { return rapid.IntRange(0, 2).Draw(t, "with "+what) == 0 }
 	if with("a time") {
@@ -135,13 +135,13 @@ func anyQuery(t *rapid.T) *codecs.LiveQuery {
 		q.OrderID = rapid.SampledFrom(someOrders).Draw(t, "order")
 	}
 	if with("a region") {
-		q.Where = append(q.Where, codecs.DimensionValue{Dimension: codecs.Region, Value: rapid.SampledFrom(append(someRegions, "nowhere")).Draw(t, "region")})
+		q.Where = append(q.Where, model.DimensionValue{Dimension: model.Region, Value: rapid.SampledFrom(append(someRegions, "nowhere")).Draw(t, "region")})
 	}
 	if with("a service") {
-		q.Where = append(q.Where, codecs.DimensionValue{Dimension: codecs.Service, Value: rapid.SampledFrom(someServices).Draw(t, "service")})
+		q.Where = append(q.Where, model.DimensionValue{Dimension: model.Service, Value: rapid.SampledFrom(someServices).Draw(t, "service")})
 	}
 	if with("a status") {
-		status := codecs.Status(rapid.IntRange(0, 6).Draw(t, "status"))
+		status := model.Status(rapid.IntRange(0, 6).Draw(t, "status"))
 		q.Status = &status
 	}
 	if with("a search") {
@@ -152,31 +152,31 @@ func anyQuery(t *rapid.T) *codecs.LiveQuery {
 	}
 	if with("claims") {
 		by := rapid.SampledFrom([]string{"", "kim", "park"}).Draw(t, "claimed by")
-		q.TakenBy, q.Taken = &by, map[string]codecs.Taken{"D-99": {By: "kim"}}
+		q.TakenBy, q.Taken = &by, map[string]model.Taken{"D-99": {By: "kim"}}
 		for range rapid.IntRange(0, 6).Draw(t, "claimed") {
-			q.Taken[rapid.SampledFrom(someIDs).Draw(t, "this")] = codecs.Taken{
+			q.Taken[rapid.SampledFrom(someIDs).Draw(t, "this")] = model.Taken{
 				By: rapid.SampledFrom([]string{"kim", "park"}).Draw(t, "by"), Since: epoch + int64(rapid.IntRange(0, 9).Draw(t, "then")),
-				Status: codecs.Status(rapid.IntRange(0, 6).Draw(t, "in")),
+				Status: model.Status(rapid.IntRange(0, 6).Draw(t, "in")),
 			}
 		}
 	}
 	if with("snoozes") {
-		q.SnoozedLast, q.Taken = true, map[string]codecs.Taken{}
+		q.SnoozedLast, q.Taken = true, map[string]model.Taken{}
 		for _, id := range someIDs {
-			q.Taken[id] = codecs.Taken{
-				By: "kim", Since: epoch + 31*hour, Status: codecs.Status(rapid.IntRange(1, 3).Draw(t, "in")),
-				Until: rapid.SampledFrom([]int64{epoch, epoch, codecs.None}).Draw(t, "until"),
+			q.Taken[id] = model.Taken{
+				By: "kim", Since: epoch + 31*hour, Status: model.Status(rapid.IntRange(1, 3).Draw(t, "in")),
+				Until: rapid.SampledFrom([]int64{epoch, epoch, model.None}).Draw(t, "until"),
 			}
 		}
 	}
 	if with("thresholds") {
 		q.Now = epoch + int64(rapid.IntRange(0, 20).Draw(t, "now"))
 		threshold := func(what string) time.Duration { return time.Duration(rapid.IntRange(0, 9).Draw(t, what)) }
-		q.Stuck = &codecs.Limits{
-			Status: map[codecs.Status]time.Duration{1: threshold("threshold of 1"), 2: threshold("threshold of 2"), 3: threshold("threshold of 3")},
-			Where:  []codecs.ValueLimit{{Status: 2, Dimension: codecs.Region, Value: "a", After: threshold("threshold of 2 in a")}},
+		q.Stuck = &model.Limits{
+			Status: map[model.Status]time.Duration{1: threshold("threshold of 1"), 2: threshold("threshold of 2"), 3: threshold("threshold of 3")},
+			Where:  []model.ValueLimit{{Status: 2, Dimension: model.Region, Value: "a", After: threshold("threshold of 2 in a")}},
 		}
-		q.Order = codecs.ListOrder(rapid.IntRange(0, 2).Draw(t, "order then"))
+		q.Order = model.ListOrder(rapid.IntRange(0, 2).Draw(t, "order then"))
 	}
 	return q
 }
@@ -206,7 +206,7 @@ func newMarket(partitions int) *market {
 		settings: settings(), table: newFakeTable(partitions),
 		all: map[string]modelled{}, next: make([]int64, partitions), streamTime: slices.Repeat([]int64{epoch}, partitions),
 	}
-	m.settings.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
+	m.settings.Dimensions = []model.Attribute{model.Region, model.Service}
 	m.table.recovered.Store(true)
 	m.deliveries = views.NewDeliveries(views.DeliveriesConfig{Settings: m.settings, Logger: quiet()}, m.table)
 	for p := range m.next {
@@ -225,7 +225,7 @@ func (m *market) epoch(t *rapid.T) (write func()) {
 			id:      rapid.SampledFrom(someIDs).Draw(t, "id"), // the same ID in several partitions too
 			region:  rapid.SampledFrom(someRegions).Draw(t, "region"),
 			service: rapid.SampledFrom(someServices).Draw(t, "service"), order: rapid.SampledFrom(someOrders).Draw(t, "order"),
-			partition: int32(p), status: codecs.Status(rapid.IntRange(0, 8).Draw(t, "status")), // one of them terminal
+			partition: int32(p), status: model.Status(rapid.IntRange(0, 8).Draw(t, "status")), // one of them terminal
 			since: epoch + rapid.SampledFrom([]int64{0, 0, minute, 30 * hour}).Draw(t, "long") + int64(rapid.IntRange(0, 9).Draw(t, "since")),
 		}
 		if rapid.Bool().Draw(t, "promised") {
@@ -259,7 +259,7 @@ func (m *market) epoch(t *rapid.T) (write func()) {
 }
 
 // live returns the deliveries that are not abandoned at the stream time, in the order of q.
-func (m *market) live(q *codecs.LiveQuery) []modelled {
+func (m *market) live(q *model.LiveQuery) []modelled {
 	var out []modelled
 	for _, row := range m.all {
 		if row.since+168*hour >= m.streamTime[row.partition] {
@@ -273,7 +273,7 @@ func (m *market) live(q *codecs.LiveQuery) []modelled {
 }
 
 // check compares all pages of a list with the model.
-func (m *market) check(t *rapid.T, q *codecs.LiveQuery) {
+func (m *market) check(t *rapid.T, q *model.LiveQuery) {
 	lifecycle := m.settings.Lifecycle
 	var want []string
 	counts := make([]int64, lifecycle.Len())
@@ -293,9 +293,9 @@ func (m *market) check(t *rapid.T, q *codecs.LiveQuery) {
 			require.EqualValues(t, len(want), page.Total)
 			require.Equal(t, counts, page.Counts)
 		}
-		require.Equal(t, codecs.Position{TopicID: topicA, Next: m.next}, page.At.Position)
+		require.Equal(t, model.Position{TopicID: topicA, Next: m.next}, page.At.Position)
 		for _, d := range page.Deliveries {
-			got = append(got, fmt.Sprint(d.ID, lifecycle.Name(d.Status), d.Attributes[codecs.Region], d.Attributes[codecs.OrderID], d.Since))
+			got = append(got, fmt.Sprint(d.ID, lifecycle.Name(d.Status), d.Attributes[model.Region], d.Attributes[model.OrderID], d.Since))
 		}
 		if q.After = page.Next; q.After == nil {
 			break
@@ -332,21 +332,21 @@ func TestPropertyAttentionListsEachDeliveryOnceByUrgency(t *testing.T) {
 		for range rapid.IntRange(5, 40).Draw(t, "epochs") {
 			m.epoch(t)()
 		}
-		limits := func(what string) *codecs.Limits {
+		limits := func(what string) *model.Limits {
 			after := func() time.Duration { return time.Duration(rapid.IntRange(0, 9).Draw(t, what)) }
-			l := &codecs.Limits{Status: map[codecs.Status]time.Duration{}, Where: []codecs.ValueLimit{{Status: 2, Dimension: codecs.Region, Value: "a", After: after()}}}
-			for status := range codecs.Status(7) {
+			l := &model.Limits{Status: map[model.Status]time.Duration{}, Where: []model.ValueLimit{{Status: 2, Dimension: model.Region, Value: "a", After: after()}}}
+			for status := range model.Status(7) {
 				l.Status[status] = after()
 			}
 			return l
 		}
 		// Several filters together match few deliveries, so the list is also checked without any.
-		for _, q := range []*codecs.LiveQuery{{Limit: rapid.IntRange(1, 4).Draw(t, "limit")}, anyQuery(t), anyQuery(t)} {
+		for _, q := range []*model.LiveQuery{{Limit: rapid.IntRange(1, 4).Draw(t, "limit")}, anyQuery(t), anyQuery(t)} {
 			q.Stuck, q.Margins = limits("threshold"), limits("margin")
 			q.Now = epoch + rapid.SampledFrom([]int64{0, 0, minute}).Draw(t, "later") + int64(rapid.IntRange(0, 20).Draw(t, "now"))
-			q.Promise = rapid.SampledFrom([]codecs.Punctuality{attention.Any, attention.Any, attention.Any, codecs.NotJudged, codecs.Overdue, codecs.AtRisk}).Draw(t, "part")
-			q.Order = rapid.SampledFrom([]codecs.ListOrder{
-				attention.ByUrgency, attention.ByUrgency, attention.ByPriority, attention.ByPriority, codecs.ByID, codecs.BySince,
+			q.Promise = rapid.SampledFrom([]model.Punctuality{model.NeedsAttention, model.NeedsAttention, model.NeedsAttention, model.NotJudged, model.Overdue, model.AtRisk}).Draw(t, "part")
+			q.Order = rapid.SampledFrom([]model.ListOrder{
+				model.ByUrgency, model.ByUrgency, model.ByPriority, model.ByPriority, model.ByID, model.BySince,
 			}).Draw(t, "order")
 			m.check(t, q)
 		}
@@ -400,18 +400,18 @@ func TestPropertyListsDoNotDependOnWhenTheIndexIsBuilt(t *testing.T) {
 func TestListOmitsDeliveriesAbandonedByStreamTime(t *testing.T) {
 	table := newFakeTable(2)
 	deliveries := newDeliveries(table)
-	_, ready := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 1})
+	_, ready := deliveries.List(t.Context(), &model.LiveQuery{Limit: 1})
 	require.False(t, ready, "not recovered")
 	table.recovered.Store(true)
 	table.write(0, rowIn(t, "a", "CREATED", epoch), checkpointRow(topicA, 1, epoch))
-	_, ready = deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 1})
+	_, ready = deliveries.List(t.Context(), &model.LiveQuery{Limit: 1})
 	require.False(t, ready, "partition 1 was never processed")
 	table.write(1, rowIn(t, "b", "CREATED", epoch), checkpointRow(topicA, 1, epoch+168*hour+1))
-	page, ready := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
+	page, ready := deliveries.List(t.Context(), &model.LiveQuery{Limit: 9})
 	require.True(t, ready)
 	require.EqualValues(t, 1, page.Total)
 	require.Equal(t, "a", page.Deliveries[0].ID)
-	require.Equal(t, codecs.Reflected{Position: codecs.Position{TopicID: topicA, Next: []int64{1, 1}}, EventTime: epoch + 168*hour + 1}, page.At)
+	require.Equal(t, model.Reflected{Position: model.Position{TopicID: topicA, Next: []int64{1, 1}}, EventTime: epoch + 168*hour + 1}, page.At)
 }
 
 // While the input is being recreated, no result mixes rows of both topics.
@@ -422,11 +422,11 @@ func TestNoResultMixesTwoTopicIDs(t *testing.T) {
 	first, second := idIn(0, 2), idIn(1, 2)
 	requireReady := func(want bool, message string) {
 		t.Helper()
-		_, listed := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
+		_, listed := deliveries.List(t.Context(), &model.LiveQuery{Limit: 9})
 		_, positioned := deliveries.Position()
 		_, _, found, searched := deliveries.Get("D-unknown")
 		require.False(t, found)
-		_, _, _, reserved := deliveries.Get(codecs.ProgressKey)
+		_, _, _, reserved := deliveries.Get(model.ProgressKey)
 		require.Equal(t, []bool{want, want, want, want}, []bool{listed, positioned, searched, reserved}, message)
 	}
 	table.write(0, rowIn(t, first, "CREATED", epoch), checkpointRow(topicA, 500, epoch))
@@ -434,7 +434,7 @@ func TestNoResultMixesTwoTopicIDs(t *testing.T) {
 	requireReady(true, "one input")
 	table.write(0, checkpointRow(topicB, 1, epoch))
 	requireReady(false, "partition 1 is of the previous topic")
-	for id, want := range map[string]codecs.Position{
+	for id, want := range map[string]model.Position{
 		first: {TopicID: topicB, Next: []int64{1, -1}}, second: {TopicID: topicA, Next: []int64{-1, 500}},
 	} {
 		_, at, found, ready := deliveries.Get(id)
@@ -457,7 +457,7 @@ func TestListWaitsUntilTheStoreReachesTheIndex(t *testing.T) {
 		go table.write(0, assigned, checkpointRow(topicA, 2, epoch))
 		synctest.Wait()
 		time.AfterFunc(500*time.Millisecond, func() { table.hold <- struct{}{} })
-		page, ready := deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
+		page, ready := deliveries.List(t.Context(), &model.LiveQuery{Limit: 9})
 		require.True(t, ready)
 		require.Equal(t, []int64{2}, page.At.Next)
 		require.Equal(t, status(t, "ASSIGNED"), page.Deliveries[0].Status)
@@ -465,7 +465,7 @@ func TestListWaitsUntilTheStoreReachesTheIndex(t *testing.T) {
 		// If the store never publishes the batch, the list times out.
 		go table.write(0, picked, checkpointRow(topicA, 3, epoch))
 		synctest.Wait()
-		_, ready = deliveries.List(t.Context(), &codecs.LiveQuery{Limit: 9})
+		_, ready = deliveries.List(t.Context(), &model.LiveQuery{Limit: 9})
 		require.False(t, ready)
 		table.hold <- struct{}{}
 	})
@@ -479,9 +479,9 @@ func TestTotalsAreTheStuckDeliveries(t *testing.T) {
 	created := status(t, "CREATED")
 	for offset, want := range []int64{0, 1, 2, 3} {
 		now := time.Unix(0, epoch+int64(offset)).Add(time.Minute)
-		stuck, _ := deliveries.Stuck(now, &codecs.Limits{Status: map[codecs.Status]time.Duration{created: time.Minute}})
-		page, _ := deliveries.List(t.Context(), &codecs.LiveQuery{
-			Status: &created, Order: codecs.BySince, Before: now.Add(-time.Minute).UnixNano(), Limit: 1,
+		stuck, _ := deliveries.Stuck(now, &model.Limits{Status: map[model.Status]time.Duration{created: time.Minute}})
+		page, _ := deliveries.List(t.Context(), &model.LiveQuery{
+			Status: &created, Order: model.BySince, Before: now.Add(-time.Minute).UnixNano(), Limit: 1,
 		})
 		require.Equal(t, want, page.Total)
 		require.Equal(t, want, stuck[created])
@@ -521,8 +521,8 @@ func TestListsAreOfOnePositionWhileTheTableMoves(t *testing.T) {
 	for range 4 {
 		readers.Go(func() {
 			for range 200 {
-				page, ready := deliveries.List(context.Background(), &codecs.LiveQuery{
-					Where: []codecs.DimensionValue{{Dimension: codecs.Region, Value: "a"}}, Limit: 10,
+				page, ready := deliveries.List(context.Background(), &model.LiveQuery{
+					Where: []model.DimensionValue{{Dimension: model.Region, Value: "a"}}, Limit: 10,
 				})
 				if !ready || page.Total != 10 || len(page.Deliveries) != 10 {
 					t.Errorf("ready %v, %d of %d", ready, len(page.Deliveries), page.Total)
@@ -555,9 +555,9 @@ func TestAThresholdForOneRegionAppliesOnlyToIt(t *testing.T) {
 		modelled{id: "d", region: "seoul", status: created, since: epoch + 40*minute}.change(),
 		modelled{id: "e", region: "jeju", status: assigned, since: epoch}.change(),
 		checkpointRow(topicA, 5, epoch))
-	thresholds := &codecs.Limits{
-		Status: map[codecs.Status]time.Duration{created: 30 * time.Minute},
-		Where:  []codecs.ValueLimit{{Status: created, Dimension: codecs.Region, Value: "jeju", After: 2 * time.Hour}},
+	thresholds := &model.Limits{
+		Status: map[model.Status]time.Duration{created: 30 * time.Minute},
+		Where:  []model.ValueLimit{{Status: created, Dimension: model.Region, Value: "jeju", After: 2 * time.Hour}},
 	}
 	require.Equal(t, map[string]int64{"CREATED": 1}, stuckBeyond(t, deliveries, time.Hour, thresholds), "c")
 	require.Equal(t, map[string]int64{"CREATED": 2}, stuckBeyond(t, deliveries, 2*time.Hour, thresholds), "c and d")
@@ -590,7 +590,7 @@ func TestListsByIDSkipManyNonMatchingRows(t *testing.T) {
 		table.write(p, append(rows, checkpointRow(topicA, 1000, epoch))...)
 	}
 	slices.Sort(want)
-	for _, q := range []codecs.LiveQuery{{}, {Before: epoch + 1000*minute}, {Search: "d-0"}} {
+	for _, q := range []model.LiveQuery{{}, {Before: epoch + 1000*minute}, {Search: "d-0"}} {
 		var got []string
 		for q.Status, q.Limit = &assigned, 3; ; {
 			page, ready := deliveries.List(t.Context(), &q)
@@ -604,10 +604,10 @@ func TestListsByIDSkipManyNonMatchingRows(t *testing.T) {
 		}
 		require.Equal(t, want, got)
 	}
-	page, _ := deliveries.List(t.Context(), &codecs.LiveQuery{Search: "d-0", Limit: 1})
+	page, _ := deliveries.List(t.Context(), &model.LiveQuery{Search: "d-0", Limit: 1})
 	require.EqualValues(t, 2000, page.Total)
 	require.Equal(t, "D-0000-0", page.Deliveries[0].ID)
-	page, _ = deliveries.List(t.Context(), &codecs.LiveQuery{Search: "99", Order: codecs.BySince, Limit: 3})
+	page, _ = deliveries.List(t.Context(), &model.LiveQuery{Search: "99", Order: model.BySince, Limit: 3})
 	require.EqualValues(t, 2*19, page.Total)
 	require.Equal(t, "D-0099-0", page.Deliveries[0].ID)
 }

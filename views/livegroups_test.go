@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
@@ -23,20 +23,20 @@ func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
 		for range rapid.IntRange(0, 60).Draw(t, "epochs") {
 			m.epoch(t)()
 		}
-		q := codecs.GroupQuery{
-			By: [][]codecs.Attribute{{codecs.Region}, {codecs.Region, codecs.Service}}, Where: anyQuery(t).Where, Durations: true,
+		q := model.GroupQuery{
+			By: [][]model.Attribute{{model.Region}, {model.Region, model.Service}}, Where: anyQuery(t).Where, Durations: true,
 			Now: epoch + rapid.SampledFrom([]int64{5, 2 * minute, 31 * hour}).Draw(t, "now"),
-			Limits: &codecs.Limits{
-				Status: map[codecs.Status]time.Duration{1: 2, 2: time.Hour, 3: time.Minute},
-				Where:  []codecs.ValueLimit{{Status: 2, Dimension: codecs.Region, Value: "a", After: 1}, {Status: 3, Dimension: codecs.Region, Value: "b"}},
+			Limits: &model.Limits{
+				Status: map[model.Status]time.Duration{1: 2, 2: time.Hour, 3: time.Minute},
+				Where:  []model.ValueLimit{{Status: 2, Dimension: model.Region, Value: "a", After: 1}, {Status: 3, Dimension: model.Region, Value: "b"}},
 			},
 		}
 		if rapid.Bool().Draw(t, "select") {
-			q.Select = func(_ codecs.Attribute, value string) bool { return value == "a" }
+			q.Select = func(_ model.Attribute, value string) bool { return value == "a" }
 		}
 		ages, stuck := map[string][]int32{}, map[string]int32{}
-		for _, row := range m.live(&codecs.LiveQuery{}) {
-			if !row.wants(&codecs.LiveQuery{Where: q.Where}) {
+		for _, row := range m.live(&model.LiveQuery{}) {
+			if !row.wants(&model.LiveQuery{Where: q.Where}) {
 				continue
 			}
 			for by, values := range [][2]string{{}, {row.region}, {row.region, row.service}} {
@@ -45,27 +45,27 @@ func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
 				}
 				cell := fmt.Sprintf("%d %q %d", by, values, row.status)
 				ages[cell] = append(ages[cell], int32(max(0, q.Now-row.since)/1e9))
-				if row.wants(&codecs.LiveQuery{Stuck: q.Limits, Now: q.Now}) {
+				if row.wants(&model.LiveQuery{Stuck: q.Limits, Now: q.Now}) {
 					stuck[cell]++
 				}
 			}
 		}
-		want, got := map[string]codecs.Stays{}, map[string]codecs.Stays{}
+		want, got := map[string]model.Stays{}, map[string]model.Stays{}
 		for cell, all := range ages {
 			slices.Sort(all)
 			rank := func(share float64) int32 { return all[int(math.Ceil(share*float64(len(all))))-1] }
-			want[cell] = codecs.Stays{Live: int32(len(all)), Stuck: stuck[cell], Median: rank(0.5), P90: rank(0.9)}
+			want[cell] = model.Stays{Live: int32(len(all)), Stuck: stuck[cell], Median: rank(0.5), P90: rank(0.9)}
 		}
 		found, ready := m.deliveries.Groups(context.Background(), &q)
 		require.True(t, ready)
 		require.Equal(t, m.next, found.At.Next)
-		for by, groups := range append([][]codecs.LiveGroup{{{Stays: found.All}}}, found.By...) {
+		for by, groups := range append([][]model.LiveGroup{{{Stays: found.All}}}, found.By...) {
 			for _, g := range groups {
 				if g.Others {
 					g.Values[0] += "others"
 				}
 				for status, s := range g.Stays {
-					if s != (codecs.Stays{}) {
+					if s != (model.Stays{}) {
 						got[fmt.Sprintf("%d %q %d", by, g.Values, status)] = s
 					}
 				}
@@ -76,7 +76,7 @@ func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
 		q.Compact = true
 		compact, _ := m.deliveries.Groups(context.Background(), &q)
 		require.Len(t, compact.Lists, len(found.By))
-		var reused codecs.LiveGroup
+		var reused model.LiveGroup
 		for by, list := range compact.Lists {
 			require.Equal(t, len(found.By[by]), list.Len())
 			for i := range list.Len() {

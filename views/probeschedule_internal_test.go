@@ -11,11 +11,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -69,7 +69,7 @@ func startIdleFrom(t *testing.T, replica *Replica) *idleReplica {
 }
 
 func (r *idleReplica) count(position int64) {
-	counts := &codecs.Counts{Sources: []string{"orders"}, Position: codecs.Position{TopicID: "input", Next: []int64{position}}}
+	counts := &model.Counts{Sources: []string{"orders"}, Position: model.Position{TopicID: "input", Next: []int64{position}}}
 	r.replica.Counts.current.Store(&published{counts: counts})
 }
 
@@ -333,7 +333,7 @@ func TestARequestWaitsForTheFirstEventAfterAnIdleTime(t *testing.T) {
 func TestASourceThatNobodyNamesIsNoLongerProbed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startIdle(t)
-		withoutSources := &codecs.Counts{Position: r.replica.Counts.Snapshot().Position}
+		withoutSources := &model.Counts{Position: r.replica.Counts.Snapshot().Position}
 		r.after(2*time.Second, 10, func() { r.replica.Counts.current.Store(&published{counts: withoutSources}) })
 		r.probes.Store(0)
 

@@ -8,10 +8,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -36,7 +36,7 @@ type Config struct {
 	// OmitGroups is as in [CountsFold].
 	OmitGroups bool
 	// SourceAge, if it is not nil, replaces the age relative to each source. It is for a source that is a copy of another topic.
-	SourceAge func(codecs.SourceFreshness) codecs.Age
+	SourceAge func(model.SourceFreshness) model.Age
 }
 
 // Replica is the views of one process.
@@ -85,7 +85,7 @@ func (cfg *Config) newCounts(table Table) *Counts {
 
 func follow(cfg *Config, client kafka.ClientConfig, topic string) (*tablestore.Follower, error) {
 	return tablestore.NewFollower(tablestore.FollowerConfig{
-		Client: client, Stores: cfg.Stores, Table: topic, Boundary: codecs.ProgressKey, Logger: cfg.Logger,
+		Client: client, Stores: cfg.Stores, Table: topic, Boundary: model.ProgressKey, Logger: cfg.Logger,
 	})
 }
 
@@ -114,8 +114,8 @@ func (r *Replica) caughtUp() bool {
 	return known && staleness <= caughtUpWithin && !r.Sources.backlog(lag)
 }
 
-func (r *Replica) positions() []codecs.Position {
-	var out []codecs.Position
+func (r *Replica) positions() []model.Position {
+	var out []model.Position
 	if counts := r.Counts.Snapshot(); counts != nil {
 		out = append(out, counts.Position)
 	}

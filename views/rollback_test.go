@@ -6,8 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -57,7 +58,7 @@ func TestALowerOffsetOfANewLeaderOnlyDelaysTheNextProof(t *testing.T) {
 }
 
 func TestResponsesAreFreshAgainOnceTheCountsHaveTheWarning(t *testing.T) {
-	for cause, position := range map[codecs.Cause]int64{"rolled_back": 4, codecs.CauseTopicReplaced: 10} {
+	for cause, position := range map[model.Cause]int64{"rolled_back": 4, model.CauseTopicReplaced: 10} {
 		synctest.Test(t, func(t *testing.T) {
 			table := newFakeTable(1)
 			table.recovered.Store(true)
@@ -71,8 +72,8 @@ func TestResponsesAreFreshAgainOnceTheCountsHaveTheWarning(t *testing.T) {
 			pass(interval)
 			require.False(t, of(r.Freshness, r.Counts.Snapshot().Position).known)
 
-			warn := func(p *codecs.PartitionCounts) {
-				p.Incidents, p.Excess = []codecs.Incident{{Cause: cause, At: 1}}, max(0, p.Position-4)
+			warn := func(p *model.PartitionCounts) {
+				p.Incidents, p.Excess = []model.Incident{{Cause: cause, At: 1}}, max(0, p.Position-4)
 			}
 			table.write(0, total("", live("CREATED", 4)), countsCheckpointOf(warn, topicA, position))
 			table.write(0, total("", live("CREATED", 3)), countsCheckpointOf(warn, topicA, 3))
@@ -89,10 +90,10 @@ func TestTheIncidentOfOnePartitionLetsAllGoBackInTime(t *testing.T) {
 	deliveries := newDeliveries(table)
 	withIncident := func(position, at int64) tablestore.Change {
 		row := checkpointRow(topicA, position, epoch)
-		checkpoint, err := codecs.ReadProgress(row.Value)
+		checkpoint, err := stored.ReadProgress(row.Value)
 		require.NoError(t, err)
-		checkpoint.Incidents = []codecs.Incident{{Cause: "rolled_back", At: at}}
-		row.Value = codecs.AppendProgress(nil, checkpoint)
+		checkpoint.Incidents = []model.Incident{{Cause: "rolled_back", At: at}}
+		row.Value = stored.AppendProgress(nil, checkpoint)
 		return row
 	}
 	table.write(0, withIncident(10, 1))
@@ -117,10 +118,10 @@ func TestDeliveriesFollowATableThatHasGoneBackInTime(t *testing.T) {
 	table.wipe(0)
 	table.recovered.Store(true)
 	row := checkpointRow(topicA, 4, epoch)
-	checkpoint, err := codecs.ReadProgress(row.Value)
+	checkpoint, err := stored.ReadProgress(row.Value)
 	require.NoError(t, err)
-	checkpoint.Incidents = []codecs.Incident{{Cause: "rolled_back", At: 1}}
-	row.Value = codecs.AppendProgress(nil, checkpoint)
+	checkpoint.Incidents = []model.Incident{{Cause: "rolled_back", At: 1}}
+	row.Value = stored.AppendProgress(nil, checkpoint)
 
 	table.write(0, row)
 	table.write(0, checkpointRow(topicA, 5, epoch)) // the incident has expired

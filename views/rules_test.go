@@ -11,9 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/attention"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // ruledStatuses is the number of statuses that a ruledMarket uses.
@@ -24,7 +23,7 @@ type ruledMarket struct {
 	*market
 
 	random *rand.Rand
-	limits codecs.Limits
+	limits model.Limits
 	now    int64
 }
 
@@ -39,9 +38,9 @@ func TestPropertyListsGaugesAndNotificationsEqualAPlainEvaluationOfRandomRules(t
 			m.changeDeliveries()
 			m.changeRule()
 			m.checkNotifications(t)
-			for _, where := range [][]codecs.DimensionValue{nil, {m.scope()}} {
+			for _, where := range [][]model.DimensionValue{nil, {m.scope()}} {
 				m.checkGauges(t, where)
-				for _, order := range []codecs.ListOrder{codecs.ByExcess, codecs.ByRecency, attention.ByPriority} {
+				for _, order := range []model.ListOrder{model.ByExcess, model.ByRecency, model.ByPriority} {
 					m.checkList(t, where, order)
 				}
 			}
@@ -55,8 +54,8 @@ func (m *ruledMarket) value() string {
 	return values[m.random.IntN(len(values))]
 }
 
-func (m *ruledMarket) scope() codecs.DimensionValue {
-	return codecs.DimensionValue{Dimension: m.settings.Dimensions[m.random.IntN(2)], Value: m.value()}
+func (m *ruledMarket) scope() model.DimensionValue {
+	return model.DimensionValue{Dimension: m.settings.Dimensions[m.random.IntN(2)], Value: m.value()}
 }
 
 func (m *ruledMarket) changeDeliveries() {
@@ -64,7 +63,7 @@ func (m *ruledMarket) changeDeliveries() {
 		n := m.random.IntN(80)
 		row := modelled{
 			id: fmt.Sprint("D-", n), partition: int32(n % 2), region: m.value(), service: m.value(),
-			status: codecs.Status(m.random.IntN(ruledStatuses)), since: epoch + m.random.Int64N(100)*hour,
+			status: model.Status(m.random.IntN(ruledStatuses)), since: epoch + m.random.Int64N(100)*hour,
 		}
 		if m.random.IntN(2) == 0 {
 			row.promise = m.now + (m.random.Int64N(60)-10)*hour
@@ -75,20 +74,20 @@ func (m *ruledMarket) changeDeliveries() {
 	}
 }
 
-func (m *ruledMarket) thresholds() *codecs.Limits {
+func (m *ruledMarket) thresholds() *model.Limits {
 	after := func() time.Duration { return time.Duration(m.random.IntN(5)) * 10 * time.Hour }
-	limits := &codecs.Limits{Status: map[codecs.Status]time.Duration{0: after(), 1: after()}}
+	limits := &model.Limits{Status: map[model.Status]time.Duration{0: after(), 1: after()}}
 	for range m.random.IntN(8) {
-		scope, status := m.scope(), codecs.Status(m.random.IntN(ruledStatuses))
-		rule := codecs.ValueLimit{Status: status, Dimension: scope.Dimension, Value: scope.Value, After: after()}
+		scope, status := m.scope(), model.Status(m.random.IntN(ruledStatuses))
+		rule := model.ValueLimit{Status: status, Dimension: scope.Dimension, Value: scope.Value, After: after()}
 		limits.Where = append(limits.Where, rule)
 	}
 	return limits
 }
 
-func (m *ruledMarket) calendar() *codecs.Calendar {
+func (m *ruledMarket) calendar() *model.Calendar {
 	holiday := time.Unix(0, epoch+m.random.Int64N(100)*hour).Truncate(24 * time.Hour)
-	return codecs.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(holiday) })
+	return model.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(holiday) })
 }
 
 func (m *ruledMarket) changeRule() {
@@ -104,7 +103,7 @@ func (m *ruledMarket) changeRule() {
 	case 4:
 		m.limits.AtRisk = m.thresholds()
 	case 5:
-		m.limits.Calendars = []codecs.ValueCalendar{{Calendar: m.calendar()}, {Where: new(m.scope()), Calendar: m.calendar()}}
+		m.limits.Calendars = []model.ValueCalendar{{Calendar: m.calendar()}, {Where: new(m.scope()), Calendar: m.calendar()}}
 	case 6:
 		m.limits.Calendars = slices.Clone(m.limits.Calendars)
 		for i := range m.limits.Calendars {
@@ -114,10 +113,10 @@ func (m *ruledMarket) changeRule() {
 }
 
 // evaluate applies the rules to one delivery, as the response for a single delivery does.
-func (m *ruledMarket) evaluate(row modelled) (stuckAt int64, promise codecs.Punctuality) {
-	d := codecs.Delivery{Status: row.status}
+func (m *ruledMarket) evaluate(row modelled) (stuckAt int64, promise model.Punctuality) {
+	d := model.Delivery{Status: row.status}
 	d.PromisedBy = row.promise
-	d.Attributes[codecs.Region], d.Attributes[codecs.Service] = row.region, row.service
+	d.Attributes[model.Region], d.Attributes[model.Service] = row.region, row.service
 	return m.limits.StuckAt(row.status, &d.Attributes, row.since, row.since), m.limits.Punctuality(&d, m.now)
 }
 
@@ -125,33 +124,33 @@ func (m *ruledMarket) checkNotifications(t *testing.T) {
 	t.Helper()
 	want, got := map[string]string{}, map[string]string{}
 	for id, row := range m.all {
-		if stuckAt, promise := m.evaluate(row); stuckAt < m.now || promise != codecs.NotJudged {
+		if stuckAt, promise := m.evaluate(row); stuckAt < m.now || promise != model.NotJudged {
 			want[id] = fmt.Sprint(stuckAt < m.now, promise)
 		}
 	}
-	found := func(id []byte, _ codecs.Status, stuck bool, promise codecs.Punctuality) {
+	found := func(id []byte, _ model.Status, stuck bool, promise model.Punctuality) {
 		got[string(id)] = fmt.Sprint(stuck, promise)
 	}
 	require.True(t, m.deliveries.Attention(t.Context(), new(m.limits), m.now, found))
 	require.Equal(t, want, got)
 }
 
-func (m *ruledMarket) checkGauges(t *testing.T, where []codecs.DimensionValue) {
+func (m *ruledMarket) checkGauges(t *testing.T, where []model.DimensionValue) {
 	t.Helper()
 	var stuck, atRisk [ruledStatuses]int32
 	for _, row := range m.all {
-		if !row.wants(&codecs.LiveQuery{Where: where}) {
+		if !row.wants(&model.LiveQuery{Where: where}) {
 			continue
 		}
 		stuckAt, promise := m.evaluate(row)
 		if stuckAt < m.now {
 			stuck[row.status]++
 		}
-		if promise == codecs.AtRisk {
+		if promise == model.AtRisk {
 			atRisk[row.status]++
 		}
 	}
-	q := &codecs.GroupQuery{Where: where, Limits: new(m.limits), Now: m.now, Promises: true}
+	q := &model.GroupQuery{Where: where, Limits: new(m.limits), Now: m.now, Promises: true}
 	groups, ready := m.deliveries.Groups(t.Context(), q)
 	require.True(t, ready)
 	for status := range ruledStatuses {
@@ -161,17 +160,17 @@ func (m *ruledMarket) checkGauges(t *testing.T, where []codecs.DimensionValue) {
 }
 
 // sortKeys returns the deliveries of a list, each with its sort key.
-func (m *ruledMarket) sortKeys(where []codecs.DimensionValue, order codecs.ListOrder) map[string]int64 {
+func (m *ruledMarket) sortKeys(where []model.DimensionValue, order model.ListOrder) map[string]int64 {
 	keys := map[string]int64{}
 	for id, row := range m.all {
 		switch stuckAt, promise := m.evaluate(row); {
-		case !row.wants(&codecs.LiveQuery{Where: where}):
-		case order == attention.ByPriority && promise != codecs.NotJudged:
-			keys[id] = attention.Key(order, stuckAt < m.now, promise, row.promise, m.now)
+		case !row.wants(&model.LiveQuery{Where: where}):
+		case order == model.ByPriority && promise != model.NotJudged:
+			keys[id] = model.AttentionKey(order, stuckAt < m.now, promise, row.promise, m.now)
 		case stuckAt >= m.now:
-		case order == attention.ByPriority:
-			keys[id] = attention.Key(order, true, promise, stuckAt, m.now)
-		case order == codecs.ByExcess:
+		case order == model.ByPriority:
+			keys[id] = model.AttentionKey(order, true, promise, stuckAt, m.now)
+		case order == model.ByExcess:
 			keys[id] = stuckAt
 		default:
 			keys[id] = -stuckAt
@@ -180,15 +179,15 @@ func (m *ruledMarket) sortKeys(where []codecs.DimensionValue, order codecs.ListO
 	return keys
 }
 
-func (m *ruledMarket) checkList(t *testing.T, where []codecs.DimensionValue, order codecs.ListOrder) {
+func (m *ruledMarket) checkList(t *testing.T, where []model.DimensionValue, order model.ListOrder) {
 	t.Helper()
 	keys := m.sortKeys(where, order)
 	want := slices.SortedFunc(maps.Keys(keys), func(a, b string) int {
 		return cmp.Or(cmp.Compare(keys[a], keys[b]), cmp.Compare(a, b))
 	})
-	q := &codecs.LiveQuery{Where: where, Order: order, Stuck: new(m.limits), Now: m.now, Limit: 1 + m.random.IntN(9)}
-	if order == attention.ByPriority {
-		q.Promise, q.Margins = attention.Any, m.limits.AtRisk
+	q := &model.LiveQuery{Where: where, Order: order, Stuck: new(m.limits), Now: m.now, Limit: 1 + m.random.IntN(9)}
+	if order == model.ByPriority {
+		q.Promise, q.Margins = model.NeedsAttention, m.limits.AtRisk
 	}
 	var got []string
 	for more := true; more; more = q.After != nil {

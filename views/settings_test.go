@@ -5,8 +5,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -16,11 +17,11 @@ func TestDeliveriesOfOtherNumberedSettingsAreServed(t *testing.T) {
 	deliveries := newDeliveries(table)
 	other := settings()
 	other.Dimensions = nil
-	row, err := codecs.ReadProgress(checkpointRowOf(other, topicA, 2, epoch).Value)
+	row, err := stored.ReadProgress(checkpointRowOf(other, topicA, 2, epoch).Value)
 	require.NoError(t, err)
-	row.SettingsLog = codecs.NewSettingsLog([]codecs.NumberedSettings{{Number: 1}})
+	row.SettingsLog = model.NewSettingsLog([]model.NumberedSettings{{Number: 1}})
 
-	table.write(0, rowIn(t, "D", "CREATED", epoch), tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendProgress(nil, row)})
+	table.write(0, rowIn(t, "D", "CREATED", epoch), tablestore.Change{Key: model.ProgressKey, Value: stored.AppendProgress(nil, row)})
 
 	_, _, found, ready := deliveries.Get("D")
 	require.True(t, found && ready)
@@ -33,15 +34,15 @@ func TestTheIndexHasADeliveryClosedAtTheStartOfItsTerminalStatus(t *testing.T) {
 	table := newFakeTable(1)
 	table.recovered.Store(true)
 	delivered := status(t, "DELIVERED")
-	table.rows[0]["D"] = codecs.AppendRow(codecs.BuiltinLifecycle(), nil, &codecs.Row{
-		Winner:   codecs.OrderKey{OccurredAt: epoch, Status: delivered},
-		Timeline: []codecs.StatusTimes{{Status: delivered, First: epoch - 2*hour, Last: epoch}},
-		Horizon:  codecs.None,
+	table.rows[0]["D"] = stored.AppendRow(model.BuiltinLifecycle(), nil, &model.Row{
+		Winner:   model.OrderKey{OccurredAt: epoch, Status: delivered},
+		Timeline: []model.StatusTimes{{Status: delivered, First: epoch - 2*hour, Last: epoch}},
+		Horizon:  model.None,
 	})
 	deliveries := newDeliveries(table)
 	table.write(0, checkpointRow(topicA, 2, epoch))
 	closedSince := func(since int64) int64 {
-		page, ready := indexed(deliveries).List(t.Context(), &codecs.LiveQuery{Closed: true, Order: codecs.ByClosing, ClosedSince: since, Limit: 9})
+		page, ready := indexed(deliveries).List(t.Context(), &model.LiveQuery{Closed: true, Order: model.ByClosing, ClosedSince: since, Limit: 9})
 		require.True(t, ready)
 		return page.Total
 	}
@@ -74,10 +75,10 @@ func TestAQueryThatLosesTheIndexIsRepeated(t *testing.T) {
 
 func TestCountsStayWhileThePartitionsChangeTheirSettings(t *testing.T) {
 	fold := views.NewCountsFold(settings().Hash())
-	apply := func(created int64, changed int32) *codecs.Counts {
-		counts, err := fold.Apply([]tablestore.Change{total("", live("CREATED", created)), countsCheckpointOf(func(p *codecs.PartitionCounts) {
-			if p.Settings = (codecs.PartitionSettings{Number: 2, Dimensions: "region"}); p.Partition >= changed {
-				p.SettingsHash, p.Settings = 7, codecs.PartitionSettings{Number: 1, Dimensions: "region,service"}
+	apply := func(created int64, changed int32) *model.Counts {
+		counts, err := fold.Apply([]tablestore.Change{total("", live("CREATED", created)), countsCheckpointOf(func(p *model.PartitionCounts) {
+			if p.Settings = (model.PartitionSettings{Number: 2, Dimensions: "region"}); p.Partition >= changed {
+				p.SettingsHash, p.Settings = 7, model.PartitionSettings{Number: 1, Dimensions: "region,service"}
 			}
 		}, topicA, created, created)})
 		require.NoError(t, err)
@@ -90,5 +91,5 @@ func TestCountsStayWhileThePartitionsChangeTheirSettings(t *testing.T) {
 	require.Same(t, before, apply(2, 1))
 	after := apply(3, 2)
 	require.True(t, after.Uniform && after.Complete)
-	require.Equal(t, []codecs.StatusCount{live("CREATED", 3)}, after.All.Counts)
+	require.Equal(t, []model.StatusCount{live("CREATED", 3)}, after.All.Counts)
 }

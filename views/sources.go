@@ -6,18 +6,18 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Sources extends [Freshness] to the topics that are republished to the input. Its methods never
 // wait for a broker.
 type Sources struct {
 	input      *Freshness
-	counts     func() *codecs.Counts
+	counts     func() *model.Counts
 	configured []string
 	open       func(topic string) sourceLog // nil: no source is watched
 	stallAfter time.Duration
-	age        func(codecs.SourceFreshness) codecs.Age // see Config.SourceAge
+	age        func(model.SourceFreshness) model.Age // see Config.SourceAge
 
 	watched       sync.Map // of *sourceWatch, by topic
 	removedProbes sync.Map // of *removedSource, by topic; nil before the first probe
@@ -25,7 +25,7 @@ type Sources struct {
 
 // newSources returns a Sources, which probes once run is called. counts returns the newest
 // snapshot, or nil. With a nil cfg, no source is watched.
-func newSources(cfg *Config, input *Freshness, counts func() *codecs.Counts) *Sources {
+func newSources(cfg *Config, input *Freshness, counts func() *model.Counts) *Sources {
 	s := &Sources{input: input, counts: counts}
 	if cfg != nil {
 		s.configured, s.stallAfter = cfg.Sources, max(cfg.StaleAfter, minStall)
@@ -87,7 +87,7 @@ func (s *Sources) run(ctx context.Context) error {
 func (s *Sources) skipped(topic string) (n int64) {
 	if counts := s.counts(); counts != nil {
 		for i := range counts.Incidents {
-			if in := &counts.Incidents[i]; in.Cause == codecs.CauseOffsetReset && in.Source == topic && !in.Rewound {
+			if in := &counts.Incidents[i]; in.Cause == model.CauseOffsetReset && in.Source == topic && !in.Rewound {
 				n += in.Count
 			}
 		}
@@ -110,13 +110,13 @@ const largeBacklog = 100_000
 func (s *Sources) backlog(inputLag int64) bool {
 	return slices.ContainsFunc(s.topics(), func(topic string) bool {
 		e := s.snapshot(topic)
-		return e.ends != nil && e.status.State != codecs.SourceStalled && e.ends.age(e.committed, time.Now()).Lag+inputLag > largeBacklog
+		return e.ends != nil && e.status.State != model.SourceStalled && e.ends.age(e.committed, time.Now()).Lag+inputLag > largeBacklog
 	})
 }
 
 // Status returns the state of each source.
-func (s *Sources) Status() []codecs.SourceStatus {
-	var all []codecs.SourceStatus
+func (s *Sources) Status() []model.SourceStatus {
+	var all []model.SourceStatus
 	for _, topic := range s.topics() {
 		all = append(all, s.snapshot(topic).status)
 	}
@@ -125,10 +125,10 @@ func (s *Sources) Status() []codecs.SourceStatus {
 
 // Of returns the freshness of a position of the input. A source that ACLs hide is listed but otherwise
 // ignored: if it made responses stale, every max_staleness request would fail without those ACLs.
-func (s *Sources) Of(p codecs.Position) codecs.Freshness {
+func (s *Sources) Of(p model.Position) model.Freshness {
 	p = p.Counted()
 	input, now := s.input.history.Load(), time.Now()
-	f := codecs.Freshness{Age: s.input.age(input, p, now)}
+	f := model.Freshness{Age: s.input.age(input, p, now)}
 	s.addRemoved(&f, now)
 	lagKnown, unproved := f.Lag >= 0, int64(0)
 	for _, topic := range s.topics() {
@@ -137,10 +137,10 @@ func (s *Sources) Of(p codecs.Position) codecs.Freshness {
 			source.Age = s.age(source)
 		}
 		f.Sources = append(f.Sources, source)
-		if source.State == codecs.SourceUnauthorized {
+		if source.State == model.SourceUnauthorized {
 			continue
 		}
-		f.Interrupted = f.Interrupted || source.State != codecs.SourceConsuming
+		f.Interrupted = f.Interrupted || source.State != model.SourceConsuming
 		f.Known, f.Staleness = f.Known && source.Known, max(f.Staleness, source.Staleness)
 		lagKnown = lagKnown && source.Lag >= 0
 		f.Lag, unproved = f.Lag+waiting, unproved+source.Lag

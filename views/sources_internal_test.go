@@ -13,9 +13,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // sourceWorld is a source, its group and an input of one partition. It is changed only while all
@@ -28,7 +28,7 @@ type sourceWorld struct {
 	stable, high        int64 // of the input
 	open                int64 // offsets of source partition 1 behind an open transaction
 	sources             *Sources
-	counts              atomic.Pointer[codecs.Counts]
+	counts              atomic.Pointer[model.Counts]
 	recreated           bool // the source
 	fetches             int  // of the committed offsets
 }
@@ -64,23 +64,23 @@ func (*sourceWorld) VisibleEnd(_ context.Context, _ int32, _, end int64) (int64,
 }
 
 // after applies a change, and returns the freshness of a position of the input some time later.
-func (w *sourceWorld) after(d time.Duration, position int64, change func()) codecs.Freshness {
+func (w *sourceWorld) after(d time.Duration, position int64, change func()) model.Freshness {
 	w.mu.Lock()
 	change()
 	w.mu.Unlock()
 	time.Sleep(d) //nolint:forbidigo // in a bubble: moves its clock
 	synctest.Wait()
-	return w.sources.Of(codecs.Position{TopicID: "input", Next: []int64{position}})
+	return w.sources.Of(model.Position{TopicID: "input", Next: []int64{position}})
 }
 
 // watchSource starts with 10 records that are all counted. Only the counts name the source.
 func watchSource(t *testing.T) *sourceWorld {
 	t.Helper()
 	w := &sourceWorld{ends: []int64{4, 6}, committed: []int64{4, 6}, stable: 10, high: 10}
-	w.counts.Store(&codecs.Counts{Sources: []string{"orders"}})
-	input := NewFreshness(FreshnessConfig{Log: worldInput{w}, Logger: slog.New(slog.DiscardHandler), Positions: func() []codecs.Position { return nil }})
+	w.counts.Store(&model.Counts{Sources: []string{"orders"}})
+	input := NewFreshness(FreshnessConfig{Log: worldInput{w}, Logger: slog.New(slog.DiscardHandler), Positions: func() []model.Position { return nil }})
 	w.sources = &Sources{input: input, counts: w.counts.Load, stallAfter: 30 * time.Second, open: func(string) sourceLog { return w }}
-	require.False(t, w.sources.Of(codecs.Position{}).Known)
+	require.False(t, w.sources.Of(model.Position{}).Known)
 	var running sync.WaitGroup
 	running.Go(func() { _ = input.Run(t.Context()) })
 	running.Go(func() { _ = w.sources.run(t.Context()) })
@@ -97,35 +97,35 @@ func TestSourceFreshness(t *testing.T) {
 		position    int64
 		lag         int64
 		staleness   time.Duration
-		state       codecs.SourceState
+		state       model.SourceState
 		interrupted bool
 	}{
-		"idle": {func(*sourceWorld) {}, 10, 0, 0, codecs.SourceConsuming, false},
+		"idle": {func(*sourceWorld) {}, 10, 0, 0, model.SourceConsuming, false},
 		"counted": {
 			func(w *sourceWorld) { w.ends, w.committed, w.stable, w.high = []int64{4, 9}, []int64{4, 9}, 13, 13 },
-			13, 0, 0, codecs.SourceConsuming, false,
+			13, 0, 0, model.SourceConsuming, false,
 		},
 		"republished and not counted": {
 			func(w *sourceWorld) { w.ends, w.committed, w.stable, w.high = []int64{4, 9}, []int64{4, 9}, 13, 13 },
-			10, 3, minute, codecs.SourceConsuming, false,
+			10, 3, minute, model.SourceConsuming, false,
 		},
 		"the commit marker has reached only the group": {
 			func(w *sourceWorld) { w.ends, w.committed, w.high = []int64{4, 9}, []int64{4, 9}, 13 },
-			10, 3, minute, codecs.SourceConsuming, false,
+			10, 3, minute, model.SourceConsuming, false,
 		},
-		"stalled": {func(w *sourceWorld) { w.ends = []int64{4, 9} }, 10, 3, minute, codecs.SourceStalled, true},
+		"stalled": {func(w *sourceWorld) { w.ends = []int64{4, 9} }, 10, 3, minute, model.SourceStalled, true},
 		"partition added": {
 			func(w *sourceWorld) { w.ends, w.committed, w.foreign = []int64{4, 6, 5}, []int64{4, 6, 0}, []int32{2} },
-			10, 5, minute, codecs.SourceUnassigned, true,
+			10, 5, minute, model.SourceUnassigned, true,
 		},
 		"offsets reset past deleted records": {
 			func(w *sourceWorld) { w.ends, w.committed, w.foreign = []int64{4, 9}, []int64{4, 9}, []int32{1} },
-			10, 3, minute, codecs.SourceUnassigned, true,
+			10, 3, minute, model.SourceUnassigned, true,
 		},
-		"no owner":    {func(w *sourceWorld) { w.unassigned = []int32{1} }, 10, 0, minute, codecs.SourceUnassigned, true},
-		"deleted":     {func(w *sourceWorld) { w.err = errSourceNotFound }, 10, -1, minute, codecs.SourceNotFound, true},
-		"unreachable": {func(w *sourceWorld) { w.err = context.DeadlineExceeded }, 10, 0, minute, codecs.SourceConsuming, false},
-		"hidden":      {func(w *sourceWorld) { w.err = errSourceUnauthorized }, 10, 0, 0, codecs.SourceUnauthorized, false},
+		"no owner":    {func(w *sourceWorld) { w.unassigned = []int32{1} }, 10, 0, minute, model.SourceUnassigned, true},
+		"deleted":     {func(w *sourceWorld) { w.err = errSourceNotFound }, 10, -1, minute, model.SourceNotFound, true},
+		"unreachable": {func(w *sourceWorld) { w.err = context.DeadlineExceeded }, 10, 0, minute, model.SourceConsuming, false},
+		"hidden":      {func(w *sourceWorld) { w.err = errSourceUnauthorized }, 10, 0, 0, model.SourceUnauthorized, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -140,7 +140,7 @@ func TestSourceFreshness(t *testing.T) {
 				f = w.after(minute, 20, func() {
 					w.committed, w.foreign, w.unassigned, w.err, w.stable, w.high = w.ends, nil, nil, nil, 20, 20
 				})
-				require.Equal(t, codecs.Age{Known: true}, f.Age, "after the repair")
+				require.Equal(t, model.Age{Known: true}, f.Age, "after the repair")
 				require.False(t, f.Interrupted)
 				require.Equal(t, w.ends, f.Sources[0].Position.Next)
 			})
@@ -174,7 +174,7 @@ func TestAHangingTransactionStallsASource(t *testing.T) {
 
 		f = w.after(2*time.Minute, 10, func() {})
 		require.True(t, f.Interrupted)
-		require.Equal(t, codecs.SourceStalled, f.Sources[0].State)
+		require.Equal(t, model.SourceStalled, f.Sources[0].State)
 		require.GreaterOrEqual(t, f.Staleness, 2*time.Minute)
 
 		f = w.after(time.Second, 10, func() { w.open = 0 })
@@ -187,10 +187,10 @@ func TestAHangingTransactionStallsASource(t *testing.T) {
 func TestARepairedSkipIsFreshOnlyOnceItIsCounted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := watchSource(t)
-		publish := func(incidents ...codecs.Incident) {
-			w.counts.Store(&codecs.Counts{Sources: []string{"orders"}, Incidents: incidents})
+		publish := func(incidents ...model.Incident) {
+			w.counts.Store(&model.Counts{Sources: []string{"orders"}, Incidents: incidents})
 		}
-		skip := codecs.Incident{Cause: codecs.CauseOffsetReset, Source: "orders", From: 1, To: 4, Count: 3}
+		skip := model.Incident{Cause: model.CauseOffsetReset, Source: "orders", From: 1, To: 4, Count: 3}
 		require.True(t, w.after(time.Minute, 10, func() { publish(skip) }).Known, "the warning explains the gap")
 
 		skip.Rewound = true
@@ -232,6 +232,6 @@ func TestTheOffsetsOfAnIdleSourceAreFetchedRarely(t *testing.T) {
 		f = w.after(200*time.Millisecond, 11, func() {
 			w.recreated, w.ends, w.committed, w.foreign = true, []int64{0, 0}, []int64{0, 0}, []int32{0, 1}
 		})
-		require.Equal(t, codecs.SourceUnassigned, f.Sources[0].State, "the offsets are not those of the new topic")
+		require.Equal(t, model.SourceUnassigned, f.Sources[0].State, "the offsets are not those of the new topic")
 	})
 }

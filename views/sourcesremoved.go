@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // removedSource is the state of a source that no processor has in --sources any more.
@@ -17,12 +17,12 @@ type removedSource struct {
 }
 
 // removed returns the former sources that neither the processors nor this replica are configured with.
-func (s *Sources) removed() []codecs.SourceOffsets {
+func (s *Sources) removed() []model.SourceOffsets {
 	counts := s.counts()
 	if counts == nil || len(counts.Removed) == 0 || s.open == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(counts.Removed), func(r codecs.SourceOffsets) bool { return slices.Contains(s.configured, r.Source) })
+	return slices.DeleteFunc(slices.Clone(counts.Removed), func(r model.SourceOffsets) bool { return slices.Contains(s.configured, r.Source) })
 }
 
 // watchRemoved probes a removed source until ctx ends or it is consumed again.
@@ -33,7 +33,7 @@ func (s *Sources) watchRemoved(ctx context.Context, topic string) {
 	succeeded := time.Now()
 	pollUntil(ctx, s.input.cfg.Interval, func() bool {
 		all := s.removed()
-		i := slices.IndexFunc(all, func(r codecs.SourceOffsets) bool { return r.Source == topic })
+		i := slices.IndexFunc(all, func(r model.SourceOffsets) bool { return r.Source == topic })
 		if i < 0 || time.Now().Before(retryAt) {
 			return i < 0
 		}
@@ -57,7 +57,7 @@ func (s *Sources) watchRemoved(ctx context.Context, topic string) {
 }
 
 // addRemoved extends f to the removed sources that have no incident. f is stale until each was probed.
-func (s *Sources) addRemoved(f *codecs.Freshness, now time.Time) {
+func (s *Sources) addRemoved(f *model.Freshness, now time.Time) {
 	for _, r := range s.removed() {
 		if found := s.probed(r.Source); found == nil {
 			f.Interrupted = true
@@ -74,7 +74,7 @@ func (s *Sources) probed(topic string) *removedSource {
 }
 
 // Removed returns an incident for each source that is no longer consumed and has unread records.
-func (s *Sources) Removed() (incidents []codecs.Incident) {
+func (s *Sources) Removed() (incidents []model.Incident) {
 	for _, r := range s.removed() {
 		if found := s.probed(r.Source); found != nil && found.unread != 0 {
 			incidents = append(incidents, removedIncident(&r, found.unread))
@@ -85,7 +85,7 @@ func (s *Sources) Removed() (incidents []codecs.Incident) {
 
 // ProbeRemoved is [Sources.Removed] for a command, with one successful probe of each source.
 // It needs the Client and Topics of cfg.
-func ProbeRemoved(ctx context.Context, cfg *Config, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
+func ProbeRemoved(ctx context.Context, cfg *Config, removed []model.SourceOffsets) (incidents []model.Incident) {
 	deadline := time.Now().Add(kafka.ElectionBudget)
 	for i := range removed {
 		var found removedSource
@@ -104,8 +104,8 @@ func ProbeRemoved(ctx context.Context, cfg *Config, removed []codecs.SourceOffse
 
 // removedIncident is identified by how far the source was read, so that an acknowledgment lasts while
 // producers go on writing to it, but not beyond its next removal.
-func removedIncident(r *codecs.SourceOffsets, unread int64) codecs.Incident {
-	in := codecs.Incident{Cause: codecs.CauseSourceRemoved, Source: r.Source, Count: max(0, unread)}
+func removedIncident(r *model.SourceOffsets, unread int64) model.Incident {
+	in := model.Incident{Cause: model.CauseSourceRemoved, Source: r.Source, Count: max(0, unread)}
 	for _, p := range r.Partitions {
 		in.To += p.Next
 	}
@@ -122,7 +122,7 @@ type unreadCounter struct {
 	pending *Probe    // whose ends a member of the group has yet to reach; may be nil
 }
 
-func (c *unreadCounter) probe(ctx context.Context, r *codecs.SourceOffsets) (removedSource, error) {
+func (c *unreadCounter) probe(ctx context.Context, r *model.SourceOffsets) (removedSource, error) {
 	probe, err := c.log.Probe(ctx)
 	// Recount at once only if a fully read source has new records.
 	if err == nil && (c.unread == 0 && !slices.Equal(c.ends, probe.Stable) || time.Since(c.counted) >= assignmentInterval) {
@@ -144,7 +144,7 @@ func (c *unreadCounter) probe(ctx context.Context, r *codecs.SourceOffsets) (rem
 // recount does not call records unread while the group has an owner for them: a processor without a
 // partition of the input may still consume the source. But a stopped static member owns its partitions
 // until its session times out, so only committed offsets prove that responses are current.
-func (c *unreadCounter) recount(ctx context.Context, probe *Probe, r *codecs.SourceOffsets) error {
+func (c *unreadCounter) recount(ctx context.Context, probe *Probe, r *model.SourceOffsets) error {
 	unassigned, settled, err := c.log.Unassigned(len(probe.Stable))
 	if err != nil {
 		return err
@@ -164,7 +164,7 @@ func (c *unreadCounter) recount(ctx context.Context, probe *Probe, r *codecs.Sou
 	return err
 }
 
-func (c *unreadCounter) count(ctx context.Context, probe *Probe, r *codecs.SourceOffsets) (n int64, err error) {
+func (c *unreadCounter) count(ctx context.Context, probe *Probe, r *model.SourceOffsets) (n int64, err error) {
 	next, _, err := c.log.Committed(ctx, probe)
 	if err != nil {
 		return 0, err

@@ -8,16 +8,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func TestARemovedSourceIsAnIncidentWhileItHasUnreadRecords(t *testing.T) {
-	incident := func(count int64) []codecs.Incident {
-		return []codecs.Incident{{Cause: codecs.CauseSourceRemoved, Source: "orders", To: 9, Count: count}}
+	incident := func(count int64) []model.Incident {
+		return []model.Incident{{Cause: model.CauseSourceRemoved, Source: "orders", To: 9, Count: count}}
 	}
 	for name, test := range map[string]struct {
 		change func(*sourceWorld)
-		want   []codecs.Incident
+		want   []model.Incident
 	}{
 		"all read":                 {func(*sourceWorld) {}, nil},
 		"unread records":           {func(w *sourceWorld) { w.ends = []int64{5, 9} }, incident(4)},
@@ -33,8 +33,8 @@ func TestARemovedSourceIsAnIncidentWhileItHasUnreadRecords(t *testing.T) {
 				w := watchSource(t)
 				require.True(t, w.after(0, 10, func() {
 					w.unassigned = []int32{0, 1}
-					w.counts.Store(&codecs.Counts{Removed: []codecs.SourceOffsets{
-						{Source: "orders", TopicID: "sourcefalse", Partitions: []codecs.PartitionOffset{{Next: 4}, {Partition: 1, Next: 5}}},
+					w.counts.Store(&model.Counts{Removed: []model.SourceOffsets{
+						{Source: "orders", TopicID: "sourcefalse", Partitions: []model.PartitionOffset{{Next: 4}, {Partition: 1, Next: 5}}},
 					}})
 				}).Interrupted, "stale until it is probed")
 				require.False(t, w.after(time.Second, 10, func() {}).Interrupted)
@@ -47,7 +47,7 @@ func TestARemovedSourceIsAnIncidentWhileItHasUnreadRecords(t *testing.T) {
 
 // A static member that has stopped owns its partitions until its session times out.
 func TestOnlyCommittedOffsetsProveThatTheOwnerOfARemovedSourceConsumesIt(t *testing.T) {
-	removed := &codecs.Counts{Removed: []codecs.SourceOffsets{{Source: "orders", TopicID: "sourcefalse"}}}
+	removed := &model.Counts{Removed: []model.SourceOffsets{{Source: "orders", TopicID: "sourcefalse"}}}
 	t.Run("records arrive later", func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			w := watchSource(t)

@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/codecs/schemas"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -131,7 +131,7 @@ func requireDocumented(t *testing.T, exported string) {
 		want["deliverystat_comparison_"+name] = true
 	}
 	sources := prometheus.NewRegistry()
-	processors.NewSourceMetrics(sources, []string{"orders"}, processors.NewMetrics(nil, codecs.BuiltinLifecycle()))
+	processors.NewSourceMetrics(sources, []string{"orders"}, processors.NewMetrics(nil, model.BuiltinLifecycle()))
 	schemas.New(schemas.Options{Sources: []string{"orders"}, Registerer: sources})
 	families, err := sources.Gather()
 	require.NoError(t, err)
@@ -155,7 +155,7 @@ func requireDocumented(t *testing.T, exported string) {
 func TestManualExplainsEachReason(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "rejected-events.md"))
 	require.NoError(t, err)
-	for _, reason := range codecs.Reasons() {
+	for _, reason := range model.Reasons() {
 		require.Contains(t, string(page), "\n| `"+string(reason)+"` |")
 	}
 }

@@ -16,9 +16,9 @@ import (
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/codecs/schemas"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -224,7 +224,7 @@ func TestMetricsOfOperationsAreExported(t *testing.T) {
 		known[series] = true
 	}
 	sources := prometheus.NewRegistry() // the demo has none
-	processors.NewSourceMetrics(sources, []string{"orders"}, processors.NewMetrics(nil, codecs.BuiltinLifecycle()))
+	processors.NewSourceMetrics(sources, []string{"orders"}, processors.NewMetrics(nil, model.BuiltinLifecycle()))
 	schemas.New(schemas.Options{Sources: []string{"orders"}, Registerer: sources})
 	families, err := sources.Gather()
 	require.NoError(t, err)

@@ -27,7 +27,7 @@ const maxAssumed = 1000
 // Doubt is a delete after which a delivery may be counted wrongly. Only the table can tell whether that is so.
 type Doubt struct {
 	DeliveryID string `json:"-"`
-	Cause      string `json:"cause"` // a codecs.Cause
+	Cause      string `json:"cause"` // a model.Cause
 	// At and Position are the event time and the sequence of the delete, or 0. An event that is later in either has come
 	// from another partition, so its row has only moved.
 	At       int64 `json:"at,omitempty"`

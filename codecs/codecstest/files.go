@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 //go:embed testdata/debezium
@@ -97,7 +97,7 @@ func readRecords(name string) []Record {
 			r.Value = l.Runs.expand()
 		}
 		for _, h := range l.Headers {
-			r.Headers = append(r.Headers, codecs.Header{Key: h.Name, Value: h.Value})
+			r.Headers = append(r.Headers, input.Header{Key: h.Name, Value: h.Value})
 		}
 		records[i] = r
 	}

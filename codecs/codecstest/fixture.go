@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // Fixture holds the records of one captured topic, or of some of its deliveries.
@@ -44,20 +44,20 @@ type Record struct {
 	Timestamp time.Time
 	Key       []byte
 	Value     []byte // nil for a tombstone
-	Headers   []codecs.Header
+	Headers   []input.Header
 }
 
 // shape returns the format of a file, and whether its keys differ from the delivery IDs.
 func shape(name string) (format string, otherKeys bool) {
 	switch {
 	case strings.HasPrefix(name, "mariadb-f2-"): // a key column was chosen
-		return codecs.FormatChange, false
+		return input.FormatChange, false
 	case strings.HasPrefix(name, "mariadb-f-"):
-		return codecs.FormatChange, true
+		return input.FormatChange, true
 	case strings.HasPrefix(name, "mariadb-h-"):
-		return codecs.FormatCloudEvents, true
+		return input.FormatCloudEvents, true
 	}
-	return codecs.FormatOutbox, false
+	return input.FormatOutbox, false
 }
 
 // tables returns the tables of expected.json that apply to a file, for each event order.

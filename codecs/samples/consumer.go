@@ -11,7 +11,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // splitKey parses a line that a console consumer printed with its key, "D-1<tab>{…}", optionally
@@ -40,7 +40,7 @@ func (r *Record) splitKey() {
 	if n := len(rest); n > 1 || n == 1 && printedHeaders.MatchString(rest[0]) {
 		for pair := range strings.SplitSeq(rest[0], ",") {
 			if name, value, ok := strings.Cut(pair, ":"); ok {
-				r.Headers = append(r.Headers, codecs.Header{Key: name, Value: []byte(value)})
+				r.Headers = append(r.Headers, input.Header{Key: name, Value: []byte(value)})
 			}
 		}
 		rest = rest[1:]
@@ -91,10 +91,10 @@ func content(v gjson.Result) []byte {
 }
 
 // headers reads [name, value, name, value], objects with key and value, or one object.
-func headers(list gjson.Result) []codecs.Header {
-	var all []codecs.Header
+func headers(list gjson.Result) []input.Header {
+	var all []input.Header
 	add := func(name, value gjson.Result) bool {
-		h := codecs.Header{Key: name.String()}
+		h := input.Header{Key: name.String()}
 		if value.Type != gjson.Null {
 			h.Value = content(value)
 		}

@@ -6,15 +6,16 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // AsWritten returns r as input for a decoder. A missing timestamp becomes the current time.
-func (r *Record) AsWritten() codecs.Record {
-	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: r.Time, Topic: r.Topic}
+func (r *Record) AsWritten() input.Record {
+	record := input.Record{Key: string(r.Key), Value: r.Value, Timestamp: r.Time, Topic: r.Topic}
 	if r.Headers != nil {
-		record.Headers = func() []codecs.Header { return r.Headers }
+		record.Headers = func() []input.Header { return r.Headers }
 	}
 	if record.Timestamp == 0 {
 		record.Timestamp = time.Now().Truncate(time.Millisecond).UnixNano()
@@ -27,8 +28,8 @@ func (r *Record) AsWritten() codecs.Record {
 type Feed struct {
 	Summary
 
-	decoder *codecs.Decoder
-	usage   *codecs.Usage
+	decoder *input.Decoder
+	usage   *input.Usage
 	trace   changeevent.Trace
 	// stamps are the last record timestamps, by hash of the delivery ID. One for the whole file
 	// would run minutes ahead of the clock, and one for each delivery needs memory without bound.
@@ -37,14 +38,14 @@ type Feed struct {
 }
 
 // NewFeed returns a feed that uses decoder.
-func NewFeed(decoder *codecs.Decoder) *Feed {
+func NewFeed(decoder *input.Decoder) *Feed {
 	f, _ := NewTopicFeed(decoder.ForSamples())
 	return f
 }
 
 // NewTopicFeed returns a feed for a caller that decodes records itself, with the returned decoder, and
 // passes the events to [Summary.Event].
-func NewTopicFeed(decoder *codecs.Decoder) (*Feed, *codecs.Decoder) {
+func NewTopicFeed(decoder *input.Decoder) (*Feed, *input.Decoder) {
 	f := &Feed{}
 	f.decoder, f.usage = decoder.Observed()
 	return f, f.decoder
@@ -52,12 +53,12 @@ func NewTopicFeed(decoder *codecs.Decoder) (*Feed, *codecs.Decoder) {
 
 // Decode decodes r. If its event time is the record timestamp and the file has none, r gets one
 // that is later than those of the delivery's previous lines.
-func (f *Feed) Decode(r *Record) (out codecs.Decoded) {
+func (f *Feed) Decode(r *Record) (out input.Decoded) {
 	record := r.AsWritten()
 	record.Trace = &f.trace
 	f.trace.Begin()
 	f.decoder.Decode(&record, &out)
-	if out.Outcome != codecs.IsEvent {
+	if out.Outcome != input.IsEvent {
 		return out
 	}
 	f.stamp(r, record.Timestamp, &out.Event)
@@ -66,7 +67,7 @@ func (f *Feed) Decode(r *Record) (out codecs.Decoded) {
 }
 
 // stamp gives r a record timestamp if it has none and e depends on it. now is the one that e was decoded with.
-func (f *Feed) stamp(r *Record, now int64, e *codecs.Event) {
+func (f *Feed) stamp(r *Record, now int64, e *model.Event) {
 	const step = int64(time.Millisecond)
 	timed, sequenced := e.OccurredAt == now, e.Sequence&^1 == now // as a change event without a log position is
 	if !timed {
@@ -89,15 +90,15 @@ func (f *Feed) stamp(r *Record, now int64, e *codecs.Event) {
 }
 
 // Rekey makes r a record of the input, whose key is the delivery ID. out is what Decode returned.
-func (f *Feed) Rekey(r *Record, out *codecs.Decoded) {
-	r.Headers = slices.Clip(r.Headers)                                                                                    // the events of one record share them
-	if f.decoder.ReadsKey() || len(r.Key) > 0 && out.Outcome == codecs.IsEvent && string(r.Key) != out.Event.DeliveryID { // a delete may have only a key
-		r.Headers = append(r.Headers, codecs.Header{Key: codecs.HeaderSampleKey, Value: r.Key})
+func (f *Feed) Rekey(r *Record, out *input.Decoded) {
+	r.Headers = slices.Clip(r.Headers)                                                                                   // the events of one record share them
+	if f.decoder.ReadsKey() || len(r.Key) > 0 && out.Outcome == input.IsEvent && string(r.Key) != out.Event.DeliveryID { // a delete may have only a key
+		r.Headers = append(r.Headers, input.Header{Key: input.HeaderSampleKey, Value: r.Key})
 	}
 	if f.decoder.ReadsTopic() {
-		r.Headers = append(r.Headers, codecs.Header{Key: codecs.HeaderSampleTopic, Value: []byte(r.Topic)})
+		r.Headers = append(r.Headers, input.Header{Key: input.HeaderSampleTopic, Value: []byte(r.Topic)})
 	}
-	if out.Outcome == codecs.IsEvent {
+	if out.Outcome == input.IsEvent {
 		r.Key = []byte(out.Event.DeliveryID)
 	} else if f.trace.Deletes && (r.Value == nil || string(r.Value) == "null") { // the input cannot tell that the tombstone has followed its delete, whose key has changed
 		r.Key, r.Headers = nil, nil

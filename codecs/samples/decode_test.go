@@ -6,14 +6,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 )
 
 func TestRecordTimesFollowTheLinesOfAFileWithoutTimestamps(t *testing.T) {
-	p, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: state, occurred_at: [at, $record]}"))
+	p, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: state, occurred_at: [at, $record]}"))
 	require.NoError(t, err)
-	decoder, err := p.NewDecoder(codecs.FormatAuto)
+	decoder, err := p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	const event = `{"id":1,"state":"CREATED"}`
 	for name, file := range map[string]string{

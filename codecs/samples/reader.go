@@ -8,7 +8,7 @@ import (
 	"math"
 	"os"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/humanize"
 )
 
@@ -22,8 +22,8 @@ type Record struct {
 	Value []byte // the event as JSON; the raw text if it is invalid
 	Time  int64  // timestamp of the record in Unix nanoseconds, 0 unless the file has it
 
-	Headers []codecs.Header // nil unless the file has headers
-	Topic   string          // "" unless the file has topics
+	Headers []input.Header // nil unless the file has headers
+	Topic   string         // "" unless the file has topics
 
 	Short   bool   // the row has fewer cells than its table has columns
 	TooLong bool   // the record exceeds MaxRecord, and Value is not set

@@ -12,14 +12,15 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 // Summary reports the outcomes of a file's records, with one line per reason. The zero value is
 // ready for use.
 type Summary struct {
-	rejected counts[codecs.Reason]
+	rejected counts[model.Reason]
 	unknown  counts[string] // statuses, by the name that was sent
 
 	repaired  counts[string] // optional fields, by name and action
@@ -53,7 +54,7 @@ func (m *counts[K]) add(key K, at Place, detail string) {
 }
 
 // Refuse records a rejected record and its reason.
-func (s *Summary) Refuse(reason codecs.Reason, at Place, detail string) {
+func (s *Summary) Refuse(reason model.Reason, at Place, detail string) {
 	s.rejected.add(reason, at, detail)
 }
 
@@ -68,9 +69,9 @@ func (s *Summary) Delivery(id string, at Place) {
 }
 
 // Event records the findings about an accepted event.
-func (s *Summary) Event(out *codecs.Decoded, at Place) {
+func (s *Summary) Event(out *input.Decoded, at Place) {
 	s.Delivery(out.Event.DeliveryID, at)
-	if sent := out.Event.RawStatus; out.Event.Status == codecs.Unknown && sent != "" && (s.unknown[sent] != nil || len(s.unknown) < maxUnknown) {
+	if sent := out.Event.RawStatus; out.Event.Status == model.Unknown && sent != "" && (s.unknown[sent] != nil || len(s.unknown) < maxUnknown) {
 		s.unknown.add(strings.Clone(sent), at, "")
 	}
 	for field, action := range out.Repairs.All() {
@@ -78,12 +79,12 @@ func (s *Summary) Event(out *codecs.Decoded, at Place) {
 	}
 }
 
-func whyRepaired(out *codecs.Decoded, field, action string) string {
+func whyRepaired(out *input.Decoded, field, action string) string {
 	switch isTime := field == "promised_by" || field == "starts_at" || field == "closed_at"; {
 	case isTime && action == "dropped":
 		return out.Detail
 	case isTime:
-		return fmt.Sprintf("it is more than %d days after the event time", codecs.MaxStartAhead/(24*time.Hour))
+		return fmt.Sprintf("it is more than %d days after the event time", model.MaxStartAhead/(24*time.Hour))
 	case action == "dropped":
 		return "it is not text or an integer; for a Debezium decimal, set decimal.handling.mode=string"
 	}
@@ -132,7 +133,7 @@ func (s *Summary) rejections() (all []string) {
 	for _, reason := range byCount(s.rejected) {
 		c := s.rejected[reason]
 		text := fmt.Sprintf("%s: %d, the first in %s: %s", reason, c.n, c.first, c.detail)
-		if reason == codecs.Future {
+		if reason == model.Future {
 			text += "; if these are local times, set zone in the profile. But zone never overrides a Z or an offset: " +
 				"if that is wrong, correct the producer, or use the record timestamps with occurred_at: $record"
 		}
@@ -148,7 +149,7 @@ func (s *Summary) unknownStatuses() (heading string, statuses []string) {
 		statuses = append(statuses, fmt.Sprintf("%q: %d, the first in %s", name, s.unknown[name].n, s.unknown[name].first))
 	}
 	return fmt.Sprintf("Unrecognized statuses are counted as %s (%d of them); map them in a profile (--profile, see profile propose):",
-		codecs.UnknownName, len(s.unknown)), statuses
+		model.UnknownName, len(s.unknown)), statuses
 }
 
 func (s *Summary) notes() (all []string) {

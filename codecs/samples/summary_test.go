@@ -6,15 +6,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
+	"deliverystat/model"
 )
 
 func TestTheSummarySaysWhyATimeWasRepaired(t *testing.T) {
-	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+	d, err := input.NewDecoder(input.FormatAuto, model.BuiltinLifecycle())
 	require.NoError(t, err)
-	var out codecs.Decoded
-	d.AnyKey().Decode(&codecs.Record{Value: []byte(
+	var out input.Decoded
+	d.AnyKey().Decode(&input.Record{Value: []byte(
 		`{"delivery_id":"D-1","status":"CREATED","occurred_at":"2026-12-24T01:00:00Z","promised_by":"2027-03-02","starts_at":"2027-03-01T00:00:00Z"}`,
 	)}, &out)
 	var summary samples.Summary

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"unsafe"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // projecting returns a transcoder that sets the leaves of p instead of writing the JSON of a record, and
 // validates the other fields. It is nil if no value of t can be projected.
-func (t *avroType) projecting(p *codecs.Projection) transcoder {
+func (t *avroType) projecting(p *input.Projection) transcoder {
 	if t == nil || t.kind != recordKind || t.depth > maxSelectedDepth {
 		return nil
 	}
@@ -40,7 +40,7 @@ func (t *avroType) projecting(p *codecs.Projection) transcoder {
 }
 
 // projectingField is projecting for a field of any type.
-func (t *avroType) projectingField(p *codecs.Projection) transcoder {
+func (t *avroType) projectingField(p *input.Projection) transcoder {
 	switch {
 	case t == nil:
 		return nil

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // A profile reads few fields of a company's event, and writing the others as JSON costs more than all
@@ -17,7 +17,7 @@ import (
 const maxSelectedDepth = 100
 
 // selecting returns a transcoder that omits the fields outside of s. It may be nil.
-func (t *avroType) selecting(s *codecs.Selection) transcoder {
+func (t *avroType) selecting(s *input.Selection) transcoder {
 	switch {
 	case t == nil || t.depth > maxSelectedDepth:
 		return nil

@@ -13,9 +13,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 const (
@@ -65,11 +66,11 @@ func selectionValues() []string {
 	}
 }
 
-func selectionDecoders(t testing.TB) (all []*codecs.Decoder) {
+func selectionDecoders(t testing.TB) (all []*input.Decoder) {
 	t.Helper()
-	native, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+	native, err := input.NewDecoder(input.FormatAuto, model.BuiltinLifecycle())
 	require.NoError(t, err)
-	decoders := []*codecs.Decoder{native}
+	decoders := []*input.Decoder{native}
 	const columns = "delivery_id: id, status: state, occurred_at: changed, store_id: shop, region: to.zone"
 	for _, event := range []string{
 		"{zone: UTC}", "{promised_by: due}", "{delivery_id: $key}", "{" + columns + "}",
@@ -89,9 +90,9 @@ func selectionDecoders(t testing.TB) (all []*codecs.Decoder) {
 		"{delivery_id: {join: [meta.id, shipment.id]}, status: shipment.state.code, zone: Asia/Seoul, " +
 			"occurred_at: {date: shipment.state.day, time: shipment.state.clock}, only: {shipment.paid: [true]}}",
 	} {
-		profile, err := codecs.ParseProfile([]byte("name: test\nevent: " + event))
+		profile, err := input.ParseProfile([]byte("name: test\nevent: " + event))
 		require.NoError(t, err, event)
-		d, err := profile.NewSourceDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+		d, err := profile.NewSourceDecoder(input.FormatAuto, model.BuiltinLifecycle())
 		require.NoError(t, err)
 		decoders = append(decoders, d)
 	}
@@ -217,7 +218,7 @@ func mutate(random *rand.Rand, v any) {
 
 // compareSelections writes text as Avro, changed by seed unless that is 0, and requires that each fast path of
 // each decoder has the outcome of the whole value. It counts the events that each path has decoded.
-func compareSelections(t *testing.T, decoders []*codecs.Decoder, text string, seed uint64, events map[string]int) {
+func compareSelections(t *testing.T, decoders []*input.Decoder, text string, seed uint64, events map[string]int) {
 	t.Helper()
 	var v any
 	if json.Unmarshal([]byte(text), &v) != nil {
@@ -242,8 +243,8 @@ func compareSelections(t *testing.T, decoders []*codecs.Decoder, text string, se
 	r := compiled.(*avroReader)
 	whole, wholeErr := r.decode(w.payload)
 	for i, d := range decoders {
-		var got codecs.Decoded
-		var record codecs.Record
+		var got input.Decoded
+		var record input.Record
 		projector := d.Projector()
 		selected := func() (ok bool) {
 			record.Value, ok = r.root.selecting(d.Selection()).transcode(w.payload)
@@ -266,21 +267,21 @@ func compareSelections(t *testing.T, decoders []*codecs.Decoder, text string, se
 			},
 		} {
 			var gotZoneless, wantZoneless bool
-			if record = (codecs.Record{Key: "D-1", Timestamp: 1798120803e9, Zoneless: &gotZoneless}); !decode() {
+			if record = (input.Record{Key: "D-1", Timestamp: 1798120803e9, Zoneless: &gotZoneless}); !decode() {
 				continue
 			}
 			require.NoError(t, wholeErr, "%s %q", schema, w.payload)
-			if got.Outcome == codecs.IsEvent && (path != "selected" || len(record.Value) < len(whole)) {
+			if got.Outcome == input.IsEvent && (path != "selected" || len(record.Value) < len(whole)) {
 				events[path]++
 			}
-			var want []codecs.Decoded
-			var one codecs.Decoded
+			var want []input.Decoded
+			var one input.Decoded
 			record.Value, record.Zoneless = whole, &wantZoneless
-			d.DecodeAll(&record, &one, func(e codecs.Element) {
+			d.DecodeAll(&record, &one, func(e input.Element) {
 				require.Equal(t, -1, e.Index)
 				want = append(want, one)
 			})
-			require.Equal(t, want, []codecs.Decoded{got}, "decoder %d, %s: %s", i, path, whole)
+			require.Equal(t, want, []input.Decoded{got}, "decoder %d, %s: %s", i, path, whole)
 			require.Equal(t, wantZoneless, gotZoneless)
 		}
 	}
@@ -310,9 +311,9 @@ func FuzzSelection(f *testing.F) {
 	})
 }
 
-func nativeSelection(t testing.TB) *codecs.Selection {
+func nativeSelection(t testing.TB) *input.Selection {
 	t.Helper()
-	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+	d, err := input.NewDecoder(input.FormatAuto, model.BuiltinLifecycle())
 	require.NoError(t, err)
 	return d.Selection()
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
 )
 
@@ -35,17 +35,17 @@ func TestAUnionOfRecordsNamesItsBranch(t *testing.T) {
 		require.Equal(t, want, got, detail)
 	}
 
-	profile, err := codecs.ParseProfile([]byte(`{name: steps, event: {delivery_id: id, status: step.\@type, occurred_at: $record}}`))
+	profile, err := input.ParseProfile([]byte(`{name: steps, event: {delivery_id: id, status: step.\@type, occurred_at: $record}}`))
 	require.NoError(t, err)
-	decoder, err := profile.NewDecoder(codecs.FormatAuto)
+	decoder, err := profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	record := &kafka.Record{Topic: "orders", Value: frame(2, []byte("\x02a\x02\x02w\x00"))}
-	var selected codecs.Record
+	var selected input.Record
 	require.True(t, r.Selector(decoder.Selection())(record, &selected))
 	require.JSONEq(t, `{"id":"a","step":{"@type":"shop.Packed"}}`, string(selected.Value))
-	var root codecs.Projection
+	var root input.Projection
 	leaf := root.Add("step").Add("@type")
-	require.True(t, r.Projector(&root)(record, new(codecs.Record)))
+	require.True(t, r.Projector(&root)(record, new(input.Record)))
 	require.Equal(t, "shop.Packed", leaf.Value.Text)
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Any bytes after a frame are either converted to JSON or rejected with a reason.
@@ -33,7 +33,7 @@ func FuzzOpen(f *testing.F) {
 		switch {
 		case opened == string(value): // it was JSON
 		case reason != "":
-			require.Equal(t, codecs.Unreadable, reason, detail)
+			require.Equal(t, model.Unreadable, reason, detail)
 		default:
 			require.True(t, gjson.Valid(opened), opened)
 		}

@@ -3,9 +3,10 @@ package schemas
 import (
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // needsKey reports whether the key can change what a record means. One random binary key in 256
@@ -19,19 +20,19 @@ func (r *Registry) needsKey(record *kafka.Record) (needed bool) {
 	if value.reason != "" {
 		return false
 	}
-	keyless := codecs.Record{Value: value.text, Topic: record.Topic, Timestamp: record.Timestamp.UnixNano(), Headers: func() []codecs.Header {
-		headers := make([]codecs.Header, len(record.Headers))
+	keyless := input.Record{Value: value.text, Topic: record.Topic, Timestamp: record.Timestamp.UnixNano(), Headers: func() []input.Header {
+		headers := make([]input.Header, len(record.Headers))
 		for i, h := range record.Headers {
-			headers[i] = codecs.Header{Key: string(h.Key), Value: h.Value}
+			headers[i] = input.Header{Key: string(h.Key), Value: h.Value}
 		}
 		return headers
 	}}
 	keyless.Trace = &changeevent.Trace{}
-	var d codecs.Decoded
-	decoder.DecodeAll(&keyless, &d, func(e codecs.Element) {
+	var d input.Decoded
+	decoder.DecodeAll(&keyless, &d, func(e input.Element) {
 		// The key names a deleted row, and tells which of its columns are real. Otherwise it supplies only the delivery ID.
 		needed = needed || d.Event.Correction.FromStream() || keyless.Trace.Deletes && !decoder.IgnoresDeletes()
-		if !needed && d.Reason == codecs.MissingField {
+		if !needed && d.Reason == model.MissingField {
 			one := keyless
 			one.Value = e.Value()
 			_, hasID := decoder.DeliveryIDOf(&one)

@@ -9,9 +9,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/schemas"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 func TestOnlyAKeyThatMayHoldTheIDIsWaitedFor(t *testing.T) {
@@ -19,13 +20,13 @@ func TestOnlyAKeyThatMayHoldTheIDIsWaitedFor(t *testing.T) {
 	t.Cleanup(server.Close)
 	client, err := sr.NewClient(sr.URLs(server.URL))
 	require.NoError(t, err)
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+	decoder, err := input.NewDecoder(input.FormatAuto, model.BuiltinLifecycle())
 	require.NoError(t, err)
-	profile, err := codecs.ParseProfile([]byte("name: table\nevent: {deleted: remove}"))
+	profile, err := input.ParseProfile([]byte("name: table\nevent: {deleted: remove}"))
 	require.NoError(t, err)
-	table, err := profile.NewDecoder(codecs.FormatAuto)
+	table, err := profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
-	r := schemas.New(schemas.Options{Client: client, Logger: slog.New(slog.DiscardHandler), Decoders: map[string]*codecs.Decoder{"orders": decoder.AnyKey(), "table": table.AnyKey()}})
+	r := schemas.New(schemas.Options{Client: client, Logger: slog.New(slog.DiscardHandler), Decoders: map[string]*input.Decoder{"orders": decoder.AnyKey(), "table": table.AnyKey()}})
 	deleted := `{"op":"d","before":{"delivery_id":"pending","status":"CREATED"},"source":{"ts_ms":1790000000000}}`
 	require.NotNil(t, r.Missing(&kafka.Record{Topic: "table", Key: frame(7, []byte{1}), Value: []byte(deleted)}), "only the key shows whether that ID is real")
 	for value, waits := range map[string]bool{

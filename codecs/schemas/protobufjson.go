@@ -85,7 +85,7 @@ func hasKinds(fields protoreflect.FieldDescriptors, kinds ...protoreflect.Kind) 
 }
 
 // unsentDefault returns the default of a field if it may mean "not sent": see
-// [codecs.Record.MarksDefaults]. It is marked rather than omitted, because 0 can be a status but
+// [input.Record.MarksDefaults]. It is marked rather than omitted, because 0 can be a status but
 // must not overwrite an attribute.
 func unsentDefault(field protoreflect.FieldDescriptor) (text string, marked bool) {
 	switch field.Kind() {

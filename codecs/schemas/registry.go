@@ -18,9 +18,10 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 	"golang.org/x/sync/singleflight"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // Options configure a Registry.
@@ -30,7 +31,7 @@ type Options struct {
 	Sources []string // topics whose records are decoded
 	// Decoders are those of the sources, by topic. With one, a record waits for the schema of its
 	// key only if its value has no delivery ID.
-	Decoders map[string]*codecs.Decoder
+	Decoders map[string]*input.Decoder
 	Logger   *slog.Logger
 	// Registerer gets the metrics; it may be nil.
 	Registerer prometheus.Registerer
@@ -78,7 +79,7 @@ func New(o Options) *Registry {
 }
 
 // Open is OpenRecord for a record without topic and headers.
-func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason codecs.Reason, detail string) {
+func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason model.Reason, detail string) {
 	record := &kafka.Record{Key: key, Value: value}
 	v := r.open(record, valuePart)
 	return r.openKey(record), v.text, v.reason, v.detail
@@ -87,7 +88,7 @@ func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason co
 // OpenRecord sets the key and value of to, converted to JSON if they have a schema. It returns a
 // rejection reason if the value cannot be decoded. An undecodable key is left unchanged, because
 // most sources do not need it and a number can look like a frame. Call Missing first.
-func (r *Registry) OpenRecord(record *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
+func (r *Registry) OpenRecord(record *kafka.Record, to *input.Record) (reason model.Reason, detail string) {
 	v := r.open(record, valuePart)
 	to.Key, to.Value, to.MarksDefaults = string(r.openKey(record)), v.text, v.protobuf
 	return v.reason, v.detail
@@ -104,7 +105,7 @@ func (r *Registry) openKey(record *kafka.Record) []byte {
 type opened struct {
 	text     []byte
 	protobuf bool
-	reason   codecs.Reason
+	reason   model.Reason
 	detail   string
 }
 
@@ -128,14 +129,14 @@ func (r *Registry) open(record *kafka.Record, p part) opened {
 
 func (r *Registry) read(f frame) opened {
 	if f.problem != "" {
-		return opened{reason: codecs.UnknownSchema, detail: f.problem}
+		return opened{reason: model.UnknownSchema, detail: f.problem}
 	}
 	s := r.cached(f.ref)
 	if s == nil {
-		return opened{reason: codecs.UnknownSchema, detail: fmt.Sprintf("schema %s was not requested", f.ref)} // Missing was not waited for
+		return opened{reason: model.UnknownSchema, detail: fmt.Sprintf("schema %s was not requested", f.ref)} // Missing was not waited for
 	}
 	if s.problem != "" {
-		return opened{reason: codecs.UnknownSchema, detail: s.problem}
+		return opened{reason: model.UnknownSchema, detail: s.problem}
 	}
 	var text []byte
 	var err error
@@ -146,7 +147,7 @@ func (r *Registry) read(f frame) opened {
 		text, err = s.reader.read(f.payload)
 	}
 	if err != nil {
-		return opened{reason: codecs.Unreadable, detail: fmt.Sprintf("value does not match schema %s: %.500v", f.ref, err)}
+		return opened{reason: model.Unreadable, detail: fmt.Sprintf("value does not match schema %s: %.500v", f.ref, err)}
 	}
 	return opened{text: text, protobuf: protobuf}
 }

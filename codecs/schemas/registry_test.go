@@ -26,10 +26,10 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/dynamicpb"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/schemas"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // frame returns payload as Confluent's serializers send it.
@@ -54,7 +54,7 @@ func fake(t *testing.T) *srfake.Registry {
 }
 
 // open opens a record as the runtime and a source do together.
-func open(t *testing.T, r *schemas.Registry, key, value []byte) (openKey, openValue string, reason codecs.Reason, detail string) {
+func open(t *testing.T, r *schemas.Registry, key, value []byte) (openKey, openValue string, reason model.Reason, detail string) {
 	t.Helper()
 	record := &kafka.Record{Topic: "orders", Partition: 3, Offset: 812, Key: key, Value: value}
 	for wait := r.Missing(record); wait != nil; wait = r.Missing(record) {
@@ -153,7 +153,7 @@ func TestReferences(t *testing.T) {
 		return false
 	})
 	_, _, reason, detail = open(t, r, nil, frame(4, []byte{0}))
-	require.Equal(t, codecs.UnknownSchema, reason)
+	require.Equal(t, model.UnknownSchema, reason)
 	require.Contains(t, detail, "schema 4 references a schema that is not in the registry")
 }
 
@@ -202,7 +202,7 @@ func TestProtobufAsJSON(t *testing.T) {
 
 	for _, payload := range [][]byte{{}, {2, 18}, {0, 0xff}, {2}} {
 		_, _, reason, detail := open(t, r, nil, frame(2, payload))
-		require.Equal(t, codecs.Unreadable, reason)
+		require.Equal(t, model.Unreadable, reason)
 		require.Contains(t, detail, "value does not match schema 2: ")
 	}
 }
@@ -218,7 +218,7 @@ func TestUnframedValuesPassAndInvalidOnesAreRejected(t *testing.T) {
 	for name, c := range map[string]struct {
 		value  []byte
 		want   string
-		reason codecs.Reason
+		reason model.Reason
 		detail string
 	}{
 		"plain JSON":                   {value: []byte(`{"a":1}`), want: `{"a":1}`},
@@ -226,13 +226,13 @@ func TestUnframedValuesPassAndInvalidOnesAreRejected(t *testing.T) {
 		"JSON with a frame":            {value: frame(4711, []byte(`{"a":1}`)), want: string(frame(4711, []byte(`{"a":1}`)))},
 		"bytes, as Confluent's client": {value: frame(8, []byte(`{"a":1]`)), want: `{"a":1]`},
 		"bytes with their length":      {value: frame(8, []byte("\x0e{\"a\":1}")), want: `{"a":1}`},
-		"unknown":                      {frame(4711, []byte{1}), "", codecs.UnknownSchema, "schema 4711 was not found in the registry: it was deleted, the producer uses a different registry, or this user may not read its subject"},
-		"an ID of 8 bytes":             {[]byte("\x00\x00\x00\x00\x00\x00\x00\x00\x07\x02x"), "", codecs.UnknownSchema, "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"},
-		"too few bytes":                {frame(7, []byte{8, 'x'}), "", codecs.Unreadable, "value does not match schema 7: "},
-		"too many bytes":               {frame(7, []byte{2, 'x', 'y', 'z'}), "", codecs.Unreadable, "value does not match schema 7: 2 trailing bytes"},
-		"not UTF-8":                    {frame(7, []byte{2, 0xff}), "", codecs.Unreadable, "value does not match schema 7: a string is not valid UTF-8"},
-		"no JSON for a JSON schema":    {frame(9, []byte("x")), "", codecs.Unreadable, "value does not match schema 9: it is a JSON schema, but the value is not JSON"},
-		"a schema that is none":        {frame(10, []byte{0}), "", codecs.UnknownSchema, "schema 10 cannot be used: "},
+		"unknown":                      {frame(4711, []byte{1}), "", model.UnknownSchema, "schema 4711 was not found in the registry: it was deleted, the producer uses a different registry, or this user may not read its subject"},
+		"an ID of 8 bytes":             {[]byte("\x00\x00\x00\x00\x00\x00\x00\x00\x07\x02x"), "", model.UnknownSchema, "schema 0 does not exist: Apicurio's own converters write 8-byte IDs unless configured with apicurio.registry.as-confluent=true"},
+		"too few bytes":                {frame(7, []byte{8, 'x'}), "", model.Unreadable, "value does not match schema 7: "},
+		"too many bytes":               {frame(7, []byte{2, 'x', 'y', 'z'}), "", model.Unreadable, "value does not match schema 7: 2 trailing bytes"},
+		"not UTF-8":                    {frame(7, []byte{2, 0xff}), "", model.Unreadable, "value does not match schema 7: a string is not valid UTF-8"},
+		"no JSON for a JSON schema":    {frame(9, []byte("x")), "", model.Unreadable, "value does not match schema 9: it is a JSON schema, but the value is not JSON"},
+		"a schema that is none":        {frame(10, []byte{0}), "", model.UnknownSchema, "schema 10 cannot be used: "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, value, reason, detail := open(t, r, nil, c.value)
@@ -377,6 +377,6 @@ func TestASmallRecordStaysSmall(t *testing.T) {
 		4: append([]byte{0}, bytes.Repeat([]byte{0x0a, 0}, n)...),
 	} {
 		_, _, reason, detail := open(t, r, nil, frame(id, payload))
-		require.Equal(t, codecs.Unreadable, reason, "%d: %s", id, detail)
+		require.Equal(t, model.Unreadable, reason, "%d: %s", id, detail)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 func TestPromisedAndStartTimes(t *testing.T) {
@@ -30,9 +30,9 @@ func TestPromisedAndStartTimes(t *testing.T) {
 		return frame(1, encode(t, inAvro, map[string]any{"delivery_id": "D-1", "status": "CREATED", "occurred_at": at.Unix(), "promised_by": promise, "starts_at": start}))
 	}
 	r := serving(t, map[string]any{"/schemas/ids/1": map[string]any{"schema": inAvro}, "/schemas/ids/2": protobuf(inProtobuf)})
-	p, err := codecs.ParseProfile([]byte("name: p\nevent: {zone: Asia/Seoul}"))
+	p, err := input.ParseProfile([]byte("name: p\nevent: {zone: Asia/Seoul}"))
 	require.NoError(t, err)
-	d, err := p.NewDecoder(codecs.FormatAuto)
+	d, err := p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 
 	both := [2]int64{day.Add(15*time.Hour - time.Millisecond).UnixNano(), start.UnixNano()}
@@ -47,9 +47,9 @@ func TestPromisedAndStartTimes(t *testing.T) {
 	} {
 		_, value, reason, detail := open(t, r, nil, c.value)
 		require.Empty(t, reason, detail)
-		var out codecs.Decoded
-		d.AnyKey().Decode(&codecs.Record{Value: []byte(value), MarksDefaults: true}, &out)
-		require.Equal(t, codecs.IsEvent, out.Outcome, out.Detail)
+		var out input.Decoded
+		d.AnyKey().Decode(&input.Record{Value: []byte(value), MarksDefaults: true}, &out)
+		require.Equal(t, input.IsEvent, out.Outcome, out.Detail)
 		require.Equal(t, c.want, [2]int64{out.Event.PromisedBy, out.Event.StartsAt}, value)
 		require.Zero(t, out.Repairs, value)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/schemas"
 	"deliverystat/kafka"
 )
@@ -64,16 +64,16 @@ func BenchmarkSource(b *testing.B) {
 	r := schemas.New(schemas.Options{Client: client, Logger: slog.New(slog.DiscardHandler)})
 	record := &kafka.Record{Topic: "orders", Key: []byte("O-42"), Value: frame(1, payload)}
 	r.Missing(record)(b.Context())
-	profile, err := codecs.ParseProfile([]byte("name: nested\nevent: {delivery_id: Shipment.ID, status: Shipment.State.Code, occurred_at: Shipment.State.At, " +
+	profile, err := input.ParseProfile([]byte("name: nested\nevent: {delivery_id: Shipment.ID, status: Shipment.State.Code, occurred_at: Shipment.State.At, " +
 		"sequence: Meta.Version, event_id: Meta.ID, order_id: Order.Number, store_id: Order.Merchant.ID, region: Shipment.To.ID, service: Shipment.Product}"))
 	require.NoError(b, err)
-	d, err := profile.NewDecoder(codecs.FormatAuto)
+	d, err := profile.NewDecoder(input.FormatAuto)
 	require.NoError(b, err)
 	d = d.AnyKey()
 
-	var in codecs.Record
+	var in input.Record
 	r.OpenRecord(record, &in)
-	var out codecs.Decoded
+	var out input.Decoded
 	projector := d.Projector()
 	text, selector, project := in.Value, r.Selector(d.Selection()), r.Projector(projector.Projection())
 	other := bytes.Replace(text, []byte(`"To":`), []byte(`"To": `), 1) // it differs near the end, which is the worst case
@@ -87,7 +87,7 @@ func BenchmarkSource(b *testing.B) {
 	} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
-			in.Value, out = nil, codecs.Decoded{}
+			in.Value, out = nil, input.Decoded{}
 			for b.Loop() {
 				decode()
 			}
@@ -105,7 +105,7 @@ func TestProjectorReadsEachRecordWithItsOwnSchema(t *testing.T) {
 	client, err := sr.NewClient(sr.URLs(server.URL()))
 	require.NoError(t, err)
 	r := schemas.New(schemas.Options{Client: client, Logger: slog.New(slog.DiscardHandler)})
-	var root codecs.Projection
+	var root input.Projection
 	leaf := root.Add("id")
 	project, payload, got := r.Projector(&root), []byte("\x02a\x02b"), ""
 	for _, value := range [][]byte{frame(1, payload), frame(1, payload), frame(2, payload), frame(1, payload)} {
@@ -113,7 +113,7 @@ func TestProjectorReadsEachRecordWithItsOwnSchema(t *testing.T) {
 		if wait := r.Missing(record); wait != nil {
 			wait(t.Context())
 		}
-		require.True(t, project(record, new(codecs.Record)))
+		require.True(t, project(record, new(input.Record)))
 		got += leaf.Value.Text
 	}
 	require.Equal(t, "aaba", got)

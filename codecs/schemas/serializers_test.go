@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/schemas"
 	"deliverystat/kafka"
 )
@@ -46,17 +46,17 @@ func event(t *testing.T, r *schemas.Registry, profile string, record *kafka.Reco
 		wait(t.Context())
 		require.NoError(t, t.Context().Err())
 	}
-	var opened codecs.Record
+	var opened input.Record
 	if reason, detail := r.OpenRecord(record, &opened); reason != "" {
 		return string(reason) + ": " + detail
 	}
-	p, err := codecs.ParseProfile([]byte("name: p\nextends: built-in\n" + profile))
+	p, err := input.ParseProfile([]byte("name: p\nextends: built-in\n" + profile))
 	require.NoError(t, err)
-	d, err := p.NewDecoder(codecs.FormatAuto)
+	d, err := p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
-	var out codecs.Decoded
+	var out input.Decoded
 	d.AnyKey().Decode(&opened, &out)
-	require.Equal(t, codecs.IsEvent, out.Outcome, "%s: %s", opened.Value, out.Detail)
+	require.Equal(t, input.IsEvent, out.Outcome, "%s: %s", opened.Value, out.Detail)
 	require.Zero(t, out.Repairs, string(opened.Value))
 	return fmt.Sprintf("%s %s %d %v", out.Event.DeliveryID, p.Lifecycle().Name(out.Event.Status), out.Event.OccurredAt/1e9, out.Event.Attributes[:3])
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/packed"
 )
 
@@ -33,7 +33,7 @@ type Buckets struct {
 }
 
 // Add counts n more closings.
-func (b *Buckets) Add(bucket int64, status codecs.Status, n int64) {
+func (b *Buckets) Add(bucket int64, status model.Status, n int64) {
 	key := bucket<<statusBits | int64(status)
 	i, found := slices.BinarySearchFunc(b.entries, key, func(e entry, key int64) int { return cmp.Compare(e.key, key) })
 	switch {
@@ -69,7 +69,7 @@ func (b *Buckets) touch(bucket int64) {
 
 // Cut ends the epoch and appends the rows of scope: all if full, or else those that changed in it,
 // including emptied ones. The rows depend only on the entries, so a recount gives the same ones.
-func (b *Buckets) Cut(out []codecs.ScopeCounts, scope string, full bool) []codecs.ScopeCounts {
+func (b *Buckets) Cut(out []model.ScopeCounts, scope string, full bool) []model.ScopeCounts {
 	if !full && len(b.changed) == 0 {
 		return out
 	}
@@ -81,15 +81,15 @@ func (b *Buckets) Cut(out []codecs.ScopeCounts, scope string, full bool) []codec
 			send[bucket%int64(rows)] = true
 		}
 	}
-	counts := make([][]codecs.StatusCount, len(send))
+	counts := make([][]model.StatusCount, len(send))
 	for _, e := range b.entries {
 		if row := e.bucket() % int64(rows); send[row] {
-			counts[row] = append(counts[row], codecs.StatusCount{Status: strconv.Itoa(len(counts[row])), Live: e.key, Closed: e.n})
+			counts[row] = append(counts[row], model.StatusCount{Status: strconv.Itoa(len(counts[row])), Live: e.key, Closed: e.n})
 		}
 	}
 	for row := range send {
 		if send[row] && (!full || counts[row] != nil) {
-			out = append(out, codecs.ScopeCounts{Scope: Marker + strconv.Itoa(row) + "/" + scope, Counts: counts[row]})
+			out = append(out, model.ScopeCounts{Scope: Marker + strconv.Itoa(row) + "/" + scope, Counts: counts[row]})
 		}
 	}
 	b.rows, b.changed = rows, nil

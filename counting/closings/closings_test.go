@@ -6,12 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
+	"deliverystat/model"
 )
 
 func layout(window time.Duration) *closings.Layout {
-	return closings.NewLayout(codecs.BuiltinLifecycle(), window, 0)
+	return closings.NewLayout(model.BuiltinLifecycle(), window, 0)
 }
 
 func TestTheWindowStartsAtTheNextStep(t *testing.T) {
@@ -19,11 +19,11 @@ func TestTheWindowStartsAtTheNextStep(t *testing.T) {
 	for window, step := range map[time.Duration]time.Duration{
 		720 * time.Hour: 15 * time.Minute, 24 * time.Hour: 15 * time.Minute, 23 * time.Hour: 5 * time.Minute, time.Hour: 15 * time.Second,
 	} {
-		require.Equal(t, noon-int64(window), layout(window).Since(noon, codecs.None))
-		require.Equal(t, noon-int64(window-step), layout(window).Since(noon+1, codecs.None))
+		require.Equal(t, noon-int64(window), layout(window).Since(noon, model.None))
+		require.Equal(t, noon-int64(window-step), layout(window).Since(noon+1, model.None))
 	}
 	require.Equal(t, noon-int64(45*time.Minute), layout(24*time.Hour).Since(noon, noon-int64(time.Hour)), "the lateness was raised")
-	require.EqualValues(t, codecs.None, layout(time.Hour).Since(codecs.None, codecs.None))
+	require.EqualValues(t, model.None, layout(time.Hour).Since(model.None, model.None))
 }
 
 func TestALayoutIsSharedOnlyByAllPartitions(t *testing.T) {
@@ -35,13 +35,13 @@ func TestALayoutIsSharedOnlyByAllPartitions(t *testing.T) {
 
 // Stored tables have this form.
 func TestTheStoredForm(t *testing.T) {
-	require.Equal(t, codecs.ScopeCounts{Scope: "~", Counts: []codecs.StatusCount{
+	require.Equal(t, model.ScopeCounts{Scope: "~", Counts: []model.StatusCount{
 		{Status: "86400000000000,900000000000,0,,,,,,,,DELIVERED,CANCELLED,RETURNED,FAILED,ABANDONED", Live: 1},
 	}}, layout(24*time.Hour).Marker())
 	var b closings.Buckets
 	b.Add(1000, 7, 3)
-	require.Equal(t, []codecs.ScopeCounts{
-		{Scope: "~0/region=a/b", Counts: []codecs.StatusCount{{Status: "0", Live: 256_007, Closed: 3}}},
+	require.Equal(t, []model.ScopeCounts{
+		{Scope: "~0/region=a/b", Counts: []model.StatusCount{{Status: "0", Live: 256_007, Closed: 3}}},
 	}, b.Cut(nil, "region=a/b", true))
 }
 
@@ -51,10 +51,10 @@ func FuzzReservedScopes(f *testing.F) {
 	f.Add("1,1,1", "~1/", int64(255))
 	f.Fuzz(func(t *testing.T, marker, name string, key int64) {
 		var x closings.Index
-		scope, _ := x.Set(0, name, []codecs.StatusCount{{Live: key, Closed: 1}})
-		if l := closings.Shared([]codecs.StatusCount{{Status: marker, Live: 1}}, 1); l != nil {
+		scope, _ := x.Set(0, name, []model.StatusCount{{Live: key, Closed: 1}})
+		if l := closings.Shared([]model.StatusCount{{Status: marker, Live: 1}}, 1); l != nil {
 			require.Equal(t, l, closings.Shared(l.Marker().Counts, 1))
-			got := x.Narrow(l, codecs.ScopeCounts{Scope: scope, Counts: []codecs.StatusCount{{Status: "CREATED", Live: 2}}}, l.Since(key, codecs.None))
+			got := x.Narrow(l, model.ScopeCounts{Scope: scope, Counts: []model.StatusCount{{Status: "CREATED", Live: 2}}}, l.Since(key, model.None))
 			require.EqualValues(t, 2, got.Counts[0].Live)
 		}
 	})

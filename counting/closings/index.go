@@ -10,7 +10,7 @@ import (
 
 	"github.com/tidwall/btree"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/packed"
 )
 
@@ -50,7 +50,7 @@ func (p partitionRows) rows() iter.Seq2[uint64, string] {
 }
 
 // with returns p with one row replaced, or "" if no row is left.
-func (p partitionRows) with(partition int32, number uint64, counts []codecs.StatusCount) partitionRows {
+func (p partitionRows) with(partition int32, number uint64, counts []model.StatusCount) partitionRows {
 	b := binary.AppendUvarint(make([]byte, 0, 256), uint64(partition))
 	empty := len(b)
 	for other, entries := range p.rows() {
@@ -84,7 +84,7 @@ func (p partitionRows) count(closed []int64, first int64) {
 
 // Set replaces a partition's contribution to the reserved scope name. It returns the scope that the
 // closings belong to, or false if name is not a row of buckets.
-func (x *Index) Set(partition int32, name string, counts []codecs.StatusCount) (scope string, ok bool) {
+func (x *Index) Set(partition int32, name string, counts []model.StatusCount) (scope string, ok bool) {
 	name, reserved := strings.CutPrefix(name, Marker)
 	digits, scope, found := strings.Cut(name, "/")
 	number, err := strconv.ParseUint(digits, 10, 32)
@@ -118,8 +118,8 @@ func (x *Index) Snapshot() *Index {
 
 // Narrow returns the counts of a scope with only the closings from since on, which must be the
 // start of a bucket within the window.
-func (x *Index) Narrow(l *Layout, sc codecs.ScopeCounts, since int64) codecs.ScopeCounts {
-	if !slices.ContainsFunc(sc.Counts, func(c codecs.StatusCount) bool { return c.Closed != 0 }) {
+func (x *Index) Narrow(l *Layout, sc model.ScopeCounts, since int64) model.ScopeCounts {
+	if !slices.ContainsFunc(sc.Counts, func(c model.StatusCount) bool { return c.Closed != 0 }) {
 		return sc
 	}
 	closed, first := make([]int64, len(l.statuses)), l.Bucket(since)
@@ -133,6 +133,6 @@ func (x *Index) Narrow(l *Layout, sc codecs.ScopeCounts, since int64) codecs.Sco
 			counts[i].Closed = closed[status]
 		}
 	}
-	sc.Counts = slices.DeleteFunc(counts, func(c codecs.StatusCount) bool { return c.Live == 0 && c.Closed == 0 })
+	sc.Counts = slices.DeleteFunc(counts, func(c model.StatusCount) bool { return c.Live == 0 && c.Closed == 0 })
 	return sc
 }

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func liveHeap() float64 {
@@ -26,7 +26,7 @@ func TestAClosingOfAStoreNeedsLessThanEightBytes(t *testing.T) {
 	testtier.Slow(t)
 	const stores, closingsEach, partitions = 1000, 200, 12
 	l, random := layout(24*time.Hour), rand.New(rand.NewPCG(1, 2))
-	delivered, _ := codecs.BuiltinLifecycle().Lookup("DELIVERED")
+	delivered, _ := model.BuiltinLifecycle().Lookup("DELIVERED")
 	midnight := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC).UnixNano()
 	noon := midnight + int64(12*time.Hour)
 	afternoon := make([]int64, stores)
@@ -48,7 +48,7 @@ func TestAClosingOfAStoreNeedsLessThanEightBytes(t *testing.T) {
 	t.Logf("%.1f bytes per closing", each)
 	require.Less(t, each, 8.0)
 	for store, want := range afternoon {
-		day := codecs.ScopeCounts{Scope: fmt.Sprint("store_id=", store), Counts: []codecs.StatusCount{{Status: "DELIVERED", Closed: closingsEach}}}
-		require.Equal(t, []codecs.StatusCount{{Status: "DELIVERED", Closed: want}}, x.Narrow(l, day, noon).Counts)
+		day := model.ScopeCounts{Scope: fmt.Sprint("store_id=", store), Counts: []model.StatusCount{{Status: "DELIVERED", Closed: closingsEach}}}
+		require.Equal(t, []model.StatusCount{{Status: "DELIVERED", Closed: want}}, x.Narrow(l, day, noon).Counts)
 	}
 }

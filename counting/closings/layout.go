@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Marker is the reserved scope by which a partition announces that it counts in buckets.
@@ -25,10 +25,10 @@ type Layout struct {
 }
 
 // NewLayout returns the layout for an allowed lateness and a terminal skew.
-func NewLayout(lifecycle *codecs.Lifecycle, window, skew time.Duration) *Layout {
+func NewLayout(lifecycle *model.Lifecycle, window, skew time.Duration) *Layout {
 	l := &Layout{Window: window, Step: stepOf(window), skew: skew, statuses: make([]string, lifecycle.Len())}
 	for i := range l.statuses {
-		if s := codecs.Status(i); lifecycle.Terminal(s) {
+		if s := model.Status(i); lifecycle.Terminal(s) {
 			l.statuses[i] = lifecycle.Name(s)
 		}
 	}
@@ -50,14 +50,14 @@ func stepOf(window time.Duration) time.Duration {
 }
 
 // Marker returns the scope that each full tally contains.
-func (l *Layout) Marker() codecs.ScopeCounts {
+func (l *Layout) Marker() model.ScopeCounts {
 	text := fmt.Sprintf("%d,%d,%d,%s", l.Window, l.Step, l.skew, strings.Join(l.statuses, ","))
-	return codecs.ScopeCounts{Scope: Marker, Counts: []codecs.StatusCount{{Status: text, Live: 1}}}
+	return model.ScopeCounts{Scope: Marker, Counts: []model.StatusCount{{Status: text, Live: 1}}}
 }
 
 // Shared returns the layout of all partitions, given the total of the scope Marker. It returns
 // nil if one of them has no buckets, or another layout.
-func Shared(total []codecs.StatusCount, partitions int) *Layout {
+func Shared(total []model.StatusCount, partitions int) *Layout {
 	if len(total) != 1 || total[0].Live != int64(partitions) {
 		return nil
 	}
@@ -89,14 +89,14 @@ func (l *Layout) First(streamTime int64) int64 {
 }
 
 // Since returns the start of the window, given the greatest stream time and eviction watermark of
-// all partitions; codecs.None before the first event. The watermark matters only after the allowed
+// all partitions; model.None before the first event. The watermark matters only after the allowed
 // lateness was raised, because deliveries evicted under the old value cannot be counted.
 func (l *Layout) Since(streamTime, watermark int64) int64 {
-	if streamTime == codecs.None {
-		return codecs.None
+	if streamTime == model.None {
+		return model.None
 	}
 	first := l.First(streamTime)
-	if watermark != codecs.None {
+	if watermark != model.None {
 		first = max(first, l.Bucket(watermark-int64(l.skew))+1)
 	}
 	return first * int64(l.Step)

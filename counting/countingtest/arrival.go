@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // ByArrival ignores what a row may have or lack, depending on the order of arrival:
@@ -14,15 +14,15 @@ import (
 // contradict the ranks give it a history only if both arrive before a later event.
 func ByArrival() cmp.Options {
 	return cmp.Options{
-		cmpopts.IgnoreFields(codecs.Row{}, "Changed", "History"),
-		cmp.FilterValues(func(a, b codecs.Row) bool { return (a.History == "") != (b.History == "") }, cmp.Transformer("withoutHistory", func(r codecs.Row) codecs.Row {
+		cmpopts.IgnoreFields(model.Row{}, "Changed", "History"),
+		cmp.FilterValues(func(a, b model.Row) bool { return (a.History == "") != (b.History == "") }, cmp.Transformer("withoutHistory", func(r model.Row) model.Row {
 			r.Since, r.History = r.StatusSince(), ""
 			return r
 		})),
-		cmp.FilterValues(func(a, b codecs.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b codecs.Row) bool {
+		cmp.FilterValues(func(a, b model.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b model.Row) bool {
 			return a.Winner.Status == b.Winner.Status && a.Winner.OccurredAt == b.Winner.OccurredAt && a.Since == b.Since &&
 				a.Summarized == b.Summarized && slices.Equal(a.Timeline, b.Timeline) &&
-				slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool { return x.Value == y.Value })
+				slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y model.AttributeValue) bool { return x.Value == y.Value })
 		})),
 	}
 }

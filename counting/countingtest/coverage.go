@@ -3,8 +3,8 @@ package countingtest
 import (
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 )
 
 // ModelCoverage selects the records of an arbitrary input for which a [referencemodel.Model] gives every result
@@ -12,7 +12,7 @@ import (
 // times and dimensions, so with endings it is exact about more than counts only for these. The zero value is
 // ready to use.
 type ModelCoverage struct {
-	admitted map[string][]codecs.Event
+	admitted map[string][]model.Event
 	recalled map[string]bool
 }
 
@@ -23,12 +23,12 @@ func (c *ModelCoverage) Admit(m *referencemodel.Model, entry referencemodel.Entr
 		return true
 	}
 	if c.admitted == nil {
-		c.admitted, c.recalled = map[string][]codecs.Event{}, map[string]bool{}
+		c.admitted, c.recalled = map[string][]model.Event{}, map[string]bool{}
 	}
 	for id := range c.admitted {
 		c.recalled[id] = c.recalled[id] || m.Recalled(id)
 	}
-	if c.recalled[e.DeliveryID] || promotes(&m.Rules, c.admitted[e.DeliveryID], e) || slices.ContainsFunc(c.admitted[e.DeliveryID], func(other codecs.Event) bool {
+	if c.recalled[e.DeliveryID] || promotes(&m.Rules, c.admitted[e.DeliveryID], e) || slices.ContainsFunc(c.admitted[e.DeliveryID], func(other model.Event) bool {
 		return disagree(&m.Rules, &other, e) || disagree(&m.Rules, e, &other) || other.OccurredAt == e.OccurredAt && other.Status == e.Status && other != *e
 	}) {
 		return false
@@ -38,14 +38,14 @@ func (c *ModelCoverage) Admit(m *referencemodel.Model, entry referencemodel.Entr
 }
 
 // Unambiguous returns the events that a history orders as the events themselves are ordered.
-func Unambiguous(rules referencemodel.Rules, events []*codecs.Event) []*codecs.Event {
-	model, coverage := referencemodel.New(rules), ModelCoverage{}
-	return slices.DeleteFunc(events, func(e *codecs.Event) bool { return !coverage.Admit(model, referencemodel.Entry{Event: e}) })
+func Unambiguous(rules referencemodel.Rules, events []*model.Event) []*model.Event {
+	reference, coverage := referencemodel.New(rules), ModelCoverage{}
+	return slices.DeleteFunc(events, func(e *model.Event) bool { return !coverage.Admit(reference, referencemodel.Entry{Event: e}) })
 }
 
 // disagree reports whether the sequences put a before b, but the event times or the order times after it.
-func disagree(r *referencemodel.Rules, a, b *codecs.Event) bool {
-	orderTime := func(e *codecs.Event) int64 {
+func disagree(r *referencemodel.Rules, a, b *model.Event) bool {
+	orderTime := func(e *model.Event) int64 {
 		if r.Lifecycle.Terminal(e.Status) {
 			return e.OccurredAt + int64(r.TerminalSkew)
 		}
@@ -57,11 +57,11 @@ func disagree(r *referencemodel.Rules, a, b *codecs.Event) bool {
 
 // promotes reports whether e starts a delivery among events that a final status has outranked. A row has
 // kept neither their event IDs nor their raw statuses.
-func promotes(r *referencemodel.Rules, known []codecs.Event, e *codecs.Event) bool {
+func promotes(r *referencemodel.Rules, known []model.Event, e *model.Event) bool {
 	starts := r.Starts(append(slices.Clip(known), *e))
 	if len(starts) == 0 || slices.Equal(starts, r.Starts(known)) {
 		return false
 	}
-	return slices.ContainsFunc(known, func(o codecs.Event) bool { return r.Lifecycle.Final(o.Status) }) &&
-		slices.ContainsFunc(known, func(o codecs.Event) bool { return o.OccurredAt >= starts[len(starts)-1].OccurredAt })
+	return slices.ContainsFunc(known, func(o model.Event) bool { return r.Lifecycle.Final(o.Status) }) &&
+		slices.ContainsFunc(known, func(o model.Event) bool { return o.OccurredAt >= starts[len(starts)-1].OccurredAt })
 }

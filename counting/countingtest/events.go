@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Start returns second 0 of the tests.
@@ -15,10 +15,10 @@ func Start() time.Time { return time.Date(2026, time.November, 30, 10, 0, 0, 0, 
 // Sec converts seconds since [Start] to Unix nanoseconds.
 func Sec(n float64) int64 { return Start().UnixNano() + int64(n*float64(time.Second)) }
 
-var builtin = sync.OnceValue(codecs.BuiltinLifecycle) //nolint:gochecknoglobals // a constant that is slow to build
+var builtin = sync.OnceValue(model.BuiltinLifecycle) //nolint:gochecknoglobals // a constant that is slow to build
 
 // Status returns a status of the built-in lifecycle. It panics for an unknown name.
-func Status(name string) codecs.Status {
+func Status(name string) model.Status {
 	s, ok := builtin().Lookup(name)
 	if !ok {
 		panic("no status " + name)
@@ -27,14 +27,14 @@ func Status(name string) codecs.Status {
 }
 
 // Change alters an event of a test.
-type Change func(*codecs.Event)
+type Change func(*model.Event)
 
 // Region sets the attribute region.
-func Region(v string) Change { return func(e *codecs.Event) { e.Attributes[codecs.Region] = v } }
+func Region(v string) Change { return func(e *model.Event) { e.Attributes[model.Region] = v } }
 
 // Event returns an event of delivery D with a status, at a second since [Start].
-func Event(status string, at float64, changes ...Change) *codecs.Event {
-	e := &codecs.Event{DeliveryID: "D", Status: Status(status), OccurredAt: Sec(at)}
+func Event(status string, at float64, changes ...Change) *model.Event {
+	e := &model.Event{DeliveryID: "D", Status: Status(status), OccurredAt: Sec(at)}
 	for _, c := range changes {
 		c(e)
 	}

@@ -4,40 +4,40 @@ import (
 	"slices"
 	"strconv"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // WithoutOutcomeSettings returns settings as a table stores them that has no failed attempts and no protections,
 // and that keeps the delivery of a deleted row.
-func WithoutOutcomeSettings(values []codecs.Setting) []codecs.Setting {
+func WithoutOutcomeSettings(values []model.Setting) []model.Setting {
 	return without(values, "failed-attempts", "protect", "deleted-rows")
 }
 
-func without(values []codecs.Setting, names ...string) []codecs.Setting {
-	return slices.DeleteFunc(slices.Clone(values), func(s codecs.Setting) bool { return slices.Contains(names, s.Name) })
+func without(values []model.Setting, names ...string) []model.Setting {
+	return slices.DeleteFunc(slices.Clone(values), func(s model.Setting) bool { return slices.Contains(names, s.Name) })
 }
 
 // FormerValues returns settings as a table of the semantics version 1, 2 or 3 stores them.
-func FormerValues(values []codecs.Setting, version int) []codecs.Setting {
+func FormerValues(values []model.Setting, version int) []model.Setting {
 	values = without(WithoutOutcomeSettings(values), "rules", "remember-endings")
 	if version > 1 {
-		values = append(values, codecs.Setting{Name: "rules", Value: strconv.Itoa(version)})
+		values = append(values, model.Setting{Name: "rules", Value: strconv.Itoa(version)})
 	}
 	return values
 }
 
 // Unmigrate makes a checkpoint row one of the semantics version 1, 2 or 3. Only the last has numbered settings.
-func Unmigrate(row *codecs.Progress, version int) error {
+func Unmigrate(row *model.Progress, version int) error {
 	entries, err := row.NumberedSettings()
 	if err != nil {
 		return err //nolint:wrapcheck // names the checkpoint row
 	}
-	row.Settings, row.SettingsLog, row.Endings = FormerValues(row.Settings, version), "", codecs.Endings{}
+	row.Settings, row.SettingsLog, row.Endings = FormerValues(row.Settings, version), "", model.Endings{}
 	if version == 3 {
 		for i := range entries {
 			entries[i].Values = FormerValues(entries[i].Values, version)
 		}
-		row.SettingsLog = codecs.NewSettingsLog(entries)
+		row.SettingsLog = model.NewSettingsLog(entries)
 	}
 	return nil
 }

@@ -6,8 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 )
 
 // AnyDuration draws tenths of seconds.
@@ -19,7 +20,7 @@ func AnyDuration(from, to int) *rapid.Generator[time.Duration] {
 // are evicted within seconds.
 func AnyRules(t *rapid.T) referencemodel.Rules {
 	s := referencemodel.Rules{
-		Lifecycle:    codecs.BuiltinLifecycle(),
+		Lifecycle:    model.BuiltinLifecycle(),
 		BySequence:   rapid.SampledFrom([]bool{false, true}).Draw(t, "by sequence"),
 		Lateness:     AnyDuration(1, 6).Draw(t, "lateness"),
 		AbandonAfter: AnyDuration(0, 15).Draw(t, "abandon"),
@@ -28,7 +29,7 @@ func AnyRules(t *rapid.T) referencemodel.Rules {
 	}
 	profiles := []string{"", "final: [DELIVERED]", "final: [DELIVERED, CANCELLED]", "protect: {DELIVERED: 1s}", "protect: {DELIVERED: 3s}\nfinal: [CANCELLED]"}
 	if profile := rapid.SampledFrom(profiles).Draw(t, "profile"); profile != "" {
-		p, err := codecs.ParseProfile([]byte("name: p\n" + profile))
+		p, err := input.ParseProfile([]byte("name: p\n" + profile))
 		require.NoError(t, err)
 		s.Lifecycle = p.Lifecycle()
 	}
@@ -36,6 +37,6 @@ func AnyRules(t *rapid.T) referencemodel.Rules {
 	if rapid.Bool().Draw(t, "abandonNever") {
 		s.AbandonAfter = 0
 	}
-	s.Dimensions = rapid.SampledFrom([][]codecs.Attribute{nil, {codecs.Region}, {codecs.Service, codecs.Region}}).Draw(t, "dimensions")
+	s.Dimensions = rapid.SampledFrom([][]model.Attribute{nil, {model.Region}, {model.Service, model.Region}}).Draw(t, "dimensions")
 	return s
 }

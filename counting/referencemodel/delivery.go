@@ -4,21 +4,21 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // The functions in this file derive a delivery from the set of events of its ID. Neither the order of
 // the events nor repetitions affect their results.
 
 // firstStatus is the first status that a lifecycle defines. Only UNKNOWN ranks below it.
-const firstStatus codecs.Status = 1
+const firstStatus model.Status = 1
 
 // Starts returns the events that start another delivery after the ID was closed, oldest first. All
 // events must have the same delivery ID.
-func (r *Rules) Starts(events []codecs.Event) []codecs.Event {
+func (r *Rules) Starts(events []model.Event) []model.Event {
 	sorted := r.byOrderTime(events)
 	keys := keysOf(sorted)
-	var starts []codecs.Event
+	var starts []model.Event
 	var closing *key
 	first := 0
 	for i := range keys {
@@ -38,9 +38,9 @@ func (r *Rules) Starts(events []codecs.Event) []codecs.Event {
 }
 
 // byOrderTime returns a copy of events, sorted by order time and rank.
-func (r *Rules) byOrderTime(events []codecs.Event) []codecs.Event {
+func (r *Rules) byOrderTime(events []model.Event) []model.Event {
 	sorted := slices.Clone(events)
-	slices.SortFunc(sorted, func(a, b codecs.Event) int {
+	slices.SortFunc(sorted, func(a, b model.Event) int {
 		if c := cmp.Or(cmp.Compare(r.orderTime(&a), r.orderTime(&b)), cmp.Compare(a.Status, b.Status)); c != 0 {
 			return c
 		}
@@ -49,7 +49,7 @@ func (r *Rules) byOrderTime(events []codecs.Event) []codecs.Event {
 	return sorted
 }
 
-func keysOf(events []codecs.Event) []key {
+func keysOf(events []model.Event) []key {
 	keys := make([]key, len(events))
 	for i := range events {
 		keys[i] = keyOf(&events[i])
@@ -59,41 +59,41 @@ func keysOf(events []codecs.Event) []key {
 
 // startsDelivery repeats the rule of production, so it would repeat a mistake too. TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom
 // checks both without any such rule.
-func (r *Rules) startsDelivery(outcome codecs.Status, closedAt int64, status codecs.Status, at int64) bool {
+func (r *Rules) startsDelivery(outcome model.Status, closedAt int64, status model.Status, at int64) bool {
 	continues := r.Lifecycle.FailedAttempt(outcome) || r.Lifecycle.Protection(outcome) > 0
-	onlyTheFirst := r.final(outcome) || continues && status != codecs.Unknown
+	onlyTheFirst := r.final(outcome) || continues && status != model.Unknown
 	return status != outcome && at > closedAt+int64(r.Lateness) && (!onlyTheFirst || status == firstStatus)
 }
 
-func (r *Rules) final(s codecs.Status) bool { return r.Lifecycle.Final(s) }
+func (r *Rules) final(s model.Status) bool { return r.Lifecycle.Final(s) }
 
-// start returns the order time at which the current delivery starts, or codecs.None if it is the first.
-func (r *Rules) start(events []codecs.Event) int64 {
+// start returns the order time at which the current delivery starts, or model.None if it is the first.
+func (r *Rules) start(events []model.Event) int64 {
 	starts := r.Starts(events)
 	if len(starts) == 0 {
-		return codecs.None
+		return model.None
 	}
 	return r.orderTime(&starts[len(starts)-1])
 }
 
 // current returns the events of the latest delivery.
-func (r *Rules) current(events []codecs.Event) []codecs.Event {
+func (r *Rules) current(events []model.Event) []model.Event {
 	start := r.start(events)
-	if start == codecs.None {
+	if start == model.None {
 		return events
 	}
-	return slices.DeleteFunc(slices.Clone(events), func(e codecs.Event) bool { return r.orderTime(&e) < start })
+	return slices.DeleteFunc(slices.Clone(events), func(e model.Event) bool { return r.orderTime(&e) < start })
 }
 
 // latest returns the event that sets the status, among those of one delivery.
-func (r *Rules) latest(events []codecs.Event) *codecs.Event {
+func (r *Rules) latest(events []model.Event) *model.Event {
 	keys := keysOf(events)
-	return r.newest(events, func(e *codecs.Event) bool { return !r.overruled(keys, new(keyOf(e))) })
+	return r.newest(events, func(e *model.Event) bool { return !r.overruled(keys, new(keyOf(e))) })
 }
 
 // newest returns the greatest event that satisfies ok, or nil.
-func (r *Rules) newest(events []codecs.Event, ok func(*codecs.Event) bool) *codecs.Event {
-	var newest *codecs.Event
+func (r *Rules) newest(events []model.Event, ok func(*model.Event) bool) *model.Event {
+	var newest *model.Event
 	for i := range events {
 		if e := &events[i]; ok(e) && (newest == nil || r.compare(e, newest) > 0) {
 			newest = e
@@ -104,15 +104,15 @@ func (r *Rules) newest(events []codecs.Event, ok func(*codecs.Event) bool) *code
 
 // delivery computes the state of the current delivery at a stream time. For an abandoned one, Since is
 // the time of the abandonment, and the event time is that of its newest event.
-func (r *Rules) delivery(events []codecs.Event, streamTime int64) codecs.Delivery {
+func (r *Rules) delivery(events []model.Event, streamTime int64) model.Delivery {
 	events = r.current(events)
 	newest := r.latest(events)
-	d := codecs.Delivery{
+	d := model.Delivery{
 		ID: newest.DeliveryID, Status: newest.Status, RawStatus: newest.RawStatus, OccurredAt: newest.OccurredAt,
-		Since: r.since(newest, events), ClosedAt: codecs.None, Timeline: timeline(events), ScheduleTimes: r.schedule(events),
+		Since: r.since(newest, events), ClosedAt: model.None, Timeline: timeline(events), ScheduleTimes: r.schedule(events),
 	}
-	for a := range codecs.NumAttributes {
-		if e := r.newest(events, func(e *codecs.Event) bool { return e.Attributes[a] != "" }); e != nil {
+	for a := range model.NumAttributes {
+		if e := r.newest(events, func(e *model.Event) bool { return e.Attributes[a] != "" }); e != nil {
 			d.Attributes[a] = e.Attributes[a]
 		}
 	}
@@ -129,8 +129,8 @@ func (r *Rules) delivery(events []codecs.Event, streamTime int64) codecs.Deliver
 
 // statedClosing returns the closing time of a delivery that has had a terminal status since a time. The latest
 // correction within that stay may state another one.
-func (r *Rules) statedClosing(events []codecs.Event, status codecs.Status, since int64) int64 {
-	e := r.newest(events, func(e *codecs.Event) bool {
+func (r *Rules) statedClosing(events []model.Event, status model.Status, since int64) int64 {
+	e := r.newest(events, func(e *model.Event) bool {
 		return e.Status == status && e.OccurredAt >= since && e.Correction.Recorded()
 	})
 	if e == nil || e.Correction.ClosedAt.IsZero() {
@@ -141,9 +141,9 @@ func (r *Rules) statedClosing(events []codecs.Event, status codecs.Status, since
 
 // since is the time from which the delivery has been in its status without interruption: that
 // of the earliest event of this status which no competing event follows, unless a correction has stated it since.
-func (r *Rules) since(newest *codecs.Event, events []codecs.Event) int64 {
+func (r *Rules) since(newest *model.Event, events []model.Event) int64 {
 	start := r.uninterruptedFrom(newest, events)
-	corrected := r.newest(events, func(e *codecs.Event) bool {
+	corrected := r.newest(events, func(e *model.Event) bool {
 		return e.Status == newest.Status && e.OccurredAt >= start && e.Correction.Recorded()
 	})
 	if corrected != nil && !corrected.Correction.Since.IsZero() && !r.Lifecycle.Terminal(newest.Status) {
@@ -153,30 +153,30 @@ func (r *Rules) since(newest *codecs.Event, events []codecs.Event) int64 {
 }
 
 // uninterruptedFrom returns the time of the earliest event with the status of newest that no competing event follows.
-func (r *Rules) uninterruptedFrom(newest *codecs.Event, events []codecs.Event) int64 {
-	undone := func(e codecs.Event) bool {
+func (r *Rules) uninterruptedFrom(newest *model.Event, events []model.Event) int64 {
+	undone := func(e model.Event) bool {
 		return e.Status != newest.Status && e.Correction.Recorded() && r.Lifecycle.Terminal(e.Status)
 	}
 	return r.stayStart(new(keyOf(newest)), keysOf(slices.DeleteFunc(r.byOrderTime(events), undone)))
 }
 
-func lastEventTime(events []codecs.Event) int64 {
-	last := int64(codecs.None)
+func lastEventTime(events []model.Event) int64 {
+	last := int64(model.None)
 	for i := range events {
 		last = max(last, events[i].OccurredAt)
 	}
 	return last
 }
 
-func (r *Rules) lastOrderTime(events []codecs.Event) int64 {
-	last := int64(codecs.None)
+func (r *Rules) lastOrderTime(events []model.Event) int64 {
+	last := int64(model.None)
 	for i := range events {
 		last = max(last, r.orderTime(&events[i]))
 	}
 	return last
 }
 
-func timeline(events []codecs.Event) (times []codecs.StatusTimes) {
+func timeline(events []model.Event) (times []model.StatusTimes) {
 	for i := range events {
 		times = withTime(times, events[i].Status, events[i].OccurredAt)
 	}
@@ -184,10 +184,10 @@ func timeline(events []codecs.Event) (times []codecs.StatusTimes) {
 }
 
 // withTime adds an event time to a timeline that is sorted by status.
-func withTime(times []codecs.StatusTimes, status codecs.Status, at int64) []codecs.StatusTimes {
-	i, found := slices.BinarySearchFunc(times, status, func(t codecs.StatusTimes, s codecs.Status) int { return cmp.Compare(t.Status, s) })
+func withTime(times []model.StatusTimes, status model.Status, at int64) []model.StatusTimes {
+	i, found := slices.BinarySearchFunc(times, status, func(t model.StatusTimes, s model.Status) int { return cmp.Compare(t.Status, s) })
 	if !found {
-		return slices.Insert(times, i, codecs.StatusTimes{Status: status, First: at, Last: at})
+		return slices.Insert(times, i, model.StatusTimes{Status: status, First: at, Last: at})
 	}
 	times[i].First, times[i].Last = min(times[i].First, at), max(times[i].Last, at)
 	return times
@@ -195,7 +195,7 @@ func withTime(times []codecs.StatusTimes, status codecs.Status, at int64) []code
 
 // count counts the deliveries of a scope by status name: the live ones, and those that have closed at
 // or after since. The result has all statuses.
-func (r *Rules) count(deliveries map[string]codecs.Delivery, scope string, since int64) (live, closed map[string]int) {
+func (r *Rules) count(deliveries map[string]model.Delivery, scope string, since int64) (live, closed map[string]int) {
 	live, closed = named(r.Lifecycle, nil)
 	for _, d := range deliveries {
 		switch name := r.Lifecycle.Name(d.Status); {
@@ -210,7 +210,7 @@ func (r *Rules) count(deliveries map[string]codecs.Delivery, scope string, since
 }
 
 // scopesOf returns the scopes of deliveries, sorted.
-func (r *Rules) scopesOf(deliveries map[string]codecs.Delivery) []string {
+func (r *Rules) scopesOf(deliveries map[string]model.Delivery) []string {
 	scopes := []string{""}
 	for _, d := range deliveries {
 		scopes = append(scopes, r.scopes(d.Attributes)...)

@@ -4,7 +4,7 @@ import (
 	"container/heap"
 	"math"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Fast gives the same verdicts, stream time, eviction watermark and counts as [Model], for long logs.
@@ -32,18 +32,18 @@ type Fast struct {
 // fastRow is the state of one delivery ID.
 type fastRow struct {
 	sortedEvents
-	changed  int64         // stream time of the last change
-	wakes    int64         // the check that is scheduled; codecs.None
-	counted  codecs.Status // the status it is counted in
-	closedAt int64         // as it is counted; codecs.None if live
-	scopes   []string      // the scopes it is counted in; nil: not counted
+	changed  int64        // stream time of the last change
+	wakes    int64        // the check that is scheduled; model.None
+	counted  model.Status // the status it is counted in
+	closedAt int64        // as it is counted; model.None if live
+	scopes   []string     // the scopes it is counted in; nil: not counted
 }
 
 // NewFast returns the model before the first record.
 func NewFast(rules Rules) *Fast {
 	m := &Fast{
 		Rules: rules,
-		Clock: codecs.None, Horizon: codecs.None, Reach: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
+		Clock: model.None, Horizon: model.None, Reach: model.None, FirstRecord: model.None, LastRecord: model.None,
 		rows: map[string]*fastRow{}, endings: map[string]*fastRow{},
 		values: map[dimensionValues]*dimensionValues{}, counts: map[string][]int32{},
 	}
@@ -53,7 +53,7 @@ func NewFast(rules Rules) *Fast {
 
 // Apply applies the next record.
 func (m *Fast) Apply(e Entry) Verdict {
-	if m.FirstRecord == codecs.None {
+	if m.FirstRecord == model.None {
 		m.FirstRecord = e.Timestamp
 	}
 	m.LastRecord = max(m.LastRecord, e.Timestamp)
@@ -71,7 +71,7 @@ func (m *Fast) read(e Entry) Verdict {
 	return m.merge(e.Event, e.AcceptLate)
 }
 
-func (m *Fast) merge(e *codecs.Event, acceptLate bool) Verdict {
+func (m *Fast) merge(e *model.Event, acceptLate bool) Verdict {
 	id := e.DeliveryID
 	r, ended := m.rows[id], false
 	if r == nil {
@@ -80,10 +80,10 @@ func (m *Fast) merge(e *codecs.Event, acceptLate bool) Verdict {
 		}
 	}
 	if at := m.Rules.orderTime(e); !acceptLate && r == nil && at <= m.Reach {
-		return Verdict{DeadLetter, codecs.TooLate}
+		return Verdict{DeadLetter, model.TooLate}
 	}
 	if r == nil {
-		r = &fastRow{wakes: codecs.None}
+		r = &fastRow{wakes: model.None}
 	}
 	event := fastEvent{keyOf(e), m.valuesOf(e), checksumsOf(e)}
 	// Only an old event can change a row that is not kept long enough anyway.
@@ -121,7 +121,7 @@ func (m *Fast) merge(e *codecs.Event, acceptLate bool) Verdict {
 
 // valuesOf returns the values of the dimensions in e, or nil if there are no dimensions. Events with
 // the same values share them.
-func (m *Fast) valuesOf(e *codecs.Event) *dimensionValues {
+func (m *Fast) valuesOf(e *model.Event) *dimensionValues {
 	if len(m.Rules.Dimensions) == 0 {
 		return nil
 	}
@@ -153,7 +153,7 @@ func (m *Fast) place(id string, r *fastRow) {
 	closes, status := m.closes(r), r.latest().status
 	terminal := m.Rules.Lifecycle.Terminal(status)
 	if !terminal && closes >= m.Clock {
-		m.count(r, status, codecs.None)
+		m.count(r, status, model.None)
 		m.wake(id, r, closes)
 		return
 	} else if !terminal {
@@ -169,7 +169,7 @@ func (m *Fast) place(id string, r *fastRow) {
 		delete(m.rows, id)
 		m.Horizon = max(m.Horizon, r.lastOrderTime(&m.Rules))
 		if terminal {
-			m.endings[id], r.wakes = r, codecs.None
+			m.endings[id], r.wakes = r, model.None
 		}
 		return
 	}
@@ -178,7 +178,7 @@ func (m *Fast) place(id string, r *fastRow) {
 
 // wake ensures a new check of r when stream time exceeds at, or earlier.
 func (m *Fast) wake(id string, r *fastRow, at int64) {
-	if at != math.MaxInt64 && (r.wakes == codecs.None || at < r.wakes) {
+	if at != math.MaxInt64 && (r.wakes == model.None || at < r.wakes) {
 		r.wakes = at
 		heap.Push(&m.due, dueRow{at, id})
 	}
@@ -189,7 +189,7 @@ func (m *Fast) expire() {
 	for len(m.due) > 0 && m.due[0].at < m.Clock {
 		due := heap.Pop(&m.due).(dueRow)
 		if r := m.rows[due.id]; r != nil && r.wakes == due.at {
-			r.wakes = codecs.None
+			r.wakes = model.None
 			m.place(due.id, r)
 		}
 	}
@@ -206,7 +206,7 @@ func (m *Fast) expire() {
 }
 
 // count moves r to status and to the scopes of its attributes.
-func (m *Fast) count(r *fastRow, status codecs.Status, closedAt int64) {
+func (m *Fast) count(r *fastRow, status model.Status, closedAt int64) {
 	var attributes dimensionValues
 	for _, d := range m.Rules.Dimensions {
 		if i := r.carried[d]; i != noEvent {
@@ -243,7 +243,7 @@ func (m *Fast) add(r *fastRow, n int32) {
 			m.counts[scope] = counts
 		}
 		counts[r.counted] += n
-		if m.closing != nil && r.closedAt != codecs.None {
+		if m.closing != nil && r.closedAt != model.None {
 			m.closing(scope, closing{at: r.closedAt, status: r.counted, n: n})
 		}
 		if m.changed != nil {
@@ -260,13 +260,13 @@ func (m *Fast) Counts(scope string) (live, closed map[string]int) {
 
 // named returns counts by status name. The deliveries of a status are either all live or all
 // closed, so one number per status is enough. The result has all statuses, even if counts is nil.
-func named(l *codecs.Lifecycle, counts []int32) (live, closed map[string]int) {
+func named(l *model.Lifecycle, counts []int32) (live, closed map[string]int) {
 	if counts == nil {
 		counts = make([]int32, l.Len())
 	}
 	live, closed = map[string]int{}, map[string]int{}
 	for s, n := range counts {
-		if info := l.Info(codecs.Status(s)); info.Terminal {
+		if info := l.Info(model.Status(s)); info.Terminal {
 			closed[info.Name] = int(n)
 		} else {
 			live[info.Name] = int(n)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sort"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // History has the correct counts of a log with several partitions at every position. After the log
@@ -18,7 +18,7 @@ type History struct {
 
 // prefixes holds the counts of one partition after each offset that has changed them.
 type prefixes struct {
-	model      *Fast
+	reference  *Fast
 	next       int64                // next offset to append
 	scopes     map[string][]counts  // by scope, in log order
 	closings   map[string][]closing // by scope
@@ -38,10 +38,10 @@ type streamTime struct{ offset, at int64 }
 func NewHistory(rules Rules, partitions int) *History {
 	h := &History{rules: rules}
 	for range partitions {
-		p := &prefixes{model: NewFast(rules), scopes: map[string][]counts{}, verdicts: map[Verdict]int{}}
-		p.model.changed = p.record
+		p := &prefixes{reference: NewFast(rules), scopes: map[string][]counts{}, verdicts: map[Verdict]int{}}
+		p.reference.changed = p.record
 		p.closings = map[string][]closing{}
-		p.model.closing = func(scope string, c closing) {
+		p.reference.closing = func(scope string, c closing) {
 			c.offset, c.latest = p.next, c.at
 			if earlier := p.closings[scope]; len(earlier) > 0 {
 				c.latest = max(c.at, earlier[len(earlier)-1].latest)
@@ -62,9 +62,9 @@ func (h *History) Append(partition int32, offset int64, e Entry) Verdict {
 		panic(fmt.Sprintf("referencemodel: offset %d of partition %d after %d", offset, partition, p.next-1))
 	}
 	p.next = offset
-	v := p.model.Apply(e)
-	if n := len(p.streamTime); n == 0 || p.streamTime[n-1].at != p.model.Clock {
-		p.streamTime = append(p.streamTime, streamTime{offset, p.model.Clock})
+	v := p.reference.Apply(e)
+	if n := len(p.streamTime); n == 0 || p.streamTime[n-1].at != p.reference.Clock {
+		p.streamTime = append(p.streamTime, streamTime{offset, p.reference.Clock})
 	}
 	p.verdicts[v]++
 	p.next = offset + 1
@@ -112,9 +112,9 @@ func (h *History) Remembered(scope string, next []int64) (live, closed map[strin
 	return named(h.rules.Lifecycle, total)
 }
 
-// EventTime returns the latest event time of all valid events before next, or codecs.None.
+// EventTime returns the latest event time of all valid events before next, or model.None.
 func (h *History) EventTime(next []int64) int64 {
-	newest := int64(codecs.None)
+	newest := int64(model.None)
 	for i, p := range h.partitions[:min(len(next), len(h.partitions))] {
 		at := sort.Search(len(p.streamTime), func(j int) bool { return p.streamTime[j].offset >= next[i] })
 		if at > 0 {
@@ -146,8 +146,8 @@ func (h *History) Results() map[Result]int {
 }
 
 // DeadLetters returns how many records were rejected for each reason.
-func (h *History) DeadLetters() map[codecs.Reason]int {
-	reasons := map[codecs.Reason]int{}
+func (h *History) DeadLetters() map[model.Reason]int {
+	reasons := map[model.Reason]int{}
 	for _, p := range h.partitions {
 		for v, n := range p.verdicts {
 			if v.Result == DeadLetter {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Model is the reference for one partition. It receives the records in log order, keeps all events
@@ -14,11 +14,11 @@ type Model struct {
 	Rules    Rules
 	Verdicts []Verdict // of every record, in log order
 
-	Clock       int64 // stream time: the greatest time of a valid event; codecs.None at first
-	Horizon     int64 // eviction watermark: the greatest order time of an evicted event; codecs.None
+	Clock       int64 // stream time: the greatest time of a valid event; model.None at first
+	Horizon     int64 // eviction watermark: the greatest order time of an evicted event; model.None
 	Reach       int64 // order time up to which endings have expired
-	FirstRecord int64 // timestamp of the first record; codecs.None
-	LastRecord  int64 // greatest record timestamp; codecs.None
+	FirstRecord int64 // timestamp of the first record; model.None
+	LastRecord  int64 // greatest record timestamp; model.None
 
 	deliveries map[string]*retained // those with a row
 	endings    map[string]*retained // those that were evicted; they may have expired
@@ -26,25 +26,25 @@ type Model struct {
 
 // retained holds the events of one delivery ID.
 type retained struct {
-	changed   int64          // the stream time at which the row last changed
-	events    []codecs.Event // in order of arrival
-	recalled  bool           // it had an ending, and got a row again
-	abandoned abandonment    // zero unless it was abandoned when the rules changed
-	keptUntil int64          // the stream time up to which it cannot be due; codecs.None after an event or new rules
+	changed   int64         // the stream time at which the row last changed
+	events    []model.Event // in order of arrival
+	recalled  bool          // it had an ending, and got a row again
+	abandoned abandonment   // zero unless it was abandoned when the rules changed
+	keptUntil int64         // the stream time up to which it cannot be due; model.None after an event or new rules
 }
 
 // New returns the model before the first record.
 func New(rules Rules) *Model {
 	return &Model{
 		Rules: rules,
-		Clock: codecs.None, Horizon: codecs.None, Reach: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
+		Clock: model.None, Horizon: model.None, Reach: model.None, FirstRecord: model.None, LastRecord: model.None,
 		deliveries: map[string]*retained{}, endings: map[string]*retained{},
 	}
 }
 
 // Apply applies the next record.
 func (m *Model) Apply(e Entry) Verdict {
-	if m.FirstRecord == codecs.None {
+	if m.FirstRecord == model.None {
 		m.FirstRecord = e.Timestamp
 	}
 	m.LastRecord = max(m.LastRecord, e.Timestamp)
@@ -61,13 +61,13 @@ func (m *Model) read(e Entry) Verdict {
 	m.Clock = max(m.Clock, e.Event.OccurredAt)
 	m.evict()
 	if !e.AcceptLate && m.late(e.Event) {
-		return Verdict{DeadLetter, codecs.TooLate}
+		return Verdict{DeadLetter, model.TooLate}
 	}
 	return Verdict{Result: m.merge(e.Event)}
 }
 
 // late reports whether e may belong to a delivery of which nothing is known any more.
-func (m *Model) late(e *codecs.Event) bool {
+func (m *Model) late(e *model.Event) bool {
 	l := m.deliveries[e.DeliveryID]
 	return l == nil && m.ending(e.DeliveryID) == nil && m.Rules.orderTime(e) <= m.Reach
 }
@@ -80,7 +80,7 @@ func (m *Model) ending(id string) *retained {
 	return nil
 }
 
-func (m *Model) merge(e *codecs.Event) Result {
+func (m *Model) merge(e *model.Event) Result {
 	id := e.DeliveryID
 	l, ended := m.deliveries[id], false
 	if l == nil {
@@ -88,12 +88,12 @@ func (m *Model) merge(e *codecs.Event) Result {
 		ended = l != nil
 	}
 	if l == nil {
-		m.deliveries[id] = &retained{changed: m.Clock, events: []codecs.Event{*e}, keptUntil: codecs.None}
+		m.deliveries[id] = &retained{changed: m.Clock, events: []model.Event{*e}, keptUntil: model.None}
 		delete(m.endings, id)
 		return Applied
 	}
 	was, newest := m.state(l), m.isNewest(e, l)
-	l.events, l.keptUntil = append(l.events, *e), codecs.None
+	l.events, l.keptUntil = append(l.events, *e), model.None
 	is, result := m.state(l), Stale
 	// After a switch of the rules, the status of an ending may no longer be terminal. Any event then gives it a row again.
 	terminal := was.Closed && was.Status != m.Rules.Lifecycle.Abandoned()
@@ -116,13 +116,13 @@ func (m *Model) merge(e *codecs.Event) Result {
 	return result
 }
 
-func (m *Model) isNewest(e *codecs.Event, l *retained) bool {
+func (m *Model) isNewest(e *model.Event, l *retained) bool {
 	return m.Rules.compare(e, m.Rules.latest(m.Rules.current(l.events))) == 0
 }
 
 // evict removes all rows that are due.
 func (m *Model) evict() {
-	canEvict := m.FirstRecord != codecs.None && m.LastRecord >= m.FirstRecord+int64(m.Rules.Lateness)
+	canEvict := m.FirstRecord != model.None && m.LastRecord >= m.FirstRecord+int64(m.Rules.Lateness)
 	for id, l := range m.deliveries {
 		if !canEvict {
 			break
@@ -149,8 +149,8 @@ func (m *Model) evict() {
 }
 
 // Rows returns all deliveries that are not evicted.
-func (m *Model) Rows() map[string]codecs.Delivery {
-	rows := map[string]codecs.Delivery{}
+func (m *Model) Rows() map[string]model.Delivery {
+	rows := map[string]model.Delivery{}
 	for id, l := range m.deliveries {
 		rows[id] = m.state(l)
 	}
@@ -166,8 +166,8 @@ func (m *Model) Recalled(id string) bool {
 }
 
 // Counted returns d without what an ending may have lost, so that a recalled row can be compared.
-func (r *Rules) Counted(d codecs.Delivery) codecs.Delivery {
-	counted := codecs.Delivery{ID: d.ID, Status: d.Status, OccurredAt: d.OccurredAt, Closed: d.Closed, ClosedAt: d.ClosedAt, ScheduleTimes: d.ScheduleTimes}
+func (r *Rules) Counted(d model.Delivery) model.Delivery {
+	counted := model.Delivery{ID: d.ID, Status: d.Status, OccurredAt: d.OccurredAt, Closed: d.Closed, ClosedAt: d.ClosedAt, ScheduleTimes: d.ScheduleTimes}
 	for _, a := range r.Dimensions {
 		counted.Attributes[a] = d.Attributes[a]
 	}
@@ -175,14 +175,14 @@ func (r *Rules) Counted(d codecs.Delivery) codecs.Delivery {
 }
 
 // Modelled returns d without the members that only [Unbounded.Stays] and [Unbounded.Judge] model.
-func Modelled(d codecs.Delivery) codecs.Delivery {
-	d.LastEventAt, d.Stays, d.Partial, d.Punctuality = 0, nil, false, codecs.NotJudged
+func Modelled(d model.Delivery) model.Delivery {
+	d.LastEventAt, d.Stays, d.Partial, d.Punctuality = 0, nil, false, model.NotJudged
 	return d
 }
 
 // Endings returns the evicted deliveries whose endings have not expired, and whose IDs have no row.
-func (m *Model) Endings() map[string]codecs.Delivery {
-	endings := map[string]codecs.Delivery{}
+func (m *Model) Endings() map[string]model.Delivery {
+	endings := map[string]model.Delivery{}
 	for id := range m.endings {
 		if l := m.ending(id); l != nil {
 			endings[id] = m.Rules.delivery(l.events, m.Clock)
@@ -194,7 +194,7 @@ func (m *Model) Endings() map[string]codecs.Delivery {
 // Counts counts the live and the closed deliveries of a scope by status name. The result has all
 // statuses.
 func (m *Model) Counts(scope string) (live, closed map[string]int) {
-	return m.Rules.count(m.Rows(), scope, codecs.None)
+	return m.Rules.count(m.Rows(), scope, model.None)
 }
 
 // Scopes returns the scopes of all deliveries that are not evicted, sorted.

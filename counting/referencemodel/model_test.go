@@ -9,9 +9,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
 
@@ -21,8 +22,8 @@ import (
 //
 // where N is in the report, or with -rapid.failfile and the file it names.
 
-func newDecoder(t require.TestingT) *codecs.Decoder {
-	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+func newDecoder(t require.TestingT) *input.Decoder {
+	d, err := input.NewDecoder(input.FormatAuto, model.BuiltinLifecycle())
 	require.NoError(t, err)
 	return d
 }
@@ -86,7 +87,7 @@ func TestHistoryHasTheCountsOfEveryPosition(t *testing.T) {
 		}
 		scope := rapid.SampledFrom(append(w.Scopes(), "region=nowhere")).Draw(t, "scope")
 		wantLive, wantRemembered := referencemodel.New(rules).Counts("")
-		newest := int64(codecs.None)
+		newest := int64(model.None)
 		var models []*referencemodel.Model
 		for p, log := range logs {
 			m := referencemodel.New(rules)
@@ -129,19 +130,19 @@ func TestHistoryHasTheCountsOfEveryPosition(t *testing.T) {
 // that were worked out by hand.
 func TestModelBySentence(t *testing.T) {
 	t.Parallel()
-	l := codecs.BuiltinLifecycle()
-	status := func(name string) codecs.Status {
+	l := model.BuiltinLifecycle()
+	status := func(name string) model.Status {
 		s, ok := l.Lookup(name)
 		require.True(t, ok)
 		return s
 	}
 	second := func(n int) int64 { return processorstest.Start.Add(time.Duration(n) * time.Second).UnixNano() }
 	rules := referencemodel.Rules{Lifecycle: l, Lateness: 10 * time.Second, AbandonAfter: 60 * time.Second, MaxFuture: time.Minute}
-	event := func(name string, at int) *codecs.Event {
-		return &codecs.Event{DeliveryID: "d", Status: status(name), OccurredAt: second(at)}
+	event := func(name string, at int) *model.Event {
+		return &model.Event{DeliveryID: "d", Status: status(name), OccurredAt: second(at)}
 	}
 	// read gives events at their own time, long after the first record.
-	read := func(rules referencemodel.Rules, events ...*codecs.Event) *referencemodel.Model {
+	read := func(rules referencemodel.Rules, events ...*model.Event) *referencemodel.Model {
 		m := referencemodel.New(rules)
 		m.Apply(referencemodel.Entry{Timestamp: second(-100)})
 		for _, e := range events {
@@ -149,7 +150,7 @@ func TestModelBySentence(t *testing.T) {
 		}
 		return m
 	}
-	of := func(id string, e *codecs.Event) *codecs.Event {
+	of := func(id string, e *model.Event) *model.Event {
 		e.DeliveryID = id
 		return e
 	}
@@ -176,19 +177,19 @@ func TestModelBySentence(t *testing.T) {
 		t.Parallel()
 		m := read(rules, event("DELIVERED", 0), of("other", event("CREATED", 10)))
 		require.Len(t, m.Rows(), 2)
-		require.Equal(t, int64(codecs.None), m.Horizon)
+		require.Equal(t, int64(model.None), m.Horizon)
 		tick := of("other", event("CREATED", 10))
 		tick.OccurredAt++
 		m.Apply(referencemodel.Entry{Timestamp: tick.OccurredAt, Event: tick})
 		require.Len(t, m.Rows(), 1)
 		require.Equal(t, second(0), m.Horizon)
-		require.Equal(t, referencemodel.Verdict{Result: referencemodel.DeadLetter, Reason: codecs.TooLate},
+		require.Equal(t, referencemodel.Verdict{Result: referencemodel.DeadLetter, Reason: model.TooLate},
 			m.Apply(referencemodel.Entry{Timestamp: second(11), Event: event("DELIVERED", 0)}))
 	})
 	t.Run("nothing is forgotten before the records span the lateness", func(t *testing.T) {
 		t.Parallel()
 		m := referencemodel.New(rules)
-		for _, e := range []*codecs.Event{event("DELIVERED", 0), of("other", event("CREATED", 60))} {
+		for _, e := range []*model.Event{event("DELIVERED", 0), of("other", event("CREATED", 60))} {
 			m.Apply(referencemodel.Entry{Timestamp: second(60), Event: e})
 		}
 		require.Len(t, m.Rows(), 2)
@@ -200,7 +201,7 @@ func TestModelBySentence(t *testing.T) {
 		m := read(rules, event("CREATED", 0), of("other", event("DELIVERED", 5)), of("other still", event("CREATED", 16)))
 		require.Equal(t, second(5), m.Horizon)
 		require.Equal(t, referencemodel.Stale, m.Apply(referencemodel.Entry{Timestamp: second(16), Event: event("CREATED", -1)}).Result)
-		require.Equal(t, codecs.TooLate, m.Apply(referencemodel.Entry{Timestamp: second(16), Event: of("unknown", event("CREATED", 5))}).Reason)
+		require.Equal(t, model.TooLate, m.Apply(referencemodel.Entry{Timestamp: second(16), Event: of("unknown", event("CREATED", 5))}).Reason)
 	})
 	t.Run("an abandoned delivery is closed at its last event and re-opened by the next", func(t *testing.T) {
 		t.Parallel()
@@ -225,29 +226,29 @@ func TestModelBySentence(t *testing.T) {
 	t.Run("each attribute is from the greatest event that carries it", func(t *testing.T) {
 		t.Parallel()
 		older, newer := event("CREATED", 1), event("ASSIGNED", 2)
-		older.Attributes = [codecs.NumAttributes]string{codecs.Region: "seoul", codecs.OrderID: "o"}
-		newer.Attributes = [codecs.NumAttributes]string{codecs.Region: "busan"}
+		older.Attributes = [model.NumAttributes]string{model.Region: "seoul", model.OrderID: "o"}
+		newer.Attributes = [model.NumAttributes]string{model.Region: "busan"}
 		m := read(rules, newer, older)
-		require.Equal(t, [codecs.NumAttributes]string{codecs.Region: "busan", codecs.OrderID: "o"}, m.Rows()["d"].Attributes)
+		require.Equal(t, [model.NumAttributes]string{model.Region: "busan", model.OrderID: "o"}, m.Rows()["d"].Attributes)
 	})
 	t.Run("times that can not be are refused", func(t *testing.T) {
 		t.Parallel()
 		m := referencemodel.New(rules)
 		early := event("CREATED", 0)
 		early.OccurredAt = time.Date(2014, 12, 31, 23, 59, 59, 0, time.UTC).UnixNano()
-		require.Equal(t, codecs.InvalidTime, m.Apply(referencemodel.Entry{Timestamp: second(0), Event: early}).Reason)
-		require.Equal(t, codecs.Future, m.Apply(referencemodel.Entry{Timestamp: second(0), Event: event("CREATED", 61)}).Reason)
-		require.Equal(t, int64(codecs.None), m.Clock)
+		require.Equal(t, model.InvalidTime, m.Apply(referencemodel.Entry{Timestamp: second(0), Event: early}).Reason)
+		require.Equal(t, model.Future, m.Apply(referencemodel.Entry{Timestamp: second(0), Event: event("CREATED", 61)}).Reason)
+		require.Equal(t, int64(model.None), m.Clock)
 	})
 }
 
 // Deriving every row for every record made the chaos suite exceed its timeout.
 func TestModelDerivesOnlyRowsThatMayBeDue(t *testing.T) {
-	m := referencemodel.New(referencemodel.Rules{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour, MaxFuture: time.Hour})
+	m := referencemodel.New(referencemodel.Rules{Lifecycle: model.BuiltinLifecycle(), Lateness: time.Hour, MaxFuture: time.Hour})
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC).UnixNano()
 	m.Apply(referencemodel.Entry{Timestamp: now - int64(time.Hour)})
 	for i := range 100 {
-		m.Apply(referencemodel.Entry{Timestamp: now, Event: &codecs.Event{DeliveryID: strconv.Itoa(i), Status: 1, OccurredAt: now}})
+		m.Apply(referencemodel.Entry{Timestamp: now, Event: &model.Event{DeliveryID: strconv.Itoa(i), Status: 1, OccurredAt: now}})
 	}
 	require.Len(t, m.Rows(), 100)
 	require.Less(t, testing.AllocsPerRun(10, func() { m.Apply(referencemodel.Entry{Timestamp: now}) }), 10.0)
@@ -257,14 +258,14 @@ func TestAnEndingWhoseStatusHasBecomeLiveAbsorbsNothing(t *testing.T) {
 	rules := func(doneIsTerminal bool) referencemodel.Rules {
 		r := referencemodel.DefaultRules()
 		var err error
-		r.Lifecycle, err = codecs.NewLifecycle([]codecs.StatusInfo{{Name: "OPEN"}, {Name: "DONE", Terminal: doneIsTerminal}, {Name: "LOST", Terminal: true}})
+		r.Lifecycle, err = model.NewLifecycle([]model.StatusInfo{{Name: "OPEN"}, {Name: "DONE", Terminal: doneIsTerminal}, {Name: "LOST", Terminal: true}})
 		require.NoError(t, err)
 		return r
 	}
 	m := referencemodel.New(rules(true))
-	send := func(id string, status codecs.Status, hours int) {
+	send := func(id string, status model.Status, hours int) {
 		at := time.Date(2026, 12, 1, hours, 0, 0, 0, time.UTC).UnixNano()
-		m.Apply(referencemodel.Entry{Timestamp: at, Event: &codecs.Event{DeliveryID: id, Status: status, OccurredAt: at}})
+		m.Apply(referencemodel.Entry{Timestamp: at, Event: &model.Event{DeliveryID: id, Status: status, OccurredAt: at}})
 	}
 	send("ended", 2, 1)
 	send("later", 1, 7*24+12)
@@ -274,5 +275,5 @@ func TestAnEndingWhoseStatusHasBecomeLiveAbsorbsNothing(t *testing.T) {
 	send("ended", 1, 0)
 
 	_, closed := m.Counts("")
-	require.Equal(t, 1, closed[codecs.AbandonedName])
+	require.Equal(t, 1, closed[model.AbandonedName])
 }

@@ -5,15 +5,15 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // schedule returns the promises and the start of the current delivery, whose events are given.
-func (r *Rules) schedule(events []codecs.Event) (times codecs.ScheduleTimes) {
+func (r *Rules) schedule(events []model.Event) (times model.ScheduleTimes) {
 	// inOrder returns the times that events have stated. They take the place of the event ID and the hash.
-	inOrder := func(of func(*codecs.Event) int64) (all []int64) {
-		stating := slices.DeleteFunc(slices.Clone(events), func(e codecs.Event) bool { return of(&e) == 0 })
-		slices.SortFunc(stating, func(a, b codecs.Event) int {
+	inOrder := func(of func(*model.Event) int64) (all []int64) {
+		stating := slices.DeleteFunc(slices.Clone(events), func(e model.Event) bool { return of(&e) == 0 })
+		slices.SortFunc(stating, func(a, b model.Event) int {
 			a.EventID, a.Hash, b.EventID, b.Hash = "", 0, "", 0
 			return cmp.Or(r.compareOccurrence(new(keyOf(&a)), new(keyOf(&b))), cmp.Compare(a.PromisedBy, b.PromisedBy), cmp.Compare(a.StartsAt, b.StartsAt))
 		})
@@ -22,10 +22,10 @@ func (r *Rules) schedule(events []codecs.Event) (times codecs.ScheduleTimes) {
 		}
 		return all
 	}
-	if promises := inOrder(func(e *codecs.Event) int64 { return e.PromisedBy }); promises != nil {
+	if promises := inOrder(func(e *model.Event) int64 { return e.PromisedBy }); promises != nil {
 		times.FirstPromisedBy, times.PromisedBy = promises[0], promises[len(promises)-1]
 	}
-	if starts := inOrder(func(e *codecs.Event) int64 { return e.StartsAt }); starts != nil {
+	if starts := inOrder(func(e *model.Event) int64 { return e.StartsAt }); starts != nil {
 		times.StartsAt = starts[len(starts)-1]
 	}
 	return times
@@ -33,9 +33,9 @@ func (r *Rules) schedule(events []codecs.Event) (times codecs.ScheduleTimes) {
 
 // Stays returns when each stay of an ID's current delivery began. It does not model corrections, or sequences that
 // order equal times against their ranks.
-func (u *Unbounded) Stays(id string) (stays []codecs.StatusStart) {
+func (u *Unbounded) Stays(id string) (stays []model.StatusStart) {
 	events := slices.Clone(u.Rules.current(u.Events(id)))
-	slices.SortFunc(events, func(a, b codecs.Event) int {
+	slices.SortFunc(events, func(a, b model.Event) int {
 		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Status, b.Status))
 	})
 	newest := u.Rules.latest(events)
@@ -43,12 +43,12 @@ func (u *Unbounded) Stays(id string) (stays []codecs.StatusStart) {
 	for _, e := range events {
 		earlier := e.OccurredAt < since || e.OccurredAt == since && e.Status != newest.Status
 		if earlier && (stays == nil || stays[len(stays)-1].Status != e.Status) {
-			stays = append(stays, codecs.StatusStart{Status: e.Status, Since: e.OccurredAt})
+			stays = append(stays, model.StatusStart{Status: e.Status, Since: e.OccurredAt})
 		}
 	}
-	stays = append(stays, codecs.StatusStart{Status: newest.Status, Since: since})
+	stays = append(stays, model.StatusStart{Status: newest.Status, Since: since})
 	if d, _ := u.Delivery(id); d.Status != newest.Status {
-		stays = append(stays, codecs.StatusStart{Status: d.Status, Since: d.ClosedAt})
+		stays = append(stays, model.StatusStart{Status: d.Status, Since: d.ClosedAt})
 	}
 	return stays
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // author says who has written an event, as far as a protection depends on that.
@@ -16,9 +16,9 @@ const (
 	byRemoval           // a removal, or the delete of a database row
 )
 
-func authorOf(e *codecs.Event) author {
+func authorOf(e *model.Event) author {
 	switch c := e.Correction; {
-	case c != nil && (c.Kind == codecs.CorrectionRemove || c.DeletedRow != ""):
+	case c != nil && (c.Kind == model.CorrectionRemove || c.DeletedRow != ""):
 		return byRemoval
 	case c.Recorded():
 		return byCorrection
@@ -34,14 +34,14 @@ func (r *Rules) overruled(events []key, e *key) bool {
 	inTime := func(a, b key) int {
 		return cmp.Or(cmp.Compare(r.skewed(a.at, a.status), r.skewed(b.at, b.status)), r.compareOccurrence(&a, &b))
 	}
-	until := int64(codecs.None)
+	until := int64(model.None)
 	for _, earlier := range slices.SortedFunc(slices.Values(events), inTime) {
 		switch period := r.Lifecycle.Protection(earlier.status); {
 		case inTime(earlier, *e) >= 0, earlier.author == byRemoval:
 		case period > 0:
 			until = max(until, earlier.at+int64(period))
 		case earlier.author == byCorrection && !r.Lifecycle.Terminal(earlier.status):
-			until = codecs.None
+			until = model.None
 		}
 	}
 	return e.at <= until

@@ -4,18 +4,18 @@ import (
 	"cmp"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Rules are the settings that affect rows and counts.
 type Rules struct {
-	Lifecycle    *codecs.Lifecycle
+	Lifecycle    *model.Lifecycle
 	BySequence   bool          // the sequence comes first in the order key
 	Lateness     time.Duration // how long a closed delivery is retained
 	AbandonAfter time.Duration // 0: deliveries are never abandoned
 	MaxFuture    time.Duration // by how much an event time may exceed the record timestamp
 	TerminalSkew time.Duration // added to the event time of terminal statuses in the order
-	Dimensions   []codecs.Attribute
+	Dimensions   []model.Attribute
 
 	RememberEndings time.Duration // how long an evicted delivery is remembered
 }
@@ -23,7 +23,7 @@ type Rules struct {
 // DefaultRules returns the default settings of the service.
 func DefaultRules() Rules {
 	return Rules{
-		Lifecycle:    codecs.BuiltinLifecycle(),
+		Lifecycle:    model.BuiltinLifecycle(),
 		Lateness:     24 * time.Hour,
 		AbandonAfter: 168 * time.Hour,
 		MaxFuture:    10 * time.Minute,
@@ -41,12 +41,12 @@ type key struct {
 	sequence  int64 // 0 if there is none
 	hash      uint64
 	eventID   string
-	status    codecs.Status
+	status    model.Status
 	sequenced bool
 	author    author
 }
 
-func keyOf(e *codecs.Event) key {
+func keyOf(e *model.Event) key {
 	k := key{at: e.OccurredAt, hash: e.Hash, eventID: e.EventID, status: e.Status, sequenced: e.Sequenced, author: authorOf(e)}
 	if e.Sequenced {
 		k.sequence = e.Sequence
@@ -55,9 +55,9 @@ func keyOf(e *codecs.Event) key {
 }
 
 // orderTime returns the time by which e is ordered.
-func (r *Rules) orderTime(e *codecs.Event) int64 { return r.skewed(e.OccurredAt, e.Status) }
+func (r *Rules) orderTime(e *model.Event) int64 { return r.skewed(e.OccurredAt, e.Status) }
 
-func (r *Rules) skewed(at int64, s codecs.Status) int64 {
+func (r *Rules) skewed(at int64, s model.Status) int64 {
 	if r.Lifecycle.Terminal(s) {
 		return at + int64(r.TerminalSkew)
 	}
@@ -66,7 +66,7 @@ func (r *Rules) skewed(at int64, s codecs.Status) int64 {
 
 // evictAfter returns the stream time after which a closed row is evicted. last is its latest event time
 // or its abandonment, and changed is the stream time of its last change.
-func (r *Rules) evictAfter(last, changed int64, outcome codecs.Status) int64 {
+func (r *Rules) evictAfter(last, changed int64, outcome model.Status) int64 {
 	if outcome == r.Lifecycle.Abandoned() {
 		return last + int64(max(r.Lateness, r.RememberEndings))
 	}
@@ -83,7 +83,7 @@ func (r *Rules) evictAfter(last, changed int64, outcome codecs.Status) int64 {
 
 // reach returns the order time up to which events of unknown deliveries are late.
 func (r *Rules) reach(previous, watermark, streamTime int64) int64 {
-	if watermark == codecs.None {
+	if watermark == model.None {
 		return watermark
 	}
 	return max(previous, min(watermark, streamTime-int64(r.RememberEndings)))
@@ -91,7 +91,7 @@ func (r *Rules) reach(previous, watermark, streamTime int64) int64 {
 
 // compare orders two events of one delivery: negative if b is newer, 0 if they
 // are the same event.
-func (r *Rules) compare(a, b *codecs.Event) int {
+func (r *Rules) compare(a, b *model.Event) int {
 	return r.compareKeys(new(keyOf(a)), new(keyOf(b)))
 }
 
@@ -127,7 +127,7 @@ var everything = []string{""}
 
 // scopes returns the scopes of a delivery with these attributes: "" for all deliveries, and one
 // scope per dimension.
-func (r *Rules) scopes(attributes [codecs.NumAttributes]string) []string {
+func (r *Rules) scopes(attributes [model.NumAttributes]string) []string {
 	if len(r.Dimensions) == 0 {
 		return everything
 	}
@@ -140,9 +140,9 @@ func (r *Rules) scopes(attributes [codecs.NumAttributes]string) []string {
 
 // Entry is a decoded record.
 type Entry struct {
-	Timestamp int64         // record timestamp, Unix nanoseconds
-	Event     *codecs.Event // nil if the decoder rejected or ignored the record
-	Reason    codecs.Reason // why it was rejected, "" if it was ignored; only without Event
+	Timestamp int64        // record timestamp, Unix nanoseconds
+	Event     *model.Event // nil if the decoder rejected or ignored the record
+	Reason    model.Reason // why it was rejected, "" if it was ignored; only without Event
 
 	AcceptLate bool // marked to be applied even if it is late
 }
@@ -162,7 +162,7 @@ const (
 // Verdict is the result of a record with its reason.
 type Verdict struct {
 	Result Result
-	Reason codecs.Reason // of a dead letter
+	Reason model.Reason // of a dead letter
 }
 
 // implausible returns the verdict on a record that is no event, or no plausible one.
@@ -173,11 +173,11 @@ func (r *Rules) implausible(e Entry) (Verdict, bool) {
 	case e.Event == nil:
 		return Verdict{DeadLetter, e.Reason}, true
 	case e.Event.OccurredAt < EarliestTime:
-		return Verdict{DeadLetter, codecs.InvalidTime}, true
+		return Verdict{DeadLetter, model.InvalidTime}, true
 	case e.Event.OccurredAt > e.Timestamp+int64(r.MaxFuture):
-		return Verdict{DeadLetter, codecs.Future}, true
+		return Verdict{DeadLetter, model.Future}, true
 	case r.BySequence && !e.Event.Sequenced:
-		return Verdict{DeadLetter, codecs.NoSequence}, true
+		return Verdict{DeadLetter, model.NoSequence}, true
 	}
 	return Verdict{}, false
 }

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // dimensionValues are the attributes of an event without those that are no dimension.
-type dimensionValues = [codecs.NumAttributes]string
+type dimensionValues = [model.NumAttributes]string
 
 // fastEvent is what [Fast] keeps of an event.
 type fastEvent struct {
@@ -18,9 +18,9 @@ type fastEvent struct {
 }
 
 // checksums stand for the values of all attributes, of which only changes matter; 0 is no value.
-type checksums [codecs.NumAttributes]uint32
+type checksums [model.NumAttributes]uint32
 
-func checksumsOf(e *codecs.Event) (sums checksums) {
+func checksumsOf(e *model.Event) (sums checksums) {
 	for a, value := range e.Attributes {
 		for i := range len(value) {
 			sums[a] = (sums[a]^uint32(value[i]))*16777619 | 1<<31 // as FNV-1a
@@ -36,12 +36,12 @@ const noEvent = -1
 type sortedEvents struct {
 	events []fastEvent
 
-	closing        *key                        // the terminal event from which the next delivery is measured, or nil
-	start          int32                       // the event that has started the current delivery: first, or one that ties with it
-	first          int32                       // of the current delivery
-	newest         int32                       // of the current delivery
-	carried        [codecs.NumAttributes]int32 // the newest event of the current delivery with each attribute
-	lastOfDelivery int64                       // greatest event time of the current delivery
+	closing        *key                       // the terminal event from which the next delivery is measured, or nil
+	start          int32                      // the event that has started the current delivery: first, or one that ties with it
+	first          int32                      // of the current delivery
+	newest         int32                      // of the current delivery
+	carried        [model.NumAttributes]int32 // the newest event of the current delivery with each attribute
+	lastOfDelivery int64                      // greatest event time of the current delivery
 }
 
 func (s *sortedEvents) latest() *fastEvent { return &s.events[s.newest] }
@@ -76,7 +76,7 @@ func (s *sortedEvents) add(r *Rules, e fastEvent) bool {
 
 // begin starts a delivery without any event.
 func (s *sortedEvents) begin(first int32) {
-	s.first, s.start, s.closing, s.newest, s.lastOfDelivery = first, first, nil, noEvent, codecs.None
+	s.first, s.start, s.closing, s.newest, s.lastOfDelivery = first, first, nil, noEvent, model.None
 	for a := range s.carried {
 		s.carried[a] = noEvent
 	}
@@ -141,7 +141,7 @@ func (s *sortedEvents) since(r *Rules) int64 {
 type outline struct {
 	since      int64
 	attributes checksums
-	timeline   []codecs.StatusTimes
+	timeline   []model.StatusTimes
 }
 
 func (s *sortedEvents) outline(r *Rules) outline {

@@ -3,7 +3,7 @@ package referencemodel
 import (
 	"cmp"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Switch changes the rules before the next record, as a table changes its settings. Events keep the names of
@@ -15,7 +15,7 @@ import (
 func (m *Model) Switch(rules Rules) {
 	former := m.Rules
 	for _, l := range m.deliveries {
-		l.keptUntil = codecs.None
+		l.keptUntil = model.None
 		if d := m.state(l); d.Status == former.Lifecycle.Abandoned() {
 			l.abandoned = abandonment{at: d.ClosedAt, after: lastEventTime(l.events)}
 		}
@@ -29,7 +29,7 @@ func (m *Model) Switch(rules Rules) {
 }
 
 // rename gives events their statuses under r. Copies of newest, which may be nil, are looked up as they were sent.
-func (r *Rules) rename(events []codecs.Event, former *codecs.Lifecycle, newest *codecs.Event) {
+func (r *Rules) rename(events []model.Event, former *model.Lifecycle, newest *model.Event) {
 	var hash uint64
 	if newest != nil {
 		hash = newest.Hash
@@ -41,7 +41,7 @@ func (r *Rules) rename(events []codecs.Event, former *codecs.Lifecycle, newest *
 			e.Status = r.Lifecycle.Resolve(sent)
 		}
 		e.RawStatus = sent
-		if _, exact := r.Lifecycle.Parse(sent); sent == r.Lifecycle.Name(e.Status) || !exact && e.Status != codecs.Unknown {
+		if _, exact := r.Lifecycle.Parse(sent); sent == r.Lifecycle.Name(e.Status) || !exact && e.Status != model.Unknown {
 			e.RawStatus = ""
 		}
 	}
@@ -51,7 +51,7 @@ func (r *Rules) rename(events []codecs.Event, former *codecs.Lifecycle, newest *
 type abandonment struct{ at, after int64 }
 
 // state returns the current delivery of a row.
-func (m *Model) state(l *retained) codecs.Delivery {
+func (m *Model) state(l *retained) model.Delivery {
 	d := m.Rules.delivery(l.events, m.Clock)
 	if ended := d.Closed && d.Status != m.Rules.Lifecycle.Abandoned(); !ended && l.abandoned.after == lastEventTime(l.events) {
 		d.Status, d.Closed, d.ClosedAt, d.Since = m.Rules.Lifecycle.Abandoned(), true, l.abandoned.at, l.abandoned.at

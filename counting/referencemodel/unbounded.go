@@ -3,7 +3,7 @@ package referencemodel
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Unbounded is the model that never evicts, and so never rejects an event as late. Its results are a
@@ -20,12 +20,12 @@ type Unbounded struct {
 // eventSet holds the distinct events of one delivery ID.
 type eventSet struct {
 	partition int32
-	all       []codecs.Event
-	events    []codecs.Event // those that do not yield; nil until counted has derived them
+	all       []model.Event
+	events    []model.Event // those that do not yield; nil until counted has derived them
 }
 
 // counted returns the events that do not yield.
-func (u *Unbounded) counted(set *eventSet) []codecs.Event {
+func (u *Unbounded) counted(set *eventSet) []model.Event {
 	if set.events == nil {
 		set.events = u.Rules.withoutYielding(set.all)
 	}
@@ -49,14 +49,14 @@ func (u *Unbounded) Add(partition int32, e Entry) {
 		set = &eventSet{partition: partition}
 		u.ids[e.Event.DeliveryID] = set
 	}
-	if !slices.ContainsFunc(set.all, func(known codecs.Event) bool { return u.Rules.compare(&known, e.Event) == 0 }) {
+	if !slices.ContainsFunc(set.all, func(known model.Event) bool { return u.Rules.compare(&known, e.Event) == 0 }) {
 		set.all, set.events = append(set.all, *e.Event), nil
 	}
 }
 
-// EventTime returns the greatest stream time of all partitions, or codecs.None.
+// EventTime returns the greatest stream time of all partitions, or model.None.
 func (u *Unbounded) EventTime() int64 {
-	newest := int64(codecs.None)
+	newest := int64(model.None)
 	for _, at := range u.streamTime {
 		newest = max(newest, at)
 	}
@@ -65,7 +65,7 @@ func (u *Unbounded) EventTime() int64 {
 
 // Events returns the distinct events of an ID, those of earlier deliveries included. They must not be
 // changed.
-func (u *Unbounded) Events(id string) []codecs.Event {
+func (u *Unbounded) Events(id string) []model.Event {
 	if set := u.ids[id]; set != nil {
 		return u.counted(set)
 	}
@@ -73,17 +73,17 @@ func (u *Unbounded) Events(id string) []codecs.Event {
 }
 
 // Delivery returns the current delivery of an ID, or false if the ID has no event or was removed.
-func (u *Unbounded) Delivery(id string) (codecs.Delivery, bool) {
+func (u *Unbounded) Delivery(id string) (model.Delivery, bool) {
 	set := u.ids[id]
 	if set == nil || u.Rules.removed(u.counted(set)) {
-		return codecs.Delivery{}, false
+		return model.Delivery{}, false
 	}
 	return u.Rules.delivery(u.counted(set), u.streamTime[set.partition]), true
 }
 
 // Deliveries returns the current delivery of every ID.
-func (u *Unbounded) Deliveries() map[string]codecs.Delivery {
-	deliveries := make(map[string]codecs.Delivery, len(u.ids))
+func (u *Unbounded) Deliveries() map[string]model.Delivery {
+	deliveries := make(map[string]model.Delivery, len(u.ids))
 	for id := range u.ids {
 		if d, counted := u.Delivery(id); counted {
 			deliveries[id] = d
@@ -103,8 +103,8 @@ func (u *Unbounded) Scopes() []string { return u.Rules.scopesOf(u.Deliveries()) 
 
 // Summary is the part of a delivery summary that does not depend on when its events arrive.
 type Summary struct {
-	Outcome  string // a terminal status or codecs.ReopenedName; "" stands for no summary
-	ClosedAt int64  // unless the outcome is codecs.ReopenedName
+	Outcome  string // a terminal status or model.ReopenedName; "" stands for no summary
+	ClosedAt int64  // unless the outcome is model.ReopenedName
 }
 
 // LastSummary returns the last summary of an ID whose current delivery is closed, or false if it is live.
@@ -123,7 +123,7 @@ func (u *Unbounded) AllowsLastSummary(id string, s Summary) bool {
 	if want, closed := u.LastSummary(id); closed {
 		return s == want
 	}
-	if s.Outcome == "" || s.Outcome == codecs.ReopenedName {
+	if s.Outcome == "" || s.Outcome == model.ReopenedName {
 		return true
 	}
 	start := u.Rules.start(u.Events(id))

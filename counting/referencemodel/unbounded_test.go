@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
 
@@ -51,7 +51,7 @@ func TestUnboundedByExample(t *testing.T) {
 			}
 			d, _ := u.Delivery("d")
 			hour := time.Unix(0, d.Since).Sub(processorstest.Start) / time.Hour
-			require.Equal(t, tt.want, strings.TrimSuffix(fmt.Sprintf("%s@%d/%s", rules.Lifecycle.Name(d.Status), hour, d.Attributes[codecs.Region]), "/"))
+			require.Equal(t, tt.want, strings.TrimSuffix(fmt.Sprintf("%s@%d/%s", rules.Lifecycle.Name(d.Status), hour, d.Attributes[model.Region]), "/"))
 			if d.Closed {
 				require.Equal(t, d.Since, d.ClosedAt)
 			}
@@ -59,7 +59,7 @@ func TestUnboundedByExample(t *testing.T) {
 	}
 }
 
-func parseEvent(t *testing.T, l *codecs.Lifecycle, text string) *codecs.Event {
+func parseEvent(t *testing.T, l *model.Lifecycle, text string) *model.Event {
 	t.Helper()
 	text, region, _ := strings.Cut(text, "/")
 	name, at, _ := strings.Cut(text, "@")
@@ -67,8 +67,8 @@ func parseEvent(t *testing.T, l *codecs.Lifecycle, text string) *codecs.Event {
 	require.NoError(t, err)
 	status, ok := l.Lookup(name)
 	require.True(t, ok, name)
-	e := &codecs.Event{DeliveryID: "d", Status: status, OccurredAt: processorstest.Start.Add(time.Duration(hour) * time.Hour).UnixNano()}
-	e.Attributes[codecs.Region] = region
+	e := &model.Event{DeliveryID: "d", Status: status, OccurredAt: processorstest.Start.Add(time.Duration(hour) * time.Hour).UnixNano()}
+	e.Attributes[model.Region] = region
 	return e
 }
 
@@ -98,15 +98,15 @@ func TestModelCountsAsIfItNeverEvicted(t *testing.T) {
 		rules.RememberEndings = 24 * time.Hour
 		records := processorstest.Records(60).Draw(t, "records")
 		described := processorstest.Describe(records)
-		model, unbounded := referencemodel.New(rules), referencemodel.NewUnbounded(rules)
+		reference, unbounded := referencemodel.New(rules), referencemodel.NewUnbounded(rules)
 		for i, e := range processorstest.Entries(decoder, records) {
-			require.NotEqual(t, codecs.TooLate, model.Apply(e).Reason)
+			require.NotEqual(t, model.TooLate, reference.Apply(e).Reason)
 			unbounded.Add(0, e)
-			for _, scope := range append(model.Scopes(), unbounded.Scopes()...) {
+			for _, scope := range append(reference.Scopes(), unbounded.Scopes()...) {
 				wantLive, wantClosed := unbounded.Counts(scope)
-				live, _ := model.Counts(scope)
+				live, _ := reference.Counts(scope)
 				require.Equal(t, wantLive, live, "%q after record %d\n%s", scope, i, described)
-				require.Equal(t, wantClosed, model.ClosedFrom(scope, rules.ClosedSince(model.Clock)), "%q after record %d\n%s", scope, i, described)
+				require.Equal(t, wantClosed, reference.ClosedFrom(scope, rules.ClosedSince(reference.Clock)), "%q after record %d\n%s", scope, i, described)
 			}
 		}
 	})

@@ -4,14 +4,14 @@ import (
 	"sort"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // ClosedSince returns the instant from which a response with this event time counts closed
-// deliveries, or codecs.None if there is no event time.
+// deliveries, or model.None if there is no event time.
 func (r Rules) ClosedSince(eventTime int64) int64 {
-	if eventTime == codecs.None {
-		return codecs.None
+	if eventTime == model.None {
+		return model.None
 	}
 	step := time.Millisecond
 	for _, ms := range []int64{10, 100, 1000, 5000, 15_000, 60_000, 300_000, 900_000} {
@@ -35,7 +35,7 @@ func (m *Fast) Closed() map[string]int {
 	_, closed := named(m.Rules.Lifecycle, nil)
 	since := m.Rules.ClosedSince(m.Clock)
 	for _, r := range m.rows {
-		if r.closedAt != codecs.None && r.closedAt >= since {
+		if r.closedAt != model.None && r.closedAt >= since {
 			closed[m.Rules.Lifecycle.Name(r.counted)]++
 		}
 	}
@@ -46,7 +46,7 @@ func (m *Fast) Closed() map[string]int {
 type closing struct {
 	offset, at int64
 	latest     int64 // the greatest at of this and all earlier closings
-	status     codecs.Status
+	status     model.Status
 	n          int32
 }
 

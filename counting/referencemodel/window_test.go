@@ -7,21 +7,21 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 )
 
 func TestClosedFromCountsTheClosingsAtOrAfterATime(t *testing.T) {
-	lifecycle := codecs.BuiltinLifecycle()
+	lifecycle := model.BuiltinLifecycle()
 	minute := func(n int) int64 { return time.Date(2026, time.May, 4, 12, n, 0, 0, time.UTC).UnixNano() }
 	m := referencemodel.New(referencemodel.Rules{
-		Lifecycle: lifecycle, Lateness: time.Hour, MaxFuture: time.Hour, Dimensions: []codecs.Attribute{codecs.Region},
+		Lifecycle: lifecycle, Lateness: time.Hour, MaxFuture: time.Hour, Dimensions: []model.Attribute{model.Region},
 	})
 	apply := func(id, statusName, region string, at int) {
 		status, ok := lifecycle.Parse(statusName)
 		require.True(t, ok, statusName)
-		event := &codecs.Event{DeliveryID: id, Status: status, OccurredAt: minute(at)}
-		event.Attributes[codecs.Region] = region
+		event := &model.Event{DeliveryID: id, Status: status, OccurredAt: minute(at)}
+		event.Attributes[model.Region] = region
 		m.Apply(referencemodel.Entry{Timestamp: minute(at), Event: event})
 	}
 	apply("early", "DELIVERED", "seoul", 1)

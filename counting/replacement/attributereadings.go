@@ -5,15 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // AttributesHeader says that a run of reread has read all records of some sources again. It holds the mappings of their
 // named attributes, as [Readings].
 const AttributesHeader = "deliverystat.attribute-reading"
 
-// The names of the entries of codecs.Progress.Described that hold [AttributeReadings].
+// The names of the entries of model.Progress.Described that hold [AttributeReadings].
 const (
 	attributesRecorded = "attribute-reading"
 	attributesOutdated = "attributes-outdated"
@@ -22,14 +23,14 @@ const (
 // AttributeReadings is what a partition knows of how the named attributes of the sources are mapped. No count depends on
 // them, so they are apart from the [Readings] that raise the warning profile_changed.
 type AttributeReadings struct {
-	// Current has the [codecs.Decoder.AttributeReading] of each source.
+	// Current has the [input.Decoder.AttributeReading] of each source.
 	Current Readings
 	// Outdated has the sources with events that an earlier mapping has read, in alphabetical order.
 	Outdated []string
 }
 
 // AttributeReadingsOf returns the mappings of the named attributes of the sources.
-func AttributeReadingsOf(sources map[string]*codecs.Decoder) Readings {
+func AttributeReadingsOf(sources map[string]*input.Decoder) Readings {
 	all := Readings{}
 	for topic, d := range sources {
 		all[topic] = d.AttributeReading()
@@ -38,7 +39,7 @@ func AttributeReadingsOf(sources map[string]*codecs.Decoder) Readings {
 }
 
 // AttributeReadingsIn returns what a checkpoint row has recorded. row may be nil.
-func AttributeReadingsIn(row *codecs.Progress) AttributeReadings {
+func AttributeReadingsIn(row *model.Progress) AttributeReadings {
 	if row == nil {
 		return AttributeReadings{Current: Readings{}}
 	}
@@ -60,12 +61,12 @@ func (a *AttributeReadings) Reread(mappings Readings) {
 }
 
 // Describe returns the entries for a checkpoint row.
-func (a *AttributeReadings) Describe() (entries []codecs.Setting) {
+func (a *AttributeReadings) Describe() (entries []model.Setting) {
 	if len(a.Current) > 0 {
-		entries = append(entries, codecs.Setting{Name: attributesRecorded, Value: a.Current.String()})
+		entries = append(entries, model.Setting{Name: attributesRecorded, Value: a.Current.String()})
 	}
 	if len(a.Outdated) > 0 {
-		entries = append(entries, codecs.Setting{Name: attributesOutdated, Value: strings.Join(a.Outdated, " ")})
+		entries = append(entries, model.Setting{Name: attributesOutdated, Value: strings.Join(a.Outdated, " ")})
 	}
 	return entries
 }

@@ -5,21 +5,22 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // Header holds the [Readings] with which the events of a record were read, and those of its transaction.
 const Header = "deliverystat.reading"
 
-// Recorded names the entry of codecs.Progress.Described with the [Readings] of the partition's processor.
+// Recorded names the entry of model.Progress.Described with the [Readings] of the partition's processor.
 const Recorded = "reading"
 
-// Readings has the [codecs.Decoder.Reading] of each source by its topic, and that of the input under "".
+// Readings has the [input.Decoder.Reading] of each source by its topic, and that of the input under "".
 type Readings map[string]string
 
 // ReadingsOf returns those of the input and of the sources.
-func ReadingsOf(input *codecs.Decoder, sources map[string]*codecs.Decoder) Readings {
+func ReadingsOf(input *input.Decoder, sources map[string]*input.Decoder) Readings {
 	all := Readings{"": input.Reading()}
 	for topic, d := range sources {
 		all[topic] = d.Reading()
@@ -28,7 +29,7 @@ func ReadingsOf(input *codecs.Decoder, sources map[string]*codecs.Decoder) Readi
 }
 
 // RecordedIn returns the readings in a checkpoint row, which may be nil.
-func RecordedIn(row *codecs.Progress) Readings {
+func RecordedIn(row *model.Progress) Readings {
 	if row == nil {
 		return Readings{}
 	}

@@ -12,13 +12,14 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
 // prefix begins each record. It has the mark of a correction, so no profile applies to the record.
-// A [codecs.Decoder] knows it too, and ignores the record.
+// A [input.Decoder] knows it too, and ignores the record.
 const prefix = `{"deliverystat_correction":{"kind":"replace"},`
 
 // Is reports whether the value of a record is meant as a replacement, or as a [Repair].
@@ -30,7 +31,7 @@ func DeliveryID(value []byte) string {
 	if IsRepair(value) {
 		member = repairedMember
 	}
-	if id := gjson.GetBytes(value, member); id.Type == gjson.String && codecs.ValidID(id.Str) {
+	if id := gjson.GetBytes(value, member); id.Type == gjson.String && model.ValidID(id.Str) {
 		return id.Str
 	}
 	return ""
@@ -49,19 +50,19 @@ func (r *Record) Retracts(occurredAt int64) bool {
 }
 
 // Codec encodes and decodes replacements and their events. It is safe for concurrent use.
-type Codec struct{ native *codecs.Decoder }
+type Codec struct{ native *input.Decoder }
 
 // NewCodec returns a codec that resolves statuses in a lifecycle.
-func NewCodec(l *codecs.Lifecycle) Codec {
-	native, _ := codecs.NewDecoder(codecs.FormatNative, l) // fails only for an unknown format
+func NewCodec(l *model.Lifecycle) Codec {
+	native, _ := input.NewDecoder(input.FormatNative, l) // fails only for an unknown format
 	return Codec{native.AnyKey()}
 }
 
-// DecodeEvent is the reverse of [codecs.EncodeNative]. The event points into value.
-func (c Codec) DecodeEvent(value []byte) (codecs.Event, error) {
-	var d codecs.Decoded
-	if c.native.Decode(&codecs.Record{Value: value}, &d); d.Outcome != codecs.IsEvent {
-		return codecs.Event{}, fmt.Errorf("an event of the replacement is invalid: %s", d.Detail)
+// DecodeEvent is the reverse of [input.EncodeNative]. The event points into value.
+func (c Codec) DecodeEvent(value []byte) (model.Event, error) {
+	var d input.Decoded
+	if c.native.Decode(&input.Record{Value: value}, &d); d.Outcome != input.IsEvent {
+		return model.Event{}, fmt.Errorf("an event of the replacement is invalid: %s", d.Detail)
 	}
 	return d.Event, nil
 }
@@ -148,7 +149,7 @@ func (c Codec) Encode(r *Record) (values [][]byte) {
 			}
 			for ; i < len(r.Add) && r.Add[i].OccurredAt == at; i++ {
 				events = gjson.AppendJSONString(append(separated(events), `{"origin":`...), r.Origins[i])
-				events = append(codecs.AppendNative(append(events, `,"event":`...), &r.Add[i], c.native.Lifecycle()), '}')
+				events = append(input.AppendNative(append(events, `,"event":`...), &r.Add[i], c.native.Lifecycle()), '}')
 			}
 		}
 		value := fmt.Appendf(nil, `%s"delivery_id":%s,"retract":[%s],"add":[%s]`, prefix, gjson.AppendJSONString(nil, r.DeliveryID), times, events)

@@ -8,16 +8,17 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
+	"deliverystat/model"
 )
 
 const documented = `{"deliverystat_correction":{"kind":"replace"},"delivery_id":"D \"1\"","retract":["2026-11-30T01:00:00Z"],` +
 	`"add":[{"origin":"orders/3/1207/-1","event":{"delivery_id":"D \"1\"","status":"CREATED","occurred_at":"2026-11-30T10:00:00Z","region":"서울"}}]}`
 
 func TestTheDocumentedFormat(t *testing.T) {
-	codec := replacement.NewCodec(codecs.BuiltinLifecycle())
+	codec := replacement.NewCodec(model.BuiltinLifecycle())
 
 	r, err := codec.Decode([]byte(documented))
 
@@ -25,7 +26,7 @@ func TestTheDocumentedFormat(t *testing.T) {
 	require.Equal(t, `D "1"`, r.DeliveryID)
 	require.Equal(t, []int64{time.Date(2026, 11, 30, 1, 0, 0, 0, time.UTC).UnixNano()}, r.Retract)
 	require.Equal(t, []string{"orders/3/1207/-1"}, r.Origins)
-	require.Equal(t, "서울", r.Add[0].Attributes[codecs.Region])
+	require.Equal(t, "서울", r.Add[0].Attributes[model.Region])
 	require.Equal(t, [][]byte{[]byte(documented)}, codec.Encode(r))
 }
 
@@ -34,7 +35,7 @@ const withAttributes = `{"deliverystat_correction":{"kind":"replace"},"delivery_
 	`"add_attributes":[{"name":"courier","value":"Kim","at":"2026-11-30T02:00:00Z","sequence":7,"rank":3}]}`
 
 func TestAReplacementOfAttributesSurvivesItsEncoding(t *testing.T) {
-	codec := replacement.NewCodec(codecs.BuiltinLifecycle())
+	codec := replacement.NewCodec(model.BuiltinLifecycle())
 
 	r, err := codec.Decode([]byte(withAttributes))
 
@@ -47,25 +48,25 @@ func TestAReplacementOfAttributesSurvivesItsEncoding(t *testing.T) {
 
 func TestNoDecoderTakesAReplacementForAnEvent(t *testing.T) {
 	require.True(t, replacement.Is([]byte(documented)))
-	for _, name := range codecs.BuiltinProfiles() {
-		profile, _ := codecs.BuiltinProfile(name)
-		for _, format := range codecs.Formats() {
+	for _, name := range input.BuiltinProfiles() {
+		profile, _ := input.BuiltinProfile(name)
+		for _, format := range input.Formats() {
 			d, err := profile.NewDecoder(format)
 			require.NoError(t, err)
-			var out codecs.Decoded
+			var out input.Decoded
 
-			d.Decode(&codecs.Record{Value: []byte(documented)}, &out)
+			d.Decode(&input.Record{Value: []byte(documented)}, &out)
 
-			require.Equal(t, codecs.IsIgnored, out.Outcome, name)
+			require.Equal(t, input.IsIgnored, out.Outcome, name)
 		}
 	}
 }
 
 func TestALargeReplacementIsSplitByTime(t *testing.T) {
-	l := codecs.BuiltinLifecycle()
+	l := model.BuiltinLifecycle()
 	codec, whole := replacement.NewCodec(l), &replacement.Record{Replacement: counting.Replacement{DeliveryID: "D-1"}}
 	for i := range int64(20_000) {
-		e := codecs.Event{DeliveryID: "D-1", EventID: fmt.Sprint("event-", i), Status: l.First(), OccurredAt: codecs.MinEventTime + i/2*int64(time.Minute)}
+		e := model.Event{DeliveryID: "D-1", EventID: fmt.Sprint("event-", i), Status: l.First(), OccurredAt: input.MinEventTime + i/2*int64(time.Minute)}
 		e.Hash = l.HashEvent(&e)
 		whole.Add, whole.Origins = append(whole.Add, e), append(whole.Origins, "")
 		if i%2 == 0 {
@@ -90,7 +91,7 @@ func TestALargeReplacementIsSplitByTime(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte(withAttributes))
 	f.Add([]byte(documented))
-	codec := replacement.NewCodec(codecs.BuiltinLifecycle())
+	codec := replacement.NewCodec(model.BuiltinLifecycle())
 	f.Fuzz(func(t *testing.T, value []byte) {
 		r, err := codec.Decode(value)
 		if err != nil || len(r.Add) > 1 { // Encode needs them in order

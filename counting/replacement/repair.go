@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -50,7 +50,7 @@ func (r *Repair) Encode() []byte {
 // DecodeRepair decodes a value for which [IsRepair] is true.
 func DecodeRepair(value []byte) (*Repair, error) {
 	var in repairJSON
-	if json.Unmarshal(value, &in) != nil || !codecs.ValidID(in.DeliveryID) {
+	if json.Unmarshal(value, &in) != nil || !model.ValidID(in.DeliveryID) {
 		return nil, errors.New("a repair of attributes must be JSON with a valid attributes_of and the list attributes")
 	}
 	values, err := stampedValues(in.Values)

@@ -10,19 +10,19 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
+	"deliverystat/model"
 )
 
 // Config configures a Store.
 type Config struct {
 	Topic
 
-	Lifecycle *codecs.Lifecycle
-	Defaults  map[codecs.Status]time.Duration // the thresholds that apply where none is set
+	Lifecycle *model.Lifecycle
+	Defaults  map[model.Status]time.Duration // the thresholds that apply where none is set
 	// MayWrite returns an error if the cluster reports that an ACL for writing is missing. It is nil for a replica
 	// that only reads.
 	MayWrite func(sarama.Client) error
@@ -62,7 +62,7 @@ func (s *Store) InForce() *desk.InForce {
 }
 
 // Limits returns the thresholds that are in effect now.
-func (s *Store) Limits() *codecs.Limits { return s.InForce().Limits }
+func (s *Store) Limits() *model.Limits { return s.InForce().Limits }
 
 // Off returns why the desk is read-only, "" if it is writable.
 func (s *Store) Off() string {

@@ -17,12 +17,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"go.uber.org/goleak"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 )
 
 const timeout = 30 * time.Second
@@ -62,7 +62,7 @@ func (c *cluster) replica(t *testing.T) *store.Store {
 	t.Helper()
 	s := store.New(store.Config{
 		Topic:     store.Topic{Client: kafka.ClientConfig{Brokers: c.ListenAddrs(), ClientID: "test"}, Name: "desk", Writer: "desk/writer"},
-		Lifecycle: codecs.BuiltinLifecycle(), Logger: slog.New(slog.DiscardHandler),
+		Lifecycle: model.BuiltinLifecycle(), Logger: slog.New(slog.DiscardHandler),
 		MayWrite: func(sarama.Client) error { return nil },
 	})
 	ctx, cancel := context.WithCancel(t.Context())
@@ -100,7 +100,7 @@ func setting(region string, seconds int64) desk.Decide {
 func claiming(by string) desk.Decide {
 	return func(now *desk.State) ([]desk.Record, error) {
 		return now.Take(&desk.Taking{ID: "D", By: by}, time.Now(), func(string) desk.Standing {
-			return desk.Standing{Status: "CREATED", Since: time.Unix(1, 0), Live: true, At: codecs.Position{TopicID: "t", Next: []int64{1}}}
+			return desk.Standing{Status: "CREATED", Since: time.Unix(1, 0), Live: true, At: model.Position{TopicID: "t", Next: []int64{1}}}
 		})
 	}
 }
@@ -204,7 +204,7 @@ func TestTheTopicMayBeCreatedLater(t *testing.T) {
 		return settled
 	})
 	require.Equal(t, "topic desk does not exist: run deliverystat topics create", s.Off())
-	require.Equal(t, map[codecs.Status]time.Duration{}, s.Limits().Status)
+	require.Equal(t, map[model.Status]time.Duration{}, s.Limits().Status)
 
 	c.create(t, "desk")
 	awaitRead(t, s)

@@ -10,11 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
 
@@ -157,7 +157,7 @@ func (s *service) end(t testing.TB) []int64 {
 }
 
 // DeadLetters implements [Harness].
-func (s *service) DeadLetters(t testing.TB) map[codecs.Reason]int {
+func (s *service) DeadLetters(t testing.TB) map[model.Reason]int {
 	t.Helper()
 	return s.DecidedDeadLetters()
 }

@@ -12,9 +12,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 )
 
 // Settle implements [Harness].
@@ -98,7 +98,7 @@ func (s *service) position(t testing.TB, asOf replica.AsOf) []int64 {
 	if asOf.Position == "" {
 		return slices.Repeat([]int64{-1}, s.config.Partitions)
 	}
-	position, err := codecs.ParsePosition(asOf.Position, s.config.Partitions)
+	position, err := model.ParsePosition(asOf.Position, s.config.Partitions)
 	require.NoError(t, err)
 	return position.Next
 }
@@ -113,7 +113,7 @@ func narrow(counts map[string]int64) map[string]int {
 
 // Delivery implements [Harness]. The response reflects all of the
 // input.
-func (s *service) Delivery(t testing.TB, i int, id string) (delivery codecs.Delivery, found bool) {
+func (s *service) Delivery(t testing.TB, i int, id string) (delivery model.Delivery, found bool) {
 	t.Helper()
 	path := "/v1/deliveries/" + url.PathEscape(id)
 	if query := atLeast(s.end(t), time.Second); query != nil {
@@ -130,7 +130,7 @@ func (s *service) Delivery(t testing.TB, i int, id string) (delivery codecs.Deli
 	})
 	if response.Status == http.StatusNotFound {
 		require.Contains(t, string(response.Body), "not live, and not closed within the window")
-		return codecs.Delivery{}, false
+		return model.Delivery{}, false
 	}
 	require.Equal(t, http.StatusOK, response.Status, "%s of replica %d: %s", path, i, response.Body)
 	var shown replica.Delivery
@@ -139,27 +139,27 @@ func (s *service) Delivery(t testing.TB, i int, id string) (delivery codecs.Deli
 }
 
 // delivery converts the API's representation of a delivery to a row.
-func (s *service) delivery(t testing.TB, shown *replica.Delivery) codecs.Delivery {
+func (s *service) delivery(t testing.TB, shown *replica.Delivery) model.Delivery {
 	t.Helper()
-	row := codecs.Delivery{
+	row := model.Delivery{
 		ID: shown.DeliveryID, Status: s.status(t, shown.Status), RawStatus: shown.RawStatus,
 		OccurredAt: instant(t, shown.OccurredAt), Since: instant(t, shown.Since),
-		Closed: shown.Closed, ClosedAt: codecs.None,
+		Closed: shown.Closed, ClosedAt: model.None,
 	}
 	if shown.ClosedAt != nil {
 		row.ClosedAt = instant(t, *shown.ClosedAt)
 	}
-	row.Attributes[codecs.OrderID], row.Attributes[codecs.StoreID] = shown.OrderID, shown.StoreID
-	row.Attributes[codecs.Region], row.Attributes[codecs.Service] = shown.Dimensions["region"], shown.Dimensions["service"]
+	row.Attributes[model.OrderID], row.Attributes[model.StoreID] = shown.OrderID, shown.StoreID
+	row.Attributes[model.Region], row.Attributes[model.Service] = shown.Dimensions["region"], shown.Dimensions["service"]
 	for _, times := range shown.Timeline {
-		row.Timeline = append(row.Timeline, codecs.StatusTimes{
+		row.Timeline = append(row.Timeline, model.StatusTimes{
 			Status: s.status(t, times.Status), First: instant(t, times.First), Last: instant(t, times.Last),
 		})
 	}
 	return row
 }
 
-func (s *service) status(t testing.TB, name string) codecs.Status {
+func (s *service) status(t testing.TB, name string) model.Status {
 	t.Helper()
 	status, ok := s.rules.Lifecycle.Lookup(name)
 	require.True(t, ok, "status %q", name)

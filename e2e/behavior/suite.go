@@ -11,8 +11,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
 
@@ -50,10 +51,10 @@ type Harness interface {
 	Counts(t testing.TB, replica int, scope string) (r Reading, ok bool)
 	// Delivery queries a replica that has responded before. found is false if the delivery is
 	// neither live nor closed within the window.
-	Delivery(t testing.TB, replica int, id string) (d codecs.Delivery, found bool)
+	Delivery(t testing.TB, replica int, id string) (d model.Delivery, found bool)
 	// DeadLetters counts the dead letters by reason, those of committed
 	// transactions only.
-	DeadLetters(t testing.TB) map[codecs.Reason]int
+	DeadLetters(t testing.TB) map[model.Reason]int
 
 	// Crash kills a replica and starts it again, with an empty disk if wipe. It need not wait until
 	// the replica responds.
@@ -68,7 +69,7 @@ type Launch func(t *testing.T, rules referencemodel.Rules) Harness
 // Run checks the behaviours that the service promises wherever it runs.
 func Run(t *testing.T, launch Launch) {
 	longWindows := referencemodel.DefaultRules()
-	longWindows.Dimensions = []codecs.Attribute{codecs.Region}
+	longWindows.Dimensions = []model.Attribute{model.Region}
 	shortWindows := longWindows
 	shortWindows.Lateness, shortWindows.AbandonAfter, shortWindows.MaxFuture = 30*time.Second, 90*time.Second, time.Hour
 
@@ -94,7 +95,7 @@ func Run(t *testing.T, launch Launch) {
 			if missing := b.needs.without(h.Features()); missing != "" {
 				t.Skipf("the harness can not make a %s", missing)
 			}
-			decoder, err := codecs.NewDecoder(codecs.FormatAuto, b.rules.Lifecycle)
+			decoder, err := input.NewDecoder(input.FormatAuto, b.rules.Lifecycle)
 			require.NoError(t, err)
 			b.check(t, &suite{Harness: h, rules: b.rules, decoder: decoder})
 		})
@@ -117,7 +118,7 @@ func (f Features) without(have Features) string {
 type suite struct {
 	Harness
 	rules   referencemodel.Rules
-	decoder *codecs.Decoder
+	decoder *input.Decoder
 }
 
 func (s *suite) truth(t testing.TB) *referencemodel.History {
@@ -131,7 +132,7 @@ func (s *suite) checkEnd(t testing.TB) {
 	s.Settle(t)
 	w := s.truth(t)
 	models := s.models(t)
-	rows := map[string]codecs.Delivery{}
+	rows := map[string]model.Delivery{}
 	for _, m := range models {
 		maps.Copy(rows, m.Rows())
 	}

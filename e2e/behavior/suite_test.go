@@ -7,10 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/behavior"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
 
@@ -18,9 +19,9 @@ import (
 // accept what is right, and to ask for nothing that markets do not give.
 type ideal struct {
 	rules   referencemodel.Rules
-	decoder *codecs.Decoder
+	decoder *input.Decoder
 	log     [][]processorstest.LogRecord
-	rows    map[string]codecs.Delivery // nil: not worked out since the log has grown
+	rows    map[string]model.Delivery // nil: not worked out since the log has grown
 }
 
 func (i *ideal) Features() behavior.Features {
@@ -49,9 +50,9 @@ func (i *ideal) Counts(_ testing.TB, _ int, scope string) (behavior.Reading, boo
 	return behavior.Reading{Next: w.End(), Live: live, Closed: closed}, true
 }
 
-func (i *ideal) Delivery(_ testing.TB, _ int, id string) (codecs.Delivery, bool) {
+func (i *ideal) Delivery(_ testing.TB, _ int, id string) (model.Delivery, bool) {
 	if i.rows == nil {
-		i.rows = map[string]codecs.Delivery{}
+		i.rows = map[string]model.Delivery{}
 		for _, records := range i.log {
 			m := referencemodel.New(i.rules)
 			for _, r := range records {
@@ -64,7 +65,7 @@ func (i *ideal) Delivery(_ testing.TB, _ int, id string) (codecs.Delivery, bool)
 	return d, found
 }
 
-func (i *ideal) DeadLetters(testing.TB) map[codecs.Reason]int {
+func (i *ideal) DeadLetters(testing.TB) map[model.Reason]int {
 	return processorstest.Truth(i.rules, i.decoder, i.log).DeadLetters()
 }
 
@@ -76,7 +77,7 @@ func TestSuiteAcceptsTheModel(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	behavior.Run(t, func(t *testing.T, rules referencemodel.Rules) behavior.Harness {
-		d, err := codecs.NewDecoder(codecs.FormatAuto, rules.Lifecycle)
+		d, err := input.NewDecoder(input.FormatAuto, rules.Lifecycle)
 		require.NoError(t, err)
 		return &ideal{rules: rules, decoder: d, log: make([][]processorstest.LogRecord, 3)}
 	})

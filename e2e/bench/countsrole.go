@@ -14,7 +14,7 @@ import (
 const countsServing = 2 * time.Second
 
 // countsStarts measures n starts of the role counts, once a processor has finished its background work.
-func (s *stage) countsStarts(ctx context.Context, n int, processor *service, topic string, rows int, in *input, r *results) error {
+func (s *stage) countsStarts(ctx context.Context, n int, processor *service, topic string, rows int, in *workload, r *results) error {
 	if err := awaitIdle(ctx, processor.Replica); err != nil {
 		return err
 	}
@@ -33,7 +33,7 @@ func (s *stage) countsStarts(ctx context.Context, n int, processor *service, top
 
 // beginCounts starts a replica with the role counts on an empty disk, beside a running processor. Wall and CPU
 // time are until its counts are exact, a few new events included.
-func (s *stage) beginCounts(ctx context.Context, topic, prefix string, rows int, in *input) (t readiness, err error) {
+func (s *stage) beginCounts(ctx context.Context, topic, prefix string, rows int, in *workload) (t readiness, err error) {
 	one, err := s.replica("counts", prefix, topic, "--roles=counts")
 	if err != nil {
 		return t, err

@@ -84,7 +84,7 @@ type dayRun struct {
 	*stage
 	sut   system
 	topic string
-	in    *input
+	in    *workload
 }
 
 func (s *stage) ordinaryDay(ctx context.Context, c contestant, rates []int, window time.Duration) (costs []steadyCost, err error) {

@@ -8,8 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 )
 
 // steadyInput generates deliveries at a constant rate over days of event time, so that each new one evicts
@@ -43,9 +44,9 @@ func (in *steadyInput) otherNumber() int {
 // event returns an event of delivery n at the current time.
 func (in *steadyInput) event(n, sequence int) kafka.Record {
 	at, u := in.start.Add(time.Duration(in.begun)*in.step), uint32(n)
-	e := codecs.Event{DeliveryID: uuidOf(n), EventID: fmt.Sprintf("E-%d-%d", u, sequence), OccurredAt: at.UnixNano(), Sequence: int64(sequence + 1)}
+	e := model.Event{DeliveryID: uuidOf(n), EventID: fmt.Sprintf("E-%d-%d", u, sequence), OccurredAt: at.UnixNano(), Sequence: int64(sequence + 1)}
 	e.OccurredAt -= int64((u*2654435761>>8+uint32(sequence)*7919)%60_000) * int64(time.Millisecond) // equal durations would compress too well
-	e.Attributes[codecs.OrderID], e.Attributes[codecs.Region] = fmt.Sprintf("O-%010d", u), fmt.Sprintf("region-%02d", u%17)
+	e.Attributes[model.OrderID], e.Attributes[model.Region] = fmt.Sprintf("O-%010d", u), fmt.Sprintf("region-%02d", u%17)
 	r := direct.record(&e, steadyStatuses[sequence])
 	r.Topic, r.Timestamp = in.topic, at
 	return r
@@ -82,7 +83,7 @@ func (in *steadyInput) fillEndings(ctx context.Context, client *kafka.Client, to
 		return 0, err
 	}
 	for p := range samples {
-		samples[p] = slices.DeleteFunc(samples[p], func(r kafka.Record) bool { return string(r.Key) == codecs.ProgressKey || r.Value == nil })
+		samples[p] = slices.DeleteFunc(samples[p], func(r kafka.Record) bool { return string(r.Key) == model.ProgressKey || r.Value == nil })
 		if len(samples[p]) == 0 {
 			return 0, fmt.Errorf("the service has written no ending to %s/%d", topic, p)
 		}
@@ -91,7 +92,7 @@ func (in *steadyInput) fillEndings(ctx context.Context, client *kafka.Client, to
 	return written, inBatches(ctx, client, want-written, func(batch []kafka.Record) []kafka.Record {
 		id := uuidOf(in.otherNumber())
 		p := kafka.JavaPartition([]byte(id), partitions)
-		return append(batch, kafka.Record{Topic: topic, Partition: p, Key: []byte(codecs.EndingKey(id)), Value: samples[p][in.others%len(samples[p])].Value})
+		return append(batch, kafka.Record{Topic: topic, Partition: p, Key: []byte(stored.EndingKey(id)), Value: samples[p][in.others%len(samples[p])].Value})
 	})
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/simulator"
 )
 
@@ -19,13 +19,13 @@ const eventsEach = 6
 
 const day = 24 * time.Hour
 
-var lifecycle = codecs.BuiltinLifecycle()
+var lifecycle = model.BuiltinLifecycle()
 
-// input generates simulated events, and tracks the expected counts of those generated so far.
+// workload generates simulated events, and tracks the expected counts of those generated so far.
 //
 // The simulation spans an hour or the days of its shape, in which deliveries start, change status, and mostly end. So an
 // event rarely concerns a recently seen delivery, and a large share of the deliveries is live.
-type input struct {
+type workload struct {
 	shape  *shape
 	end    time.Time
 	market *simulator.Market
@@ -38,19 +38,19 @@ type input struct {
 }
 
 type latestEvent struct {
-	status codecs.Status
+	status model.Status
 	at     time.Time
 }
 
 // newInput returns an input of n events. repeats is the share of events that are duplicated or out of order,
 // half of each. After n events, it continues with new deliveries.
-func newInput(of *shape, n, deliveries int, repeats float64) (*input, error) {
-	in := &input{shape: of, end: time.Now(), latest: map[string]latestEvent{}}
+func newInput(of *shape, n, deliveries int, repeats float64) (*workload, error) {
+	in := &workload{shape: of, end: time.Now(), latest: map[string]latestEvent{}}
 	return in, in.open(n, deliveries, repeats)
 }
 
 // open begins a market, after the last event of the one before.
-func (in *input) open(n, deliveries int, repeats float64) (err error) {
+func (in *workload) open(n, deliveries int, repeats float64) (err error) {
 	if in.market != nil {
 		in.former = in.truth()
 	}
@@ -70,7 +70,7 @@ func (in *input) open(n, deliveries int, repeats float64) (err error) {
 }
 
 // next returns the next event to be sent.
-func (in *input) next() (kafka.Record, error) {
+func (in *workload) next() (kafka.Record, error) {
 	r, ok := in.market.Next()
 	if !ok {
 		const more = 1000
@@ -97,7 +97,7 @@ func (in *input) next() (kafka.Record, error) {
 
 // latestStatuses returns the counts of a system that forgets no delivery. Over days they exceed truth, which
 // has only the deliveries that were closed in the last day.
-func (in *input) latestStatuses() map[string]int64 {
+func (in *workload) latestStatuses() map[string]int64 {
 	if in.shape.days == 0 {
 		return in.truth()
 	}
@@ -109,7 +109,7 @@ func (in *input) latestStatuses() map[string]int64 {
 }
 
 // truth returns how many deliveries are in each status, by the events generated so far.
-func (in *input) truth() map[string]int64 {
+func (in *workload) truth() map[string]int64 {
 	truth := in.market.Truth()
 	counts := map[string]int64{}
 	for _, status := range statuses() {
@@ -120,14 +120,14 @@ func (in *input) truth() map[string]int64 {
 
 // statuses returns the names of the statuses that the simulator uses.
 func statuses() (names []string) {
-	for s := codecs.Unknown + 1; s < lifecycle.Abandoned(); s++ {
+	for s := model.Unknown + 1; s < lifecycle.Abandoned(); s++ {
 		names = append(names, lifecycle.Name(s))
 	}
 	return names
 }
 
 // produce sends the next n events to topic. It generates a batch while the previous one is sent.
-func (s *stage) produce(ctx context.Context, topic string, in *input, n int) error {
+func (s *stage) produce(ctx context.Context, topic string, in *workload, n int) error {
 	const maxBatch = 20_000 // at once
 	var sending errgroup.Group
 	for ; n > 0; n -= maxBatch {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // The expected counts equal a fold of the records that keeps the latest event of each delivery.
@@ -104,7 +104,7 @@ func TestStatusesAreThoseOfTheLifecycle(t *testing.T) {
 	names := statuses()
 	require.Equal(t, "CREATED", names[0])
 	require.Len(t, names, lifecycle.Len()-2, "all but UNKNOWN and ABANDONED")
-	require.NotContains(t, names, lifecycle.Name(codecs.Unknown))
+	require.NotContains(t, names, lifecycle.Name(model.Unknown))
 	require.NotContains(t, names, lifecycle.Name(lifecycle.Abandoned()))
 }
 

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 )
 
 const (
@@ -115,7 +115,7 @@ func (s *stage) steady(ctx context.Context, c contestant, rate, probes int) (too
 }
 
 // produceSteadily sends n events at a rate.
-func (s *stage) produceSteadily(ctx context.Context, topic string, in *input, rate, n int) error {
+func (s *stage) produceSteadily(ctx context.Context, topic string, in *workload, rate, n int) error {
 	tick := time.NewTicker(loadInterval)
 	defer tick.Stop()
 	began := time.Now()
@@ -148,7 +148,7 @@ func (s *stage) probe(ctx context.Context, sut system, of *shape, topic string, 
 		s.probes++
 		p := probe{status: "PROBE_" + strconv.Itoa(s.probes)}
 		probes.Go(func() error {
-			e := codecs.Event{DeliveryID: p.deliveryID(), EventID: p.status, OccurredAt: time.Now().UnixNano()}
+			e := model.Event{DeliveryID: p.deliveryID(), EventID: p.status, OccurredAt: time.Now().UnixNano()}
 			r := of.record(&e, p.status)
 			r.Topic = topic
 			began := time.Now()

@@ -51,7 +51,7 @@ type layoutRun struct {
 	prefix   string
 	sources  []string
 	replicas []*service
-	in       *input
+	in       *workload
 	cost     layoutCost
 }
 

@@ -10,9 +10,11 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 )
 
 // month is steady traffic that ends now. Time is counted in ticks: delivery n begins at tick n.
@@ -51,28 +53,28 @@ func monthID(n int) (id, endingKey string, partition int32) {
 	binary.BigEndian.PutUint64(key[1:], random.Uint64())
 	binary.BigEndian.PutUint64(key[9:], random.Uint64())
 	endingKey = string(key[:])
-	id = codecs.EndingID(endingKey)
+	id = stored.EndingID(endingKey)
 	return id, endingKey, kafka.JavaPartition([]byte(id), partitions)
 }
 
 // event returns the event with which delivery n takes a step.
-func (m *month) event(id string, n, step int) *codecs.Event {
+func (m *month) event(id string, n, step int) *model.Event {
 	delay := time.Duration((n*7919+step*step*104729)%5000) * time.Millisecond // equal durations would compress too well
 	number := strconv.Itoa(n)
-	e := &codecs.Event{
+	e := &model.Event{
 		DeliveryID: id, EventID: "E-" + number + "-" + strconv.Itoa(step),
 		OccurredAt: m.time(n + step*m.gap).Add(-delay).Truncate(time.Millisecond).UnixNano(),
 	}
 	e.Status, _ = m.rules.Lifecycle.Parse(steadyStatuses[step])
-	e.Attributes[codecs.OrderID] = "O-" + number
-	e.Attributes[codecs.Region] = "region-" + strconv.Itoa(n%17)
+	e.Attributes[model.OrderID] = "O-" + number
+	e.Attributes[model.Region] = "region-" + strconv.Itoa(n%17)
 	e.Hash = m.rules.Lifecycle.HashEvent(e)
 	return e
 }
 
 // row returns the row of delivery n after a step, by the service's own rules.
-func (m *month) row(id string, n, step int) *codecs.Row {
-	var row *codecs.Row
+func (m *month) row(id string, n, step int) *model.Row {
+	var row *model.Row
 	at := counting.NewStreamTime()
 	for s := range step + 1 {
 		e := m.event(id, n, s)
@@ -94,7 +96,7 @@ func (m *month) records(topic string, tick int) []kafka.Record {
 		id, _, p := monthID(n)
 		records = append(records, kafka.Record{
 			Topic: topic, Partition: p, Timestamp: m.time(tick),
-			Key: []byte(id), Value: codecs.EncodeNative(m.event(id, n, step), m.rules.Lifecycle),
+			Key: []byte(id), Value: input.EncodeNative(m.event(id, n, step), m.rules.Lifecycle),
 		})
 	}
 	return records
@@ -116,7 +118,7 @@ func (m *month) export(path string, last, neverSeen int) error {
 		if step == lastStep {
 			closed = changed
 		}
-		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s\n", id, steadyStatuses[step], changed, closed, e.Attributes[codecs.Region])
+		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s\n", id, steadyStatuses[step], changed, closed, e.Attributes[model.Region])
 	}
 	for n := m.ticks - last; n < m.ticks; n++ {
 		id, _, _ := monthID(n)

@@ -5,7 +5,9 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 const (
@@ -34,12 +36,12 @@ type monthLogs struct {
 
 type monthPartition struct {
 	input, table, endings, summaries *logWriter
-	checkpoint                       *codecs.Progress
+	checkpoint                       *model.Progress
 }
 
 // writeLogs writes the ticks before until. prefix begins the folders of the partitions, and checkpoints are the rows of
 // an empty installation.
-func (m *month) writeLogs(prefix string, checkpoints []*codecs.Progress, until int) error {
+func (m *month) writeLogs(prefix string, checkpoints []*model.Progress, until int) error {
 	l := &monthLogs{
 		month: m, codec: m.rules.NewEndingCodec(), inputFrom: m.ticks - m.inputTicks(),
 		tombstonesFrom: m.ticks - tombstoneDays*m.perDay, uncompactedFrom: m.ticks - uncompactedHours*m.perDay/24,
@@ -87,7 +89,7 @@ func (l *monthLogs) evict(tick int) {
 	named := n+lastStep*l.gap >= l.inputFrom || tick >= l.uncompactedFrom
 	if named || n%1024 < len(l.copies) {
 		row := l.row(id, n, lastStep)
-		*ending = codecs.AppendEnding(nil, part.checkpoint.Endings.Generation, l.codec.Append(nil, row))
+		*ending = stored.AppendEnding(nil, part.checkpoint.Endings.Generation, l.codec.Append(nil, row))
 		part.checkpoint.Horizon = max(part.checkpoint.Horizon, l.rules.GreatestOrderTime(row))
 	}
 	part.endings.add(key, *ending)
@@ -107,7 +109,7 @@ func (l *monthLogs) addEvents(tick int) {
 			id, _, p := monthID(n)
 			row := l.row(id, n, step)
 			part := &l.parts[p]
-			part.table.add(id, codecs.AppendRow(l.rules.Lifecycle, nil, row))
+			part.table.add(id, stored.AppendRow(l.rules.Lifecycle, nil, row))
 			part.checkpoint.Clock = max(part.checkpoint.Clock, row.Winner.OccurredAt)
 		}
 	}
@@ -147,7 +149,7 @@ func (l *monthLogs) commit(part *monthPartition, tick int) {
 		part.endings.commit(now.UnixMilli(), 1)
 	default:
 		row.Endings.Epochs++
-		part.endings.add(codecs.ProgressKey, codecs.AppendEndingsMarker(nil, row.Endings.Generation, row.Endings.Epochs))
+		part.endings.add(model.ProgressKey, stored.AppendEndingsMarker(nil, row.Endings.Generation, row.Endings.Epochs))
 		part.endings.commit(now.UnixMilli(), 0)
 	}
 	switch {
@@ -160,7 +162,7 @@ func (l *monthLogs) commit(part *monthPartition, tick int) {
 		row.Endings.Until = row.Horizon + int64(day)
 		row.Endings.Reach = row.Clock - int64(l.rules.RememberEndings)
 		row.Endings.Swept = row.Endings.Reach // a sweep would add its CPU time to the start
-		part.table.add(codecs.ProgressKey, codecs.AppendProgress(nil, row))
+		part.table.add(model.ProgressKey, stored.AppendProgress(nil, row))
 		part.table.commit(now.UnixMilli(), 0)
 	}
 }

@@ -7,10 +7,12 @@ import (
 	"os"
 	"path/filepath"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 )
 
 // The names of topics after their prefix.
@@ -42,7 +44,7 @@ func (b *commandsBench) installMonth(ctx context.Context, perDay int) error {
 	if err != nil {
 		return err
 	}
-	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	profile, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	rules, err := counting.ParseSettings(checkpoints[0].Settings, profile.Lifecycle())
 	if err != nil {
 		return err
@@ -61,7 +63,7 @@ func (b *commandsBench) installMonth(ctx context.Context, perDay int) error {
 }
 
 // firstCheckpoints runs the service on the empty input, and returns its checkpoint rows.
-func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*codecs.Progress, err error) {
+func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*model.Progress, err error) {
 	if b.server, err = b.replica("one", b.prefix, b.prefix+inputName, endingsFlags...); err != nil {
 		return nil, err
 	}
@@ -76,7 +78,7 @@ func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*codecs.Pr
 		return nil, err
 	}
 	for _, log := range logs {
-		row, err := codecs.ReadProgress(log[len(log)-1].Value)
+		row, err := stored.ReadProgress(log[len(log)-1].Value)
 		if err != nil {
 			return nil, err
 		}

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 )
 
 // The thresholds are so long that only the chosen deliveries become due during a run.
@@ -47,11 +47,11 @@ func (in *dueInput) fill(ctx context.Context, client *kafka.Client) error {
 
 // event returns an event of delivery n. promise may be zero.
 func (in *dueInput) event(n int, status string, at, promise time.Time) kafka.Record {
-	e := codecs.Event{DeliveryID: uuidOf(n), EventID: fmt.Sprintf("E-%d-%s", n, status), OccurredAt: at.UnixNano()}
+	e := model.Event{DeliveryID: uuidOf(n), EventID: fmt.Sprintf("E-%d-%s", n, status), OccurredAt: at.UnixNano()}
 	if !promise.IsZero() {
 		e.PromisedBy = promise.UnixNano()
 	}
-	e.Attributes[codecs.OrderID], e.Attributes[codecs.Region] = fmt.Sprintf("O-%010d", n), fmt.Sprintf("region-%02d", n%regions)
+	e.Attributes[model.OrderID], e.Attributes[model.Region] = fmt.Sprintf("O-%010d", n), fmt.Sprintf("region-%02d", n%regions)
 	r := promised.record(&e, status)
 	r.Topic = in.topic
 	return r

@@ -61,7 +61,7 @@ func (s *stage) recoveries(ctx context.Context, o options, r *results) error {
 	return nil
 }
 
-func (s *stage) recoverAll(ctx context.Context, o options, topic string, what recovery, in *input, r *results) error {
+func (s *stage) recoverAll(ctx context.Context, o options, topic string, what recovery, in *workload, r *results) error {
 	all := recovered{what: what.what}
 	for _, c := range o.timed {
 		system := series[outcome]{name: c.name}
@@ -79,7 +79,7 @@ func (s *stage) recoverAll(ctx context.Context, o options, topic string, what re
 	return nil
 }
 
-func (s *stage) recover(ctx context.Context, c contestant, topic string, wipe bool, in *input) (out outcome, err error) {
+func (s *stage) recover(ctx context.Context, c contestant, topic string, wipe bool, in *workload) (out outcome, err error) {
 	sut, err := c.install(ctx, s, topic)
 	if err != nil {
 		return out, err

@@ -99,7 +99,7 @@ func (s *stage) rereadSource(ctx context.Context, m *rereads, repeats float64) (
 const marketEvents = 1_000_000
 
 // loadMarkets makes a topic with the events of as many markets as they need.
-func (s *stage) loadMarkets(ctx context.Context, topic string, of *shape, events int, repeats float64) (*input, error) {
+func (s *stage) loadMarkets(ctx context.Context, topic string, of *shape, events int, repeats float64) (*workload, error) {
 	first := (events-1)%marketEvents + 1
 	in, err := s.load(ctx, topic, of, first, max(1, first/eventsEach), repeats)
 	for left := events - first; left > 0 && err == nil; left -= marketEvents {

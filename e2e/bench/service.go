@@ -11,9 +11,11 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 )
 
 // service is one replica of deliverystat with both roles. Its counts are read from the API.
@@ -135,7 +137,7 @@ func (r *processors) counts(context.Context) (map[string]int64, error) {
 	if total == nil || err != nil {
 		return nil, err
 	}
-	counts, err := codecs.ReadCounts(total)
+	counts, err := stored.ReadCounts(total)
 	if err != nil {
 		return nil, fmt.Errorf("reading the total: %w", err)
 	}
@@ -148,15 +150,15 @@ func (r *processors) counts(context.Context) (map[string]int64, error) {
 
 func (r *processors) reflects(ctx context.Context, p probe) error {
 	return await(ctx, r.Process(), "a probe", probeTick, func() (bool, error) {
-		row, err := r.table.Get(codecs.ProgressKey)
+		row, err := r.table.Get(model.ProgressKey)
 		if row == nil || err != nil {
 			return false, err
 		}
-		checkpoint, err := codecs.ReadCountsProgress(row)
+		checkpoint, err := stored.ReadCountsProgress(row)
 		if err != nil {
 			return false, fmt.Errorf("reading the progress: %w", err)
 		}
-		return slices.ContainsFunc(checkpoint.Partitions, func(c codecs.PartitionCounts) bool {
+		return slices.ContainsFunc(checkpoint.Partitions, func(c model.PartitionCounts) bool {
 			return c.Partition == p.partition && c.Position > p.offset
 		}), nil
 	})

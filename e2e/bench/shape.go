@@ -11,14 +11,14 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/twmb/avro"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 )
 
 // shape is how events are written into a topic.
 type shape struct {
 	key     string
-	value   func(e *codecs.Event, status string) []byte
+	value   func(e *model.Event, status string) []byte
 	profile string // "" for native events
 	isInput bool   // the topic is read as the input, although it has a profile
 
@@ -57,7 +57,7 @@ var (
 func (s *shape) isSource() bool { return s.profile != "" && !s.isInput }
 
 // record returns an event keyed by its delivery or, in a source, by its order.
-func (s *shape) record(e *codecs.Event, status string) kafka.Record {
+func (s *shape) record(e *model.Event, status string) kafka.Record {
 	key := []byte(e.DeliveryID)
 	if s.isSource() {
 		key = []byte("O-" + e.DeliveryID) // each delivery has its own order, but most events do not name it
@@ -67,14 +67,14 @@ func (s *shape) record(e *codecs.Event, status string) kafka.Record {
 
 // timeOf returns the event time as all systems can compare it: in UTC, with milliseconds. The
 // sequence is added to them, so that no two events of a delivery share a time.
-func timeOf(e *codecs.Event) string { return instantOf(e).Format("2006-01-02T15:04:05.000Z") }
+func timeOf(e *model.Event) string { return instantOf(e).Format("2006-01-02T15:04:05.000Z") }
 
-func instantOf(e *codecs.Event) time.Time {
+func instantOf(e *model.Event) time.Time {
 	return time.UnixMilli(time.Unix(0, e.OccurredAt).UnixMilli() + e.Sequence).UTC()
 }
 
 // promiseOf returns the promised time of an event, or "" if it has none.
-func promiseOf(e *codecs.Event) string {
+func promiseOf(e *model.Event) string {
 	if e.PromisedBy == 0 {
 		return ""
 	}
@@ -82,12 +82,12 @@ func promiseOf(e *codecs.Event) string {
 }
 
 // nativeValue has about 200 bytes.
-func nativeValue(e *codecs.Event, status string) []byte {
+func nativeValue(e *model.Event, status string) []byte {
 	value := fmt.Appendf(make([]byte, 0, 256), `{"event_id":%q,"delivery_id":%q,"status":%q,"occurred_at":%q,"sequence":%d`,
 		e.EventID, e.DeliveryID, status, timeOf(e), e.Sequence)
 	for a, text := range e.Attributes {
 		if text != "" {
-			value = fmt.Appendf(value, `,%q:%q`, codecs.Attribute(a).String(), text)
+			value = fmt.Appendf(value, `,%q:%q`, model.Attribute(a).String(), text)
 		}
 	}
 	if e.PromisedBy != 0 {
@@ -98,7 +98,7 @@ func nativeValue(e *codecs.Event, status string) []byte {
 
 // changeValue is an update of a row of deliveries, as Debezium's PostgreSQL connector writes it
 // without schemas: about 700 bytes.
-func changeValue(e *codecs.Event, status string) []byte {
+func changeValue(e *model.Event, status string) []byte {
 	c, ms := companyEventOf(e, status), e.OccurredAt/1e6
 	lsn := ms * 8 % (1 << 40)
 	return fmt.Appendf(nil, `{"before":null,"after":{"id":%q,"state":%q,"changed_at":%q,"version":%d,"order_no":%q,"merchant_id":%q,`+
@@ -179,7 +179,7 @@ type place struct {
 
 // companyEventOf derives what is not counted from the IDs, so that it compresses like real data
 // and a duplicate has the same bytes.
-func companyEventOf(e *codecs.Event, status string) *companyEvent {
+func companyEventOf(e *model.Event, status string) *companyEvent {
 	seed, trace := xxhash.Sum64String(e.DeliveryID), xxhash.Sum64String(e.EventID)
 	draw := func(n int64) int64 {
 		seed = seed*6364136223846793005 + 1442695040888963407
@@ -197,27 +197,27 @@ func companyEventOf(e *codecs.Event, status string) *companyEvent {
 	return &companyEvent{
 		Meta: meta{e.EventID, "shipment.state.changed", e.Sequence, "dispatch-service", fmt.Sprintf("%016x%016x", trace, trace*seed)},
 		Order: order{
-			e.Attributes[codecs.OrderID], "KRW", 500 * draw(200), "card",
-			someone(e.Attributes[codecs.StoreID]), someone(fmt.Sprintf("U-%08d", draw(1e8))),
+			e.Attributes[model.OrderID], "KRW", 500 * draw(200), "card",
+			someone(e.Attributes[model.StoreID]), someone(fmt.Sprintf("U-%08d", draw(1e8))),
 			[]item{dish(), dish(), dish()},
 		},
 		Shipment: shipment{
-			e.DeliveryID, e.Attributes[codecs.Service], promiseOf(e),
+			e.DeliveryID, e.Attributes[model.Service], promiseOf(e),
 			state{Code: status, ChangedAt: timeOf(e)},
-			route{e.Attributes[codecs.Region], somewhere(), somewhere(), draw(9000)},
+			route{e.Attributes[model.Region], somewhere(), somewhere(), draw(9000)},
 			someone(fmt.Sprintf("C-%05d", draw(1e5))),
 		},
 	}
 }
 
-func companyValue(e *codecs.Event, status string) []byte {
+func companyValue(e *model.Event, status string) []byte {
 	return must(json.Marshal(companyEventOf(e, status)))
 }
 
 var companySchema = sync.OnceValue(func() *avro.Schema { return must(avro.SchemaFor[companyEvent]()) })
 
 // avroValue is the company event in Confluent's wire format, with schema ID 1.
-func avroValue(e *codecs.Event, status string) []byte {
+func avroValue(e *model.Event, status string) []byte {
 	return must(companySchema().AppendEncode([]byte{0, 0, 0, 0, 1}, companyEventOf(e, status)))
 }
 

@@ -114,7 +114,7 @@ func (s *stage) create(ctx context.Context, topics ...kafka.Topic) error {
 }
 
 // load makes an input topic and produces n events into it.
-func (s *stage) load(ctx context.Context, topic string, of *shape, n, deliveries int, repeats float64) (*input, error) {
+func (s *stage) load(ctx context.Context, topic string, of *shape, n, deliveries int, repeats float64) (*workload, error) {
 	if err := s.create(ctx, kafka.Topic{Name: topic}); err != nil {
 		return nil, err
 	}

@@ -99,7 +99,7 @@ func (r *results) writeStarts(b *strings.Builder) {
 
 // loadRows makes an input topic with one event for each of n deliveries. It uses several small markets, so
 // that the expected counts do not need millions of deliveries in memory.
-func (s *stage) loadRows(ctx context.Context, topic string, n int) (*input, error) {
+func (s *stage) loadRows(ctx context.Context, topic string, n int) (*workload, error) {
 	first := min(n, marketRows)
 	in, err := s.load(ctx, topic, direct, first, first, 0)
 	if err != nil {
@@ -111,7 +111,7 @@ func (s *stage) loadRows(ctx context.Context, topic string, n int) (*input, erro
 const marketRows = 500_000
 
 // addRows produces one event for each of n new deliveries.
-func (s *stage) addRows(ctx context.Context, topic string, in *input, n int) (err error) {
+func (s *stage) addRows(ctx context.Context, topic string, in *workload, n int) (err error) {
 	for ; n > 0 && err == nil; n -= marketRows {
 		if err = in.open(min(n, marketRows), min(n, marketRows), 0); err == nil {
 			err = s.produce(ctx, topic, in, min(n, marketRows))
@@ -122,7 +122,7 @@ func (s *stage) addRows(ctx context.Context, topic string, in *input, n int) (er
 
 // begin starts a replica of an installation on an empty disk, and returns what it took until its counts were
 // exact, a few new events included; with both roles, also until it served a list.
-func (s *stage) begin(ctx context.Context, topic, prefix string, processorsOnly bool, in *input) (took []readiness, err error) {
+func (s *stage) begin(ctx context.Context, topic, prefix string, processorsOnly bool, in *workload) (took []readiness, err error) {
 	roles := "processors,api"
 	if processorsOnly {
 		roles = "processors"

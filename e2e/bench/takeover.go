@@ -72,7 +72,7 @@ func (s *stage) takeovers(ctx context.Context, o options, r *results) (err error
 // takeover starts replica one on its previous disk and replica two on an empty one, and kills one when two
 // owns half of the partitions and is warm. Usage and disk are those of two before the kill. The wall time is
 // from the kill until every partition has advanced.
-func (s *stage) takeover(ctx context.Context, topic, prefix string, kind takeoverKind, in *input) (t readiness, err error) {
+func (s *stage) takeover(ctx context.Context, topic, prefix string, kind takeoverKind, in *workload) (t readiness, err error) {
 	flags := append([]string{"--session-timeout=60s"}, kind.flags...)
 	var both [2]*replica.Replica
 	for i, name := range []string{"one", "two"} {

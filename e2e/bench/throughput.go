@@ -36,7 +36,7 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 	if err != nil {
 		return err
 	}
-	inputs := map[*shape]*input{}
+	inputs := map[*shape]*workload{}
 	topicOf := func(of *shape) (string, error) {
 		topic := "throughput-" + of.key
 		var err error
@@ -99,7 +99,7 @@ type evicting interface {
 }
 
 // full runs a system until its counts are exact.
-func (s *stage) full(ctx context.Context, c contestant, topic string, in *input) (m measurement, err error) {
+func (s *stage) full(ctx context.Context, c contestant, topic string, in *workload) (m measurement, err error) {
 	sut, err := c.install(ctx, s, topic)
 	if err != nil {
 		return m, err

@@ -14,11 +14,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/external/browser"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 )
 
 // openBoard opens the board of a replica in Chromium.
@@ -111,7 +111,7 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 		if s.Position == "–" || s.Position == "0" {
 			continue
 		}
-		p, err := codecs.ParsePosition(s.Position, harness.Partitions)
+		p, err := model.ParsePosition(s.Position, harness.Partitions)
 		require.NoError(t, err)
 		live, closed := world.Counts("", p.Next)
 		require.Equal(t, harness.NonZero(harness.Int64Counts(live)), harness.NonZero(s.Live), s.Position)

@@ -41,8 +41,8 @@ func (r *rig) awaitCleared() {
 func (r *rig) requireNotifications(models []*referencemodel.Model) {
 	r.T.Helper()
 	stuck := map[notifications.Key]bool{}
-	for _, model := range models {
-		for id, delivery := range model.Rows() {
+	for _, reference := range models {
+		for id, delivery := range reference.Rows() {
 			if !delivery.Closed && r.rules.Lifecycle.Name(delivery.Status) == stuckStatus {
 				stuck[notifications.Key{DeliveryID: id, Kind: "stuck"}] = true
 			}

@@ -16,13 +16,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/chaos"
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/simulator"
 )
@@ -60,7 +62,7 @@ type rig struct {
 	twinned  *replica.Replica // had a twin a moment ago
 	disks    []string         // where each has its state; "" for one on no disk of its own
 	rules    referencemodel.Rules
-	decoder  *codecs.Decoder
+	decoder  *input.Decoder
 	modelled *referencemodel.History // of the input that checkSoFar has read
 
 	audits           atomic.Int64 // scrapes that showed an audit of every partition
@@ -91,7 +93,7 @@ func deploy(t *testing.T) *rig {
 	r.written = r.History
 	r.rules.Lateness, r.rules.AbandonAfter, r.rules.RememberEndings = lateness, abandonAfter, remembered
 	r.modelled = referencemodel.NewHistory(r.rules, partitions)
-	r.decoder, err = codecs.NewDecoder(codecs.FormatAuto, r.rules.Lifecycle)
+	r.decoder, err = input.NewDecoder(input.FormatAuto, r.rules.Lifecycle)
 	require.NoError(t, err)
 	if throughSource() {
 		r.written = &chaos.History{}
@@ -249,7 +251,7 @@ func (r *rig) judge() *chaos.Report {
 	r.T.Helper()
 	r.awaitCleared()
 	source, log := r.settle()
-	letters := map[codecs.Reason]int{}
+	letters := map[model.Reason]int{}
 	if throughSource() {
 		letters = r.requireRepublishedOnce(source, log)
 	}
@@ -315,14 +317,14 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 					delete(rows, string(c.Key))
 				}
 			}
-			checkpointRow := rows[codecs.ProgressKey]
-			delete(rows, codecs.ProgressKey)
-			stored := len(rows)
+			checkpointRow := rows[model.ProgressKey]
+			delete(rows, model.ProgressKey)
+			saved := len(rows)
 			want := models[p].Rows()
 			// A repeated event may hold a recalled row longer than the model does.
 			maps.DeleteFunc(rows, func(id string, _ []byte) bool { return want[id].ID == "" && models[p].Recalled(id) })
 			for id, delivery := range want {
-				row, err := codecs.ReadRow(r.rules.Lifecycle, rows[id])
+				row, err := stored.ReadRow(r.rules.Lifecycle, rows[id])
 				require.NoError(r.T, err, "row of %s in partition %d", id, p)
 				require.Equal(r.T, delivery.OccurredAt, row.Winner.OccurredAt, "row of %s", id)
 				if !models[p].Recalled(id) { // else it has only what its ending had
@@ -332,7 +334,7 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 			}
 			if surplus := len(rows) - len(want); surplus > 0 {
 				pending += surplus
-				causes += fmt.Sprintf("; %d in partition %d, %s", surplus, p, r.causeOfSurplus(checkpointRow, stored))
+				causes += fmt.Sprintf("; %d in partition %d, %s", surplus, p, r.causeOfSurplus(checkpointRow, saved))
 			}
 		}
 		return fmt.Sprintf("%d evicted rows have no tombstone%s", pending, causes), pending == 0
@@ -346,7 +348,7 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 // Kafka loses tombstones if a broker is out of sync for longer than delete.retention.ms, and then becomes the leader.
 // That is only a minute here; see compaction.
 func (r *rig) causeOfSurplus(checkpointRow []byte, rows int) string {
-	progress, err := codecs.ReadProgress(checkpointRow)
+	progress, err := stored.ReadProgress(checkpointRow)
 	require.NoError(r.T, err)
 	switch {
 	case progress.Rows < int64(rows):
@@ -367,12 +369,12 @@ func (r *rig) requireEndings(models []*referencemodel.Model) {
 	require.NoError(r.T, err)
 	checked := 0
 	for p, records := range log {
-		stored := map[string]bool{}
+		saved := map[string]bool{}
 		for _, record := range records {
-			stored[string(record.Key)] = record.Value != nil
+			saved[string(record.Key)] = record.Value != nil
 		}
 		for id := range models[p].Endings() {
-			require.True(r.T, stored[codecs.EndingKey(id)] || models[p].Recalled(id), "delivery %s of partition %d has no ending", id, p)
+			require.True(r.T, saved[stored.EndingKey(id)] || models[p].Recalled(id), "delivery %s of partition %d has no ending", id, p)
 			checked++
 		}
 	}
@@ -393,7 +395,7 @@ func (r *rig) watch(ctx context.Context, one *replica.Replica) {
 		if ok && i%10 == 0 {
 			r.compareGauges(ctx, one, before)
 		}
-		if status := codecs.Status(i % r.rules.Lifecycle.Len()); ok && one != r.counts && !r.rules.Lifecycle.Terminal(status) {
+		if status := model.Status(i % r.rules.Lifecycle.Len()); ok && one != r.counts && !r.rules.Lifecycle.Terminal(status) {
 			r.list(ctx, one, r.rules.Lifecycle.Name(status))
 		}
 	}
@@ -488,7 +490,7 @@ func position(text string) ([]int64, error) {
 	if text == "" {
 		return slices.Repeat([]int64{-1}, partitions), nil
 	}
-	p, err := codecs.ParsePosition(text, partitions)
+	p, err := model.ParsePosition(text, partitions)
 	if err != nil {
 		return nil, err
 	}

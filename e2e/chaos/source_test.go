@@ -10,10 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/e2e/chaos"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 )
 
 // sourceTopic is where the writers write if SOURCE is set. Otherwise they write to the input.
@@ -53,30 +54,30 @@ type sourceOffset struct {
 
 // requireRepublishedOnce requires that each event of the source is in the input exactly once, and no
 // other. It adds them to the history as records of the input, and counts the rejected records.
-func (r *rig) requireRepublishedOnce(source, input [][]kafka.Record) (rejected map[codecs.Reason]int) {
+func (r *rig) requireRepublishedOnce(source, partitions [][]kafka.Record) (rejected map[model.Reason]int) {
 	r.T.Helper()
 	require.Empty(r.T, chaos.Check(r.written, nil, valuesOf(source)).Wrong)
-	decode := func(record kafka.Record) (d codecs.Decoded) {
-		r.decoder.AnyKey().Decode(&codecs.Record{Key: string(record.Key), Value: record.Value}, &d)
+	decode := func(record kafka.Record) (d input.Decoded) {
+		r.decoder.AnyKey().Decode(&input.Record{Key: string(record.Key), Value: record.Value}, &d)
 		return d
 	}
 	republished := map[sourceOffset]kafka.Record{}
-	for _, record := range slices.Concat(input...) {
+	for _, record := range slices.Concat(partitions...) {
 		if from, ok := originOf(record); ok {
 			_, twice := republished[from]
 			require.False(r.T, twice, "%+v was republished twice", from)
 			republished[from] = record
 		}
 	}
-	events, rejected := 0, map[codecs.Reason]int{}
+	events, rejected := 0, map[model.Reason]int{}
 	for _, record := range slices.Concat(source...) {
 		switch want := decode(record); want.Outcome {
-		case codecs.IsEvent:
+		case input.IsEvent:
 			events++
 			require.Equal(r.T, want, decode(republished[sourceOffset{record.Partition, record.Offset}]), "%d/%d", record.Partition, record.Offset)
-		case codecs.IsRefused:
+		case input.IsRefused:
 			rejected[want.Reason]++
-		case codecs.IsIgnored:
+		case input.IsIgnored:
 		}
 	}
 	require.Len(r.T, republished, events)

@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/chaos"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/simulator"
 )
@@ -33,7 +33,7 @@ type writer struct {
 	transactions int
 	last         []kafka.Record
 	closings     int
-	ended        []codecs.Event // terminal events whose deliveries get another event, oldest first
+	ended        []model.Event // terminal events whose deliveries get another event, oldest first
 }
 
 // delayedBy is how long after its end a delivery gets another event. By then it is evicted.
@@ -110,8 +110,8 @@ func (w *writer) nextRecord() (simulator.Record, bool) {
 }
 
 // delayedEvent returns an event that only the ending of its delivery can put in its place.
-func (w *writer) delayedEvent(closing codecs.Event) codecs.Event {
-	e := codecs.Event{DeliveryID: closing.DeliveryID, Status: closing.Status, OccurredAt: w.at.UnixNano()} // a settlement
+func (w *writer) delayedEvent(closing model.Event) model.Event {
+	e := model.Event{DeliveryID: closing.DeliveryID, Status: closing.Status, OccurredAt: w.at.UnixNano()} // a settlement
 	switch closing.OccurredAt / int64(time.Second) % 4 {
 	case 0, 1: // would start a delivery
 		e.Status, _ = w.rules.Lifecycle.Lookup("PICKED_UP")

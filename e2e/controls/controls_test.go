@@ -44,7 +44,7 @@ var (
 // The rules of the endings.
 var (
 	noEnding = []edit{{counts + "endings.go", "\tcase !e.needsEnding:\n", "\tcase true:\n"}}
-	noLookup = []edit{{rules + "ending.go", "\tif at.EndingsUntil == codecs.None {\n", "\tif true {\n"}}
+	noLookup = []edit{{rules + "ending.go", "\tif at.EndingsUntil == model.None {\n", "\tif true {\n"}}
 )
 
 const (
@@ -137,7 +137,7 @@ var controls = []control{
 	},
 	{
 		"a stated closing time outlasts a reopening",
-		[]edit{{rules + "expiry.go", "s.Lifecycle.StatedClosing(row, since)", "s.Lifecycle.StatedClosing(row, codecs.None)"}},
+		[]edit{{rules + "expiry.go", "s.Lifecycle.StatedClosing(row, since)", "s.Lifecycle.StatedClosing(row, model.None)"}},
 		"TestACorrectionStatesTheClosingTime", "until_the_next_one_closes",
 	},
 	{
@@ -210,7 +210,7 @@ var controls = []control{
 	{
 		"tallies are what changed, and are added up",
 		[]edit{
-			{counts + "tally.go", "\n\tchanged bool\n", "\n\tchanged bool\n\tsent    []codecs.StatusCount\n"},
+			{counts + "tally.go", "\n\tchanged bool\n", "\n\tchanged bool\n\tsent    []model.StatusCount\n"},
 			{counts + "tally.go", "\n\treturn counts\n}\n\n// SplitTally", `
 	now := normalCounts(counts.Counts)
 	counts.Counts, sc.sent = addCounts(now, sc.sent, -1), now

@@ -6,14 +6,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
 
 // ModelHistory reads the input, and returns the reference model's counts at each position, also by dimensions.
-func (d *Deployment) ModelHistory(dimensions ...codecs.Attribute) *referencemodel.History {
+func (d *Deployment) ModelHistory(dimensions ...model.Attribute) *referencemodel.History {
 	d.T.Helper()
 	log, err := d.Client.ReadAll(d.T.Context(), d.Events())
 	require.NoError(d.T, err)
@@ -30,8 +31,8 @@ func (d *Deployment) ModelHistory(dimensions ...codecs.Attribute) *referencemode
 
 // ModelEntry decodes a record of simulate for the reference model: a native event in either spelling, or a malformed
 // record.
-func ModelEntry(lifecycle *codecs.Lifecycle, r kafka.Record) referencemodel.Entry {
-	entry := referencemodel.Entry{Timestamp: r.Timestamp.UnixNano(), Reason: codecs.Unreadable}
+func ModelEntry(lifecycle *model.Lifecycle, r kafka.Record) referencemodel.Entry {
+	entry := referencemodel.Entry{Timestamp: r.Timestamp.UnixNano(), Reason: model.Unreadable}
 	var fields map[string]any
 	if json.Unmarshal(r.Value, &fields) != nil {
 		return entry
@@ -51,16 +52,16 @@ func ModelEntry(lifecycle *codecs.Lifecycle, r kafka.Record) referencemodel.Entr
 	}
 	status, known := lifecycle.Parse(raw)
 	if !known {
-		status = codecs.Unknown
+		status = model.Unknown
 	}
 	sequence, _ := fields["sequence"].(float64)
 	entry.Reason = ""
-	entry.Event = &codecs.Event{
+	entry.Event = &model.Event{
 		DeliveryID: id, EventID: text("event_id", "eventId"), Status: status, OccurredAt: at,
 		Sequence: int64(sequence), Sequenced: sequence != 0,
-		Attributes: [codecs.NumAttributes]string{
-			codecs.OrderID: text("order_id", "orderId"), codecs.StoreID: text("store_id", "storeId"),
-			codecs.Region: text("region", "region"), codecs.Service: text("service", "service"),
+		Attributes: [model.NumAttributes]string{
+			model.OrderID: text("order_id", "orderId"), model.StoreID: text("store_id", "storeId"),
+			model.Region: text("region", "region"), model.Service: text("service", "service"),
 		},
 	}
 	return entry
@@ -82,12 +83,12 @@ func occurredAt(spellings ...any) (int64, bool) {
 
 // DecidedDeadLetters counts the dead letters as the reference model does. It waits for open transactions, whose
 // records become visible in one partition after another.
-func (d *Deployment) DecidedDeadLetters() map[codecs.Reason]int {
+func (d *Deployment) DecidedDeadLetters() map[model.Reason]int {
 	d.T.Helper()
 	d.AwaitDecided(d.Topic("delivery-events-dead-letter"))
-	reasons := map[codecs.Reason]int{}
+	reasons := map[model.Reason]int{}
 	for reason, n := range d.DeadLetters() {
-		reasons[codecs.Reason(reason)] = int(n)
+		reasons[model.Reason(reason)] = int(n)
 	}
 	return reasons
 }
@@ -104,13 +105,13 @@ func LogRecords(partitions [][]kafka.Record) [][]processorstest.LogRecord {
 }
 
 func logRecord(r kafka.Record) processorstest.LogRecord {
-	headers := make([]codecs.Header, len(r.Headers))
+	headers := make([]input.Header, len(r.Headers))
 	for i, h := range r.Headers {
-		headers[i] = codecs.Header{Key: h.Key, Value: h.Value}
+		headers[i] = input.Header{Key: h.Key, Value: h.Value}
 	}
 	return processorstest.LogRecord{
 		Record:  processorstest.Record{Key: string(r.Key), Value: r.Value, Timestamp: r.Timestamp},
 		Offset:  r.Offset,
-		Headers: func() []codecs.Header { return headers },
+		Headers: func() []input.Header { return headers },
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 	"deliverystat/processors/simulator"
 )
 
@@ -91,7 +92,7 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 	if err != nil {
 		return nil, err
 	}
-	rows := map[string]*codecs.Row{}
+	rows := map[string]*model.Row{}
 	var order []string
 	for {
 		r, ok := m.Next()
@@ -100,14 +101,14 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 		}
 		row := rows[r.Key]
 		if row == nil {
-			row = &codecs.Row{}
+			row = &model.Row{}
 			rows[r.Key] = row
 			order = append(order, r.Key)
 		}
 		add(row, &r.Event)
 	}
 	var summaries []Summary
-	emit := func(id string, row *codecs.Row, closing codecs.Closing, at int64) {
+	emit := func(id string, row *model.Row, closing model.Closing, at int64) {
 		summaries = append(summaries, Summary{time.Unix(0, at).UTC(), id, codecs.AppendSummary(lifecycle, nil, id, row, closing)})
 	}
 	delivered, _ := lifecycle.Lookup("DELIVERED")
@@ -118,36 +119,36 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 		last := row.Winner
 		switch {
 		case lifecycle.Terminal(last.Status):
-			emit(id, row, codecs.Closing{Status: last.Status, ClosedAt: last.OccurredAt}, last.OccurredAt)
+			emit(id, row, model.Closing{Status: last.Status, ClosedAt: last.OccurredAt}, last.OccurredAt)
 			if last.Status != delivered || random.Float64() > returned {
 				continue
 			}
 			later := last.OccurredAt + random.Int64N(int64(48*time.Hour))
-			add(row, &codecs.Event{Status: returning, OccurredAt: later})
-			emit(id, row, codecs.Closing{}, later)
+			add(row, &model.Event{Status: returning, OccurredAt: later})
+			emit(id, row, model.Closing{}, later)
 			later += int64(time.Hour)
-			add(row, &codecs.Event{Status: back, OccurredAt: later})
-			emit(id, row, codecs.Closing{Status: back, ClosedAt: later}, later)
+			add(row, &model.Event{Status: back, OccurredAt: later})
+			emit(id, row, model.Closing{Status: back, ClosedAt: later}, later)
 		case random.Float64() < abandoned:
 			end := last.OccurredAt + int64(abandonAfter)
-			emit(id, row, codecs.Closing{Status: lifecycle.Abandoned(), ClosedAt: end}, end)
+			emit(id, row, model.Closing{Status: lifecycle.Abandoned(), ClosedAt: end}, end)
 		}
 	}
 	return summaries, nil
 }
 
 // add merges an event that is newer than those before it.
-func add(row *codecs.Row, e *codecs.Event) {
-	row.Winner = codecs.OrderKey{Status: e.Status, OccurredAt: e.OccurredAt}
+func add(row *model.Row, e *model.Event) {
+	row.Winner = model.OrderKey{Status: e.Status, OccurredAt: e.OccurredAt}
 	row.RawStatus = e.RawStatus
 	for a, value := range e.Attributes {
 		if value != "" {
 			row.Attributes[a].Value = value
 		}
 	}
-	i, found := slices.BinarySearchFunc(row.Timeline, e.Status, func(t codecs.StatusTimes, s codecs.Status) int { return cmp.Compare(t.Status, s) })
+	i, found := slices.BinarySearchFunc(row.Timeline, e.Status, func(t model.StatusTimes, s model.Status) int { return cmp.Compare(t.Status, s) })
 	if !found {
-		row.Timeline = slices.Insert(row.Timeline, i, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt})
+		row.Timeline = slices.Insert(row.Timeline, i, model.StatusTimes{Status: e.Status, First: e.OccurredAt})
 	}
 	row.Timeline[i].Last = e.OccurredAt
 }

@@ -11,11 +11,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 	"deliverystat/processors/simulator"
 )
 
@@ -57,7 +58,7 @@ func backdatedOf(d *harness.Deployment) *Backdated {
 	d.T.Helper()
 	a := &Backdated{Deployment: d, sources: map[string]int32{}, ServeFlags: []string{"--dimensions=region"}}
 	rules := referencemodel.DefaultRules()
-	rules.Dimensions = []codecs.Attribute{codecs.Region}
+	rules.Dimensions = []model.Attribute{model.Region}
 	a.Model = referencemodel.NewUnbounded(rules)
 	a.createRetaining(a.Events(), Partitions)
 	a.CreateTopics()
@@ -110,8 +111,8 @@ func (a *Backdated) Records(topic string, events ...BackdatedEvent) []kafka.Reco
 		status, ok := lifecycle.Lookup(h.Status)
 		require.True(a.T, ok, h.Status)
 		at, key := harness.BaseTime.Add(-h.Ago), []byte(h.ID)
-		e := &codecs.Event{DeliveryID: h.ID, Status: status, OccurredAt: at.UnixNano()}
-		e.Attributes[codecs.Region] = h.Region
+		e := &model.Event{DeliveryID: h.ID, Status: status, OccurredAt: at.UnixNano()}
+		e.Attributes[model.Region] = h.Region
 		a.Model.Add(kafka.JavaPartition(key, Partitions), referencemodel.Entry{Timestamp: e.OccurredAt, Event: e})
 		records = append(records, kafka.Record{
 			Topic: topic, Partition: kafka.JavaPartition(key, cmp.Or(a.sources[topic], Partitions)),
@@ -161,7 +162,7 @@ func (a *Backdated) AwaitEnding(id string) {
 		log, err := a.Client.ReadAll(a.T.Context(), a.Topic(EndingsTopic))
 		require.NoError(a.T, err)
 		records := slices.Concat(log...)
-		return fmt.Sprint(len(records), " records"), slices.ContainsFunc(records, func(r kafka.Record) bool { return string(r.Key) == codecs.EndingKey(id) })
+		return fmt.Sprint(len(records), " records"), slices.ContainsFunc(records, func(r kafka.Record) bool { return string(r.Key) == stored.EndingKey(id) })
 	})
 }
 

@@ -10,11 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 )
 
 // OperationsDay returns the events of 400 deliveries, some duplicated and some out of order. A live
@@ -47,8 +47,8 @@ func OperationsDay(d *harness.Deployment) (records []kafka.Record) {
 
 // ModelledDay is what the reference model makes of the input.
 type ModelledDay struct {
-	Lifecycle *codecs.Lifecycle
-	Rows      []codecs.Delivery
+	Lifecycle *model.Lifecycle
+	Rows      []model.Delivery
 	Durations map[string][]float64 // in seconds: time in each live status, and delivery durations by outcome
 }
 
@@ -59,22 +59,22 @@ func ModelDay(d *harness.Deployment) *ModelledDay {
 	require.NoError(d.T, err)
 	rules := referencemodel.DefaultRules()
 	day := &ModelledDay{Lifecycle: rules.Lifecycle, Durations: map[string][]float64{}}
-	observe := func(status codecs.Status, length int64) {
+	observe := func(status model.Status, length int64) {
 		name := rules.Lifecycle.Name(status)
 		day.Durations[name] = append(day.Durations[name], time.Duration(length).Seconds())
 	}
 	for _, records := range log {
-		model := referencemodel.New(rules)
+		reference := referencemodel.New(rules)
 		for _, r := range records {
-			old, known := model.Rows()[string(r.Key)]
-			model.Apply(harness.ModelEntry(rules.Lifecycle, r))
-			if now := model.Rows()[string(r.Key)]; known && now.Status != old.Status {
+			old, known := reference.Rows()[string(r.Key)]
+			reference.Apply(harness.ModelEntry(rules.Lifecycle, r))
+			if now := reference.Rows()[string(r.Key)]; known && now.Status != old.Status {
 				if observe(old.Status, now.Since-old.Since); now.Closed {
 					observe(now.Status, now.ClosedAt-now.Timeline[0].First)
 				}
 			}
 		}
-		for _, row := range model.Rows() {
+		for _, row := range reference.Rows() {
 			day.Rows = append(day.Rows, row)
 		}
 	}
@@ -96,7 +96,7 @@ func (day *ModelledDay) RequireBreakdown(t *testing.T, r *replica.Replica, end s
 	for _, g := range got.Groups {
 		live, stuck, ages := map[string]int64{}, map[string]int64{}, map[string][]float64{}
 		for _, row := range day.Rows {
-			if status, age := day.Lifecycle.Name(row.Status), asked.Sub(time.Unix(0, row.Since)); !row.Closed && row.Attributes[codecs.Region] == g.Region {
+			if status, age := day.Lifecycle.Name(row.Status), asked.Sub(time.Unix(0, row.Since)); !row.Closed && row.Attributes[model.Region] == g.Region {
 				live[status]++
 				ages[status] = append(ages[status], age.Seconds())
 				if age > 2*time.Hour {

@@ -11,10 +11,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 )
 
 // drift returns what the last audits found, as a replica exports it, and whether
@@ -43,11 +44,11 @@ func TestAWrongTallyIsFoundAndRepaired(t *testing.T) {
 	}
 	tally := lastTally(d, 0)
 	wrong := *tally
-	wrong.Full, wrong.Check, wrong.Audited, wrong.Part, wrong.Parts = false, false, codecs.None, 0, 1
-	wrong.Scopes = []codecs.ScopeCounts{{Counts: []codecs.StatusCount{{Status: "CREATED", Live: 7_000_000}}}}
+	wrong.Full, wrong.Check, wrong.Audited, wrong.Part, wrong.Parts = false, false, model.None, 0, 1
+	wrong.Scopes = []model.ScopeCounts{{Counts: []model.StatusCount{{Status: "CREATED", Live: 7_000_000}}}}
 
 	_, err := d.Client.Produce(t.Context(), kafka.Record{
-		Topic: d.Topic("status-tallies"), Key: []byte("0"), Value: codecs.AppendTally(nil, &wrong),
+		Topic: d.Topic("status-tallies"), Key: []byte("0"), Value: stored.AppendTally(nil, &wrong),
 	})
 	require.NoError(t, err)
 
@@ -77,13 +78,13 @@ func TestAWrongTallyIsFoundAndRepaired(t *testing.T) {
 }
 
 // lastTally returns the newest tally of a source partition.
-func lastTally(d *harness.Deployment, partition int32) *codecs.Tally {
+func lastTally(d *harness.Deployment, partition int32) *model.Tally {
 	d.T.Helper()
 	all, err := d.Client.ReadAll(d.T.Context(), d.Topic("status-tallies"))
 	require.NoError(d.T, err)
-	var last *codecs.Tally
+	var last *model.Tally
 	for _, rec := range all[0] {
-		tally, err := codecs.ReadTally(rec.Value)
+		tally, err := stored.ReadTally(rec.Value)
 		require.NoError(d.T, err)
 		if tally.Partition == partition {
 			last = tally

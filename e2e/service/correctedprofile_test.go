@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/scenario"
+	"deliverystat/model"
 )
 
 // correction is a wrong profile, the events that it has read, and what a view shows before and after the repair.
@@ -266,7 +266,7 @@ func TestACorrectedIDIsRetractedRebuiltAndUndone(t *testing.T) {
 	c.RestartWith(scenario.IDFromParcel, scenario.AcceptNewMeaning)
 	c.Reread(c.PrescribedReread(), 0)
 	c.RequireView(liveAndClosed, "[6,8]")
-	awaitOutcomes(codecs.ReopenedName, "DELIVERED")
+	awaitOutcomes(model.ReopenedName, "DELIVERED")
 	explained := c.Run([]string{"explain", "O-0"})
 	require.Contains(t, explained.Stdout, "replaced", explained.Stderr)
 	require.Contains(t, explained.Stdout, "the table agrees")
@@ -294,7 +294,7 @@ func TestACorrectedIDIsRetractedRebuiltAndUndone(t *testing.T) {
 	command := c.PrescribedReread()
 	c.Reread(command, 0)
 	c.RequireCorrected(command, liveAndClosed, "[6,2]", 0)
-	awaitOutcomes("DELIVERED", codecs.ReopenedName)
+	awaitOutcomes("DELIVERED", model.ReopenedName)
 	requireRebuilt("[6,2,0,0]")
 }
 

@@ -13,11 +13,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 	"deliverystat/e2e/scenario"
+	"deliverystat/model"
 )
 
 func wholeTrips(prefix string, n int, from, until time.Duration) []scenario.BackdatedEvent {
@@ -154,7 +155,7 @@ func TestIDsAreUsedAgainAfterAFinalStatus(t *testing.T) {
 		t.Run(age, func(t *testing.T) {
 			t.Parallel()
 			a, text := scenario.NewBackdated(t), []byte("name: p\nfinal: [DELIVERED]\n")
-			profile, err := codecs.ParseProfile(text)
+			profile, err := input.ParseProfile(text)
 			require.NoError(t, err)
 			path := filepath.Join(a.Dir, "profile.yaml")
 			require.NoError(t, os.WriteFile(path, text, 0o600))
@@ -198,13 +199,13 @@ func TestASourceIsAddedWithTwoWeeksOfHistory(t *testing.T) {
 	want := map[string]summaryOfTrip{}
 	for id, d := range a.Model.Deliveries() {
 		if s, closed := a.Model.LastSummary(id); closed {
-			want[id] = summaryOfTrip{s.Outcome, d.Attributes[codecs.Region], time.Unix(0, d.Timeline[0].First).UTC(), time.Unix(0, s.ClosedAt).UTC()}
+			want[id] = summaryOfTrip{s.Outcome, d.Attributes[model.Region], time.Unix(0, d.Timeline[0].First).UTC(), time.Unix(0, s.ClosedAt).UTC()}
 		}
 	}
 	require.Len(t, want, 60+20+1400+40)
 	got := map[string]summaryOfTrip{}
 	for id, all := range summariesOf(a) {
-		if last := all[len(all)-1]; last.Outcome != codecs.ReopenedName {
+		if last := all[len(all)-1]; last.Outcome != model.ReopenedName {
 			got[id] = last
 		}
 	}
@@ -271,6 +272,6 @@ func TestADeletedEndingsTopicRaisesAWarning(t *testing.T) {
 	a.Write(a.Events(), scenario.Trips("D", 50, 4*scenario.Day, 3*scenario.Day, "CREATED")...)
 
 	warnings := a.RequireCounts(0).Warnings
-	require.True(t, slices.ContainsFunc(warnings, func(w replica.Warning) bool { return w.Reason == string(codecs.CauseEndingsMissing) }), "%+v", warnings)
+	require.True(t, slices.ContainsFunc(warnings, func(w replica.Warning) bool { return w.Reason == string(model.CauseEndingsMissing) }), "%+v", warnings)
 	require.Equal(t, map[string]int64{"late": 50}, a.DeadLetters(), "without their endings, the events must not start deliveries")
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
@@ -31,7 +31,7 @@ func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 	for p := range models {
 		models[p] = referencemodel.New(rules)
 	}
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, rules.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, rules.Lifecycle)
 	require.NoError(t, err)
 	var keys []string
 	var records []kafka.Record
@@ -54,9 +54,9 @@ func TestExplainAgreesWithTheTableAndTheModel(t *testing.T) {
 		require.Zero(t, got.ExitCode, "%s%s", got.Stdout, got.Stderr)
 		x := gjson.Parse(got.Stdout)
 		require.True(t, x.Get("table.agrees").Bool(), got.Stdout)
-		model := models[processorstest.Partition([]byte(id), harness.Partitions)]
-		row, hasRow := model.Rows()[id]
-		ending, hasEnding := model.Endings()[id]
+		reference := models[processorstest.Partition([]byte(id), harness.Partitions)]
+		row, hasRow := reference.Rows()[id]
+		ending, hasEnding := reference.Endings()[id]
 		require.Equal(t, hasRow, x.Get("delivery").IsObject(), got.Stdout)
 		if hasRow {
 			require.Equal(t, rules.Lifecycle.Name(row.Status), x.Get("delivery.status").Str)

@@ -10,10 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 )
 
 // wave sends one event for each of the deliveries W-0 to W-299 to a topic of n partitions.
@@ -177,10 +178,10 @@ func unrecordPartitions(d *harness.Deployment, table string) {
 	require.NoError(d.T, err)
 	for p, records := range log {
 		if len(records) > 0 {
-			checkpoint, err := codecs.ReadProgress(records[len(records)-1].Value)
+			checkpoint, err := stored.ReadProgress(records[len(records)-1].Value)
 			require.NoError(d.T, err)
 			checkpoint.Partitions = 0
-			d.Produce(kafka.Record{Topic: table, Partition: int32(p), Key: []byte(codecs.ProgressKey), Value: codecs.AppendProgress(nil, checkpoint)})
+			d.Produce(kafka.Record{Topic: table, Partition: int32(p), Key: []byte(model.ProgressKey), Value: stored.AppendProgress(nil, checkpoint)})
 		}
 	}
 }

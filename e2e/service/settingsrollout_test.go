@@ -18,13 +18,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 	"deliverystat/e2e/scenario"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
 
@@ -254,12 +255,12 @@ func (r *rollout) rollWithKills(flags, earlier []string) {
 func (r *rollout) numbers() (numbers []int64) {
 	r.T.Helper()
 	harness.Eventually(r.T, "the counts have a checkpoint row", func() (string, bool) {
-		value, err := r.table.Get(codecs.ProgressKey)
+		value, err := r.table.Get(model.ProgressKey)
 		require.NoError(r.T, err)
 		if value == nil {
 			return "none", false
 		}
-		row, err := codecs.ReadCountsProgress(value)
+		row, err := stored.ReadCountsProgress(value)
 		require.NoError(r.T, err)
 		for _, p := range row.Partitions {
 			numbers = append(numbers, p.Settings.Number)
@@ -286,16 +287,16 @@ func (r *rollout) requireNumber(number int64) {
 }
 
 // recorded returns the numbered settings in the last checkpoint row of each partition.
-func (r *rollout) recorded() (all [][]codecs.NumberedSettings) {
+func (r *rollout) recorded() (all [][]model.NumberedSettings) {
 	r.T.Helper()
 	table, err := r.Client.ReadAll(r.T.Context(), r.Topic("latest-delivery-table"))
 	require.NoError(r.T, err)
 	for _, records := range table {
 		for _, record := range slices.Backward(records) {
-			if string(record.Key) != codecs.ProgressKey {
+			if string(record.Key) != model.ProgressKey {
 				continue
 			}
-			row, err := codecs.ReadProgress(record.Value)
+			row, err := stored.ReadProgress(record.Value)
 			require.NoError(r.T, err)
 			entries, err := row.NumberedSettings()
 			require.NoError(r.T, err)
@@ -388,7 +389,7 @@ func (c *polledCounts) expected(states map[modelState][]modelDelivery, position 
 		for _, d := range deliveries {
 			switch {
 			case c.scope != "" && c.scope != "region="+d.region:
-			case d.closedAt == codecs.None:
+			case d.closedAt == model.None:
 				live[d.status]++
 			case d.closedAt >= c.ClosedSince.UnixNano():
 				closed[d.status]++
@@ -405,7 +406,7 @@ type modelDelivery struct {
 
 // modelStates runs the reference model over the input, and switches it at the recorded offsets. Deriving
 // the rows is slow, so it returns only the states at the offsets that a response names.
-func (r *rollout) modelStates(recorded [][]codecs.NumberedSettings, responses []polledCounts) map[modelState][]modelDelivery {
+func (r *rollout) modelStates(recorded [][]model.NumberedSettings, responses []polledCounts) map[modelState][]modelDelivery {
 	r.T.Helper()
 	named := map[[2]int64]bool{} // by partition and offset
 	for i := range responses {
@@ -421,7 +422,7 @@ func (r *rollout) modelStates(recorded [][]codecs.NumberedSettings, responses []
 	require.NoError(r.T, err)
 	states := map[modelState][]modelDelivery{}
 	for p, records := range input {
-		var model *referencemodel.Model
+		var reference *referencemodel.Model
 		for i := range recorded[p] {
 			settings, end := &recorded[p][i], ends[p]
 			if i+1 < len(recorded[p]) {
@@ -434,21 +435,21 @@ func (r *rollout) modelStates(recorded [][]codecs.NumberedSettings, responses []
 				MaxFuture: s.MaxFuture, RememberEndings: s.RememberEndings,
 			}
 			if i == 0 {
-				model = referencemodel.New(rules)
+				reference = referencemodel.New(rules)
 			} else {
-				model.Switch(rules)
+				reference.Switch(rules)
 			}
 			for offset := settings.From; offset <= end; offset++ {
 				if named[[2]int64{int64(p), offset}] {
 					state := modelState{p, offset, settings.Number}
 					states[state] = nil
-					for d := range maps.Values(model.Rows()) {
-						states[state] = append(states[state], modelDelivery{s.Lifecycle.Name(d.Status), d.Attributes[codecs.Region], d.ClosedAt})
+					for d := range maps.Values(reference.Rows()) {
+						states[state] = append(states[state], modelDelivery{s.Lifecycle.Name(d.Status), d.Attributes[model.Region], d.ClosedAt})
 					}
 				}
 				if offset < end && len(records) > 0 && records[0].Offset == offset {
 					record := processorstest.Record{Key: string(records[0].Key), Value: records[0].Value, Timestamp: records[0].Timestamp}
-					model.Apply(processorstest.Entry(decoder, &processorstest.LogRecord{Record: record}, false))
+					reference.Apply(processorstest.Entry(decoder, &processorstest.LogRecord{Record: record}, false))
 					records = records[1:]
 				}
 			}

@@ -12,9 +12,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 )
 
 const (
@@ -127,23 +128,23 @@ func (f *traffic) produceHistory() {
 	random := rand.New(rand.NewPCG(1, 2))
 	var records []kafka.Record
 	for at := d.Created.Add(-historyKept); at.Before(d.Created); at = at.Add(time.Minute) {
-		past := &codecs.PastCounts{EventTime: at.UnixNano(), Complete: "region"}
-		past.Position = codecs.Position{TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Next: slices.Repeat([]int64{at.Unix()}, harness.Partitions)}
+		past := &model.PastCounts{EventTime: at.UnixNano(), Complete: "region"}
+		past.Position = model.Position{TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Next: slices.Repeat([]int64{at.Unix()}, harness.Partitions)}
 		for region := -1; region < trafficRegions; region++ {
-			counts, stays := codecs.ScopeCounts{}, codecs.ScopeStays{}
+			counts, stays := model.ScopeCounts{}, model.ScopeStays{}
 			if region >= 0 {
 				counts.Scope = fmt.Sprint("region=region-", region)
 			}
 			for _, status := range []string{"ASSIGNED", "CREATED", "DELIVERING", "PICKED_UP", "PICKUP_REQUESTED"} {
 				live := 1 + random.Int32N(100)
-				counts.Counts = append(counts.Counts, codecs.StatusCount{Status: status, Live: int64(live)})
-				stay := codecs.Stays{Live: live, Stuck: live / 10, Median: random.Int32N(600), P90: 600 + random.Int32N(1800)}
-				stays.Statuses = append(stays.Statuses, codecs.StatusStays{Status: status, Stays: stay})
+				counts.Counts = append(counts.Counts, model.StatusCount{Status: status, Live: int64(live)})
+				stay := model.Stays{Live: live, Stuck: live / 10, Median: random.Int32N(600), P90: 600 + random.Int32N(1800)}
+				stays.Statuses = append(stays.Statuses, model.StatusStays{Status: status, Stays: stay})
 			}
 			past.Scopes, past.Stays = append(past.Scopes, counts), append(past.Stays, stays)
-			past.Promises = append(past.Promises, codecs.PromiseCounts{WithPromise: random.Int32N(500), Closed: 1000, OnTime: random.Int32N(1000)})
+			past.Promises = append(past.Promises, model.PromiseCounts{WithPromise: random.Int32N(500), Closed: 1000, OnTime: random.Int32N(1000)})
 		}
-		records = append(records, kafka.Record{Topic: topic, Timestamp: at, Value: codecs.AppendPastCounts(nil, past)})
+		records = append(records, kafka.Record{Topic: topic, Timestamp: at, Value: stored.AppendPastCounts(nil, past)})
 	}
 	// The broker would stamp all records with the present time.
 	require.NoError(d.T, d.Client.Configure(d.T.Context(), topic, map[string]string{"message.timestamp.type": "CreateTime"}))
@@ -165,11 +166,11 @@ func (f *traffic) multiplyRows(factor int) {
 	d, topic := f.d, f.d.Topic("latest-delivery-table")
 	log, err := d.Client.ReadAll(d.T.Context(), topic)
 	require.NoError(d.T, err)
-	rows, checkpoints := map[string][]byte{}, make([]*codecs.Progress, len(log))
+	rows, checkpoints := map[string][]byte{}, make([]*model.Progress, len(log))
 	for _, r := range slices.Concat(log...) {
 		rows[string(r.Key)] = r.Value
-		if string(r.Key) == codecs.ProgressKey {
-			checkpoints[r.Partition], err = codecs.ReadProgress(r.Value)
+		if string(r.Key) == model.ProgressKey {
+			checkpoints[r.Partition], err = stored.ReadProgress(r.Value)
 			require.NoError(d.T, err)
 		}
 	}
@@ -191,7 +192,7 @@ func (f *traffic) multiplyRows(factor int) {
 	}
 	f.produce(copies)
 	for p, checkpoint := range checkpoints {
-		d.Produce(kafka.Record{Topic: topic, Partition: int32(p), Key: []byte(codecs.ProgressKey), Value: codecs.AppendProgress(nil, checkpoint)})
+		d.Produce(kafka.Record{Topic: topic, Partition: int32(p), Key: []byte(model.ProgressKey), Value: stored.AppendProgress(nil, checkpoint)})
 	}
 }
 

@@ -16,10 +16,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/codecs"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
+	"deliverystat/model"
 )
 
 // Two replicas go from the latest release to this one while a source is written. Every response has the live counts
@@ -202,23 +202,23 @@ func (l *upgradeLoad) sample(ctx context.Context, replicas ...*replica.Replica) 
 }
 
 func (l *upgradeLoad) requireExactResponses() {
-	t, model := l.d.T, l.d.ModelHistory(codecs.Region)
+	t, reference := l.d.T, l.d.ModelHistory(model.Region)
 	require.Len(t, l.responses, 2)
 	for scope, responses := range l.responses {
 		named := 0
 		for _, a := range responses {
 			next, err := a.AsOf.Positions(harness.Partitions)
 			require.NoError(t, err)
-			live, closed := model.Remembered(scope, next)
+			live, closed := reference.Remembered(scope, next)
 			if !a.ClosedSince.IsZero() {
 				named++
-				closed = model.ClosedFrom(scope, next, a.ClosedSince.UnixNano())
+				closed = reference.ClosedFrom(scope, next, a.ClosedSince.UnixNano())
 			}
 			require.Equal(t, harness.Int64Counts(live), a.Counts.Counts, "%q at %+v", scope, a.AsOf)
 			require.Equal(t, harness.Int64Counts(closed), a.Closed, "%q since %s at %+v", scope, a.ClosedSince, a.AsOf)
 		}
 		require.Positive(t, named)
-		t.Logf("scope %q: %d exact responses, %d with closed_since; the input ends at %v", scope, len(responses), named, model.End())
+		t.Logf("scope %q: %d exact responses, %d with closed_since; the input ends at %v", scope, len(responses), named, reference.End())
 	}
 }
 

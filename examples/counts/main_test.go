@@ -16,6 +16,9 @@ import (
 	"deliverystat/gokaclient"
 )
 
+// The service ends each transaction with a checkpoint row. These say that one partition is complete at offsets 1 and 2.
+var checkpointRows = [][]byte{{8, 1, 34, 4, 24, 2, 56, 1}, {8, 1, 34, 4, 24, 4, 56, 1}}
+
 func TestEachChangeIsPrintedWithItsPosition(t *testing.T) {
 	const table = "p-count-per-status-table"
 	tt := tester.New(t)
@@ -32,10 +35,7 @@ func TestEachChangeIsPrintedWithItsPosition(t *testing.T) {
 	for i, position := range []string{"0:1", "0:2"} {
 		live := map[string]int64{"CREATED": int64(i + 1)}
 		tt.Consume(table, codecs.TotalKey(""), &codecs.Totals{Live: live})
-		// The service ends each transaction with a checkpoint row.
-		service.Emit(table, codecs.ProgressKey, codecs.AppendCountsProgress(nil, &codecs.CountsProgress{
-			Partitions: []codecs.PartitionCounts{{Position: int64(i + 1), Full: true}},
-		}))
+		service.Emit(table, "\x00progress", checkpointRows[i])
 		tt.Catchup()
 
 		require.True(t, lines.Scan(), "no line: %v", lines.Err())

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // The events of some feeds are always old, for example those of a poller. Such a feed is behind only as far as its
@@ -12,7 +12,7 @@ import (
 
 // silentSince returns the time from which events are missing: that of the last record, or an earlier one while the
 // events are older than they usually are at that time of day.
-func silentSince(f *codecs.Feed) int64 {
+func silentSince(f *model.Feed) int64 {
 	var b baseline
 	b.fill(f, f.Last)
 	var greatest int64
@@ -47,7 +47,7 @@ func (b *baseline) ageAt(at int64) (greatest int64) {
 
 // completeUntil returns the time up to which a feed has sent what it usually has sent by then. The baseline must end
 // near the last record of the feed. Rejected events have no event time, so they do not advance the result.
-func (b *baseline) completeUntil(f *codecs.Feed) int64 {
+func (b *baseline) completeUntil(f *model.Feed) int64 {
 	return min(f.Last, f.Newest-f.Unproved+b.usualAge())
 }
 
@@ -89,7 +89,7 @@ func (b *baseline) medianAge(step, minEvents int64) (age int64, found bool) {
 
 // Lag returns how far a feed is always behind, and whether the feed is busy on most days. Quiet hours do not count: if
 // only a few late phones report at night, no current events are on their way.
-func Lag(f *codecs.Feed) (lag time.Duration, busy bool) {
+func Lag(f *model.Feed) (lag time.Duration, busy bool) {
 	const quietOf = 4 // a quiet hour has less than a quarter of the mean
 	var b baseline
 	b.fill(f, f.Last)

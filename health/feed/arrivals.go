@@ -5,14 +5,15 @@ import (
 	"iter"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
-// Fields is a set of optional fields: a bit for each, in the order of [codecs.Arrivals].
+// Fields is a set of optional fields: a bit for each, in the order of [model.Arrivals].
 type Fields uint8
 
 const (
-	promisedBy = int(codecs.NumAttributes) + iota
+	promisedBy = int(model.NumAttributes) + iota
 	startsAt
 	numFields
 
@@ -26,7 +27,7 @@ const (
 
 func fieldName(field int) string {
 	if field < promisedBy {
-		return codecs.Attribute(field).String()
+		return model.Attribute(field).String()
 	}
 	return [...]string{"promised_by", "starts_at", "closed_at"}[field-promisedBy]
 }
@@ -44,13 +45,13 @@ func fieldNumber(name string) int {
 // Gained returns the fields that an event adds to the row of its delivery. row is nil for a new delivery.
 // Fields are counted once per delivery and not per event, because a producer may send a field with the first event,
 // with a later event or with all events.
-func Gained(row *codecs.Row, e *codecs.Event) (gained Fields) {
+func Gained(row *model.Row, e *model.Event) (gained Fields) {
 	for a := range e.Attributes {
 		if e.Attributes[a] != "" && (row == nil || row.Attributes[a].Value == "") {
 			gained |= 1 << a
 		}
 	}
-	var known codecs.ScheduleTimes
+	var known model.ScheduleTimes
 	if row == nil {
 		gained |= newDelivery
 	} else if e.PromisedBy|e.StartsAt != 0 {
@@ -66,7 +67,7 @@ func Gained(row *codecs.Row, e *codecs.Event) (gained Fields) {
 }
 
 // Counting returns the fields of an event that affect a count, and whose absence is therefore a warning.
-func Counting(e *codecs.Event, dimensions []codecs.Attribute) Fields {
+func Counting(e *model.Event, dimensions []model.Attribute) Fields {
 	watched := Fields(1<<promisedBy | 1<<startsAt)
 	for _, a := range dimensions {
 		watched |= 1 << a
@@ -90,13 +91,13 @@ func (f Fields) Names() iter.Seq[string] {
 
 // GainHour returns the hour in which the gains of an event count, or false if that hour is too long ago. It is the
 // hour of the event time, because the record of a republished event no longer has the timestamp of its source.
-func GainHour(e *codecs.Event, at int64) (int64, bool) {
+func GainHour(e *model.Event, at int64) (int64, bool) {
 	occurred := min(at, millis(e.OccurredAt))
 	return occurred / hour, at-occurred < baselineHours*hour
 }
 
 // CountGains counts the result of [Gained].
-func CountGains(a *codecs.Arrivals, gained Fields) {
+func CountGains(a *model.Arrivals, gained Fields) {
 	a.Deliveries += int64(gained >> numFields)
 	for field := range numFields {
 		a.Gained[field] += int64(gained >> field & 1)
@@ -108,7 +109,7 @@ func CountGains(a *codecs.Arrivals, gained Fields) {
 const maxAge = day
 
 // Count counts an event of the system of record, whose record has the timestamp at.
-func Count(a *codecs.Arrivals, at int64, d *codecs.Decoded, accepted bool) {
+func Count(a *model.Arrivals, at int64, d *input.Decoded, accepted bool) {
 	a.Events, a.Last = a.Events+1, max(a.Last, at)
 	a.Slots |= slotBit(at)
 	if !accepted {
@@ -122,7 +123,7 @@ func Count(a *codecs.Arrivals, at int64, d *codecs.Decoded, accepted bool) {
 }
 
 // LateHour returns the hour in which an accepted event counts as late, or false if it is recent or too old.
-func LateHour(e *codecs.Event, at int64) (int64, bool) {
+func LateHour(e *model.Event, at int64) (int64, bool) {
 	start, recent := GainHour(e, at)
 	return start, recent && at-millis(e.OccurredAt) >= slot
 }
@@ -130,7 +131,7 @@ func LateHour(e *codecs.Event, at int64) (int64, bool) {
 func slotBit(at int64) int64 { return 1 << (uint64(at) % uint64(hour) / uint64(slot)) }
 
 // Add adds other to a.
-func Add(a, other *codecs.Arrivals) {
+func Add(a, other *model.Arrivals) {
 	addCounts(a, other)
 	a.Published += other.Published
 	a.Scheduled, a.Repaired = a.Scheduled || other.Scheduled, a.Repaired|other.Repaired
@@ -139,7 +140,7 @@ func Add(a, other *codecs.Arrivals) {
 	}
 }
 
-func addCounts(a, other *codecs.Arrivals) {
+func addCounts(a, other *model.Arrivals) {
 	a.Events, a.Slots = a.Events+other.Events, a.Slots|other.Slots
 	a.Age, a.Deliveries = a.Age+other.Age, a.Deliveries+other.Deliveries
 	a.Last, a.Newest = max(a.Last, other.Last), max(a.Newest, other.Newest)
@@ -154,7 +155,7 @@ func addCounts(a, other *codecs.Arrivals) {
 
 // Shorten removes from the arrivals of an activity what [Of] can restore. That matters at low traffic, where each
 // event has an activity of its own.
-func Shorten(a *codecs.Activity) {
+func Shorten(a *model.Activity) {
 	arrivals := &a.Arrivals
 	if arrivals.Published == 0 && arrivals.Last == a.Last && arrivals.Events == a.Events {
 		if arrivals.Newest != 0 {
@@ -168,7 +169,7 @@ func Shorten(a *codecs.Activity) {
 }
 
 // Of returns the arrivals of an activity. A stored report may have none, and its events must not look like silence.
-func Of(a *codecs.Activity) codecs.Arrivals {
+func Of(a *model.Activity) model.Arrivals {
 	arrivals := a.Arrivals
 	arrivals.Hour = a.Start
 	if arrivals.Last == 0 && arrivals.Published == 0 {
@@ -183,18 +184,18 @@ func Of(a *codecs.Activity) codecs.Arrivals {
 	return arrivals
 }
 
-func findHour(hours []codecs.Arrivals, h int64) (int, bool) {
-	return slices.BinarySearchFunc(hours, h, func(a codecs.Arrivals, h int64) int { return cmp.Compare(a.Hour, h) })
+func findHour(hours []model.Arrivals, h int64) (int, bool) {
+	return slices.BinarySearchFunc(hours, h, func(a model.Arrivals, h int64) int { return cmp.Compare(a.Hour, h) })
 }
 
 // between returns those of the ordered hours that are in [from, to).
-func between(hours []codecs.Arrivals, from, to int64) []codecs.Arrivals {
+func between(hours []model.Arrivals, from, to int64) []model.Arrivals {
 	i, _ := findHour(hours, from)
 	n, _ := findHour(hours[i:], to)
 	return hours[i : i+n]
 }
 
-func sum(hours []codecs.Arrivals) (total codecs.Arrivals) {
+func sum(hours []model.Arrivals) (total model.Arrivals) {
 	for i := range hours {
 		addCounts(&total, &hours[i])
 	}

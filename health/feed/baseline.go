@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // baseline is what a feed has sent in the weeks before a time, indexed by hour.
@@ -19,12 +19,12 @@ type baseline struct {
 	hours     [baselineHours + 1]baselineHour
 }
 
-// baselineHour has the fields of [codecs.Arrivals] that tell when a feed sends.
+// baselineHour has the fields of [model.Arrivals] that tell when a feed sends.
 type baselineHour struct{ events, slots, age, late, live, last, newest int64 }
 
-func (b *baseline) fill(f *codecs.Feed, end int64) {
+func (b *baseline) fill(f *model.Feed, end int64) {
 	*b = baseline{end: end, base: end/hour - baselineHours}
-	for _, list := range [...][]codecs.Arrivals{f.Past, f.Recent} {
+	for _, list := range [...][]model.Arrivals{f.Past, f.Recent} {
 		for i := range list {
 			if a := &list[i]; b.base <= a.Hour && a.Hour <= b.base+baselineHours {
 				h := &b.hours[a.Hour-b.base]
@@ -121,7 +121,7 @@ func usual[T int64 | float64](periods []int64, measure func(period int64) T) T {
 }
 
 // Known reports whether the baseline of f is long enough for a comparison.
-func Known(f *codecs.Feed) bool {
+func Known(f *model.Feed) bool {
 	var b baseline
 	b.fill(f, silentSince(f))
 	return len(b.periods) > 0
@@ -129,16 +129,16 @@ func Known(f *codecs.Feed) bool {
 
 // stretch is the pause that is being judged: the time from the end of a baseline until now.
 type stretch struct {
-	feed     *codecs.Feed
+	feed     *model.Feed
 	now      int64
 	zone     *time.Location // of the opening hours
-	calendar *codecs.Calendar
+	calendar *model.Calendar
 	closed   []closedHours
 	behind   bool // the last records have older events than usual, as those of a backlog do
 	baseline      // last, so that the garbage collector need not scan its hours
 }
 
-func newStretch(f *codecs.Feed, from int64, to time.Time, calendar *codecs.Calendar) *stretch {
+func newStretch(f *model.Feed, from int64, to time.Time, calendar *model.Calendar) *stretch {
 	s := &stretch{feed: f, now: to.UnixMilli(), zone: to.Location(), calendar: calendar}
 	s.fill(f, from)
 	return s

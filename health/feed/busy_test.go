@@ -7,19 +7,21 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/feed"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // awaited reports whether the clock of the notifications waits for a feed.
-func awaited(f *codecs.Feed, at time.Time) bool {
+func awaited(f *model.Feed, at time.Time) bool {
 	return feed.Judge(f, at, nil).Awaited
 }
 
 // awaitedThroughout reports whether a feed that has stopped is awaited until it has the warning source_silent.
-func awaitedThroughout(f *codecs.Feed, stop time.Time) bool {
+func awaitedThroughout(f *model.Feed, stop time.Time) bool {
 	for at := stop.Add(5 * time.Minute); !silent(f, at, nil); at = at.Add(5 * time.Minute) {
 		if !awaited(f, at) {
 			return false
@@ -29,7 +31,7 @@ func awaitedThroughout(f *codecs.Feed, stop time.Time) bool {
 }
 
 // timeToNotice returns how long after its stop a feed is interrupted or silent, to the minute.
-func timeToNotice(f *codecs.Feed, stop time.Time) time.Duration {
+func timeToNotice(f *model.Feed, stop time.Time) time.Duration {
 	for after := time.Minute; after <= time.Hour; after += time.Minute {
 		if feed.Judge(f, stop.Add(after), nil).State != feed.Normal {
 			return after
@@ -107,7 +109,7 @@ func TestWhichFeedsHoldTheClockBack(t *testing.T) {
 		return monday.Add(time.Duration(d)*day + time.Duration(hours*float64(time.Hour)))
 	}
 	// shop sends an event a minute from 08:00 to 22:00, from the first Monday until a time.
-	shop := func(until time.Time) *codecs.Feed {
+	shop := func(until time.Time) *model.Feed {
 		table := newTable()
 		for next := monday; !next.After(until); next = next.Add(time.Minute) {
 			if 8 <= next.Hour() && next.Hour() < 22 {
@@ -116,10 +118,10 @@ func TestWhichFeedsHoldTheClockBack(t *testing.T) {
 		}
 		return table.commit()
 	}
-	holiday := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(at(15, 0)) })
+	holiday := model.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(at(15, 0)) })
 	for name, c := range map[string]struct {
 		stops, now   time.Time
-		calendar     *codecs.Calendar
+		calendar     *model.Calendar
 		acknowledged bool
 		holds        bool
 	}{
@@ -142,14 +144,14 @@ func TestWhichFeedsHoldTheClockBack(t *testing.T) {
 		"silent, at night":                 {stops: at(14, 12), now: at(15, 3), holds: true},
 		"silent, acknowledged, and busy":   {stops: at(14, 12), now: at(14, 15), acknowledged: true},
 	} {
-		counts := &codecs.Counts{Sources: []string{"orders"}, Topics: []codecs.TopicLedger{
+		counts := &model.Counts{Sources: []string{"orders"}, Topics: []model.TopicLedger{
 			{Feed: *shop(at(0, 9))}, // the input is no feed if there are sources
 			{Source: "orders", Feed: *shop(c.stops)},
 		}}
 		facts := &warnings.Facts{Counts: counts, Now: c.now, Calendar: c.calendar}
 		if c.acknowledged {
 			all := warnings.Incidents(facts)
-			facts.Acknowledged = func(in *codecs.Incident) bool { return slices.Contains(all, *in) }
+			facts.Acknowledged = func(in *model.Incident) bool { return slices.Contains(all, *in) }
 		}
 		want := c.now
 		if c.holds {
@@ -167,13 +169,13 @@ func TestARejectedRecordDoesNotEndAnOutage(t *testing.T) {
 	}
 	now := stop.Add(40 * time.Minute)
 	completeUntil := func() time.Time {
-		stored, err := codecs.ReadCountsProgress(codecs.AppendCountsProgress(nil, &codecs.CountsProgress{Topics: []codecs.TopicLedger{{Feed: *table.commit()}}}))
+		stored, err := stored.ReadCountsProgress(stored.AppendCountsProgress(nil, &model.CountsProgress{Topics: []model.TopicLedger{{Feed: *table.commit()}}}))
 		require.NoError(t, err)
 		stored.Topics[0].Feed.Past = table.past
-		return warnings.CompletenessOf(&warnings.Facts{Counts: &codecs.Counts{Topics: stored.Topics}, Now: now}).Until.UTC()
+		return warnings.CompletenessOf(&warnings.Facts{Counts: &model.Counts{Topics: stored.Topics}, Now: now}).Until.UTC()
 	}
-	rejected := codecs.Arrivals{Hour: now.Unix() / 3600}
-	feed.Count(&rejected, now.UnixMilli(), &codecs.Decoded{}, false)
+	rejected := model.Arrivals{Hour: now.Unix() / 3600}
+	feed.Count(&rejected, now.UnixMilli(), &input.Decoded{}, false)
 	table.recorder.Add(&rejected)
 	require.Equal(t, stop, completeUntil())
 	table.send(now, 30*time.Minute, 1) // the backlog begins

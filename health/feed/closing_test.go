@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 func TestABacklogIsAwaitedBeyondTheUsualClosing(t *testing.T) {
@@ -26,11 +26,11 @@ func TestABacklogIsAwaitedBeyondTheUsualClosing(t *testing.T) {
 
 // In each case, the compared weeks or the calendar expect under 25 further events, but more are lost.
 func TestAStopBeforeTheUsualClosingMeansMissingEvents(t *testing.T) {
-	berlin, date := codecs.Zone("Europe/Berlin"), time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC)
+	berlin, date := model.Zone("Europe/Berlin"), time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
 		date                        time.Time
 		opens, closed, closes, stop time.Duration // closed applies until ten days ago
-		holidays                    *codecs.Calendar
+		holidays                    *model.Calendar
 	}{
 		"after daylight saving time": {
 			date:  time.Date(2026, 10, 28, 0, 0, 0, 0, berlin),
@@ -42,7 +42,7 @@ func TestAStopBeforeTheUsualClosingMeansMissingEvents(t *testing.T) {
 		},
 		"before a holiday on which the feed is open": {
 			date: date, closed: day, closes: day, stop: 23*time.Hour + 15*time.Minute,
-			holidays: codecs.NewCalendar(time.UTC, func(d time.Time) bool { return !d.Equal(date.Add(day)) }),
+			holidays: model.NewCalendar(time.UTC, func(d time.Time) bool { return !d.Equal(date.Add(day)) }),
 		},
 	} {
 		counts := newTable()

@@ -1,9 +1,9 @@
 // Package feed notices that a topic has stopped or changed, by comparing the topic with its baseline: what it has
 // sent in each hour of the last three weeks. The package does no I/O, and never affects a row or a count.
 //
-// Events are counted by hour as [codecs.Arrivals] where they are read, and travel with the activity of package ledger.
+// Events are counted by hour as [model.Arrivals] where they are read, and travel with the activity of package ledger.
 // count-per-status sums them in a [Recorder] for each topic, which also finds the fields that have gone missing.
-// The baseline is stored in two parts, Past and Recent of [codecs.Feed]. Each hour also says which of its slots of
+// The baseline is stored in two parts, Past and Recent of [model.Feed]. Each hour also says which of its slots of
 // five minutes had events.
 //
 // Whether a topic has stopped depends on the wall clock and on the working days, so each reader judges that itself.

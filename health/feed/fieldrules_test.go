@@ -8,8 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // hourOfDecember returns the start of an hour of December 2026.
@@ -32,9 +33,9 @@ func (t *table) incidents() (all []string) {
 type phase struct{ hours, right, absent, unreadable int }
 
 func TestWhenAFieldIsMissing(t *testing.T) {
-	events := map[string]codecs.Decoded{}
+	events := map[string]input.Decoded{}
 	for _, promise := range []string{promised, "", zoneless} {
-		orders(t, 0, 1, promise, func(d *codecs.Decoded, _ int64) { events[promise] = *d })
+		orders(t, 0, 1, promise, func(d *input.Decoded, _ int64) { events[promise] = *d })
 	}
 	usual := phase{hours: 72, right: 10}
 	for name, c := range map[string]struct {
@@ -112,18 +113,18 @@ func TestWhenAFieldIsMissing(t *testing.T) {
 
 // journey counts ten deliveries in each of some hours. Each gets the statuses in turn, and a region with one of them.
 func (t *table) journey(from, to int, regionWith string, statuses ...string) {
-	lifecycle := codecs.BuiltinLifecycle()
+	lifecycle := model.BuiltinLifecycle()
 	for hour := from; hour < to; hour++ {
-		activity := codecs.Activity{Start: hourOfDecember(hour).Unix() / 3600}
+		activity := model.Activity{Start: hourOfDecember(hour).Unix() / 3600}
 		for range 10 {
-			var before *codecs.Row
+			var before *model.Row
 			for _, name := range statuses {
 				status, _ := lifecycle.Parse(name)
-				e := codecs.Event{Status: status}
+				e := model.Event{Status: status}
 				if name == regionWith {
-					e.Attributes[codecs.Region] = "seoul"
+					e.Attributes[model.Region] = "seoul"
 				}
-				after := &codecs.Row{Winner: codecs.OrderKey{Status: status}}
+				after := &model.Row{Winner: model.OrderKey{Status: status}}
 				change := feed.Change{Gained: feed.Gained(before, &e)}
 				change.SetStep(before, after, lifecycle)
 				feed.CountChange(&activity, change)
@@ -162,11 +163,11 @@ func TestAnAbsenceEndsWhenNineTenthsGetTheFieldLater(t *testing.T) {
 		counts.journey(0, 72, "CREATED", "CREATED")
 		counts.journey(72, 76, "", "CREATED")
 		counts.journey(76, 78, "CREATED", "CREATED")
-		var e codecs.Event
-		e.Attributes[codecs.Region] = "seoul"
+		var e model.Event
+		e.Attributes[model.Region] = "seoul"
 		for i := range late {
-			arrivals := codecs.Arrivals{Hour: hourOfDecember(76+i%2).Unix() / 3600}
-			feed.CountGains(&arrivals, feed.Gained(&codecs.Row{}, &e))
+			arrivals := model.Arrivals{Hour: hourOfDecember(76+i%2).Unix() / 3600}
+			feed.CountGains(&arrivals, feed.Gained(&model.Row{}, &e))
 			counts.recorder.Add(&arrivals)
 		}
 
@@ -176,14 +177,14 @@ func TestAnAbsenceEndsWhenNineTenthsGetTheFieldLater(t *testing.T) {
 
 func TestAFieldIsGainedOncePerDelivery(t *testing.T) {
 	names := func(f feed.Fields) []string { return slices.Collect(f.Names()) }
-	e := &codecs.Event{PromisedBy: 2, StartsAt: 1}
-	e.Attributes[codecs.Region] = "seoul"
-	e.Attributes[codecs.OrderID] = "O-1"
-	known := &codecs.Row{Schedule: codecs.Schedule{{PromisedBy: 3}}}
-	known.Attributes[codecs.Region].Value = "busan"
+	e := &model.Event{PromisedBy: 2, StartsAt: 1}
+	e.Attributes[model.Region] = "seoul"
+	e.Attributes[model.OrderID] = "O-1"
+	known := &model.Row{Schedule: model.Schedule{{PromisedBy: 3}}}
+	known.Attributes[model.Region].Value = "busan"
 
-	require.Empty(t, names(feed.Gained(nil, &codecs.Event{})))
+	require.Empty(t, names(feed.Gained(nil, &model.Event{})))
 	require.ElementsMatch(t, []string{"order_id", "starts_at"}, names(feed.Gained(known, e)))
-	counting := feed.Counting(e, []codecs.Attribute{codecs.Region})
+	counting := feed.Counting(e, []model.Attribute{model.Region})
 	require.ElementsMatch(t, []string{"region", "promised_by", "starts_at"}, names(counting))
 }

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // An incident of a field covers whole hours, from At to EndOf. Incidents are derived from the baseline again at each
@@ -15,8 +15,8 @@ import (
 
 // The causes of those incidents.
 const (
-	Absent     codecs.Cause = "absent"     // Count new deliveries lack a field that most used to have
-	Unreadable codecs.Cause = "unreadable" // the values of Count events were dropped
+	Absent     model.Cause = "absent"     // Count new deliveries lack a field that most used to have
+	Unreadable model.Cause = "unreadable" // the values of Count events were dropped
 )
 
 // Threshold reports whether so many of the events are too many, as for rejected ones.
@@ -43,7 +43,7 @@ const (
 	MaxIncidentAge = 90 * day
 )
 
-func (r *Recorder) judgeFields(source string, reached Threshold) (all []codecs.Incident) {
+func (r *Recorder) judgeFields(source string, reached Threshold) (all []model.Incident) {
 	if len(r.feed.Past) == 0 {
 		return nil
 	}
@@ -60,7 +60,7 @@ func (r *Recorder) judgeFields(source string, reached Threshold) (all []codecs.I
 		all[i].Source = source
 	}
 	for _, known := range r.feed.Fields { // an incident may outlast its hours
-		same := func(in codecs.Incident) bool {
+		same := func(in model.Incident) bool {
 			return in.Cause == known.Cause && in.Field == known.Field && in.At == known.At
 		}
 		if millis(known.At) < r.feed.Past[0].Hour*hour && !slices.ContainsFunc(all, same) {
@@ -71,8 +71,8 @@ func (r *Recorder) judgeFields(source string, reached Threshold) (all []codecs.I
 }
 
 // incident returns the incident of some hours, which continues a known one if they overlap.
-func (r *Recorder) incident(cause codecs.Cause, field int, hours []codecs.Arrivals) (in codecs.Incident, known bool) {
-	in = codecs.Incident{
+func (r *Recorder) incident(cause model.Cause, field int, hours []model.Arrivals) (in model.Incident, known bool) {
+	in = model.Incident{
 		Cause: cause, Field: fieldName(field),
 		At: nanos(hours[0].Hour * hour), Clock: nanos((hours[len(hours)-1].Hour + 1) * hour),
 	}
@@ -93,7 +93,7 @@ func (r *Recorder) incident(cause codecs.Cause, field int, hours []codecs.Arriva
 
 // unreadable returns the incidents of the hours in which too many values were unreadable. Those within a day of each
 // other are one, unless the fault had ended.
-func (r *Recorder) unreadable(field int, reached Threshold) (all []codecs.Incident) {
+func (r *Recorder) unreadable(field int, reached Threshold) (all []model.Incident) {
 	allHours := r.feed.Past
 	for i := len(allHours) - 1; i >= 0; i-- {
 		from, severe := i+1, false
@@ -154,9 +154,9 @@ func (r *Recorder) exceeds(field, i int, reached Threshold) (first int, severe b
 
 // runsWithout yields the longest runs of hours in which fewer than a third of the new deliveries got a field. A few
 // deliveries with the field do not interrupt a run, because a quiet hour may have no other deliveries.
-func runsWithout(hours []codecs.Arrivals, field int) iter.Seq[[]codecs.Arrivals] {
+func runsWithout(hours []model.Arrivals, field int) iter.Seq[[]model.Arrivals] {
 	const tolerance = 10 // five deliveries with the field
-	return func(yield func([]codecs.Arrivals) bool) {
+	return func(yield func([]model.Arrivals) bool) {
 		for from := 0; from < len(hours); {
 			var score, best int64
 			to := from
@@ -177,7 +177,7 @@ func runsWithout(hours []codecs.Arrivals, field int) iter.Seq[[]codecs.Arrivals]
 }
 
 // baselineOf returns the baseline, with Deliveries changed to the number of deliveries that should have got a field.
-func (r *Recorder) baselineOf(field int) []codecs.Arrivals {
+func (r *Recorder) baselineOf(field int) []model.Arrivals {
 	var gained, due, waiting int64
 	for i := range r.feed.Past {
 		a := &r.feed.Past[i]
@@ -199,9 +199,9 @@ func (r *Recorder) baselineOf(field int) []codecs.Arrivals {
 }
 
 // absences yields the runs without a field that are incidents. They are valid until the next call.
-func (r *Recorder) absences(field int) iter.Seq2[[]codecs.Arrivals, codecs.Incident] {
+func (r *Recorder) absences(field int) iter.Seq2[[]model.Arrivals, model.Incident] {
 	allHours := r.baselineOf(field)
-	return func(yield func([]codecs.Arrivals, codecs.Incident) bool) {
+	return func(yield func([]model.Arrivals, model.Incident) bool) {
 		for run := range runsWithout(allHours, field) {
 			in, isAbsent := r.absent(field, allHours, run)
 			if !isAbsent {
@@ -220,7 +220,7 @@ func (r *Recorder) absences(field int) iter.Seq2[[]codecs.Arrivals, codecs.Incid
 
 // gainedLater reports whether nearly all of the deliveries that lacked a field have got it in later hours, as when
 // the step that sets it had only paused.
-func gainedLater(field int, later []codecs.Arrivals, lacking int64) bool {
+func gainedLater(field int, later []model.Arrivals, lacking int64) bool {
 	var surplus int64
 	for i := range later {
 		surplus += later[i].Gained[field] - later[i].Deliveries
@@ -233,17 +233,17 @@ func gainedLater(field int, later []codecs.Arrivals, lacking int64) bool {
 
 // absent returns the incident of a run of hours without a field, if most new deliveries used to get the field.
 // A known incident continues even when the absence has become usual.
-func (r *Recorder) absent(field int, allHours, run []codecs.Arrivals) (codecs.Incident, bool) {
+func (r *Recorder) absent(field int, allHours, run []model.Arrivals) (model.Incident, bool) {
 	from, to, now := run[0].Hour, run[len(run)-1].Hour+1, sum(run)
 	in, known := r.incident(Absent, field, run)
 	in.Count = now.Deliveries - now.Gained[field]
 	if now.Deliveries < minDeliveries || known {
 		return in, now.Deliveries >= minDeliveries
 	}
-	share := func(a codecs.Arrivals) float64 { return float64(a.Gained[field]) / float64(max(1, a.Deliveries)) }
+	share := func(a model.Arrivals) float64 { return float64(a.Gained[field]) / float64(max(1, a.Deliveries)) }
 	// The mix of deliveries depends on the time of day, and a field that comes with a later event is absent each
 	// morning.
-	compared := func(period int64) codecs.Arrivals {
+	compared := func(period int64) model.Arrivals {
 		return sum(between(allHours, from-period/hour, min(from, to-period/hour)))
 	}
 	hasHours := func(from, to int64) bool { return len(between(allHours, from/hour, to/hour)) > 0 }
@@ -260,14 +260,14 @@ func (r *Recorder) absent(field int, allHours, run []codecs.Arrivals) (codecs.In
 }
 
 // Counted reports whether the field of an incident affects any count. An attribute does only if it is a dimension.
-func Counted(in *codecs.Incident, dimensions []string) bool {
-	_, isAttribute := codecs.ParseAttribute(in.Field)
+func Counted(in *model.Incident, dimensions []string) bool {
+	_, isAttribute := model.ParseAttribute(in.Field)
 	return !isAttribute || slices.Contains(dimensions, in.Field)
 }
 
 // OnDaysOff reports whether an absence is confined to days off, but was compared with working days. Those may have
 // another mix of deliveries. The calendar may be nil.
-func OnDaysOff(in *codecs.Incident, calendar *codecs.Calendar) bool {
+func OnDaysOff(in *model.Incident, calendar *model.Calendar) bool {
 	at := in.At + nanos(2*hour) // the last hour of a working day may lack the field too
 	if in.Cause != Absent || !isDayOff(calendar, at) {
 		return false
@@ -276,4 +276,4 @@ func OnDaysOff(in *codecs.Incident, calendar *codecs.Calendar) bool {
 	return comparedWithWorkingDay && calendar.Add(at, 0) >= EndOf(in)
 }
 
-func isDayOff(c *codecs.Calendar, at int64) bool { return c.Add(at, 0) != at }
+func isDayOff(c *model.Calendar, at int64) bool { return c.Add(at, 0) != at }

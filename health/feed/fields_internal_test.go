@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func TestWhatInterruptsARunWithoutAField(t *testing.T) {
@@ -22,9 +22,9 @@ func TestWhatInterruptsARunWithoutAField(t *testing.T) {
 		"a small run is outweighed": {pairs{{2, 0}, {1, 1}, {20, 0}}, pairs{{0, 0}, {2, 2}}},
 		"empty hours at both ends":  {pairs{{0, 0}, {20, 0}, {0, 0}}, pairs{{1, 1}}},
 	} {
-		hours := make([]codecs.Arrivals, len(c.hours))
+		hours := make([]model.Arrivals, len(c.hours))
 		for i, h := range c.hours {
-			hours[i] = codecs.Arrivals{Hour: int64(i), Deliveries: h[0]}
+			hours[i] = model.Arrivals{Hour: int64(i), Deliveries: h[0]}
 			hours[i].Gained[promisedBy] = h[1]
 		}
 		var got pairs
@@ -50,9 +50,9 @@ func TestWhichHoursContinueAnIncident(t *testing.T) {
 		"it has begun later":     {10, 11, 13, 11, 0, true},
 		"its start is forgotten": {11, 11, 13, 10, 1, true},
 	} {
-		in := codecs.Incident{Cause: Unreadable, Field: "promised_by", To: 1, At: nanos(10 * hour), Clock: nanos(12 * hour)}
-		r := NewRecorder(codecs.Feed{Past: []codecs.Arrivals{{Hour: c.oldest}}, Fields: []codecs.Incident{in}}, nil)
-		hours := []codecs.Arrivals{{Hour: c.first}, {Hour: c.last}}
+		in := model.Incident{Cause: Unreadable, Field: "promised_by", To: 1, At: nanos(10 * hour), Clock: nanos(12 * hour)}
+		r := NewRecorder(model.Feed{Past: []model.Arrivals{{Hour: c.oldest}}, Fields: []model.Incident{in}}, nil)
+		hours := []model.Arrivals{{Hour: c.first}, {Hour: c.last}}
 
 		got, known := r.incident(Unreadable, promisedBy, hours)
 
@@ -67,8 +67,8 @@ func TestWhichHoursContinueAnIncident(t *testing.T) {
 
 func TestAnIncidentOutlastsOnlyTheHoursThatAreForgotten(t *testing.T) {
 	for oldest, want := range map[int64]int{10: 0, 11: 1} {
-		in := codecs.Incident{Cause: Absent, Field: "promised_by", At: nanos(10 * hour), Clock: nanos(11 * hour)}
-		r := NewRecorder(codecs.Feed{Past: []codecs.Arrivals{{Hour: oldest}}, Fields: []codecs.Incident{in}}, nil)
+		in := model.Incident{Cause: Absent, Field: "promised_by", At: nanos(10 * hour), Clock: nanos(11 * hour)}
+		r := NewRecorder(model.Feed{Past: []model.Arrivals{{Hour: oldest}}, Fields: []model.Incident{in}}, nil)
 
 		require.Len(t, r.judgeFields("", nil), want, oldest)
 	}
@@ -76,10 +76,10 @@ func TestAnIncidentOutlastsOnlyTheHoursThatAreForgotten(t *testing.T) {
 
 func TestATopicThatMostlyAddsAFieldIsComparedWithTheDeliveriesOfAllTopics(t *testing.T) {
 	for gained, want := range map[int64]int64{16: 8, 17: 100} {
-		a := codecs.Arrivals{Deliveries: 10}
+		a := model.Arrivals{Deliveries: 10}
 		a.Waiting[promisedBy] = 2
 		a.Gained[promisedBy] = gained
-		r := NewRecorder(codecs.Feed{Past: []codecs.Arrivals{a}}, func(int64) int64 { return 100 })
+		r := NewRecorder(model.Feed{Past: []model.Arrivals{a}}, func(int64) int64 { return 100 })
 
 		require.Equal(t, want, r.baselineOf(promisedBy)[0].Deliveries, gained)
 	}
@@ -87,9 +87,9 @@ func TestATopicThatMostlyAddsAFieldIsComparedWithTheDeliveriesOfAllTopics(t *tes
 
 func TestWhichAbsencesAreConfinedToDaysOff(t *testing.T) {
 	sunday := time.Date(2026, 12, 6, 0, 0, 0, 0, time.UTC).UnixMilli()
-	calendar := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != time.Sunday })
+	calendar := model.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != time.Sunday })
 	for name, c := range map[string]struct {
-		cause          codecs.Cause
+		cause          model.Cause
 		from, to, step int64
 		want           bool
 	}{
@@ -99,7 +99,7 @@ func TestWhichAbsencesAreConfinedToDaysOff(t *testing.T) {
 		"compared with a Sunday": {Absent, 0, 24, week, false},
 		"unreadable values":      {Unreadable, 0, 24, day, false},
 	} {
-		in := codecs.Incident{Cause: c.cause, From: c.step, At: nanos(sunday + c.from*hour), Clock: nanos(sunday + c.to*hour)}
+		in := model.Incident{Cause: c.cause, From: c.step, At: nanos(sunday + c.from*hour), Clock: nanos(sunday + c.to*hour)}
 
 		require.Equal(t, c.want, OnDaysOff(&in, calendar), name)
 	}

@@ -8,26 +8,28 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // orders calls each for a new delivery every five minutes of some hours of December 2026.
-func orders(tb testing.TB, from, to int, promise string, each func(d *codecs.Decoded, at int64)) {
+func orders(tb testing.TB, from, to int, promise string, each func(d *input.Decoded, at int64)) {
 	tb.Helper()
-	decoder, err := codecs.NewDecoder(codecs.FormatNative, codecs.BuiltinLifecycle())
+	decoder, err := input.NewDecoder(input.FormatNative, model.BuiltinLifecycle())
 	require.NoError(tb, err)
 	for i := from * 12; i < to*12; i++ {
 		at := time.Date(2026, 12, 1, 0, 5*i, 0, 0, time.UTC)
-		var d codecs.Decoded
-		decoder.Decode(&codecs.Record{Key: "a", Value: []byte(`{"delivery_id":"a","status":"CREATED","occurred_at":"` + at.Format(time.RFC3339) + `"` + promise + `}`)}, &d)
-		require.Equal(tb, codecs.IsEvent, d.Outcome, d.Detail)
+		var d input.Decoded
+		decoder.Decode(&input.Record{Key: "a", Value: []byte(`{"delivery_id":"a","status":"CREATED","occurred_at":"` + at.Format(time.RFC3339) + `"` + promise + `}`)}, &d)
+		require.Equal(tb, input.IsEvent, d.Outcome, d.Detail)
 		each(&d, at.UnixMilli())
 	}
 }
 
-func (t *table) add(d *codecs.Decoded, at int64) {
-	a := codecs.Arrivals{Hour: at / time.Hour.Milliseconds()}
+func (t *table) add(d *input.Decoded, at int64) {
+	a := model.Arrivals{Hour: at / time.Hour.Milliseconds()}
 	feed.Count(&a, at, d, true)
 	feed.CountGains(&a, feed.Gained(nil, &d.Event))
 	t.recorder.Add(&a)
@@ -36,7 +38,7 @@ func (t *table) add(d *codecs.Decoded, at int64) {
 const promised, zoneless = `,"promised_by":"2026-12-20T10:00:00Z"`, `,"promised_by":"2026-12-20T10:00:00"`
 
 func TestOnlyAReadingThatFindsTheFieldRepairsItsIncident(t *testing.T) {
-	for cause, faulty := range map[codecs.Cause]string{feed.Absent: "", feed.Unreadable: zoneless} {
+	for cause, faulty := range map[model.Cause]string{feed.Absent: "", feed.Unreadable: zoneless} {
 		t.Run(string(cause), func(t *testing.T) {
 			counts := newTable()
 			orders(t, 0, 72, promised, counts.add)
@@ -45,7 +47,7 @@ func TestOnlyAReadingThatFindsTheFieldRepairsItsIncident(t *testing.T) {
 			require.Len(t, incidents, 1)
 			require.Equal(t, cause, incidents[0].Cause)
 
-			repair := func(from int, promise string) (codecs.Activity, bool) {
+			repair := func(from int, promise string) (model.Activity, bool) {
 				review := feed.Review{Incident: incidents[0]}
 				orders(t, 0, 72, promised, review.Add)
 				orders(t, from, 80, promise, review.Add)
@@ -87,12 +89,12 @@ func TestTheProblemOfEachTimeOmitsItsValue(t *testing.T) {
 
 // Any producer of the input can send a report.
 func FuzzNoReportStopsTheCounts(f *testing.F) {
-	f.Add(codecs.AppendReport(nil, &codecs.Report{Activity: []codecs.Activity{
-		{Start: 499_000, Events: 5, Arrivals: codecs.Arrivals{Events: 5, Slots: 3, Last: 499_000 * 3_600_000, Deliveries: 30, Unreadable: [6]int64{4: 5}, Repaired: 16}},
+	f.Add(stored.AppendReport(nil, &model.Report{Activity: []model.Activity{
+		{Start: 499_000, Events: 5, Arrivals: model.Arrivals{Events: 5, Slots: 3, Last: 499_000 * 3_600_000, Deliveries: 30, Unreadable: [6]int64{4: 5}, Repaired: 16}},
 		{Start: -5, Events: 1, First: -1, Last: 1 << 62},
 	}}))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		report, err := codecs.ReadReport(b)
+		report, err := stored.ReadReport(b)
 		if err != nil {
 			return
 		}
@@ -102,27 +104,27 @@ func FuzzNoReportStopsTheCounts(f *testing.F) {
 		}
 		for i := range report.Activity {
 			counts.recorder.Add(new(feed.Of(&report.Activity[i])))
-			stored := counts.commit()
-			silent(stored, time.Unix(499_100*3600, 0), nil)
-			feed.Known(stored)
-			feed.Gaps(stored, time.UTC, nil)
-			pasts, err := codecs.ReadPasts(codecs.AppendPasts(codecs.AppendCounts(nil, nil), []codecs.TopicLedger{{Feed: *stored}}))
+			saved := counts.commit()
+			silent(saved, time.Unix(499_100*3600, 0), nil)
+			feed.Known(saved)
+			feed.Gaps(saved, time.UTC, nil)
+			pasts, err := stored.ReadPasts(stored.AppendPasts(stored.AppendCounts(nil, nil), []model.TopicLedger{{Feed: *saved}}))
 			require.NoError(t, err)
-			require.Equal(t, stored.Past, pasts[0].Feed.Past)
+			require.Equal(t, saved.Past, pasts[0].Feed.Past)
 		}
 	})
 }
 
 func TestAReadingThatChangesNothingRepairsNothing(t *testing.T) {
-	incident := func(cause codecs.Cause, count int64) *feed.Review {
+	incident := func(cause model.Cause, count int64) *feed.Review {
 		from := time.Date(2026, 12, 4, 0, 0, 0, 0, time.UTC)
-		return &feed.Review{Incident: codecs.Incident{Cause: cause, Field: "promised_by", Count: count, At: from.UnixNano(), Clock: from.Add(100 * time.Hour).UnixNano()}}
+		return &feed.Review{Incident: model.Incident{Cause: cause, Field: "promised_by", Count: count, At: from.UnixNano(), Clock: from.Add(100 * time.Hour).UnixNano()}}
 	}
 	absent, unreadable := incident(feed.Absent, 200), incident(feed.Unreadable, 5)
 	orders(t, 0, 72+9, promised, absent.Add) // a few deliveries with many events still have it
 	orders(t, 72+9, 172, "", absent.Add)
 	orders(t, 72, 171, promised, unreadable.Add)
-	orders(t, 171, 172, zoneless, func(d *codecs.Decoded, at int64) {
+	orders(t, 171, 172, zoneless, func(d *input.Decoded, at int64) {
 		if at%time.Hour.Milliseconds() < 25*time.Minute.Milliseconds() { // too many for their hour, but not for the whole incident
 			unreadable.Add(d, at)
 		}
@@ -155,7 +157,7 @@ func TestAnIncidentOutlastsItsHoursInThePast(t *testing.T) {
 
 func TestUnreadableValuesThatReturnAreAnotherIncident(t *testing.T) {
 	counts := newTable()
-	add := func(d *codecs.Decoded, at int64) {
+	add := func(d *input.Decoded, at int64) {
 		counts.add(d, at)
 		counts.commit()
 	}
@@ -172,10 +174,10 @@ func TestUnreadableValuesThatReturnAreAnotherIncident(t *testing.T) {
 func TestAChronicShareOfUnreadableValuesIsOneIncident(t *testing.T) {
 	counts, random, starts := newTable(), rand.New(rand.NewPCG(1, 1)), map[int64]bool{}
 	for h := range int64(14 * 24) {
-		a := codecs.Arrivals{Hour: 499_000 + h, Events: 5 + 20*(h%24)}
+		a := model.Arrivals{Hour: 499_000 + h, Events: 5 + 20*(h%24)}
 		for range a.Events {
 			if random.IntN(100) < 3 {
-				a.Unreadable[codecs.Region]++
+				a.Unreadable[model.Region]++
 			}
 		}
 		counts.recorder.Add(&a)
@@ -188,7 +190,7 @@ func TestAChronicShareOfUnreadableValuesIsOneIncident(t *testing.T) {
 
 func TestAnAbsenceOnTheFirstDaysOffIsNoWarningUntilItOutlastsThem(t *testing.T) {
 	counts := newTable()
-	weekdays := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return (date.Weekday()+1)%7 >= 2 })
+	weekdays := model.NewCalendar(time.UTC, func(date time.Time) bool { return (date.Weekday()+1)%7 >= 2 })
 	orders(t, 0, 4*24, promised, counts.add) // from Tuesday to Friday
 	orders(t, 4*24, 6*24, "", counts.add)
 	require.True(t, feed.OnDaysOff(&counts.commit().Fields[0], weekdays))
@@ -199,11 +201,11 @@ func TestAnAbsenceOnTheFirstDaysOffIsNoWarningUntilItOutlastsThem(t *testing.T) 
 
 func TestARepairOfATopicThatOnlyAddsTheFieldLasts(t *testing.T) {
 	others := func(int64) int64 { return 12 }
-	counts := &table{recorder: feed.NewRecorder(codecs.Feed{}, others)}
-	update := func(d *codecs.Decoded, at int64) {
-		a := codecs.Arrivals{Hour: at / time.Hour.Milliseconds()}
+	counts := &table{recorder: feed.NewRecorder(model.Feed{}, others)}
+	update := func(d *input.Decoded, at int64) {
+		a := model.Arrivals{Hour: at / time.Hour.Milliseconds()}
 		feed.Count(&a, at, d, true)
-		feed.CountGains(&a, feed.Gained(&codecs.Row{}, &d.Event))
+		feed.CountGains(&a, feed.Gained(&model.Row{}, &d.Event))
 		counts.recorder.Add(&a)
 	}
 	orders(t, 0, 72, promised, update)
@@ -242,7 +244,7 @@ func TestAnOverlongProblemIsNotStored(t *testing.T) {
 	want := counts.commit().Fields[0].Problem
 	require.NotEmpty(t, want)
 
-	counts.recorder.Add(&codecs.Arrivals{Hour: counts.commit().Last / time.Hour.Milliseconds(), Events: 1, Problems: [2]string{strings.Repeat("x", 1000)}})
+	counts.recorder.Add(&model.Arrivals{Hour: counts.commit().Last / time.Hour.Milliseconds(), Events: 1, Problems: [2]string{strings.Repeat("x", 1000)}})
 
 	require.Equal(t, want, counts.commit().Fields[0].Problem)
 }

@@ -4,13 +4,13 @@ import (
 	"iter"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Gap is an interruption, a silence or a short stop of a steady feed that has ended without its backlog.
 type Gap struct {
 	From, To time.Time // the events between these times are missing
-	Began    int64     // as [codecs.Feed.Current] was during the silence; before From if a part of the backlog has arrived
+	Began    int64     // as [model.Feed.Current] was during the silence; before From if a part of the backlog has arrived
 	Silent   bool      // the feed was silent, and not only interrupted
 	Live     int64     // the live deliveries when it began, or 0 if that is unknown
 	Repeats  bool      // the feed has paused like this on other days too, so it was presumably closed
@@ -20,7 +20,7 @@ type Gap struct {
 
 // Gaps returns the gaps in the baseline of f, the oldest first. They are derived anew at each call, so they do not
 // depend on the order in which the partitions of a backlog are read. The zone and the calendar are as for [Judge].
-func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all []Gap) {
+func Gaps(f *model.Feed, zone *time.Location, calendar *model.Calendar) (all []Gap) {
 	whole := newStretch(f, f.Last, time.UnixMilli(f.Last).In(zone), calendar)
 	pause := new(*whole) // reused, because it is large
 	var began, resumed int64
@@ -53,9 +53,9 @@ func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all [
 }
 
 // Digest returns a number that changes when the result of [Gaps] may.
-func Digest(f *codecs.Feed) (sum int64) {
+func Digest(f *model.Feed) (sum int64) {
 	sum = (f.Newest - f.Unproved) / slot
-	for _, list := range [...][]codecs.Arrivals{f.Past, f.Recent} {
+	for _, list := range [...][]model.Arrivals{f.Past, f.Recent} {
 		for i := range list {
 			a := &list[i]
 			for _, n := range [...]int64{a.Hour, a.Slots, a.Late, a.Live} {

@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // steady adds ten events of an age for each minute after one time, up to another.
@@ -150,7 +150,7 @@ func TestAGapNeedsAClearShareOfTheDeliveriesThatWereLive(t *testing.T) {
 					next++
 				}
 			}
-			var samples []codecs.LastEvents
+			var samples []model.LastEvents
 			for p := range times {
 				samples = append(samples, feed.Sample(times[p], int64(len(times[p])), int32(p), int32(partitions)))
 			}
@@ -229,7 +229,7 @@ func TestAnOutageIsNoClosingOnceItsHoursHaveHadEventsAgain(t *testing.T) {
 func TestABacklogThatAnOlderReleaseHasReadLeavesNoGap(t *testing.T) {
 	counts, stop := nineDays(0)
 	resumed := stop.Add(3 * time.Hour).UnixMilli()
-	counts.recorder.Add(&codecs.Arrivals{Hour: resumed / 3_600_000, Events: 1800, Slots: 1, Age: 1800 * 5400, Last: resumed, Newest: resumed})
+	counts.recorder.Add(&model.Arrivals{Hour: resumed / 3_600_000, Events: 1800, Slots: 1, Age: 1800 * 5400, Last: resumed, Newest: resumed})
 	require.Empty(t, feed.Gaps(counts.commit(), time.UTC, nil))
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Rows do not name their source, and a partition cannot know that a whole topic has paused. So each partition reports a
@@ -15,11 +15,11 @@ const samplePoints, minPoints = 48, 4
 
 // Sample returns the sample of a partition that has so many live deliveries. times has the last events of all of them,
 // or of some that were chosen at random, in Unix nanoseconds. Sample sorts it.
-func Sample(times []int64, live int64, partition, partitions int32) codecs.LastEvents {
+func Sample(times []int64, live int64, partition, partitions int32) model.LastEvents {
 	slices.Sort(times)
 	total := int64(max(1, partitions))
 	points := min(int64(len(times)), max(minPoints, samplePoints/total))
-	sample := codecs.LastEvents{Taken: true, Live: live}
+	sample := model.LastEvents{Taken: true, Live: live}
 	for i := range points {
 		// Each partition takes other ranks, so that together they also show a small share of the oldest deliveries.
 		rank := (2*(i*total+int64(partition)%total) + 1) * int64(len(times)) / (2 * points * total)
@@ -29,7 +29,7 @@ func Sample(times []int64, live int64, partition, partitions int32) codecs.LastE
 }
 
 // Live returns the live deliveries of all samples.
-func Live(samples []codecs.LastEvents) (live int64) {
+func Live(samples []model.LastEvents) (live int64) {
 	for i := range samples {
 		live += samples[i].Live
 	}
@@ -37,7 +37,7 @@ func Live(samples []codecs.LastEvents) (live int64) {
 }
 
 // LiveBefore estimates how many live deliveries have had no event since a time.
-func LiveBefore(samples []codecs.LastEvents, at time.Time) (live int64) {
+func LiveBefore(samples []model.LastEvents, at time.Time) (live int64) {
 	for i := range samples {
 		s := &samples[i]
 		earlier, _ := slices.BinarySearch(s.Minutes, (at.UnixMilli()+minute-1)/minute)
@@ -52,7 +52,7 @@ const clearShareOf = 10
 // Waiting estimates how many live deliveries have had no event since the gap began, and reports whether that is a clear
 // share of those that were live then. It leaves out deliveries that had been without an event for a day before, because
 // most platforms have some that are never closed.
-func (g *Gap) Waiting(samples []codecs.LastEvents) (waiting int64, clearShare bool) {
+func (g *Gap) Waiting(samples []model.LastEvents) (waiting int64, clearShare bool) {
 	var estimate, uncertainty float64
 	for i := range samples {
 		s := &samples[i]

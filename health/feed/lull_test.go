@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 func TestAPauseIsALullUntilItLacks25Events(t *testing.T) {
@@ -128,16 +128,16 @@ func TestASecondEarlyClosingIsAwaitedFor25MinutesWithoutAnAlert(t *testing.T) {
 
 func TestALullOfOneSourceDoesNotHideTheLaterOutageOfAnother(t *testing.T) {
 	lullBegins := time.Date(2026, 12, 16, 16, 0, 0, 0, time.UTC)
-	ledger := func(source string, interval time.Duration, last time.Time) codecs.TopicLedger {
+	ledger := func(source string, interval time.Duration, last time.Time) model.TopicLedger {
 		counts := newTable()
 		for at := last.Add(-9 * day); !at.After(last); at = at.Add(interval) {
 			counts.send(at, 0, 1)
 		}
-		return codecs.TopicLedger{Source: source, Feed: *counts.commit()}
+		return model.TopicLedger{Source: source, Feed: *counts.commit()}
 	}
 	small, busy := ledger("small", 6*time.Minute, lullBegins), ledger("busy", time.Minute, lullBegins.Add(30*time.Minute))
-	for _, topics := range [][]codecs.TopicLedger{{small, busy}, {busy, small}} {
-		counts := &codecs.Counts{Sources: []string{"small", "busy"}, Topics: topics}
+	for _, topics := range [][]model.TopicLedger{{small, busy}, {busy, small}} {
+		counts := &model.Counts{Sources: []string{"small", "busy"}, Topics: topics}
 		for after, awaited := range map[time.Duration]string{31 * time.Minute: "small", time.Hour: "busy"} {
 			c := warnings.CompletenessOf(&warnings.Facts{Counts: counts, Now: lullBegins.Add(after)})
 

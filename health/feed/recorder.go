@@ -6,6 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting/closings"
+	"deliverystat/model"
 )
 
 // PastKey returns the key of the row of count-per-status that also holds the baselines. Its counts change only with the
@@ -14,7 +15,7 @@ func PastKey() string { return codecs.TotalKey(closings.Marker) }
 
 // Attach gives the topics of a checkpoint row their stored baselines. A topic without a feed gets none: an older
 // release has written the checkpoint row since, and has not recorded what arrived, so the baseline has a hole.
-func Attach(p *codecs.CountsProgress, pasts []codecs.TopicLedger) {
+func Attach(p *model.CountsProgress, pasts []model.TopicLedger) {
 	for i := range p.Topics {
 		for j := range pasts {
 			if t := &p.Topics[i]; t.Source == pasts[j].Source && t.Feed.Last != 0 {
@@ -26,13 +27,13 @@ func Attach(p *codecs.CountsProgress, pasts []codecs.TopicLedger) {
 
 // Recorder keeps the baseline of one topic in count-per-status.
 type Recorder struct {
-	feed     codecs.Feed       // feed.Past includes the hours of recent
-	recent   []codecs.Arrivals // what has arrived since the baseline was last written
-	accepted int64             // the record timestamp of the last accepted event
+	feed     model.Feed       // feed.Past includes the hours of recent
+	recent   []model.Arrivals // what has arrived since the baseline was last written
+	accepted int64            // the record timestamp of the last accepted event
 	others   func(hour int64) int64
 	problems [numChecked - promisedBy]string // the latest of each time
 	changed  bool                            // since the fields were judged
-	scratch  []codecs.Arrivals               // see baselineOf
+	scratch  []model.Arrivals                // see baselineOf
 
 	checked     time.Time // by ConfirmSilence
 	checkedLast int64     // feed.Last at that time
@@ -45,7 +46,7 @@ type Recorder struct {
 
 // NewRecorder returns a recorder that continues from a feed and its baseline. others returns the sum of
 // [Recorder.Deliveries] over all topics.
-func NewRecorder(f codecs.Feed, others func(hour int64) int64) *Recorder {
+func NewRecorder(f model.Feed, others func(hour int64) int64) *Recorder {
 	r := &Recorder{feed: f, recent: f.Recent, accepted: f.Last, others: others, changed: true}
 	r.feed.Recent = nil
 	for i := range f.Recent {
@@ -58,7 +59,7 @@ func NewRecorder(f codecs.Feed, others func(hour int64) int64) *Recorder {
 const maxProblem = 300
 
 // Add adds the result of [Of].
-func (r *Recorder) Add(a *codecs.Arrivals) {
+func (r *Recorder) Add(a *model.Arrivals) {
 	f := &r.feed
 	r.rewrite = r.rewrite || f.Last == 0 && a.Last != 0 // see Attach
 	f.Last = max(f.Last, a.Last)
@@ -104,7 +105,7 @@ func (r *Recorder) NoteLive(live int64, now time.Time) {
 	i, found := findHour(f.Past, f.Last/hour)
 	if found && now.UnixMilli()-f.Last < minSilence && live > f.Past[i].Live {
 		f.Past[i].Live = live
-		r.recent = addHour(r.recent, &codecs.Arrivals{Hour: f.Last / hour, Live: live})
+		r.recent = addHour(r.recent, &model.Arrivals{Hour: f.Last / hour, Live: live})
 	}
 }
 
@@ -130,10 +131,10 @@ func (r *Recorder) ConfirmSilence(now time.Time) bool {
 
 // addHour adds the counts of a to its hour, and drops the oldest hours beyond the limit. Empty hours are not stored,
 // so a silence of any length keeps the baseline from before the silence.
-func addHour(hours []codecs.Arrivals, a *codecs.Arrivals) []codecs.Arrivals {
+func addHour(hours []model.Arrivals, a *model.Arrivals) []model.Arrivals {
 	i, found := findHour(hours, a.Hour)
 	if !found {
-		hours = slices.Insert(hours, i, codecs.Arrivals{Hour: a.Hour})
+		hours = slices.Insert(hours, i, model.Arrivals{Hour: a.Hour})
 	}
 	addCounts(&hours[i], a)
 	return hours[max(0, len(hours)-baselineHours-1):]
@@ -150,7 +151,7 @@ func (r *Recorder) PastDue() bool {
 
 // TakePast returns at most the newest limit hours, which are valid until r changes. The caller must write them
 // together with the next checkpoint row.
-func (r *Recorder) TakePast(limit int) []codecs.Arrivals {
+func (r *Recorder) TakePast(limit int) []model.Arrivals {
 	r.feed.Past = r.feed.Past[max(0, len(r.feed.Past)-limit):]
 	r.recent, r.repeatedHours, r.rewrite = nil, 0, false
 	return r.feed.Past
@@ -161,11 +162,11 @@ func (r *Recorder) Deliveries(h int64) int64 { return sum(between(r.feed.Past, h
 
 // Scheduled reports whether deliveries of the topic have had start times.
 func (r *Recorder) Scheduled() bool {
-	return slices.ContainsFunc(r.feed.Past, func(a codecs.Arrivals) bool { return a.Gained[startsAt] > 0 })
+	return slices.ContainsFunc(r.feed.Past, func(a model.Arrivals) bool { return a.Gained[startsAt] > 0 })
 }
 
 // Checkpoint returns the feed for a checkpoint row. Incidents that ended before expired have no effect any more.
-func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) codecs.Feed {
+func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) model.Feed {
 	f := &r.feed
 	r.repeatedHours += max(0, len(r.recent)-1)
 	if r.changed {
@@ -178,10 +179,10 @@ func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) c
 		f.SilentAt = 0
 	}
 	oldest := max(expired, f.Last-MaxIncidentAge)
-	f.Fields = slices.DeleteFunc(f.Fields, func(in codecs.Incident) bool { return millis(EndOf(&in)) < oldest })
-	return codecs.Feed{
+	f.Fields = slices.DeleteFunc(f.Fields, func(in model.Incident) bool { return millis(EndOf(&in)) < oldest })
+	return model.Feed{
 		Last: f.Last, Newest: f.Newest, Current: f.Current, Unproved: f.Unproved, SilentAt: f.SilentAt,
 		Steps: f.Steps, Leads: f.Leads,
-		Recent: append([]codecs.Arrivals(nil), r.recent...), Fields: append([]codecs.Incident(nil), f.Fields...),
+		Recent: append([]model.Arrivals(nil), r.recent...), Fields: append([]model.Incident(nil), f.Fields...),
 	}
 }

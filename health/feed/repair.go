@@ -3,13 +3,14 @@ package feed
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // Review finds out whether a corrected profile has repaired an incident of a field.
 type Review struct {
-	Incident       codecs.Incident
-	Lifecycle      *codecs.Lifecycle // of the events
+	Incident       model.Incident
+	Lifecycle      *model.Lifecycle // of the events
 	before, during fieldCounts
 }
 
@@ -19,7 +20,7 @@ type fieldCounts struct{ events, with, unreadable int64 }
 func (r *fieldCounts) share() float64 { return float64(r.with) / float64(max(1, r.events)) }
 
 // Add is called for each valid event of the topic, whose record has the timestamp at.
-func (r *Review) Add(d *codecs.Decoded, at int64) {
+func (r *Review) Add(d *input.Decoded, at int64) {
 	if r.Incident.Cause == Absent {
 		at = min(at, millis(d.Event.OccurredAt))
 	}
@@ -28,7 +29,7 @@ func (r *Review) Add(d *codecs.Decoded, at int64) {
 		sum = &r.before
 	}
 	if field >= 0 && nanos(at) < EndOf(&r.Incident) {
-		var a codecs.Arrivals
+		var a model.Arrivals
 		Count(&a, at, d, true)
 		sum.events++
 		sum.unreadable += *unreadableIn(&a, field)
@@ -40,15 +41,15 @@ func (r *Review) Add(d *codecs.Decoded, at int64) {
 
 // has reports whether an event has a field. A closing needs no closed_at, so a closing counts as having that field
 // unless its value was dropped.
-func (r *Review) has(d *codecs.Decoded, field int) bool {
+func (r *Review) has(d *input.Decoded, field int) bool {
 	if field == closedAt {
-		return r.Lifecycle.Terminal(d.Event.Status) && d.Repairs&codecs.ClosingRepairs == 0
+		return r.Lifecycle.Terminal(d.Event.Status) && d.Repairs&input.ClosingRepairs == 0
 	}
 	return Gained(nil, &d.Event)>>field&1 != 0
 }
 
 // Repair returns the activity that ends the incident. It returns false if the events still lack the field.
-func (r *Review) Repair(reached Threshold) (codecs.Activity, bool) {
+func (r *Review) Repair(reached Threshold) (model.Activity, bool) {
 	in, before, during := &r.Incident, r.before.share(), r.during.share()
 	// A field is watched even if only half of the deliveries usually get it. So a correct profile may find the field
 	// for no more than half of the incident's count, and a third is accepted to allow for chance.
@@ -61,18 +62,18 @@ func (r *Review) Repair(reached Threshold) (codecs.Activity, bool) {
 		repaired = repaired && 2*during >= before && keepsEarlierField
 	}
 	if !repaired {
-		return codecs.Activity{}, false
+		return model.Activity{}, false
 	}
-	return codecs.Activity{
+	return model.Activity{
 		Source: in.Source, Start: millis(in.At) / hour,
-		Arrivals: codecs.Arrivals{Repaired: 1 << fieldNumber(in.Field)},
+		Arrivals: model.Arrivals{Repaired: 1 << fieldNumber(in.Field)},
 	}, true
 }
 
 // repair ends the incidents that begin in the hour from and concern one of the fields. It changes the baseline as if
 // those fields had been read all along.
 func (r *Recorder) repair(from, fields int64) {
-	repaired := func(in codecs.Incident) bool {
+	repaired := func(in model.Incident) bool {
 		field := fieldNumber(in.Field)
 		return field >= 0 && fields>>field&1 != 0 && millis(in.At)/hour == from
 	}
@@ -108,7 +109,7 @@ func (r *Recorder) fillAbsences(field int, from, to int64) {
 
 // Slots collects when a topic had valid events. reread reports those times, because a time whose events were at first
 // ignored or skipped would otherwise remain a gap. The zero value is ready to use.
-type Slots struct{ hours []codecs.Arrivals }
+type Slots struct{ hours []model.Arrivals }
 
 // Add notes an event whose record has a timestamp.
 func (s *Slots) Add(at int64) {
@@ -116,14 +117,14 @@ func (s *Slots) Add(at int64) {
 	if found {
 		s.hours[i].Slots |= slotBit(at)
 	} else {
-		s.hours = addHour(s.hours, &codecs.Arrivals{Hour: at / hour, Slots: slotBit(at)})
+		s.hours = addHour(s.hours, &model.Arrivals{Hour: at / hour, Slots: slotBit(at)})
 	}
 }
 
 // Activities returns the report for a topic. It counts as no event.
-func (s *Slots) Activities(source string) (all []codecs.Activity) {
+func (s *Slots) Activities(source string) (all []model.Activity) {
 	for i := range s.hours {
-		all = append(all, codecs.Activity{Source: source, Start: s.hours[i].Hour, Arrivals: codecs.Arrivals{Slots: s.hours[i].Slots}})
+		all = append(all, model.Activity{Source: source, Start: s.hours[i].Hour, Arrivals: model.Arrivals{Slots: s.hours[i].Slots}})
 	}
 	return all
 }

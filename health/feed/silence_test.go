@@ -7,9 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
+	"deliverystat/model"
 )
 
 // busyFeed returns nine days in which each minute has the events that send adds, and their end.
@@ -23,9 +24,9 @@ func busyFeed(send func(t *table, at time.Time)) (*table, time.Time) {
 }
 
 func (t *table) reject(at time.Time, n int) {
-	a := codecs.Arrivals{Hour: at.Unix() / 3600}
+	a := model.Arrivals{Hour: at.Unix() / 3600}
 	for range n {
-		feed.Count(&a, at.UnixMilli(), &codecs.Decoded{}, false)
+		feed.Count(&a, at.UnixMilli(), &input.Decoded{}, false)
 	}
 	t.recorder.Add(&a)
 }
@@ -72,8 +73,8 @@ func TestTestEventsDoNotMakeAPastUsable(t *testing.T) {
 
 func TestOnlyADayOffThatWasNoneBeforeExcusesASilence(t *testing.T) {
 	counts, end := busyFeed(func(t *table, at time.Time) { t.send(at, 0, 10) })
-	holiday := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(end) })
-	weekly := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != end.Weekday() })
+	holiday := model.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(end) })
+	weekly := model.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != end.Weekday() })
 	require.False(t, silent(counts.commit(), end.Add(day), holiday))
 	require.True(t, silent(counts.commit(), end.Add(day+130*time.Minute), holiday))
 	require.True(t, silent(counts.commit(), end.Add(30*time.Minute), weekly))
@@ -85,7 +86,7 @@ func TestAYoungFeedIsComparedWithItsOnlyWorkingDay(t *testing.T) {
 	for at := friday; at.Before(tuesday); at = at.Add(time.Minute) {
 		counts.send(at, 0, 1)
 	}
-	weekdays := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return (date.Weekday()+1)%7 >= 2 })
+	weekdays := model.NewCalendar(time.UTC, func(date time.Time) bool { return (date.Weekday()+1)%7 >= 2 })
 	require.True(t, silent(counts.commit(), tuesday.Add(130*time.Minute), weekdays))
 }
 
@@ -93,12 +94,12 @@ func TestShortenedArrivalsAreRestored(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 1000 {
 		var meter ledger.Meter
-		want := codecs.Arrivals{Hour: 499_000}
+		want := model.Arrivals{Hour: 499_000}
 		for range 1 + random.IntN(4) {
 			at := 499_000*time.Hour.Milliseconds() + random.Int64N(time.Hour.Milliseconds())
-			e := ledger.Event{Decoded: &codecs.Decoded{Event: codecs.Event{OccurredAt: (at - random.Int64N(3)*5000) * 1e6}}, Replayed: random.IntN(5) == 0}
+			e := ledger.Event{Decoded: &input.Decoded{Event: model.Event{OccurredAt: (at - random.Int64N(3)*5000) * 1e6}}, Replayed: random.IntN(5) == 0}
 			if random.IntN(3) == 0 {
-				e.Reason = codecs.Future
+				e.Reason = model.Future
 			}
 			if meter.Event("", at, e); e.Replayed {
 				want.Published++

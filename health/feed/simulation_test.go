@@ -11,9 +11,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/feed"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 var seeds = flag.Int("seeds", 8, "simulated runs of eight weeks for each feed")
@@ -26,12 +27,12 @@ const (
 // table is a recorder, and what it has written.
 type table struct {
 	recorder *feed.Recorder
-	past     []codecs.Arrivals
+	past     []model.Arrivals
 }
 
-func newTable() *table { return &table{recorder: feed.NewRecorder(codecs.Feed{}, none)} }
+func newTable() *table { return &table{recorder: feed.NewRecorder(model.Feed{}, none)} }
 
-func silent(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) bool {
+func silent(f *model.Feed, at time.Time, calendar *model.Calendar) bool {
 	return feed.MayHaveStopped(f, at) && feed.Judge(f, at, calendar).State == feed.Silent
 }
 
@@ -40,7 +41,7 @@ func none(int64) int64 { return 0 }
 func onePercent(faulty, events int64) bool { return faulty >= 3 && 100*faulty >= events }
 
 // commit returns the feed as a reader sees it.
-func (t *table) commit() *codecs.Feed {
+func (t *table) commit() *model.Feed {
 	if t.recorder.PastDue() {
 		t.past = slices.Clone(t.recorder.TakePast(math.MaxInt))
 	}
@@ -51,14 +52,14 @@ func (t *table) commit() *codecs.Feed {
 
 // send adds n events with a record timestamp and an age.
 func (t *table) send(at time.Time, age time.Duration, n int) {
-	a, d := codecs.Arrivals{Hour: at.Unix() / 3600}, codecs.Decoded{Event: codecs.Event{OccurredAt: at.Add(-age).UnixNano()}}
+	a, d := model.Arrivals{Hour: at.Unix() / 3600}, input.Decoded{Event: model.Event{OccurredAt: at.Add(-age).UnixNano()}}
 	for range n {
 		feed.Count(&a, at.UnixMilli(), &d, true)
 	}
 	t.recorder.Add(&a)
 	start, late := feed.LateHour(&d.Event, at.UnixMilli())
 	if late {
-		t.recorder.Add(&codecs.Arrivals{Hour: start, Late: int64(n)})
+		t.recorder.Add(&model.Arrivals{Hour: start, Late: int64(n)})
 	}
 }
 
@@ -78,7 +79,7 @@ type world struct {
 
 func newWorld(seed int) *world {
 	w := &world{Rand: rand.New(rand.NewPCG(uint64(seed), 1))}
-	change := []time.Time{time.Date(2026, 3, 29, 0, 0, 0, 0, codecs.Zone("Europe/Berlin")), time.Date(2026, 10, 25, 0, 0, 0, 0, codecs.Zone("Europe/Berlin"))}[seed%2]
+	change := []time.Time{time.Date(2026, 3, 29, 0, 0, 0, 0, model.Zone("Europe/Berlin")), time.Date(2026, 10, 25, 0, 0, 0, 0, model.Zone("Europe/Berlin"))}[seed%2]
 	w.start, w.peaks = change.AddDate(0, 0, -7-w.IntN(42)), float64(seed/2%2)*3
 	w.holidays = []int{3 + w.IntN(53), 3 + w.IntN(53), 3 + w.IntN(53)}
 	return w
@@ -94,9 +95,9 @@ func (w *world) isWeekend(d int) bool { return (w.at(d, 12).Weekday()+1)%7 < 2 }
 func (w *world) afterSummerTime(d int) bool { return w.at(d, 12).IsDST() && !w.at(d-14, 12).IsDST() }
 
 // calendar has the holidays, and the weekends if they are off.
-func (w *world) calendar(weekends bool) *codecs.Calendar {
+func (w *world) calendar(weekends bool) *model.Calendar {
 	first := time.Date(w.start.Year(), w.start.Month(), w.start.Day(), 0, 0, 0, 0, time.UTC)
-	return codecs.NewCalendar(w.start.Location(), func(date time.Time) bool {
+	return model.NewCalendar(w.start.Location(), func(date time.Time) bool {
 		return !slices.Contains(w.holidays, int(date.Sub(first)/day)) && (!weekends || (date.Weekday()+1)%7 >= 2)
 	})
 }
@@ -257,7 +258,7 @@ func (s *simulatedFeed) run(w *world) (wrong []time.Time, delays, afterSummerTim
 }
 
 // timeToWarn returns how long after a time a feed is reported, to the minute.
-func timeToWarn(f *codecs.Feed, from time.Time, calendar *codecs.Calendar) time.Duration {
+func timeToWarn(f *model.Feed, from time.Time, calendar *model.Calendar) time.Duration {
 	early, late := -day, 4*week
 	for late-early > time.Minute {
 		if middle := ((early + late) / 2).Truncate(time.Minute); silent(f, from.Add(middle), calendar) {

@@ -3,7 +3,7 @@ package feed
 import (
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // State says whether a feed sends as usual.
@@ -48,13 +48,13 @@ const (
 )
 
 // MayHaveStopped is the part of [Judge] that needs no baseline. If it is false, the state is Normal.
-func MayHaveStopped(f *codecs.Feed, at time.Time) bool {
+func MayHaveStopped(f *model.Feed, at time.Time) bool {
 	return f.Last != 0 && at.UnixMilli()-(f.Newest-f.Unproved) >= minSilence
 }
 
 // Judge returns the status of f at a time, which may be zero. The zone of the time is that of the opening hours. A time
 // is only compared with one that is the same kind of day in the calendar, which may be nil.
-func Judge(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) Status {
+func Judge(f *model.Feed, at time.Time, calendar *model.Calendar) Status {
 	if f.Last == 0 || at.IsZero() {
 		return Status{}
 	}

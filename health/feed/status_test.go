@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 func TestAFeedWithoutAPastIsAwaitedUntilItsBacklogHasEnded(t *testing.T) {
@@ -31,7 +31,7 @@ func TestANightlyBatchIsNotExpectedAfterAHoliday(t *testing.T) {
 		night = night.Add(day)
 		counts.send(night, 12*time.Hour, 120)
 	}
-	holiday := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(night.Truncate(day)) })
+	holiday := model.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(night.Truncate(day)) })
 
 	require.True(t, silent(counts.commit(), night.Add(day+6*time.Hour), nil))
 	require.False(t, silent(counts.commit(), night.Add(day+6*time.Hour), holiday))

@@ -3,7 +3,7 @@ package feed
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // A field often comes with a later status, such as the assignment of a courier. A delivery that is still waiting for
@@ -15,13 +15,13 @@ type Change struct {
 	Gained Fields
 	// From and To are the statuses of a delivery that has moved on. Both are 0 otherwise, and From is 0 for a new
 	// delivery.
-	From, To codecs.Status
+	From, To model.Status
 }
 
 // SetStep sets the statuses of c, given the rows before and after the event. The first is nil for a new delivery. A
 // delivery that has failed has not moved on, because it may end before any status.
-func (c *Change) SetStep(before, after *codecs.Row, l *codecs.Lifecycle) {
-	var from codecs.Status
+func (c *Change) SetStep(before, after *model.Row, l *model.Lifecycle) {
+	var from model.Status
 	if before != nil {
 		from = before.Winner.Status
 	}
@@ -35,14 +35,14 @@ func (c *Change) SetStep(before, after *codecs.Row, l *codecs.Lifecycle) {
 }
 
 // CountChange adds c to the activity of its hour.
-func CountChange(a *codecs.Activity, c Change) {
+func CountChange(a *model.Activity, c Change) {
 	CountGains(&a.Arrivals, c.Gained)
 	if c.To == 0 {
 		return
 	}
-	i := slices.IndexFunc(a.Steps, func(s codecs.Step) bool { return s.From == int64(c.From) && s.To == int64(c.To) })
+	i := slices.IndexFunc(a.Steps, func(s model.Step) bool { return s.From == int64(c.From) && s.To == int64(c.To) })
 	if i < 0 {
-		i, a.Steps = len(a.Steps), append(a.Steps, codecs.Step{From: int64(c.From), To: int64(c.To)})
+		i, a.Steps = len(a.Steps), append(a.Steps, model.Step{From: int64(c.From), To: int64(c.To)})
 	}
 	a.Steps[i].Count++
 	for field := 0; c.From != 0 && field < numFields; field++ {
@@ -51,7 +51,7 @@ func CountChange(a *codecs.Activity, c Change) {
 }
 
 // NoteSteps learns from the steps of an activity, and sets Waiting in its arrivals, which are to be added next.
-func (r *Recorder) NoteSteps(a *codecs.Arrivals, steps []codecs.Step) {
+func (r *Recorder) NoteSteps(a *model.Arrivals, steps []model.Step) {
 	for field := range numFields {
 		otherGains := a.Gained[field]
 		for i := range steps {
@@ -68,7 +68,7 @@ func (r *Recorder) NoteSteps(a *codecs.Arrivals, steps []codecs.Step) {
 }
 
 // reaching returns the deliveries that have entered a status, or have skipped it.
-func reaching(steps []codecs.Step, status int64) (n int64) {
+func reaching(steps []model.Step, status int64) (n int64) {
 	for i := range steps {
 		if steps[i].From < status && status <= steps[i].To {
 			n += steps[i].Count

@@ -5,11 +5,12 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // unreadableIn returns the counter of the dropped values of a field.
-func unreadableIn(a *codecs.Arrivals, field int) *int64 {
+func unreadableIn(a *model.Arrivals, field int) *int64 {
 	if field == closedAt {
 		return &a.UnreadableClosings
 	}
@@ -17,7 +18,7 @@ func unreadableIn(a *codecs.Arrivals, field int) *int64 {
 }
 
 // sumUnreadable returns the dropped values of a field in some hours.
-func sumUnreadable(hours []codecs.Arrivals, field int) (n int64) {
+func sumUnreadable(hours []model.Arrivals, field int) (n int64) {
 	for i := range hours {
 		n += *unreadableIn(&hours[i], field)
 	}
@@ -25,14 +26,14 @@ func sumUnreadable(hours []codecs.Arrivals, field int) (n int64) {
 }
 
 // problemIn returns the text that says why a time was dropped. Attributes have none.
-func problemIn(a *codecs.Arrivals, field int) *string {
+func problemIn(a *model.Arrivals, field int) *string {
 	if field == closedAt {
 		return &a.ClosingProblem
 	}
 	return &a.Problems[field-promisedBy]
 }
 
-func countUnreadable(a *codecs.Arrivals, d *codecs.Decoded) {
+func countUnreadable(a *model.Arrivals, d *input.Decoded) {
 	for name, action := range d.Repairs.All() {
 		field := fieldNumber(name)
 		if field < 0 || action != "dropped" {

@@ -7,24 +7,25 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // closings calls each for 40 events of one hour, whose closed_at and promised_by have no zone. settings are those of the profile.
-func closings(t *testing.T, status, settings string, each func(d *codecs.Decoded, at int64)) {
+func closings(t *testing.T, status, settings string, each func(d *input.Decoded, at int64)) {
 	t.Helper()
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {closed_at: done" + settings + "}"))
+	profile, err := input.ParseProfile([]byte("name: p\nevent: {closed_at: done" + settings + "}"))
 	require.NoError(t, err)
-	decoder, err := profile.NewSourceDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+	decoder, err := profile.NewSourceDecoder(input.FormatAuto, model.BuiltinLifecycle())
 	require.NoError(t, err)
 	for minute := range 40 {
 		at := time.Date(2026, 12, 1, 10, minute, 0, 0, time.UTC)
 		value := fmt.Appendf(nil, `{"delivery_id":"a","status":%q,"occurred_at":%q,"promised_by":"soon; closed_at \"x\"","done":"2026-12-01 09:00"}`,
 			status, at.Format(time.RFC3339))
-		var d codecs.Decoded
-		decoder.Decode(&codecs.Record{Key: "a", Value: value}, &d)
-		require.Equal(t, codecs.IsEvent, d.Outcome, d.Detail)
+		var d input.Decoded
+		decoder.Decode(&input.Record{Key: "a", Value: value}, &d)
+		require.Equal(t, input.IsEvent, d.Outcome, d.Detail)
 		each(&d, at.UnixMilli())
 	}
 }
@@ -39,8 +40,8 @@ func TestUnreadableClosingTimesAreAnIncidentUntilAReadingRepairsThem(t *testing.
 	require.Equal(t, []any{feed.Unreadable, "closed_at", int64(40)}, []any{in.Cause, in.Field, in.Count})
 	require.Equal(t, `has no time zone: set one in a profile (--profile), as in "zone: Asia/Seoul"`, in.Problem)
 
-	repair := func(status, settings string) (codecs.Activity, bool) {
-		review := feed.Review{Incident: in, Lifecycle: codecs.BuiltinLifecycle()}
+	repair := func(status, settings string) (model.Activity, bool) {
+		review := feed.Review{Incident: in, Lifecycle: model.BuiltinLifecycle()}
 		closings(t, status, settings, review.Add)
 		return review.Repair(onePercent)
 	}

@@ -10,9 +10,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
+	"deliverystat/model"
 )
 
 const (
@@ -62,8 +64,8 @@ func (d *Deployment) send(source string, at time.Time, e ledger.Event, n int) {
 	}
 }
 
-func eventAt(at time.Time) *codecs.Decoded {
-	return &codecs.Decoded{Outcome: codecs.IsEvent, Event: codecs.Event{OccurredAt: at.UnixNano()}}
+func eventAt(at time.Time) *input.Decoded {
+	return &input.Decoded{Outcome: input.IsEvent, Event: model.Event{OccurredAt: at.UnixNano()}}
 }
 
 // Steady adds three current events in each minute from one time to another, both included.
@@ -74,12 +76,12 @@ func (d *Deployment) Steady(source string, from, to time.Time) {
 }
 
 // Reject adds n rejected events, and returns the tickets of their dead letters.
-func (d *Deployment) Reject(source string, at time.Time, reason codecs.Reason, n int) (tickets []string) {
+func (d *Deployment) Reject(source string, at time.Time, reason model.Reason, n int) (tickets []string) {
 	stamp := at.UnixMilli()
 	for range n {
 		p := d.nextPartition()
-		d.meters[p].Event(source, stamp, ledger.Event{Decoded: &codecs.Decoded{}, Reason: reason})
-		event := codecs.Series{
+		d.meters[p].Event(source, stamp, ledger.Event{Decoded: &input.Decoded{}, Reason: reason})
+		event := model.Series{
 			Source: source, Reason: reason, Day: ledger.Day(stamp), Partition: p, First: d.records, At: stamp,
 		}
 		series := d.books[p].Reject(&event, source+strconv.Itoa(int(p)))
@@ -114,9 +116,9 @@ func (d *Deployment) AddLive(lastEvent time.Time, n int) {
 }
 
 // Commit processes all records so far, and returns what a reader of the counts then sees.
-func (d *Deployment) Commit(now time.Time) *codecs.Counts {
+func (d *Deployment) Commit(now time.Time) *model.Counts {
 	d.t.Helper()
-	counts := &codecs.Counts{}
+	counts := &model.Counts{}
 	ledger.Summarize(d.checkpoint(now), counts)
 	return counts
 }
@@ -129,22 +131,22 @@ func (d *Deployment) Restart(now time.Time) {
 	d.monitor.Restore(row)
 }
 
-func (d *Deployment) checkpoint(now time.Time) *codecs.CountsProgress {
+func (d *Deployment) checkpoint(now time.Time) *model.CountsProgress {
 	d.t.Helper()
-	row := &codecs.CountsProgress{}
+	row := &model.CountsProgress{}
 	for p := range int32(partitions) {
-		d.monitor.Add(&codecs.Tally{Activity: d.meters[p].Take(), Sources: d.sources, Clock: now.UnixNano()})
-		row.Partitions = append(row.Partitions, codecs.PartitionCounts{
+		d.monitor.Add(&model.Tally{Activity: d.meters[p].Take(), Sources: d.sources, Clock: now.UnixNano()})
+		row.Partitions = append(row.Partitions, model.PartitionCounts{
 			Partition: p, Sources: d.sources, Clock: now.UnixNano(), Rejected: d.books[p].Balances(),
 			LastEvents: feed.Sample(d.live[p], int64(len(d.live[p])), p, partitions),
 		})
 	}
 	if d.monitor.PastsDue() {
-		d.pastsRow = d.monitor.AppendPasts(codecs.AppendCounts(nil, nil))
+		d.pastsRow = d.monitor.AppendPasts(stored.AppendCounts(nil, nil))
 	}
 	d.monitor.Checkpoint(row, now)
 	if d.pastsRow != nil {
-		pasts, err := codecs.ReadPasts(d.pastsRow)
+		pasts, err := stored.ReadPasts(d.pastsRow)
 		require.NoError(d.t, err)
 		feed.Attach(row, pasts)
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // These limit the size of a checkpoint row. Beyond them, the balance may stay too high. It never
@@ -20,13 +20,13 @@ const (
 
 // Book holds the rejected events of one partition. Settled series stay until they expire, because
 // the processor of a source may continue them.
-type Book []codecs.Series
+type Book []model.Series
 
 // Reject records the event at offset event.First, or a list of event.Count, in the series with the same source,
 // reason, day and partition. It starts a missing series with an ID derived from log, which must uniquely
 // identify this pass over the topic and partition. The result is valid until b changes again.
-func (b *Book) Reject(event *codecs.Series, log string) *codecs.Series {
-	i := slices.IndexFunc(*b, func(s codecs.Series) bool {
+func (b *Book) Reject(event *model.Series, log string) *model.Series {
+	i := slices.IndexFunc(*b, func(s model.Series) bool {
 		samePlace := s.Source == event.Source && s.Partition == event.Partition && s.InSource == event.InSource
 		sameKind := s.Day == event.Day && s.Reason == event.Reason
 		return samePlace && sameKind && s.Count > 0
@@ -41,7 +41,7 @@ func (b *Book) Reject(event *codecs.Series, log string) *codecs.Series {
 }
 
 // Last returns the ticket of the last event of s, which was rejected in the given partition.
-func Last(s *codecs.Series, partition int32) Ticket {
+func Last(s *model.Series, partition int32) Ticket {
 	return Ticket{InSource: s.InSource, Partition: partition, Reason: s.Reason, Day: s.Day, Series: s.ID, Number: s.Count - 1}
 }
 
@@ -69,7 +69,7 @@ func (b Book) find(id uint64) int {
 }
 
 // Merge merges another copy of a series into b. It is idempotent.
-func (b *Book) Merge(other *codecs.Series) {
+func (b *Book) Merge(other *model.Series) {
 	i := b.find(other.ID)
 	if i < 0 {
 		i = b.add(other)
@@ -86,11 +86,11 @@ func (b *Book) Merge(other *codecs.Series) {
 }
 
 // union adds r to ordered ranges. Unless mayGrow, it omits a range that touches no other.
-func union(all []codecs.Range, r codecs.Range, mayGrow bool) []codecs.Range {
+func union(all []model.Range, r model.Range, mayGrow bool) []model.Range {
 	from := sort.Search(len(all), func(i int) bool { return all[i].To >= r.From })
 	to := sort.Search(len(all), func(i int) bool { return all[i].From > r.To })
 	if from < to {
-		r = codecs.Range{From: min(r.From, all[from].From), To: max(r.To, all[to-1].To)}
+		r = model.Range{From: min(r.From, all[from].From), To: max(r.To, all[to-1].To)}
 	} else if !mayGrow {
 		return all
 	}
@@ -105,7 +105,7 @@ func (b Book) ranges() (n int) {
 }
 
 // add appends an empty series like s, and returns its index.
-func (b *Book) add(s *codecs.Series) int {
+func (b *Book) add(s *model.Series) int {
 	if len(*b) >= maxSeries {
 		b.shrink()
 	}
@@ -118,7 +118,7 @@ func (b *Book) add(s *codecs.Series) int {
 // shrink removes one series: a settled one, or else the oldest whose outstanding events a later one
 // can carry, preferably of the same day. The tickets of a removed series no longer settle anything.
 func (b *Book) shrink() {
-	drop := slices.IndexFunc(*b, func(s codecs.Series) bool { return outstanding(&s) <= 0 })
+	drop := slices.IndexFunc(*b, func(s model.Series) bool { return outstanding(&s) <= 0 })
 	if drop < 0 {
 		drop = b.carry(true)
 	}
@@ -145,7 +145,7 @@ func (b Book) carry(sameDay bool) int {
 }
 
 // outstanding is negative for a series that only holds settlements for another partition.
-func outstanding(s *codecs.Series) int64 {
+func outstanding(s *model.Series) int64 {
 	n := s.Count + s.Carried
 	for _, r := range s.Settled {
 		if s.Count > 0 {
@@ -159,9 +159,9 @@ func outstanding(s *codecs.Series) int64 {
 // Checkpoint applies a source checkpoint. It removes the series that a rewind has completely read
 // again, because events that are still rejected were recorded again. An abandoned rewind removes
 // none.
-func (b *Book) Checkpoint(c *codecs.Checkpoint) {
-	replaced := slices.ContainsFunc(c.Incidents, func(in codecs.Incident) bool {
-		return in.Cause == codecs.CauseTopicReplaced
+func (b *Book) Checkpoint(c *model.Checkpoint) {
+	replaced := slices.ContainsFunc(c.Incidents, func(in model.Incident) bool {
+		return in.Cause == model.CauseTopicReplaced
 	})
 	for i := range slices.Backward(*b) {
 		switch s := &(*b)[i]; {
@@ -175,13 +175,13 @@ func (b *Book) Checkpoint(c *codecs.Checkpoint) {
 }
 
 // Expire removes the series whose last event is before the time that is given for it.
-func (b *Book) Expire(before func(*codecs.Series) int64) {
-	*b = slices.DeleteFunc(*b, func(s codecs.Series) bool { return s.At < before(&s) })
+func (b *Book) Expire(before func(*model.Series) int64) {
+	*b = slices.DeleteFunc(*b, func(s model.Series) bool { return s.At < before(&s) })
 }
 
 // Clone returns a copy that shares nothing with b, nil if it is empty.
-func (b Book) Clone() []codecs.Series {
-	all := append([]codecs.Series(nil), b...)
+func (b Book) Clone() []model.Series {
+	all := append([]model.Series(nil), b...)
 	for i := range all {
 		all[i].Settled = slices.Clone(all[i].Settled)
 	}
@@ -189,27 +189,27 @@ func (b Book) Clone() []codecs.Series {
 }
 
 // Balances returns the outstanding events of b.
-func (b Book) Balances() []codecs.Balance {
-	var all []codecs.Balance
+func (b Book) Balances() []model.Balance {
+	var all []model.Balance
 	for i := range b {
 		s := &b[i]
-		all = append(all, codecs.Balance{Source: s.Source, Reason: s.Reason, Day: s.Day, Count: outstanding(s)})
+		all = append(all, model.Balance{Source: s.Source, Reason: s.Reason, Day: s.Day, Count: outstanding(s)})
 	}
 	return sum(all)
 }
 
 // Outstanding returns the sums of the balances of all partitions, ordered by topic, reason and day.
-func Outstanding(partitions []codecs.PartitionCounts) []codecs.Balance {
-	var all []codecs.Balance
+func Outstanding(partitions []model.PartitionCounts) []model.Balance {
+	var all []model.Balance
 	for i := range partitions {
 		all = append(all, partitions[i].Rejected...)
 	}
 	// A settlement outlives the series that it settles.
-	return slices.DeleteFunc(sum(all), func(b codecs.Balance) bool { return b.Count < 0 })
+	return slices.DeleteFunc(sum(all), func(b model.Balance) bool { return b.Count < 0 })
 }
 
 // sum orders balances, and adds up those of one topic, reason and day. It omits zeros.
-func sum(all []codecs.Balance) (sums []codecs.Balance) {
+func sum(all []model.Balance) (sums []model.Balance) {
 	slices.SortFunc(all, compareBalances)
 	for len(all) > 0 {
 		b := all[0]
@@ -223,6 +223,6 @@ func sum(all []codecs.Balance) (sums []codecs.Balance) {
 	return sums
 }
 
-func compareBalances(a, b codecs.Balance) int {
+func compareBalances(a, b model.Balance) int {
 	return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Reason, b.Reason), cmp.Compare(a.Day, b.Day))
 }

@@ -3,7 +3,7 @@
 //
 // Every rejected event is recorded in a [Book], and its dead letter carries a [Ticket]. Accepting
 // or ignoring a record with that ticket settles the event. Settling is idempotent, so a replay can
-// be repeated. The command reread settles the events of sources with a [codecs.Report] instead.
+// be repeated. The command reread settles the events of sources with a [model.Report] instead.
 // Tickets are consecutive numbers, because offsets do not form ranges. A recent rate
 // would not do, because good events erase it. The books are committed in the checkpoint rows of
 // latest-delivery, so they need no further topic and no further ACL.
@@ -24,7 +24,7 @@ const (
 	day    = 24 * hour
 )
 
-// Day returns the day of a record timestamp, as stored in a [codecs.Series].
+// Day returns the day of a record timestamp, as stored in a [model.Series].
 func Day(at int64) int64 { return at / day }
 
 // Millis converts Unix nanoseconds to a time of this package. Times before 1970 become 0.

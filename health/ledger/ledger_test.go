@@ -8,9 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/ledger"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func total(b ledger.Book) (n int64) {
@@ -27,7 +28,7 @@ func TestPropertyABookEqualsTheSetOfUnsettledTickets(t *testing.T) {
 		open := map[ledger.Ticket]bool{}
 		t.Repeat(map[string]func(*rapid.T){
 			"reject": func(t *rapid.T) {
-				event := &codecs.Series{First: int64(len(tickets)), Reason: codecs.Future, Day: rapid.Int64Range(0, 1).Draw(t, "day")}
+				event := &model.Series{First: int64(len(tickets)), Reason: model.Future, Day: rapid.Int64Range(0, 1).Draw(t, "day")}
 				ticket := ledger.Last(book.Reject(event, "log"), 0)
 				require.NotContains(t, tickets, ticket)
 				tickets, open[ticket] = append(tickets, ticket), true
@@ -53,7 +54,7 @@ func TestTooManySeriesKeepTheirBalance(t *testing.T) {
 	testtier.Slow(t)
 	var book ledger.Book
 	for day := range int64(2000) {
-		book.Reject(&codecs.Series{First: day, Reason: codecs.Reasons()[day%3], Day: day}, "log")
+		book.Reject(&model.Series{First: day, Reason: model.Reasons()[day%3], Day: day}, "log")
 	}
 	require.Len(t, book, 512)
 	require.EqualValues(t, 2000, total(book))
@@ -61,12 +62,12 @@ func TestTooManySeriesKeepTheirBalance(t *testing.T) {
 
 func TestTooManySeriesKeepTheirDaysIfTheyCan(t *testing.T) {
 	var book ledger.Book
-	var want []codecs.Balance
+	var want []model.Balance
 	for day := range int64(5) {
 		for partition := range int32(130) {
-			book.Reject(&codecs.Series{First: day, Reason: codecs.Future, Day: day, Partition: partition}, fmt.Sprint(partition))
+			book.Reject(&model.Series{First: day, Reason: model.Future, Day: day, Partition: partition}, fmt.Sprint(partition))
 		}
-		want = append(want, codecs.Balance{Reason: codecs.Future, Day: day, Count: 130})
+		want = append(want, model.Balance{Reason: model.Future, Day: day, Count: 130})
 	}
 	require.Equal(t, want, book.Balances())
 }
@@ -75,12 +76,12 @@ func TestAScatteredReplayIsBoundedAndACompleteOneSettlesAll(t *testing.T) {
 	var book ledger.Book
 	tickets := make([]ledger.Ticket, 100_000)
 	for i := range tickets {
-		tickets[i] = ledger.Last(book.Reject(&codecs.Series{Reason: codecs.Future}, "log"), 0)
+		tickets[i] = ledger.Last(book.Reject(&model.Series{Reason: model.Future}, "log"), 0)
 	}
 	for i := 0; i < len(tickets); i += 2 {
 		book.Merge(new(tickets[i].Settlement(0)))
 	}
-	require.Less(t, len(codecs.AppendProgress(nil, &codecs.Progress{Rejected: book})), 200_000)
+	require.Less(t, len(stored.AppendProgress(nil, &model.Progress{Rejected: book})), 200_000)
 	require.GreaterOrEqual(t, total(book), int64(50_000))
 	for _, ticket := range tickets {
 		book.Merge(new(ticket.Settlement(0)))
@@ -92,7 +93,7 @@ func FuzzParseTicket(f *testing.F) {
 	const documented = "source/3/invalid_time/20813/9f86d081884c7d65/41"
 	ticket, ok := ledger.ParseTicket(documented)
 	require.True(f, ok)
-	require.Equal(f, ledger.Ticket{InSource: true, Partition: 3, Reason: codecs.InvalidTime, Day: 20813, Series: 0x9f86d081884c7d65, Number: 41}, ticket)
+	require.Equal(f, ledger.Ticket{InSource: true, Partition: 3, Reason: model.InvalidTime, Day: 20813, Series: 0x9f86d081884c7d65, Number: 41}, ticket)
 	for _, seed := range []string{documented, documented + "-41", documented + "-42", "", "input/0/late/1/1/-1", "input/0/late/1/1/99999999999999999999", "other/0/late/1/1/1"} {
 		f.Add(seed)
 	}
@@ -107,12 +108,12 @@ func FuzzParseTicket(f *testing.F) {
 
 // Any producer of the input can write a report.
 func FuzzReport(f *testing.F) {
-	f.Add(codecs.AppendReport(nil, &codecs.Report{
-		Activity: []codecs.Activity{{Source: "a", Start: 5, Events: 9, Zoneless: 9, Shift: codecs.Shift{Minutes: 60, Events: 9, Last: 1 << 30}, Rejected: []codecs.ReasonCount{{Reason: codecs.Future, Events: 4}}}},
-		Series:   []codecs.Series{{ID: 1, Source: "a", Reason: codecs.Future, Count: 4, Settled: []codecs.Range{{From: 1, To: 2}}}},
+	f.Add(stored.AppendReport(nil, &model.Report{
+		Activity: []model.Activity{{Source: "a", Start: 5, Events: 9, Zoneless: 9, Shift: model.Shift{Minutes: 60, Events: 9, Last: 1 << 30}, Rejected: []model.ReasonCount{{Reason: model.Future, Events: 4}}}},
+		Series:   []model.Series{{ID: 1, Source: "a", Reason: model.Future, Count: 4, Settled: []model.Range{{From: 1, To: 2}}}},
 	}))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		report, err := codecs.ReadReport(b)
+		report, err := stored.ReadReport(b)
 		if err != nil {
 			return
 		}
@@ -120,10 +121,10 @@ func FuzzReport(f *testing.F) {
 		for i := range report.Series {
 			book.Merge(&report.Series[i])
 		}
-		monitor, checkpointRow := ledger.NewMonitor(1, time.Hour), &codecs.CountsProgress{Partitions: []codecs.PartitionCounts{{Rejected: book.Balances()}}}
-		monitor.Add(&codecs.Tally{Activity: report.Activity})
+		monitor, checkpointRow := ledger.NewMonitor(1, time.Hour), &model.CountsProgress{Partitions: []model.PartitionCounts{{Rejected: book.Balances()}}}
+		monitor.Add(&model.Tally{Activity: report.Activity})
 		monitor.Checkpoint(checkpointRow, time.Unix(1, 0))
-		var counts codecs.Counts
+		var counts model.Counts
 		ledger.Summarize(checkpointRow, &counts)
 		for _, r := range counts.Refusals {
 			require.True(t, 0 <= r.Share && r.Share <= 1, r.Share)
@@ -144,23 +145,23 @@ func TestThePastsOfAllTopicsFitInOneRecord(t *testing.T) {
 		"all fields unreadable":  {topics: 30, events: 2_000_000, unreadable: 2_000_000},
 		"reports that are false": {topics: 65, events: 1 << 45, unreadable: 1 << 62},
 	} {
-		tally := codecs.Tally{Clock: codecs.None} // or the input would be one more topic
+		tally := model.Tally{Clock: model.None} // or the input would be one more topic
 		for topic := range test.topics {
 			for h := int64(first); h < first+compared; h++ {
-				a := codecs.Arrivals{Events: test.events, Slots: 1<<12 - 1, Age: 60 * test.events, Last: h * time.Hour.Milliseconds(), Deliveries: test.events}
+				a := model.Arrivals{Events: test.events, Slots: 1<<12 - 1, Age: 60 * test.events, Last: h * time.Hour.Milliseconds(), Deliveries: test.events}
 				for field := range a.Gained {
 					a.Gained[field], a.Unreadable[field] = test.events, test.unreadable
 				}
-				tally.Activity = append(tally.Activity, codecs.Activity{Source: fmt.Sprintf("%0249d", topic), Start: h, Arrivals: a})
+				tally.Activity = append(tally.Activity, model.Activity{Source: fmt.Sprintf("%0249d", topic), Start: h, Arrivals: a})
 			}
 		}
 		monitor := ledger.NewMonitor(1, 0)
 		monitor.Add(&tally)
 
-		row := monitor.AppendPasts(codecs.AppendCounts(nil, nil))
+		row := monitor.AppendPasts(stored.AppendCounts(nil, nil))
 
 		require.Less(t, len(row), kafkaLimit, name)
-		pasts, err := codecs.ReadPasts(row)
+		pasts, err := stored.ReadPasts(row)
 		require.NoError(t, err)
 		require.Equal(t, test.topics, len(pasts), name) //nolint:testifylint // Len would print a megabyte
 		for _, p := range pasts {
@@ -177,7 +178,7 @@ func TestOnlyTheDimensionsOfAllPartitionsAreCounted(t *testing.T) {
 		{"", "region", "region"}:                                 nil,
 		{"region", "region", ""}:                                 nil,
 	} {
-		row, counts := codecs.CountsProgress{Partitions: make([]codecs.PartitionCounts, len(lists))}, codecs.Counts{}
+		row, counts := model.CountsProgress{Partitions: make([]model.PartitionCounts, len(lists))}, model.Counts{}
 		for i, list := range lists {
 			row.Partitions[i].Settings.Dimensions = list
 		}

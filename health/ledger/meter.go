@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // maxHours limits the entries of a Meter, and so the size of a tally. An epoch has more only if it holds months of a
@@ -15,14 +16,14 @@ const maxHours = 3000
 
 // Meter counts the records of topics by hour. The zero value is ready to use.
 type Meter struct {
-	hours []codecs.Activity
+	hours []model.Activity
 	last  int // the index that was used last
 }
 
 // Event is what is known about a record that is not ignored, or about one of its events.
 type Event struct {
-	*codecs.Decoded
-	Reason    codecs.Reason     // "" unless it was rejected
+	*input.Decoded
+	Reason    model.Reason      // "" unless it was rejected
 	Zoneless  bool              // its event time has no zone of its own
 	Times     changeevent.Times // if it is a change
 	Replayed  bool              // it is the replay of a dead letter
@@ -57,7 +58,7 @@ func (m *Meter) Event(source string, at int64, e Event) {
 }
 
 // Changed counts what an event has done to the table.
-func (m *Meter) Changed(source string, at int64, e *codecs.Event, change feed.Change) {
+func (m *Meter) Changed(source string, at int64, e *model.Event, change feed.Change) {
 	if start, recent := feed.GainHour(e, at); recent {
 		feed.CountChange(m.hour(source, start), change)
 	}
@@ -65,7 +66,7 @@ func (m *Meter) Changed(source string, at int64, e *codecs.Event, change feed.Ch
 
 // Rejected counts the rejection of an event that its source has already counted. replayed means
 // that the source had rejected it before.
-func (m *Meter) Rejected(source string, at int64, reason codecs.Reason, replayed bool) {
+func (m *Meter) Rejected(source string, at int64, reason model.Reason, replayed bool) {
 	a := m.hour(source, at/hour)
 	if replayed {
 		a.Replayed++
@@ -80,7 +81,7 @@ func (m *Meter) Ignored(source string, at int64) {
 }
 
 // Add adds what another Meter has counted.
-func (m *Meter) Add(other *codecs.Activity) {
+func (m *Meter) Add(other *model.Activity) {
 	a, arrivals := m.hour(other.Source, other.Start), feed.Of(other)
 	addActivity(a, other)
 	feed.Add(&a.Arrivals, &arrivals)
@@ -88,7 +89,7 @@ func (m *Meter) Add(other *codecs.Activity) {
 
 // Take returns the activity since the last call, and resets m. It is the only increment in a tally:
 // absolute numbers would put a week of hours into every commit.
-func (m *Meter) Take() []codecs.Activity {
+func (m *Meter) Take() []model.Activity {
 	all := m.hours
 	for i := range all {
 		feed.Shorten(&all[i])
@@ -97,7 +98,7 @@ func (m *Meter) Take() []codecs.Activity {
 	return all
 }
 
-func (m *Meter) hour(source string, start int64) *codecs.Activity {
+func (m *Meter) hour(source string, start int64) *model.Activity {
 	if m.last < len(m.hours) && m.hours[m.last].Start == start && m.hours[m.last].Source == source {
 		return &m.hours[m.last]
 	}
@@ -110,17 +111,17 @@ func (m *Meter) hour(source string, start int64) *codecs.Activity {
 	if len(m.hours) >= maxHours {
 		m.mergeOldest()
 	}
-	m.hours = append(m.hours, codecs.Activity{Source: source, Start: start})
+	m.hours = append(m.hours, model.Activity{Source: source, Start: start})
 	m.last = len(m.hours) - 1
 	return &m.hours[m.last]
 }
 
 // mergeOldest merges the oldest third of the entries into one for each topic, because the newest decide on warnings.
 func (m *Meter) mergeOldest() {
-	slices.SortFunc(m.hours, func(a, b codecs.Activity) int { return cmp.Compare(a.Start, b.Start) })
-	var merged []codecs.Activity
+	slices.SortFunc(m.hours, func(a, b model.Activity) int { return cmp.Compare(a.Start, b.Start) })
+	var merged []model.Activity
 	for _, old := range m.hours[:maxHours/3] {
-		if i := slices.IndexFunc(merged, func(a codecs.Activity) bool { return a.Source == old.Source }); i >= 0 {
+		if i := slices.IndexFunc(merged, func(a model.Activity) bool { return a.Source == old.Source }); i >= 0 {
 			addActivity(&merged[i], &old)
 			feed.Add(&merged[i].Arrivals, &old.Arrivals)
 		} else if len(merged) < maxTopics {
@@ -130,7 +131,7 @@ func (m *Meter) mergeOldest() {
 	m.hours = slices.Replace(m.hours, 0, maxHours/3, merged...)
 }
 
-func addActivity(a, other *codecs.Activity) {
+func addActivity(a, other *model.Activity) {
 	if other.Events > 0 && (a.Events == 0 || other.First < a.First) {
 		a.First = other.First
 	}
@@ -144,17 +145,17 @@ func addActivity(a, other *codecs.Activity) {
 	a.Unshifted = max(a.Unshifted, other.Unshifted)
 }
 
-func addReason(counts []codecs.ReasonCount, reason codecs.Reason, n int64) []codecs.ReasonCount {
+func addReason(counts []model.ReasonCount, reason model.Reason, n int64) []model.ReasonCount {
 	for i := range counts {
 		if counts[i].Reason == reason {
 			counts[i].Events += n
 			return counts
 		}
 	}
-	return append(counts, codecs.ReasonCount{Reason: reason, Events: n})
+	return append(counts, model.ReasonCount{Reason: reason, Events: n})
 }
 
-func rejected(a *codecs.Activity) (n int64) {
+func rejected(a *model.Activity) (n int64) {
 	for _, c := range a.Rejected {
 		n += c.Events
 	}

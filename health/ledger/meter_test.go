@@ -5,25 +5,26 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/ledger"
+	"deliverystat/model"
 )
 
 func TestTheReportsOfTwoPartitionsOfASourceAddUp(t *testing.T) {
 	stamp := func(n int) int64 { return minute(n).UnixMilli() }
-	occurred := func(n int) *codecs.Decoded {
-		return &codecs.Decoded{Event: codecs.Event{OccurredAt: minute(n).UnixNano()}}
+	occurred := func(n int) *input.Decoded {
+		return &input.Decoded{Event: model.Event{OccurredAt: minute(n).UnixNano()}}
 	}
 	list := occurred(0)
 	list.More = 3
 	var first, second, both ledger.Meter
-	first.Event("orders", stamp(40), ledger.Event{Decoded: list, Reason: codecs.Future})
+	first.Event("orders", stamp(40), ledger.Event{Decoded: list, Reason: model.Future})
 	first.Event("orders", stamp(10), ledger.Event{Decoded: occurred(10), Scheduled: true})
 	first.Event("orders", stamp(20), ledger.Event{Decoded: occurred(1)})
 	first.Ignored("orders", stamp(50))
 	first.Ignored("orders", stamp(45))
 	second.Event("orders", stamp(30), ledger.Event{Decoded: occurred(2), Replayed: true})
-	second.Rejected("orders", stamp(30), codecs.TooLate, true)
+	second.Rejected("orders", stamp(30), model.TooLate, true)
 	second.Ignored("orders", stamp(5))
 
 	both.Add(&first.Take()[0])
@@ -34,9 +35,9 @@ func TestTheReportsOfTwoPartitionsOfASourceAddUp(t *testing.T) {
 	require.True(t, all[0].Arrivals.Scheduled)
 	require.EqualValues(t, 1, all[0].Arrivals.Late)
 	require.EqualValues(t, 1, all[0].Arrivals.Published)
-	require.Equal(t, codecs.Activity{
+	require.Equal(t, model.Activity{
 		Source: "orders", Start: minute(0).Unix() / 3600, Events: 7, First: stamp(10), Last: stamp(40),
-		Rejected:     []codecs.ReasonCount{{Reason: codecs.Future, Events: 4}, {Reason: codecs.TooLate, Events: 1}},
+		Rejected:     []model.ReasonCount{{Reason: model.Future, Events: 4}, {Reason: model.TooLate, Events: 1}},
 		LastRejected: stamp(40), Replayed: 1, Ignored: 3, LastIgnored: stamp(50), Arrivals: all[0].Arrivals,
 	}, all[0])
 }

@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 const (
@@ -25,7 +26,7 @@ const (
 type Monitor struct {
 	threshold   threshold
 	retention   time.Duration
-	topics      []codecs.TopicLedger
+	topics      []model.TopicLedger
 	feeds       map[string]*feed.Recorder // of the topics
 	differSince int64
 }
@@ -37,22 +38,22 @@ func NewMonitor(percent float64, retention time.Duration) *Monitor {
 }
 
 // Restore continues from a checkpoint row, whose topics have their pasts.
-func (m *Monitor) Restore(p *codecs.CountsProgress) {
+func (m *Monitor) Restore(p *model.CountsProgress) {
 	m.topics, m.differSince = p.Topics, p.DifferSince
 	for i := range m.topics {
 		t := &m.topics[i]
-		m.feeds[t.Source], t.Feed = feed.NewRecorder(t.Feed, m.deliveries), codecs.Feed{}
+		m.feeds[t.Source], t.Feed = feed.NewRecorder(t.Feed, m.deliveries), model.Feed{}
 	}
 }
 
-func (m *Monitor) topic(source string) *codecs.TopicLedger {
-	i := slices.IndexFunc(m.topics, func(t codecs.TopicLedger) bool { return t.Source == source })
+func (m *Monitor) topic(source string) *model.TopicLedger {
+	i := slices.IndexFunc(m.topics, func(t model.TopicLedger) bool { return t.Source == source })
 	if i < 0 {
 		if len(m.topics) >= maxTopics {
 			delete(m.feeds, m.topics[0].Source)
 			m.topics = m.topics[1:]
 		}
-		m.topics, m.feeds[source] = append(m.topics, codecs.TopicLedger{Source: source}), feed.NewRecorder(codecs.Feed{}, m.deliveries)
+		m.topics, m.feeds[source] = append(m.topics, model.TopicLedger{Source: source}), feed.NewRecorder(model.Feed{}, m.deliveries)
 		i = len(m.topics) - 1
 	}
 	return &m.topics[i]
@@ -67,7 +68,7 @@ func (m *Monitor) deliveries(hour int64) (n int64) {
 }
 
 // Add applies the next tally of a partition.
-func (m *Monitor) Add(tally *codecs.Tally) {
+func (m *Monitor) Add(tally *model.Tally) {
 	for i := range tally.Activity {
 		a := &tally.Activity[i]
 		t, arrivals := m.topic(a.Source), feed.Of(a)
@@ -93,8 +94,8 @@ func (m *Monitor) Add(tally *codecs.Tally) {
 		}
 	}
 	// A topic may have had its events before an upgrade, or before this table was created.
-	seen := func(t *codecs.TopicLedger) { t.LastEvent = cmp.Or(t.LastEvent, Millis(tally.Clock)) }
-	if tally.Sources == "" && tally.Clock != codecs.None {
+	seen := func(t *model.TopicLedger) { t.LastEvent = cmp.Or(t.LastEvent, Millis(tally.Clock)) }
+	if tally.Sources == "" && tally.Clock != model.None {
 		seen(m.topic(""))
 	}
 	for i := range tally.Consumed {
@@ -109,7 +110,7 @@ func (m *Monitor) Add(tally *codecs.Tally) {
 }
 
 // addOffsets keeps the greatest offsets that any partition of the input has seen of a source.
-func addOffsets(t *codecs.TopicLedger, s *codecs.SourceOffsets) {
+func addOffsets(t *model.TopicLedger, s *model.SourceOffsets) {
 	if t.TopicID != s.TopicID {
 		if t.TopicID != "" && s.EventTime < t.EventTime { // from before the topic was recreated
 			return
@@ -117,7 +118,7 @@ func addOffsets(t *codecs.TopicLedger, s *codecs.SourceOffsets) {
 		t.TopicID, t.Consumed = s.TopicID, nil
 	}
 	for _, o := range s.Partitions {
-		i, found := slices.BinarySearchFunc(t.Consumed, o, func(a, b codecs.PartitionOffset) int {
+		i, found := slices.BinarySearchFunc(t.Consumed, o, func(a, b model.PartitionOffset) int {
 			return cmp.Compare(a.Partition, b.Partition)
 		})
 		if found {
@@ -138,27 +139,27 @@ func (m *Monitor) ConfirmSilences(now time.Time) (found bool) {
 
 // PastsDue reports whether the pasts of the topics should be written with the next checkpoint row.
 func (m *Monitor) PastsDue() bool {
-	return slices.ContainsFunc(m.topics, func(t codecs.TopicLedger) bool { return m.feeds[t.Source].PastDue() })
+	return slices.ContainsFunc(m.topics, func(t model.TopicLedger) bool { return m.feeds[t.Source].PastDue() })
 }
 
 // AppendPasts adds the pasts to their row, which must be written together with the next checkpoint row.
 func (m *Monitor) AppendPasts(row []byte) []byte {
 	for hours := maxPastHours; ; hours -= hours / 4 {
-		var pasts []codecs.TopicLedger
+		var pasts []model.TopicLedger
 		for i := range m.topics {
 			source := m.topics[i].Source
 			if past := m.feeds[source].TakePast(hours / len(m.topics)); len(past) > 0 {
-				pasts = append(pasts, codecs.TopicLedger{Source: source, Feed: codecs.Feed{Past: past}})
+				pasts = append(pasts, model.TopicLedger{Source: source, Feed: model.Feed{Past: past}})
 			}
 		}
-		if all := codecs.AppendPasts(row, pasts); len(all)-len(row) <= maxPastBytes {
+		if all := stored.AppendPasts(row, pasts); len(all)-len(row) <= maxPastBytes {
 			return all
 		}
 	}
 }
 
 // Checkpoint decides on the warnings, given the partitions of p, and adds the result to p.
-func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
+func (m *Monitor) Checkpoint(p *model.CountsProgress, now time.Time) {
 	outstanding := Outstanding(p.Partitions)
 	m.adopt(outstanding)
 	expired := int64(0)
@@ -171,7 +172,7 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 		m.feeds[t.Source].NoteClock(now)
 		m.feeds[t.Source].NoteLive(live, now)
 		if m.feeds[t.Source].Scheduled() { // an affected delivery stays live until it starts
-			expired -= codecs.MaxStartAhead.Milliseconds()
+			expired -= model.MaxStartAhead.Milliseconds()
 		}
 		inHour := m.threshold.check(t.Source, t.Hours, hour, outstanding)
 		if inDay := m.threshold.check(t.Source, t.Days, day, outstanding); inHour || inDay {
@@ -179,12 +180,12 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 		}
 		t.Hours, t.Days = trim(t.Hours), trim(t.Days)
 		if t.Shift.Last < expired {
-			t.Shift, t.ShiftEnded = codecs.Shift{}, false
+			t.Shift, t.ShiftEnded = model.Shift{}, false
 		}
 		stored := *t
 		stored.Feed = m.feeds[t.Source].Checkpoint(t.Source, m.threshold.reached, expired)
-		stored.Hours = oneAlarmPerDay(keep(t.Hours, func(w *codecs.Window) bool { return w.Alarm.Rejected > 0 }))
-		stored.Days = keep(t.Days, func(w *codecs.Window) bool { return len(w.Rejected) > 0 })
+		stored.Hours = oneAlarmPerDay(keep(t.Hours, func(w *model.Window) bool { return w.Alarm.Rejected > 0 }))
+		stored.Days = keep(t.Days, func(w *model.Window) bool { return len(w.Rejected) > 0 })
 		stored.Consumed = slices.Clone(t.Consumed)
 		if len(t.Consumed) > 0 && slices.Contains(Sources(p.Partitions), t.Source) {
 			stored.Consumed, stored.TopicID = nil, ""
@@ -202,7 +203,7 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 // adopt adds the outstanding events whose activity has not arrived, as during a rolling upgrade or
 // after the loss of the counts table. Their hour is unknown, so they count as the last events of
 // their day, and all others of that day lower their share.
-func (m *Monitor) adopt(outstanding []codecs.Balance) {
+func (m *Monitor) adopt(outstanding []model.Balance) {
 	for _, b := range outstanding {
 		t := m.topic(b.Source)
 		i := window(&t.Days, b.Day*24)
@@ -219,7 +220,7 @@ func (m *Monitor) adopt(outstanding []codecs.Balance) {
 }
 
 // oneAlarmPerDay merges the older hours of each day into its last one, which is all that a warning needs.
-func oneAlarmPerDay(hours []codecs.Window) (merged []codecs.Window) {
+func oneAlarmPerDay(hours []model.Window) (merged []model.Window) {
 	for i, w := range hours {
 		if i+1 < len(hours)-storedWindows && hours[i+1].Start/24 == w.Start/24 {
 			next := &hours[i+1]
@@ -235,20 +236,20 @@ func oneAlarmPerDay(hours []codecs.Window) (merged []codecs.Window) {
 }
 
 // trim drops the oldest windows beyond maxWindows, except for those with outstanding events.
-func trim(all []codecs.Window) []codecs.Window {
+func trim(all []model.Window) []model.Window {
 	if len(all) <= maxWindows {
 		return all
 	}
 	oldest := all[len(all)-maxWindows].Start
-	return slices.DeleteFunc(all, func(w codecs.Window) bool { return w.Start < oldest && len(w.Rejected) == 0 })
+	return slices.DeleteFunc(all, func(w model.Window) bool { return w.Start < oldest && len(w.Rejected) == 0 })
 }
 
 // keep returns copies of the newest windows, and of those that are needed.
-func keep(all []codecs.Window, needed func(*codecs.Window) bool) (kept []codecs.Window) {
+func keep(all []model.Window, needed func(*model.Window) bool) (kept []model.Window) {
 	for i := range all {
 		if i >= len(all)-storedWindows || needed(&all[i]) {
 			w := all[i]
-			w.Rejected = append([]codecs.ReasonCount(nil), w.Rejected...)
+			w.Rejected = append([]model.ReasonCount(nil), w.Rejected...)
 			kept = append(kept, w)
 		}
 	}

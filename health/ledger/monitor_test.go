@@ -6,10 +6,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/feed"
 	"deliverystat/health/healthtest"
 	"deliverystat/health/ledger"
+	"deliverystat/model"
 )
 
 const day = 24 * 60 // minutes
@@ -18,7 +19,7 @@ const day = 24 * 60 // minutes
 func minute(n int) time.Time { return time.Date(2026, 12, 17, 12, n, 0, 0, time.UTC) }
 
 // refused returns the count of each warning events_refused, by source and reason.
-func refused(c *codecs.Counts) map[string]int64 {
+func refused(c *model.Counts) map[string]int64 {
 	all := map[string]int64{}
 	for _, r := range c.Refusals {
 		all[r.Source+" "+string(r.Reason)] = r.Count
@@ -61,14 +62,14 @@ func TestRejectedEventsWarnFromOnePercentOfAnHourOrADay(t *testing.T) {
 			var balance int64
 			for _, b := range c.batches {
 				d.Send("orders", minute(b.minute), 0, b.accepted)
-				d.Reject("orders", minute(b.minute), codecs.InvalidTime, b.rejected)
+				d.Reject("orders", minute(b.minute), model.InvalidTime, b.rejected)
 				d.Restart(minute(b.minute))
 				balance += int64(b.rejected)
 			}
 
 			counts := d.Commit(minute(3 * day))
 
-			want := []codecs.Rejected{{Source: "orders", Reason: codecs.InvalidTime, Count: balance}}
+			want := []model.Rejected{{Source: "orders", Reason: model.InvalidTime, Count: balance}}
 			require.Equal(t, want, counts.Rejected)
 			if c.count == 0 {
 				require.Empty(t, counts.Refusals)
@@ -83,10 +84,10 @@ func TestRejectedEventsWarnFromOnePercentOfAnHourOrADay(t *testing.T) {
 func TestAWarningEndsWhenItsRejectedEventsAreCounted(t *testing.T) {
 	d := healthtest.New(t, "orders", "partner")
 	d.Send("orders", minute(0), 0, 100)
-	tickets := d.Reject("orders", minute(0), codecs.InvalidTime, 10)
-	d.Reject("orders", minute(0), codecs.Unreadable, 2)
-	d.Reject("partner", minute(0), codecs.Unreadable, 2)
-	d.Reject("partner", minute(0), codecs.WrongType, 1)
+	tickets := d.Reject("orders", minute(0), model.InvalidTime, 10)
+	d.Reject("orders", minute(0), model.Unreadable, 2)
+	d.Reject("partner", minute(0), model.Unreadable, 2)
+	d.Reject("partner", minute(0), model.WrongType, 1)
 	want := map[string]int64{"orders invalid_time": 10, "partner unreadable": 2, "partner wrong_type": 1}
 	require.Equal(t, want, refused(d.Commit(minute(1))), "a minor reason is named only if its topic has no other")
 
@@ -98,10 +99,10 @@ func TestAWarningEndsWhenItsRejectedEventsAreCounted(t *testing.T) {
 	delete(want, "orders invalid_time")
 	counts := d.Commit(minute(3))
 	require.Equal(t, want, refused(counts))
-	require.Equal(t, []codecs.Rejected{
-		{Source: "orders", Reason: codecs.Unreadable, Count: 2},
-		{Source: "partner", Reason: codecs.Unreadable, Count: 2},
-		{Source: "partner", Reason: codecs.WrongType, Count: 1},
+	require.Equal(t, []model.Rejected{
+		{Source: "orders", Reason: model.Unreadable, Count: 2},
+		{Source: "partner", Reason: model.Unreadable, Count: 2},
+		{Source: "partner", Reason: model.WrongType, Count: 1},
 	}, counts.Rejected)
 }
 
@@ -109,10 +110,10 @@ func TestAWarningEndsWhenItsRejectedEventsAreCounted(t *testing.T) {
 func TestOnlyEnoughNewRejectionsAreANewOccurrence(t *testing.T) {
 	for _, c := range []struct{ accepted, rejected, raised int }{{0, 2, 0}, {298, 3, 0}, {297, 3, 20}} {
 		d := healthtest.New(t)
-		d.Reject("", minute(0), codecs.InvalidTime, 50)
+		d.Reject("", minute(0), model.InvalidTime, 50)
 		d.Restart(minute(0))
 		d.Send("", minute(20), 0, c.accepted)
-		d.Reject("", minute(20), codecs.InvalidTime, c.rejected)
+		d.Reject("", minute(20), model.InvalidTime, c.rejected)
 
 		all := d.Commit(minute(20)).Refusals
 
@@ -123,7 +124,7 @@ func TestOnlyEnoughNewRejectionsAreANewOccurrence(t *testing.T) {
 }
 
 func TestATopicThatHasOnlyIgnoredRecordsWarnsUntilItsNextEvent(t *testing.T) {
-	ignored := []codecs.Refusal{{Source: "orders", Reason: codecs.AllIgnored, Share: 1}}
+	ignored := []model.Refusal{{Source: "orders", Reason: model.AllIgnored, Share: 1}}
 	d := healthtest.New(t, "orders", "partner")
 	d.Ignore("orders", minute(0), 2)
 	require.Empty(t, d.Commit(minute(0)).Refusals)
@@ -181,8 +182,8 @@ func TestEventTimesAreShiftedIfMostHaveOneOffsetForAnHour(t *testing.T) {
 }
 
 func TestAShiftIsOneIncidentWhileItLastsAndExpiresAfterEightDays(t *testing.T) {
-	since := func(n int) []codecs.Incident {
-		return []codecs.Incident{{Cause: codecs.CauseZone, Source: "orders", To: -120, At: minute(n).UnixNano()}}
+	since := func(n int) []model.Incident {
+		return []model.Incident{{Cause: model.CauseZone, Source: "orders", To: -120, At: minute(n).UnixNano()}}
 	}
 	d := healthtest.New(t, "orders")
 	sendShifted(d, 0, 230, -2*time.Hour)
@@ -199,16 +200,16 @@ func TestAShiftIsOneIncidentWhileItLastsAndExpiresAfterEightDays(t *testing.T) {
 func TestTheShiftOfATopicWithStartTimesLastsThirtyDaysLonger(t *testing.T) {
 	var meter ledger.Meter
 	for _, n := range []int{0, 30, 60} {
-		e := codecs.Event{OccurredAt: minute(n - 120).UnixNano(), StartsAt: minute(day).UnixNano()}
-		d := &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}
+		e := model.Event{OccurredAt: minute(n - 120).UnixNano(), StartsAt: minute(day).UnixNano()}
+		d := &input.Decoded{Outcome: input.IsEvent, Event: e}
 		meter.Event("orders", minute(n).UnixMilli(), ledger.Event{Decoded: d, Zoneless: true})
 		meter.Changed("orders", minute(n).UnixMilli(), &d.Event, feed.Change{Gained: feed.Gained(nil, &d.Event)})
 	}
 	m := ledger.NewMonitor(1, 8*24*time.Hour)
-	m.Add(&codecs.Tally{Activity: meter.Take()})
-	shifts := func(now, streamTime int) []codecs.Incident {
-		busy := codecs.PartitionCounts{Clock: minute(streamTime).UnixNano()}
-		idle := codecs.PartitionCounts{Clock: minute(0).UnixNano()}
+	m.Add(&model.Tally{Activity: meter.Take()})
+	shifts := func(now, streamTime int) []model.Incident {
+		busy := model.PartitionCounts{Clock: minute(streamTime).UnixNano()}
+		idle := model.PartitionCounts{Clock: minute(0).UnixNano()}
 		return summarize(m, now, busy, idle).Shifts
 	}
 
@@ -219,12 +220,12 @@ func TestTheShiftOfATopicWithStartTimesLastsThirtyDaysLonger(t *testing.T) {
 
 func TestEarlierEventsThatAreReadLateDoNotHideANewOccurrence(t *testing.T) {
 	d := healthtest.New(t)
-	d.Reject("", minute(10), codecs.InvalidTime, 50)
+	d.Reject("", minute(10), model.InvalidTime, 50)
 	d.Commit(minute(10))
 	d.Send("", minute(15), 0, 3)
 	d.Send("", minute(5), 0, 500)
 	d.Commit(minute(15))
-	d.Reject("", minute(20), codecs.InvalidTime, 3)
+	d.Reject("", minute(20), model.InvalidTime, 3)
 
 	require.Equal(t, minute(20).UnixNano(), d.Commit(minute(20)).Refusals[0].Raised)
 }
@@ -256,7 +257,7 @@ func TestADelayThatKeepsChangingIsNoShift(t *testing.T) {
 
 func TestRejectedEventsStillWarnAfterABacklogOfMonths(t *testing.T) {
 	d := healthtest.New(t, "orders")
-	d.Reject("orders", minute(0), codecs.InvalidTime, 3)
+	d.Reject("orders", minute(0), model.InvalidTime, 3)
 	d.Send("orders", minute(-300), 0, 1000) // so only the hour reaches the threshold
 	for hour := 1; hour <= 60*24; hour++ {
 		d.Send("orders", minute(60*hour), 0, 1)

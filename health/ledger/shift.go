@@ -3,8 +3,9 @@ package ledger
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // A wrong time zone puts event times at a constant distance from their record timestamps. For a
@@ -17,16 +18,16 @@ const (
 )
 
 // ShiftOf returns the shift of one event, which is zero unless it is a difference between two zones.
-func ShiftOf(eventTime, at int64) codecs.Shift {
+func ShiftOf(eventTime, at int64) model.Shift {
 	distance, sign := eventTime-at, int64(1)
 	if distance < 0 {
 		distance, sign = -distance, -1
 	}
 	offset := (distance + zoneStep/2) / zoneStep * zoneStep
 	if offset < minShift || offset > maxShift || max(distance-offset, offset-distance) > shiftAccuracy {
-		return codecs.Shift{}
+		return model.Shift{}
 	}
-	return codecs.Shift{Minutes: sign * offset / minute, Events: 1, First: at, Last: at}
+	return model.Shift{Minutes: sign * offset / minute, Events: 1, First: at, Last: at}
 }
 
 // ShiftOfEvent returns the shift of an event whose record has the timestamp at. checked is false if no zone can be
@@ -34,8 +35,8 @@ func ShiftOf(eventTime, at int64) codecs.Shift {
 //
 // A change has up to three times: that of its row, of its commit and of its record. If two of them agree, the third is
 // wrong.
-func ShiftOfEvent(e Event, at int64) (shift codecs.Shift, checked bool) {
-	if e.Outcome != codecs.IsEvent {
+func ShiftOfEvent(e Event, at int64) (shift model.Shift, checked bool) {
+	if e.Outcome != input.IsEvent {
 		return shift, false
 	}
 	if e.Times.Commit == 0 { // nearly every event
@@ -51,15 +52,15 @@ func ShiftOfEvent(e Event, at int64) (shift codecs.Shift, checked bool) {
 	case ofCommit.Events > 0 && near(row, at) && !commitDates:
 		return shift, e.Zoneless
 	case ofCommit.Events > 0 && near(row, at):
-		shift, shift.Cause, shift.Proved = ofCommit, codecs.CauseCommitTime, true
+		shift, shift.Cause, shift.Proved = ofCommit, model.CauseCommitTime, true
 	case ofRow.Events > 0 && near(Millis(e.Times.RowAsUTC), commit):
-		shift, shift.Cause, shift.Proved = ofRow, codecs.CauseUnixTimes, true
+		shift, shift.Cause, shift.Proved = ofRow, model.CauseUnixTimes, true
 	case !commitDates:
 		return ShiftOf(eventTime, at), e.Zoneless
 	case ofRow.Events > 0 && e.Zoneless:
 		shift = ofRow
 	case ofCommit.Events > 0 && (e.Zoneless || !near(row, commit)):
-		shift, shift.Cause = ofCommit, codecs.CauseCommitTime
+		shift, shift.Cause = ofCommit, model.CauseCommitTime
 	default:
 		return shift, true
 	}
@@ -67,10 +68,10 @@ func ShiftOfEvent(e Event, at int64) (shift codecs.Shift, checked bool) {
 	return shift, true
 }
 
-func sameShift(a, b codecs.Shift) bool { return a.Minutes == b.Minutes && a.Cause == b.Cause }
+func sameShift(a, b model.Shift) bool { return a.Minutes == b.Minutes && a.Cause == b.Cause }
 
 // vote combines two shifts by the Boyer-Moore majority vote: one that most events have remains.
-func vote(a, b codecs.Shift) codecs.Shift {
+func vote(a, b model.Shift) model.Shift {
 	if a.Events < b.Events {
 		a, b = b, a
 	}
@@ -81,14 +82,14 @@ func vote(a, b codecs.Shift) codecs.Shift {
 	}
 	a.Events -= b.Events
 	if a.Events == 0 {
-		return codecs.Shift{}
+		return model.Shift{}
 	}
 	return a
 }
 
 // lastingShift returns the shift of the last of hours, if most zoneless events have had it for at
 // least an hour. A proved shift need not last.
-func lastingShift(hours []codecs.Window) (shift codecs.Shift, ok bool) {
+func lastingShift(hours []model.Window) (shift model.Shift, ok bool) {
 	var zoneless int64
 	for i := range slices.Backward(hours) {
 		w := &hours[i]
@@ -108,7 +109,7 @@ func lastingShift(hours []codecs.Window) (shift codecs.Shift, ok bool) {
 
 // noteShift updates the shift of a topic after the last of hours has changed. First is kept while
 // the shift continues, so that an acknowledgment stays valid.
-func noteShift(t *codecs.TopicLedger, hours []codecs.Window) {
+func noteShift(t *model.TopicLedger, hours []model.Window) {
 	shift, ok := lastingShift(hours)
 	switch w := &hours[len(hours)-1]; {
 	case !ok:
@@ -129,9 +130,9 @@ func noteShift(t *codecs.TopicLedger, hours []codecs.Window) {
 }
 
 // endShift forgets the shift of a topic, and the hours that would raise it again.
-func endShift(t *codecs.TopicLedger) {
-	t.Shift, t.ShiftEnded = codecs.Shift{}, false
+func endShift(t *model.TopicLedger) {
+	t.Shift, t.ShiftEnded = model.Shift{}, false
 	for i := range t.Hours {
-		t.Hours[i].Zoneless, t.Hours[i].Shift = 0, codecs.Shift{}
+		t.Hours[i].Zoneless, t.Hours[i].Shift = 0, model.Shift{}
 	}
 }

@@ -7,9 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/health/ledger"
+	"deliverystat/model"
 )
 
 func TestTheTimeOfAChangeThatDisagreesWithTheOthersIsShifted(t *testing.T) {
@@ -38,9 +39,9 @@ func TestTheTimeOfAChangeThatDisagreesWithTheOthersIsShifted(t *testing.T) {
 		"alone, as a backlog may be":    {mapping: "occurred_at: $commit", commit: -5 * hour},
 		"a replica that lags by design": {mapping: commitFirst, row: -hour, commit: -hour, spread: 2 * hour},
 	} {
-		profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: state, " + c.mapping + "}"))
+		profile, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: state, " + c.mapping + "}"))
 		require.NoError(t, err)
-		decoder, err := profile.NewDecoder(codecs.FormatAuto)
+		decoder, err := profile.NewDecoder(input.FormatAuto)
 		require.NoError(t, err)
 		var meter ledger.Meter
 		for i := range 10 {
@@ -50,14 +51,14 @@ func TestTheTimeOfAChangeThatDisagreesWithTheOthersIsShifted(t *testing.T) {
 				row = fmt.Sprint(at.Add(c.row).UnixMilli())
 			}
 			value := fmt.Appendf(nil, `{"id":"P1","state":"CREATED","at":%s,"__op":"u","__source_ts_ms":%d}`, row, at.Add(c.commit).UnixMilli())
-			record := codecs.Record{Key: "P1", Value: value, Zoneless: new(bool), Trace: &changeevent.Trace{}}
-			var out codecs.Decoded
+			record := input.Record{Key: "P1", Value: value, Zoneless: new(bool), Trace: &changeevent.Trace{}}
+			var out input.Decoded
 			decoder.Decode(&record, &out)
-			require.Equal(t, codecs.IsEvent, out.Outcome, out.Detail)
+			require.Equal(t, input.IsEvent, out.Outcome, out.Detail)
 			meter.Event("rows", at.UnixMilli(), ledger.Event{Decoded: &out, Zoneless: *record.Zoneless, Times: record.Trace.Times})
 		}
-		monitor, progress, counts := ledger.NewMonitor(1, 0), &codecs.CountsProgress{}, &codecs.Counts{}
-		monitor.Add(&codecs.Tally{Activity: meter.Take(), Clock: codecs.None})
+		monitor, progress, counts := ledger.NewMonitor(1, 0), &model.CountsProgress{}, &model.Counts{}
+		monitor.Add(&model.Tally{Activity: meter.Take(), Clock: model.None})
 		monitor.Checkpoint(progress, noon.Add(c.spread))
 		ledger.Summarize(progress, counts)
 		var cause, minutes string

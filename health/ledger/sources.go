@@ -4,16 +4,16 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // sourcesOf returns the topics that the owner of a partition has in --sources.
-func sourcesOf(p *codecs.PartitionCounts) []string {
+func sourcesOf(p *model.PartitionCounts) []string {
 	return strings.FieldsFunc(p.Sources, func(r rune) bool { return r == ',' })
 }
 
 // sourceLists returns each list of sources that the owners of the partitions have, unless it is empty.
-func sourceLists(partitions []codecs.PartitionCounts) (lists [][]string) {
+func sourceLists(partitions []model.PartitionCounts) (lists [][]string) {
 	var seen []string
 	for i := range partitions {
 		if p := &partitions[i]; p.Sources != "" && !slices.Contains(seen, p.Sources) {
@@ -24,7 +24,7 @@ func sourceLists(partitions []codecs.PartitionCounts) (lists [][]string) {
 }
 
 // Sources returns the topics that any owner of a partition has in --sources.
-func Sources(partitions []codecs.PartitionCounts) (all []string) {
+func Sources(partitions []model.PartitionCounts) (all []string) {
 	for _, topic := range slices.Concat(sourceLists(partitions)...) {
 		if !slices.Contains(all, topic) {
 			all = append(all, topic)
@@ -34,7 +34,7 @@ func Sources(partitions []codecs.PartitionCounts) (all []string) {
 }
 
 // sourcesDiffer reports whether the processors have different sources or source profiles.
-func sourcesDiffer(partitions []codecs.PartitionCounts) bool {
+func sourcesDiffer(partitions []model.PartitionCounts) bool {
 	var first uint64
 	for i := range partitions {
 		for _, hash := range []uint64{partitions[i].SourcesHash, partitions[i].OtherHash} {
@@ -55,7 +55,7 @@ func overlap(a, b []string) bool {
 }
 
 // sourcesAreDisjoint reports whether two processors have sources, but none in common.
-func sourcesAreDisjoint(partitions []codecs.PartitionCounts) bool {
+func sourcesAreDisjoint(partitions []model.PartitionCounts) bool {
 	lists := sourceLists(partitions)
 	for i, list := range lists {
 		if slices.ContainsFunc(lists[:i], func(other []string) bool { return !overlap(list, other) }) {
@@ -67,7 +67,7 @@ func sourcesAreDisjoint(partitions []codecs.PartitionCounts) bool {
 
 // OtherSources returns the sources of a processor that has counted events and has none of the given sources.
 // They are empty if that processor reads only the input.
-func OtherSources(partitions []codecs.PartitionCounts, own []string) (others []string, found bool) {
+func OtherSources(partitions []model.PartitionCounts, own []string) (others []string, found bool) {
 	for i := range partitions {
 		p := &partitions[i]
 		if p.Position <= 0 {

@@ -6,18 +6,18 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // Summarize fills the topic and rejection fields of c from a checkpoint row of count-per-status.
-func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
+func Summarize(p *model.CountsProgress, c *model.Counts) {
 	c.Sources, c.DifferSince, c.Dimensions = Sources(p.Partitions), p.DifferSince, CommonDimensions(p.Partitions)
 	c.Refusals, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
 	c.LastEvents, c.Disjoint = lastEvents(p.Partitions), sourcesAreDisjoint(p.Partitions)
 	for outstanding := Outstanding(p.Partitions); len(outstanding) > 0; {
 		first, n := outstanding[0], 0
-		total := codecs.Rejected{Source: first.Source, Reason: first.Reason}
+		total := model.Rejected{Source: first.Source, Reason: first.Reason}
 		for ; n < len(outstanding) && outstanding[n].Source == first.Source && outstanding[n].Reason == first.Reason; n++ {
 			total.Count += outstanding[n].Count
 		}
@@ -27,7 +27,7 @@ func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 		c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]
 	}
 	c.Refusals = withoutMinorReasons(c.Refusals)
-	slices.SortStableFunc(c.Refusals, func(a, b codecs.Refusal) int { return cmp.Compare(a.Source, b.Source) })
+	slices.SortStableFunc(c.Refusals, func(a, b model.Refusal) int { return cmp.Compare(a.Source, b.Source) })
 	for i := range p.Topics {
 		t := &p.Topics[i]
 		if t.EventTime != 0 {
@@ -37,24 +37,24 @@ func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 			c.EventTimes[t.Source] = t.EventTime
 		}
 		if t.Shift.Events > 0 {
-			c.Shifts = append(c.Shifts, codecs.Incident{Cause: cmp.Or(t.Shift.Cause, codecs.CauseZone), Source: t.Source, To: t.Shift.Minutes, At: nanos(t.Shift.First)})
+			c.Shifts = append(c.Shifts, model.Incident{Cause: cmp.Or(t.Shift.Cause, model.CauseZone), Source: t.Source, To: t.Shift.Minutes, At: nanos(t.Shift.First)})
 		}
 		if len(t.Consumed) > 0 {
-			c.Removed = append(c.Removed, codecs.SourceOffsets{Source: t.Source, TopicID: t.TopicID, Partitions: t.Consumed})
+			c.Removed = append(c.Removed, model.SourceOffsets{Source: t.Source, TopicID: t.TopicID, Partitions: t.Consumed})
 		}
 	}
 }
 
 // EventsRead returns the counter of the events that producers have sent to all topics. Offsets cannot replace the
 // counter, because they also count transaction markers, ignored records and corrections.
-func EventsRead(c *codecs.Counts) (n int64) {
+func EventsRead(c *model.Counts) (n int64) {
 	for i := range c.Topics {
 		n += c.Topics[i].EventsRead
 	}
 	return n
 }
 
-func lastEvents(partitions []codecs.PartitionCounts) (all []codecs.LastEvents) {
+func lastEvents(partitions []model.PartitionCounts) (all []model.LastEvents) {
 	for i := range partitions {
 		if partitions[i].LastEvents.Taken {
 			all = append(all, partitions[i].LastEvents)
@@ -64,7 +64,7 @@ func lastEvents(partitions []codecs.PartitionCounts) (all []codecs.LastEvents) {
 }
 
 // unknownNames returns the sums of all partitions, the most frequent first.
-func unknownNames(partitions []codecs.PartitionCounts) (all []codecs.UnknownStatus) {
+func unknownNames(partitions []model.PartitionCounts) (all []model.UnknownStatus) {
 	places := map[string]int{}
 	for i := range partitions {
 		for _, n := range partitions[i].Unknown {
@@ -80,7 +80,7 @@ func unknownNames(partitions []codecs.PartitionCounts) (all []codecs.UnknownStat
 }
 
 // CompareNames orders unknown names, the most frequent first.
-func CompareNames(a, b codecs.UnknownStatus) int {
+func CompareNames(a, b model.UnknownStatus) int {
 	return cmp.Or(cmp.Compare(b.Live, a.Live), cmp.Compare(a.Name, b.Name))
 }
 
@@ -88,9 +88,9 @@ func nanos(at int64) int64 { return at * int64(time.Millisecond) }
 
 // rejectionWarning returns the warning about the balances of one topic and reason. It covers the
 // days with an alarm, so its Count is 0 if there is none.
-func rejectionWarning(topics []codecs.TopicLedger, days []codecs.Balance) codecs.Refusal {
-	r := codecs.Refusal{Source: days[0].Source, Reason: days[0].Reason}
-	t := slices.IndexFunc(topics, func(t codecs.TopicLedger) bool { return t.Source == r.Source })
+func rejectionWarning(topics []model.TopicLedger, days []model.Balance) model.Refusal {
+	r := model.Refusal{Source: days[0].Source, Reason: days[0].Reason}
+	t := slices.IndexFunc(topics, func(t model.TopicLedger) bool { return t.Source == r.Source })
 	for i := 0; t >= 0 && i < len(days); i++ {
 		if alarm := lastAlarm(&topics[t], &days[i]); alarm.Rejected > 0 {
 			if r.Count == 0 {
@@ -105,10 +105,10 @@ func rejectionWarning(topics []codecs.TopicLedger, days []codecs.Balance) codecs
 }
 
 // withoutMinorReasons omits reasons with fewer than feed.MinEvents events, if their topic has another.
-func withoutMinorReasons(all []codecs.Refusal) []codecs.Refusal {
-	return slices.DeleteFunc(slices.Clone(all), func(r codecs.Refusal) bool {
-		return r.Reason != codecs.AllIgnored && r.Count < feed.MinEvents &&
-			slices.ContainsFunc(all, func(other codecs.Refusal) bool {
+func withoutMinorReasons(all []model.Refusal) []model.Refusal {
+	return slices.DeleteFunc(slices.Clone(all), func(r model.Refusal) bool {
+		return r.Reason != model.AllIgnored && r.Count < feed.MinEvents &&
+			slices.ContainsFunc(all, func(other model.Refusal) bool {
 				return other.Source == r.Source && other.Count >= feed.MinEvents
 			})
 	})
@@ -126,27 +126,27 @@ const (
 )
 
 // Ignores reports whether ignored records have followed the last event of a topic.
-func Ignores(t *codecs.TopicLedger) bool {
+func Ignores(t *model.TopicLedger) bool {
 	return t.Ignored >= feed.MinEvents && t.LastIgnored > t.LastEvent
 }
 
 // ignoredTopics returns a warning for each topic that has had only ignored records for MaxIgnoring,
 // or since it was first read.
-func ignoredTopics(topics []codecs.TopicLedger) (found []codecs.Refusal) {
+func ignoredTopics(topics []model.TopicLedger) (found []model.Refusal) {
 	newest := int64(0)
 	for i := range topics {
 		newest = max(newest, topics[i].LastEvent, topics[i].LastIgnored)
 	}
 	for i := range topics {
 		if t := &topics[i]; Ignores(t) && t.LastIgnored-t.LastEvent > MaxIgnoring.Milliseconds() && t.LastIgnored > newest-maxSilence {
-			found = append(found, codecs.Refusal{Source: t.Source, Reason: codecs.AllIgnored, Share: 1})
+			found = append(found, model.Refusal{Source: t.Source, Reason: model.AllIgnored, Share: 1})
 		}
 	}
 	return found
 }
 
 // CommonDimensions returns the dimensions by which all partitions count. A stored tally may name none.
-func CommonDimensions(partitions []codecs.PartitionCounts) (common []string) {
+func CommonDimensions(partitions []model.PartitionCounts) (common []string) {
 	for i := range partitions {
 		if list := partitions[i].Settings.Dimensions; i == 0 && list != "" {
 			common = strings.Split(list, ",")

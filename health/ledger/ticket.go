@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Header is the record header that holds a [Ticket].
@@ -14,9 +14,9 @@ const Header = "deliverystat.rejection"
 
 // Ticket identifies one rejected event, or those of a list that was rejected as a whole.
 type Ticket struct {
-	InSource  bool  // as in codecs.Series
+	InSource  bool  // as in model.Series
 	Partition int32 // in which it was rejected
-	Reason    codecs.Reason
+	Reason    model.Reason
 	Day       int64
 	Series    uint64
 	Number    int64
@@ -45,7 +45,7 @@ func (t Ticket) String() string {
 // ParseTicket reads what String returns.
 func ParseTicket(text string) (t Ticket, ok bool) {
 	parts := strings.SplitN(text, "/", 6)
-	if len(parts) != 6 || !slices.Contains(codecs.Reasons(), codecs.Reason(parts[2])) {
+	if len(parts) != 6 || !slices.Contains(model.Reasons(), model.Reason(parts[2])) {
 		return t, false
 	}
 	// An invalid number does not survive the comparison below.
@@ -55,14 +55,14 @@ func ParseTicket(text string) (t Ticket, ok bool) {
 	last, before, _ := strings.Cut(parts[5], "-")
 	number, _ := strconv.ParseUint(last, 10, 62)
 	more, _ := strconv.ParseUint(before, 10, 62)
-	t = Ticket{parts[0] == stageSource, int32(partition), codecs.Reason(parts[2]), int64(day), series, int64(number), int64(min(more, number))}
+	t = Ticket{parts[0] == stageSource, int32(partition), model.Reason(parts[2]), int64(day), series, int64(number), int64(min(more, number))}
 	return t, t.String() == text
 }
 
 // Settlement returns the series in which the events of t are settled at a time, for [Book.Merge].
-func (t Ticket) Settlement(at int64) codecs.Series {
-	return codecs.Series{
+func (t Ticket) Settlement(at int64) model.Series {
+	return model.Series{
 		ID: t.Series, Reason: t.Reason, Day: t.Day, InSource: t.InSource, Partition: t.Partition, At: at,
-		Settled: []codecs.Range{{From: t.Number - t.More, To: t.Number + 1}},
+		Settled: []model.Range{{From: t.Number - t.More, To: t.Number + 1}},
 	}
 }

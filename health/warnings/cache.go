@@ -4,9 +4,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // Cache keeps the judgment of the topics, because that takes longer than the rest of a response. All facts that use one
@@ -23,8 +23,8 @@ type judgment struct {
 
 // judged identifies the facts, which are immutable.
 type judged struct {
-	topics     *codecs.TopicLedger
-	calendar   *codecs.Calendar
+	topics     *model.TopicLedger
+	calendar   *model.Calendar
 	comparison *comparison.Record
 	second     int64
 }
@@ -48,12 +48,12 @@ func (c *Cache) feeds(f *Facts) *stoppedFeeds {
 
 type knownGaps struct {
 	digest   int64
-	calendar *codecs.Calendar
+	calendar *model.Calendar
 	gaps     []feed.Gap
 }
 
 // gaps returns the result of [feed.Gaps], which the caller must not change.
-func (c *Cache) gaps(f *Facts, t *codecs.TopicLedger) []feed.Gap {
+func (c *Cache) gaps(f *Facts, t *model.TopicLedger) []feed.Gap {
 	if c == nil {
 		return feed.Gaps(&t.Feed, f.Now.Location(), f.Calendar)
 	}

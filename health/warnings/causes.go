@@ -4,16 +4,15 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/feed"
-	"deliverystat/internal/text/keyadvice"
+	"deliverystat/model"
 )
 
 // Cause describes one cause of a warning. Code that detects it only has to name its row of [causes].
 type Cause struct {
 	Type   string
-	Reason codecs.Cause // "" if the type has no reasons, or if they are those of dead letters or the names of dimensions
+	Reason model.Cause // "" if the type has no reasons, or if they are those of dead letters or the names of dimensions
 	Merge  Merge
 	Expiry Expiry
 	Repair Repair
@@ -30,7 +29,7 @@ type Cause struct {
 var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{
 		Type:        EventsSkipped,
-		Reason:      codecs.CauseOffsetReset,
+		Reason:      model.CauseOffsetReset,
 		Repair:      RereadOffsets,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
@@ -40,7 +39,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:    EventsSkipped,
-		Reason:  codecs.CauseSourceRemoved,
+		Reason:  model.CauseSourceRemoved,
 		Expiry:  Never,
 		Reach:   AnyRow,
 		Unread:  true,
@@ -49,7 +48,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsSkipped,
-		Reason:      codecs.CauseLate,
+		Reason:      model.CauseLate,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Unread:      true,
@@ -58,7 +57,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsSkipped,
-		Reason:      codecs.CauseDelayed,
+		Reason:      model.CauseDelayed,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Unread:      true,
@@ -69,7 +68,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseRetention,
+		Reason:      model.CauseRetention,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Unread:      true,
@@ -78,7 +77,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseTopicReplaced,
+		Reason:      model.CauseTopicReplaced,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Finding:     "${topic} was recreated or truncated, so any records that were still unread are lost",
@@ -96,7 +95,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseTableRebuilt,
+		Reason:      model.CauseTableRebuilt,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Finding:     "the table was rebuilt from an input that lacks its oldest records (${offsets})",
@@ -104,7 +103,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseRowsMissing,
+		Reason:      model.CauseRowsMissing,
 		Merge:       MergeCounts,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
@@ -114,7 +113,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:   EventsLost,
-		Reason: codecs.CauseEndingsMissing,
+		Reason: model.CauseEndingsMissing,
 		Merge:  MergeCounts,
 		Expiry: WithEndings,
 		Reach:  RowsBefore,
@@ -124,7 +123,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseTransactionLost,
+		Reason:      model.CauseTransactionLost,
 		Repair:      RereadOffsets,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
@@ -134,7 +133,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseTruncated,
+		Reason:      model.CauseTruncated,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Finding:     "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted",
@@ -143,7 +142,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseDeleteWithoutID,
+		Reason:      model.CauseDeleteWithoutID,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Finding:     "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live",
@@ -152,7 +151,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseDeleteWithoutTime,
+		Reason:      model.CauseDeleteWithoutTime,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Finding: "deletes have only a composite key and no commit time (${records}, ${offsets}), " +
@@ -162,7 +161,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseDeleteAsTombstone,
+		Reason:      model.CauseDeleteAsTombstone,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Finding: "${topic} has only a tombstone for a deleted row (${offsets}), " +
@@ -172,7 +171,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseDeleteUndecided,
+		Reason:      model.CauseDeleteUndecided,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Finding: "deletes of ${topic} have a key that is not the delivery ID, " +
@@ -183,7 +182,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseDeleteIgnored,
+		Reason:      model.CauseDeleteIgnored,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Finding: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, " +
@@ -194,7 +193,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
-		Reason:      codecs.CauseIDChanged,
+		Reason:      model.CauseIDChanged,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
 		Finding:     "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted",
@@ -203,7 +202,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 
 	{
 		Type:    EventsMisplaced,
-		Reason:  codecs.CauseWrongPartition,
+		Reason:  model.CauseWrongPartition,
 		Repair:  RereadMisplaced,
 		Reach:   RowsBefore,
 		Finding: "rejected ${records} because a producer uses a different partitioner than --key-partitioner (${offsets})",
@@ -211,7 +210,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:    EventsMisplaced,
-		Reason:  codecs.CauseKeyMismatch,
+		Reason:  model.CauseKeyMismatch,
 		Repair:  RereadMisplaced,
 		Reach:   RowsBefore,
 		Finding: "rejected ${records} because the key is missing or is not the delivery ID (${offsets})",
@@ -220,7 +219,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 
 	{
 		Type:   StreamTimeAhead,
-		Reason: codecs.CauseFutureEvent,
+		Reason: model.CauseFutureEvent,
 		Merge:  KeepLatest,
 		Reach:  RowsBefore,
 		Finding: "stream time was moved into the future (${future}), " +
@@ -232,7 +231,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 
 	{
 		Type:    EventsRefused,
-		Reason:  codecs.CauseBeforeUpgrade,
+		Reason:  model.CauseBeforeUpgrade,
 		Reach:   RowsBefore,
 		Finding: "most recent events of ${topic} were rejected before the upgrade, and are not in rejected_events",
 		Advice:  "fix what deliverystat dead-letters list shows, run ${reread}, then " + acknowledge,
@@ -266,7 +265,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 
 	{
 		Type:   EventTimeShifted,
-		Reason: codecs.CauseZone,
+		Reason: model.CauseZone,
 		Repair: RereadShift,
 		Reach:  RowsBefore,
 		Finding: "event times of ${topic} that have no zone of their own have been ${shift} their " +
@@ -275,7 +274,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:   EventTimeShifted,
-		Reason: codecs.CauseUnixTimes,
+		Reason: model.CauseUnixTimes,
 		Repair: RereadShift,
 		Reach:  RowsBefore,
 		Finding: "the times of the rows of ${topic} are ${shift} their commit times, " +
@@ -284,7 +283,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:   EventTimeShifted,
-		Reason: codecs.CauseCommitTime,
+		Reason: model.CauseCommitTime,
 		Repair: RereadShift,
 		Reach:  RowsBefore,
 		Finding: "the commit times of ${topic} are ${shift} their record timestamps, as if they were local times, " +
@@ -538,13 +537,13 @@ const (
 )
 
 // CauseProfileChanged is the cause of an incident whose offsets, those of the input, were counted under another profile.
-const CauseProfileChanged codecs.Cause = ProfileChanged
+const CauseProfileChanged model.Cause = ProfileChanged
 
 // CauseInDoubt is the cause of the incident that reread leaves in place of [CauseProfileChanged], if it could not correct all deliveries.
-const CauseInDoubt codecs.Cause = "deliveries_in_doubt"
+const CauseInDoubt model.Cause = "deliveries_in_doubt"
 
 // CauseDemoLimit is the cause of the warning that the demo has read only the newest records of a topic.
-const CauseDemoLimit codecs.Cause = "demo_limit"
+const CauseDemoLimit model.Cause = "demo_limit"
 
 // RepairCommand is the one repair from the database that is ever advised. It has no flag that could harm right
 // deliveries if the export is incomplete. Its output names such flags, with their conditions.
@@ -564,17 +563,17 @@ const (
 	stopOtherDeployment = "two processors have no source in common. If two deployments use these topics, their counts are being merged: " +
 		"stop the newer deployment, give it its own --topic-prefix, and undo the merge (docs/troubleshooting/two-deployments.md). " +
 		"If you are replacing the sources, finish the rollout"
-	fixKeys = "${forwarding}" + keyadvice.FixProducer + "; then " + rereadOrReconcile + "${start_over}"
+	fixKeys = "${forwarding}" + model.AdviceFixProducer + "; then " + rereadOrReconcile + "${start_over}"
 )
 
 // CauseOf returns the row of an incident.
-func CauseOf(in *codecs.Incident) Cause {
+func CauseOf(in *model.Incident) Cause {
 	// The reason of rejected events is that of their dead letters, so their row has none. Those of silences have no stored incidents.
-	return find(func(c Cause) bool { return c.Expiry <= Never && cmp.Or(c.Reason, codecs.CauseRejected) == in.Cause })
+	return find(func(c Cause) bool { return c.Expiry <= Never && cmp.Or(c.Reason, model.CauseRejected) == in.Cause })
 }
 
 // Describing returns the row of a warning.
-func Describing(w *codecs.Warning) Cause {
+func Describing(w *model.Warning) Cause {
 	return find(func(c Cause) bool { return c.Type == w.Type && (string(c.Reason) == w.Reason || c.Reason == "") })
 }
 
@@ -593,8 +592,8 @@ func find(matches func(Cause) bool) Cause {
 
 // NeedsRereadFirst reports whether w says that the input was truncated. The processor then counts the remaining events
 // again, including those that a lost replacement had retracted.
-func NeedsRereadFirst(w *codecs.Warning) bool {
-	return w.Source == "" && w.Reason == string(codecs.CauseTopicReplaced)
+func NeedsRereadFirst(w *model.Warning) bool {
+	return w.Source == "" && w.Reason == string(model.CauseTopicReplaced)
 }
 
 // Types returns the types of the warnings that concern the counts as a whole, and so have a metric.

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
+	"deliverystat/model"
 )
 
 // documented is a row of a table of warnings in the manual.
@@ -27,7 +27,7 @@ var (
 	warningRow = regexp.MustCompile("(?m)^\\| `([a-z_]+)`(?: \\(([^)]*)\\))? \\|.*\\|(.*)\\|$")
 )
 
-func nameOf(kind string, reason codecs.Cause) string { return kind + "/" + string(reason) }
+func nameOf(kind string, reason model.Cause) string { return kind + "/" + string(reason) }
 
 func readPage(t *testing.T, path string) string {
 	t.Helper()
@@ -53,7 +53,7 @@ func addRows(all map[string]documented, table string, recorded bool) {
 			reasons = [][]string{{"", ""}}
 		}
 		for _, reason := range reasons {
-			all[nameOf(row[1], codecs.Cause(reason[1]))] = documented{recorded, regexp.MustCompile("`reread`[^ ]*, which ends the warning").MatchString(row[3])}
+			all[nameOf(row[1], model.Cause(reason[1]))] = documented{recorded, regexp.MustCompile("`reread`[^ ]*, which ends the warning").MatchString(row[3])}
 		}
 	}
 }
@@ -111,10 +111,10 @@ func TestTheManualAndTheAPIDescribeEachCause(t *testing.T) {
 func TestEachTextGetsAllItsValues(t *testing.T) {
 	now := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
 	f := &Facts{
-		Counts: &codecs.Counts{
-			All:           codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "UNKNOWN", Live: 5}}},
-			Refusals:      []codecs.Refusal{{Reason: codecs.AllIgnored}, {Reason: codecs.Future, Count: 3}},
-			Unknown:       []codecs.UnknownStatus{{Name: "AT_HUB", Live: 5}},
+		Counts: &model.Counts{
+			All:           model.ScopeCounts{Counts: []model.StatusCount{{Status: "UNKNOWN", Live: 5}}},
+			Refusals:      []model.Refusal{{Reason: model.AllIgnored}, {Reason: model.Future, Count: 3}},
+			Unknown:       []model.UnknownStatus{{Name: "AT_HUB", Live: 5}},
 			DifferSince:   now.Add(-time.Hour).UnixNano(),
 			ClosedInexact: true,
 		},
@@ -124,31 +124,31 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		switch {
 		case c.Reason == "unread":
 		case c.Type == SourceUnavailable, c.Type == SourceUnverified:
-			f.Sources = append(f.Sources, codecs.SourceStatus{Topic: "orders", State: codecs.SourceState(c.Reason), Partitions: []int32{1}})
+			f.Sources = append(f.Sources, model.SourceStatus{Topic: "orders", State: model.SourceState(c.Reason), Partitions: []int32{1}})
 		case c.Expiry == WithComparison:
 		case c.Expiry <= Never && c.Reason != "":
-			f.Counts.Incidents = append(f.Counts.Incidents, codecs.Incident{Cause: c.Reason, To: 2, Count: 2, At: now.UnixNano(), Field: "region"})
+			f.Counts.Incidents = append(f.Counts.Incidents, model.Incident{Cause: c.Reason, To: 2, Count: 2, At: now.UnixNano(), Field: "region"})
 		}
 	}
-	dead := codecs.Feed{Last: now.Add(-time.Hour).UnixMilli(), Newest: now.Add(-time.Hour).UnixMilli()}
+	dead := model.Feed{Last: now.Add(-time.Hour).UnixMilli(), Newest: now.Add(-time.Hour).UnixMilli()}
 	for h := range int64(100) {
-		dead.Past = append(dead.Past, codecs.Arrivals{Hour: now.Unix()/3600 - 101 + h, Events: 600, Slots: 0xfff})
+		dead.Past = append(dead.Past, model.Arrivals{Hour: now.Unix()/3600 - 101 + h, Events: 600, Slots: 0xfff})
 	}
-	f.Counts.Sources, f.Counts.Topics = []string{"orders"}, []codecs.TopicLedger{{Source: "orders", Feed: dead}}
+	f.Counts.Sources, f.Counts.Topics = []string{"orders"}, []model.TopicLedger{{Source: "orders", Feed: dead}}
 	all := Of(f)
 	all = append(all, OfUnread(&Facts{Counts: f.Counts, Now: now, ReadUntil: func(string) time.Time { return time.Time{} }})...)
 	resumed := dead
 	resumed.Last, resumed.Newest, resumed.Current = now.UnixMilli(), now.UnixMilli(), now.UnixMilli()
-	resumed.Recent = []codecs.Arrivals{{Hour: now.Unix() / 3600, Events: 1, Slots: 1, Last: resumed.Last, Newest: resumed.Last}}
-	waiting := codecs.LastEvents{Taken: true, Live: 3, Minutes: slices.Repeat([]int64{now.Unix()/60 - 90}, 3)}
-	all = append(all, Of(&Facts{Counts: &codecs.Counts{Topics: []codecs.TopicLedger{{Feed: resumed}}, LastEvents: []codecs.LastEvents{waiting}}, Now: now})...)
+	resumed.Recent = []model.Arrivals{{Hour: now.Unix() / 3600, Events: 1, Slots: 1, Last: resumed.Last, Newest: resumed.Last}}
+	waiting := model.LastEvents{Taken: true, Live: 3, Minutes: slices.Repeat([]int64{now.Unix()/60 - 90}, 3)}
+	all = append(all, Of(&Facts{Counts: &model.Counts{Topics: []model.TopicLedger{{Feed: resumed}}, LastEvents: []model.LastEvents{waiting}}, Now: now})...)
 	for _, r := range []comparison.Record{
 		{Result: comparison.Result{Causes: map[string]int64{"missed_event": 3}, LeftOut: 1}},
 		{Refusal: &comparison.Refusal{Reason: "the times differ"}},
 		{Refusal: &comparison.Refusal{Reason: "the IDs differ", OtherIDs: true}},
 	} {
 		r.Warning = &comparison.Warning{Lasting: r.Causes}
-		all = append(all, Of(&Facts{Counts: &codecs.Counts{}, Comparison: &r})...)
+		all = append(all, Of(&Facts{Counts: &model.Counts{}, Comparison: &r})...)
 	}
 	for _, c := range causes {
 		if c.Expiry == WithRequest || c.Reason == "demo_limit" {
@@ -156,24 +156,24 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		}
 		text := strings.NewReplacer("${caution}", "", "${start_over}", "", "${forwarding}", "").Replace(detailOf(c.Finding, c.Advice)) // sentences that do not apply to these facts
 		filled := "^" + regexp.MustCompile(`\\\$\\\{\w+\\\}`).ReplaceAllString(regexp.QuoteMeta(text), ".+") + "$"
-		require.True(t, slices.ContainsFunc(all, func(w codecs.Warning) bool {
+		require.True(t, slices.ContainsFunc(all, func(w model.Warning) bool {
 			return w.Type == c.Type && (c.Reason == "" || w.Reason == string(c.Reason)) && regexp.MustCompile(filled).MatchString(w.Detail)
 		}), "%s is not among %+v", nameOf(c.Type, c.Reason), all)
 	}
 }
 
 func TestAFindingMayHaveAColon(t *testing.T) {
-	w := withText(codecs.Warning{}, "the profile has deleted: ignore", "correct it", nil)
+	w := withText(model.Warning{}, "the profile has deleted: ignore", "correct it", nil)
 
-	require.Equal(t, codecs.Warning{Finding: "the profile has deleted: ignore", Detail: "the profile has deleted: ignore: correct it"}, w)
+	require.Equal(t, model.Warning{Finding: "the profile has deleted: ignore", Detail: "the profile has deleted: ignore: correct it"}, w)
 }
 
 func TestDeletesWithoutAnIDHaveOneWarning(t *testing.T) {
 	for rejected, want := range map[int64][]string{5: {EventsLost}, 9: {EventsRefused, EventsLost}} {
 		var types []string
-		for _, w := range Of(&Facts{Counts: &codecs.Counts{
-			Refusals:  []codecs.Refusal{{Source: "orders", Reason: codecs.MissingField, Count: rejected}},
-			Incidents: []codecs.Incident{{Cause: codecs.CauseDeleteWithoutID, Source: "orders", To: 20, Count: 5}},
+		for _, w := range Of(&Facts{Counts: &model.Counts{
+			Refusals:  []model.Refusal{{Source: "orders", Reason: model.MissingField, Count: rejected}},
+			Incidents: []model.Incident{{Cause: model.CauseDeleteWithoutID, Source: "orders", To: 20, Count: 5}},
 		}}) {
 			types = append(types, w.Type)
 		}

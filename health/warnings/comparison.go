@@ -8,31 +8,31 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
+	"deliverystat/model"
 )
 
 // The reasons of differs_from_database.
 const (
-	reasonDeliveries codecs.Cause = "deliveries"
-	reasonZone       codecs.Cause = "zone"
-	reasonIDs        codecs.Cause = "ids"
+	reasonDeliveries model.Cause = "deliveries"
+	reasonZone       model.Cause = "zone"
+	reasonIDs        model.Cause = "ids"
 )
 
 // OfComparison returns the warning about the recorded comparisons, and the incident that an operator acknowledges. r may be nil.
-func OfComparison(r *comparison.Record) (in codecs.Incident, w codecs.Warning, holds bool) {
+func OfComparison(r *comparison.Record) (in model.Incident, w model.Warning, holds bool) {
 	if r == nil || r.Warning == nil {
 		return in, w, false
 	}
-	in = codecs.Incident{Cause: DiffersFromDatabase, At: r.Warning.Since.UnixNano()}
+	in = model.Incident{Cause: DiffersFromDatabase, At: r.Warning.Since.UnixNano()}
 	if r.Refusal != nil && len(r.Warning.Lasting) == 0 {
-		w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonZone)}
+		w = model.Warning{Type: DiffersFromDatabase, Reason: string(reasonZone)}
 		if r.Refusal.OtherIDs {
 			w.Reason = string(reasonIDs)
 		}
 		return in, Described(w, map[string]string{"refusal": r.Refusal.Reason}), true
 	}
-	w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Count: r.Differences(), Causes: r.Causes}
+	w = model.Warning{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Count: r.Differences(), Causes: r.Causes}
 	caution := RepairCaution(r)
 	w = Described(w, map[string]string{
 		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "caution": caution,
@@ -91,8 +91,8 @@ func byCause(counts map[string]int64) string {
 }
 
 // Disproved returns the incidents in f that clean comparisons of a coverage disprove, if the first export was taken at a time.
-func Disproved(f *Facts, coverage comparison.Coverage, exported time.Time) []codecs.Incident {
-	return slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool {
+func Disproved(f *Facts, coverage comparison.Coverage, exported time.Time) []model.Incident {
+	return slices.DeleteFunc(ofRecords(f), func(in model.Incident) bool {
 		needed := CauseOf(&in).DisprovedBy
 		return needed == comparison.CoversLittle || coverage < needed || in.At >= exported.UnixNano()
 	})

@@ -6,26 +6,26 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 func TestComparisonsDisproveOnlySomeWarnings(t *testing.T) {
 	exported := time.Date(2026, 12, 30, 8, 0, 0, 0, time.UTC)
-	f := &warnings.Facts{Counts: &codecs.Counts{Incidents: []codecs.Incident{{Cause: codecs.CauseTransactionLost, At: exported.Add(time.Second).UnixNano()}}}}
-	for _, cause := range []codecs.Cause{
+	f := &warnings.Facts{Counts: &model.Counts{Incidents: []model.Incident{{Cause: model.CauseTransactionLost, At: exported.Add(time.Second).UnixNano()}}}}
+	for _, cause := range []model.Cause{
 		"retention", "offset_reset", "deliveries_in_doubt",
 		"profile_changed", "endings_missing", "source_removed", "zone", "absent", "wrong_partition", "future_event", "of_a_later_release",
 	} {
-		f.Counts.Incidents = append(f.Counts.Incidents, codecs.Incident{Cause: cause, At: exported.Add(-time.Hour).UnixNano()})
+		f.Counts.Incidents = append(f.Counts.Incidents, model.Incident{Cause: cause, At: exported.Add(-time.Hour).UnixNano()})
 	}
-	for coverage, want := range map[comparison.Coverage][]codecs.Cause{
+	for coverage, want := range map[comparison.Coverage][]model.Cause{
 		comparison.CoversLittle: nil,
 		comparison.CoversCounts: {"retention", "offset_reset"},
 		comparison.CoversTimes:  {"retention", "offset_reset", "deliveries_in_doubt"},
 	} {
-		var got []codecs.Cause
+		var got []model.Cause
 		for _, in := range warnings.Disproved(f, coverage, exported) {
 			got = append(got, in.Cause)
 		}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // Completeness says which events the counts presumably lack, because their producers have not sent them.
@@ -14,7 +14,7 @@ type Completeness struct {
 	Until time.Time
 	// Awaited is the topic that has set Until, or nil. A topic with an outage takes precedence, because a lull raises
 	// no alert. Status is the status of that topic.
-	Awaited *codecs.TopicLedger
+	Awaited *model.TopicLedger
 	Status  feed.Status
 	// Lag is how far the freshest busy topic is always behind. Until is at least that far in the past.
 	Lag time.Duration
@@ -24,7 +24,7 @@ type Completeness struct {
 
 // judgedTopic is a topic with its status.
 type judgedTopic struct {
-	*codecs.TopicLedger
+	*model.TopicLedger
 	status feed.Status
 }
 
@@ -86,7 +86,7 @@ func leastLag(topics []judgedTopic) time.Duration {
 	return slices.Min(lags)
 }
 
-func doubtsOfGaps(f *Facts, t *codecs.TopicLedger) (all []Doubt) {
+func doubtsOfGaps(f *Facts, t *model.TopicLedger) (all []Doubt) {
 	for _, gap := range gapsOf(f, t) {
 		d := Doubt{Type: SourceGap, Source: t.Source, From: gap.From, To: gap.To, incident: incidentOfGap(t, &gap)}
 		d.Acknowledged = f.acknowledged(&d.incident)
@@ -101,7 +101,7 @@ func doubtsOfGaps(f *Facts, t *codecs.TopicLedger) (all []Doubt) {
 
 // doubtOfStop returns the doubt about a topic that has stopped. A busy topic may have had an event for any delivery
 // since, so its doubt has no end.
-func doubtOfStop(f *Facts, t *codecs.TopicLedger, status feed.Status) Doubt {
+func doubtOfStop(f *Facts, t *model.TopicLedger, status feed.Status) Doubt {
 	d := Doubt{Type: SourceSilent, Source: t.Source, From: status.Until, incident: silenceOf(t)}
 	d.Acknowledged = f.acknowledged(&d.incident)
 	if !status.Awaited && !status.Limited {
@@ -112,7 +112,7 @@ func doubtOfStop(f *Facts, t *codecs.TopicLedger, status feed.Status) Doubt {
 }
 
 // AwaitsReread returns the newest unacknowledged incident of a changed profile, or false if there is none.
-func AwaitsReread(f *Facts) (newest codecs.Incident, found bool) {
+func AwaitsReread(f *Facts) (newest model.Incident, found bool) {
 	for _, in := range f.Counts.Incidents {
 		if in.Cause == CauseProfileChanged && in.At >= newest.At && !f.acknowledged(&in) {
 			newest, found = in, true

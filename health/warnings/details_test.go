@@ -7,19 +7,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 func TestADetailHasTheValuesOfItsIncidents(t *testing.T) {
-	partitions := func(n int32) (all []codecs.Incident) {
+	partitions := func(n int32) (all []model.Incident) {
 		for p := range n {
-			all = append(all, codecs.Incident{Cause: "endings_missing", Partition: p})
+			all = append(all, model.Incident{Cause: "endings_missing", Partition: p})
 		}
 		return all
 	}
-	for want, incidents := range map[string][]codecs.Incident{
+	for want, incidents := range map[string][]model.Incident{
 		"up to 1 record of the input":        {{Cause: "retention", Count: 1}},
 		"up to 2 records of source a":        {{Cause: "retention", Count: 2, Source: "a"}},
 		"been 5:45 hours ahead of":           {{Cause: "zone", To: 345}},
@@ -33,7 +33,7 @@ func TestADetailHasTheValuesOfItsIncidents(t *testing.T) {
 		"(partition 0, 1, 2, 3, 4, 5)":       partitions(6),
 		"3, 4, 5 and 2 more)":                partitions(8),
 	} {
-		all := warnings.Of(&warnings.Facts{Counts: &codecs.Counts{Incidents: incidents}})
+		all := warnings.Of(&warnings.Facts{Counts: &model.Counts{Incidents: incidents}})
 
 		require.Len(t, all, 1, want)
 		require.Contains(t, all[0].Detail, want)
@@ -48,7 +48,7 @@ func TestALossNeedsNoAcknowledgmentIfAScheduledComparisonCanEndIt(t *testing.T) 
 		run := &comparison.Run{Result: comparison.Result{Coverage: coverage}, Now: minute(0), Interval: time.Hour}
 		f := &warnings.Facts{Comparison: comparison.Next(nil, run), Now: minute(5)}
 
-		require.Contains(t, warnings.OfIncidents(f, []codecs.Incident{{Cause: "retention"}})[0].Detail, want)
+		require.Contains(t, warnings.OfIncidents(f, []model.Incident{{Cause: "retention"}})[0].Detail, want)
 	}
 }
 
@@ -67,13 +67,13 @@ func TestTheRepairIsTheSameWhateverTheExportLacks(t *testing.T) {
 }
 
 func TestOtherWarningsHideOnlyTheRejectedEventsThatTheyDescribe(t *testing.T) {
-	all := warnings.Of(&warnings.Facts{Counts: &codecs.Counts{
+	all := warnings.Of(&warnings.Facts{Counts: &model.Counts{
 		Sources: []string{"orders"},
-		Refusals: []codecs.Refusal{
-			{Source: "orders", Reason: codecs.MissingField, Count: 5},
-			{Reason: codecs.MissingField, Count: 5, Share: 0.012},
+		Refusals: []model.Refusal{
+			{Source: "orders", Reason: model.MissingField, Count: 5},
+			{Reason: model.MissingField, Count: 5, Share: 0.012},
 		},
-		Incidents: []codecs.Incident{
+		Incidents: []model.Incident{
 			{Cause: "delete_without_id", Source: "orders", Count: 3},
 			{Cause: "delete_without_id", Source: "orders", Count: 2, Partition: 1},
 		},
@@ -85,11 +85,11 @@ func TestOtherWarningsHideOnlyTheRejectedEventsThatTheyDescribe(t *testing.T) {
 }
 
 func TestOnlyAFieldThatIsCountedCanBeMissing(t *testing.T) {
-	topic := codecs.TopicLedger{}
+	topic := model.TopicLedger{}
 	for _, field := range []string{"promised_by", "region", "store_id"} {
-		topic.Feed.Fields = append(topic.Feed.Fields, codecs.Incident{Cause: "absent", Field: field})
+		topic.Feed.Fields = append(topic.Feed.Fields, model.Incident{Cause: "absent", Field: field})
 	}
-	counts := &codecs.Counts{Topics: []codecs.TopicLedger{topic}, Dimensions: []string{"region"}}
+	counts := &model.Counts{Topics: []model.TopicLedger{topic}, Dimensions: []string{"region"}}
 
 	all := warnings.Of(&warnings.Facts{Counts: counts})
 
@@ -98,8 +98,8 @@ func TestOnlyAFieldThatIsCountedCanBeMissing(t *testing.T) {
 }
 
 func TestOnlyAnUnacknowledgedChangeOfTheProfileAwaitsReread(t *testing.T) {
-	changes := []codecs.Incident{{Cause: "profile_changed", At: 2}, {Cause: "profile_changed", At: 1}}
-	f := &warnings.Facts{Counts: &codecs.Counts{Incidents: append(changes, codecs.Incident{Cause: "retention", At: 3})}}
+	changes := []model.Incident{{Cause: "profile_changed", At: 2}, {Cause: "profile_changed", At: 1}}
+	f := &warnings.Facts{Counts: &model.Counts{Incidents: append(changes, model.Incident{Cause: "retention", At: 3})}}
 
 	newest, _ := warnings.AwaitsReread(f)
 	require.Equal(t, changes[0], newest)
@@ -111,8 +111,8 @@ func TestOnlyAnUnacknowledgedChangeOfTheProfileAwaitsReread(t *testing.T) {
 
 func TestTenDeliveriesWithALastingUnknownStatusAreAWarning(t *testing.T) {
 	for lasting, want := range map[int64]int{9: 0, 10: 1} {
-		counts := &codecs.Counts{Unknown: []codecs.UnknownStatus{{Name: "AT_HUB"}, {Name: "DONE", Lasting: lasting}}}
-		counts.All.Counts = []codecs.StatusCount{{Status: "UNKNOWN", Live: 20}, {Status: "CREATED", Live: 5000}}
+		counts := &model.Counts{Unknown: []model.UnknownStatus{{Name: "AT_HUB"}, {Name: "DONE", Lasting: lasting}}}
+		counts.All.Counts = []model.StatusCount{{Status: "UNKNOWN", Live: 20}, {Status: "CREATED", Live: 5000}}
 
 		require.Len(t, warnings.Of(&warnings.Facts{Counts: counts}), want)
 	}
@@ -120,13 +120,13 @@ func TestTenDeliveriesWithALastingUnknownStatusAreAWarning(t *testing.T) {
 
 func TestADimensionWithTooManyValuesIsToBeLeftOut(t *testing.T) {
 	dimensions := []string{"region", "store_id"}
-	counts := &codecs.Counts{Groups: map[string]codecs.ScopeCounts{}}
-	for i := range codecs.MaxDimensionValues {
-		counts.Groups[fmt.Sprint("store_id=", i)] = codecs.ScopeCounts{}
+	counts := &model.Counts{Groups: map[string]model.ScopeCounts{}}
+	for i := range model.MaxDimensionValues {
+		counts.Groups[fmt.Sprint("store_id=", i)] = model.ScopeCounts{}
 	}
 	require.Nil(t, warnings.OfDimension(counts, "store_id", dimensions))
 
-	counts.Groups["store_id=last"] = codecs.ScopeCounts{}
+	counts.Groups["store_id=last"] = model.ScopeCounts{}
 
 	require.Contains(t, warnings.OfDimension(counts, "store_id", dimensions).Detail, "--dimensions=region ")
 }

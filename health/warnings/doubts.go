@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // FewRejected is the greatest number of rejected records of a topic that an acknowledgment settles. An operator can
@@ -30,15 +30,15 @@ type Doubt struct {
 	// Listed is the number of deliveries, if the doubt concerns only those that the recorded comparison lists.
 	Listed int
 
-	incident codecs.Incident // by which it is acknowledged; zero for a condition
-	few      bool            // see FewRejected
-	caution  string          // see RepairCaution
+	incident model.Incident // by which it is acknowledged; zero for a condition
+	few      bool           // see FewRejected
+	caution  string         // see RepairCaution
 }
 
 // Doubts returns the doubts that no evidence has ended. c is the result of [CompletenessOf].
 func Doubts(f *Facts, c *Completeness) []Doubt {
 	all := slices.Concat(c.Gaps, doubtsOfRetired(f), doubtsOfComparison(f))
-	add := func(w *codecs.Warning, in *codecs.Incident) {
+	add := func(w *model.Warning, in *model.Incident) {
 		if d, holds := doubtOf(f, w, in); holds {
 			all = append(all, d)
 		}
@@ -53,7 +53,7 @@ func Doubts(f *Facts, c *Completeness) []Doubt {
 		add(new(warningOf(&in)), &in)
 	}
 	for _, w := range ofConditions(f) {
-		add(&w, &codecs.Incident{})
+		add(&w, &model.Incident{})
 	}
 	return all
 }
@@ -72,7 +72,7 @@ func doubtsOfRetired(f *Facts) (all []Doubt) {
 }
 
 // doubtOf applies the reach of a cause to one of its incidents.
-func doubtOf(f *Facts, w *codecs.Warning, in *codecs.Incident) (d Doubt, holds bool) {
+func doubtOf(f *Facts, w *model.Warning, in *model.Incident) (d Doubt, holds bool) {
 	d = Doubt{Type: w.Type, Source: w.Source, Reason: w.Reason, Field: w.Field, incident: *in}
 	d.Acknowledged = in.Cause != "" && !f.active(in)
 	cause := Describing(w)
@@ -86,7 +86,7 @@ func doubtOf(f *Facts, w *codecs.Warning, in *codecs.Incident) (d Doubt, holds b
 			return d, false
 		}
 		d.From = time.Unix(0, in.At)
-		if _, isDimension := codecs.ParseAttribute(in.Field); !isDimension { // a row shows that it lacks a dimension
+		if _, isDimension := model.ParseAttribute(in.Field); !isDimension { // a row shows that it lacks a dimension
 			d.To = time.Unix(0, feed.EndOf(in))
 		}
 	case AnyRow, UnknownRows:
@@ -100,13 +100,13 @@ func doubtOf(f *Facts, w *codecs.Warning, in *codecs.Incident) (d Doubt, holds b
 
 // canFalsifyConditions reports whether a missing field can cause a false notification. A delivery without a promise is
 // never overdue, and a closed delivery has no conditions.
-func canFalsifyConditions(in *codecs.Incident) bool {
+func canFalsifyConditions(in *model.Incident) bool {
 	lacksPromise := in.Field == "promised_by" && in.Cause == feed.Absent
 	return !lacksPromise && in.Field != "closed_at"
 }
 
 // endOf returns a time just after the last event that an incident has affected, or zero if there is no such time yet.
-func endOf(f *Facts, cause *Cause, in *codecs.Incident) time.Time {
+func endOf(f *Facts, cause *Cause, in *model.Incident) time.Time {
 	t := topicOf(f.Counts, in.Source)
 	last := time.Unix(0, in.At).UnixMilli()
 	switch {
@@ -121,8 +121,8 @@ func endOf(f *Facts, cause *Cause, in *codecs.Incident) time.Time {
 }
 
 // lastRejected returns the timestamp of the last rejected record in the hours and days that have reached the threshold.
-func lastRejected(t *codecs.TopicLedger) (at int64) {
-	for _, windows := range [...][]codecs.Window{t.Hours, t.Days} {
+func lastRejected(t *model.TopicLedger) (at int64) {
+	for _, windows := range [...][]model.Window{t.Hours, t.Days} {
 		for i := range windows {
 			if windows[i].Alarm.Rejected > 0 {
 				at = max(at, windows[i].LastRejected)
@@ -171,5 +171,5 @@ func (d *Doubt) RefutedBy(agreedAt time.Time) bool {
 
 // Reach returns which rows the doubt concerns.
 func (d *Doubt) Reach() Reach {
-	return Describing(&codecs.Warning{Type: d.Type, Reason: d.Reason}).Reach
+	return Describing(&model.Warning{Type: d.Type, Reason: d.Reason}).Reach
 }

@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
+	"deliverystat/model"
 )
 
 // The expected values of this file are those of docs/reference/notifications.md.
@@ -16,14 +16,14 @@ import (
 func TestWhichExportEndsTheDoubtOfEachCause(t *testing.T) {
 	noon := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 	before, after := noon.Add(-time.Hour), noon.Add(time.Hour)
-	shifted := codecs.TopicLedger{Source: "orders", ShiftEnded: true}
+	shifted := model.TopicLedger{Source: "orders", ShiftEnded: true}
 	shifted.Shift.Last = noon.UnixMilli()
 	for _, c := range causes {
 		t.Run(nameOf(c.Type, c.Reason), func(t *testing.T) {
 			judge := func(record *comparison.Record) (Doubt, bool) {
-				f := &Facts{Counts: &codecs.Counts{Topics: []codecs.TopicLedger{shifted}}, Comparison: record, Now: after}
-				in := codecs.Incident{Cause: c.Reason, Source: "orders", Field: "starts_at", At: noon.UnixNano(), Clock: noon.UnixNano()}
-				return doubtOf(f, &codecs.Warning{Type: c.Type, Reason: string(c.Reason)}, &in)
+				f := &Facts{Counts: &model.Counts{Topics: []model.TopicLedger{shifted}}, Comparison: record, Now: after}
+				in := model.Incident{Cause: c.Reason, Source: "orders", Field: "starts_at", At: noon.UnixNano(), Clock: noon.UnixNano()}
+				return doubtOf(f, &model.Warning{Type: c.Type, Reason: string(c.Reason)}, &in)
 			}
 			isDoubt := c.Reach != NoRow // TestTheReachOfEachCause has the expected reaches
 			endsWithTimes := c.Reach == RowsBefore || c.Reach == RowsWithoutField
@@ -45,7 +45,7 @@ func TestWhichExportEndsTheDoubtOfEachCause(t *testing.T) {
 }
 
 func TestWhichMissingFieldsAreADoubt(t *testing.T) {
-	for field, want := range map[string][]codecs.Cause{
+	for field, want := range map[string][]model.Cause{
 		"region":      {"absent", "unreadable"},
 		"service":     {"absent", "unreadable"},
 		"store_id":    {"absent", "unreadable"},
@@ -53,10 +53,10 @@ func TestWhichMissingFieldsAreADoubt(t *testing.T) {
 		"promised_by": {"unreadable"}, // the promise may have been revised
 		"closed_at":   nil,
 	} {
-		for _, cause := range []codecs.Cause{"absent", "unreadable"} {
-			in := codecs.Incident{Cause: cause, Field: field}
+		for _, cause := range []model.Cause{"absent", "unreadable"} {
+			in := model.Incident{Cause: cause, Field: field}
 
-			_, holds := doubtOf(&Facts{Counts: &codecs.Counts{}}, &codecs.Warning{Type: FieldMissing, Reason: string(cause)}, &in)
+			_, holds := doubtOf(&Facts{Counts: &model.Counts{}}, &model.Warning{Type: FieldMissing, Reason: string(cause)}, &in)
 
 			require.Equal(t, slices.Contains(want, cause), holds, "%s is %s", field, cause)
 		}

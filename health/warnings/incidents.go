@@ -9,21 +9,21 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // Incidents returns everything in f that an acknowledgment may cover. That includes the gaps that cannot be judged yet,
 // whose silences may have been acknowledged.
-func Incidents(f *Facts) []codecs.Incident {
+func Incidents(f *Facts) []model.Incident {
 	return append(IncidentsOf(f, IncidentTypes()...), f.Cache.feeds(f).unreadGaps...)
 }
 
 // IncidentsOf returns the incidents in f that raise a warning of one of the types. An interruption counts as a silence,
 // and a gap counts also without a warning.
-func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
-	all := slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !slices.Contains(types, CauseOf(&in).Type) })
+func IncidentsOf(f *Facts, types ...string) []model.Incident {
+	all := slices.DeleteFunc(ofRecords(f), func(in model.Incident) bool { return !slices.Contains(types, CauseOf(&in).Type) })
 	for in, w := range ofState(f) {
 		if slices.Contains(types, w.Type) {
 			all = append(all, in)
@@ -42,7 +42,7 @@ func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 }
 
 // ofRecords returns the incidents that [OfIncidents] describes.
-func ofRecords(f *Facts) []codecs.Incident {
+func ofRecords(f *Facts) []model.Incident {
 	all := slices.Concat(f.Counts.Incidents, f.Counts.Shifts, f.Removed)
 	for i := range f.Counts.Topics {
 		for _, in := range f.Counts.Topics[i].Feed.Fields {
@@ -51,15 +51,15 @@ func ofRecords(f *Facts) []codecs.Incident {
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(in codecs.Incident) bool { return in.Rewound })
+	return slices.DeleteFunc(all, func(in model.Incident) bool { return in.Rewound })
 }
 
 // ofState yields the incidents that are derived from the state of a topic or of the comparison, each with its warning.
-func ofState(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
-	return func(yield func(codecs.Incident, codecs.Warning) bool) {
+func ofState(f *Facts) iter.Seq2[model.Incident, model.Warning] {
+	return func(yield func(model.Incident, model.Warning) bool) {
 		for _, r := range f.Counts.Refusals {
-			w := codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
-			if r.Reason == codecs.AllIgnored || areDeletesWithoutID(f, &r) {
+			w := model.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
+			if r.Reason == model.AllIgnored || areDeletesWithoutID(f, &r) {
 				continue
 			}
 			w = Described(w, map[string]string{"rejection": describeRefusal(f, &r)})
@@ -81,33 +81,33 @@ func ofState(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 }
 
 // areDeletesWithoutID reports whether another warning, which has the right advice, covers all events of r.
-func areDeletesWithoutID(f *Facts, r *codecs.Refusal) bool {
+func areDeletesWithoutID(f *Facts, r *model.Refusal) bool {
 	var deletes int64
 	for i := range f.Counts.Incidents {
-		if in := &f.Counts.Incidents[i]; in.Cause == codecs.CauseDeleteWithoutID && in.Source == r.Source {
+		if in := &f.Counts.Incidents[i]; in.Cause == model.CauseDeleteWithoutID && in.Source == r.Source {
 			deletes += in.Count
 		}
 	}
-	return r.Reason == codecs.MissingField && deletes > 0 && r.Count <= deletes
+	return r.Reason == model.MissingField && deletes > 0 && r.Count <= deletes
 }
 
 // Recorded returns the warnings about the incidents in f that chosen selects.
-func Recorded(f *Facts, chosen func(*codecs.Incident) bool) (all []codecs.Warning) {
+func Recorded(f *Facts, chosen func(*model.Incident) bool) (all []model.Warning) {
 	for in, w := range ofState(f) {
 		if chosen(&in) {
 			all = append(all, w)
 		}
 	}
-	return append(all, OfIncidents(f, slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !chosen(&in) }))...)
+	return append(all, OfIncidents(f, slices.DeleteFunc(ofRecords(f), func(in model.Incident) bool { return !chosen(&in) }))...)
 }
 
 // OfIncidents returns one warning for each topic, cause and field.
-func OfIncidents(f *Facts, incidents []codecs.Incident) []codecs.Warning {
-	rest := slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool { return in.Rewound })
-	slices.SortFunc(rest, func(a, b codecs.Incident) int {
+func OfIncidents(f *Facts, incidents []model.Incident) []model.Warning {
+	rest := slices.DeleteFunc(slices.Clone(incidents), func(in model.Incident) bool { return in.Rewound })
+	slices.SortFunc(rest, func(a, b model.Incident) int {
 		return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Field, b.Field), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.At, b.At))
 	})
-	var all []codecs.Warning
+	var all []model.Warning
 	for len(rest) > 0 {
 		first, n := &rest[0], 0
 		w := warningOf(first)
@@ -120,12 +120,12 @@ func OfIncidents(f *Facts, incidents []codecs.Incident) []codecs.Warning {
 }
 
 // warningOf returns the warning of a stored incident, without its count and its detail.
-func warningOf(in *codecs.Incident) codecs.Warning {
-	return codecs.Warning{Type: CauseOf(in).Type, Source: in.Source, Reason: string(in.Cause), Field: in.Field}
+func warningOf(in *model.Incident) model.Warning {
+	return model.Warning{Type: CauseOf(in).Type, Source: in.Source, Reason: string(in.Cause), Field: in.Field}
 }
 
 // incidentValues returns what the text of w may say about its incidents, which have one topic and cause.
-func incidentValues(f *Facts, w *codecs.Warning, incidents []codecs.Incident) map[string]string {
+func incidentValues(f *Facts, w *model.Warning, incidents []model.Incident) map[string]string {
 	values := map[string]string{
 		"offsets": list(incidents, offsets), "partitions": list(incidents, partition), "future": list(incidents, futureRecord), "shift": shift(incidents[0].To),
 		"unread": fmt.Sprintf("it has up to %d unread records", w.Count),
@@ -142,21 +142,21 @@ func incidentValues(f *Facts, w *codecs.Warning, incidents []codecs.Incident) ma
 	if needed != comparison.CoversLittle && f.Comparison.Scheduled(needed, f.Now) {
 		values["afterwards"] = "; two recorded comparisons without differences then end this warning"
 	}
-	recorded := slices.ContainsFunc(incidents, func(in codecs.Incident) bool { return in.At != 0 })
-	if incidents[0].Cause == codecs.CauseRowsMissing && !recorded { // a view has found them, and no processor
+	recorded := slices.ContainsFunc(incidents, func(in model.Incident) bool { return in.At != 0 })
+	if incidents[0].Cause == model.CauseRowsMissing && !recorded { // a view has found them, and no processor
 		values["afterwards"] = "; the counts are right, but this replica lacks those deliveries until they change or are evicted"
 	}
 	return values
 }
 
-func offsets(in codecs.Incident) string {
+func offsets(in model.Incident) string {
 	if in.To-in.From == 1 {
 		return fmt.Sprintf("partition %d offset %d", in.Partition, in.From)
 	}
 	return fmt.Sprintf("partition %d offsets %d-%d", in.Partition, in.From, in.To-1)
 }
 
-func partition(in codecs.Incident) string { return strconv.Itoa(int(in.Partition)) }
+func partition(in model.Incident) string { return strconv.Itoa(int(in.Partition)) }
 
 // shift describes the minutes by which event times are ahead.
 func shift(minutes int64) string {
@@ -180,7 +180,7 @@ func effect(field string) string {
 	return "counts by " + field + " are too low"
 }
 
-func futureRecord(in codecs.Incident) string {
+func futureRecord(in model.Incident) string {
 	at := time.Unix(0, in.At).UTC().Format(time.RFC3339)
 	if in.Delivery == "" {
 		return fmt.Sprintf("to %s in input partition %d", at, in.Partition)
@@ -189,15 +189,15 @@ func futureRecord(in codecs.Incident) string {
 }
 
 // describeRefusal returns the cause and the fix. With sources, --profile describes only those, so it cannot mend the input.
-func describeRefusal(f *Facts, r *codecs.Refusal) string {
+func describeRefusal(f *Facts, r *model.Refusal) string {
 	if r.Source != "" || len(f.Counts.Sources) == 0 {
 		return r.String()
 	}
 	remedy := "with --sources, the input takes only valid native events: find their producer with deliverystat dead-letters list, and "
 	switch r.Reason {
-	case codecs.Unreadable, codecs.MissingField, codecs.WrongType:
+	case model.Unreadable, model.MissingField, model.WrongType:
 		remedy += "have it send these events to a source"
-	case codecs.InvalidID, codecs.InvalidTime, codecs.AttributeTooLong:
+	case model.InvalidID, model.InvalidTime, model.AttributeTooLong:
 		remedy += "fix it"
 	default:
 		return r.String()

@@ -4,8 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/text/keyadvice"
+	"deliverystat/model"
 )
 
 // A record with the wrong key or partition is recorded twice: as an incident of events_misplaced, and among the
@@ -13,26 +12,26 @@ import (
 
 // isRepeated reports whether w is a warning events_refused whose events another of the warnings describes with a
 // better remedy. The board has the same rule.
-func isRepeated(w *codecs.Warning, all []codecs.Warning) bool {
-	return w.Type == EventsRefused && slices.ContainsFunc(all, func(other codecs.Warning) bool {
+func isRepeated(w *model.Warning, all []model.Warning) bool {
+	return w.Type == EventsRefused && slices.ContainsFunc(all, func(other model.Warning) bool {
 		hasSameCause := other.Reason == w.Reason && other.Source == w.Source
 		return other.Type == EventsMisplaced && hasSameCause && other.Count >= w.Count
 	})
 }
 
 // WithoutRepeats returns the warnings that a person should read.
-func WithoutRepeats(all []codecs.Warning) []codecs.Warning {
-	return slices.DeleteFunc(slices.Clone(all), func(w codecs.Warning) bool { return isRepeated(&w, all) })
+func WithoutRepeats(all []model.Warning) []model.Warning {
+	return slices.DeleteFunc(slices.Clone(all), func(w model.Warning) bool { return isRepeated(&w, all) })
 }
 
-func isAboutKeys(reason codecs.Reason) bool {
-	return reason == codecs.KeyMismatch || reason == codecs.WrongPartition
+func isAboutKeys(reason model.Reason) bool {
+	return reason == model.KeyMismatch || reason == model.WrongPartition
 }
 
 // refusalsOfMisplaced returns the incidents of events_refused that an acknowledgment of events_misplaced covers too.
-func refusalsOfMisplaced(f *Facts) (covered []codecs.Incident) {
+func refusalsOfMisplaced(f *Facts) (covered []model.Incident) {
 	// The incident of a refusal has no reason, so its acknowledgment would also cover the other reasons of the input.
-	hasOtherReasons := slices.ContainsFunc(f.Counts.Refusals, func(r codecs.Refusal) bool {
+	hasOtherReasons := slices.ContainsFunc(f.Counts.Refusals, func(r model.Refusal) bool {
 		return r.Source == "" && !isAboutKeys(r.Reason)
 	})
 	if hasOtherReasons {
@@ -47,15 +46,15 @@ func refusalsOfMisplaced(f *Facts) (covered []codecs.Incident) {
 }
 
 // repeatsMisplaced reports whether a warning events_misplaced is active, and describes all events of w.
-func (f *Facts) repeatsMisplaced(w *codecs.Warning) bool {
-	if w.Type != EventsRefused || !isAboutKeys(codecs.Reason(w.Reason)) {
+func (f *Facts) repeatsMisplaced(w *model.Warning) bool {
+	if w.Type != EventsRefused || !isAboutKeys(model.Reason(w.Reason)) {
 		return false
 	}
 	var records int64
 	var active bool
 	for i := range f.Counts.Incidents {
 		in := &f.Counts.Incidents[i]
-		if in.Cause == codecs.Cause(w.Reason) && in.Source == w.Source && !in.Rewound {
+		if in.Cause == model.Cause(w.Reason) && in.Source == w.Source && !in.Rewound {
 			records += in.Count
 			active = active || f.active(in)
 		}
@@ -64,8 +63,8 @@ func (f *Facts) repeatsMisplaced(w *codecs.Warning) bool {
 }
 
 // OfRejections returns the warnings events_refused and events_ignored.
-func OfRejections(f *Facts) []codecs.Warning {
-	return slices.DeleteFunc(Of(f), func(w codecs.Warning) bool {
+func OfRejections(f *Facts) []model.Warning {
+	return slices.DeleteFunc(Of(f), func(w model.Warning) bool {
 		return w.Type != EventsRefused && w.Type != EventsIgnored
 	})
 }
@@ -82,7 +81,7 @@ func forwardingAdvice(f *Facts) string {
 // startOver returns the sentence that offers a new prefix, or "" for a deployment that is evidently in use: it has
 // sources, was compared with a database, or has more deliveries than misplaced records.
 func startOver(f *Facts, misplaced int64) string {
-	counts := cmp.Or(f.Counts, &codecs.Counts{}) // OfIncidents needs none
+	counts := cmp.Or(f.Counts, &model.Counts{}) // OfIncidents needs none
 	var deliveries int64
 	for _, c := range counts.All.Counts {
 		deliveries += c.Live + c.Closed
@@ -90,5 +89,5 @@ func startOver(f *Facts, misplaced int64) string {
 	if inUse := len(counts.Sources) > 0 || f.Comparison != nil || deliveries > misplaced; inUse {
 		return ""
 	}
-	return ". Or, " + keyadvice.StartOver(cmp.Or(f.Input, "TOPIC"))
+	return ". Or, " + model.AdviceStartOver(cmp.Or(f.Input, "TOPIC"))
 }

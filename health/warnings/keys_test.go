@@ -6,23 +6,23 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // withoutKeys returns the facts of a deployment whose only ten records had no key.
 func withoutKeys() *warnings.Facts {
-	return &warnings.Facts{Counts: &codecs.Counts{
-		Refusals: []codecs.Refusal{{Reason: codecs.KeyMismatch, Share: 1, Count: 10, Raised: 5}},
-		Incidents: []codecs.Incident{
-			{Cause: codecs.CauseKeyMismatch, Partition: 0, To: 7, Count: 7, At: 1},
-			{Cause: codecs.CauseKeyMismatch, Partition: 3, To: 3, Count: 3, At: 2},
+	return &warnings.Facts{Counts: &model.Counts{
+		Refusals: []model.Refusal{{Reason: model.KeyMismatch, Share: 1, Count: 10, Raised: 5}},
+		Incidents: []model.Incident{
+			{Cause: model.CauseKeyMismatch, Partition: 0, To: 7, Count: 7, At: 1},
+			{Cause: model.CauseKeyMismatch, Partition: 3, To: 3, Count: 3, At: 2},
 		},
 	}}
 }
 
-func typesAndReasons(all []codecs.Warning) (names []string) {
+func typesAndReasons(all []model.Warning) (names []string) {
 	for _, w := range all {
 		names = append(names, w.Type+"/"+w.Reason)
 	}
@@ -36,7 +36,7 @@ func TestWrongKeysGiveOneMessageAndTwoTypesThatOneAcknowledgmentEnds(t *testing.
 	require.Equal(t, []string{"events_refused/key_mismatch"}, typesAndReasons(warnings.OfRejections(f)))
 
 	chosen := warnings.IncidentsOf(f, warnings.EventsMisplaced)
-	f.Acknowledged = func(in *codecs.Incident) bool { return slices.Contains(chosen, *in) }
+	f.Acknowledged = func(in *model.Incident) bool { return slices.Contains(chosen, *in) }
 
 	require.Empty(t, warnings.Of(f))
 }
@@ -58,9 +58,9 @@ func TestTheWarningAboutKeysHidesNoOtherRejection(t *testing.T) {
 	require.Contains(t, typesAndReasons(warnings.WithoutRepeats(warnings.Of(f))), "events_refused/key_mismatch")
 
 	f = withoutKeys()
-	f.Counts.Refusals = append(f.Counts.Refusals, codecs.Refusal{Reason: codecs.InvalidTime, Count: 10, Raised: 5})
+	f.Counts.Refusals = append(f.Counts.Refusals, model.Refusal{Reason: model.InvalidTime, Count: 10, Raised: 5})
 	chosen := warnings.IncidentsOf(f, warnings.EventsMisplaced)
-	f.Acknowledged = func(in *codecs.Incident) bool { return slices.Contains(chosen, *in) }
+	f.Acknowledged = func(in *model.Incident) bool { return slices.Contains(chosen, *in) }
 	require.Contains(t, typesAndReasons(warnings.Of(f)), "events_refused/invalid_time")
 }
 
@@ -71,7 +71,7 @@ func TestOnlyANewDeploymentIsOfferedANewPrefix(t *testing.T) {
 		"sources":    func(f *warnings.Facts) { f.Counts.Sources = []string{"orders"} },
 		"comparison": func(f *warnings.Facts) { f.Comparison = &comparison.Record{} },
 		"deliveries": func(f *warnings.Facts) {
-			f.Counts.All.Counts = []codecs.StatusCount{{Status: "CREATED", Live: 4}, {Status: "DELIVERED", Closed: 7}}
+			f.Counts.All.Counts = []model.StatusCount{{Status: "CREATED", Live: 4}, {Status: "DELIVERED", Closed: 7}}
 		},
 	} {
 		f := withoutKeys()

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 // recentDoubt is how long most deliveries stay live without an event.
@@ -64,8 +64,8 @@ func (d *Doubt) Widespread(f *Facts) bool {
 }
 
 // Warning returns the doubt as a notification states it. The detail says what is not safe, why, and the remedy.
-func (d *Doubt) Warning() codecs.Warning {
-	w := codecs.Warning{Type: d.Type, Source: d.Source, Reason: d.Reason, Field: d.Field}
+func (d *Doubt) Warning() model.Warning {
+	w := model.Warning{Type: d.Type, Source: d.Source, Reason: d.Reason, Field: d.Field}
 	values := valuesOf(&w)
 	values["from"] = d.From.UTC().Format(time.RFC3339)
 	cause, remedy := d.causeAndRemedy()
@@ -116,7 +116,7 @@ func (d *Doubt) contradictionAndRemedy() (cause, remedy string) {
 
 // EffectOfAcknowledging says what the acknowledgment of some incidents does to notifications. It returns "" if those
 // incidents make no notification unsafe. The result does not depend on whether f has the acknowledgment yet.
-func EffectOfAcknowledging(f *Facts, chosen []codecs.Incident) string {
+func EffectOfAcknowledging(f *Facts, chosen []model.Incident) string {
 	before := *f
 	before.Acknowledged = nil
 	c := CompletenessOf(&before)

@@ -6,10 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/healthtest"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 func TestAGapMutesUntilItIsAcknowledgedAlsoWithoutAWarning(t *testing.T) {
@@ -48,7 +48,7 @@ func TestTheGapOfAnInterruptionCanBeAcknowledged(t *testing.T) {
 func TestAVerdictOfRelease070MutesOnlyFromALargeShare(t *testing.T) {
 	for differences, doubts := range map[int64]int{3: 0, 49: 0, 50: 1} {
 		causes := map[string]int64{"missed_event": differences}
-		f := &warnings.Facts{Counts: &codecs.Counts{}, Now: minute(0), Comparison: &comparison.Record{
+		f := &warnings.Facts{Counts: &model.Counts{}, Now: minute(0), Comparison: &comparison.Record{
 			Result: comparison.Result{Live: 1000, Causes: causes}, Warning: &comparison.Warning{Lasting: causes},
 		}}
 
@@ -59,11 +59,11 @@ func TestAVerdictOfRelease070MutesOnlyFromALargeShare(t *testing.T) {
 
 func TestTheRejectedRecordsOfAllPartitionsDecideWhatAnAcknowledgmentDoes(t *testing.T) {
 	for second, want := range map[int64]string{4: "are raised again as safe", 5: "can now cause false pages"} {
-		incidents := []codecs.Incident{
-			{Cause: codecs.CauseKeyMismatch, Count: 6, At: minute(-9).UnixNano()},
-			{Cause: codecs.CauseKeyMismatch, Partition: 1, Count: second, At: minute(-5).UnixNano()},
+		incidents := []model.Incident{
+			{Cause: model.CauseKeyMismatch, Count: 6, At: minute(-9).UnixNano()},
+			{Cause: model.CauseKeyMismatch, Partition: 1, Count: second, At: minute(-5).UnixNano()},
 		}
-		f := &warnings.Facts{Counts: &codecs.Counts{Incidents: incidents}, Now: minute(0)}
+		f := &warnings.Facts{Counts: &model.Counts{Incidents: incidents}, Now: minute(0)}
 
 		require.Contains(t, warnings.EffectOfAcknowledging(f, incidents), want)
 		require.Len(t, warnings.Muting(f), 1)
@@ -73,9 +73,9 @@ func TestTheRejectedRecordsOfAllPartitionsDecideWhatAnAcknowledgmentDoes(t *test
 
 func TestOnlyAnExportWithTimesEndsTheDoubtAboutAChangedProfile(t *testing.T) {
 	for coverage, doubts := range map[comparison.Coverage]int{comparison.CoversCounts: 1, comparison.CoversTimes: 0} {
-		changed := []codecs.Incident{{Cause: warnings.CauseProfileChanged, At: minute(0).UnixNano()}}
+		changed := []model.Incident{{Cause: warnings.CauseProfileChanged, At: minute(0).UnixNano()}}
 		run := &comparison.Run{Result: comparison.Result{ComparedAt: minute(5), Live: 900, Coverage: coverage}}
-		f := &warnings.Facts{Counts: &codecs.Counts{Incidents: changed}, Comparison: comparison.Next(nil, run), Now: minute(9)}
+		f := &warnings.Facts{Counts: &model.Counts{Incidents: changed}, Comparison: comparison.Next(nil, run), Now: minute(9)}
 
 		require.Len(t, warnings.Muting(f), doubts)
 	}
@@ -83,10 +83,10 @@ func TestOnlyAnExportWithTimesEndsTheDoubtAboutAChangedProfile(t *testing.T) {
 
 func TestOneDifferenceDoesNotKeepALossAmongTheCausesThatMutePaging(t *testing.T) {
 	for exported, doubts := range map[int]int{-5: 1, 5: 0} {
-		lost := []codecs.Incident{{Cause: codecs.CauseRetention, Count: 40, At: minute(0).UnixNano()}}
+		lost := []model.Incident{{Cause: model.CauseRetention, Count: 40, At: minute(0).UnixNano()}}
 		result := comparison.Result{ComparedAt: minute(exported), Live: 900, Causes: map[string]int64{"missed_event": 1}}
 		verdict := comparison.Next(nil, &comparison.Run{Result: result, Contradicted: []string{"D-1"}})
-		f := &warnings.Facts{Counts: &codecs.Counts{Incidents: lost}, Comparison: verdict, Now: minute(9)}
+		f := &warnings.Facts{Counts: &model.Counts{Incidents: lost}, Comparison: verdict, Now: minute(9)}
 
 		require.Len(t, warnings.Muting(f), doubts)
 	}
@@ -130,13 +130,13 @@ func TestOnlyTheRejectedRecordsOfItsOwnSourceDecideWhatAnAcknowledgmentDoes(t *t
 	d := healthtest.New(t, "orders", "partner")
 	for source, records := range map[string]int{"orders": 3, "partner": 50} {
 		d.Steady(source, minute(0), minute(10))
-		d.Reject(source, minute(10), codecs.Unreadable, records)
+		d.Reject(source, minute(10), model.Unreadable, records)
 	}
 	f := &warnings.Facts{Counts: d.Commit(minute(100)), Now: minute(100)}
 
 	effects := map[string]string{}
 	for _, in := range warnings.IncidentsOf(f, warnings.EventsRefused) {
-		effects[in.Source] = warnings.EffectOfAcknowledging(f, []codecs.Incident{in})
+		effects[in.Source] = warnings.EffectOfAcknowledging(f, []model.Incident{in})
 	}
 
 	require.Contains(t, effects["orders"], "are raised again as safe")

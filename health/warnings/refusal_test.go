@@ -6,24 +6,24 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 func TestARefusalNamesTheProfileOnlyWhereThatDescribesTheTopic(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		sources       []string
-		reason        codecs.Reason
+		reason        model.Reason
 		topic, advice string
 	}{
-		"the input alone":          {nil, codecs.MissingField, "", "map them with --profile; then run deliverystat reread."},
-		"a source":                 {[]string{"orders"}, codecs.MissingField, "orders", "map them with --profile; then run deliverystat reread orders."},
-		"the input beside sources": {[]string{"orders"}, codecs.MissingField, "", "have it send these events to a source; then run deliverystat reread."},
-		"a faulty native event":    {[]string{"orders"}, codecs.InvalidTime, "", "dead-letters list, and fix it;"},
-		"no sequence":              {[]string{"orders"}, codecs.NoSequence, "", "or use --order-by=event-time;"},
+		"the input alone":          {nil, model.MissingField, "", "map them with --profile; then run deliverystat reread."},
+		"a source":                 {[]string{"orders"}, model.MissingField, "orders", "map them with --profile; then run deliverystat reread orders."},
+		"the input beside sources": {[]string{"orders"}, model.MissingField, "", "have it send these events to a source; then run deliverystat reread."},
+		"a faulty native event":    {[]string{"orders"}, model.InvalidTime, "", "dead-letters list, and fix it;"},
+		"no sequence":              {[]string{"orders"}, model.NoSequence, "", "or use --order-by=event-time;"},
 	} {
-		counts := &codecs.Counts{Sources: c.sources, Refusals: []codecs.Refusal{{Source: c.topic, Reason: c.reason, Count: 40, Share: 1}}}
+		counts := &model.Counts{Sources: c.sources, Refusals: []model.Refusal{{Source: c.topic, Reason: c.reason, Count: 40, Share: 1}}}
 
 		all := warnings.Of(&warnings.Facts{Counts: counts, Now: time.Now()})
 

@@ -4,47 +4,47 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 // Watched reports whether a topic is compared with its past.
-func Watched(c *codecs.Counts, t *codecs.TopicLedger) bool {
+func Watched(c *model.Counts, t *model.TopicLedger) bool {
 	return IsFeed(c, t) && feed.Known(&t.Feed)
 }
 
 // IsFeed reports whether a topic is expected to have events. The input is not if there are sources, because its own producers
 // may have moved to them.
-func IsFeed(c *codecs.Counts, t *codecs.TopicLedger) bool {
+func IsFeed(c *model.Counts, t *model.TopicLedger) bool {
 	return slices.Contains(c.Sources, t.Source) || t.Source == "" && len(c.Sources) == 0
 }
 
 // GeneralCalendar returns the working days of all deliveries, or nil. A holiday of one region must not hide that the feed of
 // all others has stopped.
-func GeneralCalendar(l *codecs.Limits) *codecs.Calendar {
-	return l.CalendarOf(&[codecs.NumAttributes]string{})
+func GeneralCalendar(l *model.Limits) *model.Calendar {
+	return l.CalendarOf(&[model.NumAttributes]string{})
 }
 
 // stoppedFeeds is the judgment of the topics at one time.
 type stoppedFeeds struct {
 	found       []found
-	stopped     []*codecs.TopicLedger // interrupted or silent
-	interrupted []*codecs.TopicLedger
-	unread      []*codecs.TopicLedger // they seem to have stopped, but have not been read far enough to tell
+	stopped     []*model.TopicLedger // interrupted or silent
+	interrupted []*model.TopicLedger
+	unread      []*model.TopicLedger // they seem to have stopped, but have not been read far enough to tell
 
 	// gapsWithoutWarning were only interruptions, or have too few waiting deliveries. That number can rise again,
 	// because it is estimated, and because a late source adds deliveries with old events.
-	gapsWithoutWarning []codecs.Incident
+	gapsWithoutWarning []model.Incident
 	// unreadGaps cannot be judged until their topics have been read further.
-	unreadGaps []codecs.Incident
+	unreadGaps []model.Incident
 }
 
 // found is a warning, and the incident that an operator acknowledges.
 type found struct {
-	incident codecs.Incident
-	warning  codecs.Warning
+	incident model.Incident
+	warning  model.Warning
 }
 
 // judgeFeeds finds the topics that have no recent events, or have had a gap.
@@ -59,7 +59,7 @@ func judgeFeeds(f *Facts) *stoppedFeeds {
 	}
 	// Without a known past, the measure of ignored records is a fixed working time.
 	for _, r := range f.Counts.Refusals {
-		if r.Reason != codecs.AllIgnored {
+		if r.Reason != model.AllIgnored {
 			continue
 		}
 		t := topicOf(f.Counts, r.Source)
@@ -71,7 +71,7 @@ func judgeFeeds(f *Facts) *stoppedFeeds {
 	return s
 }
 
-func (s *stoppedFeeds) addState(f *Facts, t *codecs.TopicLedger) {
+func (s *stoppedFeeds) addState(f *Facts, t *model.TopicLedger) {
 	if !feed.MayHaveStopped(&t.Feed, f.Now) {
 		return
 	}
@@ -91,7 +91,7 @@ func (s *stoppedFeeds) addState(f *Facts, t *codecs.TopicLedger) {
 		s.interrupted = append(s.interrupted, t)
 	case feed.Silent:
 		newest := time.UnixMilli(t.Feed.Newest).UTC()
-		w := codecs.Warning{Type: SourceSilent, Source: t.Source, EventTime: newest}
+		w := model.Warning{Type: SourceSilent, Source: t.Source, EventTime: newest}
 		s.found = append(s.found, found{silenceOf(t), Described(w, map[string]string{"age": age(f.Now.Sub(newest))})})
 		if ledger.Ignores(t) {
 			s.addIgnored(t)
@@ -101,11 +101,11 @@ func (s *stoppedFeeds) addState(f *Facts, t *codecs.TopicLedger) {
 }
 
 // addIgnored uses the incident of the silence, so that one acknowledgment is enough.
-func (s *stoppedFeeds) addIgnored(t *codecs.TopicLedger) {
-	s.found = append(s.found, found{silenceOf(t), Described(codecs.Warning{Type: EventsIgnored, Source: t.Source, Share: 1}, nil)})
+func (s *stoppedFeeds) addIgnored(t *model.TopicLedger) {
+	s.found = append(s.found, found{silenceOf(t), Described(model.Warning{Type: EventsIgnored, Source: t.Source, Share: 1}, nil)})
 }
 
-func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
+func (s *stoppedFeeds) addGaps(f *Facts, t *model.TopicLedger) {
 	for _, gap := range gapsOf(f, t) {
 		if gap.Began >= t.Feed.Current { // the silence has not ended
 			continue
@@ -123,7 +123,7 @@ func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
 			s.gapsWithoutWarning = append(s.gapsWithoutWarning, incident)
 			continue
 		}
-		w := codecs.Warning{Type: SourceGap, Source: t.Source, Count: waiting, EventTime: gap.From.UTC()}
+		w := model.Warning{Type: SourceGap, Source: t.Source, Count: waiting, EventTime: gap.From.UTC()}
 		s.found = append(s.found, found{
 			incident,
 			Described(w, map[string]string{"from": gap.From.UTC().Format(time.RFC3339), "to": gap.To.UTC().Format(time.RFC3339)}),
@@ -133,7 +133,7 @@ func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
 
 // gapsOf returns the gaps of a topic, without those that a comparison or the opening hours explain. The first silence
 // under new opening hours remains, because a warning must not end merely because its fault has happened again.
-func gapsOf(f *Facts, t *codecs.TopicLedger) []feed.Gap {
+func gapsOf(f *Facts, t *model.TopicLedger) []feed.Gap {
 	return slices.DeleteFunc(slices.Clone(f.Cache.gaps(f, t)), func(gap feed.Gap) bool {
 		return gap.To.Before(f.CleanAt()) || gap.Repeats && !gap.Silent
 	})
@@ -146,18 +146,18 @@ func gapWarns(f *Facts, gap *feed.Gap) (waiting int64, warns bool) {
 }
 
 // incidentOfGap returns the incident that the silence had, because an expected silence leaves no gap.
-func incidentOfGap(t *codecs.TopicLedger, gap *feed.Gap) codecs.Incident {
-	return codecs.Incident{Cause: SourceSilent, Source: t.Source, At: gap.Began}
+func incidentOfGap(t *model.TopicLedger, gap *feed.Gap) model.Incident {
+	return model.Incident{Cause: SourceSilent, Source: t.Source, At: gap.Began}
 }
 
 // silenceOf returns the incident that an operator acknowledges if a topic is interrupted or silent.
-func silenceOf(t *codecs.TopicLedger) codecs.Incident {
-	return codecs.Incident{Cause: SourceSilent, Source: t.Source, At: t.Feed.Current}
+func silenceOf(t *model.TopicLedger) model.Incident {
+	return model.Incident{Cause: SourceSilent, Source: t.Source, At: t.Feed.Current}
 }
 
 // presentStops returns the incidents of the topics that are interrupted, and those of the gaps that the present stops may
 // leave. If a topic resumes within the hour of its last record, only the slot of that record is stored.
-func (s *stoppedFeeds) presentStops(f *Facts) (all []codecs.Incident) {
+func (s *stoppedFeeds) presentStops(f *Facts) (all []model.Incident) {
 	for _, t := range s.stopped {
 		in := silenceOf(t)
 		if slices.Contains(s.interrupted, t) {
@@ -172,10 +172,10 @@ func (s *stoppedFeeds) presentStops(f *Facts) (all []codecs.Incident) {
 }
 
 // Interrupted returns the topics that are interrupted but not silent, unless that is acknowledged. That is no warning yet.
-func Interrupted(f *Facts) (all []codecs.Interruption) {
+func Interrupted(f *Facts) (all []model.Interruption) {
 	for _, t := range f.Cache.feeds(f).interrupted {
 		if !f.acknowledged(new(silenceOf(t))) {
-			all = append(all, codecs.Interruption{Source: t.Source, EventTime: time.UnixMilli(t.Feed.Newest - t.Feed.Unproved).UTC()})
+			all = append(all, model.Interruption{Source: t.Source, EventTime: time.UnixMilli(t.Feed.Newest - t.Feed.Unproved).UTC()})
 		}
 	}
 	return all
@@ -183,24 +183,24 @@ func Interrupted(f *Facts) (all []codecs.Interruption) {
 
 // OfUnread returns a warning for each topic that would be silent, had it been read up to the present. It is for readers
 // that do not report their staleness.
-func OfUnread(f *Facts) (all []codecs.Warning) {
+func OfUnread(f *Facts) (all []model.Warning) {
 	for _, t := range f.Cache.feeds(f).unread {
-		listed := slices.ContainsFunc(all, func(w codecs.Warning) bool { return w.Source == t.Source })
+		listed := slices.ContainsFunc(all, func(w model.Warning) bool { return w.Source == t.Source })
 		if !listed && feed.Judge(&t.Feed, f.Now, f.Calendar).State == feed.Silent {
-			w := codecs.Warning{Type: SourceUnavailable, Source: t.Source, Reason: "unread"}
+			w := model.Warning{Type: SourceUnavailable, Source: t.Source, Reason: "unread"}
 			all = append(all, Described(w, map[string]string{"age": age(f.Now.Sub(time.UnixMilli(t.Feed.Newest)))}))
 		}
 	}
 	return all
 }
 
-func topicOf(c *codecs.Counts, source string) *codecs.TopicLedger {
+func topicOf(c *model.Counts, source string) *model.TopicLedger {
 	for i := range c.Topics {
 		if c.Topics[i].Source == source {
 			return &c.Topics[i]
 		}
 	}
-	return &codecs.TopicLedger{Source: source}
+	return &model.TopicLedger{Source: source}
 }
 
 // age gets coarser as it grows, because each change of a text changes the entity tags.

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/healthtest"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 const threeDays = 3 * 24 * 60 // minutes
@@ -19,7 +19,7 @@ const threeDays = 3 * 24 * 60 // minutes
 func minute(n int) time.Time { return time.Date(2026, 12, 17, 12, n, 0, 0, time.UTC) }
 
 // named returns the type and the source of each warning.
-func named(all []codecs.Warning) (names []string) {
+func named(all []model.Warning) (names []string) {
 	for _, w := range all {
 		names = append(names, w.Type+" "+w.Source)
 	}
@@ -29,14 +29,14 @@ func named(all []codecs.Warning) (names []string) {
 // acknowledge does what warnings acknowledge does for a type.
 func acknowledge(f *warnings.Facts, kind string) {
 	chosen := warnings.IncidentsOf(f, kind)
-	f.Acknowledged = func(in *codecs.Incident) bool { return slices.Contains(chosen, *in) }
+	f.Acknowledged = func(in *model.Incident) bool { return slices.Contains(chosen, *in) }
 }
 
 func readUntil(n int) func(string) time.Time { return func(string) time.Time { return minute(n) } }
 
 // stoppedSources has an old source that stops at 12:00, a new one that stops at 12:10, and two topics that are no
 // sources any more.
-func stoppedSources(t *testing.T) *codecs.Counts {
+func stoppedSources(t *testing.T) *model.Counts {
 	t.Helper()
 	d := healthtest.New(t, "old", "new")
 	d.Steady("", minute(-threeDays), minute(-120))
@@ -50,11 +50,11 @@ func TestASourceThatStopsIsInterruptedOrSilent(t *testing.T) {
 	counts := stoppedSources(t)
 	cache := &warnings.Cache{}
 	silent := []string{"source_silent old"}
-	interrupted := []codecs.Interruption{{Source: "new", EventTime: minute(10)}}
+	interrupted := []model.Interruption{{Source: "new", EventTime: minute(10)}}
 	for _, c := range []struct {
 		now, read        int
 		warnings, unread []string
-		interrupted      []codecs.Interruption
+		interrupted      []model.Interruption
 	}{
 		{now: 24, read: 24},
 		{now: 25, read: 25, warnings: silent},
@@ -197,10 +197,10 @@ func TestAnAcknowledgedSilenceLeavesNoWarningOfAGap(t *testing.T) {
 func TestWhenIgnoredRecordsAreAWarning(t *testing.T) {
 	const day = 24 * 60
 	const silent, ignored = "source_silent orders", "events_ignored orders"
-	fridayOff := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != time.Friday })
+	fridayOff := model.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != time.Friday })
 	for name, c := range map[string]struct {
 		history, now, records int
-		calendar              *codecs.Calendar
+		calendar              *model.Calendar
 		want                  []string
 	}{
 		"not silent yet":           {threeDays, 20, 3, nil, nil},
@@ -240,7 +240,7 @@ func TestOnlyASilenceLeavesTheWarningOfAGap(t *testing.T) {
 	require.Len(t, all, 1, "the first response that is not stale has the warning")
 	require.Equal(t, minute(0), all[0].EventTime)
 
-	f.Calendar = codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Day() != f.Now.Day() })
+	f.Calendar = model.NewCalendar(time.UTC, func(date time.Time) bool { return date.Day() != f.Now.Day() })
 	require.Empty(t, warnings.Of(f), "the day is now listed as a holiday")
 }
 
@@ -248,11 +248,11 @@ func TestARejectedRecordDoesNotDateAnInterruption(t *testing.T) {
 	d := healthtest.New(t)
 	d.Steady("", minute(-300), minute(0))
 	d.Commit(minute(0))
-	d.Reject("", minute(10), codecs.Unreadable, 1)
+	d.Reject("", minute(10), model.Unreadable, 1)
 
 	all := warnings.Interrupted(&warnings.Facts{Counts: d.Commit(minute(10)), Now: minute(40)})
 
-	require.Equal(t, []codecs.Interruption{{EventTime: minute(0)}}, all)
+	require.Equal(t, []model.Interruption{{EventTime: minute(0)}}, all)
 }
 
 func TestEachUnreadSourceIsReported(t *testing.T) {

@@ -5,11 +5,11 @@ import (
 	"os"
 	"strconv"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Described returns w with the text of its cause as the detail. values has those of the text that w itself lacks.
-func Described(w codecs.Warning, values map[string]string) codecs.Warning {
+func Described(w model.Warning, values map[string]string) model.Warning {
 	all := valuesOf(&w)
 	maps.Copy(all, values)
 	cause := Describing(&w)
@@ -17,7 +17,7 @@ func Described(w codecs.Warning, values map[string]string) codecs.Warning {
 }
 
 // withText sets the detail and the finding of w from texts like those of a [Cause].
-func withText(w codecs.Warning, finding, advice string, values map[string]string) codecs.Warning {
+func withText(w model.Warning, finding, advice string, values map[string]string) model.Warning {
 	value := func(name string) string { return values[name] }
 	w.Finding, w.Detail = os.Expand(finding, value), os.Expand(detailOf(finding, advice), value)
 	return w
@@ -31,7 +31,7 @@ func detailOf(finding, advice string) string {
 }
 
 // valuesOf returns the values that any text about w may use.
-func valuesOf(w *codecs.Warning) map[string]string {
+func valuesOf(w *model.Warning) map[string]string {
 	all := map[string]string{"type": w.Type, "reason": w.Reason, "count": strconv.FormatInt(w.Count, 10), "topic": "the input", "reread": "deliverystat reread"}
 	if all["acknowledge"] = "deliverystat warnings acknowledge " + w.Type; w.Source != "" {
 		all["topic"], all["reread"], all["acknowledge"] = "source "+w.Source, all["reread"]+" "+w.Source, all["acknowledge"]+" "+w.Source

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
+	"deliverystat/model"
 )
 
 // The types of warnings.
@@ -46,16 +46,16 @@ const (
 
 // Facts are the inputs from which a replica derives its warnings. Only Counts is required.
 type Facts struct {
-	Counts       *codecs.Counts
+	Counts       *model.Counts
 	Input        string // the name of the input topic, for advice
 	OwnsInput    bool   // the input has its default name, so processors forward events with the wrong key or partition if they may
-	Acknowledged func(*codecs.Incident) bool
-	Calendar     *codecs.Calendar // see [GeneralCalendar]
+	Acknowledged func(*model.Incident) bool
+	Calendar     *model.Calendar // see [GeneralCalendar]
 	// ReadUntil returns the time up to which the counts reflect a topic, or the zero time if that is unknown. [Of] calls
 	// it only for a topic that seems to have stopped, and nil means Now.
 	ReadUntil     func(source string) time.Time
-	Sources       []codecs.SourceStatus
-	Removed       []codecs.Incident  // sources that no processor consumes any more
+	Sources       []model.SourceStatus
+	Removed       []model.Incident   // sources that no processor consumes any more
 	Repartitioned error              // with the repair, if partitions were added to the input
 	OtherSettings bool               // the table has other settings than the replica
 	Comparison    *comparison.Record // nil if none was recorded
@@ -63,11 +63,11 @@ type Facts struct {
 	Cache         *Cache             // may be nil
 }
 
-func (f *Facts) acknowledged(in *codecs.Incident) bool {
+func (f *Facts) acknowledged(in *model.Incident) bool {
 	return f.Acknowledged != nil && f.Acknowledged(in)
 }
 
-func (f *Facts) readUntil(t *codecs.TopicLedger) time.Time {
+func (f *Facts) readUntil(t *model.TopicLedger) time.Time {
 	if f.ReadUntil == nil {
 		return f.Now
 	}
@@ -76,24 +76,24 @@ func (f *Facts) readUntil(t *codecs.TopicLedger) time.Time {
 
 // Of returns the warnings in a stable order. Their texts change only when the facts do, since they
 // are part of entity tags.
-func Of(f *Facts) []codecs.Warning {
+func Of(f *Facts) []model.Warning {
 	return append(Recorded(f, f.active), ofConditions(f)...)
 }
 
 // active reports whether no acknowledgment of an incident is in force.
-func (f *Facts) active(in *codecs.Incident) bool {
+func (f *Facts) active(in *model.Incident) bool {
 	// The closed window stays in the wrong place for as long as stream time is ahead.
-	stillAhead := in.Cause == codecs.CauseFutureEvent && in.At > f.Now.UnixNano()
+	stillAhead := in.Cause == model.CauseFutureEvent && in.At > f.Now.UnixNano()
 	return stillAhead || !f.acknowledged(in)
 }
 
 // ofConditions returns the warnings that cannot be acknowledged.
-func ofConditions(f *Facts) (all []codecs.Warning) {
+func ofConditions(f *Facts) (all []model.Warning) {
 	if w, ok := ofDifferentSources(f); ok {
 		all = append(all, w)
 	}
 	if f.OtherSettings {
-		all = append(all, Described(codecs.Warning{Type: SettingsDiffer, Reason: "table"}, nil))
+		all = append(all, Described(model.Warning{Type: SettingsDiffer, Reason: "table"}, nil))
 	}
 	if w, ok := ofUnknown(f); ok {
 		all = append(all, w)
@@ -104,10 +104,10 @@ func ofConditions(f *Facts) (all []codecs.Warning) {
 		}
 	}
 	if f.Repartitioned != nil {
-		all = append(all, Described(codecs.Warning{Type: InputRepartitioned}, map[string]string{"error": f.Repartitioned.Error()}))
+		all = append(all, Described(model.Warning{Type: InputRepartitioned}, map[string]string{"error": f.Repartitioned.Error()}))
 	}
 	if f.Counts.ClosedInexact {
-		all = append(all, Described(codecs.Warning{Type: ClosedInexact}, nil))
+		all = append(all, Described(model.Warning{Type: ClosedInexact}, nil))
 	}
 	return all
 }
@@ -120,17 +120,17 @@ const (
 	disjointGrace = 20 * time.Second
 )
 
-func ofDifferentSources(f *Facts) (codecs.Warning, bool) {
+func ofDifferentSources(f *Facts) (model.Warning, bool) {
 	grace, advice := differGrace, restartOtherSources
 	if f.Counts.Disjoint {
 		grace, advice = disjointGrace, stopOtherDeployment
 	}
 	since := time.Unix(0, f.Counts.DifferSince)
 	if f.Counts.DifferSince == 0 || f.Now.Sub(since) < grace {
-		return codecs.Warning{}, false
+		return model.Warning{}, false
 	}
 	values := map[string]string{"since": since.UTC().Format(time.RFC3339), "advice": advice}
-	return Described(codecs.Warning{Type: SettingsDiffer, Reason: "sources"}, values), true
+	return Described(model.Warning{Type: SettingsDiffer, Reason: "sources"}, values), true
 }
 
 func roundShare(share float64) float64 { return math.Ceil(share*100) / 100 }
@@ -145,18 +145,18 @@ const (
 	unknownNames   = 20 // that a warning lists
 )
 
-func ofUnknown(f *Facts) (codecs.Warning, bool) {
+func ofUnknown(f *Facts) (model.Warning, bool) {
 	var live, unknown int64
 	for _, c := range f.Counts.All.Counts {
 		if live += c.Live; c.Status == "UNKNOWN" {
 			unknown = c.Live
 		}
 	}
-	lasting := slices.ContainsFunc(f.Counts.Unknown, func(n codecs.UnknownStatus) bool { return n.Lasting >= unknownLasting })
+	lasting := slices.ContainsFunc(f.Counts.Unknown, func(n model.UnknownStatus) bool { return n.Lasting >= unknownLasting })
 	if unknown <= 0 || !lasting && (100*unknown < unknownPercent*live || unknown < unknownCount && 2*unknown < live) {
-		return codecs.Warning{}, false
+		return model.Warning{}, false
 	}
-	w := codecs.Warning{Type: UnknownStatuses, Count: unknown, Share: math.Ceil(float64(100*unknown)/float64(live)) / 100}
+	w := model.Warning{Type: UnknownStatuses, Count: unknown, Share: math.Ceil(float64(100*unknown)/float64(live)) / 100}
 	names := ""
 	for _, n := range f.Counts.Unknown[:min(len(f.Counts.Unknown), unknownNames)] {
 		w.Statuses = append(w.Statuses, n.Name)
@@ -171,13 +171,13 @@ func ofUnknown(f *Facts) (codecs.Warning, bool) {
 // meanwhile. It does not apply after a stall, whose warning would disappear in the middle of an outage.
 const unassignedGrace = 15 * time.Second
 
-func ofSource(s *codecs.SourceStatus, now time.Time) (codecs.Warning, bool) {
-	w := codecs.Warning{Type: SourceUnavailable, Source: s.Topic, Reason: string(s.State)}
+func ofSource(s *model.SourceStatus, now time.Time) (model.Warning, bool) {
+	w := model.Warning{Type: SourceUnavailable, Source: s.Topic, Reason: string(s.State)}
 	switch {
-	case s.State == codecs.SourceUnauthorized:
+	case s.State == model.SourceUnauthorized:
 		w.Type = SourceUnverified
-	case s.State == codecs.SourceNotFound, s.State == codecs.SourceStalled:
-	case s.State == codecs.SourceUnassigned && (now.Sub(s.Since) >= unassignedGrace || s.Previous == codecs.SourceStalled):
+	case s.State == model.SourceNotFound, s.State == model.SourceStalled:
+	case s.State == model.SourceUnassigned && (now.Sub(s.Since) >= unassignedGrace || s.Previous == model.SourceStalled):
 	default:
 		return w, false
 	}
@@ -200,12 +200,12 @@ func list[T any](items []T, format func(T) string) string {
 
 // OfDimension returns the warning about one of the counted dimensions, or nil if it has none. All counts stay
 // exact, so [Of] never returns it.
-func OfDimension(counts *codecs.Counts, dimension string, counted []string) *codecs.Warning {
+func OfDimension(counts *model.Counts, dimension string, counted []string) *model.Warning {
 	values := counts.Values(dimension)
-	if values <= codecs.MaxDimensionValues {
+	if values <= model.MaxDimensionValues {
 		return nil
 	}
 	others := slices.DeleteFunc(slices.Clone(counted), func(d string) bool { return d == dimension })
-	return new(Described(codecs.Warning{Type: TooManyValues, Reason: dimension, Count: int64(values)},
-		map[string]string{"limit": strconv.Itoa(codecs.MaxDimensionValues), "others": strings.Join(others, ",")}))
+	return new(Described(model.Warning{Type: TooManyValues, Reason: dimension, Count: int64(values)},
+		map[string]string{"limit": strconv.Itoa(model.MaxDimensionValues), "others": strings.Join(others, ",")}))
 }

@@ -7,10 +7,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/health/ledger"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 func TestANotableShareOfUnknownIsAWarning(t *testing.T) {
@@ -19,9 +19,9 @@ func TestANotableShareOfUnknownIsAWarning(t *testing.T) {
 		share           float64
 	}{{0, 0, 0}, {4, 96, 0}, {5, 95, 0.05}, {7, 93, 0.07}, {2, 8, 0}, {3, 7, 0.3}, {1, 1, 0.5}, {2, 2, 0.5}} {
 		all := warnings.Of(&warnings.Facts{
-			Counts: &codecs.Counts{All: codecs.ScopeCounts{Counts: []codecs.StatusCount{
+			Counts: &model.Counts{All: model.ScopeCounts{Counts: []model.StatusCount{
 				{Status: "CREATED", Live: test.others}, {Status: "DELIVERED", Closed: 1000}, {Status: "UNKNOWN", Live: test.unknown},
-			}}, Unknown: []codecs.UnknownStatus{{Name: "AT_HUB"}, {Name: "in\nlocker"}}},
+			}}, Unknown: []model.UnknownStatus{{Name: "AT_HUB"}, {Name: "in\nlocker"}}},
 		})
 		if test.share == 0 {
 			require.Empty(t, all, "%+v", test)
@@ -34,29 +34,29 @@ func TestANotableShareOfUnknownIsAWarning(t *testing.T) {
 }
 
 func TestIncidentsAreGroupedByTopicAndCause(t *testing.T) {
-	all := warnings.OfIncidents(&warnings.Facts{}, []codecs.Incident{
-		{Cause: codecs.CauseOffsetReset, Source: "orders", Partition: 3, From: 7, To: 8, Count: 1},
-		{Cause: codecs.CauseWrongPartition, Partition: 1, From: 2, To: 90, Count: 5},
-		{Cause: codecs.CauseOffsetReset, Source: "orders", Partition: 0, From: 10, To: 20, Count: 10},
-		{Cause: codecs.CauseOffsetReset, Source: "orders", Partition: 1, From: 10, To: 20, Count: 10, Rewound: true},
+	all := warnings.OfIncidents(&warnings.Facts{}, []model.Incident{
+		{Cause: model.CauseOffsetReset, Source: "orders", Partition: 3, From: 7, To: 8, Count: 1},
+		{Cause: model.CauseWrongPartition, Partition: 1, From: 2, To: 90, Count: 5},
+		{Cause: model.CauseOffsetReset, Source: "orders", Partition: 0, From: 10, To: 20, Count: 10},
+		{Cause: model.CauseOffsetReset, Source: "orders", Partition: 1, From: 10, To: 20, Count: 10, Rewound: true},
 	})
 	require.Len(t, all, 2)
 	require.Contains(t, all[0].Detail, "--sources")
 	require.Contains(t, all[1].Detail, "partition 0 offsets 10-19, partition 3 offset 7")
 	require.Equal(t, "a consumer group offset reset skipped up to 11 records of source orders (partition 0 offsets 10-19, partition 3 offset 7)", all[1].Finding)
 	all[0].Detail, all[1].Detail, all[0].Finding, all[1].Finding = "", "", "", ""
-	require.Equal(t, []codecs.Warning{
+	require.Equal(t, []model.Warning{
 		{Type: "events_misplaced", Reason: "wrong_partition", Count: 5},
 		{Type: "events_skipped", Source: "orders", Reason: "offset_reset", Count: 11},
 	}, all)
 }
 
 func TestAnAcknowledgmentCoversOnlyWhatItsAuthorSaw(t *testing.T) {
-	counts := &codecs.Counts{Incidents: []codecs.Incident{
-		{Cause: codecs.CauseKeyMismatch, To: 5, Count: 1, At: 1}, {Cause: codecs.CauseRetention, To: 9, Count: 9, At: 1},
+	counts := &model.Counts{Incidents: []model.Incident{
+		{Cause: model.CauseKeyMismatch, To: 5, Count: 1, At: 1}, {Cause: model.CauseRetention, To: 9, Count: 9, At: 1},
 	}}
 	state := &desk.State{}
-	facts := &warnings.Facts{Counts: counts, Acknowledged: func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }}
+	facts := &warnings.Facts{Counts: counts, Acknowledged: func(in *model.Incident) bool { return state.Acknowledgment(in) != nil }}
 	for i := range counts.Incidents {
 		records := state.Acknowledge(desk.Acknowledgment{By: "on-call"}, counts.Incidents[i:i+1], counts.Incidents)
 		records[0].Offset = state.Next
@@ -71,8 +71,8 @@ func TestAnAcknowledgmentCoversOnlyWhatItsAuthorSaw(t *testing.T) {
 
 func TestAGroupThatIsFormingIsNoWarning(t *testing.T) {
 	began := time.Unix(1_800_000_000, 0)
-	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: began.Add(14 * time.Second), Sources: []codecs.SourceStatus{
-		{Topic: "orders", State: codecs.SourceUnassigned, Since: began, Partitions: []int32{4, 5}},
+	facts := &warnings.Facts{Counts: &model.Counts{}, Now: began.Add(14 * time.Second), Sources: []model.SourceStatus{
+		{Topic: "orders", State: model.SourceUnassigned, Since: began, Partitions: []int32{4, 5}},
 	}}
 	require.Empty(t, warnings.Of(facts))
 	facts.Now = began.Add(15 * time.Second)
@@ -82,8 +82,8 @@ func TestAGroupThatIsFormingIsNoWarning(t *testing.T) {
 func TestStreamTimeAheadStaysUntilThatTimeHasPassed(t *testing.T) {
 	ahead := time.Unix(1_800_000_000, 0)
 	facts := &warnings.Facts{
-		Counts:       &codecs.Counts{Incidents: []codecs.Incident{{Cause: codecs.CauseFutureEvent, At: ahead.UnixNano()}}},
-		Acknowledged: func(*codecs.Incident) bool { return true }, Now: ahead.Add(-time.Second),
+		Counts:       &model.Counts{Incidents: []model.Incident{{Cause: model.CauseFutureEvent, At: ahead.UnixNano()}}},
+		Acknowledged: func(*model.Incident) bool { return true }, Now: ahead.Add(-time.Second),
 	}
 	require.Len(t, warnings.Of(facts), 1)
 	facts.Now = ahead
@@ -92,18 +92,18 @@ func TestStreamTimeAheadStaysUntilThatTimeHasPassed(t *testing.T) {
 
 func TestDifferentSourcesAreAWarningAfter15Minutes(t *testing.T) {
 	since := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
-	facts := &warnings.Facts{Counts: &codecs.Counts{DifferSince: since.UnixNano()}, Now: since.Add(15*time.Minute - time.Second)}
+	facts := &warnings.Facts{Counts: &model.Counts{DifferSince: since.UnixNano()}, Now: since.Add(15*time.Minute - time.Second)}
 	require.Empty(t, warnings.Of(facts))
 	facts.Now = since.Add(15 * time.Minute)
 	all := warnings.Of(facts)
 	require.Len(t, all, 1)
-	require.Equal(t, codecs.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail, Finding: all[0].Finding}, all[0])
+	require.Equal(t, model.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail, Finding: all[0].Finding}, all[0])
 }
 
 func TestTheRepairOfLateEventsIsToReconcile(t *testing.T) {
-	all := warnings.Of(&warnings.Facts{Counts: &codecs.Counts{
-		Refusals:  []codecs.Refusal{{Reason: codecs.TooLate, Count: 3}},
-		Incidents: []codecs.Incident{{Cause: codecs.CauseLate, To: 1, Count: 1}, {Cause: codecs.CauseDelayed, To: 1, Count: 1}},
+	all := warnings.Of(&warnings.Facts{Counts: &model.Counts{
+		Refusals:  []model.Refusal{{Reason: model.TooLate, Count: 3}},
+		Incidents: []model.Incident{{Cause: model.CauseLate, To: 1, Count: 1}, {Cause: model.CauseDelayed, To: 1, Count: 1}},
 	}})
 	require.Len(t, all, 3)
 	require.Regexp(t, "clock or the date format is wrong, fix the producer or the profile.*at once for a backfill", all[0].Detail)
@@ -114,9 +114,9 @@ func TestTheRepairOfLateEventsIsToReconcile(t *testing.T) {
 
 func TestTheRepairOfRejectedIgnoredAndSkippedEventsIsToReread(t *testing.T) {
 	for source, want := range map[string]string{"orders": "deliverystat reread orders", "": "deliverystat reread"} {
-		counts := &codecs.Counts{Refusals: []codecs.Refusal{{Source: source, Reason: codecs.MissingField, Count: 3}, {Source: source, Reason: codecs.AllIgnored}}}
-		for _, cause := range []codecs.Cause{codecs.CauseOffsetReset, codecs.CauseTransactionLost, codecs.CauseWrongPartition, codecs.CauseKeyMismatch, codecs.CauseBeforeUpgrade} {
-			counts.Incidents = append(counts.Incidents, codecs.Incident{Cause: cause, Source: source, To: 1, Count: 1})
+		counts := &model.Counts{Refusals: []model.Refusal{{Source: source, Reason: model.MissingField, Count: 3}, {Source: source, Reason: model.AllIgnored}}}
+		for _, cause := range []model.Cause{model.CauseOffsetReset, model.CauseTransactionLost, model.CauseWrongPartition, model.CauseKeyMismatch, model.CauseBeforeUpgrade} {
+			counts.Incidents = append(counts.Incidents, model.Incident{Cause: cause, Source: source, To: 1, Count: 1})
 		}
 		all := warnings.Of(&warnings.Facts{Counts: counts})
 		require.Len(t, all, 7)
@@ -127,9 +127,9 @@ func TestTheRepairOfRejectedIgnoredAndSkippedEventsIsToReread(t *testing.T) {
 }
 
 func TestMissingEndingsAreLostEvents(t *testing.T) {
-	all := warnings.OfIncidents(&warnings.Facts{}, []codecs.Incident{{Cause: codecs.CauseEndingsMissing, Partition: 4}, {Cause: codecs.CauseEndingsMissing, Partition: 1}})
+	all := warnings.OfIncidents(&warnings.Facts{}, []model.Incident{{Cause: model.CauseEndingsMissing, Partition: 4}, {Cause: model.CauseEndingsMissing, Partition: 1}})
 	require.Len(t, all, 1)
-	require.Equal(t, codecs.Warning{Type: "events_lost", Reason: "endings_missing", Detail: all[0].Detail, Finding: all[0].Finding}, all[0])
+	require.Equal(t, model.Warning{Type: "events_lost", Reason: "endings_missing", Detail: all[0].Detail, Finding: all[0].Finding}, all[0])
 	require.Contains(t, all[0].Detail, "the table has lost its endings (partition 1, 4)")
 }
 
@@ -141,16 +141,16 @@ func TestProcessorsWithoutACommonSourceWarnWithinAMinute(t *testing.T) {
 		{"food", "food"}:        0, // or changes a profile
 		{"", "parcel"}:          0, // or adds the first source
 	} {
-		facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: since.Add(30 * time.Second)}
-		ledger.Summarize(&codecs.CountsProgress{
-			DifferSince: since.UnixNano(), Partitions: []codecs.PartitionCounts{{Sources: lists[0]}, {Sources: lists[1]}},
+		facts := &warnings.Facts{Counts: &model.Counts{}, Now: since.Add(30 * time.Second)}
+		ledger.Summarize(&model.CountsProgress{
+			DifferSince: since.UnixNano(), Partitions: []model.PartitionCounts{{Sources: lists[0]}, {Sources: lists[1]}},
 		}, facts.Counts)
 
 		all := warnings.Of(facts)
 
 		require.Len(t, all, want, lists)
 		if want > 0 {
-			require.Equal(t, codecs.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail, Finding: all[0].Finding}, all[0])
+			require.Equal(t, model.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail, Finding: all[0].Finding}, all[0])
 			require.Contains(t, all[0].Detail, "--topic-prefix")
 		}
 	}

@@ -1,12 +1,12 @@
 // Package packed holds the counts of a scope in one string, because most fields of a
-// codecs.StatusCount are small or zero. The format is never stored.
+// model.StatusCount are small or zero. The format is never stored.
 package packed
 
 import (
 	"encoding/binary"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Counts are the counts of one scope. The zero value has none.
@@ -32,7 +32,7 @@ func (n *Names) number(name string) uint64 {
 }
 
 // Pack returns counts in packed form.
-func (n *Names) Pack(counts []codecs.StatusCount) Counts {
+func (n *Names) Pack(counts []model.StatusCount) Counts {
 	if len(counts) == 0 {
 		return ""
 	}
@@ -45,18 +45,18 @@ func (n *Names) Pack(counts []codecs.StatusCount) Counts {
 }
 
 // Unpack returns a new slice with the counts, or nil if there are none.
-func (n *Names) Unpack(p Counts) []codecs.StatusCount {
+func (n *Names) Unpack(p Counts) []model.StatusCount {
 	if p == "" {
 		return nil
 	}
 	length, rest := CutNumber(string(p))
-	counts := make([]codecs.StatusCount, length)
+	counts := make([]model.StatusCount, length)
 	for i := range counts {
 		var status, live, closed uint64
 		status, rest = CutNumber(rest)
 		live, rest = CutNumber(rest)
 		closed, rest = CutNumber(rest)
-		counts[i] = codecs.StatusCount{Status: n.names[status], Live: int64(live), Closed: int64(closed)}
+		counts[i] = model.StatusCount{Status: n.names[status], Live: int64(live), Closed: int64(closed)}
 	}
 	return counts
 }

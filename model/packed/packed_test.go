@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/packed"
 )
 
@@ -16,7 +16,7 @@ func FuzzRoundTrip(f *testing.F) {
 	f.Add("", int64(-1), int64(128))
 	f.Add(strings.Repeat("배달", 100), int64(math.MinInt64), int64(math.MaxInt64))
 	f.Fuzz(func(t *testing.T, status string, live, closed int64) {
-		counts := []codecs.StatusCount{{Status: status, Live: live, Closed: closed}, {Status: "DELIVERED", Closed: live}}
+		counts := []model.StatusCount{{Status: status, Live: live, Closed: closed}, {Status: "DELIVERED", Closed: live}}
 		var names packed.Names
 		first := names.Pack(counts[1:])
 		snapshot := names

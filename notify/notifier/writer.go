@@ -14,10 +14,10 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
+	"deliverystat/model"
 	"deliverystat/notify"
 	"deliverystat/operations/inspect/acl"
 	"deliverystat/processors"
@@ -28,7 +28,7 @@ type Config struct {
 	Client    kafka.ClientConfig
 	Topics    processors.Topics
 	Instance  string
-	Lifecycle *codecs.Lifecycle
+	Lifecycle *model.Lifecycle
 	Delay     time.Duration
 	Interval  time.Duration // between rounds
 

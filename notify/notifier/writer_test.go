@@ -20,6 +20,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/notify"
 	"deliverystat/notify/notifier"
 	"deliverystat/processors"
@@ -119,7 +120,7 @@ func (c *cluster) replica(name string, stuck ...string) *replica {
 	}
 	r.Writer = notifier.New(notifier.Config{
 		Client: kafka.ClientConfig{Brokers: c.brokers, ClientID: name, Hasher: kafka.Murmur2}, Topics: topics, Instance: name,
-		Lifecycle: codecs.BuiltinLifecycle(), Delay: time.Minute, Interval: 20 * time.Millisecond, Owner: r.owner.Load, Observe: r.observe,
+		Lifecycle: model.BuiltinLifecycle(), Delay: time.Minute, Interval: 20 * time.Millisecond, Owner: r.owner.Load, Observe: r.observe,
 		Registerer: r.registry, Logger: slog.New(slog.DiscardHandler),
 	})
 	ctx, cancel := context.WithCancel(c.t.Context())
@@ -143,7 +144,7 @@ func (r *replica) observe() (*notifier.Replica, error) {
 	}
 	observed := &notifier.Replica{InputReadUntil: read, Facts: notify.Facts{
 		Now: now, ReadUntil: read, CompleteUntil: read, Table: rows, RulesVersion: r.rulesVersion.Load(),
-		Limits: &codecs.Limits{Status: map[codecs.Status]time.Duration{0: time.Minute}},
+		Limits: &model.Limits{Status: map[model.Status]time.Duration{0: time.Minute}},
 	}}
 	if alter := r.alter.Load(); alter != nil {
 		(*alter)(observed)
@@ -185,19 +186,19 @@ func (r *replica) metrics(t *testing.T) map[string]int {
 
 type table map[any]any
 
-func (t table) Attention(_ context.Context, _ *codecs.Limits, _ int64, yield func([]byte, codecs.Status, bool, codecs.Punctuality)) bool {
+func (t table) Attention(_ context.Context, _ *model.Limits, _ int64, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
 	for id := range t {
-		yield([]byte(id.(string)), 0, true, codecs.NotJudged)
+		yield([]byte(id.(string)), 0, true, model.NotJudged)
 	}
 	return true
 }
 
-func (t table) Get(id string) (_ codecs.Delivery, _ codecs.Reflected, found, ready bool) {
-	return codecs.Delivery{ID: id, ClosedAt: codecs.None}, codecs.Reflected{}, t[id] != nil, true
+func (t table) Get(id string) (_ model.Delivery, _ model.Reflected, found, ready bool) {
+	return model.Delivery{ID: id, ClosedAt: model.None}, model.Reflected{}, t[id] != nil, true
 }
 
-func (table) Row(string) (*codecs.Row, int32, *codecs.Progress, error) {
-	return &codecs.Row{}, 0, nil, nil
+func (table) Row(string) (*model.Row, int32, *model.Progress, error) {
+	return &model.Row{}, 0, nil, nil
 }
 
 func TestAZombieCannotRepeatANotification(t *testing.T) {

@@ -5,11 +5,13 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -51,7 +53,7 @@ func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verd
 	switch {
 	case v.Result == counting.Ignored && r.Value != nil:
 		a.meter.Ignored("", at)
-	case v.Result == counting.Ignored, v.Reason == "" && in.Decoded.Outcome != codecs.IsEvent: // a replacement is no new traffic
+	case v.Result == counting.Ignored, v.Reason == "" && in.Decoded.Outcome != input.IsEvent: // a replacement is no new traffic
 	case !republished:
 		e := in.ForLedger(v, replayed, m.cfg.Decoder)
 		a.meter.Event("", at, e)
@@ -69,7 +71,7 @@ func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		}
 		return nil
 	}
-	_, outstanding := in.Reject(&a.book, &codecs.Series{
+	_, outstanding := in.Reject(&a.book, &model.Series{
 		Source: string(source), Reason: v.Reason, Day: ledger.Day(at),
 		Partition: kafka.Hasher(m.cfg.Settings.KeyPartitioner).Partition(r.Key, m.cfg.Assignment.Partitions),
 		First:     r.Offset, At: max(at, ledger.Millis(m.cfg.Stream.Clock)),
@@ -99,10 +101,10 @@ func (m *Monitor) isScheduled(source string) bool {
 
 // readReport applies the report that a record carries, if any.
 func (m *Monitor) readReport(r *kafka.Record) {
-	var report *codecs.Report
+	var report *model.Report
 	for _, h := range r.Headers {
 		if string(h.Key) == records.HeaderSourceReport {
-			report, _ = codecs.ReadReport(h.Value) // an invalid one is from another producer, and no record may stop the stream
+			report, _ = stored.ReadReport(h.Value) // an invalid one is from another producer, and no record may stop the stream
 		}
 	}
 	if report == nil {
@@ -120,7 +122,7 @@ func (m *Monitor) readReport(r *kafka.Record) {
 		s := &report.Series[i]
 		// A producer's timestamps may be far behind, and must not make its events expire at once.
 		s.At = max(s.At, ledger.Millis(m.cfg.Stream.Clock))
-		if s.Count > 0 && validSource(s.Source) && validReasons(codecs.ReasonCount{Reason: s.Reason}) || a.book.Has(s.ID) {
+		if s.Count > 0 && validSource(s.Source) && validReasons(model.ReasonCount{Reason: s.Reason}) || a.book.Has(s.ID) {
 			a.book.Merge(s)
 		}
 	}
@@ -161,6 +163,6 @@ func validSource[T string | []byte](topic T) bool {
 	return len(topic) > 0 && len(topic) <= 249
 }
 
-func validReasons(counts ...codecs.ReasonCount) bool {
-	return !slices.ContainsFunc(counts, func(c codecs.ReasonCount) bool { return !slices.Contains(codecs.Reasons(), c.Reason) })
+func validReasons(counts ...model.ReasonCount) bool {
+	return !slices.ContainsFunc(counts, func(c model.ReasonCount) bool { return !slices.Contains(model.Reasons(), c.Reason) })
 }

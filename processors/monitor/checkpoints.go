@@ -5,9 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -24,7 +25,7 @@ const (
 )
 
 // checkpointOf returns the checkpoint that a record of the input carries, or nil.
-func checkpointOf(r *kafka.Record) *codecs.Checkpoint {
+func checkpointOf(r *kafka.Record) *model.Checkpoint {
 	if len(r.Headers) == 0 {
 		return nil
 	}
@@ -32,7 +33,7 @@ func checkpointOf(r *kafka.Record) *codecs.Checkpoint {
 	if string(h.Key) != records.HeaderSourceCheckpoint || len(h.Value) > maxCheckpointBytes {
 		return nil
 	}
-	c, err := codecs.ReadCheckpoint(h.Value)
+	c, err := stored.ReadCheckpoint(h.Value)
 	if err != nil || c.Source == "" {
 		return nil // from another producer, and no record may stop the stream
 	}
@@ -40,7 +41,7 @@ func checkpointOf(r *kafka.Record) *codecs.Checkpoint {
 }
 
 // Checkpoints are the greatest checkpoints of each source in a partition of the input.
-type Checkpoints []codecs.SourceOffsets
+type Checkpoints []model.SourceOffsets
 
 // Read applies the checkpoint of the next record of the partition, if it has one.
 func (all *Checkpoints) Read(r *kafka.Record) {
@@ -49,10 +50,10 @@ func (all *Checkpoints) Read(r *kafka.Record) {
 	}
 }
 
-func (all *Checkpoints) add(c *codecs.Checkpoint) {
-	i := slices.IndexFunc(*all, func(s codecs.SourceOffsets) bool { return s.Source == c.Source })
+func (all *Checkpoints) add(c *model.Checkpoint) {
+	i := slices.IndexFunc(*all, func(s model.SourceOffsets) bool { return s.Source == c.Source })
 	if i < 0 {
-		*all = append((*all)[max(0, len(*all)+1-maxCheckpointSources):], codecs.SourceOffsets{Source: c.Source})
+		*all = append((*all)[max(0, len(*all)+1-maxCheckpointSources):], model.SourceOffsets{Source: c.Source})
 		i = len(*all) - 1
 	}
 	s := &(*all)[i]
@@ -63,12 +64,12 @@ func (all *Checkpoints) add(c *codecs.Checkpoint) {
 	if at, found := findPartition(s, c.Partition); found {
 		s.Partitions[at].Next = max(s.Partitions[at].Next, c.Next)
 	} else if all.offsets() < maxCheckpointOffsets {
-		s.Partitions = slices.Insert(s.Partitions, at, codecs.PartitionOffset{Partition: c.Partition, Next: c.Next})
+		s.Partitions = slices.Insert(s.Partitions, at, model.PartitionOffset{Partition: c.Partition, Next: c.Next})
 	}
 }
 
-func findPartition(s *codecs.SourceOffsets, partition int32) (at int, found bool) {
-	return slices.BinarySearchFunc(s.Partitions, partition, func(o codecs.PartitionOffset, p int32) int { return cmp.Compare(o.Partition, p) })
+func findPartition(s *model.SourceOffsets, partition int32) (at int, found bool) {
+	return slices.BinarySearchFunc(s.Partitions, partition, func(o model.PartitionOffset, p int32) int { return cmp.Compare(o.Partition, p) })
 }
 
 func (all Checkpoints) offsets() (n int) {
@@ -79,7 +80,7 @@ func (all Checkpoints) offsets() (n int) {
 }
 
 // clone returns a copy for an epoch.
-func (all Checkpoints) clone() []codecs.SourceOffsets {
+func (all Checkpoints) clone() []model.SourceOffsets {
 	copied := slices.Clone(all)
 	for i := range copied {
 		copied[i].Partitions = slices.Clone(copied[i].Partitions)
@@ -88,10 +89,10 @@ func (all Checkpoints) clone() []codecs.SourceOffsets {
 }
 
 // consumed returns the sources for a tally. Only those that are not configured need their offsets.
-func (all Checkpoints) consumed(configured []string) (sources []codecs.SourceOffsets) {
+func (all Checkpoints) consumed(configured []string) (sources []model.SourceOffsets) {
 	for _, s := range all {
 		if slices.Contains(configured, s.Source) {
-			s = codecs.SourceOffsets{Source: s.Source, EventTime: s.EventTime}
+			s = model.SourceOffsets{Source: s.Source, EventTime: s.EventTime}
 		}
 		s.Partitions = slices.Clone(s.Partitions)
 		sources = append(sources, s)
@@ -122,16 +123,16 @@ func (all Checkpoints) LastRead(in *exactlyonce.Input, partition int32) (next in
 }
 
 // missingLink returns the incident of events that should have preceded a checkpoint, if there are any.
-func (all Checkpoints) missingLink(c *codecs.Checkpoint, now func() time.Time) (codecs.Incident, bool) {
+func (all Checkpoints) missingLink(c *model.Checkpoint, now func() time.Time) (model.Incident, bool) {
 	for i := range all {
 		s := &all[i]
 		if at, found := findPartition(s, c.Partition); found && s.Source == c.Source && s.TopicID == c.TopicID && s.Partitions[at].Next < c.Previous {
 			from := s.Partitions[at].Next
-			return codecs.Incident{
-				Cause: codecs.CauseTransactionLost, Source: c.Source, Partition: c.Partition,
+			return model.Incident{
+				Cause: model.CauseTransactionLost, Source: c.Source, Partition: c.Partition,
 				From: from, To: c.Previous, Count: c.Previous - from, At: now().UnixNano(),
 			}, true
 		}
 	}
-	return codecs.Incident{}, false
+	return model.Incident{}, false
 }

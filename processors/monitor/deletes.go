@@ -5,10 +5,10 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -25,14 +25,14 @@ const (
 // Table gives a monitor access to the deliveries of its partition.
 type Table interface {
 	IsLive(id string) bool
-	Row(id string) (*codecs.Row, error) // nil if the table lacks it
+	Row(id string) (*model.Row, error) // nil if the table lacks it
 }
 
 // deletes are the doubted deletes of a partition, oldest first. Each names its delivery. Its Count is 0 once it is in an incident.
-type deletes []codecs.Incident
+type deletes []model.Incident
 
 // add keeps the oldest deletes, which a burst of moved rows must not displace, and the newest, which are abandoned last.
-func (all *deletes) add(in codecs.Incident) {
+func (all *deletes) add(in model.Incident) {
 	all.drop(in.Delivery)
 	if len(*all) >= maxDeletes {
 		*all = slices.Delete(*all, maxDeletes/2, maxDeletes/2+1)
@@ -41,7 +41,7 @@ func (all *deletes) add(in codecs.Incident) {
 }
 
 func (all *deletes) drop(id string) {
-	*all = slices.DeleteFunc(*all, func(in codecs.Incident) bool { return in.Delivery == id })
+	*all = slices.DeleteFunc(*all, func(in model.Incident) bool { return in.Delivery == id })
 }
 
 // ObserveDeletes follows the doubted deletes after a record was processed.
@@ -50,7 +50,7 @@ func (m *Monitor) ObserveDeletes(r *kafka.Record, in *records.Decoded, v *counti
 		m.deletes.drop(e.DeliveryID)
 	}
 	for _, doubt := range in.Trace.Doubts {
-		if err := m.addDoubt(doubt, codecs.Incident{Partition: r.Partition, From: r.Offset}); err != nil {
+		if err := m.addDoubt(doubt, model.Incident{Partition: r.Partition, From: r.Offset}); err != nil {
 			return err
 		}
 	}
@@ -65,12 +65,12 @@ func (m *Monitor) ObserveDeletes(r *kafka.Record, in *records.Decoded, v *counti
 }
 
 // addDoubt follows a delete if it has ended a live delivery, or has left one live. in has the place of its record.
-func (m *Monitor) addDoubt(doubt changeevent.Doubt, in codecs.Incident) error {
+func (m *Monitor) addDoubt(doubt changeevent.Doubt, in model.Incident) error {
 	row, err := m.cfg.Table.Row(doubt.DeliveryID)
 	if row == nil || err != nil {
 		return err
 	}
-	in.Cause, in.To, in.Count = codecs.Cause(doubt.Cause), in.From+1, 1
+	in.Cause, in.To, in.Count = model.Cause(doubt.Cause), in.From+1, 1
 	latest := &row.Winner
 	moved := doubt.At != 0 && latest.OccurredAt > doubt.At || doubt.Position != 0 && latest.Sequence > doubt.Position
 	affected := m.cfg.Table.IsLive(doubt.DeliveryID)
@@ -89,12 +89,12 @@ func (m *Monitor) addDoubt(doubt changeevent.Doubt, in codecs.Incident) error {
 func (m *Monitor) JudgeDeletes(now time.Time) (changed bool) {
 	kept := m.deletes[:0]
 	for _, in := range m.deletes {
-		ignored := in.Cause == codecs.CauseDeleteIgnored
-		if ignored && m.cfg.IgnoresDeletes[in.Source] || in.Cause != codecs.CauseDeleteUndecided && !m.cfg.Table.IsLive(in.Delivery) {
+		ignored := in.Cause == model.CauseDeleteIgnored
+		if ignored && m.cfg.IgnoresDeletes[in.Source] || in.Cause != model.CauseDeleteUndecided && !m.cfg.Table.IsLive(in.Delivery) {
 			continue
 		}
 		if in.Count > 0 && now.Sub(time.Unix(0, in.At)) >= deleteGrace {
-			m.incidents.add(codecs.Incident{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, Count: 1, At: in.At})
+			m.incidents.add(model.Incident{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, Count: 1, At: in.At})
 			in.Count, changed = 0, true
 		}
 		if ignored || in.Count > 0 {
@@ -103,8 +103,8 @@ func (m *Monitor) JudgeDeletes(now time.Time) (changed bool) {
 	}
 	m.deletes = kept
 	before := len(m.incidents)
-	m.incidents = slices.DeleteFunc(m.incidents, func(in codecs.Incident) bool {
-		return in.Cause == codecs.CauseDeleteIgnored && !slices.ContainsFunc(kept, func(d codecs.Incident) bool { return d.Source == in.Source && d.Count == 0 })
+	m.incidents = slices.DeleteFunc(m.incidents, func(in model.Incident) bool {
+		return in.Cause == model.CauseDeleteIgnored && !slices.ContainsFunc(kept, func(d model.Incident) bool { return d.Source == in.Source && d.Count == 0 })
 	})
 	return changed || len(m.incidents) != before
 }

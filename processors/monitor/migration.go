@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // A checkpoint row from before the migration can have estimates of recent rejections in place of a ledger. An event
@@ -15,17 +15,17 @@ const recentPeriod = 5 * time.Minute
 
 // Refusals returns the topics of which more than half of the recent events, and at least three, were
 // rejected for one reason, according to the estimates: the input first, and then the sources by name.
-func Refusals(recent []codecs.Recent) (rejections []codecs.Refusal) {
+func Refusals(recent []model.Recent) (rejections []model.Refusal) {
 	newest := int64(0)
 	for i := range recent {
 		newest = max(newest, recent[i].Period)
 	}
-	events, rejected := map[string]int64{}, map[codecs.Refusal]int64{}
+	events, rejected := map[string]int64{}, map[model.Refusal]int64{}
 	for _, r := range recent {
 		if r.Period > newest-3 { // else the partition has been idle while others were not
 			events[r.Source] += r.Events
 			for _, c := range r.Refused {
-				rejected[codecs.Refusal{Source: r.Source, Reason: c.Reason}] += c.Events
+				rejected[model.Refusal{Source: r.Source, Reason: c.Reason}] += c.Events
 			}
 		}
 	}
@@ -35,22 +35,22 @@ func Refusals(recent []codecs.Recent) (rejections []codecs.Refusal) {
 			rejections = append(rejections, r)
 		}
 	}
-	slices.SortFunc(rejections, func(a, b codecs.Refusal) int { return cmp.Compare(a.Source, b.Source) })
+	slices.SortFunc(rejections, func(a, b model.Refusal) int { return cmp.Compare(a.Source, b.Source) })
 	return rejections
 }
 
 // adoptEstimates keeps the warnings that follow from the estimates. Their dead letters
 // have no tickets, so they are incidents and not in the balance.
-func (m *Monitor) adoptEstimates(checkpointRow *codecs.Progress) {
+func (m *Monitor) adoptEstimates(checkpointRow *model.Progress) {
 	rejections, partition := Refusals(checkpointRow.Recent), m.cfg.Assignment.Partition
 	for _, r := range checkpointRow.Recent {
 		at := r.Period * int64(recentPeriod)
 		for _, c := range r.Refused {
-			if cause := codecs.Cause(c.Reason); misplacement(c.Reason) && r.Source == "" && m.incidents.find(cause, "", partition) == nil {
-				m.incidents.add(codecs.Incident{Cause: cause, Partition: partition, To: checkpointRow.Position, Count: c.Events, At: at})
+			if cause := model.Cause(c.Reason); misplacement(c.Reason) && r.Source == "" && m.incidents.find(cause, "", partition) == nil {
+				m.incidents.add(model.Incident{Cause: cause, Partition: partition, To: checkpointRow.Position, Count: c.Events, At: at})
 			}
-			if slices.ContainsFunc(rejections, func(f codecs.Refusal) bool { return f.Source == r.Source && f.Reason == c.Reason }) {
-				m.incidents.add(codecs.Incident{Cause: codecs.CauseBeforeUpgrade, Source: r.Source, Partition: partition, To: c.Events, Count: c.Events, At: at})
+			if slices.ContainsFunc(rejections, func(f model.Refusal) bool { return f.Source == r.Source && f.Reason == c.Reason }) {
+				m.incidents.add(model.Incident{Cause: model.CauseBeforeUpgrade, Source: r.Source, Partition: partition, To: c.Events, Count: c.Events, At: at})
 			}
 		}
 	}

@@ -8,13 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -28,7 +29,7 @@ type Config struct {
 	Unknown        *Unknown             // of the running partition
 	Table          Table                // likewise
 	IgnoresDeletes map[string]bool      // by source, and "" for the input
-	Decoder        *codecs.Decoder      // of the input
+	Decoder        *input.Decoder       // of the input
 	Assignment     *exactlyonce.Assignment
 	Sources        []string // as configured in this process
 	SourcesHash    uint64
@@ -46,21 +47,21 @@ type Monitor struct {
 	deletes     deletes
 	accounts    accounts
 	sources     Checkpoints
-	scheduled   string // as in codecs.Progress
+	scheduled   string // as in model.Progress
 	startOffset int64  // of this assignment
 	futureFrom  int64  // no earlier stream time is in the future; saves reading the wall clock for each event
 }
 
 // Recover restores the monitor from a checkpoint row, which may be nil, and adds the incidents that the
 // start of the assignment reveals. resumed means that the input is still the log that the row refers to.
-func (m *Monitor) Recover(cfg Config, row *codecs.Progress, resumed bool, missingRows int64) {
+func (m *Monitor) Recover(cfg Config, row *model.Progress, resumed bool, missingRows int64) {
 	*m = Monitor{cfg: cfg}
 	now, partition, in := m.cfg.Now(), m.cfg.Assignment.Partition, m.cfg.Assignment.Inputs[0]
 	m.startOffset, m.futureFrom = in.Start, m.future(now)
 	m.accounts.log = fmt.Sprint(in.TopicID, "/", partition)
 	if row == nil {
 		if in.Committed >= 0 && in.LogStart > 0 {
-			m.incidents.add(codecs.Incident{Cause: codecs.CauseTableRebuilt, Partition: partition, To: in.LogStart, At: now.UnixNano()})
+			m.incidents.add(model.Incident{Cause: model.CauseTableRebuilt, Partition: partition, To: in.LogStart, At: now.UnixNano()})
 		}
 		m.incidents.addLoss(m.cfg.Assignment)
 		return
@@ -69,7 +70,7 @@ func (m *Monitor) Recover(cfg Config, row *codecs.Progress, resumed bool, missin
 	m.deletes = row.Deletes
 	m.incidents.addLoss(m.cfg.Assignment)
 	if missingRows > 0 {
-		m.incidents.add(codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: missingRows, At: now.UnixNano()})
+		m.incidents.add(model.Incident{Cause: model.CauseRowsMissing, Partition: partition, Count: missingRows, At: now.UnixNano()})
 	}
 	if resumed {
 		m.incidents.add(Missed(m.cfg.Assignment, "", cfg.Processed, now)...)
@@ -78,14 +79,14 @@ func (m *Monitor) Recover(cfg Config, row *codecs.Progress, resumed bool, missin
 	}
 
 	// Releases that recorded no incidents have left these traces of them.
-	if row.Clock > m.futureFrom && m.incidents.find(codecs.CauseFutureEvent, "", partition) == nil {
-		m.incidents.add(codecs.Incident{Cause: codecs.CauseFutureEvent, Partition: partition, At: row.Clock})
+	if row.Clock > m.futureFrom && m.incidents.find(model.CauseFutureEvent, "", partition) == nil {
+		m.incidents.add(model.Incident{Cause: model.CauseFutureEvent, Partition: partition, At: row.Clock})
 	}
 	m.adoptEstimates(row)
 }
 
 // Add records an incident that the partition has found itself.
-func (m *Monitor) Add(in codecs.Incident) { m.incidents.add(in) }
+func (m *Monitor) Add(in model.Incident) { m.incidents.add(in) }
 
 // future returns the stream time beyond which no correct clock can be. A long --max-future admits the events of a
 // wrong one, but they still expire other deliveries early.
@@ -96,7 +97,7 @@ func (m *Monitor) future(now time.Time) int64 {
 // Observe inspects a record that was just processed; streamTime and processed, the first offset
 // that was never processed, are from before it. It returns the ticket for the dead letter, if that needs one.
 func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verdict, change feed.Change, streamTime, processed int64) *ledger.Ticket {
-	first := r.Offset >= processed || m.incidents.covers(codecs.CauseOffsetReset, r) // not processed before
+	first := r.Offset >= processed || m.incidents.covers(model.CauseOffsetReset, r) // not processed before
 	c := checkpointOf(r)
 	if c != nil {
 		m.readSourceCheckpoint(c, first)
@@ -110,17 +111,17 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 	if found, ok := in.Incident(r, "", m.cfg.Now); ok && first {
 		m.incidents.add(found)
 	}
-	if cause := codecs.Cause(v.Reason); misplacement(v.Reason) && !records.IsReread(r) && (r.Offset >= processed || !m.incidents.covers(cause, r)) {
+	if cause := model.Cause(v.Reason); misplacement(v.Reason) && !records.IsReread(r) && (r.Offset >= processed || !m.incidents.covers(cause, r)) {
 		at := in.Record.Timestamp
-		if at == codecs.None {
+		if at == model.None {
 			at = m.cfg.Now().UnixNano()
 		}
-		m.incidents.add(codecs.Incident{Cause: cause, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at})
+		m.incidents.add(model.Incident{Cause: cause, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at})
 	}
 	if m.cfg.Stream.Clock > max(streamTime, m.futureFrom) {
 		if m.futureFrom = m.future(m.cfg.Now()); m.cfg.Stream.Clock > m.futureFrom {
-			m.incidents.add(codecs.Incident{
-				Cause: codecs.CauseFutureEvent, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1,
+			m.incidents.add(model.Incident{
+				Cause: model.CauseFutureEvent, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1,
 				At: m.cfg.Stream.Clock, Delivery: strings.Clone(in.Decoded.Event.DeliveryID),
 			})
 		}
@@ -130,15 +131,15 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 
 // misplacement reports whether a record that was rejected for this reason is a valid event that
 // only has the wrong key or partition.
-func misplacement(reason codecs.Reason) bool {
-	return reason == codecs.WrongPartition || reason == codecs.KeyMismatch
+func misplacement(reason model.Reason) bool {
+	return reason == model.WrongPartition || reason == model.KeyMismatch
 }
 
 // readSourceCheckpoint applies a source checkpoint. first is false if it was read before.
-func (m *Monitor) readSourceCheckpoint(c *codecs.Checkpoint, first bool) {
+func (m *Monitor) readSourceCheckpoint(c *model.Checkpoint, first bool) {
 	// Records that the input itself has skipped or lost leave the same gap, and are reported already.
-	gap := func(in codecs.Incident) bool {
-		return in.Source == "" && (in.Cause == codecs.CauseOffsetReset || in.Cause == codecs.CauseRetention || in.Cause == codecs.CauseTopicReplaced)
+	gap := func(in model.Incident) bool {
+		return in.Source == "" && (in.Cause == model.CauseOffsetReset || in.Cause == model.CauseRetention || in.Cause == model.CauseTopicReplaced)
 	}
 	if first {
 		if in, missing := m.sources.missingLink(c, m.cfg.Now); missing && !slices.ContainsFunc(m.incidents, gap) {
@@ -155,24 +156,24 @@ func (m *Monitor) readSourceCheckpoint(c *codecs.Checkpoint, first bool) {
 func (m *Monitor) Expire(next int64, now time.Time) {
 	m.incidents.reread(m.cfg.Assignment.Partition, m.startOffset, next)
 	clock := min(m.cfg.Stream.Clock, now.UnixNano()) // a stream time in the future does not end a warning early
-	m.incidents.expire(func(in *codecs.Incident) int64 {
+	m.incidents.expire(func(in *model.Incident) int64 {
 		// The input also has the events of all sources.
 		return m.expiredBefore(clock, m.isScheduled(in.Source) || in.Source == "" && m.scheduled != "")
 	}, m.cfg.Settings.RememberEndings)
-	m.accounts.book.Expire(func(s *codecs.Series) int64 {
+	m.accounts.book.Expire(func(s *model.Series) int64 {
 		// A settlement for another partition must outlive what it settles.
 		return max(ledger.Millis(m.expiredBefore(clock, m.isScheduled(s.Source) || s.Count == 0)), ledger.Millis(clock)-feed.MaxIncidentAge)
 	})
 }
 
-// expiredBefore returns the time before which a missed event can no longer affect a count, or codecs.None. If it may have
+// expiredBefore returns the time before which a missed event can no longer affect a count, or model.None. If it may have
 // scheduled its delivery, that stays live until it starts.
 func (m *Monitor) expiredBefore(clock int64, scheduled bool) int64 {
 	retention := m.cfg.Settings.Retention()
 	if retention == 0 {
-		return codecs.None
+		return model.None
 	} else if scheduled {
-		clock = counting.AddDuration(clock, -codecs.MaxStartAhead)
+		clock = counting.AddDuration(clock, -model.MaxStartAhead)
 	}
 	return counting.AddDuration(clock, -retention)
 }
@@ -185,7 +186,7 @@ func (m *Monitor) NeedsRepeating() bool {
 }
 
 // AddToTally copies the monitor's state to a tally.
-func (m *Monitor) AddToTally(t *codecs.Tally) {
+func (m *Monitor) AddToTally(t *model.Tally) {
 	t.Incidents, t.Rejected, t.Activity = m.incidents.clone(), m.accounts.book.Balances(), m.accounts.meter.Take()
 	t.Sources, t.Consumed = strings.Join(m.cfg.Sources, ","), m.sources.consumed(m.cfg.Sources)
 	t.SourcesHash, t.OtherHash = m.cfg.SourcesHash, m.accounts.otherHash
@@ -193,7 +194,7 @@ func (m *Monitor) AddToTally(t *codecs.Tally) {
 }
 
 // AddToCheckpointRow copies the monitor's state to a checkpoint row.
-func (m *Monitor) AddToCheckpointRow(row *codecs.Progress) {
+func (m *Monitor) AddToCheckpointRow(row *model.Progress) {
 	row.Incidents, row.Rejected, row.Sources = m.incidents.clone(), m.accounts.book.Clone(), m.sources.clone()
 	row.Scheduled, row.Deletes = m.scheduled, incidents(m.deletes).clone()
 }

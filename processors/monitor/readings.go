@@ -1,17 +1,17 @@
 package monitor
 
 import (
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // ProfileChanged records that the input before an offset has events that a topic's profile would now read differently.
 // source is "" for the input itself, and for the settings of the table.
 func (m *Monitor) ProfileChanged(source string, before, at int64) {
-	in := codecs.Incident{Cause: warnings.CauseProfileChanged, Source: source, Partition: m.cfg.Assignment.Partition, To: max(1, before), At: at}
+	in := model.Incident{Cause: warnings.CauseProfileChanged, Source: source, Partition: m.cfg.Assignment.Partition, To: max(1, before), At: at}
 	if known := m.incidents.find(in.Cause, source, in.Partition); known != nil {
 		in.To = max(in.To, known.To+1) // even in an idle partition, a reread that began earlier must not repair this
 	}
@@ -40,7 +40,7 @@ func (m *Monitor) readDoubt(r *kafka.Record) {
 		at, valid := replacement.ParseDoubt(h.Value)
 		if valid {
 			at = min(at, m.cfg.Now().UnixNano()) // no comparison could end an incident from the future
-			m.incidents.add(codecs.Incident{Cause: warnings.CauseInDoubt, Partition: m.cfg.Assignment.Partition, At: at})
+			m.incidents.add(model.Incident{Cause: warnings.CauseInDoubt, Partition: m.cfg.Assignment.Partition, At: at})
 		}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/health/ledger"
+	"deliverystat/model"
 )
 
 const (
@@ -23,32 +23,32 @@ const (
 // rebuilt from the rows by a recovery. The zero value is ready to use.
 type Unknown struct {
 	deliveries map[string]unknownDelivery
-	names      map[string]*codecs.UnknownStatus
+	names      map[string]*model.UnknownStatus
 	cutoff     int64 // those that have been UNKNOWN since before this time are counted as lasting
 }
 
 type unknownDelivery struct {
-	name  *codecs.UnknownStatus
+	name  *model.UnknownStatus
 	since int64
 }
 
 // Set records the state and the row of a delivery that Unknown does not have. The row is needed only if it is live.
-func (u *Unknown) Set(id string, st counting.RowState, row *codecs.Row, l *codecs.Lifecycle) {
-	if st.Status != codecs.Unknown || st.Closed || st.Removed {
+func (u *Unknown) Set(id string, st counting.RowState, row *model.Row, l *model.Lifecycle) {
+	if st.Status != model.Unknown || st.Closed || st.Removed {
 		return
 	}
-	text := cmp.Or(row.RawStatus, codecs.UnknownName)
+	text := cmp.Or(row.RawStatus, model.UnknownName)
 	d := unknownDelivery{u.names[text], row.StatusSince()}
 	if d.name == nil {
 		if len(u.names) >= maxUnknownNames {
 			return
 		} else if u.names == nil {
-			u.names, u.deliveries = map[string]*codecs.UnknownStatus{}, map[string]unknownDelivery{}
+			u.names, u.deliveries = map[string]*model.UnknownStatus{}, map[string]unknownDelivery{}
 		}
-		d.name = &codecs.UnknownStatus{Name: strings.Clone(text)} // text shares the memory of a record
+		d.name = &model.UnknownStatus{Name: strings.Clone(text)} // text shares the memory of a record
 		u.names[d.name.Name] = d.name
 	}
-	if _, listed := l.Parse(text); listed || text == codecs.UnknownName { // the producer says so itself, and no profile changes that
+	if _, listed := l.Parse(text); listed || text == model.UnknownName { // the producer says so itself, and no profile changes that
 		d.since = math.MaxInt64
 	}
 	u.deliveries[id] = d
@@ -56,8 +56,8 @@ func (u *Unknown) Set(id string, st counting.RowState, row *codecs.Row, l *codec
 }
 
 // Remove forgets a delivery that has had a status.
-func (u *Unknown) Remove(id string, status codecs.Status) {
-	if status != codecs.Unknown {
+func (u *Unknown) Remove(id string, status model.Status) {
+	if status != model.Unknown {
 		return
 	}
 	if d, ok := u.deliveries[id]; ok {
@@ -79,7 +79,7 @@ func (u *Unknown) Any() bool { return len(u.names) > 0 }
 
 // Names returns the most frequent names for a tally. The checkpoint row of the counts has those of all partitions, so
 // it returns fewer if there are many.
-func (u *Unknown) Names(now time.Time, partitions int32) (all []codecs.UnknownStatus) {
+func (u *Unknown) Names(now time.Time, partitions int32) (all []model.UnknownStatus) {
 	// A pass over all deliveries is too slow for each epoch.
 	if cutoff := now.Add(-lastingAfter).UnixNano(); cutoff-u.cutoff >= int64(30*time.Second) {
 		for _, d := range u.deliveries {

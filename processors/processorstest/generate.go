@@ -9,8 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 	"deliverystat/processors/simulator"
 )
 
@@ -47,8 +48,8 @@ func Rules() *rapid.Generator[referencemodel.Rules] {
 			AbandonAfter: rapid.OneOf(rapid.Just(time.Duration(0)), seconds(1, 40)).Draw(t, "abandon after"),
 			MaxFuture:    seconds(0, 5).Draw(t, "max future"),
 			TerminalSkew: rapid.OneOf(rapid.Just(time.Duration(0)), seconds(1, 3)).Draw(t, "terminal skew"),
-			Dimensions: rapid.SampledFrom([][]codecs.Attribute{
-				nil, {codecs.Region}, {codecs.Region, codecs.Service},
+			Dimensions: rapid.SampledFrom([][]model.Attribute{
+				nil, {model.Region}, {model.Region, model.Service},
 			}).Draw(t, "dimensions"),
 			RememberEndings: rapid.OneOf(rapid.Just(24*time.Hour), seconds(0, 150)).Draw(t, "remember endings"),
 		}
@@ -56,12 +57,12 @@ func Rules() *rapid.Generator[referencemodel.Rules] {
 }
 
 // Lifecycles returns the built-in lifecycle with no, one and two final statuses, and with protections of some seconds.
-func Lifecycles() []*codecs.Lifecycle {
-	all := []*codecs.Lifecycle{codecs.BuiltinLifecycle()}
+func Lifecycles() []*model.Lifecycle {
+	all := []*model.Lifecycle{model.BuiltinLifecycle()}
 	for _, settings := range []string{
 		"final: [DELIVERED]", "final: [DELIVERED, CANCELLED]", "protect: {DELIVERED: 3s}", "protect: {DELIVERED: 8s}\nfinal: [CANCELLED]",
 	} {
-		p, err := codecs.ParseProfile([]byte("name: p\n" + settings))
+		p, err := input.ParseProfile([]byte("name: p\n" + settings))
 		if err != nil {
 			panic(err)
 		}
@@ -151,11 +152,11 @@ func (tr *traits) record(before []Record, now time.Time) Record {
 	case tr.kind == garbage:
 		return Record{Key: key, Value: []byte(`{"delivery_id":`), Timestamp: now}
 	}
-	return Record{Key: key, Value: simulator.Encode(tr.toEvent(key, now), codecs.BuiltinLifecycle()), Timestamp: now}
+	return Record{Key: key, Value: simulator.Encode(tr.toEvent(key, now), model.BuiltinLifecycle()), Timestamp: now}
 }
 
-func (tr *traits) toEvent(id string, now time.Time) *codecs.Event {
-	e := &codecs.Event{
+func (tr *traits) toEvent(id string, now time.Time) *model.Event {
+	e := &model.Event{
 		DeliveryID: id,
 		EventID:    tr.event,
 		RawStatus:  tr.status, // as sent; the decoder resolves it
@@ -163,7 +164,7 @@ func (tr *traits) toEvent(id string, now time.Time) *codecs.Event {
 		Sequence:   tr.sequence,
 		Sequenced:  tr.sequence >= 0,
 	}
-	e.Attributes[codecs.Region], e.Attributes[codecs.Service] = tr.region, tr.service
+	e.Attributes[model.Region], e.Attributes[model.Service] = tr.region, tr.service
 	return e
 }
 

@@ -4,31 +4,32 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 )
 
 // LogRecord is one record of the input as the broker has it.
 type LogRecord struct {
 	Record
 	Offset  int64
-	Headers func() []codecs.Header // may be nil
+	Headers func() []input.Header // may be nil
 }
 
 // Entry converts r for the reference model. misplaced means that its key belongs to another
 // partition.
-func Entry(d *codecs.Decoder, r *LogRecord, misplaced bool) referencemodel.Entry {
+func Entry(d *input.Decoder, r *LogRecord, misplaced bool) referencemodel.Entry {
 	timestamp := r.Timestamp.UnixNano()
-	var decoded codecs.Decoded
-	d.Decode(&codecs.Record{Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: timestamp}, &decoded)
+	var decoded input.Decoded
+	d.Decode(&input.Record{Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: timestamp}, &decoded)
 	entry := referencemodel.Entry{Timestamp: timestamp, Reason: decoded.Reason}
 	switch {
-	case decoded.Outcome != codecs.IsEvent:
+	case decoded.Outcome != input.IsEvent:
 	case misplaced:
-		entry.Reason = codecs.WrongPartition
+		entry.Reason = model.WrongPartition
 	default:
 		entry.Event = &decoded.Event
-		entry.AcceptLate = r.Headers != nil && slices.ContainsFunc(r.Headers(), func(h codecs.Header) bool {
+		entry.AcceptLate = r.Headers != nil && slices.ContainsFunc(r.Headers(), func(h input.Header) bool {
 			return h.Key == "deliverystat.accept_late" && string(h.Value) == "true"
 		})
 	}
@@ -36,7 +37,7 @@ func Entry(d *codecs.Decoder, r *LogRecord, misplaced bool) referencemodel.Entry
 }
 
 // Entries converts records for the model of a single partition.
-func Entries(d *codecs.Decoder, records []Record) []referencemodel.Entry {
+func Entries(d *input.Decoder, records []Record) []referencemodel.Entry {
 	entries := make([]referencemodel.Entry, len(records))
 	for i, r := range records {
 		entries[i] = Entry(d, &LogRecord{Record: r}, false)
@@ -45,7 +46,7 @@ func Entries(d *codecs.Decoder, records []Record) []referencemodel.Entry {
 }
 
 // Truth returns the expected results of a recorded input, which is given by partition.
-func Truth(rules referencemodel.Rules, d *codecs.Decoder, log [][]LogRecord) *referencemodel.History {
+func Truth(rules referencemodel.Rules, d *input.Decoder, log [][]LogRecord) *referencemodel.History {
 	w := referencemodel.NewHistory(rules, len(log))
 	for p, records := range log {
 		for _, r := range records {

@@ -19,7 +19,7 @@ const (
 	HeaderOffset    = "__connect.errors.offset"
 	HeaderMessage   = "__connect.errors.exception.message" // one sentence
 
-	HeaderReason    = "deliverystat.reason"    // a codecs.Reason
+	HeaderReason    = "deliverystat.reason"    // a model.Reason
 	HeaderTimestamp = "deliverystat.timestamp" // of the record, Unix milliseconds
 
 	// HeaderValueLength and HeaderValueHash, a SHA-256 in hex, are those of a value that

@@ -3,19 +3,20 @@ package records
 import (
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // Decoded is the record that a partition is processing. Its memory is reused for the next one.
 type Decoded struct {
-	Record   codecs.Record
-	Decoded  codecs.Decoded
+	Record   input.Record
+	Decoded  input.Decoded
 	headers  []*kafka.Header
-	Zoneless bool // see codecs.Record
+	Zoneless bool // see input.Record
 	Trace    changeevent.Trace
 
 	next int64 // the offset after the previous record; 0 if there was none
@@ -24,10 +25,10 @@ type Decoded struct {
 // Init prepares in for the records of a topic. in must not be copied afterwards.
 func (in *Decoded) Init(topic string) {
 	in.Record.Topic, in.Record.Zoneless, in.Record.Trace = topic, &in.Zoneless, &in.Trace
-	in.Record.Headers = func() []codecs.Header { // most records are decoded without their headers
-		headers := make([]codecs.Header, len(in.headers))
+	in.Record.Headers = func() []input.Header { // most records are decoded without their headers
+		headers := make([]input.Header, len(in.headers))
 		for i, h := range in.headers {
-			headers[i] = codecs.Header{Key: string(h.Key), Value: h.Value}
+			headers[i] = input.Header{Key: string(h.Key), Value: h.Value}
 		}
 		return headers
 	}
@@ -40,25 +41,25 @@ func (in *Decoded) Reset(r *kafka.Record) {
 }
 
 // ForLedger returns what the ledger needs to know about the decoded event, which has that verdict.
-func (in *Decoded) ForLedger(v *counting.Verdict, replayed bool, decoder *codecs.Decoder) ledger.Event {
+func (in *Decoded) ForLedger(v *counting.Verdict, replayed bool, decoder *input.Decoder) ledger.Event {
 	d := &in.Decoded
-	scheduled := d.Event.StartsAt != 0 || d.Outcome == codecs.IsRefused && decoder.MayHaveStart(in.Record.Value)
+	scheduled := d.Event.StartsAt != 0 || d.Outcome == input.IsRefused && decoder.MayHaveStart(in.Record.Value)
 	return ledger.Event{Decoded: d, Reason: v.Reason, Zoneless: in.Zoneless, Times: in.Trace.Times, Replayed: replayed, Scheduled: scheduled}
 }
 
 // Incident returns what the decoded event of r shows about a change stream of that source, if anything.
 // It must be called for each event.
-func (in *Decoded) Incident(r *kafka.Record, source string, now func() time.Time) (codecs.Incident, bool) {
+func (in *Decoded) Incident(r *kafka.Record, source string, now func() time.Time) (model.Incident, bool) {
 	d, next := &in.Decoded, in.next
 	in.next = r.Offset + 1
-	if d.Cause == "" || d.Cause == codecs.CauseDeleteAsTombstone && mayHaveHadDelete(r, next, now()) {
-		return codecs.Incident{}, false
+	if d.Cause == "" || d.Cause == model.CauseDeleteAsTombstone && mayHaveHadDelete(r, next, now()) {
+		return model.Incident{}, false
 	}
 	at := in.Record.Timestamp
-	if at == codecs.None || at > now().UnixNano() {
+	if at == model.None || at > now().UnixNano() {
 		at = now().UnixNano()
 	}
-	return codecs.Incident{Cause: d.Cause, Source: source, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at}, true
+	return model.Incident{Cause: d.Cause, Source: source, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at}, true
 }
 
 // Pass takes the place of [Decoded.Incident] for a record that was forwarded.
@@ -74,7 +75,7 @@ func mayHaveHadDelete(r *kafka.Record, next int64, now time.Time) bool {
 }
 
 // Reject records the decoded event, or all of a rejected list, in a book. It returns their series and their ticket.
-func (in *Decoded) Reject(book *ledger.Book, event *codecs.Series, log string, partition int32) (*codecs.Series, *ledger.Ticket) {
+func (in *Decoded) Reject(book *ledger.Book, event *model.Series, log string, partition int32) (*model.Series, *ledger.Ticket) {
 	event.Count = int64(1 + in.Decoded.More)
 	series := book.Reject(event, log)
 	ticket := ledger.Last(series, partition)
@@ -89,9 +90,9 @@ type Clock struct {
 
 // Millis returns a record timestamp for the ledger, or the present if there is none or it is far ahead.
 func (c *Clock) Millis(at int64, clock func() time.Time) int64 {
-	if at == codecs.None || at > c.latest {
+	if at == model.None || at > c.latest {
 		now := clock()
-		if c.latest = now.Add(counting.FutureMargin).UnixNano(); at == codecs.None || at > c.latest {
+		if c.latest = now.Add(counting.FutureMargin).UnixNano(); at == model.None || at > c.latest {
 			at = now.UnixNano()
 		}
 	}
@@ -99,10 +100,10 @@ func (c *Clock) Millis(at int64, clock func() time.Time) int64 {
 }
 
 // RepairCounts are the events of one epoch with invalid optional fields, by what was repaired.
-type RepairCounts map[codecs.Repairs]int64
+type RepairCounts map[input.Repairs]int64
 
 // Count adds the repairs of an event, unless it was rejected.
-func (c *RepairCounts) Count(d *codecs.Decoded, v *counting.Verdict) {
+func (c *RepairCounts) Count(d *input.Decoded, v *counting.Verdict) {
 	if d.Repairs == 0 || v.Reason != "" {
 		return
 	}

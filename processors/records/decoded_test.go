@@ -7,15 +7,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
 func TestATombstoneThatNamesNoDeliveryIsAnIncidentWithoutItsDelete(t *testing.T) {
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {deleted: remove, except: {kind: [letter]}}"))
+	profile, err := input.ParseProfile([]byte("name: p\nevent: {deleted: remove, except: {kind: [letter]}}"))
 	require.NoError(t, err)
-	decoder, err := profile.NewDecoder(codecs.FormatAuto)
+	decoder, err := profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	now := func() time.Time { return time.Unix(1790000000, 0) }
 	const row = `{"delivery_id":"A","status":"CREATED","occurred_at":1790000000`
@@ -58,7 +59,7 @@ func TestATombstoneThatNamesNoDeliveryIsAnIncidentWithoutItsDelete(t *testing.T)
 			in.Record.Key, in.Record.Value = key, values[kind]
 			decoder.AnyKey().Decode(&in.Record, &in.Decoded)
 			if found, ok := in.Incident(r, "orders", now); ok {
-				require.Equal(t, codecs.CauseDeleteAsTombstone, found.Cause)
+				require.Equal(t, model.CauseDeleteAsTombstone, found.Cause)
 				got++
 			}
 		}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strconv"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // HeaderSourceDoubt holds a [changeevent.Doubt] as JSON. Its record has the delivery ID as its key, the headers
@@ -21,7 +21,7 @@ func DoubtHeader(doubt *changeevent.Doubt) *kafka.Header {
 }
 
 // DoubtOf returns the doubt that a record of the input carries, and the source, partition and offset of its delete.
-func DoubtOf(r *kafka.Record) (doubt changeevent.Doubt, origin codecs.Incident, ok bool) {
+func DoubtOf(r *kafka.Record) (doubt changeevent.Doubt, origin model.Incident, ok bool) {
 	for _, h := range r.Headers {
 		switch string(h.Key) {
 		case HeaderSourceDoubt:
@@ -36,6 +36,6 @@ func DoubtOf(r *kafka.Record) (doubt changeevent.Doubt, origin codecs.Incident, 
 		}
 	}
 	doubt.DeliveryID = string(r.Key)
-	causes := []codecs.Cause{codecs.CauseDeleteIgnored, codecs.CauseDeleteUndecided, codecs.CauseDeleteAsTombstone}
-	return doubt, origin, ok && slices.Contains(causes, codecs.Cause(doubt.Cause)) // any producer of the input can write headers
+	causes := []model.Cause{model.CauseDeleteIgnored, model.CauseDeleteUndecided, model.CauseDeleteAsTombstone}
+	return doubt, origin, ok && slices.Contains(causes, model.Cause(doubt.Cause)) // any producer of the input can write headers
 }

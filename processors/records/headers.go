@@ -5,7 +5,7 @@ package records
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
 )
@@ -27,8 +27,8 @@ const (
 const HeaderAcceptLate = "deliverystat.accept_late"
 
 // AcceptsLate reports whether r carries HeaderAcceptLate.
-func AcceptsLate(r *codecs.Record) bool {
-	return r.Headers != nil && slices.ContainsFunc(r.Headers(), func(h codecs.Header) bool { return h.Key == HeaderAcceptLate && string(h.Value) == "true" })
+func AcceptsLate(r *input.Record) bool {
+	return r.Headers != nil && slices.ContainsFunc(r.Headers(), func(h input.Header) bool { return h.Key == HeaderAcceptLate && string(h.Value) == "true" })
 }
 
 // HasAcceptLate is AcceptsLate without a copy of the headers, for a check of every record.
@@ -46,11 +46,11 @@ func IsReread(r *kafka.Record) bool {
 	return len(r.Headers) > 0 && string(r.Headers[len(r.Headers)-1].Key) == HeaderReread
 }
 
-// HeaderSourceReport holds a [codecs.Report]: what the processor of a source has read, rejected and
+// HeaderSourceReport holds a [model.Report]: what the processor of a source has read, rejected and
 // settled. It is on a record without a value, or precedes [HeaderSourceCheckpoint].
 const HeaderSourceReport = "deliverystat.source.report"
 
-// HeaderSourceCheckpoint holds a [codecs.Checkpoint]. It is the last header of its record.
+// HeaderSourceCheckpoint holds a [model.Checkpoint]. It is the last header of its record.
 const HeaderSourceCheckpoint = "deliverystat.source.checkpoint"
 
 // IsRepublished reports whether the processor of a source has written r: an event, a report or a checkpoint.

@@ -5,10 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/monitor"
 	"deliverystat/processors/records"
 )
@@ -22,7 +23,7 @@ type accounts struct {
 	changed map[int32]ledger.Book // since the last report, by the source partition that rejected the events
 	meter   ledger.Meter
 
-	incidents []codecs.Incident // since the last report
+	incidents []model.Incident // since the last report
 
 	// Ignored records matter only if a filter matches nothing, so they are reported sparingly.
 	ignored         int64 // during this assignment
@@ -60,7 +61,7 @@ func (n *State) account(r *kafka.Record, v counting.Verdict) *ledger.Ticket {
 	if v.Reason == "" {
 		return nil
 	}
-	series, ticket := in.Reject(&a.open, &codecs.Series{
+	series, ticket := in.Reject(&a.open, &model.Series{
 		Source: source, Reason: v.Reason,
 		Day: ledger.Day(at), InSource: true, Partition: n.partition, First: r.Offset, At: at,
 	}, a.log, n.partition)
@@ -68,7 +69,7 @@ func (n *State) account(r *kafka.Record, v counting.Verdict) *ledger.Ticket {
 	return ticket
 }
 
-func (a *accounts) change(s *codecs.Series) {
+func (a *accounts) change(s *model.Series) {
 	if a.changed == nil {
 		a.changed = map[int32]ledger.Book{}
 	}
@@ -80,8 +81,8 @@ func (a *accounts) change(s *codecs.Series) {
 // sourceReport is a report for the input partition that keeps the book of a source partition.
 type sourceReport struct {
 	partition int32
-	codecs.Report
-	checkpoint *codecs.Checkpoint // covers the events of its series; may be nil
+	model.Report
+	checkpoint *model.Checkpoint // covers the events of its series; may be nil
 }
 
 // addReports gives the running epoch what has to be reported. The activity goes with the last event,
@@ -90,7 +91,7 @@ func (n *State) addReports() {
 	a, ep := &n.accounts, n.running
 	_, own := a.changed[n.partition]
 	if own = own || len(a.incidents) > 0; own || len(ep.events) == 0 && a.ignoredDue {
-		report := sourceReport{partition: n.partition, Report: codecs.Report{
+		report := sourceReport{partition: n.partition, Report: model.Report{
 			Activity: a.meter.Take(), Series: a.changed[n.partition], SourcesHash: n.cfg.SourcesHash,
 		}}
 		if own {
@@ -100,14 +101,14 @@ func (n *State) addReports() {
 		ep.reports = append(ep.reports, report)
 		delete(a.changed, n.partition)
 	} else if len(ep.events) > 0 {
-		ep.activity = &codecs.Report{Activity: a.meter.Take(), SourcesHash: n.cfg.SourcesHash}
+		ep.activity = &model.Report{Activity: a.meter.Take(), SourcesHash: n.cfg.SourcesHash}
 	}
 	for _, partition := range slices.Sorted(maps.Keys(a.changed)) {
-		ep.reports = append(ep.reports, sourceReport{partition: partition, Report: codecs.Report{Series: a.changed[partition]}})
+		ep.reports = append(ep.reports, sourceReport{partition: partition, Report: model.Report{Series: a.changed[partition]}})
 	}
 	a.changed, a.ignoredDue = nil, false
 }
 
-func reportHeader(r *codecs.Report) kafka.Header {
-	return kafka.Header{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}
+func reportHeader(r *model.Report) kafka.Header {
+	return kafka.Header{Key: []byte(records.HeaderSourceReport), Value: stored.AppendReport(nil, r)}
 }

@@ -4,9 +4,10 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/monitor"
 	"deliverystat/processors/records"
 )
@@ -15,13 +16,13 @@ import (
 // a record without a value.
 const checkpointDelay = time.Minute
 
-func checkpointHeader(c *codecs.Checkpoint) kafka.Header {
-	return kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, c)}
+func checkpointHeader(c *model.Checkpoint) kafka.Header {
+	return kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, c)}
 }
 
 // resume returns the checkpoint of a source partition that does not begin where it had stopped. It
 // returns nil if it does, or if it is consumed for the first time.
-func (n *State) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, error) {
+func (n *State) resume(a *exactlyonce.Assignment) (*model.Checkpoint, error) {
 	in := a.Inputs[0]
 	if in.Committed < 0 && in.LogStart == 0 && n.cfg.active.Load() == in.TopicID {
 		return nil, nil //nolint:nilnil // a partition that was just added need not wait for the lookup
@@ -41,20 +42,20 @@ func (n *State) resume(a *exactlyonce.Assignment) (*codecs.Checkpoint, error) {
 	// Every jump of the offset is reported, even without a new incident: it can undo a rewind.
 	c := n.checkpoint()
 	if c.Resumed = true; start.replaced {
-		c.Incidents = []codecs.Incident{monitor.Replaced(in.Topic, a.Partition, n.cfg.Now())}
+		c.Incidents = []model.Incident{monitor.Replaced(in.Topic, a.Partition, n.cfg.Now())}
 	} else {
 		c.Incidents = monitor.Missed(a, in.Topic, start.consumed, n.cfg.Now())
 	}
 	return c, nil
 }
 
-func (n *State) checkpoint() *codecs.Checkpoint {
-	return &codecs.Checkpoint{Source: n.cfg.Source, TopicID: n.topicID, Partition: n.partition, Next: n.next, PartitionCount: n.partitions}
+func (n *State) checkpoint() *model.Checkpoint {
+	return &model.Checkpoint{Source: n.cfg.Source, TopicID: n.topicID, Partition: n.partition, Next: n.next, PartitionCount: n.partitions}
 }
 
 // caughtUp returns a checkpoint once a rewound partition is back where it was, or else nil. Unlike
 // those that events carry, it reaches the partition of the input that holds the incident.
-func (n *State) caughtUp() *codecs.Checkpoint {
+func (n *State) caughtUp() *model.Checkpoint {
 	if n.rewoundFrom == 0 || n.next < n.rewoundFrom {
 		return nil
 	}
@@ -63,7 +64,7 @@ func (n *State) caughtUp() *codecs.Checkpoint {
 }
 
 // dueCheckpoint returns the checkpoint that the running epoch must send although it has no event, or nil.
-func (n *State) dueCheckpoint() *codecs.Checkpoint {
+func (n *State) dueCheckpoint() *model.Checkpoint {
 	now := n.cfg.Now()
 	if len(n.running.events) > 0 {
 		n.cfg.active.Store(n.topicID)

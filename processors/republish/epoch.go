@@ -6,10 +6,10 @@ import (
 	"time"
 	"unsafe"
 
-	"deliverystat/codecs"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -24,13 +24,13 @@ type epoch struct {
 	doubts      int // among the events
 	repairs     records.RepairCounts
 	lost        int64
-	activity    *codecs.Report // for the last event; may be nil
+	activity    *model.Report  // for the last event; may be nil
 	reports     []sourceReport // in records of their own
 	links       []link         // in the order of their events
 
-	resumed    *codecs.Checkpoint // before the events; may be nil
-	checkpoint *codecs.Checkpoint // of an epoch without events; may be nil
-	caughtUp   *codecs.Checkpoint // after the events, at the end of a rewind; may be nil
+	resumed    *model.Checkpoint // before the events; may be nil
+	checkpoint *model.Checkpoint // of an epoch without events; may be nil
+	caughtUp   *model.Checkpoint // after the events, at the end of a rewind; may be nil
 }
 
 // sourceEvent is an event, where it was read, and whether it is to be applied even

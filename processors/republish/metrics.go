@@ -6,8 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -18,12 +18,12 @@ type Metrics struct {
 	lost    *prometheus.CounterVec
 	delay   *prometheus.HistogramVec
 
-	deadLetters map[codecs.Reason]prometheus.Counter // those of latest-delivery, as the repairs
+	deadLetters map[model.Reason]prometheus.Counter // those of latest-delivery, as the repairs
 	addRepairs  func(records.RepairCounts)
 }
 
 // NewMetrics registers the metrics with reg, which may be nil.
-func NewMetrics(reg prometheus.Registerer, sources []string, delayBuckets []float64, deadLetters map[codecs.Reason]prometheus.Counter, addRepairs func(records.RepairCounts)) *Metrics {
+func NewMetrics(reg prometheus.Registerer, sources []string, delayBuckets []float64, deadLetters map[model.Reason]prometheus.Counter, addRepairs func(records.RepairCounts)) *Metrics {
 	f := promauto.With(reg)
 	m := &Metrics{
 		deadLetters: deadLetters, addRepairs: addRepairs,

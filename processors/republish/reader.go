@@ -4,11 +4,12 @@ import (
 	"context"
 	"unsafe"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -18,14 +19,14 @@ type Schemas interface {
 	Missing(r *kafka.Record) (wait func(context.Context))
 	// Open returns key and value as JSON, or the reason for rejecting the record. Data without a schema is
 	// returned as it is.
-	Open(key, value []byte) (openKey, openValue []byte, reason codecs.Reason, detail string)
+	Open(key, value []byte) (openKey, openValue []byte, reason model.Reason, detail string)
 }
 
 // OpenRecord sets the key and the value of to to those of r, deserialized by s unless that is nil. It
 // passes the topic and the headers to an s that has a method of this name, as schemas.Registry does.
-func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Reason, detail string) {
+func OpenRecord(s Schemas, r *kafka.Record, to *input.Record) (reason model.Reason, detail string) {
 	type recordOpener interface {
-		OpenRecord(r *kafka.Record, to *codecs.Record) (codecs.Reason, string)
+		OpenRecord(r *kafka.Record, to *input.Record) (model.Reason, string)
 	}
 	key, value := r.Key, r.Value
 	if opener, ok := s.(recordOpener); ok {
@@ -41,7 +42,7 @@ func OpenRecord(s Schemas, r *kafka.Record, to *codecs.Record) (reason codecs.Re
 type ReaderConfig struct {
 	Source   string // topic
 	Settings *counting.Settings
-	Decoder  *codecs.Decoder
+	Decoder  *input.Decoder
 	Schemas  Schemas // nil for none
 }
 
@@ -51,21 +52,21 @@ type Reader struct {
 	cfg *ReaderConfig
 
 	// The fast paths, each of which may be nil, or return false. With them, the Element of a single event has no value.
-	projector     *codecs.Projector
-	openProjected func(*kafka.Record, *codecs.Record) bool // fills the projection
-	openSelected  func(*kafka.Record, *codecs.Record) bool // deserializes only what the decoder can read
-	bypass        int                                      // how many of the next records bypass the projector
-	backoff       int                                      // bypass after the next failure
+	projector     *input.Projector
+	openProjected func(*kafka.Record, *input.Record) bool // fills the projection
+	openSelected  func(*kafka.Record, *input.Record) bool // deserializes only what the decoder can read
+	bypass        int                                     // how many of the next records bypass the projector
+	backoff       int                                     // bypass after the next failure
 
-	each     func(*codecs.Decoded, codecs.Element, counting.Verdict) // of the running Read
-	validate func(codecs.Element)                                    // calls each; a closure per record would be allocated
+	each     func(*input.Decoded, input.Element, counting.Verdict) // of the running Read
+	validate func(input.Element)                                   // calls each; a closure per record would be allocated
 }
 
 // NewReader returns a reader that decides as a [State] does.
 func NewReader(cfg *ReaderConfig) *Reader {
 	s := &Reader{cfg: cfg}
 	s.in.Init(cfg.Source)
-	s.validate = func(e codecs.Element) {
+	s.validate = func(e input.Element) {
 		s.each(&s.in.Decoded, e, s.cfg.Settings.ValidateEvent(&s.in.Decoded, s.in.Record.Timestamp, false))
 		s.in.Zoneless, s.in.Trace.Times = false, changeevent.Times{}
 	}
@@ -75,8 +76,8 @@ func NewReader(cfg *ReaderConfig) *Reader {
 // selectFields makes s skip the fields that its decoder cannot read, as far as its profile and its schemas support that.
 func (s *Reader) selectFields() {
 	type selector interface {
-		Selector(s *codecs.Selection) func(*kafka.Record, *codecs.Record) bool
-		Projector(p *codecs.Projection) func(*kafka.Record, *codecs.Record) bool
+		Selector(s *input.Selection) func(*kafka.Record, *input.Record) bool
+		Projector(p *input.Projection) func(*kafka.Record, *input.Record) bool
 	}
 	s.projector = s.cfg.Decoder.Projector()
 	if schemas, ok := s.cfg.Schemas.(selector); ok {
@@ -106,18 +107,18 @@ func (s *Reader) attemptsProjection() bool {
 // validateProjected ends a Read in which the projector has succeeded.
 func (s *Reader) validateProjected() {
 	s.bypass, s.backoff = 0, 0
-	s.validate(codecs.Element{Index: -1})
+	s.validate(input.Element{Index: -1})
 }
 
 // Shift returns what the event of the running callback shows about a wrong time zone.
-func (s *Reader) Shift() codecs.Shift {
+func (s *Reader) Shift() model.Shift {
 	shift, _ := ledger.ShiftOfEvent(ledger.Event{Decoded: &s.in.Decoded, Zoneless: s.in.Zoneless, Times: s.in.Trace.Times}, ledger.Millis(s.in.Record.Timestamp))
 	return shift
 }
 
 // Read calls each for every event of r, or once if r is ignored or rejected as a whole. The decoded
 // event is valid only during the call. The caller must have waited for [Schemas.Missing].
-func (s *Reader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, counting.Verdict)) {
+func (s *Reader) Read(r *kafka.Record, each func(*input.Decoded, input.Element, counting.Verdict)) {
 	s.in.Reset(r)
 	s.each = each
 	project := s.attemptsProjection()
@@ -126,12 +127,12 @@ func (s *Reader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element
 		return
 	}
 	if s.openSelected != nil && r.Value != nil && s.openSelected(r, &s.in.Record) && s.cfg.Decoder.DecodeSelected(&s.in.Record, &s.in.Decoded) {
-		s.validate(codecs.Element{Index: -1})
+		s.validate(input.Element{Index: -1})
 		return
 	}
 	if reason, detail := OpenRecord(s.cfg.Schemas, r, &s.in.Record); reason != "" {
-		s.in.Decoded = codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}
-		s.validate(codecs.Element{Index: -1})
+		s.in.Decoded = input.Decoded{Outcome: input.IsRefused, Reason: reason, Detail: detail}
+		s.validate(input.Element{Index: -1})
 		return
 	}
 	if project && s.projector.DecodeJSON(&s.in.Record, &s.in.Decoded) {

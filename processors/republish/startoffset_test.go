@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/monitor"
 )
 
@@ -29,7 +29,7 @@ func replacedLog(in exactlyonce.Input) exactlyonce.Input {
 
 func TestChooseSourceStart(t *testing.T) {
 	at50 := func(topicID string) monitor.Checkpoints {
-		return monitor.Checkpoints{{Source: "source", TopicID: topicID, PartitionCount: 1, Partitions: []codecs.PartitionOffset{{Next: 50}}}}
+		return monitor.Checkpoints{{Source: "source", TopicID: topicID, PartitionCount: 1, Partitions: []model.PartitionOffset{{Next: 50}}}}
 	}
 	for name, c := range map[string]struct {
 		stored    monitor.Checkpoints

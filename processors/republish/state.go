@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
@@ -47,7 +47,7 @@ type State struct {
 	accounts   accounts
 	current    *Reader
 	record     *kafka.Record // of the running callback
-	onEvent    func(*codecs.Decoded, codecs.Element, counting.Verdict)
+	onEvent    func(*input.Decoded, input.Element, counting.Verdict)
 
 	partitions     int32
 	topicID        string
@@ -67,7 +67,7 @@ func NewState(cfg *Config) *State {
 	}
 	n.current.selectFields()
 	n.current.in.Record.SkipHash = true
-	n.onEvent = func(_ *codecs.Decoded, e codecs.Element, verdict counting.Verdict) { n.add(n.record, &e, verdict) }
+	n.onEvent = func(_ *input.Decoded, e input.Element, verdict counting.Verdict) { n.add(n.record, &e, verdict) }
 	return n
 }
 
@@ -118,7 +118,7 @@ func (n *State) Consume(r *kafka.Record) error {
 }
 
 // add republishes or rejects one event of r, independently of its other events.
-func (n *State) add(r *kafka.Record, e *codecs.Element, verdict counting.Verdict) {
+func (n *State) add(r *kafka.Record, e *input.Element, verdict counting.Verdict) {
 	n.running.repairs.Count(&n.current.in.Decoded, &verdict)
 	replayed := n.accounts.replayed
 	ticket := n.account(r, verdict)
@@ -135,7 +135,7 @@ func (n *State) add(r *kafka.Record, e *codecs.Element, verdict counting.Verdict
 	default:
 		event := &n.current.in.Decoded.Event
 		n.running.add(event.DeliveryID, r, sourceEvent{occurredAt: event.OccurredAt, index: e.Index, acceptLate: records.HasAcceptLate(r), replayed: replayed},
-			func(b []byte) []byte { return codecs.AppendNative(b, event, n.cfg.Settings.Lifecycle) })
+			func(b []byte) []byte { return input.AppendNative(b, event, n.cfg.Settings.Lifecycle) })
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // clocks assigns event times.
@@ -36,7 +36,7 @@ func newClocks(r *rand.Rand, o *Options) *clocks {
 
 // stamp assigns the times of one delivery's events. True times increase strictly, and so do order
 // keys if there is no skew.
-func (c *clocks) stamp(r *rand.Rand, steps []step, l *codecs.Lifecycle) {
+func (c *clocks) stamp(r *rand.Rand, steps []step, l *model.Lifecycle) {
 	offsets := make([]float64, len(steps))
 	total := 0.0
 	for i := range offsets {

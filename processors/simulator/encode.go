@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 var seoul = time.FixedZone("KST", 9*60*60)
@@ -17,8 +17,8 @@ var seoul = time.FixedZone("KST", 9*60*60)
 // id is the delivery ID, as in D-20261130-000042.
 func (d *delivery) id() string { return fmt.Sprintf("D-%s-%06d", d.date, d.number) }
 
-func (s *step) event(d *delivery, seed uint64, l *codecs.Lifecycle) codecs.Event {
-	e := codecs.Event{
+func (s *step) event(d *delivery, seed uint64, l *model.Lifecycle) model.Event {
+	e := model.Event{
 		DeliveryID: d.id(),
 		EventID:    eventID(seed, d.number, int(s.number)),
 		Status:     s.reported(),
@@ -33,11 +33,11 @@ func (s *step) event(d *delivery, seed uint64, l *codecs.Lifecycle) codecs.Event
 		e.RawStatus = aliases[0]
 	}
 	d.addTo(&e, s.number)
-	e.Attributes[codecs.Region] = regions[s.region]
-	e.Attributes[codecs.Service] = services[s.service].name
+	e.Attributes[model.Region] = regions[s.region]
+	e.Attributes[model.Service] = services[s.service].name
 	if s.service == orderSystem {
-		e.Attributes[codecs.OrderID] = "O-" + strconv.Itoa(d.number)
-		e.Attributes[codecs.StoreID] = "S-" + strconv.Itoa(int(d.store))
+		e.Attributes[model.OrderID] = "O-" + strconv.Itoa(d.number)
+		e.Attributes[model.StoreID] = "S-" + strconv.Itoa(int(d.store))
 	}
 	return e
 }
@@ -71,13 +71,13 @@ const (
 
 // Encode writes e as a native event in its usual spelling: times in Korean
 // time with up to nanoseconds, empty fields left out.
-func Encode(e *codecs.Event, l *codecs.Lifecycle) []byte {
+func Encode(e *model.Event, l *model.Lifecycle) []byte {
 	return appendEvent(nil, e, l, usual, false)
 }
 
 // appendEvent appends the native event e. With unix, a time is a number of
 // milliseconds where that is exact.
-func appendEvent(b []byte, e *codecs.Event, l *codecs.Lifecycle, how spelling, unix bool) []byte {
+func appendEvent(b []byte, e *model.Event, l *model.Lifecycle, how spelling, unix bool) []byte {
 	status := cmp.Or(e.RawStatus, l.Name(e.Status))
 	field := func(snake, camel, value string) {
 		if value != "" {
@@ -98,10 +98,10 @@ func appendEvent(b []byte, e *codecs.Event, l *codecs.Lifecycle, how spelling, u
 		b = appendName(b, "sequence", "sequence", how)
 		b = strconv.AppendInt(b, e.Sequence, 10)
 	}
-	field("order_id", "orderId", e.Attributes[codecs.OrderID])
-	field("region", "region", e.Attributes[codecs.Region])
-	field("service", "service", e.Attributes[codecs.Service])
-	field("store_id", "storeId", e.Attributes[codecs.StoreID])
+	field("order_id", "orderId", e.Attributes[model.OrderID])
+	field("region", "region", e.Attributes[model.Region])
+	field("service", "service", e.Attributes[model.Service])
+	field("store_id", "storeId", e.Attributes[model.StoreID])
 	for v := range e.Named.All() {
 		member := "deliverystat_attr_" + v.Name // it has one spelling
 		field(member, member, v.Text)

@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // journey is a sequence of statuses, and the percentage of deliveries that follow it.
@@ -59,10 +59,10 @@ var services = []service{
 const orderSystem = 0
 
 // paths resolves the journeys in the statuses of l, each as often as it occurs.
-func paths(l *codecs.Lifecycle) ([][]codecs.Status, error) {
-	var all [][]codecs.Status
+func paths(l *model.Lifecycle) ([][]model.Status, error) {
+	var all [][]model.Status
 	for _, j := range journeys {
-		var path []codecs.Status
+		var path []model.Status
 		for name := range strings.FieldsSeq(j.path) {
 			s, known := l.Lookup(name)
 			if !known {
@@ -100,7 +100,7 @@ func newDelivery(r *rand.Rand, number int, date string) delivery {
 type step struct {
 	delivery int32
 	number   int32 // its sequence: 1 for the first event
-	status   codecs.Status
+	status   model.Status
 	unknown  uint8 // 1 + index of the name sent instead of the status; 0: none
 	service  uint8 // index of the sender in services
 	alias    bool  // sends an alias of the status
@@ -110,9 +110,9 @@ type step struct {
 }
 
 // reported is the status that the event of s has.
-func (s *step) reported() codecs.Status {
+func (s *step) reported() model.Status {
 	if s.unknown != 0 {
-		return codecs.Unknown
+		return model.Unknown
 	}
 	return s.status
 }

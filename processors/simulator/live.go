@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // LiveOptions configure a [Live] market.
@@ -29,9 +29,9 @@ type LiveOptions struct {
 type Live struct {
 	options   LiveOptions
 	r         *rand.Rand
-	l         *codecs.Lifecycle
-	paths     [][]codecs.Status
-	assigned  codecs.Status
+	l         *model.Lifecycle
+	paths     [][]model.Status
+	assigned  model.Status
 	day       int64 // since 1970, in UTC
 	created   int   // on that day
 	pending   tripHeap
@@ -44,7 +44,7 @@ type Live struct {
 type liveTrip struct {
 	delivery
 	seed uint64 // of its event IDs
-	path []codecs.Status
+	path []model.Status
 	next step
 	due  int64
 	held *Record // an event that the next one overtakes
@@ -55,7 +55,7 @@ const lostShare = 0.005
 
 // NewLive begins a live market. It returns an error if the lifecycle lacks a
 // status that is simulated.
-func NewLive(o LiveOptions, l *codecs.Lifecycle) (*Live, error) {
+func NewLive(o LiveOptions, l *model.Lifecycle) (*Live, error) {
 	if o.Lifetime <= 0 {
 		o.Lifetime = 90 * time.Second
 	}

@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // defect turns the bytes of a valid event into a malformed record.
 type defect struct {
-	reason codecs.Reason // the expected rejection reason
+	reason model.Reason // the expected rejection reason
 	spoil  func(good []byte) []byte
 }
 
@@ -33,16 +33,16 @@ func field(name, with string) func([]byte) []byte {
 // defects are rejected under any settings. None is a null value, which would be ignored, or a wrong
 // key, which would be a deployment error that every response warns of.
 var defects = []defect{
-	{codecs.Unreadable, func(good []byte) []byte { return good[:len(good)/2] }},
-	{codecs.Unreadable, func([]byte) []byte { return []byte("delivered, thank you") }},
-	{codecs.Unreadable, func(good []byte) []byte { return append(good, good...) }},
-	{codecs.WrongType, field("status", "4")},
-	{codecs.WrongType, field("delivery_id", "true")},
-	{codecs.MissingField, field("status", "")},
-	{codecs.MissingField, field("delivery_id", "")},
-	{codecs.MissingField, field("occurred_at", "")},
-	{codecs.InvalidTime, field("occurred_at", `"yesterday at noon"`)},
-	{codecs.InvalidTime, field("occurred_at", `"2026-11-30T10:00:00"`)},
-	{codecs.WrongType, field("status", `"`+strings.Repeat("배달", 60)+`"`)},
-	{codecs.InvalidID, field("delivery_id", `"D-\u0007-bell"`)},
+	{model.Unreadable, func(good []byte) []byte { return good[:len(good)/2] }},
+	{model.Unreadable, func([]byte) []byte { return []byte("delivered, thank you") }},
+	{model.Unreadable, func(good []byte) []byte { return append(good, good...) }},
+	{model.WrongType, field("status", "4")},
+	{model.WrongType, field("delivery_id", "true")},
+	{model.MissingField, field("status", "")},
+	{model.MissingField, field("delivery_id", "")},
+	{model.MissingField, field("occurred_at", "")},
+	{model.InvalidTime, field("occurred_at", `"yesterday at noon"`)},
+	{model.InvalidTime, field("occurred_at", `"2026-11-30T10:00:00"`)},
+	{model.WrongType, field("status", `"`+strings.Repeat("배달", 60)+`"`)},
+	{model.InvalidID, field("delivery_id", `"D-\u0007-bell"`)},
 }

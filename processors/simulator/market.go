@@ -16,7 +16,7 @@ type Market struct {
 	next       int
 	planned    Summary
 	produced   Summary
-	model      *referencemodel.Fast
+	reference  *referencemodel.Fast
 }
 
 // Summary counts records by kind.
@@ -34,7 +34,7 @@ func New(o Options) (*Market, error) {
 	if err := o.normalize(); err != nil {
 		return nil, err
 	}
-	m := &Market{options: o, model: referencemodel.NewFast(*o.Rules)}
+	m := &Market{options: o, reference: referencemodel.NewFast(*o.Rules)}
 	r := rand.New(rand.NewPCG(o.Seed, 0x6d61726b6574))
 	if err := m.travel(r); err != nil {
 		return nil, err
@@ -91,12 +91,12 @@ func (m *Market) Next() (Record, bool) {
 		good := appendEvent(make([]byte, 0, 320), &e, m.options.Rules.Lifecycle, usual, false)
 		f := defects[a.variant]
 		record.Value = f.spoil(good)
-		m.model.Apply(referencemodel.Entry{Timestamp: now, Reason: f.reason})
+		m.reference.Apply(referencemodel.Entry{Timestamp: now, Reason: f.reason})
 		return record, true
 	}
 	record.Event = e
 	record.Value = appendEvent(make([]byte, 0, 320), &e, m.options.Rules.Lifecycle, spelling(a.variant), services[s.service].unix)
-	m.model.Apply(referencemodel.Entry{Timestamp: now, Event: &e})
+	m.reference.Apply(referencemodel.Entry{Timestamp: now, Event: &e})
 	return record, true
 }
 

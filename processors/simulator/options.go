@@ -7,8 +7,8 @@ import (
 	"math"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
 )
 
 // Options configure a [Market]. Shares are of Events, from 0 to 1, and are met exactly as long as
@@ -116,5 +116,5 @@ type Record struct {
 	Key   string // the delivery ID, valid also if the record is malformed
 	Value []byte // the caller's to keep
 	Kind  Kind
-	Event codecs.Event // the decoded Value; zero if malformed, without content hash
+	Event model.Event // the decoded Value; zero if malformed, without content hash
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Schedules are the shares of deliveries, from 0 to 1, with each feature. The zero value changes no record.
@@ -28,7 +28,7 @@ type schedule struct {
 }
 
 // addTo adds to an event the start if it is the first one, and the current promise.
-func (s *schedule) addTo(e *codecs.Event, number int32) {
+func (s *schedule) addTo(e *model.Event, number int32) {
 	if e.PromisedBy = s.promise; s.revised != 0 && number >= s.revisedAt {
 		e.PromisedBy = s.revised
 	}
@@ -53,7 +53,7 @@ func between(r *rand.Rand, low, high float64, unit time.Duration) int64 {
 }
 
 // reassign returns path, or a copy that goes through its first two statuses twice.
-func (s Schedules) reassign(r *rand.Rand, path []codecs.Status) []codecs.Status {
+func (s Schedules) reassign(r *rand.Rand, path []model.Status) []model.Status {
 	if len(path) > 2 && happens(r, s.Reassigned) {
 		return slices.Concat(path[:2], path)
 	}
@@ -91,7 +91,7 @@ func (m *Market) plan(r *rand.Rand, steps []step) (s schedule) {
 func (v *Live) plan(now int64) (s schedule) {
 	lifetime := v.options.Lifetime
 	if happens(v.r, v.options.Schedules.Scheduled) {
-		now += min(between(v.r, 10, 80, lifetime), int64(codecs.MaxStartAhead/2))
+		now += min(between(v.r, 10, 80, lifetime), int64(model.MaxStartAhead/2))
 		s.start = now / second * second
 	}
 	if happens(v.r, v.options.Schedules.Promised) {

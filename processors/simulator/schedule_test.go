@@ -6,7 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 	"deliverystat/processors/simulator"
 )
 
@@ -16,15 +17,15 @@ type outcomes struct{ all, onTime, late, revised, overdue, atRisk, waiting, reas
 // outcomesOf decodes records that are in order, and classifies their deliveries at now.
 func outcomesOf(t *testing.T, records []simulator.Record, now time.Time) (o outcomes) {
 	t.Helper()
-	l := codecs.BuiltinLifecycle()
-	d, err := codecs.NewDecoder(codecs.FormatAuto, l)
+	l := model.BuiltinLifecycle()
+	d, err := input.NewDecoder(input.FormatAuto, l)
 	require.NoError(t, err)
-	events := map[string][]codecs.Event{}
+	events := map[string][]model.Event{}
 	for _, r := range records {
-		var out codecs.Decoded
-		d.Decode(&codecs.Record{Key: r.Key, Value: r.Value}, &out)
+		var out input.Decoded
+		d.Decode(&input.Record{Key: r.Key, Value: r.Value}, &out)
 		r.Event.Hash = out.Event.Hash
-		require.Equal(t, codecs.Decoded{Event: r.Event}, out)
+		require.Equal(t, input.Decoded{Event: r.Event}, out)
 		events[r.Key] = append(events[r.Key], out.Event)
 	}
 	count := func(n *int, is bool) {
@@ -66,7 +67,7 @@ func TestSchedulesOfAMarket(t *testing.T) {
 
 func TestSchedulesOfALiveMarket(t *testing.T) {
 	t.Parallel()
-	live, err := simulator.NewLive(simulator.LiveOptions{Schedules: simulator.Schedules{Promised: 1, Scheduled: 0.02, Reassigned: 0.1}}, codecs.BuiltinLifecycle())
+	live, err := simulator.NewLive(simulator.LiveOptions{Schedules: simulator.Schedules{Promised: 1, Scheduled: 0.02, Reassigned: 0.1}}, model.BuiltinLifecycle())
 	require.NoError(t, err)
 	var records []simulator.Record
 	for at := end.Add(-20 * time.Minute); at.Before(end); at = at.Add(100 * time.Millisecond) {

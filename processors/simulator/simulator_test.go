@@ -8,9 +8,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors/simulator"
 )
 
@@ -59,14 +60,14 @@ func TestEachRecordHasItsStatedKind(t *testing.T) {
 		o.Events = events
 		records, _ := all(t, o)
 		rules := referencemodel.DefaultRules()
-		model := referencemodel.NewFast(rules)
+		reference := referencemodel.NewFast(rules)
 		seen, completed, deliveries := map[string]bool{}, map[string]bool{}, map[string]bool{}
 		for i, r := range records {
 			if r.Kind == simulator.IsMalformed {
 				continue
 			}
 			e := r.Event
-			verdict := model.Apply(referencemodel.Entry{Timestamp: end.UnixNano(), Event: &e})
+			verdict := reference.Apply(referencemodel.Entry{Timestamp: end.UnixNano(), Event: &e})
 			again, after := seen[e.EventID], completed[e.DeliveryID]
 			real := false
 			switch r.Kind {
@@ -111,31 +112,31 @@ func TestEqualSeedsGiveEqualBytes(t *testing.T) {
 func TestEventsDecodeToThemselves(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	decoder, err := codecs.NewDecoder("auto", codecs.BuiltinLifecycle())
+	decoder, err := input.NewDecoder("auto", model.BuiltinLifecycle())
 	require.NoError(t, err)
 	o := busy(3)
 	o.Malformed = 0.1
 	o.ClockSkew = time.Minute
 	records, m := all(t, o)
-	reasons := map[codecs.Reason]int{}
+	reasons := map[model.Reason]int{}
 	for _, r := range records {
-		require.True(t, codecs.ValidID(r.Key))
-		var d codecs.Decoded
-		decoder.Decode(&codecs.Record{Key: r.Key, Value: r.Value, Timestamp: end.UnixNano()}, &d)
+		require.True(t, model.ValidID(r.Key))
+		var d input.Decoded
+		decoder.Decode(&input.Record{Key: r.Key, Value: r.Value, Timestamp: end.UnixNano()}, &d)
 		if r.Kind == simulator.IsMalformed {
-			require.Equal(t, codecs.IsRefused, d.Outcome, "%s", r.Value)
+			require.Equal(t, input.IsRefused, d.Outcome, "%s", r.Value)
 			reasons[d.Reason]++
 			continue
 		}
-		require.Equal(t, codecs.IsEvent, d.Outcome, "%s: %s", r.Value, d.Detail)
+		require.Equal(t, input.IsEvent, d.Outcome, "%s: %s", r.Value, d.Detail)
 		d.Event.Hash = 0
 		if r.Event != d.Event {
 			t.Fatalf("decoding %s (-meant +read):\n%s", r.Value, cmp.Diff(r.Event, d.Event))
 		}
 	}
-	require.Equal(t, map[codecs.Reason]int{
-		codecs.Unreadable: 750, codecs.WrongType: 750, codecs.MissingField: 750,
-		codecs.InvalidTime: 500, codecs.InvalidID: 250,
+	require.Equal(t, map[model.Reason]int{
+		model.Unreadable: 750, model.WrongType: 750, model.MissingField: 750,
+		model.InvalidTime: 500, model.InvalidID: 250,
 	}, reasons)
 	require.Equal(t, 3_000, m.Truth().Malformed)
 }
@@ -145,23 +146,23 @@ func TestEventsDecodeToThemselves(t *testing.T) {
 func TestTruthIsTheModel(t *testing.T) {
 	t.Parallel()
 	rules := referencemodel.DefaultRules()
-	decoder, err := codecs.NewDecoder("auto", rules.Lifecycle)
+	decoder, err := input.NewDecoder("auto", rules.Lifecycle)
 	require.NoError(t, err)
 	for _, skew := range []time.Duration{0, 10 * time.Minute} {
 		o := busy(4)
 		o.Events, o.Deliveries, o.ClockSkew = 3_000, 500, skew
 		records, m := all(t, o)
-		model := referencemodel.New(rules)
+		reference := referencemodel.New(rules)
 		for _, r := range records {
-			var d codecs.Decoded
-			decoder.Decode(&codecs.Record{Key: r.Key, Value: r.Value, Timestamp: end.UnixNano()}, &d)
+			var d input.Decoded
+			decoder.Decode(&input.Record{Key: r.Key, Value: r.Value, Timestamp: end.UnixNano()}, &d)
 			entry := referencemodel.Entry{Timestamp: end.UnixNano(), Reason: d.Reason}
-			if d.Outcome == codecs.IsEvent {
+			if d.Outcome == input.IsEvent {
 				entry.Event = &d.Event
 			}
-			model.Apply(entry)
+			reference.Apply(entry)
 		}
-		live, closed := model.Counts("")
+		live, closed := reference.Counts("")
 		truth := m.Truth()
 		require.Equal(t, live, truth.Counts)
 		require.Equal(t, closed, truth.Closed)
@@ -222,28 +223,28 @@ func TestLiveMarketKeepsItsShapeAndNeverEnds(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	rules := referencemodel.DefaultRules()
-	decoder, err := codecs.NewDecoder("auto", rules.Lifecycle)
+	decoder, err := input.NewDecoder("auto", rules.Lifecycle)
 	require.NoError(t, err)
 	live, err := simulator.NewLive(simulator.LiveOptions{
 		Seed: 1, Duplicates: 0.02, OutOfOrder: 0.05, Malformed: 0.01, UnknownStatus: 0.01,
 	}, rules.Lifecycle)
 	require.NoError(t, err)
-	model := referencemodel.NewFast(rules)
+	reference := referencemodel.NewFast(rules)
 	kinds := map[simulator.Kind]int{}
 	now := end
 	for range 40_000 { // at 50 a second: over 13 minutes
 		now = now.Add(20 * time.Millisecond)
 		r := live.Next(now)
 		kinds[r.Kind]++
-		var d codecs.Decoded
-		decoder.Decode(&codecs.Record{Key: r.Key, Value: r.Value, Timestamp: now.UnixNano()}, &d)
+		var d input.Decoded
+		decoder.Decode(&input.Record{Key: r.Key, Value: r.Value, Timestamp: now.UnixNano()}, &d)
 		entry := referencemodel.Entry{Timestamp: now.UnixNano(), Reason: d.Reason}
-		require.Equal(t, r.Kind == simulator.IsMalformed, d.Outcome != codecs.IsEvent, "%s", r.Value)
-		if d.Outcome == codecs.IsEvent {
+		require.Equal(t, r.Kind == simulator.IsMalformed, d.Outcome != input.IsEvent, "%s", r.Value)
+		if d.Outcome == input.IsEvent {
 			require.LessOrEqual(t, d.Event.OccurredAt, now.UnixNano())
 			entry.Event = &d.Event
 		}
-		verdict := model.Apply(entry)
+		verdict := reference.Apply(entry)
 		switch r.Kind {
 		case simulator.InOrder:
 			require.Equal(t, referencemodel.Applied, verdict.Result, "%s", r.Value)
@@ -257,7 +258,7 @@ func TestLiveMarketKeepsItsShapeAndNeverEnds(t *testing.T) {
 	require.InDelta(t, 800, kinds[simulator.IsDuplicate], 120)
 	require.InDelta(t, 400, kinds[simulator.IsMalformed], 80)
 	require.Greater(t, kinds[simulator.IsOutOfOrder], 500)
-	counts, closed := model.Counts("")
+	counts, closed := reference.Counts("")
 	for _, status := range []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING"} {
 		require.Greater(t, counts[status], 20, "%v", counts)
 	}

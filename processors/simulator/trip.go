@@ -3,12 +3,12 @@ package simulator
 import (
 	"math/rand/v2"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // trip is a journey as far as it went.
 type trip struct {
-	path    []codecs.Status
+	path    []model.Status
 	reached int // events of the path that happened
 	repeats int // further events that repeat a status
 }
@@ -16,7 +16,7 @@ type trip struct {
 // inProgress is the share of deliveries that are not completed at the end.
 const inProgress = 0.25
 
-func newTrip(r *rand.Rand, path []codecs.Status) trip {
+func newTrip(r *rand.Rand, path []model.Status) trip {
 	t := trip{path: path, reached: len(path)}
 	if r.Float64() < inProgress {
 		t.reached = 1 + r.IntN(len(path)-1)
@@ -47,7 +47,7 @@ func fit(r *rand.Rand, trips []trip, n int) {
 }
 
 // appendSteps appends the events of t, without times.
-func (t *trip) appendSteps(r *rand.Rand, steps []step, delivery int32, region uint8, assigned codecs.Status) []step {
+func (t *trip) appendSteps(r *rand.Rand, steps []step, delivery int32, region uint8, assigned model.Status) []step {
 	repeats := make([]int, t.reached)
 	last := t.reached - 1 // a completion is not repeated
 	if t.reached == len(t.path) {

@@ -12,8 +12,8 @@ type Truth struct {
 
 // Truth returns the truth about the records that Next has returned so far.
 func (m *Market) Truth() Truth {
-	live, _ := m.model.Counts("")
-	t := Truth{Counts: live, Closed: m.model.Closed(), Events: m.next, Malformed: m.produced.Malformed}
+	live, _ := m.reference.Counts("")
+	t := Truth{Counts: live, Closed: m.reference.Closed(), Events: m.next, Malformed: m.produced.Malformed}
 	for _, n := range live {
 		t.Live += n
 	}

@@ -13,7 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 )
 
 // Kept is the retention of the history: five weeks, to cover the last four of each weekday.
@@ -43,7 +44,7 @@ func (h *History) Read() bool { return h.read.Load() }
 // Add adds a record of the topic, unless its minute already has one. Timestamps may come in any
 // order, so that a record from a wrong clock excludes no other.
 func (h *History) Add(at time.Time, value []byte) error {
-	if _, err := codecs.ReadPastCounts(value); err != nil {
+	if _, err := stored.ReadPastCounts(value); err != nil {
 		return err
 	}
 	minute := at.Unix() / 60
@@ -114,9 +115,9 @@ func (o *hour) compress() *hour {
 
 // Range yields the first record of each step in [from, to), with its minute.
 // Steps without a record are left out. The step is at least a minute.
-func (h *History) Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *codecs.PastCounts] {
+func (h *History) Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *model.PastCounts] {
 	first, end, width := ceilMinute(from), ceilMinute(to), int64(step/time.Minute)
-	return func(yield func(time.Time, *codecs.PastCounts) bool) {
+	return func(yield func(time.Time, *model.PastCounts) bool) {
 		next := first // the beginning of the next step that may have a record
 		for _, o := range h.between(first, end) {
 			if o.start+60 <= next {
@@ -126,7 +127,7 @@ func (h *History) Range(from, to time.Time, step time.Duration) iter.Seq2[time.T
 				if minute < next || minute >= end {
 					continue
 				}
-				past, err := codecs.ReadPastCounts(value)
+				past, err := stored.ReadPastCounts(value)
 				if err != nil { // Add has validated it
 					panic(err)
 				}
@@ -140,7 +141,7 @@ func (h *History) Range(from, to time.Time, step time.Duration) iter.Seq2[time.T
 }
 
 // At returns the counts that were served in the minute of t, nil if there is no record.
-func (h *History) At(t time.Time) *codecs.PastCounts {
+func (h *History) At(t time.Time) *model.PastCounts {
 	minute := t.Truncate(time.Minute)
 	for _, past := range h.Range(minute, minute.Add(time.Minute), time.Minute) {
 		return past

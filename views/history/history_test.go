@@ -10,8 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/views/history"
 )
 
@@ -19,15 +20,15 @@ import (
 var midnight = time.Date(2024, 11, 30, 0, 0, 0, 0, time.UTC)
 
 // past is a record with n live deliveries.
-func past(n int64) *codecs.PastCounts {
-	return &codecs.PastCounts{
-		Position: codecs.Position{TopicID: "t", Next: []int64{n}}, EventTime: codecs.None,
-		Scopes: []codecs.ScopeCounts{{Counts: []codecs.StatusCount{{Status: "CREATED", Live: n}}}},
+func past(n int64) *model.PastCounts {
+	return &model.PastCounts{
+		Position: model.Position{TopicID: "t", Next: []int64{n}}, EventTime: model.None,
+		Scopes: []model.ScopeCounts{{Counts: []model.StatusCount{{Status: "CREATED", Live: n}}}},
 	}
 }
 
 func add(t require.TestingT, h *history.History, at time.Time, n int64) {
-	require.NoError(t, h.Add(at, codecs.AppendPastCounts(nil, past(n))))
+	require.NoError(t, h.Add(at, stored.AppendPastCounts(nil, past(n))))
 }
 
 // Whatever minutes have a record, each step has the first one in it.
@@ -95,10 +96,10 @@ func TestATimeInTheFutureCostsNoOtherMinute(t *testing.T) {
 // This is the bound that docs/reference/history.md states.
 func TestTheLargestRecord(t *testing.T) {
 	t.Parallel()
-	lifecycle := codecs.BuiltinLifecycle()
-	scope := codecs.ScopeCounts{Scope: "store_id=" + strings.Repeat("x", 256)}
+	lifecycle := model.BuiltinLifecycle()
+	scope := model.ScopeCounts{Scope: "store_id=" + strings.Repeat("x", 256)}
 	for i := range lifecycle.Len() {
-		scope.Counts = append(scope.Counts, codecs.StatusCount{Status: lifecycle.Name(codecs.Status(i)), Live: 1e9})
+		scope.Counts = append(scope.Counts, model.StatusCount{Status: lifecycle.Name(model.Status(i)), Live: 1e9})
 	}
 	p := past(1e12)
 	for range 99 {
@@ -107,9 +108,9 @@ func TestTheLargestRecord(t *testing.T) {
 	p.Scopes = nil
 	for range 1 + 3*history.Values {
 		p.Scopes = append(p.Scopes, scope)
-		p.Stays = append(p.Stays, codecs.NewScopeStays(lifecycle, slices.Repeat([]codecs.Stays{{Live: 1e9, Stuck: 1e9, Median: 1e7, P90: 1e7}}, 7)))
+		p.Stays = append(p.Stays, model.NewScopeStays(lifecycle, slices.Repeat([]model.Stays{{Live: 1e9, Stuck: 1e9, Median: 1e7, P90: 1e7}}, 7)))
 	}
-	require.Less(t, len(codecs.AppendPastCounts(nil, p)), 75_000)
+	require.Less(t, len(stored.AppendPastCounts(nil, p)), 75_000)
 }
 
 func TestAnInvalidRecordIsRejected(t *testing.T) {
@@ -125,24 +126,24 @@ func BenchmarkFiveWeeks(b *testing.B) {
 	var h history.History
 	size := 0
 	for minute := range int(history.Kept / time.Minute) {
-		p := &codecs.PastCounts{Position: codecs.Position{TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455"}, EventTime: int64(minute) * int64(time.Minute)}
+		p := &model.PastCounts{Position: model.Position{TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455"}, EventTime: int64(minute) * int64(time.Minute)}
 		for partition := range 8 {
 			p.Position.Next = append(p.Position.Next, int64(minute*(4000+partition)))
 		}
 		for scope := range 23 {
-			counts := codecs.ScopeCounts{Scope: fmt.Sprintf("region=region-%d", scope)}
+			counts := model.ScopeCounts{Scope: fmt.Sprintf("region=region-%d", scope)}
 			for i, status := range []string{"CREATED", "ASSIGNED", "PICKED_UP", "DELIVERING"} {
-				counts.Counts = append(counts.Counts, codecs.StatusCount{Status: status, Live: int64((minute*(i+7)*(scope+3))%997 + 100)})
+				counts.Counts = append(counts.Counts, model.StatusCount{Status: status, Live: int64((minute*(i+7)*(scope+3))%997 + 100)})
 			}
 			p.Scopes = append(p.Scopes, counts)
-			var stays codecs.ScopeStays
+			var stays model.ScopeStays
 			for _, c := range counts.Counts {
 				n := int32(c.Live)
-				stays.Statuses = append(stays.Statuses, codecs.StatusStays{Status: c.Status, Stays: codecs.Stays{Live: n, Stuck: n / 10, Median: n*7%601 + 60, P90: n*13%1801 + 600}})
+				stays.Statuses = append(stays.Statuses, model.StatusStays{Status: c.Status, Stays: model.Stays{Live: n, Stuck: n / 10, Median: n*7%601 + 60, P90: n*13%1801 + 600}})
 			}
 			p.Stays = append(p.Stays, stays)
 		}
-		value := codecs.AppendPastCounts(nil, p)
+		value := stored.AppendPastCounts(nil, p)
 		size += len(value)
 		require.NoError(b, h.Add(midnight.Add(time.Duration(minute)*time.Minute), value))
 	}

@@ -13,10 +13,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/views/history"
 )
 
@@ -43,20 +43,20 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 
 	var owner, current atomic.Bool
 	var asked atomic.Int64
-	counts := &codecs.Counts{
-		Position: codecs.Position{TopicID: "t", Next: []int64{7, 8}}, EventTime: 5, Complete: true, Uniform: true,
-		Window: &codecs.ClosedWindow{Length: 24 * time.Hour, Since: 3},
-		Topics: []codecs.TopicLedger{{EventsRead: 2}, {Source: "orders", EventsRead: 9}},
-		All:    codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "CREATED", Live: 40}}}, Groups: map[string]codecs.ScopeCounts{},
+	counts := &model.Counts{
+		Position: model.Position{TopicID: "t", Next: []int64{7, 8}}, EventTime: 5, Complete: true, Uniform: true,
+		Window: &model.ClosedWindow{Length: 24 * time.Hour, Since: 3},
+		Topics: []model.TopicLedger{{EventsRead: 2}, {Source: "orders", EventsRead: 9}},
+		All:    model.ScopeCounts{Counts: []model.StatusCount{{Status: "CREATED", Live: 40}}}, Groups: map[string]model.ScopeCounts{},
 	}
 	for store := range 31 { // one more than are kept
 		scope := "store_id=" + string(rune('A'+store))
-		counts.Groups[scope] = codecs.ScopeCounts{Scope: scope, Counts: []codecs.StatusCount{{Status: "CREATED", Live: int64(store + 1)}}}
+		counts.Groups[scope] = model.ScopeCounts{Scope: scope, Counts: []model.StatusCount{{Status: "CREATED", Live: int64(store + 1)}}}
 	}
-	counts.Groups["region=seoul"] = codecs.ScopeCounts{Scope: "region=seoul", Counts: []codecs.StatusCount{{Status: "CREATED", Live: 1}}}
+	counts.Groups["region=seoul"] = model.ScopeCounts{Scope: "region=seoul", Counts: []model.StatusCount{{Status: "CREATED", Live: 1}}}
 	run(t, history.NewRecorder(history.RecorderConfig{
-		Client: client, Topic: topic, Dimensions: []codecs.Attribute{codecs.Region, codecs.StoreID}, Counts: func() *codecs.Counts { asked.Add(1); return counts }, Owner: owner.Load,
-		Staleness: func(codecs.Position) (time.Duration, bool) {
+		Client: client, Topic: topic, Dimensions: []model.Attribute{model.Region, model.StoreID}, Counts: func() *model.Counts { asked.Add(1); return counts }, Owner: owner.Load,
+		Staleness: func(model.Position) (time.Duration, bool) {
 			if current.Load() {
 				return time.Second, true
 			}
@@ -67,7 +67,7 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 
 	var before, after history.History // a replica that was there, and one that comes later
 	run(t, (&history.Reader{Client: client, Topic: topic, History: &before, Logger: logger}).Run)
-	newest := func(h *history.History) *codecs.PastCounts {
+	newest := func(h *history.History) *model.PastCounts {
 		for _, p := range h.Range(time.Now().Add(-time.Hour), time.Now().Add(time.Hour), 2*time.Hour) {
 			return p
 		}
@@ -118,8 +118,8 @@ func TestNothingIsWrittenWhileASourceLags(t *testing.T) {
 	run(t, history.NewRecorder(history.RecorderConfig{
 		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, Topic: topic,
 		Sources:   []history.Source{{Topic: "missing", Group: "a"}, {Topic: "empty", Group: "b"}, {Topic: "orders", Group: "c"}},
-		Counts:    func() *codecs.Counts { return &codecs.Counts{Complete: true} },
-		Staleness: func(codecs.Position) (time.Duration, bool) { return time.Duration(staleness.Load()), true },
+		Counts:    func() *model.Counts { return &model.Counts{Complete: true} },
+		Staleness: func(model.Position) (time.Duration, bool) { return time.Duration(staleness.Load()), true },
 		Owner:     func() bool { asked.Add(1); return true }, StaleAfter: 2 * time.Hour, Logger: slog.New(slog.DiscardHandler),
 	}).Run)
 	// written reports whether there is a record after two more complete iterations of the recorder.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 	"deliverystat/views/history"
@@ -29,7 +29,7 @@ func TestAReaderStopsWithinAFetch(t *testing.T) {
 	client := kafkatest.Connect(t, cluster, kgo.DefaultProduceTopic(topic))
 	now := time.Now()
 	point := func(at time.Time) *kgo.Record {
-		return &kgo.Record{Value: codecs.AppendPastCounts(nil, past(1)), Timestamp: at}
+		return &kgo.Record{Value: stored.AppendPastCounts(nil, past(1)), Timestamp: at}
 	}
 	// The warning about the invalid record stops the reader.
 	require.NoError(t, client.ProduceSync(t.Context(), point(now.Add(-time.Hour)), kgo.StringRecord("invalid"), point(now)).FirstErr())

@@ -11,12 +11,13 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/ledger"
 	"deliverystat/internal/backoff"
 	"deliverystat/internal/topk"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
+	"deliverystat/model"
 )
 
 // maxValues is how many values of each dimension a record has: those with the most deliveries.
@@ -30,19 +31,19 @@ type RecorderConfig struct {
 	Client kafka.ClientConfig
 	Topic  string
 	// Dimensions are those that are counted.
-	Dimensions []codecs.Attribute
+	Dimensions []model.Attribute
 	// Counts returns the current counts, nil if there are none.
-	Counts func() *codecs.Counts
+	Counts func() *model.Counts
 	// Staleness returns a proved bound of the age of counts at a position.
-	Staleness func(codecs.Position) (staleness time.Duration, known bool)
+	Staleness func(model.Position) (staleness time.Duration, known bool)
 	// Sources are topics that are republished to the input and that Staleness does not cover.
 	Sources []Source
 	// Warnings returns the warnings about counts; their types are recorded. It may be nil.
-	Warnings func(*codecs.Counts) []codecs.Warning
+	Warnings func(*model.Counts) []model.Warning
 	// Stays returns the status statistics of each scope, or nil if they are unknown. It may be nil.
-	Stays func(context.Context, []codecs.ScopeCounts) []codecs.ScopeStays
+	Stays func(context.Context, []model.ScopeCounts) []model.ScopeStays
 	// Promises returns the promise counts of each scope, or nil if they are unknown or there are none. It may be nil.
-	Promises func(context.Context, []codecs.ScopeCounts) []codecs.PromiseCounts
+	Promises func(context.Context, []model.ScopeCounts) []model.PromiseCounts
 	// Owner reports whether this process owns the counts, and so should write.
 	Owner      func() bool
 	StaleAfter time.Duration // older counts are not current
@@ -122,7 +123,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 func (r *Recorder) now() time.Time { return time.Now().Add(r.ahead) }
 
 // current returns the record to write, without groups; nil while the counts are incomplete or stale.
-func (r *Recorder) current(counts *codecs.Counts) *codecs.PastCounts {
+func (r *Recorder) current(counts *model.Counts) *model.PastCounts {
 	if counts == nil || !counts.Complete {
 		return nil
 	}
@@ -130,11 +131,11 @@ func (r *Recorder) current(counts *codecs.Counts) *codecs.PastCounts {
 	if !known || staleness > r.cfg.StaleAfter {
 		return nil
 	}
-	past := &codecs.PastCounts{
+	past := &model.PastCounts{
 		Position: counts.Position, EventTime: counts.EventTime, Staleness: staleness, Window: r.cfg.Window,
-		Scopes: []codecs.ScopeCounts{counts.All}, EventsRead: ledger.EventsRead(counts),
+		Scopes: []model.ScopeCounts{counts.All}, EventsRead: ledger.EventsRead(counts),
 	}
-	if w := counts.Window; w != nil && w.Since != codecs.None {
+	if w := counts.Window; w != nil && w.Since != model.None {
 		past.Window, past.ClosedSince = w.Length, w.Since
 	}
 	if r.cfg.Warnings != nil {
@@ -149,13 +150,13 @@ func (r *Recorder) current(counts *codecs.Counts) *codecs.PastCounts {
 }
 
 // addGroups adds the values of each dimension that have the most deliveries.
-func (r *Recorder) addGroups(past *codecs.PastCounts, counts *codecs.Counts) {
+func (r *Recorder) addGroups(past *model.PastCounts, counts *model.Counts) {
 	var complete []string
 	for _, d := range r.cfg.Dimensions {
 		if !counts.CountsBy(d.String()) {
 			continue
 		}
-		values, largest := 0, topk.Selection[codecs.ScopeCounts]{K: maxValues, Compare: func(a, b codecs.ScopeCounts) int {
+		values, largest := 0, topk.Selection[model.ScopeCounts]{K: maxValues, Compare: func(a, b model.ScopeCounts) int {
 			return cmp.Or(cmp.Compare(sum(b), sum(a)), cmp.Compare(a.Scope, b.Scope))
 		}}
 		for group := range counts.GroupsOf(d.String()) {
@@ -170,7 +171,7 @@ func (r *Recorder) addGroups(past *codecs.PastCounts, counts *codecs.Counts) {
 	past.Complete = strings.Join(complete, ",")
 }
 
-func sum(s codecs.ScopeCounts) (n int64) {
+func sum(s model.ScopeCounts) (n int64) {
 	for _, c := range s.Counts {
 		n += c.Live + c.Closed
 	}
@@ -178,8 +179,8 @@ func sum(s codecs.ScopeCounts) (n int64) {
 }
 
 // write writes a record, and learns the brokers' time from the response.
-func (r *Recorder) write(ctx context.Context, past *codecs.PastCounts) error {
-	m := &sarama.ProducerMessage{Topic: r.cfg.Topic, Value: sarama.ByteEncoder(codecs.AppendPastCounts(nil, past))}
+func (r *Recorder) write(ctx context.Context, past *model.PastCounts) error {
+	m := &sarama.ProducerMessage{Topic: r.cfg.Topic, Value: sarama.ByteEncoder(stored.AppendPastCounts(nil, past))}
 	sent := time.Now()
 	r.producer.Add(m)
 	if err := r.producer.Flush(ctx); err != nil {

@@ -20,7 +20,7 @@ import (
 )
 
 func TestEachCommandWithBrokersTakesAClientFile(t *testing.T) {
-	for _, node := range model(t).Leaves(true) {
+	for _, node := range application(t).Leaves(true) {
 		has := func(name string) bool {
 			return slices.ContainsFunc(node.Flags, func(f *kong.Flag) bool { return f.Name == name })
 		}

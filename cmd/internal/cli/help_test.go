@@ -18,7 +18,7 @@ import (
 	"deliverystat/internal/testtier"
 )
 
-func model(t *testing.T) *kong.Application {
+func application(t *testing.T) *kong.Application {
 	t.Helper()
 	// With a flag before the command, the model has all commands.
 	parsed, err := config.Parse(&cli.Grammar{}, config.Invocation{Args: []string{"--log-level=info", "version"}})
@@ -43,7 +43,7 @@ func TestACommandIsParsedWithoutTheOthersAndStillKnowsTheirFlags(t *testing.T) {
 // forEachHelp runs a subtest for the program, each command and each subcommand, with the output of a help flag.
 func forEachHelp(t *testing.T, flag string, check func(t *testing.T, node *kong.Node, help string)) {
 	t.Helper()
-	nodes := []*kong.Node{model(t).Node}
+	nodes := []*kong.Node{application(t).Node}
 	for i := 0; i < len(nodes); i++ {
 		nodes = append(nodes, nodes[i].Children...)
 	}
@@ -208,7 +208,7 @@ func TestCommandReferenceIsCurrent(t *testing.T) {
 
 func commandNamed(t *testing.T, path string) *kong.Node {
 	t.Helper()
-	leaves := model(t).Leaves(true)
+	leaves := application(t).Leaves(true)
 	return leaves[slices.IndexFunc(leaves, func(n *kong.Node) bool { return n.Path() == path })]
 }
 
@@ -250,7 +250,7 @@ func flagItem(f *kong.Flag) string {
 // command links only to those that serve lacks.
 func reference(t *testing.T) string {
 	t.Helper()
-	app := model(t)
+	app := application(t)
 	groups := &flagGroups{items: map[string][]string{}, byName: map[string]string{}}
 	groups.add(app.Flags)
 	groups.add(commandNamed(t, "serve").Flags) // first, because demo has other default addresses

@@ -11,8 +11,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func TestEachCommandThatReportsPrintsJSON(t *testing.T) {
@@ -43,7 +43,7 @@ func TestEachCommandThatReportsPrintsJSON(t *testing.T) {
 		{"dead-letters replay --dry-run", "sent", "1"},
 		{"import " + export + " --dry-run", "rows.published", "1"},
 		{"reconcile " + export + " --as-of=now --in-flight=0s", "differences.0.delivery_id", "a"},
-		{"version", "tzdata", codecs.ZoneDatabase},
+		{"version", "tzdata", model.ZoneDatabase},
 	} {
 		text := clitest.InvokeWith(t, env, strings.Fields(c.args)...)
 		got := clitest.InvokeWith(t, env, slices.Concat(strings.Fields(c.args), []string{"-o", "json"})...)

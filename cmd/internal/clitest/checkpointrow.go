@@ -6,11 +6,12 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 )
 
 // LastCheckpointRow returns the last checkpoint row of a table partition.
-func LastCheckpointRow(t *testing.T, client sarama.Client, partition int32) *codecs.Progress {
+func LastCheckpointRow(t *testing.T, client sarama.Client, partition int32) *model.Progress {
 	t.Helper()
 	const table = "latest-delivery-table"
 	consumer, err := sarama.NewConsumerFromClient(client)
@@ -21,10 +22,10 @@ func LastCheckpointRow(t *testing.T, client sarama.Client, partition int32) *cod
 	defer func() { require.NoError(t, records.Close()) }()
 	end, err := client.GetOffset(table, partition, sarama.OffsetNewest)
 	require.NoError(t, err)
-	var last *codecs.Progress
+	var last *model.Progress
 	for m := range records.Messages() {
-		if string(m.Key) == codecs.ProgressKey {
-			last, err = codecs.ReadProgress(m.Value)
+		if string(m.Key) == model.ProgressKey {
+			last, err = stored.ReadProgress(m.Value)
 			require.NoError(t, err)
 		}
 		if m.Offset >= end-2 { // a transaction marker follows the last row

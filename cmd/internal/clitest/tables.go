@@ -7,9 +7,10 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting/countingtest"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 )
 
 // NoEndings makes serve forget a delivery as soon as it evicts the row.
@@ -50,7 +51,7 @@ func Unmigrate(t *testing.T, address string, version int) {
 		row := LastCheckpointRow(t, client, p)
 		require.NoError(t, countingtest.Unmigrate(row, version))
 		_, _, err = producer.SendMessage(&sarama.ProducerMessage{
-			Topic: table, Partition: p, Key: sarama.StringEncoder(codecs.ProgressKey), Value: sarama.ByteEncoder(codecs.AppendProgress(nil, row)),
+			Topic: table, Partition: p, Key: sarama.StringEncoder(model.ProgressKey), Value: sarama.ByteEncoder(stored.AppendProgress(nil, row)),
 		})
 		require.NoError(t, err)
 	}

@@ -6,15 +6,15 @@ import (
 	"strings"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/schemas"
 	"deliverystat/operations/inspect/audit"
 )
 
 // WithSources lets an audit read the sources of a deployment as serve does.
 func WithSources(s *audit.Source, d *config.Deployment, registry *config.SchemaRegistry, p *Process) error {
-	s.Sources, s.SourceFormat = map[string]*codecs.Profile{}, d.EventsFormat
-	decoders := map[string]*codecs.Decoder{}
+	s.Sources, s.SourceFormat = map[string]*input.Profile{}, d.EventsFormat
+	decoders := map[string]*input.Decoder{}
 	for _, source := range d.SourceList() {
 		profile, err := d.ProfileNamed(source.Profile)
 		if err != nil {

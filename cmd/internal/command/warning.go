@@ -1,22 +1,22 @@
 package command
 
 import (
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 )
 
 // WarningMessage returns a warning as a message, after a label. Its page has the fix of each warning.
-func WarningMessage(label string, w *codecs.Warning) terminal.Message {
-	m := terminal.Message{Text: label + codecs.Printable(w.Detail), Page: "docs/reference/warnings.md#types"}
+func WarningMessage(label string, w *model.Warning) terminal.Message {
+	m := terminal.Message{Text: label + model.Printable(w.Detail), Page: "docs/reference/warnings.md#types"}
 	if w.Finding != "" {
-		m.Finding = label + codecs.Printable(w.Finding)
+		m.Finding = label + model.Printable(w.Finding)
 	}
 	return m
 }
 
 // DoubtMessage says which notifications are not safe and why. A gap has that effect also without a warning.
-func DoubtMessage(doubt *codecs.Warning) terminal.Message {
+func DoubtMessage(doubt *model.Warning) terminal.Message {
 	label := "doubt: "
 	if doubt.Type == warnings.SourceGap || doubt.Type == warnings.SourceSilent {
 		label = "gap: "
@@ -30,7 +30,7 @@ func DoubtMessage(doubt *codecs.Warning) terminal.Message {
 const DoubtsPage = "docs/reference/notifications.md#when-a-doubt-ends"
 
 // PrintWarnings prints each warning with its type, after a label such as "note: ".
-func (p *Process) PrintWarnings(label string, all []codecs.Warning) {
+func (p *Process) PrintWarnings(label string, all []model.Warning) {
 	for i := range all {
 		p.Out().Message(label, WarningMessage("warning "+all[i].Type+": ", &all[i]))
 	}

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"sync"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // Format are the flags that describe the input and its statuses.
@@ -15,7 +16,7 @@ type Format struct {
 	EventsFormat string `help:"Accepted event format: auto, native, debezium-outbox, debezium-change or cloudevents." default:"auto" group:"Event format"`
 	Profile      string `help:"Profile that maps field names and statuses: a YAML file, or one of ${profiles}." default:"built-in" placeholder:"FILE|NAME" group:"Event format"`
 
-	profiles *sync.Map // name → func() (*codecs.Profile, error); copies of a checked Format share it
+	profiles *sync.Map // name → func() (*input.Profile, error); copies of a checked Format share it
 	samples  bool      // see ReadSamples
 }
 
@@ -33,17 +34,17 @@ func (f *Format) Check(problems *Problems) {
 // CheckSimulated reports a problem if the profile would misread simulated events, which have the native
 // format and the built-in statuses.
 func (f *Format) CheckSimulated(problems *Problems) {
-	if p := f.checked(); p.Maps() || !sameStatuses(p.Lifecycle(), codecs.BuiltinLifecycle()) {
+	if p := f.checked(); p.Maps() || !sameStatuses(p.Lifecycle(), model.BuiltinLifecycle()) {
 		problems.Add("profile", "%s cannot read simulated events, which use the native format and the built-in statuses", f.Profile)
 	}
 }
 
-func sameStatuses(a, b *codecs.Lifecycle) bool {
+func sameStatuses(a, b *model.Lifecycle) bool {
 	if a.Len() != b.Len() {
 		return false
 	}
 	for i := range a.Len() {
-		if s := codecs.Status(i); a.Name(s) != b.Name(s) || a.Terminal(s) != b.Terminal(s) {
+		if s := model.Status(i); a.Name(s) != b.Name(s) || a.Terminal(s) != b.Terminal(s) {
 			return false
 		}
 	}
@@ -52,32 +53,32 @@ func sameStatuses(a, b *codecs.Lifecycle) bool {
 
 // ProfileNamed is [ReadProfile] for a profile that the settings name; "" stands for that of --profile. Each profile is read
 // once, so that a pipe works, and all parts of the process have the same version of a file.
-func (f *Format) ProfileNamed(name string) (*codecs.Profile, error) {
+func (f *Format) ProfileNamed(name string) (*input.Profile, error) {
 	if f.profiles == nil {
 		f.profiles = &sync.Map{}
 	}
 	name = cmp.Or(name, f.Profile)
 	read, known := f.profiles.Load(name)
 	if !known {
-		read, _ = f.profiles.LoadOrStore(name, sync.OnceValues(func() (*codecs.Profile, error) { return ReadProfile(name) }))
+		read, _ = f.profiles.LoadOrStore(name, sync.OnceValues(func() (*input.Profile, error) { return ReadProfile(name) }))
 	}
-	return read.(func() (*codecs.Profile, error))()
+	return read.(func() (*input.Profile, error))()
 }
 
-func (f *Format) read() (*codecs.Profile, error) { return f.ProfileNamed(f.Profile) }
+func (f *Format) read() (*input.Profile, error) { return f.ProfileNamed(f.Profile) }
 
 // checked returns the profile, or the built-in one in place of one that Check reports as unreadable.
-func (f *Format) checked() *codecs.Profile {
+func (f *Format) checked() *input.Profile {
 	p, err := f.read()
 	if err != nil {
-		p, _ = codecs.BuiltinProfile(codecs.BuiltinProfileName)
+		p, _ = input.BuiltinProfile(input.BuiltinProfileName)
 	}
 	return p
 }
 
 // Lifecycle returns the lifecycle of the profile; call it after Check. It is the
 // built-in one if there is no such profile.
-func (f *Format) Lifecycle() *codecs.Lifecycle { return f.checked().Lifecycle() }
+func (f *Format) Lifecycle() *model.Lifecycle { return f.checked().Lifecycle() }
 
 // Display returns the dimension labels and the delivery URL of the profile; call it after Check.
 func (f *Format) Display() (dimensionLabels map[string]map[string]string, deliveryURL string) {
@@ -87,17 +88,17 @@ func (f *Format) Display() (dimensionLabels map[string]map[string]string, delive
 
 // KnownProfiles returns the profiles with which a table may have been written: the given one, and
 // all that are built in. Call it after Check.
-func (f *Format) KnownProfiles() []*codecs.Profile {
-	all := []*codecs.Profile{f.checked()}
-	for _, name := range codecs.BuiltinProfiles() {
-		p, _ := codecs.BuiltinProfile(name) // there is one of each name
+func (f *Format) KnownProfiles() []*input.Profile {
+	all := []*input.Profile{f.checked()}
+	for _, name := range input.BuiltinProfiles() {
+		p, _ := input.BuiltinProfile(name) // there is one of each name
 		all = append(all, p)
 	}
 	return all
 }
 
 // Decoder returns a decoder of the input.
-func (f *Format) Decoder() (*codecs.Decoder, error) {
+func (f *Format) Decoder() (*input.Decoder, error) {
 	p, err := f.read()
 	if err != nil {
 		return nil, err
@@ -120,18 +121,18 @@ func (f *Format) ReadsLists() bool { return f.checked().Several() }
 
 // ReadProfile returns the built-in profile of this name, or else reads the file. The error has one line
 // for each mistake, beginning with the file name and line number.
-func ReadProfile(name string) (*codecs.Profile, error) {
-	if p, ok := codecs.BuiltinProfile(name); ok {
+func ReadProfile(name string) (*input.Profile, error) {
+	if p, ok := input.BuiltinProfile(name); ok {
 		return p, nil
 	}
 	text, err := readSmall(name)
 	if err != nil {
 		return nil, fmt.Errorf("%q is neither a built-in profile (%s) nor a readable file: %w; "+
 			"deliverystat profile propose derives a profile from your events",
-			name, strings.Join(codecs.BuiltinProfiles(), ", "), err)
+			name, strings.Join(input.BuiltinProfiles(), ", "), err)
 	}
-	p, err := codecs.ParseProfile(text)
-	if invalid, ok := errors.AsType[*codecs.ProfileError](err); ok {
+	p, err := input.ParseProfile(text)
+	if invalid, ok := errors.AsType[*input.ProfileError](err); ok {
 		lines := make([]error, 0, len(invalid.Faults))
 		for _, mistake := range invalid.Faults {
 			if mistake.Line > 0 {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // EnvPrefix begins the name of every environment variable.
@@ -134,7 +134,7 @@ func (p *parse) parse(grammar any, in Invocation, options []kong.Option) (*kong.
 
 // modelOptions returns the options without which kong cannot build a model.
 func (p *parse) modelOptions() []kong.Option {
-	return append(p.mappers(), kong.Name("deliverystat"), kong.Vars{"profiles": strings.Join(codecs.BuiltinProfiles(), ", ")})
+	return append(p.mappers(), kong.Name("deliverystat"), kong.Vars{"profiles": strings.Join(input.BuiltinProfiles(), ", ")})
 }
 
 func (p *parse) finish(ctx *kong.Context, unknown []string) (*Parsed, error) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -100,14 +100,14 @@ type Counting struct {
 // CheckUnless adds the problems of the settings. Without allowUnsafe, values that suit only tests are
 // problems too.
 func (m *Semantics) CheckUnless(allowUnsafe bool, problems *Problems) {
-	problems.AddEach(m.Settings(codecs.BuiltinLifecycle()).Validate(allowUnsafe))
+	problems.AddEach(m.Settings(model.BuiltinLifecycle()).Validate(allowUnsafe))
 	m.CheckDimensions(problems)
 }
 
 // CheckDimensions reports the names that are not dimensions.
 func (c *Counting) CheckDimensions(problems *Problems) {
 	for _, name := range c.Dimensions {
-		if a, ok := codecs.ParseAttribute(name); !ok || a == codecs.OrderID {
+		if a, ok := model.ParseAttribute(name); !ok || a == model.OrderID {
 			problems.Add("dimensions", "%q is not one of region, service, store_id", name)
 		}
 	}
@@ -115,7 +115,7 @@ func (c *Counting) CheckDimensions(problems *Problems) {
 
 // Settings returns the settings of the processors. Call it after Check, because it omits invalid
 // dimensions.
-func (m *Semantics) Settings(lifecycle *codecs.Lifecycle) *counting.Settings {
+func (m *Semantics) Settings(lifecycle *model.Lifecycle) *counting.Settings {
 	dimensions, _ := counting.ParseDimensions(m.Dimensions) // Check reports the error
 	return &counting.Settings{
 		Lifecycle:    lifecycle,

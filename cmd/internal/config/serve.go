@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"deliverystat/api/access"
-	"deliverystat/codecs"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/acl"
 )
 
@@ -183,15 +183,15 @@ func (s *Serve) Deployment() acl.Deployment {
 
 // Stuck returns the default threshold of each live status. With STATUS=DURATION pairs, the other
 // statuses have none.
-func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, error) {
-	stuck := map[codecs.Status]time.Duration{}
+func (s *Serve) Stuck(l *model.Lifecycle) (map[model.Status]time.Duration, error) {
+	stuck := map[model.Status]time.Duration{}
 	if !strings.Contains(s.StuckAfter, "=") {
 		d, err := humanize.ParseDuration(s.StuckAfter)
 		if err != nil || d <= 0 {
 			return nil, fmt.Errorf("want a positive duration such as 30m, or STATUS=DURATION,…, got %q", s.StuckAfter)
 		}
 		for i := range l.Len() {
-			if status := codecs.Status(i); !l.Terminal(status) {
+			if status := model.Status(i); !l.Terminal(status) {
 				stuck[status] = d
 			}
 		}
@@ -214,7 +214,7 @@ func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, err
 
 // CheckTimeZone checks the flag --time-zone, for which "" means UTC.
 func CheckTimeZone(name string, problems *Problems) {
-	if name != "" && codecs.Zone(name) == nil {
+	if name != "" && model.Zone(name) == nil {
 		problems.Add("time-zone", "want the name of a time zone, such as Asia/Seoul or UTC, got %q", name)
 	}
 }

@@ -7,8 +7,8 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/text/keyadvice"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -52,7 +52,7 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 		case slices.Contains(topics.Outputs(), name):
 			problems.Add("sources", "%s is written by this deployment: its rejected records would loop forever", name)
 		case name == topics.Events:
-			problems.Add("sources", "%s is the input itself: remove it from %s; or, %s", name, flagsWithInput(topics), keyadvice.StartOver(name))
+			problems.Add("sources", "%s is the input itself: remove it from %s; or, %s", name, flagsWithInput(topics), model.AdviceStartOver(name))
 		case slices.Contains(names[:i], name):
 			problems.Add("sources", "%s is listed twice", name)
 		}
@@ -106,7 +106,7 @@ func (s *Serve) IgnoresAttributes() bool {
 // UnmappedDimensions returns a line for each dimension that no source maps, so that all deliveries would be in one
 // group without a name. Call it after Check.
 func (s *Serve) UnmappedDimensions() (lines []string) {
-	var profiles []*codecs.Profile
+	var profiles []*input.Profile
 	for _, source := range s.SourceList() {
 		p, err := s.ProfileNamed(source.Profile)
 		if err != nil {
@@ -118,7 +118,7 @@ func (s *Serve) UnmappedDimensions() (lines []string) {
 		profiles = append(profiles, s.checked())
 	}
 	for _, name := range s.Dimensions {
-		if !slices.ContainsFunc(profiles, func(p *codecs.Profile) bool { return p.Reads(name) }) {
+		if !slices.ContainsFunc(profiles, func(p *input.Profile) bool { return p.Reads(name) }) {
 			lines = append(lines, fmt.Sprintf("--dimensions has %s, which no profile maps: "+
 				"map %[1]s under event in the profile, or remove it from --dimensions", name))
 		}
@@ -128,15 +128,15 @@ func (s *Serve) UnmappedDimensions() (lines []string) {
 
 // Decoder returns a decoder of the input. With sources, the input holds their republished events in the
 // native format, and the profile and format flags describe the sources.
-func (s *Serve) Decoder() (*codecs.Decoder, error) {
+func (s *Serve) Decoder() (*input.Decoder, error) {
 	if len(s.Sources) == 0 {
 		return s.Format.Decoder()
 	}
 	format := s.EventsFormat
-	if format == codecs.FormatChange || format == codecs.FormatCloudEvents {
-		format = codecs.FormatAuto // those two reject events without an envelope
+	if format == input.FormatChange || format == input.FormatCloudEvents {
+		format = input.FormatAuto // those two reject events without an envelope
 	}
-	d, err := codecs.NewDecoder(format, s.Lifecycle())
+	d, err := input.NewDecoder(format, s.Lifecycle())
 	if err != nil {
 		return nil, fmt.Errorf("choosing decoder: %w", err)
 	}
@@ -144,7 +144,7 @@ func (s *Serve) Decoder() (*codecs.Decoder, error) {
 }
 
 // SourceDecoder returns a decoder of a source, with its own profile or else the deployment's.
-func (s *Serve) SourceDecoder(source Source) (*codecs.Decoder, error) {
+func (s *Serve) SourceDecoder(source Source) (*input.Decoder, error) {
 	p, err := s.ProfileNamed(source.Profile)
 	if err != nil {
 		return nil, err
@@ -157,8 +157,8 @@ func (s *Serve) SourceDecoder(source Source) (*codecs.Decoder, error) {
 }
 
 // SourceDecoders returns the decoder of each source, by topic.
-func (s *Serve) SourceDecoders() (all map[string]*codecs.Decoder, err error) {
-	all = map[string]*codecs.Decoder{}
+func (s *Serve) SourceDecoders() (all map[string]*input.Decoder, err error) {
+	all = map[string]*input.Decoder{}
 	for _, source := range s.SourceList() {
 		if all[source.Topic], err = s.SourceDecoder(source); err != nil {
 			return nil, fmt.Errorf("--sources: %s: %w", source.Topic, err)

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // The input of a deployment with sources holds native events; each source is
@@ -16,12 +16,12 @@ import (
 func TestSourcesAreReadByTheirProfiles(t *testing.T) {
 	s := &config.Serve{
 		Naming:   config.Naming{KeyPartitioner: "murmur2"},
-		Format:   config.Format{EventsFormat: codecs.FormatAuto, Profile: "easypost"},
+		Format:   config.Format{EventsFormat: input.FormatAuto, Profile: "easypost"},
 		Sourcing: config.Sourcing{Sources: []string{"parcels", "meals=uber-direct", "old=built-in"}},
 	}
 	sources := s.SourceList()
 	require.Equal(t, []config.Source{{Topic: "parcels"}, {Topic: "meals", Profile: "uber-direct"}, {Topic: "old", Profile: "built-in"}}, sources)
-	input, err := s.Decoder()
+	decoder, err := s.Decoder()
 	require.NoError(t, err)
 	parcels, err := s.SourceDecoder(sources[0])
 	require.NoError(t, err)
@@ -29,21 +29,21 @@ func TestSourcesAreReadByTheirProfiles(t *testing.T) {
 	require.NoError(t, err)
 	old, err := s.SourceDecoder(sources[2]) // the input of before, where it was filled from sources too
 	require.NoError(t, err)
-	decode := func(d *codecs.Decoder, value string) (id, status, raw string) {
-		var out codecs.Decoded
-		d.Decode(&codecs.Record{Key: "any", Value: []byte(value)}, &out)
-		if out.Outcome != codecs.IsEvent {
+	decode := func(d *input.Decoder, value string) (id, status, raw string) {
+		var out input.Decoded
+		d.Decode(&input.Record{Key: "any", Value: []byte(value)}, &out)
+		if out.Outcome != input.IsEvent {
 			return out.Detail, "", ""
 		}
 		return out.Event.DeliveryID, s.Lifecycle().Name(out.Event.Status), out.Event.RawStatus
 	}
-	require.Empty(t, input.Mapping())
+	require.Empty(t, decoder.Mapping())
 	for _, test := range []struct {
-		decoder         *codecs.Decoder
+		decoder         *input.Decoder
 		value           string
 		id, status, raw string
 	}{
-		{input, `{"delivery_id":"any","status":"in_transit","occurred_at":1796000400}`, "any", "IN_TRANSIT", "in_transit"},
+		{decoder, `{"delivery_id":"any","status":"in_transit","occurred_at":1796000400}`, "any", "IN_TRANSIT", "in_transit"},
 		{old, `{"delivery_id":"any","status":"IN_TRANSIT","occurred_at":1796000400}`, "any", "IN_TRANSIT", ""},
 		{parcels, `{"result":{"id":"trk_1","status":"in_transit","updated_at":"2024-04-26T19:22:46Z"}}`, "trk_1", "IN_TRANSIT", "in_transit"},
 		{meals, `{"delivery_id":"del_1","status":"canceled","created":"2024-07-06T05:12:44Z"}`, "del_1", "CANCELLED", ""},
@@ -55,13 +55,13 @@ func TestSourcesAreReadByTheirProfiles(t *testing.T) {
 	}
 
 	for format, want := range map[string]string{
-		codecs.FormatChange: codecs.FormatAuto, codecs.FormatCloudEvents: codecs.FormatAuto, codecs.FormatOutbox: codecs.FormatOutbox,
+		input.FormatChange: input.FormatAuto, input.FormatCloudEvents: input.FormatAuto, input.FormatOutbox: input.FormatOutbox,
 	} {
 		s.EventsFormat = format
-		input, err = s.Decoder()
+		decoder, err = s.Decoder()
 		require.NoError(t, err)
-		id, status, _ := decode(input, `{"delivery_id":"any","status":"in_transit","occurred_at":1796000400}`)
-		require.Equal(t, [3]string{want, "any", "IN_TRANSIT"}, [3]string{input.Format(), id, status}, format)
+		id, status, _ := decode(decoder, `{"delivery_id":"any","status":"in_transit","occurred_at":1796000400}`)
+		require.Equal(t, [3]string{want, "any", "IN_TRANSIT"}, [3]string{decoder.Format(), id, status}, format)
 	}
 
 	s.Sources = nil
@@ -74,7 +74,7 @@ func TestSourcesAreReadByTheirProfiles(t *testing.T) {
 
 func TestTheSourcesHashCoversTopicsAndTheirProfiles(t *testing.T) {
 	hash := func(sources ...string) uint64 {
-		s := &config.Serve{Format: config.Format{EventsFormat: codecs.FormatAuto, Profile: "built-in"}, Sourcing: config.Sourcing{Sources: sources}}
+		s := &config.Serve{Format: config.Format{EventsFormat: input.FormatAuto, Profile: "built-in"}, Sourcing: config.Sourcing{Sources: sources}}
 		h, err := s.SourcesHash()
 		require.NoError(t, err)
 		return h
@@ -111,7 +111,7 @@ func TestEachProfileIsReadOnce(t *testing.T) {
 	}
 	main, own := write("main.yaml"), write("own.yaml")
 	s := &config.Serve{
-		Format:   config.Format{EventsFormat: codecs.FormatAuto, Profile: main},
+		Format:   config.Format{EventsFormat: input.FormatAuto, Profile: main},
 		Sourcing: config.Sourcing{Sources: []string{"parcels", "meals=" + own}},
 	}
 	_, err := s.SourceDecoders()

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // ZoneFlag lets a command judge the sources as the replicas do, whatever the zone of the machine is.
@@ -16,4 +16,4 @@ type ZoneFlag struct {
 func (f *ZoneFlag) CheckZone(problems *Problems) { CheckTimeZone(f.TimeZone, problems) }
 
 // Zone returns the zone of a flag that has been checked.
-func (f *ZoneFlag) Zone() *time.Location { return cmp.Or(codecs.Zone(f.TimeZone), time.UTC) }
+func (f *ZoneFlag) Zone() *time.Location { return cmp.Or(model.Zone(f.TimeZone), time.UTC) }

@@ -7,14 +7,14 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/setup/trial"
 )
 
 // account says what has become of every delivery of a file or of topics.
-func (o *Options) account(ctx context.Context, cluster *brokers.Cluster, counts *codecs.Counts) (string, error) {
+func (o *Options) account(ctx context.Context, cluster *brokers.Cluster, counts *model.Counts) (string, error) {
 	account := trial.NewAccount(o.Semantics.Settings(o.Lifecycle()))
 	for _, c := range counts.All.Counts {
 		account.Live[c.Status], account.Closed[c.Status] = c.Live, c.Closed
@@ -35,8 +35,8 @@ func (o *Options) account(ctx context.Context, cluster *brokers.Cluster, counts 
 	if len(account.Earlier) > 0 {
 		text += "The board and the API leave out that last group (--allowed-lateness).\n"
 	}
-	if account.Closed[codecs.AbandonedName]+account.Earlier[codecs.AbandonedName] > 0 {
-		text += codecs.AbandonedName + " deliveries had no event for --abandon-after, as measured by the times of later events.\n"
+	if account.Closed[model.AbandonedName]+account.Earlier[model.AbandonedName] > 0 {
+		text += model.AbandonedName + " deliveries had no event for --abandon-after, as measured by the times of later events.\n"
 	}
 	return text, nil
 }
@@ -63,7 +63,7 @@ func readClosings(ctx context.Context, log *kafka.Log, each func(closing)) error
 			return err
 		}
 		id, outcome := string(r.Key), gjson.GetBytes(r.Value, "outcome").Str
-		if outcome == codecs.ReopenedName {
+		if outcome == model.ReopenedName {
 			delete(latest, id)
 			continue
 		}

@@ -6,28 +6,29 @@ import (
 	"strings"
 
 	"deliverystat/cmd/internal/service"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/repair/deadletters"
 	"deliverystat/operations/setup/trial"
 )
 
 // answerFunc is called after a record was sent.
-type answerFunc func(*samples.Record, *codecs.Decoded) error
+type answerFunc func(*samples.Record, *input.Decoded) error
 
 // startAnswers makes Events read line by line. The returned function waits until the service has processed the
 // record, and prints the result.
 func (o *Options) startAnswers(ctx context.Context, s *service.Service, cluster *brokers.Cluster) answerFunc {
 	say := func(at samples.Place, text string) {
-		_, _ = fmt.Fprintf(o.Out, "%s: %s\n", at, codecs.Printable(text)) // the report returns an error of Out
+		_, _ = fmt.Fprintf(o.Out, "%s: %s\n", at, model.Printable(text)) // the report returns an error of Out
 	}
 	o.Events.Typed = func(at samples.Place, columns []string) {
 		say(at, "a header row with the columns "+strings.Join(columns, ", "))
 	}
 	before, unread := results(s.Gather()), make([]int64, trial.Partitions)
-	return func(record *samples.Record, decoded *codecs.Decoded) error {
+	return func(record *samples.Record, decoded *input.Decoded) error {
 		if err := awaitCounted(ctx, s, sum(before)+1); err != nil {
 			return err
 		}
@@ -54,8 +55,8 @@ func (o *Options) startAnswers(ctx context.Context, s *service.Service, cluster 
 	}
 }
 
-func (o *Options) describeResult(result string, decoded *codecs.Decoded) string {
-	if decoded.Outcome != codecs.IsEvent {
+func (o *Options) describeResult(result string, decoded *input.Decoded) string {
+	if decoded.Outcome != input.IsEvent {
 		return result
 	}
 	e := &decoded.Event
@@ -63,7 +64,7 @@ func (o *Options) describeResult(result string, decoded *codecs.Decoded) string 
 	if result == "stale" {
 		text += ", because the delivery has a later event"
 	}
-	if e.Status == codecs.Unknown && e.RawStatus != "" {
+	if e.Status == model.Unknown && e.RawStatus != "" {
 		text += fmt.Sprintf("; the profile has no status %q", e.RawStatus)
 	}
 	return text

@@ -7,8 +7,8 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/service"
-	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 )
 
@@ -39,7 +39,7 @@ type Command struct {
 func (c *Command) Check(problems *config.Problems) {
 	c.AllowUnsafe = true // the demo's data is temporary
 	if len(c.Dimensions) == 0 {
-		c.Dimensions = []string{codecs.Region.String(), codecs.Service.String()} // so that there is something to group by
+		c.Dimensions = []string{model.Region.String(), model.Service.String()} // so that there is something to group by
 	}
 	c.otherTopics = map[string][]string{}
 	switch {

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/processors/simulator"
 )
 
@@ -18,7 +18,7 @@ const keepClosed = 3 * time.Hour
 
 // database stands in for the table of the simulated company. It learns of each change from the simulator, never from Kafka.
 type database struct {
-	lifecycle *codecs.Lifecycle
+	lifecycle *model.Lifecycle
 
 	mu   sync.Mutex
 	rows map[string]delivery
@@ -26,7 +26,7 @@ type database struct {
 
 // delivery is the last event of a delivery, with its start.
 type delivery struct {
-	codecs.Event
+	model.Event
 	start int64
 }
 
@@ -60,12 +60,12 @@ func (db *database) snapshot() (map[string]delivery, time.Time) {
 func (db *database) export() (*bytes.Buffer, time.Time, error) {
 	rows, at := db.snapshot()
 	table := [][]string{{"delivery_id", "status", "updated_at", "closed_at", "promised_by", "starts_at"}}
-	for a := range codecs.NumAttributes {
+	for a := range model.NumAttributes {
 		table[0] = append(table[0], a.String())
 	}
 	for id, d := range rows {
 		status, closedAt := db.lifecycle.Name(d.Status), ""
-		if d.Status == codecs.Unknown {
+		if d.Status == model.Unknown {
 			status = d.RawStatus
 		}
 		if db.lifecycle.Terminal(d.Status) {

@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // exports returns shell assignments of the settings that other commands must share with the demo. It leaves out the
 // settings that have the default of those commands.
 func (c *Command) exports(parsed *config.Parsed) (assignments []string) {
 	values := parsed.Effective()
-	if _, isBuiltin := codecs.BuiltinProfile(c.Profile); !isBuiltin {
+	if _, isBuiltin := input.BuiltinProfile(c.Profile); !isBuiltin {
 		if path, err := filepath.Abs(c.Profile); err == nil { // the other terminal may be in another directory
 			values["profile"] = path
 		}

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"deliverystat/cmd/internal/command"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/terminal"
 	"deliverystat/operations/exit"
@@ -58,7 +58,7 @@ func (c *Command) needsProposal(ctx context.Context, p *command.Process) bool {
 		if ctx.Err() != nil || file.Read(&record) != nil {
 			break
 		}
-		if feed.Decode(&record).Outcome == codecs.IsEvent {
+		if feed.Decode(&record).Outcome == input.IsEvent {
 			events++
 		}
 	}

@@ -12,9 +12,10 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"deliverystat/cmd/internal/service"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/repair/deadletters"
 	"deliverystat/operations/setup/market"
@@ -36,7 +37,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 		return err
 	}
 	feed, counted := samples.NewFeed(decoder), trial.NewReview(o.Semantics.Settings(o.Lifecycle()))
-	answer := func(*samples.Record, *codecs.Decoded) error { return nil }
+	answer := func(*samples.Record, *input.Decoded) error { return nil }
 	if o.Typed {
 		answer = o.startAnswers(ctx, s, cluster)
 	}
@@ -75,13 +76,13 @@ func awaitCounted(ctx context.Context, s *service.Service, records int64) error 
 }
 
 // tooLong is the rejection reason of a record that is too large for any topic, and is not sent.
-const tooLong codecs.Reason = "too_long"
+const tooLong model.Reason = "too_long"
 
 // sendRecords sends the records of a file, and adds their events to counted.
 func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *market.Producer, counted *trial.Review, answer answerFunc) error {
 	pace := market.NewPace(o.Rate)
 	var read samples.Record
-	var decoded codecs.Decoded
+	var decoded input.Decoded
 	for {
 		switch err := o.Events.Read(&read); {
 		case errors.Is(err, io.EOF):
@@ -96,7 +97,7 @@ func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *marke
 			return err
 		}
 		decoded = feed.Decode(&read)
-		if decoded.Outcome == codecs.IsEvent {
+		if decoded.Outcome == input.IsEvent {
 			counted.Add(&decoded.Event)
 		}
 		feed.Rekey(&read, &decoded)

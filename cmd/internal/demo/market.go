@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/cmd/internal/service"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
 	"deliverystat/operations/setup/market"
 	"deliverystat/operations/setup/trial"
@@ -49,7 +49,7 @@ func (o *Options) writeHistory(ctx context.Context, client kafka.ClientConfig, p
 	}
 	for counts := range past.History(o.Settings(o.Lifecycle()), thresholds) {
 		counts.Position.Next = make([]int64, trial.Partitions)
-		if err := producer.Send(ctx, market.Record{Value: codecs.AppendPastCounts(nil, &counts), Time: counts.EventTime}); err != nil {
+		if err := producer.Send(ctx, market.Record{Value: stored.AppendPastCounts(nil, &counts), Time: counts.EventTime}); err != nil {
 			return errors.Join(err, producer.Close())
 		}
 	}

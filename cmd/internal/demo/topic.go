@@ -15,7 +15,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/demo/mirror"
 	"deliverystat/cmd/internal/setup/profile/topicsample"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/setup/proposal"
 )
@@ -59,7 +59,7 @@ func (c *Command) mentionOtherTopics(p *command.Process) {
 // checkBeforeProposal checks the flags of serve, as far as they do not depend on a proposal.
 func (c *Command) checkBeforeProposal(problems *config.Problems) {
 	checked := c.Serve
-	if c.Profile == codecs.BuiltinProfileName && strings.Contains(c.StuckAfter, "=") {
+	if c.Profile == input.BuiltinProfileName && strings.Contains(c.StuckAfter, "=") {
 		checked.StuckAfter = "1h" // the statuses may be those of the proposal, so the flag is checked later
 	}
 	checked.Check(problems)
@@ -148,7 +148,7 @@ func (c *Command) examine(ctx context.Context, p *command.Process, sample *topic
 // repair says how to find out why records were not counted. Commands such as reread do not reach the demo's broker.
 func (c *Command) repair(p *command.Process) string {
 	profile, first := cmp.Or(c.givenProfile(p), c.Profile), ""
-	if c.givenProfile(p) == "" && c.Profile != codecs.BuiltinProfileName {
+	if c.givenProfile(p) == "" && c.Profile != input.BuiltinProfileName {
 		profile = c.profileFile()
 		first = "save the profile as printed above, and "
 	}

@@ -3,9 +3,9 @@ package deployment
 import (
 	"context"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -49,7 +49,7 @@ func (r *Reader) ReadBacklog(ctx context.Context, source string) (b *Backlog, er
 
 // Next returns the next offset to be processed in each partition. For a source, these are the offsets of its consumer
 // group. For the input, they come from counted, the partitions in a checkpoint row of the counts table.
-func (b *Backlog) Next(counted []codecs.PartitionCounts) ([]int64, error) {
+func (b *Backlog) Next(counted []model.PartitionCounts) ([]int64, error) {
 	if b.Reader.Group != "" {
 		return b.Reader.Committed(b.identity)
 	}

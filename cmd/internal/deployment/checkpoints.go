@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/replacement"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
 )
 
 // CheckpointRows returns the checkpoint rows of those partitions of a delivery table that have one.
-func CheckpointRows(ctx context.Context, cluster *brokers.Cluster, tableTopic string) ([]*codecs.Progress, error) {
+func CheckpointRows(ctx context.Context, cluster *brokers.Cluster, tableTopic string) ([]*model.Progress, error) {
 	if err := cluster.Require(tableTopic); err != nil {
 		return nil, err
 	}
@@ -21,11 +21,11 @@ func CheckpointRows(ctx context.Context, cluster *brokers.Cluster, tableTopic st
 		return nil, fmt.Errorf("listing the partitions of %s: %w", tableTopic, err)
 	}
 	rows, err := table.CheckpointRows(ctx, cluster.Client, tableTopic, int32(len(partitions)))
-	return slices.DeleteFunc(rows, func(row *codecs.Progress) bool { return row == nil }), err
+	return slices.DeleteFunc(rows, func(row *model.Progress) bool { return row == nil }), err
 }
 
 // outdatedAttributes returns [State.OutdatedAttributes], in alphabetical order.
-func outdatedAttributes(rows []*codecs.Progress) (sources []string) {
+func outdatedAttributes(rows []*model.Progress) (sources []string) {
 	for _, row := range rows {
 		sources = append(sources, replacement.AttributeReadingsIn(row).Outdated...)
 	}

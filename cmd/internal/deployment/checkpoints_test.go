@@ -5,12 +5,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
 func TestCountedOffsetsAreThoseOfThePresentLog(t *testing.T) {
-	counts := []codecs.PartitionCounts{
+	counts := []model.PartitionCounts{
 		{Partition: 0, TopicID: "present", Position: 1017, Excess: 993},
 		{Partition: 1, TopicID: "present", Position: 58},
 		{Partition: 2, TopicID: "former", Position: 7},

@@ -6,9 +6,11 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/feed"
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 	"deliverystat/views"
@@ -16,7 +18,7 @@ import (
 
 // totalCounts returns the counts at a checkpoint row of the counts table, without groups and closed deliveries.
 // Unlike a replica, it reads only the end of the table.
-func totalCounts(ctx context.Context, client sarama.Client, topic string, checkpoint *codecs.CountsProgress) (*codecs.Counts, error) {
+func totalCounts(ctx context.Context, client sarama.Client, topic string, checkpoint *model.CountsProgress) (*model.Counts, error) {
 	values, err := table.LastValues(ctx, &kafka.Log{Client: client, Topic: topic}, codecs.TotalKey(processors.AllScope), feed.PastKey())
 	if err != nil {
 		return nil, err
@@ -25,6 +27,6 @@ func totalCounts(ctx context.Context, client sarama.Client, topic string, checkp
 	for key, value := range values {
 		rows = append(rows, tablestore.Change{Key: key, Value: value})
 	}
-	rows = append(rows, tablestore.Change{Key: codecs.ProgressKey, Value: codecs.AppendCountsProgress(nil, checkpoint)})
+	rows = append(rows, tablestore.Change{Key: model.ProgressKey, Value: stored.AppendCountsProgress(nil, checkpoint)})
 	return views.NewCountsFold(0).Apply(rows)
 }

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
@@ -39,7 +39,7 @@ type State struct {
 	Facts *warnings.Facts
 	Notes []string // about what is unknown
 	// CheckpointRows are those of the delivery table.
-	CheckpointRows []*codecs.Progress
+	CheckpointRows []*model.Progress
 	// OutdatedAttributes has the sources whose mapping of named attributes has changed since their last reread.
 	OutdatedAttributes []string
 
@@ -70,17 +70,17 @@ func (r *Reader) Read(ctx context.Context) (*State, error) {
 }
 
 // recordedState returns the state that the checkpoint rows of both tables hold. rows are those of the delivery table.
-func (r *Reader) recordedState(ctx context.Context, rows []*codecs.Progress) (*State, error) {
+func (r *Reader) recordedState(ctx context.Context, rows []*model.Progress) (*State, error) {
 	client := r.Cluster.Client
 	if err := r.Cluster.Require(r.Topics.CountsTable); err != nil {
 		return nil, err
 	}
-	var incidents []codecs.Incident // the counts may not have the newest ones yet
+	var incidents []model.Incident // the counts may not have the newest ones yet
 	for _, row := range rows {
 		incidents = append(incidents, row.Incidents...)
 	}
 	facts := &warnings.Facts{
-		Counts:    &codecs.Counts{EventTime: codecs.None, Incidents: incidents},
+		Counts:    &model.Counts{EventTime: model.None, Incidents: incidents},
 		Input:     r.Topics.Events,
 		OwnsInput: r.Topics.OwnsInput(),
 		Now:       time.Now().In(cmp.Or(r.Zone, time.UTC)),
@@ -125,19 +125,19 @@ func (r *Reader) readDesk(ctx context.Context, state *State) error {
 func (s *State) SetDesk(state *desk.State) {
 	s.Desk = state
 	// The working days do not depend on the lifecycle.
-	s.Facts.Calendar = warnings.GeneralCalendar(state.InForce(codecs.BuiltinLifecycle(), nil, time.Now()).Limits)
+	s.Facts.Calendar = warnings.GeneralCalendar(state.InForce(model.BuiltinLifecycle(), nil, time.Now()).Limits)
 	s.Facts.Comparison = state.Comparison()
-	s.Facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
+	s.Facts.Acknowledged = func(in *model.Incident) bool { return state.Acknowledgment(in) != nil }
 }
 
 // Warnings returns the warnings of API responses, and a warning for each topic whose counts a response would call
 // stale. It omits source_unverified, because the Kafka user of a command may have fewer ACLs than the replicas.
-func (s *State) Warnings() []codecs.Warning {
+func (s *State) Warnings() []model.Warning {
 	all := append(warnings.WithoutRepeats(warnings.Of(s.Facts)), warnings.OfUnread(s.Facts)...)
-	return slices.DeleteFunc(all, func(w codecs.Warning) bool { return w.Type == warnings.SourceUnverified })
+	return slices.DeleteFunc(all, func(w model.Warning) bool { return w.Type == warnings.SourceUnverified })
 }
 
 // WarningLine returns a warning as one printable line.
-func WarningLine(w *codecs.Warning) string {
-	return "warning " + w.Type + ": " + codecs.Printable(w.Detail)
+func WarningLine(w *model.Warning) string {
+	return "warning " + w.Type + ": " + model.Printable(w.Detail)
 }

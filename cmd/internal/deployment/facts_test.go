@@ -8,8 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 	"deliverystat/notify"
 	"deliverystat/operations/exit"
 )
@@ -38,7 +39,7 @@ func TestBothTablesAreRequired(t *testing.T) {
 func TestASourceIsReadUntilItsOldestUnreadRecordOrThatOfTheInput(t *testing.T) {
 	a := newAcme(t)
 	now := time.Now().Truncate(time.Second)
-	checkpoint := &sarama.Record{Key: []byte(codecs.ProgressKey), Value: codecs.AppendCountsProgress(nil, &codecs.CountsProgress{})}
+	checkpoint := &sarama.Record{Key: []byte(model.ProgressKey), Value: stored.AppendCountsProgress(nil, &model.CountsProgress{})}
 	require.NoError(t, a.write(t, "acme-count-per-status-table", 0, now, checkpoint).Commit(t.Context()))
 	require.NoError(t, a.write(t, "scans", 1, now.Add(-time.Hour), &sarama.Record{}).Commit(t.Context()))
 	for partition, age := range []time.Duration{time.Minute, 3 * time.Hour, 2 * time.Hour} {
@@ -64,7 +65,7 @@ func TestWhichBacklogPausesNotifications(t *testing.T) {
 		"the input delays all": {map[string]time.Duration{"": time.Hour, "orders": time.Hour, "returns": time.Hour}, []string{"scans"}},
 	} {
 		facts := &warnings.Facts{
-			Counts: &codecs.Counts{Sources: []string{"orders", "returns"}}, Now: now,
+			Counts: &model.Counts{Sources: []string{"orders", "returns"}}, Now: now,
 			ReadUntil: func(source string) time.Time { return now.Add(-test.behind[source]) },
 		}
 		var got []string

@@ -5,20 +5,20 @@ import (
 	"errors"
 	"fmt"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
 )
 
 // Source is the state of a source topic.
 type Source struct {
-	Status  codecs.SourceStatus
+	Status  model.SourceStatus
 	Backlog *Backlog // nil if the topic is missing or cannot be read
 }
 
 // CountedPartitions returns the partitions in the newest checkpoint row of the counts table.
-func (r *Reader) CountedPartitions(ctx context.Context) ([]codecs.PartitionCounts, error) {
+func (r *Reader) CountedPartitions(ctx context.Context) ([]model.PartitionCounts, error) {
 	return (&audit.Source{Client: r.Cluster.Client, Topics: r.Topics}).CountedPartitions(ctx)
 }
 
@@ -35,9 +35,9 @@ func (r *Reader) ReadSources(ctx context.Context) ([]Source, error) {
 		source, err := r.readSource(ctx, topic)
 		switch {
 		case kafka.Forbidden(err):
-			source.Status.State = codecs.SourceUnauthorized
+			source.Status.State = model.SourceUnauthorized
 		case errors.As(err, new(*kafka.TopicError)):
-			source.Status.State = codecs.SourceNotFound
+			source.Status.State = model.SourceNotFound
 		case err != nil:
 			failures = append(failures, fmt.Errorf("reading the progress of source %s: %w", topic, err))
 			continue
@@ -58,11 +58,11 @@ func (r *Reader) readSource(ctx context.Context, topic string) (Source, error) {
 		return Source{}, err
 	}
 	if settled && len(unassigned) > 0 {
-		return Source{Status: codecs.SourceStatus{State: codecs.SourceUnassigned, Partitions: unassigned}, Backlog: backlog}, nil
+		return Source{Status: model.SourceStatus{State: model.SourceUnassigned, Partitions: unassigned}, Backlog: backlog}, nil
 	}
-	status := codecs.SourceStatus{State: codecs.SourceConsuming}
+	status := model.SourceStatus{State: model.SourceConsuming}
 	for _, t := range backlog.Hanging {
-		status.State = codecs.SourceStalled
+		status.State = model.SourceStalled
 		status.Partitions = append(status.Partitions, t.Partition)
 	}
 	return Source{Status: status, Backlog: backlog}, nil

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -35,15 +35,15 @@ func TestTheStateOfASource(t *testing.T) {
 		owned      []int32
 		failure    sarama.KError
 		openFor    time.Duration // a transaction in partition 2
-		want       codecs.SourceState
+		want       model.SourceState
 		partitions []int32
 	}{
-		"consumed":                  {group: "Stable", owned: all, want: codecs.SourceConsuming},
-		"partitions without owner":  {group: "Stable", owned: []int32{1}, want: codecs.SourceUnassigned, partitions: []int32{0, 2}},
-		"a rebalance is no fault":   {group: "PreparingRebalance", want: codecs.SourceConsuming},
-		"open within --stale-after": {group: "Stable", owned: all, openFor: 40 * time.Minute, want: codecs.SourceConsuming},
-		"open for longer":           {group: "Stable", owned: all, openFor: 80 * time.Minute, want: codecs.SourceStalled, partitions: []int32{2}},
-		"no ACL for the group":      {failure: sarama.ErrGroupAuthorizationFailed, want: codecs.SourceUnauthorized},
+		"consumed":                  {group: "Stable", owned: all, want: model.SourceConsuming},
+		"partitions without owner":  {group: "Stable", owned: []int32{1}, want: model.SourceUnassigned, partitions: []int32{0, 2}},
+		"a rebalance is no fault":   {group: "PreparingRebalance", want: model.SourceConsuming},
+		"open within --stale-after": {group: "Stable", owned: all, openFor: 40 * time.Minute, want: model.SourceConsuming},
+		"open for longer":           {group: "Stable", owned: all, openFor: 80 * time.Minute, want: model.SourceStalled, partitions: []int32{2}},
+		"no ACL for the group":      {failure: sarama.ErrGroupAuthorizationFailed, want: model.SourceUnauthorized},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -56,9 +56,9 @@ func TestTheStateOfASource(t *testing.T) {
 			state, err := a.Read(t.Context())
 
 			require.NoError(t, err)
-			require.Equal(t, []codecs.SourceStatus{
+			require.Equal(t, []model.SourceStatus{
 				{Topic: "orders", State: test.want, Partitions: test.partitions},
-				{Topic: "returns", State: codecs.SourceNotFound},
+				{Topic: "returns", State: model.SourceNotFound},
 			}, state.Facts.Sources)
 		})
 	}
@@ -76,7 +76,7 @@ func TestTheACLsOfACommandCauseNoWarning(t *testing.T) {
 }
 
 func TestOffsetsOfAReplacedInputDoNotCount(t *testing.T) {
-	counted := []codecs.PartitionCounts{
+	counted := []model.PartitionCounts{
 		{Partition: 0, TopicID: "former", Position: 90},
 		{Partition: 2, TopicID: "current", Position: 7},
 		{Partition: 3, TopicID: "current", Position: 4},

@@ -7,14 +7,14 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // progress finds out how far the counts reflect the input and the sources. It probes each topic at most once.
 type progress struct {
 	reader  *Reader
-	counted []codecs.PartitionCounts
+	counted []model.PartitionCounts
 	now     time.Time
 
 	mu    sync.Mutex

@@ -11,10 +11,10 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 )
 
 func (s *Service) adminHandler() http.Handler {
@@ -41,7 +41,7 @@ func (s *Service) readyChecks() []api.Check {
 		if s.awaitsMigration.Load() {
 			reasons = []string{counting.ErrNotMigrated.Error()}
 		}
-		others := slices.DeleteFunc(s.warnings(), func(w codecs.Warning) bool { return w.Type == warnings.EventsRefused }) // see events_accepted
+		others := slices.DeleteFunc(s.warnings(), func(w model.Warning) bool { return w.Type == warnings.EventsRefused }) // see events_accepted
 		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), warningsCheck("counts_reliable", others))
 	}
 	if s.o.Has(config.RoleProcessors) {

@@ -7,8 +7,8 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/acl"
 )
 
@@ -16,15 +16,15 @@ import (
 type closer struct{ *Service }
 
 // Close implements api.Closer.
-func (s closer) Close(ctx context.Context, id string, status codecs.Status, mark *codecs.Correction) (codecs.Position, error) {
+func (s closer) Close(ctx context.Context, id string, status model.Status, mark *model.Correction) (model.Position, error) {
 	row, partition, checkpointRow, err := s.views.Deliveries.Row(id)
 	switch {
 	case err != nil:
-		return codecs.Position{}, err
+		return model.Position{}, err
 	case counting.NeedsMigration(checkpointRow.Settings):
-		return codecs.Position{}, fmt.Errorf("%w: %w", api.ErrCloseDenied, counting.ErrNotMigrated)
+		return model.Position{}, fmt.Errorf("%w: %w", api.ErrCloseDenied, counting.ErrNotMigrated)
 	case s.settings.Lifecycle.Terminal(row.Winner.Status): // it has ended since the API read it
-		return codecs.Position{}, nil
+		return model.Position{}, nil
 	}
 	input := corrections.Closer{Config: s.o.Client, Topic: s.topics.Events, Settings: s.settings, Logger: s.log}
 	at, err := input.Close(ctx, id, partition, counting.StreamTimeOf(checkpointRow), &row.Winner, status, mark)

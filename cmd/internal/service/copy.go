@@ -1,20 +1,20 @@
 package service
 
-import "deliverystat/codecs"
+import "deliverystat/model"
 
 // Copy describes the original of a source that is only a copy, as in the demo. Responses describe the original.
 type Copy interface {
 	// Age returns the age of a response relative to the original.
-	Age(ofCopy codecs.SourceFreshness) codecs.Age
+	Age(ofCopy model.SourceFreshness) model.Age
 	// Warnings say what the copy lacks.
-	Warnings() []codecs.Warning
+	Warnings() []model.Warning
 }
 
 // Reading is what a response of the API would say now.
 type Reading struct {
-	Counts   *codecs.Counts
-	Age      codecs.Age
-	Warnings []codecs.Warning
+	Counts   *model.Counts
+	Age      model.Age
+	Warnings []model.Warning
 }
 
 // Read returns the newest counts. Call it once the service is ready.

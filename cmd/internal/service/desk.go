@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/acl"
 )
 
@@ -21,7 +21,7 @@ func (s *Service) deskCheck() api.Check {
 
 // settledThresholds returns the thresholds, or nil until the desk's topic is read. The defaults of a
 // restarting replica would make deliveries look stuck, and Prometheus scrapes it before it is ready.
-func (s *Service) settledThresholds() *codecs.Limits {
+func (s *Service) settledThresholds() *model.Limits {
 	if settled, _ := s.desk.Read(); !settled {
 		return nil
 	}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/acl"
 	"deliverystat/processors/topics"
 	"deliverystat/views"
@@ -40,7 +40,7 @@ func (f *forwarding) Obstacle() string {
 
 // WrappedKeys implements processors.Forwarding.
 func (f *forwarding) WrappedKeys() bool {
-	return f.sampledWrapped.Load() || slices.ContainsFunc(f.counts.Partitions(), func(p codecs.PartitionCounts) bool { return p.WrappedKeys })
+	return f.sampledWrapped.Load() || slices.ContainsFunc(f.counts.Partitions(), func(p model.PartitionCounts) bool { return p.WrappedKeys })
 }
 
 // prepareForwarding decides whether the processors forward the events that have the wrong key or partition.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/views/history"
 )
@@ -25,7 +25,7 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 	}
 	recorder := history.NewRecorder(history.RecorderConfig{
 		Client: s.o.Client, Topic: s.topics.History, Dimensions: s.settings.Dimensions, Counts: s.views.Counts.Snapshot,
-		Staleness: func(at codecs.Position) (time.Duration, bool) {
+		Staleness: func(at model.Position) (time.Duration, bool) {
 			f := s.views.Sources.Of(at)
 			return f.Staleness, f.Known && !f.Interrupted && (s.o.Loading == nil || !s.o.Loading())
 		},
@@ -36,26 +36,26 @@ func (s *Service) startHistory(ctx context.Context, p *components, fail func()) 
 }
 
 // statusStatsOf returns the stuck counts and times in status of scopes, for the history, or nil.
-func (s *Service) statusStatsOf(ctx context.Context, scopes []codecs.ScopeCounts) (stats []codecs.ScopeStays) {
-	for _, g := range s.groupsOf(ctx, scopes, codecs.GroupQuery{Durations: true}) {
-		stats = append(stats, codecs.NewScopeStays(s.settings.Lifecycle, g.Stays))
+func (s *Service) statusStatsOf(ctx context.Context, scopes []model.ScopeCounts) (stats []model.ScopeStays) {
+	for _, g := range s.groupsOf(ctx, scopes, model.GroupQuery{Durations: true}) {
+		stats = append(stats, model.NewScopeStays(s.settings.Lifecycle, g.Stays))
 	}
 	return stats
 }
 
 // promisesOf returns the promise counts of scopes, for the history, or nil.
-func (s *Service) promisesOf(ctx context.Context, scopes []codecs.ScopeCounts) (counts []codecs.PromiseCounts) {
+func (s *Service) promisesOf(ctx context.Context, scopes []model.ScopeCounts) (counts []model.PromiseCounts) {
 	if s.views.Deliveries == nil || !s.views.Deliveries.HasPromises() {
 		return nil
 	}
-	for _, g := range s.groupsOf(ctx, scopes, codecs.GroupQuery{Promises: true}) {
-		counts = append(counts, codecs.SumPromises(g.Promises))
+	for _, g := range s.groupsOf(ctx, scopes, model.GroupQuery{Promises: true}) {
+		counts = append(counts, model.SumPromises(g.Promises))
 	}
 	return counts
 }
 
 // groupsOf returns the group of each scope. It returns nil unless this replica has current deliveries and has read the thresholds.
-func (s *Service) groupsOf(ctx context.Context, scopes []codecs.ScopeCounts, q codecs.GroupQuery) []codecs.LiveGroup {
+func (s *Service) groupsOf(ctx context.Context, scopes []model.ScopeCounts, q model.GroupQuery) []model.LiveGroup {
 	if s.views.Deliveries == nil || !s.views.Deliveries.Indexed() {
 		return nil
 	}
@@ -65,17 +65,17 @@ func (s *Service) groupsOf(ctx context.Context, scopes []codecs.ScopeCounts, q c
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // busy requests must not cost the record its counts
 	defer cancel()
 	for _, dimension := range s.settings.Dimensions {
-		q.By = append(q.By, []codecs.Attribute{dimension})
+		q.By = append(q.By, []model.Attribute{dimension})
 	}
-	recorded := map[codecs.DimensionValue]bool{}
+	recorded := map[model.DimensionValue]bool{}
 	for _, scope := range scopes {
 		name, value, _ := strings.Cut(scope.Scope, "=")
-		if dimension, ok := codecs.ParseAttribute(name); ok {
-			recorded[codecs.DimensionValue{Dimension: dimension, Value: value}] = true
+		if dimension, ok := model.ParseAttribute(name); ok {
+			recorded[model.DimensionValue{Dimension: dimension, Value: value}] = true
 		}
 	}
-	q.Select = func(dimension codecs.Attribute, value string) bool {
-		return recorded[codecs.DimensionValue{Dimension: dimension, Value: value}]
+	q.Select = func(dimension model.Attribute, value string) bool {
+		return recorded[model.DimensionValue{Dimension: dimension, Value: value}]
 	}
 	groups, ready := s.views.Deliveries.Groups(ctx, &q)
 	if !ready || q.Promises && groups.Promises == nil {
@@ -84,7 +84,7 @@ func (s *Service) groupsOf(ctx context.Context, scopes []codecs.ScopeCounts, q c
 	if _, staleness, known := s.views.Freshness.Of(groups.At.Position); !known || staleness > s.o.StaleAfter {
 		return nil
 	}
-	byScope := map[string]codecs.LiveGroup{processors.AllScope: {Stays: groups.All, Promises: groups.Promises}}
+	byScope := map[string]model.LiveGroup{processors.AllScope: {Stays: groups.All, Promises: groups.Promises}}
 	for i, dimension := range s.settings.Dimensions {
 		for _, g := range groups.By[i] {
 			if !g.Others {
@@ -92,7 +92,7 @@ func (s *Service) groupsOf(ctx context.Context, scopes []codecs.ScopeCounts, q c
 			}
 		}
 	}
-	out := make([]codecs.LiveGroup, len(scopes))
+	out := make([]model.LiveGroup, len(scopes))
 	for i, scope := range scopes {
 		out[i] = byScope[scope.Scope]
 	}

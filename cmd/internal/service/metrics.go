@@ -12,8 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -75,7 +75,7 @@ func (s *Service) statusMetrics(f promauto.Factory) {
 		Help: "Rank in the lifecycle, English label and kind of each status; always 1. The same on every replica.",
 	}, []string{"status", "rank", "status_label", "terminal"})
 	for rank := range s.settings.Lifecycle.Len() {
-		status := s.settings.Lifecycle.Info(codecs.Status(rank))
+		status := s.settings.Lifecycle.Info(model.Status(rank))
 		info.WithLabelValues(status.Name, fmt.Sprintf("%03d", rank), cmp.Or(status.Labels["en"], status.Name), strconv.FormatBool(status.Terminal)).Set(1)
 	}
 }

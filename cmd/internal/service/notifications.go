@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/notify"
 	"deliverystat/notify/notifier"
 )
@@ -37,7 +37,7 @@ func (s *Service) observe() (*notifier.Replica, error) {
 		return nil, errors.New("the table has other settings than this replica")
 	}
 	now := facts.Now // earlier than the staleness is measured, so the times that are derived from it are not too late
-	var input codecs.Age
+	var input model.Age
 	_, input.Staleness, input.Known = s.views.Freshness.Of(position)
 	rows, counted := s.readingOf(position, counts), s.readingOf(counts.Position, counts)
 	for _, topic := range counted.unread { // the counts decide whether a source has stopped, and may be behind the rows
@@ -49,8 +49,8 @@ func (s *Service) observe() (*notifier.Replica, error) {
 	r := &notifier.Replica{InputReadUntil: reflectedAt(now, input), Facts: notify.Facts{
 		Now: now, ReadUntil: reflectedAt(now, rows.age), ReadSources: rows.read, UnreadSources: rows.unread,
 		Table: table, Limits: rules.Limits, RulesVersion: rules.State.Version(), Claims: rules.Taken,
-		RowsMissing: slices.ContainsFunc(table.Incidents(), func(in codecs.Incident) bool {
-			return (in.Cause == codecs.CauseRowsMissing || in.Cause == codecs.CauseTableRebuilt) && !facts.Acknowledged(&in)
+		RowsMissing: slices.ContainsFunc(table.Incidents(), func(in model.Incident) bool {
+			return (in.Cause == model.CauseRowsMissing || in.Cause == model.CauseTableRebuilt) && !facts.Acknowledged(&in)
 		}),
 	}}
 	r.Awaited = r.AddHealth(facts, reflectedAt(now, counted.age), s.topics.Events)
@@ -59,24 +59,24 @@ func (s *Service) observe() (*notifier.Replica, error) {
 
 // reading says how far a position of the input reflects the topics.
 type reading struct {
-	age          codecs.Age // relative to the input and the sources in read
+	age          model.Age // relative to the input and the sources in read
 	read, unread []string
 }
 
-func (s *Service) readingOf(p codecs.Position, counts *codecs.Counts) (r reading) {
+func (s *Service) readingOf(p model.Position, counts *model.Counts) (r reading) {
 	all := s.views.Sources.Of(p)
 	_, r.age.Staleness, r.age.Known = s.views.Freshness.Of(p)
 	unproved := all.Interrupted // although all configured sources are being consumed
 	for _, source := range all.Sources {
 		switch {
-		case source.State == codecs.SourceUnauthorized:
+		case source.State == model.SourceUnauthorized:
 			continue
 		case source.Known:
 			r.read, r.age.Staleness = append(r.read, source.Topic), max(r.age.Staleness, source.Staleness)
 		default:
 			r.unread = append(r.unread, source.Topic)
 		}
-		unproved = unproved && source.State == codecs.SourceConsuming
+		unproved = unproved && source.State == model.SourceConsuming
 	}
 	if len(r.unread) == 0 {
 		r.age = all.Age

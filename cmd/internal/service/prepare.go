@@ -10,11 +10,11 @@ import (
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/backoff"
-	"deliverystat/internal/text/keyadvice"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/acl"
 	"deliverystat/operations/inspect/audit"
@@ -206,9 +206,9 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 	}
 	if 2*sample.Foreign > sample.Records {
 		return exit.With(exit.Usage, fmt.Errorf("the keys of topic %s are not the delivery IDs, in %d of %d sampled records: %s%s",
-			s.topics.Events, sample.Foreign, sample.Records, keyadvice.StartOver(s.topics.Events), obstacle))
+			s.topics.Events, sample.Foreign, sample.Records, model.AdviceStartOver(s.topics.Events), obstacle))
 	}
-	advice := "partitions were added, or the producers use an unknown partitioner: " + keyadvice.StartOver(s.topics.Events)
+	advice := "partitions were added, or the producers use an unknown partitioner: " + model.AdviceStartOver(s.topics.Events)
 	if better != "" {
 		advice = "--key-partitioner=" + string(better) + " would match"
 	}
@@ -219,12 +219,12 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 // sampleKey reports whether the key of a record is not its delivery ID. It notes a key that wraps the ID, because the
 // processors may meet an event without a key before the table has any row.
 func (s *Service) sampleKey(m *kafka.Record) (foreign bool) {
-	var decoded codecs.Decoded
+	var decoded input.Decoded
 	s.decoder.Decode(table.Record(m), &decoded)
-	if s.forwarding != nil && decoded.Outcome == codecs.IsEvent && decoded.Event.DeliveryID != string(m.Key) {
+	if s.forwarding != nil && decoded.Outcome == input.IsEvent && decoded.Event.DeliveryID != string(m.Key) {
 		s.forwarding.sampledWrapped.Store(true)
 	}
-	return decoded.Reason == codecs.KeyMismatch
+	return decoded.Reason == model.KeyMismatch
 }
 
 // tableIsEmpty reports whether the table has no records. Then the input is read from its beginning,

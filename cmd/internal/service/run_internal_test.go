@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -57,7 +57,7 @@ func TestShutdownWaitsForTheLastCommitOnABusyBroker(t *testing.T) {
 func TestShutdownTakesNineSecondsIfAllComponentsHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		routes, err := api.New(api.Options{
-			Counts: &views.Counts{}, CountsOnly: true, Freshness: &views.Freshness{}, Lifecycle: codecs.BuiltinLifecycle(),
+			Counts: &views.Counts{}, CountsOnly: true, Freshness: &views.Freshness{}, Lifecycle: model.BuiltinLifecycle(),
 			StaleAfter: time.Minute, MaxStaleness: time.Minute, ClosedWindow: time.Hour,
 		})
 		require.NoError(t, err)

@@ -21,7 +21,7 @@ import (
 	"deliverystat/api"
 	"deliverystat/api/access"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/schemas"
 	"deliverystat/counting"
 	"deliverystat/desk/store"
@@ -29,6 +29,7 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/notify/notifier"
 	"deliverystat/operations/exit"
 	"deliverystat/processors"
@@ -44,7 +45,7 @@ type Service struct {
 	topics      processors.Topics
 	settings    *counting.Settings
 	rollout     *processors.Rollout // set by checkSettings
-	decoder     *codecs.Decoder
+	decoder     *input.Decoder
 	sourcesHash uint64
 	registry    *prometheus.Registry
 	observer    *observer
@@ -59,7 +60,7 @@ type Service struct {
 	api    *api.API           // nil without the role counts
 	signIn *access.Verifier   // nil without --api-jwt-issuer
 
-	sourceDecoders map[string]*codecs.Decoder // by topic; set by checkSettings
+	sourceDecoders map[string]*input.Decoder // by topic; set by checkSettings
 
 	forwarding *forwarding // nil without the role processors, or if the input has not its default name; set by prepare
 
@@ -180,7 +181,7 @@ func (s *Service) readers() (err error) {
 	}
 	s.registry.MustRegister(views.NewCollector(views.CollectorConfig{
 		Replica: s.views, Lifecycle: s.settings.Lifecycle, Dimensions: s.settings.Dimensions,
-		Limits: s.settledThresholds, MaxStaleness: s.o.MaxStaleness, Zone: codecs.Zone(s.o.TimeZone),
+		Limits: s.settledThresholds, MaxStaleness: s.o.MaxStaleness, Zone: model.Zone(s.o.TimeZone),
 	}))
 	return nil
 }

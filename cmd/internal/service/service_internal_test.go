@@ -8,10 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -26,8 +27,8 @@ func TestRequestsWaitForSmallCommitsOnlyWithoutAnExplicitCommitInterval(t *testi
 
 // Only a large table makes the wait visible, so this test looks at the private configuration instead.
 func TestOnlyAReplicaWithTheRoleAPIWaitsForTheIndexBeforeItJoins(t *testing.T) {
-	settings := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle()}
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, settings.Lifecycle)
+	settings := &counting.Settings{Lifecycle: model.BuiltinLifecycle()}
+	decoder, err := input.NewDecoder(input.FormatAuto, settings.Lifecycle)
 	require.NoError(t, err)
 	for role, want := range map[string]bool{config.RoleAPI: true, config.RoleCounts: false} {
 		s := Service{

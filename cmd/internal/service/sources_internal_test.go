@@ -7,19 +7,20 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 )
 
 // The number of commits depends on the speed of the machine, so this test looks at the private configuration instead.
 func TestTheSourcesShareOneAllowanceOfSmallCommits(t *testing.T) {
-	settings := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle()}
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, settings.Lifecycle)
+	settings := &counting.Settings{Lifecycle: model.BuiltinLifecycle()}
+	decoder, err := input.NewDecoder(input.FormatAuto, settings.Lifecycle)
 	require.NoError(t, err)
 	s := Service{
 		settings: settings, sources: map[string]*exactlyonce.Runtime{},
-		sourceDecoders: map[string]*codecs.Decoder{"orders": decoder, "parcels": decoder},
+		sourceDecoders: map[string]*input.Decoder{"orders": decoder, "parcels": decoder},
 	}
 	s.topics = s.o.Topics()
 	base := exactlyonce.Config{Instance: "one", StateDir: t.TempDir(), SmallCommitInterval: time.Second}

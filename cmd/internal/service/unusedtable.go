@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/internal/backoff"
+	"deliverystat/model"
 )
 
 // guardUnusedTable watches a change that was accepted because the table had never counted. Such a change waits for the
@@ -16,7 +16,7 @@ import (
 func (s *Service) guardUnusedTable(ctx context.Context, partitions int32) error {
 	for backoff.Pause(ctx, time.Second) == nil {
 		counts := s.views.Counts.Snapshot()
-		if counts == nil || (!counts.Uniform && counts.EventTime == codecs.None) {
+		if counts == nil || (!counts.Uniform && counts.EventTime == model.None) {
 			continue
 		}
 		var change *config.Change

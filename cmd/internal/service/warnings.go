@@ -11,15 +11,15 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"deliverystat/api"
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/backoff"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
 // warningsOf returns the warnings of a response with these counts.
-func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
+func (s *Service) warningsOf(counts *model.Counts) []model.Warning {
 	all := warnings.Of(s.factsOf(counts))
 	if s.o.Reword != nil {
 		for i := range all {
@@ -33,17 +33,17 @@ func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
 }
 
 // interruptedOf returns the interrupted topics of a response with these counts.
-func (s *Service) interruptedOf(counts *codecs.Counts) []codecs.Interruption {
+func (s *Service) interruptedOf(counts *model.Counts) []model.Interruption {
 	now := time.Now()
-	if !slices.ContainsFunc(counts.Topics, func(t codecs.TopicLedger) bool { return feed.MayHaveStopped(&t.Feed, now) }) {
+	if !slices.ContainsFunc(counts.Topics, func(t model.TopicLedger) bool { return feed.MayHaveStopped(&t.Feed, now) }) {
 		return nil // as for almost every response
 	}
 	return warnings.Interrupted(s.factsOf(counts))
 }
 
-func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
+func (s *Service) factsOf(counts *model.Counts) *warnings.Facts {
 	f := &warnings.Facts{
-		Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now().In(cmp.Or(codecs.Zone(s.o.TimeZone), time.UTC)),
+		Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now().In(cmp.Or(model.Zone(s.o.TimeZone), time.UTC)),
 		Input: s.topics.Events, OwnsInput: s.topics.OwnsInput(), Sources: s.views.Sources.Status(), Removed: s.views.Sources.Removed(),
 		Cache: &s.silences, ReadUntil: func(source string) time.Time { return s.readUntil(counts.Position, source) },
 	}
@@ -54,7 +54,7 @@ func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
 		f.Repartitioned = &processors.PartitionsError{Input: s.topics.Events, Is: is, Was: was}
 	}
 	rules := s.desk.InForce()
-	f.Calendar, f.Acknowledged = warnings.GeneralCalendar(rules.Limits), func(in *codecs.Incident) bool { return rules.State.Acknowledgment(in) != nil }
+	f.Calendar, f.Acknowledged = warnings.GeneralCalendar(rules.Limits), func(in *model.Incident) bool { return rules.State.Acknowledgment(in) != nil }
 	f.Comparison = rules.State.Comparison()
 	if d := s.views.Deliveries; d != nil {
 		// The rows may be ahead of the counts, and are served before the first counts, which have no position.
@@ -64,11 +64,11 @@ func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
 }
 
 // readUntil implements warnings.Facts.ReadUntil for a position of the input.
-func (s *Service) readUntil(p codecs.Position, source string) time.Time {
-	var age codecs.Age
+func (s *Service) readUntil(p model.Position, source string) time.Time {
+	var age model.Age
 	_, age.Staleness, age.Known = s.views.Freshness.Of(p)
 	for _, other := range s.views.Sources.Of(p).Sources {
-		if other.Topic == source && other.State != codecs.SourceUnauthorized {
+		if other.Topic == source && other.State != model.SourceUnauthorized {
 			age = other.Age
 		}
 	}
@@ -77,7 +77,7 @@ func (s *Service) readUntil(p codecs.Position, source string) time.Time {
 }
 
 // reflectedAt returns the time of the data that has this age now, or the zero time if the age is unknown.
-func reflectedAt(now time.Time, age codecs.Age) time.Time {
+func reflectedAt(now time.Time, age model.Age) time.Time {
 	if !age.Known {
 		return time.Time{}
 	}
@@ -85,7 +85,7 @@ func reflectedAt(now time.Time, age codecs.Age) time.Time {
 }
 
 // warnings returns the warnings of the newest counts.
-func (s *Service) warnings() []codecs.Warning {
+func (s *Service) warnings() []model.Warning {
 	counts := s.views.Counts.Snapshot()
 	if counts == nil {
 		return nil
@@ -94,7 +94,7 @@ func (s *Service) warnings() []codecs.Warning {
 }
 
 // warningsCheck shows warnings in /readyz. It never makes a replica unready.
-func warningsCheck(name string, all []codecs.Warning) api.Check {
+func warningsCheck(name string, all []model.Warning) api.Check {
 	var details []string
 	for _, w := range all {
 		details = append(details, withoutDeliveryIDs(&w))
@@ -131,7 +131,7 @@ func (s *Service) logWarnings(ctx context.Context) error {
 	return nil
 }
 
-func (s *Service) logWarning(w *codecs.Warning, topic string) {
+func (s *Service) logWarning(w *model.Warning, topic string) {
 	if w.Type == warnings.TooManyValues { // the counts are exact
 		s.log.Warn("dimension has too many values", "type", w.Type, "reason", w.Reason, "detail", w.Detail)
 		return
@@ -176,7 +176,7 @@ func (s *Service) warningMetrics() {
 }
 
 // dimensionWarnings returns a warning for each dimension with too many values. Every role holds the values.
-func (s *Service) dimensionWarnings() (all []codecs.Warning) {
+func (s *Service) dimensionWarnings() (all []model.Warning) {
 	counts := s.views.Counts.Snapshot()
 	if counts == nil {
 		return nil
@@ -194,28 +194,28 @@ func (s *Service) dimensionWarnings() (all []codecs.Warning) {
 const unacknowledgedFor = 15 * time.Minute
 
 // rejectionWarnings returns the warnings about topics whose records are rejected or ignored.
-func (s *Service) rejectionWarnings() []codecs.Warning {
+func (s *Service) rejectionWarnings() []model.Warning {
 	counts := s.views.Counts.Snapshot()
 	if counts == nil {
 		return nil
 	}
 	f := s.factsOf(counts)
 	if s.desk == nil {
-		f.Acknowledged = func(in *codecs.Incident) bool {
-			return in.Cause == codecs.CauseRejected && time.Since(time.Unix(0, in.At)) > unacknowledgedFor
+		f.Acknowledged = func(in *model.Incident) bool {
+			return in.Cause == model.CauseRejected && time.Since(time.Unix(0, in.At)) > unacknowledgedFor
 		}
 	}
 	return warnings.OfRejections(f)
 }
 
 func (s *Service) rejectionMetrics(f promauto.Factory) {
-	for _, reason := range codecs.Reasons() {
+	for _, reason := range model.Reasons() {
 		f.NewGaugeFunc(prometheus.GaugeOpts{
 			Name:        "deliverystat_events_mostly_refused",
 			Help:        "1 while there is a warning about events rejected for this reason, with a share of more than half.",
 			ConstLabels: prometheus.Labels{"reason": string(reason)},
 		}, func() float64 {
-			if slices.ContainsFunc(s.rejectionWarnings(), func(w codecs.Warning) bool { return w.Reason == string(reason) && w.Share > 0.5 }) {
+			if slices.ContainsFunc(s.rejectionWarnings(), func(w model.Warning) bool { return w.Reason == string(reason) && w.Share > 0.5 }) {
 				return 1
 			}
 			return 0

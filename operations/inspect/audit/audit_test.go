@@ -10,8 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
 )
@@ -21,31 +24,31 @@ var noon = time.Date(2026, time.November, 30, 12, 0, 0, 0, time.UTC)
 
 func settings() *counting.Settings {
 	s := counting.DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	return s
 }
 
 // row is the bytes of a delivery that has had one event.
 func row(t *testing.T, status, region string, after time.Duration) []byte {
 	t.Helper()
-	l := codecs.BuiltinLifecycle()
+	l := model.BuiltinLifecycle()
 	s, ok := l.Lookup(status)
 	require.True(t, ok)
 	at := noon.Add(after).UnixNano()
-	r := &codecs.Row{
-		Winner:   codecs.OrderKey{OccurredAt: at, Status: s},
-		Timeline: []codecs.StatusTimes{{Status: s, First: at, Last: at}},
-		Horizon:  codecs.None,
+	r := &model.Row{
+		Winner:   model.OrderKey{OccurredAt: at, Status: s},
+		Timeline: []model.StatusTimes{{Status: s, First: at, Last: at}},
+		Horizon:  model.None,
 	}
-	r.Attributes[codecs.Region].Value = region
-	return codecs.AppendRow(l, nil, r)
+	r.Attributes[model.Region].Value = region
+	return stored.AppendRow(l, nil, r)
 }
 
 // checkpointRow is the bytes of a checkpoint row. The log spans days, so that rows can
 // be evicted.
 func checkpointRow(position int64, streamTime time.Duration) []byte {
-	return codecs.AppendProgress(nil, &codecs.Progress{
-		Next: position, Position: position, Clock: noon.Add(streamTime).UnixNano(), Horizon: codecs.None,
+	return stored.AppendProgress(nil, &model.Progress{
+		Next: position, Position: position, Clock: noon.Add(streamTime).UnixNano(), Horizon: model.None,
 		FirstRecord: noon.UnixNano(), LastRecord: noon.Add(streamTime).UnixNano(), Settings: settings().Values(),
 	})
 }
@@ -75,12 +78,12 @@ func recount(t *testing.T, f *table.Snapshot) audit.Counts {
 func TestARecountIsOfTheTargetPosition(t *testing.T) {
 	log := []written{
 		{"D-1", row(t, "CREATED", "seoul", 0)},
-		{codecs.ProgressKey, checkpointRow(1, 0)},
+		{model.ProgressKey, checkpointRow(1, 0)},
 		{"D-1", row(t, "DELIVERED", "seoul", time.Minute)},
 		{"D-2", row(t, "CREATED", "", time.Minute)},
-		{codecs.ProgressKey, checkpointRow(3, time.Minute)},
+		{model.ProgressKey, checkpointRow(3, time.Minute)},
 		{"D-2", row(t, "ASSIGNED", "busan", time.Hour)},
-		{codecs.ProgressKey, checkpointRow(4, time.Hour)},
+		{model.ProgressKey, checkpointRow(4, time.Hour)},
 		{"D-3", row(t, "CREATED", "", time.Hour)}, // no checkpoint row after it yet
 	}
 	for target, want := range map[int64]audit.Counts{
@@ -110,7 +113,7 @@ func TestARecountIsOfTheTargetPosition(t *testing.T) {
 }
 
 func TestAPositionThatIsNotInTheLogIsMissed(t *testing.T) {
-	log := []written{{codecs.ProgressKey, checkpointRow(1, 0)}, {codecs.ProgressKey, checkpointRow(3, 0)}}
+	log := []written{{model.ProgressKey, checkpointRow(1, 0)}, {model.ProgressKey, checkpointRow(3, 0)}}
 
 	missed, ahead := tableAt(t, 2, log), tableAt(t, 9, log)
 
@@ -128,21 +131,21 @@ func TestRowsOfTheSamePositionFollowLater(t *testing.T) {
 	log := []written{
 		{"D-1", row(t, "DELIVERED", "", 0)},
 		{"D-2", row(t, "CREATED", "", 25*time.Hour)},
-		{codecs.ProgressKey, checkpointRow(2, 25*time.Hour)},
+		{model.ProgressKey, checkpointRow(2, 25*time.Hour)},
 	}
 	want := audit.Counts{"": {"CREATED": {Live: 1}}, "region=": {"CREATED": {Live: 1}}}
 	require.Equal(t, want, recount(t, tableAt(t, 2, log)))
 
-	log = append(log, written{"D-1", nil}, written{codecs.ProgressKey, checkpointRow(2, 25*time.Hour)})
+	log = append(log, written{"D-1", nil}, written{model.ProgressKey, checkpointRow(2, 25*time.Hour)})
 	require.Equal(t, want, recount(t, tableAt(t, 2, log)))
 
-	log = append(log, written{"D-X", row(t, "CREATED", "", 0)}, written{codecs.ProgressKey, checkpointRow(2, 25*time.Hour)})
+	log = append(log, written{"D-X", row(t, "CREATED", "", 0)}, written{model.ProgressKey, checkpointRow(2, 25*time.Hour)})
 	require.Equal(t, int64(2), recount(t, tableAt(t, 2, log)).Deliveries().Live)
 }
 
 // What is abandoned counts as that, though its row says something else.
 func TestStreamTimeDecidesWhatARowCountsAs(t *testing.T) {
-	f := tableAt(t, 1, []written{{"D-1", row(t, "ASSIGNED", "", 0)}, {codecs.ProgressKey, checkpointRow(1, 169*time.Hour)}})
+	f := tableAt(t, 1, []written{{"D-1", row(t, "ASSIGNED", "", 0)}, {model.ProgressKey, checkpointRow(1, 169*time.Hour)}})
 
 	require.Equal(t, map[string]audit.Count{"ABANDONED": {Closed: 1}}, recount(t, f)[""])
 }
@@ -167,9 +170,9 @@ func TestDifferences(t *testing.T) {
 
 func TestCountsTableAtACheckpointRow(t *testing.T) {
 	created := func(n int64) []byte {
-		return codecs.AppendCounts(nil, []codecs.StatusCount{{Status: "CREATED", Live: n}})
+		return stored.AppendCounts(nil, []model.StatusCount{{Status: "CREATED", Live: n}})
 	}
-	at := codecs.AppendCountsProgress(nil, &codecs.CountsProgress{Next: 2, Partitions: []codecs.PartitionCounts{
+	at := stored.AppendCountsProgress(nil, &model.CountsProgress{Next: 2, Partitions: []model.PartitionCounts{
 		{Partition: 0, Position: 7, Full: true}, {Partition: 1, Position: 4},
 	}})
 	f := audit.NewCountsTable()
@@ -178,9 +181,9 @@ func TestCountsTableAtACheckpointRow(t *testing.T) {
 		{codecs.ContributionKey(1, ""), created(3)},
 		{codecs.TotalKey(""), created(6)},
 		{codecs.TotalKey("region=seoul"), created(1)},
-		{codecs.ProgressKey, at},
+		{model.ProgressKey, at},
 		{codecs.TotalKey("region=seoul"), nil},
-		{codecs.ProgressKey, at},
+		{model.ProgressKey, at},
 		{codecs.TotalKey(""), created(99)}, // no checkpoint row after it yet
 	} {
 		require.NoError(t, f.Apply(w.key, w.value))
@@ -197,11 +200,11 @@ func TestCountsTableAtACheckpointRow(t *testing.T) {
 }
 
 func TestSettingsAreReadBackAsTheyWereWritten(t *testing.T) {
-	builtin, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	builtin, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	profiles := audit.Profiles{builtin}
 	s := settings()
 	s.OrderBy, s.Lateness, s.AbandonAfter, s.TerminalSkew = counting.BySequence, 36*time.Hour, 0, 1500*time.Millisecond
-	s.Dimensions = []codecs.Attribute{codecs.Service, codecs.Region}
+	s.Dimensions = []model.Attribute{model.Service, model.Region}
 	s.Mapping, s.KeyPartitioner, s.EventsTopic, s.EventsFormat = "0123456789abcdef", "crc32", "orders", "native"
 
 	got, err := profiles.ParseSettings(s.Values())
@@ -219,19 +222,19 @@ func TestSettingsAreReadBackAsTheyWereWritten(t *testing.T) {
 	}
 	_, err = profiles.ParseSettings(other)
 	require.ErrorIs(t, err, audit.ErrProfile)
-	_, err = profiles.ParseSettings(append(s.Values(), codecs.Setting{Name: "max-future", Value: "soon"}))
+	_, err = profiles.ParseSettings(append(s.Values(), model.Setting{Name: "max-future", Value: "soon"}))
 	require.ErrorContains(t, err, "reading setting max-future of the table")
 }
 
 // The input is read by the profile that the table was written with, in whatever place that is.
 func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 	var profiles audit.Profiles
-	for _, name := range codecs.BuiltinProfiles() {
-		p, _ := codecs.BuiltinProfile(name)
+	for _, name := range input.BuiltinProfiles() {
+		p, _ := input.BuiltinProfile(name)
 		profiles = append(profiles, p)
 	}
 	for _, p := range profiles {
-		want, err := p.NewDecoder(codecs.FormatCloudEvents)
+		want, err := p.NewDecoder(input.FormatCloudEvents)
 		require.NoError(t, err)
 		s := settings()
 		s.Lifecycle = p.Lifecycle()
@@ -241,7 +244,7 @@ func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 		got, err := profiles.NewDecoder(s)
 		require.NoError(t, err)
 		require.Equal(t, want.Mapping(), got.Mapping(), p.Name())
-		require.Equal(t, codecs.FormatCloudEvents, got.Format())
+		require.Equal(t, input.FormatCloudEvents, got.Format())
 		if s.Mapping != "" {
 			_, err = profiles[:1].NewDecoder(s)
 			require.ErrorIs(t, err, audit.ErrProfile)
@@ -250,9 +253,9 @@ func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 }
 
 func TestUnreadableRowsAreErrors(t *testing.T) {
-	require.Error(t, table.NewSnapshot(1).Apply(codecs.ProgressKey, []byte("?")))
-	require.Error(t, audit.NewCountsTable().Apply(codecs.ProgressKey, []byte("?")))
-	f := tableAt(t, 1, []written{{"D-1", []byte(strings.Repeat("\xff", 20))}, {codecs.ProgressKey, checkpointRow(1, 0)}})
+	require.Error(t, table.NewSnapshot(1).Apply(model.ProgressKey, []byte("?")))
+	require.Error(t, audit.NewCountsTable().Apply(model.ProgressKey, []byte("?")))
+	f := tableAt(t, 1, []written{{"D-1", []byte(strings.Repeat("\xff", 20))}, {model.ProgressKey, checkpointRow(1, 0)}})
 	_, err := audit.RecountRows(f, settings())
 	require.ErrorContains(t, err, `reading the row of delivery "D-1"`)
 }

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
+	"deliverystat/model"
 )
 
 // Count is a number of deliveries in one status.
@@ -35,13 +35,13 @@ func (c Counts) AddAll(other Counts) {
 
 // AddRow adds the counts of one scope from a tally or from a row of the table
 // count-per-status.
-func (c Counts) AddRow(scope string, counts []codecs.StatusCount) {
+func (c Counts) AddRow(scope string, counts []model.StatusCount) {
 	for _, n := range counts {
 		c.Add(scope, n.Status, Count{n.Live, n.Closed})
 	}
 }
 
-func countsOf(scopes []codecs.ScopeCounts) Counts {
+func countsOf(scopes []model.ScopeCounts) Counts {
 	c := Counts{}
 	for _, scope := range scopes {
 		c.AddRow(scope.Scope, scope.Counts)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -13,7 +15,7 @@ import (
 type CountsTable struct {
 	rows       map[string][]byte
 	pending    table.Epoch
-	partitions []codecs.PartitionCounts
+	partitions []model.PartitionCounts
 }
 
 // NewCountsTable returns an empty table.
@@ -23,11 +25,11 @@ func NewCountsTable() *CountsTable {
 
 // Apply applies the next row of the log; a nil value is a tombstone. The table keeps value.
 func (t *CountsTable) Apply(key string, value []byte) error {
-	if key != codecs.ProgressKey {
+	if key != model.ProgressKey {
 		t.pending[key] = value
 		return nil
 	}
-	checkpoint, err := codecs.ReadCountsProgress(value)
+	checkpoint, err := stored.ReadCountsProgress(value)
 	if err != nil {
 		return fmt.Errorf("reading checkpoint row: %w", err)
 	}
@@ -46,7 +48,7 @@ func (t *CountsTable) Complete() error {
 			return fmt.Errorf("the counts table does not have all counts of partition %d yet", p.Partition)
 		}
 	}
-	if codecs.Switching(t.partitions) {
+	if model.Switching(t.partitions) {
 		return errors.New("the partitions are changing their settings")
 	}
 	return nil
@@ -56,7 +58,7 @@ func (t *CountsTable) Complete() error {
 type PublishedCounts struct {
 	Totals     Counts
 	Parts      map[int32]Counts // by input partition
-	Partitions []codecs.PartitionCounts
+	Partitions []model.PartitionCounts
 }
 
 // Counts returns the counts in the table.
@@ -67,7 +69,7 @@ func (t *CountsTable) Counts() (*PublishedCounts, error) {
 		if !ok {
 			return nil, fmt.Errorf("row %q does not belong to the table count-per-status", key)
 		}
-		row, err := codecs.ReadCounts(value)
+		row, err := stored.ReadCounts(value)
 		if err != nil {
 			return nil, fmt.Errorf("reading row %q: %w", key, err)
 		}

@@ -6,9 +6,10 @@ import (
 	"fmt"
 	"math"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -16,7 +17,7 @@ import (
 // the table agrees.
 type DeliveryReport struct {
 	*Explanation
-	Lifecycle *codecs.Lifecycle // of the table
+	Lifecycle *model.Lifecycle // of the table
 	Topic     string
 	Partition int32
 	Start     int64 // first offset of the log
@@ -27,12 +28,12 @@ type DeliveryReport struct {
 	Difference  string // what differs from the row of the table; "" if nothing, or not compared
 
 	// What the table has of the delivery. At most one is not nil.
-	TableDelivery *codecs.Delivery
-	TableRemoval  *codecs.Correction
+	TableDelivery *model.Delivery
+	TableRemoval  *model.Correction
 	TableEnding   *Ending
 
-	tableRow, tableEnding *codecs.Row // either may be nil
-	forwarded             originals   // those of the delivery
+	tableRow, tableEnding *model.Row // either may be nil
+	forwarded             originals  // those of the delivery
 }
 
 // Explain explains the delivery id by all events in the given input partition. If partition is
@@ -109,7 +110,7 @@ func (x *DeliveryReport) describeTable(s *counting.Settings, at counting.StreamT
 // replayInput is what the replay of a partition needs besides its records.
 type replayInput struct {
 	partitions int32
-	checkpoint *codecs.Progress
+	checkpoint *model.Progress
 	phases     table.Phases
 }
 
@@ -131,8 +132,8 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput
 	// Skimming cannot explain an eviction, so it is not tried for a delivery that has an ending.
 	if x.tableEnding == nil && len(in.phases.Since(x.Start)) == 1 {
 		skim := &skimmer{x: x.Explanation, rules: in.phases.Current().Settings}
-		var d codecs.Decoded
-		err := s.replay(ctx, x, in, func(offset int64, r *codecs.Record, misplaced bool) bool {
+		var d input.Decoded
+		err := s.replay(ctx, x, in, func(offset int64, r *input.Record, misplaced bool) bool {
 			x.decoder.Decode(r, &d)
 			skim.record(offset, r, &d, misplaced)
 			return !skim.failed
@@ -142,7 +143,7 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput
 		}
 		x.Explanation = NewExplanation(in.phases[0].Settings, in.phases[0].Decoder, x.ID)
 	}
-	return s.replay(ctx, x, in, func(offset int64, r *codecs.Record, misplaced bool) bool {
+	return s.replay(ctx, x, in, func(offset int64, r *input.Record, misplaced bool) bool {
 		x.Record(offset, r, misplaced)
 		return true
 	})
@@ -152,7 +153,7 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput
 // at the position of the table.
 func (s *Source) replay(
 	ctx context.Context, x *DeliveryReport, in *replayInput,
-	apply func(offset int64, r *codecs.Record, misplaced bool) bool,
+	apply func(offset int64, r *input.Record, misplaced bool) bool,
 ) error {
 	remaining := in.phases
 	compared := x.NotCompared != ""

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"sync"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -36,7 +36,7 @@ type effects struct {
 // rowless is the latest event of a delivery that has neither a row nor an ending, and whose events are
 // beyond the reach. That is normal if the delivery was evicted.
 type rowless struct {
-	key     codecs.OrderKey
+	key     model.OrderKey
 	at      place
 	home    int32
 	evicted bool // a row of this event would be evicted by now
@@ -60,7 +60,7 @@ func (x *effects) home(id string) int32 {
 
 // lookUp records e if it has had no effect on partition home of the table. inInput means that e
 // is a valid event of that partition. latest reports whether e is the latest event of its row.
-func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (latest bool, err error) {
+func (x *effects) lookUp(e *model.Event, at place, home int32, inInput bool) (latest bool, err error) {
 	// What such a delete does depends on the row at its place in the log, which only a replay has.
 	if x.rows.Settings[home].DependsOnRow(e) || x.retracted(e, at) {
 		return false, nil
@@ -107,7 +107,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	return false, nil
 }
 
-func (x *effects) addRowless(e *codecs.Event, r rowless) {
+func (x *effects) addRowless(e *model.Event, r rowless) {
 	s, now := x.rows.Settings[r.home], counting.StreamTimeOf(x.rows.tables[r.home].Checkpoint)
 	r.key.Hash = 0 // as in rowHas
 	if known, ok := x.rowless[e.DeliveryID]; ok {

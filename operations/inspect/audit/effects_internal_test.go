@@ -9,9 +9,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
@@ -26,45 +28,45 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 		s := counting.DefaultSettings()
 		s.RememberEndings = time.Duration(seed%5) * 10 * time.Second
 		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
-		s.Dimensions = []codecs.Attribute{codecs.Region}
+		s.Dimensions = []model.Attribute{model.Region}
 		if seed%2 == 0 {
 			s.OrderBy = counting.BySequence
 		}
-		event := func(second int) codecs.Event {
-			e := codecs.Event{
-				DeliveryID: fmt.Sprint("d", random.IntN(15)), Status: codecs.Status(random.IntN(s.Lifecycle.Len() - 1)),
+		event := func(second int) model.Event {
+			e := model.Event{
+				DeliveryID: fmt.Sprint("d", random.IntN(15)), Status: model.Status(random.IntN(s.Lifecycle.Len() - 1)),
 				OccurredAt: base + int64(second)*int64(time.Second), Sequenced: true, Sequence: random.Int64N(9),
 			}
-			e.Attributes[codecs.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
+			e.Attributes[model.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
 			e.Hash = s.Lifecycle.HashEvent(&e)
 			return e
 		}
 		replay, snapshot := processors.NewReplay(s), table.NewSnapshot(0)
-		var log []codecs.Event
+		var log []model.Event
 		for i := range 100 {
 			e := event(i - random.IntN(40))
 			log = append(log, e)
 			before := replay.Row(e.DeliveryID)
-			verdict := replay.Apply(&codecs.Record{Timestamp: base + int64(i)*int64(time.Second)}, &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}, false)
+			verdict := replay.Apply(&input.Record{Timestamp: base + int64(i)*int64(time.Second)}, &input.Decoded{Outcome: input.IsEvent, Event: e}, false)
 			// Rows that expire stay, as if their tombstones were pending.
 			if row := replay.Row(e.DeliveryID); row != nil {
-				snapshot.Rows[e.DeliveryID] = codecs.AppendRow(s.Lifecycle, nil, row)
+				snapshot.Rows[e.DeliveryID] = stored.AppendRow(s.Lifecycle, nil, row)
 			} else if before != nil || verdict.Result != counting.Late {
 				delete(snapshot.Rows, e.DeliveryID)
 			}
 		}
 		now := replay.StreamTime()
-		snapshot.Checkpoint = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
-		snapshot.Checkpoint.Endings = codecs.Endings{Generation: 1, Reach: s.Reach(now), Until: now.EndingsUntil, InputStart: codecs.None}
+		snapshot.Checkpoint = &model.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
+		snapshot.Checkpoint.Endings = model.Endings{Generation: 1, Reach: s.Reach(now), Until: now.EndingsUntil, InputStart: model.None}
 		endings := newEndingSet()
 		for _, e := range log {
 			if ending := replay.Ending(e.DeliveryID); ending != nil {
-				value := codecs.AppendEnding(nil, 1, s.NewEndingCodec().Append(nil, ending))
+				value := stored.AppendEnding(nil, 1, s.NewEndingCodec().Append(nil, ending))
 				endings.want(e.DeliveryID)
 				endings.add(0, e.DeliveryID, value)
 			}
 		}
-		faults := func(start int, log []codecs.Event) []string {
+		faults := func(start int, log []model.Event) []string {
 			x := &effects{
 				rows:     recounted(t, s, snapshot),
 				endings:  endings,
@@ -99,17 +101,17 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 func effectsOf(t *testing.T, s *counting.Settings, replay *processors.Replay, ids []string) *effects {
 	t.Helper()
 	now, snapshot, endings := replay.StreamTime(), table.NewSnapshot(0), newEndingSet()
-	snapshot.Checkpoint = &codecs.Progress{
+	snapshot.Checkpoint = &model.Progress{
 		Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord,
-		Endings: codecs.Endings{Generation: 1, Reach: now.Reach, InputStart: codecs.None},
+		Endings: model.Endings{Generation: 1, Reach: now.Reach, InputStart: model.None},
 	}
 	for _, id := range ids {
 		if row := replay.Row(id); row != nil {
-			snapshot.Rows[id] = codecs.AppendRow(s.Lifecycle, nil, row)
+			snapshot.Rows[id] = stored.AppendRow(s.Lifecycle, nil, row)
 		}
 		if ending := replay.Ending(id); ending != nil {
 			endings.want(id)
-			endings.add(0, id, codecs.AppendEnding(nil, 1, []byte(ending.History)))
+			endings.add(0, id, stored.AppendEnding(nil, 1, []byte(ending.History)))
 		}
 	}
 	return &effects{
@@ -118,7 +120,7 @@ func effectsOf(t *testing.T, s *counting.Settings, replay *processors.Replay, id
 	}
 }
 
-func faultsOf(t *testing.T, x *effects, log []codecs.Event) []string {
+func faultsOf(t *testing.T, x *effects, log []model.Event) []string {
 	t.Helper()
 	for i := range log {
 		_, err := x.lookUp(&log[i], place{topic: "source", offset: int64(i)}, 0, false)
@@ -136,30 +138,30 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 	for seed := range testtier.Seeds(t, 1000) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		s := counting.DefaultSettings()
-		s.Lifecycle, s.Dimensions = lifecycles[random.IntN(len(lifecycles))], []codecs.Attribute{codecs.Region}
+		s.Lifecycle, s.Dimensions = lifecycles[random.IntN(len(lifecycles))], []model.Attribute{model.Region}
 		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
 		s.RememberEndings = time.Duration(random.IntN(150)) * time.Second
 		var ids []string
 		for i := range 25 {
 			ids = append(ids, fmt.Sprint("d", i))
 		}
-		event := func(second int) codecs.Event {
-			e := codecs.Event{
-				DeliveryID: ids[random.IntN(len(ids))], Status: codecs.Status(random.IntN(s.Lifecycle.Len() - 1)),
+		event := func(second int) model.Event {
+			e := model.Event{
+				DeliveryID: ids[random.IntN(len(ids))], Status: model.Status(random.IntN(s.Lifecycle.Len() - 1)),
 				OccurredAt: base + int64(second)*int64(time.Second), EventID: fmt.Sprint(random.Int()),
 			}
 			if seed%2 == 0 && !s.Lifecycle.HasFinal() { // else a reused ID needs its first event first
 				s.OrderBy, e.Sequenced, e.Sequence = counting.BySequence, true, s.OrderTime(e.OccurredAt, e.Status)
 			}
-			e.Attributes[codecs.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
+			e.Attributes[model.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
 			e.Hash = s.Lifecycle.HashEvent(&e)
 			return e
 		}
 		replay := processors.NewReplay(s)
-		apply := func(e codecs.Event, second int) {
-			replay.Apply(&codecs.Record{Timestamp: base + int64(second)*int64(time.Second)}, &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}, false)
+		apply := func(e model.Event, second int) {
+			replay.Apply(&input.Record{Timestamp: base + int64(second)*int64(time.Second)}, &input.Decoded{Outcome: input.IsEvent, Event: e}, false)
 		}
-		var log []codecs.Event
+		var log []model.Event
 		for i := range 100 {
 			log = append(log, event(i-random.IntN(40)))
 			apply(log[i], i)
@@ -180,7 +182,7 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 		if apply(skipped, 99); live() != before && skipped.OccurredAt > now.Reach && skipped.OccurredAt <= now.Clock {
 			found++
 			want := fmt.Sprintf("skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery %q) never took effect", skipped.DeliveryID)
-			require.Equal(t, []string{want}, faultsOf(t, x, []codecs.Event{skipped}), "seed %d", seed)
+			require.Equal(t, []string{want}, faultsOf(t, x, []model.Event{skipped}), "seed %d", seed)
 		}
 	}
 	if testtier.Thorough(t) {
@@ -192,13 +194,13 @@ func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
 	s, now := counting.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
 	delivered, _ := s.Lifecycle.Parse("DELIVERED")
 	replay := processors.NewReplay(s)
-	replay.Apply(&codecs.Record{Timestamp: now.UnixNano()}, &codecs.Decoded{Event: codecs.Event{DeliveryID: "new", OccurredAt: now.UnixNano()}}, false)
+	replay.Apply(&input.Record{Timestamp: now.UnixNano()}, &input.Decoded{Event: model.Event{DeliveryID: "new", OccurredAt: now.UnixNano()}}, false)
 	x := effectsOf(t, s, replay, nil)
 	checkpointRow := x.rows.tables[0].Checkpoint // rebuilt a week ago, and idle since
 	checkpointRow.Endings.InputStart = counting.NoRecordYet
-	checkpointRow.Described = []codecs.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(now.AddDate(0, 0, -7).UnixNano())}}
+	checkpointRow.Described = []model.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(now.AddDate(0, 0, -7).UnixNano())}}
 
-	faults := faultsOf(t, x, []codecs.Event{
+	faults := faultsOf(t, x, []model.Event{
 		{DeliveryID: "before", Status: delivered, OccurredAt: now.AddDate(0, 0, -8).UnixNano()},
 		{DeliveryID: "after", Status: delivered, OccurredAt: now.AddDate(0, 0, -6).UnixNano()},
 	})
@@ -209,14 +211,14 @@ func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
 // After a rewind, the table has changed a row later than the log says, and still holds it.
 func TestAHeldRowIsNoDifference(t *testing.T) {
 	s, now := counting.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
-	event := func(id, name string, days int) codecs.Event {
+	event := func(id, name string, days int) model.Event {
 		status, _ := s.Lifecycle.Parse(name)
-		return codecs.Event{DeliveryID: id, Status: status, OccurredAt: now.AddDate(0, 0, days).UnixNano()}
+		return model.Event{DeliveryID: id, Status: status, OccurredAt: now.AddDate(0, 0, days).UnixNano()}
 	}
-	replayOf := func(log ...codecs.Event) *processors.Replay {
+	replayOf := func(log ...model.Event) *processors.Replay {
 		replay := processors.NewReplay(s)
 		for _, e := range log {
-			replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
+			replay.Apply(&input.Record{Timestamp: e.OccurredAt}, &input.Decoded{Event: e}, false)
 		}
 		return replay
 	}

@@ -5,21 +5,22 @@ import (
 	"errors"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
 // Ending is what a partition remembers of an evicted delivery.
 type Ending struct {
-	Status   codecs.Status
+	Status   model.Status
 	ClosedAt int64
 	Until    int64 // it is remembered at least until stream time reaches this
 }
 
 // endingOf returns nil unless row, which may be an ending, has a terminal status and is within the reach.
-func endingOf(s *counting.Settings, row *codecs.Row, at counting.StreamTime) *Ending {
+func endingOf(s *counting.Settings, row *model.Row, at counting.StreamTime) *Ending {
 	if row == nil || !s.Lifecycle.Terminal(row.Winner.Status) || s.GreatestOrderTime(row) <= at.Reach || s.RowState(row, at).Removed {
 		return nil
 	}
@@ -41,7 +42,7 @@ func endingsError(err error) error {
 // hasEndings reports whether any partition has evicted a delivery with an ending.
 func (r *Recounted) hasEndings() bool {
 	return slices.ContainsFunc(r.tables, func(t *table.Snapshot) bool {
-		return t.Checkpoint.Endings.Generation > 0 && t.Checkpoint.Endings.Until != codecs.None
+		return t.Checkpoint.Endings.Generation > 0 && t.Checkpoint.Endings.Until != model.None
 	})
 }
 
@@ -51,8 +52,8 @@ func (s *Source) collectEndings(ctx context.Context, set *endingSet, rows *Recou
 	if set == nil {
 		return nil
 	}
-	if err := s.readSources(ctx, rows.Settings[0], sources, func(_ *kafka.Record, d *codecs.Decoded) error {
-		if d.Outcome == codecs.IsEvent {
+	if err := s.readSources(ctx, rows.Settings[0], sources, func(_ *kafka.Record, d *input.Decoded) error {
+		if d.Outcome == input.IsEvent {
 			set.want(d.Event.DeliveryID)
 		}
 		return nil
@@ -68,6 +69,6 @@ func (s *Source) collectEndings(ctx context.Context, set *endingSet, rows *Recou
 }
 
 // deliveryIn returns the row and the ending of a delivery; see [table.Delivery]. ending is its stored value, or nil.
-func deliveryIn(t *table.Snapshot, s *counting.Settings, id string, ending []byte) (_, _ *codecs.Row, _ error) {
+func deliveryIn(t *table.Snapshot, s *counting.Settings, id string, ending []byte) (_, _ *model.Row, _ error) {
 	return table.Delivery(s, t.Checkpoint, table.Stored{ID: id, Row: t.Rows[id], Ending: ending})
 }

@@ -7,9 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
@@ -24,11 +25,11 @@ type Step struct {
 
 	// Own is true for a record of the delivery itself. Only then are the other fields set.
 	Own      bool
-	Origin   Location      // where its producer has written it; set by Source.Explain
-	Recorded int64         // timestamp of the record, Unix nanoseconds
-	Event    *codecs.Event // nil if the record could not be read as one
-	Reason   codecs.Reason // of a dead letter
-	Changes  named.Values  // the named attributes to which Event has given another text
+	Origin   Location     // where its producer has written it; set by Source.Explain
+	Recorded int64        // timestamp of the record, Unix nanoseconds
+	Event    *model.Event // nil if the record could not be read as one
+	Reason   model.Reason // of a dead letter
+	Changes  named.Values // the named attributes to which Event has given another text
 }
 
 // Explanation explains the state of one delivery. It needs all records of its partition in log
@@ -41,19 +42,19 @@ type Explanation struct {
 	Notes      []string    // what limits the explanation
 
 	settings *counting.Settings
-	decoder  *codecs.Decoder
+	decoder  *input.Decoder
 	replay   *processors.Replay
-	ending   *codecs.Row // as in replay, which would decode it for each record
+	ending   *model.Row // as in replay, which would decode it for each record
 }
 
 // NewExplanation returns an explanation before the first record.
-func NewExplanation(s *counting.Settings, d *codecs.Decoder, id string) *Explanation {
+func NewExplanation(s *counting.Settings, d *input.Decoder, id string) *Explanation {
 	return &Explanation{ID: id, settings: s, decoder: d, replay: processors.NewReplay(s)}
 }
 
 // Record processes the next record. misplaced means that its key belongs to another partition.
-func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
-	var d codecs.Decoded
+func (x *Explanation) Record(offset int64, r *input.Record, misplaced bool) {
+	var d input.Decoded
 	x.decoder.Decode(r, &d)
 	row, before := x.replay.Row(x.ID), x.replay.StreamTime()
 	var stored named.Values
@@ -78,7 +79,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	}
 	ended := row == nil && x.ending != nil
 	row, x.ending = x.settings.Recall(row, x.ending), x.replay.Ending(x.ID)
-	if d.Outcome == codecs.IsEvent {
+	if d.Outcome == input.IsEvent {
 		step.Event = &d.Event
 	}
 	next := row
@@ -93,7 +94,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 		}
 	case counting.Ignored:
 		step.Why = "the record is not a delivery event"
-		if d.Outcome == codecs.IsEvent {
+		if d.Outcome == input.IsEvent {
 			step.Why = "the delete does not concern the delivery: it is unknown or removed, or another row with its ID was cleaned up"
 		}
 	default:
@@ -105,7 +106,7 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 
 // changedValues returns the named attributes whose texts e changes. stored are those before e, and next is the row after
 // it. A value loses against one with a later stamp, and a new delivery of the ID inherits none.
-func changedValues(stored named.Values, next *codecs.Row, e *codecs.Event) named.Values {
+func changedValues(stored named.Values, next *model.Row, e *model.Event) named.Values {
 	if next == nil {
 		return ""
 	}
@@ -151,15 +152,15 @@ func (x *Explanation) enter(p *table.Phase) {
 }
 
 // isOwn reports whether r is a record of the delivery, by its content or by its key.
-func (x *Explanation) isOwn(r *codecs.Record, d *codecs.Decoded) bool {
+func (x *Explanation) isOwn(r *input.Record, d *input.Decoded) bool {
 	switch {
-	case d.Outcome == codecs.IsEvent:
+	case d.Outcome == input.IsEvent:
 		return d.Event.DeliveryID == x.ID
 	case replacement.Is(r.Value):
 		return replacement.DeliveryID(r.Value) == x.ID
 	case r.Key == x.ID:
 		return true
-	case d.Outcome == codecs.IsRefused:
+	case d.Outcome == input.IsRefused:
 		id, ok := x.decoder.DeliveryIDOf(r)
 		return ok && id == x.ID
 	}
@@ -168,7 +169,7 @@ func (x *Explanation) isOwn(r *codecs.Record, d *codecs.Decoded) bool {
 
 // expire adds a step if the delivery was abandoned or evicted since the stream time before, or its ending
 // has expired. It returns nil if it was evicted.
-func (x *Explanation) expire(offset int64, row *codecs.Row, before counting.StreamTime) *codecs.Row {
+func (x *Explanation) expire(offset int64, row *model.Row, before counting.StreamTime) *model.Row {
 	at := x.replay.StreamTime()
 	if x.ending != nil && x.settings.GreatestOrderTime(x.ending) <= at.Reach {
 		if x.ending = nil; row == nil {
@@ -189,7 +190,7 @@ func (x *Explanation) expire(offset int64, row *codecs.Row, before counting.Stre
 	return row
 }
 
-func (x *Explanation) addEviction(offset int64, row *codecs.Row, at counting.StreamTime) {
+func (x *Explanation) addEviction(offset int64, row *model.Row, at counting.StreamTime) {
 	why := x.whyEvicted(x.settings.RowState(row, at), at)
 	if ending := endingOf(x.settings, row, at); ending != nil {
 		x.ending = row
@@ -202,7 +203,7 @@ func (x *Explanation) addEviction(offset int64, row *codecs.Row, at counting.Str
 
 // addChange adds a step if the event that changed row to next has also changed its state. ended
 // means that row is an ending.
-func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool) {
+func (x *Explanation) addChange(offset int64, row, next *model.Row, ended bool) {
 	if next == row {
 		return
 	}
@@ -242,7 +243,7 @@ func (x *Explanation) addStep(offset int64, what Result, why string) {
 
 // Delivery returns the delivery after the records so far, in the form that readers see. ok is
 // false if the delivery is unknown, removed or evicted.
-func (x *Explanation) Delivery() (d codecs.Delivery, ok bool) {
+func (x *Explanation) Delivery() (d model.Delivery, ok bool) {
 	return deliver(x.settings, x.ID, x.replay.Row(x.ID), x.replay.StreamTime())
 }
 
@@ -256,7 +257,7 @@ func (x *Explanation) Ending() *Ending {
 
 // compareWithEnding is Compare for a table that may have an ending in place of a row. A row that is held
 // past its eviction counts as its ending.
-func (x *Explanation) compareWithEnding(row, ending *codecs.Row, checkpoint *codecs.Progress) string {
+func (x *Explanation) compareWithEnding(row, ending *model.Row, checkpoint *model.Progress) string {
 	s, at := x.settings, counting.StreamTimeOf(checkpoint)
 	replayed := x.replay.Row(x.ID)
 	if row != nil && (replayed != nil || !held(s, row, at)) || replayed != nil && !held(s, replayed, at) {
@@ -278,7 +279,7 @@ func (x *Explanation) compareWithEnding(row, ending *codecs.Row, checkpoint *cod
 // Compare compares the delivery with its row in the table, which is nil if there is none.
 // checkpoint is the checkpoint row of the table, and must be of the same position. Compare returns
 // the differences that readers can see, or "".
-func (x *Explanation) Compare(row *codecs.Row, checkpoint *codecs.Progress) string {
+func (x *Explanation) Compare(row *model.Row, checkpoint *model.Progress) string {
 	want, wanted := x.Delivery()
 	got, found := deliver(x.settings, x.ID, row, counting.StreamTimeOf(checkpoint))
 	switch {
@@ -293,7 +294,7 @@ func (x *Explanation) Compare(row *codecs.Row, checkpoint *codecs.Progress) stri
 }
 
 // differences describes how the delivery in the table differs from want.
-func (x *Explanation) differences(got, want codecs.Delivery) string {
+func (x *Explanation) differences(got, want model.Delivery) string {
 	if x.predatesStatus(got.Timeline, want.Timeline) {
 		x.Notes = append(x.Notes, "events that were applied before the profile mapped their status stay UNKNOWN in the table's timeline, "+
 			"where the delivery has had its status since "+counting.FormatTime(got.Since))
@@ -311,11 +312,11 @@ func (x *Explanation) differences(got, want codecs.Delivery) string {
 	add("event time", counting.FormatTime(got.OccurredAt), counting.FormatTime(want.OccurredAt))
 	add("since", counting.FormatTime(got.Since), counting.FormatTime(want.Since))
 	add("closed at", counting.FormatTime(got.ClosedAt), counting.FormatTime(want.ClosedAt))
-	for a := range codecs.NumAttributes {
+	for a := range model.NumAttributes {
 		add(a.String(), got.Attributes[a], want.Attributes[a])
 	}
 	for s := range x.settings.Lifecycle.Len() {
-		status := codecs.Status(s)
+		status := model.Status(s)
 		add("timeline of "+name(status), times(got, status), times(want, status))
 	}
 	return strings.Join(parts, "; ")
@@ -323,26 +324,26 @@ func (x *Explanation) differences(got, want codecs.Delivery) string {
 
 // predatesStatus reports whether two timelines differ only in that got has events as UNKNOWN whose
 // status the profile knows by now. A row keeps the name that was sent for its latest event only.
-func (x *Explanation) predatesStatus(got, want []codecs.StatusTimes) bool {
-	if len(got) == 0 || got[0].Status != codecs.Unknown || slices.Equal(got, want) {
+func (x *Explanation) predatesStatus(got, want []model.StatusTimes) bool {
+	if len(got) == 0 || got[0].Status != model.Unknown || slices.Equal(got, want) {
 		return false
 	}
 	for _, t := range got { // each of its times is that of an event
 		for _, at := range []int64{t.First, t.Last} {
 			if !slices.ContainsFunc(x.Steps, func(s Step) bool {
-				return s.Event != nil && s.Event.OccurredAt == at && (t.Status == s.Event.Status || t.Status == codecs.Unknown)
+				return s.Event != nil && s.Event.OccurredAt == at && (t.Status == s.Event.Status || t.Status == model.Unknown)
 			}) {
 				return false
 			}
 		}
 	}
-	return !slices.ContainsFunc(want, func(t codecs.StatusTimes) bool {
+	return !slices.ContainsFunc(want, func(t model.StatusTimes) bool {
 		return !hasEvent(got, t.Status, t.First) || !hasEvent(got, t.Status, t.Last)
 	})
 }
 
 // times returns the times of a status in the timeline of d.
-func times(d codecs.Delivery, status codecs.Status) string {
+func times(d model.Delivery, status model.Status) string {
 	for _, t := range d.Timeline {
 		if t.Status == status {
 			return counting.FormatTime(t.First) + " to " + counting.FormatTime(t.Last)
@@ -351,11 +352,11 @@ func times(d codecs.Delivery, status codecs.Status) string {
 	return "nothing"
 }
 
-func deliver(s *counting.Settings, id string, row *codecs.Row, at counting.StreamTime) (codecs.Delivery, bool) {
+func deliver(s *counting.Settings, id string, row *model.Row, at counting.StreamTime) (model.Delivery, bool) {
 	if row == nil {
-		return codecs.Delivery{}, false
+		return model.Delivery{}, false
 	}
-	return s.Delivery(id, row, &codecs.Progress{
+	return s.Delivery(id, row, &model.Progress{
 		Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 	})
 }

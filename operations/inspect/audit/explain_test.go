@@ -8,16 +8,18 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/processors/processorstest"
 )
 
-func decoder(t require.TestingT) *codecs.Decoder {
-	d, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+func decoder(t require.TestingT) *input.Decoder {
+	d, err := input.NewDecoder(input.FormatAuto, model.BuiltinLifecycle())
 	require.NoError(t, err)
 	return d
 }
@@ -65,23 +67,23 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 		d := decoder(t)
 		records := processorstest.Records(50).Draw(t, "records")
 		s := settingsOf(rules)
-		model := referencemodel.New(rules)
+		reference := referencemodel.New(rules)
 		x := audit.NewExplanation(s, d, "d0")
 		for i, r := range records {
 			rec := processorstest.LogRecord{Record: r}
 			if rapid.IntRange(0, 7).Draw(t, "accept late") == 7 {
-				rec.Headers = func() []codecs.Header {
-					return []codecs.Header{{Key: "deliverystat.accept_late", Value: []byte("true")}}
+				rec.Headers = func() []input.Header {
+					return []input.Header{{Key: "deliverystat.accept_late", Value: []byte("true")}}
 				}
 			}
-			verdict := model.Apply(processorstest.Entry(d, &rec, false))
+			verdict := reference.Apply(processorstest.Entry(d, &rec, false))
 			said := len(x.Steps)
-			x.Record(int64(i), &codecs.Record{Key: r.Key, Value: r.Value, Headers: rec.Headers, Timestamp: r.Timestamp.UnixNano()}, false)
+			x.Record(int64(i), &input.Record{Key: r.Key, Value: r.Value, Headers: rec.Headers, Timestamp: r.Timestamp.UnixNano()}, false)
 
-			want, exists := model.Rows()["d0"]
+			want, exists := reference.Rows()["d0"]
 			got, found := x.Delivery()
 			require.Equal(t, exists, found, "record %d\n%s", i, processorstest.Describe(records))
-			if got = referencemodel.Modelled(got); model.Recalled("d0") {
+			if got = referencemodel.Modelled(got); reference.Recalled("d0") {
 				want, got = rules.Counted(want), rules.Counted(got)
 			}
 			require.Empty(t, cmp.Diff(want, got), "record %d\n%s", i, processorstest.Describe(records))
@@ -89,7 +91,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			if !exists {
 				state = ""
 			}
-			if ending, ended := model.Endings()["d0"]; ended && !exists {
+			if ending, ended := reference.Endings()["d0"]; ended && !exists {
 				state = "ended"
 				require.Equal(t, [2]int64{int64(ending.Status), ending.ClosedAt}, [2]int64{int64(x.Ending().Status), x.Ending().ClosedAt})
 			} else {
@@ -136,11 +138,11 @@ func TestExplanationsInWords(t *testing.T) {
 	s.Lateness, s.AbandonAfter, s.MaxFuture = 10*time.Second, 60*time.Second, time.Hour
 	x := audit.NewExplanation(s, decoder(t), "a")
 	offset := int64(0)
-	send := func(id, status string, at, recorded int, headers ...codecs.Header) {
+	send := func(id, status string, at, recorded int, headers ...input.Header) {
 		occurred := noon.Add(time.Duration(at) * time.Second).Format(time.RFC3339)
-		r := &codecs.Record{
+		r := &input.Record{
 			Key: id, Value: []byte(`{"delivery_id":"` + id + `","status":"` + status + `","occurred_at":"` + occurred + `"}`),
-			Headers: func() []codecs.Header { return headers }, Timestamp: noon.Add(time.Duration(recorded) * time.Second).UnixNano(),
+			Headers: func() []input.Header { return headers }, Timestamp: noon.Add(time.Duration(recorded) * time.Second).UnixNano(),
 		}
 		x.Record(offset, r, false)
 		offset++
@@ -151,16 +153,16 @@ func TestExplanationsInWords(t *testing.T) {
 	send("a", "PICKED_UP", 1, 4)
 	send("a", "DELIVERING", 3, 5)
 	send("a", "ASSIGNED", 3, 5)
-	x.Record(offset, &codecs.Record{Key: "a", Timestamp: noon.UnixNano()}, false)
+	x.Record(offset, &input.Record{Key: "a", Timestamp: noon.UnixNano()}, false)
 	offset++
-	x.Record(offset, &codecs.Record{Key: "a", Value: []byte("{"), Timestamp: noon.UnixNano()}, false)
+	x.Record(offset, &input.Record{Key: "a", Value: []byte("{"), Timestamp: noon.UnixNano()}, false)
 	offset++
 	send("a", "DELIVERED", 5, 6)
 	send("a", "RETURNING", 6, 6)
 	send("b", "CREATED", 67, 67)
 	send("b", "ASSIGNED", 77, 77)
 	send("a", "PICKED_UP", 1, 78)
-	send("a", "PICKED_UP", 1, 78, codecs.Header{Key: "deliverystat.accept_late", Value: []byte("true")})
+	send("a", "PICKED_UP", 1, 78, input.Header{Key: "deliverystat.accept_late", Value: []byte("true")})
 
 	require.Equal(t, [][2]string{
 		{"applied", "it is the first event of the delivery"},
@@ -182,7 +184,7 @@ func TestExplanationsInWords(t *testing.T) {
 		{"abandoned", "no event since 2026-11-30T12:00:01Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than abandon-after 1m0s past it"},
 		{"forgotten", "it closed at 2026-11-30T12:01:01Z, and the partition's stream time, 2026-11-30T12:01:17Z, is more than allowed-lateness 10s past that; the eviction watermark is 2026-11-30T12:00:06Z"},
 	}, stepsOf(x))
-	require.Equal(t, codecs.Unreadable, x.Steps[7].Reason)
+	require.Equal(t, model.Unreadable, x.Steps[7].Reason)
 	require.Nil(t, x.Steps[7].Event)
 	require.Equal(t, int64(10), x.Steps[12].Offset, "the record of the other delivery that advanced stream time")
 }
@@ -191,7 +193,7 @@ func TestExplanationsOfEndingsInWords(t *testing.T) {
 	x := audit.NewExplanation(counting.DefaultSettings(), decoder(t), "a")
 	offset := int64(0)
 	send := func(id, status string, day, recorded int) {
-		x.Record(offset, &codecs.Record{
+		x.Record(offset, &input.Record{
 			Key: id, Timestamp: noon.AddDate(0, 0, recorded).UnixNano(),
 			Value: []byte(`{"delivery_id":"` + id + `","status":"` + status + `","occurred_at":"` + noon.AddDate(0, 0, day).Format(time.RFC3339) + `"}`),
 		}, false)
@@ -236,7 +238,7 @@ func TestAnExplanationNamesTheSequenceThatDecidesATie(t *testing.T) {
 		`{"delivery_id":"a","status":"ASSIGNED","occurred_at":"2026-11-30T12:00:00Z"}`,
 		`{"delivery_id":"a","status":"CREATED","occurred_at":"2026-11-30T12:00:00Z","sequence":0}`,
 	} {
-		x.Record(int64(offset), &codecs.Record{Key: "a", Value: []byte(value), Timestamp: noon.UnixNano()}, false)
+		x.Record(int64(offset), &input.Record{Key: "a", Value: []byte(value), Timestamp: noon.UnixNano()}, false)
 	}
 	require.Equal(t, "it follows ASSIGNED at 2026-11-30T12:00:00Z by sequence 0, none", stepsOf(x)[1][1])
 }
@@ -250,9 +252,9 @@ func TestAClosingFromBeforeTheWindowIsNotCalledLate(t *testing.T) {
 		at         time.Duration
 	}{{"b", "CREATED", -48 * time.Hour}, {"b", "ASSIGNED", 0}, {"a", "DELIVERED", -30 * time.Hour}} {
 		value := `{"delivery_id":"` + e.id + `","status":"` + e.status + `","occurred_at":"` + noon.Add(e.at).Format(time.RFC3339) + `"}`
-		x.Record(int64(offset), &codecs.Record{Key: e.id, Value: []byte(value), Timestamp: noon.Add(max(e.at, -25*time.Hour)).UnixNano()}, false)
+		x.Record(int64(offset), &input.Record{Key: e.id, Value: []byte(value), Timestamp: noon.Add(max(e.at, -25*time.Hour)).UnixNano()}, false)
 		if offset == 0 { // the record times span the lateness
-			x.Record(0, &codecs.Record{Key: "c", Timestamp: noon.UnixNano()}, false)
+			x.Record(0, &input.Record{Key: "c", Timestamp: noon.UnixNano()}, false)
 		}
 	}
 	require.Equal(t, [][2]string{
@@ -266,10 +268,10 @@ func TestExplanationsCompareWithTheTable(t *testing.T) {
 	s := settings()
 	x := audit.NewExplanation(s, decoder(t), "a")
 	value := []byte(`{"delivery_id":"a","status":"CREATED","occurred_at":"2026-11-30T12:00:00Z","region":"seoul"}`)
-	x.Record(0, &codecs.Record{Key: "a", Value: value, Timestamp: noon.UnixNano()}, false)
-	at := &codecs.Progress{Clock: noon.UnixNano(), Horizon: codecs.None, FirstRecord: noon.UnixNano(), LastRecord: noon.UnixNano()}
-	read := func(b []byte) *codecs.Row {
-		r, err := codecs.ReadRow(s.Lifecycle, b)
+	x.Record(0, &input.Record{Key: "a", Value: value, Timestamp: noon.UnixNano()}, false)
+	at := &model.Progress{Clock: noon.UnixNano(), Horizon: model.None, FirstRecord: noon.UnixNano(), LastRecord: noon.UnixNano()}
+	read := func(b []byte) *model.Row {
+		r, err := stored.ReadRow(s.Lifecycle, b)
 		require.NoError(t, err)
 		return r
 	}
@@ -285,16 +287,16 @@ func TestExplanationsCompareWithTheTable(t *testing.T) {
 }
 
 func TestExplanationsFindARejectedRecordByItsHeader(t *testing.T) {
-	p, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: $header.parcel, status: s, occurred_at: at}"))
+	p, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: $header.parcel, status: s, occurred_at: at}"))
 	require.NoError(t, err)
-	d, err := p.NewDecoder(codecs.FormatAuto)
+	d, err := p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	x := audit.NewExplanation(counting.DefaultSettings(), d, "a")
 	for offset, value := range []string{`{"s":"CREATED"}`, `{`} {
-		x.Record(int64(offset), &codecs.Record{Key: "order", Value: []byte(value), Timestamp: noon.UnixNano(), Headers: func() []codecs.Header {
-			return []codecs.Header{{Key: "parcel", Value: []byte("a")}}
+		x.Record(int64(offset), &input.Record{Key: "order", Value: []byte(value), Timestamp: noon.UnixNano(), Headers: func() []input.Header {
+			return []input.Header{{Key: "parcel", Value: []byte("a")}}
 		}}, false)
 	}
 	require.Len(t, x.Steps, 2)
-	require.Equal(t, []codecs.Reason{codecs.KeyMismatch, codecs.Unreadable}, []codecs.Reason{x.Steps[0].Reason, x.Steps[1].Reason})
+	require.Equal(t, []model.Reason{model.KeyMismatch, model.Unreadable}, []model.Reason{x.Steps[0].Reason, x.Steps[1].Reason})
 }

@@ -8,11 +8,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 	"deliverystat/processors/records"
@@ -22,7 +24,7 @@ import (
 type inputPartition struct {
 	id            int32
 	phases        table.Phases
-	decoder       *codecs.Decoder // of its last phase
+	decoder       *input.Decoder // of its last phase
 	codec         replacement.Codec
 	start, target int64           // the retained offsets that the table reflects
 	incomplete    string          // why the table cannot be rebuilt from them; "" if it can
@@ -125,7 +127,7 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 	}
 	x.complete[in.id] = in.incomplete == ""
 	anyKey := in.decoder.AnyKey()
-	var d codecs.Decoded
+	var d input.Decoded
 	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, end) {
 		if err != nil {
 			return fmt.Errorf("reading %s/%d: %w", s.Topics.Events, in.id, err)
@@ -138,12 +140,12 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		case replaced != nil:
 			x.addPending(replaced.Add...)
 		case r.Offset >= in.target:
-			if in.decoder.Decode(table.Record(r), &d); d.Outcome == codecs.IsEvent && !kafka.Hasher(settings.KeyPartitioner).Misplaced(r.Key, in.id, int32(len(x.complete))) {
+			if in.decoder.Decode(table.Record(r), &d); d.Outcome == input.IsEvent && !kafka.Hasher(settings.KeyPartitioner).Misplaced(r.Key, in.id, int32(len(x.complete))) {
 				x.addPending(d.Event)
 			}
 		case x.endings != nil:
 			anyKey.Decode(table.Record(r), &d)
-			if d.Outcome == codecs.IsEvent {
+			if d.Outcome == input.IsEvent {
 				x.endings.want(d.Event.DeliveryID)
 			}
 		}
@@ -151,7 +153,7 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 	return nil
 }
 
-func (x *effects) addPending(events ...codecs.Event) {
+func (x *effects) addPending(events ...model.Event) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	for i := range events {
@@ -166,14 +168,14 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 	replay := processors.NewReplay(remaining[0].Settings)
 	enter := func(p *table.Phase) { replay.Switch(p.Settings) }
 	confirmed := map[uint64]bool{} // hashes of the latest events of rows
-	lookUp := func(e *codecs.Event, r *kafka.Record) error {
+	lookUp := func(e *model.Event, r *kafka.Record) error {
 		latest, err := x.lookUp(e, placeOf(r, ""), in.id, true)
 		if latest && in.incomplete != "" {
 			confirmed[e.Hash] = true
 		}
 		return err
 	}
-	var d codecs.Decoded
+	var d input.Decoded
 	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, in.target) {
 		if err != nil {
 			return nil, err
@@ -190,10 +192,10 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		if in.incomplete == "" {
 			verdict = replay.Apply(rec, &d, misplaced)
 		}
-		if (misplaced || verdict.Reason == codecs.KeyMismatch) && x.forwarded.has(r) {
+		if (misplaced || verdict.Reason == model.KeyMismatch) && x.forwarded.has(r) {
 			continue // its copy is looked up
 		}
-		isMisplaced := verdict.Reason == codecs.WrongPartition || verdict.Reason == codecs.KeyMismatch
+		isMisplaced := verdict.Reason == model.WrongPartition || verdict.Reason == model.KeyMismatch
 		var otherwise counting.Verdict // with the right key and partition
 		if isMisplaced {
 			anyKey.Decode(rec, &d)
@@ -234,7 +236,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 // replayedCounts returns the counts of a replay, with the table's held rows in place of its own. A row is held
 // past its eviction if it has just changed, and that depends on when its events were processed: after a
 // rewind, for example, later than the log says.
-func replayedCounts(s *counting.Settings, replay *processors.Replay, stored *table.Snapshot, tableCounts Counts) (Counts, error) {
+func replayedCounts(s *counting.Settings, replay *processors.Replay, saved *table.Snapshot, tableCounts Counts) (Counts, error) {
 	counts := countsOf(replay.Tally())
 	if len(Compare(tableCounts, counts)) == 0 {
 		return counts, nil
@@ -242,11 +244,11 @@ func replayedCounts(s *counting.Settings, replay *processors.Replay, stored *tab
 	at, rows := replay.StreamTime(), map[string][]byte{}
 	for id, row := range replay.Rows() {
 		if !held(s, row, at) {
-			rows[id] = codecs.AppendRow(s.Lifecycle, nil, row)
+			rows[id] = stored.AppendRow(s.Lifecycle, nil, row)
 		}
 	}
-	var buffer codecs.RowBuffer
-	for id, value := range stored.Rows {
+	var buffer stored.RowBuffer
+	for id, value := range saved.Rows {
 		if row, err := s.ReadRow(&buffer, value); err == nil && rows[id] == nil && held(s, row, at) { // Source.Rows has reported an error
 			rows[id] = value
 		}
@@ -256,7 +258,7 @@ func replayedCounts(s *counting.Settings, replay *processors.Replay, stored *tab
 }
 
 // held reports whether a row would be evicted if it had not changed recently.
-func held(s *counting.Settings, row *codecs.Row, at counting.StreamTime) bool {
+func held(s *counting.Settings, row *model.Row, at counting.StreamTime) bool {
 	unchanged := *row
 	unchanged.Changed = 0
 	return s.RowState(&unchanged, at).Forgotten

@@ -1,8 +1,8 @@
 package audit
 
 import (
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // inputLoss says how an input partition has lost events that the rows of the table reflect. A replay of such a
@@ -14,7 +14,7 @@ type inputLoss struct {
 }
 
 // findLoss returns the loss of a partition. recreated is called last, because that function may read a whole log.
-func (s *Source) findLoss(checkpoint *codecs.Progress, partition int32, recreated func() (bool, error)) (inputLoss, error) {
+func (s *Source) findLoss(checkpoint *model.Progress, partition int32, recreated func() (bool, error)) (inputLoss, error) {
 	end, err := s.log(s.Topics.Events, partition).End()
 	switch {
 	case err != nil:

@@ -10,9 +10,9 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 )
@@ -52,7 +52,7 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 			return err
 		}
 		// Counts of a former input say nothing about a new table.
-		if unrecorded || slices.ContainsFunc(counted, func(p codecs.PartitionCounts) bool { return p.TopicID == input.ID }) {
+		if unrecorded || slices.ContainsFunc(counted, func(p model.PartitionCounts) bool { return p.TopicID == input.ID }) {
 			counts = append(counts, len(counted))
 		}
 	}
@@ -82,7 +82,7 @@ func (s *Source) identity(topic string) (kafka.TopicIdentity, error) {
 }
 
 // CountedPartitions returns the partitions of the input that the counts table covers.
-func (s *Source) CountedPartitions(ctx context.Context) ([]codecs.PartitionCounts, error) {
+func (s *Source) CountedPartitions(ctx context.Context) ([]model.PartitionCounts, error) {
 	if table, err := s.identity(s.Topics.CountsTable); err != nil || table.Partitions == 0 {
 		return nil, err
 	}
@@ -106,7 +106,7 @@ func (s *Source) oldestKeys(ctx context.Context, partitions int) ([][]string, er
 			if err != nil {
 				return fmt.Errorf("reading %s/%d: %w", table, p, err)
 			}
-			if r.Value != nil && string(r.Key) != codecs.ProgressKey {
+			if r.Value != nil && string(r.Key) != model.ProgressKey {
 				keys[p] = append(keys[p], string(r.Key))
 			}
 			if len(keys[p]) == sample {

@@ -3,18 +3,19 @@ package audit
 import (
 	"cmp"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
 // phasesOf returns the phases that a checkpoint row has recorded. own are the settings of that row.
-func (s *Source) phasesOf(checkpoint *codecs.Progress, own *counting.Settings) (table.Phases, error) {
+func (s *Source) phasesOf(checkpoint *model.Progress, own *counting.Settings) (table.Phases, error) {
 	decoder, err := s.Profiles.NewDecoder(own)
 	if err != nil {
 		return nil, err
 	}
-	return table.PhasesOf(checkpoint, func(recorded *codecs.NumberedSettings, current bool) (*counting.Settings, *codecs.Decoder, error) {
+	return table.PhasesOf(checkpoint, func(recorded *model.NumberedSettings, current bool) (*counting.Settings, *input.Decoder, error) {
 		if current { // the configured profile has the labels and synonyms
 			return own, decoder, nil
 		}
@@ -24,7 +25,7 @@ func (s *Source) phasesOf(checkpoint *codecs.Progress, own *counting.Settings) (
 
 // unknownBefore returns the offset before which a replay need not agree with the table, and how the records were
 // processed until then. how is "" if the replay is exact.
-func unknownBefore(all table.Phases, checkpoint *codecs.Progress) (offset int64, how string) {
+func unknownBefore(all table.Phases, checkpoint *model.Progress) (offset int64, how string) {
 	switch from := checkpoint.Endings.From; {
 	case from > 0:
 		return from, "without the current endings"
@@ -36,7 +37,7 @@ func unknownBefore(all table.Phases, checkpoint *codecs.Progress) (offset int64,
 
 // translate gives an event that was decoded in one lifecycle the status that it has in the timeline of a row
 // under another one.
-func translate(e *codecs.Event, from, to *codecs.Lifecycle) {
+func translate(e *model.Event, from, to *model.Lifecycle) {
 	sent := cmp.Or(e.RawStatus, from.Name(e.Status))
 	if e.Status, _ = to.Parse(from.Name(e.Status)); sent != to.Name(e.Status) {
 		e.RawStatus = sent
@@ -45,8 +46,8 @@ func translate(e *codecs.Event, from, to *codecs.Lifecycle) {
 
 // resolveAgain gives an event of an earlier phase its status under s. It returns false if an alias has moved, because
 // a row then has one status for it as its latest event, and another in its timeline.
-func resolveAgain(e *codecs.Event, former *codecs.Lifecycle, s *counting.Settings) bool {
+func resolveAgain(e *model.Event, former *model.Lifecycle, s *counting.Settings) bool {
 	inTimeline, _ := s.Lifecycle.Parse(former.Name(e.Status))
 	e.Status = s.Lifecycle.Resolve(cmp.Or(e.RawStatus, former.Name(e.Status)))
-	return inTimeline == e.Status || inTimeline == codecs.Unknown
+	return inTimeline == e.Status || inTimeline == model.Unknown
 }

@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // ErrProfile is returned for a table that was written with an unknown profile.
@@ -14,15 +15,15 @@ var ErrProfile = &UnusableError{errors.New("the table was written with a differe
 
 // Profiles are the profiles with which a table may have been written. Its checkpoint rows have
 // only hashes of the lifecycle and of the mapping.
-type Profiles []*codecs.Profile
+type Profiles []*input.Profile
 
 // ParseSettings is the reverse of Settings.Values: it returns the settings with which a table
 // was written. Its error is ErrProfile if no profile has the lifecycle of the table.
-func (all Profiles) ParseSettings(stored []codecs.Setting) (*counting.Settings, error) {
+func (all Profiles) ParseSettings(stored []model.Setting) (*counting.Settings, error) {
 	if counting.NeedsMigration(stored) {
 		return nil, &UnusableError{counting.ErrNotMigrated}
 	}
-	i := slices.IndexFunc(all, func(p *codecs.Profile) bool { return p.Lifecycle().HasVersion(counting.ValueOf(stored, "lifecycle")) })
+	i := slices.IndexFunc(all, func(p *input.Profile) bool { return p.Lifecycle().HasVersion(counting.ValueOf(stored, "lifecycle")) })
 	if i < 0 {
 		return nil, ErrProfile
 	}
@@ -31,9 +32,9 @@ func (all Profiles) ParseSettings(stored []codecs.Setting) (*counting.Settings, 
 
 // NewDecoder returns a decoder that reads the input like the processors of a table with
 // settings s. Its error is ErrProfile if no profile has the mapping of the table.
-func (all Profiles) NewDecoder(s *counting.Settings) (*codecs.Decoder, error) {
+func (all Profiles) NewDecoder(s *counting.Settings) (*input.Decoder, error) {
 	if s.Mapping == "" { // events are native ones, also if they are republished from sources
-		d, err := codecs.NewDecoder(s.EventsFormat, s.Lifecycle)
+		d, err := input.NewDecoder(s.EventsFormat, s.Lifecycle)
 		if err != nil {
 			return nil, fmt.Errorf("reading events: %w", err)
 		}

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"sync"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // reflects reports whether the row and the ending of a delivery show that e was applied. Either may be nil.
-func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
+func reflects(s *counting.Settings, row, ending *model.Row, e *model.Event) bool {
 	switch {
 	case row != nil && rowHas(s, row, e):
 		return true
@@ -32,7 +32,7 @@ func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bo
 	case merged.Winner.Status != known.Winner.Status || merged.Winner.OccurredAt != known.Winner.OccurredAt:
 		return false
 	}
-	return !slices.ContainsFunc(s.Dimensions, func(d codecs.Attribute) bool {
+	return !slices.ContainsFunc(s.Dimensions, func(d model.Attribute) bool {
 		was := known.Attributes[d]
 		if was.Key == nil {
 			was.Key = &known.Winner
@@ -44,8 +44,8 @@ func reflects(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bo
 // plainlyEnded is a shortcut of [reflects] for most events of an old log, which saves building and merging a row. It
 // reports whether a stored ending is valid, has only live events and then one closing, and e is that closing or a live
 // event before it.
-func plainlyEnded(s *counting.Settings, valid *codecs.Endings, stored []byte, e *codecs.Event) bool {
-	h := histories.Get().(*codecs.History)
+func plainlyEnded(s *counting.Settings, valid *model.Endings, stored []byte, e *model.Event) bool {
+	h := histories.Get().(*model.History)
 	defer histories.Put(h)
 	closing, plain := s.PlainClosing(stored, valid.Generation, h)
 	if !plain || closing.OccurredAt <= valid.Reach || e.Correction != nil || e.ReportedAt != 0 {
@@ -56,7 +56,7 @@ func plainlyEnded(s *counting.Settings, valid *codecs.Endings, stored []byte, e 
 }
 
 //nolint:gochecknoglobals // a pool has to be shared to be of use
-var histories = sync.Pool{New: func() any { return new(codecs.History) }}
+var histories = sync.Pool{New: func() any { return new(model.History) }}
 
 // mayBeForgotten reports whether e may belong to an earlier delivery of the ID, whose ending this one has replaced.
 // Only a new delivery replaces an ending, so e must be older than the first event that can begin one.
@@ -64,13 +64,13 @@ var histories = sync.Pool{New: func() any { return new(codecs.History) }}
 // A delivery with a row is in the counts, so the check is stricter: e must be older than all events of the ending.
 // An ending in which no event can begin a delivery may date from a profile with other final statuses. That does not
 // excuse a final status that a row lacks, because the delivery could wrongly count as live.
-func mayBeForgotten(s *counting.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
-	var h codecs.History
+func mayBeForgotten(s *counting.Settings, row, ending *model.Row, e *model.Event) bool {
+	var h model.History
 	l := s.Lifecycle
 	if l.ReadHistory(ending.History, &h) != nil {
 		return false
 	}
-	start := slices.IndexFunc(h.Events, func(known codecs.OrderKey) bool {
+	start := slices.IndexFunc(h.Events, func(known model.OrderKey) bool {
 		// Unlike Settings.CanBegin, this also holds for a table that had no failed attempts or protections then.
 		return known.Status == l.First() || !l.Terminal(known.Status) && !l.HasFinal()
 	})
@@ -85,9 +85,9 @@ func mayBeForgotten(s *counting.Settings, row, ending *codecs.Row, e *codecs.Eve
 }
 
 // rowHas reports whether row is not older than e, and its timeline covers e.
-func rowHas(s *counting.Settings, row *codecs.Row, e *codecs.Event) bool {
+func rowHas(s *counting.Settings, row *model.Row, e *model.Event) bool {
 	key := counting.KeyOf(e)
-	newer := func(than *codecs.OrderKey) bool {
+	newer := func(than *model.OrderKey) bool {
 		key.Hash = than.Hash // which changes when a profile maps one more field
 		return s.Compare(&key, than) > 0
 	}
@@ -104,21 +104,21 @@ func rowHas(s *counting.Settings, row *codecs.Row, e *codecs.Event) bool {
 
 // hasEvent reports whether a timeline covers an event. One that was applied before the profile had
 // its status stays UNKNOWN there.
-func hasEvent(timeline []codecs.StatusTimes, status codecs.Status, at int64) bool {
-	return slices.ContainsFunc(timeline, func(t codecs.StatusTimes) bool {
-		return (t.Status == status || t.Status == codecs.Unknown) && t.First <= at && at <= t.Last
+func hasEvent(timeline []model.StatusTimes, status model.Status, at int64) bool {
+	return slices.ContainsFunc(timeline, func(t model.StatusTimes) bool {
+		return (t.Status == status || t.Status == model.Unknown) && t.First <= at && at <= t.Last
 	})
 }
 
 // revived reports whether row is live from events that precede the terminal event e. That happens when old
 // events are accepted without an ending. A correction may make a delivery live on purpose.
-func revived(s *counting.Settings, row *codecs.Row, e *codecs.Event, at counting.StreamTime) bool {
+func revived(s *counting.Settings, row *model.Row, e *model.Event, at counting.StreamTime) bool {
 	return row != nil && s.Lifecycle.Terminal(e.Status) && !s.RowState(row, at).Closed && row.Corrections == "" &&
 		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e, at).Row.Winner.Status)
 }
 
 // hasProtectedOutcome reports whether an ending may date from settings in which its outcome was final. The later
 // events of such an ending had no effect then, and only the next event of the delivery applies the protection.
-func hasProtectedOutcome(l *codecs.Lifecycle, ending *codecs.Row) bool {
-	return slices.ContainsFunc(ending.Timeline, func(t codecs.StatusTimes) bool { return l.WasFinal(t.Status) })
+func hasProtectedOutcome(l *model.Lifecycle, ending *model.Row) bool {
+	return slices.ContainsFunc(ending.Timeline, func(t model.StatusTimes) bool { return l.WasFinal(t.Status) })
 }

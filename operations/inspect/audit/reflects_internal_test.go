@@ -6,26 +6,27 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
 // The allowed lateness is 24 hours, and DELIVERED is final. The events of b make the table evict a.
 func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
-	profile, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
+	profile, err := input.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
 	require.NoError(t, err)
 	s := counting.DefaultSettings()
 	s.Lifecycle = profile.Lifecycle()
-	event := func(id, name string, hour int) codecs.Event {
+	event := func(id, name string, hour int) model.Event {
 		status, _ := s.Lifecycle.Parse(name)
 		at := time.Date(2026, 1, 1, hour, 0, 0, 0, time.UTC)
-		return codecs.Event{DeliveryID: id, Status: status, OccurredAt: at.UnixNano()}
+		return model.Event{DeliveryID: id, Status: status, OccurredAt: at.UnixNano()}
 	}
-	tableOf := func(log ...codecs.Event) *effects {
+	tableOf := func(log ...model.Event) *effects {
 		replay := processors.NewReplay(s)
 		for _, e := range log {
-			replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
+			replay.Apply(&input.Record{Timestamp: e.OccurredAt}, &input.Decoded{Event: e}, false)
 		}
 		require.NotNil(t, replay.Ending("a"))
 		return effectsOf(t, s, replay, []string{"a", "b"})
@@ -36,7 +37,7 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 
 		require.Equal(t,
 			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
-			faultsOf(t, x, []codecs.Event{event("a", "DELIVERED", 5)}))
+			faultsOf(t, x, []model.Event{event("a", "DELIVERED", 5)}))
 	})
 	t.Run("a skipped final status precedes a repeat of the first status", func(t *testing.T) {
 		x := tableOf(event("b", "CREATED", 0), event("a", "PICKED_UP", 5), event("a", "CREATED", 8),
@@ -44,30 +45,30 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 
 		require.Equal(t,
 			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
-			faultsOf(t, x, []codecs.Event{event("a", "DELIVERED", 6)}))
+			faultsOf(t, x, []model.Event{event("a", "DELIVERED", 6)}))
 	})
 	t.Run("a skipped final status has the time of the first event", func(t *testing.T) {
 		x := tableOf(event("b", "CREATED", 0), event("a", "CREATED", 10), event("a", "CANCELLED", 12), event("b", "CREATED", 50))
 
 		require.Equal(t,
 			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
-			faultsOf(t, x, []codecs.Event{event("a", "DELIVERED", 10)}))
+			faultsOf(t, x, []model.Event{event("a", "DELIVERED", 10)}))
 	})
 	t.Run("an ending was replaced before the status became final", func(t *testing.T) {
-		log := []codecs.Event{
+		log := []model.Event{
 			event("a", "DELIVERED", 0), event("b", "CREATED", 30),
 			event("a", "PICKED_UP", 60), event("a", "CANCELLED", 61), event("b", "CREATED", 100),
 		}
 		replay := processors.NewReplay(counting.DefaultSettings())
 		for _, e := range log {
-			replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
+			replay.Apply(&input.Record{Timestamp: e.OccurredAt}, &input.Decoded{Event: e}, false)
 		}
 		require.NotNil(t, replay.Ending("a"))
 
 		require.Empty(t, faultsOf(t, effectsOf(t, s, replay, []string{"a", "b"}), log))
 	})
 
-	reused := []codecs.Event{
+	reused := []model.Event{
 		event("a", "DELIVERED", 0), event("a", "DELIVERED", 50),
 		event("a", "CREATED", 60), event("a", "CANCELLED", 61), event("b", "CREATED", 100),
 	}

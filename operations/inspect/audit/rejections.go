@@ -10,9 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
@@ -31,7 +32,7 @@ type rejectionSearch struct {
 	*Source
 	x          *DeliveryReport
 	partitions int32 // of the input
-	decoders   map[string]*codecs.Decoder
+	decoders   map[string]*input.Decoder
 
 	mu    sync.Mutex
 	found map[place]Rejection // a record that was read twice has two dead letters
@@ -85,7 +86,7 @@ func (f *rejectionSearch) deadLetter(ctx context.Context, letter *kafka.Record) 
 	r.Topic, r.Partition, r.Offset = string(table.Header(letter, records.HeaderTopic)), int32(number(records.HeaderPartition)), number(records.HeaderOffset)
 	r.Timestamp = time.UnixMilli(number(records.HeaderTimestamp))
 	return f.record(ctx, &r, counting.Verdict{
-		Reason: codecs.Reason(table.Header(letter, records.HeaderReason)), Detail: string(table.Header(letter, records.HeaderMessage)),
+		Reason: model.Reason(table.Header(letter, records.HeaderReason)), Detail: string(table.Header(letter, records.HeaderMessage)),
 	})
 }
 
@@ -96,7 +97,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known cou
 		if x.forwarded.has(r) {
 			return nil
 		}
-		var d codecs.Decoded
+		var d input.Decoded
 		x.decoder.Decode(table.Record(r), &d)
 		if known = x.settings.ValidateEvent(&d, recorded, kafka.Hasher(x.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, f.partitions)); known.Reason == "" {
 			return nil
@@ -107,7 +108,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known cou
 		return nil
 	}
 	decoder := cmp.Or(f.decoders[r.Topic], x.decoder.AnyKey())
-	return f.decodeSource(ctx, decoder, r, func(d *codecs.Decoded, alone func() *codecs.Record) error {
+	return f.decodeSource(ctx, decoder, r, func(d *input.Decoded, alone func() *input.Record) error {
 		verdict := cmp.Or(known, x.settings.ValidateEvent(d, recorded, false))
 		if verdict.Reason == "" {
 			return nil
@@ -116,7 +117,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known cou
 			Offset: r.Offset, What: Rejected, Why: verdict.Detail, Own: true, Origin: originOf(r), Recorded: recorded, Reason: verdict.Reason,
 		}}
 		id := string(r.Key)
-		if d.Outcome == codecs.IsEvent {
+		if d.Outcome == input.IsEvent {
 			id, found.Event = d.Event.DeliveryID, new(d.Event)
 			found.Applied = reflects(x.settings, x.tableRow, x.tableEnding, found.Event)
 		} else if named, ok := decoder.DeliveryIDOf(alone()); ok {

@@ -14,10 +14,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
@@ -35,8 +36,8 @@ type logged struct {
 // (TestWhatReleasesHaveStoredOpens, in e2e, opens the same on a real Kafka.)
 func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 	var profiles audit.Profiles
-	for _, name := range codecs.BuiltinProfiles() {
-		p, ok := codecs.BuiltinProfile(name)
+	for _, name := range input.BuiltinProfiles() {
+		p, ok := input.BuiltinProfile(name)
 		require.True(t, ok, name)
 		profiles = append(profiles, p)
 	}
@@ -63,7 +64,7 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 			t.Run(filepath.Base(release)+"/"+in.Prefix, func(t *testing.T) {
 				profiles := profiles
 				if in.Profile != "" {
-					own, err := codecs.ParseProfile([]byte(in.Profile))
+					own, err := input.ParseProfile([]byte(in.Profile))
 					require.NoError(t, err)
 					profiles = audit.Profiles{own}
 				}
@@ -114,7 +115,7 @@ type closedDelivery struct {
 
 // countAgain adds what the rows of a partition of the table count, and what its part
 // of the input does. It returns the closed deliveries.
-func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []logged, input [][]logged, rows, replayed audit.Counts) (closed []closedDelivery) {
+func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []logged, events [][]logged, rows, replayed audit.Counts) (closed []closedDelivery) {
 	t.Helper()
 	table := tableOf(t, log)
 	stored := table.Checkpoint.Settings
@@ -130,16 +131,16 @@ func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []lo
 	decoder, err := profiles.NewDecoder(settings)
 	require.NoError(t, err)
 	replay := processors.NewReplay(settings)
-	for _, r := range input[partition] {
-		record := codecs.Record{Key: r.Key, Value: r.Value, Timestamp: counting.RecordTime(r.Time), Headers: func() (headers []codecs.Header) {
+	for _, r := range events[partition] {
+		record := input.Record{Key: r.Key, Value: r.Value, Timestamp: counting.RecordTime(r.Time), Headers: func() (headers []input.Header) {
 			for _, h := range r.Headers {
-				headers = append(headers, codecs.Header{Key: h[0], Value: []byte(h[1])})
+				headers = append(headers, input.Header{Key: h[0], Value: []byte(h[1])})
 			}
 			return headers
 		}}
-		var decoded codecs.Decoded
+		var decoded input.Decoded
 		decoder.Decode(&record, &decoded)
-		replay.Apply(&record, &decoded, kafka.Hasher(settings.KeyPartitioner).Misplaced([]byte(r.Key), partition, int32(len(input))))
+		replay.Apply(&record, &decoded, kafka.Hasher(settings.KeyPartitioner).Misplaced([]byte(r.Key), partition, int32(len(events))))
 	}
 	for _, scope := range replay.Counts() {
 		replayed.AddRow(scope.Scope, scope.Counts)
@@ -162,7 +163,7 @@ func read(t *testing.T, path string, into any) {
 }
 
 // migrated returns the stored settings after their migration by a replica with one of the profiles.
-func migrated(t *testing.T, profiles audit.Profiles, stored []codecs.Setting) []codecs.Setting {
+func migrated(t *testing.T, profiles audit.Profiles, stored []model.Setting) []model.Setting {
 	t.Helper()
 	for _, p := range profiles {
 		decoder, err := p.NewDecoder(counting.ValueOf(stored, "events-format"))
@@ -178,7 +179,7 @@ func migrated(t *testing.T, profiles audit.Profiles, stored []codecs.Setting) []
 		}
 		s, err := audit.Profiles{p}.ParseSettings(values)
 		require.NoError(t, err)
-		if s.SetDecoder(decoder); s.CheckMigration(&codecs.Progress{Settings: stored}) == nil {
+		if s.SetDecoder(decoder); s.CheckMigration(&model.Progress{Settings: stored}) == nil {
 			return values
 		}
 	}

@@ -5,10 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
@@ -42,7 +43,7 @@ func (x *effects) addRetraction(r *kafka.Record, record *replacement.Record) {
 }
 
 // retracted reports whether a later replacement in the same log has retracted e. All must be recorded by then.
-func (x *effects) retracted(e *codecs.Event, at place) bool {
+func (x *effects) retracted(e *model.Event, at place) bool {
 	return slices.ContainsFunc(x.retractions[e.DeliveryID], func(r retraction) bool {
 		follows := func(its place) bool { return its.topic == at.topic && its.offset > at.offset }
 		return (follows(r.input) || follows(r.source)) && slices.Contains(r.times, e.OccurredAt)
@@ -50,8 +51,8 @@ func (x *effects) retracted(e *codecs.Event, at place) bool {
 }
 
 // addReplacement adds the steps of a replacement of the delivery, which had that row before it.
-func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict counting.Verdict, row *codecs.Row) {
-	describe := func(row *codecs.Row) string {
+func (x *Explanation) addReplacement(step Step, r *input.Record, verdict counting.Verdict, row *model.Row) {
+	describe := func(row *model.Row) string {
 		if known := x.settings.Recall(row, x.ending); known != nil {
 			return x.event(&known.Winner)
 		}
@@ -84,7 +85,7 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict counti
 }
 
 // addRepair adds the step of a repair of the delivery's named attributes.
-func (x *Explanation) addRepair(step Step, r *codecs.Record, verdict counting.Verdict) {
+func (x *Explanation) addRepair(step Step, r *input.Record, verdict counting.Verdict) {
 	repair, err := replacement.DecodeRepair(r.Value)
 	if err != nil || verdict.Reason != "" {
 		step.What, step.Why = Rejected, verdict.Detail

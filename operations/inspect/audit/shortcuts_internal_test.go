@@ -9,10 +9,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/processorstest"
 )
@@ -39,18 +41,18 @@ func newScene(seed uint64) scene {
 	return scene{random, s}
 }
 
-func (c scene) event(id string, second int) *codecs.Event {
+func (c scene) event(id string, second int) *model.Event {
 	l := c.settings.Lifecycle
-	e := &codecs.Event{
-		DeliveryID: id, Status: codecs.Status(1 + c.IntN(l.Len()-2)), OccurredAt: countingtest.Sec(float64(second)),
+	e := &model.Event{
+		DeliveryID: id, Status: model.Status(1 + c.IntN(l.Len()-2)), OccurredAt: countingtest.Sec(float64(second)),
 		Sequenced: true, Sequence: c.Int64N(9),
 	}
 	switch c.IntN(12) {
 	case 0:
 		e.ReportedAt = countingtest.Sec(float64(second + 1 + c.IntN(30)))
 	case 1:
-		kind := []string{codecs.CorrectionRemove, codecs.CorrectionReconcile}[c.IntN(2)]
-		e.Correction = &codecs.Correction{Kind: kind, By: "test", Reason: "test", AsOf: time.Unix(0, e.OccurredAt)}
+		kind := []string{model.CorrectionRemove, model.CorrectionReconcile}[c.IntN(2)]
+		e.Correction = &model.Correction{Kind: kind, By: "test", Reason: "test", AsOf: time.Unix(0, e.OccurredAt)}
 	}
 	e.Hash = l.HashEvent(e)
 	return e
@@ -61,7 +63,7 @@ func TestPropertySkimmingExplainsLikeAWholeReplay(t *testing.T) {
 	for seed := range testtier.Seeds(t, 250) {
 		c := newScene(seed)
 		l := c.settings.Lifecycle
-		decoder, err := codecs.NewDecoder(codecs.FormatAuto, l)
+		decoder, err := input.NewDecoder(input.FormatAuto, l)
 		require.NoError(t, err)
 		whole := NewExplanation(c.settings, decoder, "own")
 		skim := &skimmer{x: NewExplanation(c.settings, decoder, "own"), rules: c.settings}
@@ -73,16 +75,16 @@ func TestPropertySkimmingExplainsLikeAWholeReplay(t *testing.T) {
 			} else if seed%5 == 0 && c.IntN(10) == 0 { // advances stream time only if the delivery has a row
 				e.OccurredAt = countingtest.Sec(float64(i + 30))
 				e.Status = countingtest.Status("CANCELLED")
-				e.Correction = &codecs.Correction{
-					Kind: codecs.CorrectionRemove, By: "test", Reason: "test", AsOf: time.Unix(0, e.OccurredAt),
-					DeletedRow: codecs.DeletedComplete, Requires: codecs.RequiresKnown,
+				e.Correction = &model.Correction{
+					Kind: model.CorrectionRemove, By: "test", Reason: "test", AsOf: time.Unix(0, e.OccurredAt),
+					DeletedRow: model.DeletedComplete, Requires: model.RequiresKnown,
 				}
 			}
-			r := &codecs.Record{
-				Key: e.DeliveryID, Value: codecs.EncodeNative(e, l), Timestamp: countingtest.Sec(float64(i - c.IntN(15))),
+			r := &input.Record{
+				Key: e.DeliveryID, Value: input.EncodeNative(e, l), Timestamp: countingtest.Sec(float64(i - c.IntN(15))),
 			}
 			misplaced := c.IntN(10) == 0
-			var d codecs.Decoded
+			var d input.Decoded
 			decoder.Decode(r, &d)
 
 			whole.Record(int64(i), r, misplaced)
@@ -110,23 +112,23 @@ func TestPropertyShortcutsAgreeWithTheDecodedEnding(t *testing.T) {
 		c := newScene(seed)
 		s := c.settings
 		now := countingtest.Sec(1000)
-		checkpoint := &codecs.Progress{
+		checkpoint := &model.Progress{
 			Settings: s.Values(), Clock: now, FirstRecord: countingtest.Sec(0), LastRecord: now,
-			Endings: codecs.Endings{Generation: 1, Reach: countingtest.Sec(float64(c.IntN(30)))},
+			Endings: model.Endings{Generation: 1, Reach: countingtest.Sec(float64(c.IntN(30)))},
 		}
-		var row *codecs.Row
+		var row *model.Row
 		for range 1 + c.IntN(4) {
 			row = s.Merge(row, c.event("d", c.IntN(40)), counting.NewStreamTime()).Row
 		}
 
-		kept, left, err := table.Delivery(s, checkpoint, table.Stored{Row: codecs.AppendRow(s.Lifecycle, nil, row)})
+		kept, left, err := table.Delivery(s, checkpoint, table.Stored{Row: stored.AppendRow(s.Lifecycle, nil, row)})
 		require.NoError(t, err)
 		known, err := table.Known(s, checkpoint, "d", row)
 		require.NoError(t, err)
 		require.Equal(t, kept != nil || left != nil, known, "seed %d", seed)
 
 		generation := []int64{1, 1, 1, 2}[c.IntN(4)]
-		stored := codecs.AppendEnding(nil, generation, s.NewEndingCodec().Append(nil, row))
+		stored := stored.AppendEnding(nil, generation, s.NewEndingCodec().Append(nil, row))
 		_, ending, err := table.Delivery(s, checkpoint, table.Stored{Ending: stored})
 		require.NoError(t, err)
 		for second := range 45 {

@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
+	"deliverystat/model"
 )
 
 // skimmer feeds an explanation without replaying the other deliveries before its first record. A replay costs
@@ -27,7 +28,7 @@ type skimmer struct {
 
 // skimmed is a record that was passed over.
 type skimmed struct {
-	record    *codecs.Record // nil if there is none
+	record    *input.Record // nil if there is none
 	offset    int64
 	misplaced bool
 	at        int64 // the time for which it is kept
@@ -42,9 +43,9 @@ func (s *skimmed) keepLater(other skimmed, at int64) {
 }
 
 // record is [Explanation.Record]. d is r as the explanation's decoder reads it.
-func (s *skimmer) record(offset int64, r *codecs.Record, d *codecs.Decoded, misplaced bool) {
+func (s *skimmer) record(offset int64, r *input.Record, d *input.Decoded, misplaced bool) {
 	replaces := replacement.Is(r.Value) && !replacement.IsRepair(r.Value)
-	dependsOnRow := replaces || d.Outcome == codecs.IsEvent && s.rules.DependsOnRow(&d.Event)
+	dependsOnRow := replaces || d.Outcome == input.IsEvent && s.rules.DependsOnRow(&d.Event)
 	s.failed = s.failed || dependsOnRow
 	if s.x.isOwn(r, d) {
 		s.beginReplay()
@@ -54,7 +55,7 @@ func (s *skimmer) record(offset int64, r *codecs.Record, d *codecs.Decoded, misp
 		return
 	}
 	this := skimmed{record: r, offset: offset, misplaced: misplaced}
-	if s.first.record == nil && r.Timestamp != codecs.None {
+	if s.first.record == nil && r.Timestamp != model.None {
 		s.first = this
 	}
 	s.lastRecorded.keepLater(this, r.Timestamp)

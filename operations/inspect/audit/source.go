@@ -8,10 +8,11 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/closings"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 	"deliverystat/processors/republish"
@@ -25,8 +26,8 @@ type Source struct {
 	Profiles Profiles
 
 	// Sources are the profiles of the topics that are republished to the input, by topic.
-	Sources      map[string]*codecs.Profile
-	SourceFormat string            // one of codecs.Formats; default that of the input
+	Sources      map[string]*input.Profile
+	SourceFormat string            // one of input.Formats; default that of the input
 	Schemas      republish.Schemas // opens records of sources; may be nil
 }
 
@@ -101,11 +102,11 @@ func (r *Recounted) Total() Counts {
 // Rows counts the rows of the table latest-delivery at a position of each partition. Its error
 // wraps errMissed if a position is not in the log any more.
 func (s *Source) Rows(ctx context.Context, targets []int64) (*Recounted, error) {
-	return s.recount(ctx, codecs.Position{Next: targets}, false)
+	return s.recount(ctx, model.Position{Next: targets}, false)
 }
 
 // recount is [Source.Rows]. Unless keepRows is set, it holds the rows of only one partition at a time.
-func (s *Source) recount(ctx context.Context, at codecs.Position, keepRows bool) (*Recounted, error) {
+func (s *Source) recount(ctx context.Context, at model.Position, keepRows bool) (*Recounted, error) {
 	targets, counted := at.Next, at.Counted().Next
 	partitions, err := s.Client.Partitions(s.Topics.DeliveryTable)
 	if err != nil {
@@ -175,7 +176,7 @@ func (s *Source) addPartition(r *Recounted, t *table.Snapshot) error {
 
 // settings returns the settings with which a partition of the table was written. They also say
 // which topic the input is.
-func (s *Source) settings(checkpoint *codecs.Progress) (*counting.Settings, error) {
+func (s *Source) settings(checkpoint *model.Progress) (*counting.Settings, error) {
 	settings, err := s.Profiles.ParseSettings(checkpoint.Settings)
 	if errors.Is(err, ErrProfile) && len(s.Profiles) > 0 {
 		return nil, fmt.Errorf("%w (configured lifecycle: %s)", err, counting.LifecycleChanges(s.Profiles[0].Lifecycle(), checkpoint))
@@ -188,7 +189,7 @@ func (s *Source) settings(checkpoint *codecs.Progress) (*counting.Settings, erro
 }
 
 // numberOf returns the number of the settings in a checkpoint row; 0 if it has none.
-func numberOf(checkpoint *codecs.Progress) int64 {
+func numberOf(checkpoint *model.Progress) int64 {
 	entries, _ := checkpoint.NumberedSettings() // a replay reports the error
 	if len(entries) == 0 {
 		return 0
@@ -219,10 +220,10 @@ func (r *Recounted) closedSince(since int64) Counts {
 	return total
 }
 
-func (c Counts) row(scope string) codecs.ScopeCounts {
-	row := codecs.ScopeCounts{Scope: scope}
+func (c Counts) row(scope string) model.ScopeCounts {
+	row := model.ScopeCounts{Scope: scope}
 	for status, n := range c[scope] {
-		row.Counts = append(row.Counts, codecs.StatusCount{Status: status, Live: n.Live, Closed: n.Closed})
+		row.Counts = append(row.Counts, model.StatusCount{Status: status, Live: n.Live, Closed: n.Closed})
 	}
 	return row
 }

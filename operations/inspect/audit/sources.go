@@ -10,10 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/republish"
 )
@@ -126,9 +127,9 @@ func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) er
 	x.faults, x.notes = append(x.faults, c.faults...), append(x.notes, c.notes...)
 	x.remedy = c.remedy
 	settings := x.rows.Settings[0]
-	return s.readSources(ctx, settings, c, func(r *kafka.Record, d *codecs.Decoded) (err error) {
+	return s.readSources(ctx, settings, c, func(r *kafka.Record, d *input.Decoded) (err error) {
 		switch verdict := settings.ValidateEvent(d, counting.RecordTime(r.Timestamp), false); {
-		case verdict.Reason == codecs.Unreadable && s.Schemas == nil && strings.HasPrefix(string(r.Value), "\x00"):
+		case verdict.Reason == model.Unreadable && s.Schemas == nil && strings.HasPrefix(string(r.Value), "\x00"):
 			x.count(needsRegistry, placeOf(r, ""))
 		case verdict.Reason != "":
 			x.count(rejected, placeOf(r, verdict.Reason))
@@ -140,7 +141,7 @@ func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) er
 }
 
 // readSources decodes the consumed records of the sources, several partitions at a time.
-func (s *Source) readSources(ctx context.Context, settings *counting.Settings, c *consumed, visit func(*kafka.Record, *codecs.Decoded) error) error {
+func (s *Source) readSources(ctx context.Context, settings *counting.Settings, c *consumed, visit func(*kafka.Record, *input.Decoded) error) error {
 	decoders, err := s.sourceDecoders(settings)
 	if err != nil {
 		return err
@@ -149,7 +150,7 @@ func (s *Source) readSources(ctx context.Context, settings *counting.Settings, c
 		p := c.parts[i]
 		for r, err := range kafka.Records(ctx, s.Client, p.topic, p.id, p.Start, p.End) {
 			if err == nil {
-				err = s.decodeSource(ctx, decoders[p.topic], r, func(d *codecs.Decoded, _ func() *codecs.Record) error { return visit(r, d) })
+				err = s.decodeSource(ctx, decoders[p.topic], r, func(d *input.Decoded, _ func() *input.Record) error { return visit(r, d) })
 			}
 			if err != nil {
 				return fmt.Errorf("reading %s/%d: %w", p.topic, p.id, err)
@@ -159,8 +160,8 @@ func (s *Source) readSources(ctx context.Context, settings *counting.Settings, c
 	})
 }
 
-func (s *Source) sourceDecoders(settings *counting.Settings) (map[string]*codecs.Decoder, error) {
-	decoders := map[string]*codecs.Decoder{}
+func (s *Source) sourceDecoders(settings *counting.Settings) (map[string]*input.Decoder, error) {
+	decoders := map[string]*input.Decoder{}
 	for topic, profile := range s.Sources {
 		d, err := profile.NewSourceDecoder(cmp.Or(s.SourceFormat, settings.EventsFormat), settings.Lifecycle)
 		if err != nil {
@@ -173,19 +174,19 @@ func (s *Source) sourceDecoders(settings *counting.Settings) (map[string]*codecs
 
 // decodeSource decodes a record of a source as the processors do, and calls each for its events.
 // alone returns a record with only that event.
-func (s *Source) decodeSource(ctx context.Context, decoder *codecs.Decoder, r *kafka.Record, each func(d *codecs.Decoded, alone func() *codecs.Record) error) (err error) {
+func (s *Source) decodeSource(ctx context.Context, decoder *input.Decoder, r *kafka.Record, each func(d *input.Decoded, alone func() *input.Record) error) (err error) {
 	rec := table.Record(r)
 	if s.Schemas != nil {
 		if err := s.awaitSchemas(ctx, r); err != nil {
 			return err
 		}
 		if reason, detail := republish.OpenRecord(s.Schemas, r, rec); reason != "" {
-			return each(&codecs.Decoded{Outcome: codecs.IsRefused, Reason: reason, Detail: detail}, func() *codecs.Record { return rec })
+			return each(&input.Decoded{Outcome: input.IsRefused, Reason: reason, Detail: detail}, func() *input.Record { return rec })
 		}
 	}
-	var d codecs.Decoded
-	decoder.DecodeAll(rec, &d, func(e codecs.Element) {
-		err = cmp.Or(err, each(&d, func() *codecs.Record {
+	var d input.Decoded
+	decoder.DecodeAll(rec, &d, func(e input.Element) {
+		err = cmp.Or(err, each(&d, func() *input.Record {
 			alone := *rec
 			alone.Value = e.Value()
 			return &alone

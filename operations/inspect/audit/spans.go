@@ -4,11 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
-	"deliverystat/internal/text/keyadvice"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // place is where a record is, and why it is rejected, if it is.
@@ -16,10 +15,10 @@ type place struct {
 	topic     string
 	partition int32
 	offset    int64
-	reason    codecs.Reason
+	reason    model.Reason
 }
 
-func placeOf(r *kafka.Record, reason codecs.Reason) place {
+func placeOf(r *kafka.Record, reason model.Reason) place {
 	return place{r.Topic, r.Partition, r.Offset, reason}
 }
 
@@ -86,7 +85,7 @@ func (all spans) lines() (faults, notes []string) {
 				faults = append(faults, "skipped: "+where+" never took effect")
 			} else {
 				faults = append(faults, fmt.Sprintf("rejected as %s: %s never took effect; %s; then run deliverystat reread",
-					key.reason, where, keyadvice.FixProducer))
+					key.reason, where, model.AdviceFixProducer))
 			}
 		case liveAgain:
 			faults = append(faults, "revived: "+where+" ended deliveries that are live again from older events; run "+

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -33,7 +33,7 @@ func (f Finding) String() string {
 type Report struct {
 	Findings   []Finding
 	Deliveries Count // as recounted
-	Position   codecs.Position
+	Position   model.Position
 	Recounted  string // names what was counted
 
 	// RowsDiffer means that some Findings are between the rows of a partition and a replay of its events.
@@ -95,7 +95,7 @@ func (s *Source) tables(ctx context.Context, attempt int, fromEvents bool) (*Rep
 	if err != nil {
 		return nil, err
 	}
-	at := codecs.Position{Next: make([]int64, len(published.Partitions))}
+	at := model.Position{Next: make([]int64, len(published.Partitions))}
 	for p, known := range published.Partitions {
 		at.Next[p] = known.Position
 		at.SetExcess(p, known.Excess)
@@ -166,7 +166,7 @@ type Replica interface {
 // Answer is a replica's response at one position.
 type Answer struct {
 	Counts   Counts
-	Position codecs.Position
+	Position model.Position
 	// ClosedSince is its closed_since in Unix nanoseconds, or 0 if it names none.
 	ClosedSince int64
 }

@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"strconv"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // why explains the verdict on an event that was not rejected. The event has changed row to next.
-func (x *Explanation) why(v counting.Verdict, row, next *codecs.Row, e *codecs.Event) string {
+func (x *Explanation) why(v counting.Verdict, row, next *model.Row, e *model.Event) string {
 	note := ""
 	if v.Detail != "" {
 		note = "; " + v.Detail
@@ -49,7 +49,7 @@ func (x *Explanation) why(v counting.Verdict, row, next *codecs.Row, e *codecs.E
 }
 
 // isUsual reports whether an event simply begins or continues its delivery. The event has changed row to next.
-func (x *Explanation) isUsual(v counting.Verdict, row, next *codecs.Row, e *codecs.Event) bool {
+func (x *Explanation) isUsual(v counting.Verdict, row, next *model.Row, e *model.Event) bool {
 	if v.Result != counting.Applied || v.Detail != "" {
 		return false
 	}
@@ -57,24 +57,24 @@ func (x *Explanation) isUsual(v counting.Verdict, row, next *codecs.Row, e *code
 }
 
 // hasReports reports whether row has events that are ordered by their reports.
-func hasReports(l *codecs.Lifecycle, row *codecs.Row) bool {
-	var h codecs.History
+func hasReports(l *model.Lifecycle, row *model.Row) bool {
+	var h model.History
 	return l.ReadHistory(row.History, &h) == nil && len(h.Reports) > 0
 }
 
 // whyAbsorbed explains an event that has changed only the ending, to merged.
-func (x *Explanation) whyAbsorbed(merged *codecs.Row) string {
+func (x *Explanation) whyAbsorbed(merged *model.Row) string {
 	return fmt.Sprintf("the delivery ended as %s at %s, and stays ended; no count changes",
 		x.settings.Lifecycle.Name(merged.Winner.Status), counting.FormatTime(x.settings.ClosedAt(merged)))
 }
 
-func (x *Explanation) whyRestarted(row *codecs.Row) string {
+func (x *Explanation) whyRestarted(row *model.Row) string {
 	return fmt.Sprintf("it starts at %s, more than allowed-lateness %s after the ID's previous delivery closed, and inherits nothing",
 		counting.FormatTime(row.OpenedAt()), x.settings.Lateness)
 }
 
 // event describes an event by its status and time.
-func (x *Explanation) event(key *codecs.OrderKey) string {
+func (x *Explanation) event(key *model.OrderKey) string {
 	text := x.settings.Lifecycle.Name(key.Status) + " at " + counting.FormatTime(key.OccurredAt)
 	if skew := x.settings.TerminalSkew; skew > 0 && x.settings.Lifecycle.Terminal(key.Status) {
 		text += " (+ " + skew.String() + ")"
@@ -83,7 +83,7 @@ func (x *Explanation) event(key *codecs.OrderKey) string {
 }
 
 // decisive names the first criterion of the order by which a and b differ.
-func (x *Explanation) decisive(a, b *codecs.OrderKey) string {
+func (x *Explanation) decisive(a, b *model.OrderKey) string {
 	s := x.settings
 	sequences := sequence(a) + ", " + sequence(b)
 	differ := a.Sequence != b.Sequence || a.Sequenced() != b.Sequenced()
@@ -104,14 +104,14 @@ func (x *Explanation) decisive(a, b *codecs.OrderKey) string {
 	return "content hash"
 }
 
-func sequence(key *codecs.OrderKey) string {
+func sequence(key *model.OrderKey) string {
 	if !key.Sequenced() {
 		return "none"
 	}
 	return strconv.FormatInt(key.Sequence, 10)
 }
 
-func (x *Explanation) whyAbandoned(row *codecs.Row, st counting.RowState, at counting.StreamTime) string {
+func (x *Explanation) whyAbandoned(row *model.Row, st counting.RowState, at counting.StreamTime) string {
 	since := counting.FormatTime(st.ClosedAt - int64(x.settings.AbandonAfter))
 	if row.Schedule.Times().StartsAt == counting.ActiveAt(row) {
 		since = "its scheduled start, " + since

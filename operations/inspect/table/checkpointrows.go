@@ -9,22 +9,23 @@ import (
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/ledger"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/monitor"
 )
 
 // CheckpointRows returns the newest checkpoint row of each partition of the table latest-delivery, nil
 // where there is none.
-func CheckpointRows(ctx context.Context, client sarama.Client, table string, partitions int32) ([]*codecs.Progress, error) {
-	all := make([]*codecs.Progress, partitions)
+func CheckpointRows(ctx context.Context, client sarama.Client, table string, partitions int32) ([]*model.Progress, error) {
+	all := make([]*model.Progress, partitions)
 	group, ctx := errgroup.WithContext(ctx)
 	for p := range partitions {
 		group.Go(func() (err error) {
-			all[p], err = newestCheckpoint(ctx, client, table, p, codecs.ReadProgress)
+			all[p], err = newestCheckpoint(ctx, client, table, p, stored.ReadProgress)
 			if err != nil {
 				return fmt.Errorf("reading the checkpoint of %s/%d: %w", table, p, err)
 			}
@@ -35,8 +36,8 @@ func CheckpointRows(ctx context.Context, client sarama.Client, table string, par
 }
 
 // CountsCheckpointRow returns the newest checkpoint row of the table count-per-status, nil if there is none.
-func CountsCheckpointRow(ctx context.Context, client sarama.Client, table string) (*codecs.CountsProgress, error) {
-	checkpoint, err := newestCheckpoint(ctx, client, table, 0, codecs.ReadCountsProgress)
+func CountsCheckpointRow(ctx context.Context, client sarama.Client, table string) (*model.CountsProgress, error) {
+	checkpoint, err := newestCheckpoint(ctx, client, table, 0, stored.ReadCountsProgress)
 	if err != nil {
 		return nil, fmt.Errorf("reading the checkpoint of %s: %w", table, err)
 	}
@@ -61,7 +62,7 @@ func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic st
 			if err != nil {
 				return nil, err
 			}
-			if string(r.Key) == codecs.ProgressKey {
+			if string(r.Key) == model.ProgressKey {
 				return read(r.Value)
 			}
 		}
@@ -109,7 +110,7 @@ func SourceCheckpoints(ctx context.Context, client sarama.Client, topics *proces
 
 // CountedOffsets returns the next offset that the counts lack in each of n partitions of the input. The offset is 0 where the
 // counts have read no topic of this ID.
-func CountedOffsets(counts []codecs.PartitionCounts, topicID string, n int) []int64 {
+func CountedOffsets(counts []model.PartitionCounts, topicID string, n int) []int64 {
 	next := make([]int64, n)
 	for _, c := range counts {
 		if c.TopicID == topicID && int(c.Partition) < n {
@@ -120,7 +121,7 @@ func CountedOffsets(counts []codecs.PartitionCounts, topicID string, n int) []in
 }
 
 // SourceNames returns the configured sources and the sources that the processors report, in order.
-func SourceNames(configured []string, counted []codecs.PartitionCounts) []string {
+func SourceNames(configured []string, counted []model.PartitionCounts) []string {
 	names := slices.Concat(configured, ledger.Sources(counted))
 	slices.Sort(names)
 	return slices.Compact(names)

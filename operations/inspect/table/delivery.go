@@ -3,8 +3,9 @@ package table
 import (
 	"fmt"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // Stored is what the table and the endings topic hold for one delivery.
@@ -19,19 +20,19 @@ type Stored struct {
 //
 // A processor can write the tombstone of an evicted row several epochs after the eviction. Delivery returns the same
 // before and after that epoch.
-func Delivery(s *counting.Settings, checkpoint *codecs.Progress, stored Stored) (row, ending *codecs.Row, err error) {
-	if len(stored.Row) > 0 {
-		row, err = s.ReadRow(&codecs.RowBuffer{}, stored.Row)
+func Delivery(s *counting.Settings, checkpoint *model.Progress, saved Stored) (row, ending *model.Row, err error) {
+	if len(saved.Row) > 0 {
+		row, err = s.ReadRow(&stored.RowBuffer{}, saved.Row)
 		if err != nil {
-			return nil, nil, fmt.Errorf("reading the row of %q: %w", stored.ID, err)
+			return nil, nil, fmt.Errorf("reading the row of %q: %w", saved.ID, err)
 		}
 	}
-	return settle(s, checkpoint, stored, row)
+	return settle(s, checkpoint, saved, row)
 }
 
 // Known reports whether the processor still knows the delivery of a stored row at a checkpoint row: by that row, or by
 // the ending that the row leaves. A reader that sees one row at a time must treat any other row as its tombstone.
-func Known(s *counting.Settings, checkpoint *codecs.Progress, id string, row *codecs.Row) (bool, error) {
+func Known(s *counting.Settings, checkpoint *model.Progress, id string, row *model.Row) (bool, error) {
 	// The ending of a simple row has the row's latest event, so it need not be built to see that it is within the reach.
 	simple := row != nil && row.History == "" && row.Corrections == ""
 	leavesEnding := simple && s.Lifecycle.Terminal(row.Winner.Status)
@@ -43,19 +44,19 @@ func Known(s *counting.Settings, checkpoint *codecs.Progress, id string, row *co
 }
 
 // settle is Delivery for a row that is decoded already, or nil.
-func settle(s *counting.Settings, checkpoint *codecs.Progress, stored Stored, row *codecs.Row) (_, ending *codecs.Row, err error) {
+func settle(s *counting.Settings, checkpoint *model.Progress, saved Stored, row *model.Row) (_, ending *model.Row, err error) {
 	if row != nil {
 		if state := s.RowState(row, counting.StreamTimeOf(checkpoint)); state.Forgotten {
 			if s.LeavesEnding(state) { // the new ending overwrites the stored one, even if the new one has expired
-				stored.Ending = codecs.AppendEnding(nil, checkpoint.Endings.Generation, s.NewEndingCodec().Append(nil, row))
+				saved.Ending = stored.AppendEnding(nil, checkpoint.Endings.Generation, s.NewEndingCodec().Append(nil, row))
 			}
 			row = nil
 		}
 	}
-	if len(stored.Ending) > 0 { // most deliveries have no ending, and need no codec
-		ending, err = s.NewEndingCodec().Decode(stored.Ending, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
+	if len(saved.Ending) > 0 { // most deliveries have no ending, and need no codec
+		ending, err = s.NewEndingCodec().Decode(saved.Ending, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
 		if err != nil {
-			return nil, nil, fmt.Errorf("reading the ending of %q: %w", stored.ID, err)
+			return nil, nil, fmt.Errorf("reading the ending of %q: %w", saved.ID, err)
 		}
 	}
 	return row, ending, nil

@@ -6,8 +6,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 )
@@ -34,29 +36,29 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 			s := counting.DefaultSettings()
 			replay := processors.NewReplay(s)
 			apply := func(id, status string, at int64) {
-				e := codecs.Event{DeliveryID: id, OccurredAt: at}
+				e := model.Event{DeliveryID: id, OccurredAt: at}
 				e.Status, _ = s.Lifecycle.Parse(status)
-				e.Attributes[codecs.OrderID] = "O-1" // no dimension, so an ending lacks it
-				require.Equal(t, counting.Applied, replay.Apply(&codecs.Record{Timestamp: at}, &codecs.Decoded{Event: e}, false).Result)
+				e.Attributes[model.OrderID] = "O-1" // no dimension, so an ending lacks it
+				require.Equal(t, counting.Applied, replay.Apply(&input.Record{Timestamp: at}, &input.Decoded{Event: e}, false).Result)
 			}
 			apply("a", "CREATED", day(0))
 			apply("a", c.status, day(1))
-			stored := table.Stored{ID: "a", Row: codecs.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
+			saved := table.Stored{ID: "a", Row: stored.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
 			apply("b", "CREATED", day(c.today))
 			at := replay.StreamTime()
-			checkpoint := &codecs.Progress{
+			checkpoint := &model.Progress{
 				Settings: s.Values(), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
-				Endings: codecs.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: at.InputStart},
+				Endings: model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: at.InputStart},
 			}
 
-			row, ending, err := table.Delivery(s, checkpoint, stored)
+			row, ending, err := table.Delivery(s, checkpoint, saved)
 
 			require.NoError(t, err)
 			require.Equal(t, c.row, row != nil)
 			require.Equal(t, c.row, replay.Row("a") != nil)
 			require.Equal(t, c.ending, ending != nil)
 			require.Equal(t, replay.Ending("a"), ending)
-			pending, err := s.ReadRow(&codecs.RowBuffer{}, stored.Row)
+			pending, err := s.ReadRow(&stored.RowBuffer{}, saved.Row)
 			require.NoError(t, err)
 			known, err := table.Known(s, checkpoint, "a", pending)
 			require.NoError(t, err)
@@ -67,7 +69,7 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 
 func TestAValueThatCannotBeDecodedNamesItsDelivery(t *testing.T) {
 	t.Parallel()
-	s, checkpoint := &counting.Settings{Lifecycle: codecs.BuiltinLifecycle()}, &codecs.Progress{}
+	s, checkpoint := &counting.Settings{Lifecycle: model.BuiltinLifecycle()}, &model.Progress{}
 
 	_, _, err := table.Delivery(s, checkpoint, table.Stored{ID: "a", Row: []byte{0xff}})
 	require.ErrorContains(t, err, `reading the row of "a"`)

@@ -7,8 +7,9 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // UnavailableError means that an operator must act before the endings can be read. Its message says how.
@@ -43,7 +44,7 @@ var errReached = errors.New("reached the marker")
 // Advance passes the records up to a checkpoint row to visit, in log order. value is nil if the ending was
 // deleted, and is valid only during the call. It may have expired or be of another generation, which
 // [Delivery] detects. After an error, what was visited is incomplete.
-func (r *EndingsReader) Advance(ctx context.Context, checkpointRow *codecs.Progress, visit func(id string, value []byte) error) error {
+func (r *EndingsReader) Advance(ctx context.Context, checkpointRow *model.Progress, visit func(id string, value []byte) error) error {
 	if checkpointRow == nil {
 		return nil
 	}
@@ -71,7 +72,7 @@ func (r *EndingsReader) explain(err error) error {
 	return readError(&r.log, err)
 }
 
-func (r *EndingsReader) read(ctx context.Context, target *codecs.Endings, visit func(id string, value []byte) error) error {
+func (r *EndingsReader) read(ctx context.Context, target *model.Endings, visit func(id string, value []byte) error) error {
 	if r.next == 0 {
 		if err := r.checkStart(target); err != nil {
 			return err
@@ -79,9 +80,9 @@ func (r *EndingsReader) read(ctx context.Context, target *codecs.Endings, visit 
 	}
 	_, err := kafka.ReadLog(ctx, &r.log, r.next, func(record *kafka.Record) error {
 		if !isCheckpoint(record) {
-			return visit(codecs.EndingID(string(record.Key)), record.Value)
+			return visit(stored.EndingID(string(record.Key)), record.Value)
 		}
-		generation, epochs, err := codecs.ReadEndingsMarker(record.Value)
+		generation, epochs, err := stored.ReadEndingsMarker(record.Value)
 		if err != nil || generation != target.Generation || epochs != target.Epochs {
 			return err
 		}
@@ -98,7 +99,7 @@ func (r *EndingsReader) read(ctx context.Context, target *codecs.Endings, visit 
 }
 
 // checkStart returns an error if the partition does not exist, or has lost its oldest endings.
-func (r *EndingsReader) checkStart(target *codecs.Endings) error {
+func (r *EndingsReader) checkStart(target *model.Endings) error {
 	topic, err := kafka.DescribeTopic(r.log.Client, r.log.Topic)
 	if err != nil {
 		return err

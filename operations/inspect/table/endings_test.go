@@ -11,9 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -37,19 +38,19 @@ func newBroker(t *testing.T) *broker {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 	marker := func(generation, epochs int64) *kgo.Record {
-		return &kgo.Record{Key: []byte(codecs.ProgressKey), Value: codecs.AppendEndingsMarker(nil, generation, epochs)}
+		return &kgo.Record{Key: []byte(model.ProgressKey), Value: stored.AppendEndingsMarker(nil, generation, epochs)}
 	}
 	require.NoError(t, producer.ProduceSync(t.Context(),
 		kgo.KeyStringRecord("a", "1"), marker(1, 1),
-		kgo.KeyStringRecord(codecs.EndingKey(uuid), "2"), marker(2, 1),
+		kgo.KeyStringRecord(stored.EndingKey(uuid), "2"), marker(2, 1),
 		&kgo.Record{Key: []byte("a")}, marker(2, 2),
 	).FirstErr())
 	return &broker{fake, producer, cluster}
 }
 
-func advance(t *testing.T, r *table.EndingsReader, to codecs.Endings) (visited []string, err error) {
+func advance(t *testing.T, r *table.EndingsReader, to model.Endings) (visited []string, err error) {
 	t.Helper()
-	err = r.Advance(t.Context(), &codecs.Progress{Endings: to}, func(id string, value []byte) error {
+	err = r.Advance(t.Context(), &model.Progress{Endings: to}, func(id string, value []byte) error {
 		visited = append(visited, fmt.Sprintf("%s=%s", id, value))
 		return nil
 	})
@@ -63,17 +64,17 @@ func TestAReaderStopsAtTheMarkerOfTheCheckpointRowAndResumes(t *testing.T) {
 		epochs int64
 		want   []string
 	}{{1, []string{"a=1", uuid + "=2"}}, {1, nil}, {2, []string{"a="}}} {
-		visited, err := advance(t, r, codecs.Endings{Generation: 2, Epochs: step.epochs})
+		visited, err := advance(t, r, model.Endings{Generation: 2, Epochs: step.epochs})
 		require.NoError(t, err)
 		require.Equal(t, step.want, visited)
 	}
-	_, err := advance(t, r, codecs.Endings{Generation: 3, Epochs: 2})
+	_, err := advance(t, r, model.Endings{Generation: 3, Epochs: 2})
 	requireUnavailable(t, err, "the service has begun new endings meanwhile", "run the command again")
 }
 
 func TestATableWithoutEndingsNeedsNoTopic(t *testing.T) {
 	t.Parallel()
-	visited, err := advance(t, table.NewEndingsReader(nil, topic, 0), codecs.Endings{})
+	visited, err := advance(t, table.NewEndingsReader(nil, topic, 0), model.Endings{})
 	require.NoError(t, err)
 	require.Empty(t, visited)
 }
@@ -88,13 +89,13 @@ func requireUnavailable(t *testing.T, err error, cause, fix string) {
 
 func TestIncompleteEndingsAreAnError(t *testing.T) {
 	t.Parallel()
-	b, last := newBroker(t), codecs.Endings{Generation: 2, Epochs: 2}
+	b, last := newBroker(t), model.Endings{Generation: 2, Epochs: 2}
 
 	_, err := advance(t, table.NewEndingsReader(b.client, "other", 0), last)
 	requireUnavailable(t, err, "topic other does not exist", "deliverystat topics create")
 	_, err = advance(t, table.NewEndingsReader(b.client, topic, 1), last)
 	requireUnavailable(t, err, "endings/1 does not exist", "deliverystat topics check")
-	_, err = advance(t, table.NewEndingsReader(b.client, topic, 0), codecs.Endings{Generation: 2, Epochs: 3})
+	_, err = advance(t, table.NewEndingsReader(b.client, topic, 0), model.Endings{Generation: 2, Epochs: 3})
 	requireUnavailable(t, err, "endings/0 lacks the last endings that the table has recorded", "restart deliverystat serve")
 
 	_, err = kadm.NewClient(b.producer).DeleteRecords(t.Context(), kadm.Offsets{topic: {0: {Topic: topic, At: 2}}})
@@ -119,7 +120,7 @@ func TestAMissingACLIsNamed(t *testing.T) {
 		return response, nil, true
 	})
 
-	_, err := advance(t, table.NewEndingsReader(b.client, topic, 0), codecs.Endings{Generation: 2, Epochs: 2})
+	_, err := advance(t, table.NewEndingsReader(b.client, topic, 0), model.Endings{Generation: 2, Epochs: 2})
 
 	requireUnavailable(t, err, "the ACL Read on topic endings is missing", "deliverystat topics acls --roles=corrections")
 }
@@ -128,10 +129,10 @@ func TestASearchEndsAtTheMarkerOfItsOwnGeneration(t *testing.T) {
 	t.Parallel()
 	r := table.NewEndingsReader(newBroker(t).client, topic, 0)
 
-	found, err := r.Find(t.Context(), &codecs.Progress{Endings: codecs.Endings{Generation: 1, Epochs: 1}}, "a", uuid)
+	found, err := r.Find(t.Context(), &model.Progress{Endings: model.Endings{Generation: 1, Epochs: 1}}, "a", uuid)
 	require.NoError(t, err)
 	require.Equal(t, [][]byte{[]byte("1"), nil}, found.Values)
 
-	_, err = r.Find(t.Context(), &codecs.Progress{Endings: codecs.Endings{Generation: 3, Epochs: 2}}, "a")
+	_, err = r.Find(t.Context(), &model.Progress{Endings: model.Endings{Generation: 3, Epochs: 2}}, "a")
 	requireUnavailable(t, err, "endings/0 lacks the last endings that the table has recorded", "restart")
 }

@@ -3,8 +3,9 @@ package table
 import (
 	"context"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // FoundEndings is the result of a search for the endings of some deliveries.
@@ -17,7 +18,7 @@ type FoundEndings struct {
 
 // Find returns the endings of some deliveries at a checkpoint row. It reads back only as far as the oldest of
 // them, and does not move the reader. It makes the same checks of the topic as [EndingsReader.Advance].
-func (r *EndingsReader) Find(ctx context.Context, checkpoint *codecs.Progress, ids ...string) (FoundEndings, error) {
+func (r *EndingsReader) Find(ctx context.Context, checkpoint *model.Progress, ids ...string) (FoundEndings, error) {
 	found, err := r.find(ctx, checkpoint, ids, func(length int64) int64 { return length })
 	return found, r.explain(err)
 }
@@ -28,7 +29,7 @@ const shortLog = 1000
 // FindRecent is [EndingsReader.Find] for a caller that reads the log from the result on, or all of it if an ending is
 // missing. A long search would not pay, so it covers the newest third of the log.
 func (r *EndingsReader) FindRecent(
-	ctx context.Context, checkpoint *codecs.Progress, ids ...string,
+	ctx context.Context, checkpoint *model.Progress, ids ...string,
 ) (FoundEndings, error) {
 	found, err := r.find(ctx, checkpoint, ids, func(length int64) int64 { return max(shortLog, length/3) })
 	return found, r.explain(err)
@@ -39,7 +40,7 @@ func (r *EndingsReader) SkipTo(offset int64) { r.next = offset }
 
 // find searches as many offsets as depth returns for the length of the log.
 func (r *EndingsReader) find(
-	ctx context.Context, checkpoint *codecs.Progress, ids []string, depth func(length int64) int64,
+	ctx context.Context, checkpoint *model.Progress, ids []string, depth func(length int64) int64,
 ) (FoundEndings, error) {
 	found := FoundEndings{Values: make([][]byte, len(ids))}
 	if checkpoint == nil || checkpoint.Endings.Epochs == 0 {
@@ -51,7 +52,7 @@ func (r *EndingsReader) find(
 	}
 	keys := make([]string, len(ids))
 	for i, id := range ids {
-		keys[i] = codecs.EndingKey(id)
+		keys[i] = stored.EndingKey(id)
 	}
 	versions, err := kafka.FindVersions(ctx, &r.log, max(start, marker-depth(marker-start)), marker, keys)
 	if err != nil {
@@ -68,7 +69,7 @@ func (r *EndingsReader) find(
 }
 
 // findMarker returns the log start offset, and the offset of the marker that belongs to a checkpoint row.
-func (r *EndingsReader) findMarker(ctx context.Context, target *codecs.Endings) (start, marker int64, err error) {
+func (r *EndingsReader) findMarker(ctx context.Context, target *model.Endings) (start, marker int64, err error) {
 	if err := r.checkStart(target); err != nil {
 		return 0, 0, err
 	}
@@ -80,7 +81,7 @@ func (r *EndingsReader) findMarker(ctx context.Context, target *codecs.Endings) 
 		if !isCheckpoint(record) {
 			return false
 		}
-		generation, epochs, err := codecs.ReadEndingsMarker(record.Value)
+		generation, epochs, err := stored.ReadEndingsMarker(record.Value)
 		return err == nil && generation == target.Generation && epochs == target.Epochs
 	})
 	if err != nil {

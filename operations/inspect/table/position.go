@@ -7,15 +7,16 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // Position is a checkpoint row and its place in the log. The rows of that moment stay readable for the
 // min.compaction.lag.ms of the topic, which is at least an hour.
 type Position struct {
-	Checkpoint *codecs.Progress // nil if the partition has none
+	Checkpoint *model.Progress // nil if the partition has none
 
 	log        kafka.Log
 	start, end int64 // the offsets up to and including the checkpoint row
@@ -32,7 +33,7 @@ func Newest(ctx context.Context, client sarama.Client, topic string, partition i
 	if last != nil {
 		at.start = start
 		at.end = last.Offset + 1
-		at.Checkpoint, err = codecs.ReadProgress(last.Value)
+		at.Checkpoint, err = stored.ReadProgress(last.Value)
 	}
 	return at, readError(&at.log, err)
 }
@@ -82,7 +83,7 @@ func (at *Position) Follow() *RowsReader {
 	return &RowsReader{log: at.log, next: at.end, checkpoint: at.Checkpoint}
 }
 
-func isCheckpoint(r *kafka.Record) bool { return string(r.Key) == codecs.ProgressKey }
+func isCheckpoint(r *kafka.Record) bool { return string(r.Key) == model.ProgressKey }
 
 // readError names the partition in err, unless err is nil.
 func readError(log *kafka.Log, err error) error {

@@ -3,22 +3,22 @@ package table
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
 	"deliverystat/processors/records"
 )
 
 // Record returns a Kafka record in the form that a decoder reads. The result shares the value and the headers with r.
-func Record(r *kafka.Record) *codecs.Record {
-	return &codecs.Record{
+func Record(r *kafka.Record) *input.Record {
+	return &input.Record{
 		Key:       string(r.Key),
 		Value:     r.Value,
 		Topic:     r.Topic,
 		Timestamp: records.Timestamp(r),
-		Headers: func() []codecs.Header {
-			headers := make([]codecs.Header, len(r.Headers))
+		Headers: func() []input.Header {
+			headers := make([]input.Header, len(r.Headers))
 			for i, h := range r.Headers {
-				headers[i] = codecs.Header{Key: string(h.Key), Value: h.Value}
+				headers[i] = input.Header{Key: string(h.Key), Value: h.Value}
 			}
 			return headers
 		},

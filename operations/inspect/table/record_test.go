@@ -6,8 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
@@ -19,7 +20,7 @@ func TestTheHeaderOfTheProcessorFollowsThatOfTheProducer(t *testing.T) {
 	letter := &kafka.Record{Headers: []*kafka.Header{
 		{Key: []byte(records.HeaderSourceIndex), Value: []byte("7")},
 		{Key: []byte(records.HeaderSourceIndex), Value: []byte("1")},
-		{Key: []byte(records.HeaderReason), Value: []byte(codecs.Future)},
+		{Key: []byte(records.HeaderReason), Value: []byte(model.Future)},
 	}}
 
 	require.Equal(t, "1", string(table.Header(letter, records.HeaderSourceIndex)))
@@ -33,8 +34,8 @@ func TestARecordKeepsAllThatADecoderCanRead(t *testing.T) {
 		Headers: []*kafka.Header{{Key: []byte("h"), Value: []byte("1")}, {Key: []byte("h"), Value: []byte("2")}},
 	})
 
-	require.Equal(t, []codecs.Header{{Key: "h", Value: []byte("1")}, {Key: "h", Value: []byte("2")}}, r.Headers())
+	require.Equal(t, []input.Header{{Key: "h", Value: []byte("1")}, {Key: "h", Value: []byte("2")}}, r.Headers())
 	r.Headers = nil // functions are never equal
-	require.Equal(t, &codecs.Record{Topic: "orders", Key: "a", Value: []byte("{}"), Timestamp: day(1)}, r)
-	require.EqualValues(t, codecs.None, table.Record(&kafka.Record{}).Timestamp)
+	require.Equal(t, &input.Record{Topic: "orders", Key: "a", Value: []byte("{}"), Timestamp: day(1)}, r)
+	require.EqualValues(t, model.None, table.Record(&kafka.Record{}).Timestamp)
 }

@@ -8,9 +8,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -25,7 +26,7 @@ func TestAReaderAndASnapshotEndAtACheckpointRow(t *testing.T) {
 		require.NoError(t, producer.ProduceSync(t.Context(), &kgo.Record{Key: []byte(key), Value: value}).FirstErr())
 	}
 	endEpoch := func(position int64) {
-		write(codecs.ProgressKey, codecs.AppendProgress(nil, &codecs.Progress{Position: position}))
+		write(model.ProgressKey, stored.AppendProgress(nil, &model.Progress{Position: position}))
 	}
 	rowsAt := func(target int64) map[string][]byte {
 		snapshot := table.NewSnapshot(target)

@@ -13,10 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -70,7 +71,7 @@ func (h *history) write(end outcome) {
 	add := func(key string, row, ending []byte) {
 		records = append(records,
 			&kgo.Record{Topic: tableTopic, Key: []byte(key), Value: row},
-			&kgo.Record{Topic: topic, Key: []byte(codecs.EndingKey(key)), Value: ending})
+			&kgo.Record{Topic: topic, Key: []byte(stored.EndingKey(key)), Value: ending})
 	}
 	changes := table.Epoch{}
 	for range 1 + h.IntN(min(40, len(h.ids))) {
@@ -82,8 +83,8 @@ func (h *history) write(end outcome) {
 		add(id, changes[id], changes[id])
 	}
 	if next := h.epochs + 1; end != unfinished {
-		row := &codecs.Progress{Position: next, Endings: codecs.Endings{Generation: 1, Epochs: next}}
-		add(codecs.ProgressKey, codecs.AppendProgress(nil, row), codecs.AppendEndingsMarker(nil, 1, next))
+		row := &model.Progress{Position: next, Endings: model.Endings{Generation: 1, Epochs: next}}
+		add(model.ProgressKey, stored.AppendProgress(nil, row), stored.AppendEndingsMarker(nil, 1, next))
 	}
 	require.NoError(h.t, h.producer.BeginTransaction())
 	require.NoError(h.t, h.producer.ProduceSync(h.t.Context(), records...).FirstErr())

@@ -1,8 +1,9 @@
 package table
 
 import (
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // Phase is a range of an input partition that was processed with the same settings.
@@ -10,7 +11,7 @@ type Phase struct {
 	Number   int64 // of the settings
 	From     int64 // the first offset
 	Settings *counting.Settings
-	Decoder  *codecs.Decoder
+	Decoder  *input.Decoder
 }
 
 // Phases are the phases of one partition, in the order of their offsets. The last one is the current phase.
@@ -22,14 +23,14 @@ type Phases []Phase
 // An earlier phase is omitted if it has no profile, or if it is from before the migration of the table. A checkpoint row
 // without numbered settings has one phase from offset 0, for which settingsOf gets only the values.
 func PhasesOf(
-	checkpoint *codecs.Progress, settingsOf func(recorded *codecs.NumberedSettings, current bool) (*counting.Settings, *codecs.Decoder, error),
+	checkpoint *model.Progress, settingsOf func(recorded *model.NumberedSettings, current bool) (*counting.Settings, *input.Decoder, error),
 ) (Phases, error) {
 	entries, err := checkpoint.NumberedSettings()
 	if err != nil {
 		return nil, err
 	}
 	if len(entries) == 0 {
-		entries = []codecs.NumberedSettings{{Number: 1, Values: checkpoint.Settings}}
+		entries = []model.NumberedSettings{{Number: 1, Values: checkpoint.Settings}}
 	}
 	var phases Phases
 	for i := range entries {

@@ -6,15 +6,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
 // phasesOf returns phases of which only the current one has settings.
-func phasesOf(t *testing.T, checkpoint *codecs.Progress) table.Phases {
+func phasesOf(t *testing.T, checkpoint *model.Progress) table.Phases {
 	t.Helper()
-	phases, err := table.PhasesOf(checkpoint, func(_ *codecs.NumberedSettings, current bool) (*counting.Settings, *codecs.Decoder, error) {
+	phases, err := table.PhasesOf(checkpoint, func(_ *model.NumberedSettings, current bool) (*counting.Settings, *input.Decoder, error) {
 		if current {
 			return counting.DefaultSettings(), nil, nil
 		}
@@ -27,7 +28,7 @@ func phasesOf(t *testing.T, checkpoint *codecs.Progress) table.Phases {
 func TestAnOffsetHasTheSettingsThatLastBeganAtOrBeforeIt(t *testing.T) {
 	t.Parallel()
 	profile := json.RawMessage(`{}`)
-	phases := phasesOf(t, &codecs.Progress{SettingsLog: codecs.NewSettingsLog([]codecs.NumberedSettings{
+	phases := phasesOf(t, &model.Progress{SettingsLog: model.NewSettingsLog([]model.NumberedSettings{
 		{Number: 1}, // of an older release
 		{Number: 2, From: 10, Profile: profile},
 		{Number: 3, From: 20, Profile: profile}, // no record was processed with it
@@ -49,5 +50,5 @@ func TestAnOffsetHasTheSettingsThatLastBeganAtOrBeforeIt(t *testing.T) {
 // The processors give such a partition a log with one entry, number 1 from offset 0.
 func TestACheckpointRowWithoutASettingsLogHasOnePhase(t *testing.T) {
 	t.Parallel()
-	require.Equal(t, table.Phases{{Number: 1, Settings: counting.DefaultSettings()}}, phasesOf(t, &codecs.Progress{}))
+	require.Equal(t, table.Phases{{Number: 1, Settings: counting.DefaultSettings()}}, phasesOf(t, &model.Progress{}))
 }

@@ -7,9 +7,10 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // Load passes the keys and values of a partition to apply, from the start of the log. apply may keep the values.
@@ -40,7 +41,7 @@ type Snapshot struct {
 	Target     int64 // the position
 	Excess     int64 // if it is not 0, it selects among the epochs of a truncated input, which all have one position
 	Rows       map[string][]byte
-	Checkpoint *codecs.Progress // nil if there is none up to the target
+	Checkpoint *model.Progress // nil if there is none up to the target
 	// Standing means that the position has stood still at the target, because the input was truncated. The target
 	// alone does not identify the rows then.
 	Standing bool
@@ -59,11 +60,11 @@ func NewSnapshot(target int64) *Snapshot {
 // Apply applies the next record of the log; a nil value is a tombstone. It ignores the epochs that lead beyond
 // the target. The snapshot keeps value.
 func (s *Snapshot) Apply(key string, value []byte) error {
-	if key != codecs.ProgressKey {
+	if key != model.ProgressKey {
 		s.addRow([]byte(key), value)
 		return nil
 	}
-	checkpoint, err := codecs.ReadProgress(value)
+	checkpoint, err := stored.ReadProgress(value)
 	if err != nil {
 		return fmt.Errorf("reading checkpoint row: %w", err)
 	}
@@ -79,9 +80,9 @@ func (s *Snapshot) Load(ctx context.Context, log *kafka.Log) error {
 			s.addRow(r.Key, bytes.Clone(r.Value))
 			return nil
 		}
-		head, err := codecs.ReadProgress(upToPosition(r.Value))
+		head, err := stored.ReadProgress(upToPosition(r.Value))
 		if err != nil || head.Position == s.Target {
-			return s.Apply(codecs.ProgressKey, bytes.Clone(r.Value))
+			return s.Apply(model.ProgressKey, bytes.Clone(r.Value))
 		}
 		s.endEpoch(head)
 		return nil
@@ -116,7 +117,7 @@ func (s *Snapshot) addRow(key, value []byte) {
 	s.pending[string(key)] = value
 }
 
-func (s *Snapshot) endEpoch(checkpoint *codecs.Progress) {
+func (s *Snapshot) endEpoch(checkpoint *model.Progress) {
 	if s.topicID != "" && s.topicID != checkpoint.TopicID { // positions begin again
 		s.beyond, s.Checkpoint, s.formerInput = false, nil, true
 	}
@@ -146,5 +147,5 @@ func (s *Snapshot) Missed() bool { return s.beyond && !s.Reached() }
 // InputRecreated reports whether rows may stem from a former topic of the input's name. A stored checkpoint
 // row may lack that entry, but the log shows it until it is compacted.
 func (s *Snapshot) InputRecreated() bool {
-	return s.formerInput || counting.ValueOf(s.Checkpoint.Described, codecs.FormerInput) != ""
+	return s.formerInput || counting.ValueOf(s.Checkpoint.Described, model.FormerInput) != ""
 }

@@ -13,21 +13,22 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
 // Letter is one dead letter. Its JSON is what list prints and replay reads.
 type Letter struct {
-	Time      time.Time     `json:"time"` // when the record was rejected
-	Reason    codecs.Reason `json:"reason"`
-	Detail    string        `json:"detail"` // one sentence
-	Source    Source        `json:"source"`
-	Partition int32         `json:"partition"` // of the dead letter
-	Offset    int64         `json:"offset"`
+	Time      time.Time    `json:"time"` // when the record was rejected
+	Reason    model.Reason `json:"reason"`
+	Detail    string       `json:"detail"` // one sentence
+	Source    Source       `json:"source"`
+	Partition int32        `json:"partition"` // of the dead letter
+	Offset    int64        `json:"offset"`
 	// Incomplete names the parts of the record that were too large to keep;
 	// "" if it is complete. Only a complete record can be replayed.
 	Incomplete string   `json:"incomplete,omitempty"`
@@ -121,7 +122,7 @@ func FromRecord(m *kafka.Record) *Letter {
 		case records.HeaderTimestamp:
 			l.Source.Time = time.UnixMilli(number).UTC()
 		case records.HeaderReason:
-			l.Reason = codecs.Reason(value)
+			l.Reason = model.Reason(value)
 		case records.HeaderMessage:
 			l.Detail = value
 		case records.HeaderValueLength:
@@ -149,11 +150,11 @@ func FromRecord(m *kafka.Record) *Letter {
 }
 
 // Record returns the record that was rejected.
-func (l *Letter) Record() *codecs.Record {
-	return &codecs.Record{Key: string(l.Key), Value: l.Value, Topic: l.Source.Topic, Timestamp: counting.RecordTime(l.Source.Time), Headers: func() []codecs.Header {
-		headers := make([]codecs.Header, 0, len(l.Headers))
+func (l *Letter) Record() *input.Record {
+	return &input.Record{Key: string(l.Key), Value: l.Value, Topic: l.Source.Topic, Timestamp: counting.RecordTime(l.Source.Time), Headers: func() []input.Header {
+		headers := make([]input.Header, 0, len(l.Headers))
 		for _, h := range l.Headers {
-			headers = append(headers, codecs.Header{Key: h.Key, Value: h.Value})
+			headers = append(headers, input.Header{Key: h.Key, Value: h.Value})
 		}
 		return headers
 	}}

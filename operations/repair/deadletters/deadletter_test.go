@@ -10,9 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/repair/deadletters"
 )
 
@@ -30,7 +31,7 @@ func TestPropertyDeadLettersSurviveJSON(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		at := time.UnixMilli(rapid.Int64Range(0, 4e12).Draw(t, "at")).UTC()
 		want := &deadletters.Letter{
-			Time: at, Reason: codecs.Unreadable, Detail: rapid.String().Draw(t, "detail"),
+			Time: at, Reason: model.Unreadable, Detail: rapid.String().Draw(t, "detail"),
 			Source:    deadletters.Source{Topic: "delivery-events", Partition: 3, Offset: 7, Time: at},
 			Partition: 1, Offset: 9,
 			Key: anyBytes().Draw(t, "key"), Value: anyBytes().Draw(t, "value"),
@@ -85,7 +86,7 @@ func TestDeadLetterHeadersAreParsed(t *testing.T) {
 	}
 
 	require.Equal(t, &deadletters.Letter{
-		Time: time.UnixMilli(1_700_000_000_500).UTC(), Reason: codecs.Unreadable, Detail: "no object",
+		Time: time.UnixMilli(1_700_000_000_500).UTC(), Reason: model.Unreadable, Detail: "no object",
 		Source:    deadletters.Source{Topic: "delivery-events", Partition: 3, Offset: 77, Time: time.UnixMilli(1_700_000_000_123).UTC()},
 		Partition: 1, Offset: 9, Key: []byte("k"), Value: []byte("xy"),
 		Headers:    []deadletters.Header{{Key: "trace", Value: []byte("t1")}, {Key: "trace", Value: []byte("t2")}, {Key: "__connect.errors.stage", Value: []byte("x")}},
@@ -94,11 +95,11 @@ func TestDeadLetterHeadersAreParsed(t *testing.T) {
 }
 
 func TestFilters(t *testing.T) {
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+	decoder, err := input.NewDecoder(input.FormatAuto, model.BuiltinLifecycle())
 	require.NoError(t, err)
 	at := time.UnixMilli(1_700_000_000_000).UTC()
 	l := &deadletters.Letter{
-		Time: at, Reason: codecs.KeyMismatch, Key: []byte("k"), Value: []byte(`{"delivery_id":"D-1"}`),
+		Time: at, Reason: model.KeyMismatch, Key: []byte("k"), Value: []byte(`{"delivery_id":"D-1"}`),
 		Source: deadletters.Source{Partition: 3},
 	}
 	for name, tt := range map[string]struct {
@@ -106,8 +107,8 @@ func TestFilters(t *testing.T) {
 		want   bool
 	}{
 		"all":               {deadletters.Filter{Partition: -1}, true},
-		"reason":            {deadletters.Filter{Partition: -1, Reasons: []codecs.Reason{codecs.TooLate, codecs.KeyMismatch}}, true},
-		"another reason":    {deadletters.Filter{Partition: -1, Reasons: []codecs.Reason{codecs.TooLate}}, false},
+		"reason":            {deadletters.Filter{Partition: -1, Reasons: []model.Reason{model.TooLate, model.KeyMismatch}}, true},
+		"another reason":    {deadletters.Filter{Partition: -1, Reasons: []model.Reason{model.TooLate}}, false},
 		"key":               {deadletters.Filter{Partition: -1, Key: "k"}, true},
 		"another key":       {deadletters.Filter{Partition: -1, Key: "D-1"}, false},
 		"ID in the key":     {deadletters.Filter{Partition: -1, DeliveryID: "k"}, true},
@@ -125,9 +126,9 @@ func TestFilters(t *testing.T) {
 
 func TestTheDeliveryIDMayBeOutsideTheValue(t *testing.T) {
 	for path, want := range map[string]string{"$header.parcel": "D-1", "[$header.parcel, id]": "D-1", "$key.no": "D-2", "{join: [$topic, id]}": "orders:7"} {
-		p, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: " + path + ", status: s, occurred_at: at}"))
+		p, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: " + path + ", status: s, occurred_at: at}"))
 		require.NoError(t, err)
-		decoder, err := p.NewDecoder(codecs.FormatAuto)
+		decoder, err := p.NewDecoder(input.FormatAuto)
 		require.NoError(t, err)
 		l := &deadletters.Letter{
 			Key: []byte(`{"no":"D-2"}`), Value: []byte(`{"id":7,"s":"CREATED"}`), Source: deadletters.Source{Topic: "orders"},

@@ -9,8 +9,9 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // Read yields the dead letters that read-committed readers can see when it is
@@ -53,12 +54,12 @@ func spansSince(ctx context.Context, client sarama.Client, topic string, since t
 
 // Filter selects dead letters. With a negative Partition and no other field, it selects all.
 type Filter struct {
-	Reasons    []codecs.Reason // one of these; none for any
-	Key        string          // this record key; "" for any
-	DeliveryID string          // this ID is the record key, or the value names it; "" for any
-	Since      time.Time       // rejected at or after this time
-	Partition  int32           // of the input; negative for any
-	Decoder    *codecs.Decoder // finds the ID that a record names
+	Reasons    []model.Reason // one of these; none for any
+	Key        string         // this record key; "" for any
+	DeliveryID string         // this ID is the record key, or the value names it; "" for any
+	Since      time.Time      // rejected at or after this time
+	Partition  int32          // of the input; negative for any
+	Decoder    *input.Decoder // finds the ID that a record names
 }
 
 // Match reports whether f selects l.

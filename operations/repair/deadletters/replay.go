@@ -10,23 +10,24 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/replacement"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
+	"deliverystat/model"
 )
 
 // Replay sends dead letters back to their topics in the order in which they are offered. Late
 // terminal events are held in memory and sent last, oldest first: such an event evicts its
 // delivery as soon as it is applied, so an event sent after it would start the delivery again.
 type Replay struct {
-	Topics     []string        // the input, and the sources that are republished to it
-	AcceptLate bool            // send late events too, marked to be applied
-	Decoder    *codecs.Decoder // of the input
-	Lifecycle  *codecs.Lifecycle
-	Sources    map[string]*codecs.Decoder // by topic
-	Client     sarama.Client              // describes the topics
+	Topics     []string       // the input, and the sources that are republished to it
+	AcceptLate bool           // send late events too, marked to be applied
+	Decoder    *input.Decoder // of the input
+	Lifecycle  *model.Lifecycle
+	Sources    map[string]*input.Decoder // by topic
+	Client     sarama.Client             // describes the topics
 	// Books are the ledgers of the input's partitions. The events that they have settled are skipped:
 	// by now they may be late, and would be outstanding again.
 	Books []ledger.Book
@@ -80,7 +81,7 @@ func (s samePartition) Partition(m *sarama.ProducerMessage, n int32) (int32, err
 
 // Offer reports whether l is replayed, and if so buffers it until a batch is full or Close is called.
 func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
-	late := l.Reason == codecs.TooLate
+	late := l.Reason == model.TooLate
 	topic := cmp.Or(l.Source.Topic, r.Topics[0])
 	ticket, booked := ledger.ParseTicket(l.Rejection)
 	switch {
@@ -113,9 +114,9 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	}
 	m := l.message(topic, late)
 	if m.Timestamp = timestamp; late {
-		var event codecs.Decoded
+		var event input.Decoded
 		r.Decoder.Decode(l.Record(), &event)
-		if event.Outcome == codecs.IsEvent && r.Lifecycle.Terminal(event.Event.Status) {
+		if event.Outcome == input.IsEvent && r.Lifecycle.Terminal(event.Event.Status) {
 			r.terminal = append(r.terminal, terminalEvent{event.Event.OccurredAt, m})
 			return true, nil
 		}
@@ -131,7 +132,7 @@ func (r *Replay) timestamp(l *Letter, topic string) (at time.Time, possible bool
 		return at, true, nil
 	}
 	dated, readable := datedByRecord(decoder, l.Record())
-	if !dated && (readable || l.Reason == codecs.Future) { // only a later timestamp makes a future event valid
+	if !dated && (readable || l.Reason == model.Future) { // only a later timestamp makes a future event valid
 		return at, true, nil
 	}
 	if r.policies == nil {

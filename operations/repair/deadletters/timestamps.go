@@ -9,19 +9,19 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
 	"deliverystat/processors/topics"
 )
 
 // datedByRecord reports whether a copy of r with a later timestamp would be decoded to other events, as with
 // occurred_at: $record, or a delete without a commit time. readable is false if d rejects any part of r.
-func datedByRecord(d *codecs.Decoder, r *codecs.Record) (dated, readable bool) {
+func datedByRecord(d *input.Decoder, r *input.Record) (dated, readable bool) {
 	readable = true
-	times := func(r *codecs.Record) (all []int64) {
-		var decoded codecs.Decoded
-		d.DecodeAll(r, &decoded, func(codecs.Element) {
-			if readable = readable && decoded.Outcome != codecs.IsRefused; decoded.Outcome == codecs.IsEvent {
+	times := func(r *input.Record) (all []int64) {
+		var decoded input.Decoded
+		d.DecodeAll(r, &decoded, func(input.Element) {
+			if readable = readable && decoded.Outcome != input.IsRefused; decoded.Outcome == input.IsEvent {
 				all = append(all, decoded.Event.OccurredAt)
 			}
 		})

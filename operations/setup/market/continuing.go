@@ -6,8 +6,8 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 const (
@@ -22,7 +22,7 @@ const (
 
 // Continuing returns a market in which it is always evening. Its events depend only on the seed and the clock, so it can
 // continue an earlier run, and finish that run's deliveries. sent has the last records of each partition of the topic.
-func Continuing(l *codecs.Lifecycle, seed uint64, sent []*kafka.Record, now time.Time) *Market {
+func Continuing(l *model.Lifecycle, seed uint64, sent []*kafka.Record, now time.Time) *Market {
 	m := &Market{lifecycle: l, seed: seed}
 	prefix := fmt.Sprintf("M%d-", seed)
 	from := now.Add(-warmStart)

@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/setup/market"
 )
 
@@ -33,7 +33,7 @@ func (p *topic) Send(_ context.Context, r market.Record) error {
 
 func (p *topic) run(t *testing.T, from, until time.Time) {
 	t.Helper()
-	require.NoError(t, market.Continuing(codecs.BuiltinLifecycle(), 1, p.records, from).SendUntil(t.Context(), p, until))
+	require.NoError(t, market.Continuing(model.BuiltinLifecycle(), 1, p.records, from).SendUntil(t.Context(), p, until))
 }
 
 func TestAStoppedMarketContinuesAsIfItHadKeptRunning(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -13,11 +13,11 @@ import (
 const fleet = 16
 
 // namedAt returns the courier and the reason that the event of a step carries. Both follow from the order's ID.
-func (o *order) namedAt(i int) codecs.NamedAttributes {
+func (o *order) namedAt(i int) model.NamedAttributes {
 	s, draw := &o.steps[i], xxhash.Sum64String(o.id)
 	var values []named.Value
 	if s.courier > 0 {
-		team := xxhash.Sum64String(o.attributes[codecs.Region]+o.attributes[codecs.Service]) % 1000
+		team := xxhash.Sum64String(o.attributes[model.Region]+o.attributes[model.Service]) % 1000
 		values = append(values, named.Value{Name: "courier", Text: fmt.Sprintf("C-%03d%02d", team, (draw+s.courier)%fleet)})
 	}
 	if n := uint64(len(s.reasons)); n > 0 {

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 const (
@@ -23,7 +23,7 @@ const (
 // the rhythm of a day. From then on, it stays evening.
 type demand struct {
 	random    *rand.Rand
-	lifecycle *codecs.Lifecycle
+	lifecycle *model.Lifecycle
 	prefix    string // of the delivery IDs
 	start     time.Time
 	speed     float64 // how many times as fast as in reality everything happens after the start
@@ -50,14 +50,14 @@ func (d *demand) next() *order {
 	d.ever++
 	o.number = d.ever
 	o.id = fmt.Sprintf("%s%s-%06d", d.prefix, d.day, d.today)
-	o.attributes[codecs.OrderID] = "O-" + strconv.Itoa(d.ever)
+	o.attributes[model.OrderID] = "O-" + strconv.Itoa(d.ever)
 	return o
 }
 
 // onTheClock returns when something happens at the speed of the demo.
 func (d *demand) onTheClock(at time.Time) time.Time {
 	if at.After(d.start) {
-		at = d.start.Add(time.Duration(min(float64(at.Sub(d.start))/d.speed, float64(codecs.MaxStartAhead/2))))
+		at = d.start.Add(time.Duration(min(float64(at.Sub(d.start))/d.speed, float64(model.MaxStartAhead/2))))
 	}
 	return at.Truncate(time.Microsecond)
 }

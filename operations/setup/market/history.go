@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/closings"
 	"deliverystat/desk"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -22,7 +22,7 @@ const historyStep = 5 * time.Minute
 
 // Past has the orders that precede the start of a market.
 type Past struct {
-	lifecycle *codecs.Lifecycle
+	lifecycle *model.Lifecycle
 	orders    []*order // in the order of their creation
 	end       time.Time
 }
@@ -31,20 +31,20 @@ type Past struct {
 func (p *Past) Newest() string { return p.orders[len(p.orders)-1].id }
 
 // History yields the counts that a replica would have recorded, without their positions.
-func (p *Past) History(s *counting.Settings, thresholds map[codecs.Status]time.Duration) iter.Seq[codecs.PastCounts] {
-	return func(yield func(codecs.PastCounts) bool) {
+func (p *Past) History(s *counting.Settings, thresholds map[model.Status]time.Duration) iter.Seq[model.PastCounts] {
+	return func(yield func(model.PastCounts) bool) {
 		replay := &replay{lifecycle: p.lifecycle, thresholds: thresholds, future: p.orders, scopes: map[string]*scope{}}
 		var complete []string
 		for _, dimension := range s.Dimensions {
-			if dimension != codecs.StoreID { // a replica would not record all stores either
+			if dimension != model.StoreID { // a replica would not record all stores either
 				replay.dimensions, complete = append(replay.dimensions, dimension), append(complete, dimension.String())
 			}
 		}
 		window := closings.NewLayout(p.lifecycle, s.Lateness, 0)
 		for at := p.end.Add(-Week).Truncate(historyStep); at.Before(p.end.Add(-time.Minute)); at = at.Add(historyStep) {
-			past := codecs.PastCounts{
+			past := model.PastCounts{
 				EventTime: at.UnixNano(), Window: s.Lateness,
-				ClosedSince: window.Since(at.UnixNano(), codecs.None), Complete: strings.Join(complete, ","),
+				ClosedSince: window.Since(at.UnixNano(), model.None), Complete: strings.Join(complete, ","),
 			}
 			replay.advance(at, time.Unix(0, past.ClosedSince))
 			replay.fill(&past, at)
@@ -57,9 +57,9 @@ func (p *Past) History(s *counting.Settings, thresholds map[codecs.Status]time.D
 
 // replay counts the orders at one time after another.
 type replay struct {
-	lifecycle  *codecs.Lifecycle
-	thresholds map[codecs.Status]time.Duration
-	dimensions []codecs.Attribute
+	lifecycle  *model.Lifecycle
+	thresholds map[model.Status]time.Duration
+	dimensions []model.Attribute
 
 	future, live []*order
 	closed       []*order // within the window, in the order of their closing
@@ -70,7 +70,7 @@ type replay struct {
 type scope struct {
 	closed   []int64           // by status
 	ages     [][]time.Duration // of the live deliveries, by status
-	promises codecs.PromiseCounts
+	promises model.PromiseCounts
 }
 
 func (r *replay) scopesOf(o *order, step int) (all []*scope) {
@@ -104,7 +104,7 @@ func (r *replay) advance(at, closedSince time.Time) {
 
 // countClosed adds a closed order to its scopes, or retracts it if n is -1.
 func (r *replay) countClosed(o *order, n int32) {
-	last, promises := o.last(), codecs.PromiseCounts{Closed: n}
+	last, promises := o.last(), model.PromiseCounts{Closed: n}
 	switch {
 	case !r.lifecycle.Successful(last.status):
 	case last.at.After(o.steps[0].promisedBy):
@@ -126,7 +126,7 @@ func (r *replay) countLive(at time.Time) {
 	}
 	for _, o := range r.live {
 		i := o.stepAt(at)
-		current, promises := o.steps[i], codecs.PromiseCounts{WithPromise: 1}
+		current, promises := o.steps[i], model.PromiseCounts{WithPromise: 1}
 		switch left := current.promisedBy.Sub(at); {
 		case left < 0:
 			promises.Overdue = 1
@@ -142,32 +142,32 @@ func (r *replay) countLive(at time.Time) {
 }
 
 // fill adds the counts of each scope to a point of the history.
-func (r *replay) fill(past *codecs.PastCounts, at time.Time) {
+func (r *replay) fill(past *model.PastCounts, at time.Time) {
 	r.countLive(at)
 	for _, name := range slices.Sorted(maps.Keys(r.scopes)) {
-		s, counts := r.scopes[name], codecs.ScopeCounts{Scope: name}
-		stays := make([]codecs.Stays, r.lifecycle.Len())
+		s, counts := r.scopes[name], model.ScopeCounts{Scope: name}
+		stays := make([]model.Stays, r.lifecycle.Len())
 		for i, ages := range s.ages {
-			status := codecs.Status(i)
+			status := model.Status(i)
 			stays[i] = staysOf(ages, r.thresholds[status])
 			if len(ages) > 0 || s.closed[i] > 0 {
-				counts.Counts = append(counts.Counts, codecs.StatusCount{Status: r.lifecycle.Name(status), Live: int64(len(ages)), Closed: s.closed[i]})
+				counts.Counts = append(counts.Counts, model.StatusCount{Status: r.lifecycle.Name(status), Live: int64(len(ages)), Closed: s.closed[i]})
 			}
 		}
-		slices.SortFunc(counts.Counts, func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
+		slices.SortFunc(counts.Counts, func(a, b model.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
 		past.Scopes = append(past.Scopes, counts)
-		past.Stays = append(past.Stays, codecs.NewScopeStays(r.lifecycle, stays))
+		past.Stays = append(past.Stays, model.NewScopeStays(r.lifecycle, stays))
 		past.Promises = append(past.Promises, s.promises)
 	}
 }
 
 // staysOf returns the statistics of one status. Without a threshold, no delivery is stuck.
-func staysOf(ages []time.Duration, threshold time.Duration) codecs.Stays {
+func staysOf(ages []time.Duration, threshold time.Duration) model.Stays {
 	if len(ages) == 0 {
-		return codecs.Stays{}
+		return model.Stays{}
 	}
 	slices.Sort(ages)
-	stays := codecs.Stays{Live: int32(len(ages)), Median: int32(ages[len(ages)/2].Seconds()), P90: int32(ages[len(ages)*9/10].Seconds())}
+	stays := model.Stays{Live: int32(len(ages)), Median: int32(ages[len(ages)/2].Seconds()), P90: int32(ages[len(ages)*9/10].Seconds())}
 	if threshold > 0 {
 		within, _ := slices.BinarySearch(ages, threshold)
 		stays.Stuck = int32(len(ages) - within)

@@ -9,8 +9,8 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/backoff"
+	"deliverystat/model"
 	"deliverystat/processors/simulator"
 )
 
@@ -30,7 +30,7 @@ type Market struct {
 	// Observe, if it is set, receives each record before the record is sent.
 	Observe func(*simulator.Record)
 
-	lifecycle  *codecs.Lifecycle
+	lifecycle  *model.Lifecycle
 	seed       uint64
 	damages    bool      // some records have a damaged copy
 	sentBefore time.Time // an earlier run has sent the records before this time
@@ -47,7 +47,7 @@ type Sender interface {
 
 // Evening returns a market whose evening begins now, after a week of ordinary days. The events of the deliveries that have
 // closed within window are due too. rate is the number of events a second from now on; 0 is that of a real evening.
-func Evening(l *codecs.Lifecycle, seed uint64, rate float64, window time.Duration, now time.Time) (*Market, *Past) {
+func Evening(l *model.Lifecycle, seed uint64, rate float64, window time.Duration, now time.Time) (*Market, *Past) {
 	window = min(window, Week)
 	d := &demand{
 		random: rand.New(rand.NewPCG(seed, 1)), lifecycle: l, prefix: "D-",

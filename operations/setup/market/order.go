@@ -6,21 +6,21 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // order is the whole course of one simulated delivery. The events and the history are both derived from it, so they agree.
 type order struct {
 	id         string
 	number     int
-	attributes [codecs.NumAttributes]string // the service is known from the second step
-	steps      []step                       // the last one is terminal
-	startsAt   time.Time                    // zero unless the order is for later
+	attributes [model.NumAttributes]string // the service is known from the second step
+	steps      []step                      // the last one is terminal
+	startsAt   time.Time                   // zero unless the order is for later
 }
 
 // step is one event of an order.
 type step struct {
-	status     codecs.Status
+	status     model.Status
 	rawStatus  string // if the status is unknown
 	at         time.Time
 	promisedBy time.Time
@@ -75,11 +75,11 @@ func minutes(r *rand.Rand, low, high float64) time.Duration {
 func pick(r *rand.Rand, values ...string) string { return values[r.IntN(len(values))] }
 
 // drawOrder returns an order without an ID. The lifecycle has the built-in statuses.
-func drawOrder(r *rand.Rand, l *codecs.Lifecycle, created time.Time) *order {
+func drawOrder(r *rand.Rand, l *model.Lifecycle, created time.Time) *order {
 	o := &order{}
-	o.attributes[codecs.Region] = pick(r, "seoul", "seoul", "seoul", "seoul", "incheon", "incheon", "busan", "busan", "daegu", "daejeon", "gwangju", "jeju")
-	o.attributes[codecs.Service] = pick(r, "courier-a", "courier-b", "courier-c")
-	o.attributes[codecs.StoreID] = "S-" + strconv.Itoa(100+r.IntN(400))
+	o.attributes[model.Region] = pick(r, "seoul", "seoul", "seoul", "seoul", "incheon", "incheon", "busan", "busan", "daegu", "daejeon", "gwangju", "jeju")
+	o.attributes[model.Service] = pick(r, "courier-a", "courier-b", "courier-c")
+	o.attributes[model.StoreID] = "S-" + strconv.Itoa(100+r.IntN(400))
 	begins := created
 	if r.Float64() < 0.01 {
 		begins = created.Add(minutes(r, 60, 150))
@@ -94,7 +94,7 @@ func drawOrder(r *rand.Rand, l *codecs.Lifecycle, created time.Time) *order {
 		s.status, _ = l.Lookup(stay.status)
 		s.courier, s.reasons = courierAfter(route[:i+1]), reasonsFor(stay.status, i == delayed && delay > 0)
 		if stay.status == "DELIVERING" && r.Float64() < 0.005 { // a partner's own name
-			s.status, s.rawStatus = codecs.Unknown, "COURIER_NEARBY"
+			s.status, s.rawStatus = model.Unknown, "COURIER_NEARBY"
 		}
 		o.steps = append(o.steps, s)
 		if i == 0 {
@@ -125,17 +125,17 @@ func (o *order) stepAt(at time.Time) int {
 }
 
 // attributesAt returns the attributes that are known at a step.
-func (o *order) attributesAt(i int) [codecs.NumAttributes]string {
+func (o *order) attributesAt(i int) [model.NumAttributes]string {
 	attributes := o.attributes
 	if i == 0 || i == 1 && len(o.steps) == 2 { // no courier yet, or cancelled before there was one
-		attributes[codecs.Service] = ""
+		attributes[model.Service] = ""
 	}
 	return attributes
 }
 
-func (o *order) event(i int) codecs.Event {
+func (o *order) event(i int) model.Event {
 	s := &o.steps[i]
-	e := codecs.Event{
+	e := model.Event{
 		DeliveryID: o.id, EventID: o.id + "-" + strconv.Itoa(i+1), Sequence: int64(i + 1), Sequenced: true,
 		Status: s.status, RawStatus: s.rawStatus, OccurredAt: s.at.UnixNano(), PromisedBy: s.promisedBy.UnixNano(), Attributes: o.attributesAt(i),
 		Named: o.namedAt(i),

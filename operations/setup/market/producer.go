@@ -8,7 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
@@ -18,7 +18,7 @@ import (
 type Record struct {
 	Key     []byte // nil for none
 	Value   []byte
-	Headers []codecs.Header
+	Headers []input.Header
 	Time    int64 // timestamp in Unix nanoseconds; 0 for the current time
 	Tag     int64 // comes back with the acknowledgement
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // exactName is the lowest score of a name that means a dimension by itself, as city does.
@@ -27,9 +27,9 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 	}
 	for i, hints := range [][]hint{n.order, n.store, n.region, n.service} {
 		r.attributes[i] = s.pick(s.named(hints, used, func(f *field) bool {
-			hasOwnName := isNative(f, codecs.Attribute(i).String())
+			hasOwnName := isNative(f, model.Attribute(i).String())
 			inNativeEvent := hasOwnName && isNative(r.delivery.field, keyID) // no other field may take its place
-			if codecs.Attribute(i) != codecs.OrderID && !inNativeEvent && r.isConstant(s, f) {
+			if model.Attribute(i) != model.OrderID && !inNativeEvent && r.isConstant(s, f) {
 				return false
 			}
 			isPerson := f.name == "_courier_" && len(f.values) > maxCarriers
@@ -41,7 +41,7 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 				return f.score(hints) == compoundName && r.groupsDeliveries(s, f) && kept(f)
 			}), 0)
 		}
-		if key := codecs.Attribute(i).String(); s.given.has(key) && !slices.Contains(s.givenFields(key), r.attributes[i].field) {
+		if key := model.Attribute(i).String(); s.given.has(key) && !slices.Contains(s.givenFields(key), r.attributes[i].field) {
 			r.attributes[i] = choice{field: cmp.Or(s.givenFields(key)...), given: true}
 		}
 		used = append(used, r.attributes[i].field)
@@ -105,7 +105,7 @@ func isNative(f *field, name string) bool {
 // attributes writes the paths of the attributes.
 func (w *writer) attributes() {
 	for i, c := range w.roles.attributes {
-		key := codecs.Attribute(i).String()
+		key := model.Attribute(i).String()
 		w.keep(key, func() {
 			if c.field != nil && !(w.native && isNative(c.field, key)) {
 				changed, _ := w.roles.changes(w.sample, c.field, nil)
@@ -136,8 +136,8 @@ func (w *writer) dimensionLabels() {
 	w.written = append(w.written, key)
 	given := parseSection(s.given.top.text(key))
 	for i, c := range w.roles.attributes {
-		dimension, labels := codecs.Attribute(i).String(), ""
-		if c.field != nil && codecs.Attribute(i) != codecs.OrderID && !w.isDeclined(dimension) {
+		dimension, labels := model.Attribute(i).String(), ""
+		if c.field != nil && model.Attribute(i) != model.OrderID && !w.isDeclined(dimension) {
 			labels = labelsOf(c.field, dimension)
 		}
 		isItsField := func(f *field) bool { return dimensionScore(f) > 0 && labelsOf(f, dimension) == given.text(dimension) }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // A batch is a record with a list of events that each have a delivery ID. The profile names the list in the key events.
@@ -211,7 +211,7 @@ func (w *writer) doubtOuterLists() {
 
 // doubtEventPaths returns the warnings of a profile with a list of events as questions. A given path is kept even if it
 // reads one element for all events of a record.
-func doubtEventPaths(p *codecs.Profile) (comments string) {
+func doubtEventPaths(p *input.Profile) (comments string) {
 	if !p.Several() {
 		return ""
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/operations/setup/proposal"
 )
@@ -184,7 +184,7 @@ func TestAKindOfEventInABatchIsFiltered(t *testing.T) {
 	p := proposeForTopics(t, batched(`{"scans":[#L]}`, events), nil)
 
 	require.Contains(t, p.YAML, "60 ignored and 0 rejected records, and counts as\n#   "+scanCounts)
-	decoder, err := p.Profile.NewDecoder(codecs.FormatAuto)
+	decoder, err := p.Profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	require.Contains(t, decoder.Describe(), `except with "location" at type`)
 }

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // closingCandidate is a time field that may say when deliveries got a terminal status. An example is delivered_at:
@@ -30,7 +31,7 @@ type closingCandidate struct {
 // candidates, a field named after the status wins, and then the shortest median delay. closings returns the readings
 // (the time fields) that it has not used.
 func (w *writer) closings(readings []*timeReading) []*timeReading {
-	p, err := codecs.ParseProfile([]byte(w.profile("")))
+	p, err := input.ParseProfile([]byte(w.profile("")))
 	if err != nil {
 		return readings // Sample.replay reports the error
 	}
@@ -91,10 +92,10 @@ func (w *writer) doubtClosing(status string, c *closingCandidate, all []*closing
 // reports returns, for each terminal status, the deliveries that reached the status. Each delivery is a list of row
 // indexes that ends with the delivery's first row in that status. live has the indexes of all rows whose status is not
 // terminal.
-func (s *Sample) reports(r *roles, l *codecs.Lifecycle) (reports map[string][][]int, live []int) {
+func (s *Sample) reports(r *roles, l *model.Lifecycle) (reports map[string][][]int, live []int) {
 	reports = map[string][][]int{}
 	for _, id := range slices.Sorted(maps.Keys(r.groups)) {
-		rows, seen := r.groups[id], map[codecs.Status]bool{}
+		rows, seen := r.groups[id], map[model.Status]bool{}
 		for n, i := range rows {
 			switch status := l.Resolve(s.rows[i].text(r.sent)); {
 			case !l.Terminal(status):

@@ -12,7 +12,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 )
 
@@ -33,9 +33,9 @@ func (p place) to(name string) place {
 
 func (p place) path() string {
 	if p.root == "" || len(p.names) == 0 {
-		return p.root + codecs.JoinPath(p.names...)
+		return p.root + input.JoinPath(p.names...)
 	}
-	return p.root + "." + codecs.JoinPath(p.names...)
+	return p.root + "." + input.JoinPath(p.names...)
 }
 
 // collect appends the scalar values in v to a row's values. Of a list, only one element is collected (see

@@ -10,10 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/operations/setup/proposal"
 	"deliverystat/processors/processorstest/companytest"
 )
@@ -53,7 +54,7 @@ func topicOf(w *companytest.World, keyed bool) *proposal.Source {
 
 func statusesOf(p *proposal.Proposal) (live, terminal []string) {
 	l := p.Profile.Lifecycle()
-	for status := codecs.Status(1); status < l.Abandoned(); status++ {
+	for status := model.Status(1); status < l.Abandoned(); status++ {
 		if l.Terminal(status) {
 			terminal = append(terminal, l.Name(status))
 		} else {
@@ -180,7 +181,7 @@ func TestStuckDeliveriesDoNotRaiseTheThresholds(t *testing.T) {
 	o := scenario{companytest.Meals(), 400, 2, time.Friday, 19}.options()
 	o.Forgotten, o.Delayed, o.Lost = 0.1, 0.1, 0.02
 	w := companytest.Meals().Simulate(o)
-	profile, err := codecs.ParseProfile([]byte(w.Profile()))
+	profile, err := input.ParseProfile([]byte(w.Profile()))
 	require.NoError(t, err)
 	topic := topicOf(w, true)
 	topic.Now = o.End.AddDate(0, 0, 1) // the producer has stopped

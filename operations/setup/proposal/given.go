@@ -11,7 +11,8 @@ import (
 	"golang.org/x/text/transform"
 	"gopkg.in/yaml.v3"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // The keys of the section event on which all other decisions depend.
@@ -26,11 +27,11 @@ const (
 type Given struct {
 	section // event
 
-	top      section           // the top-level keys
-	lines    []string          // of the file, for its comments
-	statuses *codecs.Lifecycle // its own or the inherited ones, without the key final
-	proposed bool              // it is an earlier proposal that was not in doubt
-	stopped  bool              // it is one that was in doubt, so only its paths are answers
+	top      section          // the top-level keys
+	lines    []string         // of the file, for its comments
+	statuses *model.Lifecycle // its own or the inherited ones, without the key final
+	proposed bool             // it is an earlier proposal that was not in doubt
+	stopped  bool             // it is one that was in doubt, so only its paths are answers
 }
 
 // ParseGiven reads a profile, which may be incomplete.
@@ -43,7 +44,7 @@ func ParseGiven(profile []byte) (*Given, error) {
 		return nil, errors.New("the profile is empty; write the new proposal to another file")
 	}
 	if err := yaml.Unmarshal(profile, new(yaml.Node)); err != nil {
-		_, explained := codecs.ParseProfile(profile) // names an invisible cause, such as a tab
+		_, explained := input.ParseProfile(profile) // names an invisible cause, such as a tab
 		return nil, cmp.Or(explained, err)
 	}
 	g := &Given{lines: strings.Split(string(profile), "\n")}
@@ -72,7 +73,7 @@ func (g *Given) parseStatuses() error {
 	settings := append([]string{"delivery_id: i", "status: s", "occurred_at: t"}, g.entries("zone", "dates", "only", "except")...)
 	text := fmt.Sprintf("name: %s\nevent: {%s}\n%s\n", g.name(), strings.Join(settings, ", "),
 		strings.Join(g.top.entries("extends", "lifecycle", "dimension_labels"), "\n"))
-	p, err := codecs.ParseProfile([]byte(text))
+	p, err := input.ParseProfile([]byte(text))
 	if err != nil {
 		return err
 	}
@@ -91,7 +92,7 @@ func (g *Given) parseStatuses() error {
 	if len(successes) > 0 {
 		text += "successful: [" + strings.Join(successes, ", ") + "]\n"
 	}
-	if p, err = codecs.ParseProfile([]byte(text)); err == nil {
+	if p, err = input.ParseProfile([]byte(text)); err == nil {
 		g.statuses = p.Lifecycle()
 	}
 	return err
@@ -99,7 +100,7 @@ func (g *Given) parseStatuses() error {
 
 // firstFault returns the first error of a generated profile, without a line number that the user's file does not have.
 func firstFault(err error) error {
-	if invalid, ok := errors.AsType[*codecs.ProfileError](err); ok {
+	if invalid, ok := errors.AsType[*input.ProfileError](err); ok {
 		return errors.New(invalid.Faults[0].Text)
 	}
 	return err

@@ -8,7 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // noteDropped remembers a part of the given profile that the proposal lacks, for a question at its top.
@@ -22,7 +22,7 @@ func droppedQuestion(part, because string) string {
 
 // accepts reports whether a profile with a part of the given profile is valid. Otherwise it notes the part as dropped.
 func (w *writer) accepts(profile, part string) bool {
-	_, err := codecs.ParseProfile([]byte(profile))
+	_, err := input.ParseProfile([]byte(profile))
 	if err != nil {
 		w.sample.noteDropped(part, "it is invalid in this profile: "+firstFault(err).Error())
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/operations/setup/proposal"
 )
 
@@ -35,9 +35,9 @@ func answeredLockerProfile(t *testing.T) string {
 	)
 }
 
-func parsed(t *testing.T, profile string) *codecs.Profile {
+func parsed(t *testing.T, profile string) *input.Profile {
 	t.Helper()
-	p, err := codecs.ParseProfile([]byte(profile))
+	p, err := input.ParseProfile([]byte(profile))
 	require.NoError(t, err, profile)
 	return p
 }

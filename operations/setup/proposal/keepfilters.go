@@ -8,7 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // givenFilters returns the entries of only and except in the given profile that no changed path has outdated. Each has
@@ -59,7 +59,7 @@ func (s *Sample) givenFilter(r *roles, path, values *yaml.Node) filter {
 }
 
 // otherSpellings returns the sent statuses that a filter matches although they are not listed.
-func otherSpellings(listed, sent []string, l *codecs.Lifecycle) []string {
+func otherSpellings(listed, sent []string, l *model.Lifecycle) []string {
 	return slices.DeleteFunc(slices.Clone(sent), func(text string) bool {
 		return slices.Contains(listed, text) || !slices.ContainsFunc(listed, func(name string) bool {
 			return name != "" && (spellingOf(name) == spellingOf(text) || spellingOf(name) == spellingOf(resolve(l, text)))

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // coverage returns how many values of f the given profile knows as statuses, and how many it neither knows nor ignores.
@@ -57,7 +57,7 @@ func (s *Sample) findFormerStatus(r *roles) {
 
 // keptStatus is a status of the proposed lifecycle, with the values of the sample that count as that status.
 type keptStatus struct {
-	codecs.StatusInfo
+	model.StatusInfo
 
 	values []*status
 	isNew  bool
@@ -197,7 +197,7 @@ func (w *writer) keptValue(one *keptStatus, derived *status, begin string) {
 }
 
 // noteOutdated asks about the outdated statuses of the given profile, except those that l has with the same settings.
-func (s *Sample) noteOutdated(outdated []*keptStatus, l *codecs.Lifecycle) {
+func (s *Sample) noteOutdated(outdated []*keptStatus, l *model.Lifecycle) {
 	var lost []string
 	for _, one := range outdated {
 		status, exists := l.Lookup(one.Name)
@@ -212,7 +212,7 @@ func (s *Sample) noteOutdated(outdated []*keptStatus, l *codecs.Lifecycle) {
 }
 
 // keepAliases adds the aliases of the given profile whose statuses l has.
-func (w *writer) keepAliases(aliases map[string]string, l *codecs.Lifecycle) {
+func (w *writer) keepAliases(aliases map[string]string, l *model.Lifecycle) {
 	var dropped []string
 	for sent, name := range w.sample.given.top.members("aliases") {
 		_, exists := l.Lookup(name.Value)

@@ -12,9 +12,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/operations/setup/proposal"
 	"deliverystat/operations/setup/trial"
 )
@@ -92,19 +93,19 @@ func proposeForTopics(t *testing.T, records []samples.Record, given *proposal.Gi
 // requireLastSteps fails unless the profile gives the counts of the last steps, under whichever names.
 func requireLastSteps(t *testing.T, p *proposal.Proposal, records []samples.Record, last []int) {
 	t.Helper()
-	decoder, err := p.Profile.NewDecoder(codecs.FormatAuto)
+	decoder, err := p.Profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	decoder = decoder.AnyKey()
 	counted, ids := trial.New(trial.SettingsOf(p.Profile)), map[string]bool{}
 	for _, r := range records {
-		var out codecs.Decoded
+		var out input.Decoded
 		decoder.Decode(new(r.AsWritten()), &out)
-		if out.Outcome == codecs.IsEvent {
+		if out.Outcome == input.IsEvent {
 			counted.Add(&out.Event)
 			ids[out.Event.DeliveryID] = true
 		}
 	}
-	want, got := map[int]int{}, map[codecs.Status]int{}
+	want, got := map[int]int{}, map[model.Status]int{}
 	for _, step := range last {
 		want[step]++
 	}

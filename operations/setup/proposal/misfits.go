@@ -1,9 +1,10 @@
 package proposal
 
 import (
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
+	"deliverystat/model"
 )
 
 // isStray reports whether n records among all are single cases, such as a test message.
@@ -55,20 +56,20 @@ func (r *roles) needsRecordTime(s *Sample) bool {
 // withoutNativeMisfits returns the sample without the records that the built-in profile rejects or whose statuses it
 // does not know. It returns nil if there are none, or if either kind has more than a twentieth of the records.
 func (s *Sample) withoutNativeMisfits() *Sample {
-	p, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName) // it is part of the program
+	p, _ := input.BuiltinProfile(input.BuiltinProfileName) // it is part of the program
 	misfits := map[*samples.Record]bool{}
 	var rejected, unknown int
 	tolerable := func() bool {
 		return 20*unknown <= len(s.examined) && (20*rejected <= len(s.examined) || isStray(rejected, len(s.examined)))
 	}
-	s.decode(p, func(record *samples.Record, out *codecs.Decoded) bool {
+	s.decode(p, func(record *samples.Record, out *input.Decoded) bool {
 		switch {
-		case out.Outcome == codecs.IsRefused:
+		case out.Outcome == input.IsRefused:
 			misfits[record] = true
-			if out.Reason != codecs.Unreadable { // no profile reads what is not JSON
+			if out.Reason != model.Unreadable { // no profile reads what is not JSON
 				rejected++
 			}
-		case out.Outcome == codecs.IsEvent && out.Event.Status == codecs.Unknown && out.Event.RawStatus != "":
+		case out.Outcome == input.IsEvent && out.Event.Status == model.Unknown && out.Event.RawStatus != "":
 			misfits[record] = true
 			unknown++
 		}

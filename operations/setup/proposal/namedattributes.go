@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // keyAttributes is the top-level key for the values that the board shows with a delivery, but does not count by.
@@ -115,7 +116,7 @@ func (w *writer) freeFields() []*field {
 	s, r := w.sample, w.roles
 	used := slices.Concat(s.copiesOf(r.delivery.field), s.givenFields(keyID), []*field{r.idPart, r.status.field})
 	for i, c := range r.attributes {
-		if !w.isDeclined(codecs.Attribute(i).String()) {
+		if !w.isDeclined(model.Attribute(i).String()) {
 			used = append(used, c.field)
 		}
 	}
@@ -134,7 +135,7 @@ func (p *Proposal) EnableAttributes() error {
 		return nil
 	}
 	entry := keyAttributes + ": {" + strings.Join(p.demoAttributes, ", ") + "}"
-	profile, err := codecs.ParseProfile([]byte(p.YAML + entry))
+	profile, err := input.ParseProfile([]byte(p.YAML + entry))
 	if err != nil {
 		return fmt.Errorf("adding attributes to the proposed profile: %w", err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // parcelsWith returns the events of 12 parcels with further members. See journeys for the placeholders.
@@ -54,7 +54,7 @@ func TestAttributesAreOfferedAsComments(t *testing.T) {
 	again := proposeAgain(t, file, before+want+"attribute_labels: {courier: {en: Rider}}\n")
 
 	require.Contains(t, again, "\n"+want+"attribute_labels:\n  courier: {en: Rider}\n")
-	_, err := codecs.ParseProfile([]byte(again))
+	_, err := input.ParseProfile([]byte(again))
 	require.NoError(t, err)
 }
 

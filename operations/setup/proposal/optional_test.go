@@ -8,19 +8,20 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
+	"deliverystat/model"
 )
 
 // proposedFor returns the proposal for native events with more members, its profile, and the first event that it reads.
-func proposedFor(t *testing.T, members string, ends ...string) (string, *codecs.Profile, codecs.Event) {
+func proposedFor(t *testing.T, members string, ends ...string) (string, *input.Profile, model.Event) {
 	t.Helper()
 	events := history(`{"delivery_id":"ID","status":"STATUS","occurred_at":"TIME",`+members+`}`, []string{"CREATED", "PICKED_UP"}, append(ends, "CANCELLED"))
 	text := propose(t, events)
 	p := requireReads(t, text, events)
-	d, err := p.NewDecoder(codecs.FormatAuto)
+	d, err := p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
-	var out codecs.Decoded
+	var out input.Decoded
 	d.ForSamples().Decode(new((&samples.Record{Value: []byte(events[0])}).AsWritten()), &out)
 	return text, p, out.Event
 }
@@ -49,7 +50,7 @@ func TestSchedulesAreProposed(t *testing.T) {
 func TestTheDimensionsOfParcelsAreMappedAndLabeled(t *testing.T) {
 	text, p, e := proposedFor(t, `"warehouse":"w-SHOP","country":"c-SHOP","courier":"k-SHOP","size":"s-SHOP"`, "DELIVERED")
 
-	require.Equal(t, [codecs.NumAttributes]string{codecs.StoreID: "w-0", codecs.Region: "c-0", codecs.Service: "k-0"}, e.Attributes, text)
+	require.Equal(t, [model.NumAttributes]string{model.StoreID: "w-0", model.Region: "c-0", model.Service: "k-0"}, e.Attributes, text)
 	require.Equal(t, map[string]map[string]string{
 		"store_id": {"en": "Warehouse", "ko": "창고"}, "region": {"en": "Country", "ko": "국가"}, "service": {"en": "Courier", "ko": "배송사"},
 	}, p.DimensionLabels())

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 const (
@@ -103,7 +103,7 @@ func (w *writer) measure(x *timeReading, value string) *promise {
 	}
 	var distances, durations []time.Duration
 	for d := range w.try("promised_by", value, x.format) {
-		first := slices.IndexFunc(d.Schedule, func(s codecs.Scheduled) bool { return s.PromisedBy != 0 })
+		first := slices.IndexFunc(d.Schedule, func(s model.Scheduled) bool { return s.PromisedBy != 0 })
 		if first < 0 {
 			continue
 		}
@@ -116,11 +116,11 @@ func (w *writer) measure(x *timeReading, value string) *promise {
 		if times.PromisedBy != times.FirstPromisedBy {
 			p.revised++
 		}
-		if d.Punctuality == codecs.NotJudged {
+		if d.Punctuality == model.NotJudged {
 			continue
 		}
 		p.judged++
-		if d.Punctuality == codecs.OnTime {
+		if d.Punctuality == model.OnTime {
 			p.met++
 		} else if d.LastStepAt <= times.FirstPromisedBy {
 			p.lateAfter[d.LastStep]++

@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
@@ -126,9 +126,9 @@ func randomFeed(r *rand.Rand, form promiseForm) (events []string, want string) {
 // countWith counts events with a profile.
 func countWith(t *testing.T, text string, events []string, change ...func(*counting.Settings)) string {
 	t.Helper()
-	p, err := codecs.ParseProfile([]byte(text))
+	p, err := input.ParseProfile([]byte(text))
 	require.NoError(t, err, text)
-	d, err := p.NewDecoder(codecs.FormatAuto)
+	d, err := p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	settings := counting.DefaultSettings()
 	settings.Lifecycle = p.Lifecycle()
@@ -137,8 +137,8 @@ func countWith(t *testing.T, text string, events []string, change ...func(*count
 	}
 	counted := trial.New(settings)
 	for _, event := range events {
-		var out codecs.Decoded
-		if d.AnyKey().Decode(new((&samples.Record{Value: []byte(event)}).AsWritten()), &out); out.Outcome == codecs.IsEvent {
+		var out input.Decoded
+		if d.AnyKey().Decode(new((&samples.Record{Value: []byte(event)}).AsWritten()), &out); out.Outcome == input.IsEvent {
 			counted.Add(&out.Event)
 		}
 	}
@@ -381,7 +381,7 @@ func TestAClosingTimeNeedsNoFinalStatus(t *testing.T) {
 	text := propose(t, reportedLate("", `,"delivered_at":"#C"`))
 	require.Contains(t, text, "closed_at: {DELIVERED: delivered_at}")
 	require.Contains(t, text, "live: none; closed: DELIVERED 4\n")
-	p, err := codecs.ParseProfile([]byte(text))
+	p, err := input.ParseProfile([]byte(text))
 	require.NoError(t, err)
 	delivered, _ := p.Lifecycle().Lookup("DELIVERED")
 	require.False(t, p.Lifecycle().Final(delivered))

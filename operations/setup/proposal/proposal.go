@@ -11,9 +11,10 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/operations/setup/trial"
 	"deliverystat/processors/topics"
 )
@@ -54,12 +55,12 @@ type Settings struct {
 type Proposal struct {
 	Settings
 
-	YAML      string          // with the evidence, the questions and the settings as comments
-	Profile   *codecs.Profile // nil if the YAML is invalid, which a question then explains
-	Native    bool            // the events need no profile
-	Assumed   []string        // the decisions, as short lines
-	Questions []string        // if InDoubt, only those about the ID and the status
-	InDoubt   bool            // the profile must not be used before the questions are answered
+	YAML      string         // with the evidence, the questions and the settings as comments
+	Profile   *input.Profile // nil if the YAML is invalid, which a question then explains
+	Native    bool           // the events need no profile
+	Assumed   []string       // the decisions, as short lines
+	Questions []string       // if InDoubt, only those about the ID and the status
+	InDoubt   bool           // the profile must not be used before the questions are answered
 
 	demoAttributes []string // see EnableAttributes
 
@@ -71,7 +72,7 @@ type Proposal struct {
 func Propose(source *Source, given *Given) (*Proposal, error) {
 	given = cmp.Or(given, &Given{})
 	var sampledBy *Proposal
-	first := newSampler(func(records []*entry) *codecs.Profile {
+	first := newSampler(func(records []*entry) *input.Profile {
 		sampledBy = preliminary(records, given)
 		return sampledBy.Profile
 	})
@@ -88,7 +89,7 @@ func Propose(source *Source, given *Given) (*Proposal, error) {
 	}
 	// The first records have suggested another ID, so the sample may have only parts of deliveries.
 	if source.Repeatable {
-		return newSampler(func([]*entry) *codecs.Profile { return p.Profile }).propose(source, given)
+		return newSampler(func([]*entry) *input.Profile { return p.Profile }).propose(source, given)
 	}
 	sample := first.sample(source, given)
 	sample.origin.byOtherID = true
@@ -96,8 +97,8 @@ func Propose(source *Source, given *Given) (*Proposal, error) {
 }
 
 // Measure reads a source with a profile, and returns the settings that suit a sample of whole deliveries.
-func Measure(source *Source, profile *codecs.Profile) (Settings, error) {
-	s := newSampler(func([]*entry) *codecs.Profile { return profile })
+func Measure(source *Source, profile *input.Profile) (Settings, error) {
+	s := newSampler(func([]*entry) *input.Profile { return profile })
 	if err := source.Read(s.add); err != nil {
 		return Settings{}, err
 	}
@@ -142,7 +143,7 @@ func (p *Proposal) summarize() {
 	if p.Profile == nil || yaml.Unmarshal([]byte(p.YAML), &written) != nil {
 		return
 	}
-	p.Native = written.Extends == codecs.BuiltinProfileName && len(written.Event)+len(written.Protect) == 0
+	p.Native = written.Extends == input.BuiltinProfileName && len(written.Event)+len(written.Protect) == 0
 	assume := func(what, value string) {
 		if value != "" {
 			p.Assumed = append(p.Assumed, oneLine(fmt.Sprintf("%s: %s", what, value)))
@@ -159,7 +160,7 @@ func (p *Proposal) summarize() {
 	}
 	var live, terminal []string
 	l := p.Profile.Lifecycle()
-	for status := codecs.Status(1); status < l.Abandoned(); status++ {
+	for status := model.Status(1); status < l.Abandoned(); status++ {
 		switch {
 		case l.Successful(status):
 			terminal = append(terminal, l.Name(status)+" (successful)")

@@ -11,10 +11,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/codecstest"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/operations/setup/proposal"
 )
 
@@ -51,17 +52,17 @@ func propose(t *testing.T, events []string) string {
 
 // requireReads fails unless the profile reads all events of the sample, and knows their
 // statuses.
-func requireReads(t *testing.T, text string, events []string) *codecs.Profile {
+func requireReads(t *testing.T, text string, events []string) *input.Profile {
 	t.Helper()
-	profile, err := codecs.ParseProfile([]byte(text))
+	profile, err := input.ParseProfile([]byte(text))
 	require.NoError(t, err, text)
-	decoder, err := profile.NewDecoder(codecs.FormatAuto)
+	decoder, err := profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	for _, event := range events {
-		var out codecs.Decoded
+		var out input.Decoded
 		decoder.ForSamples().Decode(new((&samples.Record{Value: []byte(event)}).AsWritten()), &out)
-		require.Equal(t, codecs.IsEvent, out.Outcome, "%s %s\n%s", out.Detail, event, text)
-		require.NotEqual(t, codecs.Unknown, out.Event.Status, "%s\n%s", event, text)
+		require.Equal(t, input.IsEvent, out.Outcome, "%s %s\n%s", out.Detail, event, text)
+		require.NotEqual(t, model.Unknown, out.Event.Status, "%s\n%s", event, text)
 	}
 	return profile
 }
@@ -177,7 +178,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			l := requireReads(t, text, events).Lifecycle()
 			var terminal []string
 			for i := range l.Len() {
-				if s := codecs.Status(i); l.Terminal(s) && s != l.Abandoned() {
+				if s := model.Status(i); l.Terminal(s) && s != l.Abandoned() {
 					terminal = append(terminal, l.Name(s))
 				}
 			}
@@ -285,7 +286,7 @@ func TestTimesOfSteps(t *testing.T) {
 	require.Contains(t, text, "? Does 상차 end a delivery?")
 	l := requireReads(t, text, events).Lifecycle()
 	for i := range l.Len() {
-		if s := codecs.Status(i); s != l.Abandoned() {
+		if s := model.Status(i); s != l.Abandoned() {
 			require.Equal(t, l.Name(s) == "DELIVERED", l.Terminal(s), text)
 		}
 	}
@@ -316,7 +317,7 @@ func FuzzProfile(f *testing.F) {
 		if err != nil {
 			return
 		}
-		_, err = codecs.ParseProfile([]byte(text))
+		_, err = input.ParseProfile([]byte(text))
 		require.NoError(t, err, text)
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/humanize"
 	"deliverystat/operations/setup/trial"
@@ -22,13 +22,13 @@ func (w *writer) protect() {
 	if isAnswered || s.mirrorsDatabase(w.roles) {
 		return
 	}
-	p, err := codecs.ParseProfile([]byte(w.profile("")))
+	p, err := input.ParseProfile([]byte(w.profile("")))
 	if err != nil { // writer.finish reports it
 		return
 	}
 	counted := trial.NewReview(trial.SettingsOf(p))
-	s.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
-		if out.Outcome == codecs.IsEvent {
+	s.decode(p, func(_ *samples.Record, out *input.Decoded) bool {
+		if out.Outcome == input.IsEvent {
 			counted.Add(&out.Event)
 		}
 		return true

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/operations/setup/proposal"
 )
@@ -79,7 +79,7 @@ func TestACorrectionInADatabaseIsNoStrayScan(t *testing.T) {
 		"change stream":   {template: `{"op":"u","source":{"ts_ms":UNIX},"after":` + payload + `}`},
 		"outbox row":      {template: `{"aggregateid":"ID","payload":` + payload + `}`},
 		"outbox topic":    {payload, samples.Record{Topic: "outbox.event.delivery"}},
-		"router's header": {payload, samples.Record{Headers: []codecs.Header{{Key: "id", Value: []byte("7")}}}},
+		"router's header": {payload, samples.Record{Headers: []input.Header{{Key: "id", Value: []byte("7")}}}},
 	} {
 		var sample recordList
 		for _, event := range strayScans(c.template, "CREATED", "DELIVERING", "DELIVERED") {

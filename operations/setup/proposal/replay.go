@@ -8,22 +8,23 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/operations/setup/trial"
 )
 
 // decode decodes the examined records with a profile, and calls each for every result. It stops after the record for
 // which each returns false. As with --sources, record keys are ignored unless the profile names them.
-func (s *Sample) decode(p *codecs.Profile, each func(*samples.Record, *codecs.Decoded) bool) {
-	d, err := p.NewDecoder(codecs.FormatAuto)
+func (s *Sample) decode(p *input.Profile, each func(*samples.Record, *input.Decoded) bool) {
+	d, err := p.NewDecoder(input.FormatAuto)
 	if err != nil {
 		return
 	}
 	d, began := d.AnyKey(), time.Now().UnixNano()
-	var out codecs.Decoded
+	var out input.Decoded
 	var trace changeevent.Trace // tells a lone tombstone from one that follows its delete
 	for i, more := 0, true; i < len(s.examined) && more; i++ {
 		record := s.examined[i].AsWritten()
@@ -32,7 +33,7 @@ func (s *Sample) decode(p *codecs.Profile, each func(*samples.Record, *codecs.De
 		if s.examined[i].Time == 0 {
 			record.Timestamp = began + int64(i) // in the order of the lines
 		}
-		d.DecodeAll(&record, &out, func(codecs.Element) { more = each(&s.examined[i], &out) })
+		d.DecodeAll(&record, &out, func(input.Element) { more = each(&s.examined[i], &out) })
 	}
 }
 
@@ -42,13 +43,13 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 	more := writer{sample: w.sample, roles: w.roles}
 	more.line("  %s: %s", key, value)
 	more.settings(w.format.with(t))
-	p, err := codecs.ParseProfile([]byte(w.profile(more.String())))
+	p, err := input.ParseProfile([]byte(w.profile(more.String())))
 	if err != nil {
 		return func(func(trial.Delivery) bool) {} // writer.finish reports the error
 	}
 	counted := trial.New(trial.SettingsOf(p))
-	w.sample.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
-		if out.Outcome == codecs.IsEvent {
+	w.sample.decode(p, func(_ *samples.Record, out *input.Decoded) bool {
+		if out.Outcome == input.IsEvent {
 			counted.Add(&out.Event)
 		}
 		return true
@@ -63,7 +64,7 @@ type replayed struct {
 }
 
 // replay counts the sample with a profile, and with the value of --abandon-after that it proposes.
-func (s *Sample) replay(p *codecs.Profile, ordered bool) replayed {
+func (s *Sample) replay(p *input.Profile, ordered bool) replayed {
 	settings := trial.SettingsOf(p)
 	result := s.replayWith(p, settings, ordered)
 	if result.settings.AbandonAfter > settings.AbandonAfter {
@@ -75,13 +76,13 @@ func (s *Sample) replay(p *codecs.Profile, ordered bool) replayed {
 
 // replayWith counts the sample. If ordered is true, each delivery is expected to end in the status of its
 // last record, and replayWith asks if more than a fifth of the deliveries do not.
-func (s *Sample) replayWith(p *codecs.Profile, settings *counting.Settings, ordered bool) replayed {
+func (s *Sample) replayWith(p *input.Profile, settings *counting.Settings, ordered bool) replayed {
 	closing := map[string]bool{} // see Settings
 	counted, events, ignored := trial.NewReview(settings), 0, 0
-	first, last := map[string]codecs.Status{}, map[string]codecs.Status{}
+	first, last := map[string]model.Status{}, map[string]model.Status{}
 	var summary samples.Summary
 	var previous *samples.Record
-	s.decode(p, func(one *samples.Record, out *codecs.Decoded) bool {
+	s.decode(p, func(one *samples.Record, out *input.Decoded) bool {
 		switch e, verdict := &out.Event, settings.ValidateEvent(out, one.AsWritten().Timestamp, false); {
 		case verdict.Reason != "":
 			verdict.Detail = cmp.Or(one.Fault, verdict.Detail)
@@ -89,7 +90,7 @@ func (s *Sample) replayWith(p *codecs.Profile, settings *counting.Settings, orde
 				verdict.Detail = "topic " + one.Topic + ": " + verdict.Detail
 			}
 			summary.Refuse(verdict.Reason, one.Place, verdict.Detail)
-		case out.Outcome == codecs.IsIgnored:
+		case out.Outcome == input.IsIgnored:
 			ignored++
 		default:
 			events++
@@ -184,9 +185,9 @@ func (s *Sample) whyUnread() error {
 	if 2*s.unread <= s.records-s.tombstones {
 		return nil
 	}
-	p, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName) // it is part of the program
-	d, _ := p.NewDecoder(codecs.FormatAuto)                  // the format is valid
-	var out codecs.Decoded
+	p, _ := input.BuiltinProfile(input.BuiltinProfileName) // it is part of the program
+	d, _ := p.NewDecoder(input.FormatAuto)                 // the format is valid
+	var out input.Decoded
 	d.AnyKey().Decode(new(s.firstUnread.AsWritten()), &out)
 	why := cmp.Or(s.firstUnread.Fault, out.Detail)
 	if why == "" {
@@ -203,19 +204,19 @@ func (s *Sample) whyUnread() error {
 // follows the vendor's documentation. Every profile gets that tolerance if no ID or no status could be inferred from
 // the sample.
 func (s *Sample) builtin(nothingInferred bool) (name string, vendor bool) {
-	names := codecs.BuiltinProfiles()
+	names := input.BuiltinProfiles()
 	for _, name := range names {
 		if slices.Contains(names, name+"-v2") {
 			continue
 		}
-		p, _ := codecs.BuiltinProfile(name) // it is one of them
+		p, _ := input.BuiltinProfile(name) // it is one of them
 		events, other := 0, 0
-		s.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
-			if out.Outcome == codecs.IsEvent && out.Event.Status != codecs.Unknown {
+		s.decode(p, func(_ *samples.Record, out *input.Decoded) bool {
+			if out.Outcome == input.IsEvent && out.Event.Status != model.Unknown {
 				if out.Event.Correction == nil || !p.Maps() { // a vendor's profile reads native corrections too
 					events++
 				}
-			} else if out.Outcome != codecs.IsIgnored && out.Reason != codecs.Unreadable { // no profile reads what is not JSON
+			} else if out.Outcome != input.IsIgnored && out.Reason != model.Unreadable { // no profile reads what is not JSON
 				other++
 			}
 			return other < 100+events // give up on a profile that does not fit

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/operations/setup/trial"
 )
@@ -34,12 +34,12 @@ type Sample struct {
 	kept        int // see maxKept
 	fields      []*field
 	byPath      map[string]*field
-	lists       map[string]*list           // by path
-	timeDecoder *codecs.Decoder            // reads the times in lists
-	decoders    map[string]*codecs.Decoder // the cache of probe, by time settings and form
-	nulls       []*field                   // fields such as deleted_at that were null in some record
-	seenNull    map[string]bool            // by path
-	widened     map[*field]*field          // the field into which widen has merged a field
+	lists       map[string]*list          // by path
+	timeDecoder *input.Decoder            // reads the times in lists
+	decoders    map[string]*input.Decoder // the cache of probe, by time settings and form
+	nulls       []*field                  // fields such as deleted_at that were null in some record
+	seenNull    map[string]bool           // by path
+	widened     map[*field]*field         // the field into which widen has merged a field
 	given       Given
 	origin      origin
 
@@ -96,7 +96,7 @@ func (s *Sample) Add(record *samples.Record) { s.add(record, false) }
 func (s *Sample) add(record *samples.Record, afterGap bool) {
 	s.records++
 	if s.byPath == nil {
-		s.byPath, s.lists, s.decoders = map[string]*field{}, map[string]*list{}, map[string]*codecs.Decoder{}
+		s.byPath, s.lists, s.decoders = map[string]*field{}, map[string]*list{}, map[string]*input.Decoder{}
 		s.seenNull, s.widened = map[string]bool{}, map[*field]*field{}
 		s.indexes = s.given.listIndexes()
 		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder("p") // a valid profile

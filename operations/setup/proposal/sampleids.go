@@ -7,22 +7,22 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // idReader assigns records to deliveries.
 type idReader struct {
-	decoder *codecs.Decoder
+	decoder *input.Decoder
 	keyed   bool // the key is the ID, so the value need not be decoded
 }
 
 // newIDReader returns a reader for a source that begins with the given records. It returns nil if profile is nil, or
 // if the records are batches of several deliveries, which cannot be kept or dropped one by one.
-func newIDReader(profile *codecs.Profile, first []*entry) *idReader {
+func newIDReader(profile *input.Profile, first []*entry) *idReader {
 	if profile == nil {
 		return nil
 	}
-	decoder, err := profile.NewDecoder(codecs.FormatAuto)
+	decoder, err := profile.NewDecoder(input.FormatAuto)
 	if err != nil {
 		return nil
 	}
@@ -49,11 +49,11 @@ func newIDReader(profile *codecs.Profile, first []*entry) *idReader {
 }
 
 // decode returns the ID of the first event of a record, and whether another event has another ID.
-func (r *idReader) decode(record *codecs.Record) (id string, several bool) {
-	var out codecs.Decoded
-	r.decoder.DecodeAll(record, &out, func(codecs.Element) {
+func (r *idReader) decode(record *input.Record) (id string, several bool) {
+	var out input.Decoded
+	r.decoder.DecodeAll(record, &out, func(input.Element) {
 		switch {
-		case out.Outcome != codecs.IsEvent:
+		case out.Outcome != input.IsEvent:
 		case id == "":
 			id = out.Event.DeliveryID
 		case id != out.Event.DeliveryID:

@@ -9,7 +9,7 @@ import (
 	"math"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 )
 
@@ -50,7 +50,7 @@ func inSourceOrder(a, b *entry) int {
 // source. Of a larger source, it keeps the deliveries whose IDs have the lowest hashes. A slice of time would instead
 // cut every delivery that lasts longer than the slice.
 type sampler struct {
-	choose func(first []*entry) *codecs.Profile // returns the profile that reads the IDs, or nil
+	choose func(first []*entry) *input.Profile // returns the profile that reads the IDs, or nil
 
 	read     int
 	current  entry
@@ -63,7 +63,7 @@ type sampler struct {
 	rare     rareValues
 }
 
-func newSampler(choose func([]*entry) *codecs.Profile) *sampler {
+func newSampler(choose func([]*entry) *input.Profile) *sampler {
 	return &sampler{choose: choose, limit: math.MaxUint64, lengths: map[uint64]int{}, rare: newRareValues()}
 }
 

@@ -13,10 +13,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // step is one event of a simulated delivery. Its status is an index: the live ones, then two ends.
@@ -158,14 +159,14 @@ func (s shape) record(delivery int, event object, table string) (record samples.
 	case "key field":
 		record.Key = text(object{"parcel_no": id})
 	case "header":
-		record.Headers = append(record.Headers, codecs.Header{Key: "x-delivery-id", Value: []byte(id)})
+		record.Headers = append(record.Headers, input.Header{Key: "x-delivery-id", Value: []byte(id)})
 	case "with carrier":
 		event["carrier"], event["tracking_number"] = []string{"east", "west"}[delivery%2], fmt.Sprint(700+delivery/2)
 		id = fmt.Sprint(event["carrier"], ":", event["tracking_number"])
 	}
 	kind := "shop.changed"
 	if status, ok := event["status"].(string); ok && s.Status == "header" {
-		record.Headers = append(record.Headers, codecs.Header{Key: "__TypeId__", Value: []byte(status)})
+		record.Headers = append(record.Headers, input.Header{Key: "__TypeId__", Value: []byte(status)})
 		delete(event, "status")
 	} else if s.Status == "cloudevent type" {
 		if kind = "courier.position"; ok {
@@ -190,20 +191,20 @@ func (s shape) record(delivery int, event object, table string) (record samples.
 // gets wrong. The reference model counts, and the counts that the profile prints must agree with it.
 func (s shape) mistakes(t *testing.T, profile string, steps []step, records []samples.Record, ids map[int]string) (questions []string) {
 	t.Helper()
-	p, err := codecs.ParseProfile([]byte(profile))
+	p, err := input.ParseProfile([]byte(profile))
 	require.NoError(t, err, profile)
-	d, err := p.NewSourceDecoder(codecs.FormatAuto, p.Lifecycle())
+	d, err := p.NewSourceDecoder(input.FormatAuto, p.Lifecycle())
 	require.NoError(t, err)
 	rules := referencemodel.DefaultRules()
 	rules.Lifecycle = p.Lifecycle()
-	model := referencemodel.New(rules)
+	reference := referencemodel.New(rules)
 	for i := range records {
-		var out codecs.Decoded
+		var out input.Decoded
 		record := records[i].AsWritten()
-		d.AnyKey().DecodeAll(&record, &out, func(codecs.Element) {
-			require.NotEqual(t, codecs.IsRefused, out.Outcome, "%s: %s\n%s", record.Value, out.Detail, profile)
-			if out.Outcome == codecs.IsEvent {
-				model.Apply(referencemodel.Entry{Timestamp: record.Timestamp, Event: new(out.Event)})
+		d.AnyKey().DecodeAll(&record, &out, func(input.Element) {
+			require.NotEqual(t, input.IsRefused, out.Outcome, "%s: %s\n%s", record.Value, out.Detail, profile)
+			if out.Outcome == input.IsEvent {
+				reference.Apply(referencemodel.Entry{Timestamp: record.Timestamp, Event: new(out.Event)})
 			}
 		})
 	}
@@ -211,9 +212,9 @@ func (s shape) mistakes(t *testing.T, profile string, steps []step, records []sa
 	for _, e := range steps {
 		last[e.delivery] = e
 	}
-	rows := model.Rows()
+	rows := reference.Rows()
 	require.Len(t, rows, len(last), profile)
-	counted, counts := map[codecs.Status]int{}, map[string]int{}
+	counted, counts := map[model.Status]int{}, map[string]int{}
 	for delivery := range len(last) {
 		want, got := last[delivery], rows[ids[delivery]]
 		require.NotEmpty(t, got.ID, "%s\n%s", ids[delivery], profile)

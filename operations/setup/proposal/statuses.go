@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // maxStatuses limits the statuses in a profile. A field with more values is not a status.
@@ -51,7 +51,7 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	bySent, bySpelling := map[string]*status{}, map[string]*status{}
 	short := shortener(r.status.order)
 	for _, sent := range sortedValues(r.sent)[:min(len(r.sent.values), maxStatuses)] {
-		if !codecs.ValidID(sent) { // no profile can name such a status; Sample.replay reports its records
+		if !model.ValidID(sent) { // no profile can name such a status; Sample.replay reports its records
 			continue
 		}
 		spelling := spellingOf(sent)
@@ -186,8 +186,8 @@ func stageOf(status string) stage {
 func isStage(status string) bool { return stageOf(status).known() }
 
 // resolve returns the status that a lifecycle gives a name, or "".
-func resolve(l *codecs.Lifecycle, sent string) string {
-	if status := l.Resolve(sent); status != codecs.Unknown {
+func resolve(l *model.Lifecycle, sent string) string {
+	if status := l.Resolve(sent); status != model.Unknown {
 		return l.Name(status)
 	}
 	return ""
@@ -333,7 +333,7 @@ func isASCII(text string) bool {
 // pickedUp, or LIVRE for livré. A value in another script gets the name of its built-in status or of its stage instead.
 // A name that is already in use gets a suffix such as _2.
 func name(all []*status) {
-	inUse := map[string]bool{codecs.UnknownName: true, codecs.AbandonedName: true, codecs.ReopenedName: true}
+	inUse := map[string]bool{model.UnknownName: true, model.AbandonedName: true, model.ReopenedName: true}
 	// A value in ASCII comes first, because it may equal its name, which then cannot be an alias of another status.
 	plain := slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return !isASCII(one.sent) })
 	others := slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return isASCII(one.sent) })
@@ -346,8 +346,8 @@ func name(all []*status) {
 		if own[0] >= '0' && own[0] <= '9' {
 			own = "STATUS_" + own
 		}
-		if strings.EqualFold(one.sent, codecs.UnknownName) {
-			one.name = codecs.UnknownName
+		if strings.EqualFold(one.sent, model.UnknownName) {
+			one.name = model.UnknownName
 			continue
 		}
 		one.name = own
@@ -366,6 +366,6 @@ func isWanted(one *status) bool {
 	} else if !isASCII(one.sent) {
 		return true // the words for a failure are English, and NO means "in the" in Portuguese
 	}
-	l, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: name, Terminal: true}})
+	l, err := model.NewLifecycle([]model.StatusInfo{{Name: name, Terminal: true}})
 	return err == nil && l.Successful(l.First())
 }

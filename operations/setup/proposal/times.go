@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 )
 
 // timeFormat holds the profile settings that are needed to parse the times of a field.
@@ -49,27 +49,27 @@ func (t timeFormat) with(other timeFormat) timeFormat {
 
 // decoder returns a decoder for testing how values parse with the settings t. The decoder reads the event time from the
 // field "t". promise is the value of promised_by in its profile, such as "p" or "{date: p}".
-func (t timeFormat) decoder(promise string) (*codecs.Decoder, error) {
-	p, err := codecs.ParseProfile([]byte("name: times\nevent:\n  delivery_id: i\n  status: s\n  occurred_at: t\n  promised_by: " + promise + "\n" + t.lines()))
+func (t timeFormat) decoder(promise string) (*input.Decoder, error) {
+	p, err := input.ParseProfile([]byte("name: times\nevent:\n  delivery_id: i\n  status: s\n  occurred_at: t\n  promised_by: " + promise + "\n" + t.lines()))
 	if err != nil {
 		return nil, err
 	}
-	return p.NewDecoder(codecs.FormatNative)
+	return p.NewDecoder(input.FormatNative)
 }
 
 // timeOf parses text as Unix nanoseconds. It returns false unless that is a plausible event time.
-func timeOf(d *codecs.Decoder, text string, isText bool) (int64, bool) {
+func timeOf(d *input.Decoder, text string, isText bool) (int64, bool) {
 	if isText {
 		text = string(quoted(text))
 	}
-	var out codecs.Decoded
-	d.Decode(&codecs.Record{Key: "i", Value: fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%s}`, text), Timestamp: time.Now().UnixNano()}, &out)
-	return out.Event.OccurredAt, out.Outcome == codecs.IsEvent && out.Event.OccurredAt < time.Now().AddDate(1, 0, 0).UnixNano()
+	var out input.Decoded
+	d.Decode(&input.Record{Key: "i", Value: fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%s}`, text), Timestamp: time.Now().UnixNano()}, &out)
+	return out.Event.OccurredAt, out.Outcome == input.IsEvent && out.Event.OccurredAt < time.Now().AddDate(1, 0, 0).UnixNano()
 }
 
 // promiseOf decodes an event with these JSON values as its time and as the fields "p" and "q".
-func promiseOf(d *codecs.Decoder, eventTime, p, q []byte) (out codecs.Decoded) {
-	d.Decode(&codecs.Record{Key: "i", Value: fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%s,"p":%s,"q":%s}`, eventTime, p, q)}, &out)
+func promiseOf(d *input.Decoder, eventTime, p, q []byte) (out input.Decoded) {
+	d.Decode(&input.Record{Key: "i", Value: fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%s,"p":%s,"q":%s}`, eventTime, p, q)}, &out)
 	return out
 }
 

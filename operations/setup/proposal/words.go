@@ -6,7 +6,8 @@ import (
 	"sync"
 	"unicode"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // words returns a name as its words in lower case with underscores between and around
@@ -68,7 +69,7 @@ type names struct {
 
 	thing, noise, update, failure, back, toSender, generic, clock, province, item *regexp.Regexp
 	operation, write, deletion, newRow, oldRow, unset, flag, dated                *regexp.Regexp
-	builtin                                                                       *codecs.Lifecycle // with the Korean names
+	builtin                                                                       *model.Lifecycle // with the Korean names
 	stages                                                                        []stageRule
 	attributes                                                                    []attributeRule
 }
@@ -84,7 +85,7 @@ func newNames() names {
 		`(_?(at|on|time|date|ts|timestamp|datetime|dt|utc|unix|ms|flag|flg|yn|ind|indicator|mark|status|state|여부|일시|일자))*_$`
 	const created = `_(created|creation|inserted|placed|ordered|purchased?|ctime)_|_(create|insert|add)_(time|date|at|ts)_|^_gmt_create_$|^_order_(date|day)_$|(생성|등록)_?(일시|시각|시간)`
 	const identifier = `(_(id|no|number|code|name))?_$`
-	korean, _ := codecs.BuiltinProfile("korean") // it is part of the program
+	korean, _ := input.BuiltinProfile("korean") // it is part of the program
 	return names{
 		builtin:  korean.Lifecycle(),
 		generic:  regexp.MustCompile(`^_(id|uuid|no|number|code|name)_$`),

@@ -8,8 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
+	"deliverystat/model"
 )
 
 // ErrNoEvents is returned if nothing in the sample looks like an event of a delivery.
@@ -39,7 +40,7 @@ func (s *Sample) write() (*writer, error) {
 	r, filters := s.narrow()
 	w := &writer{sample: s, roles: r, filters: filters}
 	if r.found() {
-		w.all = slices.DeleteFunc(s.statusesOf(r), func(one *status) bool { return one.name == codecs.UnknownName })
+		w.all = slices.DeleteFunc(s.statusesOf(r), func(one *status) bool { return one.name == model.UnknownName })
 	}
 	joinsFields := r.idPart != nil || r.statusPart != nil
 	hasOnlyStillTime := r.still != nil && r.time.field == nil && r.kind != deliveryTable
@@ -51,7 +52,7 @@ func (s *Sample) write() (*writer, error) {
 	if !s.given.has(keyID) && !s.given.has(keyStatus) && !s.given.has(keyTime) {
 		name, vendor = s.builtin(!r.found())
 		// The given base stays, even if it lacks some statuses of the sample.
-		if base, ok := codecs.BuiltinProfile(s.given.top.value("extends")); ok && (base.Maps() || w.needsNoMapping()) {
+		if base, ok := input.BuiltinProfile(s.given.top.value("extends")); ok && (base.Maps() || w.needsNoMapping()) {
 			name, vendor, plain = s.given.top.value("extends"), base.Maps(), !needsSettings
 		}
 	}
@@ -100,7 +101,7 @@ func (w *writer) needsNoMapping() bool {
 func (w *writer) finish() *Proposal {
 	s, r := w.sample, w.roles
 	text := w.profile("")
-	profile, err := codecs.ParseProfile([]byte(text))
+	profile, err := input.ParseProfile([]byte(text))
 	p := &Proposal{Profile: profile, InDoubt: err != nil || w.inDoubt, idPaths: w.base, demoAttributes: w.demoAttributes}
 	if r.found() {
 		p.idPaths = w.idPaths(r.delivery.field)
@@ -246,7 +247,7 @@ func (w *writer) profile(more string) string {
 		head = fmt.Sprintf(inherits, w.base, head) + "event:\n"
 	case topLevelKey.MatchString(w.rest):
 		head = fmt.Sprintf(inherits, w.base, head)
-	case w.base == codecs.BuiltinProfileName:
+	case w.base == input.BuiltinProfileName:
 		head = "# The events use the native format and the built-in statuses: no profile is needed.\n" + head
 	default:
 		head = fmt.Sprintf("# The events match the built-in profile %s: use --profile=%[1]s instead of this file.\n", w.base) + head

@@ -6,13 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 const (
 	builtinHeading   = "# All statuses are built in. Their deliveries:"
 	lifecycleHeading = "# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as " +
-		codecs.UnknownName + ".\nlifecycle:"
+		model.UnknownName + ".\nlifecycle:"
 
 	noEndQuestion = "No status of the profile ends a delivery. Which ones do? Add them to lifecycle with terminal: true."
 )
@@ -61,8 +62,8 @@ func (w *writer) statuses() {
 
 // writtenLifecycle returns the statuses that w has just written. After an error, which writer.finish reports, it
 // returns nil.
-func (w *writer) writtenLifecycle() *codecs.Lifecycle {
-	p, err := codecs.ParseProfile([]byte(w.identity() + "event: {zone: Z}\n" + w.String()))
+func (w *writer) writtenLifecycle() *model.Lifecycle {
+	p, err := input.ParseProfile([]byte(w.identity() + "event: {zone: Z}\n" + w.String()))
 	if err != nil {
 		return nil
 	}
@@ -91,7 +92,7 @@ func (w *writer) deriveStatuses() map[string]string {
 				aliases[one.sent] = name
 			}
 		}
-		for l, status := codecs.BuiltinLifecycle(), codecs.Status(1); w.mayEndEarly() && status < l.Abandoned(); status++ {
+		for l, status := model.BuiltinLifecycle(), model.Status(1); w.mayEndEarly() && status < l.Abandoned(); status++ {
 			for _, alias := range l.Info(status).Aliases {
 				if resolve(written, alias) == "" && resolve(written, l.Name(status)) != "" {
 					aliases[alias] = l.Name(status)
@@ -117,7 +118,7 @@ func (w *writer) lifecycle() {
 	all := w.all
 	unseen := slices.Sorted(maps.Values(w.roles.joined)) // the sample may lack the meaning of an alias
 	if w.mayEndEarly() {
-		for l, status := codecs.BuiltinLifecycle(), codecs.Status(1); status < l.Abandoned(); status++ {
+		for l, status := model.BuiltinLifecycle(), model.Status(1); status < l.Abandoned(); status++ {
 			unseen = append(unseen, l.Name(status))
 		}
 	}
@@ -141,8 +142,8 @@ func (w *writer) lifecycle() {
 }
 
 // info returns the proposed entry of lifecycle.
-func (one *status) info() codecs.StatusInfo {
-	info := codecs.StatusInfo{Name: one.name, Terminal: one.terminal, Successful: one.terminal && isWanted(one)}
+func (one *status) info() model.StatusInfo {
+	info := model.StatusInfo{Name: one.name, Terminal: one.terminal, Successful: one.terminal && isWanted(one)}
 	if !isASCII(one.sent) { // Grafana shows the English label, and the board falls back to it
 		info.Labels = map[string]string{"en": one.sent}
 	}
@@ -153,7 +154,7 @@ func (one *status) info() codecs.StatusInfo {
 }
 
 // describeStatus returns an entry of lifecycle as YAML. denied adds successful: false.
-func describeStatus(info *codecs.StatusInfo, denied bool) string {
+func describeStatus(info *model.StatusInfo, denied bool) string {
 	parts := []string{"name: " + scalar(info.Name)}
 	if info.Terminal {
 		parts = append(parts, "terminal: true")

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // Account has each delivery in one of three groups, by the name of its status.
@@ -39,7 +39,7 @@ func (a *Account) String() string {
 func (a *Account) list(counts map[string]int64) string {
 	var items []string
 	l := a.settings.Lifecycle
-	for status := range codecs.Status(l.Len()) {
+	for status := range model.Status(l.Len()) {
 		if n := counts[l.Name(status)]; n != 0 {
 			items = append(items, fmt.Sprintf("%s %d", l.Name(status), n))
 		}

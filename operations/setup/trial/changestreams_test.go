@@ -11,9 +11,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/operations/setup/trial"
 )
 
@@ -168,20 +169,20 @@ func history(random *rand.Rand, untidy bool) (log []change, statuses map[string]
 }
 
 // republished decodes records as those of a source, and returns the events as the input has them.
-func republished(t *testing.T, profile string, records []codecs.Record) (events []codecs.Event) {
+func republished(t *testing.T, profile string, records []input.Record) (events []model.Event) {
 	t.Helper()
-	p, err := codecs.ParseProfile([]byte("name: p\nextends: built-in\n" + profile))
+	p, err := input.ParseProfile([]byte("name: p\nextends: built-in\n" + profile))
 	require.NoError(t, err)
-	source, err := p.NewDecoder(codecs.FormatAuto)
+	source, err := p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
-	input, err := codecs.NewDecoder(codecs.FormatNative, p.Lifecycle())
+	decoder, err := input.NewDecoder(input.FormatNative, p.Lifecycle())
 	require.NoError(t, err)
 	for _, r := range records {
-		var out, again codecs.Decoded
-		source.AnyKey().DecodeAll(&r, &out, func(codecs.Element) {
-			require.NotEqual(t, codecs.IsRefused, out.Outcome, "%s: %s", r.Value, out.Detail)
-			if out.Outcome == codecs.IsEvent {
-				input.Decode(&codecs.Record{Key: out.Event.DeliveryID, Value: codecs.EncodeNative(&out.Event, p.Lifecycle())}, &again)
+		var out, again input.Decoded
+		source.AnyKey().DecodeAll(&r, &out, func(input.Element) {
+			require.NotEqual(t, input.IsRefused, out.Outcome, "%s: %s", r.Value, out.Detail)
+			if out.Outcome == input.IsEvent {
+				decoder.Decode(&input.Record{Key: out.Event.DeliveryID, Value: input.EncodeNative(&out.Event, p.Lifecycle())}, &again)
 				require.Equal(t, out, again)
 				events = append(events, again.Event)
 			}
@@ -190,9 +191,9 @@ func republished(t *testing.T, profile string, records []codecs.Record) (events 
 	return events
 }
 
-func countsOf(events []codecs.Event) string { return trialOf(events).Counts() }
+func countsOf(events []model.Event) string { return trialOf(events).Counts() }
 
-func trialOf(events []codecs.Event) *trial.Review {
+func trialOf(events []model.Event) *trial.Review {
 	counted := trial.NewReview(counting.DefaultSettings())
 	for i := range events {
 		counted.Add(&events[i])
@@ -205,12 +206,12 @@ func TestAChangeStreamCountsLikeItsTableInAnyOrder(t *testing.T) {
 		for seed := range testtier.Seeds(t, 24) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			log, statuses := history(random, tool.commits)
-			var records []codecs.Record
+			var records []input.Record
 			for _, c := range log {
 				for _, e := range tool.write(c) {
 					value, err := json.Marshal(e)
 					require.NoError(t, err)
-					records = append(records, codecs.Record{Value: value, Timestamp: c.at.UnixNano()})
+					records = append(records, input.Record{Value: value, Timestamp: c.at.UnixNano()})
 				}
 			}
 			row, deleted, outcome := "", "remove", ""
@@ -220,13 +221,13 @@ func TestAChangeStreamCountsLikeItsTableInAnyOrder(t *testing.T) {
 			if seed%4 > 1 && name != "Flink" { // its changed ID is an ordinary delete
 				deleted, outcome = "CANCELLED", "CANCELLED"
 			}
-			var table []codecs.Event
+			var table []model.Event
 			for id, status := range statuses {
 				if status == "" {
 					status = outcome
 				}
-				if s, ok := codecs.BuiltinLifecycle().Parse(status); ok {
-					table = append(table, codecs.Event{DeliveryID: id, Status: s})
+				if s, ok := model.BuiltinLifecycle().Parse(status); ok {
+					table = append(table, model.Event{DeliveryID: id, Status: s})
 				}
 			}
 			profile := fmt.Sprintf("event: {delivery_id: %[1]sid, status: %[1]sstate, occurred_at: %[1]schanged, zone: UTC, deleted: %s}", row, deleted)
@@ -246,11 +247,11 @@ func TestOverlappingTransactionsNeedNoProfile(t *testing.T) {
 	picked := object{"delivery_id": "P1", "status": "PICKED_UP", "updated_at": start}
 	all := tools()
 	for _, name := range []string{"Debezium", "Maxwell", "Canal", "AWS DMS", "MongoDB"} {
-		var records []codecs.Record
+		var records []input.Record
 		for _, c := range []change{{nil, assigned, start.Add(4 * time.Second), 1}, {assigned, picked, start.Add(5 * time.Second), 2}} {
 			value, err := json.Marshal(all[name].write(c)[0])
 			require.NoError(t, err)
-			records = append(records, codecs.Record{Value: value})
+			records = append(records, input.Record{Value: value})
 		}
 		require.Equal(t, "live: PICKED_UP 1; closed: none", countsOf(republished(t, "", records)), name)
 	}
@@ -262,7 +263,7 @@ func TestAChangedIDRemovesTheFormerIDOfAMovedRow(t *testing.T) {
 	row := func(id string, minute int) object {
 		return object{"id": id, "state": "ASSIGNED", "changed": at(minute)}
 	}
-	var records []codecs.Record
+	var records []input.Record
 	for _, c := range []change{
 		{nil, row("P1", 10), at(10), 1},
 		{row("P1", 10), nil, at(20), 2},
@@ -271,7 +272,7 @@ func TestAChangedIDRemovesTheFormerIDOfAMovedRow(t *testing.T) {
 	} {
 		value, err := json.Marshal(tools()["AWS DMS with its defaults"].write(c)[0])
 		require.NoError(t, err)
-		records = append(records, codecs.Record{Value: value, Timestamp: c.at.UnixNano()})
+		records = append(records, input.Record{Value: value, Timestamp: c.at.UnixNano()})
 	}
 	events := republished(t, "event: {delivery_id: id, status: state, occurred_at: changed, zone: UTC, deleted: remove}", records)
 	random := rand.New(rand.NewPCG(1, 0))
@@ -284,7 +285,7 @@ func TestAChangedIDRemovesTheFormerIDOfAMovedRow(t *testing.T) {
 // Without the previous row, a delete has only the key, and the insert may be as old as it likes.
 func TestAMovedRowIsNotCancelled(t *testing.T) {
 	const source = `"source":{"ts_ms":1777881600000,"lsn":`
-	records := []codecs.Record{
+	records := []input.Record{
 		{Value: []byte(`{"op":"d","before":{"delivery_id":"P1","status":""},` + source + `10}}`)},
 		{Value: []byte(`{"op":"c","after":{"delivery_id":"P1","status":"ASSIGNED","updated_at":"2026-04-01T00:00:00Z"},` + source + `11}}`)},
 		{Value: []byte(`{"op":"c","after":{"delivery_id":"P2","status":"CREATED"},` + source + `9}}`)},

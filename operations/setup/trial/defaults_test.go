@@ -10,11 +10,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 )
 
 // defaultRecord writes a change as Debezium does for PostgreSQL's default replica identity. Without withOp, it is flattened and has no __op.
-func defaultRecord(t *testing.T, c change, withOp bool) codecs.Record {
+func defaultRecord(t *testing.T, c change, withOp bool) input.Record {
 	t.Helper()
 	row := c.after
 	if row == nil {
@@ -27,7 +28,7 @@ func defaultRecord(t *testing.T, c change, withOp bool) codecs.Record {
 	}
 	value, err := json.Marshal(e)
 	require.NoError(t, err)
-	return codecs.Record{Key: row["id"].(string), Value: value, Timestamp: c.at.UnixNano()}
+	return input.Record{Key: row["id"].(string), Value: value, Timestamp: c.at.UnixNano()}
 }
 
 func TestDefaultDeletesAndLateClosingsCountLikeTheTable(t *testing.T) {
@@ -56,21 +57,21 @@ func TestDefaultDeletesAndLateClosingsCountLikeTheTable(t *testing.T) {
 		},
 	} {
 		profile := "event: {delivery_id: id, status: state, occurred_at: [$commit, changed], only: {kind: [parcel]}, deleted: " + c.deleted + "}"
-		p, err := codecs.ParseProfile([]byte("name: p\nextends: built-in\n" + profile))
+		p, err := input.ParseProfile([]byte("name: p\nextends: built-in\n" + profile))
 		require.NoError(t, err)
-		input, err := p.NewDecoder(codecs.FormatAuto)
+		decoder, err := p.NewDecoder(input.FormatAuto)
 		require.NoError(t, err)
 		for _, withOp := range []bool{true, false} {
-			var records []codecs.Record
-			var direct []codecs.Event
+			var records []input.Record
+			var direct []model.Event
 			for i, one := range c.log {
-				var out codecs.Decoded
+				var out input.Decoded
 				records = append(records, defaultRecord(t, one, withOp))
-				if input.Decode(&records[i], &out); out.Outcome == codecs.IsEvent {
+				if decoder.Decode(&records[i], &out); out.Outcome == input.IsEvent {
 					direct = append(direct, out.Event)
 				}
 			}
-			for topic, events := range map[string][]codecs.Event{"source": republished(t, profile, records), "input": direct} {
+			for topic, events := range map[string][]model.Event{"source": republished(t, profile, records), "input": direct} {
 				for seed := range uint64(12) {
 					require.Equal(t, c.want, countsOf(events), "%s as the %s, with op %t, seed %d", name, topic, withOp, seed)
 					rand.New(rand.NewPCG(seed, 0)).Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })

@@ -7,8 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 // maxIgnoredListed bounds the findings, because a filter with only can ignore any number of statuses.
@@ -17,8 +18,8 @@ const maxIgnoredListed = 20
 // IgnoredStatuses finds the deliveries whose latest record a profile ignores because of its status. Such a delivery
 // counts in an earlier status, or not at all.
 type IgnoredStatuses struct {
-	decoder    *codecs.Decoder
-	unfiltered *codecs.Decoder // nil if the profile ignores no status
+	decoder    *input.Decoder
+	unfiltered *input.Decoder // nil if the profile ignores no status
 	filters    string
 
 	latest  map[string]latestEvent // by delivery ID
@@ -31,32 +32,32 @@ type latestEvent struct {
 }
 
 // NewIgnoredStatuses returns a check of the records that decoder reads.
-func NewIgnoredStatuses(decoder *codecs.Decoder) *IgnoredStatuses {
+func NewIgnoredStatuses(decoder *input.Decoder) *IgnoredStatuses {
 	s := &IgnoredStatuses{decoder: decoder, latest: map[string]latestEvent{}}
 	s.unfiltered, s.filters = decoder.WithoutStatusFilters()
 	return s
 }
 
 // Add notes the events of a record.
-func (s *IgnoredStatuses) Add(r *codecs.Record) {
+func (s *IgnoredStatuses) Add(r *input.Record) {
 	if s.unfiltered == nil {
 		return
 	}
-	var out codecs.Decoded
+	var out input.Decoded
 	counted := map[uint64]bool{}
-	s.decoder.DecodeAll(r, &out, func(codecs.Element) {
-		if out.Outcome == codecs.IsEvent {
+	s.decoder.DecodeAll(r, &out, func(input.Element) {
+		if out.Outcome == input.IsEvent {
 			counted[out.Event.Hash] = true
 		}
 	})
-	s.unfiltered.DecodeAll(r, &out, func(codecs.Element) {
-		if out.Outcome == codecs.IsEvent {
+	s.unfiltered.DecodeAll(r, &out, func(input.Element) {
+		if out.Outcome == input.IsEvent {
 			s.note(&out.Event, counted[out.Event.Hash])
 		}
 	})
 }
 
-func (s *IgnoredStatuses) note(e *codecs.Event, counted bool) {
+func (s *IgnoredStatuses) note(e *model.Event, counted bool) {
 	former, known := s.latest[e.DeliveryID]
 	if !known && len(s.latest) == maxCompared {
 		s.partial = true

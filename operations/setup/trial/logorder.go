@@ -6,8 +6,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 )
 
@@ -17,17 +17,17 @@ const maxCompared = 100_000
 // LogOrder counts a change stream both in the order of a profile and in commit order.
 type LogOrder struct {
 	byProfile, byLog *Trial
-	decoders         [2]*codecs.Decoder
+	decoders         [2]*input.Decoder
 	updates          bool
 }
 
 // NewLogOrder returns a comparison for the records that decoder reads.
-func NewLogOrder(settings *counting.Settings, decoder *codecs.Decoder) *LogOrder {
-	return &LogOrder{byProfile: New(settings), byLog: New(settings), decoders: [2]*codecs.Decoder{decoder, decoder.InCommitOrder()}}
+func NewLogOrder(settings *counting.Settings, decoder *input.Decoder) *LogOrder {
+	return &LogOrder{byProfile: New(settings), byLog: New(settings), decoders: [2]*input.Decoder{decoder, decoder.InCommitOrder()}}
 }
 
 // Add counts the events of a record, if it is a change event.
-func (o *LogOrder) Add(r *codecs.Record) {
+func (o *LogOrder) Add(r *input.Record) {
 	value := gjson.ParseBytes(r.Value)
 	change, ok := changeevent.Of(value)
 	for _, envelope := range []string{"payload", "data", "data.payload"} { // of Kafka Connect and CloudEvents
@@ -40,9 +40,9 @@ func (o *LogOrder) Add(r *codecs.Record) {
 	}
 	o.updates = o.updates || change.Op == changeevent.Update
 	for i, counted := range []*Trial{o.byProfile, o.byLog} {
-		var out codecs.Decoded
-		o.decoders[i].DecodeAll(r, &out, func(codecs.Element) {
-			if out.Outcome == codecs.IsEvent && (len(counted.rows) < maxCompared || counted.rows[out.Event.DeliveryID] != nil) {
+		var out input.Decoded
+		o.decoders[i].DecodeAll(r, &out, func(input.Element) {
+			if out.Outcome == input.IsEvent && (len(counted.rows) < maxCompared || counted.rows[out.Event.DeliveryID] != nil) {
 				counted.Add(&out.Event)
 			}
 		})

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // Soft-delete libraries for MongoDB restore a document with $unset.
@@ -22,14 +22,14 @@ func TestAnUnsetFieldRestoresADocument(t *testing.T) {
 				1777881600+second, document, description)
 		},
 	} {
-		var records []codecs.Record
+		var records []input.Record
 		for second, update := range []struct{ document, description, counts string }{
 			{`{"_id":"P1","state":"ASSIGNED"}`, `{"updatedFields":{"state":"ASSIGNED"}}`, "live: ASSIGNED 1; closed: none"},
 			{`{"_id":"P1","state":"ASSIGNED","deleted_at":7}`, `{"updatedFields":{"deleted_at":7}}`, "live: none; closed: none"},
 			{`{"_id":"P1","state":"ASSIGNED"}`, `{"updatedFields":{},"removedFields":["deleted_at"]}`, "live: ASSIGNED 1; closed: none"},
 			{`{"_id":"P1","state":"DELIVERED"}`, `{"updatedFields":{"state":"DELIVERED"}}`, "live: none; closed: DELIVERED 1"},
 		} {
-			records = append(records, codecs.Record{Value: []byte(form(second, update.document, update.description))})
+			records = append(records, input.Record{Value: []byte(form(second, update.document, update.description))})
 
 			require.Equal(t, update.counts, countsOf(republished(t, profile, records)), "%s, update %d", name, second)
 		}

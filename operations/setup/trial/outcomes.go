@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 // This file has the findings about events that contradict an outcome.
@@ -31,13 +31,13 @@ func ProtectSetting(statuses []string) string {
 // contradictions are the deliveries in which one kind of event has followed another.
 type contradictions struct {
 	ids      map[string]bool
-	statuses map[codecs.Status]bool // of the earlier events
+	statuses map[model.Status]bool // of the earlier events
 	example  string
 }
 
-func (c *contradictions) add(l *codecs.Lifecycle, id string, earlier, later codecs.Status) {
+func (c *contradictions) add(l *model.Lifecycle, id string, earlier, later model.Status) {
 	if c.ids == nil {
-		c.ids, c.statuses = map[string]bool{}, map[codecs.Status]bool{}
+		c.ids, c.statuses = map[string]bool{}, map[model.Status]bool{}
 	}
 	c.ids[id], c.statuses[earlier] = true, true
 	one := fmt.Sprintf("%q went from %s to %s", id, l.Name(earlier), l.Name(later))
@@ -45,7 +45,7 @@ func (c *contradictions) add(l *codecs.Lifecycle, id string, earlier, later code
 }
 
 // names returns the names of those earlier statuses for which selects returns true.
-func (c *contradictions) names(l *codecs.Lifecycle, selects func(codecs.Status) bool) (names []string) {
+func (c *contradictions) names(l *model.Lifecycle, selects func(model.Status) bool) (names []string) {
 	for _, status := range slices.Sorted(maps.Keys(c.statuses)) {
 		if selects(status) {
 			names = append(names, l.Name(status))
@@ -92,7 +92,7 @@ func (t *Review) StrayScans() (outcomes []string, deliveries int) {
 	return early.names(t.settings.Lifecycle, t.mayProtect), len(early.ids)
 }
 
-func (t *Review) mayProtect(status codecs.Status) bool {
+func (t *Review) mayProtect(status model.Status) bool {
 	l := t.settings.Lifecycle
 	return l.Successful(status) && l.Protection(status) == 0
 }
@@ -100,8 +100,8 @@ func (t *Review) mayProtect(status codecs.Status) bool {
 // undoneOutcomes says in how many deliveries a live event has undone an outcome, and what to set.
 func (t *Review) undoneOutcomes() (findings []string) {
 	l := t.settings.Lifecycle
-	isProtected := func(status codecs.Status) bool { return l.Protection(status) > 0 }
-	unsuccessful := func(status codecs.Status) bool { return !l.Successful(status) && !isProtected(status) }
+	isProtected := func(status model.Status) bool { return l.Protection(status) > 0 }
+	unsuccessful := func(status model.Status) bool { return !l.Successful(status) && !isProtected(status) }
 	describe := func(c *contradictions, when, ifScans, ifUnsuccessful string) {
 		if len(c.ids) == 0 {
 			return
@@ -152,5 +152,5 @@ func (t *Review) successesAfterReturns() string {
 	return fmt.Sprintf("In %s, a success followed a return (%s). Did the parcel arrive at its sender? "+
 		"If so, give %s terminal: true and final: true in the profile's lifecycle, so that it stays the outcome",
 		humanize.Count(len(found.ids), "delivery"), found.example,
-		strings.Join(found.names(l, func(codecs.Status) bool { return true }), ", "))
+		strings.Join(found.names(l, func(model.Status) bool { return true }), ", "))
 }

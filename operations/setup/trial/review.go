@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 const day = 24 * time.Hour
@@ -24,7 +24,7 @@ type Review struct {
 // moment is what a review keeps of each event. Rows keep only the first and the last time of a status.
 type moment struct {
 	at     int64
-	status codecs.Status
+	status model.Status
 
 	reportedAt int64 // as at, unless a closing was reported after its time
 	corrects   bool  // the event is a correction, or the delete of a row
@@ -38,7 +38,7 @@ func NewReview(settings *counting.Settings) *Review {
 }
 
 // Add applies e, in any order.
-func (t *Review) Add(e *codecs.Event) {
+func (t *Review) Add(e *model.Event) {
 	t.Trial.Add(e)
 	t.moments[e.DeliveryID] = append(t.moments[e.DeliveryID], moment{
 		at: e.OccurredAt, status: e.Status, reportedAt: max(e.OccurredAt, e.ReportedAt), corrects: e.Correction != nil,
@@ -52,13 +52,13 @@ func (t *Review) Findings() []string {
 }
 
 // silences returns, for each live status, the longest time without an event of each delivery that continued, sorted.
-func (t *Review) silences() map[codecs.Status][]time.Duration {
+func (t *Review) silences() map[model.Status][]time.Duration {
 	l := t.settings.Lifecycle
-	silences := map[codecs.Status][]time.Duration{}
+	silences := map[model.Status][]time.Duration{}
 	for id, row := range t.counted {
 		events, start := t.moments[id], row.Schedule.Times().StartsAt
 		slices.SortFunc(events, byTime)
-		longest := map[codecs.Status]time.Duration{}
+		longest := map[model.Status]time.Duration{}
 		for i, next := range events[1:] {
 			if e := events[i]; !l.Terminal(e.status) {
 				longest[e.status] = max(longest[e.status], time.Duration(next.at-max(e.at, start)))
@@ -105,7 +105,7 @@ func (t *Review) longSteps() string {
 		return ""
 	}
 	return fmt.Sprintf("Deliveries continued after they had counted as %s: %s. To keep them live, set --abandon-after=%dh",
-		codecs.AbandonedName, strings.Join(steps, "; "), 24*days(withMargin(longest)))
+		model.AbandonedName, strings.Join(steps, "; "), 24*days(withMargin(longest)))
 }
 
 // QuestionAboutAbandoned asks whether the deliveries that are abandoned at the end of the sample are still waiting, and
@@ -113,7 +113,7 @@ func (t *Review) longSteps() string {
 func (t *Review) QuestionAboutAbandoned() string {
 	l, end := t.settings.Lifecycle, counting.NewStreamTime()
 	end.Clock = slices.Max(t.clocks[:]) // a deployment has other partitions, any of which may get that far
-	silences := map[codecs.Status][]time.Duration{}
+	silences := map[model.Status][]time.Duration{}
 	for _, row := range t.counted {
 		if t.settings.RowState(row, end).Status == l.Abandoned() && !l.Terminal(row.Winner.Status) {
 			silences[row.Winner.Status] = append(silences[row.Winner.Status], time.Duration(end.Clock-counting.ActiveAt(row)))
@@ -131,7 +131,7 @@ func (t *Review) QuestionAboutAbandoned() string {
 	}
 	return fmt.Sprintf("Are these deliveries still waiting? They will count as %s, because they have had no event for %s: %s. "+
 		"If so, set abandon-after: %s.",
-		codecs.AbandonedName, humanize.Count(days(t.settings.AbandonAfter), "day"), strings.Join(steps, "; "), InDays(withMargin(longest)))
+		model.AbandonedName, humanize.Count(days(t.settings.AbandonAfter), "day"), strings.Join(steps, "; "), InDays(withMargin(longest)))
 }
 
 // withMargin returns the value of --abandon-after for a silence. A sample lacks the longest silences, which have not ended yet.

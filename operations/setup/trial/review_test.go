@@ -7,8 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/operations/setup/trial"
 )
 
@@ -17,27 +18,27 @@ const day = 24 * time.Hour
 // shop is a review in which no setting has its default.
 type shop struct {
 	*trial.Review
-	lifecycle *codecs.Lifecycle
+	lifecycle *model.Lifecycle
 	sequence  int64
 }
 
 func newShop(t *testing.T, order counting.Order) *shop {
-	p, err := codecs.ParseProfile([]byte("name: p\nlifecycle: [{name: PACKED}, {name: SENT}, {name: SIGNED, terminal: true}]"))
+	p, err := input.ParseProfile([]byte("name: p\nlifecycle: [{name: PACKED}, {name: SENT}, {name: SIGNED, terminal: true}]"))
 	require.NoError(t, err)
 	return &shop{lifecycle: p.Lifecycle(), Review: trial.NewReview(&counting.Settings{
 		Lifecycle: p.Lifecycle(), OrderBy: order, Lateness: 2 * time.Hour, AbandonAfter: 3 * day, MaxFuture: time.Minute,
-		TerminalSkew: 5 * time.Minute, RememberEndings: 9 * day, Dimensions: []codecs.Attribute{codecs.StoreID},
+		TerminalSkew: 5 * time.Minute, RememberEndings: 9 * day, Dimensions: []model.Attribute{model.StoreID},
 	})}
 }
 
 func (s *shop) add(id any, name string, after time.Duration) {
 	status, _ := s.lifecycle.Parse(name)
 	s.sequence++
-	e := &codecs.Event{
+	e := &model.Event{
 		DeliveryID: fmt.Sprint(id), Status: status, Sequence: s.sequence, Sequenced: true,
 		OccurredAt: time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC).Add(after).UnixNano(),
 	}
-	e.Attributes[codecs.Region], e.Attributes[codecs.StoreID] = "north", e.DeliveryID
+	e.Attributes[model.Region], e.Attributes[model.StoreID] = "north", e.DeliveryID
 	s.Add(e)
 }
 

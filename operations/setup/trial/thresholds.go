@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 const (
@@ -68,7 +68,7 @@ func (t *Review) Thresholds(now time.Time) Thresholds {
 	l := t.settings.Lifecycle
 	var pairs, rare []string
 	for i, all := range waits {
-		status := codecs.Status(i)
+		status := model.Status(i)
 		if l.Terminal(status) {
 			continue
 		}

@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/closings"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // Partitions is the number of partitions of the demo's input: enough to show that there are several. A trial has as many,
@@ -20,12 +21,12 @@ const Partitions = 4
 // Trial holds the row of each delivery.
 type Trial struct {
 	settings *counting.Settings
-	rows     map[string]*codecs.Row
+	rows     map[string]*model.Row
 	clocks   [Partitions]int64 // the stream times
 }
 
 // SettingsOf returns the default settings with the lifecycle of a profile.
-func SettingsOf(p *codecs.Profile) *counting.Settings {
+func SettingsOf(p *input.Profile) *counting.Settings {
 	settings := counting.DefaultSettings()
 	settings.Lifecycle = p.Lifecycle()
 	return settings
@@ -33,11 +34,11 @@ func SettingsOf(p *codecs.Profile) *counting.Settings {
 
 // New returns a trial without events.
 func New(settings *counting.Settings) *Trial {
-	return &Trial{settings: settings, rows: map[string]*codecs.Row{}}
+	return &Trial{settings: settings, rows: map[string]*model.Row{}}
 }
 
 // Add applies e, in any order.
-func (t *Trial) Add(e *codecs.Event) {
+func (t *Trial) Add(e *model.Event) {
 	row := t.settings.Merge(t.rows[e.DeliveryID], e, counting.NewStreamTime()).Row
 	if row == nil { // the delete of an unknown delivery
 		return
@@ -62,7 +63,7 @@ func (t *Trial) state(id string) counting.RowState {
 }
 
 // counted yields the rows of the deliveries that are not removed.
-func (t *Trial) counted(yield func(id string, row *codecs.Row) bool) {
+func (t *Trial) counted(yield func(id string, row *model.Row) bool) {
 	for id, row := range t.rows {
 		if !t.settings.RowState(row, counting.NewStreamTime()).Removed && !yield(id, row) {
 			return
@@ -72,7 +73,7 @@ func (t *Trial) counted(yield func(id string, row *codecs.Row) bool) {
 
 // Delivery is what became of one delivery. Its times are Unix nanoseconds.
 type Delivery struct {
-	Schedule codecs.Schedule
+	Schedule model.Schedule
 	OpenedAt int64
 	BegunAt  int64 // when it left its first status for one that is no failure; 0 if it has not
 	ClosedAt int64
@@ -80,7 +81,7 @@ type Delivery struct {
 	LastStep   string // the live status that it entered last, if any
 	LastStepAt int64
 
-	Punctuality codecs.Punctuality // OnTime, Late or NotJudged
+	Punctuality model.Punctuality // OnTime, Late or NotJudged
 }
 
 // Deliveries yields the deliveries that are counted.
@@ -98,7 +99,7 @@ func (t *Trial) Deliveries(yield func(Delivery) bool) {
 			}
 		}
 		if state.Closed {
-			d.Punctuality = l.PunctualityOf(row, codecs.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
+			d.Punctuality = l.PunctualityOf(row, model.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
 		}
 		if !yield(d) {
 			return
@@ -107,7 +108,7 @@ func (t *Trial) Deliveries(yield func(Delivery) bool) {
 }
 
 // Differing returns how many of these deliveries have another status than the given one.
-func (t *Trial) Differing(statuses map[string]codecs.Status) (n int) {
+func (t *Trial) Differing(statuses map[string]model.Status) (n int) {
 	for id, status := range statuses {
 		if t.Status(id) != status {
 			n++
@@ -138,7 +139,7 @@ func (t *Trial) Unchanging() bool {
 
 // Dimensions returns the names of the dimensions in which the deliveries have at least this many values.
 func (t *Trial) Dimensions(atLeast int) (names []string) {
-	for _, dimension := range []codecs.Attribute{codecs.Region, codecs.Service, codecs.StoreID} {
+	for _, dimension := range []model.Attribute{model.Region, model.Service, model.StoreID} {
 		values := map[string]bool{}
 		for _, row := range t.counted {
 			values[row.Attributes[dimension].Value] = true
@@ -152,9 +153,9 @@ func (t *Trial) Dimensions(atLeast int) (names []string) {
 }
 
 // Status returns the current status of a delivery, or UNKNOWN if it has had no event.
-func (t *Trial) Status(id string) codecs.Status {
+func (t *Trial) Status(id string) model.Status {
 	if t.rows[id] == nil {
-		return codecs.Unknown
+		return model.Unknown
 	}
 	return t.rows[id].Winner.Status
 }
@@ -163,7 +164,7 @@ func (t *Trial) Status(id string) codecs.Status {
 // closed: none". Deliveries that closed before the window of closed deliveries follow, if there are any.
 func (t *Trial) Counts() string {
 	l := t.settings.Lifecycle
-	since := closings.NewLayout(l, t.settings.Lateness, t.settings.TerminalSkew).Since(slices.Max(t.clocks[:]), codecs.None)
+	since := closings.NewLayout(l, t.settings.Lateness, t.settings.TerminalSkew).Since(slices.Max(t.clocks[:]), model.None)
 	account := NewAccount(t.settings)
 	for id := range t.counted {
 		switch state := t.state(id); {
@@ -176,12 +177,12 @@ func (t *Trial) Counts() string {
 		}
 	}
 	text := account.String()
-	judged := map[codecs.Punctuality]int{}
+	judged := map[model.Punctuality]int{}
 	for d := range t.Deliveries {
 		judged[d.Punctuality]++
 	}
-	if judged[codecs.OnTime]+judged[codecs.Late] > 0 {
-		text += fmt.Sprintf("; of all closed ones, on time: %d, late: %d", judged[codecs.OnTime], judged[codecs.Late])
+	if judged[model.OnTime]+judged[model.Late] > 0 {
+		text += fmt.Sprintf("; of all closed ones, on time: %d, late: %d", judged[model.OnTime], judged[model.Late])
 	}
 	return text
 }

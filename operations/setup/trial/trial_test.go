@@ -8,14 +8,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 	"deliverystat/operations/setup/trial"
 )
 
 // reviewOf counts lines such as "A DELIVERED 3", whose number is the hour of the event.
 func reviewOf(t *testing.T, profile, events string) *trial.Review {
 	t.Helper()
-	p, err := codecs.ParseProfile([]byte("name: p\n" + profile))
+	p, err := input.ParseProfile([]byte("name: p\n" + profile))
 	require.NoError(t, err)
 	counted := trial.NewReview(trial.SettingsOf(p))
 	for line := range strings.SplitSeq(events, ",") {
@@ -25,7 +26,7 @@ func reviewOf(t *testing.T, profile, events string) *trial.Review {
 		require.NoError(t, err)
 		status, known := p.Lifecycle().Lookup(name)
 		require.True(t, known, name)
-		counted.Add(&codecs.Event{DeliveryID: id, Status: status, OccurredAt: time.Date(2026, 3, 1, hour, 0, 0, 0, time.UTC).UnixNano()})
+		counted.Add(&model.Event{DeliveryID: id, Status: status, OccurredAt: time.Date(2026, 3, 1, hour, 0, 0, 0, time.UTC).UnixNano()})
 	}
 	return counted
 }

@@ -7,7 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 	"deliverystat/processors/processorstest/companytest"
 )
 
@@ -23,17 +24,17 @@ func TestTheTopicOfAHealthyCompanyAgreesWithItsDatabase(t *testing.T) {
 		require.NotEmpty(t, database.Live())
 		require.Equal(t, database, w.Published(w.History()))
 
-		profile, err := codecs.ParseProfile([]byte(c.Profile()))
+		profile, err := input.ParseProfile([]byte(c.Profile()))
 		require.NoError(t, err)
-		decoder, err := profile.NewDecoder(codecs.FormatAuto)
+		decoder, err := profile.NewDecoder(input.FormatAuto)
 		require.NoError(t, err)
 		for _, r := range w.History() {
-			var out codecs.Decoded
-			decoder.Decode(&codecs.Record{Key: r.Key, Value: r.Value}, &out)
+			var out input.Decoded
+			decoder.Decode(&input.Record{Key: r.Key, Value: r.Value}, &out)
 			require.Equal(t, r.Status, profile.Lifecycle().Name(out.Event.Status), out.Detail)
 			require.Equal(t, r.At.UnixNano(), out.Event.OccurredAt)
 			require.Equal(t, r.Delivery.PromisedBy.UnixNano(), out.Event.PromisedBy)
-			require.Equal(t, r.Delivery.Region, out.Event.Attributes[codecs.Region])
+			require.Equal(t, r.Delivery.Region, out.Event.Attributes[model.Region])
 			require.NotContains(t, c.DaysOff, r.At.Weekday())
 			require.NotContains(t, []int{1, 2, 3, 4, 5}, r.At.Hour())
 		}

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -14,7 +14,7 @@ const closedBatchSize = 32 * closedBlockSize
 
 // closedAdder is [closedRows] or a [closedBatch].
 type closedAdder interface {
-	add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality codecs.Punctuality)
+	add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality model.Punctuality)
 }
 
 // closedBatch sorts the closed deliveries of a build by their closing time. A build reads the table in the order of
@@ -31,7 +31,7 @@ type batchedRecord struct {
 }
 
 // add is [closedRows.add], but the delivery is indexed only by the next flush.
-func (b *closedBatch) add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality codecs.Punctuality) {
+func (b *closedBatch) add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality model.Punctuality) {
 	if b.bytes == nil {
 		b.bytes = make([]byte, 0, closedBatchSize+closedBlockSize) // growing would leave several times that as garbage
 	}

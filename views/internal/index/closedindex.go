@@ -13,9 +13,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/intern"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -75,11 +75,11 @@ type closedBlock struct {
 // closedRecord is a closed delivery. Its slices point into a block.
 type closedRecord struct {
 	number        int // in its block
-	status        codecs.Status
-	punctuality   codecs.Punctuality
+	status        model.Status
+	punctuality   model.Punctuality
 	closedAt, due int64
 	id            []byte
-	attributes    [codecs.NumAttributes][]byte
+	attributes    [model.NumAttributes][]byte
 	dimensions    []byte // the encoded attributes after the order ID
 	values        closedValues
 }
@@ -89,13 +89,13 @@ const closedHeader = 2 + 1 + 8 + 8 + 1
 
 // readClosed decodes the record at an offset, and returns the offset of the next one.
 func readClosed(b []byte, at int, r *closedRecord) (next int) {
-	r.number, r.status = int(binary.LittleEndian.Uint16(b[at:])), codecs.Status(b[at+2])
+	r.number, r.status = int(binary.LittleEndian.Uint16(b[at:])), model.Status(b[at+2])
 	r.closedAt, r.due = int64(binary.LittleEndian.Uint64(b[at+3:])), int64(binary.LittleEndian.Uint64(b[at+11:]))
-	r.punctuality = codecs.Punctuality(b[at+19])
+	r.punctuality = model.Punctuality(b[at+19])
 	r.id, next = readPart(b, at+closedHeader)
-	r.attributes[codecs.OrderID], next = readPart(b, next)
+	r.attributes[model.OrderID], next = readPart(b, next)
 	dimensions := next
-	for a := codecs.OrderID + 1; a < codecs.NumAttributes; a++ {
+	for a := model.OrderID + 1; a < model.NumAttributes; a++ {
 		r.attributes[a], next = readPart(b, next)
 	}
 	r.dimensions = b[dimensions:next]
@@ -115,14 +115,14 @@ func (c *closedRows) hash(s string) uint32 { return uint32(maphash.String(c.seed
 func (c *closedRows) hashBytes(b []byte) uint32 { return uint32(maphash.Bytes(c.seed, b)) }
 
 // add indexes a delivery that is not in the index.
-func (c *closedRows) add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality codecs.Punctuality) {
+func (c *closedRows) add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality model.Punctuality) {
 	c.scratch = c.appendRecord(c.scratch[:0], id, attributes, values, state, punctuality)
 	c.store(c.scratch)
 }
 
 // appendRecord appends the record of a delivery, whose number is left to store. It counts the names of the values.
 func (c *closedRows) appendRecord(
-	b []byte, id string, attributes attributes, values named.Values, state counting.RowState, punctuality codecs.Punctuality,
+	b []byte, id string, attributes attributes, values named.Values, state counting.RowState, punctuality model.Punctuality,
 ) []byte {
 	b = append(binary.LittleEndian.AppendUint16(b, 0), byte(state.Status))
 	b = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b, uint64(state.ClosedAt)), uint64(state.Due))
@@ -148,7 +148,7 @@ func (c *closedRows) store(record []byte) {
 	ref, number := closedRef(b.slot<<closedBlockBits|b.size), len(b.orders)
 	b.bytes = append(b.bytes, record...)
 	binary.LittleEndian.PutUint16(b.bytes[b.size:], uint16(number))
-	b.orders = append(b.orders, uint16(c.hashBytes(r.attributes[codecs.OrderID])))
+	b.orders = append(b.orders, uint16(c.hashBytes(r.attributes[model.OrderID])))
 	if number%64 == 0 {
 		b.removed = append(b.removed, 0)
 	}

@@ -7,8 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
@@ -23,7 +24,7 @@ func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
 		seen[c.hash(id)] = id
 	}
 	add := func(id string) {
-		c.add(id, attributes{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: 2}, codecs.NotJudged)
+		c.add(id, attributes{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: 2}, model.NotJudged)
 	}
 	listed := func() (ids []string) {
 		s := c.snapshot("", nil, math.MinInt64)
@@ -47,11 +48,11 @@ func TestLateListsOnlyTheDeliveriesThatMissedAPromise(t *testing.T) {
 	t.Parallel()
 	x := New(counting.DefaultSettings(), "", nil)
 	x.Build(0).End(true)
-	for id, punctuality := range map[string]codecs.Punctuality{"late": codecs.Late, "on time": codecs.OnTime, "no promise": codecs.NotJudged} {
+	for id, punctuality := range map[string]model.Punctuality{"late": model.Late, "on time": model.OnTime, "no promise": model.NotJudged} {
 		x.partition(0).rows.closed.add(id, attributes{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: math.MaxInt64}, punctuality)
 	}
 	locked := x.Lock(1)
-	scan := locked.ScanClosed(&codecs.LiveQuery{Closed: true, Late: true, Limit: 9})
+	scan := locked.ScanClosed(&model.LiveQuery{Closed: true, Late: true, Limit: 9})
 	locked.Unlock()
 	defer scan.Release()
 
@@ -67,8 +68,8 @@ func TestAnOverestimatedIndexIsTrimmed(t *testing.T) {
 	settings := counting.DefaultSettings()
 	builder := New(settings, "", nil).Build(0)
 	index := builder.rows
-	row := &codecs.Row{Winner: codecs.OrderKey{Status: 1}, Timeline: []codecs.StatusTimes{{Status: 1}}, Horizon: codecs.None}
-	require.True(t, builder.Add("a", codecs.AppendRow(settings.Lifecycle, nil, row)))
+	row := &model.Row{Winner: model.OrderKey{Status: 1}, Timeline: []model.StatusTimes{{Status: 1}}, Horizon: model.None}
+	require.True(t, builder.Add("a", stored.AppendRow(settings.Lifecycle, nil, row)))
 	index.reserve(100_000)
 	require.Greater(t, cap(index.rows), 100_000)
 

@@ -7,12 +7,12 @@ import (
 	"math"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // ClosedScan is a query over the closed deliveries of all partitions at one position.
 type ClosedScan struct {
-	q          *codecs.LiveQuery
+	q          *model.LiveQuery
 	statuses   int
 	since      int64
 	search     *pattern // nil: any
@@ -29,7 +29,7 @@ type closedPartition struct {
 }
 
 // ScanClosed prepares a query for closed deliveries, which can run after Unlock. The caller releases it.
-func (l *Locked) ScanClosed(q *codecs.LiveQuery) *ClosedScan {
+func (l *Locked) ScanClosed(q *model.LiveQuery) *ClosedScan {
 	s := &ClosedScan{q: q, statuses: l.settings.Lifecycle.Len(), since: cmp.Or(q.ClosedSince, math.MinInt64)}
 	if q.Search != "" {
 		s.search = newPattern(q.Search)
@@ -72,7 +72,7 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 	out, first, buffer := Page{counts: make([]int64, s.statuses)}, newFirstRows(s.q), make([]byte, closedBlockSize)
 	isFirstPage := s.q.After == nil // which alone has the counts
 	for _, b := range s.newestFirst() {
-		if !isFirstPage && s.q.Order == codecs.ByClosing && b.outside(&first) {
+		if !isFirstPage && s.q.Order == model.ByClosing && b.outside(&first) {
 			continue
 		}
 		if err := ctx.Err(); err != nil {
@@ -93,7 +93,7 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 				out.total++
 			}
 			row := Entry{ID: r.id, Partition: b.partition, block: b.block, record: r.number}
-			if s.q.Order == codecs.ByClosing {
+			if s.q.Order == model.ByClosing {
 				row.time = -r.closedAt
 			}
 			if s.q.Limit > 0 && first.wants(&row) {
@@ -138,10 +138,10 @@ func (s *ClosedScan) matches(r *closedRecord) bool {
 			return false
 		}
 	}
-	if s.q.Late && r.punctuality != codecs.Late {
+	if s.q.Late && r.punctuality != model.Late {
 		return false
 	}
-	order := r.attributes[codecs.OrderID]
+	order := r.attributes[model.OrderID]
 	return r.closedAt >= s.since && (s.q.OrderID == "" || string(order) == s.q.OrderID) &&
 		(s.search == nil || s.search.in(r.id) || s.search.in(order))
 }

@@ -9,18 +9,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 )
 
 const someTime = int64(1_790_000_000e9)
 
 // rowAt returns the encoded row of a delivery with one event.
 func rowAt(s *counting.Settings, status string, at int64) []byte {
-	e := &codecs.Event{OccurredAt: at}
+	e := &model.Event{OccurredAt: at}
 	e.Status, _ = s.Lifecycle.Parse(status)
-	return codecs.AppendRow(s.Lifecycle, nil, s.Merge(nil, e, counting.NewStreamTime()).Row)
+	return stored.AppendRow(s.Lifecycle, nil, s.Merge(nil, e, counting.NewStreamTime()).Row)
 }
 
 // countedFile counts the reads of a file.
@@ -37,7 +38,7 @@ func (f countedFile) ReadAt(b []byte, offset int64) (int, error) {
 // closedPages returns the IDs of the closed list, and the number of blocks that each page has read from the files.
 func closedPages(t *testing.T, x *Index, partitions int32, limit int) (ids []string, reads []int) {
 	t.Helper()
-	q := codecs.LiveQuery{Closed: true, Order: codecs.ByClosing, Limit: limit}
+	q := model.LiveQuery{Closed: true, Order: model.ByClosing, Limit: limit}
 	for {
 		locked := x.Lock(partitions)
 		scan := locked.ScanClosed(&q)
@@ -53,7 +54,7 @@ func closedPages(t *testing.T, x *Index, partitions int32, limit int) (ids []str
 		for _, e := range page.Entries {
 			ids = append(ids, string(e.ID))
 		}
-		if q.After = page.LivePage(codecs.Reflected{}).Next; q.After == nil {
+		if q.After = page.LivePage(model.Reflected{}).Next; q.After == nil {
 			return ids, reads
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
 	"deliverystat/internal/intern"
+	"deliverystat/model"
 )
 
 // closedTally counts the records of [closedRows] by dimension values, time bucket, status and punctuality.
@@ -28,8 +28,8 @@ type closedCount struct {
 	n   int32
 }
 
-func (c closedCount) status() codecs.Status           { return codecs.Status(c.key >> 8) }
-func (c closedCount) punctuality() codecs.Punctuality { return codecs.Punctuality(c.key) }
+func (c closedCount) status() model.Status           { return model.Status(c.key >> 8) }
+func (c closedCount) punctuality() model.Punctuality { return model.Punctuality(c.key) }
 
 func (s closedCounts) search(key int64) (int, bool) {
 	return slices.BinarySearchFunc(s, key, func(c closedCount, key int64) int { return cmp.Compare(c.key, key) })
@@ -55,7 +55,7 @@ func (t *closedTally) add(r *closedRecord, n int32) {
 }
 
 // each calls visit with each group that matches where, and its counts from the start of a bucket on.
-func (t *closedTally) each(where []codecs.DimensionValue, since int64, visit func(group uint32, counts closedCounts)) {
+func (t *closedTally) each(where []model.DimensionValue, since int64, visit func(group uint32, counts closedCounts)) {
 	from := t.layout.Bucket(since) << 16
 	t.codes.find(where, t.groups.End(), t.values, func(group uint32) {
 		counts := *t.groups.Value(intern.ID(group))
@@ -69,7 +69,7 @@ func (t *closedTally) each(where []codecs.DimensionValue, since int64, visit fun
 func (t *closedTally) values(group uint32) (values attributes) {
 	dimensions := t.groups.Key(intern.ID(group))
 	encoded := []byte(dimensions)
-	for a, at := codecs.OrderID+1, 0; a < codecs.NumAttributes && at < len(encoded); a++ {
+	for a, at := model.OrderID+1, 0; a < model.NumAttributes && at < len(encoded); a++ {
 		var value []byte
 		value, at = readPart(encoded, at)
 		values[a] = dimensions[at-len(value) : at]
@@ -82,7 +82,7 @@ func (t *closedTally) values(group uint32) (values attributes) {
 func (c *closedRows) counted(layout *closings.Layout) *closedTally {
 	c.countOnce.Do(func() {
 		t, buffer := &closedTally{layout: layout, groups: intern.New[closedCounts]()}, make([]byte, closedBlockSize)
-		all := c.snapshot("", nil, codecs.None)
+		all := c.snapshot("", nil, model.None)
 		defer all.release()
 		for i := 0; i < len(all.blocks) && t.err == nil; i++ {
 			t.err = all.scan(&all.blocks[i], buffer, func(r *closedRecord) { t.add(r, +1) })

@@ -1,6 +1,6 @@
 package index
 
-import "deliverystat/codecs"
+import "deliverystat/model"
 
 // addGroup records what queries need to know of a new group, which may have the number of a removed one.
 func (t *liveRows) addGroup(group uint32, values *attributes) {
@@ -29,7 +29,7 @@ func (s *groupSet) has(group uint32) bool {
 }
 
 // groupsWith returns the groups that have all these values.
-func (t *liveRows) groupsWith(where []codecs.DimensionValue) *groupSet {
+func (t *liveRows) groupsWith(where []model.DimensionValue) *groupSet {
 	if len(where) == 0 {
 		return nil
 	}

@@ -4,10 +4,10 @@ import (
 	"math/bits"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
-// grouping has one group for each combination of values that a sampled delivery has. It is a [codecs.GroupList].
+// grouping has one group for each combination of values that a sampled delivery has. It is a [model.GroupList].
 //
 // A cell is one status of one group. If there are more cells than deliveries, only those with deliveries have statistics,
 // because the small groups of a tracking number or a store would otherwise take hundreds of bytes each.
@@ -18,13 +18,13 @@ type grouping struct {
 	used       []uint64 // a bit for each cell, by group and then status; nil if all cells count as used
 	usedBefore []int32  // by word of used: the number of bits in the earlier words
 
-	stays    []codecs.Stays         // by used cell
-	promises []codecs.PromiseCounts // likewise; nil unless requested
+	stays    []model.Stays         // by used cell
+	promises []model.PromiseCounts // likewise; nil unless requested
 }
 
-func aggregate(samples []liveSample, by []codecs.Attribute, statuses int, q *codecs.GroupQuery) *grouping {
+func aggregate(samples []liveSample, by []model.Attribute, statuses int, q *model.GroupQuery) *grouping {
 	g := &grouping{groupNumbers: numberGroups(samples, by, q.Select), statuses: statuses}
-	g.stays = make([]codecs.Stays, g.findUsedCells())
+	g.stays = make([]model.Stays, g.findUsedCells())
 	g.eachRow(func(cell int, r sampledRow) {
 		g.stays[cell].Live++
 		if r.stuck {
@@ -44,7 +44,7 @@ func aggregate(samples []liveSample, by []codecs.Attribute, statuses int, q *cod
 func (g *grouping) Len() int { return len(g.origins) }
 
 // Read overwrites out with group i, and reuses its slices.
-func (g *grouping) Read(i int, out *codecs.LiveGroup) {
+func (g *grouping) Read(i int, out *model.LiveGroup) {
 	out.Values, out.Others = [2]string{}, int32(i+1) == g.others
 	if !out.Others {
 		out.Values = g.values(g.origins[i])
@@ -68,8 +68,8 @@ func byStatus[T any](g *grouping, group int, cells, buffer []T) []T {
 }
 
 // all returns every group.
-func (g *grouping) all() []codecs.LiveGroup {
-	groups := make([]codecs.LiveGroup, g.Len())
+func (g *grouping) all() []model.LiveGroup {
+	groups := make([]model.LiveGroup, g.Len())
 	for i := range groups {
 		g.Read(i, &groups[i])
 	}
@@ -77,7 +77,7 @@ func (g *grouping) all() []codecs.LiveGroup {
 }
 
 // bitOf returns the bit in used of a status and a group of a sample.
-func (g *grouping) bitOf(sample int, group uint32, status codecs.Status) int {
+func (g *grouping) bitOf(sample int, group uint32, status model.Status) int {
 	return int(g.ofGroup[sample][group]-1)*g.statuses + int(status)
 }
 
@@ -148,7 +148,7 @@ func (g *grouping) addPercentiles() {
 func percentile(sorted []int32, percent int) int32 { return sorted[(len(sorted)*percent+99)/100-1] }
 
 func (g *grouping) countPromises() {
-	g.promises = make([]codecs.PromiseCounts, len(g.stays))
+	g.promises = make([]model.PromiseCounts, len(g.stays))
 	g.eachRow(func(cell int, r sampledRow) {
 		if r.promised {
 			g.promises[cell].WithPromise++
@@ -164,16 +164,16 @@ func (g *grouping) countPromises() {
 	}
 }
 
-func countPunctuality(counts *codecs.PromiseCounts, p codecs.Punctuality, n int32) {
+func countPunctuality(counts *model.PromiseCounts, p model.Punctuality, n int32) {
 	switch p {
-	case codecs.AtRisk:
+	case model.AtRisk:
 		counts.AtRisk += n
-	case codecs.Overdue:
+	case model.Overdue:
 		counts.Overdue += n
-	case codecs.OnTime:
+	case model.OnTime:
 		counts.OnTime += n
-	case codecs.Late:
+	case model.Late:
 		counts.Late += n
-	case codecs.NotJudged:
+	case model.NotJudged:
 	}
 }

@@ -14,9 +14,10 @@ import (
 	"slices"
 	"sync"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 )
 
 // Index indexes all partitions of the table. It is safe for concurrent use.
@@ -97,7 +98,7 @@ func (x *Index) Close() {
 
 // Apply applies one batch of a partition atomically. raw is the batch's checkpoint row and checkpoint
 // its decoded form; either may be nil. Before Build, a batch costs almost nothing.
-func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *codecs.Progress) {
+func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *model.Progress) {
 	p := x.partition(partition)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -111,15 +112,15 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		return
 	}
 	p.rows.link() // a build may be in progress
-	var buffer codecs.RowBuffer
+	var buffer stored.RowBuffer
 	for _, change := range rows {
-		if change.Key == codecs.ProgressKey {
+		if change.Key == model.ProgressKey {
 			continue
 		}
 		if p.newer != nil {
 			p.newer[change.Key] = struct{}{}
 		}
-		var row *codecs.Row
+		var row *model.Row
 		if change.Value != nil {
 			var err error
 			if row, err = p.settings.ReadRow(&buffer, change.Value); err != nil {
@@ -132,7 +133,7 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 }
 
 // put indexes a row, or removes the delivery if row is nil. It requires p.mu.
-func (p *partitionIndex) put(id string, row *codecs.Row) {
+func (p *partitionIndex) put(id string, row *model.Row) {
 	p.rows.closed.remove(id)
 	if row == nil {
 		p.rows.remove(id)
@@ -161,7 +162,7 @@ type Builder struct {
 	rows      *liveRows
 	closed    closedBatch
 	added     int
-	buffer    codecs.RowBuffer
+	buffer    stored.RowBuffer
 }
 
 // Build starts to index a partition, or returns nil if it is indexed or being built. Call it between
@@ -287,8 +288,8 @@ func (l *Locked) Unlock() {
 }
 
 // Stuck counts, by status rank, the live deliveries that exceed their threshold at now, in Unix nanoseconds.
-func (l *Locked) Stuck(now int64, thresholds *codecs.Limits) []int64 {
-	return l.List(&codecs.LiveQuery{Stuck: thresholds, Now: now}, nil).counts
+func (l *Locked) Stuck(now int64, thresholds *model.Limits) []int64 {
+	return l.List(&model.LiveQuery{Stuck: thresholds, Now: now}, nil).counts
 }
 
 // Matches is the result of a search, by partition. It stays valid while the index changes.

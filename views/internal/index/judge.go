@@ -5,16 +5,16 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
-type attributes = [codecs.NumAttributes]string
+type attributes = [model.NumAttributes]string
 
 // judge applies the desk's rules to the live rows of a partition at one time. Each rule becomes a cutoff for each
 // status and class, so that a row costs a comparison instead of a search in thresholds and calendars.
 type judge struct {
 	rows    *liveRows
-	limits  *codecs.Limits
+	limits  *model.Limits
 	classes *ruleClasses // of limits
 	now     int64
 
@@ -23,7 +23,7 @@ type judge struct {
 }
 
 // newJudge returns the judge of stuck thresholds and of at-risk margins. Either may be nil.
-func newJudge(rows *liveRows, limits, margins *codecs.Limits, now int64) *judge {
+func newJudge(rows *liveRows, limits, margins *model.Limits, now int64) *judge {
 	j := (&judge{rows: rows, limits: limits, classes: rows.stuckClasses.get(rows, limits)}).stuckBy(now)
 	if rows.plans == nil {
 		return j
@@ -52,7 +52,7 @@ func (j *judge) stuckBy(now int64) *judge {
 	}
 }
 
-func (j *judge) calendar(c *ruleClass) *codecs.Calendar {
+func (j *judge) calendar(c *ruleClass) *model.Calendar {
 	if c.calendar < 0 {
 		return nil
 	}
@@ -100,7 +100,7 @@ func (j *judge) stuck(n uint32) bool {
 		j.silence[r.status].precedes(j.rows.silentSince(n), r.group)
 }
 
-// stuckAt is [codecs.Limits.StuckAt] for a row.
+// stuckAt is [model.Limits.StuckAt] for a row.
 func (j *judge) stuckAt(n uint32) int64 {
 	r := &j.rows.rows[n]
 	at, class := int64(math.MaxInt64), j.classes.of(r.group)
@@ -113,19 +113,19 @@ func (j *judge) stuckAt(n uint32) int64 {
 	return at
 }
 
-func (j *judge) punctuality(n uint32) codecs.Punctuality {
+func (j *judge) punctuality(n uint32) model.Punctuality {
 	switch r, promise := &j.rows.rows[n], j.rows.plan(n).promise; {
 	case promise == 0:
 	case promise < j.now:
-		return codecs.Overdue
+		return model.Overdue
 	case j.atRisk[r.status].precedes(promise, r.group):
-		return codecs.AtRisk
+		return model.AtRisk
 	}
-	return codecs.NotJudged
+	return model.NotJudged
 }
 
 // Attention yields the live rows that are stuck, at risk or overdue at now.
-func (l *Locked) Attention(limits *codecs.Limits, now int64, yield func(id []byte, status codecs.Status, stuck bool, promise codecs.Punctuality)) {
+func (l *Locked) Attention(limits *model.Limits, now int64, yield func(id []byte, status model.Status, stuck bool, promise model.Punctuality)) {
 	for _, p := range l.partitions {
 		j := newJudge(p.rows, limits, limits.AtRisk, now)
 		for n := range uint32(len(p.rows.rows)) {
@@ -133,7 +133,7 @@ func (l *Locked) Attention(limits *codecs.Limits, now int64, yield func(id []byt
 			if r.text == 0 {
 				continue
 			}
-			if stuck, promise := j.stuck(n), j.punctuality(n); stuck || promise != codecs.NotJudged {
+			if stuck, promise := j.stuck(n), j.punctuality(n); stuck || promise != model.NotJudged {
 				yield(p.rows.id(n), r.status, stuck, promise)
 			}
 		}

@@ -7,8 +7,7 @@ import (
 	"math"
 	"math/bits"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/attention"
+	"deliverystat/model"
 )
 
 // liveFilter selects the rows of a partition that match a query, apart from its status filter.
@@ -18,7 +17,7 @@ import (
 type liveFilter struct {
 	*partitionIndex
 
-	q          *codecs.LiveQuery
+	q          *model.LiveQuery
 	groups     *groupSet       // of q.Where; nil if namesRows
 	named      *namedFilter    // of q.Named
 	cutoffs    []statusCutoffs // by status
@@ -34,7 +33,7 @@ type liveFilter struct {
 	snoozed map[uint32]bool // rows that are listed last
 }
 
-func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) *liveFilter {
+func newLiveFilter(q *model.LiveQuery, p *partitionIndex, search *textMatches) *liveFilter {
 	f := &liveFilter{partitionIndex: p, q: q, cutoffs: make([]statusCutoffs, len(p.rows.spans)), search: search}
 	f.named = p.rows.named.filter(q.Named)
 	if search != nil {
@@ -43,9 +42,9 @@ func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) 
 	if !f.namesRows() {
 		f.groups = p.rows.groupsWith(q.Where)
 	}
-	if q.Stuck != nil || q.Promise != codecs.NotJudged {
+	if q.Stuck != nil || q.Promise != model.NotJudged {
 		f.judge = newJudge(p.rows, q.Stuck, q.Margins, q.Now)
-		f.judgesRows = q.Promise != codecs.NotJudged || attention.Ranks(q.Order) || f.judge.needsRows()
+		f.judgesRows = q.Promise != model.NotJudged || model.RanksByAttention(q.Order) || f.judge.needsRows()
 	}
 	before := cmp.Or(q.Before, math.MaxInt64)
 	for i := range f.cutoffs {
@@ -91,10 +90,10 @@ func (f *liveFilter) matches(n uint32) bool {
 
 // judged reports whether a row matches the filters by promise and threshold.
 func (f *liveFilter) judged(n uint32) bool {
-	if f.q.Promise == attention.Any {
-		return f.judge.punctuality(n) != codecs.NotJudged || f.judge.stuck(n)
+	if f.q.Promise == model.NeedsAttention {
+		return f.judge.punctuality(n) != model.NotJudged || f.judge.stuck(n)
 	}
-	return (f.q.Promise == codecs.NotJudged || f.judge.punctuality(n) == f.q.Promise) && (f.q.Stuck == nil || f.judge.stuck(n))
+	return (f.q.Promise == model.NotJudged || f.judge.punctuality(n) == f.q.Promise) && (f.q.Stuck == nil || f.judge.stuck(n))
 }
 
 // found reports whether a record matches the search.
@@ -168,7 +167,7 @@ func (f *liveFilter) foundRows(yield func(n uint32)) {
 // count adds the number of matching rows to counts, by status, without visiting each. It requires that needsLookup is false.
 func (f *liveFilter) count(counts []int64) {
 	for i := range f.cutoffs {
-		counts[i] += f.countStatus(codecs.Status(i))
+		counts[i] += f.countStatus(model.Status(i))
 	}
 	if f.q.TakenBy == nil {
 		return
@@ -183,7 +182,7 @@ func (f *liveFilter) count(counts []int64) {
 }
 
 // countStatus counts the matching rows of a status, regardless of claims.
-func (f *liveFilter) countStatus(status codecs.Status) int64 {
+func (f *liveFilter) countStatus(status model.Status) int64 {
 	if f.ignoresTime() {
 		return f.countGroups(status)
 	}
@@ -191,7 +190,7 @@ func (f *liveFilter) countStatus(status codecs.Status) int64 {
 }
 
 // countGroups counts the rows of a status in the matching groups, regardless of time.
-func (f *liveFilter) countGroups(status codecs.Status) (n int64) {
+func (f *liveFilter) countGroups(status model.Status) (n int64) {
 	counts := f.rows.counts[status]
 	if f.groups == nil && len(counts) > 0 {
 		return int64(counts[0])
@@ -205,7 +204,7 @@ func (f *liveFilter) countGroups(status codecs.Status) (n int64) {
 }
 
 // countSpans counts the rows of a status that are before their cutoff.
-func (f *liveFilter) countSpans(status codecs.Status) (n int64) {
+func (f *liveFilter) countSpans(status model.Status) (n int64) {
 	u, spans := &f.cutoffs[status], &f.rows.spans[status]
 	oldest, _, some := spans.Min()
 	if !some || u.latest == math.MinInt64 {

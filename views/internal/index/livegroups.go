@@ -6,14 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/closings"
+	"deliverystat/model"
 )
 
 // Groups aggregates the live deliveries that match q; the caller sets At and Window. With promises, it also counts the closed ones
 // from q.ClosedSince on, in the buckets of layout, and fails if they cannot be read. It unlocks l once it has
 // copied them, so that hashing and sorting do not delay commits.
-func (l *Locked) Groups(q *codecs.GroupQuery, layout *closings.Layout) (codecs.LiveGroups, error) {
+func (l *Locked) Groups(q *model.GroupQuery, layout *closings.Layout) (model.LiveGroups, error) {
 	defer l.Unlock()
 	samples := make([]liveSample, len(l.partitions))
 	for i, p := range l.partitions {
@@ -22,22 +22,22 @@ func (l *Locked) Groups(q *codecs.GroupQuery, layout *closings.Layout) (codecs.L
 		}
 		tally := p.rows.closed.counted(layout)
 		if err := cmp.Or(p.rows.closed.err, tally.err); err != nil {
-			return codecs.LiveGroups{}, err
+			return model.LiveGroups{}, err
 		}
 		samples[i].addClosed(q, tally)
 	}
 	l.Unlock()
 
 	statuses := l.settings.Lifecycle.Len()
-	out := codecs.LiveGroups{All: make([]codecs.Stays, statuses)}
+	out := model.LiveGroups{All: make([]model.Stays, statuses)}
 	if all := aggregate(samples, nil, statuses, q).all(); len(all) > 0 {
 		out.All, out.Promises = all[0].Stays, all[0].Promises
 	} else if q.Promises {
-		out.Promises = make([]codecs.PromiseCounts, statuses)
+		out.Promises = make([]model.PromiseCounts, statuses)
 	}
 	groupings := q.By
 	if q.ByNamed != "" {
-		groupings = [][]codecs.Attribute{{namedDimension}}
+		groupings = [][]model.Attribute{{namedDimension}}
 	}
 	for _, by := range groupings {
 		if groups := aggregate(samples, by, statuses, q); q.Compact {
@@ -50,7 +50,7 @@ func (l *Locked) Groups(q *codecs.GroupQuery, layout *closings.Layout) (codecs.L
 }
 
 // namedDimension stands for GroupQuery.ByNamed among the dimensions of a sample.
-const namedDimension = codecs.NumAttributes
+const namedDimension = model.NumAttributes
 
 // liveSample is a copy of what aggregations need from one partition.
 type liveSample struct {
@@ -63,10 +63,10 @@ type liveSample struct {
 type sampledRow struct {
 	seconds     int32 // of waiting in its status, or notStarted
 	group       uint32
-	status      codecs.Status
+	status      model.Status
 	stuck       bool
 	promised    bool
-	punctuality codecs.Punctuality
+	punctuality model.Punctuality
 }
 
 const notStarted = -1
@@ -75,11 +75,11 @@ const notStarted = -1
 type sampledClosings struct {
 	group       uint32
 	n           int32
-	status      codecs.Status
-	punctuality codecs.Punctuality
+	status      model.Status
+	punctuality model.Punctuality
 }
 
-func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
+func sampleOf(q *model.GroupQuery, p *partitionIndex) liveSample {
 	s, wanted := liveSample{groups: p.rows.groups.End()}, p.rows.groupsWith(q.Where)
 	for _, dimension := range slices.Concat(q.By...) {
 		if s.values[dimension] != nil {
@@ -132,7 +132,7 @@ func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
 }
 
 // addClosed adds the matching groups of a tally.
-func (s *liveSample) addClosed(q *codecs.GroupQuery, tally *closedTally) {
+func (s *liveSample) addClosed(q *model.GroupQuery, tally *closedTally) {
 	tally.each(q.Where, q.ClosedSince, func(group uint32, counts closedCounts) {
 		if len(q.By) == 0 {
 			s.addClosings(0, 0, counts)

@@ -7,8 +7,7 @@ import (
 	"sort"
 	"time"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/attention"
+	"deliverystat/model"
 )
 
 // Page is one page of a list.
@@ -21,11 +20,11 @@ type Page struct {
 }
 
 // LivePage returns the page with a zero Delivery for each entry, which the caller fills in.
-func (p *Page) LivePage(at codecs.Reflected) codecs.LivePage {
-	out := codecs.LivePage{Deliveries: make([]codecs.Delivery, len(p.Entries)), Total: p.total, Counts: p.counts, At: at}
+func (p *Page) LivePage(at model.Reflected) model.LivePage {
+	out := model.LivePage{Deliveries: make([]model.Delivery, len(p.Entries)), Total: p.total, Counts: p.counts, At: at}
 	if p.more {
 		last := p.Entries[len(p.Entries)-1]
-		out.Next = &codecs.LiveKey{Time: last.time, ID: string(last.ID), Partition: last.Partition}
+		out.Next = &model.LiveKey{Time: last.time, ID: string(last.ID), Partition: last.Partition}
 	}
 	return out
 }
@@ -51,7 +50,7 @@ func (r *Entry) compare(other *Entry) int {
 }
 
 // List returns a page of live deliveries. If q has a search, found is the result of [Locked.Search].
-func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
+func (l *Locked) List(q *model.LiveQuery, found Matches) Page {
 	out := Page{counts: make([]int64, l.settings.Lifecycle.Len())}
 	first := newFirstRows(q)
 	for i, p := range l.partitions {
@@ -63,7 +62,7 @@ func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
 		f.addSnoozed(&first)
 		switch {
 		case f.named.matchesNone():
-		case q.Promise == attention.Any && attention.Ranks(q.Order) && !f.hasCandidates():
+		case q.Promise == model.NeedsAttention && model.RanksByAttention(q.Order) && !f.hasCandidates():
 			f.scanUrgent(&first, out.counts)
 		case f.needsLookup():
 			f.lookUp(&first, out.counts)
@@ -75,7 +74,7 @@ func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
 		}
 	}
 	for i, n := range out.counts {
-		if q.Status == nil || *q.Status == codecs.Status(i) {
+		if q.Status == nil || *q.Status == model.Status(i) {
 			out.total += n
 		}
 	}
@@ -87,18 +86,18 @@ func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
 
 // firstRows selects the first entries of a list, without sorting all of them.
 type firstRows struct {
-	q     *codecs.LiveQuery
+	q     *model.LiveQuery
 	after *Entry // the cursor; nil on the first page
 	size  int    // the page size plus one, which shows whether another page follows
 	rows  []Entry
 	last  *Entry // later entries cannot be on the page; nil before there are enough
 }
 
-func newFirstRows(q *codecs.LiveQuery) firstRows {
+func newFirstRows(q *model.LiveQuery) firstRows {
 	first := firstRows{q: q, size: q.Limit + 1}
 	if q.After != nil {
 		first.after = &Entry{time: q.After.Time, ID: []byte(q.After.ID), Partition: q.After.Partition}
-		if q.Order == codecs.ByID {
+		if q.Order == model.ByID {
 			first.after.time = 0
 		}
 	}
@@ -111,12 +110,12 @@ const snoozedLater = 1 << 62
 // addSnoozed adds the matching snoozed rows, if they come last. Their sort keys do not follow the order of
 // the spans, so they are looked up by their claims, which are few.
 func (f *liveFilter) addSnoozed(first *firstRows) {
-	if !f.q.SnoozedLast || f.q.Order == codecs.ByID {
+	if !f.q.SnoozedLast || f.q.Order == model.ByID {
 		return
 	}
 	f.snoozed = map[uint32]bool{}
 	for id, t := range f.q.Taken {
-		if t.Until == codecs.None {
+		if t.Until == model.None {
 			continue
 		}
 		if n := f.rows.find(id); n != 0 && t.Holds(f.rows.rows[n].status, f.rows.rows[n].since) && f.matches(n) {
@@ -177,17 +176,17 @@ func (l *firstRows) end() (rows []Entry, more bool) {
 func (f *liveFilter) sortKey(n uint32) int64 {
 	r := &f.rows.rows[n]
 	switch order := f.q.Order; {
-	case order == codecs.BySince:
+	case order == model.BySince:
 		return r.since
-	case order == codecs.ByExcess:
+	case order == model.ByExcess:
 		return f.judge.stuckAt(n)
-	case order == codecs.ByPromise:
+	case order == model.ByPromise:
 		return f.rows.plan(n).promise
-	case attention.Ranks(order):
+	case model.RanksByAttention(order):
 		return f.urgency(n)
-	case order == codecs.ByRecency && f.q.Stuck != nil:
+	case order == model.ByRecency && f.q.Stuck != nil:
 		return -f.judge.stuckAt(n)
-	case order == codecs.ByRecency:
+	case order == model.ByRecency:
 		return -f.rows.plan(n).promise
 	}
 	return 0
@@ -198,9 +197,9 @@ func (f *liveFilter) sortKey(n uint32) int64 {
 // only moves forward in the list, so an outdated judge is still right.
 func (f *liveFilter) stuckBeyondPage(first *firstRows, n uint32) bool {
 	const renewAfter = 256 // admitted rows, which cost about as much as a judge
-	oldestFirst := f.q.Order == codecs.ByExcess
-	byStuckTime := oldestFirst || f.q.Order == codecs.ByRecency
-	allStuck := f.q.Stuck != nil && f.q.Promise != attention.Any
+	oldestFirst := f.q.Order == model.ByExcess
+	byStuckTime := oldestFirst || f.q.Order == model.ByRecency
+	allStuck := f.q.Stuck != nil && f.q.Promise != model.NeedsAttention
 	if !byStuckTime || !allStuck || first.last == nil {
 		return false
 	}
@@ -221,7 +220,7 @@ func (f *liveFilter) stuckBeyondPage(first *firstRows, n uint32) bool {
 // lookUp adds the matching rows to first, and counts them by status.
 func (f *liveFilter) lookUp(first *firstRows, counts []int64) {
 	// With many search results, most of the time would go to comparing their IDs.
-	many := f.search != nil && f.search.n > 100*first.size && f.q.Order == codecs.ByID
+	many := f.search != nil && f.search.n > 100*first.size && f.q.Order == model.ByID
 	wanted := int64(0)
 	f.candidates(func(n uint32) {
 		if !f.matches(n) {
@@ -254,11 +253,11 @@ func (f *liveFilter) collect(first *firstRows) {
 		return
 	}
 	var from []byte
-	if f.q.Order == codecs.ByID {
+	if f.q.Order == model.ByID {
 		wanted := int64(0)
 		for i := range f.cutoffs {
-			if f.q.Status == nil || *f.q.Status == codecs.Status(i) {
-				wanted += f.countStatus(codecs.Status(i))
+			if f.q.Status == nil || *f.q.Status == model.Status(i) {
+				wanted += f.countStatus(model.Status(i))
 			}
 		}
 		var done bool
@@ -266,15 +265,15 @@ func (f *liveFilter) collect(first *firstRows) {
 			return
 		}
 	}
-	oldestFirst := f.q.Order == codecs.BySince || f.q.Order == codecs.ByExcess // so later spans can be skipped
+	oldestFirst := f.q.Order == model.BySince || f.q.Order == model.ByExcess // so later spans can be skipped
 	for i := range f.rows.spans {
-		status := codecs.Status(i)
+		status := model.Status(i)
 		if f.q.Status != nil && *f.q.Status != status {
 			continue
 		}
 		var minThreshold time.Duration // the minimum from since to the sort key
 		same := true                   // all rows have that threshold
-		if f.q.Order == codecs.ByExcess {
+		if f.q.Order == model.ByExcess {
 			minThreshold, same = f.q.Stuck.Least(status)
 			same = same && len(f.q.Stuck.Calendars) == 0
 		}

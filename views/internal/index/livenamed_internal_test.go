@@ -13,21 +13,21 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting"
-	"deliverystat/internal/attention"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func setNamed(t require.TestingT, rows *liveRows, id string, texts map[string]string) {
 	values, err := codecs.NewNamedAttributes(texts)
 	require.NoError(t, err)
-	row := &codecs.Row{Timeline: []codecs.StatusTimes{{}}, Named: values}
+	row := &model.Row{Timeline: []model.StatusTimes{{}}, Named: values}
 	rows.set(id, row, rows.settings.RowState(row, counting.NewStreamTime()))
 }
 
 func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
 	name := rapid.SampledFrom([]string{"courier", "hub", "reason"})
 	texts := rapid.MapOf(name, rapid.SampledFrom([]string{"", "x", "y"}))
-	allStuck, now := &codecs.Limits{Status: map[codecs.Status]time.Duration{0: time.Minute}}, int64(time.Hour)
+	allStuck, now := &model.Limits{Status: map[model.Status]time.Duration{0: time.Minute}}, int64(time.Hour)
 	testtier.Check(t, func(t *rapid.T) {
 		settings, live := counting.DefaultSettings(), map[string]map[string]string{}
 		x := New(settings, "", nil)
@@ -53,7 +53,7 @@ func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
 				wantGroups[has[by]]++
 			}
 			locked := x.Lock(2)
-			for _, q := range []codecs.LiveQuery{{}, {Promise: attention.Any, Order: attention.ByPriority, Stuck: allStuck, Now: now}} {
+			for _, q := range []model.LiveQuery{{}, {Promise: model.NeedsAttention, Order: model.ByPriority, Stuck: allStuck, Now: now}} {
 				q.Named, q.Limit = filter, 20
 				var listed []string
 				page := locked.List(&q, nil)
@@ -63,10 +63,10 @@ func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
 				require.Equal(t, slices.Sorted(maps.Keys(matching)), listed)
 				require.EqualValues(t, len(matching), page.total)
 			}
-			groups, err := locked.Groups(&codecs.GroupQuery{Named: filter, ByNamed: by, Limits: allStuck, Now: now}, nil)
+			groups, err := locked.Groups(&model.GroupQuery{Named: filter, ByNamed: by, Limits: allStuck, Now: now}, nil)
 			require.NoError(t, err)
 			for _, g := range groups.By[0] {
-				gotGroups[g.Values[0]] = codecs.SumStays(g.Stays).Stuck
+				gotGroups[g.Values[0]] = model.SumStays(g.Stays).Stuck
 			}
 			require.Equal(t, wantGroups, gotGroups)
 		}
@@ -111,7 +111,7 @@ func BenchmarkNamedAttributes(b *testing.B) {
 	}
 	added, locked := heap()-without, &Locked{settings: p.rows.settings, partitions: []*partitionIndex{p}}
 	for b.Loop() {
-		locked.List(&codecs.LiveQuery{Named: map[string]string{"courier": "C-7"}, Limit: 50}, nil)
+		locked.List(&model.LiveQuery{Named: map[string]string{"courier": "C-7"}, Limit: 50}, nil)
 	}
 	b.ReportMetric(added/rows, "B/row")
 }

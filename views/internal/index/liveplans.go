@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // plan has the optional times of a live row, each 0 if there is none. Plans are not in
@@ -23,7 +23,7 @@ func (t *liveRows) plan(n uint32) plan {
 }
 
 // planOf returns the plan of a row that r indexes.
-func planOf(row *codecs.Row, r *liveRow) plan {
+func planOf(row *model.Row, r *liveRow) plan {
 	times := row.Schedule.Times()
 	p := plan{promise: times.PromisedBy}
 	if times.StartsAt > r.since { // an earlier start defers nothing

@@ -7,9 +7,9 @@ import (
 
 	"github.com/tidwall/btree"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/intern"
+	"deliverystat/model"
 	"deliverystat/model/packed"
 )
 
@@ -63,7 +63,7 @@ type liveRow struct {
 	idHash                       uint32
 	nextOfID                     uint32 // the next row in its bucket
 	nextOfOrder, previousOfOrder uint32
-	status                       codecs.Status
+	status                       model.Status
 }
 
 // span has the rows that entered one status within about a minute.
@@ -104,8 +104,8 @@ func newLiveRows(settings *counting.Settings) *liveRows {
 func (t *liveRows) id(n uint32) []byte { return t.texts.id(t.rows[n].text) }
 
 // set inserts or updates a live delivery.
-func (t *liveRows) set(id string, row *codecs.Row, state counting.RowState) {
-	n, order := t.find(id), row.Attributes[codecs.OrderID].Value
+func (t *liveRows) set(id string, row *model.Row, state counting.RowState) {
+	n, order := t.find(id), row.Attributes[model.OrderID].Value
 	known := n != 0
 	if !known {
 		n = t.insert(id, order)
@@ -134,8 +134,8 @@ func (t *liveRows) set(id string, row *codecs.Row, state counting.RowState) {
 }
 
 // load is set for a delivery that is not in the index. Lookups find it only after link.
-func (t *liveRows) load(id string, row *codecs.Row, state counting.RowState) {
-	n := t.insert(id, row.Attributes[codecs.OrderID].Value)
+func (t *liveRows) load(id string, row *model.Row, state counting.RowState) {
+	n := t.insert(id, row.Attributes[model.OrderID].Value)
 	r := &t.rows[n]
 	r.since, r.active, r.status, r.group = row.StatusSince(), counting.ActiveAt(row), state.Status, t.group(row, 0)
 	t.setPlan(n, planOf(row, r))
@@ -144,14 +144,14 @@ func (t *liveRows) load(id string, row *codecs.Row, state counting.RowState) {
 }
 
 // addClosed indexes a closed delivery that is not in the index, unless it was removed.
-func (t *liveRows) addClosed(to closedAdder, id string, row *codecs.Row, state counting.RowState) {
+func (t *liveRows) addClosed(to closedAdder, id string, row *model.Row, state counting.RowState) {
 	if state.Removed {
 		return
 	}
 	values := t.counted(row)
-	values[codecs.OrderID] = row.Attributes[codecs.OrderID].Value
+	values[model.OrderID] = row.Attributes[model.OrderID].Value
 	t.promised = t.promised || row.Schedule.Times().PromisedBy != 0
-	punctuality := t.settings.Lifecycle.PunctualityOf(row, codecs.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
+	punctuality := t.settings.Lifecycle.PunctualityOf(row, model.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
 	to.add(id, values, row.CurrentNamed(), state, punctuality)
 }
 
@@ -205,9 +205,9 @@ func (t *liveRows) expire(streamTime int64) {
 	for _, n := range abandoned {
 		r := &t.rows[n]
 		id, values := string(t.id(n)), t.values(r.group)
-		values[codecs.OrderID] = string(t.texts.get(r.text).order)
+		values[model.OrderID] = string(t.texts.get(r.text).order)
 		state := t.settings.AbandonedState(t.settings.AbandonsAt(r.active), counting.NewStreamTime())
-		t.closed.add(id, values, t.named.of(n), state, codecs.NotJudged)
+		t.closed.add(id, values, t.named.of(n), state, model.NotJudged)
 		t.removeRow(n)
 	}
 }
@@ -309,7 +309,7 @@ func (t *liveRows) count(r *liveRow, n int32) {
 }
 
 // counted returns the values of a row's counted dimensions.
-func (t *liveRows) counted(row *codecs.Row) (values [codecs.NumAttributes]string) {
+func (t *liveRows) counted(row *model.Row) (values [model.NumAttributes]string) {
 	for _, d := range t.settings.Dimensions {
 		values[d] = row.Attributes[d].Value
 	}
@@ -317,7 +317,7 @@ func (t *liveRows) counted(row *codecs.Row) (values [codecs.NumAttributes]string
 }
 
 // group returns the group of a row, and creates it if needed. before is its previous group, or 0.
-func (t *liveRows) group(row *codecs.Row, before uint32) uint32 {
+func (t *liveRows) group(row *model.Row, before uint32) uint32 {
 	t.key = t.key[:0]
 	for _, d := range t.settings.Dimensions {
 		t.key = packed.AppendText(t.key, row.Attributes[d].Value)

@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // Of 100,000 deliveries, a few stay. Memory is proportional to those, and compaction loses no text.
@@ -18,7 +18,7 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	settings := counting.DefaultSettings()
-	settings.Dimensions = []codecs.Attribute{codecs.StoreID}
+	settings.Dimensions = []model.Attribute{model.StoreID}
 	rows := newLiveRows(settings)
 	random := rand.New(rand.NewPCG(1, 2))
 	present := map[string]string{} // orders by ID
@@ -26,14 +26,14 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 	const stay = 500
 	for i := range 100_000 {
 		id, order := fmt.Sprintf("D-%0*d", 6+i%250, i), fmt.Sprintf("O-%0*d", 1+i/3%250, i/3) // up to 256 bytes
-		row := codecs.Row{Winner: codecs.OrderKey{OccurredAt: int64(i) * 1e9}, Timeline: []codecs.StatusTimes{{First: int64(i) * 1e9, Last: int64(i) * 1e9}}}
-		row.Attributes[codecs.OrderID].Value = order
-		row.Attributes[codecs.StoreID].Value = fmt.Sprint(i / 10)
+		row := model.Row{Winner: model.OrderKey{OccurredAt: int64(i) * 1e9}, Timeline: []model.StatusTimes{{First: int64(i) * 1e9, Last: int64(i) * 1e9}}}
+		row.Attributes[model.OrderID].Value = order
+		row.Attributes[model.StoreID].Value = fmt.Sprint(i / 10)
 		rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		present[id] = order
 		ids = append(ids, id)
 		if random.IntN(10) == 0 { // an event with another order
-			row.Attributes[codecs.OrderID].Value = "late"
+			row.Attributes[model.OrderID].Value = "late"
 			present[id] = "late"
 			rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		}
@@ -96,8 +96,8 @@ func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
 				p.rows.remove(id)
 				continue
 			}
-			row := codecs.Row{Timeline: []codecs.StatusTimes{{}}}
-			row.Attributes[codecs.OrderID].Value = fmt.Sprintf("O-%04d", random.IntN(3000))
+			row := model.Row{Timeline: []model.StatusTimes{{}}}
+			row.Attributes[model.OrderID].Value = fmt.Sprintf("O-%04d", random.IntN(3000))
 			p.rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		}
 	}
@@ -109,7 +109,7 @@ func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
 			before := searchTexts(p.rows.texts.snapshot(), pattern, never)
 			change(random.IntN(8000)) // text blocks are freed and reused
 			now := searchTexts(p.rows.texts.snapshot(), pattern, never)
-			q := &codecs.LiveQuery{Search: part, Limit: 20}
+			q := &model.LiveQuery{Search: part, Limit: 20}
 			locked := &Locked{settings: settings, partitions: []*partitionIndex{p}}
 			require.Equal(t, locked.List(q, Matches{now}), locked.List(q, Matches{before}))
 		}
@@ -145,9 +145,9 @@ func TestLoadedRowsAreFoundByOrder(t *testing.T) {
 	rows, orders := newLiveRows(settings), map[string]string{}
 	random := rand.New(rand.NewPCG(5, 6))
 	for i := range 3000 {
-		id, row := fmt.Sprint("D-", i), codecs.Row{Timeline: []codecs.StatusTimes{{}}}
+		id, row := fmt.Sprint("D-", i), model.Row{Timeline: []model.StatusTimes{{}}}
 		orders[id] = fmt.Sprint("O-", random.IntN(200))
-		row.Attributes[codecs.OrderID].Value = orders[id]
+		row.Attributes[model.OrderID].Value = orders[id]
 		rows.load(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		if random.IntN(50) > 0 {
 			continue

@@ -1,17 +1,14 @@
 package index
 
-import (
-	"deliverystat/codecs"
-	"deliverystat/internal/attention"
-)
+import "deliverystat/model"
 
 // urgency returns the sort key of a row that needs attention.
 func (f *liveFilter) urgency(n uint32) int64 {
 	promise := f.judge.punctuality(n)
-	if promise == codecs.NotJudged {
-		return attention.Key(f.q.Order, true, promise, f.judge.stuckAt(n), f.q.Now)
+	if promise == model.NotJudged {
+		return model.AttentionKey(f.q.Order, true, promise, f.judge.stuckAt(n), f.q.Now)
 	}
-	return attention.Key(f.q.Order, promise == codecs.AtRisk && f.judge.stuck(n), promise, f.rows.plan(n).promise, f.q.Now)
+	return model.AttentionKey(f.q.Order, promise == model.AtRisk && f.judge.stuck(n), promise, f.rows.plan(n).promise, f.q.Now)
 }
 
 // scanUrgent is lookUp for all rows that need attention, by urgency or priority. In an outage that is nearly every row, so it
@@ -25,7 +22,7 @@ func (f *liveFilter) scanUrgent(first *firstRows, counts []int64) {
 	var tooEarly *judge
 	findTooEarly := func() {
 		if tooEarly == nil && first.last != nil && first.last.time < snoozedLater {
-			if from, some := attention.StuckFrom(f.q.Order, first.last.time, f.q.Now); some {
+			if from, some := model.StuckFrom(f.q.Order, first.last.time, f.q.Now); some {
 				tooEarly = f.judge.stuckBy(from)
 			}
 		}
@@ -35,7 +32,7 @@ func (f *liveFilter) scanUrgent(first *firstRows, counts []int64) {
 		if r.text == 0 || !f.inScope(r) || !f.named.matches(n) {
 			return
 		}
-		onlyIfStuck := f.judge.punctuality(n) == codecs.NotJudged
+		onlyIfStuck := f.judge.punctuality(n) == model.NotJudged
 		if onlyIfStuck && !f.judge.stuck(n) || f.q.TakenBy != nil && f.claimedBy(n) != *f.q.TakenBy {
 			return
 		}

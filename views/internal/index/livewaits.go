@@ -3,7 +3,7 @@ package index
 import (
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Waits has, for each status and then for each of some ages, the number of live deliveries that have been in that
@@ -31,7 +31,7 @@ func (l *Locked) CountWaits(now int64, ages []time.Duration, of func(region stri
 				continue
 			}
 			if byGroup[r.group] == nil {
-				byGroup[r.group] = of(p.rows.values(r.group)[codecs.Region])
+				byGroup[r.group] = of(p.rows.values(r.group)[model.Region])
 			}
 			counts := byGroup[r.group][r.status]
 			for i := 0; i < len(ages) && waited > ages[i]; i++ {

@@ -9,20 +9,20 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // ruleClasses joins the groups of a partition that no rule tells apart. Rules name a few values, while the groups grow
 // with the stores. The classes ignore Limits.AtRisk, which has classes of its own.
 type ruleClasses struct {
-	limits   *codecs.Limits
+	limits   *model.Limits
 	statuses int
 
 	all     []ruleClass
 	ofGroup []uint32 // indexes all; nil if no rule names a value
 
-	named   [codecs.NumAttributes]map[string]int32 // numbers the case-folded values that rules name, from 1
-	ofNamed map[[codecs.NumAttributes]int32]uint32 // the class of each combination of those numbers
+	named   [model.NumAttributes]map[string]int32 // numbers the case-folded values that rules name, from 1
+	ofNamed map[[model.NumAttributes]int32]uint32 // the class of each combination of those numbers
 }
 
 // ruleClass has the rules that apply to a group.
@@ -39,9 +39,9 @@ type classCache struct {
 }
 
 // get returns the classes of limits, which may be nil. The result is valid while the partition stays locked.
-func (c *classCache) get(rows *liveRows, limits *codecs.Limits) *ruleClasses {
+func (c *classCache) get(rows *liveRows, limits *model.Limits) *ruleClasses {
 	if limits == nil {
-		return newRuleClasses(rows, &codecs.Limits{})
+		return newRuleClasses(rows, &model.Limits{})
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -59,11 +59,11 @@ func (c *classCache) addGroup(group uint32, values *attributes) {
 }
 
 // cloneRules copies what sameClasses compares, so that a caller who reuses its Limits gets no outdated classes.
-func cloneRules(limits *codecs.Limits) *codecs.Limits {
+func cloneRules(limits *model.Limits) *model.Limits {
 	if limits == nil {
 		return nil
 	}
-	clone := &codecs.Limits{Status: maps.Clone(limits.Status), Where: slices.Clone(limits.Where), Silence: cloneRules(limits.Silence)}
+	clone := &model.Limits{Status: maps.Clone(limits.Status), Where: slices.Clone(limits.Where), Silence: cloneRules(limits.Silence)}
 	for _, c := range limits.Calendars {
 		if c.Where != nil {
 			c.Where = new(*c.Where)
@@ -73,8 +73,8 @@ func cloneRules(limits *codecs.Limits) *codecs.Limits {
 	return clone
 }
 
-func sameClasses(a, b *codecs.Limits) bool {
-	sameScope := func(x, y codecs.ValueCalendar) bool {
+func sameClasses(a, b *model.Limits) bool {
+	sameScope := func(x, y model.ValueCalendar) bool {
 		if x.Where == nil || y.Where == nil {
 			return x.Where == y.Where
 		}
@@ -84,14 +84,14 @@ func sameClasses(a, b *codecs.Limits) bool {
 		slices.EqualFunc(a.Calendars, b.Calendars, sameScope)
 }
 
-func sameThresholds(a, b *codecs.Limits) bool {
+func sameThresholds(a, b *model.Limits) bool {
 	if a == nil || b == nil {
 		return a == b
 	}
 	return maps.Equal(a.Status, b.Status) && slices.Equal(a.Where, b.Where)
 }
 
-func newRuleClasses(rows *liveRows, limits *codecs.Limits) *ruleClasses {
+func newRuleClasses(rows *liveRows, limits *model.Limits) *ruleClasses {
 	c := &ruleClasses{limits: limits, statuses: len(rows.spans)}
 	named := namedValues(limits)
 	if len(named) == 0 {
@@ -104,7 +104,7 @@ func newRuleClasses(rows *liveRows, limits *codecs.Limits) *ruleClasses {
 		}
 		c.named[v.Dimension][string(appendFolded(nil, v.Value))] = int32(i + 1)
 	}
-	c.ofNamed = map[[codecs.NumAttributes]int32]uint32{}
+	c.ofNamed = map[[model.NumAttributes]int32]uint32{}
 	c.ofGroup = make([]uint32, rows.groups.End())
 	for g := range c.ofGroup {
 		c.ofGroup[g] = c.classify(new(rows.values(uint32(g))))
@@ -112,14 +112,14 @@ func newRuleClasses(rows *liveRows, limits *codecs.Limits) *ruleClasses {
 	return c
 }
 
-func namedValues(limits *codecs.Limits) []codecs.DimensionValue {
+func namedValues(limits *model.Limits) []model.DimensionValue {
 	thresholds := limits.Where
 	if limits.Silence != nil {
 		thresholds = slices.Concat(thresholds, limits.Silence.Where)
 	}
-	var named []codecs.DimensionValue
+	var named []model.DimensionValue
 	for _, t := range thresholds {
-		named = append(named, codecs.DimensionValue{Dimension: t.Dimension, Value: t.Value})
+		named = append(named, model.DimensionValue{Dimension: t.Dimension, Value: t.Value})
 	}
 	for _, c := range limits.Calendars {
 		if c.Where != nil {
@@ -139,7 +139,7 @@ func (c *ruleClasses) of(group uint32) *ruleClass {
 
 // classify returns the number of the class of these values. It searches the rules once for each combination of named values.
 func (c *ruleClasses) classify(values *attributes) uint32 {
-	var key [codecs.NumAttributes]int32
+	var key [model.NumAttributes]int32
 	var buffer [64]byte
 	for dimension, numbers := range &c.named {
 		if numbers != nil {
@@ -158,8 +158,8 @@ func (c *ruleClasses) classify(values *attributes) uint32 {
 func (c *ruleClasses) add(values *attributes) uint32 {
 	class := ruleClass{make([]time.Duration, c.statuses), make([]time.Duration, c.statuses), -1}
 	for i := range c.statuses {
-		class.threshold[i] = c.limits.Of(codecs.Status(i), values)
-		class.silence[i] = c.limits.Silence.Of(codecs.Status(i), values)
+		class.threshold[i] = c.limits.Of(model.Status(i), values)
+		class.silence[i] = c.limits.Silence.Of(model.Status(i), values)
 	}
 	for i, calendar := range c.limits.Calendars {
 		if where := calendar.Where; where == nil || strings.EqualFold(values[where.Dimension], where.Value) {

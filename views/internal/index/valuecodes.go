@@ -7,7 +7,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // exactCodes is the number of codes that stand for one value each. Code 0 is the empty value. The other codes are hashes.
@@ -15,7 +15,7 @@ const exactCodes = 192
 
 // valueCodes finds groups by their values, with one byte for each group and dimension. With stores as a dimension, there are
 // almost as many groups as rows, and decoding the key of a group takes two cache misses. The zero value is ready to use.
-type valueCodes [codecs.NumAttributes]dimensionCodes
+type valueCodes [model.NumAttributes]dimensionCodes
 
 type dimensionCodes struct {
 	exact   map[string]byte // of the values that came first
@@ -48,7 +48,7 @@ func (c *valueCodes) add(group uint32, values *attributes) {
 
 // find yields the groups below end that have all values of where, and perhaps some removed groups. It calls values
 // only if the codes leave a doubt.
-func (c *valueCodes) find(where []codecs.DimensionValue, end int, values func(group uint32) attributes, yield func(group uint32)) {
+func (c *valueCodes) find(where []model.DimensionValue, end int, values func(group uint32) attributes, yield func(group uint32)) {
 	if len(where) == 0 || where[0].Value == "" {
 		for g := range uint32(end) {
 			if len(where) == 0 || matchesAll(where, new(values(g))) {
@@ -72,6 +72,6 @@ func (c *valueCodes) find(where []codecs.DimensionValue, end int, values func(gr
 	}
 }
 
-func matchesAll(where []codecs.DimensionValue, values *attributes) bool {
-	return !slices.ContainsFunc(where, func(w codecs.DimensionValue) bool { return values[w.Dimension] != w.Value })
+func matchesAll(where []model.DimensionValue, values *attributes) bool {
+	return !slices.ContainsFunc(where, func(w model.DimensionValue) bool { return values[w.Dimension] != w.Value })
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // checkpoint says that the copy, up to these end offsets, has all that the original had at a time.
@@ -24,23 +24,23 @@ func (t *topicCopy) addCheckpoint(at time.Time) {
 }
 
 // Age turns the freshness of a response relative to the copy into its age relative to the original.
-func (m *Mirror) Age(ofCopy codecs.SourceFreshness) codecs.Age {
+func (m *Mirror) Age(ofCopy model.SourceFreshness) model.Age {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	i := slices.Index(m.Topics, ofCopy.Topic)
 	if i < 0 || len(m.copies[i].checkpoints) == 0 {
-		return codecs.Age{Lag: -1}
+		return model.Age{Lag: -1}
 	}
 	for _, c := range slices.Backward(m.copies[i].checkpoints) {
 		if ofCopy.Known && c.isReachedBy(ofCopy.Position) {
 			// The monotonic clock stops while a laptop sleeps, and the wall clock may be set back.
 			staleness := max(time.Since(c.at), time.Since(c.at.Round(0)))
-			return codecs.Age{Lag: ofCopy.Lag, Staleness: staleness, Known: true}
+			return model.Age{Lag: ofCopy.Lag, Staleness: staleness, Known: true}
 		}
 	}
-	return codecs.Age{Lag: ofCopy.Lag}
+	return model.Age{Lag: ofCopy.Lag}
 }
 
-func (c checkpoint) isReachedBy(p codecs.Position) bool {
+func (c checkpoint) isReachedBy(p model.Position) bool {
 	return slices.EqualFunc(p.Next, c.ends, func(next, end int64) bool { return next >= end })
 }

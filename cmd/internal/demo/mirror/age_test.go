@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // A topic that can no longer be read must not look current because another topic is.
@@ -22,10 +22,10 @@ func TestEachTopicHasItsOwnAge(t *testing.T) {
 		}
 
 		for i, topic := range m.Topics {
-			caughtUp := codecs.SourceFreshness{
-				Topic: topic, Age: codecs.Age{Known: true}, Position: codecs.Position{Next: []int64{7}},
+			caughtUp := model.SourceFreshness{
+				Topic: topic, Age: model.Age{Known: true}, Position: model.Position{Next: []int64{7}},
 			}
-			require.Equal(t, codecs.Age{Known: true, Staleness: ages[i]}, m.Age(caughtUp), topic)
+			require.Equal(t, model.Age{Known: true, Staleness: ages[i]}, m.Age(caughtUp), topic)
 		}
 	})
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/setup/trial"
 	"deliverystat/views"
@@ -204,11 +204,11 @@ func TestARecordWithoutATimestampGetsNone(t *testing.T) {
 
 func TestTheAgeRefersToTheOriginal(t *testing.T) {
 	f := newFixture(t, roomy)
-	ageAt := func(next ...int64) codecs.Age {
-		return f.Age(codecs.SourceFreshness{Topic: "scans", Age: codecs.Age{Known: true}, Position: codecs.Position{Next: next}})
+	ageAt := func(next ...int64) model.Age {
+		return f.Age(model.SourceFreshness{Topic: "scans", Age: model.Age{Known: true}, Position: model.Position{Next: next}})
 	}
 	f.send(kgo.TryCommit, scans(0, 20)...)
-	require.Equal(t, codecs.Age{Lag: -1}, ageAt(0, 0, 0), "the end of the empty copy")
+	require.Equal(t, model.Age{Lag: -1}, ageAt(0, 0, 0), "the end of the empty copy")
 
 	f.start()
 	require.False(t, ageAt(2, 17, 0).Known, "within the backlog")

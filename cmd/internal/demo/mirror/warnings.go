@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // Coverage says how much history the counts need.
@@ -16,34 +16,34 @@ type Coverage struct {
 }
 
 // Warnings say which older records the copy lacks.
-func (m *Mirror) Warnings() []codecs.Warning {
+func (m *Mirror) Warnings() []model.Warning {
 	backlog := m.Backlog()
 	return append(m.missingDeliveries(&backlog), m.missingClosings(&backlog, time.Now())...)
 }
 
 // missingDeliveries returns a warning if older records were left out, or if the topics themselves lack them.
-func (m *Mirror) missingDeliveries(backlog *Backlog) []codecs.Warning {
-	w := codecs.Warning{
+func (m *Mirror) missingDeliveries(backlog *Backlog) []model.Warning {
+	w := model.Warning{
 		Type: warnings.EventsSkipped, Reason: string(warnings.CauseDemoLimit), Source: m.Topics[0], EventTime: backlog.Since.UTC(),
 	}
 	topics, since := strings.Join(m.Topics, " with "), w.EventTime.Format(time.RFC3339)
 	switch {
 	case backlog.Partial:
-		return []codecs.Warning{warnings.Described(w, map[string]string{"topic": "source " + topics, "since": since})}
+		return []model.Warning{warnings.Described(w, map[string]string{"topic": "source " + topics, "since": since})}
 	case m.TooShort && !backlog.Since.IsZero():
 		w.Detail = "source " + topics + " is too short for whole deliveries: the counts are from the records since " +
 			since + ", and older deliveries are missing"
-		return []codecs.Warning{w}
+		return []model.Warning{w}
 	}
 	return nil
 }
 
 // missingClosings returns a warning for each topic that has lost the closings of deliveries which other topics still have.
-func (m *Mirror) missingClosings(backlog *Backlog, now time.Time) (all []codecs.Warning) {
+func (m *Mirror) missingClosings(backlog *Backlog, now time.Time) (all []model.Warning) {
 	for _, t := range backlog.Topics {
 		if detail := t.LostClosings(backlog.Since, now, m.AbandonAfter); detail != "" && m.Closing[t.Name] {
-			all = append(all, codecs.Warning{
-				Type: warnings.EventsLost, Reason: string(codecs.CauseRetention), Source: t.Name, Detail: detail,
+			all = append(all, model.Warning{
+				Type: warnings.EventsLost, Reason: string(model.CauseRetention), Source: t.Name, Detail: detail,
 			})
 		}
 	}

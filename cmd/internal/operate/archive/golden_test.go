@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/operate/archive"
 	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // write makes the golden archive of the current version. Files that a release has written are never rewritten:
@@ -22,29 +23,29 @@ var write = flag.Bool("write-golden", false, "write the golden archive if there 
 // delivery.
 func (l *log) story(archivedIDs, id, attributes, text string) {
 	l.t.Helper()
-	lifecycle := codecs.BuiltinLifecycle()
-	row := &codecs.Row{}
+	lifecycle := model.BuiltinLifecycle()
+	row := &model.Row{}
 	for name, value := range pairs(attributes) {
-		a, ok := codecs.ParseAttribute(name)
+		a, ok := model.ParseAttribute(name)
 		require.True(l.t, ok)
 		row.Attributes[a].Value = value
 	}
-	var closing codecs.Closing
+	var closing model.Closing
 	words := strings.SplitSeq(text, ", ")
 	for word := range words {
 		name, when, _ := strings.Cut(word, " ")
 		instant := at(l.t, when).UnixNano()
 		if name == "ABANDONED" {
-			closing = codecs.Closing{Status: lifecycle.Abandoned(), ClosedAt: instant}
+			closing = model.Closing{Status: lifecycle.Abandoned(), ClosedAt: instant}
 			continue
 		}
 		status, ok := lifecycle.Lookup(name)
 		require.True(l.t, ok, name)
-		row.Winner = codecs.OrderKey{Status: status, OccurredAt: instant}
-		row.Timeline = append(row.Timeline, codecs.StatusTimes{Status: status, First: instant, Last: instant})
-		closing = codecs.Closing{}
+		row.Winner = model.OrderKey{Status: status, OccurredAt: instant}
+		row.Timeline = append(row.Timeline, model.StatusTimes{Status: status, First: instant, Last: instant})
+		closing = model.Closing{}
 		if lifecycle.Terminal(status) {
-			closing = codecs.Closing{Status: status, ClosedAt: instant}
+			closing = model.Closing{Status: status, ClosedAt: instant}
 		}
 	}
 	l.append(0, archivedIDs, id, string(codecs.AppendSummary(lifecycle, nil, id, row, closing)))

@@ -5,6 +5,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // Row is a record of delivery-summaries as analysts see it. Columns are only ever added. All but told_at and
@@ -74,7 +75,7 @@ type Correction struct {
 	AsOf   int64  `parquet:"as_of,optional,timestamp(microsecond)"`
 }
 
-func correctionOf(c *codecs.Correction) *Correction {
+func correctionOf(c *model.Correction) *Correction {
 	if c == nil {
 		return nil
 	}

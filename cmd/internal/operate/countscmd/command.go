@@ -14,10 +14,10 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/backoff"
 	"deliverystat/internal/memory"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 )
@@ -127,7 +127,7 @@ func (c *Command) read(ctx context.Context, p *command.Process, reader *deployme
 	if err := c.checkDimension(counting.ValueOf(rows[0].Settings, "dimensions")); err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
-	var lifecycle *codecs.Lifecycle
+	var lifecycle *model.Lifecycle
 	if settings, err := audit.Profiles(c.KnownProfiles()).ParseSettings(rows[0].Settings); err == nil { // the table names its statuses itself
 		lifecycle = settings.Lifecycle
 	}
@@ -156,7 +156,7 @@ func (c *Command) checkDimension(counted string) error {
 	if counted == "" {
 		refusal = fmt.Sprintf("%q is not a counted dimension: this deployment has none", name)
 	}
-	if _, known := codecs.ParseAttribute(name); known {
+	if _, known := model.ParseAttribute(name); known {
 		return errors.New(refusal + "; see --dimensions of serve")
 	}
 	return fmt.Errorf("%s; if it is an attribute, the API counts live deliveries by it: GET /v1/counts?by=attr.%s", refusal, url.QueryEscape(name))

@@ -11,10 +11,11 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -136,7 +137,7 @@ func TestCountsPrintsNothingWhileAPartitionIsMissing(t *testing.T) {
 	checkpoint, err := table.CountsCheckpointRow(t.Context(), kafkatest.ClientOf(t, s.Address), topic)
 	require.NoError(t, err)
 	checkpoint.Partitions[1].Full = false
-	clitest.SendTo(t, s.Address, topic, clitest.Record{Key: codecs.ProgressKey, Value: string(codecs.AppendCountsProgress(nil, checkpoint))})
+	clitest.SendTo(t, s.Address, topic, clitest.Record{Key: model.ProgressKey, Value: string(stored.AppendCountsProgress(nil, checkpoint))})
 
 	got := clitest.Invoke(t, "counts", s.Broker)
 

@@ -8,19 +8,19 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // report is the output of --output=json. Its members have the names and the meaning that they have in the API.
 type report struct {
 	tally
 
-	Groups      []group          `json:"groups,omitzero"`
-	ClosedSince *time.Time       `json:"closed_since"`
-	AsOf        asOf             `json:"as_of"`
-	Warnings    []codecs.Warning `json:"warnings"`
-	Notes       []string         `json:"notes"`
+	Groups      []group         `json:"groups,omitzero"`
+	ClosedSince *time.Time      `json:"closed_since"`
+	AsOf        asOf            `json:"as_of"`
+	Warnings    []model.Warning `json:"warnings"`
+	Notes       []string        `json:"notes"`
 
 	statuses statuses
 }
@@ -67,9 +67,9 @@ func (g group) MarshalJSON() ([]byte, error) {
 type statuses struct{ live, closed []string }
 
 // statusesOf returns the statuses of a lifecycle, which may be nil, and any others that have deliveries.
-func statusesOf(lifecycle *codecs.Lifecycle, all codecs.ScopeCounts) (s statuses) {
+func statusesOf(lifecycle *model.Lifecycle, all model.ScopeCounts) (s statuses) {
 	for i := 0; lifecycle != nil && i < lifecycle.Len(); i++ {
-		if status := codecs.Status(i); lifecycle.Terminal(status) {
+		if status := model.Status(i); lifecycle.Terminal(status) {
 			s.closed = append(s.closed, lifecycle.Name(status))
 		} else {
 			s.live = append(s.live, lifecycle.Name(status))
@@ -87,7 +87,7 @@ func statusesOf(lifecycle *codecs.Lifecycle, all codecs.ScopeCounts) (s statuses
 }
 
 // tally returns the counts of a scope, with 0 for each status that it lacks.
-func (s statuses) tally(scope codecs.ScopeCounts) tally {
+func (s statuses) tally(scope model.ScopeCounts) tally {
 	t := tally{Counts: map[string]int64{}, Closed: map[string]int64{}}
 	for _, name := range s.live {
 		t.Counts[name] = 0
@@ -108,8 +108,8 @@ func (s statuses) tally(scope codecs.ScopeCounts) tally {
 }
 
 // newReport selects from counts as the flags --by and --where do. The largest groups come first.
-func newReport(counts *codecs.Counts, lifecycle *codecs.Lifecycle, by, where string) *report {
-	r := &report{statuses: statusesOf(lifecycle, counts.All), Warnings: []codecs.Warning{}, Notes: []string{}}
+func newReport(counts *model.Counts, lifecycle *model.Lifecycle, by, where string) *report {
+	r := &report{statuses: statusesOf(lifecycle, counts.All), Warnings: []model.Warning{}, Notes: []string{}}
 	selected := counts.All
 	if where != "" {
 		var found bool
@@ -137,7 +137,7 @@ func newReport(counts *codecs.Counts, lifecycle *codecs.Lifecycle, by, where str
 }
 
 func timeOf(nanoseconds int64) *time.Time {
-	if nanoseconds == codecs.None {
+	if nanoseconds == model.None {
 		return nil
 	}
 	return new(time.Unix(0, nanoseconds).UTC())

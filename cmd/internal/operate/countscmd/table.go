@@ -8,9 +8,9 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/views"
 )
 
@@ -30,11 +30,11 @@ func newCountsTable(client sarama.Client, topic string) *countsTable {
 
 // read returns the counts at the last checkpoint row, or nil if there is none. It reads only what is new, and decodes
 // only the last version of each row, of which the log has one for each commit of the last hour.
-func (t *countsTable) read(ctx context.Context) (_ *codecs.Counts, err error) {
+func (t *countsTable) read(ctx context.Context) (_ *model.Counts, err error) {
 	committed := map[string][]byte{}
 	t.next, err = kafka.ReadLog(ctx, t.log, t.next, func(r *kafka.Record) error {
 		t.pending[string(r.Key)] = bytes.Clone(r.Value)
-		if string(r.Key) == codecs.ProgressKey {
+		if string(r.Key) == model.ProgressKey {
 			maps.Copy(committed, t.pending)
 			t.pending = map[string][]byte{}
 		}
@@ -45,12 +45,12 @@ func (t *countsTable) read(ctx context.Context) (_ *codecs.Counts, err error) {
 	}
 	var changes []tablestore.Change
 	for key, value := range committed {
-		if key != codecs.ProgressKey {
+		if key != model.ProgressKey {
 			changes = append(changes, tablestore.Change{Key: key, Value: value})
 		}
 	}
-	if checkpoint, found := committed[codecs.ProgressKey]; found {
-		changes = append(changes, tablestore.Change{Key: codecs.ProgressKey, Value: checkpoint})
+	if checkpoint, found := committed[model.ProgressKey]; found {
+		changes = append(changes, tablestore.Change{Key: model.ProgressKey, Value: checkpoint})
 	}
 	return t.fold.Apply(changes)
 }

@@ -11,10 +11,11 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/desk"
 	"deliverystat/internal/terminal"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
 )
@@ -237,8 +238,8 @@ func (o *changeOptions) warnOfUnknown(ctx context.Context, p *command.Process, c
 		if err != nil || len(records) == 0 {
 			return
 		}
-		past, err := codecs.ReadPastCounts(records[0].Value)
-		same := func(s codecs.ScopeCounts) bool { return strings.EqualFold(s.Scope, dimension+"="+value) }
+		past, err := stored.ReadPastCounts(records[0].Value)
+		same := func(s model.ScopeCounts) bool { return strings.EqualFold(s.Scope, dimension+"="+value) }
 		if err == nil && past.Has(dimension) && !slices.ContainsFunc(past.Scopes, same) {
 			terminal.NewPrinter(p.Stderr).Line("deliverystat: warning: the %s is set, but the latest history record has no delivery with %s=%s", subject, dimension, value)
 		}
@@ -269,7 +270,7 @@ func termsOf(ctx context.Context, o *config.Deployment, cluster *brokers.Cluster
 func zone(env []string) *time.Location {
 	for _, entry := range env {
 		if name, ok := strings.CutPrefix(entry, "TZ="); ok {
-			if named := codecs.Zone(strings.TrimPrefix(name, ":")); named != nil {
+			if named := model.Zone(strings.TrimPrefix(name, ":")); named != nil {
 				return named
 			}
 		}

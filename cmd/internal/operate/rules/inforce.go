@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/model"
 )
 
 // The origins of a threshold.
@@ -39,14 +39,14 @@ type stuckFlag struct {
 }
 
 // defaults returns the threshold of each live status that applies without a rule.
-func (f *stuckFlag) defaults(rule desk.Rule, lifecycle *codecs.Lifecycle, parsed *config.Parsed) (all []threshold, err error) {
-	var stuck map[codecs.Status]time.Duration
+func (f *stuckFlag) defaults(rule desk.Rule, lifecycle *model.Lifecycle, parsed *config.Parsed) (all []threshold, err error) {
+	var stuck map[model.Status]time.Duration
 	if rule == desk.StuckAfter {
 		if stuck, err = (&config.Serve{StuckAfter: f.StuckAfter}).Stuck(lifecycle); err != nil {
 			return nil, fmt.Errorf("--stuck-after: %w", err)
 		}
 	}
-	for status := range codecs.Status(lifecycle.Len()) {
+	for status := range model.Status(lifecycle.Len()) {
 		t := threshold{Rule: rule, Status: lifecycle.Name(status), Where: map[string]string{}, Origin: originDefault}
 		after := stuck[status]
 		if rule == desk.AtRiskWithin {

@@ -15,8 +15,10 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -191,11 +193,11 @@ func TestDriftLeadsToVerify(t *testing.T) {
 	stop()
 	row, err := table.CountsCheckpointRow(t.Context(), kafkatest.ClientOf(t, d.broker), tableTopic)
 	require.NoError(t, err)
-	row.Partitions[0].Audit.Rows = []codecs.StatusCount{{Status: "CREATED", Live: -7}}
-	totals := []codecs.StatusCount{{Status: "CREATED", Live: 8}, {Status: "PICKED_UP", Live: -1}}
+	row.Partitions[0].Audit.Rows = []model.StatusCount{{Status: "CREATED", Live: -7}}
+	totals := []model.StatusCount{{Status: "CREATED", Live: 8}, {Status: "PICKED_UP", Live: -1}}
 	clitest.SendTo(t, d.broker, tableTopic,
-		clitest.Record{Key: codecs.TotalKey(""), Value: string(codecs.AppendCounts(nil, totals))},
-		clitest.Record{Key: codecs.ProgressKey, Value: string(codecs.AppendCountsProgress(nil, row))})
+		clitest.Record{Key: codecs.TotalKey(""), Value: string(stored.AppendCounts(nil, totals))},
+		clitest.Record{Key: model.ProgressKey, Value: string(stored.AppendCountsProgress(nil, row))})
 
 	found := d.await("no_processor", "count_drift").Problems[1]
 

@@ -12,12 +12,12 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors"
 	"deliverystat/processors/topics"
@@ -53,7 +53,7 @@ func (in *inspection) addProblem(kind, detail, next string) {
 
 // addCutProblem adds a problem of which a terminal shows only the finding.
 func (in *inspection) addCutProblem(kind string, m terminal.Message) {
-	in.report.Problems = append(in.report.Problems, problem{kind, codecs.Printable(m.Text), m.Command, m.Finding, m.Page})
+	in.report.Problems = append(in.report.Problems, problem{kind, model.Printable(m.Text), m.Command, m.Finding, m.Page})
 }
 
 func (in *inspection) addNotes(notes ...string) {
@@ -132,7 +132,7 @@ func (in *inspection) checkCounting(ctx context.Context) error {
 	facts := state.Facts
 	in.repairMayHarm = warnings.RepairCaution(facts.Comparison) != ""
 	if in.stopped() { // which is a problem already, and explains why no source has a consumer
-		facts.Sources = slices.DeleteFunc(facts.Sources, func(s codecs.SourceStatus) bool { return s.State == codecs.SourceUnassigned })
+		facts.Sources = slices.DeleteFunc(facts.Sources, func(s model.SourceStatus) bool { return s.State == model.SourceUnassigned })
 	}
 	in.checkProgress(watched, facts)
 	in.checkWarnings(facts)
@@ -196,12 +196,12 @@ func (in *inspection) checkWarnings(facts *warnings.Facts) {
 	}
 }
 
-func (in *inspection) checkCounts(counts *codecs.Counts) {
+func (in *inspection) checkCounts(counts *model.Counts) {
 	var live int64
 	wrong := slices.Collect(maps.Keys(counts.Drift)) // as the last audits have found
 	for _, c := range counts.All.Counts {
 		live += c.Live
-		if c.Status == codecs.UnknownName {
+		if c.Status == model.UnknownName {
 			in.report.unknown = c.Live
 		}
 		if c.Live < 0 {
@@ -219,8 +219,8 @@ func (in *inspection) checkCounts(counts *codecs.Counts) {
 		slices.Sort(wrong)
 		in.addProblem(countDrift, "the counts of "+strings.Join(slices.Compact(wrong), ", ")+" differ from the rows", in.parsed.NextCommand("verify"))
 	}
-	isMisplaced := func(w codecs.Warning) bool { return w.Type == warnings.EventsMisplaced }
-	if counts.EventTime == codecs.None && !slices.ContainsFunc(in.report.Warnings, isMisplaced) { // which names the cause
+	isMisplaced := func(w model.Warning) bool { return w.Type == warnings.EventsMisplaced }
+	if counts.EventTime == model.None && !slices.ContainsFunc(in.report.Warnings, isMisplaced) { // which names the cause
 		detail := "nothing has been counted yet: check that topic " + in.eventsTopic("") + " has events, and that the profile reads them"
 		if len(in.report.Sources) == 0 {
 			detail += "; to count an existing topic, set --sources"

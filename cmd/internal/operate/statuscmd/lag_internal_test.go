@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
 	"deliverystat/kafka/sourceprogress"
+	"deliverystat/model"
 )
 
 func TestTheLagOfATopicIsTheSumOfItsPartitions(t *testing.T) {
@@ -23,9 +23,9 @@ func TestTheLagOfATopicIsTheSumOfItsPartitions(t *testing.T) {
 		{"records that arrived later make up for nothing", []int64{99, 80, 7}, 1},
 		{"all have caught up", []int64{100, 80, 7}, 0},
 	} {
-		var counted []codecs.PartitionCounts
+		var counted []model.PartitionCounts
 		for p, position := range poll.positions {
-			counted = append(counted, codecs.PartitionCounts{Partition: int32(p), Position: position})
+			counted = append(counted, model.PartitionCounts{Partition: int32(p), Position: position})
 		}
 
 		require.NoError(t, w.update(counted))

@@ -10,15 +10,15 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka/sourceprogress"
+	"deliverystat/model"
 	"deliverystat/processors/topics"
 )
 
 // commandFor returns the first step for a warning, whose text has the whole repair. Where the repair needs a
 // decision, the command shows the evidence and changes nothing.
-func (in *inspection) commandFor(w *codecs.Warning) string {
+func (in *inspection) commandFor(w *model.Warning) string {
 	switch w.Type {
 	case warnings.EventsRefused, warnings.EventsMisplaced:
 		return in.parsed.NextCommand("dead-letters list")
@@ -31,10 +31,10 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 	case warnings.SourceUnverified:
 		return in.parsed.NextCommand("topics acls")
 	case warnings.SourceUnavailable:
-		if w.Reason == string(codecs.SourceNotFound) {
+		if w.Reason == string(model.SourceNotFound) {
 			return in.listTopics()
 		}
-		if w.Reason == string(codecs.SourceStalled) {
+		if w.Reason == string(model.SourceStalled) {
 			return in.readiness()
 		}
 		return in.serve()

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/command"
-	"deliverystat/codecs"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 )
 
 // printReport prints the verdict, the problems, the state of the deployment, and the notes.
@@ -84,7 +84,7 @@ func describeLive(live, unknown int64) string {
 	if unknown == 0 {
 		return humanize.Thousands(live)
 	}
-	return humanize.Thousands(live) + ", of which " + humanize.Thousands(unknown) + " " + codecs.UnknownName
+	return humanize.Thousands(live) + ", of which " + humanize.Thousands(unknown) + " " + model.UnknownName
 }
 
 func listOrNone(items []string) string {

@@ -7,10 +7,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/health/healthtest"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 	"deliverystat/notify"
 )
 
@@ -54,7 +54,7 @@ func TestAShrinkingBacklogIsAProblemOnlyIfTheCountsAreStale(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			in := offlineInspection(t)
-			facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)}
+			facts := &warnings.Facts{Counts: &model.Counts{}, Now: time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)}
 			if !test.nothingCounted {
 				facts.ReadUntil = func(source string) time.Time {
 					require.Equal(t, "orders", source)
@@ -119,7 +119,7 @@ func TestADoubtAboutMostDeliveriesIsAProblem(t *testing.T) {
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 	for earlier, problems := range map[int]int{30: 0, 70: 1} {
 		d := healthtest.New(t, "orders")
-		d.Reject("orders", now.Add(-3*time.Hour), codecs.Unreadable, 3)
+		d.Reject("orders", now.Add(-3*time.Hour), model.Unreadable, 3)
 		d.Send("orders", now.Add(-time.Minute), 0, 5)
 		d.AddLive(now.Add(-5*time.Hour), earlier)
 		d.AddLive(now.Add(-time.Minute), 100-earlier)
@@ -177,5 +177,5 @@ func TestAComparisonClaimsNoMoreThanItProved(t *testing.T) {
 
 	require.Equal(t, "compared 3 min ago: no differences; 2 repaired; 39 left out as forgotten, ended by hand, or final; not proved: stuck, overdue",
 		describeComparison(in.report.Comparison, now))
-	require.Equal(t, "deliverystat reconcile export.csv --as-of=now --repair", in.commandFor(&codecs.Warning{Type: "differs_from_database"}))
+	require.Equal(t, "deliverystat reconcile export.csv --as-of=now --repair", in.commandFor(&model.Warning{Type: "differs_from_database"}))
 }

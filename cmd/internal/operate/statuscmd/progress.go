@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
+	"deliverystat/model"
 )
 
 // catchUpTime is far longer than healthy processors need for a record, apart from their commit intervals.
@@ -28,7 +28,7 @@ type watch struct {
 }
 
 // update measures the lag. Only the input needs counted, the partitions in the checkpoint row of the counts.
-func (w *watch) update(counted []codecs.PartitionCounts) error {
+func (w *watch) update(counted []model.PartitionCounts) error {
 	next, err := w.backlog.Next(counted)
 	if err != nil {
 		return err
@@ -45,7 +45,7 @@ func (in *inspection) watchProgress(ctx context.Context) (all []*watch, err erro
 		return nil, err
 	}
 	for _, source := range sources {
-		consumed := !in.stopped() && source.Status.State != codecs.SourceUnassigned
+		consumed := !in.stopped() && source.Status.State != model.SourceUnassigned
 		all = append(all, &watch{source: source.Status.Topic, backlog: source.Backlog, consumed: consumed})
 	}
 	if err := in.awaitCaughtUp(ctx, all...); err != nil {
@@ -98,7 +98,7 @@ func (in *inspection) poll(ctx context.Context, w *watch) (err error) {
 
 // findExcess corrects the partitions that are counted beyond the end of the input, whose new records would look processed.
 // No processor has noticed that loss yet.
-func (in *inspection) findExcess(counted []codecs.PartitionCounts, ranges []sourceprogress.Range) error {
+func (in *inspection) findExcess(counted []model.PartitionCounts, ranges []sourceprogress.Range) error {
 	for i := range counted[:min(len(counted), len(ranges))] {
 		c := &counted[i]
 		if c.Position-c.Excess <= ranges[i].End {
@@ -128,7 +128,7 @@ func (in *inspection) checkProgress(all []*watch, facts *warnings.Facts) {
 			progress.Lag = &w.lag
 			in.checkTransactions(w.backlog)
 		}
-		if newest != 0 && newest != codecs.None {
+		if newest != 0 && newest != model.None {
 			progress.NewestEvent = new(time.Unix(0, newest).UTC())
 		}
 		if w.source == "" {

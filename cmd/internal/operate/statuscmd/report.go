@@ -3,8 +3,8 @@ package statuscmd
 import (
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 )
 
 // report is the output of --output=json. A member is null while it cannot be known.
@@ -16,7 +16,7 @@ type report struct {
 	Input         *topicProgress     `json:"input"`
 	Live          *int64             `json:"live"`
 	Rejected      []rejected         `json:"rejected_events"`
-	Warnings      []codecs.Warning   `json:"warnings"`
+	Warnings      []model.Warning    `json:"warnings"`
 	Notifications notifications      `json:"notifications"`
 	Comparison    *lastComparison    `json:"comparison"`
 	Problems      []problem          `json:"problems"`
@@ -27,7 +27,7 @@ type report struct {
 
 func newReport() *report {
 	return &report{
-		Sources: []topicProgress{}, Rejected: []rejected{}, Warnings: []codecs.Warning{}, Problems: []problem{}, Notes: []terminal.Message{},
+		Sources: []topicProgress{}, Rejected: []rejected{}, Warnings: []model.Warning{}, Problems: []problem{}, Notes: []terminal.Message{},
 		Notifications: notifications{Pauses: []string{}, Doubts: []string{}},
 	}
 }
@@ -45,9 +45,9 @@ type topicProgress struct {
 }
 
 type rejected struct {
-	Topic  string        `json:"topic"`
-	Reason codecs.Reason `json:"reason"`
-	Count  int64         `json:"count"`
+	Topic  string       `json:"topic"`
+	Reason model.Reason `json:"reason"`
+	Count  int64        `json:"count"`
 }
 
 type notifications struct {

@@ -15,8 +15,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/internal/backoff"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 )
@@ -102,7 +102,7 @@ func (a *API) get(ctx context.Context, address string) (b *countsResponse, retry
 }
 
 func (b *countsResponse) toAudit(by string) (*audit.Answer, error) {
-	position, err := codecs.ParsePosition(b.AsOf.Position, 0)
+	position, err := model.ParsePosition(b.AsOf.Position, 0)
 	if err != nil {
 		return nil, fmt.Errorf("reading as_of: %w", err)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/operations/inspect/audit"
 )
@@ -24,20 +24,20 @@ const (
 
 // explanation is the output of explain --output=json. Its state is that of the table, because that is what is counted.
 type explanation struct {
-	ID       string             `json:"delivery_id"`
-	State    string             `json:"state"`
-	Verdict  string             `json:"verdict"`
-	Command  string             `json:"command,omitempty"`
-	Delivery *delivery          `json:"delivery"`
-	Ending   *ending            `json:"ending"`
-	Removal  *codecs.Correction `json:"removal"`
-	Steps    []step             `json:"steps"`
+	ID       string            `json:"delivery_id"`
+	State    string            `json:"state"`
+	Verdict  string            `json:"verdict"`
+	Command  string            `json:"command,omitempty"`
+	Delivery *delivery         `json:"delivery"`
+	Ending   *ending           `json:"ending"`
+	Removal  *model.Correction `json:"removal"`
+	Steps    []step            `json:"steps"`
 
-	Table       comparison       `json:"table"`
-	Searched    searched         `json:"searched"`
-	NotSearched []string         `json:"not_searched"` // sources
-	Warnings    []codecs.Warning `json:"warnings"`
-	Notes       []string         `json:"notes"`
+	Table       comparison      `json:"table"`
+	Searched    searched        `json:"searched"`
+	NotSearched []string        `json:"not_searched"` // sources
+	Warnings    []model.Warning `json:"warnings"`
+	Notes       []string        `json:"notes"`
 }
 
 type delivery struct {
@@ -68,18 +68,18 @@ type step struct {
 	Offset     *int64          `json:"input_offset"` // nil for a record that was rejected elsewhere
 	RecordedAt time.Time       `json:"recorded_at,omitzero"`
 
-	OccurredAt time.Time          `json:"occurred_at,omitzero"`
-	Status     string             `json:"status,omitempty"`
-	RawStatus  string             `json:"raw_status,omitempty"`
-	EventID    string             `json:"event_id,omitempty"`
-	Attributes map[string]string  `json:"attributes,omitempty"` // "" clears one
-	Correction *codecs.Correction `json:"correction,omitempty"`
+	OccurredAt time.Time         `json:"occurred_at,omitzero"`
+	Status     string            `json:"status,omitempty"`
+	RawStatus  string            `json:"raw_status,omitempty"`
+	EventID    string            `json:"event_id,omitempty"`
+	Attributes map[string]string `json:"attributes,omitempty"` // "" clears one
+	Correction *model.Correction `json:"correction,omitempty"`
 
-	Result    audit.Result  `json:"result"`
-	Rejection codecs.Reason `json:"rejection,omitempty"`
-	Reason    string        `json:"reason"`
-	Usual     bool          `json:"usual"`
-	Pending   bool          `json:"pending"` // the processors have not reached it
+	Result    audit.Result `json:"result"`
+	Rejection model.Reason `json:"rejection,omitempty"`
+	Reason    string       `json:"reason"`
+	Usual     bool         `json:"usual"`
+	Pending   bool         `json:"pending"` // the processors have not reached it
 
 	changes named.Values // those of Attributes that have changed the delivery
 }
@@ -111,7 +111,7 @@ func newExplanation(x *audit.DeliveryReport) *explanation {
 		ID: x.ID, Removal: x.TableRemoval, Steps: []step{},
 		Table:    comparison{Position: x.Position, Difference: x.Difference, NotCompared: x.NotCompared},
 		Searched: searched{Topic: x.Topic, Partition: x.Partition, From: x.Start, To: x.End},
-		Warnings: []codecs.Warning{}, Notes: append([]string{}, x.Notes...),
+		Warnings: []model.Warning{}, Notes: append([]string{}, x.Notes...),
 	}
 	if x.NotCompared == "" {
 		e.Table.Agrees = new(x.Difference == "")
@@ -147,12 +147,12 @@ func newExplanation(x *audit.DeliveryReport) *explanation {
 	return e
 }
 
-func newStep(lifecycle *codecs.Lifecycle, from *audit.Step) step {
+func newStep(lifecycle *model.Lifecycle, from *audit.Step) step {
 	s := step{Result: from.What, Rejection: from.Reason, Reason: from.Why, Usual: from.Usual, changes: from.Changes}
 	if from.Own {
 		s.Record = new(from.Origin)
 	}
-	if from.Own && from.Recorded != codecs.None {
+	if from.Own && from.Recorded != model.None {
 		s.RecordedAt = utc(from.Recorded)
 	}
 	if e := from.Event; e != nil {
@@ -165,7 +165,7 @@ func newStep(lifecycle *codecs.Lifecycle, from *audit.Step) step {
 	return s
 }
 
-func newDelivery(lifecycle *codecs.Lifecycle, from *codecs.Delivery) *delivery {
+func newDelivery(lifecycle *model.Lifecycle, from *model.Delivery) *delivery {
 	d := &delivery{Status: lifecycle.Name(from.Status), Since: utc(from.Since), Dimensions: map[string]string{}, Attributes: map[string]string{}}
 	if from.Closed {
 		d.ClosedAt = utc(from.ClosedAt)
@@ -179,7 +179,7 @@ func newDelivery(lifecycle *codecs.Lifecycle, from *codecs.Delivery) *delivery {
 	}
 	for a, value := range from.Attributes {
 		if value != "" {
-			d.Dimensions[codecs.Attribute(a).String()] = value
+			d.Dimensions[model.Attribute(a).String()] = value
 		}
 	}
 	for v := range named.Stored(from.Named) {
@@ -227,7 +227,7 @@ func (e *explanation) cause() string {
 			return ""
 		case s.Correction != nil:
 			return ", because of " + describeCorrection(s.Correction)
-		case s.RawStatus != "" && s.Status == codecs.UnknownName:
+		case s.RawStatus != "" && s.Status == model.UnknownName:
 			return ", because the profile does not list the status " + s.RawStatus + " of its latest event, " + s.Record.String()
 		default:
 			return ", because its latest event is " + s.Record.String()
@@ -264,7 +264,7 @@ func (e *explanation) whyNotCounted() string {
 	return "none of its records has left a row"
 }
 
-func describeCorrection(c *codecs.Correction) string {
+func describeCorrection(c *model.Correction) string {
 	return strings.TrimSuffix("a correction with "+c.Kind+" by "+cmp.Or(c.By, "an unknown author")+" ("+c.Reason+")", " ()")
 }
 

@@ -7,7 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
+	"deliverystat/model"
 )
 
 // forgeRow writes one row more into partition 1 of the table, and the partition's
@@ -23,21 +24,21 @@ func forgeRow(t *testing.T, broker string) {
 	defer func() { require.NoError(t, client.Close()) }()
 
 	const table, partition = "latest-delivery-table", 1
-	l := codecs.BuiltinLifecycle()
+	l := model.BuiltinLifecycle()
 	created, ok := l.Lookup("CREATED")
 	require.True(t, ok)
 	checkpointRow := clitest.LastCheckpointRow(t, client, partition)
-	row := codecs.AppendRow(l, nil, &codecs.Row{
-		Winner:   codecs.OrderKey{OccurredAt: checkpointRow.Clock, Status: created},
-		Timeline: []codecs.StatusTimes{{Status: created, First: checkpointRow.Clock, Last: checkpointRow.Clock}},
-		Horizon:  codecs.None,
+	row := stored.AppendRow(l, nil, &model.Row{
+		Winner:   model.OrderKey{OccurredAt: checkpointRow.Clock, Status: created},
+		Timeline: []model.StatusTimes{{Status: created, First: checkpointRow.Clock, Last: checkpointRow.Clock}},
+		Horizon:  model.None,
 	})
 	producer, err := sarama.NewSyncProducerFromClient(client)
 	require.NoError(t, err)
 	defer func() { require.NoError(t, producer.Close()) }()
 	for _, m := range []*sarama.ProducerMessage{
 		{Topic: table, Partition: partition, Key: sarama.StringEncoder("forged"), Value: sarama.ByteEncoder(row)},
-		{Topic: table, Partition: partition, Key: sarama.StringEncoder(codecs.ProgressKey), Value: sarama.ByteEncoder(codecs.AppendProgress(nil, checkpointRow))},
+		{Topic: table, Partition: partition, Key: sarama.StringEncoder(model.ProgressKey), Value: sarama.ByteEncoder(stored.AppendProgress(nil, checkpointRow))},
 	} {
 		_, _, err = producer.SendMessage(m)
 		require.NoError(t, err)

@@ -8,9 +8,9 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
 )
 
@@ -28,19 +28,19 @@ type report struct {
 	Position  string `json:"position"`
 	Recounted string `json:"recounted"`
 
-	Differences []string         `json:"differences"`
-	Faults      []string         `json:"faults"`
-	Warnings    []codecs.Warning `json:"warnings"`
-	Notes       []string         `json:"notes"`
+	Differences []string        `json:"differences"`
+	Faults      []string        `json:"faults"`
+	Warnings    []model.Warning `json:"warnings"`
+	Notes       []string        `json:"notes"`
 
 	fromEvents bool
 	failure    error
 }
 
-func newReport(r *audit.Report, active []codecs.Warning, fromEvents bool) *report {
+func newReport(r *audit.Report, active []model.Warning, fromEvents bool) *report {
 	out := &report{
 		Live: r.Deliveries.Live, Closed: r.Deliveries.Closed, Position: r.Position.String(), Recounted: r.Recounted,
-		Differences: []string{}, Faults: append([]string{}, r.Faults...), Warnings: append([]codecs.Warning{}, active...),
+		Differences: []string{}, Faults: append([]string{}, r.Faults...), Warnings: append([]model.Warning{}, active...),
 		Notes: append([]string{}, r.Notes...), fromEvents: fromEvents,
 	}
 	for _, finding := range r.Findings {
@@ -51,10 +51,10 @@ func newReport(r *audit.Report, active []codecs.Warning, fromEvents bool) *repor
 
 // isLoss reports whether a warning fails the verification. It is the only trace of records that were skipped or lost and
 // then deleted. It does not prove that an event is missing: the records may have been duplicates, or have been republished.
-func (r *report) isLoss(w codecs.Warning) bool { return r.fromEvents && warnings.Describing(&w).Unread }
+func (r *report) isLoss(w model.Warning) bool { return r.fromEvents && warnings.Describing(&w).Unread }
 
 // conclude sets the result, the verdict and the next command. counts are those of the counts table.
-func (r *report) conclude(found *audit.Report, counts *codecs.Counts, parsed *config.Parsed) {
+func (r *report) conclude(found *audit.Report, counts *model.Counts, parsed *config.Parsed) {
 	whyEmpty, commandIfEmpty := explainEmpty(counts, parsed)
 	switch {
 	case len(found.Findings) > 0:
@@ -104,11 +104,11 @@ func commandFor(remedy audit.Remedy, parsed *config.Parsed) string {
 
 // explainEmpty returns why counts could have no delivery although the topics have records, and what to run. It returns ""
 // if the counts show no such reason.
-func explainEmpty(counts *codecs.Counts, parsed *config.Parsed) (reason, next string) {
+func explainEmpty(counts *model.Counts, parsed *config.Parsed) (reason, next string) {
 	switch rejected := counts.RejectedEvents(); {
 	case rejected > 0:
 		return "deliverystat has rejected " + humanize.Count(rejected, "event"), parsed.NextCommand("dead-letters list")
-	case slices.ContainsFunc(counts.Refusals, func(r codecs.Refusal) bool { return r.Reason == codecs.AllIgnored }):
+	case slices.ContainsFunc(counts.Refusals, func(r model.Refusal) bool { return r.Reason == model.AllIgnored }):
 		return "the profile ignores all records", parsed.NextCommand("status")
 	}
 	return "", ""
@@ -126,7 +126,7 @@ func (r *report) print(p *command.Process) {
 	}
 	out.Gap()
 	out.Lines("", r.Faults)
-	p.PrintWarnings("", slices.DeleteFunc(slices.Clone(r.Warnings), func(w codecs.Warning) bool { return !r.isLoss(w) }))
+	p.PrintWarnings("", slices.DeleteFunc(slices.Clone(r.Warnings), func(w model.Warning) bool { return !r.isLoss(w) }))
 	out.Lines("", r.Differences)
 	out.Lines("note: ", r.Notes)
 	p.PrintWarnings("note: ", slices.DeleteFunc(slices.Clone(r.Warnings), r.isLoss))

@@ -10,9 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 )
 
@@ -69,10 +70,10 @@ func commitIncompleteCounts(t *testing.T, brokers []string) {
 	require.NoError(t, err)
 	defer func() { require.NoError(t, producer.Close()) }()
 
-	row := codecs.AppendCountsProgress(nil, &codecs.CountsProgress{Partitions: []codecs.PartitionCounts{{Position: 1}}})
+	row := stored.AppendCountsProgress(nil, &model.CountsProgress{Partitions: []model.PartitionCounts{{Position: 1}}})
 	require.NoError(t, producer.BeginTxn())
 	_, _, err = producer.SendMessage(&sarama.ProducerMessage{
-		Topic: "count-per-status-table", Key: sarama.StringEncoder(codecs.ProgressKey), Value: sarama.ByteEncoder(row),
+		Topic: "count-per-status-table", Key: sarama.StringEncoder(model.ProgressKey), Value: sarama.ByteEncoder(row),
 	})
 	require.NoError(t, err)
 	require.NoError(t, producer.CommitTxn())

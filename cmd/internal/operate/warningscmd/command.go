@@ -10,9 +10,9 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // Command shows and acknowledges the incidents that the processors have recorded.
@@ -100,12 +100,12 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 		return err
 	}
 	facts := current.Facts
-	var chosen []codecs.Incident
-	var interrupted []codecs.Interruption
+	var chosen []model.Incident
+	var interrupted []model.Interruption
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
 		current.SetDesk(state)
 		interrupted = warnings.Interrupted(facts)
-		chosen = slices.DeleteFunc(warnings.IncidentsOf(facts, c.Type), func(in codecs.Incident) bool {
+		chosen = slices.DeleteFunc(warnings.IncidentsOf(facts, c.Type), func(in model.Incident) bool {
 			return c.Topic != "" && c.Topic != cmp.Or(in.Source, c.Topics().Events) || state.Acknowledgment(&in) != nil
 		})
 		if len(chosen) == 0 {
@@ -124,7 +124,7 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	printRecorded(p, recordedOf(facts, chosen, state))
 	var lines []string
 	for _, in := range interrupted {
-		if c.Type == warnings.SourceSilent && slices.ContainsFunc(chosen, func(c codecs.Incident) bool { return c.Source == in.Source }) {
+		if c.Type == warnings.SourceSilent && slices.ContainsFunc(chosen, func(c model.Incident) bool { return c.Source == in.Source }) {
 			lines = append(lines, "acknowledged the interruption of topic "+cmp.Or(in.Source, c.Topics().Events))
 		}
 	}

@@ -8,27 +8,27 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // list is the output of warnings list --output=json.
 type list struct {
-	Recorded    []recorded            `json:"recorded"`
-	Conditions  []codecs.Warning      `json:"conditions"` // which end with their cause
-	Interrupted []codecs.Interruption `json:"interrupted"`
-	Pauses      []pause               `json:"pauses"`
-	Doubts      []codecs.Warning      `json:"doubts"`
-	Skipped     []skipped             `json:"first_skipped_offsets"` // of every partition, since a warning names only a few
-	Notes       []string              `json:"notes"`
+	Recorded    []recorded           `json:"recorded"`
+	Conditions  []model.Warning      `json:"conditions"` // which end with their cause
+	Interrupted []model.Interruption `json:"interrupted"`
+	Pauses      []pause              `json:"pauses"`
+	Doubts      []model.Warning      `json:"doubts"`
+	Skipped     []skipped            `json:"first_skipped_offsets"` // of every partition, since a warning names only a few
+	Notes       []string             `json:"notes"`
 
 	input string
 }
 
 // recorded is a warning that can be acknowledged.
 type recorded struct {
-	codecs.Warning
+	model.Warning
 
 	Acknowledged *acknowledgment `json:"acknowledged"`
 }
@@ -52,12 +52,12 @@ type skipped struct {
 
 // newList returns the warnings, and why the counts or the notifications stand still. notifying means that the
 // deployment has the topics of the notifications.
-func newList(state *deployment.State, incidents []codecs.Incident, input string, notifying bool) *list {
+func newList(state *deployment.State, incidents []model.Incident, input string, notifying bool) *list {
 	facts := state.Facts
 	l := &list{
-		Recorded: recordedOf(facts, incidents, state.Desk), Conditions: []codecs.Warning{},
-		Interrupted: append([]codecs.Interruption{}, warnings.Interrupted(facts)...),
-		Pauses:      []pause{}, Doubts: []codecs.Warning{}, Skipped: []skipped{}, Notes: append([]string{}, state.Notes...), input: input,
+		Recorded: recordedOf(facts, incidents, state.Desk), Conditions: []model.Warning{},
+		Interrupted: append([]model.Interruption{}, warnings.Interrupted(facts)...),
+		Pauses:      []pause{}, Doubts: []model.Warning{}, Skipped: []skipped{}, Notes: append([]string{}, state.Notes...), input: input,
 	}
 	for _, w := range state.Warnings() {
 		if !slices.Contains(warnings.IncidentTypes(), w.Type) {
@@ -65,7 +65,7 @@ func newList(state *deployment.State, incidents []codecs.Incident, input string,
 		}
 	}
 	for _, in := range incidents {
-		if in.Cause == codecs.CauseOffsetReset {
+		if in.Cause == model.CauseOffsetReset {
 			l.Skipped = append(l.Skipped, skipped{cmp.Or(in.Source, input), in.Partition, in.From})
 		}
 	}
@@ -85,8 +85,8 @@ func newList(state *deployment.State, incidents []codecs.Incident, input string,
 }
 
 // recordedOf returns the warnings about some of the incidents of facts, by type.
-func recordedOf(facts *warnings.Facts, incidents []codecs.Incident, state *desk.State) []recorded {
-	grouped := map[*desk.Acknowledgment][]codecs.Incident{}
+func recordedOf(facts *warnings.Facts, incidents []model.Incident, state *desk.State) []recorded {
+	grouped := map[*desk.Acknowledgment][]model.Incident{}
 	for _, in := range incidents {
 		a := state.Acknowledgment(&in)
 		grouped[a] = append(grouped[a], in)
@@ -97,7 +97,7 @@ func recordedOf(facts *warnings.Facts, incidents []codecs.Incident, state *desk.
 		if a != nil {
 			acknowledged = &acknowledgment{a.By, a.At, a.Note}
 		}
-		ofGroup := warnings.Recorded(facts, func(in *codecs.Incident) bool { return slices.Contains(group, *in) })
+		ofGroup := warnings.Recorded(facts, func(in *model.Incident) bool { return slices.Contains(group, *in) })
 		for _, w := range warnings.WithoutRepeats(ofGroup) {
 			all = append(all, recorded{w, acknowledged})
 		}

@@ -7,8 +7,8 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 )
 
@@ -44,7 +44,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		}
 		report, err := Run(ctx, table, file, Options{
 			DryRun: c.DryRun, AcceptLate: c.AcceptLate, Overrides: c.Overrides(),
-			Mark: c.Mark(codecs.CorrectionImport, "imported from a file"),
+			Mark: c.Mark(model.CorrectionImport, "imported from a file"),
 		})
 		if table.Progress.Clear(); err != nil {
 			return err

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/internal/memory"
+	"deliverystat/model"
 )
 
 // budgetPerAbsent is how many bytes of the memory limit allow one absent delivery. The delivery takes a small part of
@@ -21,7 +21,7 @@ type absentDeliveries struct {
 	budget *memory.Budget                   // may be nil
 }
 
-func (a *absentDeliveries) add(id string, row *codecs.Row) {
+func (a *absentDeliveries) add(id string, row *model.Row) {
 	if a.byID == nil {
 		return
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/memory"
+	"deliverystat/model"
 )
 
 func TestALargeTableCostsTheCheckForOtherIDsAndNoMemory(t *testing.T) {
@@ -20,13 +20,13 @@ func TestALargeTableCostsTheCheckForOtherIDsAndNoMemory(t *testing.T) {
 	planFor := func(live int) *plan {
 		file := &corrections.File{}
 		for i := range 20 {
-			e := codecs.Event{DeliveryID: fmt.Sprint("h", i), Status: created, OccurredAt: now.UnixNano()}
+			e := model.Event{DeliveryID: fmt.Sprint("h", i), Status: created, OccurredAt: now.UnixNano()}
 			file.Rows = append(file.Rows, corrections.NewRow(new(strings.Builder), &e, int64(i+1)))
 		}
 		p := newPlan(s, file)
 		p.absent.budget = &memory.Budget{Limit: 2_000_000} // enough for 1,000 live deliveries
 		for i := range live {
-			var row codecs.Row
+			var row model.Row
 			row.Winner.Status = created
 			p.visit(fmt.Sprint("H-", i), 0, &row)
 		}

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -31,10 +31,10 @@ type plan struct {
 // delivery has the rows of one delivery, oldest first.
 type delivery struct {
 	rows        []corrections.Row
-	known       *codecs.Row // in the table, without attributes; nil if there is none
-	ending      *codecs.Row // likewise
-	mayBeLate   int64       // the order time up to which an event can be late by the end of the import
-	hasNewer    bool        // the file has a newer event than the table
+	known       *model.Row // in the table, without attributes; nil if there is none
+	ending      *model.Row // likewise
+	mayBeLate   int64      // the order time up to which an event can be late by the end of the import
+	hasNewer    bool       // the file has a newer event than the table
 	newestFirst bool
 }
 
@@ -85,14 +85,14 @@ func newPlan(s *counting.Settings, file *corrections.File) *plan {
 	return p
 }
 
-func keyOf(r *corrections.Row) codecs.OrderKey {
-	return codecs.OrderKey{OccurredAt: r.OccurredAt, Status: r.Status, Sequence: r.Sequence, ZeroSequence: r.Sequenced && r.Sequence == 0}
+func keyOf(r *corrections.Row) model.OrderKey {
+	return model.OrderKey{OccurredAt: r.OccurredAt, Status: r.Status, Sequence: r.Sequence, ZeroSequence: r.Sequenced && r.Sequence == 0}
 }
 
 func isSameRow(a, b corrections.Row) bool { return a.Event() == b.Event() && a.Named() == b.Named() }
 
 // visit implements corrections.Visitor.
-func (p *plan) visit(id string, _ int32, row *codecs.Row) {
+func (p *plan) visit(id string, _ int32, row *model.Row) {
 	p.spellings.Add(row)
 	p.named.Visit(p.settings.Lifecycle, id, row)
 	i, found := p.texts.Find(id, row)
@@ -107,7 +107,7 @@ func (p *plan) visit(id string, _ int32, row *codecs.Row) {
 }
 
 // visitEnding implements corrections.Visitor for endings.
-func (p *plan) visitEnding(id string, _ int32, ending *codecs.Row) {
+func (p *plan) visitEnding(id string, _ int32, ending *model.Row) {
 	if i, found := p.texts.Find(id, ending); found {
 		p.deliveries[i].ending = keep(ending)
 	}
@@ -119,15 +119,15 @@ func (p *plan) inTable(i int32) bool {
 }
 
 // keep returns a copy of a visited row without its attributes.
-func keep(row *codecs.Row) *codecs.Row {
+func keep(row *model.Row) *model.Row {
 	if row == nil {
 		return nil
 	}
 	kept := *row
 	kept.Timeline, kept.Repeats, kept.Winner.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Winner.EventID)
 	kept.History, kept.Schedule = strings.Clone(row.History), slices.Clone(row.Schedule)
-	kept.Attributes, kept.RawStatus, kept.Named = [codecs.NumAttributes]codecs.AttributeValue{}, "", ""
-	kept.Corrections = codecs.Corrections(strings.Clone(string(row.Corrections)))
+	kept.Attributes, kept.RawStatus, kept.Named = [model.NumAttributes]model.AttributeValue{}, "", ""
+	kept.Corrections = model.Corrections(strings.Clone(string(row.Corrections)))
 	return &kept
 }
 
@@ -215,7 +215,7 @@ func (p *plan) count(d *delivery, st counting.RowState) {
 // records returns the events to publish. They were not late when the plan was made, and the import's own
 // evictions must not make them late. But if the table has the latest event, a delivery that is evicted
 // meanwhile must stay evicted.
-func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*corrections.Record] {
+func (p *plan) records(mark *model.Correction, accept bool) iter.Seq[*corrections.Record] {
 	return func(yield func(*corrections.Record) bool) {
 		for _, d := range p.deliveries {
 			rows := slices.All(d.rows)

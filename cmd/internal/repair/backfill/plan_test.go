@@ -11,9 +11,10 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/records"
 )
@@ -21,14 +22,14 @@ import (
 var now = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
 func apply(table *processors.Replay, s *counting.Settings, r *corrections.Record, timestamp int64) {
-	record := &codecs.Record{Timestamp: timestamp}
+	record := &input.Record{Timestamp: timestamp}
 	if r.AcceptLate {
-		record.Headers = func() []codecs.Header {
-			return []codecs.Header{{Key: records.HeaderAcceptLate, Value: []byte("true")}}
+		record.Headers = func() []input.Header {
+			return []input.Header{{Key: records.HeaderAcceptLate, Value: []byte("true")}}
 		}
 	}
 	r.Hash = s.Lifecycle.HashEvent(&r.Event)
-	table.Apply(record, &codecs.Decoded{Event: r.Event}, false)
+	table.Apply(record, &input.Decoded{Event: r.Event}, false)
 }
 
 // importRows publishes at most limit records, and returns the report.
@@ -41,7 +42,7 @@ func importRows(table *processors.Replay, s *counting.Settings, rows []correctio
 		p.visitEnding(row.ID(), 0, table.Ending(row.ID()))
 	}
 	p.decide(corrections.StreamTimes{table.StreamTime()}, func(string) int32 { return 0 }, acceptLate, now)
-	for r := range p.records(&codecs.Correction{Kind: codecs.CorrectionImport}, true) {
+	for r := range p.records(&model.Correction{Kind: model.CorrectionImport}, true) {
 		if limit--; limit < 0 {
 			break
 		}
@@ -55,8 +56,8 @@ func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		s := counting.DefaultSettings()
 		s.RememberEndings = time.Duration(rapid.IntRange(0, 400).Draw(t, "hours of endings")) * time.Hour
-		var events []codecs.Event
-		latest := map[string]codecs.Event{}
+		var events []model.Event
+		latest := map[string]model.Event{}
 		for i := range rapid.IntRange(1, 6).Draw(t, "deliveries") {
 			hours := rapid.SliceOfNDistinct(rapid.IntRange(0, 300), 1, 4, rapid.ID).Draw(t, "hours ago")
 			slices.Sort(hours)
@@ -66,11 +67,11 @@ func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 				if n == 0 && ends {
 					status, _ = s.Lifecycle.Parse("DELIVERED")
 				}
-				e := codecs.Event{DeliveryID: fmt.Sprint("D-", i), Status: status, OccurredAt: now.Add(-time.Duration(ago)*time.Hour - time.Duration(i+1)*time.Second).UnixNano()}
+				e := model.Event{DeliveryID: fmt.Sprint("D-", i), Status: status, OccurredAt: now.Add(-time.Duration(ago)*time.Hour - time.Duration(i+1)*time.Second).UnixNano()}
 				events, latest[e.DeliveryID] = append(events, e), e
 			}
 		}
-		slices.SortFunc(events, func(a, b codecs.Event) int { return int(a.OccurredAt - b.OccurredAt) })
+		slices.SortFunc(events, func(a, b model.Event) int { return int(a.OccurredAt - b.OccurredAt) })
 		from := rapid.IntRange(0, len(events)).Draw(t, "first event of the topic")
 		table := processors.NewReplay(s)
 		for _, e := range events[from:rapid.IntRange(from, len(events)).Draw(t, "end of the topic")] {
@@ -107,7 +108,7 @@ func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 
 func rowsOf(s *counting.Settings, lines ...string) (rows []corrections.Row) {
 	for _, line := range lines {
-		var e codecs.Event
+		var e model.Event
 		var status string
 		var days int
 		_, _ = fmt.Sscan(line, &e.DeliveryID, &status, &days)
@@ -120,7 +121,7 @@ func rowsOf(s *counting.Settings, lines ...string) (rows []corrections.Row) {
 
 // After a final status, the first event of a new delivery must arrive before its successors.
 func TestAnImportCountsAReusedID(t *testing.T) {
-	profile, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
+	profile, err := input.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
 	require.NoError(t, err)
 	s := counting.DefaultSettings()
 	s.Lifecycle = profile.Lifecycle()

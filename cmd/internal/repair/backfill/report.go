@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // Report accounts for every row: Rows = Published + Redundant + BeyondReach + late + Removed + Ignored + Invalid.
@@ -33,7 +33,7 @@ type Report struct {
 
 // noteStatus lists a published row if its status is not in the lifecycle.
 func (r *Report) noteStatus(row *corrections.Row) {
-	if row.Status != codecs.Unknown {
+	if row.Status != model.Unknown {
 		return
 	}
 	if raw := row.Event().RawStatus; raw != "" {

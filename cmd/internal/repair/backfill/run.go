@@ -9,8 +9,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 )
 
@@ -19,7 +19,7 @@ type Options struct {
 	DryRun     bool
 	AcceptLate bool
 	Overrides  corrections.Overrides
-	Mark       *codecs.Correction
+	Mark       *model.Correction
 }
 
 // Run publishes the valid rows of file, and waits until they are counted if the service has ever run. It takes
@@ -54,7 +54,7 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 	})
 	if err == nil && !table.New {
 		table.Progress.Show("waiting until the events are counted")
-		err = table.AwaitCounted(ctx, at, func(string, int32, *codecs.Row) {})
+		err = table.AwaitCounted(ctx, at, func(string, int32, *model.Row) {})
 	}
 	if err != nil {
 		return nil, corrections.Unfinished(err)

@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // named is the state of a delivery that the user has named.
 type named struct {
-	latest   codecs.OrderKey
-	status   codecs.Status // in which it is counted: that of latest, unless it is abandoned
-	closedAt int64         // if its status is terminal
+	latest   model.OrderKey
+	status   model.Status // in which it is counted: that of latest, unless it is abandoned
+	closedAt int64        // if its status is terminal
 	removed  bool
 }
 
@@ -29,7 +29,7 @@ type change struct {
 
 // closeDeliveries closes live and abandoned deliveries by hand, waits until that is counted, and prints the
 // result for each. It returns an error if any of them is not closed with that status afterwards.
-func closeDeliveries(ctx context.Context, t *corrections.Table, ids []string, status codecs.Status, mark *codecs.Correction, dryRun bool, out *results) error {
+func closeDeliveries(ctx context.Context, t *corrections.Table, ids []string, status model.Status, mark *model.Correction, dryRun bool, out *results) error {
 	l := t.Settings.Lifecycle
 	return apply(ctx, t, ids, dryRun, out, change{
 		result: "closed as " + l.Name(status),
@@ -51,7 +51,7 @@ func closeDeliveries(ctx context.Context, t *corrections.Table, ids []string, st
 }
 
 // removeDeliveries is like closeDeliveries, but removes deliveries in any status from all counts.
-func removeDeliveries(ctx context.Context, t *corrections.Table, ids []string, mark *codecs.Correction, dryRun bool, out *results) error {
+func removeDeliveries(ctx context.Context, t *corrections.Table, ids []string, mark *model.Correction, dryRun bool, out *results) error {
 	return apply(ctx, t, ids, dryRun, out, change{
 		result: "removed",
 		judge: func(d *named) (already, obstacle string) {
@@ -136,7 +136,7 @@ func find(ctx context.Context, t *corrections.Table, ids []string) (map[string]*
 		deliveries[id] = nil
 	}
 	times := t.StreamTimes()
-	visit := func(id string, partition int32, row *codecs.Row) {
+	visit := func(id string, partition int32, row *model.Row) {
 		if _, wanted := deliveries[id]; !wanted {
 			return
 		}

@@ -9,9 +9,9 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 )
 
@@ -33,7 +33,7 @@ func (c *CloseCommand) Check(problems *config.Problems) {
 	if c.Status == "" {
 		problems.Add("status", "required: a terminal status such as CANCELLED")
 	}
-	if codecs.Printable(c.Reason) == "" {
+	if model.Printable(c.Reason) == "" {
 		problems.Add("reason", "required: it is shown in the timeline, the summary and the archive")
 	}
 }
@@ -46,7 +46,7 @@ func (c *CloseCommand) Run(ctx context.Context, p *command.Process) error {
 		if err != nil {
 			return exit.With(exit.Usage, fmt.Errorf("--status: %w", err))
 		}
-		return closeDeliveries(ctx, table, ids, status, c.Mark(codecs.CorrectionClose, ""), c.DryRun, out)
+		return closeDeliveries(ctx, table, ids, status, c.Mark(model.CorrectionClose, ""), c.DryRun, out)
 	})
 }
 
@@ -64,7 +64,7 @@ type RemoveCommand struct {
 func (c *RemoveCommand) Check(problems *config.Problems) {
 	c.Flags.Check(problems)
 	problems.AddError("encoding", c.Encoding.Check())
-	if codecs.Printable(c.Reason) == "" {
+	if model.Printable(c.Reason) == "" {
 		problems.Add("reason", "required: it is shown by explain, and in the retraction of a summary")
 	}
 }
@@ -73,7 +73,7 @@ func (c *RemoveCommand) Check(problems *config.Problems) {
 func (c *RemoveCommand) Run(ctx context.Context, p *command.Process) error {
 	out := &results{out: p.Out(), asJSON: c.WantsJSON()}
 	return withIDs(ctx, p, &c.Flags, out, "remove", c.IDs, c.Encoding, func(ctx context.Context, table *corrections.Table, ids []string) error {
-		return removeDeliveries(ctx, table, ids, c.Mark(codecs.CorrectionRemove, ""), c.DryRun, out)
+		return removeDeliveries(ctx, table, ids, c.Mark(model.CorrectionRemove, ""), c.DryRun, out)
 	})
 }
 
@@ -115,7 +115,7 @@ func allIDs(ctx context.Context, p *command.Process, args deliveryIDs, encoding 
 		}
 		ids = append(ids, listed...)
 	}
-	if i := slices.IndexFunc(ids, func(id string) bool { return !codecs.ValidID(id) }); i >= 0 {
+	if i := slices.IndexFunc(ids, func(id string) bool { return !model.ValidID(id) }); i >= 0 {
 		return nil, fmt.Errorf("%.64q is not a delivery ID: want 1 to 256 bytes of UTF-8 without control characters", ids[i])
 	}
 	return ids, nil

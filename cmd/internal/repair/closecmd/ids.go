@@ -7,8 +7,8 @@ import (
 	"io"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
+	"deliverystat/model"
 )
 
 // maxIDs is the maximum number of deliveries that one command closes by hand.
@@ -35,7 +35,7 @@ func readIDs(r io.Reader, encoding samples.Encoding) ([]string, error) {
 		case id == "", len(ids) == 0 && strings.EqualFold(strings.ReplaceAll(id, " ", "_"), "delivery_id"):
 		case !samples.IsText(lines.Bytes()):
 			return nil, fmt.Errorf("line %d: %s", n, samples.NotUTF8)
-		case !codecs.ValidID(id):
+		case !model.ValidID(id):
 			return nil, fmt.Errorf("line %d: %.64q is not a delivery ID: want one ID per line, of at most 256 bytes", n, id)
 		case samples.IsShortened(id):
 			return nil, fmt.Errorf("line %d: a spreadsheet has shortened the delivery ID to %s. %s", n, id, samples.UnshortenAdvice)

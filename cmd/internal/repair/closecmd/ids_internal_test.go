@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func FuzzReadIDs(f *testing.F) {
@@ -16,7 +16,7 @@ func FuzzReadIDs(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		ids, _ := readIDs(strings.NewReader(text), "")
 		for _, id := range ids {
-			require.True(t, codecs.ValidID(id), "%q", id)
+			require.True(t, model.ValidID(id), "%q", id)
 		}
 	})
 }

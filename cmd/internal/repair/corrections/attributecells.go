@@ -9,7 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/model/named"
 )
@@ -92,7 +92,7 @@ func (f *rowReader) attributeText(v gjson.Result) (text, problem string) {
 		return v.Str, ""
 	}
 	event := `{"delivery_id":"-","status":"-","occurred_at":"2026-01-01T00:00:00Z","deliverystat_attr_cell":%s}`
-	text = decode(f.utc, codecs.Record{Value: fmt.Appendf(nil, event, v.Raw)}).Event.Named.Get("cell")
+	text = decode(f.utc, input.Record{Value: fmt.Appendf(nil, event, v.Raw)}).Event.Named.Get("cell")
 	if text == "" {
 		return "", "the value is neither text nor an integer"
 	}

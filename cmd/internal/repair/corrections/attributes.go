@@ -10,9 +10,10 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -94,7 +95,7 @@ func (a *Attributes) UseProfiles(d *config.Deployment, file *FileFlags) {
 }
 
 // AddProfile adds the attributes of one profile.
-func (a *Attributes) AddProfile(p *codecs.Profile) {
+func (a *Attributes) AddProfile(p *input.Profile) {
 	if a.clears == nil {
 		a.clears = map[string]bool{}
 	}
@@ -104,9 +105,9 @@ func (a *Attributes) AddProfile(p *codecs.Profile) {
 }
 
 // Visit notes the attributes of a row of the table. row is nil for a tombstone.
-func (a *Attributes) Visit(l *codecs.Lifecycle, id string, row *codecs.Row) {
+func (a *Attributes) Visit(l *model.Lifecycle, id string, row *model.Row) {
 	var held uint64
-	isLive := row != nil && !l.Terminal(row.Winner.Status) && row.Summarized == codecs.Closing{}
+	isLive := row != nil && !l.Terminal(row.Winner.Status) && row.Summarized == model.Closing{}
 	if isLive && row.Named != "" {
 		if a.seen == nil {
 			a.seen, a.holders = map[string]bool{}, map[uint64]uint64{}

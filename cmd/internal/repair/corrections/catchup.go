@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
 	"deliverystat/kafka/sourceprogress"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
@@ -36,7 +36,7 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 	if err := t.awaitInput(ctx, visit); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(t.checkpoints, func(c *codecs.Progress) bool { return c != nil && c.Forwarded > 0 }) {
+	if slices.ContainsFunc(t.checkpoints, func(c *model.Progress) bool { return c != nil && c.Forwarded > 0 }) {
 		if err := t.awaitInput(ctx, visit); err != nil { // for the copies of the events that were forwarded meanwhile
 			return err
 		}
@@ -54,7 +54,7 @@ func (t *Table) awaitInput(ctx context.Context, visit Visitor) error {
 }
 
 // AwaitCounted advances until the table and the published counts reflect a position.
-func (t *Table) AwaitCounted(ctx context.Context, at codecs.Position, visit Visitor) error {
+func (t *Table) AwaitCounted(ctx context.Context, at model.Position, visit Visitor) error {
 	target := make([]sourceprogress.Range, len(at.Next))
 	for p, next := range at.Next {
 		target[p].End = next

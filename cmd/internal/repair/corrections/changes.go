@@ -9,10 +9,11 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
@@ -38,7 +39,7 @@ func (a Arrivals) Add(id string, at int64) {
 // The timestamp of a record may be its event time, so its place decides: it has arrived after the time if it follows a record
 // that is stamped later. The row must have been written since then too, because a duplicate or an ignored record changes nothing.
 func (t *Table) ChangedSince(
-	ctx context.Context, since time.Time, ids []string, decoders []*codecs.Decoder,
+	ctx context.Context, since time.Time, ids []string, decoders []*input.Decoder,
 ) (Arrivals, error) {
 	tail := &logTails{client: t.Client, since: since, decoders: decoders, first: map[topicPartition]int64{}}
 	changed := Arrivals{}
@@ -101,7 +102,7 @@ type topicPartition struct {
 type logTails struct {
 	client   sarama.Client
 	since    time.Time
-	decoders []*codecs.Decoder // one of them reads the input
+	decoders []*input.Decoder // one of them reads the input
 	first    map[topicPartition]int64
 }
 
@@ -160,15 +161,15 @@ func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKe
 	})
 }
 
-// eventTime returns the event time of a record of the input, or codecs.None, which precedes every event.
+// eventTime returns the event time of a record of the input, or model.None, which precedes every event.
 func (l *logTails) eventTime(r *kafka.Record) int64 {
-	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: counting.RecordTime(r.Timestamp)}
+	record := input.Record{Key: string(r.Key), Value: r.Value, Timestamp: counting.RecordTime(r.Timestamp)}
 	for _, decoder := range l.decoders {
-		if d := decode(decoder.AnyKey(), record); d.Outcome == codecs.IsEvent {
+		if d := decode(decoder.AnyKey(), record); d.Outcome == input.IsEvent {
 			return d.Event.OccurredAt
 		}
 	}
-	return codecs.None
+	return model.None
 }
 
 // hasOriginal reports whether a record of the input was also in the tail of its source, if it has one. A backlog is republished

@@ -7,17 +7,17 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
 )
 
 // Closing returns the event that closes a delivery in a partition whose stream time is at. It is
 // dated at that time, and only the mark has the wall clock: while the feed is behind, a later event
 // would abandon and evict other deliveries, and make the feed's backlog late.
-func Closing(s *counting.Settings, at counting.StreamTime, id string, latest *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
-	e := codecs.Event{
+func Closing(s *counting.Settings, at counting.StreamTime, id string, latest *model.OrderKey, status model.Status, mark *model.Correction) *Record {
+	e := model.Event{
 		DeliveryID: id, Status: status, OccurredAt: min(mark.AsOf.UnixNano(), at.Clock), Correction: mark,
 		Sequenced: s.OrderBy == counting.BySequence,
 	}
@@ -38,27 +38,27 @@ type Closer struct {
 
 // Close publishes the event that closes a delivery whose row is in the given partition, which has
 // the stream time at, and returns the position that reflects it. A missing ACL is an *acl.MissingError.
-func (c *Closer) Close(ctx context.Context, id string, partition int32, at counting.StreamTime, latest *codecs.OrderKey,
-	status codecs.Status, mark *codecs.Correction,
-) (codecs.Position, error) {
+func (c *Closer) Close(ctx context.Context, id string, partition int32, at counting.StreamTime, latest *model.OrderKey,
+	status model.Status, mark *model.Correction,
+) (model.Position, error) {
 	cluster, err := brokers.Connect(ctx, c.Config, c.Logger)
 	if err != nil {
-		return codecs.Position{}, err
+		return model.Position{}, err
 	}
 	defer cluster.Close()
 	if err := checkAccess(cluster.Client, c.Topic); err != nil {
-		return codecs.Position{}, err
+		return model.Position{}, err
 	}
 	identity, err := kafka.DescribeTopic(cluster.Client, c.Topic)
 	if err != nil {
-		return codecs.Position{}, err
+		return model.Position{}, err
 	}
-	in := input{config: c.Config, topic: c.Topic, partitions: int32(identity.Partitions), lifecycle: c.Settings.Lifecycle}
+	in := inputTopic{config: c.Config, topic: c.Topic, partitions: int32(identity.Partitions), lifecycle: c.Settings.Lifecycle}
 	if in.keys, _, err = detectKeyFormat(ctx, cluster.Client, c.Topic); err != nil {
-		return codecs.Position{}, err
+		return model.Position{}, err
 	}
 	if in.partitionOf(id) != partition {
-		return codecs.Position{}, errors.New("the delivery was produced with another key encoding than the newest records of " + c.Topic)
+		return model.Position{}, errors.New("the delivery was produced with another key encoding than the newest records of " + c.Topic)
 	}
 	return in.publish(ctx, slices.Values([]*Record{Closing(c.Settings, at, id, latest, status, mark)}), nil)
 }
@@ -66,8 +66,8 @@ func (c *Closer) Close(ctx context.Context, id string, partition int32, at count
 // Removal returns the event that removes a delivery from a partition whose stream time is at. It is dated like a
 // closing by hand, so every event up to then leaves the delivery removed, even one that is read for the first time.
 // closedAt is kept for its return, if the delivery is closed.
-func Removal(s *counting.Settings, at counting.StreamTime, id string, latest *codecs.OrderKey, closedAt int64, mark codecs.Correction) *Record {
-	mark.Kind = codecs.CorrectionRemove
+func Removal(s *counting.Settings, at counting.StreamTime, id string, latest *model.OrderKey, closedAt int64, mark model.Correction) *Record {
+	mark.Kind = model.CorrectionRemove
 	if s.Lifecycle.Terminal(latest.Status) {
 		mark.ClosedAt = time.Unix(0, closedAt)
 	}

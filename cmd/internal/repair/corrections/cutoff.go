@@ -4,17 +4,17 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // dropCutOffValue removes an attribute from the last row of an export, if the file seems to end within that value.
 // Many complete files lack the final line break too, so the value must also be the mere beginning of another value.
 // A cut-off status or time is invalid, and needs no such rule.
-func (f *rowReader) dropCutOffValue(e *codecs.Event, unendedCell string) {
+func (f *rowReader) dropCutOffValue(e *model.Event, unendedCell string) {
 	if unendedCell == "" || f.format.Import {
 		return
 	}
-	for a := range codecs.NumAttributes {
+	for a := range model.NumAttributes {
 		if e.Attributes[a] == unendedCell && f.onlyBeginsValues(a, unendedCell) {
 			e.Attributes[a] = ""
 			id := strings.Clone(e.DeliveryID)
@@ -24,7 +24,7 @@ func (f *rowReader) dropCutOffValue(e *codecs.Event, unendedCell string) {
 }
 
 // onlyBeginsValues reports whether an earlier row has a value that begins with text, and no earlier row has text itself.
-func (f *rowReader) onlyBeginsValues(a codecs.Attribute, text string) (begins bool) {
+func (f *rowReader) onlyBeginsValues(a model.Attribute, text string) (begins bool) {
 	for _, rows := range append(slices.Clip(f.full), f.Rows) {
 		for i := range rows {
 			value := rows[i].Event().Attributes[a]

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
+	"deliverystat/model"
 )
 
 // damagedRows counts the rows of an export in which bytes that are not UTF-8 have made a value unusable.
@@ -22,7 +22,7 @@ func hasReplacement(text string) bool { return strings.ContainsRune(text, utf8.R
 // acceptDamaged reports whether a record that is not UTF-8 can still be used, and accounts for it. e is its event.
 // Damage in a column that is not read does no harm. An export can do without a damaged dimension or attribute, which
 // is then not compared. An import would lose that value.
-func (f *rowReader) acceptDamaged(r *samples.Record, e *codecs.Event) bool {
+func (f *rowReader) acceptDamaged(r *samples.Record, e *model.Event) bool {
 	inValue := slices.ContainsFunc(e.Attributes[:], hasReplacement) ||
 		slices.ContainsFunc(f.columns.attributes, func(cell attributeCell) bool { return hasReplacement(cell.value.Str) })
 	if hasReplacement(e.DeliveryID+e.RawStatus+e.EventID) || inValue && f.format.Import {

@@ -8,9 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // withDamage returns a file of ASCII rows. The column of the first row has a character that was cut in half.
@@ -37,7 +38,7 @@ func withDamage(rows int, column string, asJSON bool) *samples.Reader {
 }
 
 func TestAFewDamagedCharactersStopNoComparison(t *testing.T) {
-	profile, err := codecs.ParseProfile([]byte("name: parcels\nextends: built-in\nevent: {only: {kind: [parcel]}}\n"))
+	profile, err := input.ParseProfile([]byte("name: parcels\nextends: built-in\nevent: {only: {kind: [parcel]}}\n"))
 	require.NoError(t, err)
 	const (
 		invalidRow  = "invalid row"
@@ -83,7 +84,7 @@ func TestAFewDamagedCharactersStopNoComparison(t *testing.T) {
 				}
 				require.Empty(t, file.Invalid.String())
 				row := &file.Rows[0]
-				got := fmt.Sprint(row.ID(), " ", row.Event().Attributes[codecs.Region], " ", row.Named().Get("courier"), " ", file.Unread[row.ID()])
+				got := fmt.Sprint(row.ID(), " ", row.Event().Attributes[model.Region], " ", row.Named().Get("courier"), " ", file.Unread[row.ID()])
 				require.Equal(t, c.want, got)
 				require.Contains(t, file.Notes[0], "--encoding")
 			})

@@ -3,14 +3,14 @@ package corrections
 import (
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // Supersede moves e just far enough in the event order to follow latest, so that every real event
 // that is newer than both still wins; dated to the present, e would beat a real event in flight.
 // It reports false if no event of that status can follow latest.
-func Supersede(s *counting.Settings, e *codecs.Event, latest *codecs.OrderKey) bool {
+func Supersede(s *counting.Settings, e *model.Event, latest *model.OrderKey) bool {
 	follows := func() bool {
 		key := counting.KeyOf(e)
 		key.EventID, key.Hash = latest.EventID, latest.Hash // a tie must not be left to these

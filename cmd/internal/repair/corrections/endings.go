@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/table"
 )
@@ -44,7 +44,7 @@ func (t *Table) visitEnding(id string, p int32, value []byte, visit Visitor) err
 }
 
 // readEnding decodes a stored ending. It returns nil unless the table knows the delivery by it.
-func (t *Table) readEnding(id string, p int32, value []byte) (*codecs.Row, error) {
+func (t *Table) readEnding(id string, p int32, value []byte) (*model.Row, error) {
 	_, ending, err := table.Delivery(t.Settings, t.checkpoints[p], table.Stored{ID: id, Ending: value})
 	if ending != nil && !t.Settings.Lifecycle.Terminal(ending.Winner.Status) {
 		ending = nil // it was evicted while its status was terminal, so the table lacks a live delivery
@@ -53,9 +53,9 @@ func (t *Table) readEnding(id string, p int32, value []byte) (*codecs.Row, error
 }
 
 // InputStart returns the time before which a delivery may have ended unseen, because the table was built
-// from an input without its oldest records. It is codecs.None otherwise.
+// from an input without its oldest records. It is model.None otherwise.
 func (t *Table) InputStart() int64 {
-	start := int64(codecs.None)
+	start := int64(model.None)
 	for _, c := range t.checkpoints {
 		if c != nil {
 			start = max(start, counting.SeenFrom(c))

@@ -8,11 +8,12 @@ import (
 	"sync"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/internal/memory"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 )
 
 // MaxRows is the maximum number of rows of a file, which is held in memory.
@@ -34,7 +35,7 @@ type File struct {
 	// Unread has, by delivery ID, the optional columns of an export whose value could not be read.
 	Unread map[string][]string
 	// Timeless has, by delivery ID, the status of an export's rows without a usable time. They are not in Rows.
-	Timeless map[string]codecs.Status
+	Timeless map[string]model.Status
 	// Ambiguous has the IDs of an export's rows whose time may be an hour later, because daylight saving ended.
 	Ambiguous map[string]bool
 	// LoneOccurredAt means that only the name occurred_at dates the statuses. Without another time beside it, that
@@ -51,7 +52,7 @@ type File struct {
 
 // Format says how the rows of a file are decoded.
 type Format struct {
-	Profile *codecs.Profile
+	Profile *input.Profile
 	Zone    string // of times without one; "" is that of the profile
 	Import  bool   // the rows are events to publish, not an export that has to prove something
 }
@@ -64,7 +65,7 @@ func CheckZone(zone string) error {
 	if zone == "" {
 		return nil
 	}
-	builtin, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	builtin, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	_, err := builtin.InZone(zone)
 	return err
 }
@@ -129,9 +130,9 @@ func readBatches(ctx context.Context, from *samples.Reader, to chan<- batch, pro
 	return ctx.Err()
 }
 
-// Instant formats Unix nanoseconds in RFC 3339, and returns "" for codecs.None.
+// Instant formats Unix nanoseconds in RFC 3339, and returns "" for model.None.
 func Instant(t int64) string {
-	if t == codecs.None {
+	if t == model.None {
 		return ""
 	}
 	return time.Unix(0, t).UTC().Format(time.RFC3339Nano)

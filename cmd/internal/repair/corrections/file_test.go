@@ -10,15 +10,16 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/internal/memory"
+	"deliverystat/model"
 )
 
 func read(t testing.TB, text, zone string) *corrections.File {
 	t.Helper()
-	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	profile, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: profile, Zone: zone}, counting.DefaultSettings(), nil, nil)
 	require.NoError(t, err)
 	return file
@@ -50,7 +51,7 @@ func TestAnExportIsTheSameHoweverItWasSaved(t *testing.T) {
 		var got []string
 		for _, row := range file.Rows {
 			e := row.Event()
-			got = append(got, fmt.Sprint(e.DeliveryID, " ", codecs.BuiltinLifecycle().Name(e.Status), " ", corrections.Instant(e.OccurredAt), " ", e.Attributes[codecs.Region]))
+			got = append(got, fmt.Sprint(e.DeliveryID, " ", model.BuiltinLifecycle().Name(e.Status), " ", corrections.Instant(e.OccurredAt), " ", e.Attributes[model.Region]))
 		}
 		require.Equal(t, []string{"007 PICKED_UP 2025-11-30T01:05:00Z 서울", "D-2 DELIVERED 2025-11-30T00:00:00Z "}, got, name)
 	}
@@ -68,7 +69,7 @@ func TestAMissingColumnIsMappedWithTheProfileOfTheFile(t *testing.T) {
 		read(t, "delivery_id,status,geaendert_am"+rows, "").Invalid.String())
 
 	require.Len(t, read(t, "delivery_id,status,occurred_at"+rows, "").Rows, 1)
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: geaendert_am}"))
+	profile, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: geaendert_am}"))
 	require.NoError(t, err)
 	from := samples.NewReader(strings.NewReader("delivery_id,status,geaendert_am" + rows))
 	file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, counting.DefaultSettings(), nil, nil)
@@ -100,12 +101,12 @@ func TestManyRowsKeepTheirOrderAndTexts(t *testing.T) {
 	rows := read(t, text.String(), "").Rows
 	require.Len(t, rows, n)
 	for i := range rows {
-		require.Equal(t, fmt.Sprintf("D-%d r%d", i, i), rows[i].ID()+" "+rows[i].Event().Attributes[codecs.Region])
+		require.Equal(t, fmt.Sprintf("D-%d r%d", i, i), rows[i].ID()+" "+rows[i].Event().Attributes[model.Region])
 	}
 }
 
 func TestAnExportNeedsNoFieldOfTheProfilesFilter(t *testing.T) {
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: s.id, status: s.state, occurred_at: s.at, only: {kind: [changed]}}"))
+	profile, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: s.id, status: s.state, occurred_at: s.at, only: {kind: [changed]}}"))
 	require.NoError(t, err)
 	const rows = `{"delivery_id":"exported","status":"CREATED","updated_at":"2025-11-30T10:05:00Z"}
 {"delivery_id":"invalid","status":"CREATED","occurred_at":"soon"}
@@ -139,7 +140,7 @@ func TestUpdatedAtIsReadFromJSONInAnyCase(t *testing.T) {
 
 func TestTheZoneAndDatesOfTheProfileApplyToItsExports(t *testing.T) {
 	for _, mapping := range []string{"delivery_id: s.id, status: s.state, occurred_at: s.at, ", ""} {
-		profile, err := codecs.ParseProfile([]byte("name: p\nevent: {" + mapping + "zone: Asia/Seoul, dates: day-first}"))
+		profile, err := input.ParseProfile([]byte("name: p\nevent: {" + mapping + "zone: Asia/Seoul, dates: day-first}"))
 		require.NoError(t, err)
 		for zone, want := range map[string]string{"": "2025-03-02T01:05:00Z", "UTC": "2025-03-02T10:05:00Z"} {
 			from := samples.NewReader(strings.NewReader("delivery_id,status,updated_at\nD,CREATED,02/03/2025 10:05:00\n"))
@@ -163,7 +164,7 @@ func TestTheColumnRemovedIsReadAsClientsPrintIt(t *testing.T) {
 }
 
 func TestAFileBeyondTheMemoryLimitIsRefused(t *testing.T) {
-	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	profile, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	text := "delivery_id,status,updated_at\n" + strings.Repeat("D,CREATED,2025-11-30T10:05:00Z\n", 20_000)
 
 	_, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: profile},
@@ -181,7 +182,7 @@ func TestASoftDeleteColumnUnderAnotherNameIsReported(t *testing.T) {
 func TestTheScheduleOfAnExport(t *testing.T) {
 	const text = "delivery_id,status,occurred_at,Promised By,STARTS_AT\nD-1,CREATED,2025-11-30T01:00:00Z,2025-12-01,2025-12-01 09:00\n" +
 		"D-2,CREATED,2025-11-30T01:00:00Z,,NULL\nD-3,CREATED,2025-11-30T01:00:00Z,soon,\n"
-	mapped, err := codecs.ParseProfile([]byte("name: mine\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, promised_by: due}"))
+	mapped, err := input.ParseProfile([]byte("name: mine\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, promised_by: due}"))
 	require.NoError(t, err)
 	withProfile, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), corrections.Format{Profile: mapped, Zone: "Asia/Seoul"}, counting.DefaultSettings(), nil, nil)
 	require.NoError(t, err)
@@ -195,7 +196,7 @@ func TestTheScheduleOfAnExport(t *testing.T) {
 }
 
 func TestANativeAttributeColumnIsReadUnlessTheFileHasTheProfilesField(t *testing.T) {
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: updated_at, region: destination}"))
+	profile, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: updated_at, region: destination}"))
 	require.NoError(t, err)
 	const row = "D,CREATED,2025-11-30T10:05:00Z,"
 	for columns, want := range map[string][]string{
@@ -210,7 +211,7 @@ func TestANativeAttributeColumnIsReadUnlessTheFileHasTheProfilesField(t *testing
 		var got []string
 		for _, row := range file.Rows {
 			e := row.Event()
-			got = append(got, e.Attributes[codecs.Region]+" "+e.Attributes[codecs.StoreID])
+			got = append(got, e.Attributes[model.Region]+" "+e.Attributes[model.StoreID])
 		}
 		require.Equal(t, want, got, columns)
 	}

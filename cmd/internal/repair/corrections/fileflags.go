@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/internal/memory"
@@ -30,7 +30,7 @@ type FileFlags struct {
 
 // CheckFile validates the flags. Commands call it from their own Check.
 func (o *FileFlags) CheckFile(format *config.Format, problems *config.Problems) {
-	_, err := format.ProfileNamed(cmp.Or(o.FileProfile, codecs.BuiltinProfileName))
+	_, err := format.ProfileNamed(cmp.Or(o.FileProfile, input.BuiltinProfileName))
 	problems.AddError("file-profile", err)
 	problems.AddError("zone", CheckZone(o.Zone))
 	problems.AddError("encoding", o.Encoding.Check())

@@ -8,10 +8,10 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/desk"
 	"deliverystat/internal/memory"
+	"deliverystat/model"
 )
 
 // Flags are the flags of import, reconcile, close and remove.
@@ -37,9 +37,9 @@ func (o *Flags) Check(problems *config.Problems) {
 }
 
 // Mark returns the author and reason of the events to publish.
-func (o *Flags) Mark(kind, defaultReason string) *codecs.Correction {
+func (o *Flags) Mark(kind, defaultReason string) *model.Correction {
 	by, _ := command.Author(o.By) // a container's user may have no name
-	return &codecs.Correction{Kind: kind, By: cmp.Or(by, "unknown"), Reason: cmp.Or(codecs.Printable(o.Reason), defaultReason), AsOf: time.Now()}
+	return &model.Correction{Kind: kind, By: cmp.Or(by, "unknown"), Reason: cmp.Or(model.Printable(o.Reason), defaultReason), AsOf: time.Now()}
 }
 
 // WithTable calls f with the deployment's table. initial are the settings of a deployment that has never run.

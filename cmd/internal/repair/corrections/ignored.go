@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unique"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 )
 
 // IgnoredStatuses describes the rows of an export that the profile ignores only because of their status.
@@ -15,15 +15,15 @@ type IgnoredStatuses struct {
 }
 
 // noteIgnoredStatus records a row that the profile has ignored, unless another filter excludes the row too.
-func (f *rowReader) noteIgnoredStatus(r codecs.Record) {
+func (f *rowReader) noteIgnoredStatus(r input.Record) {
 	if f.anyStatus == nil || f.format.Import {
 		return
 	}
 	d := decode(f.anyStatus, r)
-	if d.Outcome == codecs.IsRefused {
+	if d.Outcome == input.IsRefused {
 		f.decodeNative(r, &d)
 	}
-	if d.Outcome != codecs.IsEvent {
+	if d.Outcome != input.IsEvent {
 		return
 	}
 	status := cmp.Or(d.Event.RawStatus, f.settings.Lifecycle.Name(d.Event.Status))

@@ -7,11 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func indexOf(id string) *corrections.Index {
-	row := corrections.NewRow(new(strings.Builder), &codecs.Event{DeliveryID: id}, 2)
+	row := corrections.NewRow(new(strings.Builder), &model.Event{DeliveryID: id}, 2)
 	x := corrections.NewIndex(1, func(int32) *corrections.Row { return &row })
 	x.Add(id, 0)
 	return x

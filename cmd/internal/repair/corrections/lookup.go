@@ -3,7 +3,7 @@ package corrections
 import (
 	"context"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/table"
 )
@@ -30,7 +30,7 @@ func (t *Table) SkipOtherRows(ctx context.Context, ids []string, visit Visitor) 
 			return err
 		}
 		t.rows[p] = at.Follow()
-		var buffer codecs.RowBuffer
+		var buffer stored.RowBuffer
 		for id, value := range rows {
 			record := &kafka.Record{Partition: p, Key: []byte(id), Value: value}
 			if err := t.visit(record, &buffer, visit); err != nil {

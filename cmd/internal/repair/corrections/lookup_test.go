@@ -14,11 +14,12 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/processors"
 )
@@ -45,7 +46,7 @@ func newAged(t *testing.T, key func(id string) string) *aged {
 		records[i].Key = key(records[i].Key)
 	}
 	clitest.Send(t, s.Address, records...)
-	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	profile, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	a := &aged{Served: s, t: t, deployment: corrections.Deployment{
 		Client: kafkatest.ClientOf(t, s.Address), Topics: processors.NewTopics("", "delivery-events"),
 		Profiles: audit.Profiles{profile},
@@ -67,9 +68,9 @@ func (a *aged) open() *corrections.Table {
 }
 
 // statuses are those of the visited rows or endings.
-type statuses map[string]codecs.Status
+type statuses map[string]model.Status
 
-func (s statuses) visit(id string, _ int32, row *codecs.Row) {
+func (s statuses) visit(id string, _ int32, row *model.Row) {
 	delete(s, id)
 	if row != nil {
 		s[id] = row.Winner.Status
@@ -83,7 +84,7 @@ func (a *aged) find(ids ...string) (statuses, error) {
 	if err := table.CatchUp(ctx, found.visit); err != nil {
 		return nil, err
 	}
-	rowless := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return found[id] != codecs.Unknown })
+	rowless := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return found[id] != model.Unknown })
 	return found, table.FindEndings(ctx, rowless, found.visit)
 }
 
@@ -109,12 +110,12 @@ func (a *aged) compare(skip bool, ids ...string) (compared, int64) {
 		index.Add(id, int32(i))
 	}
 	texts := corrections.NewTextCheck(file, index)
-	visit := func(id string, p int32, row *codecs.Row) {
+	visit := func(id string, p int32, row *model.Row) {
 		if _, exported := texts.Find(id, row); exported {
 			found.visit(id, p, row)
 		}
 	}
-	inTable := func(i int32) bool { return found[ids[i]] != codecs.Unknown }
+	inTable := func(i int32) bool { return found[ids[i]] != model.Unknown }
 	require.NoError(a.t, table.CatchUp(ctx, visit))
 	if skip {
 		require.NoError(a.t, table.SkipOldEndings(ctx, texts, func(i int32) bool { return !inTable(i) }))

@@ -7,15 +7,16 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // readOddExport reads an export with the native names or those of a profile. $T stands for a valid time.
 func readOddExport(t *testing.T, text string) (*corrections.File, error) {
 	t.Helper()
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: state, occurred_at: ts}"))
+	profile, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: state, occurred_at: ts}"))
 	require.NoError(t, err)
 	from := samples.NewReader(strings.NewReader(strings.ReplaceAll(text, "$T", "2025-11-30T10:05:00Z")))
 	return corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, counting.DefaultSettings(), nil, nil)
@@ -41,7 +42,7 @@ func TestWhichRowsWithoutATimeLeaveAnExportValid(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, invalid, file.Invalid.Count, "%s\n%s", header, rows)
 			if invalid == 0 {
-				require.Equal(t, map[string]codecs.Status{"b": file.Rows[0].Status}, file.Timeless, rows)
+				require.Equal(t, map[string]model.Status{"b": file.Rows[0].Status}, file.Timeless, rows)
 			}
 		}
 	}
@@ -90,6 +91,6 @@ func TestEachWayToSayNoValue(t *testing.T) {
 		require.NoError(t, err, cells)
 		require.Len(t, file.Rows, 1, cells)
 		row := file.Rows[0]
-		require.Equal(t, []any{"", int64(0), false}, []any{row.Event().Attributes[codecs.Region], row.ClosedAt, row.Removed}, cells)
+		require.Equal(t, []any{"", int64(0), false}, []any{row.Event().Attributes[model.Region], row.ClosedAt, row.Removed}, cells)
 	}
 }

@@ -7,13 +7,13 @@ import (
 	"time"
 	"unicode"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Unmatched is a delivery that only a file has, or only the table.
 type Unmatched struct {
 	ID     string
-	Status codecs.Status
+	Status model.Status
 	At     int64 // of the row, or of the latest event
 }
 
@@ -83,7 +83,7 @@ func (m *Mismatch) String() string {
 // offset is added to the times of the added deliveries.
 func (m *Mismatch) twins(offset, precision time.Duration) (pairs [][2]string) {
 	type moment struct {
-		status codecs.Status
+		status model.Status
 		time   int64
 	}
 	waiting := map[moment][]string{}

@@ -10,9 +10,10 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/acl"
 	"deliverystat/processors/records"
@@ -23,7 +24,7 @@ const HeaderCorrection = "deliverystat.correction"
 
 // Record is an event to publish.
 type Record struct {
-	codecs.Event
+	model.Event
 	// AcceptLate applies the event even beyond the reach of the endings. The caller must know that
 	// the delivery has not ended since.
 	AcceptLate bool
@@ -33,16 +34,16 @@ type Record struct {
 	Value []byte
 }
 
-// input is the topic that corrections are published to.
-type input struct {
+// inputTopic is the topic that corrections are published to.
+type inputTopic struct {
 	config     kafka.ClientConfig
 	topic      string
 	partitions int32
 	keys       keyFormat
-	lifecycle  *codecs.Lifecycle
+	lifecycle  *model.Lifecycle
 }
 
-func (in *input) partitionOf(id string) int32 {
+func (in *inputTopic) partitionOf(id string) int32 {
 	return in.config.Hasher.Partition(in.keys.key(id), in.partitions)
 }
 
@@ -61,8 +62,8 @@ func checkAccess(client sarama.Client, topic string) error {
 // not nil, is called with the number of acknowledged records.
 //
 // If the topic limits the age of timestamps, records get the current time. An event that is sent twice then counts once.
-func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (codecs.Position, error) {
-	at := codecs.Position{Next: slices.Repeat([]int64{-1}, int(in.partitions))}
+func (in *inputTopic) publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (model.Position, error) {
+	at := model.Position{Next: slices.Repeat([]int64{-1}, int(in.partitions))}
 	batch := &syncproducer.Batch{
 		Client: in.config, Partitioner: in.config.Hasher.Partitioner(),
 		Restamp: func(*sarama.ProducerMessage) time.Time { return time.Now() },
@@ -88,10 +89,10 @@ func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progres
 	return at, flush()
 }
 
-func (in *input) message(r *Record) *sarama.ProducerMessage {
+func (in *inputTopic) message(r *Record) *sarama.ProducerMessage {
 	value := r.Value
 	if value == nil {
-		value = codecs.EncodeNative(&r.Event, in.lifecycle)
+		value = input.EncodeNative(&r.Event, in.lifecycle)
 	}
 	m := &sarama.ProducerMessage{
 		Topic: in.topic, Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)), Timestamp: r.Timestamp,

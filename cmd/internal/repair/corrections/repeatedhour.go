@@ -6,7 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // When daylight saving ends, the clocks repeat an hour. A time without a zone in that hour is read as its first
@@ -14,7 +14,7 @@ import (
 
 // dropAmbiguousTimes removes such times from a row of an export. The row's main time stays as a lower bound, because
 // the status can still be compared. e is the event of the row.
-func (f *rowReader) dropAmbiguousTimes(row *Row, e *codecs.Event) {
+func (f *rowReader) dropAmbiguousTimes(row *Row, e *model.Event) {
 	if f.zone == nil || f.format.Import {
 		return
 	}

@@ -4,24 +4,24 @@ import (
 	"encoding/binary"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
-// Row is a valid row of a file. It is a third of the size of a codecs.Event.
+// Row is a valid row of a file. It is a third of the size of a model.Event.
 type Row struct {
 	text       string // delivery ID, event ID, raw status and attributes, separated by NUL; then the schedule, the time of the report and the named attributes, up to the last that it has
 	OccurredAt int64
 	ClosedAt   int64 // the column closed_at, if the status is terminal; 0 if there is none. It is not after OccurredAt
 	Sequence   int64
 	Line       int32
-	Status     codecs.Status
+	Status     model.Status
 	Sequenced  bool
 	Updated    bool // OccurredAt may be the row's last update, which need not be its status change
 	Removed    bool // the column removed says that the delivery must not be counted
 }
 
 // NewRow returns the row of an event. Its texts are appended to block.
-func NewRow(block *strings.Builder, e *codecs.Event, line int64) Row {
+func NewRow(block *strings.Builder, e *model.Event, line int64) Row {
 	start := block.Len()
 	block.WriteString(e.DeliveryID)
 	for _, parts := range [][]string{{e.EventID, e.RawStatus}, e.Attributes[:]} {
@@ -57,29 +57,29 @@ func (r *Row) DropPromise() {
 }
 
 // setTexts replaces the texts and the schedule by those of e, which is a changed [Row.Event].
-func (r *Row) setTexts(e *codecs.Event) {
+func (r *Row) setTexts(e *model.Event) {
 	e.Named = r.Named()
 	r.text = NewRow(new(strings.Builder), e, 0).text
 }
 
 // Named returns the cells of all columns that are named like attributes; see [Attributes.Of].
-func (r *Row) Named() codecs.NamedAttributes {
-	const texts, timesSize = 3 + int(codecs.NumAttributes), 3 * 8
+func (r *Row) Named() model.NamedAttributes {
+	const texts, timesSize = 3 + int(model.NumAttributes), 3 * 8
 	rest := r.text
 	for range texts {
 		_, rest, _ = strings.Cut(rest, "\x00")
 	}
-	return codecs.NamedAttributes(rest[min(len(rest), timesSize):])
+	return model.NamedAttributes(rest[min(len(rest), timesSize):])
 }
 
 // Event returns the event of the row, without a hash and without named attributes.
-func (r *Row) Event() codecs.Event {
+func (r *Row) Event() model.Event {
 	rest := r.text
 	next := func() (part string) {
 		part, rest, _ = strings.Cut(rest, "\x00")
 		return part
 	}
-	e := codecs.Event{
+	e := model.Event{
 		DeliveryID: next(), EventID: next(), RawStatus: next(),
 		Status: r.Status, OccurredAt: r.OccurredAt, Sequence: r.Sequence, Sequenced: r.Sequenced,
 	}

@@ -11,11 +11,12 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/timeparse"
+	"deliverystat/model"
 )
 
 // rowReader decodes the records of a file with the profile, or else by the native field names, which an
@@ -24,17 +25,17 @@ type rowReader struct {
 	*File
 	settings                 *counting.Settings
 	format                   Format
-	own, strict, native, utc *codecs.Decoder
-	anyStatus                *codecs.Decoder // strict without its filters on the status; nil if there are none
-	timeField                string          // the folded name at which the profile expects the time
+	own, strict, native, utc *input.Decoder
+	anyStatus                *input.Decoder // strict without its filters on the status; nil if there are none
+	timeField                string         // the folded name at which the profile expects the time
 
-	decoded  codecs.Decoded
+	decoded  input.Decoded
 	columns  columns
-	zoneless bool                  // a time had no zone
-	deleted  int                   // rows that look soft-deleted, and have no column removed
-	unclear  Problems              // closed_at that is no time
-	dropped  Problems              // promised_by or starts_at that is invalid
-	reopened map[codecs.Status]int // live rows that have a closed_at
+	zoneless bool                 // a time had no zone
+	deleted  int                  // rows that look soft-deleted, and have no column removed
+	unclear  Problems             // closed_at that is no time
+	dropped  Problems             // promised_by or starts_at that is invalid
+	reopened map[model.Status]int // live rows that have a closed_at
 
 	headerAttributes []string // the named attributes among the columns of a table
 
@@ -59,14 +60,14 @@ type rowReader struct {
 
 func newRowReader(format Format, s *counting.Settings) (*rowReader, error) {
 	var errs []error
-	decoder := func(p *codecs.Profile, zone string) *codecs.Decoder {
-		var d *codecs.Decoder
+	decoder := func(p *input.Profile, zone string) *input.Decoder {
+		var d *input.Decoder
 		var err error
 		if zone != "" {
 			p, err = p.InZone(zone)
 		}
 		if err == nil {
-			d, err = p.NewSourceDecoder(codecs.FormatAuto, s.Lifecycle)
+			d, err = p.NewSourceDecoder(input.FormatAuto, s.Lifecycle)
 		}
 		if errs = append(errs, err); err != nil {
 			return nil
@@ -76,12 +77,12 @@ func newRowReader(format Format, s *counting.Settings) (*rowReader, error) {
 	p := format.Profile
 	f := &rowReader{
 		File: &File{
-			Unread: map[string][]string{}, Timeless: map[string]codecs.Status{}, Ambiguous: map[string]bool{},
+			Unread: map[string][]string{}, Timeless: map[string]model.Status{}, Ambiguous: map[string]bool{},
 			LoneOccurredAt: true, damaged: map[string]int32{},
 		},
-		zone:     codecs.Zone(cmp.Or(format.Zone, p.Zone())),
+		zone:     model.Zone(cmp.Or(format.Zone, p.Zone())),
 		settings: s, format: format, timeField: samples.Fold(p.TimeField()), columns: newColumns(),
-		reopened: map[codecs.Status]int{},
+		reopened: map[model.Status]int{},
 		own:      decoder(p, format.Zone), native: decoder(p.Native(), format.Zone), utc: decoder(p.Native(), "UTC"),
 	}
 	if err := errors.Join(errs...); err != nil {
@@ -141,19 +142,19 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 	record.Timestamp = r.Time // without one, a profile with $record must not date a row to the present
 	record.Zoneless = &f.zoneless
 	d := &f.decoded
-	f.own.DecodeAll(&record, d, func(e codecs.Element) {
-		element := codecs.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers, Zoneless: &f.zoneless}
+	f.own.DecodeAll(&record, d, func(e input.Element) {
+		element := input.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers, Zoneless: &f.zoneless}
 		f.columns.read(element.Value, !f.format.Import)
 		var native bool
 		switch {
-		case d.Reason == codecs.MissingField || d.Reason == codecs.InvalidTime:
+		case d.Reason == model.MissingField || d.Reason == model.InvalidTime:
 			native = f.decodeNative(element, d)
-		case d.Outcome == codecs.IsIgnored && f.own.Filters():
+		case d.Outcome == input.IsIgnored && f.own.Filters():
 			native = f.decodeUnfiltered(element, d)
-			if d.Outcome == codecs.IsIgnored {
+			if d.Outcome == input.IsIgnored {
 				f.noteIgnoredStatus(element)
 			}
-		case d.Outcome == codecs.IsEvent:
+		case d.Outcome == input.IsEvent:
 			f.checkID(d.Event.DeliveryID, r.Place.Line())
 		}
 		if f.validate(r, element.Value, d) {
@@ -178,7 +179,7 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 
 // complete adds the attributes and times that the profile has not found in a row from the native
 // columns, which its paths may not name. It returns the set of those attributes.
-func (f *rowReader) complete(d *codecs.Decoded) (completed uint8) {
+func (f *rowReader) complete(d *input.Decoded) (completed uint8) {
 	e, c := &d.Event, &f.columns
 	var fields []byte
 	add := func(i column, missing bool) {
@@ -196,7 +197,7 @@ func (f *rowReader) complete(d *codecs.Decoded) (completed uint8) {
 	if fields == nil || f.format.Import && !f.format.Profile.Maps() {
 		return 0
 	}
-	other := decode(f.native, codecs.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%s%s}`, f.eventTime(e), fields)})
+	other := decode(f.native, input.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%s%s}`, f.eventTime(e), fields)})
 	e.PromisedBy, e.StartsAt, d.Detail = cmp.Or(e.PromisedBy, other.Event.PromisedBy), cmp.Or(e.StartsAt, other.Event.StartsAt), cmp.Or(d.Detail, other.Detail)
 	d.Repairs |= other.Repairs
 	for a, value := range other.Event.Attributes {
@@ -224,7 +225,7 @@ func (f *rowReader) preferMapped() {
 }
 
 // checkSchedule notes a promised or start time that is ignored.
-func (f *rowReader) checkSchedule(d *codecs.Decoded, line int64) {
+func (f *rowReader) checkSchedule(d *input.Decoded, line int64) {
 	switch {
 	case d.Detail != "" && cmp.Or(f.format.Zone, f.format.Profile.Zone()) == "":
 		d.Detail += "; --zone sets the zone of the file alone"
@@ -246,15 +247,15 @@ func (f *rowReader) checkID(id string, line int64) {
 	// A joined ID has delivery_id as one of its parts.
 	if text := other.String(); text != id && !slices.Contains(strings.Split(id, ":"), text) {
 		f.TwoIDs = GuardIDs.Refuse("line %d has the delivery_id %q, but the profile reads the delivery ID %q, which may be the row's own key: "+
-			"leave that column out, or add --file-profile=%s to read delivery_id", line, text, id, codecs.BuiltinProfileName)
+			"leave that column out, or add --file-profile=%s to read delivery_id", line, text, id, input.BuiltinProfileName)
 	}
 }
 
 // decodeUnfiltered replaces d if the profile ignored a row with the native field names only because
 // it lacks the field that a filter tests.
-func (f *rowReader) decodeUnfiltered(r codecs.Record, d *codecs.Decoded) (replaced bool) {
+func (f *rowReader) decodeUnfiltered(r input.Record, d *input.Decoded) (replaced bool) {
 	other := decode(f.strict, r)
-	if other.Reason != codecs.MissingField || !f.columns.has(columnID) || !f.columns.has(columnStatus) {
+	if other.Reason != model.MissingField || !f.columns.has(columnID) || !f.columns.has(columnStatus) {
 		return false
 	}
 	replaced = f.decodeNative(r, &other)
@@ -263,20 +264,20 @@ func (f *rowReader) decodeUnfiltered(r codecs.Record, d *codecs.Decoded) (replac
 }
 
 // decodeNative replaces d, the profile's rejection, if the native field names fit better.
-func (f *rowReader) decodeNative(r codecs.Record, d *codecs.Decoded) (replaced bool) {
+func (f *rowReader) decodeNative(r input.Record, d *input.Decoded) (replaced bool) {
 	_, ownID := f.own.DeliveryID(r.Value)
 	r.Value = f.columns.native()
 	other := decode(f.native, r)
-	if other.Outcome == codecs.IsEvent {
+	if other.Outcome == input.IsEvent {
 		*d = other
 		return true
 	}
 	_, nativeID := f.native.DeliveryID(r.Value)
-	if other.Reason == codecs.InvalidTime && decode(f.utc, r).Outcome == codecs.IsEvent {
+	if other.Reason == model.InvalidTime && decode(f.utc, r).Outcome == input.IsEvent {
 		other.Detail = "the time has no zone: set --zone to that of the database session, such as UTC or Asia/Seoul"
 	}
 	switch {
-	case nativeID && (!ownID || other.Reason == codecs.InvalidTime):
+	case nativeID && (!ownID || other.Reason == model.InvalidTime):
 		*d = other
 	case !ownID && f.columns.object.IsObject():
 		d.Detail = fmt.Sprintf("no delivery ID among the fields %.200s: name them delivery_id, status and occurred_at (AS in SQL), "+
@@ -285,22 +286,22 @@ func (f *rowReader) decodeNative(r codecs.Record, d *codecs.Decoded) (replaced b
 	return false
 }
 
-func decode(d *codecs.Decoder, r codecs.Record) (out codecs.Decoded) {
+func decode(d *input.Decoder, r input.Record) (out input.Decoded) {
 	d.Decode(&r, &out)
 	return out
 }
 
 // validate reports whether d, the decoded value of a row, is a valid event, and accounts for it otherwise.
-func (f *rowReader) validate(r *samples.Record, value []byte, d *codecs.Decoded) bool {
+func (f *rowReader) validate(r *samples.Record, value []byte, d *input.Decoded) bool {
 	line := r.Place.Line()
 	verdict := f.settings.ValidateEvent(d, time.Now().UnixNano(), false)
 	f.noteTimeless(r, value, verdict.Reason)
 	switch {
-	case d.Outcome == codecs.IsIgnored && r.Fault == samples.NotUTF8:
+	case d.Outcome == input.IsIgnored && r.Fault == samples.NotUTF8:
 		f.noteIgnoredDamage(r)
 	case verdict.Result == counting.Ignored, f.isCleanup(d.Event.Correction):
 		f.Ignored++
-	case verdict.Reason == codecs.Future:
+	case verdict.Reason == model.Future:
 		f.Future++
 		f.Invalid.addFault(line, "the time is in the future: check the time zone of the export (--zone)")
 	case verdict.Reason != "":
@@ -316,12 +317,12 @@ func (f *rowReader) validate(r *samples.Record, value []byte, d *codecs.Decoded)
 
 // isCleanup reports whether c, which may be nil, is the delete of a row that was closed or filtered out. In an export, so
 // is a marked row without a live status. If the table has such a delivery as live, reconcile finds that the export lacks it.
-func (f *rowReader) isCleanup(c *codecs.Correction) bool {
-	return c != nil && (c.Requires != "" || !f.format.Import && c.Marked() && c.DeletedRow == codecs.DeletedKey)
+func (f *rowReader) isCleanup(c *model.Correction) bool {
+	return c != nil && (c.Requires != "" || !f.format.Import && c.Marked() && c.DeletedRow == model.DeletedKey)
 }
 
 // keep adds the row of an event, with the columns that events do not have.
-func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed uint8) {
+func (f *rowReader) keep(d *input.Decoded, line int64, updated bool, completed uint8) {
 	const blockRows, blockBytes, maxRowBytes = 1 << 14, 256 << 10, 2 << 10
 	e := &d.Event
 	removed, valid := f.flag(f.columns.values[columnRemoved], e)
@@ -343,7 +344,7 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 		e.ReportedAt = 0 // reconcile places its corrections itself
 	}
 	row := NewRow(&f.texts, e, line)
-	row.Updated, row.Removed = updated, removed || e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove // a delete in a change stream
+	row.Updated, row.Removed = updated, removed || e.Correction != nil && e.Correction.Kind == model.CorrectionRemove // a delete in a change stream
 	f.readClosedAt(&row, e)
 	f.checkOptional(d, &row)
 	f.dropAmbiguousTimes(&row, e)
@@ -358,7 +359,7 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 }
 
 // readClosedAt reads the column closed_at. A live row may have one because its delivery was reopened, but a wrong alias looks the same.
-func (f *rowReader) readClosedAt(row *Row, e *codecs.Event) {
+func (f *rowReader) readClosedAt(row *Row, e *model.Event) {
 	v := f.columns.values[columnClosedAt]
 	if timeparse.IsUnset(v.String()) {
 		return
@@ -378,7 +379,7 @@ func (f *rowReader) readClosedAt(row *Row, e *codecs.Event) {
 }
 
 // checkOptional records which optional columns of a row have a value, and which have one that the decoder has dropped.
-func (f *rowReader) checkOptional(d *codecs.Decoded, row *Row) {
+func (f *rowReader) checkOptional(d *input.Decoded, row *Row) {
 	has := [numColumns]bool{columnPromisedBy: d.Event.PromisedBy != 0, columnStartsAt: d.Event.StartsAt != 0, columnClosedAt: row.ClosedAt != 0}
 	for a, value := range d.Event.Attributes {
 		has[columnAttributes+column(a)] = value != ""
@@ -386,7 +387,7 @@ func (f *rowReader) checkOptional(d *codecs.Decoded, row *Row) {
 	for i := range has {
 		f.readable[i] = f.readable[i] || has[i]
 	}
-	for field, action := range (d.Repairs &^ codecs.NamedRepairs).All() { // named attributes have their own columns
+	for field, action := range (d.Repairs &^ input.NamedRepairs).All() { // named attributes have their own columns
 		if i := f.columns.named(field).column; action == "dropped" && i != columnEventID && !has[i] {
 			f.noteUnread(row, i, cmp.Or(d.Detail, "the value is no text"))
 		}
@@ -400,12 +401,12 @@ func (f *rowReader) noteUnread(row *Row, i column, why string) {
 	}
 	name := f.columns.names[i]
 	if f.Unread[row.ID()] = append(f.Unread[row.ID()], name); f.unreadable[i] == nil {
-		f.unreadable[i] = fmt.Errorf("no value of %s can be read, such as in line %d: %s; correct the column, or leave it out", name, row.Line, codecs.Printable(why))
+		f.unreadable[i] = fmt.Errorf("no value of %s can be read, such as in line %d: %s; correct the column, or leave it out", name, row.Line, model.Printable(why))
 	}
 }
 
 // flag reads a Boolean as database clients print it. A time, as in deleted_at, is true.
-func (f *rowReader) flag(v gjson.Result, e *codecs.Event) (value, valid bool) {
+func (f *rowReader) flag(v gjson.Result, e *model.Event) (value, valid bool) {
 	if timeparse.IsUnset(v.String()) {
 		return false, true
 	}
@@ -417,7 +418,7 @@ func (f *rowReader) flag(v gjson.Result, e *codecs.Event) (value, valid bool) {
 }
 
 // looksDeleted reports whether the row of e has a column such as deleted_at that is set.
-func (f *rowReader) looksDeleted(e *codecs.Event) bool {
+func (f *rowReader) looksDeleted(e *model.Event) bool {
 	return slices.ContainsFunc(f.columns.values[columnDeletedAt:], func(v gjson.Result) bool {
 		value, valid := f.flag(v, e)
 		return value && valid

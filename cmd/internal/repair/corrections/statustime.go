@@ -6,7 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // timeName matches the whole folded name of a time. Its first group is set if that is the time of any status, and
@@ -15,7 +15,7 @@ var timeName = regexp.MustCompile(`^(?:date|time)?(?:last|current|delivery)?` +
 	`(?:((?:status|state)(?:changed?|updated?|modified)?|occurred|closed|completed|ended|finished)|(.+?))(?:at|on|since|date|time|stamp|ts|dt|utc)*$`)
 
 // updated returns [Row.Updated]. native means that the row was read by the native names, and aliased is as in batch.
-func (f *rowReader) updated(e *codecs.Event, native, aliased bool) bool {
+func (f *rowReader) updated(e *model.Event, native, aliased bool) bool {
 	switch {
 	case native:
 		return aliased || !f.columns.has(columnOccurredAt) && f.columns.has(columnUpdatedAt)
@@ -28,7 +28,7 @@ func (f *rowReader) updated(e *codecs.Event, native, aliased bool) bool {
 // datesStatus reports whether v has the time of the row e under a name which says that it is the time of its status.
 // The values decide, because a profile may fall back from such a field to another. A nested field must be the one that
 // the profile reads, because its object may be about a payment or a rating.
-func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased, nested bool) (found bool) {
+func (f *rowReader) datesStatus(v gjson.Result, e *model.Event, aliased, nested bool) (found bool) {
 	v.ForEach(func(key, member gjson.Result) bool {
 		name := f.columns.named(key.Str)
 		says := name.anyStatus || name.subject != "" && f.settings.Lifecycle.Resolve(name.subject) == e.Status ||
@@ -43,7 +43,7 @@ func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased, nested
 
 // takeStatusTime gives a live row of an export the time in its column occurred_at or status_changed_at, and reports
 // whether it has one. The decoder has read another column, which does not say since when the delivery has its status.
-func (f *rowReader) takeStatusTime(e *codecs.Event, aliased bool) bool {
+func (f *rowReader) takeStatusTime(e *model.Event, aliased bool) bool {
 	from := columnChangedAt
 	if f.columns.has(columnOccurredAt) && !aliased {
 		from = columnOccurredAt

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 )
@@ -15,9 +15,9 @@ import (
 // datesClosing reports whether the time of the only row of a file counts as that of its status. $T stands for that time.
 func datesClosing(t *testing.T, format corrections.Format, timePaths, text string) bool {
 	t.Helper()
-	if format.Profile, _ = codecs.BuiltinProfile(codecs.BuiltinProfileName); timePaths != "" {
+	if format.Profile, _ = input.BuiltinProfile(input.BuiltinProfileName); timePaths != "" {
 		var err error
-		format.Profile, err = codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: state, occurred_at: " + timePaths + "}"))
+		format.Profile, err = input.ParseProfile([]byte("name: p\nevent: {delivery_id: id, status: state, occurred_at: " + timePaths + "}"))
 		require.NoError(t, err)
 	}
 	from := samples.NewReader(strings.NewReader(strings.ReplaceAll(text, "$T", "2025-11-30T10:05:00Z")))

@@ -13,11 +13,13 @@ import (
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/internal/memory"
 	"deliverystat/internal/terminal"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
@@ -44,7 +46,7 @@ type Deployment struct {
 // Visitor receives the rows of a table in log order, from one goroutine at a time. row is nil for
 // a tombstone, written or pending. An evicted row stands in for the ending that it leaves.
 // Both arguments are valid only during the call.
-type Visitor func(id string, partition int32, row *codecs.Row)
+type Visitor func(id string, partition int32, row *model.Row)
 
 // Table follows the table latest-delivery without keeping its rows, and publishes to its input.
 type Table struct {
@@ -56,10 +58,10 @@ type Table struct {
 	// Notes describe what could not be checked.
 	Notes []string
 
-	recorded    []codecs.Setting // as the checkpoint row of those settings has them
-	input       input
-	topicID     string             // of the input
-	checkpoints []*codecs.Progress // the last one of each partition; nil if there is none
+	recorded    []model.Setting // as the checkpoint row of those settings has them
+	input       inputTopic
+	topicID     string            // of the input
+	checkpoints []*model.Progress // the last one of each partition; nil if there is none
 	rows        []*table.RowsReader
 	endings     []*table.EndingsReader
 	endingsRead bool
@@ -114,7 +116,7 @@ func Open(ctx context.Context, d Deployment, initial *counting.Settings) (*Table
 		return nil, exit.With(exit.Usage, err)
 	}
 	t.topicID = identity.ID
-	t.input = input{config: d.Config, topic: t.Topics.Events, partitions: int32(identity.Partitions), lifecycle: t.Settings.Lifecycle}
+	t.input = inputTopic{config: d.Config, topic: t.Topics.Events, partitions: int32(identity.Partitions), lifecycle: t.Settings.Lifecycle}
 	t.input.config.Hasher = cmp.Or(kafka.Hasher(t.Settings.KeyPartitioner), d.Config.Hasher)
 	var sampled bool
 	if t.input.keys, sampled, err = detectKeyFormat(ctx, d.Client, t.Topics.Events); !sampled && len(d.Sources) == 0 {
@@ -124,7 +126,7 @@ func Open(ctx context.Context, d Deployment, initial *counting.Settings) (*Table
 }
 
 // TryProfile makes the table be read with another decoder and its lifecycle, for a dry run.
-func (t *Table) TryProfile(d *codecs.Decoder) {
+func (t *Table) TryProfile(d *input.Decoder) {
 	settings := *t.Settings
 	settings.Lifecycle = d.Lifecycle()
 	settings.SetDecoder(d)
@@ -135,7 +137,7 @@ func (t *Table) TryProfile(d *codecs.Decoder) {
 // table at [Table.Position].
 func (t *Table) Advance(ctx context.Context, visit Visitor) error {
 	return t.eachPartition(ctx, func(ctx context.Context, p int32) error {
-		var buffer codecs.RowBuffer
+		var buffer stored.RowBuffer
 		checkpoint, err := t.rows[p].Advance(ctx, func(r *kafka.Record) error { return t.visit(r, &buffer, visit) })
 		if checkpoint != nil {
 			t.checkpoints[p] = checkpoint
@@ -155,7 +157,7 @@ func (t *Table) eachPartition(ctx context.Context, read func(ctx context.Context
 }
 
 // visit passes a record of the table to the visitor, unless the row is in another partition than its key.
-func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) error {
+func (t *Table) visit(r *kafka.Record, buffer *stored.RowBuffer, visit Visitor) error {
 	row, err := t.readRow(r, buffer)
 	if err != nil {
 		return err
@@ -182,7 +184,7 @@ func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) 
 
 // readRow decodes a record of the table. It returns nil for a tombstone, and for a row of which the processor
 // has kept nothing, although the tombstone is not written yet. The latest checkpoint row that was read decides that.
-func (t *Table) readRow(r *kafka.Record, buffer *codecs.RowBuffer) (*codecs.Row, error) {
+func (t *Table) readRow(r *kafka.Record, buffer *stored.RowBuffer) (*model.Row, error) {
 	if r.Value == nil {
 		return nil, nil
 	}
@@ -215,8 +217,8 @@ func (t *Table) checkKeys() error {
 }
 
 // Position returns the input offsets that the visited rows reflect.
-func (t *Table) Position() codecs.Position {
-	at := codecs.Position{TopicID: t.topicID, Next: make([]int64, len(t.checkpoints))}
+func (t *Table) Position() model.Position {
+	at := model.Position{TopicID: t.topicID, Next: make([]int64, len(t.checkpoints))}
 	for p, c := range t.checkpoints {
 		if c != nil && c.TopicID == t.topicID {
 			at.Next[p] = c.Position
@@ -244,7 +246,7 @@ type StreamTimes []counting.StreamTime
 
 // Newest returns the newest event time and the newest eviction watermark of all partitions.
 func (all StreamTimes) Newest() (eventTime, watermark int64) {
-	eventTime, watermark = codecs.None, codecs.None
+	eventTime, watermark = model.None, model.None
 	for _, at := range all {
 		eventTime, watermark = max(eventTime, at.Clock), max(watermark, at.Horizon)
 	}
@@ -253,7 +255,7 @@ func (all StreamTimes) Newest() (eventTime, watermark int64) {
 
 // Reach returns the newest reach of all partitions: an event after it is not late in any of them.
 func (all StreamTimes) Reach() int64 {
-	reach := int64(codecs.None)
+	reach := int64(model.None)
 	for _, at := range all {
 		reach = max(reach, at.Reach)
 	}
@@ -265,9 +267,9 @@ func (t *Table) CheckWritable() error { return checkAccess(t.Client, t.Topics.Ev
 
 // Publish sends records to the input in order, and returns the position that reflects them.
 // progress, if not nil, is called with the number of acknowledged records.
-func (t *Table) Publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (codecs.Position, error) {
+func (t *Table) Publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (model.Position, error) {
 	if err := t.CheckWritable(); err != nil {
-		return codecs.Position{}, err
+		return model.Position{}, err
 	}
 	return t.input.publish(ctx, records, progress)
 }

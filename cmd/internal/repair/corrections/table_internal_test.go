@@ -6,9 +6,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -31,21 +33,21 @@ func TestARowThatTheProcessorHasForgottenIsReadAsItsTombstone(t *testing.T) {
 			s := counting.DefaultSettings()
 			replay := processors.NewReplay(s)
 			apply := func(id, status string, at int64) {
-				e := codecs.Event{DeliveryID: id, OccurredAt: at}
+				e := model.Event{DeliveryID: id, OccurredAt: at}
 				e.Status, _ = s.Lifecycle.Parse(status)
-				replay.Apply(&codecs.Record{Timestamp: at}, &codecs.Decoded{Event: e}, false)
+				replay.Apply(&input.Record{Timestamp: at}, &input.Decoded{Event: e}, false)
 			}
 			apply("a", c.status, day(1))
-			stored := &kafka.Record{Key: []byte("a"), Value: codecs.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
+			saved := &kafka.Record{Key: []byte("a"), Value: stored.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
 			apply("b", "CREATED", day(c.today))
 			at := replay.StreamTime()
-			checkpoint := &codecs.Progress{
+			checkpoint := &model.Progress{
 				Settings: s.Values(), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
-				Endings: codecs.Endings{Generation: 1, Reach: at.Reach},
+				Endings: model.Endings{Generation: 1, Reach: at.Reach},
 			}
-			reader := &Table{Settings: s, recorded: checkpoint.Settings, checkpoints: []*codecs.Progress{checkpoint}}
+			reader := &Table{Settings: s, recorded: checkpoint.Settings, checkpoints: []*model.Progress{checkpoint}}
 
-			row, err := reader.readRow(stored, &codecs.RowBuffer{})
+			row, err := reader.readRow(saved, &stored.RowBuffer{})
 
 			require.NoError(t, err)
 			require.Equal(t, c.known, row != nil)

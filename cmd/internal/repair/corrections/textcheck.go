@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // TextCheck finds IDs and other text of a file that a database client has changed. The file alone cannot show
@@ -22,7 +22,7 @@ func NewTextCheck(file *File, index *Index) *TextCheck {
 }
 
 // Find is [Index.Find] for a row or an ending of the table, which it also checks. row may be nil.
-func (c *TextCheck) Find(id string, row *codecs.Row) (i int32, found bool) {
+func (c *TextCheck) Find(id string, row *model.Row) (i int32, found bool) {
 	i, found = c.index.Find(id)
 	if row == nil {
 		return i, found
@@ -35,7 +35,7 @@ func (c *TextCheck) Find(id string, row *codecs.Row) (i int32, found bool) {
 		}
 	}
 	if !found && i >= 0 {
-		if mark := row.Correction(); mark != nil && mark.Kind == codecs.CorrectionRemove {
+		if mark := row.Correction(); mark != nil && mark.Kind == model.CorrectionRemove {
 			delete(c.twins, i)
 		} else {
 			c.twins[i] = strings.Clone(id)

@@ -8,9 +8,10 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 // timelessRows counts the rows of an export that have an ID and a known status, but no usable time. For example,
@@ -26,8 +27,8 @@ type timelessRows struct {
 var beginningOfTime = regexp.MustCompile(`^2(0([2-9].*)?)?$`)
 
 // noteTimeless records an invalid row if only its time is at fault. value is the row as JSON.
-func (f *rowReader) noteTimeless(r *samples.Record, value []byte, reason codecs.Reason) {
-	mayConcernTime := reason == codecs.Future || reason == codecs.InvalidTime || reason == codecs.MissingField
+func (f *rowReader) noteTimeless(r *samples.Record, value []byte, reason model.Reason) {
+	mayConcernTime := reason == model.Future || reason == model.InvalidTime || reason == model.MissingField
 	if f.format.Import || r.Fault != "" || !mayConcernTime {
 		return
 	}
@@ -36,19 +37,19 @@ func (f *rowReader) noteTimeless(r *samples.Record, value []byte, reason codecs.
 		id, found = f.native.DeliveryID(f.columns.native())
 	}
 	status := cmp.Or(f.findStatus(f.columns.values[columnStatus]), f.findStatus(f.columns.object))
-	if !found || status == codecs.Unknown || samples.IsShortened(id) {
+	if !found || status == model.Unknown || samples.IsShortened(id) {
 		return
 	}
 	f.Timeless[strings.Clone(id)] = status
 	f.timeless.count++
 	f.timeless.firstLine = cmp.Or(f.timeless.firstLine, r.Place.Line())
-	hasPartialTime := reason == codecs.InvalidTime && beginningOfTime.MatchString(f.columns.time().String())
+	hasPartialTime := reason == model.InvalidTime && beginningOfTime.MatchString(f.columns.time().String())
 	f.timeless.endsCutOff = r.Short || hasPartialTime
 }
 
-// findStatus returns the first status of the lifecycle among the values in v, or codecs.Unknown. A decoder does not
+// findStatus returns the first status of the lifecycle among the values in v, or model.Unknown. A decoder does not
 // tell the status of a row that it rejects.
-func (f *rowReader) findStatus(v gjson.Result) (status codecs.Status) {
+func (f *rowReader) findStatus(v gjson.Result) (status model.Status) {
 	if v.IsObject() {
 		for _, member := range v.ForEach {
 			status = cmp.Or(status, f.findStatus(member))
@@ -57,7 +58,7 @@ func (f *rowReader) findStatus(v gjson.Result) (status codecs.Status) {
 	}
 	const template = `{"delivery_id":"-","status":%s,"occurred_at":"2020-01-01T00:00:00Z"}`
 	event := fmt.Appendf(nil, template, cmp.Or(v.Raw, "null"))
-	return decode(f.native, codecs.Record{Value: event}).Event.Status
+	return decode(f.native, input.Record{Value: event}).Event.Status
 }
 
 // acceptTimeless makes the export valid if its only invalid rows are those without a usable time. If most rows are

@@ -7,13 +7,13 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Under "zone: $event", the other times of a row depend on how its event time is written, and not only on its instant.
 
 // time returns the time in a column of the row of e, or 0 unless it would be valid as an event time.
-func (f *rowReader) time(v gjson.Result, e *codecs.Event) int64 {
+func (f *rowReader) time(v gjson.Result, e *model.Event) int64 {
 	at := f.native.ColumnTime(v.Raw, "")
 	if at == 0 { // the search for the event time is too slow for every row
 		at = f.native.ColumnTime(v.Raw, f.eventTime(e))
@@ -26,7 +26,7 @@ func (f *rowReader) time(v gjson.Result, e *codecs.Event) int64 {
 
 // eventTime returns the event time of the row of e as JSON. If no single field has it, the result has no zone, so that
 // a time which needs one is reported instead of read in UTC.
-func (f *rowReader) eventTime(e *codecs.Event) string {
+func (f *rowReader) eventTime(e *model.Event) string {
 	written := f.findEventTime(f.columns.object, e.OccurredAt)
 	if written != "" {
 		return written

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 )
@@ -16,7 +16,7 @@ import (
 // readUnder reads a file as reconcile or import does. mapping is the profile's section event.
 func readUnder(t *testing.T, mapping, text string, imports bool) *corrections.File {
 	t.Helper()
-	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {" + mapping + "}"))
+	profile, err := input.ParseProfile([]byte("name: p\nevent: {" + mapping + "}"))
 	require.NoError(t, err)
 	format := corrections.Format{Profile: profile, Import: imports}
 	file, err := corrections.ReadFile(t.Context(), samples.NewReader(strings.NewReader(text)), format, counting.DefaultSettings(), nil, nil)

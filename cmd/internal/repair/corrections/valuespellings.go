@@ -5,7 +5,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // PlainValue returns what the spellings of an attribute's value have in common. A file loses the blanks that pad a
@@ -20,18 +20,18 @@ type ValueSpellings map[attributeValue]string
 
 // attributeValue is a result of PlainValue.
 type attributeValue struct {
-	attribute codecs.Attribute
+	attribute model.Attribute
 	plain     string
 }
 
 // Add notes the values of a row of the table, which may be nil.
-func (s ValueSpellings) Add(row *codecs.Row) {
+func (s ValueSpellings) Add(row *model.Row) {
 	if row == nil {
 		return
 	}
-	for a := range codecs.NumAttributes {
+	for a := range model.NumAttributes {
 		value := row.Attributes[a].Value
-		if value == "" || a == codecs.OrderID { // order IDs form no groups, and are too many to keep
+		if value == "" || a == model.OrderID { // order IDs form no groups, and are too many to keep
 			continue
 		}
 		known := s[attributeValue{a, PlainValue(value)}]
@@ -44,8 +44,8 @@ func (s ValueSpellings) Add(row *codecs.Row) {
 }
 
 // Restore gives the attributes of e the spelling that the same values have in the table.
-func (s ValueSpellings) Restore(e *codecs.Event) {
-	for a := range codecs.NumAttributes {
+func (s ValueSpellings) Restore(e *model.Event) {
+	for a := range model.NumAttributes {
 		if known := s[attributeValue{a, PlainValue(e.Attributes[a])}]; known != "" && e.Attributes[a] != "" {
 			e.Attributes[a] = known
 		}

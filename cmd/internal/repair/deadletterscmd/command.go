@@ -15,8 +15,8 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
-	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
@@ -48,9 +48,9 @@ func (o *filterFlags) Check(problems *config.Problems) {
 	o.Deployment.Check(problems)
 	o.filter = deadletters.Filter{Key: o.Key, DeliveryID: o.DeliveryID, Partition: o.Partition}
 	for _, reason := range o.Reason {
-		o.filter.Reasons = append(o.filter.Reasons, codecs.Reason(reason))
-		if !slices.Contains(codecs.Reasons(), codecs.Reason(reason)) {
-			problems.Add("reason", "%q is not one of %v", reason, codecs.Reasons())
+		o.filter.Reasons = append(o.filter.Reasons, model.Reason(reason))
+		if !slices.Contains(model.Reasons(), model.Reason(reason)) {
+			problems.Add("reason", "%q is not one of %v", reason, model.Reasons())
 		}
 	}
 	o.filter.Decoder, _ = o.Decoder() // Deployment.Check has reported the error

@@ -12,9 +12,10 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -23,7 +24,7 @@ const hour = int64(time.Hour)
 // dbRow is a delivery in the user's database.
 type dbRow struct {
 	id, region               string
-	status                   codecs.Status
+	status                   model.Status
 	changed, updated         int64 // its status, and anything
 	softDeleted, hardDeleted bool
 }
@@ -37,19 +38,19 @@ type shop struct {
 
 func drawShop(t *rapid.T) *shop {
 	s := counting.DefaultSettings()
-	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.Dimensions = []model.Attribute{model.Region}
 	s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, 0, time.Minute}).Draw(t, "skew")
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	p := &shop{world: &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}, now: epoch + 6*day + hour/2}
 	sometimes := func(label string) bool { return rapid.IntRange(0, 4).Draw(t, label) == 0 }
-	status := func(names ...string) codecs.Status {
+	status := func(names ...string) model.Status {
 		status, _ := s.Lifecycle.Parse(rapid.SampledFrom(names).Draw(t, "status"))
 		return status
 	}
 	topicStart := epoch + rapid.SampledFrom([]int64{0, 3 * day, 6*day - 12*hour}).Draw(t, "start of the topic")
-	var events []codecs.Event
-	emit := func(e codecs.Event) {
+	var events []model.Event
+	emit := func(e model.Event) {
 		if e.OccurredAt >= topicStart && !sometimes("lost") {
 			events = append(events, e)
 		}
@@ -63,26 +64,26 @@ func drawShop(t *rapid.T) *shop {
 			}
 			r.status, r.changed, r.updated = status(names...), at, at
 			r.region = cmp.Or(rapid.SampledFrom([]string{"", "", "", "busan"}).Draw(t, "new region"), r.region, "seoul")
-			e := codecs.Event{DeliveryID: r.id, Status: r.status, OccurredAt: at}
-			e.Attributes[codecs.Region] = rapid.SampledFrom([]string{r.region, r.region, ""}).Draw(t, "region of the event")
+			e := model.Event{DeliveryID: r.id, Status: r.status, OccurredAt: at}
+			e.Attributes[model.Region] = rapid.SampledFrom([]string{r.region, r.region, ""}).Draw(t, "region of the event")
 			emit(e)
 			at += rapid.SampledFrom([]int64{1, 2, 20, 40}).Draw(t, "gap") * hour
 		}
 		if rated := p.now - 3*hour/2; s.Lifecycle.Terminal(r.status) && r.changed < rated && rapid.Bool().Draw(t, "rated") {
 			if r.updated = rated; rapid.Bool().Draw(t, "with an event") {
-				emit(codecs.Event{DeliveryID: r.id, Status: r.status, OccurredAt: rated})
+				emit(model.Event{DeliveryID: r.id, Status: r.status, OccurredAt: rated})
 			}
 		}
 		if sometimes("wrong correction") {
-			kind := rapid.SampledFrom([]string{codecs.CorrectionClose, codecs.CorrectionReconcile, codecs.CorrectionRemove}).Draw(t, "kind")
-			emit(codecs.Event{
+			kind := rapid.SampledFrom([]string{model.CorrectionClose, model.CorrectionReconcile, model.CorrectionRemove}).Draw(t, "kind")
+			emit(model.Event{
 				DeliveryID: r.id, Status: status("ASSIGNED", "DELIVERED", "CANCELLED"), OccurredAt: p.now - hour/2,
-				Correction: &codecs.Correction{Kind: kind, By: "test", Reason: "test", AsOf: time.Unix(0, p.now-hour/2)},
+				Correction: &model.Correction{Kind: kind, By: "test", Reason: "test", AsOf: time.Unix(0, p.now-hour/2)},
 			})
 		}
 		p.rows = append(p.rows, r)
 	}
-	slices.SortStableFunc(events, func(a, b codecs.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	slices.SortStableFunc(events, func(a, b model.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
 	for i := range events {
 		p.publish(t, &events[i])
 	}
@@ -91,7 +92,7 @@ func drawShop(t *rapid.T) *shop {
 		r.region, r.updated = "seoul", r.changed
 		p.rows = append(p.rows, r)
 	}
-	p.publish(t, &codecs.Event{DeliveryID: "newest", Status: status("CREATED"), OccurredAt: p.now})
+	p.publish(t, &model.Event{DeliveryID: "newest", Status: status("CREATED"), OccurredAt: p.now})
 	return p
 }
 
@@ -99,8 +100,8 @@ func drawShop(t *rapid.T) *shop {
 func (p *shop) export(withClosedAt bool) *export {
 	x := &export{at: p.now}
 	for i, r := range p.rows {
-		e := codecs.Event{DeliveryID: r.id, Status: r.status, OccurredAt: r.updated}
-		e.Attributes[codecs.Region] = r.region
+		e := model.Event{DeliveryID: r.id, Status: r.status, OccurredAt: r.updated}
+		e.Attributes[model.Region] = r.region
 		row := corrections.NewRow(new(strings.Builder), &e, int64(i+2))
 		if row.Updated, row.Removed = !withClosedAt || p.settings.Lifecycle.Terminal(r.status), r.softDeleted; withClosedAt && p.settings.Lifecycle.Terminal(r.status) {
 			row.ClosedAt = r.changed
@@ -138,7 +139,7 @@ func (p *shop) board() map[string]counted {
 	all := map[string]counted{}
 	for id, row := range p.table.Rows() {
 		st := p.settings.RowState(row, p.table.StreamTime())
-		if c := (counted{p.settings.Lifecycle.Name(st.Status), row.Attributes[codecs.Region].Value, max(0, st.ClosedAt)}); !st.Closed || !st.Removed && c.closedAt >= p.now-day {
+		if c := (counted{p.settings.Lifecycle.Name(st.Status), row.Attributes[model.Region].Value, max(0, st.ClosedAt)}); !st.Closed || !st.Removed && c.closedAt >= p.now-day {
 			all[id] = c
 		}
 	}
@@ -149,20 +150,20 @@ func (p *shop) board() map[string]counted {
 func (p *shop) reconcile(t *rapid.T, x *export) (before, after *Report) {
 	c := p.comparer(x)
 	c.removeMissing = true
-	before = c.report(codecs.Position{})
-	for e := range c.corrections(before, nil, &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, p.now)}) {
+	before = c.report(model.Position{})
+	for e := range c.corrections(before, nil, &model.Correction{Kind: model.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, p.now)}) {
 		p.publish(t, &e)
 	}
 	c = p.comparer(x)
 	c.removeMissing = true
-	return before, c.report(codecs.Position{})
+	return before, c.report(model.Position{})
 }
 
 func TestWithoutDifferencesTheCountsEqualThoseOfTheDatabase(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		p := drawShop(t)
 		x := p.export(true)
-		if report := p.comparer(x).report(codecs.Position{}); len(report.Differences)+len(report.harmless)+len(report.NotProved) == 0 {
+		if report := p.comparer(x).report(model.Position{}); len(report.Differences)+len(report.harmless)+len(report.NotProved) == 0 {
 			require.Equal(t, p.selected(), p.board())
 		}
 
@@ -210,7 +211,7 @@ func TestAnExportWithoutClosingTimesMakesNoClosingTooRecent(t *testing.T) {
 
 // saw reports whether the table had an event of its own, or a wrong correction, at or after the last update of a row.
 func (p *shop) saw(r dbRow) bool {
-	return slices.ContainsFunc(p.published, func(e codecs.Event) bool {
+	return slices.ContainsFunc(p.published, func(e model.Event) bool {
 		return e.DeliveryID == r.id && e.OccurredAt >= r.updated && (e.Correction == nil || e.Correction.AsOf.UnixNano() < p.now)
 	})
 }

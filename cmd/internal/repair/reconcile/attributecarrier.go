@@ -2,7 +2,7 @@ package reconcile
 
 import (
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -19,7 +19,7 @@ func newAttributeCarrier(c *comparer) *attributeCarrier {
 }
 
 // addTo sets the named attributes of e, if e has the status of its row and closes or creates the delivery.
-func (c *attributeCarrier) addTo(e *codecs.Event) {
+func (c *attributeCarrier) addTo(e *model.Event) {
 	i, exported := c.index.Find(e.DeliveryID)
 	if !exported || len(c.names) == 0 {
 		return
@@ -53,7 +53,7 @@ func (c *attributeCarrier) addTo(e *codecs.Event) {
 
 // outrank makes the values of e outrank a stored value with the same time. A closing has the time of the last event if
 // the export lacks closed_at.
-func outrank(e *codecs.Event, stored named.Stamp) {
+func outrank(e *model.Event, stored named.Stamp) {
 	if stored.At != e.OccurredAt || stored.Sequence < e.Sequence {
 		return
 	}

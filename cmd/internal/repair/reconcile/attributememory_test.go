@@ -12,7 +12,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/cmd/internal/repair/reconcile"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
@@ -35,7 +35,7 @@ func TestALackOfMemoryForAttributesFailsNoRun(t *testing.T) {
 	}
 	clitest.Send(t, f.Address, events...)
 	f.Await(t, `"live":4097`)
-	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	profile, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	table, err := corrections.Open(t.Context(), corrections.Deployment{
 		Client: kafkatest.ClientOf(t, f.Address), Config: kafka.ClientConfig{Brokers: []string{f.Address}},
 		Topics: processors.NewTopics("", "delivery-events"), Profiles: audit.Profiles{profile},

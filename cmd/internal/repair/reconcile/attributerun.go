@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/backoff"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/memory"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -135,7 +136,7 @@ func (r *run) findLaterValues(ctx context.Context, c *attributeComparer, ids []s
 
 // repairAttributes publishes the repairs, waits until the table has them, and counts what remains.
 func (r *run) repairAttributes(ctx context.Context, c *attributeComparer, policy *attributePolicy) error {
-	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile}
+	mark := &model.Correction{Kind: model.CorrectionReconcile}
 	records := func(yield func(*corrections.Record) bool) {
 		for d, findings := range c.all() {
 			values := policy.repairs(d, findings)
@@ -146,8 +147,8 @@ func (r *run) repairAttributes(ctx context.Context, c *attributeComparer, policy
 				DeliveryID: d.id, Values: values, By: r.By, AsOf: time.Unix(0, r.asOf), NewestRow: c.newestRow(),
 			}
 			// A repair says nothing about the progress of the real events, so it must not start the eviction.
-			timestamp := corrections.RecordTime(c.settings, c.times[d.partition], codecs.MinEventTime, time.Now())
-			event := codecs.Event{DeliveryID: d.id, Correction: mark}
+			timestamp := corrections.RecordTime(c.settings, c.times[d.partition], input.MinEventTime, time.Now())
+			event := model.Event{DeliveryID: d.id, Correction: mark}
 			if !yield(&corrections.Record{Event: event, Value: repair.Encode(), Timestamp: timestamp}) {
 				return
 			}

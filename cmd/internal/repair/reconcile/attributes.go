@@ -8,8 +8,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -36,7 +36,7 @@ func (a *tableAttributes) find(name string) (_ named.Value, fromEvent bool) {
 }
 
 // setAttributes records the named attributes of an exported delivery. row may be nil.
-func (l *ledger) setAttributes(i int32, row *codecs.Row) {
+func (l *ledger) setAttributes(i int32, row *model.Row) {
 	if !l.named.HasColumns() {
 		return
 	}

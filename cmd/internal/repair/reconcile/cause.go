@@ -2,8 +2,8 @@ package reconcile
 
 import (
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // The likely causes of a difference.
@@ -58,7 +58,7 @@ func (c *comparer) cause(d *delivery, v verdict, st counting.RowState) string {
 		return causeNewerEvent
 	case closing:
 		return causeEventTime
-	case d.export.Status == codecs.Unknown:
+	case d.export.Status == model.Unknown:
 		return causeUnknownStatus
 	case st.Forgotten && c.abandonedAtOnce(d.export):
 		return causeAbandoned

@@ -10,8 +10,9 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func TestACleanupIsNoDifferenceHoweverItIsSent(t *testing.T) {
@@ -22,12 +23,12 @@ func TestACleanupIsNoDifferenceHoweverItIsSent(t *testing.T) {
 			p.write(t, id, "DELIVERED")
 		}
 		whole := fmt.Sprintf(`{"id":"a","depot":"east","state":"DELIVERED","at":%q,"__deleted":"true"}`, corrections.Instant(p.rows["a"].OccurredAt))
-		forms := []codecs.Record{{Key: `{"id":"a"}`, Value: []byte(whole)}, {Key: `{"serial":4}`, Value: []byte(whole)}, {Key: `{"id":"a"}`}}
+		forms := []input.Record{{Key: `{"id":"a"}`, Value: []byte(whole)}, {Key: `{"serial":4}`, Value: []byte(whole)}, {Key: `{"id":"a"}`}}
 		r := rapid.SampledFrom(forms).Draw(t, "delete")
 		r.Timestamp = p.now + int64(time.Minute)
-		var out codecs.Decoded
+		var out input.Decoded
 		p.source.Decode(&r, &out)
-		require.Equal(t, codecs.IsEvent, out.Outcome)
+		require.Equal(t, input.IsEvent, out.Outcome)
 		p.publish(t, &out.Event)
 		p.now += int64(time.Hour)
 		x := p.export()
@@ -41,7 +42,7 @@ func TestACleanupIsNoDifferenceHoweverItIsSent(t *testing.T) {
 		c := p.comparer(x)
 		c.removeMissing = true
 
-		require.Empty(t, c.report(codecs.Position{}).Differences)
+		require.Empty(t, c.report(model.Position{}).Differences)
 		require.Equal(t, "DELIVERED", p.settings.Lifecycle.Name(p.table.Row("a").Winner.Status))
 	})
 }

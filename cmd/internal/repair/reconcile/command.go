@@ -13,13 +13,14 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 )
 
@@ -131,9 +132,9 @@ func (c *Command) sequel(p *command.Process, o *Options, stopped error) Sequel {
 
 // options returns those that need no connection. It is called first, because its time dates a pipe.
 func (c *Command) options(p *command.Process) Options {
-	mark := c.Mark(codecs.CorrectionReconcile, defaultReason)
+	mark := c.Mark(model.CorrectionReconcile, defaultReason)
 	o := Options{
-		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial, Zone: codecs.Zone(c.TimeZone),
+		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial, Zone: model.Zone(c.TimeZone),
 		Apply: c.Apply, Repair: c.Repair, Records: c.Record != "", RemoveMissing: c.RemoveMissing,
 		Overrides: c.Overrides(), By: mark.By, Reason: mark.Reason, Progress: p.Progress(),
 	}
@@ -215,8 +216,8 @@ func (c *Command) compare(
 
 // addProfiles sets what o needs from the profiles of the input and the sources. Errors are ignored: without
 // a decoder, the report only lacks the cause of some differences.
-func (c *Command) addProfiles(o *Options, l *codecs.Lifecycle) {
-	names := []string{c.Profile, codecs.BuiltinProfileName}
+func (c *Command) addProfiles(o *Options, l *model.Lifecycle) {
+	names := []string{c.Profile, input.BuiltinProfileName}
 	for _, source := range c.SourceList() {
 		if source.Profile != "" {
 			names = append(names, source.Profile)
@@ -224,7 +225,7 @@ func (c *Command) addProfiles(o *Options, l *codecs.Lifecycle) {
 	}
 	for _, name := range names {
 		if profile, err := c.ProfileNamed(name); err == nil {
-			if d, err := profile.NewDecoder(codecs.FormatAuto); err == nil {
+			if d, err := profile.NewDecoder(input.FormatAuto); err == nil {
 				o.Decoders = append(o.Decoders, d)
 			}
 			if status, err := l.FindTerminal(profile.DeletedOutcome()); err == nil {

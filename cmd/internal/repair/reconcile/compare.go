@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // verdict is the result of comparing one delivery in the export (a file from the user's database) with the same
@@ -93,12 +93,12 @@ func (c *comparer) state(stored *tableRow) counting.RowState {
 	if stored.removed || c.settings.Lifecycle.Terminal(stored.status) {
 		return counting.RowState{Status: stored.status, Closed: true, ClosedAt: stored.closedAt, Removed: stored.removed}
 	}
-	row := codecs.Row{Winner: stored.key(), Timeline: []codecs.StatusTimes{{Status: stored.status, First: stored.newest, Last: stored.newest}}}
+	row := model.Row{Winner: stored.key(), Timeline: []model.StatusTimes{{Status: stored.status, First: stored.newest, Last: stored.newest}}}
 	if start := stored.schedule[startsAt]; start != 0 {
-		row.Schedule = codecs.Schedule{{StartsAt: start, OccurredAt: stored.occurredAt, Status: stored.status}}
+		row.Schedule = model.Schedule{{StartsAt: start, OccurredAt: stored.occurredAt, Status: stored.status}}
 	}
 	if stored.closedAt != 0 && !c.settings.Lifecycle.Terminal(stored.status) {
-		row.Summarized = codecs.Closing{Status: c.settings.Lifecycle.Abandoned(), ClosedAt: stored.closedAt}
+		row.Summarized = model.Closing{Status: c.settings.Lifecycle.Abandoned(), ClosedAt: stored.closedAt}
 	}
 	return c.settings.RowState(&row, c.times[stored.partition])
 }
@@ -116,7 +116,7 @@ func (c *comparer) difference(d *delivery, st counting.RowState) verdict {
 		return undatedClosing
 	case st.Forgotten, st.Removed, st.Status == lifecycle.Abandoned() && !lifecycle.Terminal(e.Status):
 		return missing
-	case st.Status != e.Status || st.Status == codecs.Unknown && d.rawStatus != checksum(e.Event().RawStatus):
+	case st.Status != e.Status || st.Status == model.Unknown && d.rawStatus != checksum(e.Event().RawStatus):
 		return otherStatus
 	}
 	var closing bool
@@ -178,7 +178,7 @@ func (c *comparer) compare(d *delivery) (verdict, counting.RowState) {
 // only repeated that status, as a tracker does.
 func (c *comparer) onlyRepeated(d *delivery, difference verdict) bool {
 	concernsStatus := difference == otherStatus || difference == liveOnlyHere
-	repeatedByEvent := d.repeated && d.correctedAsOf == 0 && !d.deleted && d.status != codecs.Unknown
+	repeatedByEvent := d.repeated && d.correctedAsOf == 0 && !d.deleted && d.status != model.Unknown
 	beganBeforeExport := d.since <= c.snapshot-int64(c.inFlight) && !c.afterExport.Include(d.id, d.since)
 	return concernsStatus && repeatedByEvent && beganBeforeExport
 }

@@ -6,29 +6,29 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // correct returns the events that remove a difference, in the order in which the events must be published. closeAs is
 // the status for live deliveries that the export lacks; with nil, such deliveries are not closed. mark labels the
 // events as corrections.
-func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Correction) []codecs.Event {
+func (c *comparer) correct(d *delivery, closeAs *model.Status, mark *model.Correction) []model.Event {
 	v, st := c.compare(d)
 	if !v.correctable() || isUncorrectable(c.cause(d, v, st)) {
 		return nil
 	}
 	if d.export == nil {
 		if d.marked != nil || c.removeMissing {
-			return []codecs.Event{corrections.Removal(c.settings, c.times[d.partition], d.id, new(d.key()), d.closedAt, removalMark(*mark)).Event}
+			return []model.Event{corrections.Removal(c.settings, c.times[d.partition], d.id, new(d.key()), d.closedAt, removalMark(*mark)).Event}
 		}
 		if closeAs == nil || v == closedOnlyHere {
 			return nil
 		}
 		// The closing gets the time of the last event, so that the real closing wins if that event still arrives.
-		e := codecs.Event{DeliveryID: d.id, Status: *closeAs, OccurredAt: d.occurredAt, Correction: mark}
+		e := model.Event{DeliveryID: d.id, Status: *closeAs, OccurredAt: d.occurredAt, Correction: mark}
 		corrections.Supersede(c.settings, &e, new(d.key())) // a terminal status can follow any live one
-		return []codecs.Event{e}
+		return []model.Event{e}
 	}
 	events := c.replace(d, st, mark)
 	switch e := events[len(events)-1]; {
@@ -37,15 +37,15 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	case c.replacesClosing(d): // on its own, the repeat would start a new delivery
 		return append(events, c.repeat(e))
 	case !st.Forgotten && d.status == e.Status:
-		return []codecs.Event{c.repeat(e)}
+		return []model.Event{c.repeat(e)}
 	default:
-		return []codecs.Event{c.repeat(e), e} // the repeat comes first, or the old event e would be abandoned at once
+		return []model.Event{c.repeat(e), e} // the repeat comes first, or the old event e would be abandoned at once
 	}
 }
 
 // removalMark returns the mark of a removal. A removal by reconcile has the same kind as a removal by hand, so only
 // the start of the reason tells the two apart.
-func removalMark(mark codecs.Correction) codecs.Correction {
+func removalMark(mark model.Correction) model.Correction {
 	if mark.Reason != defaultReason {
 		mark.Reason = defaultReason + ": " + mark.Reason
 	}
@@ -54,7 +54,7 @@ func removalMark(mark codecs.Correction) codecs.Correction {
 
 // replace returns the events that give a delivery its exported status. The last event has that status. replace
 // returns nil if the table's status is final and cannot be replaced.
-func (c *comparer) replace(d *delivery, st counting.RowState, mark *codecs.Correction) []codecs.Event {
+func (c *comparer) replace(d *delivery, st counting.RowState, mark *model.Correction) []model.Event {
 	e := c.exportedEvent(d)
 	e.Correction = mark
 	e.Sequenced = e.Sequenced || c.settings.OrderBy == counting.BySequence
@@ -68,10 +68,10 @@ func (c *comparer) replace(d *delivery, st counting.RowState, mark *codecs.Corre
 	// outranks a removal. For this ordering, the deletes and removals are treated as if they had the status of e.
 	removedBeforeExport := d.removedAt != 0 && d.removedAt <= c.asOf
 	if removedBeforeExport && (st.Removed || !terminal) {
-		corrections.Supersede(c.settings, &e, &codecs.OrderKey{OccurredAt: d.removedAt, Status: e.Status, Sequence: d.removedSequence})
+		corrections.Supersede(c.settings, &e, &model.OrderKey{OccurredAt: d.removedAt, Status: e.Status, Sequence: d.removedSequence})
 		e.Unmarked = d.softDeleted // or a repeat of the status would be a keep-alive, which ends no soft delete
 	}
-	events := []codecs.Event{e}
+	events := []model.Event{e}
 	switch {
 	case d.undo != nil && d.status != e.Status:
 		events = c.undelete(d, e)
@@ -109,7 +109,7 @@ func (c *comparer) replace(d *delivery, st counting.RowState, mark *codecs.Corre
 // mustStateClosing reports whether the correction e must state the closing time closedAt explicitly. Without that
 // statement, the closing time is the event time of e, or may be that of an earlier closing in the table. An exported
 // closed_at is always stated, because only a stated time makes the delivery count as on time or late.
-func (c *comparer) mustStateClosing(d *delivery, e *codecs.Event, closedAt int64) bool {
+func (c *comparer) mustStateClosing(d *delivery, e *model.Event, closedAt int64) bool {
 	if d.export.ClosedAt != 0 {
 		return true
 	}
@@ -126,7 +126,7 @@ func (c *comparer) mustStateClosing(d *delivery, e *codecs.Event, closedAt int64
 //
 // Example: the allowed lateness is one hour, and the table has a final DELIVERED at 10:00. An export as of 12:00 has
 // PICKED_UP at 10:30. If stream time is 12:00 too, the result is the first status and PICKED_UP, both just after 11:00.
-func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
+func (c *comparer) replaceClosing(d *delivery, e model.Event) []model.Event {
 	s := c.settings
 	terminal, newFrom := s.Lifecycle.Terminal(e.Status), c.reuse.ReusableAfter(d.closedAt)+1
 	if terminal && undated(d.export) && e.OccurredAt >= newFrom {
@@ -159,20 +159,20 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 		}
 	}
 	if !restart || startsNew {
-		return []codecs.Event{e}
+		return []model.Event{e}
 	}
 	first := e
 	first.Status, first.EventID = s.Lifecycle.First(), ""
-	return []codecs.Event{first, e}
+	return []model.Event{first, e}
 }
 
 // undelete returns the events that give the status of e to a delivery whose final status stems from a delete in a
 // change stream. No event can replace a final status. So the first events cancel the deletes, as an insert of the same
 // database row would, and e follows.
-func (c *comparer) undelete(d *delivery, e codecs.Event) (events []codecs.Event) {
+func (c *comparer) undelete(d *delivery, e model.Event) (events []model.Event) {
 	undo := *d.undo
 	for _, k := range undo {
-		events = append(events, codecs.Event{DeliveryID: d.id, Status: k.Status, OccurredAt: k.OccurredAt, Sequence: k.Sequence, Sequenced: true, Correction: e.Correction})
+		events = append(events, model.Event{DeliveryID: d.id, Status: k.Status, OccurredAt: k.OccurredAt, Sequence: k.Sequence, Sequenced: true, Correction: e.Correction})
 	}
 	corrections.Supersede(c.settings, &e, &undo[len(undo)-1])
 	return append(events, e)
@@ -181,7 +181,7 @@ func (c *comparer) undelete(d *delivery, e codecs.Event) (events []codecs.Event)
 // keepLive returns a repeat for a live delivery on which both sides agree, if the table would soon abandon the
 // delivery. A repeat is a correction that confirms the status at a recent time. The other corrections of this run may
 // already advance stream time far enough to abandon the delivery.
-func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event {
+func (c *comparer) keepLive(d *delivery, mark *model.Correction) []model.Event {
 	if !d.present || !c.nearlyAbandoned(d.status, max(d.newest, d.schedule[startsAt])) {
 		return nil
 	}
@@ -193,11 +193,11 @@ func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event
 	e.PromisedBy, e.StartsAt, e.OccurredAt = 0, 0, max(e.OccurredAt, d.realAt) // the table's times may be more precise
 	c.stateLastEvent(&e, d.lastEvent)
 	c.stateSince(d, &e)
-	return []codecs.Event{c.repeat(e)}
+	return []model.Event{c.repeat(e)}
 }
 
 // keepAliveMark returns the mark, which may be nil, for a delivery that does not differ. A reason that the user gave stays.
-func keepAliveMark(mark *codecs.Correction) *codecs.Correction {
+func keepAliveMark(mark *model.Correction) *model.Correction {
 	if mark == nil || mark.Reason != defaultReason {
 		return mark
 	}
@@ -217,7 +217,7 @@ func (c *comparer) keptFor() time.Duration {
 }
 
 // nearlyAbandoned reports whether a delivery whose last event is at last needs a repeat to stay live for keptFor.
-func (c *comparer) nearlyAbandoned(status codecs.Status, last int64) bool {
+func (c *comparer) nearlyAbandoned(status model.Status, last int64) bool {
 	return !c.settings.Lifecycle.Terminal(status) && last < c.repeatTime() && c.abandoned(last, max(c.eventTime, c.asOf)+int64(c.keptFor()))
 }
 
@@ -229,7 +229,7 @@ func (c *comparer) repeatTime() int64 {
 
 // repeat returns e with the repeat time, unless e is already later. The repeat records the original time of e, so that
 // a silent delivery does not look active. A repeat does not change when the status began either.
-func (c *comparer) repeat(e codecs.Event) codecs.Event {
+func (c *comparer) repeat(e model.Event) model.Event {
 	if e.OccurredAt < c.repeatTime() {
 		c.stateLastEvent(&e, e.OccurredAt)
 	}
@@ -239,7 +239,7 @@ func (c *comparer) repeat(e codecs.Event) codecs.Event {
 
 // stateLastEvent records in the correction e that the delivery's last real event was at the time at. The time without
 // events is then measured from at, and not from the correction. A time that e already states is kept.
-func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
+func (c *comparer) stateLastEvent(e *model.Event, at int64) {
 	if e.Correction != nil && e.Correction.LastEventAt.IsZero() {
 		e.Correction = new(*e.Correction)
 		e.Correction.LastEventAt = time.Unix(0, min(at, e.OccurredAt))
@@ -248,7 +248,7 @@ func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
 
 // stateSince records in the correction e when the exported live status began. That is needed only if the table would
 // derive another time from the events.
-func (c *comparer) stateSince(d *delivery, e *codecs.Event) {
+func (c *comparer) stateSince(d *delivery, e *model.Event) {
 	since := c.sinceToState(d, e.OccurredAt)
 	if since != 0 && e.Correction != nil {
 		e.Correction = new(*e.Correction)
@@ -259,8 +259,8 @@ func (c *comparer) stateSince(d *delivery, e *codecs.Event) {
 
 // corrections yields all events to publish, each with the difference that the event corrects. The difference is nil for
 // an event that only keeps a delivery live. A run that a guard has refused yields nothing.
-func (c *comparer) corrections(r *Report, closeAs *codecs.Status, mark *codecs.Correction) iter.Seq2[codecs.Event, *Difference] {
-	return func(yield func(codecs.Event, *Difference) bool) {
+func (c *comparer) corrections(r *Report, closeAs *model.Status, mark *model.Correction) iter.Seq2[model.Event, *Difference] {
+	return func(yield func(model.Event, *Difference) bool) {
 		if r.refused {
 			return
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // clock returns a time as the examples write it, with "+" if it has a fraction of a second, or "" for 0.
@@ -31,9 +31,9 @@ func clock(at int64) string {
 func (x *exampleTable) published() string {
 	var all []string
 	c := x.comparer()
-	for e := range c.corrections(c.report(codecs.Position{}), x.options().CloseMissing, &codecs.Correction{}) {
+	for e := range c.corrections(c.report(model.Position{}), x.options().CloseMissing, &model.Correction{}) {
 		mark := e.Correction
-		words := []string{x.settings.Lifecycle.Name(e.Status), clock(e.OccurredAt), e.Attributes[codecs.Region], mark.Kind}
+		words := []string{x.settings.Lifecycle.Name(e.Status), clock(e.OccurredAt), e.Attributes[model.Region], mark.Kind}
 		for i, at := range []time.Time{mark.ClosedAt, mark.Since, mark.LastEventAt} {
 			if !at.IsZero() {
 				words = append(words, []string{"closed=", "since=", "last="}[i]+clock(at.UnixNano()))

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/operations/repair/deadletters"
 )
 
@@ -50,9 +50,9 @@ func (r *run) deliveryOf(letter *deadletters.Letter) string {
 	record := letter.Record()
 	record.Timestamp = letter.Source.Time.UnixNano()
 	for _, decoder := range r.Decoders {
-		var d codecs.Decoded
+		var d input.Decoded
 		decoder.AnyKey().Decode(record, &d)
-		if d.Outcome == codecs.IsEvent || d.Reason == letter.Reason && d.Detail == letter.Detail {
+		if d.Outcome == input.IsEvent || d.Reason == letter.Reason && d.Detail == letter.Detail {
 			if id, ok := decoder.DeliveryIDOf(record); ok {
 				return id
 			}

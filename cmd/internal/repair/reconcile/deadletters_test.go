@@ -5,21 +5,22 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/model"
 	"deliverystat/operations/repair/deadletters"
 )
 
 func TestADeadLetterBelongsToTheDeliveryThatItsSourceNames(t *testing.T) {
 	var r run
 	for _, paths := range []string{"delivery_id: $key, status: state", "delivery_id: $header.parcel, status: s"} {
-		p, err := codecs.ParseProfile([]byte("name: p\nevent: {" + paths + ", occurred_at: at}"))
+		p, err := input.ParseProfile([]byte("name: p\nevent: {" + paths + ", occurred_at: at}"))
 		require.NoError(t, err)
-		d, err := p.NewDecoder(codecs.FormatAuto)
+		d, err := p.NewDecoder(input.FormatAuto)
 		require.NoError(t, err)
 		r.Decoders = append(r.Decoders, d)
 	}
 	letter := &deadletters.Letter{
-		Reason: codecs.TooLate, Key: []byte("O-1"), Value: []byte(`{"s":"CREATED","at":1773478800}`),
+		Reason: model.TooLate, Key: []byte("O-1"), Value: []byte(`{"s":"CREATED","at":1773478800}`),
 		Headers: []deadletters.Header{{Key: "parcel", Value: []byte("D-1")}},
 	}
 	require.Equal(t, "D-1", r.deliveryOf(letter))

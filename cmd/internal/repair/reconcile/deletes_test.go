@@ -9,9 +9,10 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -22,13 +23,13 @@ func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
 		s := counting.DefaultSettings()
 		s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
 		s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, time.Minute}).Draw(t, "skew")
-		decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+		decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 		require.NoError(t, err)
 		w := &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}
 		sequenced := s.OrderBy == counting.BySequence || rapid.Bool().Draw(t, "events have a sequence")
-		event := func(name string, at int64) *codecs.Event {
+		event := func(name string, at int64) *model.Event {
 			status, _ := s.Lifecycle.Parse(name)
-			e := &codecs.Event{DeliveryID: "a", Status: status, OccurredAt: at, Sequenced: sequenced}
+			e := &model.Event{DeliveryID: "a", Status: status, OccurredAt: at, Sequenced: sequenced}
 			if sequenced {
 				e.Sequence = int64(len(w.published) + 1)
 			}
@@ -36,7 +37,7 @@ func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
 		}
 		deleteAt := func(at int64) {
 			e := event(rapid.SampledFrom([]string{"CREATED", "DELIVERING"}).Draw(t, "status of the deleted row"), at)
-			e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, By: "debezium", Reason: "row deleted", AsOf: time.Unix(0, at), DeletedRow: codecs.DeletedKey}
+			e.Correction = &model.Correction{Kind: model.CorrectionRemove, By: "debezium", Reason: "row deleted", AsOf: time.Unix(0, at), DeletedRow: model.DeletedKey}
 			w.publish(t, e)
 		}
 		w.publish(t, event("CREATED", epoch))
@@ -47,8 +48,8 @@ func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
 		}
 		if rapid.Bool().Draw(t, "removed by hand") {
 			at += int64(time.Second)
-			w.publish(t, &codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: at, Sequenced: true})
-			mark := codecs.Correction{By: "test", Reason: "test", AsOf: time.Unix(0, at)}
+			w.publish(t, &model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: at, Sequenced: true})
+			mark := model.Correction{By: "test", Reason: "test", AsOf: time.Unix(0, at)}
 			w.publish(t, &corrections.Removal(s, w.table.StreamTime(), "a", &w.table.Row("a").Winner, 0, mark).Event)
 		}
 		asOf, deletedSince := at+int64(time.Minute), rapid.Bool().Draw(t, "deleted after the export")
@@ -67,7 +68,7 @@ func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
 		}
 
 		c := comparer()
-		for e := range c.corrections(c.report(codecs.Position{}), nil, &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, asOf)}) {
+		for e := range c.corrections(c.report(model.Position{}), nil, &model.Correction{Kind: model.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, asOf)}) {
 			w.publish(t, &e)
 		}
 
@@ -76,6 +77,6 @@ func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
 			require.Equal(t, deletedSince, st.Removed)
 		}
 		require.True(t, st.Removed || st.Status == row.Status, "the status is %s", s.Lifecycle.Name(st.Status))
-		require.Empty(t, comparer().report(codecs.Position{}).Differences)
+		require.Empty(t, comparer().report(model.Position{}).Differences)
 	})
 }

@@ -9,9 +9,10 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
@@ -22,18 +23,18 @@ const day = int64(24 * time.Hour)
 func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		s := counting.DefaultSettings()
-		s.Lifecycle, s.Dimensions = rapid.SampledFrom(processorstest.Lifecycles()).Draw(t, "lifecycle"), []codecs.Attribute{codecs.Region}
+		s.Lifecycle, s.Dimensions = rapid.SampledFrom(processorstest.Lifecycles()).Draw(t, "lifecycle"), []model.Attribute{model.Region}
 		s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
 		s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, time.Minute}).Draw(t, "skew")
-		decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+		decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 		require.NoError(t, err)
 		w := &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}
-		event := func(id, name string, at, sequence int64) *codecs.Event {
+		event := func(id, name string, at, sequence int64) *model.Event {
 			status, _ := s.Lifecycle.Parse(name)
-			return &codecs.Event{DeliveryID: id, Status: status, OccurredAt: at, Sequence: sequence, Sequenced: true}
+			return &model.Event{DeliveryID: id, Status: status, OccurredAt: at, Sequence: sequence, Sequenced: true}
 		}
 		created := event("a", "CREATED", epoch-day/2, 1)
-		created.Attributes[codecs.Region] = "seoul"
+		created.Attributes[model.Region] = "seoul"
 		w.publish(t, created)
 		w.publish(t, event("a", "DELIVERED", epoch, 2))
 		last := epoch
@@ -56,13 +57,13 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 			return c
 		}
 		c := comparer()
-		report := c.report(codecs.Position{})
+		report := c.report(model.Position{})
 		if name == "DELIVERED" {
 			require.Equal(t, [2]int{1, 0}, [2]int{report.Equal, len(report.Differences)})
 			return
 		}
 		require.Len(t, report.Differences, 1)
-		for e := range c.corrections(report, nil, &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, now)}) {
+		for e := range c.corrections(report, nil, &model.Correction{Kind: model.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, now)}) {
 			w.publish(t, &e)
 		}
 
@@ -78,13 +79,13 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 		st := s.RowState(got, w.table.StreamTime())
 		require.Equal(t, name, s.Lifecycle.Name(st.Status))
 		if reused := name == "CREATED" && row.OccurredAt > epoch+day; reused {
-			require.Empty(t, got.Attributes[codecs.Region].Value)
+			require.Empty(t, got.Attributes[model.Region].Value)
 		} else {
-			require.Equal(t, "seoul", got.Attributes[codecs.Region].Value)
+			require.Equal(t, "seoul", got.Attributes[model.Region].Value)
 		}
 		require.Equal(t, st.Closed && !updatedAt && row.OccurredAt > now-day, st.Closed && st.ClosedAt > now-day, "closed today")
 		require.Equal(t, now, w.table.StreamTime().Clock)
-		require.Equal(t, 1, comparer().report(codecs.Position{}).Equal)
+		require.Equal(t, 1, comparer().report(model.Position{}).Equal)
 	})
 }
 
@@ -105,12 +106,12 @@ func TestClosedRowsAreComparedAsFarAsTheEndingsReach(t *testing.T) {
 	} {
 		ago := func(days int64) int64 {
 			if days == 0 {
-				return codecs.None
+				return model.None
 			}
 			return epoch - days*day
 		}
 		l := newLedger(s, &corrections.File{Rows: []corrections.Row{
-			corrections.NewRow(new(strings.Builder), &codecs.Event{DeliveryID: "a", Status: delivered, OccurredAt: ago(c.age)}, 2),
+			corrections.NewRow(new(strings.Builder), &model.Event{DeliveryID: "a", Status: delivered, OccurredAt: ago(c.age)}, 2),
 		}})
 		l.inputStart, l.exported[0].Updated = ago(c.inputStart), c.updatedAt
 		times := corrections.StreamTimes{{Clock: epoch, Horizon: ago(min(c.reach, 1)), Reach: ago(c.reach)}}

@@ -3,7 +3,7 @@ package reconcile
 import (
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // This file decides what an export proves about attributes, and about the deliveries that the export lacks.
@@ -13,13 +13,13 @@ const few = 10
 
 // otherAttributes returns the attributes that the export proves wrong. An attribute that no event carries would differ
 // in every new delivery. So such an attribute is returned only if it is a dimension, by which deliveries are counted.
-func (c *comparer) otherAttributes(d *delivery) (wrong []codecs.Attribute) {
+func (c *comparer) otherAttributes(d *delivery) (wrong []model.Attribute) {
 	closedBeforeWindow := c.settings.Lifecycle.Terminal(d.status) && !c.counts(d.closedAt)
 	if d.attributes == nil || d.ended || closedBeforeWindow {
 		return nil
 	}
 	for i, value := range d.export.Event().Attributes {
-		if a := codecs.Attribute(i); contradicts(value, d.attributes[a]) && (c.carried[a] || slices.Contains(c.settings.Dimensions, a)) {
+		if a := model.Attribute(i); contradicts(value, d.attributes[a]) && (c.carried[a] || slices.Contains(c.settings.Dimensions, a)) {
 			wrong = append(wrong, a)
 		}
 	}
@@ -50,8 +50,8 @@ func (c *comparer) whyAbsent(d *delivery) (why string, omitted bool) {
 	omitted = !d.deleted && !byDelete && !closedWithoutEvidence
 	switch {
 	case !c.settings.Lifecycle.Terminal(d.status):
-		return "as " + codecs.AbandonedName + " (it lacks them)", false
-	case c.oldestClosed == codecs.None:
+		return "as " + model.AbandonedName + " (it lacks them)", false
+	case c.oldestClosed == model.None:
 		return "(it has no closed rows)", omitted
 	case d.closedAt < c.oldestClosed+c.tolerance():
 		return c.beforeOldest, omitted

@@ -12,10 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -91,7 +92,7 @@ type exampleTable struct {
 	example
 	t          *testing.T
 	settings   *counting.Settings
-	decoder    *codecs.Decoder
+	decoder    *input.Decoder
 	partitions [2]*processors.Replay
 	asOf       time.Time
 }
@@ -104,7 +105,7 @@ func (x example) count(t *testing.T) *exampleTable {
 	t.Helper()
 	s := counting.DefaultSettings()
 	if x.profile != "" {
-		profile, err := codecs.ParseProfile([]byte("name: p\nextends: built-in\n" + x.profile))
+		profile, err := input.ParseProfile([]byte("name: p\nextends: built-in\n" + x.profile))
 		require.NoError(t, err)
 		s.Lifecycle = profile.Lifecycle()
 	}
@@ -112,8 +113,8 @@ func (x example) count(t *testing.T) *exampleTable {
 		s.Lateness = 28 * 24 * time.Hour
 		s.AbandonAfter = s.Lateness
 	}
-	s.Dimensions = []codecs.Attribute{codecs.Region}
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	s.Dimensions = []model.Attribute{model.Region}
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	table := &exampleTable{
 		example: x, t: t, settings: s, decoder: decoder, asOf: exampleTime(t, "20:00"),
@@ -122,32 +123,32 @@ func (x example) count(t *testing.T) *exampleTable {
 	for _, fields := range exampleRecords(t, x.events) {
 		value, err := json.Marshal(fields)
 		require.NoError(t, err)
-		var d codecs.Decoded
-		decoder.Decode(&codecs.Record{Key: fields["delivery_id"], Value: value}, &d)
-		require.Equal(t, codecs.IsEvent, d.Outcome, d.Detail)
+		var d input.Decoded
+		decoder.Decode(&input.Record{Key: fields["delivery_id"], Value: value}, &d)
+		require.Equal(t, input.IsEvent, d.Outcome, d.Detail)
 		if kind := fields["by"]; kind != "" {
 			at := time.Unix(0, d.Event.OccurredAt)
-			d.Event.Correction = &codecs.Correction{Kind: kind, By: "desk", Reason: "test", AsOf: at}
+			d.Event.Correction = &model.Correction{Kind: kind, By: "desk", Reason: "test", AsOf: at}
 		}
 		table.publish(partitionOf(d.Event.DeliveryID), &d.Event)
 	}
 	for p, clock := range []string{"20:01", "19:30"} {
 		at := exampleTime(t, clock).UnixNano()
-		table.publish(int32(p), &codecs.Event{DeliveryID: otherTraffic, Status: s.Lifecycle.First(), OccurredAt: at})
+		table.publish(int32(p), &model.Event{DeliveryID: otherTraffic, Status: s.Lifecycle.First(), OccurredAt: at})
 	}
 	return table
 }
 
 func partitionOf(id string) int32 { return int32(id[len(id)-1] % 2) }
 
-func (x *exampleTable) publish(partition int32, e *codecs.Event) {
+func (x *exampleTable) publish(partition int32, e *model.Event) {
 	x.t.Helper()
 	replay := x.partitions[partition]
-	record := &codecs.Record{
-		Key: e.DeliveryID, Value: codecs.EncodeNative(e, x.settings.Lifecycle),
+	record := &input.Record{
+		Key: e.DeliveryID, Value: input.EncodeNative(e, x.settings.Lifecycle),
 		Timestamp: max(e.OccurredAt, replay.StreamTime().LastRecord),
 	}
-	var d codecs.Decoded
+	var d input.Decoded
 	x.decoder.Decode(record, &d)
 	verdict := replay.Apply(record, &d, false)
 	require.Empty(x.t, verdict.Reason, verdict.Detail)
@@ -159,7 +160,7 @@ func (x *exampleTable) readExport() *corrections.File {
 	for _, fields := range exampleRecords(x.t, x.rows) {
 		require.NoError(x.t, json.NewEncoder(&lines).Encode(fields))
 	}
-	profile, err := codecs.ParseProfile([]byte("name: p\nextends: built-in\n" + x.profile))
+	profile, err := input.ParseProfile([]byte("name: p\nextends: built-in\n" + x.profile))
 	require.NoError(x.t, err)
 	reader := samples.NewReader(strings.NewReader(x.csv + lines.String()))
 	format := corrections.Format{Profile: profile, Zone: x.zone}
@@ -178,8 +179,8 @@ func (x *exampleTable) options() *Options {
 		Records:       strings.Contains(x.flags, "--record"),
 		Partial:       strings.Contains(x.flags, "--partial"),
 		RemoveMissing: strings.Contains(x.flags, "--remove-missing"),
-		Zone:          codecs.Zone(cmp.Or(x.zone, "UTC")),
-		Limits:        &codecs.Limits{Status: map[codecs.Status]time.Duration{pickedUp: exampleStuckAfter}},
+		Zone:          model.Zone(cmp.Or(x.zone, "UTC")),
+		Limits:        &model.Limits{Status: map[model.Status]time.Duration{pickedUp: exampleStuckAfter}},
 	}
 	if strings.Contains(x.flags, "--close-missing") {
 		cancelled, _ := x.settings.Lifecycle.Parse("CANCELLED")
@@ -232,15 +233,15 @@ func (x *exampleTable) arrivals(after int64) corrections.Arrivals {
 
 func (x *exampleTable) report() *Report {
 	x.t.Helper()
-	return x.comparer().report(codecs.Position{})
+	return x.comparer().report(model.Position{})
 }
 
 // apply counts the corrections, without asking the guards.
 func (x *exampleTable) apply() {
 	x.t.Helper()
 	c := x.comparer()
-	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "job", Reason: defaultReason, AsOf: x.asOf}
-	for e := range c.corrections(c.report(codecs.Position{}), x.options().CloseMissing, mark) {
+	mark := &model.Correction{Kind: model.CorrectionReconcile, By: "job", Reason: defaultReason, AsOf: x.asOf}
+	for e := range c.corrections(c.report(model.Position{}), x.options().CloseMissing, mark) {
 		x.publish(partitionOf(e.DeliveryID), &e)
 	}
 }

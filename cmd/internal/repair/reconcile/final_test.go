@@ -8,14 +8,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // advanceTo moves the export and the events of other deliveries to a time.
 func (x *exampleTable) advanceTo(at time.Time) {
 	x.asOf = at
 	for p := range x.partitions {
-		x.publish(int32(p), &codecs.Event{DeliveryID: otherTraffic, Status: x.settings.Lifecycle.First(), OccurredAt: at.UnixNano()})
+		x.publish(int32(p), &model.Event{DeliveryID: otherTraffic, Status: x.settings.Lifecycle.First(), OccurredAt: at.UnixNano()})
 	}
 }
 
@@ -32,7 +32,7 @@ func TestAFinalCorrectionDiffersUntilThePrintedRepairReplacesIt(t *testing.T) {
 			}.count(t)
 			table.apply()
 			status, _ := table.settings.Lifecycle.Parse(c.status)
-			table.publish(partitionOf("a"), &codecs.Event{DeliveryID: "a", Status: status, OccurredAt: exampleTime(t, c.at).UnixNano()})
+			table.publish(partitionOf("a"), &model.Event{DeliveryID: "a", Status: status, OccurredAt: exampleTime(t, c.at).UnixNano()})
 			table.rows = "a " + c.status + " " + c.at
 
 			report := table.report()

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 // checkAge rejects an outdated export, such as the last file of a job that has stopped. Nearly all deliveries would
@@ -82,7 +82,7 @@ func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusa
 // region. The added deliveries would be in no region. A repair is not refused, because a job must not stop for a spare
 // column.
 func (c *comparer) checkUnreadDimension(r *Report) *corrections.Refusal {
-	lacking := slices.IndexFunc(c.settings.Dimensions, func(a codecs.Attribute) bool { return c.carried[a] && !c.columns[a] })
+	lacking := slices.IndexFunc(c.settings.Dimensions, func(a model.Attribute) bool { return c.carried[a] && !c.columns[a] })
 	if c.repairs || lacking < 0 || len(c.unreadColumns) == 0 {
 		return nil
 	}
@@ -94,7 +94,7 @@ func (c *comparer) checkUnreadDimension(r *Report) *corrections.Refusal {
 	}
 	return corrections.GuardMissingRegion.Refuse("the export would add %s without the %s that the events have, and these columns were not read: %.200s; "+
 		"export the right column AS %[2]s, or leave the others out",
-		humanize.Count(added, "delivery"), c.settings.Dimensions[lacking], codecs.Printable(strings.Join(c.unreadColumns, ", ")))
+		humanize.Count(added, "delivery"), c.settings.Dimensions[lacking], model.Printable(strings.Join(c.unreadColumns, ", ")))
 }
 
 // checkMassClose rejects an export that may be empty, cut off or older than --as-of says. newer is the number of
@@ -208,7 +208,7 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 		case diff.Cause == causeMarked:
 			marked++
 		case diff.Cause == causeAttributes && d.correctedAsOf == 0:
-			if slices.ContainsFunc(c.otherAttributes(&d), func(a codecs.Attribute) bool { return d.attributes[a] != "" }) {
+			if slices.ContainsFunc(c.otherAttributes(&d), func(a model.Attribute) bool { return d.attributes[a] != "" }) {
 				replaced++
 			}
 		case diff.Cause == causeSince && d.correctedAsOf == 0:
@@ -226,7 +226,7 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 			if diff.exportTime > diff.tableTime || diff.exportTime+c.tolerance() < d.realOther {
 				closings++
 			}
-		case diff.kind != otherStatus, diff.tableStatus == codecs.AbandonedName:
+		case diff.kind != otherStatus, diff.tableStatus == model.AbandonedName:
 		case l.Terminal(d.status) && l.Terminal(d.export.Status):
 			outcomes++
 		case c.reusesID(&d):

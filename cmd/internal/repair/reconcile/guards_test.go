@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // refusals returns the guards that refuse to apply the export.
@@ -17,7 +17,7 @@ func (x *exampleTable) refusals() (guards []string) {
 	x.t.Helper()
 	c := x.comparer()
 	all := []*corrections.Refusal{c.checkEmpty(true), c.checkZone(), c.checkAge(true), c.checkIDs(x.report())}
-	for _, r := range append(all, c.checkCorrections(c.report(codecs.Position{}), x.options())...) {
+	for _, r := range append(all, c.checkCorrections(c.report(model.Position{}), x.options())...) {
 		if r != nil {
 			guards = append(guards, string(r.Guard))
 		}

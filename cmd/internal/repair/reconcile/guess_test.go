@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // A parcel was picked up 30 hours ago and delivered 2 hours ago, and the connector is behind.
@@ -17,8 +17,8 @@ func TestTheRealClosingReplacesTheGuessOfACorrection(t *testing.T) {
 		p := emptyShop(t, epoch+30*hour)
 		pickedUp, _ := p.settings.Lifecycle.Lookup("PICKED_UP")
 		delivered, _ := p.settings.Lifecycle.Lookup("DELIVERED")
-		closing, traffic := codecs.Event{DeliveryID: "a", Status: delivered, OccurredAt: p.now - 2*hour}, codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}
-		p.publish(t, &codecs.Event{DeliveryID: "a", Status: pickedUp, OccurredAt: epoch})
+		closing, traffic := model.Event{DeliveryID: "a", Status: delivered, OccurredAt: p.now - 2*hour}, model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}
+		p.publish(t, &model.Event{DeliveryID: "a", Status: pickedUp, OccurredAt: epoch})
 		p.publish(t, new(traffic))
 		x := &export{at: p.now}
 		if x.add(traffic); rapid.Bool().Draw(t, "exported") {
@@ -28,7 +28,7 @@ func TestTheRealClosingReplacesTheGuessOfACorrection(t *testing.T) {
 			x.rows[1].Updated = true
 		}
 		c := p.comparer(x)
-		for e := range c.corrections(c.report(codecs.Position{}), &delivered, &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, p.now)}) {
+		for e := range c.corrections(c.report(model.Position{}), &delivered, &model.Correction{Kind: model.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, p.now)}) {
 			p.publish(t, &e)
 		}
 		require.Equal(t, map[string]counted{"traffic": {status: "CREATED"}}, p.board())
@@ -47,16 +47,16 @@ func TestAnExportNeedNotHaveAClosedRowThatACleanupHasDeleted(t *testing.T) {
 		delivered, _ := p.settings.Lifecycle.Lookup("DELIVERED")
 		x := &export{at: p.now}
 		for i, id := range []string{"kept", "cleaned up", "never existed"} {
-			e := codecs.Event{DeliveryID: id, Status: delivered, OccurredAt: epoch + int64(i)*hour}
+			e := model.Event{DeliveryID: id, Status: delivered, OccurredAt: epoch + int64(i)*hour}
 			if p.publish(t, new(e)); id == "kept" {
 				x.add(e)
 			}
 		}
-		p.publish(t, &codecs.Event{DeliveryID: "cleaned up", Status: 1, OccurredAt: epoch + 5*hour, Correction: &codecs.Correction{
-			Kind: codecs.CorrectionRemove, By: "Debezium", Reason: "the row was deleted", AsOf: time.Unix(0, p.now), DeletedRow: codecs.DeletedKey,
+		p.publish(t, &model.Event{DeliveryID: "cleaned up", Status: 1, OccurredAt: epoch + 5*hour, Correction: &model.Correction{
+			Kind: model.CorrectionRemove, By: "Debezium", Reason: "the row was deleted", AsOf: time.Unix(0, p.now), DeletedRow: model.DeletedKey,
 		}})
 
-		differences := p.comparer(x).report(codecs.Position{}).Differences
+		differences := p.comparer(x).report(model.Position{}).Differences
 		require.Len(t, differences, 1)
 		require.Equal(t, "never existed", differences[0].ID)
 	})

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
+	"deliverystat/model"
 )
 
 // limitJob leaves the differences that exceed the [comparison.Limit] of a scheduled repair. It also leaves those that
@@ -167,7 +167,7 @@ func (c *comparer) changeOf(difference *Difference) comparison.Change {
 
 // onlyAddsValues reports whether the table has no value for any of the attributes and times that differ.
 func (c *comparer) onlyAddsValues(d *delivery) bool {
-	hasAttribute := func(a codecs.Attribute) bool { return d.attributes[a] != "" }
+	hasAttribute := func(a model.Attribute) bool { return d.attributes[a] != "" }
 	hasTime := func(i int) bool { return d.schedule[i] != 0 }
 	return !slices.ContainsFunc(c.otherAttributes(d), hasAttribute) && !slices.ContainsFunc(c.otherSchedule(d), hasTime)
 }

@@ -11,10 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/health/comparison"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest/companytest"
 )
@@ -161,7 +162,7 @@ func newJob(t *testing.T, company *companytest.Company, o companytest.Options) *
 	j.addReturns()
 	slices.SortStableFunc(j.records, func(a, b companytest.Record) int { return a.Timestamp.Compare(b.Timestamp) })
 
-	profile, err := codecs.ParseProfile([]byte(company.Profile() + "final: [" + company.Terminal[0] + "]"))
+	profile, err := input.ParseProfile([]byte(company.Profile() + "final: [" + company.Terminal[0] + "]"))
 	require.NoError(t, err)
 	s := counting.DefaultSettings()
 	s.Lifecycle = profile.Lifecycle()
@@ -170,7 +171,7 @@ func newJob(t *testing.T, company *companytest.Company, o companytest.Options) *
 		s.AbandonAfter = 21 * 24 * time.Hour
 		j.recent = s.AbandonAfter
 	}
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	j.table = &exampleTable{t: t, settings: s, decoder: decoder, partitions: [2]*processors.Replay{processors.NewReplay(s)}}
 	return j
@@ -199,9 +200,9 @@ func (j *jobMonth) addReturns() {
 	}
 }
 
-func (j *jobMonth) event(id, name string, at time.Time) *codecs.Event {
+func (j *jobMonth) event(id, name string, at time.Time) *model.Event {
 	status, _ := j.table.settings.Lifecycle.Parse(name)
-	return &codecs.Event{DeliveryID: id, Status: status, OccurredAt: at.UnixNano()}
+	return &model.Event{DeliveryID: id, Status: status, OccurredAt: at.UnixNano()}
 }
 
 func (j *jobMonth) deliver(now time.Time) {
@@ -288,13 +289,13 @@ func (j *jobMonth) reconcile(now time.Time, rows companytest.Table, records bool
 	}
 	c := newComparer(l, times, o.AsOf.UnixNano(), inFlight)
 	l.afterExport, l.afterNewest = j.arrivalsAfter(c.asOf), j.arrivalsAfter(l.newest)
-	report := c.report(codecs.Position{})
+	report := c.report(model.Position{})
 	report.stall = stall
 	require.Nil(j.t, c.checkIDs(report), now)
 	require.NoError(j.t, c.admit(report, o))
 
 	isLargeShare := report.verdict().LargeShare() // release 0.7.0 corrected nothing then
-	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "job", Reason: defaultReason, AsOf: o.AsOf}
+	mark := &model.Correction{Kind: model.CorrectionReconcile, By: "job", Reason: defaultReason, AsOf: o.AsOf}
 	for e, d := range c.corrections(report, nil, mark) {
 		if publishes(d, isLargeShare) {
 			j.table.publish(0, &e)

@@ -9,11 +9,11 @@ import (
 	"unique"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
-type attributes = [codecs.NumAttributes]string
+type attributes = [model.NumAttributes]string
 
 // ledger has the export's and the table's state of each delivery. A ledger takes some 200 bytes for each exported row,
 // and as much for each row that only the table has.
@@ -43,14 +43,14 @@ type ledger struct {
 
 	spellings corrections.ValueSpellings
 	groups    map[group]*groupState
-	columns   [codecs.NumAttributes]bool // the export has a value
-	carried   [codecs.NumAttributes]bool // an event has had a value
+	columns   [model.NumAttributes]bool // the export has a value
+	carried   [model.NumAttributes]bool // an event has had a value
 
 	inputStart int64 // see corrections.Table.InputStart
 
-	latest       int64  // the latest time in the export; codecs.None if the export is empty
+	latest       int64  // the latest time in the export; model.None if the export is empty
 	newest       int64  // the same without the rows that are dated after the export
-	oldestClosed int64  // the earliest time of a closed row; codecs.None if there is none
+	oldestClosed int64  // the earliest time of a closed row; model.None if there is none
 	outcomes     []bool // by status: the export has such a row
 	// precision is the coarsest unit of which all exported times are multiples. Databases and
 	// spreadsheets drop fractions or seconds that the events have.
@@ -65,7 +65,7 @@ type ledger struct {
 	keepsFinal    bool          // without --apply; see overruledByFinal
 	interval      time.Duration // until the next recorded run, or 0
 	overrides     corrections.Overrides
-	deleted       []codecs.Status // outcomes that a profile gives to deleted rows, which no export has
+	deleted       []model.Status // outcomes that a profile gives to deleted rows, which no export has
 	// finished means that the as-of time is when the export's query ended. The query has read the database earlier.
 	finished bool
 	// afterExport and afterNewest have the differing deliveries that were changed by an event that reached Kafka after
@@ -73,26 +73,26 @@ type ledger struct {
 	afterExport, afterNewest corrections.Arrivals
 
 	zone   *time.Location // whose midnight starts the day
-	limits *codecs.Limits // the stuck thresholds
+	limits *model.Limits  // the stuck thresholds
 }
 
 // tableOnlyRow is a row of the table that the export lacks.
 type tableOnlyRow struct {
 	tableRow
-	groups unique.Handle[[codecs.NumAttributes]*groupState] // nil where an attribute forms no group
+	groups unique.Handle[[model.NumAttributes]*groupState] // nil where an attribute forms no group
 }
 
 // timelessRow is an exported row without a usable time, which cannot be ordered among the events.
 type timelessRow struct {
-	status      codecs.Status
-	tableStatus codecs.Status // only if live
-	agrees      bool          // the table has the delivery in that status
-	live        bool          // the table has the delivery in a live status
+	status      model.Status
+	tableStatus model.Status // only if live
+	agrees      bool         // the table has the delivery in that status
+	live        bool         // the table has the delivery in a live status
 }
 
 // group is a region, or a value of another dimension.
 type group struct {
-	attribute codecs.Attribute
+	attribute model.Attribute
 	value     string
 }
 
@@ -107,8 +107,8 @@ func newLedger(s *counting.Settings, file *corrections.File) *ledger {
 	l := &ledger{
 		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]tableOnlyRow{}, groups: map[group]*groupState{},
 		reuse: counting.ReuseRule{Lifecycle: s.Lifecycle, Lateness: s.Lateness}, unread: file.Unread, later: map[string][]corrections.Row{},
-		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
-		zone: time.UTC, limits: &codecs.Limits{}, spellings: corrections.ValueSpellings{},
+		newest: model.None, oldestClosed: model.None, inputStart: model.None, outcomes: make([]bool, s.Lifecycle.Len()),
+		zone: time.UTC, limits: &model.Limits{}, spellings: corrections.ValueSpellings{},
 		timeless: map[string]timelessRow{}, ambiguous: file.Ambiguous, loneOccurredAt: file.LoneOccurredAt,
 		ignored: file.IgnoredStatuses, named: file.Attributes, unreadColumns: file.UnreadColumns,
 	}
@@ -130,7 +130,7 @@ func newLedger(s *counting.Settings, file *corrections.File) *ledger {
 		}
 		if s.Lifecycle.Terminal(row.Status) && !row.Removed {
 			l.outcomes[row.Status] = true
-			if at := row.OccurredAt + l.uncertainty(e.DeliveryID); l.oldestClosed == codecs.None || at < l.oldestClosed {
+			if at := row.OccurredAt + l.uncertainty(e.DeliveryID); l.oldestClosed == model.None || at < l.oldestClosed {
 				l.oldestClosed = at
 			}
 		}
@@ -183,7 +183,7 @@ func (l *ledger) configure(o *Options) {
 	if l.newest <= taken {
 		return
 	}
-	l.newest = codecs.None
+	l.newest = model.None
 	for i := range l.exported {
 		if at := l.exported[i].OccurredAt; at <= taken {
 			l.newest = max(l.newest, at)
@@ -192,7 +192,7 @@ func (l *ledger) configure(o *Options) {
 }
 
 // visit implements corrections.Visitor.
-func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
+func (l *ledger) visit(id string, partition int32, row *model.Row) {
 	l.spellings.Add(row)
 	l.named.Visit(l.settings.Lifecycle, id, row)
 	if t, found := l.timeless[id]; found {
@@ -205,11 +205,11 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 		return
 	}
 	i, exported := l.texts.Find(id, row)
-	var groups [codecs.NumAttributes]*groupState
-	for a := codecs.Attribute(0); row != nil && a < codecs.NumAttributes; a++ {
+	var groups [model.NumAttributes]*groupState
+	for a := model.Attribute(0); row != nil && a < model.NumAttributes; a++ {
 		value := row.Attributes[a].Value
 		l.carried[a] = l.carried[a] || value != "" && row.Corrections == ""
-		if value != "" && (a == codecs.Region || slices.Contains(l.settings.Dimensions, a)) {
+		if value != "" && (a == model.Region || slices.Contains(l.settings.Dimensions, a)) {
 			groups[a] = l.group(a, value)
 			groups[a].exported = groups[a].exported || exported
 			groups[a].named = groups[a].named || exported && !contradicts(l.exported[i].Event().Attributes[a], value)
@@ -225,7 +225,7 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 	}
 }
 
-func (l *ledger) group(a codecs.Attribute, value string) *groupState {
+func (l *ledger) group(a model.Attribute, value string) *groupState {
 	g := l.groups[group{a, value}]
 	if g == nil {
 		g = &groupState{group: group{a, strings.Clone(value)}}
@@ -237,7 +237,7 @@ func (l *ledger) group(a codecs.Attribute, value string) *groupState {
 // visitEnding implements corrections.Visitor for the endings of exported deliveries. An ending is the short record that
 // remains of an evicted delivery. If the table has both a row and an ending for an ID, the row is more recent and is
 // compared. The eviction of that row writes a new ending.
-func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
+func (l *ledger) visitEnding(id string, partition int32, ending *model.Row) {
 	i, exported := l.texts.Find(id, ending)
 	if !exported {
 		return
@@ -254,12 +254,12 @@ func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
 // needsEnding reports whether only an ending can have the last real event of an exported delivery.
 func (l *ledger) needsEnding(i int32) bool {
 	stored := &l.tableRow[i]
-	onlyCorrected := stored.correctedAsOf != 0 && stored.realStatus == codecs.Unknown
+	onlyCorrected := stored.correctedAsOf != 0 && stored.realStatus == model.Unknown
 	return !stored.present || onlyCorrected
 }
 
 // set records the table's state of an exported delivery.
-func (l *ledger) set(i, partition int32, row *codecs.Row) {
+func (l *ledger) set(i, partition int32, row *model.Row) {
 	delete(l.attributes, i)
 	l.setAttributes(i, row)
 	l.tableRow[i] = tableRow{}
@@ -291,7 +291,7 @@ func contradicts(exported, table string) bool {
 
 // exportedEvent returns the event of a delivery's exported row. Its attributes have the spelling that they have in the
 // delivery's own events, or else in those of other deliveries. A new value loses its padding.
-func (l *ledger) exportedEvent(d *delivery) codecs.Event {
+func (l *ledger) exportedEvent(d *delivery) model.Event {
 	e := d.export.Event()
 	if d.present && d.attributes == nil {
 		return e
@@ -358,7 +358,7 @@ func (l *ledger) all() iter.Seq[delivery] {
 // Example: the allowed lateness is one hour, and the rows are a final DELIVERED at 10:00 and PICKED_UP at 14:00.
 // DELIVERED is chosen. With another row CREATED at 13:00, PICKED_UP is chosen.
 func (l *ledger) choose(i int32, rows []corrections.Row) {
-	var merged *codecs.Row
+	var merged *model.Row
 	for _, row := range rows {
 		e := row.Event()
 		e.OccurredAt = exportedClosing(&row)

@@ -10,24 +10,25 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
 // partitionedTable is a table whose changes arrive flattened, and without commit times.
 type partitionedTable struct {
 	*world
-	source *codecs.Decoder
+	source *input.Decoder
 	now    int64
-	rows   map[string]*codecs.Event
+	rows   map[string]*model.Event
 }
 
 func newPartitionedTable(t *rapid.T) *partitionedTable {
 	final := rapid.SampledFrom([]string{"", "final: [CANCELLED]", "final: [DELIVERED]", "final: [CANCELLED, DELIVERED]"}).Draw(t, "final")
-	profile, err := codecs.ParseProfile(fmt.Appendf(nil, `name: p
+	profile, err := input.ParseProfile(fmt.Appendf(nil, `name: p
 extends: built-in
 %s
 event: {delivery_id: id, status: state, occurred_at: at, deleted: %s}`, final, rapid.SampledFrom([]string{"CANCELLED", "remove"}).Draw(t, "deleted")))
@@ -35,20 +36,20 @@ event: {delivery_id: id, status: state, occurred_at: at, deleted: %s}`, final, r
 	s := counting.DefaultSettings()
 	s.Lifecycle = profile.Lifecycle()
 	s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, time.Minute}).Draw(t, "skew")
-	source, err := profile.NewDecoder(codecs.FormatAuto)
+	source, err := profile.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
-	return &partitionedTable{&world{settings: s, decoder: decoder, table: processors.NewReplay(s)}, source.AnyKey(), epoch, map[string]*codecs.Event{}}
+	return &partitionedTable{&world{settings: s, decoder: decoder, table: processors.NewReplay(s)}, source.AnyKey(), epoch, map[string]*model.Event{}}
 }
 
 // send publishes a change, which takes the connector a second.
-func (p *partitionedTable) send(t *rapid.T, id, columns string) *codecs.Decoded {
-	var out codecs.Decoded
-	p.source.Decode(&codecs.Record{
+func (p *partitionedTable) send(t *rapid.T, id, columns string) *input.Decoded {
+	var out input.Decoded
+	p.source.Decode(&input.Record{
 		Key: `{"id":"` + id + `","depot":"east"}`, Value: []byte(`{"id":"` + id + `","depot":"east",` + columns + `}`), Timestamp: p.now + int64(time.Second),
 	}, &out)
-	require.Equal(t, codecs.IsEvent, out.Outcome)
+	require.Equal(t, input.IsEvent, out.Outcome)
 	p.publish(t, &out.Event)
 	return &out
 }
@@ -59,13 +60,13 @@ func (p *partitionedTable) write(t *rapid.T, id, status string) {
 
 func (p *partitionedTable) delete(t *rapid.T, id string) {
 	delete(p.rows, id)
-	require.Equal(t, codecs.CauseDeleteWithoutTime, p.send(t, id, `"state":"CREATED","at":0,"__op":"d","__deleted":"true"`).Cause)
+	require.Equal(t, model.CauseDeleteWithoutTime, p.send(t, id, `"state":"CREATED","at":0,"__op":"d","__deleted":"true"`).Cause)
 }
 
 func (p *partitionedTable) export() *export {
 	x := &export{at: p.now}
 	for _, e := range p.rows {
-		row := corrections.NewRow(new(strings.Builder), &codecs.Event{DeliveryID: e.DeliveryID, Status: e.Status, OccurredAt: e.OccurredAt}, int64(len(x.rows)+2))
+		row := corrections.NewRow(new(strings.Builder), &model.Event{DeliveryID: e.DeliveryID, Status: e.Status, OccurredAt: e.OccurredAt}, int64(len(x.rows)+2))
 		row.Updated = true
 		x.rows = append(x.rows, row)
 	}
@@ -74,14 +75,14 @@ func (p *partitionedTable) export() *export {
 
 // repair does what the warning prints.
 func (p *partitionedTable) repair(t *rapid.T, x *export, overrides ...corrections.Guard) {
-	require.Contains(t, warnings.CauseOf(&codecs.Incident{Cause: codecs.CauseDeleteWithoutTime}).Advice, "reconcile FILE --as-of=START --repair with")
+	require.Contains(t, warnings.CauseOf(&model.Incident{Cause: model.CauseDeleteWithoutTime}).Advice, "reconcile FILE --as-of=START --repair with")
 	o := &Options{Repair: true, Overrides: overrides}
 	c := p.comparer(x)
 	c.repairs = true
 	c.overrides = overrides
-	report := c.report(codecs.Position{})
+	report := c.report(model.Position{})
 	require.NoError(t, o.Overrides.Check(c.checkCorrections(report, o)...))
-	for e := range c.corrections(report, nil, &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, x.at)}) {
+	for e := range c.corrections(report, nil, &model.Correction{Kind: model.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, x.at)}) {
 		p.publish(t, &e)
 	}
 }
@@ -115,7 +116,7 @@ func TestThePrintedRepairRestoresMovedRows(t *testing.T) {
 
 		p.repair(t, x)
 
-		require.Empty(t, p.comparer(x).report(codecs.Position{}).Differences)
+		require.Empty(t, p.comparer(x).report(model.Position{}).Differences)
 		switch {
 		case deletedSince:
 			require.Empty(t, p.liveStatus("a"))

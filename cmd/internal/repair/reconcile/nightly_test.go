@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/terminal"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 func TestANightlyRunKeepsDeliveriesLiveUntilTheNext(t *testing.T) {
@@ -20,9 +20,9 @@ func TestANightlyRunKeepsDeliveriesLiveUntilTheNext(t *testing.T) {
 		testtier.Check(t, func(t *rapid.T) {
 			p := emptyShop(t, epoch+7*day)
 			p.settings.AbandonAfter = time.Duration(abandonAfter)
-			var rows []codecs.Event
+			var rows []model.Event
 			for i, silent := range []int64{abandonAfter - hour/2, abandonAfter - 10*hour, rapid.Int64Range(0, abandonAfter).Draw(t, "silence"), 0} {
-				rows = append(rows, codecs.Event{DeliveryID: fmt.Sprint("D-", i), Status: 1, OccurredAt: p.now - silent})
+				rows = append(rows, model.Event{DeliveryID: fmt.Sprint("D-", i), Status: 1, OccurredAt: p.now - silent})
 				p.publish(t, new(rows[i]))
 			}
 			for range 3 {
@@ -30,7 +30,7 @@ func TestANightlyRunKeepsDeliveriesLiveUntilTheNext(t *testing.T) {
 				for _, e := range rows {
 					x.add(e)
 				}
-				x.add(codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
+				x.add(model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
 				report, _ := p.reconcile(t, x)
 				if next < day {
 					require.Contains(t, report.Notes, fmt.Sprintf("--repair and --apply keep silent deliveries live for only %v: run the command that often, or raise --abandon-after", time.Duration(next)))
@@ -40,7 +40,7 @@ func TestANightlyRunKeepsDeliveriesLiveUntilTheNext(t *testing.T) {
 				require.Len(t, p.published, sent, "a second run publishes nothing")
 
 				p.now += next
-				p.publish(t, &codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
+				p.publish(t, &model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
 				for _, e := range rows {
 					require.Equal(t, "CREATED", p.liveStatus(e.DeliveryID), "%s with --abandon-after=%v", e.DeliveryID, p.settings.AbandonAfter)
 				}
@@ -54,12 +54,12 @@ func TestOneRunKeepsASilentDeliveryLiveForSixDays(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+40*day)
 		x := &export{at: p.now}
-		x.add(codecs.Event{DeliveryID: "silent", Status: 1, OccurredAt: p.now - rapid.Int64Range(6*day, 30*day).Draw(t, "silence")})
-		x.add(codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
+		x.add(model.Event{DeliveryID: "silent", Status: 1, OccurredAt: p.now - rapid.Int64Range(6*day, 30*day).Draw(t, "silence")})
+		x.add(model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
 		p.reconcile(t, x)
 		statusAfter := func(period int64) string {
 			p.now = x.at + period
-			p.publish(t, &codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
+			p.publish(t, &model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
 			return p.liveStatus("silent")
 		}
 
@@ -82,7 +82,7 @@ func TestOnlyARunThatKeepsADeliveryLiveSaysForHowLong(t *testing.T) {
 	} {
 		c := emptyShop(t, epoch+40*day).comparer(&export{at: epoch + 40*day})
 		test.change(c)
-		report := c.report(codecs.Position{})
+		report := c.report(model.Position{})
 		report.Applied, report.Differences = true, []Difference{{Cause: causeAbandoned, Corrected: test.corrected}}
 		var printed strings.Builder
 

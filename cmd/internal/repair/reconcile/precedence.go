@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // This file decides whether an exported row or the table has the later state of a delivery. The time of a row cannot
@@ -26,7 +26,7 @@ func (c *comparer) movesBackwards(d *delivery) bool {
 		return false
 	case l.Terminal(d.status):
 		return !c.reusesID(d)
-	case d.status == codecs.Unknown: // which has no place in the lifecycle
+	case d.status == model.Unknown: // which has no place in the lifecycle
 		return c.order(d) > 0
 	}
 	return d.export.Status < d.status
@@ -39,9 +39,9 @@ func (c *comparer) exportLags() bool { return min(c.eventTime, c.asOf) > c.newes
 // is not so if the whole input was filled afterwards, as by a copy of a topic, and has no later events.
 func (c *comparer) arrivalsCanDate() bool {
 	hadRecords := slices.ContainsFunc(c.times, func(at counting.StreamTime) bool {
-		return at.FirstRecord != codecs.None && at.FirstRecord <= c.newest
+		return at.FirstRecord != model.None && at.FirstRecord <= c.newest
 	})
-	return c.newest != codecs.None && (hadRecords || c.exportLags())
+	return c.newest != model.None && (hadRecords || c.exportLags())
 }
 
 // overridden reports whether the operator has switched a guard off.

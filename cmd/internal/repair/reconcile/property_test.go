@@ -12,9 +12,10 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -24,24 +25,24 @@ var epoch = time.Date(2026, 11, 1, 0, 0, 0, 0, time.UTC).UnixNano()
 
 // change is a committed change of a delivery in the database.
 type change struct {
-	codecs.Event
+	model.Event
 	lost bool
 }
 
 // world is a database, and one partition that counts its events.
 type world struct {
 	settings *counting.Settings
-	decoder  *codecs.Decoder
+	decoder  *input.Decoder
 	table    *processors.Replay
 	changes  []change // by time
 
-	published []codecs.Event
+	published []model.Event
 }
 
 func drawWorld(t *rapid.T, losses bool) *world {
 	s := counting.DefaultSettings()
 	s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	w := &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}
 	gaps := []time.Duration{300 * time.Millisecond, 3 * time.Second, time.Minute, time.Hour, 20 * time.Hour}
@@ -60,7 +61,7 @@ func drawWorld(t *rapid.T, losses bool) *world {
 		}
 		for n, name := range names {
 			status, _ := s.Lifecycle.Parse(name)
-			e := codecs.Event{DeliveryID: fmt.Sprint("D-", i), Status: status, OccurredAt: at}
+			e := model.Event{DeliveryID: fmt.Sprint("D-", i), Status: status, OccurredAt: at}
 			if sequenced {
 				e.Sequence, e.Sequenced = int64(n+1), true
 			}
@@ -73,10 +74,10 @@ func drawWorld(t *rapid.T, losses bool) *world {
 }
 
 // publish sends an event through the codec and the counting rules.
-func (w *world) publish(t *rapid.T, e *codecs.Event) {
-	record := &codecs.Record{Key: e.DeliveryID, Value: codecs.EncodeNative(e, w.settings.Lifecycle), Timestamp: max(e.OccurredAt, w.table.StreamTime().LastRecord)}
+func (w *world) publish(t *rapid.T, e *model.Event) {
+	record := &input.Record{Key: e.DeliveryID, Value: input.EncodeNative(e, w.settings.Lifecycle), Timestamp: max(e.OccurredAt, w.table.StreamTime().LastRecord)}
 	w.published = append(w.published, *e)
-	var d codecs.Decoded
+	var d input.Decoded
 	w.decoder.Decode(record, &d)
 	verdict := w.table.Apply(record, &d, false)
 	require.True(t, verdict.Reason == "" || e.Correction == nil, "a correction was rejected: %s", verdict.Detail)
@@ -95,7 +96,7 @@ func (w *world) liveStatus(id string) string {
 // timesOfLastStatus returns the times of a delivery's published events since its status last changed. The status starts
 // at the first of those times, or at a later one if the delivery was abandoned in between.
 func (w *world) timesOfLastStatus(id string) (times []int64) {
-	var status codecs.Status
+	var status model.Status
 	for _, e := range w.published {
 		if e.DeliveryID != id {
 			continue
@@ -108,7 +109,7 @@ func (w *world) timesOfLastStatus(id string) (times []int64) {
 	return times
 }
 
-func (w *world) liveName(status codecs.Status) string {
+func (w *world) liveName(status model.Status) string {
 	if w.settings.Lifecycle.Terminal(status) {
 		return ""
 	}
@@ -119,14 +120,14 @@ func (w *world) liveName(status codecs.Status) string {
 type export struct {
 	saved bool // at is when its file was saved, as with --as-of=now
 	at    int64
-	truth map[string]codecs.Event
+	truth map[string]model.Event
 	rows  []corrections.Row
 }
 
 // drawExport takes a snapshot shortly after some change. The transactions of the last moments may
 // not have been committed yet.
 func (w *world) drawExport(t *rapid.T, uncommitted bool) *export {
-	x := &export{truth: map[string]codecs.Event{}}
+	x := &export{truth: map[string]model.Event{}}
 	x.at = rapid.SampledFrom(w.changes).Draw(t, "last change").OccurredAt +
 		int64(rapid.SampledFrom([]time.Duration{0, time.Second, time.Minute, time.Hour}).Draw(t, "pause"))
 	for _, c := range w.changes {
@@ -170,23 +171,23 @@ func TestAHealthyBusySystemHasNoDifferences(t *testing.T) {
 				w.publish(t, &c.Event)
 			}
 		}
-		w.publish(t, &codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: until, Sequenced: true})
+		w.publish(t, &model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: until, Sequenced: true})
 
 		c := w.comparer(x)
 
 		require.Nil(t, c.checkAge(true))
-		require.Empty(t, c.report(codecs.Position{}).Differences)
+		require.Empty(t, c.report(model.Position{}).Differences)
 	})
 }
 
 func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
-	cancelled, _ := codecs.BuiltinLifecycle().Parse("CANCELLED")
+	cancelled, _ := model.BuiltinLifecycle().Parse("CANCELLED")
 	testtier.Check(t, func(t *rapid.T) {
 		w := drawWorld(t, true)
 		x := w.drawExport(t, false)
 		compared := x.at + int64(rapid.SampledFrom([]time.Duration{0, time.Minute, 10 * time.Hour}).Draw(t, "age of the export"))
-		var racing []codecs.Event
-		newest := map[string]codecs.Event{} // of the events that arrive
+		var racing []model.Event
+		newest := map[string]model.Event{} // of the events that arrive
 		for _, c := range w.changes {
 			switch {
 			case c.lost || c.OccurredAt > compared+int64(2*time.Hour):
@@ -203,7 +204,7 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 
 		c := w.comparer(x)
 		require.Nil(t, c.checkAge(true))
-		report := c.report(codecs.Position{})
+		report := c.report(model.Position{})
 		for id, e := range x.truth {
 			named := slices.ContainsFunc(report.Differences, func(d Difference) bool { return d.ID == id && d.kind != otherSince })
 			if want := w.liveName(e.Status); settled(id) && (want != "" || w.liveStatus(id) != "") {
@@ -233,7 +234,7 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 			require.Equal(t, c.Table, c.Export+c.Moved+c.Difference)
 		}
 
-		mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, x.at)}
+		mark := &model.Correction{Kind: model.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, x.at)}
 		for e := range c.corrections(report, &cancelled, mark) {
 			// An event that is newer than both sides and can still arrive in time must follow the correction.
 			if d := c.lookup(e.DeliveryID); d.export != nil {
@@ -263,7 +264,7 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 			}
 		}
 		again := w.comparer(x)
-		for e := range again.corrections(again.report(codecs.Position{}), &cancelled, mark) {
+		for e := range again.corrections(again.report(model.Position{}), &cancelled, mark) {
 			t.Fatalf("a second run publishes %+v", e)
 		}
 	})

@@ -12,13 +12,13 @@ import (
 
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/processors"
@@ -173,7 +173,7 @@ func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (
 		current.SetDesk(state)
 		facts := current.Facts
 		coverage, before := comparison.Disproved(state.Comparison(), next)
-		disproved := slices.DeleteFunc(warnings.Disproved(facts, coverage, before), func(in codecs.Incident) bool {
+		disproved := slices.DeleteFunc(warnings.Disproved(facts, coverage, before), func(in model.Incident) bool {
 			return state.Acknowledgment(&in) != nil
 		})
 		result.ended = typesOf(disproved)
@@ -192,7 +192,7 @@ func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (
 	return result, nil
 }
 
-func typesOf(incidents []codecs.Incident) (types []string) {
+func typesOf(incidents []model.Incident) (types []string) {
 	for i := range incidents {
 		types = append(types, warnings.CauseOf(&incidents[i]).Type)
 	}

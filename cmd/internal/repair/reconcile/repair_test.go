@@ -9,9 +9,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 )
 
 // current is a delivery whose row shows that an export is as recent as it claims.
@@ -134,7 +134,7 @@ func TestARepairPublishesKeepAlivesButNoTimeThatChangesNoCount(t *testing.T) {
 		c := x.count(t).comparer()
 		var published []string
 
-		for e := range c.corrections(c.report(codecs.Position{}), nil, &codecs.Correction{}) {
+		for e := range c.corrections(c.report(model.Position{}), nil, &model.Correction{}) {
 			published = append(published, e.DeliveryID)
 		}
 
@@ -155,7 +155,7 @@ func TestTheReasonOfAKeepAliveClaimsNoDifference(t *testing.T) {
 		c := x.count(t).comparer()
 		reasons := map[string]string{}
 
-		for e := range c.corrections(c.report(codecs.Position{}), nil, &codecs.Correction{Reason: given}) {
+		for e := range c.corrections(c.report(model.Position{}), nil, &model.Correction{Reason: given}) {
 			reasons[e.DeliveryID] = e.Correction.Reason
 		}
 
@@ -259,6 +259,6 @@ func TestAnOutdatedExportAddsNoDeliveryThatMayHaveEndedUnnoticed(t *testing.T) {
 		c := example{events: newest, rows: "a CREATED 10:00-3d" + newest, flags: "--repair"}.count(t).comparer()
 		c.inputStart = exampleTime(t, "10:00-2d").UnixNano()
 
-		require.Equal(t, want, c.report(codecs.Position{}).Differences[0].left, newest)
+		require.Equal(t, want, c.report(model.Position{}).Differences[0].left, newest)
 	}
 }

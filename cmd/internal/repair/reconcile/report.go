@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/health/comparison"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 // Report is the result of a run. Its counts are from before any correction.
@@ -169,7 +169,7 @@ func (r *Report) absent(kind verdict) int {
 	return r.having(func(d *Difference) bool { return d.kind == kind && d.line == 0 && !d.Corrected })
 }
 
-func (c *comparer) report(at codecs.Position) *Report {
+func (c *comparer) report(at model.Position) *Report {
 	lifecycle := c.settings.Lifecycle
 	r := &Report{AsOf: corrections.Instant(c.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len()), Aliases: c.aliases(), asOf: time.Unix(0, c.asOf)}
 	r.repairs = c.repairs
@@ -177,7 +177,7 @@ func (c *comparer) report(at codecs.Position) *Report {
 	if c.settings.AbandonAfter > 0 {
 		r.keptFor = c.keptFor()
 	}
-	unproved, unseen := newGaps(c), int64(codecs.None)
+	unproved, unseen := newGaps(c), int64(model.None)
 	for d := range c.all() {
 		v, st := c.compare(&d)
 		if !st.Forgotten && !st.Closed {
@@ -229,7 +229,7 @@ func (c *comparer) report(at codecs.Position) *Report {
 		}
 	}
 	for i := range r.Counts {
-		r.Counts[i].Status = lifecycle.Name(codecs.Status(i))
+		r.Counts[i].Status = lifecycle.Name(model.Status(i))
 	}
 	r.Counts = slices.DeleteFunc(r.Counts, func(c Count) bool { return c.Export == 0 && c.Table == 0 })
 	slices.SortFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.ID, b.ID) })
@@ -248,7 +248,7 @@ func (c *comparer) addNotes(r *Report, unseen int64) {
 		r.Notes = append(r.Notes, fmt.Sprintf("the closing times of %s, such as %q, differ by about an hour or more within their day; --apply sets the exported ones",
 			humanize.Count(len(r.harmless), "delivery"), r.harmless[0].ID))
 	}
-	if c.eventTime != codecs.None && c.eventTime+c.tolerance() < unseen {
+	if c.eventTime != model.None && c.eventTime+c.tolerance() < unseen {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
 			corrections.Instant(unseen), corrections.Instant(c.eventTime)))
 	}
@@ -270,7 +270,7 @@ func (l *ledger) aliases() []Alias {
 	rows := map[Alias]int{}
 	for i := range l.exported {
 		e := l.exported[i].Event()
-		if e.RawStatus != "" && e.Status != codecs.Unknown {
+		if e.RawStatus != "" && e.Status != model.Unknown {
 			rows[Alias{Name: e.RawStatus, Status: l.settings.Lifecycle.Name(e.Status)}]++
 		}
 	}
@@ -321,7 +321,7 @@ func isForgottenAndSilent(cause string, st counting.RowState) bool {
 
 func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Difference {
 	lifecycle := c.settings.Lifecycle
-	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
+	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: model.None, tableTime: model.None}
 	out.left = c.whyLeft(d, v, st, out.Cause)
 	out.intended = out.left == leftFinal || c.intended(d, out.Cause, st)
 	out.live = !st.Forgotten && !st.Closed
@@ -331,7 +331,7 @@ func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Differ
 		inNoCount := st.Forgotten || st.Removed || st.Closed && !c.counts(st.ClosedAt)
 		out.uncounted = inNoCount && lifecycle.Terminal(e.Status) && !c.counts(exportedClosing(e))
 		out.line, out.exportStatus, out.exportTime = e.Line, lifecycle.Name(e.Status), e.OccurredAt
-		if e.Status == codecs.Unknown {
+		if e.Status == model.Unknown {
 			out.exportStatus = cmp.Or(e.Event().RawStatus, out.exportStatus)
 		}
 	}

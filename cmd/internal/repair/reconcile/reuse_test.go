@@ -6,9 +6,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
@@ -34,14 +35,14 @@ func TestAReusedIDIsComparedAsTheTableCountsIt(t *testing.T) {
 				s := counting.DefaultSettings()
 				s.Lifecycle = processorstest.Lifecycles()[1] // DELIVERED is final
 				s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
-				decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+				decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 				require.NoError(t, err)
 				p := &shop{world: &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}, now: epoch + 4*day}
-				event := func(id, name string, at int64, sequence int) codecs.Event {
+				event := func(id, name string, at int64, sequence int) model.Event {
 					status, _ := s.Lifecycle.Parse(name)
-					return codecs.Event{DeliveryID: id, Status: status, OccurredAt: at, Sequence: int64(sequence), Sequenced: true}
+					return model.Event{DeliveryID: id, Status: status, OccurredAt: at, Sequence: int64(sequence), Sequenced: true}
 				}
-				today := func(i int, name string) codecs.Event { return event("a", name, p.now-int64(5-i)*hour, i+1) }
+				today := func(i int, name string) model.Event { return event("a", name, p.now-int64(5-i)*hour, i+1) }
 				ended, traffic := event("a", "DELIVERED", epoch, 9), event("traffic", "CREATED", p.now, 1)
 				p.publish(t, new(ended))
 				for i, name := range c.arrived {

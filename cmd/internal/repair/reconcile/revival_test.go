@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 func TestARevivalNeedsTwoRunsAndIsOutsideTheLimitOfTheJob(t *testing.T) {
@@ -45,7 +45,7 @@ func TestAJobThatAGuardRefusesKeepsNothingLive(t *testing.T) {
 		report, _ := table.secondRun()
 		var published []string
 
-		for e := range table.comparer().corrections(report, nil, &codecs.Correction{}) {
+		for e := range table.comparer().corrections(report, nil, &model.Correction{}) {
 			published = append(published, e.DeliveryID)
 		}
 
@@ -70,7 +70,7 @@ func TestAYearOfKeepAlivesChangesNoTimeOfADelivery(t *testing.T) {
 
 	for range 365 {
 		table.asOf = table.asOf.Add(24 * time.Hour)
-		table.publish(partition, &codecs.Event{DeliveryID: otherTraffic, Status: table.settings.Lifecycle.First(), OccurredAt: table.asOf.UnixNano()})
+		table.publish(partition, &model.Event{DeliveryID: otherTraffic, Status: table.settings.Lifecycle.First(), OccurredAt: table.asOf.UnixNano()})
 		require.Empty(t, findings(table.report()), table.asOf)
 		table.apply()
 		require.Equal(t, want, times(), table.asOf)

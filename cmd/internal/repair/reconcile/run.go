@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/comparison"
 	"deliverystat/internal/backoff"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 )
 
 // pollInterval is how often the table is advanced while events may be in flight.
@@ -42,7 +43,7 @@ type Options struct {
 	Interval time.Duration
 
 	Apply, Repair bool
-	CloseMissing  *codecs.Status // nil leaves deliveries alone that the export lacks
+	CloseMissing  *model.Status // nil leaves deliveries alone that the export lacks
 	RemoveMissing bool
 	Overrides     corrections.Overrides
 	By, Reason    string
@@ -50,12 +51,12 @@ type Options struct {
 	// Zone starts the days by which closed deliveries are counted, and Limits has the stuck thresholds. Both decide
 	// whether a differing time changes a count. A nil Zone means UTC, and nil Limits mean no thresholds.
 	Zone   *time.Location
-	Limits *codecs.Limits
+	Limits *model.Limits
 
 	// Deleted are the outcomes that the profiles give to deleted rows.
-	Deleted []codecs.Status
+	Deleted []model.Status
 	// Decoders read the input and its dead letters.
-	Decoders []*codecs.Decoder
+	Decoders []*input.Decoder
 	Progress *terminal.Progress
 }
 
@@ -230,7 +231,7 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	if err := c.admit(report, &r.Options); err != nil {
 		return err
 	}
-	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}
+	mark := &model.Correction{Kind: model.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}
 	attributes := newAttributeCarrier(c)
 	var published []*Difference
 	records := func(yield func(*corrections.Record) bool) {
@@ -291,7 +292,7 @@ func ParseAsOf(text string, now, saved time.Time) (time.Time, error) {
 		case err != nil:
 		case at.After(now.Add(time.Minute)):
 			return at, fmt.Errorf("%s is in the future", text)
-		case at.Before(time.Unix(0, codecs.MinEventTime)):
+		case at.Before(time.Unix(0, input.MinEventTime)):
 			return at, fmt.Errorf("%s is before 2015", text)
 		default:
 			return at, nil
@@ -306,7 +307,7 @@ func (o *Options) asOf(newest int64) int64 {
 	switch {
 	case !o.AsOf.IsZero():
 		return o.AsOf.UnixNano()
-	case newest == codecs.None:
+	case newest == model.None:
 		return o.Saved.UnixNano()
 	}
 	return min(newest, o.Saved.UnixNano())

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // scheduleTimes are the latest promised time and start time of a delivery; 0 for none.
@@ -33,7 +33,7 @@ func (c *comparer) otherSchedule(d *delivery) (wrong []int) {
 	for i, exported := range scheduleOf(d.export) {
 		// A start more than MaxStartAhead after its row or event is trimmed to that distance. Two trimmed starts
 		// can therefore differ although the original times agree.
-		trimmed := i == startsAt && exported-d.export.OccurredAt == int64(codecs.MaxStartAhead) && d.schedule[i] >= exported
+		trimmed := i == startsAt && exported-d.export.OccurredAt == int64(model.MaxStartAhead) && d.schedule[i] >= exported
 		isExact := exported != 0 && !trimmed
 		matters := !closed || i == promisedBy
 		if isExact && matters && !sameTime(exported, d.schedule[i]) {
@@ -55,7 +55,7 @@ func sameTime(exported, table int64) bool {
 // describeSchedule returns the two values of each time that differs.
 func (c *comparer) describeSchedule(d *delivery) (details []string) {
 	for _, i := range c.otherSchedule(d) {
-		here := counting.FormatTime(cmp.Or(d.schedule[i], codecs.None))
+		here := counting.FormatTime(cmp.Or(d.schedule[i], model.None))
 		details = append(details, fmt.Sprintf("%s %s, deliverystat %s", scheduleColumn(i), corrections.Instant(scheduleOf(d.export)[i]), here))
 	}
 	return details
@@ -67,7 +67,7 @@ type firstPromise struct {
 
 	// These fields describe the first event that had the promise.
 	occurredAt, sequence int64
-	status               codecs.Status
+	status               model.Status
 	sequenced            bool
 
 	revised   bool // a later event had another promise
@@ -76,7 +76,7 @@ type firstPromise struct {
 	judged    bool // the delivery has closed at a known time, so the delivery is either on time or late
 }
 
-func firstPromiseOf(s *counting.Settings, row *codecs.Row) (p firstPromise) {
+func firstPromiseOf(s *counting.Settings, row *model.Row) (p firstPromise) {
 	for _, e := range row.Schedule {
 		if e.PromisedBy == 0 {
 			continue
@@ -89,7 +89,7 @@ func firstPromiseOf(s *counting.Settings, row *codecs.Row) (p firstPromise) {
 		p.revised, p.atClosing = p.revised || e.PromisedBy != p.at, s.Lifecycle.Terminal(e.Status)
 	}
 	if p.at != 0 && s.Lifecycle.Terminal(row.Winner.Status) {
-		_, p.judged = s.Lifecycle.Delay(row, codecs.Closing{Status: row.Winner.Status, ClosedAt: s.ClosedAt(row)})
+		_, p.judged = s.Lifecycle.Delay(row, model.Closing{Status: row.Winner.Status, ClosedAt: s.ClosedAt(row)})
 	}
 	return p
 }
@@ -101,7 +101,7 @@ func firstPromiseOf(s *counting.Settings, row *codecs.Row) (p firstPromise) {
 //
 // Example: the events of a delivery had only the promise 12:00. An exported 11:00 replaces that promise. An exported
 // 13:00 replaces the promise only if the closing event had 12:00 too, which rules out a postponement.
-func (c *comparer) replacePromise(d *delivery, mark *codecs.Correction) []codecs.Event {
+func (c *comparer) replacePromise(d *delivery, mark *model.Correction) []model.Event {
 	p, exported := d.promise, scheduleOf(d.export)[promisedBy]
 	sameOutcome := c.settings.Lifecycle.Terminal(d.status) && d.status == d.export.Status
 	if !sameOutcome || len(c.otherSchedule(d)) == 0 {
@@ -112,12 +112,12 @@ func (c *comparer) replacePromise(d *delivery, mark *codecs.Correction) []codecs
 	if !hasSinglePromise || mayBePostponed {
 		return nil
 	}
-	e := codecs.Event{DeliveryID: d.id, Status: p.status, OccurredAt: p.occurredAt - 1, Sequence: p.sequence, Sequenced: p.sequenced, PromisedBy: exported}
+	e := model.Event{DeliveryID: d.id, Status: p.status, OccurredAt: p.occurredAt - 1, Sequence: p.sequence, Sequenced: p.sequenced, PromisedBy: exported}
 	// The event is marked as an import, because an import counts like a real event. The event thus stays ahead of the
 	// events from a change stream, and provides the first promise.
 	if mark != nil {
 		e.Correction = new(*mark)
-		e.Correction.Kind = codecs.CorrectionImport
+		e.Correction.Kind = model.CorrectionImport
 	}
-	return []codecs.Event{e}
+	return []model.Event{e}
 }

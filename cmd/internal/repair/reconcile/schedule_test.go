@@ -10,20 +10,21 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
 func emptyShop(t require.TestingT, now int64) *shop {
 	s := counting.DefaultSettings()
-	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	return &shop{world: &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}, now: now}
 }
 
-func (x *export) add(e codecs.Event) {
+func (x *export) add(e model.Event) {
 	x.rows = append(x.rows, corrections.NewRow(new(strings.Builder), &e, int64(len(x.rows)+2)))
 }
 
@@ -32,9 +33,9 @@ func TestALiveDeliveryGetsItsExportedSchedule(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+12*day)
 		created := p.now - rapid.SampledFrom([]int64{hour, day, 9 * day}).Draw(t, "age")
-		row, lost := codecs.Event{DeliveryID: "a", Status: 1}, false
+		row, lost := model.Event{DeliveryID: "a", Status: 1}, false
 		for i := range int64(rapid.IntRange(1, 3).Draw(t, "events")) {
-			row.Status += codecs.Status(rapid.IntRange(0, 1).Draw(t, "progress"))
+			row.Status += model.Status(rapid.IntRange(0, 1).Draw(t, "progress"))
 			row.OccurredAt = created + i*hour/10
 			row.PromisedBy = p.now + int64(rapid.IntRange(-2, 2).Draw(t, "promise"))*hour + 250*int64(time.Millisecond)
 			if i == 0 || row.StartsAt != 0 {
@@ -50,7 +51,7 @@ func TestALiveDeliveryGetsItsExportedSchedule(t *testing.T) {
 				lost = true
 			}
 		}
-		traffic := codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}
+		traffic := model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}
 		p.publish(t, &traffic)
 		var first int64
 		if known := p.table.Row("a"); known != nil {
@@ -83,13 +84,13 @@ func TestWhatAnExportSaysAboutPromises(t *testing.T) {
 	compare := func(promise func(sent int64, i int) int64) (*comparer, *Report) {
 		p, x := emptyShop(t, epoch), &export{at: epoch + hour}
 		for i := range 12 {
-			e := codecs.Event{DeliveryID: fmt.Sprint("D-", i), Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour + int64(i)*hour/30}
-			p.table.Apply(&codecs.Record{Key: e.DeliveryID, Timestamp: epoch}, &codecs.Decoded{Event: e}, false)
+			e := model.Event{DeliveryID: fmt.Sprint("D-", i), Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour + int64(i)*hour/30}
+			p.table.Apply(&input.Record{Key: e.DeliveryID, Timestamp: epoch}, &input.Decoded{Event: e}, false)
 			e.PromisedBy = promise(e.PromisedBy, i)
 			x.add(e)
 		}
 		c := p.comparer(x)
-		return c, c.report(codecs.Position{})
+		return c, c.report(model.Position{})
 	}
 
 	c, report := compare(func(sent int64, i int) int64 { return sent + int64(max(0, i-10))*hour })
@@ -117,13 +118,13 @@ func TestALostClosingIsJudgedOnlyByAnExportedClosingTime(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+3*hour)
 		l, dated := p.settings.Lifecycle, rapid.Bool().Draw(t, "closed_at")
-		e := codecs.Event{DeliveryID: "a", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
+		e := model.Event{DeliveryID: "a", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
 		p.publish(t, new(e))
 		e.Status, _ = l.Lookup("DELIVERED")
 		e.OccurredAt = epoch + 2*hour
-		x, want := &export{at: p.now}, codecs.NotJudged
+		x, want := &export{at: p.now}, model.NotJudged
 		if x.add(e); dated {
-			x.rows[0].ClosedAt, want = e.OccurredAt, codecs.Late
+			x.rows[0].ClosedAt, want = e.OccurredAt, model.Late
 		}
 		x.rows[0].Updated = rapid.Bool().Draw(t, "updated_at")
 
@@ -131,19 +132,19 @@ func TestALostClosingIsJudgedOnlyByAnExportedClosingTime(t *testing.T) {
 
 		row := p.table.Row("a")
 		require.Equal(t, e.Status, row.Winner.Status)
-		require.Equal(t, want, l.PunctualityOf(row, codecs.Closing{Status: e.Status, ClosedAt: p.settings.ClosedAt(row)}))
+		require.Equal(t, want, l.PunctualityOf(row, model.Closing{Status: e.Status, ClosedAt: p.settings.ClosedAt(row)}))
 	})
 }
 
 func TestKeepingADeliveryLiveDoesNotEndItsSilence(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+hour)
-		exported := codecs.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch}
+		exported := model.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch}
 		p.publish(t, new(exported))
-		p.publish(t, &codecs.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch + hour})
+		p.publish(t, &model.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch + hour})
 		for range rapid.IntRange(8, 20).Draw(t, "nights") {
 			p.now += day
-			traffic, x := codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}, &export{at: p.now}
+			traffic, x := model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}, &export{at: p.now}
 			p.publish(t, new(traffic))
 			x.add(exported)
 			x.add(traffic)
@@ -157,7 +158,7 @@ func TestKeepingADeliveryLiveDoesNotEndItsSilence(t *testing.T) {
 func TestACorrectionOfAPromiseDoesNotEndASilence(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+hour)
-		exported := codecs.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
+		exported := model.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
 		p.publish(t, new(exported))
 		for range rapid.IntRange(1, 12).Draw(t, "nights") {
 			p.now += day
@@ -167,7 +168,7 @@ func TestACorrectionOfAPromiseDoesNotEndASilence(t *testing.T) {
 			case "touch":
 				exported.OccurredAt = p.now - 2*hour
 			}
-			traffic, x := codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}, &export{at: p.now}
+			traffic, x := model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}, &export{at: p.now}
 			p.publish(t, new(traffic))
 			x.add(exported)
 			x.rows[0].Updated = true
@@ -183,13 +184,13 @@ func TestAClosingThatAnEventHasDatedIsStillJudgedAfterACorrection(t *testing.T) 
 	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+3*hour)
 		l := p.settings.Lifecycle
-		e := codecs.Event{DeliveryID: "a", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
-		e.Attributes[codecs.Region] = "north"
+		e := model.Event{DeliveryID: "a", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
+		e.Attributes[model.Region] = "north"
 		p.publish(t, new(e))
 		e.Status, _ = l.Lookup("DELIVERED")
 		e.OccurredAt = epoch + 2*hour
 		p.publish(t, new(e))
-		e.Attributes[codecs.Region], e.OccurredAt = "south", e.OccurredAt+int64(rapid.IntRange(0, 1).Draw(t, "later"))*hour/2
+		e.Attributes[model.Region], e.OccurredAt = "south", e.OccurredAt+int64(rapid.IntRange(0, 1).Draw(t, "later"))*hour/2
 		x := &export{at: p.now}
 		x.add(e)
 		x.rows[0].Updated = true
@@ -198,6 +199,6 @@ func TestAClosingThatAnEventHasDatedIsStillJudgedAfterACorrection(t *testing.T) 
 
 		require.Len(t, before.Differences, 1)
 		row := p.table.Row("a")
-		require.Equal(t, codecs.Late, l.PunctualityOf(row, codecs.Closing{Status: e.Status, ClosedAt: p.settings.ClosedAt(row)}))
+		require.Equal(t, model.Late, l.PunctualityOf(row, model.Closing{Status: e.Status, ClosedAt: p.settings.ClosedAt(row)}))
 	})
 }

@@ -12,25 +12,25 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 )
 
 // commit is a change of a row. Its event reaches Kafka at the time of the commit, which is later than the event time
 // if a phone was offline.
 type commit struct {
-	codecs.Event
+	model.Event
 	at, since int64
 	silent    bool // the row was only touched, or the event is lost
 }
 
 // drawCommits returns the changes of deliveries that go back and forth, and the IDs of those that lose an event.
-func drawCommits(t *rapid.T, l *codecs.Lifecycle) (commits []commit, lossy map[string]bool) {
+func drawCommits(t *rapid.T, l *model.Lifecycle) (commits []commit, lossy map[string]bool) {
 	const minute = int64(time.Minute)
 	lossy = map[string]bool{}
 	statuses := rapid.SampledFrom([]string{"CREATED", "ASSIGNED", "DELIVERING", "FAILED", "DELIVERED"})
 	for i := range rapid.IntRange(1, 12).Draw(t, "deliveries") {
-		c := commit{Event: codecs.Event{DeliveryID: fmt.Sprint("D-", i), OccurredAt: epoch + int64(i)*7_000_001}}
+		c := commit{Event: model.Event{DeliveryID: fmt.Sprint("D-", i), OccurredAt: epoch + int64(i)*7_000_001}}
 		for _, name := range rapid.SliceOfN(statuses, 1, 6).Draw(t, "statuses") {
 			c.OccurredAt += rapid.SampledFrom([]int64{minute / 200, minute / 3, 5 * minute, 3 * hour}).Draw(t, "gap")
 			c.at = max(c.at+1, c.OccurredAt+rapid.SampledFrom([]int64{0, 0, 40 * minute}).Draw(t, "offline"))
@@ -38,7 +38,7 @@ func drawCommits(t *rapid.T, l *codecs.Lifecycle) (commits []commit, lossy map[s
 				c.Status = status
 				c.since = c.OccurredAt
 			}
-			c.Attributes[codecs.Region] = rapid.SampledFrom([]string{"seoul", "busan"}).Draw(t, "region")
+			c.Attributes[model.Region] = rapid.SampledFrom([]string{"seoul", "busan"}).Draw(t, "region")
 			c.PromisedBy = epoch + rapid.SampledFrom([]int64{hour, day}).Draw(t, "promise")
 			c.silent = rapid.IntRange(0, 9).Draw(t, "loss") == 9
 			lossy[c.DeliveryID] = lossy[c.DeliveryID] || c.silent
@@ -55,7 +55,7 @@ func drawCommits(t *rapid.T, l *codecs.Lifecycle) (commits []commit, lossy map[s
 }
 
 // drawSnapshot returns the rows after some commits. Each row is missing, or there once or twice.
-func drawSnapshot(t *rapid.T, l *codecs.Lifecycle, commits []commit) (rows []corrections.Row) {
+func drawSnapshot(t *rapid.T, l *model.Lifecycle, commits []commit) (rows []corrections.Row) {
 	updated := rapid.Bool().Draw(t, "updated_at")
 	precision := int64(rapid.SampledFrom([]time.Duration{1, time.Second}).Draw(t, "precision"))
 	seen := map[string]bool{}
@@ -102,7 +102,7 @@ func TestARepairWithASnapshotOfAnyAgeChangesNoRightDelivery(t *testing.T) {
 		}
 		taken := rapid.SampledFrom(commits).Draw(t, "last commit of the snapshot").at
 		now := commits[len(commits)-1].at + rapid.SampledFrom([]int64{0, hour, 3 * day}).Draw(t, "pause")
-		p.publish(t, &codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: now})
+		p.publish(t, &model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: now})
 		committed := slices.DeleteFunc(slices.Clone(commits), func(c commit) bool { return c.at > taken })
 		c := p.comparer(&export{
 			rows: drawSnapshot(t, p.settings.Lifecycle, committed),
@@ -112,7 +112,7 @@ func TestARepairWithASnapshotOfAnyAgeChangesNoRightDelivery(t *testing.T) {
 		c.afterExport = arrivalsAfter(commits, c.asOf)
 		c.afterNewest = arrivalsAfter(commits, c.newest)
 
-		for e, d := range c.corrections(c.report(codecs.Position{}), nil, &codecs.Correction{}) {
+		for e, d := range c.corrections(c.report(model.Position{}), nil, &model.Correction{}) {
 			require.True(t, lossy[e.DeliveryID], "%+v is corrected, but has all its events", d)
 		}
 	})

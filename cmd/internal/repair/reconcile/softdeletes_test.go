@@ -9,9 +9,10 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -36,33 +37,33 @@ func TestOneRunRestoresASoftDeletedDelivery(t *testing.T) {
 			testtier.Check(t, func(t *rapid.T) {
 				age := rapid.SampledFrom([]int64{4, 160}).Draw(t, "age") * hour // the older one needs a keep-alive too
 				s := counting.DefaultSettings()
-				decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+				decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 				require.NoError(t, err)
 				w := &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}
-				event := func(statusName string, after int64, kind, reason string) *codecs.Event {
+				event := func(statusName string, after int64, kind, reason string) *model.Event {
 					status, _ := s.Lifecycle.Parse(statusName)
-					e := &codecs.Event{DeliveryID: "a", Status: status, OccurredAt: epoch + after}
+					e := &model.Event{DeliveryID: "a", Status: status, OccurredAt: epoch + after}
 					if kind != "" {
-						e.Correction = &codecs.Correction{Kind: kind, By: "test", Reason: reason, AsOf: time.Unix(0, e.OccurredAt)}
+						e.Correction = &model.Correction{Kind: kind, By: "test", Reason: reason, AsOf: time.Unix(0, e.OccurredAt)}
 					}
 					return e
 				}
 				state := func() counting.RowState { return s.RowState(w.table.Row("a"), w.table.StreamTime()) }
 				w.publish(t, event("PICKED_UP", 0, "", ""))
 				if c.removedByHand {
-					w.publish(t, event("PICKED_UP", 3*hour, codecs.CorrectionRemove, "test order"))
+					w.publish(t, event("PICKED_UP", 3*hour, model.CorrectionRemove, "test order"))
 				}
-				softDelete := event("PICKED_UP", c.marked, codecs.CorrectionRemove, "the row is marked as removed")
+				softDelete := event("PICKED_UP", c.marked, model.CorrectionRemove, "the row is marked as removed")
 				softDelete.Sequence, softDelete.Sequenced = 1, true
-				softDelete.Correction.DeletedRow = codecs.DeletedComplete
+				softDelete.Correction.DeletedRow = model.DeletedComplete
 				w.publish(t, softDelete)
 				require.True(t, state().Removed)
 				row := corrections.NewRow(new(strings.Builder), event(c.status, c.changed, "", ""), 2)
 				row.Updated = rapid.Bool().Draw(t, "updated_at")
 
 				comparer := w.comparer(&export{at: epoch + age, rows: []corrections.Row{row}})
-				mark := event(c.status, age, codecs.CorrectionReconcile, defaultReason).Correction
-				for e := range comparer.corrections(comparer.report(codecs.Position{}), nil, mark) {
+				mark := event(c.status, age, model.CorrectionReconcile, defaultReason).Correction
+				for e := range comparer.corrections(comparer.report(model.Position{}), nil, mark) {
 					e.Unmarked = e.Unmarked && !c.as060
 					w.publish(t, &e)
 				}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/health/comparison"
+	"deliverystat/model"
 )
 
 // minLacking is how many status changes an export must lack to be stalled. Fewer differences raise no warning.
@@ -17,7 +17,7 @@ const minLacking = 3
 //
 // Example: an export as of 13:00 has no row after 12:00, and lacks the pickups of 12:10, 12:20 and 12:40.
 func (c *comparer) stall(o *Options) *comparison.Stall {
-	if !o.Records || c.newest == codecs.None || c.overridden(corrections.GuardAge) {
+	if !o.Records || c.newest == model.None || c.overridden(corrections.GuardAge) {
 		return nil
 	}
 	began := c.snapshot
@@ -47,7 +47,7 @@ func (c *comparer) stall(o *Options) *comparison.Stall {
 
 // newestRow returns the zero time for an export without rows.
 func (l *ledger) newestRow() time.Time {
-	if l.newest == codecs.None {
+	if l.newest == model.None {
 		return time.Time{}
 	}
 	return time.Unix(0, l.newest).UTC()

@@ -5,11 +5,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 // Rows of earlier releases hold this reason, so the text here never changes.
 func TestTheReasonOfARemovalKeepsItsReleasedWording(t *testing.T) {
-	require.Equal(t, "differed from the database export", removalMark(codecs.Correction{Reason: defaultReason}).Reason)
-	require.Equal(t, "differed from the database export: audit", removalMark(codecs.Correction{Reason: "audit"}).Reason)
+	require.Equal(t, "differed from the database export", removalMark(model.Correction{Reason: defaultReason}).Reason)
+	require.Equal(t, "differed from the database export: audit", removalMark(model.Correction{Reason: "audit"}).Reason)
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 // tableRow is the part of a table row that the comparison needs. For an evicted delivery, the values come from the
@@ -36,7 +36,7 @@ type tableRow struct {
 	removedAt, removedSequence int64
 	// undo is set if a delete has given the delivery a final status, which no event can replace. undo then has the
 	// events that cancel the deletes; see undoDeletes. The field is a pointer because it is nearly always nil.
-	undo *[]codecs.OrderKey
+	undo *[]model.OrderKey
 	// contradictedAt is the time of the first event with the current status that is dated after the exported row.
 	// Without such an event, contradictedAt is occurredAt.
 	contradictedAt int64
@@ -45,8 +45,8 @@ type tableRow struct {
 	promise       firstPromise
 	partition     int32
 	rawStatus     uint32 // checksum, if the status is UNKNOWN
-	status        codecs.Status
-	realStatus    codecs.Status // of the event at realAt
+	status        model.Status
+	realStatus    model.Status // of the event at realAt
 	present       bool
 	ended         bool // the delivery was evicted, and this is its ending
 	sequenced     bool
@@ -75,7 +75,7 @@ const (
 	byHand
 )
 
-func tableRowOf(s *counting.Settings, partition int32, row *codecs.Row) tableRow {
+func tableRowOf(s *counting.Settings, partition int32, row *model.Row) tableRow {
 	l, w := s.Lifecycle, &row.Winner
 	stored := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	times := row.Schedule.Times()
@@ -102,20 +102,20 @@ func tableRowOf(s *counting.Settings, partition int32, row *codecs.Row) tableRow
 	case row.Summarized.Status == l.Abandoned():
 		stored.closedAt = row.Summarized.ClosedAt
 	}
-	if w.Status == codecs.Unknown {
+	if w.Status == model.Unknown {
 		stored.rawStatus = checksum(row.RawStatus)
 	}
-	var history codecs.History
+	var history model.History
 	if l.ReadHistory(row.History, &history) == nil {
 		for _, c := range history.Corrections.All() {
 			later := c.OccurredAt >= w.OccurredAt
 			laterBySequence := s.OrderBy == counting.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()
-			if (c.FromStream() || c.Kind == codecs.CorrectionRemove) && (later || laterBySequence) {
+			if (c.FromStream() || c.Kind == model.CorrectionRemove) && (later || laterBySequence) {
 				stored.deleted = stored.deleted || (later && c.FromStream())
 				stored.softDeleted = stored.softDeleted || c.Marked()
 				stored.removedAt, stored.removedSequence = max(stored.removedAt, c.OccurredAt), max(stored.removedSequence, c.Sequence)
 			}
-			if c.DeletedRow != "" && c.Kind == codecs.CorrectionDelete && counting.IsAt(l, &c, w) {
+			if c.DeletedRow != "" && c.Kind == model.CorrectionDelete && counting.IsAt(l, &c, w) {
 				stored.origin = byDelete
 			}
 		}
@@ -130,7 +130,7 @@ func tableRowOf(s *counting.Settings, partition int32, row *codecs.Row) tableRow
 	if stored.removed {
 		stored.removedAt, stored.removedSequence = max(stored.removedAt, w.OccurredAt), max(stored.removedSequence, w.Sequence)
 	}
-	stored.statedSince = slices.ContainsFunc(row.Corrections.All(), func(c codecs.CorrectedEvent) bool {
+	stored.statedSince = slices.ContainsFunc(row.Corrections.All(), func(c model.CorrectedEvent) bool {
 		return c.Since.Equal(time.Unix(0, stored.since))
 	})
 	stored.findRealEvent(l, row, &history)
@@ -147,7 +147,7 @@ func tableRowOf(s *counting.Settings, partition int32, row *codecs.Row) tableRow
 	undated := l.Terminal(w.Status) && stored.closedAt <= previous+1
 	stored.correctedAsOf = c.AsOf.UnixNano()
 	switch {
-	case c.Kind == codecs.CorrectionClose:
+	case c.Kind == model.CorrectionClose:
 		stored.origin = byHand
 	case undated && c.ClosedAt.IsZero():
 		stored.origin = byMissing
@@ -160,10 +160,10 @@ func tableRowOf(s *counting.Settings, partition int32, row *codecs.Row) tableRow
 }
 
 // relateTo sets the fields that depend on the exported row.
-func (stored *tableRow) relateTo(exported *corrections.Row, s *counting.Settings, row *codecs.Row) {
+func (stored *tableRow) relateTo(exported *corrections.Row, s *counting.Settings, row *model.Row) {
 	l := s.Lifecycle
 	stored.protects = s.Overrules(row, exported.Status, exported.OccurredAt)
-	stored.hadExported = slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool {
+	stored.hadExported = slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool {
 		return t.Status == exported.Status
 	})
 	stored.beganAfterRow = row.OpenedAt() > exported.OccurredAt
@@ -172,7 +172,7 @@ func (stored *tableRow) relateTo(exported *corrections.Row, s *counting.Settings
 		return
 	}
 	times := append([]int64{stored.since, row.ThinnedUntil}, row.Repeats...)
-	var history codecs.History
+	var history model.History
 	if l.ReadHistory(row.History, &history) == nil {
 		for _, e := range history.Events {
 			times = append(times, e.OccurredAt)
@@ -189,43 +189,43 @@ func (stored *tableRow) relateTo(exported *corrections.Row, s *counting.Settings
 // undoDeletes returns an event that cancels each delete since a time, oldest first, or nil if there are no deletes.
 // When a database moves a row, the change stream has a delete and then an insert with the same time, and the insert
 // cancels the delete. Each returned event imitates that insert, with the live status that the delivery had then.
-func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) *[]codecs.OrderKey {
-	var undo []codecs.OrderKey
+func undoDeletes(l *model.Lifecycle, history *model.History, since int64) *[]model.OrderKey {
+	var undo []model.OrderKey
 	for _, c := range history.Corrections.All() {
 		if c.DeletedRow == "" || c.OccurredAt < since {
 			continue
 		}
-		before := codecs.OrderKey{Status: l.First()}
+		before := model.OrderKey{Status: l.First()}
 		for _, e := range history.Events {
 			if !l.Terminal(e.Status) && before.OccurredAt <= e.OccurredAt && e.OccurredAt <= c.OccurredAt {
 				before = e
 			}
 		}
-		undo = append(undo, codecs.OrderKey{OccurredAt: c.OccurredAt, Status: before.Status, Sequence: c.Sequence + 1})
+		undo = append(undo, model.OrderKey{OccurredAt: c.OccurredAt, Status: before.Status, Sequence: c.Sequence + 1})
 	}
 	if len(undo) == 0 {
 		return nil
 	}
-	slices.SortFunc(undo, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	slices.SortFunc(undo, func(a, b model.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
 	return &undo
 }
 
 // findRealEvent sets realStatus, realAt and realOther from the events of row that are not corrections. A delete from a
 // change stream counts as a real event.
-func (stored *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, history *codecs.History) {
+func (stored *tableRow) findRealEvent(l *model.Lifecycle, row *model.Row, history *model.History) {
 	if row.History == "" {
 		for _, t := range row.Timeline {
-			history.Events = append(history.Events, codecs.OrderKey{OccurredAt: t.First, Status: t.Status}, codecs.OrderKey{OccurredAt: t.Last, Status: t.Status})
+			history.Events = append(history.Events, model.OrderKey{OccurredAt: t.First, Status: t.Status}, model.OrderKey{OccurredAt: t.Last, Status: t.Status})
 		}
 	}
 	marks := append(row.Corrections.All(), history.Corrections.All()...)
-	events := slices.DeleteFunc(history.Events, func(e codecs.OrderKey) bool {
-		return slices.ContainsFunc(marks, func(c codecs.CorrectedEvent) bool {
+	events := slices.DeleteFunc(history.Events, func(e model.OrderKey) bool {
+		return slices.ContainsFunc(marks, func(c model.CorrectedEvent) bool {
 			return c.DeletedRow == "" && counting.IsAt(l, &c, &e)
 		})
 	})
-	slices.SortStableFunc(events, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
-	stored.realStatus, stored.realAt, stored.realOther = codecs.Unknown, row.OpenedAt(), 0
+	slices.SortStableFunc(events, func(a, b model.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	stored.realStatus, stored.realAt, stored.realOther = model.Unknown, row.OpenedAt(), 0
 	for i, e := range events {
 		if i == 0 || e.Status != stored.realStatus || !l.Terminal(e.Status) {
 			stored.realStatus, stored.realAt = e.Status, e.OccurredAt
@@ -238,6 +238,6 @@ func (stored *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, hist
 
 func checksum(status string) uint32 { return crc32.ChecksumIEEE([]byte(strings.ToLower(status))) }
 
-func (stored *tableRow) key() codecs.OrderKey {
-	return codecs.OrderKey{OccurredAt: stored.occurredAt, Status: stored.status, Sequence: stored.sequence, ZeroSequence: stored.sequenced && stored.sequence == 0}
+func (stored *tableRow) key() model.OrderKey {
+	return model.OrderKey{OccurredAt: stored.occurredAt, Status: stored.status, Sequence: stored.sequence, ZeroSequence: stored.sequenced && stored.sequence == 0}
 }

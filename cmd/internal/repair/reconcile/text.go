@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 )
 
 const (
@@ -82,7 +82,7 @@ func (r *Report) printList(out *terminal.Printer) {
 func (d *Difference) describeCause() string {
 	text := d.Cause
 	if d.detail() != "" {
-		text += " (" + codecs.Printable(d.detail()) + ")"
+		text += " (" + model.Printable(d.detail()) + ")"
 	}
 	if d.Corrected {
 		text += ", corrected"

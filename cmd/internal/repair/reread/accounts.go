@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sort"
 
-	"deliverystat/codecs"
 	"deliverystat/health/ledger"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // accounts decides which missing events a run has made up for. Two kinds of records in the table's checkpoint rows
@@ -16,7 +16,7 @@ import (
 // does no I/O.
 type accounts struct {
 	input string
-	rows  []*codecs.Progress       // the checkpoint rows before the run; nil where there is none
+	rows  []*model.Progress        // the checkpoint rows before the run; nil where there is none
 	scope func(source string) bool // whether the run covers a source; "" is the input
 	logs  map[topicPartition]*logAccount
 }
@@ -36,7 +36,7 @@ func (l *logAccount) reads(offset int64) bool { return l.read && l.from <= offse
 type deadLetter struct {
 	place
 	timestamp   int64 // of the rejected record, in milliseconds; a recreated topic may reuse the offset
-	reason      codecs.Reason
+	reason      model.Reason
 	ticket      ledger.Ticket // identifies the rejected event in the ledger
 	outstanding bool          // the ledger still counts the event as missing
 	settled     bool          // an earlier replay or run has settled the event
@@ -129,7 +129,7 @@ type Balance struct {
 
 // settlement is the outcome of a run.
 type settlement struct {
-	reports       []codecs.Report // by partition of the input
+	reports       []model.Report // by partition of the input
 	settled, left Balance
 	warnings      []string // the types of the warnings that the remaining events can cause
 }
@@ -139,13 +139,13 @@ func (a *accounts) settle() settlement {
 	for _, l := range a.logs {
 		slices.SortFunc(l.failure, func(a, b place) int { return cmp.Compare(a.offset, b.offset) })
 	}
-	s := settlement{reports: make([]codecs.Report, len(a.rows))}
+	s := settlement{reports: make([]model.Report, len(a.rows))}
 	for p, row := range a.rows {
 		if row == nil {
 			continue
 		}
 		after, report := ledger.Book(ledger.Book(row.Rejected).Clone()), ledger.Book{}
-		a.settleSeries(row.Rejected, func(series *codecs.Series) {
+		a.settleSeries(row.Rejected, func(series *model.Series) {
 			after.Merge(series)
 			report.Merge(series)
 		})
@@ -177,7 +177,7 @@ func (a *accounts) outstanding(book ledger.Book) (n int64) {
 
 // settleSeries calls settle with each settlement for book, which is the ledger of one input partition. A series is the
 // rejected events of one partition, reason and day.
-func (a *accounts) settleSeries(book ledger.Book, settle func(series *codecs.Series)) {
+func (a *accounts) settleSeries(book ledger.Book, settle func(series *model.Series)) {
 	rejectedHere := map[uint64]bool{}
 	for _, series := range book {
 		rejectedHere[series.ID] = series.Count > 0
@@ -203,10 +203,10 @@ func (a *accounts) settleSeries(book ledger.Book, settle func(series *codecs.Ser
 
 // replaced reports whether a topic was recreated or truncated. The recorded offsets may then belong to other records.
 func (a *accounts) replaced(source string, partition int32) bool {
-	return a.incident(codecs.CauseTopicReplaced, source, partition) != nil
+	return a.incident(model.CauseTopicReplaced, source, partition) != nil
 }
 
-func (a *accounts) incident(cause codecs.Cause, source string, partition int32) *codecs.Incident {
+func (a *accounts) incident(cause model.Cause, source string, partition int32) *model.Incident {
 	for _, row := range a.rows {
 		for i := 0; row != nil && i < len(row.Incidents); i++ {
 			if in := &row.Incidents[i]; in.Cause == cause && in.Source == source && in.Partition == partition {
@@ -219,7 +219,7 @@ func (a *accounts) incident(cause codecs.Cause, source string, partition int32) 
 
 // repair adds what the run has repaired of an incident to the totals in s, and to the report for the incident's
 // partition.
-func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Report) {
+func (a *accounts) repair(in *model.Incident, s *settlement, report *model.Report) {
 	if !a.scope(in.Source) {
 		return
 	}
@@ -230,7 +230,7 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 		l.repairSkipped(&r)
 		// After a topic was recreated, the offsets of a lost transaction may belong to the former topic, so nothing
 		// counts as repaired. Offset resets need no such check, because the recreation ends the earlier resets.
-		if in.Cause == codecs.CauseTransactionLost && a.replaced(in.Source, in.Partition) {
+		if in.Cause == model.CauseTransactionLost && a.replaced(in.Source, in.Partition) {
 			r.Left, r.FirstLeft = in.Count, in.From
 		}
 		left := min(r.Left, in.Count)
@@ -249,20 +249,20 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 }
 
 // wholeRepair returns a repair that covers all records of an incident.
-func wholeRepair(in *codecs.Incident) codecs.Repair {
-	return codecs.Repair{
+func wholeRepair(in *model.Incident) model.Repair {
+	return model.Repair{
 		Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To,
 	}
 }
 
-func leave(r *codecs.Repair, offset, n int64) {
+func leave(r *model.Repair, offset, n int64) {
 	r.Left, r.FirstLeft = r.Left+n, min(r.FirstLeft, offset)
 }
 
 // repairSkipped adds to r.Left the skipped offsets that are still not repaired. An offset is not repaired if the run
 // has not read the offset. A record that was read but not counted is not repaired either, unless the ledger already
 // tracks the record as a rejected event.
-func (l *logAccount) repairSkipped(r *codecs.Repair) {
+func (l *logAccount) repairSkipped(r *model.Repair) {
 	from := r.To
 	if l.read {
 		from = min(max(l.from, r.From), r.To)
@@ -282,12 +282,12 @@ func (l *logAccount) repairSkipped(r *codecs.Repair) {
 
 // repairMisplaced adds to r.Left the dead letters of an incident that are still not repaired. count is the number of
 // records in the incident. If some dead letters are missing, their records cannot be checked, so all records are left.
-func (l *logAccount) repairMisplaced(r *codecs.Repair, count int64) {
+func (l *logAccount) repairMisplaced(r *model.Repair, count int64) {
 	var found int64
 	first := r.From == 0 // a stored incident may have 0 instead of the first offset
 	deadLetters := between(l.deadLetters, r.From, r.To)
 	for i := range deadLetters {
-		if c := &deadLetters[i]; codecs.Cause(c.reason) == r.Cause {
+		if c := &deadLetters[i]; model.Cause(c.reason) == r.Cause {
 			found++
 			first = first || c.offset == r.From
 			if !l.repaired(c) {

@@ -8,15 +8,15 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/health/ledger"
+	"deliverystat/model"
 )
 
-var orders, input = topicPartition{"orders", 0}, topicPartition{"input", 0}
+var orders, inputPartition = topicPartition{"orders", 0}, topicPartition{"input", 0}
 
-func newAccounts(row codecs.Progress) *accounts {
-	return &accounts{input: input.topic, rows: []*codecs.Progress{nil, &row}, scope: func(string) bool { return true }, logs: map[topicPartition]*logAccount{}}
+func newAccounts(row model.Progress) *accounts {
+	return &accounts{input: inputPartition.topic, rows: []*model.Progress{nil, &row}, scope: func(string) bool { return true }, logs: map[topicPartition]*logAccount{}}
 }
 
 func (a *accounts) readFrom(at topicPartition, from int64) {
@@ -25,29 +25,29 @@ func (a *accounts) readFrom(at topicPartition, from int64) {
 
 // Three events were rejected, at the offsets 10, 11 and 12.
 func TestOnlyRepairedEventsAreSettled(t *testing.T) {
-	series := codecs.Series{ID: 7, Source: "orders", Reason: codecs.MissingField, InSource: true, First: 10, Last: 12, Count: 3}
+	series := model.Series{ID: 7, Source: "orders", Reason: model.MissingField, InSource: true, First: 10, Last: 12, Count: 3}
 	for name, test := range map[string]struct {
 		from        int64
 		deadLetters bool
 		failed      []place
-		incidents   []codecs.Incident
-		want        []codecs.Range
+		incidents   []model.Incident
+		want        []model.Range
 	}{
-		"all":                                 {0, true, nil, nil, []codecs.Range{{From: 0, To: 3}}},
-		"one is still invalid":                {0, true, []place{{11, 0}}, nil, []codecs.Range{{From: 0, To: 1}, {From: 2, To: 3}}},
-		"its record is invalid as a whole":    {0, true, []place{{12, wholeRecord}}, nil, []codecs.Range{{From: 0, To: 2}}},
-		"another event of the record is":      {0, true, []place{{11, 1}}, nil, []codecs.Range{{From: 0, To: 3}}},
-		"the first is not covered":            {11, true, nil, nil, []codecs.Range{{From: 1, To: 3}}},
-		"no dead letters":                     {10, false, []place{{9, 0}, {13, 0}}, nil, []codecs.Range{{From: 0, To: 3}}},
+		"all":                                 {0, true, nil, nil, []model.Range{{From: 0, To: 3}}},
+		"one is still invalid":                {0, true, []place{{11, 0}}, nil, []model.Range{{From: 0, To: 1}, {From: 2, To: 3}}},
+		"its record is invalid as a whole":    {0, true, []place{{12, wholeRecord}}, nil, []model.Range{{From: 0, To: 2}}},
+		"another event of the record is":      {0, true, []place{{11, 1}}, nil, []model.Range{{From: 0, To: 3}}},
+		"the first is not covered":            {11, true, nil, nil, []model.Range{{From: 1, To: 3}}},
+		"no dead letters":                     {10, false, []place{{9, 0}, {13, 0}}, nil, []model.Range{{From: 0, To: 3}}},
 		"no dead letters, and one is invalid": {0, false, []place{{12, 0}}, nil, nil},
 		"no dead letters, and not covered":    {11, false, nil, nil, nil},
-		"no dead letters, and another topic":  {0, false, nil, []codecs.Incident{{Cause: codecs.CauseTopicReplaced, Source: "orders"}}, nil},
+		"no dead letters, and another topic":  {0, false, nil, []model.Incident{{Cause: model.CauseTopicReplaced, Source: "orders"}}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := newAccounts(codecs.Progress{Rejected: []codecs.Series{series}, Incidents: test.incidents})
+			a := newAccounts(model.Progress{Rejected: []model.Series{series}, Incidents: test.incidents})
 			a.readFrom(orders, test.from)
 			for n := int64(0); n < 3 && test.deadLetters; n++ {
-				ticket := ledger.Ticket{InSource: true, Reason: codecs.MissingField, Series: 7, Number: n}
+				ticket := ledger.Ticket{InSource: true, Reason: model.MissingField, Series: 7, Number: n}
 				a.addDeadLetter(orders, deadLetter{place: place{10 + n, 0}, reread: 10+n >= test.from}, ticket.String())
 			}
 			for _, p := range test.failed {
@@ -56,7 +56,7 @@ func TestOnlyRepairedEventsAreSettled(t *testing.T) {
 
 			s := a.settle()
 
-			var got []codecs.Range
+			var got []model.Range
 			for _, series := range s.reports[1].Series {
 				got = append(got, series.Settled...)
 			}
@@ -80,12 +80,12 @@ func TestAnIncidentKeepsTheRecordsThatAreNotCounted(t *testing.T) {
 		"nothing of it is read": {250, nil, 100, 100},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := newAccounts(codecs.Progress{
-				Incidents: []codecs.Incident{{Cause: codecs.CauseTransactionLost, Source: "orders", From: 100, To: 200, Count: 100}},
-				Rejected:  []codecs.Series{{ID: 7, Source: "orders", Reason: codecs.Future, Count: 1}},
+			a := newAccounts(model.Progress{
+				Incidents: []model.Incident{{Cause: model.CauseTransactionLost, Source: "orders", From: 100, To: 200, Count: 100}},
+				Rejected:  []model.Series{{ID: 7, Source: "orders", Reason: model.Future, Count: 1}},
 			})
 			a.readFrom(orders, test.from)
-			a.addDeadLetter(orders, deadLetter{place: place{120, 0}}, ledger.Ticket{Reason: codecs.Future, Series: 7}.String())
+			a.addDeadLetter(orders, deadLetter{place: place{120, 0}}, ledger.Ticket{Reason: model.Future, Series: 7}.String())
 			for _, p := range test.failed {
 				a.fail(origin{orders, p})
 			}
@@ -93,9 +93,9 @@ func TestAnIncidentKeepsTheRecordsThatAreNotCounted(t *testing.T) {
 			s := a.settle()
 
 			require.Equal(t, test.left, s.left.Skipped)
-			var want []codecs.Repair
+			var want []model.Repair
 			if test.left < 100 {
-				want = []codecs.Repair{{Cause: codecs.CauseTransactionLost, Source: "orders", From: 100, To: 200, Left: test.left, FirstLeft: test.firstLeft}}
+				want = []model.Repair{{Cause: model.CauseTransactionLost, Source: "orders", From: 100, To: 200, Left: test.left, FirstLeft: test.firstLeft}}
 			}
 			require.Equal(t, want, s.reports[1].Repairs)
 		})
@@ -105,9 +105,9 @@ func TestAnIncidentKeepsTheRecordsThatAreNotCounted(t *testing.T) {
 func TestMisplacedEventsWithoutDeadLettersKeepTheirIncident(t *testing.T) {
 	for repairs, offsets := range map[int][][]int64{1: {{5, 7, 9}}, 0: {{5, 9}, {6, 7, 9}}} {
 		for _, deadLetters := range offsets {
-			a := newAccounts(codecs.Progress{Incidents: []codecs.Incident{{Cause: codecs.CauseKeyMismatch, From: 5, To: 10, Count: 3}}})
+			a := newAccounts(model.Progress{Incidents: []model.Incident{{Cause: model.CauseKeyMismatch, From: 5, To: 10, Count: 3}}})
 			for _, offset := range deadLetters {
-				a.addDeadLetter(input, deadLetter{place: place{offset, wholeRecord}, reason: codecs.KeyMismatch, reread: true}, "")
+				a.addDeadLetter(inputPartition, deadLetter{place: place{offset, wholeRecord}, reason: model.KeyMismatch, reread: true}, "")
 			}
 			require.Len(t, a.settle().reports[1].Repairs, repairs, deadLetters)
 		}
@@ -115,14 +115,14 @@ func TestMisplacedEventsWithoutDeadLettersKeepTheirIncident(t *testing.T) {
 }
 
 func TestTheAdviceNamesEachWarningThatRemains(t *testing.T) {
-	incidents := []codecs.Incident{
-		{Cause: codecs.CauseOffsetReset, Source: "orders", From: 300, To: 310, Count: 10}, // is read again
-		{Cause: codecs.CauseTransactionLost, Source: "orders", From: 100, To: 200, Count: 100},
-		{Cause: codecs.CauseKeyMismatch, From: 5, To: 10, Count: 3},
-		{Cause: codecs.CauseTransactionLost, Source: "orders", Partition: 1, From: 4, To: 6, Count: 2},
+	incidents := []model.Incident{
+		{Cause: model.CauseOffsetReset, Source: "orders", From: 300, To: 310, Count: 10}, // is read again
+		{Cause: model.CauseTransactionLost, Source: "orders", From: 100, To: 200, Count: 100},
+		{Cause: model.CauseKeyMismatch, From: 5, To: 10, Count: 3},
+		{Cause: model.CauseTransactionLost, Source: "orders", Partition: 1, From: 4, To: 6, Count: 2},
 	}
-	advice := func(incidents []codecs.Incident) string {
-		a := newAccounts(codecs.Progress{Incidents: incidents})
+	advice := func(incidents []model.Incident) string {
+		a := newAccounts(model.Progress{Incidents: incidents})
 		a.readFrom(orders, 250)
 		return (&Report{Warnings: a.settle().warnings}).adviceAfterRepair()
 	}
@@ -134,18 +134,18 @@ func TestTheAdviceNamesEachWarningThatRemains(t *testing.T) {
 
 func TestARebuiltTableTakesNothingFromBeforeItsInput(t *testing.T) {
 	start, settings := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC), counting.DefaultSettings()
-	row := &codecs.Progress{Horizon: codecs.None, Settings: settings.Values(), Endings: codecs.Endings{Generation: 1, Reach: codecs.None, InputStart: start.UnixNano()}}
+	row := &model.Progress{Horizon: model.None, Settings: settings.Values(), Endings: model.Endings{Generation: 1, Reach: model.None, InputStart: start.UnixNano()}}
 
-	all := limitsOf([]*codecs.Progress{nil, row})
+	all := limitsOf([]*model.Progress{nil, row})
 
-	require.Equal(t, limits{codecs.None, start.UnixNano() - 1}, all)
+	require.Equal(t, limits{model.None, start.UnixNano() - 1}, all)
 	require.NoError(t, all.check(start))
 	require.NoError(t, all.check(time.Time{}))
 	require.Equal(t, &TooEarlyError{start}, all.check(start.Add(-time.Second)))
 	require.Zero(t, all.firstUseful(settings), "the other partition takes everything")
 
-	row.Endings.InputStart, row.Described = counting.NoRecordYet, []codecs.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(start.UnixNano())}}
-	require.Equal(t, limits{start.UnixNano() - 1}, limitsOf([]*codecs.Progress{row}), "an idle partition takes all since the rebuild")
+	row.Endings.InputStart, row.Described = counting.NoRecordYet, []model.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(start.UnixNano())}}
+	require.Equal(t, limits{start.UnixNano() - 1}, limitsOf([]*model.Progress{row}), "an idle partition takes all since the rebuild")
 }
 
 func FuzzOrigin(f *testing.F) {

@@ -7,10 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
@@ -19,9 +21,9 @@ import (
 // But such events end the warnings that a wrong profile has caused. A shift is an offset between event times and record
 // timestamps that suggests a wrong time zone.
 type activity struct {
-	known     codecs.TopicLedger // what was recorded about the topic before the run
-	newest    int64              // the record timestamp of the last valid event, in milliseconds
-	eventTime int64              // the newest event time
+	known     model.TopicLedger // what was recorded about the topic before the run
+	newest    int64             // the record timestamp of the last valid event, in milliseconds
+	eventTime int64             // the newest event time
 	slots     feed.Slots
 
 	// duringShift counts the events from the period of known.Shift. shifted counts how many of these events still have
@@ -33,7 +35,7 @@ type activity struct {
 }
 
 // add records a valid event and the event's shift. timestamp is the record timestamp in milliseconds.
-func (a *activity) add(d *codecs.Decoded, timestamp int64, shift codecs.Shift) {
+func (a *activity) add(d *input.Decoded, timestamp int64, shift model.Shift) {
 	e := &d.Event
 	a.eventTime = max(a.eventTime, e.OccurredAt)
 	if !fromStream(e) {
@@ -75,9 +77,9 @@ const fieldStays = "field_missing stays recorded for %s of %s until deliverystat
 
 // activities returns the reports that end the warnings events_ignored, event_time_shifted, field_missing and
 // source_gap. The reports add nothing to the numbers of events.
-func (r *run) activities() (all []codecs.Activity) {
+func (r *run) activities() (all []model.Activity) {
 	for _, t := range r.report.Topics {
-		a := codecs.Activity{Source: t.known.Source}
+		a := model.Activity{Source: t.known.Source}
 		if last := min(t.newest, t.known.LastIgnored); t.known.Ignored > 0 && last > t.known.LastEvent {
 			a.Last = last // the records that were ignored after the last known event include a valid event
 		}
@@ -112,11 +114,11 @@ func (r *run) activities() (all []codecs.Activity) {
 
 // eventTimes returns checkpoint headers that advance the newest event time of each source. known are the source offsets
 // of one input partition. A checkpoint must have an offset, so each header repeats an offset from known.
-func (r *run) eventTimes(known []codecs.SourceOffsets) (all []kafka.Header) {
+func (r *run) eventTimes(known []model.SourceOffsets) (all []kafka.Header) {
 	for _, s := range known {
 		for _, t := range r.report.Topics {
 			if t.Name == s.Source && t.eventTime > s.EventTime && len(s.Partitions) > 0 {
-				all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
+				all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, &model.Checkpoint{
 					Source: s.Source, TopicID: s.TopicID, PartitionCount: s.PartitionCount,
 					Partition: s.Partitions[0].Partition, Next: s.Partitions[0].Next, EventTime: t.eventTime,
 				})})

@@ -3,8 +3,8 @@ package reread
 import (
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -26,7 +26,7 @@ func (d *delivery) dropFormerValues(earlier, added []tracedEvent) {
 }
 
 // readings are the events of a delivery, as one profile has read them.
-type readings []codecs.Event
+type readings []model.Event
 
 // values returns the named attributes of a row that has only these events.
 func (events readings) values() (values named.Values) {
@@ -38,14 +38,14 @@ func (events readings) values() (values named.Values) {
 
 // carry reports whether one of the events has a value, at the value's time.
 func (events readings) carry(v *named.Value) bool {
-	return slices.ContainsFunc(events, func(e codecs.Event) bool {
+	return slices.ContainsFunc(events, func(e model.Event) bool {
 		its, found := named.Find(e.Named, v.Name)
 		return e.OccurredAt == v.At && found && its.Text == v.Text
 	})
 }
 
 // readingsOf returns the events with named attributes before and after a replacement that adds some events.
-func (d *delivery) readingsOf(s *scope, added []codecs.Event) (old, fresh readings) {
+func (d *delivery) readingsOf(s *scope, added []model.Event) (old, fresh readings) {
 	var superseded map[eventKey]bool
 	for i := range d.old {
 		e := &d.old[i]
@@ -70,7 +70,7 @@ func (d *delivery) readingsOf(s *scope, added []codecs.Event) (old, fresh readin
 
 // correctValues completes a replacement, so that the delivery gets the named attributes of the new readings. row and
 // ending may be nil.
-func (x *decision) correctValues(d *delivery, s *scope, settings *counting.Settings, row, ending *codecs.Row, at counting.StreamTime) {
+func (x *decision) correctValues(d *delivery, s *scope, settings *counting.Settings, row, ending *model.Row, at counting.StreamTime) {
 	old, fresh := d.readingsOf(s, x.Add)
 	switch {
 	case row != nil:
@@ -90,7 +90,7 @@ func (x *decision) correctValues(d *delivery, s *scope, settings *counting.Setti
 //
 // Example: ASSIGNED at 09:00 has the courier Kim, and PICKED_UP at 10:00 was read with the courier 17. If that event now
 // has no courier, 17 is retracted, and Kim returns.
-func (x *decision) correctRow(d *delivery, l *codecs.Lifecycle, row *codecs.Row, old, fresh readings) {
+func (x *decision) correctRow(d *delivery, l *model.Lifecycle, row *model.Row, old, fresh readings) {
 	var wrong, repaired []named.Value
 	for v := range named.Stored(row.Named) {
 		switch {
@@ -123,8 +123,8 @@ func (d *delivery) hasOnlyNewReadingOf(v *named.Value) bool {
 
 // stampAmong returns the stamp of a repaired value whose time is retracted. The value stays above the events of that
 // time. If those events have moved, it stays above all events.
-func stampAmong(events []codecs.Event, repaired named.Stamp) (stamp named.Stamp) {
-	keepsTime := slices.ContainsFunc(events, func(e codecs.Event) bool { return e.OccurredAt == repaired.At })
+func stampAmong(events []model.Event, repaired named.Stamp) (stamp named.Stamp) {
+	keepsTime := slices.ContainsFunc(events, func(e model.Event) bool { return e.OccurredAt == repaired.At })
 	if keepsTime || len(events) == 0 {
 		stamp = repaired
 	}
@@ -139,7 +139,7 @@ func stampAmong(events []codecs.Event, repaired named.Stamp) (stamp named.Stamp)
 
 // summarizeValues asks for a new summary of an evicted delivery whose named attributes have changed. The summary is made
 // of the events, so it would lose facts if some events or repairs had expired.
-func (x *decision) summarizeValues(d *delivery, s *counting.Settings, ending *codecs.Row, at counting.StreamTime) {
+func (x *decision) summarizeValues(d *delivery, s *counting.Settings, ending *model.Row, at counting.StreamTime) {
 	if !slices.ContainsFunc(d.old, occursAt(ending.OpenedAt())) {
 		x.staleSummary = true // the input no longer says which values the summary has, or which were repaired
 		return
@@ -155,7 +155,7 @@ func (x *decision) summarizeValues(d *delivery, s *counting.Settings, ending *co
 }
 
 // valuesOfLatest returns the named attributes that the latest event of a row has carried, without their stamps.
-func valuesOfLatest(row *codecs.Row) named.Values {
+func valuesOfLatest(row *model.Row) named.Values {
 	var values []named.Value
 	for v := range named.Stored(row.Named) {
 		if v.At == row.Winner.OccurredAt && v.Rank == uint8(row.Winner.Status) {

@@ -4,9 +4,10 @@ import (
 	"maps"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
@@ -19,25 +20,25 @@ type bookkeeping map[int32]*skippedHeaders
 
 type skippedHeaders struct {
 	series      ledger.Book
-	checkpoints map[topicPartition]*codecs.Checkpoint // the last checkpoint of each source partition
-	incidents   []*codecs.Checkpoint                  // earlier checkpoints that have incidents
+	checkpoints map[topicPartition]*model.Checkpoint // the last checkpoint of each source partition
+	incidents   []*model.Checkpoint                  // earlier checkpoints that have incidents
 }
 
 // keep records the headers of a skipped record. The traffic figures in a report are dropped, because a second run would
 // add the figures again.
 func (b bookkeeping) keep(r *kafka.Record) {
 	if b[r.Partition] == nil {
-		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*codecs.Checkpoint{}}
+		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*model.Checkpoint{}}
 	}
 	s := b[r.Partition]
 	// A record without the header gives a report without series.
-	if report, err := codecs.ReadReport(table.Header(r, records.HeaderSourceReport)); err == nil {
+	if report, err := stored.ReadReport(table.Header(r, records.HeaderSourceReport)); err == nil {
 		for i := range report.Series {
 			s.series.Merge(&report.Series[i])
 		}
 	}
 	if value := table.Header(r, records.HeaderSourceCheckpoint); value != nil {
-		if c, err := codecs.ReadCheckpoint(value); err == nil {
+		if c, err := stored.ReadCheckpoint(value); err == nil {
 			at := topicPartition{c.Source, c.Partition}
 			if last := s.checkpoints[at]; last != nil && len(last.Incidents) > 0 {
 				s.incidents = append(s.incidents, last)
@@ -50,7 +51,7 @@ func (b bookkeeping) keep(r *kafka.Record) {
 
 // addRejected adds the rejected events from the headers to the run's copies of the checkpoint rows. The processors will
 // do the same when the headers arrive.
-func (b bookkeeping) addRejected(rows []*codecs.Progress) {
+func (b bookkeeping) addRejected(rows []*model.Progress) {
 	for p, s := range b {
 		for i := 0; rows[p] != nil && i < len(s.series); i++ {
 			(*ledger.Book)(&rows[p].Rejected).Merge(&s.series[i])
@@ -61,26 +62,26 @@ func (b bookkeeping) addRejected(rows []*codecs.Progress) {
 // headers returns the headers that bring an input partition up to date. Each header needs a record of its own. known
 // are the partition's current source checkpoints. If a source was recreated since the skipped record, the header gets
 // the current topic ID, so that the checkpoint does not return to the former topic.
-func (b bookkeeping) headers(partition int32, known []codecs.SourceOffsets) (all []kafka.Header) {
+func (b bookkeeping) headers(partition int32, known []model.SourceOffsets) (all []kafka.Header) {
 	s := b[partition]
 	if s == nil {
 		return nil
 	}
 	for _, c := range slices.AppendSeq(slices.Clone(s.incidents), maps.Values(s.checkpoints)) {
-		if i := slices.IndexFunc(known, func(o codecs.SourceOffsets) bool { return o.Source == c.Source }); i >= 0 && known[i].TopicID != c.TopicID {
+		if i := slices.IndexFunc(known, func(o model.SourceOffsets) bool { return o.Source == c.Source }); i >= 0 && known[i].TopicID != c.TopicID {
 			c.TopicID, c.Next = known[i].TopicID, 0
 			if len(c.Incidents) == 0 {
 				continue
 			}
 		}
-		all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, c)})
+		all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, c)})
 	}
 	if len(s.series) > 0 {
-		all = append(all, reportHeader(&codecs.Report{Series: s.series}))
+		all = append(all, reportHeader(&model.Report{Series: s.series}))
 	}
 	return all
 }
 
-func reportHeader(r *codecs.Report) kafka.Header {
-	return kafka.Header{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}
+func reportHeader(r *model.Report) kafka.Header {
+	return kafka.Header{Key: []byte(records.HeaderSourceReport), Value: stored.AppendReport(nil, r)}
 }

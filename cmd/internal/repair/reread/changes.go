@@ -3,10 +3,10 @@ package reread
 import (
 	"math"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/replacement"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // changes says which topics were read with an earlier profile. The keys are a topic and a partition of the input. The
@@ -16,7 +16,7 @@ type changes map[string]map[int32]int64
 
 // changesIn returns the profile changes that the checkpoint rows have recorded, and the changes that the profile of a
 // dry run would cause.
-func (r *run) changesIn(rows []*codecs.Progress) changes {
+func (r *run) changesIn(rows []*model.Progress) changes {
 	all := changes{}
 	add := func(source string, partition int32, before int64) {
 		topic := r.accounts.topic(source)
@@ -40,7 +40,7 @@ func (r *run) changesIn(rows []*codecs.Progress) changes {
 }
 
 // profileChanges returns the incidents that only reading all records again can repair.
-func profileChanges(rows []*codecs.Progress) (all []codecs.Incident) {
+func profileChanges(rows []*model.Progress) (all []model.Incident) {
 	for _, row := range rows {
 		for i := 0; row != nil && i < len(row.Incidents); i++ {
 			if warnings.CauseOf(&row.Incidents[i]).Repair == warnings.RereadAll {

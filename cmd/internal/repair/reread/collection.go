@@ -4,10 +4,11 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -19,9 +20,9 @@ type collection struct {
 	*spill
 	settings *counting.Settings // the settings of the new reading
 	codec    replacement.Codec
-	rows     []*codecs.Progress // the checkpoint rows up to which the table and the input are read
-	phases   []table.Phases     // by partition: the settings of each range of input offsets
-	trial    bool               // a dry run tries settings that the table lacks
+	rows     []*model.Progress // the checkpoint rows up to which the table and the input are read
+	phases   []table.Phases    // by partition: the settings of each range of input offsets
+	trial    bool              // a dry run tries settings that the table lacks
 
 	positions []*table.Position // of rows
 	selected  *selection        // the entries of other deliveries are dropped
@@ -29,7 +30,7 @@ type collection struct {
 	topics  []string // the topics of all origins; an encoded entry has an index into this list
 	encoded []byte
 	event   []byte
-	history codecs.History // memory for selectStored
+	history model.History // memory for selectStored
 }
 
 type entryKind int64
@@ -64,8 +65,8 @@ func newCollection(s *counting.Settings, trial bool) *collection {
 }
 
 // setRows must be called before a record of the input is added.
-func (c *collection) setRows(rows []*codecs.Progress) error {
-	recordedSettings := func(recorded *codecs.NumberedSettings, _ bool) (*counting.Settings, *codecs.Decoder, error) {
+func (c *collection) setRows(rows []*model.Progress) error {
+	recordedSettings := func(recorded *model.NumberedSettings, _ bool) (*counting.Settings, *input.Decoder, error) {
 		return counting.SettingsOf(recorded) // also for the current phase, because a dry run may have other settings
 	}
 	c.rows, c.phases = rows, nil
@@ -94,37 +95,37 @@ func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase, earlier bool) {
 
 // addOld adds the old reading of an input record, decoded with the settings of that time, and returns the outcome of
 // that decoding. first is where the event was first read. current is as in [entry].
-func (c *collection) addOld(r *kafka.Record, first origin, current bool) codecs.Outcome {
+func (c *collection) addOld(r *kafka.Record, first origin, current bool) input.Outcome {
 	if replacement.IsRepair(r.Value) {
 		c.add(unit{r.Partition, replacement.DeliveryID(r.Value)}, &entry{kind: repairEntry, value: r.Value})
-		return codecs.IsIgnored
+		return input.IsIgnored
 	}
 	then, earlier := c.phaseOf(r)
 	e := entry{kind: oldEntry, origin: first, timestamp: r.Timestamp.UnixMilli(), earlier: earlier, key: r.Key, value: r.Value}
 	if replacement.Is(r.Value) {
 		c.add(unit{r.Partition, replacement.DeliveryID(r.Value)}, &e)
-		return codecs.IsIgnored
+		return input.IsIgnored
 	}
 	e.current = current // never set for a replacement, whose events may stem from any profile
-	var d codecs.Decoded
+	var d input.Decoded
 	in := table.Record(r)
 	then.Decoder.Decode(in, &d)
 	misplaced := kafka.Hasher(then.Settings.KeyPartitioner).Misplaced(r.Key, r.Partition, int32(len(c.rows)))
 	if then.Settings.ValidateEvent(&d, in.Timestamp, misplaced).Reason != "" {
-		return codecs.IsRefused
+		return input.IsRefused
 	}
-	if d.Outcome == codecs.IsEvent {
+	if d.Outcome == input.IsEvent {
 		c.addEvent(r.Partition, &e, &d.Event, then.Settings.Lifecycle)
 	}
 	return d.Outcome
 }
 
 // addEvent adds an entry whose value is an event.
-func (c *collection) addEvent(partition int32, e *entry, event *codecs.Event, l *codecs.Lifecycle) {
+func (c *collection) addEvent(partition int32, e *entry, event *model.Event, l *model.Lifecycle) {
 	if !c.selected.has(event.DeliveryID) { // saves the encoding
 		return
 	}
-	c.event = codecs.AppendNative(c.event[:0], event, l)
+	c.event = input.AppendNative(c.event[:0], event, l)
 	e.value = c.event
 	c.add(unit{partition, event.DeliveryID}, e)
 }

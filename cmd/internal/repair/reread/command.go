@@ -10,7 +10,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 )
@@ -95,7 +95,7 @@ func (c *Command) next(parsed *config.Parsed, r *Report) string {
 
 // options reads the profiles as serve does.
 func (c *Command) options(p *command.Process) (o Options, err error) {
-	o = Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun, DefaultProfile: c.Profile == codecs.BuiltinProfileName}
+	o = Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun, DefaultProfile: c.Profile == input.BuiltinProfileName}
 	for _, name := range c.Override {
 		o.Overrides = append(o.Overrides, corrections.Guard(name))
 	}

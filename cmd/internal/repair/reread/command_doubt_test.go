@@ -15,11 +15,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 )
 
 const inDoubt = "profile_changed/deliveries_in_doubt"
@@ -83,7 +84,7 @@ export\.csv is a current export of your database`, got.Stdout)
 	s.awaitState(100, 0, inDoubt)
 	require.Equal(t, map[string]int64{"north": 60, "south": 40}, s.regions())
 	for _, incidents := range s.incidentsSinceTheFirst() {
-		require.NotContains(t, incidents, []codecs.Incident(nil), "each checkpoint row has one of the two warnings")
+		require.NotContains(t, incidents, []model.Incident(nil), "each checkpoint row has one of the two warnings")
 		last := incidents[len(incidents)-1]
 		require.Equal(t, warnings.CauseInDoubt, last[0].Cause)
 		require.WithinRange(t, time.Unix(0, last[0].At), began, time.Now())
@@ -104,14 +105,14 @@ export\.csv is a current export of your database`, got.Stdout)
 }
 
 // incidentsSinceTheFirst returns the incidents of each checkpoint row by partition, from the first row on that has any.
-func (s *shop) incidentsSinceTheFirst() map[int32][][]codecs.Incident {
+func (s *shop) incidentsSinceTheFirst() map[int32][][]model.Incident {
 	s.t.Helper()
-	all := map[int32][][]codecs.Incident{}
+	all := map[int32][][]model.Incident{}
 	for _, r := range s.records("latest-delivery-table") {
-		if string(r.Key) != codecs.ProgressKey {
+		if string(r.Key) != model.ProgressKey {
 			continue
 		}
-		row, err := codecs.ReadProgress(r.Value)
+		row, err := stored.ReadProgress(r.Value)
 		require.NoError(s.t, err)
 		if len(row.Incidents) > 0 || all[r.Partition] != nil {
 			all[r.Partition] = append(all[r.Partition], row.Incidents)

@@ -18,10 +18,11 @@ import (
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -308,14 +309,14 @@ func TestRereadOfASkippedInputLosesNoBookkeeping(t *testing.T) {
 	orders, err := kafka.DescribeTopic(s.client, "orders")
 	require.NoError(t, err)
 	checkpoint := func(previous, next int64) kafka.Header {
-		return kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
+		return kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, &model.Checkpoint{
 			Source: "orders", TopicID: orders.ID, PartitionCount: 1, Previous: previous, Next: next,
 		})}
 	}
 	now, p := time.Now().UnixMilli(), kafka.Murmur2.Partition([]byte("S"), 2)
 	s.restart(func() {
-		send(p, []byte("S"), []byte(clitest.Event("S", "CREATED", time.Minute).Value), kafka.Header{Key: []byte(records.HeaderSourceReport), Value: codecs.AppendReport(nil, &codecs.Report{
-			Series: []codecs.Series{{ID: 1, Source: "orders", Reason: codecs.Unreadable, Day: now / 86_400_000, At: now, Count: 2}},
+		send(p, []byte("S"), []byte(clitest.Event("S", "CREATED", time.Minute).Value), kafka.Header{Key: []byte(records.HeaderSourceReport), Value: stored.AppendReport(nil, &model.Report{
+			Series: []model.Series{{ID: 1, Source: "orders", Reason: model.Unreadable, Day: now / 86_400_000, At: now, Count: 2}},
 		})}, checkpoint(0, 50))
 		s.skipAll("latest-delivery", "delivery-events")
 	})

@@ -8,9 +8,9 @@ import (
 	"sort"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/operations/inspect/table"
 )
@@ -23,14 +23,14 @@ import (
 
 // tracedEvent is an event as one profile has read it, with the record that it was read from.
 type tracedEvent struct {
-	codecs.Event
+	model.Event
 	entry  *entry
 	origin origin // zero if unknown
 	copied bool   // read from a former input topic; origin is then the record in that input's source
 }
 
 // fromStream reports whether an event comes from the system of record, and is not a correction by an operator.
-func fromStream(e *codecs.Event) bool { return e.Correction == nil || e.Correction.FromStream() }
+func fromStream(e *model.Event) bool { return e.Correction == nil || e.Correction.FromStream() }
 
 // delivery is what a run has read about one delivery ID in one partition.
 type delivery struct {
@@ -41,8 +41,8 @@ type delivery struct {
 	surveyed    []tracedEvent // new readings that only the guards see
 	named       []int64       // the times that earlier replacements retract, even rejected replacements
 
-	replaced []codecs.Event // the old readings with named attributes that earlier replacements have retracted or read again
-	repairs  named.Values   // the latest repaired values
+	replaced []model.Event // the old readings with named attributes that earlier replacements have retracted or read again
+	repairs  named.Values  // the latest repaired values
 }
 
 // delivery decodes the entries of a unit.
@@ -91,7 +91,7 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 
 // decodeEvent decodes the next event of d, unless a new reading has the same bytes. Sources are read before the input, and
 // both have the events of a delivery in the same order. So only the new reading at the next index of d.old is tried.
-func (d *delivery) decodeEvent(codec replacement.Codec, value []byte) (codecs.Event, error) {
+func (d *delivery) decodeEvent(codec replacement.Codec, value []byte) (model.Event, error) {
 	if next := len(d.old); next < len(d.fresh) && bytes.Equal(d.fresh[next].entry.value, value) {
 		return d.fresh[next].Event, nil
 	}
@@ -232,7 +232,7 @@ func withEvents(r *replacement.Record, events []tracedEvent) *replacement.Record
 // decision is what a run does about a delivery.
 type decision struct {
 	*replacement.Record
-	before, after *codecs.Row // nil if the table has nothing
+	before, after *model.Row // nil if the table has nothing
 	changed       bool
 	former        *counting.Settings // the settings under which users have last seen the delivery
 
@@ -286,12 +286,12 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 }
 
 // outcome returns the status and the closing time of an ending.
-func outcome(s *counting.Settings, ending *codecs.Row) string {
+func outcome(s *counting.Settings, ending *model.Row) string {
 	return fmt.Sprint(s.Lifecycle.Name(ending.Winner.Status), s.ClosedAt(ending))
 }
 
 // stored returns the row and the ending of d under some settings; see [table.Delivery].
-func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *codecs.Row, err error) {
+func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *model.Row, err error) {
 	return table.Delivery(s, c.rows[d.partition], table.Stored{ID: d.id, Row: d.row, Ending: d.ending})
 }
 
@@ -302,17 +302,17 @@ func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *cod
 // Example: PICKED_UP at 10:00 was read as 08:00. At 12:00 an operator closed the delivery, which added CANCELLED just
 // after 08:00. The new reading of 10:00 would make the delivery live, so the correction is returned. It is not returned
 // for an event at 13:00, which the operator could not know.
-func outrankedCorrection(id string, before, after *codecs.Row) (e codecs.Event, outranked bool) {
+func outrankedCorrection(id string, before, after *model.Row) (e model.Event, outranked bool) {
 	c, w := before.Correction(), &before.Winner
 	if c == nil || c.FromStream() || after.Winner == *w {
 		return e, false
 	}
 	happenedLater := after.Winner.OccurredAt > c.AsOf.UnixNano()
-	hasSameEffect := after.Winner.Status == w.Status && c.Kind != codecs.CorrectionRemove
+	hasSameEffect := after.Winner.Status == w.Status && c.Kind != model.CorrectionRemove
 	if happenedLater || hasSameEffect {
 		return e, false
 	}
-	e = codecs.Event{
+	e = model.Event{
 		DeliveryID: id, Status: w.Status, OccurredAt: w.OccurredAt,
 		Sequence: w.Sequence, Sequenced: w.Sequenced(), Correction: c,
 	}
@@ -328,10 +328,10 @@ func outrankedCorrection(id string, before, after *codecs.Row) (e codecs.Event, 
 // counted reports whether a row is live, or in the window of closed deliveries, at a stream time. It also returns how
 // the row has closed. With an allowed lateness of one hour, DELIVERED at 10:00 is counted until stream time passes
 // 11:00.
-func (c *collection) counted(row *codecs.Row, at counting.StreamTime) (codecs.Closing, bool) {
+func (c *collection) counted(row *model.Row, at counting.StreamTime) (model.Closing, bool) {
 	st := c.settings.RowState(row, at)
 	if st.Removed || st.Closed && st.ClosedAt < counting.AddDuration(at.Clock, -c.settings.Lateness) {
-		return codecs.Closing{}, false
+		return model.Closing{}, false
 	}
 	return st.Closing(), true
 }

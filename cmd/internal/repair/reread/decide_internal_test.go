@@ -7,23 +7,23 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
+	"deliverystat/model"
 )
 
 // These tests run the examples in the comments of decide.go. Change an example and its test together.
 
 func exampleSettings() *counting.Settings {
-	return &counting.Settings{Lifecycle: codecs.BuiltinLifecycle(), Lateness: time.Hour}
+	return &counting.Settings{Lifecycle: model.BuiltinLifecycle(), Lateness: time.Hour}
 }
 
 func exampleTime(hour int) int64 { return time.Date(2026, 3, 2, hour, 0, 0, 0, time.UTC).UnixNano() }
 
 // exampleEvent returns an event at a full hour, which was read at an offset of a source.
 func exampleEvent(name string, hour int, kind entryKind, offset int64) tracedEvent {
-	l := codecs.BuiltinLifecycle()
-	e := codecs.Event{DeliveryID: "a", OccurredAt: exampleTime(hour)}
+	l := model.BuiltinLifecycle()
+	e := model.Event{DeliveryID: "a", OccurredAt: exampleTime(hour)}
 	e.Status, _ = l.Parse(name)
 	e.Hash = l.HashEvent(&e)
 	from := origin{topicPartition{"orders", 0}, place{offset, wholeRecord}}
@@ -32,7 +32,7 @@ func exampleEvent(name string, hour int, kind entryKind, offset int64) tracedEve
 
 func describeAdded(r *replacement.Record) (all []string) {
 	for _, e := range r.Add {
-		all = append(all, fmt.Sprint(codecs.BuiltinLifecycle().Name(e.Status), " ", time.Unix(0, e.OccurredAt).UTC().Hour()))
+		all = append(all, fmt.Sprint(model.BuiltinLifecycle().Name(e.Status), " ", time.Unix(0, e.OccurredAt).UTC().Hour()))
 	}
 	return all
 }
@@ -70,7 +70,7 @@ func TestAReplacementHasTheLastOfDuplicates(t *testing.T) {
 
 func TestOnlyEventsBeforeAReplacementAreOvertaken(t *testing.T) {
 	r := &replacement.Record{Replacement: counting.Replacement{DeliveryID: "a", Retract: []int64{exampleTime(10)}}}
-	value := replacement.NewCodec(codecs.BuiltinLifecycle()).Encode(r)[0]
+	value := replacement.NewCodec(model.BuiltinLifecycle()).Encode(r)[0]
 	before, after := entry{value: []byte("PICKED_UP")}, entry{value: []byte("DELIVERED")}
 
 	require.Equal(t, []entry{before}, overtaken([]entry{before, {value: value}, after}))
@@ -80,8 +80,8 @@ func TestACorrectionOutranksOnlyTheEventsBeforeItsAsOf(t *testing.T) {
 	s := exampleSettings()
 	closing := exampleEvent("CANCELLED", 8, oldEntry, 0).Event
 	closing.OccurredAt++
-	closing.Correction = &codecs.Correction{Kind: codecs.CorrectionClose, By: "ann", AsOf: time.Unix(0, exampleTime(12))}
-	withPickupAt := func(hour int) *codecs.Row {
+	closing.Correction = &model.Correction{Kind: model.CorrectionClose, By: "ann", AsOf: time.Unix(0, exampleTime(12))}
+	withPickupAt := func(hour int) *model.Row {
 		row := s.Merge(nil, new(exampleEvent("PICKED_UP", hour, newEntry, 1).Event), counting.NewStreamTime()).Row
 		return s.Merge(row, &closing, counting.NewStreamTime()).Row
 	}

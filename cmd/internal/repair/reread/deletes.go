@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
+	"deliverystat/model"
 )
 
 func isUndated(e tracedEvent) bool { return e.Correction != nil && e.Correction.Undated }
@@ -47,7 +47,7 @@ func placeUndatedDeletes(r *replacement.Record, events []tracedEvent) (kept []tr
 // cleanup is a delete that applies only to a closed delivery. A stored row may have it as an ordinary delete.
 func retractCleanups(r *replacement.Record) {
 	for i := range r.Add {
-		if e := &r.Add[i]; e.Correction != nil && e.Correction.Requires == codecs.RequiresClosed {
+		if e := &r.Add[i]; e.Correction != nil && e.Correction.Requires == model.RequiresClosed {
 			retract(r, e.OccurredAt)
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/model"
 )
 
 const maxExamples = 5
@@ -35,7 +35,7 @@ func (r *run) describe(d *delivery, x *decision) error {
 		r.report.Corrected++
 	}
 	if changes != "" && rank < maxExamples {
-		r.report.Examples = slices.Insert(examples[:min(len(examples), maxExamples-1)], rank, codecs.Printable(d.id+": "+changes))
+		r.report.Examples = slices.Insert(examples[:min(len(examples), maxExamples-1)], rank, model.Printable(d.id+": "+changes))
 	}
 	return nil
 }
@@ -53,7 +53,7 @@ func describeValues(x *decision) string {
 }
 
 // facts returns what users see of a delivery. The result is nil for a delivery that is absent or removed.
-func facts(s *counting.Settings, row *codecs.Row, at counting.StreamTime) []codecs.Setting {
+func facts(s *counting.Settings, row *model.Row, at counting.StreamTime) []model.Setting {
 	if row == nil {
 		return nil
 	}
@@ -61,21 +61,21 @@ func facts(s *counting.Settings, row *codecs.Row, at counting.StreamTime) []code
 	if st.Removed {
 		return nil
 	}
-	optional := func(t int64) string { return counting.FormatTime(cmp.Or(t, codecs.None)) }
-	all := []codecs.Setting{{Name: "status", Value: s.Lifecycle.Name(st.Status)}, {Name: "closed_at", Value: counting.FormatTime(st.ClosedAt)}}
+	optional := func(t int64) string { return counting.FormatTime(cmp.Or(t, model.None)) }
+	all := []model.Setting{{Name: "status", Value: s.Lifecycle.Name(st.Status)}, {Name: "closed_at", Value: counting.FormatTime(st.ClosedAt)}}
 	if !st.Closed { // for a closed delivery, closed_at says the same
-		all = append(all, codecs.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
+		all = append(all, model.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
 	}
-	for a := range codecs.NumAttributes {
+	for a := range model.NumAttributes {
 		if !st.Forgotten || slices.Contains(s.Dimensions, a) { // of an evicted delivery, only the dimensions remain
-			all = append(all, codecs.Setting{Name: a.String(), Value: cmp.Or(row.Attributes[a].Value, "none")})
+			all = append(all, model.Setting{Name: a.String(), Value: cmp.Or(row.Attributes[a].Value, "none")})
 		}
 	}
-	return append(all, codecs.Setting{Name: "promised_by", Value: optional(times.PromisedBy)}, codecs.Setting{Name: "starts_at", Value: optional(times.StartsAt)})
+	return append(all, model.Setting{Name: "promised_by", Value: optional(times.PromisedBy)}, model.Setting{Name: "starts_at", Value: optional(times.StartsAt)})
 }
 
 // differences describes how two results of facts differ. A fact that only one result has is skipped.
-func differences(before, after []codecs.Setting) string {
+func differences(before, after []model.Setting) string {
 	switch {
 	case before == nil && after == nil:
 		return ""

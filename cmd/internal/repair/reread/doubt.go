@@ -5,11 +5,11 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // doubtHeader returns the header that raises the warning deliveries_in_doubt. A delivery is in doubt if the run cannot
@@ -127,7 +127,7 @@ func (r *run) keepsLostReading(d *delivery, x *decision) bool {
 // hasUnknownEvent reports whether the timeline of a delivery has an event that no topic has any more.
 func (r *run) hasUnknownEvent(d *delivery, x *decision) bool {
 	return slices.ContainsFunc(timesOf(x.after), func(t int64) bool {
-		corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool {
+		corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e model.CorrectedEvent) bool {
 			return e.OccurredAt == t
 		})
 		known := slices.ContainsFunc(d.fresh, occursAt(t)) || slices.ContainsFunc(d.old, occursAt(t))
@@ -136,7 +136,7 @@ func (r *run) hasUnknownEvent(d *delivery, x *decision) bool {
 }
 
 // timesOf returns the event times that a row remembers.
-func timesOf(row *codecs.Row) (all []int64) {
+func timesOf(row *model.Row) (all []int64) {
 	for _, t := range row.Timeline {
 		all = append(all, t.First, t.Last)
 	}
@@ -155,7 +155,7 @@ func streamEventAt(t int64) func(tracedEvent) bool {
 // correction is based on the delivery as the table had it then, and reading the records again does not revise the
 // correction.
 func (r *run) correctionMisleads(d *delivery, x *decision, counted bool) bool {
-	corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool {
+	corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e model.CorrectedEvent) bool {
 		return !e.FromStream()
 	})
 	// A row does not list imports.
@@ -186,14 +186,14 @@ func (r *run) correctionMisleads(d *delivery, x *decision, counted bool) bool {
 	if moved { // a correction is stamped after the latest event as it was read
 		return true
 	}
-	return slices.ContainsFunc(is, func(fact codecs.Setting) bool {
+	return slices.ContainsFunc(is, func(fact model.Setting) bool {
 		before, now := counting.ValueOf(was, fact.Name), counting.ValueOf(wanted, fact.Name)
 		return fact.Value == before && before != now
 	})
 }
 
 // factsOf returns what users would see of a delivery that had only the given events.
-func (c *collection) factsOf(id string, events []tracedEvent, at counting.StreamTime) []codecs.Setting {
+func (c *collection) factsOf(id string, events []tracedEvent, at counting.StreamTime) []model.Setting {
 	r := withEvents(&replacement.Record{Replacement: counting.Replacement{DeliveryID: id}}, slices.Clone(events))
 	row, _ := c.settings.Replace(nil, nil, &r.Replacement, at)
 	return facts(c.settings, row, at)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
 )
@@ -85,7 +85,7 @@ func (t *topicSurvey) shifts() (sum trend) {
 }
 
 // misfits returns the misfits of a topic. decoder is the topic's decoder under the new profile.
-func (t *topicSurvey) misfits(topic string, decoder *codecs.Decoder) (all []misfit) {
+func (t *topicSurvey) misfits(topic string, decoder *input.Decoder) (all []misfit) {
 	add := func(m misfit, fails bool) {
 		if fails && m.victims >= feed.MinEvents {
 			m.topic = topic
@@ -111,7 +111,7 @@ func (t *topicSurvey) misfits(topic string, decoder *codecs.Decoder) (all []misf
 }
 
 // hasPath reports whether a profile looks for a field under another name than the field's own, which is the default.
-func hasPath(decoder *codecs.Decoder, field string) bool {
+func hasPath(decoder *input.Decoder, field string) bool {
 	return slices.ContainsFunc(decoder.Describe(), func(line string) bool {
 		path, found := strings.CutPrefix(line, field+" at ")
 		return found && path != field
@@ -119,7 +119,7 @@ func hasPath(decoder *codecs.Decoder, field string) bool {
 }
 
 // misfits returns the misfits of all topics. A topic without a decoder in sources is the input.
-func (s *survey) misfits(sources map[string]*codecs.Decoder, input *codecs.Decoder) (all []misfit) {
+func (s *survey) misfits(sources map[string]*input.Decoder, input *input.Decoder) (all []misfit) {
 	for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
 		all = append(all, s.topics[topic].misfits(topic, cmp.Or(sources[topic], input))...)
 	}

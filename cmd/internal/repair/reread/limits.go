@@ -5,22 +5,22 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/health/warnings"
+	"deliverystat/model"
 )
 
 // limits holds, for each partition of the input, the time up to which the table may have forgotten deliveries, or
-// codecs.None. Publishing an event from up to that time could revive a delivery that has ended. The limits are order
+// model.None. Publishing an event from up to that time could revive a delivery that has ended. The limits are order
 // times: event times, plus the terminal skew for a terminal status.
 type limits []int64
 
 // limitsOf takes the checkpoint row of each partition, nil where there is none.
-func limitsOf(rows []*codecs.Progress) limits {
+func limitsOf(rows []*model.Progress) limits {
 	all := make(limits, len(rows))
 	for p, row := range rows {
 		if row == nil {
-			all[p] = codecs.None
+			all[p] = model.None
 			continue
 		}
 		all[p] = counting.StreamTimeOf(row).Reach
@@ -34,7 +34,7 @@ func limitsOf(rows []*codecs.Progress) limits {
 // firstUseful returns the earliest record timestamp at which a record can hold an event after a limit. The result is
 // zero if some partition has no limit.
 func (all limits) firstUseful(s *counting.Settings) time.Time {
-	if oldest := slices.Min(all); oldest != codecs.None {
+	if oldest := slices.Min(all); oldest != model.None {
 		return time.Unix(0, oldest).Add(-s.MaxFuture - s.TerminalSkew)
 	}
 	return time.Time{}
@@ -42,7 +42,7 @@ func (all limits) firstUseful(s *counting.Settings) time.Time {
 
 // earliest returns the first whole second that is after all limits, or zero if there are none.
 func (all limits) earliest() time.Time {
-	if newest := slices.Max(all); newest != codecs.None {
+	if newest := slices.Max(all); newest != model.None {
 		return time.Unix(0, newest).UTC().Truncate(time.Second).Add(time.Second)
 	}
 	return time.Time{}
@@ -72,7 +72,7 @@ func (all limits) check(since time.Time) error {
 //
 // A delivery that would be counted now is not taken as forgotten. The input retains records for longer than
 // --abandon-after, so the run would have found a closing event. Without --abandon-after, that argument does not hold.
-func (c *collection) mayBeForgotten(row *codecs.Row, partition int32, all limits) bool {
+func (c *collection) mayBeForgotten(row *model.Row, partition int32, all limits) bool {
 	_, counted := c.counted(row, counting.StreamTimeOf(c.rows[partition]))
 	return c.settings.GreatestOrderTime(row) <= all[partition] && (!counted || c.settings.AbandonAfter == 0)
 }

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 )
@@ -30,7 +30,7 @@ func (r *run) compareSources(ctx context.Context) (sources string, differ bool, 
 		if err != nil {
 			return "", false, err
 		}
-		i := slices.IndexFunc(counted, func(c codecs.PartitionCounts) bool { return c.SourcesHash != r.SourcesHash })
+		i := slices.IndexFunc(counted, func(c model.PartitionCounts) bool { return c.SourcesHash != r.SourcesHash })
 		switch {
 		case i < 0 && len(counted) > 0:
 			return counted[0].Sources, false, nil
@@ -47,7 +47,7 @@ func (r *run) compareSources(ctx context.Context) (sources string, differ bool, 
 }
 
 // readsDifferently reports whether the processor that has written a checkpoint row has another profile than the run.
-func (r *run) readsDifferently(row *codecs.Progress) bool {
+func (r *run) readsDifferently(row *model.Progress) bool {
 	mapsOtherAttributes := len(r.attributeHashes.Changed(replacement.AttributeReadingsIn(row).Current)) > 0
 	return mapsOtherAttributes || len(r.profileHashes.Changed(replacement.RecordedIn(row))) > 0
 }

@@ -16,12 +16,14 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 	"deliverystat/processors/records"
@@ -104,9 +106,9 @@ type world struct {
 
 	choices  choices
 	settings *counting.Settings
-	decoder  *codecs.Decoder // of the input
-	source   *codecs.Decoder
-	first    *codecs.Decoder // of the source, before any change
+	decoder  *input.Decoder // of the input
+	source   *input.Decoder
+	first    *input.Decoder // of the source, before any change
 	log      counting.SettingsLog
 	table    *processors.Replay
 
@@ -115,8 +117,8 @@ type world struct {
 	sourceStart, inputStart int
 	ids                     map[string]bool
 
-	incidents   []codecs.Incident // of profile_changed
-	inDoubt     bool              // a run has left that warning
+	incidents   []model.Incident // of profile_changed
+	inDoubt     bool             // a run has left that warning
 	lastIgnored int64
 }
 
@@ -202,18 +204,18 @@ func (w *world) change() { w.configure(w.changed()) }
 // configure restarts the deployment with other choices.
 func (w *world) configure(c choices) {
 	w.rt.Logf("at input offset %d: %+v", len(w.input), c)
-	p, err := codecs.ParseProfile([]byte(c.profile()))
+	p, err := input.ParseProfile([]byte(c.profile()))
 	require.NoError(w.rt, err)
 	formerSource := w.source
-	w.source, err = p.NewSourceDecoder(codecs.FormatAuto, p.Lifecycle())
+	w.source, err = p.NewSourceDecoder(input.FormatAuto, p.Lifecycle())
 	require.NoError(w.rt, err)
 	w.source = w.source.AnyKey()
-	if w.decoder, err = codecs.NewDecoder(codecs.FormatAuto, p.Lifecycle()); w.direct {
-		w.decoder, err = p.NewDecoder(codecs.FormatAuto)
+	if w.decoder, err = input.NewDecoder(input.FormatAuto, p.Lifecycle()); w.direct {
+		w.decoder, err = p.NewDecoder(input.FormatAuto)
 	}
 	require.NoError(w.rt, err)
 	former, s := w.settings, counting.DefaultSettings()
-	s.Lifecycle, s.TerminalSkew, s.OrderBy, s.Dimensions = p.Lifecycle(), c.skew, c.order, []codecs.Attribute{codecs.Region}
+	s.Lifecycle, s.TerminalSkew, s.OrderBy, s.Dimensions = p.Lifecycle(), c.skew, c.order, []model.Attribute{model.Region}
 	s.SetDecoder(w.decoder)
 	rules, err := counting.ParseSettings(s.Values(), s.Lifecycle)
 	require.NoError(w.rt, err)
@@ -233,8 +235,8 @@ func (w *world) configure(c choices) {
 
 // warn records that the profile of a source has changed, or the settings of the table.
 func (w *world) warn(source string) {
-	w.incidents = slices.DeleteFunc(w.incidents, func(in codecs.Incident) bool { return in.Source == source })
-	w.incidents = append(w.incidents, codecs.Incident{Cause: warnings.CauseProfileChanged, Source: source, To: int64(len(w.input))})
+	w.incidents = slices.DeleteFunc(w.incidents, func(in model.Incident) bool { return in.Source == source })
+	w.incidents = append(w.incidents, model.Incident{Cause: warnings.CauseProfileChanged, Source: source, To: int64(len(w.input))})
 }
 
 // expire lets retention delete the oldest records of the source, and perhaps some of their copies in the input.
@@ -267,15 +269,15 @@ func (w *world) expire() {
 }
 
 // republished returns what a record becomes in the input, if anything.
-func (w *world) republished(r *sourceRecord, source *codecs.Decoder) *kafka.Record {
+func (w *world) republished(r *sourceRecord, source *input.Decoder) *kafka.Record {
 	if w.direct || r.correction {
 		return &kafka.Record{Key: r.Key, Value: r.Value, Timestamp: r.Timestamp}
 	}
-	var d codecs.Decoded
-	if source.Decode(table.Record(&r.Record), &d); d.Outcome != codecs.IsEvent {
+	var d input.Decoded
+	if source.Decode(table.Record(&r.Record), &d); d.Outcome != input.IsEvent {
 		return nil
 	}
-	return &kafka.Record{Key: []byte(d.Event.DeliveryID), Value: codecs.EncodeNative(&d.Event, source.Lifecycle()), Timestamp: r.Timestamp, Headers: []*kafka.Header{
+	return &kafka.Record{Key: []byte(d.Event.DeliveryID), Value: input.EncodeNative(&d.Event, source.Lifecycle()), Timestamp: r.Timestamp, Headers: []*kafka.Header{
 		{Key: []byte(records.HeaderSourceTopic), Value: []byte("orders")},
 		{Key: []byte(records.HeaderSourcePartition), Value: []byte("0")},
 		{Key: []byte(records.HeaderSourceOffset), Value: strconv.AppendInt(nil, r.Offset, 10)},
@@ -305,7 +307,7 @@ func (w *world) produce(r *kafka.Record, accepted bool) {
 }
 
 func (w *world) process(replay *processors.Replay, r *kafka.Record) {
-	var d codecs.Decoded
+	var d input.Decoded
 	w.decoder.Decode(table.Record(r), &d)
 	require.Empty(w.rt, replay.Apply(table.Record(r), &d, false).Reason, "%s", r.Value)
 }
@@ -350,16 +352,16 @@ func (w *world) retained() []*kafka.Record {
 }
 
 func (w *world) newRun(since time.Time) *run {
-	o := Options{Input: w.decoder, Decoders: map[string]*codecs.Decoder{"orders": w.source}, Progress: func(string, ...any) {}}
+	o := Options{Input: w.decoder, Decoders: map[string]*input.Decoder{"orders": w.source}, Progress: func(string, ...any) {}}
 	o.Since = since
 	if w.direct {
 		o.Decoders = nil
 	}
 	at := w.table.StreamTime()
-	rows := []*codecs.Progress{{
+	rows := []*model.Progress{{
 		Position: int64(len(w.input)), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
-		Settings: w.settings.Values(), SettingsLog: codecs.NewSettingsLog(w.log.Entries),
-		Endings: codecs.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: codecs.None}, Incidents: slices.Clone(w.incidents),
+		Settings: w.settings.Values(), SettingsLog: model.NewSettingsLog(w.log.Entries),
+		Endings: model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: model.None}, Incidents: slices.Clone(w.incidents),
 	}}
 	r := newRun(&corrections.Table{Settings: w.settings, Deployment: corrections.Deployment{Topics: processors.NewTopics("", "events")}}, o, 1)
 	r.input, r.rows, r.limits, r.collection = w.decoder, rows, limitsOf(rows), newCollection(w.log.Settings, false)
@@ -375,10 +377,10 @@ func (w *world) newRun(since time.Time) *run {
 func (w *world) read(r *run, records []*kafka.Record) {
 	for id := range w.ids {
 		if row := w.table.Row(id); row != nil {
-			r.collection.add(unit{0, id}, &entry{kind: rowEntry, value: codecs.AppendRow(w.settings.Lifecycle, nil, row)})
+			r.collection.add(unit{0, id}, &entry{kind: rowEntry, value: stored.AppendRow(w.settings.Lifecycle, nil, row)})
 		}
 		if ending := w.table.Ending(id); ending != nil {
-			r.collection.add(unit{0, id}, &entry{kind: endingEntry, value: codecs.AppendEnding(nil, 1, w.log.Settings.NewEndingCodec().Append(nil, ending))})
+			r.collection.add(unit{0, id}, &entry{kind: endingEntry, value: stored.AppendEnding(nil, 1, w.log.Settings.NewEndingCodec().Append(nil, ending))})
 		}
 	}
 	for _, record := range records {
@@ -441,7 +443,7 @@ func (w *world) finish(r *run, end fate) {
 }
 
 // oracle returns a table that has had the last settings from the start. It reads the records that the source has lost with a decoder.
-func (w *world) oracle(ofLost *codecs.Decoder) *processors.Replay {
+func (w *world) oracle(ofLost *input.Decoder) *processors.Replay {
 	retained := map[int]bool{}
 	for _, r := range w.arrived[w.sourceStart:] {
 		retained[r.event] = true
@@ -545,7 +547,7 @@ func (w *world) shown(table *processors.Replay, id string, lost bool) string {
 	if !st.Closed && table.Row(id) == nil {
 		return "a live ending"
 	}
-	region, times := row.Attributes[codecs.Region].Value, row.Schedule.Times()
+	region, times := row.Attributes[model.Region].Value, row.Schedule.Times()
 	if lost {
 		// What no topic has any more may be the region that a retracted event has overwritten, or the closing of an earlier delivery of the ID.
 		region, times.FirstPromisedBy = "in doubt", 0

@@ -9,10 +9,10 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/kafka/sourceprogress"
 	"deliverystat/kafka/syncproducer"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -24,9 +24,9 @@ const window = 25_000
 type publisher struct {
 	table  *corrections.Table
 	dryRun bool
-	rows   []*codecs.Progress // the newest that were read; nil where there is none
+	rows   []*model.Progress // the newest that were read; nil where there is none
 	limits limits
-	check  func(rows []*codecs.Progress) error // returns an error if publishing is no longer safe
+	check  func(rows []*model.Progress) error // returns an error if publishing is no longer safe
 
 	batch  syncproducer.Batch
 	sent   []sourceprogress.Range // End is 1 + the last offset written to each partition

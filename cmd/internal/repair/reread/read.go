@@ -7,12 +7,13 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/codecs/changeevent"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
@@ -36,7 +37,7 @@ func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 		return r.leaveOut(ctx, in, log)
 	}
 	if record.Topic == r.accounts.input {
-		reset := r.accounts.incident(codecs.CauseOffsetReset, "", record.Partition)
+		reset := r.accounts.incident(model.CauseOffsetReset, "", record.Partition)
 		skipped := reset != nil && reset.From <= record.Offset && record.Offset < reset.To
 		if skipped && log.reads(record.Offset) {
 			r.bookkeeping.keep(record)
@@ -93,15 +94,15 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 	}
 	current := !r.changes.affect(in.first.topic, in.Record)
 	outcome := r.collection.addOld(in.Record, in.first, current)
-	if outcome != codecs.IsIgnored {
+	if outcome != input.IsIgnored {
 		log := r.scope.log(in.first.topicPartition)
 		log.date(in.first.offset, in.Timestamp.UnixMilli() >= r.survey.horizon)
 		log.set(in.first.offset, wasTaken)
-		if !current && outcome == codecs.IsEvent {
+		if !current && outcome == input.IsEvent {
 			log.set(in.first.offset, wasTakenBefore)
 		}
 	}
-	return outcome == codecs.IsRefused
+	return outcome == input.IsRefused
 }
 
 // rereads reports whether a record of the input is read again. covered means that the record is within the topics and
@@ -128,7 +129,7 @@ type rereadRecord struct {
 	tolerated   bool          // if invalid now, the record was always invalid, and has no dead letter left
 	leftOut     bool          // the record is from before --since, so only the guards see the new reading
 	unchanged   bool          // the processors have read the record from the input with the current settings
-	shift       codecs.Shift  // of the event that is being read
+	shift       model.Shift   // of the event that is being read
 }
 
 // wasSettled reports whether an earlier replay or run has settled a dead letter of the event at p.
@@ -173,7 +174,7 @@ func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 	if err := r.awaitSchemas(ctx, record); err != nil {
 		return err
 	}
-	r.readers[record.Topic].Read(record, func(d *codecs.Decoded, e codecs.Element, v counting.Verdict) {
+	r.readers[record.Topic].Read(record, func(d *input.Decoded, e input.Element, v counting.Verdict) {
 		o := originOf(record, e.Index)
 		if in.index != wholeRecord {
 			o.index = in.index
@@ -203,11 +204,11 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 func (r *run) readInput(in *rereadRecord) {
 	record := table.Record(in.Record)
 	record.Zoneless, record.Trace = new(bool), &changeevent.Trace{}
-	var d codecs.Decoded
+	var d input.Decoded
 	r.input.Decode(record, &d)
-	if d.Reason == codecs.KeyMismatch {
+	if d.Reason == model.KeyMismatch {
 		r.input.AnyKey().Decode(record, &d)
-		if d.Outcome == codecs.IsEvent {
+		if d.Outcome == input.IsEvent {
 			record.Key = string(r.table.Key(d.Event.DeliveryID))
 			r.input.Decode(record, &d)
 		}
@@ -217,7 +218,7 @@ func (r *run) readInput(in *rereadRecord) {
 }
 
 // readEvent collects a valid event with that key.
-func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decoded, v counting.Verdict) {
+func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *input.Decoded, v counting.Verdict) {
 	event := &d.Event
 	e := entry{kind: newEntry, origin: o, timestamp: in.Timestamp.UnixMilli(), current: in.unchanged, shift: in.shift.Minutes, key: key}
 	switch first := in.first; { // the current profile has not read a copy
@@ -229,7 +230,7 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decode
 		e.kind, e.origin = copyEntry, first
 	}
 	if v.Result == counting.Applied && r.isFuture(event, r.partitionOf(key)) {
-		v = counting.Verdict{Result: counting.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(event.OccurredAt) + " is in the future"}
+		v = counting.Verdict{Result: counting.Refused, Reason: model.Future, Detail: "the event time " + counting.FormatTime(event.OccurredAt) + " is in the future"}
 	}
 	if e.kind == newEntry {
 		r.surveyEvent(in, e, d, v)
@@ -241,7 +242,7 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decode
 
 // surveyEvent keeps the facts about a new reading that only the guards need, such as ignored records and events from
 // before --since. No replacement includes these facts.
-func (r *run) surveyEvent(in *rereadRecord, e entry, d *codecs.Decoded, v counting.Verdict) {
+func (r *run) surveyEvent(in *rereadRecord, e entry, d *input.Decoded, v counting.Verdict) {
 	log, offset := r.scope.log(e.origin.topicPartition), e.origin.offset
 	partition, lifecycle := r.partitionOf(e.key), r.table.Settings.Lifecycle
 	e.key = nil // the key must not become the key of a replacement
@@ -251,7 +252,7 @@ func (r *run) surveyEvent(in *rereadRecord, e entry, d *codecs.Decoded, v counti
 			r.survey.addIgnored(e.origin, e.timestamp)
 		}
 		log.set(offset, isIgnored)
-	case v.Reason == codecs.Future:
+	case v.Reason == model.Future:
 		e.kind = futureEntry
 		r.collection.addEvent(partition, &e, &d.Event, lifecycle)
 	case v.Reason == "":
@@ -267,7 +268,7 @@ func (r *run) surveyEvent(in *rereadRecord, e entry, d *codecs.Decoded, v counti
 }
 
 // admit records the verdict on an event, and reports whether the event is to be counted.
-func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v counting.Verdict) bool {
+func (r *run) admit(in *rereadRecord, o origin, as *entry, d *input.Decoded, v counting.Verdict) bool {
 	e, t, partition := &d.Event, r.report.topic(o.topic), r.partitionOf(as.key)
 	// An old event must not revive a delivery that the table has forgotten. For a replacement, that check comes later,
 	// when all events of the delivery are known.
@@ -294,7 +295,7 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v 
 
 // isFuture reports whether an event would move the stream time of a partition into the future. The check uses the wall
 // clock, because the record timestamp can be in the future too.
-func (r *run) isFuture(e *codecs.Event, partition int32) bool {
+func (r *run) isFuture(e *model.Event, partition int32) bool {
 	row := r.rows[partition]
 	return (row == nil || e.OccurredAt > row.Clock) && e.OccurredAt > time.Now().Add(r.table.Settings.MaxFuture).UnixNano()
 }

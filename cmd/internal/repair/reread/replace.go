@@ -11,10 +11,10 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/table"
 )
@@ -48,7 +48,7 @@ func (r *run) beginReplacing(ctx context.Context) error {
 }
 
 // beginComparing prepares the comparison. rows are the checkpoint rows at which the table is read.
-func (r *run) beginComparing(rows []*codecs.Progress) error {
+func (r *run) beginComparing(rows []*model.Progress) error {
 	var horizon time.Time
 	if r.table.Settings.AbandonAfter > 0 {
 		horizon = r.began.Add(-r.table.Settings.AbandonAfter)
@@ -78,7 +78,7 @@ func (r *run) applyGuards() error {
 }
 
 // checkUnchanged returns an error unless the processors still read and count as the run does.
-func (r *run) checkUnchanged(rows []*codecs.Progress) error {
+func (r *run) checkUnchanged(rows []*model.Progress) error {
 	if r.DryRun {
 		return nil
 	}

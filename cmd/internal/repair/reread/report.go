@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
 // Report is the outcome of a run, or the expected outcome of a dry run.
@@ -65,9 +65,9 @@ type Topic struct {
 
 // Invalid counts the events that the current profile rejects for one reason.
 type Invalid struct {
-	Reason codecs.Reason `json:"reason"`
-	Count  int64         `json:"count"`
-	First  string        `json:"first"` // where the first such event is, and what is wrong with that event
+	Reason model.Reason `json:"reason"`
+	Count  int64        `json:"count"`
+	First  string       `json:"first"` // where the first such event is, and what is wrong with that event
 }
 
 func (r *Report) topic(name string) *Topic {
@@ -78,12 +78,12 @@ func (r *Report) topic(name string) *Topic {
 	return r.Topics[i]
 }
 
-func (t *Topic) addInvalid(reason codecs.Reason, detail string, o origin, events int64) {
+func (t *Topic) addInvalid(reason model.Reason, detail string, o origin, events int64) {
 	if i := slices.IndexFunc(t.Invalid, func(in Invalid) bool { return in.Reason == reason }); i >= 0 {
 		t.Invalid[i].Count += events
 		return
 	}
-	t.Invalid = append(t.Invalid, Invalid{reason, events, fmt.Sprintf("partition %d offset %d: %s", o.partition, o.offset, codecs.Printable(detail))})
+	t.Invalid = append(t.Invalid, Invalid{reason, events, fmt.Sprintf("partition %d offset %d: %s", o.partition, o.offset, model.Printable(detail))})
 }
 
 // doubts returns the reasons why the counts may still be wrong, followed by the fix. The result is nil without a
@@ -102,7 +102,7 @@ func (r *Report) doubts() (notes []string) {
 	if len(notes) == 0 {
 		return nil
 	}
-	doubt := warnings.Described(codecs.Warning{Type: warnings.ProfileChanged, Reason: string(warnings.CauseInDoubt)}, nil)
+	doubt := warnings.Described(model.Warning{Type: warnings.ProfileChanged, Reason: string(warnings.CauseInDoubt)}, nil)
 	return append(notes, "the warning profile_changed stays, because "+doubt.Detail)
 }
 

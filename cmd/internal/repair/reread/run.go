@@ -13,7 +13,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
@@ -30,11 +30,11 @@ type Options struct {
 	// Overrides are the guards that do not stop the run.
 	Overrides corrections.Overrides
 
-	Input          *codecs.Decoder            // as the command's profile reads the input
-	DefaultProfile bool                       // no profile was given
-	Decoders       map[string]*codecs.Decoder // of all sources, by topic
-	SourcesHash    uint64                     // as in processors.LatestDeliveryConfig
-	Schemas        republish.Schemas          // may be nil
+	Input          *input.Decoder            // as the command's profile reads the input
+	DefaultProfile bool                      // no profile was given
+	Decoders       map[string]*input.Decoder // of all sources, by topic
+	SourcesHash    uint64                    // as in processors.LatestDeliveryConfig
+	Schemas        republish.Schemas         // may be nil
 
 	Progress func(format string, args ...any) // called for each record
 }
@@ -45,7 +45,7 @@ type run struct {
 	publisher
 
 	readers         map[string]*republish.Reader // of the sources that are read
-	input           *codecs.Decoder
+	input           *input.Decoder
 	profileHashes   replacement.Readings // identify the current profile of each topic that is read
 	profileHeader   kafka.Header         // carries profileHashes
 	attributeHashes replacement.Readings // identify the mappings of the named attributes of the sources that are read
@@ -142,7 +142,7 @@ func newRun(table *corrections.Table, o Options, partitions int) *run {
 
 // addReaders prepares the sources that the run reads. chooseProfile must be called first.
 func (r *run) addReaders() {
-	decoders := map[string]*codecs.Decoder{}
+	decoders := map[string]*input.Decoder{}
 	for _, source := range slices.Sorted(maps.Keys(r.Decoders)) {
 		if r.Topic == "" || r.Topic == source {
 			decoders[source] = r.Decoders[source]

@@ -4,8 +4,9 @@ import (
 	"math"
 	"slices"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
@@ -14,9 +15,9 @@ import (
 // reading is what the current profile makes of the same record.
 type scope struct {
 	logs       map[topicPartition]*readLog
-	allSources bool              // no source is left out
-	whole      bool              // all records of all sources are read
-	repaired   []codecs.Incident // the profile changes from before the run, if the run repairs them
+	allSources bool             // no source is left out
+	whole      bool             // all records of all sources are read
+	repaired   []model.Incident // the profile changes from before the run, if the run repairs them
 }
 
 // changed reports whether the run ends the warning profile_changed.
@@ -65,8 +66,8 @@ func (s *scope) add(o origin, valid bool) {
 // addCheckpoint notes if a record of the input says that the offsets of a source have begun again.
 func (s *scope) addCheckpoint(r *kafka.Record) {
 	if value := table.Header(r, records.HeaderSourceCheckpoint); value != nil && r.Value == nil {
-		c, err := codecs.ReadCheckpoint(value)
-		if err == nil && slices.ContainsFunc(c.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTopicReplaced }) {
+		c, err := stored.ReadCheckpoint(value)
+		if err == nil && slices.ContainsFunc(c.Incidents, func(in model.Incident) bool { return in.Cause == model.CauseTopicReplaced }) {
 			l := s.log(topicPartition{c.Source, c.Partition})
 			l.replacedAt = max(l.replacedAt, r.Timestamp.UnixMilli())
 		}

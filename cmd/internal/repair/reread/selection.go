@@ -4,7 +4,7 @@ import (
 	"context"
 	"hash/maphash"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
@@ -94,7 +94,7 @@ func (r *run) selectDeliveries(ctx context.Context, spans []kafka.Span) error {
 type selector struct {
 	run      *run
 	selected *selection
-	anyKey   *codecs.Decoder
+	anyKey   *input.Decoder
 	readers  map[string]*republish.Reader // not those of the run, because a reader remembers earlier records
 }
 
@@ -138,17 +138,17 @@ func (s *selector) addNewReading(ctx context.Context, record *kafka.Record) erro
 		if err := s.run.awaitSchemas(ctx, record); err != nil {
 			return err
 		}
-		s.readers[record.Topic].Read(record, func(d *codecs.Decoded, _ codecs.Element, _ counting.Verdict) {
+		s.readers[record.Topic].Read(record, func(d *input.Decoded, _ input.Element, _ counting.Verdict) {
 			s.selected.add(d.Event.DeliveryID)
 		})
 	}
 	return nil
 }
 
-func (s *selector) addEvent(decoder *codecs.Decoder, record *kafka.Record) {
-	var d codecs.Decoded
+func (s *selector) addEvent(decoder *input.Decoder, record *kafka.Record) {
+	var d input.Decoded
 	decoder.Decode(table.Record(record), &d)
-	if d.Outcome == codecs.IsEvent {
+	if d.Outcome == input.IsEvent {
 		s.selected.add(d.Event.DeliveryID)
 	}
 }

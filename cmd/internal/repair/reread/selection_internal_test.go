@@ -8,12 +8,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // The table has old readings and rejected replacements, but no warning says so, as after an acknowledgment.
@@ -70,7 +71,7 @@ func TestPropertyASelectionChangesNoReplacementAndNoGuard(t *testing.T) {
 }
 
 func TestOnlyARunWithSinceAndWithoutAProfileChangeSelects(t *testing.T) {
-	warned := []*codecs.Progress{{Incidents: []codecs.Incident{{Cause: warnings.CauseProfileChanged}}}}
+	warned := []*model.Progress{{Incidents: []model.Incident{{Cause: warnings.CauseProfileChanged}}}}
 	for name, change := range map[string]func(*run){
 		"all records": func(r *run) { r.Since = time.Time{} },
 		"a trial":     func(r *run) { r.changes = changes{"orders": {0: 5}} },
@@ -86,11 +87,11 @@ func TestOnlyARunWithSinceAndWithoutAProfileChangeSelects(t *testing.T) {
 func TestAPlainEndingIsLeftOutWithoutBuildingItsRow(t *testing.T) { //nolint:paralleltest // it counts the allocations of the process
 	s := counting.DefaultSettings()
 	c := newCollection(s, false)
-	c.rows, c.selected = []*codecs.Progress{{Endings: codecs.Endings{Generation: 1}}}, newSelection()
+	c.rows, c.selected = []*model.Progress{{Endings: model.Endings{Generation: 1}}}, newSelection()
 	endingAfter := func(status string) *delivery {
 		row := s.Merge(nil, countingtest.Event("CREATED", 0), counting.NewStreamTime()).Row
 		row = s.Merge(row, countingtest.Event(status, 60), counting.NewStreamTime()).Row
-		return &delivery{unit: unit{0, status}, ending: codecs.AppendEnding(nil, 1, s.NewEndingCodec().Append(nil, row))}
+		return &delivery{unit: unit{0, status}, ending: stored.AppendEnding(nil, 1, s.NewEndingCodec().Append(nil, row))}
 	}
 	closed := endingAfter("DELIVERED")
 
@@ -109,9 +110,9 @@ func (w *world) selectStored(c *collection) {
 		case row != nil && ending != nil:
 			c.selected.add(id)
 		case row != nil:
-			d.row = codecs.AppendRow(w.settings.Lifecycle, nil, row)
+			d.row = stored.AppendRow(w.settings.Lifecycle, nil, row)
 		case ending != nil:
-			d.ending = codecs.AppendEnding(nil, 1, c.settings.NewEndingCodec().Append(nil, ending))
+			d.ending = stored.AppendEnding(nil, 1, c.settings.NewEndingCodec().Append(nil, ending))
 		}
 		c.selectStored(d)
 	}

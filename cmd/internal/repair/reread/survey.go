@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
 	"deliverystat/health/ledger"
+	"deliverystat/model"
 )
 
 // survey compares the old and the new reading of each record before anything is published. The old reading is the event
@@ -125,8 +125,8 @@ func (s *survey) addDifference(t *topicSurvey, at int64, improved bool) {
 	}
 }
 
-func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []codecs.Attribute) {
-	olds, hashes := make(map[origin]*codecs.Event, len(d.old)), make(map[uint64]bool, len(d.old))
+func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []model.Attribute) {
+	olds, hashes := make(map[origin]*model.Event, len(d.old)), make(map[uint64]bool, len(d.old))
 	for i := range d.old {
 		old := &d.old[i]
 		o := read.origin(old)
@@ -179,7 +179,7 @@ func (e *tracedEvent) isSurveyed() bool {
 }
 
 // compareTimes applies the check of event_time_shifted to an event. old is nil if the table does not have the event.
-func (t *topicSurvey) compareTimes(old *codecs.Event, e *tracedEvent) {
+func (t *topicSurvey) compareTimes(old *model.Event, e *tracedEvent) {
 	if old != nil && old.OccurredAt == e.OccurredAt { // the new profile has not changed the time
 		return
 	}
@@ -195,12 +195,12 @@ func (t *topicSurvey) compareTimes(old *codecs.Event, e *tracedEvent) {
 }
 
 // shiftBetween returns the minutes by which a change of the zone has moved an event, or 0.
-func shiftBetween(old, fresh *codecs.Event) int64 {
+func shiftBetween(old, fresh *model.Event) int64 {
 	return ledger.ShiftOf(ledger.Millis(fresh.OccurredAt), ledger.Millis(old.OccurredAt)).Minutes
 }
 
 // compareFields applies the check of field_missing to an event, and returns the fields that the event has lost.
-func (t *topicSurvey) compareFields(old *codecs.Event, e *tracedEvent, dimensions []codecs.Attribute) (lost feed.Fields) {
+func (t *topicSurvey) compareFields(old *model.Event, e *tracedEvent, dimensions []model.Attribute) (lost feed.Fields) {
 	has := feed.Counting(&e.Event, dimensions)
 	if old != nil {
 		lost = feed.Counting(old, dimensions) &^ has
@@ -216,8 +216,8 @@ func (t *topicSurvey) compareFields(old *codecs.Event, e *tracedEvent, dimension
 
 // improves reports whether the new reading of an event corrects something: a status, a dimension, a missing field or a
 // shifted time. A new reading that only loses a field is no improvement.
-func improves(old *codecs.Event, e *tracedEvent, dimensions []codecs.Attribute) bool {
-	otherValue := slices.ContainsFunc(dimensions, func(a codecs.Attribute) bool {
+func improves(old *model.Event, e *tracedEvent, dimensions []model.Attribute) bool {
+	otherValue := slices.ContainsFunc(dimensions, func(a model.Attribute) bool {
 		return e.Attributes[a] != "" && e.Attributes[a] != old.Attributes[a]
 	})
 	gained := feed.Counting(&e.Event, dimensions) &^ feed.Counting(old, dimensions)

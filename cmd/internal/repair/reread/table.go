@@ -5,15 +5,15 @@ import (
 	"errors"
 	"fmt"
 
-	"deliverystat/codecs"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
 )
 
 // findPositions returns the checkpoint row up to which each partition of the table will be read. The error is a
 // *table.UnavailableError if the endings of such a row cannot be read.
-func (r *run) findPositions(ctx context.Context) ([]*codecs.Progress, error) {
-	rows := make([]*codecs.Progress, len(r.sent))
+func (r *run) findPositions(ctx context.Context) ([]*model.Progress, error) {
+	rows := make([]*model.Progress, len(r.sent))
 	for p := range int32(len(rows)) {
 		at, err := table.Newest(ctx, r.table.Client, r.table.Topics.DeliveryTable, p)
 		if err != nil {

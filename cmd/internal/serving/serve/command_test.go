@@ -16,10 +16,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 )
 
 // One replica counts a simulated market exactly, and every way to verify it
@@ -382,7 +383,7 @@ func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 		code, body := clitest.Get(t, "http://"+admin+"/livez")
 		return body, code == http.StatusOK
 	})
-	put(codecs.ProgressKey, codecs.AppendProgress(nil, &codecs.Progress{Settings: []codecs.Setting{{Name: "allowed-lateness", Value: "48h0m0s"}}}))
+	put(model.ProgressKey, stored.AppendProgress(nil, &model.Progress{Settings: []model.Setting{{Name: "allowed-lateness", Value: "48h0m0s"}}}))
 
 	got := <-ended
 	require.Equal(t, 2, got.Code)

@@ -17,9 +17,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/codecs"
+	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 )
 
 const endingsTopic = "delivery-endings"
@@ -226,11 +227,11 @@ func TestNoFlagOpensATableOfAnUnknownSemanticsVersion(t *testing.T) {
 	r := newEndingsRig(t)
 	r.serve()
 	row := clitest.LastCheckpointRow(t, r.client, 0)
-	row.Settings[len(row.Settings)-1], row.SettingsLog = codecs.Setting{Name: "rules", Value: "5"}, ""
+	row.Settings[len(row.Settings)-1], row.SettingsLog = model.Setting{Name: "rules", Value: "5"}, ""
 	producer, err := sarama.NewSyncProducerFromClient(r.client)
 	require.NoError(t, err)
 	_, _, err = producer.SendMessage(&sarama.ProducerMessage{
-		Topic: "latest-delivery-table", Key: sarama.StringEncoder(codecs.ProgressKey), Value: sarama.ByteEncoder(codecs.AppendProgress(nil, row)),
+		Topic: "latest-delivery-table", Key: sarama.StringEncoder(model.ProgressKey), Value: sarama.ByteEncoder(stored.AppendProgress(nil, row)),
 	})
 	require.NoError(t, err)
 	require.NoError(t, producer.Close())

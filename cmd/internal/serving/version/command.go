@@ -7,7 +7,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/service"
-	"deliverystat/codecs"
+	"deliverystat/model"
 )
 
 //go:generate go -C ../../../../.ci/licenses run . ../../cmd/deliverystat ../../cmd/internal/serving/version/licenses.txt
@@ -37,11 +37,11 @@ func (c *Command) Run(_ context.Context, p *command.Process) error {
 	b := service.ReadBuildInfo()
 	if c.WantsJSON() {
 		p.Out().JSON(map[string]string{
-			"version": b.Version, "revision": b.Revision, "go": b.GoVersion, "goka": b.Goka, "sarama": b.Sarama, "tzdata": codecs.ZoneDatabase,
+			"version": b.Version, "revision": b.Revision, "go": b.GoVersion, "goka": b.Goka, "sarama": b.Sarama, "tzdata": model.ZoneDatabase,
 		})
 		return nil
 	}
 	p.Printf("deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
-		b.Version, b.Revision, b.GoVersion, b.Goka, b.Sarama, codecs.ZoneDatabase)
+		b.Version, b.Revision, b.GoVersion, b.Goka, b.Sarama, model.ZoneDatabase)
 	return nil
 }

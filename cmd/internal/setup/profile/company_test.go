@@ -15,7 +15,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
 	"deliverystat/processors/processorstest/companytest"
@@ -53,7 +53,7 @@ func TestACarriersTopicAndFileGiveTheSameUsableProposal(t *testing.T) {
 
 	require.Contains(t, text, "topic scans: "+strconv.Itoa(len(records))+" records.")
 	require.Regexp(t, `(?s)name: `+strings.Join(w.Live, `}.*name: `), text)
-	profile, err := codecs.ParseProfile([]byte(text))
+	profile, err := input.ParseProfile([]byte(text))
 	require.NoError(t, err)
 	results := regexp.MustCompile(`(?s)# The sample has.*stuck-after: (\S+)`).FindStringSubmatch(text)
 	require.NotNil(t, results, text)

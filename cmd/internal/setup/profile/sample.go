@@ -9,11 +9,12 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/setup/trial"
@@ -28,7 +29,7 @@ const maxShown = 20
 
 // sampleCheck shows how a profile reads a file or a topic: the first events, and a summary.
 type sampleCheck struct {
-	profile *codecs.Profile
+	profile *input.Profile
 
 	feed            *samples.Feed
 	order           *trial.LogOrder
@@ -41,7 +42,7 @@ type sampleCheck struct {
 
 // readFile decodes a file as if each record were keyed by its delivery ID.
 func (c *sampleCheck) readFile(sample *samples.Reader) error {
-	decoder, err := c.profile.NewDecoder(codecs.FormatAuto)
+	decoder, err := c.profile.NewDecoder(input.FormatAuto)
 	if err != nil {
 		return err
 	}
@@ -76,7 +77,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 // readTopics decodes records with the reader that serve uses for a source.
 func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schemas republish.Schemas) error {
 	settings := trial.SettingsOf(c.profile)
-	decoder, err := c.profile.NewSourceDecoder(codecs.FormatAuto, settings.Lifecycle)
+	decoder, err := c.profile.NewSourceDecoder(input.FormatAuto, settings.Lifecycle)
 	if err != nil {
 		return err
 	}
@@ -93,14 +94,14 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 		if len(topics) > 1 {
 			c.inTopic = "topic " + r.Topic + ": "
 		}
-		readers[r.Topic].Read(r, func(decoded *codecs.Decoded, _ codecs.Element, verdict counting.Verdict) {
-			if decoded.Outcome == codecs.IsEvent {
+		readers[r.Topic].Read(r, func(decoded *input.Decoded, _ input.Element, verdict counting.Verdict) {
+			if decoded.Outcome == input.IsEvent {
 				shifted[r.Topic].add(readers[r.Topic].Shift())
 				c.feed.Event(decoded, at)
 			}
 			c.add(decoded, verdict, at)
 		})
-		opened := codecs.Record{Timestamp: r.Timestamp.UnixNano(), Topic: r.Topic, Headers: table.Record(r).Headers}
+		opened := input.Record{Timestamp: r.Timestamp.UnixNano(), Topic: r.Topic, Headers: table.Record(r).Headers}
 		if reason, _ := republish.OpenRecord(schemas, r, &opened); reason == "" {
 			c.order.Add(&opened)
 			c.resting.Add(&opened)
@@ -117,12 +118,12 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 	return nil
 }
 
-func (c *sampleCheck) add(decoded *codecs.Decoded, verdict counting.Verdict, at samples.Place) {
+func (c *sampleCheck) add(decoded *input.Decoded, verdict counting.Verdict, at samples.Place) {
 	switch {
 	case verdict.Reason != "":
 		c.feed.Refuse(verdict.Reason, at, c.inTopic+verdict.Detail)
 		return
-	case decoded.Outcome == codecs.IsIgnored:
+	case decoded.Outcome == input.IsIgnored:
 		c.ignored++
 	default:
 		c.events++
@@ -169,8 +170,8 @@ func (c *sampleCheck) conclude(r *checkReport, readErr error, failOnUnknown bool
 }
 
 // describeDecoded formats a decoded record as one line.
-func describeDecoded(out *codecs.Decoded, l *codecs.Lifecycle) string {
-	if out.Outcome == codecs.IsIgnored {
+func describeDecoded(out *input.Decoded, l *model.Lifecycle) string {
+	if out.Outcome == input.IsIgnored {
 		return "ignored"
 	}
 	e := &out.Event
@@ -186,7 +187,7 @@ func describeDecoded(out *codecs.Decoded, l *codecs.Lifecycle) string {
 		add("sequence", strconv.FormatInt(e.Sequence, 10))
 	}
 	for a, value := range e.Attributes {
-		add(codecs.Attribute(a).String(), value)
+		add(model.Attribute(a).String(), value)
 	}
 	for v := range named.Stored(e.Named) {
 		add("attribute "+v.Name, cmp.Or(v.Text, "(cleared)"))

@@ -4,20 +4,20 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/health/feed"
+	"deliverystat/model"
 )
 
 // shift is a distance between event times and record timestamps that a wrong time zone would cause.
 type shift struct {
 	minutes int64 // 0 for no such distance
-	cause   codecs.Cause
+	cause   model.Cause
 }
 
 // shifts counts the events of a topic by their shift.
 type shifts map[shift]int
 
-func (s shifts) add(one codecs.Shift) { s[shift{one.Minutes, one.Cause}]++ }
+func (s shifts) add(one model.Shift) { s[shift{one.Minutes, one.Cause}]++ }
 
 func (s shifts) events() (n int) {
 	for _, count := range s {
@@ -45,9 +45,9 @@ func (s shift) describe() string {
 		by = fmt.Sprintf("%gh behind", distance.Hours())
 	}
 	switch s.cause {
-	case codecs.CauseUnixTimes:
+	case model.CauseUnixTimes:
 		return "the time of the row is " + by + " the commit time: set unix_times: utc under event in the profile"
-	case codecs.CauseCommitTime:
+	case model.CauseCommitTime:
 		return "the commit time is " + by + " the record timestamp: " +
 			"correct the time zone of the connector, unless the connector lags by that much"
 	default:

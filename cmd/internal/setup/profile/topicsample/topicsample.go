@@ -11,7 +11,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
+	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/kafka"
 	"deliverystat/operations/inspect/table"
@@ -158,7 +158,7 @@ func (t *Topics) readSpan(ctx context.Context, span kafka.Span, add proposal.Add
 	})
 	defer stalled.Stop()
 	var record samples.Record
-	var opened codecs.Record
+	var opened input.Record
 	var reached, read int64
 	for r, err := range kafka.Records(ctx, t.Client, span.Topic, span.Partition, span.From, span.To) {
 		if err != nil {

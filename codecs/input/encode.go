@@ -1,0 +1,65 @@
+package input
+
+import (
+	"strconv"
+
+	"deliverystat/internal/jsonvalue"
+	"deliverystat/model"
+	"deliverystat/model/named"
+)
+
+// EncodeNative returns e as the JSON of a native event. Decoding it gives e
+// again, its hash included. The time is written in UTC.
+func EncodeNative(e *model.Event, l *model.Lifecycle) []byte {
+	return AppendNative(make([]byte, 0, 256), e, l)
+}
+
+// AppendNative appends what [EncodeNative] returns.
+func AppendNative(b []byte, e *model.Event, l *model.Lifecycle) []byte {
+	b = AppendCorrection(append(b, '{'), correctionMember, e.Correction)
+	if e.EventID != "" {
+		b = jsonvalue.AppendMember(b, "event_id", e.EventID)
+	}
+	b = jsonvalue.AppendMember(b, "delivery_id", e.DeliveryID)
+	b = jsonvalue.AppendMember(b, "status", l.SentName(e))
+	var times jsonvalue.TimeWriter
+	b = append(times.Append(append(b, `"occurred_at":"`...), e.OccurredAt), `",`...)
+	if e.Sequenced {
+		b = append(b, `"sequence":`...)
+		b = strconv.AppendInt(b, e.Sequence, 10)
+		b = append(b, ',')
+	}
+	for a, v := range e.Attributes {
+		if v != "" {
+			b = jsonvalue.AppendMember(b, model.Attribute(a).String(), v)
+		}
+	}
+	b = appendNamed(b, e.Named)
+	b = times.AppendOptional(times.AppendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
+	if e.ReportedAt != 0 {
+		b = times.AppendMember(b, memberReportedAt, e.ReportedAt)
+		b = append(strconv.AppendUint(append(b, `"`+memberReportedIn+`":`...), uint64(e.ReportedIn), 10), ',')
+	}
+	if e.Unmarked {
+		b = append(b, `"`+memberUnmarked+`":true,`...)
+	}
+	b[len(b)-1] = '}' // in place of the last comma
+	return b
+}
+
+// appendNamed appends the members of the named attributes, each with a comma.
+func appendNamed(b []byte, values model.NamedAttributes) []byte {
+	clears := false
+	for v := range named.Stored(values) {
+		if v.Text == "" {
+			clears = true
+			continue
+		}
+		b = append(append(b, `"`+namedPrefix...), v.Name...)
+		b = jsonvalue.AppendValue(b, v.Text)
+	}
+	if clears {
+		b = appendCleared(b, values)
+	}
+	return b
+}

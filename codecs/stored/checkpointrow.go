@@ -1,0 +1,112 @@
+package stored
+
+import (
+	"deliverystat/internal/wire"
+	"deliverystat/model"
+)
+
+// The numbers below are those of deliverystat.proto.
+
+func progressFields(p *model.Progress, c *wire.Coder) {
+	c.Versioned()
+	c.Text(2, &p.TopicID)
+	c.Int(3, &p.Next)
+	c.Int(4, &p.Position)
+	c.Time(5, &p.Clock)
+	c.Time(6, &p.Horizon)
+	c.Time(7, &p.FirstRecord)
+	c.Time(8, &p.LastRecord)
+	wire.Repeated(c, 9, &p.Settings, model.Setting{}, settingFields)
+	wire.Repeated(c, 10, &p.Recent, model.Recent{}, recentFields)
+	wire.Repeated(c, 11, &p.Incidents, model.Incident{}, incidentFields)
+	wire.Repeated(c, 12, &p.Sources, model.SourceOffsets{}, sourceOffsetsFields)
+	c.Int32(13, &p.Partitions)
+	wire.Repeated(c, 14, &p.Described, model.Setting{}, settingFields)
+	wire.Repeated(c, 15, &p.Rejected, model.Series{}, seriesFields)
+	c.Int(16, &p.Rows)
+	wire.Optional(c, 17, &p.Endings, endingsFields)
+	c.Text(18, (*string)(&p.SettingsLog))
+	c.Bool(19, &p.Deferred)
+	c.Text(20, &p.Scheduled)
+	wire.Repeated(c, 21, &p.Deletes, model.Incident{}, incidentFields)
+	c.Int(22, &p.Excess)
+	c.Int(23, &p.Processed)
+	c.Int(24, &p.Forwarded)
+}
+
+func partitionSettingsFields(s *model.PartitionSettings, c *wire.Coder) {
+	c.Int(1, &s.Number)
+	c.Text(2, &s.Dimensions)
+	c.Hash(3, &s.Proposed)
+	c.Bool(4, &s.Deferred)
+	c.Bool(5, &s.Pending)
+}
+
+func endingsFields(e *model.Endings, c *wire.Coder) {
+	c.Int(1, &e.Reach)
+	c.Int(2, &e.Until)
+	c.Int(3, &e.InputStart)
+	c.Int(4, &e.Generation)
+	c.Int(5, &e.Epochs)
+	c.Int(6, &e.LogStart)
+	c.Int(7, &e.Swept)
+	c.Int(8, &e.From)
+}
+
+func settingFields(s *model.Setting, c *wire.Coder) {
+	c.Text(1, &s.Name)
+	c.Text(2, &s.Value)
+}
+
+func countsProgressFields(p *model.CountsProgress, c *wire.Coder) {
+	c.Versioned()
+	c.Text(2, &p.TopicID)
+	c.Int(3, &p.Next)
+	wire.Repeated(c, 4, &p.Partitions, model.PartitionCounts{Clock: model.None, Horizon: model.None, Audit: model.Audit{At: model.None}}, partitionCountsFields)
+	wire.Repeated(c, 5, &p.Topics, model.TopicLedger{}, topicLedgerFields)
+	c.Int(6, &p.DifferSince)
+	c.Int(7, &p.Rows)
+}
+
+func partitionCountsFields(p *model.PartitionCounts, c *wire.Coder) {
+	c.Int32(1, &p.Partition)
+	c.Text(2, &p.TopicID)
+	c.Int(3, &p.Position)
+	c.Time(4, &p.Clock)
+	c.Time(5, &p.Horizon)
+	c.Hash(6, &p.SettingsHash)
+	c.Bool(7, &p.Full)
+	c.Time(8, &p.Audit.At)
+	wire.Repeated(c, 9, &p.Audit.Rows, model.StatusCount{}, statusCountFields)
+	wire.Repeated(c, 10, &p.Audit.Table, model.StatusCount{}, statusCountFields)
+	wire.Repeated(c, 12, &p.Incidents, model.Incident{}, incidentFields)
+	c.Text(13, &p.Sources)
+	wire.Repeated(c, 14, &p.Rejected, model.Balance{}, balanceFields)
+	c.Hash(15, &p.SourcesHash)
+	c.Hash(16, &p.OtherHash)
+	c.Int(17, &p.Audit.DriftAt)
+	wire.Optional(c, 18, &p.Settings, partitionSettingsFields)
+	wire.Repeated(c, 19, &p.Unknown, model.UnknownStatus{}, unknownStatusFields)
+	lastEventsFields(c, 20, &p.LastEvents)
+	c.Int(23, &p.Excess)
+	c.Int(25, &p.Forwarded)
+	c.Bool(26, &p.WrappedKeys)
+}
+
+// AppendProgress appends the bytes of p.
+func AppendProgress(b []byte, p *model.Progress) []byte { return wire.Append(b, p, progressFields) }
+
+// ReadProgress reads the bytes of a checkpoint row of latest-delivery.
+func ReadProgress(b []byte) (*model.Progress, error) {
+	return wire.Read(b, "checkpoint row", model.Progress{Clock: model.None, Horizon: model.None, FirstRecord: model.None, LastRecord: model.None}, progressFields)
+}
+
+// AppendCountsProgress appends the bytes of p.
+func AppendCountsProgress(b []byte, p *model.CountsProgress) []byte {
+	return wire.Append(b, p, countsProgressFields)
+}
+
+// ReadCountsProgress reads the bytes of the checkpoint row of count-per-status.
+func ReadCountsProgress(b []byte) (*model.CountsProgress, error) {
+	return wire.Read(b, "counts checkpoint row", model.CountsProgress{}, countsProgressFields)
+}

@@ -1,0 +1,217 @@
+package model
+
+import (
+	"encoding/binary"
+	"errors"
+	"slices"
+)
+
+// History is a list of the events of one delivery ID, with the attributes that they carried. Of each
+// event, only the event time, the status and the sequence are stored.
+type History struct {
+	Events     []OrderKey
+	Attributes []CarriedAttribute
+
+	Schedule    Schedule    // in a row, only that of earlier deliveries
+	Corrections Corrections // those of an ending, or those of a row together with the ones that it does not show
+
+	Reports    []EventReport
+	UnmarkedAt int64 // as in [Row]
+}
+
+// EventReport is the [Event.ReportedAt] of one of [History.Events].
+type EventReport struct {
+	Event int // an index
+	At    int64
+	In    uint16 // as [Event.ReportedIn]
+}
+
+// CarriedAttribute is the value of an attribute in one of [History.Events].
+type CarriedAttribute struct {
+	Attribute Attribute
+	Event     int // an index
+	Value     string
+}
+
+// A history is not a Protobuf message, because there is one in each of many million endings: tags,
+// lengths and whole checksums would double its size. deliverystat.proto describes the format.
+const (
+	historyVersion = 1 << 4 // the upper half of the first byte
+	historyWide    = 1 << 2 // status codes have four bytes instead of two
+	historyUnit    = 3      // mask of the index in historyUnits
+	attributeBits  = 3
+
+	// In place of an attribute.
+	historyReport      = 4
+	historyUnmarked    = 5
+	historySchedule    = 6
+	historyCorrections = 7
+)
+
+var (
+	historyUnits = [...]int64{1e9, 1e6, 1e3, 1} //nolint:gochecknoglobals // a constant: nanoseconds per unit of time
+	errHistory   = errors.New("the event history is truncated, or has an unknown format")
+)
+
+// AppendHistory appends the bytes of h, which has at least one event.
+func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
+	unit := 0
+	for i := range h.Events {
+		for h.Events[i].OccurredAt%historyUnits[unit] != 0 {
+			unit++
+		}
+	}
+	header := historyVersion | byte(unit)
+	if l.wideCodes {
+		header |= historyWide
+	}
+	b = binary.AppendUvarint(append(b, header), uint64(len(h.Events)))
+	var previous int64
+	for i := range h.Events {
+		e := &h.Events[i]
+		code := l.checksums[e.Status] << 1
+		if e.Sequenced() {
+			code |= 1
+		}
+		if b = binary.LittleEndian.AppendUint32(b, code); !l.wideCodes {
+			b = b[:len(b)-2]
+		}
+		b, previous = binary.AppendVarint(b, (e.OccurredAt-previous)/historyUnits[unit]), e.OccurredAt
+		if e.Sequenced() {
+			b = binary.AppendVarint(b, e.Sequence)
+		}
+	}
+	for _, a := range h.Attributes {
+		b = binary.AppendUvarint(b, uint64(a.Event)<<attributeBits|uint64(a.Attribute))
+		b = append(binary.AppendUvarint(b, uint64(len(a.Value))), a.Value...)
+	}
+	for _, r := range h.Reports {
+		b = appendHistoryNumbers(b, uint64(r.Event)<<attributeBits|historyReport, r.At-h.Events[r.Event].OccurredAt, int64(r.In))
+	}
+	if h.UnmarkedAt != 0 {
+		b = appendHistoryNumbers(b, historyUnmarked, h.UnmarkedAt-h.Events[0].OccurredAt)
+	}
+	if len(h.Schedule) > 0 {
+		var buffer [64]byte
+		schedule := AppendSchedule(buffer[:0], h.Schedule, h.Events[0].OccurredAt, l)
+		b = append(binary.AppendUvarint(append(b, historySchedule), uint64(len(schedule))), schedule...)
+	}
+	if h.Corrections != "" {
+		b = append(binary.AppendUvarint(append(b, historyCorrections), uint64(len(h.Corrections))), h.Corrections...)
+	}
+	return b
+}
+
+// appendHistoryNumbers appends one or two numbers in the form of an attribute.
+func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
+	value := make([]byte, 0, 2*binary.MaxVarintLen64)
+	for _, n := range numbers {
+		value = binary.AppendVarint(value, n)
+	}
+	return append(append(binary.AppendUvarint(b, place), byte(len(value))), value...)
+}
+
+// ReadHistory decodes b into the memory of h. Its strings point into b. A status that the lifecycle
+// no longer has becomes UNKNOWN.
+func (l *Lifecycle) ReadHistory(b string, h *History) error {
+	h.Events, h.Attributes, h.Schedule, h.Corrections = h.Events[:0], h.Attributes[:0], h.Schedule[:0], ""
+	h.Reports, h.UnmarkedAt = h.Reports[:0], 0
+	r := historyReader{rest: b}
+	header := r.fixed(1)
+	n := r.uvarint()
+	if header&^(historyWide|historyUnit) != historyVersion || n == 0 || n > uint64(len(b)) {
+		return errHistory
+	}
+	codeBytes, mask := 2, uint32(narrowMask)
+	if header&historyWide != 0 {
+		codeBytes, mask = 4, wideMask
+	}
+	var at int64
+	for range n {
+		code := r.fixed(codeBytes)
+		at += r.varint() * historyUnits[header&historyUnit]
+		e := OrderKey{OccurredAt: at, Status: l.withChecksumBits(code>>1, mask)}
+		if code&1 == 1 {
+			e.Sequence = r.varint()
+			e.ZeroSequence = e.Sequence == 0
+		}
+		h.Events = append(h.Events, e)
+	}
+	for r.rest != "" {
+		place := r.uvarint()
+		value := r.text(r.uvarint())
+		if place>>attributeBits >= n {
+			return errHistory
+		}
+		switch a, event := Attribute(place&(1<<attributeBits-1)), int(place>>attributeBits); {
+		case place == historyCorrections:
+			h.Corrections = Corrections(value)
+		case place == historySchedule:
+			var err error
+			if h.Schedule, err = ReadSchedule(h.Schedule, []byte(value), h.Events[0].OccurredAt, l); err != nil {
+				return err
+			}
+		case place == historyUnmarked:
+			h.UnmarkedAt = h.Events[0].OccurredAt + (&historyReader{rest: value}).varint()
+		case a == historyReport:
+			numbers := historyReader{rest: value}
+			h.Reports = append(h.Reports, EventReport{event, h.Events[event].OccurredAt + numbers.varint(), uint16(numbers.varint())})
+		case a < NumAttributes: // else of a newer release
+			h.Attributes = append(h.Attributes, CarriedAttribute{a, event, value})
+		}
+	}
+	if _, err := h.Corrections.Read(); r.failed || err != nil {
+		return errHistory
+	}
+	return nil
+}
+
+// The bits of a status checksum that fit in a code.
+const narrowMask, wideMask = 1<<15 - 1, 1<<31 - 1
+
+// needsWideCodes reports whether two checksums are equal in the bits of a short code.
+func needsWideCodes(checksums []uint32) bool {
+	for i, sum := range checksums {
+		if slices.ContainsFunc(checksums[:i], func(other uint32) bool { return (sum^other)&narrowMask == 0 }) {
+			return true
+		}
+	}
+	return false
+}
+
+// historyReader returns zeros after an error.
+type historyReader struct {
+	rest   string
+	failed bool
+}
+
+func (r *historyReader) text(n uint64) (s string) {
+	if n > uint64(len(r.rest)) {
+		r.rest, r.failed = "", true
+		return ""
+	}
+	s, r.rest = r.rest[:n], r.rest[n:]
+	return s
+}
+
+func (r *historyReader) fixed(size int) uint32 {
+	var b [4]byte
+	copy(b[:], r.text(uint64(size)))
+	return binary.LittleEndian.Uint32(b[:])
+}
+
+func (r *historyReader) uvarint() uint64 {
+	var b [binary.MaxVarintLen64]byte
+	v, n := binary.Uvarint(b[:copy(b[:], r.rest)])
+	if n <= 0 {
+		r.rest, r.failed = "", true
+		return 0
+	}
+	r.rest = r.rest[n:]
+	return v
+}
+
+func (r *historyReader) varint() int64 {
+	v := r.uvarint()
+	return int64(v>>1) ^ -int64(v&1)
+}

@@ -1,0 +1,22 @@
+package model
+
+// These are the remedies for input records with a missing or foreign key, or in the wrong partition. Dead letters,
+// warnings and commands all take their words from here, so that their advice agrees.
+const (
+	// AdviceSetKey is the part of [AdviceFixProducer] that is short enough for every dead letter.
+	AdviceSetKey = "have the producer use the delivery ID as the record key (console producer: parse.key=true)"
+
+	// AdviceFixProducer is the remedy that keeps everything a deployment has. It names the key and the partitioner together,
+	// because a producer that only gains a key may still choose the wrong partition.
+	AdviceFixProducer = AdviceSetKey + ", with the partitioner that --key-partitioner names " +
+		"(for the default, librdkafka needs partitioner=murmur2_random)"
+)
+
+// AdviceStartOver returns the remedy that needs no change of the producer. A table is tied to its input, so that topic can
+// only become the source of a deployment with other topics.
+func AdviceStartOver(input string) string {
+	return "if the deployment is new, you can keep the producer as it is: run topics create and serve with " +
+		"--sources=" + input + " --topic-prefix=" + input + "-v2- (or another prefix, if that one is taken or not permitted) " +
+		"and without --events-topic, which counts the topic again, " +
+		"and leaves the present topics behind, with their history, thresholds, claims and notifications"
+}
