@@ -45,3 +45,8 @@ func valuesOf(w *model.Warning) map[string]string {
 	all["afterwards"] = ", then deliverystat warnings acknowledge " + w.Type
 	return all
 }
+
+// Line returns a warning as one printable line.
+func Line(w *model.Warning) string {
+	return "warning " + w.Type + ": " + model.Printable(w.Detail)
+}

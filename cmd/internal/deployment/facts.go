@@ -136,8 +136,3 @@ func (s *State) Warnings() []model.Warning {
 	all := append(warnings.WithoutRepeats(warnings.Of(s.Facts)), warnings.OfUnread(s.Facts)...)
 	return slices.DeleteFunc(all, func(w model.Warning) bool { return w.Type == warnings.SourceUnverified })
 }
-
-// WarningLine returns a warning as one printable line.
-func WarningLine(w *model.Warning) string {
-	return "warning " + w.Type + ": " + model.Printable(w.Detail)
-}

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka/sourceprogress"
 	"deliverystat/model"
@@ -65,7 +65,7 @@ func (in *inspection) createTopics(args ...string) string {
 }
 
 func (in *inspection) reconcile(args ...string) string {
-	return in.parsed.NextCommand("reconcile", append([]string{command.ExportFile, "--as-of=now"}, args...)...)
+	return in.parsed.NextCommand("reconcile", append([]string{corrections.ExportFile, "--as-of=now"}, args...)...)
 }
 
 // repair only lists the differences if a person has to check the export first.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
 	"deliverystat/model"
@@ -28,9 +28,9 @@ func printReport(out *terminal.Printer, r *report, now time.Time) {
 		out.Message("problem: ", terminal.Message{Text: p.Detail, Finding: p.finding, Command: p.Command, Page: p.page})
 	}
 	out.More(len(r.Problems) - len(shown))
-	if slices.ContainsFunc(shown, func(p problem) bool { return strings.Contains(p.Command, command.ExportFile) }) {
+	if slices.ContainsFunc(shown, func(p problem) bool { return strings.Contains(p.Command, corrections.ExportFile) }) {
 		out.Gap()
-		out.Line("%s", command.ExportNote)
+		out.Line("%s", corrections.ExportNote)
 	}
 	out.Gap()
 	rows := [][]string{{"Topics", describeTopics(r.Topics)}}

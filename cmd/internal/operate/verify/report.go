@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/model"
@@ -96,7 +97,7 @@ func commandFor(remedy audit.Remedy, parsed *config.Parsed) string {
 	case audit.Reread:
 		return parsed.NextCommand("reread") + " --dry-run"
 	case audit.Reconcile:
-		return parsed.NextCommand("reconcile", command.ExportFile, "--as-of=now")
+		return parsed.NextCommand("reconcile", corrections.ExportFile, "--as-of=now")
 	default:
 		return parsed.NextCommand("status")
 	}
@@ -118,8 +119,8 @@ func (r *report) print(p *command.Process) {
 	out := p.Out()
 	out.Line("%s", r.Verdict)
 	out.Run(r.Command)
-	if strings.Contains(r.Command, command.ExportFile) {
-		out.Line("%s", command.ExportNote)
+	if strings.Contains(r.Command, corrections.ExportFile) {
+		out.Line("%s", corrections.ExportNote)
 	}
 	if !r.OK {
 		out.See(verifyPage)

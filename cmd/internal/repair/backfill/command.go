@@ -38,7 +38,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		if err != nil {
 			return err
 		}
-		file.Attributes.UseProfiles(&c.Deployment, &c.FileFlags)
+		corrections.AddProfiles(&file.Attributes, &c.Deployment, &c.FileFlags)
 		if file.Invalid.Count > 0 && !c.SkipInvalid {
 			return exit.With(exit.Usage, fmt.Errorf("the file has %s, so nothing was written: fix the causes above, or add --skip-invalid", humanize.Count(file.Invalid.Count, "invalid row")))
 		}
@@ -50,9 +50,9 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			return err
 		}
 		if c.WantsJSON() {
-			p.Out().JSON(report.forJSON())
+			p.Out().JSON(report.ForJSON())
 		} else {
-			p.Out().Text(report.text())
+			p.Out().Text(report.Text())
 		}
 		return report.Err()
 	})

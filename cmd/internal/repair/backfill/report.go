@@ -49,8 +49,8 @@ func (r *Report) Err() error {
 	return fmt.Errorf("some rows were left out, or their deliveries abandoned: %d late, %d invalid, %d abandoned", len(r.late), r.Invalid, len(r.abandoned))
 }
 
-// text returns the report for people.
-func (r *Report) text() string {
+// Text returns the report for people.
+func (r *Report) Text() string {
 	var b strings.Builder
 	published := "published and counted"
 	switch {
@@ -96,8 +96,9 @@ func (r *Report) text() string {
 	return b.String()
 }
 
-// forJSON returns the output of --output=json.
-func (r *Report) forJSON() any {
+// ForJSON returns the output of --output=json.
+// ForJSON returns the output of --output=json.
+func (r *Report) ForJSON() any {
 	notes := append([]string{}, r.notes...)
 	if r.warning != "" {
 		notes = append(notes, r.warning)

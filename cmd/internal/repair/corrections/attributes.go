@@ -9,7 +9,6 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
@@ -80,19 +79,6 @@ func (a *Attributes) setSpelling(name, plain, text string) {
 
 // HasColumns reports whether the file has any column that is named like an attribute.
 func (a *Attributes) HasColumns() bool { return len(a.columns) > 0 }
-
-// UseProfiles adds the attributes of the profiles of a deployment and of a file. It must precede [Attributes.Visit].
-func (a *Attributes) UseProfiles(d *config.Deployment, file *FileFlags) {
-	names := []string{d.Profile, file.FileProfile}
-	for _, source := range d.SourceList() {
-		names = append(names, source.Profile)
-	}
-	for _, name := range names {
-		if profile, err := d.ProfileNamed(name); err == nil { // the checks of the flags report an invalid one
-			a.AddProfile(profile)
-		}
-	}
-}
 
 // AddProfile adds the attributes of one profile.
 func (a *Attributes) AddProfile(p *input.Profile) {

@@ -137,3 +137,9 @@ func Instant(t int64) string {
 	}
 	return time.Unix(0, t).UTC().Format(time.RFC3339Nano)
 }
+
+// ExportFile is the name that the manual and the printed commands give an export of the database.
+const ExportFile = "export.csv"
+
+// ExportNote follows a printed command that has [ExportFile].
+const ExportNote = ExportFile + " is a current export of your database, as in docs/how-to/compare-with-the-database.md."

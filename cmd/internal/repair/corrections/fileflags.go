@@ -82,3 +82,16 @@ func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, format *co
 	stderr.Text(file.Invalid.String())
 	return file, stderr.Err()
 }
+
+// AddProfiles adds the attributes of the profiles of a deployment and of a file. It must precede [Attributes.Visit].
+func AddProfiles(a *Attributes, d *config.Deployment, file *FileFlags) {
+	names := []string{d.Profile, file.FileProfile}
+	for _, source := range d.SourceList() {
+		names = append(names, source.Profile)
+	}
+	for _, name := range names {
+		if profile, err := d.ProfileNamed(name); err == nil { // the checks of the flags report an invalid one
+			a.AddProfile(profile)
+		}
+	}
+}

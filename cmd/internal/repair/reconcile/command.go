@@ -12,21 +12,19 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
 )
-
-// defaultReason is the reason of corrections without --reason. It is a stored format: reconcile recognizes its own
-// removals by this text, so never reword it.
-const defaultReason = "differed from the database export"
 
 // Command reads an export instead of the database, so it needs no driver or credentials.
 type Command struct {
@@ -60,7 +58,7 @@ func (c *Command) Check(problems *config.Problems) {
 	}
 	config.CheckTimeZone(c.TimeZone, problems)
 	if c.Record != "" {
-		_, err = parseInterval(c.Record)
+		_, err = ParseInterval(c.Record)
 		problems.AddError("record", err)
 	}
 	if c.Record != "" && c.Partial {
@@ -93,7 +91,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		if err != nil {
 			return err
 		}
-		recorder, err := c.openRecorder(ctx, p)
+		recorder, err := c.openRecorder(ctx, p, o.Zone)
 		if err != nil {
 			return err
 		}
@@ -102,12 +100,12 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		sequel := c.sequel(p, &o, err)
 		switch {
 		case report == nil && recorder != nil:
-			return recorder.recordRefusal(ctx, err, &o)
+			return recorder.RecordRefusal(ctx, err, &o)
 		case report == nil:
 			return err
 		case err != nil:
 		case recorder != nil:
-			err = recorder.record(ctx, report, &o)
+			err = recorder.Record(ctx, report, &o)
 		default:
 			err = report.Err()
 		}
@@ -132,7 +130,7 @@ func (c *Command) sequel(p *command.Process, o *Options, stopped error) Sequel {
 
 // options returns those that need no connection. It is called first, because its time dates a pipe.
 func (c *Command) options(p *command.Process) Options {
-	mark := c.Mark(model.CorrectionReconcile, defaultReason)
+	mark := c.Mark(model.CorrectionReconcile, DefaultReason)
 	o := Options{
 		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial, Zone: model.Zone(c.TimeZone),
 		Apply: c.Apply, Repair: c.Repair, Records: c.Record != "", RemoveMissing: c.RemoveMissing,
@@ -150,7 +148,7 @@ func (c *Command) options(p *command.Process) Options {
 	}
 	o.AsOf, _ = ParseAsOf(c.AsOf, mark.AsOf, o.Saved) // Check has parsed it
 	if o.Records {
-		o.Interval, _ = parseInterval(c.Record) // likewise
+		o.Interval, _ = ParseInterval(c.Record) // likewise
 	}
 	return o
 }
@@ -183,13 +181,22 @@ func (c *Command) addTableOptions(ctx context.Context, o *Options, table *correc
 }
 
 // openRecorder returns nil without --record.
-func (c *Command) openRecorder(ctx context.Context, p *command.Process) (r *recorder, err error) {
+func (c *Command) openRecorder(ctx context.Context, p *command.Process, zone *time.Location) (r *Recorder, err error) {
 	if c.Record == "" {
 		return r, nil
 	}
-	r = &recorder{topics: c.Topics()}
-	r.topic, r.cluster, err = (&command.DeskFlags{Deployment: c.Deployment}).OpenDesk(ctx, p)
-	return r, err
+	topic, cluster, err := (&command.DeskFlags{Deployment: c.Deployment}).OpenDesk(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+	readFacts := func(ctx context.Context) (FactsWith, error) {
+		current, err := (&deployment.Reader{Cluster: cluster, Topics: c.Topics(), Zone: zone}).Read(ctx)
+		return func(state *desk.State) *warnings.Facts {
+			current.SetDesk(state)
+			return current.Facts
+		}, err
+	}
+	return &Recorder{Topic: topic, ReadFacts: readFacts}, nil
 }
 
 // compare reads the export, and calls Run unless the export is invalid.
@@ -202,9 +209,9 @@ func (c *Command) compare(
 	if err != nil {
 		return nil, err
 	}
-	export.Attributes.UseProfiles(&c.Deployment, &c.FileFlags)
-	if err := o.Overrides.Check(checkFuture(export)); err != nil {
-		return nil, &refusedError{err, cmp.Or(o.AsOf, o.Saved)}
+	corrections.AddProfiles(&export.Attributes, &c.Deployment, &c.FileFlags)
+	if err := o.CheckFuture(export); err != nil {
+		return nil, err
 	}
 	if export.Invalid.Count > 0 {
 		return nil, exit.With(exit.Usage, fmt.Errorf("the export has %s, so nothing was compared or written: "+

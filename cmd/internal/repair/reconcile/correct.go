@@ -46,8 +46,8 @@ func (c *comparer) correct(d *delivery, closeAs *model.Status, mark *model.Corre
 // removalMark returns the mark of a removal. A removal by reconcile has the same kind as a removal by hand, so only
 // the start of the reason tells the two apart.
 func removalMark(mark model.Correction) model.Correction {
-	if mark.Reason != defaultReason {
-		mark.Reason = defaultReason + ": " + mark.Reason
+	if mark.Reason != DefaultReason {
+		mark.Reason = DefaultReason + ": " + mark.Reason
 	}
 	return mark
 }
@@ -198,7 +198,7 @@ func (c *comparer) keepLive(d *delivery, mark *model.Correction) []model.Event {
 
 // keepAliveMark returns the mark, which may be nil, for a delivery that does not differ. A reason that the user gave stays.
 func keepAliveMark(mark *model.Correction) *model.Correction {
-	if mark == nil || mark.Reason != defaultReason {
+	if mark == nil || mark.Reason != DefaultReason {
 		return mark
 	}
 	kept := *mark
@@ -280,3 +280,7 @@ func (c *comparer) corrections(r *Report, closeAs *model.Status, mark *model.Cor
 		}
 	}
 }
+
+// DefaultReason is the reason of corrections without --reason. It is a stored format: reconcile recognizes its own
+// removals by this text, so never reword it.
+const DefaultReason = "differed from the database export"

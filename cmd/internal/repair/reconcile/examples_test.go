@@ -240,7 +240,7 @@ func (x *exampleTable) report() *Report {
 func (x *exampleTable) apply() {
 	x.t.Helper()
 	c := x.comparer()
-	mark := &model.Correction{Kind: model.CorrectionReconcile, By: "job", Reason: defaultReason, AsOf: x.asOf}
+	mark := &model.Correction{Kind: model.CorrectionReconcile, By: "job", Reason: DefaultReason, AsOf: x.asOf}
 	for e := range c.corrections(c.report(model.Position{}), x.options().CloseMissing, mark) {
 		x.publish(partitionOf(e.DeliveryID), &e)
 	}

@@ -295,7 +295,7 @@ func (j *jobMonth) reconcile(now time.Time, rows companytest.Table, records bool
 	require.NoError(j.t, c.admit(report, o))
 
 	isLargeShare := report.verdict().LargeShare() // release 0.7.0 corrected nothing then
-	mark := &model.Correction{Kind: model.CorrectionReconcile, By: "job", Reason: defaultReason, AsOf: o.AsOf}
+	mark := &model.Correction{Kind: model.CorrectionReconcile, By: "job", Reason: DefaultReason, AsOf: o.AsOf}
 	for e, d := range c.corrections(report, nil, mark) {
 		if publishes(d, isLargeShare) {
 			j.table.publish(0, &e)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
@@ -20,12 +19,10 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/brokers"
-	"deliverystat/processors"
 )
 
-// parseInterval reads the flag --record, which is the time until the next run. The result is 0 for "once".
-func parseInterval(text string) (time.Duration, error) {
+// ParseInterval reads the flag --record, which is the time until the next run. The result is 0 for "once".
+func ParseInterval(text string) (time.Duration, error) {
 	if text == "once" {
 		return 0, nil
 	}
@@ -36,12 +33,15 @@ func parseInterval(text string) (time.Duration, error) {
 	return interval, nil
 }
 
-// recorder stores the verdicts of runs in the desk topic.
-type recorder struct {
-	topic   *store.Topic
-	cluster *brokers.Cluster
-	topics  processors.Topics
+// Recorder stores the verdicts of runs in the desk topic.
+type Recorder struct {
+	Topic *store.Topic
+	// ReadFacts reads the state of the deployment, from which its warnings are derived.
+	ReadFacts func(context.Context) (FactsWith, error)
 }
+
+// FactsWith returns the facts of a deployment, combined with a state of its desk topic.
+type FactsWith func(*desk.State) *warnings.Facts
 
 // verdict returns the run to record. Corrected differences are left out. Intended differences, such as a delivery that
 // an operator has closed by hand, are only counted in LeftOut.
@@ -92,9 +92,9 @@ func (d *Difference) key() uint32 {
 	return uint32(xxhash.Sum64String(d.ID + "\x00" + way))
 }
 
-// recordRefusal records the refusal if err comes from the guard zone or ids, because the events may be at fault as well
+// RecordRefusal records the refusal if err comes from the guard zone or ids, because the events may be at fault as well
 // as the export. The result is the error that the command returns.
-func (r *recorder) recordRefusal(ctx context.Context, err error, o *Options) error {
+func (r *Recorder) RecordRefusal(ctx context.Context, err error, o *Options) error {
 	refused, byGuard := errors.AsType[*refusedError](err)
 	refusal, _ := errors.AsType[*corrections.Refusal](err)
 	if !byGuard || refusal.Guard != corrections.GuardZone && refusal.Guard != corrections.GuardIDs {
@@ -109,9 +109,9 @@ func (r *recorder) recordRefusal(ctx context.Context, err error, o *Options) err
 	return fmt.Errorf("%w; only this refusal was recorded", err)
 }
 
-// record stores the verdict of a report, and adds notes about the verdict to the report. The result is an error if the
+// Record stores the verdict of a report, and adds notes about the verdict to the report. The result is an error if the
 // stored verdict raises a warning in API responses, unless that warning is acknowledged.
-func (r *recorder) record(ctx context.Context, report *Report, o *Options) error {
+func (r *Recorder) Record(ctx context.Context, report *Report, o *Options) error {
 	run := report.verdict()
 	if o.AsOf.IsZero() {
 		run.Saved = o.Saved
@@ -137,7 +137,7 @@ func (r *recorder) record(ctx context.Context, report *Report, o *Options) error
 		report.Notes = append(report.Notes, "the warning "+w.Type+" is acknowledged")
 		return nil
 	}
-	return errors.New(deployment.WarningLine(&w))
+	return errors.New(warnings.Line(&w))
 }
 
 func describeVerdict(run *comparison.Run) string {
@@ -162,16 +162,15 @@ type stored struct {
 
 // store commits the verdict of a run to the desk topic. The same change acknowledges the warnings that two comparisons
 // without differences have disproved.
-func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (result stored, err error) {
-	current, err := (&deployment.Reader{Cluster: r.cluster, Topics: r.topics, Zone: o.Zone}).Read(ctx)
+func (r *Recorder) store(ctx context.Context, run *comparison.Run, o *Options) (result stored, err error) {
+	factsWith, err := r.ReadFacts(ctx)
 	if err != nil {
 		return result, fmt.Errorf("reading the warnings: %w", err)
 	}
 	run.Interval, run.Now = o.Interval, time.Now().UTC()
-	result.state, err = r.topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
+	result.state, err = r.Topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
 		next := comparison.Next(state.Comparison(), run)
-		current.SetDesk(state)
-		facts := current.Facts
+		facts := factsWith(state)
 		coverage, before := comparison.Disproved(state.Comparison(), next)
 		disproved := slices.DeleteFunc(warnings.Disproved(facts, coverage, before), func(in model.Incident) bool {
 			return state.Acknowledgment(&in) != nil

@@ -166,12 +166,12 @@ func TestAReportSaysHowManyDeliveriesAreNotProved(t *testing.T) {
 
 func TestTheIntervalOfARecordedRun(t *testing.T) {
 	for text, want := range map[string]time.Duration{"once": 0, "1s": time.Second, "1d": 24 * time.Hour} {
-		got, err := parseInterval(text)
+		got, err := ParseInterval(text)
 		require.NoError(t, err, text)
 		require.Equal(t, want, got, text)
 	}
 	for _, text := range []string{"0s", "-15m", "15", "daily"} {
-		_, err := parseInterval(text)
+		_, err := ParseInterval(text)
 		require.ErrorContains(t, err, "such as 15m", text)
 	}
 }

@@ -149,7 +149,7 @@ func TestTheReasonOfAKeepAliveClaimsNoDifference(t *testing.T) {
 		rows:   "silent CREATED 23:00-7d; lost ASSIGNED 11:00" + current,
 	}
 	for given, want := range map[string]map[string]string{
-		defaultReason: {"silent": "keep-alive: still live in the database", "lost": "differed from the database export"},
+		DefaultReason: {"silent": "keep-alive: still live in the database", "lost": "differed from the database export"},
 		"audit":       {"silent": "audit", "lost": "audit"},
 	} {
 		c := x.count(t).comparer()

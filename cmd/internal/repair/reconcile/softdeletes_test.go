@@ -62,7 +62,7 @@ func TestOneRunRestoresASoftDeletedDelivery(t *testing.T) {
 				row.Updated = rapid.Bool().Draw(t, "updated_at")
 
 				comparer := w.comparer(&export{at: epoch + age, rows: []corrections.Row{row}})
-				mark := event(c.status, age, model.CorrectionReconcile, defaultReason).Correction
+				mark := event(c.status, age, model.CorrectionReconcile, DefaultReason).Correction
 				for e := range comparer.corrections(comparer.report(model.Position{}), nil, mark) {
 					e.Unmarked = e.Unmarked && !c.as060
 					w.publish(t, &e)

@@ -142,7 +142,7 @@ func tableRowOf(s *counting.Settings, partition int32, row *model.Row) tableRow 
 	if c == nil || time.Until(c.AsOf) >= time.Minute {
 		return stored
 	}
-	stored.removedByHand = stored.removed && !c.FromStream() && !strings.HasPrefix(c.Reason, defaultReason)
+	stored.removedByHand = stored.removed && !c.FromStream() && !strings.HasPrefix(c.Reason, DefaultReason)
 	// A correction that does not know the closing time closes the delivery at the time of the preceding event.
 	undated := l.Terminal(w.Status) && stored.closedAt <= previous+1
 	stored.correctedAsOf = c.AsOf.UnixNano()

@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"time"
 
 	"deliverystat/cmd/internal/repair/corrections"
@@ -87,4 +88,12 @@ func (s *shifts) zone() (time.Duration, int) {
 		}
 	}
 	return 0, 0
+}
+
+// CheckFuture refuses an export with times in the future, unless that guard is overridden.
+func (o *Options) CheckFuture(export *corrections.File) error {
+	if err := o.Overrides.Check(checkFuture(export)); err != nil {
+		return &refusedError{err, cmp.Or(o.AsOf, o.Saved)}
+	}
+	return nil
 }

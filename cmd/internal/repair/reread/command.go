@@ -40,8 +40,8 @@ func (c *Command) Check(problems *config.Problems) {
 	}
 	command.CheckTimeout(c.Timeout, problems)
 	for _, name := range c.Override {
-		if !slices.Contains(guards(), corrections.Guard(name)) {
-			problems.Add("override", "want one of %v, got %q", guards(), name)
+		if !slices.Contains(Guards(), corrections.Guard(name)) {
+			problems.Add("override", "want one of %v, got %q", Guards(), name)
 		}
 	}
 }
@@ -61,9 +61,9 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			return err
 		}
 		if next := c.next(p.Parsed, report); c.WantsJSON() {
-			p.Out().JSON(report.forJSON(next))
+			p.Out().JSON(report.ForJSON(next))
 		} else {
-			report.print(p.Out(), next)
+			report.Print(p.Out(), next)
 		}
 		return report.Err()
 	})
@@ -77,7 +77,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 func (c *Command) next(parsed *config.Parsed, r *Report) string {
 	switch {
 	case r.Refusal != nil, r.NeedsRestart, len(r.Oversized) > 0:
-	case r.DryRun && r.hasEffect():
+	case r.DryRun && r.HasEffect():
 		args := command.PinnedTime("since", c.Since, c.since)
 		if c.Source != "" {
 			args = slices.Insert(args, 0, c.Source)
@@ -87,8 +87,8 @@ func (c *Command) next(parsed *config.Parsed, r *Report) string {
 		return parsed.NextCommand("dead-letters list")
 	case r.Left.Skipped > 0:
 		return parsed.NextCommand("status") // which has the repair of that warning
-	case len(r.doubts()) > 0:
-		return parsed.NextCommand("reconcile", command.ExportFile, "--as-of=now") // which knows whether a repair may harm
+	case len(r.Doubts()) > 0:
+		return parsed.NextCommand("reconcile", corrections.ExportFile, "--as-of=now") // which knows whether a repair may harm
 	}
 	return ""
 }

@@ -24,7 +24,7 @@ func doubtHeader(at time.Time) kafka.Header {
 func (r *run) recordDoubt(ctx context.Context) error {
 	partialCorrection := r.scope.changed() && !r.scope.whole
 	r.report.LeftUncorrected = partialCorrection && (r.judgment.lastLeft() > 0 || r.leavesEarlierLifecycle())
-	if r.DryRun || !r.scope.changed() || len(r.report.doubts()) == 0 {
+	if r.DryRun || !r.scope.changed() || len(r.report.Doubts()) == 0 {
 		return nil
 	}
 	now := time.Now()

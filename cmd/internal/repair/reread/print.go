@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
 )
@@ -21,8 +21,9 @@ type reportJSON struct {
 	Notes    []string `json:"notes"`
 }
 
-func (r *Report) forJSON(next string) reportJSON {
-	notes := append(append([]string{}, r.Notes...), r.doubts()...)
+// ForJSON returns the output of --output=json. next is the command that the report advises.
+func (r *Report) ForJSON(next string) any {
+	notes := append(append([]string{}, r.Notes...), r.Doubts()...)
 	return reportJSON{r, r.Err() == nil, r.verdict(), next, append([]string{}, r.Examples...), notes}
 }
 
@@ -41,18 +42,18 @@ func (r *Report) verdict() string {
 		text += " It leaves out " + humanize.Count(len(r.Oversized), "delivery ID") + " with too many records."
 	case missing != "":
 		text += " That is not all: " + missing + "."
-	case len(r.doubts()) > 0:
+	case len(r.Doubts()) > 0:
 		text += " Some deliveries may still be counted wrongly, as noted below."
 	}
 	return text
 }
 
-// print prints the verdict, the next command if there is one, some corrected deliveries, and what was read.
-func (r *Report) print(out *terminal.Printer, next string) {
+// Print prints the verdict, the next command if there is one, some corrected deliveries, and what was read.
+func (r *Report) Print(out *terminal.Printer, next string) {
 	out.Line("%s", r.verdict())
 	out.Run(next)
-	if strings.Contains(next, command.ExportFile) {
-		out.Line("%s", command.ExportNote)
+	if strings.Contains(next, corrections.ExportFile) {
+		out.Line("%s", corrections.ExportNote)
 	}
 	out.Gap()
 	switch {
@@ -83,7 +84,7 @@ func (r *Report) print(out *terminal.Printer, next string) {
 	if r.Settled.Skipped > 0 {
 		out.Line("%s up to %s, for which no warning remains", settled, humanize.Count(r.Settled.Skipped, "skipped record"))
 	}
-	for _, note := range slices.Concat(r.Notes, r.doubts()) {
+	for _, note := range slices.Concat(r.Notes, r.Doubts()) {
 		out.Line("note: %s", note)
 	}
 }

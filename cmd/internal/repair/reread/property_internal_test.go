@@ -435,7 +435,7 @@ func (w *world) finish(r *run, end fate) {
 		}
 	}))
 	w.send(r, len(r.batch.Pending), end)
-	w.inDoubt, w.incidents = w.inDoubt || len(r.report.doubts()) > 0, nil
+	w.inDoubt, w.incidents = w.inDoubt || len(r.report.Doubts()) > 0, nil
 	corrected := slices.ContainsFunc(w.arrived, func(s sourceRecord) bool { return s.correction && string(s.Key) == r.report.FirstInDoubt })
 	if w.sourceStart == 0 && r.report.InDoubt > 0 && !corrected {
 		w.fail(r.report.FirstInDoubt, "%s is in doubt, although it has no correction and nothing is lost", r.report.FirstInDoubt)

@@ -38,8 +38,8 @@ type Report struct {
 	settles bool // the run sends the processors a report that can end a warning or a note
 }
 
-// hasEffect reports whether the run changes a delivery, a warning or a note.
-func (r *Report) hasEffect() bool {
+// HasEffect reports whether the run changes a delivery, a warning or a note.
+func (r *Report) HasEffect() bool {
 	publishes := slices.ContainsFunc(r.Topics, func(t *Topic) bool { return t.Published > 0 })
 	return r.Corrected > 0 || publishes || r.settles
 }
@@ -86,9 +86,9 @@ func (t *Topic) addInvalid(reason model.Reason, detail string, o origin, events 
 	t.Invalid = append(t.Invalid, Invalid{reason, events, fmt.Sprintf("partition %d offset %d: %s", o.partition, o.offset, model.Printable(detail))})
 }
 
-// doubts returns the reasons why the counts may still be wrong, followed by the fix. The result is nil without a
+// Doubts returns the reasons why the counts may still be wrong, followed by the fix. The result is nil without a
 // reason.
-func (r *Report) doubts() (notes []string) {
+func (r *Report) Doubts() (notes []string) {
 	if r.InDoubt > 0 {
 		notes = append(notes, fmt.Sprintf("%s may still be counted wrongly (%q), because of corrections, events that could not be read again, or a stream time in the future",
 			humanize.Count(r.InDoubt, "delivery"), r.FirstInDoubt))

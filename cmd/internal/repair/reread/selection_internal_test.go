@@ -32,7 +32,7 @@ func TestPropertyASelectionChangesNoReplacementAndNoGuard(t *testing.T) {
 		inputFrom := w.IntN(len(w.input)) // the timestamps of a source and of the input are independent
 		runSince := func(selecting bool) (*run, []string) {
 			r := w.newRun(w.arrived[from].Timestamp)
-			r.Overrides = guards()
+			r.Overrides = Guards()
 			r.accounts.log(topicPartition{"events", 0}).from = int64(inputFrom)
 			*r.accounts.log(topicPartition{"orders", 0}) = logAccount{read: true, from: int64(from), to: int64(len(w.arrived))}
 			records := slices.DeleteFunc(w.retained(), func(r *kafka.Record) bool {
