@@ -138,16 +138,16 @@ test-every-order: ## Every order of arrival of up to four records; the slow tier
 
 .PHONY: test-mishaps
 test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tries three
-	GOGC=400 go test -count=1 ./cmd/internal/repair/reconcile -run TestEachMishap -all-mishaps
+	GOGC=400 go test -count=1 ./operations/repair/reconcile -run TestEachMishap -all-mishaps
 
 .PHONY: test-job-cases
 test-job-cases: ## The wrong rows that the scheduled repair copies, and the losses that it leaves, on five seeds; the slow tier tries one
-	GOGC=400 go test -count=1 -v -timeout 30m ./cmd/internal/repair/reconcile -run TestTheJobCopiesNoMistakeAndLeavesNoLoss -case-seeds=5
+	GOGC=400 go test -count=1 -v -timeout 30m ./operations/repair/reconcile -run TestTheJobCopiesNoMistakeAndLeavesNoLoss -case-seeds=5
 
 .PHONY: test-month
 test-month: ## Precision and recall of the notifications in a month of four companies, and of the scheduled repair; the slow tier tries a sample
 	go test -count=1 -v -timeout 4h ./processors -run TestAMonthOfACompany -all-companies
-	GOGC=400 go test -count=1 -v -timeout 1h ./cmd/internal/repair/reconcile -run 'TestTheJob(Heals|CopiesNoMistakeThat)' -whole-month
+	GOGC=400 go test -count=1 -v -timeout 1h ./operations/repair/reconcile -run 'TestTheJob(Heals|CopiesNoMistakeThat)' -whole-month
 
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)

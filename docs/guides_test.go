@@ -40,7 +40,7 @@ func TestGuidesRepeatTestedCommandsUnchanged(t *testing.T) {
 // The page on two deployments is followed beside the command that reports them.
 func TestEveryGuideIsFollowed(t *testing.T) {
 	all := files(t, "_test.go")
-	tests := all["cmd/deliverystat/guides_test.go"] + all["cmd/internal/operate/statuscmd/merge_test.go"] + all["e2e/board/attributes_test.go"] +
+	tests := all["cmd/deliverystat/guides_test.go"] + all["cmd/internal/operate/status/merge_test.go"] + all["e2e/board/attributes_test.go"] +
 		all["e2e/external/duckdb/questions_test.go"]
 	session := regexp.MustCompile("(?m)^(.*)\n```console$")
 	checked := 0

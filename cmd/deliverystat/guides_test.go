@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/clitest"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"

@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/clitest"
 )
 
 func TestMain(m *testing.M) {

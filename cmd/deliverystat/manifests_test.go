@@ -19,12 +19,12 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/api"
+	"deliverystat/cmd/clitest"
 	"deliverystat/cmd/internal/cli"
-	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/operate/archive"
+	"deliverystat/cmd/internal/serve"
 	"deliverystat/cmd/internal/service"
-	"deliverystat/cmd/internal/serving/serve"
+	"deliverystat/operations/archive"
 	"deliverystat/operations/inspect/acl"
 	"deliverystat/processors/topics"
 )

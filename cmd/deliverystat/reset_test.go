@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/clitest"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
 )

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/cmd/clitest"
 	"deliverystat/cmd/internal/cli"
-	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"

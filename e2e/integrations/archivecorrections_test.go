@@ -29,7 +29,7 @@ func TestTheArchiveShowsCorrections(t *testing.T) {
 			`,"timeline":[{"status":"CANCELLED","first":` + when + `,"last":` + when + `,` + mark + `}]}`)})
 	folder := t.TempDir()
 	d.MustRun([]string{"archive"}, "--to="+filepath.Join(folder, "archive"), "--since="+at.Format(time.DateOnly))
-	require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../cmd/internal/operate/archive/testdata/v1")))
+	require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../operations/archive/testdata/v1")))
 	program, err := exec.CommandContext(t.Context(), "../external/duckdb/install").Output()
 	require.NoError(t, err, "installing DuckDB")
 	definitions, err := os.ReadFile("../../docs/reference/archive/definitions.sql")

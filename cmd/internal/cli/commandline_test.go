@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"deliverystat/cmd/clitest"
 	"deliverystat/cmd/internal/cli"
-	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/internal/testtier"

@@ -12,8 +12,8 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/cmd/clitest"
 	"deliverystat/cmd/internal/cli"
-	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/internal/testtier"
 )

@@ -37,6 +37,6 @@ func TestNoCommandIsALibrary(t *testing.T) {
 		return nil
 	}))
 
-	// The demo runs the whole command, as the CronJob of a deployment does.
-	require.Equal(t, []string{"demo imports reconcile"}, imports)
+	// The demo runs the whole command reconcile, as the CronJob of a deployment does.
+	require.Equal(t, []string{"demo imports correct"}, imports)
 }

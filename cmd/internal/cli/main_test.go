@@ -3,7 +3,7 @@ package cli_test
 import (
 	"testing"
 
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/clitest"
 )
 
 func TestMain(m *testing.M) { clitest.Main(m) }

@@ -7,8 +7,7 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/cmd/internal/repair/reconcile"
+	"deliverystat/cmd/internal/correct"
 	"deliverystat/internal/backoff"
 )
 
@@ -38,9 +37,9 @@ func (o *Options) compare(ctx context.Context, db *database, brokers []string) e
 	}
 	// The command is not parsed from the environment, whose variables may name a real deployment or ask for --apply.
 	deployment := config.Deployment{Kafka: config.Kafka{KafkaBrokers: brokers}, Naming: o.Naming, Format: o.Format, Sourcing: o.Sourcing, Safety: o.Safety}
-	c := &reconcile.Command{
-		Flags:     corrections.Flags{Deployment: deployment, By: instance, Timeout: comparisonInterval},
-		FileFlags: corrections.FileFlags{File: "-"},
+	c := &correct.ReconcileCommand{
+		Flags:     correct.Flags{Deployment: deployment, By: instance, Timeout: comparisonInterval},
+		FileFlags: correct.FileFlags{File: "-"},
 		AsOf:      at.Format(time.RFC3339Nano), InFlight: 10 * time.Second, Record: comparisonInterval.String(), Output: "text",
 		TimeZone: o.TimeZone, StuckAfter: o.StuckAfter,
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/clitest"
 	"deliverystat/cmd/internal/demo"
 	"deliverystat/codecs/samples"
 	"deliverystat/internal/testtier"

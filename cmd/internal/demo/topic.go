@@ -14,10 +14,10 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/demo/mirror"
-	"deliverystat/cmd/internal/setup/profile/topicsample"
 	"deliverystat/codecs/input"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/setup/proposal"
+	"deliverystat/operations/setup/topicsample"
 )
 
 // ReadsTopic implements config.TopicReader.
@@ -29,7 +29,7 @@ func (c *Command) checkTopic(problems *config.Problems) {
 	if c.Events != "" {
 		problems.Add("topic", "specify either --topic or --events")
 	}
-	c.Topic = topicsample.CheckNames(c.Topic, problems)
+	c.Topic = command.CheckTopicNames(c.Topic, problems)
 	// The settings may be those of a real deployment, which has further sources, or one of these topics as its input.
 	c.otherTopics["sources"], c.otherTopics["events-topic"] = c.Names(), []string{c.EventsTopic}
 	var sources []string
@@ -72,7 +72,7 @@ func (c *Command) runOnTopic(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	sample, err := topicsample.Open(cluster, c.Topic, &c.SchemaRegistry, p.Logger)
+	sample, err := command.OpenTopics(cluster, c.Topic, &c.SchemaRegistry, p.Logger)
 	if err != nil {
 		return err
 	}

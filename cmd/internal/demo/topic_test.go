@@ -18,8 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"deliverystat/cmd/clitest"
 	"deliverystat/cmd/internal/cli"
-	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/demo"
 	"deliverystat/cmd/internal/demo/mirror"

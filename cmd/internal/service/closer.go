@@ -6,10 +6,10 @@ import (
 	"fmt"
 
 	"deliverystat/api"
-	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/counting"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/acl"
+	"deliverystat/operations/repair/corrections"
 )
 
 // closer implements api.Closer.

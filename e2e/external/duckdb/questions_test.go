@@ -63,7 +63,7 @@ func goldenArchive(t *testing.T, versions ...string) (folder string) {
 	t.Helper()
 	folder = t.TempDir()
 	for _, version := range versions {
-		require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../../cmd/internal/operate/archive/testdata/"+version)))
+		require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../../operations/archive/testdata/"+version)))
 	}
 	return folder
 }

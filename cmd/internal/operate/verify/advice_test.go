@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/clitest"
 )
 
 // advice returns the first command that a report advises.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/clitest"
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"

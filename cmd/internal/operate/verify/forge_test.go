@@ -6,7 +6,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/clitest"
 	"deliverystat/codecs/stored"
 	"deliverystat/model"
 )

@@ -8,11 +8,11 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/repair/corrections"
 )
 
 // verifyPage is the page of the manual that has the meaning and the repair of each finding.

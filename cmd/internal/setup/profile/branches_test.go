@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/clitest"
 	"deliverystat/kafka/kafkatest"
 )
 

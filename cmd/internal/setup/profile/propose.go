@@ -8,10 +8,10 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/setup/profile/topicsample"
 	"deliverystat/codecs/samples"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/setup/proposal"
+	"deliverystat/operations/setup/topicsample"
 )
 
 type proposeCommand struct {

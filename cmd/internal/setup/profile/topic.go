@@ -8,8 +8,8 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/setup/profile/topicsample"
 	"deliverystat/kafka"
+	"deliverystat/operations/setup/topicsample"
 	"deliverystat/processors/republish"
 	"deliverystat/processors/topics"
 )
@@ -24,7 +24,7 @@ type TopicSample struct {
 
 func (c *TopicSample) check(last int, problems *config.Problems) {
 	if len(c.Topic) > 0 {
-		c.Topic = topicsample.CheckNames(c.Topic, problems)
+		c.Topic = command.CheckTopicNames(c.Topic, problems)
 		c.Kafka.Check(problems)
 		c.SchemaRegistry.Check(problems)
 	}
@@ -37,8 +37,8 @@ func (c *TopicSample) check(last int, problems *config.Problems) {
 const topicTimeout = time.Minute
 
 // open connects to Kafka, and to the schema registry if there is one.
-func (c *TopicSample) open(ctx context.Context, p *command.Process, command string) (*topicsample.Topics, error) {
-	cluster, err := p.Connect(ctx, command, &c.Kafka, kafka.Murmur2)
+func (c *TopicSample) open(ctx context.Context, p *command.Process, name string) (*topicsample.Topics, error) {
+	cluster, err := p.Connect(ctx, name, &c.Kafka, kafka.Murmur2)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func (c *TopicSample) open(ctx context.Context, p *command.Process, command stri
 	if len(missing) > 0 {
 		return nil, fmt.Errorf("topic %s does not exist: check --topic and --kafka-brokers", missing[0])
 	}
-	return topicsample.Open(cluster, c.Topic, &c.SchemaRegistry, p.Logger)
+	return command.OpenTopics(cluster, c.Topic, &c.SchemaRegistry, p.Logger)
 }
 
 // read returns the latest records of the topics, and the schemas that deserialize them, which are nil

@@ -1,0 +1,163 @@
+// Package counts is deliverystat counts. It reads the counts table from Kafka, so it needs no replica and no token.
+package counts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
+	"deliverystat/counting"
+	"deliverystat/internal/backoff"
+	"deliverystat/internal/memory"
+	"deliverystat/model"
+	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
+)
+
+// watchInterval is the pause between two readings of --watch.
+const watchInterval = 2 * time.Second
+
+// Command is deliverystat counts.
+type Command struct {
+	config.Deployment
+
+	By    string `help:"Print one row for each value of this counted dimension." placeholder:"DIMENSION" argsonly:""`
+	Where string `help:"Count only the deliveries with this value of a counted dimension." placeholder:"region=VALUE" argsonly:""`
+	Watch bool   `short:"w" help:"Follow the counts until Ctrl-C." argsonly:""`
+	config.OutputFlag
+	config.AllFlag
+	config.ZoneFlag
+	Timeout time.Duration `help:"Timeout of one reading. The default counts only time without progress." default:"1m" argsonly:""`
+}
+
+// Check implements config.Checker.
+func (c *Command) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	c.CheckZone(problems)
+	command.CheckTimeout(c.Timeout, problems)
+	name, _, hasValue := strings.Cut(c.Where, "=")
+	switch {
+	case c.Where != "" && (!hasValue || name == ""):
+		problems.Add("where", "want DIMENSION=VALUE such as region=jeju, got %q", c.Where)
+	case c.By != "" && c.Where != "":
+		problems.AddLine("counts takes --by or --where, but not both; the API combines them for live deliveries: %s", c.request("stuck"))
+	case strings.HasPrefix(c.dimension(), "attr."):
+		problems.AddLine("the counts table has no attributes; the API counts live deliveries by them: %s", c.request())
+	}
+}
+
+// dimension returns the dimension of --by or --where, or "".
+func (c *Command) dimension() string {
+	name, _, _ := strings.Cut(c.Where, "=")
+	return c.By + name
+}
+
+// request returns the request for the same selection, with further parameters that are true.
+func (c *Command) request(options ...string) string {
+	var parameters []string
+	if c.By != "" {
+		parameters = append(parameters, "by="+url.QueryEscape(c.By))
+	}
+	if name, value, found := strings.Cut(c.Where, "="); found {
+		parameters = append(parameters, url.QueryEscape(name)+"="+url.QueryEscape(value))
+	}
+	for _, option := range options {
+		parameters = append(parameters, option+"=true")
+	}
+	return "GET /v1/counts?" + strings.Join(parameters, "&")
+}
+
+// Run implements command.Command.
+func (c *Command) Run(ctx context.Context, p *command.Process) error {
+	cluster, err := p.Connect(ctx, "counts", &c.Kafka, c.Hasher())
+	if err != nil {
+		return err
+	}
+	if err := p.RequireCreated(cluster, c.Topics().DeliveryTable, c.Topics().CountsTable); err != nil {
+		return err
+	}
+	reader := deployment.NewReader(cluster, &c.Deployment, c.Zone())
+	counts := newCountsTable(cluster.Client, c.Topics().CountsTable)
+	var shown *report
+	for {
+		var r *report
+		err := p.RunLong(ctx, c.Timeout, "raise the limit; see "+memory.Guide, func(ctx context.Context) (err error) {
+			r, err = c.read(ctx, p, reader, counts)
+			return err
+		})
+		switch {
+		case c.Watch && ctx.Err() != nil:
+			return nil //nolint:nilerr // Ctrl-C is how --watch ends
+		case err != nil:
+			return err
+		case shown == nil || p.Out().IsTerminal() && !c.WantsJSON() || r.differsFrom(shown):
+			c.print(p, r)
+			shown = r
+		}
+		if !c.Watch || p.Out().Err() != nil || backoff.Pause(ctx, watchInterval) != nil {
+			return nil //nolint:nilerr // Ctrl-C ends the pause, and the process reports a failure to print
+		}
+	}
+}
+
+// read returns the current report.
+func (c *Command) read(ctx context.Context, p *command.Process, reader *deployment.Reader, counts *countsTable) (*report, error) {
+	// The state comes first, so that the counts are never older than it says.
+	state, err := reader.Read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	staleness := stalenessOf(state.Facts)
+	snapshot, err := counts.read(ctx)
+	if err != nil {
+		return nil, err
+	}
+	rows := state.CheckpointRows
+	if snapshot == nil || !snapshot.Complete || len(rows) == 0 {
+		return nil, errors.New("the counts table does not have the counts of all partitions yet; for the cause, run: " + p.Parsed.NextCommand("status"))
+	}
+	if err := c.checkDimension(counting.ValueOf(rows[0].Settings, "dimensions")); err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	var lifecycle *model.Lifecycle
+	if settings, err := audit.Profiles(c.KnownProfiles()).ParseSettings(rows[0].Settings); err == nil { // the table names its statuses itself
+		lifecycle = settings.Lifecycle
+	}
+	r := newReport(snapshot, lifecycle, c.By, c.Where)
+	r.Warnings = append(r.Warnings, state.Warnings()...)
+	r.Notes = append(r.Notes, state.Notes...)
+	for _, source := range append([]string{""}, state.Facts.Counts.Sources...) {
+		if err := state.BacklogErr(ctx, source); err != nil {
+			topic := cmp.Or(source, c.Topics().Events)
+			r.AsOf.Unverified = append(r.AsOf.Unverified, topic)
+			r.Notes = append(r.Notes, fmt.Sprintf("reading the backlog of %s: %v", topic, err))
+		}
+	}
+	r.AsOf.Staleness, r.AsOf.behind = staleness.Seconds(), staleness > c.StaleAfter
+	r.AsOf.Stale = r.AsOf.behind || len(r.AsOf.Unverified) > 0
+	return r, nil
+}
+
+// checkDimension returns an error unless the setting dimensions of the table has the selected dimension.
+func (c *Command) checkDimension(counted string) error {
+	name := c.dimension()
+	if name == "" || slices.Contains(strings.Split(counted, ","), name) {
+		return nil
+	}
+	refusal := fmt.Sprintf("%q is not a counted dimension: this deployment counts by %s", name, strings.ReplaceAll(counted, ",", ", "))
+	if counted == "" {
+		refusal = fmt.Sprintf("%q is not a counted dimension: this deployment has none", name)
+	}
+	if _, known := model.ParseAttribute(name); known {
+		return errors.New(refusal + "; see --dimensions of serve")
+	}
+	return fmt.Errorf("%s; if it is an attribute, the API counts live deliveries by it: GET /v1/counts?by=attr.%s", refusal, url.QueryEscape(name))
+}

@@ -1,0 +1,112 @@
+package counts
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/command"
+	"deliverystat/internal/humanize"
+	"deliverystat/internal/terminal"
+)
+
+func (c *Command) print(p *command.Process, r *report) {
+	out := p.Out()
+	if c.WantsJSON() {
+		out.JSON(r)
+		return
+	}
+	if c.Watch {
+		out.Restart()
+	}
+	out.Line("%s", c.headline(r))
+	out.Line("%s", describeAge(&r.AsOf, time.Now()))
+	p.PrintWarnings("", r.Warnings)
+	if r.AsOf.Rejected > 0 {
+		out.Line("note: the counts lack %s", humanize.Count(r.AsOf.Rejected, "rejected event"))
+	}
+	switch {
+	case r.AsOf.Stale, len(r.Warnings) > 0:
+		out.Run(p.Parsed.NextCommand("status"))
+	case r.AsOf.Rejected > 0: // without a warning, status says that all is well
+		out.Run(p.Parsed.NextCommand("dead-letters list"))
+	}
+	out.Lines("note: ", r.Notes)
+	out.Gap()
+	if c.By == "" {
+		printStatuses(out, r)
+	} else {
+		printGroups(out, r, c.By)
+	}
+	out.Gap()
+	out.Line("For stuck and overdue deliveries, ask the API: %s", c.request("stuck", "promises"))
+}
+
+func (c *Command) headline(r *report) string {
+	text := humanize.Thousands(r.Live) + " live deliveries"
+	if r.Live == 1 {
+		text = "1 live delivery"
+	}
+	if c.Where != "" {
+		text += " with " + c.Where
+	}
+	text += ", and " + humanize.Thousands(r.allClosed()) + " closed"
+	if r.ClosedSince != nil {
+		text += " since " + r.ClosedSince.In(c.Zone()).Format("2006-01-02 15:04 MST")
+	}
+	return text + "."
+}
+
+func describeAge(a *asOf, now time.Time) string {
+	newest := "No event has been counted."
+	if a.EventTime != nil {
+		newest = "Newest event: " + humanize.Since(*a.EventTime, now) + "."
+	}
+	if !a.Stale {
+		return "The counts are current. " + newest
+	}
+	if !a.behind {
+		return "It is unknown whether the counts are current, because this command cannot read the backlog of " +
+			strings.Join(a.Unverified, ", ") + ". " + newest
+	}
+	oldest := now.Add(-time.Duration(a.Staleness * float64(time.Second)))
+	return "The counts are stale: a record from " + humanize.Since(oldest, now) + " is not counted yet. " + newest
+}
+
+func printStatuses(out *terminal.Printer, r *report) {
+	rows := [][]string{{"STATUS", "LIVE", "CLOSED"}}
+	for _, status := range r.statuses.live {
+		rows = append(rows, []string{status, humanize.Thousands(r.Counts[status]), ""})
+	}
+	for _, status := range r.statuses.closed {
+		rows = append(rows, []string{status, "", humanize.Thousands(r.Closed[status])})
+	}
+	out.Numbers(rows)
+}
+
+// printGroups prints the live and then the closed deliveries, without the statuses that no delivery has.
+func printGroups(out *terminal.Printer, r *report, dimension string) {
+	groups := r.Groups[:out.Shown(len(r.Groups))]
+	printTable := func(total string, statuses []string, countsOf func(*tally) (int64, map[string]int64)) {
+		_, all := countsOf(&r.tally)
+		statuses = slices.DeleteFunc(slices.Clone(statuses), func(status string) bool { return all[status] == 0 })
+		if len(statuses) == 0 {
+			return
+		}
+		rows := [][]string{append([]string{strings.ToUpper(dimension), total}, statuses...)}
+		for _, g := range groups {
+			sum, counts := countsOf(&g.tally)
+			row := []string{cmp.Or(g.value, "(none)"), humanize.Thousands(sum)}
+			for _, status := range statuses {
+				row = append(row, humanize.Thousands(counts[status]))
+			}
+			rows = append(rows, row)
+		}
+		out.Gap()
+		out.Numbers(rows)
+		out.More(len(r.Groups) - len(groups))
+	}
+	printTable("LIVE", r.statuses.live, func(t *tally) (int64, map[string]int64) { return t.Live, t.Counts })
+	printTable("CLOSED", r.statuses.closed, func(t *tally) (int64, map[string]int64) { return t.allClosed(), t.Closed })
+}

@@ -1,0 +1,56 @@
+package counts
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"maps"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/kafka"
+	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
+	"deliverystat/views"
+)
+
+// countsTable follows the counts table as a replica does, so both have the same window of closed deliveries.
+type countsTable struct {
+	log     *kafka.Log
+	next    int64
+	pending map[string][]byte // the rows after the last checkpoint row
+	fold    *views.CountsFold
+}
+
+func newCountsTable(client sarama.Client, topic string) *countsTable {
+	fold := views.NewCountsFold(0)
+	fold.OmitGroups = true
+	return &countsTable{log: &kafka.Log{Client: client, Topic: topic}, pending: map[string][]byte{}, fold: fold}
+}
+
+// read returns the counts at the last checkpoint row, or nil if there is none. It reads only what is new, and decodes
+// only the last version of each row, of which the log has one for each commit of the last hour.
+func (t *countsTable) read(ctx context.Context) (_ *model.Counts, err error) {
+	committed := map[string][]byte{}
+	t.next, err = kafka.ReadLog(ctx, t.log, t.next, func(r *kafka.Record) error {
+		t.pending[string(r.Key)] = bytes.Clone(r.Value)
+		if string(r.Key) == model.ProgressKey {
+			maps.Copy(committed, t.pending)
+			t.pending = map[string][]byte{}
+		}
+		return nil
+	}, nil)
+	if err != nil {
+		return nil, fmt.Errorf("reading %s: %w", t.log.Topic, err)
+	}
+	var changes []tablestore.Change
+	for key, value := range committed {
+		if key != model.ProgressKey {
+			changes = append(changes, tablestore.Change{Key: key, Value: value})
+		}
+	}
+	if checkpoint, found := committed[model.ProgressKey]; found {
+		changes = append(changes, tablestore.Change{Key: model.ProgressKey, Value: checkpoint})
+	}
+	return t.fold.Apply(changes)
+}

@@ -1,2 +1,0 @@
-// Package warningscmd is the commands warnings list and warnings acknowledge.
-package warningscmd

@@ -1,9 +1,0 @@
-package reconcile_test
-
-import (
-	"testing"
-
-	"deliverystat/cmd/internal/clitest"
-)
-
-func TestMain(m *testing.M) { clitest.Main(m) }

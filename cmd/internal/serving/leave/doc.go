@@ -1,2 +1,0 @@
-// Package leave is the command that removes a stopped replica from its consumer groups.
-package leave

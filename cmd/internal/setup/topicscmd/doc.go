@@ -1,2 +1,0 @@
-// Package topicscmd is the commands topics create, topics check and topics acls.
-package topicscmd
