@@ -38,8 +38,8 @@ func showBatch(id string, results []desk.Result) *batchResponse {
 	out := &batchResponse{ID: id, Results: make([]batchResult, len(results))}
 	for i, result := range results {
 		out.Results[i] = batchResult{ID: result.ID, Outcome: result.Outcome, NoteID: result.NoteID, NoteRefused: result.NoteRefused}
-		if result.Taken != nil {
-			out.Results[i].Taken = showClaim(result.Taken)
+		if result.Claim != nil {
+			out.Results[i].Taken = showClaim(result.Claim)
 		}
 	}
 	return out

@@ -62,7 +62,7 @@ func TestABatchIsSavedAndUndone(t *testing.T) {
 	for _, id := range []string{"b", "c"} {
 		send(t, a, http.MethodPut, "/v1/deliveries/"+id+"/taken", `{"by":"park","note":"refund promised","until":"1h"}`)
 	}
-	before := d.Taken()
+	before := d.Claims()
 	requireProblem(t, get(t, a, "/v1/batches/1"), "batch-not-found")
 
 	saved := send(t, a, http.MethodPut, "/v1/batches/1", `{"by":"kim","action":"claim","note":"wrong list",
@@ -70,10 +70,10 @@ func TestABatchIsSavedAndUndone(t *testing.T) {
 
 	require.JSONEq(t, `[["a","changed"],["b","changed"],["c","already_taken","park"],["d","not_live"]]`, resultsOf(saved))
 	require.JSONEq(t, `[["a","changed"],["b","changed"]]`, resultsOf(get(t, a, "/v1/batches/1")))
-	require.Equal(t, before["b"].Until, d.Taken()["b"].Until)
+	require.Equal(t, before["b"].Until, d.Claims()["b"].Until)
 	requireProblem(t, send(t, a, http.MethodDelete, "/v1/batches/1?by=park", ""), "not-author")
 	require.JSONEq(t, `[["a","undone"],["b","undone"]]`, resultsOf(send(t, a, http.MethodDelete, "/v1/batches/1?by=kim", "")))
-	require.Equal(t, before, d.Taken())
+	require.Equal(t, before, d.Claims())
 	requireProblem(t, send(t, a, http.MethodDelete, "/v1/batches/2?by=kim", ""), "batch-not-found")
 }
 

@@ -21,7 +21,7 @@ type claimResponse struct {
 	Taken *codecs.DeliveryClaim `json:"taken"` // null: unclaimed
 }
 
-func showClaim(t *desk.Taken) *codecs.DeliveryClaim {
+func showClaim(t *desk.Claim) *codecs.DeliveryClaim {
 	out := &codecs.DeliveryClaim{By: t.By, Note: t.Note, At: codecs.FormatTime(t.At.UnixNano())}
 	if t.Until != nil {
 		out.Until = new(codecs.FormatTime(t.Until.UnixNano()))
@@ -67,7 +67,7 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) *problemError 
 		return changeProblem(r, err)
 	}
 	out := claimResponse{ID: id}
-	if t, ok := a.inForce().State.Taken[id]; ok && !t.Released && r.Method == http.MethodPut {
+	if t, ok := a.inForce().State.Claims[id]; ok && !t.Released && r.Method == http.MethodPut {
 		out.Taken = showClaim(&t)
 	}
 	if full != nil {
@@ -78,8 +78,8 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) *problemError 
 }
 
 // readTaking validates what a claim and a batch have in common. errs are the errors of the request so far.
-func (a *API) readTaking(sender caller, c *change, errs []paramError) (desk.Taking, *problemError) {
-	request := desk.Taking{
+func (a *API) readTaking(sender caller, c *change, errs []paramError) (desk.ClaimRequest, *problemError) {
+	request := desk.ClaimRequest{
 		From: model.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil && c.From != "",
 	}
 	terms, more := a.terms(c, time.Now())

@@ -34,18 +34,18 @@ func TestCountsWarnWhenMostEventsAreRejected(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	rejected := snapshot()
-	rejected.Refusals = []model.Refusal{{Reason: model.KeyMismatch, Share: 1}, {Source: "주문", Reason: model.MissingField, Share: 0.501}}
+	rejected.Rejections = []model.Rejection{{Reason: model.KeyMismatch, Share: 1}, {Source: "주문", Reason: model.MissingField, Share: 0.501}}
 	w.counts.set(rejected)
 	a := w.api(t)
 	for _, path := range []string{"/v1/counts", "/v1/counts?region=seoul", "/v1/counts?by=region", "/v1/counts/CREATED"} {
 		require.Equal(t, []any{
 			map[string]any{
 				"type": "events_refused", "reason": "key_mismatch", "share": 1.0,
-				"detail": rejected.Refusals[0].String(),
+				"detail": rejected.Rejections[0].String(),
 			},
 			map[string]any{
 				"type": "events_refused", "source": "주문", "reason": "missing_field", "share": 0.51,
-				"detail": rejected.Refusals[1].String(),
+				"detail": rejected.Rejections[1].String(),
 			},
 		}, get(t, a, path).object(t)["warnings"], path)
 	}

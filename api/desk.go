@@ -168,7 +168,7 @@ func (sender caller) author(by string) (string, error) {
 func changeProblem(r *http.Request, err error) *problemError {
 	var problem *problemError
 	var rejection *desk.Refusal
-	var claimed *desk.TakenError
+	var claimed *desk.ClaimedError
 	var unconfirmed *desk.UnconfirmedError
 	switch {
 	case errors.As(err, &problem):
@@ -192,9 +192,9 @@ func changeProblem(r *http.Request, err error) *problemError {
 	case errors.As(err, &claimed):
 		hint := `: to take over the claim, send that name as "from"`
 		if r.Method == http.MethodDelete {
-			hint = fmt.Sprintf(": add ?by=%[1]s if that is you, or ?from=%[1]s to release another person's claim", url.QueryEscape(claimed.Taken.By))
+			hint = fmt.Sprintf(": add ?by=%[1]s if that is you, or ?from=%[1]s to release another person's claim", url.QueryEscape(claimed.Claim.By))
 		}
-		return &problemError{problemType: problemAlreadyTaken, Detail: claimed.Error() + hint, Taken: showClaim(&claimed.Taken)}
+		return &problemError{problemType: problemAlreadyTaken, Detail: claimed.Error() + hint, Taken: showClaim(&claimed.Claim)}
 	case errors.As(err, &unconfirmed):
 		return &problemError{problemType: problemNotSaved, Detail: unconfirmed.Error(), MaybeSaved: unconfirmed.Maybe}
 	default:

@@ -29,7 +29,7 @@ func (d *memoryDesk) InForce() *desk.InForce {
 	return d.known
 }
 
-func (d *memoryDesk) Taken() map[string]model.Taken { return d.InForce().Taken }
+func (d *memoryDesk) Claims() map[string]model.Claim { return d.InForce().Claims }
 
 func (d *memoryDesk) Off() string {
 	d.mu.Lock()

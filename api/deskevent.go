@@ -23,7 +23,7 @@ func (a *API) deskEvent(change deskChange, filter []model.DimensionValue) []byte
 		Limits  int64 `json:"limits_version"`
 		Taken   int64 `json:"taken_version"`
 		Outside bool  `json:"claims_outside_filter,omitempty"`
-	}{change.after.State.Version(), change.after.State.TakenVersion, a.claimsAreOutside(change, filter)})
+	}{change.after.State.Version(), change.after.State.ClaimsVersion, a.claimsAreOutside(change, filter)})
 	return fmt.Appendf(nil, "event: desk\ndata: %s\n\n", data)
 }
 

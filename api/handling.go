@@ -34,14 +34,14 @@ const maxPastClaims = 6
 
 // deskView is what a response needs of the desk, read once for all its deliveries.
 type deskView struct {
-	claims     map[string]model.Taken
+	claims     map[string]model.Claim
 	state      *desk.State
 	thresholds *model.Limits
 }
 
 func (a *API) viewDesk() deskView {
 	now := a.inForce()
-	return deskView{claims: now.Taken, state: now.State, thresholds: now.Limits}
+	return deskView{claims: now.Claims, state: now.State, thresholds: now.Limits}
 }
 
 // showDelivery returns the JSON form of d at the time now.
@@ -91,7 +91,7 @@ func began(d *model.Delivery) time.Time {
 // finding that out would cost a read of each.
 func owners(state *desk.State) []string {
 	names := map[string]bool{}
-	for _, t := range state.Taken {
+	for _, t := range state.Claims {
 		if !t.Released {
 			names[t.By] = true
 		}
@@ -102,7 +102,7 @@ func owners(state *desk.State) []string {
 // ownedBy returns the IDs of the deliveries whose owner has this name, in any letter case. Some may be closed.
 func (a *API) ownedBy(name string, view deskView) map[string]bool {
 	ids := map[string]bool{}
-	for id, t := range view.state.Taken {
+	for id, t := range view.state.Claims {
 		if t.Released || !strings.EqualFold(t.By, name) {
 			continue
 		}

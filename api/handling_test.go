@@ -131,10 +131,10 @@ func TestAStoredCopyOfANoteIsNotShown(t *testing.T) {
 	a := w.api(t)
 	require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/D/taken", `{"by":"early","note":"paid"}`).StatusCode)
 	for _, by := range []string{"late", "night"} {
-		earlier := d.state.Taken["D"]
+		earlier := d.state.Claims["D"]
 		next := earlier
 		next.By, next.Previous = by, &earlier
-		d.state = &desk.State{Taken: map[string]desk.Taken{"D": next}}
+		d.state = &desk.State{Claims: map[string]desk.Claim{"D": next}}
 	}
 
 	body := get(t, a, "/v1/deliveries/D").body

@@ -106,7 +106,7 @@ func (q *query) listsWholeOrder() bool {
 func (a *API) liveQuery(q *query, view deskView) *model.LiveQuery {
 	out := &model.LiveQuery{
 		Status: q.status, Where: q.where, Named: q.named, OrderID: q.orderID, Search: q.search,
-		TakenBy: q.claimedBy, Taken: view.claims,
+		ClaimedBy: q.claimedBy, Claims: view.claims,
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
 		Closed: q.closed, ClosedSince: q.closedSince, Late: q.late,
 		WithClosed: q.listsWholeOrder(),
@@ -133,15 +133,15 @@ func (a *API) liveQuery(q *query, view deskView) *model.LiveQuery {
 // ignoreNameCase returns a query that matches taken_by case-insensitively. It leaves q unchanged, so that
 // responses show names as they are stored.
 func ignoreNameCase(q *model.LiveQuery) *model.LiveQuery {
-	if q.TakenBy == nil || *q.TakenBy == "" {
+	if q.ClaimedBy == nil || *q.ClaimedBy == "" {
 		return q
 	}
 	out := *q
-	out.Taken = maps.Clone(q.Taken)
-	for id, t := range q.Taken {
-		if strings.EqualFold(t.By, *q.TakenBy) {
-			t.By = *q.TakenBy
-			out.Taken[id] = t
+	out.Claims = maps.Clone(q.Claims)
+	for id, t := range q.Claims {
+		if strings.EqualFold(t.By, *q.ClaimedBy) {
+			t.By = *q.ClaimedBy
+			out.Claims[id] = t
 		}
 	}
 	return &out

@@ -67,8 +67,8 @@ func TestListParametersBecomeTheIndexQuery(t *testing.T) {
 		"?stuck=true&order=id":                {Stuck: stuck, Limit: 50},
 		"?older_than=1h&order=id":             {Before: -int64(time.Hour), Limit: 50},
 		"?order=since":                        {Order: model.BySince, Limit: 50},
-		"?taken_by=kim":                       {TakenBy: new("kim"), Limit: 50},
-		"?taken_by=":                          {TakenBy: new(""), Limit: 50},
+		"?taken_by=kim":                       {ClaimedBy: new("kim"), Limit: 50},
+		"?taken_by=":                          {ClaimedBy: new(""), Limit: 50},
 		"?stuck=true":                         {Stuck: stuck, Order: model.ByExcess, Limit: 50},
 		"?stuck=true&older_than=1h":           {Stuck: stuck, Order: model.ByExcess, Before: -int64(time.Hour), Limit: 50},
 	} {
@@ -87,8 +87,8 @@ func TestListParametersBecomeTheIndexQuery(t *testing.T) {
 				require.Equal(t, time.Now().UnixNano(), got.Now)
 				got.Now = 0
 			}
-			require.Empty(t, got.Taken)
-			got.Taken = nil
+			require.Empty(t, got.Claims)
+			got.Claims = nil
 			require.Equal(t, want, got, query)
 		})
 	}
@@ -250,12 +250,12 @@ func TestStuckDeliveriesHaveCountsAndThresholds(t *testing.T) {
 type fakeDesk struct {
 	*memoryDesk
 
-	taken map[string]model.Taken
+	taken map[string]model.Claim
 }
 
 func (d fakeDesk) InForce() *desk.InForce {
 	inForce := *d.memoryDesk.InForce()
-	inForce.Taken = d.taken
+	inForce.Claims = d.taken
 	return &inForce
 }
 
@@ -263,14 +263,14 @@ func TestRowsShowTheirClaims(t *testing.T) {
 	t.Parallel()
 	w := listWorld(t, 3)
 	row := rowOf("")
-	w.options.Desk = fakeDesk{newMemoryDesk(), map[string]model.Taken{
+	w.options.Desk = fakeDesk{newMemoryDesk(), map[string]model.Claim{
 		"D-000 배달": {By: "kim", Note: "called", At: eventTime, Until: model.None, Status: row.Status, Since: row.Since},
 		"D-001 배달": {By: "park", At: eventTime, Until: eventTime, Status: row.Status, Since: row.Since},
 		"D-002 배달": {By: "lee", At: eventTime, Until: model.None, Status: row.Status + 1, Since: row.Since}, // it has moved on
 	}}
 	a := w.api(t)
 	rows := get(t, a, "/v1/deliveries?taken_by=kim").object(t)["deliveries"].([]any)
-	require.Equal(t, w.options.Desk.(fakeDesk).taken, w.deliveries.asked.Taken)
+	require.Equal(t, w.options.Desk.(fakeDesk).taken, w.deliveries.asked.Claims)
 	for i, want := range []any{
 		map[string]any{"by": "kim", "note": "called", "until": nil, "at": "2026-11-30T01:00:00.123456Z"},
 		map[string]any{"by": "park", "note": "", "until": "2026-11-30T01:00:00.123456Z", "at": "2026-11-30T01:00:00.123456Z"},

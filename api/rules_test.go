@@ -266,9 +266,9 @@ func TestAStaleReplicaRejectsNewClaims(t *testing.T) {
 	w.freshness.set(time.Hour, true)
 
 	requireProblem(t, send(t, a, http.MethodPut, "/v1/deliveries/b/taken", `{}`), "too-stale")
-	require.NotContains(t, d.Taken(), "b")
+	require.NotContains(t, d.Claims(), "b")
 	send(t, a, http.MethodPut, "/v1/deliveries/a/taken", `{"note":"called"}`)
-	require.Equal(t, "called", d.Taken()["a"].Note)
+	require.Equal(t, "called", d.Claims()["a"].Note)
 }
 
 func TestADeliveryIsClaimedAndReleased(t *testing.T) {
@@ -290,7 +290,7 @@ func TestADeliveryIsClaimedAndReleased(t *testing.T) {
 	require.Equal(t, "the delivery is claimed by kim: add ?by=kim if that is you, or ?from=kim to release another person's claim", rejected["detail"])
 	require.Equal(t, "park", send(t, a, http.MethodPut, path, `{"by":"park","from":"kim","until":"2h"}`).object(t)["taken"].(map[string]any)["by"])
 	require.Equal(t, map[string]any{"delivery_id": "a/b", "taken": nil}, send(t, a, http.MethodDelete, path+"?from=park&by=kim", "").object(t))
-	require.Empty(t, d.Taken())
+	require.Empty(t, d.Claims())
 
 	requireProblem(t, send(t, a, http.MethodPut, "/v1/deliveries/none/taken", `{}`), "delivery-not-found")
 	requireProblem(t, send(t, a, http.MethodPut, "/v1/deliveries/%FF/taken", `{}`), "invalid-delivery-id")

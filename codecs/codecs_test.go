@@ -121,7 +121,7 @@ func writtenSummaries() [][]byte {
 	created, _ := lifecycle.Lookup("CREATED")
 	delivering, _ := lifecycle.Lookup("DELIVERING")
 	row := &model.Row{
-		Winner: model.OrderKey{Status: delivering, OccurredAt: opened + 9e9}, RawStatus: "IN_TRANSIT",
+		Latest: model.OrderKey{Status: delivering, OccurredAt: opened + 9e9}, RawStatus: "IN_TRANSIT",
 		Timeline: []model.StatusTimes{{Status: created, First: opened, Last: opened + 5}, {Status: delivering, First: opened + 1500e6, Last: opened + 9e9}},
 	}
 	for a := range row.Attributes {

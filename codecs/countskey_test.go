@@ -28,7 +28,7 @@ func TestCountsKeys(t *testing.T) {
 		}
 	}
 	require.Equal(t, "c/7/region=seoul", codecs.ContributionKey(7, "region=seoul"))
-	for _, key := range []string{"", model.ProgressKey, "t", "c", "c/", "c/7", "c/-1/x", "c/+1/x", "c/07/x", "c/x/y", "c//y", "c/2147483648/x", "x/1/y"} {
+	for _, key := range []string{"", model.CheckpointRowKey, "t", "c", "c/", "c/7", "c/-1/x", "c/+1/x", "c/07/x", "c/x/y", "c//y", "c/2147483648/x", "x/1/y"} {
 		_, _, _, ok := codecs.ParseCountsKey(key)
 		require.False(t, ok, "%q", key)
 	}

@@ -19,7 +19,7 @@ func formatOptionalTime(ns int64) string {
 }
 
 // DeliveryObjectOf returns the JSON form of d, with its thresholds and claim, at the time now.
-func DeliveryObjectOf(lifecycle *model.Lifecycle, d *model.Delivery, claims map[string]model.Taken, thresholds *model.Limits, now int64) DeliveryObject {
+func DeliveryObjectOf(lifecycle *model.Lifecycle, d *model.Delivery, claims map[string]model.Claim, thresholds *model.Limits, now int64) DeliveryObject {
 	out := BriefDeliveryObject(lifecycle, d, claims, thresholds, now)
 	out.Timeline, out.Stays, out.Partial = make([]DeliveryStatusTimes, 0, len(d.Timeline)), stays(lifecycle, d.Stays), d.Partial
 	for _, t := range d.Timeline {
@@ -30,7 +30,7 @@ func DeliveryObjectOf(lifecycle *model.Lifecycle, d *model.Delivery, claims map[
 }
 
 // BriefDeliveryObject is [DeliveryObjectOf] without the timeline and the stays.
-func BriefDeliveryObject(lifecycle *model.Lifecycle, d *model.Delivery, claims map[string]model.Taken, thresholds *model.Limits, now int64) DeliveryObject {
+func BriefDeliveryObject(lifecycle *model.Lifecycle, d *model.Delivery, claims map[string]model.Claim, thresholds *model.Limits, now int64) DeliveryObject {
 	out := DeliveryObject{
 		ID:         d.ID,
 		Status:     lifecycle.Name(d.Status),

@@ -107,7 +107,7 @@ func (c *EventCodec) read(data []byte) (*model.Event, error) {
 	switch out.Outcome {
 	case input.IsEvent:
 		return &out.Event, nil
-	case input.IsRefused:
+	case input.IsRejected:
 		return nil, fmt.Errorf("%s: %s", out.Reason, out.Detail)
 	default:
 		return nil, fmt.Errorf("%s: value holds no event", model.Unreadable)

@@ -28,7 +28,7 @@ func ExampleDecoder_Decode() {
 			fmt.Println(e.DeliveryID, lifecycle.Name(e.Status), e.RawStatus, time.Unix(0, e.OccurredAt).UTC().Format(time.RFC3339Nano))
 		case input.IsIgnored:
 			fmt.Println("ignored")
-		case input.IsRefused:
+		case input.IsRejected:
 			fmt.Printf("%s: %s\n", out.Reason, out.Detail)
 		}
 	}

@@ -23,7 +23,7 @@ func AppendSummary(l *model.Lifecycle, b []byte, id string, row *model.Row, clos
 	b = append(b, '{')
 	b = jsonvalue.AppendMember(b, "delivery_id", id)
 	b = append(append(b, `"outcome":"`...), outcome...) // status names need no escapes
-	b = append(append(b, `","status":"`...), l.Name(row.Winner.Status)...)
+	b = append(append(b, `","status":"`...), l.Name(row.Latest.Status)...)
 	b = append(b, `",`...)
 	if row.RawStatus != "" {
 		b = jsonvalue.AppendMember(b, "raw_status", row.RawStatus)
@@ -79,7 +79,7 @@ func AppendSummary(l *model.Lifecycle, b []byte, id string, row *model.Row, clos
 		b = times.Append(append(b, `","last":"`...), t.Last)
 		b = append(b, `",`...)
 		b = input.AppendCorrection(b, "correction", row.Corrections.OfStatus(l.Name(t.Status)))
-		b = endEntry(b, stays.total(t.Status), closed || t.Status != row.Winner.Status)
+		b = endEntry(b, stays.total(t.Status), closed || t.Status != row.Latest.Status)
 	}
 	b[len(b)-1] = ']'
 	if row.Interleaved() || !slices.EqualFunc(timeline, stays.starts, func(t model.StatusTimes, s model.StatusStart) bool { return t.Status == s.Status && t.First == s.Since }) {

@@ -145,9 +145,9 @@ func (h *history) eventOf(scheduled model.Scheduled) model.OrderKey {
 // Example: an operator removes a PICKED_UP delivery at 10:30, and a soft delete keeps the row's time, 10:00. The soft
 // delete is the latest event that counts, so the row shows the soft delete.
 func (h *history) shownIn(row *model.Row, counted []model.CorrectedEvent) model.Corrections {
-	if winner := h.correctionOf(&row.Winner); winner != nil {
+	if latest := h.correctionOf(&row.Latest); latest != nil {
 		counted = slices.DeleteFunc(counted, func(c model.CorrectedEvent) bool {
-			return c.Status == winner.Status && c.Hash != winner.Hash
+			return c.Status == latest.Status && c.Hash != latest.Hash
 		})
 	}
 	return model.CorrectionsOf(counted).Latest().Since(row.OpenedAt())

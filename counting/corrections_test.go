@@ -49,7 +49,7 @@ func TestALateEventOverridesTheLatest16KeepAlives(t *testing.T) {
 
 		row := x.row(append(events, "PICKED_UP 09:30")...)
 
-		require.Equal(t, want, x.Lifecycle.Name(row.Winner.Status), keepAlives)
+		require.Equal(t, want, x.Lifecycle.Name(row.Latest.Status), keepAlives)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestARemovalInASimpleRowHoldsAgainstAnOlderEvent(t *testing.T) {
 		removal := x.corrected("PICKED_UP 10:00", model.Correction{Kind: model.CorrectionRemove})
 		removal.Sequence, removal.Sequenced = 7, true
 		row := x.row("PICKED_UP 09:30", "PICKED_UP 10:00")
-		row.Winner = counting.KeyOf(removal)
+		row.Latest = counting.KeyOf(removal)
 		removal.Sequence, removal.Sequenced = storedSequence, storedSequence != 0
 		row.Corrections = row.Corrections.With(x.Lifecycle, removal)
 
@@ -81,7 +81,7 @@ func TestADuplicateWithoutTheMarkEndsASoftDelete(t *testing.T) {
 
 	row := x.row("PICKED_UP 10:30", unmarked, softDelete)
 
-	require.Equal(t, "PICKED_UP", x.Lifecycle.Name(row.Winner.Status))
+	require.Equal(t, "PICKED_UP", x.Lifecycle.Name(row.Latest.Status))
 }
 
 func TestADeleteAfterAnUpdateOfItsCommitHoldsWhenTheIDIsReused(t *testing.T) {

@@ -34,7 +34,7 @@ func (s *Settings) AdmitDelete(row *model.Row, e *model.Event) bool {
 	if row == nil {
 		return c.Requires == ""
 	}
-	closed := s.Lifecycle.Terminal(row.Winner.Status)
+	closed := s.Lifecycle.Terminal(row.Latest.Status)
 	if c.Requires != "" && removed(row) {
 		return false
 	}
@@ -47,7 +47,7 @@ func (s *Settings) AdmitDelete(row *model.Row, e *model.Event) bool {
 			e.OccurredAt = model.None
 		}
 		e.OccurredAt = max(e.OccurredAt, MaxEventTime(row)+1)
-		e.Sequence, e.Sequenced = max(e.Sequence, row.Winner.Sequence), true
+		e.Sequence, e.Sequenced = max(e.Sequence, row.Latest.Sequence), true
 		e.Attributes = [model.NumAttributes]string{} // they would hide the earlier ones after the delete is dropped
 	}
 	return true
@@ -77,7 +77,7 @@ func (s *Settings) EndedByDelete(row *model.Row) bool {
 	}
 	h := &history{settings: s}
 	h.addRow(row)
-	c := h.correctionOf(&row.Winner)
+	c := h.correctionOf(&row.Latest)
 	return c != nil && isDelete(&c.Correction) && row.OpenedAt() < c.OccurredAt
 }
 
@@ -85,11 +85,11 @@ func (s *Settings) EndedByDelete(row *model.Row) bool {
 // 10:00. No count shows that delete, but reconcile then expects that no export has the delivery.
 func (s *Settings) CleanedUp(row *model.Row) bool {
 	var h model.History
-	if !s.Lifecycle.Terminal(row.Winner.Status) || s.Lifecycle.ReadHistory(row.History, &h) != nil {
+	if !s.Lifecycle.Terminal(row.Latest.Status) || s.Lifecycle.ReadHistory(row.History, &h) != nil {
 		return false
 	}
 	return slices.ContainsFunc(h.Corrections.All(), func(c model.CorrectedEvent) bool {
-		return isDelete(&c.Correction) && c.OccurredAt >= row.Winner.OccurredAt
+		return isDelete(&c.Correction) && c.OccurredAt >= row.Latest.OccurredAt
 	})
 }
 

@@ -76,7 +76,7 @@ func foldInOrderOf(order counting.Order, events []*model.Event) outline {
 	if s.RowState(row, counting.NewStreamTime()).Removed {
 		return outline{}
 	}
-	return outline{s.Lifecycle.Name(row.Winner.Status), row.OpenedAt(), row.StatusSince()}
+	return outline{s.Lifecycle.Name(row.Latest.Status), row.OpenedAt(), row.StatusSince()}
 }
 
 // outline is what a user sees of a delivery. It is zero for a removed delivery.

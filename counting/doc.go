@@ -24,7 +24,7 @@
 //	settings*.go    the settings on which all of that depends, and what a change of them means
 //
 // The examples in the comments have the built-in statuses, and their times are event times. examples_test.go runs them.
-// A row's Winner is its latest event by the order of order.go.
+// The latest event of a row is the greatest by the order of order.go.
 //
 // # Ties and rare cases
 //

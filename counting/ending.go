@@ -25,7 +25,7 @@ import (
 // Example: endings are remembered for 5 hours, stream time is 18:00, and rows up to 17:00 have been evicted.
 // The reach is 13:00.
 func (s *Settings) Reach(at StreamTime) int64 {
-	return max(at.Reach, min(at.Horizon, max(AddDuration(at.Clock, -s.RememberEndings), AddDuration(at.InputStart, -1))))
+	return max(at.Reach, min(at.Watermark, max(AddDuration(at.Time, -s.RememberEndings), AddDuration(at.InputStart, -1))))
 }
 
 // Evict advances the watermarks past an evicted row, given its state and its [Settings.GreatestOrderTime].
@@ -33,7 +33,7 @@ func (s *Settings) Reach(at StreamTime) int64 {
 // Example: the row closed at 10:00. The eviction watermark rises to 10:00. EndingsUntil rises to 11:00, because
 // an event up to that time still belongs to the evicted delivery.
 func (s *Settings) Evict(at *StreamTime, st RowState, orderTime int64) {
-	at.Horizon = max(at.Horizon, orderTime)
+	at.Watermark = max(at.Watermark, orderTime)
 	if s.LeavesEnding(st) {
 		at.EndingsUntil = max(at.EndingsUntil, AddDuration(orderTime, s.Lateness))
 	}
@@ -86,7 +86,7 @@ func (s *Settings) MayHaveEnded(row *model.Row, e *model.Event, at *StreamTime) 
 		}
 		return s.OrderTime(t.First, t.Status) <= orderTime
 	}
-	return row.Horizon != model.None && !slices.ContainsFunc(row.Timeline, notAfterEvent)
+	return row.Watermark != model.None && !slices.ContainsFunc(row.Timeline, notAfterEvent)
 }
 
 // CanBegin reports whether e starts a new delivery after any ending, provided that e is stamped late enough.
@@ -157,8 +157,8 @@ func (s *Settings) Recall(row, ending *model.Row) *model.Row {
 // The ending does not absorb DELIVERED at 08:30, which is earlier by more than the allowed lateness. The event of
 // 10:00 was then only a repeat, and the summary with that time must be replaced.
 func (s *Settings) Absorbs(ending, merged *model.Row) bool {
-	outcome, was, is := ending.Winner.Status, s.ClosedAt(ending), s.ClosedAt(merged)
-	sameOutcome := s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome
+	outcome, was, is := ending.Latest.Status, s.ClosedAt(ending), s.ClosedAt(merged)
+	sameOutcome := s.Lifecycle.Terminal(outcome) && merged.Latest.Status == outcome
 	sameClosing := is <= was && was <= AddDuration(is, s.Lateness)
 	return sameOutcome && sameClosing && !removed(merged)
 }
@@ -210,14 +210,14 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	kept := h.events[:0]
 	for i, e := range h.events {
 		carriedByEvent := func(a carried) bool { return sameTimeAndStatus(&e, &a.by) }
-		setsStatusOrDimension := sameTimeAndStatus(&e, &row.Winner) || slices.ContainsFunc(h.attributes, carriedByEvent)
+		setsStatusOrDimension := sameTimeAndStatus(&e, &row.Latest) || slices.ContainsFunc(h.attributes, carriedByEvent)
 		if !setsStatusOrDimension && !keepsAll {
 			if i > 0 && i+1 < len(h.events) && s.isRedundantStep(&kept[len(kept)-1], &e, &h.events[i+1]) {
 				continue
 			}
 			// The sequence is needed only if the event can still become the latest one: that of a new delivery,
 			// or the last one before a delete.
-			if s.OrderBy != BySequence && h.orderTime(&e) < h.orderTime(&row.Winner) {
+			if s.OrderBy != BySequence && h.orderTime(&e) < h.orderTime(&row.Latest) {
 				e.Sequence, e.ZeroSequence = 0, false
 			}
 		}

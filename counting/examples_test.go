@@ -106,7 +106,7 @@ func (x example) describe(row *model.Row) string {
 	if x.RowState(row, counting.NewStreamTime()).Removed {
 		return "removed"
 	}
-	return x.Lifecycle.Name(row.Winner.Status) + " " + clockOf(row.StatusSince()) + ", opened " + clockOf(row.OpenedAt())
+	return x.Lifecycle.Name(row.Latest.Status) + " " + clockOf(row.StatusSince()) + ", opened " + clockOf(row.OpenedAt())
 }
 
 // ending returns what the eviction of a row leaves.
@@ -228,7 +228,7 @@ func TestExamplesOfEndings(t *testing.T) {
 	at := counting.NewStreamTime()
 	state := x.RowState(row, at)
 	x.Evict(&at, state, x.GreatestOrderTime(row))
-	require.Equal(t, []string{"11:00", "10:00", "11:00"}, []string{clockOf(state.Due), clockOf(at.Horizon), clockOf(at.EndingsUntil)})
+	require.Equal(t, []string{"11:00", "10:00", "11:00"}, []string{clockOf(state.Due), clockOf(at.Watermark), clockOf(at.EndingsUntil)})
 	require.False(t, x.MayHaveEnded(nil, x.event("CREATED 11:30"), &at))
 	require.True(t, x.MayHaveEnded(nil, x.event("CREATED 10:30"), &at))
 	require.True(t, x.MayHaveEnded(nil, x.event("DELIVERED 11:30"), &at))
@@ -236,7 +236,7 @@ func TestExamplesOfEndings(t *testing.T) {
 	require.Equal(t, "13:00", clockOf(at.EndingsUntil))
 	x.NoteYielding(&at, x.estimated("10:01"))
 	require.Equal(t, "15:00", clockOf(at.EndingsUntil))
-	at.Clock, at.Horizon = clockNanos("18:00"), clockNanos("17:00")
+	at.Time, at.Watermark = clockNanos("18:00"), clockNanos("17:00")
 	require.Equal(t, "13:00", clockOf(x.Reach(at)))
 
 	for text, want := range map[string]bool{

@@ -12,8 +12,8 @@ import (
 // StreamTime is how far time has advanced in one partition. It depends only on the records
 // that were read from the partition, never on the wall clock, so replays and replicas agree.
 type StreamTime struct {
-	Clock       int64 // stream time: the latest event time of all valid events; model.None before the first
-	Horizon     int64 // eviction watermark: the latest order time in evicted rows; model.None if there are none
+	Time        int64 // stream time: the latest event time of all valid events; model.None before the first
+	Watermark   int64 // eviction watermark: the latest order time in evicted rows; model.None if there are none
 	FirstRecord int64 // the timestamp of the first record; model.None before it
 	LastRecord  int64 // the latest timestamp of all records; model.None before the first
 
@@ -28,12 +28,12 @@ type StreamTime struct {
 // it.
 const NoRecordYet = math.MaxInt64
 
-// BegunAt names the entry of model.Progress.Described with the wall clock time at which such a table began.
+// BegunAt names the entry of model.CheckpointRow.Described with the wall clock time at which such a table began.
 const BegunAt = "begun-at"
 
 // SeenFrom returns the time from which a table has seen all of its input: its InputStart, or the time at which it began
 // if a partition was idle then. That depends on the wall clock, so it is for commands, and never for the reach.
-func SeenFrom(checkpointRow *model.Progress) int64 {
+func SeenFrom(checkpointRow *model.CheckpointRow) int64 {
 	if begun, err := strconv.ParseInt(ValueOf(checkpointRow.Described, BegunAt), 10, 64); err == nil {
 		return min(begun, checkpointRow.Endings.InputStart)
 	}
@@ -46,11 +46,11 @@ func NewStreamTime() StreamTime {
 }
 
 // StreamTimeOf returns the stream time that a checkpoint row has recorded.
-func StreamTimeOf(p *model.Progress) StreamTime {
+func StreamTimeOf(p *model.CheckpointRow) StreamTime {
 	if p.Endings.Generation == 0 { // no ending was recorded
-		return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Horizon, model.None, model.None}
+		return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Watermark, model.None, model.None}
 	}
-	return StreamTime{p.Clock, p.Horizon, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until, p.Endings.InputStart}
+	return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until, p.Endings.InputStart}
 }
 
 // Record advances the record times by a record with timestamp t.
@@ -61,20 +61,20 @@ func (at *StreamTime) Record(t int64) {
 	at.LastRecord = max(at.LastRecord, t)
 }
 
-// CanForget reports whether closed rows may be evicted yet. The timestamps of the records
+// CanEvict reports whether closed rows may be evicted yet. The timestamps of the records
 // must span more than the allowed lateness. Before that the input may still be an initial
 // snapshot, whose events come in random order and only look late.
-func (s *Settings) CanForget(at StreamTime) bool {
+func (s *Settings) CanEvict(at StreamTime) bool {
 	return at.FirstRecord != model.None && at.LastRecord >= AddDuration(at.FirstRecord, s.Lateness)
 }
 
 // RowState is the state of a delivery at a given stream time.
 type RowState struct {
-	Status    model.Status // may be ABANDONED, which no event says
-	Closed    bool
-	ClosedAt  int64 // model.None while live
-	Due       int64 // the state changes when stream time passes this time; math.MaxInt64 if never
-	Forgotten bool  // evicted: the delivery is unknown again, even if its tombstone is not written yet
+	Status   model.Status // may be ABANDONED, which no event says
+	Closed   bool
+	ClosedAt int64 // model.None while live
+	Due      int64 // the state changes when stream time passes this time; math.MaxInt64 if never
+	Evicted  bool  // evicted: the delivery is unknown again, even if its tombstone is not written yet
 	// Removed means that the delivery is in no count. It is Closed too, but has no outcome and no ClosedAt.
 	Removed bool
 }
@@ -83,13 +83,13 @@ type RowState struct {
 func (s *Settings) RowState(row *model.Row, at StreamTime) RowState {
 	switch {
 	case removed(row):
-		st := s.closedState(row.Winner.Status, model.None, AddDuration(MaxEventTime(row), s.keepsAbandoned()), at)
+		st := s.closedState(row.Latest.Status, model.None, AddDuration(MaxEventTime(row), s.keepsAbandoned()), at)
 		st.Removed = true
 		return st
-	case s.Lifecycle.Terminal(row.Winner.Status):
+	case s.Lifecycle.Terminal(row.Latest.Status):
 		// The latest event time can be after the closing. The row is kept until that is past the allowed lateness.
-		due := AddDuration(MaxEventTime(row), s.keepsClosed(row.Winner.Status))
-		return s.closedState(row.Winner.Status, s.ClosedAt(row), max(due, s.heldUntil(row.Changed)), at)
+		due := AddDuration(MaxEventTime(row), s.keepsClosed(row.Latest.Status))
+		return s.closedState(row.Latest.Status, s.ClosedAt(row), max(due, s.heldUntil(row.Changed)), at)
 	}
 	return s.liveOrAbandonedState(row, at)
 }
@@ -100,10 +100,10 @@ func (s *Settings) liveOrAbandonedState(row *model.Row, at StreamTime) RowState 
 		return s.AbandonedState(row.Summarized.ClosedAt, at)
 	}
 	end := s.AbandonsAt(ActiveAt(row))
-	if end < at.Clock {
+	if end < at.Time {
 		return s.AbandonedState(end, at)
 	}
-	return RowState{Status: row.Winner.Status, ClosedAt: model.None, Due: end}
+	return RowState{Status: row.Latest.Status, ClosedAt: model.None, Due: end}
 }
 
 // AbandonsAt returns the stream time after which a live delivery is abandoned, given its [ActiveAt]; math.MaxInt64 if
@@ -163,17 +163,17 @@ func (s *Settings) keepsClosed(outcome model.Status) time.Duration {
 // closedState returns the state of a closed row that is evicted when stream time passes due.
 func (s *Settings) closedState(status model.Status, closedAt, due int64, at StreamTime) RowState {
 	return RowState{
-		Status:    status,
-		Closed:    true,
-		ClosedAt:  closedAt,
-		Due:       due,
-		Forgotten: due < at.Clock && s.CanForget(at),
+		Status:   status,
+		Closed:   true,
+		ClosedAt: closedAt,
+		Due:      due,
+		Evicted:  due < at.Time && s.CanEvict(at),
 	}
 }
 
 // IsHeld reports whether a closed row stays beyond its due time because an old event has changed it; see heldUntil.
 func (s *Settings) IsHeld(row *model.Row) bool {
-	return row.Changed != 0 && s.Lifecycle.Terminal(row.Winner.Status)
+	return row.Changed != 0 && s.Lifecycle.Terminal(row.Latest.Status)
 }
 
 // Closing returns what the last summary of a delivery in this state must say.

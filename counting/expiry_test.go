@@ -45,7 +45,7 @@ func TestRowState(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			at := counting.StreamTime{Clock: sec(tt.streamTime), Horizon: model.None, FirstRecord: sec(0), LastRecord: sec(4.999)}
+			at := counting.StreamTime{Time: sec(tt.streamTime), Watermark: model.None, FirstRecord: sec(0), LastRecord: sec(4.999)}
 			if tt.gate {
 				at.LastRecord = sec(5)
 			}
@@ -56,7 +56,7 @@ func TestRowState(t *testing.T) {
 
 func TestRowStateWithoutAbandonment(t *testing.T) {
 	s := eternalSettings()
-	at := counting.StreamTime{Clock: sec(1e9), Horizon: model.None, FirstRecord: sec(0), LastRecord: sec(1e9)}
+	at := counting.StreamTime{Time: sec(1e9), Watermark: model.None, FirstRecord: sec(0), LastRecord: sec(1e9)}
 	require.Equal(t, counting.RowState{Status: status("CREATED"), ClosedAt: model.None, Due: math.MaxInt64},
 		s.RowState(fold(s, event("CREATED", 1)), at))
 }
@@ -64,14 +64,14 @@ func TestRowStateWithoutAbandonment(t *testing.T) {
 func TestRowStateWithAbsurdDurations(t *testing.T) {
 	s := shortSettings()
 	s.AbandonAfter, s.Lateness = math.MaxInt64, math.MaxInt64
-	at := counting.StreamTime{Clock: sec(1e6), Horizon: model.None, FirstRecord: sec(0), LastRecord: sec(1e6)}
+	at := counting.StreamTime{Time: sec(1e6), Watermark: model.None, FirstRecord: sec(0), LastRecord: sec(1e6)}
 	require.False(t, s.RowState(fold(s, event("CREATED", 1)), at).Closed)
-	require.False(t, s.RowState(fold(s, event("DELIVERED", 1)), at).Forgotten)
+	require.False(t, s.RowState(fold(s, event("DELIVERED", 1)), at).Evicted)
 }
 
 func TestNothingIsEvictedBeforeTheFirstRecord(t *testing.T) {
 	s := shortSettings()
-	require.False(t, s.CanForget(counting.NewStreamTime()))
-	require.False(t, s.CanForget(counting.StreamTime{FirstRecord: sec(0), LastRecord: sec(4.999)}))
-	require.True(t, s.CanForget(counting.StreamTime{FirstRecord: sec(0), LastRecord: sec(5)}))
+	require.False(t, s.CanEvict(counting.NewStreamTime()))
+	require.False(t, s.CanEvict(counting.StreamTime{FirstRecord: sec(0), LastRecord: sec(4.999)}))
+	require.True(t, s.CanEvict(counting.StreamTime{FirstRecord: sec(0), LastRecord: sec(5)}))
 }

@@ -52,11 +52,11 @@ func (s *Settings) needsHistory(row *model.Row, e *model.Event) bool {
 	if row.History != "" || row.Corrections != "" {
 		return true
 	}
-	if sequenceContradictsRank(e, &row.Winner) {
+	if sequenceContradictsRank(e, &row.Latest) {
 		return true
 	}
 	// A simple row loses sequences, and the times then stand in for them; see sequence.go.
-	if s.OrderBy == BySequence && sequenceContradictsTime(KeyOf(e), row.Winner) {
+	if s.OrderBy == BySequence && sequenceContradictsTime(KeyOf(e), row.Latest) {
 		return true
 	}
 	closing, closedAt, lastLive := model.Unknown, int64(0), e.OccurredAt
@@ -112,7 +112,7 @@ func (s *Settings) mergeHistory(row *model.Row, e *model.Event, at StreamTime, b
 	if row == nil {
 		h.addEvent(e)
 		row = h.row()
-		row.Horizon = at.Horizon
+		row.Watermark = at.Watermark
 		return row
 	}
 	h.addRow(row)
@@ -124,7 +124,7 @@ func (s *Settings) mergeHistory(row *model.Row, e *model.Event, at StreamTime, b
 	}
 	h.addEvent(e)
 	merged := h.row()
-	merged.Horizon = row.Horizon
+	merged.Watermark = row.Watermark
 	if sameStoredRow(merged, row) {
 		return row
 	}
@@ -189,13 +189,13 @@ func (h *history) addRow(row *model.Row) {
 	}
 	h.schedule = append(h.schedule, row.Schedule...)
 	h.thinned, h.partial = max(h.thinned, row.ThinnedUntil), max(h.partial, row.PartialUntil)
-	h.events, h.unmarked = append(h.events, row.Winner), max(h.unmarked, row.UnmarkedAt)
+	h.events, h.unmarked = append(h.events, row.Latest), max(h.unmarked, row.UnmarkedAt)
 	if row.RawStatus != "" {
-		h.rawStatuses = append(h.rawStatuses, carried{value: row.RawStatus, by: row.Winner})
+		h.rawStatuses = append(h.rawStatuses, carried{value: row.RawStatus, by: row.Latest})
 	}
 	for i := range row.Attributes {
 		if a := &row.Attributes[i]; a.Value != "" {
-			h.attributes = append(h.attributes, carried{model.Attribute(i), a.Value, *cmp.Or(a.Key, &row.Winner)})
+			h.attributes = append(h.attributes, carried{model.Attribute(i), a.Value, *cmp.Or(a.Key, &row.Latest)})
 			if a.Key != nil {
 				h.events = append(h.events, *a.Key)
 			}
@@ -322,9 +322,9 @@ func (h *history) row() *model.Row {
 	if first > 0 {
 		start = h.orderTime(&events[0])
 	}
-	row := &model.Row{Horizon: model.None, Winner: h.latest(events)}
+	row := &model.Row{Watermark: model.None, Latest: h.latest(events)}
 	for _, raw := range h.rawStatuses {
-		if raw.by == row.Winner {
+		if raw.by == row.Latest {
 			row.RawStatus = raw.value
 		}
 	}
@@ -338,7 +338,7 @@ func (h *history) row() *model.Row {
 		}
 	}
 	slices.SortFunc(row.Timeline, func(a, b model.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
-	row.Since = h.since(events, &row.Winner, shown)
+	row.Since = h.since(events, &row.Latest, shown)
 	row.Corrections = h.shownIn(row, shown)
 
 	h.keepCandidates()
@@ -350,7 +350,7 @@ func (h *history) row() *model.Row {
 			continue
 		}
 		shown.Value = a.value
-		if a.by != row.Winner {
+		if a.by != row.Latest {
 			shown.Key = &a.by
 		}
 	}

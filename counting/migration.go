@@ -23,8 +23,8 @@ func NeedsMigration(stored []model.Setting) bool {
 }
 
 // Unmigrated returns the checkpoint rows that need the migration. rows may have nil entries.
-func Unmigrated(rows []*model.Progress) []*model.Progress {
-	return slices.DeleteFunc(slices.Clone(rows), func(row *model.Progress) bool { return row == nil || !NeedsMigration(row.Settings) })
+func Unmigrated(rows []*model.CheckpointRow) []*model.CheckpointRow {
+	return slices.DeleteFunc(slices.Clone(rows), func(row *model.CheckpointRow) bool { return row == nil || !NeedsMigration(row.Settings) })
 }
 
 // MigrationError is returned for settings that would change a table and migrate it at once. The effect of a change
@@ -38,7 +38,7 @@ func (e *MigrationError) Error() string {
 }
 
 // CheckMigration returns a *MigrationError unless s has the settings of checkpoint rows that need the migration.
-func (s *Settings) CheckMigration(rows ...*model.Progress) error {
+func (s *Settings) CheckMigration(rows ...*model.CheckpointRow) error {
 	for _, row := range rows {
 		differences := slices.DeleteFunc(s.migrated().differences(row.Settings), func(d SettingDifference) bool {
 			if d.Name == "mapping" && s.Decoder != nil {
@@ -66,7 +66,7 @@ func (s *Settings) migrated() *Settings {
 //
 // They keep the number of the former settings. With another number, the counts would wait until all partitions have it,
 // so the first restarted replica could not become ready, and a rolling restart would never reach the second.
-func (s *Settings) Migrate(row *model.Progress, d *input.Decoder) (SettingsLog, error) {
+func (s *Settings) Migrate(row *model.CheckpointRow, d *input.Decoder) (SettingsLog, error) {
 	if err := s.CheckMigration(row); err != nil {
 		return SettingsLog{}, err
 	}

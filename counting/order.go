@@ -118,7 +118,7 @@ func (s *Settings) CompareToLatest(row *model.Row, e *model.Event) Result {
 		return Applied
 	}
 	key := KeyOf(e)
-	switch order := s.Compare(&key, &row.Winner); {
+	switch order := s.Compare(&key, &row.Latest); {
 	case order > 0:
 		return Applied
 	case order < 0:

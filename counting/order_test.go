@@ -57,7 +57,7 @@ func TestCompareByEachComponent(t *testing.T) {
 			require.Equal(t, counting.Applied, forth.Result)
 			back := tt.settings.Apply(fold(tt.settings, tt.event), tt.smaller, counting.NewStreamTime())
 			require.Equal(t, counting.Stale, back.Result)
-			require.Equal(t, great, forth.Row.Winner)
+			require.Equal(t, great, forth.Row.Latest)
 			require.Empty(t, cmp.Diff(forth.Row, back.Row))
 		})
 	}

@@ -29,14 +29,14 @@ func lifecycleWith(t *testing.T, profile string) *model.Lifecycle {
 }
 
 // tableOf returns the checkpoint row of a table with a profile. An earlier table lacks the settings of the outcomes.
-func tableOf(t *testing.T, profile string, earlier bool) []*model.Progress {
+func tableOf(t *testing.T, profile string, earlier bool) []*model.CheckpointRow {
 	t.Helper()
 	s := settingsWith(t, profile)
-	row := &model.Progress{Settings: s.Values(), SettingsLog: model.NewSettingsLog(counting.NewSettingsLog(s, s.Decoder).Entries)}
+	row := &model.CheckpointRow{Settings: s.Values(), SettingsLog: model.NewSettingsLog(counting.NewSettingsLog(s, s.Decoder).Entries)}
 	if earlier {
 		row.Settings = countingtest.WithoutOutcomeSettings(row.Settings)
 	}
-	return []*model.Progress{row}
+	return []*model.CheckpointRow{row}
 }
 
 func TestWhatAChangeOfTheOutcomesNeeds(t *testing.T) {

@@ -56,7 +56,7 @@ func TestPropertyAnEmptyReplacementLeavesAPlainEndingUnchanged(t *testing.T) {
 		if isPlain {
 			plain++
 			require.False(t, changes, "seed %d", seed)
-			require.Equal(t, ending.Winner, closing, "seed %d", seed)
+			require.Equal(t, ending.Latest, closing, "seed %d", seed)
 		}
 	}
 	require.Positive(t, plain)

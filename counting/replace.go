@@ -98,7 +98,7 @@ func (s *Settings) withAddedEvents(row *model.Row, r *Replacement, at StreamTime
 	// the values back, and change the row.
 	for i := range r.Add {
 		key := KeyOf(&r.Add[i])
-		if row != nil && row.History != "" && sameTimeAndStatus(&key, &row.Winner) {
+		if row != nil && row.History != "" && sameTimeAndStatus(&key, &row.Latest) {
 			row = s.mergeReplaced(row, r.Add[i], at)
 		}
 	}
@@ -126,7 +126,7 @@ func (s *Settings) mergeReplaced(row *model.Row, e model.Event, at StreamTime) *
 // sameRow reports whether the current deliveries of two rows look the same, and have the same latest event.
 func (s *Settings) sameRow(a, b *model.Row) bool {
 	// A latest event that was recalled from an ending has lost its hash.
-	sameEvent := a.Winner.Hash == b.Winner.Hash || a.Winner.Hash == 0 && a.Winner.Sequence == b.Winner.Sequence
+	sameEvent := a.Latest.Hash == b.Latest.Hash || a.Latest.Hash == 0 && a.Latest.Sequence == b.Latest.Sequence
 	sameTimes := a.StatusSince() == b.StatusSince() && a.Schedule.Times() == b.Schedule.Times()
 	if !sameEvent || !sameTimes || !sameDelivery(a, b) {
 		return false
@@ -153,7 +153,7 @@ func (s *Settings) statusChanges(row *model.Row) (changes []model.StatusStart) {
 // sameOutcome is sameRow for what an ending keeps. It is false if the status of b is not terminal, because the
 // ending must then become a row again.
 func (s *Settings) sameOutcome(ending, b *model.Row) bool {
-	if !s.Lifecycle.Terminal(b.Winner.Status) || !sameTimeAndStatus(&ending.Winner, &b.Winner) {
+	if !s.Lifecycle.Terminal(b.Latest.Status) || !sameTimeAndStatus(&ending.Latest, &b.Latest) {
 		return false
 	}
 	sameSpan := ending.OpenedAt() == b.OpenedAt() && s.ClosedAt(ending) == s.ClosedAt(b)
@@ -187,7 +187,7 @@ func (s *Settings) DroppedEarlier(known, next *model.Row, r *Replacement) (dropp
 		if next == nil {
 			return true
 		}
-		_, retracted := slices.BinarySearch(r.Retract, earlier.Winner.OccurredAt)
+		_, retracted := slices.BinarySearch(r.Retract, earlier.Latest.OccurredAt)
 		addedAgain := slices.ContainsFunc(r.Add, func(e model.Event) bool { return e.OccurredAt < next.OpenedAt() })
 		return retracted && !addedAgain && AddDuration(s.ClosedAt(earlier), s.Lateness) < next.OpenedAt()
 	}

@@ -31,6 +31,6 @@ lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: DELIVERED, terminal: true
 	_, changedAgain := s.Replace(row, nil, r, counting.StreamTime{})
 
 	require.False(t, changedAgain, "the second replacement changes the row")
-	require.Equal(t, counting.KeyOf(&r.Add[1]), row.Winner)
+	require.Equal(t, counting.KeyOf(&r.Add[1]), row.Latest)
 	require.Equal(t, "sent", row.RawStatus)
 }

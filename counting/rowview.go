@@ -6,20 +6,20 @@ import "deliverystat/model"
 // commit of the row's partition, and supplies the stream time. Delivery returns false if the delivery
 // was removed, or is already evicted, even if its tombstone is not written yet.
 //
-// OccurredAt is the time of the latest event (row.Winner), and Since is when the current status began.
+// OccurredAt is the time of the latest event, and Since is when the current status began.
 //
 // Example: after CREATED at 10:00, and PICKED_UP at 10:10 and again at 10:20, OccurredAt is 10:20 and Since is 10:10.
 // If the delivery is abandoned a week later, its status is ABANDONED, and Since is the time of the abandonment.
-func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.Progress) (model.Delivery, bool) {
+func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.CheckpointRow) (model.Delivery, bool) {
 	st := s.RowState(row, StreamTimeOf(checkpointRow))
-	if st.Forgotten || st.Removed {
+	if st.Evicted || st.Removed {
 		return model.Delivery{}, false
 	}
 	d := model.Delivery{
 		ID:         id,
 		Status:     st.Status,
 		RawStatus:  row.RawStatus,
-		OccurredAt: row.Winner.OccurredAt,
+		OccurredAt: row.Latest.OccurredAt,
 		Since:      row.StatusSince(),
 		Timeline:   row.Timeline,
 		Named:      row.CurrentNamed(),
@@ -35,7 +35,7 @@ func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.Prog
 		ScheduleTimes: row.Schedule.Times(),
 		Punctuality:   s.Lifecycle.PunctualityOf(row, st.Closing()),
 	}
-	if st.Status != row.Winner.Status {
+	if st.Status != row.Latest.Status {
 		d.Stays = append(d.Stays, model.StatusStart{Status: st.Status, Since: st.ClosedAt})
 	}
 	if st.Closed { // an abandonment or a correction may have set another time than the events

@@ -8,7 +8,7 @@ import (
 
 // sameStoredRow reports whether two rows agree in all that [history.row] derives.
 func sameStoredRow(a, b *model.Row) bool {
-	if a.History != b.History || a.Winner != b.Winner {
+	if a.History != b.History || a.Latest != b.Latest {
 		return false
 	}
 	if a.ThinnedUntil != b.ThinnedUntil || a.PartialUntil != b.PartialUntil {
@@ -30,11 +30,11 @@ func (s *Settings) SameSummary(a, b *model.Row, closing model.Closing) bool {
 
 // sameDelivery reports whether two rows have the same latest event, timeline, attributes and corrections.
 func sameDelivery(a, b *model.Row) bool {
-	if !sameTimeAndStatus(&a.Winner, &b.Winner) || a.RawStatus != b.RawStatus || !slices.Equal(a.Timeline, b.Timeline) {
+	if !sameTimeAndStatus(&a.Latest, &b.Latest) || a.RawStatus != b.RawStatus || !slices.Equal(a.Timeline, b.Timeline) {
 		return false
 	}
 	// The hash of the latest event tells whether that event is one of the corrections.
-	sameCorrections := a.Corrections == b.Corrections && (a.Corrections == "" || a.Winner.Hash == b.Winner.Hash)
+	sameCorrections := a.Corrections == b.Corrections && (a.Corrections == "" || a.Latest.Hash == b.Latest.Hash)
 	sameValue := func(x, y model.AttributeValue) bool { return x.Value == y.Value }
 	return sameCorrections && slices.EqualFunc(a.Attributes[:], b.Attributes[:], sameValue)
 }

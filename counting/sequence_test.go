@@ -93,7 +93,7 @@ func TestSequencesDecideWhetherAnEstimateFollowsARealClosing(t *testing.T) {
 
 			row := fold(s, estimate, c.real[0], c.real[1])
 
-			require.Equal(t, status("DELIVERED"), row.Winner.Status)
+			require.Equal(t, status("DELIVERED"), row.Latest.Status)
 			require.Equal(t, sec(c.closedAt), s.ClosedAt(row))
 		})
 	}
@@ -152,7 +152,7 @@ func TestPropertyClockErrorsDoNotChangeTheOrderOfSequences(t *testing.T) {
 	s.Lateness = 100 * time.Second
 	outlineOf := func(events []*model.Event) outline {
 		row := fold(s, events...)
-		return outline{s.Lifecycle.Name(row.Winner.Status), row.OpenedAt(), row.StatusSince()}
+		return outline{s.Lifecycle.Name(row.Latest.Status), row.OpenedAt(), row.StatusSince()}
 	}
 	testtier.Check(t, func(t *rapid.T) {
 		var all []*model.Event

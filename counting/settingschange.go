@@ -23,8 +23,8 @@ type SettingsChange struct {
 // ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
 // has none. It returns nil if they are equal. It leaves out the rows that need the migration. For counting rules
 // that it does not know, it returns an error that wraps a *SettingsError.
-func (s *Settings) ChangeOf(rows []*model.Progress) (*SettingsChange, error) {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(row *model.Progress) bool { return row == nil || NeedsMigration(row.Settings) })
+func (s *Settings) ChangeOf(rows []*model.CheckpointRow) (*SettingsChange, error) {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row *model.CheckpointRow) bool { return row == nil || NeedsMigration(row.Settings) })
 	for _, row := range rows {
 		if IsOfLaterRules(row.Settings) {
 			return nil, fmt.Errorf("the table has the counting rules of a later release, which no flag opens: "+

@@ -110,8 +110,8 @@ func (l *SettingsLog) Change(number int64, s *Settings, d *input.Decoder, at Str
 	next := NewSettingsLog(s, d)
 	next.Last().Number, next.Last().ClosedFrom = number, l.Last().ClosedFrom
 	// The eviction watermark covers terminal events only: an abandoned delivery closes long after its last event.
-	if kept := l.Settings.keepsAbandoned(); l.Settings.AbandonAfter > 0 && kept < s.Lateness && at.Horizon != model.None {
-		next.Last().ClosedFrom = max(next.Last().ClosedFrom, AddDuration(at.Clock, -kept))
+	if kept := l.Settings.keepsAbandoned(); l.Settings.AbandonAfter > 0 && kept < s.Lateness && at.Watermark != model.None {
+		next.Last().ClosedFrom = max(next.Last().ClosedFrom, AddDuration(at.Time, -kept))
 	}
 	next.Entries = append(slices.Clip(l.Entries), next.Entries...)
 	return next
@@ -136,7 +136,7 @@ func NumberOf(entries []model.NumberedSettings, s *Settings) int64 {
 }
 
 // NewestRow returns the checkpoint row with the highest number of settings, or nil if all rows are nil.
-func NewestRow(rows []*model.Progress) (newest *model.Progress, entries []model.NumberedSettings, err error) {
+func NewestRow(rows []*model.CheckpointRow) (newest *model.CheckpointRow, entries []model.NumberedSettings, err error) {
 	var number int64
 	for _, row := range rows {
 		if row == nil {
@@ -178,12 +178,12 @@ func (s *Settings) ReadRow(buffer *stored.RowBuffer, value []byte) (*model.Row, 
 }
 
 // WindowWatermarkAt is [Settings.WindowWatermark] for the partition that has written a checkpoint row.
-func (s *Settings) WindowWatermarkAt(checkpointRow *model.Progress) int64 {
+func (s *Settings) WindowWatermarkAt(checkpointRow *model.CheckpointRow) int64 {
 	entries, _ := checkpointRow.NumberedSettings()
 	if len(entries) == 0 {
-		return checkpointRow.Horizon
+		return checkpointRow.Watermark
 	}
-	return s.WindowWatermark(checkpointRow.Horizon, &entries[len(entries)-1])
+	return s.WindowWatermark(checkpointRow.Watermark, &entries[len(entries)-1])
 }
 
 // WindowWatermark returns the order time up to which a partition may lack closed deliveries.

@@ -13,7 +13,7 @@ func ValueOf(settings []model.Setting, name string) string {
 }
 
 // recorded returns the current settings of a checkpoint row, or nil if this release cannot use them.
-func recorded(row *model.Progress) *Settings {
+func recorded(row *model.CheckpointRow) *Settings {
 	entries, _ := row.NumberedSettings()
 	if len(entries) == 0 {
 		return nil
@@ -23,7 +23,7 @@ func recorded(row *model.Progress) *Settings {
 }
 
 // LifecycleChanges describes how l differs from the lifecycle of a checkpoint row.
-func LifecycleChanges(l *model.Lifecycle, row *model.Progress) string {
+func LifecycleChanges(l *model.Lifecycle, row *model.CheckpointRow) string {
 	if former := recorded(row); former != nil {
 		return l.ChangesFrom(former.Lifecycle)
 	}
@@ -31,7 +31,7 @@ func LifecycleChanges(l *model.Lifecycle, row *model.Progress) string {
 }
 
 // CheckRow is [Settings.CheckSettings] with an error that says what has changed in the profile.
-func (s *Settings) CheckRow(row *model.Progress) error {
+func (s *Settings) CheckRow(row *model.CheckpointRow) error {
 	err := s.CheckSettings(row.Settings)
 	if err == nil {
 		return nil

@@ -68,7 +68,7 @@ func TestSinceDependsOnNeitherArrivalOrderNorDuplicates(t *testing.T) {
 		events = append(events, events[:len(events)/2]...)
 		random.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
 		shuffled := fold(s, events...)
-		require.Equal(t, row.Winner, shuffled.Winner, "round %d", round)
+		require.Equal(t, row.Latest, shuffled.Latest, "round %d", round)
 		require.Equal(t, row.Timeline, shuffled.Timeline, "round %d", round)
 		if !contradicts {
 			require.Equal(t, want.Since, row.StatusSince(), "round %d", round)

@@ -17,7 +17,7 @@ const (
 	Stale                   // older than the latest event: merged, but does not set the status
 	Late                    // may belong to an evicted delivery: rejected
 	Ignored                 // the record is no event, by design
-	Refused                 // the record is invalid: rejected
+	Rejected                // the record is invalid: rejected
 	NumResults
 )
 
@@ -29,7 +29,7 @@ func (r Result) String() string {
 	}
 	return [NumResults]string{
 		Applied: "applied", Duplicate: "duplicate", Stale: "stale", Ignored: "ignored",
-		Late: "dead_letter", Refused: "dead_letter",
+		Late: "dead_letter", Rejected: "dead_letter",
 	}[r]
 }
 
@@ -120,7 +120,7 @@ func (s *Settings) MergeInto(row *model.Row, e *model.Event, order Result, at St
 	}
 	if !simple {
 		merged = s.mergeHistory(row, e, at, buffer)
-		if merged.Winner != KeyOf(e) {
+		if merged.Latest != KeyOf(e) {
 			order = Stale
 		} else if order != Duplicate {
 			order = Applied // also if it starts a new delivery after a final status
@@ -154,12 +154,12 @@ func (s *Settings) keepAbandoned(row, merged *model.Row) {
 // needs one: any other stays long enough anyway.
 func (s *Settings) hold(row, merged *model.Row, e *model.Event, at StreamTime) {
 	merged.Changed = 0
-	onlyOldEvents := s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(MaxEventTime(merged)) < at.Clock
+	onlyOldEvents := s.heldUntil(e.OccurredAt) < at.Time && s.heldUntil(MaxEventTime(merged)) < at.Time
 	if !onlyOldEvents {
 		return
 	}
-	merged.Changed = at.Clock
-	sameLatest := row != nil && row.Winner == merged.Winner
+	merged.Changed = at.Time
+	sameLatest := row != nil && row.Latest == merged.Latest
 	if sameLatest && sameDelivery(row, merged) && row.StatusSince() == merged.StatusSince() {
 		merged.Changed = row.Changed // no summary would differ
 	}
@@ -169,7 +169,7 @@ func (s *Settings) hold(row, merged *model.Row, e *model.Event, at StreamTime) {
 func (s *Settings) mergeSimple(row *model.Row, e *model.Event, order Result, at StreamTime, buffer *MergeBuffer) *model.Row {
 	var merged *model.Row
 	if row == nil {
-		merged = firstRow(e, at.Horizon, buffer)
+		merged = firstRow(e, at.Watermark, buffer)
 	} else {
 		next := withTimeline(row, e, buffer)
 		addRepeats(next, row, e, buffer)
@@ -185,7 +185,7 @@ func (s *Settings) mergeSimple(row *model.Row, e *model.Event, order Result, at 
 // firstRow returns the row of a delivery after its first event.
 func firstRow(e *model.Event, watermark int64, next *MergeBuffer) *model.Row {
 	row := next.empty(1)
-	row.Winner, row.RawStatus, row.Horizon = KeyOf(e), e.RawStatus, watermark
+	row.Latest, row.RawStatus, row.Watermark = KeyOf(e), e.RawStatus, watermark
 	row.Timeline = append(row.Timeline, model.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
 	for a, value := range e.Attributes {
 		row.Attributes[a].Value = value
@@ -204,7 +204,7 @@ func (s *Settings) withEvent(next, row *model.Row, e *model.Event, order Result,
 
 // supersede is withEvent for an e that is newer than the latest event of row.
 func supersede(next, row *model.Row, e *model.Event, buffer *MergeBuffer) *model.Row {
-	next.Winner, next.RawStatus, next.Horizon = KeyOf(e), e.RawStatus, row.Horizon
+	next.Latest, next.RawStatus, next.Watermark = KeyOf(e), e.RawStatus, row.Watermark
 	for a := range next.Attributes {
 		old := &row.Attributes[a]
 		switch {
@@ -215,7 +215,7 @@ func supersede(next, row *model.Row, e *model.Event, buffer *MergeBuffer) *model
 		case old.Key != nil:
 			next.Attributes[a] = *old
 		default:
-			buffer.key = row.Winner
+			buffer.key = row.Latest
 			next.Attributes[a] = model.AttributeValue{Value: old.Value, Key: &buffer.key}
 		}
 	}
@@ -230,7 +230,7 @@ func (s *Settings) mergeStale(next, row *model.Row, e *model.Event, buffer *Merg
 	if !changed && sameRepeats && timelineHas(row.Timeline, e.Status, e.OccurredAt) {
 		return row
 	}
-	next.Winner, next.RawStatus, next.Horizon = row.Winner, row.RawStatus, row.Horizon
+	next.Latest, next.RawStatus, next.Watermark = row.Latest, row.RawStatus, row.Watermark
 	next.Attributes = attributes
 	return next
 }

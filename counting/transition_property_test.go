@@ -27,7 +27,7 @@ func TestLawApplyCommutes(t *testing.T) { testtier.Check(t, applyCommutes) }
 func applyCommutes(t *rapid.T) {
 	settings := settingsOf(processorstest.Rules().Draw(t, "rules"))
 	at := counting.NewStreamTime()
-	at.Horizon = rapid.OneOf(rapid.Just(int64(model.None)), rapid.Int64Range(sec(-20), sec(-5))).Draw(t, "horizon")
+	at.Watermark = rapid.OneOf(rapid.Just(int64(model.None)), rapid.Int64Range(sec(-20), sec(-5))).Draw(t, "horizon")
 	text := rapid.SampledFrom([]string{"", "a", "b"})
 	statuses := rapid.SampledFrom([]model.Status{model.Unknown, status("CREATED"), status("ASSIGNED"), status("DELIVERED"), status("FAILED")})
 	events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *model.Event {
@@ -63,7 +63,7 @@ func applyCommutes(t *rapid.T) {
 		t.Fatalf("(-in one order +in another):\n%s", diff)
 	}
 	at.FirstRecord, at.LastRecord = 0, math.MaxInt64
-	for at.Clock = sec(0); at.Clock < sec(70); at.Clock += int64(3 * time.Second) {
+	for at.Time = sec(0); at.Time < sec(70); at.Time += int64(3 * time.Second) {
 		require.Equal(t, settings.RowState(want, at), settings.RowState(got, at))
 	}
 	require.Equal(t, want.StatusSince(), got.StatusSince())

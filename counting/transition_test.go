@@ -15,13 +15,13 @@ import (
 func TestApplyFirstEvent(t *testing.T) {
 	s := shortSettings()
 	at := counting.NewStreamTime()
-	at.Horizon = sec(-100)
+	at.Watermark = sec(-100)
 	got := s.Apply(nil, event("UNKNOWN", 1, eventID("e1"), sequence(4), region("seoul"), rawStatus("배차"), hash(7)), at)
 	want := &model.Row{
-		Winner:    model.OrderKey{OccurredAt: sec(1), Status: model.Unknown, Sequence: 4, EventID: "e1", Hash: 7},
+		Latest:    model.OrderKey{OccurredAt: sec(1), Status: model.Unknown, Sequence: 4, EventID: "e1", Hash: 7},
 		RawStatus: "배차",
 		Timeline:  []model.StatusTimes{{Status: model.Unknown, First: sec(1), Last: sec(1)}},
-		Horizon:   sec(-100),
+		Watermark: sec(-100),
 	}
 	want.Attributes[model.Region].Value = "seoul"
 	require.Equal(t, counting.Applied, got.Result)
@@ -105,7 +105,7 @@ func TestApplyRejectsOldEventsOfUnknownDeliveries(t *testing.T) {
 	s := shortSettings() // no ending is remembered
 	s.TerminalSkew = 2 * time.Second
 	at := counting.NewStreamTime()
-	at.Clock, at.Horizon = sec(20), sec(10)
+	at.Time, at.Watermark = sec(20), sec(10)
 	observe := func(row *model.Row, e *model.Event) counting.Result {
 		got := s.Apply(row, e, at)
 		if got.Result == counting.Late {

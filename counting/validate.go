@@ -23,19 +23,19 @@ func (s *Settings) ValidateEvent(d *input.Decoded, timestamp int64, misplaced bo
 	switch d.Outcome {
 	case input.IsIgnored:
 		return Verdict{Result: Ignored}
-	case input.IsRefused:
-		return Verdict{Refused, d.Reason, d.Detail}
+	case input.IsRejected:
+		return Verdict{Rejected, d.Reason, d.Detail}
 	case input.IsEvent:
 	}
 	e := &d.Event
 	if misplaced {
-		return Verdict{Refused, model.WrongPartition, "the record key hashes to a different partition"}
+		return Verdict{Rejected, model.WrongPartition, "the record key hashes to a different partition"}
 	}
 	if v := s.ValidateTime(e, timestamp); v.Reason != "" {
 		return v
 	}
 	if s.OrderBy == BySequence && !e.Sequenced {
-		return Verdict{Refused, model.NoSequence, "events are ordered by sequence, but this event has none"}
+		return Verdict{Rejected, model.NoSequence, "events are ordered by sequence, but this event has none"}
 	}
 	return Verdict{}
 }
@@ -44,9 +44,9 @@ func (s *Settings) ValidateEvent(d *input.Decoded, timestamp int64, misplaced bo
 func (s *Settings) ValidateTime(e *model.Event, timestamp int64) Verdict {
 	switch {
 	case e.OccurredAt < input.MinEventTime:
-		return Verdict{Refused, model.InvalidTime, fmt.Sprintf("the event time %s is before 2015", FormatTime(e.OccurredAt))}
+		return Verdict{Rejected, model.InvalidTime, fmt.Sprintf("the event time %s is before 2015", FormatTime(e.OccurredAt))}
 	case e.OccurredAt > AddDuration(timestamp, s.MaxFuture):
-		return Verdict{Refused, model.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", FormatTime(e.OccurredAt), FormatTime(timestamp), s.MaxFuture)}
+		return Verdict{Rejected, model.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", FormatTime(e.OccurredAt), FormatTime(timestamp), s.MaxFuture)}
 	}
 	return Verdict{}
 }

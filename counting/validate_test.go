@@ -32,15 +32,15 @@ func TestValidateEvent(t *testing.T) {
 	}{
 		{"an event", s, input.Decoded{Event: *event("CREATED", 1)}, sec(1), false, counting.Applied, ""},
 		{"ignored", s, input.Decoded{Outcome: input.IsIgnored}, sec(1), true, counting.Ignored, ""},
-		{"rejected", s, input.Decoded{Outcome: input.IsRefused, Reason: model.Unreadable, Detail: "x"}, sec(1), true, counting.Refused, model.Unreadable},
-		{"misplaced", s, input.Decoded{Event: *event("CREATED", 1)}, sec(1), true, counting.Refused, model.WrongPartition},
-		{"before 2015", s, input.Decoded{Event: *old}, sec(1), false, counting.Refused, model.InvalidTime},
+		{"rejected", s, input.Decoded{Outcome: input.IsRejected, Reason: model.Unreadable, Detail: "x"}, sec(1), true, counting.Rejected, model.Unreadable},
+		{"misplaced", s, input.Decoded{Event: *event("CREATED", 1)}, sec(1), true, counting.Rejected, model.WrongPartition},
+		{"before 2015", s, input.Decoded{Event: *old}, sec(1), false, counting.Rejected, model.InvalidTime},
 		{"2015", s, input.Decoded{Event: *first}, sec(1), false, counting.Applied, ""},
 		{"as late as allowed", s, input.Decoded{Event: *event("CREATED", 11)}, sec(1), false, counting.Applied, ""},
-		{"later than the record", s, input.Decoded{Event: *event("CREATED", 11.001)}, sec(1), false, counting.Refused, model.Future},
-		{"no record timestamp", s, input.Decoded{Event: *event("CREATED", 1)}, model.None, false, counting.Refused, model.Future},
+		{"later than the record", s, input.Decoded{Event: *event("CREATED", 11.001)}, sec(1), false, counting.Rejected, model.Future},
+		{"no record timestamp", s, input.Decoded{Event: *event("CREATED", 1)}, model.None, false, counting.Rejected, model.Future},
 		{"an absurd record timestamp", s, input.Decoded{Event: *event("CREATED", 1)}, math.MaxInt64, false, counting.Applied, ""},
-		{"no sequence", &bySequence, input.Decoded{Event: *event("CREATED", 1)}, sec(1), false, counting.Refused, model.NoSequence},
+		{"no sequence", &bySequence, input.Decoded{Event: *event("CREATED", 1)}, sec(1), false, counting.Rejected, model.NoSequence},
 		{"a sequence of 0", &bySequence, input.Decoded{Event: *event("CREATED", 1, sequence(0))}, sec(1), false, counting.Applied, ""},
 	}
 	for _, tt := range tests {

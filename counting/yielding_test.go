@@ -45,7 +45,7 @@ func TestWhatReconcileStatesAboutALiveDelivery(t *testing.T) {
 			testtier.Check(t, func(t *rapid.T) {
 				row := fold(s, rapid.Permutation(append(c.events, sent("ASSIGNED", 10))).Draw(t, "order")...)
 
-				require.Equal(t, c.status, s.Lifecycle.Name(row.Winner.Status))
+				require.Equal(t, c.status, s.Lifecycle.Name(row.Latest.Status))
 				require.Equal(t, sec(c.since), row.StatusSince())
 			})
 		})
@@ -75,8 +75,8 @@ func TestAnEstimatedClosingAfterTwoEventsOfOneTime(t *testing.T) {
 
 				row := fold(s, rapid.Permutation(events).Draw(t, "arrivals")...)
 
-				require.Equal(t, status("DELIVERED"), row.Winner.Status)
-				require.Equal(t, sec(c.latest), row.Winner.OccurredAt)
+				require.Equal(t, status("DELIVERED"), row.Latest.Status)
+				require.Equal(t, sec(c.latest), row.Latest.OccurredAt)
 			})
 		})
 	}
@@ -93,8 +93,8 @@ func TestAnEstimatedClosingYieldsToAClosingThatWinsByTheTerminalSkew(t *testing.
 
 	row := fold(s, event("DELIVERED", 10, sequence(1)), event("PICKED_UP", 10, sequence(2)), estimate)
 
-	require.Equal(t, status("DELIVERED"), row.Winner.Status)
-	require.Equal(t, sec(10), row.Winner.OccurredAt)
+	require.Equal(t, status("DELIVERED"), row.Latest.Status)
+	require.Equal(t, sec(10), row.Latest.OccurredAt)
 	require.Empty(t, row.Corrections)
 }
 
@@ -107,6 +107,6 @@ func TestARepeatedOutcomeKeepsItsTimeAfterTwoSupersededClosings(t *testing.T) {
 	row := fold(rememberingSettings(),
 		event("CANCELLED", 10), event("FAILED", 11, hash(1), byHand), event("FAILED", 12, hash(2), byHand), event("CANCELLED", 13))
 
-	require.Equal(t, status("CANCELLED"), row.Winner.Status)
+	require.Equal(t, status("CANCELLED"), row.Latest.Status)
 	require.Equal(t, sec(10), row.StatusSince())
 }

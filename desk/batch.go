@@ -46,19 +46,19 @@ type Outcome string
 
 // The outcomes.
 const (
-	Changed      Outcome = "changed"       // claimed or released
-	Unchanged    Outcome = "unchanged"     // the claim was as requested, or there was none to release
-	AlreadyTaken Outcome = "already_taken" // another person holds the claim
-	NotLive      Outcome = "not_live"
-	Undone       Outcome = "undone"
-	ChangedSince Outcome = "changed_since" // not undone: its claim has changed since the batch, or it has closed
+	Changed        Outcome = "changed"       // claimed or released
+	Unchanged      Outcome = "unchanged"     // the claim was as requested, or there was none to release
+	AlreadyClaimed Outcome = "already_taken" // another person holds the claim
+	NotLive        Outcome = "not_live"
+	Undone         Outcome = "undone"
+	ChangedSince   Outcome = "changed_since" // not undone: its claim has changed since the batch, or it has closed
 )
 
 // Result is the result of a batch for one delivery.
 type Result struct {
 	ID          string
 	Outcome     Outcome
-	Taken       *Taken // with AlreadyTaken
+	Claim       *Claim // with AlreadyClaimed
 	NoteID      string // of the note that the batch has added
 	NoteRefused string // why it has not
 }
@@ -73,7 +73,7 @@ type step struct {
 	Outcome     Outcome   `json:"outcome"`
 	NoteID      string    `json:"note_id,omitempty"`
 	NoteRefused string    `json:"note_refused,omitempty"`
-	Before      *Taken    `json:"before"` // the claim that the batch has replaced
+	Before      *Claim    `json:"before"` // the claim that the batch has replaced
 	After       string    `json:"after"`  // a hash of the claim that it has left
 }
 
@@ -106,10 +106,10 @@ func (s *State) Batch(b *Batch, now time.Time, lookup Standings) ([]Record, []Re
 		d := e.open(delivery.ID)
 		done := step{By: b.By, At: e.now, Request: request, Before: d.record()}
 		err := e.apply(b, delivery.From, d, &done)
-		taken, isTaken := errors.AsType[*TakenError](err)
+		taken, isTaken := errors.AsType[*ClaimedError](err)
 		switch results[i] = done.result(delivery.ID); {
 		case isTaken:
-			results[i].Outcome, results[i].Taken = AlreadyTaken, &taken.Taken
+			results[i].Outcome, results[i].Claim = AlreadyClaimed, &taken.Claim
 		case errors.Is(err, ErrNotLive):
 			results[i].Outcome = NotLive
 		case err != nil:
@@ -139,7 +139,7 @@ func (e *edit) apply(b *Batch, from string, d *draft, done *step) (err error) {
 	case b.Release:
 		released, err = d.release(b.By, from)
 	default:
-		err = e.take(d, &Taking{By: b.By, From: from, Until: b.Until, KeepUntil: b.KeepUntil})
+		err = e.take(d, &ClaimRequest{By: b.By, From: from, Until: b.Until, KeepUntil: b.KeepUntil})
 	}
 	if err != nil {
 		return err

@@ -50,8 +50,8 @@ func allLive(ids ...string) market {
 func TestABatchReportsWhatHappened(t *testing.T) {
 	t.Parallel()
 	m := allLive("free", "mine", "theirs")
-	s := claim(t, &desk.State{}, m, desk.Taking{ID: "mine", By: "kim"})
-	s = claim(t, s, m, desk.Taking{ID: "theirs", By: "park"})
+	s := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "mine", By: "kim"})
+	s = claim(t, s, m, desk.ClaimRequest{ID: "theirs", By: "park"})
 	b := batchOf("1", "kim", "", "free", "mine", "theirs", "closed")
 
 	_, outcomes := save(t, s, m, b)
@@ -66,8 +66,8 @@ func TestABatchReportsWhatHappened(t *testing.T) {
 func TestUndoTakesBackAllPartsAndLeavesWhatHasChanged(t *testing.T) {
 	t.Parallel()
 	m := allLive("a", "b", "c", "d", "e")
-	s := claim(t, &desk.State{}, m, desk.Taking{ID: "a", By: "kim", Note: "wrong list", Until: now.Add(time.Hour)})
-	s = claim(t, s, m, desk.Taking{ID: "b", By: "park", Note: "refund promised", Until: now})
+	s := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "a", By: "kim", Note: "wrong list", Until: now.Add(time.Hour)})
+	s = claim(t, s, m, desk.ClaimRequest{ID: "b", By: "park", Note: "refund promised", Until: now})
 	before := s
 	s, _ = save(t, s, m, batchOf("1", "kim", "wrong list", "a", "b"))
 	s, outcomes := save(t, s, m, batchOf("1", "kim", "wrong list", "b", "c", "d", "e"))
@@ -86,7 +86,7 @@ func TestUndoTakesBackAllPartsAndLeavesWhatHasChanged(t *testing.T) {
 		}
 		require.Equal(t, []string{"kim: wrong list", "kim: later"}, notesOf(s, "c"))
 		require.Equal(t, []string{"park: by a colleague"}, notesOf(s, "d"))
-		require.NotContains(t, s.Taken, "d")
+		require.NotContains(t, s.Claims, "d")
 	}
 	_, _, err = s.Batch(batchOf("1", "kim", "wrong list", "a"), now, m.lookup)
 	require.ErrorAs(t, err, new(*desk.Refusal), "a delayed part")
@@ -95,7 +95,7 @@ func TestUndoTakesBackAllPartsAndLeavesWhatHasChanged(t *testing.T) {
 func TestUndoRestoresNoWithdrawnNote(t *testing.T) {
 	t.Parallel()
 	m := allLive("D")
-	s := addNote(t, claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim"}), m, "D", "1", "kim", "a phone number")
+	s := addNote(t, claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "kim"}), m, "D", "1", "kim", "a phone number")
 	s, _ = save(t, s, m, batchOf("1", "kim", "wrong list", "D"))
 	records, err := s.WithdrawNote("D", "1", "kim", now, m.lookup)
 	require.NoError(t, err)
@@ -103,7 +103,7 @@ func TestUndoRestoresNoWithdrawnNote(t *testing.T) {
 	s, _ = undo(t, applied(t, s, records), m, "1", "kim")
 
 	require.Empty(t, notesOf(s, "D"))
-	require.Equal(t, []string{"kim", ""}, []string{s.Taken["D"].By, s.Taken["D"].Note})
+	require.Equal(t, []string{"kim", ""}, []string{s.Claims["D"].By, s.Claims["D"].Note})
 }
 
 func TestABatchIDIsUsedOnce(t *testing.T) {

@@ -17,8 +17,8 @@ const (
 // may have counted.
 const maxClaimAge = 35 * 24 * time.Hour
 
-// Taken is the record of the latest claim on a delivery. It outlasts the claim, because it names the owner.
-type Taken struct {
+// Claim is the record of the latest claim on a delivery. It outlasts the claim, because it names the owner.
+type Claim struct {
 	By    string     `json:"by"`
 	Note  string     `json:"note"`  // a copy of the text of the claim's note
 	Until *time.Time `json:"until"` // nil: until its next status
@@ -28,8 +28,8 @@ type Taken struct {
 	seen
 
 	// Previous names the author of a note that a takeover has kept. In stored records, it can also begin a chain of
-	// earlier claims with notes; see [Taken.writers].
-	Previous *Taken `json:"previous,omitempty"`
+	// earlier claims with notes; see [Claim.writers].
+	Previous *Claim `json:"previous,omitempty"`
 	// Released marks a stored claim that was given back. In Previous, it marks every claim that nobody took over.
 	Released bool `json:"released,omitempty"`
 }
@@ -56,7 +56,7 @@ func (s *seen) reachedBy(d Standing) bool {
 func (s *seen) precedes(at, began time.Time) bool { return began.After(at) && began.After(s.Since) }
 
 // Precedes reports whether the claim is about an earlier delivery than the one that began at this time.
-func (t *Taken) Precedes(began time.Time) bool { return t.precedes(t.At, began) }
+func (t *Claim) Precedes(began time.Time) bool { return t.precedes(t.At, began) }
 
 // Standing is the state of a delivery on one replica.
 type Standing struct {
@@ -76,7 +76,7 @@ type Standings func(id string) Standing
 
 // ended reports whether the claim was released or has expired, or its delivery has changed status since.
 // In doubt, the claim stays.
-func (t *Taken) ended(now time.Time, d Standing) bool {
+func (t *Claim) ended(now time.Time, d Standing) bool {
 	switch {
 	case t.Released, t.Until != nil && !now.Before(*t.Until), now.Sub(t.At) > maxClaimAge:
 		return true
@@ -88,8 +88,8 @@ func (t *Taken) ended(now time.Time, d Standing) bool {
 	return t.reachedBy(d)
 }
 
-// Taking is a request to claim a delivery.
-type Taking struct {
+// ClaimRequest is a request to claim a delivery.
+type ClaimRequest struct {
 	ID    string
 	By    string
 	Note  string
@@ -100,11 +100,11 @@ type Taking struct {
 	KeepNote, KeepUntil bool
 }
 
-// Take returns the records that claim a delivery, or a *TakenError if another person has claimed it.
+// Take returns the records that claim a delivery, or a *ClaimedError if another person has claimed it.
 // A note is added unless the claim has that text. An empty note takes the note off the claim, and withdraws it if the
 // caller both holds the claim and wrote the note. If only the note is refused, the error is a *NotesFullError, and the
 // records still claim the delivery.
-func (s *State) Take(request *Taking, now time.Time, lookup Standings) ([]Record, error) {
+func (s *State) Take(request *ClaimRequest, now time.Time, lookup Standings) ([]Record, error) {
 	e := s.edit(now, lookup)
 	d := e.open(request.ID)
 	held := d.isHeldBy(request.By)
@@ -125,8 +125,8 @@ func (s *State) Take(request *Taking, now time.Time, lookup Standings) ([]Record
 }
 
 // take makes request.By the holder. A claim that has not ended keeps its note.
-func (e *edit) take(d *draft, request *Taking) error {
-	next := Taken{By: request.By, Until: optional(request.Until), At: e.now, Status: d.standing.Status, seen: seenOf(d.standing)}
+func (e *edit) take(d *draft, request *ClaimRequest) error {
+	next := Claim{By: request.By, Until: optional(request.Until), At: e.now, Status: d.standing.Status, seen: seenOf(d.standing)}
 	current := d.current()
 	switch {
 	case d.standing.Unknown:
@@ -146,7 +146,7 @@ func (e *edit) take(d *draft, request *Taking) error {
 	case current.By == request.From:
 		d.TakenOver = true
 	default:
-		return &TakenError{*d.record()}
+		return &ClaimedError{*d.record()}
 	}
 	if request.KeepUntil {
 		next.Until = current.Until
@@ -157,7 +157,7 @@ func (e *edit) take(d *draft, request *Taking) error {
 }
 
 // Release returns the records that release a claim, or none if by and from have nothing to release. The
-// notes stay. It returns a *TakenError if the holder is neither by nor from.
+// notes stay. It returns a *ClaimedError if the holder is neither by nor from.
 func (s *State) Release(id, by, from string, now time.Time, lookup Standings) ([]Record, error) {
 	e := s.edit(now, lookup)
 	if released, err := e.open(id).release(by, from); !released {
@@ -173,22 +173,22 @@ func (d *draft) release(by, from string) (bool, error) {
 		d.Claim, d.claimNote = nil, ""
 		return true, nil
 	case d.current() != nil:
-		return false, &TakenError{*d.record()}
+		return false, &ClaimedError{*d.record()}
 	default:
 		return false, nil
 	}
 }
 
 // inForce returns the unexpired claims in the form that lists use, and the next expiry.
-func (s *State) inForce(lifecycle *model.Lifecycle, now time.Time) (map[string]model.Taken, time.Time) {
-	out := make(map[string]model.Taken, len(s.Taken))
+func (s *State) inForce(lifecycle *model.Lifecycle, now time.Time) (map[string]model.Claim, time.Time) {
+	out := make(map[string]model.Claim, len(s.Claims))
 	var ends time.Time
-	for id, t := range s.Taken {
+	for id, t := range s.Claims {
 		status, known := lifecycle.Lookup(t.Status)
 		if !known || t.Released {
 			continue
 		}
-		claim := model.Taken{By: t.By, Note: t.Note, At: t.At.UnixNano(), Until: model.None, Status: status, Since: t.Since.UnixNano()}
+		claim := model.Claim{By: t.By, Note: t.Note, At: t.At.UnixNano(), Until: model.None, Status: status, Since: t.Since.UnixNano()}
 		if t.Until != nil {
 			if !now.Before(*t.Until) {
 				continue

@@ -26,7 +26,7 @@ func live(status string, since time.Duration, offset int64) desk.Standing {
 	return desk.Standing{Status: status, Since: now.Add(since), Live: true, At: at(offset)}
 }
 
-func claim(t *testing.T, s *desk.State, m market, want desk.Taking) *desk.State {
+func claim(t *testing.T, s *desk.State, m market, want desk.ClaimRequest) *desk.State {
 	t.Helper()
 	records, err := s.Take(&want, now, m.lookup)
 	require.NoError(t, err)
@@ -36,29 +36,29 @@ func claim(t *testing.T, s *desk.State, m market, want desk.Taking) *desk.State 
 func TestADeliveryHasAtMostOneClaim(t *testing.T) {
 	t.Parallel()
 	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
-	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Note: "called"})
+	s := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "kim", Note: "called"})
 
-	_, err := s.Take(&desk.Taking{ID: "D", By: "park"}, now, m.lookup)
-	var taken *desk.TakenError
+	_, err := s.Take(&desk.ClaimRequest{ID: "D", By: "park"}, now, m.lookup)
+	var taken *desk.ClaimedError
 	require.ErrorAs(t, err, &taken)
-	require.Equal(t, "kim", taken.Taken.By)
-	_, err = s.Take(&desk.Taking{ID: "D", By: "park", From: "lee"}, now, m.lookup)
+	require.Equal(t, "kim", taken.Claim.By)
+	_, err = s.Take(&desk.ClaimRequest{ID: "D", By: "park", From: "lee"}, now, m.lookup)
 	require.ErrorAs(t, err, &taken)
 	_, err = s.Release("D", "park", "", now, m.lookup)
 	require.ErrorAs(t, err, &taken)
 
-	s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", Note: "called twice"})
-	require.Equal(t, "called twice", s.Taken["D"].Note)
-	s = claim(t, s, m, desk.Taking{ID: "D", By: "park", From: "kim"})
-	require.Equal(t, "park", s.Taken["D"].By)
+	s = claim(t, s, m, desk.ClaimRequest{ID: "D", By: "kim", Note: "called twice"})
+	require.Equal(t, "called twice", s.Claims["D"].Note)
+	s = claim(t, s, m, desk.ClaimRequest{ID: "D", By: "park", From: "kim"})
+	require.Equal(t, "park", s.Claims["D"].By)
 	records, err := s.Release("D", "lee", "park", now, m.lookup)
 	require.NoError(t, err)
 	s = applied(t, s, records)
-	require.Empty(t, s.InForce(model.BuiltinLifecycle(), nil, now).Taken)
+	require.Empty(t, s.InForce(model.BuiltinLifecycle(), nil, now).Claims)
 	records, err = s.Release("D", "lee", "", now, m.lookup)
 	require.NoError(t, err)
 	require.Empty(t, records)
-	records, err = s.Release("D", s.Taken["D"].By, "", now, m.lookup)
+	records, err = s.Release("D", s.Claims["D"].By, "", now, m.lookup)
 	require.NoError(t, err)
 	require.Empty(t, records, "a retry writes nothing")
 }
@@ -67,7 +67,7 @@ func TestADeliveryHasAtMostOneClaim(t *testing.T) {
 func TestAClaimEndsWithTheNextStatus(t *testing.T) {
 	t.Parallel()
 	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
-	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim"})
+	s := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "kim"})
 	for name, test := range map[string]struct {
 		stands desk.Standing
 		over   bool
@@ -85,18 +85,18 @@ func TestAClaimEndsWithTheNextStatus(t *testing.T) {
 	} {
 		_, err := s.Release("D", "park", "", now, market{"D": test.stands}.lookup)
 		require.Equal(t, test.over, err == nil, name)
-		records, _ := s.Take(&desk.Taking{ID: "D", By: "park"}, now, market{"D": test.stands}.lookup)
+		records, _ := s.Take(&desk.ClaimRequest{ID: "D", By: "park"}, now, market{"D": test.stands}.lookup)
 		require.Equal(t, test.over && test.stands.Live, len(records) == 1, name)
 	}
 
-	until := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Until: now.Add(time.Hour)})
-	_, err := until.Take(&desk.Taking{ID: "D", By: "park"}, now.Add(time.Hour), m.lookup)
+	until := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "kim", Until: now.Add(time.Hour)})
+	_, err := until.Take(&desk.ClaimRequest{ID: "D", By: "park"}, now.Add(time.Hour), m.lookup)
 	require.NoError(t, err, "its time is up")
 	lifecycle := model.BuiltinLifecycle()
-	require.Equal(t, map[string]model.Taken{"D": {
+	require.Equal(t, map[string]model.Claim{"D": {
 		By: "kim", At: now.UnixNano(), Until: now.Add(time.Hour).UnixNano(), Status: 4, Since: now.Add(-time.Hour).UnixNano(),
-	}}, until.InForce(lifecycle, nil, now).Taken)
-	require.Empty(t, until.InForce(lifecycle, nil, now.Add(time.Hour)).Taken)
+	}}, until.InForce(lifecycle, nil, now).Claims)
+	require.Empty(t, until.InForce(lifecycle, nil, now.Add(time.Hour)).Claims)
 	require.False(t, until.InForce(lifecycle, nil, now).Holds(until, now.Add(time.Hour)))
 }
 
@@ -108,14 +108,14 @@ func TestTheNextWriterCleansUp(t *testing.T) {
 	for i := range 20 {
 		id := fmt.Sprint(i)
 		m[id] = live("CREATED", 0, 5)
-		s = claim(t, s, m, desk.Taking{ID: id, By: "kim"})
+		s = claim(t, s, m, desk.ClaimRequest{ID: id, By: "kim"})
 	}
 	for i := range 10 {
 		m[fmt.Sprint(i)] = desk.Standing{At: at(6)} // closed
 	}
 	m["new"] = live("CREATED", 0, 5)
-	s = claim(t, s, m, desk.Taking{ID: "new", By: "kim"})
-	require.Len(t, s.Taken, 11)
+	s = claim(t, s, m, desk.ClaimRequest{ID: "new", By: "kim"})
+	require.Len(t, s.Claims, 11)
 }
 
 func TestClaimsAreBounded(t *testing.T) {
@@ -131,12 +131,12 @@ func TestClaimsAreBounded(t *testing.T) {
 	}
 	s = applied(t, s, records)
 	m["new"] = live("CREATED", 0, 5)
-	_, err := s.Take(&desk.Taking{ID: "new", By: "kim"}, now, m.lookup)
+	_, err := s.Take(&desk.ClaimRequest{ID: "new", By: "kim"}, now, m.lookup)
 	require.ErrorContains(t, err, "10000 deliveries are already claimed, which is the maximum")
-	_, err = s.Take(&desk.Taking{ID: "7", By: "kim", Note: "of those that are"}, now, m.lookup)
+	_, err = s.Take(&desk.ClaimRequest{ID: "7", By: "kim", Note: "of those that are"}, now, m.lookup)
 	require.NoError(t, err)
 	m["8"] = desk.Standing{At: at(6)}
-	records, err = s.Take(&desk.Taking{ID: "new", By: "kim"}, now, m.lookup)
+	records, err = s.Take(&desk.ClaimRequest{ID: "new", By: "kim"}, now, m.lookup)
 	require.NoError(t, err)
 	require.Len(t, records, 2)
 
@@ -148,26 +148,26 @@ func TestClaimsAreBounded(t *testing.T) {
 
 func TestALaggingReplicaKeepsTheStatusOfAClaim(t *testing.T) {
 	t.Parallel()
-	s := claim(t, &desk.State{}, market{"D": live("PICKED_UP", -time.Hour, 17)}, desk.Taking{ID: "D", By: "kim"})
+	s := claim(t, &desk.State{}, market{"D": live("PICKED_UP", -time.Hour, 17)}, desk.ClaimRequest{ID: "D", By: "kim"})
 	behind := market{"D": live("ASSIGNED", -3*time.Hour, 16)}
-	for _, want := range []desk.Taking{{ID: "D", By: "kim", Note: "called"}, {ID: "D", By: "park", From: "kim"}} {
-		got := claim(t, s, behind, want).Taken["D"]
-		require.Equal(t, []any{want.By, want.Note, "PICKED_UP", s.Taken["D"].Since, "1:17"}, []any{got.By, got.Note, got.Status, got.Since, got.Position})
+	for _, want := range []desk.ClaimRequest{{ID: "D", By: "kim", Note: "called"}, {ID: "D", By: "park", From: "kim"}} {
+		got := claim(t, s, behind, want).Claims["D"]
+		require.Equal(t, []any{want.By, want.Note, "PICKED_UP", s.Claims["D"].Since, "1:17"}, []any{got.By, got.Note, got.Status, got.Since, got.Position})
 	}
 }
 
 func TestATakeoverKeepsTheNoteAndTheSnooze(t *testing.T) {
 	t.Parallel()
 	m, until := market{"D": live("CREATED", time.Minute, 1)}, time.Now().AddDate(10, 0, 0).Truncate(time.Second)
-	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Note: "called", Until: until})
+	s := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "kim", Note: "called", Until: until})
 	for range 2 { // the second is a retry
-		s = claim(t, s, m, desk.Taking{ID: "D", By: "park", From: "kim", KeepNote: true, KeepUntil: true})
-		require.Equal(t, "park called", s.Taken["D"].By+" "+s.Taken["D"].Note)
-		require.True(t, until.Equal(*s.Taken["D"].Until))
+		s = claim(t, s, m, desk.ClaimRequest{ID: "D", By: "park", From: "kim", KeepNote: true, KeepUntil: true})
+		require.Equal(t, "park called", s.Claims["D"].By+" "+s.Claims["D"].Note)
+		require.True(t, until.Equal(*s.Claims["D"].Until))
 	}
-	s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", From: "park", KeepNote: true})
-	require.Equal(t, "called", s.Taken["D"].Note)
-	require.Nil(t, s.Taken["D"].Until)
+	s = claim(t, s, m, desk.ClaimRequest{ID: "D", By: "kim", From: "park", KeepNote: true})
+	require.Equal(t, "called", s.Claims["D"].Note)
+	require.Nil(t, s.Claims["D"].Until)
 }
 
 // The claim was made at the offsets 40 and 17. A replica that has not reached both may not know the delivery yet.
@@ -176,7 +176,7 @@ func TestOnlyAReplicaThatHasSeenADeliveryCloseDeletesItsClaim(t *testing.T) {
 	const fiveWeeks = 35 * 24 * time.Hour
 	position := func(next ...int64) model.Position { return model.Position{TopicID: "t1", Next: next} }
 	claimed := desk.Standing{Status: "CREATED", Since: now, Live: true, At: position(40, 17)}
-	s := claim(t, &desk.State{}, market{"D": claimed}, desk.Taking{ID: "D", By: "desk"})
+	s := claim(t, &desk.State{}, market{"D": claimed}, desk.ClaimRequest{ID: "D", By: "desk"})
 	for name, test := range map[string]struct {
 		stands desk.Standing
 		age    time.Duration
@@ -194,10 +194,10 @@ func TestOnlyAReplicaThatHasSeenADeliveryCloseDeletesItsClaim(t *testing.T) {
 	} {
 		m := market{"D": test.stands, "other": claimed}
 
-		records, err := s.Take(&desk.Taking{ID: "other", By: "desk"}, now.Add(test.age), m.lookup)
+		records, err := s.Take(&desk.ClaimRequest{ID: "other", By: "desk"}, now.Add(test.age), m.lookup)
 
 		require.NoError(t, err, name)
-		_, kept := applied(t, s, records).Taken["D"]
+		_, kept := applied(t, s, records).Claims["D"]
 		require.Equal(t, test.kept, kept, name)
 	}
 }

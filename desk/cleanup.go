@@ -50,7 +50,7 @@ func (d *draft) isObsolete(note NoteRecord) bool {
 // random, so every delivery is sampled eventually.
 func (e *edit) sampleObsolete() (found []*draft) {
 	sampled := map[string]bool{}
-	for _, ids := range []iter.Seq[string]{maps.Keys(e.state.Taken), maps.Keys(e.state.notes)} {
+	for _, ids := range []iter.Seq[string]{maps.Keys(e.state.Claims), maps.Keys(e.state.notes)} {
 		left := sampleSize
 		for id := range ids {
 			if left--; left < 0 {
@@ -61,7 +61,7 @@ func (e *edit) sampleObsolete() (found []*draft) {
 			}
 			sampled[id] = true
 			d := e.read(id)
-			_, recorded := e.state.Taken[id]
+			_, recorded := e.state.Claims[id]
 			if d.dropObsolete() || recorded && d.Claim == nil && len(d.Notes) == 0 {
 				found = append(found, d)
 			}
@@ -72,13 +72,13 @@ func (e *edit) sampleObsolete() (found []*draft) {
 
 // makeRoomForClaim deletes the oldest ended claims if the delivery needs a record beyond the bound. Their notes stay.
 func (e *edit) makeRoomForClaim(d *draft) error {
-	if _, recorded := e.state.Taken[d.id]; recorded {
+	if _, recorded := e.state.Claims[d.id]; recorded {
 		return nil
 	}
 	bound := e.state.limits().claims
 	if e.claims >= bound {
-		e.free(&e.endedClaims, maps.Keys(e.state.Taken), func() bool { return e.claims < bound-bound/spareShare },
-			func(other *draft) (time.Time, bool) { return e.state.Taken[other.id].At, other.current() == nil },
+		e.free(&e.endedClaims, maps.Keys(e.state.Claims), func() bool { return e.claims < bound-bound/spareShare },
+			func(other *draft) (time.Time, bool) { return e.state.Claims[other.id].At, other.current() == nil },
 			func(other *draft) {
 				other.Claim = nil
 				e.claims--

@@ -31,7 +31,7 @@ type draft struct {
 func (s *State) edit(now time.Time, lookup Standings) *edit {
 	return &edit{
 		state: s, now: now.UTC().Truncate(time.Second), lookup: lookup,
-		drafts: map[string]*draft{}, claims: len(s.Taken), noteBytes: s.noteBytes,
+		drafts: map[string]*draft{}, claims: len(s.Claims), noteBytes: s.noteBytes,
 	}
 }
 
@@ -57,7 +57,7 @@ func (e *edit) add(d *draft) {
 }
 
 // current returns the claim unless it has ended.
-func (d *draft) current() *Taken {
+func (d *draft) current() *Claim {
 	if d.Claim == nil || d.Claim.ended(d.now, d.standing) {
 		return nil
 	}
@@ -88,7 +88,7 @@ func (e *edit) records() (records []Record) {
 func (e *edit) appendChanges(records []Record, d *draft) []Record {
 	records = e.state.appendNewNotes(records, d.id, d.Notes)
 	var before []byte
-	if t, ok := e.state.Taken[d.id]; ok {
+	if t, ok := e.state.Claims[d.id]; ok {
 		before = encode(&t)
 	}
 	if after := d.encodedClaim(); !bytes.Equal(before, after) {

@@ -50,11 +50,11 @@ func reject(field, format string, args ...any) error {
 	return &Refusal{field, fmt.Sprintf(format, args...)}
 }
 
-// TakenError is the error of a change to a delivery that somebody else has claimed.
-type TakenError struct{ Taken Taken }
+// ClaimedError is the error of a change to a delivery that somebody else has claimed.
+type ClaimedError struct{ Claim Claim }
 
 // Error implements error.
-func (e *TakenError) Error() string { return "the delivery is claimed by " + e.Taken.By }
+func (e *ClaimedError) Error() string { return "the delivery is claimed by " + e.Claim.By }
 
 // UnconfirmedError is the error of a change that Kafka did not confirm in time.
 type UnconfirmedError struct {

@@ -10,7 +10,7 @@ import (
 
 // Handling is what the desk has recorded about a delivery ID. Some of it may be about an earlier delivery with that ID.
 type Handling struct {
-	Claim     *Taken       // the latest one, which may have ended; nil after a release
+	Claim     *Claim       // the latest one, which may have ended; nil after a release
 	Notes     []NoteRecord // the oldest first; immutable
 	TakenOver bool         // the note of the claim was written in an earlier claim
 
@@ -20,7 +20,7 @@ type Handling struct {
 // Handling returns the claim and the notes of a delivery.
 func (s *State) Handling(id string) Handling {
 	h := Handling{Notes: s.notes[id]}
-	t, claimed := s.Taken[id]
+	t, claimed := s.Claims[id]
 	if !claimed {
 		return h
 	}
@@ -44,7 +44,7 @@ func (h *Handling) note(id string) *NoteRecord {
 }
 
 // setClaim takes the claim from its record, which may be nil. The claim has no note if h.Notes lacks it.
-func (h *Handling) setClaim(record *Taken) {
+func (h *Handling) setClaim(record *Claim) {
 	h.Claim, h.claimNote, h.TakenOver = nil, "", false
 	if record == nil || record.Released {
 		return
@@ -66,7 +66,7 @@ func (h *Handling) setClaim(record *Taken) {
 }
 
 // record returns the record of the claim, or nil. It is the inverse of setClaim.
-func (h *Handling) record() *Taken {
+func (h *Handling) record() *Claim {
 	if h.Claim == nil {
 		return nil
 	}
@@ -75,7 +75,7 @@ func (h *Handling) record() *Taken {
 	if note := h.ClaimNote(); note != nil {
 		t.Note = note.Text
 		if h.TakenOver {
-			t.Previous = &Taken{By: note.By, Note: note.Text, At: note.At, Status: t.Status, seen: t.seen}
+			t.Previous = &Claim{By: note.By, Note: note.Text, At: note.At, Status: t.Status, seen: t.seen}
 		}
 	}
 	return &t
@@ -83,7 +83,7 @@ func (h *Handling) record() *Taken {
 
 // writers returns the claims in a record whose holders wrote their notes, the latest first. A takeover instead copies
 // the note, together with the start of the delivery's status.
-func (t *Taken) writers() (claims []*Taken) {
+func (t *Claim) writers() (claims []*Claim) {
 	for ; t != nil; t = t.Previous {
 		earlier := t.Previous
 		copied := earlier != nil && !earlier.Released && earlier.Note == t.Note && earlier.Since.Equal(t.Since)
@@ -95,12 +95,12 @@ func (t *Taken) writers() (claims []*Taken) {
 }
 
 // wrote reports whether note can be the one that the holder wrote in this claim.
-func (t *Taken) wrote(note NoteRecord) bool {
+func (t *Claim) wrote(note NoteRecord) bool {
 	return note.By == t.By && note.Text == t.Note && !note.At.Before(t.At)
 }
 
 // containedNote returns the note of a stored claim that has no record of its own. All replicas derive the same ID.
-func (t *Taken) containedNote() NoteRecord {
+func (t *Claim) containedNote() NoteRecord {
 	id := xxhash.Sum64(fmt.Appendf(nil, "%q %q %d %d", t.By, t.Note, t.At.Unix(), t.Since.UnixNano()))
 	return NoteRecord{ID: strconv.FormatUint(id, 36), By: t.By, Text: t.Note, At: t.At, seen: t.seen}
 }

@@ -11,7 +11,7 @@ import (
 type InForce struct {
 	State  *State
 	Limits *model.Limits
-	Taken  map[string]model.Taken // claims by delivery ID; each lasts until the delivery's next status
+	Claims map[string]model.Claim // claims by delivery ID; each lasts until the delivery's next status
 
 	ends time.Time // the first expiry; zero: none
 }
@@ -27,7 +27,7 @@ func (s *State) InForce(lifecycle *model.Lifecycle, defaults map[model.Status]ti
 	}
 	out.Limits.AtRisk, marginEnds = s.atRisk.inForce(lifecycle, defaultMargins(lifecycle), now)
 	out.Limits.Calendars = s.WorkingDays.inForce()
-	out.Taken, claimsEnd = s.inForce(lifecycle, now)
+	out.Claims, claimsEnd = s.inForce(lifecycle, now)
 	out.ends = earlier(earlier(stuckEnds, silenceEnds), earlier(marginEnds, claimsEnd))
 	return out
 }
@@ -52,7 +52,7 @@ func earlier(a, b time.Time) time.Time {
 
 // Holds reports whether f is still up to date for state at now.
 func (f *InForce) Holds(state *State, now time.Time) bool {
-	return f.State.versions() == state.versions() && f.State.TakenVersion == state.TakenVersion && f.State.stepsVersion == state.stepsVersion &&
+	return f.State.versions() == state.versions() && f.State.ClaimsVersion == state.ClaimsVersion && f.State.stepsVersion == state.stepsVersion &&
 		f.State.acknowledgedVersion == state.acknowledgedVersion && f.State.comparison == state.comparison &&
 		(f.ends.IsZero() || now.Before(f.ends))
 }
@@ -60,8 +60,8 @@ func (f *InForce) Holds(state *State, now time.Time) bool {
 // ChangedDeliveries returns the IDs of the deliveries whose claims or notes differ between two states.
 func ChangedDeliveries(before, after *InForce) map[string]bool {
 	ids := map[string]bool{}
-	addChangedKeys(ids, before.State.Taken, after.State.Taken, func(a, b Taken) bool { return a == b })
-	addChangedKeys(ids, before.Taken, after.Taken, func(a, b model.Taken) bool { return a == b }) // a snooze ends without a record
+	addChangedKeys(ids, before.State.Claims, after.State.Claims, func(a, b Claim) bool { return a == b })
+	addChangedKeys(ids, before.Claims, after.Claims, func(a, b model.Claim) bool { return a == b }) // a snooze ends without a record
 	addChangedKeys(ids, before.State.notes, after.State.notes, slices.Equal)
 	return ids
 }

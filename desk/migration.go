@@ -6,7 +6,7 @@ const maxMigratedNotes = 2_000
 // MigrateNotes returns records for some of the notes that exist only inside a stored claim; none once all have one.
 // The claims stay as they are.
 func (s *State) MigrateNotes() (records []Record) {
-	for id, t := range s.Taken {
+	for id, t := range s.Claims {
 		if len(records) >= maxMigratedNotes {
 			break
 		}

@@ -160,7 +160,7 @@ func (s *State) setNote(r Record) error {
 		after = withNote(after, note)
 	}
 	s.noteBytes += sizeOfNotes(delivery, after) - sizeOfNotes(delivery, before)
-	s.TakenVersion = r.Offset + 1
+	s.ClaimsVersion = r.Offset + 1
 	if s.notes[delivery] = after; len(after) == 0 {
 		delete(s.notes, delivery)
 	}

@@ -40,11 +40,11 @@ func TestANoteStaysUntilTheDeliveryIsEvicted(t *testing.T) {
 	ids := []string{"moved", "snoozed", "released", "closed"}
 	for _, id := range ids {
 		m[id] = live("PICKED_UP", -time.Hour, 17)
-		s = claim(t, s, m, desk.Taking{ID: id, By: "early", Note: "refund promised", Until: map[string]time.Time{"snoozed": now}[id]})
+		s = claim(t, s, m, desk.ClaimRequest{ID: id, By: "early", Note: "refund promised", Until: map[string]time.Time{"snoozed": now}[id]})
 	}
 	m["moved"], m["closed"], m["other"] = live("DELIVERING", 0, 20), desk.Standing{Closed: true, At: at(20)}, live("CREATED", 0, 20)
 	s = release(t, s, m, "released", "early")
-	records, err := s.Take(&desk.Taking{ID: "other", By: "late"}, now.AddDate(0, 3, 0), m.lookup)
+	records, err := s.Take(&desk.ClaimRequest{ID: "other", By: "late"}, now.AddDate(0, 3, 0), m.lookup)
 	require.NoError(t, err)
 	s = applied(t, s, records)
 
@@ -52,7 +52,7 @@ func TestANoteStaysUntilTheDeliveryIsEvicted(t *testing.T) {
 		require.Equal(t, []string{"early: refund promised"}, notesOf(s, id), id)
 		m[id] = desk.Standing{At: at(16)}
 	}
-	s = claim(t, s, m, desk.Taking{ID: "other", By: "late", Note: "by a replica that is behind"})
+	s = claim(t, s, m, desk.ClaimRequest{ID: "other", By: "late", Note: "by a replica that is behind"})
 	for _, id := range ids {
 		require.NotEmpty(t, notesOf(s, id), id)
 		m[id] = desk.Standing{At: at(21)}
@@ -61,7 +61,7 @@ func TestANoteStaysUntilTheDeliveryIsEvicted(t *testing.T) {
 	for _, id := range ids {
 		require.Empty(t, notesOf(s, id), id)
 	}
-	require.Empty(t, s.Taken)
+	require.Empty(t, s.Claims)
 }
 
 func TestARecoveringReplicaDeletesNoOldNote(t *testing.T) {
@@ -70,7 +70,7 @@ func TestARecoveringReplicaDeletesNoOldNote(t *testing.T) {
 	s := addNote(t, &desk.State{}, m, "recovering", "1", "kim", "refund promised")
 	m["recovering"] = desk.Standing{Unknown: true}
 
-	records, err := s.Take(&desk.Taking{ID: "other", By: "park"}, now.AddDate(0, 3, 0), m.lookup)
+	records, err := s.Take(&desk.ClaimRequest{ID: "other", By: "park"}, now.AddDate(0, 3, 0), m.lookup)
 
 	require.NoError(t, err)
 	require.Equal(t, []string{"kim: refund promised"}, notesOf(applied(t, s, records), "recovering"))
@@ -81,37 +81,37 @@ func TestTheNoteOfAClaim(t *testing.T) {
 	m, s := market{"D": live("PICKED_UP", -time.Hour, 17)}, &desk.State{}
 	for _, step := range []struct {
 		why     string
-		request desk.Taking
+		request desk.ClaimRequest
 		current string
 		notes   string
 	}{
-		{"a note is added", desk.Taking{By: "kim", Note: "A"}, "A", "kim: A"},
-		{"a retry adds none", desk.Taking{By: "kim", Note: "A"}, "A", "kim: A"},
-		{"a second note", desk.Taking{By: "kim", Note: "B"}, "B", "kim: A, kim: B"},
-		{"a third note", desk.Taking{By: "kim", Note: "A"}, "A", "kim: A, kim: B, kim: A"},
-		{"a snooze keeps it", desk.Taking{By: "kim", KeepNote: true}, "A", "kim: A, kim: B, kim: A"},
-		{"an empty note withdraws one", desk.Taking{By: "kim"}, "", "kim: A, kim: B"},
-		{"and its retry none", desk.Taking{By: "kim"}, "", "kim: A, kim: B"},
-		{"another note", desk.Taking{By: "kim", Note: "C"}, "C", "kim: A, kim: B, kim: C"},
-		{"a takeover repeats the text", desk.Taking{By: "park", From: "kim", Note: "C"}, "C", "kim: A, kim: B, kim: C"},
-		{"nobody withdraws another's note", desk.Taking{By: "park"}, "", "kim: A, kim: B, kim: C"},
+		{"a note is added", desk.ClaimRequest{By: "kim", Note: "A"}, "A", "kim: A"},
+		{"a retry adds none", desk.ClaimRequest{By: "kim", Note: "A"}, "A", "kim: A"},
+		{"a second note", desk.ClaimRequest{By: "kim", Note: "B"}, "B", "kim: A, kim: B"},
+		{"a third note", desk.ClaimRequest{By: "kim", Note: "A"}, "A", "kim: A, kim: B, kim: A"},
+		{"a snooze keeps it", desk.ClaimRequest{By: "kim", KeepNote: true}, "A", "kim: A, kim: B, kim: A"},
+		{"an empty note withdraws one", desk.ClaimRequest{By: "kim"}, "", "kim: A, kim: B"},
+		{"and its retry none", desk.ClaimRequest{By: "kim"}, "", "kim: A, kim: B"},
+		{"another note", desk.ClaimRequest{By: "kim", Note: "C"}, "C", "kim: A, kim: B, kim: C"},
+		{"a takeover repeats the text", desk.ClaimRequest{By: "park", From: "kim", Note: "C"}, "C", "kim: A, kim: B, kim: C"},
+		{"nobody withdraws another's note", desk.ClaimRequest{By: "park"}, "", "kim: A, kim: B, kim: C"},
 	} {
 		step.request.ID = "D"
 		s = claim(t, s, m, step.request)
-		require.Equal(t, []string{step.current, step.notes}, []string{s.Taken["D"].Note, strings.Join(notesOf(s, "D"), ", ")}, step.why)
+		require.Equal(t, []string{step.current, step.notes}, []string{s.Claims["D"].Note, strings.Join(notesOf(s, "D"), ", ")}, step.why)
 	}
 }
 
 func TestAddingAndWithdrawingANote(t *testing.T) {
 	t.Parallel()
 	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
-	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim"})
+	s := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "kim"})
 	for _, id := range []string{"1", "2", "2"} {
 		s = addNote(t, s, m, "D", id, "kim", "no answer")
 	}
 	s = addNote(t, s, m, "D", "3", "park", "customer called")
 	require.Equal(t, []string{"kim: no answer", "kim: no answer", "park: customer called"}, notesOf(s, "D"))
-	require.Equal(t, "no answer", s.Taken["D"].Note, "only the holder changes the claim's note")
+	require.Equal(t, "no answer", s.Claims["D"].Note, "only the holder changes the claim's note")
 
 	_, err := s.AddNote("D", "2", "kim", "another text", now, m.lookup)
 	require.ErrorAs(t, err, new(*desk.Refusal))
@@ -125,7 +125,7 @@ func TestAddingAndWithdrawingANote(t *testing.T) {
 		require.NoError(t, err)
 		s = applied(t, s, records)
 		require.Equal(t, []string{"kim: no answer", "park: customer called"}, notesOf(s, "D"))
-		require.Empty(t, s.Taken["D"].Note)
+		require.Empty(t, s.Claims["D"].Note)
 	}
 }
 
@@ -145,12 +145,12 @@ func TestTheNotesInAStoredClaimOutlastIt(t *testing.T) {
 	m := market{"D": live("PICKED_UP", -time.Hour, 17), "other": live("CREATED", 0, 17)}
 	stored := applied(t, &desk.State{}, []desk.Record{storedClaim(storedChain)})
 	require.Equal(t, []string{"early: no answer", "late: no answer", "late: paid"}, notesOf(stored, "D"))
-	expired, err := stored.Take(&desk.Taking{ID: "other", By: "kim"}, now.AddDate(0, 2, 0), m.lookup)
+	expired, err := stored.Take(&desk.ClaimRequest{ID: "other", By: "kim"}, now.AddDate(0, 2, 0), m.lookup)
 	require.NoError(t, err)
 
 	for name, after := range map[string]*desk.State{
-		"a takeover":    claim(t, stored, m, desk.Taking{ID: "D", By: "kim", From: "night", KeepNote: true}),
-		"an empty note": claim(t, stored, m, desk.Taking{ID: "D", By: "night"}),
+		"a takeover":    claim(t, stored, m, desk.ClaimRequest{ID: "D", By: "kim", From: "night", KeepNote: true}),
+		"an empty note": claim(t, stored, m, desk.ClaimRequest{ID: "D", By: "night"}),
 		"a release":     release(t, stored, m, "D", "night"),
 		"the migration": applied(t, stored, stored.MigrateNotes()),
 		"its expiry":    applied(t, stored, expired),
@@ -172,11 +172,11 @@ func TestADeliveryHoldsAHundredNotes(t *testing.T) {
 	for i := range 100 {
 		s = addNote(t, s, m, "D", fmt.Sprint(i), "kim", "no answer")
 	}
-	records, err := s.Take(&desk.Taking{ID: "D", By: "park", Note: "one more"}, now, m.lookup)
+	records, err := s.Take(&desk.ClaimRequest{ID: "D", By: "park", Note: "one more"}, now, m.lookup)
 	require.ErrorAs(t, err, new(*desk.NotesFullError))
 	s = applied(t, s, records)
 	require.Len(t, notesOf(s, "D"), 100)
-	require.Equal(t, "park", s.Taken["D"].By)
+	require.Equal(t, "park", s.Claims["D"].By)
 
 	reused := live("CREATED", time.Hour, 30)
 	reused.Began = reused.Since
@@ -190,7 +190,7 @@ func TestAtTheBoundTheNotesOfClosedDeliveriesGoFirst(t *testing.T) {
 	m, s := market{}, desk.WithBounds(100, 2500) // three notes
 	take := func(id string, minute int) error {
 		m[id] = live("PICKED_UP", -time.Hour, 17)
-		records, err := s.Take(&desk.Taking{ID: id, By: "kim", Note: text}, now.Add(time.Duration(minute)*time.Minute), m.lookup)
+		records, err := s.Take(&desk.ClaimRequest{ID: id, By: "kim", Note: text}, now.Add(time.Duration(minute)*time.Minute), m.lookup)
 		s = applied(t, s, records)
 		return err
 	}
@@ -213,7 +213,7 @@ func TestAtTheBoundTheNotesOfClosedDeliveriesGoFirst(t *testing.T) {
 	require.Equal(t, []string{"a", "d", "e"}, withNotes())
 	require.ErrorAs(t, take("f", 5), new(*desk.NotesFullError))
 	require.Equal(t, []string{"a", "d", "e"}, withNotes())
-	require.Contains(t, s.InForce(model.BuiltinLifecycle(), nil, now).Taken, "f", "the claim is saved")
+	require.Contains(t, s.InForce(model.BuiltinLifecycle(), nil, now).Claims, "f", "the claim is saved")
 }
 
 func TestAtTheBoundAReplicaThatIsBehindKeepsTheNotesOfAReopenedDelivery(t *testing.T) {
@@ -231,16 +231,16 @@ func TestAtTheBoundTheClaimOfAReusedIDStays(t *testing.T) {
 	t.Parallel()
 	text, later := strings.Repeat("x", 500), now.AddDate(0, 0, 40)
 	m, s := market{"reused": live("PICKED_UP", -time.Hour, 17), "other": live("PICKED_UP", -time.Hour, 17)}, desk.WithBounds(100, 1000)
-	s = claim(t, s, m, desk.Taking{ID: "reused", By: "kim", Note: text})
+	s = claim(t, s, m, desk.ClaimRequest{ID: "reused", By: "kim", Note: text})
 	m["reused"] = desk.Standing{Live: true, Status: "CREATED", Since: now.Add(time.Hour), Began: now.Add(time.Hour), At: at(20)}
-	records, err := s.Take(&desk.Taking{ID: "reused", By: "lee"}, now.AddDate(0, 0, 29), m.lookup)
+	records, err := s.Take(&desk.ClaimRequest{ID: "reused", By: "lee"}, now.AddDate(0, 0, 29), m.lookup)
 	require.NoError(t, err)
 	s = applied(t, s, records)
 
-	records, err = s.Take(&desk.Taking{ID: "other", By: "park", Note: text}, later, m.lookup)
+	records, err = s.Take(&desk.ClaimRequest{ID: "other", By: "park", Note: text}, later, m.lookup)
 
 	require.NoError(t, err)
-	require.Equal(t, "lee", applied(t, s, records).Taken["reused"].By)
+	require.Equal(t, "lee", applied(t, s, records).Claims["reused"].By)
 }
 
 func TestAtTheBoundEndedClaimsGiveWayWithoutTheirNotes(t *testing.T) {
@@ -248,10 +248,10 @@ func TestAtTheBoundEndedClaimsGiveWayWithoutTheirNotes(t *testing.T) {
 	m, s := market{}, desk.WithBounds(2, 1<<20)
 	for _, id := range []string{"held", "moved", "new"} {
 		m[id] = live("PICKED_UP", -time.Hour, 17)
-		s = claim(t, s, m, desk.Taking{ID: id, By: "kim", Note: id})
+		s = claim(t, s, m, desk.ClaimRequest{ID: id, By: "kim", Note: id})
 		m["moved"] = live("DELIVERING", 0, 20)
 	}
-	require.NotContains(t, s.Taken, "moved")
-	require.Len(t, s.Taken, 2)
+	require.NotContains(t, s.Claims, "moved")
+	require.Len(t, s.Claims, 2)
 	require.Equal(t, []string{"kim: moved"}, notesOf(s, "moved"))
 }

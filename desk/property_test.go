@@ -42,8 +42,8 @@ type sentBatch struct {
 	desk.Batch
 
 	notes  map[string]string      // the ID of its note, by delivery ID
-	before map[string]*desk.Taken // the claims that it has replaced
-	after  map[string]*desk.Taken
+	before map[string]*desk.Claim // the claims that it has replaced
+	after  map[string]*desk.Claim
 }
 
 // request is what each change is decided on.
@@ -67,7 +67,7 @@ func (s *shift) begin(t *rapid.T) request {
 
 // commit appends records to the topic, and returns the new state. Only a colleague's claim may refuse a change.
 func (s *shift) commit(t *rapid.T, r request, records []desk.Record, err error) *desk.State {
-	if _, taken := errors.AsType[*desk.TakenError](err); !taken {
+	if _, taken := errors.AsType[*desk.ClaimedError](err); !taken {
 		require.NoError(t, err)
 	}
 	for _, record := range records {
@@ -100,7 +100,7 @@ func (s *shift) until(t *rapid.T) time.Time {
 
 func (s *shift) Claim(t *rapid.T) {
 	r, id := s.begin(t), rapid.SampledFrom(deliveries).Draw(t, "delivery")
-	request := desk.Taking{ID: id, By: r.by, From: rapid.SampledFrom(people).Draw(t, "from"), Until: s.until(t), KeepNote: rapid.Bool().Draw(t, "keep")}
+	request := desk.ClaimRequest{ID: id, By: r.by, From: rapid.SampledFrom(people).Draw(t, "from"), Until: s.until(t), KeepNote: rapid.Bool().Draw(t, "keep")}
 	if !request.KeepNote {
 		request.Note = rapid.SampledFrom(append([]string{""}, noteTexts...)).Draw(t, "note")
 	}
@@ -122,7 +122,7 @@ func (s *shift) Claim(t *rapid.T) {
 	case request.Note == "" && current != nil && current.By == r.by && before.Claim.By == r.by:
 		delete(s.notes, current.ID)
 	}
-	require.Equal(t, []string{r.by, request.Note}, []string{after.Taken[id].By, after.Taken[id].Note})
+	require.Equal(t, []string{r.by, request.Note}, []string{after.Claims[id].By, after.Claims[id].Note})
 }
 
 func (s *shift) Release(t *rapid.T) {
@@ -166,7 +166,7 @@ func (s *shift) Batch(t *rapid.T) {
 				ID: s.newID(), By: r.by, Release: rapid.Bool().Draw(t, "release"), Until: s.until(t), KeepUntil: rapid.Bool().Draw(t, "keep"),
 				Note: rapid.SampledFrom(append([]string{""}, noteTexts...)).Draw(t, "note"),
 			},
-			notes: map[string]string{}, before: map[string]*desk.Taken{}, after: map[string]*desk.Taken{},
+			notes: map[string]string{}, before: map[string]*desk.Claim{}, after: map[string]*desk.Claim{},
 		})
 	}
 	b := s.batches[len(s.batches)-1]
@@ -177,7 +177,7 @@ func (s *shift) Batch(t *rapid.T) {
 	records, results, err := r.state.Batch(&b.Batch, r.now, r.lookup)
 	after := s.commit(t, r, records, err)
 	for _, result := range results {
-		if _, repeated := b.before[result.ID]; repeated || result.Outcome == desk.AlreadyTaken || result.Outcome == desk.Unchanged && b.Note == "" {
+		if _, repeated := b.before[result.ID]; repeated || result.Outcome == desk.AlreadyClaimed || result.Outcome == desk.Unchanged && b.Note == "" {
 			require.Equal(t, r.state.Handling(result.ID), after.Handling(result.ID))
 			continue
 		}
@@ -189,7 +189,7 @@ func (s *shift) Batch(t *rapid.T) {
 }
 
 // describe returns what a person sees of a claim, apart from its note.
-func describe(claim *desk.Taken) string {
+func describe(claim *desk.Claim) string {
 	if claim == nil {
 		return "unclaimed"
 	}

@@ -32,11 +32,11 @@ type Decide func(now *State) ([]Record, error)
 // State is the content of the desk topic up to an offset. It is immutable; the zero State is that of an
 // empty topic.
 type State struct {
-	Next         int64  // the first offset that it does not reflect
-	Limits       Limits // of StuckAfter; see Thresholds
-	WorkingDays  WorkingDays
-	Taken        map[string]Taken // the latest claim by delivery ID, which may have ended
-	TakenVersion int64            // the offset after the last record of a claim or a note; 0 if there was none
+	Next          int64  // the first offset that it does not reflect
+	Limits        Limits // of StuckAfter; see Thresholds
+	WorkingDays   WorkingDays
+	Claims        map[string]Claim // the latest claim by delivery ID, which may have ended
+	ClaimsVersion int64            // the offset after the last record of a claim or a note; 0 if there was none
 
 	silence, atRisk     Limits
 	notes               map[string][]NoteRecord // by delivery ID, the oldest first
@@ -72,7 +72,7 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 		case r.Key == comparisonKey:
 			err = after.readComparison(r.Value)
 		case strings.HasPrefix(r.Key, claimPrefix):
-			copyOnce(&after.Taken, &copied.claims)
+			copyOnce(&after.Claims, &copied.claims)
 			name, err = "of a claim", after.setClaim(r)
 		case strings.HasPrefix(r.Key, notePrefix):
 			copyOnce(&after.notes, &copied.notes)
@@ -104,15 +104,15 @@ func copyOnce[K comparable, V any](shared *map[K]V, done *bool) {
 func (s *State) setClaim(r Record) error {
 	id := strings.TrimPrefix(r.Key, claimPrefix)
 	if r.Value == nil {
-		delete(s.Taken, id)
+		delete(s.Claims, id)
 	} else {
-		var t Taken
+		var t Claim
 		if err := json.Unmarshal(r.Value, &t); err != nil {
 			return err
 		}
-		s.Taken[id] = t
+		s.Claims[id] = t
 	}
-	s.TakenVersion = r.Offset + 1
+	s.ClaimsVersion = r.Offset + 1
 	return nil
 }
 

@@ -73,7 +73,7 @@ func TestEachChangeOutdatesWhatIsInForce(t *testing.T) {
 	m := market{"D": live("CREATED", 0, 5)}
 	s := &desk.State{}
 	changed := map[string]*desk.State{
-		"a claim":           claim(t, s, m, desk.Taking{ID: "D", By: "desk"}),
+		"a claim":           claim(t, s, m, desk.ClaimRequest{ID: "D", By: "desk"}),
 		"an acknowledgment": applied(t, s, s.Acknowledge(desk.Acknowledgment{}, []model.Incident{{}}, nil)),
 		"a verdict":         applied(t, s, s.SetComparison(&comparison.Record{})),
 		"working days":      setCalendar(t, s, "", "Mon-Fri", "Asia/Seoul"),
@@ -95,7 +95,7 @@ func TestWhatIsInForceEndsWithTheFirstExpiry(t *testing.T) {
 	t.Parallel()
 	m := market{"D": live("CREATED", 0, 5)}
 	for _, rule := range desk.Rules() {
-		s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "desk", Until: now.Add(2 * time.Hour)})
+		s := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "desk", Until: now.Add(2 * time.Hour)})
 		records, err := s.SetThresholds(rule, []desk.Limit{
 			threshold(t, "CREATED", "", "", "5m", "3h"),
 			threshold(t, "ASSIGNED", "", "", "5m", "1h"),
@@ -117,16 +117,16 @@ func TestWhatIsInForceEndsWithTheFirstExpiry(t *testing.T) {
 func TestRecordsThatWereAppliedBeforeAreSkipped(t *testing.T) {
 	t.Parallel()
 	m := market{"D": live("CREATED", 0, 5), "E": live("CREATED", 0, 5)}
-	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "desk"})
-	s = claim(t, s, m, desk.Taking{ID: "E", By: "desk"})
+	s := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "desk"})
+	s = claim(t, s, m, desk.ClaimRequest{ID: "E", By: "desk"})
 	tombstones := []desk.Record{{Offset: s.Next - 1, Key: "taken/D"}, {Offset: s.Next, Key: "taken/E"}}
 
 	after, err := s.Apply(tombstones, s.Next+1)
 
 	require.NoError(t, err)
-	require.Len(t, after.Taken, 1)
-	require.Contains(t, after.Taken, "D")
-	require.Len(t, s.Taken, 2, "a state is immutable")
+	require.Len(t, after.Claims, 1)
+	require.Contains(t, after.Claims, "D")
+	require.Len(t, s.Claims, 2, "a state is immutable")
 }
 
 func TestAThresholdOfAnotherLifecycleHasNoEffect(t *testing.T) {

@@ -160,7 +160,7 @@ func TestWrongRecordsChangeNothing(t *testing.T) {
 		after, err := s.Apply([]desk.Record{{Offset: s.Next, Key: key, Value: []byte(value)}}, s.Next+1)
 		require.Equal(t, key == "stuck-after ", err == nil, key)
 		require.Equal(t, s.Limits, after.Limits)
-		require.Empty(t, after.Taken)
+		require.Empty(t, after.Claims)
 		require.Equal(t, s.Next+1, after.Next)
 	}
 	_, err := s.Apply([]desk.Record{{Offset: s.Next, Key: "stuck-after", Value: []byte(`{"version":3,"stuck_after":[{"status":"CREATED","after_seconds":0}]}`)}}, s.Next+1)
@@ -181,7 +181,7 @@ func FuzzApply(f *testing.F) {
 	f.Fuzz(func(t *testing.T, key string, value []byte) {
 		s, _ := (&desk.State{}).Apply([]desk.Record{{Key: key, Value: value}}, 1)
 		m := market{"D": live("CREATED", 0, 5)}
-		_, _ = s.Take(&desk.Taking{ID: "D", By: "kim", Note: "y"}, now, m.lookup)
+		_, _ = s.Take(&desk.ClaimRequest{ID: "D", By: "kim", Note: "y"}, now, m.lookup)
 		_, _, _ = s.Undo("1", "kim", now, m.lookup)
 		_ = s.InForce(model.BuiltinLifecycle(), nil, now)
 		records, err := s.SetLimits([]desk.Limit{{Status: "CREATED", After: new(int64(60))}}, "kim", now)

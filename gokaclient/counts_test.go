@@ -45,13 +45,13 @@ func (c *countsTable) row(key string, counts ...model.StatusCount) {
 }
 
 func (c *countsTable) checkpoint(partitions ...model.PartitionCounts) {
-	c.write(model.ProgressKey, stored.AppendCountsProgress(nil, &model.CountsProgress{Partitions: partitions}))
+	c.write(model.CheckpointRowKey, stored.AppendCountsCheckpointRow(nil, &model.CountsCheckpointRow{Partitions: partitions}))
 }
 
 var noon = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
 func reported(partition int32, position int64) model.PartitionCounts {
-	return model.PartitionCounts{Partition: partition, Position: position, Full: true, Clock: noon.UnixNano(), Horizon: model.None}
+	return model.PartitionCounts{Partition: partition, Position: position, Full: true, StreamTime: noon.UnixNano(), Watermark: model.None}
 }
 
 func (c *countsTable) await(t *testing.T, want error) *gokaclient.Counts {
@@ -118,7 +118,7 @@ func TestAFeedIsSilentOnlyIfTheProcessorsHaveSeenThat(t *testing.T) {
 	}
 	for silentAt, want := range map[int64]string{0: "source_unavailable", last.Add(time.Hour).UnixMilli(): "source_silent"} {
 		feed.SilentAt = silentAt
-		table.write(model.ProgressKey, stored.AppendCountsProgress(nil, &model.CountsProgress{
+		table.write(model.CheckpointRowKey, stored.AppendCountsCheckpointRow(nil, &model.CountsCheckpointRow{
 			Partitions: []model.PartitionCounts{reported(0, 9)}, Topics: []model.TopicLedger{{Feed: feed}},
 		}))
 		var types []string

@@ -1,21 +1,21 @@
 package model
 
-// ProgressKey is the reserved key of the checkpoint row in each table partition. Its control
+// CheckpointRowKey is the reserved key of the checkpoint row in each table partition. Its control
 // character keeps it apart from every valid delivery ID, and makes it the first key in key order.
-const ProgressKey = "\x00progress"
+const CheckpointRowKey = "\x00progress"
 
 // Setting is a setting that affects the meaning of rows and counts. Checkpoint rows store them, to
 // detect a replica with different ones.
 type Setting struct{ Name, Value string }
 
-// Progress is the checkpoint row of one partition of latest-delivery: the input offset, stream time
+// CheckpointRow is the checkpoint row of one partition of latest-delivery: the input offset, stream time
 // and settings that the preceding changelog records reflect.
-type Progress struct {
+type CheckpointRow struct {
 	TopicID     string // of the input topic, as Kafka's UUID in hex
 	Next        int64  // next offset to consume
 	Position    int64  // greatest Next ever reflected within TopicID
-	Clock       int64  // stream time: the greatest time of an accepted event; None
-	Horizon     int64  // eviction watermark: the greatest event time among evicted deliveries; None
+	StreamTime  int64  // stream time: the greatest time of an accepted event; None
+	Watermark   int64  // eviction watermark: the greatest event time among evicted deliveries; None
 	FirstRecord int64  // record timestamp of the first record read, Unix nanoseconds; None
 	LastRecord  int64  // greatest record timestamp read; None
 	Settings    []Setting
@@ -52,7 +52,7 @@ type Progress struct {
 }
 
 // Counted returns the first offset of the present input log that the rows may not reflect.
-func (p *Progress) Counted() int64 { return p.Position - p.Excess }
+func (p *CheckpointRow) Counted() int64 { return p.Position - p.Excess }
 
 // Endings is what the checkpoint row of a partition records about its endings. Times are order times.
 type Endings struct {
@@ -78,7 +78,7 @@ type Endings struct {
 	From int64
 }
 
-// FormerInput names the entry of Progress.Described which says that the input was recreated, so
+// FormerInput names the entry of CheckpointRow.Described which says that the input was recreated, so
 // that rows may stem from events that it never had.
 const FormerInput = "former-input"
 
@@ -87,8 +87,8 @@ type PartitionCounts struct {
 	Partition    int32
 	TopicID      string
 	Position     int64
-	Clock        int64 // stream time
-	Horizon      int64 // eviction watermark
+	StreamTime   int64 // stream time
+	Watermark    int64 // eviction watermark
 	SettingsHash uint64
 	Full         bool // a full tally arrived since the last gap
 	Audit        Audit
@@ -100,13 +100,13 @@ type PartitionCounts struct {
 	Settings     PartitionSettings
 	Unknown      []UnknownStatus
 	LastEvents   LastEvents
-	Excess       int64 // as in Progress
-	Forwarded    int64 // as in Progress
+	Excess       int64 // as in CheckpointRow
+	Forwarded    int64 // as in CheckpointRow
 	WrappedKeys  bool  // as in Tally
 }
 
-// CountsProgress is the checkpoint row of the table count-per-status.
-type CountsProgress struct {
+// CountsCheckpointRow is the checkpoint row of the table count-per-status.
+type CountsCheckpointRow struct {
 	TopicID    string // of the tally topic
 	Next       int64  // next tally offset to consume
 	Partitions []PartitionCounts
@@ -114,5 +114,5 @@ type CountsProgress struct {
 	// DifferSince is when the processors began to have different sources or source profiles, in
 	// Unix nanoseconds; 0 while they agree.
 	DifferSince int64
-	Rows        int64 // as in Progress
+	Rows        int64 // as in CheckpointRow
 }

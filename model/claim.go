@@ -1,7 +1,7 @@
 package model
 
-// Taken is a claim: it records who is handling a live delivery, and in which status.
-type Taken struct {
+// Claim is a claim: it records who is handling a live delivery, and in which status.
+type Claim struct {
 	By    string // the name of the person or system
 	Note  string
 	At    int64 // when it was claimed, in Unix nanoseconds
@@ -14,6 +14,6 @@ type Taken struct {
 
 // Holds reports whether the claim still applies to a delivery that entered status at since. A claim
 // ends with the next status. A late event can only move since earlier.
-func (t *Taken) Holds(status Status, since int64) bool {
+func (t *Claim) Holds(status Status, since int64) bool {
 	return t.Status == status && since <= t.Since
 }

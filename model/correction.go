@@ -206,7 +206,7 @@ func (c Corrections) OfStatus(name string) *Correction {
 
 // Correction returns the correction that set the current status, or nil if an ordinary event did.
 func (r *Row) Correction() *Correction {
-	return r.Corrections.find(func(e CorrectedEvent) bool { return e.Hash == r.Winner.Hash })
+	return r.Corrections.find(func(e CorrectedEvent) bool { return e.Hash == r.Latest.Hash })
 }
 
 // StatedClosing returns the closing time that a correction to the current status of r has stated, unless that
@@ -214,7 +214,7 @@ func (r *Row) Correction() *Correction {
 func (l *Lifecycle) StatedClosing(r *Row, since int64) (closedAt int64, stated bool) {
 	c := r.Corrections.find(func(e CorrectedEvent) bool {
 		status, _ := l.Parse(e.Status) // it may have been renamed
-		return status == r.Winner.Status && e.OccurredAt >= since && !e.ClosedAt.IsZero()
+		return status == r.Latest.Status && e.OccurredAt >= since && !e.ClosedAt.IsZero()
 	})
 	if c == nil {
 		return 0, false

@@ -8,18 +8,18 @@ import (
 // Counts is the content of the table count-per-status at one position. It is
 // immutable.
 type Counts struct {
-	Position  Position
-	EventTime int64 // newest event time reflected, Unix nanoseconds; None
-	Complete  bool  // every partition has sent a full tally since its last gap, and none is [Switching]
-	Uniform   bool  // all partitions were counted with the reader's settings
-	All       ScopeCounts
-	Groups    map[string]ScopeCounts // by scope; nil if the view was configured to omit it, see [Counts.Group]
-	Index     GroupIndex             // replaces Groups, if that is nil
-	Refusals  []Refusal              // topics with too many rejected events, or only ignored records
-	Incidents []Incident             // known reasons why the counts may be wrong
-	Sources   []string               // topics that the processors republish to the input
-	Audited   int64                  // when the oldest of the partitions' last audits ended, Unix nanoseconds; None
-	Drift     map[string]int64       // recounted minus counted in those audits, by status; without zeros
+	Position   Position
+	EventTime  int64 // newest event time reflected, Unix nanoseconds; None
+	Complete   bool  // every partition has sent a full tally since its last gap, and none is [Switching]
+	Uniform    bool  // all partitions were counted with the reader's settings
+	All        ScopeCounts
+	Groups     map[string]ScopeCounts // by scope; nil if the view was configured to omit it, see [Counts.Group]
+	Index      GroupIndex             // replaces Groups, if that is nil
+	Rejections []Rejection            // topics with too many rejected events, or only ignored records
+	Incidents  []Incident             // known reasons why the counts may be wrong
+	Sources    []string               // topics that the processors republish to the input
+	Audited    int64                  // when the oldest of the partitions' last audits ended, Unix nanoseconds; None
+	Drift      map[string]int64       // recounted minus counted in those audits, by status; without zeros
 
 	Rejected   []Rejected       // outstanding events, ordered by topic and reason
 	Shifts     []Incident       // with CauseZone; unlike Incidents, they concern all partitions

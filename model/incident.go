@@ -21,7 +21,7 @@ const (
 	CauseUnixTimes       Cause = "unix_times"       // so are the numeric times of rows, because they are read as local times
 	CauseCommitTime      Cause = "commit_time"      // so are the commit times
 	CauseBeforeUpgrade   Cause = "before_upgrade"   // about Count recent events were rejected before the migration
-	CauseRejected        Cause = "rejected"         // see [Refusal.Incident]
+	CauseRejected        Cause = "rejected"         // see [Rejection.Incident]
 )
 
 // The causes of a change stream that does not say which deliveries have left its table.
@@ -44,15 +44,15 @@ const (
 // Incident records that the counts may disagree with one partition of a topic. Occurrences with
 // the same cause, topic and partition are merged into one incident.
 type Incident struct {
-	Cause     Cause
-	Source    string // the topic, "" for the input
-	Partition int32
-	From, To  int64  // affected offsets [From, To), if known. With Field: the compared period in ms, and 1 if severe
-	Count     int64  // affected offsets. With Field: the deliveries that lack it, or the events with an unreadable value
-	At        int64  // the affected events are no newer than this, Unix nanoseconds. With Field: the start of the first hour
-	Clock     int64  // the stream time when an incident of a source was recorded. With Field: the end of the last hour
-	Delivery  string // of the record, with CauseFutureEvent
-	Rewound   bool   // the source's group was reset to before From, so the range now counts as lag
-	Field     string // the event field that is absent or unreadable during whole hours; "" for other causes
-	Problem   string // why it is unreadable
+	Cause      Cause
+	Source     string // the topic, "" for the input
+	Partition  int32
+	From, To   int64  // affected offsets [From, To), if known. With Field: the compared period in ms, and 1 if severe
+	Count      int64  // affected offsets. With Field: the deliveries that lack it, or the events with an unreadable value
+	At         int64  // the affected events are no newer than this, Unix nanoseconds. With Field: the start of the first hour
+	StreamTime int64  // the stream time when an incident of a source was recorded. With Field: the end of the last hour
+	Delivery   string // of the record, with CauseFutureEvent
+	Rewound    bool   // the source's group was reset to before From, so the range now counts as lag
+	Field      string // the event field that is absent or unreadable during whole hours; "" for other causes
+	Problem    string // why it is unreadable
 }

@@ -11,10 +11,10 @@ type LiveQuery struct {
 	Search  string // a part of the delivery ID or of the order ID, in any letter case; "" = any
 	// IDs selects the live deliveries whose ID is a key with the value true; nil: any.
 	IDs map[string]bool
-	// TakenBy selects the deliveries that this person has claimed: "" for unclaimed ones, nil for
+	// ClaimedBy selects the deliveries that this person has claimed: "" for unclaimed ones, nil for
 	// any.
-	TakenBy *string
-	Taken   map[string]Taken // all claims, by delivery ID; immutable
+	ClaimedBy *string
+	Claims    map[string]Claim // all claims, by delivery ID; immutable
 	// Before excludes deliveries that entered their status at or after this time; 0: none.
 	Before int64 // Unix nanoseconds
 	// Stuck selects the deliveries that exceed these thresholds at the time Now; nil: any.
@@ -25,7 +25,7 @@ type LiveQuery struct {
 	Margins *Limits // as Limits.AtRisk
 
 	// Closed asks for the closed deliveries that are still in the table, instead of the live
-	// ones. TakenBy, Before, Stuck and Promise do not apply, and the order is ByID or ByClosing.
+	// ones. ClaimedBy, Before, Stuck and Promise do not apply, and the order is ByID or ByClosing.
 	Closed      bool
 	ClosedSince int64 // with Closed: only those that closed then or later, in Unix nanoseconds; 0: all
 	Late        bool  // with Closed: only those that count as [PromiseCounts.Late]

@@ -25,7 +25,7 @@ type Position struct {
 	Forwarded []int64
 }
 
-// SetForwarded sets [Progress.Forwarded] of a partition. Next must have its final length.
+// SetForwarded sets [CheckpointRow.Forwarded] of a partition. Next must have its final length.
 func (p *Position) SetForwarded(partition int, forwarded int64) {
 	if p.Forwarded == nil && forwarded != 0 {
 		p.Forwarded = make([]int64, len(p.Next))

@@ -9,7 +9,7 @@ type Recent struct {
 	Partition int32  // of the source
 	Period    int64  // of the newest event, in five-minute periods since 1970
 	Events    int64  // all that were not ignored; older ones count less
-	Refused   []ReasonCount
+	Rejected  []ReasonCount
 	Ignored   int64 // records with a value that were ignored since the last event
 	Seen      int64 // period of the newest record, ignored or not; 0 if not tracked
 }
@@ -22,6 +22,6 @@ type ReasonCount struct {
 
 // Clone returns a copy that shares nothing with r.
 func (r Recent) Clone() Recent {
-	r.Refused = slices.Clone(r.Refused)
+	r.Rejected = slices.Clone(r.Rejected)
 	return r
 }

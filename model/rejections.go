@@ -9,9 +9,9 @@ type Rejected struct {
 	Count  int64
 }
 
-// Refusal is a rejection warning (events_refused): the rejected events of a topic have reached the
+// Rejection is a rejection warning (events_refused): the rejected events of a topic have reached the
 // threshold, and some are still outstanding.
-type Refusal struct {
+type Rejection struct {
 	Source string // the topic, "" for the input
 	Reason Reason
 	Share  float64 // of the topic's events that were rejected, for any reason, in the latest such hour or day
@@ -26,12 +26,12 @@ const AllIgnored Reason = "ignored"
 
 // Incident returns the incident by which r is acknowledged. It changes only when the threshold is
 // reached again.
-func (r Refusal) Incident() Incident {
+func (r Rejection) Incident() Incident {
 	return Incident{Cause: CauseRejected, Source: r.Source, At: r.Raised, Count: r.Count}
 }
 
 // String returns the cause and the fix.
-func (r Refusal) String() string {
+func (r Rejection) String() string {
 	reread := "deliverystat reread" // without --since, which would leave the warning profile_changed
 	if r.Source != "" {
 		reread += " " + r.Source
@@ -51,14 +51,14 @@ func (r Refusal) String() string {
 }
 
 // Finding returns how many events were rejected, and why. It is how the text of rejected events begins.
-func (r Refusal) Finding() string {
+func (r Rejection) Finding() string {
 	if r.Count == 1 {
 		return fmt.Sprintf("1 event of %s was rejected (%s) and is not counted", r.topic(), r.Reason)
 	}
 	return fmt.Sprintf("%d events of %s were rejected (%s) and are not counted", r.Count, r.topic(), r.Reason)
 }
 
-func (r Refusal) topic() string {
+func (r Rejection) topic() string {
 	if r.Source == "" {
 		return "the input"
 	}

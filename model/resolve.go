@@ -8,26 +8,26 @@ import (
 // ResolveRow sets the status of the latest event from the name that was sent, in the current
 // lifecycle. name is the canonical name that the row was written with.
 func (l *Lifecycle) ResolveRow(row *Row, name string) {
-	sent, was := cmp.Or(row.RawStatus, name), row.Winner.Status
+	sent, was := cmp.Or(row.RawStatus, name), row.Latest.Status
 	row.RawStatus = ""
 	if sent == l.Name(was) {
 		return
 	}
-	row.Winner.Status, _ = l.Parse(sent)
-	if sent != l.Name(row.Winner.Status) {
+	row.Latest.Status, _ = l.Parse(sent)
+	if sent != l.Name(row.Latest.Status) {
 		row.RawStatus = sent
 	}
-	if row.Winner.Status != was {
+	if row.Latest.Status != was {
 		row.Timeline = reassignLatest(row, was)
 	}
 }
 
 // ResolveUnknown gives an UNKNOWN row the status of which its raw status is another spelling, if there is one.
 func (l *Lifecycle) ResolveUnknown(row *Row) {
-	if row.Winner.Status != Unknown || row.RawStatus == "" {
+	if row.Latest.Status != Unknown || row.RawStatus == "" {
 		return
 	}
-	if row.Winner.Status = l.Resolve(row.RawStatus); row.Winner.Status != Unknown {
+	if row.Latest.Status = l.Resolve(row.RawStatus); row.Latest.Status != Unknown {
 		row.RawStatus, row.Timeline = "", reassignLatest(row, Unknown)
 	}
 }
@@ -35,9 +35,9 @@ func (l *Lifecycle) ResolveUnknown(row *Row) {
 // reassignLatest returns the timeline with the latest event's time moved from the status was to its
 // current one. The entry of was remains if other events had that status too.
 func reassignLatest(row *Row, was Status) []StatusTimes {
-	own := StatusTimes{Status: was, First: row.Winner.OccurredAt, Last: row.Winner.OccurredAt}
+	own := StatusTimes{Status: was, First: row.Latest.OccurredAt, Last: row.Latest.OccurredAt}
 	times := slices.DeleteFunc(row.Timeline, func(t StatusTimes) bool { return t == own })
-	own.Status = row.Winner.Status
+	own.Status = row.Latest.Status
 	return NormalTimeline(append(times, own))
 }
 

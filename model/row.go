@@ -41,11 +41,11 @@ type Closing struct {
 // Row is the value of one delivery in the table latest-delivery: the merged events and the last
 // summary sent. It is immutable once shared.
 type Row struct {
-	Winner     OrderKey // the latest event
+	Latest     OrderKey // the latest event
 	RawStatus  string   // of the latest event, as Event.RawStatus
 	Attributes [NumAttributes]AttributeValue
 	Timeline   []StatusTimes // ordered by Status, one entry per status seen
-	Horizon    int64         // the eviction watermark when the row was created, or None
+	Watermark  int64         // the eviction watermark when the row was created, or None
 	Summarized Closing       // in the last summary sent; none if there was none or it said REOPENED
 
 	// Repeats are event times between the first and the last time of a status, in ascending order. Older ones
@@ -75,7 +75,7 @@ type Row struct {
 
 // OpenedAt returns the earliest event time of the delivery.
 func (r *Row) OpenedAt() int64 {
-	first := r.Winner.OccurredAt
+	first := r.Latest.OccurredAt
 	for i := range r.Timeline {
 		first = min(first, r.Timeline[i].First)
 	}

@@ -18,7 +18,7 @@ type NumberedSettings struct {
 	From   int64 `json:"from,omitempty"`
 	// ClosedFrom is the event time before which closed deliveries may have been evicted under earlier settings; 0 if none.
 	ClosedFrom int64           `json:"closed_from,omitempty"`
-	Values     []Setting       `json:"values,omitempty"`  // as Progress.Settings
+	Values     []Setting       `json:"values,omitempty"`  // as CheckpointRow.Settings
 	Profile    json.RawMessage `json:"profile,omitempty"` // see input.Decoder.Definition; a stored entry may lack it
 }
 
@@ -28,7 +28,7 @@ type PartitionSettings struct {
 	Dimensions string // separated by commas
 	Proposed   uint64 // the hash of the owner's settings; 0 if it may not change the partition to them
 	Pending    bool   // they differ from those of the partition
-	Deferred   bool   // as in Progress
+	Deferred   bool   // as in CheckpointRow
 }
 
 // SettingsLog is a list of [NumberedSettings], oldest first, as deflated JSON. Every epoch writes it, and
@@ -44,7 +44,7 @@ const (
 
 var errSettingsLog = errors.New("the numbered settings of the checkpoint row are invalid")
 
-// NewSettingsLog encodes at least one entry. The values of the last are left to [Progress.Settings].
+// NewSettingsLog encodes at least one entry. The values of the last are left to [CheckpointRow.Settings].
 func NewSettingsLog(entries []NumberedSettings) SettingsLog {
 	entries = slices.Clone(entries[max(0, len(entries)-maxSettingsEntries):])
 	entries[len(entries)-1].Values = nil
@@ -60,7 +60,7 @@ func NewSettingsLog(entries []NumberedSettings) SettingsLog {
 
 // NumberedSettings returns the settings that the partition has had, oldest first. The last are the current
 // ones. A row from before the migration may have none.
-func (p *Progress) NumberedSettings() ([]NumberedSettings, error) {
+func (p *CheckpointRow) NumberedSettings() ([]NumberedSettings, error) {
 	if p.SettingsLog == "" {
 		return nil, nil
 	}

@@ -88,9 +88,9 @@ func TestTheSettingsLogKeepsTheLast32Changes(t *testing.T) {
 			Profile: json.RawMessage(`{"event":"` + strings.Repeat("path.", 100) + `"}`),
 		})
 	}
-	saved := stored.AppendProgress(nil, &model.Progress{Settings: entries[39].Values, SettingsLog: model.NewSettingsLog(entries)})
+	saved := stored.AppendCheckpointRow(nil, &model.CheckpointRow{Settings: entries[39].Values, SettingsLog: model.NewSettingsLog(entries)})
 
-	row, err := stored.ReadProgress(saved)
+	row, err := stored.ReadCheckpointRow(saved)
 	require.NoError(t, err)
 	got, err := row.NumberedSettings()
 
@@ -100,6 +100,6 @@ func TestTheSettingsLogKeepsTheLast32Changes(t *testing.T) {
 }
 
 func TestAnInvalidSettingsLogIsAnError(t *testing.T) {
-	_, err := (&model.Progress{SettingsLog: "\xff"}).NumberedSettings()
+	_, err := (&model.CheckpointRow{SettingsLog: "\xff"}).NumberedSettings()
 	require.Error(t, err)
 }

@@ -1,10 +1,10 @@
 package model
 
-// Checkpoint is a source checkpoint (not the checkpoint row, [Progress]): how far one partition of
+// SourceCheckpoint is a source checkpoint (not the checkpoint row, [CheckpointRow]): how far one partition of
 // a source has been republished. It is stored in the table, so it survives a reset or the expiry of
 // the group's offsets. It travels in an event header, because existing ACLs would not cover a new
 // topic, and a record per epoch would double a quiet input.
-type Checkpoint struct {
+type SourceCheckpoint struct {
 	Source         string
 	TopicID        string
 	Partition      int32

@@ -82,7 +82,7 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 		}
 	}
 	since, corrections := row.StatusSince(), row.Corrections.All()
-	current := StatusStart{row.Winner.Status, since}
+	current := StatusStart{row.Latest.Status, since}
 	if at, stated := l.StatedClosing(row, None); stated && at == closing.ClosedAt {
 		current.Since = at
 	}
@@ -107,17 +107,17 @@ func (r *Row) includes(e *OrderKey) bool {
 // after which no other status occurred, or the time that a correction has stated since then. It is never after the latest event's event time.
 func (r *Row) StatusSince() int64 {
 	for _, c := range r.Corrections.All() {
-		interrupts := func(t StatusTimes) bool { return t.Status != r.Winner.Status && t.Last >= c.OccurredAt }
-		if !c.Since.IsZero() && !c.Terminal && (c.Hash == r.Winner.Hash || !slices.ContainsFunc(r.Timeline, interrupts)) {
-			return min(c.Since.UnixNano(), r.Winner.OccurredAt)
+		interrupts := func(t StatusTimes) bool { return t.Status != r.Latest.Status && t.Last >= c.OccurredAt }
+		if !c.Since.IsZero() && !c.Terminal && (c.Hash == r.Latest.Hash || !slices.ContainsFunc(r.Timeline, interrupts)) {
+			return min(c.Since.UnixNano(), r.Latest.OccurredAt)
 		}
 	}
 	if r.History != "" {
 		return r.Since
 	}
-	since := r.Winner.OccurredAt
+	since := r.Latest.OccurredAt
 	latest, other := LatestStatus(r.withoutUndoneClosings())
-	if latest.Status != r.Winner.Status || latest.Last == None {
+	if latest.Status != r.Latest.Status || latest.Last == None {
 		return since
 	}
 	if latest.First >= other {
@@ -135,7 +135,7 @@ func (r *Row) withoutUndoneClosings() []StatusTimes {
 	timeline := r.Timeline
 	for _, c := range r.Corrections.All() {
 		timeline = slices.DeleteFunc(slices.Clone(timeline), func(t StatusTimes) bool {
-			return c.Terminal && t.Status != r.Winner.Status && t.First == c.OccurredAt && t.Last == c.OccurredAt
+			return c.Terminal && t.Status != r.Latest.Status && t.First == c.OccurredAt && t.Last == c.OccurredAt
 		})
 	}
 	return timeline

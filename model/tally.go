@@ -23,8 +23,8 @@ type Tally struct {
 	Full         bool   // replaces all counts of the partition
 	Part, Parts  int32  // a tally too large for one record comes in parts; 0 of 1
 	Position     int64
-	Clock        int64 // stream time
-	Horizon      int64 // eviction watermark, or the later time before which closed deliveries may be missing
+	StreamTime   int64 // stream time
+	Watermark    int64 // eviction watermark, or the later time before which closed deliveries may be missing
 	SettingsHash uint64
 	Settings     PartitionSettings
 	Scopes       []ScopeCounts // those that changed, or all if Full
@@ -50,8 +50,8 @@ type Tally struct {
 	Audited int64
 	Drift   []StatusCount
 
-	Excess    int64 // as in Progress
-	Forwarded int64 // as in Progress
+	Excess    int64 // as in CheckpointRow
+	Forwarded int64 // as in CheckpointRow
 	// WrappedKeys says that the partition has had a row whose plain ID hashes to another partition.
 	WrappedKeys bool
 }

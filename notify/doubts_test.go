@@ -279,7 +279,7 @@ func TestAMissingFieldConcernsOnlyTheConditionsThatDependOnIt(t *testing.T) {
 		w.promise(d, time.Hour)
 		w.follow(withIncident(model.Incident{
 			Cause: model.Cause(c.cause), Field: c.field,
-			At: minute(60 * c.hour).UnixNano(), Clock: minute(60*c.hour + 60).UnixNano(),
+			At: minute(60 * c.hour).UnixNano(), StreamTime: minute(60*c.hour + 60).UnixNano(),
 		}))
 
 		records, err := w.round(3 * time.Hour)
@@ -299,7 +299,7 @@ func TestAMissingDimensionConcernsASilenceRuleForThatDimension(t *testing.T) {
 		w.rules = rules{silence: 15 * time.Minute, silenceInSeoul: 5 * time.Hour}
 		w.expect(0)
 		w.event("D-1", "CREATED", 0).Attributes[model.Region] = region
-		w.follow(withIncident(model.Incident{Cause: "absent", Field: "region", At: minute(0).UnixNano(), Clock: minute(60).UnixNano()}))
+		w.follow(withIncident(model.Incident{Cause: "absent", Field: "region", At: minute(0).UnixNano(), StreamTime: minute(60).UnixNano()}))
 
 		w.expect(3*time.Hour, want)
 	}

@@ -19,7 +19,7 @@ import (
 type Table interface {
 	Attention(ctx context.Context, limits *model.Limits, now int64, yield func(id []byte, status model.Status, stuck bool, promise model.Punctuality)) (ready bool)
 	Get(id string) (delivery model.Delivery, at model.Reflected, found, ready bool)
-	Row(id string) (row *model.Row, partition int32, checkpoint *model.Progress, err error)
+	Row(id string) (row *model.Row, partition int32, checkpoint *model.CheckpointRow, err error)
 }
 
 // Facts are the inputs of a round.
@@ -37,7 +37,7 @@ type Facts struct {
 	RowsMissing  bool          // a delivery that the table lacks may still be live
 	Limits       *model.Limits // immutable; each version has its own
 	RulesVersion int64         // of the desk state that Limits are from
-	Claims       map[string]model.Taken
+	Claims       map[string]model.Claim
 	Warnings     []model.Warning
 	Doubts       []warnings.Doubt
 	Comparison   *comparison.Record // or nil

@@ -138,7 +138,7 @@ func (w *world) promise(d *model.Delivery, in time.Duration) {
 	w.schedules[d] = append(w.schedules[d], model.Scheduled{PromisedBy: d.PromisedBy, OccurredAt: d.LastEventAt})
 }
 
-func (w *world) Row(id string) (*model.Row, int32, *model.Progress, error) {
+func (w *world) Row(id string) (*model.Row, int32, *model.CheckpointRow, error) {
 	return &model.Row{Schedule: w.schedules[w.rows[id]]}, 0, nil, nil
 }
 

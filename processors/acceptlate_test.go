@@ -21,7 +21,7 @@ func (r fakeRecord) marked() fakeRecord {
 func TestALateEventIsAppliedOnDemand(t *testing.T) {
 	late := wire("a", "PICKED_UP", 1, "region", "seoul").arriving(10)
 	f := run(t, shortSettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 2), wire("b", "CREATED", 10), late)
-	require.Equal(t, sec(2), f.checkpointRow().Horizon)
+	require.Equal(t, sec(2), f.checkpointRow().Watermark)
 	require.Len(t, f.letters(), 1)
 	require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
 
@@ -29,7 +29,7 @@ func TestALateEventIsAppliedOnDemand(t *testing.T) {
 	f.drain()
 
 	require.Equal(t, map[string]string{"a": "PICKED_UP", "b": "CREATED"}, f.statuses(), "counted once")
-	require.Equal(t, sec(2), mustRow(t, f, "a").Horizon)
+	require.Equal(t, sec(2), mustRow(t, f, "a").Watermark)
 	require.Len(t, f.letters(), 1, "the delivery has a row now, so none of its events is late")
 
 	f.produce(wire("a", "CREATED", 0).arriving(10), wire("a", "DELIVERED", 11))
@@ -67,5 +67,5 @@ func TestAnAcceptedLateClosingIsEvictedSoon(t *testing.T) {
 	f.drain()
 	require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
 	require.Empty(t, f.letters())
-	require.Equal(t, sec(2), f.checkpointRow().Horizon)
+	require.Equal(t, sec(2), f.checkpointRow().Watermark)
 }

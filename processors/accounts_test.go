@@ -24,7 +24,7 @@ func TestGoodEventsDoNotEndTheWarningAboutRejectedOnes(t *testing.T) {
 		want := []string{topic + "/invalid_time 3"}
 		require.Equal(t, want, warned(c))
 		require.Equal(t, []model.Rejected{{Source: topic, Reason: model.InvalidTime, Count: 3}}, c.Rejected)
-		require.InDelta(t, 0.03, c.Refusals[0].Share, 0.001)
+		require.InDelta(t, 0.03, c.Rejections[0].Share, 0.001)
 
 		require.Equal(t, want, warned(p.count(events("b", 2000, 30, 0.1)...)), "in the same hour")
 		require.Equal(t, want, warned(p.restart()))
@@ -55,7 +55,7 @@ func TestTheThresholdIsThreeEventsAndOnePercentOfAnHourOrADay(t *testing.T) {
 			bothPaths(t, func(t *testing.T, p *deployment, _ string) {
 				c := p.count(test.records...)
 				require.Equal(t, test.rejected, outstanding(c))
-				require.Equal(t, test.warns, len(c.Refusals) > 0, warned(c))
+				require.Equal(t, test.warns, len(c.Rejections) > 0, warned(c))
 			})
 		})
 	}
@@ -174,7 +174,7 @@ func TestABacklogThatArrivesTooLateIsOutstandingUnderItsSource(t *testing.T) {
 	p.run()
 	c := p.count(backlog...)
 	require.Equal(t, []string{"orders/late 5"}, warned(c))
-	require.Contains(t, c.Refusals[0].String(), "deliverystat reconcile FILE --as-of=now --repair")
+	require.Contains(t, c.Rejections[0].String(), "deliverystat reconcile FILE --as-of=now --repair")
 }
 
 func TestAReplayThatComesTooLateKeepsAWarning(t *testing.T) {
@@ -190,7 +190,7 @@ func TestAReplayThatComesTooLateKeepsAWarning(t *testing.T) {
 
 func TestTheWarningIsRenewedOnlyByEventsThatWouldRaiseIt(t *testing.T) {
 	p := newDeployment(t, 2, 2)
-	raised := func(c *model.Counts) int64 { return c.Refusals[0].Incident().At }
+	raised := func(c *model.Counts) int64 { return c.Rejections[0].Incident().At }
 	garbage := slices.Repeat([]fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(70)}, 20)
 	first := raised(p.count(slices.Concat(zoneless("bad", 600, 1, 0.1), garbage)...))
 	p.count(events("a", 1000, 100, 0.1)...)
@@ -241,14 +241,14 @@ func TestEventsThatWereRejectedDuringAnUpgradeAreJudgedByTheirDay(t *testing.T) 
 		p.restart()
 		c := p.count(events("b", 1000, 100, 1)...)
 		require.EqualValues(t, rejected, outstanding(c))
-		require.Equal(t, warns, len(c.Refusals) > 0)
+		require.Equal(t, warns, len(c.Rejections) > 0)
 	}
 }
 
 func TestAFutureRecordTimestampCountsAsThePresent(t *testing.T) {
 	p := newDeployment(t, 0, 1)
 	p.inputs[0].produce(slices.Repeat([]fakeRecord{fakeRecord{key: "x", value: []byte("{")}.arriving(400 * day)}, 3)...)
-	require.LessOrEqual(t, p.run().Refusals[0].Since, p.now.UnixNano())
+	require.LessOrEqual(t, p.run().Rejections[0].Since, p.now.UnixNano())
 }
 
 func TestTheCheckpointRowOfTheCountsStaysSmall(t *testing.T) {
@@ -266,9 +266,9 @@ func TestTheCheckpointRowOfTheCountsStaysSmall(t *testing.T) {
 		}
 	}
 	c := p.restart()
-	require.Equal(t, outstanding(c), c.Refusals[0].Count)
+	require.Equal(t, outstanding(c), c.Rejections[0].Count)
 	require.InDelta(t, 96, outstanding(c)/72, 6, "90 days after the batch that booked them")
-	require.Less(t, len(p.second.table[model.ProgressKey]), 25_000)
+	require.Less(t, len(p.second.table[model.CheckpointRowKey]), 25_000)
 }
 
 func TestTheWarningSurvivesTheLossOfTheCountsTable(t *testing.T) {
@@ -283,10 +283,10 @@ func TestTheEstimateOfAnOlderReleaseKeepsItsWarning(t *testing.T) {
 	p.count(wire("a", "CREATED", 1))
 	older := p.inputs[0].checkpointRow()
 	older.Recent = []model.Recent{
-		{Source: "orders", Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []model.ReasonCount{{Reason: model.MissingField, Events: 40}}},
-		{Period: sec(1) / int64(5*time.Minute), Events: 50, Refused: []model.ReasonCount{{Reason: model.Unreadable, Events: 4}}},
+		{Source: "orders", Period: sec(1) / int64(5*time.Minute), Events: 50, Rejected: []model.ReasonCount{{Reason: model.MissingField, Events: 40}}},
+		{Period: sec(1) / int64(5*time.Minute), Events: 50, Rejected: []model.ReasonCount{{Reason: model.Unreadable, Events: 4}}},
 	}
-	p.inputs[0].table[model.ProgressKey] = stored.AppendProgress(nil, older)
+	p.inputs[0].table[model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, older)
 	for range 2 {
 		c := p.restart()
 		require.Equal(t, []model.Incident{{Cause: model.CauseBeforeUpgrade, Source: "orders", To: 40, Count: 40, At: sec(0)}}, c.Incidents)
@@ -422,7 +422,7 @@ func TestLostEndingsAreReportedForAsLongAsTheyCanChangeACount(t *testing.T) {
 	p.count(wire("a", "CREATED", 0))
 	row := p.inputs[0].checkpointRow()
 	row.Incidents = []model.Incident{{Cause: model.CauseEndingsMissing, At: sec(0)}}
-	p.inputs[0].table[model.ProgressKey] = stored.AppendProgress(nil, row)
+	p.inputs[0].table[model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, row)
 	p.restart()
 	require.Equal(t, row.Incidents, p.count(wire("b", "CREATED", 38*day)).Incidents, "30 days of endings, and then 8 as for any event")
 	require.Empty(t, p.count(wire("c", "CREATED", 38*day+1)).Incidents)

@@ -81,7 +81,7 @@ func TestACleanupOfOldRowsLeavesNothingInTheTable(t *testing.T) {
 	s := newStream(t, removing, false)
 	s.send(debezium(byID, "d", 3, parcel("DELIVERED", 1)), tombstone(`{"id":"P2"}`))
 	require.Empty(t, s.deliveries())
-	require.EqualValues(t, model.None, s.checkpointRow().Clock)
+	require.EqualValues(t, model.None, s.checkpointRow().StreamTime)
 	require.Zero(t, s.checkpointRow().Rows)
 }
 

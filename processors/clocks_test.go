@@ -62,7 +62,7 @@ func TestClocksOfReplicasDecideNothing(t *testing.T) {
 				require.NoError(t, fetches.Err())
 				fetches.EachRecord(func(r *kgo.Record) {
 					switch {
-					case string(r.Key) == model.ProgressKey:
+					case string(r.Key) == model.CheckpointRowKey:
 					case r.Topic == topics.DeliveryTable:
 						became[string(r.Key)] = "counted"
 					default:

@@ -45,7 +45,7 @@ func (c *coldRows) has(key string) bool {
 
 // isFar reports whether a live row with this due time may be cold.
 func (p *partition) isFar(due int64) bool {
-	return due > counting.AddDuration(p.stream.Clock, p.settings.AbandonAfter/2)
+	return due > counting.AddDuration(p.stream.Time, p.settings.AbandonAfter/2)
 }
 
 // cool makes a committed row cold, and reports whether it could.
@@ -98,7 +98,7 @@ func (p *partition) decodeCold(key string, value []byte) (delivery, error) {
 		return delivery{}, err
 	}
 	at := p.stream
-	at.Clock = min(at.Clock, p.cold.due) // onExpiry must abandon it, and retract it from the counts
+	at.Time = min(at.Time, p.cold.due) // onExpiry must abandon it, and retract it from the counts
 	d := p.storedDelivery(row, at)
 	if d.Closed || d.orderTime != p.cold.orderTimes[p.cold.hash(key)] {
 		return delivery{}, errors.New("a row differs from the live delivery with the same hash")
@@ -120,7 +120,7 @@ func (p *partition) warm(key string, d *delivery) *entry {
 
 // warmEarly continues the scan for one epoch, if a cold row may be due soon.
 func (p *partition) warmEarly() error {
-	if p.cold.cursor == "" && p.cold.due >= counting.AddDuration(p.stream.Clock, p.settings.AbandonAfter/4) {
+	if p.cold.cursor == "" && p.cold.due >= counting.AddDuration(p.stream.Time, p.settings.AbandonAfter/4) {
 		return nil
 	}
 	return p.scanCold()
@@ -128,7 +128,7 @@ func (p *partition) warmEarly() error {
 
 // warmDue completes the scan at once if a cold row may be due already. That takes a jump in stream time, or a backlog.
 func (p *partition) warmDue() error {
-	for p.cold.orderTimes != nil && p.cold.due < p.stream.Clock {
+	for p.cold.orderTimes != nil && p.cold.due < p.stream.Time {
 		if err := p.scanCold(); err != nil {
 			return err
 		}
@@ -148,7 +148,7 @@ func (p *partition) scanCold() error {
 	}
 	for _, row := range rows {
 		c.cursor = row.Key
-		if row.Key == model.ProgressKey || !c.has(row.Key) || p.index.entries.get(row.Key) != nil {
+		if row.Key == model.CheckpointRowKey || !c.has(row.Key) || p.index.entries.get(row.Key) != nil {
 			continue
 		}
 		d, err := p.decodeCold(row.Key, row.Value)

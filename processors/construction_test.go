@@ -162,7 +162,7 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 			d, kept := rows[id]
 			if !kept {
 				require.NotNil(t, endings[id], "seed %d: %s has neither a row nor an ending", seed, id)
-				d, _ = s.Delivery(id, endings[id], &model.Progress{Clock: model.None})
+				d, _ = s.Delivery(id, endings[id], &model.CheckpointRow{StreamTime: model.None})
 				evicted++
 			}
 			require.Equal(t, is, truthOf(s, d), "seed %d: %s differs from the delivery that was built", seed, id)

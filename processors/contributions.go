@@ -27,7 +27,7 @@ func newContributions(partitions int32) *contributions {
 	c.ctx.loopback = c.loopback
 	for p := range partitions {
 		c.partitions = append(c.partitions, model.PartitionCounts{
-			Partition: p, Position: -1, Clock: model.None, Horizon: model.None, Audit: model.Audit{At: model.None},
+			Partition: p, Position: -1, StreamTime: model.None, Watermark: model.None, Audit: model.Audit{At: model.None},
 		})
 	}
 	return c
@@ -87,8 +87,8 @@ func (c *contributions) apply(t *model.Tally, now time.Time) (drift []model.Stat
 		Partition:    t.Partition,
 		TopicID:      t.TopicID,
 		Position:     t.Position,
-		Clock:        t.Clock,
-		Horizon:      t.Horizon,
+		StreamTime:   t.StreamTime,
+		Watermark:    t.Watermark,
 		SettingsHash: t.SettingsHash,
 		Settings:     t.Settings,
 		Full:         t.Full || same && known.Full,

@@ -55,7 +55,7 @@ func TestRowsShowCorrectionsInAnyOrderOfArrival(t *testing.T) {
 					replay.Apply(&input.Record{Timestamp: e.OccurredAt}, &input.Decoded{Event: e}, false)
 				}
 
-				d, _ := s.Delivery("D", replay.Row("D"), &model.Progress{Clock: model.None, Horizon: model.None, FirstRecord: model.None})
+				d, _ := s.Delivery("D", replay.Row("D"), &model.CheckpointRow{StreamTime: model.None, Watermark: model.None, FirstRecord: model.None})
 
 				require.Equal(t, c.current, d.Correction)
 				require.Nil(t, d.Corrections.OfStatus("CREATED"))

@@ -144,7 +144,7 @@ func (c *countsState) Cut() exactlyonce.Epoch {
 	if !c.dirty && !silent {
 		return nil
 	}
-	ep := countsEpoch{rows: c.changed, checkpointRow: model.CountsProgress{
+	ep := countsEpoch{rows: c.changed, checkpointRow: model.CountsCheckpointRow{
 		TopicID: c.topicID,
 		// Parts of an unfinished tally are read again after a restart.
 		Next:       c.partialTallies.first(c.next),
@@ -173,7 +173,7 @@ func (c *countsState) Committed() {}
 type countsEpoch struct {
 	rows          map[string][]model.StatusCount // nil is a tombstone
 	pastRow       []byte                         // nil if it is not written
-	checkpointRow model.CountsProgress
+	checkpointRow model.CountsCheckpointRow
 }
 
 // Write implements exactlyonce.Epoch. The checkpoint row is the last row.
@@ -188,21 +188,21 @@ func (ep countsEpoch) Write(w *exactlyonce.Writer) error {
 	if ep.pastRow != nil {
 		w.Row(feed.PastKey(), ep.pastRow)
 	}
-	w.Row(model.ProgressKey, stored.AppendCountsProgress(nil, &ep.checkpointRow))
+	w.Row(model.CheckpointRowKey, stored.AppendCountsCheckpointRow(nil, &ep.checkpointRow))
 	return nil
 }
 
 // Recover implements exactlyonce.State.
 func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 	c.ctx.group, c.ctx.assignment, c.ctx.record = goka.Group(c.cfg.Topics.CountsGroup), a, &kafka.Record{}
-	var checkpointRow *model.CountsProgress
+	var checkpointRow *model.CountsCheckpointRow
 	var pasts []model.TopicLedger
 	_, rows, failed := a.Rows()
 	known := false
 	for key, value := range rows {
-		if key == model.ProgressKey {
+		if key == model.CheckpointRowKey {
 			var err error
-			if checkpointRow, err = stored.ReadCountsProgress(value); err != nil {
+			if checkpointRow, err = stored.ReadCountsCheckpointRow(value); err != nil {
 				return fmt.Errorf("decoding the checkpoint row: %w", err)
 			}
 			continue
@@ -260,7 +260,7 @@ func (c *countsState) recoverRow(key string, value []byte) error {
 
 // start makes reading begin. If tallies may be missing, the counts of all partitions are incomplete until
 // their next full tallies, which contain everything that was lost.
-func (c *countsState) start(row *model.CountsProgress, in *exactlyonce.Input) {
+func (c *countsState) start(row *model.CountsCheckpointRow, in *exactlyonce.Input) {
 	offset, reason := chooseTallyStart(row, *in)
 	c.topicID, c.next, in.Start, in.Lost = in.TopicID, offset, offset, 0
 	switch reason {

@@ -17,7 +17,7 @@ import (
 func tallyOf(partition int32, position int64, scopes ...model.ScopeCounts) *model.Tally {
 	return &model.Tally{
 		Partition: partition, TopicID: "events-1", Full: true, Parts: 1, Position: position,
-		Clock: sec(float64(position)), Horizon: model.None, SettingsHash: 7, Scopes: scopes, Audited: model.None,
+		StreamTime: sec(float64(position)), Watermark: model.None, SettingsHash: 7, Scopes: scopes, Audited: model.None,
 	}
 }
 
@@ -154,7 +154,7 @@ func TestEmptyScopesAreDeletedButNotAll(t *testing.T) {
 	s := startSecondStage(t, 1, tallyOf(0, 5, live("", 1), live("region=a", 1)))
 	s.feed(partial(tallyOf(0, 6, gone(""), gone("region=a"))))
 	s.drain()
-	require.Equal(t, []string{model.ProgressKey, codecs.TotalKey("")}, sortedKeys(s.table))
+	require.Equal(t, []string{model.CheckpointRowKey, codecs.TotalKey("")}, sortedKeys(s.table))
 	require.Equal(t, counts{"": {}}, s.counts())
 }
 
@@ -172,7 +172,7 @@ func TestPartsTakeEffectTogether(t *testing.T) {
 	for range 2 {
 		s.step(1)
 		require.Equal(t, map[string]int64{"": 3, "region=a": 3}, s.created())
-		checkpointRow, err := stored.ReadCountsProgress(s.table[model.ProgressKey])
+		checkpointRow, err := stored.ReadCountsCheckpointRow(s.table[model.CheckpointRowKey])
 		require.NoError(t, err)
 		require.Equal(t, int64(1), checkpointRow.Next, "the first part that did not take effect")
 	}
@@ -236,7 +236,7 @@ func TestUnreadableTalliesMakeAPartitionIncomplete(t *testing.T) {
 			s := startSecondStage(t, 2, tallyOf(0, 5, live("", 3)), tallyOf(1, 5, live("", 3)))
 			s.feedRaw(tt.key, tt.value)
 			s.drain()
-			checkpointRow, err := stored.ReadCountsProgress(s.table[model.ProgressKey])
+			checkpointRow, err := stored.ReadCountsCheckpointRow(s.table[model.CheckpointRowKey])
 			require.NoError(t, err)
 			for p, full := range tt.want {
 				require.Equal(t, full, checkpointRow.Partitions[p].Full, "partition %d", p)
@@ -303,7 +303,7 @@ func TestCountsTableOfAnotherKindIsRejected(t *testing.T) {
 	s.cfg.InputPartitions = 1
 	require.ErrorContains(t, s.tryAssign(), "unexpected row")
 	s.cfg.InputPartitions = 2
-	delete(s.table, model.ProgressKey)
+	delete(s.table, model.CheckpointRowKey)
 	require.ErrorContains(t, s.tryAssign(), "no checkpoint row")
 }
 
@@ -328,7 +328,7 @@ func TestCountsSnapshotsAreImmutable(t *testing.T) {
 
 func TestCountsTableRejectsInvalidRows(t *testing.T) {
 	for _, c := range []tablestore.Change{
-		{Key: model.ProgressKey, Value: []byte{0xff}},
+		{Key: model.CheckpointRowKey, Value: []byte{0xff}},
 		{Key: codecs.TotalKey(""), Value: []byte{0xff}},
 		{Key: "stranger"},
 	} {

@@ -37,7 +37,7 @@ type deliveryState struct {
 	position   int64 // the greatest next that the table of topicID ever had
 	truncation truncation
 	budget     int   // bytes that an epoch may write; 0 is no limit
-	forwarded  int64 // as in model.Progress
+	forwarded  int64 // as in model.CheckpointRow
 
 	processedBefore int64 // truncation.processed before the current record
 
@@ -71,7 +71,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 
 // apply counts or rejects the current record. obstacle is why a misplaced record was not forwarded, or "".
 func (d *deliveryState) apply(r *kafka.Record, misplaced bool, obstacle string) error {
-	streamTime, in := d.stream.Clock, &d.current
+	streamTime, in := d.stream.Time, &d.current
 	verdict, err := d.process(&in.Record, &in.Decoded, misplaced)
 	if err != nil {
 		return err
@@ -120,7 +120,7 @@ func (d *deliveryState) Skip(_ string, next int64) {
 	d.running.consumed = true
 }
 
-// excess returns the value of model.Progress.Excess.
+// excess returns the value of model.CheckpointRow.Excess.
 func (d *deliveryState) excess() int64 {
 	if !d.truncation.happened {
 		return 0
@@ -219,8 +219,8 @@ func (d *deliveryState) newTally(full bool) *model.Tally {
 		TopicID:      d.topicID,
 		Full:         full,
 		Position:     d.position,
-		Clock:        d.stream.Clock,
-		Horizon:      d.settings.WindowWatermark(d.stream.Horizon, d.table.Last()),
+		StreamTime:   d.stream.Time,
+		Watermark:    d.settings.WindowWatermark(d.stream.Watermark, d.table.Last()),
 		SettingsHash: d.settings.Hash(),
 		Settings:     d.settingsState,
 		Scopes:       d.tally.flush(full),
@@ -233,13 +233,13 @@ func (d *deliveryState) newTally(full bool) *model.Tally {
 	return t
 }
 
-func (d *deliveryState) checkpointRow() *model.Progress {
-	row := &model.Progress{
+func (d *deliveryState) checkpointRow() *model.CheckpointRow {
+	row := &model.CheckpointRow{
 		TopicID:     d.topicID,
 		Next:        d.next,
 		Position:    d.position,
-		Clock:       d.stream.Clock,
-		Horizon:     d.stream.Horizon,
+		StreamTime:  d.stream.Time,
+		Watermark:   d.stream.Watermark,
 		FirstRecord: d.stream.FirstRecord,
 		LastRecord:  d.stream.LastRecord,
 		Described:   slices.Concat(d.placement.describe(d.described), d.attributes.Describe()),

@@ -29,7 +29,7 @@ func firstSettings() model.SettingsLog {
 	return model.NewSettingsLog([]model.NumberedSettings{{Number: 1, Profile: []byte(`{"lifecycle":"built-in"}`)}})
 }
 
-// usualEntries are those of Progress.Described. The reading must never change: a table would take another hash for a
+// usualEntries are those of CheckpointRow.Described. The reading must never change: a table would take another hash for a
 // changed profile.
 func usualEntries() []model.Setting {
 	return []model.Setting{{Name: "reading", Value: "=1c36061e"}, {Name: "placed-by-id", Value: "true"}}
@@ -41,13 +41,13 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 	require.True(t, f.endEpoch())
 	f.commit()
 	require.Equal(t, []*model.Tally{{
-		TopicID: "events-1", Full: true, Parts: 1, Clock: model.None, Horizon: model.None,
+		TopicID: "events-1", Full: true, Parts: 1, StreamTime: model.None, Watermark: model.None,
 		SettingsHash: shortSettings().Hash(), Scopes: []model.ScopeCounts{{}}, Audited: model.None, LastEvents: model.LastEvents{Taken: true},
 		Settings: model.PartitionSettings{Number: 1, Dimensions: "region", Proposed: shortSettings().Hash()},
 	}}, f.tallies())
-	require.Empty(t, cmp.Diff(&model.Progress{
+	require.Empty(t, cmp.Diff(&model.CheckpointRow{
 		Partitions: 1,
-		TopicID:    "events-1", Clock: model.None, Horizon: model.None, FirstRecord: model.None, LastRecord: model.None,
+		TopicID:    "events-1", StreamTime: model.None, Watermark: model.None, FirstRecord: model.None, LastRecord: model.None,
 		Settings: shortSettings().Values(), SettingsLog: firstSettings(), Described: usualEntries(),
 		Endings: model.Endings{Reach: model.None, Until: model.None, InputStart: model.None, Generation: 1, Epochs: 1},
 	}, f.checkpointRow()))
@@ -114,10 +114,10 @@ func TestFullTallyIsRepeatedWhenItsTimeHasCome(t *testing.T) {
 
 func TestCheckpointRowIsWrittenLast(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "DELIVERED", 2), wire("c", "CREATED", 9))
-	require.Equal(t, model.ProgressKey, f.log[len(f.log)-1].Key)
-	require.Empty(t, cmp.Diff(&model.Progress{
+	require.Equal(t, model.CheckpointRowKey, f.log[len(f.log)-1].Key)
+	require.Empty(t, cmp.Diff(&model.CheckpointRow{
 		Partitions: 1,
-		TopicID:    "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
+		TopicID:    "events-1", Next: 3, Position: 3, StreamTime: sec(9), Watermark: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
 		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(), Described: usualEntries(),
 		Endings: model.Endings{Reach: sec(2), Until: sec(7), InputStart: model.None, Generation: 1, Epochs: 1, Swept: sec(2)},
 	}, f.checkpointRow()))
@@ -131,7 +131,7 @@ func TestOneRowPerChangedKeyAndEpoch(t *testing.T) {
 	for _, c := range f.log {
 		keys = append(keys, c.Key)
 	}
-	require.Equal(t, []string{"a", "b", model.ProgressKey}, keys)
+	require.Equal(t, []string{"a", "b", model.CheckpointRowKey}, keys)
 }
 
 func TestDeadLetterKeepsTheRecord(t *testing.T) {
@@ -205,7 +205,7 @@ func TestHeadersReachTheDecoder(t *testing.T) {
 		headers:   goka.Headers{"id": []byte("e-1")},
 		timestamp: epochStart.Add(time.Second),
 	})
-	require.Equal(t, "e-1", mustRow(t, f, "a").Winner.EventID)
+	require.Equal(t, "e-1", mustRow(t, f, "a").Latest.EventID)
 }
 
 func TestRejectsATableOfOtherSettings(t *testing.T) {
@@ -233,7 +233,7 @@ func TestRejectsATableOfOtherSettings(t *testing.T) {
 
 func TestRejectsRowsWithoutACheckpointRow(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1))
-	delete(f.table, model.ProgressKey)
+	delete(f.table, model.CheckpointRowKey)
 	require.ErrorContains(t, f.tryAssign(), "no checkpoint row")
 }
 
@@ -339,7 +339,7 @@ func TestAStreamTimeJumpWritesTombstonesInBoundedBatches(t *testing.T) {
 	f.log = nil
 	f.step(1)
 	require.Equal(t, map[string]int64{"live CREATED": 1}, told(f.tallies())[""], "counted at once")
-	require.Equal(t, sec(10), f.checkpointRow().Horizon)
+	require.Equal(t, sec(10), f.checkpointRow().Watermark)
 	require.Equal(t, map[string]string{"x": "CREATED"}, f.statuses())
 	require.Equal(t, []string{"d0", "d1", "d2", "d3", "d4", "d5", "x"}, f.rowKeys())
 	f.step(0)
@@ -369,7 +369,7 @@ func TestADeferredTombstoneIsDroppedIfTheKeyIsWrittenAgain(t *testing.T) {
 	f.step(1)
 	f.drain()
 	require.Equal(t, map[string]string{"b": "CREATED", "x": "CREATED"}, f.statuses())
-	require.Equal(t, sec(2), mustRow(t, f, "b").Horizon)
+	require.Equal(t, sec(2), mustRow(t, f, "b").Watermark)
 }
 
 func mustRow(t *testing.T, f *firstStage, key string) *model.Row {
@@ -401,7 +401,7 @@ func TestEvictedAndWrittenAgainInOneEpoch(t *testing.T) {
 	f.step(4)
 	require.Equal(t, map[string]string{"a": "ASSIGNED", "x": "CREATED"}, f.statuses())
 	require.Equal(t, tablestore.Change{Key: "a"}, f.log[0], "the delete of the former life comes first")
-	require.Equal(t, sec(1), mustRow(t, f, "a").Horizon)
+	require.Equal(t, sec(1), mustRow(t, f, "a").Watermark)
 }
 
 // Rows are found wherever they are: in the running epoch, in the committing
@@ -426,7 +426,7 @@ func TestRowsAreFoundInTheCacheTheEpochsAndTheTable(t *testing.T) {
 	f.drain()
 	for _, id := range ids {
 		row := mustRow(t, f, id)
-		require.Equal(t, status("DELIVERING"), row.Winner.Status)
+		require.Equal(t, status("DELIVERING"), row.Latest.Status)
 		require.Len(t, row.Timeline, 4)
 	}
 	require.Equal(t, map[string]int64{"live DELIVERING": 5}, told(f.tallies())[""])
@@ -538,10 +538,10 @@ func TestEpochIsWrittenBesideTheNextOne(t *testing.T) {
 	require.NoError(t, <-written)
 	var rows int
 	for _, row := range w.Rows {
-		if row.Key != model.ProgressKey {
+		if row.Key != model.CheckpointRowKey {
 			row, err := stored.ReadRow(f.cfg.Settings.Lifecycle, row.Value)
 			require.NoError(t, err)
-			require.Equal(t, status("CREATED"), row.Winner.Status)
+			require.Equal(t, status("CREATED"), row.Latest.Status)
 			rows++
 		}
 	}

@@ -52,7 +52,7 @@ func newDeployment(t failer, sourcePartitions, inputPartitions int32, changes ..
 		src := newSource(t)
 		src.partition, src.partitions = partition, sourcePartitions
 		src.cfg.Settings, src.cfg.Now, src.cfg.InputPartitions, src.cfg.SourcesHash = settings, now, inputPartitions, 1
-		src.cfg.Checkpoints = func(context.Context) (all monitor.Checkpoints, _ error) {
+		src.cfg.SourceCheckpoints = func(context.Context) (all monitor.SourceCheckpoints, _ error) {
 			for _, f := range p.inputs {
 				all = append(all, f.checkpointRow().Sources...)
 			}
@@ -217,7 +217,7 @@ func zoneless(prefix string, n int, from, apart float64) []fakeRecord {
 
 // warned describes the warnings about rejected and ignored records.
 func warned(c *model.Counts) (all []string) {
-	for _, r := range c.Refusals {
+	for _, r := range c.Rejections {
 		all = append(all, fmt.Sprintf("%s/%s %d", r.Source, r.Reason, r.Count))
 	}
 	return all

@@ -141,26 +141,4 @@
 //   - Dead letters bypass Emit, whose header map loses order and duplicates.
 //   - The tests in latestdelivery_test.go run the same callbacks on a stock goka.Processor under goka/tester.
 //     They check decisions; the chaos suite checks transactions and the timing of expiry.
-//
-// # Terms
-//
-// These names differ from the terms of the manual:
-//
-//	Clock                   stream time
-//	Horizon                 eviction watermark
-//	CanForget, Forgotten    can evict, evicted
-//	Refused                 rejected
-//	Checkpoints             source checkpoints
-//	model.Progress         checkpoint row
-//	model.Row.Winner       latest event
-//
-// # Tallies and recovery
-//
-//   - The owner of a partition publishes the changed counts in every epoch, and all counts at each assignment, at each
-//     audit and every six hours. The total order of the tallies keeps each response consistent.
-//   - A recovery counts the rows, and does not scan the endings. A partition that is retained through a rebalance keeps
-//     its counts without reading rows.
-//   - If --stale-after or --max-staleness is below 3.75 seconds, a low rate of events is committed more often.
-//   - After a broker has committed half of a transaction, the start offset can differ from the checkpoint row. The
-//     processor logs that, and resumes from the checkpoint row.
 package processors

@@ -62,7 +62,7 @@ type duration struct {
 // are never revised: waiting for the closing would delay those of a parcel by days. With terminal skew
 // or sequence numbers, the latest event can be older than the status before it; that counts as 0.
 func (s *epochStats) addDurations(l *model.Lifecycle, old, row *model.Row) {
-	from, to, end := old.Winner.Status, row.Winner.Status, row.Winner.OccurredAt
+	from, to, end := old.Latest.Status, row.Latest.Status, row.Latest.OccurredAt
 	if from == to || l.Terminal(from) || row.Correction() != nil { // a correction's time need not be that of the change
 		return
 	}

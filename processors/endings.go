@@ -105,7 +105,7 @@ func (p *partition) putEnding(id string, history []byte) {
 // prepareEnding keeps the ending of a closed row that is not cached in its entry. Reading the row from disk
 // at its eviction costs over a quarter of the throughput on a backlog.
 func (p *partition) prepareEnding(e *entry, row *model.Row) {
-	if e.closed && p.settings.LeavesEnding(e.state()) && p.settings.CanForget(p.stream) {
+	if e.closed && p.settings.LeavesEnding(e.state()) && p.settings.CanEvict(p.stream) {
 		e.row, e.rowIsEnding = bytes.Clone(p.encodeEnding(row)), true
 	}
 }

@@ -32,9 +32,9 @@ type endingsLog struct {
 
 // recover restores the log from a checkpoint row, which may be nil. lost reports that valid endings are missing.
 // The reach of the partition then moves up to its eviction watermark, as in a table that never had any.
-func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *model.Progress) (lost bool, err error) {
+func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *model.CheckpointRow) (lost bool, err error) {
 	var generation, epochs int64
-	marker, err := a.Side.Get(model.ProgressKey)
+	marker, err := a.Side.Get(model.CheckpointRowKey)
 	if marker != nil {
 		generation, epochs, err = stored.ReadEndingsMarker(marker)
 	}
@@ -53,7 +53,7 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *model
 			x.state.From = row.Position
 		}
 		lost = lost || was.Generation > 0 && was.Until != model.None
-		p.stream.Reach = max(p.stream.Reach, p.stream.Horizon)
+		p.stream.Reach = max(p.stream.Reach, p.stream.Watermark)
 	}
 	p.ended.generation, p.ended.readCommitted = x.state.Generation, a.Side.Get
 	return lost, nil
@@ -76,7 +76,7 @@ func (x *endingsLog) sweep(p *partition, table exactlyonce.Table) error {
 	for _, e := range endings {
 		x.cursor = e.Key
 		// A record that cannot be decoded is not from this program, and must not stop the partition.
-		if valid, _ := p.ended.codec.Load(e.Value, x.state.Generation, reach); valid || e.Key == model.ProgressKey {
+		if valid, _ := p.ended.codec.Load(e.Value, x.state.Generation, reach); valid || e.Key == model.CheckpointRowKey {
 			continue
 		}
 		if _, rewritten := p.running.endings.find(e.Key); !rewritten {

@@ -24,7 +24,7 @@ type epoch struct {
 	stats       epochStats
 
 	// Set when the epoch ends.
-	checkpointRow *model.Progress
+	checkpointRow *model.CheckpointRow
 	endingsMarker []byte       // nil if the epoch writes nothing to the endings topic
 	tally         *model.Tally // nil if no count or position has changed
 	check         *model.Tally // a full tally that begins an audit; nil if none begins
@@ -83,9 +83,9 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 	}
 	if ep.endingsMarker != nil {
 		w.SideRows = append(slices.Grow(w.SideRows, len(ep.endings.all)+1), ep.endings.all...)
-		w.SideRow(model.ProgressKey, ep.endingsMarker)
+		w.SideRow(model.CheckpointRowKey, ep.endingsMarker)
 	}
-	w.Row(model.ProgressKey, stored.AppendProgress(nil, ep.checkpointRow))
+	w.Row(model.CheckpointRowKey, stored.AppendCheckpointRow(nil, ep.checkpointRow))
 	for _, tally := range []*model.Tally{ep.tally, ep.check} {
 		if tally == nil {
 			continue

@@ -108,7 +108,7 @@ func (x *explorer) step(from storedState, next *sample) storedState {
 	x.restore(from)
 	p := x.partition
 	if next == eviction {
-		p.stream.Clock = minuteTime(evictionMinute).UnixNano()
+		p.stream.Time = minuteTime(evictionMinute).UnixNano()
 		x.check(p.expire())
 		return x.commit()
 	}
@@ -183,7 +183,7 @@ func (x *explorer) result(state storedState) map[string]any {
 	if st.Closed {
 		since = st.ClosedAt
 	}
-	beforeWindow := st.Closed && s.CanForget(state.stream) && since < state.stream.Clock-int64(s.Lateness)
+	beforeWindow := st.Closed && s.CanEvict(state.stream) && since < state.stream.Time-int64(s.Lateness)
 	if st.Removed || beforeWindow {
 		return nil
 	}

@@ -329,12 +329,12 @@ func TestAnEventThatALongMaxFutureAdmitsMovesStreamTimeWithAWarning(t *testing.T
 
 // olderRelease rewrites the checkpoint row of the counts as a release that does not know the feeds.
 func (p *deployment) olderRelease() {
-	row, err := stored.ReadCountsProgress(p.second.table[model.ProgressKey])
+	row, err := stored.ReadCountsCheckpointRow(p.second.table[model.CheckpointRowKey])
 	require.NoError(p.t, err)
 	for i := range row.Topics {
 		row.Topics[i].Feed = model.Feed{}
 	}
-	p.second.table[model.ProgressKey] = stored.AppendCountsProgress(nil, row)
+	p.second.table[model.CheckpointRowKey] = stored.AppendCountsCheckpointRow(nil, row)
 }
 
 func TestAfterARollbackThePastIsLearnedAnew(t *testing.T) {
@@ -401,7 +401,7 @@ func TestAFieldThatASecondSourceAddsIsMissedToo(t *testing.T) {
 			scan.more = []*kafka.Header{{Key: []byte(records.HeaderSourceTopic), Value: []byte("carrier")}}
 			scan.more = append(scan.more, &kafka.Header{Key: []byte(records.HeaderSourceReport), Value: stored.AppendReport(nil, &model.Report{
 				Activity: []model.Activity{{Source: "carrier", Start: scan.timestamp.Unix() / 3600, Events: 1, First: scan.timestamp.UnixMilli(), Last: scan.timestamp.UnixMilli()}},
-			})}, &kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, &model.Checkpoint{Source: "carrier"})})
+			})}, &kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendSourceCheckpoint(nil, &model.SourceCheckpoint{Source: "carrier"})})
 			p.write(r, scan)
 		}
 		return p.run()

@@ -86,7 +86,7 @@ func TestAValidEventIsForwardedOnce(t *testing.T) {
 			require.Empty(t, f.letters())
 			row := f.checkpointRow()
 			require.EqualValues(t, 1, row.Forwarded)
-			require.EqualValues(t, model.None, row.Clock, "the original does not advance stream time")
+			require.EqualValues(t, model.None, row.StreamTime, "the original does not advance stream time")
 			require.Zero(t, row.Rows)
 			require.Empty(t, row.Incidents)
 			require.Empty(t, row.Rejected)

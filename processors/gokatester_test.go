@@ -157,7 +157,7 @@ func (p *stockLatestDelivery) send(id, status, occurredAt string) {
 	value := fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%q}`, id, status, occurredAt)
 	at, stream := p.message(value).event.OccurredAt, &p.callbacks.stream
 	stream.Record(at)
-	stream.Clock = max(stream.Clock, at)
+	stream.Time = max(stream.Time, at)
 	for _, visitor := range []string{expiryVisitor, summaryVisitor, expiryVisitor} {
 		require.NoError(p.t, p.processor.VisitAll(p.t.Context(), visitor, nil))
 	}

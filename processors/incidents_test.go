@@ -54,7 +54,7 @@ func newCountedTopic(t failer, throughSource bool, records ...fakeRecord) *count
 	p.fakeRuntime = p.source.fakeRuntime
 	p.partitions = p.partition + 1
 	p.source.cfg.Now = func() time.Time { return p.first.now }
-	p.source.cfg.Checkpoints = func(context.Context) (monitor.Checkpoints, error) { return p.first.checkpointRow().Sources, nil }
+	p.source.cfg.SourceCheckpoints = func(context.Context) (monitor.SourceCheckpoints, error) { return p.first.checkpointRow().Sources, nil }
 	return p
 }
 
@@ -196,7 +196,7 @@ func TestASourceWithoutEventsWritesNothing(t *testing.T) {
 
 func TestASourceWaitsForItsCheckpoints(t *testing.T) {
 	src, down := newSource(t), errors.New("no broker")
-	src.cfg.Checkpoints = func(context.Context) (monitor.Checkpoints, error) { return nil, down }
+	src.cfg.SourceCheckpoints = func(context.Context) (monitor.SourceCheckpoints, error) { return nil, down }
 	require.ErrorIs(t, src.tryAssign(), down)
 }
 
@@ -241,8 +241,8 @@ func TestTheRecordThatMovedStreamTimeAheadIsRecorded(t *testing.T) {
 func TestIncidentsAreFoundInTheTableOfAnOlderRelease(t *testing.T) {
 	f := run(t, eternalSettings(), wire("ahead", "CREATED", 9000), wrongKey(2))
 	older := f.checkpointRow()
-	older.Incidents, older.Recent = nil, []model.Recent{{Period: 1, Events: 2, Refused: []model.ReasonCount{{Reason: model.KeyMismatch, Events: 1}}}}
-	f.table[model.ProgressKey] = stored.AppendProgress(nil, older)
+	older.Incidents, older.Recent = nil, []model.Recent{{Period: 1, Events: 2, Rejected: []model.ReasonCount{{Reason: model.KeyMismatch, Events: 1}}}}
+	f.table[model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, older)
 	f.crash()
 	f.drain()
 	require.Equal(t, []string{"future_event 0 in [0,0)", "key_mismatch 1 in [0,2)"}, f.incidents())

@@ -286,6 +286,6 @@ func TestARowOfAReplayStaysAsItWas(t *testing.T) {
 
 	apply("e2")
 
-	require.Equal(t, "e1", before.Winner.EventID)
-	require.Equal(t, "e2", r.Row("a").Winner.EventID)
+	require.Equal(t, "e1", before.Latest.EventID)
+	require.Equal(t, "e2", r.Row("a").Latest.EventID)
 }

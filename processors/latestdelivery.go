@@ -111,13 +111,13 @@ func (l *latestDelivery) updateEnding(ctx goka.Context, in *eventMessage, ending
 func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 	d := ctx.Value().(*delivery)
 	switch {
-	case d.Due >= l.stream.Clock: // not due yet
+	case d.Due >= l.stream.Time: // not due yet
 	case !d.Closed: // no event for --abandon-after
 		l.next = *d
 		l.next.RowState = l.settings.AbandonedState(d.Due, l.stream)
 		l.retractAndAdd(d, &l.next)
 		ctx.SetValue(&l.next)
-	case l.settings.CanForget(l.stream): // closed for --allowed-lateness
+	case l.settings.CanEvict(l.stream): // closed for --allowed-lateness
 		l.settings.Evict(&l.stream, d.RowState, d.orderTime)
 		if l.settings.LeavesEnding(d.RowState) {
 			ctx.Emit(goka.Stream(l.endings), ctx.Key(), d) // it stands in for the row

@@ -233,22 +233,22 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 		lastWatermark := int64(model.None)
 		for i, rec := range records {
 			r.read(rec)
-			if r.StreamTime().Horizon < lastWatermark {
+			if r.StreamTime().Watermark < lastWatermark {
 				t.Fatalf("the horizon went back at record %d\n%s", i, processorstest.Describe(records))
 			}
-			lastWatermark = r.StreamTime().Horizon
+			lastWatermark = r.StreamTime().Watermark
 			for id, row := range r.Rows() {
 				last, seen := newest[id]
 				newest[id] = *row
-				later := settings.GreatestOrderTime(row) > settings.OrderTime(last.Winner.OccurredAt, last.Winner.Status)
-				if another := last.Horizon != row.Horizon || later; another &&
-					(version.BySequence || settings.Lifecycle.Final(last.Winner.Status)) {
+				later := settings.GreatestOrderTime(row) > settings.OrderTime(last.Latest.OccurredAt, last.Latest.Status)
+				if another := last.Watermark != row.Watermark || later; another &&
+					(version.BySequence || settings.Lifecycle.Final(last.Latest.Status)) {
 					continue // neither the sequences nor the final status of an earlier delivery bind this one
 				}
-				if row.Partial() && row.Winner.Hash == 0 { // it has come back from an ending, which keeps neither
-					last.Winner.EventID, last.Winner.Hash = "", 0
+				if row.Partial() && row.Latest.Hash == 0 { // it has come back from an ending, which keeps neither
+					last.Latest.EventID, last.Latest.Hash = "", 0
 				}
-				if seen && settings.Compare(&row.Winner, &last.Winner) < 0 {
+				if seen && settings.Compare(&row.Latest, &last.Latest) < 0 {
 					t.Fatalf("delivery %s went back at record %d\n%s", id, i, processorstest.Describe(records))
 				}
 			}

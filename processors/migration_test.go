@@ -20,7 +20,7 @@ import (
 func (f *firstStage) unmigrate(version int) {
 	row := f.checkpointRow()
 	require.NoError(f.t, countingtest.Unmigrate(row, version))
-	f.table[model.ProgressKey] = stored.AppendProgress(nil, row)
+	f.table[model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, row)
 	clear(f.side)
 	if f.cfg.Rollout == nil { // as in serve
 		f.cfg.Rollout, _ = processors.NewRollout(nil)
@@ -89,7 +89,7 @@ func TestAMigrationWritesPendingTombstones(t *testing.T) {
 
 	require.False(t, counting.NeedsMigration(f.checkpointRow().Settings))
 	require.False(t, f.checkpointRow().Deferred)
-	require.ElementsMatch(t, []string{model.ProgressKey, "D"}, slices.Collect(maps.Keys(f.table)))
+	require.ElementsMatch(t, []string{model.CheckpointRowKey, "D"}, slices.Collect(maps.Keys(f.table)))
 	require.Equal(t, map[string]int64{"live CREATED": 1}, told(f.tallies())[""])
 }
 
@@ -146,7 +146,7 @@ func TestATableOfAnUnknownSemanticsVersionIsNeverOpened(t *testing.T) {
 	row := f.checkpointRow()
 	row.Settings[len(row.Settings)-1] = model.Setting{Name: "rules", Value: "5"}
 	row.SettingsLog = model.NewSettingsLog([]model.NumberedSettings{{Number: 1, Values: row.Settings, Profile: f.cfg.Decoder.Definition()}})
-	f.table[model.ProgressKey] = stored.AppendProgress(nil, row)
+	f.table[model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, row)
 	want := []counting.SettingDifference{{Name: "rules", Stored: "5", Configured: "4"}}
 
 	for _, accept := range []bool{false, true} {
@@ -155,7 +155,7 @@ func TestATableOfAnUnknownSemanticsVersionIsNeverOpened(t *testing.T) {
 		require.ErrorAs(t, f.tryAssign(), &differ, "accept: %v", accept)
 		require.Equal(t, want, differ.Differences)
 
-		_, err := f.cfg.Settings.ChangeOf([]*model.Progress{nil, row})
+		_, err := f.cfg.Settings.ChangeOf([]*model.CheckpointRow{nil, row})
 		require.ErrorAs(t, err, &differ, "accept: %v", accept)
 		require.Equal(t, want, differ.Differences)
 	}

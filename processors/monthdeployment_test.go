@@ -235,7 +235,7 @@ func (p *monthDeployment) noteWait(wait string) {
 type monthTable struct {
 	p           *monthDeployment
 	live        map[string]model.Delivery // it stands for the index of the view
-	checkpoints [2]*model.Progress
+	checkpoints [2]*model.CheckpointRow
 }
 
 // follow applies the changelog of a partition.
@@ -245,7 +245,7 @@ func (m *monthTable) follow(f *firstStage) {
 	}
 	m.checkpoints[f.partition] = f.checkpointRow()
 	for _, change := range f.log {
-		if change.Key != model.ProgressKey {
+		if change.Key != model.CheckpointRowKey {
 			m.index(change.Key)
 		}
 	}
@@ -260,7 +260,7 @@ func (m *monthTable) index(id string) {
 	}
 }
 
-func (m *monthTable) Row(id string) (*model.Row, int32, *model.Progress, error) {
+func (m *monthTable) Row(id string) (*model.Row, int32, *model.CheckpointRow, error) {
 	f := m.p.inputOf(id)
 	checkpoint := m.checkpoints[f.partition]
 	row, err := m.p.settings.ReadRow(&stored.RowBuffer{}, f.table[id])

@@ -86,7 +86,7 @@ func (p *monthDeployment) publishReports(name string) {
 	}
 }
 
-func settlementOf(row *model.Progress) *model.Report {
+func settlementOf(row *model.CheckpointRow) *model.Report {
 	r := &model.Report{}
 	for _, series := range row.Rejected {
 		all := ledger.Last(&series, series.Partition).Settlement(0)

@@ -143,7 +143,7 @@ func replayNative(t *rapid.T, s *counting.Settings) (*processors.Replay, func(fa
 	return replay, func(r fakeRecord) counting.Verdict {
 		record, decoded := &input.Record{Key: r.key, Value: r.value, Timestamp: r.timestamp.UnixNano()}, &input.Decoded{}
 		decoder.Decode(record, decoded)
-		require.NotEqual(t, input.IsRefused, decoded.Outcome)
+		require.NotEqual(t, input.IsRejected, decoded.Outcome)
 		return replay.Apply(record, decoded, false)
 	}
 }

@@ -57,7 +57,7 @@ func TestAShorterLatenessRaisesTheWatermark(t *testing.T) {
 		shorter := *s
 		shorter.Lateness = 5 * time.Hour
 		f.reconfigure(&shorter)
-		require.Equal(t, sec(1*hour), f.checkpointRow().Horizon)
+		require.Equal(t, sec(1*hour), f.checkpointRow().Watermark)
 		f.produce(wire("a", "CREATED", -0.5*hour), wire("c", "CREATED", 1.5*hour))
 		f.drain()
 		f.check(map[string]string{"c": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2})

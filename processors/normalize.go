@@ -30,9 +30,9 @@ type NormalizeConfig struct {
 	Schemas  republish.Schemas  // deserializes records that have a schema; nil for none
 	Metrics  *republish.Metrics // default: counted and not exported
 	Now      func() time.Time
-	// Checkpoints returns those of all partitions of the input. It is called when the group's
+	// SourceCheckpoints returns those of all partitions of the input. It is called when the group's
 	// offset was reset or has expired. If it is nil, records that were deleted meanwhile go unnoticed.
-	Checkpoints func(context.Context) (monitor.Checkpoints, error)
+	SourceCheckpoints func(context.Context) (monitor.SourceCheckpoints, error)
 	// InputPartitions is the partition count of the input. If it is 0, events that a broker loses
 	// from a committed transaction go unnoticed.
 	InputPartitions int32
@@ -80,7 +80,7 @@ func (c *NormalizeConfig) complete() *republish.Config {
 		Events:       c.Topics.Events, DeadLetters: c.Topics.DeadLetters, Hasher: c.Runtime.Client.Hasher,
 		Log: c.Runtime.Logger.With("group", c.Topics.NormalizeGroup(c.Source)), Metrics: c.Metrics, Now: c.Now,
 		InputPartitions: c.InputPartitions, SourcesHash: c.SourcesHash, Chains: cmp.Or(c.chains, &republish.Chains{}),
-		Checkpoints: c.Checkpoints,
+		SourceCheckpoints: c.SourceCheckpoints,
 	}
 }
 

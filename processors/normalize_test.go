@@ -213,7 +213,7 @@ func TestPropertyNormalizeIsExactlyOnce(t *testing.T) {
 			src.decoder.Decode(&input.Record{Key: rec.key, Value: rec.value}, &d)
 			switch v := src.cfg.Settings.ValidateEvent(&d, rec.timestamp.UnixNano(), false); v.Result {
 			case counting.Ignored:
-			case counting.Refused:
+			case counting.Rejected:
 				wantLetters[strconv.Itoa(i)] = v.Reason
 			default:
 				wantEvents[strconv.Itoa(i)] = d

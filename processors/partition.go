@@ -83,7 +83,7 @@ func (p *partition) process(rec *input.Record, d *input.Decoded, misplaced bool)
 	}
 	valid := msg.verdict.Result == counting.Applied
 	if valid {
-		p.stream.Clock = max(p.stream.Clock, d.Event.OccurredAt)
+		p.stream.Time = max(p.stream.Time, d.Event.OccurredAt)
 	}
 	err := p.expire()
 	if valid && err == nil {
@@ -162,7 +162,7 @@ func (p *partition) expire() error {
 		return err
 	}
 	for {
-		e := p.index.next(p.stream.Clock, p.settings.CanForget(p.stream))
+		e := p.index.next(p.stream.Time, p.settings.CanEvict(p.stream))
 		if e == nil {
 			return nil
 		}
@@ -273,7 +273,7 @@ func (p *partition) remove(e *entry) error {
 func (p *partition) restoreAll(rows iter.Seq2[string, []byte], backlog bool) error {
 	var evicted []*entry
 	for key, value := range rows {
-		if key == model.ProgressKey {
+		if key == model.CheckpointRowKey {
 			continue
 		}
 		e, err := p.restore(key, value, backlog)
@@ -300,7 +300,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 	}
 	p.placement.add(key)
 	d := p.storedDelivery(row, p.stream)
-	if d.Forgotten {
+	if d.Evicted {
 		p.settings.Evict(&p.stream, d.RowState, d.orderTime) // changes nothing unless the settings have changed
 		evicted = newEntry(key, &d)
 		evicted.needsSummary, evicted.needsEnding = d.summaryDue(), p.settings.LeavesEnding(d.RowState)

@@ -164,12 +164,12 @@ func (v *tableView) follow(f *firstStage) {
 	var changes []tablestore.Change
 	before := v.rows[f.partition]
 	for _, key := range slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(f.table))))) {
-		if key != model.ProgressKey && !bytes.Equal(before[key], f.table[key]) {
+		if key != model.CheckpointRowKey && !bytes.Equal(before[key], f.table[key]) {
 			changes = append(changes, tablestore.Change{Key: key, Value: f.table[key]})
 		}
 	}
 	v.rows[f.partition] = maps.Clone(f.table)
-	v.sink.Applied(f.partition, append(changes, tablestore.Change{Key: model.ProgressKey, Value: f.table[model.ProgressKey]}))
+	v.sink.Applied(f.partition, append(changes, tablestore.Change{Key: model.CheckpointRowKey, Value: f.table[model.CheckpointRowKey]}))
 }
 
 // check compares deliveries, lists and counts with the model, shortly after the newest event and days later.

@@ -112,7 +112,7 @@ func expectations(t failer, f *firstStage) []expectation {
 // deliveriesOf returns the rows of a replay as readers see them.
 func deliveriesOf(t failer, s *counting.Settings, replay *processors.Replay) map[string]model.Delivery {
 	at, deliveries := replay.StreamTime(), map[string]model.Delivery{}
-	checkpointRow := &model.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
+	checkpointRow := &model.CheckpointRow{StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
 	checkpointRow.Endings = model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil}
 	checkpointRow.Settings = s.Values()
 	for id, row := range replay.Rows() {
@@ -131,7 +131,7 @@ func entryOf(_ failer, f *firstStage, rec fakeRecord) referencemodel.Entry {
 	_, accepted := rec.headers["deliverystat.accept_late"]
 	e := referencemodel.Entry{Timestamp: rec.timestamp.UnixNano(), AcceptLate: accepted}
 	switch {
-	case d.Outcome == input.IsRefused:
+	case d.Outcome == input.IsRejected:
 		e.Reason = d.Reason
 	case d.Outcome == input.IsIgnored:
 	case kafka.Murmur2.Partition([]byte(rec.key), f.partitions) != f.partition:
@@ -244,7 +244,7 @@ func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 		second.drain()
 		require.True(t, second.snapshot().Complete)
 		require.Equal(t, []int64{f.input.end()}, second.snapshot().Position.Next)
-		require.Empty(t, cmp.Diff(f.recountFrom(versionOf(f.cfg.Settings).ClosedSince(f.checkpointRow().Clock)), second.counts()))
+		require.Empty(t, cmp.Diff(f.recountFrom(versionOf(f.cfg.Settings).ClosedSince(f.checkpointRow().StreamTime)), second.counts()))
 		require.Equal(t, f.now.UnixNano(), second.snapshot().Audited)
 		require.Empty(t, second.snapshot().Drift, "whatever happens, no audit finds a drift that is none")
 	})
@@ -268,7 +268,7 @@ func TestPropertyVerdicts(t *testing.T) {
 			got := replay.Apply(record, &d, false)
 			require.Equal(t, string(want.Result), got.Result.String(), "%s", &log)
 			require.Equal(t, want.Reason, got.Reason, "%s", &log)
-			require.Equal(t, m.Horizon, replay.StreamTime().Horizon, "%s", &log)
+			require.Equal(t, m.Watermark, replay.StreamTime().Watermark, "%s", &log)
 			require.Equal(t, m.Reach, replay.StreamTime().Reach, "%s", &log)
 			var sum int64
 			for _, sc := range replay.Counts() {

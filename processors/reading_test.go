@@ -65,8 +65,8 @@ func (f *firstStage) produce(records ...fakeRecord) {
 }
 
 // checkpointRow is the committed checkpoint row.
-func (f *firstStage) checkpointRow() *model.Progress {
-	p, err := stored.ReadProgress(f.table[model.ProgressKey])
+func (f *firstStage) checkpointRow() *model.CheckpointRow {
+	p, err := stored.ReadCheckpointRow(f.table[model.CheckpointRowKey])
 	require.NoError(f.t, err)
 	return p
 }
@@ -76,7 +76,7 @@ func (f *firstStage) deliveries() map[string]model.Delivery {
 	deliveries := map[string]model.Delivery{}
 	checkpointRow := f.checkpointRow()
 	for key, value := range f.table {
-		if key == model.ProgressKey {
+		if key == model.CheckpointRowKey {
 			continue
 		}
 		row, err := f.cfg.Settings.ReadRow(&stored.RowBuffer{}, value)
@@ -92,7 +92,7 @@ func (f *firstStage) deliveries() map[string]model.Delivery {
 func (f *firstStage) endings() map[string]*model.Row {
 	endings, checkpointRow := map[string]*model.Row{}, f.checkpointRow()
 	for key, value := range f.side {
-		if key == model.ProgressKey {
+		if key == model.CheckpointRowKey {
 			continue
 		}
 		ending, err := f.cfg.Settings.NewEndingCodec().Decode(value, checkpointRow.Endings.Generation, checkpointRow.Endings.Reach)
@@ -116,7 +116,7 @@ func (f *firstStage) statuses() map[string]string {
 // rowKeys are the keys of the committed rows, evicted ones included.
 func (f *firstStage) rowKeys() []string {
 	keys := slices.Sorted(maps.Keys(f.table))
-	return slices.DeleteFunc(keys, func(k string) bool { return k == model.ProgressKey })
+	return slices.DeleteFunc(keys, func(k string) bool { return k == model.CheckpointRowKey })
 }
 
 // tallies are all tallies that were committed, without the buckets that window_test.go is about.

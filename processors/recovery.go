@@ -84,7 +84,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 }
 
 // recordReadings records how each topic is read from now on, and an incident if what the partition has counted was read otherwise.
-func (d *deliveryState) recordReadings(row *model.Progress, readings replacement.Readings) {
+func (d *deliveryState) recordReadings(row *model.CheckpointRow, readings replacement.Readings) {
 	recorded := replacement.RecordedIn(row)
 	changed := readings.Changed(recorded)
 	if former := d.table.former; d.table.changed && (former == nil || d.settings.ChangeFrom(former).Reread) {
@@ -105,7 +105,7 @@ func (d *deliveryState) recordReadings(row *model.Progress, readings replacement
 }
 
 // describe sets what checkpoint rows tell commands about the past of the table.
-func (d *deliveryState) describe(row *model.Progress, in *exactlyonce.Input) {
+func (d *deliveryState) describe(row *model.CheckpointRow, in *exactlyonce.Input) {
 	switch {
 	case row == nil && in.LogStart > 0:
 		d.described = []model.Setting{{Name: counting.BegunAt, Value: strconv.FormatInt(d.cfg.Now().UnixNano(), 10)}}
@@ -121,7 +121,7 @@ func (d *deliveryState) describe(row *model.Progress, in *exactlyonce.Input) {
 }
 
 // recoverEndings checks that the endings belong to the table.
-func (d *deliveryState) recoverEndings(checkpointRow *model.Progress) error {
+func (d *deliveryState) recoverEndings(checkpointRow *model.CheckpointRow) error {
 	lost, err := d.endingsLog.recover(d.partition, d.assignment, checkpointRow)
 	if lost {
 		d.log.Error("the endings of the table are missing", "topic", d.cfg.Topics.Endings)
@@ -131,7 +131,7 @@ func (d *deliveryState) recoverEndings(checkpointRow *model.Progress) error {
 }
 
 // restoreRows rebuilds the index and the counts from the table.
-func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *model.Progress) error {
+func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *model.CheckpointRow) error {
 	a := d.assignment
 	d.partition = newPartition(settings, d.cfg.CachedRows/int(max(1, a.Partitions)), d.committedRow)
 	d.placement = newPlacement(settings, a.Partition, a.Partitions)
@@ -157,7 +157,7 @@ func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *
 }
 
 // recordSettings prepares what checkpoint rows and tallies say about the settings.
-func (d *deliveryState) recordSettings(row *model.Progress, start inputStart) {
+func (d *deliveryState) recordSettings(row *model.CheckpointRow, start inputStart) {
 	switch {
 	case start.reason == startTopicRecreated:
 		d.table.Begin(0)
@@ -173,12 +173,12 @@ func (d *deliveryState) recordSettings(row *model.Progress, start inputStart) {
 }
 
 // readCheckpointRow returns the committed checkpoint row, or nil if there is none.
-func readCheckpointRow(table exactlyonce.Table) (*model.Progress, error) {
-	value, err := table.Get(model.ProgressKey)
+func readCheckpointRow(table exactlyonce.Table) (*model.CheckpointRow, error) {
+	value, err := table.Get(model.CheckpointRowKey)
 	if value == nil || err != nil {
 		return nil, err //nolint:wrapcheck // names the store
 	}
-	checkpointRow, err := stored.ReadProgress(value)
+	checkpointRow, err := stored.ReadCheckpointRow(value)
 	if err != nil {
 		return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 	}
@@ -186,7 +186,7 @@ func readCheckpointRow(table exactlyonce.Table) (*model.Progress, error) {
 }
 
 // startAt makes reading begin at start, and logs why if that is unusual.
-func (d *deliveryState) startAt(start inputStart, row *model.Progress, in *exactlyonce.Input) {
+func (d *deliveryState) startAt(start inputStart, row *model.CheckpointRow, in *exactlyonce.Input) {
 	in.Start, in.Lost, d.running.stats.lost = start.offset, start.lost, start.lost
 	d.topicID, d.next, d.position = in.TopicID, start.offset, start.position
 	d.truncation = findTruncation(row, *in, start.reason)

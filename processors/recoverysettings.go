@@ -20,7 +20,7 @@ type tableSettings struct {
 }
 
 // settingsFor returns the settings for a partition with the given checkpoint row, which may be nil.
-func (d *deliveryState) settingsFor(row *model.Progress) (t tableSettings, err error) {
+func (d *deliveryState) settingsFor(row *model.CheckpointRow) (t tableSettings, err error) {
 	cfg := d.cfg
 	switch {
 	case row == nil:
@@ -53,7 +53,7 @@ func (d *deliveryState) settingsFor(row *model.Progress) (t tableSettings, err e
 }
 
 // nextSettings returns the settings to which a partition changes in this recovery, or nil.
-func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *model.Progress) (number int64, _ *counting.Settings, _ *input.Decoder, _ error) {
+func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *model.CheckpointRow) (number int64, _ *counting.Settings, _ *input.Decoder, _ error) {
 	cfg, r, state := d.cfg, d.cfg.Rollout, d.cfg.stateOf(current)
 	own := cfg.Settings
 	switch {
@@ -110,7 +110,7 @@ func (s *soleDecision) decide(tables []exactlyonce.Table, change func([]exactlyo
 // soleChange returns the number under which a process that owns all partitions changes them at once, or 0. It needs
 // no agreement, and its operator expects that no further record is read with the earlier settings.
 func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (number int64, err error) {
-	rows := make([]*model.Progress, len(tables))
+	rows := make([]*model.CheckpointRow, len(tables))
 	for p, table := range tables {
 		if rows[p], err = readCheckpointRow(table); err != nil {
 			return 0, err
@@ -124,7 +124,7 @@ func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (number in
 	if err != nil {
 		return 0, nil //nolint:nilerr // the recovery of that partition handles it
 	}
-	if !c.stateOf(&current).Pending || slices.ContainsFunc(rows, func(row *model.Progress) bool { return row != nil && row.Deferred }) {
+	if !c.stateOf(&current).Pending || slices.ContainsFunc(rows, func(row *model.CheckpointRow) bool { return row != nil && row.Deferred }) {
 		return 0, nil
 	}
 	return current.Last().Number + 1, nil
@@ -140,7 +140,7 @@ func (c *LatestDeliveryConfig) stateOf(current *counting.SettingsLog) model.Part
 }
 
 // recordedSettings returns the settings in a checkpoint row. It returns a *SettingsError if this release cannot use them.
-func (c *LatestDeliveryConfig) recordedSettings(row *model.Progress) (counting.SettingsLog, error) {
+func (c *LatestDeliveryConfig) recordedSettings(row *model.CheckpointRow) (counting.SettingsLog, error) {
 	entries, err := row.NumberedSettings()
 	if err != nil {
 		return counting.SettingsLog{}, err //nolint:wrapcheck // names the checkpoint row

@@ -64,19 +64,19 @@ func (p *partition) replace(rec *input.Record) (counting.Verdict, error) {
 	}
 	r, err := p.replacements.Decode(rec.Value)
 	if err != nil {
-		return counting.Verdict{Result: counting.Refused, Reason: model.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
+		return counting.Verdict{Result: counting.Rejected, Reason: model.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
 	}
-	streamTime := p.stream.Clock
+	streamTime := p.stream.Time
 	for i := range r.Add {
 		// An event that stream time has passed moves nothing, and may have been counted under other settings.
-		if e := &r.Add[i]; e.OccurredAt > p.stream.Clock {
+		if e := &r.Add[i]; e.OccurredAt > p.stream.Time {
 			if v := p.settings.ValidateTime(e, rec.Timestamp); v.Reason != "" {
 				return v, nil
 			}
 			streamTime = max(streamTime, e.OccurredAt)
 		}
 	}
-	p.stream.Clock = streamTime
+	p.stream.Time = streamTime
 	if err := p.expire(); err != nil {
 		return counting.Verdict{}, err
 	}
@@ -103,7 +103,7 @@ func (l *latestDelivery) onRepair(ctx goka.Context, msg any) {
 func (p *partition) repair(rec *input.Record) (counting.Verdict, error) {
 	r, err := replacement.DecodeRepair(rec.Value)
 	if err != nil {
-		return counting.Verdict{Result: counting.Refused, Reason: model.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
+		return counting.Verdict{Result: counting.Rejected, Reason: model.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
 	}
 	unchanged := counting.Verdict{Result: counting.Duplicate}
 	if err := p.expire(); err != nil {

@@ -180,7 +180,7 @@ func TestAnUnusableReplacementIsRejectedWhole(t *testing.T) {
 
 		require.Equal(t, []model.Reason{reason}, f.reasons())
 		require.Equal(t, map[string]string{"a": "CREATED"}, f.statuses())
-		require.Equal(t, sec(1), f.checkpointRow().Clock)
+		require.Equal(t, sec(1), f.checkpointRow().StreamTime)
 		require.Len(t, f.checkpointRow().Rejected, 1, "responses count it")
 	}
 }
@@ -277,7 +277,7 @@ func TestAnUpgradeFromAReleaseThatRecordsNoReadingsRaisesNothing(t *testing.T) {
 	f := run(t, rememberingSettings(), wire("a", "CREATED", 1))
 	released := f.checkpointRow()
 	released.Described = nil
-	f.table[model.ProgressKey] = stored.AppendProgress(nil, released)
+	f.table[model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, released)
 
 	f.cfg.SourceDecoders = map[string]*input.Decoder{"orders": f.cfg.Decoder}
 	f.crash()
@@ -296,7 +296,7 @@ func TestAProcessorIsNotSettledBeforeTheCountsHaveItsChangedProfile(t *testing.T
 	p.count(wire("a", "CREATED", 1))
 	p.useProfile("{region: to}")
 	settled := func() bool {
-		row, err := stored.ReadCountsProgress(p.second.table[model.ProgressKey])
+		row, err := stored.ReadCountsCheckpointRow(p.second.table[model.CheckpointRowKey])
 		require.NoError(t, err)
 		return f.cfg.Rollout.Settled(row.Partitions, []int32{0})
 	}

@@ -48,7 +48,7 @@ type agreement struct {
 }
 
 // NewRollout returns the rollout of a process that has found these checkpoint rows at its start.
-func NewRollout(rows []*model.Progress) (*Rollout, error) {
+func NewRollout(rows []*model.CheckpointRow) (*Rollout, error) {
 	r := &Rollout{owned: map[int32]ownedSettings{}}
 	_, entries, err := counting.NewestRow(rows)
 	if len(entries) > 0 {
@@ -59,7 +59,7 @@ func NewRollout(rows []*model.Progress) (*Rollout, error) {
 
 // Plan reports whether a partition that this process runs can change its settings now. The caller then restarts
 // the runtime. all is from the table count-per-status, and firstRow reads the checkpoint row of partition 0.
-func (r *Rollout) Plan(all []model.PartitionCounts, running []int32, firstRow func() (*model.Progress, error)) (restart bool, err error) {
+func (r *Rollout) Plan(all []model.PartitionCounts, running []int32, firstRow func() (*model.CheckpointRow, error)) (restart bool, err error) {
 	if len(running) == 0 || len(all) == 0 {
 		return false, nil // a restart is in progress, and needs the last plan
 	}
@@ -114,7 +114,7 @@ func (r *Rollout) reflected(all []model.PartitionCounts, running []int32) map[in
 }
 
 // firstSettings returns the settings of partition 0, or nil if its checkpoint row and its counts do not have the same yet.
-func (r *Rollout) firstSettings(counted *model.PartitionCounts, read func() (*model.Progress, error)) (*model.NumberedSettings, error) {
+func (r *Rollout) firstSettings(counted *model.PartitionCounts, read func() (*model.CheckpointRow, error)) (*model.NumberedSettings, error) {
 	if counted.Settings.Number == 0 {
 		return nil, nil // its stored tally has no number
 	}
@@ -125,7 +125,7 @@ func (r *Rollout) firstSettings(counted *model.PartitionCounts, read func() (*mo
 	if err != nil {
 		return nil, err
 	}
-	_, entries, err := counting.NewestRow([]*model.Progress{row})
+	_, entries, err := counting.NewestRow([]*model.CheckpointRow{row})
 	if len(entries) == 0 || entries[len(entries)-1].Number != counted.Settings.Number {
 		return nil, err
 	}

@@ -61,7 +61,7 @@ func newFleet(t failer, n int, s ...*counting.Settings) *fleet {
 	return f
 }
 
-func (f *fleet) rows() (rows []*model.Progress) {
+func (f *fleet) rows() (rows []*model.CheckpointRow) {
 	for _, p := range f.partitions {
 		rows = append(rows, p.checkpointRow())
 	}
@@ -121,14 +121,14 @@ func (f *fleet) published() []model.PartitionCounts {
 		f.fed[p] = len(tallies)
 	}
 	f.counts.drain()
-	row, err := stored.ReadCountsProgress(f.counts.table[model.ProgressKey])
+	row, err := stored.ReadCountsCheckpointRow(f.counts.table[model.CheckpointRowKey])
 	require.NoError(f.t, err)
 	return row.Partitions
 }
 
 // plan does what a replica does with a state of the counts table.
 func (f *fleet) plan(r int, all []model.PartitionCounts) (restarted bool) {
-	restart, err := f.replicas[r].rollout.Plan(all, f.owned(r), func() (*model.Progress, error) { return f.rows()[0], nil })
+	restart, err := f.replicas[r].rollout.Plan(all, f.owned(r), func() (*model.CheckpointRow, error) { return f.rows()[0], nil })
 	require.NoError(f.t, err)
 	if restart {
 		_, err = f.replicas[r].rollout.Plan(all, nil, nil) // while it restarts
@@ -248,7 +248,7 @@ func TestASoleProcessorReadsEachCheckpointRowTwiceInARecovery(t *testing.T) {
 	stage.partitions = partitions
 	stage.assign()
 	stage.drain()
-	rollout, err := processors.NewRollout([]*model.Progress{stage.checkpointRow()})
+	rollout, err := processors.NewRollout([]*model.CheckpointRow{stage.checkpointRow()})
 	require.NoError(t, err)
 	stage.cfg.Rollout = rollout
 	newState, table := processors.DeliveryStates(stage.cfg), &countedTable{rows: stage.table}
@@ -289,7 +289,7 @@ func TestAChangeToTheTableOfAnOlderReleaseIsNotUndone(t *testing.T) {
 	f := newFleet(t, 1, withLateness(time.Minute))
 	row := f.rows()[0]
 	row.SettingsLog = ""
-	f.partitions[0].table[model.ProgressKey] = stored.AppendProgress(nil, row)
+	f.partitions[0].table[model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, row)
 	require.True(t, f.restart(0, withLateness(5*time.Second), true))
 
 	require.False(t, f.restart(0, withLateness(time.Minute), false))

@@ -198,8 +198,8 @@ func (a *arrivals) needsForgottenDelivery(e *model.Event) bool {
 	all := withEvent(a.known, e)
 	differs := func(kept []model.Event) bool { return a.countsDiffer(all, withEvent(kept, e)) }
 	remembered := a.remembered()
-	forgetsNow := len(remembered) < len(a.kept)
-	return differs(remembered) || forgetsNow && differs(a.kept) || slices.ContainsFunc(a.keptOnce, differs)
+	evictsNow := len(remembered) < len(a.kept)
+	return differs(remembered) || evictsNow && differs(a.kept) || slices.ContainsFunc(a.keptOnce, differs)
 }
 
 // countsDiffer reports whether a part of the events of an ID gives other counts than all of them.

@@ -138,14 +138,14 @@ func RecountTally(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[s
 	t := newTally(s, &at)
 	var row stored.RowBuffer
 	for key, value := range rows {
-		if key == model.ProgressKey {
+		if key == model.CheckpointRowKey {
 			continue
 		}
 		r, err := s.ReadRow(&row, value)
 		if err != nil {
 			return nil, &rowError{key, err}
 		}
-		if d := (delivery{RowState: s.RowState(r, at), row: r}); !d.Forgotten {
+		if d := (delivery{RowState: s.RowState(r, at), row: r}); !d.Evicted {
 			d.scopes = t.setOf(&d, 0)
 			t.add(&d, +1)
 		}

@@ -211,7 +211,7 @@ func TestFullTallyCorrectsTheTable(t *testing.T) {
 func TestAuditReportsNoDriftForCorrectCounts(t *testing.T) {
 	tally := func(change func(*model.Tally)) *model.Tally {
 		t := &model.Tally{
-			TopicID: "events-1", Full: true, Position: 5, SettingsHash: 1, Clock: model.None, Horizon: model.None, Audited: model.None,
+			TopicID: "events-1", Full: true, Position: 5, SettingsHash: 1, StreamTime: model.None, Watermark: model.None, Audited: model.None,
 			Scopes: []model.ScopeCounts{{Counts: []model.StatusCount{{Status: "CREATED", Live: 1}}}},
 		}
 		change(t)

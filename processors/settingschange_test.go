@@ -105,7 +105,7 @@ func TestALongerWindowBeginsAfterTheEvictedAbandonments(t *testing.T) {
 	f.reconfigure(&longer)
 
 	last := f.tallies()[len(f.tallies())-1]
-	require.Equal(t, sec(15), closings.NewLayout(s.Lifecycle, longer.Lateness, 0).Since(last.Clock, last.Horizon))
+	require.Equal(t, sec(15), closings.NewLayout(s.Lifecycle, longer.Lateness, 0).Since(last.StreamTime, last.Watermark))
 }
 
 func TestEndingsAffectLaterEventsUnderALongerLateness(t *testing.T) {
@@ -199,7 +199,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 				s, decoder = configured(c.profile)
 			}
 
-			change, err := s.ChangeOf([]*model.Progress{nil, f.checkpointRow()})
+			change, err := s.ChangeOf([]*model.CheckpointRow{nil, f.checkpointRow()})
 
 			require.NoError(t, err)
 			require.Equal(t, c.addition, change.Addition)
@@ -220,7 +220,7 @@ func TestChangesThatNeedAllProcessorsStopped(t *testing.T) {
 	row := run(t, shortSettings()).checkpointRow()
 	other := shortSettings()
 	other.EventsTopic = "another"
-	change, err := other.ChangeOf([]*model.Progress{row})
+	change, err := other.ChangeOf([]*model.CheckpointRow{row})
 	require.NoError(t, err)
 	require.Contains(t, change.Stop, "events-topic")
 }

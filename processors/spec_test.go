@@ -28,7 +28,7 @@ func (f *firstStage) check(wantStatuses map[string]string, wantCounts map[string
 
 func TestSpecStreamTimeIsTheLatestValidEventTime(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 5), wire("b", "CREATED", 3), wire("c", "CREATED", 99).arriving(-1e5))
-	require.Equal(t, sec(5), f.checkpointRow().Clock)
+	require.Equal(t, sec(5), f.checkpointRow().StreamTime)
 	require.Equal(t, []model.Reason{model.Future}, f.reasons())
 }
 
@@ -149,7 +149,7 @@ func TestSpecALiveRowIsAbandonedByStreamTime(t *testing.T) {
 	f.check(map[string]string{"a": "ABANDONED", "b": "CREATED"}, map[string]int64{"live CREATED": 1, "closed ABANDONED": 1})
 	require.Equal(t, sec(21), f.deliveries()["a"].ClosedAt)
 	require.Equal(t, sec(21), f.deliveries()["a"].Since)
-	require.Equal(t, "CREATED", f.cfg.Settings.Lifecycle.Name(mustRow(t, f, "a").Winner.Status), "never stored as a winner")
+	require.Equal(t, "CREATED", f.cfg.Settings.Lifecycle.Name(mustRow(t, f, "a").Latest.Status), "never stored as a winner")
 	require.Equal(t, model.Closing{Status: f.cfg.Settings.Lifecycle.Abandoned(), ClosedAt: sec(21)}, mustRow(t, f, "a").Summarized)
 }
 
@@ -188,14 +188,14 @@ func TestSpecAbandonAfterZeroIsNever(t *testing.T) {
 func TestSpecAnAbandonedRowIsEvictedInTheEnd(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "CREATED", 26.001))
 	f.check(map[string]string{"b": "CREATED"}, map[string]int64{"live CREATED": 1})
-	require.Equal(t, sec(1), f.checkpointRow().Horizon)
+	require.Equal(t, sec(1), f.checkpointRow().Watermark)
 }
 
 func TestSpecWatermarkIsTheGreatestOrderTimeEvicted(t *testing.T) {
 	s := shortSettings()
 	s.TerminalSkew = 2 * time.Second
 	f := run(t, s, wire("a", "DELIVERED", 2), wire("b", "DELIVERED", 1), wire("x", "CREATED", 9))
-	require.Equal(t, sec(4), f.checkpointRow().Horizon, "order time: the skew is in it")
+	require.Equal(t, sec(4), f.checkpointRow().Watermark, "order time: the skew is in it")
 }
 
 func TestSpecNoOldEventRevivesAnEvictedDelivery(t *testing.T) {
@@ -217,7 +217,7 @@ func TestSpecAnEventNewerThanTheWatermarkCreatesANewRow(t *testing.T) {
 
 func TestSpecAKnownDeliveryTakesEventsBelowTheWatermark(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "ASSIGNED", 1), wire("b", "DELIVERED", 2), wire("x", "CREATED", 9))
-	require.Equal(t, sec(2), f.checkpointRow().Horizon)
+	require.Equal(t, sec(2), f.checkpointRow().Watermark)
 	f.produce(wire("a", "CREATED", 0.5), wire("a", "PICKED_UP", 1.5))
 	f.drain()
 	require.Empty(t, f.reasons())
@@ -236,7 +236,7 @@ func TestSpecNothingIsEvictedDuringAFirstLoad(t *testing.T) {
 	f.produce(fakeRecord{key: "z", value: nil}.arriving(5))
 	f.drain()
 	f.check(map[string]string{"b": "CREATED", "c": "CREATED"}, map[string]int64{"live CREATED": 2})
-	require.Equal(t, sec(-1000), f.checkpointRow().Horizon)
+	require.Equal(t, sec(-1000), f.checkpointRow().Watermark)
 }
 
 func TestSpecExpiryComesBeforeTheEventThatCausesIt(t *testing.T) {
@@ -244,7 +244,7 @@ func TestSpecExpiryComesBeforeTheEventThatCausesIt(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "DELIVERED", 1, "region", "seoul"), wire("a", "CREATED", 7))
 	f.check(map[string]string{"a": "CREATED"}, map[string]int64{"live CREATED": 1})
 	row := mustRow(t, f, "a")
-	require.Equal(t, sec(1), row.Horizon)
+	require.Equal(t, sec(1), row.Watermark)
 	require.Len(t, row.Timeline, 1, "another life")
 	require.Empty(t, row.Attributes[model.Region].Value)
 }
@@ -258,7 +258,7 @@ func TestSpecAnOldClosingKeepsItsRowForHalfTheLateness(t *testing.T) {
 	f.produce(wire("x", "CREATED", 12.6), wire("b", "CREATED", 3)) // so b, of order time 3, is late now
 	f.drain()
 	f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
-	require.Equal(t, sec(4), f.checkpointRow().Horizon)
+	require.Equal(t, sec(4), f.checkpointRow().Watermark)
 	require.Equal(t, []model.Reason{model.TooLate}, f.reasons())
 }
 

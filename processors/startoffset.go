@@ -22,7 +22,7 @@ const (
 type inputStart struct {
 	reason   startReason
 	offset   int64
-	position int64 // as in model.Progress: it never goes back within one topic
+	position int64 // as in model.CheckpointRow: it never goes back within one topic
 	lost     int64 // offsets that retention has deleted unread
 
 	// If the table was lost, count-per-status ignores tallies up to this position, because it has newer
@@ -33,7 +33,7 @@ type inputStart struct {
 // chooseInputStart prefers the checkpoint row, which may be nil, unless an operator has reset the
 // committed offset. Both are written in one transaction, but to different logs: brokers that lose
 // power can lose the end of one of them.
-func chooseInputStart(row *model.Progress, in exactlyonce.Input) inputStart {
+func chooseInputStart(row *model.CheckpointRow, in exactlyonce.Input) inputStart {
 	switch {
 	case row == nil && in.Committed > in.LogStart:
 		return inputStart{reason: startTableEmpty, offset: in.LogStart, position: in.LogStart, fullTallyAt: in.Committed}
@@ -60,7 +60,7 @@ type truncation struct {
 }
 
 // findTruncation returns the truncation at the start of an assignment. row may be nil.
-func findTruncation(row *model.Progress, in exactlyonce.Input, reason startReason) truncation {
+func findTruncation(row *model.CheckpointRow, in exactlyonce.Input, reason startReason) truncation {
 	if reason == startTableEmpty || reason == startTopicRecreated {
 		return truncation{}
 	}
@@ -75,7 +75,7 @@ func findTruncation(row *model.Progress, in exactlyonce.Input, reason startReaso
 
 // chooseTallyStart returns where count-per-status begins. It ignores the committed offset, because the
 // parts of an unfinished tally are between that and the checkpoint row, which may be nil.
-func chooseTallyStart(row *model.CountsProgress, in exactlyonce.Input) (offset int64, reason startReason) {
+func chooseTallyStart(row *model.CountsCheckpointRow, in exactlyonce.Input) (offset int64, reason startReason) {
 	switch {
 	case row == nil:
 		return in.LogStart, startTableEmpty

@@ -27,11 +27,11 @@ func replacedLog(in exactlyonce.Input) exactlyonce.Input {
 }
 
 func TestChooseInputStart(t *testing.T) {
-	row := func(next, position int64) *model.Progress {
-		return &model.Progress{TopicID: "id", Next: next, Position: position}
+	row := func(next, position int64) *model.CheckpointRow {
+		return &model.CheckpointRow{TopicID: "id", Next: next, Position: position}
 	}
 	for name, c := range map[string]struct {
-		row  *model.Progress
+		row  *model.CheckpointRow
 		in   exactlyonce.Input
 		want inputStart
 	}{
@@ -48,16 +48,18 @@ func TestChooseInputStart(t *testing.T) {
 		"operator resets to log start": {row(50, 50), proposal(60, 60, byOperator), inputStart{offset: 60, position: 60, lost: 10}},
 		"log is shorter than the row":  {row(120, 120), proposal(0, -1, byOperator), inputStart{reason: startLogReplaced, position: 120}},
 		"log has other records":        {row(50, 50), replacedLog(proposal(10, 50, byProcessor)), inputStart{reason: startLogReplaced, offset: 10, position: 50}},
-		"topic recreated":              {&model.Progress{TopicID: "old", Next: 50, Position: 50}, proposal(0, 50, byProcessor), inputStart{reason: startTopicRecreated}},
+		"topic recreated":              {&model.CheckpointRow{TopicID: "old", Next: 50, Position: 50}, proposal(0, 50, byProcessor), inputStart{reason: startTopicRecreated}},
 	} {
 		require.Equal(t, c.want, chooseInputStart(c.row, c.in), name)
 	}
 }
 
 func TestChooseTallyStart(t *testing.T) {
-	row := func(next int64) *model.CountsProgress { return &model.CountsProgress{TopicID: "id", Next: next} }
+	row := func(next int64) *model.CountsCheckpointRow {
+		return &model.CountsCheckpointRow{TopicID: "id", Next: next}
+	}
 	for name, c := range map[string]struct {
-		row    *model.CountsProgress
+		row    *model.CountsCheckpointRow
 		in     exactlyonce.Input
 		offset int64
 		reason startReason
@@ -69,7 +71,7 @@ func TestChooseTallyStart(t *testing.T) {
 		"retention":             {row(50), proposal(60, 50, byProcessor), 60, startLogReplaced},
 		"log is shorter":        {row(120), proposal(10, 120, byProcessor), 10, startLogReplaced},
 		"log has other records": {row(50), replacedLog(proposal(10, 50, byProcessor)), 10, startLogReplaced},
-		"topic recreated":       {&model.CountsProgress{TopicID: "old", Next: 50}, proposal(0, 50, byProcessor), 0, startTopicRecreated},
+		"topic recreated":       {&model.CountsCheckpointRow{TopicID: "old", Next: 50}, proposal(0, 50, byProcessor), 0, startTopicRecreated},
 	} {
 		offset, reason := chooseTallyStart(c.row, c.in)
 		require.Equal(t, c.offset, offset, name)

@@ -60,7 +60,7 @@ func TestAScheduledDeliveryIsAbandonedOnlyAfterItsStart(t *testing.T) {
 	const day = 86400
 	f := run(t, counting.DefaultSettings(), wire("a", "CREATED", 0, "starts_at", rfc3339(8.5*day)), wire("b", "CREATED", 7.5*day))
 	require.False(t, f.deliveries()["a"].Closed)
-	require.Equal(t, sec(7.5*day), f.checkpointRow().Clock, "a start does not advance stream time")
+	require.Equal(t, sec(7.5*day), f.checkpointRow().StreamTime, "a start does not advance stream time")
 
 	f.produce(wire("b", "ASSIGNED", 16*day))
 	f.drain()

@@ -127,7 +127,7 @@ func (n *narrator) run(command, input []string) []string {
 			said = append(said, n.tellRecord(line))
 		}
 		at := n.StreamTime()
-		return append(said, fmt.Sprintf("clock %s, horizon %s", streamTimeOf(at.Clock), streamTimeOf(at.Horizon)))
+		return append(said, fmt.Sprintf("clock %s, horizon %s", streamTimeOf(at.Time), streamTimeOf(at.Watermark)))
 	case "rows":
 		return n.tellRows()
 	case "counts":
@@ -261,7 +261,7 @@ func (n *narrator) askModel(record processorstest.Record, result string, reason 
 	want := n.reference.Apply(processorstest.Entries(n.decoder, []processorstest.Record{record})[0])
 	require.Equal(n.t, string(want.Result), result, "line %q", line)
 	require.Equal(n.t, want.Reason, reason, "line %q", line)
-	require.Equal(n.t, n.reference.Horizon, n.StreamTime().Horizon, "line %q", line)
+	require.Equal(n.t, n.reference.Watermark, n.StreamTime().Watermark, "line %q", line)
 	if diff := cmp.Diff(n.reference.Rows(), n.deliveries()); diff != "" {
 		n.t.Fatalf("after %q (-model +processors):\n%s", line, diff)
 	}
@@ -269,7 +269,7 @@ func (n *narrator) askModel(record processorstest.Record, result string, reason 
 
 func (n *narrator) deliveries() map[string]model.Delivery {
 	at := n.StreamTime()
-	checkpointRow := model.Progress{Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
+	checkpointRow := model.CheckpointRow{StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
 	all := map[string]model.Delivery{}
 	for id, row := range n.Rows() {
 		if d, ok := n.settings.Delivery(id, row, &checkpointRow); ok {

@@ -83,7 +83,7 @@ func (t *tally) touch(id intern.ID) *scopeTally {
 
 // addToBucket counts a closed delivery in the time bucket of its closing, if that is within the window.
 func (t *tally) addToBucket(scopes []intern.ID, d *delivery, n int64) {
-	bucket, first := t.layout.Bucket(d.ClosedAt), t.layout.First(t.stream.Clock)
+	bucket, first := t.layout.Bucket(d.ClosedAt), t.layout.First(t.stream.Time)
 	if bucket < first {
 		return
 	}
@@ -96,7 +96,7 @@ func (t *tally) addToBucket(scopes []intern.ID, d *delivery, n int64) {
 
 // trim drops the buckets that have left the window since the last flush.
 func (t *tally) trim() {
-	if first := t.layout.First(t.stream.Clock); first != t.first {
+	if first := t.layout.First(t.stream.Time); first != t.first {
 		t.first = first
 		for id := range t.scopes.All() {
 			if t.scopes.hasBucketBefore(id, first) {

@@ -62,7 +62,7 @@ func TestAPositionThatAnOlderReleaseHasLeftBeyondTheLogGetsItsExcess(t *testing.
 	f.step(2)
 	row := f.checkpointRow()
 	row.Excess, row.Processed, row.Described = 0, 0, nil
-	f.table[model.ProgressKey] = stored.AppendProgress(nil, row)
+	f.table[model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, row)
 
 	f.assign()
 	f.step(0)
@@ -103,7 +103,7 @@ func TestNewEventsOfATruncatedInputAreNoDrift(t *testing.T) {
 	s.assign()
 	s.step(2)
 
-	checkpoint, err := stored.ReadCountsProgress(s.table[model.ProgressKey])
+	checkpoint, err := stored.ReadCountsCheckpointRow(s.table[model.CheckpointRowKey])
 	require.NoError(t, err)
 	require.Equal(t, map[string]int64{"": 11}, s.created())
 	require.EqualValues(t, 7, checkpoint.Partitions[0].Excess)

@@ -425,7 +425,7 @@ func (r *rehearsal) observe(st step) {
 		"ended delivery is live again":     ended && !is.Closed && !reused,
 		"ID reused before the eviction":    reused && hadRow,
 		"abandoned delivery comes back":    was.Status == l.Abandoned() && is.Status != was.Status,
-		"changed row is held":              hasRow && is.Closed && is.OccurredAt+int64(r.reference.Rules.Lateness) < f.checkpointRow().Clock && is.Status != l.Abandoned(),
+		"changed row is held":              hasRow && is.Closed && is.OccurredAt+int64(r.reference.Rules.Lateness) < f.checkpointRow().StreamTime && is.Status != l.Abandoned(),
 
 		"older event changes the dimensions of an ending":         ended && same && is.Attributes[model.Region] != was.Attributes[model.Region],
 		"terminal status repeated after the eviction":             fresh && ended && same && e.Status == is.Status && e.OccurredAt > was.OccurredAt,
@@ -482,7 +482,7 @@ func (r *rehearsal) checkExpiry(f *firstStage) {
 		}
 	}
 	for key := range f.side {
-		if key != model.ProgressKey {
+		if key != model.CheckpointRowKey {
 			require.Equal(r.t, id, stored.EndingID(key), "an expired ending is not deleted")
 		}
 	}

@@ -25,10 +25,10 @@ import (
 // inTable returns what a lookup of each row of the table finds.
 func (m *market) inTable(t require.TestingT) (all []model.Delivery) {
 	for _, rows := range m.table.rows {
-		checkpoint, err := stored.ReadProgress(rows[model.ProgressKey])
+		checkpoint, err := stored.ReadCheckpointRow(rows[model.CheckpointRowKey])
 		require.NoError(t, err)
 		for id, value := range rows {
-			if id == model.ProgressKey {
+			if id == model.CheckpointRowKey {
 				continue
 			}
 			row, err := stored.ReadRow(builtin, value)

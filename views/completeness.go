@@ -19,9 +19,9 @@ const recountInterval = 30 * time.Second
 type rowCount struct{ found, committed int64 }
 
 func (c *rowCount) add(key string, value []byte) {
-	if key != model.ProgressKey {
+	if key != model.CheckpointRowKey {
 		c.found++
-	} else if checkpoint, err := stored.ReadProgress(value); err == nil { // readers report an invalid one
+	} else if checkpoint, err := stored.ReadCheckpointRow(value); err == nil { // readers report an invalid one
 		c.committed = checkpoint.Rows
 	}
 }

@@ -15,10 +15,10 @@ import (
 func TestMissingRowsAreAnIncidentUntilTheyAreRewritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		checkpoint := checkpointRow(topicA, 3, epoch)
-		p, err := stored.ReadProgress(checkpoint.Value)
+		p, err := stored.ReadCheckpointRow(checkpoint.Value)
 		require.NoError(t, err)
 		p.Rows = 3
-		checkpoint.Value = stored.AppendProgress(nil, p)
+		checkpoint.Value = stored.AppendCheckpointRow(nil, p)
 		table := newFakeTable(1)
 		deliveries := views.NewDeliveries(views.DeliveriesConfig{Settings: settings(), Logger: quiet()}, table)
 		table.write(0, rowIn(t, "c", "CREATED", epoch), checkpoint)

@@ -42,10 +42,10 @@ func NewCountsFold(settings uint64) *CountsFold {
 // Apply applies rows in log order and returns the counts at the last checkpoint row, or nil before the
 // first. Rows after it wait for the next one, and so do the counts while the partitions change their settings.
 func (t *CountsFold) Apply(rows []tablestore.Change) (*model.Counts, error) {
-	var checkpoint *model.CountsProgress
+	var checkpoint *model.CountsCheckpointRow
 	for _, row := range rows {
-		if row.Key == model.ProgressKey {
-			p, err := stored.ReadCountsProgress(row.Value)
+		if row.Key == model.CheckpointRowKey {
+			p, err := stored.ReadCountsCheckpointRow(row.Value)
 			if err != nil {
 				return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 			}
@@ -90,7 +90,7 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*model.Counts, error) {
 	return t.newest, nil
 }
 
-func (t *CountsFold) snapshot(checkpoint *model.CountsProgress) *model.Counts {
+func (t *CountsFold) snapshot(checkpoint *model.CountsCheckpointRow) *model.Counts {
 	c := &model.Counts{
 		EventTime: model.None,
 		Complete:  len(checkpoint.Partitions) > 0 && t.missing == 0 && !model.Switching(checkpoint.Partitions),
@@ -125,7 +125,7 @@ func (t *CountsFold) snapshot(checkpoint *model.CountsProgress) *model.Counts {
 			first = p
 			c.Position.TopicID = p.TopicID
 		}
-		c.EventTime, watermark = max(c.EventTime, p.Clock), max(watermark, p.Horizon)
+		c.EventTime, watermark = max(c.EventTime, p.StreamTime), max(watermark, p.Watermark)
 		c.Uniform = c.Uniform && p.SettingsHash == t.settings
 		// While the input is being recreated, no single position describes the counts.
 		c.Complete = c.Complete && p.TopicID == first.TopicID

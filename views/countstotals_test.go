@@ -23,8 +23,8 @@ func TestAnUpdateDoesNotCopyTheOtherValues(t *testing.T) {
 		return tablestore.Change{Key: codecs.TotalKey(scope), Value: stored.AppendCounts(nil, counts)}
 	}
 	checkpoint := func(clock time.Duration) tablestore.Change {
-		return tablestore.Change{Key: model.ProgressKey, Value: stored.AppendCountsProgress(nil, &model.CountsProgress{
-			Partitions: []model.PartitionCounts{{Position: 1, Clock: int64(clock), Horizon: model.None, Full: true}},
+		return tablestore.Change{Key: model.CheckpointRowKey, Value: stored.AppendCountsCheckpointRow(nil, &model.CountsCheckpointRow{
+			Partitions: []model.PartitionCounts{{Position: 1, StreamTime: int64(clock), Watermark: model.None, Full: true}},
 		})}
 	}
 	marker := closings.NewLayout(model.BuiltinLifecycle(), time.Hour, 0).Marker()

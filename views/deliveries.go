@@ -57,14 +57,14 @@ type Deliveries struct {
 	missing     sync.Map   // partition → int64, the rows that its last scan lacked
 
 	mu        sync.Mutex
-	announced map[int32]*model.Progress // checkpoint rows of the last batches, which the store may not have published yet
-	next      chan struct{}             // closed at the next batch
+	announced map[int32]*model.CheckpointRow // checkpoint rows of the last batches, which the store may not have published yet
+	next      chan struct{}                  // closed at the next batch
 }
 
 type decodedCheckpoint struct {
 	raw        []byte
-	checkpoint *model.Progress // nil if the view cannot interpret its rows
-	differs    bool            // it has other settings than the view
+	checkpoint *model.CheckpointRow // nil if the view cannot interpret its rows
+	differs    bool                 // it has other settings than the view
 }
 
 // NewDeliveries returns the view of a table, and registers it as the table's sink.
@@ -78,7 +78,7 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 		searches:     semaphore.NewWeighted(1),
 		aggregations: semaphore.NewWeighted(1),
 		reset:        make(chan struct{}, 1),
-		announced:    map[int32]*model.Progress{},
+		announced:    map[int32]*model.CheckpointRow{},
 		next:         make(chan struct{}),
 	}
 	table.SendTo(deliveriesSink{d})
@@ -120,7 +120,7 @@ func (d *Deliveries) Get(id string) (delivery model.Delivery, at model.Reflected
 	if !model.ValidID(id) {
 		id = "" // reads only the checkpoint rows
 	}
-	checkpoints := make([]*model.Progress, n)
+	checkpoints := make([]*model.CheckpointRow, n)
 	first, removed := d.cfg.Hasher.Partition([]byte(id), n), false
 	for i := range n {
 		partition := (first + i) % n
@@ -141,14 +141,14 @@ func (d *Deliveries) Get(id string) (delivery model.Delivery, at model.Reflected
 			at, ready = joinCheckpoints(checkpoints)
 			return delivery, at, true, ready
 		}
-		removed = removed || !d.cfg.Settings.RowState(row, counting.StreamTimeOf(p)).Forgotten
+		removed = removed || !d.cfg.Settings.RowState(row, counting.StreamTimeOf(p)).Evicted
 	}
 	at, ready = joinCheckpoints(checkpoints)
 	return model.Delivery{Removed: removed}, at, false, ready
 }
 
 // Row returns the row of a delivery, with its partition and that partition's checkpoint row.
-func (d *Deliveries) Row(id string) (row *model.Row, partition int32, checkpoint *model.Progress, err error) {
+func (d *Deliveries) Row(id string) (row *model.Row, partition int32, checkpoint *model.CheckpointRow, err error) {
 	if _, at, found, _ := d.Get(id); found {
 		partition = int32(slices.IndexFunc(at.Next, func(next int64) bool { return next >= 0 }))
 		row, checkpoint, err = d.read(partition, id)
@@ -182,7 +182,7 @@ func (d *Deliveries) Incidents() (all []model.Incident) {
 }
 
 // lastCheckpoint returns the last checkpoint row that was read of a partition, or nil.
-func (d *Deliveries) lastCheckpoint(partition int32) *model.Progress {
+func (d *Deliveries) lastCheckpoint(partition int32) *model.CheckpointRow {
 	if last, ok := d.lastRead.Load(partition); ok {
 		return last.(decodedCheckpoint).checkpoint
 	}
@@ -191,7 +191,7 @@ func (d *Deliveries) lastCheckpoint(partition int32) *model.Progress {
 
 // joinCheckpoints returns the position of the partitions that have a checkpoint row. It returns false
 // while the input is being recreated: no position describes rows of both topics.
-func joinCheckpoints(checkpoints []*model.Progress) (at model.Reflected, ok bool) {
+func joinCheckpoints(checkpoints []*model.CheckpointRow) (at model.Reflected, ok bool) {
 	at = model.Reflected{Position: model.Position{Next: make([]int64, len(checkpoints))}, EventTime: model.None}
 	for i, p := range checkpoints {
 		if p == nil {
@@ -201,7 +201,7 @@ func joinCheckpoints(checkpoints []*model.Progress) (at model.Reflected, ok bool
 		if at.TopicID != "" && at.TopicID != p.TopicID {
 			return model.Reflected{}, false
 		}
-		at.TopicID, at.Next[i], at.EventTime = p.TopicID, p.Position, max(at.EventTime, p.Clock)
+		at.TopicID, at.Next[i], at.EventTime = p.TopicID, p.Position, max(at.EventTime, p.StreamTime)
 		at.SetExcess(i, p.Excess)
 		at.SetForwarded(i, p.Forwarded)
 	}
@@ -262,7 +262,7 @@ func (d *Deliveries) positionIn(p model.Position) model.Position {
 	if !d.table.Recovered() {
 		return model.Position{}
 	}
-	checkpoints := make([]*model.Progress, d.table.Partitions())
+	checkpoints := make([]*model.CheckpointRow, d.table.Partitions())
 	for partition, offset := range p.Next[:min(len(p.Next), len(checkpoints))] {
 		if offset >= 0 {
 			_, checkpoints[partition], _ = d.read(int32(partition), "") // nil after an error
@@ -273,10 +273,10 @@ func (d *Deliveries) positionIn(p model.Position) model.Position {
 }
 
 // read returns the row of id, nil if there is none or id is "", and the checkpoint row of the same batch.
-func (d *Deliveries) read(partition int32, id string) (row *model.Row, checkpoint *model.Progress, err error) {
+func (d *Deliveries) read(partition int32, id string) (row *model.Row, checkpoint *model.CheckpointRow, err error) {
 	var value, raw []byte
 	err = d.table.View(partition, func(get func(string) ([]byte, error)) error {
-		if raw, err = get(model.ProgressKey); err != nil || id == "" {
+		if raw, err = get(model.CheckpointRowKey); err != nil || id == "" {
 			return err
 		}
 		value, err = get(id)
@@ -313,14 +313,14 @@ func (d *Deliveries) SettingsDiffer() bool {
 
 // stateBeforeReset is what readers had seen when the state store of a partition was cleared.
 type stateBeforeReset struct {
-	checkpoint *model.Progress
+	checkpoint *model.CheckpointRow
 	incidents  []model.Incident // of all partitions
 }
 
 // monotonic returns checkpoint, or nil if it is behind the partition's position before a reset. If Kafka has gone
 // back in time, the partition would not reach that position for as long as the lost period. A killed processor may have
 // the evidence of that for only some partitions, so the incident of any partition counts.
-func (d *Deliveries) monotonic(partition int32, checkpoint *model.Progress) *model.Progress {
+func (d *Deliveries) monotonic(partition int32, checkpoint *model.CheckpointRow) *model.CheckpointRow {
 	v, wasReset := d.beforeReset.Load(partition)
 	if !wasReset || checkpoint == nil {
 		return checkpoint
@@ -339,7 +339,7 @@ func (d *Deliveries) monotonic(partition int32, checkpoint *model.Progress) *mod
 
 // decode decodes a checkpoint row, usually from the cache. The result is nil if there is none, or if
 // it has the counting rules of a later release.
-func (d *Deliveries) decode(partition int32, raw []byte) (*model.Progress, error) {
+func (d *Deliveries) decode(partition int32, raw []byte) (*model.CheckpointRow, error) {
 	if raw == nil {
 		return nil, nil
 	}
@@ -349,7 +349,7 @@ func (d *Deliveries) decode(partition int32, raw []byte) (*model.Progress, error
 			return last.checkpoint, nil
 		}
 	}
-	checkpoint, err := stored.ReadProgress(raw)
+	checkpoint, err := stored.ReadCheckpointRow(raw)
 	if err != nil {
 		return nil, fmt.Errorf("decoding the checkpoint row: %w", err)
 	}
@@ -412,9 +412,9 @@ func signal(ch chan<- struct{}) {
 // Applied implements tablestore.Sink.
 func (s deliveriesSink) Applied(partition int32, rows []tablestore.Change) {
 	d := s.d
-	var checkpoint *model.Progress
+	var checkpoint *model.CheckpointRow
 	var raw []byte
-	if last := rows[len(rows)-1]; last.Key == model.ProgressKey {
+	if last := rows[len(rows)-1]; last.Key == model.CheckpointRowKey {
 		var err error
 		raw = last.Value
 		if checkpoint, err = d.decode(partition, raw); err != nil {

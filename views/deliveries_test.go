@@ -57,9 +57,9 @@ func rowIn(t *testing.T, id, name string, at int64) tablestore.Change {
 	t.Helper()
 	s := status(t, name)
 	return tablestore.Change{Key: id, Value: stored.AppendRow(model.BuiltinLifecycle(), nil, &model.Row{
-		Winner:   model.OrderKey{OccurredAt: at, Status: s},
-		Timeline: []model.StatusTimes{{Status: s, First: at, Last: at}},
-		Horizon:  model.None,
+		Latest:    model.OrderKey{OccurredAt: at, Status: s},
+		Timeline:  []model.StatusTimes{{Status: s, First: at, Last: at}},
+		Watermark: model.None,
 	})}
 }
 
@@ -72,8 +72,8 @@ func checkpointRow(topicID string, position, streamTime int64) tablestore.Change
 
 // checkpointRowOf is checkpointRow for processors with these settings.
 func checkpointRowOf(s *counting.Settings, topicID string, position, streamTime int64) tablestore.Change {
-	return tablestore.Change{Key: model.ProgressKey, Value: stored.AppendProgress(nil, &model.Progress{
-		TopicID: topicID, Next: position, Position: position, Clock: streamTime, Horizon: model.None,
+	return tablestore.Change{Key: model.CheckpointRowKey, Value: stored.AppendCheckpointRow(nil, &model.CheckpointRow{
+		TopicID: topicID, Next: position, Position: position, StreamTime: streamTime, Watermark: model.None,
 		FirstRecord: epoch - 48*hour, LastRecord: epoch, Settings: s.Values(),
 	})}
 }
@@ -169,7 +169,7 @@ func TestDeliveriesReservedKeyIsNoDelivery(t *testing.T) {
 	table.recovered.Store(true)
 	deliveries := newDeliveries(table)
 	table.write(0, checkpointRow(topicA, 1, epoch))
-	_, _, found, ready := deliveries.Get(model.ProgressKey)
+	_, _, found, ready := deliveries.Get(model.CheckpointRowKey)
 	require.False(t, found)
 	require.True(t, ready)
 }
@@ -200,10 +200,10 @@ func TestDeliveriesOfLaterCountingRulesAreUnavailable(t *testing.T) {
 		require.Equal(t, want, page.Total == 1)
 	}
 	later := func(position int64) tablestore.Change {
-		row, err := stored.ReadProgress(checkpointRow(topicA, position, epoch+2*hour).Value)
+		row, err := stored.ReadCheckpointRow(checkpointRow(topicA, position, epoch+2*hour).Value)
 		require.NoError(t, err)
 		row.Settings[len(row.Settings)-1] = model.Setting{Name: "rules", Value: "5"}
-		return tablestore.Change{Key: model.ProgressKey, Value: stored.AppendProgress(nil, row)}
+		return tablestore.Change{Key: model.CheckpointRowKey, Value: stored.AppendCheckpointRow(nil, row)}
 	}
 	for range 2 {
 		log.Reset()

@@ -152,8 +152,8 @@ func (s deliveriesSink) Scan(partition int32, n int) tablestore.Scan {
 func (d *Deliveries) expectedRows(partition int32, estimate int) int {
 	var count rowCount
 	_ = d.table.View(partition, func(get func(string) ([]byte, error)) error { // the scan reports a read error
-		value, err := get(model.ProgressKey)
-		count.add(model.ProgressKey, value)
+		value, err := get(model.CheckpointRowKey)
+		count.add(model.CheckpointRowKey, value)
 		return err
 	})
 	return cmp.Or(int(count.committed), estimate)
@@ -169,7 +169,7 @@ type indexScan struct {
 
 func (s *indexScan) Row(id string, value []byte) bool {
 	s.count.add(id, value)
-	return id == model.ProgressKey || s.builder.Add(id, value)
+	return id == model.CheckpointRowKey || s.builder.Add(id, value)
 }
 
 func (s *indexScan) End(complete bool) {

@@ -77,7 +77,7 @@ func (d *Deliveries) search(ctx context.Context, q *model.LiveQuery) index.Match
 // lockedIndex is the locked index with its decoded position.
 type lockedIndex struct {
 	*index.Locked
-	decoded []*model.Progress // Checkpoints
+	decoded []*model.CheckpointRow // Checkpoints
 	at      model.Reflected
 }
 
@@ -90,7 +90,7 @@ func (d *Deliveries) lockIndex() *lockedIndex {
 	if l.Locked == nil {
 		return nil
 	}
-	l.decoded = make([]*model.Progress, len(l.Checkpoints))
+	l.decoded = make([]*model.CheckpointRow, len(l.Checkpoints))
 	for i, raw := range l.Checkpoints {
 		checkpoint, _ := d.decode(int32(i), raw) // the sink has logged an unreadable one
 		l.decoded[i] = d.monotonic(int32(i), checkpoint)
@@ -158,7 +158,7 @@ func (d *Deliveries) listLive(ctx context.Context, q *model.LiveQuery, found ind
 // index is locked it receives no batch, so the store is about to reach that row, and viewAt waits.
 func (d *Deliveries) viewAt(ctx context.Context, partition int32, checkpoint []byte, locked bool, read func(get func(string) ([]byte, error)) error) error {
 	checked := func(get func(string) ([]byte, error)) error {
-		if raw, err := get(model.ProgressKey); err != nil || !bytes.Equal(raw, checkpoint) {
+		if raw, err := get(model.CheckpointRowKey); err != nil || !bytes.Equal(raw, checkpoint) {
 			return cmp.Or(err, errMoved)
 		}
 		return read(get)

@@ -149,14 +149,14 @@ func countsCheckpoint(topicID string, positions ...int64) tablestore.Change {
 
 // countsCheckpointOf applies change to each partition.
 func countsCheckpointOf(change func(*model.PartitionCounts), topicID string, positions ...int64) tablestore.Change {
-	p := model.CountsProgress{TopicID: "tallies"}
+	p := model.CountsCheckpointRow{TopicID: "tallies"}
 	for i, position := range positions {
 		of := model.PartitionCounts{
 			Partition: int32(i), TopicID: topicID, Position: position,
-			Clock: position * 1e9, Horizon: model.None, SettingsHash: settings().Hash(), Full: true, Audit: model.Audit{At: model.None},
+			StreamTime: position * 1e9, Watermark: model.None, SettingsHash: settings().Hash(), Full: true, Audit: model.Audit{At: model.None},
 		}
 		change(&of)
 		p.Partitions = append(p.Partitions, of)
 	}
-	return tablestore.Change{Key: model.ProgressKey, Value: stored.AppendCountsProgress(nil, &p)}
+	return tablestore.Change{Key: model.CheckpointRowKey, Value: stored.AppendCountsCheckpointRow(nil, &p)}
 }

@@ -44,11 +44,11 @@ func (r *truncatedReplica) endAt(end int64) {
 // commit writes the tables as a processor does that has read up to next.
 func (r *truncatedReplica) commit(t *testing.T, next int64) {
 	t.Helper()
-	row, err := stored.ReadProgress(checkpointRow(topicA, keptPosition, epoch).Value)
+	row, err := stored.ReadCheckpointRow(checkpointRow(topicA, keptPosition, epoch).Value)
 	require.NoError(t, err)
 	row.Next = next
 	row.Excess = keptPosition - next
-	r.rows.write(0, tablestore.Change{Key: model.ProgressKey, Value: stored.AppendProgress(nil, row)})
+	r.rows.write(0, tablestore.Change{Key: model.CheckpointRowKey, Value: stored.AppendCheckpointRow(nil, row)})
 	withExcess := func(p *model.PartitionCounts) { p.Excess = row.Excess }
 	r.counts.write(0, total("", live("CREATED", next)), countsCheckpointOf(withExcess, topicA, keptPosition))
 }

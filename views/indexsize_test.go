@@ -11,8 +11,8 @@ import (
 
 func TestTheIndexIsSizedFromTheCheckpointRow(t *testing.T) {
 	table := newFakeTable(3)
-	table.rows[0][model.ProgressKey] = stored.AppendProgress(nil, &model.Progress{Rows: 300})
-	table.rows[1][model.ProgressKey] = stored.AppendProgress(nil, &model.Progress{})
+	table.rows[0][model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, &model.CheckpointRow{Rows: 300})
+	table.rows[1][model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, &model.CheckpointRow{})
 	d := newDeliveries(table)
 
 	require.Equal(t, 300, d.ExpectedRows(0, 900))

@@ -38,9 +38,9 @@ var builtin = model.BuiltinLifecycle()
 
 func (m modelled) change() tablestore.Change {
 	row := model.Row{
-		Winner:   model.OrderKey{OccurredAt: m.since, Status: m.status},
-		Timeline: []model.StatusTimes{{Status: m.status, First: m.since, Last: m.since}},
-		Horizon:  model.None,
+		Latest:    model.OrderKey{OccurredAt: m.since, Status: m.status},
+		Timeline:  []model.StatusTimes{{Status: m.status, First: m.since, Last: m.since}},
+		Watermark: model.None,
 	}
 	row.Attributes[model.Region].Value, row.Attributes[model.Service].Value = m.region, m.service
 	row.Attributes[model.OrderID].Value = m.order
@@ -53,7 +53,7 @@ func (m modelled) change() tablestore.Change {
 
 // snoozed reports whether a list puts the delivery after all others.
 func (m modelled) snoozed(q *model.LiveQuery) int {
-	if t, ok := q.Taken[m.id]; ok && q.SnoozedLast && q.Order != model.ByID && t.Until != model.None && t.Holds(m.status, m.since) {
+	if t, ok := q.Claims[m.id]; ok && q.SnoozedLast && q.Order != model.ByID && t.Until != model.None && t.Holds(m.status, m.since) {
 		return 1
 	}
 	return 0
@@ -101,9 +101,9 @@ func (m modelled) wants(q *model.LiveQuery) bool {
 			return false
 		}
 	}
-	if q.TakenBy != nil {
-		if t, claimed := q.Taken[m.id]; *q.TakenBy != "" && (!claimed || t.By != *q.TakenBy || !t.Holds(m.status, m.since)) ||
-			*q.TakenBy == "" && claimed && t.Holds(m.status, m.since) {
+	if q.ClaimedBy != nil {
+		if t, claimed := q.Claims[m.id]; *q.ClaimedBy != "" && (!claimed || t.By != *q.ClaimedBy || !t.Holds(m.status, m.since)) ||
+			*q.ClaimedBy == "" && claimed && t.Holds(m.status, m.since) {
 			return false
 		}
 	}
@@ -152,18 +152,18 @@ func anyQuery(t *rapid.T) *model.LiveQuery {
 	}
 	if with("claims") {
 		by := rapid.SampledFrom([]string{"", "kim", "park"}).Draw(t, "claimed by")
-		q.TakenBy, q.Taken = &by, map[string]model.Taken{"D-99": {By: "kim"}}
+		q.ClaimedBy, q.Claims = &by, map[string]model.Claim{"D-99": {By: "kim"}}
 		for range rapid.IntRange(0, 6).Draw(t, "claimed") {
-			q.Taken[rapid.SampledFrom(someIDs).Draw(t, "this")] = model.Taken{
+			q.Claims[rapid.SampledFrom(someIDs).Draw(t, "this")] = model.Claim{
 				By: rapid.SampledFrom([]string{"kim", "park"}).Draw(t, "by"), Since: epoch + int64(rapid.IntRange(0, 9).Draw(t, "then")),
 				Status: model.Status(rapid.IntRange(0, 6).Draw(t, "in")),
 			}
 		}
 	}
 	if with("snoozes") {
-		q.SnoozedLast, q.Taken = true, map[string]model.Taken{}
+		q.SnoozedLast, q.Claims = true, map[string]model.Claim{}
 		for _, id := range someIDs {
-			q.Taken[id] = model.Taken{
+			q.Claims[id] = model.Claim{
 				By: "kim", Since: epoch + 31*hour, Status: model.Status(rapid.IntRange(1, 3).Draw(t, "in")),
 				Until: rapid.SampledFrom([]int64{epoch, epoch, model.None}).Draw(t, "until"),
 			}
@@ -426,7 +426,7 @@ func TestNoResultMixesTwoTopicIDs(t *testing.T) {
 		_, positioned := deliveries.Position()
 		_, _, found, searched := deliveries.Get("D-unknown")
 		require.False(t, found)
-		_, _, _, reserved := deliveries.Get(model.ProgressKey)
+		_, _, _, reserved := deliveries.Get(model.CheckpointRowKey)
 		require.Equal(t, []bool{want, want, want, want}, []bool{listed, positioned, searched, reserved}, message)
 	}
 	table.write(0, rowIn(t, first, "CREATED", epoch), checkpointRow(topicA, 500, epoch))

@@ -85,7 +85,7 @@ func (cfg *Config) newCounts(table Table) *Counts {
 
 func follow(cfg *Config, client kafka.ClientConfig, topic string) (*tablestore.Follower, error) {
 	return tablestore.NewFollower(tablestore.FollowerConfig{
-		Client: client, Stores: cfg.Stores, Table: topic, Boundary: model.ProgressKey, Logger: cfg.Logger,
+		Client: client, Stores: cfg.Stores, Table: topic, Boundary: model.CheckpointRowKey, Logger: cfg.Logger,
 	})
 }
 

@@ -90,10 +90,10 @@ func TestTheIncidentOfOnePartitionLetsAllGoBackInTime(t *testing.T) {
 	deliveries := newDeliveries(table)
 	withIncident := func(position, at int64) tablestore.Change {
 		row := checkpointRow(topicA, position, epoch)
-		checkpoint, err := stored.ReadProgress(row.Value)
+		checkpoint, err := stored.ReadCheckpointRow(row.Value)
 		require.NoError(t, err)
 		checkpoint.Incidents = []model.Incident{{Cause: "rolled_back", At: at}}
-		row.Value = stored.AppendProgress(nil, checkpoint)
+		row.Value = stored.AppendCheckpointRow(nil, checkpoint)
 		return row
 	}
 	table.write(0, withIncident(10, 1))
@@ -118,10 +118,10 @@ func TestDeliveriesFollowATableThatHasGoneBackInTime(t *testing.T) {
 	table.wipe(0)
 	table.recovered.Store(true)
 	row := checkpointRow(topicA, 4, epoch)
-	checkpoint, err := stored.ReadProgress(row.Value)
+	checkpoint, err := stored.ReadCheckpointRow(row.Value)
 	require.NoError(t, err)
 	checkpoint.Incidents = []model.Incident{{Cause: "rolled_back", At: 1}}
-	row.Value = stored.AppendProgress(nil, checkpoint)
+	row.Value = stored.AppendCheckpointRow(nil, checkpoint)
 
 	table.write(0, row)
 	table.write(0, checkpointRow(topicA, 5, epoch)) // the incident has expired

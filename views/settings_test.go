@@ -17,11 +17,11 @@ func TestDeliveriesOfOtherNumberedSettingsAreServed(t *testing.T) {
 	deliveries := newDeliveries(table)
 	other := settings()
 	other.Dimensions = nil
-	row, err := stored.ReadProgress(checkpointRowOf(other, topicA, 2, epoch).Value)
+	row, err := stored.ReadCheckpointRow(checkpointRowOf(other, topicA, 2, epoch).Value)
 	require.NoError(t, err)
 	row.SettingsLog = model.NewSettingsLog([]model.NumberedSettings{{Number: 1}})
 
-	table.write(0, rowIn(t, "D", "CREATED", epoch), tablestore.Change{Key: model.ProgressKey, Value: stored.AppendProgress(nil, row)})
+	table.write(0, rowIn(t, "D", "CREATED", epoch), tablestore.Change{Key: model.CheckpointRowKey, Value: stored.AppendCheckpointRow(nil, row)})
 
 	_, _, found, ready := deliveries.Get("D")
 	require.True(t, found && ready)
@@ -35,9 +35,9 @@ func TestTheIndexHasADeliveryClosedAtTheStartOfItsTerminalStatus(t *testing.T) {
 	table.recovered.Store(true)
 	delivered := status(t, "DELIVERED")
 	table.rows[0]["D"] = stored.AppendRow(model.BuiltinLifecycle(), nil, &model.Row{
-		Winner:   model.OrderKey{OccurredAt: epoch, Status: delivered},
-		Timeline: []model.StatusTimes{{Status: delivered, First: epoch - 2*hour, Last: epoch}},
-		Horizon:  model.None,
+		Latest:    model.OrderKey{OccurredAt: epoch, Status: delivered},
+		Timeline:  []model.StatusTimes{{Status: delivered, First: epoch - 2*hour, Last: epoch}},
+		Watermark: model.None,
 	})
 	deliveries := newDeliveries(table)
 	table.write(0, checkpointRow(topicA, 2, epoch))

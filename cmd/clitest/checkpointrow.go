@@ -11,7 +11,7 @@ import (
 )
 
 // LastCheckpointRow returns the last checkpoint row of a table partition.
-func LastCheckpointRow(t *testing.T, client sarama.Client, partition int32) *model.Progress {
+func LastCheckpointRow(t *testing.T, client sarama.Client, partition int32) *model.CheckpointRow {
 	t.Helper()
 	const table = "latest-delivery-table"
 	consumer, err := sarama.NewConsumerFromClient(client)
@@ -22,10 +22,10 @@ func LastCheckpointRow(t *testing.T, client sarama.Client, partition int32) *mod
 	defer func() { require.NoError(t, records.Close()) }()
 	end, err := client.GetOffset(table, partition, sarama.OffsetNewest)
 	require.NoError(t, err)
-	var last *model.Progress
+	var last *model.CheckpointRow
 	for m := range records.Messages() {
-		if string(m.Key) == model.ProgressKey {
-			last, err = stored.ReadProgress(m.Value)
+		if string(m.Key) == model.CheckpointRowKey {
+			last, err = stored.ReadCheckpointRow(m.Value)
 			require.NoError(t, err)
 		}
 		if m.Offset >= end-2 { // a transaction marker follows the last row

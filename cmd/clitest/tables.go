@@ -51,7 +51,7 @@ func Unmigrate(t *testing.T, address string, version int) {
 		row := LastCheckpointRow(t, client, p)
 		require.NoError(t, countingtest.Unmigrate(row, version))
 		_, _, err = producer.SendMessage(&sarama.ProducerMessage{
-			Topic: table, Partition: p, Key: sarama.StringEncoder(model.ProgressKey), Value: sarama.ByteEncoder(stored.AppendProgress(nil, row)),
+			Topic: table, Partition: p, Key: sarama.StringEncoder(model.CheckpointRowKey), Value: sarama.ByteEncoder(stored.AppendCheckpointRow(nil, row)),
 		})
 		require.NoError(t, err)
 	}

@@ -303,7 +303,7 @@ func TestRejectionsNameTheFix(t *testing.T) {
 		"\x00\x00\x00\x00\x07\x06D-1\x02":                                                       "--schema-registry-url",
 	} {
 		out := latest(t, "D-1", value)
-		require.Equal(t, input.IsRefused, out.Outcome, value)
+		require.Equal(t, input.IsRejected, out.Outcome, value)
 		require.Contains(t, out.Detail, want)
 	}
 }

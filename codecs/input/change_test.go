@@ -231,7 +231,7 @@ func TestRejectedChangeEvents(t *testing.T) {
 		"no status":           {change("c", "null", outboxRow(`"{}"`)), model.MissingField},
 	} {
 		out := decode(t, input.FormatAuto, "D-1", []byte(c.value))
-		require.Equal(t, input.IsRefused, out.Outcome, name)
+		require.Equal(t, input.IsRejected, out.Outcome, name)
 		require.Equal(t, c.want, out.Reason, "%s: %s", name, out.Detail)
 	}
 }

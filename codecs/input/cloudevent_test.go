@@ -134,7 +134,7 @@ func TestRejectedAndIgnoredCloudEvents(t *testing.T) {
 		"another key":          {cloud(`"data":{"deliveryId":"D-2","status":"A"}`), model.KeyMismatch},
 	} {
 		out := decode(t, input.FormatAuto, "D-1", []byte(c.value))
-		require.Equal(t, input.IsRefused, out.Outcome, name)
+		require.Equal(t, input.IsRejected, out.Outcome, name)
 		require.Equal(t, c.want, out.Reason, "%s: %s", name, out.Detail)
 	}
 	out := decode(t, input.FormatCloudEvents, "D-1", []byte(payload), "id", "e-1")

@@ -55,7 +55,7 @@ func FuzzCorrection(f *testing.F) {
 		require.Equal(t, d, again)
 
 		row, err := stored.ReadRow(lifecycle, stored.AppendRow(lifecycle, nil, &model.Row{
-			Winner:   model.OrderKey{OccurredAt: e.OccurredAt, Status: e.Status, Hash: e.Hash},
+			Latest:   model.OrderKey{OccurredAt: e.OccurredAt, Status: e.Status, Hash: e.Hash},
 			Timeline: []model.StatusTimes{{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt}}, Corrections: model.Corrections("").With(lifecycle, e),
 		}))
 		require.NoError(t, err)

@@ -89,7 +89,7 @@ func TestOnlyTheKeyOfADeletedRowIsTrusted(t *testing.T) {
 			case input.IsEvent:
 				require.True(t, e.Correction.FromStream())
 				got = strings.TrimSpace(fmt.Sprint(e.DeliveryID, " ", e.Correction.DeletedRow, " ", e.Attributes[model.Region]))
-			case input.IsRefused:
+			case input.IsRejected:
 				got = string(out.Cause)
 			case input.IsIgnored:
 				require.Empty(t, out.Cause)

@@ -66,7 +66,7 @@ func TestCapturedRecordsEndInTheStatedStatuses(t *testing.T) {
 					case input.IsIgnored:
 						ignored++
 						continue
-					case input.IsRefused:
+					case input.IsRejected:
 						require.Equal(t, model.Unreadable, out.Reason, out.Detail)
 						rejected++
 						continue

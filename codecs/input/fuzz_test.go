@@ -75,7 +75,7 @@ func FuzzDecodeEvent(f *testing.F) {
 			case input.IsIgnored:
 				require.Equal(t, input.Decoded{Outcome: input.IsIgnored}, out)
 				continue
-			case input.IsRefused:
+			case input.IsRejected:
 				require.Contains(t, reasons, out.Reason)
 				require.NotEmpty(t, out.Detail)
 				require.Equal(t, model.Event{}, out.Event)

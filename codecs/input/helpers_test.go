@@ -38,7 +38,7 @@ func accepted(t testing.TB, key, value string) model.Event {
 func rejected(t testing.TB, want model.Reason, key, value string, headers ...string) string {
 	t.Helper()
 	out := latest(t, key, value, headers...)
-	require.Equal(t, input.IsRefused, out.Outcome, value)
+	require.Equal(t, input.IsRejected, out.Outcome, value)
 	require.Equal(t, want, out.Reason, "%s: %s", value, out.Detail)
 	return out.Detail
 }

@@ -129,7 +129,7 @@ func FuzzDecodeAll(f *testing.F) {
 		var out input.Decoded
 		d.AnyKey().DecodeAll(record("any", value), &out, func(e input.Element) {
 			require.LessOrEqual(t, len(e.Value()), len(value)+2)
-			if out.Outcome == input.IsRefused {
+			if out.Outcome == input.IsRejected {
 				require.NotEmpty(t, out.Detail)
 			}
 		})

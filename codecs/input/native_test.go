@@ -196,7 +196,7 @@ func TestRejectionReasons(t *testing.T) {
 		value := minimal(c.name, c.raw)
 		for _, format := range []string{input.FormatNative, input.FormatAuto} {
 			out := decode(t, format, "D-1", value)
-			require.Equal(t, input.IsRefused, out.Outcome, "%s %.80s", c.name, c.raw)
+			require.Equal(t, input.IsRejected, out.Outcome, "%s %.80s", c.name, c.raw)
 			require.Equal(t, c.want, out.Reason, "%s %.80s: %s", c.name, c.raw, out.Detail)
 			require.NotEmpty(t, out.Detail)
 			require.Less(t, len(out.Detail), 2000)
@@ -286,7 +286,7 @@ func TestIDs(t *testing.T) {
 			require.Equal(t, id, out.Event.DeliveryID)
 		}
 	}
-	for _, id := range []string{"", strings.Repeat("x", 257), "a\x00", model.ProgressKey, "\x1f", "\x7f", "\u0080", "\u009f", "a\xff", "\xed\xa0\x80"} {
+	for _, id := range []string{"", strings.Repeat("x", 257), "a\x00", model.CheckpointRowKey, "\x1f", "\x7f", "\u0080", "\u009f", "a\xff", "\xed\xa0\x80"} {
 		require.False(t, model.ValidID(id), "%q", id)
 	}
 }

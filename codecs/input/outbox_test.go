@@ -151,7 +151,7 @@ func TestKeyIsTheIDOfAnOutboxRecordThatHasNone(t *testing.T) {
 	}
 	require.Equal(t, model.MissingField, decode(t, input.FormatOutbox, "", value).Reason)
 	require.Equal(t, model.InvalidID, decode(t, input.FormatOutbox, "a\x00", value).Reason)
-	require.Equal(t, model.InvalidID, decode(t, input.FormatOutbox, model.ProgressKey, value).Reason)
+	require.Equal(t, model.InvalidID, decode(t, input.FormatOutbox, model.CheckpointRowKey, value).Reason)
 }
 
 // A payload alone does not prove an outbox: the key of a source may be a store ID.
@@ -201,7 +201,7 @@ func TestUnreadable(t *testing.T) {
 		"{\"a\":\"tab\t\"}", `{'a':1}`, `{"a":01}`, `{"a":NaN}`, `{"a":"\x"}`, `{"a":"\u12"}`, "\x00\x01\x02",
 	} {
 		out := decode(t, input.FormatAuto, "D-1", []byte(value), "id", "e-1")
-		require.Equal(t, input.IsRefused, out.Outcome, value)
+		require.Equal(t, input.IsRejected, out.Outcome, value)
 		require.Equal(t, model.Unreadable, out.Reason, value)
 		require.NotEmpty(t, out.Detail)
 	}
@@ -218,7 +218,7 @@ func TestEventTimeIsNeverTheRecordTimestamp(t *testing.T) {
 func TestKeyMustBeTheDeliveryID(t *testing.T) {
 	for _, key := range []string{
 		"", "D-2", " D-1", "D-1\x00", `"D-2"`, `"D-1`, `{"payload":"D-2"}`, `{"payload":{"payload":"D-1"}}`, `{"id":"D-1"}`, `{"payload":"D-1"`,
-		model.ProgressKey, "\xff", strings.Repeat(`{"payload":`, 100_000), strings.Repeat("x", 1<<20),
+		model.CheckpointRowKey, "\xff", strings.Repeat(`{"payload":`, 100_000), strings.Repeat("x", 1<<20),
 	} {
 		for _, format := range bareFormats {
 			out := decode(t, format, key, minimal("", ""))

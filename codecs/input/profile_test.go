@@ -240,7 +240,7 @@ func TestRejectedMappedEvents(t *testing.T) {
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			require.Equal(t, input.Decoded{Outcome: input.IsRefused, Reason: test.reason, Detail: test.detail},
+			require.Equal(t, input.Decoded{Outcome: input.IsRejected, Reason: test.reason, Detail: test.detail},
 				decodeAs(t, p, input.FormatAuto, "7", `{"type":"changed",`+test.members+`}`))
 		})
 	}
@@ -361,7 +361,7 @@ func FuzzDecodeMapped(f *testing.F) {
 				require.Equal(t, out, again)
 			case input.IsIgnored:
 				require.Equal(t, input.Decoded{Outcome: input.IsIgnored}, out)
-			case input.IsRefused:
+			case input.IsRejected:
 				require.Contains(t, model.Reasons(), out.Reason)
 				require.NotEmpty(t, out.Detail)
 			}

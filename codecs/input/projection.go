@@ -110,7 +110,7 @@ func (p *Projector) decodeLeaves(r *Record, out *Decoded) bool {
 	}
 	*out = Decoded{}
 	p.d.complete(r, &f, out)
-	return !p.incomplete && f.ifExpands(out) == nil && (out.Outcome != IsRefused || f.isEvent()) // otherwise it may be a heartbeat
+	return !p.incomplete && f.ifExpands(out) == nil && (out.Outcome != IsRejected || f.isEvent()) // otherwise it may be a heartbeat
 }
 
 // reset prepares the leaves for the next record, and releases the memory of this one.

@@ -48,7 +48,7 @@ func TestProjectorDecodesEventsWithoutAnEnvelope(t *testing.T) {
 		var out input.Decoded
 		got := "declined"
 		if p.DecodeJSON(record("O-1", []byte(value)), &out) {
-			require.NotEqual(t, input.IsRefused, out.Outcome, "%s: %s", value, out.Detail)
+			require.NotEqual(t, input.IsRejected, out.Outcome, "%s: %s", value, out.Detail)
 			if got = out.Event.Attributes[model.Region]; out.Outcome == input.IsIgnored {
 				got = "ignored"
 			}

@@ -37,17 +37,17 @@ type Outcome uint8
 
 // The outcomes of decoding a record.
 const (
-	IsEvent   Outcome = iota
-	IsIgnored         // an update or delete of an outbox row, an update of a closed row, most tombstones
-	IsRefused         // rejected with a Reason; the record becomes a dead letter
+	IsEvent    Outcome = iota
+	IsIgnored          // an update or delete of an outbox row, an update of a closed row, most tombstones
+	IsRejected         // rejected with a Reason; the record becomes a dead letter
 )
 
 // Decoded is the result of decoding a record.
 type Decoded struct {
 	Outcome Outcome
 	Event   model.Event  // if IsEvent
-	Reason  model.Reason // if IsRefused
-	Detail  string       // one sentence for the dead letter, if IsRefused; if IsEvent, why promised_by or starts_at was dropped
+	Reason  model.Reason // if IsRejected
+	Detail  string       // one sentence for the dead letter, if IsRejected; if IsEvent, why promised_by or starts_at was dropped
 	// Repairs lists the optional fields that were trimmed or dropped, if IsEvent.
 	Repairs Repairs
 	// More is the number of events beyond the first, if a list is rejected as a whole.
@@ -57,7 +57,7 @@ type Decoded struct {
 }
 
 func (d *Decoded) reject(reason model.Reason, detail string) {
-	*d = Decoded{Outcome: IsRefused, Reason: reason, Detail: detail}
+	*d = Decoded{Outcome: IsRejected, Reason: reason, Detail: detail}
 }
 
 // rejectAll rejects n events as one record.

@@ -86,7 +86,7 @@ func (s *scope) check(undecided bool, out *Decoded) {
 	}
 	d.usage.note(f)
 	d.check(s.r, f, out)
-	if undecided && !d.strict && out.Outcome == IsRefused && !f.isStatusChange(s.r) {
+	if undecided && !d.strict && out.Outcome == IsRejected && !f.isStatusChange(s.r) {
 		*out = Decoded{Outcome: IsIgnored}
 	}
 }

@@ -39,7 +39,7 @@ func (c reading) read(t *testing.T) string {
 		switch e := &out.Event; out.Outcome {
 		case input.IsIgnored:
 			all = append(all, "ignored")
-		case input.IsRefused:
+		case input.IsRejected:
 			all = append(all, string(out.Reason)+": "+out.Detail)
 		case input.IsEvent:
 			text := fmt.Sprint(e.DeliveryID, " ", p.Lifecycle().Name(e.Status), " ", time.Unix(0, e.OccurredAt).UTC().Format("15:04:05.9"), " ", strings.Join(e.Attributes[:], " "))

@@ -64,7 +64,7 @@ func (d *Decoder) DecodeSelected(r *Record, out *Decoded) bool {
 	_, several := d.decode(r, out)
 	deletes := out.Event.Correction.FromStream() || r.Trace != nil && r.Trace.Deletes
 	mayDelete := r.Trace == nil && out.Outcome == IsIgnored // only a trace tells an ignored delete from other records
-	return several == nil && !deletes && !mayDelete && out.Cause == "" && out.Outcome != IsRefused
+	return several == nil && !deletes && !mayDelete && out.Cause == "" && out.Outcome != IsRejected
 }
 
 // Members returns the selection of each member that is needed of an object with these names, or nil if the

@@ -53,8 +53,8 @@ func (m *counts[K]) add(key K, at Place, detail string) {
 	(*m)[key].add(at, detail)
 }
 
-// Refuse records a rejected record and its reason.
-func (s *Summary) Refuse(reason model.Reason, at Place, detail string) {
+// Reject records a rejected record and its reason.
+func (s *Summary) Reject(reason model.Reason, at Place, detail string) {
 	s.rejected.add(reason, at, detail)
 }
 
@@ -91,8 +91,8 @@ func whyRepaired(out *input.Decoded, field, action string) string {
 	return "it has control characters or more than 256 bytes"
 }
 
-// Refused returns the number of rejected records.
-func (s *Summary) Refused() (total int) {
+// Rejected returns the number of rejected records.
+func (s *Summary) Rejected() (total int) {
 	for _, c := range s.rejected {
 		total += c.n
 	}

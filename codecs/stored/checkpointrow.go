@@ -7,13 +7,13 @@ import (
 
 // The numbers below are those of deliverystat.proto.
 
-func progressFields(p *model.Progress, c *wire.Coder) {
+func checkpointRowFields(p *model.CheckpointRow, c *wire.Coder) {
 	c.Versioned()
 	c.Text(2, &p.TopicID)
 	c.Int(3, &p.Next)
 	c.Int(4, &p.Position)
-	c.Time(5, &p.Clock)
-	c.Time(6, &p.Horizon)
+	c.Time(5, &p.StreamTime)
+	c.Time(6, &p.Watermark)
 	c.Time(7, &p.FirstRecord)
 	c.Time(8, &p.LastRecord)
 	wire.Repeated(c, 9, &p.Settings, model.Setting{}, settingFields)
@@ -58,11 +58,11 @@ func settingFields(s *model.Setting, c *wire.Coder) {
 	c.Text(2, &s.Value)
 }
 
-func countsProgressFields(p *model.CountsProgress, c *wire.Coder) {
+func countsCheckpointRowFields(p *model.CountsCheckpointRow, c *wire.Coder) {
 	c.Versioned()
 	c.Text(2, &p.TopicID)
 	c.Int(3, &p.Next)
-	wire.Repeated(c, 4, &p.Partitions, model.PartitionCounts{Clock: model.None, Horizon: model.None, Audit: model.Audit{At: model.None}}, partitionCountsFields)
+	wire.Repeated(c, 4, &p.Partitions, model.PartitionCounts{StreamTime: model.None, Watermark: model.None, Audit: model.Audit{At: model.None}}, partitionCountsFields)
 	wire.Repeated(c, 5, &p.Topics, model.TopicLedger{}, topicLedgerFields)
 	c.Int(6, &p.DifferSince)
 	c.Int(7, &p.Rows)
@@ -72,8 +72,8 @@ func partitionCountsFields(p *model.PartitionCounts, c *wire.Coder) {
 	c.Int32(1, &p.Partition)
 	c.Text(2, &p.TopicID)
 	c.Int(3, &p.Position)
-	c.Time(4, &p.Clock)
-	c.Time(5, &p.Horizon)
+	c.Time(4, &p.StreamTime)
+	c.Time(5, &p.Watermark)
 	c.Hash(6, &p.SettingsHash)
 	c.Bool(7, &p.Full)
 	c.Time(8, &p.Audit.At)
@@ -93,20 +93,22 @@ func partitionCountsFields(p *model.PartitionCounts, c *wire.Coder) {
 	c.Bool(26, &p.WrappedKeys)
 }
 
-// AppendProgress appends the bytes of p.
-func AppendProgress(b []byte, p *model.Progress) []byte { return wire.Append(b, p, progressFields) }
-
-// ReadProgress reads the bytes of a checkpoint row of latest-delivery.
-func ReadProgress(b []byte) (*model.Progress, error) {
-	return wire.Read(b, "checkpoint row", model.Progress{Clock: model.None, Horizon: model.None, FirstRecord: model.None, LastRecord: model.None}, progressFields)
+// AppendCheckpointRow appends the bytes of p.
+func AppendCheckpointRow(b []byte, p *model.CheckpointRow) []byte {
+	return wire.Append(b, p, checkpointRowFields)
 }
 
-// AppendCountsProgress appends the bytes of p.
-func AppendCountsProgress(b []byte, p *model.CountsProgress) []byte {
-	return wire.Append(b, p, countsProgressFields)
+// ReadCheckpointRow reads the bytes of a checkpoint row of latest-delivery.
+func ReadCheckpointRow(b []byte) (*model.CheckpointRow, error) {
+	return wire.Read(b, "checkpoint row", model.CheckpointRow{StreamTime: model.None, Watermark: model.None, FirstRecord: model.None, LastRecord: model.None}, checkpointRowFields)
 }
 
-// ReadCountsProgress reads the bytes of the checkpoint row of count-per-status.
-func ReadCountsProgress(b []byte) (*model.CountsProgress, error) {
-	return wire.Read(b, "counts checkpoint row", model.CountsProgress{}, countsProgressFields)
+// AppendCountsCheckpointRow appends the bytes of p.
+func AppendCountsCheckpointRow(b []byte, p *model.CountsCheckpointRow) []byte {
+	return wire.Append(b, p, countsCheckpointRowFields)
+}
+
+// ReadCountsCheckpointRow reads the bytes of the checkpoint row of count-per-status.
+func ReadCountsCheckpointRow(b []byte) (*model.CountsCheckpointRow, error) {
+	return wire.Read(b, "counts checkpoint row", model.CountsCheckpointRow{}, countsCheckpointRowFields)
 }

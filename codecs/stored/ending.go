@@ -9,7 +9,7 @@ import (
 )
 
 // A record of the topic delivery-endings has the key [EndingKey]. Its value is [model.Endings.Generation] as
-// a varint, followed by a [model.History]. The last record of each epoch is a marker with the key [model.ProgressKey].
+// a varint, followed by a [model.History]. The last record of each epoch is a marker with the key [model.CheckpointRowKey].
 
 // packedUUID begins the key of a UUID. No delivery ID contains a control character.
 const packedUUID = 1

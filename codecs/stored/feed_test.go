@@ -50,7 +50,7 @@ func TestPastsMatchTheSchemaAndLeaveTheCountsOfTheirRow(t *testing.T) {
 
 func TestTheStepsAndTheSampleOfATallyMatchTheSchema(t *testing.T) {
 	tally := &model.Tally{
-		Clock: model.None, Horizon: model.None, Audited: model.None,
+		StreamTime: model.None, Watermark: model.None, Audited: model.None,
 		Activity:   []model.Activity{{Steps: []model.Step{{From: 1, To: 2, Gained: [6]int64{2: 3}}}}},
 		LastEvents: model.LastEvents{Taken: true, Live: 40, Minutes: []int64{29_000_000, 29_000_000, 29_000_007}},
 	}
@@ -68,14 +68,14 @@ func TestTheStepsAndTheSampleOfATallyMatchTheSchema(t *testing.T) {
 }
 
 func TestGoldenBytesOfGapsAndStepsStillDecode(t *testing.T) {
-	want := &model.CountsProgress{
+	want := &model.CountsCheckpointRow{
 		Partitions: []model.PartitionCounts{{LastEvents: model.LastEvents{Taken: true, Live: 40, Minutes: []int64{29_000_000, 29_000_007}}}},
 		Topics: []model.TopicLedger{{Source: "orders", Feed: model.Feed{
 			SilentAt: 1, Steps: [6]int64{2: 2}, Leads: [6]int64{2: 3},
 			Recent: []model.Arrivals{{Hour: 4, Waiting: [6]int64{2: -5}, Late: 6, Live: 7, Last: 8, Newest: 9}},
 		}}},
 	}
-	got, err := stored.ReadCountsProgress(goldenBytes(t, "counts-progress-with-gaps", stored.AppendCountsProgress(nil, want)))
+	got, err := stored.ReadCountsCheckpointRow(goldenBytes(t, "counts-progress-with-gaps", stored.AppendCountsCheckpointRow(nil, want)))
 	require.NoError(t, err)
 	require.Equal(t, want, got)
 }

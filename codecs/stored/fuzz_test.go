@@ -33,9 +33,9 @@ func fuzzReader(f *testing.F, name string) {
 
 func FuzzReadRow(f *testing.F) { fuzzReader(f, "row") }
 
-func FuzzReadProgress(f *testing.F) { fuzzReader(f, "checkpoint row") }
+func FuzzReadCheckpointRow(f *testing.F) { fuzzReader(f, "checkpoint row") }
 
-func FuzzReadCountsProgress(f *testing.F) { fuzzReader(f, "counts checkpoint row") }
+func FuzzReadCountsCheckpointRow(f *testing.F) { fuzzReader(f, "counts checkpoint row") }
 
 func FuzzReadTally(f *testing.F) { fuzzReader(f, "tally") }
 

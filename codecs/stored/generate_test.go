@@ -50,10 +50,10 @@ func anyRawStatus(l *model.Lifecycle, s model.Status) *rapid.Generator[string] {
 func anyRow(l *model.Lifecycle) *rapid.Generator[*model.Row] {
 	return rapid.Custom(func(t *rapid.T) *model.Row {
 		r := &model.Row{
-			Winner:  anyOrderKey(l).Draw(t, "winner"),
-			Horizon: anyNoneTime.Draw(t, "horizon"),
+			Latest:    anyOrderKey(l).Draw(t, "winner"),
+			Watermark: anyNoneTime.Draw(t, "horizon"),
 		}
-		r.RawStatus = anyRawStatus(l, r.Winner.Status).Draw(t, "raw")
+		r.RawStatus = anyRawStatus(l, r.Latest.Status).Draw(t, "raw")
 		for a := range r.Attributes {
 			r.Attributes[a].Value = anyText.Draw(t, "attribute")
 			switch rapid.IntRange(0, 2).Draw(t, "keyed") {
@@ -92,13 +92,13 @@ func anyRow(l *model.Lifecycle) *rapid.Generator[*model.Row] {
 	})
 }
 
-var anyCheckpointRow = rapid.Custom(func(t *rapid.T) *model.Progress {
-	p := &model.Progress{
+var anyCheckpointRow = rapid.Custom(func(t *rapid.T) *model.CheckpointRow {
+	p := &model.CheckpointRow{
 		TopicID:     anyText.Draw(t, "topic"),
 		Next:        anyOffset.Draw(t, "next"),
 		Position:    anyOffset.Draw(t, "position"),
-		Clock:       anyNoneTime.Draw(t, "clock"),
-		Horizon:     anyNoneTime.Draw(t, "horizon"),
+		StreamTime:  anyNoneTime.Draw(t, "clock"),
+		Watermark:   anyNoneTime.Draw(t, "horizon"),
 		FirstRecord: anyNoneTime.Draw(t, "first"),
 		LastRecord:  anyNoneTime.Draw(t, "last"),
 	}
@@ -118,22 +118,22 @@ var anyRecent = rapid.Custom(func(t *rapid.T) []model.Recent {
 			Period: anyOffset.Draw(t, "period"), Events: anyOffset.Draw(t, "events"),
 		}
 		for range rapid.IntRange(0, 3).Draw(t, "reasons") {
-			r.Refused = append(r.Refused, model.ReasonCount{Reason: model.Reason(anyText.Draw(t, "reason")), Events: anyOffset.Draw(t, "refused")})
+			r.Rejected = append(r.Rejected, model.ReasonCount{Reason: model.Reason(anyText.Draw(t, "reason")), Events: anyOffset.Draw(t, "refused")})
 		}
 		all = append(all, r)
 	}
 	return all
 })
 
-var anyCountsCheckpointRow = rapid.Custom(func(t *rapid.T) *model.CountsProgress {
-	p := &model.CountsProgress{TopicID: anyText.Draw(t, "topic"), Next: anyOffset.Draw(t, "next")}
+var anyCountsCheckpointRow = rapid.Custom(func(t *rapid.T) *model.CountsCheckpointRow {
+	p := &model.CountsCheckpointRow{TopicID: anyText.Draw(t, "topic"), Next: anyOffset.Draw(t, "next")}
 	for range rapid.IntRange(0, 5).Draw(t, "partitions") {
 		p.Partitions = append(p.Partitions, model.PartitionCounts{
 			Partition:    rapid.Int32().Draw(t, "partition"),
 			TopicID:      anyText.Draw(t, "topic"),
 			Position:     anyOffset.Draw(t, "position"),
-			Clock:        anyNoneTime.Draw(t, "clock"),
-			Horizon:      anyNoneTime.Draw(t, "horizon"),
+			StreamTime:   anyNoneTime.Draw(t, "clock"),
+			Watermark:    anyNoneTime.Draw(t, "horizon"),
 			SettingsHash: anyHash.Draw(t, "hash"),
 			Full:         rapid.Bool().Draw(t, "full"),
 			Audit: model.Audit{
@@ -163,8 +163,8 @@ var anyTally = rapid.Custom(func(t *rapid.T) *model.Tally {
 		Part:         rapid.Int32().Draw(t, "part"),
 		Parts:        rapid.Int32().Draw(t, "parts"),
 		Position:     anyOffset.Draw(t, "position"),
-		Clock:        anyNoneTime.Draw(t, "clock"),
-		Horizon:      anyNoneTime.Draw(t, "horizon"),
+		StreamTime:   anyNoneTime.Draw(t, "clock"),
+		Watermark:    anyNoneTime.Draw(t, "horizon"),
 		SettingsHash: anyHash.Draw(t, "hash"),
 		Check:        rapid.Bool().Draw(t, "check"),
 		Audited:      anyNoneTime.Draw(t, "audited"),

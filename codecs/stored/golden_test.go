@@ -54,7 +54,7 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 
 	rows := map[string]*model.Row{
 		"row-typical": {
-			Winner: model.OrderKey{
+			Latest: model.OrderKey{
 				OccurredAt: 1_796_000_400_123_456_000, Status: status("PICKED_UP"), Sequence: 4,
 				EventID: "0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11", Hash: 0xfedcba9876543210,
 			},
@@ -69,15 +69,15 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 				{status("ASSIGNED"), 1_796_000_100_000_000_000, 1_796_000_200_000_000_000},
 				{status("PICKED_UP"), 1_796_000_400_123_456_000, 1_796_000_400_123_456_000},
 			},
-			Horizon: 1_795_000_000_000_000_001,
+			Watermark: 1_795_000_000_000_000_001,
 		},
 		"row-with-repeats": {
-			Winner:   model.OrderKey{OccurredAt: 900, Status: status("ASSIGNED")},
-			Timeline: []model.StatusTimes{{status("CREATED"), 200, 200}, {status("ASSIGNED"), 100, 900}},
-			Horizon:  model.None, Repeats: []int64{300, 700},
+			Latest:    model.OrderKey{OccurredAt: 900, Status: status("ASSIGNED")},
+			Timeline:  []model.StatusTimes{{status("CREATED"), 200, 200}, {status("ASSIGNED"), 100, 900}},
+			Watermark: model.None, Repeats: []int64{300, 700},
 		},
 		"row-late-attribute": {
-			Winner:    model.OrderKey{OccurredAt: 1_796_000_000_000_000_002, Status: model.Unknown, Sequence: -1},
+			Latest:    model.OrderKey{OccurredAt: 1_796_000_000_000_000_002, Status: model.Unknown, Sequence: -1},
 			RawStatus: "길을_잃음",
 			Attributes: [model.NumAttributes]model.AttributeValue{
 				model.Region: {Value: "서울", Key: &model.OrderKey{
@@ -88,7 +88,7 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 				{model.Unknown, -5, 1_796_000_000_000_000_002},
 				{status("DELIVERED"), 1_796_000_000_000_000_001, 1_796_000_000_000_000_001},
 			},
-			Horizon: model.None,
+			Watermark: model.None,
 		},
 	}
 	for name, want := range rows {
@@ -97,33 +97,33 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 		require.Equal(t, want, got, name)
 	}
 
-	checkpointRow := &model.Progress{
+	checkpointRow := &model.CheckpointRow{
 		TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Next: 1042, Position: 2000,
-		Clock: 1_796_000_400_123_456_000, Horizon: model.None,
+		StreamTime: 1_796_000_400_123_456_000, Watermark: model.None,
 		FirstRecord: 1_795_900_000_000_000_000, LastRecord: 1_796_000_401_000_000_000,
 		Settings: []model.Setting{{"lifecycle", "0123456789abcdef"}, {"dimensions", ""}, {"allowed-lateness", "24h0m0s"}},
 	}
-	gotCheckpointRow, err := stored.ReadProgress(goldenBytes(t, "progress", stored.AppendProgress(nil, checkpointRow)))
+	gotCheckpointRow, err := stored.ReadCheckpointRow(goldenBytes(t, "progress", stored.AppendCheckpointRow(nil, checkpointRow)))
 	require.NoError(t, err)
 	require.Equal(t, checkpointRow, gotCheckpointRow)
 
-	counts := &model.CountsProgress{
+	counts := &model.CountsCheckpointRow{
 		TopicID: "00112233445566778899aabbccddeeff", Next: 17,
 		Partitions: []model.PartitionCounts{
 			{
-				TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Position: 1042, Clock: 1_796_000_400_123_456_000, Horizon: 1_795_000_000_000_000_000,
+				TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Position: 1042, StreamTime: 1_796_000_400_123_456_000, Watermark: 1_795_000_000_000_000_000,
 				SettingsHash: 7, Full: true, Audit: model.Audit{At: model.None},
 			},
-			{Partition: 1, TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Clock: model.None, Horizon: model.None, Audit: model.Audit{At: model.None}},
+			{Partition: 1, TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", StreamTime: model.None, Watermark: model.None, Audit: model.Audit{At: model.None}},
 		},
 	}
-	gotCounts, err := stored.ReadCountsProgress(goldenBytes(t, "counts-progress", stored.AppendCountsProgress(nil, counts)))
+	gotCounts, err := stored.ReadCountsCheckpointRow(goldenBytes(t, "counts-progress", stored.AppendCountsCheckpointRow(nil, counts)))
 	require.NoError(t, err)
 	require.Equal(t, counts, gotCounts)
 
 	tally := &model.Tally{
 		Partition: 3, TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Full: true, Part: 1, Parts: 2,
-		Position: 1042, Clock: 1_796_000_400_123_456_000, Horizon: model.None, SettingsHash: 0xfedcba9876543210,
+		Position: 1042, StreamTime: 1_796_000_400_123_456_000, Watermark: model.None, SettingsHash: 0xfedcba9876543210,
 		Scopes: []model.ScopeCounts{
 			{"", []model.StatusCount{{"CREATED", 3, 0}, {"DELIVERED", 0, 10}}},
 			{"region=서울", []model.StatusCount{{"CREATED", 2, 0}, {"PICKED_UP", -1, 0}}},
@@ -144,25 +144,25 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 // Stored messages can have estimates of rejections. Only those of a checkpoint row are read, for its migration.
 func TestGoldenBytesWithRecentEventsStillDecode(t *testing.T) {
 	recent := []model.Recent{
-		{Period: 5_986_668, Events: 12_116, Refused: []model.ReasonCount{{model.KeyMismatch, 12_000}, {model.TooLate, 1}}},
+		{Period: 5_986_668, Events: 12_116, Rejected: []model.ReasonCount{{model.KeyMismatch, 12_000}, {model.TooLate, 1}}},
 		{Source: "주문", Partition: 3, Period: 5_986_667, Events: 7},
 	}
-	checkpointRow := &model.Progress{
+	checkpointRow := &model.CheckpointRow{
 		TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Next: 1042, Position: 2000,
-		Clock: model.None, Horizon: model.None, FirstRecord: model.None, LastRecord: model.None, Recent: recent,
+		StreamTime: model.None, Watermark: model.None, FirstRecord: model.None, LastRecord: model.None, Recent: recent,
 	}
-	gotCheckpointRow, err := stored.ReadProgress(goldenBytes(t, "progress-with-recent", stored.AppendProgress(nil, checkpointRow)))
+	gotCheckpointRow, err := stored.ReadCheckpointRow(goldenBytes(t, "progress-with-recent", stored.AppendCheckpointRow(nil, checkpointRow)))
 	require.NoError(t, err)
 	require.Equal(t, checkpointRow, gotCheckpointRow)
 
-	counts := &model.CountsProgress{Next: 17, Partitions: []model.PartitionCounts{{
-		Partition: 1, Position: 1042, Clock: model.None, Horizon: model.None, Full: true, Audit: model.Audit{At: model.None},
+	counts := &model.CountsCheckpointRow{Next: 17, Partitions: []model.PartitionCounts{{
+		Partition: 1, Position: 1042, StreamTime: model.None, Watermark: model.None, Full: true, Audit: model.Audit{At: model.None},
 	}}}
-	gotCounts, err := stored.ReadCountsProgress(goldenBytes(t, "counts-progress-with-recent", stored.AppendCountsProgress(nil, counts)))
+	gotCounts, err := stored.ReadCountsCheckpointRow(goldenBytes(t, "counts-progress-with-recent", stored.AppendCountsCheckpointRow(nil, counts)))
 	require.NoError(t, err)
 	require.Equal(t, counts, gotCounts)
 
-	tally := &model.Tally{Partition: 3, Position: 1042, Clock: model.None, Horizon: model.None, Audited: model.None}
+	tally := &model.Tally{Partition: 3, Position: 1042, StreamTime: model.None, Watermark: model.None, Audited: model.None}
 	gotTally, err := stored.ReadTally(goldenBytes(t, "tally-with-recent", stored.AppendTally(nil, tally)))
 	require.NoError(t, err)
 	require.Equal(t, tally, gotTally)

@@ -48,21 +48,21 @@ func TestTheLedgerMatchesTheSchema(t *testing.T) {
 		`activity {`+activityText+`} series `+seriesText+` sources_hash: 1`)
 	requireLedger(t, "SourceReport-repairs", &model.Report{Repairs: []model.Repair{{Cause: "c", Source: "s", Partition: 1, From: 2, To: 3, Left: 4, FirstLeft: 5}}},
 		stored.AppendReport, stored.ReadReport, `repairs {cause: "c" source: "s" partition: 1 from: 2 to: 3 left: 4 first_left: 5}`)
-	requireLedger(t, "Checkpoint", &model.Checkpoint{Previous: 1, EventTime: 2}, stored.AppendCheckpoint, stored.ReadCheckpoint, `previous: 1 event_time: 2`)
-	requireLedger(t, "Progress", &model.Progress{Clock: none, Horizon: none, FirstRecord: none, LastRecord: none, Rejected: series, Rows: 1},
-		stored.AppendProgress, stored.ReadProgress, `rejected `+seriesText+` rows: 1`)
+	requireLedger(t, "Checkpoint", &model.SourceCheckpoint{Previous: 1, EventTime: 2}, stored.AppendSourceCheckpoint, stored.ReadSourceCheckpoint, `previous: 1 event_time: 2`)
+	requireLedger(t, "Progress", &model.CheckpointRow{StreamTime: none, Watermark: none, FirstRecord: none, LastRecord: none, Rejected: series, Rows: 1},
+		stored.AppendCheckpointRow, stored.ReadCheckpointRow, `rejected `+seriesText+` rows: 1`)
 	requireLedger(t, "Tally", &model.Tally{
-		Clock: none, Horizon: none, Audited: none, SourcesHash: 1, OtherHash: 2, Rejected: balances,
+		StreamTime: none, Watermark: none, Audited: none, SourcesHash: 1, OtherHash: 2, Rejected: balances,
 		Consumed: []model.SourceOffsets{{EventTime: 3}}, Activity: []model.Activity{activity},
 	}, stored.AppendTally, stored.ReadTally, `sources_hash: 1 other_hash: 2 consumed {event_time: 3} activity {`+activityText+`} `+balanceText)
-	requireLedger(t, "CountsProgress", &model.CountsProgress{
-		Partitions: []model.PartitionCounts{{Clock: none, Horizon: none, Audit: model.Audit{At: none, DriftAt: 1}, Rejected: balances, SourcesHash: 2, OtherHash: 3}},
+	requireLedger(t, "CountsProgress", &model.CountsCheckpointRow{
+		Partitions: []model.PartitionCounts{{StreamTime: none, Watermark: none, Audit: model.Audit{At: none, DriftAt: 1}, Rejected: balances, SourcesHash: 2, OtherHash: 3}},
 		Topics: []model.TopicLedger{{
 			Source: "s", Hours: []model.Window{{Activity: activity}}, Days: []model.Window{{Alarm: model.Alarm{At: 1, Rejected: 2, Events: 3, Seen: 4}}},
 			LastEvent: 1, Ignored: 2, LastIgnored: 3, Shift: shift, ShiftEnded: true, EventTime: 4, Consumed: []model.PartitionOffset{{Next: 5}}, TopicID: "i", Raised: 6,
 		}},
 		DifferSince: 1, Rows: 2,
-	}, stored.AppendCountsProgress, stored.ReadCountsProgress, `partitions {drift_at: 1 sources_hash: 2 other_hash: 3 `+balanceText+`} differ_since: 1 rows: 2
+	}, stored.AppendCountsCheckpointRow, stored.ReadCountsCheckpointRow, `partitions {drift_at: 1 sources_hash: 2 other_hash: 3 `+balanceText+`} differ_since: 1 rows: 2
 		topics {source: "s" hours {`+activityText+`} days {alarm {at: 1 rejected: 2 events: 3 seen: 4}} last_event: 1 ignored: 2 last_ignored: 3
 		shift_ended: true event_time: 4 consumed {next: 5} topic_id: "i" raised: 6 `+shiftText+`}`)
 }

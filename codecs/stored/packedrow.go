@@ -21,7 +21,7 @@ const (
 
 // Pack encodes r into the memory of b. The strings of r must not point into b.
 func (b PackedRow) Pack(r *model.Row) PackedRow {
-	b = b[:0].key(&r.Winner).text(r.RawStatus).text(string(r.Corrections)).number(r.Horizon)
+	b = b[:0].key(&r.Latest).text(r.RawStatus).text(string(r.Corrections)).number(r.Watermark)
 	b = append(b, byte(r.Summarized.Status)).number(r.Summarized.ClosedAt)
 	unusual := r.History != "" || r.Since != 0 || r.Changed != 0 || r.ThinnedUntil != 0 || r.PartialUntil != 0
 	if b = b.flag(unusual); unusual {
@@ -36,7 +36,7 @@ func (b PackedRow) Pack(r *model.Row) PackedRow {
 	}
 	if b = b.flag(len(r.Schedule) > 0); len(r.Schedule) > 0 {
 		size := len(b)
-		b = model.AppendSchedule(append(b, 0, 0), r.Schedule, r.Winner.OccurredAt, nil)
+		b = model.AppendSchedule(append(b, 0, 0), r.Schedule, r.Latest.OccurredAt, nil)
 		binary.LittleEndian.PutUint16(b[size:], uint16(len(b)-size-2))
 	}
 	var last *model.OrderKey
@@ -85,8 +85,8 @@ func (b PackedRow) flag(set bool) PackedRow {
 // Unpack is Read for a packed row.
 func (buf *RowBuffer) Unpack(b PackedRow) *model.Row {
 	r, u := &buf.row, unpacker{row: b}
-	u.key(&r.Winner)
-	r.RawStatus, r.Corrections, r.Horizon = u.text(), model.Corrections(u.text()), u.number()
+	u.key(&r.Latest)
+	r.RawStatus, r.Corrections, r.Watermark = u.text(), model.Corrections(u.text()), u.number()
 	r.Summarized.Status, r.Summarized.ClosedAt = model.Status(u.byte()), u.number()
 	if r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = "", 0, 0, 0, 0; u.byte() != 0 {
 		r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = u.text(), u.number(), u.number(), u.number(), u.number()
@@ -101,7 +101,7 @@ func (buf *RowBuffer) Unpack(b PackedRow) *model.Row {
 	if r.Schedule = nil; u.byte() != 0 {
 		start := u.at + 2
 		u.at = start + int(binary.LittleEndian.Uint16(b[u.at:]))
-		buf.schedule, _ = model.ReadSchedule(buf.schedule[:0], b[start:u.at], r.Winner.OccurredAt, nil) // Pack has written it
+		buf.schedule, _ = model.ReadSchedule(buf.schedule[:0], b[start:u.at], r.Latest.OccurredAt, nil) // Pack has written it
 		r.Schedule = buf.schedule
 	}
 	var last *model.OrderKey

@@ -15,14 +15,14 @@ import (
 
 // Fields of the messages Row, AttributeKey, OrderKey and Closing.
 const (
-	rowWinner        protowire.Number = 2
+	rowLatest        protowire.Number = 2
 	rowRawStatus     protowire.Number = 3
 	rowAttributes    protowire.Number = 4
 	rowAttributeKeys protowire.Number = 5
 	rowStatuses      protowire.Number = 6
 	rowFirst         protowire.Number = 7
 	rowLast          protowire.Number = 8
-	rowHorizon       protowire.Number = 9
+	rowWatermark     protowire.Number = 9
 	rowSummarized    protowire.Number = 10
 	rowRepeats       protowire.Number = 11
 	rowCorrections   protowire.Number = 12
@@ -54,13 +54,13 @@ var errTimeline = errors.New("timeline does not have a time for each status")
 // AppendRow appends the bytes of r.
 func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendVersion(b)
-	b = appendOrderKey(l, b, rowWinner, &r.Winner)
+	b = appendOrderKey(l, b, rowLatest, &r.Latest)
 	b = wire.AppendText(b, rowRawStatus, r.RawStatus)
 	b = appendAttributes(l, b, &r.Attributes)
 	if len(r.Timeline) > 0 {
-		b = appendTimeline(l, b, r.Timeline, r.Winner.OccurredAt)
+		b = appendTimeline(l, b, r.Timeline, r.Latest.OccurredAt)
 	}
-	b = wire.AppendOptionalTime(b, rowHorizon, r.Horizon)
+	b = wire.AppendOptionalTime(b, rowWatermark, r.Watermark)
 	if r.Summarized != (model.Closing{}) {
 		b = wire.BeginMessage(b, rowSummarized)
 		start := len(b)
@@ -70,7 +70,7 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	}
 	if len(r.Repeats) > 0 {
 		b = wire.BeginMessage(b, rowRepeats)
-		start, previous := len(b), r.Winner.OccurredAt
+		start, previous := len(b), r.Latest.OccurredAt
 		for _, t := range r.Repeats {
 			b, previous = protowire.AppendVarint(b, protowire.EncodeZigZag(t-previous)), t
 		}
@@ -83,7 +83,7 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	if len(r.Schedule) > 0 {
 		b = wire.BeginMessage(b, rowSchedule)
 		start := len(b)
-		b = wire.EndMessage(model.AppendSchedule(b, r.Schedule, r.Winner.OccurredAt, l), start)
+		b = wire.EndMessage(model.AppendSchedule(b, r.Schedule, r.Latest.OccurredAt, l), start)
 	}
 	b = wire.AppendInt(b, rowThinnedUntil, r.ThinnedUntil)
 	b = wire.AppendInt(b, rowPartialUntil, r.PartialUntil)
@@ -218,7 +218,7 @@ type rowReader struct {
 
 // read decodes into a row that is empty except for the capacity of its timeline.
 func (r *rowReader) read(row *model.Row) error {
-	row.Horizon = model.None
+	row.Watermark = model.None
 	var (
 		version               uint64
 		latestName            string
@@ -230,8 +230,8 @@ func (r *rowReader) read(row *model.Row) error {
 		switch r.Field {
 		case wire.FieldVersion:
 			version = r.Version()
-		case rowWinner:
-			latestName = r.orderKey(&row.Winner)
+		case rowLatest:
+			latestName = r.orderKey(&row.Latest)
 		case rowRawStatus:
 			row.RawStatus = r.string()
 		case rowAttributes:
@@ -267,8 +267,8 @@ func (r *rowReader) read(row *model.Row) error {
 			row.UnmarkedAt = r.Int()
 		case rowNamed:
 			row.Named = model.NamedAttributes(r.string())
-		case rowHorizon:
-			row.Horizon = r.Time()
+		case rowWatermark:
+			row.Watermark = r.Time()
 		case rowSummarized:
 			r.closing(&row.Summarized)
 		default:
@@ -280,7 +280,7 @@ func (r *rowReader) read(row *model.Row) error {
 		r.Err = cmp.Or(r.timeline(row, statuses, first, last), r.repeats(row, repeats), err)
 	}
 	if r.Err == nil && len(schedule) > 0 {
-		r.schedule, r.Err = model.ReadSchedule(r.schedule, schedule, row.Winner.OccurredAt, r.lifecycle)
+		r.schedule, r.Err = model.ReadSchedule(r.schedule, schedule, row.Latest.OccurredAt, r.lifecycle)
 		row.Schedule = r.schedule
 	}
 	if r.Err == nil && row.History != "" {
@@ -378,7 +378,7 @@ func (r *rowReader) timeline(row *model.Row, statuses, first, last []byte) error
 		first = first[n:]
 		t := model.StatusTimes{
 			Status: r.lifecycle.WithChecksum(binary.LittleEndian.Uint32(statuses)),
-			First:  row.Winner.OccurredAt + protowire.DecodeZigZag(sinceLatest),
+			First:  row.Latest.OccurredAt + protowire.DecodeZigZag(sinceLatest),
 		}
 		t.Last = t.First
 		if len(last) > 0 {
@@ -400,7 +400,7 @@ func (r *rowReader) timeline(row *model.Row, statuses, first, last []byte) error
 
 // repeats reads the repeated event times of the current status.
 func (r *rowReader) repeats(row *model.Row, b []byte) error {
-	for t := row.Winner.OccurredAt; len(b) > 0; {
+	for t := row.Latest.OccurredAt; len(b) > 0; {
 		delta, n := protowire.ConsumeVarint(b)
 		if n < 0 {
 			return protowire.ParseError(n)

@@ -117,16 +117,16 @@ func scheduleBytes(l *model.Lifecycle, s model.Schedule, base int64) (b []byte) 
 }
 
 func rowObject(l *model.Lifecycle, r *model.Row) object {
-	o := object{"version": uint32(1), "winner": orderKeyObject(l, r.Winner)}
+	o := object{"version": uint32(1), "winner": orderKeyObject(l, r.Latest)}
 	put(o, "raw_status", r.RawStatus)
-	putTime(o, "horizon", r.Horizon)
+	putTime(o, "horizon", r.Watermark)
 	if r.Summarized != (model.Closing{}) {
 		closing := object{"status": l.Name(r.Summarized.Status)}
 		put(closing, "closed_at", r.Summarized.ClosedAt)
 		o["summarized"] = closing
 	}
 	var repeats []any
-	previous := r.Winner.OccurredAt
+	previous := r.Latest.OccurredAt
 	for _, t := range r.Repeats {
 		repeats, previous = append(repeats, t-previous), t
 		o["repeats"] = repeats
@@ -134,7 +134,7 @@ func rowObject(l *model.Lifecycle, r *model.Row) object {
 	put(o, "thinned_until", r.ThinnedUntil)
 	put(o, "partial_until", r.PartialUntil)
 	if len(r.Schedule) > 0 {
-		o["schedule"] = scheduleBytes(l, r.Schedule, r.Winner.OccurredAt)
+		o["schedule"] = scheduleBytes(l, r.Schedule, r.Latest.OccurredAt)
 	}
 	var attributes, keys, statuses, first, last []any
 	for a, v := range r.Attributes {
@@ -152,7 +152,7 @@ func rowObject(l *model.Lifecycle, r *model.Row) object {
 	}
 	for _, t := range r.Timeline {
 		statuses = append(statuses, crc32.ChecksumIEEE([]byte(l.Name(t.Status))))
-		first = append(first, t.First-r.Winner.OccurredAt)
+		first = append(first, t.First-r.Latest.OccurredAt)
 		last = append(last, t.Last-t.First)
 	}
 	putList(o, "attributes", withoutEnd(attributes, ""))
@@ -171,13 +171,13 @@ func withoutEnd(list []any, v any) []any {
 	return list
 }
 
-func checkpointRowObject(p *model.Progress) object {
+func checkpointRowObject(p *model.CheckpointRow) object {
 	o := object{"version": uint32(1)}
 	put(o, "topic_id", p.TopicID)
 	put(o, "next", p.Next)
 	put(o, "position", p.Position)
-	putTime(o, "clock", p.Clock)
-	putTime(o, "horizon", p.Horizon)
+	putTime(o, "clock", p.StreamTime)
+	putTime(o, "horizon", p.Watermark)
 	putTime(o, "first_record", p.FirstRecord)
 	putTime(o, "last_record", p.LastRecord)
 	putAll(o, "settings", p.Settings, func(s model.Setting) object {
@@ -198,7 +198,7 @@ func recentObject(r model.Recent) object {
 	put(o, "partition", r.Partition)
 	put(o, "period", r.Period)
 	put(o, "events", r.Events)
-	putAll(o, "refused", r.Refused, func(c model.ReasonCount) object {
+	putAll(o, "refused", r.Rejected, func(c model.ReasonCount) object {
 		reason := object{}
 		put(reason, "reason", string(c.Reason))
 		put(reason, "events", c.Events)
@@ -207,7 +207,7 @@ func recentObject(r model.Recent) object {
 	return o
 }
 
-func countsCheckpointRowObject(p *model.CountsProgress) object {
+func countsCheckpointRowObject(p *model.CountsCheckpointRow) object {
 	o := object{"version": uint32(1)}
 	put(o, "topic_id", p.TopicID)
 	put(o, "next", p.Next)
@@ -216,8 +216,8 @@ func countsCheckpointRowObject(p *model.CountsProgress) object {
 		put(partition, "partition", c.Partition)
 		put(partition, "topic_id", c.TopicID)
 		put(partition, "position", c.Position)
-		putTime(partition, "clock", c.Clock)
-		putTime(partition, "horizon", c.Horizon)
+		putTime(partition, "clock", c.StreamTime)
+		putTime(partition, "horizon", c.Watermark)
 		put(partition, "settings_hash", c.SettingsHash)
 		put(partition, "full", c.Full)
 		putTime(partition, "audited", c.Audit.At)
@@ -253,8 +253,8 @@ func tallyObject(t *model.Tally) object {
 	put(o, "part", t.Part)
 	put(o, "parts", t.Parts)
 	put(o, "position", t.Position)
-	putTime(o, "clock", t.Clock)
-	putTime(o, "horizon", t.Horizon)
+	putTime(o, "clock", t.StreamTime)
+	putTime(o, "horizon", t.Watermark)
 	put(o, "settings_hash", t.SettingsHash)
 	putAll(o, "scopes", t.Scopes, scopeObject)
 	put(o, "check", t.Check)
@@ -314,13 +314,13 @@ func TestBytesMatchTheSchema(t *testing.T) {
 	t.Run("Progress", func(t *testing.T) {
 		testtier.Check(t, func(t *rapid.T) {
 			p := anyCheckpointRow.Draw(t, "progress")
-			holdsTo(t, message("Progress"), p, checkpointRowObject(p), stored.AppendProgress(nil, p), stored.ReadProgress)
+			holdsTo(t, message("Progress"), p, checkpointRowObject(p), stored.AppendCheckpointRow(nil, p), stored.ReadCheckpointRow)
 		})
 	})
 	t.Run("CountsProgress", func(t *testing.T) {
 		testtier.Check(t, func(t *rapid.T) {
 			p := anyCountsCheckpointRow.Draw(t, "progress")
-			holdsTo(t, message("CountsProgress"), p, countsCheckpointRowObject(p), stored.AppendCountsProgress(nil, p), stored.ReadCountsProgress)
+			holdsTo(t, message("CountsProgress"), p, countsCheckpointRowObject(p), stored.AppendCountsCheckpointRow(nil, p), stored.ReadCountsCheckpointRow)
 		})
 	})
 	t.Run("Tally", func(t *testing.T) {
@@ -345,7 +345,7 @@ func TestPastCountsMatchTheSchema(t *testing.T) {
 		tally := anyTally.Draw(t, "counts")
 		past := &model.PastCounts{
 			Position:  model.Position{TopicID: tally.TopicID, Next: rapid.SliceOf(rapid.Int64Min(0)).Draw(t, "position")},
-			EventTime: tally.Clock, Staleness: time.Duration(tally.Position), Window: time.Duration(tally.Horizon), Scopes: tally.Scopes, Complete: tally.TopicID,
+			EventTime: tally.StreamTime, Staleness: time.Duration(tally.Position), Window: time.Duration(tally.Watermark), Scopes: tally.Scopes, Complete: tally.TopicID,
 		}
 		if len(past.Position.Next) == 0 {
 			past.Position.Next = nil

@@ -5,7 +5,7 @@ import (
 	"deliverystat/model"
 )
 
-func checkpointFields(p *model.Checkpoint, c *wire.Coder) {
+func sourceCheckpointFields(p *model.SourceCheckpoint, c *wire.Coder) {
 	c.Versioned()
 	c.Text(2, &p.Source)
 	c.Text(3, &p.TopicID)
@@ -31,12 +31,12 @@ func partitionOffsetFields(p *model.PartitionOffset, c *wire.Coder) {
 	c.Int(2, &p.Next)
 }
 
-// AppendCheckpoint appends the bytes of p.
-func AppendCheckpoint(b []byte, p *model.Checkpoint) []byte {
-	return wire.Append(b, p, checkpointFields)
+// AppendSourceCheckpoint appends the bytes of p.
+func AppendSourceCheckpoint(b []byte, p *model.SourceCheckpoint) []byte {
+	return wire.Append(b, p, sourceCheckpointFields)
 }
 
-// ReadCheckpoint reads what AppendCheckpoint wrote.
-func ReadCheckpoint(b []byte) (*model.Checkpoint, error) {
-	return wire.Read(b, "source checkpoint", model.Checkpoint{}, checkpointFields)
+// ReadSourceCheckpoint reads what AppendSourceCheckpoint wrote.
+func ReadSourceCheckpoint(b []byte) (*model.SourceCheckpoint, error) {
+	return wire.Read(b, "source checkpoint", model.SourceCheckpoint{}, sourceCheckpointFields)
 }

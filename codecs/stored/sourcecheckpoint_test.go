@@ -36,7 +36,7 @@ func incidentObject(in model.Incident) object {
 	put(o, "at", in.At)
 	put(o, "delivery", in.Delivery)
 	put(o, "rewound", in.Rewound)
-	put(o, "clock", in.Clock)
+	put(o, "clock", in.StreamTime)
 	put(o, "field", in.Field)
 	put(o, "problem", in.Problem)
 	return o
@@ -59,7 +59,7 @@ func sourceOffsetsObject(s model.SourceOffsets) object {
 func TestSourceCheckpointsMatchTheSchema(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("Checkpoint")
 	testtier.Check(t, func(t *rapid.T) {
-		c := rapid.Make[model.Checkpoint]().Draw(t, "checkpoint")
+		c := rapid.Make[model.SourceCheckpoint]().Draw(t, "checkpoint")
 		c.Incidents = anyIncidents.Draw(t, "incidents")
 		want := object{"version": uint32(1)}
 		put(want, "source", c.Source)
@@ -71,28 +71,28 @@ func TestSourceCheckpointsMatchTheSchema(t *testing.T) {
 		put(want, "previous", c.Previous)
 		put(want, "event_time", c.EventTime)
 		putAll(want, "incidents", c.Incidents, incidentObject)
-		holdsTo(t, schema, &c, want, stored.AppendCheckpoint(nil, &c), stored.ReadCheckpoint)
+		holdsTo(t, schema, &c, want, stored.AppendSourceCheckpoint(nil, &c), stored.ReadSourceCheckpoint)
 	})
 }
 
-func FuzzReadCheckpoint(f *testing.F) {
-	f.Add(stored.AppendCheckpoint(nil, &model.Checkpoint{Source: "orders", Next: 7, Incidents: []model.Incident{{Cause: model.CauseRetention, To: 7}}}))
+func FuzzReadSourceCheckpoint(f *testing.F) {
+	f.Add(stored.AppendSourceCheckpoint(nil, &model.SourceCheckpoint{Source: "orders", Next: 7, Incidents: []model.Incident{{Cause: model.CauseRetention, To: 7}}}))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		c, err := stored.ReadCheckpoint(b)
+		c, err := stored.ReadSourceCheckpoint(b)
 		if err != nil {
 			return
 		}
-		again, err := stored.ReadCheckpoint(stored.AppendCheckpoint(nil, c))
+		again, err := stored.ReadSourceCheckpoint(stored.AppendSourceCheckpoint(nil, c))
 		require.NoError(t, err)
 		require.Equal(t, c, again)
 	})
 }
 
 func TestGoldenCheckpoint(t *testing.T) {
-	want := &model.Checkpoint{Source: "orders", TopicID: "0a1b", Partition: 3, Next: 300, Resumed: true, Incidents: []model.Incident{
+	want := &model.SourceCheckpoint{Source: "orders", TopicID: "0a1b", Partition: 3, Next: 300, Resumed: true, Incidents: []model.Incident{
 		{Cause: model.CauseOffsetReset, Source: "orders", Partition: 3, From: 200, To: 300, Count: 100, At: 1_798_000_000e9, Delivery: "D-1", Rewound: true},
 	}}
-	got, err := stored.ReadCheckpoint(goldenBytes(t, "checkpoint", stored.AppendCheckpoint(nil, want)))
+	got, err := stored.ReadSourceCheckpoint(goldenBytes(t, "checkpoint", stored.AppendSourceCheckpoint(nil, want)))
 	require.NoError(t, err)
 	require.Equal(t, want, got)
 }

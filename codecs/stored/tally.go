@@ -15,8 +15,8 @@ func tallyFields(t *model.Tally, c *wire.Coder) {
 	c.Int32(5, &t.Part)
 	c.Int32(6, &t.Parts)
 	c.Int(7, &t.Position)
-	c.Time(8, &t.Clock)
-	c.Time(9, &t.Horizon)
+	c.Time(8, &t.StreamTime)
+	c.Time(9, &t.Watermark)
 	c.Hash(10, &t.SettingsHash)
 	wire.Repeated(c, 11, &t.Scopes, model.ScopeCounts{}, scopeCountsFields)
 	c.Bool(12, &t.Check)
@@ -53,7 +53,7 @@ func AppendTally(b []byte, t *model.Tally) []byte { return wire.Append(b, t, tal
 
 // ReadTally reads the bytes of a tally.
 func ReadTally(b []byte) (*model.Tally, error) {
-	return wire.Read(b, "tally", model.Tally{Clock: model.None, Horizon: model.None, Audited: model.None}, tallyFields)
+	return wire.Read(b, "tally", model.Tally{StreamTime: model.None, Watermark: model.None, Audited: model.None}, tallyFields)
 }
 
 // AppendCounts appends the bytes of a contribution or total row: the counts of one scope.
@@ -71,7 +71,7 @@ func recentFields(r *model.Recent, c *wire.Coder) {
 	c.Int32(2, &r.Partition)
 	c.Int(3, &r.Period)
 	c.Int(4, &r.Events)
-	wire.Repeated(c, 5, &r.Refused, model.ReasonCount{}, reasonCountFields)
+	wire.Repeated(c, 5, &r.Rejected, model.ReasonCount{}, reasonCountFields)
 	c.Int(6, &r.Ignored)
 	c.Int(7, &r.Seen)
 }
@@ -91,7 +91,7 @@ func incidentFields(i *model.Incident, c *wire.Coder) {
 	c.Int(7, &i.At)
 	c.Text(8, &i.Delivery)
 	c.Bool(9, &i.Rewound)
-	c.Int(10, &i.Clock)
+	c.Int(10, &i.StreamTime)
 	c.Name(11, &i.Field)
 	c.Text(12, &i.Problem)
 }

@@ -36,32 +36,32 @@ func readers() []reader {
 		}},
 		{
 			"checkpoint row",
-			stored.AppendProgress(nil, &model.Progress{TopicID: "t", Next: 300, Position: -300, Clock: 1, Horizon: 2, FirstRecord: 3, LastRecord: 4, Settings: []model.Setting{{"a", "b"}}}),
+			stored.AppendCheckpointRow(nil, &model.CheckpointRow{TopicID: "t", Next: 300, Position: -300, StreamTime: 1, Watermark: 2, FirstRecord: 3, LastRecord: 4, Settings: []model.Setting{{"a", "b"}}}),
 			func(b []byte) ([]byte, error) {
-				v, err := stored.ReadProgress(b)
+				v, err := stored.ReadCheckpointRow(b)
 				if err != nil {
 					return nil, err
 				}
-				return stored.AppendProgress(nil, v), nil
+				return stored.AppendCheckpointRow(nil, v), nil
 			},
 		},
 		{
 			"counts checkpoint row",
-			stored.AppendCountsProgress(nil, &model.CountsProgress{TopicID: "t", Next: 300, Partitions: []model.PartitionCounts{{Partition: 1, TopicID: "i", Position: 2, Clock: 3, Horizon: 4, SettingsHash: 5, Full: true, Audit: model.Audit{
+			stored.AppendCountsCheckpointRow(nil, &model.CountsCheckpointRow{TopicID: "t", Next: 300, Partitions: []model.PartitionCounts{{Partition: 1, TopicID: "i", Position: 2, StreamTime: 3, Watermark: 4, SettingsHash: 5, Full: true, Audit: model.Audit{
 				At: 6, Rows: []model.StatusCount{{Status: "A", Live: -1}}, Table: []model.StatusCount{{Status: "B", Closed: 2}},
 			}}}}),
 			func(b []byte) ([]byte, error) {
-				v, err := stored.ReadCountsProgress(b)
+				v, err := stored.ReadCountsCheckpointRow(b)
 				if err != nil {
 					return nil, err
 				}
-				return stored.AppendCountsProgress(nil, v), nil
+				return stored.AppendCountsCheckpointRow(nil, v), nil
 			},
 		},
 		{
 			"tally",
 			stored.AppendTally(nil, &model.Tally{
-				Partition: 3, TopicID: "t", Full: true, Part: 1, Parts: 2, Position: 300, Clock: 1, Horizon: 2, SettingsHash: 3,
+				Partition: 3, TopicID: "t", Full: true, Part: 1, Parts: 2, Position: 300, StreamTime: 1, Watermark: 2, SettingsHash: 3,
 				Scopes: []model.ScopeCounts{{"region=seoul", []model.StatusCount{{"CREATED", 1, 2}, {"DELIVERED", -300, 300}}}, {"", nil}},
 				Check:  true, Audited: 4, Drift: []model.StatusCount{{"CREATED", 5, 0}},
 			}),
@@ -197,8 +197,8 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 	old, err := model.NewLifecycle([]model.StatusInfo{{Name: "A"}, {Name: "B"}, {Name: "C"}, {Name: "D", Terminal: true}})
 	require.NoError(t, err)
 	row := &model.Row{
-		Winner:  model.OrderKey{OccurredAt: 9, Status: 2, EventID: "e"}, // B
-		Horizon: model.None,
+		Latest:    model.OrderKey{OccurredAt: 9, Status: 2, EventID: "e"}, // B
+		Watermark: model.None,
 		Timeline: []model.StatusTimes{
 			{model.Unknown, 5, 6}, {1, 1, 2}, {2, 3, 9}, {3, 4, 4}, {4, 7, 8},
 		},
@@ -211,22 +211,22 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 	require.NoError(t, err)
 	got, err := stored.ReadRow(l, b)
 	require.NoError(t, err)
-	require.Equal(t, model.OrderKey{OccurredAt: 9, Status: model.Unknown, EventID: "e"}, got.Winner)
+	require.Equal(t, model.OrderKey{OccurredAt: 9, Status: model.Unknown, EventID: "e"}, got.Latest)
 	require.Equal(t, "B", got.RawStatus)
 	require.Equal(t, model.Status(1), got.Attributes[model.Region].Key.Status)
 	require.Equal(t, []model.StatusTimes{{model.Unknown, 3, 9}, {1, 7, 8}, {3, 1, 2}}, got.Timeline)
 
 	// ABANDONED is never stored.
-	row.Winner.Status = old.Abandoned()
+	row.Latest.Status = old.Abandoned()
 	row.Timeline = append(row.Timeline, model.StatusTimes{Status: old.Abandoned(), First: 10, Last: 11})
 	got, err = stored.ReadRow(old, stored.AppendRow(old, nil, row))
 	require.NoError(t, err)
-	require.Equal(t, model.Unknown, got.Winner.Status)
+	require.Equal(t, model.Unknown, got.Latest.Status)
 	require.Equal(t, model.StatusTimes{Status: model.Unknown, First: 5, Last: 11}, got.Timeline[0])
 	require.Len(t, got.Timeline, 5)
 
 	// A name that the producer sent is kept.
-	row.Winner.Status, row.RawStatus = 2, "b"
+	row.Latest.Status, row.RawStatus = 2, "b"
 	got, err = stored.ReadRow(l, stored.AppendRow(old, nil, row))
 	require.NoError(t, err)
 	require.Equal(t, "b", got.RawStatus)

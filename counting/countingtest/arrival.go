@@ -20,7 +20,7 @@ func ByArrival() cmp.Options {
 			return r
 		})),
 		cmp.FilterValues(func(a, b model.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b model.Row) bool {
-			return a.Winner.Status == b.Winner.Status && a.Winner.OccurredAt == b.Winner.OccurredAt && a.Since == b.Since &&
+			return a.Latest.Status == b.Latest.Status && a.Latest.OccurredAt == b.Latest.OccurredAt && a.Since == b.Since &&
 				a.Summarized == b.Summarized && slices.Equal(a.Timeline, b.Timeline) &&
 				slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y model.AttributeValue) bool { return x.Value == y.Value })
 		})),

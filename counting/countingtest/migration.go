@@ -27,7 +27,7 @@ func FormerValues(values []model.Setting, version int) []model.Setting {
 }
 
 // Unmigrate makes a checkpoint row one of the semantics version 1, 2 or 3. Only the last has numbered settings.
-func Unmigrate(row *model.Progress, version int) error {
+func Unmigrate(row *model.CheckpointRow, version int) error {
 	entries, err := row.NumberedSettings()
 	if err != nil {
 		return err //nolint:wrapcheck // names the checkpoint row

@@ -13,8 +13,8 @@ import (
 type Fast struct {
 	Rules Rules
 
-	Clock       int64 // as in Model
-	Horizon     int64
+	StreamTime  int64 // as in Model
+	Watermark   int64
 	Reach       int64
 	FirstRecord int64
 	LastRecord  int64
@@ -42,8 +42,8 @@ type fastRow struct {
 // NewFast returns the model before the first record.
 func NewFast(rules Rules) *Fast {
 	m := &Fast{
-		Rules: rules,
-		Clock: model.None, Horizon: model.None, Reach: model.None, FirstRecord: model.None, LastRecord: model.None,
+		Rules:      rules,
+		StreamTime: model.None, Watermark: model.None, Reach: model.None, FirstRecord: model.None, LastRecord: model.None,
 		rows: map[string]*fastRow{}, endings: map[string]*fastRow{},
 		values: map[dimensionValues]*dimensionValues{}, counts: map[string][]int32{},
 	}
@@ -66,7 +66,7 @@ func (m *Fast) read(e Entry) Verdict {
 	if verdict, invalid := m.Rules.implausible(e); invalid {
 		return verdict
 	}
-	m.Clock = max(m.Clock, e.Event.OccurredAt)
+	m.StreamTime = max(m.StreamTime, e.Event.OccurredAt)
 	m.expire()
 	return m.merge(e.Event, e.AcceptLate)
 }
@@ -88,7 +88,7 @@ func (m *Fast) merge(e *model.Event, acceptLate bool) Verdict {
 	event := fastEvent{keyOf(e), m.valuesOf(e), checksumsOf(e)}
 	// Only an old event can change a row that is not kept long enough anyway.
 	var before outline
-	old := r.scopes != nil && e.OccurredAt+int64(m.Rules.Lateness/2) < m.Clock
+	old := r.scopes != nil && e.OccurredAt+int64(m.Rules.Lateness/2) < m.StreamTime
 	if old {
 		before = r.outline(&m.Rules)
 	}
@@ -113,7 +113,7 @@ func (m *Fast) merge(e *model.Event, acceptLate bool) Verdict {
 		delete(m.endings, id)
 	}
 	if !old || result == Applied || !before.equal(r.outline(&m.Rules)) {
-		r.changed = m.Clock
+		r.changed = m.StreamTime
 	}
 	m.place(id, r)
 	return Verdict{Result: result}
@@ -152,7 +152,7 @@ func (m *Fast) closes(r *fastRow) int64 {
 func (m *Fast) place(id string, r *fastRow) {
 	closes, status := m.closes(r), r.latest().status
 	terminal := m.Rules.Lifecycle.Terminal(status)
-	if !terminal && closes >= m.Clock {
+	if !terminal && closes >= m.StreamTime {
 		m.count(r, status, model.None)
 		m.wake(id, r, closes)
 		return
@@ -160,14 +160,14 @@ func (m *Fast) place(id string, r *fastRow) {
 		status = m.Rules.Lifecycle.Abandoned()
 	}
 	switch evictAt := m.Rules.evictAfter(max(closes, r.lastOfDelivery), r.changed, status); {
-	case evictAt >= m.Clock:
+	case evictAt >= m.StreamTime:
 		m.wake(id, r, evictAt)
 	case m.LastRecord < m.FirstRecord+int64(m.Rules.Lateness):
 		m.waiting = append(m.waiting, id)
 	default:
 		m.uncount(r)
 		delete(m.rows, id)
-		m.Horizon = max(m.Horizon, r.lastOrderTime(&m.Rules))
+		m.Watermark = max(m.Watermark, r.lastOrderTime(&m.Rules))
 		if terminal {
 			m.endings[id], r.wakes = r, model.None
 		}
@@ -186,7 +186,7 @@ func (m *Fast) wake(id string, r *fastRow, at int64) {
 
 // expire places all rows again that are due for a check.
 func (m *Fast) expire() {
-	for len(m.due) > 0 && m.due[0].at < m.Clock {
+	for len(m.due) > 0 && m.due[0].at < m.StreamTime {
 		due := heap.Pop(&m.due).(dueRow)
 		if r := m.rows[due.id]; r != nil && r.wakes == due.at {
 			r.wakes = model.None
@@ -202,7 +202,7 @@ func (m *Fast) expire() {
 			}
 		}
 	}
-	m.Reach = m.Rules.reach(m.Reach, m.Horizon, m.Clock)
+	m.Reach = m.Rules.reach(m.Reach, m.Watermark, m.StreamTime)
 }
 
 // count moves r to status and to the scopes of its attributes.

@@ -63,8 +63,8 @@ func (h *History) Append(partition int32, offset int64, e Entry) Verdict {
 	}
 	p.next = offset
 	v := p.reference.Apply(e)
-	if n := len(p.streamTime); n == 0 || p.streamTime[n-1].at != p.reference.Clock {
-		p.streamTime = append(p.streamTime, streamTime{offset, p.reference.Clock})
+	if n := len(p.streamTime); n == 0 || p.streamTime[n-1].at != p.reference.StreamTime {
+		p.streamTime = append(p.streamTime, streamTime{offset, p.reference.StreamTime})
 	}
 	p.verdicts[v]++
 	p.next = offset + 1

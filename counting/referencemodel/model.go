@@ -14,8 +14,8 @@ type Model struct {
 	Rules    Rules
 	Verdicts []Verdict // of every record, in log order
 
-	Clock       int64 // stream time: the greatest time of a valid event; model.None at first
-	Horizon     int64 // eviction watermark: the greatest order time of an evicted event; model.None
+	StreamTime  int64 // stream time: the greatest time of a valid event; model.None at first
+	Watermark   int64 // eviction watermark: the greatest order time of an evicted event; model.None
 	Reach       int64 // order time up to which endings have expired
 	FirstRecord int64 // timestamp of the first record; model.None
 	LastRecord  int64 // greatest record timestamp; model.None
@@ -36,8 +36,8 @@ type retained struct {
 // New returns the model before the first record.
 func New(rules Rules) *Model {
 	return &Model{
-		Rules: rules,
-		Clock: model.None, Horizon: model.None, Reach: model.None, FirstRecord: model.None, LastRecord: model.None,
+		Rules:      rules,
+		StreamTime: model.None, Watermark: model.None, Reach: model.None, FirstRecord: model.None, LastRecord: model.None,
 		deliveries: map[string]*retained{}, endings: map[string]*retained{},
 	}
 }
@@ -58,7 +58,7 @@ func (m *Model) read(e Entry) Verdict {
 	if verdict, invalid := m.Rules.implausible(e); invalid {
 		return verdict
 	}
-	m.Clock = max(m.Clock, e.Event.OccurredAt)
+	m.StreamTime = max(m.StreamTime, e.Event.OccurredAt)
 	m.evict()
 	if !e.AcceptLate && m.late(e.Event) {
 		return Verdict{DeadLetter, model.TooLate}
@@ -88,7 +88,7 @@ func (m *Model) merge(e *model.Event) Result {
 		ended = l != nil
 	}
 	if l == nil {
-		m.deliveries[id] = &retained{changed: m.Clock, events: []model.Event{*e}, keptUntil: model.None}
+		m.deliveries[id] = &retained{changed: m.StreamTime, events: []model.Event{*e}, keptUntil: model.None}
 		delete(m.endings, id)
 		return Applied
 	}
@@ -109,7 +109,7 @@ func (m *Model) merge(e *model.Event) Result {
 		return result
 	}
 	if ended || result == Applied || is.Since != was.Since || is.Attributes != was.Attributes || !slices.Equal(is.Timeline, was.Timeline) {
-		l.changed = m.Clock
+		l.changed = m.StreamTime
 	}
 	m.deliveries[id], l.recalled = l, l.recalled || ended
 	delete(m.endings, id)
@@ -127,25 +127,25 @@ func (m *Model) evict() {
 		if !canEvict {
 			break
 		}
-		if l.keptUntil >= m.Clock {
+		if l.keptUntil >= m.StreamTime {
 			continue
 		}
 		d := m.state(l)
 		if !d.Closed {
-			l.keptUntil = m.Clock + int64(m.Rules.Lateness) // even if it is abandoned at once
+			l.keptUntil = m.StreamTime + int64(m.Rules.Lateness) // even if it is abandoned at once
 			continue
 		}
 		abandoned := d.Status == m.Rules.Lifecycle.Abandoned()
-		if l.keptUntil = m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), l.changed, d.Status); l.keptUntil >= m.Clock {
+		if l.keptUntil = m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), l.changed, d.Status); l.keptUntil >= m.StreamTime {
 			continue
 		}
-		m.Horizon = max(m.Horizon, m.Rules.lastOrderTime(l.events))
+		m.Watermark = max(m.Watermark, m.Rules.lastOrderTime(l.events))
 		delete(m.deliveries, id)
 		if !abandoned {
 			m.endings[id] = l
 		}
 	}
-	m.Reach = m.Rules.reach(m.Reach, m.Horizon, m.Clock)
+	m.Reach = m.Rules.reach(m.Reach, m.Watermark, m.StreamTime)
 }
 
 // Rows returns all deliveries that are not evicted.
@@ -185,7 +185,7 @@ func (m *Model) Endings() map[string]model.Delivery {
 	endings := map[string]model.Delivery{}
 	for id := range m.endings {
 		if l := m.ending(id); l != nil {
-			endings[id] = m.Rules.delivery(l.events, m.Clock)
+			endings[id] = m.Rules.delivery(l.events, m.StreamTime)
 		}
 	}
 	return endings

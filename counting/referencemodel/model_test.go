@@ -41,13 +41,13 @@ func TestFastModelAgreesWithTheModel(t *testing.T) {
 		for i, e := range processorstest.Entries(decoder, records) {
 			e.AcceptLate = rapid.IntRange(0, 5).Draw(t, "accept late") == 5
 			want, got := slow.Apply(e), fast.Apply(e)
-			ok := want == got && slow.Clock == fast.Clock && slow.Horizon == fast.Horizon && slow.Reach == fast.Reach &&
+			ok := want == got && slow.StreamTime == fast.StreamTime && slow.Watermark == fast.Watermark && slow.Reach == fast.Reach &&
 				slow.FirstRecord == fast.FirstRecord && slow.LastRecord == fast.LastRecord
 			if !ok {
 				t.Fatalf("record %d: want %v at clock %d, horizon %d; got %v at clock %d, horizon %d\n%s", i,
-					want, slow.Clock, slow.Horizon, got, fast.Clock, fast.Horizon, described)
+					want, slow.StreamTime, slow.Watermark, got, fast.StreamTime, fast.Watermark, described)
 			}
-			require.Equal(t, slow.ClosedFrom("", rules.ClosedSince(slow.Clock)), fast.Closed(), "window after record %d\n%s", i, described)
+			require.Equal(t, slow.ClosedFrom("", rules.ClosedSince(slow.StreamTime)), fast.Closed(), "window after record %d\n%s", i, described)
 			for _, scope := range append(slow.Scopes(), "region=busan") {
 				live, closed := slow.Counts(scope)
 				gotLive, gotClosed := fast.Counts(scope)
@@ -104,7 +104,7 @@ func TestHistoryHasTheCountsOfEveryPosition(t *testing.T) {
 			for name, n := range closed {
 				wantRemembered[name] += n
 			}
-			newest = max(newest, m.Clock)
+			newest = max(newest, m.StreamTime)
 		}
 		_, remembered := w.Remembered(scope, at)
 		require.Equal(t, wantRemembered, remembered, "at %v", at)
@@ -177,12 +177,12 @@ func TestModelBySentence(t *testing.T) {
 		t.Parallel()
 		m := read(rules, event("DELIVERED", 0), of("other", event("CREATED", 10)))
 		require.Len(t, m.Rows(), 2)
-		require.Equal(t, int64(model.None), m.Horizon)
+		require.Equal(t, int64(model.None), m.Watermark)
 		tick := of("other", event("CREATED", 10))
 		tick.OccurredAt++
 		m.Apply(referencemodel.Entry{Timestamp: tick.OccurredAt, Event: tick})
 		require.Len(t, m.Rows(), 1)
-		require.Equal(t, second(0), m.Horizon)
+		require.Equal(t, second(0), m.Watermark)
 		require.Equal(t, referencemodel.Verdict{Result: referencemodel.DeadLetter, Reason: model.TooLate},
 			m.Apply(referencemodel.Entry{Timestamp: second(11), Event: event("DELIVERED", 0)}))
 	})
@@ -199,7 +199,7 @@ func TestModelBySentence(t *testing.T) {
 	t.Run("a known delivery is judged by the horizon at its beginning", func(t *testing.T) {
 		t.Parallel()
 		m := read(rules, event("CREATED", 0), of("other", event("DELIVERED", 5)), of("other still", event("CREATED", 16)))
-		require.Equal(t, second(5), m.Horizon)
+		require.Equal(t, second(5), m.Watermark)
 		require.Equal(t, referencemodel.Stale, m.Apply(referencemodel.Entry{Timestamp: second(16), Event: event("CREATED", -1)}).Result)
 		require.Equal(t, model.TooLate, m.Apply(referencemodel.Entry{Timestamp: second(16), Event: of("unknown", event("CREATED", 5))}).Reason)
 	})
@@ -238,7 +238,7 @@ func TestModelBySentence(t *testing.T) {
 		early.OccurredAt = time.Date(2014, 12, 31, 23, 59, 59, 0, time.UTC).UnixNano()
 		require.Equal(t, model.InvalidTime, m.Apply(referencemodel.Entry{Timestamp: second(0), Event: early}).Reason)
 		require.Equal(t, model.Future, m.Apply(referencemodel.Entry{Timestamp: second(0), Event: event("CREATED", 61)}).Reason)
-		require.Equal(t, int64(model.None), m.Clock)
+		require.Equal(t, int64(model.None), m.StreamTime)
 	})
 }
 

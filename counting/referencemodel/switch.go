@@ -52,7 +52,7 @@ type abandonment struct{ at, after int64 }
 
 // state returns the current delivery of a row.
 func (m *Model) state(l *retained) model.Delivery {
-	d := m.Rules.delivery(l.events, m.Clock)
+	d := m.Rules.delivery(l.events, m.StreamTime)
 	if ended := d.Closed && d.Status != m.Rules.Lifecycle.Abandoned(); !ended && l.abandoned.after == lastEventTime(l.events) {
 		d.Status, d.Closed, d.ClosedAt, d.Since = m.Rules.Lifecycle.Abandoned(), true, l.abandoned.at, l.abandoned.at
 	}

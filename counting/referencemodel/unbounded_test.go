@@ -106,7 +106,7 @@ func TestModelCountsAsIfItNeverEvicted(t *testing.T) {
 				wantLive, wantClosed := unbounded.Counts(scope)
 				live, _ := reference.Counts(scope)
 				require.Equal(t, wantLive, live, "%q after record %d\n%s", scope, i, described)
-				require.Equal(t, wantClosed, reference.ClosedFrom(scope, rules.ClosedSince(reference.Clock)), "%q after record %d\n%s", scope, i, described)
+				require.Equal(t, wantClosed, reference.ClosedFrom(scope, rules.ClosedSince(reference.StreamTime)), "%q after record %d\n%s", scope, i, described)
 			}
 		}
 	})

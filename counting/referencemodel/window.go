@@ -33,7 +33,7 @@ func (m *Model) ClosedFrom(scope string, since int64) map[string]int {
 // has all terminal statuses.
 func (m *Fast) Closed() map[string]int {
 	_, closed := named(m.Rules.Lifecycle, nil)
-	since := m.Rules.ClosedSince(m.Clock)
+	since := m.Rules.ClosedSince(m.StreamTime)
 	for _, r := range m.rows {
 		if r.closedAt != model.None && r.closedAt >= since {
 			closed[m.Rules.Lifecycle.Name(r.counted)]++

@@ -14,7 +14,7 @@ import (
 // named attributes, as [Readings].
 const AttributesHeader = "deliverystat.attribute-reading"
 
-// The names of the entries of model.Progress.Described that hold [AttributeReadings].
+// The names of the entries of model.CheckpointRow.Described that hold [AttributeReadings].
 const (
 	attributesRecorded = "attribute-reading"
 	attributesOutdated = "attributes-outdated"
@@ -39,7 +39,7 @@ func AttributeReadingsOf(sources map[string]*input.Decoder) Readings {
 }
 
 // AttributeReadingsIn returns what a checkpoint row has recorded. row may be nil.
-func AttributeReadingsIn(row *model.Progress) AttributeReadings {
+func AttributeReadingsIn(row *model.CheckpointRow) AttributeReadings {
 	if row == nil {
 		return AttributeReadings{Current: Readings{}}
 	}

@@ -13,7 +13,7 @@ import (
 // Header holds the [Readings] with which the events of a record were read, and those of its transaction.
 const Header = "deliverystat.reading"
 
-// Recorded names the entry of model.Progress.Described with the [Readings] of the partition's processor.
+// Recorded names the entry of model.CheckpointRow.Described with the [Readings] of the partition's processor.
 const Recorded = "reading"
 
 // Readings has the [input.Decoder.Reading] of each source by its topic, and that of the input under "".
@@ -29,7 +29,7 @@ func ReadingsOf(input *input.Decoder, sources map[string]*input.Decoder) Reading
 }
 
 // RecordedIn returns the readings in a checkpoint row, which may be nil.
-func RecordedIn(row *model.Progress) Readings {
+func RecordedIn(row *model.CheckpointRow) Readings {
 	if row == nil {
 		return Readings{}
 	}

@@ -99,7 +99,7 @@ func setting(region string, seconds int64) desk.Decide {
 
 func claiming(by string) desk.Decide {
 	return func(now *desk.State) ([]desk.Record, error) {
-		return now.Take(&desk.Taking{ID: "D", By: by}, time.Now(), func(string) desk.Standing {
+		return now.Take(&desk.ClaimRequest{ID: "D", By: by}, time.Now(), func(string) desk.Standing {
 			return desk.Standing{Status: "CREATED", Since: time.Unix(1, 0), Live: true, At: model.Position{TopicID: "t", Next: []int64{1}}}
 		})
 	}
@@ -165,12 +165,12 @@ func TestOneOfTwoConcurrentClaimsWins(t *testing.T) {
 		first, second = second, first
 	}
 	require.NoError(t, first)
-	var claimed *desk.TakenError
+	var claimed *desk.ClaimedError
 	require.ErrorAs(t, second, &claimed)
 	eventually(t, "both know who has it", func() bool {
-		return len(one.InForce().Taken) == 1 && len(two.InForce().Taken) == 1 && one.InForce().Taken["D"] == two.InForce().Taken["D"]
+		return len(one.InForce().Claims) == 1 && len(two.InForce().Claims) == 1 && one.InForce().Claims["D"] == two.InForce().Claims["D"]
 	})
-	require.Equal(t, claimed.Taken.By, one.InForce().Taken["D"].By)
+	require.Equal(t, claimed.Claim.By, one.InForce().Claims["D"].By)
 }
 
 func TestANoteInsideAStoredClaimGetsItsOwnRecord(t *testing.T) {

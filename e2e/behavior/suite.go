@@ -148,7 +148,7 @@ func (s *suite) checkEnd(t testing.TB) {
 			got = referencemodel.Modelled(got)
 			want, exists := rows[id]
 			if m := models[processorstest.Partition([]byte(id), int32(len(models)))]; m.Recalled(id) {
-				if !exists || want.Closed && want.ClosedAt < s.rules.ClosedSince(m.Clock) {
+				if !exists || want.Closed && want.ClosedAt < s.rules.ClosedSince(m.StreamTime) {
 					continue // a repeated event may have held it
 				}
 				want, got = s.rules.Counted(want), s.rules.Counted(got)

@@ -83,7 +83,7 @@ func (in *steadyInput) fillEndings(ctx context.Context, client *kafka.Client, to
 		return 0, err
 	}
 	for p := range samples {
-		samples[p] = slices.DeleteFunc(samples[p], func(r kafka.Record) bool { return string(r.Key) == model.ProgressKey || r.Value == nil })
+		samples[p] = slices.DeleteFunc(samples[p], func(r kafka.Record) bool { return string(r.Key) == model.CheckpointRowKey || r.Value == nil })
 		if len(samples[p]) == 0 {
 			return 0, fmt.Errorf("the service has written no ending to %s/%d", topic, p)
 		}

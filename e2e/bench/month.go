@@ -78,8 +78,8 @@ func (m *month) row(id string, n, step int) *model.Row {
 	at := counting.NewStreamTime()
 	for s := range step + 1 {
 		e := m.event(id, n, s)
-		at.Clock = e.OccurredAt
-		at.Horizon = at.Clock - int64(day)
+		at.Time = e.OccurredAt
+		at.Watermark = at.Time - int64(day)
 		row = m.rules.Merge(row, e, at).Row
 	}
 	if step == lastStep {

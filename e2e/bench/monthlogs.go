@@ -36,12 +36,12 @@ type monthLogs struct {
 
 type monthPartition struct {
 	input, table, endings, summaries *logWriter
-	checkpoint                       *model.Progress
+	checkpoint                       *model.CheckpointRow
 }
 
 // writeLogs writes the ticks before until. prefix begins the folders of the partitions, and checkpoints are the rows of
 // an empty installation.
-func (m *month) writeLogs(prefix string, checkpoints []*model.Progress, until int) error {
+func (m *month) writeLogs(prefix string, checkpoints []*model.CheckpointRow, until int) error {
 	l := &monthLogs{
 		month: m, codec: m.rules.NewEndingCodec(), inputFrom: m.ticks - m.inputTicks(),
 		tombstonesFrom: m.ticks - tombstoneDays*m.perDay, uncompactedFrom: m.ticks - uncompactedHours*m.perDay/24,
@@ -90,7 +90,7 @@ func (l *monthLogs) evict(tick int) {
 	if named || n%1024 < len(l.copies) {
 		row := l.row(id, n, lastStep)
 		*ending = stored.AppendEnding(nil, part.checkpoint.Endings.Generation, l.codec.Append(nil, row))
-		part.checkpoint.Horizon = max(part.checkpoint.Horizon, l.rules.GreatestOrderTime(row))
+		part.checkpoint.Watermark = max(part.checkpoint.Watermark, l.rules.GreatestOrderTime(row))
 	}
 	part.endings.add(key, *ending)
 	if tick >= l.tombstonesFrom {
@@ -110,7 +110,7 @@ func (l *monthLogs) addEvents(tick int) {
 			row := l.row(id, n, step)
 			part := &l.parts[p]
 			part.table.add(id, stored.AppendRow(l.rules.Lifecycle, nil, row))
-			part.checkpoint.Clock = max(part.checkpoint.Clock, row.Winner.OccurredAt)
+			part.checkpoint.StreamTime = max(part.checkpoint.StreamTime, row.Latest.OccurredAt)
 		}
 	}
 	if tick >= l.inputFrom {
@@ -149,7 +149,7 @@ func (l *monthLogs) commit(part *monthPartition, tick int) {
 		part.endings.commit(now.UnixMilli(), 1)
 	default:
 		row.Endings.Epochs++
-		part.endings.add(model.ProgressKey, stored.AppendEndingsMarker(nil, row.Endings.Generation, row.Endings.Epochs))
+		part.endings.add(model.CheckpointRowKey, stored.AppendEndingsMarker(nil, row.Endings.Generation, row.Endings.Epochs))
 		part.endings.commit(now.UnixMilli(), 0)
 	}
 	switch {
@@ -159,10 +159,10 @@ func (l *monthLogs) commit(part *monthPartition, tick int) {
 	case part.table.count > 0:
 		row.FirstRecord = l.time(0).UnixNano()
 		row.LastRecord = now.UnixNano()
-		row.Endings.Until = row.Horizon + int64(day)
-		row.Endings.Reach = row.Clock - int64(l.rules.RememberEndings)
+		row.Endings.Until = row.Watermark + int64(day)
+		row.Endings.Reach = row.StreamTime - int64(l.rules.RememberEndings)
 		row.Endings.Swept = row.Endings.Reach // a sweep would add its CPU time to the start
-		part.table.add(model.ProgressKey, stored.AppendProgress(nil, row))
+		part.table.add(model.CheckpointRowKey, stored.AppendCheckpointRow(nil, row))
 		part.table.commit(now.UnixMilli(), 0)
 	}
 }

@@ -63,7 +63,7 @@ func (b *commandsBench) installMonth(ctx context.Context, perDay int) error {
 }
 
 // firstCheckpoints runs the service on the empty input, and returns its checkpoint rows.
-func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*model.Progress, err error) {
+func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*model.CheckpointRow, err error) {
 	if b.server, err = b.replica("one", b.prefix, b.prefix+inputName, endingsFlags...); err != nil {
 		return nil, err
 	}
@@ -78,7 +78,7 @@ func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*model.Pro
 		return nil, err
 	}
 	for _, log := range logs {
-		row, err := stored.ReadProgress(log[len(log)-1].Value)
+		row, err := stored.ReadCheckpointRow(log[len(log)-1].Value)
 		if err != nil {
 			return nil, err
 		}

@@ -150,11 +150,11 @@ func (r *processors) counts(context.Context) (map[string]int64, error) {
 
 func (r *processors) reflects(ctx context.Context, p probe) error {
 	return await(ctx, r.Process(), "a probe", probeTick, func() (bool, error) {
-		row, err := r.table.Get(model.ProgressKey)
+		row, err := r.table.Get(model.CheckpointRowKey)
 		if row == nil || err != nil {
 			return false, err
 		}
-		checkpoint, err := stored.ReadCountsProgress(row)
+		checkpoint, err := stored.ReadCountsCheckpointRow(row)
 		if err != nil {
 			return false, fmt.Errorf("reading the progress: %w", err)
 		}

@@ -106,7 +106,7 @@ func (s *stage) full(ctx context.Context, c contestant, topic string, in *worklo
 	}
 	defer func() { err = errors.Join(err, sut.close()) }()
 	want := in.truth()
-	if _, forgetsNothing := sut.(*peer); forgetsNothing {
+	if _, evictsNothing := sut.(*peer); evictsNothing {
 		want = in.latestStatuses()
 	}
 	finish := s.startProfile(ctx, sut)

@@ -317,8 +317,8 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 					delete(rows, string(c.Key))
 				}
 			}
-			checkpointRow := rows[model.ProgressKey]
-			delete(rows, model.ProgressKey)
+			checkpointRow := rows[model.CheckpointRowKey]
+			delete(rows, model.CheckpointRowKey)
 			saved := len(rows)
 			want := models[p].Rows()
 			// A repeated event may hold a recalled row longer than the model does.
@@ -326,7 +326,7 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 			for id, delivery := range want {
 				row, err := stored.ReadRow(r.rules.Lifecycle, rows[id])
 				require.NoError(r.T, err, "row of %s in partition %d", id, p)
-				require.Equal(r.T, delivery.OccurredAt, row.Winner.OccurredAt, "row of %s", id)
+				require.Equal(r.T, delivery.OccurredAt, row.Latest.OccurredAt, "row of %s", id)
 				if !models[p].Recalled(id) { // else it has only what its ending had
 					require.Equal(r.T, delivery.RawStatus, row.RawStatus, "row of %s", id)
 					require.Equal(r.T, delivery.Timeline, row.Timeline, "row of %s", id)
@@ -348,15 +348,15 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 // Kafka loses tombstones if a broker is out of sync for longer than delete.retention.ms, and then becomes the leader.
 // That is only a minute here; see compaction.
 func (r *rig) causeOfSurplus(checkpointRow []byte, rows int) string {
-	progress, err := stored.ReadProgress(checkpointRow)
+	checkpoint, err := stored.ReadCheckpointRow(checkpointRow)
 	require.NoError(r.T, err)
 	switch {
-	case progress.Rows < int64(rows):
-		return fmt.Sprintf("whose log lacks %d tombstones that the processor has committed", int64(rows)-progress.Rows)
-	case progress.Deferred:
-		return fmt.Sprintf("whose processor still has deferred writes at offset %d", progress.Next)
+	case checkpoint.Rows < int64(rows):
+		return fmt.Sprintf("whose log lacks %d tombstones that the processor has committed", int64(rows)-checkpoint.Rows)
+	case checkpoint.Deferred:
+		return fmt.Sprintf("whose processor still has deferred writes at offset %d", checkpoint.Next)
 	default:
-		return fmt.Sprintf("whose processor has not evicted them at offset %d", progress.Next)
+		return fmt.Sprintf("whose processor has not evicted them at offset %d", checkpoint.Next)
 	}
 }
 

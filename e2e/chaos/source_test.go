@@ -75,7 +75,7 @@ func (r *rig) requireRepublishedOnce(source, partitions [][]kafka.Record) (rejec
 		case input.IsEvent:
 			events++
 			require.Equal(r.T, want, decode(republished[sourceOffset{record.Partition, record.Offset}]), "%d/%d", record.Partition, record.Offset)
-		case input.IsRefused:
+		case input.IsRejected:
 			rejected[want.Reason]++
 		case input.IsIgnored:
 		}

@@ -60,7 +60,7 @@ var controls = []control{
 	},
 	{
 		"a row shows another correction instead of the removal that wins",
-		[]edit{{rules + "corrections.go", "c.Status == winner.Status && c.Hash != winner.Hash", "false"}},
+		[]edit{{rules + "corrections.go", "c.Status == latest.Status && c.Hash != latest.Hash", "false"}},
 		"TestDeletesAndCorrectionsHaveTheRightResultInEveryOrder/a_removed_delivery_is_soft-deleted", `"PICKED_UP"`,
 	},
 	{
@@ -122,7 +122,7 @@ var controls = []control{
 	},
 	{
 		"a repeated terminal status closes a delivery again",
-		[]edit{{rules + "expiry.go", "since := row.StatusSince()", "since := row.Winner.OccurredAt"}},
+		[]edit{{rules + "expiry.go", "since := row.StatusSince()", "since := row.Latest.OccurredAt"}},
 		unbounded, "counts differ from the unbounded model",
 	},
 	{
@@ -164,7 +164,7 @@ var controls = []control{
 		"a scan after a final status starts a new delivery, in the reference model too",
 		[]edit{
 			{rules + "reuse.go", "return !l.Final(outcome)", "return true"},
-			{counts + "referencemodel/delivery.go", "r.final(outcome) || ", ""},
+			{rules + "referencemodel/delivery.go", "r.final(outcome) || ", ""},
 		},
 		"TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom", "differs from the delivery that was built|has neither a row nor an ending",
 	},

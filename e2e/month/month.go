@@ -116,7 +116,7 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 	back, _ := lifecycle.Lookup("RETURNED")
 	for _, id := range order {
 		row := rows[id]
-		last := row.Winner
+		last := row.Latest
 		switch {
 		case lifecycle.Terminal(last.Status):
 			emit(id, row, model.Closing{Status: last.Status, ClosedAt: last.OccurredAt}, last.OccurredAt)
@@ -139,7 +139,7 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 
 // add merges an event that is newer than those before it.
 func add(row *model.Row, e *model.Event) {
-	row.Winner = model.OrderKey{Status: e.Status, OccurredAt: e.OccurredAt}
+	row.Latest = model.OrderKey{Status: e.Status, OccurredAt: e.OccurredAt}
 	row.RawStatus = e.RawStatus
 	for a, value := range e.Attributes {
 		if value != "" {

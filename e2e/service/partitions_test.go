@@ -178,10 +178,10 @@ func unrecordPartitions(d *harness.Deployment, table string) {
 	require.NoError(d.T, err)
 	for p, records := range log {
 		if len(records) > 0 {
-			checkpoint, err := stored.ReadProgress(records[len(records)-1].Value)
+			checkpoint, err := stored.ReadCheckpointRow(records[len(records)-1].Value)
 			require.NoError(d.T, err)
 			checkpoint.Partitions = 0
-			d.Produce(kafka.Record{Topic: table, Partition: int32(p), Key: []byte(model.ProgressKey), Value: stored.AppendProgress(nil, checkpoint)})
+			d.Produce(kafka.Record{Topic: table, Partition: int32(p), Key: []byte(model.CheckpointRowKey), Value: stored.AppendCheckpointRow(nil, checkpoint)})
 		}
 	}
 }

@@ -255,12 +255,12 @@ func (r *rollout) rollWithKills(flags, earlier []string) {
 func (r *rollout) numbers() (numbers []int64) {
 	r.T.Helper()
 	harness.Eventually(r.T, "the counts have a checkpoint row", func() (string, bool) {
-		value, err := r.table.Get(model.ProgressKey)
+		value, err := r.table.Get(model.CheckpointRowKey)
 		require.NoError(r.T, err)
 		if value == nil {
 			return "none", false
 		}
-		row, err := stored.ReadCountsProgress(value)
+		row, err := stored.ReadCountsCheckpointRow(value)
 		require.NoError(r.T, err)
 		for _, p := range row.Partitions {
 			numbers = append(numbers, p.Settings.Number)
@@ -293,10 +293,10 @@ func (r *rollout) recorded() (all [][]model.NumberedSettings) {
 	require.NoError(r.T, err)
 	for _, records := range table {
 		for _, record := range slices.Backward(records) {
-			if string(record.Key) != model.ProgressKey {
+			if string(record.Key) != model.CheckpointRowKey {
 				continue
 			}
-			row, err := stored.ReadProgress(record.Value)
+			row, err := stored.ReadCheckpointRow(record.Value)
 			require.NoError(r.T, err)
 			entries, err := row.NumberedSettings()
 			require.NoError(r.T, err)

@@ -166,11 +166,11 @@ func (f *traffic) multiplyRows(factor int) {
 	d, topic := f.d, f.d.Topic("latest-delivery-table")
 	log, err := d.Client.ReadAll(d.T.Context(), topic)
 	require.NoError(d.T, err)
-	rows, checkpoints := map[string][]byte{}, make([]*model.Progress, len(log))
+	rows, checkpoints := map[string][]byte{}, make([]*model.CheckpointRow, len(log))
 	for _, r := range slices.Concat(log...) {
 		rows[string(r.Key)] = r.Value
-		if string(r.Key) == model.ProgressKey {
-			checkpoints[r.Partition], err = stored.ReadProgress(r.Value)
+		if string(r.Key) == model.CheckpointRowKey {
+			checkpoints[r.Partition], err = stored.ReadCheckpointRow(r.Value)
 			require.NoError(d.T, err)
 		}
 	}
@@ -192,7 +192,7 @@ func (f *traffic) multiplyRows(factor int) {
 	}
 	f.produce(copies)
 	for p, checkpoint := range checkpoints {
-		d.Produce(kafka.Record{Topic: topic, Partition: int32(p), Key: []byte(model.ProgressKey), Value: stored.AppendProgress(nil, checkpoint)})
+		d.Produce(kafka.Record{Topic: topic, Partition: int32(p), Key: []byte(model.CheckpointRowKey), Value: stored.AppendCheckpointRow(nil, checkpoint)})
 	}
 }
 

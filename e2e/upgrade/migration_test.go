@@ -28,12 +28,12 @@ func deleteEndings(d *harness.Deployment) {
 }
 
 // checkpointRows returns the committed checkpoint row of each partition.
-func checkpointRows(d *harness.Deployment) (rows []*model.Progress) {
+func checkpointRows(d *harness.Deployment) (rows []*model.CheckpointRow) {
 	d.T.Helper()
 	table, err := d.Client.ReadAll(d.T.Context(), d.Topic("latest-delivery-table"))
 	require.NoError(d.T, err)
 	for _, log := range table {
-		row, err := stored.ReadProgress(log[len(log)-1].Value) // it ends each commit
+		row, err := stored.ReadCheckpointRow(log[len(log)-1].Value) // it ends each commit
 		require.NoError(d.T, err)
 		rows = append(rows, row)
 	}
@@ -94,21 +94,21 @@ func TestAMigrationThatIsKilledWithPendingTombstonesContinues(t *testing.T) {
 	c := newUnmigrated(t, false, "--commit-interval=1s")
 	c.Send("closed", closed, "DELIVERED", 3*scenario.Day, "")
 	c.Produce(c.Parcels("recent", 40, "CREATED", time.Hour, "")...)
-	killWhile := func(what string, holds func(*model.Progress) bool) {
+	killWhile := func(what string, holds func(*model.CheckpointRow) bool) {
 		pending := func() (string, bool) {
-			return "", slices.ContainsFunc(checkpointRows(c.Deployment), func(row *model.Progress) bool { return row.Deferred && holds(row) })
+			return "", slices.ContainsFunc(checkpointRows(c.Deployment), func(row *model.CheckpointRow) bool { return row.Deferred && holds(row) })
 		}
 		harness.Eventually(t, what, pending)
 		require.NoError(t, c.Replica.Kill())
 		_, still := pending()
 		require.True(t, still, what)
 	}
-	killWhile("tombstones are pending before the migration", func(*model.Progress) bool { return true })
+	killWhile("tombstones are pending before the migration", func(*model.CheckpointRow) bool { return true })
 
 	c.CreateTopics()
 	link(c.Deployment, c.Replica, harness.Binary)
 	require.NoError(t, c.Replica.Start())
-	killWhile("tombstones are pending after the migration", func(row *model.Progress) bool { return !counting.NeedsMigration(row.Settings) })
+	killWhile("tombstones are pending after the migration", func(row *model.CheckpointRow) bool { return !counting.NeedsMigration(row.Settings) })
 	c.Start()
 
 	c.AwaitEvicted("closed", closed)

@@ -169,7 +169,7 @@ func TestARejectedRecordDoesNotEndAnOutage(t *testing.T) {
 	}
 	now := stop.Add(40 * time.Minute)
 	completeUntil := func() time.Time {
-		stored, err := stored.ReadCountsProgress(stored.AppendCountsProgress(nil, &model.CountsProgress{Topics: []model.TopicLedger{{Feed: *table.commit()}}}))
+		stored, err := stored.ReadCountsCheckpointRow(stored.AppendCountsCheckpointRow(nil, &model.CountsCheckpointRow{Topics: []model.TopicLedger{{Feed: *table.commit()}}}))
 		require.NoError(t, err)
 		stored.Topics[0].Feed.Past = table.past
 		return warnings.CompletenessOf(&warnings.Facts{Counts: &model.Counts{Topics: stored.Topics}, Now: now}).Until.UTC()

@@ -20,7 +20,7 @@ func hourOfDecember(n int) time.Time { return time.Date(2026, 12, 1, n, 0, 0, 0,
 func (t *table) incidents() (all []string) {
 	hour := func(at int64) float64 { return time.Unix(0, at).Sub(hourOfDecember(0)).Hours() }
 	for _, in := range t.commit().Fields {
-		text := fmt.Sprintf("%d %s %s in %v-%v", in.Count, in.Cause, in.Field, hour(in.At), hour(in.Clock))
+		text := fmt.Sprintf("%d %s %s in %v-%v", in.Count, in.Cause, in.Field, hour(in.At), hour(in.StreamTime))
 		if in.To == 1 {
 			text += ", severe"
 		}
@@ -124,7 +124,7 @@ func (t *table) journey(from, to int, regionWith string, statuses ...string) {
 				if name == regionWith {
 					e.Attributes[model.Region] = "seoul"
 				}
-				after := &model.Row{Winner: model.OrderKey{Status: status}}
+				after := &model.Row{Latest: model.OrderKey{Status: status}}
 				change := feed.Change{Gained: feed.Gained(before, &e)}
 				change.SetStep(before, after, lifecycle)
 				feed.CountChange(&activity, change)

@@ -74,14 +74,14 @@ func (r *Recorder) judgeFields(source string, reached Threshold) (all []model.In
 func (r *Recorder) incident(cause model.Cause, field int, hours []model.Arrivals) (in model.Incident, known bool) {
 	in = model.Incident{
 		Cause: cause, Field: fieldName(field),
-		At: nanos(hours[0].Hour * hour), Clock: nanos((hours[len(hours)-1].Hour + 1) * hour),
+		At: nanos(hours[0].Hour * hour), StreamTime: nanos((hours[len(hours)-1].Hour + 1) * hour),
 	}
 	for _, other := range r.feed.Fields {
 		overlaps := other.At < EndOf(&in) && in.At < EndOf(&other)
 		if other.Cause != cause || other.Field != in.Field || !overlaps {
 			continue
 		}
-		other.Clock = in.Clock
+		other.StreamTime = in.StreamTime
 		if other.At < in.At && millis(other.At) >= r.feed.Past[0].Hour*hour {
 			other.At = in.At // these hours have turned out to be another occurrence
 			setSevere(&other, false)

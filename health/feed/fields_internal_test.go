@@ -50,7 +50,7 @@ func TestWhichHoursContinueAnIncident(t *testing.T) {
 		"it has begun later":     {10, 11, 13, 11, 0, true},
 		"its start is forgotten": {11, 11, 13, 10, 1, true},
 	} {
-		in := model.Incident{Cause: Unreadable, Field: "promised_by", To: 1, At: nanos(10 * hour), Clock: nanos(12 * hour)}
+		in := model.Incident{Cause: Unreadable, Field: "promised_by", To: 1, At: nanos(10 * hour), StreamTime: nanos(12 * hour)}
 		r := NewRecorder(model.Feed{Past: []model.Arrivals{{Hour: c.oldest}}, Fields: []model.Incident{in}}, nil)
 		hours := []model.Arrivals{{Hour: c.first}, {Hour: c.last}}
 
@@ -58,7 +58,7 @@ func TestWhichHoursContinueAnIncident(t *testing.T) {
 
 		require.Equal(t, c.known, known, name)
 		want := []int64{nanos(c.begins * hour), nanos((c.last + 1) * hour), c.severe}
-		require.Equal(t, want, []int64{got.At, got.Clock, got.To}, name)
+		require.Equal(t, want, []int64{got.At, got.StreamTime, got.To}, name)
 		_, ofOtherField := r.incident(Unreadable, startsAt, hours)
 		_, ofOtherCause := r.incident(Absent, promisedBy, hours)
 		require.False(t, ofOtherField || ofOtherCause, name)
@@ -67,7 +67,7 @@ func TestWhichHoursContinueAnIncident(t *testing.T) {
 
 func TestAnIncidentOutlastsOnlyTheHoursThatAreForgotten(t *testing.T) {
 	for oldest, want := range map[int64]int{10: 0, 11: 1} {
-		in := model.Incident{Cause: Absent, Field: "promised_by", At: nanos(10 * hour), Clock: nanos(11 * hour)}
+		in := model.Incident{Cause: Absent, Field: "promised_by", At: nanos(10 * hour), StreamTime: nanos(11 * hour)}
 		r := NewRecorder(model.Feed{Past: []model.Arrivals{{Hour: oldest}}, Fields: []model.Incident{in}}, nil)
 
 		require.Len(t, r.judgeFields("", nil), want, oldest)
@@ -99,7 +99,7 @@ func TestWhichAbsencesAreConfinedToDaysOff(t *testing.T) {
 		"compared with a Sunday": {Absent, 0, 24, week, false},
 		"unreadable values":      {Unreadable, 0, 24, day, false},
 	} {
-		in := model.Incident{Cause: c.cause, From: c.step, At: nanos(sunday + c.from*hour), Clock: nanos(sunday + c.to*hour)}
+		in := model.Incident{Cause: c.cause, From: c.step, At: nanos(sunday + c.from*hour), StreamTime: nanos(sunday + c.to*hour)}
 
 		require.Equal(t, c.want, OnDaysOff(&in, calendar), name)
 	}

@@ -118,7 +118,7 @@ func FuzzNoReportStopsTheCounts(f *testing.F) {
 func TestAReadingThatChangesNothingRepairsNothing(t *testing.T) {
 	incident := func(cause model.Cause, count int64) *feed.Review {
 		from := time.Date(2026, 12, 4, 0, 0, 0, 0, time.UTC)
-		return &feed.Review{Incident: model.Incident{Cause: cause, Field: "promised_by", Count: count, At: from.UnixNano(), Clock: from.Add(100 * time.Hour).UnixNano()}}
+		return &feed.Review{Incident: model.Incident{Cause: cause, Field: "promised_by", Count: count, At: from.UnixNano(), StreamTime: from.Add(100 * time.Hour).UnixNano()}}
 	}
 	absent, unreadable := incident(feed.Absent, 200), incident(feed.Unreadable, 5)
 	orders(t, 0, 72+9, promised, absent.Add) // a few deliveries with many events still have it
@@ -228,7 +228,7 @@ func TestARepairOfATopicThatOnlyAddsTheFieldLasts(t *testing.T) {
 func TestAnIncidentEndsAfterNinetyDaysEvenIfNoDeliveryExpires(t *testing.T) {
 	counts := newTable()
 	orders(t, 0, 1, zoneless, counts.add)
-	end := time.Unix(0, counts.commit().Fields[0].Clock)
+	end := time.Unix(0, counts.commit().Fields[0].StreamTime)
 	for days := range 91 {
 		counts.send(end.Add(time.Duration(days)*day), 0, 100)
 		require.Len(t, counts.commit().Fields, 1, days)

@@ -6,7 +6,7 @@ import "deliverystat/model"
 // Stored incidents and their acknowledgments depend on that layout. These functions name the facts.
 
 // EndOf returns the end of the last hour that an incident of a field covers, in Unix nanoseconds.
-func EndOf(in *model.Incident) int64 { return in.Clock }
+func EndOf(in *model.Incident) int64 { return in.StreamTime }
 
 // comparedPeriod returns how far back the hours are with which an [Absent] incident was compared: a day or a week,
 // in milliseconds.

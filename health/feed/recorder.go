@@ -15,7 +15,7 @@ func PastKey() string { return codecs.TotalKey(closings.Marker) }
 
 // Attach gives the topics of a checkpoint row their stored baselines. A topic without a feed gets none: an older
 // release has written the checkpoint row since, and has not recorded what arrived, so the baseline has a hole.
-func Attach(p *model.CountsProgress, pasts []model.TopicLedger) {
+func Attach(p *model.CountsCheckpointRow, pasts []model.TopicLedger) {
 	for i := range p.Topics {
 		for j := range pasts {
 			if t := &p.Topics[i]; t.Source == pasts[j].Source && t.Feed.Last != 0 {

@@ -23,12 +23,12 @@ type Change struct {
 func (c *Change) SetStep(before, after *model.Row, l *model.Lifecycle) {
 	var from model.Status
 	if before != nil {
-		from = before.Winner.Status
+		from = before.Latest.Status
 	}
-	if after == nil || after.Winner.Status <= from {
+	if after == nil || after.Latest.Status <= from {
 		return
 	}
-	to := after.Winner.Status
+	to := after.Latest.Status
 	if !l.Terminal(to) || l.Successful(to) {
 		c.From, c.To = from, to
 	}

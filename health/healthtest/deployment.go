@@ -131,13 +131,13 @@ func (d *Deployment) Restart(now time.Time) {
 	d.monitor.Restore(row)
 }
 
-func (d *Deployment) checkpoint(now time.Time) *model.CountsProgress {
+func (d *Deployment) checkpoint(now time.Time) *model.CountsCheckpointRow {
 	d.t.Helper()
-	row := &model.CountsProgress{}
+	row := &model.CountsCheckpointRow{}
 	for p := range int32(partitions) {
-		d.monitor.Add(&model.Tally{Activity: d.meters[p].Take(), Sources: d.sources, Clock: now.UnixNano()})
+		d.monitor.Add(&model.Tally{Activity: d.meters[p].Take(), Sources: d.sources, StreamTime: now.UnixNano()})
 		row.Partitions = append(row.Partitions, model.PartitionCounts{
-			Partition: p, Sources: d.sources, Clock: now.UnixNano(), Rejected: d.books[p].Balances(),
+			Partition: p, Sources: d.sources, StreamTime: now.UnixNano(), Rejected: d.books[p].Balances(),
 			LastEvents: feed.Sample(d.live[p], int64(len(d.live[p])), p, partitions),
 		})
 	}

@@ -159,7 +159,7 @@ func outstanding(s *model.Series) int64 {
 // Checkpoint applies a source checkpoint. It removes the series that a rewind has completely read
 // again, because events that are still rejected were recorded again. An abandoned rewind removes
 // none.
-func (b *Book) Checkpoint(c *model.Checkpoint) {
+func (b *Book) Checkpoint(c *model.SourceCheckpoint) {
 	replaced := slices.ContainsFunc(c.Incidents, func(in model.Incident) bool {
 		return in.Cause == model.CauseTopicReplaced
 	})

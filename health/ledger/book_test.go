@@ -32,9 +32,9 @@ func TestRejectedEventsLeaveTheBalanceOnceAllWereReadAgain(t *testing.T) {
 			book.Reject(&event, "log")
 		}
 
-		reset := model.Checkpoint{Source: "orders", Partition: 1, Next: c.from, Resumed: true, Incidents: c.incidents}
+		reset := model.SourceCheckpoint{Source: "orders", Partition: 1, Next: c.from, Resumed: true, Incidents: c.incidents}
 		book.Checkpoint(&reset)
-		book.Checkpoint(&model.Checkpoint{Source: "orders", Partition: 1, Next: c.to})
+		book.Checkpoint(&model.SourceCheckpoint{Source: "orders", Partition: 1, Next: c.to})
 
 		require.Equal(t, c.balance, total(book), name)
 	}

@@ -81,7 +81,7 @@ func TestAScatteredReplayIsBoundedAndACompleteOneSettlesAll(t *testing.T) {
 	for i := 0; i < len(tickets); i += 2 {
 		book.Merge(new(tickets[i].Settlement(0)))
 	}
-	require.Less(t, len(stored.AppendProgress(nil, &model.Progress{Rejected: book})), 200_000)
+	require.Less(t, len(stored.AppendCheckpointRow(nil, &model.CheckpointRow{Rejected: book})), 200_000)
 	require.GreaterOrEqual(t, total(book), int64(50_000))
 	for _, ticket := range tickets {
 		book.Merge(new(ticket.Settlement(0)))
@@ -121,12 +121,12 @@ func FuzzReport(f *testing.F) {
 		for i := range report.Series {
 			book.Merge(&report.Series[i])
 		}
-		monitor, checkpointRow := ledger.NewMonitor(1, time.Hour), &model.CountsProgress{Partitions: []model.PartitionCounts{{Rejected: book.Balances()}}}
+		monitor, checkpointRow := ledger.NewMonitor(1, time.Hour), &model.CountsCheckpointRow{Partitions: []model.PartitionCounts{{Rejected: book.Balances()}}}
 		monitor.Add(&model.Tally{Activity: report.Activity})
 		monitor.Checkpoint(checkpointRow, time.Unix(1, 0))
 		var counts model.Counts
 		ledger.Summarize(checkpointRow, &counts)
-		for _, r := range counts.Refusals {
+		for _, r := range counts.Rejections {
 			require.True(t, 0 <= r.Share && r.Share <= 1, r.Share)
 		}
 	})
@@ -145,7 +145,7 @@ func TestThePastsOfAllTopicsFitInOneRecord(t *testing.T) {
 		"all fields unreadable":  {topics: 30, events: 2_000_000, unreadable: 2_000_000},
 		"reports that are false": {topics: 65, events: 1 << 45, unreadable: 1 << 62},
 	} {
-		tally := model.Tally{Clock: model.None} // or the input would be one more topic
+		tally := model.Tally{StreamTime: model.None} // or the input would be one more topic
 		for topic := range test.topics {
 			for h := int64(first); h < first+compared; h++ {
 				a := model.Arrivals{Events: test.events, Slots: 1<<12 - 1, Age: 60 * test.events, Last: h * time.Hour.Milliseconds(), Deliveries: test.events}
@@ -178,7 +178,7 @@ func TestOnlyTheDimensionsOfAllPartitionsAreCounted(t *testing.T) {
 		{"", "region", "region"}:                                 nil,
 		{"region", "region", ""}:                                 nil,
 	} {
-		row, counts := model.CountsProgress{Partitions: make([]model.PartitionCounts, len(lists))}, model.Counts{}
+		row, counts := model.CountsCheckpointRow{Partitions: make([]model.PartitionCounts, len(lists))}, model.Counts{}
 		for i, list := range lists {
 			row.Partitions[i].Settings.Dimensions = list
 		}

@@ -38,7 +38,7 @@ func NewMonitor(percent float64, retention time.Duration) *Monitor {
 }
 
 // Restore continues from a checkpoint row, whose topics have their pasts.
-func (m *Monitor) Restore(p *model.CountsProgress) {
+func (m *Monitor) Restore(p *model.CountsCheckpointRow) {
 	m.topics, m.differSince = p.Topics, p.DifferSince
 	for i := range m.topics {
 		t := &m.topics[i]
@@ -94,8 +94,8 @@ func (m *Monitor) Add(tally *model.Tally) {
 		}
 	}
 	// A topic may have had its events before an upgrade, or before this table was created.
-	seen := func(t *model.TopicLedger) { t.LastEvent = cmp.Or(t.LastEvent, Millis(tally.Clock)) }
-	if tally.Sources == "" && tally.Clock != model.None {
+	seen := func(t *model.TopicLedger) { t.LastEvent = cmp.Or(t.LastEvent, Millis(tally.StreamTime)) }
+	if tally.Sources == "" && tally.StreamTime != model.None {
 		seen(m.topic(""))
 	}
 	for i := range tally.Consumed {
@@ -159,12 +159,12 @@ func (m *Monitor) AppendPasts(row []byte) []byte {
 }
 
 // Checkpoint decides on the warnings, given the partitions of p, and adds the result to p.
-func (m *Monitor) Checkpoint(p *model.CountsProgress, now time.Time) {
+func (m *Monitor) Checkpoint(p *model.CountsCheckpointRow, now time.Time) {
 	outstanding := Outstanding(p.Partitions)
 	m.adopt(outstanding)
 	expired := int64(0)
 	for i := 0; m.retention > 0 && i < len(p.Partitions); i++ {
-		expired = max(expired, Millis(min(p.Partitions[i].Clock, now.UnixNano()))-m.retention.Milliseconds())
+		expired = max(expired, Millis(min(p.Partitions[i].StreamTime, now.UnixNano()))-m.retention.Milliseconds())
 	}
 	live := feed.Live(lastEvents(p.Partitions))
 	for i := range m.topics {

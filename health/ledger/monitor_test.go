@@ -21,7 +21,7 @@ func minute(n int) time.Time { return time.Date(2026, 12, 17, 12, n, 0, 0, time.
 // refused returns the count of each warning events_refused, by source and reason.
 func refused(c *model.Counts) map[string]int64 {
 	all := map[string]int64{}
-	for _, r := range c.Refusals {
+	for _, r := range c.Rejections {
 		all[r.Source+" "+string(r.Reason)] = r.Count
 	}
 	return all
@@ -72,11 +72,11 @@ func TestRejectedEventsWarnFromOnePercentOfAnHourOrADay(t *testing.T) {
 			want := []model.Rejected{{Source: "orders", Reason: model.InvalidTime, Count: balance}}
 			require.Equal(t, want, counts.Rejected)
 			if c.count == 0 {
-				require.Empty(t, counts.Refusals)
+				require.Empty(t, counts.Rejections)
 				return
 			}
 			require.Equal(t, map[string]int64{"orders invalid_time": c.count}, refused(counts))
-			require.InDelta(t, c.share, counts.Refusals[0].Share, 1e-9)
+			require.InDelta(t, c.share, counts.Rejections[0].Share, 1e-9)
 		})
 	}
 }
@@ -115,7 +115,7 @@ func TestOnlyEnoughNewRejectionsAreANewOccurrence(t *testing.T) {
 		d.Send("", minute(20), 0, c.accepted)
 		d.Reject("", minute(20), model.InvalidTime, c.rejected)
 
-		all := d.Commit(minute(20)).Refusals
+		all := d.Commit(minute(20)).Rejections
 
 		require.Len(t, all, 1)
 		require.Equal(t, minute(c.raised).UnixNano(), all[0].Raised, "%+v", c)
@@ -124,22 +124,22 @@ func TestOnlyEnoughNewRejectionsAreANewOccurrence(t *testing.T) {
 }
 
 func TestATopicThatHasOnlyIgnoredRecordsWarnsUntilItsNextEvent(t *testing.T) {
-	ignored := []model.Refusal{{Source: "orders", Reason: model.AllIgnored, Share: 1}}
+	ignored := []model.Rejection{{Source: "orders", Reason: model.AllIgnored, Share: 1}}
 	d := healthtest.New(t, "orders", "partner")
 	d.Ignore("orders", minute(0), 2)
-	require.Empty(t, d.Commit(minute(0)).Refusals)
+	require.Empty(t, d.Commit(minute(0)).Rejections)
 	d.Ignore("orders", minute(1), 1)
-	require.Equal(t, ignored, d.Commit(minute(1)).Refusals, "it has never had an event")
+	require.Equal(t, ignored, d.Commit(minute(1)).Rejections, "it has never had an event")
 
 	d.Send("orders", minute(2), 0, 1)
-	require.Empty(t, d.Commit(minute(2)).Refusals)
+	require.Empty(t, d.Commit(minute(2)).Rejections)
 	d.Ignore("orders", minute(day+3), 2)
-	require.Empty(t, d.Commit(minute(day+3)).Refusals)
+	require.Empty(t, d.Commit(minute(day+3)).Rejections)
 	d.Ignore("orders", minute(day+3), 1)
-	require.Equal(t, ignored, d.Commit(minute(day+3)).Refusals)
+	require.Equal(t, ignored, d.Commit(minute(day+3)).Rejections)
 
 	d.Send("partner", minute(day+70), 0, 1)
-	require.Empty(t, d.Commit(minute(day+70)).Refusals, "it has no records any more")
+	require.Empty(t, d.Commit(minute(day+70)).Rejections, "it has no records any more")
 }
 
 // sendShifted sends three events without a zone every ten minutes.
@@ -208,8 +208,8 @@ func TestTheShiftOfATopicWithStartTimesLastsThirtyDaysLonger(t *testing.T) {
 	m := ledger.NewMonitor(1, 8*24*time.Hour)
 	m.Add(&model.Tally{Activity: meter.Take()})
 	shifts := func(now, streamTime int) []model.Incident {
-		busy := model.PartitionCounts{Clock: minute(streamTime).UnixNano()}
-		idle := model.PartitionCounts{Clock: minute(0).UnixNano()}
+		busy := model.PartitionCounts{StreamTime: minute(streamTime).UnixNano()}
+		idle := model.PartitionCounts{StreamTime: minute(0).UnixNano()}
 		return summarize(m, now, busy, idle).Shifts
 	}
 
@@ -227,7 +227,7 @@ func TestEarlierEventsThatAreReadLateDoNotHideANewOccurrence(t *testing.T) {
 	d.Commit(minute(15))
 	d.Reject("", minute(20), model.InvalidTime, 3)
 
-	require.Equal(t, minute(20).UnixNano(), d.Commit(minute(20)).Refusals[0].Raised)
+	require.Equal(t, minute(20).UnixNano(), d.Commit(minute(20)).Rejections[0].Raised)
 }
 
 func TestTheHistoryOfEachTopicSurvivesARestartOutsideTheCheckpointRow(t *testing.T) {

@@ -57,10 +57,10 @@ func TestTheTimeOfAChangeThatDisagreesWithTheOthersIsShifted(t *testing.T) {
 			require.Equal(t, input.IsEvent, out.Outcome, out.Detail)
 			meter.Event("rows", at.UnixMilli(), ledger.Event{Decoded: &out, Zoneless: *record.Zoneless, Times: record.Trace.Times})
 		}
-		monitor, progress, counts := ledger.NewMonitor(1, 0), &model.CountsProgress{}, &model.Counts{}
-		monitor.Add(&model.Tally{Activity: meter.Take(), Clock: model.None})
-		monitor.Checkpoint(progress, noon.Add(c.spread))
-		ledger.Summarize(progress, counts)
+		monitor, checkpoint, counts := ledger.NewMonitor(1, 0), &model.CountsCheckpointRow{}, &model.Counts{}
+		monitor.Add(&model.Tally{Activity: meter.Take(), StreamTime: model.None})
+		monitor.Checkpoint(checkpoint, noon.Add(c.spread))
+		ledger.Summarize(checkpoint, counts)
 		var cause, minutes string
 		for _, in := range counts.Shifts {
 			cause, minutes = string(in.Cause), fmt.Sprint(in.To)

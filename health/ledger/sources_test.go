@@ -10,7 +10,7 @@ import (
 )
 
 func summarize(m *ledger.Monitor, now int, partitions ...model.PartitionCounts) *model.Counts {
-	row := &model.CountsProgress{Partitions: partitions}
+	row := &model.CountsCheckpointRow{Partitions: partitions}
 	m.Checkpoint(row, minute(now))
 	counts := &model.Counts{}
 	ledger.Summarize(row, counts)
@@ -103,7 +103,7 @@ func TestRejectedEventsStillWarnAfterTheLossOfTheCountsTable(t *testing.T) {
 	m := ledger.NewMonitor(1, 0)
 
 	for now := range 3 {
-		require.Empty(t, summarize(m, now, rejected(1), rejected(1)).Refusals, "a commit adds nothing")
+		require.Empty(t, summarize(m, now, rejected(1), rejected(1)).Rejections, "a commit adds nothing")
 	}
 	require.Equal(t, map[string]int64{"food invalid_time": 3}, refused(summarize(m, 3, rejected(2), rejected(1))))
 }

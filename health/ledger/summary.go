@@ -11,9 +11,9 @@ import (
 )
 
 // Summarize fills the topic and rejection fields of c from a checkpoint row of count-per-status.
-func Summarize(p *model.CountsProgress, c *model.Counts) {
+func Summarize(p *model.CountsCheckpointRow, c *model.Counts) {
 	c.Sources, c.DifferSince, c.Dimensions = Sources(p.Partitions), p.DifferSince, CommonDimensions(p.Partitions)
-	c.Refusals, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
+	c.Rejections, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
 	c.LastEvents, c.Disjoint = lastEvents(p.Partitions), sourcesAreDisjoint(p.Partitions)
 	for outstanding := Outstanding(p.Partitions); len(outstanding) > 0; {
 		first, n := outstanding[0], 0
@@ -22,12 +22,12 @@ func Summarize(p *model.CountsProgress, c *model.Counts) {
 			total.Count += outstanding[n].Count
 		}
 		if r := rejectionWarning(p.Topics, outstanding[:n]); r.Count > 0 {
-			c.Refusals = append(c.Refusals, r)
+			c.Rejections = append(c.Rejections, r)
 		}
 		c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]
 	}
-	c.Refusals = withoutMinorReasons(c.Refusals)
-	slices.SortStableFunc(c.Refusals, func(a, b model.Refusal) int { return cmp.Compare(a.Source, b.Source) })
+	c.Rejections = withoutMinorReasons(c.Rejections)
+	slices.SortStableFunc(c.Rejections, func(a, b model.Rejection) int { return cmp.Compare(a.Source, b.Source) })
 	for i := range p.Topics {
 		t := &p.Topics[i]
 		if t.EventTime != 0 {
@@ -88,8 +88,8 @@ func nanos(at int64) int64 { return at * int64(time.Millisecond) }
 
 // rejectionWarning returns the warning about the balances of one topic and reason. It covers the
 // days with an alarm, so its Count is 0 if there is none.
-func rejectionWarning(topics []model.TopicLedger, days []model.Balance) model.Refusal {
-	r := model.Refusal{Source: days[0].Source, Reason: days[0].Reason}
+func rejectionWarning(topics []model.TopicLedger, days []model.Balance) model.Rejection {
+	r := model.Rejection{Source: days[0].Source, Reason: days[0].Reason}
 	t := slices.IndexFunc(topics, func(t model.TopicLedger) bool { return t.Source == r.Source })
 	for i := 0; t >= 0 && i < len(days); i++ {
 		if alarm := lastAlarm(&topics[t], &days[i]); alarm.Rejected > 0 {
@@ -105,10 +105,10 @@ func rejectionWarning(topics []model.TopicLedger, days []model.Balance) model.Re
 }
 
 // withoutMinorReasons omits reasons with fewer than feed.MinEvents events, if their topic has another.
-func withoutMinorReasons(all []model.Refusal) []model.Refusal {
-	return slices.DeleteFunc(slices.Clone(all), func(r model.Refusal) bool {
+func withoutMinorReasons(all []model.Rejection) []model.Rejection {
+	return slices.DeleteFunc(slices.Clone(all), func(r model.Rejection) bool {
 		return r.Reason != model.AllIgnored && r.Count < feed.MinEvents &&
-			slices.ContainsFunc(all, func(other model.Refusal) bool {
+			slices.ContainsFunc(all, func(other model.Rejection) bool {
 				return other.Source == r.Source && other.Count >= feed.MinEvents
 			})
 	})
@@ -132,14 +132,14 @@ func Ignores(t *model.TopicLedger) bool {
 
 // ignoredTopics returns a warning for each topic that has had only ignored records for MaxIgnoring,
 // or since it was first read.
-func ignoredTopics(topics []model.TopicLedger) (found []model.Refusal) {
+func ignoredTopics(topics []model.TopicLedger) (found []model.Rejection) {
 	newest := int64(0)
 	for i := range topics {
 		newest = max(newest, topics[i].LastEvent, topics[i].LastIgnored)
 	}
 	for i := range topics {
 		if t := &topics[i]; Ignores(t) && t.LastIgnored-t.LastEvent > MaxIgnoring.Milliseconds() && t.LastIgnored > newest-maxSilence {
-			found = append(found, model.Refusal{Source: t.Source, Reason: model.AllIgnored, Share: 1})
+			found = append(found, model.Rejection{Source: t.Source, Reason: model.AllIgnored, Share: 1})
 		}
 	}
 	return found

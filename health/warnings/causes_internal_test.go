@@ -113,7 +113,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 	f := &Facts{
 		Counts: &model.Counts{
 			All:           model.ScopeCounts{Counts: []model.StatusCount{{Status: "UNKNOWN", Live: 5}}},
-			Refusals:      []model.Refusal{{Reason: model.AllIgnored}, {Reason: model.Future, Count: 3}},
+			Rejections:    []model.Rejection{{Reason: model.AllIgnored}, {Reason: model.Future, Count: 3}},
 			Unknown:       []model.UnknownStatus{{Name: "AT_HUB", Live: 5}},
 			DifferSince:   now.Add(-time.Hour).UnixNano(),
 			ClosedInexact: true,
@@ -172,8 +172,8 @@ func TestDeletesWithoutAnIDHaveOneWarning(t *testing.T) {
 	for rejected, want := range map[int64][]string{5: {EventsLost}, 9: {EventsRefused, EventsLost}} {
 		var types []string
 		for _, w := range Of(&Facts{Counts: &model.Counts{
-			Refusals:  []model.Refusal{{Source: "orders", Reason: model.MissingField, Count: rejected}},
-			Incidents: []model.Incident{{Cause: model.CauseDeleteWithoutID, Source: "orders", To: 20, Count: 5}},
+			Rejections: []model.Rejection{{Source: "orders", Reason: model.MissingField, Count: rejected}},
+			Incidents:  []model.Incident{{Cause: model.CauseDeleteWithoutID, Source: "orders", To: 20, Count: 5}},
 		}}) {
 			types = append(types, w.Type)
 		}

@@ -69,7 +69,7 @@ func TestTheRepairIsTheSameWhateverTheExportLacks(t *testing.T) {
 func TestOtherWarningsHideOnlyTheRejectedEventsThatTheyDescribe(t *testing.T) {
 	all := warnings.Of(&warnings.Facts{Counts: &model.Counts{
 		Sources: []string{"orders"},
-		Refusals: []model.Refusal{
+		Rejections: []model.Rejection{
 			{Source: "orders", Reason: model.MissingField, Count: 5},
 			{Reason: model.MissingField, Count: 5, Share: 0.012},
 		},

@@ -134,7 +134,7 @@ func lastRejected(t *model.TopicLedger) (at int64) {
 
 // rejectedRecords returns how many records of a topic one acknowledgment covers, or 0 if the cause is no rejection.
 func rejectedRecords(f *Facts, cause *Cause, source string) (n int64) {
-	for _, r := range f.Counts.Refusals {
+	for _, r := range f.Counts.Rejections {
 		if cause.Repair == RereadRejected && r.Source == source {
 			n += r.Count
 		}

@@ -22,7 +22,7 @@ func TestWhichExportEndsTheDoubtOfEachCause(t *testing.T) {
 		t.Run(nameOf(c.Type, c.Reason), func(t *testing.T) {
 			judge := func(record *comparison.Record) (Doubt, bool) {
 				f := &Facts{Counts: &model.Counts{Topics: []model.TopicLedger{shifted}}, Comparison: record, Now: after}
-				in := model.Incident{Cause: c.Reason, Source: "orders", Field: "starts_at", At: noon.UnixNano(), Clock: noon.UnixNano()}
+				in := model.Incident{Cause: c.Reason, Source: "orders", Field: "starts_at", At: noon.UnixNano(), StreamTime: noon.UnixNano()}
 				return doubtOf(f, &model.Warning{Type: c.Type, Reason: string(c.Reason)}, &in)
 			}
 			isDoubt := c.Reach != NoRow // TestTheReachOfEachCause has the expected reaches

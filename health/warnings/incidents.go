@@ -30,7 +30,7 @@ func IncidentsOf(f *Facts, types ...string) []model.Incident {
 		}
 	}
 	if slices.Contains(types, EventsMisplaced) && !slices.Contains(types, EventsRefused) {
-		all = append(all, refusalsOfMisplaced(f)...)
+		all = append(all, rejectionsOfMisplaced(f)...)
 	}
 	if slices.Contains(types, SourceSilent) {
 		all = append(all, f.Cache.feeds(f).presentStops(f)...)
@@ -57,12 +57,12 @@ func ofRecords(f *Facts) []model.Incident {
 // ofState yields the incidents that are derived from the state of a topic or of the comparison, each with its warning.
 func ofState(f *Facts) iter.Seq2[model.Incident, model.Warning] {
 	return func(yield func(model.Incident, model.Warning) bool) {
-		for _, r := range f.Counts.Refusals {
+		for _, r := range f.Counts.Rejections {
 			w := model.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
 			if r.Reason == model.AllIgnored || areDeletesWithoutID(f, &r) {
 				continue
 			}
-			w = Described(w, map[string]string{"rejection": describeRefusal(f, &r)})
+			w = Described(w, map[string]string{"rejection": describeRejection(f, &r)})
 			w.Finding = r.Finding()
 			if !yield(r.Incident(), w) {
 				return
@@ -81,7 +81,7 @@ func ofState(f *Facts) iter.Seq2[model.Incident, model.Warning] {
 }
 
 // areDeletesWithoutID reports whether another warning, which has the right advice, covers all events of r.
-func areDeletesWithoutID(f *Facts, r *model.Refusal) bool {
+func areDeletesWithoutID(f *Facts, r *model.Rejection) bool {
 	var deletes int64
 	for i := range f.Counts.Incidents {
 		if in := &f.Counts.Incidents[i]; in.Cause == model.CauseDeleteWithoutID && in.Source == r.Source {
@@ -188,8 +188,8 @@ func futureRecord(in model.Incident) string {
 	return fmt.Sprintf("to %s by delivery %q at input %s", at, in.Delivery, offsets(in))
 }
 
-// describeRefusal returns the cause and the fix. With sources, --profile describes only those, so it cannot mend the input.
-func describeRefusal(f *Facts, r *model.Refusal) string {
+// describeRejection returns the cause and the fix. With sources, --profile describes only those, so it cannot mend the input.
+func describeRejection(f *Facts, r *model.Rejection) string {
 	if r.Source != "" || len(f.Counts.Sources) == 0 {
 		return r.String()
 	}

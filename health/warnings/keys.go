@@ -28,10 +28,10 @@ func isAboutKeys(reason model.Reason) bool {
 	return reason == model.KeyMismatch || reason == model.WrongPartition
 }
 
-// refusalsOfMisplaced returns the incidents of events_refused that an acknowledgment of events_misplaced covers too.
-func refusalsOfMisplaced(f *Facts) (covered []model.Incident) {
+// rejectionsOfMisplaced returns the incidents of events_refused that an acknowledgment of events_misplaced covers too.
+func rejectionsOfMisplaced(f *Facts) (covered []model.Incident) {
 	// The incident of a refusal has no reason, so its acknowledgment would also cover the other reasons of the input.
-	hasOtherReasons := slices.ContainsFunc(f.Counts.Refusals, func(r model.Refusal) bool {
+	hasOtherReasons := slices.ContainsFunc(f.Counts.Rejections, func(r model.Rejection) bool {
 		return r.Source == "" && !isAboutKeys(r.Reason)
 	})
 	if hasOtherReasons {

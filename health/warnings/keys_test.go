@@ -14,7 +14,7 @@ import (
 // withoutKeys returns the facts of a deployment whose only ten records had no key.
 func withoutKeys() *warnings.Facts {
 	return &warnings.Facts{Counts: &model.Counts{
-		Refusals: []model.Refusal{{Reason: model.KeyMismatch, Share: 1, Count: 10, Raised: 5}},
+		Rejections: []model.Rejection{{Reason: model.KeyMismatch, Share: 1, Count: 10, Raised: 5}},
 		Incidents: []model.Incident{
 			{Cause: model.CauseKeyMismatch, Partition: 0, To: 7, Count: 7, At: 1},
 			{Cause: model.CauseKeyMismatch, Partition: 3, To: 3, Count: 3, At: 2},
@@ -54,11 +54,11 @@ func TestWrongKeysGiveNotificationsOneTypeOfDoubt(t *testing.T) {
 
 func TestTheWarningAboutKeysHidesNoOtherRejection(t *testing.T) {
 	f := withoutKeys()
-	f.Counts.Refusals[0].Count = 11
+	f.Counts.Rejections[0].Count = 11
 	require.Contains(t, typesAndReasons(warnings.WithoutRepeats(warnings.Of(f))), "events_refused/key_mismatch")
 
 	f = withoutKeys()
-	f.Counts.Refusals = append(f.Counts.Refusals, model.Refusal{Reason: model.InvalidTime, Count: 10, Raised: 5})
+	f.Counts.Rejections = append(f.Counts.Rejections, model.Rejection{Reason: model.InvalidTime, Count: 10, Raised: 5})
 	chosen := warnings.IncidentsOf(f, warnings.EventsMisplaced)
 	f.Acknowledged = func(in *model.Incident) bool { return slices.Contains(chosen, *in) }
 	require.Contains(t, typesAndReasons(warnings.Of(f)), "events_refused/invalid_time")

@@ -23,7 +23,7 @@ func TestARefusalNamesTheProfileOnlyWhereThatDescribesTheTopic(t *testing.T) {
 		"a faulty native event":    {[]string{"orders"}, model.InvalidTime, "", "dead-letters list, and fix it;"},
 		"no sequence":              {[]string{"orders"}, model.NoSequence, "", "or use --order-by=event-time;"},
 	} {
-		counts := &model.Counts{Sources: c.sources, Refusals: []model.Refusal{{Source: c.topic, Reason: c.reason, Count: 40, Share: 1}}}
+		counts := &model.Counts{Sources: c.sources, Rejections: []model.Rejection{{Source: c.topic, Reason: c.reason, Count: 40, Share: 1}}}
 
 		all := warnings.Of(&warnings.Facts{Counts: counts, Now: time.Now()})
 

@@ -58,7 +58,7 @@ func judgeFeeds(f *Facts) *stoppedFeeds {
 		}
 	}
 	// Without a known past, the measure of ignored records is a fixed working time.
-	for _, r := range f.Counts.Refusals {
+	for _, r := range f.Counts.Rejections {
 		if r.Reason != model.AllIgnored {
 			continue
 		}

@@ -102,8 +102,8 @@ func TestDifferentSourcesAreAWarningAfter15Minutes(t *testing.T) {
 
 func TestTheRepairOfLateEventsIsToReconcile(t *testing.T) {
 	all := warnings.Of(&warnings.Facts{Counts: &model.Counts{
-		Refusals:  []model.Refusal{{Reason: model.TooLate, Count: 3}},
-		Incidents: []model.Incident{{Cause: model.CauseLate, To: 1, Count: 1}, {Cause: model.CauseDelayed, To: 1, Count: 1}},
+		Rejections: []model.Rejection{{Reason: model.TooLate, Count: 3}},
+		Incidents:  []model.Incident{{Cause: model.CauseLate, To: 1, Count: 1}, {Cause: model.CauseDelayed, To: 1, Count: 1}},
 	}})
 	require.Len(t, all, 3)
 	require.Regexp(t, "clock or the date format is wrong, fix the producer or the profile.*at once for a backfill", all[0].Detail)
@@ -114,7 +114,7 @@ func TestTheRepairOfLateEventsIsToReconcile(t *testing.T) {
 
 func TestTheRepairOfRejectedIgnoredAndSkippedEventsIsToReread(t *testing.T) {
 	for source, want := range map[string]string{"orders": "deliverystat reread orders", "": "deliverystat reread"} {
-		counts := &model.Counts{Refusals: []model.Refusal{{Source: source, Reason: model.MissingField, Count: 3}, {Source: source, Reason: model.AllIgnored}}}
+		counts := &model.Counts{Rejections: []model.Rejection{{Source: source, Reason: model.MissingField, Count: 3}, {Source: source, Reason: model.AllIgnored}}}
 		for _, cause := range []model.Cause{model.CauseOffsetReset, model.CauseTransactionLost, model.CauseWrongPartition, model.CauseKeyMismatch, model.CauseBeforeUpgrade} {
 			counts.Incidents = append(counts.Incidents, model.Incident{Cause: cause, Source: source, To: 1, Count: 1})
 		}
@@ -142,7 +142,7 @@ func TestProcessorsWithoutACommonSourceWarnWithinAMinute(t *testing.T) {
 		{"", "parcel"}:          0, // or adds the first source
 	} {
 		facts := &warnings.Facts{Counts: &model.Counts{}, Now: since.Add(30 * time.Second)}
-		ledger.Summarize(&model.CountsProgress{
+		ledger.Summarize(&model.CountsCheckpointRow{
 			DifferSince: since.UnixNano(), Partitions: []model.PartitionCounts{{Sources: lists[0]}, {Sources: lists[1]}},
 		}, facts.Counts)
 

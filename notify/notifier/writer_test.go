@@ -197,7 +197,7 @@ func (t table) Get(id string) (_ model.Delivery, _ model.Reflected, found, ready
 	return model.Delivery{ID: id, ClosedAt: model.None}, model.Reflected{}, t[id] != nil, true
 }
 
-func (table) Row(string) (*model.Row, int32, *model.Progress, error) {
+func (table) Row(string) (*model.Row, int32, *model.CheckpointRow, error) {
 	return &model.Row{}, 0, nil, nil
 }
 

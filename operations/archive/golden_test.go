@@ -41,7 +41,7 @@ func (l *log) story(archivedIDs, id, attributes, text string) {
 		}
 		status, ok := lifecycle.Lookup(name)
 		require.True(l.t, ok, name)
-		row.Winner = model.OrderKey{Status: status, OccurredAt: instant}
+		row.Latest = model.OrderKey{Status: status, OccurredAt: instant}
 		row.Timeline = append(row.Timeline, model.StatusTimes{Status: status, First: instant, Last: instant})
 		closing = model.Closing{}
 		if lifecycle.Terminal(status) {

@@ -44,7 +44,7 @@ func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		}
 		// An event with a wrong key or partition is replayed to another partition.
 		if a.book.Has(ticket.Series) || ticket.Partition != r.Partition && !republished {
-			a.book.Merge(new(ticket.Settlement(max(at, ledger.Millis(m.cfg.Stream.Clock)))))
+			a.book.Merge(new(ticket.Settlement(max(at, ledger.Millis(m.cfg.Stream.Time)))))
 		}
 	}
 	if !first || records.IsReread(r) {
@@ -74,7 +74,7 @@ func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verd
 	_, outstanding := in.Reject(&a.book, &model.Series{
 		Source: string(source), Reason: v.Reason, Day: ledger.Day(at),
 		Partition: kafka.Hasher(m.cfg.Settings.KeyPartitioner).Partition(r.Key, m.cfg.Assignment.Partitions),
-		First:     r.Offset, At: max(at, ledger.Millis(m.cfg.Stream.Clock)),
+		First:     r.Offset, At: max(at, ledger.Millis(m.cfg.Stream.Time)),
 	}, a.log, r.Partition)
 	return outstanding
 }
@@ -121,7 +121,7 @@ func (m *Monitor) readReport(r *kafka.Record) {
 	for i := range report.Series {
 		s := &report.Series[i]
 		// A producer's timestamps may be far behind, and must not make its events expire at once.
-		s.At = max(s.At, ledger.Millis(m.cfg.Stream.Clock))
+		s.At = max(s.At, ledger.Millis(m.cfg.Stream.Time))
 		if s.Count > 0 && validSource(s.Source) && validReasons(model.ReasonCount{Reason: s.Reason}) || a.book.Has(s.ID) {
 			a.book.Merge(s)
 		}

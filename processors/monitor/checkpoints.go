@@ -25,7 +25,7 @@ const (
 )
 
 // checkpointOf returns the checkpoint that a record of the input carries, or nil.
-func checkpointOf(r *kafka.Record) *model.Checkpoint {
+func checkpointOf(r *kafka.Record) *model.SourceCheckpoint {
 	if len(r.Headers) == 0 {
 		return nil
 	}
@@ -33,24 +33,24 @@ func checkpointOf(r *kafka.Record) *model.Checkpoint {
 	if string(h.Key) != records.HeaderSourceCheckpoint || len(h.Value) > maxCheckpointBytes {
 		return nil
 	}
-	c, err := stored.ReadCheckpoint(h.Value)
+	c, err := stored.ReadSourceCheckpoint(h.Value)
 	if err != nil || c.Source == "" {
 		return nil // from another producer, and no record may stop the stream
 	}
 	return c
 }
 
-// Checkpoints are the greatest checkpoints of each source in a partition of the input.
-type Checkpoints []model.SourceOffsets
+// SourceCheckpoints are the greatest checkpoints of each source in a partition of the input.
+type SourceCheckpoints []model.SourceOffsets
 
 // Read applies the checkpoint of the next record of the partition, if it has one.
-func (all *Checkpoints) Read(r *kafka.Record) {
+func (all *SourceCheckpoints) Read(r *kafka.Record) {
 	if c := checkpointOf(r); c != nil {
 		all.add(c)
 	}
 }
 
-func (all *Checkpoints) add(c *model.Checkpoint) {
+func (all *SourceCheckpoints) add(c *model.SourceCheckpoint) {
 	i := slices.IndexFunc(*all, func(s model.SourceOffsets) bool { return s.Source == c.Source })
 	if i < 0 {
 		*all = append((*all)[max(0, len(*all)+1-maxCheckpointSources):], model.SourceOffsets{Source: c.Source})
@@ -72,7 +72,7 @@ func findPartition(s *model.SourceOffsets, partition int32) (at int, found bool)
 	return slices.BinarySearchFunc(s.Partitions, partition, func(o model.PartitionOffset, p int32) int { return cmp.Compare(o.Partition, p) })
 }
 
-func (all Checkpoints) offsets() (n int) {
+func (all SourceCheckpoints) offsets() (n int) {
 	for _, s := range all {
 		n += len(s.Partitions)
 	}
@@ -80,7 +80,7 @@ func (all Checkpoints) offsets() (n int) {
 }
 
 // clone returns a copy for an epoch.
-func (all Checkpoints) clone() []model.SourceOffsets {
+func (all SourceCheckpoints) clone() []model.SourceOffsets {
 	copied := slices.Clone(all)
 	for i := range copied {
 		copied[i].Partitions = slices.Clone(copied[i].Partitions)
@@ -89,7 +89,7 @@ func (all Checkpoints) clone() []model.SourceOffsets {
 }
 
 // consumed returns the sources for a tally. Only those that are not configured need their offsets.
-func (all Checkpoints) consumed(configured []string) (sources []model.SourceOffsets) {
+func (all SourceCheckpoints) consumed(configured []string) (sources []model.SourceOffsets) {
 	for _, s := range all {
 		if slices.Contains(configured, s.Source) {
 			s = model.SourceOffsets{Source: s.Source, EventTime: s.EventTime}
@@ -102,7 +102,7 @@ func (all Checkpoints) consumed(configured []string) (sources []model.SourceOffs
 
 // LastRead returns how far a partition of a source was consumed, -1 if that is unknown. recreated
 // is true if only a former topic of that name was consumed.
-func (all Checkpoints) LastRead(in *exactlyonce.Input, partition int32) (next int64, recreated bool) {
+func (all SourceCheckpoints) LastRead(in *exactlyonce.Input, partition int32) (next int64, recreated bool) {
 	next = -1
 	var former, current bool
 	for i := range all {
@@ -123,7 +123,7 @@ func (all Checkpoints) LastRead(in *exactlyonce.Input, partition int32) (next in
 }
 
 // missingLink returns the incident of events that should have preceded a checkpoint, if there are any.
-func (all Checkpoints) missingLink(c *model.Checkpoint, now func() time.Time) (model.Incident, bool) {
+func (all SourceCheckpoints) missingLink(c *model.SourceCheckpoint, now func() time.Time) (model.Incident, bool) {
 	for i := range all {
 		s := &all[i]
 		if at, found := findPartition(s, c.Partition); found && s.Source == c.Source && s.TopicID == c.TopicID && s.Partitions[at].Next < c.Previous {

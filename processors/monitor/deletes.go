@@ -71,7 +71,7 @@ func (m *Monitor) addDoubt(doubt changeevent.Doubt, in model.Incident) error {
 		return err
 	}
 	in.Cause, in.To, in.Count = model.Cause(doubt.Cause), in.From+1, 1
-	latest := &row.Winner
+	latest := &row.Latest
 	moved := doubt.At != 0 && latest.OccurredAt > doubt.At || doubt.Position != 0 && latest.Sequence > doubt.Position
 	affected := m.cfg.Table.IsLive(doubt.DeliveryID)
 	if doubt.Applied {

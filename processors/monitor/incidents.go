@@ -102,7 +102,7 @@ func (all *incidents) repair(r *model.Repair) {
 
 // checkpoint applies a source checkpoint. One that resumes consumption always arrives in the
 // partition of the input that holds the incidents of its source partition.
-func (all *incidents) checkpoint(c *model.Checkpoint) {
+func (all *incidents) checkpoint(c *model.SourceCheckpoint) {
 	switch in := all.find(model.CauseOffsetReset, c.Source, c.Partition); {
 	case in == nil:
 	case c.Resumed:

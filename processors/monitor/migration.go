@@ -13,19 +13,19 @@ import (
 
 const recentPeriod = 5 * time.Minute
 
-// Refusals returns the topics of which more than half of the recent events, and at least three, were
+// Rejections returns the topics of which more than half of the recent events, and at least three, were
 // rejected for one reason, according to the estimates: the input first, and then the sources by name.
-func Refusals(recent []model.Recent) (rejections []model.Refusal) {
+func Rejections(recent []model.Recent) (rejections []model.Rejection) {
 	newest := int64(0)
 	for i := range recent {
 		newest = max(newest, recent[i].Period)
 	}
-	events, rejected := map[string]int64{}, map[model.Refusal]int64{}
+	events, rejected := map[string]int64{}, map[model.Rejection]int64{}
 	for _, r := range recent {
 		if r.Period > newest-3 { // else the partition has been idle while others were not
 			events[r.Source] += r.Events
-			for _, c := range r.Refused {
-				rejected[model.Refusal{Source: r.Source, Reason: c.Reason}] += c.Events
+			for _, c := range r.Rejected {
+				rejected[model.Rejection{Source: r.Source, Reason: c.Reason}] += c.Events
 			}
 		}
 	}
@@ -35,21 +35,21 @@ func Refusals(recent []model.Recent) (rejections []model.Refusal) {
 			rejections = append(rejections, r)
 		}
 	}
-	slices.SortFunc(rejections, func(a, b model.Refusal) int { return cmp.Compare(a.Source, b.Source) })
+	slices.SortFunc(rejections, func(a, b model.Rejection) int { return cmp.Compare(a.Source, b.Source) })
 	return rejections
 }
 
 // adoptEstimates keeps the warnings that follow from the estimates. Their dead letters
 // have no tickets, so they are incidents and not in the balance.
-func (m *Monitor) adoptEstimates(checkpointRow *model.Progress) {
-	rejections, partition := Refusals(checkpointRow.Recent), m.cfg.Assignment.Partition
+func (m *Monitor) adoptEstimates(checkpointRow *model.CheckpointRow) {
+	rejections, partition := Rejections(checkpointRow.Recent), m.cfg.Assignment.Partition
 	for _, r := range checkpointRow.Recent {
 		at := r.Period * int64(recentPeriod)
-		for _, c := range r.Refused {
+		for _, c := range r.Rejected {
 			if cause := model.Cause(c.Reason); misplacement(c.Reason) && r.Source == "" && m.incidents.find(cause, "", partition) == nil {
 				m.incidents.add(model.Incident{Cause: cause, Partition: partition, To: checkpointRow.Position, Count: c.Events, At: at})
 			}
-			if slices.ContainsFunc(rejections, func(f model.Refusal) bool { return f.Source == r.Source && f.Reason == c.Reason }) {
+			if slices.ContainsFunc(rejections, func(f model.Rejection) bool { return f.Source == r.Source && f.Reason == c.Reason }) {
 				m.incidents.add(model.Incident{Cause: model.CauseBeforeUpgrade, Source: r.Source, Partition: partition, To: c.Events, Count: c.Events, At: at})
 			}
 		}

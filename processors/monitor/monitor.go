@@ -46,15 +46,15 @@ type Monitor struct {
 	incidents   incidents
 	deletes     deletes
 	accounts    accounts
-	sources     Checkpoints
-	scheduled   string // as in model.Progress
+	sources     SourceCheckpoints
+	scheduled   string // as in model.CheckpointRow
 	startOffset int64  // of this assignment
 	futureFrom  int64  // no earlier stream time is in the future; saves reading the wall clock for each event
 }
 
 // Recover restores the monitor from a checkpoint row, which may be nil, and adds the incidents that the
 // start of the assignment reveals. resumed means that the input is still the log that the row refers to.
-func (m *Monitor) Recover(cfg Config, row *model.Progress, resumed bool, missingRows int64) {
+func (m *Monitor) Recover(cfg Config, row *model.CheckpointRow, resumed bool, missingRows int64) {
 	*m = Monitor{cfg: cfg}
 	now, partition, in := m.cfg.Now(), m.cfg.Assignment.Partition, m.cfg.Assignment.Inputs[0]
 	m.startOffset, m.futureFrom = in.Start, m.future(now)
@@ -79,8 +79,8 @@ func (m *Monitor) Recover(cfg Config, row *model.Progress, resumed bool, missing
 	}
 
 	// Releases that recorded no incidents have left these traces of them.
-	if row.Clock > m.futureFrom && m.incidents.find(model.CauseFutureEvent, "", partition) == nil {
-		m.incidents.add(model.Incident{Cause: model.CauseFutureEvent, Partition: partition, At: row.Clock})
+	if row.StreamTime > m.futureFrom && m.incidents.find(model.CauseFutureEvent, "", partition) == nil {
+		m.incidents.add(model.Incident{Cause: model.CauseFutureEvent, Partition: partition, At: row.StreamTime})
 	}
 	m.adoptEstimates(row)
 }
@@ -118,11 +118,11 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		}
 		m.incidents.add(model.Incident{Cause: cause, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at})
 	}
-	if m.cfg.Stream.Clock > max(streamTime, m.futureFrom) {
-		if m.futureFrom = m.future(m.cfg.Now()); m.cfg.Stream.Clock > m.futureFrom {
+	if m.cfg.Stream.Time > max(streamTime, m.futureFrom) {
+		if m.futureFrom = m.future(m.cfg.Now()); m.cfg.Stream.Time > m.futureFrom {
 			m.incidents.add(model.Incident{
 				Cause: model.CauseFutureEvent, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1,
-				At: m.cfg.Stream.Clock, Delivery: strings.Clone(in.Decoded.Event.DeliveryID),
+				At: m.cfg.Stream.Time, Delivery: strings.Clone(in.Decoded.Event.DeliveryID),
 			})
 		}
 	}
@@ -136,7 +136,7 @@ func misplacement(reason model.Reason) bool {
 }
 
 // readSourceCheckpoint applies a source checkpoint. first is false if it was read before.
-func (m *Monitor) readSourceCheckpoint(c *model.Checkpoint, first bool) {
+func (m *Monitor) readSourceCheckpoint(c *model.SourceCheckpoint, first bool) {
 	// Records that the input itself has skipped or lost leave the same gap, and are reported already.
 	gap := func(in model.Incident) bool {
 		return in.Source == "" && (in.Cause == model.CauseOffsetReset || in.Cause == model.CauseRetention || in.Cause == model.CauseTopicReplaced)
@@ -155,7 +155,7 @@ func (m *Monitor) readSourceCheckpoint(c *model.Checkpoint, first bool) {
 // rejected events that can no longer affect a count.
 func (m *Monitor) Expire(next int64, now time.Time) {
 	m.incidents.reread(m.cfg.Assignment.Partition, m.startOffset, next)
-	clock := min(m.cfg.Stream.Clock, now.UnixNano()) // a stream time in the future does not end a warning early
+	clock := min(m.cfg.Stream.Time, now.UnixNano()) // a stream time in the future does not end a warning early
 	m.incidents.expire(func(in *model.Incident) int64 {
 		// The input also has the events of all sources.
 		return m.expiredBefore(clock, m.isScheduled(in.Source) || in.Source == "" && m.scheduled != "")
@@ -194,7 +194,7 @@ func (m *Monitor) AddToTally(t *model.Tally) {
 }
 
 // AddToCheckpointRow copies the monitor's state to a checkpoint row.
-func (m *Monitor) AddToCheckpointRow(row *model.Progress) {
+func (m *Monitor) AddToCheckpointRow(row *model.CheckpointRow) {
 	row.Incidents, row.Rejected, row.Sources = m.incidents.clone(), m.accounts.book.Clone(), m.sources.clone()
 	row.Scheduled, row.Deletes = m.scheduled, incidents(m.deletes).clone()
 }

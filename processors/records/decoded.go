@@ -43,7 +43,7 @@ func (in *Decoded) Reset(r *kafka.Record) {
 // ForLedger returns what the ledger needs to know about the decoded event, which has that verdict.
 func (in *Decoded) ForLedger(v *counting.Verdict, replayed bool, decoder *input.Decoder) ledger.Event {
 	d := &in.Decoded
-	scheduled := d.Event.StartsAt != 0 || d.Outcome == input.IsRefused && decoder.MayHaveStart(in.Record.Value)
+	scheduled := d.Event.StartsAt != 0 || d.Outcome == input.IsRejected && decoder.MayHaveStart(in.Record.Value)
 	return ledger.Event{Decoded: d, Reason: v.Reason, Zoneless: in.Zoneless, Times: in.Trace.Times, Replayed: replayed, Scheduled: scheduled}
 }
 

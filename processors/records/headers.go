@@ -50,7 +50,7 @@ func IsReread(r *kafka.Record) bool {
 // settled. It is on a record without a value, or precedes [HeaderSourceCheckpoint].
 const HeaderSourceReport = "deliverystat.source.report"
 
-// HeaderSourceCheckpoint holds a [model.Checkpoint]. It is the last header of its record.
+// HeaderSourceCheckpoint holds a [model.SourceCheckpoint]. It is the last header of its record.
 const HeaderSourceCheckpoint = "deliverystat.source.checkpoint"
 
 // IsRepublished reports whether the processor of a source has written r: an event, a report or a checkpoint.

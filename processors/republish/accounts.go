@@ -82,7 +82,7 @@ func (a *accounts) change(s *model.Series) {
 type sourceReport struct {
 	partition int32
 	model.Report
-	checkpoint *model.Checkpoint // covers the events of its series; may be nil
+	checkpoint *model.SourceCheckpoint // covers the events of its series; may be nil
 }
 
 // addReports gives the running epoch what has to be reported. The activity goes with the last event,

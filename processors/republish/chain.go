@@ -65,7 +65,7 @@ func (n *State) link() {
 
 // linkedCheckpoint returns a checkpoint for a record without a value. It names the previous event too,
 // or it would hide a missing link.
-func (n *State) linkedCheckpoint() *model.Checkpoint {
+func (n *State) linkedCheckpoint() *model.SourceCheckpoint {
 	c := n.checkpoint()
 	if len(n.sent) > 0 {
 		c.Previous = n.sent[n.inputPartition([]byte(reportKey(n.cfg.Source, n.partition)))]
@@ -76,7 +76,7 @@ func (n *State) linkedCheckpoint() *model.Checkpoint {
 // link is the checkpoint that an event of an epoch carries.
 type link struct {
 	event      int
-	checkpoint model.Checkpoint
+	checkpoint model.SourceCheckpoint
 }
 
 func (n *State) inputPartition(key []byte) int32 {

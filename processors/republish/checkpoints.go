@@ -16,21 +16,21 @@ import (
 // a record without a value.
 const checkpointDelay = time.Minute
 
-func checkpointHeader(c *model.Checkpoint) kafka.Header {
-	return kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, c)}
+func checkpointHeader(c *model.SourceCheckpoint) kafka.Header {
+	return kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendSourceCheckpoint(nil, c)}
 }
 
 // resume returns the checkpoint of a source partition that does not begin where it had stopped. It
 // returns nil if it does, or if it is consumed for the first time.
-func (n *State) resume(a *exactlyonce.Assignment) (*model.Checkpoint, error) {
+func (n *State) resume(a *exactlyonce.Assignment) (*model.SourceCheckpoint, error) {
 	in := a.Inputs[0]
 	if in.Committed < 0 && in.LogStart == 0 && n.cfg.active.Load() == in.TopicID {
 		return nil, nil //nolint:nilnil // a partition that was just added need not wait for the lookup
 	}
-	var stored monitor.Checkpoints
-	if needsSourceCheckpoints(*in) && n.cfg.Checkpoints != nil {
+	var stored monitor.SourceCheckpoints
+	if needsSourceCheckpoints(*in) && n.cfg.SourceCheckpoints != nil {
 		var err error
-		if stored, err = n.cfg.Checkpoints(a.Context()); err != nil {
+		if stored, err = n.cfg.SourceCheckpoints(a.Context()); err != nil {
 			return nil, fmt.Errorf("reading the checkpoints of source %s: %w", in.Topic, err)
 		}
 	}
@@ -49,13 +49,13 @@ func (n *State) resume(a *exactlyonce.Assignment) (*model.Checkpoint, error) {
 	return c, nil
 }
 
-func (n *State) checkpoint() *model.Checkpoint {
-	return &model.Checkpoint{Source: n.cfg.Source, TopicID: n.topicID, Partition: n.partition, Next: n.next, PartitionCount: n.partitions}
+func (n *State) checkpoint() *model.SourceCheckpoint {
+	return &model.SourceCheckpoint{Source: n.cfg.Source, TopicID: n.topicID, Partition: n.partition, Next: n.next, PartitionCount: n.partitions}
 }
 
 // caughtUp returns a checkpoint once a rewound partition is back where it was, or else nil. Unlike
 // those that events carry, it reaches the partition of the input that holds the incident.
-func (n *State) caughtUp() *model.Checkpoint {
+func (n *State) caughtUp() *model.SourceCheckpoint {
 	if n.rewoundFrom == 0 || n.next < n.rewoundFrom {
 		return nil
 	}
@@ -64,7 +64,7 @@ func (n *State) caughtUp() *model.Checkpoint {
 }
 
 // dueCheckpoint returns the checkpoint that the running epoch must send although it has no event, or nil.
-func (n *State) dueCheckpoint() *model.Checkpoint {
+func (n *State) dueCheckpoint() *model.SourceCheckpoint {
 	now := n.cfg.Now()
 	if len(n.running.events) > 0 {
 		n.cfg.active.Store(n.topicID)
@@ -73,7 +73,7 @@ func (n *State) dueCheckpoint() *model.Checkpoint {
 	}
 	if n.next == n.checkpointed || now.Sub(n.checkpointedAt) < checkpointDelay || n.cfg.active.Load() != n.topicID {
 		// Before the first event nothing is sent: a record in an empty input would start the
-		// period in which an initial snapshot may arrive (see Settings.CanForget).
+		// period in which an initial snapshot may arrive (see Settings.CanEvict).
 		return nil
 	}
 	n.checkpointed, n.checkpointedAt = n.next, now

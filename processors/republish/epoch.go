@@ -28,9 +28,9 @@ type epoch struct {
 	reports     []sourceReport // in records of their own
 	links       []link         // in the order of their events
 
-	resumed    *model.Checkpoint // before the events; may be nil
-	checkpoint *model.Checkpoint // of an epoch without events; may be nil
-	caughtUp   *model.Checkpoint // after the events, at the end of a rewind; may be nil
+	resumed    *model.SourceCheckpoint // before the events; may be nil
+	checkpoint *model.SourceCheckpoint // of an epoch without events; may be nil
+	caughtUp   *model.SourceCheckpoint // after the events, at the end of a rewind; may be nil
 }
 
 // sourceEvent is an event, where it was read, and whether it is to be applied even

@@ -45,7 +45,7 @@ func NewMetrics(reg prometheus.Registerer, sources []string, delayBuckets []floa
 		}, []string{"source"}),
 	}
 	for _, s := range sources {
-		for _, result := range []string{"republished", counting.Ignored.String(), counting.Refused.String()} {
+		for _, result := range []string{"republished", counting.Ignored.String(), counting.Rejected.String()} {
 			m.records.WithLabelValues(s, result)
 		}
 		m.lost.WithLabelValues(s)
@@ -58,7 +58,7 @@ func NewMetrics(reg prometheus.Registerer, sources []string, delayBuckets []floa
 func (m *Metrics) add(source string, ep *epoch, now time.Time) {
 	m.records.WithLabelValues(source, "republished").Add(float64(len(ep.events) - ep.doubts))
 	m.records.WithLabelValues(source, counting.Ignored.String()).Add(float64(ep.ignored))
-	m.records.WithLabelValues(source, counting.Refused.String()).Add(float64(len(ep.deadLetters)))
+	m.records.WithLabelValues(source, counting.Rejected.String()).Add(float64(len(ep.deadLetters)))
 	for i := range ep.deadLetters {
 		m.deadLetters[ep.deadLetters[i].Verdict.Reason].Inc()
 	}

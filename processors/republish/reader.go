@@ -131,7 +131,7 @@ func (s *Reader) Read(r *kafka.Record, each func(*input.Decoded, input.Element, 
 		return
 	}
 	if reason, detail := OpenRecord(s.cfg.Schemas, r, &s.in.Record); reason != "" {
-		s.in.Decoded = input.Decoded{Outcome: input.IsRefused, Reason: reason, Detail: detail}
+		s.in.Decoded = input.Decoded{Outcome: input.IsRejected, Reason: reason, Detail: detail}
 		s.validate(input.Element{Index: -1})
 		return
 	}

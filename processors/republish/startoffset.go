@@ -20,7 +20,7 @@ type sourceStart struct {
 func needsSourceCheckpoints(in exactlyonce.Input) bool { return !in.Ours || in.Committed < in.LogStart }
 
 // chooseSourceStart needs the source checkpoints only if needsSourceCheckpoints is true.
-func chooseSourceStart(stored monitor.Checkpoints, partition int32, in exactlyonce.Input) sourceStart {
+func chooseSourceStart(stored monitor.SourceCheckpoints, partition int32, in exactlyonce.Input) sourceStart {
 	s := sourceStart{consumed: in.Committed, replaced: in.Replaced || in.Committed > in.LogEnd, lost: in.Lost, rewoundFrom: in.Goal}
 	first := false // nothing of the partition was consumed before
 	switch last, formerTopic := stored.LastRead(&in, partition); {

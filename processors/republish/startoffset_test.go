@@ -28,11 +28,11 @@ func replacedLog(in exactlyonce.Input) exactlyonce.Input {
 }
 
 func TestChooseSourceStart(t *testing.T) {
-	at50 := func(topicID string) monitor.Checkpoints {
-		return monitor.Checkpoints{{Source: "source", TopicID: topicID, PartitionCount: 1, Partitions: []model.PartitionOffset{{Next: 50}}}}
+	at50 := func(topicID string) monitor.SourceCheckpoints {
+		return monitor.SourceCheckpoints{{Source: "source", TopicID: topicID, PartitionCount: 1, Partitions: []model.PartitionOffset{{Next: 50}}}}
 	}
 	for name, c := range map[string]struct {
-		stored    monitor.Checkpoints
+		stored    monitor.SourceCheckpoints
 		partition int32
 		in        exactlyonce.Input
 		want      sourceStart

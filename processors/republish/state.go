@@ -28,7 +28,7 @@ type Config struct {
 	Log                 *slog.Logger
 	Metrics             *Metrics
 	Now                 func() time.Time
-	Checkpoints         func(context.Context) (monitor.Checkpoints, error) // may be nil
+	SourceCheckpoints   func(context.Context) (monitor.SourceCheckpoints, error) // may be nil
 	InputPartitions     int32
 	SourcesHash         uint64
 	Chains              *Chains

@@ -124,7 +124,7 @@ func TestEventsDecodeToThemselves(t *testing.T) {
 		var d input.Decoded
 		decoder.Decode(&input.Record{Key: r.Key, Value: r.Value, Timestamp: end.UnixNano()}, &d)
 		if r.Kind == simulator.IsMalformed {
-			require.Equal(t, input.IsRefused, d.Outcome, "%s", r.Value)
+			require.Equal(t, input.IsRejected, d.Outcome, "%s", r.Value)
 			reasons[d.Reason]++
 			continue
 		}

@@ -33,7 +33,7 @@ type Change struct {
 
 // ChangeOf compares settings with the checkpoint rows of a table, and returns nil if they are equal. accept is the
 // flag --accept-new-meaning.
-func ChangeOf(settings *counting.Settings, rows []*model.Progress, accept bool) (*Change, error) {
+func ChangeOf(settings *counting.Settings, rows []*model.CheckpointRow, accept bool) (*Change, error) {
 	unused := !accept && !slices.ContainsFunc(rows, hasCounted)
 	change, err := settings.ChangeOf(rows)
 	if change == nil {
@@ -44,8 +44,8 @@ func ChangeOf(settings *counting.Settings, rows []*model.Progress, accept bool) 
 
 // hasCounted reports whether a partition has ever had a delivery. Its stream time and its eviction watermark outlast
 // its rows.
-func hasCounted(row *model.Progress) bool {
-	return row != nil && (row.Clock != model.None || row.Horizon != model.None || row.Rows > 0)
+func hasCounted(row *model.CheckpointRow) bool {
+	return row != nil && (row.StreamTime != model.None || row.Watermark != model.None || row.Rows > 0)
 }
 
 // DescribeChange returns what serve and topics check say about a change of settings: the differences, their
@@ -79,11 +79,11 @@ func DescribeChange(c *Change) []string {
 }
 
 // DescribeSourceChanges returns a line for each source that s reads differently than the processors that have written the checkpoint rows.
-func DescribeSourceChanges(s *Serve, rows []*model.Progress) (lines []string, err error) {
+func DescribeSourceChanges(s *Serve, rows []*model.CheckpointRow) (lines []string, err error) {
 	sources, err := s.SourceDecoders()
-	rows = slices.DeleteFunc(slices.Clone(rows), func(row *model.Progress) bool { return row == nil })
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row *model.CheckpointRow) bool { return row == nil })
 	for _, topic := range slices.Sorted(maps.Keys(sources)) {
-		if slices.ContainsFunc(rows, func(row *model.Progress) bool {
+		if slices.ContainsFunc(rows, func(row *model.CheckpointRow) bool {
 			return len(replacement.Readings{topic: sources[topic].Reading()}.Changed(replacement.RecordedIn(row))) > 0
 		}) {
 			lines = append(lines, fmt.Sprintf("the profile of source %s has changed: restart every replica with it, one at a time, and run deliverystat reread", topic))

@@ -141,7 +141,7 @@ func find(ctx context.Context, t *corrections.Table, ids []string) (map[string]*
 			return
 		}
 		if deliveries[id] = nil; row != nil {
-			d := &named{row.Winner, row.Winner.Status, t.Settings.ClosedAt(row), t.Settings.RowState(row, counting.NewStreamTime()).Removed}
+			d := &named{row.Latest, row.Latest.Status, t.Settings.ClosedAt(row), t.Settings.RowState(row, counting.NewStreamTime()).Removed}
 			if t.Settings.RowState(row, times[partition]).Status == t.Settings.Lifecycle.Abandoned() {
 				d.status = t.Settings.Lifecycle.Abandoned()
 			}

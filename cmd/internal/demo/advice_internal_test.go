@@ -18,7 +18,7 @@ func TestWarningsKeepOnlyTheAdviceThatSuitsTheDemo(t *testing.T) {
 		"and let it catch up":                       detail(warnings.SourceSilent, ""),
 		"so it adds nothing to the counts":          detail(warnings.EventsIgnored, ""),
 		"add the statuses to the profile":           detail(warnings.UnknownStatuses, ""),
-		"map them with --profile":                   model.Refusal{Reason: model.MissingField, Count: 3}.String(),
+		"map them with --profile":                   model.Rejection{Reason: model.MissingField, Count: 3}.String(),
 	} {
 		require.Regexp(t, end+"$", withoutCommands(text))
 	}

@@ -59,7 +59,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 	}
 	for _, m := range slices.Concat(deadLetters...) {
 		l := deadletters.FromRecord(m)
-		feed.Refuse(l.Reason, sent[[2]int64{int64(l.Source.Partition), l.Source.Offset}], l.Detail)
+		feed.Reject(l.Reason, sent[[2]int64{int64(l.Source.Partition), l.Source.Offset}], l.Detail)
 	}
 	return o.report(results(s.Gather()), &feed.Summary, deliveries, slices.Concat(o.Events.Notes(), feed.Notes(), counted.Findings()))
 }
@@ -90,7 +90,7 @@ func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *marke
 		case err != nil:
 			return fmt.Errorf("--events: %w", err)
 		case read.TooLong:
-			feed.Refuse(tooLong, read.Place, fmt.Sprintf("not sent: the record exceeds %d bytes", samples.MaxRecord))
+			feed.Reject(tooLong, read.Place, fmt.Sprintf("not sent: the record exceeds %d bytes", samples.MaxRecord))
 			continue
 		}
 		if err := pace.Wait(ctx); err != nil {

@@ -12,7 +12,7 @@ import (
 )
 
 // CheckpointRows returns the checkpoint rows of those partitions of a delivery table that have one.
-func CheckpointRows(ctx context.Context, cluster *brokers.Cluster, tableTopic string) ([]*model.Progress, error) {
+func CheckpointRows(ctx context.Context, cluster *brokers.Cluster, tableTopic string) ([]*model.CheckpointRow, error) {
 	if err := cluster.Require(tableTopic); err != nil {
 		return nil, err
 	}
@@ -21,11 +21,11 @@ func CheckpointRows(ctx context.Context, cluster *brokers.Cluster, tableTopic st
 		return nil, fmt.Errorf("listing the partitions of %s: %w", tableTopic, err)
 	}
 	rows, err := table.CheckpointRows(ctx, cluster.Client, tableTopic, int32(len(partitions)))
-	return slices.DeleteFunc(rows, func(row *model.Progress) bool { return row == nil }), err
+	return slices.DeleteFunc(rows, func(row *model.CheckpointRow) bool { return row == nil }), err
 }
 
 // outdatedAttributes returns [State.OutdatedAttributes], in alphabetical order.
-func outdatedAttributes(rows []*model.Progress) (sources []string) {
+func outdatedAttributes(rows []*model.CheckpointRow) (sources []string) {
 	for _, row := range rows {
 		sources = append(sources, replacement.AttributeReadingsIn(row).Outdated...)
 	}

@@ -18,7 +18,7 @@ import (
 
 // totalCounts returns the counts at a checkpoint row of the counts table, without groups and closed deliveries.
 // Unlike a replica, it reads only the end of the table.
-func totalCounts(ctx context.Context, client sarama.Client, topic string, checkpoint *model.CountsProgress) (*model.Counts, error) {
+func totalCounts(ctx context.Context, client sarama.Client, topic string, checkpoint *model.CountsCheckpointRow) (*model.Counts, error) {
 	values, err := table.LastValues(ctx, &kafka.Log{Client: client, Topic: topic}, codecs.TotalKey(processors.AllScope), feed.PastKey())
 	if err != nil {
 		return nil, err
@@ -27,6 +27,6 @@ func totalCounts(ctx context.Context, client sarama.Client, topic string, checkp
 	for key, value := range values {
 		rows = append(rows, tablestore.Change{Key: key, Value: value})
 	}
-	rows = append(rows, tablestore.Change{Key: model.ProgressKey, Value: stored.AppendCountsProgress(nil, checkpoint)})
+	rows = append(rows, tablestore.Change{Key: model.CheckpointRowKey, Value: stored.AppendCountsCheckpointRow(nil, checkpoint)})
 	return views.NewCountsFold(0).Apply(rows)
 }

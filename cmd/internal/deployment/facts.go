@@ -39,7 +39,7 @@ type State struct {
 	Facts *warnings.Facts
 	Notes []string // about what is unknown
 	// CheckpointRows are those of the delivery table.
-	CheckpointRows []*model.Progress
+	CheckpointRows []*model.CheckpointRow
 	// OutdatedAttributes has the sources whose mapping of named attributes has changed since their last reread.
 	OutdatedAttributes []string
 
@@ -70,7 +70,7 @@ func (r *Reader) Read(ctx context.Context) (*State, error) {
 }
 
 // recordedState returns the state that the checkpoint rows of both tables hold. rows are those of the delivery table.
-func (r *Reader) recordedState(ctx context.Context, rows []*model.Progress) (*State, error) {
+func (r *Reader) recordedState(ctx context.Context, rows []*model.CheckpointRow) (*State, error) {
 	client := r.Cluster.Client
 	if err := r.Cluster.Require(r.Topics.CountsTable); err != nil {
 		return nil, err

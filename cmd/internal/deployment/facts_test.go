@@ -39,7 +39,7 @@ func TestBothTablesAreRequired(t *testing.T) {
 func TestASourceIsReadUntilItsOldestUnreadRecordOrThatOfTheInput(t *testing.T) {
 	a := newAcme(t)
 	now := time.Now().Truncate(time.Second)
-	checkpoint := &sarama.Record{Key: []byte(model.ProgressKey), Value: stored.AppendCountsProgress(nil, &model.CountsProgress{})}
+	checkpoint := &sarama.Record{Key: []byte(model.CheckpointRowKey), Value: stored.AppendCountsCheckpointRow(nil, &model.CountsCheckpointRow{})}
 	require.NoError(t, a.write(t, "acme-count-per-status-table", 0, now, checkpoint).Commit(t.Context()))
 	require.NoError(t, a.write(t, "scans", 1, now.Add(-time.Hour), &sarama.Record{}).Commit(t.Context()))
 	for partition, age := range []time.Duration{time.Minute, 3 * time.Hour, 2 * time.Hour} {

@@ -383,7 +383,7 @@ func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 		code, body := clitest.Get(t, "http://"+admin+"/livez")
 		return body, code == http.StatusOK
 	})
-	put(model.ProgressKey, stored.AppendProgress(nil, &model.Progress{Settings: []model.Setting{{Name: "allowed-lateness", Value: "48h0m0s"}}}))
+	put(model.CheckpointRowKey, stored.AppendCheckpointRow(nil, &model.CheckpointRow{Settings: []model.Setting{{Name: "allowed-lateness", Value: "48h0m0s"}}}))
 
 	got := <-ended
 	require.Equal(t, 2, got.Code)

@@ -231,7 +231,7 @@ func TestNoFlagOpensATableOfAnUnknownSemanticsVersion(t *testing.T) {
 	producer, err := sarama.NewSyncProducerFromClient(r.client)
 	require.NoError(t, err)
 	_, _, err = producer.SendMessage(&sarama.ProducerMessage{
-		Topic: "latest-delivery-table", Key: sarama.StringEncoder(model.ProgressKey), Value: sarama.ByteEncoder(stored.AppendProgress(nil, row)),
+		Topic: "latest-delivery-table", Key: sarama.StringEncoder(model.CheckpointRowKey), Value: sarama.ByteEncoder(stored.AppendCheckpointRow(nil, row)),
 	})
 	require.NoError(t, err)
 	require.NoError(t, producer.Close())

@@ -15,11 +15,11 @@ import (
 // processor restarts; by then latest-delivery has advanced, so less input is left to scan.
 const checkpointsTimeout = time.Minute
 
-// checkpoints returns the lookup of processors.NormalizeConfig.Checkpoints. The partitions of an
+// checkpoints returns the lookup of processors.NormalizeConfig.SourceCheckpoints. The partitions of an
 // assignment recover concurrently and share one result.
-func (s *Service) checkpoints() func(context.Context) (monitor.Checkpoints, error) {
+func (s *Service) checkpoints() func(context.Context) (monitor.SourceCheckpoints, error) {
 	var flight singleflight.Group
-	return func(ctx context.Context) (monitor.Checkpoints, error) {
+	return func(ctx context.Context) (monitor.SourceCheckpoints, error) {
 		found, err, _ := flight.Do("", func() (any, error) {
 			ctx, cancel := context.WithTimeout(ctx, checkpointsTimeout)
 			defer cancel()
@@ -33,6 +33,6 @@ func (s *Service) checkpoints() func(context.Context) (monitor.Checkpoints, erro
 		if err != nil {
 			return nil, err
 		}
-		return found.(monitor.Checkpoints), nil
+		return found.(monitor.SourceCheckpoints), nil
 	}
 }

@@ -23,11 +23,11 @@ func (s closer) Close(ctx context.Context, id string, status model.Status, mark 
 		return model.Position{}, err
 	case counting.NeedsMigration(checkpointRow.Settings):
 		return model.Position{}, fmt.Errorf("%w: %w", api.ErrCloseDenied, counting.ErrNotMigrated)
-	case s.settings.Lifecycle.Terminal(row.Winner.Status): // it has ended since the API read it
+	case s.settings.Lifecycle.Terminal(row.Latest.Status): // it has ended since the API read it
 		return model.Position{}, nil
 	}
 	input := corrections.Closer{Config: s.o.Client, Topic: s.topics.Events, Settings: s.settings, Logger: s.log}
-	at, err := input.Close(ctx, id, partition, counting.StreamTimeOf(checkpointRow), &row.Winner, status, mark)
+	at, err := input.Close(ctx, id, partition, counting.StreamTimeOf(checkpointRow), &row.Latest, status, mark)
 	if errors.As(err, new(*acl.MissingError)) {
 		err = fmt.Errorf("%w: %w", api.ErrCloseDenied, err)
 	}

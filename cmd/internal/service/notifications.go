@@ -48,7 +48,7 @@ func (s *Service) observe() (*notifier.Replica, error) {
 	}
 	r := &notifier.Replica{InputReadUntil: reflectedAt(now, input), Facts: notify.Facts{
 		Now: now, ReadUntil: reflectedAt(now, rows.age), ReadSources: rows.read, UnreadSources: rows.unread,
-		Table: table, Limits: rules.Limits, RulesVersion: rules.State.Version(), Claims: rules.Taken,
+		Table: table, Limits: rules.Limits, RulesVersion: rules.State.Version(), Claims: rules.Claims,
 		RowsMissing: slices.ContainsFunc(table.Incidents(), func(in model.Incident) bool {
 			return (in.Cause == model.CauseRowsMissing || in.Cause == model.CauseTableRebuilt) && !facts.Acknowledged(&in)
 		}),

@@ -24,7 +24,7 @@ func (s *Service) followRollout(ctx context.Context) error {
 	retry := backoff.Exponential{Min: rolloutPollInterval, Max: 30 * time.Second}
 	for pause := rolloutPollInterval; backoff.Pause(ctx, pause) == nil; {
 		all, read := s.views.Counts.Partitions(), false
-		restart, err := s.rollout.Plan(all, s.running(), func() (*model.Progress, error) {
+		restart, err := s.rollout.Plan(all, s.running(), func() (*model.CheckpointRow, error) {
 			read = true
 			return s.firstRow(ctx)
 		})
@@ -54,7 +54,7 @@ func (s *Service) running() (partitions []int32) {
 }
 
 // firstRow reads the checkpoint row of partition 0.
-func (s *Service) firstRow(ctx context.Context) (*model.Progress, error) {
+func (s *Service) firstRow(ctx context.Context) (*model.CheckpointRow, error) {
 	rows, err := s.checkpointRows(ctx, 1)
 	if err != nil {
 		return nil, err
@@ -63,7 +63,7 @@ func (s *Service) firstRow(ctx context.Context) (*model.Progress, error) {
 }
 
 // checkpointRows reads the checkpoint rows of the first n partitions.
-func (s *Service) checkpointRows(ctx context.Context, n int32) ([]*model.Progress, error) {
+func (s *Service) checkpointRows(ctx context.Context, n int32) ([]*model.CheckpointRow, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkpointRowsTimeout)
 	defer cancel()
 	cluster, err := kafka.NewCluster(s.o.Client.Until(ctx), s.topics.DeliveryTable)

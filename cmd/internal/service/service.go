@@ -281,7 +281,7 @@ func (s *Service) prepareSources(base exactlyonce.Config, inputPartitions int32)
 	for topic, decoder := range s.sourceDecoders {
 		cfg := processors.NormalizeConfig{
 			Runtime: base, Topics: s.topics, Source: topic, Settings: s.settings,
-			Decoder: decoder, Metrics: s.republished, Checkpoints: s.checkpoints(),
+			Decoder: decoder, Metrics: s.republished, SourceCheckpoints: s.checkpoints(),
 			InputPartitions: inputPartitions, SourcesHash: s.sourcesHash,
 		}
 		if s.schemas != nil {

@@ -47,14 +47,14 @@ func (s *Service) checkSettings(ctx context.Context, cluster *brokers.Cluster, p
 		return err
 	}
 	readings := replacement.ReadingsOf(s.decoder, s.sourceDecoders)
-	otherProfile := slices.ContainsFunc(rows, func(row *model.Progress) bool { return len(readings.Changed(replacement.RecordedIn(row))) > 0 })
+	otherProfile := slices.ContainsFunc(rows, func(row *model.CheckpointRow) bool { return len(readings.Changed(replacement.RecordedIn(row))) > 0 })
 	s.completing.Store(s.o.Has(config.RoleProcessors) && (change != nil || len(unmigrated) > 0 || otherProfile))
 	return nil
 }
 
 // checkMigration returns an error if this replica must not start on partitions with these checkpoint rows, which
 // need the migration. The processors migrate them when they recover. Unless the error has an exit code, it is retried.
-func (s *Service) checkMigration(cluster *brokers.Cluster, rows []*model.Progress) error {
+func (s *Service) checkMigration(cluster *brokers.Cluster, rows []*model.CheckpointRow) error {
 	if len(rows) == 0 {
 		return nil
 	}
@@ -65,7 +65,7 @@ func (s *Service) checkMigration(cluster *brokers.Cluster, rows []*model.Progres
 		return exit.With(exit.Usage, err)
 	}
 	// A processor that records no numbered settings cannot take over a migrated partition.
-	if slices.ContainsFunc(rows, func(row *model.Progress) bool { return row.SettingsLog == "" }) {
+	if slices.ContainsFunc(rows, func(row *model.CheckpointRow) bool { return row.SettingsLog == "" }) {
 		return s.requireAlone(cluster, "a release before 0.4.0 has written the table, so its migration")
 	}
 	return nil

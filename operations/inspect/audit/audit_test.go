@@ -36,9 +36,9 @@ func row(t *testing.T, status, region string, after time.Duration) []byte {
 	require.True(t, ok)
 	at := noon.Add(after).UnixNano()
 	r := &model.Row{
-		Winner:   model.OrderKey{OccurredAt: at, Status: s},
-		Timeline: []model.StatusTimes{{Status: s, First: at, Last: at}},
-		Horizon:  model.None,
+		Latest:    model.OrderKey{OccurredAt: at, Status: s},
+		Timeline:  []model.StatusTimes{{Status: s, First: at, Last: at}},
+		Watermark: model.None,
 	}
 	r.Attributes[model.Region].Value = region
 	return stored.AppendRow(l, nil, r)
@@ -47,8 +47,8 @@ func row(t *testing.T, status, region string, after time.Duration) []byte {
 // checkpointRow is the bytes of a checkpoint row. The log spans days, so that rows can
 // be evicted.
 func checkpointRow(position int64, streamTime time.Duration) []byte {
-	return stored.AppendProgress(nil, &model.Progress{
-		Next: position, Position: position, Clock: noon.Add(streamTime).UnixNano(), Horizon: model.None,
+	return stored.AppendCheckpointRow(nil, &model.CheckpointRow{
+		Next: position, Position: position, StreamTime: noon.Add(streamTime).UnixNano(), Watermark: model.None,
 		FirstRecord: noon.UnixNano(), LastRecord: noon.Add(streamTime).UnixNano(), Settings: settings().Values(),
 	})
 }
@@ -78,12 +78,12 @@ func recount(t *testing.T, f *table.Snapshot) audit.Counts {
 func TestARecountIsOfTheTargetPosition(t *testing.T) {
 	log := []written{
 		{"D-1", row(t, "CREATED", "seoul", 0)},
-		{model.ProgressKey, checkpointRow(1, 0)},
+		{model.CheckpointRowKey, checkpointRow(1, 0)},
 		{"D-1", row(t, "DELIVERED", "seoul", time.Minute)},
 		{"D-2", row(t, "CREATED", "", time.Minute)},
-		{model.ProgressKey, checkpointRow(3, time.Minute)},
+		{model.CheckpointRowKey, checkpointRow(3, time.Minute)},
 		{"D-2", row(t, "ASSIGNED", "busan", time.Hour)},
-		{model.ProgressKey, checkpointRow(4, time.Hour)},
+		{model.CheckpointRowKey, checkpointRow(4, time.Hour)},
 		{"D-3", row(t, "CREATED", "", time.Hour)}, // no checkpoint row after it yet
 	}
 	for target, want := range map[int64]audit.Counts{
@@ -113,7 +113,7 @@ func TestARecountIsOfTheTargetPosition(t *testing.T) {
 }
 
 func TestAPositionThatIsNotInTheLogIsMissed(t *testing.T) {
-	log := []written{{model.ProgressKey, checkpointRow(1, 0)}, {model.ProgressKey, checkpointRow(3, 0)}}
+	log := []written{{model.CheckpointRowKey, checkpointRow(1, 0)}, {model.CheckpointRowKey, checkpointRow(3, 0)}}
 
 	missed, ahead := tableAt(t, 2, log), tableAt(t, 9, log)
 
@@ -131,21 +131,21 @@ func TestRowsOfTheSamePositionFollowLater(t *testing.T) {
 	log := []written{
 		{"D-1", row(t, "DELIVERED", "", 0)},
 		{"D-2", row(t, "CREATED", "", 25*time.Hour)},
-		{model.ProgressKey, checkpointRow(2, 25*time.Hour)},
+		{model.CheckpointRowKey, checkpointRow(2, 25*time.Hour)},
 	}
 	want := audit.Counts{"": {"CREATED": {Live: 1}}, "region=": {"CREATED": {Live: 1}}}
 	require.Equal(t, want, recount(t, tableAt(t, 2, log)))
 
-	log = append(log, written{"D-1", nil}, written{model.ProgressKey, checkpointRow(2, 25*time.Hour)})
+	log = append(log, written{"D-1", nil}, written{model.CheckpointRowKey, checkpointRow(2, 25*time.Hour)})
 	require.Equal(t, want, recount(t, tableAt(t, 2, log)))
 
-	log = append(log, written{"D-X", row(t, "CREATED", "", 0)}, written{model.ProgressKey, checkpointRow(2, 25*time.Hour)})
+	log = append(log, written{"D-X", row(t, "CREATED", "", 0)}, written{model.CheckpointRowKey, checkpointRow(2, 25*time.Hour)})
 	require.Equal(t, int64(2), recount(t, tableAt(t, 2, log)).Deliveries().Live)
 }
 
 // What is abandoned counts as that, though its row says something else.
 func TestStreamTimeDecidesWhatARowCountsAs(t *testing.T) {
-	f := tableAt(t, 1, []written{{"D-1", row(t, "ASSIGNED", "", 0)}, {model.ProgressKey, checkpointRow(1, 169*time.Hour)}})
+	f := tableAt(t, 1, []written{{"D-1", row(t, "ASSIGNED", "", 0)}, {model.CheckpointRowKey, checkpointRow(1, 169*time.Hour)}})
 
 	require.Equal(t, map[string]audit.Count{"ABANDONED": {Closed: 1}}, recount(t, f)[""])
 }
@@ -172,7 +172,7 @@ func TestCountsTableAtACheckpointRow(t *testing.T) {
 	created := func(n int64) []byte {
 		return stored.AppendCounts(nil, []model.StatusCount{{Status: "CREATED", Live: n}})
 	}
-	at := stored.AppendCountsProgress(nil, &model.CountsProgress{Next: 2, Partitions: []model.PartitionCounts{
+	at := stored.AppendCountsCheckpointRow(nil, &model.CountsCheckpointRow{Next: 2, Partitions: []model.PartitionCounts{
 		{Partition: 0, Position: 7, Full: true}, {Partition: 1, Position: 4},
 	}})
 	f := audit.NewCountsTable()
@@ -181,9 +181,9 @@ func TestCountsTableAtACheckpointRow(t *testing.T) {
 		{codecs.ContributionKey(1, ""), created(3)},
 		{codecs.TotalKey(""), created(6)},
 		{codecs.TotalKey("region=seoul"), created(1)},
-		{model.ProgressKey, at},
+		{model.CheckpointRowKey, at},
 		{codecs.TotalKey("region=seoul"), nil},
-		{model.ProgressKey, at},
+		{model.CheckpointRowKey, at},
 		{codecs.TotalKey(""), created(99)}, // no checkpoint row after it yet
 	} {
 		require.NoError(t, f.Apply(w.key, w.value))
@@ -253,9 +253,9 @@ func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 }
 
 func TestUnreadableRowsAreErrors(t *testing.T) {
-	require.Error(t, table.NewSnapshot(1).Apply(model.ProgressKey, []byte("?")))
-	require.Error(t, audit.NewCountsTable().Apply(model.ProgressKey, []byte("?")))
-	f := tableAt(t, 1, []written{{"D-1", []byte(strings.Repeat("\xff", 20))}, {model.ProgressKey, checkpointRow(1, 0)}})
+	require.Error(t, table.NewSnapshot(1).Apply(model.CheckpointRowKey, []byte("?")))
+	require.Error(t, audit.NewCountsTable().Apply(model.CheckpointRowKey, []byte("?")))
+	f := tableAt(t, 1, []written{{"D-1", []byte(strings.Repeat("\xff", 20))}, {model.CheckpointRowKey, checkpointRow(1, 0)}})
 	_, err := audit.RecountRows(f, settings())
 	require.ErrorContains(t, err, `reading the row of delivery "D-1"`)
 }

@@ -25,11 +25,11 @@ func NewCountsTable() *CountsTable {
 
 // Apply applies the next row of the log; a nil value is a tombstone. The table keeps value.
 func (t *CountsTable) Apply(key string, value []byte) error {
-	if key != model.ProgressKey {
+	if key != model.CheckpointRowKey {
 		t.pending[key] = value
 		return nil
 	}
-	checkpoint, err := stored.ReadCountsProgress(value)
+	checkpoint, err := stored.ReadCountsCheckpointRow(value)
 	if err != nil {
 		return fmt.Errorf("reading checkpoint row: %w", err)
 	}

@@ -110,7 +110,7 @@ func (x *DeliveryReport) describeTable(s *counting.Settings, at counting.StreamT
 // replayInput is what the replay of a partition needs besides its records.
 type replayInput struct {
 	partitions int32
-	checkpoint *model.Progress
+	checkpoint *model.CheckpointRow
 	phases     table.Phases
 }
 

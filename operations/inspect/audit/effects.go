@@ -82,7 +82,7 @@ func (x *effects) lookUp(e *model.Event, at place, home int32, inInput bool) (la
 		ending = nil // it was evicted while its status was terminal, so the table lacks a live delivery
 	}
 	if reflects(s, row, ending, e) {
-		return row != nil && row.Winner.Hash == e.Hash, nil
+		return row != nil && row.Latest.Hash == e.Hash, nil
 	}
 	reach := now.Reach
 	if !inInput { // a rebuilt table has not seen what its input had lost
@@ -121,7 +121,7 @@ func (x *effects) addRowless(e *model.Event, r rowless) {
 	early.RememberEndings = 0
 	row := early.Merge(nil, e, now).Row
 	row.Changed = 0
-	r.evicted = early.RowState(row, now).Forgotten
+	r.evicted = early.RowState(row, now).Evicted
 	x.rowless[strings.Clone(e.DeliveryID)] = r
 }
 

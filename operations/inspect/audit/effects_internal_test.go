@@ -56,7 +56,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 			}
 		}
 		now := replay.StreamTime()
-		snapshot.Checkpoint = &model.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
+		snapshot.Checkpoint = &model.CheckpointRow{StreamTime: now.Time, Watermark: now.Watermark, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
 		snapshot.Checkpoint.Endings = model.Endings{Generation: 1, Reach: s.Reach(now), Until: now.EndingsUntil, InputStart: model.None}
 		endings := newEndingSet()
 		for _, e := range log {
@@ -101,8 +101,8 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 func effectsOf(t *testing.T, s *counting.Settings, replay *processors.Replay, ids []string) *effects {
 	t.Helper()
 	now, snapshot, endings := replay.StreamTime(), table.NewSnapshot(0), newEndingSet()
-	snapshot.Checkpoint = &model.Progress{
-		Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord,
+	snapshot.Checkpoint = &model.CheckpointRow{
+		StreamTime: now.Time, Watermark: now.Watermark, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord,
 		Endings: model.Endings{Generation: 1, Reach: now.Reach, InputStart: model.None},
 	}
 	for _, id := range ids {
@@ -174,12 +174,12 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 		skipped, x := event(99-random.IntN(60)), effectsOf(t, s, replay, ids)
 		live := func() string {
 			if row := replay.Row(skipped.DeliveryID); row != nil && !s.RowState(row, replay.StreamTime()).Closed {
-				return s.Lifecycle.Name(row.Winner.Status)
+				return s.Lifecycle.Name(row.Latest.Status)
 			}
 			return ""
 		}
 		before, now := live(), replay.StreamTime()
-		if apply(skipped, 99); live() != before && skipped.OccurredAt > now.Reach && skipped.OccurredAt <= now.Clock {
+		if apply(skipped, 99); live() != before && skipped.OccurredAt > now.Reach && skipped.OccurredAt <= now.Time {
 			found++
 			want := fmt.Sprintf("skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery %q) never took effect", skipped.DeliveryID)
 			require.Equal(t, []string{want}, faultsOf(t, x, []model.Event{skipped}), "seed %d", seed)

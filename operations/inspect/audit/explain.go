@@ -160,7 +160,7 @@ func (x *Explanation) isOwn(r *input.Record, d *input.Decoded) bool {
 		return replacement.DeliveryID(r.Value) == x.ID
 	case r.Key == x.ID:
 		return true
-	case d.Outcome == input.IsRefused:
+	case d.Outcome == input.IsRejected:
 		id, ok := x.decoder.DeliveryIDOf(r)
 		return ok && id == x.ID
 	}
@@ -183,7 +183,7 @@ func (x *Explanation) expire(offset int64, row *model.Row, before counting.Strea
 	if is.Closed && !was.Closed {
 		x.addStep(offset, Abandoned, x.whyAbandoned(row, is, at))
 	}
-	if is.Forgotten {
+	if is.Evicted {
 		x.addEviction(offset, row, at)
 		return nil
 	}
@@ -228,11 +228,11 @@ func (x *Explanation) addChange(offset int64, row, next *model.Row, ended bool) 
 		x.addStep(offset, Abandoned, x.whyAbandoned(next, is, at))
 	case is.Closed && (ended || !was.Closed || is.Status != was.Status || moved):
 		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), counting.FormatTime(is.ClosedAt)))
-		x.Steps[len(x.Steps)-1].Usual = !was.Closed && is.ClosedAt == next.Winner.OccurredAt
+		x.Steps[len(x.Steps)-1].Usual = !was.Closed && is.ClosedAt == next.Latest.OccurredAt
 	case was.Closed && !is.Closed:
 		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
 	}
-	if is.Forgotten {
+	if is.Evicted {
 		x.addEviction(offset, next, at)
 	}
 }
@@ -257,7 +257,7 @@ func (x *Explanation) Ending() *Ending {
 
 // compareWithEnding is Compare for a table that may have an ending in place of a row. A row that is held
 // past its eviction counts as its ending.
-func (x *Explanation) compareWithEnding(row, ending *model.Row, checkpoint *model.Progress) string {
+func (x *Explanation) compareWithEnding(row, ending *model.Row, checkpoint *model.CheckpointRow) string {
 	s, at := x.settings, counting.StreamTimeOf(checkpoint)
 	replayed := x.replay.Row(x.ID)
 	if row != nil && (replayed != nil || !held(s, row, at)) || replayed != nil && !held(s, replayed, at) {
@@ -279,7 +279,7 @@ func (x *Explanation) compareWithEnding(row, ending *model.Row, checkpoint *mode
 // Compare compares the delivery with its row in the table, which is nil if there is none.
 // checkpoint is the checkpoint row of the table, and must be of the same position. Compare returns
 // the differences that readers can see, or "".
-func (x *Explanation) Compare(row *model.Row, checkpoint *model.Progress) string {
+func (x *Explanation) Compare(row *model.Row, checkpoint *model.CheckpointRow) string {
 	want, wanted := x.Delivery()
 	got, found := deliver(x.settings, x.ID, row, counting.StreamTimeOf(checkpoint))
 	switch {
@@ -356,7 +356,7 @@ func deliver(s *counting.Settings, id string, row *model.Row, at counting.Stream
 	if row == nil {
 		return model.Delivery{}, false
 	}
-	return s.Delivery(id, row, &model.Progress{
-		Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
+	return s.Delivery(id, row, &model.CheckpointRow{
+		StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 	})
 }

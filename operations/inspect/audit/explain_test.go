@@ -269,7 +269,7 @@ func TestExplanationsCompareWithTheTable(t *testing.T) {
 	x := audit.NewExplanation(s, decoder(t), "a")
 	value := []byte(`{"delivery_id":"a","status":"CREATED","occurred_at":"2026-11-30T12:00:00Z","region":"seoul"}`)
 	x.Record(0, &input.Record{Key: "a", Value: value, Timestamp: noon.UnixNano()}, false)
-	at := &model.Progress{Clock: noon.UnixNano(), Horizon: model.None, FirstRecord: noon.UnixNano(), LastRecord: noon.UnixNano()}
+	at := &model.CheckpointRow{StreamTime: noon.UnixNano(), Watermark: model.None, FirstRecord: noon.UnixNano(), LastRecord: noon.UnixNano()}
 	read := func(b []byte) *model.Row {
 		r, err := stored.ReadRow(s.Lifecycle, b)
 		require.NoError(t, err)

@@ -261,5 +261,5 @@ func replayedCounts(s *counting.Settings, replay *processors.Replay, saved *tabl
 func held(s *counting.Settings, row *model.Row, at counting.StreamTime) bool {
 	unchanged := *row
 	unchanged.Changed = 0
-	return s.RowState(&unchanged, at).Forgotten
+	return s.RowState(&unchanged, at).Evicted
 }

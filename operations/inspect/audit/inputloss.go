@@ -14,7 +14,7 @@ type inputLoss struct {
 }
 
 // findLoss returns the loss of a partition. recreated is called last, because that function may read a whole log.
-func (s *Source) findLoss(checkpoint *model.Progress, partition int32, recreated func() (bool, error)) (inputLoss, error) {
+func (s *Source) findLoss(checkpoint *model.CheckpointRow, partition int32, recreated func() (bool, error)) (inputLoss, error) {
 	end, err := s.log(s.Topics.Events, partition).End()
 	switch {
 	case err != nil:

@@ -106,7 +106,7 @@ func (s *Source) oldestKeys(ctx context.Context, partitions int) ([][]string, er
 			if err != nil {
 				return fmt.Errorf("reading %s/%d: %w", table, p, err)
 			}
-			if r.Value != nil && string(r.Key) != model.ProgressKey {
+			if r.Value != nil && string(r.Key) != model.CheckpointRowKey {
 				keys[p] = append(keys[p], string(r.Key))
 			}
 			if len(keys[p]) == sample {

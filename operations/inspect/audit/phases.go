@@ -10,7 +10,7 @@ import (
 )
 
 // phasesOf returns the phases that a checkpoint row has recorded. own are the settings of that row.
-func (s *Source) phasesOf(checkpoint *model.Progress, own *counting.Settings) (table.Phases, error) {
+func (s *Source) phasesOf(checkpoint *model.CheckpointRow, own *counting.Settings) (table.Phases, error) {
 	decoder, err := s.Profiles.NewDecoder(own)
 	if err != nil {
 		return nil, err
@@ -25,7 +25,7 @@ func (s *Source) phasesOf(checkpoint *model.Progress, own *counting.Settings) (t
 
 // unknownBefore returns the offset before which a replay need not agree with the table, and how the records were
 // processed until then. how is "" if the replay is exact.
-func unknownBefore(all table.Phases, checkpoint *model.Progress) (offset int64, how string) {
+func unknownBefore(all table.Phases, checkpoint *model.CheckpointRow) (offset int64, how string) {
 	switch from := checkpoint.Endings.From; {
 	case from > 0:
 		return from, "without the current endings"

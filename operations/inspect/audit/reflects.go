@@ -13,7 +13,7 @@ func reflects(s *counting.Settings, row, ending *model.Row, e *model.Event) bool
 	switch {
 	case row != nil && rowHas(s, row, e):
 		return true
-	case row != nil && s.Lifecycle.WasFinal(row.Winner.Status) && hasEvent(row.Timeline, e.Status, e.OccurredAt):
+	case row != nil && s.Lifecycle.WasFinal(row.Latest.Status) && hasEvent(row.Timeline, e.Status, e.OccurredAt):
 		return true // e was overruled while the outcome was final, and only the next event applies the protection
 	case row == nil && ending == nil:
 		return false
@@ -28,14 +28,14 @@ func reflects(s *counting.Settings, row, ending *model.Row, e *model.Event) bool
 	merged := s.Merge(known, e, counting.NewStreamTime()).Row
 	switch {
 	case row == nil:
-		return merged.Winner.Status == known.Winner.Status && merged.StatusSince() <= known.StatusSince()
-	case merged.Winner.Status != known.Winner.Status || merged.Winner.OccurredAt != known.Winner.OccurredAt:
+		return merged.Latest.Status == known.Latest.Status && merged.StatusSince() <= known.StatusSince()
+	case merged.Latest.Status != known.Latest.Status || merged.Latest.OccurredAt != known.Latest.OccurredAt:
 		return false
 	}
 	return !slices.ContainsFunc(s.Dimensions, func(d model.Attribute) bool {
 		was := known.Attributes[d]
 		if was.Key == nil {
-			was.Key = &known.Winner
+			was.Key = &known.Latest
 		}
 		return merged.Attributes[d].Value != was.Value && was.Key.OccurredAt != e.OccurredAt // what broke a tie is not kept
 	})
@@ -91,7 +91,7 @@ func rowHas(s *counting.Settings, row *model.Row, e *model.Event) bool {
 		key.Hash = than.Hash // which changes when a profile maps one more field
 		return s.Compare(&key, than) > 0
 	}
-	if newer(&row.Winner) {
+	if newer(&row.Latest) {
 		return false
 	}
 	for _, d := range s.Dimensions {
@@ -114,7 +114,7 @@ func hasEvent(timeline []model.StatusTimes, status model.Status, at int64) bool 
 // events are accepted without an ending. A correction may make a delivery live on purpose.
 func revived(s *counting.Settings, row *model.Row, e *model.Event, at counting.StreamTime) bool {
 	return row != nil && s.Lifecycle.Terminal(e.Status) && !s.RowState(row, at).Closed && row.Corrections == "" &&
-		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e, at).Row.Winner.Status)
+		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e, at).Row.Latest.Status)
 }
 
 // hasProtectedOutcome reports whether an ending may date from settings in which its outcome was final. The later

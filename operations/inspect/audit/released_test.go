@@ -179,7 +179,7 @@ func migrated(t *testing.T, profiles audit.Profiles, stored []model.Setting) []m
 		}
 		s, err := audit.Profiles{p}.ParseSettings(values)
 		require.NoError(t, err)
-		if s.SetDecoder(decoder); s.CheckMigration(&model.Progress{Settings: stored}) == nil {
+		if s.SetDecoder(decoder); s.CheckMigration(&model.CheckpointRow{Settings: stored}) == nil {
 			return values
 		}
 	}

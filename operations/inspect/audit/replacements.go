@@ -54,7 +54,7 @@ func (x *effects) retracted(e *model.Event, at place) bool {
 func (x *Explanation) addReplacement(step Step, r *input.Record, verdict counting.Verdict, row *model.Row) {
 	describe := func(row *model.Row) string {
 		if known := x.settings.Recall(row, x.ending); known != nil {
-			return x.event(&known.Winner)
+			return x.event(&known.Latest)
 		}
 		return "not counted"
 	}

@@ -112,8 +112,8 @@ func TestPropertyShortcutsAgreeWithTheDecodedEnding(t *testing.T) {
 		c := newScene(seed)
 		s := c.settings
 		now := countingtest.Sec(1000)
-		checkpoint := &model.Progress{
-			Settings: s.Values(), Clock: now, FirstRecord: countingtest.Sec(0), LastRecord: now,
+		checkpoint := &model.CheckpointRow{
+			Settings: s.Values(), StreamTime: now, FirstRecord: countingtest.Sec(0), LastRecord: now,
 			Endings: model.Endings{Generation: 1, Reach: countingtest.Sec(float64(c.IntN(30)))},
 		}
 		var row *model.Row
@@ -135,7 +135,7 @@ func TestPropertyShortcutsAgreeWithTheDecodedEnding(t *testing.T) {
 			if e := c.event("d", second); plainlyEnded(s, &checkpoint.Endings, stored, e) {
 				taken++
 				require.True(t, reflects(s, nil, ending, e), "seed %d: %+v after %+v", seed, e, ending)
-				require.True(t, s.Lifecycle.Terminal(ending.Winner.Status), "seed %d", seed)
+				require.True(t, s.Lifecycle.Terminal(ending.Latest.Status), "seed %d", seed)
 			}
 		}
 	}

@@ -81,7 +81,7 @@ func (s *skimmer) beginReplay() {
 // exact reports whether the explanation so far equals that of a whole replay. The watermark appears in the text of
 // an eviction. The reach makes an event late, but is never after the clock minus --remember-endings.
 func (s *skimmer) exact() bool {
-	maxReach := counting.AddDuration(s.x.replay.StreamTime().Clock, -s.rules.RememberEndings)
+	maxReach := counting.AddDuration(s.x.replay.StreamTime().Time, -s.rules.RememberEndings)
 	return !s.failed && !slices.ContainsFunc(s.x.Steps, func(step Step) bool {
 		mayBeLate := step.Event != nil && step.Event.OccurredAt <= maxReach
 		return mayBeLate || step.What == Evicted || step.What == Forgotten

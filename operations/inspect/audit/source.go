@@ -176,7 +176,7 @@ func (s *Source) addPartition(r *Recounted, t *table.Snapshot) error {
 
 // settings returns the settings with which a partition of the table was written. They also say
 // which topic the input is.
-func (s *Source) settings(checkpoint *model.Progress) (*counting.Settings, error) {
+func (s *Source) settings(checkpoint *model.CheckpointRow) (*counting.Settings, error) {
 	settings, err := s.Profiles.ParseSettings(checkpoint.Settings)
 	if errors.Is(err, ErrProfile) && len(s.Profiles) > 0 {
 		return nil, fmt.Errorf("%w (configured lifecycle: %s)", err, counting.LifecycleChanges(s.Profiles[0].Lifecycle(), checkpoint))
@@ -189,7 +189,7 @@ func (s *Source) settings(checkpoint *model.Progress) (*counting.Settings, error
 }
 
 // numberOf returns the number of the settings in a checkpoint row; 0 if it has none.
-func numberOf(checkpoint *model.Progress) int64 {
+func numberOf(checkpoint *model.CheckpointRow) int64 {
 	entries, _ := checkpoint.NumberedSettings() // a replay reports the error
 	if len(entries) == 0 {
 		return 0

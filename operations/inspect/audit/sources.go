@@ -181,7 +181,7 @@ func (s *Source) decodeSource(ctx context.Context, decoder *input.Decoder, r *ka
 			return err
 		}
 		if reason, detail := republish.OpenRecord(s.Schemas, r, rec); reason != "" {
-			return each(&input.Decoded{Outcome: input.IsRefused, Reason: reason, Detail: detail}, func() *input.Record { return rec })
+			return each(&input.Decoded{Outcome: input.IsRejected, Reason: reason, Detail: detail}, func() *input.Record { return rec })
 		}
 	}
 	var d input.Decoded

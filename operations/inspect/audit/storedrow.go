@@ -14,8 +14,8 @@ import (
 // storedRow is what one partition of the table has of a delivery at its newest checkpoint row.
 type storedRow struct {
 	partition  int32
-	checkpoint *model.Progress // nil if there is none
-	value      []byte          // nil if there is no row
+	checkpoint *model.CheckpointRow // nil if there is none
+	value      []byte               // nil if there is no row
 }
 
 // findRow looks for a delivery in a partition. If partition is negative, it takes the first one that has a row of id,
@@ -57,7 +57,7 @@ func (s *Source) findRow(ctx context.Context, id string, partition, partitions i
 	return rows[hasher.Partition([]byte(id), partitions)], nil
 }
 
-func hasherOf(checkpoint *model.Progress) kafka.Hasher {
+func hasherOf(checkpoint *model.CheckpointRow) kafka.Hasher {
 	return kafka.Hasher(counting.ValueOf(checkpoint.Settings, "key-partitioner"))
 }
 
@@ -82,7 +82,7 @@ func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, row stored
 func (s *Source) inputRecreated(ctx context.Context, partition int32) (bool, error) {
 	checkpoints := table.NewSnapshot(math.MaxInt64)
 	err := table.Load(ctx, s.log(s.Topics.DeliveryTable, partition), func(key string, value []byte) error {
-		if key != model.ProgressKey {
+		if key != model.CheckpointRowKey {
 			return nil
 		}
 		return checkpoints.Apply(key, value)

@@ -28,24 +28,24 @@ func (x *Explanation) why(v counting.Verdict, row, next *model.Row, e *model.Eve
 		return "it belongs to an earlier delivery of the ID" + note
 	case v.Result == counting.Duplicate:
 		return "it is a duplicate of the newest event" + note
-	case v.Result == counting.Stale && next.Correction().Marked() && e.OccurredAt > next.Winner.OccurredAt:
+	case v.Result == counting.Stale && next.Correction().Marked() && e.OccurredAt > next.Latest.OccurredAt:
 		return "the delivery stays removed, because the record does not have the field of the profile's setting removed" + note
 	case v.Result == counting.Stale && e.Correction == nil && x.settings.Overrules(next, e.Status, e.OccurredAt):
 		return "a protected outcome overrules this live event, which only adds to the timeline" + note
-	case v.Result == counting.Applied && row.Correction() == nil && x.settings.Overrules(next, row.Winner.Status, row.Winner.OccurredAt):
-		return fmt.Sprintf("this outcome is protected, so it overrules %s%s", x.event(&row.Winner), note)
-	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0) && hasReports(x.settings.Lifecycle, next):
-		return fmt.Sprintf("%s is the latest event, because the log or the report orders changes, and their own times only date them%s", x.event(&next.Winner), note)
-	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Winner) > 0):
-		return fmt.Sprintf("%s is the latest event, because a removal holds against older events, and deletes and guessed closings yield%s", x.event(&next.Winner), note)
+	case v.Result == counting.Applied && row.Correction() == nil && x.settings.Overrules(next, row.Latest.Status, row.Latest.OccurredAt):
+		return fmt.Sprintf("this outcome is protected, so it overrules %s%s", x.event(&row.Latest), note)
+	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Latest) > 0) && hasReports(x.settings.Lifecycle, next):
+		return fmt.Sprintf("%s is the latest event, because the log or the report orders changes, and their own times only date them%s", x.event(&next.Latest), note)
+	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Latest) > 0):
+		return fmt.Sprintf("%s is the latest event, because a removal holds against older events, and deletes and guessed closings yield%s", x.event(&next.Latest), note)
 	case v.Result == counting.Applied:
-		return fmt.Sprintf("it follows %s by %s%s", x.event(&row.Winner), x.decisive(&key, &row.Winner), note)
+		return fmt.Sprintf("it follows %s by %s%s", x.event(&row.Latest), x.decisive(&key, &row.Latest), note)
 	}
 	effect := "it only adds to the timeline or the attributes"
 	if next == row {
 		effect = "it changes nothing"
 	}
-	return fmt.Sprintf("%s is later by %s, so %s%s", x.event(&row.Winner), x.decisive(&key, &row.Winner), effect, note)
+	return fmt.Sprintf("%s is later by %s, so %s%s", x.event(&row.Latest), x.decisive(&key, &row.Latest), effect, note)
 }
 
 // isUsual reports whether an event simply begins or continues its delivery. The event has changed row to next.
@@ -53,7 +53,7 @@ func (x *Explanation) isUsual(v counting.Verdict, row, next *model.Row, e *model
 	if v.Result != counting.Applied || v.Detail != "" {
 		return false
 	}
-	return row == nil || !x.settings.Restarts(row, next) && e.OccurredAt > row.Winner.OccurredAt && next.Winner.OccurredAt == e.OccurredAt
+	return row == nil || !x.settings.Restarts(row, next) && e.OccurredAt > row.Latest.OccurredAt && next.Latest.OccurredAt == e.OccurredAt
 }
 
 // hasReports reports whether row has events that are ordered by their reports.
@@ -65,7 +65,7 @@ func hasReports(l *model.Lifecycle, row *model.Row) bool {
 // whyAbsorbed explains an event that has changed only the ending, to merged.
 func (x *Explanation) whyAbsorbed(merged *model.Row) string {
 	return fmt.Sprintf("the delivery ended as %s at %s, and stays ended; no count changes",
-		x.settings.Lifecycle.Name(merged.Winner.Status), counting.FormatTime(x.settings.ClosedAt(merged)))
+		x.settings.Lifecycle.Name(merged.Latest.Status), counting.FormatTime(x.settings.ClosedAt(merged)))
 }
 
 func (x *Explanation) whyRestarted(row *model.Row) string {
@@ -117,17 +117,17 @@ func (x *Explanation) whyAbandoned(row *model.Row, st counting.RowState, at coun
 		since = "its scheduled start, " + since
 	}
 	return fmt.Sprintf("no event since %s, and the partition's stream time, %s, is more than abandon-after %s past it",
-		since, counting.FormatTime(at.Clock), x.settings.AbandonAfter)
+		since, counting.FormatTime(at.Time), x.settings.AbandonAfter)
 }
 
 func (x *Explanation) whyEvicted(st counting.RowState, at counting.StreamTime) string {
 	if st.Removed {
-		return fmt.Sprintf("its removal was remembered until %s, and the partition's stream time is %s", counting.FormatTime(st.Due), counting.FormatTime(at.Clock))
+		return fmt.Sprintf("its removal was remembered until %s, and the partition's stream time is %s", counting.FormatTime(st.Due), counting.FormatTime(at.Time))
 	}
 	if s := x.settings; st.Status == s.Lifecycle.Abandoned() && s.RememberEndings > s.Lateness {
 		return fmt.Sprintf("it was abandoned at %s, and the partition's stream time, %s, is more than remember-endings %s past that",
-			counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Clock), s.RememberEndings)
+			counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Time), s.RememberEndings)
 	}
 	return fmt.Sprintf("it closed at %s, and the partition's stream time, %s, is more than allowed-lateness %s past that; the eviction watermark is %s",
-		counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Clock), x.settings.Lateness, counting.FormatTime(at.Horizon))
+		counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Time), x.settings.Lateness, counting.FormatTime(at.Watermark))
 }

@@ -20,12 +20,12 @@ import (
 
 // CheckpointRows returns the newest checkpoint row of each partition of the table latest-delivery, nil
 // where there is none.
-func CheckpointRows(ctx context.Context, client sarama.Client, table string, partitions int32) ([]*model.Progress, error) {
-	all := make([]*model.Progress, partitions)
+func CheckpointRows(ctx context.Context, client sarama.Client, table string, partitions int32) ([]*model.CheckpointRow, error) {
+	all := make([]*model.CheckpointRow, partitions)
 	group, ctx := errgroup.WithContext(ctx)
 	for p := range partitions {
 		group.Go(func() (err error) {
-			all[p], err = newestCheckpoint(ctx, client, table, p, stored.ReadProgress)
+			all[p], err = newestCheckpoint(ctx, client, table, p, stored.ReadCheckpointRow)
 			if err != nil {
 				return fmt.Errorf("reading the checkpoint of %s/%d: %w", table, p, err)
 			}
@@ -36,8 +36,8 @@ func CheckpointRows(ctx context.Context, client sarama.Client, table string, par
 }
 
 // CountsCheckpointRow returns the newest checkpoint row of the table count-per-status, nil if there is none.
-func CountsCheckpointRow(ctx context.Context, client sarama.Client, table string) (*model.CountsProgress, error) {
-	checkpoint, err := newestCheckpoint(ctx, client, table, 0, stored.ReadCountsProgress)
+func CountsCheckpointRow(ctx context.Context, client sarama.Client, table string) (*model.CountsCheckpointRow, error) {
+	checkpoint, err := newestCheckpoint(ctx, client, table, 0, stored.ReadCountsCheckpointRow)
 	if err != nil {
 		return nil, fmt.Errorf("reading the checkpoint of %s: %w", table, err)
 	}
@@ -62,7 +62,7 @@ func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic st
 			if err != nil {
 				return nil, err
 			}
-			if string(r.Key) == model.ProgressKey {
+			if string(r.Key) == model.CheckpointRowKey {
 				return read(r.Value)
 			}
 		}
@@ -74,7 +74,7 @@ func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic st
 
 // SourceCheckpoints returns the source checkpoints of all input partitions: those in their checkpoint
 // rows, and those in the records that latest-delivery has yet to read.
-func SourceCheckpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (monitor.Checkpoints, error) {
+func SourceCheckpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (monitor.SourceCheckpoints, error) {
 	input, err := kafka.DescribeTopic(client, topics.Events)
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func SourceCheckpoints(ctx context.Context, client sarama.Client, topics *proces
 	if err != nil {
 		return nil, err
 	}
-	var all monitor.Checkpoints
+	var all monitor.SourceCheckpoints
 	for i, row := range rows {
 		partition := int32(i)
 		log := kafka.Log{Client: client, Topic: topics.Events, Partition: partition}
@@ -91,7 +91,7 @@ func SourceCheckpoints(ctx context.Context, client sarama.Client, topics *proces
 		if err != nil {
 			return nil, err
 		}
-		var seen monitor.Checkpoints
+		var seen monitor.SourceCheckpoints
 		if row != nil {
 			if seen = row.Sources; row.TopicID == input.ID {
 				from = max(from, row.Counted())

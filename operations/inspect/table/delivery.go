@@ -20,7 +20,7 @@ type Stored struct {
 //
 // A processor can write the tombstone of an evicted row several epochs after the eviction. Delivery returns the same
 // before and after that epoch.
-func Delivery(s *counting.Settings, checkpoint *model.Progress, saved Stored) (row, ending *model.Row, err error) {
+func Delivery(s *counting.Settings, checkpoint *model.CheckpointRow, saved Stored) (row, ending *model.Row, err error) {
 	if len(saved.Row) > 0 {
 		row, err = s.ReadRow(&stored.RowBuffer{}, saved.Row)
 		if err != nil {
@@ -32,11 +32,11 @@ func Delivery(s *counting.Settings, checkpoint *model.Progress, saved Stored) (r
 
 // Known reports whether the processor still knows the delivery of a stored row at a checkpoint row: by that row, or by
 // the ending that the row leaves. A reader that sees one row at a time must treat any other row as its tombstone.
-func Known(s *counting.Settings, checkpoint *model.Progress, id string, row *model.Row) (bool, error) {
+func Known(s *counting.Settings, checkpoint *model.CheckpointRow, id string, row *model.Row) (bool, error) {
 	// The ending of a simple row has the row's latest event, so it need not be built to see that it is within the reach.
 	simple := row != nil && row.History == "" && row.Corrections == ""
-	leavesEnding := simple && s.Lifecycle.Terminal(row.Winner.Status)
-	if leavesEnding && row.Winner.OccurredAt > checkpoint.Endings.Reach {
+	leavesEnding := simple && s.Lifecycle.Terminal(row.Latest.Status)
+	if leavesEnding && row.Latest.OccurredAt > checkpoint.Endings.Reach {
 		return true, nil
 	}
 	row, ending, err := settle(s, checkpoint, Stored{ID: id}, row)
@@ -44,9 +44,9 @@ func Known(s *counting.Settings, checkpoint *model.Progress, id string, row *mod
 }
 
 // settle is Delivery for a row that is decoded already, or nil.
-func settle(s *counting.Settings, checkpoint *model.Progress, saved Stored, row *model.Row) (_, ending *model.Row, err error) {
+func settle(s *counting.Settings, checkpoint *model.CheckpointRow, saved Stored, row *model.Row) (_, ending *model.Row, err error) {
 	if row != nil {
-		if state := s.RowState(row, counting.StreamTimeOf(checkpoint)); state.Forgotten {
+		if state := s.RowState(row, counting.StreamTimeOf(checkpoint)); state.Evicted {
 			if s.LeavesEnding(state) { // the new ending overwrites the stored one, even if the new one has expired
 				saved.Ending = stored.AppendEnding(nil, checkpoint.Endings.Generation, s.NewEndingCodec().Append(nil, row))
 			}

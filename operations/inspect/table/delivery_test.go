@@ -46,8 +46,8 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 			saved := table.Stored{ID: "a", Row: stored.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
 			apply("b", "CREATED", day(c.today))
 			at := replay.StreamTime()
-			checkpoint := &model.Progress{
-				Settings: s.Values(), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
+			checkpoint := &model.CheckpointRow{
+				Settings: s.Values(), StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 				Endings: model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: at.InputStart},
 			}
 
@@ -69,7 +69,7 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 
 func TestAValueThatCannotBeDecodedNamesItsDelivery(t *testing.T) {
 	t.Parallel()
-	s, checkpoint := &counting.Settings{Lifecycle: model.BuiltinLifecycle()}, &model.Progress{}
+	s, checkpoint := &counting.Settings{Lifecycle: model.BuiltinLifecycle()}, &model.CheckpointRow{}
 
 	_, _, err := table.Delivery(s, checkpoint, table.Stored{ID: "a", Row: []byte{0xff}})
 	require.ErrorContains(t, err, `reading the row of "a"`)

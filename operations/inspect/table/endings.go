@@ -44,7 +44,7 @@ var errReached = errors.New("reached the marker")
 // Advance passes the records up to a checkpoint row to visit, in log order. value is nil if the ending was
 // deleted, and is valid only during the call. It may have expired or be of another generation, which
 // [Delivery] detects. After an error, what was visited is incomplete.
-func (r *EndingsReader) Advance(ctx context.Context, checkpointRow *model.Progress, visit func(id string, value []byte) error) error {
+func (r *EndingsReader) Advance(ctx context.Context, checkpointRow *model.CheckpointRow, visit func(id string, value []byte) error) error {
 	if checkpointRow == nil {
 		return nil
 	}

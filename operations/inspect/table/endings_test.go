@@ -38,7 +38,7 @@ func newBroker(t *testing.T) *broker {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 	marker := func(generation, epochs int64) *kgo.Record {
-		return &kgo.Record{Key: []byte(model.ProgressKey), Value: stored.AppendEndingsMarker(nil, generation, epochs)}
+		return &kgo.Record{Key: []byte(model.CheckpointRowKey), Value: stored.AppendEndingsMarker(nil, generation, epochs)}
 	}
 	require.NoError(t, producer.ProduceSync(t.Context(),
 		kgo.KeyStringRecord("a", "1"), marker(1, 1),
@@ -50,7 +50,7 @@ func newBroker(t *testing.T) *broker {
 
 func advance(t *testing.T, r *table.EndingsReader, to model.Endings) (visited []string, err error) {
 	t.Helper()
-	err = r.Advance(t.Context(), &model.Progress{Endings: to}, func(id string, value []byte) error {
+	err = r.Advance(t.Context(), &model.CheckpointRow{Endings: to}, func(id string, value []byte) error {
 		visited = append(visited, fmt.Sprintf("%s=%s", id, value))
 		return nil
 	})
@@ -129,10 +129,10 @@ func TestASearchEndsAtTheMarkerOfItsOwnGeneration(t *testing.T) {
 	t.Parallel()
 	r := table.NewEndingsReader(newBroker(t).client, topic, 0)
 
-	found, err := r.Find(t.Context(), &model.Progress{Endings: model.Endings{Generation: 1, Epochs: 1}}, "a", uuid)
+	found, err := r.Find(t.Context(), &model.CheckpointRow{Endings: model.Endings{Generation: 1, Epochs: 1}}, "a", uuid)
 	require.NoError(t, err)
 	require.Equal(t, [][]byte{[]byte("1"), nil}, found.Values)
 
-	_, err = r.Find(t.Context(), &model.Progress{Endings: model.Endings{Generation: 3, Epochs: 2}}, "a")
+	_, err = r.Find(t.Context(), &model.CheckpointRow{Endings: model.Endings{Generation: 3, Epochs: 2}}, "a")
 	requireUnavailable(t, err, "endings/0 lacks the last endings that the table has recorded", "restart")
 }

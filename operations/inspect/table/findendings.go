@@ -18,7 +18,7 @@ type FoundEndings struct {
 
 // Find returns the endings of some deliveries at a checkpoint row. It reads back only as far as the oldest of
 // them, and does not move the reader. It makes the same checks of the topic as [EndingsReader.Advance].
-func (r *EndingsReader) Find(ctx context.Context, checkpoint *model.Progress, ids ...string) (FoundEndings, error) {
+func (r *EndingsReader) Find(ctx context.Context, checkpoint *model.CheckpointRow, ids ...string) (FoundEndings, error) {
 	found, err := r.find(ctx, checkpoint, ids, func(length int64) int64 { return length })
 	return found, r.explain(err)
 }
@@ -29,7 +29,7 @@ const shortLog = 1000
 // FindRecent is [EndingsReader.Find] for a caller that reads the log from the result on, or all of it if an ending is
 // missing. A long search would not pay, so it covers the newest third of the log.
 func (r *EndingsReader) FindRecent(
-	ctx context.Context, checkpoint *model.Progress, ids ...string,
+	ctx context.Context, checkpoint *model.CheckpointRow, ids ...string,
 ) (FoundEndings, error) {
 	found, err := r.find(ctx, checkpoint, ids, func(length int64) int64 { return max(shortLog, length/3) })
 	return found, r.explain(err)
@@ -40,7 +40,7 @@ func (r *EndingsReader) SkipTo(offset int64) { r.next = offset }
 
 // find searches as many offsets as depth returns for the length of the log.
 func (r *EndingsReader) find(
-	ctx context.Context, checkpoint *model.Progress, ids []string, depth func(length int64) int64,
+	ctx context.Context, checkpoint *model.CheckpointRow, ids []string, depth func(length int64) int64,
 ) (FoundEndings, error) {
 	found := FoundEndings{Values: make([][]byte, len(ids))}
 	if checkpoint == nil || checkpoint.Endings.Epochs == 0 {

@@ -17,7 +17,7 @@ func TestASearchRefusesEndingsThatHaveLostRecords(t *testing.T) {
 	_, err := kadm.NewClient(b.producer).DeleteRecords(t.Context(), kadm.Offsets{topic: {0: {Topic: topic, At: 1}}})
 	require.NoError(t, err)
 	reader := table.NewEndingsReader(b.client, topic, 0)
-	checkpoint := &model.Progress{Endings: model.Endings{Generation: 2, Epochs: 2}}
+	checkpoint := &model.CheckpointRow{Endings: model.Endings{Generation: 2, Epochs: 2}}
 
 	_, err = reader.Find(t.Context(), checkpoint, "lost")
 

@@ -16,7 +16,7 @@ import (
 // Position is a checkpoint row and its place in the log. The rows of that moment stay readable for the
 // min.compaction.lag.ms of the topic, which is at least an hour.
 type Position struct {
-	Checkpoint *model.Progress // nil if the partition has none
+	Checkpoint *model.CheckpointRow // nil if the partition has none
 
 	log        kafka.Log
 	start, end int64 // the offsets up to and including the checkpoint row
@@ -33,7 +33,7 @@ func Newest(ctx context.Context, client sarama.Client, topic string, partition i
 	if last != nil {
 		at.start = start
 		at.end = last.Offset + 1
-		at.Checkpoint, err = stored.ReadProgress(last.Value)
+		at.Checkpoint, err = stored.ReadCheckpointRow(last.Value)
 	}
 	return at, readError(&at.log, err)
 }
@@ -83,7 +83,7 @@ func (at *Position) Follow() *RowsReader {
 	return &RowsReader{log: at.log, next: at.end, checkpoint: at.Checkpoint}
 }
 
-func isCheckpoint(r *kafka.Record) bool { return string(r.Key) == model.ProgressKey }
+func isCheckpoint(r *kafka.Record) bool { return string(r.Key) == model.CheckpointRowKey }
 
 // readError names the partition in err, unless err is nil.
 func readError(log *kafka.Log, err error) error {

@@ -26,7 +26,7 @@ func TestAReaderAndASnapshotEndAtACheckpointRow(t *testing.T) {
 		require.NoError(t, producer.ProduceSync(t.Context(), &kgo.Record{Key: []byte(key), Value: value}).FirstErr())
 	}
 	endEpoch := func(position int64) {
-		write(model.ProgressKey, stored.AppendProgress(nil, &model.Progress{Position: position}))
+		write(model.CheckpointRowKey, stored.AppendCheckpointRow(nil, &model.CheckpointRow{Position: position}))
 	}
 	rowsAt := func(target int64) map[string][]byte {
 		snapshot := table.NewSnapshot(target)

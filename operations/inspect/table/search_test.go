@@ -83,8 +83,8 @@ func (h *history) write(end outcome) {
 		add(id, changes[id], changes[id])
 	}
 	if next := h.epochs + 1; end != unfinished {
-		row := &model.Progress{Position: next, Endings: model.Endings{Generation: 1, Epochs: next}}
-		add(model.ProgressKey, stored.AppendProgress(nil, row), stored.AppendEndingsMarker(nil, 1, next))
+		row := &model.CheckpointRow{Position: next, Endings: model.Endings{Generation: 1, Epochs: next}}
+		add(model.CheckpointRowKey, stored.AppendCheckpointRow(nil, row), stored.AppendEndingsMarker(nil, 1, next))
 	}
 	require.NoError(h.t, h.producer.BeginTransaction())
 	require.NoError(h.t, h.producer.ProduceSync(h.t.Context(), records...).FirstErr())

@@ -23,7 +23,7 @@ type Phases []Phase
 // An earlier phase is omitted if it has no profile, or if it is from before the migration of the table. A checkpoint row
 // without numbered settings has one phase from offset 0, for which settingsOf gets only the values.
 func PhasesOf(
-	checkpoint *model.Progress, settingsOf func(recorded *model.NumberedSettings, current bool) (*counting.Settings, *input.Decoder, error),
+	checkpoint *model.CheckpointRow, settingsOf func(recorded *model.NumberedSettings, current bool) (*counting.Settings, *input.Decoder, error),
 ) (Phases, error) {
 	entries, err := checkpoint.NumberedSettings()
 	if err != nil {

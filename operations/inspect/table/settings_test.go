@@ -13,7 +13,7 @@ import (
 )
 
 // phasesOf returns phases of which only the current one has settings.
-func phasesOf(t *testing.T, checkpoint *model.Progress) table.Phases {
+func phasesOf(t *testing.T, checkpoint *model.CheckpointRow) table.Phases {
 	t.Helper()
 	phases, err := table.PhasesOf(checkpoint, func(_ *model.NumberedSettings, current bool) (*counting.Settings, *input.Decoder, error) {
 		if current {
@@ -28,7 +28,7 @@ func phasesOf(t *testing.T, checkpoint *model.Progress) table.Phases {
 func TestAnOffsetHasTheSettingsThatLastBeganAtOrBeforeIt(t *testing.T) {
 	t.Parallel()
 	profile := json.RawMessage(`{}`)
-	phases := phasesOf(t, &model.Progress{SettingsLog: model.NewSettingsLog([]model.NumberedSettings{
+	phases := phasesOf(t, &model.CheckpointRow{SettingsLog: model.NewSettingsLog([]model.NumberedSettings{
 		{Number: 1}, // of an older release
 		{Number: 2, From: 10, Profile: profile},
 		{Number: 3, From: 20, Profile: profile}, // no record was processed with it
@@ -50,5 +50,5 @@ func TestAnOffsetHasTheSettingsThatLastBeganAtOrBeforeIt(t *testing.T) {
 // The processors give such a partition a log with one entry, number 1 from offset 0.
 func TestACheckpointRowWithoutASettingsLogHasOnePhase(t *testing.T) {
 	t.Parallel()
-	require.Equal(t, table.Phases{{Number: 1, Settings: counting.DefaultSettings()}}, phasesOf(t, &model.Progress{}))
+	require.Equal(t, table.Phases{{Number: 1, Settings: counting.DefaultSettings()}}, phasesOf(t, &model.CheckpointRow{}))
 }

@@ -41,7 +41,7 @@ type Snapshot struct {
 	Target     int64 // the position
 	Excess     int64 // if it is not 0, it selects among the epochs of a truncated input, which all have one position
 	Rows       map[string][]byte
-	Checkpoint *model.Progress // nil if there is none up to the target
+	Checkpoint *model.CheckpointRow // nil if there is none up to the target
 	// Standing means that the position has stood still at the target, because the input was truncated. The target
 	// alone does not identify the rows then.
 	Standing bool
@@ -60,11 +60,11 @@ func NewSnapshot(target int64) *Snapshot {
 // Apply applies the next record of the log; a nil value is a tombstone. It ignores the epochs that lead beyond
 // the target. The snapshot keeps value.
 func (s *Snapshot) Apply(key string, value []byte) error {
-	if key != model.ProgressKey {
+	if key != model.CheckpointRowKey {
 		s.addRow([]byte(key), value)
 		return nil
 	}
-	checkpoint, err := stored.ReadProgress(value)
+	checkpoint, err := stored.ReadCheckpointRow(value)
 	if err != nil {
 		return fmt.Errorf("reading checkpoint row: %w", err)
 	}
@@ -80,9 +80,9 @@ func (s *Snapshot) Load(ctx context.Context, log *kafka.Log) error {
 			s.addRow(r.Key, bytes.Clone(r.Value))
 			return nil
 		}
-		head, err := stored.ReadProgress(upToPosition(r.Value))
+		head, err := stored.ReadCheckpointRow(upToPosition(r.Value))
 		if err != nil || head.Position == s.Target {
-			return s.Apply(model.ProgressKey, bytes.Clone(r.Value))
+			return s.Apply(model.CheckpointRowKey, bytes.Clone(r.Value))
 		}
 		s.endEpoch(head)
 		return nil
@@ -117,7 +117,7 @@ func (s *Snapshot) addRow(key, value []byte) {
 	s.pending[string(key)] = value
 }
 
-func (s *Snapshot) endEpoch(checkpoint *model.Progress) {
+func (s *Snapshot) endEpoch(checkpoint *model.CheckpointRow) {
 	if s.topicID != "" && s.topicID != checkpoint.TopicID { // positions begin again
 		s.beyond, s.Checkpoint, s.formerInput = false, nil, true
 	}

@@ -12,7 +12,7 @@ import (
 func TestASnapshotHoldsOnlyTheTombstonesOfItsRows(t *testing.T) {
 	s := NewSnapshot(2)
 	s.addRow([]byte("stored"), []byte("1"))
-	s.endEpoch(&model.Progress{Position: 1})
+	s.endEpoch(&model.CheckpointRow{Position: 1})
 	s.addRow([]byte("new"), []byte("2"))
 
 	for _, key := range []string{"stored", "new", "compacted"} {
@@ -39,7 +39,7 @@ func TestASnapshotOfATruncatedInputStaysAtItsExcess(t *testing.T) {
 		{70, "counted again", "counted again", true},
 	} {
 		s.addRow([]byte("D-1"), []byte(epoch.row))
-		s.endEpoch(&model.Progress{Position: 100, Excess: epoch.excess})
+		s.endEpoch(&model.CheckpointRow{Position: 100, Excess: epoch.excess})
 
 		require.Equal(t, epoch.reached, s.Reached(), epoch.row)
 		require.Equal(t, epoch.shown, string(s.Rows["D-1"]))
@@ -50,7 +50,7 @@ func TestASnapshotKnowsWhetherItsPositionHasStoodStill(t *testing.T) {
 	for target, want := range map[int64]bool{99: false, 100: true, 101: false} {
 		s := NewSnapshot(target)
 		// The last event before 101 has brought the truncated log back to the position.
-		for _, checkpoint := range []*model.Progress{{Position: 99}, {Position: 100, Excess: 1}, {Position: 100}, {Position: 101}} {
+		for _, checkpoint := range []*model.CheckpointRow{{Position: 99}, {Position: 100, Excess: 1}, {Position: 100}, {Position: 101}} {
 			s.endEpoch(checkpoint)
 		}
 		require.Equal(t, want, s.Standing, target)
@@ -62,9 +62,9 @@ func FuzzUpToPosition(f *testing.F) {
 	f.Add("\xff", int64(0))
 	f.Fuzz(func(t *testing.T, topicID string, position int64) {
 		upToPosition([]byte(topicID)) // any bytes
-		row := stored.AppendProgress(nil, &model.Progress{TopicID: topicID, Position: position, Next: 3, Rows: 5})
+		row := stored.AppendCheckpointRow(nil, &model.CheckpointRow{TopicID: topicID, Position: position, Next: 3, Rows: 5})
 
-		head, err := stored.ReadProgress(upToPosition(row))
+		head, err := stored.ReadCheckpointRow(upToPosition(row))
 
 		require.NoError(t, err)
 		require.Equal(t, topicID, head.TopicID)

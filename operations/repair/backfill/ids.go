@@ -26,7 +26,7 @@ func (a *absentDeliveries) add(id string, row *model.Row) {
 		return
 	}
 	id = strings.Clone(id)
-	a.byID[id] = corrections.Unmatched{ID: id, Status: row.Winner.Status, At: row.Winner.OccurredAt}
+	a.byID[id] = corrections.Unmatched{ID: id, Status: row.Latest.Status, At: row.Latest.OccurredAt}
 	if a.budget != nil && int64(len(a.byID))*budgetPerAbsent > a.budget.Limit {
 		a.byID = nil
 	}

@@ -27,7 +27,7 @@ func TestALargeTableCostsTheCheckForOtherIDsAndNoMemory(t *testing.T) {
 		p.absent.budget = &memory.Budget{Limit: 2_000_000} // enough for 1,000 live deliveries
 		for i := range live {
 			var row model.Row
-			row.Winner.Status = created
+			row.Latest.Status = created
 			p.visit(fmt.Sprint("H-", i), 0, &row)
 		}
 		p.visit("evicted", 0, nil)

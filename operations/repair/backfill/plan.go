@@ -99,7 +99,7 @@ func (p *plan) visit(id string, _ int32, row *model.Row) {
 	switch {
 	case found:
 		p.deliveries[i].known = keep(row)
-	case row == nil || p.settings.Lifecycle.Terminal(row.Winner.Status):
+	case row == nil || p.settings.Lifecycle.Terminal(row.Latest.Status):
 		delete(p.absent.byID, id)
 	default:
 		p.absent.add(id, row)
@@ -124,7 +124,7 @@ func keep(row *model.Row) *model.Row {
 		return nil
 	}
 	kept := *row
-	kept.Timeline, kept.Repeats, kept.Winner.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Winner.EventID)
+	kept.Timeline, kept.Repeats, kept.Latest.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Latest.EventID)
 	kept.History, kept.Schedule = strings.Clone(row.History), slices.Clone(row.Schedule)
 	kept.Attributes, kept.RawStatus, kept.Named = [model.NumAttributes]model.AttributeValue{}, "", ""
 	kept.Corrections = model.Corrections(strings.Clone(string(row.Corrections)))
@@ -143,7 +143,7 @@ func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string)
 		d := &p.deliveries[i]
 		at := times[partitionOf(d.rows[0].ID())]
 		after := at
-		after.Clock, after.LastRecord = eventTime, max(at.LastRecord, now.UnixNano())
+		after.Time, after.LastRecord = eventTime, max(at.LastRecord, now.UnixNano())
 		p.decideOn(d, at, after, acceptLate, now)
 	}
 	p.deliveries = slices.DeleteFunc(p.deliveries, func(d delivery) bool { return len(d.rows) == 0 })
@@ -157,7 +157,7 @@ func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string)
 // stream times before and after the import.
 func (p *plan) decideOn(d *delivery, at, after counting.StreamTime, acceptLate bool, now time.Time) {
 	s, r := p.settings, &p.report
-	if d.known != nil && !s.Lifecycle.Terminal(d.known.Winner.Status) && s.RowState(d.known, at).Forgotten {
+	if d.known != nil && !s.Lifecycle.Terminal(d.known.Latest.Status) && s.RowState(d.known, at).Evicted {
 		d.known = nil // abandoned, which leaves no ending
 	}
 	known, last := s.Recall(d.known, d.ending), d.rows[len(d.rows)-1]
@@ -166,11 +166,11 @@ func (p *plan) decideOn(d *delivery, at, after counting.StreamTime, acceptLate b
 		e := each.Event()
 		e.Hash = s.Lifecycle.HashEvent(&e)
 		t := s.Merge(row, &e, at)
-		continues = continues || row != nil && s.Lifecycle.Terminal(row.Winner.Status) && t.Row.Winner.Status != row.Winner.Status
+		continues = continues || row != nil && s.Lifecycle.Terminal(row.Latest.Status) && t.Row.Latest.Status != row.Latest.Status
 		row, d.hasNewer = t.Row, d.hasNewer || t.Result == counting.Applied
 	}
 	if !acceptLate && s.Apply(known, new(last.Event()), at).Result == counting.Late {
-		if s.Lifecycle.Terminal(row.Winner.Status) {
+		if s.Lifecycle.Terminal(row.Latest.Status) {
 			r.BeyondReach += len(d.rows)
 		} else {
 			r.late = append(r.late, d.rows...)
@@ -186,14 +186,14 @@ func (p *plan) decideOn(d *delivery, at, after counting.StreamTime, acceptLate b
 	}
 	// The event that starts a new delivery must precede its successors.
 	d.newestFirst = !continues && p.abandonedBy(&d.rows[0], after)
-	d.mayBeLate = max(at.Reach, max(after.Clock, now.UnixNano())+int64(time.Hour-s.RememberEndings))
+	d.mayBeLate = max(at.Reach, max(after.Time, now.UnixNano())+int64(time.Hour-s.RememberEndings))
 	p.count(d, s.RowState(row, after))
 }
 
 // abandonedBy reports whether the delivery of an event would be abandoned before the next one arrives, with
 // a summary that says so.
 func (p *plan) abandonedBy(row *corrections.Row, at counting.StreamTime) bool {
-	return p.settings.AbandonsAt(max(row.OccurredAt, row.Event().StartsAt)) < at.Clock
+	return p.settings.AbandonsAt(max(row.OccurredAt, row.Event().StartsAt)) < at.Time
 }
 
 // count adds a delivery whose rows are published to the report. st is its state after the import.

@@ -95,10 +95,10 @@ func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
 				require.False(t, isLive, "%s is live without its latest event", id)
 				continue
 			}
-			wantLive := !s.Lifecycle.Terminal(e.Status) && e.OccurredAt+int64(s.AbandonAfter) >= table.StreamTime().Clock
+			wantLive := !s.Lifecycle.Terminal(e.Status) && e.OccurredAt+int64(s.AbandonAfter) >= table.StreamTime().Time
 			require.Equal(t, wantLive, isLive, id)
 			if isLive {
-				require.Equal(t, e.Status, row.Winner.Status, id)
+				require.Equal(t, e.Status, row.Latest.Status, id)
 				live++
 			}
 		}
@@ -132,11 +132,11 @@ func TestAnImportCountsAReusedID(t *testing.T) {
 	rows := rowsOf(s, "a PICKED_UP 2", "a DELIVERED 20", "a CREATED 9", "a CREATED 21")
 
 	importRows(table, s, rows, false, 3)
-	require.Equal(t, "CREATED", s.Lifecycle.Name(table.Row("a").Winner.Status), "the oldest rows are published first")
+	require.Equal(t, "CREATED", s.Lifecycle.Name(table.Row("a").Latest.Status), "the oldest rows are published first")
 	require.Len(t, table.Row("a").Timeline, 1)
 	report := importRows(table, s, rows, false, len(rows))
 
 	require.Equal(t, [3]int{4, 1, 0}, [3]int{report.Published, report.Live, report.Closed})
-	require.Equal(t, "PICKED_UP", s.Lifecycle.Name(table.Row("a").Winner.Status))
+	require.Equal(t, "PICKED_UP", s.Lifecycle.Name(table.Row("a").Latest.Status))
 	require.Len(t, table.Row("a").Timeline, 2)
 }

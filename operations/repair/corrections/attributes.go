@@ -93,7 +93,7 @@ func (a *Attributes) AddProfile(p *input.Profile) {
 // Visit notes the attributes of a row of the table. row is nil for a tombstone.
 func (a *Attributes) Visit(l *model.Lifecycle, id string, row *model.Row) {
 	var held uint64
-	isLive := row != nil && !l.Terminal(row.Winner.Status) && row.Summarized == model.Closing{}
+	isLive := row != nil && !l.Terminal(row.Latest.Status) && row.Summarized == model.Closing{}
 	if isLive && row.Named != "" {
 		if a.seen == nil {
 			a.seen, a.holders = map[string]bool{}, map[uint64]uint64{}

@@ -36,7 +36,7 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 	if err := t.awaitInput(ctx, visit); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(t.checkpoints, func(c *model.Progress) bool { return c != nil && c.Forwarded > 0 }) {
+	if slices.ContainsFunc(t.checkpoints, func(c *model.CheckpointRow) bool { return c != nil && c.Forwarded > 0 }) {
 		if err := t.awaitInput(ctx, visit); err != nil { // for the copies of the events that were forwarded meanwhile
 			return err
 		}

@@ -18,7 +18,7 @@ import (
 // would abandon and evict other deliveries, and make the feed's backlog late.
 func Closing(s *counting.Settings, at counting.StreamTime, id string, latest *model.OrderKey, status model.Status, mark *model.Correction) *Record {
 	e := model.Event{
-		DeliveryID: id, Status: status, OccurredAt: min(mark.AsOf.UnixNano(), at.Clock), Correction: mark,
+		DeliveryID: id, Status: status, OccurredAt: min(mark.AsOf.UnixNano(), at.Time), Correction: mark,
 		Sequenced: s.OrderBy == counting.BySequence,
 	}
 	// A terminal status can follow any live one, and every status itself. The latest event is not after the stream

@@ -31,7 +31,7 @@ func Supersede(s *counting.Settings, e *model.Event, latest *model.OrderKey) boo
 
 // RecordTime returns the record timestamp for a correction with that event time which must not
 // affect other deliveries of its partition. That is now, unless now would end the period in which
-// the partition evicts nothing (see [counting.Settings.CanForget]). Then it is the end of that
+// the partition evicts nothing (see [counting.Settings.CanEvict]). Then it is the end of that
 // period, and no earlier, because brokers limit and expire records by their timestamps.
 //
 // If the topic has message.timestamp.type=LogAppendTime, the broker replaces this timestamp. Eviction then starts as it
@@ -39,7 +39,7 @@ func Supersede(s *counting.Settings, e *model.Event, latest *model.OrderKey) boo
 func RecordTime(s *counting.Settings, at counting.StreamTime, occurredAt int64, now time.Time) time.Time {
 	after := at
 	after.LastRecord = max(at.LastRecord, now.UnixNano())
-	if s.CanForget(at) || !s.CanForget(after) {
+	if s.CanEvict(at) || !s.CanEvict(after) {
 		return now
 	}
 	// Kafka keeps milliseconds.

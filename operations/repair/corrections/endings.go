@@ -46,7 +46,7 @@ func (t *Table) visitEnding(id string, p int32, value []byte, visit Visitor) err
 // readEnding decodes a stored ending. It returns nil unless the table knows the delivery by it.
 func (t *Table) readEnding(id string, p int32, value []byte) (*model.Row, error) {
 	_, ending, err := table.Delivery(t.Settings, t.checkpoints[p], table.Stored{ID: id, Ending: value})
-	if ending != nil && !t.Settings.Lifecycle.Terminal(ending.Winner.Status) {
+	if ending != nil && !t.Settings.Lifecycle.Terminal(ending.Latest.Status) {
 		ending = nil // it was evicted while its status was terminal, so the table lacks a live delivery
 	}
 	return ending, err

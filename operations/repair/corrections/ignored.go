@@ -20,7 +20,7 @@ func (f *rowReader) noteIgnoredStatus(r input.Record) {
 		return
 	}
 	d := decode(f.anyStatus, r)
-	if d.Outcome == input.IsRefused {
+	if d.Outcome == input.IsRejected {
 		f.decodeNative(r, &d)
 	}
 	if d.Outcome != input.IsEvent {

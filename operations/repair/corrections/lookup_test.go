@@ -73,7 +73,7 @@ type statuses map[string]model.Status
 func (s statuses) visit(id string, _ int32, row *model.Row) {
 	delete(s, id)
 	if row != nil {
-		s[id] = row.Winner.Status
+		s[id] = row.Latest.Status
 	}
 }
 

@@ -60,8 +60,8 @@ type Table struct {
 
 	recorded    []model.Setting // as the checkpoint row of those settings has them
 	input       inputTopic
-	topicID     string            // of the input
-	checkpoints []*model.Progress // the last one of each partition; nil if there is none
+	topicID     string                 // of the input
+	checkpoints []*model.CheckpointRow // the last one of each partition; nil if there is none
 	rows        []*table.RowsReader
 	endings     []*table.EndingsReader
 	endingsRead bool
@@ -248,7 +248,7 @@ type StreamTimes []counting.StreamTime
 func (all StreamTimes) Newest() (eventTime, watermark int64) {
 	eventTime, watermark = model.None, model.None
 	for _, at := range all {
-		eventTime, watermark = max(eventTime, at.Clock), max(watermark, at.Horizon)
+		eventTime, watermark = max(eventTime, at.Time), max(watermark, at.Watermark)
 	}
 	return eventTime, watermark
 }

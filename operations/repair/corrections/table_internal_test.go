@@ -41,11 +41,11 @@ func TestARowThatTheProcessorHasForgottenIsReadAsItsTombstone(t *testing.T) {
 			saved := &kafka.Record{Key: []byte("a"), Value: stored.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
 			apply("b", "CREATED", day(c.today))
 			at := replay.StreamTime()
-			checkpoint := &model.Progress{
-				Settings: s.Values(), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
+			checkpoint := &model.CheckpointRow{
+				Settings: s.Values(), StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 				Endings: model.Endings{Generation: 1, Reach: at.Reach},
 			}
-			reader := &Table{Settings: s, recorded: checkpoint.Settings, checkpoints: []*model.Progress{checkpoint}}
+			reader := &Table{Settings: s, recorded: checkpoint.Settings, checkpoints: []*model.CheckpointRow{checkpoint}}
 
 			row, err := reader.readRow(saved, &stored.RowBuffer{})
 

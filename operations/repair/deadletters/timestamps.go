@@ -21,7 +21,7 @@ func datedByRecord(d *input.Decoder, r *input.Record) (dated, readable bool) {
 	times := func(r *input.Record) (all []int64) {
 		var decoded input.Decoded
 		d.DecodeAll(r, &decoded, func(input.Element) {
-			if readable = readable && decoded.Outcome != input.IsRefused; decoded.Outcome == input.IsEvent {
+			if readable = readable && decoded.Outcome != input.IsRejected; decoded.Outcome == input.IsEvent {
 				all = append(all, decoded.Event.OccurredAt)
 			}
 		})

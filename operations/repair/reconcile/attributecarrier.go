@@ -29,7 +29,7 @@ func (c *attributeCarrier) addTo(e *model.Event) {
 		return
 	}
 	// A keep-alive has an invented time, with which its values would outrank those of a delayed event.
-	creates := c.state(&d.tableRow).Forgotten && e.Correction.LastEventAt.IsZero()
+	creates := c.state(&d.tableRow).Evicted && e.Correction.LastEventAt.IsZero()
 	if !creates && !c.settings.Lifecycle.Terminal(e.Status) {
 		return
 	}

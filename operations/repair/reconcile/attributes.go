@@ -155,7 +155,7 @@ func (c *attributeComparer) hasSameClosing(d *delivery) bool {
 		return false
 	}
 	st := c.state(&d.tableRow)
-	return !st.Forgotten && !st.Removed && st.Status == d.export.Status
+	return !st.Evicted && !st.Removed && st.Status == d.export.Status
 }
 
 func (c *attributeComparer) liveOnBothSides(d *delivery) bool {
@@ -163,7 +163,7 @@ func (c *attributeComparer) liveOnBothSides(d *delivery) bool {
 		return false
 	}
 	st := c.state(&d.tableRow)
-	return !st.Forgotten && !st.Closed
+	return !st.Evicted && !st.Closed
 }
 
 // judge returns the verdict on two values that do not agree.

@@ -60,9 +60,9 @@ func (c *comparer) cause(d *delivery, v verdict, st counting.RowState) string {
 		return causeEventTime
 	case d.export.Status == model.Unknown:
 		return causeUnknownStatus
-	case st.Forgotten && c.abandonedAtOnce(d.export):
+	case st.Evicted && c.abandonedAtOnce(d.export):
 		return causeAbandoned
-	case st.Forgotten:
+	case st.Evicted:
 		return causeNeverSeen
 	case d.status == d.export.Status && !st.Removed:
 		return causeAbandoned

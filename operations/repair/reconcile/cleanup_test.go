@@ -43,6 +43,6 @@ func TestACleanupIsNoDifferenceHoweverItIsSent(t *testing.T) {
 		c.removeMissing = true
 
 		require.Empty(t, c.report(model.Position{}).Differences)
-		require.Equal(t, "DELIVERED", p.settings.Lifecycle.Name(p.table.Row("a").Winner.Status))
+		require.Equal(t, "DELIVERED", p.settings.Lifecycle.Name(p.table.Row("a").Latest.Status))
 	})
 }

@@ -84,16 +84,16 @@ func (c *comparer) reaches(at int64) bool {
 // event has arrived. Only then does the absence of the delivery prove that events were lost.
 func (c *comparer) known(at int64) bool { return c.retained(at) || c.reaches(at) && at > c.inputStart }
 
-// state returns the state of a delivery in the table. Forgotten is true if the delivery has neither a row nor an
+// state returns the state of a delivery in the table. Evicted is true if the delivery has neither a row nor an
 // ending.
 func (c *comparer) state(stored *tableRow) counting.RowState {
 	if !stored.present {
-		return counting.RowState{Forgotten: true}
+		return counting.RowState{Evicted: true}
 	}
 	if stored.removed || c.settings.Lifecycle.Terminal(stored.status) {
 		return counting.RowState{Status: stored.status, Closed: true, ClosedAt: stored.closedAt, Removed: stored.removed}
 	}
-	row := model.Row{Winner: stored.key(), Timeline: []model.StatusTimes{{Status: stored.status, First: stored.newest, Last: stored.newest}}}
+	row := model.Row{Latest: stored.key(), Timeline: []model.StatusTimes{{Status: stored.status, First: stored.newest, Last: stored.newest}}}
 	if start := stored.schedule[startsAt]; start != 0 {
 		row.Schedule = model.Schedule{{StartsAt: start, OccurredAt: stored.occurredAt, Status: stored.status}}
 	}
@@ -110,11 +110,11 @@ func (c *comparer) difference(d *delivery, st counting.RowState) verdict {
 	switch {
 	case e == nil:
 		return c.absence(d, st)
-	case st.Forgotten && lifecycle.Terminal(e.Status) && !c.known(exportedClosing(e)):
+	case st.Evicted && lifecycle.Terminal(e.Status) && !c.known(exportedClosing(e)):
 		return notCompared
-	case st.Forgotten && lifecycle.Terminal(e.Status) && undated(e):
+	case st.Evicted && lifecycle.Terminal(e.Status) && undated(e):
 		return undatedClosing
-	case st.Forgotten, st.Removed, st.Status == lifecycle.Abandoned() && !lifecycle.Terminal(e.Status):
+	case st.Evicted, st.Removed, st.Status == lifecycle.Abandoned() && !lifecycle.Terminal(e.Status):
 		return missing
 	case st.Status != e.Status || st.Status == model.Unknown && d.rawStatus != checksum(e.Event().RawStatus):
 		return otherStatus
@@ -144,7 +144,7 @@ func (c *comparer) difference(d *delivery, st counting.RowState) verdict {
 // holds for a soft delete, which the export shows as a row marked as removed: deleting a closed row is only a cleanup.
 func (c *comparer) absence(d *delivery, st counting.RowState) verdict {
 	switch {
-	case st.Forgotten, st.Removed, c.partial && d.marked == nil:
+	case st.Evicted, st.Removed, c.partial && d.marked == nil:
 		return notCompared
 	case !st.Closed:
 		return liveOnlyHere
@@ -161,7 +161,7 @@ func (c *comparer) absence(d *delivery, st counting.RowState) verdict {
 func (c *comparer) compare(d *delivery) (verdict, counting.RowState) {
 	st := c.state(&d.tableRow)
 	difference := c.difference(d, st)
-	if !difference.correctable() || st.Forgotten {
+	if !difference.correctable() || st.Evicted {
 		return difference, st
 	}
 	switch later := c.laterChange(d, st); {

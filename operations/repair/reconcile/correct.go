@@ -36,7 +36,7 @@ func (c *comparer) correct(d *delivery, closeAs *model.Status, mark *model.Corre
 		return append(c.replacePromise(d, mark), events...)
 	case c.replacesClosing(d): // on its own, the repeat would start a new delivery
 		return append(events, c.repeat(e))
-	case !st.Forgotten && d.status == e.Status:
+	case !st.Evicted && d.status == e.Status:
 		return []model.Event{c.repeat(e)}
 	default:
 		return []model.Event{c.repeat(e), e} // the repeat comes first, or the old event e would be abandoned at once
@@ -77,13 +77,13 @@ func (c *comparer) replace(d *delivery, st counting.RowState, mark *model.Correc
 		events = c.undelete(d, e)
 	case c.replacesClosing(d):
 		events = c.replaceClosing(d, e)
-	case !st.Forgotten:
+	case !st.Evicted:
 		follows := corrections.Supersede(c.settings, &events[0], new(d.key()))
 		if !follows {
 			return nil
 		}
 	}
-	repeatsLiveStatus := !terminal && d.status == e.Status && !st.Forgotten
+	repeatsLiveStatus := !terminal && d.status == e.Status && !st.Evicted
 	if repeatsLiveStatus && len(events) == 1 && d.lastEvent != 0 {
 		lastEvent := d.lastEvent
 		if c.compareSince(d) == sinceDiffers {

@@ -50,7 +50,7 @@ func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
 			at += int64(time.Second)
 			w.publish(t, &model.Event{DeliveryID: "traffic", Status: 1, OccurredAt: at, Sequenced: true})
 			mark := model.Correction{By: "test", Reason: "test", AsOf: time.Unix(0, at)}
-			w.publish(t, &corrections.Removal(s, w.table.StreamTime(), "a", &w.table.Row("a").Winner, 0, mark).Event)
+			w.publish(t, &corrections.Removal(s, w.table.StreamTime(), "a", &w.table.Row("a").Latest, 0, mark).Event)
 		}
 		asOf, deletedSince := at+int64(time.Minute), rapid.Bool().Draw(t, "deleted after the export")
 		if deletedSince {

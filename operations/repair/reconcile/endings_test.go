@@ -84,7 +84,7 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 			require.Equal(t, "seoul", got.Attributes[model.Region].Value)
 		}
 		require.Equal(t, st.Closed && !updatedAt && row.OccurredAt > now-day, st.Closed && st.ClosedAt > now-day, "closed today")
-		require.Equal(t, now, w.table.StreamTime().Clock)
+		require.Equal(t, now, w.table.StreamTime().Time)
 		require.Equal(t, 1, comparer().report(model.Position{}).Equal)
 	})
 }
@@ -114,7 +114,7 @@ func TestClosedRowsAreComparedAsFarAsTheEndingsReach(t *testing.T) {
 			corrections.NewRow(new(strings.Builder), &model.Event{DeliveryID: "a", Status: delivered, OccurredAt: ago(c.age)}, 2),
 		}})
 		l.inputStart, l.exported[0].Updated = ago(c.inputStart), c.updatedAt
-		times := corrections.StreamTimes{{Clock: epoch, Horizon: ago(min(c.reach, 1)), Reach: ago(c.reach)}}
+		times := corrections.StreamTimes{{Time: epoch, Watermark: ago(min(c.reach, 1)), Reach: ago(c.reach)}}
 
 		got, _ := newComparer(l, times, epoch, 0).compare(new(l.lookup("a")))
 

@@ -254,7 +254,7 @@ func (x *exampleTable) state(id string) string {
 		return ""
 	}
 	state := x.settings.RowState(row, replay.StreamTime())
-	if state.Removed || state.Forgotten {
+	if state.Removed || state.Evicted {
 		return ""
 	}
 	since := row.StatusSince()

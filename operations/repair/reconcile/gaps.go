@@ -94,7 +94,7 @@ func (g *gaps) add(d *delivery, v verdict, st counting.RowState) {
 }
 
 func (g *gaps) addAbsent(d *delivery, v verdict, st counting.RowState) {
-	hasCountedOutcome := st.Closed && !st.Removed && !st.Forgotten
+	hasCountedOutcome := st.Closed && !st.Removed && !st.Evicted
 	if v != notCompared || g.partial || !hasCountedOutcome {
 		return
 	}

@@ -45,7 +45,7 @@ func (c *comparer) checkEmpty(hasHeader bool) *corrections.Refusal {
 	var ignored []string
 	for d := range c.all() {
 		st := c.state(&d.tableRow)
-		if !st.Forgotten && !st.Closed {
+		if !st.Evicted && !st.Closed {
 			live++
 			if c.hasIgnoredStatus(&d) {
 				ignored = append(ignored, d.id)

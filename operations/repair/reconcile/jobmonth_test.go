@@ -320,9 +320,9 @@ func (j *jobMonth) wrong(now time.Time) map[string]string {
 		step, _ := d.Steps.At(now)
 		var counted string
 		if row := j.table.partitions[0].Row(d.ID); row != nil {
-			counted = j.table.settings.Lifecycle.Name(row.Winner.Status)
+			counted = j.table.settings.Lifecycle.Name(row.Latest.Status)
 		} else if ending := j.table.partitions[0].Ending(d.ID); ending != nil {
-			counted = j.table.settings.Lifecycle.Name(ending.Winner.Status)
+			counted = j.table.settings.Lifecycle.Name(ending.Latest.Status)
 		}
 		isOverruled := step.Status == returned && counted == j.Terminal[0]
 		isKnown := step.Status == companytest.Refunded || !d.DeletedAt.IsZero() && !d.DeletedAt.After(now)

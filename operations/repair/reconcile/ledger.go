@@ -196,10 +196,10 @@ func (l *ledger) visit(id string, partition int32, row *model.Row) {
 	l.spellings.Add(row)
 	l.named.Visit(l.settings.Lifecycle, id, row)
 	if t, found := l.timeless[id]; found {
-		t.agrees = row != nil && row.Winner.Status == t.status
-		t.live = row != nil && !l.settings.Lifecycle.Terminal(row.Winner.Status)
+		t.agrees = row != nil && row.Latest.Status == t.status
+		t.live = row != nil && !l.settings.Lifecycle.Terminal(row.Latest.Status)
 		if t.live {
-			t.tableStatus = row.Winner.Status
+			t.tableStatus = row.Latest.Status
 		}
 		l.timeless[strings.Clone(id)] = t
 		return
@@ -247,7 +247,7 @@ func (l *ledger) visitEnding(id string, partition int32, ending *model.Row) {
 		l.set(i, partition, ending)
 		stored.ended = ending != nil
 	case ending != nil && l.needsEnding(i):
-		stored.realStatus, stored.realAt = ending.Winner.Status, l.settings.ClosedAt(ending)
+		stored.realStatus, stored.realAt = ending.Latest.Status, l.settings.ClosedAt(ending)
 	}
 }
 
@@ -270,7 +270,7 @@ func (l *ledger) set(i, partition int32, row *model.Row) {
 	l.followReuse(i)
 	l.tableRow[i].relateTo(&l.exported[i], l.settings, row)
 	e := l.exported[i].Event()
-	keep := l.settings.Lifecycle.Terminal(row.Winner.Status) && row.Winner.Status != e.Status
+	keep := l.settings.Lifecycle.Terminal(row.Latest.Status) && row.Latest.Status != e.Status
 	for a, value := range e.Attributes {
 		keep = keep || value != "" && value != row.Attributes[a].Value
 	}

@@ -124,7 +124,7 @@ func TestThePrintedRepairRestoresMovedRows(t *testing.T) {
 			require.Equal(t, want, p.liveStatus("a"))
 			p.now += int64(time.Minute)
 			p.write(t, "a", "DELIVERED")
-			require.Equal(t, "DELIVERED", p.settings.Lifecycle.Name(p.table.Row("a").Winner.Status), "later events count")
+			require.Equal(t, "DELIVERED", p.settings.Lifecycle.Name(p.table.Row("a").Latest.Status), "later events count")
 		}
 	})
 }

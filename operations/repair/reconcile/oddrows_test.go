@@ -134,6 +134,6 @@ func TestAnExportStartsNoGroupWithADamagedValue(t *testing.T) {
 
 		row := table.partitions[partitionOf("b")].Row("b")
 		require.Equal(t, want, row.Attributes[model.Region].Value, "%q", cell)
-		require.Equal(t, "ASSIGNED", model.BuiltinLifecycle().Name(row.Winner.Status), "%q", cell)
+		require.Equal(t, "ASSIGNED", model.BuiltinLifecycle().Name(row.Latest.Status), "%q", cell)
 	}
 }

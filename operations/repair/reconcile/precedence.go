@@ -136,7 +136,7 @@ func (c *comparer) overrulesScan(d *delivery) bool {
 // mayHaveReturned reports whether an event has repeated the table's status after the export, so that the database may
 // have that status by now. That is ruled out only if the database has moved on, and has ignored an earlier repeat.
 func (c *comparer) mayHaveReturned(d *delivery, st counting.RowState) bool {
-	if st.Forgotten || c.laterChange(d, st) == equal {
+	if st.Evicted || c.laterChange(d, st) == equal {
 		return false
 	}
 	return d.export == nil || c.movesBackwards(d) || c.order(d) <= 0 || c.contradictedAfterExport(d)
@@ -150,7 +150,7 @@ func (c *comparer) mayBeOutdated(d *delivery, st counting.RowState) bool {
 	isRecent := func(at int64) bool { return at+int64(c.inFlight) > c.newest }
 	_, arrivedLater := c.afterNewest[d.id]
 	switch {
-	case st.Forgotten: // it may have ended since
+	case st.Evicted: // it may have ended since
 		return c.exportLags() && !c.known(c.newest)
 	case row == nil: // it may have begun since
 		return c.exportLags() && (d.occurredAt > c.newest || arrivedLater)

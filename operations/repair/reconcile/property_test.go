@@ -255,7 +255,7 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 				require.Equal(t, w.liveName(e.Status), w.liveStatus(id), "the newer event of %s must win", id)
 			}
 		}
-		if w.table.StreamTime().Clock > compared {
+		if w.table.StreamTime().Time > compared {
 			return // time has passed, so further deliveries may be abandoned
 		}
 		for id, e := range x.truth {

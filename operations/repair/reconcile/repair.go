@@ -80,7 +80,7 @@ func (c *comparer) whyLeft(d *delivery, v verdict, st counting.RowState, cause s
 	case c.scheduled && (st.Removed || c.movesBackwards(d) || c.contradictsFinalCorrection(d) && !c.reusesID(d)):
 		return leftForPerson
 	// The next repeat would undo the correction, and the job would hide that fault in every second run.
-	case c.scheduled && !st.Forgotten && c.laterChange(d, st) != equal:
+	case c.scheduled && !st.Evicted && c.laterChange(d, st) != equal:
 		return leftRepeating
 	case cause == causeNewerEvent:
 		return c.whyEventWins(d, st)

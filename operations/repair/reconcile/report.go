@@ -180,7 +180,7 @@ func (c *comparer) report(at model.Position) *Report {
 	unproved, unseen := newGaps(c), int64(model.None)
 	for d := range c.all() {
 		v, st := c.compare(&d)
-		if !st.Forgotten && !st.Closed {
+		if !st.Evicted && !st.Closed {
 			r.live++
 		}
 		if d.export != nil && !lifecycle.Terminal(d.export.Status) {
@@ -214,7 +214,7 @@ func (c *comparer) report(at model.Position) *Report {
 		if d.export != nil {
 			r.Counts[d.export.Status].add(v, 1, 0)
 		}
-		if st.Forgotten || st.Removed {
+		if st.Evicted || st.Removed {
 			continue
 		}
 		r.Counts[st.Status].add(v, 0, 1)
@@ -316,7 +316,7 @@ func (c *comparer) intended(d *delivery, cause string, st counting.RowState) boo
 // isForgottenAndSilent reports whether the export has an old live row of which the table knows nothing. The desk may
 // have closed that delivery by hand before the endings begin, so only --apply adds it.
 func isForgottenAndSilent(cause string, st counting.RowState) bool {
-	return st.Forgotten && cause == causeAbandoned
+	return st.Evicted && cause == causeAbandoned
 }
 
 func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Difference {
@@ -324,11 +324,11 @@ func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Differ
 	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: model.None, tableTime: model.None}
 	out.left = c.whyLeft(d, v, st, out.Cause)
 	out.intended = out.left == leftFinal || c.intended(d, out.Cause, st)
-	out.live = !st.Forgotten && !st.Closed
+	out.live = !st.Evicted && !st.Closed
 	out.forgotten = isForgottenAndSilent(out.Cause, st)
 	if e := d.export; e != nil {
-		out.revives = v == missing && !st.Forgotten && !st.Removed && e.Status == d.status
-		inNoCount := st.Forgotten || st.Removed || st.Closed && !c.counts(st.ClosedAt)
+		out.revives = v == missing && !st.Evicted && !st.Removed && e.Status == d.status
+		inNoCount := st.Evicted || st.Removed || st.Closed && !c.counts(st.ClosedAt)
 		out.uncounted = inNoCount && lifecycle.Terminal(e.Status) && !c.counts(exportedClosing(e))
 		out.line, out.exportStatus, out.exportTime = e.Line, lifecycle.Name(e.Status), e.OccurredAt
 		if e.Status == model.Unknown {
@@ -338,7 +338,7 @@ func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Differ
 	if d.marked != nil {
 		out.line = d.marked.Line
 	}
-	if !st.Forgotten && !st.Removed {
+	if !st.Evicted && !st.Removed {
 		out.tableStatus, out.tableTime = lifecycle.Name(st.Status), d.occurredAt
 	}
 	var details []string

@@ -88,8 +88,8 @@ func firstPromiseOf(s *counting.Settings, row *model.Row) (p firstPromise) {
 		p.refuted = p.atClosing && p.revised && e.PromisedBy == p.at
 		p.revised, p.atClosing = p.revised || e.PromisedBy != p.at, s.Lifecycle.Terminal(e.Status)
 	}
-	if p.at != 0 && s.Lifecycle.Terminal(row.Winner.Status) {
-		_, p.judged = s.Lifecycle.Delay(row, model.Closing{Status: row.Winner.Status, ClosedAt: s.ClosedAt(row)})
+	if p.at != 0 && s.Lifecycle.Terminal(row.Latest.Status) {
+		_, p.judged = s.Lifecycle.Delay(row, model.Closing{Status: row.Latest.Status, ClosedAt: s.ClosedAt(row)})
 	}
 	return p
 }

@@ -131,7 +131,7 @@ func TestALostClosingIsJudgedOnlyByAnExportedClosingTime(t *testing.T) {
 		p.reconcile(t, x)
 
 		row := p.table.Row("a")
-		require.Equal(t, e.Status, row.Winner.Status)
+		require.Equal(t, e.Status, row.Latest.Status)
 		require.Equal(t, want, l.PunctualityOf(row, model.Closing{Status: e.Status, ClosedAt: p.settings.ClosedAt(row)}))
 	})
 }

@@ -76,7 +76,7 @@ const (
 )
 
 func tableRowOf(s *counting.Settings, partition int32, row *model.Row) tableRow {
-	l, w := s.Lifecycle, &row.Winner
+	l, w := s.Lifecycle, &row.Latest
 	stored := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	times := row.Schedule.Times()
 	stored.schedule, stored.lastEvent = scheduleTimes{times.PromisedBy, times.StartsAt}, counting.LastEventAt(row)

@@ -16,7 +16,7 @@ import (
 // does no I/O.
 type accounts struct {
 	input string
-	rows  []*model.Progress        // the checkpoint rows before the run; nil where there is none
+	rows  []*model.CheckpointRow   // the checkpoint rows before the run; nil where there is none
 	scope func(source string) bool // whether the run covers a source; "" is the input
 	logs  map[topicPartition]*logAccount
 }

@@ -15,8 +15,8 @@ import (
 
 var orders, inputPartition = topicPartition{"orders", 0}, topicPartition{"input", 0}
 
-func newAccounts(row model.Progress) *accounts {
-	return &accounts{input: inputPartition.topic, rows: []*model.Progress{nil, &row}, scope: func(string) bool { return true }, logs: map[topicPartition]*logAccount{}}
+func newAccounts(row model.CheckpointRow) *accounts {
+	return &accounts{input: inputPartition.topic, rows: []*model.CheckpointRow{nil, &row}, scope: func(string) bool { return true }, logs: map[topicPartition]*logAccount{}}
 }
 
 func (a *accounts) readFrom(at topicPartition, from int64) {
@@ -44,7 +44,7 @@ func TestOnlyRepairedEventsAreSettled(t *testing.T) {
 		"no dead letters, and another topic":  {0, false, nil, []model.Incident{{Cause: model.CauseTopicReplaced, Source: "orders"}}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := newAccounts(model.Progress{Rejected: []model.Series{series}, Incidents: test.incidents})
+			a := newAccounts(model.CheckpointRow{Rejected: []model.Series{series}, Incidents: test.incidents})
 			a.readFrom(orders, test.from)
 			for n := int64(0); n < 3 && test.deadLetters; n++ {
 				ticket := ledger.Ticket{InSource: true, Reason: model.MissingField, Series: 7, Number: n}
@@ -80,7 +80,7 @@ func TestAnIncidentKeepsTheRecordsThatAreNotCounted(t *testing.T) {
 		"nothing of it is read": {250, nil, 100, 100},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a := newAccounts(model.Progress{
+			a := newAccounts(model.CheckpointRow{
 				Incidents: []model.Incident{{Cause: model.CauseTransactionLost, Source: "orders", From: 100, To: 200, Count: 100}},
 				Rejected:  []model.Series{{ID: 7, Source: "orders", Reason: model.Future, Count: 1}},
 			})
@@ -105,7 +105,7 @@ func TestAnIncidentKeepsTheRecordsThatAreNotCounted(t *testing.T) {
 func TestMisplacedEventsWithoutDeadLettersKeepTheirIncident(t *testing.T) {
 	for repairs, offsets := range map[int][][]int64{1: {{5, 7, 9}}, 0: {{5, 9}, {6, 7, 9}}} {
 		for _, deadLetters := range offsets {
-			a := newAccounts(model.Progress{Incidents: []model.Incident{{Cause: model.CauseKeyMismatch, From: 5, To: 10, Count: 3}}})
+			a := newAccounts(model.CheckpointRow{Incidents: []model.Incident{{Cause: model.CauseKeyMismatch, From: 5, To: 10, Count: 3}}})
 			for _, offset := range deadLetters {
 				a.addDeadLetter(inputPartition, deadLetter{place: place{offset, wholeRecord}, reason: model.KeyMismatch, reread: true}, "")
 			}
@@ -122,7 +122,7 @@ func TestTheAdviceNamesEachWarningThatRemains(t *testing.T) {
 		{Cause: model.CauseTransactionLost, Source: "orders", Partition: 1, From: 4, To: 6, Count: 2},
 	}
 	advice := func(incidents []model.Incident) string {
-		a := newAccounts(model.Progress{Incidents: incidents})
+		a := newAccounts(model.CheckpointRow{Incidents: incidents})
 		a.readFrom(orders, 250)
 		return (&Report{Warnings: a.settle().warnings}).adviceAfterRepair()
 	}
@@ -134,9 +134,9 @@ func TestTheAdviceNamesEachWarningThatRemains(t *testing.T) {
 
 func TestARebuiltTableTakesNothingFromBeforeItsInput(t *testing.T) {
 	start, settings := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC), counting.DefaultSettings()
-	row := &model.Progress{Horizon: model.None, Settings: settings.Values(), Endings: model.Endings{Generation: 1, Reach: model.None, InputStart: start.UnixNano()}}
+	row := &model.CheckpointRow{Watermark: model.None, Settings: settings.Values(), Endings: model.Endings{Generation: 1, Reach: model.None, InputStart: start.UnixNano()}}
 
-	all := limitsOf([]*model.Progress{nil, row})
+	all := limitsOf([]*model.CheckpointRow{nil, row})
 
 	require.Equal(t, limits{model.None, start.UnixNano() - 1}, all)
 	require.NoError(t, all.check(start))
@@ -145,7 +145,7 @@ func TestARebuiltTableTakesNothingFromBeforeItsInput(t *testing.T) {
 	require.Zero(t, all.firstUseful(settings), "the other partition takes everything")
 
 	row.Endings.InputStart, row.Described = counting.NoRecordYet, []model.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(start.UnixNano())}}
-	require.Equal(t, limits{start.UnixNano() - 1}, limitsOf([]*model.Progress{row}), "an idle partition takes all since the rebuild")
+	require.Equal(t, limits{start.UnixNano() - 1}, limitsOf([]*model.CheckpointRow{row}), "an idle partition takes all since the rebuild")
 }
 
 func FuzzOrigin(f *testing.F) {

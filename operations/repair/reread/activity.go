@@ -118,7 +118,7 @@ func (r *run) eventTimes(known []model.SourceOffsets) (all []kafka.Header) {
 	for _, s := range known {
 		for _, t := range r.report.Topics {
 			if t.Name == s.Source && t.eventTime > s.EventTime && len(s.Partitions) > 0 {
-				all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, &model.Checkpoint{
+				all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendSourceCheckpoint(nil, &model.SourceCheckpoint{
 					Source: s.Source, TopicID: s.TopicID, PartitionCount: s.PartitionCount,
 					Partition: s.Partitions[0].Partition, Next: s.Partitions[0].Next, EventTime: t.eventTime,
 				})})

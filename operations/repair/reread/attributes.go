@@ -158,7 +158,7 @@ func (x *decision) summarizeValues(d *delivery, s *counting.Settings, ending *mo
 func valuesOfLatest(row *model.Row) named.Values {
 	var values []named.Value
 	for v := range named.Stored(row.Named) {
-		if v.At == row.Winner.OccurredAt && v.Rank == uint8(row.Winner.Status) {
+		if v.At == row.Latest.OccurredAt && v.Rank == uint8(row.Latest.Status) {
 			values = append(values, named.Value{Name: v.Name, Text: v.Text})
 		}
 	}

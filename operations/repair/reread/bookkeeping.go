@@ -20,15 +20,15 @@ type bookkeeping map[int32]*skippedHeaders
 
 type skippedHeaders struct {
 	series      ledger.Book
-	checkpoints map[topicPartition]*model.Checkpoint // the last checkpoint of each source partition
-	incidents   []*model.Checkpoint                  // earlier checkpoints that have incidents
+	checkpoints map[topicPartition]*model.SourceCheckpoint // the last checkpoint of each source partition
+	incidents   []*model.SourceCheckpoint                  // earlier checkpoints that have incidents
 }
 
 // keep records the headers of a skipped record. The traffic figures in a report are dropped, because a second run would
 // add the figures again.
 func (b bookkeeping) keep(r *kafka.Record) {
 	if b[r.Partition] == nil {
-		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*model.Checkpoint{}}
+		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*model.SourceCheckpoint{}}
 	}
 	s := b[r.Partition]
 	// A record without the header gives a report without series.
@@ -38,7 +38,7 @@ func (b bookkeeping) keep(r *kafka.Record) {
 		}
 	}
 	if value := table.Header(r, records.HeaderSourceCheckpoint); value != nil {
-		if c, err := stored.ReadCheckpoint(value); err == nil {
+		if c, err := stored.ReadSourceCheckpoint(value); err == nil {
 			at := topicPartition{c.Source, c.Partition}
 			if last := s.checkpoints[at]; last != nil && len(last.Incidents) > 0 {
 				s.incidents = append(s.incidents, last)
@@ -51,7 +51,7 @@ func (b bookkeeping) keep(r *kafka.Record) {
 
 // addRejected adds the rejected events from the headers to the run's copies of the checkpoint rows. The processors will
 // do the same when the headers arrive.
-func (b bookkeeping) addRejected(rows []*model.Progress) {
+func (b bookkeeping) addRejected(rows []*model.CheckpointRow) {
 	for p, s := range b {
 		for i := 0; rows[p] != nil && i < len(s.series); i++ {
 			(*ledger.Book)(&rows[p].Rejected).Merge(&s.series[i])
@@ -74,7 +74,7 @@ func (b bookkeeping) headers(partition int32, known []model.SourceOffsets) (all 
 				continue
 			}
 		}
-		all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, c)})
+		all = append(all, kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendSourceCheckpoint(nil, c)})
 	}
 	if len(s.series) > 0 {
 		all = append(all, reportHeader(&model.Report{Series: s.series}))

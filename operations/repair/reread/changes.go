@@ -16,7 +16,7 @@ type changes map[string]map[int32]int64
 
 // changesIn returns the profile changes that the checkpoint rows have recorded, and the changes that the profile of a
 // dry run would cause.
-func (r *run) changesIn(rows []*model.Progress) changes {
+func (r *run) changesIn(rows []*model.CheckpointRow) changes {
 	all := changes{}
 	add := func(source string, partition int32, before int64) {
 		topic := r.accounts.topic(source)
@@ -40,7 +40,7 @@ func (r *run) changesIn(rows []*model.Progress) changes {
 }
 
 // profileChanges returns the incidents that only reading all records again can repair.
-func profileChanges(rows []*model.Progress) (all []model.Incident) {
+func profileChanges(rows []*model.CheckpointRow) (all []model.Incident) {
 	for _, row := range rows {
 		for i := 0; row != nil && i < len(row.Incidents); i++ {
 			if warnings.CauseOf(&row.Incidents[i]).Repair == warnings.RereadAll {

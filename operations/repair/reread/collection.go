@@ -20,9 +20,9 @@ type collection struct {
 	*spill
 	settings *counting.Settings // the settings of the new reading
 	codec    replacement.Codec
-	rows     []*model.Progress // the checkpoint rows up to which the table and the input are read
-	phases   []table.Phases    // by partition: the settings of each range of input offsets
-	trial    bool              // a dry run tries settings that the table lacks
+	rows     []*model.CheckpointRow // the checkpoint rows up to which the table and the input are read
+	phases   []table.Phases         // by partition: the settings of each range of input offsets
+	trial    bool                   // a dry run tries settings that the table lacks
 
 	positions []*table.Position // of rows
 	selected  *selection        // the entries of other deliveries are dropped
@@ -65,7 +65,7 @@ func newCollection(s *counting.Settings, trial bool) *collection {
 }
 
 // setRows must be called before a record of the input is added.
-func (c *collection) setRows(rows []*model.Progress) error {
+func (c *collection) setRows(rows []*model.CheckpointRow) error {
 	recordedSettings := func(recorded *model.NumberedSettings, _ bool) (*counting.Settings, *input.Decoder, error) {
 		return counting.SettingsOf(recorded) // also for the current phase, because a dry run may have other settings
 	}
@@ -112,7 +112,7 @@ func (c *collection) addOld(r *kafka.Record, first origin, current bool) input.O
 	then.Decoder.Decode(in, &d)
 	misplaced := kafka.Hasher(then.Settings.KeyPartitioner).Misplaced(r.Key, r.Partition, int32(len(c.rows)))
 	if then.Settings.ValidateEvent(&d, in.Timestamp, misplaced).Reason != "" {
-		return input.IsRefused
+		return input.IsRejected
 	}
 	if d.Outcome == input.IsEvent {
 		c.addEvent(r.Partition, &e, &d.Event, then.Settings.Lifecycle)

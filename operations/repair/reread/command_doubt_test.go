@@ -109,10 +109,10 @@ func (s *shop) incidentsSinceTheFirst() map[int32][][]model.Incident {
 	s.t.Helper()
 	all := map[int32][][]model.Incident{}
 	for _, r := range s.records("latest-delivery-table") {
-		if string(r.Key) != model.ProgressKey {
+		if string(r.Key) != model.CheckpointRowKey {
 			continue
 		}
-		row, err := stored.ReadProgress(r.Value)
+		row, err := stored.ReadCheckpointRow(r.Value)
 		require.NoError(s.t, err)
 		if len(row.Incidents) > 0 || all[r.Partition] != nil {
 			all[r.Partition] = append(all[r.Partition], row.Incidents)

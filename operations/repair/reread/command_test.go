@@ -309,7 +309,7 @@ func TestRereadOfASkippedInputLosesNoBookkeeping(t *testing.T) {
 	orders, err := kafka.DescribeTopic(s.client, "orders")
 	require.NoError(t, err)
 	checkpoint := func(previous, next int64) kafka.Header {
-		return kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendCheckpoint(nil, &model.Checkpoint{
+		return kafka.Header{Key: []byte(records.HeaderSourceCheckpoint), Value: stored.AppendSourceCheckpoint(nil, &model.SourceCheckpoint{
 			Source: "orders", TopicID: orders.ID, PartitionCount: 1, Previous: previous, Next: next,
 		})}
 	}

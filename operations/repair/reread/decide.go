@@ -251,8 +251,8 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 	}
 	x.before = cmp.Or(row, ending)
 	// If the table has forgotten the delivery, an old event may be its closing, so all old events are added again.
-	forgotten := x.before == nil && len(d.fresh) > 0
-	x.Record = d.record(s, s.whole || forgotten)
+	evicted := x.before == nil && len(d.fresh) > 0
+	x.Record = d.record(s, s.whole || evicted)
 	if x.before != nil && c.settings.EndedByDelete(x.before) {
 		retractCleanups(x.Record)
 	}
@@ -275,7 +275,7 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 	if !outranked {
 		return x, nil
 	}
-	moved := corrections.Supersede(correcting, &e, &x.after.Winner)
+	moved := corrections.Supersede(correcting, &e, &x.after.Latest)
 	if moved {
 		e.Hash = c.settings.Lifecycle.HashEvent(&e)
 		i := sort.Search(len(x.Add), func(i int) bool { return x.Add[i].OccurredAt > e.OccurredAt })
@@ -287,7 +287,7 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 
 // outcome returns the status and the closing time of an ending.
 func outcome(s *counting.Settings, ending *model.Row) string {
-	return fmt.Sprint(s.Lifecycle.Name(ending.Winner.Status), s.ClosedAt(ending))
+	return fmt.Sprint(s.Lifecycle.Name(ending.Latest.Status), s.ClosedAt(ending))
 }
 
 // stored returns the row and the ending of d under some settings; see [table.Delivery].
@@ -303,12 +303,12 @@ func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *mod
 // after 08:00. The new reading of 10:00 would make the delivery live, so the correction is returned. It is not returned
 // for an event at 13:00, which the operator could not know.
 func outrankedCorrection(id string, before, after *model.Row) (e model.Event, outranked bool) {
-	c, w := before.Correction(), &before.Winner
-	if c == nil || c.FromStream() || after.Winner == *w {
+	c, w := before.Correction(), &before.Latest
+	if c == nil || c.FromStream() || after.Latest == *w {
 		return e, false
 	}
-	happenedLater := after.Winner.OccurredAt > c.AsOf.UnixNano()
-	hasSameEffect := after.Winner.Status == w.Status && c.Kind != model.CorrectionRemove
+	happenedLater := after.Latest.OccurredAt > c.AsOf.UnixNano()
+	hasSameEffect := after.Latest.Status == w.Status && c.Kind != model.CorrectionRemove
 	if happenedLater || hasSameEffect {
 		return e, false
 	}
@@ -330,7 +330,7 @@ func outrankedCorrection(id string, before, after *model.Row) (e model.Event, ou
 // 11:00.
 func (c *collection) counted(row *model.Row, at counting.StreamTime) (model.Closing, bool) {
 	st := c.settings.RowState(row, at)
-	if st.Removed || st.Closed && st.ClosedAt < counting.AddDuration(at.Clock, -c.settings.Lateness) {
+	if st.Removed || st.Closed && st.ClosedAt < counting.AddDuration(at.Time, -c.settings.Lateness) {
 		return model.Closing{}, false
 	}
 	return st.Closing(), true

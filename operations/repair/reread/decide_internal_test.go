@@ -96,10 +96,10 @@ func TestAClosedRowIsCountedForTheAllowedLateness(t *testing.T) {
 	c, at := &collection{settings: exampleSettings()}, counting.NewStreamTime()
 	row := c.settings.Merge(nil, new(exampleEvent("DELIVERED", 10, oldEntry, 0).Event), at).Row
 
-	at.Clock = exampleTime(11)
+	at.Time = exampleTime(11)
 	_, counted := c.counted(row, at)
 	require.True(t, counted)
-	at.Clock++
+	at.Time++
 	_, counted = c.counted(row, at)
 	require.False(t, counted)
 }

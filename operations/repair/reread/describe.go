@@ -24,7 +24,7 @@ func (r *run) describe(d *delivery, x *decision) error {
 			return err
 		}
 		// An ending with a live status was evicted too early, so users have not seen that delivery as counted.
-		if before == nil && ending != nil && x.former.Lifecycle.Terminal(ending.Winner.Status) {
+		if before == nil && ending != nil && x.former.Lifecycle.Terminal(ending.Latest.Status) {
 			before = ending
 		}
 		at := counting.StreamTimeOf(c.rows[d.partition])
@@ -67,7 +67,7 @@ func facts(s *counting.Settings, row *model.Row, at counting.StreamTime) []model
 		all = append(all, model.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
 	}
 	for a := range model.NumAttributes {
-		if !st.Forgotten || slices.Contains(s.Dimensions, a) { // of an evicted delivery, only the dimensions remain
+		if !st.Evicted || slices.Contains(s.Dimensions, a) { // of an evicted delivery, only the dimensions remain
 			all = append(all, model.Setting{Name: a.String(), Value: cmp.Or(row.Attributes[a].Value, "none")})
 		}
 	}

@@ -77,11 +77,11 @@ func (r *run) inDoubt(d *delivery, x *decision) bool {
 func (r *run) expiredEarly(d *delivery, x *decision) bool {
 	c, now := r.collection, r.began.UnixNano()
 	at := counting.StreamTimeOf(c.rows[d.partition])
-	if at.Clock <= counting.AddDuration(now, counting.FutureMargin) {
+	if at.Time <= counting.AddDuration(now, counting.FutureMargin) {
 		return false
 	}
 	closing, counted := c.counted(x.after, at)
-	at.Clock = now
+	at.Time = now
 	closingNow, countedNow := c.counted(x.after, at)
 	return closingNow != closing || countedNow != counted
 }

@@ -72,7 +72,7 @@ func TestDoubtAfterARejectedReplacement(t *testing.T) {
 
 			require.EqualValues(t, c.inDoubt, r.report.InDoubt)
 			row := w.table.Row("P1")
-			require.Equal(t, "PICKED_UP", w.settings.Lifecycle.Name(row.Winner.Status))
+			require.Equal(t, "PICKED_UP", w.settings.Lifecycle.Name(row.Latest.Status))
 			require.Equal(t, hourInUTC(11).UnixNano(), row.StatusSince())
 		})
 	}

@@ -16,7 +16,7 @@ import (
 type limits []int64
 
 // limitsOf takes the checkpoint row of each partition, nil where there is none.
-func limitsOf(rows []*model.Progress) limits {
+func limitsOf(rows []*model.CheckpointRow) limits {
 	all := make(limits, len(rows))
 	for p, row := range rows {
 		if row == nil {

@@ -66,7 +66,7 @@ func (r *run) suspectOffsets(topic string) map[int32][]int64 {
 	// Lost records matter only if the new profile accepts more than the earlier profile did. A retained record that was
 	// ignored and now has an event (regained) proves that. If recent records were ignored, but none of them is
 	// retained, the question stays open (untested).
-	untested := r.lastIgnored[topic] > r.survey.horizon && !stillIgnored
+	untested := r.lastIgnored[topic] > r.survey.recentFrom && !stillIgnored
 	if !regained && !untested {
 		return nil
 	}

@@ -47,7 +47,7 @@ func (r *run) compareSources(ctx context.Context) (sources string, differ bool, 
 }
 
 // readsDifferently reports whether the processor that has written a checkpoint row has another profile than the run.
-func (r *run) readsDifferently(row *model.Progress) bool {
+func (r *run) readsDifferently(row *model.CheckpointRow) bool {
 	mapsOtherAttributes := len(r.attributeHashes.Changed(replacement.AttributeReadingsIn(row).Current)) > 0
 	return mapsOtherAttributes || len(r.profileHashes.Changed(replacement.RecordedIn(row))) > 0
 }

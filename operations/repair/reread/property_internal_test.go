@@ -358,8 +358,8 @@ func (w *world) newRun(since time.Time) *run {
 		o.Decoders = nil
 	}
 	at := w.table.StreamTime()
-	rows := []*model.Progress{{
-		Position: int64(len(w.input)), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
+	rows := []*model.CheckpointRow{{
+		Position: int64(len(w.input)), StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 		Settings: w.settings.Values(), SettingsLog: model.NewSettingsLog(w.log.Entries),
 		Endings: model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: model.None}, Incidents: slices.Clone(w.incidents),
 	}}

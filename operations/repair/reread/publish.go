@@ -24,9 +24,9 @@ const window = 25_000
 type publisher struct {
 	table  *corrections.Table
 	dryRun bool
-	rows   []*model.Progress // the newest that were read; nil where there is none
+	rows   []*model.CheckpointRow // the newest that were read; nil where there is none
 	limits limits
-	check  func(rows []*model.Progress) error // returns an error if publishing is no longer safe
+	check  func(rows []*model.CheckpointRow) error // returns an error if publishing is no longer safe
 
 	batch  syncproducer.Batch
 	sent   []sourceprogress.Range // End is 1 + the last offset written to each partition

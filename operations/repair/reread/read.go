@@ -77,7 +77,7 @@ func (r *run) markRetained(in *rereadRecord) {
 	}
 	log := r.scope.log(topicPartition{in.Topic, in.Partition})
 	log.set(in.Offset, isRetained)
-	log.date(in.Offset, in.Timestamp.UnixMilli() >= r.survey.horizon)
+	log.date(in.Offset, in.Timestamp.UnixMilli() >= r.survey.recentFrom)
 }
 
 // collectOld collects the old reading of a record of the input. The result is true if the record cannot have become
@@ -96,13 +96,13 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 	outcome := r.collection.addOld(in.Record, in.first, current)
 	if outcome != input.IsIgnored {
 		log := r.scope.log(in.first.topicPartition)
-		log.date(in.first.offset, in.Timestamp.UnixMilli() >= r.survey.horizon)
+		log.date(in.first.offset, in.Timestamp.UnixMilli() >= r.survey.recentFrom)
 		log.set(in.first.offset, wasTaken)
 		if !current && outcome == input.IsEvent {
 			log.set(in.first.offset, wasTakenBefore)
 		}
 	}
-	return outcome == input.IsRefused
+	return outcome == input.IsRejected
 }
 
 // rereads reports whether a record of the input is read again. covered means that the record is within the topics and
@@ -230,7 +230,7 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *input.Decoded
 		e.kind, e.origin = copyEntry, first
 	}
 	if v.Result == counting.Applied && r.isFuture(event, r.partitionOf(key)) {
-		v = counting.Verdict{Result: counting.Refused, Reason: model.Future, Detail: "the event time " + counting.FormatTime(event.OccurredAt) + " is in the future"}
+		v = counting.Verdict{Result: counting.Rejected, Reason: model.Future, Detail: "the event time " + counting.FormatTime(event.OccurredAt) + " is in the future"}
 	}
 	if e.kind == newEntry {
 		r.surveyEvent(in, e, d, v)
@@ -297,5 +297,5 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *input.Decoded, v c
 // clock, because the record timestamp can be in the future too.
 func (r *run) isFuture(e *model.Event, partition int32) bool {
 	row := r.rows[partition]
-	return (row == nil || e.OccurredAt > row.Clock) && e.OccurredAt > time.Now().Add(r.table.Settings.MaxFuture).UnixNano()
+	return (row == nil || e.OccurredAt > row.StreamTime) && e.OccurredAt > time.Now().Add(r.table.Settings.MaxFuture).UnixNano()
 }

@@ -48,12 +48,12 @@ func (r *run) beginReplacing(ctx context.Context) error {
 }
 
 // beginComparing prepares the comparison. rows are the checkpoint rows at which the table is read.
-func (r *run) beginComparing(rows []*model.Progress) error {
-	var horizon time.Time
+func (r *run) beginComparing(rows []*model.CheckpointRow) error {
+	var recentFrom time.Time
 	if r.table.Settings.AbandonAfter > 0 {
-		horizon = r.began.Add(-r.table.Settings.AbandonAfter)
+		recentFrom = r.began.Add(-r.table.Settings.AbandonAfter)
 	}
-	r.survey, r.changes = newSurvey(r.Since, horizon), r.changesIn(rows)
+	r.survey, r.changes = newSurvey(r.Since, recentFrom), r.changesIn(rows)
 	r.scope.allSources = len(r.readers) == len(r.Decoders)
 	r.scope.whole = r.scope.allSources && r.Since.IsZero()
 	return r.collection.setRows(rows)
@@ -78,7 +78,7 @@ func (r *run) applyGuards() error {
 }
 
 // checkUnchanged returns an error unless the processors still read and count as the run does.
-func (r *run) checkUnchanged(rows []*model.Progress) error {
+func (r *run) checkUnchanged(rows []*model.CheckpointRow) error {
 	if r.DryRun {
 		return nil
 	}

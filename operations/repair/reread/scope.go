@@ -30,8 +30,8 @@ type readLog struct {
 	replacedAt int64          // when the topic was last found recreated or truncated, in milliseconds
 
 	from, end int64 // the offsets that the run wants, whether or not the topic has them
-	// firstRecent is the first known offset since the horizon, and afterOld is 1 + the last known offset before the
-	// horizon. The horizon is --abandon-after before the run. Older records have no effect on the live counts.
+	// firstRecent is the first known offset of a recent record, and afterOld is 1 + the last known offset of an older
+	// one. A record is recent if it is at most --abandon-after older than the run. Older records have no effect on the live counts.
 	firstRecent, afterOld int64
 }
 
@@ -42,7 +42,7 @@ func (s *scope) log(at topicPartition) *readLog {
 	return s.logs[at]
 }
 
-// date records whether the record at an offset is recent, which means not older than the horizon.
+// date records whether the record at an offset is recent.
 func (l *readLog) date(offset int64, recent bool) {
 	if recent {
 		l.firstRecent = min(l.firstRecent, offset)
@@ -66,7 +66,7 @@ func (s *scope) add(o origin, valid bool) {
 // addCheckpoint notes if a record of the input says that the offsets of a source have begun again.
 func (s *scope) addCheckpoint(r *kafka.Record) {
 	if value := table.Header(r, records.HeaderSourceCheckpoint); value != nil && r.Value == nil {
-		c, err := stored.ReadCheckpoint(value)
+		c, err := stored.ReadSourceCheckpoint(value)
 		if err == nil && slices.ContainsFunc(c.Incidents, func(in model.Incident) bool { return in.Cause == model.CauseTopicReplaced }) {
 			l := s.log(topicPartition{c.Source, c.Partition})
 			l.replacedAt = max(l.replacedAt, r.Timestamp.UnixMilli())

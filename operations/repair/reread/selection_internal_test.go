@@ -71,7 +71,7 @@ func TestPropertyASelectionChangesNoReplacementAndNoGuard(t *testing.T) {
 }
 
 func TestOnlyARunWithSinceAndWithoutAProfileChangeSelects(t *testing.T) {
-	warned := []*model.Progress{{Incidents: []model.Incident{{Cause: warnings.CauseProfileChanged}}}}
+	warned := []*model.CheckpointRow{{Incidents: []model.Incident{{Cause: warnings.CauseProfileChanged}}}}
 	for name, change := range map[string]func(*run){
 		"all records": func(r *run) { r.Since = time.Time{} },
 		"a trial":     func(r *run) { r.changes = changes{"orders": {0: 5}} },
@@ -87,7 +87,7 @@ func TestOnlyARunWithSinceAndWithoutAProfileChangeSelects(t *testing.T) {
 func TestAPlainEndingIsLeftOutWithoutBuildingItsRow(t *testing.T) { //nolint:paralleltest // it counts the allocations of the process
 	s := counting.DefaultSettings()
 	c := newCollection(s, false)
-	c.rows, c.selected = []*model.Progress{{Endings: model.Endings{Generation: 1}}}, newSelection()
+	c.rows, c.selected = []*model.CheckpointRow{{Endings: model.Endings{Generation: 1}}}, newSelection()
 	endingAfter := func(status string) *delivery {
 		row := s.Merge(nil, countingtest.Event("CREATED", 0), counting.NewStreamTime()).Row
 		row = s.Merge(row, countingtest.Event(status, 60), counting.NewStreamTime()).Row

@@ -17,10 +17,10 @@ import (
 // that the table has counted. The new reading is what the current profile makes of the record. The guards judge the
 // result. All times are record timestamps in milliseconds. The only I/O is to the temporary file of ignored.
 type survey struct {
-	topics  map[string]*topicSurvey
-	ignored *spill // the offsets and timestamps of the records that are ignored now, which belong to no delivery
-	since   int64  // of --since, or 0
-	horizon int64  // earlier records affect no live count, and the input may have lost their old readings
+	topics     map[string]*topicSurvey
+	ignored    *spill // the offsets and timestamps of the records that are ignored now, which belong to no delivery
+	since      int64  // of --since, or 0
+	recentFrom int64  // earlier records affect no live count, and the input may have lost their old readings
 }
 
 // topicSurvey is the result for one topic.
@@ -59,8 +59,8 @@ func (p *period) merge(other period) {
 	}
 }
 
-func newSurvey(since, horizon time.Time) *survey {
-	return &survey{topics: map[string]*topicSurvey{}, ignored: newSpill(), since: max(0, since.UnixMilli()), horizon: max(0, horizon.UnixMilli())}
+func newSurvey(since, recentFrom time.Time) *survey {
+	return &survey{topics: map[string]*topicSurvey{}, ignored: newSpill(), since: max(0, since.UnixMilli()), recentFrom: max(0, recentFrom.UnixMilli())}
 }
 
 func (s *survey) topic(name string) *topicSurvey {
@@ -161,7 +161,7 @@ func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []model.At
 		// This delivery has no old reading of the record. The new reading is an improvement if the processors have
 		// ignored or rejected the record. Otherwise the event was counted under another ID, or a replacement has kept
 		// only a duplicate of the event.
-		case at >= s.horizon:
+		case at >= s.recentFrom:
 			s.addDifference(t, at, !log.has(e.origin.offset, wasTaken) || log.has(e.origin.offset, wasRejected))
 		}
 	}

@@ -12,8 +12,8 @@ import (
 
 // findPositions returns the checkpoint row up to which each partition of the table will be read. The error is a
 // *table.UnavailableError if the endings of such a row cannot be read.
-func (r *run) findPositions(ctx context.Context) ([]*model.Progress, error) {
-	rows := make([]*model.Progress, len(r.sent))
+func (r *run) findPositions(ctx context.Context) ([]*model.CheckpointRow, error) {
+	rows := make([]*model.CheckpointRow, len(r.sent))
 	for p := range int32(len(rows)) {
 		at, err := table.Newest(ctx, r.table.Client, r.table.Topics.DeliveryTable, p)
 		if err != nil {

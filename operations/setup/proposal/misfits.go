@@ -64,7 +64,7 @@ func (s *Sample) withoutNativeMisfits() *Sample {
 	}
 	s.decode(p, func(record *samples.Record, out *input.Decoded) bool {
 		switch {
-		case out.Outcome == input.IsRefused:
+		case out.Outcome == input.IsRejected:
 			misfits[record] = true
 			if out.Reason != model.Unreadable { // no profile reads what is not JSON
 				rejected++

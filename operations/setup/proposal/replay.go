@@ -89,7 +89,7 @@ func (s *Sample) replayWith(p *input.Profile, settings *counting.Settings, order
 			if len(s.origin.topics) > 1 {
 				verdict.Detail = "topic " + one.Topic + ": " + verdict.Detail
 			}
-			summary.Refuse(verdict.Reason, one.Place, verdict.Detail)
+			summary.Reject(verdict.Reason, one.Place, verdict.Detail)
 		case out.Outcome == input.IsIgnored:
 			ignored++
 		default:
@@ -135,7 +135,7 @@ func (s *Sample) replayWith(p *input.Profile, settings *counting.Settings, order
 		questions = append(questions, fmt.Sprint(n, " deliveries do not have the status of their last record. Is occurred_at the time of the status, and delivery_id that of one delivery?"))
 	}
 	var comments strings.Builder
-	fmt.Fprintf(&comments, "# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n", events, ignored, summary.Refused(), counted.Counts())
+	fmt.Fprintf(&comments, "# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n", events, ignored, summary.Rejected(), counted.Counts())
 	for _, question := range slices.DeleteFunc(questions, func(text string) bool { return text == "" }) {
 		fmt.Fprintf(&comments, "# ? %s\n", oneLine(strings.TrimSpace(question)))
 	}

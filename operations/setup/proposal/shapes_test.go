@@ -202,7 +202,7 @@ func (s shape) mistakes(t *testing.T, profile string, steps []step, records []sa
 		var out input.Decoded
 		record := records[i].AsWritten()
 		d.AnyKey().DecodeAll(&record, &out, func(input.Element) {
-			require.NotEqual(t, input.IsRefused, out.Outcome, "%s: %s\n%s", record.Value, out.Detail, profile)
+			require.NotEqual(t, input.IsRejected, out.Outcome, "%s: %s\n%s", record.Value, out.Detail, profile)
 			if out.Outcome == input.IsEvent {
 				reference.Apply(referencemodel.Entry{Timestamp: record.Timestamp, Event: new(out.Event)})
 			}

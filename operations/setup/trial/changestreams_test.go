@@ -180,7 +180,7 @@ func republished(t *testing.T, profile string, records []input.Record) (events [
 	for _, r := range records {
 		var out, again input.Decoded
 		source.AnyKey().DecodeAll(&r, &out, func(input.Element) {
-			require.NotEqual(t, input.IsRefused, out.Outcome, "%s: %s", r.Value, out.Detail)
+			require.NotEqual(t, input.IsRejected, out.Outcome, "%s: %s", r.Value, out.Detail)
 			if out.Outcome == input.IsEvent {
 				decoder.Decode(&input.Record{Key: out.Event.DeliveryID, Value: input.EncodeNative(&out.Event, p.Lifecycle())}, &again)
 				require.Equal(t, out, again)

@@ -137,12 +137,12 @@ func (t *Review) successesAfterReturns() string {
 	l := t.settings.Lifecycle
 	var found contradictions
 	for id, row := range t.counted {
-		if !l.Successful(row.Winner.Status) {
+		if !l.Successful(row.Latest.Status) {
 			continue
 		}
 		for _, s := range row.Timeline {
-			if !l.Successful(s.Status) && s.First <= row.Winner.OccurredAt && returnName.MatchString(l.Name(s.Status)) {
-				found.add(l, id, s.Status, row.Winner.Status)
+			if !l.Successful(s.Status) && s.First <= row.Latest.OccurredAt && returnName.MatchString(l.Name(s.Status)) {
+				found.add(l, id, s.Status, row.Latest.Status)
 			}
 		}
 	}

@@ -112,11 +112,11 @@ func (t *Review) longSteps() string {
 // names the value that keeps them live. It returns "" if there are none. No sample can tell a long wait from a lost event.
 func (t *Review) QuestionAboutAbandoned() string {
 	l, end := t.settings.Lifecycle, counting.NewStreamTime()
-	end.Clock = slices.Max(t.clocks[:]) // a deployment has other partitions, any of which may get that far
+	end.Time = slices.Max(t.clocks[:]) // a deployment has other partitions, any of which may get that far
 	silences := map[model.Status][]time.Duration{}
 	for _, row := range t.counted {
-		if t.settings.RowState(row, end).Status == l.Abandoned() && !l.Terminal(row.Winner.Status) {
-			silences[row.Winner.Status] = append(silences[row.Winner.Status], time.Duration(end.Clock-counting.ActiveAt(row)))
+		if t.settings.RowState(row, end).Status == l.Abandoned() && !l.Terminal(row.Latest.Status) {
+			silences[row.Latest.Status] = append(silences[row.Latest.Status], time.Duration(end.Time-counting.ActiveAt(row)))
 		}
 	}
 	if len(silences) == 0 {

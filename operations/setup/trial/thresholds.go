@@ -92,7 +92,7 @@ func (t *Review) Thresholds(now time.Time) Thresholds {
 func (t *Review) hasWholeDeliveries() bool {
 	whole := 0
 	for _, row := range t.counted {
-		if t.settings.Lifecycle.Terminal(row.Winner.Status) && len(row.Timeline) > 1 {
+		if t.settings.Lifecycle.Terminal(row.Latest.Status) && len(row.Timeline) > 1 {
 			whole++
 		}
 	}

@@ -58,7 +58,7 @@ func (t *Trial) clockOf(id string) *int64 {
 // state returns the state of a delivery after the last event of its partition.
 func (t *Trial) state(id string) counting.RowState {
 	at := counting.NewStreamTime()
-	at.Clock = *t.clockOf(id)
+	at.Time = *t.clockOf(id)
 	return t.settings.RowState(t.rows[id], at)
 }
 
@@ -120,7 +120,7 @@ func (t *Trial) Differing(statuses map[string]model.Status) (n int) {
 // Closed returns how many deliveries have a terminal status.
 func (t *Trial) Closed() (n int) {
 	for _, row := range t.counted {
-		if t.settings.Lifecycle.Terminal(row.Winner.Status) {
+		if t.settings.Lifecycle.Terminal(row.Latest.Status) {
 			n++
 		}
 	}
@@ -157,7 +157,7 @@ func (t *Trial) Status(id string) model.Status {
 	if t.rows[id] == nil {
 		return model.Unknown
 	}
-	return t.rows[id].Winner.Status
+	return t.rows[id].Latest.Status
 }
 
 // Counts returns the counts that are not 0 as the API gives them after the last event, as in "live: CREATED 1;

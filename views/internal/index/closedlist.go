@@ -40,8 +40,8 @@ func (l *Locked) ScanClosed(q *model.LiveQuery) *ClosedScan {
 		}
 		values := p.rows.closed.valueFilter(q.Named)
 		part := closedPartition{p.rows.closed.snapshot(q.OrderID, values, s.since), values, p, p.rows, math.MinInt64}
-		if l.settings.CanForget(p.at) {
-			part.evictedBefore = p.at.Clock
+		if l.settings.CanEvict(p.at) {
+			part.evictedBefore = p.at.Time
 		}
 		s.partitions = append(s.partitions, part)
 	}

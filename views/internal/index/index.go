@@ -98,7 +98,7 @@ func (x *Index) Close() {
 
 // Apply applies one batch of a partition atomically. raw is the batch's checkpoint row and checkpoint
 // its decoded form; either may be nil. Before Build, a batch costs almost nothing.
-func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *model.Progress) {
+func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *model.CheckpointRow) {
 	p := x.partition(partition)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -114,7 +114,7 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 	p.rows.link() // a build may be in progress
 	var buffer stored.RowBuffer
 	for _, change := range rows {
-		if change.Key == model.ProgressKey {
+		if change.Key == model.CheckpointRowKey {
 			continue
 		}
 		if p.newer != nil {
@@ -129,7 +129,7 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		}
 		p.put(change.Key, row)
 	}
-	p.rows.expire(p.at.Clock)
+	p.rows.expire(p.at.Time)
 }
 
 // put indexes a row, or removes the delivery if row is nil. It requires p.mu.

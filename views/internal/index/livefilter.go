@@ -68,7 +68,7 @@ func (f *liveFilter) hasCandidates() bool { return f.namesRows() || f.search != 
 // namesRows reports whether the query is about a few rows, whose values are cheaper to compare than those of all groups.
 func (f *liveFilter) namesRows() bool {
 	namesDeliveries := f.q.OrderID != "" || f.q.IDs != nil
-	namesClaimant := f.q.TakenBy != nil && *f.q.TakenBy != ""
+	namesClaimant := f.q.ClaimedBy != nil && *f.q.ClaimedBy != ""
 	return namesDeliveries || namesClaimant
 }
 
@@ -85,7 +85,7 @@ func (f *liveFilter) matches(n uint32) bool {
 		(f.search == nil || f.found(r.text)) &&
 		(f.q.OrderID == "" || string(f.rows.texts.get(r.text).order) == f.q.OrderID) &&
 		(f.q.IDs == nil || f.q.IDs[string(f.rows.id(n))]) &&
-		(f.q.TakenBy == nil || *f.q.TakenBy == f.claimedBy(n))
+		(f.q.ClaimedBy == nil || *f.q.ClaimedBy == f.claimedBy(n))
 }
 
 // judged reports whether a row matches the filters by promise and threshold.
@@ -108,7 +108,7 @@ func (f *liveFilter) found(at textRef) bool {
 // claimedBy returns the owner of a row's claim, or "" if it is unclaimed.
 func (f *liveFilter) claimedBy(n uint32) string {
 	r := &f.rows.rows[n]
-	if t, ok := f.q.Taken[string(f.rows.id(n))]; ok && t.Holds(r.status, r.since) {
+	if t, ok := f.q.Claims[string(f.rows.id(n))]; ok && t.Holds(r.status, r.since) {
 		return t.By
 	}
 	return ""
@@ -121,8 +121,8 @@ func (f *liveFilter) candidates(yield func(n uint32)) {
 		f.rows.ofOrder(f.q.OrderID, yield)
 	case f.q.IDs != nil:
 		f.rowsOf(maps.Keys(f.q.IDs), yield)
-	case f.q.TakenBy != nil && *f.q.TakenBy != "":
-		f.rowsOf(maps.Keys(f.q.Taken), yield)
+	case f.q.ClaimedBy != nil && *f.q.ClaimedBy != "":
+		f.rowsOf(maps.Keys(f.q.Claims), yield)
 	case f.search == nil || f.search.n > len(f.rows.rows)/16:
 		f.rows.eachRow(f.groups, yield)
 	default:
@@ -169,10 +169,10 @@ func (f *liveFilter) count(counts []int64) {
 	for i := range f.cutoffs {
 		counts[i] += f.countStatus(model.Status(i))
 	}
-	if f.q.TakenBy == nil {
+	if f.q.ClaimedBy == nil {
 		return
 	}
-	for id := range f.q.Taken { // the query is for unclaimed rows; claims are few
+	for id := range f.q.Claims { // the query is for unclaimed rows; claims are few
 		if n := f.rows.find(id); n != 0 && f.claimedBy(n) != "" {
 			if r := &f.rows.rows[n]; f.inScope(r) {
 				counts[r.status]--

@@ -114,7 +114,7 @@ func (f *liveFilter) addSnoozed(first *firstRows) {
 		return
 	}
 	f.snoozed = map[uint32]bool{}
-	for id, t := range f.q.Taken {
+	for id, t := range f.q.Claims {
 		if t.Until == model.None {
 			continue
 		}
@@ -287,7 +287,7 @@ func (f *liveFilter) collect(first *firstRows) {
 				r := &s.rows[j]
 				if !f.groups.has(r.group) || !u.precedes(r.since, r.group) ||
 					from != nil && bytes.Compare(f.rows.id(r.row), from) < 0 ||
-					f.q.TakenBy != nil && f.claimedBy(r.row) != "" {
+					f.q.ClaimedBy != nil && f.claimedBy(r.row) != "" {
 					continue
 				}
 				first.add(f, r.row)

@@ -26,7 +26,7 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 	const stay = 500
 	for i := range 100_000 {
 		id, order := fmt.Sprintf("D-%0*d", 6+i%250, i), fmt.Sprintf("O-%0*d", 1+i/3%250, i/3) // up to 256 bytes
-		row := model.Row{Winner: model.OrderKey{OccurredAt: int64(i) * 1e9}, Timeline: []model.StatusTimes{{First: int64(i) * 1e9, Last: int64(i) * 1e9}}}
+		row := model.Row{Latest: model.OrderKey{OccurredAt: int64(i) * 1e9}, Timeline: []model.StatusTimes{{First: int64(i) * 1e9, Last: int64(i) * 1e9}}}
 		row.Attributes[model.OrderID].Value = order
 		row.Attributes[model.StoreID].Value = fmt.Sprint(i / 10)
 		rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))

@@ -33,7 +33,7 @@ func (f *liveFilter) scanUrgent(first *firstRows, counts []int64) {
 			return
 		}
 		onlyIfStuck := f.judge.punctuality(n) == model.NotJudged
-		if onlyIfStuck && !f.judge.stuck(n) || f.q.TakenBy != nil && f.claimedBy(n) != *f.q.TakenBy {
+		if onlyIfStuck && !f.judge.stuck(n) || f.q.ClaimedBy != nil && f.claimedBy(n) != *f.q.ClaimedBy {
 			return
 		}
 		counts[r.status]++

@@ -137,7 +137,7 @@ func TestCountsPrintsNothingWhileAPartitionIsMissing(t *testing.T) {
 	checkpoint, err := table.CountsCheckpointRow(t.Context(), kafkatest.ClientOf(t, s.Address), topic)
 	require.NoError(t, err)
 	checkpoint.Partitions[1].Full = false
-	clitest.SendTo(t, s.Address, topic, clitest.Record{Key: model.ProgressKey, Value: string(stored.AppendCountsProgress(nil, checkpoint))})
+	clitest.SendTo(t, s.Address, topic, clitest.Record{Key: model.CheckpointRowKey, Value: string(stored.AppendCountsCheckpointRow(nil, checkpoint))})
 
 	got := clitest.Invoke(t, "counts", s.Broker)
 

@@ -34,7 +34,7 @@ func (t *countsTable) read(ctx context.Context) (_ *model.Counts, err error) {
 	committed := map[string][]byte{}
 	t.next, err = kafka.ReadLog(ctx, t.log, t.next, func(r *kafka.Record) error {
 		t.pending[string(r.Key)] = bytes.Clone(r.Value)
-		if string(r.Key) == model.ProgressKey {
+		if string(r.Key) == model.CheckpointRowKey {
 			maps.Copy(committed, t.pending)
 			t.pending = map[string][]byte{}
 		}
@@ -45,12 +45,12 @@ func (t *countsTable) read(ctx context.Context) (_ *model.Counts, err error) {
 	}
 	var changes []tablestore.Change
 	for key, value := range committed {
-		if key != model.ProgressKey {
+		if key != model.CheckpointRowKey {
 			changes = append(changes, tablestore.Change{Key: key, Value: value})
 		}
 	}
-	if checkpoint, found := committed[model.ProgressKey]; found {
-		changes = append(changes, tablestore.Change{Key: model.ProgressKey, Value: checkpoint})
+	if checkpoint, found := committed[model.CheckpointRowKey]; found {
+		changes = append(changes, tablestore.Change{Key: model.CheckpointRowKey, Value: checkpoint})
 	}
 	return t.fold.Apply(changes)
 }

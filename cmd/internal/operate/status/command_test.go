@@ -197,7 +197,7 @@ func TestDriftLeadsToVerify(t *testing.T) {
 	totals := []model.StatusCount{{Status: "CREATED", Live: 8}, {Status: "PICKED_UP", Live: -1}}
 	clitest.SendTo(t, d.broker, tableTopic,
 		clitest.Record{Key: codecs.TotalKey(""), Value: string(stored.AppendCounts(nil, totals))},
-		clitest.Record{Key: model.ProgressKey, Value: string(stored.AppendCountsProgress(nil, row))})
+		clitest.Record{Key: model.CheckpointRowKey, Value: string(stored.AppendCountsCheckpointRow(nil, row))})
 
 	found := d.await("no_processor", "count_drift").Problems[1]
 

@@ -29,16 +29,16 @@ func forgeRow(t *testing.T, broker string) {
 	require.True(t, ok)
 	checkpointRow := clitest.LastCheckpointRow(t, client, partition)
 	row := stored.AppendRow(l, nil, &model.Row{
-		Winner:   model.OrderKey{OccurredAt: checkpointRow.Clock, Status: created},
-		Timeline: []model.StatusTimes{{Status: created, First: checkpointRow.Clock, Last: checkpointRow.Clock}},
-		Horizon:  model.None,
+		Latest:    model.OrderKey{OccurredAt: checkpointRow.StreamTime, Status: created},
+		Timeline:  []model.StatusTimes{{Status: created, First: checkpointRow.StreamTime, Last: checkpointRow.StreamTime}},
+		Watermark: model.None,
 	})
 	producer, err := sarama.NewSyncProducerFromClient(client)
 	require.NoError(t, err)
 	defer func() { require.NoError(t, producer.Close()) }()
 	for _, m := range []*sarama.ProducerMessage{
 		{Topic: table, Partition: partition, Key: sarama.StringEncoder("forged"), Value: sarama.ByteEncoder(row)},
-		{Topic: table, Partition: partition, Key: sarama.StringEncoder(model.ProgressKey), Value: sarama.ByteEncoder(stored.AppendProgress(nil, checkpointRow))},
+		{Topic: table, Partition: partition, Key: sarama.StringEncoder(model.CheckpointRowKey), Value: sarama.ByteEncoder(stored.AppendCheckpointRow(nil, checkpointRow))},
 	} {
 		_, _, err = producer.SendMessage(m)
 		require.NoError(t, err)

@@ -109,7 +109,7 @@ func explainEmpty(counts *model.Counts, parsed *config.Parsed) (reason, next str
 	switch rejected := counts.RejectedEvents(); {
 	case rejected > 0:
 		return "deliverystat has rejected " + humanize.Count(rejected, "event"), parsed.NextCommand("dead-letters list")
-	case slices.ContainsFunc(counts.Refusals, func(r model.Refusal) bool { return r.Reason == model.AllIgnored }):
+	case slices.ContainsFunc(counts.Rejections, func(r model.Rejection) bool { return r.Reason == model.AllIgnored }):
 		return "the profile ignores all records", parsed.NextCommand("status")
 	}
 	return "", ""

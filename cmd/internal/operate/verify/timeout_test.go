@@ -70,10 +70,10 @@ func commitIncompleteCounts(t *testing.T, brokers []string) {
 	require.NoError(t, err)
 	defer func() { require.NoError(t, producer.Close()) }()
 
-	row := stored.AppendCountsProgress(nil, &model.CountsProgress{Partitions: []model.PartitionCounts{{Position: 1}}})
+	row := stored.AppendCountsCheckpointRow(nil, &model.CountsCheckpointRow{Partitions: []model.PartitionCounts{{Position: 1}}})
 	require.NoError(t, producer.BeginTxn())
 	_, _, err = producer.SendMessage(&sarama.ProducerMessage{
-		Topic: "count-per-status-table", Key: sarama.StringEncoder(model.ProgressKey), Value: sarama.ByteEncoder(row),
+		Topic: "count-per-status-table", Key: sarama.StringEncoder(model.CheckpointRowKey), Value: sarama.ByteEncoder(row),
 	})
 	require.NoError(t, err)
 	require.NoError(t, producer.CommitTxn())

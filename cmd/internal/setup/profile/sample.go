@@ -51,7 +51,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 	settings := trial.SettingsOf(c.profile)
 	c.order = trial.NewLogOrder(settings, decoder.ForSamples())
 	c.resting = trial.NewIgnoredStatuses(decoder.ForSamples())
-	for c.events+c.ignored > 0 || c.feed.Refused() < maxLeadingRejections {
+	for c.events+c.ignored > 0 || c.feed.Rejected() < maxLeadingRejections {
 		var record samples.Record
 		switch err := sample.Read(&record); {
 		case errors.Is(err, io.EOF):
@@ -59,7 +59,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 		case err != nil:
 			return fmt.Errorf("--sample: %w", err)
 		case record.TooLong:
-			c.feed.Refuse("too_long", record.Place, fmt.Sprintf("the record exceeds %d bytes", samples.MaxRecord))
+			c.feed.Reject("too_long", record.Place, fmt.Sprintf("the record exceeds %d bytes", samples.MaxRecord))
 			continue
 		}
 		c.resting.Add(new(record.AsWritten())) // before Decode, which gives a timestamp only to counted records
@@ -121,7 +121,7 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 func (c *sampleCheck) add(decoded *input.Decoded, verdict counting.Verdict, at samples.Place) {
 	switch {
 	case verdict.Reason != "":
-		c.feed.Refuse(verdict.Reason, at, c.inTopic+verdict.Detail)
+		c.feed.Reject(verdict.Reason, at, c.inTopic+verdict.Detail)
 		return
 	case decoded.Outcome == input.IsIgnored:
 		c.ignored++
@@ -138,7 +138,7 @@ func (c *sampleCheck) conclude(r *checkReport, readErr error, failOnUnknown bool
 	if c.feed == nil {
 		return readErr
 	}
-	rejected := c.feed.Refused()
+	rejected := c.feed.Rejected()
 	total := c.events + c.ignored + rejected
 	r.Sample = &sampleReport{
 		Records: total, Events: c.events, Ignored: c.ignored, Rejected: rejected, UnknownStatuses: c.feed.UnknownStatuses(),
