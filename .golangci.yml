@@ -12,7 +12,7 @@ linters:
     - bodyclose        # a leaked body is a leaked connection
     - containedctx     # a context in a struct outlives its call
     - copyloopvar
-    - depguard         # the layers of DESIGN.md
+    - depguard         # what a package may not know
     - durationcheck    # seconds times seconds
     - errcheck
     - errorlint        # wrapped errors are compared with Is and As
@@ -47,8 +47,7 @@ linters:
 
   settings:
     depguard:
-      # The compiler enforces the rest of DESIGN.md's layers: nothing outside cmd can import cmd/internal, and no
-      # package can import a package that imports it.
+      # TestAFolderImportsOnlyFoldersBelowIt checks the order of the folders. These rules are stricter than that order.
       rules:
         everywhere:
           list-mode: lax
@@ -76,113 +75,54 @@ linters:
             - {pkg: github.com/google/go-cmp, desc: for tests only}
             - {pkg: github.com/johannesboyne/gofakes3, desc: for tests only}
             - {pkg: deliverystat/internal/testtier, desc: for tests only}
-            - {pkg: deliverystat/cmd/internal/clitest, desc: for tests only}
-        cmd-setup:
-          list-mode: lax
-          files: ["${base-path}/cmd/internal/setup/**", "!$test"]
-          allow:
-            - deliverystat/cmd/internal/setup/
-            - deliverystat/cmd/internal/operate/
-            - deliverystat/cmd/internal/serving/
-            - deliverystat/cmd/internal/repair/
-            - deliverystat/cmd/internal/base/
-          deny:
-            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
-        cmd-operate:
-          list-mode: lax
-          files: ["${base-path}/cmd/internal/operate/**", "!$test"]
-          allow:
-            - deliverystat/cmd/internal/operate/
-            - deliverystat/cmd/internal/serving/
-            - deliverystat/cmd/internal/repair/
-            - deliverystat/cmd/internal/base/
-          deny:
-            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
-        cmd-serving:
-          list-mode: lax
-          files: ["${base-path}/cmd/internal/serving/**", "!$test"]
-          allow:
-            - deliverystat/cmd/internal/serving/
-            - deliverystat/cmd/internal/repair/
-            - deliverystat/cmd/internal/base/
-          deny:
-            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
-        cmd-repair:
-          list-mode: lax
-          files: ["${base-path}/cmd/internal/repair/**", "!$test"]
-          allow:
-            - deliverystat/cmd/internal/repair/
-            - deliverystat/cmd/internal/base/
-          deny:
-            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
-        cmd-base:
-          list-mode: lax
-          files: ["${base-path}/cmd/internal/base/**", "!$test"]
-          allow:
-            - deliverystat/cmd/internal/base/
-          deny:
-            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
-        below-serving:
-          list-mode: lax
-          files: ["${base-path}/internal/**", "${base-path}/processors/**", "${base-path}/schemas/**", "!$test"]
-          deny:
-            - {pkg: deliverystat/api, desc: it is in a higher layer}
-            - {pkg: deliverystat/desk, desc: it is in a higher layer}
-            - {pkg: deliverystat/gokaclient, desc: it is in a higher layer}
-            - {pkg: deliverystat/history, desc: it is in a higher layer}
-            - {pkg: deliverystat/views, desc: it is in a higher layer}
+            - {pkg: deliverystat/cmd/clitest, desc: for tests only}
+            - {pkg: deliverystat/kafka/kafkatest, desc: for tests only}
         without-kafka:
           list-mode: lax
           files:
             - ${base-path}/api/**
             - ${base-path}/codecs/**
+            - ${base-path}/counting/**
             - ${base-path}/desk/*.go
+            - ${base-path}/health/**
             - ${base-path}/internal/**
-            - "!**/countingtest/**"
-            - "!**/internal/kafkaio/**"
-            - "!**/internal/table/**"
+            - ${base-path}/model/**
+            - ${base-path}/notify/*.go
             - "!$test"
           deny:
             - {pkg: deliverystat/desk/store, desc: this package does not depend on Kafka}
             - {pkg: deliverystat/gokaclient, desc: this package does not depend on Kafka}
-            - {pkg: deliverystat/history, desc: this package does not depend on Kafka}
-            - {pkg: deliverystat/internal/kafkaio, desc: this package does not depend on Kafka}
-            - {pkg: deliverystat/internal/table, desc: this package does not depend on Kafka}
+            - {pkg: deliverystat/kafka, desc: this package does not depend on Kafka}
+            - {pkg: deliverystat/operations, desc: this package does not depend on Kafka}
             - {pkg: deliverystat/processors, desc: this package does not depend on Kafka}
-            - {pkg: deliverystat/schemas, desc: this package does not depend on Kafka}
             - {pkg: deliverystat/views, desc: this package does not depend on Kafka}
             - {pkg: github.com/IBM/sarama, desc: this package does not depend on Kafka}
             - {pkg: github.com/lovoo/goka, desc: this package does not depend on Kafka}
-        without-deliveries:
+        without-metrics:
           list-mode: lax
-          files:
-            - ${base-path}/internal/kafkaio/**
-            - ${base-path}/processors/exactlyonce/**
-            - ${base-path}/processors/kafka/**
-            - ${base-path}/processors/tablestore/**
-            - "!$test"
-          allow:
-            - deliverystat/internal/backoff
-            - deliverystat/internal/kafkaio
-            - deliverystat/processors/exactlyonce
-            - deliverystat/processors/kafka
-            - deliverystat/processors/tablestore
+          files: ["${base-path}/kafka/**", "!$test"]
           deny:
-            - {pkg: deliverystat, desc: the Kafka layer knows nothing of deliveries}
             - {pkg: github.com/prometheus, desc: the caller turns observations into metrics}
         without-sarama:
           list-mode: lax
-          files: ["${base-path}/processors/*.go", "${base-path}/processors/monitor/**", "${base-path}/processors/records/**", "${base-path}/processors/republish/**", "${base-path}/views/**", "!$test"]
+          files:
+            - ${base-path}/processors/*.go
+            - ${base-path}/processors/monitor/**
+            - ${base-path}/processors/records/**
+            - ${base-path}/processors/republish/**
+            - ${base-path}/views/*.go
+            - ${base-path}/views/internal/**
+            - "!$test"
           deny:
-            - {pkg: github.com/IBM/sarama, desc: Kafka is behind processors/exactlyonce and processors/kafka}
+            - {pkg: github.com/IBM/sarama, desc: Kafka is behind the packages in the folder kafka}
         counting:
           list-mode: strict # so no Kafka client, no metrics, no logging, no I/O and no randomness
-          files: ["${base-path}/internal/counting/*.go", "!$test"]
-          allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, maps$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs$, deliverystat/internal/formats/named$, github.com/cespare/xxhash]
-        model:
+          files: ["${base-path}/counting/*.go", "!$test"]
+          allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, maps$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs/input$, deliverystat/codecs/stored$, deliverystat/model$, deliverystat/model/named$, github.com/cespare/xxhash]
+        reference:
           list-mode: lax
-          files: ["**/processors/referencemodel/**", "**/processors/simulator/**", "**/processors/processorstest/**", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/processors/referencemodel, deliverystat/processors/simulator]
+          files: ["${base-path}/counting/referencemodel/**", "${base-path}/processors/simulator/**", "${base-path}/processors/processorstest/**", "!$test"]
+          allow: [deliverystat/codecs, deliverystat/model$, deliverystat/counting/referencemodel, deliverystat/processors/simulator]
           deny:
             - {pkg: deliverystat, desc: expected results must not come from the code that they check}
         examples:
@@ -195,15 +135,19 @@ linters:
           list-mode: lax
           files: ["${base-path}/e2e/**", "!**/e2e/peers/goka/*.go"] # a peer is made of goka
           allow:
-            - deliverystat/codecs
+            - deliverystat/api/access/signintest
+            - deliverystat/codecs$
+            - deliverystat/codecs/codecstest
+            - deliverystat/codecs/input$
+            - deliverystat/codecs/stored$
+            - deliverystat/counting$ # to decode the settings of a checkpoint row
+            - deliverystat/counting/referencemodel
+            - deliverystat/counting/replacement$ # a capture must hold one
             - deliverystat/e2e
-            - deliverystat/internal/health/warnings$ # the board must have a text for each warning
-            - deliverystat/internal/formats/replacement$ # a capture must hold one
-            - deliverystat/internal/access/signin/signintest
+            - deliverystat/health/warnings$ # the board must have a text for each warning
             - deliverystat/internal/testtier
-            - deliverystat/internal/counting$ # to decode the settings of a checkpoint row
+            - deliverystat/model$
             - deliverystat/processors/processorstest
-            - deliverystat/processors/referencemodel
             - deliverystat/processors/simulator
           deny:
             - {pkg: deliverystat, desc: the binary is a black box}
@@ -219,7 +163,7 @@ linters:
         - pattern: ^fmt\.Print(|f|ln)$
           msg: write to the writer that the caller gave
         - pattern: ^os\.(Getenv|LookupEnv|Environ)$
-          msg: settings are read in cmd/internal/base/config
+          msg: settings are read in cmd/internal/config
         - pattern: ^time\.Sleep$
           msg: wait on a condition, a timer or a context
         - pattern: ^time\.(Now|Since|Until|Local)$
@@ -288,7 +232,7 @@ linters:
       # The wall clock is forbidden where it could decide what an event means.
       # Elsewhere it paces and measures.
       - linters: [forbidigo]
-        path-except: ^(codecs|processors|processors/(monitor|records|republish)|internal/counting)/[^/]*\.go$
+        path-except: ^(codecs|codecs/(input|stored)|model|counting|processors|processors/(monitor|records|republish))/[^/]*\.go$
         text: the wall clock decides nothing
       - linters: [forbidigo]
         path: _test\.go$
@@ -303,18 +247,18 @@ linters:
         text: black box
       # Programs print, and read the environment. The AWS and Go runtime variables are not flags.
       - linters: [forbidigo]
-        path: ^(cmd/(deliverystat|internal/(operate/archive|base/command|serving/serve))|e2e|examples)/
+        path: ^(cmd/(deliverystat|internal/(command|serve))/|cmd/internal/operate/archive\.go|operations/archive/|e2e/|examples/)
         text: write to the writer|settings are read
       # Fixed tables: names of topics, compiled expressions, embedded files.
       - linters: [gochecknoglobals]
-        path: (_test\.go$|^e2e/|^cmd/internal/clitest/|^processors/(simulator|referencemodel|processorstest)/|^api/problem\.go$)
+        path: (_test\.go$|^e2e/|^cmd/clitest/|^counting/referencemodel/|^processors/(simulator|processorstest)/|^api/problem\.go$)
       # Pools have to be shared to be of use.
       - linters: [gochecknoglobals]
         path: ^api/(respond|content)\.go$
         text: compressors|buffers
       # Tests start what they are told to, and write where they may.
       - linters: [gosec]
-        path: (_test\.go|^e2e/|^cmd/internal/clitest/)
+        path: (_test\.go|^e2e/|^cmd/clitest/)
         text: G101|G107|G204|G301|G304|G306|G70
       - linters: [noctx]
         path: _test\.go$
@@ -335,7 +279,7 @@ linters:
         text: SA5008.*"set"
       # Their subtests share a broker that ends with the test.
       - linters: [tparallel]
-        path: ^(e2e|views|processors)/
+        path: ^(e2e|views|processors|kafka)/
 
 issues:
   max-issues-per-linter: 0

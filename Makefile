@@ -28,13 +28,13 @@ lint fmt: export GOLANGCI_LINT_CACHE ?= $(shell go env GOCACHE)/lint$(CURDIR)
 TAGS := slow,e2e,chaos,controls,kubernetes
 
 # The transactions, stores and views. The longest are first, so that no core idles at the end.
-RACE_IN_CI := ./kafka/exactlyonce/... ./views/... ./kafka/tablestore ./desk/store ./internal/kafkaio/...
+RACE_IN_CI := ./kafka/exactlyonce ./views ./views/internal/... ./kafka/tablestore ./desk/store ./kafka ./kafka/sourceprogress ./kafka/syncproducer ./kafka/txn
 
 # The other packages in which a race is possible: their code or tests start a goroutine, synchronize, or use a server.
 # A sync.Once alone does not count. With the race detector, these packages are too slow for CI.
-CONCURRENCY := ^[[:space:]]*go |\.Go\(|AfterFunc|"sync/|sync\.[^O]|httptest|clitest|kfake|fakebroker|sarama|goka|/kafka"
+CONCURRENCY := ^[[:space:]]*go |\.Go\(|AfterFunc|"sync/|sync\.[^O]|httptest|clitest|kafkatest|kfake|sarama|goka|/kafka"
 WITH_CONCURRENCY = $(sort $(dir $(shell grep -rlE '$(CONCURRENCY)' --include=*.go --exclude-dir=testdata \
-	./api ./cmd ./desk ./gokaclient ./views/history ./internal ./processors ./e2e/bench ./e2e/process)))
+	./api ./cmd ./codecs ./desk ./gokaclient ./health ./internal ./kafka ./notify ./operations ./processors ./views ./e2e/bench ./e2e/process)))
 RACE_REMAINING = $(patsubst deliverystat/%,./%,$(filter-out $(shell go list $(RACE_IN_CI)),$(shell go list $(WITH_CONCURRENCY))))
 
 # Packages below e2e that need a real Kafka.

@@ -1,14 +1,29 @@
-// Package kafka has the non-transactional Kafka client code: client configuration
-// ([ClientConfig]), key partitioning ([Hasher]), topic metadata ([Cluster]), the offsets of a
-// partition ([Log]), its end for read_committed consumers ([VisibleEnd]), and its records up to
-// that end ([Records]). It knows nothing of deliveries or of this service's consumer groups.
+// Package kafka has the Kafka client code that needs no transaction of its own. Like the packages below it, it
+// knows nothing of deliveries.
 //
-// Package txn sends the requests of transactions.
+//   - Connections: [ClientConfig], the [Dialer], which passes over dead bootstrap hosts ([Hosts]), and the retry loop
+//     of all read-only requests ([Request]).
+//   - Metadata: topics ([Cluster]), groups ([DescribeGroup]) and key partitioning ([Hasher]).
+//   - Logs: a [Log] has the offsets of a partition, and its end for read_committed consumers ([VisibleEnd]).
+//
+// # Reading a log
+//
+//	Records         the committed records between two offsets; most other readers build on it
+//	ReadLog         up to the end, and then on until the caller is done
+//	Follower        without an end, across lost connections
+//	Merge           several partitions, in order of timestamp
+//	FindLast        backward, to the last record that matches
+//	FindVersions    backward, to the last record of each of some keys
+//	LastRecords     the newest records of a partition; LastOfTopics those of whole topics
+//
+// Package tablestore has its own consumer, because it copies whole batches into a state store. Package txn sends
+// the requests of transactions.
 //
 // # Invariants
 //
 //   - An empty fetch proves nothing. Read through [Log], which passes an offset only with a batch, or at
 //     the tail of a compacted log that the broker declares local.
-//   - The last offset may be a transaction marker, which no consumer receives. Never wait for high watermark −
-//     1.
+//   - The last offset may be a transaction marker, which no consumer receives. Never wait for high watermark − 1.
+//   - TLS is in the [Dialer], not in Sarama's settings, so that each connection uses the current CA file. Change a
+//     client's dialer only through [DialerOf] and [Dialer.Install]: a dialer that replaces it connects without TLS.
 package kafka

@@ -14,8 +14,8 @@ import (
 )
 
 // A change event reports an insert, update or delete of a row, which is either an outbox row or the
-// delivery itself; see docs/reference/change-streams.md. This file finds the row's fields. input_previous.go
-// handles previous rows, input_delete.go and input_tombstone.go deletes, and input_commit.go the order of changes.
+// delivery itself; see docs/reference/change-streams.md. This file finds the row's fields. previous.go
+// handles previous rows, delete.go and tombstone.go deletes, and commit.go the order of changes.
 
 // change is a change event, and how the profile reads it.
 type change struct {

@@ -17,9 +17,9 @@ const maxWraps = 4
 type shapes uint8
 
 const (
-	payloads    shapes = 1 << iota // an escaped string, or an object with a payload: input_outbox.go
-	changes                        // a change event of a table: input_change.go
-	cloudEvents                    // a CloudEvent: input_cloudevent.go
+	payloads    shapes = 1 << iota // an escaped string, or an object with a payload: outbox.go
+	changes                        // a change event of a table: change.go
+	cloudEvents                    // a CloudEvent: cloudevent.go
 )
 
 // envelope holds the members that identify an envelope of any type.

@@ -14,7 +14,7 @@ import (
 // A record may hold several events: a JSON array, or an object with an array at the profile's path
 // "events". Fields that an event lacks may come from around the array. Each event is applied or
 // rejected separately, so replaying one repeats no other. So is each delivery of an event whose ID is an
-// array (input_idlist.go), and the former ID of a changed row (input_previous.go). Only a source can have such records,
+// array (idlist.go), and the former ID of a changed row (previous.go). Only a source can have such records,
 // because an input record belongs to one delivery.
 
 // maxEvents limits the events of a record, usually a few hundred. Each can become a separate dead

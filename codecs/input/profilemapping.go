@@ -20,14 +20,14 @@ import (
 type mapping struct {
 	rules   []mappingRule // none: the object is a native event
 	filters []mappingFilter
-	marks   []mappingFilter // the entries of removed; see input_mark.go
-	// closings are the rules of closed_at; see input_closing.go.
+	marks   []mappingFilter // the entries of removed; see mark.go
+	// closings are the rules of closed_at; see closing.go.
 	closings []mappingRule
 
 	// These are derived from rules and filters, by finish.
 	native                   bool     // rules only add attributes, a schedule, or parts of the record, to the native event
 	idOutside, statusOutside bool     // all paths of that field have a root
-	needsScope               bool     // see input_scope.go
+	needsScope               bool     // see scope.go
 	roots                    []string // of all paths
 
 	zone       string // for times without a zone, as written; "" rejects those

@@ -10,7 +10,7 @@
 // The models order events by their event times. They leave out what only some change streams and closed_at add: reports,
 // undated deletes and soft deletes. The tests of those rules compare with a simulated database table.
 //
-// The package shares no code with the processors: it uses package codecs for events and
+// The package shares no code with the processors: it uses package model for events and
 // statuses, and implements the counting semantics independently. It does no I/O and reads no
 // clock. Its types are not safe for concurrent use.
 package referencemodel

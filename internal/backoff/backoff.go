@@ -1,4 +1,4 @@
-// Package backoff computes the delays of retry, restart and polling loops.
+// Package backoff computes the delays of retry, restart and polling loops, and waits for them.
 package backoff
 
 import (

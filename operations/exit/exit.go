@@ -1,4 +1,5 @@
-// Package exit maps errors to process exit codes.
+// Package exit maps errors to process exit codes. An operation attaches the code, because only it knows whose
+// fault an error is.
 package exit
 
 import (

@@ -1,5 +1,3 @@
-// Package correct groups the commands that correct the counts: reconcile, import, reread, close, remove and
-// dead-letters.
-//
-// Of the other groups in cmd/internal, these packages may import only base.
+// Package correct has the commands that correct the counts: reconcile, import, reread, close, remove and
+// dead-letters. The packages in operations/repair do their work, and have the tests of the first three.
 package correct

@@ -1,5 +1,3 @@
-// Package operate groups the commands for running a deployment from day to day: status, verify, explain,
-// warnings, rules and archive.
-//
-// Of the other groups in cmd/internal, these packages may import only serving, repair and base.
+// Package operate has the commands for running a deployment from day to day: warnings and archive. The commands
+// counts, rules, status, verify and explain print more, and so have packages of their own below this one.
 package operate

@@ -1,5 +1,3 @@
-// Package setup groups the commands for trying deliverystat and preparing a deployment: demo, profile, outbox,
-// topics and simulate.
-//
-// Of the other groups in cmd/internal, these packages may import only operate, serving, repair and base.
+// Package setup has the commands that prepare a deployment: topics, outbox and simulate. The command profile has a
+// package of its own below this one.
 package setup

@@ -1,5 +1,5 @@
 // Package corrections publishes events to the input in place of the system of record. It has
-// what the commands import, reconcile, close and remove and the API share: flags, reading a file, following the
+// what the commands import, reconcile, close and remove and the API share: reading a file, following the
 // table, encoding keys as the input's producers do, and waiting until the events are counted.
 //
 // Nothing here writes to a table. A correction is an ordinary event with a mark, so counts remain

@@ -1,4 +1,5 @@
 // Package market simulates a company that delivers meals, in real time. The demo and simulate --live send its events.
+// Its [Producer] also sends the other events of those commands.
 package market
 
 import (
