@@ -160,7 +160,7 @@ fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
 
 .PHONY: bench
 bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS.md (BENCHFLAGS)
-	go run ./e2e/bench -report BENCHMARKS.md -details e2e/bench/results.md $(BENCHFLAGS)
+	go run ./e2e/bench -report BENCHMARKS.md $(BENCHFLAGS)
 
 .PHONY: bench-releases
 bench-releases: bin/published ## Compare a backlog, latency and an ordinary day with the last release (BENCHFLAGS)

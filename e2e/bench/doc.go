@@ -1,6 +1,5 @@
 // Command bench compares deliverystat with its alternatives (package peers) and with minimal Go
-// consumers, on a real Kafka on the local machine. It writes the comparisons to BENCHMARKS.md, and its other results
-// to results.md.
+// consumers, on a real Kafka on the local machine. It writes its results to BENCHMARKS.md.
 //
 // All systems run the same job on the same events: keep the latest event of each delivery by event time, and
 // count the deliveries per status. A result is valid only if the final counts are exact. Competitors use their
@@ -78,7 +77,7 @@
 //
 // -only selects parts, -binary saves the build with the release flags, and -help lists the sizes:
 //
-//	go run ./e2e/bench -report BENCHMARKS.md -details e2e/bench/results.md    # make bench: all of it
+//	go run ./e2e/bench -report BENCHMARKS.md    # make bench: all of it
 //	go run ./e2e/bench -only=dimensions,viewers -binary=bin/deliverystat -profile=bin/profile
 //	go run ./e2e/bench -only=throughput -events=5000000 -deliveries=835000 -systems=processors,deliverystat,pathway
 //	go run ./e2e/bench -only=starts -rows=10000000
@@ -90,7 +89,7 @@
 //
 //	go run ./e2e/bench endings -endings=30000000
 //
-// So are the cost and the latency of notifications (make bench-notify), whose method is in results.md:
+// So are the cost and the latency of notifications (make bench-notify), whose method is in BENCHMARKS.md:
 //
 //	go run ./e2e/bench notify -live=1000000 -open=50000
 //
@@ -105,10 +104,10 @@
 //	go test ./views -run '^$' -bench LiveIndex  # lists over a million live deliveries
 //	go test ./views -run '^$' -bench Attention  # the same for attention=true
 //	go test ./api ./views -run '^$' -bench 'Stores|ClosedIndex'  # many stores, and closed deliveries
-//	go test ./views/history -run '^$' -bench .        # five weeks of history
+//	go test ./views/history -run '^$' -bench .  # five weeks of history
 //	go test ./kafka/tablestore -run '^$' -bench Restore  # single reads before and after compaction
-//	go test ./codecs -run '^$' -bench .         # event and row codecs
-//	go test ./codecs/schemas -run '^$' -bench Source   # the ways to decode JSON and Avro
+//	go test ./codecs/input ./codecs/stored -run '^$' -bench .  # events and rows
+//	go test ./codecs/schemas -run '^$' -bench Source  # the ways to decode JSON and Avro
 //	go run ./e2e/bench -only=throughput -systems=deliverystat,promises      # what a promise in every event costs
 //	go run ./e2e/bench -only=throughput -systems=deliverystat,two-replicas  # faster only on separate cores
 //

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"debug/buildinfo"
+	"fmt"
 	"os"
 	"os/exec"
 	"strings"
@@ -43,4 +45,18 @@ func output(argv ...string) string {
 		return "unknown"
 	}
 	return strings.TrimSpace(string(b))
+}
+
+// revisionOf returns the commit from which a binary was built.
+func revisionOf(binary string) string {
+	known := map[string]string{"vcs.revision": "unknown"}
+	if info, err := buildinfo.ReadFile(binary); err == nil {
+		for _, s := range info.Settings {
+			known[s.Key] = s.Value
+		}
+	}
+	if known["vcs.modified"] == "true" {
+		return fmt.Sprintf("%.8s with changes", known["vcs.revision"])
+	}
+	return fmt.Sprintf("%.8s", known["vcs.revision"])
 }

@@ -96,7 +96,6 @@ type options struct {
 	profiles       string
 	profileSeconds int
 	report         string
-	details        string
 }
 
 func parse(args []string) (o options, err error) {
@@ -150,7 +149,6 @@ func parse(args []string) (o options, err error) {
 	flags.StringVar(&o.profiles, "profile", "", "folder for CPU and heap profiles of the service, which they slow a little; not of latency and takeovers")
 	count(&o.profileSeconds, "profile-seconds", 8, "length of a CPU profile, up to 35; a run that is over sooner waits for it")
 	flags.StringVar(&o.report, "report", "", "Markdown file for the report; what stands in it below the line that ends it stays")
-	flags.StringVar(&o.details, "details", "", "with -report, a separate file for the parts that have no peers")
 	if err := flags.Parse(args); err != nil {
 		return o, fmt.Errorf("reading flags: %w", err)
 	}
@@ -247,13 +245,14 @@ func compare(ctx context.Context, args []string) error {
 	}
 	defer s.close()
 	s.profiles, s.profileSeconds = o.profiles, o.profileSeconds
+	r.revision = revisionOf(string(s.binary))
 	err = s.measure(ctx, r)
 	text := r.markdown()
 	fmt.Print("\n" + text)
 	if o.report == "" || ctx.Err() != nil { // an interrupted run keeps the last report
 		return err
 	}
-	return errors.Join(err, r.save())
+	return errors.Join(err, writeReport(o.report, text))
 }
 
 // available builds the peers among cs, and leaves out those that cannot run on this machine.

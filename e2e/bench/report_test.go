@@ -117,21 +117,17 @@ func TestHandWrittenTextIsPreserved(t *testing.T) {
 	require.Equal(t, "second\n"+endOfReport+"by hand\n", string(b))
 }
 
-func TestDetailsGoToTheirOwnFile(t *testing.T) {
-	dir := t.TempDir()
+func TestOneReportHasAllPartsAndTheRevision(t *testing.T) {
 	r := results{
-		options:   options{report: filepath.Join(dir, "report.md"), details: filepath.Join(dir, "details.txt")},
+		revision:  "0123abcd",
 		latencies: []latency{{series: series[[]time.Duration]{name: "peer", runs: [][]time.Duration{{time.Second}}}}},
 		takeovers: []series[readiness]{{name: "both roles", runs: []readiness{{}}}},
 	}
 
-	require.NoError(t, r.save())
+	text := r.markdown()
 
-	for path, want := range map[string]string{r.options.report: "## Latency from event to count", r.options.details: "## Failover"} {
-		text, err := os.ReadFile(path)
-		require.NoError(t, err)
-		require.Equal(t, []string{want}, regexp.MustCompile(`(?m)^## .*`).FindAllString(string(text), -1))
-	}
+	require.Contains(t, text, "for revision 0123abcd.")
+	require.Equal(t, []string{"## Latency from event to count", "## Failover"}, regexp.MustCompile(`(?m)^## .*`).FindAllString(text, -1))
 }
 
 func TestQuantileOfManyValues(t *testing.T) {
