@@ -88,6 +88,7 @@ linters:
             - ${base-path}/internal/**
             - ${base-path}/model/**
             - ${base-path}/notify/*.go
+            - "!**/codecs/schemas/**" # it opens Kafka's records
             - "!$test"
           deny:
             - {pkg: deliverystat/desk/store, desc: this package does not depend on Kafka}

@@ -26,8 +26,8 @@
 //
 //	stream.go      /v1/counts/stream; feed.go shares its events, and deskevent.go announces changes of the desk
 //	list.go        /v1/deliveries, with cursor.go
-//	deliveries.go  one delivery; pastclaims.go adds its owner and notes, also in lists
-//	claims.go      claims; desk.go has what all changes of the desk share
+//	deliveries.go  one delivery; handling.go adds its owner and notes, also in lists
+//	claims.go      claims, with notes.go and batches.go; desk.go has what all changes of the desk share
 //	rules.go       thresholds and working days
 //	close.go       closing a delivery by hand
 //	documents.go   /v1/statuses, openapi.yaml, and the files of package board

@@ -74,7 +74,7 @@ type RowState struct {
 	Closed   bool
 	ClosedAt int64 // model.None while live
 	Due      int64 // the state changes when stream time passes this time; math.MaxInt64 if never
-	Evicted  bool  // evicted: the delivery is unknown again, even if its tombstone is not written yet
+	Evicted  bool  // the delivery has no row any more, even if its tombstone is not written yet
 	// Removed means that the delivery is in no count. It is Closed too, but has no outcome and no ClosedAt.
 	Removed bool
 }

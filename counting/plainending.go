@@ -12,8 +12,8 @@ import (
 // the cost of building a row. ok is false for any other value. h is memory for the decoding.
 //
 // Example: CREATED at 09:00 and DELIVERED at 10:00 are plain. They are not after a further PICKED_UP at 10:30.
-func (s *Settings) PlainClosing(saved []byte, generation int64, h *model.History) (closing model.OrderKey, ok bool) {
-	itsGeneration, encoded, err := stored.ReadEnding(saved)
+func (s *Settings) PlainClosing(ending []byte, generation int64, h *model.History) (closing model.OrderKey, ok bool) {
+	itsGeneration, encoded, err := stored.ReadEnding(ending)
 	if err != nil || itsGeneration != generation || s.OrderBy == BySequence {
 		return closing, false
 	}

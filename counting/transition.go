@@ -17,7 +17,7 @@ const (
 	Stale                   // older than the latest event: merged, but does not set the status
 	Late                    // may belong to an evicted delivery: rejected
 	Ignored                 // the record is no event, by design
-	Rejected                // the record is invalid: rejected
+	Rejected                // the record is invalid
 	NumResults
 )
 

@@ -100,7 +100,7 @@ func copyOnce[K comparable, V any](shared *map[K]V, done *bool) {
 	*done = true
 }
 
-// setClaim applies a claim record to s.Taken, which must not be shared with another State.
+// setClaim applies a claim record to s.Claims, which must not be shared with another State.
 func (s *State) setClaim(r Record) error {
 	id := strings.TrimPrefix(r.Key, claimPrefix)
 	if r.Value == nil {

@@ -29,7 +29,7 @@ func TestAFolderImportsOnlyFoldersBelowIt(t *testing.T) {
 	rows, checked := layers(t), 0
 	for path, source := range files(t, ".go") {
 		folder, _, _ := strings.Cut(path, "/")
-		isTest := strings.HasSuffix(path, "_test.go") || strings.Contains(path, "test/") // as in cmd/clitest
+		isTest := strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, "cmd/clitest/")
 		if folder == ".ci" || isTest {
 			continue
 		}

@@ -16,8 +16,8 @@
 //	FindVersions    backward, to the last record of each of some keys
 //	LastRecords     the newest records of a partition; LastOfTopics those of whole topics
 //
-// Package tablestore has its own consumer, because it copies whole batches into a state store. Package txn sends
-// the requests of transactions.
+// Package tablestore has its own consumer, because it copies whole batches into a state store. Package views fetches
+// several partitions in one request, to measure staleness. Package txn sends the requests of transactions.
 //
 // # Invariants
 //

@@ -8,13 +8,13 @@ const CheckpointRowKey = "\x00progress"
 // detect a replica with different ones.
 type Setting struct{ Name, Value string }
 
-// CheckpointRow is the checkpoint row of one partition of latest-delivery: the input offset, stream time
+// CheckpointRow ends each epoch in one partition of latest-delivery. It has the input offset, stream time
 // and settings that the preceding changelog records reflect.
 type CheckpointRow struct {
 	TopicID     string // of the input topic, as Kafka's UUID in hex
 	Next        int64  // next offset to consume
 	Position    int64  // greatest Next ever reflected within TopicID
-	StreamTime  int64  // stream time: the greatest time of an accepted event; None
+	StreamTime  int64  // the greatest time of an accepted event; None
 	Watermark   int64  // eviction watermark: the greatest event time among evicted deliveries; None
 	FirstRecord int64  // record timestamp of the first record read, Unix nanoseconds; None
 	LastRecord  int64  // greatest record timestamp read; None
@@ -87,7 +87,7 @@ type PartitionCounts struct {
 	Partition    int32
 	TopicID      string
 	Position     int64
-	StreamTime   int64 // stream time
+	StreamTime   int64 // as in CheckpointRow
 	Watermark    int64 // eviction watermark
 	SettingsHash uint64
 	Full         bool // a full tally arrived since the last gap
@@ -105,7 +105,7 @@ type PartitionCounts struct {
 	WrappedKeys  bool  // as in Tally
 }
 
-// CountsCheckpointRow is the checkpoint row of the table count-per-status.
+// CountsCheckpointRow ends each epoch in the table count-per-status.
 type CountsCheckpointRow struct {
 	TopicID    string // of the tally topic
 	Next       int64  // next tally offset to consume

@@ -1,6 +1,6 @@
 package model
 
-// Claim is a claim: it records who is handling a live delivery, and in which status.
+// Claim records who is handling a live delivery, and in which status.
 type Claim struct {
 	By    string // the name of the person or system
 	Note  string

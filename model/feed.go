@@ -60,7 +60,7 @@ type Step struct {
 
 // LastEvents is a sample of when the live deliveries of a partition had their last events.
 type LastEvents struct {
-	Taken   bool    // false if there is no sample
+	Sampled bool    // false if there is no sample
 	Live    int64   // the deliveries, of which each element of Minutes stands for an equal share
 	Minutes []int64 // since 1970, in ascending order
 }

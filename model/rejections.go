@@ -9,7 +9,7 @@ type Rejected struct {
 	Count  int64
 }
 
-// Rejection is a rejection warning (events_refused): the rejected events of a topic have reached the
+// Rejection is the cause of a warning events_refused: the rejected events of a topic have reached the
 // threshold, and some are still outstanding.
 type Rejection struct {
 	Source string // the topic, "" for the input

@@ -1,7 +1,7 @@
 package model
 
-// SourceCheckpoint is a source checkpoint (not the checkpoint row, [CheckpointRow]): how far one partition of
-// a source has been republished. It is stored in the table, so it survives a reset or the expiry of
+// SourceCheckpoint records how far one partition of a source has been republished.
+// It is stored in the table, so it survives a reset or the expiry of
 // the group's offsets. It travels in an event header, because existing ACLs would not cover a new
 // topic, and a record per epoch would double a quiet input.
 type SourceCheckpoint struct {

@@ -23,7 +23,7 @@ type Tally struct {
 	Full         bool   // replaces all counts of the partition
 	Part, Parts  int32  // a tally too large for one record comes in parts; 0 of 1
 	Position     int64
-	StreamTime   int64 // stream time
+	StreamTime   int64 // as in CheckpointRow
 	Watermark    int64 // eviction watermark, or the later time before which closed deliveries may be missing
 	SettingsHash uint64
 	Settings     PartitionSettings

@@ -80,7 +80,7 @@ func (c *contributions) apply(t *model.Tally, now time.Time) (drift []model.Stat
 	}
 	c.ctx.call(onTally, TallyKey(t.Partition), nil, &complete)
 	lastEvents := known.LastEvents
-	if t.LastEvents.Taken {
+	if t.LastEvents.Sampled {
 		lastEvents = t.LastEvents
 	}
 	*known = model.PartitionCounts{

@@ -16,7 +16,7 @@ type eventMessage struct {
 	change  feed.Change      // set by the callback, for the warning field_missing
 }
 
-// admit reports false if an event is late and lacks [HeaderAcceptLate]. It sets the verdict of a late event.
+// admit reports false if an event is late and lacks [records.HeaderAcceptLate]. It sets the verdict of a late event.
 func (l *latestDelivery) admit(row *model.Row, in *eventMessage) bool {
 	switch verdict, late := l.settings.LateVerdict(row, in.event, l.stream); {
 	case !late:

@@ -42,7 +42,7 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 	f.commit()
 	require.Equal(t, []*model.Tally{{
 		TopicID: "events-1", Full: true, Parts: 1, StreamTime: model.None, Watermark: model.None,
-		SettingsHash: shortSettings().Hash(), Scopes: []model.ScopeCounts{{}}, Audited: model.None, LastEvents: model.LastEvents{Taken: true},
+		SettingsHash: shortSettings().Hash(), Scopes: []model.ScopeCounts{{}}, Audited: model.None, LastEvents: model.LastEvents{Sampled: true},
 		Settings: model.PartitionSettings{Number: 1, Dimensions: "region", Proposed: shortSettings().Hash()},
 	}}, f.tallies())
 	require.Empty(t, cmp.Diff(&model.CheckpointRow{

@@ -64,25 +64,24 @@
 //
 // For other packages:
 //
-//	topology.go, headers.go               the names of topics, groups and headers
+//	topology.go                           the names of topics and groups; package records has those of headers
 //	normalize.go                          the stage that republishes a source
 //	replay.go                             latest-delivery in memory, for verify and explain
-//	settings.go, rules.go                 the released names of package counting
 //
 // # Steps for each record
 //
 // latest-delivery applies these steps to each input record, in order. Nothing else affects the
 // result. [Replay] does the same in memory.
 //
-//  1. The record timestamp advances the partition's record times ([StreamTime]).
-//  2. The record is decoded and validated ([Settings.ValidateEvent]). It is rejected if it is in
+//  1. The record timestamp advances the partition's record times ([counting.StreamTime]).
+//  2. The record is decoded and validated ([counting.Settings.ValidateEvent]). It is rejected if it is in
 //     the wrong partition, has an implausible event time, or lacks a required sequence. A record
 //     that is rejected or ignored here changes nothing else. A valid event with the wrong key or
 //     partition is forwarded if possible ([Forwarding]), and likewise changes nothing else.
 //  3. Stream time advances to the event time, if that is later.
 //  4. onExpiry abandons or evicts all rows that are due, in order of due time and then of key.
 //  5. onEvent rejects the event as late, ignores it as a duplicate, merges it into its row or ending, or
-//     makes it the latest event of the row. [Settings.Apply] is the same decision as a pure function.
+//     makes it the latest event of the row. [counting.Settings.Apply] is the same decision as a pure function.
 //  6. Step 4 is repeated, because the changed row may already be due.
 //
 // A replacement, which reread sends, takes steps 3 to 6 with onReplace in place of onEvent.
@@ -91,15 +90,15 @@
 // # Guarantees
 //
 // Rows, counts, stream time and the eviction watermark depend only on the records of the
-// partition and on [Settings]. They do not depend on epoch boundaries, crashes, the wall clock
+// partition and on [counting.Settings]. They do not depend on epoch boundaries, crashes, the wall clock
 // or the owner of the partition. The expiry of a row is decided at a fixed point in the log and
-// may be written later. Readers apply [Settings.RowState] with the partition's checkpoint row,
+// may be written later. Readers apply [counting.Settings.RowState] with the partition's checkpoint row,
 // and get the same result before and after that write.
 //
 // The latest event of a row is the greatest in a total order, so arrival order and duplicates do
 // not matter. Old events of an evicted delivery do not create a new row, because they are merged
-// with its ending. An event of an unknown delivery is late if it is not newer than [StreamTime.Reach],
-// unless it has [HeaderAcceptLate].
+// with its ending. An event of an unknown delivery is late if it is not newer than [counting.StreamTime.Reach],
+// unless it has [records.HeaderAcceptLate].
 //
 // Tallies are absolute, so applying one is idempotent. Counts are never clamped at 0: a negative
 // count is a bug and is logged as an error.

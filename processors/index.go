@@ -41,7 +41,7 @@ func (e *entry) state() counting.RowState {
 }
 
 // index finds the entries of a partition by key and by due time. Live and closed rows have
-// queues of their own: closed ones may have to wait, see [Settings.CanEvict], while live
+// queues of their own: closed ones may have to wait, see [counting.Settings.CanEvict], while live
 // ones are abandoned in time.
 type index struct {
 	entries entryMap

@@ -106,7 +106,7 @@ func (l *latestDelivery) updateEnding(ctx goka.Context, in *eventMessage, ending
 	}
 }
 
-// onExpiry abandons a live delivery, or evicts a closed one, once stream time (Clock) has passed its due time.
+// onExpiry abandons a live delivery, or evicts a closed one, once stream time has passed its due time.
 // After ctx.Delete, [deliveryEpoch.Write] in epoch.go sends the tombstone: a record with the key and a null value.
 func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 	d := ctx.Value().(*delivery)

@@ -234,7 +234,7 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 		for i, rec := range records {
 			r.read(rec)
 			if r.StreamTime().Watermark < lastWatermark {
-				t.Fatalf("the horizon went back at record %d\n%s", i, processorstest.Describe(records))
+				t.Fatalf("the watermark went back at record %d\n%s", i, processorstest.Describe(records))
 			}
 			lastWatermark = r.StreamTime().Watermark
 			for id, row := range r.Rows() {

@@ -10,7 +10,7 @@ import (
 	"deliverystat/cmd/internal/service"
 )
 
-// The linker records the versions of the libraries only for a main package, so these tests are not in package version.
+// The linker records the versions of the libraries only for a main package, so these tests are not in package serve.
 
 func TestVersionNamesTheLibraries(t *testing.T) {
 	got := clitest.Invoke(t, "version")

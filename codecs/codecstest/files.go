@@ -34,7 +34,7 @@ func fileNames() []string {
 	return names
 }
 
-func readExpected() map[string]map[string]Winner {
+func readExpected() map[string]map[string]LatestEvent {
 	b, err := files.ReadFile(path.Join(folder, "expected.json"))
 	must(err, "expected.json")
 	var tables map[string]map[string]struct {
@@ -44,11 +44,11 @@ func readExpected() map[string]map[string]Winner {
 		Seq         int64
 	}
 	must(json.Unmarshal(b, &tables), "expected.json")
-	expected := make(map[string]map[string]Winner, len(tables))
+	expected := make(map[string]map[string]LatestEvent, len(tables))
 	for table, deliveries := range tables {
-		expected[table] = make(map[string]Winner, len(deliveries))
+		expected[table] = make(map[string]LatestEvent, len(deliveries))
 		for id, d := range deliveries {
-			expected[table][id] = Winner{d.FinalStatus, d.EventID, d.OccurredAt.UnixNano(), d.Seq}
+			expected[table][id] = LatestEvent{d.FinalStatus, d.EventID, d.OccurredAt.UnixNano(), d.Seq}
 		}
 	}
 	return expected

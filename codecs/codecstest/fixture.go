@@ -23,14 +23,14 @@ type Fixture struct {
 	Want map[string]string
 	// WantBySequence is Want in sequence order; nil if the records have no sequence.
 	WantBySequence map[string]string
-	// Winners holds the latest event of each delivery in Want.
-	Winners map[string]Winner
-	// WinnersBySequence holds the latest event of each delivery in WantBySequence.
-	WinnersBySequence map[string]Winner
+	// Latest holds the latest event of each delivery in Want.
+	Latest map[string]LatestEvent
+	// LatestBySequence holds the latest event of each delivery in WantBySequence.
+	LatestBySequence map[string]LatestEvent
 }
 
-// Winner is the latest event of a delivery, which determines its final status.
-type Winner struct {
+// LatestEvent is the latest event of a delivery, which determines its final status.
+type LatestEvent struct {
 	Status     string
 	EventID    string
 	OccurredAt int64 // Unix nanoseconds
@@ -75,25 +75,25 @@ func tables(name string) (byTime, bySequence string) {
 
 // exceptions returns the latest events of deliveries that expected.json omits, or that were only
 // partly captured.
-func exceptions(name string) map[string]Winner {
+func exceptions(name string) map[string]LatestEvent {
 	switch name {
 	case "mariadb-f-resnapshot.subset": // an updated row is read again
-		return map[string]Winner{"dlv-0018": {
+		return map[string]LatestEvent{"dlv-0018": {
 			Status: "CANCELLED", EventID: "2ebaf73a-9681-387e-b06d-dfb0101913c3",
 			OccurredAt: time.Date(2026, 3, 14, 2, 2, 46, 123474000, time.UTC).UnixNano(),
 		}}
 	case "mariadb-poison-expanded-stops":
-		return map[string]Winner{"dlv-0021": {
+		return map[string]LatestEvent{"dlv-0021": {
 			Status: "CREATED", EventID: "288f4cff-a326-3ed8-972e-0d80b2c04a24",
 			OccurredAt: time.Date(2026, 3, 14, 2, 2, 27, 123456000, time.UTC).UnixNano(),
 		}}
 	case "mariadb-poison-escaped-passes":
-		return map[string]Winner{"dlv-0021": {
+		return map[string]LatestEvent{"dlv-0021": {
 			Status: "CANCELLED", EventID: "b65619d8-130f-3e2c-a602-d4118ed22ee8",
 			OccurredAt: time.Date(2026, 3, 14, 2, 2, 47, 123456000, time.UTC).UnixNano(),
 		}}
 	case "postgres-s-sequence-table.subset": // the first two of four events
-		return map[string]Winner{"dlv-1003": {
+		return map[string]LatestEvent{"dlv-1003": {
 			Status: "ASSIGNED", EventID: "573526f6-7bde-380d-9248-5f41587d63f2", Sequence: 2,
 			OccurredAt: time.Date(2026, 3, 14, 3, 57, 11, 13000, time.UTC).UnixNano(),
 		}}
@@ -109,11 +109,11 @@ func Fixtures() []Fixture {
 		f := Fixture{Name: name, Records: readRecords(name)}
 		f.Format, f.OtherKeys = shape(name)
 		byTime, bySequence := tables(name)
-		f.Winners = f.only(expected[byTime])
-		f.Want = statuses(f.Winners)
+		f.Latest = f.only(expected[byTime])
+		f.Want = statuses(f.Latest)
 		if bySequence != "" {
-			f.WinnersBySequence = f.only(expected[bySequence])
-			f.WantBySequence = statuses(f.WinnersBySequence)
+			f.LatestBySequence = f.only(expected[bySequence])
+			f.WantBySequence = statuses(f.LatestBySequence)
 		}
 		fixtures = append(fixtures, f)
 	}
@@ -121,8 +121,8 @@ func Fixtures() []Fixture {
 }
 
 // only returns the latest events of the deliveries that occur in f, with its exceptions.
-func (f *Fixture) only(latestEvents map[string]Winner) map[string]Winner {
-	present := map[string]Winner{}
+func (f *Fixture) only(latestEvents map[string]LatestEvent) map[string]LatestEvent {
+	present := map[string]LatestEvent{}
 	for id, w := range latestEvents {
 		if slices.ContainsFunc(f.Records, func(r Record) bool {
 			return bytes.Contains(r.Key, []byte(id)) || f.OtherKeys && bytes.Contains(r.Value, []byte(id))
@@ -134,7 +134,7 @@ func (f *Fixture) only(latestEvents map[string]Winner) map[string]Winner {
 	return present
 }
 
-func statuses(latestEvents map[string]Winner) map[string]string {
+func statuses(latestEvents map[string]LatestEvent) map[string]string {
 	names := make(map[string]string, len(latestEvents))
 	for id, w := range latestEvents {
 		names[id] = w.Status

@@ -58,6 +58,7 @@ func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
 	out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
 }
 
+// ReadCorrection reads the JSON object of a correction, and reports whether it is valid.
 func ReadCorrection(object string) (*model.Correction, bool) {
 	c := &model.Correction{}
 	if json.Unmarshal([]byte(object), c) != nil {

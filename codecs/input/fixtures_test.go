@@ -88,15 +88,15 @@ func TestCapturedRecordsEndInTheStatedStatuses(t *testing.T) {
 						byTime[id] = e
 					}
 				}
-				require.Equal(t, f.Winners, latestEvents(lifecycle, byTime))
+				require.Equal(t, f.Latest, latestEvents(lifecycle, byTime))
 				if f.WantBySequence != nil {
-					require.Equal(t, f.WinnersBySequence, latestEvents(lifecycle, bySequence))
+					require.Equal(t, f.LatestBySequence, latestEvents(lifecycle, bySequence))
 				}
 				wantIgnored, wantRejected := notEvents(f.Name, func(id string) bool { return f.Want[id] != "" })
 				require.Equal(t, wantIgnored, ignored, "ignored")
 				require.Equal(t, wantRejected, rejected, "refused")
 				for id, status := range f.Want {
-					require.Equal(t, status, f.Winners[id].Status)
+					require.Equal(t, status, f.Latest[id].Status)
 				}
 			})
 		}
@@ -107,10 +107,10 @@ func later(a, b *model.Event) bool {
 	return a.OccurredAt > b.OccurredAt || a.OccurredAt == b.OccurredAt && a.Status > b.Status
 }
 
-func latestEvents(l *model.Lifecycle, events map[string]model.Event) map[string]codecstest.Winner {
-	all := map[string]codecstest.Winner{}
+func latestEvents(l *model.Lifecycle, events map[string]model.Event) map[string]codecstest.LatestEvent {
+	all := map[string]codecstest.LatestEvent{}
 	for id, e := range events {
-		all[id] = codecstest.Winner{Status: l.Name(e.Status), EventID: e.EventID, OccurredAt: e.OccurredAt, Sequence: e.Sequence}
+		all[id] = codecstest.LatestEvent{Status: l.Name(e.Status), EventID: e.EventID, OccurredAt: e.OccurredAt, Sequence: e.Sequence}
 	}
 	return all
 }

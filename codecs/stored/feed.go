@@ -46,7 +46,7 @@ func stepFields(s *model.Step, c *wire.Coder) {
 
 // lastEventsFields codes e as three fields, which begin at a number.
 func lastEventsFields(c *wire.Coder, number protowire.Number, e *model.LastEvents) {
-	c.Bool(number, &e.Taken)
+	c.Bool(number, &e.Sampled)
 	c.Int(number+1, &e.Live)
 	c.Differences(number+2, &e.Minutes)
 }

@@ -52,7 +52,7 @@ func TestTheStepsAndTheSampleOfATallyMatchTheSchema(t *testing.T) {
 	tally := &model.Tally{
 		StreamTime: model.None, Watermark: model.None, Audited: model.None,
 		Activity:   []model.Activity{{Steps: []model.Step{{From: 1, To: 2, Gained: [6]int64{2: 3}}}}},
-		LastEvents: model.LastEvents{Taken: true, Live: 40, Minutes: []int64{29_000_000, 29_000_000, 29_000_007}},
+		LastEvents: model.LastEvents{Sampled: true, Live: 40, Minutes: []int64{29_000_000, 29_000_000, 29_000_007}},
 	}
 	step := object{"from": int64(1), "to": int64(2), "gained": []any{int64(0), int64(0), int64(3)}}
 	want := object{
@@ -69,7 +69,7 @@ func TestTheStepsAndTheSampleOfATallyMatchTheSchema(t *testing.T) {
 
 func TestGoldenBytesOfGapsAndStepsStillDecode(t *testing.T) {
 	want := &model.CountsCheckpointRow{
-		Partitions: []model.PartitionCounts{{LastEvents: model.LastEvents{Taken: true, Live: 40, Minutes: []int64{29_000_000, 29_000_007}}}},
+		Partitions: []model.PartitionCounts{{LastEvents: model.LastEvents{Sampled: true, Live: 40, Minutes: []int64{29_000_000, 29_000_007}}}},
 		Topics: []model.TopicLedger{{Source: "orders", Feed: model.Feed{
 			SilentAt: 1, Steps: [6]int64{2: 2}, Leads: [6]int64{2: 3},
 			Recent: []model.Arrivals{{Hour: 4, Waiting: [6]int64{2: -5}, Late: 6, Live: 7, Last: 8, Newest: 9}},

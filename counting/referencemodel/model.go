@@ -14,7 +14,7 @@ type Model struct {
 	Rules    Rules
 	Verdicts []Verdict // of every record, in log order
 
-	StreamTime  int64 // stream time: the greatest time of a valid event; model.None at first
+	StreamTime  int64 // the greatest time of a valid event; model.None at first
 	Watermark   int64 // eviction watermark: the greatest order time of an evicted event; model.None
 	Reach       int64 // order time up to which endings have expired
 	FirstRecord int64 // timestamp of the first record; model.None

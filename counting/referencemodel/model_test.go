@@ -44,7 +44,7 @@ func TestFastModelAgreesWithTheModel(t *testing.T) {
 			ok := want == got && slow.StreamTime == fast.StreamTime && slow.Watermark == fast.Watermark && slow.Reach == fast.Reach &&
 				slow.FirstRecord == fast.FirstRecord && slow.LastRecord == fast.LastRecord
 			if !ok {
-				t.Fatalf("record %d: want %v at clock %d, horizon %d; got %v at clock %d, horizon %d\n%s", i,
+				t.Fatalf("record %d: want %v at stream time %d, watermark %d; got %v at stream time %d, watermark %d\n%s", i,
 					want, slow.StreamTime, slow.Watermark, got, fast.StreamTime, fast.Watermark, described)
 			}
 			require.Equal(t, slow.ClosedFrom("", rules.ClosedSince(slow.StreamTime)), fast.Closed(), "window after record %d\n%s", i, described)
@@ -196,7 +196,7 @@ func TestModelBySentence(t *testing.T) {
 		m.Apply(referencemodel.Entry{Timestamp: second(70)})
 		require.Len(t, m.Rows(), 1)
 	})
-	t.Run("a known delivery is judged by the horizon at its beginning", func(t *testing.T) {
+	t.Run("a known delivery is judged by the watermark at its beginning", func(t *testing.T) {
 		t.Parallel()
 		m := read(rules, event("CREATED", 0), of("other", event("DELIVERED", 5)), of("other still", event("CREATED", 16)))
 		require.Equal(t, second(5), m.Watermark)

@@ -2,7 +2,7 @@ package feed
 
 import "deliverystat/model"
 
-// An incident of a field has no offsets and no stream time, so it stores other facts in From, To and Clock.
+// An incident of a field has no offsets and no stream time, so it stores other facts in From, To and StreamTime.
 // Stored incidents and their acknowledgments depend on that layout. These functions name the facts.
 
 // EndOf returns the end of the last hour that an incident of a field covers, in Unix nanoseconds.

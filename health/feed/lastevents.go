@@ -19,7 +19,7 @@ func Sample(times []int64, live int64, partition, partitions int32) model.LastEv
 	slices.Sort(times)
 	total := int64(max(1, partitions))
 	points := min(int64(len(times)), max(minPoints, samplePoints/total))
-	sample := model.LastEvents{Taken: true, Live: live}
+	sample := model.LastEvents{Sampled: true, Live: live}
 	for i := range points {
 		// Each partition takes other ranks, so that together they also show a small share of the oldest deliveries.
 		rank := (2*(i*total+int64(partition)%total) + 1) * int64(len(times)) / (2 * points * total)

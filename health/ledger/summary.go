@@ -56,7 +56,7 @@ func EventsRead(c *model.Counts) (n int64) {
 
 func lastEvents(partitions []model.PartitionCounts) (all []model.LastEvents) {
 	for i := range partitions {
-		if partitions[i].LastEvents.Taken {
+		if partitions[i].LastEvents.Sampled {
 			all = append(all, partitions[i].LastEvents)
 		}
 	}

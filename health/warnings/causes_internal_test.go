@@ -140,7 +140,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 	resumed := dead
 	resumed.Last, resumed.Newest, resumed.Current = now.UnixMilli(), now.UnixMilli(), now.UnixMilli()
 	resumed.Recent = []model.Arrivals{{Hour: now.Unix() / 3600, Events: 1, Slots: 1, Last: resumed.Last, Newest: resumed.Last}}
-	waiting := model.LastEvents{Taken: true, Live: 3, Minutes: slices.Repeat([]int64{now.Unix()/60 - 90}, 3)}
+	waiting := model.LastEvents{Sampled: true, Live: 3, Minutes: slices.Repeat([]int64{now.Unix()/60 - 90}, 3)}
 	all = append(all, Of(&Facts{Counts: &model.Counts{Topics: []model.TopicLedger{{Feed: resumed}}, LastEvents: []model.LastEvents{waiting}}, Now: now})...)
 	for _, r := range []comparison.Record{
 		{Result: comparison.Result{Causes: map[string]int64{"missed_event": 3}, LeftOut: 1}},

@@ -52,7 +52,7 @@ func (w *TimeWriter) AppendMember(b []byte, name string, nanos int64) []byte {
 	return append(w.Append(b, nanos), `",`...)
 }
 
-// AppendOptional is appendMember for a time that is 0 if there is none.
+// AppendOptional is [TimeWriter.AppendMember] for a time that is 0 if there is none.
 func (w *TimeWriter) AppendOptional(b []byte, name string, nanos int64) []byte {
 	if nanos == 0 {
 		return b

@@ -43,7 +43,7 @@ func isSerialDate(text string) bool {
 }
 
 // readTimeNumber parses a Unix time, with an optional fraction, in the unit that its magnitude
-// implies (see ParseUnix). An implausible one is tried as a compact date: 20261224101500.
+// implies (see [unixUnit]). An implausible one is tried as a compact date: 20261224101500.
 //
 // If wall is set, the number is local time in c.Zone encoded as UTC, as Debezium sends columns
 // without a zone.

@@ -1,3 +1,3 @@
 // Package cli is the command line: the list of commands, their help, and the exit code of an invocation.
-// Each command has its own package beside this one, with its flags and its tests.
+// The commands and their flags are in the packages beside this one: demo, serve, setup, operate and correct.
 package cli

@@ -84,8 +84,8 @@ func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, format *co
 	return file, stderr.Err()
 }
 
-// AddProfiles adds the attributes of the profiles of a deployment and of a file. It must precede [corrections.Attributes.Visit].
-func AddProfiles(a *corrections.Attributes, d *config.Deployment, file *FileFlags) {
+// addProfiles adds the attributes of the profiles of a deployment and of a file. It must precede [corrections.Attributes.Visit].
+func addProfiles(a *corrections.Attributes, d *config.Deployment, file *FileFlags) {
 	names := []string{d.Profile, file.FileProfile}
 	for _, source := range d.SourceList() {
 		names = append(names, source.Profile)

@@ -39,7 +39,7 @@ func (c *ImportCommand) Run(ctx context.Context, p *command.Process) error {
 		if err != nil {
 			return err
 		}
-		AddProfiles(&file.Attributes, &c.Deployment, &c.FileFlags)
+		addProfiles(&file.Attributes, &c.Deployment, &c.FileFlags)
 		if file.Invalid.Count > 0 && !c.SkipInvalid {
 			return exit.With(exit.Usage, fmt.Errorf("the file has %s, so nothing was written: fix the causes above, or add --skip-invalid", humanize.Count(file.Invalid.Count, "invalid row")))
 		}

@@ -210,7 +210,7 @@ func (c *ReconcileCommand) compare(
 	if err != nil {
 		return nil, err
 	}
-	AddProfiles(&export.Attributes, &c.Deployment, &c.FileFlags)
+	addProfiles(&export.Attributes, &c.Deployment, &c.FileFlags)
 	if err := o.CheckFuture(export); err != nil {
 		return nil, err
 	}

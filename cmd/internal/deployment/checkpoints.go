@@ -12,15 +12,15 @@ import (
 )
 
 // CheckpointRows returns the checkpoint rows of those partitions of a delivery table that have one.
-func CheckpointRows(ctx context.Context, cluster *brokers.Cluster, tableTopic string) ([]*model.CheckpointRow, error) {
-	if err := cluster.Require(tableTopic); err != nil {
+func CheckpointRows(ctx context.Context, cluster *brokers.Cluster, topic string) ([]*model.CheckpointRow, error) {
+	if err := cluster.Require(topic); err != nil {
 		return nil, err
 	}
-	partitions, err := cluster.Client.Partitions(tableTopic)
+	partitions, err := cluster.Client.Partitions(topic)
 	if err != nil {
-		return nil, fmt.Errorf("listing the partitions of %s: %w", tableTopic, err)
+		return nil, fmt.Errorf("listing the partitions of %s: %w", topic, err)
 	}
-	rows, err := table.CheckpointRows(ctx, cluster.Client, tableTopic, int32(len(partitions)))
+	rows, err := table.CheckpointRows(ctx, cluster.Client, topic, int32(len(partitions)))
 	return slices.DeleteFunc(rows, func(row *model.CheckpointRow) bool { return row == nil }), err
 }
 

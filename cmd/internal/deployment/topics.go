@@ -137,7 +137,7 @@ func (c *Topics) Check(ctx context.Context) *TopicsReport {
 // compareSettings adds what serve would say about the settings, if they differ from those of the table.
 func (c *Topics) compareSettings(ctx context.Context, r *TopicsReport) error {
 	names := c.settings.Topics()
-	tableTopic, ok := c.Existing[names.DeliveryTable]
+	deliveries, ok := c.Existing[names.DeliveryTable]
 	if !ok {
 		return nil
 	}
@@ -147,7 +147,7 @@ func (c *Topics) compareSettings(ctx context.Context, r *TopicsReport) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, tableTimeout)
 	defer cancel()
-	rows, err := table.CheckpointRows(ctx, c.Client, names.DeliveryTable, tableTopic.Partitions)
+	rows, err := table.CheckpointRows(ctx, c.Client, names.DeliveryTable, deliveries.Partitions)
 	if err != nil {
 		return err
 	}

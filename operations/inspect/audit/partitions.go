@@ -21,16 +21,16 @@ import (
 // after the tables were first written, even if the table was extended or recreated to match. Topics that
 // do not exist are no error.
 func (s *Source) CheckPartitions(ctx context.Context) error {
-	tableTopic, err := s.identity(s.Topics.DeliveryTable)
+	deliveries, err := s.identity(s.Topics.DeliveryTable)
 	if err != nil {
 		return err
 	}
-	rows, err := table.CheckpointRows(ctx, s.Client, s.Topics.DeliveryTable, int32(tableTopic.Partitions))
+	rows, err := table.CheckpointRows(ctx, s.Client, s.Topics.DeliveryTable, int32(deliveries.Partitions))
 	if err != nil {
 		return err
 	}
 	name, hasher, unrecorded := s.Topics.Events, kafka.Murmur2, false
-	counts := []int{tableTopic.Partitions} // that the tables were built for; 0 is unknown
+	counts := []int{deliveries.Partitions} // that the tables were built for; 0 is unknown
 	for _, row := range rows {
 		if row != nil {
 			name = cmp.Or(counting.ValueOf(row.Settings, "events-topic"), name)
@@ -41,7 +41,7 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 	}
 	input, err := s.identity(name)
 	if errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // the tables can be verified without access to the input
-		input, err = kafka.TopicIdentity{Partitions: tableTopic.Partitions}, nil
+		input, err = kafka.TopicIdentity{Partitions: deliveries.Partitions}, nil
 	}
 	if err != nil {
 		return err
@@ -57,7 +57,7 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 		}
 	}
 	if unrecorded {
-		keys, err := s.oldestKeys(ctx, tableTopic.Partitions)
+		keys, err := s.oldestKeys(ctx, deliveries.Partitions)
 		if err != nil {
 			return err
 		}

@@ -20,7 +20,7 @@ func RecountRows(t *table.Snapshot, s *counting.Settings) (Counts, error) {
 	return countsOf(scopes), nil
 }
 
-// recountTally is Recount with the time buckets of closed deliveries.
+// recountTally is [RecountRows] with the time buckets of closed deliveries.
 func recountTally(t *table.Snapshot, s *counting.Settings) (Counts, error) {
 	scopes, err := processors.RecountTally(s, counting.StreamTimeOf(t.Checkpoint), maps.All(t.Rows))
 	return countsOf(scopes), err

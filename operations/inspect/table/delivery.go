@@ -20,14 +20,14 @@ type Stored struct {
 //
 // A processor can write the tombstone of an evicted row several epochs after the eviction. Delivery returns the same
 // before and after that epoch.
-func Delivery(s *counting.Settings, checkpoint *model.CheckpointRow, saved Stored) (row, ending *model.Row, err error) {
-	if len(saved.Row) > 0 {
-		row, err = s.ReadRow(&stored.RowBuffer{}, saved.Row)
+func Delivery(s *counting.Settings, checkpoint *model.CheckpointRow, values Stored) (row, ending *model.Row, err error) {
+	if len(values.Row) > 0 {
+		row, err = s.ReadRow(&stored.RowBuffer{}, values.Row)
 		if err != nil {
-			return nil, nil, fmt.Errorf("reading the row of %q: %w", saved.ID, err)
+			return nil, nil, fmt.Errorf("reading the row of %q: %w", values.ID, err)
 		}
 	}
-	return settle(s, checkpoint, saved, row)
+	return settle(s, checkpoint, values, row)
 }
 
 // Known reports whether the processor still knows the delivery of a stored row at a checkpoint row: by that row, or by
@@ -44,19 +44,19 @@ func Known(s *counting.Settings, checkpoint *model.CheckpointRow, id string, row
 }
 
 // settle is Delivery for a row that is decoded already, or nil.
-func settle(s *counting.Settings, checkpoint *model.CheckpointRow, saved Stored, row *model.Row) (_, ending *model.Row, err error) {
+func settle(s *counting.Settings, checkpoint *model.CheckpointRow, values Stored, row *model.Row) (_, ending *model.Row, err error) {
 	if row != nil {
 		if state := s.RowState(row, counting.StreamTimeOf(checkpoint)); state.Evicted {
 			if s.LeavesEnding(state) { // the new ending overwrites the stored one, even if the new one has expired
-				saved.Ending = stored.AppendEnding(nil, checkpoint.Endings.Generation, s.NewEndingCodec().Append(nil, row))
+				values.Ending = stored.AppendEnding(nil, checkpoint.Endings.Generation, s.NewEndingCodec().Append(nil, row))
 			}
 			row = nil
 		}
 	}
-	if len(saved.Ending) > 0 { // most deliveries have no ending, and need no codec
-		ending, err = s.NewEndingCodec().Decode(saved.Ending, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
+	if len(values.Ending) > 0 { // most deliveries have no ending, and need no codec
+		ending, err = s.NewEndingCodec().Decode(values.Ending, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
 		if err != nil {
-			return nil, nil, fmt.Errorf("reading the ending of %q: %w", saved.ID, err)
+			return nil, nil, fmt.Errorf("reading the ending of %q: %w", values.ID, err)
 		}
 	}
 	return row, ending, nil

@@ -43,7 +43,7 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 			}
 			apply("a", "CREATED", day(0))
 			apply("a", c.status, day(1))
-			saved := table.Stored{ID: "a", Row: stored.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
+			values := table.Stored{ID: "a", Row: stored.AppendRow(s.Lifecycle, nil, replay.Row("a"))}
 			apply("b", "CREATED", day(c.today))
 			at := replay.StreamTime()
 			checkpoint := &model.CheckpointRow{
@@ -51,14 +51,14 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 				Endings: model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: at.InputStart},
 			}
 
-			row, ending, err := table.Delivery(s, checkpoint, saved)
+			row, ending, err := table.Delivery(s, checkpoint, values)
 
 			require.NoError(t, err)
 			require.Equal(t, c.row, row != nil)
 			require.Equal(t, c.row, replay.Row("a") != nil)
 			require.Equal(t, c.ending, ending != nil)
 			require.Equal(t, replay.Ending("a"), ending)
-			pending, err := s.ReadRow(&stored.RowBuffer{}, saved.Row)
+			pending, err := s.ReadRow(&stored.RowBuffer{}, values.Row)
 			require.NoError(t, err)
 			known, err := table.Known(s, checkpoint, "a", pending)
 			require.NoError(t, err)

@@ -1,10 +1,11 @@
-// Package table reads the two tables and the endings from outside the service. verify, explain, reread and
+// Package table reads the two tables and the endings from Kafka, without a state store. verify, explain, reread and
 // the corrections all use this package, so that a check cannot disagree with a repair about what the table holds.
 // The package decides as the processors do, and writes nothing.
 //
 // The rows of a partition are consistent only at a checkpoint row, which ends each epoch.
 //
-//   - checkpointrows.go reads only the newest checkpoint rows.
+//   - checkpointrows.go reads only the newest checkpoint rows, and derives offsets and sources from them.
+//   - counts.go follows the counts table as a replica does.
 //   - rows.go streams the rows up to the newest checkpoint row, for commands that cannot hold the table in memory.
 //   - snapshot.go keeps the rows of an earlier position, which verify needs. It must hold back each epoch until it knows the epoch's position.
 //   - endings.go streams the endings that belong to a checkpoint row.

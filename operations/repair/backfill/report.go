@@ -97,7 +97,6 @@ func (r *Report) Text() string {
 }
 
 // ForJSON returns the output of --output=json.
-// ForJSON returns the output of --output=json.
 func (r *Report) ForJSON() any {
 	notes := append([]string{}, r.notes...)
 	if r.warning != "" {

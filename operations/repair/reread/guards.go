@@ -30,6 +30,7 @@ const (
 	guardField   corrections.Guard = "field-missing"
 )
 
+// Guards returns the guards that --override accepts.
 func Guards() []corrections.Guard { return []corrections.Guard{guardIgnored, guardShifted, guardField} }
 
 // misfit is a period of a topic that the earlier profile has read correctly, and the new profile does not.

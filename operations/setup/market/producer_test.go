@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
 )
 
 // Close waits for the records that are sent again while their partition has no leader.
@@ -45,8 +46,7 @@ func TestCloseWaitsForRetries(t *testing.T) {
 }
 
 func TestTheProducerPassesOverADeadBootstrapAddress(t *testing.T) {
-	live, dead := kfake.MustCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "events")), kfake.MustCluster(kfake.NumBrokers(1))
-	defer live.Close()
+	live, dead := kafkatest.Start(t, kfake.SeedTopics(1, "events")), kafkatest.Start(t)
 	brokers := append(dead.ListenAddrs(), live.ListenAddrs()...)
 	dead.Close()
 	for range 10 { // each client begins with a random address
@@ -59,8 +59,7 @@ func TestTheProducerPassesOverADeadBootstrapAddress(t *testing.T) {
 }
 
 func TestTheEndOfTheContextLosesNoRecordOfAHealthyBroker(t *testing.T) {
-	broker := kfake.MustCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "events"))
-	defer broker.Close()
+	broker := kafkatest.Start(t, kfake.SeedTopics(1, "events"))
 	ctx, cancel := context.WithCancel(t.Context())
 	var offsets, tags []int64
 	p, err := NewProducer(ctx, kafka.ClientConfig{Brokers: broker.ListenAddrs(), Hasher: kafka.Murmur2}, "events", func(_ int32, offset, tag int64) {

@@ -20,6 +20,7 @@ import (
 	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 // watchInterval is the pause between two readings of --watch.
@@ -85,7 +86,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		return err
 	}
 	reader := deployment.NewReader(cluster, &c.Deployment, c.Zone())
-	counts := newCountsTable(cluster.Client, c.Topics().CountsTable)
+	counts := table.NewCountsReader(cluster.Client, c.Topics().CountsTable)
 	var shown *report
 	for {
 		var r *report
@@ -109,14 +110,14 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 }
 
 // read returns the current report.
-func (c *Command) read(ctx context.Context, p *command.Process, reader *deployment.Reader, counts *countsTable) (*report, error) {
+func (c *Command) read(ctx context.Context, p *command.Process, reader *deployment.Reader, counts *table.CountsReader) (*report, error) {
 	// The state comes first, so that the counts are never older than it says.
 	state, err := reader.Read(ctx)
 	if err != nil {
 		return nil, err
 	}
 	staleness := stalenessOf(state.Facts)
-	snapshot, err := counts.read(ctx)
+	snapshot, err := counts.Read(ctx)
 	if err != nil {
 		return nil, err
 	}

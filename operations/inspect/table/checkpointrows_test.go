@@ -1,4 +1,4 @@
-package deployment_test
+package table_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package counts
+package table
 
 import (
 	"bytes"
@@ -14,23 +14,24 @@ import (
 	"deliverystat/views"
 )
 
-// countsTable follows the counts table as a replica does, so both have the same window of closed deliveries.
-type countsTable struct {
+// CountsReader follows the counts table as a replica does, so both have the same window of closed deliveries.
+type CountsReader struct {
 	log     *kafka.Log
 	next    int64
 	pending map[string][]byte // the rows after the last checkpoint row
 	fold    *views.CountsFold
 }
 
-func newCountsTable(client sarama.Client, topic string) *countsTable {
+// NewCountsReader returns a reader that has read nothing yet.
+func NewCountsReader(client sarama.Client, topic string) *CountsReader {
 	fold := views.NewCountsFold(0)
 	fold.OmitGroups = true
-	return &countsTable{log: &kafka.Log{Client: client, Topic: topic}, pending: map[string][]byte{}, fold: fold}
+	return &CountsReader{log: &kafka.Log{Client: client, Topic: topic}, pending: map[string][]byte{}, fold: fold}
 }
 
-// read returns the counts at the last checkpoint row, or nil if there is none. It reads only what is new, and decodes
+// Read returns the counts at the last checkpoint row, or nil if there is none. It reads only what is new, and decodes
 // only the last version of each row, of which the log has one for each commit of the last hour.
-func (t *countsTable) read(ctx context.Context) (_ *model.Counts, err error) {
+func (t *CountsReader) Read(ctx context.Context) (_ *model.Counts, err error) {
 	committed := map[string][]byte{}
 	t.next, err = kafka.ReadLog(ctx, t.log, t.next, func(r *kafka.Record) error {
 		t.pending[string(r.Key)] = bytes.Clone(r.Value)
