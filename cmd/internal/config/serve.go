@@ -153,8 +153,10 @@ func (s *Serve) Check(problems *Problems) {
 		problems.Add("drain-delay", "want at most 30s, got %v", s.DrainDelay)
 	}
 	CheckTimeZone(s.TimeZone, problems)
-	_, err := s.Stuck(s.Lifecycle())
-	problems.AddError("stuck-after", err)
+	if profile, err := s.read(); err == nil { // otherwise its statuses are unknown
+		_, err = s.Stuck(profile.Lifecycle())
+		problems.AddError("stuck-after", err)
+	}
 	if s.APITokenFile != "" {
 		if _, err := access.ReadTokens(s.APITokenFile); err != nil && !errors.Is(err, access.ErrNoTokens) {
 			problems.Add("api-token-file", "%v", err)

@@ -127,3 +127,14 @@ func TestEachProfileIsReadOnce(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, want, got)
 }
+
+func TestABrokenProfileCausesNoFalseProblemWithItsStatuses(t *testing.T) {
+	profile := file(t, "name: kiwi\nlifecycle:\n  - {name: BOOKED, aliases: [new]}\n  - {name: DONE, terminal: true}\n")
+
+	_, err := parseServe("--profile="+profile, "--stuck-after=BOOKED=1h")
+
+	var usage *config.UsageError
+	require.ErrorAs(t, err, &usage)
+	require.Len(t, usage.Problems, 1)
+	require.Regexp(t, "^--profile: .*aliases", usage.Problems[0])
+}

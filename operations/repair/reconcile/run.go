@@ -172,7 +172,7 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 		since = time.Now()
 	}
 	for len(open) > 0 {
-		r.Progress.Show("waiting for events in flight: %d differences so far", len(open))
+		r.Progress.Show("waiting for events in flight: %s so far", humanize.Count(len(open), "difference"))
 		last := time.Since(since) >= r.InFlight
 		if !last {
 			if err := backoff.Pause(ctx, pollInterval); err != nil {
