@@ -65,15 +65,15 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 				model.Service: {Value: "courier-a"},
 			},
 			Timeline: []model.StatusTimes{
-				{status("CREATED"), 1_796_000_000_000_000_000, 1_796_000_000_000_000_000},
-				{status("ASSIGNED"), 1_796_000_100_000_000_000, 1_796_000_200_000_000_000},
-				{status("PICKED_UP"), 1_796_000_400_123_456_000, 1_796_000_400_123_456_000},
+				{Status: status("CREATED"), First: 1_796_000_000_000_000_000, Last: 1_796_000_000_000_000_000},
+				{Status: status("ASSIGNED"), First: 1_796_000_100_000_000_000, Last: 1_796_000_200_000_000_000},
+				{Status: status("PICKED_UP"), First: 1_796_000_400_123_456_000, Last: 1_796_000_400_123_456_000},
 			},
 			Watermark: 1_795_000_000_000_000_001,
 		},
 		"row-with-repeats": {
 			Latest:    model.OrderKey{OccurredAt: 900, Status: status("ASSIGNED")},
-			Timeline:  []model.StatusTimes{{status("CREATED"), 200, 200}, {status("ASSIGNED"), 100, 900}},
+			Timeline:  []model.StatusTimes{{Status: status("CREATED"), First: 200, Last: 200}, {Status: status("ASSIGNED"), First: 100, Last: 900}},
 			Watermark: model.None, Repeats: []int64{300, 700},
 		},
 		"row-late-attribute": {
@@ -85,8 +85,8 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 				}},
 			},
 			Timeline: []model.StatusTimes{
-				{model.Unknown, -5, 1_796_000_000_000_000_002},
-				{status("DELIVERED"), 1_796_000_000_000_000_001, 1_796_000_000_000_000_001},
+				{Status: model.Unknown, First: -5, Last: 1_796_000_000_000_000_002},
+				{Status: status("DELIVERED"), First: 1_796_000_000_000_000_001, Last: 1_796_000_000_000_000_001},
 			},
 			Watermark: model.None,
 		},
@@ -101,7 +101,7 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 		TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Next: 1042, Position: 2000,
 		StreamTime: 1_796_000_400_123_456_000, Watermark: model.None,
 		FirstRecord: 1_795_900_000_000_000_000, LastRecord: 1_796_000_401_000_000_000,
-		Settings: []model.Setting{{"lifecycle", "0123456789abcdef"}, {"dimensions", ""}, {"allowed-lateness", "24h0m0s"}},
+		Settings: []model.Setting{{Name: "lifecycle", Value: "0123456789abcdef"}, {Name: "dimensions", Value: ""}, {Name: "allowed-lateness", Value: "24h0m0s"}},
 	}
 	gotCheckpointRow, err := stored.ReadCheckpointRow(goldenBytes(t, "progress", stored.AppendCheckpointRow(nil, checkpointRow)))
 	require.NoError(t, err)
@@ -125,9 +125,9 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 		Partition: 3, TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Full: true, Part: 1, Parts: 2,
 		Position: 1042, StreamTime: 1_796_000_400_123_456_000, Watermark: model.None, SettingsHash: 0xfedcba9876543210,
 		Scopes: []model.ScopeCounts{
-			{"", []model.StatusCount{{"CREATED", 3, 0}, {"DELIVERED", 0, 10}}},
-			{"region=서울", []model.StatusCount{{"CREATED", 2, 0}, {"PICKED_UP", -1, 0}}},
-			{"region=", nil},
+			{Scope: "", Counts: []model.StatusCount{{Status: "CREATED", Live: 3, Closed: 0}, {Status: "DELIVERED", Live: 0, Closed: 10}}},
+			{Scope: "region=서울", Counts: []model.StatusCount{{Status: "CREATED", Live: 2, Closed: 0}, {Status: "PICKED_UP", Live: -1, Closed: 0}}},
+			{Scope: "region=", Counts: nil},
 		},
 		Audited: model.None,
 	}
@@ -135,7 +135,7 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, tally, gotTally)
 
-	statusCounts := []model.StatusCount{{"CREATED", 1_000_000, 0}, {"ON_A_BOAT", -2, 5}}
+	statusCounts := []model.StatusCount{{Status: "CREATED", Live: 1_000_000, Closed: 0}, {Status: "ON_A_BOAT", Live: -2, Closed: 5}}
 	gotStatusCounts, err := stored.ReadCounts(goldenBytes(t, "status-counts", stored.AppendCounts(nil, statusCounts)))
 	require.NoError(t, err)
 	require.Equal(t, statusCounts, gotStatusCounts)
@@ -144,7 +144,7 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 // Stored messages can have estimates of rejections. Only those of a checkpoint row are read, for its migration.
 func TestGoldenBytesWithRecentEventsStillDecode(t *testing.T) {
 	recent := []model.Recent{
-		{Period: 5_986_668, Events: 12_116, Rejected: []model.ReasonCount{{model.KeyMismatch, 12_000}, {model.TooLate, 1}}},
+		{Period: 5_986_668, Events: 12_116, Rejected: []model.ReasonCount{{Reason: model.KeyMismatch, Events: 12_000}, {Reason: model.TooLate, Events: 1}}},
 		{Source: "주문", Partition: 3, Period: 5_986_667, Events: 7},
 	}
 	checkpointRow := &model.CheckpointRow{
@@ -173,8 +173,8 @@ func TestGoldenBytesOfTheHistoryStillDecode(t *testing.T) {
 		Position:  model.Position{TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Next: []int64{1042, 998}},
 		EventTime: 1_796_000_400_123_456_000, Staleness: 40 * time.Millisecond, Window: 24 * time.Hour,
 		Scopes: []model.ScopeCounts{
-			{"", []model.StatusCount{{"CREATED", 3, 0}, {"DELIVERED", 0, 10}}},
-			{"region=서울", []model.StatusCount{{"CREATED", 2, 0}}},
+			{Scope: "", Counts: []model.StatusCount{{Status: "CREATED", Live: 3, Closed: 0}, {Status: "DELIVERED", Live: 0, Closed: 10}}},
+			{Scope: "region=서울", Counts: []model.StatusCount{{Status: "CREATED", Live: 2, Closed: 0}}},
 		},
 		Complete: "region",
 	}

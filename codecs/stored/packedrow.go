@@ -131,7 +131,7 @@ func (buf *RowBuffer) Unpack(b PackedRow) *model.Row {
 		if u.byte() != 0 {
 			last = u.number()
 		}
-		timeline = append(timeline, model.StatusTimes{status, first, last})
+		timeline = append(timeline, model.StatusTimes{Status: status, First: first, Last: last})
 	}
 	r.Timeline, buf.timeline = timeline, timeline
 	return r

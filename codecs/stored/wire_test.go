@@ -36,7 +36,7 @@ func readers() []reader {
 		}},
 		{
 			"checkpoint row",
-			stored.AppendCheckpointRow(nil, &model.CheckpointRow{TopicID: "t", Next: 300, Position: -300, StreamTime: 1, Watermark: 2, FirstRecord: 3, LastRecord: 4, Settings: []model.Setting{{"a", "b"}}}),
+			stored.AppendCheckpointRow(nil, &model.CheckpointRow{TopicID: "t", Next: 300, Position: -300, StreamTime: 1, Watermark: 2, FirstRecord: 3, LastRecord: 4, Settings: []model.Setting{{Name: "a", Value: "b"}}}),
 			func(b []byte) ([]byte, error) {
 				v, err := stored.ReadCheckpointRow(b)
 				if err != nil {
@@ -62,8 +62,8 @@ func readers() []reader {
 			"tally",
 			stored.AppendTally(nil, &model.Tally{
 				Partition: 3, TopicID: "t", Full: true, Part: 1, Parts: 2, Position: 300, StreamTime: 1, Watermark: 2, SettingsHash: 3,
-				Scopes: []model.ScopeCounts{{"region=seoul", []model.StatusCount{{"CREATED", 1, 2}, {"DELIVERED", -300, 300}}}, {"", nil}},
-				Check:  true, Audited: 4, Drift: []model.StatusCount{{"CREATED", 5, 0}},
+				Scopes: []model.ScopeCounts{{Scope: "region=seoul", Counts: []model.StatusCount{{Status: "CREATED", Live: 1, Closed: 2}, {Status: "DELIVERED", Live: -300, Closed: 300}}}, {Scope: "", Counts: nil}},
+				Check:  true, Audited: 4, Drift: []model.StatusCount{{Status: "CREATED", Live: 5, Closed: 0}},
 			}),
 			func(b []byte) ([]byte, error) {
 				v, err := stored.ReadTally(b)
@@ -76,7 +76,7 @@ func readers() []reader {
 		{
 			"past counts", stored.AppendPastCounts(nil, &model.PastCounts{
 				Position: model.Position{TopicID: "t", Next: []int64{300, 0}}, EventTime: 1, Staleness: 300, Window: 400,
-				Scopes: []model.ScopeCounts{{"", []model.StatusCount{{"CREATED", 1, 2}}}, {"region=seoul", nil}}, Complete: "region",
+				Scopes: []model.ScopeCounts{{Scope: "", Counts: []model.StatusCount{{Status: "CREATED", Live: 1, Closed: 2}}}, {Scope: "region=seoul", Counts: nil}}, Complete: "region",
 			}),
 			func(b []byte) ([]byte, error) {
 				v, err := stored.ReadPastCounts(b)
@@ -87,7 +87,7 @@ func readers() []reader {
 			},
 		},
 		{
-			"counts row", stored.AppendCounts(nil, []model.StatusCount{{"CREATED", 1, 2}, {"DELIVERED", -300, 300}}),
+			"counts row", stored.AppendCounts(nil, []model.StatusCount{{Status: "CREATED", Live: 1, Closed: 2}, {Status: "DELIVERED", Live: -300, Closed: 300}}),
 			func(b []byte) ([]byte, error) {
 				v, err := stored.ReadCounts(b)
 				if err != nil {
@@ -200,7 +200,7 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 		Latest:    model.OrderKey{OccurredAt: 9, Status: 2, EventID: "e"}, // B
 		Watermark: model.None,
 		Timeline: []model.StatusTimes{
-			{model.Unknown, 5, 6}, {1, 1, 2}, {2, 3, 9}, {3, 4, 4}, {4, 7, 8},
+			{Status: model.Unknown, First: 5, Last: 6}, {Status: 1, First: 1, Last: 2}, {Status: 2, First: 3, Last: 9}, {Status: 3, First: 4, Last: 4}, {Status: 4, First: 7, Last: 8},
 		},
 	}
 	row.Attributes[model.Region] = model.AttributeValue{Value: "seoul", Key: &model.OrderKey{OccurredAt: 8, Status: 4}}
@@ -214,7 +214,7 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 	require.Equal(t, model.OrderKey{OccurredAt: 9, Status: model.Unknown, EventID: "e"}, got.Latest)
 	require.Equal(t, "B", got.RawStatus)
 	require.Equal(t, model.Status(1), got.Attributes[model.Region].Key.Status)
-	require.Equal(t, []model.StatusTimes{{model.Unknown, 3, 9}, {1, 7, 8}, {3, 1, 2}}, got.Timeline)
+	require.Equal(t, []model.StatusTimes{{Status: model.Unknown, First: 3, Last: 9}, {Status: 1, First: 7, Last: 8}, {Status: 3, First: 1, Last: 2}}, got.Timeline)
 
 	// ABANDONED is never stored.
 	row.Latest.Status = old.Abandoned()

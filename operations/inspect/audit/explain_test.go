@@ -53,6 +53,7 @@ func stateOf(steps []audit.Step) string {
 			state = "ended"
 		case audit.Forgotten:
 			state = ""
+		default: // the other steps leave the row as it is
 		}
 	}
 	return state

@@ -174,6 +174,6 @@ func countPunctuality(counts *model.PromiseCounts, p model.Punctuality, n int32)
 		counts.OnTime += n
 	case model.Late:
 		counts.Late += n
-	case model.NotJudged:
+	case model.NotJudged, model.NeedsAttention: // only a query has the second
 	}
 }
