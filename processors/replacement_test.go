@@ -66,6 +66,22 @@ func TestAReplacementRetractsTheSummaryOfEachDeliveryThatItDrops(t *testing.T) {
 	}
 }
 
+func TestAReplacementRetractsADroppedDeliveryWhileItAddsToTheNext(t *testing.T) {
+	f := run(t, daySettings(), wire("a", "DELIVERED", 1), wire("a", "CREATED", 3*day),
+		replacing([]float64{1}, wire("a", "ASSIGNED", 3*day+5)).arriving(3*day+5))
+
+	require.Equal(t, []string{"DELIVERED", "REOPENED"}, f.outcomesOfA())
+	require.Equal(t, stamp(1), gjson.Get(f.summaries()["a"][1], "opened_at").Str)
+}
+
+// A retraction of the first summary would also cancel the second, which nothing would send again.
+func TestAReplacementCancelsNoSummaryOfAnEarlierDeliveryThatRemains(t *testing.T) {
+	f := run(t, daySettings(), wire("a", "DELIVERED", 1), wire("a", "RETURNED", 3*day), wire("a", "DELIVERED", 6*day),
+		replacing([]float64{1}).arriving(6*day))
+
+	require.Equal(t, []string{"DELIVERED", "RETURNED", "DELIVERED"}, slices.Compact(f.outcomesOfA()), "the last summary may be repeated")
+}
+
 func TestAReplacementThatDropsAnIDRetractsThreeDeliveries(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "DELIVERED", 1), wire("a", "RETURNED", 3*day), wire("a", "DELIVERED", 6*day),
 		replacing([]float64{1, 3 * day, 6 * day}).arriving(6*day))

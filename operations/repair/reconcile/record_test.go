@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/health/comparison"
+	"deliverystat/operations/repair/corrections"
 )
 
 func TestAVerdictCountsTheDifferencesThatRemain(t *testing.T) {
@@ -174,4 +175,15 @@ func TestTheIntervalOfARecordedRun(t *testing.T) {
 		_, err := ParseInterval(text)
 		require.ErrorContains(t, err, "such as 15m", text)
 	}
+}
+
+func TestARefusalOfFutureTimesIsDatedAsTheExport(t *testing.T) {
+	asOf := time.Date(2026, 12, 1, 20, 0, 0, 0, time.UTC)
+	o := Options{AsOf: asOf, Saved: asOf.Add(time.Hour)}
+
+	err := o.CheckFuture(&corrections.File{Future: 100})
+
+	var refused *refusedError
+	require.ErrorAs(t, err, &refused)
+	require.Equal(t, asOf, refused.asOf)
 }

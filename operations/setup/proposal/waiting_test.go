@@ -25,12 +25,13 @@ func TestDeliveriesThatTheProposedSettingsAbandonAreAskedAbout(t *testing.T) {
 	for d := range 5 {
 		add(fmt.Sprint("held-", d), "DELIVERING", 24*(10+d))
 	}
+	add("queued", "CREATED", 24*6)
 
 	text := propose(t, events)
 
 	require.Contains(t, text, "#   abandon-after: 7d\n")
 	require.Equal(t, []string{"# ? Are these deliveries still waiting? They will count as ABANDONED, because they have had no event for 7 days: " +
-		"5 in DELIVERING, for up to 20 days. If so, set abandon-after: 30d."}, questionsOf(text), text)
-	advised := func(s *counting.Settings) { s.AbandonAfter = 30 * 24 * time.Hour }
-	require.Contains(t, countWith(t, text, events, advised), "live: DELIVERING 5;")
+		"1 in CREATED, for up to 24 days; 5 in DELIVERING, for up to 20 days. If so, set abandon-after: 36d."}, questionsOf(text), text)
+	advised := func(s *counting.Settings) { s.AbandonAfter = 36 * 24 * time.Hour }
+	require.Contains(t, countWith(t, text, events, advised), "live: CREATED 1, DELIVERING 5;")
 }

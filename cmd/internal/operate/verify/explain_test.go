@@ -122,6 +122,19 @@ orders/0/4|2026-12-01T10:20:00Z|DELIVERING|applied|courier cleared
 `)
 }
 
+func TestExplainNotesTheAttributesOfEachDeliveryOfAnID(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1", "--allowed-lateness=1h")
+	const courier = `,"deliverystat_attr_courier":"Kim"`
+	clitest.Send(t, s.Address, eventAt("a", "DELIVERED", "10:00", courier), eventAt("a", "CREATED", "12:00", courier))
+	s.Await(t, `"CREATED":1`)
+
+	got := clitest.Invoke(t, "explain", s.Broker, "a").Stdout
+
+	require.Regexp(t, `(?m)^delivery-events/0/1 .* CREATED .*courier="Kim"$`, got)
+}
+
 func TestExplainAnswersForTheTableWhileAnEventWaits(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
