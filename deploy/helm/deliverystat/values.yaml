@@ -132,8 +132,7 @@ serviceAccount:
 persistence:
   # -- Keep state stores on persistent volumes. Otherwise, a rescheduled pod restores all rows from Kafka.
   enabled: true
-  # -- Volume size per replica. A million live deliveries need 200 MiB to 1 GiB, and 30 million endings (a million
-  # deliveries a day for the default `remember-endings`) 2 GiB.
+  # -- Volume size per replica. docs/how-to/size-a-deployment.md has the formula.
   size: 4Gi
   # -- Storage class. Empty uses the cluster default.
   storageClass: ""
