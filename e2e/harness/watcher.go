@@ -12,7 +12,8 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// Watcher asks a replica for its counts every 50 ms and keeps the responses.
+// Watcher asks a replica for its counts every 10 ms and keeps the responses. A healthy replica lags only
+// from a probe to its next commit, so a longer interval would miss most of those moments.
 type Watcher struct {
 	Replica    *replica.Replica
 	responses  []replica.Counts
@@ -29,7 +30,7 @@ func Watch(t *testing.T, r *replica.Replica) *Watcher {
 	w := &Watcher{Replica: r, cancel: cancel}
 	t.Cleanup(func() { w.Stop() })
 	w.stopped.Go(func() {
-		tick := time.NewTicker(50 * time.Millisecond)
+		tick := time.NewTicker(10 * time.Millisecond)
 		defer tick.Stop()
 		for {
 			select {
