@@ -41,14 +41,22 @@ const (
 	smallerPod     = "--values=examples/million-parcels.yaml"
 )
 
-// The earlier binary has the chart's defaults, and this one the smaller pod of the manual.
+// The earlier binary always has the chart's defaults, because it does not fit the smaller pod of the manual.
 func TestTheMemoryOfLiveParcels(t *testing.T) {
 	benchmarkOfMemory(t)
-	earlier := replica.Binary(*memoryBeside)
-	values := map[replica.Binary]podValues{earlier: renderPod(t), harness.Binary: renderPod(t, smallerPod)}
-	for name, factor := range map[string]int{"a million": millionParcels, "a tenth": millionParcels / 10} {
-		t.Run(name, func(t *testing.T) {
-			runInTurns(t, earlier, func(t *testing.T, binary replica.Binary) { measureParcels(t, binary, values[binary], factor) })
+	earlier, defaults := replica.Binary(*memoryBeside), renderPod(t)
+	for _, c := range []struct {
+		name   string
+		factor int
+		pod    podValues
+	}{
+		{"a million", millionParcels, defaults},
+		{"the smaller pod", millionParcels, renderPod(t, smallerPod)},
+		{"a tenth", millionParcels / 10, defaults},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			values := map[replica.Binary]podValues{earlier: defaults, harness.Binary: c.pod}
+			runInTurns(t, earlier, func(t *testing.T, binary replica.Binary) { measureParcels(t, binary, values[binary], c.factor) })
 		})
 	}
 }
