@@ -1,5 +1,6 @@
 // Command bench compares deliverystat with its alternatives (package peers) and with minimal Go
-// consumers, on a real Kafka on the local machine. It writes its results to BENCHMARKS.md.
+// consumers, on a real Kafka on the local machine. It prints its results. make bench writes those of the
+// comparison into BENCHMARKS.md, and the tables of the other parts are pasted there by hand.
 //
 // All systems run the same job on the same events: keep the latest event of each delivery by event time, and
 // count the deliveries per status. A result is valid only if the final counts are exact. Competitors use their
@@ -77,7 +78,7 @@
 //
 // -only selects parts, -binary saves the build with the release flags, and -help lists the sizes:
 //
-//	go run ./e2e/bench -report BENCHMARKS.md    # make bench: all of it
+//	go run ./e2e/bench -only=throughput,latency,day,recovery -report=BENCHMARKS.md    # make bench
 //	go run ./e2e/bench -only=dimensions,viewers -binary=bin/deliverystat -profile=bin/profile
 //	go run ./e2e/bench -only=throughput -events=5000000 -deliveries=835000 -systems=processors,deliverystat,pathway
 //	go run ./e2e/bench -only=starts -rows=10000000
