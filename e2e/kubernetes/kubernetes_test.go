@@ -242,7 +242,7 @@ func TestADayInKubernetes(t *testing.T) {
 				"--selector", "app.kubernetes.io/instance="+release)
 			return left, strings.TrimSpace(left) == ""
 		})
-		l.install("replicas=2") // the cluster has few unused volumes left
+		l.install("replicas=2")
 	})
 	day("add pods with the role counts", 4, func(t *testing.T) {
 		l.install("replicas=2", "counts.replicas=2")
