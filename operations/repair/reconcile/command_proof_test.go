@@ -137,6 +137,7 @@ func TestReconcileAddsTheNewDeliveriesOfReusedIDs(t *testing.T) {
 	got := s.Reconcile(t, export, "--apply", profile)
 
 	require.Contains(t, got.Stdout, "3 corrected, 0 remaining", got.Stderr)
+	require.Contains(t, got.Stdout, "\nBefore the corrections:\nSTATUS ")
 	s.AwaitCounts(t, map[string]int{"CREATED": 4})
 	require.Zero(t, s.Reconcile(t, export, profile).Code)
 }

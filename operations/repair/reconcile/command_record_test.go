@@ -170,7 +170,8 @@ func TestTwoExportsFromTheFutureWarnOfTheirZone(t *testing.T) {
 	for range 2 {
 		record(t, s, shiftedExport(12, 9*time.Hour), 2)
 	}
-	require.Contains(t, clitest.Invoke(t, "warnings", "list", s.Broker).Stdout, "the times of 12 rows are in the future")
+	require.Contains(t, clitest.Invoke(t, "warnings", "list", s.Broker).Stdout, "the times of 12 rows are in the future: "+
+		"check the time zone of the export (--zone), and the zone in the profile")
 	awaitMember(t, s, "/v1/counts", "warnings.0.reason", "zone")
 
 	record(t, s, right, 0)

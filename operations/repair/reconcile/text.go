@@ -108,6 +108,9 @@ func (r *Report) printCounts(out *terminal.Printer) {
 		c.add(missing, -exported[c.Status], -stored[c.Status])
 		rows = append(rows, []string{c.Status, strconv.Itoa(c.Export), strconv.Itoa(c.Table), signed(c.Moved), signed(c.Difference)})
 	}
+	if r.having(func(d *Difference) bool { return d.Corrected }) > 0 {
+		out.Line("Before the corrections:")
+	}
 	out.Numbers(rows)
 	if slices.ContainsFunc(r.Counts, func(c Count) bool { return c.Moved != 0 }) {
 		out.Line("MOVED: status changes after the export, which are no differences.")

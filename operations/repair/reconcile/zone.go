@@ -55,7 +55,7 @@ func checkFuture(export *corrections.File) *corrections.Refusal {
 		return nil
 	}
 	return corrections.GuardZone.Refuse("the times of %d rows are in the future: "+
-		"check the time zone of the export (--zone)", export.Future)
+		"check the time zone of the export (--zone), and the zone in the profile", export.Future)
 }
 
 // shifts counts the time differences that are close to a zone offset, or to 0.
