@@ -62,7 +62,8 @@ func (c *Command) stepsToChange(p *command.Process, proposed *proposal.Proposal)
 	steps := []string{propose + " > " + file}
 	if proposed.InDoubt { // the statuses and the other questions depend on the answers
 		steps = append(steps, "# Answer each ? in the file. This command then derives the rest:",
-			fmt.Sprintf("%s --profile=%[2]s > %[2]s.new && mv %[2]s.new %[2]s", propose, file))
+			fmt.Sprintf("%s --profile=%[2]s > %[2]s.new && mv %[2]s.new %[2]s", propose, file),
+			"# Answer each new ? in the file, and then start the demo:")
 	}
 	return append(steps, again)
 }

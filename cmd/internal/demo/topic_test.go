@@ -207,6 +207,7 @@ func TestTheDemoAsksIfTheIDIsInDoubt(t *testing.T) {
 	require.Equal(t, 2, got.Code, got.Stderr)
 	require.Regexp(t, `Open questions:\n.*zork`, got.Stdout)
 	require.Contains(t, got.Stderr, "in doubt")
+	require.Regexp(t, `\.new scans\.yaml\n +# Answer each new \? in the file, and then start the demo:\n +deliverystat demo`, got.Stdout)
 
 	t.Chdir(t.TempDir())
 	for _, command := range []string{"profile propose", "profile propose .* --profile"} {
