@@ -38,7 +38,8 @@ func TestTheFirstDayPrintsWhatThePageShows(t *testing.T) {
 	o.fillAcme(t, n.Source)
 	n.WriteFile("deliverystat.yaml", n.Fill(n.example("settings", "single-broker")))
 	n.exports = n.example("environment")
-	n.run(n.example("token"))
+	n.run("umask 022\n" + n.example("token"))
+	require.Equal(t, "600\n", n.run("stat -c %a tokens"), "other users of the machine must not read the tokens")
 	n.exports += strings.Replace(n.example("variables"), "postgresql://me@my-database/shop", "$DATABASE", 1)
 
 	n.followTo("propose", "acme.yaml")
