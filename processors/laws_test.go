@@ -222,7 +222,8 @@ func TestLawRetractionBalance(t *testing.T) {
 }
 
 // TestLawRowsNeverGoBack: what a reader sees of a delivery never gets older
-// until it is evicted, and what comes after that is newer than all before.
+// until it is evicted, and what comes after that is newer than all before. The exception
+// is a stray scan, which a protected outcome overrules even if the outcome arrives later.
 func TestLawRowsNeverGoBack(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		version := processorstest.Rules().Draw(t, "rules")
@@ -248,11 +249,19 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 				if row.Partial() && row.Latest.Hash == 0 { // it has come back from an ending, which keeps neither
 					last.Latest.EventID, last.Latest.Hash = "", 0
 				}
-				if seen && settings.Compare(&row.Latest, &last.Latest) < 0 {
+				if seen && settings.Compare(&row.Latest, &last.Latest) < 0 && !isStrayScan(settings.Lifecycle, row, &last.Latest) {
 					t.Fatalf("delivery %s went back at record %d\n%s", id, i, processorstest.Describe(records))
 				}
 			}
 		}
+	})
+}
+
+// isStrayScan reports whether e is a live event within the protection of an outcome of row.
+func isStrayScan(l *model.Lifecycle, row *model.Row, e *model.OrderKey) bool {
+	return !l.Terminal(e.Status) && slices.ContainsFunc(row.Timeline, func(outcome model.StatusTimes) bool {
+		period := l.Protection(outcome.Status)
+		return period > 0 && outcome.First <= e.OccurredAt && e.OccurredAt <= outcome.Last+int64(period)
 	})
 }
 
