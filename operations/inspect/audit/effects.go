@@ -109,7 +109,7 @@ func (x *effects) lookUp(e *model.Event, at place, home int32, inInput bool) (la
 
 func (x *effects) addRowless(e *model.Event, r rowless) {
 	s, now := x.rows.Settings[r.home], counting.StreamTimeOf(x.rows.tables[r.home].Checkpoint)
-	r.key.Hash = 0 // as in rowHas
+	r.key.Hash = 0 // as in isNewer
 	if known, ok := x.rowless[e.DeliveryID]; ok {
 		if c := s.Compare(&r.key, &known.key); c < 0 || c == 0 && !r.inInput {
 			return

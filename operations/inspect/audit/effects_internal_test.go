@@ -190,6 +190,55 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 	}
 }
 
+// eventAt returns an event with a sequence, some minutes after a fixed time.
+func eventAt(s *counting.Settings, id, name string, minute int, sequence int64, region string) model.Event {
+	status, _ := s.Lifecycle.Parse(name)
+	at := time.Date(2026, 1, 20, 0, minute, 0, 0, time.UTC)
+	e := model.Event{DeliveryID: id, Status: status, OccurredAt: at.UnixNano(), Sequenced: true, Sequence: sequence}
+	e.Attributes[model.Region] = region
+	e.Hash = s.Lifecycle.HashEvent(&e)
+	return e
+}
+
+func replayed(s *counting.Settings, log ...model.Event) *processors.Replay {
+	replay := processors.NewReplay(s)
+	for _, e := range log {
+		replay.Apply(&input.Record{Timestamp: e.OccurredAt}, &input.Decoded{Event: e}, false)
+	}
+	return replay
+}
+
+// A history has some events without their sequences, and orders those events by time.
+func TestAnEventWhoseSequenceContradictsItsTimeIsNotSkipped(t *testing.T) {
+	s := counting.DefaultSettings()
+	s.OrderBy, s.Dimensions = counting.BySequence, []model.Attribute{model.Region}
+	s.Lateness, s.TerminalSkew = time.Hour, 0
+	log := []model.Event{
+		eventAt(s, "ended", "PICKED_UP", 0, 4, "seoul"),
+		eventAt(s, "ended", "RETURNED", 4, 7, ""),
+		eventAt(s, "ended", "RETURNED", 3, 1, "busan"),
+		eventAt(s, "reused", "PICKED_UP", 5000, 7, ""),
+		eventAt(s, "reused", "ASSIGNED", 5120, 7, ""),
+		eventAt(s, "reused", "CANCELLED", 5030, 3, "busan"),
+	}
+	replay := replayed(s, log...)
+	require.Nil(t, replay.Row("ended"), "it is evicted")
+
+	require.Empty(t, faultsOf(t, effectsOf(t, s, replay, []string{"ended", "reused"}), log))
+}
+
+func TestASkippedProtectedOutcomeIsFoundBetweenUnknownStatuses(t *testing.T) {
+	profile, err := input.ParseProfile([]byte("name: p\nprotect: {DELIVERED: 6h}"))
+	require.NoError(t, err)
+	s := counting.DefaultSettings()
+	s.Lifecycle = profile.Lifecycle()
+	replay := replayed(s, eventAt(s, "a", "UNKNOWN", 0, 1, ""), eventAt(s, "a", "UNKNOWN", 20, 3, ""))
+
+	faults := faultsOf(t, effectsOf(t, s, replay, []string{"a"}), []model.Event{eventAt(s, "a", "DELIVERED", 10, 2, "")})
+
+	require.Equal(t, []string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`}, faults)
+}
+
 func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
 	s, now := counting.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
 	delivered, _ := s.Lifecycle.Parse("DELIVERED")
@@ -215,23 +264,16 @@ func TestAHeldRowIsNoDifference(t *testing.T) {
 		status, _ := s.Lifecycle.Parse(name)
 		return model.Event{DeliveryID: id, Status: status, OccurredAt: now.AddDate(0, 0, days).UnixNano()}
 	}
-	replayOf := func(log ...model.Event) *processors.Replay {
-		replay := processors.NewReplay(s)
-		for _, e := range log {
-			replay.Apply(&input.Record{Timestamp: e.OccurredAt}, &input.Decoded{Event: e}, false)
-		}
-		return replay
-	}
 	first, created, ended, last := event("b", "CREATED", -6), event("a", "CREATED", -5), event("a", "DELIVERED", -4), event("b", "ASSIGNED", 0)
-	rewound := replayOf(first, created, last, ended)
+	rewound := replayed(s, first, created, last, ended)
 	snapshot, counts := effectsOf(t, s, rewound, []string{"a", "b"}).rows.tables[0], countsOf(rewound.Tally())
 	require.Equal(t, Count{Live: 1, Closed: 1}, counts.Deliveries())
 
-	got, err := replayedCounts(s, replayOf(first, created, ended, last), snapshot, counts)
+	got, err := replayedCounts(s, replayed(s, first, created, ended, last), snapshot, counts)
 	require.NoError(t, err)
 	require.Empty(t, Compare(counts, got))
 
-	got, err = replayedCounts(s, replayOf(first, created, last), snapshot, counts)
+	got, err = replayedCounts(s, replayed(s, first, created, last), snapshot, counts)
 	require.NoError(t, err)
 	require.Equal(t, Count{Live: 2}, got.Deliveries(), "a delivery that the events leave live is a difference")
 }

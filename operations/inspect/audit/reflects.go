@@ -25,6 +25,10 @@ func reflects(s *counting.Settings, row, ending *model.Row, e *model.Event) bool
 	// An ending keeps only some events, and a row only those of the ID's current delivery. So all that can be
 	// checked is that e would change no count.
 	known := s.Recall(row, ending)
+	// A history keeps some events without their sequences, so merging such an event again could move it.
+	if s.OrderBy == counting.BySequence && !isNewer(s, e, &known.Latest) && (historyHas(s, row, e) || historyHas(s, ending, e)) {
+		return true
+	}
 	merged := s.Merge(known, e, counting.NewStreamTime()).Row
 	switch {
 	case row == nil:
@@ -86,27 +90,48 @@ func mayBeForgotten(s *counting.Settings, row, ending *model.Row, e *model.Event
 
 // rowHas reports whether row is not older than e, and its timeline covers e.
 func rowHas(s *counting.Settings, row *model.Row, e *model.Event) bool {
-	key := counting.KeyOf(e)
-	newer := func(than *model.OrderKey) bool {
-		key.Hash = than.Hash // which changes when a profile maps one more field
-		return s.Compare(&key, than) > 0
-	}
-	if newer(&row.Latest) {
+	if isNewer(s, e, &row.Latest) {
 		return false
 	}
 	for _, d := range s.Dimensions {
-		if has := row.Attributes[d]; e.Attributes[d] != "" && (has.Value == "" || has.Key != nil && newer(has.Key)) {
+		if has := row.Attributes[d]; e.Attributes[d] != "" && (has.Value == "" || has.Key != nil && isNewer(s, e, has.Key)) {
 			return false
 		}
 	}
-	return hasEvent(row.Timeline, e.Status, e.OccurredAt)
+	if hasStatusAt(row.Timeline, e.Status, e.OccurredAt) {
+		return true
+	}
+	// An older event can still set the status, as a protected outcome does. Then UNKNOWN cannot stand in for it.
+	return hasStatusAt(row.Timeline, model.Unknown, e.OccurredAt) &&
+		s.Merge(row, e, counting.NewStreamTime()).Row.Latest.Status == row.Latest.Status
+}
+
+func isNewer(s *counting.Settings, e *model.Event, than *model.OrderKey) bool {
+	key := counting.KeyOf(e)
+	key.Hash = than.Hash // which changes when a profile maps one more field
+	return s.Compare(&key, than) > 0
+}
+
+// historyHas reports whether the history of row has an event with the status and the time of e. row may be nil.
+func historyHas(s *counting.Settings, row *model.Row, e *model.Event) bool {
+	var h model.History
+	if row == nil || s.Lifecycle.ReadHistory(row.History, &h) != nil {
+		return false
+	}
+	return slices.ContainsFunc(h.Events, func(known model.OrderKey) bool {
+		return known.Status == e.Status && known.OccurredAt == e.OccurredAt
+	})
 }
 
 // hasEvent reports whether a timeline covers an event. One that was applied before the profile had
 // its status stays UNKNOWN there.
 func hasEvent(timeline []model.StatusTimes, status model.Status, at int64) bool {
+	return hasStatusAt(timeline, status, at) || hasStatusAt(timeline, model.Unknown, at)
+}
+
+func hasStatusAt(timeline []model.StatusTimes, status model.Status, at int64) bool {
 	return slices.ContainsFunc(timeline, func(t model.StatusTimes) bool {
-		return (t.Status == status || t.Status == model.Unknown) && t.First <= at && at <= t.Last
+		return t.Status == status && t.First <= at && at <= t.Last
 	})
 }
 
