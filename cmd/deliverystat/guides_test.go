@@ -205,7 +205,14 @@ func TestGuideRebuild(t *testing.T) {
 	a.open()
 	a.do("psql > export.csv && deliverystat reconcile export.csv --as-of=now --apply")
 	a.do("deliverystat close D-991 --status=CANCELLED --reason=test && deliverystat remove D-992 --reason=test")
-	a.table[991] = &acmeRow{"CANCELLED", a.now}
+	// The closing is dated at the newest event, some minutes ago. After midnight, the present would be another day.
+	var closedAt gjson.Result
+	clitest.Eventually(t, "D-991 is closed", func() (string, bool) {
+		_, body := a.get("8080", "/v1/deliveries/D-991")
+		closedAt = gjson.Get(body, "closed_at")
+		return body, closedAt.Type == gjson.String
+	})
+	a.table[991] = &acmeRow{"CANCELLED", closedAt.Time()}
 	delete(a.table, 992)
 	a.flush()
 	a.do("psql > export.csv")
