@@ -75,6 +75,12 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 			require.Nil(t, got)
 			return
 		}
+		withinProtection := row.OccurredAt > last+int64(s.TerminalSkew) && row.OccurredAt <= last+int64(s.Lifecycle.Protection(delivered))
+		if report.Differences[0].Cause == causeOverruledScan {
+			require.True(t, withinProtection && !s.Lifecycle.Terminal(row.Status), "only a stray scan is left uncorrected")
+			require.Nil(t, got)
+			return
+		}
 		require.NotNil(t, got, "cause %s", report.Differences[0].Cause)
 		st := s.RowState(got, w.table.StreamTime())
 		require.Equal(t, name, s.Lifecycle.Name(st.Status))
