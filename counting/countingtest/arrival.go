@@ -17,6 +17,7 @@ func ByArrival() cmp.Options {
 		cmpopts.IgnoreFields(model.Row{}, "Changed", "History"),
 		cmp.FilterValues(func(a, b model.Row) bool { return (a.History == "") != (b.History == "") }, cmp.Transformer("withoutHistory", func(r model.Row) model.Row {
 			r.Since, r.History = r.StatusSince(), ""
+			r.Repeats = nil // a row with a history has those times there
 			return r
 		})),
 		cmp.FilterValues(func(a, b model.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b model.Row) bool {
