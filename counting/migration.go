@@ -59,6 +59,7 @@ func (s *Settings) migrated() *Settings {
 	other := *s
 	other.Lifecycle, _ = s.Lifecycle.AsStored(s.Lifecycle.FormerVersion(), model.OutcomeMarks{}) // no mark, so no error
 	other.RemovesDeleted = false
+	other.Lacks = AllAddedRules
 	return &other
 }
 

@@ -196,7 +196,7 @@ func (h *history) compareUnskewed(a, b model.OrderKey) int {
 }
 
 func (h *history) unskewed() *Settings {
-	return &Settings{Lifecycle: h.settings.Lifecycle, OrderBy: h.settings.OrderBy}
+	return &Settings{Lifecycle: h.settings.Lifecycle, OrderBy: h.settings.OrderBy, Lacks: h.settings.Lacks}
 }
 
 // storedReports appends the reports of the events that h still has.

@@ -50,6 +50,9 @@ type Settings struct {
 	// KeyPartitioner is the kafka.Hasher of the producers of the input; "" is Murmur2.
 	// Records in another partition are rejected.
 	KeyPartitioner string
+
+	// Lacks are the rules that the table has yet to gain. It is empty in the settings of a process.
+	Lacks AddedRules
 }
 
 // DefaultPartitioner is the default of --key-partitioner: that of the Java producer.
@@ -161,6 +164,7 @@ func (s *Settings) Values() []model.Setting {
 			values = append(values, v)
 		}
 	}
+	values = append(values, s.addedRuleValues()...)
 	return append(values,
 		model.Setting{Name: "remember-endings", Value: s.RememberEndings.String()},
 		model.Setting{Name: versionSetting, Value: version},

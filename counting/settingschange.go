@@ -59,6 +59,9 @@ func (s *Settings) SameInput(other *Settings) bool {
 func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 	c := &SettingsChange{SettingsError: &SettingsError{Differences: s.differences(former.Values()), changes: map[string]string{}}, Addition: true}
 	for _, d := range c.Differences {
+		if c.addRule(d.Name) {
+			continue
+		}
 		switch d.Name {
 		case "lifecycle":
 			c.changes[d.Name] = s.Lifecycle.ChangesFrom(former.Lifecycle)

@@ -1,0 +1,83 @@
+package counting
+
+import "deliverystat/model"
+
+// AddedRules is a set of rules that a table can lack, because the release that wrote it did not have them. Each rule
+// is a stored setting, which is omitted while the table lacks the rule. So a table keeps its hash until all processors
+// know the rule, and a replay applies the rule only from the offset at which the rollout has added it.
+type AddedRules uint8
+
+// The added rules.
+const (
+	// CopiesKeepKeys is the rule that a forwarded copy has the key of its original, and not the delivery ID.
+	CopiesKeepKeys AddedRules = 1 << iota
+
+	// ContinuedAttempts is the rule that an unlisted status does not split a second attempt.
+	ContinuedAttempts
+
+	// DatedDeletes is the rule that a delete without a profile has its commit time.
+	DatedDeletes
+
+	// AllAddedRules are the rules that a table of release 0.11.0 lacks.
+	AllAddedRules AddedRules = 1<<iota - 1
+)
+
+// addedRules has the stored setting of each rule, in the order of the stored hash, and the effect of adding the rule.
+var addedRules = []struct {
+	rule    AddedRules
+	setting model.Setting
+	effect  string
+}{
+	{
+		CopiesKeepKeys,
+		model.Setting{Name: "forwarded-keys", Value: "original"},
+		"from now on, a forwarded copy keeps the key of its original",
+	},
+	{
+		ContinuedAttempts,
+		model.Setting{Name: "unlisted-after-failure", Value: "continues"},
+		"from now on, an unlisted status does not split a second attempt",
+	},
+	{
+		DatedDeletes,
+		model.Setting{Name: "deletes-dated-by", Value: "commit"},
+		"from now on, a delete is ordered by its commit time",
+	},
+}
+
+// Has reports whether a table with the settings s has an added rule.
+func (s *Settings) Has(rule AddedRules) bool { return s.Lacks&rule == 0 }
+
+// addedRuleValues returns the stored settings of the added rules that s has.
+func (s *Settings) addedRuleValues() []model.Setting {
+	var values []model.Setting
+	for _, added := range addedRules {
+		if s.Has(added.rule) {
+			values = append(values, added.setting)
+		}
+	}
+	return values
+}
+
+// lackedRules returns the added rules that stored settings do not name.
+func lackedRules(stored []model.Setting) AddedRules {
+	var lacked AddedRules
+	for _, added := range addedRules {
+		if ValueOf(stored, added.setting.Name) == "" {
+			lacked |= added.rule
+		}
+	}
+	return lacked
+}
+
+// addRule adds the effect of the added rule with this setting. It returns false for any other setting. No operator has
+// asked for such a rule, so it needs neither --accept-new-meaning nor reread.
+func (c *SettingsChange) addRule(setting string) bool {
+	for _, added := range addedRules {
+		if added.setting.Name == setting {
+			c.add(added.effect, 0)
+			return true
+		}
+	}
+	return false
+}
