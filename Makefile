@@ -62,7 +62,10 @@ WAITING := -p 3 -parallel 4
 
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
-PREVIOUS ?= eb8c7ad2
+PREVIOUS ?= b42f58a9
+
+# The last release that can write a table which needs the migration.
+OLDER := eb8c7ad2
 
 # Further flags of go test, such as -v.
 TESTFLAGS ?=
@@ -273,7 +276,7 @@ e2e-integrations: $(NODE_TOOLS) ## Prometheus, the archive, a schema registry, g
 	$(call E2E,6) ./e2e/integrations
 
 .PHONY: e2e-upgrade
-e2e-upgrade: bin/$(PREVIOUS) ## The stored data of all releases, the migration, and the rolling upgrade from the last release
+e2e-upgrade: bin/$(PREVIOUS) bin/$(OLDER) ## The stored data of all releases, the migration, and the rolling upgrade from the last release
 	$(call E2E,6) ./e2e/upgrade
 
 .PHONY: upgrade outbox
@@ -284,7 +287,7 @@ outbox: e2e-databases ## Short for e2e-databases
 capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=its name)
 	E2E_BINARY=$(abspath $(BINARY)) go test -tags e2e -count=1 -timeout 40m -run '^TestCapture$$' ./e2e/upgrade -capture=$(RELEASE)
 
-bin/$(PREVIOUS):
+bin/$(PREVIOUS) bin/$(OLDER):
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
 		git archive $(@F) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat

@@ -48,6 +48,15 @@ var addedRules = []struct {
 // Has reports whether a table with the settings s has an added rule.
 func (s *Settings) Has(rule AddedRules) bool { return s.Lacks&rule == 0 }
 
+// AddedRuleNames returns the names of the stored settings of all added rules.
+func AddedRuleNames() []string {
+	var names []string
+	for _, added := range addedRules {
+		names = append(names, added.setting.Name)
+	}
+	return names
+}
+
 // addedRuleValues returns the stored settings of the added rules that s has.
 func (s *Settings) addedRuleValues() []model.Setting {
 	var values []model.Setting

@@ -14,7 +14,7 @@ import (
 	"deliverystat/e2e/kafka"
 )
 
-// The release has not recorded how it mapped the courier, and that is no change of the mapping.
+// Release 0.10.0 has not recorded how it mapped the courier, and that is no change of the mapping.
 func TestAnUpgradeAsksForNoRereadOfAttributes(t *testing.T) {
 	t.Parallel()
 	harness.AllowLongWaits(t)
@@ -24,7 +24,7 @@ func TestAnUpgradeAsksForNoRereadOfAttributes(t *testing.T) {
 	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 1}))
 	flags := []string{"--sources=" + source, "--profile=" + d.WriteFile("fleet.yaml", fmt.Sprintf(mapping, "rider_id"))}
 	r := newReplaceable(d, "one", append([]string{"--allow-unsafe"}, flags...))
-	replaceBinary(d, r, releasedBinary(t))
+	replaceBinary(d, r, binaryOf(t, olderRelease))
 	deliver := func(id string) {
 		value := fmt.Appendf(nil, `{"no":%q,"state":"ASSIGNED","at":%q,"rider_id":"17","rider":"Kim"}`, id, d.Created.Format(time.RFC3339))
 		d.Produce(kafka.Record{Topic: source, Value: value})

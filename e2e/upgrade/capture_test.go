@@ -171,13 +171,20 @@ func TestCapture(t *testing.T) {
 
 			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour),
 		},
+		{
+			Prefix: "relay-", Partitions: 2, Profile: protectingProfile,
+			Paths: []string{"counts", "deliveries?order_id=O-3", "deliveries?taken_by=kim"},
+			IDs:   []string{"keyless", "foreign", "elsewhere", "failed"},
+
+			start: time.Now().UTC().Truncate(time.Hour).Add(-30 * time.Hour),
+		},
 	}
 	folders := []string{broker.DataDir(dir)}
 	var replicas []*replica.Replica
 	var logs []map[string][][]logged
 	for i, work := range []func(*harness.Deployment, *installation, *replica.Replica){
 		workOfAShop, workOfUber, applyCorrections, leaveEndings, rereadAndNotify, reportAndCompare, repairAndDoubt,
-		clearAndRepairAttributes,
+		clearAndRepairAttributes, forwardAndNote,
 	} {
 		in := all[i]
 		d := in.deployment(t, cluster, dir)

@@ -23,7 +23,7 @@ func TestNoNoteIsLostInARollingUpgrade(t *testing.T) {
 	flags := append(harness.DeskFlags(t), "--allow-unsafe", "--session-timeout=6s")
 	old, upgraded := newReplaceable(d, "one", flags), newReplaceable(d, "two", flags)
 	for _, r := range []*replica.Replica{old, upgraded} {
-		replaceBinary(d, r, releasedBinary(t))
+		replaceBinary(d, r, binaryOf(t, olderRelease))
 	}
 	// want has the authors and texts of the notes of each delivery, the oldest first.
 	want := map[string][]string{"stored": nil, "mixed": nil, "undone": nil, "closed": nil}

@@ -13,7 +13,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// A producer has another partitioner. The released processors reject its events, and count the copies that the new
+// A producer has another partitioner. The processors of release 0.10.0 reject its events, and count the copies that the new
 // ones forward. So at each step, every event is counted or is an outstanding dead letter.
 func TestARollingUpgradeBeginsToForward(t *testing.T) {
 	t.Parallel()
@@ -22,7 +22,7 @@ func TestARollingUpgradeBeginsToForward(t *testing.T) {
 	var replicas []*replica.Replica
 	for _, name := range []string{"one", "two"} {
 		r := newReplaceable(d, name, []string{"--allow-unsafe", "--session-timeout=60s"})
-		replaceBinary(d, r, releasedBinary(t))
+		replaceBinary(d, r, binaryOf(t, olderRelease))
 		replicas = append(replicas, r)
 	}
 	var sent, rejectedBefore int64

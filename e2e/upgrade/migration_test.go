@@ -43,7 +43,7 @@ func checkpointRows(d *harness.Deployment) (rows []*model.CheckpointRow) {
 // Helm restarts the pods from the last to the first, and each only when the one before it is ready.
 func TestATableIsMigratedByARollingUpgrade(t *testing.T) {
 	t.Parallel()
-	u := beginUpgrade(t, deleteEndings, "pod-0", "pod-1", "pod-2")
+	u := beginUpgrade(t, binaryOf(t, olderRelease), deleteEndings, "pod-0", "pod-1", "pod-2")
 	d := u.Deployment
 	require.Len(t, counting.Unmigrated(checkpointRows(d)), harness.Partitions)
 	refused := d.Run([]string{"serve"}, slices.Concat(u.flags, []string{"--instance-id=early", "--state-dir=" + t.TempDir(), "--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0"})...)
@@ -77,13 +77,13 @@ func TestATableIsMigratedByARollingUpgrade(t *testing.T) {
 	require.Equal(t, u.load.live, harness.NonZero(d.CountsAtEnd(reader).Counts))
 }
 
-// newUnmigrated returns a deployment whose replica runs the latest release on a table without endings.
+// newUnmigrated returns a deployment whose replica runs release 0.10.0 on a table without endings.
 func newUnmigrated(t *testing.T, withSource bool, flags ...string) *scenario.Correcting {
 	t.Helper()
 	c := scenario.NewCorrecting(t, withSource)
 	deleteEndings(c.Deployment)
 	c.Replica = newReplaceable(c.Deployment, "one", nil)
-	link(c.Deployment, c.Replica, releasedBinary(t))
+	link(c.Deployment, c.Replica, binaryOf(t, olderRelease))
 	c.RestartWith("", flags...)
 	return c
 }

@@ -11,14 +11,26 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// latestRelease is the revision of release 0.10.0, as PREVIOUS in the Makefile.
-const latestRelease = "eb8c7ad2"
+const (
+	// latestRelease is the revision of release 0.11.0, as PREVIOUS in the Makefile.
+	latestRelease = "b42f58a9"
 
-// releasedBinary returns the binary of the latest release. A missing binary fails the test, because a skip could go unnoticed.
+	// olderRelease is the revision of release 0.10.0, as OLDER in the Makefile. It is the last one that runs a table
+	// without endings, and that has neither forwarding, failed attempts nor a list of notes.
+	olderRelease = "eb8c7ad2"
+)
+
+// releasedBinary returns the binary of the latest release.
 func releasedBinary(t *testing.T) replica.Binary {
 	t.Helper()
-	path, err := filepath.Abs(filepath.Join("../../bin", latestRelease))
+	return binaryOf(t, latestRelease)
+}
+
+// binaryOf returns the binary of a release. A missing binary fails the test, because a skip could go unnoticed.
+func binaryOf(t *testing.T, release string) replica.Binary {
+	t.Helper()
+	path, err := filepath.Abs(filepath.Join("../../bin", release))
 	require.NoError(t, err)
-	require.FileExists(t, path, "build it with: make bin/%s", latestRelease)
+	require.FileExists(t, path, "build it with: make bin/%s", release)
 	return replica.Binary(path)
 }

@@ -26,7 +26,7 @@ import (
 // of its position, and the closed ones if it names closed_since.
 func TestARollingUpgradeKeepsCountsExact(t *testing.T) {
 	t.Parallel()
-	u := beginUpgrade(t, func(*harness.Deployment) {}, "one", "two")
+	u := beginUpgrade(t, releasedBinary(t), func(*harness.Deployment) {}, "one", "two")
 
 	for _, r := range u.replicas {
 		replaceBinary(u.Deployment, r, harness.Binary)
@@ -45,7 +45,7 @@ func TestARollingUpgradeKeepsCountsExact(t *testing.T) {
 	u.load.requireExactResponses()
 }
 
-// upgrade is a deployment under load, whose replicas begin with the latest release.
+// upgrade is a deployment under load, whose replicas begin with a release.
 type upgrade struct {
 	*harness.Deployment
 
@@ -55,12 +55,12 @@ type upgrade struct {
 	stopLoad func() error
 }
 
-// beginUpgrade calls prepare once the latest release has created the topics.
-func beginUpgrade(t *testing.T, prepare func(*harness.Deployment), names ...string) *upgrade {
+// beginUpgrade calls prepare once that release has created the topics.
+func beginUpgrade(t *testing.T, release replica.Binary, prepare func(*harness.Deployment), names ...string) *upgrade {
 	t.Helper()
 	harness.AllowLongWaits(t) // sessions last a minute
 	d := harness.NewDeployment(t)
-	d.Binary = releasedBinary(t)
+	d.Binary = release
 	d.CreateTopics(fmt.Sprint("--partitions=", harness.Partitions))
 	d.Binary = harness.Binary
 	prepare(d)
@@ -72,7 +72,7 @@ func beginUpgrade(t *testing.T, prepare func(*harness.Deployment), names ...stri
 	}
 	for _, name := range names {
 		r := newReplaceable(d, name, u.flags)
-		replaceBinary(d, r, releasedBinary(t))
+		replaceBinary(d, r, release)
 		u.replicas = append(u.replicas, r)
 	}
 	d.AwaitShared(u.replicas...)

@@ -14,7 +14,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// The latest release has DELIVERED of easypost-v2 as final, and no failed attempts.
+// Release 0.10.0 has DELIVERED of easypost-v2 as final, and no failed attempts.
 func TestARollingUpgradeGivesAVendorProfileItsNewRules(t *testing.T) {
 	t.Parallel()
 	harness.AllowLongWaits(t) // sessions last a minute
@@ -24,7 +24,7 @@ func TestARollingUpgradeGivesAVendorProfileItsNewRules(t *testing.T) {
 	var replicas []*replica.Replica
 	for _, name := range []string{"one", "two"} {
 		replicas = append(replicas, newReplaceable(d, name, append([]string{"--allow-unsafe", "--session-timeout=60s"}, d.Flags...)))
-		replaceBinary(d, replicas[len(replicas)-1], releasedBinary(t))
+		replaceBinary(d, replicas[len(replicas)-1], binaryOf(t, olderRelease))
 	}
 	d.AwaitShared(replicas...)
 	// scan reports a status of 20 parcels, so many hours ago.
