@@ -3,6 +3,7 @@ package input
 import (
 	"cmp"
 	"encoding/binary"
+	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -16,15 +17,7 @@ import (
 
 // unframed returns the JSON object after a frame, or else text. A key may also be a JSON string.
 func unframed(text string, key bool) string {
-	var lengths []int
-	switch {
-	case text == "":
-	case text[0] == 0:
-		lengths = []int{5, 9}
-	case strings.HasPrefix(text, "\x03\x00"):
-		lengths = []int{18}
-	}
-	for _, length := range lengths {
+	for _, length := range frameLengths(text) {
 		if len(text) <= length || text[length] != '{' && (!key || text[length] != '"') {
 			continue
 		}
@@ -34,6 +27,30 @@ func unframed(text string, key bool) string {
 	}
 	return text
 }
+
+// frameLengths returns the lengths of the frames with which text may begin.
+func frameLengths(text string) []int {
+	switch {
+	case strings.HasPrefix(text, "\x00"):
+		return []int{5, 9}
+	case strings.HasPrefix(text, "\x03\x00"):
+		return []int{18}
+	}
+	return nil
+}
+
+// Unframed returns the JSON object after a frame, or else value. Its strings may have another encoding than UTF-8.
+func Unframed(value []byte) []byte {
+	for _, length := range frameLengths(model.TextOf(value)) {
+		if len(value) > length && value[length] == '{' && json.Valid(value[length:]) {
+			return value[length:]
+		}
+	}
+	return value
+}
+
+// IsBinary reports whether the value of a record is Avro, Protobuf or other data that a decoder rejects as binary.
+func IsBinary(value []byte) bool { return frameProblem(model.TextOf(value)) != "" }
 
 // frameProblem describes a framed or binary value that is not JSON. It returns "" for text.
 func frameProblem(text string) string {

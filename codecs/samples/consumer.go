@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
 
@@ -70,7 +71,9 @@ func (r *Record) unwrap() {
 	if all.Get("partition").Type != gjson.Number || all.Get("offset").Type != gjson.Number || !value.Exists() {
 		return
 	}
-	r.Value, r.Topic = content(value), all.Get("topic").Str
+	r.Value, r.Topic = input.Unframed(content(value)), all.Get("topic").Str
+	// A zero in the value was an escape in the file. kcat copies the other bytes of a binary value, which have no encoding.
+	r.needsNoEncoding = utf8.Valid(r.Value) || input.IsBinary(r.Value)
 	if key := all.Get("key"); key.Type != gjson.Null {
 		r.Key = content(key)
 	}

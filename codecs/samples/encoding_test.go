@@ -2,6 +2,7 @@ package samples_test
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -116,5 +117,57 @@ func TestAnotherEncodingIsNamedWhereItBreaksAnObjectOfRows(t *testing.T) {
 		_, faults := outcome(samples.NewReader(strings.NewReader(encoded(t, e, rows))))
 		require.NotEmpty(t, faults)
 		require.Contains(t, faults[0], "--encoding")
+	}
+}
+
+// dumped returns the line that kcat -J prints for a value. kcat escapes quotes and control characters, and copies all other bytes.
+func dumped(value string) string {
+	var escaped strings.Builder
+	for _, b := range []byte(value) {
+		if b < ' ' || b == '"' {
+			fmt.Fprintf(&escaped, `\u%04x`, b)
+		} else {
+			escaped.WriteByte(b)
+		}
+	}
+	return `{"topic":"parcels","partition":2,"offset":31,"key":"P-4","payload":"` + escaped.String() + "\"}\n"
+}
+
+func TestADumpOfFramedRecordsIsValidText(t *testing.T) {
+	const event = `{"id":"P-4","to":"Umeå"}`
+	for name, frame := range map[string]string{
+		"Confluent":            "\x00\x00\x00\x00\x03",
+		"the schema ID 100001": "\x00\x00\x01\x86\xa1",
+		"Apicurio":             "\x00\x00\x00\x00\x00\x00\x00\x00\x03",
+		"AWS Glue":             "\x03\x00" + strings.Repeat("\xe9", 16),
+	} {
+		reader := samples.NewReader(strings.NewReader(dumped(frame + event)))
+		reader.ReplaceDamaged = true
+		values, faults := outcome(reader)
+		require.Empty(t, faults, name)
+		require.Equal(t, []string{event}, values, name)
+		require.Empty(t, reader.Notes(), name)
+	}
+}
+
+func TestADumpOfBinaryRecordsLeavesTheCauseToTheDecoder(t *testing.T) {
+	for name, value := range map[string]string{
+		"framed Avro":    "\x00\x00\x00\x00\x03\x06P-4\x00\x80\xa4\xd1\x0c",
+		"plain Protobuf": "\n\x03P-4\x10\x80\xa4\x01",
+	} {
+		reader := samples.NewReader(strings.NewReader(dumped(value)))
+		var record samples.Record
+		require.NoError(t, reader.Read(&record), name)
+		require.Equal(t, value, string(record.Value), name)
+		require.Empty(t, record.Why(), name)
+		require.Empty(t, reader.Notes(), name)
+	}
+}
+
+func TestADumpInAnotherEncodingStillNamesTheFlag(t *testing.T) {
+	for _, frame := range []string{"", "\x00\x00\x00\x00\x03"} {
+		file := encoded(t, charmap.Windows1252, dumped(frame+`{"id":"P-4","to":"Umeå"}`))
+		_, faults := outcome(samples.NewReader(strings.NewReader(file)))
+		require.Equal(t, []string{samples.NotUTF8}, faults)
 	}
 }

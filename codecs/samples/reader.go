@@ -30,6 +30,8 @@ type Record struct {
 	Fault   string // the read error, if the file's structure explains it better than the value
 	// UnendedCell is the last cell of a delimited file that has no final line break. That cell may be cut off.
 	UnendedCell string
+
+	needsNoEncoding bool // Value was taken from a dump in which it is sound, even if it is no text
 }
 
 // Place is the position of a record in its file or topic, and grows with it.
@@ -224,9 +226,9 @@ func (r *Reader) read(to *Record) error {
 	return r.err
 }
 
-// checkText gives a record that is not UTF-8 its fault, and counts such records.
+// checkText gives a record whose text in the file is not UTF-8 its fault, and counts such records.
 func (r *Reader) checkText(to *Record) {
-	if !IsText(to.Value) {
+	if !to.needsNoEncoding && !IsText(to.Value) {
 		to.Fault = NotUTF8
 		if r.ReplaceDamaged {
 			to.Value = bytes.ToValidUTF8(to.Value, []byte("\ufffd"))

@@ -170,9 +170,10 @@ func byCount[K cmp.Ordered](counts map[K]*count) []K {
 	})
 }
 
-// Why returns the reason why the value of a record is not JSON, or "" if it is.
+// Why returns the reason why the value of a record is not JSON. It returns "" for JSON, and for a binary value, which the
+// decoder explains.
 func (r *Record) Why() string {
-	if r.Fault != "" || r.TooLong {
+	if r.Fault != "" || r.TooLong || input.IsBinary(r.Value) {
 		return r.Fault
 	}
 	var syntax *json.SyntaxError
