@@ -102,7 +102,7 @@ func (a *API) weekBefore(now time.Time) (found *pastMinute) {
 		return nil
 	}
 	then := now.Add(-7 * 24 * time.Hour).Truncate(time.Minute)
-	for at, past := range a.options.History.Range(then.Add(-5*time.Minute), then.Add(time.Minute), time.Minute) {
+	for at, past := range a.options.History.Range(then.Add(-5*time.Minute), then.Add(time.Minute), time.Minute, "") {
 		if len(past.Stays) > 0 && past.Warnings == "" {
 			found = &pastMinute{past, at.UTC()}
 		}

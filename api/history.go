@@ -18,8 +18,8 @@ type History interface {
 	Read() bool
 	// At returns the record of the minute that contains t, or nil.
 	At(t time.Time) *model.PastCounts
-	// Range yields the first record of each step in [from, to), with its minute.
-	Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *model.PastCounts]
+	// Range yields one record of each step in [from, to), with its minute: the first that has scope, or else the first.
+	Range(from, to time.Time, step time.Duration, scope string) iter.Seq2[time.Time, *model.PastCounts]
 }
 
 const pathHistory = "/v1/counts/history"
@@ -57,14 +57,22 @@ func (a *API) encodeHistory(q *query, from, to time.Time, step time.Duration) []
 		Step int64     `json:"step_seconds"`
 	}{from.UTC(), to.UTC(), int64(step.Seconds())})...)
 	out = append(out, `,"points":[`...)
+	var warned []model.Warning
 	if a.options.History != nil {
-		for at, past := range a.options.History.Range(from, to, step) {
+		for at, past := range a.options.History.Range(from, to, step, q.scope()) {
 			if scope, known := past.Scope(q.scope()); known {
 				out = append(a.appendPoint(out, q, at, past, scope), ',')
+			} else if warned == nil && past.Counted(scope.Dimension()) {
+				warned = append(warned, valuesLeftOut(scope.Dimension()))
 			}
 		}
 	}
-	return append(bytes.TrimSuffix(out, []byte{','}), "]}\n"...)
+	out = append(bytes.TrimSuffix(out, []byte{','}), ']')
+	return append(append(out, warningsMember(warned)...), "}\n"...)
+}
+
+func valuesLeftOut(dimension string) model.Warning {
+	return warnings.Described(model.Warning{Type: warnings.ValuesLeftOut}, map[string]string{"dimension": dimension})
 }
 
 // appendPoint appends the counts of a scope at one time.
@@ -126,14 +134,18 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) *p
 		}
 	}
 	if _, known := past.Scope(q.scope()); !known {
-		return problemNoHistory.with(fmt.Sprintf("this value of %s was not recorded in that minute: the history keeps the 30 values with the most deliveries of each counted dimension", q.where[0].Dimension))
+		dimension := q.where[0].Dimension.String()
+		if !past.Counted(dimension) {
+			return notCountedThen(dimension)
+		}
+		return problemNoHistory.with("this value was not recorded in that minute: " + valuesLeftOut(dimension).Detail)
 	}
 	warned := pastWarnings(past)
 	if q.by != "" && !past.Has(q.by) {
-		if counts.Values(q.by) == 0 {
-			return problemNoHistory.with(fmt.Sprintf("the dimension %s was not counted at that time", q.by))
+		if !past.Counted(q.by) {
+			return notCountedThen(q.by)
 		}
-		warned = append(warned, warnings.Described(model.Warning{Type: warnings.ValuesLeftOut}, map[string]string{"dimension": q.by}))
+		warned = append(warned, valuesLeftOut(q.by))
 	}
 	b := countedBreakdown(counts, q.scope(), q.by, pastWindow(past))
 	a.addRecorded(&b.total, q.scope(), q, past)
@@ -151,6 +163,10 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) *p
 	etag := etagOf(past.Position.TopicID, position, string(head))
 	respond(w, r, etag, a.appendAsOf(head, position, past.EventTime, freshness{lag: -1, staleness: past.Staleness, known: true}))
 	return nil
+}
+
+func notCountedThen(dimension string) *problemError {
+	return problemNoHistory.with(fmt.Sprintf("the dimension %s was not counted at that time", dimension))
 }
 
 // recordAt returns the record of a minute or nil, and releases a.historySlot.

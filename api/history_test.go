@@ -19,7 +19,7 @@ func (f fakeHistory) Read() bool { return true }
 
 func (f fakeHistory) At(t time.Time) *model.PastCounts { return f[t.UTC().Truncate(time.Minute)] }
 
-func (f fakeHistory) Range(from, to time.Time, step time.Duration) iter.Seq2[time.Time, *model.PastCounts] {
+func (f fakeHistory) Range(from, to time.Time, step time.Duration, _ string) iter.Seq2[time.Time, *model.PastCounts] {
 	return func(yield func(time.Time, *model.PastCounts) bool) {
 		for t := from.UTC(); t.Before(to); t = t.Add(step) {
 			if past := f[t]; past != nil && !yield(t, past) {
@@ -125,5 +125,19 @@ func TestHistoryIsUnavailableUntilItIsLoaded(t *testing.T) {
 	w.options.History = unread{}
 	for _, path := range []string{"/v1/counts/history", "/v1/counts?at=2026-11-23T12:00:00Z"} {
 		requireProblem(t, get(t, w.api(t), path), "recovering")
+	}
+}
+
+func TestAHistoryThatLacksPointsOfASmallValueSaysSo(t *testing.T) {
+	t.Parallel()
+	a := historyWorld(t).api(t)
+	const day = "/v1/counts/history?from=2026-11-23T00:00:00Z&to=2026-11-24T00:00:00Z&step=1h"
+	warned := get(t, a, day+"&region=jeju").object(t)["warnings"].([]any)
+	require.Len(t, warned, 1)
+	require.Equal(t, "values_left_out", warned[0].(map[string]any)["type"])
+	require.Contains(t, warned[0].(map[string]any)["detail"], "30 values of region")
+
+	for _, complete := range []string{"", "&region=seoul", "&service=nobody"} {
+		require.NotContains(t, get(t, a, day+complete).object(t), "warnings", complete)
 	}
 }

@@ -238,8 +238,9 @@ paths:
       description: |
         Returns the counts as they were recorded, identical on every replica; late events do not change them. Counts are recorded
         once a minute while they are current, so an outage leaves a gap, not a zero. Each minute keeps the 30 values of each
-        dimension with the most deliveries. A minute has no point if the requested value was not among them, or if its dimension
-        was not counted.
+        dimension with the most deliveries, and the first recorded minute of each hour keeps up to 500. If a step has no point
+        because the requested value was not among them, the response has the warning `values_left_out`. A step also has no point
+        if the dimension was not counted.
 
         Points have `stuck`, `durations` and `promises` only if the replica that recorded them had the `api` role, and
         `promises` only if a delivery had one.
@@ -260,7 +261,7 @@ paths:
           schema: {type: string, format: date-time}
         - name: step
           in: query
-          description: Whole minutes, or whole days of 24 hours such as `1d`. Each step returns its first recorded counts. The default yields at most 288 points; the maximum is 2016.
+          description: Whole minutes, or whole days of 24 hours such as `1d`. Each step returns the first counts that were recorded for the filter. The default yields at most 288 points; the maximum is 2016.
           schema:
             type: string
             pattern: '^[0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h|d)([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))*$'
@@ -1765,7 +1766,7 @@ components:
               unassigned. `source_unverified`: ACLs hide a source from this replica. `input_repartitioned`: partitions were added to the input.
               `events_ignored`: all of a topic's records were ignored for an unusually long time, or since it was first read.
               `closed_inexact`: during a rollout, `closed` may cover more than the window.
-              `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
+              `values_left_out`: the history lacks the requested value in some steps or, with `at` and `by`, has only the values with the most deliveries.
               `unknown_value`: no delivery has the value of the filter that `reason` names.
               `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
               response is exact and complete.
@@ -1805,6 +1806,7 @@ components:
               position: {type: string, description: The position that the counts reflected.}
               events_read: {$ref: "#/components/schemas/EventsRead"}
               warnings: {$ref: "#/components/schemas/Warnings"}
+        warnings: {$ref: "#/components/schemas/Warnings"}
     EventsRead:
       type: integer
       format: int64

@@ -87,8 +87,19 @@ func (p *PastCounts) Scope(scope string) (ScopeCounts, bool) {
 			return s, true
 		}
 	}
-	dimension, _, _ := strings.Cut(scope, "=")
-	return ScopeCounts{Scope: scope}, p.Has(dimension)
+	empty := ScopeCounts{Scope: scope}
+	return empty, p.Has(empty.Dimension())
+}
+
+// Counted reports whether a dimension was counted, even if some of its values were left out.
+func (p *PastCounts) Counted(dimension string) bool {
+	return p.Has(dimension) || slices.ContainsFunc(p.Scopes, func(s ScopeCounts) bool { return s.Dimension() == dimension })
+}
+
+// Dimension returns the dimension of the scope, or "" for all deliveries.
+func (s ScopeCounts) Dimension() string {
+	dimension, _, _ := strings.Cut(s.Scope, "=")
+	return dimension
 }
 
 // Has reports whether all values of a dimension are included.

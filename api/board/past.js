@@ -4,7 +4,7 @@
 import { pieces, polyline, top, valueAt } from "./days.js";
 import { at, make, put } from "./dom.js";
 
-const step = 300_000;
+const step = 300_000, hour = 3_600_000;
 
 export class Past {
   constructor(board) {
@@ -16,6 +16,7 @@ export class Past {
   forget() {
     this.of = "";       // whose it is
     this.today = [];    // pieces
+    this.apart = step;  // the distance of today's points
     this.lastWeek = [];
     this.day = null;    // when the last one began whose past is known
     this.looked = null; // a minute of the day, under the pointer
@@ -35,13 +36,14 @@ export class Past {
     if (JSON.stringify(this.board.filters.value) !== this.of) this.look();
   }
 
-  /** ask returns the points between two times: none where there is no such past, null
-   * without an answer. */
+  /** ask returns the points between two times, and how far apart they are without a gap: no
+   * points where there is no such past, null without an answer. */
   async ask(from, to, seconds) {
-    if (this.board.connection.combined) return []; // it is kept by single dimensions only
+    if (this.board.connection.combined) return { points: [], apart: step }; // it is kept by single dimensions only
     const time = (t) => new Date(t).toISOString();
     const query = new URLSearchParams({ ...this.board.filters.value, from: time(from), to: time(to), step: seconds + "s" });
-    return this.board.get("v1/counts/history?" + query).then((a) => a.points, () => null);
+    const isHourly = (a) => a.warnings?.some(({ type }) => type === "values_left_out"); // as the smaller values are
+    return this.board.get("v1/counts/history?" + query).then((a) => ({ points: a.points, apart: isHourly(a) ? hour : step }), () => null);
   }
 
   async look() {
@@ -51,16 +53,16 @@ export class Past {
     if (of !== this.of) this.forget();
     this.of = of;
     const known = this.day === today;
-    const [day, lastWeek, hour] = await Promise.all([this.ask(today, now, step / 1000),
+    const [day, lastWeek, lastHour] = await Promise.all([this.ask(today, now, step / 1000),
       known ? null : this.ask(before, board.zone.midnight(now, 6), step / 1000),
-      known ? null : this.ask(now - 3600_000, now, 60)]);
+      known ? null : this.ask(now - hour, now, 60)]);
     if (of !== this.of) return; // another question by now
-    if (day) this.today = pieces(day, today, step);
+    if (day) Object.assign(this, { today: pieces(day.points, today, day.apart), apart: day.apart });
     else if (!known) this.today = []; // it may be yesterday's
     if (!known) {
-      this.lastWeek = pieces(lastWeek ?? [], before, step);
-      if (hour?.length >= 10) board.numbers.precede(hour); // a service that has just begun was catching up
-      if (lastWeek && hour && (lastWeek.length > 0 || day?.length > 0)) this.day = today;
+      this.lastWeek = lastWeek ? pieces(lastWeek.points, before, lastWeek.apart) : [];
+      if (lastHour?.points.length >= 10) board.numbers.precede(lastHour.points); // a service that has just begun was catching up
+      if (lastWeek && lastHour && (lastWeek.points.length > 0 || day?.points.length > 0)) this.day = today;
     }
     this.show();
   }
@@ -76,7 +78,7 @@ export class Past {
     const midnight = this.board.zone.midnight(now);
     const minute = (now - midnight) / 60_000, looked = this.looked, last = this.today.at(-1);
     // The line ends with what the page shows as of now.
-    const goesOn = last && minute - last.at(-1)[0] < 1.5 * step / 60_000;
+    const goesOn = last && minute - last.at(-1)[0] < 1.5 * this.apart / 60_000;
     const today = goesOn ? [...this.today.slice(0, -1), [...last, [minute, live]]] : [...this.today, [[minute, live]]];
     const day = w.weekday(now);
     const then = valueAt(this.lastWeek, looked ?? minute), time = w.minute(midnight + (looked ?? minute) * 60_000);

@@ -1,6 +1,7 @@
 package stored
 
 import (
+	"bytes"
 	"fmt"
 
 	"deliverystat/internal/wire"
@@ -67,4 +68,19 @@ func ReadPastCounts(b []byte) (*model.PastCounts, error) {
 		p.Position.Next = read.Next
 	}
 	return p, nil
+}
+
+// PastCountsHave reports whether a valid record of the history has the counts of a scope; see [model.PastCounts.Scope].
+// It decodes no counts, because a query for a small value asks this of most records.
+func PastCountsHave(b []byte, scope string) bool {
+	var p model.PastCounts
+	mayList := bytes.Contains(b, []byte(scope))
+	err := wire.ReadFields(b, "past counts", func(c *wire.Coder) {
+		if c.Versioned(); mayList {
+			wire.Repeated(c, 7, &p.Scopes, model.ScopeCounts{}, func(s *model.ScopeCounts, c *wire.Coder) { c.Text(1, &s.Scope) })
+		}
+		c.Text(8, &p.Complete)
+	})
+	_, known := p.Scope(scope)
+	return err == nil && known
 }

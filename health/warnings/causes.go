@@ -481,8 +481,8 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Type:    ValuesLeftOut,
 		Expiry:  WithRequest,
 		Reach:   NoRow,
-		Finding: "only the 30 values of ${dimension} with the most deliveries are kept",
-		Advice:  "the groups are incomplete",
+		Finding: "only the 30 values of ${dimension} with the most deliveries are recorded each minute",
+		Advice:  "up to 500 values are recorded in the first minute of each hour, and /v1/counts/history?step=1h has those points",
 	},
 }
 

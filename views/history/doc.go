@@ -5,6 +5,9 @@
 // serve the same history, and late events do not change it, as they would a replay. Unlike a
 // metrics database, it also has the position and staleness of the counts.
 //
+// A record has the largest values of each dimension. The first record of an hour has smaller ones too, within
+// a budget of memory.
+//
 // Records carry the brokers' timestamps, so the history does not depend on the clock of any
 // replica. Nothing is written while the counts are stale, which leaves a gap.
 //

@@ -58,7 +58,7 @@ func TestPropertyEachStepHasItsFirstRecord(t *testing.T) {
 			}
 		}
 		at := func(minute int64) time.Time { return midnight.Add(time.Duration(minute) * time.Minute) }
-		for when, p := range h.Range(at(first), at(first+length), time.Duration(step)*time.Minute) {
+		for when, p := range h.Range(at(first), at(first+length), time.Duration(step)*time.Minute, "") {
 			got = append(got, [2]int64{int64(when.Sub(midnight) / time.Minute), p.Scopes[0].Counts[0].Live})
 		}
 		if fmt.Sprint(want) != fmt.Sprint(got) {
@@ -152,7 +152,7 @@ func BenchmarkFiveWeeks(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				n := 0
-				for range h.Range(end.Add(-length), end, length/288) {
+				for range h.Range(end.Add(-length), end, length/288, "") {
 					n++
 				}
 				require.Equal(b, 288, n)

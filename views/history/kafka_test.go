@@ -2,6 +2,7 @@ package history_test
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"testing"
@@ -49,8 +50,8 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 		Topics: []model.TopicLedger{{EventsRead: 2}, {Source: "orders", EventsRead: 9}},
 		All:    model.ScopeCounts{Counts: []model.StatusCount{{Status: "CREATED", Live: 40}}}, Groups: map[string]model.ScopeCounts{},
 	}
-	for store := range 31 { // one more than are kept
-		scope := "store_id=" + string(rune('A'+store))
+	for store := range 501 { // one more than are kept
+		scope := fmt.Sprint("store_id=", store)
 		counts.Groups[scope] = model.ScopeCounts{Scope: scope, Counts: []model.StatusCount{{Status: "CREATED", Live: int64(store + 1)}}}
 	}
 	counts.Groups["region=seoul"] = model.ScopeCounts{Scope: "region=seoul", Counts: []model.StatusCount{{Status: "CREATED", Live: 1}}}
@@ -68,7 +69,7 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 	var before, after history.History // a replica that was there, and one that comes later
 	run(t, (&history.Reader{Client: client, Topic: topic, History: &before, Logger: logger}).Run)
 	newest := func(h *history.History) *model.PastCounts {
-		for _, p := range h.Range(time.Now().Add(-time.Hour), time.Now().Add(time.Hour), 2*time.Hour) {
+		for _, p := range h.Range(time.Now().Add(-time.Hour), time.Now().Add(time.Hour), 2*time.Hour, "") {
 			return p
 		}
 		return nil
@@ -93,9 +94,9 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 	all, known := got.Scope("")
 	require.True(t, known)
 	require.Equal(t, counts.All, all)
-	_, known = got.Scope("store_id=A")
+	_, known = got.Scope("store_id=0")
 	require.False(t, known, "the smallest is left out")
-	_, known = got.Scope("store_id=B")
+	_, known = got.Scope("store_id=1")
 	require.True(t, known)
 	_, known = got.Scope("region=busan")
 	require.True(t, known, "there was none")

@@ -43,7 +43,7 @@ func TestAReaderStopsWithinAFetch(t *testing.T) {
 	require.NoError(t, reader.Run(ctx))
 
 	points := 0
-	for range reader.History.Range(now.Add(-2*time.Hour), now.Add(time.Hour), time.Minute) {
+	for range reader.History.Range(now.Add(-2*time.Hour), now.Add(time.Hour), time.Minute, "") {
 		points++
 	}
 	require.Equal(t, 1, points)

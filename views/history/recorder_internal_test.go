@@ -1,0 +1,48 @@
+package history
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/kafka"
+	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
+)
+
+func TestOnlyTheFirstRecordOfAnHourHasTheSmallerValues(t *testing.T) {
+	t.Parallel()
+	const topic = "counts-history"
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, topic))
+	counts := &model.Counts{Complete: true, Uniform: true, Groups: map[string]model.ScopeCounts{}}
+	for city := range 40 {
+		scope := fmt.Sprint("region=city-", city)
+		counts.Groups[scope] = model.ScopeCounts{Scope: scope, Counts: []model.StatusCount{{Status: "CREATED", Live: int64(city + 1)}}}
+	}
+	r := NewRecorder(RecorderConfig{
+		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, Topic: topic, Dimensions: []model.Attribute{model.Region},
+	})
+	defer r.producer.Close()
+	r.producer.Budget = time.Minute
+
+	// The topic keeps the producer's timestamps, so the recorder's estimate of the brokers' clock sets the time.
+	start := time.Now().Truncate(time.Hour)
+	for _, minute := range []time.Duration{12, 13, 58, 62, 63} {
+		r.ahead = time.Until(start.Add(minute * time.Minute))
+		require.NoError(t, r.record(t.Context(), &model.PastCounts{EventTime: model.None, Scopes: []model.ScopeCounts{{}}}, counts))
+	}
+
+	var cities []int
+	for client := kafkatest.Connect(t, cluster, kgo.ConsumeTopics(topic)); len(cities) < 5; {
+		fetches := client.PollFetches(t.Context())
+		require.NoError(t, fetches.Err())
+		for _, record := range fetches.Records() {
+			cities = append(cities, len(read(record.Value).Scopes)-1)
+		}
+	}
+	require.Equal(t, []int{40, 30, 30, 40, 30}, cities)
+}
