@@ -2,6 +2,7 @@
 
 import http.server
 import json
+import math
 import pathlib
 import re
 import shutil
@@ -20,6 +21,7 @@ DEFAULT, EVERYTHING, PLATFORM = (HERE / "examples" / f"{name}.yaml" for name in 
 POSTGRES = HERE / "examples" / "compare-postgres.yaml"
 COMPARISON = "deliverystat-database-comparison"
 TOKENS = {"tokenSecret": "deliverystat-tokens"}
+DAY = 86_400_000
 IDS = {"runAsUser", "runAsGroup", "fsGroup"}
 
 
@@ -58,6 +60,17 @@ def pods(objects):
 
 def settings(objects):
     return yaml.safe_load(objects["ConfigMap", "deliverystat"]["data"]["deliverystat.yaml"])
+
+
+def kafka_topics(chosen=None, **values):
+    """Returns the KafkaTopics by name. chosen has further values of Strimzi."""
+    strimzi = {"enabled": True, "cluster": "main", "namespace": "kafka"} | (chosen or {})
+    return {name: o for (kind, name), o in render(DEFAULT, strimzi=strimzi, **values).items() if kind == "KafkaTopic"}
+
+
+def retained_days(topics):
+    retentions = {name: topic["spec"]["config"].get("retention.ms") for name, topic in topics.items()}
+    return {name: math.inf if ms == -1 else ms / DAY for name, ms in retentions.items() if ms}
 
 
 def names(items):
@@ -302,20 +315,57 @@ class ChartTest(unittest.TestCase):
         kubeconfig.touch(0o600)
         return ["--dry-run=server", f"--kubeconfig={kubeconfig}", f"--kube-apiserver=http://127.0.0.1:{server.server_port}"]
 
-    def test_only_a_new_topic_of_summaries_gets_63_days_unasked(self):
-        def topic(flags=(), **chosen):
-            strimzi = {"enabled": True, "cluster": "main", "namespace": "kafka"} | chosen
-            return render(DEFAULT, flags=flags, strimzi=strimzi)["KafkaTopic", "delivery-summaries"]
+    def test_without_the_cluster_each_topic_has_the_retention_of_the_manual(self):
+        self.assertEqual(
+            {
+                "delivery-events": 9,
+                "status-tallies": 1,
+                "delivery-events-dead-letter": 30,
+                "delivery-summaries": 63,
+                "counts-history": 36,
+                "delivery-notifications": 7,
+            },
+            retained_days(kafka_topics(config={"notify": True})),
+        )
 
-        def days(*flags, **chosen):
-            return topic(flags, **chosen)["spec"]["config"]["retention.ms"] / 86_400_000
+    def test_the_retention_of_the_input_follows_the_settings(self):
+        for config, days in (
+            ({"abandon-after": "14d"}, 16),
+            ({"abandon-after": "1d"}, 9),
+            ({"abandon-after": "240h", "allowed-lateness": "1d12h"}, 12.5),
+            ({"abandon-after": "10.5d", "allowed-lateness": "359m60s"}, 11.75),
+            ({"allowed-lateness": "3d"}, 11),
+            ({"abandon-after": 0}, math.inf),
+            ({"abandon-after": "0s"}, math.inf),
+        ):
+            with self.subTest(config):
+                self.assertEqual(days, retained_days(kafka_topics(config=config))["delivery-events"])
+                self.assertEqual(days, retained_days(kafka_topics(configFile=yaml.safe_dump(config)))["delivery-events"])
+        chosen = kafka_topics(config={"abandon-after": "14d"}, chosen={"inputRetention": "360h"})
+        self.assertEqual(15, retained_days(chosen)["delivery-events"])
+        with self.assertRaises(subprocess.CalledProcessError) as refusal:
+            kafka_topics(config={"abandon-after": "2w"})
+        self.assertIn("2w is not a duration", refusal.exception.stderr)
 
-        self.assertEqual(63, days(*self.cluster_with()))
-        self.assertEqual(7, days(), "without access to the cluster, the topic may exist")
-        for existing in (7, 30):
-            cluster = self.cluster_with(topic(summariesRetention=f"{existing}d"))
-            self.assertEqual(existing, days(*cluster))
-            self.assertEqual(63, days(*cluster, summariesRetention="63d"))
+    def test_an_existing_topic_keeps_a_longer_retention(self):
+        existing = kafka_topics(config={"abandon-after": 0})
+        existing["delivery-events-dead-letter"]["spec"]["config"]["retention.ms"] = 90 * DAY
+        existing["counts-history"]["spec"]["config"]["retention.ms"] = DAY
+        cluster = self.cluster_with(*existing.values())
+
+        days = retained_days(kafka_topics(flags=cluster))
+        self.assertEqual((math.inf, 90, 36), (days["delivery-events"], days["delivery-events-dead-letter"], days["counts-history"]))
+        self.assertEqual(10, retained_days(kafka_topics(flags=cluster, chosen={"inputRetention": "10d"}))["delivery-events"])
+
+    def test_an_existing_topic_of_summaries_keeps_its_retention(self):
+        def days(flags, **chosen):
+            return retained_days(kafka_topics(flags=flags, chosen=chosen))["delivery-summaries"]
+
+        self.assertEqual(63, days(self.cluster_with()))
+        for existing in (7, 90):
+            cluster = self.cluster_with(kafka_topics(chosen={"summariesRetention": f"{existing}d"})["delivery-summaries"])
+            self.assertEqual(existing, days(cluster))
+            self.assertEqual(63, days(cluster, summariesRetention="63d"))
 
     def test_labels_are_valid_with_the_versions_of_flux(self):
         chart = shutil.copytree(CHART, self.work / "chart")

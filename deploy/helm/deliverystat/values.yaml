@@ -294,11 +294,12 @@ strimzi:
   # -- (bool) Also manage the input topic. Strimzi then changes the partitions and the retention of an existing one.
   # By default, only if the input has the default name, `delivery-events` with `topic-prefix`.
   input: null
-  # -- Input retention, in hours or days. Must exceed `allowed-lateness` plus `abandon-after`.
-  inputRetention: 216h
-  # -- Retention of the summaries, in hours or days. `63d` lets `archive` find all of last month. By default, an existing
-  # topic keeps its retention, and a new one gets 63 days. Set this value with Argo CD or `helm template`: they cannot
-  # tell whether the topic exists, so they render 7 days.
+  # -- Input retention, in hours or days. Must exceed `allowed-lateness` plus `abandon-after`. By default, it is what
+  # `topics create` sets for those settings, and at least 9 days. An existing KafkaTopic keeps a longer retention,
+  # except with Argo CD or `helm template`, which cannot look it up.
+  inputRetention: ""
+  # -- Retention of the summaries, in hours or days. The default of 63 days lets `archive` find all of last month. An
+  # existing KafkaTopic keeps its retention, except with Argo CD or `helm template`, which cannot look it up.
   summariesRetention: ""
   user:
     # -- Create a KafkaUser with the ACLs from `deliverystat topics acls`, including those that `reread` and `reconcile`

@@ -370,8 +370,3 @@ spec:
     {{- include "deliverystat.volumes" . | nindent 4 }}
 {{- end }}
 {{- end }}
-
-{{- /* The milliseconds of a duration in hours or days, such as 216h or 9d. */ -}}
-{{- define "deliverystat.milliseconds" -}}
-{{- . | trimSuffix "h" | trimSuffix "d" | int | mul (hasSuffix "d" . | ternary 24 1) 3600000 -}}
-{{- end -}}

@@ -9,23 +9,14 @@
 {{- $history := $settings | dig "history-topic" "" | default (print $prefix "counts-history") -}}
 {{- $hour := 3600000 -}}
 {{- $compact := dict "cleanup.policy" "compact" "min.compaction.lag.ms" (mul 2 $hour) "delete.retention.ms" (mul 168 $hour) "segment.bytes" 134217728 -}}
-{{- /* An upgrade must not change the retention of the summaries. Without access to the cluster, the topic may exist with 7 days. */ -}}
-{{- $summaries := print $prefix "delivery-summaries" -}}
-{{- $summariesRetention := mul 168 $hour -}}
-{{- if $s.summariesRetention -}}
-{{- $summariesRetention = include "deliverystat.milliseconds" $s.summariesRetention | int64 -}}
-{{- else if $existing := lookup "kafka.strimzi.io/v1" "KafkaTopic" $namespace ($summaries | lower | replace "_" "-") -}}
-{{- $summariesRetention = $existing | dig "spec" "config" "retention.ms" $summariesRetention | int64 -}}
-{{- else if lookup "kafka.strimzi.io/v1" "KafkaTopic" $namespace "" -}}
-{{- $summariesRetention = mul 63 24 $hour -}}
-{{- end -}}
+{{- /* An existing topic of summaries keeps its retention, because a longer one would also keep personal data for longer. */ -}}
 {{- $topics := list
   (dict "name" (print $prefix "delivery-endings") "partitions" $s.partitions "config" $compact)
   (dict "name" (print $prefix "latest-delivery-table") "partitions" $s.partitions "config" $compact)
   (dict "name" (print $prefix "status-tallies") "partitions" 1 "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 24 $hour)))
   (dict "name" (print $prefix "count-per-status-table") "partitions" 1 "config" $compact)
   (dict "name" (print $prefix "delivery-events-dead-letter") "partitions" $s.partitions "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 720 $hour)))
-  (dict "name" $summaries "partitions" $s.partitions "config" (dict "cleanup.policy" "delete" "retention.ms" $summariesRetention))
+  (dict "name" (print $prefix "delivery-summaries") "partitions" $s.partitions "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 1512 $hour)) "chosen" $s.summariesRetention "keep" true)
   (dict "name" $desk "partitions" 1 "config" (merge (dict "segment.bytes" 16777216) $compact))
   (dict "name" $history "partitions" 1 "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 864 $hour) "message.timestamp.type" "LogAppendTime")) -}}
 {{- if $settings.notify -}}
@@ -34,15 +25,20 @@
   (dict "name" (print $prefix "delivery-notifications-open") "partitions" 1 "config" (merge (dict "segment.bytes" 16777216) $compact))) -}}
 {{- end -}}
 {{- if include "deliverystat.ownsInput" . -}}
-{{- $config := dict "cleanup.policy" "delete" "retention.ms" (include "deliverystat.milliseconds" $s.inputRetention | int64) "message.timestamp.after.max.ms" $hour -}}
-{{- $topics = prepend $topics (dict "name" $input "partitions" $s.partitions "config" $config) -}}
+{{- $config := dict "cleanup.policy" "delete" "retention.ms" (include "deliverystat.inputRetention" $settings) "message.timestamp.after.max.ms" $hour -}}
+{{- $topics = prepend $topics (dict "name" $input "partitions" $s.partitions "config" $config "chosen" $s.inputRetention) -}}
 {{- end -}}
 {{- range $topics }}
+{{- $resource := .name | lower | replace "_" "-" }}
+{{- if hasKey .config "retention.ms" }}
+{{- $retention := dict "resource" $resource "namespace" $namespace "default" (get .config "retention.ms") "chosen" .chosen "keep" .keep }}
+{{- $_ := set .config "retention.ms" (include "deliverystat.retention" $retention | int64) }}
+{{- end }}
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaTopic
 metadata:
-  name: {{ .name | lower | replace "_" "-" | quote }}
+  name: {{ $resource | quote }}
   namespace: {{ $namespace }}
   labels:
     {{- include "deliverystat.labels" $ | nindent 4 }}
