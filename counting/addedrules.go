@@ -18,6 +18,9 @@ const (
 	// DatedDeletes is the rule that a delete without a profile has its commit time.
 	DatedDeletes
 
+	// ReplacedDocuments is the rule that a field which a MongoDB replacement lacks is null.
+	ReplacedDocuments
+
 	// AllAddedRules are the rules that a table of release 0.11.0 lacks.
 	AllAddedRules AddedRules = 1<<iota - 1
 )
@@ -42,6 +45,11 @@ var addedRules = []struct {
 		DatedDeletes,
 		model.Setting{Name: "deletes-dated-by", Value: "commit"},
 		"from now on, a delete is ordered by its commit time",
+	},
+	{
+		ReplacedDocuments,
+		model.Setting{Name: "missing-in-replacement", Value: "null"},
+		"from now on, a field that a MongoDB replacement lacks is null",
 	},
 }
 

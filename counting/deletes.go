@@ -9,8 +9,9 @@ import (
 // Only the table knows whether the delivery of a deleted database row is live. So the decoder passes a delete on,
 // and says what the table must check. yielding.go then decides whether the delete yields to other events.
 //
-// An undated delete, such as a tombstone, has only the timestamp of its record. A marked row is a database row
-// that matches the setting removed of the profile: a soft delete.
+// An undated delete, such as a tombstone, has only the timestamp of its record. A delete without a profile is undated only
+// within its topic, because it has its commit time; see model.Correction.CommittedIn. A marked row is a database row that
+// matches the setting removed of the profile: a soft delete.
 
 func isDelete(c *model.Correction) bool { return c != nil && c.DeletedRow != "" }
 
@@ -42,15 +43,38 @@ func (s *Settings) AdmitDelete(row *model.Row, e *model.Event) bool {
 		return false
 	}
 	if c.Undated {
-		if closed {
-			// A cleanup needs no time. Its record time must not move stream time past the backlog of a connector.
-			e.OccurredAt = model.None
-		}
-		e.OccurredAt = max(e.OccurredAt, MaxEventTime(row)+1)
-		e.Sequence, e.Sequenced = max(e.Sequence, row.Latest.Sequence), true
-		e.Attributes = [model.NumAttributes]string{} // they would hide the earlier ones after the delete is dropped
+		s.placeUndated(row, e, closed)
 	}
 	return true
+}
+
+// placeUndated moves the undated delete e after the events of row, unless its commit time precedes an event of another topic.
+func (s *Settings) placeUndated(row *model.Row, e *model.Event, closed bool) {
+	if e.Correction.CommittedIn != 0 && !s.Has(DatedDeletes) { // a source has it before all processors know the rule
+		e.Correction = new(*e.Correction)
+		e.Correction.CommittedIn = 0
+	}
+	e.Attributes = [model.NumAttributes]string{} // they would hide the earlier ones after the delete is dropped
+	committed := e.Correction.CommittedIn != 0
+	if committed && row.Latest.OccurredAt > e.OccurredAt && !mayBeDeletedRow(&row.Latest, e) {
+		return
+	}
+	if closed && !committed {
+		// A cleanup needs no time. Its record time must not move stream time past the backlog of a connector.
+		e.OccurredAt = model.None
+	}
+	e.OccurredAt = max(e.OccurredAt, MaxEventTime(row)+1)
+	e.Sequence, e.Sequenced = max(e.Sequence, row.Latest.Sequence), true
+}
+
+// mayBeDeletedRow reports whether an event that is stamped after the delete e may still be the database row that e has
+// deleted, as it is if the application's clock is ahead. A complete delete has the time of that row. Otherwise, the row
+// has an earlier log position, if the connector sends positions.
+func mayBeDeletedRow(latest *model.OrderKey, e *model.Event) bool {
+	if e.Correction.DeletedRow == model.DeletedComplete {
+		return false
+	}
+	return !e.Sequenced || latest.Sequenced() && latest.Sequence <= e.Sequence
 }
 
 // Undoes reports whether e shows that the database row exists again after the undated delete c. e follows c in the
@@ -61,9 +85,14 @@ func (s *Settings) AdmitDelete(row *model.Row, e *model.Event) bool {
 //
 // Example: the log has ASSIGNED at 10:00, and then a tombstone with the record time 10:30. A following PICKED_UP
 // at 10:10 undoes the delete, and so does a following ASSIGNED at 10:00. CREATED at 09:50 does not.
+//
+// A delete that has its commit time is undone only by an insert in its own topic, whatever time the inserted row has.
 func Undoes(e *model.Event, c *model.Correction, latest int64) bool {
 	if !c.Undated || e.Correction != nil {
 		return false
+	}
+	if c.CommittedIn != 0 {
+		return e.InsertedIn == c.CommittedIn
 	}
 	mayStillBeMarked := c.Marked() && !e.Unmarked
 	return !mayStillBeMarked && max(e.OccurredAt, e.ReportedAt) >= latest

@@ -112,7 +112,8 @@ func (s *Settings) SetDecoder(d *input.Decoder) {
 
 // DecoderFor returns d as it reads the input of a table with the settings s. d must have their statuses and mapping.
 func (s *Settings) DecoderFor(d *input.Decoder) *input.Decoder {
-	return d.ForTable(s.Lifecycle, s.RemovesDeleted)
+	lacks := input.Rules{DatedDeletes: !s.Has(DatedDeletes), ReplacedDocuments: !s.Has(ReplacedDocuments)}
+	return d.ForTable(s.Lifecycle, s.RemovesDeleted, lacks)
 }
 
 // FutureMargin is how far the timestamp of a record may be ahead of the true time. The check

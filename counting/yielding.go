@@ -103,7 +103,7 @@ func (h *history) counted() (events []model.OrderKey, shown []model.CorrectedEve
 		if unknown { // the row of the ID needs an event, but is in no count
 			c.Kind = model.CorrectionRemove
 		}
-		c.DeletedRow, c.Undated = "", false
+		c.DeletedRow, c.Undated, c.CommittedIn = "", false, 0
 		if c.Recorded() {
 			shown = append(shown, c)
 		}

@@ -64,6 +64,9 @@ type Correction struct {
 	Requires string `json:"requires,omitempty"`
 	// Undated says that a delete has only the timestamp of its record, as a tombstone does. Its place in the log then orders it.
 	Undated bool `json:"undated,omitempty"`
+	// CommittedIn, unless it is 0, is a hash of the topic of an undated delete that has its commit time, although the other
+	// changes of that topic have the times of their rows. Its place in the log then orders it only among those changes.
+	CommittedIn uint32 `json:"committed_in,omitempty"`
 }
 
 // Recorded reports whether rows and summaries show c. It is false for nil.
@@ -154,6 +157,9 @@ func (e *CorrectedEvent) fields(c *wire.Coder) {
 	c.Text(14, &e.DeletedRow)
 	c.Bool(15, &e.Undated)
 	optional(16, &e.Since)
+	committedIn := int64(e.CommittedIn)
+	c.Int(17, &committedIn)
+	e.CommittedIn = uint32(committedIn)
 	e.AsOf = time.Unix(0, asOf).UTC()
 }
 

@@ -29,6 +29,9 @@ type Event struct {
 	// Unmarked says that the record has a field of the profile's setting removed, without a value that removes the delivery.
 	// The hash does not cover it.
 	Unmarked bool
+	// InsertedIn, unless it is 0, is a hash of the topic whose change stream has inserted the delivery's database row with this
+	// event; see [Correction.CommittedIn]. The hash of the event does not cover it.
+	InsertedIn uint32
 
 	Named NamedAttributes // the hash does not cover them
 

@@ -101,6 +101,12 @@ func (c *Change) IsDocument() bool {
 	return c.Tool == MongoDB || gjson.Get(c.Source, "connector").Str == "mongodb"
 }
 
+// Replaces reports whether c has replaced a whole MongoDB document, and so has removed each field that the new one lacks.
+// A flattened update has the whole document too, and does not say whether it was a replacement.
+func (c *Change) Replaces() bool {
+	return c.Op == Update && !c.Partial && c.Row != "" && (c.Tool != MongoDB || c.OpName == "replace") && c.IsDocument()
+}
+
 // KeyRow returns the columns of a record key as a row. Debezium's MongoDB connector calls _id "id"
 // there, and sends it as JSON in a string unless the document is flattened.
 func (c *Change) KeyRow(columns gjson.Result) string {

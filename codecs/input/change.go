@@ -36,6 +36,9 @@ type change struct {
 	reportedAt int64        // as in Event; see changeTime
 	wholeRow   []layer      // the layers with all columns of a deleted row, if only its key is trusted
 	second     *model.Event // the removal of the row's former ID; may be nil
+
+	keepsCommit bool   // the delete is dated by its commit, although the other changes are not
+	committedIn uint32 // as in Correction
 }
 
 // changeIn returns the change event that object is, or nil. own holds the fields that the profile
@@ -138,7 +141,7 @@ func (f *fields) openChange(c *change, object gjson.Result, own *fields) opened 
 		return opened{is: event}
 	case c.Op == changeevent.Invalid && c.inRow:
 		return opened{is: unknownShape, problem: fmt.Sprintf("op %.64q of a change event is not c, r, u, d, t or m", c.OpName)}
-	case c.Op == changeevent.Truncate && f.mapping.followsDeletes():
+	case c.Op == changeevent.Truncate && (f.mapping == nil || f.mapping.followsDeletes()):
 		f.change, c.keyOnly = c, true
 		return opened{is: event}
 	case c.Op >= changeevent.Truncate && (c.inRow || own.status.Absent()), own.unwanted && !c.inRow && c.Op != changeevent.Delete:

@@ -103,6 +103,8 @@ func TestChangeEventsOfATableOfDeliveries(t *testing.T) {
 		"from MongoDB":       change("u", "null", quoteJSON(" "+deliveryRow)),
 	} {
 		out := decode(t, input.FormatAuto, "D-1", []byte(value))
+		require.Equal(t, name == "created" || name == "snapshot", out.Event.InsertedIn != 0, name)
+		out.Event.InsertedIn = 0
 		require.Equal(t, input.Decoded{Event: want}, out, name)
 	}
 
@@ -198,8 +200,7 @@ func TestIgnoredChangeEvents(t *testing.T) {
 		"deleted outbox row, PostgreSQL": change("d", deleted, "null"),
 		"deleted delivery":               change("d", deliveryRow, "null"),
 		"deleted delivery, schema":       withSchema(change("d", deliveryRow, "null")),
-		"truncated":                      change("t", "null", "null"),
-		"truncated, no rows":             `{"source":{"connector":"postgresql"},"op":"t","ts_ms":1796073884791}`,
+		"truncated outbox":               `{"source":{"connector":"postgresql","table":"outbox"},"op":"t","ts_ms":1796073884791}`,
 		"message":                        `{"op":"m","ts_ms":1796073884791,"source":{"connector":"postgresql"},"message":{"prefix":"p","content":"eA=="}}`,
 		"no payload":                     change("c", "null", outboxRow("null")),
 		"payload is the text null":       change("c", "null", outboxRow(`"null"`)),

@@ -72,17 +72,16 @@ func (s *scope) sendsNull(rule *mappingRule) bool {
 // hasNull reports whether a part of rule is null, or one of its alternative paths. An alternative whose value was left
 // out by the change stream may still have a value.
 func (s *scope) hasNull(rule *mappingRule) bool {
-	isNull := func(p jsonpath.Path) bool { return s.reach(p).Note == jsonvalue.SentNull }
+	isNull := func(p jsonpath.Path) bool { return s.reach(p).Note == jsonvalue.SentNull || s.isDropped(p) }
 	if rule.parts != nil {
 		return slices.ContainsFunc(rule.parts, isNull)
 	}
 	found := false
 	for _, p := range rule.paths {
-		v := s.reach(p)
-		if isUnavailable(v) {
+		if isUnavailable(s.reach(p)) {
 			return false
 		}
-		found = found || v.Note == jsonvalue.SentNull
+		found = found || isNull(p)
 	}
 	return found
 }

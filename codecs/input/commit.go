@@ -55,6 +55,9 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 	}
 	commit, committed := f.commitTime()
 	if f.deleted && !ordered && !f.mapping.readsCommit() && c.removal == model.RowDeleted {
+		if committed && c.keepsCommit && !c.ByConnector {
+			return f.committedDeleteTime(r, commit), true
+		}
 		committed = false // the profile dates no change by its commit
 	}
 	if !committed && ordered {
@@ -105,9 +108,39 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 	return commit, true
 }
 
+// committedDeleteTime returns the event time of a delete without a profile. Its commit time orders it against other topics.
+// The changes of its own topic have the times of their rows, so only its place in the log can order it among those.
+func (f *fields) committedDeleteTime(r *Record, commit int64) int64 {
+	f.change.undated, f.change.committedIn = true, streamHash(r.Topic)
+	if r.Timestamp >= MinEventTime {
+		commit = min(commit, r.Timestamp) // a commit time in a local zone must not get the delete rejected
+	}
+	if f.occurredAt.Absent() {
+		return commit
+	}
+	own, _ := f.checkTime(r, &Decoded{})
+	return max(own, commit)
+}
+
+// insertedInStream returns [model.Event.InsertedIn].
+func (f *fields) insertedInStream(r *Record) uint32 {
+	if c := f.change; c != nil && f.mapping == nil && c.Tool == changeevent.Debezium && (c.Op == changeevent.Insert || c.Op == changeevent.Snapshot) {
+		return streamHash(r.Topic)
+	}
+	if f.insertedIn.Absent() {
+		return 0
+	}
+	hash, _ := strconv.ParseUint(f.insertedIn.Text, 10, 32)
+	return uint32(hash)
+}
+
+// streamHash returns a hash of a topic that is not 0.
+func streamHash(topic string) uint32 { return uint32(xxhash.Sum64String(topic)) | 1 }
+
 // checkReport adds to e what orders it apart from its event time, and passes the times of a change to the trace.
 func (f *fields) checkReport(r *Record, e *model.Event) {
 	e.Unmarked = f.unmarked || f.unmarkedFlag.Kind == gjson.True
+	e.InsertedIn = f.insertedInStream(r)
 	switch {
 	case f.change != nil && f.change.reportedAt != 0:
 		setReport(e, f.change.reportedAt, r.Topic)

@@ -3,6 +3,7 @@ package input
 import (
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -105,6 +106,9 @@ func AppendCorrection(b []byte, name string, c *model.Correction) []byte {
 	b = append(b, '"')
 	if c.Undated {
 		b = append(b, `,"undated":true`...)
+	}
+	if c.CommittedIn != 0 {
+		b = strconv.AppendUint(append(b, `,"committed_in":`...), uint64(c.CommittedIn), 10)
 	}
 	if c.Estimated {
 		b = append(b, `,"estimated":true`...)

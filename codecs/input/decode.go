@@ -34,6 +34,7 @@ type Decoder struct {
 	splitting      bool     // has only the value, so it skips the filters on other parts of the record
 	ignoresDeletes bool     // the profile has deleted: ignore
 	keepsDeleted   bool     // see ForTable
+	lacks          Rules    // see ForTable
 	tracesDeletes  bool     // see traceDeletes
 	unindexed      bool     // scans for each lookup: the reference of differential tests
 	usage          *Usage   // see Observed

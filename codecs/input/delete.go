@@ -218,6 +218,7 @@ func (s *scope) applyDelete() bool {
 		c.removal = model.RowDeleted
 	case s.deletesDelivery():
 		c.removal, c.requires = model.RowDeleted, model.RequiresKnown // so the cleanup of old rows adds nothing to the table
+		c.keepsCommit = !s.d.lacks.DatedDeletes
 	default:
 		return false
 	}
@@ -242,7 +243,15 @@ func (s *scope) deletesDelivery() bool {
 	if !s.d.RemovesDeleted() || c.Tool != changeevent.Debezium || !c.keyed {
 		return false
 	}
-	return !s.isOfOutbox() && !namesOutbox(s.original(HeaderSampleTopic, s.r.Topic))
+	return !s.isOfOutbox() && !s.isInOutboxTopic()
+}
+
+func (s *scope) isInOutboxTopic() bool { return namesOutbox(s.original(HeaderSampleTopic, s.r.Topic)) }
+
+// truncatesDeliveries reports whether the rows of a truncated table were deliveries. Without a profile, they were unless
+// the table is an outbox.
+func (s *scope) truncatesDeliveries() bool {
+	return s.f.mapping != nil || !s.d.ignoresDeletes && !s.isOfOutbox() && !s.isInOutboxTopic()
 }
 
 // statusOfDelete returns the status of the event that a delete becomes. A removal needs one too, although
@@ -286,6 +295,7 @@ func (c *change) correction(at int64) *model.Correction {
 	}
 	if c.removal != idChanged {
 		mark.DeletedRow, mark.Requires, mark.Undated = model.DeletedComplete, c.requires, c.undated
+		mark.CommittedIn = c.committedIn
 		if c.keyOnly {
 			mark.DeletedRow = model.DeletedKey
 		}

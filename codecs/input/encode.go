@@ -43,6 +43,9 @@ func AppendNative(b []byte, e *model.Event, l *model.Lifecycle) []byte {
 	if e.Unmarked {
 		b = append(b, `"`+memberUnmarked+`":true,`...)
 	}
+	if e.InsertedIn != 0 {
+		b = append(strconv.AppendUint(append(b, `"`+memberInsertedIn+`":`...), uint64(e.InsertedIn), 10), ',')
+	}
 	b[len(b)-1] = '}' // in place of the last comma
 	return b
 }

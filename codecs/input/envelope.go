@@ -235,6 +235,7 @@ func (f *fields) override(inner *fields) {
 	add(&f.reportedAt, inner.reportedAt)
 	add(&f.reportedIn, inner.reportedIn)
 	add(&f.unmarkedFlag, inner.unmarkedFlag)
+	add(&f.insertedIn, inner.insertedIn)
 	for a := range inner.attributes {
 		add(&f.attributes[a], inner.attributes[a])
 	}

@@ -39,7 +39,7 @@ func (s *scope) findMark() (state markState) {
 	for i := 0; s.f.mapping != nil && i < len(s.f.mapping.marks); i++ {
 		entry := &s.f.mapping.marks[i]
 		v := s.find(entry.path)
-		exists := !v.Absent() || s.has(entry.path)
+		exists := !v.Absent() || s.has(entry.path) || s.isDropped(entry.path)
 		switch matches := entry.matches(v) || slices.Contains(entry.values, anyValue) && isSet(v); {
 		case isUnavailable(v):
 		case matches && exists:

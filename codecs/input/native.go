@@ -58,10 +58,11 @@ const (
 	memberReportedAt = "deliverystat_reported_at"
 	memberReportedIn = "deliverystat_reported_in"
 	memberUnmarked   = "deliverystat_unmarked"
+	memberInsertedIn = "deliverystat_inserted_in"
 )
 
 // extra holds the members of a native event that are no fields of a profile.
-type extra struct{ reportedAt, reportedIn, unmarkedFlag, deletedFlag jsonvalue.Value }
+type extra struct{ reportedAt, reportedIn, unmarkedFlag, insertedIn, deletedFlag jsonvalue.Value }
 
 // hasDeletedFlag reports whether the event is a deleted row that Debezium has flattened.
 func (e *extra) hasDeletedFlag() bool { return e.deletedFlag.Text == "true" }
@@ -208,6 +209,8 @@ func (f *fields) named(key string) *jsonvalue.Value {
 		return &f.attributes[model.Service]
 	case memberReportedAt:
 		return &f.reportedAt
+	case memberInsertedIn:
+		return &f.insertedIn
 	case memberReportedIn:
 		return &f.reportedIn
 	case memberUnmarked:

@@ -34,7 +34,7 @@ func (d *Decoder) checkChange(r *Record, f *fields, out *Decoded) {
 		return
 	}
 	switch excluded, undecided := s.applyFilters(); {
-	case excluded, c.Op == changeevent.Update && s.changesNothing():
+	case excluded, c.Op == changeevent.Update && s.changesNothing(), c.Op == changeevent.Truncate && !s.truncatesDeliveries():
 		*out = Decoded{Outcome: IsIgnored}
 	case c.Op == changeevent.Truncate:
 		*out = Decoded{Outcome: IsIgnored, Cause: model.CauseTruncated}

@@ -160,10 +160,16 @@ func (d *Decoder) RemovesDeleted() bool {
 	return d.mapping == nil && !d.ignoresDeletes && !d.keepsDeleted
 }
 
-// ForTable returns d with the two stored settings that a definition lacks. l must have the statuses of d.
-func (d *Decoder) ForTable(l *model.Lifecycle, removesDeleted bool) *Decoder {
+// Rules names rules for change streams that a table can lack, so that its input must be read without them.
+type Rules struct {
+	DatedDeletes      bool // a delete without a profile has its commit time
+	ReplacedDocuments bool // a field that a MongoDB replacement lacks is null
+}
+
+// ForTable returns d with the stored settings that a definition lacks. l must have the statuses of d.
+func (d *Decoder) ForTable(l *model.Lifecycle, removesDeleted bool, lacks Rules) *Decoder {
 	other := *d
-	other.lifecycle, other.keepsDeleted = l, !removesDeleted
+	other.lifecycle, other.keepsDeleted, other.lacks = l, !removesDeleted, lacks
 	other.ignoresDeletes = d.ignoresDeletes && !removesDeleted
 	return &other
 }

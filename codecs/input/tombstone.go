@@ -111,7 +111,7 @@ func (d *Decoder) traceDeletes(r *Record, decoded *Decoded) {
 	if d.RemovesDeleted() && decoded.Event.Correction.FromStream() {
 		return
 	}
-	if namesOutbox((&scope{d: d, r: r}).original(HeaderSampleTopic, r.Topic)) {
+	if (&scope{d: d, r: r}).isInOutboxTopic() {
 		return
 	}
 	removing := *d.AnyKey()

@@ -35,3 +35,24 @@ func TestAnUnsetFieldRestoresADocument(t *testing.T) {
 		}
 	}
 }
+
+// Spring Data saves a document by replacing it, and omits its null fields.
+func TestAReplacementWithoutTheMarkRestoresADocument(t *testing.T) {
+	const profile = "event: {delivery_id: _id, status: state, occurred_at: $commit, removed: {deleted_at: [$set]}}"
+	for name, form := range map[string]string{
+		"change stream": `{"operationType":"replace","wallTime":{"$date":%d000},"documentKey":{"_id":"P1"},"fullDocument":{%s}}`,
+		"Debezium":      `{"op":"u","source":{"connector":"mongodb","ts_ms":%d000},"after":{%s},"updateDescription":null}`,
+		"flattened":     `{"__op":"u","__source_ts_ms":%d000,%s}`,
+	} {
+		var records []input.Record
+		for second, saved := range []struct{ fields, counts string }{
+			{`"_id":"P1","state":"ASSIGNED"`, "live: ASSIGNED 1; closed: none"},
+			{`"_id":"P1","state":"ASSIGNED","deleted_at":7`, "live: none; closed: none"},
+			{`"_id":"P1","state":"ASSIGNED"`, "live: ASSIGNED 1; closed: none"},
+		} {
+			records = append(records, input.Record{Value: fmt.Appendf(nil, form, 1777881600+second, saved.fields)})
+
+			require.Equal(t, saved.counts, countsOf(republished(t, profile, records)), "%s, replacement %d", name, second)
+		}
+	}
+}
