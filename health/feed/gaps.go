@@ -24,10 +24,14 @@ func Gaps(f *model.Feed, zone *time.Location, calendar *model.Calendar) (all []G
 	whole := newStretch(f, f.Last, time.UnixMilli(f.Last).In(zone), calendar)
 	pause := new(*whole) // reused, because it is large
 	var began, resumed int64
+	var stops []stop
 	for from, to := range whole.pauses(whole.first, minShortStop) {
 		if to-from/slot*slot < minSilence {
-			if gap, found := whole.shortGap(pause, from, to); found {
-				all = append(all, gap)
+			if this := (stop{from, to}); whole.isShortStop(pause, this, stops) {
+				stops = append(stops, this)
+				if gap, found := whole.shortGap(pause, this); found {
+					all = append(all, gap)
+				}
 			}
 			continue
 		}
@@ -38,6 +42,9 @@ func Gaps(f *model.Feed, zone *time.Location, calendar *model.Calendar) (all []G
 		}
 		resumed = to
 		pause.moveTo(from, to)
+		if pause.judge(from).Missing {
+			stops = append(stops, stop{from, to})
+		}
 		gap, found := whole.gapOf(pause, to)
 		if !found {
 			continue

@@ -1,6 +1,10 @@
 package feed
 
-import "time"
+import (
+	"iter"
+	"slices"
+	"time"
+)
 
 // A stop of a quarter of an hour is no interruption, and warns of nothing. But if a feed that fills every slot resumes
 // without the events of such a stop, the deliveries that have ended meanwhile look stuck. So that stop is a gap too.
@@ -9,35 +13,62 @@ const (
 	// The events of a single empty slot would not count as late, so its backlog could not be recognized.
 	minShortStop = 3 * slot
 
-	// A feed must have filled every slot for steadyAround before the stop, and usually fills them until steadyAround
-	// after it. Without a baseline, it must have filled them for minBusy, or since it began.
+	// A feed must have been busy for steadyAround before the stop, and usually fills every slot from then until
+	// steadyAround after it. Without a baseline, it must have filled them for minBusy, or since it began.
 	steadyAround = youngWait
 )
 
-// shortGap returns the gap that a pause of less than minSilence within s has left, if it has left one. It moves pause
-// to that time.
-func (s *stretch) shortGap(pause *stretch, from, to int64) (Gap, bool) {
-	length := to + slot/2 - from
-	if !s.isFilled(from-steadyAround, from) || !isEnough(s.eventsBefore(from, steadyAround)*float64(length)/float64(steadyAround)) {
+// stop is a pause in which a feed should have had events. The slots between from and to are empty.
+type stop struct{ from, to int64 }
+
+// isShortStop reports whether a pause of less than minSilence within s has interrupted a steady feed. The earlier
+// stops do not count against the feed, or the first of two losses would hide the second. It moves pause to that time.
+func (s *stretch) isShortStop(pause *stretch, this stop, earlier []stop) bool {
+	var events float64
+	for at := range s.slotsBefore(this.from-slot, steadyAround, earlier) { // the last slot is incomplete
+		events += s.eventsAt(at)
+	}
+	if !isEnough(events * float64(this.to+slot/2-this.from) / float64(steadyAround)) {
+		return false
+	}
+	if pause.moveTo(this.from, this.to); len(pause.periods) > 0 {
+		return pause.isUsuallySteady()
+	}
+	for at := range pause.slotsBefore(this.from, minBusy, earlier) {
+		if pause.eventsAt(at) == 0 {
+			return false
+		}
+	}
+	return this.from-steadyAround+slot >= pause.first
+}
+
+// slotsBefore yields a time in each slot from that of last backwards, for a length or until the feed began. It skips
+// the empty slots of stops.
+func (b *baseline) slotsBefore(last, length int64, stops []stop) iter.Seq[int64] {
+	return func(yield func(int64) bool) {
+		for at := last; length > 0 && at >= b.first; at -= slot {
+			if slices.ContainsFunc(stops, func(s stop) bool { return s.from/slot < at/slot && at < s.to }) {
+				continue
+			}
+			if length -= slot; !yield(at) {
+				return
+			}
+		}
+	}
+}
+
+// shortGap returns the gap that a short stop within s has left, if it has left one. pause must be at that stop.
+func (s *stretch) shortGap(pause *stretch, this stop) (Gap, bool) {
+	if s.windsDownAfter(this.to) || !s.countsLateEvents(this.to) {
 		return Gap{}, false
 	}
-	if s.windsDownAfter(to) {
-		return Gap{}, false
-	}
-	pause.moveTo(from, to)
-	if !pause.isUsuallySteady() || !s.countsLateEvents(to) {
-		return Gap{}, false
-	}
-	unfilled, found := firstUnfilled(s.partsOf(pause, to))
-	return Gap{From: time.UnixMilli(unfilled), To: time.UnixMilli(to), Began: from, Live: s.hourOf(from).live}, found
+	unfilled, found := firstUnfilled(s.partsOf(pause, this.to))
+	return Gap{From: time.UnixMilli(unfilled), To: time.UnixMilli(this.to), Began: this.from, Live: s.hourOf(this.from).live}, found
 }
 
 // isUsuallySteady reports whether the feed usually fills every slot of the stretch and around it, with missedEvents
 // or more in the stretch.
 func (s *stretch) isUsuallySteady() bool {
-	if len(s.periods) == 0 {
-		return s.isFilled(max(s.first, s.end-minBusy), s.end)
-	}
 	length := (s.now-s.end)/slot*slot + 2*steadyAround
 	return s.usuallyFilled(s.end-steadyAround, length) == length && isEnough(s.usualBetween(s.end, s.now))
 }
@@ -54,14 +85,4 @@ func (b *baseline) windsDownAfter(to int64) bool {
 		}
 	}
 	return balance < 0
-}
-
-// isFilled reports whether each slot from one time to another has events.
-func (b *baseline) isFilled(from, to int64) bool {
-	for at := to; at > from; at -= slot {
-		if b.eventsAt(at) == 0 {
-			return false
-		}
-	}
-	return true
 }
