@@ -49,6 +49,9 @@ type CheckpointRow struct {
 
 	// Forwarded is 1 + the offset of the last record that was forwarded to the partition of its delivery; 0 if none was.
 	Forwarded int64
+
+	// RejectedStatuses may have left deliveries wrong. The oldest is first.
+	RejectedStatuses []RejectedStatus
 }
 
 // Counted returns the first offset of the present input log that the rows may not reflect.
@@ -103,6 +106,8 @@ type PartitionCounts struct {
 	Excess       int64 // as in CheckpointRow
 	Forwarded    int64 // as in CheckpointRow
 	WrappedKeys  bool  // as in Tally
+
+	RejectedStatuses []RejectedStatus // as in CheckpointRow
 }
 
 // CountsCheckpointRow ends each epoch in the table count-per-status.

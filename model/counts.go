@@ -42,6 +42,8 @@ type Counts struct {
 	// partitions differ in their settings. Closed counts are then those of all deliveries that the
 	// partitions have not evicted, which may be more than those of the window.
 	ClosedInexact bool
+
+	RejectedStatuses []RejectedStatus // of all partitions
 }
 
 // CountsBy reports whether Groups is complete for one of the reader's dimensions.

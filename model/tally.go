@@ -54,6 +54,8 @@ type Tally struct {
 	Forwarded int64 // as in CheckpointRow
 	// WrappedKeys says that the partition has had a row whose plain ID hashes to another partition.
 	WrappedKeys bool
+
+	RejectedStatuses []RejectedStatus // as in CheckpointRow
 }
 
 // Audit is the result of the last audit of an input partition. For each status, a difference is

@@ -47,6 +47,10 @@ type condition struct {
 	InDoubt    bool      `json:"in_doubt,omitempty"` // its row may have been wrong
 	DoubtTypes []string  `json:"doubt_types,omitempty"`
 
+	// These are those of the model.RejectedStatus that contradicted the delivery, if there was one.
+	RejectedStatus string `json:"rejected_status,omitempty"`
+	RejectedAt     int64  `json:"rejected_at,omitempty"`
+
 	// The facts of the delivery that it followed from. If it ends although they are unchanged, the rules have changed.
 	Status     string `json:"status"`
 	From       int64  `json:"from"`       // see from

@@ -37,6 +37,9 @@ import (
 //	--------------------+----------------------------+-----------------------------+-------------------------------
 //	The comparison      | The listed deliveries that | Cannot be acknowledged      | Another status, a correction,
 //	lists deliveries    | have not changed since     |                             | or a list without the delivery
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	Rejected records    | Those with another status, | Cannot be acknowledged      | The status, a later event, or
+//	name deliveries     | and no event since         |                             | an export that agrees
 //
 // No evidence counts during a pause, while a source is unread, or for a row that nothing has confirmed within
 // maxUnconfirmed.
@@ -96,6 +99,9 @@ func (s *State) concerns(doubt *warnings.Doubt, k kind, d *model.Delivery, f *Fa
 	if doubt.Listed > 0 {
 		return f.Comparison.Contradicts(comparison.LiveDelivery{ID: d.ID, Status: s.lifecycle.Name(d.Status)}, changedAt(d))
 	}
+	if len(doubt.Rejected) > 0 {
+		return s.contradiction(doubt.Rejected, d, f) != nil
+	}
 	hasLaterEvent := !doubt.To.IsZero() && !knownAt(d).Before(doubt.To)
 	wasCompared := doubt.RefutedBy(f.Comparison.AgreedAt(d.ID))
 	if hasLaterEvent || wasCompared || !doubt.From.Before(s.checkpoint.Clock) {
@@ -109,6 +115,33 @@ func (s *State) concerns(doubt *warnings.Doubt, k kind, d *model.Delivery, f *Fa
 	default:
 		return true
 	}
+}
+
+// contradiction returns the latest of some rejected records that contradicts a delivery, or nil.
+func (s *State) contradiction(rejected []model.RejectedStatus, d *model.Delivery, f *Facts) (latest *model.RejectedStatus) {
+	hash, known := model.HashID(d.ID), later(knownAt(d), f.Comparison.AgreedAt(d.ID)).UnixNano()
+	for _, r := range rejected {
+		if r.Delivery == hash && r.Contradicts(s.lifecycle.Name(d.Status), known) && (latest == nil || r.At > latest.At) {
+			latest = &r
+		}
+	}
+	return latest
+}
+
+// noteRejected stores in c the rejected record that contradicts its delivery, if there is one. The list of those
+// records is bounded, and a record that it has dropped is no evidence.
+func (s *State) noteRejected(c *condition, d *model.Delivery, f *Facts) {
+	for i := range f.Doubts {
+		if r := s.contradiction(f.Doubts[i].Rejected, d, f); r != nil {
+			c.RejectedStatus, c.RejectedAt = r.Status, r.At
+		}
+	}
+}
+
+// isStillContradicted reports whether the record of [State.noteRejected] still contradicts the delivery.
+func (s *State) isStillContradicted(c *condition, d *model.Delivery, f *Facts) bool {
+	noted := model.RejectedStatus{Delivery: model.HashID(d.ID), Status: c.RejectedStatus, At: c.RejectedAt}
+	return f.Rejected > 0 && s.contradiction([]model.RejectedStatus{noted}, d, f) != nil
 }
 
 func (s *State) isUnknown(d *model.Delivery) bool { return s.lifecycle.Name(d.Status) == "UNKNOWN" }
@@ -178,7 +211,7 @@ func (s *State) hasEvidence(k kind, c *condition, d *model.Delivery, f *Facts) b
 	mayBeForgotten := s.now.Sub(later(knownAt(d), agreedAt)) > maxUnconfirmed
 	// That warning also ends when other deliveries lower its share.
 	stillUnknown := s.isUnknown(d) && c.wasDoubtedFor(warnings.UnknownStatuses)
-	if len(f.UnreadSources) > 0 || len(s.checkpoint.Pauses) > 0 || mayBeForgotten || stillUnknown {
+	if len(f.UnreadSources) > 0 || len(s.checkpoint.Pauses) > 0 || mayBeForgotten || stillUnknown || s.isStillContradicted(c, d, f) {
 		return false
 	}
 	for i := range f.Doubts {

@@ -205,6 +205,7 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 		if next != nil {
 			doubts := s.doubtsAbout(k, d, f)
 			next.noteDoubts(doubts)
+			s.noteRejected(next, d, f)
 			s.set(id, k, next)
 			batch.add(record(k, next, Raised, next.Reason, doubts), next)
 		}

@@ -103,6 +103,8 @@ func (c *contributions) apply(t *model.Tally, now time.Time) (drift []model.Stat
 		Excess:       t.Excess,
 		Forwarded:    t.Forwarded,
 		WrappedKeys:  t.WrappedKeys,
+
+		RejectedStatuses: t.RejectedStatuses,
 	}
 	return drift
 }

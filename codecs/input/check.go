@@ -13,6 +13,12 @@ import (
 
 // check validates the fields of record r, and sets out to an event or a rejection.
 func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
+	if d.checkEvent(r, f, out); out.Outcome == IsRejected {
+		out.Mention = d.mention(r, f)
+	}
+}
+
+func (d *Decoder) checkEvent(r *Record, f *fields, out *Decoded) {
 	f.makeTexts()
 	id, ok := f.checkID(r.Key, d.anyKey || d.sampled, out)
 	if !ok {

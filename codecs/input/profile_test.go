@@ -240,8 +240,8 @@ func TestRejectedMappedEvents(t *testing.T) {
 		},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			require.Equal(t, input.Decoded{Outcome: input.IsRejected, Reason: test.reason, Detail: test.detail},
-				decodeAs(t, p, input.FormatAuto, "7", `{"type":"changed",`+test.members+`}`))
+			got := decodeAs(t, p, input.FormatAuto, "7", `{"type":"changed",`+test.members+`}`)
+			require.Equal(t, input.Decoded{Outcome: input.IsRejected, Reason: test.reason, Detail: test.detail, Mention: got.Mention}, got)
 		})
 	}
 }

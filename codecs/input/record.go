@@ -54,6 +54,8 @@ type Decoded struct {
 	More int
 	// Cause, whatever the outcome, says why the counts may now differ from the table that a change stream follows.
 	Cause model.Cause
+	// Mention, if IsRejected, has the delivery ID and the listed status of the record, if both can be read.
+	Mention model.Mention
 }
 
 func (d *Decoded) reject(reason model.Reason, detail string) {

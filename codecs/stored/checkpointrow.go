@@ -32,6 +32,7 @@ func checkpointRowFields(p *model.CheckpointRow, c *wire.Coder) {
 	c.Int(22, &p.Excess)
 	c.Int(23, &p.Processed)
 	c.Int(24, &p.Forwarded)
+	wire.Repeated(c, 27, &p.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
 }
 
 func partitionSettingsFields(s *model.PartitionSettings, c *wire.Coder) {
@@ -91,6 +92,7 @@ func partitionCountsFields(p *model.PartitionCounts, c *wire.Coder) {
 	c.Int(23, &p.Excess)
 	c.Int(25, &p.Forwarded)
 	c.Bool(26, &p.WrappedKeys)
+	wire.Repeated(c, 29, &p.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
 }
 
 // AppendCheckpointRow appends the bytes of p.

@@ -35,6 +35,7 @@ func tallyFields(t *model.Tally, c *wire.Coder) {
 	c.Int(28, &t.Excess)
 	c.Int(30, &t.Forwarded)
 	c.Bool(31, &t.WrappedKeys)
+	wire.Repeated(c, 34, &t.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
 }
 
 func scopeCountsFields(s *model.ScopeCounts, c *wire.Coder) {
@@ -79,6 +80,12 @@ func recentFields(r *model.Recent, c *wire.Coder) {
 func reasonCountFields(r *model.ReasonCount, c *wire.Coder) {
 	c.Name(1, (*string)(&r.Reason))
 	c.Int(2, &r.Events)
+}
+
+func rejectedStatusFields(r *model.RejectedStatus, c *wire.Coder) {
+	c.Hash(1, &r.Delivery)
+	c.Name(2, &r.Status)
+	c.Int(3, &r.At)
 }
 
 func incidentFields(i *model.Incident, c *wire.Coder) {

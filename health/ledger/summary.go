@@ -15,6 +15,9 @@ func Summarize(p *model.CountsCheckpointRow, c *model.Counts) {
 	c.Sources, c.DifferSince, c.Dimensions = Sources(p.Partitions), p.DifferSince, CommonDimensions(p.Partitions)
 	c.Rejections, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
 	c.LastEvents, c.Disjoint = lastEvents(p.Partitions), sourcesAreDisjoint(p.Partitions)
+	for i := range p.Partitions {
+		c.RejectedStatuses = append(c.RejectedStatuses, p.Partitions[i].RejectedStatuses...)
+	}
 	for outstanding := Outstanding(p.Partitions); len(outstanding) > 0; {
 		first, n := outstanding[0], 0
 		total := model.Rejected{Source: first.Source, Reason: first.Reason}

@@ -29,6 +29,8 @@ type Doubt struct {
 	Acknowledged bool
 	// Listed is the number of deliveries, if the doubt concerns only those that the recorded comparison lists.
 	Listed int
+	// Rejected, unless it is empty, limits the doubt to the deliveries that these records contradict.
+	Rejected []model.RejectedStatus
 
 	incident model.Incident // by which it is acknowledged; zero for a condition
 	few      bool           // see FewRejected
@@ -37,7 +39,7 @@ type Doubt struct {
 
 // Doubts returns the doubts that no evidence has ended. c is the result of [CompletenessOf].
 func Doubts(f *Facts, c *Completeness) []Doubt {
-	all := slices.Concat(c.Gaps, doubtsOfRetired(f), doubtsOfComparison(f))
+	all := slices.Concat(c.Gaps, doubtsOfRetired(f), doubtsOfComparison(f), doubtsOfRejected(f))
 	add := func(w *model.Warning, in *model.Incident) {
 		if d, holds := doubtOf(f, w, in); holds {
 			all = append(all, d)
@@ -69,6 +71,18 @@ func doubtsOfRetired(f *Facts) (all []Doubt) {
 		}
 	}
 	return all
+}
+
+// doubtsOfRejected returns the doubt about the deliveries that rejected records contradict, which needs no warning. An
+// acknowledgment does not cover them, because their status is probably wrong.
+func doubtsOfRejected(f *Facts) []Doubt {
+	rejected := slices.DeleteFunc(slices.Clone(f.Counts.RejectedStatuses), func(r model.RejectedStatus) bool {
+		return f.CleanAt().After(time.Unix(0, r.At))
+	})
+	if len(rejected) == 0 || f.Counts.RejectedEvents() == 0 { // a partition may not learn that its record was counted elsewhere
+		return nil
+	}
+	return []Doubt{{Type: EventsRefused, Rejected: rejected}}
 }
 
 // doubtOf applies the reach of a cause to one of its incidents.

@@ -53,7 +53,7 @@ func Newest(all []Doubt) (newest []Doubt) {
 
 // Widespread reports whether the doubt concerns at least half of the live deliveries, by their sample.
 func (d *Doubt) Widespread(f *Facts) bool {
-	if reach := d.Reach(); reach == UnknownRows || reach == RowsWithoutField {
+	if reach := d.Reach(); reach == UnknownRows || reach == RowsWithoutField || len(d.Rejected) > 0 {
 		return false
 	}
 	if d.Listed > 0 { // at night, one lost closing can be most of the live deliveries
@@ -74,8 +74,8 @@ func (d *Doubt) Warning() model.Warning {
 
 func (d *Doubt) scope() string {
 	switch reach := d.Reach(); {
-	case d.Listed > 0:
-		return "notifications about up to " + humanize.Count(d.Listed, "delivery")
+	case d.Listed+len(d.Rejected) > 0:
+		return "notifications about up to " + humanize.Count(d.Listed+len(d.Rejected), "delivery")
 	case reach == UnknownRows:
 		return "notifications about deliveries in the status UNKNOWN"
 	case reach == RowsWithoutField:
@@ -97,6 +97,9 @@ func (d *Doubt) causeAndRemedy() (cause, remedy string) {
 			"; or, if no events are missing, run ${acknowledge}"
 	case isAboutDifferences(d.Type, d.Reason):
 		return d.contradictionAndRemedy()
+	case len(d.Rejected) > 0:
+		return "rejected records give them another status", "a later event of a delivery ends its doubt; " +
+			"to end all doubts, repair the records that deliverystat dead-letters list shows, or " + compareAndRecord
 	case d.few:
 		return ofWarning, "repair the rejected records, or, if they do not matter, run ${acknowledge}"
 	case d.To.IsZero(), misreadsEvents(d.Type), d.Type == StreamTimeAhead:

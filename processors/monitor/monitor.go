@@ -45,6 +45,7 @@ type Monitor struct {
 
 	incidents   incidents
 	deletes     deletes
+	rejected    rejectedStatuses
 	accounts    accounts
 	sources     SourceCheckpoints
 	scheduled   string // as in model.CheckpointRow
@@ -67,7 +68,7 @@ func (m *Monitor) Recover(cfg Config, row *model.CheckpointRow, resumed bool, mi
 		return
 	}
 	m.incidents, m.sources, m.accounts.book, m.scheduled = row.Incidents, row.Sources, row.Rejected, row.Scheduled
-	m.deletes = row.Deletes
+	m.deletes, m.rejected = row.Deletes, row.RejectedStatuses
 	m.incidents.addLoss(m.cfg.Assignment)
 	if missingRows > 0 {
 		m.incidents.add(model.Incident{Cause: model.CauseRowsMissing, Partition: partition, Count: missingRows, At: now.UnixNano()})
@@ -160,6 +161,8 @@ func (m *Monitor) Expire(next int64, now time.Time) {
 		// The input also has the events of all sources.
 		return m.expiredBefore(clock, m.isScheduled(in.Source) || in.Source == "" && m.scheduled != "")
 	}, m.cfg.Settings.RememberEndings)
+	expired := m.expiredBefore(clock, m.scheduled != "")
+	m.rejected = slices.DeleteFunc(m.rejected, func(r model.RejectedStatus) bool { return r.At < expired })
 	m.accounts.book.Expire(func(s *model.Series) int64 {
 		// A settlement for another partition must outlive what it settles.
 		return max(ledger.Millis(m.expiredBefore(clock, m.isScheduled(s.Source) || s.Count == 0)), ledger.Millis(clock)-feed.MaxIncidentAge)
@@ -182,7 +185,7 @@ func (m *Monitor) expiredBefore(clock int64, scheduled bool) int64 {
 // an older count-per-status drops the fields that it does not know. One partition is enough to name the
 // sources.
 func (m *Monitor) NeedsRepeating() bool {
-	return len(m.incidents) > 0 || len(m.accounts.book) > 0 || m.cfg.Unknown.Any() || m.cfg.Assignment.Partition == 0 && len(m.cfg.Sources) > 0
+	return len(m.incidents)+len(m.accounts.book)+len(m.rejected) > 0 || m.cfg.Unknown.Any() || m.cfg.Assignment.Partition == 0 && len(m.cfg.Sources) > 0
 }
 
 // AddToTally copies the monitor's state to a tally.
@@ -190,6 +193,7 @@ func (m *Monitor) AddToTally(t *model.Tally) {
 	t.Incidents, t.Rejected, t.Activity = m.incidents.clone(), m.accounts.book.Balances(), m.accounts.meter.Take()
 	t.Sources, t.Consumed = strings.Join(m.cfg.Sources, ","), m.sources.consumed(m.cfg.Sources)
 	t.SourcesHash, t.OtherHash = m.cfg.SourcesHash, m.accounts.otherHash
+	t.RejectedStatuses = append([]model.RejectedStatus(nil), m.rejected...)
 	t.Unknown = m.cfg.Unknown.Names(m.cfg.Now(), m.cfg.Assignment.Partitions)
 }
 
@@ -197,4 +201,5 @@ func (m *Monitor) AddToTally(t *model.Tally) {
 func (m *Monitor) AddToCheckpointRow(row *model.CheckpointRow) {
 	row.Incidents, row.Rejected, row.Sources = m.incidents.clone(), m.accounts.book.Clone(), m.sources.clone()
 	row.Scheduled, row.Deletes = m.scheduled, incidents(m.deletes).clone()
+	row.RejectedStatuses = append([]model.RejectedStatus(nil), m.rejected...)
 }

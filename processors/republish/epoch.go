@@ -44,7 +44,7 @@ type sourceEvent struct {
 	timestamp               time.Time // of the record, by which the event was admitted
 	acceptLate              bool
 	replayed                *ledger.Ticket // that the event has settled, or nil
-	doubt                   *kafka.Header  // of a record that has no event; see records.HeaderSourceDoubt
+	doubt                   *kafka.Header  // of a record that has no event; see State.addDoubt
 }
 
 // recycled returns an empty epoch with the memory of ep, unless that has grown in a backlog which is over.

@@ -111,10 +111,15 @@ func (n *State) Consume(r *kafka.Record) error {
 	n.record = r
 	n.current.Read(r, n.onEvent)
 	for _, doubt := range n.current.in.Trace.Doubts { // among the events, because only a later one resolves a doubt
-		n.running.add(doubt.DeliveryID, r, sourceEvent{index: -1, doubt: records.DoubtHeader(&doubt)}, func(b []byte) []byte { return b })
-		n.running.doubts++
+		n.addDoubt(doubt.DeliveryID, r, records.DoubtHeader(&doubt))
 	}
 	return nil
+}
+
+// addDoubt sends a header about r to the partition of a delivery, because only that knows whether the delivery is affected.
+func (n *State) addDoubt(id string, r *kafka.Record, header *kafka.Header) {
+	n.running.add(id, r, sourceEvent{index: -1, doubt: header}, func(b []byte) []byte { return b })
+	n.running.doubts++
 }
 
 // add republishes or rejects one event of r, independently of its other events.
@@ -130,6 +135,9 @@ func (n *State) add(r *kafka.Record, e *input.Element, verdict counting.Verdict)
 			rejected.Headers = append(slices.Clip(rejected.Headers), indexHeader(e.Index))
 		}
 		n.running.deadLetters = append(n.running.deadLetters, rejected)
+		if m := n.current.in.Decoded.MentionIn(n.cfg.Settings.Lifecycle); m.DeliveryID != "" && replayed == nil {
+			n.addDoubt(m.DeliveryID, r, records.RejectedHeader(m, n.accounts.clock.Millis(n.current.in.Record.Timestamp, n.cfg.Now)))
+		}
 	case verdict.Result == counting.Ignored:
 		n.running.ignored++
 	default:
