@@ -1,6 +1,7 @@
 package reread_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 
 	"deliverystat/cmd/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka/kafkatest"
 )
 
 // The connector lags: its records are a minute old, and the changes in them an hour.
@@ -43,4 +45,36 @@ func TestRereadAppliesTombstonesAndMarksInTheOrderOfTheLog(t *testing.T) {
 	require.Zero(t, clitest.Invoke(t, append([]string{"reread", s.Broker}, s.flags...)...).Code)
 	s.awaitState(1, 0)
 	require.Equal(t, ends, s.ends("delivery-events"), "a second run finds nothing to replace")
+}
+
+func TestRereadAgreesWithTheCommitTimesOfDeletesWithoutAProfile(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	change := func(id, op string, committed time.Duration) clitest.Record {
+		row, at := clitest.OldEvent(id, "PICKED_UP", time.Hour).Value, time.Now().Add(-committed).UnixMilli()
+		field := map[bool]string{false: "after", true: "before"}[op == "d"]
+		return clitest.Record{Key: id, Value: fmt.Sprintf(`{"op":%q,%q:%s,"source":{"connector":"postgresql","ts_ms":%d,"lsn":%d}}`, op, field, row, at, at)}
+	}
+	address := kafkatest.StartBroker(t)
+	kafkatest.MakeTopic(t, address, "orders", 1, nil)
+	kafkatest.MakeTopic(t, address, "scans", 1, nil)
+	s := &shop{t: t, client: kafkatest.ClientOf(t, address), flags: []string{"--sources=orders,scans"}}
+	s.Served = clitest.ServeAt(t, address, "2", s.flags...)
+	clitest.SendTo(t, address, "scans", clitest.OldEvent("again", "DELIVERING", 50*time.Minute), clitest.OldEvent("later", "DELIVERING", 40*time.Minute))
+	s.awaitState(2, 0)
+	clitest.SendTo(t, address, "orders",
+		change("deleted", "c", time.Hour), change("deleted", "d", 45*time.Minute),
+		change("later", "c", time.Hour), change("later", "d", 45*time.Minute),
+		change("again", "c", time.Hour), change("again", "d", 45*time.Minute), change("again", "c", 45*time.Minute),
+		change("kept", "c", time.Hour))
+	s.awaitState(3, 0)
+	clitest.SendTo(t, address, "scans", clitest.OldEvent("deleted", "DELIVERING", 47*time.Minute), clitest.OldEvent("last", "CREATED", time.Minute))
+	clitest.Eventually(t, "the scans are counted", func() (string, bool) {
+		status := s.DeliveryField(t, "last", "status")
+		return status, status == "CREATED"
+	})
+
+	s.RequireVerified(t, s.flags...)
+	require.EqualValues(t, 2, s.awaitState(4, 0).Get("counts.DELIVERING").Int())
+	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries.")
 }
