@@ -5,6 +5,8 @@ package comparison
 import (
 	"fmt"
 	"time"
+
+	"deliverystat/internal/humanize"
 )
 
 // missedRuns is how many promised runs may be missing before the comparison is overdue.
@@ -56,6 +58,8 @@ type Result struct {
 	LeftOut int64 `json:"left_out,omitempty"`
 	// Forgotten counts the old live rows of the export that the table knows nothing of.
 	Forgotten int64 `json:"forgotten,omitempty"`
+	// Protected counts those of LeftOut that a protection keeps closed, although the export has them as live.
+	Protected int64 `json:"protected,omitempty"`
 	// Repaired counts the further differences that the run has corrected.
 	Repaired int64 `json:"repaired,omitempty"`
 	// Absent is how many of the differences are deliveries that the export lacks.
@@ -109,6 +113,14 @@ type Warning struct {
 	Lasting map[string]int64 `json:"lasting,omitempty"`
 	// Calm counts the latest runs in a row in which no difference has lasted.
 	Calm int `json:"calm,omitempty"`
+}
+
+// DescribeProtected returns the finding about [Result.Protected] deliveries, and its remedy. Only a person can tell
+// whether the database has copied a stray scan, or has taken the outcome back.
+func DescribeProtected(n int64) string {
+	return "protect in the profile keeps " + humanize.Count(n, "delivery") + " closed that the database has as live; " +
+		"if the database has only copied stray scans, the counts are right; if outcomes can be taken back, " +
+		"remove protect, restart the replicas with --accept-new-meaning, and run deliverystat reread"
 }
 
 // Differences returns the number of deliveries that differ.

@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -19,6 +20,7 @@ func TestAnOverruledScanIsNoMissedEvent(t *testing.T) {
 			require.Len(t, report.Differences, 1, name)
 			require.Equal(t, "overruled_scan", report.Differences[0].Cause, name)
 			require.Zero(t, report.Remaining(), name)
+			require.Equal(t, strings.HasPrefix(c.profile, "protect"), report.verdict().Protected == 1, name)
 			require.Empty(t, report.verdict().Causes, "%s: the warning leaves it out", name)
 		}
 	}

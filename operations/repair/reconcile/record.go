@@ -50,7 +50,7 @@ func (r *Report) verdict() *comparison.Run {
 		ComparedAt: r.asOf.UTC(), Live: int64(max(r.live, r.exportedLive)), Causes: map[string]int64{}, NotProved: r.unproved, Coverage: r.coverage,
 	}}
 	run.NewestRow, run.Stall, run.Dated = r.newestRow, r.stall, r.dated
-	run.Attributes = r.Attributes.verdict()
+	run.Attributes, run.Protected = r.Attributes.verdict(), int64(r.Protected)
 	run.ContradictedLive = slices.Clone(r.timelessLive)
 	for _, d := range r.timelessLive {
 		run.Contradicted = append(run.Contradicted, d.ID)
@@ -146,7 +146,7 @@ func describeVerdict(run *comparison.Run) string {
 		text += fmt.Sprintf(" and %d repaired", run.Repaired)
 	}
 	if run.LeftOut > 0 {
-		text += fmt.Sprintf(", without the %d that are forgotten, ended by hand, or final", run.LeftOut)
+		text += fmt.Sprintf(", without the %d that are forgotten, ended by hand, protected or final", run.LeftOut)
 	}
 	if run.Differences() > 0 {
 		text += fmt.Sprintf("; responses warn if %d or more last for two runs", run.Threshold())

@@ -40,7 +40,7 @@ func (why reason) advice() string {
 			"stop those events, or declare the outcome final in the profile, and take a new export",
 		leftTrailing: "newer events have left the exported status; " + warnings.IfDatabaseTrails +
 			"if the database is right, as after events that were resent with new times, run " + warnings.RepairCommand,
-		leftFinal: "a final or protected status overrules their exported status; to count an exported outcome, add it to final in the profile",
+		leftFinal: "a final status overrules their exported status; to count an exported outcome, add it to final in the profile",
 		leftDesk:  "they were closed or removed by hand; if that was a mistake, " + restore,
 		leftAbandoned: "deliverystat has forgotten or never seen them, and their rows are older than --abandon-after; " +
 			"if they are still under way, " + restore,

@@ -30,6 +30,9 @@ type Report struct {
 	NotCompared int     `json:"not_compared"` // closed rows that the table lacks, and may have forgotten
 	KeptLive    int     `json:"kept_live"`    // equal deliveries that would be abandoned before the next night
 
+	// Protected counts the deliveries that a protection keeps closed, although the export has them as live.
+	Protected int `json:"protected,omitempty"`
+
 	// Aliases has the status names in the export that the profile has mapped to a status with another name. The events
 	// pass through the same profile, so a comparison cannot find a wrong alias.
 	Aliases []Alias `json:"aliases"`
@@ -89,6 +92,7 @@ type Difference struct {
 
 	kind                      verdict
 	intended                  bool // caused on purpose, by an operator or a final status, or else forgotten
+	protected                 bool // see Report.Protected
 	forgotten                 bool // see isForgottenAndSilent
 	revives                   bool // the table holds the delivery as abandoned, and the export has its last live status
 	live                      bool // in the table
@@ -232,6 +236,7 @@ func (c *comparer) report(at model.Position) *Report {
 		r.Counts[i].Status = lifecycle.Name(model.Status(i))
 	}
 	r.Counts = slices.DeleteFunc(r.Counts, func(c Count) bool { return c.Export == 0 && c.Table == 0 })
+	r.Protected = r.having(func(d *Difference) bool { return d.protected })
 	slices.SortFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.ID, b.ID) })
 	unproved.addTo(r)
 	c.addNotes(r, unseen)
@@ -324,6 +329,7 @@ func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Differ
 	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: model.None, tableTime: model.None}
 	out.left = c.whyLeft(d, v, st, out.Cause)
 	out.intended = out.left == leftFinal || c.intended(d, out.Cause, st)
+	out.protected = out.Cause == causeOverruledScan && d.protects
 	out.live = !st.Evicted && !st.Closed
 	out.forgotten = isForgottenAndSilent(out.Cause, st)
 	if e := d.export; e != nil {

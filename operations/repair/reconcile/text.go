@@ -141,7 +141,7 @@ func (r *Report) printDifferences(out *terminal.Printer) {
 	}
 	overruled := r.having(func(d *Difference) bool { return d.left == leftFinal })
 	if !r.Applied { // otherwise printCorrections has them
-		printCount(out, "%d left out: "+leftFinal.advice(), overruled)
+		printCount(out, "%d left out: "+leftFinal.advice(), overruled-r.Protected)
 	}
 	printCount(out, "%d older closings differ too, but the board and the API no longer count closings of that age; --output=csv lists them",
 		len(r.Differences)-counted-overruled)
@@ -167,7 +167,7 @@ func (r *Report) printCorrections(out *terminal.Printer) {
 	}
 	left := map[reason]int{}
 	for i := range r.Differences {
-		if why := r.Differences[i].left; why != "" {
+		if why := r.Differences[i].left; why != "" && !r.Differences[i].protected { // the verdict has those
 			left[why]++
 		}
 	}

@@ -35,6 +35,9 @@ func (r *Report) printVerdict(out *terminal.Printer, s Sequel) {
 	default:
 		out.Line("The counts agree with the export%s.", r.reservation())
 	}
+	if r.Protected > 0 {
+		out.Line("Check: %s.", comparison.DescribeProtected(int64(r.Protected)))
+	}
 	attributesDiffer := r.Attributes != nil && r.Attributes.Differences > 0
 	if attributesDiffer {
 		out.Line("Attributes differ in %s, which changes no count per status.", humanize.Count(r.Attributes.Differences, "delivery"))

@@ -75,8 +75,8 @@
 //     status.
 //   - Several outcomes that may be a success: marks all as successful. Each gets one question, except the most frequent
 //     if its name is a known success. A name such as RTO_DELIVERED always gets a question.
-//   - A live event within six hours after a success: protects that outcome for six hours, and says so. For an outbox or
-//     a change stream, such an event is a correction, so only a question counts them.
+//   - A live event within six hours after a success: protects that outcome for six hours, with a question. For an outbox
+//     or a change stream, such an event is a correction, so only a question counts them.
 //   - Any other live event that undoes an outcome: counts it. A question has the number of deliveries, and the setting
 //     for that case.
 //   - A success after a return, as when a carrier reports the arrival at the sender as DELIVERED: counts a success. A

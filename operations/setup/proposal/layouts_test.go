@@ -274,9 +274,9 @@ func TestAStatusThatMostDeliveriesLeaveIsNoEnd(t *testing.T) {
 
 	p := proposeForTopics(t, records, nil)
 
-	require.Empty(t, p.Questions)
 	require.Contains(t, p.Assumed, "terminal statuses: DELIVERED (successful), CANCELLED")
-	require.Contains(t, p.YAML, "# In 1 delivery, a live event closely follows the outcome")
+	require.Len(t, p.Questions, 1)
+	require.Contains(t, p.Questions[0], "In 1 delivery, a live event closely follows the outcome")
 }
 
 // The field names are those of public projects on GitHub. The events are generated.

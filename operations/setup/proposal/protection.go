@@ -14,8 +14,8 @@ import (
 
 // This file handles stray scans: live events that follow an outcome closely, and do not mean that the delivery goes on.
 
-// protect writes the key protect if the sample is a feed of scans, and stray scans undo its successes. The absence of
-// that key from an earlier proposal is an answer.
+// protect writes the key protect if the sample is a feed of scans, and live events undo its successes. It always asks,
+// because an outcome that was taken back has the same events. The absence of that key from an earlier proposal is an answer.
 func (w *writer) protect() {
 	s := w.sample
 	isAnswered := s.given.top.sets("protect") || s.given.proposed && !s.statusChanged
@@ -34,8 +34,8 @@ func (w *writer) protect() {
 		return true
 	})
 	if outcomes, deliveries := counted.StrayScans(); len(outcomes) > 0 {
-		w.rest += fmt.Sprintf("# In %s, a live event closely follows the outcome, as a stray scan does. With this key, it changes nothing.\n"+
-			"# If such events are corrections, remove the key.\n%s\n", humanize.Count(deliveries, "delivery"), trial.ProtectSetting(outcomes))
+		w.rest += fmt.Sprintf("# ? In %s, a live event closely follows the outcome. Is that a stray scan? With protect, it changes nothing. "+
+			"If the outcome was taken back, remove protect.\n%s\n", humanize.Count(deliveries, "delivery"), trial.ProtectSetting(outcomes))
 	}
 }
 

@@ -51,7 +51,7 @@ func TestStrayScansNeitherHideNorUndoTheLastStatus(t *testing.T) {
 	text := propose(t, strayScans(scanEvent, "B1", "C4", "F2", "K9"))
 
 	require.Contains(t, text, "{name: K9, terminal: true, successful: true}")
-	require.Contains(t, text, "# In 3 deliveries, a live event closely follows the outcome")
+	require.Contains(t, text, "\n# ? In 3 deliveries, a live event closely follows the outcome")
 	require.Contains(t, text, "\nprotect: {K9: 6h}\n")
 	require.Contains(t, text, "live: none;")
 	require.NotContains(t, text, "ABANDONED")
@@ -68,6 +68,7 @@ func TestNativeScansNeedTheProfileThatProtectsThem(t *testing.T) {
 
 	require.False(t, p.Native)
 	require.Contains(t, p.Assumed, "protected against stray scans: DELIVERED")
+	require.Contains(t, strings.Join(p.Questions, "\n"), "In 3 deliveries, a live event closely follows the outcome. Is that a stray scan?")
 }
 
 func TestACorrectionInADatabaseIsNoStrayScan(t *testing.T) {
