@@ -157,14 +157,24 @@ func ofUnknown(f *Facts) (model.Warning, bool) {
 		return model.Warning{}, false
 	}
 	w := model.Warning{Type: UnknownStatuses, Count: unknown, Share: math.Ceil(float64(100*unknown)/float64(live)) / 100}
-	names := ""
-	for _, n := range f.Counts.Unknown[:min(len(f.Counts.Unknown), unknownNames)] {
-		w.Statuses = append(w.Statuses, n.Name)
+	w.Statuses = UnknownNames(f.Counts)
+	return Described(w, map[string]string{"live": strconv.FormatInt(live, 10), "names": InParentheses(w.Statuses)}), true
+}
+
+// UnknownNames returns the most frequent names that producers have sent for the live deliveries in UNKNOWN.
+func UnknownNames(c *model.Counts) (names []string) {
+	for _, n := range c.Unknown[:min(len(c.Unknown), unknownNames)] {
+		names = append(names, n.Name)
 	}
-	if len(w.Statuses) > 0 {
-		names = " (" + list(w.Statuses, strconv.Quote) + ")"
+	return names
+}
+
+// InParentheses returns a space and some quoted names in parentheses, or "" if there are none.
+func InParentheses(names []string) string {
+	if len(names) == 0 {
+		return ""
 	}
-	return Described(w, map[string]string{"live": strconv.FormatInt(live, 10), "names": names}), true
+	return " (" + list(names, strconv.Quote) + ")"
 }
 
 // unassignedGrace covers the time in which a new consumer group forms. Responses are stale

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/jedib0t/go-pretty/v6/text"
 
@@ -27,6 +28,8 @@ const (
 type Printer struct {
 	// All turns off the cutting of lists and messages, as --all does.
 	All bool
+	// Zone is that of the times in messages and tables. It must not be nil.
+	Zone *time.Location
 
 	w       io.Writer
 	columns int // 0 unless w is a terminal
@@ -36,7 +39,7 @@ type Printer struct {
 }
 
 // NewPrinter returns a Printer for a standard stream, or for any other writer.
-func NewPrinter(w io.Writer) *Printer { return &Printer{w: w, columns: columns(w)} }
+func NewPrinter(w io.Writer) *Printer { return &Printer{Zone: time.UTC, w: w, columns: columns(w)} }
 
 // Err returns the first failure to print.
 func (p *Printer) Err() error { return p.err }
@@ -72,7 +75,7 @@ func (p *Printer) MakeRoom() {
 
 // Line prints one message. Spaces at its beginning indent all of it.
 func (p *Printer) Line(format string, args ...any) {
-	message := Escape(fmt.Sprintf(format, args...))
+	message := Escape(p.inZone(fmt.Sprintf(format, args...)))
 	body := strings.TrimLeft(message, " ")
 	indent := message[:len(message)-len(body)]
 	if width := min(p.columns, proseWidth); p.columns > 0 && Width(message) > width {

@@ -12,7 +12,7 @@ const columnGap = "  "
 
 // Table prints rows of equal length in aligned columns. If they are too wide for the terminal, the widest cells wrap.
 func (p *Printer) Table(rows [][]string) {
-	rows = escaped(rows)
+	rows = p.escaped(rows)
 	widths := widthsOf(rows)
 	for p.columns > 0 && totalWidth(widths) > p.columns && slices.Max(widths) > minWidth {
 		widths[slices.Index(widths, slices.Max(widths))]--
@@ -30,7 +30,7 @@ func (p *Printer) List(header []string, rows [][]string) {
 // Numbers is Table for a column of names and columns of numbers. The columns that do not fit the terminal continue in
 // a further table, because a wrapped number is unreadable.
 func (p *Printer) Numbers(rows [][]string) {
-	rows = escaped(rows)
+	rows = p.escaped(rows)
 	widths := widthsOf(rows)
 	if p.columns > 0 {
 		widths[0] = min(widths[0], max(minWidth, p.columns/2))
@@ -79,11 +79,11 @@ func (p *Printer) render(rows [][]string, widths []int, align text.Align) {
 	p.Raw(strings.TrimRight(t.Render(), "\n") + "\n")
 }
 
-func escaped(rows [][]string) [][]string {
+func (p *Printer) escaped(rows [][]string) [][]string {
 	out := make([][]string, len(rows))
 	for i, row := range rows {
 		for _, cell := range row {
-			out[i] = append(out[i], Escape(cell))
+			out[i] = append(out[i], Escape(p.inZone(cell)))
 		}
 	}
 	return out

@@ -84,10 +84,19 @@ func (p *Process) RequireCreated(cluster *brokers.Cluster, names ...string) erro
 // Out returns the printer of standard output. If it fails, the command goes on, and fails at its end.
 func (p *Process) Out() *terminal.Printer {
 	if p.out == nil {
-		p.out = terminal.NewPrinter(p.Stdout)
+		p.out = p.NewPrinter(p.Stdout)
 		p.out.All = p.Parsed != nil && p.Parsed.ShowsAll()
 	}
 	return p.out
+}
+
+// NewPrinter returns a printer with the time zone of the command.
+func (p *Process) NewPrinter(w io.Writer) *terminal.Printer {
+	out := terminal.NewPrinter(w)
+	if p.Parsed != nil {
+		out.Zone = p.Parsed.Zone()
+	}
+	return out
 }
 
 // Printf prints text that needs no layout, and has no stored text.

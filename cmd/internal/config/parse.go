@@ -46,6 +46,8 @@ type Parsed struct {
 
 	withoutFlags map[string]string // the settings that only that file has, except secrets
 	models       models
+
+	configuredZone string
 }
 
 // Common are the flags that every command has.
@@ -138,7 +140,7 @@ func (p *parse) modelOptions() []kong.Option {
 }
 
 func (p *parse) finish(ctx *kong.Context, unknown []string) (*Parsed, error) {
-	parsed := &Parsed{Context: ctx, UnknownVariables: p.unknownVariables(), models: p.models}
+	parsed := &Parsed{Context: ctx, UnknownVariables: p.unknownVariables(), models: p.models, configuredZone: p.configuredZone()}
 	if p.file != nil {
 		parsed.FileWarnings = p.file.warnings
 	}

@@ -87,9 +87,16 @@ func (o *filterFlags) forEach(deadLetters iter.Seq2[*deadletters.Letter, error],
 
 type listCommand struct {
 	filterFlags
+	config.ZoneFlag
 
 	Output string `short:"o" help:"Output format: text (or table), or json (complete records, one per line, as replay --from reads them)." default:"text" oneof:"text,table,json"`
 	config.AllFlag
+}
+
+// Check implements config.Checker.
+func (c *listCommand) Check(problems *config.Problems) {
+	c.filterFlags.Check(problems)
+	c.CheckZone(problems)
 }
 
 // Run implements command.Command.

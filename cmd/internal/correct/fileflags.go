@@ -79,7 +79,7 @@ func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, format *co
 	if err := o.Overrides().Check(file.TwoIDs); err != nil && o.FileProfile == "" { // which says how to read it
 		return nil, err
 	}
-	stderr := terminal.NewPrinter(p.Stderr)
+	stderr := p.NewPrinter(p.Stderr)
 	stderr.Text(file.Invalid.String())
 	return file, stderr.Err()
 }

@@ -19,7 +19,6 @@ import (
 	"deliverystat/desk/store"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
-	"deliverystat/internal/terminal"
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
@@ -44,7 +43,7 @@ type ReconcileCommand struct {
 	RemoveMissing  bool          `help:"Remove the live and closed deliveries that the export lacks."`
 	AllowMassClose bool          `help:"Same as --override=mass-close."`
 
-	TimeZone   string `help:"As for serve. Closing times on two days differ." default:"UTC" placeholder:"ZONE"`
+	TimeZone   string `help:"As for serve. Closing times on two days differ. The report prints its times in this zone." default:"UTC" placeholder:"ZONE"`
 	StuckAfter string `help:"As for serve. Two start times of a status differ if only one makes it stuck." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
 }
 
@@ -110,7 +109,7 @@ func (c *ReconcileCommand) Run(ctx context.Context, p *command.Process) error {
 		default:
 			err = report.Err()
 		}
-		aside := terminal.NewPrinter(p.Stderr)
+		aside := p.NewPrinter(p.Stderr)
 		aside.All = c.All
 		return cmp.Or(report.Write(p.Out(), aside, c.Output, sequel), err)
 	})

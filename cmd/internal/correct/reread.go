@@ -27,6 +27,7 @@ type RereadCommand struct {
 	Timeout time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"24h"`
 
 	Override []string `help:"Guards (checks of the profile) to switch off, comma-separated: events-ignored, event-time-shifted, field-missing. Use only if the profile is right for the earlier events too." placeholder:"GUARD" repeatable:"" argsonly:""`
+	config.ZoneFlag
 	config.OutputFlag
 
 	since time.Time // set by Check
@@ -36,6 +37,7 @@ type RereadCommand struct {
 func (c *RereadCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
 	c.SchemaRegistry.Check(problems)
+	c.CheckZone(problems)
 	if c.since = command.ParseSince(c.Since, problems); c.since.After(time.Now()) {
 		problems.Add("since", "%q is in the future, so nothing would be read: want a past time, or a positive duration such as 2h", c.Since)
 	}

@@ -20,7 +20,7 @@ func (c *Command) print(p *command.Process, r *report) {
 	if c.Watch {
 		out.Restart()
 	}
-	out.Line("%s", c.headline(r))
+	out.Line("%s", c.headline(out, r))
 	out.Line("%s", describeAge(&r.AsOf, time.Now()))
 	p.PrintWarnings("", r.Warnings)
 	if r.AsOf.Rejected > 0 {
@@ -43,7 +43,7 @@ func (c *Command) print(p *command.Process, r *report) {
 	out.Line("For stuck and overdue deliveries, ask the API: %s", c.request("stuck", "promises"))
 }
 
-func (c *Command) headline(r *report) string {
+func (c *Command) headline(out *terminal.Printer, r *report) string {
 	text := humanize.Thousands(r.Live) + " live deliveries"
 	if r.Live == 1 {
 		text = "1 live delivery"
@@ -53,7 +53,7 @@ func (c *Command) headline(r *report) string {
 	}
 	text += ", and " + humanize.Thousands(r.allClosed()) + " closed"
 	if r.ClosedSince != nil {
-		text += " since " + r.ClosedSince.In(c.Zone()).Format("2006-01-02 15:04 MST")
+		text += " since " + out.Minute(*r.ClosedSince)
 	}
 	return text + "."
 }

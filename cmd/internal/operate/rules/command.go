@@ -31,6 +31,7 @@ type Command struct {
 type changeOptions struct {
 	command.DeskFlags
 	stuckFlag
+	config.ZoneFlag
 
 	Where string `help:"Only for deliveries with this value of a counted dimension." placeholder:"region=VALUE"`
 	By    string `help:"Author of the change (default: your user name)." placeholder:"NAME"`
@@ -39,6 +40,7 @@ type changeOptions struct {
 // Check implements config.Checker.
 func (o *changeOptions) Check(problems *config.Problems) {
 	o.Deployment.Check(problems)
+	o.CheckZone(problems)
 	if name, _, ok := strings.Cut(o.Where, "="); o.Where != "" && (!ok || strings.TrimSpace(name) == "") {
 		problems.Add("where", "want DIMENSION=VALUE such as region=jeju, got %q", o.Where)
 	}
@@ -220,9 +222,9 @@ func (o *changeOptions) change(ctx context.Context, p *command.Process, rule str
 	}
 	o.warnOfUnknown(ctx, p, cluster, subject, change.where)
 	if rule == desk.WorkingDaysRule {
-		printCalendars(p.Out(), now.WorkingDays.Calendars, terms.Zone, terms.Now)
+		printCalendars(p.Out(), now.WorkingDays.Calendars, terms.Now)
 	} else {
-		printThresholds(p.Out(), desk.Rule(rule), inForce(desk.Rule(rule), defaults, now.Thresholds(desk.Rule(rule)).Valid(terms.Now)), terms.Zone)
+		printThresholds(p.Out(), desk.Rule(rule), inForce(desk.Rule(rule), defaults, now.Thresholds(desk.Rule(rule)).Valid(terms.Now)))
 	}
 	return nil
 }
@@ -265,7 +267,7 @@ func termsOf(ctx context.Context, o *config.Deployment, cluster *brokers.Cluster
 	return terms, nil
 }
 
-// zone returns the user's time zone. It resolves TZ with the embedded time zone database, because the
+// zone returns the time zone of the times that the user types. It resolves TZ with the embedded time zone database, because the
 // image has none.
 func zone(env []string) *time.Location {
 	for _, entry := range env {

@@ -23,7 +23,7 @@ import (
 func TestRulesAreChangedWhileTheServiceRuns(t *testing.T) {
 	testtier.Slow(t)
 	broker := "--kafka-brokers=" + kafkatest.StartBroker(t)
-	zone := []string{"TZ=Asia/Seoul"}
+	zone := []string{"TZ=Europe/Berlin", "DELIVERYSTAT_TIME_ZONE=Asia/Seoul"}
 
 	missing := clitest.Invoke(t, "rules", "get", broker)
 	require.Equal(t, 2, missing.Code)

@@ -18,10 +18,17 @@ import (
 type getCommand struct {
 	command.DeskFlags
 	stuckFlag
+	config.ZoneFlag
 	config.OutputFlag
 
 	Changes bool `help:"Also show recent changes, newest first."`
 	JSON    bool `name:"json" help:"Same as --output=json."`
+}
+
+// Check implements config.Checker.
+func (c *getCommand) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	c.CheckZone(problems)
 }
 
 // Run implements command.Command.
@@ -34,8 +41,8 @@ func (c *getCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	now, zone := time.Now(), zone(p.Env)
-	_, otherStatuses := termsOf(ctx, &c.Deployment, cluster, zone)
+	now := time.Now()
+	_, otherStatuses := termsOf(ctx, &c.Deployment, cluster, zone(p.Env))
 	tables := map[desk.Rule][]threshold{}
 	for _, rule := range desk.Rules() {
 		var defaults []threshold
@@ -58,19 +65,19 @@ func (c *getCommand) Run(ctx context.Context, p *command.Process) error {
 	out.Lines("note: ", notes)
 	for _, rule := range desk.Rules() {
 		out.Gap()
-		printThresholds(out, rule, tables[rule], zone)
+		printThresholds(out, rule, tables[rule])
 		if changes := set.Thresholds(rule).Changes; c.Changes && len(changes) > 0 {
 			out.Gap()
 			out.Line("changes")
-			printChanges(out, rule, changes, zone)
+			printChanges(out, rule, changes)
 		}
 	}
 	out.Gap()
-	printCalendars(out, set.WorkingDays.Calendars, zone, now)
+	printCalendars(out, set.WorkingDays.Calendars, now)
 	if changes := set.WorkingDays.Changes; c.Changes && len(changes) > 0 {
 		out.Gap()
 		out.Line("changes")
-		printCalendars(out, changes, zone, now)
+		printCalendars(out, changes, now)
 	}
 	return nil
 }
@@ -101,7 +108,7 @@ func printRulesJSON(out *terminal.Printer, set *desk.State, tables map[desk.Rule
 func title(rule desk.Rule) string { return strings.ToUpper(strings.ReplaceAll(string(rule), "-", " ")) }
 
 // printThresholds prints the thresholds of a rule that are in force.
-func printThresholds(out *terminal.Printer, rule desk.Rule, all []threshold, zone *time.Location) {
+func printThresholds(out *terminal.Printer, rule desk.Rule, all []threshold) {
 	if len(all) == 0 {
 		out.Line("no %s threshold is set", rule)
 		return
@@ -113,7 +120,7 @@ func printThresholds(out *terminal.Printer, rule desk.Rule, all []threshold, zon
 	}
 	rows := [][]string{{"STATUS", title(rule), "WHERE", "UNTIL", "ORIGIN"}}
 	for i := range all {
-		rows = append(rows, all[i].row(zone))
+		rows = append(rows, all[i].row(out))
 	}
 	out.Table(rows)
 	if rule == desk.StuckAfter && slices.ContainsFunc(all, func(t threshold) bool { return !isSet(t) }) {
@@ -121,7 +128,7 @@ func printThresholds(out *terminal.Printer, rule desk.Rule, all []threshold, zon
 	}
 }
 
-func printChanges(out *terminal.Printer, rule desk.Rule, changes []desk.Limit, zone *time.Location) {
+func printChanges(out *terminal.Printer, rule desk.Rule, changes []desk.Limit) {
 	rows := [][]string{{"STATUS", title(rule), "WHERE", "UNTIL", "SET BY", "SET AT"}}
 	for _, l := range changes {
 		after, until := desk.DurationText(l.After), "-"
@@ -129,14 +136,14 @@ func printChanges(out *terminal.Printer, rule desk.Rule, changes []desk.Limit, z
 			after = "removed"
 		}
 		if l.Until != nil {
-			until = shortTime(*l.Until, zone)
+			until = out.Minute(*l.Until)
 		}
-		rows = append(rows, []string{l.Status, after, whereText(l.Where), until, l.By, shortTime(l.At, zone)})
+		rows = append(rows, []string{l.Status, after, whereText(l.Where), until, l.By, out.Minute(l.At)})
 	}
 	out.Table(rows)
 }
 
-func printCalendars(out *terminal.Printer, calendars []desk.Calendar, zone *time.Location, now time.Time) {
+func printCalendars(out *terminal.Printer, calendars []desk.Calendar, now time.Time) {
 	if len(calendars) == 0 {
 		out.Line("no working days are set: thresholds count every day")
 		return
@@ -147,10 +154,10 @@ func printCalendars(out *terminal.Printer, calendars []desk.Calendar, zone *time
 		if c.Removed {
 			days = "removed"
 		}
-		if i, _ := slices.BinarySearch(c.Holidays, now.In(zone).Format(time.DateOnly)); i < len(c.Holidays) {
+		if i, _ := slices.BinarySearch(c.Holidays, now.In(out.Zone).Format(time.DateOnly)); i < len(c.Holidays) {
 			next = c.Holidays[i]
 		}
-		rows = append(rows, []string{days, cmp.Or(c.Zone, "-"), strconv.Itoa(len(c.Holidays)), next, whereText(c.Where), c.By, shortTime(c.At, zone)})
+		rows = append(rows, []string{days, cmp.Or(c.Zone, "-"), strconv.Itoa(len(c.Holidays)), next, whereText(c.Where), c.By, out.Minute(c.At)})
 	}
 	out.Table(rows)
 }
@@ -162,8 +169,4 @@ func whereText(where map[string]string) string {
 	}
 	slices.Sort(words)
 	return cmp.Or(strings.Join(words, " "), "-")
-}
-
-func shortTime(t time.Time, zone *time.Location) string {
-	return t.In(zone).Format("2006-01-02 15:04 MST")
 }

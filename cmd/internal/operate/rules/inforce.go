@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/desk"
+	"deliverystat/internal/terminal"
 	"deliverystat/model"
 )
 
@@ -105,17 +106,17 @@ func generalAt(all []threshold, status string, at time.Time) *threshold {
 	return &general
 }
 
-func (t *threshold) row(zone *time.Location) []string {
+func (t *threshold) row(out *terminal.Printer) []string {
 	until, origin := "-", "default"
 	if t.Until != nil {
-		until = shortTime(*t.Until, zone)
+		until = out.Minute(*t.Until)
 	}
 	if t.Then != nil {
 		until += ", then " + desk.DurationText(t.Then.After)
 	}
 	switch t.Origin {
 	case originRule:
-		origin = "set by " + t.By + ", " + shortTime(t.At, zone)
+		origin = "set by " + t.By + ", " + out.Minute(t.At)
 	case originSetting:
 		origin = "--stuck-after"
 	}

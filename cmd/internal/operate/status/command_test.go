@@ -260,13 +260,15 @@ func TestAnAcknowledgmentDoesNotHideTheDeliveriesThatWereNotPaged(t *testing.T) 
 	d.await()
 }
 
-func TestStatusShowsHowManyLiveDeliveriesAreUnknown(t *testing.T) {
+func TestStatusCountsAndNamesTheUnknownStatuses(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	d, _ := install(t, append(twoLive(), clitest.Event("D-4", "AT_HUB", time.Minute)))
 
 	clitest.Eventually(t, "status has the figure", func() (string, bool) {
 		got := clitest.Columns(d.invoke("status").Stdout)
-		return got, strings.Contains(got, "\nLive deliveries|3, of which 1 UNKNOWN\n")
+		return got, strings.Contains(got, "\nLive deliveries|3, of which 1 UNKNOWN (\"AT_HUB\")\n")
 	})
+	require.JSONEq(t, `["AT_HUB"]`, d.statusMember("unknown_statuses").Raw)
+	require.JSONEq(t, `[]`, d.statusMember("warnings").Raw)
 }

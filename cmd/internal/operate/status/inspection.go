@@ -13,6 +13,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/desk"
+	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
@@ -209,6 +210,7 @@ func (in *inspection) checkCounts(counts *model.Counts) {
 		}
 	}
 	in.report.Live = &live
+	in.report.UnknownStatuses = append(in.report.UnknownStatuses, warnings.UnknownNames(counts)...)
 	for _, r := range counts.Rejected {
 		in.report.Rejected = append(in.report.Rejected, rejected{Topic: cmp.Or(r.Source, in.topics.Events), Reason: r.Reason, Count: r.Count})
 	}
@@ -246,7 +248,7 @@ func (in *inspection) checkComparison(facts *warnings.Facts) {
 	}
 	in.report.Comparison = &lastComparison{
 		Differences: record.Differences(), Repaired: record.Repaired, LeftOut: record.LeftOut, NotProved: record.NotProved,
-		Forgotten: record.Forgotten, Overdue: record.Overdue(facts.Now), Stalled: record.Stall != nil,
+		Forgotten: record.Forgotten, Protected: record.Protected, Overdue: record.Overdue(facts.Now), Stalled: record.Stall != nil,
 	}
 	if a := record.Attributes; a != nil {
 		in.report.Comparison.Attributes = &comparedAttributes{Differences: a.Differences, Repaired: a.Repaired}
@@ -261,6 +263,9 @@ func (in *inspection) checkComparison(facts *warnings.Facts) {
 		in.addNotes(fmt.Sprintf("the counts lack %s of the database, older than --abandon-after and unknown to deliverystat: "+
 			"close such rows in the database, or, if they are under way, export only them and run %s",
 			humanize.Count(record.Forgotten, "live row"), in.reconcile("--apply", "--partial")))
+	}
+	if record.Protected > 0 {
+		in.addNotes(comparison.DescribeProtected(record.Protected))
 	}
 	recordAgain := in.reconcile("--record=" + record.Interval().String())
 	switch overdue := in.report.Comparison.Overdue; {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
 	"deliverystat/model"
@@ -52,6 +53,8 @@ func verdictWithoutProblems(c *lastComparison) string {
 		return "Found no problem, but the last export of the database could not be compared, because " + c.refusal + "."
 	case c != nil && c.Differences > 0:
 		return "Found no problem, but the last comparison with the database has " + humanize.Count(c.Differences, "difference") + "."
+	case c != nil && c.Protected > 0:
+		return "Found no problem, but protect keeps " + humanize.Count(c.Protected, "delivery") + " closed that the database has as live."
 	}
 	return "All is well."
 }
@@ -72,7 +75,7 @@ func countingRows(r *report, now time.Time) [][]string {
 	}
 	return append(rows,
 		[]string{"Input", describeProgress(*r.Input, now)},
-		[]string{"Live deliveries", describeLive(*r.Live, r.unknown)},
+		[]string{"Live deliveries", describeLive(*r.Live, r.unknown, r.UnknownStatuses)},
 		[]string{"Rejected events", listOrNone(rejected)},
 		[]string{"Warnings", listOrNone(types)},
 		[]string{"Notifications", describeNotifications(r.Notifications, now)},
@@ -80,11 +83,11 @@ func countingRows(r *report, now time.Time) [][]string {
 	)
 }
 
-func describeLive(live, unknown int64) string {
+func describeLive(live, unknown int64, names []string) string {
 	if unknown == 0 {
 		return humanize.Thousands(live)
 	}
-	return humanize.Thousands(live) + ", of which " + humanize.Thousands(unknown) + " " + model.UnknownName
+	return humanize.Thousands(live) + ", of which " + humanize.Thousands(unknown) + " " + model.UnknownName + warnings.InParentheses(names)
 }
 
 func listOrNone(items []string) string {
@@ -161,7 +164,7 @@ func describeComparison(c *lastComparison, now time.Time) string {
 		verdict += "; " + humanize.Thousands(c.Repaired) + " repaired"
 	}
 	if c.LeftOut > 0 {
-		verdict += "; " + humanize.Thousands(c.LeftOut) + " left out as forgotten, ended by hand, or final"
+		verdict += "; " + humanize.Thousands(c.LeftOut) + " left out as forgotten, ended by hand, protected or final"
 	}
 	if len(c.NotProved) > 0 {
 		verdict += "; not proved: " + strings.Join(c.NotProved, ", ")

@@ -175,7 +175,7 @@ func TestAComparisonClaimsNoMoreThanItProved(t *testing.T) {
 
 	in.checkComparison(&warnings.Facts{Comparison: &comparison.Record{Result: result}, Now: now})
 
-	require.Equal(t, "compared 3 min ago: no differences; 2 repaired; 39 left out as forgotten, ended by hand, or final; not proved: stuck, overdue",
+	require.Equal(t, "compared 3 min ago: no differences; 2 repaired; 39 left out as forgotten, ended by hand, protected or final; not proved: stuck, overdue",
 		describeComparison(in.report.Comparison, now))
 	require.Equal(t, "deliverystat reconcile export.csv --as-of=now --repair", in.commandFor(&model.Warning{Type: "differs_from_database"}))
 }

@@ -22,13 +22,15 @@ type report struct {
 	Problems      []problem          `json:"problems"`
 	Notes         []terminal.Message `json:"notes"`
 
+	UnknownStatuses []string `json:"unknown_statuses"` // the most frequent names of the live deliveries in UNKNOWN
+
 	unknown int64 // live deliveries in the status UNKNOWN
 }
 
 func newReport() *report {
 	return &report{
 		Sources: []topicProgress{}, Rejected: []rejected{}, Warnings: []model.Warning{}, Problems: []problem{}, Notes: []terminal.Message{},
-		Notifications: notifications{Pauses: []string{}, Doubts: []string{}},
+		Notifications: notifications{Pauses: []string{}, Doubts: []string{}}, UnknownStatuses: []string{},
 	}
 }
 
@@ -65,6 +67,7 @@ type lastComparison struct {
 	Repaired    int64      `json:"repaired,omitempty"`
 	LeftOut     int64      `json:"left_out,omitempty"`
 	Forgotten   int64      `json:"forgotten,omitempty"`
+	Protected   int64      `json:"protected,omitempty"`
 	NotProved   []string   `json:"not_proved,omitempty"`
 	Overdue     bool       `json:"overdue"`
 	Stalled     bool       `json:"stalled,omitempty"`

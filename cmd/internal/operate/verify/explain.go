@@ -22,6 +22,7 @@ type ExplainCommand struct {
 	ID        string        `arg:"" help:"Delivery ID." name:"id"`
 	Partition int32         `help:"Input partition to read; -1 finds it from the row or the ID." default:"-1"`
 	Timeout   time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"10m"`
+	config.ZoneFlag
 	config.OutputFlag
 	config.AllFlag
 }
@@ -30,6 +31,7 @@ type ExplainCommand struct {
 func (c *ExplainCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
 	c.SchemaRegistry.Check(problems)
+	c.CheckZone(problems)
 	if c.Partition < -1 {
 		problems.Add("partition", "want 0 or more, or -1, got %d", c.Partition)
 	}
@@ -51,7 +53,7 @@ func (c *ExplainCommand) explain(ctx context.Context, p *command.Process) error 
 	if err != nil {
 		return err
 	}
-	state, err := deployment.NewReader(cluster, &c.Deployment, time.UTC).Read(ctx) // the types below do not depend on the zone
+	state, err := deployment.NewReader(cluster, &c.Deployment, c.Zone()).Read(ctx)
 	if err != nil {
 		return err
 	}

@@ -220,3 +220,20 @@ func TestExplainNeedsATableAndAPartitionOfTheInput(t *testing.T) {
 	require.Equal(t, 2, wrong.Code)
 	require.Contains(t, wrong.Stderr, "--partition=2: the input has partitions 0 to 1")
 }
+
+func TestExplainShowsTwoAttemptsAsTwoStays(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	clitest.Send(t, s.Address, eventAt("a", "DELIVERING", "09:00", ""), eventAt("a", "DELIVERING", "09:30", ""),
+		eventAt("a", "FAILED", "10:00", ""), eventAt("a", "DELIVERING", "15:00", ""), eventAt("a", "DELIVERED", "16:00", ""))
+	s.Await(t, `"DELIVERED":1`)
+
+	require.Contains(t, clitest.Columns(clitest.Invoke(t, "explain", s.Broker, "a", "--time-zone=Europe/Berlin").Stdout),
+		"\nTimeline|DELIVERING 2026-12-01 10:00:00 CET, FAILED 2026-12-01 11:00:00 CET, "+
+			"DELIVERING 2026-12-01 16:00:00 CET, DELIVERED 2026-12-01 17:00:00 CET\n")
+	asJSON := clitest.Invoke(t, "explain", s.Broker, "a", "--time-zone=Europe/Berlin", "--output=json").Stdout
+	require.Equal(t, `["2026-12-01T09:00:00Z","2026-12-01T10:00:00Z","2026-12-01T15:00:00Z","2026-12-01T16:00:00Z"]`,
+		gjson.Get(asJSON, "delivery.stays.#.since").Raw)
+	require.Len(t, gjson.Get(asJSON, "delivery.timeline").Array(), 3)
+}

@@ -94,7 +94,7 @@ func (e *explanation) details() (rows [][]string) {
 		}
 	}
 	if d := e.Delivery; d != nil {
-		add("Timeline", describeTimeline(d.Timeline))
+		add("Timeline", describeStays(d))
 		add("Dimensions", describeValues(d.Dimensions))
 		attributes := maps.Clone(d.Attributes)
 		maps.DeleteFunc(attributes, func(_, value string) bool { return value == "" })
@@ -128,17 +128,22 @@ func (e *explanation) details() (rows [][]string) {
 	return rows
 }
 
-func describeTimeline(timeline []stay) string {
-	var parts []string
-	for _, s := range slices.SortedStableFunc(slices.Values(timeline), func(a, b stay) int { return a.First.Compare(b.First) }) {
-		text := s.Status + " " + format(s.First)
-		if !s.Last.Equal(s.First) {
-			text += " to " + format(s.Last)
+// describeStays lists the start of each stay. The last stay in a status names the author of its latest correction.
+func describeStays(d *delivery) string {
+	correctedBy := map[string]string{}
+	for _, t := range d.Timeline {
+		correctedBy[t.Status] = t.CorrectedBy
+	}
+	parts := make([]string, len(d.Stays))
+	for i, s := range slices.Backward(d.Stays) {
+		parts[i] = s.Status + " " + format(s.Since)
+		if by := correctedBy[s.Status]; by != "" {
+			parts[i] += " (correction by " + by + ")"
+			delete(correctedBy, s.Status)
 		}
-		if s.CorrectedBy != "" {
-			text += " (correction by " + s.CorrectedBy + ")"
-		}
-		parts = append(parts, text)
+	}
+	if d.Partial {
+		return strings.Join(parts, ", ") + "; some changes of the status were not kept"
 	}
 	return strings.Join(parts, ", ")
 }

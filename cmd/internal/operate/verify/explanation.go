@@ -44,12 +44,21 @@ type delivery struct {
 	Status     string            `json:"status"`
 	Since      time.Time         `json:"since"`
 	ClosedAt   time.Time         `json:"closed_at,omitzero"`
-	Timeline   []stay            `json:"timeline"`
-	Dimensions map[string]string `json:"dimensions"` // with the order ID
-	Attributes map[string]string `json:"attributes"` // "" for one that was cleared
+	Timeline   []statusTimes     `json:"timeline"`
+	Stays      []stay            `json:"stays"`
+	Partial    bool              `json:"partial,omitempty"` // some changes of the status were not kept
+	Dimensions map[string]string `json:"dimensions"`        // with the order ID
+	Attributes map[string]string `json:"attributes"`        // "" for one that was cleared
 }
 
+// stay is an uninterrupted time in a status. It ends when the next one begins.
 type stay struct {
+	Status string    `json:"status"`
+	Since  time.Time `json:"since"`
+}
+
+// statusTimes has the first and the last event of a status, which may have several stays.
+type statusTimes struct {
 	Status      string    `json:"status"`
 	First       time.Time `json:"first"`
 	Last        time.Time `json:"last"`
@@ -171,11 +180,15 @@ func newDelivery(lifecycle *model.Lifecycle, from *model.Delivery) *delivery {
 		d.ClosedAt = utc(from.ClosedAt)
 	}
 	for _, t := range from.Timeline {
-		s := stay{Status: lifecycle.Name(t.Status), First: utc(t.First), Last: utc(t.Last)}
+		s := statusTimes{Status: lifecycle.Name(t.Status), First: utc(t.First), Last: utc(t.Last)}
 		if c := from.Corrections.OfStatus(s.Status); c != nil {
 			s.CorrectedBy = c.By
 		}
 		d.Timeline = append(d.Timeline, s)
+	}
+	d.Partial = from.Partial
+	for _, s := range from.Stays {
+		d.Stays = append(d.Stays, stay{lifecycle.Name(s.Status), utc(s.Since)})
 	}
 	for a, value := range from.Attributes {
 		if value != "" {
