@@ -2,7 +2,6 @@ package codecs
 
 import (
 	"bytes"
-	"cmp"
 	"slices"
 
 	"deliverystat/codecs/input"
@@ -42,17 +41,7 @@ func AppendSummary(l *model.Lifecycle, b []byte, id string, row *model.Row, clos
 	}
 	b = input.AppendCorrection(b, "correction", row.Correction())
 	var buf [16]model.StatusTimes
-	timeline := append(buf[:0], row.Timeline...)
-	if at, stated := l.StatedClosing(row, model.None); stated && at == closing.ClosedAt { // so that no duration is negative
-		for i := range timeline {
-			if timeline[i].Status == closing.Status {
-				timeline[i].First = at
-			}
-		}
-	}
-	slices.SortFunc(timeline, func(a, b model.StatusTimes) int {
-		return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Status, b.Status))
-	})
+	timeline := l.SummaryTimeline(buf[:0], row, closing)
 	var times jsonvalue.TimeWriter
 	opened := timeline[0].First
 	b = times.AppendMember(b, "opened_at", opened)

@@ -21,6 +21,12 @@ const (
 	// ReplacedDocuments is the rule that a field which a MongoDB replacement lacks is null.
 	ReplacedDocuments
 
+	// ProtectedValues is the rule that an overruled event replaces no value of its delivery.
+	ProtectedValues
+
+	// KeptSequences is the rule that every row has a history if the sequences order the events.
+	KeptSequences
+
 	// AllAddedRules are the rules that a table of release 0.11.0 lacks.
 	AllAddedRules AddedRules = 1<<iota - 1
 )
@@ -50,6 +56,16 @@ var addedRules = []struct {
 		ReplacedDocuments,
 		model.Setting{Name: "missing-in-replacement", Value: "null"},
 		"from now on, a field that a MongoDB replacement lacks is null",
+	},
+	{
+		ProtectedValues,
+		model.Setting{Name: "overruled-values", Value: "supplement"},
+		"from now on, an event that a protected outcome overrules replaces no dimension or attribute",
+	},
+	{
+		KeptSequences,
+		model.Setting{Name: "kept-sequences", Value: "all"},
+		"from now on, a row keeps all its sequences if they order the events",
 	},
 }
 

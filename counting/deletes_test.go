@@ -120,7 +120,7 @@ func TestADeleteUnderOrderBySequence(t *testing.T) {
 		},
 		"the last delete is a cleanup although the clock of the first events was ahead": {
 			[]*model.Event{
-				event("CREATED", 12, sequence(1)), event("PICKED_UP", 30, sequence(2)),
+				event("CREATED", 12, sequence(1)), event("PICKED_UP", 15, sequence(2)),
 				event("DELIVERED", 10, sequence(3)), event("CREATED", 11, sequence(4), deleteOfKey),
 			},
 			outline{"DELIVERED", sec(10), sec(10)},

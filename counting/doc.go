@@ -7,6 +7,7 @@
 //	order.go        which of two events is the later one
 //	transition.go   merges an event into the usual row, with timeline.go, since.go and schedule.go
 //	history.go      derives any other row from a list of its events
+//	candidates.go   which values of a dimension a history keeps
 //	sequence.go     how sequences correct the order of a history
 //	corrections.go  how a history keeps corrections apart from real events
 //	named.go        the named attributes, which no count depends on
@@ -19,6 +20,7 @@
 //	replace.go      how reread replaces the events that an earlier profile has read
 //	expiry.go       stream time, and when a delivery is closed, abandoned and evicted
 //	ending.go       what remains of an evicted row
+//	summaries.go    which summaries a change causes, with closeddeliveries.go
 //	migration.go    how a table of earlier counting rules gets the current ones
 //	rowview.go      a row as readers see it
 //	settings*.go    the settings on which all of that depends, and what a change of them means
@@ -32,7 +34,7 @@
 //     status, then the greater text. A cleared value is the least text.
 //   - Events with one time and status are stored as one. Arrival order can then decide a dimension or the order ID if
 //     those events disagree about it, or if the first of them disagrees with an event between their sequences.
-//   - If sequences order two events of one time against their ranks, and a later event follows, the row may keep only
+//   - If sequences order two events of one time against their ranks, and a later event follows, a simple row keeps only
 //     the order of the ranks. A correction or a delete can then have the wrong effect.
 //   - An event with another status interrupts only a status that began at an earlier time, whatever the sequences of
 //     equal times are. So after ASSIGNED and PICKED_UP at 10:00, and ASSIGNED again at 14:00, since is 10:00.

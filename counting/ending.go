@@ -90,13 +90,15 @@ func (s *Settings) MayHaveEnded(row *model.Row, e *model.Event, at *StreamTime) 
 }
 
 // CanBegin reports whether e starts a new delivery after any ending, provided that e is stamped late enough.
-// CanBegin saves the lookups that [ReuseRule.StartsDelivery] makes useless, so the two must change together.
+// CanBegin saves the lookups that [Settings.startsDelivery] makes useless, so the two must change together.
 func (s *Settings) CanBegin(e *model.Event) bool {
 	if s.Lifecycle.Terminal(e.Status) || isDelete(e.Correction) {
 		return false
 	}
 	l := s.Lifecycle
-	return e.Status == l.First() || !l.HasFinal() && (e.Status == model.Unknown || !l.MayContinue())
+	// The row of an unknown status needs the ending of a failed attempt, because the next event may join the two.
+	alwaysBegins := !l.MayContinue() || e.Status == model.Unknown && !s.Has(ContinuedAttempts)
+	return e.Status == l.First() || !l.HasFinal() && alwaysBegins
 }
 
 // EndingCodec encodes and decodes endings, and reuses its memory. It is not safe for concurrent use.
@@ -141,7 +143,7 @@ func (s *Settings) Recall(row, ending *model.Row) *model.Row {
 	h.addRow(row)
 	h.addRow(ending)
 	both := h.row()
-	both.Summarized, both.Changed, both.Named = row.Summarized, row.Changed, row.Named
+	both.Summarized, both.Withheld, both.Changed, both.Named = row.Summarized, row.Withheld, row.Changed, row.Named
 	return both
 }
 
@@ -227,9 +229,18 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	return h.appendTo(b, h.kept(row.Corrections))
 }
 
+// endingOf returns what remains of row after its eviction.
+func (h *EndingCodec) endingOf(row *model.Row) *model.Row {
+	encoded := string(h.Append(nil, row))
+	h.reset()
+	_ = h.addStored(encoded, "") // it has just been written
+	return h.row()
+}
+
 // isRedundantStep reports whether an ending can omit e, given the events before and after e. That requires three live
 // events within the allowed lateness. Wherever a late closing falls between them, the event after e reopens the
 // delivery, with or without e. An event with the first status is never omitted, because it can start a delivery.
+// Neither is a known status after an unknown one, because it decides whether the unknown one starts a delivery.
 //
 // Example: between CREATED at 09:00 and PICKED_UP at 09:40, the ending omits ASSIGNED at 09:20. With PICKED_UP at
 // 10:15, the ending keeps ASSIGNED. Without it, a late CANCELLED at 09:10 would make PICKED_UP a new delivery.
@@ -237,5 +248,6 @@ func (s *Settings) isRedundantStep(before, e, after *model.OrderKey) bool {
 	l := s.Lifecycle
 	allLive := !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status)
 	withinLateness := after.OccurredAt <= AddDuration(before.OccurredAt, s.Lateness-s.TerminalSkew-l.LongestProtection())
-	return allLive && withinLateness && e.Status != l.First()
+	decides := before.Status == model.Unknown && e.Status != model.Unknown && s.Has(ContinuedAttempts)
+	return allLive && withinLateness && e.Status != l.First() && !decides
 }

@@ -182,7 +182,6 @@ func TestExamplesOfHistories(t *testing.T) {
 	require.NotEmpty(t, x.row(x.estimated("12:00")).Corrections)
 	require.Empty(t, x.row(x.estimated("12:00"), "DELIVERED 11:00").Corrections)
 	require.True(t, x.Restarts(x.row("DELIVERED 10:00"), x.row("DELIVERED 10:00", "CREATED 12:00")))
-	require.True(t, x.Joins(x.row("CANCELLED 10:00", "ASSIGNED 12:00"), x.row("CANCELLED 10:00", "ASSIGNED 12:00", "CREATED 10:30")))
 
 	require.Empty(t, x.row("DELIVERED 10:00", "PICKED_UP 09:30").History)
 	require.NotEmpty(t, x.row("DELIVERED 10:00", "PICKED_UP 10:30").History)

@@ -2,6 +2,7 @@ package counting
 
 import (
 	"cmp"
+	"iter"
 	"math"
 	"slices"
 
@@ -11,8 +12,8 @@ import (
 // Most rows are simple: they have no correction, their statuses follow each other, and at most one is terminal and
 // comes last. The first and last time of each status then describe the row, and transition.go merges an event in place.
 //
-// Any other row lists its events in model.Row.History, and is derived from that
-// list anew after each event. That is slower, but no order of arrival needs a rule of its own.
+// Any other row lists its events in model.Row.History, and so does every row whose events are ordered by sequence. Such
+// a row is derived from that list anew after each event. That is slower, but no order of arrival needs a rule of its own.
 //
 // The examples in this file have an allowed lateness of one hour.
 //
@@ -276,10 +277,10 @@ func (h *history) compare(a, b model.OrderKey) int {
 // Example: of DELIVERED at 10:00, CREATED at 12:00, DELIVERED at 13:00 and DELIVERED at 13:30, the current delivery
 // starts at 12:00, and its closing is the event of 13:00.
 func (h *history) current(events []model.OrderKey) (start int, closing *model.OrderKey) {
-	l, reuse := h.settings.Lifecycle, ReuseRule{h.settings.Lifecycle, h.settings.Lateness}
+	l := h.settings.Lifecycle
 	for i := range events {
 		e := &events[i]
-		if closing != nil && reuse.StartsDelivery(closing.Status, closing.OccurredAt, e.Status, e.OccurredAt) {
+		if closing != nil && h.settings.startsDelivery(closing, events[i:]) {
 			start, closing = i, nil
 		}
 		if h.isOverruled(events[start:], e) {
@@ -294,6 +295,19 @@ func (h *history) current(events []model.OrderKey) (start int, closing *model.Or
 		start--
 	}
 	return start, closing
+}
+
+// deliveries yields the events of each delivery among the sorted events, the latest delivery first.
+func (h *history) deliveries(events []model.OrderKey) iter.Seq[[]model.OrderKey] {
+	return func(yield func([]model.OrderKey) bool) {
+		for rest := events; len(rest) > 0; {
+			start, _ := h.current(rest)
+			if !yield(rest[start:]) {
+				return
+			}
+			rest = rest[:start]
+		}
+	}
 }
 
 // closingAfter returns the closing of a delivery after its next event. A closing is nil while the delivery is live.
@@ -315,10 +329,10 @@ func keepsClosing(l *model.Lifecycle, outcome, status model.Status) bool {
 
 // row derives the row of the current delivery. Its strings point into what was added.
 func (h *history) row() *model.Row {
-	events, shown := h.counted()
-	first, _ := h.current(events)
+	all, shown := h.counted()
+	first, _ := h.current(all)
 	start := int64(math.MinInt64) // an event that yields still has its attributes, and may be the first
-	events = events[first:]
+	events := all[first:]
 	if first > 0 {
 		start = h.orderTime(&events[0])
 	}
@@ -341,7 +355,14 @@ func (h *history) row() *model.Row {
 	row.Since = h.since(events, &row.Latest, shown)
 	row.Corrections = h.shownIn(row, shown)
 
-	h.keepCandidates()
+	var starts []int64 // of the deliveries after the first, the latest first
+	if first > 0 {
+		for delivery := range h.deliveries(all) {
+			starts = append(starts, h.orderTime(&delivery[0]))
+		}
+		starts = starts[:len(starts)-1]
+	}
+	h.keepCandidates(all, starts)
 	others := h.attributes[:0] // they stay in the history, in case a late event moves the start of the delivery
 	for _, a := range h.attributes {
 		shown := &row.Attributes[a.attribute]
@@ -354,7 +375,7 @@ func (h *history) row() *model.Row {
 			shown.Key = &a.by
 		}
 	}
-	h.attributes, row.Schedule = others, h.splitSchedule(start)
+	h.attributes, row.Schedule = others, h.splitSchedule(starts)
 	h.limit(row, start)
 	row.ThinnedUntil, row.PartialUntil = h.thinned, h.partial
 	kept := h.kept(row.Corrections)
@@ -363,26 +384,6 @@ func (h *history) row() *model.Row {
 	}
 	row.History = string(h.appendTo(nil, kept))
 	return row
-}
-
-// keepCandidates keeps each value that an attribute would have for some start of the delivery, the latest first.
-// That is usually one value. There are more if a final status or a reused sequence outranks a later event.
-//
-// Example: a final DELIVERED at 10:00 has the region north, and a scan at 13:00 has the region south. The row
-// shows north. After a late CREATED at 12:00, the scan belongs to a new delivery, and the row shows south.
-func (h *history) keepCandidates() {
-	slices.SortFunc(h.attributes, func(a, b carried) int {
-		return cmp.Or(cmp.Compare(a.attribute, b.attribute), h.compareRanked(b.by, a.by))
-	})
-	kept := h.attributes[:0]
-	for _, a := range h.attributes {
-		n := len(kept)
-		firstOfAttribute := n == 0 || kept[n-1].attribute != a.attribute
-		if firstOfAttribute || h.orderTime(&a.by) > h.orderTime(&kept[n-1].by) {
-			kept = append(kept, a)
-		}
-	}
-	h.attributes = kept
 }
 
 // since returns when the status of the latest event began, given the events and corrections of the current delivery.
@@ -431,6 +432,7 @@ func (h *history) limit(row *model.Row, start int64) {
 	}
 	first := slices.IndexFunc(h.events, func(e model.OrderKey) bool { return h.orderTime(&e) >= start })
 	if first > 0 {
+		h.partial = max(h.partial, h.events[first-1].OccurredAt) // a duplicate of those events is then no news
 		h.events, h.attributes, h.schedule = h.events[first:], nil, nil
 	}
 	l := h.settings.Lifecycle
@@ -474,20 +476,5 @@ func (h *history) appendTo(b []byte, corrections model.Corrections) []byte {
 	return h.settings.Lifecycle.AppendHistory(b, &model.History{
 		Events: h.events, Attributes: h.stored.Attributes, Schedule: h.schedule, Corrections: corrections,
 		Reports: h.stored.Reports, UnmarkedAt: h.unmarked,
-	})
-}
-
-// Joins reports whether next includes a closing that belonged to an earlier delivery in row.
-//
-// Example: row has CANCELLED at 10:00, and a second delivery from ASSIGNED at 12:00. A late CREATED at 10:30
-// reopens the first delivery, so next includes the closing of 10:00.
-func (s *Settings) Joins(row, next *model.Row) bool {
-	if row.History == "" || next.OpenedAt() >= row.OpenedAt() {
-		return false
-	}
-	h := &history{settings: s}
-	h.addRow(row)
-	return slices.ContainsFunc(h.events, func(e model.OrderKey) bool {
-		return s.Lifecycle.Terminal(e.Status) && next.OpenedAt() <= e.OccurredAt && e.OccurredAt < row.OpenedAt()
 	})
 }

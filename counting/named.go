@@ -11,19 +11,88 @@ import (
 // Named attributes are merged beside the counting: [Settings.MergeInto], histories and endings never see them. So no
 // verdict or count can depend on them.
 
-// NamedAfter returns the named attributes of row, which may be nil, after e.
-func NamedAfter(row *model.Row, e *model.Event) named.Values {
-	if row == nil {
-		return withNamed("", e)
+// NamedAfter returns the named attributes after e, which has turned row into next. row may be nil.
+func (s *Settings) NamedAfter(row, next *model.Row, e *model.Event) named.Values {
+	var values named.Values
+	if row != nil {
+		values = row.Named
 	}
-	return withNamed(row.Named, e)
-}
-
-func withNamed(values named.Values, e *model.Event) named.Values {
 	if e.Named == "" {
 		return values
 	}
-	return values.With(e.Named, StampOf(e))
+	return s.namedOrderOf(next).withEvent(values, e)
+}
+
+// NamedOf returns the named attributes that some events of row give it. row may be nil.
+func (s *Settings) NamedOf(row *model.Row, events []model.Event) (values named.Values) {
+	order := s.namedOrderOf(row)
+	for i := range events {
+		values = order.withEvent(values, &events[i])
+	}
+	return values
+}
+
+// namedOrder decides between two values of a named attribute. The later stamp wins, unless it is that of one of these
+// overruled events.
+//
+// Example: DELIVERED at 10:00 is protected, and has the courier Kim. A scan at 11:00 has the courier Lee and the depot
+// North. The delivery has Kim and North.
+type namedOrder []overruledEvent
+
+func (s *Settings) namedOrderOf(row *model.Row) namedOrder {
+	if !s.ProtectsValues() || row == nil || row.History == "" { // a simple row has no overruled event
+		return nil
+	}
+	h := &history{settings: s}
+	h.addRow(row)
+	events, _ := h.counted()
+	return h.overruledEvents(events)
+}
+
+func (o namedOrder) withEvent(values named.Values, e *model.Event) named.Values {
+	switch {
+	case e.Named == "":
+		return values
+	case len(o) == 0:
+		return values.With(e.Named, StampOf(e))
+	}
+	return o.merge(values, named.Values("").With(e.Named, StampOf(e)))
+}
+
+// merge is [named.Merge] in this order.
+func (o namedOrder) merge(values, stamped named.Values) named.Values {
+	for v := range named.Stored(stamped) {
+		stored, found := named.Find(values, v.Name)
+		switch {
+		case found && o.yields(&v, &stored):
+			continue
+		case found && o.yields(&stored, &v):
+			isStored := func(other named.Value) bool { return other.Name == v.Name }
+			values = named.Of(slices.DeleteFunc(slices.Collect(named.Stored(values)), isStored)...)
+		}
+		values = named.Merge(values, named.Of(v))
+	}
+	return values
+}
+
+// yields reports whether a value leaves an earlier one of its delivery in place. An overruled event clears nothing, so
+// such a cleared attribute is no value.
+func (o namedOrder) yields(later, earlier *named.Value) bool {
+	overruled := o.eventOf(later)
+	if overruled == nil || later.Compare(earlier.Stamp) <= 0 || earlier.At < overruled.openedAt {
+		return false
+	}
+	return earlier.Text != "" || o.eventOf(earlier) == nil
+}
+
+// eventOf returns the overruled event that has carried a value, or nil.
+func (o namedOrder) eventOf(v *named.Value) *overruledEvent {
+	for i := range o {
+		if o[i].OccurredAt == v.At && uint8(o[i].Status) == v.Rank {
+			return &o[i]
+		}
+	}
+	return nil
 }
 
 // StampOf returns the stamp of the named attributes of e.
@@ -49,11 +118,11 @@ func IsFromExport(l *model.Lifecycle, row *model.Row, v *named.Value) bool {
 
 // changeOnlyNamed returns the result of a replacement that changes no event of known, which is row together with its ending.
 // Both may be nil. An ending has no named attributes to change.
-func (r *Replacement) changeOnlyNamed(row, known *model.Row) (next *model.Row, changed bool) {
+func (r *Replacement) changeOnlyNamed(s *Settings, row, known *model.Row) (next *model.Row, changed bool) {
 	if row == nil {
 		return known, false
 	}
-	values := r.namedAfter(row, known)
+	values := r.namedAfter(s, row, known)
 	if values == known.Named {
 		return known, false
 	}
@@ -79,7 +148,7 @@ func (r *Replacement) retractsValue(v *named.Value) bool {
 //
 // Example: a wrong zone has dated a courier at 19:00. The replacement moves all events to between 09:00 and 10:00,
 // and has no courier. The courier stays, with the time 10:00.
-func (r *Replacement) namedAfter(row, next *model.Row) named.Values {
+func (r *Replacement) namedAfter(s *Settings, row, next *model.Row) named.Values {
 	var kept []named.Value
 	if row != nil {
 		for v := range named.Stored(row.Named) {
@@ -99,9 +168,9 @@ func (r *Replacement) namedAfter(row, next *model.Row) named.Values {
 			}
 		}
 	}
-	values := named.Of(kept...)
+	values, order := named.Of(kept...), s.namedOrderOf(next)
 	for i := range r.Add {
-		values = withNamed(values, &r.Add[i])
+		values = order.withEvent(values, &r.Add[i])
 	}
-	return named.Merge(values, r.AddNamed)
+	return order.merge(values, r.AddNamed)
 }

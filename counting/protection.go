@@ -9,7 +9,7 @@ import (
 
 // In a feed of scans, a depot may scan a parcel that is already delivered. A profile can protect such an outcome for a
 // period from its report. A live event in that period is overruled: it stays in the timeline, but neither sets the
-// status nor ends the closing. The order times do not change, so the window of closed deliveries and the dates of
+// status nor ends the closing, and replaces no value. The order times do not change, so the window of closed deliveries and the dates of
 // corrections are the same as without a protection.
 //
 // Example: DELIVERED is protected for six hours, and is reported at 10:00. DELIVERING at 11:00 is overruled.
@@ -38,6 +38,32 @@ func (h *history) withoutOverruled(events []model.OrderKey) []model.OrderKey {
 		return events
 	}
 	return slices.DeleteFunc(slices.Clone(events), func(e model.OrderKey) bool { return h.isOverruled(events, &e) })
+}
+
+// overruledEvent is an overruled event, with the time at which its delivery has opened.
+type overruledEvent struct {
+	model.OrderKey
+	openedAt int64
+}
+
+// ProtectsValues reports whether there can be overruled events, and they replace no value.
+func (s *Settings) ProtectsValues() bool {
+	return s.Lifecycle.LongestProtection() > 0 && s.Has(ProtectedValues)
+}
+
+// overruledEvents returns those of the sorted events of all deliveries that must not replace a value.
+func (h *history) overruledEvents(events []model.OrderKey) (all []overruledEvent) {
+	if !h.settings.ProtectsValues() {
+		return nil
+	}
+	for delivery := range h.deliveries(events) {
+		for _, e := range delivery {
+			if h.isOverruled(delivery, &e) {
+				all = append(all, overruledEvent{e, slices.MinFunc(delivery, compareEventTimes).OccurredAt})
+			}
+		}
+	}
+	return all
 }
 
 // protectedUntil returns the end of the protection that an event gives, or model.None. A removal and a delete

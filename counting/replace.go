@@ -17,8 +17,8 @@ type Replacement struct {
 	DeliveryID string
 	Retract    []int64 // event times, in ascending order
 	Add        []model.Event
-	// Summarize asks for a new summary even if nothing changes. New settings can change the outcome that is read
-	// from an ending, and no summary has said so.
+	// Summarize asks for a new summary even if nothing changes. The last summary may lack what new settings read from
+	// an ending, or what an ending has absorbed.
 	Summarize bool
 
 	// RetractNamed has the named attributes that an earlier profile has read, and the current one does not. A stored
@@ -43,19 +43,25 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		}
 		return s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
 	}
-	if isStored(added) {
-		// In the usual case, the stored row has no other events that r could retract.
-		rowHasHistory := row != nil && row.History != ""
-		if known == nil || !rowHasHistory && !s.Reused(known) {
-			return r.changeOnlyNamed(row, known)
-		}
+	// In the usual case, the stored row has no other events that r could retract.
+	hasOthers := func() bool { return row != nil && row.History != "" || s.Reused(known) || s.Reused(added) }
+	isRight := isStored(added) && (known == nil || !hasOthers())
+	if isRight && (ending == nil || len(r.Retract) == 0) {
+		return r.changeOnlyNamed(s, row, known)
 	}
 	h := &history{settings: s}
 	losesEvent := false // also if the event belongs to an earlier delivery of the ID
 	if known != nil {
 		h.addRow(known)
 		retracted := h.retract(r.Retract)
-		losesEvent = slices.ContainsFunc(retracted, func(e model.OrderKey) bool { return !r.adds(&e) })
+		isLeftOut := func(e model.OrderKey) bool { return !r.adds(&e) }
+		losesEvent = slices.ContainsFunc(retracted, isLeftOut)
+		if len(h.events) > 0 && !slices.ContainsFunc(h.events, isLeftOut) {
+			h.partial = 0 // r has all known events, and so the events between them too
+		}
+	}
+	if isRight && !losesEvent { // a wrong step in an ending would decide what a late closing does
+		return r.changeOnlyNamed(s, row, known)
 	}
 	next = added
 	if len(h.events) > 0 {
@@ -66,13 +72,13 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 			next = merged
 		}
 	}
-	if !losesEvent && isStored(next) {
-		return r.changeOnlyNamed(row, known)
+	if !losesEvent && isStored(next) && s.sameEarlierDeliveries(known, next, row == nil, at) {
+		return r.changeOnlyNamed(s, row, known)
 	}
 	if next != nil {
 		next.Changed = 0 // no further events are on their way, so the row need not be held
 		s.keepAbandoned(known, next)
-		next.Named = r.namedAfter(row, next)
+		next.Named = r.namedAfter(s, row, next)
 	}
 	return next, true
 }
@@ -82,6 +88,15 @@ func (r *Replacement) adds(e *model.OrderKey) bool {
 	return slices.ContainsFunc(r.Add, func(added model.Event) bool {
 		return added.OccurredAt == e.OccurredAt && added.Status == e.Status
 	})
+}
+
+// drops reports whether r, which may be nil, retracts a delivery and adds no event before the time oldest.
+func (r *Replacement) drops(delivery *model.Row, oldest int64) bool {
+	if r == nil {
+		return false
+	}
+	_, retracted := slices.BinarySearch(r.Retract, delivery.OpenedAt())
+	return retracted && !slices.ContainsFunc(r.Add, func(e model.Event) bool { return e.OccurredAt < oldest })
 }
 
 // withAddedEvents returns row, which may be nil, after the events that r adds.
@@ -96,9 +111,14 @@ func (s *Settings) withAddedEvents(row *model.Row, r *Replacement, at StreamTime
 	// A history keeps the raw status, ID and hash only of its latest event. An event that became the latest through
 	// a later merge has lost those values, so it is merged again. Otherwise a repeat of the replacement would bring
 	// the values back, and change the row.
+	// Likewise, a value may have been replaced before a later merge ended its delivery, or overruled its successor.
+	if row == nil || row.History == "" {
+		return row
+	}
+	needsValues := s.ProtectsValues() || s.Reused(row)
 	for i := range r.Add {
 		key := KeyOf(&r.Add[i])
-		if row != nil && row.History != "" && sameTimeAndStatus(&key, &row.Latest) {
+		if needsValues && !s.DependsOnRow(&r.Add[i]) || sameTimeAndStatus(&key, &row.Latest) {
 			row = s.mergeReplaced(row, r.Add[i], at)
 		}
 	}
@@ -160,8 +180,7 @@ func (s *Settings) sameOutcome(ending, b *model.Row) bool {
 	if !sameSpan || ending.Schedule.Times() != b.Schedule.Times() || ending.Corrections != b.Corrections {
 		return false
 	}
-	differs := func(d model.Attribute) bool { return ending.Attributes[d].Value != b.Attributes[d].Value }
-	return !slices.ContainsFunc(s.Dimensions, differs)
+	return s.sameDimensions(ending, b)
 }
 
 // Reused reports whether row has an earlier delivery of its ID before the current one.
@@ -174,49 +193,6 @@ func (s *Settings) Reused(row *model.Row) bool {
 	events, _ := h.counted()
 	start, _ := h.current(events)
 	return start > 0
-}
-
-// DroppedEarlier returns the earlier deliveries in known that r has dropped, the latest first. next is what r has made
-// of known, and both may be nil. A delivery that has become a part of next is not dropped. The result is empty while
-// next has an earlier delivery, because the retraction of a summary also cancels the later summaries of its ID.
-func (s *Settings) DroppedEarlier(known, next *model.Row, r *Replacement) (dropped []*model.Row) {
-	if known == nil || next != nil && s.Reused(next) {
-		return nil
-	}
-	isDropped := func(earlier *model.Row) bool {
-		if next == nil {
-			return true
-		}
-		_, retracted := slices.BinarySearch(r.Retract, earlier.Latest.OccurredAt)
-		addedAgain := slices.ContainsFunc(r.Add, func(e model.Event) bool { return e.OccurredAt < next.OpenedAt() })
-		return retracted && !addedAgain && AddDuration(s.ClosedAt(earlier), s.Lateness) < next.OpenedAt()
-	}
-	for earlier := s.previousDelivery(known); earlier != nil; earlier = s.previousDelivery(earlier) {
-		if isDropped(earlier) {
-			dropped = append(dropped, earlier)
-		}
-	}
-	return dropped
-}
-
-// previousDelivery returns the row of the delivery that has used the ID before the current one of row, or nil.
-func (s *Settings) previousDelivery(row *model.Row) *model.Row {
-	if row.History == "" {
-		return nil
-	}
-	h := &history{settings: s}
-	h.addRow(row)
-	events, _ := h.counted()
-	first, _ := h.current(events)
-	if first == 0 {
-		return nil
-	}
-	start := h.orderTime(&events[first])
-	h.removeEvents(func(e model.OrderKey) bool { return h.orderTime(&e) >= start })
-	if len(h.events) == 0 {
-		return nil
-	}
-	return h.row()
 }
 
 // retract removes and returns the events at the given times, with all that they carried. It leaves the corrections

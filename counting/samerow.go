@@ -17,8 +17,8 @@ func sameStoredRow(a, b *model.Row) bool {
 	return sameDelivery(a, b) && sameKeys(a, b) && slices.Equal(a.Schedule, b.Schedule)
 }
 
-// SameSummary reports whether two rows with the same closing have the same summary.
-func (s *Settings) SameSummary(a, b *model.Row, closing model.Closing) bool {
+// sameSummary reports whether two rows with the same closing have the same summary.
+func (s *Settings) sameSummary(a, b *model.Row, closing model.Closing) bool {
 	if !sameDelivery(a, b) || !SameNamed(a, b) {
 		return false
 	}
@@ -35,8 +35,17 @@ func sameDelivery(a, b *model.Row) bool {
 	}
 	// The hash of the latest event tells whether that event is one of the corrections.
 	sameCorrections := a.Corrections == b.Corrections && (a.Corrections == "" || a.Latest.Hash == b.Latest.Hash)
-	sameValue := func(x, y model.AttributeValue) bool { return x.Value == y.Value }
-	return sameCorrections && slices.EqualFunc(a.Attributes[:], b.Attributes[:], sameValue)
+	return sameCorrections && sameValues(a, b)
+}
+
+// sameDimensions reports whether two rows agree in the fields of --dimensions.
+func (s *Settings) sameDimensions(a, b *model.Row) bool {
+	return !slices.ContainsFunc(s.Dimensions, func(d model.Attribute) bool { return a.Attributes[d].Value != b.Attributes[d].Value })
+}
+
+// sameValues reports whether two rows agree in the order ID, and in all fields that can be dimensions.
+func sameValues(a, b *model.Row) bool {
+	return slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y model.AttributeValue) bool { return x.Value == y.Value })
 }
 
 // sameKeys reports whether each attribute comes from the same event in both rows.

@@ -2,6 +2,7 @@ package counting
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"deliverystat/model"
@@ -77,22 +78,34 @@ func pruned(schedule model.Schedule) model.Schedule {
 	return schedule
 }
 
-// splitSchedule returns the schedule of the delivery that starts at an order time, and leaves that of the earlier ones
-// in h.
-func (h *history) splitSchedule(start int64) (current model.Schedule) {
+// splitSchedule returns the schedule of the current delivery, and leaves those of the earlier ones in h. starts are the
+// order times at which the deliveries after the first one start, the latest first.
+func (h *history) splitSchedule(starts []int64) model.Schedule {
 	slices.SortFunc(h.schedule, func(a, b model.Scheduled) int {
 		return cmp.Or(h.comparePlaced(h.settings, h.eventOf(a), h.eventOf(b)), h.settings.compareScheduled(a, b))
 	})
-	earlier := h.schedule[:0]
-	for _, e := range h.schedule {
-		if h.orderTime(new(h.eventOf(e))) < start {
-			earlier = append(earlier, e)
-		} else {
-			current = append(current, e)
+	takeFrom := func(start int64) (taken model.Schedule) {
+		rest := h.schedule[:0]
+		for _, e := range h.schedule {
+			if h.orderTime(new(h.eventOf(e))) < start {
+				rest = append(rest, e)
+			} else {
+				taken = append(taken, e)
+			}
 		}
+		h.schedule = rest
+		return pruned(taken)
 	}
-	h.schedule = pruned(earlier)
-	return pruned(current)
+	if len(starts) == 0 {
+		return takeFrom(math.MinInt64)
+	}
+	current := takeFrom(starts[0])
+	var between model.Schedule
+	for _, start := range starts[1:] {
+		between = append(takeFrom(start), between...)
+	}
+	h.schedule = append(pruned(h.schedule), between...)
+	return current
 }
 
 // ActiveAt returns the time from which --abandon-after runs: the latest event time, or the start if that is later.

@@ -13,6 +13,11 @@ import (
 // Example: a phone's clock is behind, so DELIVERED with sequence 3 has the time 10:00, and DELIVERING with sequence 2
 // has 10:01. DELIVERING does not reopen the delivery, which closed at 10:00.
 
+// keepsSequences reports whether every row has a history. A simple row keeps only the sequence of its latest event, so a
+// delayed event with a wrong time could not be ordered. Where the times order the events, sequences only break ties,
+// which is not worth the CPU time of a history.
+func (s *Settings) keepsSequences() bool { return s.OrderBy == BySequence && s.Has(KeptSequences) }
+
 // sequenceContradictsTime reports whether the sequences of two events order them against their times. An example is
 // DELIVERED at 10:00 with sequence 1, and PICKED_UP at 09:59 with sequence 2.
 func sequenceContradictsTime(a, b model.OrderKey) bool {
@@ -50,8 +55,8 @@ func (s *Settings) reorders(events []model.OrderKey) bool {
 
 // inSequence returns the sorted events of one delivery, with each event moved before its first successor.
 //
-// A simple row keeps only the sequence of its latest event, and its other events precede that event. So the events
-// without a sequence stay before an event that moves.
+// A row that was stored as a simple one has only the sequence of its latest event, and its other events precede that
+// event. So the events without a sequence stay before an event that moves.
 //
 // Example: a simple row has PICKED_UP at 10:01, and DELIVERING at 10:02 with sequence 3. After DELIVERED at 10:00 with
 // sequence 4, both events move before DELIVERED.

@@ -55,9 +55,9 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 			[]*model.Event{step(1, "ASSIGNED", 11), step(2, "PICKED_UP", 10), step(3, "PICKED_UP", 30)},
 			outline{"PICKED_UP", sec(10), sec(10)},
 		},
-		"the times stand in for a sequence that the row has dropped": { // see docs/reference/limits.md#order-by-sequence
+		"a delayed event precedes the closing although a rating has followed": {
 			[]*model.Event{step(3, "DELIVERED", 10), step(4, "DELIVERED", 30), step(2, "DELIVERING", 11)},
-			outline{"DELIVERED", sec(10), sec(30)},
+			outline{"DELIVERED", sec(10), sec(10)},
 		},
 		"sequences restart twice, and the first closing is lost": {
 			[]*model.Event{step(7, "PICKED_UP", 1), step(1, "CREATED", 20), step(2, "DELIVERED", 21), step(1, "CREATED", 40)},
@@ -99,8 +99,9 @@ func TestSequencesDecideWhetherAnEstimateFollowsARealClosing(t *testing.T) {
 	}
 }
 
-func TestOnlyAContradictionGivesASequencedRowAHistory(t *testing.T) {
+func TestATableWithoutKeptSequencesGivesARowAHistoryOnlyAtAContradiction(t *testing.T) {
 	s := sequenceSettings()
+	s.Lacks = counting.KeptSequences
 	events := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 9), step(3, "DELIVERED", 10), step(4, "DELIVERED", 30)}
 	testtier.Check(t, func(t *rapid.T) {
 		require.Empty(t, fold(s, rapid.Permutation(events).Draw(t, "arrivals")...).History)
@@ -166,12 +167,6 @@ func TestPropertyClockErrorsDoNotChangeTheOrderOfSequences(t *testing.T) {
 			}
 		}
 
-		// A row keeps every sequence from its first contradiction on, so any order of the other events gives the same.
-		for i := 1; i < len(all); i++ {
-			if all[i].OccurredAt < all[i-1].OccurredAt {
-				arrivals := slices.Concat(all[i-1:i+1], rapid.Permutation(all).Draw(t, "arrivals"))
-				require.Equal(t, want, outlineOf(arrivals))
-			}
-		}
+		require.Equal(t, want, outlineOf(rapid.Permutation(all).Draw(t, "arrivals")))
 	})
 }

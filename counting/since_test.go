@@ -51,10 +51,7 @@ func TestSinceDependsOnNeitherArrivalOrderNorDuplicates(t *testing.T) {
 		for i := range times {
 			times[i] = float64(random.IntN(30))
 		}
-		// If sequences decide and contradict the times, only the status is independent of the arrival:
-		// see docs/reference/limits.md#order-by-sequence.
-		contradicts := rules.BySequence && round%2 == 1
-		if rules.BySequence && !contradicts {
+		if rules.BySequence && round%2 == 0 { // in the other rounds, the times contradict the sequences
 			slices.Sort(times)
 		}
 		for i, at := range times {
@@ -70,10 +67,8 @@ func TestSinceDependsOnNeitherArrivalOrderNorDuplicates(t *testing.T) {
 		shuffled := fold(s, events...)
 		require.Equal(t, row.Latest, shuffled.Latest, "round %d", round)
 		require.Equal(t, row.Timeline, shuffled.Timeline, "round %d", round)
-		if !contradicts {
-			require.Equal(t, want.Since, row.StatusSince(), "round %d", round)
-			require.Equal(t, want.Since, shuffled.StatusSince(), "round %d", round)
-		}
+		require.Equal(t, want.Since, row.StatusSince(), "round %d", round)
+		require.Equal(t, want.Since, shuffled.StatusSince(), "round %d", round)
 	}
 }
 

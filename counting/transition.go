@@ -95,7 +95,7 @@ func (s *Settings) Merge(row *model.Row, e *model.Event, at StreamTime) Transiti
 		}
 	}
 	t := s.MergeInto(row, e, s.CompareToLatest(row, e), at, &MergeBuffer{})
-	if values := NamedAfter(row, e); values != t.Row.Named {
+	if values := s.NamedAfter(row, t.Row, e); values != t.Row.Named {
 		t.Row = new(*t.Row)
 		t.Row.Named = values
 	}
@@ -103,13 +103,15 @@ func (s *Settings) Merge(row *model.Row, e *model.Event, at StreamTime) Transiti
 }
 
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
-// the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete]. The caller adds [NamedAfter].
+// the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete]. The caller adds [Settings.NamedAfter].
 func (s *Settings) MergeInto(row *model.Row, e *model.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
-	if order == Duplicate && !duplicateMayAdd(e) {
+	// A retraction takes the values of its event along, so the event that is then the latest may have to restore its own.
+	mayRestore := buffer.replacing && row != nil && row.History != ""
+	if order == Duplicate && !duplicateMayAdd(e) && !mayRestore {
 		return Transition{Duplicate, row}
 	}
 	var merged *model.Row
-	simple := e.ReportedAt == 0 && !isKept(e.Correction)
+	simple := e.ReportedAt == 0 && !isKept(e.Correction) && !s.keepsSequences()
 	if simple && row != nil {
 		simple = !s.needsHistory(row, e)
 	}

@@ -68,6 +68,10 @@ type Row struct {
 	ThinnedUntil int64 // the latest event time that was dropped because it only repeated a status
 	PartialUntil int64 // the time up to which dropped events may have started a stay
 
+	// Withheld means that the last summary was written before the eviction. It may have values that the row has lost, so
+	// the row has not replaced it.
+	Withheld bool
+
 	UnmarkedAt int64 // the latest time of an event that is [Event.Unmarked]; a row with History has it there
 
 	Named NamedAttributes // see [Row.CurrentNamed]

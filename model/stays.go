@@ -76,7 +76,7 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 		})
 		for _, e := range h.Events {
 			yields := slices.ContainsFunc(yielded, func(c CorrectedEvent) bool { return c.isAt(l, e.Status, e.OccurredAt) })
-			if row.includes(&e) && !yields {
+			if row.Includes(&e) && !yields {
 				events = append(events, StatusStart{e.Status, e.OccurredAt})
 			}
 		}
@@ -95,9 +95,26 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 	return append(slices.CompactFunc(events, func(a, b StatusStart) bool { return a.Status == b.Status }), current)
 }
 
-// includes reports whether an event of the history belongs to the current delivery. The opening time cannot tell:
+// SummaryTimeline returns the timeline as a summary with this closing shows it, ordered by the first times, in the memory
+// of buffer. A closing time that a correction has stated begins the outcome, so that no duration is negative.
+func (l *Lifecycle) SummaryTimeline(buffer []StatusTimes, row *Row, closing Closing) []StatusTimes {
+	timeline := append(buffer[:0], row.Timeline...)
+	if at, stated := l.StatedClosing(row, None); stated && at == closing.ClosedAt {
+		for i := range timeline {
+			if timeline[i].Status == closing.Status {
+				timeline[i].First = at
+			}
+		}
+	}
+	slices.SortFunc(timeline, func(a, b StatusTimes) int {
+		return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Status, b.Status))
+	})
+	return timeline
+}
+
+// Includes reports whether an event of the history belongs to the current delivery. The opening time cannot tell:
 // with a terminal skew, an event of an earlier delivery can have a later event time.
-func (r *Row) includes(e *OrderKey) bool {
+func (r *Row) Includes(e *OrderKey) bool {
 	return slices.ContainsFunc(r.Timeline, func(t StatusTimes) bool {
 		return t.Status == e.Status && t.First <= e.OccurredAt
 	})

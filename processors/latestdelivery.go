@@ -23,6 +23,8 @@ type latestDelivery struct {
 	// The memory of the value that a callback sets. Reusing it saves two allocations per event.
 	next    delivery
 	nextRow counting.MergeBuffer
+
+	summarizer counting.Summarizer
 }
 
 // The names of the visitors. Production calls them only for the keys that are due.
@@ -46,11 +48,11 @@ func (l *latestDelivery) graph(t *Topics, events, summaries, table goka.Codec, m
 func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	in := msg.(*eventMessage)
 	old, _ := ctx.Value().(*delivery) // nil if the delivery is unknown or was evicted
-	known := old.storedRow()
-	if l.settings.MayHaveEnded(known, in.event, &l.stream) {
-		ending, _ := ctx.Join(l.endings).(*model.Row)
-		known = l.settings.Recall(known, ending)
+	var ending *model.Row
+	if l.settings.MayHaveEnded(old.storedRow(), in.event, &l.stream) {
+		ending, _ = ctx.Join(l.endings).(*model.Row)
 	}
+	known := l.settings.Recall(old.storedRow(), ending)
 
 	if !l.admit(known, in) {
 		return // a late event could revive a delivery whose ending has expired, so it becomes a dead letter
@@ -64,16 +66,16 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	switch {
 	case merged.Row == known:
 		if old != nil { // the ending of an evicted delivery keeps no named attributes
-			l.updateNamed(ctx, old, counting.NamedAfter(old.row, in.event))
+			l.updateNamed(ctx, old, l.settings.NamedAfter(old.row, known, in.event))
 		}
 	case old == nil && known != nil && l.settings.Absorbs(known, merged.Row):
 		l.updateEnding(ctx, in, known, merged.Row)
 	default:
-		merged.Row.Named = counting.NamedAfter(known, in.event)
+		merged.Row.Named = l.settings.NamedAfter(known, merged.Row, in.event)
 		l.limitHeld(old, merged.Row)
 		next := l.deliveryOf(merged.Row, old)
 		l.retractAndAdd(old, next)
-		l.summarizeChange(ctx, old, known, next)
+		l.summarizeChange(ctx, old, ending, next, nil)
 		ctx.SetValue(next)
 	}
 }
@@ -83,15 +85,10 @@ func (l *latestDelivery) updateNamed(ctx goka.Context, old *delivery, values mod
 	if values == old.row.Named {
 		return
 	}
-	if old.summaryDue() {
-		l.emitSummary(ctx, old)
-	}
 	l.next = *old
 	l.next.row = new(*old.row)
 	l.next.row.Named = values
-	if old.Closed && !old.Removed && !counting.SameNamed(old.row, l.next.row) {
-		l.emitSummary(ctx, &l.next)
-	}
+	l.summarizeChange(ctx, old, nil, &l.next, nil)
 	ctx.SetValue(&l.next)
 }
 
@@ -147,32 +144,28 @@ func (l *latestDelivery) retractAndAdd(old, next *delivery) {
 	l.tally.add(next, +1)
 }
 
-// summarizeChange emits a summary when a delivery closes, or when a closed one changes, reopens or is removed.
-// known is the row of old together with its ending; both may be nil.
-func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known *model.Row, next *delivery) {
+// summarizeChange emits the summaries that a change causes. old and ending are from before the change, and next is nil
+// if no event remains. r is nil unless a replacement has made the change.
+func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, ending *model.Row, next *delivery, r *counting.Replacement) {
 	if old != nil && old.summaryDue() {
 		l.emitSummary(ctx, old)
 	}
-	next.row.Summarized = model.Closing{}
-	switch {
-	case next.Closed && old != nil && old.Closing() == next.Closing() && l.settings.SameSummary(old.row, next.row, next.Closing()):
-		next.row.Summarized = next.Closing() // another summary would say the same
-	case next.Closed && !next.Removed, l.reopens(old, known, next):
-		l.emitSummary(ctx, next) // if next is live or removed, this says REOPENED, which retracts the earlier ones
+	change := counting.Change{Row: old.storedRow(), Ending: ending, Replacement: r}
+	if next != nil {
+		change.Next, change.Closing = next.row, next.Closing()
+	}
+	for _, s := range l.summarizer.Summarize(l.settings, &change, l.stream) {
+		if s.Row == change.Next {
+			ctx.Emit(l.summaries, ctx.Key(), next) // if next is live or removed, this says REOPENED
+			continue
+		}
+		state := counting.RowState{Status: s.Closing.Status, Closed: s.Closing != model.Closing{}, ClosedAt: s.Closing.ClosedAt}
+		ctx.Emit(l.summaries, ctx.Key(), &delivery{RowState: state, row: s.Row})
 	}
 }
 
-// reopens reports whether next, which is live or removed, had an outcome before. A new delivery of a reused ID had none.
-func (l *latestDelivery) reopens(old *delivery, known *model.Row, next *delivery) bool {
-	if known == nil || next.row.History == "" {
-		return old != nil && old.Closed && !old.Removed
-	}
-	was := l.settings.RowState(known, l.stream)
-	continued := max(was.ClosedAt, known.StatusSince()) >= next.row.OpenedAt() || known.Corrections != "" && !l.settings.Restarts(known, next.row)
-	return was.Closed && !was.Removed && continued || l.settings.Joins(known, next.row)
-}
-
+// emitSummary emits the summary of a delivery whose state has changed without a record.
 func (l *latestDelivery) emitSummary(ctx goka.Context, d *delivery) {
 	ctx.Emit(l.summaries, ctx.Key(), d)
-	d.row.Summarized = d.Closing()
+	d.row.Summarized, d.row.Withheld = d.Closing(), false
 }

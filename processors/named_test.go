@@ -95,7 +95,9 @@ func TestTheCourierOfADelivery(t *testing.T) {
 			after:      []fakeRecord{wire("a", "DELIVERED", 11), wire("a", "CREATED", 40), carriedBy("Lee", "PICKED_UP", 10.5)},
 			summarized: []string{"Kim"},
 		},
-		"is not inherited if the closing arrives last": {after: []fakeRecord{wire("a", "CREATED", 40), wire("a", "DELIVERED", 11)}},
+		"is not inherited if the closing arrives last": {
+			after: []fakeRecord{wire("a", "CREATED", 40), wire("a", "DELIVERED", 11)}, summarized: []string{"Kim"},
+		},
 		"is read again": {after: []fakeRecord{retractingKim(carriedBy("Ahn", "ASSIGNED", 10))}, want: "Ahn"},
 		"is retracted":  {after: []fakeRecord{retractingKim(wire("a", "ASSIGNED", 10))}},
 		"is not retracted once repaired": {

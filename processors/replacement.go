@@ -29,19 +29,8 @@ func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 	if ending != nil {
 		ctx.Emit(goka.Stream(l.endings), ctx.Key(), nil)
 	}
-	if old != nil && old.summaryDue() {
-		l.emitSummary(ctx, old)
-	}
-	known := l.settings.Recall(old.storedRow(), ending)
-	dropped := l.settings.DroppedEarlier(known, row, in.Replacement)
-	for _, earlier := range dropped {
-		ctx.Emit(l.summaries, ctx.Key(), &delivery{row: earlier}) // it is not closed, so this says REOPENED
-	}
-	summarized := known != nil && (old == nil || old.Closed && !old.Removed || len(dropped) == 0 && l.settings.Reused(known))
 	if row == nil { // only the earlier profile has produced this ID
-		if summarized {
-			ctx.Emit(l.summaries, ctx.Key(), &delivery{row: known})
-		}
+		l.summarizeChange(ctx, old, ending, nil, in.Replacement)
 		if old != nil {
 			l.tally.add(old, -1) // retraction
 			ctx.Delete()
@@ -50,10 +39,7 @@ func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 	}
 	next := l.deliveryOf(row, old)
 	l.retractAndAdd(old, next)
-	next.row.Summarized = model.Closing{}
-	if next.Closed && !next.Removed || summarized && (!l.settings.Reused(row) || l.reopens(old, known, next)) {
-		l.emitSummary(ctx, next)
-	}
+	l.summarizeChange(ctx, old, ending, next, in.Replacement)
 	ctx.SetValue(next)
 }
 

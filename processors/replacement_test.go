@@ -50,7 +50,7 @@ func TestAReplacementRetractsTheSummaryOfEachDeliveryThatItDrops(t *testing.T) {
 	}{
 		"both":       {[]float64{1, 3 * day}, []string{first, second, summary("REOPENED", 1), summary("REOPENED", 3*day)}},
 		"the first":  {[]float64{1}, []string{first, second, summary("REOPENED", 1), second}},
-		"the second": {[]float64{3 * day}, []string{first, second, first}},
+		"the second": {[]float64{3 * day}, []string{first, second, summary("REOPENED", 3*day)}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			replacement := replacing(c.retracted).arriving(3 * day)

@@ -22,7 +22,7 @@ const (
 // Pack encodes r into the memory of b. The strings of r must not point into b.
 func (b PackedRow) Pack(r *model.Row) PackedRow {
 	b = b[:0].key(&r.Latest).text(r.RawStatus).text(string(r.Corrections)).number(r.Watermark)
-	b = append(b, byte(r.Summarized.Status)).number(r.Summarized.ClosedAt)
+	b = append(b, byte(r.Summarized.Status)).number(r.Summarized.ClosedAt).flag(r.Withheld)
 	unusual := r.History != "" || r.Since != 0 || r.Changed != 0 || r.ThinnedUntil != 0 || r.PartialUntil != 0
 	if b = b.flag(unusual); unusual {
 		b = b.text(r.History).number(r.Since).number(r.Changed).number(r.ThinnedUntil).number(r.PartialUntil)
@@ -88,6 +88,7 @@ func (buf *RowBuffer) Unpack(b PackedRow) *model.Row {
 	u.key(&r.Latest)
 	r.RawStatus, r.Corrections, r.Watermark = u.text(), model.Corrections(u.text()), u.number()
 	r.Summarized.Status, r.Summarized.ClosedAt = model.Status(u.byte()), u.number()
+	r.Withheld = u.byte() != 0
 	if r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = "", 0, 0, 0, 0; u.byte() != 0 {
 		r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = u.text(), u.number(), u.number(), u.number(), u.number()
 	}

@@ -34,6 +34,7 @@ const (
 	rowPartialUntil  protowire.Number = 18
 	rowUnmarkedAt    protowire.Number = 19
 	rowNamed         protowire.Number = 20
+	rowWithheld      protowire.Number = 21
 
 	attributeKey    protowire.Number = 1
 	attributePlaces protowire.Number = 2
@@ -88,7 +89,8 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendInt(b, rowThinnedUntil, r.ThinnedUntil)
 	b = wire.AppendInt(b, rowPartialUntil, r.PartialUntil)
 	b = wire.AppendInt(b, rowUnmarkedAt, r.UnmarkedAt)
-	return wire.AppendText(b, rowNamed, string(r.Named))
+	b = wire.AppendText(b, rowNamed, string(r.Named))
+	return wire.AppendBool(b, rowWithheld, r.Withheld)
 }
 
 func appendAttributes(l *model.Lifecycle, b []byte, all *[model.NumAttributes]model.AttributeValue) []byte {
@@ -267,6 +269,8 @@ func (r *rowReader) read(row *model.Row) error {
 			row.UnmarkedAt = r.Int()
 		case rowNamed:
 			row.Named = model.NamedAttributes(r.string())
+		case rowWithheld:
+			row.Withheld = r.Bool()
 		case rowWatermark:
 			row.Watermark = r.Time()
 		case rowSummarized:

@@ -23,7 +23,7 @@ func (r *Rules) Starts(events []model.Event) []model.Event {
 	first := 0
 	for i := range keys {
 		e := &keys[i]
-		if closing != nil && r.startsDelivery(closing.status, closing.at, e.status, e.at) {
+		if closing != nil && r.startsDelivery(closing.status, closing.at, e.status, e.at) && !r.isNextAttempt(closing, keys[i:]) {
 			starts, first, closing = append(starts, sorted[i]), i, nil
 		}
 		if r.overruled(keys[first:], e) {
@@ -65,6 +65,17 @@ func (r *Rules) startsDelivery(outcome model.Status, closedAt int64, status mode
 	return status != outcome && at > closedAt+int64(r.Lateness) && (!onlyTheFirst || status == firstStatus)
 }
 
+// isNextAttempt reports whether the events after a closing continue a failed attempt: the first of them with a listed
+// status does not have the first status.
+func (r *Rules) isNextAttempt(closing *key, following []key) bool {
+	for _, e := range following {
+		if e.status != model.Unknown {
+			return r.Lifecycle.FailedAttempt(closing.status) && e.status != firstStatus
+		}
+	}
+	return false
+}
+
 func (r *Rules) final(s model.Status) bool { return r.Lifecycle.Final(s) }
 
 // start returns the order time at which the current delivery starts, or model.None if it is the first.
@@ -77,8 +88,10 @@ func (r *Rules) start(events []model.Event) int64 {
 }
 
 // current returns the events of the latest delivery.
-func (r *Rules) current(events []model.Event) []model.Event {
-	start := r.start(events)
+func (r *Rules) current(events []model.Event) []model.Event { return r.from(r.start(events), events) }
+
+// from returns the events from an order time on.
+func (r *Rules) from(start int64, events []model.Event) []model.Event {
 	if start == model.None {
 		return events
 	}
@@ -89,6 +102,22 @@ func (r *Rules) current(events []model.Event) []model.Event {
 func (r *Rules) latest(events []model.Event) *model.Event {
 	keys := keysOf(events)
 	return r.newest(events, func(e *model.Event) bool { return !r.overruled(keys, new(keyOf(e))) })
+}
+
+// carrier returns the event from which a delivery has an attribute, or nil. That is the newest event with the attribute
+// that is not overruled, or else the first overruled one.
+func (r *Rules) carrier(events []model.Event, a model.Attribute) *model.Event {
+	keys := keysOf(events)
+	if e := r.newest(events, func(e *model.Event) bool { return e.Attributes[a] != "" && !r.overruled(keys, new(keyOf(e))) }); e != nil {
+		return e
+	}
+	var first *model.Event
+	for i := range events {
+		if e := &events[i]; e.Attributes[a] != "" && (first == nil || r.suppliesFirst(&keys[i], new(keyOf(first)))) {
+			first = e
+		}
+	}
+	return first
 }
 
 // newest returns the greatest event that satisfies ok, or nil.
@@ -105,14 +134,20 @@ func (r *Rules) newest(events []model.Event, ok func(*model.Event) bool) *model.
 // delivery computes the state of the current delivery at a stream time. For an abandoned one, Since is
 // the time of the abandonment, and the event time is that of its newest event.
 func (r *Rules) delivery(events []model.Event, streamTime int64) model.Delivery {
-	events = r.current(events)
+	return r.deliveryAmong(events, events, streamTime)
+}
+
+// deliveryAmong is delivery for those of all events that do not yield. The others still have their promises and starts.
+func (r *Rules) deliveryAmong(events, all []model.Event, streamTime int64) model.Delivery {
+	start := r.start(events)
+	events, all = r.from(start, events), r.from(start, all)
 	newest := r.latest(events)
 	d := model.Delivery{
 		ID: newest.DeliveryID, Status: newest.Status, RawStatus: newest.RawStatus, OccurredAt: newest.OccurredAt,
-		Since: r.since(newest, events), ClosedAt: model.None, Timeline: timeline(events), ScheduleTimes: r.schedule(events),
+		Since: r.since(newest, events), ClosedAt: model.None, Timeline: timeline(events), ScheduleTimes: r.schedule(all),
 	}
 	for a := range model.NumAttributes {
-		if e := r.newest(events, func(e *model.Event) bool { return e.Attributes[a] != "" }); e != nil {
+		if e := r.carrier(events, a); e != nil {
 			d.Attributes[a] = e.Attributes[a]
 		}
 	}

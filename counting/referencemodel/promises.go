@@ -31,12 +31,11 @@ func (r *Rules) schedule(events []model.Event) (times model.ScheduleTimes) {
 	return times
 }
 
-// Stays returns when each stay of an ID's current delivery began. It does not model corrections, or sequences that
-// order equal times against their ranks.
+// Stays returns when each stay of an ID's current delivery began. It does not model corrections.
 func (u *Unbounded) Stays(id string) (stays []model.StatusStart) {
 	events := slices.Clone(u.Rules.current(u.Events(id)))
 	slices.SortFunc(events, func(a, b model.Event) int {
-		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Status, b.Status))
+		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Sequence, b.Sequence), cmp.Compare(a.Status, b.Status))
 	})
 	newest := u.Rules.latest(events)
 	since := u.Rules.since(newest, events)

@@ -54,3 +54,18 @@ func (r *Rules) effective(events []key) []key {
 	}
 	return slices.DeleteFunc(slices.Clone(events), func(e key) bool { return r.overruled(events, &e) })
 }
+
+// suppliesFirst reports whether the value of the overruled event a counts, and not that of the overruled event b.
+// Of the events with one time and status, the newest stands for all.
+func (r *Rules) suppliesFirst(a, b *key) bool {
+	return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.status, b.status), r.compareKeys(b, a)) < 0
+}
+
+// Replaces reports whether the values of e take precedence over those of other. All three belong to one delivery ID.
+func (r *Rules) Replaces(events []model.Event, e, other *model.Event) bool {
+	keys := keysOf(events)
+	if r.overruled(keys, new(keyOf(e))) {
+		return false
+	}
+	return r.overruled(keys, new(keyOf(other))) || r.compare(e, other) > 0
+}

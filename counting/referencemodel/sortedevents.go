@@ -40,7 +40,7 @@ type sortedEvents struct {
 	start          int32                      // the event that has started the current delivery: first, or one that ties with it
 	first          int32                      // of the current delivery
 	newest         int32                      // of the current delivery
-	carried        [model.NumAttributes]int32 // the newest event of the current delivery with each attribute
+	carried        [model.NumAttributes]int32 // the event from which the current delivery has each attribute
 	lastOfDelivery int64                      // greatest event time of the current delivery
 }
 
@@ -64,7 +64,8 @@ func (s *sortedEvents) add(r *Rules, e fastEvent) bool {
 		return false
 	}
 	s.events = slices.Insert(s.events, at, e)
-	if at == 0 || at < len(s.events)-1 || r.Lifecycle.Protection(e.status) > 0 { // it may overrule an event of its own time
+	// It may overrule an event of its own time, or decide whether an unlisted status has started a delivery.
+	if at == 0 || at < len(s.events)-1 || r.Lifecycle.Protection(e.status) > 0 || s.events[at-1].status == model.Unknown {
 		at = 0
 		s.begin(0)
 	}
@@ -84,7 +85,7 @@ func (s *sortedEvents) begin(first int32) {
 
 func (s *sortedEvents) pass(r *Rules, i int32) {
 	e := &s.events[i]
-	if s.closing != nil && r.startsDelivery(s.closing.status, s.closing.at, e.status, e.at) {
+	if s.closing != nil && r.startsDelivery(s.closing.status, s.closing.at, e.status, e.at) && !r.isNextAttempt(s.closing, keysOfFast(s.events[i:])) {
 		first := i
 		for first > 0 && s.orderTime(r, first-1) == s.orderTime(r, i) {
 			first--
@@ -121,11 +122,21 @@ func keysOfFast(events []fastEvent) []key {
 func (s *sortedEvents) include(r *Rules, i int32) {
 	e := &s.events[i]
 	newer := func(than int32) bool { return than == noEvent || r.compareKeys(&e.key, &s.events[than].key) > 0 }
-	if newer(s.newest) && !s.overruled(r, i) {
+	overruled := s.overruled(r, i)
+	if newer(s.newest) && !overruled {
 		s.newest = i
 	}
+	replaces := func(carrier int32) bool {
+		switch {
+		case carrier == noEvent:
+			return true
+		case s.overruled(r, carrier):
+			return !overruled || r.suppliesFirst(&e.key, &s.events[carrier].key)
+		}
+		return !overruled && newer(carrier)
+	}
 	for a, sum := range e.checksums {
-		if sum != 0 && newer(s.carried[a]) {
+		if sum != 0 && replaces(s.carried[a]) {
 			s.carried[a] = i
 		}
 	}

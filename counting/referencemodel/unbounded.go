@@ -1,6 +1,7 @@
 package referencemodel
 
 import (
+	"math"
 	"slices"
 
 	"deliverystat/model"
@@ -54,6 +55,18 @@ func (u *Unbounded) Add(partition int32, e Entry) {
 	}
 }
 
+// Retract takes an event back, as reread does. Stream time stays.
+func (u *Unbounded) Retract(e *model.Event) {
+	set := u.ids[e.DeliveryID]
+	if set == nil {
+		return
+	}
+	set.all, set.events = slices.DeleteFunc(slices.Clone(set.all), func(known model.Event) bool { return known.Hash == e.Hash }), nil
+	if len(set.all) == 0 {
+		delete(u.ids, e.DeliveryID)
+	}
+}
+
 // EventTime returns the greatest stream time of all partitions, or model.None.
 func (u *Unbounded) EventTime() int64 {
 	newest := int64(model.None)
@@ -78,7 +91,7 @@ func (u *Unbounded) Delivery(id string) (model.Delivery, bool) {
 	if set == nil || u.Rules.removed(u.counted(set)) {
 		return model.Delivery{}, false
 	}
-	return u.Rules.delivery(u.counted(set), u.streamTime[set.partition]), true
+	return u.Rules.deliveryAmong(u.counted(set), set.all, u.streamTime[set.partition]), true
 }
 
 // Deliveries returns the current delivery of every ID.
@@ -90,6 +103,57 @@ func (u *Unbounded) Deliveries() map[string]model.Delivery {
 		}
 	}
 	return deliveries
+}
+
+// Reported is a closed delivery, as a report from the summaries shows it.
+type Reported struct {
+	model.Delivery
+	OpenedAt, LastAt int64 // the times of its first and its last event
+}
+
+// Report returns all closed deliveries of an ID, the oldest first.
+func (u *Unbounded) Report(id string) (closed []Reported) {
+	set := u.ids[id]
+	if set == nil {
+		return nil
+	}
+	all := u.counted(set)
+	var ends []int64
+	for _, start := range u.Rules.Starts(all) {
+		ends = append(ends, u.Rules.orderTime(&start))
+	}
+	for _, end := range append(ends, math.MaxInt64) {
+		beforeEnd := func(events []model.Event) []model.Event {
+			return slices.DeleteFunc(slices.Clone(events), func(e model.Event) bool { return u.Rules.orderTime(&e) >= end })
+		}
+		events := beforeEnd(all)
+		streamTime := int64(model.None) // only the current delivery can be abandoned
+		if end == math.MaxInt64 {
+			streamTime = u.streamTime[set.partition]
+		}
+		if len(events) == 0 || u.Rules.removed(events) {
+			continue
+		}
+		if d := u.Rules.deliveryAmong(events, beforeEnd(set.all), streamTime); d.Closed {
+			events = u.Rules.current(events)
+			closed = append(closed, Reported{d, openedAt(&d, events), lastEventTime(events)})
+		}
+	}
+	return closed
+}
+
+// openedAt returns the first time of a closed delivery. If a correction has stated the closing, the outcome began then.
+func openedAt(d *model.Delivery, events []model.Event) int64 {
+	stated := slices.ContainsFunc(events, func(e model.Event) bool {
+		return e.Status == d.Status && e.Correction.Recorded() && e.Correction.ClosedAt.UnixNano() == d.ClosedAt
+	})
+	first := d.ClosedAt
+	for _, e := range events {
+		if e.Status != d.Status || !stated {
+			first = min(first, e.OccurredAt)
+		}
+	}
+	return first
 }
 
 // Counts returns the live deliveries of a scope, and those that have closed within the window, by

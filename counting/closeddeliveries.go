@@ -1,0 +1,120 @@
+package counting
+
+import (
+	"slices"
+
+	"deliverystat/model"
+	"deliverystat/model/named"
+)
+
+// closedDelivery is one of the deliveries of an ID, with what its summary says.
+type closedDelivery struct {
+	Summary
+	place place
+	// displaced means that a later delivery has named attributes. A row has one value for each name.
+	displaced bool
+}
+
+// place says where the table has a delivery.
+type place uint8
+
+const (
+	inHistory place = iota // a later delivery has followed
+	inEnding
+	inRow
+)
+
+// appendEarlier appends the closed deliveries before the current one of row, the oldest first. ending and r may be nil.
+// The stored timeline says where the current delivery starts. Rules that the table has gained since may join it to
+// earlier deliveries, but those have had summaries of their own.
+func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row, r *Replacement) []closedDelivery {
+	s, first := z.settings, len(all)
+	for later := row; later.History != "" || ending != nil; ending = nil {
+		z.reset()
+		z.addRow(later)
+		if ending != nil {
+			z.addRow(ending)
+		}
+		if later = z.previousDelivery(later); later == nil {
+			break
+		}
+		if s.Lifecycle.Terminal(later.Latest.Status) && !removed(later) {
+			displaced := s.addNamedOfEarlier(later, row, r)
+			all = append(all, closedDelivery{s.summaryOf(later), inHistory, displaced})
+		}
+	}
+	slices.Reverse(all[first:])
+	return all
+}
+
+// addNamedOfEarlier gives an earlier delivery of row its named attributes, and reports whether some may be missing.
+// r, which may be nil, supplies the displaced ones if it has the events of the delivery.
+func (s *Settings) addNamedOfEarlier(earlier, row *model.Row, r *Replacement) (displaced bool) {
+	last := MaxEventTime(earlier)
+	isLater := func(v named.Value) bool { return v.At > last }
+	values := slices.Collect(named.Stored(row.Named))
+	displaced = slices.ContainsFunc(values, isLater)
+	earlier.Named = named.Of(slices.DeleteFunc(values, isLater)...)
+	opens := func(e model.Event) bool { return e.OccurredAt == earlier.OpenedAt() }
+	if !displaced || r == nil || !slices.ContainsFunc(r.Add, opens) {
+		return displaced
+	}
+	for i := range r.Add {
+		if e := &r.Add[i]; e.OccurredAt <= last {
+			earlier.Named = s.NamedAfter(earlier, earlier, e)
+		}
+	}
+	return false
+}
+
+// sameEarlierDeliveries reports whether the summaries of the earlier deliveries in known are right for next. Both may be
+// nil. next may have further deliveries that the table has forgotten. evicted means that known is only an ending.
+func (s *Settings) sameEarlierDeliveries(known, next *model.Row, evicted bool, at StreamTime) bool {
+	if known == nil || next == nil || known.History == "" && next.History == "" {
+		return true
+	}
+	if evicted { // what another eviction would lose again is no difference
+		next = s.NewEndingCodec().endingOf(next)
+	}
+	z := &Summarizer{history: history{settings: s}}
+	was, is := z.appendEarlier(nil, known, nil, nil), z.appendEarlier(nil, next, nil, nil)
+	for len(is) > 0 && MaxEventTime(is[0].Row) < z.oldestEvent(known) && (known.PartialUntil != 0 || is[0].Row.OpenedAt() <= s.Reach(at)) {
+		is = is[1:]
+	}
+	return slices.EqualFunc(was, is, func(a, b closedDelivery) bool { return s.saysTheSame(&a, &b) })
+}
+
+func (s *Settings) summaryOf(row *model.Row) Summary {
+	return Summary{row, model.Closing{Status: row.Latest.Status, ClosedAt: s.ClosedAt(row)}}
+}
+
+// previousDelivery returns the row of the delivery before that of later, or nil. It removes all other events from h.
+// What yields is decided first, because that can depend on the events of the later delivery.
+func (h *history) previousDelivery(later *model.Row) *model.Row {
+	isEarlier := func(e model.OrderKey) bool { return !later.Includes(&e) }
+	if !slices.ContainsFunc(h.events, isEarlier) { // the usual case
+		return nil
+	}
+	events, shown := h.counted()
+	first := slices.IndexFunc(events, func(e model.OrderKey) bool { return !isEarlier(e) })
+	if first <= 0 {
+		return nil
+	}
+	start := h.orderTime(&events[first])
+	follows := func(e model.OrderKey) bool { return h.orderTime(&e) >= start }
+	events = slices.Clone(events[:first])
+	shown = slices.DeleteFunc(shown, func(c model.CorrectedEvent) bool { return follows(h.keyOf(&c)) })
+	h.removeEvents(follows)
+	h.events, h.corrections = events, append(h.corrections[:0], shown...)
+	return h.row()
+}
+
+// oldestEvent returns the earliest event time that row has of any delivery. row may be nil.
+func (z *Summarizer) oldestEvent(row *model.Row) int64 {
+	if row == nil {
+		return never
+	}
+	z.reset()
+	z.addRow(row)
+	return slices.MinFunc(z.events, compareEventTimes).OccurredAt
+}

@@ -1,0 +1,195 @@
+package counting
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"deliverystat/model"
+)
+
+// One rule decides which summaries a change causes: compare the closed deliveries of the ID before and after the
+// change, and publish from the first difference on. The table does not store what it has published, so both lists are
+// derived from the rows.
+//
+// A consumer can only replace the last summaries of an ID. A summary cancels those that closed at most the allowed
+// lateness before its opening, or later. REOPENED does the same, and always cancels the previous record.
+//
+// Example, with an allowed lateness of one hour: FAILED at 10:00 is published. ASSIGNED at 13:00 is a second attempt,
+// so no delivery is closed, and REOPENED is published. After a late CREATED at 12:00, the failed delivery is closed
+// again, and its summary is published again.
+
+const never = math.MaxInt64
+
+// Summary is a record for the topic of summaries. Without a Closing, it says REOPENED.
+type Summary struct {
+	Row     *model.Row
+	Closing model.Closing
+}
+
+// Change is what a record has done to the deliveries of one ID.
+type Change struct {
+	Row, Ending *model.Row    // before the record; either may be nil. Row.Summarized must have been published
+	Next        *model.Row    // nil if no event remains
+	Closing     model.Closing // of Next, as [RowState.Closing]
+	Replacement *Replacement  // nil for any other record
+}
+
+// Summarizer derives summaries, and reuses its memory. It is not safe for concurrent use.
+type Summarizer struct {
+	history
+	before, after []closedDelivery
+	summaries     []Summary
+}
+
+// Summarize returns the summaries that a change causes, in the order of their publication, and records in c.Next what has
+// been published. The result is valid until the next call.
+func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary {
+	z.settings, z.summaries = s, z.summaries[:0]
+	before, after := z.closedBefore(c), z.closedAfter(c)
+	before, after = z.withoutForgotten(before, c), z.withoutRepeated(after, c, at)
+	before, after, withheld := s.afterRicher(before, after, c)
+	for len(before) > 0 && len(after) > 0 && !c.forced() && s.saysTheSame(&before[0], &after[0]) {
+		before, after = before[1:], after[1:]
+	}
+	z.cancel(before, after, c)
+	for i := range after {
+		z.summaries = append(z.summaries, after[i].Summary)
+	}
+	if c.Next != nil {
+		c.Next.Summarized, c.Next.Withheld = c.Closing, withheld
+	}
+	return z.summaries
+}
+
+func (c *Change) forced() bool { return c.Replacement != nil && c.Replacement.Summarize }
+
+func (z *Summarizer) closedBefore(c *Change) []closedDelivery {
+	z.before = z.before[:0]
+	switch {
+	case c.Row != nil:
+		z.before = z.appendEarlier(z.before, c.Row, c.Ending, nil)
+		if c.Row.Summarized != (model.Closing{}) {
+			z.before = append(z.before, closedDelivery{Summary: Summary{c.Row, c.Row.Summarized}, place: inRow})
+		}
+	case c.Ending != nil: // it has had a summary, even if its status is no longer terminal
+		z.before = z.appendEarlier(z.before, c.Ending, nil, nil)
+		z.before = append(z.before, closedDelivery{Summary: z.settings.summaryOf(c.Ending), place: inEnding})
+	}
+	return z.before
+}
+
+func (z *Summarizer) closedAfter(c *Change) []closedDelivery {
+	z.after = z.after[:0]
+	if c.Next != nil {
+		z.after = z.appendEarlier(z.after, c.Next, nil, c.Replacement)
+	}
+	if c.Closing != (model.Closing{}) {
+		z.after = append(z.after, closedDelivery{Summary: Summary{c.Next, c.Closing}, place: inRow})
+	}
+	return z.after
+}
+
+// withoutForgotten leaves out the deliveries that [history.limit] has dropped from the row. Their summaries stand.
+func (z *Summarizer) withoutForgotten(before []closedDelivery, c *Change) []closedDelivery {
+	if len(before) == 0 || c.Next == nil {
+		return before
+	}
+	oldest := z.oldestEvent(c.Next)
+	for len(before) > 0 && MaxEventTime(before[0].Row) < oldest && !c.Replacement.drops(before[0].Row, oldest) {
+		before = before[1:]
+	}
+	return before
+}
+
+// withoutRepeated leaves out the deliveries that precede all known events, if the table may have forgotten them. Their
+// events are then likely to be duplicates, and a few of those must not replace the summary of all.
+func (z *Summarizer) withoutRepeated(after []closedDelivery, c *Change, at StreamTime) []closedDelivery {
+	for len(after) > 0 && after[0].place == inHistory && cmp.Or(c.Row, c.Ending) != nil {
+		row := after[0].Row
+		mayBeForgotten := row.Partial() || row.OpenedAt() <= z.settings.Reach(at)
+		if !mayBeForgotten || MaxEventTime(row) >= min(z.oldestEvent(c.Row), z.oldestEvent(c.Ending)) {
+			break
+		}
+		after = after[1:]
+	}
+	return after
+}
+
+// afterRicher returns the deliveries after the last one whose summary may have an order ID or attributes that the table
+// has lost. That summary stands while it has the right outcome, and a closing within the allowed lateness. So do the
+// earlier ones, because a new summary of those would cancel it. withheld reports whether it is the current delivery.
+func (s *Settings) afterRicher(before, after []closedDelivery, c *Change) (_, _ []closedDelivery, withheld bool) {
+	for j := range slices.Backward(after) {
+		for k := range slices.Backward(before) {
+			was, is := &before[k], &after[j]
+			if s.SameClosing(was.Closing, is.Closing) && mayHaveLostValues(was, is) && (is.place != inRow || !c.forced()) {
+				return before[k+1:], after[j+1:], is.place == inRow
+			}
+		}
+	}
+	return before, after, false
+}
+
+// SameClosing reports whether two closings have one outcome, and are at most the allowed lateness apart.
+func (s *Settings) SameClosing(a, b model.Closing) bool {
+	return a.Status == b.Status && max(a.ClosedAt, b.ClosedAt) <= AddDuration(min(a.ClosedAt, b.ClosedAt), s.Lateness)
+}
+
+// mayHaveLostValues reports whether the summary of was may have values that is lacks. A row that has come from an ending
+// is partial. Once such a row has had a summary, nothing more is lost.
+func mayHaveLostValues(was, is *closedDelivery) bool {
+	hasItsOwnSummary := was.place == inRow && is.place == inRow && !was.Row.Withheld
+	return is.displaced || is.Row.Partial() && !hasItsOwnSummary
+}
+
+// saysTheSame reports whether the summary of a delivery can stand. Only the current delivery of a row has all details of
+// its summary, so the timeline of an earlier one is not compared.
+func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
+	switch {
+	case was.Closing != is.Closing:
+		return false
+	case was.place != inHistory && is.place != inHistory:
+		return was.place == inRow && !was.Row.Withheld && s.sameSummary(was.Row, is.Row, is.Closing)
+	}
+	if was.Row.OpenedAt() != is.Row.OpenedAt() || was.Row.Schedule.Times() != is.Row.Schedule.Times() {
+		return false
+	}
+	return sameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // an ending has no others
+}
+
+// cancel adds REOPENED for the outdated summaries that none of the new ones cancels. If the current delivery has
+// included an outdated one, its REOPENED says what has become of it.
+func (z *Summarizer) cancel(outdated, fresh []closedDelivery, c *Change) {
+	var canceling Summary
+	if len(fresh) > 0 {
+		canceling = fresh[0].Summary
+	} else if c.Closing == (model.Closing{}) {
+		canceling.Row = c.Next
+	}
+	for len(outdated) > 0 && !z.settings.cancels(canceling, outdated[0].Closing) {
+		z.summaries, outdated = append(z.summaries, Summary{Row: outdated[0].Row}), outdated[1:]
+	}
+	if len(fresh) == 0 && canceling.Row != nil && (len(outdated) > 0 || z.gainsForgottenClosing(c)) {
+		z.summaries = append(z.summaries, canceling)
+	}
+}
+
+// cancels reports whether the opening of a summary, which may be zero, cancels an earlier summary with a closing.
+func (s *Settings) cancels(later Summary, closing model.Closing) bool {
+	var buffer [16]model.StatusTimes
+	return later.Row != nil &&
+		s.Lifecycle.SummaryTimeline(buffer[:0], later.Row, later.Closing)[0].First <= AddDuration(closing.ClosedAt, s.Lateness)
+}
+
+// gainsForgottenClosing reports whether a delivery that has come back from an ending now includes a closing from before
+// that ending. That closing may have a summary, and its own ending was then replaced. The previous record is the
+// REOPENED with which the delivery has come back, so another one cancels nothing else.
+func (z *Summarizer) gainsForgottenClosing(c *Change) bool {
+	if c.Row == nil || !c.Row.Partial() {
+		return false
+	}
+	return slices.ContainsFunc(c.Next.Timeline, func(t model.StatusTimes) bool {
+		return z.settings.Lifecycle.Terminal(t.Status) && AddDuration(t.First, z.settings.Lateness) < c.Row.OpenedAt()
+	})
+}
