@@ -28,12 +28,34 @@ func (d *delivery) dropFormerValues(earlier, added []tracedEvent) {
 // readings are the events of a delivery, as one profile has read them.
 type readings []model.Event
 
-// values returns the named attributes of a row that has only these events.
-func (events readings) values() (values named.Values) {
-	for i := range events {
-		values = values.With(events[i].Named, counting.StampOf(&events[i]))
+// values returns the named attributes that the events give to known, in the order of their arrival. known may be nil.
+func (events readings) values(s *counting.Settings, known *model.Row) named.Values {
+	if !s.ProtectsValues() { // then the order is of no account, and no row is needed
+		return s.NamedOf(nil, events)
 	}
-	return values
+	row := known
+	for i := range events {
+		row = s.Merge(row, &events[i], counting.NewStreamTime()).Row
+	}
+	if row == nil {
+		return ""
+	}
+	return row.Named
+}
+
+// summarizedValues returns the named attributes that the processor has made of the old readings, of which withValues are
+// those with named attributes. Under earlier settings, an overruled event may have replaced values.
+func (c *collection) summarizedValues(d *delivery, withValues readings) named.Values {
+	wasUnprotected := func(e tracedEvent) bool { return e.Named != "" && e.entry.earlier }
+	oldest := c.phases[d.partition][0].Settings
+	if !c.settings.ProtectsValues() || !oldest.ProtectsValues() && slices.ContainsFunc(d.old, wasUnprotected) {
+		return c.settings.NamedOf(nil, withValues)
+	}
+	all := make(readings, len(d.old))
+	for i := range d.old {
+		all[i] = d.old[i].Event
+	}
+	return all.values(c.settings, nil)
 }
 
 // carry reports whether one of the events has a value, at the value's time.
@@ -70,19 +92,19 @@ func (d *delivery) readingsOf(s *scope, added []model.Event) (old, fresh reading
 
 // correctValues completes a replacement, so that the delivery gets the named attributes of the new readings. row and
 // ending may be nil.
-func (x *decision) correctValues(d *delivery, s *scope, settings *counting.Settings, row, ending *model.Row, at counting.StreamTime) {
+func (x *decision) correctValues(d *delivery, s *scope, c *collection, row, ending *model.Row, at counting.StreamTime) {
 	old, fresh := d.readingsOf(s, x.Add)
 	switch {
 	case row != nil:
 		x.formerValues = row.CurrentNamed()
-		x.correctRow(d, settings.Lifecycle, row, old, fresh)
+		x.correctRow(d, c.settings, row, old, fresh)
 	case ending != nil:
-		x.formerValues = named.Merge(old.values(), d.repairs).Since(ending.OpenedAt())
+		x.formerValues = named.Merge(c.summarizedValues(d, old), d.repairs).Since(ending.OpenedAt())
 		x.AddNamed = d.repairs // an ending has lost them
-		if sameTexts(x.formerValues, named.Merge(fresh.values(), d.repairs).Since(ending.OpenedAt())) {
+		if sameTexts(x.formerValues, named.Merge(fresh.values(c.settings, ending), d.repairs).Since(ending.OpenedAt())) {
 			return
 		}
-		x.summarizeValues(d, settings, ending, at)
+		x.staleValues = !x.summarizeIfComplete(d, c.settings, ending, at)
 	}
 }
 
@@ -90,14 +112,14 @@ func (x *decision) correctValues(d *delivery, s *scope, settings *counting.Setti
 //
 // Example: ASSIGNED at 09:00 has the courier Kim, and PICKED_UP at 10:00 was read with the courier 17. If that event now
 // has no courier, 17 is retracted, and Kim returns.
-func (x *decision) correctRow(d *delivery, l *model.Lifecycle, row *model.Row, old, fresh readings) {
+func (x *decision) correctRow(d *delivery, s *counting.Settings, row *model.Row, old, fresh readings) {
 	var wrong, repaired []named.Value
 	for v := range named.Stored(row.Named) {
 		switch {
 		case fresh.carry(&v):
 		case old.carry(&v), readings(d.replaced).carry(&v):
 			wrong = append(wrong, v)
-		case counting.IsFromExport(l, row, &v):
+		case counting.IsFromExport(s.Lifecycle, row, &v):
 			if x.Retracts(v.At) {
 				v.Stamp = stampAmong(x.Add, v.Stamp)
 				repaired = append(repaired, v)
@@ -108,7 +130,7 @@ func (x *decision) correctRow(d *delivery, l *model.Lifecycle, row *model.Row, o
 	}
 	x.RetractNamed, x.AddNamed = named.Of(wrong...), named.Of(repaired...)
 	if len(wrong) > 0 { // with --since, the replacement lacks the events whose values return
-		x.AddNamed = named.Merge(x.AddNamed, fresh.values())
+		x.AddNamed = named.Merge(x.AddNamed, s.NamedOf(row, fresh))
 	}
 }
 
@@ -135,23 +157,6 @@ func stampAmong(events []model.Event, repaired named.Stamp) (stamp named.Stamp) 
 		}
 	}
 	return stamp
-}
-
-// summarizeValues asks for a new summary of an evicted delivery whose named attributes have changed. The summary is made
-// of the events, so it would lose facts if some events or repairs had expired.
-func (x *decision) summarizeValues(d *delivery, s *counting.Settings, ending *model.Row, at counting.StreamTime) {
-	if !slices.ContainsFunc(d.old, occursAt(ending.OpenedAt())) {
-		x.staleSummary = true // the input no longer says which values the summary has, or which were repaired
-		return
-	}
-	trial := x.Replacement
-	trial.Summarize = true
-	after, _ := s.Replace(nil, ending, &trial, at)
-	if after != nil && after.Partial() {
-		x.staleSummary = true
-		return
-	}
-	x.Summarize = true
 }
 
 // valuesOfLatest returns the named attributes that the latest event of a row has carried, without their stamps.

@@ -220,6 +220,6 @@ func TestRereadReplacesNoSummaryWithOneOfFewerEvents(t *testing.T) {
 	got := s.reread()
 
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
-	require.Contains(t, got.Stdout, "left the named attributes in the summaries of 1 delivery")
+	require.Contains(t, got.Stdout, "left the outdated summaries of 1 delivery")
 	s.AwaitSummarized(t, "attributes.courier", map[string]string{"evicted": "17"})
 }

@@ -3,7 +3,6 @@ package reread
 import (
 	"bytes"
 	"cmp"
-	"fmt"
 	"slices"
 	"sort"
 
@@ -237,7 +236,10 @@ type decision struct {
 	former        *counting.Settings // the settings under which users have last seen the delivery
 
 	formerValues named.Values // the named attributes that users have last seen
-	staleSummary bool         // the summary may have other named attributes, but its events are too incomplete to replace it
+
+	// The summary of an evicted delivery stays, because its events are too incomplete to replace it.
+	staleValues  bool // although it may have other named attributes
+	staleSummary bool // although its times, promises or dimensions have changed
 }
 
 // decide applies the replacement of d to its row and ending, as the processor will. correcting are the settings with
@@ -257,19 +259,16 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 		retractCleanups(x.Record)
 	}
 	x.former = c.phases[d.partition].Current().Settings
-	if row == nil && ending != nil && s.changed() {
-		// The last summary of an evicted delivery may have been sent under any of the earlier settings.
-		for _, then := range c.phases[d.partition] {
-			_, was, err := c.stored(d, then.Settings)
-			if err == nil && was != nil && outcome(then.Settings, was) != outcome(c.settings, ending) {
-				x.former, x.Summarize = then.Settings, true
-			}
-		}
+	if row == nil && ending != nil && (s.changed() || x.retractsEarlierEvent(d)) {
+		c.applyNewSettings(&x, d, ending, at)
 	}
-	x.correctValues(d, s, c.settings, row, ending, at)
+	x.correctValues(d, s, c, row, ending, at)
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	if !x.changed || x.before == nil || x.after == nil {
 		return x, nil
+	}
+	if row == nil {
+		x.staleSummary = x.keepsSummary(c.settings, ending, at)
 	}
 	e, outranked := outrankedCorrection(d.id, x.before, x.after)
 	if !outranked {
@@ -283,11 +282,6 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 		x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	}
 	return x, nil
-}
-
-// outcome returns the status and the closing time of an ending.
-func outcome(s *counting.Settings, ending *model.Row) string {
-	return fmt.Sprint(s.Lifecycle.Name(ending.Latest.Status), s.ClosedAt(ending))
 }
 
 // stored returns the row and the ending of d under some settings; see [table.Delivery].

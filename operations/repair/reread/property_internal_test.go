@@ -217,20 +217,33 @@ func (w *world) configure(c choices) {
 	former, s := w.settings, counting.DefaultSettings()
 	s.Lifecycle, s.TerminalSkew, s.OrderBy, s.Dimensions = p.Lifecycle(), c.skew, c.order, []model.Attribute{model.Region}
 	s.SetDecoder(w.decoder)
-	rules, err := counting.ParseSettings(s.Values(), s.Lifecycle)
-	require.NoError(w.rt, err)
 	if former != nil && !w.direct && formerSource.Reading() != w.source.Reading() {
 		w.warn("orders")
 	}
 	switch w.choices, w.settings = c, s; {
 	case former == nil:
-		w.table, w.log = processors.NewReplay(s), counting.NewSettingsLog(rules, w.decoder)
+		w.startTable()
 	case former.Hash() != s.Hash():
-		w.log = w.log.Change(w.log.Last().Number+1, rules, w.decoder, w.table.StreamTime())
-		w.log.Begin(int64(len(w.input)))
-		w.table.Switch(s)
+		w.switchTable()
 		w.warn("")
 	}
+}
+
+func (w *world) startTable() {
+	w.table, w.log = processors.NewReplay(w.settings), counting.NewSettingsLog(w.storedSettings(), w.decoder)
+}
+
+// switchTable gives the table the current settings.
+func (w *world) switchTable() {
+	w.log = w.log.Change(w.log.Last().Number+1, w.storedSettings(), w.decoder, w.table.StreamTime())
+	w.log.Begin(int64(len(w.input)))
+	w.table.Switch(w.settings)
+}
+
+func (w *world) storedSettings() *counting.Settings {
+	rules, err := counting.ParseSettings(w.settings.Values(), w.settings.Lifecycle)
+	require.NoError(w.rt, err)
+	return rules
 }
 
 // warn records that the profile of a source has changed, or the settings of the table.

@@ -140,7 +140,7 @@ func (r *run) compareAll(ctx context.Context) error {
 			}
 			return nil
 		}
-		if x.staleSummary && !x.changed && r.hasOutdatedAttributes(u.partition) {
+		if x.staleSummary || x.staleValues && !x.changed && r.hasOutdatedAttributes(u.partition) {
 			r.report.StaleSummaries++
 		}
 		var headers []kafka.Header
