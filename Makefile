@@ -71,7 +71,7 @@ OLDER := eb8c7ad2
 TESTFLAGS ?=
 
 # What .ci/run leaves out. The release workflow requires both lists.
-BEFORE_RELEASE := test-month test-mishaps test-job-cases schemathesis e2e-service.release $(SUITES:%=e2e-%.release) chaos.release kubernetes
+BEFORE_RELEASE := test-month test-report-sql test-mishaps test-job-cases schemathesis e2e-service.release $(SUITES:%=e2e-%.release) chaos.release kubernetes
 EXTENDED       := test-fresh-seeds test-every-order e2e-extended chaos.extended controls test-race-remaining check-image
 
 .PHONY: help
@@ -138,6 +138,10 @@ test-fresh-seeds: ## The same with a random seed, and the 100 cases of the slow 
 .PHONY: test-every-order
 test-every-order: ## Every order of arrival of up to four records; the slow tier tries three
 	GOGC=400 go test -count=1 -v -timeout 4h $(call TESTS_IN,processors/everyorder_test.go) ./processors -records=4
+
+.PHONY: test-report-sql
+test-report-sql: ## The manual's SQL in DuckDB gives the reference model's deliveries from an archive (needs python3)
+	go test -tags e2e -count=1 $(call TESTS_IN,processors/reportsql_test.go) ./processors
 
 .PHONY: test-mishaps
 test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tries three

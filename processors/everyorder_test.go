@@ -11,14 +11,16 @@ import (
 
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
+	"deliverystat/processors/processorstest"
 )
 
 var maxRecords = flag.Int("records", 3, "the size of the largest sets of TestEveryOrderOfArrival")
 
-// Each small set of records must have the same result in every order of arrival, with duplicates, unless the set is one
-// of the exceptions. Agreement does not prove that a result is right: the tests with the reference model check that.
+// Each small set of records must have the same result in every order of arrival, with duplicates, unless the set has an
+// exemption. Agreement does not prove that a result is right: the tests with the reference model check that.
 func TestEveryOrderOfArrival(t *testing.T) {
 	testtier.Slow(t)
 	if testing.Short() {
@@ -65,22 +67,35 @@ func (f *family) check(t *testing.T, s *counting.Settings, evicts bool) {
 	forEachSet(always, a.samples, func(set []*sample) {
 		tried++
 		aspect, example := x.disagreement(set)
-		if aspect == "" {
+		if aspect == 0 {
 			return
 		}
-		if name := exceptionFor(s, set, aspect); name != "" {
-			excepted[aspect+" with "+name]++
+		if name := x.exemptionOf(set, aspect); name != "" {
+			excepted[name]++
 		} else {
 			failures = append(failures, example)
 		}
 	})
-	t.Logf("%d sets, exceptions: %v", tried, excepted)
+	t.Logf("%d sets, exemptions: %v", tried, excepted)
 	require.Greater(t, tried, len(a.samples))
 
 	slices.SortStableFunc(failures, func(a, b string) int { return len(a) - len(b) })
 	for _, example := range failures[:min(len(failures), 3)] {
 		t.Errorf("one of %d sets whose result depends on the order of arrival:\n%s", len(failures), example)
 	}
+}
+
+// exemptionOf returns the name of the exemption that allows an aspect of a set to differ, or "".
+func (x *explorer) exemptionOf(set []*sample, aspect processorstest.Aspects) string {
+	var events []model.Event
+	for _, e := range set {
+		if e != eviction {
+			events = append(events, e.Event)
+		}
+	}
+	s := x.partition.settings
+	rules := &referencemodel.Rules{Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence}
+	return processorstest.ExemptionOfSet(rules, events, aspect, x.exemptions)
 }
 
 // forEachSet visits each set of up to maxRecords records that consists of chosen and some of the candidates.
@@ -99,21 +114,20 @@ func forEachSet(chosen, candidates []*sample, visit func(set []*sample)) {
 	}
 }
 
-// disagreement returns the first aspect in which two orders of a set differ, and those orders. The aspect is empty if
+// disagreement returns the first aspect in which two orders of a set differ, and those orders. The aspect is 0 if
 // all orders agree.
-func (x *explorer) disagreement(set []*sample) (aspect, example string) {
+func (x *explorer) disagreement(set []*sample) (aspect processorstest.Aspects, example string) {
 	arrivals := x.arrivals(set)
-	var results []map[string]any
+	var results []map[processorstest.Aspects]any
 	for _, a := range arrivals {
 		results = append(results, x.result(a.state))
 	}
 	for _, aspect := range aspects {
 		for i := range results {
 			if first, other := results[0][aspect], results[i][aspect]; first != other {
-				return aspect, fmt.Sprintf("%s %v after: %s\n%s %v after: %s",
-					aspect, first, arrivals[0], aspect, other, arrivals[i])
+				return aspect, fmt.Sprintf("%v after: %s\n%v after: %s", first, arrivals[0], other, arrivals[i])
 			}
 		}
 	}
-	return "", ""
+	return 0, ""
 }

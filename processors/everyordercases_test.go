@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/processors/processorstest"
 )
 
 // knownResult is a set of records whose status follows from the manual.
@@ -49,10 +50,10 @@ var knownResults = map[string]knownResult{
 	},
 }
 
-// samplesNamed returns records of the family knownRecords.
-func samplesNamed(t *testing.T, s *counting.Settings, names string) (set []*sample) {
+// samplesNamed returns some records of the family.
+func (f *family) samplesNamed(t *testing.T, s *counting.Settings, names string) (set []*sample) {
 	a := &alphabet{t: t, lifecycle: s.Lifecycle}
-	knownRecords.records(a)
+	f.records(a)
 	for name := range strings.SplitSeq(names, ", ") {
 		i := slices.IndexFunc(a.samples, func(e *sample) bool { return e.name == name })
 		require.NotEqual(t, -1, i, name)
@@ -69,11 +70,41 @@ func TestDeletesAndCorrectionsHaveTheRightResultInEveryOrder(t *testing.T) {
 			s := knownRecords.settings(t, c.final)
 			x := newExplorer(t, s, false)
 
-			arrivals := x.arrivals(samplesNamed(t, s, c.records))
+			arrivals := x.arrivals(knownRecords.samplesNamed(t, s, c.records))
 
 			require.NotEmpty(t, arrivals)
 			for _, a := range arrivals {
-				require.Equal(t, c.status, x.result(a.state)[aspectStatus], "after %s", a)
+				require.Equal(t, c.status, x.result(a.state)[processorstest.Status], "after %s", a)
+			}
+		})
+	}
+}
+
+// An exemption that is no longer needed fails this test, or TestEachExemptionOfEventsIsStillNeeded.
+func TestEachExemptionOfRecordsIsStillNeeded(t *testing.T) {
+	t.Parallel()
+	all := processorstest.Exemptions()
+	for i, exemption := range all {
+		example := exemption.Example
+		if example.Records == "" {
+			continue
+		}
+		t.Run(exemption.Name, func(t *testing.T) {
+			t.Parallel()
+			f := &families[slices.IndexFunc(families, func(f family) bool { return f.name == example.Family })]
+			s := f.settings(t, example.Final)
+			set, others := f.samplesNamed(t, s, example.Records), slices.Delete(slices.Clone(all), i, i+1)
+			fails := func(set []*sample, exemptions []processorstest.Exemption) bool {
+				x := newExplorer(t, s, false)
+				x.exemptions = exemptions
+				aspect, _ := x.disagreement(set)
+				return aspect != 0 && x.exemptionOf(set, aspect) == ""
+			}
+
+			require.False(t, fails(set, all), "the exemption covers its example")
+			require.True(t, fails(set, others), "the example fails without the exemption")
+			for n := range set {
+				require.False(t, fails(slices.Delete(slices.Clone(set), n, n+1), others), "the example needs its record %d", n)
 			}
 		})
 	}
@@ -96,10 +127,10 @@ func TestAReplacementRepairsTheWrongRowsOfRelease060(t *testing.T) {
 		s := knownRecords.settings(t, c.final)
 		x := newExplorer(t, s, false)
 		statusOf := func(row []byte) any {
-			return x.result(storedState{row: string(row), stream: counting.NewStreamTime()})[aspectStatus]
+			return x.result(storedState{row: string(row), stream: counting.NewStreamTime()})[processorstest.Status]
 		}
 		replacement := &counting.Replacement{DeliveryID: sampleID}
-		for _, e := range samplesNamed(t, s, c.records) {
+		for _, e := range knownRecords.samplesNamed(t, s, c.records) {
 			if e.Correction == nil || e.Correction.FromStream() {
 				replacement.Add = append(replacement.Add, e.Event)
 			}

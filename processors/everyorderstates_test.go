@@ -11,6 +11,7 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/model"
+	"deliverystat/processors/processorstest"
 )
 
 // storedState is all that a partition with one delivery has committed.
@@ -44,6 +45,8 @@ type explorer struct {
 	partition *partition
 	committed storedState
 	known     map[string][]*arrival // by the names of a set
+
+	exemptions []processorstest.Exemption
 }
 
 // newExplorer returns an explorer whose partition is old enough to evict rows, or is not.
@@ -54,6 +57,7 @@ func newExplorer(t *testing.T, s *counting.Settings, evicts bool) *explorer {
 	}
 	stream.Record(minuteTime(evictionMinute).UnixNano())
 	x := &explorer{t: t, known: map[string][]*arrival{"": {{state: storedState{stream: stream}}}}}
+	x.exemptions = processorstest.Exemptions()
 	x.partition = newPartition(s, 2, func(string) ([]byte, error) { return []byte(x.committed.row), nil })
 	x.partition.endings = "endings"
 	x.partition.ctx.joined = "endings"
@@ -69,7 +73,7 @@ func newExplorer(t *testing.T, s *counting.Settings, evicts bool) *explorer {
 // orders of a subset lead to the same state. So a set of n records needs about 2n steps, instead of n! orders.
 func (x *explorer) arrivals(set []*sample) (found []*arrival) {
 	extend := func(before *arrival, next *sample) {
-		if x.isCleanupWithoutDelivery(before.state, next) {
+		if x.isExempt(before.state, next) {
 			return
 		}
 		state := x.step(before.state, next)
@@ -90,6 +94,22 @@ func (x *explorer) arrivals(set []*sample) (found []*arrival) {
 		}
 	}
 	return found
+}
+
+// isExempt reports whether an exemption applies to the orders in which a record meets a state.
+func (x *explorer) isExempt(before storedState, next *sample) bool {
+	if next.Correction == nil { // saves the decoding
+		return false
+	}
+	hasDelivery := before.row != ""
+	if hasDelivery {
+		row, err := x.partition.decode([]byte(before.row))
+		x.check(err)
+		hasDelivery = !x.partition.settings.RowState(row, before.stream).Removed
+	}
+	return slices.ContainsFunc(x.exemptions, func(e processorstest.Exemption) bool {
+		return e.ToOrder != nil && e.ToOrder(&next.Event, hasDelivery)
+	})
 }
 
 func (x *explorer) arrivalsOfSubset(set []*sample) []*arrival {
@@ -160,18 +180,11 @@ func (x *explorer) check(err error) {
 	}
 }
 
-// The aspects in which the results of two orders are compared, the most important first.
-const (
-	aspectStatus   = "status"
-	aspectPromises = "promises"
-	aspectRegion   = "region"
-	aspectSince    = "since" // for a closed delivery, closed_at
-)
-
-var aspects = []string{aspectStatus, aspectPromises, aspectRegion, aspectSince}
+// aspects are those in which the results of two orders are compared, the most important first.
+var aspects = []processorstest.Aspects{processorstest.Status, processorstest.Promises, processorstest.Dimensions, processorstest.Since}
 
 // result returns what readers see of a state, by aspect. The result is nil for a delivery that is in no count.
-func (x *explorer) result(state storedState) map[string]any {
+func (x *explorer) result(state storedState) map[processorstest.Aspects]any {
 	if state.row == "" {
 		return nil
 	}
@@ -187,10 +200,10 @@ func (x *explorer) result(state storedState) map[string]any {
 	if st.Removed || beforeWindow {
 		return nil
 	}
-	return map[string]any{
-		aspectStatus:   s.Lifecycle.Name(st.Status),
-		aspectPromises: [...]any{row.Schedule.Times(), s.Lifecycle.PunctualityOf(row, st.Closing())},
-		aspectRegion:   strings.Clone(row.Attributes[model.Region].Value),
-		aspectSince:    counting.FormatTime(since),
+	return map[processorstest.Aspects]any{
+		processorstest.Status:     s.Lifecycle.Name(st.Status),
+		processorstest.Promises:   [...]any{row.Schedule.Times(), s.Lifecycle.PunctualityOf(row, st.Closing())},
+		processorstest.Dimensions: strings.Clone(row.Attributes[model.Region].Value),
+		processorstest.Since:      counting.FormatTime(since),
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
 	"deliverystat/notify"
+	"deliverystat/processors/processorstest"
 	"deliverystat/views"
 )
 
@@ -186,7 +187,7 @@ func (v *tableView) check(desk deskRules) {
 		}
 		require.Equal(v.t, want.ScheduleTimes, got.ScheduleTimes, id)
 		require.False(v.t, got.Partial && !v.ended[id] && len(v.reference.Events(id)) <= 18, "the stays of %s are partial below the limit", id)
-		if !got.Partial && !tiesAgainstRank(v.reference.Events(id)) {
+		if !got.Partial && !staysAreExempt(&v.reference.Rules, v.reference.Events(id)) {
 			require.Equal(v.t, v.reference.Stays(id), got.Stays, "stays of %s", id)
 		}
 		v.reached.count("recurring status", !got.Partial && len(got.Stays) > len(got.Timeline)+1)
@@ -198,14 +199,8 @@ func (v *tableView) check(desk deskRules) {
 	}
 }
 
-// tiesAgainstRank reports whether sequences order two events of one time against their ranks. Rows keep that
-// order only if one of them arrives while the other is the latest.
-func tiesAgainstRank(events []model.Event) bool {
-	return slices.ContainsFunc(events, func(a model.Event) bool {
-		return slices.ContainsFunc(events, func(b model.Event) bool {
-			return a.OccurredAt == b.OccurredAt && (a.Sequence < b.Sequence || !a.Sequenced && b.Sequenced) && a.Status > b.Status
-		})
-	})
+func staysAreExempt(rules *referencemodel.Rules, events []model.Event) bool {
+	return processorstest.ExemptionOfSet(rules, events, processorstest.Stays, processorstest.Exemptions()) != ""
 }
 
 func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now int64) {

@@ -23,6 +23,29 @@ type scenario struct {
 	partitions int32
 	limit      int // of tombstones and summaries in an epoch, and of cached rows
 	steps      []step
+
+	aspects    processorstest.Aspects // that are compared
+	exemptions []processorstest.Exemption
+}
+
+// covered returns the scenario without the events to which an exemption applies, and the names of those exemptions.
+func (sc scenario) covered() (_ scenario, applied map[string]bool) {
+	rules := versionOf(sc.settings)
+	ids, steps, streamTime := map[string]*processorstest.Arrivals{}, sc.steps, int64(model.None)
+	sc.steps, applied = nil, map[string]bool{}
+	for _, st := range steps {
+		id := st.event.DeliveryID
+		if ids[id] == nil {
+			ids[id] = processorstest.NewArrivals(&rules)
+		}
+		next := processorstest.Arrival{Event: st.event, StreamTime: max(streamTime, st.event.OccurredAt), Retracts: st.misread}
+		if exemption := ids[id].Add(next, sc.aspects, sc.exemptions); exemption != nil {
+			applied[exemption.Name] = true
+			continue
+		}
+		sc.steps, streamTime = append(sc.steps, st), next.StreamTime
+	}
+	return sc, applied
 }
 
 // step is the arrival of an event, and what then happens to its partition.
@@ -30,6 +53,8 @@ type step struct {
 	event   *model.Event
 	arrives int // hour
 	reread  bool
+	// misread is a wrong reading of the event. The step is then a replacement, which takes that reading back.
+	misread *model.Event
 	then    []action
 }
 
@@ -49,7 +74,7 @@ func hourOf(at int64) int { return int((at - atHour(0)) / int64(time.Hour)) }
 
 func (s step) record(l *model.Lifecycle) fakeRecord {
 	encode := simulator.Encode
-	if s.event.Correction != nil || s.event.PromisedBy != 0 || s.event.StartsAt != 0 {
+	if s.event.Correction != nil || s.event.PromisedBy != 0 || s.event.StartsAt != 0 || s.event.Named != "" {
 		encode = input.EncodeNative
 	}
 	return fakeRecord{key: s.event.DeliveryID, value: encode(s.event, l), timestamp: time.Unix(0, atHour(s.arrives))}
@@ -62,14 +87,21 @@ func (s step) entry() referencemodel.Entry {
 func (sc scenario) String() string {
 	var b strings.Builder
 	s := sc.settings
-	fmt.Fprintf(&b, "order by %s, skew %s, abandon after %s, DELIVERED final %t, CANCELLED final %t, %d partitions, limit %d\n", s.OrderBy,
-		s.TerminalSkew, s.AbandonAfter, s.Lifecycle.Final(status("DELIVERED")), s.Lifecycle.Final(status("CANCELLED")), sc.partitions, sc.limit)
+	fmt.Fprintf(&b, "order by %s, skew %s, abandon after %s, DELIVERED final %t, CANCELLED final %t, protection %s, %d partitions, limit %d\n", s.OrderBy,
+		s.TerminalSkew, s.AbandonAfter, s.Lifecycle.Final(status("DELIVERED")), s.Lifecycle.Final(status("CANCELLED")),
+		s.Lifecycle.LongestProtection(), sc.partitions, sc.limit)
 	for _, st := range sc.steps {
 		e := st.event
 		fmt.Fprintf(&b, "hour %4d: %-6s %-10s of hour %4d, sequence %2d, attributes %q %v\n", st.arrives, e.DeliveryID,
 			s.Lifecycle.Name(e.Status), hourOf(e.OccurredAt), e.Sequence, e.Attributes, st.then)
 		if e.PromisedBy != 0 || e.StartsAt != 0 {
 			fmt.Fprintf(&b, "           is promised by hour %d, starts at hour %d\n", max(0, hourOf(e.PromisedBy)), max(0, hourOf(e.StartsAt)))
+		}
+		if e.Named != "" {
+			fmt.Fprintf(&b, "           has the courier %s\n", e.Named.Get("courier"))
+		}
+		if st.misread != nil {
+			fmt.Fprintf(&b, "           replaces %s of hour %d\n", s.Lifecycle.Name(st.misread.Status), hourOf(st.misread.OccurredAt))
 		}
 		if c := e.Correction; c != nil {
 			fmt.Fprintf(&b, "           is a correction: %s %s, %d ns after the hour, closed at hour %d, as of hour %d\n", c.Kind,
@@ -119,7 +151,10 @@ func (g generator) deployment() scenario {
 	s.TerminalSkew = oneOf(g, 0, 0, time.Hour, 3*time.Hour)
 	s.AbandonAfter = oneOf(g, s.AbandonAfter, s.AbandonAfter, 30*time.Hour, 0)
 	s.Dimensions = []model.Attribute{model.Region, model.Service}
-	return scenario{settings: s, partitions: oneOf[int32](g, 1, 1, 2), limit: oneOf(g, 1, 2, 1000)}
+	return scenario{
+		settings: s, partitions: oneOf[int32](g, 1, 1, 2), limit: oneOf(g, 1, 2, 1000),
+		aspects: processorstest.Counts, exemptions: processorstest.Exemptions(),
+	}
 }
 
 var lifecycles = processorstest.Lifecycles()

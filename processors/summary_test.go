@@ -7,7 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"testing"
 	"time"
 
@@ -19,7 +18,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/stored"
-	"deliverystat/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
 )
@@ -190,8 +188,7 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 			for id, all := range f.summaries() {
 				if value := all[len(all)-1]; outcomeOf(t, value) != model.ReopenedName {
 					stands[id] = value
-					// In these two cases, the manual lets the stays depend on the order of arrival.
-					if tiesAgainstRank(events[id]) || s.OrderBy == counting.BySequence && sequencesContradictTimes(events[id]) {
+					if staysAreExempt(new(versionOf(s)), events[id]) {
 						stands[id] = staysOfSummary.ReplaceAllString(value, "")
 					}
 				}
@@ -202,14 +199,6 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 		random.Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] })
 		records = append(records, records[:random.IntN(len(records))]...)
 		require.Empty(t, cmp.Diff(want, last()))
-	})
-}
-
-func sequencesContradictTimes(events []model.Event) bool {
-	return slices.ContainsFunc(events, func(a model.Event) bool {
-		return slices.ContainsFunc(events, func(b model.Event) bool {
-			return a.Sequenced && b.Sequenced && a.OccurredAt < b.OccurredAt && a.Sequence > b.Sequence
-		})
 	})
 }
 

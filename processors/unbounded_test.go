@@ -19,6 +19,7 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/processors"
+	"deliverystat/processors/processorstest"
 	"deliverystat/views"
 )
 
@@ -112,7 +113,7 @@ func checkAddedHistory(t failer, sc scenario, reached paths) {
 	r.checkLastSummaries()
 	summaries := r.stages[0].summaries()
 	for id, d := range r.reference.Deliveries() {
-		if !d.Closed || earlier.ended[id] || tiesAgainstRank(r.reference.Events(id)) {
+		if !d.Closed || earlier.ended[id] || staysAreExempt(&r.reference.Rules, r.reference.Events(id)) {
 			continue
 		}
 		var got codecs.Summary
@@ -294,8 +295,12 @@ func (r *rehearsal) stageOf(id string) *firstStage {
 // publish appends the event of a step to the input.
 func (r *rehearsal) publish(st step) *firstStage {
 	f := r.stageOf(st.event.DeliveryID)
-	f.produce(st.record(r.scenario.settings.Lifecycle))
 	r.steps[f.partition] = append(r.steps[f.partition], st)
+	record := st.record(r.scenario.settings.Lifecycle)
+	if st.misread != nil {
+		record.value = replacementAfter(r.scenario.settings.Lifecycle, r.steps[f.partition])
+	}
+	f.produce(record)
 	return f
 }
 
@@ -357,7 +362,11 @@ func (r *rehearsal) forward(f *firstStage) {
 		r.ended[stored.EndingID(key)] = true
 	}
 	for ; r.modelled[p] < f.committed; r.modelled[p]++ {
-		r.reference.Add(p, r.steps[p][r.modelled[p]].entry())
+		st := r.steps[p][r.modelled[p]]
+		if st.misread != nil {
+			r.reference.Retract(st.misread)
+		}
+		r.reference.Add(p, st.entry())
 	}
 }
 
@@ -410,7 +419,7 @@ func (r *rehearsal) observe(st step) {
 	repeats := 0
 	for _, o := range known {
 		r.reached.count("equal times", fresh && o.OccurredAt == e.OccurredAt)
-		r.reached.count("time against the sequence", fresh && (clockIsWrong(&o, e) || clockIsWrong(e, &o)))
+		r.reached.count("time against the sequence", fresh && (processorstest.ClockIsWrong(&o, e) || processorstest.ClockIsWrong(e, &o)))
 		if o.Status == e.Status {
 			repeats++
 		}

@@ -113,6 +113,36 @@ var controls = []control{
 		[]edit{{counts + "replacement.go", "\t\t\tl.tally.add(old, -1) // retraction\n", ""}},
 		"TestAReplacementChangesTheCountsInItsEpoch", `"live ASSIGNED":1`,
 	},
+	{
+		"only the current delivery of an ID gets a summary",
+		[]edit{{rules + "summaries.go", "z.after = z.appendEarlier(z.after, c.Next, nil, c.Replacement)", "_ = z.after"}},
+		"TestTheReportEqualsTheClosedDeliveriesOfTheUnboundedModel", "the report differs from the unbounded model",
+	},
+	{
+		"a summary is replaced by one that has lost its values",
+		[]edit{{rules + "summaries.go", "return is.displaced || is.Row.Partial() && !hasItsOwnSummary", "return false && hasItsOwnSummary"}},
+		"TestASummaryIsNotReplacedByOneThatHasLostItsValues", "DELIVERED 0-0 O-1 Kim",
+	},
+	{
+		"a delivery that a row forgets loses its summary",
+		[]edit{{rules + "summaries.go", "if len(before) == 0 || c.Next == nil {", "if true {"}},
+		"TestADeliveryThatARowForgetsKeepsItsSummary", "REOPENED",
+	},
+	{
+		"an unlisted status splits a second attempt",
+		[]edit{{rules + "reuse.go", "return known < 0 || events[known].Status == l.First()", "return known < len(events)"}},
+		"TestAnUnlistedStatusAfterAFailedAttempt", "Not equal",
+	},
+	{
+		"an overruled scan replaces values",
+		[]edit{{rules + "protection.go", " > 0 && s.Has(ProtectedValues)", " < 0"}},
+		"TestAnOverruledScanReplacesNoValue", "seoul Lee",
+	},
+	{
+		"a row drops the sequences that order its events",
+		[]edit{{rules + "transition.go", " && !s.keepsSequences()", ""}},
+		"TestSequencesDecideTheClosing", "Not equal",
+	},
 	{"an eviction writes no ending", noEnding, unbounded, "counts differ from the unbounded model"},
 	{"endings are not looked up", noLookup, unbounded, "counts differ from the unbounded model"},
 	{

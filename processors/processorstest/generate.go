@@ -62,13 +62,18 @@ func Lifecycles() []*model.Lifecycle {
 	for _, settings := range []string{
 		"final: [DELIVERED]", "final: [DELIVERED, CANCELLED]", "protect: {DELIVERED: 3s}", "protect: {DELIVERED: 8s}\nfinal: [CANCELLED]",
 	} {
-		p, err := input.ParseProfile([]byte("name: p\n" + settings))
-		if err != nil {
-			panic(err)
-		}
-		all = append(all, p.Lifecycle())
+		all = append(all, LifecycleOf(settings))
 	}
 	return all
+}
+
+// LifecycleOf returns the built-in lifecycle with some settings of a profile. It panics if they are invalid.
+func LifecycleOf(settings string) *model.Lifecycle {
+	p, err := input.ParseProfile([]byte("name: p\n" + settings))
+	if err != nil {
+		panic(err)
+	}
+	return p.Lifecycle()
 }
 
 // traits are the independently generated parts of one record. Parts that depend on earlier records

@@ -1,0 +1,208 @@
+package processorstest
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
+)
+
+// The exemptions for what a table forgets, and for what the consumers' rule cannot express.
+
+func (a *Arrivals) outlastsEndings(e *model.Event) bool {
+	return slices.ContainsFunc(withEvent(a.known, e), func(o model.Event) bool {
+		return o.OccurredAt <= a.streamTime-int64(a.rules.RememberEndings)
+	})
+}
+
+// needsForgottenDelivery reports whether e has another effect on the counts without the earlier deliveries of its ID.
+func (a *Arrivals) needsForgottenDelivery(e *model.Event) bool {
+	return a.needsForgotten(e, a.countsDiffer)
+}
+
+// changesForgottenDelivery is needsForgottenDelivery for the report. A delivery that precedes an evicted one cannot be
+// told from a forgotten one.
+func (a *Arrivals) changesForgottenDelivery(e *model.Event) bool {
+	remembered := a.remembered()
+	precedes := func(last int64) bool {
+		return !anyEvent(remembered, func(other *model.Event) bool { return other.OccurredAt <= last })
+	}
+	if all := withEvent(remembered, e); a.evictedUntil != model.None && precedes(e.OccurredAt) && len(a.starts(all)) > 0 {
+		if closed := a.report(all); len(closed) > 0 && precedes(closed[0].LastAt) && !slices.Contains(a.known, *e) {
+			return true
+		}
+	}
+	return a.needsForgotten(e, func(all, kept []model.Event) bool {
+		forgotten := slices.DeleteFunc(slices.Clone(a.known), func(other model.Event) bool {
+			return other != *e && slices.Contains(kept, other) || other == *e && slices.Contains(a.keptLast, other)
+		})
+		return len(forgotten) > 0 && !a.sameReport(a.report(all), append(a.report(forgotten), a.report(kept)...))
+	})
+}
+
+func (a *Arrivals) needsForgotten(e *model.Event, differ func(all, kept []model.Event) bool) bool {
+	all := withEvent(a.known, e)
+	differs := func(kept []model.Event) bool { return len(kept) < len(a.known) && differ(all, withEvent(kept, e)) }
+	remembered := a.remembered()
+	evictsNow := len(remembered) < len(a.kept)
+	return differs(remembered) || evictsNow && differs(a.kept) || slices.ContainsFunc(a.keptOnce, differs)
+}
+
+// countsDiffer reports whether a part of the events of an ID gives other counts than all of them.
+func (a *Arrivals) countsDiffer(all, kept []model.Event) bool {
+	if len(kept) == len(all) {
+		return false
+	}
+	want, got := deliveryOf(a.rules, all), deliveryOf(a.rules, kept)
+	if want.Status != got.Status || want.ClosedAt != got.ClosedAt || want.ScheduleTimes != got.ScheduleTimes {
+		return true
+	}
+	visible := !want.Closed || want.ClosedAt >= a.rules.ClosedSince(a.streamTime)
+	return visible && a.rules.Counted(want).Attributes != a.rules.Counted(got).Attributes
+}
+
+// needsEvictedValues reports whether e changes an evicted delivery, or one before it, and leaves its outcome.
+func (a *Arrivals) needsEvictedValues(e *model.Event) bool {
+	return a.evictedUntil != model.None && a.needsSummaryAgain(e, func(d *referencemodel.Reported, earlier bool) bool {
+		return firstTime(&d.Delivery) <= a.evictedUntil && (earlier || a.isEnding)
+	})
+}
+
+// needsDisplacedAttributes is needsEvictedValues for a delivery that is followed by one with named attributes.
+func (a *Arrivals) needsDisplacedAttributes(e *model.Event) bool {
+	all := withEvent(a.known, e)
+	return len(a.starts(all)) > 0 && a.needsSummaryAgain(e, func(d *referencemodel.Reported, _ bool) bool {
+		return anyEvent(all, func(other *model.Event) bool { return other.Named != "" && other.OccurredAt > d.LastAt })
+	})
+}
+
+// needsSummaryAgain reports whether e requires a new summary of a delivery that has lost values, although its outcome
+// stays, and its closing moves by at most the allowed lateness.
+func (a *Arrivals) needsSummaryAgain(e *model.Event, hasLostValues func(d *referencemodel.Reported, earlier bool) bool) bool {
+	if a.rereading || slices.Contains(a.known, *e) {
+		return false
+	}
+	all := withEvent(a.known, e)
+	was, is, endsClosed := a.report(a.known), a.report(all), deliveryOf(a.rules, all).Closed
+	for j := range is {
+		earlier := j+1 < len(is) || !endsClosed
+		for k := range was {
+			if a.sameClosing(&was[k], &is[j]) && hasLostValues(&is[j], earlier) && !a.sameReport(was[:k+1], is[:j+1]) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func firstTime(d *model.Delivery) int64 {
+	return slices.MinFunc(d.Timeline, func(a, b model.StatusTimes) int { return cmp.Compare(a.First, b.First) }).First
+}
+
+// opensTooSoon reports whether a delivery opens within the allowed lateness after the closing of the one before.
+// The consumers' rule then takes the two for one.
+func (a *Arrivals) opensTooSoon(e *model.Event) bool {
+	all := withEvent(a.known, e)
+	if len(a.starts(all)) == 0 {
+		return false
+	}
+	closed := a.report(all)
+	if d := deliveryOf(a.rules, all); !d.Closed && len(d.Timeline) > 0 {
+		closed = append(closed, referencemodel.Reported{OpenedAt: firstTime(&d)})
+	}
+	for i := 1; i < len(closed); i++ {
+		if closed[i].OpenedAt <= after(closed[i-1].ClosedAt, a.rules.Lateness) {
+			return true
+		}
+	}
+	return false
+}
+
+// value is a dimension of an event, or its promise.
+type value struct {
+	hash      uint64
+	attribute model.Attribute // promise for the promise
+}
+
+const promise = model.NumAttributes
+
+// noteReplacedValues notes the values that a row need not keep. A dimension is replaced by a later value of its delivery,
+// unless a closing makes room for a new delivery between the two. A promise is dropped between two equal ones.
+func (a *Arrivals) noteReplacedValues() {
+	l, starts := a.rules.Lifecycle, a.starts(a.known)
+	orderTime := func(e *model.Event) int64 {
+		if l.Terminal(e.Status) {
+			return after(e.OccurredAt, a.rules.TerminalSkew)
+		}
+		return e.OccurredAt
+	}
+	together := func(first, second *model.Event) bool {
+		return first != second && orderTime(first) <= orderTime(second) && !anyEvent(starts, func(start *model.Event) bool {
+			return orderTime(first) < orderTime(start) && orderTime(start) <= orderTime(second)
+		})
+	}
+	for i := range a.known {
+		e := &a.known[i]
+		var promisedBefore, promisedAfter bool
+		for j := range a.known {
+			other := &a.known[j]
+			if e.PromisedBy != 0 && e.PromisedBy == other.PromisedBy {
+				promisedBefore, promisedAfter = promisedBefore || together(other, e), promisedAfter || together(e, other)
+			}
+			mayEnd := func(closing *model.Event) bool {
+				last := after(closing.OccurredAt, a.rules.Lateness)
+				return l.Terminal(closing.Status) && orderTime(e) <= last && last < orderTime(other)
+			}
+			for _, d := range a.rules.Dimensions {
+				if e.Attributes[d] != "" && other.Attributes[d] != "" && together(e, other) && !anyEvent(a.known, mayEnd) &&
+					a.rules.Replaces(a.known, other, e) {
+					a.replace(value{e.Hash, d})
+				}
+			}
+		}
+		if promisedBefore && promisedAfter {
+			a.replace(value{e.Hash, promise})
+		}
+	}
+}
+
+func (a *Arrivals) replace(v value) {
+	if !slices.Contains(a.replaced, v) {
+		a.replaced = append(slices.Clip(a.replaced), v)
+	}
+}
+
+// withoutReplaced returns all events after e, and the same without the values that the row may have dropped.
+func (a *Arrivals) withoutReplaced(e *model.Event) (all, kept []model.Event) {
+	all = withEvent(a.known, e)
+	kept = slices.Clone(all)
+	for _, v := range a.replaced {
+		switch i := slices.IndexFunc(kept, func(other model.Event) bool { return other.Hash == v.hash }); {
+		case i < 0:
+		case v.attribute == promise:
+			kept[i].PromisedBy = 0
+		default:
+			kept[i].Attributes[v.attribute] = ""
+		}
+	}
+	return all, kept
+}
+
+// overrulesReplacingScan reports whether the current delivery needs a value that a scan had replaced before e overruled it.
+func (a *Arrivals) overrulesReplacingScan(e *model.Event) bool {
+	if len(a.replaced) == 0 || a.rules.Lifecycle.LongestProtection() == 0 || a.rereading {
+		return false
+	}
+	all, kept := a.withoutReplaced(e)
+	return deliveryOf(a.rules, all).Attributes != deliveryOf(a.rules, kept).Attributes
+}
+
+// needsReplacedValue reports whether an earlier delivery needs a value that was replaced before e ended that delivery.
+func (a *Arrivals) needsReplacedValue(e *model.Event) bool {
+	if len(a.replaced) == 0 || a.rereading {
+		return false
+	}
+	all, kept := a.withoutReplaced(e)
+	return len(a.starts(all)) > 0 && !a.sameReport(a.report(all), a.report(kept))
+}

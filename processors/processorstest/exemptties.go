@@ -1,0 +1,140 @@
+package processorstest
+
+import (
+	"slices"
+
+	"deliverystat/counting/referencemodel"
+	"deliverystat/model"
+)
+
+// The exemptions for events whose times do not order them.
+
+// Only their hashes order two events with one time, status and sequence. A history stores no hashes, because they
+// would double the size of an ending.
+func tieAboutAttribute(a, b *model.Event) bool {
+	return a.OccurredAt == b.OccurredAt && a.Status == b.Status && a.Sequence == b.Sequence && disagreeAboutAttribute(a, b)
+}
+
+func (a *Arrivals) tiesAboutAttribute(e *model.Event) bool {
+	return anyEvent(a.known, func(other *model.Event) bool { return tieAboutAttribute(other, e) })
+}
+
+func hasTieAboutAttribute(_ *referencemodel.Rules, set []model.Event) bool {
+	return anyPair(set, tieAboutAttribute)
+}
+
+// splitsTie reports whether a sequence puts an event between two events with one time and status, and the first two of
+// those three disagree about an attribute. Events with one time and status are stored as one, so no event can be
+// ordered between them.
+func (a *Arrivals) splitsTie(e *model.Event) bool {
+	events := withEvent(a.known, e)
+	follows := func(later, earlier *model.Event) bool {
+		return later.Sequence > earlier.Sequence && (a.rules.BySequence || later.OccurredAt == earlier.OccurredAt)
+	}
+	ties := func(a, b *model.Event) bool { return a.OccurredAt == b.OccurredAt && a.Status == b.Status }
+	return anyPair(events, func(first, between *model.Event) bool {
+		returns := func(last model.Event) bool { return ties(&last, first) && follows(&last, between) }
+		leaves := follows(between, first) && !ties(between, first)
+		return leaves && disagreeAboutAttribute(first, between) && slices.ContainsFunc(events, returns)
+	})
+}
+
+// correctsDroppedTie reports whether the effect of a correction depends on a dropped sequence, which orders two events
+// of one time against their ranks.
+func (a *Arrivals) correctsDroppedTie(e *model.Event) bool {
+	all := withEvent(a.known, e)
+	if !slices.ContainsFunc(all, func(o model.Event) bool { return o.Correction != nil }) {
+		return false
+	}
+	return anyPair(all, func(first, second *model.Event) bool {
+		againstRank := first.OccurredAt == second.OccurredAt && first.Sequence < second.Sequence && first.Status > second.Status
+		if !againstRank || !slices.Contains(a.dropped, *second) {
+			return false
+		}
+		byRank := slices.Clone(all)
+		byRank[slices.Index(all, *first)].Sequence = second.Sequence
+		byRank[slices.Index(all, *second)].Sequence = first.Sequence
+		want, got := deliveryOf(a.rules, all), deliveryOf(a.rules, byRank)
+		return want.Status != got.Status || want.ClosedAt != got.ClosedAt
+	})
+}
+
+// contradictsDelete reports whether e arrives after a delete that follows e by its sequence, but has an earlier time.
+// If an ending has absorbed the delete, e may start a new delivery without looking that ending up.
+func (a *Arrivals) contradictsDelete(e *model.Event) bool {
+	return a.rules.BySequence && a.evictedUntil != model.None && !slices.Contains(a.known, *e) && slices.ContainsFunc(a.known, func(o model.Event) bool {
+		return o.Correction.FromStream() && ClockIsWrong(e, &o)
+	})
+}
+
+// hasTieAgainstRank reports whether sequences order two events of one time against their ranks. A simple row keeps that
+// order only if both arrive before a later event.
+func hasTieAgainstRank(rules *referencemodel.Rules, set []model.Event) bool {
+	return !rules.BySequence && anyPair(set, func(a, b *model.Event) bool {
+		return a.OccurredAt == b.OccurredAt && (a.Sequence < b.Sequence || !a.Sequenced && b.Sequenced) && a.Status > b.Status
+	})
+}
+
+// The delete of a closed row is ignored if its delivery is unknown, evicted or removed. Otherwise the cleanup of old rows
+// would fill the table.
+func isCleanupWithoutDelivery(e *model.Event, hasDelivery bool) bool {
+	return e.Correction != nil && e.Correction.Requires != "" && !hasDelivery
+}
+
+func anyEvent(events []model.Event, matches func(*model.Event) bool) bool {
+	return slices.ContainsFunc(events, func(e model.Event) bool { return matches(&e) })
+}
+
+// isFollowed reports whether e is a real event with a sequence, and a later real event has the given property. A simple
+// row keeps only the sequence of its latest event, so such a row can forget the sequence of e. Keeping all sequences
+// would give every row of a change stream a history, which costs too much CPU time.
+func isFollowed(set []model.Event, e *model.Event, property func(later *model.Event) bool) bool {
+	return e.Sequenced && e.Correction == nil && anyEvent(set, func(later *model.Event) bool {
+		return later.Correction == nil && later.OccurredAt > e.OccurredAt && property(later)
+	})
+}
+
+func byAnyEvent(*model.Event) bool           { return true }
+func byUnsequencedEvent(e *model.Event) bool { return !e.Sequenced }
+
+// A tombstone has no event time, so only its place in the log can order it.
+func hasTombstone(_ *referencemodel.Rules, set []model.Event) bool {
+	return anyEvent(set, func(e *model.Event) bool { return e.Correction != nil && e.Correction.Undated })
+}
+
+// A delete yields to an event of the same time if a higher sequence shows that the database row still exists. After an
+// event without a sequence, a simple row has no sequence at all.
+func hasMoveBeforeUnsequencedEvent(_ *referencemodel.Rules, set []model.Event) bool {
+	return anyPair(set, func(deleted, tied *model.Event) bool {
+		isHardDelete := deleted.Correction.FromStream() && !deleted.Correction.Marked()
+		if !isHardDelete || tied.Correction != nil || tied.OccurredAt != deleted.OccurredAt {
+			return false
+		}
+		return anyEvent(set, func(change *model.Event) bool {
+			return change.Sequence > deleted.Sequence && isFollowed(set, change, byUnsequencedEvent)
+		})
+	})
+}
+
+// If a closing is reported at exactly the time of another source's change, a sequence that may be forgotten decides the
+// place of the closing. That changes the status only if a removal has a final status too.
+func hasReportAtChangeAfterRemoval(s *referencemodel.Rules, set []model.Event) bool {
+	hasFinalRemoval := anyEvent(set, func(e *model.Event) bool {
+		return e.Correction != nil && e.Correction.Kind == model.CorrectionRemove && s.Lifecycle.Final(e.Status)
+	})
+	return hasFinalRemoval && anyPair(set, func(closing, change *model.Event) bool {
+		return closing != change && closing.ReportedAt == change.OccurredAt && isFollowed(set, change, byAnyEvent)
+	})
+}
+
+// The effect of a late delete, correction or report can depend on the order of earlier events, which a forgotten
+// sequence would have decided.
+func needsEarlierSequence(s *referencemodel.Rules, set []model.Event) bool {
+	if !anyEvent(set, func(e *model.Event) bool { return e.Correction != nil || e.ReportedAt != 0 }) {
+		return false
+	}
+	return !s.BySequence && anyPair(set, func(e, other *model.Event) bool {
+		tied := other.OccurredAt == e.OccurredAt || other.ReportedAt == e.OccurredAt
+		return e != other && tied && isFollowed(set, e, byAnyEvent)
+	})
+}
