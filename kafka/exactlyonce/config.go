@@ -77,6 +77,9 @@ type Config struct {
 	// UpstreamBehind, if not nil, reports whether a writer of the input has a backlog, as
 	// [Runtime.Behind] does. Epochs then grow as if that backlog was their own.
 	UpstreamBehind func() bool
+	// Refused, if not nil, is called when a topic has refused the records of a transaction for a lasting reason. The
+	// attempt ends afterwards, so the next one can avoid those records.
+	Refused func(topic, reason string)
 	// FlushInterval applies if Stores is nil; default [tablestore.FlushInterval].
 	FlushInterval time.Duration
 

@@ -104,7 +104,7 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 	}
 	start := p.cfg.Now()
 	if err := p.txn.Begin(ctx, meta.GroupID, partitionsByTopic(writers)); err != nil {
-		return nil, err
+		return nil, p.noteRefusal(err)
 	}
 	if now := p.cfg.Now(); len(writers) > 0 && p.clock.due(now) {
 		p.setClock(ctx, start, now)
@@ -112,7 +112,7 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 	// Records and offsets are sent sequentially, as brokers handle them. A second connection gains nothing measurable.
 	offsets, err := p.produce(ctx, writers)
 	if err != nil {
-		return nil, fmt.Errorf("producing: %w", err)
+		return nil, fmt.Errorf("producing: %w", p.noteRefusal(err))
 	}
 	p.cfg.crash("produced")
 	if err := p.txn.CommitOffsets(ctx, meta, t.offsets()); err != nil {
@@ -124,6 +124,14 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 	}
 	p.cfg.crash("after-commit")
 	return offsets, nil
+}
+
+// noteRefusal calls [Config.Refused] if err is a refusal, and returns err.
+func (p *producer) noteRefusal(err error) error {
+	if refusal := txn.RefusalIn(err); refusal != nil && p.cfg.Refused != nil {
+		p.cfg.Refused(refusal.Topic, refusal.Reason())
+	}
+	return err
 }
 
 // discard closes the producer. It first aborts an open transaction, so that consumers need not wait for its

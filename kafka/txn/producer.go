@@ -169,7 +169,7 @@ func partitionError(byTopic map[string][]*sarama.PartitionError) (err error) {
 			if result.Err == sarama.ErrNoError {
 				continue
 			}
-			err = fmt.Errorf("%s/%d: %w", topic, result.Partition, kafka.ErrorOf(result.Err))
+			err = &PartitionError{Topic: topic, Partition: result.Partition, Err: kafka.ErrorOf(result.Err)}
 			if result.Err != sarama.ErrOperationNotAttempted { // which means that another partition has the cause
 				return err
 			}

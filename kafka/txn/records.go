@@ -113,7 +113,11 @@ func (e *exchange) resultOf(b Batch) Result {
 		return b.failure(sarama.ErrIncompleteResponse, false)
 	}
 	if err := kafka.ErrorOf(block.Err); err != nil {
-		return b.failure(err, kafka.Retriable(err))
+		refusal := &PartitionError{Topic: b.Topic, Partition: b.Partition, Err: err}
+		if block.ErrorMessage != nil {
+			refusal.Message = *block.ErrorMessage
+		}
+		return Result{Err: refusal, Retriable: kafka.Retriable(err)}
 	}
 	return Result{Offset: block.Offset}
 }
