@@ -1760,7 +1760,8 @@ components:
               `events_lost`: Kafka lost records or rows, or the deletes of a change stream are not counted. `event_time_shifted`: event times are a time zone away from their record timestamps or commit times.
               `settings_differ`: the replica has other settings than the table, as during a rollout (`table`), or the
               processors have had different sources or source profiles for 15 minutes (`sources`).
-              `events_misplaced`: events were rejected for their key or partition. `stream_time_ahead`: an event moved stream time into the future.
+              `summaries_incomplete`: forwarded events have missed the summaries of their deliveries; the counts are right.
+              `events_misplaced`: events were rejected for their key or partition, or the input has keys in several forms (`mixed_keys`). `stream_time_ahead`: an event moved stream time into the future.
               `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`, or ten with the same status name have been for an hour.
               `source_unavailable`: a source is missing, stalled or
               unassigned. `source_unverified`: ACLs hide a source from this replica. `input_repartitioned`: partitions were added to the input.
@@ -1771,7 +1772,7 @@ components:
               `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
               response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `demo_limit`, `retention`, `topic_replaced`, `rolled_back`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `deliveries_in_doubt`, `deliveries`, `zone`, `ids`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unread`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
+          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `demo_limit`, `retention`, `topic_replaced`, `rolled_back`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `mixed_keys`, `late_copy`, `future_event`, `before_upgrade`, `profile_changed`, `deliveries_in_doubt`, `deliveries`, `zone`, `ids`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unread`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
           field: {type: string, description: "With `field_missing`: `promised_by`, `starts_at`, `closed_at` (only `unreadable`) or the name of a counted dimension."}
           event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it. With `source_gap`: when the gap began. With the reason `demo_limit`: from when the demo has counted."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}

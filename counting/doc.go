@@ -3,27 +3,30 @@
 // clock, which the linters enforce. Package processors calls it from its Goka callbacks. The tests of a single rule are
 // beside its file, and the tests that need the callbacks are in package processors.
 //
-//	validate.go     which records are events
-//	order.go        which of two events is the later one
-//	transition.go   merges an event into the usual row, with timeline.go, since.go and schedule.go
-//	history.go      derives any other row from a list of its events
-//	candidates.go   which values of a dimension a history keeps
-//	sequence.go     how sequences correct the order of a history
-//	corrections.go  how a history keeps corrections apart from real events
-//	named.go        the named attributes, which no count depends on
-//	samerow.go      whether an event has changed a row, or its summary
-//	reports.go      the place of an event that was reported later than it happened
-//	deletes.go      which deletes concern a row, and which events undo them
-//	yielding.go     when a delete, an estimated closing or a repeated status has no effect
-//	reuse.go        when an event starts a new delivery under the same ID
-//	protection.go   when a live event after an outcome is overruled
-//	replace.go      how reread replaces the events that an earlier profile has read
-//	expiry.go       stream time, and when a delivery is closed, abandoned and evicted
-//	ending.go       what remains of an evicted row
-//	summaries.go    which summaries a change causes, with closeddeliveries.go
-//	migration.go    how a table of earlier counting rules gets the current ones
-//	rowview.go      a row as readers see it
-//	settings*.go    the settings on which all of that depends, and what a change of them means
+//	validate.go       which records are events
+//	order.go          which of two events is the later one
+//	transition.go     merges an event into the usual row, with timeline.go, since.go and schedule.go
+//	history.go        derives any other row from a list of its events
+//	candidates.go     which values of a dimension a history keeps
+//	sequence.go       how sequences correct the order of a history
+//	corrections.go    how a history keeps corrections apart from real events
+//	named.go          the named attributes, which no count depends on
+//	samerow.go        whether an event has changed a row, or its summary
+//	reports.go        the place of an event that was reported later than it happened
+//	deletes.go        which deletes concern a row, and which events undo them
+//	yielding.go       when a delete, an estimated closing or a repeated status has no effect
+//	reuse.go          when an event starts a new delivery under the same ID
+//	protection.go     when a live event after an outcome is overruled
+//	replace.go        how reread replaces the events that an earlier profile has read
+//	expiry.go         stream time, and when a delivery is closed, abandoned and evicted
+//	evictionpause.go  when evictions wait for forwarded copies
+//	ending.go         what remains of an evicted row
+//	summaries.go      which summaries a change causes, with closeddeliveries.go
+//	lateevents.go     whether a summary lacks an event that came after the eviction
+//	migration.go      how a table of earlier counting rules gets the current ones
+//	rowview.go        a row as readers see it
+//	settings*.go      the settings on which all of that depends, and what a change of them means
+//	addedrules.go     the rules that a table gains by a rollout
 //
 // The examples in the comments have the built-in statuses, and their times are event times. examples_test.go runs them.
 // The latest event of a row is the greatest by the order of order.go.

@@ -22,6 +22,8 @@ type StreamTime struct {
 	Reach        int64
 	EndingsUntil int64 // no ending affects a later event, for which Settings.CanBegin holds
 	InputStart   int64 // as in model.Endings
+
+	Pause Pause // the only part that the records do not determine
 }
 
 // NoRecordYet is the InputStart of a table whose input has lost its oldest records, until [StreamTime.Record] lowers
@@ -42,15 +44,15 @@ func SeenFrom(checkpointRow *model.CheckpointRow) int64 {
 
 // NewStreamTime returns the stream time before the first record.
 func NewStreamTime() StreamTime {
-	return StreamTime{model.None, model.None, model.None, model.None, model.None, model.None, model.None}
+	return StreamTime{model.None, model.None, model.None, model.None, model.None, model.None, model.None, Pause{}}
 }
 
 // StreamTimeOf returns the stream time that a checkpoint row has recorded.
 func StreamTimeOf(p *model.CheckpointRow) StreamTime {
 	if p.Endings.Generation == 0 { // no ending was recorded
-		return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Watermark, model.None, model.None}
+		return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Watermark, model.None, model.None, pauseOf(p)}
 	}
-	return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until, p.Endings.InputStart}
+	return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until, p.Endings.InputStart, pauseOf(p)}
 }
 
 // Record advances the record times by a record with timestamp t.
@@ -167,7 +169,7 @@ func (s *Settings) closedState(status model.Status, closedAt, due int64, at Stre
 		Closed:   true,
 		ClosedAt: closedAt,
 		Due:      due,
-		Evicted:  due < at.Time && s.CanEvict(at),
+		Evicted:  due < at.Time && due < s.EvictsBefore(at),
 	}
 }
 

@@ -51,6 +51,11 @@ type Settings struct {
 	// Records in another partition are rejected.
 	KeyPartitioner string
 
+	// PlainKeys says that every event is counted in the partition of its plain delivery ID, so that an event with a quoted
+	// or wrapped key has to be forwarded. The processors choose it for a table, and no configuration has it. So it is no
+	// part of the hash, and never a difference.
+	PlainKeys bool
+
 	// Lacks are the rules that the table has yet to gain. It is empty in the settings of a process.
 	Lacks AddedRules
 }
@@ -113,7 +118,7 @@ func (s *Settings) SetDecoder(d *input.Decoder) {
 // DecoderFor returns d as it reads the input of a table with the settings s. d must have their statuses and mapping.
 func (s *Settings) DecoderFor(d *input.Decoder) *input.Decoder {
 	lacks := input.Rules{DatedDeletes: !s.Has(DatedDeletes), ReplacedDocuments: !s.Has(ReplacedDocuments)}
-	return d.ForTable(s.Lifecycle, s.RemovesDeleted, lacks)
+	return d.ForTable(s.Lifecycle, s.RemovesDeleted, lacks).WithPlainKeys(s.PlainKeys)
 }
 
 // FutureMargin is how far the timestamp of a record may be ahead of the true time. The check
@@ -139,6 +144,19 @@ func ParseDimensions(names []string) ([]model.Attribute, error) {
 // Values returns the names and values of all settings, as checkpoint rows store them. Their order is a part of
 // the stored hash. The settings that a table may lack are omitted while they are empty, so that it keeps its hash.
 func (s *Settings) Values() []model.Setting {
+	if s.PlainKeys {
+		return append(s.configuredValues(), model.Setting{Name: keysSetting, Value: "plain"})
+	}
+	return s.configuredValues()
+}
+
+// HasPlainKeys reports whether stored settings have [Settings.PlainKeys].
+func HasPlainKeys(stored []model.Setting) bool { return ValueOf(stored, keysSetting) != "" }
+
+const keysSetting = "keys"
+
+// configuredValues returns the values in which the settings of a process can differ from those of a table.
+func (s *Settings) configuredValues() []model.Setting {
 	values := []model.Setting{
 		{Name: "abandon-after", Value: s.AbandonAfter.String()},
 		{Name: "allowed-lateness", Value: s.Lateness.String()},
@@ -202,10 +220,10 @@ func (s *Settings) DimensionNames() string {
 	return strings.Join(names, ",")
 }
 
-// Hash returns a hash of Values.
+// Hash returns a hash of Values, without PlainKeys.
 func (s *Settings) Hash() uint64 {
 	var b []byte
-	for _, v := range s.Values() {
+	for _, v := range s.configuredValues() {
 		b = binary.AppendUvarint(b, uint64(len(v.Name)))
 		b = append(b, v.Name...)
 		b = binary.AppendUvarint(b, uint64(len(v.Value)))
@@ -257,7 +275,8 @@ func (s *Settings) differences(stored []model.Setting) []SettingDifference {
 	for _, v := range stored {
 		left[v.Name] = v.Value
 	}
-	for _, v := range s.Values() {
+	delete(left, keysSetting)
+	for _, v := range s.configuredValues() {
 		if left[v.Name] != v.Value {
 			differences = append(differences, SettingDifference{v.Name, left[v.Name], v.Value})
 		}

@@ -26,6 +26,7 @@ func ParseSettings(stored []model.Setting, l *model.Lifecycle) (*Settings, error
 	s := &Settings{
 		RemovesDeleted: ValueOf(stored, deletedRowsSetting) != "",
 		Lacks:          lackedRules(stored),
+		PlainKeys:      HasPlainKeys(stored),
 		Lifecycle:      l, OrderBy: Order(ValueOf(stored, "order-by")), Mapping: ValueOf(stored, "mapping"),
 		EventsFormat: ValueOf(stored, "events-format"), EventsTopic: ValueOf(stored, "events-topic"), KeyPartitioner: ValueOf(stored, "key-partitioner"),
 	}

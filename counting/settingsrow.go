@@ -1,6 +1,9 @@
 package counting
 
-import "deliverystat/model"
+import (
+	"deliverystat/codecs/input"
+	"deliverystat/model"
+)
 
 // ValueOf returns the value of a setting, or "" if there is none.
 func ValueOf(settings []model.Setting, name string) string {
@@ -20,6 +23,18 @@ func recorded(row *model.CheckpointRow) *Settings {
 	}
 	s, _, _ := SettingsOf(&entries[len(entries)-1])
 	return s
+}
+
+// RecordedDecoder returns the decoder of the input under the current settings of a checkpoint row. It needs no profile
+// of the caller. It returns nil if the row is nil, or if this release cannot use its settings.
+func RecordedDecoder(row *model.CheckpointRow) *input.Decoder {
+	if row == nil {
+		return nil
+	}
+	if s := recorded(row); s != nil {
+		return s.Decoder
+	}
+	return nil
 }
 
 // LifecycleChanges describes how l differs from the lifecycle of a checkpoint row.

@@ -156,7 +156,7 @@ func (s *Settings) keepAbandoned(row, merged *model.Row) {
 // needs one: any other stays long enough anyway.
 func (s *Settings) hold(row, merged *model.Row, e *model.Event, at StreamTime) {
 	merged.Changed = 0
-	onlyOldEvents := s.heldUntil(e.OccurredAt) < at.Time && s.heldUntil(MaxEventTime(merged)) < at.Time
+	onlyOldEvents := s.IsOld(e, at.Time) && s.heldUntil(MaxEventTime(merged)) < at.Time
 	if !onlyOldEvents {
 		return
 	}

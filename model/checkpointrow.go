@@ -49,6 +49,8 @@ type CheckpointRow struct {
 
 	// Forwarded is 1 + the offset of the last record that was forwarded to the partition of its delivery; 0 if none was.
 	Forwarded int64
+	Pauses    []EvictionPause // oldest first
+	KeyForms  KeyForms
 
 	// RejectedStatuses may have left deliveries wrong. The oldest is first.
 	RejectedStatuses []RejectedStatus
@@ -106,6 +108,7 @@ type PartitionCounts struct {
 	Excess       int64 // as in CheckpointRow
 	Forwarded    int64 // as in CheckpointRow
 	WrappedKeys  bool  // as in Tally
+	KeyForms     KeyForms
 
 	RejectedStatuses []RejectedStatus // as in CheckpointRow
 }

@@ -11,6 +11,8 @@ const (
 	CauseTopicReplaced  Cause = "topic_replaced" // the topic was recreated, or its log was truncated
 	CauseWrongPartition Cause = Cause(WrongPartition)
 	CauseKeyMismatch    Cause = Cause(KeyMismatch)
+	CauseMixedKeys      Cause = "mixed_keys"   // see [MixedKeys]
+	CauseLateCopy       Cause = "late_copy"    // a forwarded copy has arrived after the eviction of its delivery
 	CauseFutureEvent    Cause = "future_event" // an event moved stream time past the wall clock
 
 	CauseRowsMissing     Cause = "rows_missing"     // a restore found Count fewer rows than were committed
@@ -54,5 +56,5 @@ type Incident struct {
 	Delivery   string // of the record, with CauseFutureEvent
 	Rewound    bool   // the source's group was reset to before From, so the range now counts as lag
 	Field      string // the event field that is absent or unreadable during whole hours; "" for other causes
-	Problem    string // why it is unreadable
+	Problem    string // why it is unreadable, or why misplaced events were not forwarded
 }

@@ -29,6 +29,7 @@ type PartitionSettings struct {
 	Proposed   uint64 // the hash of the owner's settings; 0 if it may not change the partition to them
 	Pending    bool   // they differ from those of the partition
 	Deferred   bool   // as in CheckpointRow
+	PlainKeys  bool   // that setting of the partition, which its hash leaves out
 }
 
 // SettingsLog is a list of [NumberedSettings], oldest first, as deflated JSON. Every epoch writes it, and

@@ -54,6 +54,7 @@ type Tally struct {
 	Forwarded int64 // as in CheckpointRow
 	// WrappedKeys says that the partition has had a row whose plain ID hashes to another partition.
 	WrappedKeys bool
+	KeyForms    KeyForms
 
 	RejectedStatuses []RejectedStatus // as in CheckpointRow
 }

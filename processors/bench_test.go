@@ -76,7 +76,7 @@ func BenchmarkForwardedEvent(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			original := keyed(key, wire(remoteID, "CREATED", 1, "region", "seoul", "service", "courier-a", "order_id", "O-1"))
 			f := newFirstStage(b, counting.DefaultSettings(), slices.Repeat([]fakeRecord{original}, 5_000)...)
-			f.partitions, f.cfg.Forwarding = 2, fixedForwarding{}
+			f.partitions, f.cfg.Forwarding = 2, &fakeForwarding{}
 			f.assign()
 			b.ReportAllocs()
 			for b.Loop() {

@@ -103,6 +103,7 @@ func (c *contributions) apply(t *model.Tally, now time.Time) (drift []model.Stat
 		Excess:       t.Excess,
 		Forwarded:    t.Forwarded,
 		WrappedKeys:  t.WrappedKeys,
+		KeyForms:     t.KeyForms,
 
 		RejectedStatuses: t.RejectedStatuses,
 	}

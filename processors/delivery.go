@@ -14,6 +14,8 @@ type eventMessage struct {
 	record  *input.Record    // for its headers
 	verdict counting.Verdict // set by the callback, for metrics and the dead letter
 	change  feed.Change      // set by the callback, for the warning field_missing
+
+	missedRow bool // the record is a copy that has come too late for the summary of its delivery
 }
 
 // admit reports false if an event is late and lacks [records.HeaderAcceptLate]. It sets the verdict of a late event.
@@ -54,13 +56,9 @@ func (l *latestDelivery) deliveryOf(row *model.Row, old *delivery) *delivery {
 	return &l.next
 }
 
-// maxHeld bounds the held rows of a partition to about 50 MB. The history of a new source can have a hundred times
-// as many deliveries. The others are evicted at once, so an event that is out of order misses their summary.
-const maxHeld = 200_000
-
-// limitHeld keeps row, which replaces old, from being held beyond maxHeld.
+// limitHeld keeps row, which replaces old, from being held beyond [counting.MaxHeldRows].
 func (l *latestDelivery) limitHeld(old *delivery, row *model.Row) {
-	if l.tally.held >= maxHeld && (old == nil || !old.held) {
+	if l.tally.held >= counting.MaxHeldRows && (old == nil || !old.held) {
 		row.Changed = 0
 	}
 }

@@ -36,6 +36,7 @@
 //
 //	deliveryconfig.go, deliverystate.go   the stage, and the state of a partition in the runtime
 //	forward.go                            copies an event with another key or partition to that of its delivery
+//	evictionpause.go                      keeps closed rows until the copies of old events are counted
 //	prefetch.go                           loads the rows of the next records of a backlog
 //	partition.go, gokacontext.go          run the steps below, and the callbacks
 //	latestdelivery.go                     the callbacks; delivery.go and replacement.go have their messages
@@ -54,6 +55,7 @@
 //	recovery.go, startoffset.go           rebuild the state, and choose where reading begins
 //	recoverypartitions.go                 refuses an input with added partitions
 //	recoverysettings.go, rollout.go       choose and change the settings of a partition
+//	plainkeys.go                          chooses the one setting that no configuration has
 //
 // count-per-status:
 //
@@ -90,7 +92,7 @@
 // # Guarantees
 //
 // Rows, counts, stream time and the eviction watermark depend only on the records of the
-// partition and on [counting.Settings]. They do not depend on epoch boundaries, crashes, the wall clock
+// partition, on [counting.Settings], and on the pauses of evictions that its checkpoint row records. They do not depend on epoch boundaries, crashes, the wall clock
 // or the owner of the partition. The expiry of a row is decided at a fixed point in the log and
 // may be written later. Readers apply [counting.Settings.RowState] with the partition's checkpoint row,
 // and get the same result before and after that write.

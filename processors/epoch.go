@@ -107,7 +107,7 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 	}
 	for i := range ep.copies {
 		c := &ep.copies[i]
-		w.RecordAt(c.Timestamp, ep.topics.Events, c.Key, c.Value, c.Headers)
+		w.Copy(c.Timestamp, ep.topics.Events, c.PlacedBy, c.Key, c.Value, c.Headers)
 	}
 	return nil
 }

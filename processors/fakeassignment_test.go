@@ -51,6 +51,7 @@ type emittedRecord struct {
 	Value      []byte
 	Headers    goka.Headers   // the last of each name
 	All        []kafka.Header // in order
+	CopiedKey  []byte         // of a forwarded copy, whose Key only chooses the partition
 }
 
 // emittedBy returns a copy of what was emitted, in order.
@@ -65,7 +66,7 @@ func emittedBy(w *exactlyonce.Writer) []emittedRecord {
 			all[j].Value = slices.Clone(h.Value)
 			named[string(h.Key)] = all[j].Value
 		}
-		records[i] = emittedRecord{r.Topic, strings.Clone(r.Key), slices.Clone(r.Value), named, all}
+		records[i] = emittedRecord{r.Topic, strings.Clone(r.Key), slices.Clone(r.Value), named, all, slices.Clone(r.CopiedKey)}
 	}
 	return records
 }

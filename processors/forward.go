@@ -14,23 +14,27 @@ import (
 // Forwarding tells latest-delivery when it may forward an event that has the wrong key or partition. The copy is written to
 // the input in the transaction that consumes the original. Partitions call the methods concurrently, and must not wait.
 type Forwarding interface {
-	// Obstacle returns why the input cannot be written, with the remedy, or "" if it can.
+	// Obstacle returns why the input cannot be written, or "" if it can.
 	Obstacle() string
 	// WrappedKeys reports whether the deployment is known to have keys that are quoted or wrapped.
 	WrappedKeys() bool
+	// ExpectOldCopies says that the input may now have old events whose copies are not counted yet.
+	ExpectOldCopies()
+	// AwaitsOldCopies reports false once all that the input had at the last ExpectOldCopies is counted, with its copies.
+	AwaitsOldCopies() bool
 }
 
 // Why an event was not forwarded, for its dead letter.
 const (
 	obstacleWrappedKeys = "other events have quoted or wrapped keys, so the partition of its delivery is unknown"
-	obstacleKeyIsRead   = "it would be another event with the delivery ID as its key"
+	obstacleRollout     = "not all processors are upgraded yet"
 	obstacleTooLarge    = "it is too large"
 )
 
 // consumeMisplaced processes the current record, which is in the wrong partition or has the wrong key.
 func (d *deliveryState) consumeMisplaced(r *kafka.Record) error {
 	in := &d.current
-	if d.cfg.Forwarding == nil || !records.MayForward(r) {
+	if !d.mayForward(r) {
 		return d.apply(r, true, "")
 	}
 	if obstacle := d.cfg.Forwarding.Obstacle(); obstacle != "" {
@@ -38,9 +42,9 @@ func (d *deliveryState) consumeMisplaced(r *kafka.Record) error {
 	}
 	record, decoded := in.Record, in.Decoded
 	record.Trace = nil // it has seen the record
-	rekeyed := decoded.Reason == model.KeyMismatch
-	if rekeyed {
-		d.table.Decoder.AnyKey().Decode(&record, &decoded)
+	if decoded.Reason == model.KeyMismatch {
+		record.Forwarded = true
+		d.table.Decoder.Decode(&record, &decoded)
 	}
 	switch verdict := d.settings.ValidateEvent(&decoded, record.Timestamp, false); {
 	case verdict.Reason != "": // its dead letter names this fault, because the key and the partition are none
@@ -49,34 +53,58 @@ func (d *deliveryState) consumeMisplaced(r *kafka.Record) error {
 	case verdict.Result != counting.Applied:
 		return d.apply(r, true, "")
 	}
-	if rekeyed {
-		record.Key = decoded.Event.DeliveryID
-		if obstacle := d.obstacleToPlainKey(&record, &decoded.Event); obstacle != "" {
-			return d.apply(r, true, obstacle)
+	key, placedBy := r.Key, record.Key
+	if records.PlacedByID(d.settings, &decoded) {
+		placedBy = decoded.Event.DeliveryID
+	}
+	if decoded.ForeignKey && !d.settings.PlainKeys && (!d.placement.byID || d.cfg.Forwarding.WrappedKeys()) {
+		return d.apply(r, true, obstacleWrappedKeys)
+	}
+	if decoded.ForeignKey && !d.settings.Has(counting.CopiesKeepKeys) { // a processor may accept only the ID as the key
+		if key = []byte(placedBy); !d.isSameEvent(record, placedBy, &decoded.Event) {
+			return d.apply(r, true, obstacleRollout)
 		}
 	}
-	forwarded, fits := records.CopyOf(r, strings.Clone(record.Key))
+	forwarded, fits := records.CopyOf(r, key, strings.Clone(placedBy))
 	if !fits {
 		return d.apply(r, true, obstacleTooLarge)
 	}
-	d.running.copies = append(d.running.copies, forwarded)
-	d.running.stats.forwarded++
-	d.forwarded = max(d.forwarded, r.Offset+1)
-	in.Pass(r)
-	return d.pass(&in.Record)
+	d.noteForwarded(&decoded.Event)
+	return d.forward(r, &forwarded)
 }
 
-// obstacleToPlainKey returns why an event cannot be forwarded as this record, whose key is the plain delivery ID, or "".
-func (d *deliveryState) obstacleToPlainKey(record *input.Record, event *model.Event) string {
-	if !d.placement.byID || d.cfg.Forwarding.WrappedKeys() {
-		return obstacleWrappedKeys
-	}
+func (d *deliveryState) mayForward(r *kafka.Record) bool {
+	return d.cfg.Forwarding != nil && records.MayForward(d.settings, r)
+}
+
+// isSameEvent reports whether a record with another key still has the event.
+func (d *deliveryState) isSameEvent(record input.Record, key string, event *model.Event) bool {
+	record.Key = key
 	var copied input.Decoded
-	d.table.Decoder.Decode(record, &copied)
-	if copied.Outcome != input.IsEvent || !reflect.DeepEqual(&copied.Event, event) { // a profile may read the key
-		return obstacleKeyIsRead
+	d.table.Decoder.Decode(&record, &copied)
+	return copied.Outcome == input.IsEvent && reflect.DeepEqual(&copied.Event, event)
+}
+
+// consumeIgnoredDelete processes the current record, a delete that is no event. Only the partition of its delivery can
+// tell whether that needs a warning.
+func (d *deliveryState) consumeIgnoredDelete(r *kafka.Record, id string) error {
+	isElsewhere := d.settings.PlainKeys && d.placement.hasher.Misplaced([]byte(id), r.Partition, d.assignment.Partitions)
+	if isElsewhere && d.mayForward(r) && d.cfg.Forwarding.Obstacle() == "" {
+		if forwarded, fits := records.CopyOf(r, r.Key, strings.Clone(id)); fits {
+			return d.forward(r, &forwarded)
+		}
 	}
-	return ""
+	return d.apply(r, false, "")
+}
+
+// forward adds the copy of the current record to the running epoch.
+func (d *deliveryState) forward(r *kafka.Record, forwarded *records.Copy) error {
+	d.running.copies = append(d.running.copies, *forwarded)
+	d.running.stats.forwarded++
+	d.forwarded = max(d.forwarded, r.Offset+1)
+	d.current.Pass(r)
+	d.pauseIfBehind()
+	return d.pass(&d.current.Record)
 }
 
 // pass changes the partition as a rejected record does, and counts nothing. So a replay need not know whether a record

@@ -8,30 +8,51 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/codecs/input"
 	"deliverystat/health/ledger"
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
-type fixedForwarding struct {
+type fakeForwarding struct {
 	obstacle string
 	wrapped  bool
+	awaits   bool
 }
 
-func (f fixedForwarding) Obstacle() string  { return f.obstacle }
-func (f fixedForwarding) WrappedKeys() bool { return f.wrapped }
+func (f *fakeForwarding) Obstacle() string      { return f.obstacle }
+func (f *fakeForwarding) WrappedKeys() bool     { return f.wrapped }
+func (f *fakeForwarding) ExpectOldCopies()      { f.awaits = true }
+func (f *fakeForwarding) AwaitsOldCopies() bool { return f.awaits }
 
 // With murmur2 and two partitions, these IDs belong to partitions 0 and 1.
 const localID, remoteID = "foobar", "abc"
 
 // forwardingStage returns partition 0 of 2, before its assignment.
-func forwardingStage(t *testing.T, forwarding fixedForwarding, input ...fakeRecord) *firstStage {
+func forwardingStage(t *testing.T, forwarding *fakeForwarding, input ...fakeRecord) *firstStage {
 	t.Helper()
 	f := newFirstStage(t, shortSettings(), input...)
 	f.partitions, f.cfg.Forwarding = 2, forwarding
 	return f
+}
+
+// assignWithAnyKeys begins the table while it cannot forward, so that it counts quoted and wrapped keys in place.
+func (f *firstStage) assignWithAnyKeys() {
+	forwarding := f.cfg.Forwarding
+	f.cfg.Forwarding = nil
+	f.assign()
+	f.step(0)
+	f.cfg.Forwarding = forwarding
+	f.crash()
+}
+
+// recordOfCopy returns a forwarded copy as a record of the input.
+func recordOfCopy(r emittedRecord, timestamp time.Time) fakeRecord {
+	record := fakeRecord{key: string(r.CopiedKey), value: r.Value, timestamp: timestamp}
+	for i := range r.All {
+		record.more = append(record.more, &r.All[i])
+	}
+	return record
 }
 
 func keyed(key string, r fakeRecord) fakeRecord {
@@ -57,17 +78,23 @@ func quotedIn(partition int32) (id, key string) {
 func TestAValidEventIsForwardedOnce(t *testing.T) {
 	quotedID, quoted := quotedIn(1)
 	for name, c := range map[string]struct {
-		original fakeRecord
-		key      string
+		original  fakeRecord
+		plainKeys bool
+		placedBy  string
 	}{
-		"another partitioner":      {wire(remoteID, "CREATED", 1), remoteID},
-		"a quoted key":             {keyed(quoted, wire(quotedID, "CREATED", 1)), quoted},
-		"no key":                   {keyed("", wire(remoteID, "CREATED", 1)), remoteID},
-		"a foreign key, but local": {keyed("order-1", wire(localID, "CREATED", 1)), localID},
+		"another partitioner":          {wire(remoteID, "CREATED", 1), true, remoteID},
+		"a quoted key":                 {keyed(quoted, wire(quotedID, "CREATED", 1)), false, quoted},
+		"a quoted key with plain keys": {keyed(quoted, wire(quotedID, "CREATED", 1)), true, quotedID},
+		"no key":                       {keyed("", wire(remoteID, "CREATED", 1)), false, remoteID},
+		"a foreign key, but local":     {keyed("order-1", wire(localID, "CREATED", 1)), true, localID},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := forwardingStage(t, fixedForwarding{}, withHeaderNamed("trace", c.original))
-			f.assign()
+			f := forwardingStage(t, &fakeForwarding{}, withHeaderNamed("trace", c.original))
+			if c.plainKeys {
+				f.assign()
+			} else {
+				f.assignWithAnyKeys()
+			}
 			f.consume(1)
 			f.crash()
 			f.drain()
@@ -77,7 +104,8 @@ func TestAValidEventIsForwardedOnce(t *testing.T) {
 
 			copies := f.to("delivery-events")
 			require.Len(t, copies, 1)
-			require.Equal(t, c.key, copies[0].Key)
+			require.Equal(t, c.placedBy, copies[0].Key)
+			require.Equal(t, c.original.key, string(copies[0].CopiedKey))
 			require.Equal(t, c.original.value, copies[0].Value)
 			require.Equal(t, []kafka.Header{
 				{Key: []byte("trace"), Value: []byte("x")},
@@ -100,24 +128,25 @@ func TestWhatIsNotForwardedIsADeadLetter(t *testing.T) {
 	future.timestamp = future.timestamp.Add(-48 * time.Hour)
 	quotedID, quoted := quotedIn(0)
 	for name, c := range map[string]struct {
-		forwarding fixedForwarding
+		forwarding *fakeForwarding
 		input      []fakeRecord
 		reason     model.Reason
 		message    string
 	}{
-		"no ACL":                 {fixedForwarding{obstacle: "of an ACL"}, []fakeRecord{misplaced}, model.WrongPartition, "not forwarded, because of an ACL"},
-		"wrapped keys elsewhere": {fixedForwarding{wrapped: true}, []fakeRecord{unkeyed}, model.KeyMismatch, "wrapped keys"},
-		"wrapped keys here":      {fixedForwarding{}, []fakeRecord{keyed(quoted, wire(quotedID, "CREATED", 1)), unkeyed}, model.KeyMismatch, "wrapped keys"},
-		"a copy":                 {fixedForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderForwarded, misplaced)}, model.WrongPartition, ""},
-		"a source checkpoint":    {fixedForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderSourceCheckpoint, misplaced)}, model.WrongPartition, ""},
-		"a source report":        {fixedForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderSourceReport, misplaced)}, model.WrongPartition, ""},
-		"too large":              {fixedForwarding{}, []fakeRecord{wire(remoteID, "CREATED", 1, "note", strings.Repeat("x", 1<<20))}, model.WrongPartition, "too large"},
-		"from the future":        {fixedForwarding{}, []fakeRecord{future}, model.Future, ""},
-		"no key and no status":   {fixedForwarding{}, []fakeRecord{keyed("", wire(remoteID, "", 1))}, model.MissingField, "status"},
+		"no ACL":                 {&fakeForwarding{obstacle: "of an ACL"}, []fakeRecord{misplaced}, model.WrongPartition, "not forwarded, because of an ACL"},
+		"wrapped keys elsewhere": {&fakeForwarding{wrapped: true}, []fakeRecord{unkeyed}, model.KeyMismatch, "wrapped keys"},
+		"wrapped keys here":      {&fakeForwarding{}, []fakeRecord{keyed(quoted, wire(quotedID, "CREATED", 1)), unkeyed}, model.KeyMismatch, "wrapped keys"},
+		"a copy":                 {&fakeForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderForwarded, misplaced)}, model.WrongPartition, ""},
+		"a copy without a key":   {&fakeForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderForwarded, unkeyed)}, model.WrongPartition, ""},
+		"a source checkpoint":    {&fakeForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderSourceCheckpoint, misplaced)}, model.WrongPartition, ""},
+		"a source report":        {&fakeForwarding{}, []fakeRecord{withHeaderNamed(records.HeaderSourceReport, misplaced)}, model.WrongPartition, ""},
+		"too large":              {&fakeForwarding{}, []fakeRecord{wire(remoteID, "CREATED", 1, "note", strings.Repeat("x", 1<<20))}, model.WrongPartition, "too large"},
+		"from the future":        {&fakeForwarding{}, []fakeRecord{future}, model.Future, ""},
+		"no key and no status":   {&fakeForwarding{}, []fakeRecord{keyed("", wire(remoteID, "", 1))}, model.MissingField, "status"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := forwardingStage(t, c.forwarding, c.input...)
-			f.assign()
+			f.assignWithAnyKeys()
 			f.drain()
 
 			require.Empty(t, f.to("delivery-events"))
@@ -130,13 +159,13 @@ func TestWhatIsNotForwardedIsADeadLetter(t *testing.T) {
 
 func TestATallyTellsOtherPartitionsOfWrappedKeys(t *testing.T) {
 	quotedID, quoted := quotedIn(0)
-	f := forwardingStage(t, fixedForwarding{}, wire(localID, "CREATED", 1))
+	f := forwardingStage(t, &fakeForwarding{}, wire(localID, "CREATED", 1))
 	reported := func() bool {
 		f.drain()
 		tallies := f.tallies()
 		return tallies[len(tallies)-1].WrappedKeys
 	}
-	f.assign()
+	f.assignWithAnyKeys()
 	require.False(t, reported())
 
 	f.produce(keyed(quoted, wire(quotedID, "CREATED", 1)))
@@ -147,22 +176,67 @@ func TestATallyTellsOtherPartitionsOfWrappedKeys(t *testing.T) {
 	require.True(t, reported(), "after a restart")
 }
 
-func TestAKeyThatTheProfileReadsIsNotReplaced(t *testing.T) {
-	profile, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, order_id: $key}\n"))
-	require.NoError(t, err)
-	f := forwardingStage(t, fixedForwarding{}, keyed("order-1", wire(remoteID, "CREATED", 1)))
-	f.cfg.Decoder, err = profile.NewDecoder(input.FormatAuto)
-	require.NoError(t, err)
-	f.cfg.Settings.SetDecoder(f.cfg.Decoder)
-	f.assign()
-	f.drain()
+const orderInKey = "name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, order_id: $key}\n"
 
-	require.Empty(t, f.to("delivery-events"))
-	require.Contains(t, string(f.letters()[0].Headers[records.HeaderMessage]), "it would be another event")
+func TestAProfileReadsTheKeyOfACopy(t *testing.T) {
+	f := forwardingStage(t, &fakeForwarding{}, keyed("order-1", wire(localID, "CREATED", 1)))
+	f.useProfile(orderInKey)
+	f.assign()
+	f.readCopies()
+
+	require.Empty(t, f.letters())
+	require.Equal(t, "order-1", f.deliveries()[localID].Attributes[model.OrderID])
+}
+
+func TestBeforeTheRolloutACopyHasTheDeliveryIDAsItsKey(t *testing.T) {
+	forward := func(profile string, original fakeRecord) *firstStage {
+		f := forwardingStage(t, &fakeForwarding{}, original)
+		f.cfg.Settings = withoutKeptKeys()
+		f.useProfile(profile)
+		f.assignWithAnyKeys()
+		f.drain()
+		return f
+	}
+	original := keyed("order-1", wire(remoteID, "CREATED", 1))
+
+	require.Equal(t, remoteID, string(forward("name: p\naliases: {NEW: CREATED}", original).to("delivery-events")[0].CopiedKey))
+
+	anotherEvent := forward(orderInKey, original)
+	require.Empty(t, anotherEvent.to("delivery-events"))
+	require.Contains(t, string(anotherEvent.letters()[0].Headers[records.HeaderMessage]), "not all processors are upgraded")
+
+	const followsDeletes = "name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, deleted: remove}"
+	tombstone := forward(followsDeletes, fakeRecord{key: remoteID, timestamp: original.timestamp})
+	require.Empty(t, tombstone.to("delivery-events"))
+	require.Equal(t, []model.Reason{model.WrongPartition}, tombstone.reasons())
+}
+
+func TestEveryTableCountsACopyInThePartitionOfItsID(t *testing.T) {
+	id, quoted := quotedIn(1)
+	for _, key := range []string{id, quoted, "order-1", ""} {
+		f := forwardingStage(t, &fakeForwarding{}, withHeaderNamed(records.HeaderForwarded, keyed(key, wire(id, "CREATED", 1))))
+		f.cfg.Settings = withoutKeptKeys()
+		f.assignWithAnyKeys()
+		f.drain()
+
+		require.Equal(t, map[string]string{id: "CREATED"}, f.statuses(), key)
+	}
+}
+
+func TestTheWarningHasTheLastObstacle(t *testing.T) {
+	forwarding := &fakeForwarding{}
+	f := forwardingStage(t, forwarding)
+	f.assign()
+	for _, forwarding.obstacle = range []string{"of an ACL", "the topic is read-only"} {
+		f.produce(wire(remoteID, "CREATED", 1))
+		f.drain()
+
+		require.Equal(t, forwarding.obstacle, f.checkpointRow().Incidents[0].Problem)
+	}
 }
 
 func TestTheHeaderOfRereadStaysTheLastOne(t *testing.T) {
-	f := forwardingStage(t, fixedForwarding{}, withHeaderNamed(records.HeaderReread, wire(remoteID, "CREATED", 1)))
+	f := forwardingStage(t, &fakeForwarding{}, withHeaderNamed(records.HeaderReread, wire(remoteID, "CREATED", 1)))
 	f.assign()
 	f.drain()
 
@@ -172,7 +246,7 @@ func TestTheHeaderOfRereadStaysTheLastOne(t *testing.T) {
 
 func TestAReplayedDeadLetterIsSettledByItsCopy(t *testing.T) {
 	original := keyed("", wire(localID, "CREATED", 1))
-	f := forwardingStage(t, fixedForwarding{obstacle: "of an ACL"}, original)
+	f := forwardingStage(t, &fakeForwarding{obstacle: "of an ACL"}, original)
 	f.assign()
 	f.drain()
 	outstanding := f.checkpointRow().Rejected
@@ -183,7 +257,7 @@ func TestAReplayedDeadLetterIsSettledByItsCopy(t *testing.T) {
 		}
 		return record
 	}
-	f.cfg.Forwarding = fixedForwarding{}
+	f.cfg.Forwarding = &fakeForwarding{}
 	f.crash()
 
 	f.produce(resent("", f.letters()[0]))

@@ -41,7 +41,7 @@ func (e *entry) state() counting.RowState {
 }
 
 // index finds the entries of a partition by key and by due time. Live and closed rows have
-// queues of their own: closed ones may have to wait, see [counting.Settings.CanEvict], while live
+// queues of their own: closed ones may have to wait, see [counting.Settings.EvictsBefore], while live
 // ones are abandoned in time.
 type index struct {
 	entries entryMap
@@ -92,13 +92,10 @@ func (x *index) remove(e *entry) {
 }
 
 // next returns the first entry that is due before streamTime, by due time and then by key, or nil
-// if there is none. It considers closed entries only if canEvict is true.
-func (x *index) next(streamTime int64, canEvict bool) *entry {
+// if there is none. It considers only the closed entries that are due before evictsBefore.
+func (x *index) next(streamTime, evictsBefore int64) *entry {
 	e := x.live.first(streamTime)
-	if !canEvict {
-		return e
-	}
-	if c := x.closed.first(streamTime); c != nil && (e == nil || x.closed[0].before(x.live[0])) {
+	if c := x.closed.first(evictsBefore); c != nil && (e == nil || x.closed[0].before(x.live[0])) {
 		return c
 	}
 	return e

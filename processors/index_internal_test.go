@@ -34,11 +34,11 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 			}
 			return int64(n)
 		})
-		naive := func(streamTime int64, evicts bool) *entry {
+		naive := func(streamTime, evictsBefore int64) *entry {
 			all := slices.Collect(x.entries.all())
 			slices.SortFunc(all, func(a, b *entry) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(a.key, b.key)) })
 			for _, e := range all {
-				if e.due < streamTime && (evicts || !e.closed) {
+				if e.due < streamTime && (e.due < evictsBefore || !e.closed) {
 					return e
 				}
 			}
@@ -73,9 +73,10 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 				}
 			},
 			"expire": func(t *rapid.T) {
-				streamTime, evicts := rapid.Int64Range(0, 13).Draw(t, "stream time"), rapid.Bool().Draw(t, "evicts")
+				streamTime := rapid.Int64Range(0, 13).Draw(t, "stream time")
+				evictsBefore := min(streamTime, rapid.Int64Range(-5, 20).Draw(t, "evicts before"))
 				for {
-					want, got := naive(streamTime, evicts), x.next(streamTime, evicts)
+					want, got := naive(streamTime, evictsBefore), x.next(streamTime, evictsBefore)
 					require.Same(t, want, got)
 					if got == nil {
 						return

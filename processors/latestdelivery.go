@@ -114,7 +114,7 @@ func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 		l.next.RowState = l.settings.AbandonedState(d.Due, l.stream)
 		l.retractAndAdd(d, &l.next)
 		ctx.SetValue(&l.next)
-	case l.settings.CanEvict(l.stream): // closed for --allowed-lateness
+	case d.Due < l.settings.EvictsBefore(l.stream): // closed for --allowed-lateness
 		l.settings.Evict(&l.stream, d.RowState, d.orderTime)
 		if l.settings.LeavesEnding(d.RowState) {
 			ctx.Emit(goka.Stream(l.endings), ctx.Key(), d) // it stands in for the row

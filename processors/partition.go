@@ -63,7 +63,7 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 func (p *partition) process(rec *input.Record, d *input.Decoded, misplaced bool) (*counting.Verdict, error) {
 	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
-	msg.change = feed.Change{}
+	msg.change, msg.missedRow = feed.Change{}, false
 	if d.Outcome == input.IsIgnored && replacement.Is(rec.Value) {
 		msg.event = nil
 		verdict, err := p.replace(rec)
@@ -141,6 +141,9 @@ func (p *partition) completeEviction(evicted *entry) error {
 // applyEvent calls onEvent.
 func (p *partition) applyEvent(msg *eventMessage) error {
 	key, e, row, err := p.load(msg.event.DeliveryID)
+	if err == nil && e == nil && msg.record.Forwarded {
+		msg.missedRow, err = p.missesItsRow(msg)
+	}
 	if err != nil {
 		return err
 	}
@@ -162,7 +165,10 @@ func (p *partition) expire() error {
 		return err
 	}
 	for {
-		e := p.index.next(p.stream.Time, p.settings.CanEvict(p.stream))
+		e := p.index.next(p.stream.Time, p.settings.EvictsBefore(p.stream))
+		if e == nil && p.shortenPause() {
+			continue
+		}
 		if e == nil {
 			return nil
 		}

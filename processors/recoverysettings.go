@@ -24,7 +24,7 @@ func (d *deliveryState) settingsFor(row *model.CheckpointRow) (t tableSettings, 
 	cfg := d.cfg
 	switch {
 	case row == nil:
-		return tableSettings{SettingsLog: counting.NewSettingsLog(cfg.Settings, cfg.Decoder)}, nil
+		return tableSettings{SettingsLog: counting.NewSettingsLog(cfg.ownSettings(d.mayHavePlainKeys()))}, nil
 	case counting.NeedsMigration(row.Settings):
 		migrated, err := cfg.Settings.Migrate(row, cfg.Decoder)
 		if err != nil {
@@ -39,7 +39,8 @@ func (d *deliveryState) settingsFor(row *model.CheckpointRow) (t tableSettings, 
 			return t, exactlyonce.Permanent(err)
 		}
 		d.log.Warn("accepted a table that was written with different settings", "err", err)
-		t = tableSettings{SettingsLog: counting.NewSettingsLog(cfg.Settings, cfg.Decoder), changed: true}
+		plainKeys := counting.HasPlainKeys(row.Settings) && cfg.Topics.OwnsInput()
+		t = tableSettings{SettingsLog: counting.NewSettingsLog(cfg.ownSettings(plainKeys)), changed: true}
 		t.Last().Number = 2
 		t.Entries = slices.Insert(t.Entries, 0, model.NumberedSettings{Number: 1, Values: row.Settings})
 		return t, nil
@@ -56,23 +57,30 @@ func (d *deliveryState) settingsFor(row *model.CheckpointRow) (t tableSettings, 
 func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *model.CheckpointRow) (number int64, _ *counting.Settings, _ *input.Decoder, _ error) {
 	cfg, r, state := d.cfg, d.cfg.Rollout, d.cfg.stateOf(current)
 	own := cfg.Settings
+	changeToOwn := func(number int64, placedByID bool) (int64, *counting.Settings, *input.Decoder, error) {
+		s, decoder := cfg.ownSettings(d.plainKeysAfter(current.Settings, placedByID))
+		return number, s, decoder, nil
+	}
 	switch {
 	case state.Pending && (r == nil || !own.SameInput(current.Settings)): // all other processors were stopped
-		return state.Number + 1, own, cfg.Decoder, nil
+		return changeToOwn(state.Number+1, false)
 	case r == nil:
 		if err := own.CheckRow(row); err != nil {
 			return 0, nil, nil, exactlyonce.Permanent(err)
 		}
 		return 0, nil, nil, nil
 	}
-	if number, err := cfg.sole.decide(d.assignment.AllTables, cfg.soleChange); number > 0 || err != nil {
-		return number, own, cfg.Decoder, err
+	switch sole, err := cfg.sole.decide(d.assignment.AllTables, cfg.soleChange); {
+	case err != nil:
+		return 0, nil, nil, err
+	case sole.number > 0:
+		return changeToOwn(sole.number, sole.placedByID)
 	}
 	switch agreed, first := r.planned(); {
 	case row.Deferred: // whether a row is evicted or abandoned is derived, so that must be written first
 	case d.assignment.Partition == 0:
 		if agreed.hash != 0 && agreed.hash == state.Proposed && agreed.over == state.Number {
-			return agreed.number, own, cfg.Decoder, nil
+			return changeToOwn(agreed.number, agreed.placedByID)
 		}
 	case first != nil && follows(current.Settings, state.Number, first):
 		s, decoder, err := cfg.settingsOf(first)
@@ -89,50 +97,50 @@ func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *model.C
 type soleDecision struct {
 	mu     sync.Mutex
 	first  *exactlyonce.Table // identifies the assignment
-	number int64
+	change agreement
 	err    error
 }
 
 // decide calls change once for each value of [exactlyonce.Assignment.AllTables].
-func (s *soleDecision) decide(tables []exactlyonce.Table, change func([]exactlyonce.Table) (int64, error)) (int64, error) {
+func (s *soleDecision) decide(tables []exactlyonce.Table, change func([]exactlyonce.Table) (agreement, error)) (agreement, error) {
 	if len(tables) == 0 {
-		return 0, nil
+		return agreement{}, nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.first != &tables[0] {
 		s.first = &tables[0]
-		s.number, s.err = change(tables)
+		s.change, s.err = change(tables)
 	}
-	return s.number, s.err
+	return s.change, s.err
 }
 
-// soleChange returns the number under which a process that owns all partitions changes them at once, or 0. It needs
-// no agreement, and its operator expects that no further record is read with the earlier settings.
-func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (number int64, err error) {
+// soleChange returns how a process that owns all partitions changes them at once. The number is 0 if it does not. It needs
+// no other process, and its operator expects that no further record is read with the earlier settings.
+func (c *LatestDeliveryConfig) soleChange(tables []exactlyonce.Table) (none agreement, err error) {
 	rows := make([]*model.CheckpointRow, len(tables))
 	for p, table := range tables {
 		if rows[p], err = readCheckpointRow(table); err != nil {
-			return 0, err
+			return none, err
 		}
 	}
 	newest, _, err := counting.NewestRow(rows)
 	if newest == nil {
-		return 0, err
+		return none, err
 	}
 	current, err := c.recordedSettings(newest)
 	if err != nil {
-		return 0, nil //nolint:nilerr // the recovery of that partition handles it
+		return none, nil //nolint:nilerr // the recovery of that partition handles it
 	}
 	if !c.stateOf(&current).Pending || slices.ContainsFunc(rows, func(row *model.CheckpointRow) bool { return row != nil && row.Deferred }) {
-		return 0, nil
+		return none, nil
 	}
-	return current.Last().Number + 1, nil
+	return agreement{number: current.Last().Number + 1, placedByID: !slices.ContainsFunc(rows, mayHaveWrappedKeys)}, nil
 }
 
 // stateOf returns what the tallies of a partition say about its settings and those of the process.
 func (c *LatestDeliveryConfig) stateOf(current *counting.SettingsLog) model.PartitionSettings {
-	state := model.PartitionSettings{Number: current.Last().Number, Dimensions: current.Settings.DimensionNames()}
+	state := model.PartitionSettings{Number: current.Last().Number, Dimensions: current.Settings.DimensionNames(), PlainKeys: current.Settings.PlainKeys}
 	if differs := c.Settings.Hash() != current.Settings.Hash(); !differs || c.mayChange(current) {
 		state.Proposed, state.Pending = c.Settings.Hash(), differs
 	}
@@ -158,7 +166,8 @@ func (c *LatestDeliveryConfig) recordedSettings(row *model.CheckpointRow) (count
 // settingsOf is [counting.SettingsOf], but prefers the profile of the process, which has labels and synonyms.
 func (c *LatestDeliveryConfig) settingsOf(recorded *model.NumberedSettings) (*counting.Settings, *input.Decoder, error) {
 	if c.Settings.CheckSettings(recorded.Values) == nil {
-		return c.Settings, c.Decoder, nil
+		s, decoder := c.ownSettings(counting.HasPlainKeys(recorded.Values))
+		return s, decoder, nil
 	}
 	if s, decoder, ok := c.Settings.AsStored(recorded.Values, c.Decoder); ok {
 		return s, decoder, nil

@@ -16,7 +16,8 @@ import (
 // does, and writes nothing. Audits and explanations use it. It is not safe for concurrent
 // use.
 type Replay struct {
-	p *partition
+	p      *partition
+	pauses []model.EvictionPause // that have not ended yet
 	*replayTables
 }
 
@@ -27,9 +28,9 @@ type replayTables struct {
 	stored  map[string][]byte // the rows that have not changed since the last Switch, as a table would have them
 }
 
-// NewReplay returns a replay before the first record.
-func NewReplay(s *counting.Settings) *Replay {
-	r := &Replay{replayTables: &replayTables{endings: map[string][]byte{}}}
+// NewReplay returns a replay before the first record. pauses are those of the table's checkpoint row.
+func NewReplay(s *counting.Settings, pauses ...model.EvictionPause) *Replay {
+	r := &Replay{pauses: pauses, replayTables: &replayTables{endings: map[string][]byte{}}}
 	r.begin(s)
 	return r
 }
@@ -60,6 +61,30 @@ func (r *Replay) Switch(s *counting.Settings) {
 	}
 	r.stored = rows
 	r.endEpoch()
+}
+
+// PauseChangesBy reports whether a pause of evictions begins or ends before the record at an offset.
+func (r *Replay) PauseChangesBy(offset int64) bool {
+	switch {
+	case len(r.pauses) == 0:
+		return false
+	case r.p.stream.Paused():
+		return r.pauses[0].Ended && r.pauses[0].To <= offset
+	}
+	return r.pauses[0].From <= offset
+}
+
+// FollowPauses begins and ends the pauses of evictions before the record at an offset.
+func (r *Replay) FollowPauses(offset int64) {
+	for r.PauseChangesBy(offset) {
+		if !r.p.stream.Paused() {
+			r.p.pauseEvictions(max(1, r.pauses[0].MaxClosed))
+			continue
+		}
+		r.pauses = r.pauses[1:]
+		_ = r.p.resumeEvictions() // fails only when it reads a row from a table
+		r.endEpoch()
+	}
 }
 
 // Apply processes the next record, which was decoded to d. misplaced means that its key

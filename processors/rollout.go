@@ -45,6 +45,7 @@ func (o *ownedSettings) warns(counted *model.PartitionCounts) bool {
 type agreement struct {
 	hash         uint64
 	over, number int64 // of partition 0, before and after the change
+	placedByID   bool  // no partition has a row with a wrapped key
 }
 
 // NewRollout returns the rollout of a process that has found these checkpoint rows at its start.
@@ -77,7 +78,8 @@ func (r *Rollout) Plan(all []model.PartitionCounts, running []int32, firstRow fu
 			}
 			continue
 		}
-		if all[p].Settings.Number >= all[0].Settings.Number && all[p].SettingsHash == all[0].SettingsHash {
+		hasSameSettings := all[p].SettingsHash == all[0].SettingsHash && all[p].Settings.PlainKeys == all[0].Settings.PlainKeys
+		if all[p].Settings.Number >= all[0].Settings.Number && hasSameSettings {
 			continue
 		}
 		if first == nil {
@@ -146,6 +148,7 @@ func agreementOf(all []model.PartitionCounts) agreement {
 	if !pending {
 		return agreement{}
 	}
+	a.placedByID = !slices.ContainsFunc(all, func(p model.PartitionCounts) bool { return p.WrappedKeys })
 	return a
 }
 
@@ -159,7 +162,7 @@ func follows(s *counting.Settings, number int64, first *model.NumberedSettings) 
 		return number < first.Number
 	}
 	_, _, err := counting.SettingsOf(first)
-	return err == nil && s.CheckSettings(first.Values) != nil
+	return err == nil && (s.CheckSettings(first.Values) != nil || s.PlainKeys != counting.HasPlainKeys(first.Values))
 }
 
 // recovered notes the settings with which a partition of this process runs.

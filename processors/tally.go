@@ -18,7 +18,7 @@ type tally struct {
 	scopes   *scopeTable
 	all      intern.ID     // of AllScope
 	changed  []*scopeTally // since the last flush
-	held     int64         // rows; see maxHeld
+	held     int64         // rows; see counting.MaxHeldRows
 
 	dimensions []model.Attribute // see finestFirst
 	sets       *intern.Table[setUse]

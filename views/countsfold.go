@@ -130,6 +130,7 @@ func (t *CountsFold) snapshot(checkpoint *model.CountsCheckpointRow) *model.Coun
 		// While the input is being recreated, no single position describes the counts.
 		c.Complete = c.Complete && p.TopicID == first.TopicID
 	}
+	c.Incidents = append(c.Incidents, model.MixedKeys(checkpoint.Partitions)...)
 	feed.Attach(checkpoint, t.pasts)
 	ledger.Summarize(checkpoint, c)
 	t.totals.fill(c, watermark, t.OmitGroups)

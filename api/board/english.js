@@ -148,6 +148,8 @@ export const english = {
   warning_events_refused: "{n} events{from} were rejected. Deliveries may be missing or out of date",
   warning_events_refused_one: "An event{from} was rejected. A delivery may be missing or out of date",
   warning_events_misplaced: "Some events{from} were rejected. Deliveries may be missing or out of date",
+  warning_events_misplaced_mixed_keys: "Some deliveries may be counted twice. Live, stuck and overdue may be too high",
+  warning_summaries_incomplete: "Monthly reports lack details of some closed deliveries. The counts are right",
   warning_events_skipped: "Some events{from} were skipped. Deliveries may be missing or out of date",
   warning_events_skipped_demo_limit: "The demo counts only the events since {time}. Older deliveries are missing",
   warning_events_lost: "Some events{from} may be lost. Deliveries may be missing or out of date",

@@ -21,7 +21,7 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 func (d *Decoder) checkEvent(r *Record, f *fields, out *Decoded) {
 	f.makeTexts()
 	id, ok := f.checkID(r.Key, d.anyKey || d.sampled, out)
-	if !ok {
+	if !ok || !d.checkKey(r, f, id, out) {
 		return
 	}
 	name, ok := f.checkStatus(out)
@@ -73,7 +73,7 @@ func (d *Decoder) checkEvent(r *Record, f *fields, out *Decoded) {
 		noteDelete(r, f.mark.undated) // a tombstone may follow
 	case f.deleted:
 		e.Correction = f.change.correction(at)
-	case r.Trace != nil:
+	case r.Trace != nil && !out.ForeignKey: // a copy says nothing about the tombstones of this partition
 		noteKey(r.Trace, r.Key, id)
 	}
 	if !r.SkipHash {
@@ -146,12 +146,27 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 		out.reject(model.WrongType, binaryDecimalProblem("delivery_id", id))
 	case !model.ValidID(id):
 		out.reject(model.InvalidID, fmt.Sprintf("delivery_id %.64q has %d bytes; it must be 1 to 256 bytes of UTF-8 without control characters", id, len(id)))
-	case !anyKey && key != id && unwrapText(key) != id && !f.keyedByColumn(key, id):
-		out.reject(model.KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: %s", key, id, model.AdviceSetKey))
 	default:
 		return id, true
 	}
 	return "", false
+}
+
+// checkKey rejects a record of the input unless its key is the delivery ID, in a form that d accepts.
+func (d *Decoder) checkKey(r *Record, f *fields, id string, out *Decoded) bool {
+	if r.Key == id || d.anyKey || d.sampled {
+		return true
+	}
+	out.ForeignKey = unwrapText(r.Key) != id && !f.keyedByColumn(r.Key, id)
+	if r.Forwarded || !out.ForeignKey && !d.plainKeys {
+		return true
+	}
+	out.rejectKey(r.Key, id)
+	return false
+}
+
+func (d *Decoded) rejectKey(key, id string) {
+	d.reject(model.KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: %s", key, id, model.AdviceSetKey))
 }
 
 func noteOfKey(key string) jsonvalue.Note {

@@ -29,6 +29,7 @@ type Decoder struct {
 	allowed        shapes // envelopes that an event may have
 	required       shapes // envelopes that it must have
 	anyKey         bool
+	plainKeys      bool     // see WithPlainKeys
 	sampled        bool     // see ForSamples
 	strict         bool     // see RejectingIncomplete
 	splitting      bool     // has only the value, so it skips the filters on other parts of the record
@@ -75,6 +76,14 @@ func NewDecoder(format string, lifecycle *model.Lifecycle) (*Decoder, error) {
 func (d *Decoder) AnyKey() *Decoder {
 	other := *d
 	other.anyKey = true
+	return &other
+}
+
+// WithPlainKeys returns a decoder like d. If plain is true, it rejects an event whose key is the quoted or wrapped
+// delivery ID, as it does for any other key.
+func (d *Decoder) WithPlainKeys(plain bool) *Decoder {
+	other := *d
+	other.plainKeys = plain
 	return &other
 }
 

@@ -11,6 +11,9 @@ type Header struct {
 	Value []byte
 }
 
+// HeaderForwarded marks the copy of an event that had the wrong key or partition.
+const HeaderForwarded = "deliverystat.forwarded"
+
 // Record is one record of an input topic as Kafka delivered it.
 type Record struct {
 	Key   string
@@ -28,6 +31,8 @@ type Record struct {
 	Zoneless *bool
 	// Trace, if not nil, collects what the decoder notices in the records of one partition. Only deliverystat itself sets it.
 	Trace *changeevent.Trace
+	// Forwarded says that the record is a forwarded copy, which has the key of its original. So its key is not checked.
+	Forwarded bool
 	// SkipHash leaves the Hash of an event unset, for a caller that only encodes the event again.
 	SkipHash bool
 }
@@ -50,6 +55,8 @@ type Decoded struct {
 	Detail  string       // one sentence for the dead letter, if IsRejected; if IsEvent, why promised_by or starts_at was dropped
 	// Repairs lists the optional fields that were trimmed or dropped, if IsEvent.
 	Repairs Repairs
+	// ForeignKey says that the key of a forwarded copy is not the delivery ID in any form, if IsEvent.
+	ForeignKey bool
 	// More is the number of events beyond the first, if a list is rejected as a whole.
 	More int
 	// Cause, whatever the outcome, says why the counts may now differ from the table that a change stream follows.

@@ -56,6 +56,10 @@ func (d *Decoder) decodeTombstone(r *Record, out *Decoded) {
 }
 
 func (d *Decoder) applyTombstone(r *Record, id string, out *Decoded) {
+	if d.plainKeys && r.Key != id && !r.Forwarded && !d.anyKey && !d.sampled {
+		out.rejectKey(r.Key, id)
+		return
+	}
 	c := change{Change: changeevent.Change{Tool: byTombstone}, keyOnly: true, undated: true, requires: model.RequiresKnown}
 	if d.mapping.removesDeleted {
 		c.removal = model.RowDeleted
@@ -70,7 +74,7 @@ func (d *Decoder) applyTombstone(r *Record, id string, out *Decoded) {
 // isOwnRecord reports whether a record without a value only carries headers from one stage of deliverystat to the next.
 func isOwnRecord(r *Record) bool {
 	return r.Headers != nil && slices.ContainsFunc(r.Headers(), func(h Header) bool {
-		return strings.HasPrefix(h.Key, "deliverystat.") && h.Key != HeaderSampleKey && h.Key != HeaderSampleTopic
+		return strings.HasPrefix(h.Key, "deliverystat.") && h.Key != HeaderSampleKey && h.Key != HeaderSampleTopic && h.Key != HeaderForwarded
 	})
 }
 

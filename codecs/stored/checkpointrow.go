@@ -32,7 +32,23 @@ func checkpointRowFields(p *model.CheckpointRow, c *wire.Coder) {
 	c.Int(22, &p.Excess)
 	c.Int(23, &p.Processed)
 	c.Int(24, &p.Forwarded)
+	wire.Repeated(c, 25, &p.Pauses, model.EvictionPause{}, evictionPauseFields)
+	wire.Optional(c, 26, &p.KeyForms, keyFormsFields)
 	wire.Repeated(c, 27, &p.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
+}
+
+func evictionPauseFields(p *model.EvictionPause, c *wire.Coder) {
+	c.Int(1, &p.From)
+	c.Int(2, &p.To)
+	c.Bool(3, &p.Ended)
+	c.Int(4, &p.MaxClosed)
+	c.Int(5, &p.EvictedBefore)
+}
+
+func keyFormsFields(f *model.KeyForms, c *wire.Coder) {
+	c.Int(1, &f.Plain)
+	c.Int(2, &f.Quoted)
+	c.Int(3, &f.Wrapped)
 }
 
 func partitionSettingsFields(s *model.PartitionSettings, c *wire.Coder) {
@@ -41,6 +57,7 @@ func partitionSettingsFields(s *model.PartitionSettings, c *wire.Coder) {
 	c.Hash(3, &s.Proposed)
 	c.Bool(4, &s.Deferred)
 	c.Bool(5, &s.Pending)
+	c.Bool(6, &s.PlainKeys)
 }
 
 func endingsFields(e *model.Endings, c *wire.Coder) {
@@ -92,6 +109,7 @@ func partitionCountsFields(p *model.PartitionCounts, c *wire.Coder) {
 	c.Int(23, &p.Excess)
 	c.Int(25, &p.Forwarded)
 	c.Bool(26, &p.WrappedKeys)
+	wire.Optional(c, 27, &p.KeyForms, keyFormsFields)
 	wire.Repeated(c, 29, &p.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
 }
 

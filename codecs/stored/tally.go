@@ -35,6 +35,7 @@ func tallyFields(t *model.Tally, c *wire.Coder) {
 	c.Int(28, &t.Excess)
 	c.Int(30, &t.Forwarded)
 	c.Bool(31, &t.WrappedKeys)
+	wire.Optional(c, 32, &t.KeyForms, keyFormsFields)
 	wire.Repeated(c, 34, &t.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
 }
 

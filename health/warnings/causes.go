@@ -205,7 +205,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason:  model.CauseWrongPartition,
 		Repair:  RereadMisplaced,
 		Reach:   RowsBefore,
-		Finding: "rejected ${records} because a producer uses a different partitioner than --key-partitioner (${offsets})",
+		Finding: "rejected ${records} because a producer uses a different partitioner than --key-partitioner (${offsets})${obstacle}",
 		Advice:  fixKeys,
 	},
 	{
@@ -213,8 +213,27 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason:  model.CauseKeyMismatch,
 		Repair:  RereadMisplaced,
 		Reach:   RowsBefore,
-		Finding: "rejected ${records} because the key is missing or is not the delivery ID (${offsets})",
+		Finding: "rejected ${records} because the key is missing or is not the delivery ID (${offsets})${obstacle}",
 		Advice:  fixKeys,
+	},
+	{
+		Type:    EventsMisplaced,
+		Reason:  model.CauseMixedKeys,
+		Reach:   RowsBefore,
+		Finding: "some keys of ${topic} are quoted or wrapped and others are not, or in another way, so a delivery can be counted twice",
+		Advice: "rebuild with that topic as a source, which may have any keys (docs/how-to/rebuild.md); " +
+			"or have all producers use one form, and run " + acknowledge + " once the second rows are abandoned",
+	},
+
+	{
+		Type:   SummariesIncomplete,
+		Reason: model.CauseLateCopy,
+		Expiry: WithEndings,
+		Repair: RereadSummaries,
+		Reach:  NoRow,
+		Finding: "the forwarded copies of ${count} events arrived after their deliveries were evicted (${offsets}), " +
+			"so summaries and monthly reports lack what those events said; the counts are right",
+		Advice: "run deliverystat reread while the input still has all events of those deliveries; if it no longer has, run " + acknowledge,
 	},
 
 	{
@@ -522,6 +541,7 @@ const (
 	RereadShift                   // by reading its events with a corrected zone
 	RereadField                   // by reading its events with a profile that finds the field
 	RereadAll                     // by replacing all that was read of its topic
+	RereadSummaries               // by publishing the summaries of its deliveries again
 )
 
 // Reach says which rows a cause may have made wrong, and so which notifications are not safe.

@@ -154,7 +154,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		if c.Expiry == WithRequest || c.Reason == "demo_limit" {
 			continue // the tests of the API and of the demo have their texts
 		}
-		text := strings.NewReplacer("${caution}", "", "${start_over}", "", "${forwarding}", "").Replace(detailOf(c.Finding, c.Advice)) // sentences that do not apply to these facts
+		text := strings.NewReplacer("${caution}", "", "${start_over}", "", "${forwarding}", "", "${obstacle}", "").Replace(detailOf(c.Finding, c.Advice)) // sentences that do not apply to these facts
 		filled := "^" + regexp.MustCompile(`\\\$\\\{\w+\\\}`).ReplaceAllString(regexp.QuoteMeta(text), ".+") + "$"
 		require.True(t, slices.ContainsFunc(all, func(w model.Warning) bool {
 			return w.Type == c.Type && (c.Reason == "" || w.Reason == string(c.Reason)) && regexp.MustCompile(filled).MatchString(w.Detail)
@@ -188,7 +188,7 @@ func TestTheReachOfEachCause(t *testing.T) {
 		"source_unverified": AnyRow, "input_repartitioned": AnyRow, "settings_differ": AnyRow,
 		"differs_from_database": AnyRow,
 		"field_missing":         RowsWithoutField, "unknown_statuses": UnknownRows,
-		"events_skipped/demo_limit": NoRow, "closed_inexact": NoRow,
+		"events_skipped/demo_limit": NoRow, "closed_inexact": NoRow, "summaries_incomplete": NoRow,
 		"too_many_values": NoRow, "unknown_value": NoRow, "values_left_out": NoRow,
 	}
 	for _, c := range causes {

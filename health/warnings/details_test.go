@@ -135,7 +135,7 @@ func TestOnlyRecordedWarningsCanBeAcknowledged(t *testing.T) {
 	require.ElementsMatch(t, []string{
 		"events_skipped", "events_lost", "events_misplaced", "events_refused", "events_ignored", "stream_time_ahead",
 		"profile_changed", "event_time_shifted", "field_missing", "source_silent", "source_gap",
-		"differs_from_database",
+		"differs_from_database", "summaries_incomplete",
 	}, warnings.IncidentTypes())
 	require.Subset(t, warnings.Types(), []string{"events_lost", "unknown_statuses"}, "conditions have a metric too")
 }

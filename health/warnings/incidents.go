@@ -136,7 +136,8 @@ func incidentValues(f *Facts, w *model.Warning, incidents []model.Incident) map[
 		values["unread"] = "ACLs or errors hide whether it has unread records"
 	}
 	if w.Type == EventsMisplaced {
-		values["forwarding"], values["start_over"] = forwardingAdvice(f), startOver(f, w.Count)
+		values["obstacle"], values["forwarding"] = describeObstacle(f, incidents)
+		values["start_over"] = startOver(f, w.Count)
 	}
 	needed := Describing(w).DisprovedBy
 	if needed != comparison.CoversLittle && f.Comparison.Scheduled(needed, f.Now) {

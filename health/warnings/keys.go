@@ -69,13 +69,17 @@ func OfRejections(f *Facts) []model.Warning {
 	})
 }
 
-// forwardingAdvice returns the remedy that precedes the repair of the producer, or "" for an input in which nothing is
-// forwarded. A replica that serves a warning cannot see the ACLs of the processors.
-func forwardingAdvice(f *Facts) string {
-	if !f.OwnsInput {
-		return ""
+// describeObstacle returns why the processors have not forwarded the events of these incidents, if they have recorded that.
+// advice precedes the repair of the producer. It is "" for an input in which nothing is forwarded.
+func describeObstacle(f *Facts, incidents []model.Incident) (finding, advice string) {
+	newest := slices.MaxFunc(incidents, func(a, b model.Incident) int { return cmp.Compare(a.At, b.At) })
+	switch {
+	case newest.Problem != "":
+		return ". Forwarding was impossible, because " + newest.Problem, "remove that obstacle, or "
+	case f.OwnsInput: // a replica that serves a warning cannot see the ACLs of the processors
+		return "", "if the processors lack the ACL Write on topic " + f.Input + ", grant it, so that they forward such events; otherwise, "
 	}
-	return "if the processors lack the ACL Write on topic " + f.Input + ", grant it, so that they forward such events; otherwise, "
+	return "", ""
 }
 
 // startOver returns the sentence that offers a new prefix, or "" for a deployment that is evidently in use: it has

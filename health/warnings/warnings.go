@@ -42,6 +42,7 @@ const (
 	ValuesLeftOut      = "values_left_out"
 
 	DiffersFromDatabase = "differs_from_database"
+	SummariesIncomplete = "summaries_incomplete"
 )
 
 // Facts are the inputs from which a replica derives its warnings. Only Counts is required.

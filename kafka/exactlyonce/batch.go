@@ -69,8 +69,8 @@ func (w *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, er
 		} else {
 			from := w.records[i-len(w.rows)]
 			r.Key, r.Value, r.TimestampDelta = bytesOf(from.Key), from.Value, clock.ahead(now, from.NotBefore)
-			if from.Backdated {
-				r.TimestampDelta = from.NotBefore.Sub(now)
+			if from.IsCopy {
+				r.Key, r.TimestampDelta = from.CopiedKey, from.NotBefore.Sub(now)
 			}
 			first := len(m.headers)
 			for h := range from.Headers {
@@ -125,7 +125,7 @@ func restamped(batch *sarama.RecordBatch, now time.Time) *sarama.RecordBatch {
 }
 
 func (r *Emitted) size() int {
-	n := len(r.Key) + len(r.Value)
+	n := len(r.Key) + len(r.CopiedKey) + len(r.Value)
 	for i := range r.Headers {
 		n += len(r.Headers[i].Key) + len(r.Headers[i].Value)
 	}

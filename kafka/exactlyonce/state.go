@@ -161,7 +161,11 @@ type Emitted struct {
 	Lazy       LazyValue // replaces Value, if not nil
 	Headers    []kafka.Header
 	NotBefore  time.Time // see Writer.RecordNotBefore
-	Backdated  bool      // NotBefore is the timestamp even if it is in the past; see Writer.RecordAt
+
+	// IsCopy says that Key only chooses the partition. The record has CopiedKey, and NotBefore is its timestamp even if
+	// that is in the past. See Writer.Copy.
+	IsCopy    bool
+	CopiedKey []byte
 }
 
 // LazyValue is a record value that is encoded only when it is sent, into reused memory. Values are encoded
@@ -199,7 +203,8 @@ func (w *Writer) RecordNotBefore(t time.Time, topic, key string, value []byte, h
 	w.Records = append(w.Records, Emitted{Topic: topic, Key: key, Value: value, Headers: headers, NotBefore: t})
 }
 
-// RecordAt is Record with the timestamp t. If the brokers refuse t, or set their own time, the record has the broker time.
-func (w *Writer) RecordAt(t time.Time, topic, key string, value []byte, headers []kafka.Header) {
-	w.Records = append(w.Records, Emitted{Topic: topic, Key: key, Value: value, Headers: headers, NotBefore: t, Backdated: true})
+// Copy emits a record with the timestamp t and any key, of which nil is a null key. Its partition follows from placedBy.
+// If the brokers refuse t, or set their own time, the record has the broker time.
+func (w *Writer) Copy(t time.Time, topic, placedBy string, key, value []byte, headers []kafka.Header) {
+	w.Records = append(w.Records, Emitted{Topic: topic, Key: placedBy, Value: value, Headers: headers, NotBefore: t, IsCopy: true, CopiedKey: key})
 }

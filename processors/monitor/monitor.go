@@ -48,6 +48,7 @@ type Monitor struct {
 	rejected    rejectedStatuses
 	accounts    accounts
 	sources     SourceCheckpoints
+	keyForms    model.KeyForms
 	scheduled   string // as in model.CheckpointRow
 	startOffset int64  // of this assignment
 	futureFrom  int64  // no earlier stream time is in the future; saves reading the wall clock for each event
@@ -68,7 +69,7 @@ func (m *Monitor) Recover(cfg Config, row *model.CheckpointRow, resumed bool, mi
 		return
 	}
 	m.incidents, m.sources, m.accounts.book, m.scheduled = row.Incidents, row.Sources, row.Rejected, row.Scheduled
-	m.deletes, m.rejected = row.Deletes, row.RejectedStatuses
+	m.deletes, m.rejected, m.keyForms = row.Deletes, row.RejectedStatuses, row.KeyForms
 	m.incidents.addLoss(m.cfg.Assignment)
 	if missingRows > 0 {
 		m.incidents.add(model.Incident{Cause: model.CauseRowsMissing, Partition: partition, Count: missingRows, At: now.UnixNano()})
@@ -119,6 +120,9 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		}
 		m.incidents.add(model.Incident{Cause: cause, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at})
 	}
+	if in.Decoded.Outcome == input.IsEvent && v.Reason == "" && v.Result != counting.Ignored {
+		m.noteKeyForm(r, in)
+	}
 	if m.cfg.Stream.Time > max(streamTime, m.futureFrom) {
 		if m.futureFrom = m.future(m.cfg.Now()); m.cfg.Stream.Time > m.futureFrom {
 			m.incidents.add(model.Incident{
@@ -128,6 +132,20 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		}
 	}
 	return ticket
+}
+
+// ObserveObstacle records why a record that [Monitor.Observe] has just inspected was not forwarded.
+func (m *Monitor) ObserveObstacle(r *kafka.Record, v *counting.Verdict, obstacle string) {
+	if in := m.incidents.find(model.Cause(v.Reason), "", r.Partition); in != nil && misplacement(v.Reason) {
+		in.Problem = obstacle
+	}
+}
+
+// ObserveLateCopy records that a forwarded copy has come too late for the summary of its delivery.
+func (m *Monitor) ObserveLateCopy(r *kafka.Record) {
+	m.incidents.add(model.Incident{
+		Cause: model.CauseLateCopy, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: m.cfg.Now().UnixNano(),
+	})
 }
 
 // misplacement reports whether a record that was rejected for this reason is a valid event that
@@ -163,6 +181,7 @@ func (m *Monitor) Expire(next int64, now time.Time) {
 	}, m.cfg.Settings.RememberEndings)
 	expired := m.expiredBefore(clock, m.scheduled != "")
 	m.rejected = slices.DeleteFunc(m.rejected, func(r model.RejectedStatus) bool { return r.At < expired })
+	m.expireKeyForms(expired)
 	m.accounts.book.Expire(func(s *model.Series) int64 {
 		// A settlement for another partition must outlive what it settles.
 		return max(ledger.Millis(m.expiredBefore(clock, m.isScheduled(s.Source) || s.Count == 0)), ledger.Millis(clock)-feed.MaxIncidentAge)
@@ -192,7 +211,7 @@ func (m *Monitor) NeedsRepeating() bool {
 func (m *Monitor) AddToTally(t *model.Tally) {
 	t.Incidents, t.Rejected, t.Activity = m.incidents.clone(), m.accounts.book.Balances(), m.accounts.meter.Take()
 	t.Sources, t.Consumed = strings.Join(m.cfg.Sources, ","), m.sources.consumed(m.cfg.Sources)
-	t.SourcesHash, t.OtherHash = m.cfg.SourcesHash, m.accounts.otherHash
+	t.SourcesHash, t.OtherHash, t.KeyForms = m.cfg.SourcesHash, m.accounts.otherHash, m.keyForms
 	t.RejectedStatuses = append([]model.RejectedStatus(nil), m.rejected...)
 	t.Unknown = m.cfg.Unknown.Names(m.cfg.Now(), m.cfg.Assignment.Partitions)
 }
@@ -200,6 +219,6 @@ func (m *Monitor) AddToTally(t *model.Tally) {
 // AddToCheckpointRow copies the monitor's state to a checkpoint row.
 func (m *Monitor) AddToCheckpointRow(row *model.CheckpointRow) {
 	row.Incidents, row.Rejected, row.Sources = m.incidents.clone(), m.accounts.book.Clone(), m.sources.clone()
-	row.Scheduled, row.Deletes = m.scheduled, incidents(m.deletes).clone()
+	row.Scheduled, row.Deletes, row.KeyForms = m.scheduled, incidents(m.deletes).clone(), m.keyForms
 	row.RejectedStatuses = append([]model.RejectedStatus(nil), m.rejected...)
 }

@@ -37,6 +37,7 @@ func (in *Decoded) Init(topic string) {
 // Reset copies the headers and the timestamp of the next record. The caller sets the key and the value.
 func (in *Decoded) Reset(r *kafka.Record) {
 	in.headers, in.Zoneless, in.Record.Timestamp = r.Headers, false, Timestamp(r)
+	in.Record.Forwarded = IsForwarded(r)
 	in.Trace.Begin()
 }
 

@@ -7,13 +7,14 @@ import (
 	"strconv"
 	"time"
 
+	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
 )
 
 // HeaderForwarded marks the copy of an event that had the wrong key or partition. Its value is the partition, the offset
 // and the timestamp of the original, in Unix milliseconds: 3/1207/1796000400000.
-const HeaderForwarded = "deliverystat.forwarded"
+const HeaderForwarded = input.HeaderForwarded
 
 // Original is the record of the input from which a copy was forwarded.
 type Original struct {
@@ -59,28 +60,31 @@ func Timestamp(r *kafka.Record) int64 {
 	return counting.RecordTime(r.Timestamp)
 }
 
-// Copy is an event on its way to the partition of its key.
+// Copy is an event on its way to the partition of its delivery.
 type Copy struct {
-	Key       string
+	PlacedBy  string // the text whose hash chooses the partition
+	Key       []byte // nil is a null key
 	Value     []byte
 	Headers   []kafka.Header
 	Timestamp time.Time
 }
 
-// MayForward reports whether r is a kind of record that can be forwarded: no tombstone, no copy, and none with a report or
-// a checkpoint of a source, which concern the partition that they were sent to.
-func MayForward(r *kafka.Record) bool {
-	return r.Value != nil && !slices.ContainsFunc(r.Headers, func(h *kafka.Header) bool {
+// MayForward reports whether r is a kind of record that a table with the settings s can forward: no copy, and none with
+// a report or a checkpoint of a source, which concern the partition that they were sent to. A processor without
+// [counting.CopiesKeepKeys] would take the copy of a tombstone for such a report.
+func MayForward(s *counting.Settings, r *kafka.Record) bool {
+	staysInPlace := func(h *kafka.Header) bool {
 		switch string(h.Key) {
 		case HeaderForwarded, HeaderSourceReport, HeaderSourceCheckpoint:
 			return true
 		}
 		return false
-	})
+	}
+	return (r.Value != nil || s.Has(counting.CopiesKeepKeys)) && !slices.ContainsFunc(r.Headers, staysInPlace)
 }
 
 // CopyOf returns the copy of r with a key. It returns false if the copy would be too large.
-func CopyOf(r *kafka.Record, key string) (Copy, bool) {
+func CopyOf(r *kafka.Record, key []byte, placedBy string) (Copy, bool) {
 	headers, size := make([]kafka.Header, 0, len(r.Headers)+1), len(key)+len(r.Value)
 	for _, h := range r.Headers {
 		headers = append(headers, *h)
@@ -92,5 +96,5 @@ func CopyOf(r *kafka.Record, key string) (Copy, bool) {
 	}
 	original := fmt.Appendf(nil, "%d/%d/%d", r.Partition, r.Offset, r.Timestamp.UnixMilli())
 	headers = slices.Insert(headers, at, kafka.Header{Key: []byte(HeaderForwarded), Value: original})
-	return Copy{Key: key, Value: r.Value, Headers: headers, Timestamp: r.Timestamp}, size <= MaxValueBytes
+	return Copy{PlacedBy: placedBy, Key: key, Value: r.Value, Headers: headers, Timestamp: r.Timestamp}, size <= MaxValueBytes
 }

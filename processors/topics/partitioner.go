@@ -61,7 +61,8 @@ type Sample struct {
 }
 
 // TakeSample reads committed records from the beginning of each partition, for a limited time.
-// foreign reports whether a record's key differs from its delivery ID; it is called concurrently.
+// foreign reports whether a record's key differs from its delivery ID; it is called concurrently, also for
+// the records without a key.
 func TakeSample(ctx context.Context, client sarama.Client, topic string, partitions int32, foreign func(*kafka.Record) bool) (Sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, sampleTime)
 	defer cancel()
@@ -69,6 +70,9 @@ func TakeSample(ctx context.Context, client sarama.Client, topic string, partiti
 	var mu sync.Mutex
 	add := func(r *kafka.Record) {
 		isForeign := foreign(r)
+		if r.Key == nil {
+			return
+		}
 		mu.Lock()
 		defer mu.Unlock()
 		sample.Keys[string(r.Key)] = max(sample.Keys[string(r.Key)], r.Partition) // so that the order of the reads does not matter
@@ -86,7 +90,7 @@ func TakeSample(ctx context.Context, client sarama.Client, topic string, partiti
 	return sample, nil
 }
 
-// samplePartition passes the first records with a key to add.
+// samplePartition passes the first records to add.
 func samplePartition(ctx context.Context, client sarama.Client, topic string, partition int32, add func(*kafka.Record)) error {
 	log := kafka.Log{Client: client, Topic: topic, Partition: partition}
 	start, end, err := log.Bounds()
@@ -109,9 +113,7 @@ func samplePartition(ctx context.Context, client sarama.Client, topic string, pa
 		if err != nil {
 			return err
 		}
-		if r.Key != nil {
-			add(r)
-		}
+		add(r)
 	}
 	return nil
 }

@@ -95,7 +95,7 @@ func (r *Reader) recordedState(ctx context.Context, rows []*model.CheckpointRow)
 	if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", r.Topics.CountsTable, err)
 	}
-	facts.Counts.Incidents = incidents
+	facts.Counts.Incidents = append(incidents, model.MixedKeys(counted.Partitions)...)
 	state.progress = &progress{reader: r, counted: counted.Partitions, now: facts.Now, known: map[string]probed{}}
 	facts.ReadUntil = func(source string) time.Time { return state.progress.readUntil(ctx, source) }
 	facts.Removed = views.ProbeRemoved(ctx, &views.Config{Client: r.Cluster.Config, Topics: r.Topics}, facts.Counts.Removed)

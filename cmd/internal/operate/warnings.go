@@ -67,7 +67,7 @@ type acknowledgeCommand struct {
 	config.ZoneFlag
 	config.AllFlag
 
-	Type  string `arg:"" help:"differs_from_database, events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent, source_gap or events_ignored."`
+	Type  string `arg:"" help:"differs_from_database, events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent, source_gap, summaries_incomplete or events_ignored."`
 	Topic string `arg:"" optional:"" help:"Only the warnings about this source, or the input (default: all)."`
 	Note  string `help:"What was done about the warning." placeholder:"TEXT"`
 	By    string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`

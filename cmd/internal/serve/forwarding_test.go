@@ -26,36 +26,21 @@ func quotedEvent(partition int32) clitest.Record {
 	}
 }
 
-// requireNotForwarded sends an event with a foreign key to partition 0, and requires its dead letter.
-func requireNotForwarded(t *testing.T, s *clitest.Served) {
-	t.Helper()
-	s.Await(t, `"live":1`)
-	foreign := clitest.Event("D-1", "CREATED", time.Minute)
-	foreign.Key = "foobar"
-	require.Zero(t, kafka.Murmur2.Partition([]byte(foreign.Key), 2))
-
-	clitest.Send(t, s.Address, foreign)
-
-	require.Contains(t, s.AwaitDeadLetters(t, 1)[0], "quoted or wrapped keys")
-	s.Await(t, `"live":1`)
-}
-
-func TestAForeignKeyIsNotForwardedIfAnotherPartitionHasAQuotedKey(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	s := clitest.ServeFor(t, "2")
-	clitest.Send(t, s.Address, quotedEvent(1))
-
-	requireNotForwarded(t, s)
-}
-
-// The row is in the partition of its plain ID, so the table does not show that its key is quoted.
-func TestAForeignKeyIsNotForwardedIfTheFirstStartHasFoundAQuotedKey(t *testing.T) {
+func TestAForeignAndAQuotedKeyAreForwardedToOneRow(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	address := kafkatest.StartBroker(t)
 	require.Zero(t, clitest.Invoke(t, "topics", "create", "--kafka-brokers="+address, "--partitions=2", "--replication-factor=1").Code)
-	clitest.Send(t, address, quotedEvent(0))
+	quoted := quotedEvent(1)
+	clitest.Send(t, address, quoted)
+	s := clitest.ServeInstalled(t, address)
+	s.Await(t, `"live":1`)
+	id, err := strconv.Unquote(quoted.Key)
+	require.NoError(t, err)
+	foreign := clitest.Event(id, "DELIVERED", time.Second)
+	foreign.Key = "order-1"
 
-	requireNotForwarded(t, clitest.ServeInstalled(t, address))
+	clitest.Send(t, s.Address, foreign)
+
+	s.Await(t, `"live":0`)
 }

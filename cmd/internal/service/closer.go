@@ -27,7 +27,7 @@ func (s closer) Close(ctx context.Context, id string, status model.Status, mark 
 		return model.Position{}, nil
 	}
 	input := corrections.Closer{Config: s.o.Client, Topic: s.topics.Events, Settings: s.settings, Logger: s.log}
-	at, err := input.Close(ctx, id, partition, counting.StreamTimeOf(checkpointRow), &row.Latest, status, mark)
+	at, err := input.Close(ctx, id, partition, checkpointRow, &row.Latest, status, mark)
 	if errors.As(err, new(*acl.MissingError)) {
 		err = fmt.Errorf("%w: %w", api.ErrCloseDenied, err)
 	}

@@ -21,6 +21,7 @@ import (
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
+	"deliverystat/processors/records"
 	"deliverystat/processors/topics"
 )
 
@@ -191,7 +192,9 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 	if err != nil || !empty || partitions == 1 {
 		return err
 	}
-	sample, err := topics.TakeSample(ctx, cluster.Client, s.topics.Events, partitions, s.sampleKey)
+	sample, err := topics.TakeSample(ctx, cluster.Client, s.topics.Events, partitions, func(r *kafka.Record) bool {
+		return s.sampleKey(r, partitions)
+	})
 	if err != nil || s.forwards() {
 		return err
 	}
@@ -216,15 +219,24 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 		s.topics.Events, s.o.Hasher(), placement.Keys-placement.Right[s.o.Hasher()], placement.Keys, advice, obstacle))
 }
 
-// sampleKey reports whether the key of a record is not its delivery ID. It notes a key that wraps the ID, because the
-// processors may meet an event without a key before the table has any row.
-func (s *Service) sampleKey(m *kafka.Record) (foreign bool) {
+// sampleKey reports whether the key of a record is not its delivery ID. It also notes what the processors would learn too
+// late: they may meet an event without a key before the table has any wrapped key, and may evict a delivery before
+// another partition has forwarded its events.
+func (s *Service) sampleKey(r *kafka.Record, partitions int32) (foreign bool) {
 	var decoded input.Decoded
-	s.decoder.Decode(table.Record(m), &decoded)
-	if s.forwarding != nil && decoded.Outcome == input.IsEvent && decoded.Event.DeliveryID != string(m.Key) {
+	s.decoder.Decode(table.Record(r), &decoded)
+	foreign = decoded.Reason == model.KeyMismatch
+	if s.forwarding == nil {
+		return foreign
+	}
+	wrapped := decoded.Outcome == input.IsEvent && decoded.Event.DeliveryID != string(r.Key) && !decoded.ForeignKey
+	if wrapped {
 		s.forwarding.sampledWrapped.Store(true)
 	}
-	return decoded.Reason == model.KeyMismatch
+	if foreign || wrapped || records.Misplaced(s.settings, r, &decoded, partitions) {
+		s.forwarding.ExpectOldCopies()
+	}
+	return foreign
 }
 
 // tableIsEmpty reports whether the table has no records. Then the input is read from its beginning,

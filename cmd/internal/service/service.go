@@ -254,7 +254,7 @@ func (s *Service) prepareProcessors(partitions int32) error {
 		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, SourceDecoders: s.sourceDecoders, Rollout: s.rollout,
 	}
 	if s.forwarding != nil {
-		cfg.Forwarding = s.forwarding
+		cfg.Forwarding, cfg.Runtime.Refused = s.forwarding, s.noteRefusal
 	}
 	deliveries, err := processors.NewLatestDelivery(cfg)
 	if err != nil {

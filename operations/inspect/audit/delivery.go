@@ -11,6 +11,7 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
+	"deliverystat/processors/records"
 )
 
 // DeliveryReport explains one delivery by the events in its input partition, and says whether
@@ -66,7 +67,7 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 		return nil, err
 	}
 	x := &DeliveryReport{
-		Explanation: NewExplanation(recorded[0].Settings, recorded[0].Decoder, id), Lifecycle: settings.Lifecycle,
+		Explanation: NewExplanation(recorded[0].Settings, recorded[0].Decoder, id, checkpoint.Pauses...), Lifecycle: settings.Lifecycle,
 		Topic: s.Topics.Events, Partition: partition, Position: checkpoint.Position,
 	}
 	if err := s.readDelivery(ctx, x, stored, settings); err != nil {
@@ -130,12 +131,10 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput
 		x.NotCompared = fmt.Sprintf("retention deleted offsets 0 to %d of the input: their effect on this delivery and on stream time is unknown, so the row may differ", x.Start-1)
 	}
 	// Skimming cannot explain an eviction, so it is not tried for a delivery that has an ending.
-	if x.tableEnding == nil && len(in.phases.Since(x.Start)) == 1 {
+	if x.tableEnding == nil && len(in.checkpoint.Pauses) == 0 && len(in.phases.Since(x.Start)) == 1 {
 		skim := &skimmer{x: x.Explanation, rules: in.phases.Current().Settings}
-		var d input.Decoded
-		err := s.replay(ctx, x, in, func(offset int64, r *input.Record, misplaced bool) bool {
-			x.decoder.Decode(r, &d)
-			skim.record(offset, r, &d, misplaced)
+		err := s.replay(ctx, x, in, func(offset int64, r *input.Record, d *input.Decoded, misplaced bool) bool {
+			skim.record(offset, r, d, misplaced)
 			return !skim.failed
 		})
 		if err != nil || skim.exact() {
@@ -143,8 +142,8 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput
 		}
 		x.Explanation = NewExplanation(in.phases[0].Settings, in.phases[0].Decoder, x.ID)
 	}
-	return s.replay(ctx, x, in, func(offset int64, r *input.Record, misplaced bool) bool {
-		x.Record(offset, r, misplaced)
+	return s.replay(ctx, x, in, func(offset int64, r *input.Record, d *input.Decoded, misplaced bool) bool {
+		x.recordDecoded(offset, r, d, misplaced)
 		return true
 	})
 }
@@ -153,12 +152,13 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput
 // at the position of the table.
 func (s *Source) replay(
 	ctx context.Context, x *DeliveryReport, in *replayInput,
-	apply func(offset int64, r *input.Record, misplaced bool) bool,
+	apply func(offset int64, r *input.Record, d *input.Decoded, misplaced bool) bool,
 ) error {
 	remaining := in.phases
 	compared := x.NotCompared != ""
 	compare := func() {
 		remaining = remaining.Advance(math.MaxInt64, x.enter)
+		x.followPauses(x.Position)
 		if !compared {
 			x.Difference = x.compareWithEnding(x.tableRow, x.tableEnding, in.checkpoint)
 			compared = true
@@ -172,7 +172,10 @@ func (s *Source) replay(
 			compare()
 		}
 		remaining = remaining.Advance(r.Offset, x.enter)
-		if !apply(r.Offset, table.Record(r), kafka.Hasher(x.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, in.partitions)) {
+		x.followPauses(r.Offset)
+		record, d := table.Record(r), new(input.Decoded)
+		x.decoder.Decode(record, d)
+		if !apply(r.Offset, record, d, records.Misplaced(x.settings, r, d, in.partitions)) {
 			return nil
 		}
 		x.locate(r)

@@ -47,25 +47,39 @@ type Explanation struct {
 	ending   *model.Row // as in replay, which would decode it for each record
 }
 
-// NewExplanation returns an explanation before the first record.
-func NewExplanation(s *counting.Settings, d *input.Decoder, id string) *Explanation {
-	return &Explanation{ID: id, settings: s, decoder: d, replay: processors.NewReplay(s)}
+// NewExplanation returns an explanation before the first record. pauses are those of the table's checkpoint row.
+func NewExplanation(s *counting.Settings, d *input.Decoder, id string, pauses ...model.EvictionPause) *Explanation {
+	return &Explanation{ID: id, settings: s, decoder: d, replay: processors.NewReplay(s, pauses...)}
 }
 
 // Record processes the next record. misplaced means that its key belongs to another partition.
 func (x *Explanation) Record(offset int64, r *input.Record, misplaced bool) {
 	var d input.Decoded
 	x.decoder.Decode(r, &d)
+	x.recordDecoded(offset, r, &d, misplaced)
+}
+
+// followPauses begins and ends the pauses of evictions before the record at an offset.
+func (x *Explanation) followPauses(offset int64) {
+	if x.replay.PauseChangesBy(offset) {
+		row, before := x.replay.Row(x.ID), x.replay.StreamTime()
+		x.replay.FollowPauses(offset)
+		x.expire(offset, row, before)
+	}
+}
+
+// recordDecoded is [Explanation.Record]. d is r as the explanation's decoder reads it, and a step keeps its event.
+func (x *Explanation) recordDecoded(offset int64, r *input.Record, d *input.Decoded, misplaced bool) {
 	row, before := x.replay.Row(x.ID), x.replay.StreamTime()
 	var stored named.Values
 	if row != nil {
 		stored = row.Named // which the replay may change in place
 	}
-	verdict := x.replay.Apply(r, &d, misplaced)
+	verdict := x.replay.Apply(r, d, misplaced)
 	if row = x.expire(offset, row, before); row == nil {
 		stored = ""
 	}
-	if !x.isOwn(r, &d) {
+	if !x.isOwn(r, d) {
 		return
 	}
 	step := Step{Offset: offset, What: resultOf(verdict.Result), Own: true, Recorded: r.Timestamp, Reason: verdict.Reason}
@@ -117,6 +131,7 @@ func changedValues(stored named.Values, next *model.Row, e *model.Event) named.V
 
 // enter changes the settings before the next record.
 func (x *Explanation) enter(p *table.Phase) {
+	x.followPauses(p.From)
 	former := x.settings.Lifecycle
 	was, existed := x.Delivery()
 	for _, step := range x.Steps {
@@ -356,7 +371,9 @@ func deliver(s *counting.Settings, id string, row *model.Row, at counting.Stream
 	if row == nil {
 		return model.Delivery{}, false
 	}
-	return s.Delivery(id, row, &model.CheckpointRow{
-		StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
-	})
+	checkpoint := &model.CheckpointRow{StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
+	if at.Paused() {
+		checkpoint.Pauses = []model.EvictionPause{{MaxClosed: at.Pause.MaxClosed, EvictedBefore: at.Pause.EvictedBefore}}
+	}
+	return s.Delivery(id, row, checkpoint)
 }

@@ -69,7 +69,7 @@ func (x *DeliveryReport) noteCopy(r *kafka.Record) {
 			step.Why += fmt.Sprintf("; forwarded from partition %d, offset %d", o.Partition, o.Offset)
 		case o.Partition == x.Partition && step.Offset == o.Offset && step.Reason != "":
 			step.What, step.Reason = Forwarded, ""
-			step.Why = fmt.Sprintf("its key is not the delivery ID, so its copy at offset %d is counted", r.Offset)
+			step.Why = fmt.Sprintf("its key is not the plain delivery ID, so its copy at offset %d is counted", r.Offset)
 		}
 	}
 }

@@ -126,7 +126,6 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		}
 	}
 	x.complete[in.id] = in.incomplete == ""
-	anyKey := in.decoder.AnyKey()
 	var d input.Decoded
 	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, end) {
 		if err != nil {
@@ -140,11 +139,11 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		case replaced != nil:
 			x.addPending(replaced.Add...)
 		case r.Offset >= in.target:
-			if in.decoder.Decode(table.Record(r), &d); d.Outcome == input.IsEvent && !kafka.Hasher(settings.KeyPartitioner).Misplaced(r.Key, in.id, int32(len(x.complete))) {
+			if in.decoder.Decode(table.Record(r), &d); d.Outcome == input.IsEvent && !records.Misplaced(settings, r, &d, int32(len(x.complete))) {
 				x.addPending(d.Event)
 			}
 		case x.endings != nil:
-			anyKey.Decode(table.Record(r), &d)
+			in.decoder.Decode(table.Copy(r), &d)
 			if d.Outcome == input.IsEvent {
 				x.endings.want(d.Event.DeliveryID)
 			}
@@ -163,10 +162,14 @@ func (x *effects) addPending(events ...model.Event) {
 
 // compareInput looks up each event of a partition in the table, and replays a complete partition.
 func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartition) (Counts, error) {
-	settings, anyKey := x.rows.Settings[in.id], in.decoder.AnyKey()
+	settings := x.rows.Settings[in.id]
 	remaining := in.phases
-	replay := processors.NewReplay(remaining[0].Settings)
-	enter := func(p *table.Phase) { replay.Switch(p.Settings) }
+	checkpoint := x.rows.tables[in.id].Checkpoint
+	replay := processors.NewReplay(remaining[0].Settings, checkpoint.Pauses...)
+	enter := func(p *table.Phase) {
+		replay.FollowPauses(p.From)
+		replay.Switch(p.Settings)
+	}
 	confirmed := map[uint64]bool{} // hashes of the latest events of rows
 	lookUp := func(e *model.Event, r *kafka.Record) error {
 		latest, err := x.lookUp(e, placeOf(r, ""), in.id, true)
@@ -185,11 +188,13 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		}
 		remaining = remaining.Advance(r.Offset, enter)
 		then := &remaining[0]
-		rec, misplaced := table.Record(r), kafka.Hasher(then.Settings.KeyPartitioner).Misplaced(r.Key, in.id, int32(len(x.complete)))
+		rec := table.Record(r)
 		then.Decoder.Decode(rec, &d)
+		misplaced := records.Misplaced(then.Settings, r, &d, int32(len(x.complete)))
 		verdict := then.Settings.ValidateEvent(&d, rec.Timestamp, misplaced)
 		valid := verdict.Result == counting.Applied
 		if in.incomplete == "" {
+			replay.FollowPauses(r.Offset)
 			verdict = replay.Apply(rec, &d, misplaced)
 		}
 		if (misplaced || verdict.Reason == model.KeyMismatch) && x.forwarded.has(r) {
@@ -198,10 +203,10 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		isMisplaced := verdict.Reason == model.WrongPartition || verdict.Reason == model.KeyMismatch
 		var otherwise counting.Verdict // with the right key and partition
 		if isMisplaced {
-			anyKey.Decode(rec, &d)
+			in.decoder.Decode(table.Copy(r), &d)
 			otherwise = settings.ValidateEvent(&d, rec.Timestamp, false)
 		}
-		if otherwise.Reason != "" && s.Topics.OwnsInput() && records.MayForward(r) {
+		if otherwise.Reason != "" && s.Topics.OwnsInput() && records.MayForward(then.Settings, r) {
 			verdict = otherwise // as in its dead letter, because the processor would have forwarded a valid event
 		}
 		if verdict.Reason != "" {
@@ -230,6 +235,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		return x.rows.Parts[in.id], nil
 	}
 	remaining.Advance(math.MaxInt64, enter)
+	replay.FollowPauses(math.MaxInt64)
 	return replayedCounts(settings, replay, x.rows.tables[in.id], x.rows.Parts[in.id])
 }
 

@@ -31,6 +31,8 @@ func unknownBefore(all table.Phases, checkpoint *model.CheckpointRow) (offset in
 		return from, "without the current endings"
 	case all[0].From > 0:
 		return all[0].From, "with settings that the table no longer records"
+	case len(checkpoint.Pauses) >= model.MaxEvictionPauses && checkpoint.Pauses[0].From > 0:
+		return checkpoint.Pauses[0].From, "with pauses of evictions that the table no longer records"
 	}
 	return 0, ""
 }

@@ -99,7 +99,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known cou
 		}
 		var d input.Decoded
 		x.decoder.Decode(table.Record(r), &d)
-		if known = x.settings.ValidateEvent(&d, recorded, kafka.Hasher(x.settings.KeyPartitioner).Misplaced(r.Key, r.Partition, f.partitions)); known.Reason == "" {
+		if known = x.settings.ValidateEvent(&d, recorded, records.Misplaced(x.settings, r, &d, f.partitions)); known.Reason == "" {
 			return nil
 		}
 	}

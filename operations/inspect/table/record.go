@@ -15,6 +15,7 @@ func Record(r *kafka.Record) *input.Record {
 		Value:     r.Value,
 		Topic:     r.Topic,
 		Timestamp: records.Timestamp(r),
+		Forwarded: records.IsForwarded(r),
 		Headers: func() []input.Header {
 			headers := make([]input.Header, len(r.Headers))
 			for i, h := range r.Headers {
@@ -23,6 +24,13 @@ func Record(r *kafka.Record) *input.Record {
 			return headers
 		},
 	}
+}
+
+// Copy is [Record] for the copy that forwarding would make of r, whose key a decoder does not check.
+func Copy(r *kafka.Record) *input.Record {
+	record := Record(r)
+	record.Forwarded = true
+	return record
 }
 
 // Header returns the value of the last header with a name, or nil. A dead letter keeps the headers of the rejected

@@ -10,7 +10,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs/input"
-	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
 	"deliverystat/model"
@@ -44,10 +43,11 @@ func (t *Table) ChangedSince(
 	tail := &logTails{client: t.Client, since: since, decoders: decoders, first: map[topicPartition]int64{}}
 	changed := Arrivals{}
 	for p, ids := range t.setsByPartition(ids) {
-		written := map[string]string{} // IDs by their key in the input
+		written := map[string]string{} // IDs by their keys in the input
 		err := tail.read(ctx, topicPartition{t.Topics.DeliveryTable, p}, func(r *kafka.Record) error {
 			if ids[string(r.Key)] {
-				written[string(t.Key(string(r.Key)))] = string(r.Key)
+				id := string(r.Key)
+				written[id], written[string(t.Key(id))] = id, id
 			}
 			return nil
 		})
@@ -150,26 +150,29 @@ func (l *logTails) read(ctx context.Context, at topicPartition, visit func(*kafk
 func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKey map[string]string, found Arrivals) error {
 	return l.read(ctx, input, func(r *kafka.Record) error {
 		id, wanted := idsByKey[string(r.Key)]
+		if records.IsForwarded(r) { // a copy can have any key
+			id, wanted = idsByKey[l.event(r).DeliveryID]
+		}
 		if !wanted || replacement.Is(r.Value) || table.Header(r, HeaderCorrection) != nil || table.Header(r, records.HeaderReread) != nil {
 			return nil
 		}
 		recent, err := l.hasOriginal(ctx, r)
 		if recent {
-			found.Add(id, l.eventTime(r))
+			found.Add(id, l.event(r).OccurredAt)
 		}
 		return err
 	})
 }
 
-// eventTime returns the event time of a record of the input, or model.None, which precedes every event.
-func (l *logTails) eventTime(r *kafka.Record) int64 {
-	record := input.Record{Key: string(r.Key), Value: r.Value, Timestamp: counting.RecordTime(r.Timestamp)}
+// event returns the event in a record of the input. If there is none, its time is model.None, which precedes every event.
+func (l *logTails) event(r *kafka.Record) model.Event {
+	record := input.Record{Key: string(r.Key), Value: r.Value, Timestamp: records.Timestamp(r)}
 	for _, decoder := range l.decoders {
 		if d := decode(decoder.AnyKey(), record); d.Outcome == input.IsEvent {
-			return d.Event.OccurredAt
+			return d.Event
 		}
 	}
-	return model.None
+	return model.Event{OccurredAt: model.None}
 }
 
 // hasOriginal reports whether a record of the input was also in the tail of its source, if it has one. A backlog is republished

@@ -1,6 +1,7 @@
 package corrections
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -32,13 +33,13 @@ func Closing(s *counting.Settings, at counting.StreamTime, id string, latest *mo
 type Closer struct {
 	Config   kafka.ClientConfig
 	Topic    string
-	Settings *counting.Settings
+	Settings *counting.Settings // with their Decoder
 	Logger   *slog.Logger
 }
 
 // Close publishes the event that closes a delivery whose row is in the given partition, which has
-// the stream time at, and returns the position that reflects it. A missing ACL is an *acl.MissingError.
-func (c *Closer) Close(ctx context.Context, id string, partition int32, at counting.StreamTime, latest *model.OrderKey,
+// that checkpoint row, and returns the position that reflects it. A missing ACL is an *acl.MissingError.
+func (c *Closer) Close(ctx context.Context, id string, partition int32, checkpointRow *model.CheckpointRow, latest *model.OrderKey,
 	status model.Status, mark *model.Correction,
 ) (model.Position, error) {
 	cluster, err := brokers.Connect(ctx, c.Config, c.Logger)
@@ -54,13 +55,16 @@ func (c *Closer) Close(ctx context.Context, id string, partition int32, at count
 		return model.Position{}, err
 	}
 	in := inputTopic{config: c.Config, topic: c.Topic, partitions: int32(identity.Partitions), lifecycle: c.Settings.Lifecycle}
-	if in.keys, _, err = detectKeyFormat(ctx, cluster.Client, c.Topic); err != nil {
+	in.plainKeys = counting.HasPlainKeys(checkpointRow.Settings)
+	decoder := cmp.Or(counting.RecordedDecoder(checkpointRow), c.Settings.Decoder)
+	if in.keys, _, err = detectKeyFormat(ctx, cluster.Client, c.Topic, decoder); err != nil {
 		return model.Position{}, err
 	}
 	if in.partitionOf(id) != partition {
 		return model.Position{}, errors.New("the delivery was produced with another key encoding than the newest records of " + c.Topic)
 	}
-	return in.publish(ctx, slices.Values([]*Record{Closing(c.Settings, at, id, latest, status, mark)}), nil)
+	closing := Closing(c.Settings, counting.StreamTimeOf(checkpointRow), id, latest, status, mark)
+	return in.publish(ctx, slices.Values([]*Record{closing}), nil)
 }
 
 // Removal returns the event that removes a delivery from a partition whose stream time is at. It is dated like a

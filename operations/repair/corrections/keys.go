@@ -10,8 +10,9 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/tidwall/gjson"
 
+	"deliverystat/codecs/input"
 	"deliverystat/kafka"
-	"deliverystat/processors/records"
+	"deliverystat/operations/inspect/table"
 )
 
 // keyFormat is how the producers of the input encode a delivery ID as a record key. A converter
@@ -25,34 +26,30 @@ type keyFormat struct {
 // keySample is how many of the newest records decide the format.
 const keySample = 1000
 
-// detectKeyFormat returns the most frequent format among the newest events of a topic, and whether it has any.
-func detectKeyFormat(ctx context.Context, client sarama.Client, topic string) (best keyFormat, sampled bool, err error) {
+// detectKeyFormat returns the most frequent format among the newest events of a topic, and whether it has any. Only a
+// key that contains the delivery ID of its record counts, because any other event is placed by its plain ID.
+func detectKeyFormat(ctx context.Context, client sarama.Client, topic string, d *input.Decoder) (best keyFormat, sampled bool, err error) {
 	partitions, err := kafka.LastOfTopics(ctx, client, keySample, topic)
 	if err != nil {
 		return best, false, err
 	}
-	sample := slices.Concat(partitions...)
-	type place struct {
-		partition int32
-		offset    int64
-	}
-	forwarded := map[place]bool{} // their keys may be anything, and their copies have the keys that count
-	for _, r := range sample {
-		if original, ok := records.OriginalOf(r); ok {
-			forwarded[place{original.Partition, original.Offset}] = true
-		}
-	}
 	counts := map[keyFormat]int{}
-	for _, r := range sample {
-		if r.Value == nil || len(r.Key) == 0 || forwarded[place{r.Partition, r.Offset}] {
+	var decoded input.Decoded
+	for _, r := range slices.Concat(partitions...) {
+		if r.Value == nil {
 			continue
 		}
+		sampled = true
+		d.Decode(table.Copy(r), &decoded)
 		format := keyFormatOf(string(r.Key))
+		if decoded.Outcome != input.IsEvent || decoded.ForeignKey || !bytes.Equal(format.key(decoded.Event.DeliveryID), r.Key) {
+			continue
+		}
 		if counts[format]++; counts[format] > counts[best] {
 			best = format
 		}
 	}
-	return best, len(counts) > 0, nil
+	return best, sampled, nil
 }
 
 // keyFormatOf finds the ID in a key: a JSON string, the payload beside a schema, or the only column.

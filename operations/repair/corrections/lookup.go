@@ -13,7 +13,7 @@ import (
 //
 // CatchUp also checks the key encoding of all rows. So a partition is skipped only if its processor has made that check.
 func (t *Table) SkipOtherRows(ctx context.Context, ids []string, visit Visitor) error {
-	if t.input.keys != (keyFormat{}) {
+	if !t.input.placesByID() {
 		return nil
 	}
 	wanted := t.byPartition(ids)

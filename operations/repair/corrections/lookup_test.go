@@ -25,6 +25,7 @@ import (
 )
 
 // aged is a deployment with three partitions. Its deliveries d-0 to d-29 and why? have endings, and d-30 to d-44 rows.
+// It cannot forward, so a quoted key stays in its own partition.
 type aged struct {
 	*clitest.Served
 	t          *testing.T
@@ -34,7 +35,7 @@ type aged struct {
 
 func newAged(t *testing.T, key func(id string) string) *aged {
 	t.Helper()
-	s := clitest.ServeFor(t, "3")
+	s := clitest.ServeUsersInput(t, "3")
 	records := []clitest.Record{clitest.OldEvent("why?", "DELIVERED", 9*clitest.Day)}
 	for i := range 30 {
 		records = append(records, clitest.OldEvent(fmt.Sprint("d-", i), "DELIVERED", time.Duration(150-i)*time.Hour))
@@ -45,10 +46,10 @@ func newAged(t *testing.T, key func(id string) string) *aged {
 	for i := range records {
 		records[i].Key = key(records[i].Key)
 	}
-	clitest.Send(t, s.Address, records...)
+	clitest.SendTo(t, s.Address, clitest.UsersInput, records...)
 	profile, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	a := &aged{Served: s, t: t, deployment: corrections.Deployment{
-		Client: kafkatest.ClientOf(t, s.Address), Topics: processors.NewTopics("", "delivery-events"),
+		Client: kafkatest.ClientOf(t, s.Address), Topics: processors.NewTopics("", clitest.UsersInput),
 		Profiles: audit.Profiles{profile},
 	}}
 	clitest.Eventually(t, "the tombstones are written", func() (string, bool) {
@@ -174,18 +175,18 @@ func TestOtherRowsAreSkippedUntilOneHasAnotherKeyEncoding(t *testing.T) {
 	}
 	stray := clitest.Event(id, "PICKED_UP", time.Minute)
 	stray.Key = strconv.Quote(id)
-	clitest.Send(t, a.Address, stray)
+	clitest.SendTo(t, a.Address, clitest.UsersInput, stray)
 	requireNoticed := func() {
 		for range 2 { // the first run may begin before the event is processed
 			_, err := a.find("d-30")
 			require.ErrorContains(t, err, "1 deliveries were produced with another key encoding")
 		}
-		require.Contains(t, clitest.Invoke(t, "explain", id, a.Broker).Stdout, " is counted as PICKED_UP")
+		require.Contains(t, clitest.Invoke(t, "explain", id, a.Broker, clitest.UsersInputFlag).Stdout, " is counted as PICKED_UP")
 	}
 	requireNoticed()
 
 	require.Zero(t, a.Stop().Code)
-	a.Served = clitest.ServeAt(t, a.Address, "3")
-	clitest.Send(t, a.Address, stray) // a duplicate inserts no row, but causes a checkpoint row
+	a.Served = clitest.ServeInstalled(t, a.Address, clitest.UsersInputFlag)
+	clitest.SendTo(t, a.Address, clitest.UsersInput, stray) // a duplicate inserts no row, but causes a checkpoint row
 	requireNoticed()
 }

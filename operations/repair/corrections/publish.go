@@ -39,11 +39,18 @@ type inputTopic struct {
 	config     kafka.ClientConfig
 	topic      string
 	partitions int32
-	keys       keyFormat
+	keys       keyFormat // kept even with plainKeys, because other consumers of the input may need it
+	plainKeys  bool      // as in counting.Settings
 	lifecycle  *model.Lifecycle
 }
 
+// placesByID reports whether the partition of a delivery follows from its plain ID.
+func (in *inputTopic) placesByID() bool { return in.plainKeys || in.keys == keyFormat{} }
+
 func (in *inputTopic) partitionOf(id string) int32 {
+	if in.placesByID() {
+		return in.config.Hasher.Partition([]byte(id), in.partitions)
+	}
 	return in.config.Hasher.Partition(in.keys.key(id), in.partitions)
 }
 
@@ -65,7 +72,7 @@ func checkAccess(client sarama.Client, topic string) error {
 func (in *inputTopic) publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (model.Position, error) {
 	at := model.Position{Next: slices.Repeat([]int64{-1}, int(in.partitions))}
 	batch := &syncproducer.Batch{
-		Client: in.config, Partitioner: in.config.Hasher.Partitioner(),
+		Client: in.config, Partitioner: sarama.NewManualPartitioner,
 		Restamp: func(*sarama.ProducerMessage) time.Time { return time.Now() },
 		Written: func(p int32, offset int64) { at.Next[p] = max(at.Next[p], offset+1) },
 	}
@@ -95,7 +102,7 @@ func (in *inputTopic) message(r *Record) *sarama.ProducerMessage {
 		value = input.EncodeNative(&r.Event, in.lifecycle)
 	}
 	m := &sarama.ProducerMessage{
-		Topic: in.topic, Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)), Timestamp: r.Timestamp,
+		Topic: in.topic, Partition: in.partitionOf(r.DeliveryID), Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)), Timestamp: r.Timestamp,
 		Value:   sarama.ByteEncoder(value),
 		Headers: []sarama.RecordHeader{{Key: []byte(HeaderCorrection), Value: []byte(r.Correction.Kind)}},
 	}

@@ -118,11 +118,27 @@ func Open(ctx context.Context, d Deployment, initial *counting.Settings) (*Table
 	t.topicID = identity.ID
 	t.input = inputTopic{config: d.Config, topic: t.Topics.Events, partitions: int32(identity.Partitions), lifecycle: t.Settings.Lifecycle}
 	t.input.config.Hasher = cmp.Or(kafka.Hasher(t.Settings.KeyPartitioner), d.Config.Hasher)
+	t.input.plainKeys = t.Settings.PlainKeys
+	decoder, err := t.inputDecoder()
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
 	var sampled bool
-	if t.input.keys, sampled, err = detectKeyFormat(ctx, d.Client, t.Topics.Events); !sampled && len(d.Sources) == 0 {
+	if t.input.keys, sampled, err = detectKeyFormat(ctx, d.Client, t.Topics.Events, decoder); !sampled && len(d.Sources) == 0 {
 		t.Notes = append(t.Notes, t.Topics.Events+" has no events, so keys are plain delivery IDs; producers that write to it directly must use the same")
 	}
 	return t, err
+}
+
+// inputDecoder returns the decoder with which the processors read the input, or will once they run.
+func (t *Table) inputDecoder() (*input.Decoder, error) {
+	if d := counting.RecordedDecoder(cmp.Or(t.checkpoints...)); d != nil {
+		return d, nil
+	}
+	if len(t.Sources) > 0 || len(t.Profiles) == 0 {
+		return input.NewDecoder(input.FormatAuto, t.Settings.Lifecycle)
+	}
+	return t.Profiles[0].NewDecoder(input.FormatAuto) // the configured one
 }
 
 // TryProfile makes the table be read with another decoder and its lifecycle, for a dry run.

@@ -167,7 +167,8 @@ func (l *Letter) message(topic string, acceptLate bool) *sarama.ProducerMessage 
 		m.Value = sarama.ByteEncoder(l.Value)
 	}
 	for _, h := range l.Headers {
-		if h.Key != records.HeaderAcceptLate {
+		// The key of a copy need not lead to its partition, so the record must be forwarded again.
+		if h.Key != records.HeaderAcceptLate && h.Key != records.HeaderForwarded {
 			m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(h.Key), Value: h.Value})
 		}
 	}

@@ -19,6 +19,7 @@ type accounts struct {
 	rows  []*model.CheckpointRow   // the checkpoint rows before the run; nil where there is none
 	scope func(source string) bool // whether the run covers a source; "" is the input
 	logs  map[topicPartition]*logAccount
+	whole bool // the run reads all that the topics retain
 }
 
 // logAccount is what a run has found in one partition of a source or of the input.
@@ -28,6 +29,8 @@ type logAccount struct {
 	to          int64        // the offset after the last one to read; math.MaxInt64 to read to the end
 	deadLetters []deadLetter // ordered by offset after sortDeadLetters
 	failure     []place      // the places of the events that are still not counted
+
+	hasStaleSummary bool // of the input: a summary of the partition lacks something that the run could not restore
 }
 
 func (l *logAccount) reads(offset int64) bool { return l.read && l.from <= offset && offset < l.to }
@@ -237,6 +240,10 @@ func (a *accounts) repair(in *model.Incident, s *settlement, report *model.Repor
 		s.left.Skipped, s.settled.Skipped = s.left.Skipped+left, s.settled.Skipped+in.Count-left
 	case warnings.RereadMisplaced: // not added to the totals, because the ledger counts these events too
 		l.repairMisplaced(&r, in.Count)
+	case warnings.RereadSummaries:
+		if !a.whole || !l.reads(in.From) || l.hasStaleSummary {
+			r.Left, r.FirstLeft = in.Count, in.From
+		}
 	default:
 		return
 	}

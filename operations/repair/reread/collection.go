@@ -10,6 +10,7 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
+	"deliverystat/processors/records"
 )
 
 // collection gathers all that a run reads about each delivery: the row in the table, the ending (the record of an
@@ -22,6 +23,7 @@ type collection struct {
 	codec    replacement.Codec
 	rows     []*model.CheckpointRow // the checkpoint rows up to which the table and the input are read
 	phases   []table.Phases         // by partition: the settings of each range of input offsets
+	clocks   []inputClock           // by partition
 	trial    bool                   // a dry run tries settings that the table lacks
 
 	positions []*table.Position // of rows
@@ -52,10 +54,12 @@ const (
 type entry struct {
 	kind      entryKind
 	origin    origin
-	timestamp int64  // of the record, in milliseconds
-	earlier   bool   // an old reading was counted under earlier settings
-	current   bool   // the processors have read the record with the current profile
-	shift     int64  // of a new reading: the minutes of [ledger.ShiftOfEvent]
+	timestamp int64 // of the record, in milliseconds
+	earlier   bool  // an old reading was counted under earlier settings
+	current   bool  // the processors have read the record with the current profile
+	shift     int64 // of a new reading: the minutes of [ledger.ShiftOfEvent]
+	arrival   arrival
+	index     int    // among the entries of its delivery
 	key       []byte // of the record; empty if the key is the delivery ID
 	value     []byte // a row, an ending, a native event or a replacement; empty for a tombstone
 }
@@ -69,13 +73,15 @@ func (c *collection) setRows(rows []*model.CheckpointRow) error {
 	recordedSettings := func(recorded *model.NumberedSettings, _ bool) (*counting.Settings, *input.Decoder, error) {
 		return counting.SettingsOf(recorded) // also for the current phase, because a dry run may have other settings
 	}
-	c.rows, c.phases = rows, nil
+	c.rows, c.phases, c.clocks = rows, nil, nil
 	for _, row := range rows {
 		phases, err := table.PhasesOf(row, recordedSettings)
 		if err != nil {
 			return err
 		}
-		c.phases = append(c.phases, phases)
+		at := counting.NewStreamTime()
+		at.FirstRecord = row.FirstRecord
+		c.phases, c.clocks = append(c.phases, phases), append(c.clocks, inputClock{at: at})
 	}
 	return nil
 }
@@ -94,8 +100,9 @@ func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase, earlier bool) {
 }
 
 // addOld adds the old reading of an input record, decoded with the settings of that time, and returns the outcome of
-// that decoding. first is where the event was first read. current is as in [entry].
-func (c *collection) addOld(r *kafka.Record, first origin, current bool) input.Outcome {
+// that decoding. first is where the event was first read. current is as in [entry]. missed means that the processors have
+// rejected or skipped the record.
+func (c *collection) addOld(r *kafka.Record, first origin, current, missed bool) input.Outcome {
 	if replacement.IsRepair(r.Value) {
 		c.add(unit{r.Partition, replacement.DeliveryID(r.Value)}, &entry{kind: repairEntry, value: r.Value})
 		return input.IsIgnored
@@ -110,11 +117,16 @@ func (c *collection) addOld(r *kafka.Record, first origin, current bool) input.O
 	var d input.Decoded
 	in := table.Record(r)
 	then.Decoder.Decode(in, &d)
-	misplaced := kafka.Hasher(then.Settings.KeyPartitioner).Misplaced(r.Key, r.Partition, int32(len(c.rows)))
-	if then.Settings.ValidateEvent(&d, in.Timestamp, misplaced).Reason != "" {
+	if then.Settings.ValidateEvent(&d, in.Timestamp, records.Misplaced(then.Settings, r, &d, int32(len(c.rows)))).Reason != "" {
 		return input.IsRejected
 	}
+	if d.ForeignKey { // it must not become the key of a replacement
+		e.key = nil
+	}
 	if d.Outcome == input.IsEvent {
+		if !missed {
+			e.arrival = c.arrivalOf(r, &d.Event)
+		}
 		c.addEvent(r.Partition, &e, &d.Event, then.Settings.Lifecycle)
 	}
 	return d.Outcome
@@ -141,6 +153,7 @@ func (c *collection) add(u unit, e *entry) {
 	b, key := c.encoded[:0], e.key
 	for _, n := range [...]int64{
 		int64(e.kind), int64(topic), int64(e.origin.partition), e.origin.offset, int64(e.origin.index), e.timestamp, bit(e.earlier), bit(e.current), e.shift,
+		e.arrival.streamTime, e.arrival.streamTime - e.arrival.evictsBefore, bit(e.arrival.unheld), // the difference is usually 0
 	} {
 		b = binary.AppendVarint(b, n)
 	}
@@ -179,7 +192,9 @@ func (c *collection) decoding(visit func(u unit, entries []entry) error) func(u 
 			e := entry{kind: entryKind(r.number())}
 			e.origin = origin{topicPartition{c.topics[r.number()], int32(r.number())}, place{r.number(), int(r.number())}}
 			e.timestamp, e.earlier, e.current = r.number(), r.number() == 1, r.number() == 1
-			e.shift, e.key = r.number(), r.field()
+			e.shift, e.arrival.streamTime = r.number(), r.number()
+			e.arrival.evictsBefore, e.arrival.unheld = e.arrival.streamTime-r.number(), r.number() == 1
+			e.key = r.field()
 			e.value = r.rest
 			entries = append(entries, e)
 		}

@@ -50,6 +50,7 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 	d := &delivery{unit: u, key: []byte(u.id), old: make([]tracedEvent, 0, readings), fresh: make([]tracedEvent, 0, readings)}
 	for i := range entries {
 		e, list := &entries[i], &d.fresh
+		e.index = i
 		if len(e.key) > 0 {
 			d.key = e.key
 		}
@@ -263,6 +264,9 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 		c.applyNewSettings(&x, d, ending, at)
 	}
 	x.correctValues(d, s, c, row, ending, at)
+	if row == nil && ending != nil && s.whole {
+		c.restoreSummary(&x, d, ending, at)
+	}
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	if !x.changed || x.before == nil || x.after == nil {
 		return x, nil

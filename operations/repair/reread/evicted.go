@@ -42,14 +42,17 @@ func (x *decision) summarizeIfComplete(d *delivery, s *counting.Settings, ending
 	if !slices.ContainsFunc(d.old, occursAt(ending.OpenedAt())) {
 		return false // the input no longer says which values the summary has, or which were repaired
 	}
+	complete := x.hasAllEvents(s, ending, at)
+	x.Summarize = x.Summarize || complete
+	return complete
+}
+
+// hasAllEvents reports whether the replacement has every event that an ending knows.
+func (x *decision) hasAllEvents(s *counting.Settings, ending *model.Row, at counting.StreamTime) bool {
 	trial := x.Replacement
 	trial.Summarize = true
 	after, _ := s.Replace(nil, ending, &trial, at)
-	if after != nil && after.Partial() {
-		return false
-	}
-	x.Summarize = true
-	return true
+	return after == nil || !after.Partial()
 }
 
 // keepsSummary reports whether the processor will leave the summary of an ending that the replacement changes.

@@ -42,10 +42,11 @@ func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 		if skipped && log.reads(record.Offset) {
 			r.bookkeeping.keep(record)
 		}
-		covered, missed := log.reads(record.Offset), skipped || len(in.deadLetters) > 0
+		covered := log.reads(record.Offset)
+		in.skipped = skipped
 		invalidBefore := r.collectOld(in, covered)
-		in.tolerated = invalidBefore && !missed && r.Topic == ""
-		if !r.rereads(in, covered, missed) {
+		in.tolerated = invalidBefore && !in.wasMissed() && r.Topic == ""
+		if !r.rereads(in, covered) {
 			return nil
 		}
 	}
@@ -93,7 +94,7 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 		return true
 	}
 	current := !r.changes.affect(in.first.topic, in.Record)
-	outcome := r.collection.addOld(in.Record, in.first, current)
+	outcome := r.collection.addOld(in.Record, in.first, current, in.wasMissed())
 	if outcome != input.IsIgnored {
 		log := r.scope.log(in.first.topicPartition)
 		log.date(in.first.offset, in.Timestamp.UnixMilli() >= r.survey.recentFrom)
@@ -106,13 +107,13 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 }
 
 // rereads reports whether a record of the input is read again. covered means that the record is within the topics and
-// offsets of the run. missed means that the processors have rejected or skipped the record.
-func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
+// offsets of the run.
+func (r *run) rereads(in *rereadRecord, covered bool) bool {
 	isCopy := table.Header(in.Record, records.HeaderReread) != nil
 	if !covered || in.hasOnlyHeaders() {
 		return false
 	}
-	if in.isOriginal() || missed {
+	if in.isOriginal() || in.wasMissed() {
 		return true
 	}
 	topicIsNamed := r.Topic != ""
@@ -126,11 +127,15 @@ type rereadRecord struct {
 	index       int           // of the event, if the record is the dead letter of one among several
 	deadLetters []*deadLetter // the dead letters of the record
 	letter      bool          // the record is taken from its dead letter
+	skipped     bool          // an offset reset of the input has skipped the record
 	tolerated   bool          // if invalid now, the record was always invalid, and has no dead letter left
 	leftOut     bool          // the record is from before --since, so only the guards see the new reading
 	unchanged   bool          // the processors have read the record from the input with the current settings
 	shift       model.Shift   // of the event that is being read
 }
+
+// wasMissed reports whether the processors have rejected or skipped the record.
+func (in *rereadRecord) wasMissed() bool { return in.skipped || in.letter || len(in.deadLetters) > 0 }
 
 // wasSettled reports whether an earlier replay or run has settled a dead letter of the event at p.
 func (in *rereadRecord) wasSettled(p place) bool {
@@ -141,7 +146,7 @@ func (in *rereadRecord) wasSettled(p place) bool {
 // value is a tombstone.
 func (in *rereadRecord) hasOnlyHeaders() bool {
 	return in.Value == nil && slices.ContainsFunc(in.Headers, func(h *kafka.Header) bool {
-		return bytes.HasPrefix(h.Key, []byte("deliverystat."))
+		return bytes.HasPrefix(h.Key, []byte("deliverystat.")) && string(h.Key) != records.HeaderForwarded
 	})
 }
 
@@ -200,18 +205,15 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 	return nil
 }
 
-// readInput decodes a record of the input. An event that had a wrong key or partition gets the right key and partition.
+// readInput decodes a record of the input. An event that had a wrong key or partition is read as its copy would be, and
+// gets the right key and partition.
 func (r *run) readInput(in *rereadRecord) {
-	record := table.Record(in.Record)
+	record := table.Copy(in.Record)
 	record.Zoneless, record.Trace = new(bool), &changeevent.Trace{}
 	var d input.Decoded
 	r.input.Decode(record, &d)
-	if d.Reason == model.KeyMismatch {
-		r.input.AnyKey().Decode(record, &d)
-		if d.Outcome == input.IsEvent {
-			record.Key = string(r.table.Key(d.Event.DeliveryID))
-			r.input.Decode(record, &d)
-		}
+	if d.ForeignKey {
+		record.Key = string(r.table.Key(d.Event.DeliveryID))
 	}
 	in.shift, _ = ledger.ShiftOfEvent(ledger.Event{Decoded: &d, Zoneless: *record.Zoneless, Times: record.Trace.Times}, in.Timestamp.UnixMilli())
 	r.readEvent(in, originOf(in.Record, wholeRecord), []byte(record.Key), &d, r.table.Settings.ValidateEvent(&d, record.Timestamp, false))
@@ -229,22 +231,36 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *input.Decoded
 	case first.topic != o.topic && r.readers[first.topic] != nil:
 		e.kind, e.origin = copyEntry, first
 	}
-	if v.Result == counting.Applied && r.isFuture(event, r.partitionOf(key)) {
+	partition := r.partitionOfEvent(event, key)
+	if v.Result == counting.Applied && r.isFuture(event, partition) {
 		v = counting.Verdict{Result: counting.Rejected, Reason: model.Future, Detail: "the event time " + counting.FormatTime(event.OccurredAt) + " is in the future"}
 	}
 	if e.kind == newEntry {
 		r.surveyEvent(in, e, d, v)
 	}
 	if !in.leftOut && r.admit(in, o, &e, d, v) {
-		r.collection.addEvent(r.partitionOf(key), &e, event, r.table.Settings.Lifecycle)
+		if in.wasMissed() {
+			e.arrival = arrivesNow
+		} else if in.unchanged && r.collection.isInPlace(in.Record, d) { // otherwise the old reading has the arrival
+			e.arrival = r.collection.arrivalOf(in.Record, event)
+		}
+		r.collection.addEvent(partition, &e, event, r.table.Settings.Lifecycle)
 	}
+}
+
+// partitionOfEvent returns where an event is counted whose key is its delivery ID in some form.
+func (r *run) partitionOfEvent(e *model.Event, key []byte) int32 {
+	if r.table.Settings.PlainKeys {
+		return r.partitionOf([]byte(e.DeliveryID))
+	}
+	return r.partitionOf(key)
 }
 
 // surveyEvent keeps the facts about a new reading that only the guards need, such as ignored records and events from
 // before --since. No replacement includes these facts.
 func (r *run) surveyEvent(in *rereadRecord, e entry, d *input.Decoded, v counting.Verdict) {
 	log, offset := r.scope.log(e.origin.topicPartition), e.origin.offset
-	partition, lifecycle := r.partitionOf(e.key), r.table.Settings.Lifecycle
+	partition, lifecycle := r.partitionOfEvent(&d.Event, e.key), r.table.Settings.Lifecycle
 	e.key = nil // the key must not become the key of a replacement
 	switch {
 	case v.Result == counting.Ignored:
@@ -269,7 +285,7 @@ func (r *run) surveyEvent(in *rereadRecord, e entry, d *input.Decoded, v countin
 
 // admit records the verdict on an event, and reports whether the event is to be counted.
 func (r *run) admit(in *rereadRecord, o origin, as *entry, d *input.Decoded, v counting.Verdict) bool {
-	e, t, partition := &d.Event, r.report.topic(o.topic), r.partitionOf(as.key)
+	e, t, partition := &d.Event, r.report.topic(o.topic), r.partitionOfEvent(&d.Event, as.key)
 	// An old event must not revive a delivery that the table has forgotten. For a replacement, that check comes later,
 	// when all events of the delivery are known.
 	decidedLater := as.kind != wantedEntry

@@ -56,6 +56,7 @@ func (r *run) beginComparing(rows []*model.CheckpointRow) error {
 	r.survey, r.changes = newSurvey(r.Since, recentFrom), r.changesIn(rows)
 	r.scope.allSources = len(r.readers) == len(r.Decoders)
 	r.scope.whole = r.scope.allSources && r.Since.IsZero()
+	r.accounts.whole = r.scope.whole
 	return r.collection.setRows(rows)
 }
 
@@ -140,6 +141,9 @@ func (r *run) compareAll(ctx context.Context) error {
 			}
 			return nil
 		}
+		if x.staleSummary {
+			r.accounts.log(topicPartition{r.accounts.input, u.partition}).hasStaleSummary = true
+		}
 		if x.staleSummary || x.staleValues && !x.changed && r.hasOutdatedAttributes(u.partition) {
 			r.report.StaleSummaries++
 		}
@@ -190,7 +194,7 @@ func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Rec
 			return err
 		}
 		r.Progress("reading the events that have arrived meanwhile")
-		c.addOld(record, firstOrigin(record), true)
+		c.addOld(record, firstOrigin(record), true, false)
 	}
 	return c.each(func(u unit, entries []entry) error {
 		d := c.delivery(u, overtaken(entries))

@@ -94,7 +94,6 @@ func (r *run) selectDeliveries(ctx context.Context, spans []kafka.Span) error {
 type selector struct {
 	run      *run
 	selected *selection
-	anyKey   *input.Decoder
 	readers  map[string]*republish.Reader // not those of the run, because a reader remembers earlier records
 }
 
@@ -103,7 +102,7 @@ func (r *run) newSelector() *selector {
 	for source := range r.readers {
 		readers[source] = r.newReader(source)
 	}
-	return &selector{run: r, selected: newSelection(), anyKey: r.input.AnyKey(), readers: readers}
+	return &selector{run: r, selected: newSelection(), readers: readers}
 }
 
 // addRecord selects the deliveries of both readings of a record that is read again. It also selects that of any
@@ -133,7 +132,6 @@ func (s *selector) addNewReading(ctx context.Context, record *kafka.Record) erro
 		s.selected.add(replacement.DeliveryID(record.Value))
 	case record.Topic == s.run.accounts.input:
 		s.addEvent(s.run.input, record)
-		s.addEvent(s.anyKey, record) // the run repairs a wrong key
 	default:
 		if err := s.run.awaitSchemas(ctx, record); err != nil {
 			return err
@@ -147,7 +145,7 @@ func (s *selector) addNewReading(ctx context.Context, record *kafka.Record) erro
 
 func (s *selector) addEvent(decoder *input.Decoder, record *kafka.Record) {
 	var d input.Decoded
-	decoder.Decode(table.Record(record), &d)
+	decoder.Decode(table.Copy(record), &d) // the run repairs a wrong key
 	if d.Outcome == input.IsEvent {
 		s.selected.add(d.Event.DeliveryID)
 	}

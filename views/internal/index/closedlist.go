@@ -39,10 +39,7 @@ func (l *Locked) ScanClosed(q *model.LiveQuery) *ClosedScan {
 			break
 		}
 		values := p.rows.closed.valueFilter(q.Named)
-		part := closedPartition{p.rows.closed.snapshot(q.OrderID, values, s.since), values, p, p.rows, math.MinInt64}
-		if l.settings.CanEvict(p.at) {
-			part.evictedBefore = p.at.Time
-		}
+		part := closedPartition{p.rows.closed.snapshot(q.OrderID, values, s.since), values, p, p.rows, l.settings.EvictsBefore(p.at)}
 		s.partitions = append(s.partitions, part)
 	}
 	return s

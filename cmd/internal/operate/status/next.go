@@ -19,6 +19,9 @@ import (
 // commandFor returns the first step for a warning, whose text has the whole repair. Where the repair needs a
 // decision, the command shows the evidence and changes nothing.
 func (in *inspection) commandFor(w *model.Warning) string {
+	if w.Reason == string(model.CauseMixedKeys) { // the comparison lists the deliveries that have two rows
+		return in.reconcile()
+	}
 	switch w.Type {
 	case warnings.EventsRefused, warnings.EventsMisplaced:
 		return in.parsed.NextCommand("dead-letters list")
@@ -40,7 +43,7 @@ func (in *inspection) commandFor(w *model.Warning) string {
 		return in.serve()
 	}
 	switch repair := warnings.Describing(w).Repair; {
-	case repair == warnings.RereadAll, warnings.NeedsRereadFirst(w):
+	case repair == warnings.RereadAll, repair == warnings.RereadSummaries, warnings.NeedsRereadFirst(w):
 		return in.parsed.NextCommand("reread")
 	case repair == warnings.RereadOffsets:
 		return in.parsed.NextCommand("reread", in.eventsTopic(w.Source))

@@ -1,0 +1,84 @@
+package counting
+
+import (
+	"slices"
+
+	"deliverystat/model"
+)
+
+// An event that arrives after the eviction meets only an ending. The summary then lacks that event, or it lacks the
+// values that the ending has lost. The table keeps no trace of that, but the order of the input shows it.
+//
+// Example, with an allowed lateness of one hour: PICKED_UP at 09:30 and DELIVERED at 10:00 arrive in time. CREATED at
+// 09:00 arrives when stream time is 12:00. The summary opens at 09:30, until a replacement has added all three events.
+
+// Arrival is an event of a delivery at its place in the input.
+type Arrival struct {
+	Event        *model.Event
+	StreamTime   int64
+	EvictsBefore int64 // as [Settings.EvictsBefore] at that place
+	Unheld       bool  // the partition may have had [MaxHeldRows]
+	Replaced     bool  // a replacement has added the event, so the other fields are unset
+}
+
+// MaxHeldRows bounds the rows that a partition holds for old events to about 50 MB. The history of a new source can have
+// a hundred times as many deliveries. The others are evicted at once, so an event that is out of order misses their summary.
+const MaxHeldRows = 200_000
+
+// IsOld reports whether an event is so far behind stream time that it can hold the row of its delivery.
+func (s *Settings) IsOld(e *model.Event, streamTime int64) bool {
+	return s.heldUntil(e.OccurredAt) < streamTime
+}
+
+// SummaryLacksEvent reports whether an event has arrived after the eviction of the latest delivery of an ID, and would have
+// changed its summary. arrivals are in the order of the input.
+func (s *Settings) SummaryLacksEvent(arrivals []Arrival) bool {
+	if !s.mayFollowEviction(arrivals) {
+		return false
+	}
+	var row *model.Row
+	var evicted bool
+	var lacking []uint64 // hashes
+	for _, a := range arrivals {
+		at := NewStreamTime()
+		if !a.Replaced {
+			at.Time = a.StreamTime
+			evicted = evicted || row != nil && s.isEvictedBy(row, &a, at)
+		}
+		next := s.Merge(row, a.Event, at).Row
+		switch {
+		case a.Replaced:
+			evicted, lacking = false, slices.DeleteFunc(lacking, func(hash uint64) bool { return hash == a.Event.Hash })
+		case !evicted, next == row:
+		case s.Restarts(row, next):
+			evicted, lacking = false, nil
+		case !s.sameSummary(row, next, s.RowState(row, at).Closing()):
+			lacking = append(lacking, a.Event.Hash)
+		}
+		row = next
+	}
+	return len(lacking) > 0
+}
+
+// mayFollowEviction saves the merges for the usual delivery, whose events have all arrived before any eviction was due.
+func (s *Settings) mayFollowEviction(arrivals []Arrival) bool {
+	due := int64(never)
+	for _, a := range arrivals {
+		if !a.Replaced && due < a.EvictsBefore {
+			return true
+		}
+		if s.Lifecycle.Terminal(a.Event.Status) {
+			due = min(due, AddDuration(a.Event.OccurredAt, s.Lateness))
+		}
+	}
+	return false
+}
+
+func (s *Settings) isEvictedBy(row *model.Row, a *Arrival, at StreamTime) bool {
+	if a.Unheld {
+		row = new(*row)
+		row.Changed = 0
+	}
+	st := s.RowState(row, at)
+	return st.Closed && s.LeavesEnding(st) && st.Due < a.EvictsBefore
+}
