@@ -220,6 +220,10 @@ bench-join: bin/$(PREVIOUS) ## How stale a replica gets while another joins with
 bench-desk: ## The times of a batch of 500 claims, and of its Undo
 	$(call E2E,1) -v -run TestTheTimesOfBatches ./e2e/service -bench-desk
 
+.PHONY: bench-forwarding
+bench-forwarding: ## Memory and CPU time for five days of events that must be forwarded, beside the same events rightly placed (PER_DAY=200000)
+	$(call E2E,1) -v -run TestTheMemoryOfAForwardedBacklog ./e2e/service -forwarded-per-day=$(or $(PER_DAY),200000)
+
 .PHONY: bench-memory
 bench-memory: bin/$(PREVIOUS) ## Memory and CPU time for a million and for 100,000 live parcels, beside the last release and Kafka Streams
 	$(call E2E,1) -v -run TestTheMemoryOfLiveParcels ./e2e/service -memory-beside=$(abspath $<)

@@ -327,6 +327,16 @@ var controls = []control{
 		[]edit{{"views/freshnessforwarded.go", "proved.Next[i] = min(p.Next[i], consumed)", ""}},
 		"TestAForwardedEventIsUnreadUntilItsCopyIsCounted", "no probe has seen the copy",
 	},
+	{
+		"a backlog evicts a delivery before its copy is counted",
+		[]edit{{counts + "evictionpause.go", "\td.pauseEvictions(maxClosed)\n", ""}},
+		"TestAPartitionEvictsNothingUntilOldCopiesAreCounted", "Not equal",
+	},
+	{
+		"a quoted key is counted in its own partition",
+		[]edit{{counts + "plainkeys.go", "\tif !plainKeys {\n", "\tif true {\n"}},
+		"TestWithPlainKeysAQuotedKeyIsNeverCountedInPlace", "Not equal",
+	},
 }
 
 // auditFinding is what the chaos suite says if a replica's own audit finds wrong counts.

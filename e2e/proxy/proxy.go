@@ -31,7 +31,7 @@ type Frame struct {
 	API      int16
 	ClientID string
 	Answer   bool   // a response, not a request
-	Body     []byte // with the header; read-only, and valid only during the judge's call
+	Body     []byte // with the header; valid only during the call of the judge, which may change it in place
 }
 
 // Verdict decides whether a frame is forwarded.

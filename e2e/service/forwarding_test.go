@@ -51,7 +51,7 @@ func TestAForwardedEventKeepsItsTime(t *testing.T) {
 			log, err := d.Client.ReadAll(t.Context(), d.Events())
 			require.NoError(t, err)
 			original, forwarded := log[5][0], log[2][0]
-			require.Equal(t, id, string(forwarded.Key))
+			require.Nil(t, forwarded.Key)
 			require.Equal(t, "t1", harness.Header(forwarded, "trace"))
 			require.Equal(t, c.kept, forwarded.Timestamp.Equal(original.Timestamp))
 			eventTime, err := time.Parse(time.RFC3339Nano, counts.AsOf.EventTime)

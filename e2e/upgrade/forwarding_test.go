@@ -3,7 +3,9 @@
 package upgrade_test
 
 import (
+	"bytes"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -60,4 +62,91 @@ func TestARollingUpgradeBeginsToForward(t *testing.T) {
 	require.Empty(t, counts.Warnings)
 	require.Zero(t, counts.AsOf.RejectedEvents)
 	d.MustRun([]string{"verify"}, "--from=events")
+}
+
+// The latest release accepts only a copy whose key is the delivery ID. So copies keep their keys only once no processor
+// of that release is left, and the table then gets plain keys.
+func TestARollingUpgradeLetsCopiesKeepTheirKeys(t *testing.T) {
+	t.Parallel()
+	harness.AllowLongWaits(t)
+	d := harness.Install(t)
+	replicas := startReleased(d)
+	var sent int64
+	// keysOfCopies sends events with a foreign key, and returns how many of their copies have that key.
+	keysOfCopies := func() (kept int) {
+		d.AwaitShared(replicas...)
+		key := fmt.Append(nil, "order-", sent)
+		for range 60 {
+			record := d.Record(fmt.Sprint("D-", sent), "CREATED", 0)
+			record.Key, record.Partition, sent = key, int32(sent%harness.Partitions), sent+1
+			d.Produce(record)
+		}
+		for _, r := range replicas {
+			require.Equal(t, sent, d.CountsAtEnd(r).Live)
+		}
+		log, err := d.Client.ReadAll(t.Context(), d.Events())
+		require.NoError(t, err)
+		for _, r := range slices.Concat(log...) {
+			if bytes.Equal(r.Key, key) && harness.Header(r, "deliverystat.forwarded") != "" {
+				kept++
+			}
+		}
+		return kept
+	}
+
+	require.Zero(t, keysOfCopies())
+	replaceBinary(d, replicas[0], harness.Binary)
+	require.Zero(t, keysOfCopies())
+	replaceBinary(d, replicas[1], harness.Binary)
+	harness.AwaitWarningTypes(t, replicas[1])
+	require.Equal(t, 60, keysOfCopies())
+
+	for n := range sent {
+		d.Produce(quoted(d.Record(fmt.Sprint("D-", n), "ASSIGNED", 1)))
+	}
+	d.RequireExact(harness.Truth{Counts: map[string]int64{"ASSIGNED": sent}, Live: sent}, replicas...)
+	require.Empty(t, d.DeadLetters())
+	d.MustRun([]string{"verify"}, "--from=events")
+}
+
+func TestATableWithQuotedKeysKeepsThemInAnUpgrade(t *testing.T) {
+	t.Parallel()
+	harness.AllowLongWaits(t)
+	d := harness.Install(t)
+	replicas := startReleased(d)
+	send := func(status string, seconds int) {
+		for n := range 60 {
+			d.Produce(quoted(d.Record(fmt.Sprint("D-", n), status, seconds)))
+		}
+		require.Equal(t, map[string]int64{status: 60}, harness.NonZero(d.CountsAtEnd(replicas[0]).Counts))
+	}
+	send("CREATED", 0)
+
+	for _, r := range replicas {
+		replaceBinary(d, r, harness.Binary)
+	}
+	harness.AwaitWarningTypes(t, replicas[0])
+
+	send("ASSIGNED", 1)
+	harness.RequireZeroMetrics(t, replicas[0], "deliverystat_events_forwarded_total")
+	d.MustRun([]string{"verify"}, "--from=events")
+
+	d.Produce(d.Record("D-1", "DELIVERED", 2))
+	harness.AwaitWarningTypes(t, replicas[0], "events_misplaced")
+}
+
+func startReleased(d *harness.Deployment) (replicas []*replica.Replica) {
+	for _, name := range []string{"one", "two"} {
+		r := newReplaceable(d, name, []string{"--allow-unsafe", "--session-timeout=60s"})
+		replaceBinary(d, r, releasedBinary(d.T))
+		replicas = append(replicas, r)
+	}
+	return replicas
+}
+
+// quoted returns r as a Java producer sends it that serializes its keys as JSON.
+func quoted(r kafka.Record) kafka.Record {
+	r.Key = fmt.Appendf(nil, "%q", r.Key)
+	r.Partition = kafka.JavaPartition(r.Key, harness.Partitions)
+	return r
 }
