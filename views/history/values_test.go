@@ -105,7 +105,7 @@ func TestTheSmallerValuesTakeAtMost100MB(t *testing.T) {
 		padding  int
 		complete string
 	}{
-		"500 cities and 500 stores": {map[string]int{"region": 500, "service": 3, "store_id": 500}, 0, "region,service,store_id"},
+		"500 values of each":        {map[string]int{"region": 500, "service": 500, "store_id": 500}, 0, "region,service,store_id"},
 		"40 cities and 2000 stores": {map[string]int{"region": 40, "service": 3, "store_id": 2000}, 8, "region,service"},
 		"the longest names":         {map[string]int{"region": 40, "service": 500, "store_id": 500}, 250, "region"},
 	} {

@@ -50,25 +50,42 @@ func TestRereadAppliesTombstonesAndMarksInTheOrderOfTheLog(t *testing.T) {
 func TestRereadAgreesWithTheCommitTimesOfDeletesWithoutAProfile(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
+	t.Run("sources", func(t *testing.T) {
+		address := kafkatest.StartBroker(t)
+		kafkatest.MakeTopic(t, address, "orders", 1, nil)
+		kafkatest.MakeTopic(t, address, "scans", 1, nil)
+		s := &shop{t: t, client: kafkatest.ClientOf(t, address), flags: []string{"--sources=orders,scans"}}
+		s.Served = clitest.ServeAt(t, address, "2", s.flags...)
+		s.checkCommittedDeletes("orders", "scans")
+	})
+	t.Run("the input", func(t *testing.T) {
+		s := &shop{t: t, Served: clitest.ServeFor(t, "1")}
+		s.client = kafkatest.ClientOf(t, s.Address)
+		s.checkCommittedDeletes("delivery-events", "delivery-events")
+	})
+}
+
+// checkCommittedDeletes deletes three rows 45 minutes ago, of which one is inserted again and one is scanned later.
+func (s *shop) checkCommittedDeletes(changes, scans string) {
+	t := s.t
 	change := func(id, op string, committed time.Duration) clitest.Record {
 		row, at := clitest.OldEvent(id, "PICKED_UP", time.Hour).Value, time.Now().Add(-committed).UnixMilli()
 		field := map[bool]string{false: "after", true: "before"}[op == "d"]
 		return clitest.Record{Key: id, Value: fmt.Sprintf(`{"op":%q,%q:%s,"source":{"connector":"postgresql","ts_ms":%d,"lsn":%d}}`, op, field, row, at, at)}
 	}
-	address := kafkatest.StartBroker(t)
-	kafkatest.MakeTopic(t, address, "orders", 1, nil)
-	kafkatest.MakeTopic(t, address, "scans", 1, nil)
-	s := &shop{t: t, client: kafkatest.ClientOf(t, address), flags: []string{"--sources=orders,scans"}}
-	s.Served = clitest.ServeAt(t, address, "2", s.flags...)
-	clitest.SendTo(t, address, "scans", clitest.OldEvent("again", "DELIVERING", 50*time.Minute), clitest.OldEvent("later", "DELIVERING", 40*time.Minute))
+	clitest.SendTo(t, s.Address, scans, clitest.OldEvent("again", "DELIVERING", 50*time.Minute), clitest.OldEvent("later", "DELIVERING", 40*time.Minute))
 	s.awaitState(2, 0)
-	clitest.SendTo(t, address, "orders",
+	clitest.SendTo(t, s.Address, changes,
 		change("deleted", "c", time.Hour), change("deleted", "d", 45*time.Minute),
 		change("later", "c", time.Hour), change("later", "d", 45*time.Minute),
 		change("again", "c", time.Hour), change("again", "d", 45*time.Minute), change("again", "c", 45*time.Minute),
 		change("kept", "c", time.Hour))
+	clitest.Eventually(t, "the changes are counted", func() (string, bool) {
+		status := s.DeliveryField(t, "kept", "status")
+		return status, status == "PICKED_UP"
+	})
 	s.awaitState(3, 0)
-	clitest.SendTo(t, address, "scans", clitest.OldEvent("deleted", "DELIVERING", 47*time.Minute), clitest.OldEvent("last", "CREATED", time.Minute))
+	clitest.SendTo(t, s.Address, scans, clitest.OldEvent("deleted", "DELIVERING", 47*time.Minute), clitest.OldEvent("last", "CREATED", time.Minute))
 	clitest.Eventually(t, "the scans are counted", func() (string, bool) {
 		status := s.DeliveryField(t, "last", "status")
 		return status, status == "CREATED"
