@@ -55,11 +55,10 @@ func (s *Settings) placeUndated(row *model.Row, e *model.Event, closed bool) {
 		e.Correction.CommittedIn = 0
 	}
 	e.Attributes = [model.NumAttributes]string{} // they would hide the earlier ones after the delete is dropped
-	committed := e.Correction.CommittedIn != 0
-	if committed && row.Latest.OccurredAt > e.OccurredAt && !mayBeDeletedRow(&row.Latest, e) {
+	if CommittedBefore(e, &row.Latest) {
 		return
 	}
-	if closed && !committed {
+	if closed && e.Correction.CommittedIn == 0 {
 		// A cleanup needs no time. Its record time must not move stream time past the backlog of a connector.
 		e.OccurredAt = model.None
 	}
@@ -67,14 +66,17 @@ func (s *Settings) placeUndated(row *model.Row, e *model.Event, closed bool) {
 	e.Sequence, e.Sequenced = max(e.Sequence, row.Latest.Sequence), true
 }
 
-// mayBeDeletedRow reports whether an event that is stamped after the delete e may still be the database row that e has
-// deleted, as it is if the application's clock is ahead. A complete delete has the time of that row. Otherwise, the row
-// has an earlier log position, if the connector sends positions.
-func mayBeDeletedRow(latest *model.OrderKey, e *model.Event) bool {
-	if e.Correction.DeletedRow == model.DeletedComplete {
+// CommittedBefore reports whether the undated delete e was committed before an event that has arrived earlier. That
+// event must not be the deleted row itself, whose time is after the commit if the application's clock is ahead. A complete
+// delete has the time of that row. Otherwise, the row has an earlier log position, if the connector sends positions.
+//
+// Example: a delete is committed at 10:15, and arrives after a scan of 10:20. The delivery stays live.
+func CommittedBefore(e *model.Event, arrived *model.OrderKey) bool {
+	if e.Correction.CommittedIn == 0 || arrived.OccurredAt <= e.OccurredAt {
 		return false
 	}
-	return !e.Sequenced || latest.Sequenced() && latest.Sequence <= e.Sequence
+	mayBeDeletedRow := !e.Sequenced || arrived.Sequenced() && arrived.Sequence <= e.Sequence
+	return e.Correction.DeletedRow == model.DeletedComplete || !mayBeDeletedRow
 }
 
 // Undoes reports whether e shows that the database row exists again after the undated delete c. e follows c in the

@@ -23,22 +23,26 @@ func placeUndatedDeletes(r *replacement.Record, events []tracedEvent) (kept []tr
 		return events
 	}
 	slices.SortStableFunc(events, func(a, b tracedEvent) int { return cmp.Compare(a.origin.offset, b.origin.offset) })
-	latest := map[topicPartition]int64{}
+	latest := map[topicPartition]model.OrderKey{}
 	for _, e := range events {
 		log := e.origin.topicPartition
 		if isUndated(e) {
-			e.OccurredAt = max(e.OccurredAt, latest[log]+1)
+			if !counting.CommittedBefore(&e.Event, new(latest[log])) { // the input can have the events of other producers too
+				e.OccurredAt = max(e.OccurredAt, latest[log].OccurredAt+1)
+			}
 			kept = append(kept, e)
 			continue
 		}
 		kept = slices.DeleteFunc(kept, func(earlier tracedEvent) bool {
-			undone := isUndated(earlier) && earlier.origin.topicPartition == log && counting.Undoes(&e.Event, earlier.Correction, latest[log])
+			undone := isUndated(earlier) && earlier.origin.topicPartition == log && counting.Undoes(&e.Event, earlier.Correction, latest[log].OccurredAt)
 			if undone {
 				retract(r, earlier.Correction.AsOf.UnixNano())
 			}
 			return undone
 		})
-		kept, latest[log] = append(kept, e), max(latest[log], e.OccurredAt)
+		if kept = append(kept, e); e.OccurredAt >= latest[log].OccurredAt {
+			latest[log] = counting.KeyOf(&e.Event)
+		}
 	}
 	return kept
 }
