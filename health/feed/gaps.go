@@ -42,10 +42,11 @@ func Gaps(f *model.Feed, zone *time.Location, calendar *model.Calendar) (all []G
 		}
 		resumed = to
 		pause.moveTo(from, to)
-		if pause.judge(from).Missing {
+		status := pause.judge(from)
+		if status.Missing {
 			stops = append(stops, stop{from, to})
 		}
-		gap, found := whole.gapOf(pause, to)
+		gap, found := whole.gapOfJudged(pause, &status, to)
 		if !found {
 			continue
 		}
@@ -123,12 +124,13 @@ func (s *stretch) isNewClosing(pause *stretch, to int64) bool {
 
 // gapOf returns the gap that a pause within s has left, if it has left one.
 func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
+	return s.gapOfJudged(pause, new(pause.judge(pause.end)), to)
+}
+
+// gapOfJudged is gapOf for a pause that has been judged already.
+func (s *stretch) gapOfJudged(pause *stretch, status *Status, to int64) (Gap, bool) {
 	from := pause.end
-	if !s.countsLateEvents(to) {
-		return Gap{}, false
-	}
-	status := pause.judge(from)
-	if !status.Missing {
+	if !status.Missing || !s.countsLateEvents(to) {
 		return Gap{}, false
 	}
 	parts := s.partsOf(pause, to)
