@@ -61,12 +61,8 @@
 // The package depends on neither Kafka nor Goka: it reads through the interfaces [Counts],
 // [Deliveries] and [Freshness].
 //
-// # The board's search and overview
+// # The board's overview
 //
-//   - If a search finds no ID, the board looks for the text as a whole value: as typed, in upper case and in lower
-//     case. After Enter, a whole value also comes before a part of an ID.
-//   - If no live delivery has the value, the board lists the closed deliveries that have it. If both have it, a button
-//     leads to the closed ones.
 //   - An attribute that is unique to each delivery, such as a tracking number, is costly to group by. So with more than
 //     ten values, and at least nine values for every ten deliveries that have the attribute, the table changes only
 //     when the reader clicks Refresh. The table of courier is always refreshed automatically.

@@ -453,7 +453,8 @@ paths:
         - name: search
           in: query
           description: |
-            Only deliveries whose delivery ID or order ID contains this text. Case and surrounding spaces are ignored.
+            Only deliveries whose delivery ID or order ID contains this text, or that have it as the whole value of an attribute.
+            Letter case, spaces and hyphens are ignored on both sides.
           schema: {type: string, minLength: 1, maxLength: 256, pattern: "\\S"}
           example: a1b
         - name: attention

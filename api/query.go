@@ -72,7 +72,7 @@ type query struct {
 
 	status          *model.Status // live deliveries with this status, if not nil
 	orderID         string        // and of this order, if not ""
-	search          string        // and with this in their ID or that of the order, if not ""
+	search          string        // and with this in their ID or order ID, or as an attribute, if not ""
 	claimedBy       *string       // and claimed by this person, if not nil; "" is unclaimed
 	owner           string        // and last claimed, but not released, by this person, if not ""
 	stuck           bool          // and in their status for longer than its threshold

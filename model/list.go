@@ -8,7 +8,7 @@ type LiveQuery struct {
 	// Named selects the deliveries that have all these values of named attributes; "" stands for no value.
 	Named   map[string]string
 	OrderID string // "" = any
-	Search  string // a part of the delivery ID or of the order ID, in any letter case; "" = any
+	Search  string // a part of the delivery ID or order ID, or a whole named attribute; "" = any
 	// IDs selects the live deliveries whose ID is a key with the value true; nil: any.
 	IDs map[string]bool
 	// ClaimedBy selects the deliveries that this person has claimed: "" for unclaimed ones, nil for

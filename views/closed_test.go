@@ -91,6 +91,7 @@ func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
 		})
 		want := slices.DeleteFunc(slices.Clone(closed), func(d model.Delivery) bool {
 			row := modelled{id: d.ID, region: d.Attributes[model.Region], service: d.Attributes[model.Service], order: d.Attributes[model.OrderID]}
+			row.attributes = slices.Collect(d.Named.All())
 			return !row.wants(&q) || d.ClosedAt < q.ClosedSince || q.Status != nil && d.Status != *q.Status
 		})
 		got, total := allPages(t, m.deliveries, q)

@@ -117,9 +117,13 @@ func (m modelled) wants(q *model.LiveQuery) bool {
 	} else if q.Stuck != nil && !m.stuck(q) || q.Promise == model.Overdue && !m.overdue(q) || q.Promise == model.AtRisk && !m.atRisk(q) {
 		return false
 	}
-	part := strings.ToLower(q.Search)
-	return (q.OrderID == "" || q.OrderID == m.order) && (q.Before == 0 || m.since < q.Before) &&
-		(strings.Contains(strings.ToLower(m.id), part) || strings.Contains(strings.ToLower(m.order), part))
+	return (q.OrderID == "" || q.OrderID == m.order) && (q.Before == 0 || m.since < q.Before) && m.foundBy(q.Search)
+}
+
+func (m modelled) foundBy(search string) bool {
+	spoken := func(text string) string { return strings.NewReplacer(" ", "", "-", "").Replace(strings.ToLower(text)) }
+	return strings.Contains(spoken(m.id), spoken(search)) || strings.Contains(spoken(m.order), spoken(search)) ||
+		slices.ContainsFunc(m.attributes, func(v named.Value) bool { return spoken(v.Text) == spoken(search) })
 }
 
 // anyQuery draws a list query.
@@ -145,7 +149,7 @@ func anyQuery(t *rapid.T) *model.LiveQuery {
 		q.Status = &status
 	}
 	if with("a search") {
-		q.Search = rapid.SampledFrom([]string{"d", "D-1", "-1", "o-2", "2배", "É", "é", "x"}).Draw(t, "search")
+		q.Search = rapid.SampledFrom([]string{"d", "D-1", "-1", "o-2", "2배", "É", "é", "x", "d 1", "o2", "-", "X", " x-"}).Draw(t, "search")
 	}
 	if with("IDs") {
 		q.IDs = rapid.MapOf(rapid.SampledFrom(someIDs), rapid.Bool()).Draw(t, "IDs")

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"deliverystat/internal/fold"
 	"deliverystat/model"
 )
 
@@ -15,7 +16,7 @@ type ClosedScan struct {
 	q          *model.LiveQuery
 	statuses   int
 	since      int64
-	search     *pattern // nil: any
+	search     *fold.Pattern // nil: any
 	partitions []closedPartition
 	err        error // of a partition whose index has failed
 }
@@ -32,7 +33,7 @@ type closedPartition struct {
 func (l *Locked) ScanClosed(q *model.LiveQuery) *ClosedScan {
 	s := &ClosedScan{q: q, statuses: l.settings.Lifecycle.Len(), since: cmp.Or(q.ClosedSince, math.MinInt64)}
 	if q.Search != "" {
-		s.search = newPattern(q.Search)
+		s.search = fold.NewPattern(q.Search)
 	}
 	for _, p := range l.partitions {
 		if s.err = p.rows.closed.err; s.err != nil {
@@ -140,5 +141,5 @@ func (s *ClosedScan) matches(r *closedRecord) bool {
 	}
 	order := r.attributes[model.OrderID]
 	return r.closedAt >= s.since && (s.q.OrderID == "" || string(order) == s.q.OrderID) &&
-		(s.search == nil || s.search.in(r.id) || s.search.in(order))
+		(s.search == nil || s.search.In(r.id) || s.search.In(order) || r.values.include(s.search))
 }

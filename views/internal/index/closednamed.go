@@ -8,6 +8,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"deliverystat/internal/fold"
 	"deliverystat/internal/intern"
 	"deliverystat/model/named"
 )
@@ -38,6 +39,16 @@ func (v closedValues) text(name intern.ID) []byte {
 		}
 	}
 	return nil
+}
+
+// include reports whether the text of a search is the whole value of an attribute.
+func (v closedValues) include(p *fold.Pattern) bool {
+	for _, text := range v.all() {
+		if p.Equals(text) {
+			return true
+		}
+	}
+	return false
 }
 
 // addValues encodes the values of a new record, and counts their names. The result is valid until the next call.
@@ -103,8 +114,7 @@ func (c *closedRows) mayMatch(b *closedBlock, f closedValueFilter) bool {
 	return !slices.ContainsFunc(f, lacks)
 }
 
-// bloomFilter has the hashes of the values in a full block. The board's search sends a request for each name and
-// spelling, and without the filter each request would read the whole file.
+// bloomFilter has the hashes of the values in a full block. Without it, each filter by an attribute would read the whole file.
 type bloomFilter []uint64
 
 // bloomBitsPerRecord fixes the memory, however many attributes the records have. With one value that is unique to each

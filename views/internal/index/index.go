@@ -16,6 +16,7 @@ import (
 
 	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/internal/fold"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
 )
@@ -296,14 +297,14 @@ func (l *Locked) Stuck(now int64, thresholds *model.Limits) []int64 {
 type Matches []*textMatches
 
 // Search finds the live deliveries whose ID or order ID contains text. That is slow, so it unlocks l
-// first and reads a snapshot. The result is incomplete if ctx ends.
+// first and reads a snapshot. The result is incomplete if ctx ends. [Locked.List] adds the matches by attribute.
 func (l *Locked) Search(ctx context.Context, text string) Matches {
 	blocks := make([][]textBlock, len(l.partitions))
 	for i, p := range l.partitions {
 		blocks[i] = p.rows.texts.snapshot()
 	}
 	l.Unlock()
-	pattern, found := newPattern(text), make(Matches, len(blocks))
+	pattern, found := fold.NewPattern(text), make(Matches, len(blocks))
 	for i := range found {
 		found[i] = searchTexts(blocks[i], pattern, func() bool { return ctx.Err() != nil })
 	}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/bits"
 
+	"deliverystat/internal/intern"
 	"deliverystat/model"
 )
 
@@ -29,6 +30,7 @@ type liveFilter struct {
 
 	search   *textMatches // nil without a search
 	searched []int        // bytes of each text block that search covers
+	values   []intern.ID  // of named attributes that are the whole text of the search
 
 	snoozed map[uint32]bool // rows that are listed last
 }
@@ -38,6 +40,7 @@ func newLiveFilter(q *model.LiveQuery, p *partitionIndex, search *textMatches) *
 	f.named = p.rows.named.filter(q.Named)
 	if search != nil {
 		f.searched = search.searched(&p.rows.texts)
+		f.values = p.rows.named.valuesEqualTo(search.pattern)
 	}
 	if !f.namesRows() {
 		f.groups = p.rows.groupsWith(q.Where)
@@ -82,7 +85,7 @@ func (f *liveFilter) matches(n uint32) bool {
 	return f.inScope(r) && f.named.matches(n) &&
 		(!f.namesRows() || matchesAll(f.q.Where, new(f.rows.values(r.group)))) &&
 		(!f.judgesRows || f.judged(n)) &&
-		(f.search == nil || f.found(r.text)) &&
+		(f.search == nil || f.found(r.text) || f.rows.named.hasAny(n, f.values)) &&
 		(f.q.OrderID == "" || string(f.rows.texts.get(r.text).order) == f.q.OrderID) &&
 		(f.q.IDs == nil || f.q.IDs[string(f.rows.id(n))]) &&
 		(f.q.ClaimedBy == nil || *f.q.ClaimedBy == f.claimedBy(n))
@@ -102,7 +105,7 @@ func (f *liveFilter) found(at textRef) bool {
 		return f.search.found[block] != nil && bitSet(f.search.found[block], offset)
 	}
 	texts := f.rows.texts.get(at) // written after the search
-	return f.search.pattern.in(texts.id) || f.search.pattern.in(texts.order)
+	return f.search.pattern.In(texts.id) || f.search.pattern.In(texts.order)
 }
 
 // claimedBy returns the owner of a row's claim, or "" if it is unclaimed.
@@ -139,11 +142,13 @@ func (f *liveFilter) rowsOf(ids iter.Seq[string], yield func(n uint32)) {
 	}
 }
 
-// foundRows yields the rows that the search has found, and those written after it.
+// foundRows yields the rows that the search has found, those written after it, and those with one of its values.
 func (f *liveFilter) foundRows(yield func(n uint32)) {
+	f.rows.named.rowsWith(f.values, yield)
 	for block, b := range f.rows.texts.blocks {
 		yieldCurrent := func(offset int, row uint32) {
-			if f.rows.rows[row].text == refOf(block, offset) { // otherwise the record is obsolete
+			current := f.rows.rows[row].text == refOf(block, offset)
+			if current && !f.rows.named.hasAny(row, f.values) {
 				yield(row)
 			}
 		}

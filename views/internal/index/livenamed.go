@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"deliverystat/internal/fold"
 	"deliverystat/internal/intern"
 	"deliverystat/model/named"
 )
@@ -23,8 +24,9 @@ type liveNamed struct {
 	key    []byte               // buffer for set
 }
 
+// newLiveNamed hashes the values as a search compares them, so that a search needs no scan of the values.
 func newLiveNamed() liveNamed {
-	return liveNamed{names: intern.New[int32](), values: intern.New[int32]()}
+	return liveNamed{names: intern.New[int32](), values: intern.NewSearchable[int32]()}
 }
 
 func appendValueKey(b []byte, name intern.ID, text string) []byte {
@@ -119,6 +121,36 @@ func (t *liveNamed) has(row uint32, value intern.ID) bool {
 		}
 	}
 	return false
+}
+
+// valuesEqualTo returns the values of all attributes that are the whole text of a search.
+func (t *liveNamed) valuesEqualTo(p *fold.Pattern) (values []intern.ID) {
+	for name := range t.names.All() {
+		for value := range t.values.Similar(string(appendValueKey(nil, name, p.String()))) {
+			if its, text := t.split(value); its == name && p.Equals([]byte(text)) {
+				values = append(values, value)
+			}
+		}
+	}
+	return values
+}
+
+// hasAny reports whether a row has one of the values.
+func (t *liveNamed) hasAny(row uint32, values []intern.ID) bool {
+	return slices.ContainsFunc(values, func(value intern.ID) bool { return t.has(row, value) })
+}
+
+// rowsWith yields each row that has one of the values, once.
+func (t *liveNamed) rowsWith(values []intern.ID, yield func(row uint32)) {
+	for i, wanted := range values {
+		for _, slot := range t.slots {
+			for row, value := range slot {
+				if value == wanted && !t.hasAny(uint32(row), values[:i]) {
+					yield(uint32(row))
+				}
+			}
+		}
+	}
 }
 
 // namedFilter selects rows by their named attributes. The nil filter selects all. A filter is valid while the partition stays locked.

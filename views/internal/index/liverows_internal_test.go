@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/counting"
+	"deliverystat/internal/fold"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
 )
@@ -104,7 +105,7 @@ func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
 	for range 25 {
 		change(500)
 		for _, part := range []string{"7", "77", "o-12", "x"} {
-			pattern := newPattern(part)
+			pattern := fold.NewPattern(part)
 			never := func() bool { return false }
 			before := searchTexts(p.rows.texts.snapshot(), pattern, never)
 			change(random.IntN(8000)) // text blocks are freed and reused
@@ -113,28 +114,6 @@ func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
 			locked := &Locked{settings: settings, partitions: []*partitionIndex{p}}
 			require.Equal(t, locked.List(q, Matches{now}), locked.List(q, Matches{before}))
 		}
-	}
-}
-
-func TestPatternsAreFoundInAnyLetterCase(t *testing.T) {
-	t.Parallel()
-	for _, tt := range []struct {
-		pattern, text string
-		want          bool
-	}{
-		{"a1B", "D-A1b-9", true},
-		{"a1B", "D-A1-b", false},
-		{"9", "D-9", true},
-		{"D-99", "D-9", false},
-		{"[", "{", false}, // they differ as letters do
-		{"@", "`", false},
-		{"é", "D-É", true},
-		{"É", "D-é", true},
-		{"É", "D-e", false},
-		{"배달", "주문-배달-1", true},
-		{"d-1", "배달 D-1", true},
-	} {
-		require.Equal(t, tt.want, newPattern(tt.pattern).in([]byte(tt.text)), "%q in %q", tt.pattern, tt.text)
 	}
 }
 

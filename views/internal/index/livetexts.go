@@ -3,6 +3,8 @@ package index
 import (
 	"encoding/binary"
 	"slices"
+
+	"deliverystat/internal/fold"
 )
 
 // texts is an arena for the delivery IDs and order IDs of live rows, without a pointer or allocation for
@@ -105,13 +107,13 @@ func (t *texts) snapshot() []textBlock { return slices.Clone(t.blocks) }
 
 // textMatches is the records that a search has found in a snapshot.
 type textMatches struct {
-	pattern *pattern
+	pattern *fold.Pattern
 	blocks  []textBlock // the snapshot
 	found   [][]uint64  // by block, a bit for each offset; nil if there is none
 	n       int
 }
 
-func searchTexts(blocks []textBlock, p *pattern, canceled func() bool) *textMatches {
+func searchTexts(blocks []textBlock, p *fold.Pattern, canceled func() bool) *textMatches {
 	out := &textMatches{pattern: p, blocks: blocks, found: make([][]uint64, len(blocks))}
 	for i, b := range blocks {
 		if canceled() {
@@ -119,7 +121,7 @@ func searchTexts(blocks []textBlock, p *pattern, canceled func() bool) *textMatc
 		}
 		for offset := 0; offset < len(b.bytes); {
 			r := readText(b.bytes[offset:])
-			if p.in(r.id) || p.in(r.order) {
+			if p.In(r.id) || p.In(r.order) {
 				if out.found[i] == nil {
 					out.found[i] = make([]uint64, len(b.bytes)/64+1)
 				}
