@@ -92,7 +92,7 @@ func (a *API) readClosing(w http.ResponseWriter, r *http.Request, sender caller)
 	}
 	mark := &model.Correction{Kind: model.CorrectionClose, AsOf: time.Now()}
 	if mark.Reason, err = desk.Note(c.Reason); err != nil || mark.Reason == "" {
-		errs = append(errs, paramError{"reason", "want 1 to 500 characters"})
+		errs = append(errs, paramError{"reason", "the reason must have 1 to 500 characters"})
 	}
 	mark.By, err = sender.author(c.By)
 	if rejection, ok := errors.AsType[*desk.Refusal](err); ok {

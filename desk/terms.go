@@ -178,6 +178,7 @@ func Duration(text string) (time.Duration, bool) {
 // The formats of dates and times of day, after spaces and case are normalized.
 var (
 	clockTime  = regexp.MustCompile(`^(\d{1,2})(?::(\d{2}))?(?::(\d{2}))?\s*(am|pm)?$`)
+	fourDigits = regexp.MustCompile(`^(\d{2})(\d{2})$`) // fewer digits may be meant as minutes
 	koreanTime = regexp.MustCompile(`^(오전|새벽|아침|오후|낮|저녁|밤)? ?(\d{1,2})(?::(\d{2})| ?시(?: ?(\d{1,2}) ?분| ?(반))?) ?(?:까지)?$`)
 	dateTime   = regexp.MustCompile(`^(\d{4})[-./](\d{1,2})[-./](\d{1,2})(?:[t,]|\s)\s*(.+)$`)
 	dateOnly   = regexp.MustCompile(`^\d{4}[-./]\d{1,2}[-./]\d{1,2}$`)
@@ -274,9 +275,9 @@ func fromKorean(text string) string {
 	return text
 }
 
-// timeOfDay reads 22:00, 22:00:30, 10pm or 10:30 pm. 24:00 is the end of the day.
+// timeOfDay reads 22:00, 2200, 22:00:30, 10pm or 10:30 pm. 24:00 is the end of the day.
 func timeOfDay(text string) (hour, minute, second int, ok bool) {
-	m := clockTime.FindStringSubmatch(strings.TrimSpace(text))
+	m := clockTime.FindStringSubmatch(fourDigits.ReplaceAllString(strings.TrimSpace(text), "$1:$2"))
 	if m == nil || m[2] == "" && m[4] == "" { // a bare number is ambiguous
 		return 0, 0, 0, false
 	}

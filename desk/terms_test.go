@@ -48,6 +48,7 @@ func TestExpiriesAreParsedAsPeopleTypeThem(t *testing.T) {
 		"22시": "2026-12-24T13:00:00Z", "22시 30분": "2026-12-24T13:30:00Z", "오후 10시": "2026-12-24T13:00:00Z", "밤 10시": "2026-12-24T13:00:00Z",
 		"밤10시 반까지": "2026-12-24T13:30:00Z", "밤 12시": "2026-12-24T15:00:00Z", "밤 12시 5분": "2026-12-24T15:05:00Z", "밤 1시": "2026-12-24T16:00:00Z",
 		"오전 12시": "2026-12-24T15:00:00Z", "오후 12:30": "2026-12-25T03:30:00Z", "2시간": "2026-12-24T13:30:00Z", "2026-12-31 밤 12시": "2026-12-31T15:00:00Z",
+		"1730": "2026-12-25T08:30:00Z", "2026-12-31 0900": "2026-12-31T00:00:00Z",
 		"2h": "2026-12-24T13:30:00Z", "in 90 min": "2026-12-24T13:00:00Z", "+1 day": "2026-12-25T11:30:00Z",
 		"2026-12-31 09:00": "2026-12-31T00:00:00Z", "2026-12-31T09:00": "2026-12-31T00:00:00Z", "2026.12.31 24:00": "2026-12-31T15:00:00Z",
 		"2026-12-24T22:00:00+09:00": "2026-12-24T13:00:00Z", "2026-12-24 13:00:00.5z": "2026-12-24T13:00:00Z",
@@ -59,6 +60,7 @@ func TestExpiriesAreParsedAsPeopleTypeThem(t *testing.T) {
 	for typed, want := range map[string]string{
 		"2026-12-24": "needs a time of day", "2026-12-23 10:00": "is in the past", "2028-01-01 00:00": "more than 366 days ahead",
 		"2027-02-30 10:00": "is not a valid date", "2027-02-30 24:00": "is not a valid date", "2027-13-01 10:00": "is not a valid date", "25:00": "must be a time of day", "22": "must be a time of day", "13 pm": "must be a time of day",
+		"120": "must be a time of day", "1760": "must be a time of day",
 		"25시": "must be a time of day", "22시 60분": "must be a time of day", "오전 22시": "must be a time of day", "its next status": "must be a time of day",
 		"tomorrow": "must be a time of day", "2026-12-31 soon": "must be a time of day",
 	} {
