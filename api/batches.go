@@ -50,6 +50,9 @@ func (a *API) getBatch(w http.ResponseWriter, r *http.Request) *problemError {
 	if errs := noParameters(r.URL.RawQuery); len(errs) > 0 {
 		return invalid(errs...)
 	}
+	if problem := a.deskUnread(); problem != nil {
+		return problem
+	}
 	id := chi.URLParam(r, "batch_id")
 	results := a.inForce().State.BatchResults(id)
 	if len(results) == 0 {

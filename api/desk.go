@@ -22,6 +22,9 @@ type Desk interface {
 	// InForce returns the effective thresholds and claims. It returns the same pointer until they
 	// change.
 	InForce() *desk.InForce
+	// Read reports whether InForce can be trusted: the desk's topic was read to its end once, or was found to be
+	// missing or forbidden. failure is why the topic is not being read, or "".
+	Read() (settled bool, failure string)
 	// Off returns why changes are disabled, or "" if they are enabled.
 	Off() string
 	// Change writes the records that decide returns, and waits until they are effective on this
@@ -36,6 +39,17 @@ func (a *API) inForce() *desk.InForce {
 		return a.defaults
 	}
 	return a.options.Desk.InForce()
+}
+
+// deskUnread returns a problem while the replica has only the defaults, which may not be in force.
+func (a *API) deskUnread() *problemError {
+	if a.options.Desk == nil {
+		return nil
+	}
+	if settled, failure := a.options.Desk.Read(); !settled {
+		return problemRecovering.with("this replica has not read the thresholds and claims yet: " + failure)
+	}
+	return nil
 }
 
 func (a *API) thresholds() *model.Limits { return a.inForce().Limits }
@@ -70,6 +84,9 @@ func (a *API) authorizeChange(w http.ResponseWriter, r *http.Request) (caller, *
 	}
 	if why := sender.writeDenied(); why != "" {
 		return sender, problemForbidden.with(why)
+	}
+	if problem := a.deskUnread(); problem != nil {
+		return sender, problem
 	}
 	if reason := a.deskDisabled(); reason != "" {
 		return sender, problemFeatureOff.with(reason)

@@ -16,6 +16,8 @@ type memoryDesk struct {
 	known *desk.InForce
 	off   string
 	fails error // of the next changes
+
+	unread string // why the topic has not been read yet
 }
 
 func newMemoryDesk() *memoryDesk { return &memoryDesk{state: &desk.State{}} }
@@ -30,6 +32,12 @@ func (d *memoryDesk) InForce() *desk.InForce {
 }
 
 func (d *memoryDesk) Claims() map[string]model.Claim { return d.InForce().Claims }
+
+func (d *memoryDesk) Read() (settled bool, failure string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.unread == "", d.unread
+}
 
 func (d *memoryDesk) Off() string {
 	d.mu.Lock()

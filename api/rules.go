@@ -92,6 +92,9 @@ func (a *API) getRules(w http.ResponseWriter, r *http.Request) *problemError {
 	if errs := noParameters(r.URL.RawQuery); len(errs) > 0 {
 		return invalid(errs...)
 	}
+	if problem := a.deskUnread(); problem != nil {
+		return problem
+	}
 	respondJSON(w, r, a.showRules(a.caller(r)))
 	return nil
 }

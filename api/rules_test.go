@@ -318,6 +318,20 @@ func TestWhatKafkaDoesNotConfirmIsNotSaved(t *testing.T) {
 	require.Len(t, get(t, a, "/v1/rules").object(t)["defaults"], 7)
 }
 
+func TestTheRulesAreUnavailableUntilTheDeskIsRead(t *testing.T) {
+	t.Parallel()
+	w, d := deskWorld(t)
+	a := w.api(t)
+	d.unread = "no broker is reachable"
+
+	require.Contains(t, requireProblem(t, get(t, a, "/v1/rules"), "recovering")["detail"], d.unread)
+	requireProblem(t, get(t, a, "/v1/batches/b"), "recovering")
+	requireProblem(t, send(t, a, http.MethodPut, "/v1/rules/stuck-after/CREATED", `{"after":"40m"}`), "recovering")
+
+	d.unread = ""
+	require.Len(t, get(t, a, "/v1/rules").object(t)["defaults"], 7)
+}
+
 // The stream notifies clients at once when a threshold or claim changes or expires.
 func TestTheStreamAnnouncesDeskChanges(t *testing.T) {
 	bubble(t, func(t *testing.T) {
