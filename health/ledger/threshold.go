@@ -59,11 +59,16 @@ func (t threshold) check(source string, all []model.Window, length int64, outsta
 		if len(w.Rejected) == 0 {
 			continue
 		}
-		before := rejected(&w.Activity)
+		before, oldest := rejected(&w.Activity), w.Rejected[0].Reason
 		w.Rejected = slices.DeleteFunc(w.Rejected, func(c model.ReasonCount) bool {
 			_, found := slices.BinarySearchFunc(outstanding, model.Balance{Source: source, Reason: c.Reason, Day: w.Start / 24}, compareBalances)
 			return !found
 		})
+		if len(w.Rejected) == 0 || w.Rejected[0].Reason != oldest {
+			// An acknowledgment names the window by this time, and must not cover the events that take the place
+			// of the counted ones. A millisecond changes no share.
+			w.First++
+		}
 		n, events := rejected(&w.Activity), w.Events
 		if n < before && !t.reached(n, w.Alarm.Events) { // the other reasons would not have raised it
 			w.Alarm, w.Replayed = model.Alarm{}, 0

@@ -289,7 +289,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reach:  RowsBefore,
 		Finding: "event times of ${topic} that have no zone of their own have been ${shift} their " +
 			"record timestamps for an hour or more, so closed and stuck counts may be wrong",
-		Advice: "correct zone in the profile, restart, and run ${reread}; or, if the times are right, run " + acknowledge,
+		Advice: "correct zone in the profile, ${restart}, and run ${reread}; or, if the times are right, run " + acknowledge,
 	},
 	{
 		Type:   EventTimeShifted,
@@ -298,7 +298,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reach:  RowsBefore,
 		Finding: "the times of the rows of ${topic} are ${shift} their commit times, " +
 			"because numbers in a row are read as local times, so closed, stuck, overdue and on-time counts may be wrong",
-		Advice: "set unix_times: utc under event in the profile, restart, and run deliverystat reread",
+		Advice: "set unix_times: utc under event in the profile, ${restart}, and run deliverystat reread",
 	},
 	{
 		Type:   EventTimeShifted,
@@ -309,7 +309,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 			"so closed, stuck and on-time counts may be wrong",
 		Advice: "correct the time zone of the connector; or date the changes by a column " +
 			"(remove the commit time from occurred_at in the profile, and replace deleted by removed: {op: [d]}), " +
-			"restart, and run deliverystat reread; or, if the connector lags by exactly that much, run " + acknowledge,
+			"${restart}, and run deliverystat reread; or, if the connector lags by exactly that much, run " + acknowledge,
 	},
 
 	{
@@ -354,7 +354,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Expiry:  WithSilence,
 		Reach:   AnyRow,
 		Finding: "all recent records of ${topic} were ignored, so it adds nothing to the counts",
-		Advice: "check only and except in the profile with deliverystat profile check, restart with the corrected one, " +
+		Advice: "check only and except in the profile with deliverystat profile check, correct them, ${restart}, " +
 			"and run ${reread}; or, if none of them is a delivery event, run ${acknowledge}",
 	},
 
@@ -578,7 +578,7 @@ const (
 	// With a file that is dated only by its end, reconcile undoes no delete that is later than every row.
 	restoreDeleted = "run deliverystat reconcile FILE --as-of=START --repair " +
 		"with a current export whose query began at the time START" + followOutput
-	fixField            = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile + ", then ${acknowledge}"
+	fixField            = "${restart}, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile + ", then ${acknowledge}"
 	restartOtherSources = "restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, then run deliverystat reread"
 	stopOtherDeployment = "two processors have no source in common. If two deployments use these topics, their counts are being merged: " +
 		"stop the newer deployment, give it its own --topic-prefix, and undo the merge (docs/troubleshooting/two-deployments.md). " +

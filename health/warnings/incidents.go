@@ -6,7 +6,6 @@ import (
 	"iter"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"deliverystat/health/comparison"
@@ -15,9 +14,9 @@ import (
 )
 
 // Incidents returns everything in f that an acknowledgment may cover. That includes the gaps that cannot be judged yet,
-// whose silences may have been acknowledged.
+// whose silences may have been acknowledged, and the balances of rejected events.
 func Incidents(f *Facts) []model.Incident {
-	return append(IncidentsOf(f, IncidentTypes()...), f.Cache.feeds(f).unreadGaps...)
+	return slices.Concat(IncidentsOf(f, IncidentTypes()...), f.Cache.feeds(f).unreadGaps, balances(f))
 }
 
 // IncidentsOf returns the incidents in f that raise a warning of one of the types. An interruption counts as a silence,
@@ -58,13 +57,10 @@ func ofRecords(f *Facts) []model.Incident {
 func ofState(f *Facts) iter.Seq2[model.Incident, model.Warning] {
 	return func(yield func(model.Incident, model.Warning) bool) {
 		for _, r := range f.Counts.Rejections {
-			w := model.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
 			if r.Reason == model.AllIgnored || areDeletesWithoutID(f, &r) {
 				continue
 			}
-			w = Described(w, map[string]string{"rejection": describeRejection(f, &r)})
-			w.Finding = r.Finding()
-			if !yield(r.Incident(), w) {
+			if !yield(ofRejection(f, r)) {
 				return
 			}
 		}
@@ -187,21 +183,4 @@ func futureRecord(in model.Incident) string {
 		return fmt.Sprintf("to %s in input partition %d", at, in.Partition)
 	}
 	return fmt.Sprintf("to %s by delivery %q at input %s", at, in.Delivery, offsets(in))
-}
-
-// describeRejection returns the cause and the fix. With sources, --profile describes only those, so it cannot mend the input.
-func describeRejection(f *Facts, r *model.Rejection) string {
-	if r.Source != "" || len(f.Counts.Sources) == 0 {
-		return r.String()
-	}
-	remedy := "with --sources, the input takes only valid native events: find their producer with deliverystat dead-letters list, and "
-	switch r.Reason {
-	case model.Unreadable, model.MissingField, model.WrongType:
-		remedy += "have it send these events to a source"
-	case model.InvalidID, model.InvalidTime, model.AttributeTooLong:
-		remedy += "fix it"
-	default:
-		return r.String()
-	}
-	return strings.Replace(r.String(), r.Reason.Remedy(), remedy, 1)
 }

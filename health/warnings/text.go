@@ -30,11 +30,17 @@ func detailOf(finding, advice string) string {
 	return finding + ": " + advice
 }
 
+// restartForInput applies a changed mapping of the input. That of a source needs no flag.
+const restartForInput = "restart with --accept-new-meaning"
+
 // valuesOf returns the values that any text about w may use.
 func valuesOf(w *model.Warning) map[string]string {
 	all := map[string]string{"type": w.Type, "reason": w.Reason, "count": strconv.FormatInt(w.Count, 10), "topic": "the input", "reread": "deliverystat reread"}
 	if all["acknowledge"] = "deliverystat warnings acknowledge " + w.Type; w.Source != "" {
 		all["topic"], all["reread"], all["acknowledge"] = "source "+w.Source, all["reread"]+" "+w.Source, all["acknowledge"]+" "+w.Source
+	}
+	if all["restart"] = restartForInput; w.Source != "" {
+		all["restart"] = "restart"
 	}
 	if NeedsRereadFirst(w) {
 		all["reread_first"] = "even if there were none, run deliverystat reread, because its earlier corrections may be lost too; "
