@@ -1,7 +1,8 @@
-// The alarm: a sound and a notification when more deliveries are stuck than the desk wants.
+// The alarm: a sound and a notification when more deliveries are stuck than the desk wants, or when the board cannot tell.
 
 import { row } from "./deliveries.js";
 import { at, make, put, unbroken } from "./dom.js";
+import { judge as judgeAge, listTolerance, whyOld } from "./freshness.js";
 import { aboutCounts, meaning, summed } from "./warnings.js";
 
 /** calm is how long the number has to be back before it may ring again, in milliseconds:
@@ -18,6 +19,9 @@ export class Alarm {
   constructor(board) {
     this.board = board;
     this.state = { ringing: false, since: 0 };
+    this.blind = false; // the number of stuck deliveries is not current
+    this.blindState = { ringing: false, since: 0 };
+    this.blindNotification = null;
     this.sound = null;
   }
 
@@ -30,7 +34,7 @@ export class Alarm {
   listen() {
     at("alarm-form").addEventListener("submit", (e) => e.preventDefault());
     at("alarm-above").addEventListener("change", ({ target }) => {
-      this.state = { ringing: false, since: 0 };
+      this.state = this.blindState = { ringing: false, since: 0 };
       this.board.address.choose({ alarm: /^\d+$/.test(target.value) ? target.value : null }, false);
       if (this.above === null) return;
       if (globalThis.Notification?.permission === "default") Notification.requestPermission().then(() => this.show());
@@ -47,14 +51,31 @@ export class Alarm {
     this.state = next(this.state, stuck, this.above, this.board.now());
     if (!this.state.rings) return;
     const { words: w } = this.board, text = w.text("alarmText", { n: w.number(stuck), above: w.number(this.above) });
-    this.ring();
-    this.board.head.say(text);
-    if (globalThis.Notification?.permission !== "granted") return;
     // A tab in the background has no stream, so only the list knows the present warnings.
     const body = summed(aboutCounts(this.board.list.stuck?.warnings)).map((warning) => meaning(warning, w, this.board.serverNow())).join("\n");
+    this.raise(text, body, "deliverystat-stuck");
+  }
+
+  /** watch rings if the list has grown old, because a silent alarm would mean that all is well. It runs after each
+   * request for the list. failure says why that has failed, if it has. */
+  watch(failure = "") {
+    const { words: w, list: { seen } } = this.board, now = this.board.now();
+    this.blind = this.above !== null && judgeAge(seen, now, "", listTolerance).state === "notCurrent";
+    this.blindState = next(this.blindState, Number(this.blind), 0, now);
+    if (this.blindState.rings) this.blindNotification = this.raise(w.text("alarmBlind"), failure || w.text(whyOld(seen, now)), "deliverystat-blind");
+    else if (!this.blind) this.blindNotification?.close();
+  }
+
+  /** raise rings, and returns the notification if the browser shows one. */
+  raise(text, body, tag) {
+    this.ring();
+    this.board.head.say(text);
+    if (globalThis.Notification?.permission !== "granted") return null;
     try {
-      new Notification(text, { body, tag: "deliverystat-stuck", renotify: true }).onclick = () => window.focus();
-    } catch { /* phones want a service worker for it */ }
+      return Object.assign(new Notification(text, { body, tag, renotify: true }), { onclick: () => window.focus() });
+    } catch { // phones want a service worker for it
+      return null;
+    }
   }
 
   /** wake returns what makes the sound. */

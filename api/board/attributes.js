@@ -107,12 +107,12 @@ export class Attributes {
   get cleared() { return Object.fromEntries(this.parameters.map(([name]) => [name, null])); }
 
   /**
-   * Lists the live deliveries that match further filters. The filters replace a search, also one that has found a value.
+   * Lists all live deliveries that match further filters. The filters replace a search, also one that has found a value.
    * @param {Record<string, string | null>} filters
    */
   choose(filters) {
-    const { address, list, delivery } = this.board;
-    address.choose({ ...this.searched && this.cleared, ...list.toLive, show: null, ...filters, find: null, ...delivery.covers && { delivery: null } });
+    const { address, delivery } = this.board;
+    address.choose({ ...this.searched && this.cleared, status: null, whose: null, show: null, ...filters, find: null, ...delivery.covers && { delivery: null } });
     reveal(element("list-card"));
   }
 

@@ -10,11 +10,14 @@ import { shortfall } from "./results.js";
  * A batch that was sent, or its Undo.
  * @typedef {object} Sent
  * @property {string} id
+ * @property {string} by
+ * @property {number} at by the clock of the server
  * @property {string} name of the result's text
  * @property {string} terms the rest of the request, as JSON
  * @property {Map<string, Result | null>} results by delivery ID; null without a response
  * @property {string} why the last request has failed
  * @property {boolean} undoable
+ * @property {number} left how many deliveries of the list a selection of all rows has lacked
  */
 
 /** How many deliveries the service takes in one request. */
@@ -25,6 +28,12 @@ const element = (id) => /** @type {HTMLElement} */ (at(id));
 
 /** @param {string} id */
 const field = (id) => /** @type {HTMLInputElement} */ (at(id));
+
+/**
+ * Returns the IDs of the deliveries that a batch or its Undo has changed.
+ * @param {Sent} batch
+ */
+const changedBy = ({ results }) => [...results].filter(([, result]) => ["changed", "undone"].includes(result?.outcome ?? "")).map(([id]) => id);
 
 export class Batch {
   /** @param {import("./board.js").Board} board */
@@ -48,7 +57,9 @@ export class Batch {
       if (button) this.claim(button.value);
     });
     element("batch-release").addEventListener("click", () => this.release());
-    element("batch-undo").addEventListener("click", () => this.undo());
+    element("batch-undo").addEventListener("click", ({ detail: clicks }) => {
+      if (clicks <= 1) this.undo(); // it can appear under the second click on another button
+    });
     element("batch-close").addEventListener("click", () => this.dismiss());
     element("batch-failures").addEventListener("click", (event) => {
       const button = /** @type {Element} */ (event.target).closest("button");
@@ -69,11 +80,18 @@ export class Batch {
     return [...selection.ids].every((id) => queue.lineup.find(id)?.delivery.taken?.by === desk.name);
   }
 
-  /** Clears the selection and the result. */
-  dismiss() {
-    if (this.sending) return;
+  clearFields() { field("batch-note").value = field("batch-until").value = ""; }
+
+  dropWork() {
     this.last = null;
     this.failures.clear();
+    this.clearFields();
+  }
+
+  /** Clears the selection, the fields and the result. */
+  dismiss() {
+    if (this.sending) return;
+    this.dropWork();
     this.board.selection.set([...this.board.selection.ids], false);
     this.board.queue.focus();
   }
@@ -110,8 +128,11 @@ export class Batch {
     if (this.sending || ids.length === 0 || !list.answered || !await desk.me()) return;
     // An attempt after a failure goes on with that batch, so that nothing is saved twice and Undo covers both.
     const terms = JSON.stringify(body), resumed = this.last?.why && this.last.name === name && this.last.terms === terms && this.last;
-    const batch = this.last = resumed || { id: newID(), name, terms, results: new Map(), why: "", undoable: false };
+    const batch = this.last = resumed || {
+      id: newID(), by: desk.name, at: this.board.serverNow(), name, terms, results: new Map(), why: "", undoable: false, left: this.board.selection.left,
+    };
     for (const id of ids) batch.results.set(id, null);
+    this.remember(batch, true); // the page may be reloaded before the response arrives
     if (!ids.includes(queue.place ?? "") && queue.lineup.find(ids[0])) queue.goTo(ids[0], true); // or else the page would jump to an earlier place
     queue.focus();
     await this.run(batch, async () => {
@@ -122,19 +143,43 @@ export class Batch {
         if (answer) this.take(batch, answer.results);
         if (open) this.findOut(batch, ids.slice(i, i + partSize));
       }
+      this.remember(batch);
     });
+  }
+
+  /**
+   * Keeps a batch among the recent ones while it has something to undo.
+   * @param {Sent} batch
+   * @param {boolean} [undoable]
+   */
+  remember(batch, undoable = batch.undoable) {
+    const { recent } = this.board, { id, by, at: time, name, results } = batch, changed = changedBy(batch);
+    const answered = [...results.values()].some(Boolean), first = (changed.length > 0 ? changed : [...results.keys()]).slice(0, 3);
+    if (undoable) recent.keep({ id, by, at: time, name, changed: answered ? changed.length : null, total: results.size, first });
+    else recent.remove(id);
+  }
+
+  /** @param {import("./recent.js").Entry} entry */
+  async undoEarlier({ id, by, at: time, name }) {
+    if (this.sending) return;
+    if (this.last?.id !== id) this.last = { id, by, at: time, name, terms: "", results: new Map(), why: "", undoable: true, left: 0 };
+    await this.undo();
   }
 
   async undo() {
     const batch = this.last, { desk } = this.board;
     if (!batch || this.sending) return;
     await this.run(batch, async () => {
-      const { why, open, answer } = await desk.takeBack("v1/batches/" + batch.id);
+      const { why, open, answer, type } = await desk.takeBack("v1/batches/" + batch.id);
       Object.assign(batch, { why, terms: "" }); // no further part may follow
       if (open) this.findOutUndo(batch);
+      if (answer || type === "/problems/batch-not-found") {
+        batch.undoable = false;
+        this.board.recent.remove(batch.id);
+      }
       if (!answer) return;
       const results = new Map(answer.results.map((/** @type {Result} */ result) => [result.delivery_id, result]));
-      this.last = { ...batch, name: "undoneSome", results, undoable: false };
+      this.last = { ...batch, name: "undoneSome", results, left: 0 };
     });
   }
 
@@ -162,12 +207,15 @@ export class Batch {
    * @param {Result[]} results
    */
   take(batch, results) {
+    const { ids } = this.board.selection, isShown = batch === this.last;
     for (const result of results) {
       batch.results.set(result.delivery_id, result);
       batch.undoable ||= result.outcome === "changed" || Boolean(result.note_id);
       const lacksNote = result.note_refused || result.taken && field("batch-note").value.trim();
-      if (!lacksNote) this.board.selection.ids.delete(result.delivery_id);
+      if (isShown && !lacksNote) ids.delete(result.delivery_id);
     }
+    if (isShown && results.length > 0) this.board.selection.meansAll = false;
+    if (isShown && results.length > 0 && ids.size === 0) this.clearFields();
   }
 
   /**
@@ -181,12 +229,26 @@ export class Batch {
       const ofPart = answer.results.filter((result) => ids.includes(result.delivery_id));
       return ofPart.length > 0 && ofPart;
     });
-    if (this.last !== batch || batch.why !== why || this.sending) return;
+    // A later attempt has its own result. If that was refused, this one may still have been saved.
+    if (this.last === batch && this.sending || !batch.why || !batch.terms || !saved && batch.why !== why) return;
     this.take(batch, saved || []);
     const results = [...batch.results.values()];
     batch.undoable &&= results.some(Boolean);
     batch.why = results.every(Boolean) ? "" : board.words?.text(saved ? "restNotSaved" : "tryLater");
+    this.remember(batch);
+    if (this.last !== batch) this.reportUnsaved(batch);
     board.show();
+  }
+
+  /**
+   * Names the deliveries that a batch has not changed, after the reader has gone on.
+   * @param {Sent} batch
+   */
+  reportUnsaved({ by, results }) {
+    const { desk, words: w } = this.board;
+    for (const [id, result] of by === desk.name ? results : []) {
+      if (!result && !this.last?.results.has(id)) this.failures.set(id, w?.text("earlierNotSaved"));
+    }
   }
 
   /**
@@ -196,6 +258,7 @@ export class Batch {
   async findOutUndo(batch) {
     const { board } = this, { why } = batch;
     const undone = await board.desk.findOut("v1/batches/" + batch.id, (/** @type {{results: Result[]}} */ { results }) => results.some(({ outcome }) => outcome === "undone"));
+    if (undone) board.recent.remove(batch.id);
     if (this.last !== batch || batch.why !== why || this.sending) return;
     if (undone) await this.undo();
     else batch.why = board.words?.text("tryLater");
@@ -215,19 +278,21 @@ export class Batch {
   }
 
   show() {
-    const { words: w, selection, list, queue } = this.board, { last, sending } = this;
+    const { words: w, selection, queue } = this.board, { last, sending } = this;
     element("batch").hidden = !this.open || this.board.wall.on;
     element("batch-form").hidden = selection.ids.size === 0;
-    if (selection.ids.size === 0) field("batch-note").value = field("batch-until").value = ""; // they were meant for that selection
     if (!w) return;
-    const total = list.listed?.total ?? 0, partly = selection.ids.size === selection.all.length && total > selection.ids.size; // all rows are only those that are loaded
-    put(element("batch-count"), w.text(partly ? "selectedOf" : "selected", { n: w.number(selection.ids.size), total: w.number(total) }));
-    const done = [...last?.results ?? []].filter(([, result]) => ["changed", "undone"].includes(result?.outcome ?? "")).map(([id]) => id);
+    const { left, ids: { size } } = selection;
+    put(element("batch-count"), w.text(left > 0 ? "selectedOf" : "selected", { n: w.number(size), total: w.number(size + left) }));
+    const done = last ? changedBy(last) : [];
     const end = last?.name === "snoozedSome" && queue.lineup.find(done[0])?.delivery.taken?.until;
     put(element("batch-end"), end ? w.text("snoozeEnds", { time: w.minute(end, this.board.serverNow()) }) : "");
-    element("batch-take-over").hidden = this.board.handover.others.length === 0;
+    put(element("batch-left"), last?.left && !sending ? w.count("leftOut", last.left) : "");
     element("batch-undo").hidden = sending || !last?.undoable;
     for (const button of element("batch").querySelectorAll("button")) button.disabled = sending;
+    // It keeps its place, so that a colleague's claim moves no button.
+    element("batch-take-over").toggleAttribute("disabled", sending || this.board.handover.others.length === 0);
+    this.board.recent.show();
     const counted = last && (!last.why || done.length > 0); // without a response, 0 may be false
     put(element("batch-done"), sending ? w.text("saving") : counted ? w.text(last.name, { n: w.number(done.length), total: w.number(last.results.size) }) : "");
     const named = [...this.named];

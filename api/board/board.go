@@ -8,8 +8,8 @@
 // parameters, so that links extended by chat applications still open.
 //
 // board.js assembles the page from one module for each part. The logic that does not touch the
-// DOM is in csv.js, days.js, deliveries.js, freshness.js, lineup.js, notes.js, pool.js, reasons.js,
-// refresh.js, results.js, rules.js, series.js, stream.js and words.js.
+// DOM is in csv.js, days.js, deliveries.js, freshness.js, holidays.js, lineup.js, notes.js, pool.js,
+// reasons.js, refresh.js, results.js, rules.js, series.js, stream.js, timeline.js and words.js.
 package board
 
 import (

@@ -7,11 +7,13 @@ import { Batch } from "./batch.js";
 import { Calendars } from "./calendars.js";
 import { Closing } from "./closing.js";
 import { Connection } from "./connection.js";
+import { Copying } from "./copying.js";
 import { Delivery } from "./delivery.js";
 import { Desk } from "./desk.js";
 import { at, put } from "./dom.js";
 import { Download } from "./download.js";
 import { Filters } from "./filters.js";
+import { whyUnavailable } from "./freshness.js";
 import { Handover } from "./handover.js";
 import { Head } from "./head.js";
 import { Keys } from "./keys.js";
@@ -22,6 +24,7 @@ import { Overview } from "./overview.js";
 import { Past } from "./past.js";
 import { Promises } from "./promises.js";
 import { Queue } from "./queue.js";
+import { Recent } from "./recent.js";
 import { serverTime, untilRefresh } from "./refresh.js";
 import { change, read } from "./requests.js";
 import { Search } from "./search.js";
@@ -38,10 +41,11 @@ import { Yesterday } from "./yesterday.js";
 import { Zone } from "./zone.js";
 
 /** troubles are texts for the status of an answer, undefined if there was none. */
-const troubles = { 400: "badFilter", 401: "noToken", 403: "noPermission", 421: "needsAPI", 503: "recovering", undefined: "noConnection" };
+const troubles = { 400: "badFilter", 401: "noToken", 403: "noPermission", 421: "needsAPI", undefined: "noConnection" };
 
 function troubleOf({ status, problem, signInRequired, redirected }) {
   if (problem?.type === "/problems/sign-in-unavailable") return "noIssuer";
+  if (status === 503) return whyUnavailable(problem);
   return signInRequired ? "notSignedIn" : redirected ? "redirected" : troubles[status] ?? "serviceError";
 }
 
@@ -77,6 +81,7 @@ export class Board {
     this.queue = new Queue(this);
     this.selection = new Selection(this);
     this.batch = new Batch(this);
+    this.recent = new Recent(this);
     this.handover = new Handover(this);
     this.search = new Search(this);
     this.delivery = new Delivery(this);
@@ -86,11 +91,12 @@ export class Board {
     this.calendars = new Calendars(this);
     this.download = new Download(this);
     this.keys = new Keys(this);
+    this.copying = new Copying();
     this.connection = new Connection(this);
     // A part may listen to the reader, take in what was chosen, look at the service
-    // every so many milliseconds, and show itself.
+    // every so many milliseconds, show itself, and drop the work of the previous person.
     this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.attributes,
-      this.list, this.queue, this.selection, this.batch, this.handover,
+      this.list, this.queue, this.selection, this.batch, this.recent, this.handover, this.copying,
       this.search, this.delivery, this.taking, this.closing, this.limits, this.calendars, this.download, this.keys, this.past, this.valueSearch,
       this.today, this.yesterday, this.promises, this.overview, this.signIn, this.token, this.warnings, this.connection];
     this.speak();
@@ -135,6 +141,11 @@ export class Board {
     this.show();
   }
 
+  /** dropWork leaves nothing that one person has typed or could undo to the next one. */
+  dropWork() {
+    for (const part of this.parts) part.dropWork?.();
+  }
+
   speak() {
     const wanted = this.address.get("lang") ?? navigator.language.slice(0, 2), theme = this.address.get("theme");
     if (this.words?.language !== wanted || this.words.labels !== this.dimensionLabels) this.words = new Words(languages.includes(wanted) ? wanted : "en", this.dimensionLabels);
@@ -171,6 +182,7 @@ export class Board {
 
   /** learn asks for what seldom changes. Each connection may be to another server. */
   async learn() {
+    await this.wall.finishLogOut(); // or else the cookie would admit the next person
     const [described] = await Promise.all([this.describe(), this.desk.look()]);
     const first = this.statuses.length === 0;
     const { statuses, dimensions, dimension_labels: labels, delivery_url: url, counts_only: countsOnly } = described;
@@ -194,11 +206,17 @@ export class Board {
   // ---- what the stream brings
 
   take(event) {
+    if (event.type === "counts") this.today.take(JSON.parse(event.data));
     if (this.connection.combined && ["counts", "as_of"].includes(event.type)) this.combined();
     else if (event.type === "counts") this.counts(JSON.parse(event.data));
     else if (event.type === "as_of") this.still(JSON.parse(event.data).as_of);
-    else if (event.type === "unavailable") this.today.handles(JSON.parse(event.data)) || this.head.fails("noAnswer");
+    else if (event.type === "unavailable") this.unavailable(JSON.parse(event.data));
     else if (event.type === "desk") this.desk.heard(JSON.parse(event.data));
+  }
+
+  /** unavailable takes in why the stream has no counts. */
+  unavailable(problem) {
+    if (!this.today.handles(problem)) this.head.fails(whyUnavailable(problem));
   }
 
   /** counts takes in new numbers. */
@@ -277,8 +295,6 @@ export class Board {
     for (const e of document.querySelectorAll("[data-text]")) put(e, w.text(e.dataset.text));
     for (const e of document.querySelectorAll("[data-label]")) e.setAttribute("aria-label", w.text(e.dataset.label));
     for (const e of document.querySelectorAll("[data-hint]")) e.placeholder = w.text(e.dataset.hint);
-    const stuck = this.alarm.above !== null && this.list.stuck?.total; // else it is not current in the background
-    document.title = (stuck ? w.text("stuckHere", { n: w.number(stuck) }) + " · " : "") + w.text("title");
     for (const e of document.querySelectorAll("[data-span]")) put(e, w.span(Number(e.dataset.span)));
     at("counts-only").hidden = !this.countsOnly;
     at("language").value = w.language;

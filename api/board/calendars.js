@@ -1,6 +1,7 @@
 // The working days in the dialog of thresholds: the calendars, their changes, and a form.
 
 import { at, make, put } from "./dom.js";
+import { differences, ranges } from "./holidays.js";
 import { place } from "./rules.js";
 
 /**
@@ -37,7 +38,6 @@ export class Calendars {
   get boxes() { return Array.from(field("calendar-days").querySelectorAll("input")); }
 
   listen() {
-    const { limits } = this.board;
     put(at("zones"), ...Intl.supportedValuesOf("timeZone").map((value) => make("option", { value })));
     field("calendar-where").addEventListener("change", () => this.fill(JSON.parse(field("calendar-where").value)));
     field("calendar-form").addEventListener("submit", (event) => {
@@ -48,7 +48,7 @@ export class Calendars {
       const button = /** @type {Element} */ (target).closest("button");
       if (!button || clicks > 1) return; // the line under the pointer may be another one by now
       const where = JSON.parse(button.dataset.where ?? "");
-      if (button.value === "unset") limits.send("DELETE", { where }, {});
+      if (button.value === "unset") this.remove(where);
       else this.fill(where);
     });
   }
@@ -65,25 +65,37 @@ export class Calendars {
     field("calendar-holidays").value = holidays.join("\n");
   }
 
+  /** @param {Where} where */
+  find(where) { return this.rule.calendars.find((c) => place(c.where) === place(where)); }
+
   /**
-   * Returns the saved calendar of some deliveries, or what a new one begins with.
+   * Returns the saved calendar of some deliveries. A new one begins as the general calendar, which it will replace.
    * @param {Where} where
    */
   saved(where) {
-    const set = this.rule.calendars.find((c) => place(c.where) === place(where));
+    const set = this.find(where) ?? this.find({});
     const zone = set?.zone || this.board.zone.name || Intl.DateTimeFormat().resolvedOptions().timeZone;
     return { days: set?.days ?? week.slice(0, 5), zone, holidays: set?.holidays ?? [], version: this.rule.version };
   }
 
+  /** @returns {Where} the deliveries that the form is about */
+  get where() { return JSON.parse(field("calendar-where").value); }
+
   /**
-   * Puts the calendar of some deliveries into the form, because saving replaces it whole.
+   * Puts the calendar of some deliveries into the form, because saving replaces it whole. The reader's unsaved changes stay.
    * @param {Where} where
    */
   fill(where) {
+    const { typed } = this, from = this.base ?? typed;
     this.board.limits.filled = where;
     this.board.limits.show();
     field("calendar-where").value = JSON.stringify(where);
-    this.typed = this.base = this.saved(where);
+    const to = this.base = this.saved(where);
+    this.typed = {
+      days: merged(typed.days, from.days, to.days),
+      zone: typed.zone === from.zone ? to.zone : typed.zone,
+      holidays: merged(typed.holidays, from.holidays, to.holidays),
+    };
   }
 
   /**
@@ -92,21 +104,30 @@ export class Calendars {
    */
   resume(where) {
     const { base, typed } = this;
-    if (base && JSON.stringify({ ...base, ...typed }) !== JSON.stringify(base)) this.board.limits.show();
-    else this.fill(where);
+    if (base && JSON.stringify({ ...base, ...typed }) !== JSON.stringify(base)) return this.board.limits.show();
+    this.typed = { days: [], zone: "", holidays: [] }; // so that the holidays come in their saved order
+    this.base = null;
+    return this.fill(where);
   }
 
   /** Saves the form. If a colleague was faster, the form gets their changes beside the typed ones, for another look. */
   async save() {
-    const where = JSON.parse(field("calendar-where").value), { base } = this;
-    const result = await this.board.limits.send("PUT", { where }, { ...this.typed, version: base?.version });
+    const { where, base, typed } = this;
+    const result = await this.board.limits.send("PUT", { where }, { ...typed, version: base?.version });
     if (!base || base !== this.base) return;
-    if (result?.answer) this.fill(where);
-    if (result?.type !== "/problems/changed-since") return;
-    const { typed } = this, now = this.base = this.saved(where);
-    this.typed = {
-      days: merged(typed.days, base.days, now.days), zone: typed.zone === base.zone ? now.zone : typed.zone, holidays: merged(typed.holidays, base.holidays, now.holidays),
-    };
+    const isRefused = result?.type === "/problems/changed-since";
+    if (result?.answer) this.base = { ...typed, version: base.version };
+    if (result?.answer || isRefused && this.find(where)) this.fill(where);
+    else if (isRefused) base.version = this.rule.version; // the colleague has removed the calendar, so there is nothing to merge
+  }
+
+  /**
+   * Removes a calendar. If the form shows it, the form stays as it is, and Set brings the calendar back.
+   * @param {Where} where
+   */
+  async remove(where) {
+    const result = await this.board.limits.send("DELETE", { where }, {});
+    if (result?.answer && this.base && place(where) === place(this.where)) this.base.version = result.answer.working_days.version;
   }
 
   /** @param {string} day */
@@ -120,7 +141,12 @@ export class Calendars {
 
   /** Returns the changes in the form of those of thresholds. */
   get changes() {
-    return this.rule.changes.map((c) => ({ ...c, text: [this.days(c), c.zone, this.board.words?.count("holidayCount", c.holidays.length)].filter(Boolean).join(" · ") }));
+    const { words: w } = this.board, { changes } = this.rule;
+    return !w ? [] : changes.map((c, i) => {
+      const previous = changes.slice(i + 1).find((other) => place(other.where) === place(c.where));
+      const dates = previous && !previous.removed ? differences(previous.holidays, c.holidays, w) : [ranges(c.holidays)];
+      return { ...c, text: [this.days(c), c.zone, w.count("holidayCount", c.holidays.length), ...dates].filter(Boolean).join(" · ") };
+    });
   }
 
   draw() {
@@ -130,11 +156,13 @@ export class Calendars {
     table.hidden = this.rule.calendars.length === 0;
     put(at("calendars-none"), table.hidden ? w.text("noCalendars") : "");
     put(table.rows[0], ...["limitOf", "workingDays", "timeZone", "holidays", "changedBy"].map((name) => make("th", { scope: "col" }, w.text(name))), make("td", {}));
-    put(table.tBodies[0], ...this.rule.calendars.map((c) => {
+    put(table.tBodies[0], ...this.rule.calendars.flatMap((c) => {
       /** @type {(value: string, text: string) => Element} */
       const button = (value, text) => make("button", { type: "button", value, "data-where": JSON.stringify(c.where), disabled: value === "unset" && limits.sending }, w.text(text));
       const cells = [limits.of(c.where), this.days(c), c.zone, w.number(c.holidays.length), c.changed_by + ", " + w.minute(c.changed_at, now)];
-      return make("tr", {}, ...cells.map((text) => make("td", {}, text)), make("td", { class: "row" }, ...desk.may ? [button("fill", "change"), button("unset", "remove")] : []));
+      const buttons = make("td", { class: "row" }, ...desk.may ? [button("fill", "change"), button("unset", "remove")] : []);
+      const dates = make("tr", { class: "dates" }, make("td", { colspan: cells.length + 1 }, `${w.text("holidays")}: ${ranges(c.holidays)}`));
+      return [make("tr", {}, ...cells.map((text) => make("td", {}, text)), buttons), ...c.holidays.length > 0 ? [dates] : []];
     }));
     put(at("calendar-days"), make("legend", {}, w.text("workingDays")),
       ...week.map((value) => make("label", {}, make("input", { type: "checkbox", value }), " ", this.dayName(value))));

@@ -38,17 +38,6 @@ export function row(delivery, now) {
   };
 }
 
-/** legs are the stays of a delivery in their order, with how long each took in seconds; that of the last
- * is until now, or null if it is closed. A correction is shown at the last stay in its status. */
-export function legs(delivery, now) {
-  const { stays } = delivery;
-  return stays.map(({ status, since, seconds }, i) => ({
-    status, at: Date.parse(since),
-    seconds: i + 1 < stays.length ? seconds ?? null : delivery.closed ? null : (now - Date.parse(since)) / 1000,
-    correction: i === stays.findLastIndex((s) => s.status === status) ? delivery.timeline.find((t) => t.status === status)?.correction : undefined,
-  }));
-}
-
 /** link fills a profile's delivery_url for a delivery; null if it lacks a value, or the result is no web address. */
 export function link(template, delivery) {
   const place = /\{(delivery_id|order_id)\}/g;

@@ -1,9 +1,9 @@
 // The delivery that is open beside the list, or on a narrow screen over it, followed while it is shown.
 
-import { correctionLine } from "./closing.js";
-import { legs, link, row } from "./deliveries.js";
+import { link, row } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
 import { onlyAtRisk, reasons } from "./reasons.js";
+import { legs } from "./timeline.js";
 
 export class Delivery {
   constructor(board) {
@@ -114,11 +114,17 @@ export class Delivery {
 
   timeline(found, now) {
     const { words: w } = this.board;
-    return legs(found, now).map(({ status, seconds, at, correction }, i, all) => {
+    return legs(found, now).map(({ status, seconds, at, correction, superseded }, i, all) => {
       const age = seconds === null ? "" : w.age(seconds);
-      return make("li", {}, make("span", {}, this.board.label(status)), " ",
+      return make("li", { class: superseded && "superseded" }, make("span", {}, this.board.label(status)), " ",
         make("span", {}, age && i === all.length - 1 ? w.text("soFar", { age }) : age), " ", make("time", {}, w.time(at, now)),
-        ...correctionLine(w, correction));
+        ...(correction ? [this.correctionLine(correction, now)] : []));
     });
+  }
+
+  /** correctionLine says who has made a correction, and when. The time of its entry is an event time, which can be much earlier. */
+  correctionLine({ kind, by, reason, as_of: made }, now) {
+    const { words: w } = this.board;
+    return make("span", { class: "correction" }, w.text(kind === "close" ? "closedByHand" : "corrected", { by, reason, time: w.minute(made, now) }));
   }
 }

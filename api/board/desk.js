@@ -17,8 +17,11 @@ export class Desk {
     this.board = board;
     this.rules = null; // the answer of /v1/rules; null before the first one
     this.versions = {};
-    this.every = 30_000; // no event announces a changed permission
+    this.author = ""; // the name under which the drafts were typed
   }
+
+  /** No event announces a changed permission, or that a replica has read the rules. */
+  get every() { return this.rules ? 30_000 : 2_000; }
 
   listen() {
     at("who-form").addEventListener("submit", (e) => {
@@ -27,6 +30,7 @@ export class Desk {
       at("who").close();
     });
     at("me").addEventListener("change", () => this.rename(at("me").value));
+    window.addEventListener("storage", ({ key }) => { if (key === "name") this.identified(); }); // another tab has changed it
   }
 
   /** name is who the reader is: by the token, or by their own word where there are none. */
@@ -47,6 +51,14 @@ export class Desk {
   rename(name) {
     if (name.trim()) localStorage.setItem("name", name.trim());
     else localStorage.removeItem("name");
+    this.identified();
+  }
+
+  /** identified takes in who the reader is. A person is a name, so a new token or sign-in with the same name keeps their work. */
+  identified() {
+    if (!this.rules) return;
+    if (this.author && this.author !== this.name) this.board.dropWork();
+    this.author = this.name;
     this.board.list.look();
     this.board.show();
   }
@@ -61,11 +73,12 @@ export class Desk {
 
   /** look asks for the limits, and for who the reader is. */
   async look() {
+    const { token } = this.board, sentWith = token.value;
+    const rules = await this.board.get("v1/rules").catch(() => null); // the header reports the failure
+    if (!rules || sentWith !== token.value) return;
     const before = this.rules?.you;
-    this.rules = await this.board.get("v1/rules").catch(() => this.rules); // the header reports the failure
-    if (!before || JSON.stringify(before) === JSON.stringify(this.rules.you)) return;
-    this.board.list.look();
-    this.board.show();
+    this.rules = rules;
+    if (JSON.stringify(before) !== JSON.stringify(rules.you)) this.identified();
   }
 
   /** heard takes in that limits or taken deliveries have changed, or, with the versions of
@@ -84,13 +97,16 @@ export class Desk {
   /** attempt sends a change in the name of the reader. It returns the answer, or else why there is none, whether it
    * is open if the change was saved, and the type of the problem. */
   async attempt(method, path, body) {
-    const { board } = this, by = this.rules.you.name ? {} : { by: await this.me() };
-    if (by.by === "") return { why: board.words.text("needName"), open: false, answer: null, type: "" };
+    const { board } = this, by = await this.me(), refused = (why) => ({ why, open: false, answer: null, type: "" });
+    if (!by) return refused(board.words.text("needName"));
     try {
-      return { why: "", open: false, answer: await (await board.change(method, path, { ...body, ...by })).json(), type: "" };
+      // The service refuses a name that is not that of the token or the sign-in, which another tab may have changed.
+      return { why: "", open: false, answer: await (await board.change(method, path, { ...body, by })).json(), type: "" };
     } catch (error) {
-      if (error.status === 401 && !error.signInRequired) board.token.rejected();
+      if (error.status === 401 && !error.signInRequired) board.token.rejected(true);
       if (error.status === 403) this.look();
+      if (error.problem?.errors?.some((e) => e.parameter === "by")) await this.look();
+      if (by !== this.name && !isOpen(error)) return refused(board.words.text("nameChanged", { name: this.name }));
       return { why: refusal(error, board.words), open: isOpen(error), answer: null, type: error.problem?.type ?? "" };
     }
   }

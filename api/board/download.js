@@ -3,7 +3,7 @@
 import { csv, stamp } from "./csv.js";
 import { most, row } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
-import { noteText } from "./notes.js";
+import { datedNoteText } from "./notes.js";
 import { reasons } from "./reasons.js";
 
 const minutes = (seconds) => Math.round(seconds / 6) / 10;
@@ -57,7 +57,7 @@ export class Download {
       const { seconds, limit } = row(d, now);
       const status = this.board.givenLabel(d.status) ?? d.status; // no derived label, because spreadsheets filter by this value
       return [d.delivery_id, d.order_id, status, new Date(d.since), d.closed ? "" : minutes(seconds), limit === null ? "" : minutes(limit),
-        ...dimensions.map((name) => d.dimensions[name]), ...(desk.shared ? [d.taken?.by, d.taken?.note] : []),
+        ...dimensions.map((name) => d.dimensions[name]), ...(desk.shared ? [d.taken?.by, (d.taken ?? d.note_log?.[0])?.note] : []),
         ...stores.map((name) => d.dimensions[name]), date(d.taken?.until), zone, ...more.map(([, value]) => value(d))];
     })];
   }
@@ -80,8 +80,8 @@ export class Download {
       ...(deliveries.some((d) => d.starts_at) ? [["startsAt", (d) => date(d.starts_at)]] : []),
       ...(deliveries.some((d) => d.silent_after_seconds) ? [["silent", (d) => yes(row(d, now).silence !== null)]] : []),
       ...(this.board.list.attention ? [["reason", (d) => reasons(d, w, now).join(", ")]] : []),
-      ...(deliveries.some((d) => d.past_claims) ? [["pastClaims", (d) => d.past_claims?.map((claim) => noteText(claim, w, now)).join("; ")]] : []),
-      ...(deliveries.some((d) => d.note_log) ? [["notes", (d) => d.note_log?.map((note) => noteText(note, w, now)).join("; ")]] : []),
+      ...(deliveries.some((d) => d.past_claims) ? [["pastClaims", (d) => d.past_claims?.map((claim) => datedNoteText(claim, w)).join("; ")]] : []),
+      ...(deliveries.some((d) => d.note_log) ? [["notes", (d) => d.note_log?.map((note) => datedNoteText(note, w)).join("; ")]] : []),
     ];
   }
 

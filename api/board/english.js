@@ -8,6 +8,8 @@ export const english = {
   any_label: "{label}: all", without_label: "{label}: none", find_label: "Find: {label}",
   token: "API token", useToken: "Use for this tab", needToken: "This service requires an API token.", wrongToken: "The token is invalid or was revoked.",
   enterToken: "Enter a token", changeToken: "Change the token", forgetToken: "Forget the token",
+  notForgotten: "The token is forgotten, but the service has not deleted the wall view's cookie. If this browser has one, others can still read the board. The board keeps trying.",
+  workingAs: "Working as {name}", nameChanged: "Not saved: this tab now works as {name}.",
   signedInAs: "Signed in as {name}", signIn: "Sign in (new tab)", needSignIn: "This service requires you to sign in.", noAccess: "Your account has no access to this board.",
   signInExpired: "Your sign-in has expired. Sign in, then return to this tab: it keeps what you typed.", signInToSave: "Not saved: sign in again, then repeat the change.",
   countsOnly: "This replica has the role counts. For stuck deliveries, promises, lists and thresholds, open the board of a replica with the role api.",
@@ -44,6 +46,9 @@ export const english = {
   selectRow: "Select {id}", selectAll: "Select all rows", selected: "{n} selected", selectedOf: "{n} of {total} selected", undo: "Undo", undoneSome: "Restored {n} of {total}.", snoozeEnds: "Until {time}.", selection: "Selected deliveries", dismiss: "Clear the selection and the result",
   saving: "Saving…", claimedSome: "Claimed {n} of {total}.", snoozedSome: "Snoozed {n} of {total}.", releasedSome: "Released {n} of {total}.",
   notLive: "Not saved: no longer live.", changedSince: "Changed since, and left as it is:", nothingToRelease: "Nothing to release:", alreadyYours: "Already yours:",
+  leftOut: { one: "{n} more delivery of the list was not selected. Scroll to its end, and select again.", other: "{n} more deliveries of the list were not selected. Scroll to its end, and select again." },
+  recentBatches: "Undo…", earlierBatches: "Earlier changes…", recentTitle: "Changes that you can undo", earlierNotSaved: "An earlier change was not saved:",
+  unconfirmedSome: { one: "{n} delivery, not confirmed.", other: "{n} deliveries, not confirmed." },
   restNotSaved: "The deliveries that are still selected were not saved.", nothingToUndo: "There is nothing to undo, or the change is too old.",
 
   byPriority: "stuck while at risk, then newly overdue", byID: "by ID",
@@ -95,8 +100,9 @@ export const english = {
   limits: "Thresholds", limitsTitle: "Thresholds", whichRule: "Rule", limitsWhy: "Changes apply to everybody immediately. A setting for some deliveries takes precedence over the one for all.",
   "stuck-after": "Time in status", "silent-after": "Silence", "at-risk-within": "At risk", "working-days": "Working days",
   "why-stuck-after": "A delivery is stuck after this time in its status.", "why-silent-after": "A delivery is also stuck after this time without an event.",
-  "why-at-risk-within": "A delivery is at risk from this long before its promised time.", "why-working-days": "The thresholds for time in status and silence count only working days.",
+  "why-at-risk-within": "A delivery is at risk from this long before its promised time.", "why-working-days": "The thresholds for time in status and silence count only working days. A calendar for some deliveries replaces the general one, including its holidays.",
   workingDays: "Days", holidays: "Holidays", holidaysHint: "2026-12-25\n2027-02-06..2027-02-09", holidayCount: { one: "{n} holiday", other: "{n} holidays" },
+  holidaysAdded: "added {dates}", holidaysRemoved: "removed {dates}",
   noCalendars: "No working days are set, so every day counts.", calendarSet: "Working days set.", calendarRemoved: "Working days removed.",
   limitOf: "Deliveries", until: "Until", forEver: "forever", usual: "default", changedBy: "Changed by",
   allStatuses: "all statuses", all: "all", never: "never", change: "Change", unset: "Reset to default", setLimit: "Set", limitSet: "Threshold set.", changes: "Changes", untilTime: "until {time}",
@@ -104,10 +110,12 @@ export const english = {
 
   alarmAbove: "Alarm when stuck deliveries exceed", alarmOff: "Leave empty for no alarm.", alarmSound: "Plays a sound while this page is open.", alarmBoth: "Plays a sound and shows a notification while this page is open.",
   alarmSilent: "The browser blocks sound until you click on the page.", alarmText: "{n} deliveries are stuck, more than {above}",
+  alarmBlind: "The board is not current, so the alarm can miss stuck deliveries",
 
   closeByHand: "Close by hand", closeByHandWhy: "For a delivery whose final event will never arrive. This changes the counts, but not your database.",
   outcome: "Outcome", chooseOutcome: "Choose…", closeReason: "Reason", closeDelivery: "Close delivery",
-  closedByHand: "Closed by hand by {by}: {reason}", corrected: "Corrected by {by}: {reason}",
+  closedByHand: "Closed by hand by {by} at {time}: {reason}", corrected: "Corrected by {by}: {reason}",
+  noteBeforeClosing: "Not closed, because your note was not confirmed. Once the note is saved, close the delivery again.",
 
   wall: "Wall view", keys: "Keyboard shortcuts", keysOn: "Enable single-key shortcuts", keyNext: "Next delivery", keyPrevious: "Previous delivery", keyInto: "Focus the open delivery",
   keySnooze: "Snooze for 15 min", keySelect: "Select the row", keySelectNext: "Extend the selection down", keySelectPrevious: "Extend the selection up", keyRefresh: "Show new rows",
@@ -117,7 +125,7 @@ export const english = {
 
   exactUpTo: "Exact up to position", answeredBy: "served by {replica}", api: "API description",
   waiting: "No numbers yet", current: "Current", mayBeWrong: "May be wrong", notCurrent: "Not current", atMost: "at most {age} old", old: "numbers from {time}, {age} old",
-  lastEvent: "last event {age} ago", noEvents: "no events yet", rejected: { one: "{n} rejected event", other: "{n} rejected events" },
+  timesIn: "Times in {zone}", lastEvent: "last event {age} ago", noEvents: "no events yet", rejected: { one: "{n} rejected event", other: "{n} rejected events" },
   behind: { one: "{n} record behind", other: "{n} records behind" },
   lagging: "the service is behind Kafka", noKafka: "no recent response from Kafka", sourceTrouble: "a source is not being read",
   noConnection: "no connection", noAnswer: "no response", recovering: "the service is recovering", noToken: "no valid token", unproved: "age unknown",

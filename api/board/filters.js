@@ -37,6 +37,9 @@ export class Filters {
     return Object.fromEntries(dimensions.filter((d) => address.has(d)).map((d) => [d, address.get(d)]));
   }
 
+  /** labels are the chosen values in words. */
+  get labels() { return Object.entries(this.value).map(([dimension, value]) => value || this.board.words.text("without_" + dimension)); }
+
   /** look asks for the values that exist. */
   async look() {
     for (const dimension of this.board.dimensions) {
@@ -87,7 +90,7 @@ export class Filters {
       option("", w.text("any_" + dimension)),
       ...this.offered(dimension).map((value) => option("=" + value, value || w.text("without_" + dimension))))));
     this.warn();
-    put(at("of"), Object.values(this.value).join(", "));
+    put(at("of"), this.labels.join(", "));
     for (const select of at("filters").children) {
       const { [select.dataset.dimension]: chosen } = this.value, value = chosen === undefined ? "" : "=" + chosen;
       if (select.tagName === "INPUT") { if (select !== document.activeElement) select.value = chosen ?? ""; }

@@ -12,7 +12,7 @@ export const listTolerance = 20;
  * connection, "" if nothing is. */
 export function judge(seen, now, trouble, most = tolerance) {
   const asOf = seen?.asOf;
-  if (!asOf) return { state: "waiting", age: null, why: trouble };
+  if (!asOf) return { state: trouble ? "notCurrent" : "waiting", age: null, why: trouble };
   const proved = asOf.staleness_seconds !== null;
   const age = proved ? asOf.staleness_seconds + Math.max(0, now - seen.at) / 1000 : null;
   if (trouble) return { state: "notCurrent", age, why: trouble };
@@ -26,4 +26,10 @@ export function whyOld({ at, asOf }, now) {
   if (now - at > 1000 * tolerance) return "noAnswer";
   if (asOf.lag_records > 0) return "lagging";
   return asOf.sources?.some((s) => ["stalled", "unassigned", "not_found"].includes(s.state)) ? "sourceTrouble" : "noKafka";
+}
+
+/** whyUnavailable names the text that says why the service has sent a problem in place of numbers. */
+export function whyUnavailable({ type, as_of: asOf } = {}) {
+  if (type === "/problems/too-stale" && asOf?.staleness_seconds > 0) return whyOld({ at: 0, asOf }, 0);
+  return { "/problems/position-not-reached": "lagging", "/problems/overloaded": "serviceError" }[type] ?? "recovering";
 }

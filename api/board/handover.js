@@ -1,4 +1,4 @@
-// The change of shifts: the list of a colleague's deliveries, and the takeover of a selection.
+// The change of shifts: the list of a colleague's deliveries, and the confirmation of a takeover.
 
 import { at, make, put } from "./dom.js";
 
@@ -11,8 +11,8 @@ export class Handover {
   /** @param {import("./board.js").Board} board */
   constructor(board) {
     this.board = board;
-    /** @type {Map<string, string | undefined>} The owners that the dialog has named, by delivery ID. A later claim of somebody else stays. */
-    this.confirming = new Map();
+    /** @type {() => unknown} What the open dialog confirms. */
+    this.confirmed = () => {};
   }
 
   listen() {
@@ -28,11 +28,14 @@ export class Handover {
       button.closest("dialog")?.close();
       board.list.everything({ show: null, whose: button.value || null });
     });
-    element("batch-take-over").addEventListener("click", () => this.ask());
+    element("batch-take-over").addEventListener("click", () => {
+      const { owners } = this;
+      this.ask([...owners.values()], () => board.batch.takeOver(owners));
+    });
     element("handover-cancel").addEventListener("click", () => dialog().close());
     element("handover-confirm").addEventListener("click", () => {
       dialog().close();
-      board.batch.takeOver(this.confirming);
+      this.confirmed();
     });
   }
 
@@ -45,16 +48,22 @@ export class Handover {
   /** The other people among those owners. */
   get others() { return [...new Set(this.owners.values())].filter((name) => name && name !== this.board.desk.name); }
 
-  async ask() {
+  /**
+   * Names the owners of some deliveries, and takes over once the reader confirms that. A later claim of somebody else stays.
+   * @param {(string | undefined)[]} owners
+   * @param {() => unknown} takeOver
+   */
+  async ask(owners, takeOver) {
     const { words: w, desk } = this.board;
     if (!w || !await desk.me()) return;
-    this.confirming = this.owners;
-    const owners = [...this.confirming.values()];
+    this.confirmed = takeOver;
     put(element("handover-title"), w.count("takeOverSome", owners.length));
     put(element("handover-from"), ...[...new Set(owners)].map((name) =>
       make("li", {}, `${name ?? w.text("nobodys")}: ${w.number(owners.filter((owner) => owner === name).length)}`)));
     dialog().showModal();
   }
+
+  dropWork() { dialog().close(); }
 
   showColleagues() {
     const { words: w, desk, list } = this.board;

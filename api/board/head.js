@@ -51,6 +51,10 @@ export class Head {
     at("rejected").title = (asOf?.rejected ?? []).map(({ source, reason, count }) => [source, reason, w.number(count)].filter(Boolean).join(" · ")).join("\n");
     drawComparison(asOf ?? {}, w, now, this.board.attributes);
     put(at("clock"), w.minute(now));
+    // Only the cards about a day are in the zone of the service.
+    const zone = this.board.zone.label(now) && w.text("timesIn", { zone: Intl.DateTimeFormat().resolvedOptions().timeZone });
+    for (const e of document.querySelectorAll("[data-zone]")) put(e, zone);
+    this.showTitle(state);
     const news = [w.language, state, ...warnings.active.map(({ type, source, field }) => [type, source, field])].join();
     if (this.said !== news) { // each change of an age or a count would be too much to listen to
       this.said = news;
@@ -60,6 +64,15 @@ export class Head {
     put(at("replica"), asOf?.replica ? " · " + w.text("answeredBy", { replica: asOf.replica }) : "");
     for (const e of document.querySelectorAll("[data-outdated]")) put(e, this.outdated(this.board[e.dataset.outdated].seen));
     return (this.countsState = ofCounts.state);
+  }
+
+  /** showTitle names the tab. In the background, the board has no stream, and only an alarm asks for the list. */
+  showTitle(state) {
+    const { words: w, alarm, list, connection } = this.board;
+    const isBlind = connection.left ? alarm.blind : state === "notCurrent", stuck = alarm.above !== null && list.stuck?.total;
+    const news = isBlind ? w.text("notCurrent") : stuck && w.text("stuckHere", { n: w.number(stuck) });
+    const title = [news, w.text("title")].filter(Boolean).join(" · ");
+    if (document.title !== title) document.title = title;
   }
 
   /** outdated says that an answer beside the stream is not current; nothing if it is. */

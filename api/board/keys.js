@@ -37,8 +37,15 @@ export class Keys {
       ["w", "keyWall", () => board.wall.toggle()], ["?", "keys", () => this.open()],
       ["Esc", "keyEscape", () => {}],
     ];
-    this.escape = () => board.wall.on ? board.wall.toggle() : batch.open && !delivery.covers ? batch.dismiss() :
-      delivery.id ? delivery.close() : list.everything({ show: null });
+  }
+
+  /** escape leaves one thing at a time. The result of a batch goes last, because it has Undo. */
+  escape() {
+    const { wall, selection, batch, delivery, list } = this.board;
+    if (wall.on) wall.toggle();
+    else if (delivery.covers || delivery.id && selection.ids.size === 0) delivery.close();
+    else if (batch.open) batch.dismiss();
+    else list.everything({ show: null });
   }
 
   /** on is false for who does not want single keys to do anything. */

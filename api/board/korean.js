@@ -8,6 +8,8 @@ export const korean = {
   any_label: "전체 {label}", without_label: "{label} 없음", find_label: "{label} 찾기",
   token: "API 토큰", useToken: "이 탭에서 사용", needToken: "이 서비스는 토큰이 필요합니다.", wrongToken: "토큰이 올바르지 않거나 만료되었습니다.",
   enterToken: "토큰 입력", changeToken: "토큰 변경", forgetToken: "토큰 지우기",
+  notForgotten: "토큰은 지웠지만 서비스가 벽면 보기의 쿠키를 삭제하지 못했습니다. 이 브라우저에 쿠키가 있으면 다른 사람이 보드를 볼 수 있습니다. 계속 다시 시도합니다.",
+  workingAs: "작업자: {name}", nameChanged: "저장되지 않았습니다. 이 탭의 작업자가 바뀌었습니다({name}).",
   signedInAs: "{name} 계정으로 로그인됨", signIn: "로그인 (새 탭)", needSignIn: "이 서비스는 로그인이 필요합니다.", noAccess: "이 계정에는 보드 접근 권한이 없습니다.",
   signInExpired: "로그인이 만료되었습니다. 로그인한 뒤 이 탭으로 돌아오세요. 입력한 내용은 유지됩니다.", signInToSave: "저장되지 않았습니다. 다시 로그인한 뒤 변경을 반복하세요.",
   countsOnly: "이 레플리카는 counts 역할입니다. 정체된 배달, 약속 시간, 목록, 기준 시간은 api 역할 레플리카의 보드에서 확인하세요.",
@@ -44,6 +46,9 @@ export const korean = {
   selectRow: "{id} 선택", selectAll: "모든 행 선택", selected: "{n}건 선택됨", selectedOf: "{total}건 중 {n}건 선택됨", undo: "실행 취소", undoneSome: "{total}건 중 {n}건을 되돌렸습니다.", snoozeEnds: "{time}까지.", selection: "선택한 배달", dismiss: "선택과 결과 지우기",
   saving: "저장 중…", claimedSome: "{total}건 중 {n}건을 맡았습니다.", snoozedSome: "{total}건 중 {n}건을 보류했습니다.", releasedSome: "{total}건 중 {n}건의 담당을 해제했습니다.",
   notLive: "저장되지 않았습니다. 이미 종료된 배달입니다.", changedSince: "그 뒤에 변경되어 그대로 두었습니다:", nothingToRelease: "해제할 담당이 없습니다:", alreadyYours: "이미 내 담당입니다:",
+  leftOut: { other: "목록의 나머지 {n}건은 선택되지 않았습니다. 목록 끝까지 스크롤한 뒤 다시 선택하세요." },
+  recentBatches: "실행 취소…", earlierBatches: "이전 변경…", recentTitle: "되돌릴 수 있는 변경", earlierNotSaved: "이전 변경이 저장되지 않았습니다:",
+  unconfirmedSome: { other: "{n}건, 저장 여부가 확인되지 않았습니다." },
   restNotSaved: "선택된 채로 남은 배달은 저장되지 않았습니다.", nothingToUndo: "되돌릴 변경이 없거나 너무 오래되었습니다.",
 
   byPriority: "정체된 지연 위험, 최근 지연 순", byID: "ID 순",
@@ -95,8 +100,9 @@ export const korean = {
   limits: "기준", limitsTitle: "기준", whichRule: "규칙", limitsWhy: "변경하면 모두에게 바로 적용됩니다. 대상을 지정한 설정이 전체 설정보다 우선합니다.",
   "stuck-after": "상태 경과", "silent-after": "무소식", "at-risk-within": "지연 위험", "working-days": "영업일",
   "why-stuck-after": "한 상태에 이 시간보다 오래 머물면 정체입니다.", "why-silent-after": "이 시간 동안 이벤트가 없어도 정체입니다.",
-  "why-at-risk-within": "약속 시각까지 남은 시간이 이 시간 이하이면 지연 위험입니다.", "why-working-days": "상태 경과와 무소식 기준은 영업일만 셉니다.",
+  "why-at-risk-within": "약속 시각까지 남은 시간이 이 시간 이하이면 지연 위험입니다.", "why-working-days": "상태 경과와 무소식 기준은 영업일만 셉니다. 대상을 지정한 영업일은 휴일을 포함해 전체 영업일을 대체합니다.",
   workingDays: "요일", holidays: "휴일", holidaysHint: "2026-12-25\n2027-02-06~2027-02-09", holidayCount: { other: "휴일 {n}일" },
+  holidaysAdded: "{dates} 추가", holidaysRemoved: "{dates} 삭제",
   noCalendars: "영업일이 설정되지 않아 모든 날을 셉니다.", calendarSet: "영업일이 적용되었습니다.", calendarRemoved: "영업일이 삭제되었습니다.",
   limitOf: "대상", until: "기한", forEver: "계속", usual: "기본값", changedBy: "변경",
   allStatuses: "모든 상태", all: "전체", never: "없음", change: "변경", unset: "기본값으로", setLimit: "적용", limitSet: "기준이 적용되었습니다.", changes: "변경 이력", untilTime: "{time}까지",
@@ -104,10 +110,12 @@ export const korean = {
 
   alarmAbove: "정체가 이 수를 넘으면 알림", alarmOff: "비우면 알림이 없습니다.", alarmSound: "이 페이지가 열려 있는 동안 소리로 알립니다.", alarmBoth: "이 페이지가 열려 있는 동안 소리와 알림으로 알립니다.",
   alarmSilent: "페이지를 한 번 클릭해야 브라우저가 소리를 냅니다.", alarmText: "정체된 배달이 {n}건으로 {above}건을 넘었습니다",
+  alarmBlind: "보드가 최신이 아니어서 정체 알림을 놓칠 수 있습니다",
 
   closeByHand: "수동 종료", closeByHandWhy: "마지막 이벤트가 오지 않을 배달에 사용하세요. 집계는 바뀌지만 데이터베이스는 바뀌지 않습니다.",
   outcome: "결과", chooseOutcome: "선택…", closeReason: "사유", closeDelivery: "배달 종료",
-  closedByHand: "{by} 님이 수동 종료: {reason}", corrected: "{by} 님이 정정: {reason}",
+  closedByHand: "{by} 님이 {time}에 수동 종료: {reason}", corrected: "{by} 님이 정정: {reason}",
+  noteBeforeClosing: "메모 저장이 확인되지 않아 배달을 종료하지 않았습니다. 메모가 저장된 뒤 다시 종료하세요.",
 
   wall: "벽면 보기", keys: "단축키", keysOn: "단축키 사용", keyNext: "다음 배달", keyPrevious: "이전 배달", keyInto: "열린 배달로 이동",
   keySnooze: "15분 보류", keySelect: "행 선택", keySelectNext: "아래로 선택 확장", keySelectPrevious: "위로 선택 확장", keyRefresh: "새 항목 표시",
@@ -117,7 +125,7 @@ export const korean = {
 
   exactUpTo: "정확한 위치:", answeredBy: "응답: {replica}", api: "API 설명",
   waiting: "아직 숫자 없음", current: "최신", mayBeWrong: "부정확할 수 있음", notCurrent: "최신 아님", atMost: "{age} 이내", old: "{time} 기준 숫자, {age} 전",
-  lastEvent: "마지막 이벤트 {age} 전", noEvents: "이벤트 없음", rejected: { other: "거부된 이벤트 {n}건" }, behind: { other: "{n}건 밀림" },
+  timesIn: "시각은 {zone} 기준", lastEvent: "마지막 이벤트 {age} 전", noEvents: "이벤트 없음", rejected: { other: "거부된 이벤트 {n}건" }, behind: { other: "{n}건 밀림" },
   lagging: "서비스가 Kafka보다 뒤처져 있음", noKafka: "Kafka의 최근 응답 없음", sourceTrouble: "읽지 못하는 소스가 있음",
   noConnection: "연결 없음", noAnswer: "응답 없음", recovering: "서비스 준비 중", noToken: "유효한 토큰 없음", unproved: "최신 여부가 확인되지 않음",
   listOld: "목록이 갱신되지 않음", badFilter: "주소의 필터가 올바르지 않음", noPermission: "권한 없음", serviceError: "서비스 오류",

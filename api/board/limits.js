@@ -9,6 +9,7 @@ export class Limits {
     this.board = board;
     this.sending = false;
     this.rule = "stuck-after";
+    this.drawn = []; // the lines of the table, which a click is about even if the rules have changed since
   }
 
   listen() {
@@ -21,7 +22,7 @@ export class Limits {
     at("limit-form").addEventListener("submit", (e) => { e.preventDefault(); this.set(); });
     at("limits-table").addEventListener("click", ({ target, detail: clicks }) => {
       if (clicks > 1) return; // the line under the pointer may be another one by now
-      const line = target.closest("button") && this.lines[target.closest("tr").dataset.line];
+      const line = target.closest("button") && this.drawn[target.closest("tr").dataset.line];
       if (line && target.value === "unset") this.send("DELETE", line, {});
       else if (line) this.fill(line);
     });
@@ -56,6 +57,11 @@ export class Limits {
     if (this.ofCalendars) return this.board.calendars.resume(of);
     const { status } = this, line = (about) => this.lines.find((l) => l.status === status && place(l.where) === place(about)); // the one that holds
     return this.fill(line(of) ?? { ...line({}), where: of, until: null });
+  }
+
+  dropWork() {
+    this.board.calendars.base = null;
+    if (at("limits").open) this.begin();
   }
 
   /** rules are those that the deployment has a use for. */
@@ -134,7 +140,8 @@ export class Limits {
     if (ofCalendars) calendars.draw();
     const head = (name) => make("th", { scope: "col", class: name === "limit" ? "number" : "" }, w.text(name));
     put(at("limits-table").tHead.rows[0], ...["status", "limitOf", "limit", "until", "changedBy"].map(head), make("td", {}));
-    put(at("limits-table").tBodies[0], ...this.lines.map((line, i) => this.line(line, i, now)));
+    this.drawn = this.lines;
+    put(at("limits-table").tBodies[0], ...this.drawn.map((line, i) => this.line(line, i, now)));
     const groups = desk.may ? together(this.lines) : [];
     at("limits-together").hidden = groups.length === 0;
     put(at("limits-together"), ...groups.map((group) => make("button", { type: "button", value: JSON.stringify(group[0].where), disabled: this.sending },

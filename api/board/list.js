@@ -7,12 +7,18 @@ import { Rows } from "./rows.js";
 /** longID is the length above which an ID, such as a UUID, takes the room of other columns. */
 const longID = 24;
 
+const colleagueIn = (whose) => whose?.startsWith("@") && whose.slice(1) || null;
+
+/** choicesOf are the choices of a question for a kind of live deliveries. */
+const choicesOf = (kind) => ({ attention: kind === "attention", stuck: kind === "stuck", promise: ["overdue", "at_risk"].includes(kind) ? kind : null });
+
 export class List {
   constructor(board) {
     this.board = board;
     this.every = 10_000;
     this.many = page;
     this.asked = "";     // the question that was answered
+    this.unordered = ""; // that question, whatever its order
     this.listed = null;  // the answer
     this.stuck = null;   // how many are stuck, and the worst one
     this.stuckAsked = ""; // the question for that
@@ -39,7 +45,7 @@ export class List {
       const line = e.target.closest("tr");
       if (!line || e.target.closest(".pick, [data-attribute]")) return;
       if (e.shiftKey && this.board.selection.possible) this.board.selection.toggle(line.dataset.id, true);
-      else if (getSelection().isCollapsed) this.board.delivery.open(line.dataset.id);
+      else this.board.delivery.open(line.dataset.id);
     });
     for (const place of [at("list").tHead, at("list-why")]) place.addEventListener("click", (e) => {
       const button = e.target.closest("button");
@@ -77,7 +83,7 @@ export class List {
   get toLive() { return this.late || this.anyOutcome ? { show: null } : this.closed ? { status: null } : {}; }
 
   /** colleague is the name of the other person whose deliveries are listed, or null. */
-  get colleague() { return this.mine?.startsWith("@") && this.mine.slice(1) || null; }
+  get colleague() { return colleagueIn(this.mine); }
 
   /** mine is "mine", "nobody", or "@" and a colleague's name if only those are listed. */
   get mine() {
@@ -87,10 +93,13 @@ export class List {
 
   /** kind is which live deliveries are listed: "attention", "stuck", "overdue", "at_risk" or "all". Who asks for a status, a
    * part of an ID, a value or somebody's deliveries wants all of them. A bookmark may name the stuck ones only by their order. */
-  get kind() {
-    const { address } = this.board, usual = ["recent", "excess"].includes(address.get("order")) ? "stuck" : "attention";
-    const narrowed = this.status || this.find || this.mine === "mine" || this.colleague || this.board.attributes.filtering;
-    const kind = this.closed ? "all" : address.get("show") || (narrowed ? "all" : usual);
+  get kind() { return this.kindOf(this.mine, this.board.address.get("show")); }
+
+  /** kindOf is the kind with other choices of whose and show. */
+  kindOf(whose, show) {
+    const usual = ["recent", "excess"].includes(this.board.address.get("order")) ? "stuck" : "attention";
+    const narrowed = this.status || this.find || whose === "mine" || colleagueIn(whose) || this.board.attributes.filtering;
+    const kind = this.closed ? "all" : show || (narrowed ? "all" : usual);
     return ["attention", "stuck", "overdue", "at_risk"].includes(kind) ? kind : "all";
   }
 
@@ -98,7 +107,7 @@ export class List {
   get onlyStuck() { return this.kind === "stuck"; }
 
   /** promise is "overdue" or "at_risk" if only those are listed. */
-  get promise() { return ["overdue", "at_risk"].includes(this.kind) ? this.kind : null; }
+  get promise() { return choicesOf(this.kind).promise; }
 
   /** orders are those of the API that suit the list. The first is the default: deliveries that have
    * just become stuck or overdue can still be saved, unlike the leftovers of earlier days. */
@@ -112,11 +121,11 @@ export class List {
 
   /** question is what the list answers; with other choices, what it would. */
   question(limit, other = {}) {
-    const { board, status, find, mine, attention, onlyStuck: stuck, promise, order } = this;
+    const { board, status, find, mine, order } = this;
     const whose = mine === "nobody" ? "" : mine === "mine" ? board.desk.name : this.colleague;
     const closed = this.closed && !("status" in other) && { closed: true, late: this.late, since: !this.anyOutcome && board.today.since };
     const filters = { filter: board.filters.value, attributes: board.attributes.filter };
-    return question({ ...filters, status, find, whose, attention, stuck, promise, order, ...closed, ...other }, limit);
+    return question({ ...filters, status, find, whose, ...choicesOf(this.kind), order, ...closed, ...other }, limit);
   }
 
   /** answered is false while the rows are still those of the previous question. */
@@ -155,15 +164,29 @@ export class List {
     reveal(at("list-card"));
   }
 
-  /** inStatus lists a status; once more, those that need attention. */
-  inStatus(status) { this.go({ status: status === this.status ? null : status, find: null, show: null }); }
+  /** inStatus lists the deliveries that a figure counts in a status: all, or with show only such ones. Once more, it lists
+   * those that need attention. */
+  inStatus(status, show = null) {
+    const isListed = status === this.status && this.kind === (show ?? "all") && !this.mine && !this.find && !this.board.attributes.filtering;
+    this.go({ status: isListed ? null : status, show: isListed ? null : show, find: null, whose: null });
+  }
 
   only(which) { this.board.address.choose({ show: which, order: null, ...this.closed && { status: null } }); }
 
   /** of lists those of somebody: mine, nobody's; once more, everybody's. */
   async of(whose) {
     if (whose === "mine" && !await this.board.desk.me()) return;
-    this.board.address.choose({ whose: whose === this.mine ? null : whose, ...this.toLive, ...whose === "mine" && this.attention && { show: null } });
+    this.board.address.choose({ whose: whose === this.mine ? null : whose, show: this.showOf(whose), ...this.toLive });
+  }
+
+  /** showOf is the choice of show after a click on whose. The reader's own deliveries are listed even if they need no attention. */
+  showOf(whose) { return whose === "mine" && this.mine !== "mine" && this.attention ? null : this.board.address.get("show"); }
+
+  /** countOf asks for the number on the button "mine" or "nobody", which is that of the list which the button shows. */
+  async countOf(whose) {
+    const { desk } = this.board, kind = this.kindOf(whose, this.showOf(whose));
+    if (!desk.shared || this.closed || whose === "mine" && !desk.name) return undefined;
+    return (await this.board.get(this.question(1, { whose: whose === "mine" ? desk.name : "", ...choicesOf(kind), order: "since" }))).total;
   }
 
   chosen() {
@@ -204,30 +227,30 @@ export class List {
   async ask() {
     const { board } = this, asked = this.question(0), turn = ++this.turn;
     if (!board.statuses.length) return;
-    const { shared, name } = board.desk;
-    const count = async (choices, possible) => possible && !this.closed ? (await board.get(this.question(1, { ...choices, order: "since" }))).total : undefined;
-    // The number on a button is that of the list which the button shows.
-    const own = { whose: name, attention: this.attention && this.mine === "mine" };
     this.counting ??= board.get(this.plain(1));
     try {
-      const [listed, all, nobody, mine] = await Promise.all([this.answer(), this.counting, count({ whose: "" }, shared), count(own, shared && name)]);
+      const [listed, all, nobody, mine] = await Promise.all([this.answer(), this.counting, this.countOf("nobody"), this.countOf("mine")]);
       if (turn !== this.turn) return this.looking;
       if (asked !== this.question(0)) return; // another question by now
       const seen = { at: board.now(), asOf: listed.as_of };
       if (this.find && listed.total === 0 && asked !== this.asked) board.search.ended(this.find);
       if (this.find && listed.total === 0) board.search.byValue(this.find); // each time, because a request may have failed
-      board.queue.take(listed, asked === this.asked);
-      Object.assign(this, { asked, listed, stuck: all, stuckAsked: this.plain(1), whose: { nobody, mine }, why: "", seen });
+      const unordered = this.question(0, { order: "id" });
+      board.queue.take(listed, asked === this.asked, unordered === this.unordered);
+      Object.assign(this, { asked, unordered, listed, stuck: all, stuckAsked: this.plain(1), whose: { nobody, mine }, why: "", seen });
       board.attributes.notice(listed.deliveries);
       board.numbers.takeProblems("stuck", all.total);
       this.hasLastEvents ||= listed.deliveries.some((d) => !d.closed && (d.silent_after_seconds || Date.parse(d.last_event_at) > Date.parse(d.since)));
       this.hasLongIDs ||= listed.deliveries.some((d) => d.delivery_id.length > longID);
       if (listed.deliveries.some((d) => d.promised_by && !d.closed)) board.promises.noticed();
+      board.alarm.watch();
     } catch (error) {
       this.counting = null;
       this.seen ??= { at: board.now(), asOf: { staleness_seconds: 0 } }; // a list that was never read grows old too
+      board.alarm.watch(board.whyNot(error));
+      board.head.show();
       if (turn !== this.turn || asked === this.asked) return; // it stays, and grows old
-      board.queue.take({ deliveries: [], total: 0 }, false);
+      board.queue.take({ deliveries: [], total: 0 }, false, false);
       Object.assign(this, { asked, listed: null, whose: {}, why: board.whyNot(error) });
     }
     board.alarm.judge(this.stuck?.total);

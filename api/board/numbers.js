@@ -16,7 +16,7 @@ export class Numbers {
     at("all-figures").addEventListener("click", () => this.board.address.choose({ figures: this.unfolded ? null : "1" }, false));
     at("live").addEventListener("click", (e) => {
       const tile = e.target.closest("li");
-      if (tile) this.board.list.inStatus(tile.dataset.status);
+      if (tile) this.board.list.inStatus(tile.dataset.status, e.target.closest(".late") ? "stuck" : null);
     });
   }
 

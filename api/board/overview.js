@@ -1,6 +1,7 @@
 // The overview: regions, services, stores or the values of a named attribute by status. The service sorts and searches, so the page
 // fetches only the rows that it shows.
 
+import { hideCutNumbers, revealSorted } from "./across.js";
 import { prefix } from "./attributes.js";
 import { at, make, put } from "./dom.js";
 import { isUnique } from "./unique.js";
@@ -28,6 +29,9 @@ export class Overview {
     this.every = 10_000;
     this.rows = firstRows;
     this.search = "";
+    /** @type {string | undefined} The grouping that rows and search belong to. */
+    this.grouping = undefined;
+    this.revealed = ""; // the request and the width for which the sorted column was scrolled into sight
     this.asked = ""; // the request that answer belongs to
     this.wanted = ""; // the last request that was sent
     /** @type {Answer | null} */
@@ -49,17 +53,19 @@ export class Overview {
     });
     onButton("overview-title", () => address.choose({ overview: this.open ? "0" : "1" }, false));
     onButton("overview-by", ({ by }) => {
-      this.rows = firstRows;
-      this.search = /** @type {HTMLInputElement} */ (element("overview-search")).value = "";
       address.choose({ by: by === this.by && this.board.dimensions.length === 0 ? null : by }); // no other button leads back
     });
     onButton("overview-view", ({ view }) => address.choose({ view }, false));
     onButton("overview-table", (data) => data.sort ? address.choose({ sort: data.sort }, false) : this.list(data));
     onButton("overview-end", ({ rows }) => {
+      this.grouping = this.by;
       this.rows = Number(rows);
       this.ask();
     });
+    const table = /** @type {HTMLTableElement} */ (element("overview-table"));
+    table.parentElement?.addEventListener("scroll", () => hideCutNumbers(table), { passive: true });
     element("overview-search").addEventListener("input", (event) => {
+      this.grouping = this.by;
       clearTimeout(this.typing);
       this.typing = setTimeout(() => {
         this.search = /** @type {HTMLInputElement} */ (event.target).value.trim();
@@ -128,6 +134,11 @@ export class Overview {
   }
 
   chosen() {
+    if (this.by !== this.grouping) {
+      clearTimeout(this.typing);
+      Object.assign(this, { grouping: this.by, rows: firstRows, search: "" });
+      /** @type {HTMLInputElement} */ (element("overview-search")).value = "";
+    }
     if (!this.open) Object.assign(this, { answer: null, seen: null, asked: "", wanted: "" });
     else if (this.path !== this.wanted) this.ask();
   }
@@ -215,6 +226,9 @@ export class Overview {
     put(table.tBodies[0], ...groups.map((group) => this.row(group, by && group[by])),
       ...(answer && groups.length > 0 && groups.length < total && !this.search ? [this.others(answer, groups, total - groups.length)] : []), ...(answer ? [this.row(answer)] : []));
     put(element("overview-end"), ...this.end(groups.length, total));
+    if (this.revealed !== this.asked + innerWidth) revealSorted(table);
+    this.revealed = this.asked + innerWidth;
+    hideCutNumbers(table);
   }
 
   /**

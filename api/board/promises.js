@@ -6,7 +6,7 @@ import { percent } from "./overview.js";
 
 /**
  * @typedef {{with_promise: number, overdue: number, at_risk: number, on_time: number, late: number}} Counts
- * @typedef {{promises?: Counts, closed?: Record<string, number>, as_of: object}} Answer
+ * @typedef {{promises?: Counts, closed?: Record<string, number>, closed_since?: string, as_of: object}} Answer
  */
 
 /** The pause, in milliseconds, between two checks whether the deployment has promises by now. */
@@ -93,11 +93,11 @@ export class Promises {
       put(element(name + "-total"), w.number(counts?.[name]));
       element(name).classList.toggle("any", Boolean(counts?.[name]));
     }
-    const shares = this.answer && onTime(this.answer, statuses);
+    const shares = this.answer && onTime(this.answer, statuses), since = this.answer?.closed_since;
     element("show-late").hidden = !shares;
     element("show-late").title = w.text("showLate");
     put(element("show-late"), !shares ? "" : w.text(today.wanted ? "onTimeToday" : "onTimeSince", {
-      rate: percent(shares.rate), coverage: percent(shares.coverage), time: today.since && w.minute(today.since, this.board.serverNow()),
+      rate: percent(shares.rate), coverage: percent(shares.coverage), time: since && w.minute(since, this.board.serverNow()),
       zone: today.zoneNote,
     }));
   }

@@ -72,18 +72,20 @@ export class Queue {
    * Takes in a response of the list.
    * @param {Parameters<Lineup["take"]>[0]} response
    * @param {boolean} same it answers the same question as the last one
+   * @param {boolean} sameDeliveries its question differs at most in the order
    */
-  take(response, same) {
+  take(response, same, sameDeliveries) {
     const { delivery, selection } = this.board, before = this.lineup.ids;
     if (!same) {
       this.lineup = new Lineup();
       this.fresh.clear();
       this.goTo(delivery.id, true);
-      selection.clear();
     }
+    if (!sameDeliveries) selection.clear();
     this.lineup.complete ||= before.length >= 2 * most; // a list that is held for hours must not grow without bound
     this.lineup.take(response, this.held);
     this.keepPlace(same ? before : []);
+    if (!same) selection.prune();
   }
 
   /**

@@ -64,8 +64,7 @@ export class Rows {
   notListed() {
     const { words: w, numbers, search, filters, attributes } = this.board, { status, mine, kind } = this.list;
     if (search.closed) return [w.text("foundClosed", { id: search.closed })];
-    const on = [...Object.entries(filters.value).map(([dimension, value]) => value || w.text("without_" + dimension)),
-      status && this.board.label(status), kind !== "all" && w.text(kind), mine && this.whose(), ...Object.values(attributes.filter)].filter(Boolean);
+    const on = [...filters.labels, status && this.board.label(status), kind !== "all" && w.text(kind), mine && this.whose(), ...Object.values(attributes.filter)].filter(Boolean);
     const noValue = attributes.missing === this.list.find ? [" ", w.text("noValueFound", { labels: attributes.labelsOf(attributes.searchable) })] : [];
     if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) }), ...noValue];
     return [w.text("notFoundHere", { filters: on.join(", ") }), " ", make("button", { type: "button", id: "everywhere" }, w.text("everywhere"))];
@@ -149,7 +148,8 @@ export class Rows {
   }
 
   takenBy(d) {
-    const note = this.note(d), claim = d.taken ? [make("b", {}, this.person(d.taken)), " "] : [];
+    const note = this.note(d), namesAuthor = note !== "" && note !== d.taken?.note;
+    const claim = d.taken ? [make("b", {}, this.person(d.taken)), namesAuthor ? " · " : " "] : [];
     return make("td", { class: "taken", title: note }, ...claim, ...this.draft(d), [this.snooze(d), note].filter(Boolean).join(" · "));
   }
 

@@ -12,6 +12,7 @@ export class Selection {
     this.ids = new Set();
     /** @type {string | null} The row that was toggled last, where a range starts. */
     this.last = null;
+    this.meansAll = false; // the reader has selected all rows, which are only those that are loaded
   }
 
   listen() {
@@ -43,6 +44,12 @@ export class Selection {
 
   toggleAll() { this.set(this.all, this.ids.size < this.all.length); }
 
+  /** How many deliveries of the list a selection of all rows lacks; 0 for a selection of some rows. */
+  get left() {
+    const { latest, total } = this.board.queue.lineup;
+    return this.meansAll ? total - latest.filter((d) => d.closed || this.ids.has(d.delivery_id)).length : 0;
+  }
+
   /** Toggles the reader's row. */
   toggleHere() {
     const { queue } = this.board;
@@ -71,11 +78,17 @@ export class Selection {
   set(ids, selected) {
     const { board } = this;
     for (const id of selected && !board.list.answered ? [] : ids) this.ids[selected ? "add" : "delete"](id);
+    this.meansAll = this.ids.size > 0 && this.ids.size === this.all.length;
     board.show();
     board.head.say(board.words?.text("selected", { n: board.words.number(this.ids.size) }));
   }
 
-  clear() { this.ids.clear(); }
+  clear() {
+    this.ids.clear();
+    this.meansAll = false;
+  }
+
+  dropWork() { this.clear(); }
 
   /** Deselects the deliveries that have closed or have no row any more: nobody should change what they cannot see. */
   prune() { this.ids = new Set(this.all.filter((id) => this.ids.has(id))); }

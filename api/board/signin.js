@@ -1,4 +1,4 @@
-// Sign-in through a proxy: who is signed in, and what to do when the sign-in has expired.
+// Whose name the board works under, and what to do when a sign-in through a proxy has expired.
 // The page never navigates by itself, so typed text stays and no reload loop is possible.
 
 import { at, put } from "./dom.js";
@@ -7,7 +7,8 @@ import { at, put } from "./dom.js";
  * @typedef {{status?: number, signInRequired?: boolean, problem?: {type?: string, detail?: string}}} Failure
  * @typedef {object} Page The parts of the board that this module uses.
  * @property {{text(key: string, values?: object): string}} words
- * @property {{rules: {you: {name: string, signed_in?: boolean}} | null, look(): Promise<void>}} desk
+ * @property {{name: string, may: boolean, rules: {you: {name: string, signed_in?: boolean}} | null, look(): Promise<void>}} desk
+ * @property {{id: string | null}} delivery
  */
 
 export class SignIn {
@@ -58,16 +59,27 @@ export class SignIn {
   }
 
   show() {
-    const { words, desk } = this.board, { failure } = this;
-    const dialog = document.querySelector("dialog[open]");
-    if (this.notice.closest("dialog") !== dialog) {
-      if (dialog) dialog.prepend(this.notice);
-      else at("counts")?.before(this.notice);
+    const { words, desk } = this.board, { failure } = this, hasExpired = Boolean(failure?.signInRequired) && this.active;
+    this.place();
+    put(at("sign-in-why"), !failure ? "" : words.text(!failure.signInRequired ? "noAccess" : hasExpired ? "signInExpired" : "needSignIn"));
+    // The detail is in English, and an expired sign-in needs no help from the platform team.
+    const detail = !hasExpired && failure?.problem?.detail;
+    put(at("sign-in-detail"), detail ? `${words.text("forPlatform")} ${detail}` : "");
+    const isNamed = Boolean(desk.rules?.you.name || desk.may && desk.name);
+    this.name.hidden = !isNamed || Boolean(failure);
+    this.name.title = desk.name;
+    put(this.name, this.name.hidden ? "" : words.text(this.active ? "signedInAs" : "workingAs", { name: desk.name }));
+  }
+
+  /** Puts the notice at the top of what the reader works in, so that it covers nothing that they have typed. */
+  place() {
+    const { notice, failure } = this, host = document.querySelector("dialog[open]") ?? (this.board.delivery.id ? at("delivery") : null);
+    if (notice.closest("dialog, #delivery") !== host) {
+      if (host) host.prepend(notice);
+      else at("counts")?.before(notice);
     }
-    this.notice.hidden = !failure;
-    put(at("sign-in-why"), !failure ? "" : words.text(!failure.signInRequired ? "noAccess" : this.active ? "signInExpired" : "needSignIn"));
-    put(at("sign-in-detail"), failure?.problem?.detail ?? "");
-    this.name.hidden = !this.active || !desk.rules?.you.name || Boolean(failure);
-    put(this.name, this.name.hidden ? "" : words.text("signedInAs", { name: desk.rules?.you.name }));
+    const appears = notice.hidden && failure;
+    notice.hidden = !failure;
+    if (appears) host?.scrollTo(0, 0);
   }
 }

@@ -14,8 +14,9 @@ export class Taking {
   constructor(board) {
     this.board = board;
     this.id = null; // of the delivery that the fields are about
-    this.drafts = new Map(); // the typed notes of the other deliveries, by ID
+    this.drafts = new Map(); // what was typed for the other deliveries, by ID: {note, end}
     this.end = ""; // what the field of the snooze was filled with
+    this.listedNotes = null; // the IDs of the notes in the panel
     this.why = ""; // why the last change was refused
     this.sending = new Set(); // the IDs whose change is under way; the reader need not wait for them
     this.unconfirmed = new Map(); // by ID, a request that may have been saved: {terms, key}
@@ -32,8 +33,9 @@ export class Taking {
       if (e.key === "Enter" && e.repeat) e.preventDefault();
       if (e.key !== "Enter" || e.isComposing || e.target.tagName !== "INPUT" || !this.others) return;
       e.preventDefault();
-      at("take").focus();
+      at("take-over").focus();
     });
+    at("take-over").addEventListener("click", () => this.takeOver());
     at("alone-spans").addEventListener("click", (e) => { if (e.target.value) this.snooze(e.target.value); });
     at("give-back").addEventListener("click", () => this.giveBack());
     at("add-note").addEventListener("click", () => this.typed ? this.addNote() : at("note").focus());
@@ -61,28 +63,41 @@ export class Taking {
   /** draft is the note that was typed for a delivery, and left unsaved. */
   draft(id) {
     if (id === this.board.delivery.id || this.sending.has(id)) return "";
-    return id === this.id ? this.typed : this.drafts.get(id) ?? "";
+    return id === this.id ? this.typed : this.drafts.get(id)?.note ?? "";
+  }
+
+  dropWork() {
+    this.drafts.clear();
+    this.unconfirmed.clear();
+    at("note").value = this.why = "";
+    at("alone").value = this.end;
   }
 
   /** toggle takes the open delivery, or gives it back. What somebody else has is not taken by
    * one key: the button that takes it over is next. */
   toggle() {
-    if (this.others) at("take").focus();
+    if (this.others) at("take-over").focus();
     else return this.mine ? this.giveBack() : this.take();
   }
 
-  snooze(span) { return this.others ? at("take").focus() : this.take(span); }
+  snooze(span) { return this.others ? at("take-over").focus() : this.take(span); }
 
   /** take sends no end unless the reader has changed it, because the field lacks the seconds and the day. */
-  take(end = at("alone").value) { return this.act({ action: "claim", ...end !== this.end && { until: "", ...until(end) } }, this.taken?.by); }
+  take(end = at("alone").value, from = undefined) { return this.act({ action: "claim", ...end !== this.end && { until: "", ...until(end) } }, from); }
+
+  /** takeOver is the only way to change a colleague's claim, and asks first. */
+  takeOver() {
+    const { id } = this, from = this.taken?.by;
+    this.board.handover.ask([from], () => id === this.id && this.take(undefined, from));
+  }
 
   giveBack() { return this.act({ action: "release" }); }
 
-  /** act sends a batch of one, which saves the claim and the note together. from is whom the reader saw. */
+  /** act sends a batch of one, which saves the claim and the note together. from is whom the reader takes over from. */
   act(action, from) {
     const { board } = this, { id, typed: note } = this, body = { ...action, note, deliveries: [{ delivery_id: id, from }] };
     if (!this.possible) return undefined;
-    return this.send(note, JSON.stringify(action), async (key) => {
+    return this.send({ note, end: at("alone").value }, JSON.stringify(action), async (key) => {
       const path = "v1/batches/" + key, result = await board.desk.attempt("PUT", path, body);
       const verdict = ({ results }) => ({ why: shortfall(results[0], board.words, board.serverNow()) });
       return { why: result.why || verdict(result.answer).why, saved: result.open && board.desk.findOut(path, verdict) };
@@ -92,7 +107,7 @@ export class Taking {
   /** addNote saves the typed note without a claim, and returns why that failed. */
   addNote() {
     const { desk } = this.board, { id, typed: note } = this;
-    return note && this.send(note, "", async (key) => {
+    return note && this.send({ note }, "", async (key) => {
       const { why, open } = await desk.attempt("PUT", pathOf(id) + "/notes/" + key, { note });
       return { why, saved: open && desk.findOut(pathOf(id), (found) => found.note_log?.some((n) => n.note_id === key)) };
     });
@@ -100,16 +115,17 @@ export class Taking {
 
   withdraw(noteID) {
     const { desk } = this.board, { id } = this;
-    return this.send("", noteID, async () => {
+    return this.send({ note: "" }, noteID, async () => {
       const { why, open } = await desk.takeBack(pathOf(id) + "/notes/" + noteID);
       return { why, saved: open && desk.findOut(pathOf(id), (found) => !found.note_log?.some((n) => n.note_id === noteID)) };
     });
   }
 
   /** send makes a request about the open delivery, and returns why it failed. If its response is lost, the request
-   * resolves saved later, with the reason if only a part was saved. A repeated request gets the same key, so that its note is saved once. */
-  async send(note, terms, request) {
-    const { board, id } = this, earlier = this.unconfirmed.get(id);
+   * resolves saved later, with the reason if only a part was saved. A repeated request gets the same key, so that its note is saved once.
+   * sent has the texts of the fields that the request uses up. */
+  async send(sent, terms, request) {
+    const { board, id } = this, { note } = sent, earlier = this.unconfirmed.get(id);
     if (this.sending.has(id)) return board.words.text("saving");
     const attempt = { terms: terms + note, key: earlier?.terms === terms + note ? earlier.key : newID() };
     this.sending.add(id);
@@ -119,22 +135,20 @@ export class Taking {
     this.sending.delete(id);
     if (saved) {
       this.unconfirmed.set(id, attempt);
-      saved.then((is) => this.unconfirmed.get(id) === attempt && this.ended(id, note, is ? is.why ?? "" : board.words.text("tryLater")));
+      saved.then((is) => this.unconfirmed.get(id) === attempt && this.ended(id, sent, is ? is.why ?? "" : board.words.text("tryLater")));
     }
-    await this.ended(id, note, why);
+    await this.ended(id, sent, why);
     return why;
   }
 
   /** ended shows the result of a request. What is shown is what the service says, not what was sent. */
-  async ended(id, note, why) {
+  async ended(id, sent, why) {
     const { board } = this;
     if (id === this.id) Object.assign(this, { why, refusedAt: board.now() });
     board.batch.report(id, id === this.id ? "" : why); // the reader may have gone on
     if (!why) {
       this.unconfirmed.delete(id);
-      if (this.drafts.get(id) === note) this.drafts.delete(id);
-      if (id === this.id && this.typed === note) at("note").value = "";
-      if (id === this.id) at("alone").value = this.end;
+      this.useUp(id, sent);
     }
     await Promise.all([board.delivery.look(), board.list.look()]);
     this.show(); // also if the service could not be read
@@ -142,15 +156,35 @@ export class Taking {
     else if (id === this.id) board.head.say(at("taken").textContent);
   }
 
+  /** useUp empties the fields whose texts were saved, unless the reader has changed them since. */
+  useUp(id, { note, end }) {
+    const draft = this.drafts.get(id);
+    if (draft?.note === note) draft.note = "";
+    if (draft && draft.end === end) draft.end = "";
+    if (id === this.id && this.typed === note) at("note").value = "";
+    if (id === this.id && at("alone").value === end) at("alone").value = this.end;
+  }
+
   /** turn gives the fields to the delivery that is open now. */
   turn() {
     const { board } = this, { id } = board.delivery;
     if (this.why && board.now() - this.refusedAt < toRead) board.batch.report(this.id, this.why);
-    if (this.typed) this.drafts.set(this.id, this.typed);
-    at("note").value = this.drafts.get(id) ?? "";
+    const end = at("alone").value === this.end ? "" : at("alone").value;
+    if (this.typed || end) this.drafts.set(this.id, { note: this.typed, end });
+    at("note").value = this.drafts.get(id)?.note ?? "";
+    at("alone").value = this.drafts.get(id)?.end ?? "";
     this.drafts.delete(id);
-    Object.assign(this, { id, why: "" });
-    at("alone").value = this.end = "";
+    Object.assign(this, { id, why: "", end: "", listedNotes: null });
+  }
+
+  /** showNotes lists the notes. While the mouse is on Withdraw, a new note waits, because it would move another note's button there. */
+  showNotes(notes) {
+    const { words: w, desk } = this.board, now = this.board.serverNow();
+    const isAiming = this.listedNotes && matchMedia("(hover: hover)").matches && at("notes").querySelector("button:hover");
+    const listed = isAiming ? notes.filter((note) => this.listedNotes.has(note.note_id)) : notes;
+    this.listedNotes = new Set(listed.map((note) => note.note_id));
+    put(at("notes"), ...listed.map((note) => make("li", {}, make("span", {}, noteText(note, w, now)),
+      ...desk.may && note.by === desk.name ? [make("button", { type: "button", value: note.note_id }, w.text("withdraw"))] : [])));
   }
 
   show() {
@@ -164,15 +198,16 @@ export class Taking {
     const who = !taken ? w.text("takenByNobody") : w.text(this.mine ? "youHave" : "hasIt", { by: taken.by, time: w.minute(taken.at, now) });
     const owner = !taken && found.owner && noteText({ ...found.past_claims[0], note: "" }, w, now);
     put(at("taken"), found.closed ? "" : [who, owner, taken?.until && w.text("aloneUntil", { time: w.minute(taken.until, now) })].filter(Boolean).join(" · "));
-    put(at("notes"), ...(found.note_log ?? []).map((note) => make("li", {}, make("span", {}, noteText(note, w, now)),
-      ...desk.may && note.by === desk.name ? [make("button", { type: "button", value: note.note_id }, w.text("withdraw"))] : [])));
+    this.showNotes(found.note_log ?? []);
     at("taking-fields").hidden = !desk.may;
     put(at("taking-not"), found.closed ? "" : desk.whyNot);
-    put(at("take"), !taken ? w.text("take") : this.mine ? w.text("save") : w.text("takeOver", taken));
+    // Each button keeps its place and its meaning when a colleague claims the delivery.
+    put(at("take"), w.text(this.mine ? "save" : "take"));
+    put(at("take-over"), this.others ? w.text("takeOver", taken) : "");
     at("take").hidden = at("snooze").hidden = !possible;
-    at("add-note").hidden = this.mine;
+    at("take-over").hidden = !possible || !this.others;
     at("give-back").hidden = !found.owner || found.owner !== desk.name;
-    for (const button of at("taking").querySelectorAll("button")) button.disabled = this.sending.has(id) || this.others && Boolean(button.dataset.span);
+    for (const button of at("taking").querySelectorAll("button")) button.disabled = this.sending.has(id) || this.others && button.matches("#take, [data-span]");
     put(at("taking-why"), this.why);
   }
 }

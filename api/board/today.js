@@ -17,6 +17,7 @@ export class Today {
     this.every = 1_000;
     this.rejectedAt = -Infinity;
     this.streamed = ""; // the closed_since of the open stream
+    this.windowStart = ""; // the closed_since of the last counts of the stream
   }
 
   listen() {
@@ -38,7 +39,17 @@ export class Today {
   get wanted() { return this.board.now() - this.rejectedAt > retryAfter ? this.midnight : ""; }
 
   /** The start of what the card counts, which is also that of the lists of closed deliveries. */
-  get since() { return this.wanted || this.board.numbers.answer?.closed_since; }
+  get since() { return this.wanted || this.windowStart; }
+
+  /**
+   * Takes in counts of the stream. The counts of several filters at once do not say where the window starts.
+   * @param {{closed_since: string | null}} counts
+   */
+  take({ closed_since: start }) {
+    const before = this.since;
+    this.windowStart = start ?? "";
+    if (this.since !== before) this.board.chosen();
+  }
 
   /** Returns the parameters for a stream that is being opened. */
   parameters() {

@@ -43,9 +43,12 @@ export class Token {
     this.show();
   }
 
-  /** Takes in that the service wants another token. */
-  rejected() {
-    if (this.required && this.dialog.open) return;
+  /**
+   * Takes in that the service wants another token. The form opens once, so that the reader can close it and copy what they have typed.
+   * @param {boolean} [again] the reader has tried a change, which opens the form each time
+   */
+  rejected(again = false) {
+    if (this.required && (this.dialog.open || !again)) return;
     this.required = true;
     this.open(this.value ? "wrongToken" : "needToken");
   }
@@ -74,7 +77,14 @@ export class Token {
   async forget() {
     sessionStorage.removeItem("token");
     localStorage.removeItem("name");
-    await this.board.wall.logOut();
+    const { board } = this;
+    board.dropWork();
+    if (!await board.wall.logOut()) {
+      // A reload during an outage would replace this message by the browser's error page.
+      document.body.classList.add("forgotten");
+      this.open("notForgotten");
+      while (!await board.wall.logOut()) await new Promise((resolve) => setTimeout(resolve, 2_000));
+    }
     location.reload();
   }
 

@@ -2,6 +2,10 @@
 // fit, no controls.
 
 import { at } from "./dom.js";
+import { change } from "./requests.js";
+
+/** unwanted names the stored mark that the cookie is still to be deleted. Only the service can do that, and the mark outlasts the tab. */
+const unwanted = "delete-cookie";
 
 /** version tells the page that is served now from others, also by its scripts and style; null
  * without an answer, or with a redirect to a sign-in page. */
@@ -41,13 +45,33 @@ export class Wall {
    * browser was started anew. A tab that has only visited the wall view gives it back. */
   async stayLoggedIn() {
     const token = this.board.token.value;
-    if (this.on && token && token !== this.token) await this.board.change("POST", "v1/session", {}).then(() => { this.token = token; }, () => {}); // the next look tries again
+    if (this.on && token && token !== this.token) await this.board.change("POST", "v1/session", {}).then(() => this.loggedIn(token), () => {}); // the next look tries again
     if (!this.on && this.token) await this.logOut();
   }
 
+  loggedIn(token) {
+    this.token = token;
+    localStorage.removeItem(unwanted);
+  }
+
+  /** logOut deletes the cookie, and returns whether it is gone. If it is not, each board of this browser goes on trying. */
   async logOut() {
     this.token = null;
-    await this.board.change("DELETE", "v1/session", {}).catch(() => {}); // rejected if there is no cookie
+    localStorage.setItem(unwanted, "yes");
+    await this.finishLogOut().catch(() => {});
+    return !localStorage.getItem(unwanted);
+  }
+
+  /** finishLogOut deletes the cookie if it is unwanted. It throws while the service does not answer. */
+  async finishLogOut() {
+    if (!localStorage.getItem(unwanted)) return;
+    try {
+      await change("DELETE", "v1/session", {}, { headers: {} }); // a revoked token would take precedence over the cookie
+    } catch (error) {
+      if (!error.status || error.status >= 500) throw error;
+      if (error.problem.type !== "/problems/unauthorized") return; // which means that there is no valid cookie
+    }
+    localStorage.removeItem(unwanted);
   }
 
   /** stayAwake keeps the screen on, where the browser lets it. */
@@ -64,6 +88,7 @@ export class Wall {
    * page anew after an upgrade of the service: nobody else would. */
   async look() {
     if (this.on) this.turn(this.board.address.get("turn"));
+    this.finishLogOut().catch(() => {}); // the next look tries again
     this.page ??= await version(); // also at a desk, which may become a wall after an upgrade
     if (!this.on) return;
     this.stayLoggedIn();
