@@ -40,23 +40,17 @@ export class Attributes {
     this.board = board;
     /** @type {string[]} It never shrinks, because columns that come and go would move what the pointer is on. */
     this.names = [];
-    /** @type {string[]} Those of closed deliveries. */
-    this.closedNames = [];
+    this.hasTrackingNumbers = false; // of live or closed deliveries
     /** @type {Record<string, Record<string, string>>} By name and language. */
     this.labels = {};
-    /** @type {{name: string, value: string, total: number, closed: boolean}[]} What the last search for a value has found. */
-    this.matches = [];
-    this.missing = ""; // the text that this search is known not to have found
   }
 
   listen() {
     for (const id of ["list", "attributes", "list-filter"]) element(id).addEventListener("click", (event) => {
-      const button = /** @type {Element} */ (event.target).closest("button"), { attribute, remove, closed } = button?.dataset ?? {};
+      const button = /** @type {Element} */ (event.target).closest("button"), { attribute, remove } = button?.dataset ?? {};
       if (remove || attribute) element("counts").focus({ preventScroll: true }); // the button may disappear
-      const { address, list } = this.board;
-      if (remove) address.choose({ [remove]: null, ...list.anyOutcome && list.toLive });
-      const otherMatch = id === "list-filter" && { ...this.cleared, ...closed && { show: "closed" } };
-      if (button && attribute) this.choose({ ...otherMatch, [prefix + attribute]: button.value });
+      if (remove) this.board.address.choose({ [remove]: null });
+      if (button && attribute) this.choose({ [prefix + attribute]: button.value });
     });
     element("columns").addEventListener("change", () => {
       const checked = Array.from(element("columns").querySelectorAll("input")).filter((box) => box.checked);
@@ -66,7 +60,7 @@ export class Attributes {
 
   /** @param {Statuses} statuses */
   learn({ attributes = [], closed_attributes: closed = [], attribute_labels: labels = {} }) {
-    this.closedNames = closed;
+    this.hasTrackingNumbers = [...attributes, ...closed].includes("tracking_number");
     this.names = inOrder([...this.names, ...attributes]);
     this.labels = labels;
   }
@@ -86,9 +80,6 @@ export class Attributes {
   /** @param {string[]} names */
   labelsOf(names) { return inOrder(names).map((name) => this.label(name)).join(", "); }
 
-  /** The names that a search covers. */
-  get searchable() { return inOrder([...this.names, ...this.closedNames]); }
-
   /** The names of the columns that the list shows. */
   get columns() {
     const chosen = this.board.address.get("columns")?.split(",");
@@ -107,54 +98,13 @@ export class Attributes {
   get cleared() { return Object.fromEntries(this.parameters.map(([name]) => [name, null])); }
 
   /**
-   * Lists all live deliveries that match further filters. The filters replace a search, also one that has found a value.
+   * Lists all live deliveries that match further filters. The filters replace a search.
    * @param {Record<string, string | null>} filters
    */
   choose(filters) {
     const { address, delivery } = this.board;
-    address.choose({ ...this.searched && this.cleared, status: null, whose: null, show: null, ...filters, find: null, ...delivery.covers && { delivery: null } });
+    address.choose({ status: null, whose: null, show: null, ...filters, find: null, ...delivery.covers && { delivery: null } });
     reveal(element("list-card"));
-  }
-
-  /** Whether the list shows the result of a search for a value. */
-  get searched() { return this.matches.some(({ name, value }) => this.filter[prefix + name] === value); }
-
-  /**
-   * Asks for the deliveries that have a text as a whole value, for each attribute and spelling. A failed request has no total.
-   * @param {string} typed
-   * @param {string[]} names
-   * @param {{closed?: boolean, order?: string}} choices those that differ from the choices of the list
-   */
-  lookUp(typed, names, choices) {
-    const { board } = this, spellings = [...new Set([typed, typed.toUpperCase(), typed.toLowerCase()])];
-    return Promise.all(spellings.flatMap((value) => names.map(async (name) => {
-      const path = board.list.question(1, { ...choices, find: null, attributes: { ...this.filter, [prefix + name]: value } });
-      return { name, value, ...await board.get(path).catch(() => null), closed: Boolean(choices.closed) };
-    })));
-  }
-
-  /**
-   * Replaces a search by a filter, if deliveries have the text as a whole value. Live ones come first, and a button offers the others.
-   * @param {string} typed
-   * @returns {Promise<Delivery[]>} one delivery if only that was found, and otherwise none
-   */
-  async search(typed) {
-    const { board } = this, { list } = board;
-    if (list.closed) return [];
-    const statuses = await board.get("v1/statuses").catch(() => null); // the first value may have arrived after the page was opened
-    if (statuses) this.learn(statuses);
-    const answers = await this.lookUp(typed, this.names, {});
-    // After a failed request, a closed delivery could hide a live one with the same value.
-    const closed = list.searchesClosed && answers.every(({ total }) => total !== undefined);
-    if (closed) answers.push(...await this.lookUp(typed, this.closedNames, { closed: true, order: "closed_at" }));
-    const matches = answers.filter(({ total }) => total > 0), [first] = matches;
-    if (list.find !== typed) return [];
-    this.matches = matches;
-    this.missing = answers.length > 0 && answers.every(({ total }) => total === 0) ? typed : "";
-    list.show();
-    if (!first) return [];
-    board.address.choose({ find: null, [prefix + first.name]: first.value, ...first.closed && { show: "closed" } }, false);
-    return matches.length === 1 && first.total === 1 ? first.deliveries : [];
   }
 
   /**
@@ -227,13 +177,10 @@ export class Attributes {
     const text = (/** @type {string} */ name, /** @type {string} */ value) => `${this.label(name)}: ${value || w.text("none")}`;
     const active = Object.entries(filter).map(([parameter, value]) =>
       make("button", { type: "button", "data-remove": parameter, title: w.text("removeFilter") }, text(parameter.slice(prefix.length), value)));
-    const { anyOutcome } = this.board.list;
-    const others = this.matches.filter(({ name, value, closed }) => this.searched && (filter[prefix + name] !== value || closed !== anyOutcome)).map(({ name, value, closed }) =>
-      make("button", { type: "button", "data-attribute": name, "data-closed": closed, value }, w.text(closed ? "alsoClosed" : "alsoFound", { filter: text(name, value) })));
     element("list-filter").hidden = active.length === 0;
-    put(element("list-filter"), ...active, make("span", { class: "quiet" }, w.text("onlyTheList")), ...others);
+    put(element("list-filter"), ...active, make("span", { class: "quiet" }, w.text("onlyTheList")));
 
-    if (this.searchable.includes("tracking_number")) element("find").setAttribute("placeholder", w.text("findHintTracking"));
+    if (this.hasTrackingNumbers || this.names.includes("tracking_number")) element("find").setAttribute("placeholder", w.text("findHintTracking"));
     element("list").classList.toggle("with-attributes", columns.length > 0);
     element("columns").hidden = this.names.length === 0;
     put(element("columns"), make("legend", {}, w.text("listColumns")),

@@ -22,7 +22,10 @@ const field = (id) => /** @type {HTMLInputElement} */ (at(id));
  * @param {string[]} from
  * @param {string[]} to
  */
-const merged = (typed, from, to) => [...new Set([...typed.filter((item) => to.includes(item) || !from.includes(item)), ...to.filter((item) => !from.includes(item))])];
+function merged(typed, from, to) {
+  if (typed.join() === from.join()) return to;
+  return [...new Set([...typed.filter((item) => to.includes(item) || !from.includes(item)), ...to.filter((item) => !from.includes(item))])];
+}
 
 export class Calendars {
   /** @param {import("./board.js").Board} board */
@@ -104,10 +107,8 @@ export class Calendars {
    */
   resume(where) {
     const { base, typed } = this;
-    if (base && JSON.stringify({ ...base, ...typed }) !== JSON.stringify(base)) return this.board.limits.show();
-    this.typed = { days: [], zone: "", holidays: [] }; // so that the holidays come in their saved order
-    this.base = null;
-    return this.fill(where);
+    if (base && JSON.stringify({ ...base, ...typed }) !== JSON.stringify(base)) this.board.limits.show();
+    else this.fill(where);
   }
 
   /** Saves the form. If a colleague was faster, the form gets their changes beside the typed ones, for another look. */

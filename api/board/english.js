@@ -57,8 +57,8 @@ export const english = {
 
   attribute_courier: "Courier", attribute_reason: "Reported reason", attribute_tracking_number: "Tracking number",
   sentAt: "as of {time}", sentColumn: "{label} as of", listColumns: "Columns of the list", listWith: "List the live deliveries with {label}: {value}",
-  onlyTheList: "Filters only this list, not the figures above.", removeFilter: "Remove this filter", alsoFound: "Also found: {filter}", alsoClosed: "Also closed deliveries: {filter}",
-  findHintTracking: "ID or tracking number", noValueFound: "No delivery has it as a whole value either ({labels}).",
+  onlyTheList: "Filters only this list, not the figures above.", removeFilter: "Remove this filter",
+  findHintTracking: "ID or tracking number",
 
   colleagues: "Colleagues", colleaguesTitle: "List a colleague's deliveries", noColleagues: "Nobody else has claimed a delivery.", everybody: "Everybody",
   takeOverSelected: "Take over", takeOverSome: { one: "Take over {n} delivery?", other: "Take over {n} deliveries?" }, cancel: "Cancel",
@@ -70,7 +70,7 @@ export const english = {
   longestFirst: "longest in their status first", firstOf: "The first {n} of {total}. The CSV file has all of them.",
   which: "Which deliveries", allLive: "All live", whose: "Whose deliveries", nobodys: "Unclaimed", mine: "Mine",
   none_stuck: "No delivery has exceeded its threshold.", nobodyHere: "No deliveries match.", nothingMine: "You have no claims.",
-  nothingFound: "No delivery has this in its delivery ID or order ID. Stores and notes are not searched. Closed deliveries can be found for {window}.",
+  nothingFound: "No delivery has this in its delivery ID or order ID, or as a whole value, such as a tracking number. Stores and notes are not searched. Closed deliveries can be found for {window}.",
   notFoundHere: "No results with the current filters ({filters}).", everywhere: "Search everywhere", foundClosed: "{id} is closed, and does not match the current filters.",
   unknownValue: "{dimension} “{value}”: no delivery has this value. Check its spelling.",
   notAsked: "Request failed: {why}.", noFile: "No file was saved: {why}. Try again.", csv: "CSV", csvRead: "{n} read – stop",

@@ -11,7 +11,7 @@ export class Handover {
   /** @param {import("./board.js").Board} board */
   constructor(board) {
     this.board = board;
-    /** @type {() => unknown} What the open dialog confirms. */
+    /** @type {() => void} What the open dialog confirms. */
     this.confirmed = () => {};
   }
 
@@ -51,7 +51,7 @@ export class Handover {
   /**
    * Names the owners of some deliveries, and takes over once the reader confirms that. A later claim of somebody else stays.
    * @param {(string | undefined)[]} owners
-   * @param {() => unknown} takeOver
+   * @param {() => void} takeOver
    */
   async ask(owners, takeOver) {
     const { words: w, desk } = this.board;

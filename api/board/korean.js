@@ -57,8 +57,8 @@ export const korean = {
 
   attribute_courier: "배달원", attribute_reason: "보고된 사유", attribute_tracking_number: "운송장 번호",
   sentAt: "{time} 기준", sentColumn: "{label} 기준 시각", listColumns: "목록의 열", listWith: "진행 중인 배달 보기({label}: {value})",
-  onlyTheList: "이 목록에만 적용되며, 위의 수치에는 적용되지 않습니다.", removeFilter: "필터 해제", alsoFound: "다른 결과: {filter}", alsoClosed: "종료된 배달에도 있음: {filter}",
-  findHintTracking: "ID 또는 운송장 번호", noValueFound: "값 전체가 일치하는 배달도 없습니다({labels}).",
+  onlyTheList: "이 목록에만 적용되며, 위의 수치에는 적용되지 않습니다.", removeFilter: "필터 해제",
+  findHintTracking: "ID 또는 운송장 번호",
 
   colleagues: "동료", colleaguesTitle: "동료의 배달 보기", noColleagues: "배달을 맡은 다른 담당자가 없습니다.", everybody: "모든 담당자",
   takeOverSelected: "넘겨받기", takeOverSome: { other: "배달 {n}건을 넘겨받을까요?" }, cancel: "취소",
@@ -70,7 +70,7 @@ export const korean = {
   longestFirst: "상태에 오래 머문 순", firstOf: "{total}건 중 처음 {n}건입니다. CSV 파일에는 모두 들어 있습니다.",
   which: "표시할 배달", allLive: "전체", whose: "담당자별 배달", nobodys: "담당 없음", mine: "내 담당",
   none_stuck: "기준보다 오래 머문 배달이 없습니다.", nobodyHere: "해당하는 배달이 없습니다.", nothingMine: "내가 맡은 배달이 없습니다.",
-  nothingFound: "배달 ID나 주문 ID에 이 문자가 들어 있는 배달이 없습니다. 매장과 메모는 검색되지 않습니다. 종료된 배달은 {window} 동안 찾을 수 있습니다.",
+  nothingFound: "배달 ID나 주문 ID에 이 문자가 들어 있거나 운송장 번호 같은 값 전체가 일치하는 배달이 없습니다. 매장과 메모는 검색되지 않습니다. 종료된 배달은 {window} 동안 찾을 수 있습니다.",
   notFoundHere: "필터({filters})가 적용되어 있으며, 이 범위에는 검색 결과가 없습니다.", everywhere: "전체에서 찾기", foundClosed: "{id} 배달은 종료되었으며 현재 필터에 해당하지 않습니다.",
   unknownValue: "{dimension} “{value}”: 이 값을 가진 배달이 없습니다. 철자를 확인하세요.",
   notAsked: "조회할 수 없습니다: {why}.", noFile: "파일을 저장하지 못했습니다: {why}. 다시 시도하세요.", csv: "CSV", csvRead: "{n}건 읽음 – 중지",

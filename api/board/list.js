@@ -73,14 +73,11 @@ export class List {
   /** late says whether the deliveries that have lowered the on-time rate are listed. */
   get late() { return this.board.address.get("show") === "late" && !this.status; }
 
-  /** anyOutcome says whether all closed deliveries are listed until their eviction, as after a search for a value. */
-  get anyOutcome() { return this.board.address.get("show") === "closed" && !this.status; }
-
-  /** closed says whether either kind is listed, or the chosen status is an outcome. */
-  get closed() { return this.late || this.anyOutcome || this.board.statuses.some((s) => s.name === this.status && s.terminal); }
+  /** closed says whether the late deliveries are listed, or the chosen status is an outcome. */
+  get closed() { return this.late || this.board.statuses.some((s) => s.name === this.status && s.terminal); }
 
   /** toLive are the choices that leave a list of closed deliveries. */
-  get toLive() { return this.late || this.anyOutcome ? { show: null } : this.closed ? { status: null } : {}; }
+  get toLive() { return this.late ? { show: null } : this.closed ? { status: null } : {}; }
 
   /** colleague is the name of the other person whose deliveries are listed, or null. */
   get colleague() { return colleagueIn(this.mine); }
@@ -123,7 +120,7 @@ export class List {
   question(limit, other = {}) {
     const { board, status, find, mine, order } = this;
     const whose = mine === "nobody" ? "" : mine === "mine" ? board.desk.name : this.colleague;
-    const closed = this.closed && !("status" in other) && { closed: true, late: this.late, since: !this.anyOutcome && board.today.since };
+    const closed = this.closed && !("status" in other) && { closed: true, late: this.late, since: board.today.since };
     const filters = { filter: board.filters.value, attributes: board.attributes.filter };
     return question({ ...filters, status, find, whose, ...choicesOf(this.kind), order, ...closed, ...other }, limit);
   }
@@ -139,8 +136,7 @@ export class List {
 
   /** questions are those of the list: a search also finds closed deliveries, after the live ones. */
   questions(limit) {
-    const all = this.searchesClosed && !this.board.attributes.filtering;
-    return [this.question(limit), ...all ? [this.question(limit, { closed: true, order: "closed_at" })] : []];
+    return [this.question(limit), ...this.searchesClosed ? [this.question(limit, { closed: true, order: "closed_at" })] : []];
   }
 
   /** answer asks for the list. */
@@ -234,7 +230,6 @@ export class List {
       if (asked !== this.question(0)) return; // another question by now
       const seen = { at: board.now(), asOf: listed.as_of };
       if (this.find && listed.total === 0 && asked !== this.asked) board.search.ended(this.find);
-      if (this.find && listed.total === 0) board.search.byValue(this.find); // each time, because a request may have failed
       const unordered = this.question(0, { order: "id" });
       board.queue.take(listed, asked === this.asked, unordered === this.unordered);
       Object.assign(this, { asked, unordered, listed, stuck: all, stuckAsked: this.plain(1), whose: { nobody, mine }, why: "", seen });

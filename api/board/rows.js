@@ -65,8 +65,7 @@ export class Rows {
     const { words: w, numbers, search, filters, attributes } = this.board, { status, mine, kind } = this.list;
     if (search.closed) return [w.text("foundClosed", { id: search.closed })];
     const on = [...filters.labels, status && this.board.label(status), kind !== "all" && w.text(kind), mine && this.whose(), ...Object.values(attributes.filter)].filter(Boolean);
-    const noValue = attributes.missing === this.list.find ? [" ", w.text("noValueFound", { labels: attributes.labelsOf(attributes.searchable) })] : [];
-    if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) }), ...noValue];
+    if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) })];
     return [w.text("notFoundHere", { filters: on.join(", ") }), " ", make("button", { type: "button", id: "everywhere" }, w.text("everywhere"))];
   }
 

@@ -1,4 +1,4 @@
-// The search for deliveries by a part of their ID, or of that of their order, or else by the whole value of an attribute.
+// The search for deliveries by a part of their ID or order ID, or by the whole value of an attribute. The service finds all of them in one list.
 
 import { at } from "./dom.js";
 
@@ -6,7 +6,6 @@ export class Search {
   constructor(board) {
     this.board = board;
     this.whole = null; // the last search for a whole ID: {typed, found}
-    this.entered = false; // the reader has ended the search with Enter
   }
 
   listen() {
@@ -24,7 +23,6 @@ export class Search {
 
   choose(text, step) {
     clearTimeout(this.typing);
-    this.entered = false;
     this.board.address.choose({ ...this.board.attributes.cleared, find: text || null, delivery: null, show: null, status: null, whose: null }, step);
   }
 
@@ -71,21 +69,13 @@ export class Search {
     if (found && this.board.list.find === id && !this.board.delivery.id) this.board.delivery.open(found.delivery_id, false);
   }
 
-  /** byValue lists the deliveries with this value of an attribute. After Enter, it opens the only one. */
-  async byValue(typed) {
-    const [only] = await this.board.attributes.search(typed);
-    if (only && this.entered) this.board.delivery.open(only.delivery_id, false);
-  }
-
   /** enter opens the delivery with this ID or order ID, which may be closed, or the only one found. */
   async enter(id) {
     const { board } = this, open = (found) => board.delivery.open(found.delivery_id, false);
     this.choose(id, true);
     if (!id) return;
-    this.entered = true;
     const exact = await this.byID(id) ?? await this.byOrder(id);
     await board.list.looking;
-    if (!exact) await this.byValue(id); // a whole value comes before a part of an ID
     if (board.list.find !== id) return; // another search by now
     const found = board.list.listed?.deliveries ?? [];
     if (exact) open(exact);

@@ -133,24 +133,6 @@ func TestADispatcherFollowsACourier(t *testing.T) {
 	}
 }
 
-func TestASearchForAValueIsRepeatedUntilItFinds(t *testing.T) {
-	t.Parallel()
-	c := serveRiders(t)
-	page := openQueue(t, c.replica, "of-late")
-	waitText(t, page, "list-title", "Needs attention 5")
-	press(t, page, "/00340439DE\r")
-	waitText(t, page, "list-end", "No delivery has it as a whole value either (Rider, Reported reason, Tracking number).")
-
-	c.scan(9, "CREATED", -1, `,"failure":{"text":"R-17"}`)
-	waitText(t, page, "delivery-title", "P-9")
-
-	press(t, page, escape+"/R-17\r")
-	waitValue(t, page, texts("#list-filter button"), "Rider: R-17|Also found: Reported reason: R-17")
-	waitValue(t, page, listedIDs, "P-2,P-3,P-1")
-	click(t, page, "#list-filter [data-attribute]")
-	waitValue(t, page, listedIDs, "P-9")
-}
-
 // The dialog has named the claims that the reader may end. A claim that was made since is not one of them.
 func TestATakeoverLeavesALaterClaim(t *testing.T) {
 	t.Parallel()

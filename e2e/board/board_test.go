@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -200,7 +201,8 @@ func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 	d := harness.NewDeploymentOn(t, cluster.Cluster)
 	d.CreateTopics("--partitions=" + strconv.Itoa(harness.Partitions))
-	r := d.Serve("one", append(harness.DeskFlags(t), "--stuck-after=2h", "--kafka-brokers="+cluster.ClientAddresses())...)
+	flags := append(harness.DeskFlags(t), "--stuck-after=2h", "--kafka-brokers="+cluster.ClientAddresses())
+	r := d.Serve("one", flags...)
 	truth := d.Simulate("--events=3000", "--seed=3").Wait(t)
 	harness.AwaitReady(t, r)
 	page := openBoard(t, r, "")
@@ -228,6 +230,44 @@ func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
 	require.NoError(t, page.Screenshot("not-current"))
 	cluster.Proxies[0].Block(false)
 	waitShown(t, page, "that it is current again", isCurrent)
+
+	d.MustRun([]string{"rules", "set", "stuck-after", "CREATED=40m"})
+	require.NoError(t, r.Kill())
+	require.NoError(t, r.WipeDisk())
+	cluster.Proxies[0].Block(true)
+	r.SetFlags(append(flags, "--session-timeout=6s", "--allow-unsafe", "--stale-after=10s", "--max-staleness=12s")...)
+	require.NoError(t, r.Start())
+	harness.Eventually(t, "the replica listens", func() (string, bool) {
+		_, err := r.Get(t.Context(), "/")
+		return fmt.Sprint(err), err == nil
+	})
+	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en"))
+	t.Run("a tab that opens during a recovery is red", func(t *testing.T) {
+		waitValue(t, page, texts("#state, #age"), "Not current|the service is recovering")
+		require.True(t, isNotCurrent(readBoard(t, page)))
+		require.NoError(t, page.Screenshot("recovering"))
+	})
+	t.Run("a replica that has not read the thresholds shows no defaults", func(t *testing.T) {
+		code, problem := harness.RequestAs(t, r, "kim", http.MethodGet, "/v1/rules", "")
+		require.Equal(t, []any{http.StatusServiceUnavailable, "/problems/recovering"}, []any{code, problem["type"]})
+		waitValue(t, page, `["limits-button", "read-only"].map((id) => document.getElementById(id).hidden)`, "true,true")
+	})
+	cluster.Proxies[0].Block(false)
+	waitShown(t, page, "that it has recovered", isCurrent)
+	click(t, page, "#limits-button")
+	waitValue(t, page, thresholdLines, "40 min, forever, Change, Reset to default")
+
+	t.Run("a long outage keeps its reason", func(t *testing.T) {
+		cluster.Proxies[0].Block(true)
+		defer cluster.Proxies[0].Block(false)
+		harness.Eventually(t, "the replica refuses the counts", func() (string, bool) {
+			code, body := harness.RequestAs(t, r, "kim", http.MethodGet, "/v1/counts", "")
+			return fmt.Sprint(body), code == http.StatusServiceUnavailable
+		})
+		// The stream has reported the refusal by the time that the numbers are twice as old.
+		waitValue(t, page, `/[2-9]\d s old/.test(document.getElementById("age").textContent)`, "true")
+		require.Contains(t, readBoard(t, page).Words, "no recent response from Kafka")
+	})
 	require.Empty(t, page.Problems())
 }
 
@@ -559,7 +599,7 @@ func TestModulesOfTheBoard(t *testing.T) {
 			const seen = (staleness_seconds, stale = false) => ({at: 1000, asOf: {staleness_seconds, stale}});
 			return [judge(null, 0, ""), judge(null, 0, "noConnection"), judge(seen(0.5), 2000, ""), judge(seen(0.5), 7500, ""), judge(seen(0.5), 7501, ""),
 				judge(seen(0.5, true), 1000, ""), judge(seen(null), 1000, ""), judge(seen(0.5), 2000, "noAnswer"), judge(seen(0.5), 0, "")].map((j) => [j.state, j.age, j.why].join());`,
-			`["waiting,,","waiting,,noConnection","current,1.5,","current,7,","notCurrent,7.001,old","notCurrent,0.5,old","notCurrent,,unproved","notCurrent,1.5,noAnswer","current,0.5,"]`,
+			`["waiting,,","notCurrent,,noConnection","current,1.5,","current,7,","notCurrent,7.001,old","notCurrent,0.5,old","notCurrent,,unproved","notCurrent,1.5,noAnswer","current,0.5,"]`,
 		},
 		"a silent connection is given up, whatever went wrong before": {
 			`const {Board} = await import("/board/board.js"); let now = 0; const b = new Board(() => now), c = b.connection;
@@ -745,6 +785,23 @@ func TestModulesOfTheBoard(t *testing.T) {
 		"the service decides when a delivery is stuck": {`const {row} = await import("/board/deliveries.js"); const t = (s) => new Date(s * 1000).toISOString();
 			return [{stuck_at: t(61)}, {stuck_at: null}, {stuck_at: t(50), silent_at: t(50)}, {stuck_at: t(30), silent_at: t(70)}]
 				.map((d) => row({since: t(0), last_event_at: t(20), stuck_after_seconds: 30, ...d}, 60_000)).map((r) => [r.over, r.silence]);`, `[[false,null],[false,null],[true,40],[true,null]]`},
+		"a correction stays with its own entry of the timeline": {
+			`const {legs} = await import("/board/timeline.js"); const t = (minute) => new Date(minute * 60_000).toISOString();
+			const mark = (kind, minute) => ({kind, as_of: t(minute)});
+			const of = (stays, status, first, last, correction, current) => legs({
+				correction: current && correction, stays: stays.map(([status, minute]) => ({status, since: t(minute)})),
+				timeline: [{status, first: t(first), last: t(last), correction}],
+			}, 0).map((leg) => leg.status + leg.at / 60_000 + (leg.correction ? "*" : "")).join(" ");
+			return [
+				of([["OUT", 0], ["FAILED", 5]], "FAILED", 5, 5, mark("close", 44), true),
+				of([["OUT", 0], ["FAILED", 5]], "FAILED", 5, 9, mark("close", 44)),
+				of([["OUT", 0], ["FAILED", 9]], "FAILED", 5, 9, mark("close", 44)),
+				of([["FAILED", 0], ["OUT", 2], ["DONE", 9]], "FAILED", 0, 5, mark("close", 44)),
+				of([["FAILED", 0], ["OUT", 2], ["FAILED", 9]], "FAILED", 0, 9, mark("close", 6)),
+				of([["OUT", 0], ["MISSED", 5], ["OUT", 9]], "OUT", 0, 9, mark("reconcile", 1)),
+			];`,
+			`["OUT0 FAILED5*","OUT0 FAILED5*","OUT0 FAILED5* FAILED9","FAILED0 OUT2 FAILED5* DONE9","FAILED0 OUT2 FAILED6* FAILED9","OUT0* MISSED5 OUT9"]`,
+		},
 		"a link needs its values, and is a web address": {
 			`const {link} = await import("/board/deliveries.js");
 			return ["https://a.example/{delivery_id}", "https://a.example/{order_id}", "javascript:{delivery_id}", ""].map((url) => link(url, {delivery_id: "a/b#", order_id: ""}));`,

@@ -70,7 +70,7 @@ func TestClosingByHand(t *testing.T) {
 		return result.Stderr, result.ExitCode == 0
 	})
 	do(t, night, submit)
-	waitText(t, night, "timeline", "Closed by hand by night desk: "+reason)
+	waitValue(t, night, withoutTimes("#timeline .correction"), "Closed by hand by night desk at TIME: "+reason)
 	waitShown(t, day, "no live delivery", func(s shown) bool { return s.Total == 0 })
 
 	summaries, err := d.Client.ReadAll(t.Context(), d.Topic("delivery-summaries"))

@@ -78,15 +78,15 @@ func TestATokenIsEnteredChangedAndForgotten(t *testing.T) {
 		click(t, page, "#limits-button")
 		click(t, page, "#limits-rule [value=working-days]")
 		fillIn(t, page, "#calendar-holidays", "2031-01-01")
-		require.NoError(t, os.WriteFile(tokens, []byte("of-kim kim write\n"), 0o600))
+		require.NoError(t, os.WriteFile(tokens, []byte("renewed park write\n"), 0o600))
 		waitValue(t, page, asksForToken, "The token is invalid or was revoked.")
 		requireInView(t, page, "#token")
 		require.NoError(t, page.Screenshot("token-revoked-"+filepath.Base(t.Name())))
-		logIn(t, page, "of-kim")
+		logIn(t, page, "renewed")
 		waitValue(t, page, `document.getElementById("calendar-holidays").value`, "2031-01-01")
 		click(t, page, "#limits .close")
 
-		require.NoError(t, os.WriteFile(tokens, []byte("of-kim kim read\n"), 0o600))
+		require.NoError(t, os.WriteFile(tokens, []byte("renewed park read\n"), 0o600))
 		waitValue(t, page, visibleText("#read-only"), "Read-only")
 
 		click(t, page, "#menu-button")
@@ -250,5 +250,5 @@ func TestARedirectOfOnePathIsNoSignIn(t *testing.T) {
 	inBatch(t, page, "#batch-claim", "", "Claimed 1 of 1.", "WH/OUT/00012")
 	click(t, page, "#list td.id button")
 	waitText(t, page, "standing", "Request failed: a proxy has redirected the request, so tell your platform team.")
-	waitValue(t, page, shownOf, "")
+	waitValue(t, page, shownOf, "signed-in")
 }

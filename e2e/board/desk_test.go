@@ -86,14 +86,15 @@ func TestTwoPeopleAtTheBoard(t *testing.T) {
 		waitText(t, park, "whose", "Unclaimed 1")
 		do(t, park, `document.activeElement.blur();`)
 		require.NoError(t, park.Type("t"))
-		waitValue(t, park, `document.activeElement.id`, "take") // a single key press does not release another user's claim
+		waitValue(t, park, `document.activeElement.id`, "take-over") // a single key press does not release another user's claim
 	})
 
 	t.Run("a takeover keeps the note and the snooze", func(t *testing.T) {
 		fillIn(t, kim, "#alone", "2 h")
 		click(t, kim, "#take")
 		_, snooze, _ := strings.Cut(waitText(t, park, "taken", "snoozed until"), " · ")
-		click(t, park, "#take")
+		click(t, park, "#take-over")
+		click(t, park, "#handover-confirm")
 		require.Contains(t, waitText(t, kim, "taken", "Claimed by park"), snooze)
 		waitValue(t, park, shownNotes, "kim, TIME: at the door")
 	})

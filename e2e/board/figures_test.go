@@ -76,7 +76,7 @@ func TestASaveOverAColleaguesWorkingDaysIsRefused(t *testing.T) {
 		waitValue(t, page, form, "Mon Tue Wed Thu Fri Sat|Asia/Tokyo|2031-01-01\n2030-12-25")
 		requireInView(t, page, "#limits-error")
 		look(page, "calendar-refused")
-		saved := texts("#calendars-table tbody td:nth-child(-n+4)")
+		saved := texts("#calendars-table tbody tr:not(.dates) td:nth-child(-n+4)")
 		waitValue(t, page, saved, "all|Mon–Fri|Asia/Tokyo|1")
 		click(t, page, "#calendar-form button")
 		waitValue(t, page, saved, "all|Mon–Sat|Asia/Tokyo|2")
@@ -94,27 +94,6 @@ func TestALateDeliveryShowsThePromiseThatItMissed(t *testing.T) {
 	missed, err := browser.Eval[string](page, fmt.Sprintf(`new Date(%d).toTimeString().slice(0, 5)`, d.MinutesOn(-15).UnixMilli()))
 	require.NoError(t, err)
 	waitValue(t, page, texts("#list td.promise"), "late "+missed)
-}
-
-func TestAWholeTrackingNumberComesBeforeAPartOfAnID(t *testing.T) {
-	t.Parallel()
-	d := harness.Install(t)
-	r := serveQueue(d, "one")
-	const number = "deliverystat_attr_tracking_number"
-	d.Produce(d.RecordWith("partial", "CREATED", -5, "order_id", "O-4711-B"), d.RecordWith("exact", "CREATED", -5, number, "4711"),
-		d.RecordWith("reused", "CREATED", -5, number, "0815"), d.RecordWith("earlier", "DELIVERED", -5, number, "0815"))
-	page := openQueue(t, r, "of-kim")
-	waitShown(t, page, "all deliveries", func(s shown) bool { return s.Total == 3 && s.Closed["DELIVERED"] == 1 })
-
-	press(t, page, "/4711\r")
-	waitValue(t, page, openID, "exact")
-	press(t, page, escape+"/0815\r")
-	waitValue(t, page, texts("#list-filter button, #list td.id button"), "Tracking number: 0815|Also closed deliveries: Tracking number: 0815|reused")
-	lookAt(t, page, "also-closed")
-	click(t, page, "#list-filter [data-closed]")
-	waitValue(t, page, listedIDs, "earlier")
-	click(t, page, "#list-filter [data-attribute]")
-	waitValue(t, page, listedIDs, "reused")
 }
 
 func TestRejectedEventsOfSeveralReasonsAreSummed(t *testing.T) {

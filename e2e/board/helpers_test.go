@@ -64,6 +64,11 @@ func waitValue(t *testing.T, page *browser.Page, expression, want string) {
 	})
 }
 
+// valuesOf is an expression for the values of some fields, joined by "|".
+func valuesOf(selector string) string {
+	return fmt.Sprintf(`Array.from(document.querySelectorAll(%q), (field) => field.value).join("|")`, selector)
+}
+
 // click clicks on a button as soon as that is possible.
 func click(t *testing.T, page *browser.Page, selector string) {
 	t.Helper()

@@ -97,7 +97,7 @@ func TestParcelsOnTheBoard(t *testing.T) {
 		waitText(t, page, "limits-error", "a holiday must be a date such as 2026-12-25")
 		fillIn(t, page, "#calendar-holidays", d.MinutesOn(-6*day).Format("2006-01-02..")+d.MinutesOn(2*day).Format("2006-01-02"))
 		click(t, page, "#calendar-form button")
-		waitValue(t, page, texts("#calendars-table tbody td:nth-child(-n+4)"), "Region: DE|Mon–Fri|Europe/Berlin|9")
+		waitValue(t, page, texts("#calendars-table tbody tr:not(.dates) td:nth-child(-n+4)"), "Region: DE|Mon–Fri|Europe/Berlin|9")
 		waitValue(t, page, listedIDs, "old")
 		requireAccessible(t, page)
 		click(t, page, "#calendars-table [value=unset]")

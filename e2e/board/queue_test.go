@@ -54,13 +54,15 @@ func produceStuck(d *harness.Deployment, n int, fields ...any) (ids []string) {
 	return ids
 }
 
-// openQueue opens the board on a laptop, with a user's token. Its lists refresh every two seconds instead of ten.
+// refreshSooner is a script that has the lists refresh every two seconds instead of ten.
+const refreshSooner = `{ const later = setTimeout; window.setTimeout = (f, ms) => later(f, ms > 5_000 && ms <= 10_000 ? 2_000 : ms); }`
+
+// openQueue opens the board on a laptop, with a user's token, and with lists that refresh sooner.
 func openQueue(t *testing.T, r *replica.Replica, token string) *browser.Page {
 	t.Helper()
 	page := openBoard(t, r, "")
 	require.NoError(t, page.Size(1440, 900))
-	require.NoError(t, page.Before(`sessionStorage.setItem("token", "`+token+`");
-		const later = setTimeout; window.setTimeout = (f, ms) => later(f, ms > 5_000 && ms <= 10_000 ? 2_000 : ms);`+insist))
+	require.NoError(t, page.Before(`sessionStorage.setItem("token", "`+token+`");`+refreshSooner+insist))
 	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&theme=light"))
 	return page
 }
@@ -306,7 +308,7 @@ func TestSelectingOnTheBoard(t *testing.T) {
 		mouseClick(t, page, box("S-05"), false)
 		press(t, page, "t") // the panel has S-01, and the focus S-05
 		waitValue(t, page, openID, "S-05")
-		waitValue(t, page, `document.getElementById("batch-note").value`, "")
+		waitValue(t, page, `document.getElementById("batch-note").value`, "forgotten") // it waits for the next selection
 
 		do(t, page, `const send = fetch, arrived = new Promise((resolve) => { window.arrive = resolve; });
 			window.fetch = async (path, options) => { if (String(path).includes("v1/deliveries?")) await arrived; return send(path, options); };`)

@@ -105,9 +105,9 @@ func TestASickCourierAHandoverAndBackAndACall(t *testing.T) {
 			waitValue(t, late, withoutTimes("#delivery-title, #standing, #notes span"), "P-2|Delivered|"+notes)
 			look(late, "4-call")
 			click(t, late, "#close")
-			waitValue(t, late, texts("#list-title, #list-filter button"), "Closed deliveries 1|Tracking number: 00340432DE")
+			waitValue(t, late, texts("#list-title"), "Found “00340432de” 1")
 			look(late, "5-found")
-			click(t, late, "#list-filter button")
+			press(t, late, "q")
 			waitText(t, late, "list-title", "Needs attention")
 		})
 	}
@@ -128,7 +128,7 @@ func TestATrackingNumberFindsYesterdaysParcel(t *testing.T) {
 
 	require.NoError(t, page.Go("http://"+c.replica.HTTP+"/?lang=en&find=003404330DE"))
 
-	waitValue(t, page, texts("#delivery-title, #list-title"), "Closed deliveries 1|P-30")
+	waitValue(t, page, texts("#delivery-title, #list-title"), "Found “003404330DE” 1|P-30")
 	require.Empty(t, page.Problems())
 }
 
