@@ -75,7 +75,7 @@ export class Recent {
       const result = changed === null ? w.count("unconfirmedSome", total) : w.text(name, { n: w.number(changed), total: w.number(total) });
       return make("li", {},
         make("time", {}, w.minute(time, now)),
-        make("span", {}, result, make("small", {}, first.join(", ") + (total > first.length ? ", …" : ""))),
+        make("span", {}, result, make("small", {}, first.join(", ") + ((changed ?? total) > first.length ? ", …" : ""))),
         make("button", { type: "button", value: id }, w.text("undo")));
     }));
     dialog().showModal();

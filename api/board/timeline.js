@@ -10,7 +10,7 @@
  * @property {number} at
  * @property {number | null} seconds how long it took, or has taken so far; null for an outcome
  * @property {Correction} [correction]
- * @property {boolean} [superseded] It is no stay, but a correction that a later event has replaced.
+ * @property {boolean} [superseded] A later event has replaced the correction.
  */
 
 /**
@@ -30,7 +30,7 @@ export function legs(delivery, now) {
     if (!correction) continue;
     const stay = stayOf(times, correction, stays, delivery.correction);
     if (stay) {
-      stay.correction = correction;
+      Object.assign(stay, { correction, superseded: correction.kind === "close" && stay !== stays.at(-1) });
       continue;
     }
     const at = eventTime(times, correction, stays), later = all.findIndex((leg) => leg.at > at);
@@ -40,18 +40,19 @@ export function legs(delivery, now) {
 }
 
 /**
- * Returns the stay that a correction belongs to, if any. The service omits the stay of a closing that was superseded.
+ * Returns the stay that a correction belongs to, if any. The service names only its status, and when it was made, which
+ * is not before its event time. A superseded closing has a stay only if the delivery has the same status again.
  * @param {StatusTimes} times
  * @param {Correction} correction
  * @param {Leg[]} stays
- * @param {Correction} [current] the correction that has set the current status
+ * @param {Correction} [current] the correction that is the latest event
  */
-function stayOf({ status, first }, correction, stays, current) {
-  const last = stays.at(-1);
-  if (last?.status === status && current) return last;
-  const candidates = stays.filter((stay) => stay.status === status && stay.at <= Date.parse(correction.as_of));
-  // A real event with the same outcome can follow a closing, and then continues its stay.
-  return correction.kind === "close" ? candidates.find((stay) => stay === last && stay.at === Date.parse(first)) : candidates.at(-1);
+function stayOf({ status, last: lastEvent }, correction, stays, current) {
+  const last = stays.at(-1), isCurrentStatus = last?.status === status;
+  if (isCurrentStatus && current) return last;
+  if (!isCurrentStatus && correction.kind === "close") return undefined;
+  const hasOnlyARealEvent = (/** @type {Leg} */ stay) => correction.kind === "close" && stay === last && stay.at === Date.parse(lastEvent);
+  return stays.findLast((stay) => stay.status === status && stay.at <= Date.parse(correction.as_of) && !hasOnlyARealEvent(stay));
 }
 
 /**

@@ -20,7 +20,7 @@ func TestAnActionAppliesToWhatTheDispatcherSaw(t *testing.T) {
 	for i := range 80 {
 		s.Produce(s.RecordWith(fmt.Sprintf("C-%02d", i), "PICKED_UP", -5, courierField, "R-9"))
 	}
-	s.CountsAtEnd(r)
+	s.awaitCounted(t)
 
 	t.Run("a row opens although an ID is selected", func(t *testing.T) {
 		s.open(t, "kim", "delivery=S-01")
@@ -123,7 +123,7 @@ func TestNothingThatADispatcherTypedIsLost(t *testing.T) {
 	s := startShift(t)
 	page, r := s.page, s.replica
 	produceStuck(s.Deployment, 6, "region", "jeju")
-	s.CountsAtEnd(r)
+	s.awaitCounted(t)
 	const calendar = `Array.from(document.querySelectorAll("#calendar-days :checked"), (box) => box.value).join(" ") + "|" + `
 	form := calendar + valuesOf("#calendar-zone, #calendar-holidays")
 	setGeneral := func(t *testing.T) {
@@ -192,7 +192,7 @@ func TestNothingThatADispatcherTypedIsLost(t *testing.T) {
 		click(t, page, "#batch-claim")
 		waitText(t, page, "batch-failures", "No confirmation yet")
 		click(t, page, "#batch-close")
-		passTime(t, page, "13")
+		do(t, page, passTime(13))
 		waitText(t, page, "batch-failures", "tell your platform team if this lasts. S-05")
 		waitText(t, page, "batch-failures", "An earlier change was not saved: S-06")
 	})

@@ -18,7 +18,7 @@ func TestTheBoardIsLegible(t *testing.T) {
 		s.Produce(s.RecordWith(fmt.Sprintf("D-%03d", i), "CREATED", -400, "region", "Gyeonggi-do Seongnam", "promised_by", s.MinutesOn(-30), courierField, fmt.Sprint("R-", i%12)))
 	}
 	s.Produce(s.RecordWith("late", "CREATED", -30, "promised_by", s.MinutesOn(-20)), s.RecordWith("late", "DELIVERED", -1))
-	s.CountsAtEnd(r)
+	s.awaitCounted(t)
 	onPhone := func(t *testing.T, query string) {
 		t.Helper()
 		s.open(t, "kim", "")
@@ -51,7 +51,7 @@ func TestTheBoardIsLegible(t *testing.T) {
 		press(t, page, "R-11")
 		waitValue(t, page, overviewRows, "R-11 12 12")
 		do(t, page, `history.back()`)
-		waitValue(t, page, overviewRows+` + "|" + `+valuesOf("#overview-search"), "Gyeonggi-do Seongnam 152 152|")
+		waitValue(t, page, overviewRows+` + "|" + `+valuesOf("#overview-search"), "Gyeonggi-do Seongnam 152 152|no region 0 0|")
 	})
 	t.Run("a long note hides no older one", func(t *testing.T) {
 		changeAs(t, r, "park", "/v1/deliveries/D-000/notes/old", `{"note":"`+refund+`"}`)

@@ -21,7 +21,7 @@ func TestASearchFindsWhatACustomerReadsAloud(t *testing.T) {
 		s.RecordWith("earlier", "DELIVERED", -5, trackingField, "20 01"),
 		s.RecordWith("D-1-23", "CREATED", -5),
 		s.RecordWith("D-12-3", "CREATED", -5))
-	s.CountsAtEnd(s.replica)
+	s.awaitCounted(t)
 
 	for _, c := range []struct{ typed, listed, opened string }{
 		{"1Z 999 AA0 000207", "ups", "ups"},

@@ -3,6 +3,8 @@
 package board_test
 
 import (
+	"fmt"
+	"net/http"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -36,6 +38,17 @@ func startShift(t *testing.T, flags ...string) *shift {
 	s.page = openBoard(t, s.replica, "")
 	require.NoError(t, s.page.Before(refreshSooner+insist+failRequests))
 	return s
+}
+
+// awaitCounted waits until the replica reflects all events so far.
+func (s *shift) awaitCounted(t *testing.T) {
+	t.Helper()
+	for _, path := range []string{"/v1/counts", "/v1/deliveries"} {
+		harness.Eventually(t, path+" has all events", func() (string, bool) {
+			code, body := harness.RequestAs(t, s.replica, "kim", http.MethodGet, path+"?wait=10s&min_position="+s.End(), "")
+			return fmt.Sprint(body), code == http.StatusOK
+		})
+	}
 }
 
 // open opens the board on a laptop, in English, as a new tab with a person's token.
@@ -72,10 +85,9 @@ func (s *shift) look(t *testing.T, name string) {
 	require.Empty(t, broken, name)
 }
 
-// passTime moves the clock of the page ahead, so that a test need not wait for what the board does after some seconds.
-func passTime(t *testing.T, page *browser.Page, seconds string) {
-	t.Helper()
-	do(t, page, `const now = Date.now; Date.now = () => now() + 1000 * `+seconds)
+// passTime is an expression that moves the clock of the page ahead, so that a test need not wait for what the board does later.
+func passTime(seconds int) string {
+	return fmt.Sprintf(`void ((now) => { Date.now = () => now() + %d; })(Date.now)`, 1000*seconds)
 }
 
 func rowButton(id string) string { return `#list [data-id="` + id + `"] .id button` }

@@ -30,7 +30,7 @@ func TestTheBoardShowsNothingFalse(t *testing.T) {
 	closeLate("late-earlier", -300)
 	s.Produce(s.RecordWith("D-1", "DELIVERING", -40), s.RecordWith("upper", "CREATED", -60, "region", "Seoul"), s.RecordWith("lower", "CREATED", -60, "region", "seoul"))
 	closeLate("late", -45)
-	s.CountsAtEnd(r)
+	s.awaitCounted(t)
 	const entries = "#timeline li > :is(:first-child, .correction)"
 
 	t.Run("a closing by hand says when the person acted", func(t *testing.T) {
@@ -43,10 +43,12 @@ func TestTheBoardShowsNothingFalse(t *testing.T) {
 		waitValue(t, page, texts(entries), "Delivering|Failed|Closed by hand by kim at "+acted+": lost in the depot")
 	})
 	t.Run("a closing by hand does not label a courier's failure", func(t *testing.T) {
-		s.Produce(s.RecordWith("D-1", "DELIVERING", -20), s.RecordWith("D-1", "FAILED", -10))
-		s.CountsAtEnd(r)
+		const reopened = "Delivering|Failed|Closed by hand by kim at TIME: lost in the depot|Delivering"
+		s.Produce(s.RecordWith("D-1", "DELIVERING", -20))
 		s.open(t, "kim", "delivery=D-1")
-		waitValue(t, page, withoutTimes(entries), "Delivering|Failed|Closed by hand by kim at TIME: lost in the depot|Failed")
+		waitValue(t, page, withoutTimes(entries), reopened)
+		s.Produce(s.RecordWith("D-1", "FAILED", -10))
+		waitValue(t, page, withoutTimes(entries), reopened+"|Failed")
 		s.look(t, "superseded-closing")
 	})
 	t.Run("times name their zone if the service has another", func(t *testing.T) {
@@ -75,8 +77,8 @@ func TestTheBoardShowsNothingFalse(t *testing.T) {
 		do(t, page, hideTab+`window.notified = [];
 			window.Notification = class extends Notification { constructor(...all) { super(...all); notified.push(this.title + ": " + this.body); } };
 			window.failing = /v1/;`)
-		passTime(t, page, "21")
-		waitValue(t, page, "document.title", "Not current · Deliveries now")
+		// A response that is under way can still renew the list, so the clock goes on.
+		waitValue(t, page, "("+passTime(5)+", document.title)", "Not current · Deliveries now")
 		waitValue(t, page, "notified", "The board is not current, so the alarm can miss stuck deliveries: the service has an error")
 		do(t, page, `window.failing = null;`)
 		waitValue(t, page, `[document.title, notified.length]`, "2 stuck · Deliveries now,1")
