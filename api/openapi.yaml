@@ -887,9 +887,11 @@ paths:
       summary: The thresholds, the working days and their audit log
       description: |
         Returns the stuck thresholds set at runtime, those from the flags (`defaults`), and their last 200 changes; and the same for
-        each other rule. A threshold for a
-        dimension value takes precedence over a general one; among several that match, the last in the list applies. The status
-        is always 200: `you.why_not` explains why writes are unavailable.
+        each other rule. A threshold for a dimension value takes precedence over a general one; among several that match, the
+        last in the list applies.
+
+        Until the replica has read the desk's topic, the response is 503 `recovering`, because the defaults may not be in force.
+        If that topic or its ACLs are missing, the response is 200 with the defaults. `you.why_not` explains why writes are unavailable.
       parameters:
         - $ref: "#/components/parameters/IfNoneMatch"
       responses:
