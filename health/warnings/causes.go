@@ -188,8 +188,8 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Finding: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, " +
 			"because the profile does not set deleted",
 		Advice: "set deleted: remove, or deleted: STATUS, " +
-			"under event in the profile, restart, and run deliverystat reread; or, " +
-			"if a delete does not end a delivery, set deleted: ignore, and restart",
+			"under event in the profile, ${restart}, and run deliverystat reread; or, " +
+			"if a delete does not end a delivery, set deleted: ignore, and ${restart}",
 	},
 	{
 		Type:        EventsLost,
@@ -374,7 +374,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Expiry: WithComparison,
 		Reach:  AnyRow,
 		Finding: "two database exports in a row could not be compared, because ${refusal}; if the profile is wrong, " +
-			"correct it, restart, and run deliverystat reread; the next recorded comparison ends this warning",
+			"correct it, ${restart}, and run deliverystat reread; the next recorded comparison ends this warning",
 	},
 	{
 		Type:   DiffersFromDatabase,
