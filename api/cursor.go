@@ -57,7 +57,7 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 	add(q.overdue || q.atRisk, " %s", q.promise())
 	add(q.attention, " attention")
 	add(q.minLive != 0, " of at least %d", q.minLive)
-	add(q.closed, " closed since %d", q.closedSince)
+	add(q.listsPast(), " closed since %d", q.closedSince)
 	add(q.snoozedLast, " snoozed last")
 	if q.orderStatus != nil {
 		canonical = fmt.Appendf(canonical, " in %d", *q.orderStatus)

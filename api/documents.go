@@ -128,6 +128,7 @@ func statusesDocument(o *Options, dimensions []string, attributes attributeNames
 		Rank       int               `json:"rank"`
 		Terminal   bool              `json:"terminal"`
 		Successful bool              `json:"successful"`
+		Return     bool              `json:"return"`
 		Aliases    []string          `json:"aliases"`
 		Labels     map[string]string `json:"labels"`
 		StuckAfter *float64          `json:"stuck_after_seconds"`
@@ -154,7 +155,7 @@ func statusesDocument(o *Options, dimensions []string, attributes attributeNames
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(model.Status(rank))
 		s := status{
-			Name: info.Name, Rank: rank, Terminal: info.Terminal, Successful: info.Successful,
+			Name: info.Name, Rank: rank, Terminal: info.Terminal, Successful: info.Successful, Return: info.Return,
 			Aliases: append([]string{}, info.Aliases...), Labels: maps.Collect(maps.All(info.Labels)), // never null
 		}
 		if after := now.Limits.Status[model.Status(rank)]; after > 0 {

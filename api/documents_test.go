@@ -63,7 +63,7 @@ func TestStatusesOfAProfile(t *testing.T) {
 	require.Equal(t, "https://ops.example.com/{delivery_id}", object["delivery_url"])
 	require.Equal(t, true, object["statuses"].([]any)[2].(map[string]any)["successful"])
 	status := get(t, a, "/v1/statuses").object(t)["statuses"].([]any)[1].(map[string]any)
-	require.Equal(t, map[string]any{"name": "OPEN", "rank": 1., "terminal": false, "successful": false, "aliases": []any{}, "labels": map[string]any{}, "stuck_after_seconds": nil}, status)
+	require.Equal(t, map[string]any{"name": "OPEN", "rank": 1., "terminal": false, "successful": false, "return": false, "aliases": []any{}, "labels": map[string]any{}, "stuck_after_seconds": nil}, status)
 	require.Contains(t, string(get(t, a, "/v1/counts").body), `{"counts":{"UNKNOWN":0,"OPEN":0,"CREATED":3,"PICKED_UP":1},"live":4,"closed":{"DONE":0,"ABANDONED":0,"CANCELLED":1,"DELIVERED":10}`)
 }
 

@@ -93,7 +93,7 @@ func (a *API) computeList(ctx context.Context, key listKey, q *query) (*aggregat
 // listsWholeOrder reports whether q asks for the first page of an order's live deliveries, without a filter by
 // status, named attribute, handler or time. The response then has the closed deliveries of the order too.
 func (q *query) listsWholeOrder() bool {
-	isFirstLivePage := !q.closed && q.cursor == ""
+	isFirstLivePage := !q.listsPast() && q.cursor == ""
 	filtersByHandler := q.claimedBy != nil || q.owner != ""
 	filtersByTime := q.stuck || q.olderThan >= 0 || q.promise() != model.NotJudged
 	filtered := q.status != nil || q.named != nil || filtersByHandler || filtersByTime
@@ -108,7 +108,7 @@ func (a *API) liveQuery(q *query, view deskView) *model.LiveQuery {
 		Status: q.status, Where: q.where, Named: q.named, OrderID: q.orderID, Search: q.search,
 		ClaimedBy: q.claimedBy, Claims: view.claims,
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
-		Closed: q.closed, ClosedSince: q.closedSince, Late: q.late,
+		Closed: q.closed, ClosedSince: q.closedSince, Late: q.late, WithLive: q.withLive,
 		WithClosed: q.listsWholeOrder(),
 		Promise:    q.promise(),
 	}

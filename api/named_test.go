@@ -161,13 +161,17 @@ func TestACursorBelongsToItsAttributesAndToLate(t *testing.T) {
 	}
 }
 
-func TestLateListsClosedDeliveries(t *testing.T) {
+func TestLateListsLiveAndClosedDeliveries(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	a := w.api(t)
-	require.Equal(t, http.StatusOK, get(t, a, "/v1/deliveries?late=true").StatusCode)
-	require.Equal(t, []bool{true, true}, []bool{w.deliveries.asked.Closed, w.deliveries.asked.Late})
-	for _, live := range []string{"closed=false", "status=CREATED"} {
-		require.Equal(t, []string{"late"}, errorsOf(t, get(t, a, "/v1/deliveries?late=true&"+live)))
+	for query, want := range map[string]struct{ closed, withLive bool }{
+		"": {true, true}, "&closed=true": {true, false}, "&status=RETURNED": {true, false}, "&closed=false": {}, "&status=RETURNING&order=closed_at": {},
+	} {
+		require.Equal(t, http.StatusOK, get(t, a, "/v1/deliveries?late=true"+query).StatusCode, query)
+		asked := w.deliveries.asked
+		require.Equal(t, []bool{true, want.closed, want.withLive}, []bool{asked.Late, asked.Closed, asked.WithLive}, query)
+		require.Equal(t, model.ByClosing, asked.Order, query)
 	}
+	require.Equal(t, []string{"overdue"}, errorsOf(t, get(t, a, "/v1/deliveries?late=true&closed=false&overdue=true")))
 }

@@ -410,8 +410,8 @@ paths:
       description: |
         The rows of a page, and `total`, are exact at its `as_of.position`. Monotonic per replica, but not across replicas.
 
-        The list has live deliveries, unless `closed` or `late` is true, or `status` is terminal. It then has the closed deliveries that are
-        not evicted yet, which may reach further back than the window of the counts. `attention`, `stuck`, `overdue`, `at_risk`,
+        The list has live deliveries, unless `closed` is true, or `status` is terminal. It then has the closed deliveries that are
+        not evicted yet, which may reach further back than the window of the counts. With `late`, it has both kinds. `attention`, `stuck`, `overdue`, `at_risk`,
         `older_than`, `taken_by`, `owner` and `snoozed` apply only to live deliveries.
 
         A delivery must match all filters. `order` sets the sort order. `older_than` and `stuck` compare `since`, an event time,
@@ -443,7 +443,9 @@ paths:
         - $ref: "#/components/parameters/Attribute"
         - name: late
           in: query
-          description: Only the closed deliveries that `promises.late` counts. It implies `closed`.
+          description: |
+            Only the deliveries that `promises.late` counts. They are live or closed, unless `closed` or `status` selects one kind.
+            `closed_since` and the order `closed_at` then refer to `arrived_at`.
           schema: {type: boolean}
         - name: order_id
           in: query
@@ -465,7 +467,7 @@ paths:
           schema: {type: boolean}
         - name: overdue
           in: query
-          description: Only live deliveries past their latest promise, by the replica's clock.
+          description: Only live deliveries past their latest promise, by the replica's clock, that have not arrived and are in no return.
           schema: {type: boolean}
         - name: at_risk
           in: query
@@ -503,7 +505,7 @@ paths:
             `urgency`: those at risk and stuck, then those at risk, each with the least time left first; then the overdue ones,
             then those that are only stuck, each with the most recent first. It is the default with `attention`, which it requires.
             `priority`: as `urgency`, but those that are only at risk come last; it requires `attention`.
-            Closed deliveries can be ordered by `id`, or by `closed_at`: most recent first; their default.
+            Closed or late deliveries can be ordered by `id`, or by `closed_at`: most recent first; their default.
           schema: {type: string, enum: [id, since, excess, promise, recent, urgency, priority, closed_at]}
         - name: snoozed
           in: query
@@ -1683,14 +1685,15 @@ components:
       type: object
       description: >-
         Deliveries by how they stand with `promised_by`. The on-time rate is `on_time` / (`on_time` + `late`), and its coverage is
-        that sum divided by the `closed` counts of the successful statuses.
+        that sum divided by `arrived`. A delivery that has arrived, or is in a return, is neither overdue nor at risk.
       required: [with_promise, overdue, at_risk, on_time, late]
       properties:
         with_promise: {type: integer, minimum: 0, description: Live deliveries that have a promise.}
         overdue: {type: integer, minimum: 0, description: Live deliveries past their latest promise.}
         at_risk: {type: integer, minimum: 0, description: "Live deliveries that are not overdue, but within the margin of their latest promise."}
-        on_time: {type: integer, minimum: 0, description: "Deliveries that succeeded since `closed_since`, at or before their first promise."}
-        late: {type: integer, minimum: 0, description: Those that succeeded after it.}
+        on_time: {type: integer, minimum: 0, description: "Deliveries that have arrived since `closed_since`, at or before their first promise. They may be live or closed."}
+        late: {type: integer, minimum: 0, description: Those that have arrived after it.}
+        arrived: {type: integer, minimum: 0, description: "All deliveries that have arrived since `closed_since`, also those that are not judged. What release 0.11.0 has recorded or served may lack it."}
     Group:
       type: object
       description: The counts of one value of a dimension. The field named after the dimension has the value.
@@ -2058,7 +2061,9 @@ components:
         promised_by: {type: string, format: date-time, description: The latest promise; absent if no event had one.}
         first_promised_by: {type: string, format: date-time, description: The first promise.}
         starts_at: {type: string, format: date-time, description: "The scheduled start, before which it is neither stuck nor abandoned."}
-        promise: {type: string, description: "`overdue`, `at_risk`, `on_time` or `late`; absent if none applies."}
+        promise: {type: string, description: "`overdue`, `at_risk`, `on_time` or `late`; absent if none applies. A live delivery that has arrived can be `on_time` or `late`."}
+        arrived_at: {type: string, format: date-time, description: "When it reached its customer or a pickup point; absent if it has not. A collection or a return does not change it."}
+        in_return: {type: boolean, description: "Present and true if it has had a status that is a return."}
     Stay:
       type: object
       required: [status, since]
@@ -2161,7 +2166,8 @@ components:
               name: {type: string, pattern: "^[A-Z][A-Z0-9_]*$"}
               rank: {type: integer, minimum: 0, description: Its place in the lifecycle.}
               terminal: {type: boolean, description: It closes a delivery.}
-              successful: {type: boolean, description: "It is terminal, and an outcome that the customer wanted. Only such deliveries are on time or late."}
+              successful: {type: boolean, description: "A delivery in it has arrived. It may be live, as for a parcel in a locker."}
+              return: {type: boolean, description: "A delivery in it is on its way back to the sender, or is back there."}
               aliases:
                 type: array
                 description: Other names that producers send.

@@ -85,7 +85,8 @@ type query struct {
 	after           *model.LiveKey // the sort key in cursor
 	judgedAt        int64          // with attention, the time of the first page in Unix nanoseconds
 	closed          bool           // closed deliveries instead of live ones
-	late            bool           // of the closed ones, those that missed their first promise
+	late            bool           // those that arrived after their first promise
+	withLive        bool           // with late and closed: live ones too
 	snoozedLast     bool
 
 	durations   bool
@@ -203,7 +204,7 @@ func listOrders() map[string]model.ListOrder {
 
 func (q *query) defaultOrder() model.ListOrder {
 	switch {
-	case q.closed:
+	case q.listsPast():
 		return model.ByClosing
 	case q.attention:
 		return model.ByUrgency
@@ -230,3 +231,6 @@ func clip(s string) string {
 	}
 	return strings.ToValidUTF8(s[:maxLen], "") + "…"
 }
+
+// listsPast reports whether q lists closings or late arrivals, which have a time in the window of closed deliveries.
+func (q *query) listsPast() bool { return q.closed || q.late }

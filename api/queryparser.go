@@ -321,32 +321,33 @@ func (p *queryParser) checkList() {
 		}
 		p.closed = terminal
 	}
-	if p.late && !p.closed && (p.status != nil || p.values.Has(paramClosed)) {
-		p.reject(paramLate, "applies only to closed deliveries: for live ones, use %s=true", paramOverdue)
+	if p.late && p.status == nil && !p.values.Has(paramClosed) {
+		p.closed, p.withLive = true, true
 	}
-	p.closed = p.closed || p.late
 	for name, given := range map[string]bool{
 		paramStuck: p.stuck, paramOlderThan: p.olderThan >= 0, paramTakenBy: p.claimedBy != nil, paramSnoozed: p.snoozedLast,
 		paramOverdue: p.overdue, paramAtRisk: p.atRisk, paramAttention: p.attention, paramOwner: p.owner != "",
 	} {
 		if given && p.closed {
 			p.reject(name, "applies only to live deliveries")
+		} else if given && p.late {
+			p.reject(name, "cannot be combined with %s", paramLate)
 		}
 	}
 	if p.overdue && p.atRisk {
 		p.reject(paramAtRisk, "cannot be combined with %s: no delivery is both", paramOverdue)
 	}
-	if p.closedSince != 0 && !p.closed {
-		p.reject(paramClosedSince, "requires %s=true or a terminal %s", paramClosed, paramStatus)
+	if p.closedSince != 0 && !p.listsPast() {
+		p.reject(paramClosedSince, "requires %s=true, %s=true or a terminal %s", paramClosed, paramLate, paramStatus)
 	}
 	if p.order = p.defaultOrder(); !p.values.Has(paramOrder) {
 		return
 	}
 	order, known := listOrders()[p.values.Get(paramOrder)]
 	switch {
-	case p.closed && (!known || order != model.ByID && order != model.ByClosing):
-		p.reject(paramOrder, "must be id or closed_at for closed deliveries")
-	case !known || !p.closed && order == model.ByClosing:
+	case p.listsPast() && (!known || order != model.ByID && order != model.ByClosing):
+		p.reject(paramOrder, "must be id or closed_at for closed or late deliveries")
+	case !known || !p.listsPast() && order == model.ByClosing:
 		p.reject(paramOrder, "must be id, since, excess, promise, recent, urgency or priority")
 	case order == model.ByExcess && !p.stuck:
 		p.reject(paramOrder, "excess requires %s", paramStuck)

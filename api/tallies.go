@@ -168,5 +168,9 @@ func appendPromises(b []byte, counts *model.PromiseCounts) []byte {
 	b = appendMember(b, "overdue", int64(counts.Overdue))
 	b = appendMember(b, "at_risk", int64(counts.AtRisk))
 	b = appendMember(b, "on_time", int64(counts.OnTime))
-	return endObject(appendMember(b, "late", int64(counts.Late)))
+	b = appendMember(b, "late", int64(counts.Late))
+	if counts.Arrived >= counts.OnTime+counts.Late { // or else the record of the history is older than that count
+		b = appendMember(b, "arrived", int64(counts.Arrived))
+	}
+	return endObject(b)
 }

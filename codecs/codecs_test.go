@@ -105,7 +105,7 @@ func TestSummaryCodecReadsTheDocumentedSummary(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, &codecs.Summary{
 		DeliveryID: "D-1", Outcome: "DELIVERED", Status: "DELIVERED", OrderID: "O-77", Region: "seoul",
-		OpenedAt: at(0), ClosedAt: at(30), DurationSeconds: new(1800.0),
+		OpenedAt: at(0), ClosedAt: at(30), DurationSeconds: new(1800.0), ArrivedAt: at(30),
 		Timeline: []codecs.Stay{
 			{Status: "CREATED", First: at(0), Last: at(0), Seconds: new(720.0)},
 			{Status: "PICKED_UP", First: at(12), Last: at(12), Seconds: new(1080.0)},
@@ -128,8 +128,8 @@ func writtenSummaries() [][]byte {
 		row.Attributes[a].Value = "<서울> " + model.Attribute(a).String()
 	}
 	return [][]byte{
-		codecs.AppendSummary(lifecycle, nil, `D "1"`, row, model.Closing{Status: lifecycle.Abandoned(), ClosedAt: opened + 604_809_123_456_789}),
-		codecs.AppendSummary(lifecycle, nil, `D "1"`, row, model.Closing{}),
+		codecs.AppendSummary(lifecycle, nil, `D "1"`, row, model.Closing{Status: lifecycle.Abandoned(), ClosedAt: opened + 604_809_123_456_789}, model.Arrival{}),
+		codecs.AppendSummary(lifecycle, nil, `D "1"`, row, model.Closing{}, model.Arrival{}),
 	}
 }
 

@@ -36,6 +36,8 @@ type DeliveryObject struct {
 	FirstPromisedBy string `json:"first_promised_by,omitempty"`
 	StartsAt        string `json:"starts_at,omitempty"`
 	Promise         string `json:"promise,omitempty"`
+	ArrivedAt       string `json:"arrived_at,omitempty"`
+	InReturn        bool   `json:"in_return,omitempty"`
 }
 
 // DeliveryStay is one uninterrupted time in a status.

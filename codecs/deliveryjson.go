@@ -51,6 +51,8 @@ func BriefDeliveryObject(lifecycle *model.Lifecycle, d *model.Delivery, claims m
 		FirstPromisedBy: formatOptionalTime(d.FirstPromisedBy),
 		StartsAt:        formatOptionalTime(d.StartsAt),
 		Promise:         thresholds.Punctuality(d, now).String(),
+		ArrivedAt:       formatOptionalTime(d.Arrival.At),
+		InReturn:        d.Arrival.Returning,
 	}
 	if d.ClosedAt != model.None {
 		out.ClosedAt = new(FormatTime(d.ClosedAt))

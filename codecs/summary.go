@@ -34,8 +34,11 @@ type Summary struct {
 
 	PromisedBy      time.Time `json:"promised_by,omitzero"`       // the latest promise
 	FirstPromisedBy time.Time `json:"first_promised_by,omitzero"` // the first one
-	// DelaySeconds is ClosedAt minus FirstPromisedBy, so a successful delivery is late if it is positive. It is nil without
-	// a promise, and if no event has told when the delivery really closed.
+	// ArrivedAt is when the delivery reached its customer or a pickup point, whatever its outcome is. It is zero if the
+	// delivery has not, in a retraction, and in the summaries of release 0.11.0 and earlier.
+	ArrivedAt time.Time `json:"arrived_at,omitzero"`
+	// DelaySeconds is ArrivedAt minus FirstPromisedBy, so the delivery is late if it is positive. Without an arrival, it
+	// refers to ClosedAt. It is nil without a promise, if that time is only a guess, and for a success that ends a return.
 	DelaySeconds *float64  `json:"delay_seconds,omitempty"`
 	StartsAt     time.Time `json:"starts_at,omitzero"`
 
@@ -138,6 +141,8 @@ func (s *Summary) readMember(name string, value *gjson.Result) bool {
 		return summaryTime(&s.PromisedBy, value)
 	case "first_promised_by":
 		return summaryTime(&s.FirstPromisedBy, value)
+	case "arrived_at":
+		return summaryTime(&s.ArrivedAt, value)
 	case "starts_at":
 		return summaryTime(&s.StartsAt, value)
 	case "delay_seconds":

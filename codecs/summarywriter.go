@@ -12,8 +12,8 @@ import (
 
 // AppendSummary appends the delivery-summaries record of a delivery: its closing, or a retraction
 // if closing is zero. The schema is delivery-summary.schema.json. The record depends only on the
-// row, so a delivery's last summary is independent of the arrival order of its events.
-func AppendSummary(l *model.Lifecycle, b []byte, id string, row *model.Row, closing model.Closing) []byte {
+// row, so a delivery's last summary is independent of the order in which its events are read.
+func AppendSummary(l *model.Lifecycle, b []byte, id string, row *model.Row, closing model.Closing, arrival model.Arrival) []byte {
 	closed := closing != (model.Closing{})
 	outcome := model.ReopenedName
 	if closed {
@@ -52,7 +52,8 @@ func AppendSummary(l *model.Lifecycle, b []byte, id string, row *model.Row, clos
 	}
 	promises := row.Schedule.Times()
 	b = times.AppendOptional(times.AppendOptional(b, "promised_by", promises.PromisedBy), "first_promised_by", promises.FirstPromisedBy)
-	if delay, known := l.Delay(row, closing); known {
+	b = times.AppendOptional(b, "arrived_at", arrival.At)
+	if delay, known := l.SummaryDelay(row, closing, arrival); known {
 		b = append(jsonvalue.AppendSeconds(append(b, `"delay_seconds":`...), delay), ',')
 	}
 	b = times.AppendOptional(b, "starts_at", promises.StartsAt)

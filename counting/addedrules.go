@@ -27,6 +27,10 @@ const (
 	// KeptSequences is the rule that every row has a history if the sequences order the events.
 	KeptSequences
 
+	// Arrivals is the rule that a promise is judged at the arrival, and not at the closing. A table with this rule also
+	// stores its [model.ArrivalMarks].
+	Arrivals
+
 	// AllAddedRules are the rules that a table of release 0.11.0 lacks.
 	AllAddedRules AddedRules = 1<<iota - 1
 )
@@ -66,6 +70,11 @@ var addedRules = []struct {
 		KeptSequences,
 		model.Setting{Name: "kept-sequences", Value: "all"},
 		"from now on, a row keeps all its sequences if they order the events",
+	},
+	{
+		Arrivals,
+		model.Setting{Name: "promises-judged-at", Value: "arrival"},
+		"a promise is judged at the arrival, and a delivery that has arrived or is in a return is not overdue",
 	},
 }
 

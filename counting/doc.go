@@ -17,6 +17,7 @@
 //	yielding.go       when a delete, an estimated closing or a repeated status has no effect
 //	reuse.go          when an event starts a new delivery under the same ID
 //	protection.go     when a live event after an outcome is overruled
+//	arrival.go        when a delivery has arrived, which decides whether it is on time
 //	replace.go        how reread replaces the events that an earlier profile has read
 //	expiry.go         stream time, and when a delivery is closed, abandoned and evicted
 //	evictionpause.go  when evictions wait for forwarded copies

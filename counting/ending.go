@@ -241,6 +241,7 @@ func (h *EndingCodec) endingOf(row *model.Row) *model.Row {
 // events within the allowed lateness. Wherever a late closing falls between them, the event after e reopens the
 // delivery, with or without e. An event with the first status is never omitted, because it can start a delivery.
 // Neither is a known status after an unknown one, because it decides whether the unknown one starts a delivery.
+// The ending also keeps the events around a success or a return, so that the delivery keeps its arrival.
 //
 // Example: between CREATED at 09:00 and PICKED_UP at 09:40, the ending omits ASSIGNED at 09:20. With PICKED_UP at
 // 10:15, the ending keeps ASSIGNED. Without it, a late CANCELLED at 09:10 would make PICKED_UP a new delivery.
@@ -249,5 +250,5 @@ func (s *Settings) isRedundantStep(before, e, after *model.OrderKey) bool {
 	allLive := !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status)
 	withinLateness := after.OccurredAt <= AddDuration(before.OccurredAt, s.Lateness-s.TerminalSkew-l.LongestProtection())
 	decides := before.Status == model.Unknown && e.Status != model.Unknown && s.Has(ContinuedAttempts)
-	return allLive && withinLateness && e.Status != l.First() && !decides
+	return allLive && withinLateness && e.Status != l.First() && !decides && !s.mayDecideArrival(before, e, after)
 }

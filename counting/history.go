@@ -376,7 +376,7 @@ func (h *history) row() *model.Row {
 		}
 	}
 	h.attributes, row.Schedule = others, h.splitSchedule(starts)
-	h.limit(row, start)
+	h.limit(row, start, events)
 	row.ThinnedUntil, row.PartialUntil = h.thinned, h.partial
 	kept := h.kept(row.Corrections)
 	if kept == row.Corrections {
@@ -417,18 +417,22 @@ func (h *history) since(events []model.OrderKey, latest *model.OrderKey, correct
 	return since
 }
 
-// limit drops events until at most maxHistory are left. start is the order time at which the delivery of row starts.
-// The events are dropped in this order:
+// limit drops events until at most maxHistory are left. start is the order time at which the delivery of row starts, and
+// counted are its events that do not yield. The events are dropped in this order:
 //
 //  1. All events of earlier deliveries of the ID.
 //  2. The oldest repeats within a stay.
-//  3. The oldest other events on which the state of row does not depend.
+//  3. The oldest other events on which neither the state of row nor its arrival depends.
 //
 // Example: a delivery is CANCELLED at 09:58, and then has PICKED_UP each minute from 10:00 to 11:09. Of those 71
 // events, the history drops the seven from 10:01 to 10:07.
-func (h *history) limit(row *model.Row, start int64) {
+func (h *history) limit(row *model.Row, start int64, counted []model.OrderKey) {
 	if len(h.events) <= maxHistory {
 		return
+	}
+	var arrival derivedArrival
+	if h.settings.Has(Arrivals) && h.settings.arrivalNeedsEvents(row, false) {
+		arrival = h.arrivalOf(counted, row)
 	}
 	first := slices.IndexFunc(h.events, func(e model.OrderKey) bool { return h.orderTime(&e) >= start })
 	if first > 0 {
@@ -443,7 +447,7 @@ func (h *history) limit(row *model.Row, start int64) {
 			within := before.Status == e.Status && e.Status == after.Status
 			liveAfterLive := !l.Terminal(before.Status) && !l.Terminal(e.Status)
 			droppable := within || !withinStay && liveAfterLive
-			if droppable && !showsTimeOf(row, e) {
+			if droppable && !showsTimeOf(row, e) && !arrival.dependsOn(e) {
 				drop, withinStay = i, within
 			}
 		}

@@ -12,8 +12,8 @@ import (
 // Example, with an allowed lateness of one hour: PICKED_UP at 09:30 and DELIVERED at 10:00 arrive in time. CREATED at
 // 09:00 arrives when stream time is 12:00. The summary opens at 09:30, until a replacement has added all three events.
 
-// Arrival is an event of a delivery at its place in the input.
-type Arrival struct {
+// InputEvent is an event of a delivery at its place in the input.
+type InputEvent struct {
 	Event        *model.Event
 	StreamTime   int64
 	EvictsBefore int64 // as [Settings.EvictsBefore] at that place
@@ -32,7 +32,7 @@ func (s *Settings) IsOld(e *model.Event, streamTime int64) bool {
 
 // SummaryLacksEvent reports whether an event has arrived after the eviction of the latest delivery of an ID, and would have
 // changed its summary. arrivals are in the order of the input.
-func (s *Settings) SummaryLacksEvent(arrivals []Arrival) bool {
+func (s *Settings) SummaryLacksEvent(arrivals []InputEvent) bool {
 	if !s.mayFollowEviction(arrivals) {
 		return false
 	}
@@ -61,7 +61,7 @@ func (s *Settings) SummaryLacksEvent(arrivals []Arrival) bool {
 }
 
 // mayFollowEviction saves the merges for the usual delivery, whose events have all arrived before any eviction was due.
-func (s *Settings) mayFollowEviction(arrivals []Arrival) bool {
+func (s *Settings) mayFollowEviction(arrivals []InputEvent) bool {
 	due := int64(never)
 	for _, a := range arrivals {
 		if !a.Replaced && due < a.EvictsBefore {
@@ -74,7 +74,7 @@ func (s *Settings) mayFollowEviction(arrivals []Arrival) bool {
 	return false
 }
 
-func (s *Settings) isEvictedBy(row *model.Row, a *Arrival, at StreamTime) bool {
+func (s *Settings) isEvictedBy(row *model.Row, a *InputEvent, at StreamTime) bool {
 	if a.Unheld {
 		row = new(*row)
 		row.Changed = 0

@@ -59,6 +59,9 @@ func TestWhatAChangeOfTheOutcomesNeeds(t *testing.T) {
 		"a protection is shortened":   {protected, false, "protect: {DELIVERED: 1h}", all},
 		"a failed attempt is dropped": {plain, false, "failed_attempts: []", all},
 		"a failed attempt is added":   {plain, false, "failed_attempts: [FAILED, RETURNED]", nothing},
+		"a live status is successful": {plain, false, "successful: [DELIVERING]", nothing},
+		"a return is dropped":         {plain, false, "returns: [RETURNED]", nothing},
+		"to aftership-v3":             {aftership, false, "extends: aftership-v3", all},
 		"deletes are ignored":         {plain, false, "event: {deleted: ignore}", reread},
 	} {
 		change, err := settingsWith(t, c.is).ChangeOf(tableOf(t, c.was, c.earlier))
@@ -100,4 +103,14 @@ func TestTheOutcomesOfATableAreReadBack(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, model.OutcomeMarks{FailedAttempts: "RETURNED,FAILED", Protections: "DELIVERED=1h30m0s,CANCELLED=24h0m0s"}, s.Lifecycle.OutcomeMarks())
 	require.True(t, decoder.RemovesDeleted())
+}
+
+func TestTheArrivalMarksOfATableAreReadBack(t *testing.T) {
+	entries, err := tableOf(t, "successful: [DELIVERING]\nreturns: [FAILED]", false)[0].NumberedSettings()
+	require.NoError(t, err)
+
+	s, _, err := counting.SettingsOf(&entries[0])
+
+	require.NoError(t, err)
+	require.Equal(t, model.ArrivalMarks{Successful: "DELIVERING,DELIVERED", Returns: "FAILED"}, s.Lifecycle.ArrivalMarks())
 }

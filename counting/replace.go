@@ -18,7 +18,7 @@ type Replacement struct {
 	Retract    []int64 // event times, in ascending order
 	Add        []model.Event
 	// Summarize asks for a new summary even if nothing changes. The last summary may lack what new settings read from
-	// an ending, or what an ending has absorbed.
+	// a row or an ending, or what an ending has absorbed.
 	Summarize bool
 
 	// RetractNamed has the named attributes that an earlier profile has read, and the current one does not. A stored
@@ -41,7 +41,8 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		case row == nil:
 			return !r.Summarize && s.sameOutcome(ending, other)
 		}
-		return s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
+		resummarizes := r.Summarize && s.Has(Arrivals) // only other marks outdate the summary of a row
+		return !resummarizes && s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
 	}
 	// In the usual case, the stored row has no other events that r could retract.
 	hasOthers := func() bool { return row != nil && row.History != "" || s.Reused(known) || s.Reused(added) }
@@ -154,7 +155,7 @@ func (s *Settings) sameRow(a, b *model.Row) bool {
 	if a.History == "" && b.History == "" {
 		return true
 	}
-	return slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b)
+	return slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b) && s.sameArrival(a, b)
 }
 
 // statusChanges returns the events of the current delivery that change its status. Unlike the stays of the row, the
@@ -180,7 +181,7 @@ func (s *Settings) sameOutcome(ending, b *model.Row) bool {
 	if !sameSpan || ending.Schedule.Times() != b.Schedule.Times() || ending.Corrections != b.Corrections {
 		return false
 	}
-	return s.sameDimensions(ending, b)
+	return s.sameDimensions(ending, b) && s.sameArrival(ending, b)
 }
 
 // Reused reports whether row has an earlier delivery of its ID before the current one.

@@ -33,8 +33,9 @@ func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.Chec
 		Stays:         s.Lifecycle.Stays(make([]model.StatusStart, 0, len(row.Timeline)+1), row, st.Closing()),
 		Partial:       row.Partial(),
 		ScheduleTimes: row.Schedule.Times(),
-		Punctuality:   s.Lifecycle.PunctualityOf(row, st.Closing()),
+		Arrival:       s.Arrival(row),
 	}
+	d.Punctuality = d.Arrival.Punctuality(d.FirstPromisedBy)
 	if st.Status != row.Latest.Status {
 		d.Stays = append(d.Stays, model.StatusStart{Status: st.Status, Since: st.ClosedAt})
 	}

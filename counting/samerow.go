@@ -25,7 +25,8 @@ func (s *Settings) sameSummary(a, b *model.Row, closing model.Closing) bool {
 	if a.Schedule.Times() != b.Schedule.Times() || a.Partial() != b.Partial() {
 		return false
 	}
-	return slices.Equal(s.Lifecycle.Stays(nil, a, closing), s.Lifecycle.Stays(nil, b, closing))
+	sameStays := slices.Equal(s.Lifecycle.Stays(nil, a, closing), s.Lifecycle.Stays(nil, b, closing))
+	return sameStays && s.sameArrival(a, b)
 }
 
 // sameDelivery reports whether two rows have the same latest event, timeline, attributes and corrections.

@@ -15,7 +15,7 @@ func TestAClosingByHandHasNoDelayUnlessItStatesItsTime(t *testing.T) {
 	promised.PromisedBy, closing.Correction = sec(1800), &model.Correction{Kind: model.CorrectionClose}
 	punctuality := func(events ...*model.Event) model.Punctuality {
 		row := fold(s, events...)
-		return s.Lifecycle.PunctualityOf(row, model.Closing{Status: row.Latest.Status, ClosedAt: s.ClosedAt(row)})
+		return s.Arrival(row).Punctuality(row.Schedule.Times().FirstPromisedBy)
 	}
 	require.Equal(t, model.NotJudged, punctuality(promised, closing))
 	require.Equal(t, model.OnTime, punctuality(promised, closing, event("DELIVERED", 1800)), "the real event arrives after all")

@@ -173,11 +173,14 @@ func (s *Settings) configuredValues() []model.Setting {
 	if s.RemovesDeleted {
 		deletedRows = "remove"
 	}
+	arrivalMarks := s.arrivalMarks()
 	for _, v := range []model.Setting{
 		{Name: "mapping", Value: s.Mapping},
 		{Name: failedAttemptsSetting, Value: marks.FailedAttempts},
 		{Name: protectSetting, Value: marks.Protections},
 		{Name: deletedRowsSetting, Value: deletedRows},
+		{Name: successfulSetting, Value: arrivalMarks.Successful},
+		{Name: returnsSetting, Value: arrivalMarks.Returns},
 	} {
 		if v.Value != "" {
 			values = append(values, v)
@@ -195,6 +198,8 @@ const (
 	failedAttemptsSetting = "failed-attempts"
 	protectSetting        = "protect"
 	deletedRowsSetting    = "deleted-rows"
+	successfulSetting     = "successful"
+	returnsSetting        = "returns"
 )
 
 // Checkpoint rows store the version of the counting rules among the settings. A table of an earlier version is

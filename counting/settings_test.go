@@ -12,10 +12,10 @@ import (
 
 func TestHashDependsOnEverySetting(t *testing.T) {
 	base := defaultSettings()
-	lifecycle, err := model.NewLifecycle([]model.StatusInfo{{Name: "NEW"}, {Name: "FAILED", Terminal: true}})
-	require.NoError(t, err)
 	for name, alter := range map[string]func(*counting.Settings){
-		"lifecycle":        func(s *counting.Settings) { s.Lifecycle = lifecycle },
+		"lifecycle":        func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "aliases: {NEW: CREATED}") },
+		"successful":       func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "successful: [DELIVERING]") },
+		"returns":          func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "returns: []") },
 		"order-by":         func(s *counting.Settings) { s.OrderBy = counting.BySequence },
 		"allowed-lateness": func(s *counting.Settings) { s.Lateness++ },
 		"abandon-after":    func(s *counting.Settings) { s.AbandonAfter++ },

@@ -71,6 +71,8 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 			c.addMapping(former.mappingLines(), s.mappingLines())
 		case failedAttemptsSetting, protectSetting:
 			c.addOutcomes(former.Lifecycle, s.Lifecycle)
+		case successfulSetting, returnsSetting:
+			c.addArrivalMarks(d)
 		case deletedRowsSetting:
 			c.addDeletes(former, s)
 		case "dimensions":

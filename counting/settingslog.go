@@ -27,7 +27,7 @@ func ParseSettings(stored []model.Setting, l *model.Lifecycle) (*Settings, error
 		RemovesDeleted: ValueOf(stored, deletedRowsSetting) != "",
 		Lacks:          lackedRules(stored),
 		PlainKeys:      HasPlainKeys(stored),
-		Lifecycle:      l, OrderBy: Order(ValueOf(stored, "order-by")), Mapping: ValueOf(stored, "mapping"),
+		Lifecycle:      withStoredArrivalMarks(l, stored), OrderBy: Order(ValueOf(stored, "order-by")), Mapping: ValueOf(stored, "mapping"),
 		EventsFormat: ValueOf(stored, "events-format"), EventsTopic: ValueOf(stored, "events-topic"), KeyPartitioner: ValueOf(stored, "key-partitioner"),
 	}
 	durations := map[string]*time.Duration{
@@ -81,8 +81,7 @@ func SettingsOf(recorded *model.NumberedSettings) (*Settings, *input.Decoder, er
 }
 
 // AsStored returns stored settings that have the statuses, the format and the mapping of s, and their decoder. d is that
-// of s. Unlike the result of [SettingsOf], they have what the profile says and no table stores, such as which outcomes are
-// successful.
+// of s. Unlike the result of [SettingsOf], they have what the profile says and no table stores, such as the labels.
 func (s *Settings) AsStored(stored []model.Setting, d *input.Decoder) (_ *Settings, _ *input.Decoder, ok bool) {
 	other, err := ParseSettings(stored, s.Lifecycle)
 	if err != nil || other.Mapping != s.Mapping || other.EventsFormat != s.EventsFormat {

@@ -155,6 +155,9 @@ func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
 	if was.Row.OpenedAt() != is.Row.OpenedAt() || was.Row.Schedule.Times() != is.Row.Schedule.Times() {
 		return false
 	}
+	if !s.sameArrival(was.Row, is.Row) {
+		return false
+	}
 	return sameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // an ending has no others
 }
 

@@ -10,6 +10,8 @@ func BuiltinStatuses() []StatusInfo {
 	}
 	delivered := terminal("DELIVERED", "배달 완료", "Delivered")
 	delivered.Successful = true
+	returning, returned := live("RETURNING", "반송 중", "Returning"), terminal("RETURNED", "반송 완료", "Returned")
+	returning.Return, returned.Return = true, true
 	failed := terminal("FAILED", "배달 실패", "Failed")
 	failed.FailedAttempt = true
 	return []StatusInfo{
@@ -18,10 +20,10 @@ func BuiltinStatuses() []StatusInfo {
 		live("PICKUP_REQUESTED", "픽업 요청", "Pickup requested"),
 		live("PICKED_UP", "픽업 완료", "Picked up"),
 		live("DELIVERING", "배달 중", "Delivering", "IN_TRANSIT"),
-		live("RETURNING", "반송 중", "Returning"),
+		returning,
 		delivered,
 		terminal("CANCELLED", "취소", "Cancelled"),
-		terminal("RETURNED", "반송 완료", "Returned"),
+		returned,
 		failed,
 	}
 }

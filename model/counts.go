@@ -91,5 +91,6 @@ type Delivery struct {
 	Partial     bool          // stays may be missing
 
 	ScheduleTimes
-	Punctuality Punctuality // of a closed delivery; see [Limits.Punctuality] for a live one
+	Arrival     Arrival
+	Punctuality Punctuality // of the arrival; see [Limits.Punctuality] for a delivery that is still awaited
 }

@@ -46,8 +46,8 @@ type Lifecycle struct {
 func BuiltinLifecycle() *Lifecycle { return LifecycleOf(BuiltinStatuses()) }
 
 // NewLifecycle returns a lifecycle of statuses in rank order, after UNKNOWN and before the
-// synthetic terminal status ABANDONED. If none is marked as successful, their names decide. The names also decide which
-// statuses are failed attempts. The error lists all problems.
+// synthetic terminal status ABANDONED. If no outcome is marked as successful, their names decide. The names also decide
+// which statuses are failed attempts and returns. The error lists all problems.
 func NewLifecycle(statuses []StatusInfo) (*Lifecycle, error) {
 	var problems []error
 	for _, f := range CheckStatuses(statuses) {
@@ -56,9 +56,10 @@ func NewLifecycle(statuses []StatusInfo) (*Lifecycle, error) {
 	if len(problems) > 0 {
 		return nil, errors.Join(problems...)
 	}
-	statuses = slices.Clone(WithDefaultSuccess(statuses, nil))
+	statuses = slices.Clone(statuses)
 	MarkFailedAttempts(statuses)
-	return LifecycleOf(statuses), nil
+	MarkReturns(statuses)
+	return LifecycleOf(WithDefaultSuccess(statuses, nil)), nil
 }
 
 // LifecycleOf is [NewLifecycle] for statuses that [CheckStatuses] has accepted. It adds no marks.
@@ -188,8 +189,6 @@ func CheckStatuses(statuses []StatusInfo) []StatusProblem {
 			errorf(i, "status %s is defined twice", s.Name)
 		case s.Final && !s.Terminal:
 			errorf(i, "status %s is final but not terminal: add terminal: true", s.Name)
-		case s.Successful && !s.Terminal:
-			errorf(i, "status %s is successful but not terminal: add terminal: true", s.Name)
 		case exists:
 			errorf(i, "status %s has the same CRC-32 as %s, and rows identify statuses by CRC-32: rename one of them", s.Name, other)
 		}
@@ -247,9 +246,6 @@ func (l *Lifecycle) Terminal(s Status) bool { return l.statuses[s].Terminal }
 // Final reports whether only another final status can replace s.
 func (l *Lifecycle) Final(s Status) bool { return l.hasFinal && l.statuses[s].Final }
 
-// Successful reports whether s is an outcome that the customer wanted. Like the labels, that affects no row.
-func (l *Lifecycle) Successful(s Status) bool { return l.statuses[s].Successful }
-
 // First returns the status with which deliveries begin: the first that the profile lists.
 func (l *Lifecycle) First() Status { return Unknown + 1 }
 
@@ -285,7 +281,7 @@ func (l *Lifecycle) Resolve(name string) Status {
 }
 
 // Version identifies the lifecycle: equal versions mean equal names, ranks,
-// terminal and final marks, and aliases. Labels, successful marks and [OutcomeMarks] do not matter.
+// terminal and final marks, and aliases. Labels, [ArrivalMarks] and [OutcomeMarks] do not matter.
 func (l *Lifecycle) Version() string { return l.version }
 
 // ReopenedName is the outcome of a summary that retracts the previous one.

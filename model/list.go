@@ -28,7 +28,10 @@ type LiveQuery struct {
 	// ones. ClaimedBy, Before, Stuck and Promise do not apply, and the order is ByID or ByClosing.
 	Closed      bool
 	ClosedSince int64 // with Closed: only those that closed then or later, in Unix nanoseconds; 0: all
-	Late        bool  // with Closed: only those that count as [PromiseCounts.Late]
+	// Late selects the deliveries that count as [PromiseCounts.Late]. ClosedSince and ByClosing then refer to the
+	// arrival, also for live deliveries.
+	Late     bool
+	WithLive bool // with Closed and Late: the live deliveries too
 	// WithClosed also asks for the closed deliveries of OrderID that match Where: see LivePage.Closed.
 	WithClosed bool
 
@@ -48,7 +51,7 @@ const (
 	ByID      ListOrder = iota // byte by byte
 	BySince                    // longest time in status first
 	ByExcess                   // furthest past its threshold first; with Stuck only
-	ByClosing                  // the most recently closed first; with Closed only
+	ByClosing                  // the most recently closed first; with Closed or Late only
 	ByPromise                  // the earliest promise first; with Promise only
 	ByRecency                  // the most recently stuck first, or without Stuck, the latest promise; with Stuck or Promise only
 )
@@ -92,7 +95,7 @@ type GroupQuery struct {
 
 	// Promises asks for PromiseCounts, and for the groups that have only closed deliveries.
 	Promises    bool
-	ClosedSince int64 // counts those from the start of this step of the window; 0: the whole window
+	ClosedSince int64 // counts the closings and arrivals from the start of this step of the window; 0: the whole window
 
 	// Select, if not nil, limits each grouping by one dimension to the values that it accepts. The other
 	// deliveries form one group, see [LiveGroup.Others].
@@ -135,14 +138,16 @@ type LiveGroup struct {
 // PromiseCounts counts deliveries by how they stand with their promise.
 type PromiseCounts struct {
 	WithPromise, Overdue, AtRisk int32 // live ones
-	Closed, OnTime, Late         int32 // those in the window; Closed includes the ones that are not judged
+	Closed                       int32 // those that closed in the window
+	// These have arrived in the window, and may be live or closed. Arrived includes the ones that are not judged.
+	OnTime, Late, Arrived int32
 }
 
 // Add adds other to p.
 func (p *PromiseCounts) Add(other PromiseCounts) {
 	*p = PromiseCounts{
 		p.WithPromise + other.WithPromise, p.Overdue + other.Overdue, p.AtRisk + other.AtRisk,
-		p.Closed + other.Closed, p.OnTime + other.OnTime, p.Late + other.Late,
+		p.Closed + other.Closed, p.OnTime + other.OnTime, p.Late + other.Late, p.Arrived + other.Arrived,
 	}
 }
 

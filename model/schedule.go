@@ -1,7 +1,5 @@
 package model
 
-import "slices"
-
 // Schedule holds the promised times and start times that the events of a delivery have stated, in event
 // order. Events that only repeat a value are left out, apart from the last one.
 type Schedule []Scheduled
@@ -23,7 +21,7 @@ func (s *Scheduled) Key() OrderKey {
 // ScheduleTimes are the times of a [Schedule] that count, in Unix nanoseconds. Each is 0 if there is none.
 type ScheduleTimes struct {
 	PromisedBy      int64 // the latest promise, past which a live delivery is overdue
-	FirstPromisedBy int64 // the first one, past which a successful delivery is late
+	FirstPromisedBy int64 // the first one, past which an arrival is late
 	StartsAt        int64 // the latest start, before which a delivery is neither stuck nor abandoned
 }
 
@@ -42,49 +40,19 @@ func (s Schedule) Times() (t ScheduleTimes) {
 	return t
 }
 
-// Delay returns by how much a delivery closed after its first promise, in nanoseconds. The delay is unknown without a
-// promise. The delay is also unknown if a correction closed the delivery without the true closing time. Such a closing
-// has the time of the request or an estimate, so a cleanup of old deliveries would otherwise change the on-time rate.
-func (l *Lifecycle) Delay(row *Row, closing Closing) (delay int64, known bool) {
-	promise := row.Schedule.Times().FirstPromisedBy
-	if promise == 0 || !l.Terminal(closing.Status) || closing.Status == l.Abandoned() {
-		return 0, false
-	}
-	if slices.ContainsFunc(row.Corrections.All(), func(c CorrectedEvent) bool {
-		if c.ClosedAt.IsZero() {
-			return c.Terminal && c.OccurredAt == closing.ClosedAt
-		}
-		return c.Estimated && c.ClosedAt.UnixNano() == closing.ClosedAt
-	}) {
-		return 0, false
-	}
-	return closing.ClosedAt - promise, true
-}
-
 // Punctuality says how a delivery stands with its promise.
 type Punctuality uint8
 
 // The values of Punctuality.
 const (
-	NotJudged Punctuality = iota // it has no promise or still has time, did not succeed, or its delay is unknown
-	AtRisk                       // live, and within the margin of its latest promise
-	Overdue                      // live, and past its latest promise
-	OnTime                       // successful by its first promise
-	Late                         // successful after it
+	NotJudged Punctuality = iota // it has no promise or still has time, will not arrive, or its delay is unknown
+	AtRisk                       // live and awaited, and within the margin of its latest promise
+	Overdue                      // live and awaited, and past its latest promise
+	OnTime                       // arrived by its first promise
+	Late                         // arrived after it
 )
 
 // String returns the name in the API, or "" for NotJudged.
 func (p Punctuality) String() string {
 	return [...]string{"", "at_risk", "overdue", "on_time", "late"}[p]
-}
-
-// PunctualityOf judges a closed delivery.
-func (l *Lifecycle) PunctualityOf(row *Row, closing Closing) Punctuality {
-	switch delay, known := l.Delay(row, closing); {
-	case !known || !l.Successful(closing.Status):
-		return NotJudged
-	case delay > 0:
-		return Late
-	}
-	return OnTime
 }

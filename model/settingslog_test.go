@@ -44,7 +44,7 @@ func requireSameDecoder(t *testing.T, p *input.Profile) {
 }
 
 func TestADefinitionRestoresEveryBuiltinProfile(t *testing.T) {
-	for _, name := range input.BuiltinProfiles() {
+	for _, name := range input.ReleasedProfiles() {
 		p, _ := input.BuiltinProfile(name)
 		requireSameDecoder(t, p)
 		if name != input.BuiltinProfileName {

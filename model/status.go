@@ -17,8 +17,10 @@ type StatusInfo struct {
 	Aliases  []string          // other names that producers send
 	Labels   map[string]string // display names by language ("ko", "en")
 	Final    bool              // terminal, and ordered after all events whose status is not final
-	// Successful marks a terminal status as an outcome that the customer wanted; see [Lifecycle.Successful].
+	// Successful marks a status in which the delivery has reached its customer; see [Lifecycle.Successful].
 	Successful bool
+	// Return marks a status of the way back to the sender; see [Lifecycle.Return].
+	Return bool
 	// FailedAttempt marks a terminal status after which the same delivery may be tried again.
 	FailedAttempt bool
 	// Protection is for how long after the report of a terminal status a live event changes nothing.

@@ -77,7 +77,7 @@ func (l *Limits) StuckAt(status Status, attributes *[NumAttributes]string, waiti
 // Punctuality returns how a delivery stands with its promise at the time now.
 func (l *Limits) Punctuality(d *Delivery, now int64) Punctuality {
 	switch margin := l.AtRisk.Of(d.Status, &d.Attributes); {
-	case d.Closed || d.PromisedBy == 0:
+	case d.Closed || d.PromisedBy == 0 || !d.Arrival.Awaited():
 		return d.Punctuality
 	case d.PromisedBy < now:
 		return Overdue

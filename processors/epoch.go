@@ -95,7 +95,7 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 			w.Record(ep.topics.Tallies, key, stored.AppendTally(nil, part), nil)
 		}
 	}
-	encoder := &summaryEncoder{lifecycle: ep.settings.Lifecycle}
+	encoder := &summaryEncoder{settings: ep.settings}
 	for i := range ep.summaries {
 		sum := &ep.summaries[i]
 		sum.encoder = encoder

@@ -104,7 +104,7 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	summaries := &funcCodec{
 		func(value any) ([]byte, error) {
 			d := value.(*delivery)
-			return codecs.AppendSummary(l.settings.Lifecycle, nil, "see the key", d.row, d.Closing()), nil
+			return codecs.AppendSummary(l.settings.Lifecycle, nil, "see the key", d.row, d.Closing(), l.settings.SummaryArrival(d.row, d.Closing())), nil
 		},
 		codecs.SummaryCodec{}.Decode,
 	}

@@ -88,5 +88,5 @@ func TestSummaryOfTheManualIsSent(t *testing.T) {
 		replay.Apply(&input.Record{Key: "D-1", Timestamp: at.UnixNano()}, &input.Decoded{Event: event}, false)
 		end = model.Closing{Status: event.Status, ClosedAt: event.OccurredAt}
 	}
-	require.JSONEq(t, example, string(codecs.AppendSummary(settings.Lifecycle, nil, "D-1", replay.Row("D-1"), end)))
+	require.JSONEq(t, example, string(codecs.AppendSummary(settings.Lifecycle, nil, "D-1", replay.Row("D-1"), end, settings.SummaryArrival(replay.Row("D-1"), end))))
 }

@@ -32,6 +32,7 @@ func TestPromisesSilenceAndStaysEqualThoseOfTheUnboundedModel(t *testing.T) {
 	for seed := range testtier.Seeds(t, scenarios/3) {
 		g := newGenerator(seed)
 		sc, desk := g.withPromises(g.scenario(), oneOf(g, 12, 14, 16)*week), desks[seed%uint64(len(desks))]
+		sc.settings.Lifecycle = g.withArrivalMarks(sc.settings.Lifecycle)
 		requireScenario(t, seed, sc, reached, func(f failer, sc scenario, reached paths) {
 			r := newRehearsal(f, sc, reached)
 			reader := newTableView(r, t.TempDir())
@@ -43,7 +44,15 @@ func TestPromisesSilenceAndStaysEqualThoseOfTheUnboundedModel(t *testing.T) {
 	reached.requireEach(t, 5,
 		"overdue", "at risk", "on time", "late", "late only by the first promise", "stuck", "stuck only by silence", "saved by a start",
 		"saved by a non-working day", "waiting across a daylight saving change", "recurring status", "partial stays", "promise from an ending",
+		"live after its arrival", "live and late", "returning without an arrival", "arrived before the window",
 	)
+}
+
+// withArrivalMarks lets a live status stand for a locker, or a second outcome for a success, in most scenarios.
+func (g generator) withArrivalMarks(l *model.Lifecycle) *model.Lifecycle {
+	marks := l.ArrivalMarks()
+	marks.Successful = oneOf(g, "DELIVERED", "DELIVERING,DELIVERED", "PICKED_UP,DELIVERING,DELIVERED", "DELIVERING,DELIVERED,CANCELLED")
+	return l.WithArrivalMarks(marks)
 }
 
 // withPromises moves a scenario by some hours, and lets its events state and revise promises and starts.
@@ -186,6 +195,7 @@ func (v *tableView) check(desk deskRules) {
 			continue
 		}
 		require.Equal(v.t, want.ScheduleTimes, got.ScheduleTimes, id)
+		require.Equal(v.t, v.reference.Arrival(id), got.Arrival, "arrival of %s", id)
 		require.False(v.t, got.Partial && !v.ended[id] && len(v.reference.Events(id)) <= 18, "the stays of %s are partial below the limit", id)
 		if !got.Partial && !staysAreExempt(&v.reference.Rules, v.reference.Events(id)) {
 			require.Equal(v.t, v.reference.Stays(id), got.Stays, "stays of %s", id)
@@ -212,9 +222,14 @@ func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now i
 			continue
 		}
 		rules := desk.model(d.Attributes[model.Region])
-		is := v.reference.Judge(id, rules, now)
+		is, arrival := v.reference.Judge(id, rules, now), v.reference.Arrival(id)
+		arrived := arrival.At != 0 && arrival.At >= since
+		v.reached.count("live after its arrival", !d.Closed && arrived)
+		v.reached.count("live and late", !d.Closed && arrived && is.Late)
+		v.reached.count("returning without an arrival", !d.Closed && arrival.Returning && arrival.At == 0 && d.PromisedBy != 0)
+		v.reached.count("arrived before the window", arrival.At != 0 && !arrived)
 		for verdict, holds := range map[string]bool{
-			"stuck": is.Stuck, "overdue": is.Overdue, "at risk": is.AtRisk, "on time": is.OnTime, "late": is.Late,
+			"stuck": is.Stuck, "overdue": is.Overdue, "at risk": is.AtRisk, "on time": arrived && is.OnTime, "late": arrived && is.Late, "arrived": arrived,
 			"live": !d.Closed, "closed": d.Closed, "with promise": !d.Closed && d.PromisedBy != 0,
 		} {
 			if v.reached.count(verdict, holds); holds {
@@ -234,7 +249,7 @@ func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now i
 	for _, g := range groups.By[0] {
 		for s, p := range g.Promises {
 			for verdict, n := range map[string]int32{
-				"stuck": g.Stays[s].Stuck, "overdue": p.Overdue, "at risk": p.AtRisk, "on time": p.OnTime, "late": p.Late,
+				"stuck": g.Stays[s].Stuck, "overdue": p.Overdue, "at risk": p.AtRisk, "on time": p.OnTime, "late": p.Late, "arrived": p.Arrived,
 				"live": g.Stays[s].Live, "closed": p.Closed, "with promise": p.WithPromise,
 			} {
 				if n != 0 {
@@ -253,6 +268,8 @@ func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now i
 	v.checkList(lists["overdue"], model.LiveQuery{Promise: model.Overdue, Now: now, Order: model.ByRecency}, func(d *model.Delivery) int64 { return -d.PromisedBy })
 	v.checkList(lists["at risk"], model.LiveQuery{Promise: model.AtRisk, Margins: desk.limits.AtRisk, Now: now, Order: model.ByPromise},
 		func(d *model.Delivery) int64 { return d.PromisedBy })
+	v.checkList(lists["late"], model.LiveQuery{Late: true, Closed: true, WithLive: true, ClosedSince: since, Order: model.ByClosing},
+		func(d *model.Delivery) int64 { return -d.Arrival.At })
 	for _, id := range lists["live"] {
 		d, _, _, _ := v.deliveries.Get(id)
 		require.Equal(v.t, slices.Contains(lists["stuck"], id), stuckAt(&d) < now, "stuck_at of %s", id)
@@ -279,7 +296,7 @@ func (v *tableView) checkNotifications(lists map[string][]string, limits *model.
 }
 
 func (v *tableView) countPaths(d model.Delivery, rules referencemodel.Desk, is referencemodel.Verdicts, now int64) {
-	v.reached.count("late only by the first promise", is.Late && d.ClosedAt <= d.PromisedBy)
+	v.reached.count("late only by the first promise", is.Late && v.reference.Arrival(d.ID).At <= d.PromisedBy)
 	if d.Closed {
 		return
 	}

@@ -19,7 +19,7 @@ import (
 )
 
 // After every commit, the manual's rule makes of all summaries the closed deliveries of the unbounded model: their
-// outcomes, openings, closings, promises and dimensions.
+// outcomes, openings, closings, arrivals, promises and dimensions.
 func TestTheReportEqualsTheClosedDeliveriesOfTheUnboundedModel(t *testing.T) {
 	t.Parallel()
 	reached := paths{}
@@ -30,6 +30,7 @@ func TestTheReportEqualsTheClosedDeliveriesOfTheUnboundedModel(t *testing.T) {
 	reached.requireEach(t, 5,
 		"reused ID", "summary of an earlier delivery", "REOPENED", "abandoned", "second attempt", "unlisted status in a second attempt",
 		"overruled value", "replacement", "replacement of an evicted delivery", "delete", "correction", "evicted", string(crash),
+		"arrival before the closing", "arrival without a successful outcome", "success without an arrival",
 	)
 }
 
@@ -65,7 +66,9 @@ func (g generator) reportScenario() scenario {
 		sc = g.withMisreading(sc)
 	}
 	sc.aspects |= processorstest.Report
-	return g.withActions(sc)
+	sc = g.withActions(sc)
+	sc.settings.Lifecycle = g.withArrivalMarks(sc.settings.Lifecycle)
+	return sc
 }
 
 func (g generator) withCorrections(sc scenario) scenario {
@@ -209,6 +212,11 @@ func (r *rehearsal) countReportPaths(id string, summaries []codecs.Summary) {
 		r.reached.count("REOPENED", s.Outcome == model.ReopenedName)
 		r.reached.count("abandoned", s.Outcome == model.AbandonedName)
 		r.reached.count("summary of an earlier delivery", i > 0 && s.Outcome != model.ReopenedName && s.ClosedAt.Before(summaries[i-1].ClosedAt.Add(-48*time.Hour)))
+	}
+	for _, d := range closed {
+		r.reached.count("arrival before the closing", d.Arrival.At != 0 && d.Arrival.At < d.ClosedAt)
+		r.reached.count("arrival without a successful outcome", d.Arrival.At != 0 && !l.Successful(d.Status))
+		r.reached.count("success without an arrival", d.Arrival.At == 0 && l.Successful(d.Status))
 	}
 	events := r.reference.Events(id)
 	for _, e := range events {

@@ -25,7 +25,8 @@ import (
 const (
 	summariesTopic = "delivery-summaries"
 	reportQuery    = `SELECT concat_ws(' ', delivery_id, outcome, epoch_us(opened_at), epoch_us(closed_at),
-  coalesce(epoch_us(first_promised_by), 0), coalesce(epoch_us(promised_by), 0), 'region=' || coalesce(region, ''), 'service=' || coalesce(service, ''))
+  coalesce(epoch_us(first_promised_by), 0), coalesce(epoch_us(promised_by), 0), 'region=' || coalesce(region, ''), 'service=' || coalesce(service, ''),
+  coalesce(epoch_us(arrived_at), 0))
 FROM deliveries('2026-11-01', '2027-12-31', books := '2027-12-31');`
 )
 
@@ -44,8 +45,12 @@ func TestTheSQLOfTheManualGivesTheClosedDeliveriesOfTheUnboundedModel(t *testing
 			}
 			for id := range f.summaries() {
 				for _, l := range r.expectedReport(id) {
-					want = append(want, fmt.Sprintf("%s%s %s %d %d %d %d region=%s service=%s", prefix, id, l.Outcome,
-						l.OpenedAt/1e3, l.ClosedAt/1e3, l.FirstPromisedBy/1e3, l.PromisedBy/1e3, l.Region, l.Service))
+					arrivedAt := l.ArrivedAt
+					if arrivedAt == 0 && l.Outcome == "DELIVERED" && l.FirstPromisedBy == 0 { // only a missing delay marks the end of a return
+						arrivedAt = l.ClosedAt
+					}
+					want = append(want, fmt.Sprintf("%s%s %s %d %d %d %d region=%s service=%s %d", prefix, id, l.Outcome,
+						l.OpenedAt/1e3, l.ClosedAt/1e3, l.FirstPromisedBy/1e3, l.PromisedBy/1e3, l.Region, l.Service, arrivedAt/1e3))
 				}
 			}
 		}

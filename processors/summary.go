@@ -5,6 +5,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/codecs/stored"
+	"deliverystat/counting"
 	"deliverystat/model"
 )
 
@@ -19,13 +20,14 @@ type summary struct {
 
 // summaryEncoder is what the summaries of an epoch share.
 type summaryEncoder struct {
-	lifecycle *model.Lifecycle
-	buffer    stored.RowBuffer
+	settings *counting.Settings
+	buffer   stored.RowBuffer
 }
 
 // AppendTo implements exactlyonce.LazyValue.
 func (s *summary) AppendTo(b []byte) []byte {
-	return codecs.AppendSummary(s.encoder.lifecycle, b, s.key, s.encoder.buffer.Unpack(s.row), s.closing)
+	settings, row := s.encoder.settings, s.encoder.buffer.Unpack(s.row)
+	return codecs.AppendSummary(settings.Lifecycle, b, s.key, row, s.closing, settings.SummaryArrival(row, s.closing))
 }
 
 // addSummary adds a value that a callback has emitted to the running epoch.

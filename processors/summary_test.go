@@ -62,7 +62,7 @@ func checkLastSummaries(t failer, f *firstStage) {
 		closing := model.Closing{Status: d.Status, ClosedAt: d.ClosedAt}
 		require.Equal(t, closing, row.Summarized, id)
 		require.NotEmpty(t, told[id], id)
-		require.Equal(t, string(codecs.AppendSummary(l, nil, id, row, closing)), told[id][len(told[id])-1])
+		require.Equal(t, string(codecs.AppendSummary(l, nil, id, row, closing, f.cfg.Settings.Arrival(row))), told[id][len(told[id])-1])
 	}
 }
 
@@ -70,7 +70,7 @@ func TestSpecASummaryWhenTheDeliveryCloses(t *testing.T) {
 	f := run(t, shortSettings(),
 		wire("a", "CREATED", 1, "region", "seoul", "order_id", "O-1"), wire("a", "PICKED_UP", 1.5), wire("a", "DELIVERED", 3.25))
 	require.Equal(t, map[string][]string{"a": {`{"delivery_id":"a","outcome":"DELIVERED","status":"DELIVERED","order_id":"O-1","region":"seoul",` +
-		`"opened_at":"` + stamp(1) + `","closed_at":"` + stamp(3.25) + `","duration_seconds":2.25,"timeline":[` +
+		`"opened_at":"` + stamp(1) + `","closed_at":"` + stamp(3.25) + `","duration_seconds":2.25,"arrived_at":"` + stamp(3.25) + `","timeline":[` +
 		`{"status":"CREATED","first":"` + stamp(1) + `","last":"` + stamp(1) + `","seconds":0.5},` +
 		`{"status":"PICKED_UP","first":"` + stamp(1.5) + `","last":"` + stamp(1.5) + `","seconds":1.75},` +
 		`{"status":"DELIVERED","first":"` + stamp(3.25) + `","last":"` + stamp(3.25) + `","seconds":0}]}`}}, f.summaries())

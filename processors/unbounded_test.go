@@ -140,8 +140,14 @@ func summaryOf(reference *referencemodel.Unbounded, d model.Delivery) codecs.Sum
 		OrderID: d.Attributes[model.OrderID], Region: d.Attributes[model.Region], Service: d.Attributes[model.Service],
 		PromisedBy: instant(d.PromisedBy), FirstPromisedBy: instant(d.FirstPromisedBy), StartsAt: instant(d.StartsAt),
 	}
-	if d.FirstPromisedBy != 0 && d.Status != l.Abandoned() {
-		s.DelaySeconds = new(time.Duration(d.ClosedAt - d.FirstPromisedBy).Seconds())
+	arrival := reference.Arrival(d.ID)
+	s.ArrivedAt = instant(arrival.At)
+	judgedAt, endsReturn := arrival.At, arrival.Returning && l.Successful(d.Status)
+	if judgedAt == 0 && d.Status != l.Abandoned() && !endsReturn {
+		judgedAt = d.ClosedAt
+	}
+	if d.FirstPromisedBy != 0 && judgedAt != 0 {
+		s.DelaySeconds = new(time.Duration(judgedAt - d.FirstPromisedBy).Seconds())
 	}
 	total := map[model.Status]float64{}
 	for i, stay := range stays {

@@ -28,7 +28,7 @@ func newPromiseGauges(global func(name, help string, labels ...string) *promethe
 		promised:   desc("promised", "Live deliveries that have a promised time", "status"),
 		overdue:    desc("overdue", "Live deliveries past their latest promise, by the replica's clock", "status"),
 		atRisk:     desc("at_risk", "Live deliveries within the margin of their latest promise, by the replica's clock", "status"),
-		successful: desc("successful", "Deliveries that succeeded within the window: on_time or late by their first promise, or none if that is unknown", "promise"),
+		successful: desc("successful", "Deliveries that arrived within the window: on_time or late by their first promise, or none if that is unknown", "promise"),
 	}
 }
 
@@ -40,18 +40,15 @@ func (c *Collector) collectPromises(ch chan<- prometheus.Metric, g *promiseGauge
 	export := func(desc *prometheus.Desc, n int32, label string) {
 		gauge(ch, desc, float64(n), append(slices.Clip(labels), label)...)
 	}
-	var successful model.PromiseCounts
 	for i, counts := range byRank {
-		switch status, l := model.Status(i), c.cfg.Lifecycle; {
-		case !l.Terminal(status):
+		if status, l := model.Status(i), c.cfg.Lifecycle; !l.Terminal(status) {
 			export(g.promised, counts.WithPromise, l.Name(status))
 			export(g.overdue, counts.Overdue, l.Name(status))
 			export(g.atRisk, counts.AtRisk, l.Name(status))
-		case l.Successful(status):
-			successful.Add(counts)
 		}
 	}
-	export(g.successful, successful.OnTime, model.OnTime.String())
-	export(g.successful, successful.Late, model.Late.String())
-	export(g.successful, successful.Closed-successful.OnTime-successful.Late, "none")
+	all := model.SumPromises(byRank) // a delivery that has arrived can have any status since
+	export(g.successful, all.OnTime, model.OnTime.String())
+	export(g.successful, all.Late, model.Late.String())
+	export(g.successful, all.Arrived-all.OnTime-all.Late, "none")
 }

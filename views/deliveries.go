@@ -135,7 +135,7 @@ func (d *Deliveries) Get(id string) (delivery model.Delivery, at model.Reflected
 		if row == nil {
 			continue
 		}
-		if delivery, found = d.cfg.Settings.Delivery(id, row, p); found {
+		if delivery, found = d.delivery(id, row, p); found {
 			clear(checkpoints)
 			checkpoints[partition] = p
 			at, ready = joinCheckpoints(checkpoints)
@@ -145,6 +145,11 @@ func (d *Deliveries) Get(id string) (delivery model.Delivery, at model.Reflected
 	}
 	at, ready = joinCheckpoints(checkpoints)
 	return model.Delivery{Removed: removed}, at, false, ready
+}
+
+// delivery is [counting.Settings.Delivery], judged as the table judges it.
+func (d *Deliveries) delivery(id string, row *model.Row, checkpoint *model.CheckpointRow) (model.Delivery, bool) {
+	return d.index.SettingsAt(checkpoint).Delivery(id, row, checkpoint)
 }
 
 // Row returns the row of a delivery, with its partition and that partition's checkpoint row.
@@ -301,7 +306,7 @@ func (d *Deliveries) readRow(value []byte) (*model.Row, error) {
 }
 
 // SettingsDiffer reports whether a partition has other settings than the view, as during a rollout. The view
-// then shows its rows as they would be under its own.
+// then shows its rows as they would be under its own, except that it judges promises as the table does.
 func (d *Deliveries) SettingsDiffer() bool {
 	for _, last := range d.lastRead.Range {
 		if last.(decodedCheckpoint).differs {
@@ -421,7 +426,9 @@ func (s deliveriesSink) Applied(partition int32, rows []tablestore.Change) {
 			d.index.LogUnreadable(partition, err)
 		}
 	}
-	d.index.Apply(partition, rows, raw, checkpoint)
+	if discarded := d.index.Apply(partition, rows, raw, checkpoint); discarded {
+		signal(d.reset)
+	}
 	if checkpoint = d.monotonic(partition, checkpoint); checkpoint == nil {
 		return
 	}

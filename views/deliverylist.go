@@ -123,14 +123,25 @@ func (d *Deliveries) listLive(ctx context.Context, q *model.LiveQuery, found ind
 	if !keepLocked {
 		locked.Unlock()
 	}
-	entries := slices.Concat(live.Entries, closed.Entries)
+	deliveries, err := d.readEntries(ctx, locked, slices.Concat(live.Entries, closed.Entries), keepLocked)
+	if err != nil {
+		return model.LivePage{}, false, err
+	}
+	page = live.LivePage(locked.at)
+	page.Closed = deliveries[copy(page.Deliveries, deliveries):]
+	return page, true, nil
+}
+
+// readEntries returns the deliveries of entries as of the position of the index. It may return errMoved, unless the index
+// is still locked.
+func (d *Deliveries) readEntries(ctx context.Context, locked *lockedIndex, entries []index.Entry, stillLocked bool) ([]model.Delivery, error) {
 	byPartition := map[int32][]int{} // indices of entries
 	for i, e := range entries {
 		byPartition[e.Partition] = append(byPartition[e.Partition], i)
 	}
 	deliveries := make([]model.Delivery, len(entries))
 	for partition, indices := range byPartition {
-		err := d.viewAt(ctx, partition, locked.Checkpoints[partition], keepLocked, func(get func(string) ([]byte, error)) error {
+		err := d.viewAt(ctx, partition, locked.Checkpoints[partition], stillLocked, func(get func(string) ([]byte, error)) error {
 			for _, i := range indices {
 				id := string(entries[i].ID)
 				value, err := get(id)
@@ -141,17 +152,15 @@ func (d *Deliveries) listLive(ctx context.Context, q *model.LiveQuery, found ind
 				if err != nil {
 					return fmt.Errorf("decoding a row: %w", err)
 				}
-				deliveries[i], _ = d.cfg.Settings.Delivery(id, row, locked.decoded[partition]) // the index lists no evicted row
+				deliveries[i], _ = d.delivery(id, row, locked.decoded[partition]) // the index lists no evicted row
 			}
 			return nil
 		})
 		if err != nil {
-			return model.LivePage{}, false, fmt.Errorf("reading partition %d of the state store at the offset of its index: %w", partition, err)
+			return nil, fmt.Errorf("reading partition %d of the state store at the offset of its index: %w", partition, err)
 		}
 	}
-	page = live.LivePage(locked.at)
-	page.Closed = deliveries[copy(page.Deliveries, deliveries):]
-	return page, true, nil
+	return deliveries, nil
 }
 
 // viewAt calls read with the store at a checkpoint row of the index, or returns errMoved. While the
@@ -180,13 +189,19 @@ const unlockedAttempts = 3
 
 // closedPage is List for closed deliveries. It scans, so it shares the semaphore of searches.
 func (d *Deliveries) closedPage(ctx context.Context, q *model.LiveQuery) (page model.LivePage, ready bool) {
-	if d.searches.Acquire(ctx, 1) != nil {
+	var found index.Matches
+	if q.WithLive && q.Search != "" {
+		if found = d.search(ctx, q); found == nil {
+			return model.LivePage{}, false
+		}
+	}
+	if ctx.Err() != nil || d.searches.Acquire(ctx, 1) != nil {
 		return model.LivePage{}, false
 	}
 	defer d.searches.Release(1)
 	err := errMoved
 	for attempt := 0; attempt <= unlockedAttempts && errors.Is(err, errMoved); attempt++ {
-		page, ready, err = d.listClosed(ctx, q, attempt == unlockedAttempts)
+		page, ready, err = d.listClosed(ctx, q, found, attempt == unlockedAttempts)
 	}
 	if err != nil && ctx.Err() == nil {
 		d.cfg.Logger.Error("failed to list closed deliveries", "err", err)
@@ -197,7 +212,7 @@ func (d *Deliveries) closedPage(ctx context.Context, q *model.LiveQuery) (page m
 // listClosed is one attempt of closedPage. The scan is too slow to keep the index locked, so the
 // store advances meanwhile. The page is still exact unless one of its rows has changed, in which
 // case listClosed returns errMoved.
-func (d *Deliveries) listClosed(ctx context.Context, q *model.LiveQuery, keepLocked bool) (page model.LivePage, ready bool, err error) {
+func (d *Deliveries) listClosed(ctx context.Context, q *model.LiveQuery, found index.Matches, keepLocked bool) (page model.LivePage, ready bool, err error) {
 	locked := d.lockIndex()
 	if locked == nil {
 		return model.LivePage{}, false, nil
@@ -205,8 +220,17 @@ func (d *Deliveries) listClosed(ctx context.Context, q *model.LiveQuery, keepLoc
 	defer locked.Unlock()
 	scan := locked.ScanClosed(q)
 	defer scan.Release()
+	var live index.Page
+	if q.WithLive {
+		live = locked.List(q, found)
+		scan.Merge(&live)
+	}
 	if !keepLocked {
 		locked.Unlock()
+	}
+	liveDeliveries, err := d.readEntries(ctx, locked, live.Entries, keepLocked) // before the store advances
+	if err != nil {
+		return model.LivePage{}, false, err
 	}
 	listed, err := scan.Run(ctx)
 	if err == nil {
@@ -217,6 +241,10 @@ func (d *Deliveries) listClosed(ctx context.Context, q *model.LiveQuery, keepLoc
 	}
 	page = listed.LivePage(locked.at)
 	for i, e := range listed.Entries {
+		if !e.Closed() { // the merge has kept their order
+			page.Deliveries[i], liveDeliveries = liveDeliveries[0], liveDeliveries[1:]
+			continue
+		}
 		row, _, err := d.read(e.Partition, string(e.ID))
 		if err != nil {
 			return model.LivePage{}, false, err
@@ -225,7 +253,7 @@ func (d *Deliveries) listClosed(ctx context.Context, q *model.LiveQuery, keepLoc
 		if row == nil || !keepLocked && scan.Changed(&e) {
 			return model.LivePage{}, false, errMoved
 		}
-		page.Deliveries[i], _ = d.cfg.Settings.Delivery(string(e.ID), row, locked.decoded[e.Partition])
+		page.Deliveries[i], _ = d.delivery(string(e.ID), row, locked.decoded[e.Partition])
 	}
 	return page, true, nil
 }

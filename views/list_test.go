@@ -67,10 +67,13 @@ func (m modelled) stuck(q *model.LiveQuery) bool {
 	return m.threshold(q.Stuck) != 0 && m.since+m.threshold(q.Stuck) < q.Now
 }
 
-func (m modelled) overdue(q *model.LiveQuery) bool { return m.promise != 0 && m.promise < q.Now }
+// awaited reports whether the delivery has a promise that it can still miss.
+func (m modelled) awaited() bool { return m.promise != 0 && builtin.Name(m.status) != "RETURNING" }
+
+func (m modelled) overdue(q *model.LiveQuery) bool { return m.awaited() && m.promise < q.Now }
 
 func (m modelled) atRisk(q *model.LiveQuery) bool {
-	return m.promise >= q.Now && m.threshold(q.Margins) != 0 && m.promise-q.Now <= m.threshold(q.Margins)
+	return m.awaited() && m.promise >= q.Now && m.threshold(q.Margins) != 0 && m.promise-q.Now <= m.threshold(q.Margins)
 }
 
 // sortKey is what a list is ordered by.

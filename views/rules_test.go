@@ -115,7 +115,7 @@ func (m *ruledMarket) changeRule() {
 // evaluate applies the rules to one delivery, as the response for a single delivery does.
 func (m *ruledMarket) evaluate(row modelled) (stuckAt int64, promise model.Punctuality) {
 	d := model.Delivery{Status: row.status}
-	d.PromisedBy = row.promise
+	d.PromisedBy, d.Arrival.Returning = row.promise, builtin.Return(row.status)
 	d.Attributes[model.Region], d.Attributes[model.Service] = row.region, row.service
 	return m.limits.StuckAt(row.status, &d.Attributes, row.since, row.since), m.limits.Punctuality(&d, m.now)
 }

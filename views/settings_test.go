@@ -93,3 +93,28 @@ func TestCountsStayWhileThePartitionsChangeTheirSettings(t *testing.T) {
 	require.True(t, after.Uniform && after.Complete)
 	require.Equal(t, []model.StatusCount{live("CREATED", 3)}, after.All.Counts)
 }
+
+// Otherwise two replicas would disagree during a rollout, and the notifications would follow whichever writes them.
+func TestPromisesAreJudgedByTheMarksOfTheTable(t *testing.T) {
+	table := newFakeTable(1)
+	table.recovered.Store(true)
+	deliveries := newDeliveries(table)
+	waiting := modelled{id: "D", status: status(t, "DELIVERING"), since: epoch, promise: epoch + minute}
+	withLockers := settings()
+	withLockers.Lifecycle = builtin.WithArrivalMarks(model.ArrivalMarks{Successful: "DELIVERING,DELIVERED"})
+	requireJudged := func(overdue, onTime int32) {
+		t.Helper()
+		groups, ready := indexed(deliveries).Groups(t.Context(), &model.GroupQuery{Limits: &model.Limits{}, Now: epoch + hour, Promises: true})
+		require.True(t, ready)
+		require.Equal(t, model.PromiseCounts{WithPromise: 1, Overdue: overdue, OnTime: onTime, Arrived: onTime}, model.SumPromises(groups.Promises))
+		d, _, _, _ := deliveries.Get("D")
+		require.Equal(t, onTime == 1, d.Punctuality == model.OnTime)
+	}
+
+	table.write(0, waiting.change(), checkpointRow(topicA, 2, epoch))
+	requireJudged(1, 0)
+	table.write(0, checkpointRowOf(withLockers, topicA, 3, epoch))
+	requireJudged(0, 1)
+	table.write(0, checkpointRow(topicA, 4, epoch))
+	requireJudged(1, 0)
+}

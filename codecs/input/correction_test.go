@@ -60,7 +60,7 @@ func FuzzCorrection(f *testing.F) {
 		}))
 		require.NoError(t, err)
 		var summary codecs.Summary
-		require.NoError(t, codecs.ReadSummary(codecs.AppendSummary(lifecycle, nil, "D", row, model.Closing{}), &summary))
+		require.NoError(t, codecs.ReadSummary(codecs.AppendSummary(lifecycle, nil, "D", row, model.Closing{}, model.Arrival{}), &summary))
 		require.Equal(t, e.Correction, summary.Correction)
 		require.Equal(t, e.Correction, summary.Timeline[0].Correction)
 	})

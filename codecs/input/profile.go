@@ -19,6 +19,7 @@ const BuiltinProfileName = "built-in"
 // native event, and a lifecycle, by default the built-in one. It is immutable.
 type Profile struct {
 	name      string
+	builtin   string // the built-in profile that it is or extends; may be ""
 	lifecycle *model.Lifecycle
 	mapping   *mapping
 	warnings  string // found while parsing, one per line; a slice would make Profile incomparable
@@ -36,8 +37,8 @@ type Profile struct {
 //go:embed profiles/*.yaml
 var profiles embed.FS
 
-// BuiltinProfiles returns the names of the built-in profiles.
-func BuiltinProfiles() []string {
+// ReleasedProfiles returns the names of all built-in profiles that a table can have, also the [Outdated] ones.
+func ReleasedProfiles() []string {
 	names := []string{BuiltinProfileName}
 	files, _ := fs.Glob(profiles, "profiles/*.yaml") // embedded, so it cannot fail
 	for _, file := range files {
@@ -52,10 +53,11 @@ func BuiltinProfile(name string) (*Profile, bool) {
 	if name == BuiltinProfileName {
 		return &Profile{name: name, lifecycle: model.BuiltinLifecycle()}, true
 	}
-	if !slices.Contains(BuiltinProfiles(), name) {
+	if !slices.Contains(ReleasedProfiles(), name) {
 		return nil, false
 	}
 	p := embeddedProfile("profiles/" + name + ".yaml")
+	p.builtin = name
 	if p.mapping != nil {
 		p.mapping.extends, p.mapping.source = name, ""
 	}
@@ -149,6 +151,9 @@ func (p *Profile) Describe() []string {
 		}
 		if info.Successful {
 			line += ", successful"
+		}
+		if info.Return {
+			line += ", a return"
 		}
 		if names := slices.Concat(info.Aliases, p.lifecycle.Synonyms()[info.Name]); len(names) > 0 {
 			line += ", also " + strings.Join(names, ", ")

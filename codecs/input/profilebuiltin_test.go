@@ -145,8 +145,8 @@ func TestKoreanProfileAcceptsTheLabels(t *testing.T) {
 }
 
 func TestBuiltinProfilesAreNamedAsTheirFiles(t *testing.T) {
-	require.Equal(t, []string{"built-in", "aftership", "aftership-v2", "easypost", "easypost-v2", "korean", "uber-direct"}, input.BuiltinProfiles())
-	for _, name := range input.BuiltinProfiles() {
+	require.Equal(t, []string{"built-in", "aftership-v3", "easypost-v2", "korean", "uber-direct"}, input.BuiltinProfiles())
+	for _, name := range input.ReleasedProfiles() {
 		p := builtin(t, name)
 		require.Equal(t, name, p.Name())
 		for s := range model.Status(p.Lifecycle().Len()) {

@@ -56,10 +56,10 @@ func (d *Decoder) Definition() json.RawMessage {
 }
 
 // builtinWithLifecycle returns the built-in profile by whose name a definition stores a lifecycle, or nil. The
-// lifecycles of the profiles whose names end in -v2 are stored in full.
+// lifecycles of the profiles whose names have a version, such as -v2, are stored in full.
 func builtinWithLifecycle(version string) *Profile {
-	for _, name := range BuiltinProfiles() {
-		if p, _ := BuiltinProfile(name); p.lifecycle.Version() == version && !strings.HasSuffix(name, "-v2") {
+	for _, name := range ReleasedProfiles() {
+		if p, _ := BuiltinProfile(name); p.lifecycle.Version() == version && !strings.Contains(name, "-v") {
 			return p
 		}
 	}

@@ -9,39 +9,10 @@ import (
 	"deliverystat/model"
 )
 
-func TestSuccessfulOutcomes(t *testing.T) {
-	t.Parallel()
-	const own = "lifecycle: [{name: NEW}, {name: DONE, terminal: true}, {name: NOT_HOME, terminal: true}, {name: RETURN_TO_SENDER, terminal: true}, "
-	for _, c := range []struct {
-		text string
-		want []string
-	}{
-		{"extends: built-in", []string{"DELIVERED"}},
-		{"extends: korean", []string{"DELIVERED"}},
-		{"extends: uber-direct", []string{"DELIVERED"}},
-		{"extends: easypost", []string{"DELIVERED"}},
-		{"extends: aftership", []string{"DELIVERED"}},
-		{"successful: [RETURNED]", []string{"RETURNED"}},
-		{own + "{name: GONE, terminal: true}]", []string{"DONE", "GONE"}},
-		{own + "{name: GONE, terminal: true, successful: true}]", []string{"GONE"}},
-		{own + "{name: GONE, terminal: true, successful: false}]", []string{"DONE"}},
-		{"lifecycle: [{name: GONE, terminal: true, successful: false}]", nil},
-	} {
-		l := profile(t, "name: mine\n"+c.text).Lifecycle()
-		var got []string
-		for s := range l.Len() {
-			if l.Successful(model.Status(s)) {
-				got = append(got, l.Name(model.Status(s)))
-			}
-		}
-		require.Equal(t, c.want, got, c.text)
-	}
-}
-
 func TestDisplaySettingsAreInNoHash(t *testing.T) {
 	t.Parallel()
 	const base = "name: mine\nextends: easypost\nevent: {zone: Z}\n"
-	p := profile(t, base+"successful: [FAILURE]\ndimension_labels: {service: {en: Carrier, ko: 택배사}}\ndelivery_url: https://ops.example.com/#/p/{delivery_id}?o={order_id}\n")
+	p := profile(t, base+"dimension_labels: {service: {en: Carrier, ko: 택배사}}\ndelivery_url: https://ops.example.com/#/p/{delivery_id}?o={order_id}\n")
 	require.Equal(t, map[string]map[string]string{"service": {"en": "Carrier", "ko": "택배사"}}, p.DimensionLabels())
 	require.Equal(t, "https://ops.example.com/#/p/{delivery_id}?o={order_id}", p.DeliveryURL())
 
@@ -57,8 +28,6 @@ func TestDisplaySettingsAreInNoHash(t *testing.T) {
 func TestInvalidDisplaySettings(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"lifecycle: [{name: NEW, successful: true}]":            "successful but not terminal",
-		"successful: [CREATED]":                                 "not a terminal status",
 		"dimension_labels: {warehouse: {en: Warehouse}}":        "not one of region, service, store_id",
 		"dimension_labels: {store_id: Warehouse}":               "such as {en: Warehouse",
 		"delivery_url: javascript:alert({delivery_id})":         "http or https",

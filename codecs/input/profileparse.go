@@ -48,7 +48,8 @@ func (e *ProfileError) Error() string {
 //	final: [GONE]         # terminal statuses that no later event replaces
 //	protect: {DONE: 6h}   # for so long after such an outcome, a live event changes nothing
 //	failed_attempts: []   # the outcomes that a second attempt may follow; by default, their names decide
-//	successful: [GONE]    # the outcomes that customers want; by default, their names decide
+//	successful: [GONE]    # the statuses in which a delivery has arrived; by default, the names of the outcomes decide
+//	returns: [BACK]       # the statuses of the way back to the sender; by default, their names decide
 //	dimension_labels:
 //	  store_id: {en: Warehouse}
 //	delivery_url: https://ops.example.com/parcels/{delivery_id}
@@ -181,7 +182,8 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 			p.name = r.name(m.value)
 		case "extends":
 			base = r.extends(m)
-		case "lifecycle", "aliases", "final", "protect", "failed_attempts", "successful":
+			p.builtin = base.builtin
+		case "lifecycle", "aliases", "final", "protect", "failed_attempts", "successful", "returns":
 			sections[m.key] = m.value
 		case "dimension_labels":
 			p.dimensionLabels = r.dimensionLabels(m.value)
@@ -196,7 +198,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 				sections[m.key] = m.value
 				continue
 			}
-			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final, protect, failed_attempts, successful, dimension_labels, delivery_url, attributes, attribute_labels and event", m.key)
+			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final, protect, failed_attempts, successful, returns, dimension_labels, delivery_url, attributes, attribute_labels and event", m.key)
 		}
 	}
 	if root.Kind == yaml.MappingNode && p.name == "" {

@@ -30,7 +30,7 @@ func TestAProfileReportsAllErrorsAtOnce(t *testing.T) {
 		{"no name", event, []string{"line 1: name is missing"}},
 		{"unknown keys", "name: X!\ncolour: red\n" + event, []string{
 			`line 1: name "X!" is not 1 to 64 characters of [a-z][a-z0-9-]*`,
-			`line 2: unknown key "colour"; a profile has name, extends, lifecycle, aliases, final, protect, failed_attempts, successful, dimension_labels, delivery_url, attributes, attribute_labels and event`,
+			`line 2: unknown key "colour"; a profile has name, extends, lifecycle, aliases, final, protect, failed_attempts, successful, returns, dimension_labels, delivery_url, attributes, attribute_labels and event`,
 		}},
 		{"a key twice", head + head + event, []string{"line 2: name of the profile is already defined on line 1"}},
 		{"lifecycle and aliases", `name: {}

@@ -12,7 +12,7 @@ import (
 // lifecycle parses the statuses and aliases of a profile, with defaults from base, which may be nil.
 // It returns nil after an error.
 func (r *profileReader) lifecycle(base *model.Lifecycle, sections map[string]*yaml.Node) *model.Lifecycle {
-	list, aliases, final, successful := sections["lifecycle"], sections["aliases"], sections["final"], sections["successful"]
+	list, aliases, final := sections["lifecycle"], sections["aliases"], sections["final"]
 	before := len(r.problems)
 	statuses, lines := model.BuiltinStatuses(), []int(nil)
 	if base != nil {
@@ -39,14 +39,8 @@ func (r *profileReader) lifecycle(base *model.Lifecycle, sections map[string]*ya
 	for _, i := range r.terminalStatuses(final, "final", statuses) {
 		statuses[i].Final = true
 	}
-	if successful != nil && list == nil { // they replace those of the inherited lifecycle
-		for i := range statuses {
-			statuses[i].Successful = false
-		}
-	}
-	for _, i := range r.terminalStatuses(successful, "successful", statuses) {
-		statuses[i].Successful = true
-	}
+	r.successful(sections["successful"], statuses, list == nil)
+	r.returns(sections["returns"], statuses)
 	r.failedAttempts(sections["failed_attempts"], statuses)
 	r.protections(sections["protect"], statuses)
 	for _, f := range model.CheckStatuses(statuses) {

@@ -246,7 +246,7 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 		}
 		require.Contains(t, strings.Join(p.SourceWarnings(model.BuiltinLifecycle()), "\n"), want)
 	}
-	for _, name := range input.BuiltinProfiles() {
+	for _, name := range input.ReleasedProfiles() {
 		require.Empty(t, builtin(t, name).Warnings())
 	}
 }

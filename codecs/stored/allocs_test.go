@@ -28,7 +28,7 @@ func TestReadingAndWritingARowAllocatesNothing(t *testing.T) { //nolint:parallel
 		"read a row with a history": func() { _, err = buffer.Read(l, longWire) },
 		"append a row":              func() { room = stored.AppendRow(l, room[:0], row) },
 		"append a summary": func() {
-			room = codecs.AppendSummary(l, room[:0], "D-20261130-000042", row, model.Closing{Status: row.Latest.Status, ClosedAt: row.Latest.OccurredAt + 1})
+			room = codecs.AppendSummary(l, room[:0], "D-20261130-000042", row, model.Closing{Status: row.Latest.Status, ClosedAt: row.Latest.OccurredAt + 1}, model.Arrival{At: row.Latest.OccurredAt})
 		},
 	} {
 		require.Zero(t, testing.AllocsPerRun(100, do), name)

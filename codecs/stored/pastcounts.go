@@ -27,6 +27,7 @@ func promiseCountsFields(p *model.PromiseCounts, c *wire.Coder) {
 	c.Int32(4, &p.Closed)
 	c.Int32(5, &p.OnTime)
 	c.Int32(6, &p.Late)
+	c.Int32(7, &p.Arrived)
 }
 
 // pastCountsFields describes a record, whose position is a text.

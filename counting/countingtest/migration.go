@@ -11,7 +11,7 @@ import (
 // WithoutOutcomeSettings returns settings as a table stores them that has no failed attempts and no protections,
 // and that keeps the delivery of a deleted row. Such a table has none of the added rules either.
 func WithoutOutcomeSettings(values []model.Setting) []model.Setting {
-	return without(values, append(counting.AddedRuleNames(), "failed-attempts", "protect", "deleted-rows")...)
+	return without(values, append(counting.AddedRuleNames(), "failed-attempts", "protect", "deleted-rows", "successful", "returns")...)
 }
 
 func without(values []model.Setting, names ...string) []model.Setting {

@@ -174,9 +174,9 @@ func (r *Rules) Counted(d model.Delivery) model.Delivery {
 	return counted
 }
 
-// Modelled returns d without the members that only [Unbounded.Stays] and [Unbounded.Judge] model.
+// Modelled returns d without the members that only [Unbounded.Stays], [Unbounded.Arrival] and [Unbounded.Judge] model.
 func Modelled(d model.Delivery) model.Delivery {
-	d.LastEventAt, d.Stays, d.Partial, d.Punctuality = 0, nil, false, model.NotJudged
+	d.LastEventAt, d.Stays, d.Partial, d.Arrival, d.Punctuality = 0, nil, false, model.Arrival{}, model.NotJudged
 	return d
 }
 

@@ -66,16 +66,19 @@ type Verdicts struct{ Stuck, Overdue, AtRisk, OnTime, Late bool }
 // Judge returns the verdicts on the current delivery of an ID at the time now. It does not model corrections.
 func (u *Unbounded) Judge(id string, desk Desk, now int64) (v Verdicts) {
 	d, _ := u.Delivery(id)
+	arrival := u.Arrival(id)
+	judged := d.FirstPromisedBy != 0 && arrival.At != 0 && !arrival.Guessed
+	v.OnTime, v.Late = judged && arrival.At <= d.FirstPromisedBy, judged && arrival.At > d.FirstPromisedBy
 	if d.Closed {
-		judged := d.FirstPromisedBy != 0 && u.Rules.Lifecycle.Successful(d.Status)
-		return Verdicts{OnTime: judged && d.ClosedAt <= d.FirstPromisedBy, Late: judged && d.ClosedAt > d.FirstPromisedBy}
+		return v
 	}
 	exceeds := func(from int64, threshold time.Duration) bool {
 		return threshold > 0 && desk.exceeds(max(from, d.StartsAt), now, threshold)
 	}
 	v.Stuck = exceeds(d.Since, desk.StuckAfter) || exceeds(lastEventTime(u.Rules.current(u.Events(id))), desk.SilentAfter)
-	v.Overdue = d.PromisedBy != 0 && now > d.PromisedBy
-	v.AtRisk = d.PromisedBy != 0 && !v.Overdue && desk.AtRiskWithin > 0 && d.PromisedBy-now <= int64(desk.AtRiskWithin)
+	owed := d.PromisedBy != 0 && arrival.At == 0 && !arrival.Returning
+	v.Overdue = owed && now > d.PromisedBy
+	v.AtRisk = owed && !v.Overdue && desk.AtRiskWithin > 0 && d.PromisedBy-now <= int64(desk.AtRiskWithin)
 	return v
 }
 

@@ -136,6 +136,7 @@ func (u *Unbounded) Report(id string) (closed []Reported) {
 		}
 		if d := u.Rules.deliveryAmong(events, beforeEnd(set.all), streamTime); d.Closed {
 			events = u.Rules.current(events)
+			d.Arrival = u.Rules.arrival(events)
 			closed = append(closed, Reported{d, openedAt(&d, events), lastEventTime(events)})
 		}
 	}

@@ -48,7 +48,7 @@ func TestAReplacementOfAttributesSurvivesItsEncoding(t *testing.T) {
 
 func TestNoDecoderTakesAReplacementForAnEvent(t *testing.T) {
 	require.True(t, replacement.Is([]byte(documented)))
-	for _, name := range input.BuiltinProfiles() {
+	for _, name := range input.ReleasedProfiles() {
 		profile, _ := input.BuiltinProfile(name)
 		for _, format := range input.Formats() {
 			d, err := profile.NewDecoder(format)

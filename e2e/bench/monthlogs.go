@@ -127,7 +127,7 @@ func (l *monthLogs) addSummary(tick int) {
 	n := tick - lastStep*l.gap
 	id, _, p := monthID(n)
 	row := l.row(id, n, lastStep)
-	l.parts[p].summaries.add(id, codecs.AppendSummary(l.rules.Lifecycle, nil, id, row, row.Summarized))
+	l.parts[p].summaries.add(id, codecs.AppendSummary(l.rules.Lifecycle, nil, id, row, row.Summarized, l.rules.SummaryArrival(row, row.Summarized)))
 }
 
 func (l *monthLogs) commit(part *monthPartition, tick int) {

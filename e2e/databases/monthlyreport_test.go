@@ -170,9 +170,16 @@ func nonZero(object gjson.Result) map[string]int64 {
 	return harness.NonZero(counts)
 }
 
-// archivedRates runs the manual's query on an archive of all summaries. Only completed days are archived, so the archive
-// is made of a copy whose records are two days old.
+// archivedRates runs the manual's query on an archive of all summaries.
 func (d *dispatch) archivedRates() []string {
+	d.archiveAll()
+	query := scenario.ReferenceExample(d.T, "../how-to/monthly-reports.md", "couriers")
+	return harness.Lines(d.queryArchive(strings.Replace(query, "last_month", "deliveries(current_date - 30, current_date)", 1)))
+}
+
+// archiveAll archives all summaries. Only completed days are archived, so the archive is made of a copy whose records are
+// two days old.
+func (d *dispatch) archiveAll() {
 	t := d.T
 	t.Helper()
 	d.AwaitDecided(d.Topic("delivery-summaries"))
@@ -185,15 +192,19 @@ func (d *dispatch) archivedRates() []string {
 	}
 	later.Produce(summaries...)
 	later.MustRun([]string{"archive"}, "--to="+filepath.Join(d.Dir, "archive"), "--since="+told.Format(time.DateOnly))
+}
 
+// queryArchive runs a script with the manual's definitions, and returns its output as CSV without quotes.
+func (d *dispatch) queryArchive(query string) string {
+	t := d.T
+	t.Helper()
 	program, err := exec.CommandContext(t.Context(), "../external/duckdb/install").Output()
 	require.NoError(t, err, "installing DuckDB")
 	definitions, err := os.ReadFile("../../docs/reference/archive/definitions.sql")
 	require.NoError(t, err)
-	query := strings.Replace(scenario.ReferenceExample(t, "../how-to/monthly-reports.md", "couriers"), "last_month", "deliveries(current_date - 30, current_date)", 1)
 	duckdb := exec.CommandContext(t.Context(), strings.TrimSpace(string(program)), "-csv", "-noheader", "-bail", "-init", "/dev/null")
 	duckdb.Dir, duckdb.Stdin = d.Dir, strings.NewReader(string(definitions)+query)
 	out, err := duckdb.CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	return harness.Lines(strings.ReplaceAll(string(out), `"`, ""))
+	return strings.ReplaceAll(string(out), `"`, "")
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/counting"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/model"
 	"deliverystat/processors/simulator"
@@ -108,8 +109,9 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 		add(row, &r.Event)
 	}
 	var summaries []Summary
+	settings := counting.DefaultSettings()
 	emit := func(id string, row *model.Row, closing model.Closing, at int64) {
-		summaries = append(summaries, Summary{time.Unix(0, at).UTC(), id, codecs.AppendSummary(lifecycle, nil, id, row, closing)})
+		summaries = append(summaries, Summary{time.Unix(0, at).UTC(), id, codecs.AppendSummary(lifecycle, nil, id, row, closing, settings.SummaryArrival(row, closing))})
 	}
 	delivered, _ := lifecycle.Lookup("DELIVERED")
 	returning, _ := lifecycle.Lookup("RETURNING")

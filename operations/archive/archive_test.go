@@ -355,7 +355,7 @@ func TestEachMemberOfASummaryHasAColumn(t *testing.T) {
 	}
 	require.NoError(t, json.Unmarshal(text, &schema))
 	columns := map[string]bool{}
-	for _, path := range parquet.SchemaOf(archive.AttributedRow{}).Columns() {
+	for _, path := range parquet.SchemaOf(archive.ArrivedRow{}).Columns() {
 		columns[path[0]] = true
 		for _, inner := range path[1:] {
 			columns[path[0]+"."+inner] = true

@@ -28,7 +28,7 @@ func BenchmarkObject(b *testing.B) {
 	extent := &Extent{Topic: "delivery-summaries", Spans: make([]Span, 1)}
 	b.ReportAllocs()
 	for b.Loop() {
-		o := newObject(io.Discard, extent, false)
+		o := newObject(io.Discard, extent, ofRow)
 		for range 10 {
 			for _, r := range records {
 				require.NoError(b, o.add(r, 0))

@@ -48,7 +48,7 @@ func (l *log) story(archivedIDs, id, attributes, text string) {
 			closing = model.Closing{Status: status, ClosedAt: instant}
 		}
 	}
-	l.append(0, archivedIDs, id, string(codecs.AppendSummary(lifecycle, nil, id, row, closing)))
+	l.append(0, archivedIDs, id, string(codecs.AppendSummary(lifecycle, nil, id, row, closing, model.Arrival{})))
 }
 
 // pairs reads "region=seoul service=courier-a".

@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"errors"
 	"fmt"
 	"io"
 
@@ -19,56 +18,66 @@ const (
 	batchRows = 256
 )
 
-// errHasAttributes says that the object must be written again, with the column attributes.
-var errHasAttributes = errors.New("a summary has named attributes")
+// lackedColumnsError says that the object must be written again, with more columns.
+type lackedColumnsError struct{ needed columns }
+
+func (*lackedColumnsError) Error() string { return "a summary needs a column that the file lacks" }
 
 // object writes rows as Parquet. The same rows give the same bytes.
 type object struct {
-	writer     io.Closer
-	encode     func([]AttributedRow) (int, error)
-	attributed bool // the object has the column attributes
+	writer  io.Closer
+	encode  func([]ArrivedRow) (int, error)
+	columns columns
 
-	batch    []AttributedRow
+	batch    []ArrivedRow
 	summary  codecs.Summary // reused for each record
 	records  int64
 	unparsed int64 // records that are not summaries
 }
 
-func newObject(to io.Writer, extent *Extent, attributed bool) *object {
+func newObject(to io.Writer, extent *Extent, has columns) *object {
 	options := append([]parquet.WriterOption{
 		parquet.Compression(&parquet.Zstd),
 		parquet.DataPageVersion(1),
 		parquet.MaxRowsPerRowGroup(groupRows),
 		parquet.CreatedBy("deliverystat", "1.0.0", "archive"), // not the release, so that every release writes the same bytes
 	}, extent.metadata()...)
-	o := &object{attributed: attributed, batch: make([]AttributedRow, 0, batchRows)}
-	if attributed {
-		writer := parquet.NewGenericWriter[AttributedRow](to, options...)
+	o := &object{columns: has, batch: make([]ArrivedRow, 0, batchRows)}
+	switch has {
+	case ofRow:
+		writeAs(o, to, options, func(row *ArrivedRow) Row { return row.Row })
+	case ofAttributedRow:
+		writeAs(o, to, options, func(row *ArrivedRow) AttributedRow { return row.AttributedRow })
+	case ofArrivedRow:
+		writer := parquet.NewGenericWriter[ArrivedRow](to, options...)
 		o.writer, o.encode = writer, writer.Write
-		return o
 	}
-	writer, rows := parquet.NewGenericWriter[Row](to, options...), make([]Row, batchRows)
-	o.writer, o.encode = writer, func(batch []AttributedRow) (int, error) {
+	return o
+}
+
+// writeAs makes o write only a part of each row.
+func writeAs[T any](o *object, to io.Writer, options []parquet.WriterOption, part func(*ArrivedRow) T) {
+	writer, rows := parquet.NewGenericWriter[T](to, options...), make([]T, batchRows)
+	o.writer, o.encode = writer, func(batch []ArrivedRow) (int, error) {
 		for i := range batch {
-			rows[i] = batch[i].Row
+			rows[i] = part(&batch[i])
 		}
 		return writer.Write(rows[:len(batch)])
 	}
-	return o
 }
 
 func (o *object) add(r *kafka.Record, partition int32) error {
 	n := len(o.batch)
 	o.batch = o.batch[:n+1] // reuses the timeline buffer of the previous row
 	row := &o.batch[n]
-	row.Attributes = nil
+	row.Attributes, row.ArrivedAt = nil, 0
 	if row.fill(r, partition, &o.summary) {
-		row.Attributes = o.summary.Attributes
+		row.Attributes, row.ArrivedAt = o.summary.Attributes, micros(o.summary.ArrivedAt)
 	} else {
 		o.unparsed++
 	}
-	if row.Attributes != nil && !o.attributed {
-		return errHasAttributes
+	if needed := row.needs(); needed > o.columns {
+		return &lackedColumnsError{needed}
 	}
 	o.records++
 	if len(o.batch) == batchRows {

@@ -50,6 +50,32 @@ type AttributedRow struct {
 	Attributes map[string]string `parquet:"attributes,optional" parquet-key:",dict" parquet-value:",plain"`
 }
 
+// ArrivedRow is the Row of a day on which a summary has an arrival. The days before that lack the column, for the same reason.
+type ArrivedRow struct {
+	AttributedRow
+	ArrivedAt int64 `parquet:"arrived_at,optional,timestamp(microsecond)"`
+}
+
+// columns says which of the three types of rows a file has. Each has the columns of the earlier ones.
+type columns uint8
+
+const (
+	ofRow columns = iota
+	ofAttributedRow
+	ofArrivedRow
+)
+
+// needs returns the fewest columns that hold row.
+func (row *ArrivedRow) needs() columns {
+	switch {
+	case row.ArrivedAt != 0:
+		return ofArrivedRow
+	case row.Attributes != nil:
+		return ofAttributedRow
+	}
+	return ofRow
+}
+
 // SingleStay is one uninterrupted time in a status.
 type SingleStay struct {
 	Status  string   `parquet:"status,optional,dict"`

@@ -182,19 +182,23 @@ func (a *Archive) write(ctx context.Context, d Day, starts []logStart, firstComp
 	if err != nil {
 		return err
 	}
-	if err = a.writeObject(ctx, d, extent, false); errors.Is(err, errHasAttributes) { // usually at the first record
-		return a.writeObject(ctx, d, extent, true)
+	for has := ofRow; ; {
+		err = a.writeObject(ctx, d, extent, has)
+		lacked, again := errors.AsType[*lackedColumnsError](err) // usually at one of the first records
+		if !again {
+			return err
+		}
+		has = lacked.needed
 	}
-	return err
 }
 
-func (a *Archive) writeObject(ctx context.Context, d Day, extent *Extent, attributed bool) error {
+func (a *Archive) writeObject(ctx context.Context, d Day, extent *Extent, has columns) error {
 	draft, err := a.Store.Create(d)
 	if err != nil {
 		return err
 	}
 	defer draft.Discard()
-	object := newObject(draft, extent, attributed)
+	object := newObject(draft, extent, has)
 	done, of := int64(0), extent.records()
 	for p, span := range extent.Spans {
 		err := a.Log.read(ctx, int32(p), span, func(r *kafka.Record) error {

@@ -16,6 +16,7 @@ type Line struct {
 	OpenedAt, ClosedAt          int64
 	FirstPromisedBy, PromisedBy int64
 	Region, Service             string
+	ArrivedAt                   int64
 }
 
 // String shows the line in failure reports.
@@ -26,15 +27,15 @@ func (l Line) String() string {
 		}
 		return time.Unix(0, at).UTC().Format("01-02T15:04:05.999999999")
 	}
-	return fmt.Sprintf("%s from %s to %s, promised by %s and then %s, in %q by %q",
-		l.Outcome, hour(l.OpenedAt), hour(l.ClosedAt), hour(l.FirstPromisedBy), hour(l.PromisedBy), l.Region, l.Service)
+	return fmt.Sprintf("%s from %s to %s, promised by %s and then %s, in %q by %q, arrived at %s",
+		l.Outcome, hour(l.OpenedAt), hour(l.ClosedAt), hour(l.FirstPromisedBy), hour(l.PromisedBy), l.Region, l.Service, hour(l.ArrivedAt))
 }
 
 // LineOf returns the line that the reference model expects for a delivery. The region and the service must be dimensions.
 func LineOf(rules *referencemodel.Rules, d referencemodel.Reported) Line {
 	return Line{
 		rules.Lifecycle.Name(d.Status), d.OpenedAt, d.ClosedAt, d.FirstPromisedBy, d.PromisedBy,
-		d.Attributes[model.Region], d.Attributes[model.Service],
+		d.Attributes[model.Region], d.Attributes[model.Service], d.Arrival.At,
 	}
 }
 
@@ -61,7 +62,7 @@ func Lines(summaries []codecs.Summary, lateness time.Duration) (lines []Line) {
 	}
 	for _, s := range Standing(summaries, lateness) {
 		lines = append(lines, Line{
-			s.Outcome, nanos(s.OpenedAt), nanos(s.ClosedAt), nanos(s.FirstPromisedBy), nanos(s.PromisedBy), s.Region, s.Service,
+			s.Outcome, nanos(s.OpenedAt), nanos(s.ClosedAt), nanos(s.FirstPromisedBy), nanos(s.PromisedBy), s.Region, s.Service, nanos(s.ArrivedAt),
 		})
 	}
 	return lines

@@ -90,7 +90,7 @@ func (f *Format) Display() (dimensionLabels map[string]map[string]string, delive
 // all that are built in. Call it after Check.
 func (f *Format) KnownProfiles() []*input.Profile {
 	all := []*input.Profile{f.checked()}
-	for _, name := range input.BuiltinProfiles() {
+	for _, name := range input.ReleasedProfiles() {
 		p, _ := input.BuiltinProfile(name) // there is one of each name
 		all = append(all, p)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/counting"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
@@ -139,6 +140,7 @@ func (c *Topics) compareSettings(ctx context.Context, r *TopicsReport) error {
 	names := c.settings.Topics()
 	deliveries, ok := c.Existing[names.DeliveryTable]
 	if !ok {
+		c.noteOutdatedProfiles(r, nil)
 		return nil
 	}
 	settings, err := config.TableSettings(&c.settings.Naming, &c.settings.Format, &c.settings.Semantics, &c.settings.Sourcing)
@@ -151,6 +153,7 @@ func (c *Topics) compareSettings(ctx context.Context, r *TopicsReport) error {
 	if err != nil {
 		return err
 	}
+	c.noteOutdatedProfiles(r, rows)
 	if old := counting.Unmigrated(rows); len(old) > 0 {
 		r.Change = []string{cmp.Or(settings.CheckMigration(old...), counting.ErrNotMigrated).Error()}
 		return nil
@@ -165,4 +168,13 @@ func (c *Topics) compareSettings(ctx context.Context, r *TopicsReport) error {
 	sources, err := config.DescribeSourceChanges(c.settings, rows)
 	r.Notes = append(r.Notes, sources...)
 	return err
+}
+
+// noteOutdatedProfiles adds the step to the current profiles, or for a new table, the error with which serve would stop.
+func (c *Topics) noteOutdatedProfiles(r *TopicsReport, rows []*model.CheckpointRow) {
+	if !config.IsNewTable(rows) {
+		r.Notes = append(r.Notes, c.settings.OutdatedProfileSteps()...)
+	} else if err := c.settings.CheckProfilesOfNewTable(); err != nil {
+		r.Notes = append(r.Notes, "serve will not start: "+err.Error())
+	}
 }

@@ -29,6 +29,9 @@ func (s *Service) checkSettings(ctx context.Context, cluster *brokers.Cluster, p
 	if s.sourceDecoders, err = s.o.SourceDecoders(); err != nil {
 		return exit.With(exit.Usage, err)
 	}
+	if err := s.o.CheckProfilesOfNewTable(); err != nil && config.IsNewTable(rows) {
+		return exit.With(exit.Usage, err)
+	}
 	unmigrated := counting.Unmigrated(rows)
 	if err := s.checkMigration(cluster, unmigrated); err != nil {
 		return err

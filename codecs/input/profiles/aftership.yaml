@@ -21,7 +21,7 @@ lifecycle:
   - {name: INFO_RECEIVED, labels: {ko: 접수, en: Info received}}
   - {name: IN_TRANSIT, labels: {ko: 이동 중, en: In transit}}
   - {name: OUT_FOR_DELIVERY, labels: {ko: 배송 출발, en: Out for delivery}}
-  - {name: AVAILABLE_FOR_PICKUP, labels: {ko: 수령 대기, en: Available for pickup}}
+  - {name: AVAILABLE_FOR_PICKUP, successful: true, labels: {ko: 수령 대기, en: Available for pickup}}
   - {name: ATTEMPT_FAIL, labels: {ko: 배송 시도 실패, en: Failed attempt}}
   - {name: EXCEPTION, labels: {ko: 예외, en: Exception}}
   - {name: DELIVERED, terminal: true, labels: {ko: 배송 완료, en: Delivered}}

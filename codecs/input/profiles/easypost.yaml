@@ -18,7 +18,7 @@ lifecycle:
   - {name: PRE_TRANSIT, labels: {ko: 접수, en: Pre-transit}}
   - {name: IN_TRANSIT, labels: {ko: 이동 중, en: In transit}}
   - {name: OUT_FOR_DELIVERY, labels: {ko: 배송 출발, en: Out for delivery}}
-  - {name: AVAILABLE_FOR_PICKUP, labels: {ko: 수령 대기, en: Available for pickup}}
+  - {name: AVAILABLE_FOR_PICKUP, successful: true, labels: {ko: 수령 대기, en: Available for pickup}}
   - {name: DELIVERED, terminal: true, labels: {ko: 배송 완료, en: Delivered}}
   - {name: RETURN_TO_SENDER, terminal: true, labels: {ko: 반송, en: Return to sender}}
   - {name: FAILURE, terminal: true, labels: {ko: 배송 실패, en: Failure}}

@@ -60,7 +60,7 @@ func wall(meanings map[string][]meaning) []cog.Builder[dashboard.Panel] {
 			OverrideByFieldType("string", verbatim()).
 			OverrideByFieldType("number", dataLink("Open the region on the board", boardLink("region=${__data.fields.region:percentencode}"))).Span(12).Height(5).Id(6),
 		numbers("Outcomes", "Unsuccessful: the share of today's closed deliveries whose outcome the profile does not call successful. "+
-			"On time: the share of successful deliveries that met their first promise, among those for which that is known. Coverage: the share for which it is known.",
+			"On time: the share of arrivals that met their first promise, among those for which that is known. A parcel in a locker has arrived. Coverage: the share for which it is known.",
 			unsuccessfulToday(), "Unsuccessful today", punctuality("on_time", "on_time|late"), "On time, last {{hours}} h",
 			punctuality("on_time|late", ".+"), "Coverage of on time").
 			Unit(units.PercentUnit).Decimals(1).Text(large(20).ValueSize(44)).Span(12).Height(5),

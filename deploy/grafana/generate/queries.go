@@ -102,7 +102,7 @@ func unsuccessfulToday() string {
 	return orUnknown(fmt.Sprintf("1 - %s / (%s > 0) or %s * group by (namespace, job) (%s == 0)", total(deliveredToday()), closed, noneClosed, closed))
 }
 
-// punctuality divides the successful deliveries of the window whose label promise matches part by those
+// punctuality divides the arrivals of the window whose label promise matches part by those
 // that match whole. It is absent without any, and has the length of the window in the label hours.
 func punctuality(part, whole string) string {
 	count := func(promises string) string {

@@ -9,7 +9,8 @@ CREATE EXTERNAL TABLE delivery_summaries (
   unreadable binary, told_at timestamp, kafka_partition int, kafka_offset bigint,
   correction struct<kind:string, `by`:string, reason:string, as_of:timestamp>,
   promised_by timestamp, first_promised_by timestamp, starts_at timestamp, delay_seconds double,
-  `partial` boolean, stays array<struct<status:string, since:timestamp, seconds:double>>, attributes map<string,string>)
+  `partial` boolean, stays array<struct<status:string, since:timestamp, seconds:double>>, attributes map<string,string>,
+  arrived_at timestamp)
 PARTITIONED BY (dt string) STORED AS PARQUET LOCATION 's3://books/deliveries/'
 TBLPROPERTIES (
   'projection.enabled' = 'true', 'projection.dt.type' = 'date', 'projection.dt.format' = 'yyyy-MM-dd',
@@ -24,7 +25,8 @@ CREATE TABLE delivery_summaries (
   unreadable varbinary, told_at timestamp, kafka_partition integer, kafka_offset bigint,
   correction row(kind varchar, "by" varchar, reason varchar, as_of timestamp),
   promised_by timestamp, first_promised_by timestamp, starts_at timestamp, delay_seconds double,
-  partial boolean, stays array(row(status varchar, since timestamp, seconds double)), attributes map(varchar, varchar), dt varchar
+  partial boolean, stays array(row(status varchar, since timestamp, seconds double)), attributes map(varchar, varchar),
+  arrived_at timestamp, dt varchar
 ) WITH (external_location = 's3://books/deliveries/', format = 'PARQUET', partitioned_by = ARRAY['dt']);
 
 CALL system.sync_partition_metadata('default', 'delivery_summaries', 'ADD');
@@ -32,6 +34,9 @@ CALL system.sync_partition_metadata('default', 'delivery_summaries', 'ADD');
 -- Neither engine has parameterized views, so materialize the month. For another cutoff day, change 2026-12-10.
 CREATE TABLE november AS
 SELECT delivery_id, outcome, status, region, service, opened_at, closed_at, closed_on, starts_at, delay_seconds, timeline,
+  coalesce(arrived_at, CASE    -- for older summaries; list your returns and your successful outcomes
+    WHEN first_promised_by IS NOT NULL AND delay_seconds IS NULL AND any_match(timeline, s -> s.status IN ('RETURNING', 'RETURNED')) THEN NULL
+    WHEN outcome IN ('DELIVERED') THEN closed_at END) AS arrived_at,
   coalesce(stays, transform(timeline, s -> CAST(ROW(s.status, s.first, s.seconds) AS row(status varchar, since timestamp, seconds double)))) AS stays,
   coalesce(partial, contains(zip_with(timeline, slice(timeline, 2, 256), (s, later) -> s.last > later.first), true), false) AS partial
 FROM (SELECT *, date(at_timezone(with_timezone(closed_at, 'UTC'), zone)) AS closed_on,
@@ -51,7 +56,14 @@ FROM november GROUP BY 1 ORDER BY 1;
 -- on-time rate
 SELECT service, 100e0 * count_if(delay_seconds <= 0) / nullif(count(delay_seconds), 0) AS on_time_percent,
   100e0 * count(delay_seconds) / count(*) AS coverage_percent
-FROM november WHERE outcome = 'DELIVERED' GROUP BY 1 ORDER BY 1;
+FROM november WHERE arrived_at IS NOT NULL GROUP BY 1 ORDER BY 1;
+
+-- share of first attempts that succeed. List the statuses of your failed attempts.
+SELECT service, count(*) AS attempted, 100e0 * count_if(NOT failed) / count(*) AS first_attempt_percent
+FROM (SELECT service, arrived_at,
+        any_match(timeline, s -> s.status IN ('FAILED') AND (arrived_at IS NULL OR s.first < arrived_at)) AS failed
+      FROM november) AS attempts
+WHERE failed OR arrived_at IS NOT NULL GROUP BY 1 ORDER BY 1;
 
 -- time per status. Athena and Trino expand an array of rows differently, so each field is an array of its own.
 SELECT region, service, t.status, count(*) AS deliveries,
@@ -80,10 +92,11 @@ FROM november LEFT JOIN (VALUES ('courier-a', 'DELIVERED', 3300), ('courier-b', 
   USING (service, outcome)
 GROUP BY 1, 2 ORDER BY 1, 2;
 
--- November's deliveries at an instant in UTC
+-- November's deliveries at an instant in UTC, without those between an outcome and a return or a second attempt
 SELECT t.status, count(*) AS deliveries
 FROM november
 CROSS JOIN UNNEST(transform(stays, s -> s.status), transform(stays, s -> s.since), transform(stays, s -> s.seconds)) AS t(status, since, seconds)
 WHERE t.since <= TIMESTAMP '2026-11-14 12:00'
   AND date_add('millisecond', CAST(1000 * t.seconds AS bigint), t.since) > TIMESTAMP '2026-11-14 12:00'
+  AND t.status NOT IN (SELECT outcome FROM delivery_summaries WHERE dt BETWEEN '2026-10-31' AND '2026-12-10' AND outcome IS NOT NULL)
 GROUP BY 1 ORDER BY 1;

@@ -8,7 +8,7 @@ catalog = load_catalog("books")
 if not catalog.table_exists("delivery.summaries"):
     catalog.create_table("delivery.summaries", pq.read_schema(files[0]).remove_metadata())
 table = catalog.load_table("delivery.summaries")
-for file in files:    # newer releases and named attributes add columns
+for file in files:    # newer releases, named attributes and arrivals add columns
     with table.update_schema() as update:
         update.union_by_name(pq.read_schema(file).remove_metadata())
 table.add_files(files)

@@ -3,11 +3,22 @@
 --   duckdb -init definitions.sql < queries.sql
 
 .print ### on-time
--- An on-time delivery closed by the first promised time. Coverage is the share of deliveries with a known delay.
--- List your successful outcomes.
+-- An on-time delivery arrived by the first promised time, even if it was returned later or never collected.
+-- Coverage is the share of arrivals with a known delay.
 SELECT service, count(*) AS delivered, round(100 * avg((delay_seconds <= 0)::INT), 1) AS on_time_percent,
   round(100 * count(delay_seconds) / count(*), 1) AS coverage_percent
-FROM november WHERE outcome IN ('DELIVERED')
+FROM november WHERE arrived_at IS NOT NULL
+GROUP BY ALL ORDER BY ALL;
+
+.print ### first-attempts
+-- The share of first attempts that succeed, among the deliveries that have arrived or have had a failed attempt.
+-- List the statuses of your failed attempts, whether they are live or terminal.
+WITH attempts AS (
+  SELECT service, arrived_at,
+    list_contains([s.status IN ('FAILED') AND s.first < coalesce(arrived_at, 'infinity') FOR s IN timeline], true) AS failed
+  FROM november)
+SELECT service, count(*) AS attempted, round(100 * avg((NOT failed)::INT), 1) AS first_attempt_percent
+FROM attempts WHERE failed OR arrived_at IS NOT NULL
 GROUP BY ALL ORDER BY ALL;
 
 .print ### durations
@@ -68,10 +79,13 @@ ORDER BY ALL;
 .print ### instant
 -- The counts at an instant. Live deliveries have no summary, so the result is exact only once all deliveries of that
 -- instant are archived. A partial summary may count under another status.
+-- A delivery is not under way between an outcome and a return or a second attempt. The archive shows which statuses are outcomes.
 CREATE MACRO under_way(instant) AS TABLE
 SELECT s.status, count(*) AS deliveries
 FROM deliveries(instant::TIMESTAMPTZ::DATE, current_date), unnest(stays) AS t(s)
 WHERE s.since <= instant::TIMESTAMPTZ AND instant::TIMESTAMPTZ < s.since + to_microseconds((1e6 * s.seconds)::BIGINT)
+  AND NOT list_contains(successful_outcomes(), s.status)
+  AND s.status NOT IN (SELECT outcome FROM delivery_summaries WHERE dt >= instant::TIMESTAMPTZ::DATE - 1 AND outcome IS NOT NULL)
 GROUP BY ALL ORDER BY ALL;
 
 FROM under_way('2026-11-30 22:20');

@@ -112,11 +112,12 @@ func TestTheManualsArchiveQueries(t *testing.T) {
 			"courier-a,DELIVERED,2,3300.00,6600.00\n" +
 			"courier-b,DELIVERED,2,3100.00,6200.00\n" +
 			"NULL,ABANDONED,1,NULL,NULL",
-		"as-known":     "delivery_id,was,is_now\nD-4,DELIVERED,NULL",
-		"on-time":      "service,delivered,on_time_percent,coverage_percent\ncourier-a,2,NULL,0.0\ncourier-b,2,NULL,0.0",
-		"corrections":  "delivery_id,outcome,kind,by,reason",
-		"closed-month": "",
-		"instant":      "status,deliveries\nASSIGNED,1",
+		"as-known":       "delivery_id,was,is_now\nD-4,DELIVERED,NULL",
+		"on-time":        "service,delivered,on_time_percent,coverage_percent\ncourier-a,2,NULL,0.0\ncourier-b,2,NULL,0.0",
+		"first-attempts": "service,attempted,first_attempt_percent\ncourier-a,2,100.0\ncourier-b,2,100.0",
+		"corrections":    "delivery_id,outcome,kind,by,reason",
+		"closed-month":   "",
+		"instant":        "status,deliveries\nASSIGNED,1",
 	} {
 		result, asked := results[title]
 		require.True(t, asked, title)

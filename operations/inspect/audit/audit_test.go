@@ -229,7 +229,7 @@ func TestSettingsAreReadBackAsTheyWereWritten(t *testing.T) {
 // The input is read by the profile that the table was written with, in whatever place that is.
 func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 	var profiles audit.Profiles
-	for _, name := range input.BuiltinProfiles() {
+	for _, name := range input.ReleasedProfiles() {
 		p, _ := input.BuiltinProfile(name)
 		profiles = append(profiles, p)
 	}

@@ -36,7 +36,7 @@ type logged struct {
 // (TestWhatReleasesHaveStoredOpens, in e2e, opens the same on a real Kafka.)
 func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 	var profiles audit.Profiles
-	for _, name := range input.BuiltinProfiles() {
+	for _, name := range input.ReleasedProfiles() {
 		p, ok := input.BuiltinProfile(name)
 		require.True(t, ok, name)
 		profiles = append(profiles, p)

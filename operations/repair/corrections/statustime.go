@@ -32,7 +32,7 @@ func (f *rowReader) datesStatus(v gjson.Result, e *model.Event, aliased, nested 
 	v.ForEach(func(key, member gjson.Result) bool {
 		name := f.columns.named(key.Str)
 		says := name.anyStatus || name.subject != "" && f.settings.Lifecycle.Resolve(name.subject) == e.Status ||
-			name.subject == "delivered" && f.settings.Lifecycle.Successful(e.Status) || key.Str == "time" && v.Get("specversion").Exists() // of a CloudEvent
+			name.subject == "delivered" && f.settings.Lifecycle.SuccessfulOutcome(e.Status) || key.Str == "time" && v.Get("specversion").Exists() // of a CloudEvent
 		found = says && (!aliased || name.column != columnOccurredAt) && member.String() != "" && (name.folded == f.timeField ||
 			(!nested || strings.HasSuffix(f.timeField, name.folded)) && f.time(member, e) == e.OccurredAt) ||
 			member.IsObject() && f.datesStatus(member, e, aliased, true)

@@ -22,12 +22,13 @@ const (
 )
 
 const (
-	howToDate     = " (a row's time may be that of a later update; add closed_at, or if that time is the closing's, export it once more AS closed_at)"
-	undatedGap    = "the closing times of %d deliveries" + howToDate
-	onTimeGap     = "the on-time and late counts of %d deliveries "
-	stuckGap      = "the stuck counts of %d live deliveries "
-	lateReportGap = "the closing times of %d deliveries (closed_at is a little later than the event, whose time counts)"
-	laterGap      = stuckGap + "(occurred_at is later than the start of the status, and may be the time of any update; " +
+	howToDate         = " (a row's time may be that of a later update; add closed_at, or if that time is the closing's, export it once more AS closed_at)"
+	undatedGap        = "the closing times of %d deliveries" + howToDate
+	onTimeGap         = "the on-time and late counts of %d deliveries "
+	earlierArrivalGap = onTimeGap + "(they arrived before their current status began, and an export has only the time of that status)"
+	stuckGap          = "the stuck counts of %d live deliveries "
+	lateReportGap     = "the closing times of %d deliveries (closed_at is a little later than the event, whose time counts)"
+	laterGap          = stuckGap + "(occurred_at is later than the start of the status, and may be the time of any update; " +
 		"if it is that of the status change, export updated_at too, or name it status_changed_at)"
 	lateStartGap = stuckGap + "(the row's time is a little later than the event, whose time counts; " +
 		"only --apply sets the exported time)"
@@ -135,7 +136,7 @@ func (g *gaps) addClosed(d *delivery) {
 	case !dated:
 		g.note(undatedGap, closedCounts, g.timeCoverage(d, d.closedAt))
 	}
-	if d.promise.at == 0 || !g.settings.Lifecycle.Successful(d.status) || !g.counts(d.closedAt) {
+	if !d.promise.arrived || !g.counts(d.closedAt) {
 		return
 	}
 	switch {
@@ -145,6 +146,8 @@ func (g *gaps) addClosed(d *delivery) {
 	// proves nothing. The exception is a corrected promise that replaced the promise of the closing event.
 	case d.promise.revised && !d.promise.refuted:
 		g.note(onTimeGap+"(their promises were revised or corrected, and an export has only the latest)", onTimeCounts, comparison.CoversTimes)
+	case !d.promise.byStatus:
+		g.note(earlierArrivalGap, onTimeCounts, comparison.CoversTimes)
 	case !dated && g.reportedLate(d):
 		if d.closedAt <= d.promise.at && d.promise.at < d.export.ClosedAt {
 			g.note(onTimeGap+"(only the event meets the promise)", onTimeCounts, comparison.CoversTimes)
@@ -155,6 +158,13 @@ func (g *gaps) addClosed(d *delivery) {
 }
 
 func (g *gaps) addLive(d *delivery) {
+	switch {
+	case !d.promise.arrived || !g.counts(d.since):
+	case !d.promise.byStatus:
+		g.note(earlierArrivalGap, onTimeCounts, comparison.CoversTimes)
+	case !g.datesStatus(d.export):
+		g.note(onTimeGap+"(a row's time need not be that of the arrival)", onTimeCounts, comparison.CoversTimes)
+	}
 	switch result := g.compareSince(d); {
 	case result == sinceHarmless:
 		g.note(stuckGap+"(their status began a little earlier or later, which changes no count yet)", stuckCounts, comparison.CoversTimes)

@@ -73,7 +73,11 @@ type firstPromise struct {
 	revised   bool // a later event had another promise
 	atClosing bool // the last event with a promise has a terminal status
 	refuted   bool // the closing event had another promise, and a correction has restored the first promise
-	judged    bool // the delivery has closed at a known time, so the delivery is either on time or late
+	judged    bool // the delivery has arrived at a known time, so the delivery is either on time or late
+	arrived   bool
+	// byStatus means that the delivery has arrived when its current status began. The time of that status in an export
+	// then decides whether the delivery is on time. The time of a collection or of a return does not.
+	byStatus bool
 }
 
 func firstPromiseOf(s *counting.Settings, row *model.Row) (p firstPromise) {
@@ -88,9 +92,16 @@ func firstPromiseOf(s *counting.Settings, row *model.Row) (p firstPromise) {
 		p.refuted = p.atClosing && p.revised && e.PromisedBy == p.at
 		p.revised, p.atClosing = p.revised || e.PromisedBy != p.at, s.Lifecycle.Terminal(e.Status)
 	}
-	if p.at != 0 && s.Lifecycle.Terminal(row.Latest.Status) {
-		_, p.judged = s.Lifecycle.Delay(row, model.Closing{Status: row.Latest.Status, ClosedAt: s.ClosedAt(row)})
+	if p.at == 0 {
+		return p
 	}
+	arrival, began := s.Arrival(row), row.StatusSince()
+	if s.Lifecycle.Terminal(row.Latest.Status) {
+		began = s.ClosedAt(row)
+	}
+	_, p.judged = arrival.Delay(p.at)
+	p.arrived = arrival.At != 0
+	p.byStatus = arrival.At == began && s.Lifecycle.Successful(row.Latest.Status)
 	return p
 }
 

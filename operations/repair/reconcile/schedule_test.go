@@ -132,7 +132,7 @@ func TestALostClosingIsJudgedOnlyByAnExportedClosingTime(t *testing.T) {
 
 		row := p.table.Row("a")
 		require.Equal(t, e.Status, row.Latest.Status)
-		require.Equal(t, want, l.PunctualityOf(row, model.Closing{Status: e.Status, ClosedAt: p.settings.ClosedAt(row)}))
+		require.Equal(t, want, p.settings.Arrival(row).Punctuality(row.Schedule.Times().FirstPromisedBy))
 	})
 }
 
@@ -199,6 +199,6 @@ func TestAClosingThatAnEventHasDatedIsStillJudgedAfterACorrection(t *testing.T) 
 
 		require.Len(t, before.Differences, 1)
 		row := p.table.Row("a")
-		require.Equal(t, model.Late, l.PunctualityOf(row, model.Closing{Status: e.Status, ClosedAt: p.settings.ClosedAt(row)}))
+		require.Equal(t, model.Late, p.settings.Arrival(row).Punctuality(row.Schedule.Times().FirstPromisedBy))
 	})
 }

@@ -101,17 +101,28 @@ func (c *comparer) near(a, b int64) bool { return max(a-b, b-a) <= c.tolerance()
 func (c *comparer) closingChangesCounts(d *delivery) bool {
 	at := exportedClosing(d.export)
 	day := func(t int64) string { return time.Unix(0, t).In(c.zone).Format(time.DateOnly) }
-	promised := d.promise.at != 0 && c.settings.Lifecycle.Successful(d.status)
 	movesInTime := c.counts(at) != c.counts(d.closedAt) || day(at) != day(d.closedAt)
-	changesPunctuality := promised && (at > d.promise.at) != (d.closedAt > d.promise.at)
-	return movesInTime || c.judgesAnew(d) || changesPunctuality
+	return movesInTime || c.judgesAnew(d) || changesPunctuality(d, d.closedAt, at)
 }
 
-// judgesAnew reports whether a delivery is neither on time nor late only because the table lacks its closing time,
-// and the export has that time.
+// changesPunctuality reports whether a delivery would be judged differently if its current status had begun at the
+// exported time, and not at the table's.
+func changesPunctuality(d *delivery, table, exported int64) bool {
+	return d.promise.byStatus && (exported > d.promise.at) != (table > d.promise.at)
+}
+
+// judgesAnew reports whether a delivery is neither on time nor late only because the table lacks the time of its
+// arrival, and the export has that time.
 func (c *comparer) judgesAnew(d *delivery) bool {
-	hasUnjudgedPromise := d.promise.at != 0 && !d.promise.judged
-	return d.export.ClosedAt != 0 && hasUnjudgedPromise && c.settings.Lifecycle.Successful(d.status)
+	return d.promise.byStatus && !d.promise.judged && c.datesStatus(d.export)
+}
+
+// datesStatus reports whether an exported row certainly has the time at which its status began.
+func (c *comparer) datesStatus(r *corrections.Row) bool {
+	if c.settings.Lifecycle.Terminal(r.Status) {
+		return r.ClosedAt != 0
+	}
+	return !r.Updated && !c.loneOccurredAt
 }
 
 // sinceVerdict is what an export says about the start of a live status.
@@ -121,7 +132,7 @@ const (
 	sinceProved   sinceVerdict = iota
 	sinceUnknown               // the row's time need not be the start of the status
 	sinceLater                 // a lone occurred_at is later, and may be the time of any update
-	sinceHarmless              // the times differ a little, and the delivery is stuck by both times or by neither
+	sinceHarmless              // the times differ a little, and the delivery is stuck and on time by both or by neither
 	sinceReported              // the row is a little later than the event, as after a late report
 	sinceDiffers
 )
@@ -136,6 +147,8 @@ func (c *comparer) compareSince(d *delivery) sinceVerdict {
 	switch {
 	case d.export.Updated:
 		return sinceUnknown
+	case c.judgesAnew(d):
+		return sinceDiffers
 	case c.near(at, d.since):
 		return sinceProved
 	case c.hasLatestTime(d):
@@ -143,9 +156,10 @@ func (c *comparer) compareSince(d *delivery) sinceVerdict {
 	case at > d.since && c.loneOccurredAt:
 		return sinceLater
 	// A larger shift is always a difference, because the waiting times would be wrong even if nothing is stuck.
-	case isSlight(at-d.since) && c.stuck(d, at) == c.stuck(d, d.since):
+	case isSlight(at-d.since) && c.stuck(d, at) == c.stuck(d, d.since) && !changesPunctuality(d, d.since, at):
 		return sinceHarmless
-	case c.keepsStarts && beganBeforeReport(d):
+	// As for a closing, the event decides whether an arrival is on time, and not its report.
+	case beganBeforeReport(d) && (c.keepsStarts || changesPunctuality(d, d.since, at)):
 		return sinceReported
 	}
 	return sinceDiffers
@@ -175,7 +189,10 @@ func (c *comparer) stuck(d *delivery, since int64) bool {
 // is 0 if the correction need not state a start. occurredAt is the event time of the correction.
 func (c *comparer) sinceToState(d *delivery, occurredAt int64) int64 {
 	e := d.export
+	hasStatus := d.present && d.status == e.Status
 	switch {
+	case !hasStatus && c.settings.Lifecycle.Successful(e.Status) && c.datesStatus(e): // or else the arrival is a guess
+		return e.OccurredAt
 	case !d.present:
 	case d.status == e.Status && c.compareSince(d) == sinceDiffers:
 		return e.OccurredAt

@@ -260,7 +260,10 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 		retractCleanups(x.Record)
 	}
 	x.former = c.phases[d.partition].Current().Settings
-	if row == nil && ending != nil && (s.changed() || x.retractsEarlierEvent(d)) {
+	switch hasNewSettings := s.changed() || x.retractsEarlierEvent(d); {
+	case hasNewSettings && row != nil:
+		c.applyNewMarks(&x, d, row)
+	case hasNewSettings && ending != nil:
 		c.applyNewSettings(&x, d, ending, at)
 	}
 	x.correctValues(d, s, c, row, ending, at)

@@ -30,6 +30,9 @@ func (r *run) describe(d *delivery, x *decision) error {
 		at := counting.StreamTimeOf(c.rows[d.partition])
 		changes = differences(facts(x.former, before, at), facts(c.settings, x.after, at))
 		changes = strings.Trim(changes+", "+describeValues(x), ", ")
+		if changes == "" && before != nil && x.after != nil { // most arrivals move only with the closing
+			changes = differences(arrivalFact(x.former, before), arrivalFact(c.settings, x.after))
+		}
 	}
 	if x.changed || changes != "" {
 		r.report.Corrected++
@@ -50,6 +53,10 @@ func describeValues(x *decision) string {
 		parts = append(parts, "another "+name)
 	}
 	return strings.Join(parts, ", ")
+}
+
+func arrivalFact(s *counting.Settings, row *model.Row) []model.Setting {
+	return []model.Setting{{Name: "arrived_at", Value: counting.FormatTime(cmp.Or(s.Arrival(row).At, model.None))}}
 }
 
 // facts returns what users see of a delivery. The result is nil for a delivery that is absent or removed.

@@ -7,7 +7,7 @@ import (
 	"deliverystat/model"
 )
 
-// This file decides whether an evicted delivery needs a new summary. An ending is always read with the current settings,
+// This file decides whether a closed delivery needs a new summary. An ending is always read with the current settings,
 // so it looks right even if its last summary was written under others.
 
 // retractsEarlierEvent reports whether the replacement reads an event again that earlier settings have counted. The
@@ -29,11 +29,32 @@ func (c *collection) applyNewSettings(x *decision, d *delivery, ending *model.Ro
 		switch {
 		case !c.settings.SameClosing(was, is):
 			x.former, x.Summarize = then.Settings, true
-		case was != is || former.OpenedAt() != ending.OpenedAt():
+		case was != is || former.OpenedAt() != ending.OpenedAt() || !arrivesAlike(then.Settings, former, c.settings, ending):
 			x.former = then.Settings
 			x.staleSummary = !x.summarizeIfComplete(d, c.settings, ending, at)
 		}
 	}
+}
+
+// applyNewMarks asks for a new summary of a closed row if any earlier settings give it another arrival. The table stores no
+// arrival, so the row itself looks right.
+func (c *collection) applyNewMarks(x *decision, d *delivery, row *model.Row) {
+	if row.Summarized == (model.Closing{}) || row.Withheld {
+		return
+	}
+	for _, then := range c.phases[d.partition] {
+		if then.Settings.JudgesLike(c.settings) {
+			continue
+		}
+		if former, _, err := c.stored(d, then.Settings); err == nil && former != nil && !arrivesAlike(then.Settings, former, c.settings, row) {
+			x.former, x.Summarize = then.Settings, true
+		}
+	}
+}
+
+// arrivesAlike reports whether two readings of a delivery have the same time of arrival.
+func arrivesAlike(then *counting.Settings, former *model.Row, now *counting.Settings, row *model.Row) bool {
+	return then.Arrival(former).At == now.Arrival(row).At
 }
 
 // summarizeIfComplete asks for a new summary of an evicted delivery whose outcome stays. The summary is made of the

@@ -97,3 +97,36 @@ func TestAfterAnUpgradeEvictedDeliveriesGetTheNewRulesOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestAfterAChangeOfTheMarksClosedDeliveriesGetTheirArrivalOnce(t *testing.T) {
+	for name, c := range map[string]struct {
+		former release
+		now    int // the hour of stream time
+	}{
+		"a row":                    {release{marks: "extends: built-in"}, 3},
+		"an ending":                {release{marks: "extends: built-in"}, 100},
+		"a row after an upgrade":   {release{"extends: built-in", counting.Arrivals}, 3},
+		"an ending after the same": {release{"extends: built-in", counting.Arrivals}, 100},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := &world{Rand: rand.New(rand.NewPCG(1, 1)), t: t, rt: t, ids: map[string]bool{}, direct: true}
+			w.upgrade(c.former)
+			for _, event := range []string{"locker CREATED 0", "locker DELIVERING 1", "locker DELIVERED 2", "door CREATED 0", "door DELIVERED 2"} {
+				w.sendEvent(event, 2)
+			}
+			w.sendEvent(fmt.Sprint("other CREATED ", c.now), 0)
+			w.upgrade(release{marks: "successful: [DELIVERING]"})
+
+			first := w.begin()
+
+			require.Len(t, first.batch.Pending, 1)
+			value, _ := first.batch.Pending[0].Value.Encode()
+			r, err := replacement.NewCodec(w.settings.Lifecycle).Decode(value)
+			require.NoError(t, err)
+			require.True(t, r.Summarize)
+			require.Equal(t, []string{"locker: arrived_at 2025-11-01T02:00:00Z -> 2025-11-01T01:00:00Z"}, first.report.Examples)
+			w.finish(first, completed)
+			require.Empty(t, w.begin().batch.Pending, "a second run")
+		})
+	}
+}

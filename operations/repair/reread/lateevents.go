@@ -20,7 +20,7 @@ import (
 // arrival is the state of its partition at which an event was counted. The zero value means that it was not.
 type arrival struct {
 	streamTime, evictsBefore int64
-	unheld                   bool // as in counting.Arrival
+	unheld                   bool // as in counting.InputEvent
 }
 
 // arrivesNow is the arrival of an event that the processors have rejected or skipped.
@@ -61,7 +61,7 @@ func (c *collection) isInPlace(r *kafka.Record, d *input.Decoded) bool {
 }
 
 // arrivals returns the events of d in the order in which the table has got them, or gets them now.
-func (d *delivery) arrivals() []counting.Arrival {
+func (d *delivery) arrivals() []counting.InputEvent {
 	var events []*tracedEvent
 	for _, readings := range [...][]tracedEvent{d.old, d.fresh} {
 		for i := range readings {
@@ -73,10 +73,10 @@ func (d *delivery) arrivals() []counting.Arrival {
 	slices.SortStableFunc(events, func(a, b *tracedEvent) int {
 		return cmp.Or(cmp.Compare(bit(a.entry.arrival == arrivesNow), bit(b.entry.arrival == arrivesNow)), cmp.Compare(a.entry.index, b.entry.index))
 	})
-	all := make([]counting.Arrival, len(events))
+	all := make([]counting.InputEvent, len(events))
 	for i, e := range events {
 		a := e.entry.arrival
-		all[i] = counting.Arrival{Event: &e.Event, StreamTime: a.streamTime, EvictsBefore: a.evictsBefore, Unheld: a.unheld, Replaced: a == arrival{}}
+		all[i] = counting.InputEvent{Event: &e.Event, StreamTime: a.streamTime, EvictsBefore: a.evictsBefore, Unheld: a.unheld, Replaced: a == arrival{}}
 	}
 	return all
 }
@@ -92,7 +92,7 @@ func (c *collection) restoreSummary(x *decision, d *delivery, ending *model.Row,
 	if !lacksEvent && !c.mayHaveLateCopy(d) {
 		return
 	}
-	hasOpening := slices.ContainsFunc(arrivals, func(a counting.Arrival) bool { return a.Event.OccurredAt <= ending.OpenedAt() })
+	hasOpening := slices.ContainsFunc(arrivals, func(a counting.InputEvent) bool { return a.Event.OccurredAt <= ending.OpenedAt() })
 	switch {
 	case !hasOpening || !x.hasAllEvents(c.settings, ending, at):
 		x.staleSummary = true

@@ -108,9 +108,9 @@ func (r *replay) countClosed(o *order, n int32) {
 	switch {
 	case !r.lifecycle.Successful(last.status):
 	case last.at.After(o.steps[0].promisedBy):
-		promises.Late = n
+		promises.Arrived, promises.Late = n, n
 	default:
-		promises.OnTime = n
+		promises.Arrived, promises.OnTime = n, n
 	}
 	for _, s := range r.scopesOf(o, len(o.steps)-1) {
 		s.closed[last.status] += int64(n)
@@ -128,6 +128,7 @@ func (r *replay) countLive(at time.Time) {
 		i := o.stepAt(at)
 		current, promises := o.steps[i], model.PromiseCounts{WithPromise: 1}
 		switch left := current.promisedBy.Sub(at); {
+		case r.lifecycle.Return(current.status):
 		case left < 0:
 			promises.Overdue = 1
 		case left < desk.DefaultMargin:

@@ -255,7 +255,7 @@ func TestAClosingIsDatedByItsOwnField(t *testing.T) {
 		}
 	}
 	text := propose(t, events)
-	require.Contains(t, text, "live: none; closed: DELIVERED 3, RETURNED 1; of all closed ones, on time: 2, late: 1")
+	require.Contains(t, text, "live: none; closed: DELIVERED 3, RETURNED 1; of all closed ones, on time: 3, late: 1")
 	require.Contains(t, text, "closed_at: {DELIVERED: delivered_at}")
 	require.Empty(t, questionsOf(text), text)
 

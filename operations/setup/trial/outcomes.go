@@ -94,7 +94,7 @@ func (t *Review) StrayScans() (outcomes []string, deliveries int) {
 
 func (t *Review) mayProtect(status model.Status) bool {
 	l := t.settings.Lifecycle
-	return l.Successful(status) && l.Protection(status) == 0
+	return l.SuccessfulOutcome(status) && l.Protection(status) == 0
 }
 
 // undoneOutcomes says in how many deliveries a live event has undone an outcome, and what to set.
@@ -137,11 +137,12 @@ func (t *Review) successesAfterReturns() string {
 	l := t.settings.Lifecycle
 	var found contradictions
 	for id, row := range t.counted {
-		if !l.Successful(row.Latest.Status) {
+		if !l.SuccessfulOutcome(row.Latest.Status) {
 			continue
 		}
 		for _, s := range row.Timeline {
-			if !l.Successful(s.Status) && s.First <= row.Latest.OccurredAt && returnName.MatchString(l.Name(s.Status)) {
+			mayBeReturn := l.Return(s.Status) || !l.Successful(s.Status) && returnName.MatchString(l.Name(s.Status))
+			if mayBeReturn && s.First <= row.Latest.OccurredAt {
 				found.add(l, id, s.Status, row.Latest.Status)
 			}
 		}

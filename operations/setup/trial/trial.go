@@ -81,6 +81,7 @@ type Delivery struct {
 	LastStep   string // the live status that it entered last, if any
 	LastStepAt int64
 
+	Arrival     model.Arrival
 	Punctuality model.Punctuality // OnTime, Late or NotJudged
 }
 
@@ -98,9 +99,8 @@ func (t *Trial) Deliveries(yield func(Delivery) bool) {
 				d.BegunAt = min(cmp.Or(d.BegunAt, s.First), s.First)
 			}
 		}
-		if state.Closed {
-			d.Punctuality = l.PunctualityOf(row, model.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
-		}
+		d.Arrival = t.settings.Arrival(row)
+		d.Punctuality = d.Arrival.Punctuality(row.Schedule.Times().FirstPromisedBy)
 		if !yield(d) {
 			return
 		}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"deliverystat/counting"
-	"deliverystat/model"
 	"deliverystat/model/named"
 )
 
@@ -14,7 +13,7 @@ const closedBatchSize = 32 * closedBlockSize
 
 // closedAdder is [closedRows] or a [closedBatch].
 type closedAdder interface {
-	add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality model.Punctuality)
+	add(id string, attributes attributes, values named.Values, state counting.RowState, arrival judgedArrival)
 }
 
 // closedBatch sorts the closed deliveries of a build by their closing time. A build reads the table in the order of
@@ -31,12 +30,12 @@ type batchedRecord struct {
 }
 
 // add is [closedRows.add], but the delivery is indexed only by the next flush.
-func (b *closedBatch) add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality model.Punctuality) {
+func (b *closedBatch) add(id string, attributes attributes, values named.Values, state counting.RowState, arrival judgedArrival) {
 	if b.bytes == nil {
 		b.bytes = make([]byte, 0, closedBatchSize+closedBlockSize) // growing would leave several times that as garbage
 	}
 	from := len(b.bytes)
-	b.bytes = b.rows.appendRecord(b.bytes, id, attributes, values, state, punctuality)
+	b.bytes = b.rows.appendRecord(b.bytes, id, attributes, values, state, arrival)
 	b.records = append(b.records, batchedRecord{state.ClosedAt, int32(from), int32(len(b.bytes))})
 }
 

@@ -1,6 +1,7 @@
 package index
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -67,8 +68,8 @@ type closedBlock struct {
 	removed []uint64    // by record: one bit
 	values  bloomFilter // of the named attributes
 	current int         // records that are not removed
-	oldest  int64       // the earliest closing time
-	newest  int64       // the latest closing time
+	oldest  int64       // the earliest closing or arrival
+	newest  int64       // the latest closing or arrival
 	readers atomic.Int32
 }
 
@@ -76,7 +77,7 @@ type closedBlock struct {
 type closedRecord struct {
 	number        int // in its block
 	status        model.Status
-	punctuality   model.Punctuality
+	arrival       judgedArrival
 	closedAt, due int64
 	id            []byte
 	attributes    [model.NumAttributes][]byte
@@ -84,14 +85,14 @@ type closedRecord struct {
 	values        closedValues
 }
 
-// closedHeader is the size of the number, the status, the two times and the punctuality.
-const closedHeader = 2 + 1 + 8 + 8 + 1
+// closedHeader is the size of the number, the status, the three times and the punctuality.
+const closedHeader = 2 + 1 + 3*8 + 1
 
 // readClosed decodes the record at an offset, and returns the offset of the next one.
 func readClosed(b []byte, at int, r *closedRecord) (next int) {
 	r.number, r.status = int(binary.LittleEndian.Uint16(b[at:])), model.Status(b[at+2])
 	r.closedAt, r.due = int64(binary.LittleEndian.Uint64(b[at+3:])), int64(binary.LittleEndian.Uint64(b[at+11:]))
-	r.punctuality = model.Punctuality(b[at+19])
+	r.arrival = judgedArrival{int64(binary.LittleEndian.Uint64(b[at+19:])), model.Punctuality(b[at+27])}
 	r.id, next = readPart(b, at+closedHeader)
 	r.attributes[model.OrderID], next = readPart(b, next)
 	dimensions := next
@@ -115,18 +116,19 @@ func (c *closedRows) hash(s string) uint32 { return uint32(maphash.String(c.seed
 func (c *closedRows) hashBytes(b []byte) uint32 { return uint32(maphash.Bytes(c.seed, b)) }
 
 // add indexes a delivery that is not in the index.
-func (c *closedRows) add(id string, attributes attributes, values named.Values, state counting.RowState, punctuality model.Punctuality) {
-	c.scratch = c.appendRecord(c.scratch[:0], id, attributes, values, state, punctuality)
+func (c *closedRows) add(id string, attributes attributes, values named.Values, state counting.RowState, arrival judgedArrival) {
+	c.scratch = c.appendRecord(c.scratch[:0], id, attributes, values, state, arrival)
 	c.store(c.scratch)
 }
 
 // appendRecord appends the record of a delivery, whose number is left to store. It counts the names of the values.
 func (c *closedRows) appendRecord(
-	b []byte, id string, attributes attributes, values named.Values, state counting.RowState, punctuality model.Punctuality,
+	b []byte, id string, attributes attributes, values named.Values, state counting.RowState, arrival judgedArrival,
 ) []byte {
 	b = append(binary.LittleEndian.AppendUint16(b, 0), byte(state.Status))
 	b = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b, uint64(state.ClosedAt)), uint64(state.Due))
-	b = append(binary.AppendUvarint(append(b, byte(punctuality)), uint64(len(id))), id...)
+	b = append(binary.LittleEndian.AppendUint64(b, uint64(arrival.at)), byte(arrival.punctuality))
+	b = append(binary.AppendUvarint(b, uint64(len(id))), id...)
 	for _, value := range attributes {
 		b = append(binary.AppendUvarint(b, uint64(len(value))), value...)
 	}
@@ -157,7 +159,8 @@ func (c *closedRows) store(record []byte) {
 	}
 	c.count(record, +1)
 	b.size, b.current, c.longest = len(b.bytes), b.current+1, max(c.longest, len(record))
-	b.oldest, b.newest = min(b.oldest, r.closedAt), max(b.newest, r.closedAt)
+	arrivedAt := cmp.Or(r.arrival.at, r.closedAt)
+	b.oldest, b.newest = min(b.oldest, r.closedAt, arrivedAt), max(b.newest, r.closedAt, arrivedAt)
 
 	hash := c.hashBytes(r.id)
 	if _, inUse := c.ids[hash]; inUse {

@@ -18,6 +18,7 @@ type ClosedScan struct {
 	since      int64
 	search     *fold.Pattern // nil: any
 	partitions []closedPartition
+	live       *Page // may be nil
 	err        error // of a partition whose index has failed
 }
 
@@ -46,6 +47,9 @@ func (l *Locked) ScanClosed(q *model.LiveQuery) *ClosedScan {
 	return s
 }
 
+// Merge makes the scan return the live deliveries of its query too. live is their page for the same cursor and limit.
+func (s *ClosedScan) Merge(live *Page) { s.live = live }
+
 // Release lets the index reuse the blocks of the scan.
 func (s *ClosedScan) Release() {
 	for i := range s.partitions {
@@ -53,7 +57,7 @@ func (s *ClosedScan) Release() {
 	}
 }
 
-// Changed reports whether the row of an entry was written or tombstoned since the scan began. The
+// Changed reports whether the row of a closed entry was written or tombstoned since the scan began. The
 // index must not be locked.
 func (s *ClosedScan) Changed(e *Entry) bool {
 	p := &s.partitions[e.Partition]
@@ -69,6 +73,13 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 	}
 	out, first, buffer := Page{counts: make([]int64, s.statuses)}, newFirstRows(s.q), make([]byte, closedBlockSize)
 	isFirstPage := s.q.After == nil // which alone has the counts
+	if s.live != nil {
+		out.total, out.more = s.live.total, s.live.more
+		copy(out.counts, s.live.counts)
+		for _, e := range s.live.Entries {
+			first.keep(e)
+		}
+	}
 	for _, b := range s.newestFirst() {
 		if !isFirstPage && s.q.Order == model.ByClosing && b.outside(&first) {
 			continue
@@ -92,7 +103,7 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 			}
 			row := Entry{ID: r.id, Partition: b.partition, block: b.block, record: r.number}
 			if s.q.Order == model.ByClosing {
-				row.time = -r.closedAt
+				row.time = -s.timeOf(r)
 			}
 			if s.q.Limit > 0 && first.wants(&row) {
 				row.ID = bytes.Clone(row.ID)
@@ -103,8 +114,17 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 			return Page{}, err
 		}
 	}
-	out.Entries, out.more = first.end()
+	entries, more := first.end()
+	out.Entries, out.more = entries, out.more || more
 	return out, nil
+}
+
+// timeOf returns the time by which the scan selects and orders a record.
+func (s *ClosedScan) timeOf(r *closedRecord) int64 {
+	if s.q.Late {
+		return r.arrival.at
+	}
+	return r.closedAt
 }
 
 // scannedBlock is a block of one of the partitions of a scan.
@@ -136,10 +156,10 @@ func (s *ClosedScan) matches(r *closedRecord) bool {
 			return false
 		}
 	}
-	if s.q.Late && r.punctuality != model.Late {
+	if s.q.Late && r.arrival.punctuality != model.Late {
 		return false
 	}
 	order := r.attributes[model.OrderID]
-	return r.closedAt >= s.since && (s.q.OrderID == "" || string(order) == s.q.OrderID) &&
+	return s.timeOf(r) >= s.since && (s.q.OrderID == "" || string(order) == s.q.OrderID) &&
 		(s.search == nil || s.search.In(r.id) || s.search.In(order) || r.values.include(s.search))
 }

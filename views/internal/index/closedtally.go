@@ -9,10 +9,10 @@ import (
 	"deliverystat/model"
 )
 
-// closedTally counts the records of [closedRows] by dimension values, time bucket, status and punctuality.
+// closedTally counts the records of [closedRows] by dimension values, time bucket, status and [tallied] facts.
 //
 // The counts table could carry these numbers, but they belong with the overdue deliveries, which only the index
-// knows, at one position. And here a change of the successful outcomes applies to all deliveries at the next start.
+// knows, at one position. And here a change of the successful statuses applies to all deliveries at once.
 type closedTally struct {
 	layout *closings.Layout
 	groups *intern.Table[closedCounts] // by closedRecord.dimensions
@@ -24,24 +24,58 @@ type closedTally struct {
 type closedCounts []closedCount
 
 type closedCount struct {
-	key int64 // the bucket, the status and the punctuality
+	key int64 // the bucket, the status and the facts
 	n   int32
 }
 
-func (c closedCount) status() model.Status           { return model.Status(c.key >> 8) }
-func (c closedCount) punctuality() model.Punctuality { return model.Punctuality(c.key) }
+func (c closedCount) status() model.Status { return model.Status(c.key >> 8) }
+func (c closedCount) facts() tallied       { return tallied(c.key) }
+
+// tallied says what has happened to a delivery within one time bucket. Its lower bits are the punctuality of an arrival.
+type tallied uint8
+
+const (
+	talliedClosing tallied = 1 << 7
+	talliedArrival tallied = 1 << 6
+)
+
+func (a judgedArrival) tallied() tallied { return talliedArrival | tallied(a.punctuality) }
+
+// addTo counts n deliveries with these facts.
+func (f tallied) addTo(counts *model.PromiseCounts, n int32) {
+	if f&talliedClosing != 0 {
+		counts.Closed += n
+	}
+	if f&talliedArrival != 0 {
+		counts.Arrived += n
+		countPunctuality(counts, model.Punctuality(f&(talliedArrival-1)), n)
+	}
+}
 
 func (s closedCounts) search(key int64) (int, bool) {
 	return slices.BinarySearchFunc(s, key, func(c closedCount, key int64) int { return cmp.Compare(c.key, key) })
 }
 
+// add counts the closing and the arrival of a record. Most deliveries close when they arrive, and then need one count.
 func (t *closedTally) add(r *closedRecord, n int32) {
+	switch closed, arrived := t.layout.Bucket(r.closedAt), t.layout.Bucket(r.arrival.at); {
+	case r.arrival.at == 0:
+		t.addFacts(r, closed, talliedClosing, n)
+	case arrived == closed:
+		t.addFacts(r, closed, talliedClosing|r.arrival.tallied(), n)
+	default:
+		t.addFacts(r, closed, talliedClosing, n)
+		t.addFacts(r, arrived, r.arrival.tallied(), n)
+	}
+}
+
+func (t *closedTally) addFacts(r *closedRecord, bucket int64, facts tallied, n int32) {
 	group := t.groups.AddBytes(r.dimensions)
 	counts := t.groups.Value(group)
 	if *counts == nil {
 		t.codes.add(uint32(group), new(t.values(uint32(group))))
 	}
-	key := t.layout.Bucket(r.closedAt)<<16 | int64(r.status)<<8 | int64(r.punctuality)
+	key := bucket<<16 | int64(r.status)<<8 | int64(facts)
 	switch i, found := counts.search(key); {
 	case !found:
 		*counts = slices.Insert(*counts, i, closedCount{key, n})

@@ -105,7 +105,7 @@ func (g *grouping) findUsedCells() (cells int) {
 		for _, r := range g.samples[i].rows {
 			use(g.bitOf(i, r.group, r.status))
 		}
-		for _, c := range g.samples[i].closed {
+		for _, c := range g.samples[i].tallies {
 			use(g.bitOf(i, c.group, c.status))
 		}
 	}
@@ -156,10 +156,8 @@ func (g *grouping) countPromises() {
 		}
 	})
 	for i := range g.samples {
-		for _, closed := range g.samples[i].closed {
-			counts := &g.promises[g.cellAt(g.bitOf(i, closed.group, closed.status))]
-			counts.Closed += closed.n
-			countPunctuality(counts, closed.punctuality, closed.n)
+		for _, c := range g.samples[i].tallies {
+			c.facts.addTo(&g.promises[g.cellAt(g.bitOf(i, c.group, c.status))], c.n)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func numberGroups(samples []liveSample, by []model.Attribute, selected func(mode
 		for _, r := range samples[i].rows {
 			add(r.group)
 		}
-		for _, c := range samples[i].closed {
+		for _, c := range samples[i].tallies {
 			add(c.group)
 		}
 		g.ofGroup[i] = numbers

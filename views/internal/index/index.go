@@ -13,6 +13,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"deliverystat/codecs/stored"
 	"deliverystat/counting"
@@ -27,6 +28,8 @@ type Index struct {
 	dir      string
 	logger   *slog.Logger
 
+	lastJudging atomic.Pointer[judging]
+
 	mu         sync.Mutex
 	partitions map[int32]*partitionIndex
 }
@@ -37,7 +40,7 @@ type partitionIndex struct {
 	mu         sync.RWMutex
 	checkpoint []byte              // the last checkpoint row; nil if there is none
 	at         counting.StreamTime // of checkpoint
-	settings   *counting.Settings
+	settings   *counting.Settings  // as [Index.SettingsAt]
 	rows       *liveRows           // nil before Build
 	newer      map[string]struct{} // the IDs applied during a build; nil at other times
 }
@@ -98,8 +101,9 @@ func (x *Index) Close() {
 }
 
 // Apply applies one batch of a partition atomically. raw is the batch's checkpoint row and checkpoint
-// its decoded form; either may be nil. Before Build, a batch costs almost nothing.
-func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *model.CheckpointRow) {
+// its decoded form; either may be nil. Before Build, a batch costs almost nothing. Apply reports whether the
+// partition must be built again, because its table has other successful statuses or returns from now on.
+func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, checkpoint *model.CheckpointRow) (discarded bool) {
 	p := x.partition(partition)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -107,10 +111,10 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		p.checkpoint = raw
 	}
 	if checkpoint != nil {
-		p.at = counting.StreamTimeOf(checkpoint)
+		p.at, discarded = counting.StreamTimeOf(checkpoint), p.judgeAs(x.SettingsAt(checkpoint))
 	}
 	if p.rows == nil {
-		return
+		return discarded
 	}
 	p.rows.link() // a build may be in progress
 	var buffer stored.RowBuffer
@@ -131,6 +135,7 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		p.put(change.Key, row)
 	}
 	p.rows.expire(p.at.Time)
+	return false
 }
 
 // put indexes a row, or removes the delivery if row is nil. It requires p.mu.

@@ -115,7 +115,7 @@ func (j *judge) stuckAt(n uint32) int64 {
 
 func (j *judge) punctuality(n uint32) model.Punctuality {
 	switch r, promise := &j.rows.rows[n], j.rows.plan(n).promise; {
-	case promise == 0:
+	case promise == 0, r.notAwaited:
 	case promise < j.now:
 		return model.Overdue
 	case j.atRisk[r.status].precedes(promise, r.group):

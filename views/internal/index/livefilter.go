@@ -70,7 +70,7 @@ func (f *liveFilter) hasCandidates() bool { return f.namesRows() || f.search != 
 
 // namesRows reports whether the query is about a few rows, whose values are cheaper to compare than those of all groups.
 func (f *liveFilter) namesRows() bool {
-	namesDeliveries := f.q.OrderID != "" || f.q.IDs != nil
+	namesDeliveries := f.q.OrderID != "" || f.q.IDs != nil || f.q.Late
 	namesClaimant := f.q.ClaimedBy != nil && *f.q.ClaimedBy != ""
 	return namesDeliveries || namesClaimant
 }
@@ -85,6 +85,7 @@ func (f *liveFilter) matches(n uint32) bool {
 	return f.inScope(r) && f.named.matches(n) &&
 		(!f.namesRows() || matchesAll(f.q.Where, new(f.rows.values(r.group)))) &&
 		(!f.judgesRows || f.judged(n)) &&
+		(!f.q.Late || f.rows.arrivals[n].isLateSince(f.q.ClosedSince)) &&
 		(f.search == nil || f.found(r.text) || f.rows.named.hasAny(n, f.values)) &&
 		(f.q.OrderID == "" || string(f.rows.texts.get(r.text).order) == f.q.OrderID) &&
 		(f.q.IDs == nil || f.q.IDs[string(f.rows.id(n))]) &&
@@ -122,6 +123,10 @@ func (f *liveFilter) candidates(yield func(n uint32)) {
 	switch {
 	case f.q.OrderID != "":
 		f.rows.ofOrder(f.q.OrderID, yield)
+	case f.q.Late:
+		for n := range f.rows.arrivals {
+			yield(n)
+		}
 	case f.q.IDs != nil:
 		f.rowsOf(maps.Keys(f.q.IDs), yield)
 	case f.q.ClaimedBy != nil && *f.q.ClaimedBy != "":

@@ -10,7 +10,7 @@ import (
 	"deliverystat/model"
 )
 
-// Groups aggregates the live deliveries that match q; the caller sets At and Window. With promises, it also counts the closed ones
+// Groups aggregates the live deliveries that match q; the caller sets At and Window. With promises, it also counts the closings and arrivals
 // from q.ClosedSince on, in the buckets of layout, and fails if they cannot be read. It unlocks l once it has
 // copied them, so that hashing and sorting do not delay commits.
 func (l *Locked) Groups(q *model.GroupQuery, layout *closings.Layout) (model.LiveGroups, error) {
@@ -25,6 +25,7 @@ func (l *Locked) Groups(q *model.GroupQuery, layout *closings.Layout) (model.Liv
 			return model.LiveGroups{}, err
 		}
 		samples[i].addClosed(q, tally)
+		samples[i].addArrivals(q, p.rows)
 	}
 	l.Unlock()
 
@@ -54,10 +55,10 @@ const namedDimension = model.NumAttributes
 
 // liveSample is a copy of what aggregations need from one partition.
 type liveSample struct {
-	rows   []sampledRow
-	closed []sampledClosings
-	groups int                          // without a breakdown, all deliveries are in group 0
-	values [namedDimension + 1][]string // by group; only of the dimensions that are grouped by
+	rows    []sampledRow
+	tallies []sampledTally
+	groups  int                          // without a breakdown, all deliveries are in group 0
+	values  [namedDimension + 1][]string // by group; only of the dimensions that are grouped by
 }
 
 type sampledRow struct {
@@ -71,12 +72,12 @@ type sampledRow struct {
 
 const notStarted = -1
 
-// sampledClosings are the closed deliveries of one group, status and punctuality.
-type sampledClosings struct {
-	group       uint32
-	n           int32
-	status      model.Status
-	punctuality model.Punctuality
+// sampledTally counts closings or arrivals of one group and status.
+type sampledTally struct {
+	group  uint32
+	n      int32
+	status model.Status
+	facts  tallied
 }
 
 func sampleOf(q *model.GroupQuery, p *partitionIndex) liveSample {
@@ -138,7 +139,7 @@ func (s *liveSample) addClosed(q *model.GroupQuery, tally *closedTally) {
 			s.addClosings(0, 0, counts)
 			return
 		}
-		s.addClosings(uint32(s.groups), len(s.closed), counts)
+		s.addClosings(uint32(s.groups), len(s.tallies), counts)
 		for a := range s.values {
 			if s.values[a] != nil {
 				s.values[a] = append(s.values[a], tally.values(group)[a])
@@ -151,11 +152,27 @@ func (s *liveSample) addClosed(q *model.GroupQuery, tally *closedTally) {
 // addClosings adds counts to the newest group, whose closings begin at first.
 func (s *liveSample) addClosings(group uint32, first int, counts closedCounts) {
 	for _, c := range counts {
-		i := slices.IndexFunc(s.closed[first:], func(o sampledClosings) bool { return o.status == c.status() && o.punctuality == c.punctuality() })
+		i := slices.IndexFunc(s.tallies[first:], func(o sampledTally) bool { return o.status == c.status() && o.facts == c.facts() })
 		if i < 0 {
-			s.closed = append(s.closed, sampledClosings{group, c.n, c.status(), c.punctuality()})
+			s.tallies = append(s.tallies, sampledTally{group, c.n, c.status(), c.facts()})
 		} else {
-			s.closed[first+i].n += c.n
+			s.tallies[first+i].n += c.n
 		}
+	}
+}
+
+// addArrivals adds the matching live deliveries that have arrived in the window.
+func (s *liveSample) addArrivals(q *model.GroupQuery, rows *liveRows) {
+	wanted := rows.groupsWith(q.Where)
+	for n, arrival := range rows.arrivals {
+		r := &rows.rows[n]
+		if !arrival.since(q.ClosedSince) || !wanted.has(r.group) {
+			continue
+		}
+		group := r.group
+		if len(q.By) == 0 {
+			group = 0
+		}
+		s.tallies = append(s.tallies, sampledTally{group, 1, r.status, arrival.tallied()})
 	}
 }

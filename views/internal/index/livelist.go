@@ -39,6 +39,9 @@ type Entry struct {
 	record int
 }
 
+// Closed reports whether the entry is that of a closed delivery.
+func (r *Entry) Closed() bool { return r.block != nil }
+
 func (r *Entry) compare(other *Entry) int {
 	if c := cmp.Compare(r.time, other.time); c != 0 {
 		return c
@@ -180,6 +183,8 @@ func (f *liveFilter) sortKey(n uint32) int64 {
 		return r.since
 	case order == model.ByExcess:
 		return f.judge.stuckAt(n)
+	case order == model.ByClosing:
+		return -f.rows.arrivals[n].at
 	case order == model.ByPromise:
 		return f.rows.plan(n).promise
 	case model.RanksByAttention(order):

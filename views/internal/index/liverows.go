@@ -49,6 +49,8 @@ type liveRows struct {
 	deferred int    // rows whose plan has a start
 	promised bool   // a live or closed delivery has had a promise
 
+	arrivals map[uint32]judgedArrival // by row; most live deliveries have not arrived
+
 	closed *closedRows // receives abandoned rows
 
 	reservedLive, reservedClosed int // see resize
@@ -64,6 +66,7 @@ type liveRow struct {
 	nextOfID                     uint32 // the next row in its bucket
 	nextOfOrder, previousOfOrder uint32
 	status                       model.Status
+	notAwaited                   bool // it has arrived, or is in a return
 }
 
 // span has the rows that entered one status within about a minute.
@@ -94,6 +97,7 @@ func newLiveRows(settings *counting.Settings) *liveRows {
 		spans:    make([]btree.Map[int64, *span], settings.Lifecycle.Len()),
 		due:      math.MaxInt64,
 		named:    newLiveNamed(),
+		arrivals: map[uint32]judgedArrival{},
 		closed:   newClosedRows(),
 	}
 	t.byID = btree.NewBTreeGOptions(func(a, b uint32) bool { return bytes.Compare(t.id(a), t.id(b)) < 0 }, btree.Options{NoLocks: true})
@@ -118,6 +122,7 @@ func (t *liveRows) set(id string, row *model.Row, state counting.RowState) {
 	}
 	next := liveRow{since: row.StatusSince(), active: counting.ActiveAt(row), status: state.Status, group: t.group(row, t.rows[n].group)}
 	t.setPlan(n, planOf(row, &next))
+	t.setArrival(n, row)
 	t.named.set(n, row.CurrentNamed())
 	r := &t.rows[n]
 	if known && r.since == next.since && r.status == next.status && r.group == next.group && r.active <= next.active {
@@ -139,6 +144,7 @@ func (t *liveRows) load(id string, row *model.Row, state counting.RowState) {
 	r := &t.rows[n]
 	r.since, r.active, r.status, r.group = row.StatusSince(), counting.ActiveAt(row), state.Status, t.group(row, 0)
 	t.setPlan(n, planOf(row, r))
+	t.setArrival(n, row)
 	t.named.set(n, row.CurrentNamed())
 	t.addToSpan(n)
 }
@@ -151,8 +157,7 @@ func (t *liveRows) addClosed(to closedAdder, id string, row *model.Row, state co
 	values := t.counted(row)
 	values[model.OrderID] = row.Attributes[model.OrderID].Value
 	t.promised = t.promised || row.Schedule.Times().PromisedBy != 0
-	punctuality := t.settings.Lifecycle.PunctualityOf(row, model.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
-	to.add(id, values, row.CurrentNamed(), state, punctuality)
+	to.add(id, values, row.CurrentNamed(), state, judgedArrivalOf(row, t.settings.Arrival(row)))
 }
 
 func (t *liveRows) remove(id string) {
@@ -169,6 +174,7 @@ func (t *liveRows) removeRow(n uint32) {
 	t.unlinkID(n)
 	t.eraseTexts(n)
 	t.setPlan(n, plan{})
+	t.clearArrival(n)
 	t.named.set(n, "")
 	t.rows[n] = liveRow{nextOfID: t.unused}
 	t.unused = n
@@ -207,7 +213,7 @@ func (t *liveRows) expire(streamTime int64) {
 		id, values := string(t.id(n)), t.values(r.group)
 		values[model.OrderID] = string(t.texts.get(r.text).order)
 		state := t.settings.AbandonedState(t.settings.AbandonsAt(r.active), counting.NewStreamTime())
-		t.closed.add(id, values, t.named.of(n), state, model.NotJudged)
+		t.closed.add(id, values, t.named.of(n), state, t.arrivals[n])
 		t.removeRow(n)
 	}
 }

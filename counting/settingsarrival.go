@@ -1,0 +1,50 @@
+package counting
+
+import (
+	"cmp"
+	"strings"
+
+	"deliverystat/model"
+)
+
+// arrivalMarks returns the marks that a table with the settings s stores.
+func (s *Settings) arrivalMarks() model.ArrivalMarks {
+	if !s.Has(Arrivals) {
+		return model.ArrivalMarks{}
+	}
+	return s.Lifecycle.ArrivalMarks()
+}
+
+// withStoredArrivalMarks returns l with the marks of a table. A table that lacks the rule has stored none, so the
+// successful outcomes of l apply.
+func withStoredArrivalMarks(l *model.Lifecycle, stored []model.Setting) *model.Lifecycle {
+	if lackedRules(stored)&Arrivals != 0 {
+		return l
+	}
+	return l.WithArrivalMarks(model.ArrivalMarks{Successful: ValueOf(stored, successfulSetting), Returns: ValueOf(stored, returnsSetting)})
+}
+
+// JudgingAs returns s with the rule and the marks by which a table judges its promises. It returns s itself if they are
+// the same. Replicas that read with the result agree on what is overdue, also while their profiles differ.
+func (s *Settings) JudgingAs(stored []model.Setting) *Settings {
+	other := *s
+	other.Lifecycle = withStoredArrivalMarks(s.Lifecycle, stored)
+	other.Lacks = s.Lacks&^Arrivals | lackedRules(stored)&Arrivals
+	if other.JudgesLike(s) {
+		return s
+	}
+	return &other
+}
+
+// JudgesLike reports whether two settings with the same statuses find the same arrivals.
+func (s *Settings) JudgesLike(other *Settings) bool {
+	return s == other || s.Has(Arrivals) == other.Has(Arrivals) && s.arrivalMarks() == other.arrivalMarks()
+}
+
+// addArrivalMarks adds the effect of other successful statuses or returns. Readers derive the arrivals from the rows, so
+// the counts need no reread.
+func (c *SettingsChange) addArrivalMarks(d SettingDifference) {
+	subject := map[string]string{successfulSetting: "the successful statuses", returnsSetting: "the returns"}[d.Name]
+	names := cmp.Or(strings.ReplaceAll(d.Configured, ",", ", "), "none")
+	c.add(subject+" are "+names+", also for existing deliveries, whose summaries only deliverystat reread replaces", 0)
+}
