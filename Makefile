@@ -224,6 +224,10 @@ bench-desk: ## The times of a batch of 500 claims, and of its Undo
 bench-forwarding: ## Memory and CPU time for five days of events that must be forwarded, beside the same events rightly placed (PER_DAY=200000)
 	$(call E2E,1) -v -run TestTheMemoryOfAForwardedBacklog ./e2e/service -forwarded-per-day=$(or $(PER_DAY),200000)
 
+.PHONY: bench-flow
+bench-flow: ## The times of /v1/flow for a day of 30,000 deliveries and for a million live parcels, and of /v1/counts meanwhile
+	$(call E2E,1) -v -run TestTheTimesOfTheFlow ./e2e/service -bench-flow
+
 .PHONY: bench-memory
 bench-memory: bin/$(PREVIOUS) ## Memory and CPU time for a million and for 100,000 live parcels, beside the last release and Kafka Streams
 	$(call E2E,1) -v -run TestTheMemoryOfLiveParcels ./e2e/service -memory-beside=$(abspath $<)

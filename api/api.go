@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 	"github.com/go-chi/chi/v5/middleware"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 
 	"deliverystat/desk"
 	"deliverystat/model"
@@ -33,6 +34,7 @@ type API struct {
 	lists        flights[listKey, *aggregate]
 	claimChanges flights[deskChange, []model.Delivery]
 	indexReads   flights[indexKey, *indexedGroups]
+	flows        flowScans
 	encoder      *encoder
 	feed         feed
 	statuses     atomic.Pointer[statuses]
@@ -64,6 +66,7 @@ func New(options Options) (*API, error) {
 		replicaJSON:  mustMarshal(options.Replica),
 		countsParams: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations, paramPromises, paramMinLive}, pagingParams(), consistencyParams()),
 		historySlot:  make(chan struct{}, 1),
+		flows:        flowScans{turn: semaphore.NewWeighted(1)},
 		encoder:      newEncoder(options.Lifecycle),
 
 		encodingTurns: newTurns(), indexTurns: newTurns(),
@@ -115,6 +118,7 @@ func (a *API) routes() (*chi.Mux, error) {
 		r.Use(a.authenticate, a.requireAPIRole)
 		r.Get(pathList, handle(a.listDeliveries))
 		r.Get("/v1/deliveries/{id}", handle(a.getDelivery))
+		r.Get(pathFlow, handle(a.getFlow))
 		r.Get("/v1/rules", handle(a.getRules))
 		r.Get(pathBatch, handle(a.getBatch))
 	})

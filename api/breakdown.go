@@ -128,6 +128,17 @@ func (a *API) encodeBreakdown(q *query, b *breakdown) []byte {
 // appendGroups appends the members about groups, each followed by a comma.
 func (a *API) appendGroups(out []byte, q *query, b *breakdown) []byte {
 	total, read := b.groupReader()
+	return a.appendPage(out, q, total, read, func(out []byte, i int) []byte {
+		g := read(i)
+		if out = a.appendGroup(out, q, b, g); b.lastWeek != nil && len(q.where) == 0 {
+			out = a.appendLastWeek(out, b, q.by+"="+g.value)
+		}
+		return out
+	})
+}
+
+// appendPage is appendGroups for any groups. appendMembers appends those that follow the value of a group.
+func (a *API) appendPage(out []byte, q *query, total int, read func(i int) *group, appendMembers func(out []byte, i int) []byte) []byte {
 	var page []rankedGroup
 	var next *string
 	if q.paged {
@@ -143,13 +154,9 @@ func (a *API) appendGroups(out []byte, q *query, b *breakdown) []byte {
 		if i > 0 {
 			out = append(out, ',')
 		}
-		g := read(page[i].index)
 		out = append(appendString(append(out, '{'), q.by), ':')
-		out = a.appendGroup(append(appendString(out, g.value), ','), q, b, g)
-		if b.lastWeek != nil && len(q.where) == 0 {
-			out = a.appendLastWeek(out, b, q.by+"="+g.value)
-		}
-		out = append(out, '}')
+		out = append(appendString(out, page[i].ID), ',')
+		out = append(appendMembers(out, page[i].index), '}')
 	}
 	if out = append(out, "],"...); q.paged {
 		out = append(appendMember(out, "total_groups", int64(total)), `"next_cursor":`...)

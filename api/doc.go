@@ -25,6 +25,7 @@
 // The other routes:
 //
 //	stream.go      /v1/counts/stream; feed.go shares its events, and deskevent.go announces changes of the desk
+//	flow.go        /v1/flow; flowscans.go shares its scans of the rows
 //	list.go        /v1/deliveries, with cursor.go
 //	deliveries.go  one delivery; handling.go adds its owner and notes, also in lists
 //	claims.go      claims, with notes.go and batches.go; desk.go has what all changes of the desk share

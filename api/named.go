@@ -32,6 +32,8 @@ func (q *query) usesNamed() bool { return q.named != nil || q.byNamed() != "" }
 
 func (p *queryParser) checkAttributeName(name string) error {
 	switch {
+	case p.flow:
+		return errFlowHasNoAttributes
 	case !p.multiDimension: // only such routes read the index
 		return errNamedNeedsLive
 	case !named.ValidName(name):

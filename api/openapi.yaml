@@ -402,6 +402,80 @@ paths:
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
+  /v1/flow:
+    get:
+      operationId: getFlow
+      tags: [counts]
+      summary: How many deliveries entered and left each status in a period, and how long they stayed
+      description: |
+        The period is in event time, so late events and corrections change the result. For each live status,
+        `at_start` + `entered` - `left` = `at_end`. Without `to`, `at_end` equals the count of `/v1/counts` at the same position.
+
+        The period must begin within the window of closed deliveries, which starts at `closed_since`. Any filters by dimensions can be
+        combined with `by`. Named attributes return 400. `search`, `order`, `limit` and `cursor` select a page of the groups,
+        as in `/v1/counts`. Pass `from` with a cursor, because the default period moves.
+
+        The replica scans all of its rows, for one period at a time. If the request has `from`, it may get an earlier scan of the same
+        period, of an age up to ten times the duration of that scan and up to half of `--stale-after`. `as_of` describes the rows that
+        were scanned. With `min_position` or `max_staleness`, the response has the replica's newest rows.
+      parameters:
+        - name: from
+          in: query
+          description: The start of the period. Defaults to an hour before `to`, or else before `as_of.event_time`, but not before `closed_since`.
+          schema: {type: string, format: date-time}
+        - name: to
+          in: query
+          description: The end of the period, exclusive. By default, the period has no end.
+          schema: {type: string, format: date-time}
+        - $ref: "#/components/parameters/Region"
+        - $ref: "#/components/parameters/Service"
+        - $ref: "#/components/parameters/Store"
+        - $ref: "#/components/parameters/GroupBy"
+        - name: search
+          in: query
+          description: With `by`, only groups whose value contains this text. Case and surrounding spaces are ignored.
+          schema: {type: string, minLength: 1, maxLength: 256, pattern: "\\S"}
+        - name: order
+          in: query
+          description: |
+            With `by`, the order of the groups. `value` (the default) is bytewise, and `natural` puts `S-2` before `S-10`. The others
+            put the greatest first: `live`, which is `at_end`; `median` and `p90`, which require `order_status`.
+          schema: {type: string, enum: [value, natural, live, median, p90]}
+        - name: order_status
+          in: query
+          description: Orders the groups by their numbers in this live status instead of in all.
+          schema: {type: string}
+        - $ref: "#/components/parameters/GroupLimit"
+        - $ref: "#/components/parameters/Cursor"
+        - $ref: "#/components/parameters/MinPosition"
+        - $ref: "#/components/parameters/Wait"
+        - $ref: "#/components/parameters/MaxStaleness"
+        - $ref: "#/components/parameters/IfNoneMatch"
+      responses:
+        "200":
+          description: The flow.
+          headers: *read
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Flow"}
+              example:
+                from: "2026-11-30T00:00:00.123456Z"
+                to: null
+                closed_since: "2026-11-29T01:15:00Z"
+                statuses:
+                  - {status: CREATED, at_start: 2, entered: 12, left: 11, at_end: 3, measured_stays: 11, median_seconds: 240, p90_seconds: 610}
+                  - {status: RETURNING, at_start: 0, entered: 0, left: 0, at_end: 0, measured_stays: 0}
+                  - {status: DELIVERED, entered: 10}
+                partial_deliveries: 0
+                as_of: *asOf
+        "304": {$ref: "#/components/responses/NotModified"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "421": {$ref: "#/components/responses/APIRoleRequired"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /v1/deliveries:
     get:
       operationId: listDeliveries
@@ -1734,6 +1808,50 @@ components:
         next_cursor: {type: [string, "null"], description: "With `total_groups`, the cursor of the next page; null on the last one."}
         closed_window_seconds: {type: integer, minimum: 0, description: "The length of the whole window: `--allowed-lateness`."}
         closed_since: {$ref: "#/components/schemas/ClosedSince"}
+        warnings: {$ref: "#/components/schemas/Warnings"}
+        as_of: {$ref: "#/components/schemas/AsOf"}
+    FlowStatuses:
+      type: array
+      description: Each status of the lifecycle, in order. A terminal status has only `entered`.
+      items:
+        type: object
+        required: [status, entered]
+        properties:
+          status: {type: string}
+          at_start: {type: integer, minimum: 0, description: The deliveries that were in the status at the start of the period.}
+          entered: {type: integer, minimum: 0, description: The stays that began in the period.}
+          left: {type: integer, minimum: 0, description: The stays that ended in the period.}
+          at_end: {type: integer, minimum: 0, description: The deliveries that were in the status at the end of the period.}
+          measured_stays: {type: integer, minimum: 0, description: "The stays of `left`, except those that an abandonment or a correction ended, and those that ended before `starts_at`."}
+          median_seconds: {type: integer, minimum: 0, description: "The nearest-rank median of the measured stays, each from `starts_at` at the earliest. Absent if there are none."}
+          p90_seconds: {type: integer, minimum: 0, description: Their 90th percentile.}
+    PartialDeliveries:
+      type: integer
+      minimum: 0
+      description: How many of the deliveries in the period may lack stays, because they were evicted and came back, or have too many events.
+    Flow:
+      type: object
+      required: [from, to, closed_since, statuses, partial_deliveries, as_of]
+      properties:
+        from: {type: [string, "null"], format: date-time, description: The start of the period. Null by default before the first event.}
+        to: {type: [string, "null"], format: date-time, description: The end of the period. Null if it has none.}
+        closed_since: {type: [string, "null"], format: date-time, description: The earliest valid `from`. Null before the first event.}
+        groups:
+          type: array
+          description: Only with `by`. The values that have a delivery in the period.
+          items:
+            type: object
+            required: [statuses, partial_deliveries]
+            properties:
+              region: {type: string, description: With `by=region`.}
+              service: {type: string, description: With `by=service`.}
+              store_id: {type: string, description: With `by=store_id`.}
+              statuses: {$ref: "#/components/schemas/FlowStatuses"}
+              partial_deliveries: {$ref: "#/components/schemas/PartialDeliveries"}
+        total_groups: {type: integer, minimum: 0, description: "With `search`, `order`, `limit` or `cursor`, the number of matching groups across all pages."}
+        next_cursor: {type: [string, "null"], description: "With `total_groups`, the cursor of the next page; null on the last one."}
+        statuses: {$ref: "#/components/schemas/FlowStatuses"}
+        partial_deliveries: {$ref: "#/components/schemas/PartialDeliveries"}
         warnings: {$ref: "#/components/schemas/Warnings"}
         as_of: {$ref: "#/components/schemas/AsOf"}
     ClosedSince:

@@ -44,6 +44,8 @@ type Options struct {
 	SmallCommitInterval time.Duration
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
 	Groups func(context.Context, *model.GroupQuery) (groups model.LiveGroups, ready bool)
+	// Flow scans the rows for the flow of a period, and is ready when Deliveries.Get is; nil: never.
+	Flow func(context.Context, model.Period) (flow model.Flow, ready bool)
 	// RowsPosition returns the position of all partitions of Deliveries. Requests at one position share a result
 	// of Groups or of a list; nil: only requests that arrive before its computation begins.
 	RowsPosition func() (position model.Position, known bool)
@@ -140,6 +142,9 @@ func (o *Options) validate() error {
 	o.MaxStreams = cmp.Or(o.MaxStreams, DefaultMaxStreams)
 	if o.Groups == nil {
 		o.Groups = func(context.Context, *model.GroupQuery) (model.LiveGroups, bool) { return model.LiveGroups{}, false }
+	}
+	if o.Flow == nil {
+		o.Flow = func(context.Context, model.Period) (model.Flow, bool) { return model.Flow{}, false }
 	}
 	if o.RowsPosition == nil {
 		o.RowsPosition = func() (model.Position, bool) { return model.Position{}, false }

@@ -44,7 +44,7 @@ const (
 	paramPromises    = "promises"
 	paramMinLive     = "min_live"
 
-	// Of the history of the counts.
+	// Of the history of the counts, and of the flow.
 	paramAt   = "at"
 	paramFrom = "from"
 	paramTo   = "to"
@@ -101,7 +101,7 @@ type query struct {
 	wait         time.Duration
 	maxStaleness time.Duration // negative: any
 
-	at, from, to time.Time // for the history; zero if not given
+	at, from, to time.Time // for the history and the flow; zero if not given
 	step         time.Duration
 }
 
@@ -162,6 +162,7 @@ type querySpec struct {
 	filters        bool // a filter by an uncounted dimension gets the advice of notCounted
 	multiDimension bool // filters can be combined, and can name attributes
 	groups         bool // paramOrder and paramLimit are about groups
+	flow           bool // the route is that of the flow
 	params         []string
 	lifecycle      *model.Lifecycle // for paramStatus
 	attributes     func() []string  // as Options.AttributeNames, for advice

@@ -132,7 +132,7 @@ func (p *queryParser) parseBy(value string) error {
 		return p.notCounted(value)
 	}
 	refusal := fmt.Sprintf("%q is not a counted dimension; valid dimensions: %s", clip(value), listOf(p.dimensions))
-	if p.multiDimension && named.ValidName(value) { // whether a delivery has that attribute depends on the hour
+	if p.multiDimension && !p.flow && named.ValidName(value) { // whether a delivery has that attribute depends on the hour
 		refusal += "; for an attribute, write " + paramBy + "=" + namedPrefix + value
 	}
 	return errors.New(refusal)
@@ -245,15 +245,18 @@ func parseTime(dst *time.Time, value string) error {
 // checkCombinations applies the rules that involve several parameters, after all are parsed.
 func (p *queryParser) checkCombinations() {
 	past, list := p.values.Has(paramAt), slices.Contains(p.params, paramStatus)
-	if p.usesNamed() && !list {
+	if p.usesNamed() && !list && !p.flow {
 		p.checkNamedCounts()
 	}
-	if len(p.where) > 0 && p.by != "" && (!p.needsIndex() || past) {
+	if len(p.where) > 0 && p.by != "" && !p.flow && (!p.needsIndex() || past) {
 		p.reject(paramBy, "cannot be combined with %s, except for current counts with %s=true, %s=true or %s=true", p.where[0].Dimension, paramStuck, paramDurations, paramPromises)
 	}
-	if p.groups {
+	switch {
+	case p.flow:
+		p.checkFlow()
+	case p.groups:
 		p.checkGroups()
-	} else if list {
+	case list:
 		p.checkList()
 	}
 	if err := p.readCursor(); err != nil { // its checksum covers the order, which is now set

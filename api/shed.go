@@ -17,6 +17,7 @@ const (
 	classPlainWaiting                     // the same with a wait for a position
 	classAggregate                        // see aggregate.go
 	classList                             // without a wait for a position
+	classFlow                             // may wait for a scan of all rows
 	classStream
 	classWaiting // anything else that may block: on a position, the history, or a write to Kafka
 	classOther
@@ -56,6 +57,8 @@ func (a *API) classOf(r *http.Request) requestClass {
 	switch {
 	case path == pathStream:
 		return classStream
+	case path == pathFlow:
+		return classFlow
 	case path == pathList && !values.Has(paramWait):
 		return classList
 	case path == pathHistory || r.Method == http.MethodPut || r.Method == http.MethodDelete || values.Has(paramAt):

@@ -30,15 +30,12 @@ func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.Chec
 		Corrections: row.Corrections,
 
 		LastEventAt:   LastEventAt(row),
-		Stays:         s.Lifecycle.Stays(make([]model.StatusStart, 0, len(row.Timeline)+1), row, st.Closing()),
+		Stays:         s.stays(make([]model.StatusStart, 0, len(row.Timeline)+1), &model.History{}, row, st),
 		Partial:       row.Partial(),
 		ScheduleTimes: row.Schedule.Times(),
 		Arrival:       s.Arrival(row),
 	}
 	d.Punctuality = d.Arrival.Punctuality(d.FirstPromisedBy)
-	if st.Status != row.Latest.Status {
-		d.Stays = append(d.Stays, model.StatusStart{Status: st.Status, Since: st.ClosedAt})
-	}
 	if st.Closed { // an abandonment or a correction may have set another time than the events
 		d.Since = st.ClosedAt
 	}
@@ -46,4 +43,13 @@ func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.Chec
 		d.Attributes[a] = row.Attributes[a].Value
 	}
 	return d, true
+}
+
+// stays returns the stays of a row in a state, with that of an abandonment. It uses the memory of buffer and h.
+func (s *Settings) stays(buffer []model.StatusStart, h *model.History, row *model.Row, st RowState) []model.StatusStart {
+	stays := s.Lifecycle.StaysWith(buffer, h, row, st.Closing())
+	if st.Status != row.Latest.Status {
+		stays = append(stays, model.StatusStart{Status: st.Status, Since: st.ClosedAt})
+	}
+	return stays
 }

@@ -57,13 +57,17 @@ func (r *Row) EventTimes(events []StatusStart) []StatusStart {
 // status of the latest event, and ends at the closing, if there is one. Later events of other statuses, such as scans after a
 // final one, start no stay, and neither does a closing by a correction that was superseded.
 func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []StatusStart {
+	return l.StaysWith(buffer, &History{}, row, closing)
+}
+
+// StaysWith is [Lifecycle.Stays] that decodes the history of the row, if it has one, into the memory of h.
+func (l *Lifecycle) StaysWith(buffer []StatusStart, h *History, row *Row, closing Closing) []StatusStart {
 	events := buffer[:0]
 	if row.History == "" {
 		events = row.EventTimes(events)
 		slices.SortFunc(events, StatusStart.compare)
 	} else {
-		var h History
-		_ = l.ReadHistory(row.History, &h) // validated when the row was read
+		_ = l.ReadHistory(row.History, h) // validated when the row was read
 		slices.SortFunc(h.Events, func(a, b OrderKey) int {
 			if a.OccurredAt == b.OccurredAt && a.Sequenced() && b.Sequenced() && a.Sequence != b.Sequence {
 				return cmp.Compare(a.Sequence, b.Sequence)

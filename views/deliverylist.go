@@ -277,16 +277,13 @@ func (d *Deliveries) groups(q *model.GroupQuery) (model.LiveGroups, bool) {
 	if locked == nil {
 		return model.LiveGroups{}, false
 	}
-	s, own := d.cfg.Settings, *q
+	own := *q
 	var layout *closings.Layout
 	var window *model.ClosedWindow
 	if q.Promises {
-		watermark := int64(model.None)
-		for _, checkpoint := range locked.decoded {
-			watermark = max(watermark, s.WindowWatermarkAt(checkpoint))
-		}
-		layout = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew)
-		window = &model.ClosedWindow{Length: layout.Window, Step: layout.Step, Since: layout.Since(locked.at.EventTime, watermark)}
+		var since int64
+		layout, since = d.closedWindow(locked.decoded, locked.at.EventTime)
+		window = &model.ClosedWindow{Length: layout.Window, Step: layout.Step, Since: since}
 		own.ClosedSince = max(q.ClosedSince, window.Since)
 	}
 	groups, err := locked.Groups(&own, layout)
@@ -295,6 +292,16 @@ func (d *Deliveries) groups(q *model.GroupQuery) (model.LiveGroups, bool) {
 	}
 	groups.At, groups.Window = locked.at, window
 	return groups, err == nil
+}
+
+// closedWindow returns the window of closed deliveries at the checkpoint rows of all partitions, and its start.
+func (d *Deliveries) closedWindow(checkpoints []*model.CheckpointRow, eventTime int64) (layout *closings.Layout, since int64) {
+	s, watermark := d.cfg.Settings, int64(model.None)
+	for _, checkpoint := range checkpoints {
+		watermark = max(watermark, s.WindowWatermarkAt(checkpoint))
+	}
+	layout = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew)
+	return layout, layout.Since(eventTime, watermark)
 }
 
 // HasPromises reports whether a delivery has had a promise since the index was built.

@@ -32,6 +32,10 @@ export const english = {
   promise_overdue: "overdue", promise_at_risk: "at risk", promise_on_time: "on time", promise_late: "late",
 
   overview: "Overview", groupBy: "Group by", columnsShow: "Status columns", view_live: "Live", view_stuck: "Stuck", view_time: "Waiting so far", stuckShare: "Stuck share", total: "Total",
+  view_flow: "Flow", period: "Period", period_today: "Today", period_hour: "Last hour", flowLeft: "{n} done", flowWaiting: "{n} waiting",
+  flowLegend: "how long each step has taken since {time}: median / 90th percentile.", flowPartial: "Deliveries that may lack earlier steps: {n}.",
+  flowSlow: "Slow", flowSlowWhy: "The median is at least one and a half times the usual one",
+  flowHasNoAttributes: "The flow is not available by an attribute. Choose another grouping, or remove the filter.",
   timeLegend: "how long live deliveries have been in their status: median / 90th percentile",
   timeWithLastWeek: "how long live deliveries have been in their status: median / 90th percentile; in grey, last week",
   fewLive: "Ranked as if there were {n} live deliveries",

@@ -7,6 +7,9 @@ export const tolerance = 7;
 /** listTolerance is the same of lists, which are asked for every ten seconds. */
 export const listTolerance = 20;
 
+/** flowTolerance is the same of the flow, which is asked for once a minute, and may come from an earlier scan. */
+export const flowTolerance = 120;
+
 /** judge says how current the last answer is at a time, and why not. seen is {at, asOf},
  * null or without asOf before the first answer; trouble is what is wrong with the
  * connection, "" if nothing is. */

@@ -77,7 +77,7 @@ export class Head {
 
   /** outdated says that an answer beside the stream is not current; nothing if it is. */
   outdated(seen) {
-    const w = this.board.words, now = this.board.serverNow(), { state, age } = judge(seen, this.board.now(), "", listTolerance);
+    const w = this.board.words, now = this.board.serverNow(), { state, age } = judge(seen, this.board.now(), "", seen?.tolerance ?? listTolerance);
     if (state !== "notCurrent") return "";
     return w.text(state) + " · " + (age === null ? w.text("unproved") : w.text("old", { age: w.age(age), time: w.time(now - age * 1000, now) }));
   }

@@ -32,6 +32,10 @@ export const korean = {
   promise_overdue: "지연", promise_at_risk: "지연 위험", promise_on_time: "정시", promise_late: "지연 완료",
 
   overview: "현황 비교", groupBy: "그룹 기준", columnsShow: "상태 열", view_live: "진행 중", view_stuck: "정체", view_time: "현재까지 대기", stuckShare: "정체 비율", total: "합계",
+  view_flow: "단계별 흐름", period: "기간", period_today: "오늘", period_hour: "최근 1시간", flowLeft: "처리 {n}", flowWaiting: "대기 {n}",
+  flowLegend: "{time} 이후 각 단계에 걸린 시간: 중앙값 / 90백분위수.", flowPartial: "이전 단계가 빠졌을 수 있는 배달: {n}건.",
+  flowSlow: "느림", flowSlowWhy: "중앙값이 다른 곳의 1.5배 이상입니다",
+  flowHasNoAttributes: "단계별 흐름은 속성별로 볼 수 없습니다. 다른 그룹 기준을 고르거나 필터를 해제하세요.",
   timeLegend: "진행 중인 배달이 현재 상태에 머문 시간: 중앙값 / 90백분위수",
   timeWithLastWeek: "진행 중인 배달이 현재 상태에 머문 시간: 중앙값 / 90백분위수, 회색은 지난주",
   fewLive: "진행 중인 배달이 {n}건인 것으로 보고 순위를 매깁니다",

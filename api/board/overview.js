@@ -4,6 +4,8 @@
 import { hideCutNumbers, revealSorted } from "./across.js";
 import { prefix } from "./attributes.js";
 import { at, make, put } from "./dom.js";
+import { Flow } from "./flow.js";
+import { flowTolerance } from "./freshness.js";
 import { isUnique } from "./unique.js";
 
 /**
@@ -17,7 +19,7 @@ const firstRows = 5, moreRows = 25, mostRows = 499; // the API returns up to 500
 /** A group with fewer live deliveries ranks as if it had this many, so that 1 stuck of 1 is not the worst. */
 const minLive = 10;
 
-const views = ["live", "stuck", "time"];
+const views = ["live", "stuck", "time", "flow"];
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (at(id));
@@ -37,11 +39,12 @@ export class Overview {
     /** @type {Answer | null} */
     this.answer = null;
     this.why = "";
-    /** @type {{at: number, asOf: object} | null} */
+    /** @type {{at: number, asOf: object, tolerance?: number} | null} */
     this.seen = null;
     this.turn = 0;
     /** @type {Set<string | undefined>} The choices of by that have a value for each delivery. Only the reader asks for their groups. */
     this.unique = new Set();
+    this.flow = new Flow(this);
   }
 
   listen() {
@@ -56,6 +59,7 @@ export class Overview {
       address.choose({ by: by === this.by && this.board.dimensions.length === 0 ? null : by }); // no other button leads back
     });
     onButton("overview-view", ({ view }) => address.choose({ view }, false));
+    onButton("overview-period", ({ period }) => address.choose({ period }, false));
     onButton("overview-table", (data) => data.sort ? address.choose({ sort: data.sort }, false) : this.list(data));
     onButton("overview-end", ({ rows }) => {
       this.grouping = this.by;
@@ -107,6 +111,7 @@ export class Overview {
 
   /** The request. It ignores the filter on its own dimension, so that a chosen row stays among the others. */
   get path() {
+    if (this.view === "flow") return this.flow.path;
     const { by, sort, view } = this, query = new URLSearchParams(this.board.filters.value);
     query.set("stuck", "true");
     if (this.promises) query.set("promises", "true");
@@ -144,17 +149,22 @@ export class Overview {
   }
 
   async look() {
-    if (!this.unique.has(this.by)) await this.ask();
+    if (this.view === "flow" ? this.flow.due || !this.answer : !this.unique.has(this.by)) await this.ask();
   }
 
   async ask() {
     const { board, path, by } = this;
     if (!this.open || board.statuses.length === 0) return;
     const turn = ++this.turn;
+    const ofFlow = this.view === "flow";
     this.wanted = path;
+    if (ofFlow && this.flow.usesAttribute) {
+      Object.assign(this, { asked: path, answer: null, seen: null, why: "" });
+      return this.show();
+    }
     try {
-      const answer = await board.get(path);
-      const seen = { at: board.now(), asOf: answer.as_of };
+      const answer = await (ofFlow ? this.flow.get() : board.get(path));
+      const seen = { at: board.now(), asOf: answer.as_of, tolerance: ofFlow ? flowTolerance : undefined };
       if (by?.startsWith(prefix) && turn === this.turn && !this.search) await this.judgeValues(by, answer);
       if (turn !== this.turn || !this.open) return;
       Object.assign(this, { asked: path, answer, why: "", seen });
@@ -197,7 +207,10 @@ export class Overview {
   number(n) { return this.board.words?.number(n); }
 
   show() {
-    const { open, by, view, answer } = this, total = answer?.total_groups ?? 0;
+    const { open, by, view } = this, ofFlow = view === "flow";
+    // Until the response arrives, the last one may be that of another route.
+    const answer = ofFlow === this.asked.startsWith("v1/flow") ? this.answer : null, total = answer?.total_groups ?? 0;
+    const flow = ofFlow ? /** @type {import("./flow.js").Answer | null} */ (/** @type {unknown} */ (answer)) : null;
     element("overview").classList.toggle("open", open);
     put(element("overview-title"), make("button", { type: "button", "aria-expanded": String(open) }, this.text("overview")));
     if (!open) return;
@@ -206,12 +219,14 @@ export class Overview {
     element("overview-by").hidden = this.groupings.every((grouping) => grouping === this.board.dimensions[0]);
     put(element("overview-by"), ...this.groupings.map((grouping) => choice("by", grouping, by, this.label(grouping))));
     put(element("overview-view"), ...views.map((v) => choice("view", v, view, this.text("view_" + v))));
+    this.flow.showPeriods();
     const notes = [
+      ofFlow && this.flow.usesAttribute && "flowHasNoAttributes",
       view === "time" && (answer?.durations_last_week ? "timeWithLastWeek" : "timeLegend"),
       answer?.warnings?.some(({ type, reason }) => type === "too_many_values" && reason === by) && "tooManyValues",
-      this.unique.has(by) && "uniqueValues",
+      !ofFlow && this.unique.has(by) && "uniqueValues",
     ];
-    put(element("overview-why"), notes.flatMap((note) => note ? [this.text(note)] : []).join(" "));
+    put(element("overview-why"), [this.flow.legend(flow), ...notes.map((note) => note && this.text(note))].filter(Boolean).join(" "));
     const search = /** @type {HTMLInputElement} */ (element("overview-search"));
     search.hidden = total <= 2 * firstRows && !search.value && document.activeElement !== search;
     search.placeholder = search.ariaLabel = by ? this.label(by, "find_") : "";
@@ -222,13 +237,26 @@ export class Overview {
     table.hidden = !answer;
     table.dataset.view = view;
     table.classList.toggle("asking", this.asked !== this.path);
-    put(table.rows[0], ...this.heads());
-    put(table.tBodies[0], ...groups.map((group) => this.row(group, by && group[by])),
-      ...(answer && groups.length > 0 && groups.length < total && !this.search ? [this.others(answer, groups, total - groups.length)] : []), ...(answer ? [this.row(answer)] : []));
+    put(table.rows[0], ...flow ? this.flow.heads(flow) : this.heads());
+    put(table.tBodies[0], ...flow ? this.flow.rows(flow, /** @type {any[]} */ (groups)) : answer ? this.rowsOf(answer, groups) : []);
     put(element("overview-end"), ...this.end(groups.length, total));
     if (this.revealed !== this.asked + innerWidth) revealSorted(table);
     this.revealed = this.asked + innerWidth;
     hideCutNumbers(table);
+  }
+
+  /**
+   * Returns the rows of the groups, of the other groups and of the total.
+   * @param {Answer} answer
+   * @param {(Group & Record<string, any>)[]} groups
+   */
+  rowsOf(answer, groups) {
+    const { by } = this, others = (answer.total_groups ?? 0) - groups.length;
+    return [
+      ...groups.map((group) => this.row(group, by && group[by])),
+      ...groups.length > 0 && others > 0 && !this.search ? [this.others(answer, groups, others)] : [],
+      this.row(answer),
+    ];
   }
 
   /**
@@ -254,7 +282,7 @@ export class Overview {
    * @param {string} [value] undefined for the total
    */
   row(group, value) {
-    const { by, view } = this, share = group.live > 0 ? group.stuck_total / group.live : 0;
+    const { view } = this, share = group.live > 0 ? group.stuck_total / group.live : 0;
     /** @type {(show: string, status: string | undefined, ...content: (string | Element)[]) => Element} */
     const link = (show, status, ...content) => make("button", { type: "button", "data-value": value, "data-status": status, "data-show": show }, ...content);
     /** @type {(n: number | undefined, show: string, status?: string) => Element} */
@@ -265,13 +293,24 @@ export class Overview {
       const now = this.times(group.durations?.[status]), then = group.durations_last_week;
       return make("td", { class: this.column(status) }, now ? link("all", status, now) : "–", make("small", {}, then ? this.times(then[status]) || "–" : ""));
     });
-    const name = value === undefined ? this.text("total") : value || this.label(by ?? "", "without_");
     const few = value !== undefined && group.live < minLive;
-    const chosen = by !== undefined && value !== undefined && this.board.address.get(by) === value;
-    return make("tr", { class: value === undefined ? "total" : chosen && "chosen" },
-      make("th", { scope: "row" }, link("stuck", undefined, name), ...value === undefined ? this.asOf() : []), count(group.live, "all"),
+    return this.named(value, "stuck", [count(group.live, "all"),
       ...this.promises ? [count(group.promises?.overdue, "overdue"), count(group.promises?.at_risk, "at_risk")] : [], count(group.stuck_total, "stuck"),
-      make("td", { class: "number summary last" + (few ? " none" : ""), title: few && this.text("fewLive", { n: minLive }) }, make("meter", { value: share.toFixed(3), "aria-hidden": "true" }), make("span", { class: "share" }, percent(share))), ...cells);
+      make("td", { class: "number summary last" + (few ? " none" : ""), title: few && this.text("fewLive", { n: minLive }) }, make("meter", { value: share.toFixed(3), "aria-hidden": "true" }), make("span", { class: "share" }, percent(share))), ...cells]);
+  }
+
+  /**
+   * Returns a row that begins with the name of its group.
+   * @param {string | undefined} value undefined for the total
+   * @param {string} show the deliveries that a click on the name lists
+   * @param {Element[]} cells
+   */
+  named(value, show, cells) {
+    const { by } = this, name = value === undefined ? this.text("total") : value || this.label(by ?? "", "without_");
+    const chosen = by !== undefined && value !== undefined && this.board.address.get(by) === value;
+    const link = make("button", { type: "button", "data-value": value, "data-show": show }, name);
+    return make("tr", { class: value === undefined ? "total" : chosen && "chosen" },
+      make("th", { scope: "row" }, link, ...value === undefined ? this.asOf() : []), ...cells);
   }
 
   /** The overview is older than the figures above it, so its total says of when it is. */
@@ -308,7 +347,7 @@ export class Overview {
   end(shown, total) {
     /** @type {(rows: number, text: string) => (string | Element)[]} */
     const button = (rows, text) => [" ", make("button", { type: "button", "data-rows": rows }, this.text(text))];
-    const refresh = this.unique.has(this.by) ? button(this.rows, "refreshOverview") : [];
+    const refresh = this.view !== "flow" && this.unique.has(this.by) ? button(this.rows, "refreshOverview") : [];
     if (this.why) return [this.text("notAsked", { why: this.why }), ...refresh];
     if (this.search && total === 0) return [this.text("noSuchValue", { search: this.search }), ...refresh];
     return [

@@ -3,6 +3,9 @@
 /** How long an answer may take, in milliseconds. A change waits for Kafka. */
 const patience = { GET: 5_000, POST: 5_000, PUT: 15_000, DELETE: 15_000 };
 
+/** The flow may wait for the scan of another period, and then scans all rows. */
+const flowPatience = 45_000;
+
 /** ask throws what went wrong: an error with the status and the problem of the answer, or one without if there was none.
  * signInRequired says that the sign-in is missing or has expired, and redirected that a proxy has diverted this path. */
 export async function ask(path, options) {
@@ -19,7 +22,8 @@ export async function ask(path, options) {
 }
 
 /** read returns an answer that is no stream. */
-export const read = (path, { headers }) => ask(path, { headers, signal: AbortSignal.timeout(patience.GET) });
+export const read = (path, { headers }) =>
+  ask(path, { headers, signal: AbortSignal.timeout(path.startsWith("v1/flow") ? flowPatience : patience.GET) });
 
 /** change sends a change and returns the answer. An error without a status leaves open
  * whether the change was saved. */

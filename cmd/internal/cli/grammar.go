@@ -6,6 +6,7 @@ import (
 	"deliverystat/cmd/internal/demo"
 	"deliverystat/cmd/internal/operate"
 	"deliverystat/cmd/internal/operate/counts"
+	"deliverystat/cmd/internal/operate/flow"
 	"deliverystat/cmd/internal/operate/rules"
 	"deliverystat/cmd/internal/operate/status"
 	"deliverystat/cmd/internal/operate/verify"
@@ -27,6 +28,7 @@ type Grammar struct {
 	Simulate    setup.SimulateCommand      `cmd:"" help:"Produce simulated delivery events, and optionally their expected counts." group:"Service commands" example:"simulate --kafka-brokers=localhost:9092 --events=10000 --duplicates=0.1"`
 	Topics      setup.TopicsCommand        `cmd:"" help:"Create or check the topics, or print their ACLs." group:"Setup commands"`
 	Counts      counts.Command             `kong:"cmd,help='Print the counts of deliveries per status.',group='Diagnostic commands',example='counts --kafka-brokers=localhost:9092',example='counts --kafka-brokers=localhost:9092 --by=region --watch'"`
+	Flow        flow.Command               `kong:"cmd,help='Print how many deliveries have entered and left each status in a period, and how long they stayed.',group='Diagnostic commands',example='flow --since=15m',example='flow --url=http://localhost:8080 --since=8h --by=store_id'"`
 	Status      status.Command             `kong:"cmd,help='Say whether all is well, and what to run next. Changes nothing.',group='Diagnostic commands',example='status --kafka-brokers=localhost:9092 --sources=my-events'"`
 	Verify      verify.Command             `cmd:"" help:"Recount the deliveries, and compare with the published counts." group:"Diagnostic commands" example:"verify --kafka-brokers=localhost:9092 --from=events"`
 	Explain     verify.ExplainCommand      `cmd:"" help:"Say how one delivery is counted, and which events have caused that." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`

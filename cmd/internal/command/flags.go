@@ -3,15 +3,17 @@ package command
 import (
 	"errors"
 	"os/user"
+	"strings"
 	"time"
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/desk"
 	"deliverystat/internal/humanize"
+	"deliverystat/model"
 )
 
-// ParseSince returns the time that --since names; zero without the flag.
-func ParseSince(text string, problems *config.Problems) time.Time {
+// ParseTime returns the time that a flag such as --since names; zero without the flag.
+func ParseTime(flag, text string, problems *config.Problems) time.Time {
 	if text == "" {
 		return time.Time{}
 	}
@@ -20,9 +22,32 @@ func ParseSince(text string, problems *config.Problems) time.Time {
 	}
 	at, err := time.Parse(time.RFC3339Nano, text)
 	if err != nil {
-		problems.Add("since", "want a time in RFC 3339 or a duration such as 2h, got %q", text)
+		problems.Add(flag, "want a time in RFC 3339 or a duration such as 2h, got %q", text)
 	}
 	return at
+}
+
+// CheckWhere checks the form of a value of the flag --where.
+func CheckWhere(where string, problems *config.Problems) (valid bool) {
+	name, _, hasValue := strings.Cut(where, "=")
+	if valid = hasValue && strings.TrimSpace(name) != ""; !valid {
+		problems.Add("where", "want DIMENSION=VALUE such as region=jeju, got %q", where)
+	}
+	return valid
+}
+
+// ResolveWhere checks the flag --where, and returns its value with the fixed name in place of a label. It returns "" if the
+// flag is not given or is invalid.
+func ResolveWhere(where string, labels model.DimensionLabels, problems *config.Problems) string {
+	if where == "" || !CheckWhere(where, problems) {
+		return ""
+	}
+	typed, value, _ := strings.Cut(where, "=")
+	name, err := labels.Find(typed)
+	if problems.AddError("where", err); err != nil {
+		return ""
+	}
+	return name + "=" + value
 }
 
 // Author returns the name that --by gives, or else that of the user.

@@ -14,7 +14,7 @@ import (
 func TestADurationMeansAgoWhateverItsSign(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, text := range []string{"36h", "-36h", "+36h", "-1d12h", " 1.5d "} {
-			require.Equal(t, 36*time.Hour, time.Since(command.ParseSince(text, &config.Problems{})), text)
+			require.Equal(t, 36*time.Hour, time.Since(command.ParseTime("since", text, &config.Problems{})), text)
 		}
 	})
 }

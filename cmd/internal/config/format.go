@@ -81,7 +81,7 @@ func (f *Format) checked() *input.Profile {
 func (f *Format) Lifecycle() *model.Lifecycle { return f.checked().Lifecycle() }
 
 // Display returns the dimension labels and the delivery URL of the profile; call it after Check.
-func (f *Format) Display() (dimensionLabels map[string]map[string]string, deliveryURL string) {
+func (f *Format) Display() (dimensionLabels model.DimensionLabels, deliveryURL string) {
 	p := f.checked()
 	return p.DimensionLabels(), p.DeliveryURL()
 }

@@ -53,7 +53,7 @@ func (o *filterFlags) Check(problems *config.Problems) {
 		}
 	}
 	o.filter.Decoder, _ = o.Decoder() // Deployment.Check has reported the error
-	o.filter.Since = command.ParseSince(o.Since, problems)
+	o.filter.Since = command.ParseTime("since", o.Since, problems)
 	if o.Partition < -1 {
 		problems.Add("partition", "want 0 or more, or -1, got %d", o.Partition)
 	}

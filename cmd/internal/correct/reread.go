@@ -38,7 +38,7 @@ func (c *RereadCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
 	c.SchemaRegistry.Check(problems)
 	c.CheckZone(problems)
-	if c.since = command.ParseSince(c.Since, problems); c.since.After(time.Now()) {
+	if c.since = command.ParseTime("since", c.Since, problems); c.since.After(time.Now()) {
 		problems.Add("since", "%q is in the future, so nothing would be read: want a past time, or a positive duration such as 2h", c.Since)
 	}
 	command.CheckTimeout(c.Timeout, problems)

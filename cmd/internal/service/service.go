@@ -168,7 +168,7 @@ func (s *Service) readers() (err error) {
 	if d := s.views.Deliveries; d != nil {
 		options.Deliveries, options.Groups, options.HasPromises, options.Incidents = d, d.Groups, d.HasPromises, d.Incidents
 		options.RowsPosition, options.Closer, options.AttributeNames = d.Position, closer{s}, d.AttributeNames
-		options.ClosedAttributeNames = d.ClosedAttributeNames
+		options.ClosedAttributeNames, options.Flow = d.ClosedAttributeNames, d.Flow
 		s.deskMetrics()
 	}
 	if s.api, err = api.New(options); err != nil {

@@ -139,13 +139,10 @@ func (g *grouping) addPercentiles() {
 		of := seconds[next[i]-g.stays[i].Live : next[i]]
 		slices.Sort(of)
 		if waiting, _ := slices.BinarySearch(of, notStarted+1); waiting < len(of) {
-			g.stays[i].Median, g.stays[i].P90 = percentile(of[waiting:], 50), percentile(of[waiting:], 90)
+			g.stays[i].Median, g.stays[i].P90 = model.Percentile(of[waiting:], 50), model.Percentile(of[waiting:], 90)
 		}
 	}
 }
-
-// percentile uses the nearest-rank method, so the result is the value of an actual delivery.
-func percentile(sorted []int32, percent int) int32 { return sorted[(len(sorted)*percent+99)/100-1] }
 
 func (g *grouping) countPromises() {
 	g.promises = make([]model.PromiseCounts, len(g.stays))

@@ -30,13 +30,15 @@ const watchInterval = 2 * time.Second
 type Command struct {
 	config.Deployment
 
-	By    string `help:"Print one row for each value of this counted dimension." placeholder:"DIMENSION" argsonly:""`
+	By    string `help:"Print one row for each value of this counted dimension, given by its name or label." placeholder:"DIMENSION" argsonly:""`
 	Where string `help:"Count only the deliveries with this value of a counted dimension." placeholder:"region=VALUE" argsonly:""`
 	Watch bool   `short:"w" help:"Follow the counts until Ctrl-C." argsonly:""`
 	config.OutputFlag
 	config.AllFlag
 	config.ZoneFlag
 	Timeout time.Duration `help:"Timeout of one reading. The default counts only time without progress." default:"1m" argsonly:""`
+
+	labels model.DimensionLabels // of the profile; set by Check, which also replaces those in By and Where
 }
 
 // Check implements config.Checker.
@@ -44,10 +46,12 @@ func (c *Command) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
 	c.CheckZone(problems)
 	command.CheckTimeout(c.Timeout, problems)
-	name, _, hasValue := strings.Cut(c.Where, "=")
+	c.labels, _ = c.Display()
+	var err error
+	c.By, err = c.labels.Find(c.By)
+	problems.AddError("by", err)
+	c.Where = command.ResolveWhere(c.Where, c.labels, problems)
 	switch {
-	case c.Where != "" && (!hasValue || name == ""):
-		problems.Add("where", "want DIMENSION=VALUE such as region=jeju, got %q", c.Where)
 	case c.By != "" && c.Where != "":
 		problems.AddLine("counts takes --by or --where, but not both; the API combines them for live deliveries: %s", c.request("stuck"))
 	case strings.HasPrefix(c.dimension(), "attr."):
@@ -153,7 +157,11 @@ func (c *Command) checkDimension(counted string) error {
 	if name == "" || slices.Contains(strings.Split(counted, ","), name) {
 		return nil
 	}
-	refusal := fmt.Sprintf("%q is not a counted dimension: this deployment counts by %s", name, strings.ReplaceAll(counted, ",", ", "))
+	var described []string
+	for dimension := range strings.SplitSeq(counted, ",") {
+		described = append(described, c.labels.Describe(dimension))
+	}
+	refusal := fmt.Sprintf("%q is not a counted dimension: this deployment counts by %s", name, strings.Join(described, ", "))
 	if counted == "" {
 		refusal = fmt.Sprintf("%q is not a counted dimension: this deployment has none", name)
 	}

@@ -37,7 +37,7 @@ func (c *Command) print(p *command.Process, r *report) {
 	if c.By == "" {
 		printStatuses(out, r)
 	} else {
-		printGroups(out, r, c.By)
+		printGroups(out, r, c.labels.Label(c.By))
 	}
 	out.Gap()
 	out.Line("For stuck and overdue deliveries, ask the API: %s", c.request("stuck", "promises"))
@@ -48,8 +48,8 @@ func (c *Command) headline(out *terminal.Printer, r *report) string {
 	if r.Live == 1 {
 		text = "1 live delivery"
 	}
-	if c.Where != "" {
-		text += " with " + c.Where
+	if name, value, filtered := strings.Cut(c.Where, "="); filtered {
+		text += " with " + c.labels.Label(name) + "=" + value
 	}
 	text += ", and " + humanize.Thousands(r.allClosed()) + " closed"
 	if r.ClosedSince != nil {
@@ -86,7 +86,7 @@ func printStatuses(out *terminal.Printer, r *report) {
 }
 
 // printGroups prints the live and then the closed deliveries, without the statuses that no delivery has.
-func printGroups(out *terminal.Printer, r *report, dimension string) {
+func printGroups(out *terminal.Printer, r *report, label string) {
 	groups := r.Groups[:out.Shown(len(r.Groups))]
 	printTable := func(total string, statuses []string, countsOf func(*tally) (int64, map[string]int64)) {
 		_, all := countsOf(&r.tally)
@@ -94,7 +94,7 @@ func printGroups(out *terminal.Printer, r *report, dimension string) {
 		if len(statuses) == 0 {
 			return
 		}
-		rows := [][]string{append([]string{strings.ToUpper(dimension), total}, statuses...)}
+		rows := [][]string{append([]string{strings.ToUpper(label), total}, statuses...)}
 		for _, g := range groups {
 			sum, counts := countsOf(&g.tally)
 			row := []string{cmp.Or(g.value, "(none)"), humanize.Thousands(sum)}

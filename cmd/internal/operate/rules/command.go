@@ -33,7 +33,7 @@ type changeOptions struct {
 	stuckFlag
 	config.ZoneFlag
 
-	Where string `help:"Only for deliveries with this value of a counted dimension." placeholder:"region=VALUE"`
+	Where string `help:"Only for deliveries with this value of a counted dimension, given by its name or label." placeholder:"region=VALUE"`
 	By    string `help:"Author of the change (default: your user name)." placeholder:"NAME"`
 }
 
@@ -41,9 +41,8 @@ type changeOptions struct {
 func (o *changeOptions) Check(problems *config.Problems) {
 	o.Deployment.Check(problems)
 	o.CheckZone(problems)
-	if name, _, ok := strings.Cut(o.Where, "="); o.Where != "" && (!ok || strings.TrimSpace(name) == "") {
-		problems.Add("where", "want DIMENSION=VALUE such as region=jeju, got %q", o.Where)
-	}
+	labels, _ := o.Display()
+	o.Where = command.ResolveWhere(o.Where, labels, problems)
 	var err error
 	o.By, err = command.Author(o.By)
 	problems.AddError("by", err)
@@ -221,10 +220,11 @@ func (o *changeOptions) change(ctx context.Context, p *command.Process, rule str
 		return nil
 	}
 	o.warnOfUnknown(ctx, p, cluster, subject, change.where)
+	labels, _ := o.Display()
 	if rule == desk.WorkingDaysRule {
-		printCalendars(p.Out(), now.WorkingDays.Calendars, terms.Now)
+		printCalendars(p.Out(), labels, now.WorkingDays.Calendars, terms.Now)
 	} else {
-		printThresholds(p.Out(), desk.Rule(rule), inForce(desk.Rule(rule), defaults, now.Thresholds(desk.Rule(rule)).Valid(terms.Now)))
+		printThresholds(p.Out(), labels, desk.Rule(rule), inForce(desk.Rule(rule), defaults, now.Thresholds(desk.Rule(rule)).Valid(terms.Now)))
 	}
 	return nil
 }

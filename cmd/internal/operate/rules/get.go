@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/desk"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 	"deliverystat/operations/exit"
 )
 
@@ -62,22 +63,23 @@ func (c *getCommand) Run(ctx context.Context, p *command.Process) error {
 		printRulesJSON(out, set, tables, notes)
 		return nil
 	}
+	labels, _ := c.Display()
 	out.Lines("note: ", notes)
 	for _, rule := range desk.Rules() {
 		out.Gap()
-		printThresholds(out, rule, tables[rule])
+		printThresholds(out, labels, rule, tables[rule])
 		if changes := set.Thresholds(rule).Changes; c.Changes && len(changes) > 0 {
 			out.Gap()
 			out.Line("changes")
-			printChanges(out, rule, changes)
+			printChanges(out, labels, rule, changes)
 		}
 	}
 	out.Gap()
-	printCalendars(out, set.WorkingDays.Calendars, now)
+	printCalendars(out, labels, set.WorkingDays.Calendars, now)
 	if changes := set.WorkingDays.Changes; c.Changes && len(changes) > 0 {
 		out.Gap()
 		out.Line("changes")
-		printCalendars(out, changes, now)
+		printCalendars(out, labels, changes, now)
 	}
 	return nil
 }
@@ -108,7 +110,7 @@ func printRulesJSON(out *terminal.Printer, set *desk.State, tables map[desk.Rule
 func title(rule desk.Rule) string { return strings.ToUpper(strings.ReplaceAll(string(rule), "-", " ")) }
 
 // printThresholds prints the thresholds of a rule that are in force.
-func printThresholds(out *terminal.Printer, rule desk.Rule, all []threshold) {
+func printThresholds(out *terminal.Printer, labels model.DimensionLabels, rule desk.Rule, all []threshold) {
 	if len(all) == 0 {
 		out.Line("no %s threshold is set", rule)
 		return
@@ -120,7 +122,7 @@ func printThresholds(out *terminal.Printer, rule desk.Rule, all []threshold) {
 	}
 	rows := [][]string{{"STATUS", title(rule), "WHERE", "UNTIL", "ORIGIN"}}
 	for i := range all {
-		rows = append(rows, all[i].row(out))
+		rows = append(rows, all[i].row(out, labels))
 	}
 	out.Table(rows)
 	if rule == desk.StuckAfter && slices.ContainsFunc(all, func(t threshold) bool { return !isSet(t) }) {
@@ -128,7 +130,7 @@ func printThresholds(out *terminal.Printer, rule desk.Rule, all []threshold) {
 	}
 }
 
-func printChanges(out *terminal.Printer, rule desk.Rule, changes []desk.Limit) {
+func printChanges(out *terminal.Printer, labels model.DimensionLabels, rule desk.Rule, changes []desk.Limit) {
 	rows := [][]string{{"STATUS", title(rule), "WHERE", "UNTIL", "SET BY", "SET AT"}}
 	for _, l := range changes {
 		after, until := desk.DurationText(l.After), "-"
@@ -138,12 +140,12 @@ func printChanges(out *terminal.Printer, rule desk.Rule, changes []desk.Limit) {
 		if l.Until != nil {
 			until = out.Minute(*l.Until)
 		}
-		rows = append(rows, []string{l.Status, after, whereText(l.Where), until, l.By, out.Minute(l.At)})
+		rows = append(rows, []string{l.Status, after, whereText(l.Where, labels), until, l.By, out.Minute(l.At)})
 	}
 	out.Table(rows)
 }
 
-func printCalendars(out *terminal.Printer, calendars []desk.Calendar, now time.Time) {
+func printCalendars(out *terminal.Printer, labels model.DimensionLabels, calendars []desk.Calendar, now time.Time) {
 	if len(calendars) == 0 {
 		out.Line("no working days are set: thresholds count every day")
 		return
@@ -157,15 +159,15 @@ func printCalendars(out *terminal.Printer, calendars []desk.Calendar, now time.T
 		if i, _ := slices.BinarySearch(c.Holidays, now.In(out.Zone).Format(time.DateOnly)); i < len(c.Holidays) {
 			next = c.Holidays[i]
 		}
-		rows = append(rows, []string{days, cmp.Or(c.Zone, "-"), strconv.Itoa(len(c.Holidays)), next, whereText(c.Where), c.By, out.Minute(c.At)})
+		rows = append(rows, []string{days, cmp.Or(c.Zone, "-"), strconv.Itoa(len(c.Holidays)), next, whereText(c.Where, labels), c.By, out.Minute(c.At)})
 	}
 	out.Table(rows)
 }
 
-func whereText(where map[string]string) string {
+func whereText(where map[string]string, labels model.DimensionLabels) string {
 	words := make([]string, 0, len(where))
 	for name, value := range where {
-		words = append(words, name+"="+value)
+		words = append(words, labels.Label(name)+"="+value)
 	}
 	slices.Sort(words)
 	return cmp.Or(strings.Join(words, " "), "-")

@@ -106,7 +106,7 @@ func generalAt(all []threshold, status string, at time.Time) *threshold {
 	return &general
 }
 
-func (t *threshold) row(out *terminal.Printer) []string {
+func (t *threshold) row(out *terminal.Printer, labels model.DimensionLabels) []string {
 	until, origin := "-", "default"
 	if t.Until != nil {
 		until = out.Minute(*t.Until)
@@ -120,5 +120,5 @@ func (t *threshold) row(out *terminal.Printer) []string {
 	case originSetting:
 		origin = "--stuck-after"
 	}
-	return []string{t.Status, desk.DurationText(t.After), whereText(t.Where), until, origin}
+	return []string{t.Status, desk.DurationText(t.After), whereText(t.Where, labels), until, origin}
 }

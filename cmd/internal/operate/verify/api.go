@@ -1,32 +1,22 @@
 package verify
 
 import (
-	"cmp"
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"net/url"
 	"time"
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/cmd/internal/config"
-	"deliverystat/internal/backoff"
+	"deliverystat/cmd/internal/command"
 	"deliverystat/model"
-	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 )
 
-// API is a running replica.
-type API struct {
-	URL    string        // the base URL
-	Token  config.Secret // zero for none
-	Client *http.Client  // trusts its certificate
-}
+// API is a running replica, as an [audit.Replica].
+type API command.Replica
 
 // countsResponse is the part of a /v1/counts response that is compared.
 type countsResponse struct {
@@ -49,56 +39,15 @@ func (a *API) String() string { return a.URL }
 // Counts requests the total counts, or the counts by a dimension if by is not "". It retries while the replica
 // is not ready. Its errors have exit codes.
 func (a *API) Counts(ctx context.Context, by string) (*audit.Answer, error) {
-	address, err := url.JoinPath(a.URL, "v1", "counts")
-	if err != nil {
-		return nil, fmt.Errorf("reading --url: %w", err)
-	}
+	query := url.Values{}
 	if by != "" {
-		address += "?by=" + url.QueryEscape(by)
+		query.Set("by", by)
 	}
-	for {
-		b, retry, err := a.get(ctx, address)
-		if err == nil {
-			return b.toAudit(by)
-		}
-		if !retry || backoff.Pause(ctx, 500*time.Millisecond) != nil {
-			return nil, err
-		}
+	var b countsResponse
+	if err := (*command.Replica)(a).Get(ctx, "v1/counts", query, &b); err != nil {
+		return nil, err
 	}
-}
-
-// get sends one request. retry reports whether the error is transient.
-func (a *API) get(ctx context.Context, address string) (b *countsResponse, retry bool, err error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-	if err != nil {
-		return nil, false, fmt.Errorf("requesting %s: %w", address, err)
-	}
-	if a.Token != (config.Secret{}) {
-		request.Header.Set("Authorization", "Bearer "+a.Token.Reveal())
-	}
-	response, err := a.Client.Do(request)
-	if err != nil {
-		err = fmt.Errorf("requesting %s: %w", address, err)
-		if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
-			err = exit.With(exit.Usage, err)
-		}
-		return nil, false, err
-	}
-	defer func() { _ = response.Body.Close() }() // only read from
-	content, err := io.ReadAll(response.Body)
-	if err != nil {
-		return nil, false, fmt.Errorf("requesting %s: %w", address, err)
-	}
-	if response.StatusCode != http.StatusOK {
-		codes := map[int]int{http.StatusServiceUnavailable: exit.Unreachable, http.StatusUnauthorized: exit.Usage, http.StatusForbidden: exit.Usage}
-		code := cmp.Or(codes[response.StatusCode], exit.CheckFailed)
-		return nil, code == exit.Unreachable, exit.With(code, fmt.Errorf("requesting %s: %s", address, response.Status))
-	}
-	b = &countsResponse{}
-	if err := json.Unmarshal(content, b); err != nil {
-		return nil, false, fmt.Errorf("decoding the response from %s: %w", address, err)
-	}
-	return b, false, nil
+	return b.toAudit(by)
 }
 
 func (b *countsResponse) toAudit(by string) (*audit.Answer, error) {

@@ -2,10 +2,8 @@ package verify
 
 import (
 	"context"
-	"net/url"
 	"time"
 
-	"deliverystat/api"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
@@ -21,11 +19,10 @@ type Command struct {
 	config.SchemaRegistry
 	config.ZoneFlag
 
-	URL          string        `name:"url" help:"Check this replica's API instead of the counts table." placeholder:"http://HOST:PORT"`
-	APITokenFile string        `name:"api-token-file" help:"Token file whose first token is sent to --url." placeholder:"FILE"`
-	APICAFile    string        `name:"api-ca-file" help:"Additional CA certificates for --url, or the replica's own certificate (PEM)." placeholder:"FILE"`
-	From         string        `help:"What to recount: table (the stored row of each delivery) or events (all events that the input and the sources retain)." default:"table" oneof:"table,events"`
-	Timeout      time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"10m"`
+	URL string `name:"url" help:"Check this replica's API instead of the counts table." placeholder:"http://HOST:PORT"`
+	command.APIFlags
+	From    string        `help:"What to recount: table (the stored row of each delivery) or events (all events that the input and the sources retain)." default:"table" oneof:"table,events"`
+	Timeout time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"10m"`
 	config.OutputFlag
 	config.AllFlag
 
@@ -39,19 +36,7 @@ func (c *Command) Check(problems *config.Problems) {
 	if c.From == "events" {
 		c.SchemaRegistry.Check(problems)
 	}
-	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Scheme == "" || u.Host == "") {
-		problems.Add("url", "want http://host:port, got %q", c.URL)
-	}
-	c.replica.URL = c.URL
-	if c.APITokenFile != "" {
-		tokens, err := api.ReadTokens(c.APITokenFile)
-		if problems.AddError("api-token-file", err); err == nil {
-			c.replica.Token = config.NewSecret(tokens[0].Secret)
-		}
-	}
-	var err error
-	c.replica.Client, err = config.HTTPClient("api-ca-file", c.APICAFile)
-	problems.AddEach(err)
+	c.replica = API(c.Replica(c.URL, problems))
 	command.CheckTimeout(c.Timeout, problems)
 }
 

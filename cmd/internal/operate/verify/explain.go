@@ -74,6 +74,7 @@ func (c *ExplainCommand) explain(ctx context.Context, p *command.Process) error 
 	if c.WantsJSON() {
 		p.Out().JSON(e)
 	} else {
+		e.labels, _ = c.Display()
 		e.print(p)
 	}
 	if x.Difference != "" {

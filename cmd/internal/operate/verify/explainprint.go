@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/internal/terminal"
+	"deliverystat/model"
 	"deliverystat/model/named"
 	"deliverystat/operations/inspect/audit"
 )
@@ -79,10 +80,10 @@ func (s *step) note() string {
 	return strings.Join(parts, "; ")
 }
 
-func describeValues(values map[string]string) string {
+func describeValues(values map[string]string, labels model.DimensionLabels) string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		parts = append(parts, name+"="+strconv.Quote(values[name]))
+		parts = append(parts, labels.Label(name)+"="+strconv.Quote(values[name]))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -95,10 +96,10 @@ func (e *explanation) details() (rows [][]string) {
 	}
 	if d := e.Delivery; d != nil {
 		add("Timeline", describeStays(d))
-		add("Dimensions", describeValues(d.Dimensions))
+		add("Dimensions", describeValues(d.Dimensions, e.labels))
 		attributes := maps.Clone(d.Attributes)
 		maps.DeleteFunc(attributes, func(_, value string) bool { return value == "" })
-		add("Attributes", describeValues(attributes))
+		add("Attributes", describeValues(attributes, nil))
 	}
 	if e.Ending != nil {
 		add("Ending", "remembered until stream time "+format(e.Ending.Until))

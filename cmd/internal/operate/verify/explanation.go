@@ -38,6 +38,8 @@ type explanation struct {
 	NotSearched []string        `json:"not_searched"` // sources
 	Warnings    []model.Warning `json:"warnings"`
 	Notes       []string        `json:"notes"`
+
+	labels model.DimensionLabels // for the text
 }
 
 type delivery struct {

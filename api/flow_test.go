@@ -1,0 +1,132 @@
+package api_test
+
+import (
+	"context"
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+
+	"deliverystat/model"
+)
+
+const (
+	flowSinceOne = "/v1/flow?from=2026-11-30T01:00:00Z"
+	flowScanTime = time.Second
+)
+
+// flowWorld is a world whose scans take flowScanTime.
+type flowWorld struct {
+	*world
+	scans, running atomic.Int32
+}
+
+func newFlowWorld(t *testing.T) *flowWorld {
+	t.Helper()
+	w := &flowWorld{world: newWorld(t)}
+	w.deliveries.set(at(1, 2, 3))
+	w.options.RowsPosition = func() (model.Position, bool) {
+		_, at, _, ready := w.deliveries.Get("")
+		return at.Position, ready
+	}
+	group := func(value string, median int32) model.FlowGroup {
+		statuses := make([]model.StatusFlow, w.options.Lifecycle.Len())
+		statuses[1] = model.StatusFlow{AtStart: 2, Entered: 5, Left: 4, AtEnd: 3, Measured: 3, Median: median, P90: 900}
+		statuses[7].Entered = 6
+		return model.FlowGroup{Value: value, Statuses: statuses, Partial: 1}
+	}
+	w.options.Flow = func(_ context.Context, period model.Period) (model.Flow, bool) {
+		_, at, _, ready := w.deliveries.Get("")
+		w.scans.Add(1)
+		if w.running.Add(1) > 1 {
+			t.Error("two scans run at once")
+		}
+		time.Sleep(flowScanTime) // in the fake time of synctest
+		w.running.Add(-1)
+		return model.Flow{At: at, Period: period, WindowSince: eventTime, Groups: func([]model.DimensionValue, string) (model.FlowGroup, []model.FlowGroup) {
+			return group("", 60), []model.FlowGroup{group("busan", 30), group("seoul", 90), group("", 60)}
+		}}, ready
+	}
+	return w
+}
+
+func TestTheFlowHasEachStatusAndPagesOfGroups(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newFlowWorld(t).api(t)
+		const slowestFirst = flowSinceOne + "&to=2026-11-30T02:00:00Z&service=bike&by=region&order=median&order_status=CREATED&limit=2"
+		body := get(t, a, slowestFirst).body
+		require.JSONEq(t, `[
+			"2026-11-30T01:00:00Z", "2026-11-30T02:00:00Z", 1, 3, ["seoul", ""], "0:1,1:2,2:3",
+			{"status": "UNKNOWN", "at_start": 0, "entered": 0, "left": 0, "at_end": 0, "measured_stays": 0},
+			{"status": "CREATED", "at_start": 2, "entered": 5, "left": 4, "at_end": 3, "measured_stays": 3, "median_seconds": 60, "p90_seconds": 900},
+			{"status": "DELIVERED", "entered": 6}
+		]`, gjson.GetBytes(body, "[from,to,partial_deliveries,total_groups,groups.#.region,as_of.position,statuses.0,statuses.1,statuses.7]").Raw)
+
+		cursor := "&cursor=" + gjson.GetBytes(body, "next_cursor").String()
+		require.JSONEq(t, `[["busan"], [30], null]`, gjson.GetBytes(get(t, a, slowestFirst+cursor).body, "[groups.#.region,groups.#.statuses.1.median_seconds,next_cursor]").Raw)
+		otherPeriod := flowSinceOne + "&service=bike&by=region&order=median&order_status=CREATED&limit=2"
+		requireProblem(t, get(t, a, otherPeriod+cursor), "invalid-parameters")
+		require.Equal(t, "null", gjson.GetBytes(get(t, a, otherPeriod).body, "to").Raw)
+	})
+}
+
+func TestTheFlowNamesTheInvalidParameter(t *testing.T) {
+	a := newFlowWorld(t).api(t)
+	for query, want := range map[string][2]string{
+		"attr.courier=Kim": {"attr.courier", "only the dimensions"},
+		"by=attr.courier":  {"by", "only the dimensions"},
+		"store_id=1":       {"store_id", "does not count by store_id"},
+		"from=2026-11-30T01:00:00Z&to=2026-11-30T01:00:00Z": {"to", "must be after from"},
+		"to=9999-01-01T00:00:00Z":                           {"to", "outside the range"},
+		"by=region&order=stuck":                             {"order", "must be value, natural, live, median or p90"},
+		"by=region&order=p90":                               {"order", "requires order_status"},
+		"limit=5":                                           {"limit", "requires by"},
+	} {
+		got := get(t, a, "/v1/flow?"+query)
+		requireProblem(t, got, "invalid-parameters")
+		require.Equal(t, `["`+want[0]+`"]`, gjson.GetBytes(got.body, "errors.#.parameter").Raw, query)
+		require.Contains(t, gjson.GetBytes(got.body, "errors.0.detail").String(), want[1], query)
+	}
+}
+
+func TestOneScanServesAllFiltersOfItsPeriod(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFlowWorld(t)
+		a := w.api(t)
+		var all []func() []*response
+		for _, target := range []string{flowSinceOne, flowSinceOne + "&by=region", "/v1/flow", flowSinceOne + "&region=seoul"} {
+			all = append(all, begin(t.Context(), t, a, target, 5))
+		}
+		require.Equal(t, http.StatusOK, get(t, a, "/v1/counts").StatusCode)
+		for _, responses := range all {
+			for _, got := range responses() {
+				require.Equal(t, http.StatusOK, got.StatusCode)
+			}
+		}
+		require.EqualValues(t, 2, w.scans.Load())
+	})
+}
+
+func TestAScanIsReusedForTenTimesItsDuration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFlowWorld(t)
+		a := w.api(t)
+		position := func(target string) string { return gjson.GetBytes(get(t, a, target).body, "as_of.position").String() }
+		require.Equal(t, "0:1,1:2,2:3", position(flowSinceOne))
+		w.deliveries.set(at(2, 2, 3))
+		time.Sleep(8 * flowScanTime)
+		require.Equal(t, "0:1,1:2,2:3", position(flowSinceOne))
+		time.Sleep(flowScanTime)
+		require.Equal(t, "0:2,1:2,2:3", position(flowSinceOne))
+
+		w.deliveries.set(at(3, 2, 3))
+		require.Equal(t, "0:3,1:2,2:3", position(flowSinceOne+"&min_position=0:3"))
+		require.Equal(t, "0:3,1:2,2:3", position("/v1/flow"))
+		w.deliveries.set(at(4, 2, 3))
+		require.Equal(t, "0:4,1:2,2:3", position("/v1/flow"), "the default period follows the events")
+	})
+}

@@ -1,0 +1,102 @@
+package api
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"deliverystat/model"
+)
+
+const (
+	// keptScans bounds the memory of the scans. The board asks for two periods.
+	keptScans = 2
+	// reuseFactor is for how many times its own duration a scan serves a period with a given start. Boards ask for the same
+	// period at different moments, and would otherwise keep a core busy in a large deployment.
+	reuseFactor = 10
+
+	detailNoScan = "this replica is busy with the flow of other periods"
+)
+
+// flowScan is a scan of the rows for one period, which serves all filters and groupings.
+type flowScan struct {
+	model.Flow
+
+	requested model.Period
+	began     time.Time
+	reusable  time.Time // until then, later events do not outdate it
+}
+
+// flowScans runs one scan at a time, and keeps the last results.
+type flowScans struct {
+	turn *semaphore.Weighted
+
+	mu   sync.Mutex
+	kept []*flowScan // the newest last
+}
+
+// find returns the newest scan that accept accepts, or nil.
+func (s *flowScans) find(accept func(*flowScan) bool) *flowScan {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, scan := range slices.Backward(s.kept) {
+		if accept(scan) {
+			return scan
+		}
+	}
+	return nil
+}
+
+// keep holds a scan until it can no longer be reused.
+func (s *flowScans) keep(scan *flowScan) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.kept = append(slices.Clone(s.kept[max(0, len(s.kept)+1-keptScans):]), scan)
+	began := scan.began // identifies the scan to the timer, which must not keep a replaced one in memory
+	time.AfterFunc(max(time.Until(scan.reusable), shareFor), func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.kept = slices.DeleteFunc(s.kept, func(kept *flowScan) bool { return kept.began.Equal(began) })
+	})
+}
+
+// shareScan returns a scan that satisfies q: an earlier one, or else a new one.
+func (a *API) shareScan(ctx context.Context, q *query) (*flowScan, error) {
+	accept := a.acceptsScan(q)
+	if scan := a.flows.find(accept); scan != nil {
+		return scan, nil
+	}
+	waiting, cancel := context.WithTimeout(ctx, MaxWait)
+	defer cancel()
+	if a.flows.turn.Acquire(waiting, 1) != nil {
+		return nil, problemOverloaded.with(detailNoScan)
+	}
+	defer a.flows.turn.Release(1)
+	if scan := a.flows.find(accept); scan != nil {
+		return scan, nil
+	}
+	scan := &flowScan{requested: q.period(), began: time.Now()}
+	var ready bool
+	if scan.Flow, ready = a.options.Flow(ctx, scan.requested); !ready {
+		return nil, problemRecovering.with(detailRecovering)
+	}
+	if scan.requested.From != model.None {
+		scan.reusable = scan.began.Add(min(reuseFactor*time.Since(scan.began), a.options.StaleAfter/2))
+	}
+	a.flows.keep(scan)
+	return scan, nil
+}
+
+// acceptsScan returns the test of whether a scan may serve a request that arrives now.
+func (a *API) acceptsScan(q *query) func(*flowScan) bool {
+	arrived := time.Now()
+	position, known := a.options.RowsPosition()
+	wantsNewest := q.hasPosition || q.maxStaleness >= 0
+	return func(scan *flowScan) bool {
+		isNewest := scan.began.After(arrived) || known && scan.At.TopicID == position.TopicID && scan.At.Counted().Reaches(position.Counted())
+		return scan.requested == q.period() && (isNewest || !wantsNewest && arrived.Before(scan.reusable))
+	}
+}

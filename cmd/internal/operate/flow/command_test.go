@@ -1,0 +1,108 @@
+package flow_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+
+	"deliverystat/cmd/clitest"
+	"deliverystat/e2e/guide"
+)
+
+// shop has two warehouses. In the last hour, North has picked orders in 20 and 24 minutes, and South one in 68.
+type shop struct {
+	*clitest.Served
+	now time.Time
+	url string // the flag
+}
+
+func newShop(t *testing.T) *shop {
+	t.Helper()
+	profile := filepath.Join(t.TempDir(), "shop.yaml")
+	clitest.WriteFile(t, profile, "name: shop\ndimension_labels: {store_id: {en: Warehouse, ko: 창고}, region: {en: City}}\n")
+	s := &shop{Served: clitest.ServeFor(t, "2", "--dimensions=region,store_id", "--profile="+profile), now: time.Now().Truncate(time.Minute)}
+	s.url = "--url=http://" + s.HTTP
+	var events []clitest.Record
+	add := func(id, warehouse, city string, minutesAgo ...int) {
+		for i, ago := range minutesAgo {
+			events = append(events, clitest.Record{Key: id, Value: fmt.Sprintf(`{"delivery_id":%q,"status":%q,"occurred_at":%q,"store_id":%q,"region":%q}`,
+				id, []string{"CREATED", "PICKED_UP", "DELIVERED"}[i], s.ago(ago), warehouse, city)})
+		}
+	}
+	add("a", "North", "Leeds", 70, 50, 10)
+	add("b", "North", "York", 44, 20)
+	add("c", "South", "York", 98, 30)
+	add("d", "South", "York", 40)
+	add("e", "South", "Leeds", 25)
+	add("f", "South", "York", 15)
+	add("g", "South", "York", 5)
+	add("h", "South", "York", 0)
+	clitest.Send(t, s.Address, events...)
+	s.AwaitCounts(t, map[string]int{"CREATED": 5, "PICKED_UP": 2, "DELIVERED": 1})
+	clitest.Eventually(t, "the rows have all events", func() (string, bool) {
+		_, body := clitest.Get(t, "http://"+s.HTTP+"/v1/flow")
+		return body, gjson.Get(body, "statuses.#.entered").Raw == "[0,6,0,0,3,0,0,1,0,0,0,0]" && !gjson.Get(body, "as_of.stale").Bool()
+	})
+	return s
+}
+
+func (s *shop) ago(minutes int) string {
+	return s.now.Add(-time.Duration(minutes) * time.Minute).UTC().Format(time.RFC3339)
+}
+
+func TestFlow(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	t.Run("the example of the manual", func(t *testing.T) {
+		page, err := guide.Examples("../../../../docs/reference/flow.md", "flow")
+		require.NoError(t, err)
+		got := clitest.Invoke(t, "flow", s.url, "--by=warehouse")
+		require.Zero(t, got.Code, got.Stderr)
+		require.Contains(t, got.Stdout, "Since "+s.now.Add(-time.Hour).UTC().Format("2006-01-02 15:04")+" UTC, ")
+		require.Equal(t, page[0], "$ deliverystat flow --by=warehouse\n"+regexp.MustCompile(`20\S+ \S+ UTC`).ReplaceAllString(got.Stdout, "…"))
+	})
+	t.Run("a period and filters", func(t *testing.T) {
+		got := clitest.Invoke(t, "flow", s.url, "--since="+s.ago(30), "--until="+s.ago(15), "--where=창고=South", "--where=CITY=York")
+		require.Regexp(t, `^From .* to .*, PICKED_UP has grown most: from 0 to 1\.\n`, got.Stdout)
+		require.Contains(t, clitest.Columns(got.Stdout), "\nCREATED|2|0|1|1|1|1h8m|1h8m\nPICKED_UP|0|1|0|1|0|-|-\n")
+		require.Contains(t, clitest.Invoke(t, "flow", s.url, "--until="+s.ago(200)).Stdout, ", no live status has grown.\n")
+		require.Contains(t, clitest.Invoke(t, "flow", s.url, "--where=city=york").Stdout, "\nwarning unknown_value: ")
+	})
+	t.Run("JSON is the response of the API, with the fixed names", func(t *testing.T) {
+		const members = "[from,to,groups,statuses,partial_deliveries,as_of.position]"
+		_, want := clitest.Get(t, "http://"+s.HTTP+"/v1/flow?by=store_id")
+		got := clitest.Invoke(t, "flow", s.url, "--by=Warehouse", "-o", "json").Stdout
+		require.JSONEq(t, gjson.Get(want, members).Raw, gjson.Get(got, members).Raw)
+		require.Equal(t, `["North","South"]`, gjson.Get(got, "groups.#.store_id").Raw)
+	})
+	t.Run("a refusal names the flag", func(t *testing.T) {
+		for flag, want := range map[string]string{
+			"--since=25h":         `--since: is before the window of closed deliveries, which starts at 20\S+: .* deliverystat archive`,
+			"--until=25h":         `--until: is before the window`,
+			"--by=service":        `--by: this deployment does not count by service`,
+			"--by=attr.courier":   `--by: the flow has only the dimensions`,
+			"--where=courier=Kim": `--where: "courier" is not a dimension: the flow has region \(City\), service and store_id \(Warehouse\)`,
+			"--where=York":        `--where: want DIMENSION=VALUE`,
+		} {
+			got := clitest.Invoke(t, "flow", s.url, flag)
+			require.Equal(t, 2, got.Code, flag)
+			require.Regexp(t, want, got.Stderr)
+		}
+	})
+}
+
+func TestFlowSendsTheToken(t *testing.T) {
+	t.Parallel()
+	tokens := filepath.Join(t.TempDir(), "tokens")
+	clitest.WriteFile(t, tokens, "0123456789abcdef0123456789abcdef\n")
+	s := clitest.ServeFor(t, "1", "--api-token-file="+tokens)
+	require.Equal(t, 2, clitest.Invoke(t, "flow", "--url=http://"+s.HTTP).Code)
+	got := clitest.Invoke(t, "flow", "--url=http://"+s.HTTP, "--api-token-file="+tokens)
+	require.Zero(t, got.Code, got.Stderr)
+	require.Contains(t, got.Stdout, "No event has been counted.\n")
+}

@@ -1,0 +1,93 @@
+package counting
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"deliverystat/model"
+)
+
+// FlowReader finds the stays of rows that touch a period. It reuses its memory, so it is not safe for concurrent use.
+type FlowReader struct {
+	settings *Settings
+	period   model.Period
+
+	history model.History
+	starts  []model.StatusStart
+	stays   []model.FlowStay
+}
+
+// NewFlowReader returns the reader of a period. The period must begin within the window of closed deliveries, because a row
+// has no stays of evicted deliveries, or of earlier deliveries with its ID.
+func (s *Settings) NewFlowReader(period model.Period) *FlowReader {
+	return &FlowReader{settings: s, period: period}
+}
+
+// Stays returns what a row contributes to the flow at a stream time. The result is valid until the next call.
+//
+// Example: a delivery is CREATED at 9:50, ASSIGNED at 10:10 and DELIVERED at 11:20. In the period from 10:00 to 11:00,
+// it is in CREATED at the start, and leaves that status after 20 minutes. It enters ASSIGNED, and is there at the end.
+func (r *FlowReader) Stays(row *model.Row, at StreamTime) []model.FlowStay {
+	r.stays = r.stays[:0]
+	state := r.settings.RowState(row, at)
+	switch {
+	case state.Evicted || state.Removed || state.Closed && state.ClosedAt < r.period.From:
+		return nil
+	case !state.Closed && row.StatusSince() < r.period.From: // most rows of a short period; their history is not decoded
+		return append(r.stays, model.FlowStay{Status: state.Status, AtStart: true, AtEnd: true, Seconds: model.NotMeasured})
+	}
+	r.starts = r.settings.stays(r.starts, &r.history, row, state)
+	for i, start := range r.starts {
+		end := int64(model.Unbounded)
+		if i+1 < len(r.starts) {
+			end = r.starts[i+1].Since
+		}
+		stay, touches := r.stayBetween(start, end)
+		if stay.Left && r.isRealEvent(row, r.starts[i+1]) {
+			stay.Seconds = secondsOfStay(start.Since, end, row.Schedule.Times().StartsAt)
+		}
+		if touches {
+			r.stays = append(r.stays, stay)
+		}
+	}
+	return r.stays
+}
+
+func (r *FlowReader) stayBetween(start model.StatusStart, end int64) (stay model.FlowStay, touches bool) {
+	p := r.period
+	stay = model.FlowStay{Status: start.Status, Entered: p.Contains(start.Since), Seconds: model.NotMeasured}
+	// How many deliveries are in a terminal status depends on their eviction.
+	if !r.settings.Lifecycle.Terminal(start.Status) {
+		stay.AtStart = start.Since < p.From && end >= p.From
+		stay.Left = p.Contains(end)
+		stay.AtEnd = start.Since < p.To && end >= p.To
+	}
+	return stay, stay.AtStart || stay.Entered
+}
+
+// isRealEvent reports whether the user's systems have started a stay. An abandonment or a correction says when deliverystat
+// or a person noticed a change, so a lost parcel would add a stay of a week to the percentiles.
+func (r *FlowReader) isRealEvent(row *model.Row, start model.StatusStart) bool {
+	l := r.settings.Lifecycle
+	if start.Status == l.Abandoned() {
+		return false
+	}
+	starts := func(c model.CorrectedEvent) bool {
+		status, _ := l.Parse(c.Status) // it may have been renamed
+		times := []int64{c.OccurredAt, model.OptionalNanos(c.Since), model.OptionalNanos(c.ClosedAt)}
+		return status == start.Status && !c.FromStream() && slices.Contains(times, start.Since)
+	}
+	if row.History != "" && slices.ContainsFunc(r.history.Corrections.All(), starts) {
+		return false
+	}
+	return !slices.ContainsFunc(row.Corrections.All(), starts)
+}
+
+// secondsOfStay measures a stay from the scheduled start of its delivery at the earliest. startsAt is 0 if there is none.
+func secondsOfStay(since, end, startsAt int64) int32 {
+	if end < startsAt {
+		return model.NotMeasured
+	}
+	return int32(min((end-max(since, startsAt))/int64(time.Second), math.MaxInt32))
+}

@@ -1,0 +1,147 @@
+package counting_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/counting"
+	"deliverystat/internal/testtier"
+	"deliverystat/model"
+)
+
+// describeFlow returns the stays of a row in a period, such as "CREATED start left 20s".
+func describeFlow(s *counting.Settings, row *model.Row, period model.Period, streamTime float64) (all []string) {
+	at := counting.NewStreamTime()
+	at.Time = sec(streamTime)
+	for _, stay := range s.NewFlowReader(period).Stays(row, at) {
+		words := []string{s.Lifecycle.Name(stay.Status)}
+		for i, is := range []bool{stay.AtStart, stay.Entered, stay.Left, stay.AtEnd} {
+			if is {
+				words = append(words, []string{"start", "entered", "left", "end"}[i])
+			}
+		}
+		if stay.Seconds != model.NotMeasured {
+			words = append(words, fmt.Sprint(stay.Seconds, "s"))
+		}
+		all = append(all, strings.Join(words, " "))
+	}
+	return all
+}
+
+func TestTheFlowOfOneDelivery(t *testing.T) {
+	corrected := func(c model.Correction) func(*model.Event) {
+		return func(e *model.Event) { e.Correction, e.Hash = &c, 1 }
+	}
+	byHand := model.Correction{Kind: model.CorrectionClose}
+	fromExport := func(since float64) model.Correction {
+		return model.Correction{Kind: model.CorrectionReconcile, Since: time.Unix(0, sec(since))}
+	}
+	closedInExport := model.Correction{Kind: model.CorrectionReconcile, ClosedAt: time.Unix(0, sec(130))}
+	startsAt := func(at float64) func(*model.Event) { return func(e *model.Event) { e.StartsAt = sec(at) } }
+	for name, c := range map[string]struct {
+		events []*model.Event
+		want   []string
+	}{
+		"it waits all along":      {[]*model.Event{event("CREATED", 50)}, []string{"CREATED start end"}},
+		"it begins at the end":    {[]*model.Event{event("CREATED", 200)}, nil},
+		"it closed before":        {[]*model.Event{event("CREATED", 50), event("DELIVERED", 99)}, nil},
+		"it changes at the start": {[]*model.Event{event("CREATED", 50), event("DELIVERED", 100)}, []string{"CREATED start left 50s", "DELIVERED entered"}},
+		"it changes at the end":   {[]*model.Event{event("CREATED", 150), event("DELIVERED", 200)}, []string{"CREATED entered end"}},
+		"a repeat starts no stay": {
+			[]*model.Event{event("CREATED", 50), event("CREATED", 110), event("ASSIGNED", 120)},
+			[]string{"CREATED start left 70s", "ASSIGNED entered end"},
+		},
+		"a second attempt": {
+			[]*model.Event{event("DELIVERING", 110), event("FAILED", 120), event("DELIVERING", 150), event("DELIVERED", 190)},
+			[]string{"DELIVERING entered left 10s", "FAILED entered", "DELIVERING entered left 40s", "DELIVERED entered"},
+		},
+		"a scheduled order": {
+			[]*model.Event{event("CREATED", 50, startsAt(130)), event("ASSIGNED", 120), event("PICKED_UP", 145)},
+			[]string{"CREATED start left", "ASSIGNED entered left 15s", "PICKED_UP entered end"},
+		},
+		"a closing by hand": {
+			[]*model.Event{event("CREATED", 50), event("CANCELLED", 150, corrected(byHand))},
+			[]string{"CREATED start left", "CANCELLED entered"},
+		},
+		"a repaired closing": {
+			[]*model.Event{event("CREATED", 50), event("DELIVERED", 250, corrected(closedInExport))},
+			[]string{"CREATED start left", "DELIVERED entered"},
+		},
+		"a repaired status": {
+			[]*model.Event{event("CREATED", 50), event("PICKED_UP", 250, corrected(fromExport(140)))},
+			[]string{"CREATED start left", "PICKED_UP entered end"},
+		},
+		"an event after a repair": {
+			[]*model.Event{event("CREATED", 50), event("PICKED_UP", 140, corrected(fromExport(140))), event("DELIVERED", 170)},
+			[]string{"CREATED start left", "PICKED_UP entered left 30s", "DELIVERED entered"},
+		},
+		"a removal": {[]*model.Event{event("CREATED", 150), event("CREATED", 160, corrected(model.Correction{Kind: model.CorrectionRemove}))}, nil},
+	} {
+		s := defaultSettings()
+		require.Equal(t, c.want, describeFlow(s, fold(s, c.events...), model.Period{From: sec(100), To: sec(200)}, 300), name)
+	}
+}
+
+func TestAnAbandonmentEndsAStayWithoutMeasuringIt(t *testing.T) {
+	s := defaultSettings()
+	s.AbandonAfter = 100 * time.Second
+	row, period := fold(s, event("PICKED_UP", 50)), model.Period{From: sec(100), To: model.Unbounded}
+	require.Equal(t, []string{"PICKED_UP start end"}, describeFlow(s, row, period, 150))
+	require.Equal(t, []string{"PICKED_UP start left", "ABANDONED entered"}, describeFlow(s, row, period, 151))
+}
+
+// Events arrive in any order, and some twice. The stocks are what the latest event before each end of the period says.
+func TestPropertyTheFlowIsConserved(t *testing.T) {
+	statuses := []string{"CREATED", "ASSIGNED", "PICKED_UP", "DELIVERING", "FAILED", "DELIVERED"}
+	testtier.Check(t, func(t *rapid.T) {
+		s := defaultSettings()
+		var events []*model.Event
+		for _, at := range rapid.SliceOfNDistinct(rapid.IntRange(0, 12), 1, 7, rapid.ID).Draw(t, "times") {
+			events = append(events, event(rapid.SampledFrom(statuses).Draw(t, "status"), float64(at)))
+		}
+		row := fold(s, append(events, rapid.SliceOfN(rapid.SampledFrom(events), 0, 2).Draw(t, "duplicates")...)...)
+		slices.SortFunc(events, func(a, b *model.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+		stockAt := func(at int64) map[model.Status]int {
+			stock := map[model.Status]int{}
+			for _, e := range events {
+				if e.OccurredAt < at {
+					if clear(stock); !s.Lifecycle.Terminal(e.Status) {
+						stock[e.Status] = 1
+					}
+				}
+			}
+			return stock
+		}
+		for from := range 14 {
+			for _, to := range []int64{sec(float64(from + 1)), sec(float64(from + 5)), model.Unbounded} {
+				period := model.Period{From: sec(float64(from)), To: to}
+				atStart, atEnd := map[model.Status]int{}, map[model.Status]int{}
+				for _, stay := range s.NewFlowReader(period).Stays(row, counting.NewStreamTime()) {
+					if s.Lifecycle.Terminal(stay.Status) {
+						continue
+					}
+					one := map[bool]int{true: 1}
+					require.Equal(t, one[stay.AtEnd], one[stay.AtStart]+one[stay.Entered]-one[stay.Left])
+					for stock, is := range map[*map[model.Status]int]bool{&atStart: stay.AtStart, &atEnd: stay.AtEnd} {
+						if is {
+							(*stock)[stay.Status]++
+						}
+					}
+				}
+				if !row.Partial() {
+					require.Equal(t, stockAt(period.From), atStart, "at the start of %d", from)
+				}
+				if !row.Partial() || to == model.Unbounded {
+					require.Equal(t, stockAt(period.To), atEnd, "at the end of %d", from)
+				}
+			}
+		}
+	})
+}
