@@ -44,7 +44,7 @@ func TestTheOverviewShowsTheSlowWarehouse(t *testing.T) {
 	d.Produce(warehouseOrders(d, "West", "express", 9, 4*time.Hour, 90)...)
 	d.Produce(warehouseOrders(d, "East", "express", 11, 30*time.Minute, 20)...)
 	d.Produce(warehouseOrders(d, "South", "standard", 7, 10*time.Minute, 0)...)
-	harness.AwaitResponse(t, r, "/v1/flow?wait=30s&min_position="+d.End())
+	harness.AwaitResponse(t, r, "flow?wait=30s&min_position="+d.End())
 	var isOldReplica atomic.Bool
 	address := behindIngress(t, r, func(w http.ResponseWriter, q *http.Request, service http.Handler) {
 		if isOldReplica.Load() && strings.HasSuffix(q.URL.Path, "/v1/flow") {
@@ -97,7 +97,7 @@ func TestTheFlowOfTodayBeginsWithAShortWindow(t *testing.T) {
 	r := d.Serve("one", "--allowed-lateness=3h")
 	harness.AwaitReady(t, r)
 	d.Produce(warehouseOrders(d, "North", "express", 3, 30*time.Minute, 20)...)
-	harness.AwaitResponse(t, r, "/v1/flow?wait=30s&min_position="+d.End())
+	harness.AwaitResponse(t, r, "flow?wait=30s&min_position="+d.End())
 	page := openBoard(t, r, "")
 	require.NoError(t, page.Zone(zoneAtNoon()))
 	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&view=flow"))

@@ -124,7 +124,8 @@ func TestTheFlowEqualsSQLOnTheTrueHistory(t *testing.T) {
 	r := d.Serve("one", "--dimensions=region,store_id")
 	harness.AwaitReady(t, r)
 	d.CountsAtEnd(r)
-	d.MustRun([]string{"reconcile", d.WriteFile("export.csv", export)}, "--apply", "--in-flight=0s")
+	repair := d.Run([]string{"reconcile", d.WriteFile("export.csv", export)}, "--apply", "--in-flight=0s")
+	require.Equal(t, 1, repair.ExitCode, "the export lacks the live deliveries: %s%s", repair.Stdout, repair.Stderr)
 	counts := d.CountsAtEnd(r)
 
 	ago := func(d time.Duration) string { return now.Add(-d).Format(time.RFC3339) }
@@ -141,7 +142,7 @@ func TestTheFlowEqualsSQLOnTheTrueHistory(t *testing.T) {
 		}
 		want, err := db.Run(t.Context(), fmt.Sprintf(flowInSQL, q.from, cmp.Or(q.to, "infinity"), q.by, filter))
 		require.NoError(t, err)
-		flow := gjson.ParseBytes(harness.AwaitResponse(t, r, "/v1/flow?"+query.Encode()))
+		flow := gjson.ParseBytes(harness.AwaitResponse(t, r, "flow?"+query.Encode()))
 		got := cellsOf("all", flow)
 		for _, group := range flow.Get("groups").Array() {
 			got = append(got, cellsOf(group.Get(q.by).String(), group)...)
