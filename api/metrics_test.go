@@ -47,7 +47,7 @@ func TestRequestsAreMeasuredByPattern(t *testing.T) {
 	healthy := map[string]uint64{
 		"GET /board/{file} 200": 0, "GET / 200": 0, "GET /openapi.yaml 200": 0, "GET /v1/statuses 200": 0, "GET /v1/counts 200": 0,
 		"GET /v1/counts/{status} 200": 0, "GET /v1/counts/stream 200": 0, "GET /v1/counts/history 200": 0, "GET /v1/deliveries 200": 0, "GET /v1/deliveries/{id} 200": 0,
-		"GET /v1/rules 200": 0, "GET /v1/batches/{batch_id} 200": 0,
+		"GET /v1/flow 200": 0, "GET /v1/rules 200": 0, "GET /v1/batches/{batch_id} 200": 0,
 	}
 	require.Equal(t, healthy, observed(t, registry))
 
@@ -67,7 +67,7 @@ func TestRequestsAreMeasuredByPattern(t *testing.T) {
 		exchange(t, a, httptest.NewRequestWithContext(t.Context(), method, "/v1/counts", nil))
 	}
 	require.Equal(t, map[string]uint64{
-		"GET /board/{file} 200": 0, "GET / 200": 0, "GET /openapi.yaml 200": 0, "GET /v1/rules 200": 0, "GET /v1/batches/{batch_id} 200": 0, "GET /v1/statuses 200": 0,
+		"GET /board/{file} 200": 0, "GET / 200": 0, "GET /openapi.yaml 200": 0, "GET /v1/flow 200": 0, "GET /v1/rules 200": 0, "GET /v1/batches/{batch_id} 200": 0, "GET /v1/statuses 200": 0,
 		"GET /v1/counts 200": 2, "GET /v1/counts 304": 1, "GET /v1/counts 400": 1, "HEAD /v1/counts 200": 1,
 		"GET /v1/counts/{status} 200": 1, "GET /v1/counts/{status} 404": 1,
 		"GET /v1/counts/stream 200": 0, "GET /v1/counts/history 200": 0, "GET /v1/deliveries 200": 0, "GET /v1/counts/stream 400": 1,

@@ -131,6 +131,15 @@ func TestGuideAddASource(t *testing.T) {
 	a.finish()
 }
 
+func TestGuideManagersQuestions(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	a := newAcme(t, "how-to/managers-questions.md")
+	a.open()
+	a.follow("now", "slow", "recent")
+	a.finish()
+}
+
 func TestGuideAlertOnDeliveries(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
