@@ -21,6 +21,7 @@ type place struct {
 	root   string // such as $header; "" for a value in the event
 	names  []string
 	inList bool
+	lists  []*list // as in field
 	outer  bool
 	around bool   // beside the list of a batch
 	batch  string // the name of the list of a batch, for a value in one of its events
@@ -59,7 +60,7 @@ func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 			}
 		}
 		newest := s.newest(v, at.path())
-		at.inList = true
+		at.inList, at.lists = true, append(slices.Clip(at.lists), s.lists[at.path()])
 		s.collect(newest, at.to("-1"), to)
 	default:
 		for key, member := range v.ForEach {
@@ -195,7 +196,7 @@ func newField(at place, index int) *field {
 		names = names[:len(names)-1]
 	}
 	names = append([]string{"", cmp.Or(at.root, at.batch)}, names...)
-	f := &field{index: index, path: at.path(), inList: at.inList, outer: at.outer, around: at.around, values: map[string]int{}}
+	f := &field{index: index, path: at.path(), inList: at.inList, lists: at.lists, outer: at.outer, around: at.around, values: map[string]int{}}
 	f.name, f.parent = words(names[len(names)-1]), words(names[len(names)-2])
 	f.previous = slices.ContainsFunc(names[:len(names)-1], func(name string) bool {
 		return vocabulary().oldRow.MatchString(words(name))

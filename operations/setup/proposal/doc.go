@@ -23,6 +23,7 @@
 //     few values and changes within a delivery, and the event time advances.
 //   - behavior.go tests an ID or a status whose name leaves a doubt, and compares it with its alternatives.
 //   - topics.go unites the fields of a lifecycle that is spread over several topics.
+//     linkedids.go finds the field in which one topic has the IDs of another.
 //   - misfits.go keeps a few faulty records from shaping the profile.
 //   - parts.go finds IDs and statuses that consist of two fields.
 //   - filters.go and kinds.go find the records that are not status changes, and statuses.go the statuses that end a
@@ -62,13 +63,16 @@
 //   - Records without an ID or a status: rejects a few stray ones, and a question has their number. Ignores more by a
 //     filter, with a question if they may be steps.
 //   - Records without a time: rejects a few stray ones. Gives more the record timestamp, with a question.
+//   - Two times of which each event has exactly one: lists both, unless one is a promise, a start or an estimate.
 //   - Two times that order the statuses differently, such as those of a scan and of its late upload: chooses by name.
 //     If the chosen time is the delayed one, a question offers the other time.
 //   - A field that marks the way back, such as type: RTO or is_return: true: joins the field to the status, and counts
 //     those deliveries as RETURNING or RETURNED. A question asks, unless deliveries repeat a status when the field
 //     changes.
-//   - A status or kind of event that is named like noise: location, rating, or a recurring name that ends in updated,
-//     changed or refreshed: ignores it.
+//   - A kind of event that is named like noise: location, rating, or a recurring name that ends in updated, changed or
+//     refreshed: ignores it.
+//   - A status with such a name: ignores it if it also recurs or follows a closing. Otherwise counts it, and a question
+//     offers the filter.
 //   - An unknown status that recurs or follows the closing, such as at_hub or a ping: counts it. A question offers the
 //     filter.
 //   - Another kind of event that only repeats the status: counts it. A question offers the filter, and the kind as the
@@ -107,6 +111,9 @@
 //     path, and proposing again asks about it.
 //   - If the topics name a field differently, the profile lists the paths, as in status: [newStatus, status]. The ID is
 //     recognized by its values.
+//   - If the IDs of two topics have no value in common, but a field of one topic holds the IDs of the other, that field is
+//     the ID there. It must be in nearly every record, one to one with the topic's own ID. Otherwise the proposal is in
+//     doubt, and a question names the field.
 //   - If a topic has no status field, the name of the topic is the status: $topic. A question names each field that may
 //     be the status instead.
 //   - A question names each topic of which no record is counted, and each topic with closings that has a shorter
@@ -131,7 +138,7 @@
 //
 // Each item names a part of the given profile, and then what becomes of it in the new proposal.
 //
-//   - Paths: kept. The ID and the status count as confirmed. Only the question whether the parcels of an order are the
+//   - Paths, also $record and $commit: kept. The ID and the status count as confirmed. Only the question whether the parcels of an order are the
 //     deliveries is repeated.
 //   - The lifecycle, aliases, labels, final, successful, protect, failed_attempts: kept, and new statuses are added.
 //     After a change of status, only the statuses that the new field has are kept, and one question lists those that

@@ -26,8 +26,9 @@ type field struct {
 	name   string   // the last name in the path, in the form of [words]: "_order_id_"
 	parent string   // the name before the last, in the same form
 	inList bool
-	outer  bool // the field is in the envelope, the key, a header or the topic, and not in the event
-	around bool // the field is beside the list of a batch, so all events of the record share its value
+	lists  []*list // that enclose the field; nil stands for a list without statistics
+	outer  bool    // the field is in the envelope, the key, a header or the topic, and not in the event
+	around bool    // the field is beside the list of a batch, so all events of the record share its value
 
 	previous bool // the field is in an object such as before or old_image, which holds a row's former values
 
@@ -45,6 +46,11 @@ func (f *field) words() string { return f.parent + f.name[1:] }
 
 // onlyTextsAndNumbers reports whether at most a few values of f are of another kind, such as a boolean.
 func (f *field) onlyTextsAndNumbers() bool { return isFew(f.n-f.texts-f.numbers, f.n) }
+
+// isAmongSeveral reports whether f is in a list that has had more than one element.
+func (f *field) isAmongSeveral() bool {
+	return slices.ContainsFunc(f.lists, func(l *list) bool { return l == nil || l.several })
+}
 
 // filled returns the number of rows in which f is not empty.
 func (f *field) filled() int { return f.n - f.values[""] }

@@ -156,8 +156,8 @@ func isNoise(name string) bool {
 // isUpdate reports whether a name ends in updated, changed or refreshed.
 func isUpdate(name string) bool { return vocabulary().update.MatchString(words(name)) }
 
-// otherStatuses returns a filter that ignores the records without a status, and the statuses that are named like noise.
-// A name such as SLOT_UPDATED is noise only if the status also behaves like a ping. Behavior alone is not enough, because
+// otherStatuses returns a filter that ignores the records without a status, and the statuses that are noise by
+// their name and their behavior. Behavior alone is not enough, because
 // a parcel also enters AT_HUB repeatedly: see [writer.mayBePing]. A built-in status is never ignored.
 //
 // The filter uses except rather than only, so that a status which the sample lacks is not ignored silently.

@@ -12,10 +12,10 @@ import (
 	"deliverystat/operations/setup/proposal"
 )
 
-// lockerParcels has a coarse and a fine status, two IDs, two times, a promise, a status that is named like noise, and
+// lockerParcels has a coarse and a fine status, two IDs, two times, a promise, a status that is noise, and
 // a live status that looks like an end.
 func lockerParcels(more ...string) string {
-	paths := repeat(6, "created/new in_review/busy shipped/away delivered/delivered", more...)
+	paths := repeat(6, "created/new in_review/busy in_review/busy shipped/away delivered/delivered", more...)
 	paths = repeat(4, "created/new shipped/away in_locker/away", paths...)
 	paths = repeat(3, "created/new shipped/away rto_delivered/back", paths...)
 	return journeys(append(paths, "created/new in_review/busy"),
@@ -161,7 +161,7 @@ func TestAGivenFilterMatchesEverySpellingOfAStatus(t *testing.T) {
 func TestAnAnsweredQuestionOutdatesItsFilter(t *testing.T) {
 	const start = `{"parcel_id":#D,"status":"#S","type":"moved","at":"#T"}`
 	file := journeys(repeat(5, "CREATED PICKED_UP -/gps -/cancelled", "CREATED"), start, start, `{"parcel_id":#D,"type":"#P","at":"#T"}`)
-	again := proposeAgain(t, file, edited(t, usable(t, file).YAML, "^  status: .*", "  status: [status, type]"))
+	again := proposeAgain(t, file, edited(t, usable(t, file).YAML, "^  status: .*", "  status: [status, type]", `^    type: .*`, "    type: [gps]"))
 	require.Contains(t, again, "5 ignored and 0 rejected records, and counts as\n#   live: CREATED 1; closed: CANCELLED 5\n")
 
 	file = journeys(repeat(5, "CREATED PICKED_UP DELIVERED", "CREATED"), `{"x":#D,"status":"#S","at":"#T"}`, parcelEvent)

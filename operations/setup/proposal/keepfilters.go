@@ -30,7 +30,6 @@ func (s *Sample) givenFilters(r *roles) (all []filter) {
 			if s.statusChanged && f.field == r.status.field {
 				f.why, f.unsure = f.path+" is now the status. Does the filter on that field ignore steps of a delivery? If so, remove the filter.", true
 			}
-			s.unlistAnsweredKinds(r, &f)
 			s.doubtIgnoredKinds(r, &f)
 			f.promise, f.courier = s.lostPromise(r, &f), s.lostCourier(r, &f)
 			if len(f.listed) > 0 {
@@ -79,23 +78,6 @@ func (s *Sample) whyOutdated(r *roles, f *filter) string {
 		return "the delivery ID has another path"
 	}
 	return ""
-}
-
-// unlistAnsweredKinds removes from f the kinds that its question has offered as statuses, if the user has followed that
-// offer and added the field to the paths of the status.
-func (s *Sample) unlistAnsweredKinds(r *roles, f *filter) {
-	f.listed = slices.DeleteFunc(f.listed, func(kind string) bool {
-		wasOffered := !isNoise(kind) && strings.Contains(f.why, fmt.Sprintf(kindQuestion, kind))
-		if !wasOffered || !slices.Contains(r.status.also, f.path) {
-			return false
-		}
-		s.noteDropped("filter for the kind "+scalar(kind), "that kind is now a status")
-		f.given = ""
-		return true
-	})
-	if f.given == "" {
-		f.why, f.unsure = "From the given profile.", false
-	}
 }
 
 // doubtIgnoredKinds asks about a filter that an earlier proposal has written without a question, if the filter now

@@ -40,13 +40,13 @@ func (w *writer) askMeaning(one *status, doubtsSuccess bool) {
 	}
 }
 
-// mayBePing reports whether a status with an unknown name behaves like a ping. A status that is named like noise gets
-// here only if the given profile does not ignore it, which is an answer if that profile lists the status.
+// mayBePing reports whether a counted status is named like noise, or has an unknown name and behaves like a ping. Noise
+// gets here only if the given profile does not ignore it, which is an answer if that profile lists the status.
 func (w *writer) mayBePing(one *status) bool {
 	if l := w.sample.given.statuses; l != nil && one.isNoise() {
 		return resolve(l, one.sent) == ""
 	}
-	return !one.stage.known() && (one.wanders || 2*one.afterSuccess > one.reached)
+	return one.isNamedLikeNoise() || !one.stage.known() && (one.wanders || 2*one.afterSuccess > one.reached)
 }
 
 // repeatOpenQuestions repeats the unanswered questions of the given profile about those values of a status that the

@@ -204,6 +204,9 @@ func (s *Sample) findDelivery(status *field) choice {
 		})
 		s.uniteIDs(found.field)
 		found = s.preferEarlierID(found, all, status)
+		if linked := s.linkTopics(found.field); linked != found.field {
+			found = choice{field: linked}
+		}
 	}
 	return found
 }
@@ -245,10 +248,10 @@ func (r *roles) changes(s *Sample, f, by *field) (changed, of int) {
 }
 
 // depth returns a penalty for the place of f, which decides between fields of the same name. Nesting costs little. A
-// place in the envelope, around a batch, in an object in a list, or in the previous row of an update costs more.
+// place in the envelope, around a batch, in one of several objects in a list, or in the previous row of an update costs more.
 func depth(f *field) float64 {
 	d := -0.05 * float64(strings.Count(f.path, "."))
-	if f.inList && !strings.HasSuffix(f.path, ".-1") {
+	if f.isAmongSeveral() && !strings.HasSuffix(f.path, ".-1") {
 		d -= 0.8
 	}
 	if f.outer || f.around { // the event's own field comes first

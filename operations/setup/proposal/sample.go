@@ -50,6 +50,7 @@ type Sample struct {
 
 	topics          []string // those over which the lifecycle is spread; nil for a single topic
 	topicsWithoutID []string
+	looseLinks      []link // see linkTopics
 	unitedStatus    *field // see uniteStatuses
 
 	unread      int // records that have a value, and no event

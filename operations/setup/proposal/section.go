@@ -23,12 +23,13 @@ func (s section) sets(key string) bool { return s.node(key).ShortTag() != "!!nul
 // value returns the value of a key if that is a scalar, and otherwise "".
 func (s section) value(key string) string { return s.node(key).Value }
 
-// paths returns the paths of fields in the value of a key. $commit and $record name no field.
+// paths returns the paths of fields in the value of a key.
 func (s section) paths(key string) []string {
-	return slices.DeleteFunc(scalarsIn(s.node(key)), func(path string) bool {
-		return path == "$commit" || path == "$record"
-	})
+	return slices.DeleteFunc(scalarsIn(s.node(key)), isTimeOfRecord)
 }
+
+// isTimeOfRecord reports whether a path is $commit or $record, which name no field.
+func isTimeOfRecord(path string) bool { return path == "$commit" || path == "$record" }
 
 func (s section) has(key string) bool { return len(s.paths(key)) > 0 }
 

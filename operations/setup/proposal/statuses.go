@@ -27,6 +27,7 @@ type status struct {
 	stage   stage  // see stageOf
 
 	n, visits int // events with this status; how often deliveries entered this status
+	repeats   int // events that repeat this status at a later time, within one visit
 
 	// Numbers of deliveries.
 	reached, rest int // that had this status; that rest in this status
@@ -34,6 +35,9 @@ type status struct {
 	passed        int // that went on to a status which never precedes this one in any delivery
 	resumed       int // that went on directly to a status which does not look like an end
 	afterSuccess  int // that entered this status directly from one that is named like a success
+	afterEnd      int // likewise from one that is named like an end
+	afterUnknown  int // likewise from one whose name suggests no step
+	continued     int // that went on directly to a status that is not named like noise
 	outlasted     int // that have rested here for longer than 90% of all status changes took
 	cut           int // that first appear with this status, in a record that was kept only for a rare value
 	unexplained   int // that first appear with this status, in an update without the previous row
@@ -77,8 +81,7 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	brief := isBrief(all)
 	hasNoise := slices.ContainsFunc(all, func(one *status) bool { return isNoise(one.short) }) // which crosses every step
 	for _, one := range all {
-		recurs := 2*one.visits >= 3*one.reached && one.visits > one.reached+1
-		one.wanders = recurs || one.crossed >= 2 && !hasNoise
+		one.wanders = recurs(one.visits, one.reached) || one.crossed >= 2 && !hasNoise
 		one.judge(gaps, succeeds, brief)
 	}
 	rank(all, precedes, brief)
@@ -94,9 +97,24 @@ func spellingOf(sent string) string {
 	return strings.ReplaceAll(words(sent), "_", "")
 }
 
-// isNoise reports whether the name of a status says that it is no step of a delivery.
+// isNoise reports whether a status is no step of a delivery. Its name must say so. A payment that is settled once, before the
+// shipping, is a step nevertheless, so the status must also recur or follow a closing.
 func (one *status) isNoise() bool {
-	return one.builtin == "" && (isNoise(one.short) || isUpdate(one.short) && one.wanders)
+	if !one.isNamedLikeNoise() {
+		return one.builtin == "" && isUpdate(one.short) && one.wanders
+	}
+	afterClosing := one.afterEnd
+	if one.continued == 0 { // so an unknown status before it is the last step
+		afterClosing += one.afterUnknown
+	}
+	return recurs(one.visits+one.repeats, one.reached) || !isFew(afterClosing, one.reached)
+}
+
+func (one *status) isNamedLikeNoise() bool { return one.builtin == "" && isNoise(one.short) }
+
+// recurs reports whether a status occurs clearly more often than once in each delivery that has it.
+func recurs(occurrences, deliveries int) bool {
+	return 2*occurrences >= 3*deliveries && occurrences > deliveries+1
 }
 
 // occurrences returns the evidence for a question about a ping.
@@ -270,6 +288,15 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) map[[2]*status]int 
 		if pair[0].stage.succeeds() {
 			pair[1].afterSuccess += n
 		}
+		switch {
+		case pair[0].stage.terminal:
+			pair[1].afterEnd += n
+		case !pair[0].stage.known():
+			pair[1].afterUnknown += n
+		}
+		if !pair[1].isNamedLikeNoise() {
+			pair[0].continued += n
+		}
 	}
 	for pair, n := range precedes {
 		if 10*min(n, precedes[[2]*status{pair[1], pair[0]}]) >= pair[0].reached {
@@ -298,8 +325,12 @@ func (s *Sample) visits(r *roles, bySent map[string]*status) (deliveries [][]vis
 		for _, i := range rows {
 			one, at := bySent[s.rows[i].text(r.sent)], cmp.Or(times[i], s.rows[i].sent)
 			end = max(end, at)
-			if one != nil && (len(visits) == 0 || one != visits[len(visits)-1].status) {
+			switch {
+			case one == nil:
+			case len(visits) == 0 || one != visits[len(visits)-1].status:
 				visits = append(visits, visit{status: one, at: at, row: i})
+			case at == 0 || at != visits[len(visits)-1].at: // a duplicate has the same time
+				one.repeats++
 			}
 		}
 		if len(visits) > 0 {

@@ -154,7 +154,7 @@ func (r *roles) chooseTime(s *Sample) (created *field) {
 		if ruledOutByName || !holdsTimes(f) || r.isRevised(s, f) {
 			continue
 		}
-		s.widen(f, func(other *field) bool { return other.name == f.name && !other.previous })
+		s.widen(f, func(other *field) bool { return !other.previous && (other.name == f.name || r.fillsGaps(s, f, other)) })
 		times = append(times, f)
 		score := named + depth(f) + 0.3
 		if parentPath(f) == parentPath(r.status.field) {
@@ -196,6 +196,21 @@ func (r *roles) chooseTime(s *Sample) (created *field) {
 		}
 	}
 	return created
+}
+
+// fillsGaps reports whether two times are both event times, as when two programs write different columns: each event has
+// exactly one of them. A promise, a start or an estimate can fill the gaps too, but dates nothing.
+func (r *roles) fillsGaps(s *Sample, f, other *field) bool {
+	n := vocabulary()
+	mayDateEvents := func(f *field) bool {
+		isPlanned := f.score(n.time) < 0 || f.score(n.promise) > 0 || f.score(n.start) > 0
+		return !isPlanned && (f.score(n.time) > 0 || f.texts > 0)
+	}
+	hasOne := func(one *row) bool {
+		return one.text(r.status.field) != "" && (one.text(f) == "") != (one.text(other) == "")
+	}
+	return !s.given.has(keyTime) && other.filled() > 0 && mayDateEvents(f) && mayDateEvents(other) &&
+		s.rowsWhere(hasOne) == r.status.filled() && holdsTimes(other)
 }
 
 // startsNull reports whether f, which some rows lack, behaves like an updated_at that is null until the first update:

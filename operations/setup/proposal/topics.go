@@ -138,10 +138,11 @@ func (s *Sample) idAcrossTopics() *field {
 	// Until the status is known, a name says more about an ID than its behavior.
 	byName := s.named(vocabulary().delivery, nil, func(f *field) bool { return !isVagueID(f) && s.share(f) > 0.5 })
 	id := cmp.Or(s.pick(byName, 0).field, s.pick(s.deliveries(s.byPath[topicPath]), math.Inf(-1)).field)
-	if id != nil {
-		s.uniteIDs(id)
+	if id == nil {
+		return nil
 	}
-	return id
+	s.uniteIDs(id)
+	return s.linkTopics(id)
 }
 
 // travelsUnchanged reports whether deliveries have f in several topics, and hardly any changes it.
@@ -231,6 +232,7 @@ func (s *Sample) uniteTimes() *field {
 
 // doubtTopics asks about each topic whose steps cannot be counted, because its records lack the chosen ID.
 func (w *writer) doubtTopics() {
+	w.doubtLinks()
 	for _, topic := range w.sample.topicsWithoutID {
 		w.stopIf(!w.roles.delivery.given)
 		w.askPath(keyID, "The records of topic %s have no %s. Which field has the delivery's ID there? "+

@@ -111,7 +111,7 @@ func newNames() names {
 		oldRow:    regexp.MustCompile(`^_(before|old|prev|previous)(_(image|row|record|values?|data))?_$`),
 
 		delivery: hints(
-			`_type_id_|_(source|event|customer|user|member|account|courier|driver|rider|dasher|quote|developer|store|shop|merchant|schema|trace|request|payment|item|product)_(id|uuid|no|번호)_$`, -2.0,
+			`_type_id_|_(source|event|customer|user|member|account|courier|driver|rider|dasher|quote|developer|store|shop|merchant|schema|trace|request|payment|item|product)_(id|uuid|no|name|번호)_$`, -2.0,
 			`(기사|고객|회원|이벤트|가게|매장|상품|결제)_?(id|번호|코드)`, -2.0,
 			`^_`+thing+`_?(id|uuid|no|number|num|key|ref|reference|번호|id|식별자|코드|code)_$`, 1.5,
 			`_`+thing+`_(id|uuid|no|number|num|key|ref|reference|code)_$`, 1.4,
@@ -120,7 +120,7 @@ func newNames() names {
 			`_order_?(id|uuid|no|number|ref|code)_$|주문_?(번호|id|식별자|코드)`, 0.8,
 			`^_(id|uuid|no|number|key|번호|식별자|subject)_$`, 0.5,
 			`_(id|no|번호|식별자)_$`, 0.2,
-			`(_at_|_time_|date|status|name|url)`, -1.0,
+			`(_at_|_time_|date|status|url|[^_]name|_(first|last|full|contact|recipient|receiver|sender)_name_)`, -1.0,
 		),
 		status: hints(
 			`(previous|prev|old|before|이전|last)_?.*(status|state|상태)`, -1.5,

@@ -33,10 +33,16 @@ func (w *writer) timePaths() {
 // time writes occurred_at and the settings that its times need.
 func (w *writer) time() {
 	g, r := &w.sample.given, w.roles
-	if g.sets(keyTime) && g.isComplete() && w.list == g.value("events") { // then $commit and $record are answers too
+	namesTimeOfRecord := slices.ContainsFunc(scalarsIn(g.node(keyTime)), isTimeOfRecord)
+	// A proposal in doubt may have $record only because its ID or status has hidden the event time.
+	isAnswer := g.sets(keyTime) && (g.isComplete() || namesTimeOfRecord && !g.stopped)
+	if isAnswer && w.list == g.value("events") {
 		w.keep(keyTime, w.timePaths)
 	} else {
 		w.timePaths()
+		if written := parseSection(w.String()); namesTimeOfRecord && written.text(keyTime) != g.text(keyTime) {
+			w.sample.noteDropped(g.entry(keyTime), "the sample shows "+written.entry(keyTime))
+		}
 	}
 	_, _ = w.WriteString(r.times.lines()) // a strings.Builder does not fail
 	switch t := r.times; {
