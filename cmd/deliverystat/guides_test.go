@@ -110,9 +110,11 @@ func TestGuideAddASource(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/add-a-source.md")
+	a.write("acme.yaml", acmeProfile+"lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: IN_LOCKER}, {name: DELIVERED, terminal: true}]\n")
 	a.open()
 	kafkatest.MakeTopic(t, a.broker, "partner-events", 1, nil)
-	partner := strings.NewReplacer(`"parcel"`, `"tracking_no"`, `"state":"PICKED_UP"`, `"scan":"ON_BOARD"`, `"state":"DELIVERED"`, `"scan":"HANDED_OVER"`)
+	partner := strings.NewReplacer(`"parcel"`, `"tracking_no"`, `"state":"PICKED_UP"`, `"scan":"ON_BOARD"`,
+		`"state":"IN_LOCKER"`, `"scan":"IN_BOX"`, `"state":"DELIVERED"`, `"scan":"HANDED_OVER"`)
 	a.edit = func(_ int, event string) string { return partner.Replace(event) }
 	for number := 1; number <= 20; number++ { // old scans of deliveries that have ended, and stay so
 		row := a.table[number]
@@ -121,6 +123,9 @@ func TestGuideAddASource(t *testing.T) {
 	}
 	for number := 1001; number <= 1050; number++ {
 		a.change("partner-events", number, "PICKED_UP", 30*time.Minute)
+		if number > 1020 {
+			a.change("partner-events", number, "IN_LOCKER", 10*time.Minute)
+		}
 		if number > 1030 {
 			a.change("partner-events", number, "DELIVERED", 5*time.Minute)
 		}

@@ -32,7 +32,8 @@ func (r *profileReader) closings(k yamlMember, l *model.Lifecycle) (rules []mapp
 		} else {
 			rule.paths = r.paths(one.value, k.key)
 		}
-		if rules = append(rules, rule); l == nil {
+		rules = append(rules, rule)
+		if deployed, _ := r.deployed(one.key); l == nil || deployed.Terminal {
 			continue
 		}
 		if status, _ := l.Lookup(one.key); !l.Terminal(status) || status == l.Abandoned() {

@@ -131,6 +131,23 @@ func (p *Profile) NewSourceDecoder(format string, deployment *model.Lifecycle) (
 	return d, nil
 }
 
+// DescribeSource is Describe for the profile of a source: it lists the statuses of the deployment, with the aliases of p.
+func (p *Profile) DescribeSource(deployment *model.Lifecycle) []string {
+	statuses := deployment.Defined()
+	for _, own := range p.lifecycle.Defined() {
+		counted, ok := deployment.Parse(own.Name)
+		for _, alias := range own.Aliases {
+			if _, known := deployment.Parse(alias); ok && !known {
+				s := &statuses[slices.IndexFunc(statuses, hasName(deployment.Name(counted)))]
+				s.Aliases = append(slices.Clip(s.Aliases), alias)
+			}
+		}
+	}
+	source := *p
+	source.lifecycle = model.LifecycleOf(statuses)
+	return source.Describe()
+}
+
 // Describe returns lines that list the statuses in rank order, their aliases, and the mapped paths.
 func (p *Profile) Describe() []string {
 	lines := []string{"profile " + p.name + ", lifecycle " + p.lifecycle.Version()}

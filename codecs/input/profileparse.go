@@ -13,6 +13,8 @@ import (
 	"unicode/utf8"
 
 	"gopkg.in/yaml.v3"
+
+	"deliverystat/model"
 )
 
 // ProfileFault is one error in a profile.
@@ -105,6 +107,8 @@ type profileReader struct {
 	problems []ProfileFault
 	warnings []string
 	builtin  bool // the profile is embedded
+
+	deployment *model.Lifecycle // nil unless the profile is that of a source
 
 	unsuccessful []string // the statuses with successful: false
 }

@@ -1,6 +1,7 @@
 package input
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 
@@ -18,13 +19,15 @@ func (r *profileReader) lifecycle(base *model.Lifecycle, sections map[string]*ya
 	if base != nil {
 		statuses = base.Defined()
 	}
-	if list != nil {
-		statuses, lines = r.statuses(list)
-	}
 	var own []yamlMember
 	if aliases != nil {
 		own = r.members(aliases, "aliases")
 	}
+	statuses = r.withoutAliased(statuses, own)
+	if list != nil {
+		statuses, lines = r.statuses(list)
+	}
+	statuses = r.withAliasTargets(statuses, own)
 	if base != nil {
 		inheritAliases(statuses, base, own)
 	}
@@ -47,10 +50,10 @@ func (r *profileReader) lifecycle(base *model.Lifecycle, sections map[string]*ya
 		switch {
 		case f.IsAlias:
 			r.errorf(aliasLines[f.Alias], "%s", f.Text)
-		case f.Status >= 0:
+		case f.Status >= 0 && f.Status < len(lines):
 			r.errorf(lines[f.Status], "%s", f.Text)
 		default:
-			r.errorf(list.Line, "%s", f.Text)
+			r.errorf(cmp.Or(list, aliases).Line, "%s", f.Text)
 		}
 	}
 	if len(r.problems) > before {

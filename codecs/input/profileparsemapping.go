@@ -223,7 +223,7 @@ func (r *profileReader) deleted(k yamlMember, l *model.Lifecycle) (name string, 
 	if !known && name == removeDeleted {
 		return "", true
 	}
-	if !known || status == model.Unknown || status == l.Abandoned() {
+	if _, deployed := r.deployed(name); !deployed && (!known || status == model.Unknown || status == l.Abandoned()) {
 		r.errorf(k.line, "deleted maps to %s, which is not a status of the lifecycle, nor remove or ignore", name)
 	}
 	return name, false

@@ -42,6 +42,12 @@ func (p *Profile) SourceWarnings(deployment *model.Lifecycle) []string {
 		if counted, ok := deployment.Parse(s.Name); s.Protection > 0 && (!ok || deployment.Protection(counted) == 0 && !deployment.Final(counted)) {
 			warnings = append(warnings, fmt.Sprintf("protect has no effect on %s in the profile of a source: set it in --profile", s.Name))
 		}
+		for _, alias := range s.Aliases {
+			own, ok := deployment.Parse(s.Name)
+			if counted, known := deployment.Parse(alias); ok && known && counted != own {
+				warnings = append(warnings, fmt.Sprintf("alias %s has no effect, because --profile counts that name as %s", alias, deployment.Name(counted)))
+			}
+		}
 	}
 	if p.mapping != nil && p.mapping.deleted != "" {
 		if _, ok := model.NewSpellings(deployment)[model.Spelling(p.mapping.deleted)]; !ok {

@@ -51,8 +51,8 @@ func sameStatuses(a, b *model.Lifecycle) bool {
 	return true
 }
 
-// ProfileNamed is [ReadProfile] for a profile that the settings name; "" stands for that of --profile. Each profile is read
-// once, so that a pipe works, and all parts of the process have the same version of a file.
+// ProfileNamed returns a profile that the settings name; "" stands for that of --profile, whose statuses all others may use.
+// Each profile is read once, so that a pipe works, and all parts of the process have the same version of a file.
 func (f *Format) ProfileNamed(name string) (*input.Profile, error) {
 	if f.profiles == nil {
 		f.profiles = &sync.Map{}
@@ -60,7 +60,12 @@ func (f *Format) ProfileNamed(name string) (*input.Profile, error) {
 	name = cmp.Or(name, f.Profile)
 	read, known := f.profiles.Load(name)
 	if !known {
-		read, _ = f.profiles.LoadOrStore(name, sync.OnceValues(func() (*input.Profile, error) { return ReadProfile(name) }))
+		read, _ = f.profiles.LoadOrStore(name, sync.OnceValues(func() (*input.Profile, error) {
+			if name == f.Profile {
+				return readProfile(name, input.ParseProfile)
+			}
+			return readProfile(name, func(text []byte) (*input.Profile, error) { return input.ParseSourceProfile(text, f.Lifecycle()) })
+		}))
 	}
 	return read.(func() (*input.Profile, error))()
 }
@@ -119,9 +124,9 @@ func (f *Format) ReadSamples() { f.samples = true }
 // ReadsLists reports whether the profile finds a list of events in each record; call it after Check.
 func (f *Format) ReadsLists() bool { return f.checked().Several() }
 
-// ReadProfile returns the built-in profile of this name, or else reads the file. The error has one line
+// readProfile returns the built-in profile of this name, or else reads the file. The error has one line
 // for each mistake, beginning with the file name and line number.
-func ReadProfile(name string) (*input.Profile, error) {
+func readProfile(name string, parse func(text []byte) (*input.Profile, error)) (*input.Profile, error) {
 	if p, ok := input.BuiltinProfile(name); ok {
 		return p, nil
 	}
@@ -131,7 +136,7 @@ func ReadProfile(name string) (*input.Profile, error) {
 			"deliverystat profile propose derives a profile from your events",
 			name, strings.Join(input.BuiltinProfiles(), ", "), err)
 	}
-	p, err := input.ParseProfile(text)
+	p, err := parse(text)
 	if invalid, ok := errors.AsType[*input.ProfileError](err); ok {
 		lines := make([]error, 0, len(invalid.Faults))
 		for _, mistake := range invalid.Faults {

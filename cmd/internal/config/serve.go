@@ -111,9 +111,7 @@ func (s *Serve) Check(problems *Problems) {
 	s.Format.Check(problems)
 	s.CheckUnless(s.AllowUnsafe, problems)
 	s.CheckSources(s.Topics(), problems)
-	if _, err := s.SourceDecoders(); err != nil {
-		problems.Add("sources", "%s", strings.TrimPrefix(err.Error(), "--sources: "))
-	}
+	s.CheckSourceProfiles(problems)
 	s.SchemaRegistry.Check(problems)
 	s.SignIn.Check(problems)
 	if len(s.SchemaRegistryURL) > 0 && len(s.Sources) == 0 {

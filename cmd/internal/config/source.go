@@ -69,6 +69,13 @@ func flagsWithInput(topics processors.Topics) string {
 	return "--sources or from --events-topic (and DELIVERYSTAT_EVENTS_TOPIC)"
 }
 
+// CheckSourceProfiles reports a source whose profile is unreadable or invalid.
+func (s *Serve) CheckSourceProfiles(problems *Problems) {
+	if _, err := s.SourceDecoders(); err != nil {
+		problems.Add("sources", "%s", strings.TrimPrefix(err.Error(), "--sources: "))
+	}
+}
+
 // CheckDirect reports a problem if the profile reads several events per record of the input. An input
 // record is keyed by one delivery, so only a source can have several.
 func (s *Serve) CheckDirect(problems *Problems) {

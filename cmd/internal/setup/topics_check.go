@@ -26,6 +26,9 @@ type checkCommand struct {
 func (c *checkCommand) Check(problems *config.Problems) {
 	c.commonFlags.Check(problems)
 	c.CheckDimensions(problems)
+	settings := c.settings()
+	settings.CheckSourceProfiles(problems)
+	settings.CheckDirect(problems)
 }
 
 // Run implements command.Command.

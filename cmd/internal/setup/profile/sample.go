@@ -29,7 +29,8 @@ const maxShown = 20
 
 // sampleCheck shows how a profile reads a file or a topic: the first events, and a summary.
 type sampleCheck struct {
-	profile *input.Profile
+	profile  *input.Profile
+	settings *counting.Settings // with the statuses of the deployment
 
 	feed            *samples.Feed
 	order           *trial.LogOrder
@@ -42,14 +43,13 @@ type sampleCheck struct {
 
 // readFile decodes a file as if each record were keyed by its delivery ID.
 func (c *sampleCheck) readFile(sample *samples.Reader) error {
-	decoder, err := c.profile.NewDecoder(input.FormatAuto)
+	decoder, err := c.profile.NewSourceDecoder(input.FormatAuto, c.settings.Lifecycle)
 	if err != nil {
 		return err
 	}
 	sample.Split, c.feed = decoder.Split, samples.NewFeed(decoder)
 	defer func() { c.notes = sample.Notes() }()
-	settings := trial.SettingsOf(c.profile)
-	c.order = trial.NewLogOrder(settings, decoder.ForSamples())
+	c.order = trial.NewLogOrder(c.settings, decoder.ForSamples())
 	c.resting = trial.NewIgnoredStatuses(decoder.ForSamples())
 	for c.events+c.ignored > 0 || c.feed.Rejected() < maxLeadingRejections {
 		var record samples.Record
@@ -64,7 +64,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 		}
 		c.resting.Add(new(record.AsWritten())) // before Decode, which gives a timestamp only to counted records
 		decoded := c.feed.Decode(&record)
-		verdict := settings.ValidateEvent(&decoded, record.AsWritten().Timestamp, false)
+		verdict := c.settings.ValidateEvent(&decoded, record.AsWritten().Timestamp, false)
 		if verdict.Reason != "" && record.Why() != "" {
 			verdict.Detail += ": " + record.Why()
 		}
@@ -76,18 +76,17 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 
 // readTopics decodes records with the reader that serve uses for a source.
 func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schemas republish.Schemas) error {
-	settings := trial.SettingsOf(c.profile)
-	decoder, err := c.profile.NewSourceDecoder(input.FormatAuto, settings.Lifecycle)
+	decoder, err := c.profile.NewSourceDecoder(input.FormatAuto, c.settings.Lifecycle)
 	if err != nil {
 		return err
 	}
-	c.order = trial.NewLogOrder(settings, decoder.AnyKey())
+	c.order = trial.NewLogOrder(c.settings, decoder.AnyKey())
 	c.resting = trial.NewIgnoredStatuses(decoder.AnyKey())
 	c.feed, decoder = samples.NewTopicFeed(decoder.AnyKey())
 	readers, shifted := map[string]*republish.Reader{}, map[string]shifts{}
 	for _, topic := range topics {
 		shifted[topic] = shifts{}
-		readers[topic] = republish.NewReader(&republish.ReaderConfig{Source: topic, Settings: settings, Decoder: decoder, Schemas: schemas})
+		readers[topic] = republish.NewReader(&republish.ReaderConfig{Source: topic, Settings: c.settings, Decoder: decoder, Schemas: schemas})
 	}
 	for _, r := range records {
 		at := samples.PlaceInTopic(r.Partition, r.Offset)
@@ -129,7 +128,7 @@ func (c *sampleCheck) add(decoded *input.Decoded, verdict counting.Verdict, at s
 		c.events++
 	}
 	if c.events+c.ignored <= maxShown {
-		c.first = append(c.first, fmt.Sprintf("%s: %s", at, c.inTopic+describeDecoded(decoded, c.profile.Lifecycle())))
+		c.first = append(c.first, fmt.Sprintf("%s: %s", at, c.inTopic+describeDecoded(decoded, c.settings.Lifecycle)))
 	}
 }
 
