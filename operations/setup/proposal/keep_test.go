@@ -15,10 +15,10 @@ import (
 // lockerParcels has a coarse and a fine status, two IDs, two times, a promise, a status that is noise, and
 // a live status that looks like an end.
 func lockerParcels(more ...string) string {
-	paths := repeat(6, "created/new in_review/busy in_review/busy shipped/away delivered/delivered", more...)
+	paths := repeat(6, "created/new in_review/busy shipped/away delivered/delivered", more...)
 	paths = repeat(4, "created/new shipped/away in_locker/away", paths...)
 	paths = repeat(3, "created/new shipped/away rto_delivered/back", paths...)
-	return journeys(append(paths, "created/new in_review/busy"),
+	return journeys(append(paths, "created/new"+strings.Repeat(" in_review/busy", 5)),
 		`{"parcel_id":#D,"ref":"R#D","status":"#S","note":"#P","at":"#T","ms":#X,"due":"2026-03-24T09:30:10Z","depot":"d#O","lane":"l#O"}`)
 }
 

@@ -98,7 +98,7 @@ func spellingOf(sent string) string {
 }
 
 // isNoise reports whether a status is no step of a delivery. Its name must say so. A payment that is settled once, before the
-// shipping, is a step nevertheless, so the status must also recur or follow a closing.
+// shipping, is a step nevertheless, so the status must also recur, within a delivery or at different steps, or follow a closing.
 func (one *status) isNoise() bool {
 	if !one.isNamedLikeNoise() {
 		return one.builtin == "" && isUpdate(one.short) && one.wanders
@@ -107,7 +107,7 @@ func (one *status) isNoise() bool {
 	if one.continued == 0 { // so an unknown status before it is the last step
 		afterClosing += one.afterUnknown
 	}
-	return recurs(one.visits+one.repeats, one.reached) || !isFew(afterClosing, one.reached)
+	return recurs(one.visits+one.repeats, one.reached) || one.crossed >= 2 || !isFew(afterClosing, one.reached)
 }
 
 func (one *status) isNamedLikeNoise() bool { return one.builtin == "" && isNoise(one.short) }

@@ -62,7 +62,7 @@ func TestAStepThatRecursIsCounted(t *testing.T) {
 
 func TestAPingWithAnUnknownNameIsCountedUntilItsQuestionIsAnswered(t *testing.T) {
 	for name, c := range map[string]struct{ closed, counted string }{
-		"between the steps":      {"CREATED tick PICKED_UP tick gps DELIVERED", "closed: DELIVERED 5"},
+		"between the steps":      {"CREATED tick PICKED_UP tick gps gps DELIVERED", "closed: DELIVERED 5"},
 		"also after the closing": {"CREATED tick PICKED_UP tick DELIVERED tick", "In 5 deliveries, a live event closely follows the outcome"},
 	} {
 		t.Run(name, func(t *testing.T) {
