@@ -158,7 +158,8 @@ func TestTheFlowEqualsSQLOnTheTrueHistory(t *testing.T) {
 			require.Equal(t, maps.Collect(maps.All(counts.Counts)), atEnd)
 		}
 	}
-	printed := d.Run([]string{"flow", "--url=http://" + r.HTTP, "--since=8h", "--by=store_id"})
+	printed, err := harness.Binary.Run(t.Context(), nil, "flow", "--url=http://"+r.HTTP, "--since=8h", "--by=store_id")
+	require.NoError(t, err)
 	require.Regexp(t, `\nASSIGNED BY STORE_ID .*\nSouth .* 1h\S* +1h\S*\n`, printed.Stdout, printed.Stderr)
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // scanCounts are those of scans: every fourth of 40 parcels is late, and 3 more are on their way.
-const scanCounts = "live: CREATED 1, PICKED_UP 2; closed: DELIVERED 40; of all closed ones, on time: 30, late: 10\n"
+const scanCounts = "live: CREATED 1, PICKED_UP 2; closed: DELIVERED 40; of all arrivals, on time: 30, late: 10\n"
 
 type timedEvent struct {
 	at    time.Time

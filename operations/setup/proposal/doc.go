@@ -83,6 +83,8 @@
 //     or a change stream, such an event is a correction, so only a question counts them.
 //   - Any other live event that undoes an outcome: counts it. A question has the number of deliveries, and the setting
 //     for that case.
+//   - A name with RETURN that is no return by default: counts it as an ordinary status. A question offers returns.
+//   - A step after which many deliveries close late, as at a pickup point: a question offers successful.
 //   - A success after a return, as when a carrier reports the arrival at the sender as DELIVERED: counts a success. A
 //     question says how to keep the return as the outcome.
 //   - A status with characters outside ASCII: keeps the text as the label: {name: LIVRE, labels: {en: livré}}.
@@ -140,7 +142,7 @@
 //
 //   - Paths, also $record and $commit: kept. The ID and the status count as confirmed. Only the question whether the parcels of an order are the
 //     deliveries is repeated.
-//   - The lifecycle, aliases, labels, final, successful, protect, failed_attempts: kept, and new statuses are added.
+//   - The lifecycle, aliases, labels, final, successful, returns, protect, failed_attempts: kept, and new statuses are added.
 //     After a change of status, only the statuses that the new field has are kept, and one question lists those that
 //     were lost.
 //   - Filters: kept, unless they were for the former status or ID.

@@ -58,7 +58,7 @@ func ParseGiven(profile []byte) (*Given, error) {
 	g.stopped = g.hasLine(doubtHeading)
 	g.proposed = !g.stopped && (g.hasLine(proposalHeading) || g.top.value("name") == defaultName)
 	if g.stopped {
-		g.top.remove("lifecycle", "aliases", "final", "successful", "failed_attempts", "protect", "dimension_labels")
+		g.top.remove("lifecycle", "aliases", "final", "successful", "returns", "failed_attempts", "protect", "dimension_labels")
 		g.remove("only", "except", "deleted", "removed", "unix_times")
 	}
 	if err := g.parseStatuses(); err != nil {
@@ -77,20 +77,23 @@ func (g *Given) parseStatuses() error {
 	if err != nil {
 		return err
 	}
-	var aliases, successes []string
+	var aliases []string
 	for sent, name := range g.top.members("aliases") {
 		if _, ok := p.Lifecycle().Lookup(name.Value); ok {
 			aliases = append(aliases, flow(sent)+": "+flow(name))
 		}
 	}
 	text += "aliases: {" + strings.Join(aliases, ", ") + "}\n"
-	for _, name := range g.top.paths("successful") {
-		if status, ok := p.Lifecycle().Lookup(name); ok && p.Lifecycle().Terminal(status) {
-			successes = append(successes, scalar(name))
+	for _, key := range []string{"successful", "returns"} {
+		var listed []string
+		for _, name := range g.top.paths(key) {
+			if _, ok := p.Lifecycle().Lookup(name); ok {
+				listed = append(listed, scalar(name))
+			}
 		}
-	}
-	if len(successes) > 0 {
-		text += "successful: [" + strings.Join(successes, ", ") + "]\n"
+		if len(listed) > 0 {
+			text += key + ": [" + strings.Join(listed, ", ") + "]\n"
+		}
 	}
 	if p, err = input.ParseProfile([]byte(text)); err == nil {
 		g.statuses = p.Lifecycle()

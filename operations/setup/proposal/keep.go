@@ -124,7 +124,7 @@ func (w *writer) keepSections() {
 	}
 }
 
-// keepOutcomes copies those statuses in a list of the given profile that are still terminal.
+// keepOutcomes copies those statuses in a list of the given profile that can still have that mark.
 func (w *writer) keepOutcomes(key string) {
 	var kept []string
 	for _, name := range w.sample.given.top.paths(key) {

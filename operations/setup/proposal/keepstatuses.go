@@ -79,7 +79,7 @@ func (w *writer) givenStatuses() (kept, outdated []*keptStatus) {
 	}
 	if !g.top.sets("lifecycle") {
 		known, unknown := g.coverage(w.roles.status.field)
-		usesBuiltin := g.proposed || slices.ContainsFunc([]string{"extends", "aliases", "final", "successful", "failed_attempts", "protect"}, g.top.sets)
+		usesBuiltin := g.proposed || slices.ContainsFunc([]string{"extends", "aliases", "final", "successful", "returns", "failed_attempts", "protect"}, g.top.sets)
 		if !usesBuiltin || known < unknown || s.statusChanged {
 			return nil, nil
 		}
@@ -193,7 +193,7 @@ func (w *writer) keptValue(one *keptStatus, derived *status, begin string) {
 		v.doubt = v.endDoubt()
 	}
 	isUnproven := one.isNew || slices.Contains(unprovenSuccesses(w.all), derived) || g.doubtsSuccess(v.sent)
-	w.status(&v, begin, one.Successful && isUnproven)
+	w.status(&v, begin, one.Terminal && one.Successful && isUnproven)
 }
 
 // noteOutdated asks about the outdated statuses of the given profile, except those that l has with the same settings.

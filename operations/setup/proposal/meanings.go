@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"deliverystat/model"
 )
 
 // meaningQuestion returns the question about the meaning of a status, or "". endDoubt asks whether the status ends a
@@ -40,6 +42,23 @@ func (w *writer) askMeaning(one *status, doubtsSuccess bool) {
 	}
 }
 
+// askReturns asks about the statuses whose names mention a return, but that are no returns by default. A parcel that is
+// RETURNED_TO_DEPOT may get a second attempt, and can still become overdue.
+func (w *writer) askReturns(l *model.Lifecycle) {
+	var returns, doubtful []string
+	for _, s := range l.Defined() {
+		if s.Return {
+			returns = append(returns, s.Name)
+		} else if strings.Contains(s.Name, "RETURN") && !s.Successful {
+			doubtful = append(doubtful, s.Name)
+		}
+	}
+	if len(doubtful) > 0 && !w.sample.given.top.sets("returns") {
+		w.ask("Is a delivery in %s on its way back to the sender, or back there? Then it is never overdue, and keeps an earlier arrival. "+
+			"If so, add returns: [%s] at the top level.", strings.Join(doubtful, " or "), strings.Join(slices.Concat(returns, doubtful), ", "))
+	}
+}
+
 // mayBePing reports whether a counted status is named like noise, or has an unknown name and behaves like a ping. Noise
 // gets here only if the given profile does not ignore it, which is an answer if that profile lists the status.
 func (w *writer) mayBePing(one *status) bool {
@@ -67,7 +86,7 @@ func (w *writer) repeatOpenQuestions(one *keptStatus) {
 			continue
 		}
 		done = append(done, sent)
-		question := meaningQuestion(sent, g.openEndDoubt(sent, one.Terminal), one.Successful && g.doubtsSuccess(sent))
+		question := meaningQuestion(sent, g.openEndDoubt(sent, one.Terminal), one.Terminal && one.Successful && g.doubtsSuccess(sent))
 		if question != "" {
 			w.ask("%s", question)
 		}

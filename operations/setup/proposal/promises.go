@@ -42,7 +42,7 @@ type promise struct {
 	byLastStep map[string]int // all judged deliveries
 	lateAfter  map[string]int // deliveries that entered that status in time, but closed late
 
-	distance time.Duration // the median distance between the first promise and the closing
+	distance time.Duration // the median distance between the first promise and the arrival
 	far      bool          // distance exceeds five times a delivery's median duration, plus a day
 
 	atMidnight *promise // the rival reading in which 00:00 is the deadline itself, and not the whole day
@@ -126,7 +126,8 @@ func (w *writer) measure(x *timeReading, value string) *promise {
 			p.lateAfter[d.LastStep]++
 		}
 		p.byLastStep[d.LastStep]++
-		distances, durations = append(distances, time.Duration(d.ClosedAt-times.FirstPromisedBy).Abs()), append(durations, time.Duration(d.ClosedAt-d.OpenedAt))
+		distances = append(distances, time.Duration(d.Arrival.At-times.FirstPromisedBy).Abs())
+		durations = append(durations, time.Duration(d.Arrival.At-d.OpenedAt))
 	}
 	slices.Sort(distances)
 	slices.Sort(durations)

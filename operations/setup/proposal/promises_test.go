@@ -255,7 +255,7 @@ func TestAClosingIsDatedByItsOwnField(t *testing.T) {
 		}
 	}
 	text := propose(t, events)
-	require.Contains(t, text, "live: none; closed: DELIVERED 3, RETURNED 1; of all closed ones, on time: 3, late: 1")
+	require.Contains(t, text, "live: none; closed: DELIVERED 3, RETURNED 1; of all arrivals, on time: 3, late: 1")
 	require.Contains(t, text, "closed_at: {DELIVERED: delivered_at}")
 	require.Empty(t, questionsOf(text), text)
 
@@ -373,7 +373,7 @@ func TestAClosingTimeThatIsOnlyAskedAboutIsOneEditAway(t *testing.T) {
 	require.NotNil(t, edit, text)
 
 	edited := strings.Replace(text, "\nevent:\n", "\nevent:\n  "+edit[1]+"\n", 1)
-	require.Equal(t, "live: none; closed: DELIVERED 4; of all closed ones, on time: 3, late: 1", countWith(t, edited, events))
+	require.Equal(t, "live: none; closed: DELIVERED 4; of all arrivals, on time: 3, late: 1", countWith(t, edited, events))
 }
 
 func TestAClosingTimeNeedsNoFinalStatus(t *testing.T) {

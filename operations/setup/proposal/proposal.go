@@ -161,13 +161,14 @@ func (p *Proposal) summarize() {
 	var live, terminal []string
 	l := p.Profile.Lifecycle()
 	for status := model.Status(1); status < l.Abandoned(); status++ {
-		switch {
-		case l.Successful(status):
-			terminal = append(terminal, l.Name(status)+" (successful)")
-		case l.Terminal(status):
-			terminal = append(terminal, l.Name(status))
-		default:
-			live = append(live, l.Name(status))
+		name := l.Name(status)
+		if l.Successful(status) {
+			name += " (successful)"
+		}
+		if l.Terminal(status) {
+			terminal = append(terminal, name)
+		} else {
+			live = append(live, name)
 		}
 	}
 	assume("live statuses", strings.Join(live, ", "))

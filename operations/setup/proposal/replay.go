@@ -204,11 +204,7 @@ func (s *Sample) whyUnread() error {
 // follows the vendor's documentation. Every profile gets that tolerance if no ID or no status could be inferred from
 // the sample.
 func (s *Sample) builtin(nothingInferred bool) (name string, vendor bool) {
-	names := input.BuiltinProfiles()
-	for _, name := range names {
-		if slices.Contains(names, name+"-v2") {
-			continue
-		}
+	for _, name := range input.BuiltinProfiles() {
 		p, _ := input.BuiltinProfile(name) // it is one of them
 		events, other := 0, 0
 		s.decode(p, func(_ *samples.Record, out *input.Decoded) bool {

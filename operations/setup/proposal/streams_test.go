@@ -33,7 +33,7 @@ func parcelChanges() (all []change) {
 const (
 	allParcels     = "live: CREATED 2, PICKED_UP 2; closed: DELIVERED 4"
 	withoutRemoved = "live: CREATED 1, PICKED_UP 1; closed: DELIVERED 4"
-	threeOnTime    = "; of all closed ones, on time: 3, late: 1\n"
+	threeOnTime    = "; of all arrivals, on time: 3, late: 1\n"
 )
 
 // laterChanges returns a change of two live parcels and of a closed one, which keeps their statuses.

@@ -51,6 +51,7 @@ func (w *writer) statuses() {
 	if l := w.writtenLifecycle(); l != nil {
 		w.sample.noteOutdated(outdated, l)
 		w.keepAliases(aliases, l)
+		w.askReturns(l)
 	}
 	if len(aliases) > 0 {
 		w.line("aliases:")

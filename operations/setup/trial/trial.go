@@ -182,7 +182,7 @@ func (t *Trial) Counts() string {
 		judged[d.Punctuality]++
 	}
 	if judged[model.OnTime]+judged[model.Late] > 0 {
-		text += fmt.Sprintf("; of all closed ones, on time: %d, late: %d", judged[model.OnTime], judged[model.Late])
+		text += fmt.Sprintf("; of all arrivals, on time: %d, late: %d", judged[model.OnTime], judged[model.Late])
 	}
 	return text
 }

@@ -53,7 +53,7 @@ func TestAFileAndATopicOfBatchesGetTheSameProposal(t *testing.T) {
 		var profiles []string
 		for _, input := range [][]string{{file}, {"--topic=" + topic, "--kafka-brokers=" + brokers}} {
 			got := clitest.Invoke(t, append([]string{"profile", "propose"}, input...)...)
-			require.Contains(t, got.Stdout, "live: none; closed: DELIVERED 10; of all closed ones, on time: 8, late: 2\n", got.Stderr)
+			require.Contains(t, got.Stdout, "live: none; closed: DELIVERED 10; of all arrivals, on time: 8, late: 2\n", got.Stderr)
 			_, profile, _ := strings.Cut(got.Stdout, "\nname: ")
 			profiles = append(profiles, strings.Replace(profile, "  # A record is a list of events, so its topic has to be read with --sources.\n", "", 1))
 		}
