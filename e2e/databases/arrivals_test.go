@@ -78,7 +78,7 @@ func TestTheOverdueListAndTheRatesOfACompanyWithLockersAndReturnsEqualItsSQL(t *
 	d.now = d.Created.Truncate(time.Second)
 	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: d.source, Partitions: harness.Partitions}))
 	d.ageInput()
-	d.served = d.Serve("one", "--sources="+d.source, "--profile="+d.profile)
+	d.served = d.Serve("one", "--sources="+d.source, "--profile="+d.profile, "--dimensions=service")
 	harness.AwaitReady(t, d.served)
 	d.sql(t, fmt.Sprintf(grocerSchema, d.now.Format(time.RFC3339)))
 	for hours := 120; hours > 0; hours -= 12 { // no event is so far behind the others that its delivery is evicted
@@ -150,7 +150,7 @@ WHERE at <= '%[1]s' AND until > '%[1]s' AND status NOT IN (TABLE outcomes) GROUP
 		d.WriteFile("export.sql", `SELECT id AS delivery_id, status, since AS status_changed_at, CASE WHEN closed THEN since END AS closed_at,
 promised_by, carrier AS service FROM judged;`)
 		result := d.shell(t, `psql -X --csv "$DATABASE" -f export.sql | deliverystat reconcile - --in-flight=0s --output=json --as-of=`+d.now.Format(time.RFC3339),
-			"DELIVERYSTAT_PROFILE="+d.profile, "DELIVERYSTAT_SOURCES="+d.source)
+			"DELIVERYSTAT_PROFILE="+d.profile, "DELIVERYSTAT_SOURCES="+d.source, "DELIVERYSTAT_DIMENSIONS=service")
 		require.Zero(t, result.ExitCode, result.Stdout+result.Stderr)
 		require.Contains(t, result.Stdout, "they arrived before their current status began")
 	})
