@@ -80,6 +80,7 @@ func TestARollingUpgradeJudgesPromisesAtTheArrivalWithEachProfile(t *testing.T) 
 			d.CreateTopics(fmt.Sprint("--partitions=", harness.Partitions))
 			d.Flags = []string{"--profile=" + profile}
 			replicas := startReleased(d)
+			d.AwaitShared(replicas...)
 			requirePromises := func(want string) {
 				t.Helper()
 				for _, r := range replicas {
@@ -114,16 +115,6 @@ func TestARollingUpgradeJudgesPromisesAtTheArrivalWithEachProfile(t *testing.T) 
 			takeStep(d, replicas, v)
 		})
 	}
-}
-
-// startReleased starts two replicas of the latest release.
-func startReleased(d *harness.Deployment) (replicas []*replica.Replica) {
-	for _, name := range []string{"one", "two"} {
-		replicas = append(replicas, newReplaceable(d, name, append([]string{"--allow-unsafe", "--session-timeout=60s"}, d.Flags...)))
-		replaceBinary(d, replicas[len(replicas)-1], releasedBinary(d.T))
-	}
-	d.AwaitShared(replicas...)
-	return replicas
 }
 
 // takeStep changes to the current profile, as status has advised.

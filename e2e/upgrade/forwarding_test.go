@@ -137,7 +137,7 @@ func TestATableWithQuotedKeysKeepsThemInAnUpgrade(t *testing.T) {
 
 func startReleased(d *harness.Deployment) (replicas []*replica.Replica) {
 	for _, name := range []string{"one", "two"} {
-		r := newReplaceable(d, name, []string{"--allow-unsafe", "--session-timeout=60s"})
+		r := newReplaceable(d, name, append([]string{"--allow-unsafe", "--session-timeout=60s"}, d.Flags...))
 		replaceBinary(d, r, releasedBinary(d.T))
 		replicas = append(replicas, r)
 	}
