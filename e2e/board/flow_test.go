@@ -23,7 +23,7 @@ func warehouseOrders(d *harness.Deployment, warehouse, service string, n int, ag
 		id := fmt.Sprint(warehouse, "-", ago, "-", i)
 		event := func(status string, at time.Time) {
 			r := d.Record(id, status, 0)
-			r.Value = fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%d,"store_id":%q,"service":%q,"attributes":{"courier":"C-1"}}`,
+			r.Value = fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%d,"store_id":%q,"service":%q,"deliverystat_attr_courier":"C-1"}`,
 				id, status, at.UnixMilli(), warehouse, service)
 			records = append(records, r)
 		}
