@@ -17,6 +17,8 @@ type Cluster struct {
 
 	mu     sync.Mutex
 	topics map[string]TopicIdentity // cached at the first lookup
+
+	ends sync.Map // topicAtBroker → *recentEnds
 }
 
 // TopicIdentity is what must not change of a topic while its records are processed.
@@ -67,39 +69,61 @@ func (c *Cluster) ForgetTopics() {
 
 // DescribeTopic returns the identity of a topic as it is now.
 func DescribeTopic(client sarama.Client, topic string) (TopicIdentity, error) {
-	admin, err := NewAdmin(client) // not closed: that would close client
-	if err != nil {
-		return TopicIdentity{}, fmt.Errorf("describing topic %s: %w", topic, err)
-	}
-	found, err := admin.DescribeTopics([]string{topic})
+	found, err := describeTopics(client, topic)
 	if err != nil {
 		return TopicIdentity{}, fmt.Errorf("describing topic %s: %w", topic, err)
 	}
 	if len(found) != 1 {
 		return TopicIdentity{}, fmt.Errorf("describing topic %s: %d topics in the response", topic, len(found))
 	}
-	switch err := found[0].Err; {
-	case errors.Is(err, sarama.ErrUnknownTopicOrPartition):
-		return TopicIdentity{}, &TopicError{fmt.Sprintf("topic %s does not exist", topic)}
-	case !errors.Is(err, sarama.ErrNoError):
-		return TopicIdentity{}, fmt.Errorf("describing topic %s: %w", topic, err)
-	}
-	return TopicIdentity{hex.EncodeToString(found[0].Uuid[:]), len(found[0].Partitions)}, nil
+	return identityOf(found[0])
 }
 
-// CompareTopic returns the cached and the current identity of a topic, or the cached one twice
-// if the lookup fails. It returns a [*TopicError] if the topic was recreated.
-func (c *Cluster) CompareTopic(topic string) (was, is TopicIdentity, err error) {
-	if was, err = c.Topic(topic); err != nil {
-		return was, was, nil //nolint:nilerr // the next call may find out
+func describeTopics(client sarama.Client, topics ...string) ([]*sarama.TopicMetadata, error) {
+	admin, err := NewAdmin(client) // not closed: that would close client
+	if err != nil {
+		return nil, err
 	}
-	if is, err = DescribeTopic(c.Client, topic); err != nil {
-		return was, was, nil //nolint:nilerr // the next call may find out
+	return admin.DescribeTopics(topics)
+}
+
+func identityOf(topic *sarama.TopicMetadata) (TopicIdentity, error) {
+	switch err := topic.Err; {
+	case errors.Is(err, sarama.ErrUnknownTopicOrPartition):
+		return TopicIdentity{}, &TopicError{fmt.Sprintf("topic %s does not exist", topic.Name)}
+	case !errors.Is(err, sarama.ErrNoError):
+		return TopicIdentity{}, fmt.Errorf("describing topic %s: %w", topic.Name, err)
 	}
-	if is.ID != was.ID {
-		return was, is, &TopicError{fmt.Sprintf("topic %s was recreated: the offsets belong to the previous topic", topic)}
+	return TopicIdentity{hex.EncodeToString(topic.Uuid[:]), len(topic.Partitions)}, nil
+}
+
+// Repartitioned is a topic whose number of partitions has changed.
+type Repartitioned struct {
+	Topic   string
+	Was, Is int
+}
+
+// CompareTopics compares the cached identities of topics with the current ones, in one request. It returns a [*TopicError] if a
+// topic was recreated. It leaves out a topic whose lookup fails, because the next call may find out.
+func (c *Cluster) CompareTopics(topics ...string) (changed []Repartitioned, _ error) {
+	cached := map[string]TopicIdentity{}
+	for _, topic := range topics {
+		if was, err := c.Topic(topic); err == nil {
+			cached[topic] = was
+		}
 	}
-	return was, is, nil
+	found, _ := describeTopics(c.Client, topics...)
+	for _, topic := range found {
+		was, known := cached[topic.Name]
+		switch is, err := identityOf(topic); {
+		case err != nil || !known:
+		case is.ID != was.ID:
+			return nil, &TopicError{fmt.Sprintf("topic %s was recreated: the offsets belong to the previous topic", topic.Name)}
+		case is.Partitions != was.Partitions:
+			changed = append(changed, Repartitioned{topic.Name, was.Partitions, is.Partitions})
+		}
+	}
+	return changed, nil
 }
 
 // TopicConfig returns the value of one topic setting.
@@ -138,9 +162,10 @@ func (c *Cluster) Readable(ctx context.Context, partition int32, at ReadPosition
 
 // Unread is [Cluster.Readable] for watchdogs. If the broker responds without a batch for as long
 // as patience (see [Log.Patience]), the partition is not idle either, and withheld says so.
+// A record that is newer than half of patience may be overlooked.
 func (c *Cluster) Unread(ctx context.Context, partition int32, at ReadPosition, patience time.Duration) (next int64, readable bool, withheld *EmptyFetchError) {
 	l := Log{Client: c, Topic: at.Topic, Partition: partition, Patience: patience}
-	end, err := l.End()
+	end, err := c.recentEnd(&l, patience/2)
 	if err != nil || end <= at.Offset {
 		return at.Offset, false, nil //nolint:nilerr // withheld is only for empty responses
 	}

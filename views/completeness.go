@@ -37,7 +37,7 @@ func (d *Deliveries) noteRows(partition int32, c rowCount) {
 
 // recountIncomplete notices when missing rows are written again or evicted, until ctx ends.
 func (d *Deliveries) recountIncomplete(ctx context.Context) {
-	for backoff.Pause(ctx, recountInterval) == nil {
+	for backoff.Tick(ctx, recountInterval) == nil {
 		for partition := range d.missing.Range {
 			var c rowCount
 			_, rows, failed := d.table.Rows(partition.(int32), func() {})

@@ -112,8 +112,8 @@ func (f *Follower) follow(parent context.Context) error {
 		partitions.Go(func() { k.run(ctx) })
 	}
 	leaders := leaderCheck{table: f.cfg.Table, copies: copies}
-	for backoff.Pause(ctx, f.cfg.StallAfter/checksPerTimeout) == nil {
-		if _, _, err := cluster.CompareTopic(f.cfg.Table); err != nil {
+	for backoff.Tick(ctx, f.cfg.StallAfter/checksPerTimeout) == nil {
+		if _, err := cluster.CompareTopics(f.cfg.Table); err != nil {
 			return err
 		}
 		if err := leaders.run(consumer.clients()...); err != nil {
@@ -273,8 +273,9 @@ func (k *partitionFollower) consume(ctx context.Context) error {
 		return err
 	}
 	defer stop()
-	ticker := time.NewTicker(k.f.cfg.StallAfter / checksPerTimeout)
-	defer ticker.Stop()
+	untilCheck := func() time.Duration { return backoff.Aligned(time.Now(), k.f.cfg.StallAfter/checksPerTimeout) }
+	check := time.NewTimer(untilCheck())
+	defer check.Stop()
 	var rows []Change // of an epoch that has not ended
 	var stall kafka.StallTimer
 	for {
@@ -298,10 +299,11 @@ func (k *partitionFollower) consume(ctx context.Context) error {
 				return errConsumerStopped
 			}
 			return err
-		case <-ticker.C:
+		case <-check.C:
 			if err := k.checkHealth(ctx, &stall); err != nil {
 				return err
 			}
+			check.Reset(untilCheck())
 		case <-ctx.Done():
 			return ctx.Err()
 		}
