@@ -6,6 +6,8 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/klauspost/compress/zstd"
+
 	"deliverystat/codecs/stored"
 	"deliverystat/internal/topk"
 	"deliverystat/model"
@@ -96,5 +98,5 @@ func withinBudget(past *model.PastCounts) *model.PastCounts {
 
 func fitsBudget(past *model.PastCounts) bool {
 	value := stored.AppendPastCounts(nil, past)
-	return len(value) <= recordBudget && len(deflate(value)) <= compressedBudget
+	return len(value) <= recordBudget && len(zstd.EncodeTo(nil, value)) <= compressedBudget
 }
