@@ -86,7 +86,7 @@ func FuzzProjector(f *testing.F) {
 		for _, format := range input.Formats() {
 			d, err := profile(f, text).NewDecoder(format)
 			require.NoError(f, err)
-			for _, d := range []*input.Decoder{d.AnyKey(), d.RejectingIncomplete(), d} {
+			for _, d := range []*input.Decoder{d.AnyKey(), d.RejectingIncomplete(), d.WithPlainKeys(true), d} {
 				projectors[d.Unindexed()] = d.Projector()
 			}
 		}
@@ -99,6 +99,8 @@ func FuzzProjector(f *testing.F) {
 				var want []input.Decoded
 				d.DecodeAll(record(key, value), &one, func(input.Element) { want = append(want, one) })
 				require.Equal(t, want, []input.Decoded{got})
+				d.Decode(record(key, value), &one)
+				require.Equal(t, one, got, "as the input")
 			}
 		}
 	})
