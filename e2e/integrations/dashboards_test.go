@@ -140,7 +140,7 @@ scrape_configs:
 		regions := namesOf(panels["Worst regions: stuck of live"])
 		require.Contains(t, regions[0], "daegu")
 		require.Contains(t, regions[1:], "je ju · 1 of 1")
-		require.Equal(t, []string{"75.0%", "2", "3"}, []string{panels["Outcomes"][1].Text, panels["Now"][3].Text, panels["Now"][4].Text})
+		require.Equal(t, []string{"80.0%", "2", "3"}, []string{panels["Outcomes"][1].Text, panels["Now"][3].Text, panels["Now"][4].Text})
 	})
 	t.Run("the indicator and the sources in other states", func(t *testing.T) { requireStates(t, at) })
 	t.Run("sources and audit", func(t *testing.T) {

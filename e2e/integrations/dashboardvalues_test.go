@@ -27,16 +27,19 @@ func zoneAtTwo() (name string, midnight time.Time) {
 	return fmt.Sprintf("Etc/GMT%+d", behindUTC), midnight
 }
 
-// promisedDeliveries has two overdue deliveries, three at risk, three on time and one late, all in seoul; closings
-// in the last second of yesterday and the first of today; and a region whose only delivery is stuck.
+// promisedDeliveries has two overdue deliveries, three at risk, four on time and one late, all in seoul; closings
+// in the last second of yesterday and the first of today; and a region whose only delivery is stuck. One of the punctual
+// deliveries is live again, in a return.
 func promisedDeliveries(d *harness.Deployment, midnight time.Time) (records []kafka.Record) {
+	send := func(id, status, region string, at, promise time.Time) {
+		record := d.Record(id, status, 0)
+		record.Value = fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%q,"promised_by":%q,"region":%q,"service":"bike"}`,
+			id, status, at.Format(time.RFC3339), promise.Format(time.RFC3339), region)
+		records = append(records, record)
+	}
 	add := func(n int, status, region string, at, promise time.Time) {
 		for range n {
-			id := fmt.Sprint("P-", len(records))
-			record := d.Record(id, status, 0)
-			record.Value = fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%q,"promised_by":%q,"region":%q,"service":"bike"}`,
-				id, status, at.Format(time.RFC3339), promise.Format(time.RFC3339), region)
-			records = append(records, record)
+			send(fmt.Sprint("P-", len(records)), status, region, at, promise)
 		}
 	}
 	add(2, "ASSIGNED", "seoul", harness.BaseTime, harness.BaseTime.Add(time.Minute))
@@ -44,6 +47,8 @@ func promisedDeliveries(d *harness.Deployment, midnight time.Time) (records []ka
 	add(3, "DELIVERED", "seoul", midnight, harness.BaseTime)
 	add(1, "DELIVERED", "seoul", midnight.Add(-time.Second), midnight.Add(-time.Minute))
 	add(1, "CREATED", "je ju", harness.BaseTime.Add(-2*time.Hour), harness.BaseTime.Add(24*time.Hour))
+	send("P-returning", "DELIVERED", "seoul", midnight, midnight)
+	send("P-returning", "RETURNING", "seoul", harness.BaseTime, midnight)
 	return records
 }
 
@@ -53,11 +58,10 @@ type apiValues struct {
 	now, window harness.Breakdown  // window is that of all deliveries
 	today       *harness.Breakdown // nil for a region and a service together
 	promised    struct {
-		Closed   map[string]int64
 		Promises struct {
-			Overdue, Late int64
-			AtRisk        int64 `json:"at_risk"`
-			OnTime        int64 `json:"on_time"`
+			Overdue, Late, Arrived int64
+			AtRisk                 int64 `json:"at_risk"`
+			OnTime                 int64 `json:"on_time"`
 		}
 	}
 }
@@ -150,13 +154,13 @@ func requireWall(t *testing.T, panels map[string][]displayed, api *apiValues, zo
 			outcomes[0] = "Unsuccessful today: " + percentOf(closed-api.today.Closed["DELIVERED"], closed)
 		}
 	}
-	if p, successful := api.promised.Promises, api.promised.Closed["DELIVERED"]; promises {
+	if p := api.promised.Promises; promises {
 		now = append(now, fmt.Sprint("Overdue: ", p.Overdue), fmt.Sprint("At risk: ", p.AtRisk))
 		if p.OnTime+p.Late > 0 {
 			outcomes = append(outcomes, "On time, last 24 h: "+percentOf(p.OnTime, p.OnTime+p.Late))
 		}
-		if successful > 0 {
-			outcomes = append(outcomes, "Coverage of on time: "+percentOf(p.OnTime+p.Late, successful))
+		if p.Arrived > 0 {
+			outcomes = append(outcomes, "Coverage of on time: "+percentOf(p.OnTime+p.Late, p.Arrived))
 		}
 	}
 	for title, want := range map[string][]string{

@@ -132,7 +132,7 @@ func TestALostClosingIsJudgedOnlyByAnExportedClosingTime(t *testing.T) {
 
 		row := p.table.Row("a")
 		require.Equal(t, e.Status, row.Latest.Status)
-		require.Equal(t, want, p.settings.Arrival(row).Punctuality(row.Schedule.Times().FirstPromisedBy))
+		require.Equal(t, want, p.punctuality("a"))
 	})
 }
 
