@@ -40,7 +40,7 @@ func TestScheduledOrdersAndPromises(t *testing.T) {
 
 	check := func(r *replica.Replica) {
 		harness.AwaitValue(t, r, "/v1/counts?promises=true&stuck=true", "[live,stuck_total,closed.DELIVERED,closed.ABANDONED,promises]",
-			`[65,3,3,0,{"with_promise":63,"overdue":1,"at_risk":1,"on_time":1,"late":1}]`)
+			`[65,3,3,0,{"with_promise":63,"overdue":1,"at_risk":1,"on_time":1,"late":1,"arrived":3}]`)
 		harness.AwaitValue(t, r, "/v1/counts?promises=true&by=region&order=overdue", "groups.#.[region,promises.overdue,promises.on_time,promises.late]",
 			`[["seoul",1,1,0],["",0,0,0],["busan",0,0,1]]`)
 		since := time.Now().Add(-hour).UTC().Truncate(15 * minute).Format(time.RFC3339)
@@ -69,7 +69,7 @@ func TestScheduledOrdersAndPromises(t *testing.T) {
 		}
 		return "", true
 	})
-	harness.AwaitValue(t, r, "/v1/counts/history?step=1m&region=seoul", "points|@reverse|0.promises", `{"with_promise":2,"overdue":1,"at_risk":1,"on_time":1,"late":0}`)
+	harness.AwaitValue(t, r, "/v1/counts/history?step=1m&region=seoul", "points|@reverse|0.promises", `{"with_promise":2,"overdue":1,"at_risk":1,"on_time":1,"late":0,"arrived":1}`)
 }
 
 // The two days before today are days off, as they are on a Monday.
