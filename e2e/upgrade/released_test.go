@@ -7,8 +7,10 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
 
@@ -70,7 +72,7 @@ func opens(t *testing.T, release string) {
 		in.requireResponses(t, in.Stored, in.ask(d, upgraded))
 		in.requireNotifications(d, in.Notified)
 		in.requireReplacementsApply(d, upgraded)
-		in.requireResponses(t, in.Then, in.goOn(d, upgraded))
+		in.requireResponses(t, withoutOverdueReturns(in.Then), in.goOn(d, upgraded))
 		in.requireNotifications(d, in.Notified, in.NotifiedNext)
 
 		harness.RequireZeroMetrics(t, upgraded, "deliverystat_input_lost_total", "deliverystat_count_drift")
@@ -84,6 +86,19 @@ func opens(t *testing.T, release string) {
 		require.NotContains(t, log, `"level":"ERROR"`)
 		harness.RequireNoMessage(t, log, "start offset differs from the checkpoint row")
 	}
+}
+
+// withoutOverdueReturns corrects the one answer whose meaning has changed. Up to release 0.11.0, the six deliveries that
+// [leaveEndings] sends back after their arrival were overdue. They keep their promises.
+func withoutOverdueReturns(want responses) responses {
+	const list, counts = "deliveries?overdue=true", "counts?by=region&promises=true"
+	if !bytes.Contains(want.HTTP[list], []byte(`"returned-0"`)) {
+		return want
+	}
+	want.HTTP = maps.Clone(want.HTTP)
+	want.HTTP[list] = []byte(`{"deliveries":[],"total":0}`)
+	want.HTTP[counts] = regexp.MustCompile(`"overdue": ?6\b`).ReplaceAll(want.HTTP[counts], []byte(`"overdue":0`))
+	return want
 }
 
 // requireHistory asks a replica that records no history: five weeks after the capture, the
