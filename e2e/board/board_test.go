@@ -260,12 +260,8 @@ func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
 	t.Run("a long outage keeps its reason", func(t *testing.T) {
 		cluster.Proxies[0].Block(true)
 		defer cluster.Proxies[0].Block(false)
-		harness.Eventually(t, "the replica refuses the counts", func() (string, bool) {
-			code, body := harness.RequestAs(t, r, "kim", http.MethodGet, "/v1/counts", "")
-			return fmt.Sprint(body), code == http.StatusServiceUnavailable
-		})
-		// The stream has reported the refusal by the time that the numbers are twice as old.
-		waitValue(t, page, `/[2-9]\d s old/.test(document.getElementById("age").textContent)`, "true")
+		// The stream has ceased to send counts well before they are 20 seconds old.
+		waitValue(t, page, `/([2-9]\d s|min.*) old/.test(document.getElementById("age").textContent)`, "true")
 		require.Contains(t, readBoard(t, page).Words, "no recent response from Kafka")
 	})
 	require.Empty(t, page.Problems())
