@@ -7,7 +7,7 @@ export const most = 500;
 /** question asks for live deliveries: those of a filter by dimension, with a status, a part
  * of an ID (find) and an owner (whose, "" for the unclaimed ones) unless they are null. attention asks for
  * those that need it, and promise is "overdue" or "at_risk" for only those. With closed, it asks for closed ones
- * instead, since a time if there is one, and with late only for those. attributes are further parameters. */
+ * instead, and with late for those that have arrived late, each since a time if there is one. attributes are further parameters. */
 export function question({ filter, attributes, status, find, whose, attention, stuck, promise, order, closed, late, since }, limit) {
   const query = new URLSearchParams({ ...filter, ...attributes });
   if (status !== null) query.set("status", status);
@@ -37,6 +37,12 @@ export function row(delivery, now) {
     silence,
   };
 }
+
+/** isSettled says whether a delivery has arrived or closed. Its first promise then counts, and until then its latest. */
+export const isSettled = (delivery) => Boolean(delivery.closed || delivery.arrived_at);
+
+/** separateArrival is when a delivery has arrived, unless that has also closed it; otherwise undefined. */
+export const separateArrival = ({ arrived_at: arrived, closed_at: closed }) => arrived === closed ? undefined : arrived;
 
 /** link fills a profile's delivery_url for a delivery; null if it lacks a value, or the result is no web address. */
 export function link(template, delivery) {

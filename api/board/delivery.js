@@ -1,6 +1,6 @@
 // The delivery that is open beside the list, or on a narrow screen over it, followed while it is shown.
 
-import { link, row } from "./deliveries.js";
+import { isSettled, link, row, separateArrival } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
 import { onlyAtRisk, reasons } from "./reasons.js";
 import { legs } from "./timeline.js";
@@ -100,11 +100,11 @@ export class Delivery {
   facts(found, now) {
     const { words: w } = this.board, { stuckAt, shifted } = row(found, now);
     const time = (when) => when && w.minute(when, now), url = link(this.board.deliveryURL, found);
-    // A closed delivery is judged by its first promise, a live one by its latest.
     const promise = (when, judged) => when && time(when) + (judged && found.promise ? ", " + w.text("promise_" + found.promise) : "");
     const revised = found.first_promised_by && found.first_promised_by !== found.promised_by;
     const rows = [
-      ["promised", promise(found.promised_by, !revised || !found.closed)], ["firstPromised", revised && promise(found.first_promised_by, found.closed)],
+      ["promised", promise(found.promised_by, !revised || !isSettled(found))], ["firstPromised", revised && promise(found.first_promised_by, isSettled(found))],
+      ["arrivedAt", time(separateArrival(found))],
       ["startsAt", time(found.starts_at)], ["stuckFrom", shifted && time(stuckAt)], ["lastEventAt", time(found.last_event_at)],
       ["order", found.order_id && make("button", { type: "button" }, found.order_id)], ...Object.entries(found.dimensions),
     ].filter(([, value]) => value);

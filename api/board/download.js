@@ -1,7 +1,7 @@
 // All deliveries that a list has, also those that the page does not show, as a CSV file.
 
 import { csv, stamp } from "./csv.js";
-import { most, row } from "./deliveries.js";
+import { most, row, separateArrival } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
 import { datedNoteText } from "./notes.js";
 import { reasons } from "./reasons.js";
@@ -77,6 +77,7 @@ export class Download {
       ["lastEventAt", (d) => date(d.last_event_at)],
       ...(deliveries.some((d) => d.closed) ? closed : []),
       ...(promises.used || deliveries.some((d) => d.promised_by) ? promised : []),
+      ...(deliveries.some(separateArrival) ? [["arrivedAt", (d) => date(d.arrived_at)]] : []),
       ...(deliveries.some((d) => d.starts_at) ? [["startsAt", (d) => date(d.starts_at)]] : []),
       ...(deliveries.some((d) => d.silent_after_seconds) ? [["silent", (d) => yes(row(d, now).silence !== null)]] : []),
       ...(this.board.list.attention ? [["reason", (d) => reasons(d, w, now).join(", ")]] : []),

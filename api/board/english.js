@@ -57,7 +57,7 @@ export const english = {
 
   byPriority: "stuck while at risk, then newly overdue", byID: "by ID",
   byPriorityWhy: "1. Both stuck and at risk, due soonest first. 2. Overdue, newest first. 3. Stuck, newest first. 4. Only at risk. 5. Snoozed.",
-  lateList: "Late deliveries", showLate: "List the late deliveries",
+  lateList: "Late deliveries", showLate: "List the late deliveries", arrivedAt: "Arrived", newlyArrivedFirst: "most recently arrived first",
 
   attribute_courier: "Courier", attribute_reason: "Reported reason", attribute_tracking_number: "Tracking number",
   sentAt: "as of {time}", sentColumn: "{label} as of", listColumns: "Columns of the list", listWith: "List the live deliveries with {label}: {value}",

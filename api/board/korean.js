@@ -29,7 +29,7 @@ export const korean = {
   onTimeToday: "오늘{zone} 정시율 {rate}\n약속이 있던 배달 {coverage}", onTimeSince: "{time}{zone} 이후 정시율 {rate}\n약속이 있던 배달 {coverage}",
   overdueList: "지연된 배달", at_riskList: "지연 위험 배달", none_overdue: "약속 시각을 넘긴 배달이 없습니다.", none_at_risk: "약속 시각이 임박한 배달이 없습니다.",
   promised: "약속 시각", firstPromised: "최초 약속", promiseState: "약속 준수", startsAt: "예약 시작", startsAtTime: "{time} 시작",
-  promise_overdue: "지연", promise_at_risk: "지연 위험", promise_on_time: "정시", promise_late: "지연 완료",
+  promise_overdue: "지연", promise_at_risk: "지연 위험", promise_on_time: "정시", promise_late: "지연 도착",
 
   overview: "현황 비교", groupBy: "그룹 기준", columnsShow: "상태 열", view_live: "진행 중", view_stuck: "정체", view_time: "현재까지 대기", stuckShare: "정체 비율", total: "합계",
   view_flow: "단계별 흐름", period: "기간", period_today: "오늘", period_hour: "최근 1시간", flowLeft: "처리 {n}", flowWaiting: "대기 {n}",
@@ -57,7 +57,7 @@ export const korean = {
 
   byPriority: "정체된 지연 위험, 최근 지연 순", byID: "ID 순",
   byPriorityWhy: "1. 정체이면서 지연 위험(약속 시각이 이른 순) 2. 지연(최근 순) 3. 정체(최근 순) 4. 지연 위험 5. 보류",
-  lateList: "지연 완료된 배달", showLate: "지연 완료된 배달 보기",
+  lateList: "지연 도착한 배달", showLate: "지연 도착한 배달 보기", arrivedAt: "도착 시각", newlyArrivedFirst: "최근 도착 순",
 
   attribute_courier: "배달원", attribute_reason: "보고된 사유", attribute_tracking_number: "운송장 번호",
   sentAt: "{time} 기준", sentColumn: "{label} 기준 시각", listColumns: "목록의 열", listWith: "진행 중인 배달 보기({label}: {value})",

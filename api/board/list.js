@@ -73,7 +73,7 @@ export class List {
   /** late says whether the deliveries that have lowered the on-time rate are listed. */
   get late() { return this.board.address.get("show") === "late" && !this.status; }
 
-  /** closed says whether the late deliveries are listed, or the chosen status is an outcome. */
+  /** closed says whether the chosen status is an outcome, or the late deliveries are listed, of which some may be live. */
   get closed() { return this.late || this.board.statuses.some((s) => s.name === this.status && s.terminal); }
 
   /** toLive are the choices that leave a list of closed deliveries. */
@@ -120,7 +120,7 @@ export class List {
   question(limit, other = {}) {
     const { board, status, find, mine, order } = this;
     const whose = mine === "nobody" ? "" : mine === "mine" ? board.desk.name : this.colleague;
-    const closed = this.closed && !("status" in other) && { closed: true, late: this.late, since: board.today.since };
+    const closed = this.closed && !("status" in other) && { closed: !this.late, late: this.late, since: board.today.since };
     const filters = { filter: board.filters.value, attributes: board.attributes.filter };
     return question({ ...filters, status, find, whose, ...choicesOf(this.kind), order, ...closed, ...other }, limit);
   }

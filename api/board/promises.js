@@ -5,8 +5,8 @@ import { at, put } from "./dom.js";
 import { percent } from "./overview.js";
 
 /**
- * @typedef {{with_promise: number, overdue: number, at_risk: number, on_time: number, late: number}} Counts
- * @typedef {{promises?: Counts, closed?: Record<string, number>, closed_since?: string, as_of: object}} Answer
+ * @typedef {{with_promise: number, overdue: number, at_risk: number, on_time: number, late: number, arrived: number}} Counts
+ * @typedef {{promises?: Counts, closed_since?: string, as_of: object}} Answer
  */
 
 /** The pause, in milliseconds, between two checks whether the deployment has promises by now. */
@@ -16,15 +16,13 @@ const pause = 300_000;
 const element = (id) => /** @type {HTMLElement} */ (at(id));
 
 /**
- * Returns the share of successful deliveries that were on time, among those with a promise, and the share
+ * Returns the share of the arrivals that were on time, among those with a promise, and the share
  * that had one; null if none had one.
- * @param {Answer} answer
- * @param {{name: string, successful?: boolean}[]} statuses
+ * @param {Counts} counts
  */
-export function onTime({ promises, closed }, statuses) {
-  const judged = promises ? promises.on_time + promises.late : 0;
-  const successful = statuses.reduce((sum, s) => sum + (s.successful && closed?.[s.name] || 0), 0);
-  return promises && judged > 0 && successful > 0 ? { rate: promises.on_time / judged, coverage: judged / successful } : null;
+function onTime({ on_time: punctual, late, arrived }) {
+  const judged = punctual + late;
+  return judged > 0 && arrived > 0 ? { rate: punctual / judged, coverage: judged / arrived } : null;
 }
 
 export class Promises {
@@ -86,14 +84,14 @@ export class Promises {
   }
 
   show() {
-    const { dayWords: w, statuses, today } = this.board, counts = this.answer?.promises;
+    const { dayWords: w, today } = this.board, counts = this.answer?.promises;
     element("promises").hidden = !this.used;
     if (!this.used || !w) return;
     for (const name of /** @type {const} */ (["overdue", "at_risk"])) {
       put(element(name + "-total"), w.number(counts?.[name]));
       element(name).classList.toggle("any", Boolean(counts?.[name]));
     }
-    const shares = this.answer && onTime(this.answer, statuses), since = this.answer?.closed_since;
+    const shares = counts && onTime(counts), since = this.answer?.closed_since;
     element("show-late").hidden = !shares;
     element("show-late").title = w.text("showLate");
     put(element("show-late"), !shares ? "" : w.text(today.wanted ? "onTimeToday" : "onTimeSince", {

@@ -14,6 +14,8 @@ import { row } from "./deliveries.js";
  * @property {boolean} [closed]
  * @property {string} [promise]
  * @property {string} [promised_by]
+ * @property {string} [arrived_at]
+ * @property {boolean} [in_return]
  * @property {string} [silent_at]
  * @property {Claim} [taken]
  * @property {Note[]} [note_log]
@@ -43,7 +45,8 @@ export function onlyAtRisk(delivery, now) {
 export function reasons(delivery, w, now) {
   if (delivery.closed) return [];
   const { stuckAt, over, silence } = row(delivery, now + skew), left = (Date.parse(delivery.promised_by ?? "") - now) / 1000;
-  const late = left < 0 || delivery.promise === "overdue";
+  const isAwaited = !delivery.arrived_at && !delivery.in_return;
+  const late = isAwaited && left < 0 || delivery.promise === "overdue";
   const bySilence = silence !== null && stuckAt === Date.parse(delivery.silent_at ?? ""); // then stuckAt says nothing about its status
   return [
     late ? w.text("timeLate", { age: w.minutes(-left) }) : delivery.promise === "at_risk" && w.text("timeLeft", { age: w.minutes(left) }),

@@ -1,6 +1,6 @@
 // How the list of deliveries looks: what is listed, the buttons above it, and its lines.
 
-import { most } from "./deliveries.js";
+import { isSettled, most } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
 import { noteOfRow, noteText } from "./notes.js";
 import { onlyAtRisk, reasons } from "./reasons.js";
@@ -42,7 +42,8 @@ export class Rows {
     const { words: w } = this.board, { order, orders: [usual, reverse], onlyStuck } = this.list;
     const name = {
       priority: this.board.promises.used ? "byPriority" : "newlyStuckFirst", recent: onlyStuck ? "newlyStuckFirst" : "newlyOverdueFirst",
-      since: "longestFirst", excess: "worstFirst", closed_at: "newestFirst", promise: "earliestFirst", id: "byID",
+      since: "longestFirst", excess: "worstFirst", promise: "earliestFirst", id: "byID",
+      closed_at: this.list.late ? "newlyArrivedFirst" : "newestFirst",
     }[order];
     if (usual === "priority" && order !== usual) return make("button", { type: "button", value: usual, title: w.text("otherOrder") }, w.text(name));
     if (usual !== "recent") return make("span", { title: name === "byPriority" && w.text("byPriorityWhy") }, w.text(name));
@@ -84,7 +85,7 @@ export class Rows {
 
   /** heads are those of the columns; some of them order the list. */
   heads() {
-    const { words: w, dimensions, desk, promises, selection } = this.board, { order: chosen, attention, onlyStuck, promise, closed } = this.list;
+    const { words: w, dimensions, desk, promises, selection } = this.board, { order: chosen, attention, onlyStuck, promise, closed, late } = this.list;
     const head = (text, name = "", order = "") => {
       const sort = order === chosen && (["id", "promise"].includes(order) ? "ascending" : "descending");
       const content = order ? make("button", { type: "button", value: order }, w.text(text)) : w.text(text);
@@ -92,7 +93,7 @@ export class Rows {
     };
     put(at("list").tHead.rows[0], ...(selection.possible ? [make("td", { class: "pick" }, selection.checkbox())] : []),
       head("delivery", "id", "id"), ...(closed ? [] : [head("reason", "why", attention ? "priority" : "")]), head("status", "status"),
-      closed ? head("closedAt", "number age", "closed_at") : head("inStatus", "number age", "since"),
+      closed ? head(late ? "arrivedAt" : "closedAt", "number age", "closed_at") : head("inStatus", "number age", "since"),
       head("limit", "number side limit", onlyStuck ? "excess" : ""), ...(this.list.hasLastEvents ? [head("lastEventAt", "number side")] : []),
       ...(promises.used ? [head("promised", "number side promise", promise ? "promise" : "")] : []), ...dimensions.map((d, i) => head(d, side(i))), head("order", "side more"),
       ...this.board.attributes.heads(), ...(desk.shared ? [head(closed ? "note" : "takenBy", "taken")] : []));
@@ -116,7 +117,7 @@ export class Rows {
       unclaimed: why.length > 0 && !d.taken && (!absent || checked), "only-at-risk": onlyAtRisk(d, now),
     };
     const time = (when) => when ? w.minute(when, now) : "";
-    const promised = d.closed && d.first_promised_by || d.promised_by; // a closed delivery is judged by its first promise
+    const promised = isSettled(d) && d.first_promised_by || d.promised_by;
     const start = !d.closed && Date.parse(d.starts_at) > Date.parse(d.since) ? [" ", make("span", { class: "note" }, w.text("startsAtTime", { time: time(d.starts_at) }))] : [];
     return make("tr", { "data-id": id, class: Object.keys(classes).filter((name) => classes[name]).join(" ") },
       ...(selection.possible ? [make("td", { class: "pick" }, ...(gone || d.closed ? [] : [selection.checkbox(id)]))] : []),
@@ -125,10 +126,10 @@ export class Rows {
         ...this.board.attributes.line(d), make("small", {}, ...this.draft(d), this.note(d))),
       ...(this.list.closed ? [] : [make("td", { class: "why" }, ...(resolved ? [this.outcome(d, gone)] : why.flatMap((text, i) => [i ? " " : "", make("span", {}, text)])))]),
       make("td", { class: "status" }, this.board.label(d.status), ...start),
-      cell(d.closed ? this.closing(d) : w.age(seconds), "number age"),
+      cell(this.list.late && time(d.arrived_at) || (d.closed ? this.closing(d) : w.age(seconds)), "number age"),
       cell(limit === null ? "–" : w.span(limit), "number side limit"),
       ...(this.list.hasLastEvents ? [cell(time(d.last_event_at), "number side")] : []),
-      ...(promises.used ? [cell([d.closed && d.promise && w.text("promise_" + d.promise), time(promised)].filter(Boolean).join(" "), "number side promise")] : []),
+      ...(promises.used ? [cell([isSettled(d) && d.promise && w.text("promise_" + d.promise), time(promised)].filter(Boolean).join(" "), "number side promise")] : []),
       ...dimensions.map((name, i) => cell(d.dimensions[name] ?? "", side(i))),
       cell(d.order_id, "side more"), ...this.board.attributes.cells(d),
       ...(desk.shared ? [this.takenBy(d)] : []));

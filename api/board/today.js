@@ -83,7 +83,7 @@ export class Today {
     const closed = answer?.closed ?? {};
     const counted = Object.keys(closed), total = counted.reduce((sum, name) => sum + closed[name], 0);
     const names = counted.length > 0 ? counted : statuses.filter((/** @type {any} */ s) => s.terminal).map((/** @type {any} */ s) => s.name);
-    const good = statuses.filter((/** @type {any} */ s) => s.successful).map((/** @type {any} */ s) => s.name);
+    const good = statuses.filter((/** @type {any} */ s) => s.terminal && s.successful).map((/** @type {any} */ s) => s.name);
     const bad = good.length > 0 ? counted.filter((name) => !good.includes(name)) : [], since = answer?.closed_since;
     const title = Date.parse(since) === Date.parse(this.midnight) ? "closedToday" : "closedSince";
     const time = since && w.minute(since, this.board.serverNow());
