@@ -114,10 +114,10 @@ export class Delivery {
 
   timeline(found, now) {
     const { words: w } = this.board;
-    return legs(found, now).map(({ status, seconds, at, correction, superseded }, i, all) => {
+    return legs(found, now).map(({ status, seconds, at, current, correction, superseded }) => {
       const age = seconds === null ? "" : w.age(seconds);
-      return make("li", { class: superseded && "superseded" }, make("span", {}, this.board.label(status)), " ",
-        make("span", {}, age && i === all.length - 1 ? w.text("soFar", { age }) : age), " ", make("time", {}, w.time(at, now)),
+      return make("li", { class: superseded ? "superseded" : current && "current" }, make("span", {}, this.board.label(status)), " ",
+        make("span", {}, age && current ? w.text("soFar", { age }) : age), " ", make("time", {}, w.time(at, now)),
         ...(correction ? [this.correctionLine(correction, now)] : []));
     });
   }

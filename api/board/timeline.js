@@ -9,6 +9,7 @@
  * @property {string} status
  * @property {number} at
  * @property {number | null} seconds how long it took, or has taken so far; null for an outcome
+ * @property {boolean} [current] It is the last stay. A closing that was superseded during that stay comes after it.
  * @property {Correction} [correction]
  * @property {boolean} [superseded] A later event has replaced the correction.
  */
@@ -22,7 +23,8 @@ export function legs(delivery, now) {
   /** @type {Leg[]} */
   const stays = delivery.stays.map(({ status, since, seconds }, i) => {
     const at = Date.parse(since), soFar = delivery.closed ? null : (now - at) / 1000;
-    return { status, at, seconds: i + 1 < delivery.stays.length ? seconds ?? null : soFar };
+    const current = i + 1 === delivery.stays.length;
+    return { status, at, seconds: current ? soFar : seconds ?? null, current };
   });
   const all = [...stays];
   for (const times of delivery.timeline) {
@@ -34,7 +36,7 @@ export function legs(delivery, now) {
       continue;
     }
     const at = eventTime(times, correction, stays), later = all.findIndex((leg) => leg.at > at);
-    all.splice(later < 0 ? all.length - 1 : later, 0, { status, at, seconds: null, correction, superseded: true });
+    all.splice(later < 0 ? all.length : later, 0, { status, at, seconds: null, correction, superseded: true });
   }
   return all;
 }

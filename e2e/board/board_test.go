@@ -795,8 +795,9 @@ func TestModulesOfTheBoard(t *testing.T) {
 				of([["FAILED", 0], ["OUT", 2], ["DONE", 9]], "FAILED", 0, 5, mark("close", 44)),
 				of([["FAILED", 0], ["OUT", 2], ["FAILED", 6], ["OUT", 7], ["FAILED", 9]], "FAILED", 0, 9, mark("close", 6)),
 				of([["OUT", 0], ["MISSED", 5], ["OUT", 9]], "OUT", 0, 9, mark("reconcile", 1)),
+				of([["OUT", 0]], "FAILED", 5, 5, mark("close", 44)),
 			];`,
-			`["OUT0 FAILED5*","OUT0 FAILED5*","OUT0 FAILED5* OUT7 FAILED9","FAILED0 OUT2 FAILED5* DONE9","FAILED0 OUT2 FAILED6* OUT7 FAILED9","OUT0* MISSED5 OUT9"]`,
+			`["OUT0 FAILED5*","OUT0 FAILED5*","OUT0 FAILED5* OUT7 FAILED9","FAILED0 OUT2 FAILED5* DONE9","FAILED0 OUT2 FAILED6* OUT7 FAILED9","OUT0* MISSED5 OUT9","OUT0 FAILED5*"]`,
 		},
 		"a link needs its values, and is a web address": {
 			`const {link} = await import("/board/deliveries.js");

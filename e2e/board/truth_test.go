@@ -43,12 +43,15 @@ func TestTheBoardShowsNothingFalse(t *testing.T) {
 		waitValue(t, page, texts(entries), "Delivering|Failed|Closed by hand by kim at "+acted+": lost in the depot")
 	})
 	t.Run("a closing by hand does not label a courier's failure", func(t *testing.T) {
-		const reopened = "Delivering|Failed|Closed by hand by kim at TIME: lost in the depot|Delivering"
+		const reopened = "Delivering|Failed|Closed by hand by kim at TIME: lost in the depot"
 		s.Produce(s.RecordWith("D-1", "DELIVERING", -20))
 		s.open(t, "kim", "delivery=D-1")
 		waitValue(t, page, withoutTimes(entries), reopened)
+		// The closing no longer interrupts the stay during which it was made.
+		waitValue(t, page, texts("#timeline :is(.current, .superseded) > :first-child"), "Delivering|Failed")
+		s.look(t, "reopened")
 		s.Produce(s.RecordWith("D-1", "FAILED", -10))
-		waitValue(t, page, withoutTimes(entries), reopened+"|Failed")
+		waitValue(t, page, withoutTimes(entries), reopened+"|Delivering|Failed")
 		s.look(t, "superseded-closing")
 	})
 	t.Run("times name their zone if the service has another", func(t *testing.T) {
