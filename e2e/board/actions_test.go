@@ -69,6 +69,11 @@ func TestAnActionAppliesToWhatTheDispatcherSaw(t *testing.T) {
 		waitValue(t, page, `JSON.stringify(sessionStorage).includes("wrong list")`, "false")
 
 		s.load(t, "lang=en")
+		fillIn(t, page, "#language", "ko")
+		click(t, page, "#recent-button")
+		waitText(t, page, "recent-list", "3건 중 2건을 맡았습니다.")
+		click(t, page, "#recent .close")
+		fillIn(t, page, "#language", "en")
 		click(t, page, "#recent-button")
 		waitValue(t, page, texts("#recent li > span"), "Took over 1 of 1.S-06|Claimed 2 of 3.S-04, S-05")
 		s.look(t, "recent-batches")
