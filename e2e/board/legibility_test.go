@@ -81,6 +81,8 @@ func TestTheBoardIsLegible(t *testing.T) {
 			waitValue(t, page, `[innerWidth, Math.round(parseFloat(getComputedStyle(document.documentElement).fontSize))]`, fmt.Sprint(size[0], ",21"))
 		}
 		waitText(t, page, "list-title", "152")
+		waitValue(t, page, `((title, list) => title.bottom <= list.top)(
+			...["list-title", "list"].map((id) => document.getElementById(id).getBoundingClientRect()))`, "true")
 		lookAt(t, page, "wall-portrait")
 	})
 	require.Empty(t, page.Problems())
