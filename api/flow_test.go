@@ -45,7 +45,7 @@ func newFlowWorld(t *testing.T) *flowWorld {
 		if w.running.Add(1) > 1 {
 			t.Error("two scans run at once")
 		}
-		time.Sleep(flowScanTime) // in the fake time of synctest
+		<-time.After(flowScanTime) // in the fake time of synctest
 		w.running.Add(-1)
 		return model.Flow{At: at, Period: period, WindowSince: eventTime, Groups: func([]model.DimensionValue, string) (model.FlowGroup, []model.FlowGroup) {
 			return group("", 60), []model.FlowGroup{group("busan", 30), group("seoul", 90), group("", 60)}
@@ -118,9 +118,9 @@ func TestAScanIsReusedForTenTimesItsDuration(t *testing.T) {
 		position := func(target string) string { return gjson.GetBytes(get(t, a, target).body, "as_of.position").String() }
 		require.Equal(t, "0:1,1:2,2:3", position(flowSinceOne))
 		w.deliveries.set(at(2, 2, 3))
-		time.Sleep(8 * flowScanTime)
+		<-time.After(8 * flowScanTime)
 		require.Equal(t, "0:1,1:2,2:3", position(flowSinceOne))
-		time.Sleep(flowScanTime)
+		<-time.After(flowScanTime)
 		require.Equal(t, "0:2,1:2,2:3", position(flowSinceOne))
 
 		w.deliveries.set(at(3, 2, 3))

@@ -36,6 +36,8 @@ const (
 )
 
 // addedRules has the stored setting of each rule, in the order of the stored hash, and the effect of adding the rule.
+//
+//nolint:gochecknoglobals // a fixed table
 var addedRules = []struct {
 	rule    AddedRules
 	setting model.Setting

@@ -214,7 +214,8 @@ func TestATableFollowsAnAddedRuleOnlyOnceItHasIt(t *testing.T) {
 	}{
 		counting.ContinuedAttempts: {
 			[]fakeRecord{wire("a", "FAILED", 0), wire("a", "RESCHEDULED", 72*hour), wire("a", "DELIVERED", 73*hour)},
-			[]string{"FAILED 0-0", "DELIVERED 72-73"}, []string{"DELIVERED 0-73"},
+			[]string{"FAILED 0-0", "DELIVERED 72-73"},
+			[]string{"DELIVERED 0-73"},
 		},
 		counting.ProtectedValues: {
 			[]fakeRecord{wire("a", "DELIVERED", 0, "region", "busan", courierMember, "Kim"), wire("a", "DELIVERING", hour, "region", "seoul", courierMember, "Lee")},

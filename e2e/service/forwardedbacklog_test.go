@@ -65,8 +65,8 @@ func (s *shop) deliver(ids []string, from, to time.Duration) {
 	var records []kafka.Record
 	for n, id := range ids {
 		opened := s.Created.Add(-from + (from-to)/time.Duration(len(ids))*time.Duration(n)).UTC().Truncate(time.Second)
-		event := func(status string, minutes time.Duration, members string) kafka.Record {
-			at := opened.Add(minutes * time.Minute)
+		event := func(status string, minutes int, members string) kafka.Record {
+			at := opened.Add(time.Duration(minutes) * time.Minute)
 			return kafka.Record{
 				Topic: s.Events(), Key: []byte(id), Partition: kafka.JavaPartition([]byte(id), s.partitions), Timestamp: at,
 				Value: fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%q%s}`, id, status, at.Format(time.RFC3339), members),

@@ -37,10 +37,10 @@ func TestAStopOf15MinutesLeavesAGapUntilItsBacklogHasArrived(t *testing.T) {
 func TestAShortLossSoonAfterAnotherLeavesItsOwnGap(t *testing.T) {
 	begin := time.Date(2026, 12, 1, 6, 0, 0, 0, time.UTC)
 	for _, history := range []time.Duration{5 * time.Hour, 3 * day, 9 * day} {
-		for _, minute := range []time.Duration{0, 2, 4, 49} {
+		for _, minute := range []int{0, 2, 4, 49} {
 			for _, first := range []time.Duration{15 * time.Minute, 2 * time.Hour} {
 				name := fmt.Sprintf("after %v and %d minutes, a loss of %v", history, minute, first)
-				counts, stop := newTable(), begin.Add(history+minute*time.Minute)
+				counts, stop := newTable(), begin.Add(history+time.Duration(minute)*time.Minute)
 				again := stop.Add(first + 10*time.Minute)
 				resumed := again.Add(15 * time.Minute)
 				counts.steady(begin, stop, 0)

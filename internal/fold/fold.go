@@ -45,6 +45,8 @@ func isIgnored(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Da
 const ignoredByte = -1
 
 // foldedBytes has the lower case of each ASCII byte, or ignoredByte. Other bytes stand for themselves.
+//
+//nolint:gochecknoglobals // a fixed table
 var foldedBytes = func() (table [256]int16) {
 	for c := range rune(len(table)) {
 		switch {

@@ -31,8 +31,8 @@ func TestOnlyTheFirstRecordOfAnHourHasTheSmallerValues(t *testing.T) {
 
 	// The topic keeps the producer's timestamps, so the recorder's estimate of the brokers' clock sets the time.
 	start := time.Now().Truncate(time.Hour)
-	for _, minute := range []time.Duration{12, 13, 58, 62, 63} {
-		r.ahead = time.Until(start.Add(minute * time.Minute))
+	for _, minute := range []int{12, 13, 58, 62, 63} {
+		r.ahead = time.Until(start.Add(time.Duration(minute) * time.Minute))
 		require.NoError(t, r.record(t.Context(), &model.PastCounts{EventTime: model.None, Scopes: []model.ScopeCounts{{}}}, counts))
 	}
 

@@ -61,8 +61,8 @@ func TestAStepPrefersTheRecordThatHasTheValue(t *testing.T) {
 func TestAnHourKeepsTheSmallerValuesOnce(t *testing.T) {
 	t.Parallel()
 	var h history.History
-	for _, minute := range []time.Duration{0, 20, 60, 40} {
-		require.NoError(t, h.Add(midnight.Add(minute*time.Minute), withCities(40)))
+	for _, minute := range []int{0, 20, 60, 40} {
+		require.NoError(t, h.Add(midnight.Add(time.Duration(minute)*time.Minute), withCities(40)))
 	}
 	const small, large = " [{CREATED 70 0}]", " [{CREATED 71 0}]"
 	require.Equal(t, []string{"00:00" + small, "00:20 ?", "00:40 ?", "01:00" + small}, pointsOf(&h, time.Minute, "region=city-30"))

@@ -12,10 +12,10 @@ func TestThePauseAfterARefusalGrowsWhileItLasts(t *testing.T) {
 	now := time.Now()
 	require.Empty(t, r.current(now))
 
-	for _, minutes := range []time.Duration{1, 2, 4, 8, 8} {
+	for _, pause := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute, 8 * time.Minute, 8 * time.Minute} {
 		r.note("read-only", now)
-		require.Equal(t, "read-only", r.current(now.Add(minutes*time.Minute-time.Second)))
-		now = now.Add(minutes * time.Minute)
+		require.Equal(t, "read-only", r.current(now.Add(pause-time.Second)))
+		now = now.Add(pause)
 		require.Empty(t, r.current(now))
 	}
 

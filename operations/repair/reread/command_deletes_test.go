@@ -51,6 +51,7 @@ func TestRereadAgreesWithTheCommitTimesOfDeletesWithoutAProfile(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	t.Run("sources", func(t *testing.T) {
+		t.Parallel()
 		address := kafkatest.StartBroker(t)
 		kafkatest.MakeTopic(t, address, "orders", 1, nil)
 		kafkatest.MakeTopic(t, address, "scans", 1, nil)
@@ -59,6 +60,7 @@ func TestRereadAgreesWithTheCommitTimesOfDeletesWithoutAProfile(t *testing.T) {
 		s.checkCommittedDeletes("orders", "scans")
 	})
 	t.Run("the input", func(t *testing.T) {
+		t.Parallel()
 		s := &shop{t: t, Served: clitest.ServeFor(t, "1")}
 		s.client = kafkatest.ClientOf(t, s.Address)
 		s.checkCommittedDeletes("delivery-events", "delivery-events")

@@ -59,6 +59,7 @@ func TestFlow(t *testing.T) {
 	t.Parallel()
 	s := newShop(t)
 	t.Run("the example of the manual", func(t *testing.T) {
+		t.Parallel()
 		page, err := guide.Examples("../../../../docs/reference/flow.md", "flow")
 		require.NoError(t, err)
 		got := clitest.Invoke(t, "flow", s.url, "--by=warehouse")
@@ -67,6 +68,7 @@ func TestFlow(t *testing.T) {
 		require.Equal(t, page[0], "$ deliverystat flow --by=warehouse\n"+regexp.MustCompile(`20\S+ \S+ UTC`).ReplaceAllString(got.Stdout, "…"))
 	})
 	t.Run("a period and filters", func(t *testing.T) {
+		t.Parallel()
 		got := clitest.Invoke(t, "flow", s.url, "--since="+s.ago(30), "--until="+s.ago(15), "--where=창고=South", "--where=CITY=York")
 		require.Regexp(t, `^From .* to .*, PICKED_UP has grown most: from 0 to 1\.\n`, got.Stdout)
 		require.Contains(t, clitest.Columns(got.Stdout), "\nCREATED|2|0|1|1|1|1h8m|1h8m\nPICKED_UP|0|1|0|1|0|-|-\n")
@@ -74,6 +76,7 @@ func TestFlow(t *testing.T) {
 		require.Contains(t, clitest.Invoke(t, "flow", s.url, "--where=city=york").Stdout, "\nwarning unknown_value: ")
 	})
 	t.Run("JSON is the response of the API, with the fixed names", func(t *testing.T) {
+		t.Parallel()
 		const members = "[from,to,groups,statuses,partial_deliveries,as_of.position]"
 		_, want := clitest.Get(t, "http://"+s.HTTP+"/v1/flow?by=store_id")
 		got := clitest.Invoke(t, "flow", s.url, "--by=Warehouse", "-o", "json").Stdout
@@ -81,6 +84,7 @@ func TestFlow(t *testing.T) {
 		require.Equal(t, `["North","South"]`, gjson.Get(got, "groups.#.store_id").Raw)
 	})
 	t.Run("a refusal names the flag", func(t *testing.T) {
+		t.Parallel()
 		for flag, want := range map[string]string{
 			"--since=25h":         `--since: is before the window of closed deliveries, which starts at 20\S+: .* deliverystat archive`,
 			"--until=25h":         `--until: is before the window`,
