@@ -219,11 +219,13 @@ func TestATableFollowsAnAddedRuleOnlyOnceItHasIt(t *testing.T) {
 		},
 		counting.ProtectedValues: {
 			[]fakeRecord{wire("a", "DELIVERED", 0, "region", "busan", courierMember, "Kim"), wire("a", "DELIVERING", hour, "region", "seoul", courierMember, "Lee")},
-			[]string{"DELIVERED 0-0 seoul Lee"}, []string{"DELIVERED 0-0 busan Kim"},
+			[]string{"DELIVERED 0-0 seoul Lee"},
+			[]string{"DELIVERED 0-0 busan Kim"},
 		},
 		counting.KeptSequences: {
 			[]fakeRecord{wire("a", "CANCELLED", 0).sequenced(3), wire("a", "CANCELLED", 8*hour).sequenced(4), wire("a", "DELIVERING", hour).sequenced(2)},
-			[]string{"CANCELLED 0-8"}, []string{"CANCELLED 0-0"},
+			[]string{"CANCELLED 0-8"},
+			[]string{"CANCELLED 0-0"},
 		},
 	} {
 		s := protectedSettings()
