@@ -76,7 +76,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 		}},
 		{"profile with faults", "serve --profile=" + profile + " --events-format=xml", []string{
 			`--kafka-brokers: required: give at least one broker as host:port, or name a configuration file that has it with --config or DELIVERYSTAT_CONFIG`,
-			`--profile: ` + profile + `:2: unknown key "colour"; a profile has name, extends, lifecycle, aliases, final, protect, failed_attempts, successful, dimension_labels, delivery_url, attributes, attribute_labels and event`,
+			`--profile: ` + profile + `:2: unknown key "colour"; a profile has name, extends, lifecycle, aliases, final, protect, failed_attempts, successful, returns, dimension_labels, delivery_url, attributes, attribute_labels and event`,
 			`--profile: ` + profile + `:3: event has no path for status`,
 			`--profile: ` + profile + `:3: event has no path for occurred_at`,
 			`--events-format: unknown events format "xml", want one of auto, native, debezium-outbox, debezium-change, cloudevents`,

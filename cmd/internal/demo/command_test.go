@@ -168,7 +168,7 @@ func TestDemoTakesAProfile(t *testing.T) {
 		`{"description":"tracker.updated","result":{"id":"trk_3"}}`,
 	}, "\n"))
 	config := filepath.Join(dir, "config.yaml")
-	clitest.WriteFile(t, config, "profile: easypost\nevents: "+events+"\n")
+	clitest.WriteFile(t, config, "profile: easypost-v2\nevents: "+events+"\n")
 	httpAddress := clitest.FreeAddress(t)
 
 	out, stop := clitest.Background(t, "demo", "--config="+config, "--http-address="+httpAddress, "--admin-address="+clitest.FreeAddress(t))
