@@ -101,7 +101,7 @@ func TestTheCourierOfAnOverruledScanIsRepaired(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "profile.yaml")
 	clitest.WriteFile(t, path, "name: scans\nprotect: {DELIVERED: 6h}\n")
 	f := newFleet(t, clitest.ServeFor(t, "1", "--profile="+path))
-	clitest.Send(t, f.Address, f.event("scanned", "DELIVERED", 10, "Kim"), f.event("scanned", "DELIVERING", 70, "Depot"))
+	clitest.Send(t, f.Address, f.event("scanned", "DELIVERED", 10, ""), f.event("scanned", "DELIVERING", 70, "Depot")) // it supplies what the delivery lacks
 	f.awaitCouriers(map[string]string{"scanned": "Depot"})
 	clitest.Send(t, f.Address, f.event("newest", "ASSIGNED", 90, "Lee"))
 
