@@ -116,7 +116,7 @@ func TestCheckpointRowIsWrittenLast(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1), wire("b", "DELIVERED", 2), wire("c", "CREATED", 9))
 	require.Equal(t, model.CheckpointRowKey, f.log[len(f.log)-1].Key)
 	require.Empty(t, cmp.Diff(&model.CheckpointRow{
-		Partitions: 1, KeyForms: model.KeyForms{Plain: sec(9)},
+		Partitions: 1,
 		TopicID: "events-1", Next: 3, Position: 3, StreamTime: sec(9), Watermark: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
 		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(), Described: usualEntries(),
 		Endings: model.Endings{Reach: sec(2), Until: sec(7), InputStart: model.None, Generation: 1, Epochs: 1, Swept: sec(2)},

@@ -12,6 +12,7 @@ func (m *Monitor) noteKeyForm(r *kafka.Record, in *records.Decoded) {
 	key, id := in.Record.Key, in.Decoded.Event.DeliveryID
 	hasher := kafka.Hasher(m.cfg.Settings.KeyPartitioner)
 	switch {
+	case m.cfg.Settings.PlainKeys, m.cfg.Assignment.Partitions == 1: // all forms meet in one partition, so no tally needs these bytes
 	case key == id, records.PlacedByID(m.cfg.Settings, &in.Decoded):
 		m.keyForms.Plain = m.cfg.Stream.Time
 	case !hasher.Misplaced([]byte(id), r.Partition, m.cfg.Assignment.Partitions): // the plain ID leads here too
