@@ -404,6 +404,31 @@ func TestPropertyListsDoNotDependOnWhenTheIndexIsBuilt(t *testing.T) {
 	})
 }
 
+// A tracking number is often an attribute and a part of the ID too.
+func TestASearchListsADeliveryOnceHoweverOftenItMatches(t *testing.T) {
+	t.Parallel()
+	m := newMarket(1)
+	tracked := []named.Value{{Name: "barcode", Text: "ab 12"}, {Name: "tracking_number", Text: "AB-12"}}
+	var rows []tablestore.Change
+	for id, attributes := range map[string][]named.Value{"D-AB12": tracked, "D-AB123": nil, "D-1": tracked, "D-2": nil} {
+		rows = append(rows, modelled{id: id, status: status(t, "CREATED"), since: epoch, attributes: attributes}.change())
+	}
+	for i := range 1000 { // among so many, the list visits only the rows that the search has found
+		rows = append(rows, modelled{id: fmt.Sprint("E-", i), status: status(t, "CREATED"), since: epoch}.change())
+	}
+	m.table.write(0, append(rows, checkpointRowOf(m.settings, topicA, 1, epoch))...)
+
+	page, ready := indexed(m.deliveries).List(t.Context(), &model.LiveQuery{Search: "ab12", Limit: 9})
+
+	require.True(t, ready)
+	var listed []string
+	for _, d := range page.Deliveries {
+		listed = append(listed, d.ID)
+	}
+	require.Equal(t, []string{"D-1", "D-AB12", "D-AB123"}, listed)
+	require.EqualValues(t, 3, page.Total)
+}
+
 func TestListOmitsDeliveriesAbandonedByStreamTime(t *testing.T) {
 	table := newFakeTable(2)
 	deliveries := newDeliveries(table)

@@ -2,6 +2,7 @@ package views_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -117,4 +118,24 @@ func TestPromisesAreJudgedByTheMarksOfTheTable(t *testing.T) {
 	requireJudged(0, 1)
 	table.write(0, checkpointRow(topicA, 4, epoch))
 	requireJudged(1, 0)
+}
+
+// Stream time alone abandons a delivery, so the index gets no row from which it could derive the arrival again.
+func TestAnUncollectedParcelKeepsItsArrivalWhenItIsAbandoned(t *testing.T) {
+	t.Parallel()
+	s, table := settings(), newFakeTable(1)
+	s.AbandonAfter, s.Lifecycle = 10*time.Minute, builtin.WithArrivalMarks(model.ArrivalMarks{Successful: "DELIVERING,DELIVERED"})
+	table.recovered.Store(true)
+	deliveries := views.NewDeliveries(views.DeliveriesConfig{Settings: s, Logger: quiet()}, table)
+	inLocker := modelled{id: "D", status: status(t, "DELIVERING"), since: epoch, promise: epoch + minute}
+	promises := func() model.PromiseCounts {
+		groups, ready := indexed(deliveries).Groups(t.Context(), &model.GroupQuery{Limits: &model.Limits{}, Now: epoch + hour, Promises: true})
+		require.True(t, ready)
+		return model.SumPromises(groups.Promises)
+	}
+
+	table.write(0, inLocker.change(), checkpointRowOf(s, topicA, 2, epoch))
+	require.Equal(t, model.PromiseCounts{WithPromise: 1, OnTime: 1, Arrived: 1}, promises())
+	table.write(0, checkpointRowOf(s, topicA, 3, epoch+11*minute))
+	require.Equal(t, model.PromiseCounts{Closed: 1, OnTime: 1, Arrived: 1}, promises())
 }

@@ -63,6 +63,20 @@ func TestLateListsOnlyTheDeliveriesThatMissedAPromise(t *testing.T) {
 	require.Equal(t, "late", string(page.Entries[0].ID))
 }
 
+// The parcels were collected after all of them had arrived, so each cursor precedes all closings.
+func TestThePagesOfTheLateListFollowTheArrivals(t *testing.T) {
+	t.Parallel()
+	x := New(counting.DefaultSettings(), "", nil)
+	x.Build(0).End(true)
+	for id, at := range map[string]int64{"first": 1, "second": 2, "third": 3} {
+		x.partition(0).rows.closed.add(id, attributes{}, "", counting.RowState{Status: 7, ClosedAt: 10 - at, Due: math.MaxInt64}, judgedArrival{at, model.Late})
+	}
+
+	ids, _ := closedPages(t, x, 1, model.LiveQuery{Late: true, Limit: 1})
+
+	require.Equal(t, []string{"third", "second", "first"}, ids)
+}
+
 func TestAnOverestimatedIndexIsTrimmed(t *testing.T) {
 	t.Parallel()
 	settings := counting.DefaultSettings()

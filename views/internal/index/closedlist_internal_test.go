@@ -36,9 +36,9 @@ func (f countedFile) ReadAt(b []byte, offset int64) (int, error) {
 }
 
 // closedPages returns the IDs of the closed list, and the number of blocks that each page has read from the files.
-func closedPages(t *testing.T, x *Index, partitions int32, limit int) (ids []string, reads []int) {
+func closedPages(t *testing.T, x *Index, partitions int32, q model.LiveQuery) (ids []string, reads []int) {
 	t.Helper()
-	q := model.LiveQuery{Closed: true, Order: model.ByClosing, Limit: limit}
+	q.Closed, q.Order = true, model.ByClosing
 	for {
 		locked := x.Lock(partitions)
 		scan := locked.ScanClosed(&q)
@@ -87,7 +87,7 @@ func TestLaterPagesOfTheClosedListReadFewBlocks(t *testing.T) {
 		want = append(want, d.id)
 	}
 
-	got, reads := closedPages(t, x, partitions, 500)
+	got, reads := closedPages(t, x, partitions, model.LiveQuery{Limit: 500})
 
 	require.True(t, slices.Equal(want, got), "all deliveries, the most recent first")
 	require.Greater(t, reads[0], 100, "the first page counts all deliveries")
@@ -110,7 +110,7 @@ func TestARowThatChangesDuringABuildIsListedAsItIsNow(t *testing.T) {
 	}, nil, nil)
 	builder.End(true)
 
-	got, _ := closedPages(t, x, 1, 9)
+	got, _ := closedPages(t, x, 1, model.LiveQuery{Limit: 9})
 
 	require.Equal(t, []string{"unchanged", "later"}, got)
 }
