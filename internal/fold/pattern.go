@@ -2,6 +2,8 @@ package fold
 
 import (
 	"bytes"
+	"encoding/binary"
+	"math/bits"
 	"unicode/utf8"
 )
 
@@ -27,19 +29,46 @@ func (p *Pattern) In(text []byte) bool {
 		return true
 	}
 	if p.ascii {
-		first, all := int16(p.folded[0]), byte(0) // all has the bits of all bytes
-		for i, c := range text {
-			if foldedBytes[c] == first && len(p.folded) <= len(text)-i && p.begins(text[i:]) {
-				return true
-			}
-			all |= c
-		}
-		if all < utf8.RuneSelf {
-			return false
+		if found, isCertain := p.scan(text); isCertain {
+			return found
 		}
 	}
 	var buffer [bufferSize]byte
 	return !isASCII(text) && bytes.Contains(appendFolded(buffer[:0], text), p.folded)
+}
+
+// Masks for the eight bytes of a word.
+const (
+	wordSize = 8
+	lowBits  = 0x0101010101010101
+	caseBits = 0x2020202020202020
+	highBits = 0x8080808080808080
+)
+
+// scan looks for the pattern, which must be ASCII and not empty, without folding the text. A miss is certain only in
+// an ASCII text. Most bytes cannot start a match, so it tests eight of them at once.
+func (p *Pattern) scan(text []byte) (found, isCertain bool) {
+	firsts := uint64(p.folded[0])*lowBits | caseBits
+	var all uint64 // the bits of all bytes
+	at := 0
+	for ; at+wordSize <= len(text); at += wordSize {
+		word := binary.LittleEndian.Uint64(text[at:])
+		all |= word
+		differences := (word | caseBits) ^ firsts
+		// This marks each byte without a difference, and a few others.
+		for starts := (differences - lowBits) &^ differences & highBits; starts != 0; starts &= starts - 1 {
+			if rest := text[at+bits.TrailingZeros64(starts)/wordSize:]; len(rest) >= len(p.folded) && p.begins(rest) {
+				return true, true
+			}
+		}
+	}
+	for ; at < len(text); at++ {
+		all |= uint64(text[at])
+		if len(text)-at >= len(p.folded) && p.begins(text[at:]) {
+			return true, true
+		}
+	}
+	return false, all&highBits == 0
 }
 
 // begins reports whether text starts with the pattern, which must be ASCII and not empty.

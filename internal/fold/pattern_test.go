@@ -37,6 +37,20 @@ func TestAPatternIgnoresCaseSpacesAndHyphens(t *testing.T) {
 	}
 }
 
+func TestAPatternIsFoundAtEveryOffset(t *testing.T) {
+	for before := range 20 {
+		for after := range 10 {
+			around := func(text string) []byte {
+				return []byte(strings.Repeat("a", before) + text + strings.Repeat("`", after))
+			}
+			for _, text := range []string{"A-7", "a7", "a\u20137"} {
+				require.True(t, fold.NewPattern("A7").In(around(text)), "%s", around(text))
+			}
+			require.False(t, fold.NewPattern("A7").In(around("A_7")), "%s", around("A_7"))
+		}
+	}
+}
+
 func FuzzPattern(f *testing.F) {
 	f.Add("1z 9", "-1Z-9")
 	f.Add("k", "\u212a")
