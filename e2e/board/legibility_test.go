@@ -29,6 +29,7 @@ func TestTheBoardIsLegible(t *testing.T) {
 	t.Run("a phone shows the sorted column, and no part of a number", func(t *testing.T) {
 		onPhone(t, "overview=1")
 		waitText(t, page, "overview-table", "At risk")
+		waitText(t, page, "overview-table", "Gyeonggi-do Seongnam") // the headings alone fit the screen
 		waitValue(t, page, `((frame, sorted) => sorted.right <= frame.right + 1)(
 			...["#overview .across", "#overview [aria-sort]"].map((e) => document.querySelector(e).getBoundingClientRect()))`, "true")
 		waitValue(t, page, `((frame) => Array.from(document.querySelectorAll("#overview tbody td")).filter((cell) =>
