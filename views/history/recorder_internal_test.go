@@ -31,18 +31,28 @@ func TestOnlyTheFirstRecordOfAnHourHasTheSmallerValues(t *testing.T) {
 
 	// The topic keeps the producer's timestamps, so the recorder's estimate of the brokers' clock sets the time.
 	start := time.Now().Truncate(time.Hour)
-	for _, minute := range []int{12, 13, 58, 62, 63} {
+	record := func(minute int) error {
 		r.ahead = time.Until(start.Add(time.Duration(minute) * time.Minute))
-		require.NoError(t, r.record(t.Context(), &model.PastCounts{EventTime: model.None, Scopes: []model.ScopeCounts{{}}}, counts))
+		return r.record(t.Context(), &model.PastCounts{EventTime: model.None, Scopes: []model.ScopeCounts{{}}}, counts)
 	}
+	for _, minute := range []int{12, 13, 58, 62, 63} {
+		require.NoError(t, record(minute))
+	}
+	r.cfg.Topic = "missing" // a failure of the large record must not cost the minute
+	r.producer.Budget = time.Millisecond
+	require.Error(t, record(122))
+	r.producer.Close()
+	r.cfg.Topic, r.producer.Budget = topic, time.Minute
+	require.NoError(t, record(122))
+	require.NoError(t, record(123))
 
 	var cities []int
-	for client := kafkatest.Connect(t, cluster, kgo.ConsumeTopics(topic)); len(cities) < 5; {
+	for client := kafkatest.Connect(t, cluster, kgo.ConsumeTopics(topic)); len(cities) < 7; {
 		fetches := client.PollFetches(t.Context())
 		require.NoError(t, fetches.Err())
 		for _, record := range fetches.Records() {
 			cities = append(cities, len(read(record.Value).Scopes)-1)
 		}
 	}
-	require.Equal(t, []int{40, 30, 30, 40, 30}, cities)
+	require.Equal(t, []int{40, 30, 30, 40, 30, 30, 40}, cities)
 }
