@@ -20,6 +20,8 @@ func (x *Explanation) why(v counting.Verdict, row, next *model.Row, e *model.Eve
 		return "it is the first event of the delivery" + note
 	case x.settings.Restarts(row, next) && e.OccurredAt >= next.OpenedAt():
 		return "it is stamped too long after the closing to continue that delivery" + note
+	case x.rejoins(row, next):
+		return "it shows that the delivery which closed earlier has continued, so no new delivery has started after all" + note
 	case e.Correction.FromStream() && !hasEvent(next.Timeline, e.Status, e.OccurredAt):
 		return "the delete yields, because the delivery was not live before it, or its row has only moved" + note
 	case e.Correction.Recorded() && !hasEvent(next.Timeline, e.Status, e.OccurredAt):
@@ -50,10 +52,15 @@ func (x *Explanation) why(v counting.Verdict, row, next *model.Row, e *model.Eve
 
 // isUsual reports whether an event simply begins or continues its delivery. The event has changed row to next.
 func (x *Explanation) isUsual(v counting.Verdict, row, next *model.Row, e *model.Event) bool {
-	if v.Result != counting.Applied || v.Detail != "" {
+	if v.Result != counting.Applied || v.Detail != "" || x.rejoins(row, next) {
 		return false
 	}
 	return row == nil || !x.settings.Restarts(row, next) && e.OccurredAt > row.Latest.OccurredAt && next.Latest.OccurredAt == e.OccurredAt
+}
+
+// rejoins reports whether the delivery of row, which may be nil, is in next a part of the previous delivery of its ID.
+func (x *Explanation) rejoins(row, next *model.Row) bool {
+	return row != nil && next.OpenedAt() < row.OpenedAt() && x.settings.Reused(row) && !x.settings.Reused(next)
 }
 
 // hasReports reports whether row has events that are ordered by their reports.

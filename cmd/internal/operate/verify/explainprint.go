@@ -88,6 +88,26 @@ func describeValues(values map[string]string, labels model.DimensionLabels) stri
 	return strings.Join(parts, ", ")
 }
 
+// describePromise returns what decides whether a delivery is overdue or late, or "" without a promise.
+func describePromise(d *delivery) string {
+	if d.PromisedBy.IsZero() {
+		return ""
+	}
+	text := "by " + format(d.PromisedBy)
+	if !d.FirstPromisedBy.Equal(d.PromisedBy) {
+		text += ", at first by " + format(d.FirstPromisedBy)
+	}
+	if d.ArrivedAt.IsZero() {
+		text += "; not arrived"
+	} else {
+		text += "; arrived at " + format(d.ArrivedAt)
+	}
+	if d.InReturn {
+		text += "; a return has begun"
+	}
+	return text
+}
+
 func (e *explanation) details() (rows [][]string) {
 	add := func(label, text string) {
 		if text != "" {
@@ -96,6 +116,7 @@ func (e *explanation) details() (rows [][]string) {
 	}
 	if d := e.Delivery; d != nil {
 		add("Timeline", describeStays(d))
+		add("Promise", describePromise(d))
 		add("Dimensions", describeValues(d.Dimensions, e.labels))
 		attributes := maps.Clone(d.Attributes)
 		maps.DeleteFunc(attributes, func(_, value string) bool { return value == "" })

@@ -51,6 +51,11 @@ type delivery struct {
 	Partial    bool              `json:"partial,omitempty"` // some changes of the status were not kept
 	Dimensions map[string]string `json:"dimensions"`        // with the order ID
 	Attributes map[string]string `json:"attributes"`        // "" for one that was cleared
+
+	PromisedBy      time.Time `json:"promised_by,omitzero"`
+	FirstPromisedBy time.Time `json:"first_promised_by,omitzero"`
+	ArrivedAt       time.Time `json:"arrived_at,omitzero"`
+	InReturn        bool      `json:"in_return,omitempty"`
 }
 
 // stay is an uninterrupted time in a status. It ends when the next one begins.
@@ -188,7 +193,13 @@ func newDelivery(lifecycle *model.Lifecycle, from *model.Delivery) *delivery {
 		}
 		d.Timeline = append(d.Timeline, s)
 	}
-	d.Partial = from.Partial
+	if from.PromisedBy != 0 {
+		d.PromisedBy, d.FirstPromisedBy = utc(from.PromisedBy), utc(from.FirstPromisedBy)
+	}
+	if from.Arrival.At != 0 {
+		d.ArrivedAt = utc(from.Arrival.At)
+	}
+	d.Partial, d.InReturn = from.Partial, from.Arrival.Returning
 	for _, s := range from.Stays {
 		d.Stays = append(d.Stays, stay{lifecycle.Name(s.Status), utc(s.Since)})
 	}
