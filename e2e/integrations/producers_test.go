@@ -140,7 +140,8 @@ func requireOneCopyEach(d *harness.Deployment, events int) {
 	require.NoError(d.T, err)
 	var misplaced []string
 	for _, r := range slices.Concat(log...) {
-		if r.Key == nil || kafka.JavaPartition(r.Key, harness.Partitions) != r.Partition {
+		isCopy := harness.Header(r, "deliverystat.forwarded") != "" // it keeps a null key
+		if !isCopy && (r.Key == nil || kafka.JavaPartition(r.Key, harness.Partitions) != r.Partition) {
 			misplaced = append(misplaced, fmt.Sprintf("%d/%d/%d", r.Partition, r.Offset, r.Timestamp.UnixMilli()))
 		}
 	}
