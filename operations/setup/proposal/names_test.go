@@ -1,9 +1,11 @@
 package proposal_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -103,4 +105,19 @@ func TestAGivenRecordTimeIsKept(t *testing.T) {
 	require.True(t, slices.ContainsFunc(questionsOf(proposeAgain(t, file, inDoubt)), func(question string) bool {
 		return strings.Contains(question, "The given occurred_at: $record was not kept, because the sample shows occurred_at: scanned_at.")
 	}))
+}
+
+func TestTimesWithAZoneProveNothingAboutThoseWithout(t *testing.T) {
+	var file strings.Builder
+	began := time.Date(2026, 3, 24, 9, 0, 0, 0, time.UTC)
+	for i := range 80 {
+		at, status := began.Add(time.Duration(i)*time.Minute), []string{"created", "packed", "shipped", "delivered"}[i%4]
+		written := at.Format(time.RFC3339)
+		if status == "delivered" { // from a carrier in New York
+			written = at.Add(-4 * time.Hour).Format(time.DateTime)
+		}
+		payload := fmt.Sprintf(`{"order_id":"O%d","status":%q,"at":%q}`, i/4, status, written)
+		fmt.Fprintf(&file, `{"topic":"t","partition":0,"offset":%d,"ts":%d,"payload":%q}`+"\n", i, at.UnixMilli(), payload)
+	}
+	require.Contains(t, proposeForFile(t, file.String()), `zone: "-04:00"`)
 }

@@ -127,7 +127,8 @@ func (w *writer) collections(p *promise) {
 		oftenLate := late >= minEvidence && 4*late >= all
 		twiceAsOftenAsOthers := late*(p.judged-all) > 2*(total-late)*all
 		if mayBePickupPoint && oftenLate && twiceAsOftenAsOthers {
-			w.ask("%d of %d deliveries reached %s in time, and closed late. Is the promise kept by then, as at a pickup point? If so, add successful: true to that status.", late, all, step)
+			w.ask("%d of %d deliveries reached %s in time, and closed late. Is the promise kept by then, as at a pickup point? "+
+				"If so, add successful: true to that status, and list the status of an expired collection in returns.", late, all, step)
 		}
 	}
 }

@@ -336,12 +336,13 @@ func commonOffset(differences []time.Duration) (time.Duration, bool) {
 // If the sample has Korean text and the evidence allows +09:00, the zone is Asia/Seoul.
 func (s *Sample) zoneOf(f *field, dates string, column bool) timeFormat {
 	t := timeFormat{dates: dates}
-	_, zoned := s.read(f, t)
+	withZone, zoned := s.read(f, t)
 	times, n := s.read(f, timeFormat{zone: "Z", dates: dates})
+	lacksZone := !isStray(n-zoned, n)
 	var guess time.Duration
 	differences := map[changeevent.Op][]time.Duration{}
 	for i, at := range times {
-		if at == 0 {
+		if at == 0 || lacksZone && withZone[i] != 0 { // another producer's times with a zone prove nothing about those without
 			continue
 		}
 		one := &s.rows[i]
@@ -369,7 +370,7 @@ func (s *Sample) zoneOf(f *field, dates string, column bool) timeFormat {
 	const seoul = 9 * time.Hour
 	mayBeSeoul := t.offset == seoul || !t.proven && t.offset < seoul
 	switch {
-	case isStray(n-zoned, n) && !numbersNeedZone:
+	case !lacksZone && !numbersNeedZone:
 	case s.isKorean() && mayBeSeoul:
 		t.zone = "Asia/Seoul"
 	default:
