@@ -38,12 +38,12 @@ func TestOnlyTheFirstRecordOfAnHourHasTheSmallerValues(t *testing.T) {
 	for _, minute := range []int{12, 13, 58, 62, 63} {
 		require.NoError(t, record(minute))
 	}
-	r.cfg.Topic = "missing" // a failure of the large record must not cost the minute
-	r.producer.Budget = time.Millisecond
+	r.producer.Close() // a connection keeps its budget
+	r.cfg.Topic, r.producer.Budget = "missing", time.Millisecond
 	require.Error(t, record(122))
 	r.producer.Close()
 	r.cfg.Topic, r.producer.Budget = topic, time.Minute
-	require.NoError(t, record(122))
+	require.NoError(t, record(122)) // a failure of the large record must not cost the minute
 	require.NoError(t, record(123))
 
 	var cities []int
