@@ -16,7 +16,7 @@ TBLPROPERTIES (
   'projection.enabled' = 'true', 'projection.dt.type' = 'date', 'projection.dt.format' = 'yyyy-MM-dd',
   'projection.dt.range' = '2026-11-01,NOW', 'storage.location.template' = 's3://books/deliveries/dt=${dt}/');
 
--- In Trino, use a Hive catalog, and repeat the CALL for new days.
+-- In Trino, use a Hive catalog with hive.parquet.time-zone=UTC, and repeat the CALL for new days.
 CREATE TABLE delivery_summaries (
   delivery_id varchar, outcome varchar, status varchar, raw_status varchar,
   order_id varchar, store_id varchar, region varchar, service varchar,
