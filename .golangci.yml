@@ -119,11 +119,11 @@ linters:
         counting:
           list-mode: strict # so no Kafka client, no metrics, no logging, no I/O and no randomness
           files: ["${base-path}/counting/*.go", "!$test"]
-          allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, iter$, maps$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs/input$, deliverystat/codecs/stored$, deliverystat/model$, deliverystat/model/named$, github.com/cespare/xxhash]
+          allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, iter$, maps$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs/input$, deliverystat/codecs/stored$, deliverystat/model$, deliverystat/model/attr$, github.com/cespare/xxhash]
         reference:
           list-mode: lax
           files: ["${base-path}/counting/referencemodel/**", "${base-path}/processors/simulator/**", "${base-path}/processors/processorstest/**", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/model$, deliverystat/model/named$, deliverystat/counting/referencemodel, deliverystat/processors/simulator]
+          allow: [deliverystat/codecs, deliverystat/model$, deliverystat/model/attr$, deliverystat/counting/referencemodel, deliverystat/processors/simulator]
           deny:
             - {pkg: deliverystat, desc: expected results must not come from the code that they check}
         examples:

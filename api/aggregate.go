@@ -32,7 +32,7 @@ type aggregate struct {
 	tag      string   // covers the query, the position and head
 	empty    bool     // it was read from the index, and no delivery matches its filters
 
-	warning *model.Warning // about the dimension of the groups or the value of a named attribute, or nil
+	warning *model.Warning // about the dimension of the groups or the value of an attribute, or nil
 }
 
 // reading says what a result was computed from.
@@ -104,8 +104,8 @@ func (a *API) currentInIndex() func(*reading) bool {
 
 func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) (result *aggregate, err error) {
 	current := a.currentInIndex()
-	// The turn comes before any read, so that waiting requests hold no groups. Only the read shows how many values a named attribute has.
-	if counts := a.completeCounts(); q.byNamed() != "" || q.by != "" && counts != nil && counts.Values(q.by) > manyGroups {
+	// The turn comes before any read, so that waiting requests hold no groups. Only the read shows how many values an attribute has.
+	if counts := a.completeCounts(); q.byAttribute() != "" || q.by != "" && counts != nil && counts.Values(q.by) > manyGroups {
 		queue := a.encodingTurns
 		if q.needsIndex() {
 			queue = a.indexTurns
@@ -128,7 +128,7 @@ func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) 
 			result.warning = warnings.OfDimension(counts, q.by, a.options.Dimensions)
 		}
 		if result.empty {
-			result.warning = cmp.Or(a.unknownNamed(ctx, q), result.warning)
+			result.warning = cmp.Or(a.unknownAttribute(ctx, q), result.warning)
 		} else {
 			result.warning = cmp.Or(a.unknownGrouping(q), result.warning)
 		}
@@ -150,11 +150,11 @@ func (a *API) aggregateCounts(q *query) (*aggregate, error) {
 	return &aggregate{reading: reading{at: at, snapshot: snapshot, now: now}, head: &content{bytes: head}}, nil
 }
 
-// aggregateCombined counts by several dimensions or by named attributes. The counts table has single dimensions only, so these
+// aggregateCombined counts by several dimensions or by attributes. The counts table has single dimensions only, so these
 // counts come from the index, and cover only live deliveries.
 func (a *API) aggregateCombined(ctx context.Context, q *query) (*aggregate, error) {
 	now := time.Now()
-	page, ready := a.options.Deliveries.List(ctx, &model.LiveQuery{Status: q.status, Where: q.where, Named: q.named})
+	page, ready := a.options.Deliveries.List(ctx, &model.LiveQuery{Status: q.status, Where: q.where, Attributes: q.attributes})
 	if !ready {
 		return nil, problemRecovering.with(detailNoLists)
 	}
@@ -189,7 +189,7 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *model.Li
 			b.groups = append(b.groups, indexedGroup(&found.By[0][i]))
 		}
 	}
-	if q.durations && !q.usesNamed() { // the history has no named attributes
+	if q.durations && !q.usesAttributes() { // the history has no attributes
 		b.lastWeek = a.weekBefore(found.now)
 	}
 	empty := model.SumStays(found.All).Live == 0 && model.SumPromises(found.Promises).Closed == 0
@@ -198,15 +198,15 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *model.Li
 
 // readIndex returns the groups of q. They are shared, and must not be changed.
 func (a *API) readIndex(ctx context.Context, q *query, thresholds *model.Limits, current func(*reading) bool) (*indexedGroups, error) {
-	key := indexKey{q.by, fmt.Sprintf("%q %q", q.where, q.named), q.durations, q.promises, q.closedSince, thresholds}
+	key := indexKey{q.by, fmt.Sprintf("%q %q", q.where, q.attributes), q.durations, q.promises, q.closedSince, thresholds}
 	return a.indexReads.get(ctx, key, func(got *indexedGroups) bool { return current(&got.reading) }, func() (*indexedGroups, error) {
 		now := time.Now()
 		groupQuery := model.GroupQuery{
 			Where: q.where, Limits: thresholds, Now: now.UnixNano(), Durations: q.durations, Promises: q.promises, ClosedSince: q.closedSince,
-			Named: q.named, ByNamed: q.byNamed(), Compact: true,
+			Attributes: q.attributes, ByAttribute: q.byAttribute(), Compact: true,
 		}
-		if dimension, ok := model.ParseAttribute(q.by); ok {
-			groupQuery.By = [][]model.Attribute{{dimension}}
+		if dimension, ok := model.ParseDimension(q.by); ok {
+			groupQuery.By = [][]model.Dimension{{dimension}}
 		}
 		found, ready := a.options.Groups(ctx, &groupQuery)
 		if !ready {

@@ -34,7 +34,7 @@ type Tokens struct{ known *reload.Value[[]knownToken] }
 type knownToken struct {
 	hash    [sha256.Size]byte
 	session string // the value of its session cookie
-	holder  Identity
+	holder  access.Identity
 }
 
 // NewTokens reads the tokens of the file at path. An unreadable or empty file and an invalid
@@ -53,7 +53,7 @@ func NewTokens(path string, logger *slog.Logger) (*Tokens, error) {
 		}
 		known := make([]knownToken, 0, len(tokens))
 		for _, token := range tokens {
-			holder := Identity{Name: token.Name, Read: true, Write: token.Write, Close: token.Close}
+			holder := access.Identity{Name: token.Name, Read: true, Write: token.Write, Close: token.Close}
 			known = append(known, knownToken{sha256.Sum256([]byte(token.Secret)), sessionOf(token.Secret), holder})
 		}
 		return known, nil

@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -78,7 +79,7 @@ func (a *API) saveBatch(w http.ResponseWriter, r *http.Request) *problemError {
 	}
 	batch := desk.Batch{By: terms.By, Release: c.Action == "release", Note: terms.Note, Until: terms.Until, KeepUntil: c.given["until"] == nil}
 	for _, d := range c.Deliveries {
-		batch.Deliveries = append(batch.Deliveries, desk.BatchDelivery{ID: d.ID, From: model.Printable(d.From)})
+		batch.Deliveries = append(batch.Deliveries, desk.BatchDelivery{ID: d.ID, From: plaintext.Printable(d.From)})
 	}
 	return a.changeBatch(w, r, func(state *desk.State, id string) ([]desk.Record, []desk.Result, error) {
 		batch.ID = id

@@ -9,13 +9,10 @@ import (
 	"deliverystat/api/access"
 )
 
-// Identity is a person who signed in, with their permissions.
-type Identity = access.Identity
-
 // SignIn verifies the JWT that an authenticating proxy forwards.
 type SignIn interface {
 	// Verify is called for each request and each event of a stream. Its error is shown to the sender.
-	Verify(ctx context.Context, jwt string) (Identity, error)
+	Verify(ctx context.Context, jwt string) (access.Identity, error)
 }
 
 // credential is what identified the sender of a request.
@@ -30,7 +27,7 @@ const (
 
 // caller is the sender of a request, with its permissions.
 type caller struct {
-	Identity // Name is "" if the token has none, or there are no tokens
+	access.Identity // Name is "" if the token has none, or there are no tokens
 
 	credential credential
 	problem    problemType // why it may not read
@@ -42,7 +39,7 @@ type caller struct {
 func (a *API) caller(r *http.Request) caller {
 	tokens := a.options.Tokens
 	if tokens == nil && a.options.SignIn == nil {
-		return caller{Identity: Identity{Read: true, Write: a.options.OpenToAll, Close: a.options.OpenToAll}}
+		return caller{Identity: access.Identity{Read: true, Write: a.options.OpenToAll, Close: a.options.OpenToAll}}
 	}
 	token, given := bearer(r.Header.Get("Authorization"))
 	if given && tokens != nil {
@@ -60,7 +57,7 @@ func (a *API) caller(r *http.Request) caller {
 		return caller{credential: byToken, problem: problemUnauthorized, detail: "the token is not valid"}
 	}
 	if cookie, err := r.Cookie(sessionCookie); err == nil && tokens.hasSession(cookie.Value) {
-		return caller{Identity: Identity{Read: true}, credential: byCookie} // no writes: browsers send cookies automatically
+		return caller{Identity: access.Identity{Read: true}, credential: byCookie} // no writes: browsers send cookies automatically
 	}
 	return caller{problem: problemUnauthorized, detail: "send an API token in the header Authorization: Bearer <token>"}
 }

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -80,7 +81,7 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) *problemError 
 // readTaking validates what a claim and a batch have in common. errs are the errors of the request so far.
 func (a *API) readTaking(sender caller, c *change, errs []paramError) (desk.ClaimRequest, *problemError) {
 	request := desk.ClaimRequest{
-		From: model.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil && c.From != "",
+		From: plaintext.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil && c.From != "",
 	}
 	terms, more := a.terms(c, time.Now())
 	if errs = append(errs, more...); len(errs) > 0 {

@@ -63,7 +63,7 @@ func (a *API) completeCounts() *model.Counts {
 // queryCounts parses a request for counts, and returns it with the newest counts. It has a problem
 // if it is invalid, or needs rows that this replica lacks.
 func (a *API) queryCounts(r *http.Request, spec querySpec) (*model.Counts, query, *problemError) {
-	spec.dimensions, spec.filters, spec.attributes = a.options.Dimensions, true, a.options.AttributeNames
+	spec.dimensions, spec.filters, spec.attributeNames = a.options.Dimensions, true, a.options.AttributeNames
 	snapshot := a.completeCounts()
 	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(snapshot), spec)
 	if len(errs) > 0 {

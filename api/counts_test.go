@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
+	"deliverystat/health/warnings"
 	"deliverystat/model"
 )
 
@@ -37,15 +38,16 @@ func TestCountsWarnWhenMostEventsAreRejected(t *testing.T) {
 	rejected.Rejections = []model.Rejection{{Reason: model.KeyMismatch, Share: 1}, {Source: "주문", Reason: model.MissingField, Share: 0.501}}
 	w.counts.set(rejected)
 	a := w.api(t)
+	described := warnings.Of(&warnings.Facts{Counts: rejected})
 	for _, path := range []string{"/v1/counts", "/v1/counts?region=seoul", "/v1/counts?by=region", "/v1/counts/CREATED"} {
 		require.Equal(t, []any{
 			map[string]any{
 				"type": "events_refused", "reason": "key_mismatch", "share": 1.0,
-				"detail": rejected.Rejections[0].String(),
+				"detail": described[0].Detail,
 			},
 			map[string]any{
 				"type": "events_refused", "source": "주문", "reason": "missing_field", "share": 0.51,
-				"detail": rejected.Rejections[1].String(),
+				"detail": described[1].Detail,
 			},
 		}, get(t, a, path).object(t)["warnings"], path)
 	}

@@ -51,7 +51,7 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 		canonical = fmt.Appendf(canonical, " taken by %q", *q.claimedBy)
 	}
 	add(q.owner != "", " owner %q", q.owner)
-	add(q.named != nil, " named %q", q.named)
+	add(q.attributes != nil, " named %q", q.attributes)
 	add(q.late, " late")
 	add(q.stuck, " stuck")
 	add(q.overdue || q.atRisk, " %s", q.promise())

@@ -25,9 +25,9 @@ func rowOf(id string) model.Delivery {
 		ClosedAt: model.None, LastEventAt: eventTime,
 		Stays: []model.StatusStart{{Status: created, Since: eventTime - int64(time.Hour)}, {Status: picked, Since: eventTime - int64(time.Minute)}},
 	}
-	d.Attributes[model.OrderID] = "O-77"
-	d.Attributes[model.Region] = "seoul"
-	d.Attributes[model.StoreID] = "S-9"
+	d.Dimensions[model.OrderID] = "O-77"
+	d.Dimensions[model.Region] = "seoul"
+	d.Dimensions[model.StoreID] = "S-9"
 	return d
 }
 

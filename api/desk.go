@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"deliverystat/desk"
+	"deliverystat/internal/plaintext"
+	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 )
 
@@ -160,7 +162,7 @@ func formOf(target any) string {
 func (a *API) terms(c *change, now time.Time) (*desk.Terms, []paramError) {
 	t := &desk.Terms{Lifecycle: a.options.Lifecycle, Dimensions: append([]string{}, a.options.Dimensions...), Now: now}
 	if zone := strings.TrimSpace(c.Zone); zone != "" {
-		if t.Zone = model.Zone(zone); t.Zone == nil {
+		if t.Zone = timeparse.Zone(zone); t.Zone == nil {
 			return t, []paramError{{"zone", fmt.Sprintf("%q is not an IANA time zone such as Asia/Seoul", clip(zone))}}
 		}
 	}
@@ -175,7 +177,7 @@ func (sender caller) author(by string) (string, error) {
 		}
 		return desk.Name("by", by)
 	}
-	if by = model.Printable(by); by != "" && by != sender.Name {
+	if by = plaintext.Printable(by); by != "" && by != sender.Name {
 		return "", &desk.Refusal{Field: "by", Reason: "the bearer token already identifies you as " + sender.Name + ": omit by"}
 	}
 	return sender.Name, nil

@@ -34,7 +34,7 @@ func (a *API) claimsAreOutside(change deskChange, filter []model.DimensionValue)
 	}
 	claimed := a.claimChanges.memoize(change, func() []model.Delivery { return a.locateClaims(change) })
 	where := filter[0] // a stream has at most one
-	isInside := func(d model.Delivery) bool { return d.Attributes[where.Dimension] == where.Value }
+	isInside := func(d model.Delivery) bool { return d.Dimensions[where.Dimension] == where.Value }
 	return len(claimed) > 0 && !slices.ContainsFunc(claimed, isInside)
 }
 

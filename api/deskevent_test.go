@@ -15,7 +15,7 @@ func TestAStreamSaysWhenClaimsAreOutsideItsFilter(t *testing.T) {
 		w, _ := deskWorld(t)
 		for id, region := range map[string]string{"near": "jeju", "far": "seoul", "evicted": "seoul"} {
 			row := rowOf(id)
-			row.Attributes[model.Region] = region
+			row.Dimensions[model.Region] = region
 			w.deliveries.set(at(-1, -1, 17), row)
 		}
 		a := w.api(t)
@@ -72,7 +72,7 @@ func TestAStreamOfAServiceHearsOfAReleaseAfterASnooze(t *testing.T) {
 		w, _ := deskWorld(t)
 		for id, service := range map[string]string{"near": "bike", "far": "van"} {
 			row := rowOf(id)
-			row.Attributes[model.Service] = service
+			row.Dimensions[model.Service] = service
 			w.deliveries.set(at(-1, -1, 17), row)
 		}
 		a := w.api(t)

@@ -10,7 +10,7 @@
 //	middleware.go  the request ID, panics and roles; metrics.go measures, and origins.go has CORS
 //	shed.go        the limits of requests in flight
 //	caller.go      who sent the request, by a token of auth.go or by a sign-in
-//	query.go       the parameters, which queryparser.go reads; named.go has those of named attributes
+//	query.go       the parameters, which queryparser.go reads; attributes.go has those of attributes
 //	asof.go        the member as_of, with comparison.go; warnings.go has the member warnings
 //	respond.go     ETags and 304; content.go compresses a shared body once, and problem.go has the errors
 //
@@ -73,7 +73,7 @@
 //
 //   - A page of groups allocates less than 200 bytes for each live delivery, while the whole response has about 300
 //     bytes for each group.
-//   - The index of closed deliveries is a temporary file in --state-dir, which also has their named attributes. If that
+//   - The index of closed deliveries is a temporary file in --state-dir, which also has their attributes. If that
 //     directory is not writable, the index stays in memory. Lists of closed deliveries run one at a time.
 //
 // # Shared results and sign-in

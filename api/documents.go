@@ -82,7 +82,7 @@ type statuses struct {
 	promises   bool
 }
 
-// attributeNames has the named attributes of the live and of the closed deliveries.
+// attributeNames has the attributes of the live and of the closed deliveries.
 type attributeNames struct{ live, closed []string }
 
 func (a *API) attributeNames() (names attributeNames) {

@@ -28,6 +28,7 @@ func (a *API) rejectForeignHosts(next http.Handler) http.Handler {
 
 // requireLocal rejects the requests of other machines. The peer alone does not identify those, because a sidecar proxy
 // connects from a loopback address. Such a proxy keeps the pod's address as the destination, or the client's Host header.
+// A reverse proxy that replaces both looks local, so SECURITY.md says which paths it may pass.
 func requireLocal(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		local, known := r.Context().Value(http.LocalAddrContextKey).(net.Addr)

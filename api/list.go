@@ -24,7 +24,7 @@ const detailNoLists = "this replica is still recovering its tables or indexing l
 func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemError {
 	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(a.completeCounts()), querySpec{
 		dimensions: a.options.Dimensions, multiDimension: true, params: append(listParams(), consistencyParams()...), lifecycle: a.options.Lifecycle,
-		attributes: a.options.AttributeNames,
+		attributeNames: a.options.AttributeNames,
 	})
 	if len(errs) > 0 {
 		return invalid(errs...)
@@ -85,18 +85,18 @@ func (a *API) computeList(ctx context.Context, key listKey, q *query) (*aggregat
 		empty: page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0,
 	}
 	if list.empty {
-		list.warning = a.unknownNamed(ctx, q)
+		list.warning = a.unknownAttribute(ctx, q)
 	}
 	return list, nil
 }
 
 // listsWholeOrder reports whether q asks for the first page of an order's live deliveries, without a filter by
-// status, named attribute, handler or time. The response then has the closed deliveries of the order too.
+// status, attribute, handler or time. The response then has the closed deliveries of the order too.
 func (q *query) listsWholeOrder() bool {
 	isFirstLivePage := !q.listsPast() && q.cursor == ""
 	filtersByHandler := q.claimedBy != nil || q.owner != ""
 	filtersByTime := q.stuck || q.olderThan >= 0 || q.promise() != model.NotJudged
-	filtered := q.status != nil || q.named != nil || filtersByHandler || filtersByTime
+	filtered := q.status != nil || q.attributes != nil || filtersByHandler || filtersByTime
 	return q.orderID != "" && isFirstLivePage && !filtered
 }
 
@@ -105,7 +105,7 @@ func (q *query) listsWholeOrder() bool {
 // a member of their own, so that total keeps its meaning.
 func (a *API) liveQuery(q *query, view deskView) *model.LiveQuery {
 	out := &model.LiveQuery{
-		Status: q.status, Where: q.where, Named: q.named, OrderID: q.orderID, Search: q.search,
+		Status: q.status, Where: q.where, Attributes: q.attributes, OrderID: q.orderID, Search: q.search,
 		ClaimedBy: q.claimedBy, Claims: view.claims,
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
 		Closed: q.closed, ClosedSince: q.closedSince, Late: q.late, WithLive: q.withLive,

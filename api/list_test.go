@@ -45,7 +45,7 @@ func TestListShowsRowsAsTheDeliveryDoes(t *testing.T) {
 	}
 }
 
-func where(dimension model.Attribute, value string) []model.DimensionValue {
+func where(dimension model.Dimension, value string) []model.DimensionValue {
 	return []model.DimensionValue{{Dimension: dimension, Value: value}}
 }
 

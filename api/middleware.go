@@ -128,7 +128,7 @@ func (a *API) requireAPIRole(next http.Handler) http.Handler {
 func (a *API) rowsProblem(q *query) *problemError {
 	switch {
 	case !a.options.CountsOnly || !q.at.IsZero():
-	case q.usesNamed():
+	case q.usesAttributes():
 		return needsAPIRole("counts by named attributes")
 	case q.needsIndex():
 		return needsAPIRole("current stuck counts, durations and promises")

@@ -13,6 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"deliverystat/api/access"
 	"deliverystat/model"
 )
 
@@ -51,9 +52,9 @@ type Options struct {
 	RowsPosition func() (position model.Position, known bool)
 	// HasPromises reports whether a delivery has had a promise; nil: never.
 	HasPromises func() bool
-	// AttributeNames returns the named attributes that live deliveries have; nil: none.
+	// AttributeNames returns the attributes that live deliveries have; nil: none.
 	AttributeNames func() []string
-	// ClosedAttributeNames returns the named attributes that closed deliveries have; nil: none.
+	// ClosedAttributeNames returns the attributes that closed deliveries have; nil: none.
 	ClosedAttributeNames func() []string
 	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
 	Warnings func(*model.Counts) []model.Warning
@@ -133,7 +134,7 @@ func (o *Options) validate() error {
 		errs = append(errs, fmt.Errorf("api: invalid MaxInFlight (%d) or MaxStreams (%d)", o.MaxInFlight, o.MaxStreams))
 	}
 	for _, origin := range slices.Concat(o.AllowedOrigins, o.ownOrigins()) {
-		if err := CheckOrigin(origin); err != nil {
+		if err := access.CheckOrigin(origin); err != nil {
 			errs = append(errs, fmt.Errorf("invalid CORS origin: %w", err))
 		}
 	}

@@ -4,13 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
-
-	"deliverystat/api/access"
 )
-
-// CheckOrigin returns an error unless origin is a web origin: a scheme, a host, and the port if
-// it is not the default.
-func CheckOrigin(origin string) error { return access.CheckOrigin(origin) }
 
 // allowCORS lets pages of the allowed origins read responses (the CORS protocol of the Fetch standard).
 // It allows no writes, except to the session.

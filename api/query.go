@@ -64,9 +64,9 @@ const maxSearch = 256
 type query struct {
 	values url.Values // the parameters as they were sent
 
-	where []model.DimensionValue // filters, sorted by dimension name
-	by    string                 // groups by this dimension or named attribute, if not ""
-	named map[string]string      // filters by named attributes; nil without any
+	where      []model.DimensionValue // filters, sorted by dimension name
+	by         string                 // groups by this dimension or attribute, if not ""
+	attributes map[string]string      // filters by attributes; nil without any
 
 	closedSince int64 // Unix nanoseconds; 0: the start of the window
 
@@ -128,12 +128,12 @@ func (q *query) countedIn(snapshot *model.Counts) bool {
 		!slices.ContainsFunc(q.where, func(w model.DimensionValue) bool { return !snapshot.CountsBy(w.Dimension.String()) })
 }
 
-// combined reports whether q filters by several dimensions or by a named attribute, which only the index can count.
-func (q *query) combined() bool { return len(q.where) > 1 || q.named != nil }
+// combined reports whether q filters by several dimensions or by an attribute, which only the index can count.
+func (q *query) combined() bool { return len(q.where) > 1 || q.attributes != nil }
 
 // needsIndex reports whether q asks for numbers that only the index of live deliveries has.
 func (q *query) needsIndex() bool {
-	return q.stuck || q.durations || q.promises || q.by != "" && q.usesNamed()
+	return q.stuck || q.durations || q.promises || q.by != "" && q.usesAttributes()
 }
 
 // aggregate reports whether the cost of q, a query for current counts, grows with the state.
@@ -165,18 +165,18 @@ type querySpec struct {
 	flow           bool // the route is that of the flow
 	params         []string
 	lifecycle      *model.Lifecycle // for paramStatus
-	attributes     func() []string  // as Options.AttributeNames, for advice
+	attributeNames func() []string  // as Options.AttributeNames, for advice
 }
 
-// isAttribute reports whether a name that lacks its prefix is that of a named attribute.
+// isAttribute reports whether a name that lacks its prefix is that of an attribute.
 func (s *querySpec) isAttribute(name string) bool {
-	return s.attributes != nil && slices.Contains(s.attributes(), name)
+	return s.attributeNames != nil && slices.Contains(s.attributeNames(), name)
 }
 
 // countable reports whether serve could count by a dimension of this name.
 func countable(name string) bool {
-	attribute, ok := model.ParseAttribute(name)
-	return ok && attribute != model.OrderID
+	dimension, ok := model.ParseDimension(name)
+	return ok && dimension != model.OrderID
 }
 
 // notCounted returns the error for a dimension that this deployment does not count by.

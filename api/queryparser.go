@@ -12,7 +12,7 @@ import (
 
 	"deliverystat/internal/humanize"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // queryParser builds a query from the parameters of one request, and collects all errors.
@@ -103,18 +103,18 @@ func (p *queryParser) parse(name string, values []string) error {
 		return p.parseFilter(name, values[0])
 	case slices.Contains(p.params, name):
 		return paramParsers[name](p, values[0])
-	case strings.HasPrefix(name, namedPrefix):
-		return p.parseNamedFilter(name[len(namedPrefix):], values[0])
+	case strings.HasPrefix(name, attributePrefix):
+		return p.parseAttributeFilter(name[len(attributePrefix):], values[0])
 	case p.filters && countable(name):
 		return p.notCounted(name)
 	case p.isAttribute(name):
-		return fmt.Errorf("%s is an attribute, which filters live deliveries: write %s%[1]s", name, namedPrefix)
+		return fmt.Errorf("%s is an attribute, which filters live deliveries: write %s%[1]s", name, attributePrefix)
 	}
 	return fmt.Errorf("unknown parameter; valid parameters: %s", listOf(slices.Concat(p.dimensions, p.params)))
 }
 
 func (p *queryParser) parseFilter(name, value string) error {
-	dimension, _ := model.ParseAttribute(name) // every counted dimension is an attribute
+	dimension, _ := model.ParseDimension(name) // every counted dimension is an attribute
 	p.where = append(p.where, model.DimensionValue{Dimension: dimension, Value: value})
 	if p.combined() && !p.multiDimension {
 		return fmt.Errorf("cannot be combined with %s here: closed deliveries are counted by one dimension at a time", p.where[0].Dimension)
@@ -126,14 +126,14 @@ func (p *queryParser) parseBy(value string) error {
 	switch p.by = value; {
 	case slices.Contains(p.dimensions, value):
 		return nil
-	case strings.HasPrefix(value, namedPrefix):
-		return p.checkAttributeName(p.byNamed())
+	case strings.HasPrefix(value, attributePrefix):
+		return p.checkAttributeName(p.byAttribute())
 	case countable(value):
 		return p.notCounted(value)
 	}
 	refusal := fmt.Sprintf("%q is not a counted dimension; valid dimensions: %s", clip(value), listOf(p.dimensions))
-	if p.multiDimension && !p.flow && named.ValidName(value) { // whether a delivery has that attribute depends on the hour
-		refusal += "; for an attribute, write " + paramBy + "=" + namedPrefix + value
+	if p.multiDimension && !p.flow && attr.ValidName(value) { // whether a delivery has that attribute depends on the hour
+		refusal += "; for an attribute, write " + paramBy + "=" + attributePrefix + value
 	}
 	return errors.New(refusal)
 }
@@ -245,8 +245,8 @@ func parseTime(dst *time.Time, value string) error {
 // checkCombinations applies the rules that involve several parameters, after all are parsed.
 func (p *queryParser) checkCombinations() {
 	past, list := p.values.Has(paramAt), slices.Contains(p.params, paramStatus)
-	if p.usesNamed() && !list && !p.flow {
-		p.checkNamedCounts()
+	if p.usesAttributes() && !list && !p.flow {
+		p.checkAttributeCounts()
 	}
 	if len(p.where) > 0 && p.by != "" && !p.flow && (!p.needsIndex() || past) {
 		p.reject(paramBy, "cannot be combined with %s, except for current counts with %s=true, %s=true or %s=true", p.where[0].Dimension, paramStuck, paramDurations, paramPromises)
@@ -310,7 +310,7 @@ func (p *queryParser) checkGroups() {
 	if p.values.Has(paramMinLive) && p.groupOrder != orderStuckShare {
 		p.reject(paramMinLive, "requires %s=%s", paramOrder, orderStuckShare)
 	}
-	if p.closedSince != 0 && p.needsIndex() && !p.promises && !p.usesNamed() {
+	if p.closedSince != 0 && p.needsIndex() && !p.promises && !p.usesAttributes() {
 		p.reject(paramClosedSince, "cannot be combined with %s or %s, which describe live deliveries", paramStuck, paramDurations)
 	}
 }

@@ -200,8 +200,8 @@ func (a *API) saveRule(w http.ResponseWriter, r *http.Request, sender caller, by
 func (a *API) where(values url.Values) (dimension, value string, errs []paramError) {
 	for name, given := range values {
 		switch {
-		case strings.HasPrefix(name, namedPrefix):
-			errs = append(errs, paramError{clip(name), errNamedNeedsLive.Error()})
+		case strings.HasPrefix(name, attributePrefix):
+			errs = append(errs, paramError{clip(name), errAttributesNeedLive.Error()})
 		case !countable(name):
 			errs = append(errs, paramError{clip(name), "unknown parameter; valid parameters: " + listOf(a.options.Dimensions)})
 		case len(given) > 1:

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
+	"deliverystat/api/access"
 	"deliverystat/desk"
 )
 
@@ -214,9 +215,9 @@ func TestPagesOfOtherOrigins(t *testing.T) {
 	require.Contains(t, preflight.Get("Access-Control-Allow-Headers"), "Authorization")
 
 	for _, wrong := range []string{"*", "wall.example", "https://wall.example/", "https://Wall.example", "file://x", "https://a:b@c"} {
-		require.Error(t, api.CheckOrigin(wrong), wrong)
+		require.Error(t, access.CheckOrigin(wrong), wrong)
 	}
-	require.NoError(t, api.CheckOrigin("http://localhost:3000"))
+	require.NoError(t, access.CheckOrigin("http://localhost:3000"))
 }
 
 // An EventSource sends no header. It may read by a cookie, which changes nothing.

@@ -20,7 +20,7 @@ func NewServer(address string, handler http.Handler, logger *slog.Logger) *http.
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       10 * time.Second,
 		WriteTimeout:      MaxWait + 15*time.Second,
-		IdleTimeout:       620 * time.Second, // the proxy must close first, and Google's load balancer waits 600 seconds
+		IdleTimeout:       920 * time.Second, // the proxy must close first, and Cloudflare waits 900 seconds
 		MaxHeaderBytes:    128 << 10,         // a sign-in proxy sends a person's groups in the JWT, in its cookie and in a header
 		ErrorLog:          slog.NewLogLogger(logger.Handler(), slog.LevelWarn),
 	}

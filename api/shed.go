@@ -79,7 +79,7 @@ func (a *API) classOf(r *http.Request) requestClass {
 // aggregating is query.aggregate for parameters that are not parsed yet.
 func (a *API) aggregating(values url.Values) bool {
 	for name := range values {
-		if strings.HasPrefix(name, namedPrefix) {
+		if strings.HasPrefix(name, attributePrefix) {
 			return true
 		}
 	}

@@ -12,7 +12,7 @@ type (
 	// Warning is the type of the warnings in a [Notification].
 	Warning = model.Warning
 	// NamedAttributes is the type of the attributes in a [NativeEvent].
-	NamedAttributes = model.NamedAttributes
+	NamedAttributes = model.Attributes
 	// Decoder reads events of any format.
 	Decoder = input.Decoder
 )

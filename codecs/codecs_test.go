@@ -124,8 +124,8 @@ func writtenSummaries() [][]byte {
 		Latest: model.OrderKey{Status: delivering, OccurredAt: opened + 9e9}, RawStatus: "IN_TRANSIT",
 		Timeline: []model.StatusTimes{{Status: created, First: opened, Last: opened + 5}, {Status: delivering, First: opened + 1500e6, Last: opened + 9e9}},
 	}
-	for a := range row.Attributes {
-		row.Attributes[a].Value = "<서울> " + model.Attribute(a).String()
+	for a := range row.Dimensions {
+		row.Dimensions[a].Value = "<서울> " + model.Dimension(a).String()
 	}
 	return [][]byte{
 		codecs.AppendSummary(lifecycle, nil, `D "1"`, row, model.Closing{Status: lifecycle.Abandoned(), ClosedAt: opened + 604_809_123_456_789}, model.Arrival{}),

@@ -36,14 +36,14 @@ func TestCountsKeys(t *testing.T) {
 
 func TestAttributesBySpelling(t *testing.T) {
 	want := []string{"order_id", "store_id", "region", "service"}
-	for a := range model.NumAttributes {
+	for a := range model.NumDimensions {
 		require.Equal(t, want[a], a.String())
-		got, ok := model.ParseAttribute(a.String())
+		got, ok := model.ParseDimension(a.String())
 		require.True(t, ok)
 		require.Equal(t, a, got)
 	}
 	for _, name := range []string{"", "orderId", "Region", "status"} {
-		_, ok := model.ParseAttribute(name)
+		_, ok := model.ParseDimension(name)
 		require.False(t, ok, name)
 	}
 }

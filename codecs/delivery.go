@@ -19,7 +19,7 @@ type DeliveryObject struct {
 	StuckAfter *float64              `json:"stuck_after_seconds"`
 	Taken      *DeliveryClaim        `json:"taken,omitempty"`
 
-	// Attributes are the named attributes. AttributeTimes has the event time of each, unless that time is OccurredAt.
+	// Attributes are the attributes. AttributeTimes has the event time of each, unless that time is OccurredAt.
 	Attributes     map[string]string `json:"attributes,omitempty"`
 	AttributeTimes map[string]string `json:"attribute_times,omitempty"`
 

@@ -37,13 +37,13 @@ func BriefDeliveryObject(lifecycle *model.Lifecycle, d *model.Delivery, claims m
 		RawStatus:  d.RawStatus,
 		OccurredAt: FormatTime(d.OccurredAt),
 		Since:      FormatTime(d.Since),
-		OrderID:    d.Attributes[model.OrderID],
-		StoreID:    d.Attributes[model.StoreID],
-		Dimensions: DeliveryDimensions{Region: d.Attributes[model.Region], Service: d.Attributes[model.Service], StoreID: d.Attributes[model.StoreID]},
+		OrderID:    d.Dimensions[model.OrderID],
+		StoreID:    d.Dimensions[model.StoreID],
+		Dimensions: DeliveryDimensions{Region: d.Dimensions[model.Region], Service: d.Dimensions[model.Service], StoreID: d.Dimensions[model.StoreID]},
 		Closed:     d.Closed,
 		Correction: d.Correction,
 
-		Attributes:     d.Named.Map(),
+		Attributes:     d.Attributes.Map(),
 		AttributeTimes: otherTimes(d),
 
 		LastEventAt:     FormatTime(d.LastEventAt),
@@ -60,15 +60,15 @@ func BriefDeliveryObject(lifecycle *model.Lifecycle, d *model.Delivery, claims m
 	if d.Closed {
 		return out
 	}
-	if after := thresholds.Of(d.Status, &d.Attributes); after > 0 {
+	if after := thresholds.Of(d.Status, &d.Dimensions); after > 0 {
 		out.StuckAfter = new(after.Seconds())
 	}
 	waiting, active := ThresholdStarts(d)
-	if at := thresholds.StuckAt(d.Status, &d.Attributes, waiting, active); at != math.MaxInt64 {
+	if at := thresholds.StuckAt(d.Status, &d.Dimensions, waiting, active); at != math.MaxInt64 {
 		out.StuckAt = new(FormatTime(at))
 	}
-	if after := thresholds.Silence.Of(d.Status, &d.Attributes); after > 0 {
-		out.SilentAfter, out.SilentAt = after.Seconds(), FormatTime(thresholds.CalendarOf(&d.Attributes).Add(active, after))
+	if after := thresholds.Silence.Of(d.Status, &d.Dimensions); after > 0 {
+		out.SilentAfter, out.SilentAt = after.Seconds(), FormatTime(thresholds.CalendarOf(&d.Dimensions).Add(active, after))
 	}
 	if t, ok := claims[d.ID]; ok && t.Holds(d.Status, d.Since) {
 		out.Taken = &DeliveryClaim{By: t.By, Note: t.Note, At: FormatTime(t.At)}
@@ -79,10 +79,10 @@ func BriefDeliveryObject(lifecycle *model.Lifecycle, d *model.Delivery, claims m
 	return out
 }
 
-// otherTimes returns the event times of the named attributes that do not come from the latest event of d, or nil. Such
+// otherTimes returns the event times of the attributes that do not come from the latest event of d, or nil. Such
 // a time can be the later one, because a sequence or the time of a report can order the events.
 func otherTimes(d *model.Delivery) (times map[string]string) {
-	for v := range d.Named.All() {
+	for v := range d.Attributes.All() {
 		if v.At == d.OccurredAt {
 			continue
 		}

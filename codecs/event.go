@@ -26,7 +26,7 @@ type NativeEvent struct {
 	PromisedBy time.Time // zero if there is none; at most [input.MaxScheduleDistance] from OccurredAt
 	StartsAt   time.Time // likewise, and at most [model.MaxStartAhead] after OccurredAt
 
-	Attributes model.NamedAttributes // see [NewNamedAttributes] and [ClearNamedAttributes]
+	Attributes model.Attributes // see [NewNamedAttributes] and [ClearNamedAttributes]
 }
 
 // EventCodec is the goka.Codec of the native event, the value of delivery-events. Its values are
@@ -54,8 +54,8 @@ func (c *EventCodec) Encode(value any) ([]byte, error) {
 	}
 	e := model.Event{
 		DeliveryID: in.DeliveryID, EventID: in.EventID, RawStatus: in.Status, OccurredAt: in.OccurredAt.UnixNano(),
-		Attributes: [model.NumAttributes]string{model.OrderID: in.OrderID, model.StoreID: in.StoreID, model.Region: in.Region, model.Service: in.Service},
-		PromisedBy: model.OptionalNanos(in.PromisedBy), StartsAt: model.OptionalNanos(in.StartsAt), Named: in.Attributes,
+		Dimensions: [model.NumDimensions]string{model.OrderID: in.OrderID, model.StoreID: in.StoreID, model.Region: in.Region, model.Service: in.Service},
+		PromisedBy: model.OptionalNanos(in.PromisedBy), StartsAt: model.OptionalNanos(in.StartsAt), Attributes: in.Attributes,
 	}
 	if in.Sequence != nil {
 		e.Sequence, e.Sequenced = *in.Sequence, true
@@ -72,7 +72,7 @@ func (c *EventCodec) Encode(value any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encoding event of delivery %q: %w", in.DeliveryID, err)
 	}
-	sameAttributes := out.Attributes == e.Attributes && maps.Equal(out.Named.Map(), e.Named.Map())
+	sameAttributes := out.Dimensions == e.Dimensions && maps.Equal(out.Attributes.Map(), e.Attributes.Map())
 	if out.DeliveryID != e.DeliveryID || out.EventID != e.EventID || !sameAttributes || c.lifecycle.SentName(out) != in.Status {
 		return nil, fmt.Errorf("encoding event of delivery %q: a field is not valid UTF-8, or holds a reserved value", in.DeliveryID)
 	}
@@ -92,8 +92,8 @@ func (c *EventCodec) Decode(data []byte) (any, error) {
 	}
 	out := &NativeEvent{
 		DeliveryID: e.DeliveryID, Status: c.lifecycle.SentName(e), OccurredAt: time.Unix(0, e.OccurredAt).UTC(), EventID: e.EventID,
-		OrderID: e.Attributes[model.OrderID], StoreID: e.Attributes[model.StoreID], Region: e.Attributes[model.Region], Service: e.Attributes[model.Service],
-		PromisedBy: optionalTime(e.PromisedBy), StartsAt: optionalTime(e.StartsAt), Attributes: e.Named,
+		OrderID: e.Dimensions[model.OrderID], StoreID: e.Dimensions[model.StoreID], Region: e.Dimensions[model.Region], Service: e.Dimensions[model.Service],
+		PromisedBy: optionalTime(e.PromisedBy), StartsAt: optionalTime(e.StartsAt), Attributes: e.Attributes,
 	}
 	if e.Sequenced {
 		out.Sequence = &e.Sequence

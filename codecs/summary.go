@@ -26,7 +26,7 @@ type Summary struct {
 	Region    string `json:"region,omitempty"`
 	Service   string `json:"service,omitempty"`
 
-	Attributes map[string]string `json:"attributes,omitempty"` // the named attributes
+	Attributes map[string]string `json:"attributes,omitempty"` // the attributes
 
 	OpenedAt        time.Time `json:"opened_at,omitzero"`         // the earliest event time
 	ClosedAt        time.Time `json:"closed_at,omitzero"`         // zero in a retraction

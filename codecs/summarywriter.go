@@ -7,7 +7,7 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/internal/jsonvalue"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // AppendSummary appends the delivery-summaries record of a delivery: its closing, or a retraction
@@ -27,12 +27,12 @@ func AppendSummary(l *model.Lifecycle, b []byte, id string, row *model.Row, clos
 	if row.RawStatus != "" {
 		b = jsonvalue.AppendMember(b, "raw_status", row.RawStatus)
 	}
-	for a := range row.Attributes {
-		if v := row.Attributes[a].Value; v != "" {
-			b = jsonvalue.AppendMember(b, model.Attribute(a).String(), v)
+	for a := range row.Dimensions {
+		if v := row.Dimensions[a].Value; v != "" {
+			b = jsonvalue.AppendMember(b, model.Dimension(a).String(), v)
 		}
 	}
-	if values := row.CurrentNamed(); named.Any(values) {
+	if values := row.CurrentAttributes(); attr.Any(values) {
 		b = append(b, `"attributes":{`...)
 		for v := range values.All() {
 			b = jsonvalue.AppendMember(b, v.Name, v.Text)

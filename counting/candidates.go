@@ -12,7 +12,7 @@ import (
 //
 // The examples in this file have an allowed lateness of one hour.
 
-// keepCandidates sorts the values of each attribute, the one that takes precedence first. It drops a value if a later one
+// keepCandidates sorts the values of each dimension, the one that takes precedence first. It drops a value if a later one
 // takes precedence, unless a delivery may end between the two. events are sorted, and starts are the order times at which
 // the deliveries after the first one start.
 //
@@ -23,14 +23,14 @@ import (
 // After a late CREATED at 12:00, the failed delivery is one of its own, and has the region north.
 func (h *history) keepCandidates(events []model.OrderKey, starts []int64) {
 	overruled := h.overruledEvents(events)
-	slices.SortFunc(h.attributes, func(a, b carried) int {
-		return cmp.Or(cmp.Compare(a.attribute, b.attribute), h.compareCarriers(b.by, a.by, overruled))
+	slices.SortFunc(h.dimensions, func(a, b carried) int {
+		return cmp.Or(cmp.Compare(a.dimension, b.dimension), h.compareCarriers(b.by, a.by, overruled))
 	})
-	kept := h.attributes[:0]
-	for _, a := range h.attributes {
+	kept := h.dimensions[:0]
+	for _, a := range h.dimensions {
 		at := h.orderTime(&a.by)
 		replaces := func(other carried) bool {
-			if other.attribute != a.attribute {
+			if other.dimension != a.dimension {
 				return false
 			}
 			later := h.orderTime(&other.by)
@@ -40,10 +40,10 @@ func (h *history) keepCandidates(events []model.OrderKey, starts []int64) {
 			kept = append(kept, a)
 		}
 	}
-	h.attributes = kept
+	h.dimensions = kept
 }
 
-// compareCarriers orders two events that carry values of one attribute. The value of the greater event counts. An
+// compareCarriers orders two events that carry values of one dimension. The value of the greater event counts. An
 // overruled event only supplies a value that the delivery lacks, so the earliest of such events is the greatest of them.
 func (h *history) compareCarriers(a, b model.OrderKey, overruled []overruledEvent) int {
 	isOverruled := func(e *model.OrderKey) bool {

@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // closedDelivery is one of the deliveries of an ID, with what its summary says.
 type closedDelivery struct {
 	Summary
 	place place
-	// displaced means that a later delivery has named attributes. A row has one value for each name.
+	// displaced means that a later delivery has attributes. A row has one value for each name.
 	displaced bool
 }
 
@@ -39,7 +39,7 @@ func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row,
 			break
 		}
 		if s.Lifecycle.Terminal(later.Latest.Status) && !removed(later) {
-			displaced := s.addNamedOfEarlier(later, row, r)
+			displaced := s.addAttributesOfEarlier(later, row, r)
 			all = append(all, closedDelivery{s.summaryOf(later), inHistory, displaced})
 		}
 	}
@@ -47,21 +47,21 @@ func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row,
 	return all
 }
 
-// addNamedOfEarlier gives an earlier delivery of row its named attributes, and reports whether some may be missing.
+// addAttributesOfEarlier gives an earlier delivery of row its attributes, and reports whether some may be missing.
 // r, which may be nil, supplies the displaced ones if it has the events of the delivery.
-func (s *Settings) addNamedOfEarlier(earlier, row *model.Row, r *Replacement) (displaced bool) {
+func (s *Settings) addAttributesOfEarlier(earlier, row *model.Row, r *Replacement) (displaced bool) {
 	last := MaxEventTime(earlier)
-	isLater := func(v named.Value) bool { return v.At > last }
-	values := slices.Collect(named.Stored(row.Named))
+	isLater := func(v attr.Value) bool { return v.At > last }
+	values := slices.Collect(attr.Stored(row.Attributes))
 	displaced = slices.ContainsFunc(values, isLater)
-	earlier.Named = named.Of(slices.DeleteFunc(values, isLater)...)
+	earlier.Attributes = attr.Of(slices.DeleteFunc(values, isLater)...)
 	opens := func(e model.Event) bool { return e.OccurredAt == earlier.OpenedAt() }
 	if !displaced || r == nil || !slices.ContainsFunc(r.Add, opens) {
 		return displaced
 	}
 	for i := range r.Add {
 		if e := &r.Add[i]; e.OccurredAt <= last {
-			earlier.Named = s.NamedAfter(earlier, earlier, e)
+			earlier.Attributes = s.AttributesAfter(earlier, earlier, e)
 		}
 	}
 	return false

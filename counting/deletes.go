@@ -54,7 +54,7 @@ func (s *Settings) placeUndated(row *model.Row, e *model.Event, closed bool) {
 		e.Correction = new(*e.Correction)
 		e.Correction.CommittedIn = 0
 	}
-	e.Attributes = [model.NumAttributes]string{} // they would hide the earlier ones after the delete is dropped
+	e.Dimensions = [model.NumDimensions]string{} // they would hide the earlier ones after the delete is dropped
 	if CommittedBefore(e, &row.Latest) {
 		return
 	}

@@ -10,7 +10,7 @@
 //	candidates.go     which values of a dimension a history keeps
 //	sequence.go       how sequences correct the order of a history
 //	corrections.go    how a history keeps corrections apart from real events
-//	named.go          the named attributes, which no count depends on
+//	attributes.go     the attributes, which no count depends on
 //	samerow.go        whether an event has changed a row, or its summary
 //	reports.go        the place of an event that was reported later than it happened
 //	deletes.go        which deletes concern a row, and which events undo them
@@ -34,7 +34,7 @@
 //
 // # Ties and rare cases
 //
-//   - Between two values of an attribute with the same event time, ties go to the higher sequence, then the later
+//   - Between two values of a dimension with the same event time, ties go to the higher sequence, then the later
 //     status, then the greater text. A cleared value is the least text.
 //   - Events with one time and status are stored as one. Arrival order can then decide a dimension or the order ID if
 //     those events disagree about it, or if the first of them disagrees with an event between their sequences.

@@ -143,7 +143,7 @@ func (s *Settings) Recall(row, ending *model.Row) *model.Row {
 	h.addRow(row)
 	h.addRow(ending)
 	both := h.row()
-	both.Summarized, both.Withheld, both.Changed, both.Named = row.Summarized, row.Withheld, row.Changed, row.Named
+	both.Summarized, both.Withheld, both.Changed, both.Attributes = row.Summarized, row.Withheld, row.Changed, row.Attributes
 	return both
 }
 
@@ -203,8 +203,8 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	h.addRow(row)
 	h.place()
 	h.sort()
-	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool {
-		return !slices.Contains(s.Dimensions, a.attribute)
+	h.dimensions = slices.DeleteFunc(h.dimensions, func(a carried) bool {
+		return !slices.Contains(s.Dimensions, a.dimension)
 	})
 	// Whether a correction or a delete yields depends on the events around it, and so does the place of a report.
 	// A step that looks redundant among the times may follow the closing by its sequence.
@@ -212,7 +212,7 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	kept := h.events[:0]
 	for i, e := range h.events {
 		carriedByEvent := func(a carried) bool { return sameTimeAndStatus(&e, &a.by) }
-		setsStatusOrDimension := sameTimeAndStatus(&e, &row.Latest) || slices.ContainsFunc(h.attributes, carriedByEvent)
+		setsStatusOrDimension := sameTimeAndStatus(&e, &row.Latest) || slices.ContainsFunc(h.dimensions, carriedByEvent)
 		if !setsStatusOrDimension && !keepsAll {
 			if i > 0 && i+1 < len(h.events) && s.isRedundantStep(&kept[len(kept)-1], &e, &h.events[i+1]) {
 				continue

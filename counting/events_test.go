@@ -15,7 +15,7 @@ var (
 )
 
 func service(v string) countingtest.Change {
-	return func(e *model.Event) { e.Attributes[model.Service] = v }
+	return func(e *model.Event) { e.Dimensions[model.Service] = v }
 }
 
 func sequence(v int64) countingtest.Change {

@@ -189,8 +189,8 @@ func TestExamplesOfHistories(t *testing.T) {
 	require.NotEmpty(t, x.row(x.event("PICKED_UP 10:00", sequence(1)), x.event("ASSIGNED 10:00", sequence(2))).History)
 
 	closing, scan := final.event("DELIVERED 10:00", region("north")), final.event("PICKED_UP 13:00", region("south"))
-	require.Equal(t, "north", final.row(closing, scan).Attributes[model.Region].Value)
-	require.Equal(t, "south", final.row(closing, scan, "CREATED 12:00").Attributes[model.Region].Value)
+	require.Equal(t, "north", final.row(closing, scan).Dimensions[model.Region].Value)
+	require.Equal(t, "south", final.row(closing, scan, "CREATED 12:00").Dimensions[model.Region].Value)
 
 	pings := []any{"CANCELLED 09:58", "PICKED_UP 10:00"} // the closing makes the row keep a history from the start
 	for minute := range 69 {

@@ -154,7 +154,7 @@ func (s *Settings) keepsAbandoned() time.Duration {
 }
 
 // keepsClosed returns how long the row of a delivery with this outcome is kept. An ending has neither the order ID nor
-// the attributes, so after a failed attempt the row waits for the next one, as long as a live row would.
+// the dimensions, so after a failed attempt the row waits for the next one, as long as a live row would.
 func (s *Settings) keepsClosed(outcome model.Status) time.Duration {
 	if !s.Lifecycle.FailedAttempt(outcome) {
 		return s.Lateness

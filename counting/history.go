@@ -27,7 +27,7 @@ const maxHistory = 64
 type history struct {
 	settings    *Settings
 	events      []model.OrderKey // after sort: by order time and rank, one for each fact; see sameFact
-	attributes  []carried
+	dimensions  []carried
 	rawStatuses []carried
 	corrections []model.CorrectedEvent
 	schedule    model.Schedule
@@ -40,9 +40,9 @@ type history struct {
 	stored      model.History       // memory for decoding and encoding
 }
 
-// carried is the value of an attribute or a raw status, with the event that has carried it.
+// carried is the value of a dimension or a raw status, with the event that has carried it.
 type carried struct {
-	attribute model.Attribute
+	dimension model.Dimension
 	value     string
 	by        model.OrderKey
 }
@@ -155,7 +155,7 @@ func compareEventTimes(a, b model.OrderKey) int {
 
 func (h *history) reset() {
 	h.events, h.corrections = h.events[:0], h.corrections[:0]
-	h.attributes, h.rawStatuses = h.attributes[:0], h.rawStatuses[:0]
+	h.dimensions, h.rawStatuses = h.dimensions[:0], h.rawStatuses[:0]
 	h.schedule, h.thinned, h.partial = h.schedule[:0], 0, 0
 	h.reports, h.placements, h.unmarked = h.reports[:0], h.placements[:0], 0
 }
@@ -171,8 +171,8 @@ func (h *history) addStored(encoded string, shown model.Corrections) error {
 		h.addReport(report{h.stored.Events[r.Event], r.At, r.In})
 	}
 	h.unmarked = max(h.unmarked, h.stored.UnmarkedAt)
-	for _, a := range h.stored.Attributes {
-		h.attributes = append(h.attributes, carried{a.Attribute, a.Value, h.stored.Events[a.Event]})
+	for _, a := range h.stored.Dimensions {
+		h.dimensions = append(h.dimensions, carried{a.Dimension, a.Value, h.stored.Events[a.Event]})
 	}
 	return nil
 }
@@ -194,9 +194,9 @@ func (h *history) addRow(row *model.Row) {
 	if row.RawStatus != "" {
 		h.rawStatuses = append(h.rawStatuses, carried{value: row.RawStatus, by: row.Latest})
 	}
-	for i := range row.Attributes {
-		if a := &row.Attributes[i]; a.Value != "" {
-			h.attributes = append(h.attributes, carried{model.Attribute(i), a.Value, *cmp.Or(a.Key, &row.Latest)})
+	for i := range row.Dimensions {
+		if a := &row.Dimensions[i]; a.Value != "" {
+			h.dimensions = append(h.dimensions, carried{model.Dimension(i), a.Value, *cmp.Or(a.Key, &row.Latest)})
 			if a.Key != nil {
 				h.events = append(h.events, *a.Key)
 			}
@@ -222,9 +222,9 @@ func (h *history) addEvent(e *model.Event) {
 		h.unmarked = max(h.unmarked, e.OccurredAt)
 	}
 	h.rawStatuses = append(h.rawStatuses, carried{value: e.RawStatus, by: key})
-	for a, value := range e.Attributes {
+	for a, value := range e.Dimensions {
 		if value != "" {
-			h.attributes = append(h.attributes, carried{model.Attribute(a), value, key})
+			h.dimensions = append(h.dimensions, carried{model.Dimension(a), value, key})
 		}
 	}
 	if scheduled, some := scheduledBy(e); some {
@@ -235,7 +235,7 @@ func (h *history) addEvent(e *model.Event) {
 // removeEvents removes some events with all that they carried.
 func (h *history) removeEvents(chosen func(model.OrderKey) bool) {
 	h.events = slices.DeleteFunc(h.events, chosen)
-	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return chosen(a.by) })
+	h.dimensions = slices.DeleteFunc(h.dimensions, func(a carried) bool { return chosen(a.by) })
 	h.rawStatuses = slices.DeleteFunc(h.rawStatuses, func(a carried) bool { return chosen(a.by) })
 	h.schedule = slices.DeleteFunc(h.schedule, func(e model.Scheduled) bool { return chosen(h.eventOf(e)) })
 	h.reports = slices.DeleteFunc(h.reports, func(r report) bool { return chosen(r.event) })
@@ -331,7 +331,7 @@ func keepsClosing(l *model.Lifecycle, outcome, status model.Status) bool {
 func (h *history) row() *model.Row {
 	all, shown := h.counted()
 	first, _ := h.current(all)
-	start := int64(math.MinInt64) // an event that yields still has its attributes, and may be the first
+	start := int64(math.MinInt64) // an event that yields still has its dimensions, and may be the first
 	events := all[first:]
 	if first > 0 {
 		start = h.orderTime(&events[0])
@@ -363,9 +363,9 @@ func (h *history) row() *model.Row {
 		starts = starts[:len(starts)-1]
 	}
 	h.keepCandidates(all, starts)
-	others := h.attributes[:0] // they stay in the history, in case a late event moves the start of the delivery
-	for _, a := range h.attributes {
-		shown := &row.Attributes[a.attribute]
+	others := h.dimensions[:0] // they stay in the history, in case a late event moves the start of the delivery
+	for _, a := range h.dimensions {
+		shown := &row.Dimensions[a.dimension]
 		if shown.Value != "" || h.orderTime(&a.by) < start {
 			others = append(others, a)
 			continue
@@ -375,7 +375,7 @@ func (h *history) row() *model.Row {
 			shown.Key = &a.by
 		}
 	}
-	h.attributes, row.Schedule = others, h.splitSchedule(starts)
+	h.dimensions, row.Schedule = others, h.splitSchedule(starts)
 	h.limit(row, start, events)
 	row.ThinnedUntil, row.PartialUntil = h.thinned, h.partial
 	kept := h.kept(row.Corrections)
@@ -437,7 +437,7 @@ func (h *history) limit(row *model.Row, start int64, counted []model.OrderKey) {
 	first := slices.IndexFunc(h.events, func(e model.OrderKey) bool { return h.orderTime(&e) >= start })
 	if first > 0 {
 		h.partial = max(h.partial, h.events[first-1].OccurredAt) // a duplicate of those events is then no news
-		h.events, h.attributes, h.schedule = h.events[first:], nil, nil
+		h.events, h.dimensions, h.schedule = h.events[first:], nil, nil
 	}
 	l := h.settings.Lifecycle
 	for len(h.events) > maxHistory {
@@ -467,18 +467,18 @@ func showsTimeOf(row *model.Row, e *model.OrderKey) bool {
 	})
 }
 
-// appendTo appends the encoded events and attributes, with corrections unless a row holds them all.
+// appendTo appends the encoded events and dimensions, with corrections unless a row holds them all.
 func (h *history) appendTo(b []byte, corrections model.Corrections) []byte {
-	h.stored.Attributes = h.stored.Attributes[:0]
-	for i := range h.attributes {
-		a := &h.attributes[i]
+	h.stored.Dimensions = h.stored.Dimensions[:0]
+	for i := range h.dimensions {
+		a := &h.dimensions[i]
 		if n := slices.IndexFunc(h.events, func(e model.OrderKey) bool { return h.sameFact(&e, &a.by) }); n >= 0 {
-			h.stored.Attributes = append(h.stored.Attributes, model.CarriedAttribute{Attribute: a.attribute, Event: n, Value: a.value})
+			h.stored.Dimensions = append(h.stored.Dimensions, model.CarriedDimension{Dimension: a.dimension, Event: n, Value: a.value})
 		}
 	}
 	h.stored.Reports = h.storedReports(h.stored.Reports[:0])
 	return h.settings.Lifecycle.AppendHistory(b, &model.History{
-		Events: h.events, Attributes: h.stored.Attributes, Schedule: h.schedule, Corrections: corrections,
+		Events: h.events, Dimensions: h.stored.Dimensions, Schedule: h.schedule, Corrections: corrections,
 		Reports: h.stored.Reports, UnmarkedAt: h.unmarked,
 	})
 }

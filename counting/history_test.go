@@ -22,7 +22,7 @@ func TestAHistoryIsBoundedAndKeepsWhatTheRowShows(t *testing.T) {
 	row := fold(s, events...)
 
 	require.Less(t, len(row.History), 400)
-	require.Equal(t, "seoul", row.Attributes[model.Region].Value)
+	require.Equal(t, "seoul", row.Dimensions[model.Region].Value)
 	require.Equal(t, sec(2002), row.StatusSince())
 	require.Contains(t, row.Timeline, model.StatusTimes{Status: status("PICKED_UP"), First: sec(1002), Last: sec(2001)})
 }

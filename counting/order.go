@@ -122,7 +122,7 @@ func (s *Settings) CompareToLatest(row *model.Row, e *model.Event) Result {
 	case order > 0:
 		return Applied
 	case order < 0:
-		return Stale // it can still add to the timeline and the attributes
+		return Stale // it can still add to the timeline and the dimensions
 	default:
 		return Duplicate
 	}

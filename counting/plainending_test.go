@@ -32,7 +32,7 @@ func TestPropertyAnEmptyReplacementLeavesAPlainEndingUnchanged(t *testing.T) {
 			s.Lifecycle = lifecycles[random.IntN(len(lifecycles))]
 			s.Lateness = time.Duration(3+random.IntN(20)) * time.Second
 			s.TerminalSkew = time.Duration(random.IntN(3)) * time.Second
-			s.Dimensions = []model.Attribute{model.Region, model.Service}[:random.IntN(3)]
+			s.Dimensions = []model.Dimension{model.Region, model.Service}[:random.IntN(3)]
 			if random.IntN(4) == 0 {
 				s.OrderBy = counting.BySequence
 			}
@@ -67,8 +67,8 @@ func TestPropertyAnEmptyReplacementLeavesAPlainEndingUnchanged(t *testing.T) {
 func anyStep(random *rand.Rand, l *model.Lifecycle) *model.Event {
 	anyTime := func() int64 { return countingtest.Sec(float64(random.IntN(30))) }
 	e := &model.Event{Status: model.Status(random.IntN(l.Len() - 1)), OccurredAt: anyTime(), Unmarked: random.IntN(8) == 0}
-	e.Attributes[model.Region] = []string{"", "north", "south"}[random.IntN(3)]
-	e.Attributes[model.Service] = []string{"", "", "express"}[random.IntN(3)]
+	e.Dimensions[model.Region] = []string{"", "north", "south"}[random.IntN(3)]
+	e.Dimensions[model.Service] = []string{"", "", "express"}[random.IntN(3)]
 	if e.Sequenced = random.IntN(2) == 0; e.Sequenced {
 		e.Sequence = random.Int64N(9)
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // Replacement corrects what an earlier profile has counted for one delivery ID. A row does not know the records
@@ -21,11 +21,11 @@ type Replacement struct {
 	// a row or an ending, or what an ending has absorbed.
 	Summarize bool
 
-	// RetractNamed has the named attributes that an earlier profile has read, and the current one does not. A stored
+	// RetractAttributes has the attributes that an earlier profile has read, and the current one does not. A stored
 	// value is dropped if it has the same name, text and time, so a repaired value stays.
-	RetractNamed named.Values
-	// AddNamed has stamped values that no event of Add carries, such as those of repairs.
-	AddNamed named.Values
+	RetractAttributes attr.Values
+	// AddAttributes has stamped values that no event of Add carries, such as those of repairs.
+	AddAttributes attr.Values
 }
 
 // Replace applies r to the row and the ending of a delivery ID, either of which may be nil. It returns the row that
@@ -48,7 +48,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 	hasOthers := func() bool { return row != nil && row.History != "" || s.Reused(known) || s.Reused(added) }
 	isRight := isStored(added) && (known == nil || !hasOthers())
 	if isRight && (ending == nil || len(r.Retract) == 0) {
-		return r.changeOnlyNamed(s, row, known)
+		return r.changeOnlyAttributes(s, row, known)
 	}
 	h := &history{settings: s}
 	losesEvent := false // also if the event belongs to an earlier delivery of the ID
@@ -62,7 +62,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		}
 	}
 	if isRight && !losesEvent { // a wrong step in an ending would decide what a late closing does
-		return r.changeOnlyNamed(s, row, known)
+		return r.changeOnlyAttributes(s, row, known)
 	}
 	next = added
 	if len(h.events) > 0 {
@@ -74,12 +74,12 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		}
 	}
 	if !losesEvent && isStored(next) && s.sameEarlierDeliveries(known, next, row == nil, at) {
-		return r.changeOnlyNamed(s, row, known)
+		return r.changeOnlyAttributes(s, row, known)
 	}
 	if next != nil {
 		next.Changed = 0 // no further events are on their way, so the row need not be held
 		s.keepAbandoned(known, next)
-		next.Named = r.namedAfter(s, row, next)
+		next.Attributes = r.attributesAfter(s, row, next)
 	}
 	return next, true
 }

@@ -44,7 +44,7 @@ func TestWhichEventsBelongToTheCurrentDeliveryOfAnID(t *testing.T) {
 		s := rememberingSettings()
 		inEveryOrder(s, c.events, func(row *model.Row) {
 			require.Equal(t, c.status, s.Lifecycle.Name(row.Latest.Status), name)
-			require.Equal(t, c.region, row.Attributes[model.Region].Value, name)
+			require.Equal(t, c.region, row.Dimensions[model.Region].Value, name)
 			require.Equal(t, sec(c.since), row.StatusSince(), name)
 			opened := row.Timeline[0].First
 			for _, times := range row.Timeline {

@@ -22,7 +22,7 @@ func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.Chec
 		OccurredAt: row.Latest.OccurredAt,
 		Since:      row.StatusSince(),
 		Timeline:   row.Timeline,
-		Named:      row.CurrentNamed(),
+		Attributes: row.CurrentAttributes(),
 		Closed:     st.Closed,
 		ClosedAt:   st.ClosedAt,
 
@@ -39,8 +39,8 @@ func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.Chec
 	if st.Closed { // an abandonment or a correction may have set another time than the events
 		d.Since = st.ClosedAt
 	}
-	for a := range row.Attributes {
-		d.Attributes[a] = row.Attributes[a].Value
+	for a := range row.Dimensions {
+		d.Dimensions[a] = row.Dimensions[a].Value
 	}
 	return d, true
 }

@@ -19,7 +19,7 @@ func sameStoredRow(a, b *model.Row) bool {
 
 // sameSummary reports whether two rows with the same closing have the same summary.
 func (s *Settings) sameSummary(a, b *model.Row, closing model.Closing) bool {
-	if !sameDelivery(a, b) || !SameNamed(a, b) {
+	if !sameDelivery(a, b) || !SameAttributes(a, b) {
 		return false
 	}
 	if a.Schedule.Times() != b.Schedule.Times() || a.Partial() != b.Partial() {
@@ -29,7 +29,7 @@ func (s *Settings) sameSummary(a, b *model.Row, closing model.Closing) bool {
 	return sameStays && s.sameArrival(a, b)
 }
 
-// sameDelivery reports whether two rows have the same latest event, timeline, attributes and corrections.
+// sameDelivery reports whether two rows have the same latest event, timeline, dimensions and corrections.
 func sameDelivery(a, b *model.Row) bool {
 	if !sameTimeAndStatus(&a.Latest, &b.Latest) || a.RawStatus != b.RawStatus || !slices.Equal(a.Timeline, b.Timeline) {
 		return false
@@ -41,17 +41,17 @@ func sameDelivery(a, b *model.Row) bool {
 
 // sameDimensions reports whether two rows agree in the fields of --dimensions.
 func (s *Settings) sameDimensions(a, b *model.Row) bool {
-	return !slices.ContainsFunc(s.Dimensions, func(d model.Attribute) bool { return a.Attributes[d].Value != b.Attributes[d].Value })
+	return !slices.ContainsFunc(s.Dimensions, func(d model.Dimension) bool { return a.Dimensions[d].Value != b.Dimensions[d].Value })
 }
 
 // sameValues reports whether two rows agree in the order ID, and in all fields that can be dimensions.
 func sameValues(a, b *model.Row) bool {
-	return slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y model.AttributeValue) bool { return x.Value == y.Value })
+	return slices.EqualFunc(a.Dimensions[:], b.Dimensions[:], func(x, y model.RowDimension) bool { return x.Value == y.Value })
 }
 
-// sameKeys reports whether each attribute comes from the same event in both rows.
+// sameKeys reports whether each dimension comes from the same event in both rows.
 func sameKeys(a, b *model.Row) bool {
-	return slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y model.AttributeValue) bool {
+	return slices.EqualFunc(a.Dimensions[:], b.Dimensions[:], func(x, y model.RowDimension) bool {
 		if x.Key == nil || y.Key == nil {
 			return x.Key == y.Key
 		}

@@ -32,7 +32,7 @@ type Settings struct {
 	AbandonAfter time.Duration // --abandon-after; 0 = never
 	MaxFuture    time.Duration // --max-future
 	TerminalSkew time.Duration // --terminal-skew
-	Dimensions   []model.Attribute
+	Dimensions   []model.Dimension
 	Mapping      string // Decoder.Mapping of the input, "" for native events
 
 	// RememberEndings is --remember-endings: for how much stream time the ending of an evicted delivery
@@ -100,9 +100,9 @@ func (s *Settings) Validate(allowUnsafe bool) error {
 		check(s.Lateness > 0 && s.Lateness <= s.MaxFuture+FutureMargin,
 			"allowed-lateness: %s does not exceed max-future %s + %s (set allow-unsafe to override)", s.Lateness, s.MaxFuture, FutureMargin)
 	}
-	seen := map[model.Attribute]bool{}
+	seen := map[model.Dimension]bool{}
 	for _, d := range s.Dimensions {
-		check(d >= model.NumAttributes, "dimensions: no attribute number %d", d)
+		check(d >= model.NumDimensions, "dimensions: no attribute number %d", d)
 		check(seen[d], "dimensions: %s is listed twice", d)
 		seen[d] = true
 	}
@@ -125,13 +125,13 @@ func (s *Settings) DecoderFor(d *input.Decoder) *input.Decoder {
 // of topics demands a setting of the brokers that ensures it.
 const FutureMargin = time.Hour
 
-// ParseDimensions returns the attributes with the given names. Its error contains all unknown
+// ParseDimensions returns the dimensions with the given names. Its error contains all unknown
 // names.
-func ParseDimensions(names []string) ([]model.Attribute, error) {
-	var dimensions []model.Attribute
+func ParseDimensions(names []string) ([]model.Dimension, error) {
+	var dimensions []model.Dimension
 	var errs []error
 	for _, name := range names {
-		d, ok := model.ParseAttribute(name)
+		d, ok := model.ParseDimension(name)
 		if !ok {
 			errs = append(errs, fmt.Errorf("dimensions: %q is not an attribute of the native event", name))
 			continue

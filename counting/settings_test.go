@@ -28,7 +28,7 @@ func TestHashDependsOnEverySetting(t *testing.T) {
 		"deleted-rows":     func(s *counting.Settings) { s.RemovesDeleted = !s.RemovesDeleted },
 		"failed-attempts":  func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "failed_attempts: []") },
 		"protect":          func(s *counting.Settings) { s.Lifecycle = lifecycleWith(t, "protect: {DELIVERED: 6h}") },
-		"dimensions":       func(s *counting.Settings) { s.Dimensions = []model.Attribute{model.Service} },
+		"dimensions":       func(s *counting.Settings) { s.Dimensions = []model.Dimension{model.Service} },
 	} {
 		s := defaultSettings()
 		require.Equal(t, base.Hash(), s.Hash())
@@ -45,8 +45,8 @@ func TestHashDependsOnEverySetting(t *testing.T) {
 
 func TestTheOrderOfDimensionsIsNoSetting(t *testing.T) {
 	s, other := defaultSettings(), defaultSettings()
-	s.Dimensions = []model.Attribute{model.Region, model.Service}
-	other.Dimensions = []model.Attribute{model.Service, model.Region}
+	s.Dimensions = []model.Dimension{model.Region, model.Service}
+	other.Dimensions = []model.Dimension{model.Service, model.Region}
 	require.NoError(t, s.CheckSettings(other.Values()))
 	require.Equal(t, s.Hash(), other.Hash())
 }
@@ -65,7 +65,7 @@ func TestCheckSettingsOfAnotherRelease(t *testing.T) {
 func TestParseDimensions(t *testing.T) {
 	got, err := counting.ParseDimensions([]string{"service", "region"})
 	require.NoError(t, err)
-	require.Equal(t, []model.Attribute{model.Service, model.Region}, got)
+	require.Equal(t, []model.Dimension{model.Service, model.Region}, got)
 	_, err = counting.ParseDimensions([]string{"city", "region", "zip"})
 	require.ErrorContains(t, err, `"city"`)
 	require.ErrorContains(t, err, `"zip"`)

@@ -229,7 +229,7 @@ func (s *Settings) mappingLines() []string {
 	return s.Decoder.Describe()
 }
 
-// addMapping compares the lines of two mappings. Only the path of a further attribute or of a schedule is an addition.
+// addMapping compares the lines of two mappings. Only the path of a further dimension or of a schedule is an addition.
 func (c *SettingsChange) addMapping(was, is []string) {
 	var changes []string
 	for _, line := range slices.Concat(was, is) {
@@ -239,8 +239,8 @@ func (c *SettingsChange) addMapping(was, is []string) {
 		}
 		changes = append(changes, fmt.Sprintf("%q %s", line, map[bool]string{true: "added", false: "removed"}[added]))
 		subject, _, _ := strings.Cut(line, " ")
-		switch _, isAttribute := model.ParseAttribute(subject); {
-		case isAttribute && added:
+		switch _, isDimension := model.ParseDimension(subject); {
+		case isDimension && added:
 			c.add("existing deliveries lack a newly mapped attribute until their next event", needsReread)
 		case (subject == "promised_by" || subject == "starts_at") && added:
 			c.add("existing deliveries lack "+subject+" until their next event that has it", needsReread)

@@ -56,7 +56,7 @@ type MergeBuffer struct {
 	times    []model.StatusTimes // the timeline of row
 	repeats  []int64             // of row
 	schedule model.Schedule      // of row
-	key      model.OrderKey      // the key of attributes that came from an older event
+	key      model.OrderKey      // the key of dimensions that came from an older event
 	history  history             // for a row that is not simple
 
 	replacing bool // the events come from a replacement, so their order is not that of the log
@@ -95,15 +95,15 @@ func (s *Settings) Merge(row *model.Row, e *model.Event, at StreamTime) Transiti
 		}
 	}
 	t := s.MergeInto(row, e, s.CompareToLatest(row, e), at, &MergeBuffer{})
-	if values := s.NamedAfter(row, t.Row, e); values != t.Row.Named {
+	if values := s.AttributesAfter(row, t.Row, e); values != t.Row.Attributes {
 		t.Row = new(*t.Row)
-		t.Row.Named = values
+		t.Row.Attributes = values
 	}
 	return t
 }
 
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
-// the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete]. The caller adds [Settings.NamedAfter].
+// the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete]. The caller adds [Settings.AttributesAfter].
 func (s *Settings) MergeInto(row *model.Row, e *model.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
 	// A retraction takes the values of its event along, so the event that is then the latest may have to restore its own.
 	mayRestore := buffer.replacing && row != nil && row.History != ""
@@ -189,13 +189,13 @@ func firstRow(e *model.Event, watermark int64, next *MergeBuffer) *model.Row {
 	row := next.empty(1)
 	row.Latest, row.RawStatus, row.Watermark = KeyOf(e), e.RawStatus, watermark
 	row.Timeline = append(row.Timeline, model.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
-	for a, value := range e.Attributes {
-		row.Attributes[a].Value = value
+	for a, value := range e.Dimensions {
+		row.Dimensions[a].Value = value
 	}
 	return row
 }
 
-// withEvent completes next, which has the times of row and e, by the latest event and the attributes. It returns
+// withEvent completes next, which has the times of row and e, by the latest event and the dimensions. It returns
 // row itself if e adds nothing.
 func (s *Settings) withEvent(next, row *model.Row, e *model.Event, order Result, buffer *MergeBuffer) *model.Row {
 	if order == Applied {
@@ -207,18 +207,18 @@ func (s *Settings) withEvent(next, row *model.Row, e *model.Event, order Result,
 // supersede is withEvent for an e that is newer than the latest event of row.
 func supersede(next, row *model.Row, e *model.Event, buffer *MergeBuffer) *model.Row {
 	next.Latest, next.RawStatus, next.Watermark = KeyOf(e), e.RawStatus, row.Watermark
-	for a := range next.Attributes {
-		old := &row.Attributes[a]
+	for a := range next.Dimensions {
+		old := &row.Dimensions[a]
 		switch {
-		case e.Attributes[a] == old.Value: // keeps one copy of the string in memory
-			next.Attributes[a].Value = old.Value
-		case e.Attributes[a] != "":
-			next.Attributes[a].Value = e.Attributes[a]
+		case e.Dimensions[a] == old.Value: // keeps one copy of the string in memory
+			next.Dimensions[a].Value = old.Value
+		case e.Dimensions[a] != "":
+			next.Dimensions[a].Value = e.Dimensions[a]
 		case old.Key != nil:
-			next.Attributes[a] = *old
+			next.Dimensions[a] = *old
 		default:
 			buffer.key = row.Latest
-			next.Attributes[a] = model.AttributeValue{Value: old.Value, Key: &buffer.key}
+			next.Dimensions[a] = model.RowDimension{Value: old.Value, Key: &buffer.key}
 		}
 	}
 	return next
@@ -227,28 +227,28 @@ func supersede(next, row *model.Row, e *model.Event, buffer *MergeBuffer) *model
 // mergeStale is withEvent for an e that is older than the latest event of row.
 func (s *Settings) mergeStale(next, row *model.Row, e *model.Event, buffer *MergeBuffer) *model.Row {
 	buffer.key = KeyOf(e)
-	attributes, changed := s.mergeAttributes(row, e, &buffer.key)
+	dimensions, changed := s.mergeDimensions(row, e, &buffer.key)
 	sameRepeats := slices.Equal(next.Repeats, row.Repeats) && next.ThinnedUntil == row.ThinnedUntil
 	if !changed && sameRepeats && timelineHas(row.Timeline, e.Status, e.OccurredAt) {
 		return row
 	}
 	next.Latest, next.RawStatus, next.Watermark = row.Latest, row.RawStatus, row.Watermark
-	next.Attributes = attributes
+	next.Dimensions = dimensions
 	return next
 }
 
-// mergeAttributes merges the attributes of e, which is older than the latest event and has the
+// mergeDimensions merges the dimensions of e, which is older than the latest event and has the
 // given key, into those of row. It also reports whether they changed.
-func (s *Settings) mergeAttributes(row *model.Row, e *model.Event, key *model.OrderKey) ([model.NumAttributes]model.AttributeValue, bool) {
-	attributes, changed := row.Attributes, false
-	for a := range attributes {
-		known := &attributes[a]
-		if e.Attributes[a] == "" {
+func (s *Settings) mergeDimensions(row *model.Row, e *model.Event, key *model.OrderKey) ([model.NumDimensions]model.RowDimension, bool) {
+	dimensions, changed := row.Dimensions, false
+	for a := range dimensions {
+		known := &dimensions[a]
+		if e.Dimensions[a] == "" {
 			continue
 		}
 		if known.Value == "" || known.Key != nil && s.Compare(key, known.Key) > 0 {
-			*known, changed = model.AttributeValue{Value: e.Attributes[a], Key: key}, true
+			*known, changed = model.RowDimension{Value: e.Dimensions[a], Key: key}, true
 		}
 	}
-	return attributes, changed
+	return dimensions, changed
 }

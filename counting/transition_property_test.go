@@ -39,8 +39,8 @@ func applyCommutes(t *rapid.T) {
 			EventID:    rapid.SampledFrom([]string{"", "", "a"}).Draw(t, "event"),
 		}
 		e.Sequenced = e.Sequence > 0 || rapid.Bool().Draw(t, "sequenced")
-		for _, a := range []model.Attribute{model.Region, model.OrderID} {
-			e.Attributes[a] = text.Draw(t, "attribute")
+		for _, a := range []model.Dimension{model.Region, model.OrderID} {
+			e.Dimensions[a] = text.Draw(t, "attribute")
 		}
 		e.Hash = settings.Lifecycle.HashEvent(e)
 		return e
@@ -81,8 +81,8 @@ func TestPropertyApplyCommutes(t *testing.T) {
 			e.Sequenced = e.Sequence > 0 || rapid.Bool().Draw(t, "sequenced")
 			e.EventID = rapid.SampledFrom([]string{"", "a", "b"}).Draw(t, "eventID")
 			e.RawStatus = rapid.SampledFrom([]string{"", "x"}).Draw(t, "raw")
-			for a := range e.Attributes {
-				e.Attributes[a] = rapid.SampledFrom([]string{"", "p", "q"}).Draw(t, "attribute")
+			for a := range e.Dimensions {
+				e.Dimensions[a] = rapid.SampledFrom([]string{"", "p", "q"}).Draw(t, "attribute")
 			}
 			e.Hash = model.BuiltinLifecycle().HashEvent(e)
 			return e

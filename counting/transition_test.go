@@ -23,7 +23,7 @@ func TestApplyFirstEvent(t *testing.T) {
 		Timeline:  []model.StatusTimes{{Status: model.Unknown, First: sec(1), Last: sec(1)}},
 		Watermark: sec(-100),
 	}
-	want.Attributes[model.Region].Value = "seoul"
+	want.Dimensions[model.Region].Value = "seoul"
 	require.Equal(t, counting.Applied, got.Result)
 	require.Empty(t, cmp.Diff(want, got.Row))
 }
@@ -55,11 +55,11 @@ func TestAttributeComesFromTheGreatestEventThatCarriesIt(t *testing.T) {
 	picked := event("PICKED_UP", 3)
 	delivering := event("DELIVERING", 4, region("busan"))
 
-	type value = model.AttributeValue
+	type value = model.RowDimension
 	check := func(row *model.Row, wantRegion, wantService value) {
 		t.Helper()
-		require.Equal(t, wantRegion, row.Attributes[model.Region])
-		require.Equal(t, wantService, row.Attributes[model.Service])
+		require.Equal(t, wantRegion, row.Dimensions[model.Region])
+		require.Equal(t, wantService, row.Dimensions[model.Service])
 	}
 	row := fold(s, created)
 	check(row, value{Value: "seoul"}, value{Value: "a"})

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"deliverystat/model"
+	"deliverystat/internal/timeparse"
 )
 
 // weekdays returns the stored names of the days.
@@ -25,7 +25,7 @@ func (t *Terms) Calendar(where, value, days, zone string, holidays []string) (c 
 	if c.Days, err = parseDays(days); err != nil {
 		return c, err
 	}
-	if c.Zone = strings.TrimSpace(zone); c.Zone != "" && model.Zone(c.Zone) == nil {
+	if c.Zone = strings.TrimSpace(zone); c.Zone != "" && timeparse.Zone(c.Zone) == nil {
 		return c, reject("zone", "%q is not an IANA time zone such as Asia/Seoul", clip(c.Zone))
 	}
 	if holidays != nil {

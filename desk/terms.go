@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -73,14 +74,14 @@ func (t *Terms) where(dimension, value string) (map[string]string, error) {
 		return map[string]string{}, nil
 	}
 	name := strings.ToLower(strings.TrimSpace(dimension))
-	attribute, ok := model.ParseAttribute(name)
+	parsed, ok := model.ParseDimension(name)
 	switch {
-	case !ok || attribute == model.OrderID:
+	case !ok || parsed == model.OrderID:
 		return nil, reject(name, "%q is not a dimension: %s", clip(name), t.counted())
 	case t.Dimensions != nil && !slices.Contains(t.Dimensions, name):
 		return nil, reject(name, "%s is not a counted dimension, so it cannot have thresholds: %s (see --dimensions)", name, t.counted())
 	}
-	if value = strings.TrimSpace(value); len(value) > 256 || value != model.Printable(value) {
+	if value = strings.TrimSpace(value); len(value) > 256 || value != plaintext.Printable(value) {
 		return nil, reject(name, "the value of %s must be at most 256 bytes without control characters", name)
 	}
 	return map[string]string{name: value}, nil
@@ -302,7 +303,7 @@ func number(digits string) int {
 
 // Name normalizes the name of a person. Its error is a *Refusal of field.
 func Name(field, text string) (string, error) {
-	name := model.Printable(text)
+	name := plaintext.Printable(text)
 	if name == "" || utf8.RuneCountInString(name) > maxName {
 		return "", reject(field, "the name must have 1 to %d characters", maxName)
 	}
@@ -311,7 +312,7 @@ func Name(field, text string) (string, error) {
 
 // Note normalizes a note to one line of printable text. It returns a *Refusal if that is too long.
 func Note(text string) (string, error) {
-	note := model.Printable(text)
+	note := plaintext.Printable(text)
 	if n := utf8.RuneCountInString(note); n > maxNote {
 		return "", reject("note", "the note has %d characters, and the maximum is %d", n, maxNote)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/desk"
+	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 )
 
@@ -15,7 +16,7 @@ import (
 var now = time.Date(2026, 12, 24, 11, 30, 0, 0, time.UTC)
 
 func terms() *desk.Terms {
-	return &desk.Terms{Lifecycle: model.BuiltinLifecycle(), Dimensions: []string{"region"}, Zone: model.Zone("Asia/Seoul"), Now: now}
+	return &desk.Terms{Lifecycle: model.BuiltinLifecycle(), Dimensions: []string{"region"}, Zone: timeparse.Zone("Asia/Seoul"), Now: now}
 }
 
 func TestDurationsAreParsedAsPeopleTypeThem(t *testing.T) {
@@ -89,7 +90,7 @@ func TestExpiriesAreParsedAsPeopleTypeThem(t *testing.T) {
 func TestATimeInADaylightSavingGap(t *testing.T) {
 	t.Parallel()
 	berlin := terms()
-	berlin.Zone, berlin.Now = model.Zone("Europe/Berlin"), time.Date(2027, 3, 27, 23, 0, 0, 0, time.UTC)
+	berlin.Zone, berlin.Now = timeparse.Zone("Europe/Berlin"), time.Date(2027, 3, 27, 23, 0, 0, 0, time.UTC)
 	at, err := berlin.Time("02:30")
 	require.NoError(t, err)
 	require.Equal(t, "2027-03-28T01:30:00Z", at.Format(time.RFC3339))

@@ -201,7 +201,7 @@ func (l *Limits) inForce(lifecycle *model.Lifecycle, defaults map[model.Status]t
 			out.Status[status] = after
 		}
 		for name, value := range threshold.Where {
-			if dimension, ok := model.ParseAttribute(name); ok {
+			if dimension, ok := model.ParseDimension(name); ok {
 				out.Where = append(out.Where, model.ValueLimit{Status: status, Dimension: dimension, Value: value, After: after})
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 )
 
@@ -81,7 +82,7 @@ func (c *Calendar) prepare() error {
 	if !c.hasDaysOff() {
 		return nil
 	}
-	zone := model.Zone(c.Zone)
+	zone := timeparse.Zone(c.Zone)
 	if zone == nil {
 		return fmt.Errorf("unknown time zone %q", clip(c.Zone))
 	}
@@ -173,7 +174,7 @@ func (w *WorkingDays) inForce() []model.ValueCalendar {
 			general = append(general, model.ValueCalendar{Calendar: clock})
 		}
 		for name, value := range c.Where {
-			if dimension, ok := model.ParseAttribute(name); ok {
+			if dimension, ok := model.ParseDimension(name); ok {
 				*list = append(*list, model.ValueCalendar{Where: &model.DimensionValue{Dimension: dimension, Value: value}, Calendar: clock})
 			}
 		}

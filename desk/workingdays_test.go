@@ -81,9 +81,9 @@ func TestCalendarPrecedence(t *testing.T) {
 	s = setCalendar(t, s, "", "Mon-Sat", "Europe/Berlin", "2026-12-25")
 	limits := s.InForce(model.BuiltinLifecycle(), nil, now).Limits
 	dayLater := func(region, service string) string {
-		var attributes [model.NumAttributes]string
-		attributes[model.Region], attributes[model.Service] = region, service
-		return time.Unix(0, limits.CalendarOf(&attributes).Add(now.UnixNano(), 24*time.Hour)).UTC().Format("Mon 15:04")
+		var dimensions [model.NumDimensions]string
+		dimensions[model.Region], dimensions[model.Service] = region, service
+		return time.Unix(0, limits.CalendarOf(&dimensions).Add(now.UnixNano(), 24*time.Hour)).UTC().Format("Mon 15:04")
 	}
 	require.Equal(t, []string{"Tue 11:30", "Sat 11:30", "Fri 11:30"}, []string{dayLater("kr", "post"), dayLater("DE", "post"), dayLater("KR", "food")})
 

@@ -10,7 +10,7 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/kafka"
-	"deliverystat/processors"
+	"deliverystat/model"
 )
 
 // ErrReservedGroup means that a processor's group ends in latest-delivery or count-per-status. It
@@ -18,7 +18,7 @@ import (
 var ErrReservedGroup = errors.New("group name is reserved for deliverystat; choose another one")
 
 func checkGroup(group string) error {
-	own := processors.NewTopics("", "")
+	own := model.NewTopics("", "")
 	if strings.HasSuffix(group, own.DeliveryGroup) || strings.HasSuffix(group, own.CountsGroup) {
 		return fmt.Errorf("using group %s: %w", group, ErrReservedGroup)
 	}

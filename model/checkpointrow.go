@@ -14,10 +14,10 @@ type CheckpointRow struct {
 	TopicID     string // of the input topic, as Kafka's UUID in hex
 	Next        int64  // next offset to consume
 	Position    int64  // greatest Next ever reflected within TopicID
-	StreamTime  int64  // the greatest time of an accepted event; None
-	Watermark   int64  // eviction watermark: the greatest event time among evicted deliveries; None
-	FirstRecord int64  // record timestamp of the first record read, Unix nanoseconds; None
-	LastRecord  int64  // greatest record timestamp read; None
+	StreamTime  int64  // the greatest time of an accepted event, or None if unset
+	Watermark   int64  // eviction watermark: the greatest event time among evicted deliveries, or None if unset
+	FirstRecord int64  // record timestamp of the first record read, Unix nanoseconds, or None if unset
+	LastRecord  int64  // greatest record timestamp read, or None if unset
 	Settings    []Setting
 	Recent      []Recent // only before the migration
 	Incidents   []Incident
@@ -64,7 +64,7 @@ type Endings struct {
 	// Reach is the time up to which endings have expired or were never recorded. An event of an unknown
 	// delivery up to then is late. None before the first eviction.
 	Reach int64
-	// Until is the latest time of an event that an ending can affect, whatever its status; None.
+	// Until is the latest time of an event that an ending can affect, whatever its status, or None if unset.
 	Until int64
 	// InputStart is the timestamp of the first record, if the table was built from an input whose oldest
 	// records were deleted, and math.MaxInt64 until that record is read; else None. Deliveries that ended before it have no ending.
@@ -76,7 +76,7 @@ type Endings struct {
 	Epochs int64
 	// LogStart is the log start offset of the endings when the generation began.
 	LogStart int64
-	// Swept is the Reach up to which expired endings have been deleted; None.
+	// Swept is the Reach up to which expired endings have been deleted, or None if unset.
 	Swept int64
 	// From is the input position at which the generation began. Unless it is 0, a replay of the input may
 	// differ from the table, which has processed the earlier records without these endings.

@@ -9,7 +9,7 @@ import (
 // immutable.
 type Counts struct {
 	Position   Position
-	EventTime  int64 // newest event time reflected, Unix nanoseconds; None
+	EventTime  int64 // newest event time reflected, Unix nanoseconds, or None if unset
 	Complete   bool  // every partition has sent a full tally since its last gap, and none is [Switching]
 	Uniform    bool  // all partitions were counted with the reader's settings
 	All        ScopeCounts
@@ -18,7 +18,7 @@ type Counts struct {
 	Rejections []Rejection            // topics with too many rejected events, or only ignored records
 	Incidents  []Incident             // known reasons why the counts may be wrong
 	Sources    []string               // topics that the processors republish to the input
-	Audited    int64                  // when the oldest of the partitions' last audits ended, Unix nanoseconds; None
+	Audited    int64                  // when the oldest of the partitions' last audits ended, Unix nanoseconds, or None if unset
 	Drift      map[string]int64       // recounted minus counted in those audits, by status; without zeros
 
 	Rejected   []Rejected       // outstanding events, ordered by topic and reason
@@ -77,8 +77,8 @@ type Delivery struct {
 	OccurredAt int64 // time of the latest event
 	Since      int64 // start of the current status
 	Timeline   []StatusTimes
-	Attributes [NumAttributes]string
-	Named      NamedAttributes
+	Dimensions [NumDimensions]string
+	Attributes Attributes
 	Closed     bool
 	ClosedAt   int64 // None while live
 	Removed    bool  // is all that a lookup says about a removed delivery, until its eviction

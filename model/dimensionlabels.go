@@ -15,7 +15,7 @@ type DimensionLabels map[string]map[string]string
 func (l DimensionLabels) Find(typed string) (name string, err error) {
 	spelled := Spelling(typed)
 	var labelled []string
-	for a := OrderID + 1; a < NumAttributes; a++ {
+	for a := OrderID + 1; a < NumDimensions; a++ {
 		if Spelling(a.String()) == spelled {
 			return a.String(), nil
 		}

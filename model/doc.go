@@ -5,6 +5,7 @@
 //   - A [Tally] has the counts of one partition. [Counts] are their sum at a [Position].
 //   - An [Incident] is the stored cause of a [Warning].
 //   - A [LiveQuery] selects deliveries for a list.
+//   - [Topics] has the names of a deployment's topics and consumer groups.
 //
 // Times are Unix nanoseconds. The encodings are in the packages below codecs. A row holds its [History], its
 // [Corrections] and its [Schedule] in packed form, so only those three are encoded here.

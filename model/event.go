@@ -15,7 +15,7 @@ type Event struct {
 	OccurredAt int64  // event time, Unix nanoseconds
 	Sequence   int64  // per delivery, 0 if missing
 	Sequenced  bool   // the event carries a sequence
-	Attributes [NumAttributes]string
+	Dimensions [NumDimensions]string
 	Hash       uint64 // of the canonical content: the last component of the order key
 
 	// These are Unix nanoseconds, and 0 if the event has none.
@@ -33,7 +33,7 @@ type Event struct {
 	// event; see [Correction.CommittedIn]. The hash of the event does not cover it.
 	InsertedIn uint32
 
-	Named NamedAttributes // the hash does not cover them
+	Attributes Attributes // the hash does not cover them
 
 	Correction *Correction // nil for an event of the system of record
 }

@@ -4,19 +4,19 @@ package model
 // Unix milliseconds, with 0 for none.
 
 // Arrivals is what a system of record has sent to a topic in one hour. Corrections, replays and ignored records are not
-// among its events. The optional fields are numbered as the attributes, followed by promised_by and starts_at.
+// among its events. The optional fields are numbered as the dimensions, followed by promised_by and starts_at.
 type Arrivals struct {
 	Hour       int64 // since 1970; 0 in an [Activity], which has its own
 	Events     int64 // accepted and rejected, by record timestamp
 	Slots      int64 // a bit for each five minutes that had one
 	Age        int64 // the sum of the seconds by which their event times were before their record timestamps, each up to a day
-	Unreadable [NumAttributes + 2]int64
+	Unreadable [NumDimensions + 2]int64
 	Deliveries int64                    // that were new to the table, by event time
-	Gained     [NumAttributes + 2]int64 // deliveries that got their first value of a field, by event time
+	Gained     [NumDimensions + 2]int64 // deliveries that got their first value of a field, by event time
 	// UnreadableClosings is Unreadable for closed_at, whose absence is not watched.
 	UnreadableClosings int64
 	// Waiting is by how much Deliveries exceeds the deliveries that reached the status which usually supplies a field.
-	Waiting [NumAttributes + 2]int64
+	Waiting [NumDimensions + 2]int64
 	Late    int64 // accepted events that were at least five minutes old, by event time
 	Live    int64 // the most live deliveries, of all topics, while this was the newest hour
 
@@ -48,14 +48,14 @@ type Feed struct {
 	// SilentAt is when count-per-status was running, and last found the topic silent.
 	SilentAt int64
 	// Steps has the status that supplies each field to most deliveries, or 0 for their first event. Leads has its lead in that vote.
-	Steps, Leads [NumAttributes + 2]int64
+	Steps, Leads [NumDimensions + 2]int64
 }
 
 // Step counts the deliveries that moved on from one status to another. From is 0 for new deliveries.
 type Step struct {
 	From, To int64 // numbers of a [Status]
 	Count    int64
-	Gained   [NumAttributes + 2]int64 // those that got their first value of a field
+	Gained   [NumDimensions + 2]int64 // those that got their first value of a field
 }
 
 // LastEvents is a sample of when the live deliveries of a partition had their last events.

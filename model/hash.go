@@ -20,9 +20,9 @@ func (l *Lifecycle) HashEvent(e *Event) uint64 {
 	} else {
 		b = append(b, 0)
 	}
-	for a, v := range &e.Attributes {
+	for a, v := range &e.Dimensions {
 		if v != "" {
-			b = appendHashed(b, Attribute(a).String())
+			b = appendHashed(b, Dimension(a).String())
 			b = appendHashed(b, v)
 		}
 	}

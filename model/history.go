@@ -6,11 +6,11 @@ import (
 	"slices"
 )
 
-// History is a list of the events of one delivery ID, with the attributes that they carried. Of each
+// History is a list of the events of one delivery ID, with the dimensions that they carried. Of each
 // event, only the event time, the status and the sequence are stored.
 type History struct {
 	Events     []OrderKey
-	Attributes []CarriedAttribute
+	Dimensions []CarriedDimension
 
 	Schedule    Schedule    // in a row, only that of earlier deliveries
 	Corrections Corrections // those of an ending, or those of a row together with the ones that it does not show
@@ -26,9 +26,9 @@ type EventReport struct {
 	In    uint16 // as [Event.ReportedIn]
 }
 
-// CarriedAttribute is the value of an attribute in one of [History.Events].
-type CarriedAttribute struct {
-	Attribute Attribute
+// CarriedDimension is the value of a dimension in one of [History.Events].
+type CarriedDimension struct {
+	Dimension Dimension
 	Event     int // an index
 	Value     string
 }
@@ -39,9 +39,9 @@ const (
 	historyVersion = 1 << 4 // the upper half of the first byte
 	historyWide    = 1 << 2 // status codes have four bytes instead of two
 	historyUnit    = 3      // mask of the index in historyUnits
-	attributeBits  = 3
+	dimensionBits  = 3
 
-	// In place of an attribute.
+	// In place of a dimension.
 	historyReport      = 4
 	historyUnmarked    = 5
 	historySchedule    = 6
@@ -81,12 +81,12 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 			b = binary.AppendVarint(b, e.Sequence)
 		}
 	}
-	for _, a := range h.Attributes {
-		b = binary.AppendUvarint(b, uint64(a.Event)<<attributeBits|uint64(a.Attribute))
+	for _, a := range h.Dimensions {
+		b = binary.AppendUvarint(b, uint64(a.Event)<<dimensionBits|uint64(a.Dimension))
 		b = append(binary.AppendUvarint(b, uint64(len(a.Value))), a.Value...)
 	}
 	for _, r := range h.Reports {
-		b = appendHistoryNumbers(b, uint64(r.Event)<<attributeBits|historyReport, r.At-h.Events[r.Event].OccurredAt, int64(r.In))
+		b = appendHistoryNumbers(b, uint64(r.Event)<<dimensionBits|historyReport, r.At-h.Events[r.Event].OccurredAt, int64(r.In))
 	}
 	if h.UnmarkedAt != 0 {
 		b = appendHistoryNumbers(b, historyUnmarked, h.UnmarkedAt-h.Events[0].OccurredAt)
@@ -102,7 +102,7 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	return b
 }
 
-// appendHistoryNumbers appends one or two numbers in the form of an attribute.
+// appendHistoryNumbers appends one or two numbers in the form of a dimension.
 func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
 	value := make([]byte, 0, 2*binary.MaxVarintLen64)
 	for _, n := range numbers {
@@ -114,7 +114,7 @@ func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
 // ReadHistory decodes b into the memory of h. Its strings point into b. A status that the lifecycle
 // no longer has becomes UNKNOWN.
 func (l *Lifecycle) ReadHistory(b string, h *History) error {
-	h.Events, h.Attributes, h.Schedule, h.Corrections = h.Events[:0], h.Attributes[:0], h.Schedule[:0], ""
+	h.Events, h.Dimensions, h.Schedule, h.Corrections = h.Events[:0], h.Dimensions[:0], h.Schedule[:0], ""
 	h.Reports, h.UnmarkedAt = h.Reports[:0], 0
 	r := historyReader{rest: b}
 	header := r.fixed(1)
@@ -140,10 +140,10 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 	for r.rest != "" {
 		place := r.uvarint()
 		value := r.text(r.uvarint())
-		if place>>attributeBits >= n {
+		if place>>dimensionBits >= n {
 			return errHistory
 		}
-		switch a, event := Attribute(place&(1<<attributeBits-1)), int(place>>attributeBits); {
+		switch a, event := Dimension(place&(1<<dimensionBits-1)), int(place>>dimensionBits); {
 		case place == historyCorrections:
 			h.Corrections = Corrections(value)
 		case place == historySchedule:
@@ -156,8 +156,8 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 		case a == historyReport:
 			numbers := historyReader{rest: value}
 			h.Reports = append(h.Reports, EventReport{event, h.Events[event].OccurredAt + numbers.varint(), uint16(numbers.varint())})
-		case a < NumAttributes: // else of a newer release
-			h.Attributes = append(h.Attributes, CarriedAttribute{a, event, value})
+		case a < NumDimensions: // else of a newer release
+			h.Dimensions = append(h.Dimensions, CarriedDimension{a, event, value})
 		}
 	}
 	if _, err := h.Corrections.Read(); r.failed || err != nil {

@@ -26,7 +26,7 @@ func sampleHistory(unit time.Duration) *model.History {
 			{OccurredAt: start.Add(20 * time.Minute).UnixNano(), Status: 4},
 			{OccurredAt: start.Add(19 * time.Minute).UnixNano(), Status: 7, Sequence: -5},
 		},
-		Attributes: []model.CarriedAttribute{{Attribute: model.Region, Event: 2, Value: "서울"}, {Attribute: model.Service, Value: "food"}},
+		Dimensions: []model.CarriedDimension{{Dimension: model.Region, Event: 2, Value: "서울"}, {Dimension: model.Service, Value: "food"}},
 	}
 }
 
@@ -45,7 +45,7 @@ func TestStoredHistoriesStayReadable(t *testing.T) {
 	require.NoError(t, model.BuiltinLifecycle().ReadHistory("\x10\x01\x45\x93\x14\x06\x02\x02kr", &got))
 	require.Equal(t, model.History{
 		Events:     []model.OrderKey{{OccurredAt: 10e9, Status: 1, Sequence: 3}},
-		Attributes: []model.CarriedAttribute{{Attribute: model.Region, Value: "kr"}},
+		Dimensions: []model.CarriedDimension{{Dimension: model.Region, Value: "kr"}},
 	}, got)
 }
 
@@ -91,11 +91,11 @@ func FuzzReadHistory(f *testing.F) {
 			return
 		}
 		require.NotEmpty(t, first.Events)
-		for _, a := range first.Attributes {
+		for _, a := range first.Dimensions {
 			require.Less(t, a.Event, len(first.Events))
 		}
 		require.NoError(t, l.ReadHistory(string(l.AppendHistory(nil, &first)), &second))
-		require.Equal(t, first.Attributes, second.Attributes)
+		require.Equal(t, first.Dimensions, second.Dimensions)
 	})
 }
 

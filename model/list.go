@@ -5,10 +5,10 @@ package model
 type LiveQuery struct {
 	Status *Status          // nil: any
 	Where  []DimensionValue // all must match
-	// Named selects the deliveries that have all these values of named attributes; "" stands for no value.
-	Named   map[string]string
-	OrderID string // "" = any
-	Search  string // a part of the delivery ID or order ID, or a whole named attribute; "" = any
+	// Named selects the deliveries that have all these values of attributes; "" stands for no value.
+	Attributes map[string]string
+	OrderID    string // "" = any
+	Search     string // a part of the delivery ID or order ID, or a whole attribute; "" = any
 	// IDs selects the live deliveries whose ID is a key with the value true; nil: any.
 	IDs map[string]bool
 	// ClaimedBy selects the deliveries that this person has claimed: "" for unclaimed ones, nil for
@@ -58,7 +58,7 @@ const (
 
 // DimensionValue is one value of a counted dimension.
 type DimensionValue struct {
-	Dimension Attribute
+	Dimension Dimension
 	Value     string
 }
 
@@ -83,15 +83,15 @@ type LivePage struct {
 
 // GroupQuery asks for statistics of the live deliveries.
 type GroupQuery struct {
-	By        [][]Attribute // each element is one grouping, by one or two counted dimensions
+	By        [][]Dimension // each element is one grouping, by one or two counted dimensions
 	Where     []DimensionValue
 	Limits    *Limits // the stuck thresholds; not nil
 	Now       int64   // Unix nanoseconds
 	Durations bool    // compute Stays.Median and Stays.P90
 
-	// Closed deliveries are not counted by named attributes, so with either of these, only live ones are counted.
-	Named   map[string]string // as in LiveQuery
-	ByNamed string            // in place of By, one grouping by this named attribute
+	// Closed deliveries are not counted by attributes, so with either of these, only live ones are counted.
+	Attributes  map[string]string // as in LiveQuery
+	ByAttribute string            // in place of By, one grouping by this attribute
 
 	// Promises asks for PromiseCounts, and for the groups that have only closed deliveries.
 	Promises    bool
@@ -99,7 +99,7 @@ type GroupQuery struct {
 
 	// Select, if not nil, limits each grouping by one dimension to the values that it accepts. The other
 	// deliveries form one group, see [LiveGroup.Others].
-	Select func(dimension Attribute, value string) bool
+	Select func(dimension Dimension, value string) bool
 
 	// Compact asks for LiveGroups.Lists in place of LiveGroups.By, whose groups take hundreds of bytes each.
 	Compact bool
@@ -175,3 +175,16 @@ func SumStays(all []Stays) (sum Stays) {
 	}
 	return sum
 }
+
+// These values of a [LiveQuery] select and order the deliveries that need attention. All need its Margins and Now.
+const (
+	// NeedsAttention, as its Promise, selects the deliveries that are at risk, overdue, or stuck by its Stuck.
+	NeedsAttention Punctuality = 255
+	// ByUrgency, as its Order, starts with the deliveries whose promise can still be kept.
+	ByUrgency ListOrder = 255
+	// ByPriority, as its Order, ends with the deliveries that are only near their promise, because most of them arrive on time.
+	ByPriority ListOrder = 254
+)
+
+// RanksByAttention reports whether order sorts by the need for attention.
+func RanksByAttention(order ListOrder) bool { return order == ByUrgency || order == ByPriority }

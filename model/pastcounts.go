@@ -9,7 +9,7 @@ import (
 // PastCounts is a record of the history topic: the counts that were served at one time.
 type PastCounts struct {
 	Position  Position      // every partition is known
-	EventTime int64         // newest event time reflected, Unix nanoseconds; None
+	EventTime int64         // newest event time reflected, Unix nanoseconds, or None if unset
 	Staleness time.Duration // the proven bound at that time
 	Window    time.Duration // how long closed deliveries were counted
 	// Scopes has all deliveries first, and then the values of dimensions.

@@ -19,9 +19,9 @@ type OrderKey struct {
 // Sequenced reports whether the event carries a sequence.
 func (k *OrderKey) Sequenced() bool { return k.Sequence != 0 || k.ZeroSequence }
 
-// AttributeValue is the value of an attribute and the order key of the latest event that carried
+// RowDimension is the value of a dimension and the order key of the latest event that carried
 // it. Key is nil if that is the row's latest event.
-type AttributeValue struct {
+type RowDimension struct {
 	Value string // "" = no event carried it
 	Key   *OrderKey
 }
@@ -43,7 +43,7 @@ type Closing struct {
 type Row struct {
 	Latest     OrderKey // the latest event
 	RawStatus  string   // of the latest event, as Event.RawStatus
-	Attributes [NumAttributes]AttributeValue
+	Dimensions [NumDimensions]RowDimension
 	Timeline   []StatusTimes // ordered by Status, one entry per status seen
 	Watermark  int64         // the eviction watermark when the row was created, or None
 	Summarized Closing       // in the last summary sent; none if there was none or it said REOPENED
@@ -58,7 +58,7 @@ type Row struct {
 	// The remaining fields are zero in most rows.
 
 	// History is an encoded [History] of all deliveries of the ID, if the timeline does not say enough: the
-	// delivery was reopened, for example. Its attributes are those of earlier deliveries. It replaces Repeats.
+	// delivery was reopened, for example. Its dimensions are those of earlier deliveries. It replaces Repeats.
 	History string
 	Since   int64 // when the status began; only with History
 	Changed int64 // the stream time of the last change, if the event was old
@@ -74,7 +74,7 @@ type Row struct {
 
 	UnmarkedAt int64 // the latest time of an event that is [Event.Unmarked]; a row with History has it there
 
-	Named NamedAttributes // see [Row.CurrentNamed]
+	Attributes Attributes // see [Row.CurrentAttributes]
 }
 
 // OpenedAt returns the earliest event time of the delivery.

@@ -1,5 +1,10 @@
 package model
 
+import (
+	"cmp"
+	"slices"
+)
+
 // StatusCount is the number of live or closed deliveries in one status.
 type StatusCount struct {
 	Status string
@@ -68,3 +73,32 @@ type Audit struct {
 	// DriftAt is when a difference was last found, in Unix nanoseconds; 0 if there is none.
 	DriftAt int64
 }
+
+// AllScope is the scope of all deliveries.
+const AllScope = ""
+
+// DimensionScope returns the scope of the deliveries with a value in a dimension. The value ""
+// stands for deliveries without one.
+func DimensionScope(dimension Dimension, value string) string {
+	return dimension.String() + "=" + value
+}
+
+// GreaterDifference returns for each status the one of the two differences that is further from 0.
+func GreaterDifference(a, b []StatusCount) []StatusCount {
+	if len(b) == 0 {
+		return a
+	}
+	all := slices.Clone(a)
+	for _, d := range b {
+		i, found := slices.BinarySearchFunc(all, d.Status, func(c StatusCount, status string) int { return cmp.Compare(c.Status, status) })
+		switch {
+		case !found:
+			all = slices.Insert(all, i, d)
+		case abs(d.Live)+abs(d.Closed) > abs(all[i].Live)+abs(all[i].Closed):
+			all[i] = d
+		}
+	}
+	return all
+}
+
+func abs(n int64) int64 { return max(n, -n) }

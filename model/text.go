@@ -2,12 +2,11 @@ package model
 
 import (
 	"unicode/utf8"
-	"unsafe"
 
 	"deliverystat/internal/jsonvalue"
 )
 
-// MaxText is the maximum length of an ID, status name or attribute, in bytes.
+// MaxText is the maximum length of an ID, status name, dimension value or attribute, in bytes.
 const MaxText = 256
 
 // ValidID reports whether id can name a delivery: 1–256 bytes of valid UTF-8
@@ -34,10 +33,4 @@ func IsPrintable(s string) bool {
 		i += n
 	}
 	return true
-}
-
-// TextOf returns b as a string without copying. b must not change afterwards, and any substring
-// keeps all of b in memory.
-func TextOf(b []byte) string {
-	return unsafe.String(unsafe.SliceData(b), len(b)) //nolint:gosec // a copy of each value would cost more than reading it
 }

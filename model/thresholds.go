@@ -33,28 +33,28 @@ type ValueCalendar struct {
 // matched case-insensitively.
 type ValueLimit struct {
 	Status    Status
-	Dimension Attribute
+	Dimension Dimension
 	Value     string
 	After     time.Duration // 0: none
 }
 
-// Of returns the threshold of a status for a delivery with these attributes, or 0 for none.
-func (l *Limits) Of(status Status, attributes *[NumAttributes]string) time.Duration {
+// Of returns the threshold of a status for a delivery with these dimensions, or 0 for none.
+func (l *Limits) Of(status Status, dimensions *[NumDimensions]string) time.Duration {
 	if l == nil {
 		return 0
 	}
 	for i := len(l.Where) - 1; i >= 0; i-- {
-		if w := &l.Where[i]; w.Status == status && strings.EqualFold(attributes[w.Dimension], w.Value) {
+		if w := &l.Where[i]; w.Status == status && strings.EqualFold(dimensions[w.Dimension], w.Value) {
 			return w.After
 		}
 	}
 	return l.Status[status]
 }
 
-// CalendarOf returns the calendar of a delivery with these attributes, which is nil if all days count.
-func (l *Limits) CalendarOf(attributes *[NumAttributes]string) *Calendar {
+// CalendarOf returns the calendar of a delivery with these dimensions, which is nil if all days count.
+func (l *Limits) CalendarOf(dimensions *[NumDimensions]string) *Calendar {
 	for _, c := range slices.Backward(l.Calendars) {
-		if c.Where == nil || strings.EqualFold(attributes[c.Where.Dimension], c.Where.Value) {
+		if c.Where == nil || strings.EqualFold(dimensions[c.Where.Dimension], c.Where.Value) {
 			return c.Calendar
 		}
 	}
@@ -63,12 +63,12 @@ func (l *Limits) CalendarOf(attributes *[NumAttributes]string) *Calendar {
 
 // StuckAt returns the time after which a live delivery is stuck, or math.MaxInt64 for never. It has waited in its status since
 // waiting, and has been silent since active; neither is before its start.
-func (l *Limits) StuckAt(status Status, attributes *[NumAttributes]string, waiting, active int64) int64 {
-	at, calendar := int64(math.MaxInt64), l.CalendarOf(attributes)
-	if after := l.Of(status, attributes); after > 0 {
+func (l *Limits) StuckAt(status Status, dimensions *[NumDimensions]string, waiting, active int64) int64 {
+	at, calendar := int64(math.MaxInt64), l.CalendarOf(dimensions)
+	if after := l.Of(status, dimensions); after > 0 {
 		at = calendar.Add(waiting, after)
 	}
-	if after := l.Silence.Of(status, attributes); after > 0 {
+	if after := l.Silence.Of(status, dimensions); after > 0 {
 		at = min(at, calendar.Add(active, after))
 	}
 	return at
@@ -76,7 +76,7 @@ func (l *Limits) StuckAt(status Status, attributes *[NumAttributes]string, waiti
 
 // Punctuality returns how a delivery stands with its promise at the time now.
 func (l *Limits) Punctuality(d *Delivery, now int64) Punctuality {
-	switch margin := l.AtRisk.Of(d.Status, &d.Attributes); {
+	switch margin := l.AtRisk.Of(d.Status, &d.Dimensions); {
 	case d.Closed || d.PromisedBy == 0 || !d.Arrival.Awaited():
 		return d.Punctuality
 	case d.PromisedBy < now:

@@ -22,8 +22,8 @@ func TestTheLastMatchingThresholdApplies(t *testing.T) {
 		},
 	}
 	of := func(status model.Status, region, service string) time.Duration {
-		attributes := [model.NumAttributes]string{model.Region: region, model.Service: service}
-		return limits.Of(status, &attributes)
+		dimensions := [model.NumDimensions]string{model.Region: region, model.Service: service}
+		return limits.Of(status, &dimensions)
 	}
 	require.Equal(t, 30*time.Minute, of(created, "seoul", ""))
 	require.Equal(t, 2*time.Hour, of(created, "jeju", ""))

@@ -71,7 +71,7 @@ func from(reason string, d *model.Delivery) int64 {
 }
 
 func dimensionsOf(d *model.Delivery) uint64 {
-	values := d.Attributes
+	values := d.Dimensions
 	values[model.OrderID] = "" // no rule depends on it
 	return xxhash.Sum64String(strings.Join(values[:], "\x00"))
 }
@@ -81,13 +81,13 @@ func (s *State) due(k kind, d *model.Delivery, limits *model.Limits) (at int64, 
 	switch clock := s.checkpoint.Clock.UnixNano(); k {
 	case stuck:
 		waiting, active := codecs.ThresholdStarts(d)
-		at, reason = limits.StuckAt(d.Status, &d.Attributes, waiting, active), silence
-		if after := limits.Of(d.Status, &d.Attributes); after > 0 && limits.CalendarOf(&d.Attributes).Add(waiting, after) == at {
+		at, reason = limits.StuckAt(d.Status, &d.Dimensions, waiting, active), silence
+		if after := limits.Of(d.Status, &d.Dimensions); after > 0 && limits.CalendarOf(&d.Dimensions).Add(waiting, after) == at {
 			reason = timeInStatus
 		}
 		return at, reason, at < clock
 	case atRisk:
-		return d.PromisedBy - int64(limits.AtRisk.Of(d.Status, &d.Attributes)), promiseNear, limits.Punctuality(d, clock) == model.AtRisk
+		return d.PromisedBy - int64(limits.AtRisk.Of(d.Status, &d.Dimensions)), promiseNear, limits.Punctuality(d, clock) == model.AtRisk
 	default:
 		return d.PromisedBy, promisePassed, limits.Punctuality(d, clock) == model.Overdue
 	}

@@ -148,10 +148,10 @@ func (s *State) isUnknown(d *model.Delivery) bool { return s.lifecycle.Name(d.St
 
 // dependsOnField reports whether the missing field of a doubt could have prevented a condition.
 func (s *State) dependsOnField(doubt *warnings.Doubt, k kind, d *model.Delivery) bool {
-	dimension, isDimension := model.ParseAttribute(doubt.Field)
+	dimension, isDimension := model.ParseDimension(doubt.Field)
 	switch {
 	case isDimension:
-		return k != overdue && d.Attributes[dimension] == "" && hasRuleFor(s.rules.limits, dimension)
+		return k != overdue && d.Dimensions[dimension] == "" && hasRuleFor(s.rules.limits, dimension)
 	case doubt.Field == "starts_at": // an unreadable value may have postponed a known start
 		return k == stuck && (d.StartsAt == 0 || doubt.Reason == string(feed.Unreadable))
 	default:
@@ -159,7 +159,7 @@ func (s *State) dependsOnField(doubt *warnings.Doubt, k kind, d *model.Delivery)
 	}
 }
 
-func hasRuleFor(l *model.Limits, dimension model.Attribute) bool {
+func hasRuleFor(l *model.Limits, dimension model.Dimension) bool {
 	if l == nil {
 		return false
 	}

@@ -272,7 +272,7 @@ func TestAMissingFieldConcernsOnlyTheConditionsThatDependOnIt(t *testing.T) {
 		}
 		w.expect(0)
 		d := w.event("D-1", "CREATED", 0)
-		d.Attributes[model.Region] = c.region
+		d.Dimensions[model.Region] = c.region
 		if c.starts {
 			d.StartsAt = d.Since
 		}
@@ -298,7 +298,7 @@ func TestAMissingDimensionConcernsASilenceRuleForThatDimension(t *testing.T) {
 		w := newWorld(t)
 		w.rules = rules{silence: 15 * time.Minute, silenceInSeoul: 5 * time.Hour}
 		w.expect(0)
-		w.event("D-1", "CREATED", 0).Attributes[model.Region] = region
+		w.event("D-1", "CREATED", 0).Dimensions[model.Region] = region
 		w.follow(withIncident(model.Incident{Cause: "absent", Field: "region", At: minute(0).UnixNano(), StreamTime: minute(60).UnixNano()}))
 
 		w.expect(3*time.Hour, want)

@@ -72,7 +72,7 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 		case 2:
 			d.StartsAt = w.now.Add(minutes(t, "start", -60, 20)).UnixNano()
 		case 3:
-			d.Attributes[model.Region] = "seoul"
+			d.Dimensions[model.Region] = "seoul"
 		}
 	}
 	testtier.Check(t, func(t *rapid.T) {

@@ -13,7 +13,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/notify"
 )
 
@@ -40,7 +40,7 @@ func TestANotificationWaitsForTheDelay(t *testing.T) {
 func TestANotificationNamesTheCourier(t *testing.T) {
 	w := enabled(t)
 	w.event("D-1", "CREATED", 0)
-	w.rows["D-1"].Named = named.Of(named.Value{Name: "courier", Text: "Kim"})
+	w.rows["D-1"].Attributes = attr.Of(attr.Value{Name: "courier", Text: "Kim"})
 	raised := w.expect(time.Hour, "D-1 stuck raised time_in_status")[0]
 	require.Equal(t, map[string]string{"courier": "Kim"}, raised.Delivery.Attributes)
 }
@@ -82,7 +82,7 @@ func TestAClearedNotificationHasItsReason(t *testing.T) {
 		"end of a silence": {silent, event("CREATED", 0), []string{"stuck cleared event"}},
 		"higher threshold": {stuck, func(w *world, _ *model.Delivery) { w.rules.stuck = time.Hour }, []string{"stuck cleared rules_changed"}},
 		"higher flag after another event": {stuck, func(w *world, _ *model.Delivery) {
-			w.event("D-1", "CREATED", 0).Attributes[model.OrderID], w.rules.stuck = "O-1", time.Hour
+			w.event("D-1", "CREATED", 0).Dimensions[model.OrderID], w.rules.stuck = "O-1", time.Hour
 			w.restart()
 		}, []string{"stuck cleared rules_changed"}},
 		"region with a higher threshold": {func(w *world) {
@@ -90,7 +90,7 @@ func TestAClearedNotificationHasItsReason(t *testing.T) {
 			w.expect(0)
 			w.expect(2 * delay)
 			stuck(w)
-		}, func(_ *world, d *model.Delivery) { d.Attributes[model.Region] = "seoul" }, []string{"stuck cleared event"}},
+		}, func(_ *world, d *model.Delivery) { d.Dimensions[model.Region] = "seoul" }, []string{"stuck cleared event"}},
 		"promise passes": {
 			atRisk, func(w *world, _ *model.Delivery) { w.now = w.now.Add(10 * time.Minute) },
 			[]string{"at_risk cleared overdue", "overdue raised promise_passed"},

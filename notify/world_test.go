@@ -60,7 +60,7 @@ func (r rules) kinds(d *model.Delivery, at time.Time) (all []string) {
 		return threshold > 0 && at.Sub(time.Unix(0, max(since, d.StartsAt))) > threshold
 	}
 	threshold, silence := r.stuck, r.silence
-	if d.Status == statusOf("CREATED") && d.Attributes[model.Region] == "seoul" {
+	if d.Status == statusOf("CREATED") && d.Dimensions[model.Region] == "seoul" {
 		threshold, silence = cmp.Or(r.stuckInSeoul, threshold), cmp.Or(r.silenceInSeoul, silence)
 	}
 	if exceeds(d.Since, threshold) || exceeds(d.LastEventAt, silence) {

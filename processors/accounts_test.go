@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs/stored"
 	"deliverystat/health/ledger"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/model"
@@ -174,7 +175,7 @@ func TestABacklogThatArrivesTooLateIsOutstandingUnderItsSource(t *testing.T) {
 	p.run()
 	c := p.count(backlog...)
 	require.Equal(t, []string{"orders/late 5"}, warned(c))
-	require.Contains(t, c.Rejections[0].String(), "deliverystat reconcile FILE --as-of=now --repair")
+	require.Contains(t, warnings.Of(&warnings.Facts{Counts: c})[0].Detail, "deliverystat reconcile FILE --as-of=now --repair")
 }
 
 func TestAReplayThatComesTooLateKeepsAWarning(t *testing.T) {

@@ -36,7 +36,7 @@ func runProfile(t *testing.T, profile string, records ...fakeRecord) *firstStage
 // describe returns the status of the delivery a, its region, and the hours at which it opened and closed.
 func (f *firstStage) describe() string {
 	d, hours := f.deliveries()["a"], func(at int64) float64 { return time.Duration(at - sec(0)).Hours() }
-	text := fmt.Sprintf("%s in %q from %g", f.cfg.Settings.Lifecycle.Name(d.Status), d.Attributes[model.Region], hours(mustRow(f.t.(*testing.T), f, "a").OpenedAt()))
+	text := fmt.Sprintf("%s in %q from %g", f.cfg.Settings.Lifecycle.Name(d.Status), d.Dimensions[model.Region], hours(mustRow(f.t.(*testing.T), f, "a").OpenedAt()))
 	if d.Closed {
 		text += fmt.Sprint(" to ", hours(d.ClosedAt))
 	}
@@ -89,7 +89,7 @@ func TestASecondAttemptIsLateByTheFirstPromise(t *testing.T) {
 		}
 		require.Equal(t, []string{"FAILED", "REOPENED", "DELIVERED"}, outcomes)
 		require.Contains(t, f.summaries()["a"][2], `"delay_seconds":`+fmt.Sprint(int(pause-10*hour)))
-		require.Equal(t, [...]string{order, "", "west", ""}, f.deliveries()["a"].Attributes)
+		require.Equal(t, [...]string{order, "", "west", ""}, f.deliveries()["a"].Dimensions)
 	}
 }
 

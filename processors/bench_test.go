@@ -30,7 +30,7 @@ func BenchmarkApply(b *testing.B) {
 // endEpoch every 5,000 events. What the epoch writes is not measured.
 func BenchmarkDeliveryStateEvent(b *testing.B) {
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	const deliveries = 50_000
 	names := []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"}
 	var records []fakeRecord

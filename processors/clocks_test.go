@@ -41,7 +41,7 @@ func TestClocksOfReplicasDecideNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			topics := processors.NewTopics("", "")
+			topics := model.NewTopics("", "")
 			brokers := strictBroker(t, topics, c.accepts)
 			client, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 				kgo.ConsumeTopics(topics.DeliveryTable, topics.DeadLetters), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
@@ -76,7 +76,7 @@ func TestClocksOfReplicasDecideNothing(t *testing.T) {
 }
 
 // runSource runs what republishes the topic orders, and the first stage.
-func runSource(t *testing.T, brokers []string, topics processors.Topics, now func() time.Time) {
+func runSource(t *testing.T, brokers []string, topics model.Topics, now func() time.Time) {
 	t.Helper()
 	s := eternalSettings()
 	s.MaxFuture = 10 * time.Minute
@@ -108,7 +108,7 @@ func runUntilCleanup(t *testing.T, runtimes ...*exactlyonce.Runtime) {
 
 // strictBroker is a broker that rejects records that are too far ahead, as Kafka 4
 // does from an hour on.
-func strictBroker(t *testing.T, topics processors.Topics, accepts time.Duration) []string {
+func strictBroker(t *testing.T, topics model.Topics, accepts time.Duration) []string {
 	t.Helper()
 	c := kafkatest.Start(t, kfake.SeedTopics(1, "orders", topics.Events, topics.Tallies, topics.DeadLetters, topics.Summaries))
 	for _, table := range []string{topics.DeliveryTable, topics.Endings} {

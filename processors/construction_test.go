@@ -127,7 +127,7 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 	for seed := range testtier.Seeds(t, scenarios) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		s := inHours(int(seed % 3))
-		s.AbandonAfter, s.Dimensions = 0, []model.Attribute{model.Region}
+		s.AbandonAfter, s.Dimensions = 0, []model.Dimension{model.Region}
 		s.RememberEndings *= 3 // longer than any scenario
 		want, events := map[string]truth{}, []builtEvent(nil)
 		for i := range 8 {
@@ -177,5 +177,5 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 
 func truthOf(s *counting.Settings, d model.Delivery) truth {
 	opened := slices.MinFunc(d.Timeline, func(a, b model.StatusTimes) int { return cmp.Compare(a.First, b.First) })
-	return truth{s.Lifecycle.Name(d.Status), d.Attributes[model.Region], opened.First, d.ClosedAt}
+	return truth{s.Lifecycle.Name(d.Status), d.Dimensions[model.Region], opened.First, d.ClosedAt}
 }

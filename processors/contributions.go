@@ -110,8 +110,8 @@ func (c *contributions) apply(t *model.Tally, now time.Time) (drift []model.Stat
 	return drift
 }
 
-// drift returns by how much the changed scopes of a full tally differ from the stored ones. Buckets come
-// and go with an upgrade or a rollback, which is no drift.
+// drift returns by how much the changed scopes of a full tally differ from the stored ones. A stored tally
+// may lack the time buckets of closed deliveries, which is no drift.
 func (c *contributions) drift(partition int32, changed, stored []model.ScopeCounts) []model.StatusCount {
 	_, hasBuckets := c.rows.get(partition, closings.Marker)
 	if hasBuckets && !slices.ContainsFunc(changed, func(sc model.ScopeCounts) bool { return sc.Scope == closings.Marker }) {
@@ -164,16 +164,16 @@ func (c *contributions) recount() (wrong []string) {
 			}
 		}
 		scope := c.rows.scopes.Key(id)
-		if stored && len(difference) == 0 && (contributed || scope == AllScope) {
+		if stored && len(difference) == 0 && (contributed || scope == model.AllScope) {
 			continue
 		}
-		if stored || scope != AllScope {
+		if stored || scope != model.AllScope {
 			wrong = append(wrong, scope)
 		}
 		c.loopback(codecs.TotalKey(scope), difference)
 	}
-	if _, stored := c.rows.get(totalRow, AllScope); !stored {
-		c.loopback(codecs.TotalKey(AllScope), []model.StatusCount{})
+	if _, stored := c.rows.get(totalRow, model.AllScope); !stored {
+		c.loopback(codecs.TotalKey(model.AllScope), []model.StatusCount{})
 	}
 	return wrong
 }

@@ -18,7 +18,7 @@ import (
 //
 // In production, [contributions] calls the callbacks inside a Kafka transaction, loopbacks included;
 // countperstatus_test.go runs them on a stock goka.Processor.
-func countPerStatusGraph(t *Topics, tallies, counts goka.Codec) *goka.GroupGraph {
+func countPerStatusGraph(t *model.Topics, tallies, counts goka.Codec) *goka.GroupGraph {
 	return goka.DefineGroup(goka.Group(t.CountsGroup),
 		goka.Input(goka.Stream(t.Tallies), tallies, onTally),
 		goka.Loop(counts, onLoopback),
@@ -63,7 +63,7 @@ func replaceContribution(ctx goka.Context, scope string, counts []model.StatusCo
 func addToTotal(ctx goka.Context, scope string, difference []model.StatusCount) {
 	total, _ := ctx.Value().([]model.StatusCount)
 	total = addCounts(total, difference, +1)
-	if len(total) == 0 && scope != AllScope { // readers need the total of all deliveries even if it is 0
+	if len(total) == 0 && scope != model.AllScope { // readers need the total of all deliveries even if it is 0
 		ctx.Delete() // tombstone
 	} else {
 		ctx.SetValue(total)

@@ -28,7 +28,7 @@ type CountPerStatusConfig struct {
 	// Runtime configures the Kafka side; Graph, Callbacks and NewState are set by
 	// NewCountPerStatus.
 	Runtime         exactlyonce.Config
-	Topics          Topics
+	Topics          model.Topics
 	InputPartitions int32 // partitions of the input of the first stage
 	// Settings say when a warning about shifted event times expires; default DefaultSettings.
 	Settings *counting.Settings
@@ -58,7 +58,7 @@ func NewCountPerStatus(cfg CountPerStatusConfig) (*exactlyonce.Runtime, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
-	cfg.Runtime.Graph = cfg.Topics.CountPerStatus()
+	cfg.Runtime.Graph = CountPerStatusGraph(&cfg.Topics)
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Topics.Tallies: exactlyonce.CallbackOf((*countsState).consume)}
 	// There are few tallies, and their delay makes every response older.
 	if rows := cfg.Runtime.CommitInterval; rows > 0 {

@@ -11,6 +11,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/records"
 )
 
@@ -19,7 +20,7 @@ type LatestDeliveryConfig struct {
 	// Runtime configures the Kafka side; Graph, Callbacks and NewState are set by
 	// NewLatestDelivery.
 	Runtime  exactlyonce.Config
-	Topics   Topics
+	Topics   model.Topics
 	Settings *counting.Settings
 	Decoder  *input.Decoder
 	Metrics  *Metrics // default: counted and not exported
@@ -87,14 +88,14 @@ func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
-	cfg.Runtime.Graph = cfg.Topics.LatestDelivery()
+	cfg.Runtime.Graph = LatestDeliveryGraph(&cfg.Topics)
 	cfg.Runtime.SideTable = cfg.Topics.Endings
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Topics.Events: exactlyonce.CallbackOf((*deliveryState).consume)}
 	for _, source := range cfg.Sources {
 		cfg.Runtime.InputWriters = append(cfg.Runtime.InputWriters, cfg.Topics.NormalizeGroup(source))
 	}
 	cfg.Runtime.WaitedUpstream = func(r *kafka.Record) bool { return records.IsRepublished(r) || records.IsForwarded(r) }
-	cfg.Runtime.PartitionsAdded = func(was, is int) error { return &PartitionsError{cfg.Topics.Events, was, is} }
+	cfg.Runtime.PartitionsAdded = func(was, is int) error { return &model.PartitionsError{cfg.Topics.Events, was, is} }
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newDeliveryState(&cfg) }
 	return exactlyonce.New(cfg.Runtime)
 }

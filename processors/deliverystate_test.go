@@ -117,7 +117,7 @@ func TestCheckpointRowIsWrittenLast(t *testing.T) {
 	require.Equal(t, model.CheckpointRowKey, f.log[len(f.log)-1].Key)
 	require.Empty(t, cmp.Diff(&model.CheckpointRow{
 		Partitions: 1,
-		TopicID: "events-1", Next: 3, Position: 3, StreamTime: sec(9), Watermark: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
+		TopicID:    "events-1", Next: 3, Position: 3, StreamTime: sec(9), Watermark: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
 		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(), Described: usualEntries(),
 		Endings: model.Endings{Reach: sec(2), Until: sec(7), InputStart: model.None, Generation: 1, Epochs: 1, Swept: sec(2)},
 	}, f.checkpointRow()))
@@ -436,7 +436,7 @@ func TestRowsAreFoundInTheCacheTheEpochsAndTheTable(t *testing.T) {
 // copies: whatever is kept would keep all that was fetched with the record.
 func TestStateKeepsNothingOfARecord(t *testing.T) {
 	s := shortSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	records := []fakeRecord{
 		wire("a", "CREATED", 1, "region", "seoul", "order_id", "o-a"), wire("b", "CREATED", 1, "region", "busan"),
 		wire("a", "sent", 2, "event_id", "e-2"), wire("b", "DELIVERED", 2), wire("a", "DELIVERED", 3, "region", "jeju"),
@@ -548,7 +548,7 @@ func TestEpochIsWrittenBesideTheNextOne(t *testing.T) {
 	require.Equal(t, n, rows)
 	f.commit()
 	f.drain()
-	require.Equal(t, map[string]int64{"live ASSIGNED": n}, told(f.tallies())[processors.AllScope])
+	require.Equal(t, map[string]int64{"live ASSIGNED": n}, told(f.tallies())[model.AllScope])
 }
 
 func TestAPartitionRetainedThroughARebalanceReadsNoRows(t *testing.T) {
@@ -560,7 +560,7 @@ func TestAPartitionRetainedThroughARebalanceReadsNoRows(t *testing.T) {
 	f.rebalance()
 	f.drain()
 
-	require.Equal(t, map[string]int64{"live ASSIGNED": 1}, told(f.tallies())[processors.AllScope])
+	require.Equal(t, map[string]int64{"live ASSIGNED": 1}, told(f.tallies())[model.AllScope])
 }
 
 func TestSummariesAreEncodedBesideTheNextEpoch(t *testing.T) {

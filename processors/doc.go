@@ -97,8 +97,8 @@
 // may be written later. Readers apply [counting.Settings.RowState] with the partition's checkpoint row,
 // and get the same result before and after that write.
 //
-// The latest event of a row is the greatest in a total order, so arrival order and duplicates do
-// not matter. Old events of an evicted delivery do not create a new row, because they are merged
+// The latest event of a row is the greatest in a total order, so arrival order and duplicates do not matter for it.
+// The exceptions, such as tombstones, are in processorstest/exemptions.go. Old events of an evicted delivery do not create a new row, because they are merged
 // with its ending. An event of an unknown delivery is late if it is not newer than [counting.StreamTime.Reach],
 // unless it has [records.HeaderAcceptLate].
 //
@@ -126,8 +126,8 @@
 //     never a row's status. The tombstones and summaries of a jump in stream time are spread over several
 //     epochs. An evicted row is never written again, so its summary and its ending commit with its tombstone.
 //   - The baseline of a topic (Feed.Past) is the row t/~ plus the recent hours in the checkpoint row. Whatever
-//     writes that row must append the baselines, and empty the recent hours in the same transaction. Older
-//     releases refuse a counts table with another kind of key.
+//     writes that row must append the baselines, and empty the recent hours in the same transaction. The
+//     baselines have no row of their own, because the stored format has only the keys of counts.
 //
 // # Changing a callback
 //

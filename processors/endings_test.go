@@ -195,7 +195,7 @@ func TestTheReachOfARebuiltTableDoesNotDependOnTheWallClock(t *testing.T) {
 func TestTheEndingOfAnOrdinaryDeliveryIsSmall(t *testing.T) {
 	const id = "123e4567-e89b-12d3-a456-42661417400f"
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	f := newFirstStage(t, s)
 	for i, name := range []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"} {
 		f.produce(wire(id, name, float64(i)*600.125, "region", "seoul", "order_id", "O-123456789", "event_id", id))

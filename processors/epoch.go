@@ -67,7 +67,7 @@ func (ep *epoch) recycle() {
 type deliveryEpoch struct {
 	*epoch
 	settings *counting.Settings
-	topics   *Topics
+	topics   *model.Topics
 }
 
 // Write implements exactlyonce.Epoch. The checkpoint row is the last row: a reader that has it

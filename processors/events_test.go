@@ -26,7 +26,7 @@ func shortSettings() *counting.Settings {
 		Lateness:     5 * time.Second,
 		AbandonAfter: 20 * time.Second,
 		MaxFuture:    time.Hour,
-		Dimensions:   []model.Attribute{model.Region},
+		Dimensions:   []model.Dimension{model.Region},
 	}
 }
 

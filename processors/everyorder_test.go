@@ -41,7 +41,7 @@ func TestEveryOrderOfArrival(t *testing.T) {
 
 func (f *family) settings(t *testing.T, final bool) *counting.Settings {
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	s.TerminalSkew = f.skew
 	s.OrderBy = cmp.Or(f.orderBy, s.OrderBy)
 	if final {

@@ -84,7 +84,7 @@ func withSequence(n int) detail {
 
 func withRegion(region string) detail {
 	return func(e *model.Event) string {
-		e.Attributes[model.Region] = region
+		e.Dimensions[model.Region] = region
 		return " in " + region
 	}
 }

@@ -203,7 +203,7 @@ func (x *explorer) result(state storedState) map[processorstest.Aspects]any {
 	return map[processorstest.Aspects]any{
 		processorstest.Status:     s.Lifecycle.Name(st.Status),
 		processorstest.Promises:   [...]any{row.Schedule.Times(), s.Arrival(row)},
-		processorstest.Dimensions: strings.Clone(row.Attributes[model.Region].Value),
+		processorstest.Dimensions: strings.Clone(row.Dimensions[model.Region].Value),
 		processorstest.Since:      counting.FormatTime(since),
 	}
 }

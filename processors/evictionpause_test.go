@@ -176,10 +176,10 @@ func TestPropertyAReplayFollowsThePauses(t *testing.T) {
 		replay.FollowPauses(math.MaxInt64)
 		inTable, replayed := map[string]string{}, map[string]string{}
 		for id, d := range f.deliveries() {
-			inTable[id] = fmt.Sprint(d.Status, d.Attributes[model.OrderID])
+			inTable[id] = fmt.Sprint(d.Status, d.Dimensions[model.OrderID])
 		}
 		for id, row := range replay.Rows() {
-			replayed[id] = fmt.Sprint(row.Latest.Status, row.Attributes[model.OrderID].Value)
+			replayed[id] = fmt.Sprint(row.Latest.Status, row.Dimensions[model.OrderID].Value)
 		}
 		require.Equal(t, inTable, replayed)
 		require.Equal(t, checkpoint.Watermark, replay.StreamTime().Watermark)

@@ -45,7 +45,7 @@ func scenarioOf(x *processorstest.Exemption) scenario {
 	if x.Example.Profile != "" {
 		s.Lifecycle = processorstest.LifecycleOf(x.Example.Profile)
 	}
-	s.Dimensions = []model.Attribute{model.Region, model.Service}
+	s.Dimensions = []model.Dimension{model.Region, model.Service}
 	if x.Example.BySequence {
 		s.OrderBy = counting.BySequence
 	}

@@ -185,7 +185,7 @@ func TestAProfileReadsTheKeyOfACopy(t *testing.T) {
 	f.readCopies()
 
 	require.Empty(t, f.letters())
-	require.Equal(t, "order-1", f.deliveries()[localID].Attributes[model.OrderID])
+	require.Equal(t, "order-1", f.deliveries()[localID].Dimensions[model.OrderID])
 }
 
 func TestBeforeTheRolloutACopyHasTheDeliveryIDAsItsKey(t *testing.T) {

@@ -33,7 +33,7 @@ func countsByStatus(list []model.StatusCount) counts {
 // stockProcessor is an unmodified goka.Processor under goka/tester.
 type stockProcessor struct {
 	t         *testing.T
-	topics    Topics
+	topics    model.Topics
 	tester    *tester.Tester
 	processor *goka.Processor
 	table     goka.Table
@@ -90,7 +90,7 @@ type stockLatestDelivery struct {
 
 func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	t.Helper()
-	p := &stockLatestDelivery{stockProcessor: stockProcessor{topics: NewTopics("", "")}}
+	p := &stockLatestDelivery{stockProcessor: stockProcessor{topics: model.NewTopics("", "")}}
 	l := &latestDelivery{settings: counting.DefaultSettings(), summaries: goka.Stream(p.topics.Summaries), endings: goka.Table(p.topics.Endings), stream: counting.NewStreamTime()}
 	l.tally = newTally(l.settings, &l.stream)
 	decoder, err := input.NewDecoder(input.FormatNative, l.settings.Lifecycle)
@@ -202,7 +202,7 @@ type stockCountPerStatus struct{ stockProcessor }
 
 func startCountPerStatus(t *testing.T) *stockCountPerStatus {
 	t.Helper()
-	p := &stockCountPerStatus{stockProcessor{topics: NewTopics("", "")}}
+	p := &stockCountPerStatus{stockProcessor{topics: model.NewTopics("", "")}}
 	tallies := &funcCodec{
 		func(value any) ([]byte, error) { return stored.AppendTally(nil, value.(*model.Tally)), nil },
 		func(data []byte) (any, error) { return stored.ReadTally(data) },

@@ -136,11 +136,11 @@ func TestEntryMapTellsKeysOfOneHashApart(t *testing.T) {
 // What is empty leaves nothing in memory, however many values come and go.
 func TestTallyRemovesEmptyScopes(t *testing.T) {
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	tl := newTally(s, new(counting.NewStreamTime()))
 	for i := range 10 {
 		row := &model.Row{}
-		row.Attributes[model.Region].Value = fmt.Sprint(i)
+		row.Dimensions[model.Region].Value = fmt.Sprint(i)
 		d := &delivery{RowState: counting.RowState{Status: 1, ClosedAt: model.None}, scopes: tl.setOf(&delivery{row: row}, 0)}
 		tl.add(d, +1)
 		if i%2 == 0 {
@@ -159,10 +159,10 @@ func TestTallyRemovesEmptyScopes(t *testing.T) {
 // which must not stay in memory for them.
 func TestTallyCopiesTheValuesOfARow(t *testing.T) {
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	value := []byte("seoul")
 	row := &model.Row{}
-	row.Attributes[model.Region].Value = unsafe.String(&value[0], len(value)) //nolint:gosec // what the decoder does with the bytes of a record
+	row.Dimensions[model.Region].Value = unsafe.String(&value[0], len(value)) //nolint:gosec // what the decoder does with the bytes of a record
 	tl := newTally(s, new(counting.NewStreamTime()))
 	tl.add(&delivery{RowState: counting.RowState{Status: 1, ClosedAt: model.None}, scopes: tl.setOf(&delivery{row: row}, 0)}, +1)
 

@@ -34,7 +34,7 @@ const (
 )
 
 // graph returns the group graph.
-func (l *latestDelivery) graph(t *Topics, events, summaries, table goka.Codec, more ...goka.Edge) *goka.GroupGraph {
+func (l *latestDelivery) graph(t *model.Topics, events, summaries, table goka.Codec, more ...goka.Edge) *goka.GroupGraph {
 	return goka.DefineGroup(goka.Group(t.DeliveryGroup), append(more,
 		goka.Input(goka.Stream(t.Events), events, l.onEvent),
 		goka.Visitor(expiryVisitor, l.onExpiry),
@@ -65,13 +65,13 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	in.change.SetStep(known, merged.Row, l.settings.Lifecycle)
 	switch {
 	case merged.Row == known:
-		if old != nil { // the ending of an evicted delivery keeps no named attributes
-			l.updateNamed(ctx, old, l.settings.NamedAfter(old.row, known, in.event))
+		if old != nil { // the ending of an evicted delivery keeps no attributes
+			l.updateAttributes(ctx, old, l.settings.AttributesAfter(old.row, known, in.event))
 		}
 	case old == nil && known != nil && l.settings.Absorbs(known, merged.Row):
 		l.updateEnding(ctx, in, known, merged.Row)
 	default:
-		merged.Row.Named = l.settings.NamedAfter(known, merged.Row, in.event)
+		merged.Row.Attributes = l.settings.AttributesAfter(known, merged.Row, in.event)
 		l.limitHeld(old, merged.Row)
 		next := l.deliveryOf(merged.Row, old)
 		l.retractAndAdd(old, next)
@@ -80,14 +80,14 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	}
 }
 
-// updateNamed stores the named attributes after a record that adds nothing else. No count changes.
-func (l *latestDelivery) updateNamed(ctx goka.Context, old *delivery, values model.NamedAttributes) {
-	if values == old.row.Named {
+// updateAttributes stores the attributes after a record that adds nothing else. No count changes.
+func (l *latestDelivery) updateAttributes(ctx goka.Context, old *delivery, values model.Attributes) {
+	if values == old.row.Attributes {
 		return
 	}
 	l.next = *old
 	l.next.row = new(*old.row)
-	l.next.row.Named = values
+	l.next.row.Attributes = values
 	l.summarizeChange(ctx, old, nil, &l.next, nil)
 	ctx.SetValue(&l.next)
 }

@@ -113,7 +113,7 @@ func (s *partitionState) contributions(settings *counting.Settings) map[string]m
 		name := settings.Lifecycle.Name(settings.RowState(&row, s.Stream).Status)
 		all[id] = map[string]string{"": name}
 		for _, d := range settings.Dimensions {
-			all[id][fmt.Sprintf("%s=%s", d, row.Attributes[d].Value)] = name
+			all[id][fmt.Sprintf("%s=%s", d, row.Dimensions[d].Value)] = name
 		}
 	}
 	return all

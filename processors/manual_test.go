@@ -84,7 +84,7 @@ func TestSummaryOfTheManualIsSent(t *testing.T) {
 		require.NoError(t, err)
 		event := model.Event{DeliveryID: "D-1", OccurredAt: at.UnixNano()}
 		event.Status, _ = settings.Lifecycle.Parse(step.status)
-		event.Attributes[model.OrderID], event.Attributes[model.Region] = "O-77", "seoul"
+		event.Dimensions[model.OrderID], event.Dimensions[model.Region] = "O-77", "seoul"
 		replay.Apply(&input.Record{Key: "D-1", Timestamp: at.UnixNano()}, &input.Decoded{Event: event}, false)
 		end = model.Closing{Status: event.Status, ClosedAt: event.OccurredAt}
 	}

@@ -12,6 +12,7 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/tablestore"
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/simulator"
 )
@@ -76,7 +77,7 @@ func benchmarkMarket(b *testing.B, promised float64, span time.Duration) {
 	b.ReportAllocs()
 	for b.Loop() {
 		b.StopTimer()
-		cfg := processors.LatestDeliveryConfig{Topics: processors.NewTopics("", ""), Settings: s, Decoder: decoder}
+		cfg := processors.LatestDeliveryConfig{Topics: model.NewTopics("", ""), Settings: s, Decoder: decoder}
 		processors.ShareDrifts(&cfg)
 		var tables [len(records)]countedTable
 		var states [len(records)]exactlyonce.State

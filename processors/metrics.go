@@ -245,7 +245,7 @@ func newRepairMetric(f promauto.Factory) repairMetric {
 		Name: "deliverystat_invalid_attributes_total",
 		Help: "Invalid optional fields of accepted events, by field and action: trimmed or dropped. Counted at commit; sum over replicas.",
 	}, []string{"field", "action"})}
-	m.add(records.RepairCounts{input.AllRepairs | input.ScheduleRepairs | input.ClosingRepairs | input.NamedRepairs: 0})
+	m.add(records.RepairCounts{input.AllRepairs | input.ScheduleRepairs | input.ClosingRepairs | input.AttributeRepairs: 0})
 	return m
 }
 

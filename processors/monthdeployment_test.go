@@ -68,7 +68,7 @@ func newNotifyingDeployment(t *testing.T, l *model.Lifecycle, limits *model.Limi
 	p.deployment = newDeployment(t, 0, 2, func(s *counting.Settings) {
 		*s = *counting.DefaultSettings()
 		s.Lifecycle = l
-		s.Dimensions = []model.Attribute{model.Service}
+		s.Dimensions = []model.Dimension{model.Service}
 		p.settings = s
 	})
 	p.table = &monthTable{p: p, live: map[string]model.Delivery{}}
@@ -278,7 +278,7 @@ func (m *monthTable) Get(id string) (d model.Delivery, _ model.Reflected, found,
 
 func (m *monthTable) Attention(_ context.Context, limits *model.Limits, now int64, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
 	for id, d := range m.live {
-		stuck := limits.StuckAt(d.Status, &d.Attributes, d.Since, d.LastEventAt) < now
+		stuck := limits.StuckAt(d.Status, &d.Dimensions, d.Since, d.LastEventAt) < now
 		promise := limits.Punctuality(&d, now)
 		if stuck || promise != model.NotJudged {
 			yield([]byte(id), d.Status, stuck, promise)

@@ -90,7 +90,7 @@ func TestADimensionRemovedAndAddedAgain(t *testing.T) {
 	require.Equal(t, counts{"": {"live ASSIGNED": 1, "closed DELIVERED": 1}}, count())
 
 	again := without
-	again.Dimensions = []model.Attribute{model.Region}
+	again.Dimensions = []model.Dimension{model.Region}
 	f.reconfigure(&again)
 	require.Equal(t, counts{"": {"live ASSIGNED": 1, "closed DELIVERED": 1}, "region=daegu": {"live ASSIGNED": 1}, "region=busan": {"closed DELIVERED": 1}}, count())
 }

@@ -13,6 +13,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/model"
 	"deliverystat/processors/monitor"
 	"deliverystat/processors/republish"
 )
@@ -23,7 +24,7 @@ type NormalizeConfig struct {
 	// NewNormalize. Client.Hasher is the key hash of the input of the first
 	// stage.
 	Runtime  exactlyonce.Config
-	Topics   Topics
+	Topics   model.Topics
 	Source   string // topic
 	Settings *counting.Settings
 	Decoder  *input.Decoder     // of the records of the source; their keys do not matter
@@ -56,7 +57,7 @@ func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 	}
 	shared := cfg.complete()
 	cfg.Runtime.MaxEpochEvents = cmp.Or(cfg.Runtime.MaxEpochEvents, sourceEpochEvents)
-	cfg.Runtime.Graph = cfg.Topics.Normalize(cfg.Source)
+	cfg.Runtime.Graph = NormalizeGraph(&cfg.Topics, cfg.Source)
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Source: exactlyonce.CallbackOf((*republish.State).Consume)}
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return republish.NewState(shared) }
 	if cfg.Schemas != nil {

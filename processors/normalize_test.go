@@ -37,7 +37,7 @@ func newSource(t failer, records ...fakeRecord) *source {
 	require.NoError(t, err)
 	src := &source{decoder: decoder.AnyKey(), metrics: prometheus.NewRegistry()}
 	src.cfg = processors.NormalizeConfig{
-		Topics: processors.NewTopics("", ""), Source: "orders", Settings: s, Decoder: src.decoder,
+		Topics: model.NewTopics("", ""), Source: "orders", Settings: s, Decoder: src.decoder,
 		Metrics: processors.NewSourceMetrics(src.metrics, []string{"orders"}, processors.NewMetrics(src.metrics, s.Lifecycle)),
 	}
 	input := &fakeTopic{name: "orders", id: "orders-1", records: records}

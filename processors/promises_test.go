@@ -221,7 +221,7 @@ func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now i
 		if d.Closed && d.ClosedAt < since {
 			continue
 		}
-		rules := desk.model(d.Attributes[model.Region])
+		rules := desk.model(d.Dimensions[model.Region])
 		is, arrival := v.reference.Judge(id, rules, now), v.reference.Arrival(id)
 		arrived := arrival.At != 0 && arrival.At >= since
 		v.reached.count("live after its arrival", !d.Closed && arrived)
@@ -233,7 +233,7 @@ func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now i
 			"live": !d.Closed, "closed": d.Closed, "with promise": !d.Closed && d.PromisedBy != 0,
 		} {
 			if v.reached.count(verdict, holds); holds {
-				want[fmt.Sprint(d.Attributes[model.Region], d.Status, verdict)]++
+				want[fmt.Sprint(d.Dimensions[model.Region], d.Status, verdict)]++
 				lists[verdict] = append(lists[verdict], id)
 			}
 		}
@@ -241,7 +241,7 @@ func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now i
 	}
 
 	groups, ready := v.deliveries.Groups(context.Background(), &model.GroupQuery{
-		By: [][]model.Attribute{{model.Region}}, Limits: desk.limits, Now: now, Promises: true,
+		By: [][]model.Dimension{{model.Region}}, Limits: desk.limits, Now: now, Promises: true,
 	})
 	require.True(v.t, ready)
 	require.Equal(v.t, since, groups.Window.Since)
@@ -261,7 +261,7 @@ func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now i
 	require.Equal(v.t, want, got, "counts at hour %d", hourOf(now))
 
 	stuckAt := func(d *model.Delivery) int64 {
-		return desk.limits.StuckAt(d.Status, &d.Attributes, max(d.Since, d.StartsAt), max(d.LastEventAt, d.StartsAt))
+		return desk.limits.StuckAt(d.Status, &d.Dimensions, max(d.Since, d.StartsAt), max(d.LastEventAt, d.StartsAt))
 	}
 	v.checkList(lists["stuck"], model.LiveQuery{Stuck: desk.limits, Now: now, Order: model.ByExcess}, stuckAt)
 	v.checkList(lists["stuck"], model.LiveQuery{Stuck: desk.limits, Now: now, Order: model.ByRecency}, func(d *model.Delivery) int64 { return -stuckAt(d) })

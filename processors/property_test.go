@@ -272,7 +272,7 @@ func TestPropertyVerdicts(t *testing.T) {
 			require.Equal(t, m.Reach, replay.StreamTime().Reach, "%s", &log)
 			var sum int64
 			for _, sc := range replay.Counts() {
-				if sc.Scope == processors.AllScope {
+				if sc.Scope == model.AllScope {
 					for _, n := range sc.Counts {
 						require.GreaterOrEqual(t, min(n.Live, n.Closed), int64(0))
 						sum += n.Live + n.Closed

@@ -32,7 +32,7 @@ func newFirstStage(t failer, s *counting.Settings, records ...fakeRecord) *first
 	require.NoError(t, err)
 	f := &firstStage{now: epochStart}
 	f.cfg = processors.LatestDeliveryConfig{
-		Topics:   processors.NewTopics("", ""),
+		Topics:   model.NewTopics("", ""),
 		Settings: s,
 		Decoder:  decoder,
 		Now:      func() time.Time { return f.now },
@@ -171,7 +171,7 @@ func told(tallies []*model.Tally) counts {
 		}
 		for _, sc := range t.Scopes {
 			delete(c, sc.Scope)
-			if len(sc.Counts) > 0 || sc.Scope == processors.AllScope {
+			if len(sc.Counts) > 0 || sc.Scope == model.AllScope {
 				c.add(sc.Scope, sc.Counts)
 			}
 		}
@@ -188,7 +188,7 @@ func (f *firstStage) recountFrom(since int64) counts {
 }
 
 func countDeliveries(s *counting.Settings, deliveries map[string]model.Delivery, since int64) counts {
-	c := counts{processors.AllScope: {}}
+	c := counts{model.AllScope: {}}
 	for _, d := range deliveries {
 		if d.Closed && d.ClosedAt < since {
 			continue
@@ -197,9 +197,9 @@ func countDeliveries(s *counting.Settings, deliveries map[string]model.Delivery,
 		if d.Closed {
 			n.Live, n.Closed = 0, 1
 		}
-		c.add(processors.AllScope, []model.StatusCount{n})
+		c.add(model.AllScope, []model.StatusCount{n})
 		for _, dim := range s.Dimensions {
-			c.add(processors.DimensionScope(dim, d.Attributes[dim]), []model.StatusCount{n})
+			c.add(model.DimensionScope(dim, d.Dimensions[dim]), []model.StatusCount{n})
 		}
 	}
 	return c
@@ -213,7 +213,7 @@ type secondStage struct {
 }
 
 func newSecondStage(t failer, partitions int32) *secondStage {
-	s := &secondStage{cfg: processors.CountPerStatusConfig{Topics: processors.NewTopics("", ""), InputPartitions: partitions}, now: epochStart}
+	s := &secondStage{cfg: processors.CountPerStatusConfig{Topics: model.NewTopics("", ""), InputPartitions: partitions}, now: epochStart}
 	s.cfg.Now = func() time.Time { return s.now }
 	input := &fakeTopic{name: s.cfg.Topics.Tallies, id: "tallies-1"}
 	s.fakeRuntime = newFakeRuntime(t, input, func() (exactlyonce.State, error) { return processors.NewCountsState(s.cfg) })
@@ -242,7 +242,7 @@ func (s *secondStage) snapshot() *model.Counts {
 func (s *secondStage) counts() counts {
 	snapshot := s.snapshot()
 	c := counts{}
-	c.add(processors.AllScope, snapshot.All.Counts)
+	c.add(model.AllScope, snapshot.All.Counts)
 	for scope, sc := range snapshot.Groups {
 		c.add(scope, sc.Counts)
 	}

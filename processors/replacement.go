@@ -7,7 +7,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // replacementMessage is the message of [latestDelivery.onReplace].
@@ -78,13 +78,13 @@ func (p *partition) replace(rec *input.Record) (counting.Verdict, error) {
 	return counting.Verdict{}, p.expire()
 }
 
-// onRepair merges stamped values into the named attributes of a row. A closed delivery gets a new summary.
+// onRepair merges stamped values into the attributes of a row. A closed delivery gets a new summary.
 func (l *latestDelivery) onRepair(ctx goka.Context, msg any) {
 	old := ctx.Value().(*delivery)
-	l.updateNamed(ctx, old, named.Merge(old.row.Named, msg.(*replacement.Repair).Values))
+	l.updateAttributes(ctx, old, attr.Merge(old.row.Attributes, msg.(*replacement.Repair).Values))
 }
 
-// repair is [partition.replace] for a repair of named attributes. The verdict and the expiry are those of a replacement
+// repair is [partition.replace] for a repair of attributes. The verdict and the expiry are those of a replacement
 // that changes nothing. An evicted delivery has no values to repair.
 func (p *partition) repair(rec *input.Record) (counting.Verdict, error) {
 	r, err := replacement.DecodeRepair(rec.Value)

@@ -165,7 +165,7 @@ func TestAReplacement(t *testing.T) {
 			f.drain()
 
 			require.Equal(t, c.status, f.statuses()["a"], "the status after the replacement")
-			require.Equal(t, c.region, f.deliveries()["a"].Attributes[model.Region], "the region after the replacement")
+			require.Equal(t, c.region, f.deliveries()["a"].Dimensions[model.Region], "the region after the replacement")
 			require.Equal(t, c.outcomes, f.outcomesOfA())
 			require.Equal(t, c.hasEnding, f.endings()["a"] != nil)
 			require.Empty(t, f.reasons())

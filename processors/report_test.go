@@ -14,7 +14,7 @@ import (
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/processors/processorstest"
 )
 
@@ -80,11 +80,11 @@ func (g generator) withCorrections(sc scenario) scenario {
 	return sc
 }
 
-// withCouriers gives some events a named attribute.
+// withCouriers gives some events an attribute.
 func (g generator) withCouriers(sc scenario) scenario {
 	for _, st := range sc.steps {
 		if st.event.Correction == nil && g.percent(30) {
-			st.event.Named = named.Of(named.Value{Name: "courier", Text: oneOf(g, "Kim", "Lee")})
+			st.event.Attributes = attr.Of(attr.Value{Name: "courier", Text: oneOf(g, "Kim", "Lee")})
 		}
 	}
 	return sc
@@ -105,7 +105,7 @@ func (g generator) withMisreading(sc scenario) scenario {
 	case 1:
 		wrong.OccurredAt -= oneOf[int64](g, 1, 9, 40) * int64(time.Hour)
 	default:
-		wrong.Attributes[model.Region] = "nowhere"
+		wrong.Dimensions[model.Region] = "nowhere"
 	}
 	wrong.Hash = sc.settings.Lifecycle.HashEvent(wrong)
 	if slices.ContainsFunc(sc.steps, func(st step) bool { return st.event.Hash == wrong.Hash }) {
@@ -228,9 +228,9 @@ func (r *rehearsal) countReportPaths(id string, summaries []codecs.Summary) {
 			again := within && failed >= 0 && e.OccurredAt > d.Timeline[failed].First+int64(r.scenario.settings.Lateness)
 			r.reached.count("second attempt", again && !l.Terminal(e.Status))
 			r.reached.count("unlisted status in a second attempt", again && e.Status == model.Unknown)
-			region := e.Attributes[model.Region]
+			region := e.Dimensions[model.Region]
 			r.reached.count("overruled value", within && l.Protection(d.Status) > 0 && !l.Terminal(e.Status) && e.OccurredAt > d.ClosedAt &&
-				region != "" && region != d.Attributes[model.Region])
+				region != "" && region != d.Dimensions[model.Region])
 		}
 	}
 }

@@ -31,7 +31,7 @@ func protectedSettings() *counting.Settings {
 
 func reportSettings() *counting.Settings {
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	return s
 }
 

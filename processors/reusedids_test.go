@@ -27,7 +27,7 @@ func wireAt(id, status string, hours float64, more ...string) fakeRecord {
 func TestANewDeliveryHasTheAttributesThatAFinalStatusHadOutranked(t *testing.T) {
 	f := run(t, inHours(1), wireAt("a", "DELIVERED", 40, "order_id", "O-1"), wireAt("a", "CREATED", 50, "order_id", "O-2"), wireAt("a", "DELIVERED", 0))
 	require.Equal(t, map[string]string{"a": "CREATED"}, f.statuses())
-	require.Equal(t, "O-2", f.deliveries()["a"].Attributes[model.OrderID])
+	require.Equal(t, "O-2", f.deliveries()["a"].Dimensions[model.OrderID])
 }
 
 // The sequences put DELIVERED after CANCELLED and the ranks before it. So the repeated DELIVERED leaves
@@ -51,7 +51,7 @@ func TestOnlyAChangeOfItsSummaryHoldsARow(t *testing.T) {
 // CREATED and ASSIGNED are scans after a final status, until the older closing makes them a new delivery.
 func TestAnEndingKeepsTheSequencesOfTheEventsAfterItsClosing(t *testing.T) {
 	s := inHours(1)
-	s.OrderBy, s.Dimensions = counting.BySequence, []model.Attribute{model.Region}
+	s.OrderBy, s.Dimensions = counting.BySequence, []model.Dimension{model.Region}
 	f := run(t, s, wireAt("a", "DELIVERED", 40, "sequence", "2"), wireAt("a", "CREATED", 50, "sequence", "3", "region", "seoul"),
 		wireAt("a", "ASSIGNED", 51, "sequence", "4"), wireAt("b", "CREATED", 80, "sequence", "1"), wireAt("a", "DELIVERED", 0, "sequence", "1"))
 	require.Equal(t, map[string]string{"a": "ASSIGNED", "b": "CREATED"}, f.statuses())

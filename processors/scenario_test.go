@@ -74,7 +74,7 @@ func hourOf(at int64) int { return int((at - atHour(0)) / int64(time.Hour)) }
 
 func (s step) record(l *model.Lifecycle) fakeRecord {
 	encode := simulator.Encode
-	if s.event.Correction != nil || s.event.PromisedBy != 0 || s.event.StartsAt != 0 || s.event.Named != "" {
+	if s.event.Correction != nil || s.event.PromisedBy != 0 || s.event.StartsAt != 0 || s.event.Attributes != "" {
 		encode = input.EncodeNative
 	}
 	return fakeRecord{key: s.event.DeliveryID, value: encode(s.event, l), timestamp: time.Unix(0, atHour(s.arrives))}
@@ -93,12 +93,12 @@ func (sc scenario) String() string {
 	for _, st := range sc.steps {
 		e := st.event
 		fmt.Fprintf(&b, "hour %4d: %-6s %-10s of hour %4d, sequence %2d, attributes %q %v\n", st.arrives, e.DeliveryID,
-			s.Lifecycle.Name(e.Status), hourOf(e.OccurredAt), e.Sequence, e.Attributes, st.then)
+			s.Lifecycle.Name(e.Status), hourOf(e.OccurredAt), e.Sequence, e.Dimensions, st.then)
 		if e.PromisedBy != 0 || e.StartsAt != 0 {
 			fmt.Fprintf(&b, "           is promised by hour %d, starts at hour %d\n", max(0, hourOf(e.PromisedBy)), max(0, hourOf(e.StartsAt)))
 		}
-		if e.Named != "" {
-			fmt.Fprintf(&b, "           has the courier %s\n", e.Named.Get("courier"))
+		if e.Attributes != "" {
+			fmt.Fprintf(&b, "           has the courier %s\n", e.Attributes.Get("courier"))
 		}
 		if st.misread != nil {
 			fmt.Fprintf(&b, "           replaces %s of hour %d\n", s.Lifecycle.Name(st.misread.Status), hourOf(st.misread.OccurredAt))
@@ -150,7 +150,7 @@ func (g generator) deployment() scenario {
 	s.OrderBy = oneOf(g, counting.ByEventTime, counting.ByEventTime, counting.BySequence)
 	s.TerminalSkew = oneOf(g, 0, 0, time.Hour, 3*time.Hour)
 	s.AbandonAfter = oneOf(g, s.AbandonAfter, s.AbandonAfter, 30*time.Hour, 0)
-	s.Dimensions = []model.Attribute{model.Region, model.Service}
+	s.Dimensions = []model.Dimension{model.Region, model.Service}
 	return scenario{
 		settings: s, partitions: oneOf[int32](g, 1, 1, 2), limit: oneOf(g, 1, 2, 1000),
 		aspects: processorstest.Counts, exemptions: processorstest.Exemptions(),
@@ -228,9 +228,9 @@ func (g generator) event(id, name string, hour int) *model.Event {
 	if e.Status == model.Unknown {
 		e.RawStatus = "SORTING"
 	}
-	e.Attributes[model.Region] = oneOf(g, "", "", "", "seoul", "busan", "jeju")
-	e.Attributes[model.Service] = oneOf(g, "", "", "", "", "", "bike", "van")
-	e.Attributes[model.OrderID] = oneOf(g, "", "O-1", "O-2")
+	e.Dimensions[model.Region] = oneOf(g, "", "", "", "seoul", "busan", "jeju")
+	e.Dimensions[model.Service] = oneOf(g, "", "", "", "", "", "bike", "van")
+	e.Dimensions[model.OrderID] = oneOf(g, "", "O-1", "O-2")
 	return e
 }
 

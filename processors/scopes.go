@@ -10,15 +10,6 @@ import (
 	"deliverystat/model/packed"
 )
 
-// AllScope is the scope of all deliveries.
-const AllScope = ""
-
-// DimensionScope returns the scope of the deliveries with a value in a dimension. The value ""
-// stands for deliveries without one.
-func DimensionScope(dimension model.Attribute, value string) string {
-	return dimension.String() + "=" + value
-}
-
 // scopeSet identifies the scopes for one combination of dimension values, or is 0 for a removed delivery. It
 // has the scope of the finest dimension, and an ID in tally.sets, whose key is the IDs of the other scopes. So
 // there are few sets, even with many stores.
@@ -27,8 +18,8 @@ type scopeSet uint64
 func (s scopeSet) finest() intern.ID { return intern.ID(s >> 32) }
 func (s scopeSet) others() intern.ID { return intern.ID(s) }
 
-// finestFirst sorts dimensions by their usual number of values, which is the order of the attributes.
-func finestFirst(dimensions []model.Attribute) []model.Attribute {
+// finestFirst sorts dimensions by their usual number of values, which is the order of their constants.
+func finestFirst(dimensions []model.Dimension) []model.Dimension {
 	return slices.Sorted(slices.Values(dimensions))
 }
 
@@ -39,7 +30,7 @@ type setUse struct {
 }
 
 // setOf returns the scopes of a delivery, which are valid until the next flush, and while a row is
-// counted in them. near is the set that it had before. That is checked first, because attributes rarely change.
+// counted in them. near is the set that it had before. That is checked first, because dimensions rarely change.
 func (t *tally) setOf(of *delivery, near scopeSet) scopeSet {
 	if of.Removed {
 		return 0
@@ -49,7 +40,7 @@ func (t *tally) setOf(of *delivery, near scopeSet) scopeSet {
 	}
 	key, set := make([]byte, 0, 32), scopeSet(0)
 	for i, d := range t.dimensions {
-		t.name = append(append(append(t.name[:0], d.String()...), '='), of.row.Attributes[d].Value...)
+		t.name = append(append(append(t.name[:0], d.String()...), '='), of.row.Dimensions[d].Value...)
 		if id := t.scopes.AddBytes(t.name); i == 0 {
 			set = scopeSet(id) << 32
 		} else {
@@ -60,8 +51,8 @@ func (t *tally) setOf(of *delivery, near scopeSet) scopeSet {
 }
 
 func (t *tally) matches(set scopeSet, row *model.Row) bool {
-	for i, id := range t.scopesOf(make([]intern.ID, 0, model.NumAttributes), set) {
-		if _, value, _ := strings.Cut(t.scopes.Key(id), "="); value != row.Attributes[t.dimensions[i]].Value {
+	for i, id := range t.scopesOf(make([]intern.ID, 0, model.NumDimensions), set) {
+		if _, value, _ := strings.Cut(t.scopes.Key(id), "="); value != row.Dimensions[t.dimensions[i]].Value {
 			return false
 		}
 	}

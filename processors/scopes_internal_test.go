@@ -27,7 +27,7 @@ func TestBothStagesHoldAValueInLittleMemory(t *testing.T) {
 	testtier.Slow(t)
 	const stores, partitions = 20_000, 4
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region, model.StoreID}
+	s.Dimensions = []model.Dimension{model.Region, model.StoreID}
 	before := liveHeap()
 
 	first, second := make([]*tally, partitions), newContributions(partitions)
@@ -38,7 +38,7 @@ func TestBothStagesHoldAValueInLittleMemory(t *testing.T) {
 			if p%2 == 1 {
 				d.RowState = counting.RowState{Status: s.Lifecycle.Abandoned(), Closed: true, ClosedAt: input.MinEventTime + int64(i)*int64(time.Second)}
 			}
-			d.row.Attributes[model.StoreID].Value = fmt.Sprintf("store-%06d", i)
+			d.row.Dimensions[model.StoreID].Value = fmt.Sprintf("store-%06d", i)
 			d.scopes = first[p].setOf(d, d.scopes)
 			first[p].add(d, +1)
 		}

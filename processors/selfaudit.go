@@ -7,7 +7,6 @@ import (
 	"iter"
 	"log/slog"
 	"os"
-	"slices"
 	"time"
 
 	"deliverystat/codecs/stored"
@@ -172,31 +171,11 @@ func difference(a, b []model.ScopeCounts) []model.StatusCount {
 	}
 	var all []model.StatusCount
 	for _, sc := range a {
-		all = GreaterDifference(all, addCounts(normalCounts(sc.Counts), other[sc.Scope], -1))
+		all = model.GreaterDifference(all, addCounts(normalCounts(sc.Counts), other[sc.Scope], -1))
 		delete(other, sc.Scope)
 	}
 	for _, counts := range other {
-		all = GreaterDifference(all, addCounts(nil, counts, -1))
+		all = model.GreaterDifference(all, addCounts(nil, counts, -1))
 	}
 	return all
 }
-
-// GreaterDifference returns for each status the one of the two differences that is further from 0.
-func GreaterDifference(a, b []model.StatusCount) []model.StatusCount {
-	if len(b) == 0 {
-		return a
-	}
-	all := slices.Clone(a)
-	for _, d := range b {
-		i, found := slices.BinarySearchFunc(all, d.Status, func(c model.StatusCount, status string) int { return cmp.Compare(c.Status, status) })
-		switch {
-		case !found:
-			all = slices.Insert(all, i, d)
-		case abs(d.Live)+abs(d.Closed) > abs(all[i].Live)+abs(all[i].Closed):
-			all[i] = d
-		}
-	}
-	return all
-}
-
-func abs(n int64) int64 { return max(n, -n) }

@@ -19,7 +19,7 @@ import (
 // stage that reads its tallies.
 func audited(t *testing.T) (*firstStage, *secondStage) {
 	s := eternalSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	f := newFirstStage(t, s, wire("a", "CREATED", 1, "region", "seoul"), wire("b", "CREATED", 2, "region", "busan"),
 		wire("c", "DELIVERED", 3, "region", "seoul"), wire("d", "ASSIGNED", 4))
 	f.cfg.AuditEvery = time.Hour
@@ -93,8 +93,8 @@ func TestAuditFindsWrongRunningCounts(t *testing.T) {
 		n     int64
 		want  map[string]int64
 	}{
-		"one too many":                 {processors.AllScope, 1, map[string]int64{"CREATED": -1}},
-		"three too few":                {processors.AllScope, -3, map[string]int64{"CREATED": 3}},
+		"one too many":                 {model.AllScope, 1, map[string]int64{"CREATED": -1}},
+		"three too few":                {model.AllScope, -3, map[string]int64{"CREATED": 3}},
 		"one too many in a dimension":  {"region=seoul", 1, map[string]int64{"CREATED": -1}},
 		"a value that nobody has":      {"region=x", 0, nil},
 		"negative, in a dimension too": {"region=busan", -2, map[string]int64{"CREATED": 2}},
@@ -151,7 +151,7 @@ func TestAuditCorrectsWrongCountsOfTheTable(t *testing.T) {
 	right := second.counts()
 	wrong := f.tallies()[len(f.tallies())-1]
 	wrong.Full, wrong.Scopes = false, []model.ScopeCounts{
-		{Scope: processors.AllScope, Counts: []model.StatusCount{{Status: "CREATED", Live: 7}, {Status: "DELIVERED", Closed: 1}}},
+		{Scope: model.AllScope, Counts: []model.StatusCount{{Status: "CREATED", Live: 7}, {Status: "DELIVERED", Closed: 1}}},
 		{Scope: "region=jeju", Counts: []model.StatusCount{{Status: "CREATED", Live: 20}}},
 	}
 	f.emitted = append(f.emitted, f.to(f.cfg.Topics.Tallies)[0]) // so that offsets agree
@@ -191,7 +191,7 @@ func TestFullTallyCorrectsTheTable(t *testing.T) {
 	f, second := audited(t)
 	right := second.counts()
 	wrong := f.tallies()[len(f.tallies())-1]
-	wrong.Full, wrong.Scopes = false, []model.ScopeCounts{{Scope: processors.AllScope}}
+	wrong.Full, wrong.Scopes = false, []model.ScopeCounts{{Scope: model.AllScope}}
 	f.emitted = append(f.emitted, f.to(f.cfg.Topics.Tallies)[0])
 	second.feed(wrong)
 	second.drain()
@@ -273,7 +273,7 @@ func TestRebalancesDoNotPutOffAnAudit(t *testing.T) {
 	for name, before := range map[string]time.Duration{"that is not due yet": time.Minute / 2, "that has begun": time.Minute} {
 		t.Run(name, func(t *testing.T) {
 			f, _ := audited(t)
-			processors.CorruptCounts(f.state, processors.AllScope, status("CREATED"), 1)
+			processors.CorruptCounts(f.state, model.AllScope, status("CREATED"), 1)
 			f.now = f.now.Add(before)
 			f.rebalance()
 			f.step(0) // all counts, as at each assignment

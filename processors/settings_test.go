@@ -8,7 +8,6 @@ import (
 
 	"deliverystat/counting"
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 func TestDefaultSettingsAreValid(t *testing.T) {
@@ -18,7 +17,7 @@ func TestDefaultSettingsAreValid(t *testing.T) {
 func TestValidateReportsEveryFault(t *testing.T) {
 	s := &counting.Settings{
 		OrderBy: "age", Lateness: -1, AbandonAfter: -2, MaxFuture: -3, TerminalSkew: -4,
-		Dimensions: []model.Attribute{model.Region, model.Region, model.NumAttributes},
+		Dimensions: []model.Dimension{model.Region, model.Region, model.NumDimensions},
 	}
 	err := s.Validate(true)
 	for _, want := range []string{
@@ -56,7 +55,7 @@ func TestReleasedSettingsReturnTheReleasedError(t *testing.T) {
 }
 
 func TestTopicNames(t *testing.T) {
-	topics := processors.NewTopics("green-", "orders")
+	topics := model.NewTopics("green-", "orders")
 	require.Equal(t, "orders", topics.Events, "a name that is given is not prefixed")
 	require.Equal(t, "green-latest-delivery-table", topics.DeliveryTable)
 	require.Equal(t, topics.DeliveryTable, topics.DeliveryGroup+"-table", "goka derives it from the group")

@@ -182,7 +182,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 				d, err := p.NewDecoder(input.FormatAuto)
 				require.NoError(t, err)
 				s := counting.DefaultSettings()
-				s.Lifecycle, s.Dimensions = p.Lifecycle(), []model.Attribute{model.Region}
+				s.Lifecycle, s.Dimensions = p.Lifecycle(), []model.Dimension{model.Region}
 				s.EventsTopic = "events"
 				s.SetDecoder(d)
 				return s, d
@@ -232,7 +232,7 @@ func anyAddition(t *rapid.T, s *counting.Settings) *counting.Settings {
 		next = *withLockers(t, s)
 	}
 	if rapid.Bool().Draw(t, "dimension") {
-		next.Dimensions = []model.Attribute{model.Region, model.Service}
+		next.Dimensions = []model.Dimension{model.Region, model.Service}
 	}
 	if next.AbandonAfter != 0 {
 		next.AbandonAfter += countingtest.AnyDuration(0, 20).Draw(t, "longer")

@@ -18,6 +18,7 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -25,7 +26,7 @@ import (
 func TestAnEventOfASourceWaitsForNoSmallCommitOfALaterStage(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	topics, settings := processors.NewTopics("", ""), eternalSettings()
+	topics, settings := model.NewTopics("", ""), eternalSettings()
 	cluster := kafkatest.Start(t, kfake.SeedTopics(1, "orders", topics.Events, topics.Tallies, topics.DeadLetters, topics.Summaries))
 	for _, table := range []string{topics.DeliveryTable, topics.Endings, topics.CountsTable} {
 		require.NoError(t, cluster.CreateTopic(table, 1, map[string]string{"cleanup.policy": "compact"}))

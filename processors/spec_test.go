@@ -8,7 +8,6 @@ import (
 
 	"deliverystat/counting"
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 // One test per rule of docs/how-it-works/counting.md, which says what an event means.
@@ -20,7 +19,7 @@ import (
 func (f *firstStage) check(wantStatuses map[string]string, wantCounts map[string]int64) {
 	f.t.Helper()
 	require.Equal(f.t, wantStatuses, f.statuses())
-	require.Equal(f.t, wantCounts, told(f.tallies())[processors.AllScope])
+	require.Equal(f.t, wantCounts, told(f.tallies())[model.AllScope])
 	require.Equal(f.t, f.recount(), told(f.tallies()))
 }
 
@@ -246,7 +245,7 @@ func TestSpecExpiryComesBeforeTheEventThatCausesIt(t *testing.T) {
 	row := mustRow(t, f, "a")
 	require.Equal(t, sec(1), row.Watermark)
 	require.Len(t, row.Timeline, 1, "another life")
-	require.Empty(t, row.Attributes[model.Region].Value)
+	require.Empty(t, row.Dimensions[model.Region].Value)
 }
 
 func TestSpecAnOldClosingKeepsItsRowForHalfTheLateness(t *testing.T) {

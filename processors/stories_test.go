@@ -154,7 +154,7 @@ func (n *narrator) parseVersion(fields []string) referencemodel.Rules {
 			r.BySequence = value == "sequence"
 		case "dimensions":
 			for name := range strings.SplitSeq(value, ",") {
-				d, ok := model.ParseAttribute(name)
+				d, ok := model.ParseDimension(name)
 				require.True(n.t, ok, f)
 				r.Dimensions = append(r.Dimensions, d)
 			}
@@ -207,9 +207,9 @@ func (n *narrator) tellRecord(line string) string {
 		case "event":
 			e.EventID = value
 		default:
-			a, ok := model.ParseAttribute(name)
+			a, ok := model.ParseDimension(name)
 			require.True(n.t, ok, "line %q", line)
-			e.Attributes[a] = value
+			e.Dimensions[a] = value
 		}
 		require.NoError(n.t, err, "line %q", line)
 	}
@@ -289,9 +289,9 @@ func (n *narrator) tellRows() []string {
 		if d.RawStatus != "" {
 			s.WriteString(" sent as " + d.RawStatus)
 		}
-		for a, value := range d.Attributes {
+		for a, value := range d.Dimensions {
 			if value != "" {
-				fmt.Fprintf(&s, " %s=%s", model.Attribute(a), value)
+				fmt.Fprintf(&s, " %s=%s", model.Dimension(a), value)
 			}
 		}
 		if d.Closed {

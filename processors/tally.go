@@ -16,11 +16,11 @@ import (
 type tally struct {
 	settings *counting.Settings
 	scopes   *scopeTable
-	all      intern.ID     // of AllScope
+	all      intern.ID     // of model.AllScope
 	changed  []*scopeTally // since the last flush
 	held     int64         // rows; see counting.MaxHeldRows
 
-	dimensions []model.Attribute // see finestFirst
+	dimensions []model.Dimension // see finestFirst
 	sets       *intern.Table[setUse]
 	emptied    []intern.ID // since the last flush
 	name       []byte      // buffer for the name of a scope
@@ -41,7 +41,7 @@ type scopeTally struct {
 func newTally(s *counting.Settings, stream *counting.StreamTime) *tally {
 	t := &tally{settings: s, scopes: newScopeTable(), dimensions: finestFirst(s.Dimensions), sets: intern.New[setUse]()}
 	t.layout, t.stream = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew), stream
-	t.all = t.scopes.Add(AllScope)
+	t.all = t.scopes.Add(model.AllScope)
 	return t
 }
 
@@ -53,7 +53,7 @@ func (t *tally) add(d *delivery, n int32) {
 	if d.held {
 		t.held += int64(n)
 	}
-	scopes := t.scopesOf(append(make([]intern.ID, 0, 1+model.NumAttributes), t.all), d.scopes)
+	scopes := t.scopesOf(append(make([]intern.ID, 0, 1+model.NumDimensions), t.all), d.scopes)
 	for _, id := range scopes {
 		t.touch(id).counts.add(d.Status, d.Closed, n)
 	}

@@ -82,7 +82,7 @@ func TestMoveBetweenScopes(t *testing.T) {
 // Values are data: one that looks like two stays one.
 func TestScopesOfStrangeValuesDoNotMix(t *testing.T) {
 	s := eternalSettings()
-	s.Dimensions = []model.Attribute{model.Region, model.Service}
+	s.Dimensions = []model.Dimension{model.Region, model.Service}
 	f := run(t, s,
 		wire("a", "CREATED", 1, "region", "x", "service", "y=z"),
 		wire("b", "CREATED", 1, "region", "x,service=y", "service", ""),

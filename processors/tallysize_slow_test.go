@@ -20,7 +20,7 @@ func TestTalliesAndTheCountsTableStaySmall(t *testing.T) {
 		t.Skip("it has no concurrency, and takes seconds")
 	}
 	for _, tt := range []struct {
-		dimension                    model.Attribute
+		dimension                    model.Dimension
 		values                       int
 		tallies, writes, full, table int
 	}{
@@ -30,7 +30,7 @@ func TestTalliesAndTheCountsTableStaySmall(t *testing.T) {
 		t.Run(tt.dimension.String(), func(t *testing.T) {
 			const day, more = 83_000, 2000
 			s, random := eternalSettings(), rand.New(rand.NewPCG(1, 2))
-			s.Dimensions = []model.Attribute{tt.dimension}
+			s.Dimensions = []model.Dimension{tt.dimension}
 			first, second := run(t, s), newSecondStage(t, 1)
 			first.now = first.now.Add(48 * time.Hour) // no event is in the future
 			second.assign()

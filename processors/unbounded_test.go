@@ -137,7 +137,7 @@ func summaryOf(reference *referencemodel.Unbounded, d model.Delivery) codecs.Sum
 	}
 	s := codecs.Summary{
 		DeliveryID: d.ID, Outcome: l.Name(d.Status), Status: l.Name(stays[len(stays)-1].Status), RawStatus: d.RawStatus, ClosedAt: instant(d.ClosedAt),
-		OrderID: d.Attributes[model.OrderID], Region: d.Attributes[model.Region], Service: d.Attributes[model.Service],
+		OrderID: d.Dimensions[model.OrderID], Region: d.Dimensions[model.Region], Service: d.Dimensions[model.Service],
 		PromisedBy: instant(d.PromisedBy), FirstPromisedBy: instant(d.FirstPromisedBy), StartsAt: instant(d.StartsAt),
 	}
 	arrival := reference.Arrival(d.ID)
@@ -383,7 +383,7 @@ func (r *rehearsal) checkCounts(f *firstStage) {
 	require.NoError(r.t, err)
 	r.viewed = len(r.second.log)
 	got := counts{}
-	got.add(processors.AllScope, snapshot.All.Counts)
+	got.add(model.AllScope, snapshot.All.Counts)
 	for scope, group := range snapshot.Groups {
 		got.add(scope, group.Counts)
 	}
@@ -442,7 +442,7 @@ func (r *rehearsal) observe(st step) {
 		"abandoned delivery comes back":    was.Status == l.Abandoned() && is.Status != was.Status,
 		"changed row is held":              hasRow && is.Closed && is.OccurredAt+int64(r.reference.Rules.Lateness) < f.checkpointRow().StreamTime && is.Status != l.Abandoned(),
 
-		"older event changes the dimensions of an ending":         ended && same && is.Attributes[model.Region] != was.Attributes[model.Region],
+		"older event changes the dimensions of an ending":         ended && same && is.Dimensions[model.Region] != was.Dimensions[model.Region],
 		"terminal status repeated after the eviction":             fresh && ended && same && e.Status == is.Status && e.OccurredAt > was.OccurredAt,
 		"scan after an evicted final status":                      fresh && ended && same && !l.Terminal(e.Status) && e.OccurredAt > was.OccurredAt,
 		"ID reused after an evicted final status":                 reused && ended && l.Final(was.Status),

@@ -22,7 +22,7 @@ const hour = 3600.0 // seconds
 // daySettings are the defaults of a deployment.
 func daySettings() *counting.Settings {
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	return s
 }
 
@@ -135,7 +135,7 @@ func TestWatermarkWithAReopeningInTheEpochOfTheEviction(t *testing.T) {
 		f.drain()
 		f.check(map[string]string{"a": "RETURNING", "x": "CREATED"}, map[string]int64{"live CREATED": 1, "live RETURNING": 1})
 		require.Len(t, mustRow(t, f, "a").Timeline, 1)
-		require.Empty(t, mustRow(t, f, "a").Attributes[model.Region].Value)
+		require.Empty(t, mustRow(t, f, "a").Dimensions[model.Region].Value)
 	}
 }
 

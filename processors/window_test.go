@@ -100,7 +100,7 @@ func (p *pipeline) recount(since int64) counts {
 			}
 			if !d.Closed || d.ClosedAt >= since {
 				c.add("", []model.StatusCount{n})
-				c.add("region="+d.Attributes[model.Region], []model.StatusCount{n})
+				c.add("region="+d.Dimensions[model.Region], []model.StatusCount{n})
 			}
 		}
 	}

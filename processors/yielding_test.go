@@ -131,9 +131,9 @@ func TestDeletesRemovalsAndGuessesInAnyOrderOfArrival(t *testing.T) {
 				for range 2 {
 					got := f.statuses()["a"]
 					if d := f.deliveries()["a"]; got != "" && d.Closed {
-						got += fmt.Sprint(" ", time.Unix(0, d.ClosedAt).Sub(epochStart).Seconds(), " ", d.Attributes[model.Region])
+						got += fmt.Sprint(" ", time.Unix(0, d.ClosedAt).Sub(epochStart).Seconds(), " ", d.Dimensions[model.Region])
 					} else if got != "" {
-						got += " " + d.Attributes[model.Region]
+						got += " " + d.Dimensions[model.Region]
 					}
 					require.Equal(t, tt.want, got, order)
 					f.runAudit()

@@ -28,7 +28,7 @@ func TestAttentionFindsTheMostRecentlyStuckAmongMany(t *testing.T) {
 			Calendars: []model.ValueCalendar{{Where: &model.DimensionValue{Dimension: model.Region, Value: "a"}, Calendar: everySecondDay}},
 		}
 		stuckAt := func(m modelled) int64 {
-			return limits.StuckAt(m.status, &[model.NumAttributes]string{model.Region: m.region}, m.since, m.since)
+			return limits.StuckAt(m.status, &[model.NumDimensions]string{model.Region: m.region}, m.since, m.since)
 		}
 		m, now := newMarket(2), epoch+100*hour
 		var stuck []modelled

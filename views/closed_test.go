@@ -18,7 +18,7 @@ import (
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/views"
 )
 
@@ -43,7 +43,7 @@ func (m *market) inTable(t require.TestingT) (all []model.Delivery) {
 
 func describe(all []model.Delivery) (out []string) {
 	for _, d := range all {
-		out = append(out, fmt.Sprint(d.ID, d.Status, d.ClosedAt, d.Attributes))
+		out = append(out, fmt.Sprint(d.ID, d.Status, d.ClosedAt, d.Dimensions))
 	}
 	return out
 }
@@ -90,8 +90,8 @@ func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
 			return cmp.Or(cmp.Compare(b.ClosedAt, a.ClosedAt), strings.Compare(a.ID, b.ID))
 		})
 		want := slices.DeleteFunc(slices.Clone(closed), func(d model.Delivery) bool {
-			row := modelled{id: d.ID, region: d.Attributes[model.Region], service: d.Attributes[model.Service], order: d.Attributes[model.OrderID]}
-			row.attributes = slices.Collect(d.Named.All())
+			row := modelled{id: d.ID, region: d.Dimensions[model.Region], service: d.Dimensions[model.Service], order: d.Dimensions[model.OrderID]}
+			row.attributes = slices.Collect(d.Attributes.All())
 			return !row.wants(&q) || d.ClosedAt < q.ClosedSince || q.Status != nil && d.Status != *q.Status
 		})
 		got, total := allPages(t, m.deliveries, q)
@@ -101,15 +101,15 @@ func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
 		for _, filter := range []map[string]string{{"courier": "x"}, {"hub": ""}, {"van": "x"}, someAttributes.Draw(t, "filter")} {
 			want := slices.Clone(closed)
 			for name, text := range filter {
-				want = slices.DeleteFunc(want, func(d model.Delivery) bool { return d.Named.Get(name) != text })
+				want = slices.DeleteFunc(want, func(d model.Delivery) bool { return d.Attributes.Get(name) != text })
 			}
-			got, _ := allPages(t, m.deliveries, model.LiveQuery{Closed: true, Named: filter, Order: q.Order, Limit: q.Limit})
+			got, _ := allPages(t, m.deliveries, model.LiveQuery{Closed: true, Attributes: filter, Order: q.Order, Limit: q.Limit})
 			require.Equal(t, describe(want), describe(got), filter)
 		}
 
 		page, ready := m.deliveries.List(context.Background(), &model.LiveQuery{OrderID: "O-1", WithClosed: true, Limit: 100})
 		require.True(t, ready)
-		require.ElementsMatch(t, describe(slices.DeleteFunc(closed, func(d model.Delivery) bool { return d.Attributes[model.OrderID] != "O-1" })), describe(page.Closed))
+		require.ElementsMatch(t, describe(slices.DeleteFunc(closed, func(d model.Delivery) bool { return d.Dimensions[model.OrderID] != "O-1" })), describe(page.Closed))
 	})
 }
 
@@ -122,10 +122,10 @@ func closedDelivery(i int) modelled {
 
 func trackingNumber(i int) string { return fmt.Sprintf("1Z%016d", i) }
 
-// parcel is closedDelivery with three named attributes.
+// parcel is closedDelivery with three attributes.
 func parcel(i int) modelled {
 	m := closedDelivery(i)
-	m.attributes = []named.Value{
+	m.attributes = []attr.Value{
 		{Name: "courier", Text: fmt.Sprint("C-", i%3000)},
 		{Name: "reason", Text: fmt.Sprint("reason ", i%12)},
 		{Name: "tracking_number", Text: trackingNumber(i)},
@@ -147,7 +147,7 @@ func TestATrackingNumberFindsAClosedDeliveryUntilItsEviction(t *testing.T) {
 		m.table.write(0, append(changes, checkpointRowOf(m.settings, topicA, next, epoch))...)
 	}
 	find := func(i int) []model.Delivery {
-		found, _ := allPages(t, m.deliveries, model.LiveQuery{Closed: true, Named: map[string]string{"tracking_number": trackingNumber(i)}, Limit: 9})
+		found, _ := allPages(t, m.deliveries, model.LiveQuery{Closed: true, Attributes: map[string]string{"tracking_number": trackingNumber(i)}, Limit: 9})
 		return found
 	}
 
@@ -171,7 +171,7 @@ func TestAClearedAttributeIsInNoNameFilterOrGroup(t *testing.T) {
 	m := newMarket(1)
 	indexed(m.deliveries)
 	for i, courier := range []string{"Kim", ""} {
-		values := []named.Value{{Name: "courier", Text: courier}}
+		values := []attr.Value{{Name: "courier", Text: courier}}
 		m.table.write(0, modelled{id: "live", status: 1, since: epoch, attributes: values}.change(),
 			modelled{id: "closed", status: 7, since: epoch, attributes: values}.change(), checkpointRowOf(m.settings, topicA, int64(i+1), epoch))
 	}
@@ -180,11 +180,11 @@ func TestAClearedAttributeIsInNoNameFilterOrGroup(t *testing.T) {
 	require.Empty(t, m.deliveries.ClosedAttributeNames())
 	for _, closed := range []bool{false, true} {
 		for courier, want := range map[string]int64{"Kim": 0, "": 1} {
-			_, total := allPages(t, m.deliveries, model.LiveQuery{Closed: closed, Named: map[string]string{"courier": courier}, Limit: 9})
+			_, total := allPages(t, m.deliveries, model.LiveQuery{Closed: closed, Attributes: map[string]string{"courier": courier}, Limit: 9})
 			require.Equal(t, want, total)
 		}
 	}
-	groups, _ := m.deliveries.Groups(t.Context(), &model.GroupQuery{ByNamed: "courier", Limits: &model.Limits{}})
+	groups, _ := m.deliveries.Groups(t.Context(), &model.GroupQuery{ByAttribute: "courier", Limits: &model.Limits{}})
 	require.Len(t, groups.By[0], 1)
 	require.Empty(t, groups.By[0][0].Values[0])
 }
@@ -255,8 +255,8 @@ func BenchmarkClosedIndex(b *testing.B) {
 	b.Run("three attributes", func(b *testing.B) {
 		benchmarkClosedIndex(b, parcel, map[string]model.LiveQuery{
 			"search":          {Closed: true, Search: "o-0000123", Order: model.ByClosing, Limit: 50},
-			"tracking number": {Closed: true, Named: map[string]string{"tracking_number": trackingNumber(123)}, Limit: 50},
-			"courier":         {Closed: true, Named: map[string]string{"courier": "C-7"}, Order: model.ByClosing, Limit: 50},
+			"tracking number": {Closed: true, Attributes: map[string]string{"tracking_number": trackingNumber(123)}, Limit: 50},
+			"courier":         {Closed: true, Attributes: map[string]string{"courier": "C-7"}, Order: model.ByClosing, Limit: 50},
 		})
 	})
 }

@@ -12,7 +12,6 @@ import (
 
 	"deliverystat/internal/topk"
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 // otherValue is the label value that sums the less frequent values of a dimension.
@@ -22,7 +21,7 @@ const otherValue = "_other"
 type CollectorConfig struct {
 	Replica      *Replica // without Deliveries, the stuck and promise gauges are absent
 	Lifecycle    *model.Lifecycle
-	Dimensions   []model.Attribute
+	Dimensions   []model.Dimension
 	Limits       func() *model.Limits // returns the current stuck thresholds, or nil while they are unknown
 	MaxStaleness time.Duration        // of the input; beyond it, the global gauges are absent
 	MaxValues    int                  // values of a dimension with their own series, default 100; the rest are summed as "_other"
@@ -282,7 +281,7 @@ func (c *Collector) byName(scope model.ScopeCounts) (live, closed map[string]int
 
 // collectDimension exports the live counts of the most frequent values of a dimension, and the sum of the
 // others. It returns the label values.
-func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *prometheus.Desc, counts *model.Counts, dimension model.Attribute) map[string]bool {
+func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *prometheus.Desc, counts *model.Counts, dimension model.Dimension) map[string]bool {
 	type group struct {
 		live int64
 		model.ScopeCounts
@@ -313,7 +312,7 @@ func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *promethe
 		}
 	}
 	for _, g := range largest.Sorted() {
-		value := label(strings.TrimPrefix(g.Scope, processors.DimensionScope(dimension, "")))
+		value := label(strings.TrimPrefix(g.Scope, model.DimensionScope(dimension, "")))
 		for _, n := range g.Counts {
 			add(value, n.Status, n.Live)
 			rest[n.Status] -= n.Live

@@ -42,7 +42,7 @@ func newScene(t *testing.T, change func(*views.CollectorConfig)) *scene {
 	cfg := views.CollectorConfig{
 		Replica:      s.replica,
 		Lifecycle:    model.BuiltinLifecycle(),
-		Dimensions:   []model.Attribute{model.Region},
+		Dimensions:   []model.Dimension{model.Region},
 		Limits:       func() *model.Limits { return thresholds },
 		MaxStaleness: 5 * time.Minute,
 	}
@@ -437,7 +437,7 @@ func TestTheIndexIsBuiltOnceAReplicaHasCaughtUp(t *testing.T) {
 func TestStuckGaugesAndPairsHaveBoundedSeries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(cfg *views.CollectorConfig) {
-			cfg.MaxValues, cfg.Dimensions = 1, []model.Attribute{model.Region, model.Service}
+			cfg.MaxValues, cfg.Dimensions = 1, []model.Dimension{model.Region, model.Service}
 		})
 		indexed(s.replica.Deliveries)
 		start(t, s.replica.Run)

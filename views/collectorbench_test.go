@@ -27,7 +27,7 @@ func BenchmarkScrape(b *testing.B) {
 	for status := range model.Status(7) {
 		thresholds.Status[status] = 24 * time.Hour
 	}
-	for _, dimensions := range [][]model.Attribute{nil, {model.Region}} {
+	for _, dimensions := range [][]model.Dimension{nil, {model.Region}} {
 		registry := prometheus.NewRegistry()
 		registry.MustRegister(views.NewCollector(views.CollectorConfig{
 			Replica: replica, Lifecycle: model.BuiltinLifecycle(), Dimensions: dimensions,

@@ -25,12 +25,12 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, d *Deliveries, lab
 	for i := range labelled {
 		q.By = append(q.By, c.cfg.Dimensions[i:i+1])
 	}
-	q.Select = func(dimension model.Attribute, value string) bool {
+	q.Select = func(dimension model.Dimension, value string) bool {
 		return labelled[slices.Index(c.cfg.Dimensions, dimension)][label(value)]
 	}
 	pairs := c.byPair != nil && len(labelled) > 0
 	if pairs {
-		q.By = append(q.By, []model.Attribute{model.Region, model.Service})
+		q.By = append(q.By, []model.Dimension{model.Region, model.Service})
 	}
 	groups, ready := d.groups(&q)
 	if !ready && q.Promises { // the others do not depend on the file of closed deliveries

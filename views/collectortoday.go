@@ -7,7 +7,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 // collectToday exports the deliveries of a snapshot that closed since local midnight. PromQL cannot derive that
@@ -37,7 +36,7 @@ func (c *Collector) collectToday(ch chan<- prometheus.Metric, counts *model.Coun
 			if value == otherValue {
 				continue
 			}
-			group, _ := counts.Group(processors.DimensionScope(c.cfg.Dimensions[i], value))
+			group, _ := counts.Group(model.DimensionScope(c.cfg.Dimensions[i], value))
 			closed := closedIn(group)
 			export(c.closedTodayByDimension[i], closed, value)
 			for status, n := range closed {

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/counting/closings"
+	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 )
 
@@ -29,7 +30,7 @@ func steadyCounts(lateness time.Duration) *model.Counts {
 // gatherToday returns the series other than 0 by their label values.
 func gatherToday(t *testing.T, zone *time.Location, counts *model.Counts) map[string]float64 {
 	t.Helper()
-	c := NewCollector(CollectorConfig{Lifecycle: model.BuiltinLifecycle(), Dimensions: []model.Attribute{model.Region}, Zone: zone})
+	c := NewCollector(CollectorConfig{Lifecycle: model.BuiltinLifecycle(), Dimensions: []model.Dimension{model.Region}, Zone: zone})
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
 		c.collectToday(ch, counts, []map[string]bool{{"seoul": true, otherValue: true}})
@@ -80,7 +81,7 @@ func TestTodayStartsAtLocalMidnightOrIsAbsent(t *testing.T) {
 				if series := "DELIVERED " + c.zone; c.quarters > 0 {
 					want = map[string]float64{series: 3 * c.quarters, "seoul " + series: c.quarters, "_other " + series: 2 * c.quarters}
 				}
-				require.Equal(t, want, gatherToday(t, model.Zone(c.zone), steadyCounts(c.lateness)))
+				require.Equal(t, want, gatherToday(t, timeparse.Zone(c.zone), steadyCounts(c.lateness)))
 			})
 		})
 	}

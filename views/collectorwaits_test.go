@@ -32,7 +32,7 @@ func (s *scene) waiting(t *testing.T, name string) (nonZero map[string]float64, 
 }
 
 func TestWaitingDeliveriesAreCountedByAgeWhateverTheThresholds(t *testing.T) {
-	for name, dimensions := range map[string][]model.Attribute{"by region": {model.Service, model.Region}, "no dimension": nil} {
+	for name, dimensions := range map[string][]model.Dimension{"by region": {model.Service, model.Region}, "no dimension": nil} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				storm := &model.Limits{Status: map[model.Status]time.Duration{status(t, "ASSIGNED"): 48 * time.Hour}}

@@ -13,7 +13,6 @@ import (
 	"deliverystat/health/ledger"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 // CountsFold makes snapshots of the table count-per-status from the log of the table. It is not
@@ -111,7 +110,7 @@ func (t *CountsFold) snapshot(checkpoint *model.CountsCheckpointRow) *model.Coun
 		c.Complete = c.Complete && p.Full
 		c.Audited = min(c.Audited, p.Audit.At)
 		// Not the sum: an error in the counts of a partition is in the table too.
-		for _, n := range processors.GreaterDifference(p.Audit.Rows, p.Audit.Table) {
+		for _, n := range model.GreaterDifference(p.Audit.Rows, p.Audit.Table) {
 			if c.Drift == nil {
 				c.Drift = map[string]int64{}
 			}

@@ -11,7 +11,6 @@ import (
 	"deliverystat/counting/closings"
 	"deliverystat/model"
 	"deliverystat/model/packed"
-	"deliverystat/processors"
 )
 
 // totals turns the rows of count-per-status into the counts of snapshots. The table counts every closed
@@ -20,7 +19,7 @@ type totals struct {
 	all     []model.StatusCount
 	groups  btree.Map[string, packed.Counts] // by scope
 	names   packed.Names
-	values  [model.NumAttributes]int // how many of the groups each dimension has
+	values  [model.NumDimensions]int // how many of the groups each dimension has
 	marker  []model.StatusCount
 	buckets closings.Index
 
@@ -35,7 +34,7 @@ func affectsSnapshots(scope string, total bool) bool {
 // set applies a row that affects snapshots. Nil counts are a tombstone.
 func (t *totals) set(partition int32, scope string, counts []model.StatusCount) {
 	switch {
-	case scope == processors.AllScope:
+	case scope == model.AllScope:
 		t.all = counts
 	case scope == closings.Marker:
 		t.marker = counts
@@ -51,7 +50,7 @@ func (t *totals) set(partition int32, scope string, counts []model.StatusCount) 
 			t.groups.Set(scope, t.names.Pack(counts))
 		}
 		name, _, _ := strings.Cut(scope, "=")
-		if dimension, ok := model.ParseAttribute(name); ok {
+		if dimension, ok := model.ParseDimension(name); ok {
 			t.values[dimension] += t.groups.Len() - before
 		}
 		t.asMap.touch(scope)
@@ -72,7 +71,7 @@ func (t *totals) fill(c *model.Counts, watermark int64, omitGroups bool) {
 	}
 	c.ClosedInexact = c.Window == nil
 	index := &groupIndex{groups: t.groups.Copy(), names: t.names, values: t.values, window: c.Window}
-	if c.All = index.inWindow(processors.AllScope, t.all); omitGroups {
+	if c.All = index.inWindow(model.AllScope, t.all); omitGroups {
 		c.Index = index
 	} else {
 		c.Groups = t.asMap.update(index, since, t.marker)
@@ -84,7 +83,7 @@ func (t *totals) fill(c *model.Counts, watermark int64, omitGroups bool) {
 type groupIndex struct {
 	groups *btree.Map[string, packed.Counts]
 	names  packed.Names
-	values [model.NumAttributes]int
+	values [model.NumDimensions]int
 	window *model.ClosedWindow // may be nil
 }
 
@@ -124,7 +123,7 @@ func (x *groupIndex) WithPrefix(prefix string, liveOnly bool) iter.Seq[model.Sco
 }
 
 func (x *groupIndex) Values(dimension string) int {
-	if a, ok := model.ParseAttribute(dimension); ok {
+	if a, ok := model.ParseDimension(dimension); ok {
 		return x.values[a]
 	}
 	return 0
@@ -139,7 +138,7 @@ type groupMap struct {
 }
 
 func (m *groupMap) touch(scope string) {
-	if m.changed != nil && scope != processors.AllScope {
+	if m.changed != nil && scope != model.AllScope {
 		m.changed[scope] = struct{}{}
 	}
 }

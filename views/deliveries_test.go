@@ -29,7 +29,7 @@ const (
 // settings are those of the processors and the views: abandoned after 168h, evicted after 24h.
 func settings() *counting.Settings {
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	return s
 }
 

@@ -314,7 +314,7 @@ func (d *Deliveries) HasPromises() bool {
 	return locked.HasPromises()
 }
 
-// AttributeNames returns the names of the named attributes that live deliveries have, or none while the index is being built.
+// AttributeNames returns the names of the attributes that live deliveries have, or none while the index is being built.
 func (d *Deliveries) AttributeNames() []string {
 	locked := d.index.Lock(d.table.Partitions())
 	if locked == nil {

@@ -45,7 +45,7 @@
 //     or a list is requested. Closed deliveries are indexed in a temporary file; a scan pins its blocks, and
 //     then checks that its page has not changed.
 //   - Urgency depends on the time, so the cursor of attention=true holds the time of its first page. The keys
-//     of model.AttentionKey stay below 1<<62, which snoozed rows add.
+//     of index.AttentionKey stay below 1<<62, which snoozed rows add.
 //   - Promises are judged only by readers. Rows keep the times; views compares them with the wall clock, the
 //     desk's rules and the successful outcomes, and counts closed deliveries from its own index. So none of
 //     those is a setting of the table, and a summary has a delay instead of a verdict.

@@ -19,7 +19,6 @@ import (
 	"deliverystat/kafka/kafkatest"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
-	"deliverystat/processors"
 	"deliverystat/views"
 )
 
@@ -300,7 +299,7 @@ func TestKafkaLogWaitsForABrokerThatIsAbsent(t *testing.T) {
 func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 	k := newBroker(t, 1)
 	id := k.create(t, "in", 2)
-	topics := processors.NewTopics("", "in")
+	topics := model.NewTopics("", "in")
 	k.create(t, topics.DeliveryTable, 2)
 	k.create(t, topics.CountsTable, 1)
 	now := time.Now().UnixNano()

@@ -20,7 +20,7 @@ import (
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/views"
 )
 
@@ -29,9 +29,9 @@ type modelled struct {
 	id, region, service, order string
 	partition                  int32
 	status                     model.Status
-	since, promise             int64         // promise is 0 if there is none
-	start                      int64         // of a scheduled order; 0 if it is none
-	attributes                 []named.Value // an empty text is a cleared attribute
+	since, promise             int64        // promise is 0 if there is none
+	start                      int64        // of a scheduled order; 0 if it is none
+	attributes                 []attr.Value // an empty text is a cleared attribute
 }
 
 var builtin = model.BuiltinLifecycle()
@@ -42,9 +42,9 @@ func (m modelled) change() tablestore.Change {
 		Timeline:  []model.StatusTimes{{Status: m.status, First: m.since, Last: m.since}},
 		Watermark: model.None,
 	}
-	row.Attributes[model.Region].Value, row.Attributes[model.Service].Value = m.region, m.service
-	row.Attributes[model.OrderID].Value = m.order
-	row.Named = named.Values("").With(named.Of(m.attributes...), named.Stamp{At: m.since})
+	row.Dimensions[model.Region].Value, row.Dimensions[model.Service].Value = m.region, m.service
+	row.Dimensions[model.OrderID].Value = m.order
+	row.Attributes = attr.Values("").With(attr.Of(m.attributes...), attr.Stamp{At: m.since})
 	if m.promise != 0 || m.start != 0 {
 		row.Schedule = model.Schedule{{PromisedBy: m.promise, StartsAt: m.start, OccurredAt: m.since, Status: m.status}}
 	}
@@ -60,7 +60,7 @@ func (m modelled) snoozed(q *model.LiveQuery) int {
 }
 
 func (m modelled) threshold(limits *model.Limits) int64 {
-	return int64(limits.Of(m.status, &[model.NumAttributes]string{model.Region: m.region}))
+	return int64(limits.Of(m.status, &[model.NumDimensions]string{model.Region: m.region}))
 }
 
 func (m modelled) stuck(q *model.LiveQuery) bool {
@@ -126,7 +126,7 @@ func (m modelled) wants(q *model.LiveQuery) bool {
 func (m modelled) foundBy(search string) bool {
 	spoken := func(text string) string { return strings.NewReplacer(" ", "", "-", "").Replace(strings.ToLower(text)) }
 	return strings.Contains(spoken(m.id), spoken(search)) || strings.Contains(spoken(m.order), spoken(search)) ||
-		slices.ContainsFunc(m.attributes, func(v named.Value) bool { return spoken(v.Text) == spoken(search) })
+		slices.ContainsFunc(m.attributes, func(v attr.Value) bool { return spoken(v.Text) == spoken(search) })
 }
 
 // anyQuery draws a list query.
@@ -213,7 +213,7 @@ func newMarket(partitions int) *market {
 		settings: settings(), table: newFakeTable(partitions),
 		all: map[string]modelled{}, next: make([]int64, partitions), streamTime: slices.Repeat([]int64{epoch}, partitions),
 	}
-	m.settings.Dimensions = []model.Attribute{model.Region, model.Service}
+	m.settings.Dimensions = []model.Dimension{model.Region, model.Service}
 	m.table.recovered.Store(true)
 	m.deliveries = views.NewDeliveries(views.DeliveriesConfig{Settings: m.settings, Logger: quiet()}, m.table)
 	for p := range m.next {
@@ -240,7 +240,7 @@ func (m *market) epoch(t *rapid.T) (write func()) {
 		}
 		texts := someAttributes.Draw(t, "attributes")
 		for _, name := range slices.Sorted(maps.Keys(texts)) {
-			events[i].attributes = append(events[i].attributes, named.Value{Name: name, Text: texts[name]})
+			events[i].attributes = append(events[i].attributes, attr.Value{Name: name, Text: texts[name]})
 		}
 		tombstoned[i] = rapid.IntRange(0, 5).Draw(t, "deleted") == 0
 	}
@@ -302,7 +302,7 @@ func (m *market) check(t *rapid.T, q *model.LiveQuery) {
 		}
 		require.Equal(t, model.Position{TopicID: topicA, Next: m.next}, page.At.Position)
 		for _, d := range page.Deliveries {
-			got = append(got, fmt.Sprint(d.ID, lifecycle.Name(d.Status), d.Attributes[model.Region], d.Attributes[model.OrderID], d.Since))
+			got = append(got, fmt.Sprint(d.ID, lifecycle.Name(d.Status), d.Dimensions[model.Region], d.Dimensions[model.OrderID], d.Since))
 		}
 		if q.After = page.Next; q.After == nil {
 			break
@@ -408,9 +408,9 @@ func TestPropertyListsDoNotDependOnWhenTheIndexIsBuilt(t *testing.T) {
 func TestASearchListsADeliveryOnceHoweverOftenItMatches(t *testing.T) {
 	t.Parallel()
 	m := newMarket(1)
-	tracked := []named.Value{{Name: "barcode", Text: "ab 12"}, {Name: "tracking_number", Text: "AB-12"}}
+	tracked := []attr.Value{{Name: "barcode", Text: "ab 12"}, {Name: "tracking_number", Text: "AB-12"}}
 	var rows []tablestore.Change
-	for id, attributes := range map[string][]named.Value{"D-AB12": tracked, "D-AB123": nil, "D-1": tracked, "D-2": nil} {
+	for id, attributes := range map[string][]attr.Value{"D-AB12": tracked, "D-AB123": nil, "D-1": tracked, "D-2": nil} {
 		rows = append(rows, modelled{id: id, status: status(t, "CREATED"), since: epoch, attributes: attributes}.change())
 	}
 	for i := range 1000 { // among so many, the list visits only the rows that the search has found

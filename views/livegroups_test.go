@@ -24,7 +24,7 @@ func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
 			m.epoch(t)()
 		}
 		q := model.GroupQuery{
-			By: [][]model.Attribute{{model.Region}, {model.Region, model.Service}}, Where: anyQuery(t).Where, Durations: true,
+			By: [][]model.Dimension{{model.Region}, {model.Region, model.Service}}, Where: anyQuery(t).Where, Durations: true,
 			Now: epoch + rapid.SampledFrom([]int64{5, 2 * minute, 31 * hour}).Draw(t, "now"),
 			Limits: &model.Limits{
 				Status: map[model.Status]time.Duration{1: 2, 2: time.Hour, 3: time.Minute},
@@ -32,7 +32,7 @@ func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
 			},
 		}
 		if rapid.Bool().Draw(t, "select") {
-			q.Select = func(_ model.Attribute, value string) bool { return value == "a" }
+			q.Select = func(_ model.Dimension, value string) bool { return value == "a" }
 		}
 		ages, stuck := map[string][]int32{}, map[string]int32{}
 		for _, row := range m.live(&model.LiveQuery{}) {

@@ -16,7 +16,6 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 // idleReplica watches a sourceWorld with an IdleInterval of a second, and the default SmallCommitInterval.
@@ -248,7 +247,7 @@ func constructedReplicas(t *testing.T, smallCommitInterval time.Duration) map[st
 	stores := tablestore.NewStores(t.TempDir(), time.Minute, logger)
 	t.Cleanup(func() { require.NoError(t, stores.Close()) })
 	cfg := Config{
-		Client: kafka.ClientConfig{Brokers: []string{"127.0.0.1:1"}}, Topics: processors.NewTopics("", "input"),
+		Client: kafka.ClientConfig{Brokers: []string{"127.0.0.1:1"}}, Topics: model.NewTopics("", "input"),
 		Settings: counting.DefaultSettings(), Stores: stores, Logger: logger,
 		SmallCommitInterval: smallCommitInterval,
 	}

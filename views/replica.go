@@ -12,13 +12,12 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 // Config describes the tables that a replica views.
 type Config struct {
 	Client   kafka.ClientConfig
-	Topics   processors.Topics
+	Topics   model.Topics
 	Settings *counting.Settings
 	Stores   *tablestore.Stores // the state stores, which processors may share
 	Logger   *slog.Logger

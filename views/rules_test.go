@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
+	"deliverystat/views/internal/index"
 )
 
 // ruledStatuses is the number of statuses that a ruledMarket uses.
@@ -116,8 +117,8 @@ func (m *ruledMarket) changeRule() {
 func (m *ruledMarket) evaluate(row modelled) (stuckAt int64, promise model.Punctuality) {
 	d := model.Delivery{Status: row.status}
 	d.PromisedBy, d.Arrival.Returning = row.promise, builtin.Return(row.status)
-	d.Attributes[model.Region], d.Attributes[model.Service] = row.region, row.service
-	return m.limits.StuckAt(row.status, &d.Attributes, row.since, row.since), m.limits.Punctuality(&d, m.now)
+	d.Dimensions[model.Region], d.Dimensions[model.Service] = row.region, row.service
+	return m.limits.StuckAt(row.status, &d.Dimensions, row.since, row.since), m.limits.Punctuality(&d, m.now)
 }
 
 func (m *ruledMarket) checkNotifications(t *testing.T) {
@@ -166,10 +167,10 @@ func (m *ruledMarket) sortKeys(where []model.DimensionValue, order model.ListOrd
 		switch stuckAt, promise := m.evaluate(row); {
 		case !row.wants(&model.LiveQuery{Where: where}):
 		case order == model.ByPriority && promise != model.NotJudged:
-			keys[id] = model.AttentionKey(order, stuckAt < m.now, promise, row.promise, m.now)
+			keys[id] = index.AttentionKey(order, stuckAt < m.now, promise, row.promise, m.now)
 		case stuckAt >= m.now:
 		case order == model.ByPriority:
-			keys[id] = model.AttentionKey(order, true, promise, stuckAt, m.now)
+			keys[id] = index.AttentionKey(order, true, promise, stuckAt, m.now)
 		case order == model.ByExcess:
 			keys[id] = stuckAt
 		default:

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"deliverystat/model"
+	"deliverystat/internal/plaintext"
 )
 
 // Everybody is the group that matches every valid JWT, also one without groups.
@@ -29,7 +29,7 @@ func (c *VerifierConfig) identity(claims map[string]any) Identity {
 func (c *VerifierConfig) name(claims map[string]any) string {
 	for _, path := range c.NameClaims {
 		for _, value := range valuesOf(claims, path) {
-			name := []rune(model.Printable(value))
+			name := []rune(plaintext.Printable(value))
 			if len(name) > maxName { // the hash keeps names with the same beginning apart
 				hash := sha256.Sum256([]byte(value))
 				return fmt.Sprintf("%s…%x", string(name[:maxName-13]), hash[:6])

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
-	"deliverystat/model"
+	"deliverystat/internal/plaintext"
 )
 
 // Token is a line of a token file.
@@ -94,7 +94,7 @@ func parseToken(line string) (Token, error) {
 	if !valid {
 		return Token{}, errors.New("want TOKEN, or TOKEN NAME read, or TOKEN NAME write, or TOKEN NAME write,close; a token has no white space, and # starts a comment")
 	}
-	token.Name = model.Printable(strings.Join(words[1:len(words)-1], " "))
+	token.Name = plaintext.Printable(strings.Join(words[1:len(words)-1], " "))
 	if token.Name == "" || utf8.RuneCountInString(token.Name) > 64 {
 		return Token{}, errors.New("want a name of 1 to 64 characters")
 	}

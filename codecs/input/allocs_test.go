@@ -18,9 +18,9 @@ func TestDecodingAllocatesNothing(t *testing.T) { //nolint:paralleltest // Alloc
 	require.Equal(t, input.IsEvent, event.Outcome)
 }
 
-func TestNamedAttributesTakeOneAllocation(t *testing.T) { //nolint:paralleltest // as above
-	d := namedSource(t, "")
-	record := &input.Record{Value: []byte(namedStart + `,"deliverystat_attr_courier":"Kim","deliverystat_attr_hub":"east"}`)}
+func TestAttributesTakeOneAllocation(t *testing.T) { //nolint:paralleltest // as above
+	d := attributeSource(t, "")
+	record := &input.Record{Value: []byte(attributeStart + `,"deliverystat_attr_courier":"Kim","deliverystat_attr_hub":"east"}`)}
 	var event input.Decoded
 	require.Equal(t, 1, int(testing.AllocsPerRun(100, func() { d.Decode(record, &event) })))
 }

@@ -48,7 +48,7 @@ func TestUnavailableDebeziumValuesAreAbsent(t *testing.T) {
 		"a row beside something": `{"x":[],` + row[1:],
 	} {
 		e := accepted(t, "D-1", value)
-		require.Equal(t, [model.NumAttributes]string{model.OrderID: "O-7"}, e.Attributes, name)
+		require.Equal(t, [model.NumDimensions]string{model.OrderID: "O-7"}, e.Dimensions, name)
 		require.Empty(t, e.EventID, name)
 	}
 	for column, beside := range map[string]string{"status": `"delivery_id":"D-1"`, "sequence": `"delivery_id":"D-1","status":"ASSIGNED"`} {
@@ -64,7 +64,7 @@ event: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, regi
 	require.NoError(t, err)
 	var out input.Decoded
 	d.Decode(record("D-1", []byte(postgres("u", "null", row[:len(row)-1]+`,"area":"seoul"}`))), &out)
-	require.Equal(t, "seoul", out.Event.Attributes[model.Region], "the first that is there")
+	require.Equal(t, "seoul", out.Event.Dimensions[model.Region], "the first that is there")
 }
 
 // decimals is the schema that the JSON converter writes for a table of numeric columns.
@@ -87,8 +87,8 @@ func TestNumericColumnsAreTheirDigits(t *testing.T) {
 		`"parameters":{"scale":"0"},"field":"delivery_id"}],"optional":false},"payload":{"delivery_id":"Em1vDyp7"}}`
 	e := accepted(t, key, value)
 	require.Equal(t, "20261224000123", e.DeliveryID)
-	require.Equal(t, "4242.42", e.Attributes[model.StoreID])
-	require.Equal(t, "12345", e.Attributes[model.OrderID])
+	require.Equal(t, "4242.42", e.Dimensions[model.StoreID])
+	require.Equal(t, "12345", e.Dimensions[model.OrderID])
 
 	t.Run("numbers without a fixed scale tell it without a schema", func(t *testing.T) {
 		for sent, want := range map[string]string{
@@ -96,7 +96,7 @@ func TestNumericColumnsAreTheirDigits(t *testing.T) {
 			`{"scale":-2,"value":"Aw=="}`: "300", `{"scale":3,"value":"Aw=="}`: "0.003", `{"scale":0,"value":"AP8="}`: "255",
 		} {
 			row := `{"delivery_id":"D-1","order_id":` + sent + `,` + rest + `}`
-			require.Equal(t, want, accepted(t, "D-1", postgres("c", "null", row)).Attributes[model.OrderID])
+			require.Equal(t, want, accepted(t, "D-1", postgres("c", "null", row)).Dimensions[model.OrderID])
 		}
 	})
 	t.Run("others are dropped without one, or rejected if they are the ID", func(t *testing.T) {
@@ -116,7 +116,7 @@ func TestNumericColumnsAreTheirDigits(t *testing.T) {
 	t.Run("texts stay texts", func(t *testing.T) {
 		for _, text := range []string{"ORD12345", "20261224", "1234", "AB12", "a7f3", "D-1=", "Z2lkOi8vc2hvcC9PcmRlci8xMjM0NTY3ODkwMTI="} {
 			row := `{"delivery_id":"D-1","order_id":"` + text + `","region":"Jeju",` + rest + `}`
-			require.Equal(t, text, accepted(t, "D-1", postgres("c", "null", row)).Attributes[model.OrderID])
+			require.Equal(t, text, accepted(t, "D-1", postgres("c", "null", row)).Dimensions[model.OrderID])
 		}
 		row := `{"delivery_id":"DLV12345","order_id":"ORD12345","store_id":"S001","price":{"scale":2,"value":"MDk="},` + rest + `}`
 		accepted(t, "DLV12345", postgres("c", "null", row))
@@ -125,9 +125,9 @@ func TestNumericColumnsAreTheirDigits(t *testing.T) {
 		row := `{"delivery_id":42.0,"order_id":1.7960328E9,` + rest + `}`
 		e := accepted(t, `{"delivery_id":42.0}`, postgres("c", "null", row))
 		require.Equal(t, "42", e.DeliveryID)
-		require.Equal(t, "1796032800", e.Attributes[model.OrderID])
+		require.Equal(t, "1796032800", e.Dimensions[model.OrderID])
 		e = accepted(t, "D-1", postgres("c", "null", `{"delivery_id":"D-1","order_id":2.0261224000123456E16,`+rest+`}`))
-		require.Empty(t, e.Attributes[model.OrderID], "its last digits are lost")
+		require.Empty(t, e.Dimensions[model.OrderID], "its last digits are lost")
 	})
 }
 
@@ -167,11 +167,11 @@ func TestNumericColumnsOfPostgreSQL(t *testing.T) {
 	require.Equal(t, []model.Event{
 		{
 			DeliveryID: "20261224000123", Status: 7, OccurredAt: 1798138991651485000, Sequence: 33201120, Sequenced: true,
-			Attributes: [model.NumAttributes]string{model.OrderID: "12345", model.StoreID: "42"},
+			Dimensions: [model.NumDimensions]string{model.OrderID: "12345", model.StoreID: "42"},
 		},
 		{
 			DeliveryID: "7", Status: 4, OccurredAt: 1798138992345978000, Sequence: 33201296, Sequenced: true,
-			Attributes: [model.NumAttributes]string{model.OrderID: "123456", model.StoreID: "7", model.Region: "seoul"},
+			Dimensions: [model.NumDimensions]string{model.OrderID: "123456", model.StoreID: "7", model.Region: "seoul"},
 		},
 		{DeliveryID: "7", Status: 8, OccurredAt: 1798138992897694000, Sequence: 33201512, Sequenced: true, Correction: &model.Correction{
 			Kind: model.CorrectionDelete, By: "Debezium", Reason: "the row was deleted", AsOf: time.Unix(0, 1798138992897694000).UTC(), DeletedRow: model.DeletedKey,
@@ -189,7 +189,7 @@ func TestColumnsInCapitals(t *testing.T) {
 		require.Equal(t, want, accepted(t, `{"DELIVERY_ID":"D-1"}`, postgres("r", "null", row)), name)
 		if name != "mixed" { // updated_at is a column only
 			alone := accepted(t, "D-1", row)
-			require.Equal(t, want.Attributes, alone.Attributes, name)
+			require.Equal(t, want.Dimensions, alone.Dimensions, name)
 			require.Equal(t, want.OccurredAt, alone.OccurredAt, name)
 		}
 	}
@@ -200,7 +200,7 @@ func TestColumnsInCapitals(t *testing.T) {
 	require.Equal(t, input.Decoded{Outcome: input.IsIgnored}, latest(t, "D-1", postgres("u", "null", oracle)), "rows of an outbox do not change")
 
 	both := `{"Region":"busan","delivery_id":"D-1","Delivery_ID":"D-2","status":"ASSIGNED","occurred_at":1773453702,"region":"seoul"}`
-	require.Equal(t, "seoul", accepted(t, "D-1", both).Attributes[model.Region], "the name as it is documented counts first")
+	require.Equal(t, "seoul", accepted(t, "D-1", both).Dimensions[model.Region], "the name as it is documented counts first")
 }
 
 // extension.attributes.enable=false leaves out what happened to the row.
@@ -253,7 +253,7 @@ func TestAnIDWithALoneSurrogateIsRejected(t *testing.T) {
 	require.Contains(t, rejected(t, model.InvalidID, `"D-\ud83d"`, quoteJSON(`{"status":"CREATED","occurred_at":1796032800}`), "id", "e-1"), "lone surrogate")
 	whole := `{"delivery_id":"D-\ud83d\udeb5\\ud83d","status":"CREATED","occurred_at":1796032800,"region":"\ud83d"}`
 	e := accepted(t, "D-🚵\\ud83d", whole)
-	require.Equal(t, "\ufffd", e.Attributes[model.Region])
+	require.Equal(t, "\ufffd", e.Dimensions[model.Region])
 }
 
 // The serializers of schema registries put a frame before the JSON.

@@ -85,11 +85,11 @@ func TestIntegerColumnsOfADeliveryAreItsAttributes(t *testing.T) {
 	want := outboxEvent(func(e *model.Event) {
 		datedByUpdatedAt(e)
 		e.EventID = "5"
-		e.Attributes[model.OrderID], e.Attributes[model.StoreID] = "77", "9223372036854775808"
+		e.Dimensions[model.OrderID], e.Dimensions[model.StoreID] = "77", "9223372036854775808"
 	})
 	require.Equal(t, input.Decoded{Event: want}, decode(t, input.FormatAuto, "D-1", []byte(change("u", "null", row))))
 	native := decode(t, input.FormatAuto, "D-1", []byte(row[:len(row)-1]+`,"occurred_at":1773453702}`))
-	require.Equal(t, want.Attributes, native.Event.Attributes, "a native event")
+	require.Equal(t, want.Dimensions, native.Event.Dimensions, "a native event")
 }
 
 func TestChangeEventsOfATableOfDeliveries(t *testing.T) {
@@ -184,7 +184,7 @@ event: {delivery_id: _id.\$oid, status: status, occurred_at: updated_at.\$date, 
 `)
 	row := `{"_id":{"$oid":"D-1"},"order_id":{"$numberLong":"7"},"status":"ASSIGNED","updated_at":{"$date":1773453702123}}`
 	want := outboxEvent(func(e *model.Event) {
-		e.EventID, e.OccurredAt, e.Attributes[model.OrderID] = "", 1773453702123_000_000, "7"
+		e.EventID, e.OccurredAt, e.Dimensions[model.OrderID] = "", 1773453702123_000_000, "7"
 	})
 	require.Equal(t, input.Decoded{Event: want}, decodeAs(t, p, input.FormatChange, "D-1", change("c", "null", quoteJSON(row))))
 }

@@ -51,8 +51,8 @@ func (d *Decoder) checkEvent(r *Record, f *fields, out *Decoded) {
 	if d.lifecycle.Name(status) != name {
 		e.RawStatus = name
 	}
-	for a := range f.attributes {
-		e.Attributes[a] = f.attributes[a].Text
+	for a := range f.dimensions {
+		e.Dimensions[a] = f.dimensions[a].Text
 	}
 	if !f.deleted {
 		f.checkReport(r, e)
@@ -63,9 +63,9 @@ func (d *Decoder) checkEvent(r *Record, f *fields, out *Decoded) {
 	if f.mapping != nil && f.mapping.closings != nil && d.lifecycle.Terminal(status) && !f.deleted {
 		d.dateClosing(r, f, out)
 	}
-	hasNamed := d.attributes != nil || !f.namedFields.isEmpty()
-	if hasNamed && !f.deleted && f.mark == nil { // the columns of a deleted row may be invented
-		d.checkNamed(r, f, out)
+	hasAttributes := d.dimensions != nil || !f.attributeFields.isEmpty()
+	if hasAttributes && !f.deleted && f.mark == nil { // the columns of a deleted row may be invented
+		d.checkAttributes(r, f, out)
 	}
 	switch {
 	case f.mark != nil:
@@ -81,15 +81,15 @@ func (d *Decoder) checkEvent(r *Record, f *fields, out *Decoded) {
 	}
 }
 
-// makeTexts converts IDs and attributes that were sent as numbers or extended JSON to text.
+// makeTexts converts IDs and dimensions that were sent as numbers or extended JSON to text.
 func (f *fields) makeTexts() {
-	if f.deliveryID.IsText() && f.eventID.IsText() && f.attributes[model.OrderID].IsText() && f.attributes[model.StoreID].IsText() &&
-		f.attributes[model.Region].IsText() && f.attributes[model.Service].IsText() {
+	if f.deliveryID.IsText() && f.eventID.IsText() && f.dimensions[model.OrderID].IsText() && f.dimensions[model.StoreID].IsText() &&
+		f.dimensions[model.Region].IsText() && f.dimensions[model.Service].IsText() {
 		return // the common case
 	}
 	f.deliveryID, f.eventID = f.onlyID(f.deliveryID).AsText(), f.eventID.AsText()
-	for a := range f.attributes {
-		f.attributes[a] = f.attributes[a].AsText()
+	for a := range f.dimensions {
+		f.dimensions[a] = f.dimensions[a].AsText()
 	}
 }
 
@@ -165,8 +165,11 @@ func (d *Decoder) checkKey(r *Record, f *fields, id string, out *Decoded) bool {
 	return false
 }
 
+// AdviceSetKey is the remedy for a missing or foreign key, short enough for every dead letter. The warnings begin with it.
+const AdviceSetKey = "have the producer use the delivery ID as the record key (console producer: parse.key=true)"
+
 func (d *Decoded) rejectKey(key, id string) {
-	d.reject(model.KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: %s", key, id, model.AdviceSetKey))
+	d.reject(model.KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: %s", key, id, AdviceSetKey))
 }
 
 func noteOfKey(key string) jsonvalue.Note {

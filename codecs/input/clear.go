@@ -9,10 +9,10 @@ import (
 	"deliverystat/codecs/input/internal/jsonpath"
 	"deliverystat/internal/jsonvalue"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
-// This file finds the named attributes that an event clears.
+// This file finds the attributes that an event clears.
 
 // memberClear lists the attributes that a native event clears. A null or an empty attribute cannot say that, because
 // existing events use both for "unchanged". Sources write the names in one string, which keeps the fast path.
@@ -20,14 +20,14 @@ const memberClear = "deliverystat_clear"
 
 // clear marks an attribute as cleared, unless the event has a value for it.
 func (f *fields) clear(name string) {
-	if to := f.namedFields.field(name); to != nil && f.isUnset(*to) {
+	if to := f.attributeFields.field(name); to != nil && f.isUnset(*to) {
 		*to = jsonvalue.Value{Note: jsonvalue.SentNull}
 	}
 }
 
 // clearListed clears the attributes of [memberClear], which is a string with commas or an array of strings.
 func (f *fields) clearListed() {
-	switch list := f.namedFields.cleared; {
+	switch list := f.attributeFields.cleared; {
 	case f.isUnset(list):
 	case list.Kind == gjson.String:
 		for name := range strings.SplitSeq(list.Text, ",") {
@@ -38,14 +38,14 @@ func (f *fields) clearListed() {
 			f.clear(name.Str)
 		}
 	default:
-		f.namedFields.dropped = true
+		f.attributeFields.dropped = true
 	}
 }
 
 // appendCleared appends [memberClear] and a comma. values must clear an attribute.
-func appendCleared(b []byte, values model.NamedAttributes) []byte {
+func appendCleared(b []byte, values model.Attributes) []byte {
 	separator := `"` + memberClear + `":"`
-	for v := range named.Stored(values) {
+	for v := range attr.Stored(values) {
 		if v.Text == "" {
 			b, separator = append(append(b, separator...), v.Name...), ","
 		}

@@ -10,7 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/codecs/input"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 const clearingPaths = "attributes:\n" +
@@ -41,32 +41,32 @@ func clearingRecords() map[string]string {
 	}
 }
 
-func describeNamed(t *testing.T, d *input.Decoder, value string) string {
+func describeAttributes(t *testing.T, d *input.Decoder, value string) string {
 	t.Helper()
-	got := decodeNamed(d, value)[0]
+	got := decodeAttributes(d, value)[0]
 	require.Equal(t, input.IsEvent, got.Outcome, value)
-	return named.Describe(got.Event.Named)
+	return attr.Describe(got.Event.Attributes)
 }
 
 func TestANullClearsAnAttribute(t *testing.T) {
-	for _, mapping := range []string{"", namedMapping} {
-		d := namedSource(t, mapping+clearingPaths)
-		keeping := namedSource(t, mapping+strings.ReplaceAll(clearingPaths, "true", "false"))
+	for _, mapping := range []string{"", attributeMapping} {
+		d := attributeSource(t, mapping+clearingPaths)
+		keeping := attributeSource(t, mapping+strings.ReplaceAll(clearingPaths, "true", "false"))
 		require.Equal(t, keeping.Reading(), d.Reading())
 		for members, want := range clearingRecords() {
-			event := namedStart + members + "}"
+			event := attributeStart + members + "}"
 			for _, value := range []string{
 				event, "[" + event + "]", fmt.Sprintf(`{"payload":%q}`, event),
 				`{"op":"u","source":{"connector":"postgresql"},"before":null,"after":` + event + "}",
 			} {
-				require.Equal(t, want, describeNamed(t, d, value), value)
-				kept := decodeNamed(d, value)[0].Event.Named.Map()
+				require.Equal(t, want, describeAttributes(t, d, value), value)
+				kept := decodeAttributes(d, value)[0].Event.Attributes.Map()
 				for _, other := range []input.Decoded{
-					decodeNamed(keeping, value)[0], decodeNamed(d, strings.Replace(value, "ASSIGNED", "DELIVERED", 1))[0],
+					decodeAttributes(keeping, value)[0], decodeAttributes(d, strings.Replace(value, "ASSIGNED", "DELIVERED", 1))[0],
 				} {
 					values, err := codecs.NewNamedAttributes(kept)
 					require.NoError(t, err)
-					require.Equal(t, values, other.Event.Named, value)
+					require.Equal(t, values, other.Event.Attributes, value)
 				}
 			}
 		}
@@ -75,13 +75,13 @@ func TestANullClearsAnAttribute(t *testing.T) {
 
 // The projector remembers the layout of the previous record, so each record is decoded twice, after any other.
 func TestTheFastPathClearsTheSameAttributes(t *testing.T) {
-	projector, projected := namedSource(t, namedMapping+clearingPaths).Projector(), 0
+	projector, projected := attributeSource(t, attributeMapping+clearingPaths).Projector(), 0
 	for before := range clearingRecords() {
 		for members, want := range clearingRecords() {
 			for _, each := range []string{before, members, members} {
 				var got input.Decoded
-				if projector.DecodeJSON(&input.Record{Key: "D-1", Value: []byte(namedStart + each + "}")}, &got) && each == members {
-					require.Equal(t, want, named.Describe(got.Event.Named), "%s after %s", members, before)
+				if projector.DecodeJSON(&input.Record{Key: "D-1", Value: []byte(attributeStart + each + "}")}, &got) && each == members {
+					require.Equal(t, want, attr.Describe(got.Event.Attributes), "%s after %s", members, before)
 					projected += strings.Count(want, "cleared")
 				}
 			}
@@ -91,14 +91,14 @@ func TestTheFastPathClearsTheSameAttributes(t *testing.T) {
 }
 
 func TestAValueThatAChangeStreamDidNotSendClearsNothing(t *testing.T) {
-	row := func(driver string) string { return namedStart + `,"driver":` + driver + "}" }
+	row := func(driver string) string { return attributeStart + `,"driver":` + driver + "}" }
 	oracle := func(before string) string {
 		return `{"op":"u","source":{"connector":"oracle"},"before":` + row(before) + `,"after":` + row("null") + "}"
 	}
 	dms := func(before string) string {
 		return `{"data":` + row("null") + `,"before-image":` + row(before) + `,"metadata":{"operation":"update","record-type":"data"}}`
 	}
-	d := namedSource(t, namedMapping+clearingPaths)
+	d := attributeSource(t, attributeMapping+clearingPaths)
 	for value, want := range map[string]string{
 		oracle(`"Kim"`): "courier cleared",
 		oracle("null"):  "",
@@ -106,40 +106,40 @@ func TestAValueThatAChangeStreamDidNotSendClearsNothing(t *testing.T) {
 		dms("null"):     "",
 		strings.Replace(oracle("null"), "oracle", "mysql", 1): "courier cleared",
 	} {
-		require.Equal(t, want, describeNamed(t, d, value), value)
+		require.Equal(t, want, describeAttributes(t, d, value), value)
 	}
 
 	// MongoDB sends only the changed fields if the document is gone before it is looked up.
 	update := `{"operationType":"update","clusterTime":1,"documentKey":{"_id":"D-1"},"fullDocument":null,` +
 		`"updateDescription":{"updatedFields":{"status":"ASSIGNED","at":"2026-11-30T10:00:00Z"%s}}}`
-	d = namedSource(t, "event: {delivery_id: fullDocument._id, status: fullDocument.status, occurred_at: fullDocument.at}\n"+
+	d = attributeSource(t, "event: {delivery_id: fullDocument._id, status: fullDocument.status, occurred_at: fullDocument.at}\n"+
 		"attributes: {courier: {path: fullDocument.driver, null_clears: true}}")
-	require.Empty(t, describeNamed(t, d, fmt.Sprintf(update, "")))
-	require.Equal(t, "courier cleared", describeNamed(t, d, fmt.Sprintf(update, `,"driver":null`)))
+	require.Empty(t, describeAttributes(t, d, fmt.Sprintf(update, "")))
+	require.Equal(t, "courier cleared", describeAttributes(t, d, fmt.Sprintf(update, `,"driver":null`)))
 }
 
 func TestAnUnsetFieldOfMongoDBIsANull(t *testing.T) {
-	d := namedSource(t, "event: {delivery_id: _id, status: steps.-1.status, occurred_at: at}\nattributes: {courier: {path: driver.name, null_clears: true}}")
+	d := attributeSource(t, "event: {delivery_id: _id, status: steps.-1.status, occurred_at: at}\nattributes: {courier: {path: driver.name, null_clears: true}}")
 	update := `{"operationType":"update","clusterTime":1,"documentKey":{"_id":"D-1"},` +
 		`"fullDocument":{"_id":"D-1","steps":[{"status":"ASSIGNED"}],"at":"2026-11-30T10:00:00Z"%s},"updateDescription":{"updatedFields":{},"removedFields":[%q]}}`
 
-	require.Equal(t, "courier cleared", describeNamed(t, d, fmt.Sprintf(update, "", "driver")))
-	require.Equal(t, "courier cleared", describeNamed(t, d, fmt.Sprintf(update, `,"driver":{}`, "driver.name")))
-	require.Empty(t, describeNamed(t, d, fmt.Sprintf(update, "", "note")))
-	require.Empty(t, describeNamed(t, d, fmt.Sprintf(update, "", "steps.0.note")))
+	require.Equal(t, "courier cleared", describeAttributes(t, d, fmt.Sprintf(update, "", "driver")))
+	require.Equal(t, "courier cleared", describeAttributes(t, d, fmt.Sprintf(update, `,"driver":{}`, "driver.name")))
+	require.Empty(t, describeAttributes(t, d, fmt.Sprintf(update, "", "note")))
+	require.Empty(t, describeAttributes(t, d, fmt.Sprintf(update, "", "steps.0.note")))
 }
 
 func TestANullInPlaceOfTheWholeRowClearsNothing(t *testing.T) {
-	d := namedSource(t, "event: {delivery_id: before.delivery_id, status: [after.status, before.status], occurred_at: before.occurred_at}\n"+
+	d := attributeSource(t, "event: {delivery_id: before.delivery_id, status: [after.status, before.status], occurred_at: before.occurred_at}\n"+
 		"attributes: {courier: {path: after.driver, null_clears: true}}")
-	update := `{"op":"u","source":{"connector":"postgresql"},"before":` + namedStart + `},"after":%s}`
+	update := `{"op":"u","source":{"connector":"postgresql"},"before":` + attributeStart + `},"after":%s}`
 
-	require.Empty(t, describeNamed(t, d, fmt.Sprintf(update, "null")))
-	require.Equal(t, "courier cleared", describeNamed(t, d, fmt.Sprintf(update, namedStart+`,"driver":null}`)))
+	require.Empty(t, describeAttributes(t, d, fmt.Sprintf(update, "null")))
+	require.Equal(t, "courier cleared", describeAttributes(t, d, fmt.Sprintf(update, attributeStart+`,"driver":null}`)))
 }
 
 func TestANativeEventClearsAttributes(t *testing.T) {
-	d := namedSource(t, "")
+	d := attributeSource(t, "")
 	for members, want := range map[string]struct {
 		values  string
 		dropped bool
@@ -156,14 +156,14 @@ func TestANativeEventClearsAttributes(t *testing.T) {
 		`"courier","deliverystat_attr_courier":"Kim"`: {values: `courier="Kim"`},
 		`"courier","deliverystat_attr_courier":""`:    {values: "courier cleared"},
 	} {
-		event := namedStart + `,"deliverystat_clear":` + members + "}"
+		event := attributeStart + `,"deliverystat_clear":` + members + "}"
 		for _, value := range []string{event, `{"payload":` + event + "}"} {
-			require.Equal(t, want.values, describeNamed(t, d, value), value)
-			require.Equal(t, want.dropped, decodeNamed(d, value)[0].Repairs != 0, value)
+			require.Equal(t, want.values, describeAttributes(t, d, value), value)
+			require.Equal(t, want.dropped, decodeAttributes(d, value)[0].Repairs != 0, value)
 		}
 	}
-	closing := strings.Replace(namedStart, "ASSIGNED", "CANCELLED", 1) + `,"deliverystat_clear":"courier"}`
-	require.Empty(t, describeNamed(t, d, closing))
+	closing := strings.Replace(attributeStart, "ASSIGNED", "CANCELLED", 1) + `,"deliverystat_clear":"courier"}`
+	require.Empty(t, describeAttributes(t, d, closing))
 }
 
 func TestTheEventCodecClearsAttributes(t *testing.T) {
@@ -176,7 +176,7 @@ func TestTheEventCodecClearsAttributes(t *testing.T) {
 	codec, sent := &codecs.EventCodec{}, &codecs.NativeEvent{DeliveryID: "D-1", Status: "ASSIGNED", OccurredAt: at, Attributes: attributes}
 	encoded, err := codec.Encode(sent)
 	require.NoError(t, err)
-	require.JSONEq(t, namedStart+`,"deliverystat_attr_reason":"rain","deliverystat_clear":"courier,van"}`, string(encoded))
+	require.JSONEq(t, attributeStart+`,"deliverystat_attr_reason":"rain","deliverystat_clear":"courier,van"}`, string(encoded))
 	decoded, err := codec.Decode(encoded)
 	require.NoError(t, err)
 	require.Equal(t, sent, decoded)
@@ -186,7 +186,7 @@ func TestTheEventCodecClearsAttributes(t *testing.T) {
 }
 
 func TestAProfileSaysWhichAttributesANullClears(t *testing.T) {
-	p := namedProfile(t, clearingPaths)
+	p := attributeProfile(t, clearingPaths)
 	require.True(t, p.NullClears("courier"))
 	require.False(t, p.NullClears("reason"))
 	require.Contains(t, p.Describe(), "  attribute courier at rider.name, else driver, cleared by null")

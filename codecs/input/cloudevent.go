@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -81,7 +82,7 @@ func attribute(v jsonvalue.Value) string {
 func (f *fields) readCloudHeader(h *Header) {
 	switch name := strings.TrimPrefix(h.Key, cloudHeader); name {
 	case "specversion":
-		if isVersion1(model.TextOf(h.Value)) {
+		if isVersion1(plaintext.Of(h.Value)) {
 			f.seen |= cloudEvents
 		}
 	case "id":
@@ -91,9 +92,9 @@ func (f *fields) readCloudHeader(h *Header) {
 	case "subject":
 		f.cloud.subject = headerText(h.Value).Text
 	case "type":
-		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(model.TextOf(h.Value), debeziumType)
+		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(plaintext.Of(h.Value), debeziumType)
 	case "source":
-		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(model.TextOf(h.Value), debeziumSource)
+		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(plaintext.Of(h.Value), debeziumSource)
 	default:
 		f.cloud.debezium = f.cloud.debezium || strings.HasPrefix(name, debeziumAttribute)
 	}

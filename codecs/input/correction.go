@@ -10,6 +10,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -36,7 +37,7 @@ func (d *Decoder) forCorrections() *Decoder {
 }
 
 func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
-	if strings.HasPrefix(model.TextOf(r.Value), replacementPrefix) {
+	if strings.HasPrefix(plaintext.Of(r.Value), replacementPrefix) {
 		out.Outcome = IsIgnored
 		return
 	}

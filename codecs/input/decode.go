@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -41,9 +42,9 @@ type Decoder struct {
 	usage          *Usage   // see Observed
 	mapping        *mapping // the profile's field mapping; nil for the native event
 
-	// attributes are the rules of the named attributes that d maps. The decoder of an input has them only in
-	// sampleAttributes: a row must follow from the log and the settings of its table, which do not have these rules.
-	attributes, sampleAttributes []mappingRule
+	// attributes are the rules of the attributes that d maps. The decoder of an input has them only in
+	// sampleDimensions: a row must follow from the log and the settings of its table, which do not have these rules.
+	dimensions, sampleDimensions []mappingRule
 
 	// statuses maps the status names of a source that the lifecycle lacks to canonical names.
 	statuses  map[string]string
@@ -110,7 +111,7 @@ func (d *Decoder) Format() string { return d.format }
 // may point into r's key and value, which must not change while the event is in use.
 //
 // If a record has several errors, the first in this order is the reason: the value itself, delivery
-// ID, record key, status, event time, sequence, event ID, attributes. If a JSON object repeats a
+// ID, record key, status, event time, sequence, event ID, dimensions. If a JSON object repeats a
 // key, in any spelling, the last one counts.
 func (d *Decoder) Decode(r *Record, out *Decoded) {
 	list, f := d.decode(r, out)
@@ -135,13 +136,13 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 		d.decodeCorrection(r, out)
 		return "", nil
 	}
-	if d.mapping.isFlat() && !(d.mapping.knowsZone() && (strings.Contains(model.TextOf(r.Value), `"__op"`) || strings.Contains(model.TextOf(r.Value), `"__deleted"`))) { // the zone applies to a flattened row
+	if d.mapping.isFlat() && !(d.mapping.knowsZone() && (strings.Contains(plaintext.Of(r.Value), `"__op"`) || strings.Contains(plaintext.Of(r.Value), `"__deleted"`))) { // the zone applies to a flattened row
 		var f fields // a composite literal would be built elsewhere and copied
 		f.mapping = d.mapping
-		if f.scanFlat(model.TextOf(r.Value)) && f.isPlain() {
+		if f.scanFlat(plaintext.Of(r.Value)) && f.isPlain() {
 			noteDelete(r, f.hasDeletedFlag())
-			if d.attributes != nil {
-				f.layers = []layer{{raw: model.TextOf(r.Value), kind: wholeValue}, {raw: model.TextOf(r.Value), kind: plainLayer}}
+			if d.dimensions != nil {
+				f.layers = []layer{{raw: plaintext.Of(r.Value), kind: wholeValue}, {raw: plaintext.Of(r.Value), kind: plainLayer}}
 			}
 			d.complete(r, &f, out)
 			return "", nil
@@ -152,7 +153,7 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 
 // decodeWrapped decodes a value that is not a flat JSON object, or may have an envelope.
 func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *fields) {
-	f := fields{mapping: d.mapping, mapsNamed: d.attributes != nil, marksDefaults: r.MarksDefaults, index: d.newIndex()}
+	f := fields{mapping: d.mapping, mapsAttributes: d.dimensions != nil, marksDefaults: r.MarksDefaults, index: d.newIndex()}
 	defer f.index.Release()
 	if d.excludesRecord(r, &f) { // whose value need not be JSON
 		*out = Decoded{Outcome: IsIgnored}

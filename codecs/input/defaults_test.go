@@ -88,7 +88,7 @@ func TestOnlyTheKeyOfADeletedRowIsTrusted(t *testing.T) {
 			switch e := &out.Event; out.Outcome {
 			case input.IsEvent:
 				require.True(t, e.Correction.FromStream())
-				got = strings.TrimSpace(fmt.Sprint(e.DeliveryID, " ", e.Correction.DeletedRow, " ", e.Attributes[model.Region]))
+				got = strings.TrimSpace(fmt.Sprint(e.DeliveryID, " ", e.Correction.DeletedRow, " ", e.Dimensions[model.Region]))
 			case input.IsRejected:
 				got = string(out.Cause)
 			case input.IsIgnored:

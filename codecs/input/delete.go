@@ -203,7 +203,7 @@ func namesOutbox(name string) bool { return strings.Contains(strings.ToLower(nam
 func (s *scope) applyDelete() bool {
 	f, c, l := s.f, s.f.change, s.d.lifecycle
 	if c.keyOnly {
-		f.attributes, f.occurredAt, f.sequence = [model.NumAttributes]jsonvalue.Value{}, jsonvalue.Value{}, jsonvalue.Value{}
+		f.dimensions, f.occurredAt, f.sequence = [model.NumDimensions]jsonvalue.Value{}, jsonvalue.Value{}, jsonvalue.Value{}
 	}
 	was, _ := s.d.resolveStatus(f.status.Text)
 	newKey, keyChanged := s.header(headerNewKey)
@@ -227,7 +227,7 @@ func (s *scope) applyDelete() bool {
 			return false
 		}
 		was, c.keyOnly, c.requires = model.Unknown, true, model.RequiresClosed
-		f.attributes = [model.NumAttributes]jsonvalue.Value{}
+		f.dimensions = [model.NumDimensions]jsonvalue.Value{}
 		if c.keyed {
 			c.requires = model.RequiresKnown
 		}

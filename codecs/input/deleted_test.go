@@ -45,7 +45,7 @@ func TestDeletedRows(t *testing.T) {
 			require.Equal(t, time.Unix(0, committed).UTC(), time.Unix(0, out.Event.OccurredAt).UTC(), name)
 			require.Equal(t, int64(99275), out.Event.Sequence, name)
 			require.Empty(t, out.Event.EventID, name)
-			require.NotEqual(t, "0", out.Event.Attributes[model.OrderID], name)
+			require.NotEqual(t, "0", out.Event.Dimensions[model.OrderID], name)
 		}
 	}
 

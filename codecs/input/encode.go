@@ -5,7 +5,7 @@ import (
 
 	"deliverystat/internal/jsonvalue"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // EncodeNative returns e as the JSON of a native event. Decoding it gives e
@@ -29,12 +29,12 @@ func AppendNative(b []byte, e *model.Event, l *model.Lifecycle) []byte {
 		b = strconv.AppendInt(b, e.Sequence, 10)
 		b = append(b, ',')
 	}
-	for a, v := range e.Attributes {
+	for a, v := range e.Dimensions {
 		if v != "" {
-			b = jsonvalue.AppendMember(b, model.Attribute(a).String(), v)
+			b = jsonvalue.AppendMember(b, model.Dimension(a).String(), v)
 		}
 	}
-	b = appendNamed(b, e.Named)
+	b = appendAttributes(b, e.Attributes)
 	b = times.AppendOptional(times.AppendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
 	if e.ReportedAt != 0 {
 		b = times.AppendMember(b, memberReportedAt, e.ReportedAt)
@@ -50,15 +50,15 @@ func AppendNative(b []byte, e *model.Event, l *model.Lifecycle) []byte {
 	return b
 }
 
-// appendNamed appends the members of the named attributes, each with a comma.
-func appendNamed(b []byte, values model.NamedAttributes) []byte {
+// appendAttributes appends the members of the attributes, each with a comma.
+func appendAttributes(b []byte, values model.Attributes) []byte {
 	clears := false
-	for v := range named.Stored(values) {
+	for v := range attr.Stored(values) {
 		if v.Text == "" {
 			clears = true
 			continue
 		}
-		b = append(append(b, `"`+namedPrefix...), v.Name...)
+		b = append(append(b, `"`+attributePrefix...), v.Name...)
 		b = jsonvalue.AppendValue(b, v.Text)
 	}
 	if clears {

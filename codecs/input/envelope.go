@@ -236,10 +236,10 @@ func (f *fields) override(inner *fields) {
 	add(&f.reportedIn, inner.reportedIn)
 	add(&f.unmarkedFlag, inner.unmarkedFlag)
 	add(&f.insertedIn, inner.insertedIn)
-	for a := range inner.attributes {
-		add(&f.attributes[a], inner.attributes[a])
+	for a := range inner.dimensions {
+		add(&f.dimensions[a], inner.dimensions[a])
 	}
-	f.namedFields.override(&inner.namedFields)
+	f.attributeFields.override(&inner.attributeFields)
 }
 
 // bySchema applies an embedded Kafka Connect schema. It converts binary decimals to digits and, if

@@ -73,13 +73,13 @@ func (f *fields) nativeKey(text string) (*jsonvalue.Value, int) {
 	case len(text) > len(`"sequence"`) && text[:len(`"sequence"`)] == `"sequence"`:
 		return &f.sequence, len(`"sequence"`)
 	case len(text) > len(`"order_id"`) && text[:len(`"order_id"`)] == `"order_id"`:
-		return &f.attributes[model.OrderID], len(`"order_id"`)
+		return &f.dimensions[model.OrderID], len(`"order_id"`)
 	case len(text) > len(`"store_id"`) && text[:len(`"store_id"`)] == `"store_id"`:
-		return &f.attributes[model.StoreID], len(`"store_id"`)
+		return &f.dimensions[model.StoreID], len(`"store_id"`)
 	case len(text) > len(`"region"`) && text[:len(`"region"`)] == `"region"`:
-		return &f.attributes[model.Region], len(`"region"`)
+		return &f.dimensions[model.Region], len(`"region"`)
 	case len(text) > len(`"service"`) && text[:len(`"service"`)] == `"service"`:
-		return &f.attributes[model.Service], len(`"service"`)
+		return &f.dimensions[model.Service], len(`"service"`)
 	case len(text) > len(`"promised_by"`) && text[:len(`"promised_by"`)] == `"promised_by"`:
 		return &f.promisedBy, len(`"promised_by"`)
 	}

@@ -39,11 +39,11 @@ func FuzzScanFlat(f *testing.F) {
 
 func (f *fields) all() []*jsonvalue.Value {
 	all := []*jsonvalue.Value{&f.deliveryID, &f.eventID, &f.status, &f.occurredAt, &f.sequence}
-	for a := range f.attributes {
-		all = append(all, &f.attributes[a])
+	for a := range f.dimensions {
+		all = append(all, &f.dimensions[a])
 	}
-	for i := range f.namedFields.all {
-		all = append(all, &f.namedFields.all[i].value)
+	for i := range f.attributeFields.all {
+		all = append(all, &f.attributeFields.all[i].value)
 	}
 	return all
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"deliverystat/internal/jsonvalue"
-	"deliverystat/model"
+	"deliverystat/internal/plaintext"
 )
 
 // Schema registry serializers prefix each value with a frame: a zero byte and a schema ID of four
@@ -41,7 +41,7 @@ func frameLengths(text string) []int {
 
 // Unframed returns the JSON object after a frame, or else value. Its strings may have another encoding than UTF-8.
 func Unframed(value []byte) []byte {
-	for _, length := range frameLengths(model.TextOf(value)) {
+	for _, length := range frameLengths(plaintext.Of(value)) {
 		if len(value) > length && value[length] == '{' && json.Valid(value[length:]) {
 			return value[length:]
 		}
@@ -50,7 +50,7 @@ func Unframed(value []byte) []byte {
 }
 
 // IsBinary reports whether the value of a record is Avro, Protobuf or other data that a decoder rejects as binary.
-func IsBinary(value []byte) bool { return frameProblem(model.TextOf(value)) != "" }
+func IsBinary(value []byte) bool { return frameProblem(plaintext.Of(value)) != "" }
 
 // frameProblem describes a framed or binary value that is not JSON. It returns "" for text.
 func frameProblem(text string) string {
@@ -76,7 +76,7 @@ func isBinary(text string) bool {
 
 // textOf returns a value as JSON text, or the reason why it is invalid.
 func (d *Decoder) textOf(x *jsonvalue.Index, value []byte) (text, problem string) {
-	text = strings.TrimPrefix(unframed(model.TextOf(value), false), "\ufeff")
+	text = strings.TrimPrefix(unframed(plaintext.Of(value), false), "\ufeff")
 	if problem = x.Validate(text); problem != "" {
 		problem = cmp.Or(frameProblem(text), problem)
 	}

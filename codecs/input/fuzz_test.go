@@ -141,8 +141,8 @@ func sameAsEncodingJSON(t *testing.T, value []byte, e *model.Event) {
 		name = model.BuiltinLifecycle().Name(e.Status)
 	}
 	require.Equal(t, []string{name}, text("status"))
-	if e.Attributes[model.Region] != "" {
-		require.Equal(t, []string{e.Attributes[model.Region]}, text("region"))
+	if e.Dimensions[model.Region] != "" {
+		require.Equal(t, []string{e.Dimensions[model.Region]}, text("region"))
 	}
 	if e.EventID != "" {
 		require.Contains(t, text("event_id", "eventId"), e.EventID)

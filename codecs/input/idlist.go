@@ -8,6 +8,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -45,7 +46,7 @@ func (f *fields) rejectList(out *Decoded) {
 
 // addDeliveries reports an event for each of the IDs in the event e.
 func (x *expansion) addDeliveries(ids string, e Element) {
-	value := model.TextOf(e.Value())
+	value := plaintext.Of(e.Value())
 	n, _ := elements(ids)
 	place, found := locate(value, ids, maxWraps)
 	if !found {

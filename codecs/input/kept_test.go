@@ -45,7 +45,7 @@ func TestAProtobufDefaultIsAStatusAndAnID(t *testing.T) {
 	d.AnyKey().Decode(r, &out)
 	require.Equal(t, "0", out.Event.DeliveryID)
 	require.Equal(t, "CREATED", model.BuiltinLifecycle().Name(out.Event.Status))
-	require.Contains(t, out.Event.Attributes, "x")
+	require.Contains(t, out.Event.Dimensions, "x")
 }
 
 // Reading the envelope for each element is quadratic. Here it is gone after the first one.
@@ -60,7 +60,7 @@ func TestTheEnvelopeOfAListIsReadOnce(t *testing.T) {
 		events = append(events, out.Event)
 		copy(value, bytes.ReplaceAll(bytes.ReplaceAll(value, []byte(`"table"`), []byte(`"xxxxx"`)), []byte(`"es"`), []byte(`"xx"`)))
 	})
-	require.Contains(t, events[0].Attributes, "t")
+	require.Contains(t, events[0].Dimensions, "t")
 	require.Equal(t, events[0], events[1])
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -249,15 +250,15 @@ const maxAround = 4 << 20
 // the bare element if the list was inside a string, or the repeated bytes would exceed maxAround.
 func withOnly(value []byte, lists [2]excerpt, siblings int) []byte {
 	around := len(value) - len(lists[0].list) - len(lists[1].list)
-	if offsetIn(model.TextOf(value), lists[0].list) < 0 || around*siblings > maxAround {
+	if offsetIn(plaintext.Of(value), lists[0].list) < 0 || around*siblings > maxAround {
 		return []byte(lists[0].element)
 	}
-	if offsetIn(model.TextOf(value), lists[1].list) < offsetIn(model.TextOf(value), lists[0].list) {
+	if offsetIn(plaintext.Of(value), lists[1].list) < offsetIn(plaintext.Of(value), lists[0].list) {
 		lists[0], lists[1] = lists[1], lists[0]
 	}
 	only, copied := make([]byte, 0, around+len(lists[0].element)+len(lists[1].element)+4), 0
 	for _, e := range lists {
-		if start := offsetIn(model.TextOf(value), e.list); start >= 0 {
+		if start := offsetIn(plaintext.Of(value), e.list); start >= 0 {
 			only = append(append(only, value[copied:start]...), '[')
 			only, copied = append(append(only, e.element...), ']'), start+len(e.list)
 		}

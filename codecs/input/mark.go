@@ -101,7 +101,7 @@ func (s *scope) checkMarked(out *Decoded) bool {
 	was, _ := s.d.resolveStatus(f.status.AsText().Text)
 	if was == model.Unknown || l.Terminal(was) { // a cleanup, unless the table has the delivery as live
 		was, removal.keyOnly = model.Unknown, true
-		f.attributes = [model.NumAttributes]jsonvalue.Value{}
+		f.dimensions = [model.NumDimensions]jsonvalue.Value{}
 	}
 	f.status, f.eventID, f.schedule = textValue(f.mapping.statusOfDelete(l, was, model.RowMarked)), jsonvalue.Value{}, schedule{}
 	if f.occurredAt.Absent() && (own == nil || !own.Committed.Exists()) {

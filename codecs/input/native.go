@@ -11,21 +11,21 @@ import (
 
 // fields holds the unvalidated fields of an event, from its value, envelopes and headers.
 type fields struct {
-	mapping   *mapping // the profile's field mapping; nil for the native event
-	unwanted  bool     // a filter excludes this object, which may still contain an event
-	row       bool     // the object is a database row
-	unixOnly  bool     // a schema identified the time columns, so numeric times are UTC
-	wallTimes bool     // see markWallTimes
-	mapsNamed bool     // the profile has paths of named attributes, which need the layers
+	mapping        *mapping // the profile's field mapping; nil for the native event
+	unwanted       bool     // a filter excludes this object, which may still contain an event
+	row            bool     // the object is a database row
+	unixOnly       bool     // a schema identified the time columns, so numeric times are UTC
+	wallTimes      bool     // see markWallTimes
+	mapsAttributes bool     // the profile has paths of attributes, which need the layers
 
 	marksDefaults bool             // see Record.MarksDefaults
 	index         *jsonvalue.Index // of the record that is being read; may be nil
 	projector     *Projector       // has the values of all paths, in place of index and layers; may be nil
 
 	deliveryID, eventID, status, occurredAt, sequence jsonvalue.Value
-	attributes                                        [model.NumAttributes]jsonvalue.Value
+	dimensions                                        [model.NumDimensions]jsonvalue.Value
 	schedule
-	namedFields namedFields
+	attributeFields attributeFields
 
 	null       bool // the value is null, perhaps in envelopes
 	outbox     bool // the record comes from an outbox router: its key is the delivery ID
@@ -69,7 +69,7 @@ func (e *extra) hasDeletedFlag() bool { return e.deletedFlag.Text == "true" }
 
 // blank returns empty fields with the decoding settings of f.
 func (f *fields) blank() fields {
-	return fields{mapping: f.mapping, mapsNamed: f.mapsNamed, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults, index: f.index}
+	return fields{mapping: f.mapping, mapsAttributes: f.mapsAttributes, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults, index: f.index}
 }
 
 // isEvent reports whether the object of f is the event itself rather than an envelope: it has a
@@ -138,7 +138,7 @@ func (f *fields) scanNative(object gjson.Result) {
 		return // an envelope may have members with such names
 	}
 	f.deliveryID, f.eventID, f.status, f.occurredAt, f.sequence = other.deliveryID, other.eventID, other.status, other.occurredAt, other.sequence
-	f.attributes = other.attributes
+	f.dimensions = other.dimensions
 }
 
 // addOtherSpellings completes the fields of an object that is neither a whole event nor an envelope,
@@ -163,8 +163,8 @@ func isUnavailable(f jsonvalue.Value) bool {
 }
 
 func (f *fields) hasUnavailable() bool {
-	for a := range f.attributes {
-		if isUnavailable(f.attributes[a]) {
+	for a := range f.dimensions {
+		if isUnavailable(f.dimensions[a]) {
 			return true
 		}
 	}
@@ -179,9 +179,9 @@ func (f *fields) dropUnavailable() {
 			*v = jsonvalue.Value{}
 		}
 	}
-	for a := range f.attributes {
-		if isUnavailable(f.attributes[a]) {
-			f.attributes[a] = jsonvalue.Value{}
+	for a := range f.dimensions {
+		if isUnavailable(f.dimensions[a]) {
+			f.dimensions[a] = jsonvalue.Value{}
 		}
 	}
 }
@@ -200,13 +200,13 @@ func (f *fields) named(key string) *jsonvalue.Value {
 	case "sequence":
 		return &f.sequence
 	case "order_id", "orderId":
-		return &f.attributes[model.OrderID]
+		return &f.dimensions[model.OrderID]
 	case "store_id", "storeId":
-		return &f.attributes[model.StoreID]
+		return &f.dimensions[model.StoreID]
 	case "region":
-		return &f.attributes[model.Region]
+		return &f.dimensions[model.Region]
 	case "service":
-		return &f.attributes[model.Service]
+		return &f.dimensions[model.Service]
 	case memberReportedAt:
 		return &f.reportedAt
 	case memberInsertedIn:
@@ -216,12 +216,12 @@ func (f *fields) named(key string) *jsonvalue.Value {
 	case memberUnmarked:
 		return &f.unmarkedFlag
 	case memberClear:
-		return &f.namedFields.cleared
+		return &f.attributeFields.cleared
 	case "__deleted":
 		return &f.deletedFlag
 	}
-	if name, ok := strings.CutPrefix(key, namedPrefix); ok {
-		return f.namedFields.field(name)
+	if name, ok := strings.CutPrefix(key, attributePrefix); ok {
+		return f.attributeFields.field(name)
 	}
 	return f.schedule.named(key)
 }

@@ -21,7 +21,7 @@ func TestNativeEvent(t *testing.T) {
 		DeliveryID: "D-20261130-000042", EventID: "0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11", Status: pickedUp,
 		OccurredAt: time.Date(2026, 11, 30, 1, 0, 0, 123456000, time.UTC).UnixNano(),
 		Sequence:   4, Sequenced: true,
-		Attributes: [model.NumAttributes]string{model.OrderID: "O-77", model.StoreID: "S-9", model.Region: "seoul", model.Service: "courier-a"},
+		Dimensions: [model.NumDimensions]string{model.OrderID: "O-77", model.StoreID: "S-9", model.Region: "seoul", model.Service: "courier-a"},
 	}
 	want.Hash = l.HashEvent(&want)
 	camel := strings.NewReplacer("event_id", "eventId", "delivery_id", "deliveryId", "occurred_at", "occurredAt",
@@ -222,8 +222,8 @@ func TestAnInvalidOptionalFieldIsTrimmedOrDropped(t *testing.T) {
 			require.Equal(t, input.IsEvent, out.Outcome, "%s %.80s", c.name, c.raw)
 			require.NotZero(t, out.Repairs, "%s %.80s", c.name, c.raw)
 			got := out.Event.EventID
-			if attribute, ok := model.ParseAttribute(c.name); ok {
-				got = out.Event.Attributes[attribute]
+			if dimension, ok := model.ParseDimension(c.name); ok {
+				got = out.Event.Dimensions[dimension]
 			}
 			require.Equal(t, c.want, got, "%s %.80s", c.name, c.raw)
 		}
@@ -247,14 +247,14 @@ func TestAcceptedOddities(t *testing.T) {
 		{"sequence", `4e0`, func(e *model.Event) { e.Sequence, e.Sequenced = 4, true }},
 		{"delivery_id", `["D-1"]`, func(*model.Event) {}},
 		{"event_id", `7`, func(e *model.Event) { e.EventID = "7" }},
-		{"region", `7`, func(e *model.Event) { e.Attributes[model.Region] = "7" }},
+		{"region", `7`, func(e *model.Event) { e.Dimensions[model.Region] = "7" }},
 		{"event_id", `null`, func(*model.Event) {}},
 		{"event_id", `""`, func(*model.Event) {}},
 		{"region", `null`, func(*model.Event) {}},
 		{"region", `""`, func(*model.Event) {}},
-		{"region", `"` + long + `"`, func(e *model.Event) { e.Attributes[model.Region] = long }},
-		{"region", `"\uc11c\uc6b8\/\""`, func(e *model.Event) { e.Attributes[model.Region] = `서울/"` }},
-		{"\\u0072egion", `"seoul"`, func(e *model.Event) { e.Attributes[model.Region] = "seoul" }},
+		{"region", `"` + long + `"`, func(e *model.Event) { e.Dimensions[model.Region] = long }},
+		{"region", `"\uc11c\uc6b8\/\""`, func(e *model.Event) { e.Dimensions[model.Region] = `서울/"` }},
+		{"\\u0072egion", `"seoul"`, func(e *model.Event) { e.Dimensions[model.Region] = "seoul" }},
 		{"Region", `7`, func(*model.Event) {}},
 		{"store", `7`, func(*model.Event) {}},
 		{"payload", `{"status":"DELIVERED"}`, func(*model.Event) {}},

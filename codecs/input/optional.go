@@ -17,19 +17,19 @@ import (
 type Repairs uint16
 
 const (
-	// AllRepairs contains every repair of an attribute or the event ID.
-	AllRepairs Repairs = 1<<(2*(model.NumAttributes+1)) - 1
+	// AllRepairs contains every repair of a dimension or the event ID.
+	AllRepairs Repairs = 1<<(2*(model.NumDimensions+1)) - 1
 	// ScheduleRepairs contains every repair of a promised time or a start time.
 	ScheduleRepairs = dropped<<(2*promisedByBits) | (trimmed|dropped)<<(2*startsAtBits)
 	// ClosingRepairs contains the repair of a closing time, which the time of the report replaces.
 	ClosingRepairs = dropped << (2 * closedAtBits)
-	// NamedRepairs contains every repair of a named attribute. All of them share the field "attributes".
-	NamedRepairs = namedTrimmed | namedDropped
+	// AttributeRepairs contains every repair of an attribute. All of them share the field "attributes".
+	AttributeRepairs = attributeTrimmed | attributeDropped
 )
 
-// Each field has two bits: the attributes by their number, then these.
+// Each field has two bits: the dimensions by their number, then these.
 const (
-	eventIDBits = int(model.NumAttributes) + iota
+	eventIDBits = int(model.NumDimensions) + iota
 	promisedByBits
 	startsAtBits
 	closedAtBits
@@ -40,13 +40,13 @@ const (
 	dropped Repairs = 2
 
 	// Every pair of bits has a field, but these two times are never trimmed.
-	namedTrimmed = trimmed << (2 * promisedByBits)
-	namedDropped = trimmed << (2 * closedAtBits)
+	attributeTrimmed = trimmed << (2 * promisedByBits)
+	attributeDropped = trimmed << (2 * closedAtBits)
 )
 
 func repairedField(bits int) string {
 	if bits < eventIDBits {
-		return model.Attribute(bits).String()
+		return model.Dimension(bits).String()
 	}
 	return [...]string{"event_id", fieldPromisedBy, fieldStartsAt, fieldClosedAt}[bits-eventIDBits]
 }
@@ -54,10 +54,10 @@ func repairedField(bits int) string {
 // All yields the name of each field in r with its action, "trimmed" or "dropped".
 func (r Repairs) All() iter.Seq2[string, string] {
 	return func(yield func(field, action string) bool) {
-		if r&namedTrimmed != 0 && !yield("attributes", "trimmed") || r&namedDropped != 0 && !yield("attributes", "dropped") {
+		if r&attributeTrimmed != 0 && !yield("attributes", "trimmed") || r&attributeDropped != 0 && !yield("attributes", "dropped") {
 			return
 		}
-		r := r &^ NamedRepairs
+		r := r &^ AttributeRepairs
 		for a := range closedAtBits + 1 {
 			field := repairedField(a)
 			if r>>(2*a)&trimmed != 0 && !yield(field, "trimmed") || r>>(2*a)&dropped != 0 && !yield(field, "dropped") {
@@ -67,13 +67,13 @@ func (r Repairs) All() iter.Seq2[string, string] {
 	}
 }
 
-// repairOptional repairs an invalid event ID or attribute.
+// repairOptional repairs an invalid event ID or dimension.
 func (f *fields) repairOptional(out *Decoded) {
 	if !isClean(&f.eventID) {
 		f.repair(eventIDBits, &f.eventID, out)
 	}
-	for a := range model.NumAttributes {
-		if v := &f.attributes[a]; !isClean(v) {
+	for a := range model.NumDimensions {
+		if v := &f.dimensions[a]; !isClean(v) {
 			f.repair(int(a), v, out)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/internal/jsonvalue"
-	"deliverystat/model"
+	"deliverystat/internal/plaintext"
 )
 
 // Debezium's outbox EventRouter writes a row's payload as one of
@@ -74,7 +74,7 @@ func (d *Decoder) readHeaders(f *fields, headers []Header) {
 
 // headerText reads a header value as text: plain, quoted or with a schema.
 func headerText(b []byte) jsonvalue.Value {
-	text := textValue(unwrapText(model.TextOf(b)))
+	text := textValue(unwrapText(plaintext.Of(b)))
 	return textValue(attribute(text))
 }
 

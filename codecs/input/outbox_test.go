@@ -21,7 +21,7 @@ const (
 func outboxEvent(change func(*model.Event)) model.Event {
 	e := model.Event{
 		DeliveryID: "D-1", EventID: "e-1", Status: 2, OccurredAt: payloadTime,
-		Attributes: [model.NumAttributes]string{model.OrderID: "O-7"},
+		Dimensions: [model.NumDimensions]string{model.OrderID: "O-7"},
 	}
 	if change != nil {
 		change(&e)
@@ -74,7 +74,7 @@ func TestEnvelopeAndHeadersFillMissingFields(t *testing.T) {
 			func(e *model.Event) {
 				later(e)
 				e.Sequence, e.Sequenced = 6, true
-				e.Attributes = [model.NumAttributes]string{}
+				e.Dimensions = [model.NumDimensions]string{}
 			},
 		},
 		{
@@ -83,13 +83,13 @@ func TestEnvelopeAndHeadersFillMissingFields(t *testing.T) {
 			func(e *model.Event) {
 				later(e)
 				e.Sequence, e.Sequenced = -6, true
-				e.Attributes = [model.NumAttributes]string{}
+				e.Dimensions = [model.NumDimensions]string{}
 			},
 		},
 		{
 			"time with zone in a header", bare,
 			[]string{"id", "e-1", "occurredAt", "2026-03-14T11:01:42.123457+09:00"},
-			func(e *model.Event) { later(e); e.Attributes = [model.NumAttributes]string{} },
+			func(e *model.Event) { later(e); e.Dimensions = [model.NumDimensions]string{} },
 		},
 		{
 			"the envelope before headers", `{"payload":` + bare + `,"occurredAt":1773453702123457,"sequence":6,"event_id":"e-1","orderId":"O-7"}`,

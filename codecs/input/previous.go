@@ -57,9 +57,9 @@ func (s *scope) dropFilledColumns() {
 		return
 	}
 	previous := s.versionAlone(f.change.Before)
-	for a, value := range previous.attributes {
-		if value.AsText().Text == f.attributes[a].AsText().Text {
-			f.attributes[a] = jsonvalue.Value{}
+	for a, value := range previous.dimensions {
+		if value.AsText().Text == f.dimensions[a].AsText().Text {
+			f.dimensions[a] = jsonvalue.Value{}
 		}
 	}
 	if status, _ := s.d.resolveStatus(f.status.Text); previous.status.Text != f.status.Text || status != s.d.lifecycle.First() && f.status.Text != "" {

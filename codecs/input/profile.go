@@ -29,7 +29,7 @@ type Profile struct {
 
 	dimensionLabels *dimensionLabels // nil if there are none
 	deliveryURL     string
-	named           *namedSections // nil if it has neither
+	attributes      *attributeSections // nil if it has neither
 }
 
 // profiles holds one file per built-in profile.
@@ -91,7 +91,7 @@ func (p *Profile) Maps() bool { return p.mapping != nil }
 
 // NewDecoder returns a decoder for the profile. format, one of Formats, selects the envelopes.
 //
-// With a mapping, integer IDs, attributes and statuses are converted to text. Validation is
+// With a mapping, integer IDs, dimensions and statuses are converted to text. Validation is
 // otherwise the same as for native events.
 func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 	d, err := NewDecoder(format, p.lifecycle)
@@ -99,7 +99,7 @@ func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 		return nil, err
 	}
 	d.mapping, d.ignoresDeletes = p.mapping, p.ignoresDeletes
-	d.sampleAttributes = p.namedRules()
+	d.sampleDimensions = p.attributeRules()
 	return d, nil
 }
 
@@ -112,7 +112,7 @@ func (p *Profile) NewSourceDecoder(format string, deployment *model.Lifecycle) (
 		return nil, err
 	}
 	d.mapping, d.ignoresDeletes = p.mapping, p.ignoresDeletes
-	d.attributes, d.sampleAttributes = p.namedRules(), p.namedRules()
+	d.dimensions, d.sampleDimensions = p.attributeRules(), p.attributeRules()
 	d.statuses = map[string]string{}
 	maps.Copy(d.synonyms, p.lifecycle.SynonymsIn(deployment))
 	for sent, status := range p.lifecycle.SentNames() {
@@ -184,7 +184,7 @@ func (p *Profile) Describe() []string {
 	for _, line := range p.mapping.lines() {
 		lines = append(lines, "  "+line)
 	}
-	lines = append(lines, p.describeNamed()...)
+	lines = append(lines, p.describeAttributes()...)
 	if p.ignoresDeletes {
 		lines = append(lines, "  a deleted row changes nothing, and raises no warning")
 	}

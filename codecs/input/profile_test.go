@@ -129,9 +129,9 @@ func TestPropertyAMappedEventIsReadFromItsPaths(t *testing.T) {
 		if bySentName[sent] != sent {
 			want.RawStatus = sent
 		}
-		for a := range want.Attributes {
-			want.Attributes[a] = rapid.StringMatching(`[a-zA-Z가-힣 ]{0,8}`).Draw(t, "attribute")
-			put(model.Attribute(a).String(), want.Attributes[a])
+		for a := range want.Dimensions {
+			want.Dimensions[a] = rapid.StringMatching(`[a-zA-Z가-힣 ]{0,8}`).Draw(t, "attribute")
+			put(model.Dimension(a).String(), want.Dimensions[a])
 		}
 		want.Hash = p.Lifecycle().HashEvent(&want)
 		if rapid.Bool().Draw(t, "numeric") {
@@ -179,20 +179,20 @@ func TestMappedFields(t *testing.T) {
 		{"least", `{"data":{"id":"7","state":"NEW","at":"2026-11-30T10:00:00+09:00"}}`, minimal},
 		{"integers as IDs and status", `{"id":1e0,"id":12,"data":{"id":7,"state":10,"at":1796000400,"orders":[5,"x",99]}}`, change(func(e *model.Event) {
 			e.EventID, e.RawStatus = "12", "10"
-			e.Attributes[model.OrderID], e.Attributes[model.StoreID] = "5", "99"
+			e.Dimensions[model.OrderID], e.Dimensions[model.StoreID] = "5", "99"
 		})},
 		{"an integer beyond 64 bits", `{"data":{"id":"7","state":"NEW","at":1796000400},"id":123456789012345678901234567890}`, change(func(e *model.Event) {
 			e.EventID = "123456789012345678901234567890"
 		})},
 		{"an empty array", `{"data":{"id":"7","state":"NEW","at":1796000400,"orders":[]}}`, minimal},
 		{"one element", `{"data":{"id":"7","state":"NEW","at":1796000400,"orders":[[],"x"]},"data":{"id":"7","state":"NEW","at":1796000400,"orders":["x"]}}`, change(func(e *model.Event) {
-			e.Attributes[model.OrderID], e.Attributes[model.StoreID] = "x", "x"
+			e.Dimensions[model.OrderID], e.Dimensions[model.StoreID] = "x", "x"
 		})},
 		{"second path", `{"state":"GONE","data":{"id":"7","at":1796000400,"state":null}}`, change(func(e *model.Event) { e.Status = 2 })},
 		{"first path first", `{"state":"GONE","data":{"id":"7","at":1796000400,"state":"NEW"}}`, minimal},
 		{"the last of two keys", `{"data":{"id":"6"},"data":{"id":"5","id":"7","state":"NEW","at":1796000400}}`, minimal},
 		{"a dot in a key", `{"data":{"id":"7","state":"NEW","at":1796000400,"a.b":"seoul","a":{"b":"no"}}}`, change(func(e *model.Event) {
-			e.Attributes[model.Region] = "seoul"
+			e.Dimensions[model.Region] = "seoul"
 		})},
 		{"an alias", `{"data":{"id":"7","state":"배달완료","at":1796000400}}`, change(func(e *model.Event) { e.Status, e.RawStatus = 2, "배달완료" })},
 		{"the zone of the profile", `{"data":{"id":"7","state":"NEW","at":"2026-11-30T10:00:00"}}`, minimal},
@@ -286,7 +286,7 @@ func TestUnwantedTypesAreIgnored(t *testing.T) {
 func TestAMappingIsForTheDataOfACloudEvent(t *testing.T) {
 	p := profile(t, "name: x\nevent: {delivery_id: id, status: type, occurred_at: updated_at}\n")
 	data := `{"id":"D-1","type":"ASSIGNED","updated_at":1773453702123456}`
-	want := outboxEvent(func(e *model.Event) { e.Attributes[model.OrderID] = "" })
+	want := outboxEvent(func(e *model.Event) { e.Dimensions[model.OrderID] = "" })
 	for _, format := range []string{input.FormatAuto, input.FormatCloudEvents} {
 		for _, member := range []string{`"data":` + data, `"data_base64":"` + base64.StdEncoding.EncodeToString([]byte(data)) + `"`} {
 			require.Equal(t, input.Decoded{Event: want}, decodeAs(t, p, format, "D-1", cloud(member)), "%s, %s", format, member)

@@ -25,7 +25,7 @@ func (p *Profile) batchWarnings() (warnings []string) {
 	for _, rule := range m.closings {
 		check("closed_at", slices.Concat(rule.paths, rule.times)...)
 	}
-	for _, rule := range p.namedRules() {
+	for _, rule := range p.attributeRules() {
 		check("attribute "+rule.field, slices.Concat(rule.paths, rule.parts)...)
 	}
 	for _, filter := range m.filters {

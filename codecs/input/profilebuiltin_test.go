@@ -33,27 +33,27 @@ func decodeAs(t testing.TB, p *input.Profile, format, key, value string) input.D
 func TestBuiltinProfilesReadWhatVendorsSend(t *testing.T) {
 	for _, test := range []struct {
 		profile, id, status, raw, at, event string
-		attributes                          [model.NumAttributes]string
+		dimensions                          [model.NumDimensions]string
 	}{
 		{
 			"uber-direct", "del_3vXrkzbQThKk1bbEMQ5wLg", "PICKED_UP", "pickup_complete",
 			"2024-07-06T05:12:44.287Z", "evt_8sYkQ0pVRPWLRqI1ryxwXA",
-			[model.NumAttributes]string{},
+			[model.NumDimensions]string{},
 		},
 		{
 			"easypost", "trk_09414692cbd24ca392942dde12013010", "DELIVERED", "delivered",
 			"2024-04-26T19:22:46Z", "evt_0c98161ae46711edaa3c130acadc8cfa",
-			[model.NumAttributes]string{model.Service: "UPS"},
+			[model.NumDimensions]string{model.Service: "UPS"},
 		},
 		{
 			"aftership", "grhrexm6t3hiwkjwq37jd003", "IN_TRANSIT", "InTransit",
 			"2024-04-10T09:34:56Z", "94dadd60-ed26-46d0-aa52-3ced925a50ff",
-			[model.NumAttributes]string{model.OrderID: "K-20240410-17", model.Service: "usps"},
+			[model.NumDimensions]string{model.OrderID: "K-20240410-17", model.Service: "usps"},
 		},
 		{
 			"korean", "D-20261130-000042", "ASSIGNED", "배차완료",
 			"2026-11-30T01:00:00.123456Z", "0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11",
-			[model.NumAttributes]string{model.Region: "서울", model.Service: "courier-a"},
+			[model.NumDimensions]string{model.Region: "서울", model.Service: "courier-a"},
 		},
 	} {
 		t.Run(test.profile, func(t *testing.T) {
@@ -66,7 +66,7 @@ func TestBuiltinProfilesReadWhatVendorsSend(t *testing.T) {
 			require.True(t, ok)
 			want := model.Event{
 				DeliveryID: test.id, EventID: test.event, Status: status, RawStatus: test.raw,
-				OccurredAt: at.UnixNano(), Attributes: test.attributes,
+				OccurredAt: at.UnixNano(), Dimensions: test.dimensions,
 			}
 			want.Hash = p.Lifecycle().HashEvent(&want)
 			for format, value := range map[string]string{

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"deliverystat/model"
 )

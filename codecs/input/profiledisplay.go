@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"deliverystat/model"
 )
@@ -16,7 +16,7 @@ import (
 // The settings in this file change only what people see. They are in no hash and no checkpoint row.
 
 // dimensionLabels holds the display names of each dimension by language.
-type dimensionLabels [model.NumAttributes]map[string]string
+type dimensionLabels [model.NumDimensions]map[string]string
 
 // maxDeliveryURL limits the template, in bytes.
 const maxDeliveryURL = 2000
@@ -29,7 +29,7 @@ func (p *Profile) DimensionLabels() map[string]map[string]string {
 	all := map[string]map[string]string{}
 	for a, labels := range p.dimensionLabels {
 		if len(labels) > 0 {
-			all[model.Attribute(a).String()] = maps.Clone(labels)
+			all[model.Dimension(a).String()] = maps.Clone(labels)
 		}
 	}
 	return all
@@ -56,7 +56,7 @@ func (p *Profile) describeDisplay() (lines []string) {
 func (r *profileReader) dimensionLabels(n *yaml.Node) *dimensionLabels {
 	all := &dimensionLabels{}
 	for _, m := range r.members(n, "dimension_labels") {
-		if a, ok := model.ParseAttribute(m.key); ok && a != model.OrderID {
+		if a, ok := model.ParseDimension(m.key); ok && a != model.OrderID {
 			all[a] = r.labelsOf(m)
 		} else {
 			r.errorf(m.line, "dimension_labels has %q, which is not one of region, service, store_id", m.key)
@@ -65,7 +65,7 @@ func (r *profileReader) dimensionLabels(n *yaml.Node) *dimensionLabels {
 	return all
 }
 
-// labelsOf parses the labels of a dimension or of a named attribute.
+// labelsOf parses the labels of a dimension or of an attribute.
 func (r *profileReader) labelsOf(m yamlMember) map[string]string {
 	if m.value.Kind != yaml.MappingNode {
 		r.errorf(m.line, "the labels of %s are %s, not a mapping such as {en: Warehouse, ko: 창고}", m.key, kindOf(m.value))

@@ -51,6 +51,6 @@ func TestAnAttributeIsAddedToNativeEvents(t *testing.T) {
 	const event = `{` + scheduledEvent + `,"region":"seoul","hub":null,"origin":{"warehouse":17}}`
 	for _, value := range []string{event, quoteJSON(event), change("c", "null", event)} {
 		_, out := scheduleOf(t, scheduleDecoder(t, "store_id: [hub, origin.warehouse]"), value)
-		require.Equal(t, [model.NumAttributes]string{model.StoreID: "17", model.Region: "seoul"}, out.Event.Attributes, value)
+		require.Equal(t, [model.NumDimensions]string{model.StoreID: "17", model.Region: "seoul"}, out.Event.Dimensions, value)
 	}
 }

@@ -78,10 +78,10 @@ func (p *Profile) DeletedOutcome() string {
 	return p.mapping.deleted
 }
 
-// Members returns the names in the paths that the mapping and the named attributes read, in any order.
+// Members returns the names in the paths that the mapping and the attributes read, in any order.
 func (p *Profile) Members() (names []string) {
 	var paths []jsonpath.Path
-	rules := p.namedRules()
+	rules := p.attributeRules()
 	if m := p.mapping; m != nil {
 		rules, paths = slices.Concat(rules, m.rules, m.closings), append(paths, m.events)
 		for _, filter := range slices.Concat(m.filters, m.marks) {

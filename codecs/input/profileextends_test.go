@@ -30,7 +30,7 @@ event: {delivery_id: no, status: state, occurred_at: at, zone: Asia/Seoul}
 	d.Decode(record("D-1", []byte(`{"kind":"event.other","delivery_id":"D-1","status":"pickup","created":1796032800,"area":"seoul"}`)), &out)
 	require.Equal(t, input.IsEvent, out.Outcome, out.Detail)
 	require.Equal(t, "ASSIGNED", uber.Lifecycle().Name(out.Event.Status))
-	require.Equal(t, "seoul", out.Event.Attributes[model.Region])
+	require.Equal(t, "seoul", out.Event.Dimensions[model.Region])
 
 	same := profile(t, "name: mine\nextends: easypost\n")
 	base := builtin(t, "easypost")

@@ -25,7 +25,7 @@ type mapping struct {
 	closings []mappingRule
 
 	// These are derived from rules and filters, by finish.
-	native                   bool     // rules only add attributes, a schedule, or parts of the record, to the native event
+	native                   bool     // rules only add dimensions, a schedule, or parts of the record, to the native event
 	idOutside, statusOutside bool     // all paths of that field have a root
 	needsScope               bool     // see scope.go
 	roots                    []string // of all paths
@@ -92,7 +92,7 @@ type mappingRule struct {
 	times  []jsonpath.Path // of the time of day, where paths are those of the date
 	parts  []jsonpath.Path // of a joined field, which has no paths
 
-	// nullClears marks a named attribute that a null clears.
+	// nullClears marks an attribute that a null clears.
 	nullClears bool
 }
 
@@ -106,8 +106,8 @@ func (r *mappingRule) isOutside() bool {
 
 // addsToNative reports whether r may have a path in an event whose other fields are native.
 func (r *mappingRule) addsToNative() bool {
-	_, isAttribute := model.ParseAttribute(r.field)
-	return isAttribute || isScheduleField(r.field)
+	_, isDimension := model.ParseDimension(r.field)
+	return isDimension || isScheduleField(r.field)
 }
 
 // isInside reports whether all paths of r start in the event.
@@ -158,7 +158,7 @@ func (m *mapping) isFlat() bool {
 // mappedFields returns the fields that a profile can map, in display order.
 func mappedFields() []string {
 	all := []string{"delivery_id", "status", "occurred_at", "sequence", "event_id"}
-	for a := range model.NumAttributes {
+	for a := range model.NumDimensions {
 		all = append(all, a.String())
 	}
 	return append(all, fieldPromisedBy, fieldStartsAt)

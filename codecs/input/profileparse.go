@@ -12,7 +12,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"deliverystat/model"
 )
@@ -223,7 +223,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 		}
 		p.lifecycle = p.lifecycle.WithSynonyms(all)
 	}
-	p.named = r.namedSections(sections["attributes"], sections["attribute_labels"])
+	p.attributes = r.attributeSections(sections["attributes"], sections["attribute_labels"])
 	p.mapping = base.mapping
 	event := sections["event"]
 	event, p.ignoresDeletes = withoutIgnoredDeletes(event, p.lifecycle)

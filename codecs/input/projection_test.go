@@ -49,7 +49,7 @@ func TestProjectorDecodesEventsWithoutAnEnvelope(t *testing.T) {
 		got := "declined"
 		if p.DecodeJSON(record("O-1", []byte(value)), &out) {
 			require.NotEqual(t, input.IsRejected, out.Outcome, "%s: %s", value, out.Detail)
-			if got = out.Event.Attributes[model.Region]; out.Outcome == input.IsIgnored {
+			if got = out.Event.Dimensions[model.Region]; out.Outcome == input.IsIgnored {
 				got = "ignored"
 			}
 		}

@@ -48,8 +48,8 @@ func TestAFieldThatAReplacementLacksIsNull(t *testing.T) {
 	} {
 		for form, value := range documentChanges(c.op, c.before) {
 			for _, event := range []string{"", "event: {delivery_id: _id, status: status, occurred_at: occurred_at}\n"} {
-				d := namedSource(t, event+"attributes: {courier: {path: rider.name, null_clears: true}, van: van}")
-				require.Equal(t, map[bool]string{true: "courier cleared"}[c.null], describeNamed(t, d, value), "%s of %s after %q, %s", c.op, form, c.before, event)
+				d := attributeSource(t, event+"attributes: {courier: {path: rider.name, null_clears: true}, van: van}")
+				require.Equal(t, map[bool]string{true: "courier cleared"}[c.null], describeAttributes(t, d, value), "%s of %s after %q, %s", c.op, form, c.before, event)
 			}
 			got := decodedBy(t, "event: {removed: {deleted_at: [$set]}}", "D-1", value)
 			require.Equal(t, input.IsEvent, got.Outcome)

@@ -14,17 +14,17 @@ import (
 // This file reads the columns and keys of database rows as Debezium encodes them.
 
 // scanRow collects the fields from the columns of a row. Integer columns are accepted as IDs and
-// attributes, because most foreign keys are integers.
+// dimensions, because most foreign keys are integers.
 func (f *fields) scanRow(object gjson.Result) {
 	f.row = true
 	f.scan(object)
 	f.occurredAt, f.promisedBy, f.startsAt = f.wallTime(f.occurredAt), f.wallTime(f.promisedBy), f.wallTime(f.startsAt)
 	f.deliveryID = f.column(f.deliveryID)
 	f.eventID = f.column(f.eventID)
-	for a := range f.attributes {
-		f.attributes[a] = f.column(f.attributes[a])
+	for a := range f.dimensions {
+		f.dimensions[a] = f.column(f.dimensions[a])
 	}
-	for _, v := range []*jsonvalue.Value{&f.deliveryID, &f.attributes[model.OrderID], &f.attributes[model.StoreID]} {
+	for _, v := range []*jsonvalue.Value{&f.deliveryID, &f.dimensions[model.OrderID], &f.dimensions[model.StoreID]} {
 		if v.Kind != gjson.String || v.Note != 0 || !jsonvalue.MayBeBinaryDecimal(v.Text) {
 			continue
 		}
@@ -35,7 +35,7 @@ func (f *fields) scanRow(object gjson.Result) {
 	}
 }
 
-// column converts the column of an ID or attribute to text.
+// column converts the column of an ID or dimension to text.
 func (f *fields) column(v jsonvalue.Value) jsonvalue.Value {
 	if v.Kind == gjson.String && jsonvalue.LooksLikeBinaryDecimal(v.Text) {
 		v.Note = jsonvalue.BinaryDecimal

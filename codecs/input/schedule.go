@@ -8,6 +8,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/plaintext"
 	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 )
@@ -50,7 +51,7 @@ func (s *schedule) absent() bool { return s.promisedBy.Absent() && s.startsAt.Ab
 
 // MayHaveStart reports whether the event of a rejected record may have a start time, which d could not read.
 func (d *Decoder) MayHaveStart(value []byte) bool {
-	text := strings.ToLower(model.TextOf(value))
+	text := strings.ToLower(plaintext.Of(value))
 	return d.mapping.has(fieldStartsAt) || strings.Contains(text, fieldStartsAt) || strings.Contains(text, "startsat")
 }
 

@@ -10,6 +10,7 @@ import (
 	"deliverystat/codecs/changeevent"
 	"deliverystat/codecs/input/internal/jsonpath"
 	"deliverystat/internal/jsonvalue"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -46,7 +47,7 @@ const (
 )
 
 func (f *fields) addLayer(raw string, kind layerKind) {
-	if f.mapsNamed || f.mapping != nil && f.mapping.needsScope {
+	if f.mapsAttributes || f.mapping != nil && f.mapping.needsScope {
 		f.layers = append(f.layers, layer{raw: raw, kind: kind})
 	}
 }
@@ -120,7 +121,7 @@ func (s *scope) resolve() {
 		case rule.parts != nil:
 			*to = s.join(rule)
 		case s.f.mapping.native && !rule.isOutside():
-			*to = s.firstAttribute(rule)
+			*to = s.firstDimension(rule)
 		case slices.ContainsFunc(rule.paths, isRooted):
 			*to = s.first(rule, *to)
 		}
@@ -148,8 +149,8 @@ func (s *scope) first(rule *mappingRule, plain jsonvalue.Value) jsonvalue.Value 
 	return plain
 }
 
-// firstAttribute is first for the paths of an attribute that a native event has under another name.
-func (s *scope) firstAttribute(rule *mappingRule) jsonvalue.Value {
+// firstDimension is first for the paths of a dimension that a native event has under another name.
+func (s *scope) firstDimension(rule *mappingRule) jsonvalue.Value {
 	for _, p := range rule.paths {
 		if v := s.part(p, false); !v.Absent() && !s.f.isDefault(v) {
 			return v
@@ -274,7 +275,7 @@ func (s *scope) header(name string) (string, bool) {
 	}
 	for _, h := range slices.Backward(s.headers) {
 		if h.Key == name {
-			return model.TextOf(h.Value), true
+			return plaintext.Of(h.Value), true
 		}
 	}
 	return "", false

@@ -42,7 +42,7 @@ func (c reading) read(t *testing.T) string {
 		case input.IsRejected:
 			all = append(all, string(out.Reason)+": "+out.Detail)
 		case input.IsEvent:
-			text := fmt.Sprint(e.DeliveryID, " ", p.Lifecycle().Name(e.Status), " ", time.Unix(0, e.OccurredAt).UTC().Format("15:04:05.9"), " ", strings.Join(e.Attributes[:], " "))
+			text := fmt.Sprint(e.DeliveryID, " ", p.Lifecycle().Name(e.Status), " ", time.Unix(0, e.OccurredAt).UTC().Format("15:04:05.9"), " ", strings.Join(e.Dimensions[:], " "))
 			if e.Correction != nil && e.Correction.Requires != "" {
 				text = e.DeliveryID + " cleanup"
 			}
@@ -183,7 +183,7 @@ func TestAnInvalidAttributeDoesNotCostTheStatus(t *testing.T) {
 		value := `{"delivery_id":"D-1","event_id":` + sent + `,"region":` + sent + `,"service":"a",` + rest9 + `}`
 		out := latest(t, "D-1", value)
 		require.Equal(t, input.IsEvent, out.Outcome, sent)
-		require.Equal(t, [...]string{"", "", want[0], "a"}, out.Event.Attributes)
+		require.Equal(t, [...]string{"", "", want[0], "a"}, out.Event.Dimensions)
 		require.Equal(t, map[string]string{"region": want[1], "event_id": want[1]}, maps.Collect(out.Repairs.All()))
 	}
 }

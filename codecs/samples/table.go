@@ -116,7 +116,7 @@ var idName = regexp.MustCompile(`(?i)(^|[^a-z])(id|uuid|no|number|key|code|ref)$
 // addNative adds the native fields whose columns differ only in case or separators.
 func (t *table) addNative() {
 	fields := []string{"delivery_id", "status", "occurred_at", "sequence", "event_id"}
-	for a := range model.NumAttributes {
+	for a := range model.NumDimensions {
 		fields = append(fields, a.String())
 	}
 	for _, field := range fields {

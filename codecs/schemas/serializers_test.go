@@ -58,7 +58,7 @@ func event(t *testing.T, r *schemas.Registry, profile string, record *kafka.Reco
 	d.AnyKey().Decode(&opened, &out)
 	require.Equal(t, input.IsEvent, out.Outcome, "%s: %s", opened.Value, out.Detail)
 	require.Zero(t, out.Repairs, string(opened.Value))
-	return fmt.Sprintf("%s %s %d %v", out.Event.DeliveryID, p.Lifecycle().Name(out.Event.Status), out.Event.OccurredAt/1e9, out.Event.Attributes[:3])
+	return fmt.Sprintf("%s %s %d %v", out.Event.DeliveryID, p.Lifecycle().Name(out.Event.Status), out.Event.OccurredAt/1e9, out.Event.Dimensions[:3])
 }
 
 // The file has the bytes that real serializers wrote for two events: one with attributes, and one

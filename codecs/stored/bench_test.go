@@ -13,7 +13,7 @@ func benchmarkRow(_ *model.Lifecycle) *model.Row {
 			OccurredAt: 1_796_000_400_123_456_000, Status: 4, Sequence: 4,
 			EventID: "0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11", Hash: 0xfedcba9876543210,
 		},
-		Attributes: [model.NumAttributes]model.AttributeValue{{Value: "O-77"}, {Value: "S-9"}, {Value: "seoul"}, {Value: "courier-a"}},
+		Dimensions: [model.NumDimensions]model.RowDimension{{Value: "O-77"}, {Value: "S-9"}, {Value: "seoul"}, {Value: "courier-a"}},
 		Watermark:  1_795_000_000_000_000_001,
 	}
 	for s := model.Status(1); s <= 4; s++ {

@@ -5,7 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 
-	"deliverystat/model"
+	"deliverystat/internal/plaintext"
 )
 
 // A record of the topic delivery-endings has the key [EndingKey]. Its value is [model.Endings.Generation] as
@@ -78,7 +78,7 @@ func ReadEnding(b []byte) (generation int64, history string, err error) {
 	if n <= 0 {
 		return 0, "", errEnding
 	}
-	return generation, model.TextOf(b[n:]), nil
+	return generation, plaintext.Of(b[n:]), nil
 }
 
 // AppendEndingsMarker appends the value of the marker, which repeats two fields of [model.Endings].

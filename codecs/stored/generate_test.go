@@ -54,14 +54,14 @@ func anyRow(l *model.Lifecycle) *rapid.Generator[*model.Row] {
 			Watermark: anyNoneTime.Draw(t, "horizon"),
 		}
 		r.RawStatus = anyRawStatus(l, r.Latest.Status).Draw(t, "raw")
-		for a := range r.Attributes {
-			r.Attributes[a].Value = anyText.Draw(t, "attribute")
+		for a := range r.Dimensions {
+			r.Dimensions[a].Value = anyText.Draw(t, "attribute")
 			switch rapid.IntRange(0, 2).Draw(t, "keyed") {
 			case 1:
 				k := anyOrderKey(l).Draw(t, "key")
-				r.Attributes[a].Key = &k
+				r.Dimensions[a].Key = &k
 			case 2: // by the event that carried the first
-				r.Attributes[a].Key = r.Attributes[0].Key
+				r.Dimensions[a].Key = r.Dimensions[0].Key
 			}
 		}
 		for s := model.Unknown; s < l.Abandoned(); s++ {

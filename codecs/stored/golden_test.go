@@ -58,7 +58,7 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 				OccurredAt: 1_796_000_400_123_456_000, Status: status("PICKED_UP"), Sequence: 4,
 				EventID: "0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11", Hash: 0xfedcba9876543210,
 			},
-			Attributes: [model.NumAttributes]model.AttributeValue{
+			Dimensions: [model.NumDimensions]model.RowDimension{
 				model.OrderID: {Value: "O-77"},
 				model.StoreID: {Value: "S-9"},
 				model.Region:  {Value: "seoul"},
@@ -79,7 +79,7 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 		"row-late-attribute": {
 			Latest:    model.OrderKey{OccurredAt: 1_796_000_000_000_000_002, Status: model.Unknown, Sequence: -1},
 			RawStatus: "길을_잃음",
-			Attributes: [model.NumAttributes]model.AttributeValue{
+			Dimensions: [model.NumDimensions]model.RowDimension{
 				model.Region: {Value: "서울", Key: &model.OrderKey{
 					OccurredAt: 1_796_000_000_000_000_001, Status: status("DELIVERED"), Sequence: 9, EventID: "e-1", Hash: 1,
 				}},
@@ -195,7 +195,7 @@ func TestContentHashNeverChanges(t *testing.T) {
 	require.Equal(t, uint64(0x483289c74d961948), l.HashEvent(&e))
 	e = model.Event{
 		DeliveryID: "배달-1", EventID: "e-1", Status: 4, OccurredAt: 1_796_000_000_000_000_001, Sequence: -4, Sequenced: true,
-		Attributes: [model.NumAttributes]string{"O-1", "S-1", "서울", "courier-a"},
+		Dimensions: [model.NumDimensions]string{"O-1", "S-1", "서울", "courier-a"},
 	}
 	require.Equal(t, uint64(0x0cfcd31eb46ed909), l.HashEvent(&e))
 }

@@ -3,6 +3,7 @@ package stored
 import (
 	"encoding/binary"
 
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -12,7 +13,7 @@ import (
 // leave the process.
 type PackedRow []byte
 
-// The marker after an attribute's value says which event set it.
+// The marker after a dimension's value says which event set it.
 const (
 	packedNoKey   = iota // the latest event
 	packedSameKey        // the event whose key was packed last
@@ -27,8 +28,8 @@ func (b PackedRow) Pack(r *model.Row) PackedRow {
 	if b = b.flag(unusual); unusual {
 		b = b.text(r.History).number(r.Since).number(r.Changed).number(r.ThinnedUntil).number(r.PartialUntil)
 	}
-	if b = b.flag(r.Named != ""); r.Named != "" {
-		b = b.text(string(r.Named))
+	if b = b.flag(r.Attributes != ""); r.Attributes != "" {
+		b = b.text(string(r.Attributes))
 	}
 	b = b.flag(r.UnmarkedAt != 0)
 	if r.UnmarkedAt != 0 {
@@ -40,9 +41,9 @@ func (b PackedRow) Pack(r *model.Row) PackedRow {
 		binary.LittleEndian.PutUint16(b[size:], uint16(len(b)-size-2))
 	}
 	var last *model.OrderKey
-	for a := range r.Attributes {
-		b = b.text(r.Attributes[a].Value)
-		switch k := r.Attributes[a].Key; k {
+	for a := range r.Dimensions {
+		b = b.text(r.Dimensions[a].Value)
+		switch k := r.Dimensions[a].Key; k {
 		case nil:
 			b = append(b, packedNoKey)
 		case last:
@@ -92,8 +93,8 @@ func (buf *RowBuffer) Unpack(b PackedRow) *model.Row {
 	if r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = "", 0, 0, 0, 0; u.byte() != 0 {
 		r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = u.text(), u.number(), u.number(), u.number(), u.number()
 	}
-	if r.Named = ""; u.byte() != 0 {
-		r.Named = model.NamedAttributes(u.text())
+	if r.Attributes = ""; u.byte() != 0 {
+		r.Attributes = model.Attributes(u.text())
 	}
 	r.UnmarkedAt = 0
 	if u.byte() != 0 {
@@ -106,8 +107,8 @@ func (buf *RowBuffer) Unpack(b PackedRow) *model.Row {
 		r.Schedule = buf.schedule
 	}
 	var last *model.OrderKey
-	for a := range r.Attributes {
-		to := &r.Attributes[a]
+	for a := range r.Dimensions {
+		to := &r.Dimensions[a]
 		to.Value = u.text()
 		switch u.byte() {
 		case packedNoKey:
@@ -168,5 +169,5 @@ func (u *unpacker) text() string {
 	size, n := binary.Uvarint(u.row[u.at:])
 	start := u.at + n
 	u.at = start + int(size)
-	return model.TextOf(u.row[start:u.at])
+	return plaintext.Of(u.row[start:u.at])
 }

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"deliverystat/internal/plaintext"
 	"deliverystat/internal/wire"
 	"deliverystat/model"
 )
@@ -17,8 +18,8 @@ import (
 const (
 	rowLatest        protowire.Number = 2
 	rowRawStatus     protowire.Number = 3
-	rowAttributes    protowire.Number = 4
-	rowAttributeKeys protowire.Number = 5
+	rowDimensions    protowire.Number = 4
+	rowDimensionKeys protowire.Number = 5
 	rowStatuses      protowire.Number = 6
 	rowFirst         protowire.Number = 7
 	rowLast          protowire.Number = 8
@@ -33,11 +34,11 @@ const (
 	rowThinnedUntil  protowire.Number = 17
 	rowPartialUntil  protowire.Number = 18
 	rowUnmarkedAt    protowire.Number = 19
-	rowNamed         protowire.Number = 20
+	rowAttributes    protowire.Number = 20
 	rowWithheld      protowire.Number = 21
 
-	attributeKey    protowire.Number = 1
-	attributePlaces protowire.Number = 2
+	dimensionKey    protowire.Number = 1
+	dimensionPlaces protowire.Number = 2
 
 	keyOccurredAt   protowire.Number = 1
 	keyStatus       protowire.Number = 2
@@ -57,7 +58,7 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendVersion(b)
 	b = appendOrderKey(l, b, rowLatest, &r.Latest)
 	b = wire.AppendText(b, rowRawStatus, r.RawStatus)
-	b = appendAttributes(l, b, &r.Attributes)
+	b = appendDimensions(l, b, &r.Dimensions)
 	if len(r.Timeline) > 0 {
 		b = appendTimeline(l, b, r.Timeline, r.Latest.OccurredAt)
 	}
@@ -89,19 +90,19 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendInt(b, rowThinnedUntil, r.ThinnedUntil)
 	b = wire.AppendInt(b, rowPartialUntil, r.PartialUntil)
 	b = wire.AppendInt(b, rowUnmarkedAt, r.UnmarkedAt)
-	b = wire.AppendText(b, rowNamed, string(r.Named))
+	b = wire.AppendText(b, rowAttributes, string(r.Attributes))
 	return wire.AppendBool(b, rowWithheld, r.Withheld)
 }
 
-func appendAttributes(l *model.Lifecycle, b []byte, all *[model.NumAttributes]model.AttributeValue) []byte {
+func appendDimensions(l *model.Lifecycle, b []byte, all *[model.NumDimensions]model.RowDimension) []byte {
 	n := len(all)
 	for n > 0 && all[n-1].Value == "" {
 		n--
 	}
 	for a := range all[:n] {
-		b = wire.AppendString(b, rowAttributes, all[a].Value)
+		b = wire.AppendString(b, rowDimensions, all[a].Value)
 	}
-	var written uint64 // bit set of the attributes whose key is written; several may share one
+	var written uint64 // bit set of the dimensions whose key is written; several may share one
 	for a := range all {
 		if all[a].Key == nil || written>>a&1 == 1 {
 			continue
@@ -113,10 +114,10 @@ func appendAttributes(l *model.Lifecycle, b []byte, all *[model.NumAttributes]mo
 			}
 		}
 		written |= indexes
-		b = wire.BeginMessage(b, rowAttributeKeys)
+		b = wire.BeginMessage(b, rowDimensionKeys)
 		start := len(b)
-		b = appendOrderKey(l, b, attributeKey, all[a].Key)
-		b = wire.AppendUint(b, attributePlaces, indexes)
+		b = appendOrderKey(l, b, dimensionKey, all[a].Key)
+		b = wire.AppendUint(b, dimensionPlaces, indexes)
 		b = wire.EndMessage(b, start)
 	}
 	return b
@@ -187,7 +188,7 @@ type RowBuffer struct {
 	timeline []model.StatusTimes
 	repeats  []int64
 	schedule model.Schedule
-	keys     [model.NumAttributes]model.OrderKey
+	keys     [model.NumDimensions]model.OrderKey
 	history  model.History
 }
 
@@ -212,7 +213,7 @@ func (buf *RowBuffer) Read(l *model.Lifecycle, b []byte) (*model.Row, error) {
 type rowReader struct {
 	wire.Reader
 	lifecycle *model.Lifecycle
-	keys      []model.OrderKey // preallocated attribute keys; more are allocated as needed
+	keys      []model.OrderKey // preallocated dimension keys; more are allocated as needed
 	times     []int64          // preallocated for model.Row.Repeats
 	schedule  model.Schedule   // and for model.Row.Schedule
 	history   *model.History   // and for the validation of model.Row.History; may be nil
@@ -224,7 +225,7 @@ func (r *rowReader) read(row *model.Row) error {
 	var (
 		version               uint64
 		latestName            string
-		attributes            int
+		dimensions            int
 		statuses, first, last []byte // of the timeline, which is relative to the latest event
 		repeats, schedule     []byte
 	)
@@ -236,13 +237,13 @@ func (r *rowReader) read(row *model.Row) error {
 			latestName = r.orderKey(&row.Latest)
 		case rowRawStatus:
 			row.RawStatus = r.string()
-		case rowAttributes:
-			if v := r.string(); attributes < len(row.Attributes) {
-				row.Attributes[attributes].Value = v
+		case rowDimensions:
+			if v := r.string(); dimensions < len(row.Dimensions) {
+				row.Dimensions[dimensions].Value = v
 			}
-			attributes++
-		case rowAttributeKeys:
-			r.attributeKey(row)
+			dimensions++
+		case rowDimensionKeys:
+			r.dimensionKey(row)
 		case rowStatuses:
 			statuses = r.Bytes()
 		case rowFirst:
@@ -267,8 +268,8 @@ func (r *rowReader) read(row *model.Row) error {
 			row.PartialUntil = r.Int()
 		case rowUnmarkedAt:
 			row.UnmarkedAt = r.Int()
-		case rowNamed:
-			row.Named = model.NamedAttributes(r.string())
+		case rowAttributes:
+			row.Attributes = model.Attributes(r.string())
 		case rowWithheld:
 			row.Withheld = r.Bool()
 		case rowWatermark:
@@ -297,7 +298,7 @@ func (r *rowReader) read(row *model.Row) error {
 	return nil
 }
 
-func (r *rowReader) string() string { return model.TextOf(r.Bytes()) }
+func (r *rowReader) string() string { return plaintext.Of(r.Bytes()) }
 
 func (r *rowReader) orderKey(k *model.OrderKey) (name string) {
 	outer := r.Enter()
@@ -341,24 +342,24 @@ func (r *rowReader) closing(o *model.Closing) {
 	r.Leave(outer)
 }
 
-func (r *rowReader) attributeKey(row *model.Row) {
+func (r *rowReader) dimensionKey(row *model.Row) {
 	outer := r.Enter()
 	key := r.newKey()
 	var indexes uint64
 	for r.Next() {
 		switch r.Field {
-		case attributeKey:
+		case dimensionKey:
 			r.orderKey(key)
-		case attributePlaces:
+		case dimensionPlaces:
 			indexes = r.Uint()
 		default:
 			r.Skip()
 		}
 	}
 	r.Leave(outer)
-	for a := range row.Attributes {
+	for a := range row.Dimensions {
 		if indexes>>a&1 == 1 {
-			row.Attributes[a].Key = key
+			row.Dimensions[a].Key = key
 		}
 	}
 }

@@ -136,9 +136,9 @@ func rowObject(l *model.Lifecycle, r *model.Row) object {
 	if len(r.Schedule) > 0 {
 		o["schedule"] = scheduleBytes(l, r.Schedule, r.Latest.OccurredAt)
 	}
-	var attributes, keys, statuses, first, last []any
-	for a, v := range r.Attributes {
-		attributes = append(attributes, v.Value)
+	var dimensions, keys, statuses, first, last []any
+	for a, v := range r.Dimensions {
+		dimensions = append(dimensions, v.Value)
 		if v.Key == nil {
 			continue
 		}
@@ -155,7 +155,7 @@ func rowObject(l *model.Lifecycle, r *model.Row) object {
 		first = append(first, t.First-r.Latest.OccurredAt)
 		last = append(last, t.Last-t.First)
 	}
-	putList(o, "attributes", withoutEnd(attributes, ""))
+	putList(o, "attributes", withoutEnd(dimensions, ""))
 	putList(o, "attribute_keys", keys)
 	putList(o, "timeline_statuses", statuses)
 	putList(o, "timeline_first", first)

@@ -25,7 +25,7 @@ type reader struct {
 func readers() []reader {
 	l := model.BuiltinLifecycle()
 	row := benchmarkRow(l)
-	row.Attributes[model.Region].Key = &model.OrderKey{OccurredAt: 1, Status: 3, EventID: strings.Repeat("e", 200)}
+	row.Dimensions[model.Region].Key = &model.OrderKey{OccurredAt: 1, Status: 3, EventID: strings.Repeat("e", 200)}
 	return []reader{
 		{"row", stored.AppendRow(l, nil, row), func(b []byte) ([]byte, error) {
 			v, err := stored.ReadRow(l, b)
@@ -203,7 +203,7 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 			{Status: model.Unknown, First: 5, Last: 6}, {Status: 1, First: 1, Last: 2}, {Status: 2, First: 3, Last: 9}, {Status: 3, First: 4, Last: 4}, {Status: 4, First: 7, Last: 8},
 		},
 	}
-	row.Attributes[model.Region] = model.AttributeValue{Value: "seoul", Key: &model.OrderKey{OccurredAt: 8, Status: 4}}
+	row.Dimensions[model.Region] = model.RowDimension{Value: "seoul", Key: &model.OrderKey{OccurredAt: 8, Status: 4}}
 	b := stored.AppendRow(old, nil, row)
 
 	// Other ranks, B and C are gone.
@@ -213,7 +213,7 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, model.OrderKey{OccurredAt: 9, Status: model.Unknown, EventID: "e"}, got.Latest)
 	require.Equal(t, "B", got.RawStatus)
-	require.Equal(t, model.Status(1), got.Attributes[model.Region].Key.Status)
+	require.Equal(t, model.Status(1), got.Dimensions[model.Region].Key.Status)
 	require.Equal(t, []model.StatusTimes{{Status: model.Unknown, First: 3, Last: 9}, {Status: 1, First: 7, Last: 8}, {Status: 3, First: 1, Last: 2}}, got.Timeline)
 
 	// ABANDONED is never stored.
@@ -292,8 +292,8 @@ func TestTimelineHasTimesForEachStatus(t *testing.T) {
 func TestKeyOfSeveralAttributesIsWrittenOnce(t *testing.T) {
 	l := model.BuiltinLifecycle()
 	row := benchmarkRow(l)
-	for _, a := range []model.Attribute{model.OrderID, model.StoreID, model.Service} {
-		row.Attributes[a].Key = &model.OrderKey{OccurredAt: 1, Status: 1, EventID: "the first event"}
+	for _, a := range []model.Dimension{model.OrderID, model.StoreID, model.Service} {
+		row.Dimensions[a].Key = &model.OrderKey{OccurredAt: 1, Status: 1, EventID: "the first event"}
 	}
 	b := stored.AppendRow(l, nil, row)
 	require.Equal(t, 1, bytes.Count(b, []byte("the first event")))

@@ -23,7 +23,7 @@ func ByArrival() cmp.Options {
 		cmp.FilterValues(func(a, b model.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b model.Row) bool {
 			return a.Latest.Status == b.Latest.Status && a.Latest.OccurredAt == b.Latest.OccurredAt && a.Since == b.Since &&
 				a.Summarized == b.Summarized && slices.Equal(a.Timeline, b.Timeline) &&
-				slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y model.AttributeValue) bool { return x.Value == y.Value })
+				slices.EqualFunc(a.Dimensions[:], b.Dimensions[:], func(x, y model.RowDimension) bool { return x.Value == y.Value })
 		})),
 	}
 }

@@ -29,8 +29,8 @@ func Status(name string) model.Status {
 // Change alters an event of a test.
 type Change func(*model.Event)
 
-// Region sets the attribute region.
-func Region(v string) Change { return func(e *model.Event) { e.Attributes[model.Region] = v } }
+// Region sets the dimension region.
+func Region(v string) Change { return func(e *model.Event) { e.Dimensions[model.Region] = v } }
 
 // Event returns an event of delivery D with a status, at a second since [Start].
 func Event(status string, at float64, changes ...Change) *model.Event {

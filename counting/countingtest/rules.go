@@ -37,6 +37,6 @@ func AnyRules(t *rapid.T) referencemodel.Rules {
 	if rapid.Bool().Draw(t, "abandonNever") {
 		s.AbandonAfter = 0
 	}
-	s.Dimensions = rapid.SampledFrom([][]model.Attribute{nil, {model.Region}, {model.Service, model.Region}}).Draw(t, "dimensions")
+	s.Dimensions = rapid.SampledFrom([][]model.Dimension{nil, {model.Region}, {model.Service, model.Region}}).Draw(t, "dimensions")
 	return s
 }

@@ -104,16 +104,16 @@ func (r *Rules) latest(events []model.Event) *model.Event {
 	return r.newest(events, func(e *model.Event) bool { return !r.overruled(keys, new(keyOf(e))) })
 }
 
-// carrier returns the event from which a delivery has an attribute, or nil. That is the newest event with the attribute
+// carrier returns the event from which a delivery has a dimension, or nil. That is the newest event with the dimension
 // that is not overruled, or else the first overruled one.
-func (r *Rules) carrier(events []model.Event, a model.Attribute) *model.Event {
+func (r *Rules) carrier(events []model.Event, a model.Dimension) *model.Event {
 	keys := keysOf(events)
-	if e := r.newest(events, func(e *model.Event) bool { return e.Attributes[a] != "" && !r.overruled(keys, new(keyOf(e))) }); e != nil {
+	if e := r.newest(events, func(e *model.Event) bool { return e.Dimensions[a] != "" && !r.overruled(keys, new(keyOf(e))) }); e != nil {
 		return e
 	}
 	var first *model.Event
 	for i := range events {
-		if e := &events[i]; e.Attributes[a] != "" && (first == nil || r.suppliesFirst(&keys[i], new(keyOf(first)))) {
+		if e := &events[i]; e.Dimensions[a] != "" && (first == nil || r.suppliesFirst(&keys[i], new(keyOf(first)))) {
 			first = e
 		}
 	}
@@ -146,9 +146,9 @@ func (r *Rules) deliveryAmong(events, all []model.Event, streamTime int64) model
 		ID: newest.DeliveryID, Status: newest.Status, RawStatus: newest.RawStatus, OccurredAt: newest.OccurredAt,
 		Since: r.since(newest, events), ClosedAt: model.None, Timeline: timeline(events), ScheduleTimes: r.schedule(all),
 	}
-	for a := range model.NumAttributes {
+	for a := range model.NumDimensions {
 		if e := r.carrier(events, a); e != nil {
-			d.Attributes[a] = e.Attributes[a]
+			d.Dimensions[a] = e.Dimensions[a]
 		}
 	}
 	switch end := max(lastEventTime(events), d.StartsAt) + int64(r.AbandonAfter); {
@@ -234,7 +234,7 @@ func (r *Rules) count(deliveries map[string]model.Delivery, scope string, since 
 	live, closed = named(r.Lifecycle, nil)
 	for _, d := range deliveries {
 		switch name := r.Lifecycle.Name(d.Status); {
-		case !slices.Contains(r.scopes(d.Attributes), scope):
+		case !slices.Contains(r.scopes(d.Dimensions), scope):
 		case !d.Closed:
 			live[name]++
 		case d.ClosedAt >= since:
@@ -248,7 +248,7 @@ func (r *Rules) count(deliveries map[string]model.Delivery, scope string, since 
 func (r *Rules) scopesOf(deliveries map[string]model.Delivery) []string {
 	scopes := []string{""}
 	for _, d := range deliveries {
-		scopes = append(scopes, r.scopes(d.Attributes)...)
+		scopes = append(scopes, r.scopes(d.Dimensions)...)
 	}
 	slices.Sort(scopes)
 	return slices.Compact(scopes)

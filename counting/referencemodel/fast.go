@@ -127,7 +127,7 @@ func (m *Fast) valuesOf(e *model.Event) *dimensionValues {
 	}
 	var values dimensionValues
 	for _, d := range m.Rules.Dimensions {
-		values[d] = e.Attributes[d]
+		values[d] = e.Dimensions[d]
 	}
 	shared := m.values[values]
 	if shared == nil {
@@ -205,25 +205,25 @@ func (m *Fast) expire() {
 	m.Reach = m.Rules.reach(m.Reach, m.Watermark, m.StreamTime)
 }
 
-// count moves r to status and to the scopes of its attributes.
+// count moves r to status and to the scopes of its dimensions.
 func (m *Fast) count(r *fastRow, status model.Status, closedAt int64) {
-	var attributes dimensionValues
+	var dimensions dimensionValues
 	for _, d := range m.Rules.Dimensions {
 		if i := r.carried[d]; i != noEvent {
-			attributes[d] = r.events[i].values[d]
+			dimensions[d] = r.events[i].values[d]
 		}
 	}
-	if r.scopes != nil && r.counted == status && r.closedAt == closedAt && m.sameScopes(r, attributes) {
+	if r.scopes != nil && r.counted == status && r.closedAt == closedAt && m.sameScopes(r, dimensions) {
 		return
 	}
 	m.uncount(r)
-	r.counted, r.closedAt, r.scopes = status, closedAt, m.Rules.scopes(attributes)
+	r.counted, r.closedAt, r.scopes = status, closedAt, m.Rules.scopes(dimensions)
 	m.add(r, 1)
 }
 
-func (m *Fast) sameScopes(r *fastRow, attributes dimensionValues) bool {
+func (m *Fast) sameScopes(r *fastRow, dimensions dimensionValues) bool {
 	for i, d := range m.Rules.Dimensions {
-		if r.scopes[i+1][len(d.String())+1:] != attributes[d] {
+		if r.scopes[i+1][len(d.String())+1:] != dimensions[d] {
 			return false
 		}
 	}

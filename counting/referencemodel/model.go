@@ -108,7 +108,7 @@ func (m *Model) merge(e *model.Event) Result {
 	if absorbed {
 		return result
 	}
-	if ended || result == Applied || is.Since != was.Since || is.Attributes != was.Attributes || !slices.Equal(is.Timeline, was.Timeline) {
+	if ended || result == Applied || is.Since != was.Since || is.Dimensions != was.Dimensions || !slices.Equal(is.Timeline, was.Timeline) {
 		l.changed = m.StreamTime
 	}
 	m.deliveries[id], l.recalled = l, l.recalled || ended
@@ -159,7 +159,7 @@ func (m *Model) Rows() map[string]model.Delivery {
 
 // Recalled reports whether an ID has got a row again after an ending. The model keeps all events, but an ending
 // has only the dimensions and some event times. So the processors know less of the timeline and the other
-// attributes of such a row, and a repeated event can make them keep it longer.
+// dimensions of such a row, and a repeated event can make them keep it longer.
 func (m *Model) Recalled(id string) bool {
 	l := cmp.Or(m.deliveries[id], m.endings[id])
 	return l != nil && l.recalled
@@ -169,7 +169,7 @@ func (m *Model) Recalled(id string) bool {
 func (r *Rules) Counted(d model.Delivery) model.Delivery {
 	counted := model.Delivery{ID: d.ID, Status: d.Status, OccurredAt: d.OccurredAt, Closed: d.Closed, ClosedAt: d.ClosedAt, ScheduleTimes: d.ScheduleTimes}
 	for _, a := range r.Dimensions {
-		counted.Attributes[a] = d.Attributes[a]
+		counted.Dimensions[a] = d.Dimensions[a]
 	}
 	return counted
 }

@@ -226,10 +226,10 @@ func TestModelBySentence(t *testing.T) {
 	t.Run("each attribute is from the greatest event that carries it", func(t *testing.T) {
 		t.Parallel()
 		older, newer := event("CREATED", 1), event("ASSIGNED", 2)
-		older.Attributes = [model.NumAttributes]string{model.Region: "seoul", model.OrderID: "o"}
-		newer.Attributes = [model.NumAttributes]string{model.Region: "busan"}
+		older.Dimensions = [model.NumDimensions]string{model.Region: "seoul", model.OrderID: "o"}
+		newer.Dimensions = [model.NumDimensions]string{model.Region: "busan"}
 		m := read(rules, newer, older)
-		require.Equal(t, [model.NumAttributes]string{model.Region: "busan", model.OrderID: "o"}, m.Rows()["d"].Attributes)
+		require.Equal(t, [model.NumDimensions]string{model.Region: "busan", model.OrderID: "o"}, m.Rows()["d"].Dimensions)
 	})
 	t.Run("times that can not be are refused", func(t *testing.T) {
 		t.Parallel()

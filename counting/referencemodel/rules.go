@@ -15,7 +15,7 @@ type Rules struct {
 	AbandonAfter time.Duration // 0: deliveries are never abandoned
 	MaxFuture    time.Duration // by how much an event time may exceed the record timestamp
 	TerminalSkew time.Duration // added to the event time of terminal statuses in the order
-	Dimensions   []model.Attribute
+	Dimensions   []model.Dimension
 
 	RememberEndings time.Duration // how long an evicted delivery is remembered
 }
@@ -125,15 +125,15 @@ func (r *Rules) compareOccurrence(a, b *key) int {
 
 var everything = []string{""}
 
-// scopes returns the scopes of a delivery with these attributes: "" for all deliveries, and one
+// scopes returns the scopes of a delivery with these dimensions: "" for all deliveries, and one
 // scope per dimension.
-func (r *Rules) scopes(attributes [model.NumAttributes]string) []string {
+func (r *Rules) scopes(dimensions [model.NumDimensions]string) []string {
 	if len(r.Dimensions) == 0 {
 		return everything
 	}
 	scopes := []string{""}
 	for _, d := range r.Dimensions {
-		scopes = append(scopes, d.String()+"="+attributes[d])
+		scopes = append(scopes, d.String()+"="+dimensions[d])
 	}
 	return scopes
 }

@@ -7,8 +7,8 @@ import (
 	"deliverystat/model"
 )
 
-// dimensionValues are the attributes of an event without those that are no dimension.
-type dimensionValues = [model.NumAttributes]string
+// dimensionValues are the values of an event for the dimensions that are counted.
+type dimensionValues = [model.NumDimensions]string
 
 // fastEvent is what [Fast] keeps of an event.
 type fastEvent struct {
@@ -17,11 +17,11 @@ type fastEvent struct {
 	checksums checksums
 }
 
-// checksums stand for the values of all attributes, of which only changes matter; 0 is no value.
-type checksums [model.NumAttributes]uint32
+// checksums stand for the values of all dimensions, of which only changes matter; 0 is no value.
+type checksums [model.NumDimensions]uint32
 
 func checksumsOf(e *model.Event) (sums checksums) {
-	for a, value := range e.Attributes {
+	for a, value := range e.Dimensions {
 		for i := range len(value) {
 			sums[a] = (sums[a]^uint32(value[i]))*16777619 | 1<<31 // as FNV-1a
 		}
@@ -40,7 +40,7 @@ type sortedEvents struct {
 	start          int32                      // the event that has started the current delivery: first, or one that ties with it
 	first          int32                      // of the current delivery
 	newest         int32                      // of the current delivery
-	carried        [model.NumAttributes]int32 // the event from which the current delivery has each attribute
+	carried        [model.NumDimensions]int32 // the event from which the current delivery has each dimension
 	lastOfDelivery int64                      // greatest event time of the current delivery
 }
 
@@ -151,7 +151,7 @@ func (s *sortedEvents) since(r *Rules) int64 {
 // outline is what a summary says of the current delivery, apart from its latest event.
 type outline struct {
 	since      int64
-	attributes checksums
+	dimensions checksums
 	timeline   []model.StatusTimes
 }
 
@@ -159,7 +159,7 @@ func (s *sortedEvents) outline(r *Rules) outline {
 	o := outline{since: s.since(r)}
 	for a, i := range s.carried {
 		if i != noEvent {
-			o.attributes[a] = s.events[i].checksums[a]
+			o.dimensions[a] = s.events[i].checksums[a]
 		}
 	}
 	for _, e := range s.events[s.first:] {
@@ -169,5 +169,5 @@ func (s *sortedEvents) outline(r *Rules) outline {
 }
 
 func (o outline) equal(other outline) bool {
-	return o.since == other.since && o.attributes == other.attributes && slices.Equal(o.timeline, other.timeline)
+	return o.since == other.since && o.dimensions == other.dimensions && slices.Equal(o.timeline, other.timeline)
 }

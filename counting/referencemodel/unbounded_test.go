@@ -51,7 +51,7 @@ func TestUnboundedByExample(t *testing.T) {
 			}
 			d, _ := u.Delivery("d")
 			hour := time.Unix(0, d.Since).Sub(processorstest.Start) / time.Hour
-			require.Equal(t, tt.want, strings.TrimSuffix(fmt.Sprintf("%s@%d/%s", rules.Lifecycle.Name(d.Status), hour, d.Attributes[model.Region]), "/"))
+			require.Equal(t, tt.want, strings.TrimSuffix(fmt.Sprintf("%s@%d/%s", rules.Lifecycle.Name(d.Status), hour, d.Dimensions[model.Region]), "/"))
 			if d.Closed {
 				require.Equal(t, d.Since, d.ClosedAt)
 			}
@@ -68,7 +68,7 @@ func parseEvent(t *testing.T, l *model.Lifecycle, text string) *model.Event {
 	status, ok := l.Lookup(name)
 	require.True(t, ok, name)
 	e := &model.Event{DeliveryID: "d", Status: status, OccurredAt: processorstest.Start.Add(time.Duration(hour) * time.Hour).UnixNano()}
-	e.Attributes[model.Region] = region
+	e.Dimensions[model.Region] = region
 	return e
 }
 

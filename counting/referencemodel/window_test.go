@@ -15,13 +15,13 @@ func TestClosedFromCountsTheClosingsAtOrAfterATime(t *testing.T) {
 	lifecycle := model.BuiltinLifecycle()
 	minute := func(n int) int64 { return time.Date(2026, time.May, 4, 12, n, 0, 0, time.UTC).UnixNano() }
 	m := referencemodel.New(referencemodel.Rules{
-		Lifecycle: lifecycle, Lateness: time.Hour, MaxFuture: time.Hour, Dimensions: []model.Attribute{model.Region},
+		Lifecycle: lifecycle, Lateness: time.Hour, MaxFuture: time.Hour, Dimensions: []model.Dimension{model.Region},
 	})
 	apply := func(id, statusName, region string, at int) {
 		status, ok := lifecycle.Parse(statusName)
 		require.True(t, ok, statusName)
 		event := &model.Event{DeliveryID: id, Status: status, OccurredAt: minute(at)}
-		event.Attributes[model.Region] = region
+		event.Dimensions[model.Region] = region
 		m.Apply(referencemodel.Entry{Timestamp: minute(at), Event: event})
 	}
 	apply("early", "DELIVERED", "seoul", 1)

@@ -11,7 +11,7 @@ import (
 )
 
 // AttributesHeader says that a run of reread has read all records of some sources again. It holds the mappings of their
-// named attributes, as [Readings].
+// attributes, as [Readings].
 const AttributesHeader = "deliverystat.attribute-reading"
 
 // The names of the entries of model.CheckpointRow.Described that hold [AttributeReadings].
@@ -20,7 +20,7 @@ const (
 	attributesOutdated = "attributes-outdated"
 )
 
-// AttributeReadings is what a partition knows of how the named attributes of the sources are mapped. No count depends on
+// AttributeReadings is what a partition knows of how the attributes of the sources are mapped. No count depends on
 // them, so they are apart from the [Readings] that raise the warning profile_changed.
 type AttributeReadings struct {
 	// Current has the [input.Decoder.AttributeReading] of each source.
@@ -29,7 +29,7 @@ type AttributeReadings struct {
 	Outdated []string
 }
 
-// AttributeReadingsOf returns the mappings of the named attributes of the sources.
+// AttributeReadingsOf returns the mappings of the attributes of the sources.
 func AttributeReadingsOf(sources map[string]*input.Decoder) Readings {
 	all := Readings{}
 	for topic, d := range sources {

@@ -1,6 +1,6 @@
 // Package replacement has the formats with which reread corrects what an earlier profile has counted: the record of the
 // input that holds a [counting.Replacement], and the [Readings] that tell one profile from another. The
-// [Repair] with which reconcile corrects named attributes travels as such a record too.
+// [Repair] with which reconcile corrects attributes travels as such a record too.
 package replacement
 
 import (
@@ -15,7 +15,7 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // prefix begins each record. It has the mark of a correction, so no profile applies to the record.
@@ -104,11 +104,11 @@ func (c Codec) Decode(value []byte) (*Record, error) {
 // attributeMember is an optional member of a replacement that lists stamped values.
 type attributeMember struct {
 	name   string
-	values *named.Values
+	values *attr.Values
 }
 
 func (r *Record) attributeMembers() [2]attributeMember {
-	return [2]attributeMember{{"retract_attributes", &r.RetractNamed}, {"add_attributes", &r.AddNamed}}
+	return [2]attributeMember{{"retract_attributes", &r.RetractAttributes}, {"add_attributes", &r.AddAttributes}}
 }
 
 func (m attributeMember) decode(member gjson.Result) (err error) {

@@ -26,7 +26,7 @@ func TestTheDocumentedFormat(t *testing.T) {
 	require.Equal(t, `D "1"`, r.DeliveryID)
 	require.Equal(t, []int64{time.Date(2026, 11, 30, 1, 0, 0, 0, time.UTC).UnixNano()}, r.Retract)
 	require.Equal(t, []string{"orders/3/1207/-1"}, r.Origins)
-	require.Equal(t, "서울", r.Add[0].Attributes[model.Region])
+	require.Equal(t, "서울", r.Add[0].Dimensions[model.Region])
 	require.Equal(t, [][]byte{[]byte(documented)}, codec.Encode(r))
 }
 
@@ -40,7 +40,7 @@ func TestAReplacementOfAttributesSurvivesItsEncoding(t *testing.T) {
 	r, err := codec.Decode([]byte(withAttributes))
 
 	require.NoError(t, err)
-	require.Equal(t, []string{"17", "Kim"}, []string{r.RetractNamed.Get("courier"), r.AddNamed.Get("courier")})
+	require.Equal(t, []string{"17", "Kim"}, []string{r.RetractAttributes.Get("courier"), r.AddAttributes.Get("courier")})
 	require.Equal(t, [][]byte{[]byte(withAttributes)}, codec.Encode(r))
 	_, err = codec.Decode([]byte(strings.Replace(withAttributes, "courier", "Courier!", 1)))
 	require.ErrorContains(t, err, "retract_attributes")

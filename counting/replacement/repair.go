@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // repairPrefix begins each repair. It is a stored format: an empty replacement of a delivery that does not exist,
@@ -22,10 +22,10 @@ func IsRepair(value []byte) bool {
 	return len(value) > len(repairPrefix) && string(value[:len(repairPrefix)]) == repairPrefix
 }
 
-// Repair gives a delivery the named attributes that an export has. It is no event.
+// Repair gives a delivery the attributes that an export has. It is no event.
 type Repair struct {
 	DeliveryID string
-	Values     named.Values // each with the stamp that orders it among the events
+	Values     attr.Values // each with the stamp that orders it among the events
 	By         string
 	// AsOf and NewestRow date the export, so that an older export does not undo the repair.
 	AsOf, NewestRow time.Time

@@ -8,13 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/counting/replacement"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 func someRepair() *replacement.Repair {
 	noon := time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
-	stamp := named.Stamp{At: noon.UnixNano(), Sequence: 1 << 60, Rank: 3}
-	values := named.Of(named.Value{Name: "courier", Stamp: stamp}, named.Value{Name: "reason", Text: `비 "<&>"`, Stamp: stamp})
+	stamp := attr.Stamp{At: noon.UnixNano(), Sequence: 1 << 60, Rank: 3}
+	values := attr.Of(attr.Value{Name: "courier", Stamp: stamp}, attr.Value{Name: "reason", Text: `비 "<&>"`, Stamp: stamp})
 	return &replacement.Repair{DeliveryID: "D-1", Values: values, By: "job", AsOf: noon.Add(time.Hour), NewestRow: noon}
 }
 

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
-// stampedValue is the JSON of a named attribute with the stamp that orders it among the events.
+// stampedValue is the JSON of an attribute with the stamp that orders it among the events.
 type stampedValue struct {
 	Name     string    `json:"name"`
 	Text     string    `json:"value"` // "" clears
@@ -17,16 +17,16 @@ type stampedValue struct {
 	Rank     uint8     `json:"rank"`
 }
 
-func stampedJSON(values named.Values) (list []stampedValue) {
-	for v := range named.Stored(values) {
+func stampedJSON(values attr.Values) (list []stampedValue) {
+	for v := range attr.Stored(values) {
 		list = append(list, stampedValue{v.Name, v.Text, time.Unix(0, v.At).UTC(), v.Sequence, v.Rank})
 	}
 	return list
 }
 
 // stampedValues is the reverse of stampedJSON.
-func stampedValues(list []stampedValue) (named.Values, error) {
-	values := make([]named.Value, len(list))
+func stampedValues(list []stampedValue) (attr.Values, error) {
+	values := make([]attr.Value, len(list))
 	texts := make(map[string]string, len(list))
 	for i, v := range list {
 		if i > 0 && v.Name <= list[i-1].Name {
@@ -37,10 +37,10 @@ func stampedValues(list []stampedValue) (named.Values, error) {
 			return "", errors.New("an attribute has no valid time")
 		}
 		texts[v.Name] = v.Text
-		values[i] = named.Value{Name: v.Name, Text: v.Text, Stamp: named.Stamp{At: at, Sequence: v.Sequence, Rank: v.Rank}}
+		values[i] = attr.Value{Name: v.Name, Text: v.Text, Stamp: attr.Stamp{At: at, Sequence: v.Sequence, Rank: v.Rank}}
 	}
 	if _, err := codecs.NewNamedAttributes(texts); err != nil {
 		return "", err
 	}
-	return named.Of(values...), nil
+	return attr.Of(values...), nil
 }

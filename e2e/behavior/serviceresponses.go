@@ -149,8 +149,8 @@ func (s *service) delivery(t testing.TB, shown *replica.Delivery) model.Delivery
 	if shown.ClosedAt != nil {
 		row.ClosedAt = instant(t, *shown.ClosedAt)
 	}
-	row.Attributes[model.OrderID], row.Attributes[model.StoreID] = shown.OrderID, shown.StoreID
-	row.Attributes[model.Region], row.Attributes[model.Service] = shown.Dimensions["region"], shown.Dimensions["service"]
+	row.Dimensions[model.OrderID], row.Dimensions[model.StoreID] = shown.OrderID, shown.StoreID
+	row.Dimensions[model.Region], row.Dimensions[model.Service] = shown.Dimensions["region"], shown.Dimensions["service"]
 	for _, times := range shown.Timeline {
 		row.Timeline = append(row.Timeline, model.StatusTimes{
 			Status: s.status(t, times.Status), First: instant(t, times.First), Last: instant(t, times.Last),

@@ -69,7 +69,7 @@ type Launch func(t *testing.T, rules referencemodel.Rules) Harness
 // Run checks the behaviours that the service promises wherever it runs.
 func Run(t *testing.T, launch Launch) {
 	longWindows := referencemodel.DefaultRules()
-	longWindows.Dimensions = []model.Attribute{model.Region}
+	longWindows.Dimensions = []model.Dimension{model.Region}
 	shortWindows := longWindows
 	shortWindows.Lateness, shortWindows.AbandonAfter, shortWindows.MaxFuture = 30*time.Second, 90*time.Second, time.Hour
 

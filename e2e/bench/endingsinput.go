@@ -46,7 +46,7 @@ func (in *steadyInput) event(n, sequence int) kafka.Record {
 	at, u := in.start.Add(time.Duration(in.begun)*in.step), uint32(n)
 	e := model.Event{DeliveryID: uuidOf(n), EventID: fmt.Sprintf("E-%d-%d", u, sequence), OccurredAt: at.UnixNano(), Sequence: int64(sequence + 1)}
 	e.OccurredAt -= int64((u*2654435761>>8+uint32(sequence)*7919)%60_000) * int64(time.Millisecond) // equal durations would compress too well
-	e.Attributes[model.OrderID], e.Attributes[model.Region] = fmt.Sprintf("O-%010d", u), fmt.Sprintf("region-%02d", u%17)
+	e.Dimensions[model.OrderID], e.Dimensions[model.Region] = fmt.Sprintf("O-%010d", u), fmt.Sprintf("region-%02d", u%17)
 	r := direct.record(&e, steadyStatuses[sequence])
 	r.Topic, r.Timestamp = in.topic, at
 	return r

@@ -66,8 +66,8 @@ func (m *month) event(id string, n, step int) *model.Event {
 		OccurredAt: m.time(n + step*m.gap).Add(-delay).Truncate(time.Millisecond).UnixNano(),
 	}
 	e.Status, _ = m.rules.Lifecycle.Parse(steadyStatuses[step])
-	e.Attributes[model.OrderID] = "O-" + number
-	e.Attributes[model.Region] = "region-" + strconv.Itoa(n%17)
+	e.Dimensions[model.OrderID] = "O-" + number
+	e.Dimensions[model.Region] = "region-" + strconv.Itoa(n%17)
 	e.Hash = m.rules.Lifecycle.HashEvent(e)
 	return e
 }
@@ -118,7 +118,7 @@ func (m *month) export(path string, last, neverSeen int) error {
 		if step == lastStep {
 			closed = changed
 		}
-		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s\n", id, steadyStatuses[step], changed, closed, e.Attributes[model.Region])
+		_, _ = fmt.Fprintf(w, "%s,%s,%s,%s,%s\n", id, steadyStatuses[step], changed, closed, e.Dimensions[model.Region])
 	}
 	for n := m.ticks - last; n < m.ticks; n++ {
 		id, _, _ := monthID(n)

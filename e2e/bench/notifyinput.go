@@ -51,7 +51,7 @@ func (in *dueInput) event(n int, status string, at, promise time.Time) kafka.Rec
 	if !promise.IsZero() {
 		e.PromisedBy = promise.UnixNano()
 	}
-	e.Attributes[model.OrderID], e.Attributes[model.Region] = fmt.Sprintf("O-%010d", n), fmt.Sprintf("region-%02d", n%regions)
+	e.Dimensions[model.OrderID], e.Dimensions[model.Region] = fmt.Sprintf("O-%010d", n), fmt.Sprintf("region-%02d", n%regions)
 	r := promised.record(&e, status)
 	r.Topic = in.topic
 	return r

@@ -81,9 +81,9 @@ func (p *population) next(now time.Time) kafka.Record {
 func (p *population) event(n, progress int, at time.Time) kafka.Record {
 	p.progress[n] = uint8(progress)
 	e := model.Event{DeliveryID: uuidOf(n), EventID: fmt.Sprintf("E-%d-%d", n, progress), OccurredAt: at.UnixNano(), Sequence: int64(progress + 1)}
-	e.Attributes[model.OrderID] = fmt.Sprintf("O-%010d", n)
-	e.Attributes[model.StoreID] = fmt.Sprintf("store-%06d", n%p.stores)
-	e.Attributes[model.Region] = fmt.Sprintf("region-%02d", n%p.stores%regions)
+	e.Dimensions[model.OrderID] = fmt.Sprintf("O-%010d", n)
+	e.Dimensions[model.StoreID] = fmt.Sprintf("store-%06d", n%p.stores)
+	e.Dimensions[model.Region] = fmt.Sprintf("region-%02d", n%p.stores%regions)
 	if p.promised {
 		e.PromisedBy = at.Add(25 * time.Minute).UnixNano()
 	}

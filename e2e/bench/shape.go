@@ -85,9 +85,9 @@ func promiseOf(e *model.Event) string {
 func nativeValue(e *model.Event, status string) []byte {
 	value := fmt.Appendf(make([]byte, 0, 256), `{"event_id":%q,"delivery_id":%q,"status":%q,"occurred_at":%q,"sequence":%d`,
 		e.EventID, e.DeliveryID, status, timeOf(e), e.Sequence)
-	for a, text := range e.Attributes {
+	for a, text := range e.Dimensions {
 		if text != "" {
-			value = fmt.Appendf(value, `,%q:%q`, model.Attribute(a).String(), text)
+			value = fmt.Appendf(value, `,%q:%q`, model.Dimension(a).String(), text)
 		}
 	}
 	if e.PromisedBy != 0 {
@@ -197,14 +197,14 @@ func companyEventOf(e *model.Event, status string) *companyEvent {
 	return &companyEvent{
 		Meta: meta{e.EventID, "shipment.state.changed", e.Sequence, "dispatch-service", fmt.Sprintf("%016x%016x", trace, trace*seed)},
 		Order: order{
-			e.Attributes[model.OrderID], "KRW", 500 * draw(200), "card",
-			someone(e.Attributes[model.StoreID]), someone(fmt.Sprintf("U-%08d", draw(1e8))),
+			e.Dimensions[model.OrderID], "KRW", 500 * draw(200), "card",
+			someone(e.Dimensions[model.StoreID]), someone(fmt.Sprintf("U-%08d", draw(1e8))),
 			[]item{dish(), dish(), dish()},
 		},
 		Shipment: shipment{
-			e.DeliveryID, e.Attributes[model.Service], promiseOf(e),
+			e.DeliveryID, e.Dimensions[model.Service], promiseOf(e),
 			state{Code: status, ChangedAt: timeOf(e)},
-			route{e.Attributes[model.Region], somewhere(), somewhere(), draw(9000)},
+			route{e.Dimensions[model.Region], somewhere(), somewhere(), draw(9000)},
 			someone(fmt.Sprintf("C-%05d", draw(1e5))),
 		},
 	}

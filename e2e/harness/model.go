@@ -14,7 +14,7 @@ import (
 )
 
 // ModelHistory reads the input, and returns the reference model's counts at each position, also by dimensions.
-func (d *Deployment) ModelHistory(dimensions ...model.Attribute) *referencemodel.History {
+func (d *Deployment) ModelHistory(dimensions ...model.Dimension) *referencemodel.History {
 	d.T.Helper()
 	log, err := d.Client.ReadAll(d.T.Context(), d.Events())
 	require.NoError(d.T, err)
@@ -59,7 +59,7 @@ func ModelEntry(lifecycle *model.Lifecycle, r kafka.Record) referencemodel.Entry
 	entry.Event = &model.Event{
 		DeliveryID: id, EventID: text("event_id", "eventId"), Status: status, OccurredAt: at,
 		Sequence: int64(sequence), Sequenced: sequence != 0,
-		Attributes: [model.NumAttributes]string{
+		Dimensions: [model.NumDimensions]string{
 			model.OrderID: text("order_id", "orderId"), model.StoreID: text("store_id", "storeId"),
 			model.Region: text("region", "region"), model.Service: text("service", "service"),
 		},

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/stretchr/testify/require"
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"

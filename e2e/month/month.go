@@ -143,9 +143,9 @@ func simulate(seed uint64, begins time.Time, deliveries int, random *rand.Rand) 
 func add(row *model.Row, e *model.Event) {
 	row.Latest = model.OrderKey{Status: e.Status, OccurredAt: e.OccurredAt}
 	row.RawStatus = e.RawStatus
-	for a, value := range e.Attributes {
+	for a, value := range e.Dimensions {
 		if value != "" {
-			row.Attributes[a].Value = value
+			row.Dimensions[a].Value = value
 		}
 	}
 	i, found := slices.BinarySearchFunc(row.Timeline, e.Status, func(t model.StatusTimes, s model.Status) int { return cmp.Compare(t.Status, s) })

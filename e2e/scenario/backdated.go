@@ -58,7 +58,7 @@ func backdatedOf(d *harness.Deployment) *Backdated {
 	d.T.Helper()
 	a := &Backdated{Deployment: d, sources: map[string]int32{}, ServeFlags: []string{"--dimensions=region"}}
 	rules := referencemodel.DefaultRules()
-	rules.Dimensions = []model.Attribute{model.Region}
+	rules.Dimensions = []model.Dimension{model.Region}
 	a.Model = referencemodel.NewUnbounded(rules)
 	a.createRetaining(a.Events(), Partitions)
 	a.CreateTopics()
@@ -112,7 +112,7 @@ func (a *Backdated) Records(topic string, events ...BackdatedEvent) []kafka.Reco
 		require.True(a.T, ok, h.Status)
 		at, key := harness.BaseTime.Add(-h.Ago), []byte(h.ID)
 		e := &model.Event{DeliveryID: h.ID, Status: status, OccurredAt: at.UnixNano()}
-		e.Attributes[model.Region] = h.Region
+		e.Dimensions[model.Region] = h.Region
 		a.Model.Add(kafka.JavaPartition(key, Partitions), referencemodel.Entry{Timestamp: e.OccurredAt, Event: e})
 		records = append(records, kafka.Record{
 			Topic: topic, Partition: kafka.JavaPartition(key, cmp.Or(a.sources[topic], Partitions)),

@@ -96,7 +96,7 @@ func (day *ModelledDay) RequireBreakdown(t *testing.T, r *replica.Replica, end s
 	for _, g := range got.Groups {
 		live, stuck, ages := map[string]int64{}, map[string]int64{}, map[string][]float64{}
 		for _, row := range day.Rows {
-			if status, age := day.Lifecycle.Name(row.Status), asked.Sub(time.Unix(0, row.Since)); !row.Closed && row.Attributes[model.Region] == g.Region {
+			if status, age := day.Lifecycle.Name(row.Status), asked.Sub(time.Unix(0, row.Since)); !row.Closed && row.Dimensions[model.Region] == g.Region {
 				live[status]++
 				ages[status] = append(ages[status], age.Seconds())
 				if age > 2*time.Hour {

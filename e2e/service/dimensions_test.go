@@ -62,7 +62,7 @@ func TestEveryGroupSeesTheTruth(t *testing.T) {
 // requireGroups compares every group that r serves at the end of the input with the reference model.
 func requireGroups(d *harness.Deployment, r *replica.Replica) {
 	d.T.Helper()
-	dimensions := []model.Attribute{model.Region, model.Service}
+	dimensions := []model.Dimension{model.Region, model.Service}
 	w := d.ModelHistory(dimensions...)
 	total := d.CountsAtEnd(r)
 	live, _ := w.Counts("", w.End())
@@ -117,7 +117,7 @@ func both(live, closed map[string]int64) map[string]int64 {
 }
 
 // modelGroups are the counts of the values of a dimension in the model.
-func modelGroups(w *referencemodel.History, dimension model.Attribute, values []string) map[string]map[string]int64 {
+func modelGroups(w *referencemodel.History, dimension model.Dimension, values []string) map[string]map[string]int64 {
 	groups := map[string]map[string]int64{}
 	for _, value := range values {
 		live, closed := w.Counts(dimension.String()+"="+value, w.End())

@@ -199,7 +199,7 @@ func TestASourceIsAddedWithTwoWeeksOfHistory(t *testing.T) {
 	want := map[string]summaryOfTrip{}
 	for id, d := range a.Model.Deliveries() {
 		if s, closed := a.Model.LastSummary(id); closed {
-			want[id] = summaryOfTrip{s.Outcome, d.Attributes[model.Region], time.Unix(0, d.Timeline[0].First).UTC(), time.Unix(0, s.ClosedAt).UTC()}
+			want[id] = summaryOfTrip{s.Outcome, d.Dimensions[model.Region], time.Unix(0, d.Timeline[0].First).UTC(), time.Unix(0, s.ClosedAt).UTC()}
 		}
 	}
 	require.Len(t, want, 60+20+1400+40)

@@ -444,7 +444,7 @@ func (r *rollout) modelStates(recorded [][]model.NumberedSettings, responses []p
 					state := modelState{p, offset, settings.Number}
 					states[state] = nil
 					for d := range maps.Values(reference.Rows()) {
-						states[state] = append(states[state], modelDelivery{s.Lifecycle.Name(d.Status), d.Attributes[model.Region], d.ClosedAt})
+						states[state] = append(states[state], modelDelivery{s.Lifecycle.Name(d.Status), d.Dimensions[model.Region], d.ClosedAt})
 					}
 				}
 				if offset < end && len(records) > 0 && records[0].Offset == offset {

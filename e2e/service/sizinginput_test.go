@@ -30,7 +30,7 @@ attributes: {courier: courier, location: location, tracking_number: tracking}
 )
 
 // traffic is a source with a steady flow of deliveries, which lasts until the creation of its deployment. The deliveries
-// have UUIDs, promises and three named attributes, of which one is unique.
+// have UUIDs, promises and three attributes, of which one is unique.
 type traffic struct {
 	d        *harness.Deployment
 	topic    string

@@ -13,7 +13,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// clearAndRepairAttributes stores named attributes that an event has cleared, and those that a repair has filled,
+// clearAndRepairAttributes stores attributes that an event has cleared, and those that a repair has filled,
 // replaced or cleared. It also stores a note that its author has replaced.
 func clearAndRepairAttributes(d *harness.Deployment, in *installation, r *replica.Replica) {
 	const courier = "deliverystat_attr_courier"

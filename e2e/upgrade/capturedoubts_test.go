@@ -16,7 +16,7 @@ import (
 
 // repairAndDoubt stores what releases have since 0.7.0: a scheduled repair with its verdict, and an open notification
 // that is in doubt. Since 0.8.0, the verdict also lists the live deliveries that the export contradicts. Since 0.9.0,
-// rows have named attributes.
+// rows have attributes.
 func repairAndDoubt(d *harness.Deployment, in *installation, r *replica.Replica) {
 	d.CreateTopics("--notify", "--partitions="+strconv.Itoa(int(in.Partitions)))
 	at := func(hours int) string { return in.start.Add(time.Duration(hours) * time.Hour).Format(time.RFC3339) }

@@ -8,7 +8,7 @@ import (
 // minDisputed is how many contradicted values show a wrong column. Fewer can be the usual losses of a small company.
 const minDisputed = 10
 
-// Attributes is what one comparison has found in the named attributes. No count depends on an
+// Attributes is what one comparison has found in the attributes. No count depends on an
 // attribute, so these differences raise no warning and enter no limit.
 type Attributes struct {
 	// Compared has the names of the attributes that the export has, in alphabetical order.

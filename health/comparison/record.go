@@ -67,7 +67,7 @@ type Result struct {
 	// NotProved names the counts that the export does not prove in full, such as stuck or a dimension.
 	NotProved []string `json:"not_proved,omitempty"`
 	Coverage  Coverage `json:"coverage"`
-	// Attributes is nil if the export has no column of a named attribute. No other field includes its differences.
+	// Attributes is nil if the export has no column of an attribute. No other field includes its differences.
 	Attributes *Attributes `json:"attributes,omitempty"`
 }
 

@@ -13,7 +13,7 @@ import (
 type Fields uint8
 
 const (
-	promisedBy = int(model.NumAttributes) + iota
+	promisedBy = int(model.NumDimensions) + iota
 	startsAt
 	numFields
 
@@ -27,7 +27,7 @@ const (
 
 func fieldName(field int) string {
 	if field < promisedBy {
-		return model.Attribute(field).String()
+		return model.Dimension(field).String()
 	}
 	return [...]string{"promised_by", "starts_at", "closed_at"}[field-promisedBy]
 }
@@ -46,8 +46,8 @@ func fieldNumber(name string) int {
 // Fields are counted once per delivery and not per event, because a producer may send a field with the first event,
 // with a later event or with all events.
 func Gained(row *model.Row, e *model.Event) (gained Fields) {
-	for a := range e.Attributes {
-		if e.Attributes[a] != "" && (row == nil || row.Attributes[a].Value == "") {
+	for a := range e.Dimensions {
+		if e.Dimensions[a] != "" && (row == nil || row.Dimensions[a].Value == "") {
 			gained |= 1 << a
 		}
 	}
@@ -67,7 +67,7 @@ func Gained(row *model.Row, e *model.Event) (gained Fields) {
 }
 
 // Counting returns the fields of an event that affect a count, and whose absence is therefore a warning.
-func Counting(e *model.Event, dimensions []model.Attribute) Fields {
+func Counting(e *model.Event, dimensions []model.Dimension) Fields {
 	watched := Fields(1<<promisedBy | 1<<startsAt)
 	for _, a := range dimensions {
 		watched |= 1 << a

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/health/feed"
+	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 )
 
@@ -26,7 +27,7 @@ func TestABacklogIsAwaitedBeyondTheUsualClosing(t *testing.T) {
 
 // In each case, the compared weeks or the calendar expect under 25 further events, but more are lost.
 func TestAStopBeforeTheUsualClosingMeansMissingEvents(t *testing.T) {
-	berlin, date := model.Zone("Europe/Berlin"), time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC)
+	berlin, date := timeparse.Zone("Europe/Berlin"), time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
 		date                        time.Time
 		opens, closed, closes, stop time.Duration // closed applies until ten days ago

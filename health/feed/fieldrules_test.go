@@ -122,7 +122,7 @@ func (t *table) journey(from, to int, regionWith string, statuses ...string) {
 				status, _ := lifecycle.Parse(name)
 				e := model.Event{Status: status}
 				if name == regionWith {
-					e.Attributes[model.Region] = "seoul"
+					e.Dimensions[model.Region] = "seoul"
 				}
 				after := &model.Row{Latest: model.OrderKey{Status: status}}
 				change := feed.Change{Gained: feed.Gained(before, &e)}
@@ -164,7 +164,7 @@ func TestAnAbsenceEndsWhenNineTenthsGetTheFieldLater(t *testing.T) {
 		counts.journey(72, 76, "", "CREATED")
 		counts.journey(76, 78, "CREATED", "CREATED")
 		var e model.Event
-		e.Attributes[model.Region] = "seoul"
+		e.Dimensions[model.Region] = "seoul"
 		for i := range late {
 			arrivals := model.Arrivals{Hour: hourOfDecember(76+i%2).Unix() / 3600}
 			feed.CountGains(&arrivals, feed.Gained(&model.Row{}, &e))
@@ -178,13 +178,13 @@ func TestAnAbsenceEndsWhenNineTenthsGetTheFieldLater(t *testing.T) {
 func TestAFieldIsGainedOncePerDelivery(t *testing.T) {
 	names := func(f feed.Fields) []string { return slices.Collect(f.Names()) }
 	e := &model.Event{PromisedBy: 2, StartsAt: 1}
-	e.Attributes[model.Region] = "seoul"
-	e.Attributes[model.OrderID] = "O-1"
+	e.Dimensions[model.Region] = "seoul"
+	e.Dimensions[model.OrderID] = "O-1"
 	known := &model.Row{Schedule: model.Schedule{{PromisedBy: 3}}}
-	known.Attributes[model.Region].Value = "busan"
+	known.Dimensions[model.Region].Value = "busan"
 
 	require.Empty(t, names(feed.Gained(nil, &model.Event{})))
 	require.ElementsMatch(t, []string{"order_id", "starts_at"}, names(feed.Gained(known, e)))
-	counting := feed.Counting(e, []model.Attribute{model.Region})
+	counting := feed.Counting(e, []model.Dimension{model.Region})
 	require.ElementsMatch(t, []string{"region", "promised_by", "starts_at"}, names(counting))
 }

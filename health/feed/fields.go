@@ -261,8 +261,8 @@ func (r *Recorder) absent(field int, allHours, run []model.Arrivals) (model.Inci
 
 // Counted reports whether the field of an incident affects any count. An attribute does only if it is a dimension.
 func Counted(in *model.Incident, dimensions []string) bool {
-	_, isAttribute := model.ParseAttribute(in.Field)
-	return !isAttribute || slices.Contains(dimensions, in.Field)
+	_, isDimension := model.ParseDimension(in.Field)
+	return !isDimension || slices.Contains(dimensions, in.Field)
 }
 
 // OnDaysOff reports whether an absence is confined to days off, but was compared with working days. Those may have

@@ -2,6 +2,9 @@ package feed
 
 import "math"
 
+// A pause is the time since a feed's last event, and its stop is the time of that event. A lull is a pause that is too
+// short for the feed's rate to suggest an outage.
+//
 // A small feed can fill most of its slots, and still pause for half an hour by chance. So a pause is only a lull until
 // it lacks missedEvents. A feed with an event a minute lacks that many after minSilence. A feed that usually fills
 // every slot has no lulls, so [stretch.wasBusy] needs no minimum of events.

@@ -13,8 +13,8 @@ import (
 // settings.
 func PastKey() string { return codecs.TotalKey(closings.Marker) }
 
-// Attach gives the topics of a checkpoint row their stored baselines. A topic without a feed gets none: an older
-// release has written the checkpoint row since, and has not recorded what arrived, so the baseline has a hole.
+// Attach gives the topics of a checkpoint row their stored baselines. A topic without a feed gets none: its
+// checkpoint row has not recorded what arrived since the baseline was stored, so the baseline has a hole.
 func Attach(p *model.CountsCheckpointRow, pasts []model.TopicLedger) {
 	for i := range p.Topics {
 		for j := range pasts {

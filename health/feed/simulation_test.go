@@ -14,6 +14,7 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/health/feed"
 	"deliverystat/internal/testtier"
+	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 )
 
@@ -79,7 +80,7 @@ type world struct {
 
 func newWorld(seed int) *world {
 	w := &world{Rand: rand.New(rand.NewPCG(uint64(seed), 1))}
-	change := []time.Time{time.Date(2026, 3, 29, 0, 0, 0, 0, model.Zone("Europe/Berlin")), time.Date(2026, 10, 25, 0, 0, 0, 0, model.Zone("Europe/Berlin"))}[seed%2]
+	change := []time.Time{time.Date(2026, 3, 29, 0, 0, 0, 0, timeparse.Zone("Europe/Berlin")), time.Date(2026, 10, 25, 0, 0, 0, 0, timeparse.Zone("Europe/Berlin"))}[seed%2]
 	w.start, w.peaks = change.AddDate(0, 0, -7-w.IntN(42)), float64(seed/2%2)*3
 	w.holidays = []int{3 + w.IntN(53), 3 + w.IntN(53), 3 + w.IntN(53)}
 	return w

@@ -583,7 +583,7 @@ const (
 	stopOtherDeployment = "two processors have no source in common. If two deployments use these topics, their counts are being merged: " +
 		"stop the newer deployment, give it its own --topic-prefix, and undo the merge (docs/troubleshooting/two-deployments.md). " +
 		"If you are replacing the sources, finish the rollout"
-	fixKeys = "${forwarding}" + model.AdviceFixProducer + "; then " + rereadOrReconcile + "${start_over}"
+	fixKeys = "${forwarding}" + AdviceFixProducer + "; then " + rereadOrReconcile + "${start_over}"
 )
 
 // CauseOf returns the row of an incident.

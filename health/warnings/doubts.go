@@ -100,7 +100,7 @@ func doubtOf(f *Facts, w *model.Warning, in *model.Incident) (d Doubt, holds boo
 			return d, false
 		}
 		d.From = time.Unix(0, in.At)
-		if _, isDimension := model.ParseAttribute(in.Field); !isDimension { // a row shows that it lacks a dimension
+		if _, isDimension := model.ParseDimension(in.Field); !isDimension { // a row shows that it lacks a dimension
 			d.To = time.Unix(0, feed.EndOf(in))
 		}
 	case AnyRow, UnknownRows:

@@ -93,5 +93,5 @@ func startOver(f *Facts, misplaced int64) string {
 	if inUse := len(counts.Sources) > 0 || f.Comparison != nil || deliveries > misplaced; inUse {
 		return ""
 	}
-	return ". Or, " + model.AdviceStartOver(cmp.Or(f.Input, "TOPIC"))
+	return ". Or, " + AdviceStartOver(cmp.Or(f.Input, "TOPIC"))
 }

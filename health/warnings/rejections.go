@@ -3,7 +3,6 @@ package warnings
 import (
 	"slices"
 	"sort"
-	"strings"
 
 	"deliverystat/model"
 )
@@ -24,7 +23,7 @@ func ofRejection(f *Facts, r model.Rejection) (model.Incident, model.Warning) {
 	}
 	w := model.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
 	w = Described(w, map[string]string{"rejection": describeRejection(f, &r)})
-	w.Finding = r.Finding()
+	w.Finding = rejectionFinding(&r)
 	return in, w
 }
 
@@ -67,7 +66,7 @@ func (f *Facts) covered(balance model.Incident) int64 {
 
 // describeRejection returns the cause and the fix. With sources, --profile describes only those, so it cannot mend the input.
 func describeRejection(f *Facts, r *model.Rejection) string {
-	remedy := r.Reason.Remedy()
+	remedy := remedyOf(r.Reason)
 	const findProducer = "with --sources, the input takes only valid native events: find their producer with deliverystat dead-letters list, and "
 	switch r.Reason {
 	case model.Unreadable, model.MissingField, model.WrongType:
@@ -80,17 +79,17 @@ func describeRejection(f *Facts, r *model.Rejection) string {
 		}
 	default:
 	}
-	return strings.Replace(r.String(), r.Reason.Remedy(), remedy, 1)
+	return rejectionText(r, remedy)
 }
 
 // remedyOfTopic returns the remedy of a reason that a profile can mend, or besideSources if no profile describes the topic.
 func remedyOfTopic(f *Facts, r *model.Rejection, besideSources string) string {
 	switch {
 	case r.Source != "":
-		return r.Reason.Remedy()
+		return remedyOf(r.Reason)
 	case len(f.Counts.Sources) > 0:
 		return besideSources
 	default:
-		return r.Reason.Remedy() + "; " + restartForInput
+		return remedyOf(r.Reason) + "; " + restartForInput
 	}
 }

@@ -24,7 +24,7 @@ func IsFeed(c *model.Counts, t *model.TopicLedger) bool {
 // GeneralCalendar returns the working days of all deliveries, or nil. A holiday of one region must not hide that the feed of
 // all others has stopped.
 func GeneralCalendar(l *model.Limits) *model.Calendar {
-	return l.CalendarOf(&[model.NumAttributes]string{})
+	return l.CalendarOf(&[model.NumDimensions]string{})
 }
 
 // stoppedFeeds is the judgment of the topics at one time.

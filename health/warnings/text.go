@@ -5,6 +5,7 @@ import (
 	"os"
 	"strconv"
 
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -54,5 +55,5 @@ func valuesOf(w *model.Warning) map[string]string {
 
 // Line returns a warning as one printable line.
 func Line(w *model.Warning) string {
-	return "warning " + w.Type + ": " + model.Printable(w.Detail)
+	return "warning " + w.Type + ": " + plaintext.Printable(w.Detail)
 }

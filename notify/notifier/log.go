@@ -14,23 +14,23 @@ import (
 	"deliverystat/desk/store"
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
+	"deliverystat/model"
 	"deliverystat/notify"
 	"deliverystat/operations/inspect/acl"
-	"deliverystat/processors"
 )
 
 // topicLog writes the notifications and the open ones in transactions.
 type topicLog struct {
 	*syncproducer.Transactional
 
-	topics processors.Topics
+	topics model.Topics
 
 	deskID       string // of the topic that rulesVersion was read from; "" before that
 	rulesVersion int64
 }
 
 // fence makes this process the only one that can commit.
-func fence(ctx context.Context, client kafka.ClientConfig, topics processors.Topics) (*topicLog, error) {
+func fence(ctx context.Context, client kafka.ClientConfig, topics model.Topics) (*topicLog, error) {
 	producer, err := syncproducer.Fence(ctx, client, topics.OpenNotifications, topics.Notifications+"/writer", func(topic string) sarama.Partitioner {
 		if topic == topics.OpenNotifications {
 			return sarama.NewManualPartitioner(topic) // only partition 0 is read

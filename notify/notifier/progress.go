@@ -8,8 +8,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/kafka"
+	"deliverystat/model"
 	"deliverystat/notify"
-	"deliverystat/processors"
 )
 
 // StalledAfter is the time without progress after which the writer has stopped or keeps failing. A working writer
@@ -25,7 +25,7 @@ type Progress struct {
 }
 
 // LastProgress returns the last committed round. A takeover is no progress, because a failing writer keeps taking over.
-func LastProgress(ctx context.Context, client sarama.Client, topics processors.Topics) (Progress, error) {
+func LastProgress(ctx context.Context, client sarama.Client, topics model.Topics) (Progress, error) {
 	last, err := lastCheckpoint(ctx, &kafka.Log{Client: client, Topic: topics.OpenNotifications})
 	if err != nil {
 		return last, fmt.Errorf("reading topic %s: %w", topics.OpenNotifications, err)

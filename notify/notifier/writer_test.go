@@ -23,7 +23,6 @@ import (
 	"deliverystat/model"
 	"deliverystat/notify"
 	"deliverystat/notify/notifier"
-	"deliverystat/processors"
 )
 
 const (
@@ -35,7 +34,7 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("github.com/rcrowley/go-metrics.(*meterArbiter).tick")) // one for the whole process
 }
 
-var topics = processors.NewTopics("", "")
+var topics = model.NewTopics("", "")
 
 // cluster is a broker in memory, and a read_committed consumer of the notifications.
 type cluster struct {

@@ -13,7 +13,7 @@ import (
 	"deliverystat/operations/archive"
 )
 
-func TestOnlyADayWithNamedAttributesHasTheirColumn(t *testing.T) {
+func TestOnlyADayWithAttributesHasTheirColumn(t *testing.T) {
 	l := newLog(t, 1)
 	l.produce(0, "29 10:00", "D-1", "DELIVERED")
 	l.produce(0, "30 09:00", "D-2", "DELIVERED")
@@ -49,7 +49,7 @@ func TestOnlyADayWithNamedAttributesHasTheirColumn(t *testing.T) {
 	}
 }
 
-// produceVersion4 writes the summaries of the golden archive with named attributes. The queries in e2e/external/duckdb
+// produceVersion4 writes the summaries of the golden archive with attributes. The queries in e2e/external/duckdb
 // depend on each line.
 func produceVersion4(l *log) {
 	for _, s := range []struct{ written, id, members string }{
@@ -65,7 +65,7 @@ func produceVersion4(l *log) {
 	}
 }
 
-func TestTheArchiveWithNamedAttributesIsStillRead(t *testing.T) {
+func TestTheArchiveWithAttributesIsStillRead(t *testing.T) {
 	l, current, golden := newLog(t, 1), t.TempDir(), filepath.Join("testdata", "v4")
 	produceVersion4(l)
 	_, err := l.run(current, "36 12:00")

@@ -26,9 +26,9 @@ func (l *log) story(archivedIDs, id, attributes, text string) {
 	lifecycle := model.BuiltinLifecycle()
 	row := &model.Row{}
 	for name, value := range pairs(attributes) {
-		a, ok := model.ParseAttribute(name)
+		a, ok := model.ParseDimension(name)
 		require.True(l.t, ok)
-		row.Attributes[a].Value = value
+		row.Dimensions[a].Value = value
 	}
 	var closing model.Closing
 	words := strings.SplitSeq(text, ", ")

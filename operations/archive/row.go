@@ -43,7 +43,7 @@ type Row struct {
 	Stays           []SingleStay `parquet:"stays,list,optional"` // Iceberg can add only optional columns to a table
 }
 
-// AttributedRow is the Row of a day on which a summary has named attributes. Other days lack the column, so that
+// AttributedRow is the Row of a day on which a summary has attributes. Other days lack the column, so that
 // their files have the same bytes in every release.
 type AttributedRow struct {
 	Row

@@ -207,10 +207,10 @@ func anyPair(events []model.Event, matches func(a, b *model.Event) bool) bool {
 	return false
 }
 
-// disagreeAboutAttribute reports whether two events have different values of one attribute. An absent value is no value.
-func disagreeAboutAttribute(a, b *model.Event) bool {
-	for i, value := range &a.Attributes {
-		if other := b.Attributes[i]; value != "" && other != "" && value != other {
+// disagreeAboutDimension reports whether two events have different values of one dimension. An absent value is no value.
+func disagreeAboutDimension(a, b *model.Event) bool {
+	for i, value := range &a.Dimensions {
+		if other := b.Dimensions[i]; value != "" && other != "" && value != other {
 			return true
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // Example is a minimal input to which an [Exemption] applies. It has either Events or Records.
@@ -39,7 +39,7 @@ func tick(hour int) model.Event {
 }
 
 func in(region string) func(*model.Event) {
-	return func(e *model.Event) { e.Attributes[model.Region] = region }
+	return func(e *model.Event) { e.Dimensions[model.Region] = region }
 }
 
 func sequence(n int64) func(*model.Event) {
@@ -48,7 +48,7 @@ func sequence(n int64) func(*model.Event) {
 
 func withID(id string) func(*model.Event) { return func(e *model.Event) { e.EventID = id } }
 
-func withCourier(e *model.Event) { e.Named = named.Of(named.Value{Name: "courier", Text: "Kim"}) }
+func withCourier(e *model.Event) { e.Attributes = attr.Of(attr.Value{Name: "courier", Text: "Kim"}) }
 
 func deleted(e *model.Event) {
 	e.Correction = &model.Correction{Kind: model.CorrectionDelete, By: "Debezium", Reason: "the row was deleted", AsOf: Start, DeletedRow: model.DeletedKey}

@@ -59,7 +59,7 @@ func (a *Arrivals) countsDiffer(all, kept []model.Event) bool {
 		return true
 	}
 	visible := !want.Closed || want.ClosedAt >= a.rules.ClosedSince(a.streamTime)
-	return visible && a.rules.Counted(want).Attributes != a.rules.Counted(got).Attributes
+	return visible && a.rules.Counted(want).Dimensions != a.rules.Counted(got).Dimensions
 }
 
 // needsEvictedValues reports whether e changes an evicted delivery, or one before it, and leaves its outcome.
@@ -69,11 +69,11 @@ func (a *Arrivals) needsEvictedValues(e *model.Event) bool {
 	})
 }
 
-// needsDisplacedAttributes is needsEvictedValues for a delivery that is followed by one with named attributes.
+// needsDisplacedAttributes is needsEvictedValues for a delivery that is followed by one with attributes.
 func (a *Arrivals) needsDisplacedAttributes(e *model.Event) bool {
 	all := withEvent(a.known, e)
 	return len(a.starts(all)) > 0 && a.needsSummaryAgain(e, func(d *referencemodel.Reported, _ bool) bool {
-		return anyEvent(all, func(other *model.Event) bool { return other.Named != "" && other.OccurredAt > d.LastAt })
+		return anyEvent(all, func(other *model.Event) bool { return other.Attributes != "" && other.OccurredAt > d.LastAt })
 	})
 }
 
@@ -122,10 +122,10 @@ func (a *Arrivals) opensTooSoon(e *model.Event) bool {
 // value is a dimension of an event, or its promise.
 type value struct {
 	hash      uint64
-	attribute model.Attribute // promise for the promise
+	dimension model.Dimension // promise for the promise
 }
 
-const promise = model.NumAttributes
+const promise = model.NumDimensions
 
 // noteReplacedValues notes the values that a row need not keep. A dimension is replaced by a later value of its delivery,
 // unless a closing makes room for a new delivery between the two. A promise is dropped between two equal ones.
@@ -155,7 +155,7 @@ func (a *Arrivals) noteReplacedValues() {
 				return l.Terminal(closing.Status) && orderTime(e) <= last && last < orderTime(other)
 			}
 			for _, d := range a.rules.Dimensions {
-				if e.Attributes[d] != "" && other.Attributes[d] != "" && together(e, other) && !anyEvent(a.known, mayEnd) &&
+				if e.Dimensions[d] != "" && other.Dimensions[d] != "" && together(e, other) && !anyEvent(a.known, mayEnd) &&
 					a.rules.Replaces(a.known, other, e) {
 					a.replace(value{e.Hash, d})
 				}
@@ -180,10 +180,10 @@ func (a *Arrivals) withoutReplaced(e *model.Event) (all, kept []model.Event) {
 	for _, v := range a.replaced {
 		switch i := slices.IndexFunc(kept, func(other model.Event) bool { return other.Hash == v.hash }); {
 		case i < 0:
-		case v.attribute == promise:
+		case v.dimension == promise:
 			kept[i].PromisedBy = 0
 		default:
-			kept[i].Attributes[v.attribute] = ""
+			kept[i].Dimensions[v.dimension] = ""
 		}
 	}
 	return all, kept
@@ -195,7 +195,7 @@ func (a *Arrivals) overrulesReplacingScan(e *model.Event) bool {
 		return false
 	}
 	all, kept := a.withoutReplaced(e)
-	return deliveryOf(a.rules, all).Attributes != deliveryOf(a.rules, kept).Attributes
+	return deliveryOf(a.rules, all).Dimensions != deliveryOf(a.rules, kept).Dimensions
 }
 
 // needsReplacedValue reports whether an earlier delivery needs a value that was replaced before e ended that delivery.

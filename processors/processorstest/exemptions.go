@@ -49,7 +49,7 @@ func Exemptions() []Exemption {
 func exemptionsOfTies() []Exemption {
 	return []Exemption{
 		{
-			Name: "tie about a value", Aspects: Dimensions, ToArrival: (*Arrivals).tiesAboutAttribute, ToSet: hasTieAboutAttribute,
+			Name: "tie about a value", Aspects: Dimensions, ToArrival: (*Arrivals).tiesAboutDimension, ToSet: hasTieAboutDimension,
 			Example: events(
 				event("DELIVERED", 0, in("north"), withID("b")), tick(30), event("RETURNING", 1), event("DELIVERED", 0, in("south"), withID("a")),
 			),

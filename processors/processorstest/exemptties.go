@@ -11,20 +11,20 @@ import (
 
 // Only their hashes order two events with one time, status and sequence. A history stores no hashes, because they
 // would double the size of an ending.
-func tieAboutAttribute(a, b *model.Event) bool {
-	return a.OccurredAt == b.OccurredAt && a.Status == b.Status && a.Sequence == b.Sequence && disagreeAboutAttribute(a, b)
+func tieAboutDimension(a, b *model.Event) bool {
+	return a.OccurredAt == b.OccurredAt && a.Status == b.Status && a.Sequence == b.Sequence && disagreeAboutDimension(a, b)
 }
 
-func (a *Arrivals) tiesAboutAttribute(e *model.Event) bool {
-	return anyEvent(a.known, func(other *model.Event) bool { return tieAboutAttribute(other, e) })
+func (a *Arrivals) tiesAboutDimension(e *model.Event) bool {
+	return anyEvent(a.known, func(other *model.Event) bool { return tieAboutDimension(other, e) })
 }
 
-func hasTieAboutAttribute(_ *referencemodel.Rules, set []model.Event) bool {
-	return anyPair(set, tieAboutAttribute)
+func hasTieAboutDimension(_ *referencemodel.Rules, set []model.Event) bool {
+	return anyPair(set, tieAboutDimension)
 }
 
 // splitsTie reports whether a sequence puts an event between two events with one time and status, and the first two of
-// those three disagree about an attribute. Events with one time and status are stored as one, so no event can be
+// those three disagree about a dimension. Events with one time and status are stored as one, so no event can be
 // ordered between them.
 func (a *Arrivals) splitsTie(e *model.Event) bool {
 	events := withEvent(a.known, e)
@@ -35,7 +35,7 @@ func (a *Arrivals) splitsTie(e *model.Event) bool {
 	return anyPair(events, func(first, between *model.Event) bool {
 		returns := func(last model.Event) bool { return ties(&last, first) && follows(&last, between) }
 		leaves := follows(between, first) && !ties(between, first)
-		return leaves && disagreeAboutAttribute(first, between) && slices.ContainsFunc(events, returns)
+		return leaves && disagreeAboutDimension(first, between) && slices.ContainsFunc(events, returns)
 	})
 }
 

@@ -48,7 +48,7 @@ func Rules() *rapid.Generator[referencemodel.Rules] {
 			AbandonAfter: rapid.OneOf(rapid.Just(time.Duration(0)), seconds(1, 40)).Draw(t, "abandon after"),
 			MaxFuture:    seconds(0, 5).Draw(t, "max future"),
 			TerminalSkew: rapid.OneOf(rapid.Just(time.Duration(0)), seconds(1, 3)).Draw(t, "terminal skew"),
-			Dimensions: rapid.SampledFrom([][]model.Attribute{
+			Dimensions: rapid.SampledFrom([][]model.Dimension{
 				nil, {model.Region}, {model.Region, model.Service},
 			}).Draw(t, "dimensions"),
 			RememberEndings: rapid.OneOf(rapid.Just(24*time.Hour), seconds(0, 150)).Draw(t, "remember endings"),
@@ -169,7 +169,7 @@ func (tr *traits) toEvent(id string, now time.Time) *model.Event {
 		Sequence:   tr.sequence,
 		Sequenced:  tr.sequence >= 0,
 	}
-	e.Attributes[model.Region], e.Attributes[model.Service] = tr.region, tr.service
+	e.Dimensions[model.Region], e.Dimensions[model.Service] = tr.region, tr.service
 	return e
 }
 

@@ -35,7 +35,7 @@ func (l Line) String() string {
 func LineOf(rules *referencemodel.Rules, d referencemodel.Reported) Line {
 	return Line{
 		rules.Lifecycle.Name(d.Status), d.OpenedAt, d.ClosedAt, d.FirstPromisedBy, d.PromisedBy,
-		d.Attributes[model.Region], d.Attributes[model.Service], d.Arrival.At,
+		d.Dimensions[model.Region], d.Dimensions[model.Service], d.Arrival.At,
 	}
 }
 

@@ -33,11 +33,11 @@ func (s *step) event(d *delivery, seed uint64, l *model.Lifecycle) model.Event {
 		e.RawStatus = aliases[0]
 	}
 	d.addTo(&e, s.number)
-	e.Attributes[model.Region] = regions[s.region]
-	e.Attributes[model.Service] = services[s.service].name
+	e.Dimensions[model.Region] = regions[s.region]
+	e.Dimensions[model.Service] = services[s.service].name
 	if s.service == orderSystem {
-		e.Attributes[model.OrderID] = "O-" + strconv.Itoa(d.number)
-		e.Attributes[model.StoreID] = "S-" + strconv.Itoa(int(d.store))
+		e.Dimensions[model.OrderID] = "O-" + strconv.Itoa(d.number)
+		e.Dimensions[model.StoreID] = "S-" + strconv.Itoa(int(d.store))
 	}
 	return e
 }
@@ -98,11 +98,11 @@ func appendEvent(b []byte, e *model.Event, l *model.Lifecycle, how spelling, uni
 		b = appendName(b, "sequence", "sequence", how)
 		b = strconv.AppendInt(b, e.Sequence, 10)
 	}
-	field("order_id", "orderId", e.Attributes[model.OrderID])
-	field("region", "region", e.Attributes[model.Region])
-	field("service", "service", e.Attributes[model.Service])
-	field("store_id", "storeId", e.Attributes[model.StoreID])
-	for v := range e.Named.All() {
+	field("order_id", "orderId", e.Dimensions[model.OrderID])
+	field("region", "region", e.Dimensions[model.Region])
+	field("service", "service", e.Dimensions[model.Service])
+	field("store_id", "storeId", e.Dimensions[model.StoreID])
+	for v := range e.Attributes.All() {
 		member := "deliverystat_attr_" + v.Name // it has one spelling
 		field(member, member, v.Text)
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"deliverystat/internal/humanize"
-	"deliverystat/processors"
+	"deliverystat/model"
 )
 
 // Weight is the severity of a finding.
@@ -57,7 +57,7 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 			if spec.Partitions == 0 && spec.internal { // the endings, whose loss the processors notice
 				cause += ": delete the topic, and create it again"
 			} else if spec.Partitions == 0 && topic.Partitions < want {
-				added := processors.PartitionsError{Input: specs[0].Name, Was: int(topic.Partitions), Is: int(want)}
+				added := model.PartitionsError{Input: specs[0].Name, Was: int(topic.Partitions), Is: int(want)}
 				cause = ": " + added.Error()
 			}
 			i.add(Broken, "", "has %s%s", humanize.Count(int(topic.Partitions), "partition"), cause)

@@ -5,8 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lovoo/goka"
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/topics"
 )
@@ -16,7 +18,7 @@ var window = topics.Window{Lateness: 24 * time.Hour, AbandonAfter: 168 * time.Ho
 // asCreated are the topics of a deployment of 8 partitions as Create makes them.
 func asCreated() ([]topics.Spec, map[string]topics.Topic) {
 	const partitions, factor = 8, 3
-	specs := topics.Specs(processors.NewTopics("", ""), window, factor)
+	specs := topics.Specs(model.NewTopics("", ""), window, factor)
 	existing := map[string]topics.Topic{}
 	for _, s := range specs {
 		n := s.Partitions
@@ -40,7 +42,7 @@ func TestEachMisconfigurationIsFound(t *testing.T) {
 	set := func(name, value string) func(*topics.Topic) {
 		return func(topic *topics.Topic) { topic.Settings[name] = value }
 	}
-	grown := ": " + (&processors.PartitionsError{Input: "delivery-events", Was: 7, Is: 8}).Error()
+	grown := ": " + (&model.PartitionsError{Input: "delivery-events", Was: 7, Is: 8}).Error()
 	for _, test := range []struct {
 		topic  string
 		change func(*topics.Topic)
@@ -146,7 +148,7 @@ func TestTheInputIsKeptLongEnough(t *testing.T) {
 		"604800000": {Lateness: time.Hour, AbandonAfter: time.Hour},
 		"-1":        {Lateness: time.Hour}, // never abandoned, never evicted
 	} {
-		specs := topics.Specs(processors.NewTopics("", ""), window, 3)
+		specs := topics.Specs(model.NewTopics("", ""), window, 3)
 		require.Equal(t, want, specs[0].Settings["retention.ms"])
 	}
 }
@@ -176,9 +178,9 @@ func TestReadOnlyLeavesOutWhatIsWrittenOnly(t *testing.T) {
 
 // A topic that a group reads or writes and that nobody creates would stop an install.
 func TestEachTopicOfTheGroupsIsCreated(t *testing.T) {
-	names := processors.NewTopics("x-", "orders")
+	names := model.NewTopics("x-", "orders")
 	used := map[string]bool{names.Endings: true} // whether it is written; goka has no edge for a second table
-	for _, graph := range names.Graphs() {
+	for _, graph := range []*goka.GroupGraph{processors.LatestDeliveryGraph(&names), processors.CountPerStatusGraph(&names)} {
 		for _, input := range graph.InputStreams() {
 			used[input.Topic()] = used[input.Topic()]
 		}

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"deliverystat/processors"
+	"deliverystat/model"
 )
 
 // Names of topic settings.
@@ -83,7 +83,7 @@ func (w Window) InputRetention() time.Duration {
 
 // Specs returns the topics of a deployment, the input first. The replication factor determines
 // min.insync.replicas.
-func Specs(names processors.Topics, window Window, replicationFactor int16) []Spec {
+func Specs(names model.Topics, window Window, replicationFactor int16) []Spec {
 	common := map[string]string{
 		minInsync:       strconv.Itoa(max(1, int(replicationFactor)-1)),
 		uncleanElection: "false",
@@ -144,7 +144,7 @@ func ReadOnly(specs []Spec) []Spec {
 
 // WithNotifications adds the topics of --notify to the result of [Specs]. They have the settings of the summaries and of the desk,
 // but notifications are kept for only a week.
-func WithNotifications(specs []Spec, names processors.Topics) []Spec {
+func WithNotifications(specs []Spec, names model.Topics) []Spec {
 	like := func(other, name string) Spec {
 		spec := specs[slices.IndexFunc(specs, func(s Spec) bool { return s.Name == other })]
 		spec.Name, spec.Without, spec.internal = name, "no notifications are written", true

@@ -56,7 +56,7 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 	}
 	counts.Groups["region=seoul"] = model.ScopeCounts{Scope: "region=seoul", Counts: []model.StatusCount{{Status: "CREATED", Live: 1}}}
 	run(t, history.NewRecorder(history.RecorderConfig{
-		Client: client, Topic: topic, Dimensions: []model.Attribute{model.Region, model.StoreID}, Counts: func() *model.Counts { asked.Add(1); return counts }, Owner: owner.Load,
+		Client: client, Topic: topic, Dimensions: []model.Dimension{model.Region, model.StoreID}, Counts: func() *model.Counts { asked.Add(1); return counts }, Owner: owner.Load,
 		Staleness: func(model.Position) (time.Duration, bool) {
 			if current.Load() {
 				return time.Second, true

@@ -24,7 +24,7 @@ func TestOnlyTheFirstRecordOfAnHourHasTheSmallerValues(t *testing.T) {
 		counts.Groups[scope] = model.ScopeCounts{Scope: scope, Counts: []model.StatusCount{{Status: "CREATED", Live: int64(city + 1)}}}
 	}
 	r := NewRecorder(RecorderConfig{
-		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, Topic: topic, Dimensions: []model.Attribute{model.Region},
+		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, Topic: topic, Dimensions: []model.Dimension{model.Region},
 	})
 	defer r.producer.Close()
 	r.producer.Budget = time.Minute

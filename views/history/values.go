@@ -26,7 +26,7 @@ const (
 )
 
 // addLargest adds to a record the n values of each dimension that have the most deliveries, the largest first.
-func addLargest(past *model.PastCounts, counts *model.Counts, dimensions []model.Attribute, n int) {
+func addLargest(past *model.PastCounts, counts *model.Counts, dimensions []model.Dimension, n int) {
 	var complete []string
 	for _, d := range dimensions {
 		if !counts.CountsBy(d.String()) {

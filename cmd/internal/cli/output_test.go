@@ -12,7 +12,7 @@ import (
 
 	"deliverystat/cmd/clitest"
 	"deliverystat/internal/testtier"
-	"deliverystat/model"
+	"deliverystat/internal/timeparse"
 )
 
 func TestEachCommandThatReportsPrintsJSON(t *testing.T) {
@@ -43,7 +43,7 @@ func TestEachCommandThatReportsPrintsJSON(t *testing.T) {
 		{"dead-letters replay --dry-run", "sent", "1"},
 		{"import " + export + " --dry-run", "rows.published", "1"},
 		{"reconcile " + export + " --as-of=now --in-flight=0s", "differences.0.delivery_id", "a"},
-		{"version", "tzdata", model.ZoneDatabase},
+		{"version", "tzdata", timeparse.ZoneDatabase},
 	} {
 		text := clitest.InvokeWith(t, env, strings.Fields(c.args)...)
 		got := clitest.InvokeWith(t, env, slices.Concat(strings.Fields(c.args), []string{"-o", "json"})...)

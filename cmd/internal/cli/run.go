@@ -19,7 +19,7 @@ import (
 	"deliverystat/internal/terminal"
 	"deliverystat/kafka"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 // Run executes one invocation and returns its exit code. Each error is one message
@@ -104,7 +104,7 @@ func report(w io.Writer, err error) int {
 	}
 	out.Unwrapped("deliverystat: " + oneLine(err))
 	switch {
-	case errors.As(err, new(*audit.UnusableError)):
+	case errors.As(err, new(*table.UnusableError)):
 		err = exit.With(exit.Usage, err)
 	case errors.As(err, new(*desk.UnconfirmedError)):
 		err = exit.With(exit.Unreachable, err)

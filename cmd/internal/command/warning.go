@@ -2,15 +2,16 @@ package command
 
 import (
 	"deliverystat/health/warnings"
+	"deliverystat/internal/plaintext"
 	"deliverystat/internal/terminal"
 	"deliverystat/model"
 )
 
 // WarningMessage returns a warning as a message, after a label. Its page has the fix of each warning.
 func WarningMessage(label string, w *model.Warning) terminal.Message {
-	m := terminal.Message{Text: label + model.Printable(w.Detail), Page: "docs/reference/warnings.md#types"}
+	m := terminal.Message{Text: label + plaintext.Printable(w.Detail), Page: "docs/reference/warnings.md#types"}
 	if w.Finding != "" {
-		m.Finding = label + model.Printable(w.Finding)
+		m.Finding = label + plaintext.Printable(w.Finding)
 	}
 	return m
 }

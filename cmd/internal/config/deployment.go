@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/processors"
+	"deliverystat/model"
 )
 
 // Deployment has the flags that all Kafka commands share with serve, so that one configuration fits
@@ -37,7 +37,7 @@ type Notifications struct {
 }
 
 // CheckNotify reports a problem if notifications would be written to a topic with events. Without the flag, their names are free.
-func (n *Notifications) CheckNotify(topics processors.Topics, sources []string, problems *Problems) {
+func (n *Notifications) CheckNotify(topics model.Topics, sources []string, problems *Problems) {
 	for _, name := range []string{topics.Notifications, topics.OpenNotifications} {
 		if n.Notify && (name == topics.Events || slices.Contains(sources, name)) {
 			problems.Add("notify", "writes topic %s, from which events are read", name)

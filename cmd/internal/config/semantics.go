@@ -9,7 +9,6 @@ import (
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 // Naming names the topics and groups of one deployment.
@@ -48,8 +47,8 @@ func IsTopicName(s string) bool {
 }
 
 // Topics returns the names.
-func (n *Naming) Topics() processors.Topics {
-	topics := processors.NewTopics(n.TopicPrefix, n.EventsTopic)
+func (n *Naming) Topics() model.Topics {
+	topics := model.NewTopics(n.TopicPrefix, n.EventsTopic)
 	topics.Desk = cmp.Or(n.DeskTopic, topics.Desk)
 	topics.History = cmp.Or(n.HistoryTopic, topics.History)
 	return topics
@@ -107,7 +106,7 @@ func (m *Semantics) CheckUnless(allowUnsafe bool, problems *Problems) {
 // CheckDimensions reports the names that are not dimensions.
 func (c *Counting) CheckDimensions(problems *Problems) {
 	for _, name := range c.Dimensions {
-		if a, ok := model.ParseAttribute(name); !ok || a == model.OrderID {
+		if a, ok := model.ParseDimension(name); !ok || a == model.OrderID {
 			problems.Add("dimensions", "%q is not one of region, service, store_id", name)
 		}
 	}

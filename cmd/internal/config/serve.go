@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/api/access"
 	"deliverystat/internal/humanize"
+	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/acl"
 )
@@ -214,7 +215,7 @@ func (s *Serve) Stuck(l *model.Lifecycle) (map[model.Status]time.Duration, error
 
 // CheckTimeZone checks the flag --time-zone, for which "" means UTC.
 func CheckTimeZone(name string, problems *Problems) {
-	if name != "" && model.Zone(name) == nil {
+	if name != "" && timeparse.Zone(name) == nil {
 		problems.Add("time-zone", "want the name of a time zone, such as Asia/Seoul or UTC, got %q", name)
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs/input"
+	"deliverystat/health/warnings"
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 // Source is a topic whose events are republished to the input.
@@ -43,7 +43,7 @@ func (s *Sourcing) Names() []string {
 }
 
 // CheckSources reports sources that a deployment with these topics cannot have.
-func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
+func (s *Sourcing) CheckSources(topics model.Topics, problems *Problems) {
 	names := s.Names()
 	for i, name := range names {
 		switch {
@@ -52,7 +52,7 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 		case slices.Contains(topics.Outputs(), name):
 			problems.Add("sources", "%s is written by this deployment: its rejected records would loop forever", name)
 		case name == topics.Events:
-			problems.Add("sources", "%s is the input itself: remove it from %s; or, %s", name, flagsWithInput(topics), model.AdviceStartOver(name))
+			problems.Add("sources", "%s is the input itself: remove it from %s; or, %s", name, flagsWithInput(topics), warnings.AdviceStartOver(name))
 		case slices.Contains(names[:i], name):
 			problems.Add("sources", "%s is listed twice", name)
 		}
@@ -60,8 +60,8 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 }
 
 // flagsWithInput returns the flags that name an input which is also listed as a source.
-func flagsWithInput(topics processors.Topics) string {
-	defaults := processors.NewTopics("", "")
+func flagsWithInput(topics model.Topics) string {
+	defaults := model.NewTopics("", "")
 	prefix := strings.TrimSuffix(topics.DeliveryTable, defaults.DeliveryTable)
 	if topics.Events == prefix+defaults.Events {
 		return "--sources"

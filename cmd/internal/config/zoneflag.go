@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"deliverystat/model"
+	"deliverystat/internal/timeparse"
 )
 
 // ZoneFlag lets a command print times and judge the sources as the replicas do, whatever the zone of the machine is.
@@ -16,7 +16,7 @@ type ZoneFlag struct {
 func (f *ZoneFlag) CheckZone(problems *Problems) { CheckTimeZone(f.TimeZone, problems) }
 
 // Zone returns the zone of a flag that has been checked.
-func (f *ZoneFlag) Zone() *time.Location { return cmp.Or(model.Zone(f.TimeZone), time.UTC) }
+func (f *ZoneFlag) Zone() *time.Location { return cmp.Or(timeparse.Zone(f.TimeZone), time.UTC) }
 
 // Zone returns the zone of the times in a text report. A command without the flag --time-zone takes that setting from
 // the environment or the configuration file too, so that the reports of a deployment agree.
@@ -25,7 +25,7 @@ func (p *Parsed) Zone() *time.Location {
 	if !hasFlag {
 		name = p.configuredZone
 	}
-	return cmp.Or(model.Zone(name), time.UTC)
+	return cmp.Or(timeparse.Zone(name), time.UTC)
 }
 
 const zoneSetting = "time-zone"

@@ -9,6 +9,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs/samples"
+	"deliverystat/internal/plaintext"
 	"deliverystat/internal/terminal"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
@@ -33,7 +34,7 @@ func (c *CloseCommand) Check(problems *config.Problems) {
 	if c.Status == "" {
 		problems.Add("status", "required: a terminal status such as CANCELLED")
 	}
-	if model.Printable(c.Reason) == "" {
+	if plaintext.Printable(c.Reason) == "" {
 		problems.Add("reason", "required: it is shown in the timeline, the summary and the archive")
 	}
 }
@@ -64,7 +65,7 @@ type RemoveCommand struct {
 func (c *RemoveCommand) Check(problems *config.Problems) {
 	c.Flags.Check(problems)
 	problems.AddError("encoding", c.Encoding.Check())
-	if model.Printable(c.Reason) == "" {
+	if plaintext.Printable(c.Reason) == "" {
 		problems.Add("reason", "required: it is shown by explain, and in the retraction of a summary")
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"deliverystat/codecs/samples"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/repair/deadletters"
 )
 
@@ -203,7 +203,7 @@ func (c *replayCommand) readAsTable(ctx context.Context, cluster *brokers.Cluste
 	if err != nil || len(rows) == 0 {
 		return err
 	}
-	all := audit.Profiles(c.KnownProfiles())
+	all := table.Profiles(c.KnownProfiles())
 	settings, err := all.ParseSettings(rows[0].Settings)
 	if err == nil {
 		replay.Lifecycle = settings.Lifecycle

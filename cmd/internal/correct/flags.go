@@ -11,6 +11,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/desk"
 	"deliverystat/internal/memory"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 	"deliverystat/operations/repair/corrections"
 )
@@ -40,7 +41,7 @@ func (o *Flags) Check(problems *config.Problems) {
 // Mark returns the author and reason of the events to publish.
 func (o *Flags) Mark(kind, defaultReason string) *model.Correction {
 	by, _ := command.Author(o.By) // a container's user may have no name
-	return &model.Correction{Kind: kind, By: cmp.Or(by, "unknown"), Reason: cmp.Or(model.Printable(o.Reason), defaultReason), AsOf: time.Now()}
+	return &model.Correction{Kind: kind, By: cmp.Or(by, "unknown"), Reason: cmp.Or(plaintext.Printable(o.Reason), defaultReason), AsOf: time.Now()}
 }
 
 // WithTable calls f with the deployment's table. initial are the settings of a deployment that has never run.

@@ -19,6 +19,7 @@ import (
 	"deliverystat/desk/store"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
+	"deliverystat/internal/timeparse"
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
@@ -132,7 +133,7 @@ func (c *ReconcileCommand) sequel(p *command.Process, o *reconcile.Options, stop
 func (c *ReconcileCommand) options(p *command.Process) reconcile.Options {
 	mark := c.Mark(model.CorrectionReconcile, reconcile.DefaultReason)
 	o := reconcile.Options{
-		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial, Zone: model.Zone(c.TimeZone),
+		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial, Zone: timeparse.Zone(c.TimeZone),
 		Apply: c.Apply, Repair: c.Repair, Records: c.Record != "", RemoveMissing: c.RemoveMissing,
 		Overrides: c.Overrides(), By: mark.By, Reason: mark.Reason, Progress: p.Progress(),
 	}

@@ -12,6 +12,7 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/repair/corrections"
 	"deliverystat/operations/repair/reread"
 )
@@ -70,7 +71,7 @@ func (c *RereadCommand) Run(ctx context.Context, p *command.Process) error {
 		}
 		return report.Err()
 	})
-	if errors.Is(err, audit.ErrProfile) {
+	if errors.Is(err, table.ErrProfile) {
 		return fmt.Errorf("%w; a new one applies once all processors have restarted with it", err)
 	}
 	return err

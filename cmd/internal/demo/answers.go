@@ -8,6 +8,7 @@ import (
 	"deliverystat/cmd/internal/service"
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
+	"deliverystat/internal/plaintext"
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
@@ -22,7 +23,7 @@ type answerFunc func(*samples.Record, *input.Decoded) error
 // record, and prints the result.
 func (o *Options) startAnswers(ctx context.Context, s *service.Service, cluster *brokers.Cluster) answerFunc {
 	say := func(at samples.Place, text string) {
-		_, _ = fmt.Fprintf(o.Out, "%s: %s\n", at, model.Printable(text)) // the report returns an error of Out
+		_, _ = fmt.Fprintf(o.Out, "%s: %s\n", at, plaintext.Printable(text)) // the report returns an error of Out
 	}
 	o.Events.Typed = func(at samples.Place, columns []string) {
 		say(at, "a header row with the columns "+strings.Join(columns, ", "))

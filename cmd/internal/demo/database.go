@@ -60,7 +60,7 @@ func (db *database) snapshot() (map[string]delivery, time.Time) {
 func (db *database) export() (*bytes.Buffer, time.Time, error) {
 	rows, at := db.snapshot()
 	table := [][]string{{"delivery_id", "status", "updated_at", "closed_at", "promised_by", "starts_at"}}
-	for a := range model.NumAttributes {
+	for a := range model.NumDimensions {
 		table[0] = append(table[0], a.String())
 	}
 	for id, d := range rows {
@@ -72,7 +72,7 @@ func (db *database) export() (*bytes.Buffer, time.Time, error) {
 			closedAt = timeCell(d.OccurredAt)
 		}
 		row := []string{id, status, timeCell(d.OccurredAt), closedAt, timeCell(d.PromisedBy), timeCell(d.start)}
-		table = append(table, append(row, d.Attributes[:]...))
+		table = append(table, append(row, d.Dimensions[:]...))
 	}
 	var text bytes.Buffer
 	err := csv.NewWriter(&text).WriteAll(table)

@@ -12,14 +12,13 @@ import (
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
-	"deliverystat/processors"
 	"deliverystat/views"
 )
 
 // totalCounts returns the counts at a checkpoint row of the counts table, without groups and closed deliveries.
 // Unlike a replica, it reads only the end of the table.
 func totalCounts(ctx context.Context, client sarama.Client, topic string, checkpoint *model.CountsCheckpointRow) (*model.Counts, error) {
-	values, err := table.LastValues(ctx, &kafka.Log{Client: client, Topic: topic}, codecs.TotalKey(processors.AllScope), feed.PastKey())
+	values, err := table.LastValues(ctx, &kafka.Log{Client: client, Topic: topic}, codecs.TotalKey(model.AllScope), feed.PastKey())
 	if err != nil {
 		return nil, err
 	}

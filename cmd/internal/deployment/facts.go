@@ -16,14 +16,13 @@ import (
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
-	"deliverystat/processors"
 	"deliverystat/views"
 )
 
 // Reader reads one deployment. Only Cluster and Topics are required.
 type Reader struct {
 	Cluster    *brokers.Cluster
-	Topics     processors.Topics
+	Topics     model.Topics
 	Sources    []string       // in addition to the sources that the processors report
 	Zone       *time.Location // of --time-zone; nil means UTC
 	StaleAfter time.Duration  // of the replicas, which tolerate an open transaction for at least that long
@@ -40,7 +39,7 @@ type State struct {
 	Notes []string // about what is unknown
 	// CheckpointRows are those of the delivery table.
 	CheckpointRows []*model.CheckpointRow
-	// OutdatedAttributes has the sources whose mapping of named attributes has changed since their last reread.
+	// OutdatedAttributes has the sources whose mapping of attributes has changed since their last reread.
 	OutdatedAttributes []string
 
 	Desk    *desk.State // nil without the desk topic or its ACL

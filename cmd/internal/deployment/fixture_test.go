@@ -11,10 +11,10 @@ import (
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
+	"deliverystat/internal/timeparse"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 	"deliverystat/kafka/txn"
-	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
 )
 
@@ -44,7 +44,7 @@ func newAcme(t *testing.T) *acme {
 	cluster, err := brokers.Connect(t.Context(), client, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	t.Cleanup(cluster.Close)
-	return &acme{Reader: deployment.NewReader(cluster, flags, model.Zone("Asia/Seoul")), broker: broker, flags: flags}
+	return &acme{Reader: deployment.NewReader(cluster, flags, timeparse.Zone("Asia/Seoul")), broker: broker, flags: flags}
 }
 
 // write sends one record with a timestamp, and returns the producer, whose transaction is still open.

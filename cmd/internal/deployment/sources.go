@@ -7,7 +7,6 @@ import (
 
 	"deliverystat/kafka"
 	"deliverystat/model"
-	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -19,7 +18,7 @@ type Source struct {
 
 // CountedPartitions returns the partitions in the newest checkpoint row of the counts table.
 func (r *Reader) CountedPartitions(ctx context.Context) ([]model.PartitionCounts, error) {
-	return (&audit.Source{Client: r.Cluster.Client, Topics: r.Topics}).CountedPartitions(ctx)
+	return table.CountedPartitions(ctx, r.Cluster.Client, &r.Topics)
 }
 
 // ReadSources returns all sources, in order. One reading cannot show that a consumer stands still, so a source is

@@ -13,10 +13,8 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/counting"
 	"deliverystat/model"
-	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
-	"deliverystat/processors"
 	"deliverystat/processors/topics"
 )
 
@@ -74,9 +72,9 @@ func (c *Topics) inspectTables(ctx context.Context) (findings []topics.Finding, 
 	ctx, cancel := context.WithTimeout(ctx, tableTimeout)
 	defer cancel()
 	names := c.settings.Topics()
-	err := (&audit.Source{Client: c.Client, Topics: names}).CheckPartitions(ctx)
+	err := table.CheckPartitions(ctx, c.Client, &names)
 	switch {
-	case errors.As(err, new(*processors.PartitionsError)):
+	case errors.As(err, new(*model.PartitionsError)):
 		return []topics.Finding{{Topic: names.Events, Weight: topics.Broken, Text: err.Error()}}, true
 	// Administrators need no Read permission, and serve repeats the check.
 	case err == nil, errors.Is(err, sarama.ErrTopicAuthorizationFailed):

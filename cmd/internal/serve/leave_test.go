@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/clitest"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
-	"deliverystat/model"
 )
 
 // members returns how many members a group has.
@@ -105,7 +105,7 @@ func TestLeaveNeedsAName(t *testing.T) {
 	require.Equal(t, 2, got.Code)
 	require.Equal(t, []string{
 		"deliverystat: --kafka-brokers: required: give at least one broker as host:port, or name a configuration file that has it with --config or DELIVERYSTAT_CONFIG",
-		"deliverystat: --sources: delivery-events is the input itself: remove it from --sources; or, " + model.AdviceStartOver("delivery-events"),
+		"deliverystat: --sources: delivery-events is the input itself: remove it from --sources; or, " + warnings.AdviceStartOver("delivery-events"),
 		"deliverystat: --instance-id: required",
 	}, got.Lines())
 }

@@ -7,7 +7,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/service"
-	"deliverystat/model"
+	"deliverystat/internal/timeparse"
 )
 
 //go:generate go -C ../../../.ci/licenses run . ../../cmd/deliverystat ../../cmd/internal/serve/licenses.txt
@@ -37,11 +37,11 @@ func (c *VersionCommand) Run(_ context.Context, p *command.Process) error {
 	b := service.ReadBuildInfo()
 	if c.WantsJSON() {
 		p.Out().JSON(map[string]string{
-			"version": b.Version, "revision": b.Revision, "go": b.GoVersion, "goka": b.Goka, "sarama": b.Sarama, "tzdata": model.ZoneDatabase,
+			"version": b.Version, "revision": b.Revision, "go": b.GoVersion, "goka": b.Goka, "sarama": b.Sarama, "tzdata": timeparse.ZoneDatabase,
 		})
 		return nil
 	}
 	p.Printf("deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
-		b.Version, b.Revision, b.GoVersion, b.Goka, b.Sarama, model.ZoneDatabase)
+		b.Version, b.Revision, b.GoVersion, b.Goka, b.Sarama, timeparse.ZoneDatabase)
 	return nil
 }

@@ -9,7 +9,6 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/model"
-	"deliverystat/processors"
 	"deliverystat/views/history"
 )
 
@@ -65,16 +64,16 @@ func (s *Service) groupsOf(ctx context.Context, scopes []model.ScopeCounts, q mo
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second) // busy requests must not cost the record its counts
 	defer cancel()
 	for _, dimension := range s.settings.Dimensions {
-		q.By = append(q.By, []model.Attribute{dimension})
+		q.By = append(q.By, []model.Dimension{dimension})
 	}
 	recorded := map[model.DimensionValue]bool{}
 	for _, scope := range scopes {
 		name, value, _ := strings.Cut(scope.Scope, "=")
-		if dimension, ok := model.ParseAttribute(name); ok {
+		if dimension, ok := model.ParseDimension(name); ok {
 			recorded[model.DimensionValue{Dimension: dimension, Value: value}] = true
 		}
 	}
-	q.Select = func(dimension model.Attribute, value string) bool {
+	q.Select = func(dimension model.Dimension, value string) bool {
 		return recorded[model.DimensionValue{Dimension: dimension, Value: value}]
 	}
 	groups, ready := s.views.Deliveries.Groups(ctx, &q)
@@ -84,11 +83,11 @@ func (s *Service) groupsOf(ctx context.Context, scopes []model.ScopeCounts, q mo
 	if _, staleness, known := s.views.Freshness.Of(groups.At.Position); !known || staleness > s.o.StaleAfter {
 		return nil
 	}
-	byScope := map[string]model.LiveGroup{processors.AllScope: {Stays: groups.All, Promises: groups.Promises}}
+	byScope := map[string]model.LiveGroup{model.AllScope: {Stays: groups.All, Promises: groups.Promises}}
 	for i, dimension := range s.settings.Dimensions {
 		for _, g := range groups.By[i] {
 			if !g.Others {
-				byScope[processors.DimensionScope(dimension, g.Values[0])] = g
+				byScope[model.DimensionScope(dimension, g.Values[0])] = g
 			}
 		}
 	}

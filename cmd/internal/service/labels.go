@@ -6,7 +6,7 @@ import (
 	"deliverystat/cmd/internal/config"
 )
 
-// attributeLabels returns the labels of the named attributes in all profiles. The deployment's profile takes precedence.
+// attributeLabels returns the labels of the attributes in all profiles. The deployment's profile takes precedence.
 func attributeLabels(o *config.Serve) map[string]map[string]string {
 	labels := map[string]map[string]string{}
 	for _, source := range append(o.SourceList(), config.Source{Profile: o.Profile}) {

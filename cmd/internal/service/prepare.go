@@ -12,15 +12,14 @@ import (
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/acl"
-	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
-	"deliverystat/processors"
 	"deliverystat/processors/records"
 	"deliverystat/processors/topics"
 )
@@ -74,9 +73,8 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		s.logDisabledFeatures(cluster, findings)
 		return existing[s.topics.Events].Partitions, nil
 	}
-	tables := audit.Source{Client: cluster.Client, Topics: s.topics}
-	unchecked := tables.CheckPartitions(ctx)
-	if added, ok := errors.AsType[*processors.PartitionsError](unchecked); ok {
+	unchecked := table.CheckPartitions(ctx, cluster.Client, &s.topics)
+	if added, ok := errors.AsType[*model.PartitionsError](unchecked); ok {
 		// Report only this: the advice for other findings would lead to a wrong repair.
 		return 0, exit.With(exit.Usage, fmt.Errorf("cannot use topic %s: %w", s.topics.DeliveryTable, added))
 	}
@@ -209,9 +207,9 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 	}
 	if 2*sample.Foreign > sample.Records {
 		return exit.With(exit.Usage, fmt.Errorf("the keys of topic %s are not the delivery IDs, in %d of %d sampled records: %s%s",
-			s.topics.Events, sample.Foreign, sample.Records, model.AdviceStartOver(s.topics.Events), obstacle))
+			s.topics.Events, sample.Foreign, sample.Records, warnings.AdviceStartOver(s.topics.Events), obstacle))
 	}
-	advice := "partitions were added, or the producers use an unknown partitioner: " + model.AdviceStartOver(s.topics.Events)
+	advice := "partitions were added, or the producers use an unknown partitioner: " + warnings.AdviceStartOver(s.topics.Events)
 	if better != "" {
 		advice = "--key-partitioner=" + string(better) + " would match"
 	}

@@ -26,6 +26,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/desk/store"
 	"deliverystat/health/warnings"
+	"deliverystat/internal/timeparse"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/tablestore"
@@ -42,7 +43,7 @@ import (
 type Service struct {
 	o           Options
 	log         *slog.Logger
-	topics      processors.Topics
+	topics      model.Topics
 	settings    *counting.Settings
 	rollout     *processors.Rollout // set by checkSettings
 	decoder     *input.Decoder
@@ -181,7 +182,7 @@ func (s *Service) readers() (err error) {
 	}
 	s.registry.MustRegister(views.NewCollector(views.CollectorConfig{
 		Replica: s.views, Lifecycle: s.settings.Lifecycle, Dimensions: s.settings.Dimensions,
-		Limits: s.settledThresholds, MaxStaleness: s.o.MaxStaleness, Zone: model.Zone(s.o.TimeZone),
+		Limits: s.settledThresholds, MaxStaleness: s.o.MaxStaleness, Zone: timeparse.Zone(s.o.TimeZone),
 	}))
 	return nil
 }

@@ -58,7 +58,7 @@ func run(t *testing.T, folder, script string) string {
 }
 
 // goldenArchive copies these versions of the archive into one folder. Their content is defined in the golden tests of
-// package archive. Releases 0.2.0 and 0.3.0 write v1 and v2. Only v4 has named attributes.
+// package archive. Releases 0.2.0 and 0.3.0 write v1 and v2. Only v4 has attributes.
 func goldenArchive(t *testing.T, versions ...string) (folder string) {
 	t.Helper()
 	folder = t.TempDir()

@@ -8,8 +8,8 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/model"
 	"deliverystat/operations/inspect/acl"
-	"deliverystat/processors"
 )
 
 func names(permissions []acl.Permission) string {
@@ -21,7 +21,7 @@ func names(permissions []acl.Permission) string {
 }
 
 func TestAnAPIOnlyReplicaWritesNothing(t *testing.T) {
-	got := acl.Required(acl.Deployment{Topics: processors.NewTopics("x-", "orders"), API: true})
+	got := acl.Required(acl.Deployment{Topics: model.NewTopics("x-", "orders"), API: true})
 
 	require.Equal(t, `Read on topic orders
 DescribeConfigs on topic orders
@@ -32,7 +32,7 @@ DescribeConfigs on topic x-count-per-status-table`, names(got))
 }
 
 func TestACountsReplicaOnlyReadsAndNeedsNoDeliveryTable(t *testing.T) {
-	d := acl.Deployment{Topics: processors.NewTopics("x-", "orders"), Counts: true}
+	d := acl.Deployment{Topics: model.NewTopics("x-", "orders"), Counts: true}
 
 	require.Equal(t, `Read on topic orders
 DescribeConfigs on topic orders
@@ -46,7 +46,7 @@ DescribeConfigs on topic x-counts-history`, names(append(acl.Required(d), acl.Op
 
 // Features have permissions of their own, without which all else works.
 func TestOptionalPermissions(t *testing.T) {
-	topics := processors.NewTopics("x-", "")
+	topics := model.NewTopics("x-", "")
 	topics.Desk = "shared-desk"
 
 	apiOnly := acl.Optional(acl.Deployment{Topics: topics, API: true})
@@ -61,7 +61,7 @@ DescribeConfigs on topic x-counts-history`, names(apiOnly))
 	require.Equal(t, `Write on topic x-counts-history
 DescribeConfigs on topic x-counts-history
 Write on topic x-delivery-events`, names(works))
-	require.NotContains(t, names(acl.Optional(acl.Deployment{Topics: processors.NewTopics("x-", "orders"), Processors: true})), "orders")
+	require.NotContains(t, names(acl.Optional(acl.Deployment{Topics: model.NewTopics("x-", "orders"), Processors: true})), "orders")
 	require.Equal(t, `Read on topic shared-desk
 Write on topic shared-desk
 DescribeConfigs on topic shared-desk
@@ -69,14 +69,14 @@ Write on transactional IDs shared-desk/*`, names(acl.Optional(acl.Deployment{Top
 }
 
 func TestArchiveReadsOneTopic(t *testing.T) {
-	got := acl.Required(acl.Deployment{Topics: processors.NewTopics("x-", ""), Archive: true})
+	got := acl.Required(acl.Deployment{Topics: model.NewTopics("x-", ""), Archive: true})
 
 	require.Equal(t, "Read on topic x-delivery-summaries\nDescribeConfigs on topic x-delivery-summaries", names(got))
 }
 
 // Both roles together need nothing beyond the processors.
 func TestEachPermissionIsNamedOnce(t *testing.T) {
-	d := acl.Deployment{Topics: processors.NewTopics("", ""), Processors: true, Sources: []string{"a", "b"}}
+	d := acl.Deployment{Topics: model.NewTopics("", ""), Processors: true, Sources: []string{"a", "b"}}
 	alone := acl.Required(d)
 	d.API = true
 
@@ -85,7 +85,7 @@ func TestEachPermissionIsNamedOnce(t *testing.T) {
 
 // Only a deployment that republishes sources writes the input.
 func TestSourcesAddWhatRepublishingNeeds(t *testing.T) {
-	d := acl.Deployment{Topics: processors.NewTopics("", ""), Processors: true}
+	d := acl.Deployment{Topics: model.NewTopics("", ""), Processors: true}
 	without := acl.Required(d)
 	d.Sources = []string{"a"}
 
@@ -121,7 +121,7 @@ func TestCommandsGrantAllOfAResourceAtOnce(t *testing.T) {
 
 func TestNotifyAddsPermissionsOnlyForProcessors(t *testing.T) {
 	added := func(d acl.Deployment) string {
-		d.Topics = processors.NewTopics("x-", "")
+		d.Topics = model.NewTopics("x-", "")
 		without := acl.Optional(d)
 		d.Notify = true
 		return names(slices.DeleteFunc(acl.Optional(d), func(p acl.Permission) bool { return slices.Contains(without, p) }))

@@ -7,13 +7,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
+	"deliverystat/model"
 	"deliverystat/operations/inspect/acl"
-	"deliverystat/processors"
 )
 
 func TestTheIAMPolicyHasEachActionWithItsPrerequisites(t *testing.T) {
 	const prefix, cluster = "arn:aws:kafka:eu-central-1:111122223333:", "/delivery/0a1b2c3d-1111-2222-3333-444455556666-1"
-	d := acl.Deployment{Topics: processors.NewTopics("", ""), Processors: true, API: true, Archive: true, Sources: []string{"orders"}}
+	d := acl.Deployment{Topics: model.NewTopics("", ""), Processors: true, API: true, Archive: true, Sources: []string{"orders"}}
 	policy, err := acl.IAMPolicy(append(acl.Required(d), acl.Optional(d)...), prefix+"cluster"+cluster)
 	require.NoError(t, err)
 	require.Less(t, len(strings.Join(strings.Fields(policy), "")), 6144, "the limit of a managed policy")

@@ -8,6 +8,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/lovoo/goka"
 
+	"deliverystat/model"
 	"deliverystat/processors"
 )
 
@@ -43,7 +44,7 @@ func (r Resource) String() string {
 
 // Deployment holds the settings that determine the required permissions.
 type Deployment struct {
-	Topics     processors.Topics
+	Topics     model.Topics
 	Processors bool // the role of that name
 	API        bool // the role of that name
 	Counts     bool // the role of that name, which API includes
@@ -61,11 +62,11 @@ func Required(d Deployment) []Permission {
 	l := &list{}
 	if d.Processors {
 		for _, source := range d.Sources {
-			l.graph(d.Topics.Normalize(source), source)
+			l.graph(processors.NormalizeGraph(&d.Topics, source), source)
 		}
-		l.graph(d.Topics.LatestDelivery(), "")
+		l.graph(processors.LatestDeliveryGraph(&d.Topics), "")
 		l.topic(d.Topics.Endings, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
-		l.graph(d.Topics.CountPerStatus(), "")
+		l.graph(processors.CountPerStatusGraph(&d.Topics), "")
 	}
 	if d.API {
 		for _, read := range []string{d.Topics.Events, d.Topics.DeliveryTable, d.Topics.CountsTable} {
@@ -127,7 +128,7 @@ func Optional(d Deployment) []Permission {
 }
 
 // Forwarding returns the permission with which processors forward the events that have the wrong key or partition.
-func Forwarding(topics processors.Topics) Permission {
+func Forwarding(topics model.Topics) Permission {
 	return Permission{Resource{sarama.AclResourceTopic, topics.Events}, sarama.AclOperationWrite}
 }
 

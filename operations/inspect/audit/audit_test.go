@@ -24,7 +24,7 @@ var noon = time.Date(2026, time.November, 30, 12, 0, 0, 0, time.UTC)
 
 func settings() *counting.Settings {
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	return s
 }
 
@@ -40,7 +40,7 @@ func row(t *testing.T, status, region string, after time.Duration) []byte {
 		Timeline:  []model.StatusTimes{{Status: s, First: at, Last: at}},
 		Watermark: model.None,
 	}
-	r.Attributes[model.Region].Value = region
+	r.Dimensions[model.Region].Value = region
 	return stored.AppendRow(l, nil, r)
 }
 
@@ -201,10 +201,10 @@ func TestCountsTableAtACheckpointRow(t *testing.T) {
 
 func TestSettingsAreReadBackAsTheyWereWritten(t *testing.T) {
 	builtin, _ := input.BuiltinProfile(input.BuiltinProfileName)
-	profiles := audit.Profiles{builtin}
+	profiles := table.Profiles{builtin}
 	s := settings()
 	s.OrderBy, s.Lateness, s.AbandonAfter, s.TerminalSkew = counting.BySequence, 36*time.Hour, 0, 1500*time.Millisecond
-	s.Dimensions = []model.Attribute{model.Service, model.Region}
+	s.Dimensions = []model.Dimension{model.Service, model.Region}
 	s.Mapping, s.KeyPartitioner, s.EventsTopic, s.EventsFormat = "0123456789abcdef", "crc32", "orders", "native"
 
 	got, err := profiles.ParseSettings(s.Values())
@@ -221,14 +221,14 @@ func TestSettingsAreReadBackAsTheyWereWritten(t *testing.T) {
 		}
 	}
 	_, err = profiles.ParseSettings(other)
-	require.ErrorIs(t, err, audit.ErrProfile)
+	require.ErrorIs(t, err, table.ErrProfile)
 	_, err = profiles.ParseSettings(append(s.Values(), model.Setting{Name: "max-future", Value: "soon"}))
 	require.ErrorContains(t, err, "reading setting max-future of the table")
 }
 
 // The input is read by the profile that the table was written with, in whatever place that is.
 func TestTheDecoderIsThatOfTheTable(t *testing.T) {
-	var profiles audit.Profiles
+	var profiles table.Profiles
 	for _, name := range input.ReleasedProfiles() {
 		p, _ := input.BuiltinProfile(name)
 		profiles = append(profiles, p)
@@ -247,7 +247,7 @@ func TestTheDecoderIsThatOfTheTable(t *testing.T) {
 		require.Equal(t, input.FormatCloudEvents, got.Format())
 		if s.Mapping != "" {
 			_, err = profiles[:1].NewDecoder(s)
-			require.ErrorIs(t, err, audit.ErrProfile)
+			require.ErrorIs(t, err, table.ErrProfile)
 		}
 	}
 }

@@ -28,7 +28,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 		s := counting.DefaultSettings()
 		s.RememberEndings = time.Duration(seed%5) * 10 * time.Second
 		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
-		s.Dimensions = []model.Attribute{model.Region}
+		s.Dimensions = []model.Dimension{model.Region}
 		if seed%2 == 0 {
 			s.OrderBy = counting.BySequence
 		}
@@ -37,7 +37,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 				DeliveryID: fmt.Sprint("d", random.IntN(15)), Status: model.Status(random.IntN(s.Lifecycle.Len() - 1)),
 				OccurredAt: base + int64(second)*int64(time.Second), Sequenced: true, Sequence: random.Int64N(9),
 			}
-			e.Attributes[model.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
+			e.Dimensions[model.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
 			e.Hash = s.Lifecycle.HashEvent(&e)
 			return e
 		}
@@ -138,7 +138,7 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 	for seed := range testtier.Seeds(t, 1000) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		s := counting.DefaultSettings()
-		s.Lifecycle, s.Dimensions = lifecycles[random.IntN(len(lifecycles))], []model.Attribute{model.Region}
+		s.Lifecycle, s.Dimensions = lifecycles[random.IntN(len(lifecycles))], []model.Dimension{model.Region}
 		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
 		s.RememberEndings = time.Duration(random.IntN(150)) * time.Second
 		var ids []string
@@ -153,7 +153,7 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 			if seed%2 == 0 && !s.Lifecycle.HasFinal() { // else a reused ID needs its first event first
 				s.OrderBy, e.Sequenced, e.Sequence = counting.BySequence, true, s.OrderTime(e.OccurredAt, e.Status)
 			}
-			e.Attributes[model.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
+			e.Dimensions[model.Region] = []string{"", "seoul", "busan"}[random.IntN(3)]
 			e.Hash = s.Lifecycle.HashEvent(&e)
 			return e
 		}
@@ -195,7 +195,7 @@ func eventAt(s *counting.Settings, id, name string, minute int, sequence int64, 
 	status, _ := s.Lifecycle.Parse(name)
 	at := time.Date(2026, 1, 20, 0, minute, 0, 0, time.UTC)
 	e := model.Event{DeliveryID: id, Status: status, OccurredAt: at.UnixNano(), Sequenced: true, Sequence: sequence}
-	e.Attributes[model.Region] = region
+	e.Dimensions[model.Region] = region
 	e.Hash = s.Lifecycle.HashEvent(&e)
 	return e
 }
@@ -211,7 +211,7 @@ func replayed(s *counting.Settings, log ...model.Event) *processors.Replay {
 // A history has some events without their sequences, and orders those events by time.
 func TestAnEventWhoseSequenceContradictsItsTimeIsNotSkipped(t *testing.T) {
 	s := counting.DefaultSettings()
-	s.OrderBy, s.Dimensions = counting.BySequence, []model.Attribute{model.Region}
+	s.OrderBy, s.Dimensions = counting.BySequence, []model.Dimension{model.Region}
 	s.Lateness, s.TerminalSkew = time.Hour, 0
 	log := []model.Event{
 		eventAt(s, "ended", "PICKED_UP", 0, 4, "seoul"),

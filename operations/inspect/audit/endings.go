@@ -34,7 +34,7 @@ func (s *Source) endings(partition int32) *table.EndingsReader {
 // endingsError marks an error that the operator must repair.
 func endingsError(err error) error {
 	if _, unavailable := errors.AsType[*table.UnavailableError](err); unavailable {
-		return &UnusableError{err}
+		return &table.UnusableError{Err: err}
 	}
 	return err
 }

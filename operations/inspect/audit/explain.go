@@ -11,7 +11,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
 )
@@ -29,7 +29,7 @@ type Step struct {
 	Recorded int64        // timestamp of the record, Unix nanoseconds
 	Event    *model.Event // nil if the record could not be read as one
 	Reason   model.Reason // of a dead letter
-	Changes  named.Values // the named attributes to which Event has given another text
+	Changes  attr.Values  // the attributes to which Event has given another text
 }
 
 // Explanation explains the state of one delivery. It needs all records of its partition in log
@@ -71,9 +71,9 @@ func (x *Explanation) followPauses(offset int64) {
 // recordDecoded is [Explanation.Record]. d is r as the explanation's decoder reads it, and a step keeps its event.
 func (x *Explanation) recordDecoded(offset int64, r *input.Record, d *input.Decoded, misplaced bool) {
 	row, before := x.replay.Row(x.ID), x.replay.StreamTime()
-	var stored named.Values
+	var stored attr.Values
 	if row != nil {
-		stored = row.Named // which the replay may change in place
+		stored = row.Attributes // which the replay may change in place
 	}
 	verdict := x.replay.Apply(r, d, misplaced)
 	if row = x.expire(offset, row, before); row == nil {
@@ -118,15 +118,15 @@ func (x *Explanation) recordDecoded(offset int64, r *input.Record, d *input.Deco
 	x.addChange(offset, row, next, ended)
 }
 
-// changedValues returns the named attributes whose texts e changes. stored are those before e, and next is the row after
+// changedValues returns the attributes whose texts e changes. stored are those before e, and next is the row after
 // it. A value loses against one with a later stamp, and a new delivery of the ID inherits none.
-func changedValues(stored named.Values, next *model.Row, e *model.Event) named.Values {
+func changedValues(stored attr.Values, next *model.Row, e *model.Event) attr.Values {
 	if next == nil {
 		return ""
 	}
-	was, is := stored.Since(next.OpenedAt()), stored.With(e.Named, counting.StampOf(e)).Since(next.OpenedAt())
-	isUnchanged := func(v named.Value) bool { return v.Text == was.Get(v.Name) }
-	return named.Of(slices.DeleteFunc(slices.Collect(named.Stored(is)), isUnchanged)...)
+	was, is := stored.Since(next.OpenedAt()), stored.With(e.Attributes, counting.StampOf(e)).Since(next.OpenedAt())
+	isUnchanged := func(v attr.Value) bool { return v.Text == was.Get(v.Name) }
+	return attr.Of(slices.DeleteFunc(slices.Collect(attr.Stored(is)), isUnchanged)...)
 }
 
 // enter changes the settings before the next record.
@@ -327,8 +327,8 @@ func (x *Explanation) differences(got, want model.Delivery) string {
 	add("event time", counting.FormatTime(got.OccurredAt), counting.FormatTime(want.OccurredAt))
 	add("since", counting.FormatTime(got.Since), counting.FormatTime(want.Since))
 	add("closed at", counting.FormatTime(got.ClosedAt), counting.FormatTime(want.ClosedAt))
-	for a := range model.NumAttributes {
-		add(a.String(), got.Attributes[a], want.Attributes[a])
+	for a := range model.NumDimensions {
+		add(a.String(), got.Dimensions[a], want.Dimensions[a])
 	}
 	for s := range x.settings.Lifecycle.Len() {
 		status := model.Status(s)

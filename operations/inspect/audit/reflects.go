@@ -36,12 +36,12 @@ func reflects(s *counting.Settings, row, ending *model.Row, e *model.Event) bool
 	case merged.Latest.Status != known.Latest.Status || merged.Latest.OccurredAt != known.Latest.OccurredAt:
 		return false
 	}
-	return !slices.ContainsFunc(s.Dimensions, func(d model.Attribute) bool {
-		was := known.Attributes[d]
+	return !slices.ContainsFunc(s.Dimensions, func(d model.Dimension) bool {
+		was := known.Dimensions[d]
 		if was.Key == nil {
 			was.Key = &known.Latest
 		}
-		return merged.Attributes[d].Value != was.Value && was.Key.OccurredAt != e.OccurredAt // what broke a tie is not kept
+		return merged.Dimensions[d].Value != was.Value && was.Key.OccurredAt != e.OccurredAt // what broke a tie is not kept
 	})
 }
 
@@ -94,7 +94,7 @@ func rowHas(s *counting.Settings, row *model.Row, e *model.Event) bool {
 		return false
 	}
 	for _, d := range s.Dimensions {
-		if has := row.Attributes[d]; e.Attributes[d] != "" && (has.Value == "" || has.Key != nil && isNewer(s, e, has.Key)) {
+		if has := row.Dimensions[d]; e.Dimensions[d] != "" && (has.Value == "" || has.Key != nil && isNewer(s, e, has.Key)) {
 			return false
 		}
 	}

@@ -35,7 +35,7 @@ type logged struct {
 // The tables of each release still give the counts that it served, and so do the events.
 // (TestWhatReleasesHaveStoredOpens, in e2e, opens the same on a real Kafka.)
 func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
-	var profiles audit.Profiles
+	var profiles table.Profiles
 	for _, name := range input.ReleasedProfiles() {
 		p, ok := input.BuiltinProfile(name)
 		require.True(t, ok, name)
@@ -66,7 +66,7 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 				if in.Profile != "" {
 					own, err := input.ParseProfile([]byte(in.Profile))
 					require.NoError(t, err)
-					profiles = audit.Profiles{own}
+					profiles = table.Profiles{own}
 				}
 				table := audit.NewCountsTable()
 				for _, r := range logs[i]["count-per-status-table"][0] {
@@ -115,7 +115,7 @@ type closedDelivery struct {
 
 // countAgain adds what the rows of a partition of the table count, and what its part
 // of the input does. It returns the closed deliveries.
-func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []logged, events [][]logged, rows, replayed audit.Counts) (closed []closedDelivery) {
+func countAgain(t *testing.T, profiles table.Profiles, partition int32, log []logged, events [][]logged, rows, replayed audit.Counts) (closed []closedDelivery) {
 	t.Helper()
 	table := tableOf(t, log)
 	stored := table.Checkpoint.Settings
@@ -163,7 +163,7 @@ func read(t *testing.T, path string, into any) {
 }
 
 // migrated returns the stored settings after their migration by a replica with one of the profiles.
-func migrated(t *testing.T, profiles audit.Profiles, stored []model.Setting) []model.Setting {
+func migrated(t *testing.T, profiles table.Profiles, stored []model.Setting) []model.Setting {
 	t.Helper()
 	for _, p := range profiles {
 		decoder, err := p.NewDecoder(counting.ValueOf(stored, "events-format"))
@@ -177,7 +177,7 @@ func migrated(t *testing.T, profiles audit.Profiles, stored []model.Setting) []m
 				values[i].Value = counting.ValueOf(stored, v.Name)
 			}
 		}
-		s, err := audit.Profiles{p}.ParseSettings(values)
+		s, err := table.Profiles{p}.ParseSettings(values)
 		require.NoError(t, err)
 		if s.SetDecoder(decoder); s.CheckMigration(&model.CheckpointRow{Settings: stored}) == nil {
 			return values

@@ -10,7 +10,7 @@ import (
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/records"
 )
@@ -67,8 +67,8 @@ func (x *Explanation) addReplacement(step Step, r *input.Record, verdict countin
 		return
 	}
 	is := describe(x.replay.Row(x.ID))
-	if len(record.Retract) == 0 && record.RetractNamed != "" && was == is {
-		step.What, step.Why = Repaired, "reread has read the attributes again, and retracts "+named.Describe(record.RetractNamed)
+	if len(record.Retract) == 0 && record.RetractAttributes != "" && was == is {
+		step.What, step.Why = Repaired, "reread has read the attributes again, and retracts "+attr.Describe(record.RetractAttributes)
 		x.Steps = append(x.Steps, step)
 		return
 	}
@@ -84,7 +84,7 @@ func (x *Explanation) addReplacement(step Step, r *input.Record, verdict countin
 	x.Steps = append(x.Steps, step)
 }
 
-// addRepair adds the step of a repair of the delivery's named attributes.
+// addRepair adds the step of a repair of the delivery's attributes.
 func (x *Explanation) addRepair(step Step, r *input.Record, verdict counting.Verdict) {
 	repair, err := replacement.DecodeRepair(r.Value)
 	if err != nil || verdict.Reason != "" {
@@ -93,7 +93,7 @@ func (x *Explanation) addRepair(step Step, r *input.Record, verdict counting.Ver
 		return
 	}
 	step.What, step.Why = Repaired, fmt.Sprintf("reconcile by %s has found %s in the export as of %s; a later event wins",
-		repair.By, named.Describe(repair.Values), counting.FormatTime(repair.AsOf.UnixNano()))
+		repair.By, attr.Describe(repair.Values), counting.FormatTime(repair.AsOf.UnixNano()))
 	if x.replay.Row(x.ID) == nil {
 		step.What, step.Why = Ignored, "a repair of attributes does not apply to an unknown or evicted delivery"
 	}

@@ -15,7 +15,7 @@ const (
 	Ignored   Result = "ignored"   // it is no event, or does not concern the delivery
 	Forwarded Result = "forwarded" // its copy is counted in its place
 	Replaced  Result = "replaced"  // reread has replaced events
-	Repaired  Result = "repaired"  // reconcile or reread has changed only named attributes
+	Repaired  Result = "repaired"  // reconcile or reread has changed only attributes
 )
 
 // The changes of a delivery.

@@ -14,7 +14,6 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
-	"deliverystat/processors"
 	"deliverystat/processors/republish"
 )
 
@@ -22,8 +21,8 @@ import (
 // joins no group, and writes nothing, so the service may run at the same time.
 type Source struct {
 	Client   sarama.Client
-	Topics   processors.Topics
-	Profiles Profiles
+	Topics   model.Topics
+	Profiles table.Profiles
 
 	// Sources are the profiles of the topics that are republished to the input, by topic.
 	Sources      map[string]*input.Profile
@@ -31,16 +30,9 @@ type Source struct {
 	Schemas      republish.Schemas // opens records of sources; may be nil
 }
 
-// UnusableError means that the given flags or topics allow no audit. It is not a finding.
-type UnusableError struct{ Err error }
-
-// Error implements error.
-func (e *UnusableError) Error() string { return e.Err.Error() }
-
-// Unwrap returns the cause.
-func (e *UnusableError) Unwrap() error { return e.Err }
-
-func unusable(format string, args ...any) error { return &UnusableError{fmt.Errorf(format, args...)} }
+func unusable(format string, args ...any) error {
+	return &table.UnusableError{Err: fmt.Errorf(format, args...)}
+}
 
 // parallel is how many partitions are read at the same time. A replay of each may be in memory.
 const parallel = 8
@@ -178,7 +170,7 @@ func (s *Source) addPartition(r *Recounted, t *table.Snapshot) error {
 // which topic the input is.
 func (s *Source) settings(checkpoint *model.CheckpointRow) (*counting.Settings, error) {
 	settings, err := s.Profiles.ParseSettings(checkpoint.Settings)
-	if errors.Is(err, ErrProfile) && len(s.Profiles) > 0 {
+	if errors.Is(err, table.ErrProfile) && len(s.Profiles) > 0 {
 		return nil, fmt.Errorf("%w (configured lifecycle: %s)", err, counting.LifecycleChanges(s.Profiles[0].Lifecycle(), checkpoint))
 	}
 	if err != nil {

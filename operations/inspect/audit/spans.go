@@ -85,7 +85,7 @@ func (all spans) lines() (faults, notes []string) {
 				faults = append(faults, "skipped: "+where+" never took effect")
 			} else {
 				faults = append(faults, fmt.Sprintf("rejected as %s: %s never took effect; %s; then run deliverystat reread",
-					key.reason, where, model.AdviceFixProducer))
+					key.reason, where, warnings.AdviceFixProducer))
 			}
 		case liveAgain:
 			faults = append(faults, "revived: "+where+" ended deliveries that are live again from older events; run "+

@@ -11,14 +11,14 @@ import (
 
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/model"
 	"deliverystat/operations/inspect/audit"
-	"deliverystat/processors"
 )
 
 // verify exits with 3 for a timeout, and with 1 for a finding.
 func TestATimeoutIsAFindingOnlyAfterTheWholeTableWasRead(t *testing.T) {
 	t.Parallel()
-	topics := processors.Topics{DeliveryTable: "rows", CountsTable: "counts"}
+	topics := model.Topics{DeliveryTable: "rows", CountsTable: "counts"}
 	fake := kafkatest.Start(t, kfake.SeedTopics(2, "rows"), kfake.SeedTopics(1, "counts"))
 	cluster, err := kafka.NewCluster(kafka.ClientConfig{Brokers: fake.ListenAddrs(), ClientID: "test"}, "rows")
 	require.NoError(t, err)

@@ -6,21 +6,21 @@ import (
 	"time"
 
 	"deliverystat/health/ledger"
-	"deliverystat/operations/inspect/audit"
-	"deliverystat/processors"
+	"deliverystat/model"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/processors/topics"
 )
 
 // OtherDeployment returns a note if the topics were written by processors that have none of these sources, and else "".
 // It also returns "" without sources, because only processors need them. And it does if the counts table cannot be
 // read, because an administrator who creates topics needs no Read permission.
-func OtherDeployment(ctx context.Context, cluster *Cluster, names processors.Topics, sources []string) string {
+func OtherDeployment(ctx context.Context, cluster *Cluster, names model.Topics, sources []string) string {
 	if len(sources) == 0 {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	counted, err := (&audit.Source{Client: cluster.Client, Topics: names}).CountedPartitions(ctx)
+	counted, err := table.CountedPartitions(ctx, cluster.Client, &names)
 	others, found := ledger.OtherSources(counted, sources)
 	if err != nil || !found {
 		return ""

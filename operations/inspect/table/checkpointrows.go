@@ -14,7 +14,6 @@ import (
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/model"
-	"deliverystat/processors"
 	"deliverystat/processors/monitor"
 )
 
@@ -74,7 +73,7 @@ func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic st
 
 // SourceCheckpoints returns the source checkpoints of all input partitions: those in their checkpoint
 // rows, and those in the records that latest-delivery has yet to read.
-func SourceCheckpoints(ctx context.Context, client sarama.Client, topics *processors.Topics) (monitor.SourceCheckpoints, error) {
+func SourceCheckpoints(ctx context.Context, client sarama.Client, topics *model.Topics) (monitor.SourceCheckpoints, error) {
 	input, err := kafka.DescribeTopic(client, topics.Events)
 	if err != nil {
 		return nil, err

@@ -11,6 +11,8 @@
 //   - endings.go streams the endings that belong to a checkpoint row.
 //   - position.go and findendings.go find the rows and the endings of a few deliveries, by searching backward.
 //   - delivery.go derives the row and the ending of one delivery from the stored values.
+//   - partitions.go checks that the input has as many partitions as the tables were built for.
+//   - profiles.go decodes the settings of a checkpoint row.
 //   - settings.go finds the settings with which an offset of the input was processed.
 //   - record.go reads a record of the input, of a source or of the dead letter topic.
 package table

@@ -11,7 +11,7 @@ import (
 
 	"deliverystat/counting"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/repair/corrections"
 )
 
@@ -22,8 +22,8 @@ type plan struct {
 	index      *corrections.Index
 	texts      *corrections.TextCheck
 	spellings  corrections.ValueSpellings
-	named      corrections.Attributes
-	names      []string // of the named attributes that are published
+	attributes corrections.Attributes
+	names      []string // of the attributes that are published
 	absent     absentDeliveries
 	report     Report
 }
@@ -31,7 +31,7 @@ type plan struct {
 // delivery has the rows of one delivery, oldest first.
 type delivery struct {
 	rows        []corrections.Row
-	known       *model.Row // in the table, without attributes; nil if there is none
+	known       *model.Row // in the table, without dimensions; nil if there is none
 	ending      *model.Row // likewise
 	mayBeLate   int64      // the order time up to which an event can be late by the end of the import
 	hasNewer    bool       // the file has a newer event than the table
@@ -55,7 +55,7 @@ func newPlan(s *counting.Settings, file *corrections.File) *plan {
 		keyA, keyB := keyOf(&a), keyOf(&b)
 		return cmp.Or(s.Compare(&keyA, &keyB), cmp.Compare(a.Line, b.Line))
 	})
-	p := &plan{settings: s, named: file.Attributes, report: Report{
+	p := &plan{settings: s, attributes: file.Attributes, report: Report{
 		Rows: len(file.Rows) + file.Ignored + file.Invalid.Count, Ignored: file.Ignored, Invalid: file.Invalid.Count,
 		settings: s,
 	}}
@@ -89,12 +89,14 @@ func keyOf(r *corrections.Row) model.OrderKey {
 	return model.OrderKey{OccurredAt: r.OccurredAt, Status: r.Status, Sequence: r.Sequence, ZeroSequence: r.Sequenced && r.Sequence == 0}
 }
 
-func isSameRow(a, b corrections.Row) bool { return a.Event() == b.Event() && a.Named() == b.Named() }
+func isSameRow(a, b corrections.Row) bool {
+	return a.Event() == b.Event() && a.Attributes() == b.Attributes()
+}
 
 // visit implements corrections.Visitor.
 func (p *plan) visit(id string, _ int32, row *model.Row) {
 	p.spellings.Add(row)
-	p.named.Visit(p.settings.Lifecycle, id, row)
+	p.attributes.Visit(p.settings.Lifecycle, id, row)
 	i, found := p.texts.Find(id, row)
 	switch {
 	case found:
@@ -118,7 +120,7 @@ func (p *plan) inTable(i int32) bool {
 	return p.deliveries[i].known != nil || p.deliveries[i].ending != nil
 }
 
-// keep returns a copy of a visited row without its attributes.
+// keep returns a copy of a visited row without its dimensions.
 func keep(row *model.Row) *model.Row {
 	if row == nil {
 		return nil
@@ -126,7 +128,7 @@ func keep(row *model.Row) *model.Row {
 	kept := *row
 	kept.Timeline, kept.Repeats, kept.Latest.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Latest.EventID)
 	kept.History, kept.Schedule = strings.Clone(row.History), slices.Clone(row.Schedule)
-	kept.Attributes, kept.RawStatus, kept.Named = [model.NumAttributes]model.AttributeValue{}, "", ""
+	kept.Dimensions, kept.RawStatus, kept.Attributes = [model.NumDimensions]model.RowDimension{}, "", ""
 	kept.Corrections = model.Corrections(strings.Clone(string(row.Corrections)))
 	return &kept
 }
@@ -226,7 +228,7 @@ func (p *plan) records(mark *model.Correction, accept bool) iter.Seq[*correction
 				mayBeLate := p.settings.OrderTime(row.OccurredAt, row.Status) <= d.mayBeLate
 				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && mayBeLate && d.hasNewer}
 				p.spellings.Restore(&r.Event)
-				r.Named = named.Of(p.named.Of(&row, p.names)...)
+				r.Attributes = attr.Of(p.attributes.Of(&row, p.names)...)
 				if r.Correction = mark; !yield(r) {
 					return
 				}

@@ -42,8 +42,8 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 	if err := o.Overrides.Check(p.texts.Spelling(p.inTable), p.texts.QuestionMarks()); err != nil {
 		return nil, err
 	}
-	p.names = p.named.Names()
-	p.report.notes = slices.Concat(file.Notes, table.Notes, p.named.Notes(p.names))
+	p.names = p.attributes.Names()
+	p.report.notes = slices.Concat(file.Notes, table.Notes, p.attributes.Notes(p.names))
 	p.warnOfOtherIDs()
 	p.decide(table.StreamTimes(), table.PartitionOf, o.AcceptLate, time.Now())
 	if o.DryRun {

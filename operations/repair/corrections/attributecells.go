@@ -11,10 +11,10 @@ import (
 
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
-// attributePrefix begins the columns that have named attributes. Without a prefix, a column such as reason would be
+// attributePrefix begins the columns that have attributes. Without a prefix, a column such as reason would be
 // taken for the attribute of that name by chance.
 const attributePrefix = "attr_"
 
@@ -28,7 +28,7 @@ func attributeOf(column string) string {
 	return ""
 }
 
-// attributeCell is a member of a row that has a named attribute.
+// attributeCell is a member of a row that has an attribute.
 type attributeCell struct {
 	name  string
 	value gjson.Result
@@ -44,9 +44,9 @@ func (f *rowReader) readHeader(columns []string) {
 	}
 }
 
-// readAttributes returns the named attributes of the current row. An empty cell, or a null, gives an empty text. A
+// readAttributes returns the attributes of the current row. An empty cell, or a null, gives an empty text. A
 // member that a JSON row lacks says nothing, and neither does a value that cannot be read.
-func (f *rowReader) readAttributes(r *samples.Record) named.Values {
+func (f *rowReader) readAttributes(r *samples.Record) attr.Values {
 	cells := f.columns.attributes
 	mayBeCutOff := r.Short && r.UnendedCell != ""
 	if !mayBeCutOff { // the JSON of a table's row lacks the empty cells
@@ -59,7 +59,7 @@ func (f *rowReader) readAttributes(r *samples.Record) named.Values {
 		return ""
 	}
 	slices.SortStableFunc(cells, func(a, b attributeCell) int { return strings.Compare(a.name, b.name) })
-	values := make([]named.Value, 0, named.Max)
+	values := make([]attr.Value, 0, attr.Max)
 	for i, cell := range cells {
 		if i > 0 && cell.name == cells[i-1].name || !f.Attributes.addColumn(cell.name) {
 			continue
@@ -73,9 +73,9 @@ func (f *rowReader) readAttributes(r *samples.Record) named.Values {
 			f.Attributes.unended = unendedValue{int32(r.Place.Line()), strings.Clone(text)}
 		}
 		f.Attributes.noteSpelling(cell.name, text)
-		values = append(values, named.Value{Name: cell.name, Text: text})
+		values = append(values, attr.Value{Name: cell.name, Text: text})
 	}
-	return named.Of(values...)
+	return attr.Of(values...)
 }
 
 // attributeText returns the text that an event with this value would have. The problem names no value.
@@ -92,7 +92,7 @@ func (f *rowReader) attributeText(v gjson.Result) (text, problem string) {
 		return v.Str, ""
 	}
 	event := `{"delivery_id":"-","status":"-","occurred_at":"2026-01-01T00:00:00Z","deliverystat_attr_cell":%s}`
-	text = decode(f.utc, input.Record{Value: fmt.Appendf(nil, event, v.Raw)}).Event.Named.Get("cell")
+	text = decode(f.utc, input.Record{Value: fmt.Appendf(nil, event, v.Raw)}).Event.Attributes.Get("cell")
 	if text == "" {
 		return "", "the value is neither text nor an integer"
 	}

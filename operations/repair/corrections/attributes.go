@@ -13,13 +13,13 @@ import (
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // maxAttributeColumns is the number of bits in a set of columns.
 const maxAttributeColumns = 64
 
-// Attributes decides which columns of a file are read as named attributes: those whose name a profile or a live
+// Attributes decides which columns of a file are read as attributes: those whose name a profile or a live
 // delivery has. So a mistyped or forgotten column stores no personal data. The zero value has no columns.
 type Attributes struct {
 	columns    []string // the names without their prefix, valid or not, in the order of the file
@@ -33,7 +33,7 @@ type Attributes struct {
 
 	// spellings has the table's text by the [PlainValue], if the table or the file spells the value in another way.
 	// The text is "" until the table has the value.
-	spellings map[named.Value]string
+	spellings map[attr.Value]string
 }
 
 // unendedValue is the last cell of a file that has no final line break, and may be cut off.
@@ -50,7 +50,7 @@ func (a *Attributes) addColumn(name string) bool {
 		}
 		a.columns = append(a.columns, name)
 	}
-	return named.ValidName(name)
+	return attr.ValidName(name)
 }
 
 func (a *Attributes) noteUnreadable(name string, line int64, problem string) {
@@ -72,9 +72,9 @@ func (a *Attributes) noteSpelling(name, text string) {
 
 func (a *Attributes) setSpelling(name, plain, text string) {
 	if a.spellings == nil {
-		a.spellings = map[named.Value]string{}
+		a.spellings = map[attr.Value]string{}
 	}
-	a.spellings[named.Value{Name: name, Text: strings.Clone(plain)}] = strings.Clone(text)
+	a.spellings[attr.Value{Name: name, Text: strings.Clone(plain)}] = strings.Clone(text)
 }
 
 // HasColumns reports whether the file has any column that is named like an attribute.
@@ -94,11 +94,11 @@ func (a *Attributes) AddProfile(p *input.Profile) {
 func (a *Attributes) Visit(l *model.Lifecycle, id string, row *model.Row) {
 	var held uint64
 	isLive := row != nil && !l.Terminal(row.Latest.Status) && row.Summarized == model.Closing{}
-	if isLive && row.Named != "" {
+	if isLive && row.Attributes != "" {
 		if a.seen == nil {
 			a.seen, a.holders = map[string]bool{}, map[uint64]uint64{}
 		}
-		for v := range named.Stored(row.CurrentNamed()) {
+		for v := range attr.Stored(row.CurrentAttributes()) {
 			held |= a.visitValue(v, IsPadded(v.Text) && counting.IsFromExport(l, row, &v))
 		}
 	}
@@ -112,7 +112,7 @@ func (a *Attributes) Visit(l *model.Lifecycle, id string, row *model.Row) {
 
 // visitValue returns the bit of the value's column, or 0 if the file lacks the column or a profile has its name. The
 // padding of an earlier export is no spelling to keep.
-func (a *Attributes) visitValue(v named.Value, paddedByExport bool) uint64 {
+func (a *Attributes) visitValue(v attr.Value, paddedByExport bool) uint64 {
 	if !a.seen[v.Name] {
 		a.seen[strings.Clone(v.Name)] = true
 	}
@@ -124,7 +124,7 @@ func (a *Attributes) visitValue(v named.Value, paddedByExport bool) uint64 {
 		a.cleared |= 1 << i
 	}
 	plain := PlainValue(v.Text)
-	if _, wanted := a.spellings[named.Value{Name: v.Name, Text: plain}]; (wanted || plain != v.Text) && !paddedByExport {
+	if _, wanted := a.spellings[attr.Value{Name: v.Name, Text: plain}]; (wanted || plain != v.Text) && !paddedByExport {
 		a.setSpelling(a.columns[i], plain, v.Text)
 	}
 	if _, inProfile := a.clears[v.Name]; inProfile {
@@ -133,7 +133,7 @@ func (a *Attributes) visitValue(v named.Value, paddedByExport bool) uint64 {
 	return 1 << i
 }
 
-// Names returns the attributes that are read, in alphabetical order. A delivery has at most [named.Max], so those of
+// Names returns the attributes that are read, in alphabetical order. A delivery has at most [attr.Max], so those of
 // the profiles come first.
 func (a *Attributes) Names() []string {
 	var held uint64
@@ -149,19 +149,19 @@ func (a *Attributes) Names() []string {
 		}
 	}
 	names := slices.Concat(inProfile, inTable)
-	return slices.Sorted(slices.Values(names[:min(len(names), named.Max)]))
+	return slices.Sorted(slices.Values(names[:min(len(names), attr.Max)]))
 }
 
 // Of returns what a row says about some attributes. An empty cell says nothing, unless a profile clears the attribute.
 // A value has the spelling of the table, where that differs in blanks or in the form of accents. Any other value loses
 // its padding.
-func (a *Attributes) Of(row *Row, names []string) (values []named.Value) {
-	for v := range named.Stored(row.Named()) {
+func (a *Attributes) Of(row *Row, names []string) (values []attr.Value) {
+	for v := range attr.Stored(row.Attributes()) {
 		if !slices.Contains(names, v.Name) || v.Text == "" && !a.clears[v.Name] {
 			continue
 		}
 		if len(a.spellings) > 0 && v.Text != "" {
-			v.Text = cmp.Or(a.spellings[named.Value{Name: v.Name, Text: PlainValue(v.Text)}], strings.TrimSpace(v.Text))
+			v.Text = cmp.Or(a.spellings[attr.Value{Name: v.Name, Text: PlainValue(v.Text)}], strings.TrimSpace(v.Text))
 		}
 		values = append(values, v)
 	}
@@ -178,8 +178,8 @@ func (a *Attributes) Notes(names []string) (notes []string) {
 	}
 	if len(others) > 0 {
 		why := "neither a profile nor a live delivery has such an attribute: check the name, and pass the profiles of serve"
-		if len(names) == named.Max {
-			why = fmt.Sprintf("a delivery has at most %d attributes", named.Max)
+		if len(names) == attr.Max {
+			why = fmt.Sprintf("a delivery has at most %d attributes", attr.Max)
 		}
 		notes = append(notes, fmt.Sprintf("the column %s was not read, because %s", strings.Join(others, ", "), why))
 	}

@@ -10,13 +10,12 @@ import (
 	"deliverystat/kafka/sourceprogress"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
 )
 
 // CatchUp advances until the table reflects everything that the sources and the input hold now.
 func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
-	counted, err := t.audit().CountedPartitions(ctx)
+	counted, err := table.CountedPartitions(ctx, t.Client, &t.Topics)
 	if err != nil {
 		return err
 	}
@@ -76,10 +75,6 @@ func (t *Table) awaitRows(ctx context.Context, target []sourceprogress.Range, vi
 		}
 		return next, err
 	})
-}
-
-func (d *Deployment) audit() *audit.Source {
-	return &audit.Source{Client: d.Client, Topics: d.Topics, Profiles: d.Profiles}
 }
 
 // StableRanges returns the offsets that a topic holds now, once its open transactions have ended.
@@ -143,7 +138,7 @@ func (t *Table) AwaitProcessed(ctx context.Context, target []sourceprogress.Rang
 // awaitCounts waits until the published counts reach a target, and blames group if they do not.
 func (t *Table) awaitCounts(ctx context.Context, group string, target []sourceprogress.Range) error {
 	return t.await(ctx, group, target, func() ([]int64, error) {
-		counted, err := t.audit().CountedPartitions(ctx)
+		counted, err := table.CountedPartitions(ctx, t.Client, &t.Topics)
 		return table.CountedOffsets(counted, t.topicID, len(target)), err
 	})
 }

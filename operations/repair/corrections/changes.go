@@ -61,7 +61,7 @@ func (t *Table) ChangedSince(
 	return changed, nil
 }
 
-// RepairsSince calls visit for each repair of the named attributes of some deliveries that has reached Kafka after a time.
+// RepairsSince calls visit for each repair of the attributes of some deliveries that has reached Kafka after a time.
 func (t *Table) RepairsSince(ctx context.Context, since time.Time, ids []string, visit func(*replacement.Repair)) error {
 	tail := &logTails{client: t.Client, since: since, first: map[topicPartition]int64{}}
 	for p, ids := range t.setsByPartition(ids) {

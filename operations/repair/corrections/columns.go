@@ -24,7 +24,7 @@ const (
 	columnAttributes // the first of them
 
 	// These are no fields of a native event.
-	columnUpdatedAt = columnAttributes + column(model.NumAttributes)
+	columnUpdatedAt = columnAttributes + column(model.NumDimensions)
 	columnClosedAt  = columnUpdatedAt + 1
 	columnRemoved   = columnUpdatedAt + 2
 	columnChangedAt = columnUpdatedAt + 3 // status_changed_at, or a similar name
@@ -34,7 +34,7 @@ const (
 
 func columnNames() (names [numColumns]string) {
 	copy(names[:], []string{"delivery_id", "status", "occurred_at", "sequence", "event_id", "promised_by", "starts_at"})
-	for a := range model.NumAttributes {
+	for a := range model.NumDimensions {
 		names[columnAttributes+column(a)] = a.String()
 	}
 	copy(names[columnUpdatedAt:], []string{

@@ -7,16 +7,16 @@ import (
 	"deliverystat/model"
 )
 
-// dropCutOffValue removes an attribute from the last row of an export, if the file seems to end within that value.
+// dropCutOffValue removes a dimension from the last row of an export, if the file seems to end within that value.
 // Many complete files lack the final line break too, so the value must also be the mere beginning of another value.
 // A cut-off status or time is invalid, and needs no such rule.
 func (f *rowReader) dropCutOffValue(e *model.Event, unendedCell string) {
 	if unendedCell == "" || f.format.Import {
 		return
 	}
-	for a := range model.NumAttributes {
-		if e.Attributes[a] == unendedCell && f.onlyBeginsValues(a, unendedCell) {
-			e.Attributes[a] = ""
+	for a := range model.NumDimensions {
+		if e.Dimensions[a] == unendedCell && f.onlyBeginsValues(a, unendedCell) {
+			e.Dimensions[a] = ""
 			id := strings.Clone(e.DeliveryID)
 			f.Unread[id] = append(f.Unread[id], a.String())
 		}
@@ -24,10 +24,10 @@ func (f *rowReader) dropCutOffValue(e *model.Event, unendedCell string) {
 }
 
 // onlyBeginsValues reports whether an earlier row has a value that begins with text, and no earlier row has text itself.
-func (f *rowReader) onlyBeginsValues(a model.Attribute, text string) (begins bool) {
+func (f *rowReader) onlyBeginsValues(a model.Dimension, text string) (begins bool) {
 	for _, rows := range append(slices.Clip(f.full), f.Rows) {
 		for i := range rows {
-			value := rows[i].Event().Attributes[a]
+			value := rows[i].Event().Dimensions[a]
 			if value == text {
 				return false
 			}

@@ -23,7 +23,7 @@ func hasReplacement(text string) bool { return strings.ContainsRune(text, utf8.R
 // Damage in a column that is not read does no harm. An export can do without a damaged dimension or attribute, which
 // is then not compared. An import would lose that value.
 func (f *rowReader) acceptDamaged(r *samples.Record, e *model.Event) bool {
-	inValue := slices.ContainsFunc(e.Attributes[:], hasReplacement) ||
+	inValue := slices.ContainsFunc(e.Dimensions[:], hasReplacement) ||
 		slices.ContainsFunc(f.columns.attributes, func(cell attributeCell) bool { return hasReplacement(cell.value.Str) })
 	if hasReplacement(e.DeliveryID+e.RawStatus+e.EventID) || inValue && f.format.Import {
 		f.Invalid.addFault(r.Place.Line(), "%s", samples.NotUTF8)
@@ -32,10 +32,10 @@ func (f *rowReader) acceptDamaged(r *samples.Record, e *model.Event) bool {
 	if inValue {
 		f.damagedRows.add(r)
 	}
-	for a, value := range e.Attributes {
+	for a, value := range e.Dimensions {
 		if hasReplacement(value) {
 			id := strings.Clone(e.DeliveryID)
-			e.Attributes[a], f.Unread[id] = "", append(f.Unread[id], f.columns.names[columnAttributes+column(a)])
+			e.Dimensions[a], f.Unread[id] = "", append(f.Unread[id], f.columns.names[columnAttributes+column(a)])
 		}
 	}
 	return true

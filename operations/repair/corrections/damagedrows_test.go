@@ -84,7 +84,7 @@ func TestAFewDamagedCharactersStopNoComparison(t *testing.T) {
 				}
 				require.Empty(t, file.Invalid.String())
 				row := &file.Rows[0]
-				got := fmt.Sprint(row.ID(), " ", row.Event().Attributes[model.Region], " ", row.Named().Get("courier"), " ", file.Unread[row.ID()])
+				got := fmt.Sprint(row.ID(), " ", row.Event().Dimensions[model.Region], " ", row.Attributes().Get("courier"), " ", file.Unread[row.ID()])
 				require.Equal(t, c.want, got)
 				require.Contains(t, file.Notes[0], "--encoding")
 			})

@@ -42,9 +42,9 @@ type File struct {
 	// column may be a renamed updated_at.
 	LoneOccurredAt bool
 	// UnreadColumns has the columns that have values, but that neither their name nor the profile gives a meaning. It lacks
-	// those of named attributes.
+	// those of attributes.
 	UnreadColumns []string
-	// Attributes describes the columns of named attributes.
+	// Attributes describes the columns of attributes.
 	Attributes Attributes
 
 	damaged map[string]int32 // see TextCheck

@@ -51,7 +51,7 @@ func TestAnExportIsTheSameHoweverItWasSaved(t *testing.T) {
 		var got []string
 		for _, row := range file.Rows {
 			e := row.Event()
-			got = append(got, fmt.Sprint(e.DeliveryID, " ", model.BuiltinLifecycle().Name(e.Status), " ", corrections.Instant(e.OccurredAt), " ", e.Attributes[model.Region]))
+			got = append(got, fmt.Sprint(e.DeliveryID, " ", model.BuiltinLifecycle().Name(e.Status), " ", corrections.Instant(e.OccurredAt), " ", e.Dimensions[model.Region]))
 		}
 		require.Equal(t, []string{"007 PICKED_UP 2025-11-30T01:05:00Z 서울", "D-2 DELIVERED 2025-11-30T00:00:00Z "}, got, name)
 	}
@@ -101,7 +101,7 @@ func TestManyRowsKeepTheirOrderAndTexts(t *testing.T) {
 	rows := read(t, text.String(), "").Rows
 	require.Len(t, rows, n)
 	for i := range rows {
-		require.Equal(t, fmt.Sprintf("D-%d r%d", i, i), rows[i].ID()+" "+rows[i].Event().Attributes[model.Region])
+		require.Equal(t, fmt.Sprintf("D-%d r%d", i, i), rows[i].ID()+" "+rows[i].Event().Dimensions[model.Region])
 	}
 }
 
@@ -211,7 +211,7 @@ func TestANativeAttributeColumnIsReadUnlessTheFileHasTheProfilesField(t *testing
 		var got []string
 		for _, row := range file.Rows {
 			e := row.Event()
-			got = append(got, e.Attributes[model.Region]+" "+e.Attributes[model.StoreID])
+			got = append(got, e.Dimensions[model.Region]+" "+e.Dimensions[model.StoreID])
 		}
 		require.Equal(t, want, got, columns)
 	}

@@ -19,9 +19,8 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 	"deliverystat/model"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/repair/corrections"
-	"deliverystat/processors"
 )
 
 // aged is a deployment with three partitions. Its deliveries d-0 to d-29 and why? have endings, and d-30 to d-44 rows.
@@ -49,8 +48,8 @@ func newAged(t *testing.T, key func(id string) string) *aged {
 	clitest.SendTo(t, s.Address, clitest.UsersInput, records...)
 	profile, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	a := &aged{Served: s, t: t, deployment: corrections.Deployment{
-		Client: kafkatest.ClientOf(t, s.Address), Topics: processors.NewTopics("", clitest.UsersInput),
-		Profiles: audit.Profiles{profile},
+		Client: kafkatest.ClientOf(t, s.Address), Topics: model.NewTopics("", clitest.UsersInput),
+		Profiles: table.Profiles{profile},
 	}}
 	clitest.Eventually(t, "the tombstones are written", func() (string, bool) {
 		rows := statuses{}

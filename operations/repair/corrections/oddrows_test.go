@@ -91,6 +91,6 @@ func TestEachWayToSayNoValue(t *testing.T) {
 		require.NoError(t, err, cells)
 		require.Len(t, file.Rows, 1, cells)
 		row := file.Rows[0]
-		require.Equal(t, []any{"", int64(0), false}, []any{row.Event().Attributes[model.Region], row.ClosedAt, row.Removed}, cells)
+		require.Equal(t, []any{"", int64(0), false}, []any{row.Event().Dimensions[model.Region], row.ClosedAt, row.Removed}, cells)
 	}
 }

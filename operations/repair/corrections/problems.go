@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"deliverystat/model"
+	"deliverystat/internal/plaintext"
 )
 
 // How many invalid or skipped rows are reported individually: in all, and of one kind.
@@ -45,7 +45,7 @@ func (p *Problems) add(line int64, kind, text string) {
 		p.kinds = map[string]int{}
 	}
 	p.kinds[kind]++
-	p.first = append(p.first, fmt.Sprintf("line %d: %s\n", line, model.Printable(text)))
+	p.first = append(p.first, fmt.Sprintf("line %d: %s\n", line, plaintext.Printable(text)))
 }
 
 // String returns one line per row.

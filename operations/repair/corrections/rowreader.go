@@ -15,6 +15,7 @@ import (
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
+	"deliverystat/internal/plaintext"
 	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 )
@@ -37,7 +38,7 @@ type rowReader struct {
 	dropped  Problems             // promised_by or starts_at that is invalid
 	reopened map[model.Status]int // live rows that have a closed_at
 
-	headerAttributes []string // the named attributes among the columns of a table
+	headerAttributes []string // the attributes among the columns of a table
 
 	timeless     timelessRows
 	damagedRows  damagedRows
@@ -47,7 +48,7 @@ type rowReader struct {
 	readable   [numColumns]bool  // an optional column has had a value
 	unreadable [numColumns]error // the first that could not be read
 
-	// Sets of attributes, as bits. An empty cell is like an absent one, so only the end of the file shows
+	// Sets of dimensions, as bits. An empty cell is like an absent one, so only the end of the file shows
 	// whether it has a field of the profile.
 	mapped    uint8   // those that the profile has found in any row
 	completed []uint8 // by row, those that are from a native column instead
@@ -80,7 +81,7 @@ func newRowReader(format Format, s *counting.Settings) (*rowReader, error) {
 			Unread: map[string][]string{}, Timeless: map[string]model.Status{}, Ambiguous: map[string]bool{},
 			LoneOccurredAt: true, damaged: map[string]int32{},
 		},
-		zone:     model.Zone(cmp.Or(format.Zone, p.Zone())),
+		zone:     timeparse.Zone(cmp.Or(format.Zone, p.Zone())),
 		settings: s, format: format, timeField: samples.Fold(p.TimeField()), columns: newColumns(),
 		reopened: map[model.Status]int{},
 		own:      decoder(p, format.Zone), native: decoder(p.Native(), format.Zone), utc: decoder(p.Native(), "UTC"),
@@ -169,7 +170,7 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 				updated = !f.takeStatusTime(&d.Event, aliased)
 			}
 			f.LoneOccurredAt = f.LoneOccurredAt && f.hasOnlyOccurredAt(native)
-			d.Event.Named = f.readAttributes(r) // the paths of a profile describe events, and may mean other things in a file
+			d.Event.Attributes = f.readAttributes(r) // the paths of a profile describe events, and may mean other things in a file
 			if r.Fault != samples.NotUTF8 || f.acceptDamaged(r, &d.Event) {
 				f.keep(d, r.Place.Line(), updated, completed)
 			}
@@ -177,8 +178,8 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 	})
 }
 
-// complete adds the attributes and times that the profile has not found in a row from the native
-// columns, which its paths may not name. It returns the set of those attributes.
+// complete adds the dimensions and times that the profile has not found in a row from the native
+// columns, which its paths may not name. It returns the set of those dimensions.
 func (f *rowReader) complete(d *input.Decoded) (completed uint8) {
 	e, c := &d.Event, &f.columns
 	var fields []byte
@@ -189,7 +190,7 @@ func (f *rowReader) complete(d *input.Decoded) (completed uint8) {
 	}
 	add(columnPromisedBy, e.PromisedBy == 0)
 	add(columnStartsAt, e.StartsAt == 0)
-	for a, value := range e.Attributes {
+	for a, value := range e.Dimensions {
 		if add(columnAttributes+column(a), value == ""); value != "" {
 			f.mapped |= 1 << a
 		}
@@ -200,23 +201,23 @@ func (f *rowReader) complete(d *input.Decoded) (completed uint8) {
 	other := decode(f.native, input.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%s%s}`, f.eventTime(e), fields)})
 	e.PromisedBy, e.StartsAt, d.Detail = cmp.Or(e.PromisedBy, other.Event.PromisedBy), cmp.Or(e.StartsAt, other.Event.StartsAt), cmp.Or(d.Detail, other.Detail)
 	d.Repairs |= other.Repairs
-	for a, value := range other.Event.Attributes {
+	for a, value := range other.Event.Dimensions {
 		if value != "" {
-			e.Attributes[a], completed = value, completed|1<<a
+			e.Dimensions[a], completed = value, completed|1<<a
 		}
 	}
 	return completed
 }
 
 // preferMapped removes the values of a native column if the file also has the profile's field for
-// that attribute: the column then means something else.
+// that dimension: the column then means something else.
 func (f *rowReader) preferMapped() {
 	for i, completed := range f.completed {
 		if wrong := completed & f.mapped; wrong != 0 {
 			e := f.Rows[i].Event()
-			for a := range e.Attributes {
+			for a := range e.Dimensions {
 				if wrong&(1<<a) != 0 {
-					e.Attributes[a] = ""
+					e.Dimensions[a] = ""
 				}
 			}
 			f.Rows[i].setTexts(&e)
@@ -350,7 +351,7 @@ func (f *rowReader) keep(d *input.Decoded, line int64, updated bool, completed u
 	f.dropAmbiguousTimes(&row, e)
 	f.Rows, f.completed = append(f.Rows, row), append(f.completed, completed)
 	if !row.Removed && looksDamaged(row.text) {
-		for _, text := range append(e.Attributes[:], e.DeliveryID, e.RawStatus) {
+		for _, text := range append(e.Dimensions[:], e.DeliveryID, e.RawStatus) {
 			if looksDamaged(text) && f.damaged[text] == 0 {
 				f.damaged[strings.Clone(text)] = row.Line
 			}
@@ -381,13 +382,13 @@ func (f *rowReader) readClosedAt(row *Row, e *model.Event) {
 // checkOptional records which optional columns of a row have a value, and which have one that the decoder has dropped.
 func (f *rowReader) checkOptional(d *input.Decoded, row *Row) {
 	has := [numColumns]bool{columnPromisedBy: d.Event.PromisedBy != 0, columnStartsAt: d.Event.StartsAt != 0, columnClosedAt: row.ClosedAt != 0}
-	for a, value := range d.Event.Attributes {
+	for a, value := range d.Event.Dimensions {
 		has[columnAttributes+column(a)] = value != ""
 	}
 	for i := range has {
 		f.readable[i] = f.readable[i] || has[i]
 	}
-	for field, action := range (d.Repairs &^ input.NamedRepairs).All() { // named attributes have their own columns
+	for field, action := range (d.Repairs &^ input.AttributeRepairs).All() { // attributes have their own columns
 		if i := f.columns.named(field).column; action == "dropped" && i != columnEventID && !has[i] {
 			f.noteUnread(row, i, cmp.Or(d.Detail, "the value is no text"))
 		}
@@ -401,7 +402,7 @@ func (f *rowReader) noteUnread(row *Row, i column, why string) {
 	}
 	name := f.columns.names[i]
 	if f.Unread[row.ID()] = append(f.Unread[row.ID()], name); f.unreadable[i] == nil {
-		f.unreadable[i] = fmt.Errorf("no value of %s can be read, such as in line %d: %s; correct the column, or leave it out", name, row.Line, model.Printable(why))
+		f.unreadable[i] = fmt.Errorf("no value of %s can be read, such as in line %d: %s; correct the column, or leave it out", name, row.Line, plaintext.Printable(why))
 	}
 }
 

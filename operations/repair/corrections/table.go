@@ -21,9 +21,7 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
-	"deliverystat/processors"
 )
 
 // parallel is how many partitions are read at the same time.
@@ -33,8 +31,8 @@ const parallel = 4
 type Deployment struct {
 	Client   sarama.Client
 	Config   kafka.ClientConfig // for the producer
-	Topics   processors.Topics
-	Profiles audit.Profiles     // with one of which the table was written
+	Topics   model.Topics
+	Profiles table.Profiles     // with one of which the table was written
 	Sources  []string           // in addition to those that the table names
 	Progress *terminal.Progress // may be nil
 	Memory   *memory.Budget     // may be nil
@@ -80,7 +78,7 @@ type stray struct {
 // Open reads the settings of the table. initial are used if the service has never run; if they
 // are nil, that is an error.
 func Open(ctx context.Context, d Deployment, initial *counting.Settings) (*Table, error) {
-	if err := d.audit().CheckPartitions(ctx); err != nil {
+	if err := table.CheckPartitions(ctx, d.Client, &d.Topics); err != nil {
 		return nil, err
 	}
 	identity, err := kafka.DescribeTopic(d.Client, d.Topics.DeliveryTable)

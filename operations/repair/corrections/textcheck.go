@@ -30,8 +30,8 @@ func (c *TextCheck) Find(id string, row *model.Row) (i int32, found bool) {
 	if len(c.damaged) > 0 && row.Corrections == "" { // an earlier correction may have stored damaged text
 		delete(c.damaged, id)
 		delete(c.damaged, row.RawStatus)
-		for a := range row.Attributes {
-			delete(c.damaged, row.Attributes[a].Value)
+		for a := range row.Dimensions {
+			delete(c.damaged, row.Dimensions[a].Value)
 		}
 	}
 	if !found && i >= 0 {

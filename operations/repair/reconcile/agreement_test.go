@@ -38,7 +38,7 @@ type shop struct {
 
 func drawShop(t *rapid.T) *shop {
 	s := counting.DefaultSettings()
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, 0, time.Minute}).Draw(t, "skew")
 	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
@@ -65,7 +65,7 @@ func drawShop(t *rapid.T) *shop {
 			r.status, r.changed, r.updated = status(names...), at, at
 			r.region = cmp.Or(rapid.SampledFrom([]string{"", "", "", "busan"}).Draw(t, "new region"), r.region, "seoul")
 			e := model.Event{DeliveryID: r.id, Status: r.status, OccurredAt: at}
-			e.Attributes[model.Region] = rapid.SampledFrom([]string{r.region, r.region, ""}).Draw(t, "region of the event")
+			e.Dimensions[model.Region] = rapid.SampledFrom([]string{r.region, r.region, ""}).Draw(t, "region of the event")
 			emit(e)
 			at += rapid.SampledFrom([]int64{1, 2, 20, 40}).Draw(t, "gap") * hour
 		}
@@ -101,7 +101,7 @@ func (p *shop) export(withClosedAt bool) *export {
 	x := &export{at: p.now}
 	for i, r := range p.rows {
 		e := model.Event{DeliveryID: r.id, Status: r.status, OccurredAt: r.updated}
-		e.Attributes[model.Region] = r.region
+		e.Dimensions[model.Region] = r.region
 		row := corrections.NewRow(new(strings.Builder), &e, int64(i+2))
 		if row.Updated, row.Removed = !withClosedAt || p.settings.Lifecycle.Terminal(r.status), r.softDeleted; withClosedAt && p.settings.Lifecycle.Terminal(r.status) {
 			row.ClosedAt = r.changed
@@ -139,7 +139,7 @@ func (p *shop) board() map[string]counted {
 	all := map[string]counted{}
 	for id, row := range p.table.Rows() {
 		st := p.settings.RowState(row, p.table.StreamTime())
-		if c := (counted{p.settings.Lifecycle.Name(st.Status), row.Attributes[model.Region].Value, max(0, st.ClosedAt)}); !st.Closed || !st.Removed && c.closedAt >= p.now-day {
+		if c := (counted{p.settings.Lifecycle.Name(st.Status), row.Dimensions[model.Region].Value, max(0, st.ClosedAt)}); !st.Closed || !st.Removed && c.closedAt >= p.now-day {
 			all[id] = c
 		}
 	}

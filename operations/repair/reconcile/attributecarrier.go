@@ -2,11 +2,11 @@ package reconcile
 
 import (
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/repair/corrections"
 )
 
-// attributeCarrier gives the named attributes of a row to the correction that closes or creates its delivery. A repair
+// attributeCarrier gives the attributes of a row to the correction that closes or creates its delivery. A repair
 // of attributes would follow the summary, and cannot reach a closed delivery that is evicted at once.
 type attributeCarrier struct {
 	*attributeComparer
@@ -14,11 +14,11 @@ type attributeCarrier struct {
 }
 
 func newAttributeCarrier(c *comparer) *attributeCarrier {
-	values := &attributeComparer{comparer: c, names: c.named.Names()}
+	values := &attributeComparer{comparer: c, names: c.attributes.Names()}
 	return &attributeCarrier{values, values.report()}
 }
 
-// addTo sets the named attributes of e, if e has the status of its row and closes or creates the delivery.
+// addTo sets the attributes of e, if e has the status of its row and closes or creates the delivery.
 func (c *attributeCarrier) addTo(e *model.Event) {
 	i, exported := c.index.Find(e.DeliveryID)
 	if !exported || len(c.names) == 0 {
@@ -33,8 +33,8 @@ func (c *attributeCarrier) addTo(e *model.Event) {
 	if !creates && !c.settings.Lifecycle.Terminal(e.Status) {
 		return
 	}
-	var values []named.Value
-	for _, value := range c.named.Of(d.export, c.names) {
+	var values []attr.Value
+	for _, value := range c.attributes.Of(d.export, c.names) {
 		f := c.compareValue(i, value)
 		switch column := c.columns.column(&f); {
 		case value.Text == "": // as in an event, a closing clears nothing
@@ -48,12 +48,12 @@ func (c *attributeCarrier) addTo(e *model.Event) {
 		}
 		values = append(values, value)
 	}
-	e.Named = named.Of(values...)
+	e.Attributes = attr.Of(values...)
 }
 
 // outrank makes the values of e outrank a stored value with the same time. A closing has the time of the last event if
 // the export lacks closed_at.
-func outrank(e *model.Event, stored named.Stamp) {
+func outrank(e *model.Event, stored attr.Stamp) {
 	if stored.At != e.OccurredAt || stored.Sequence < e.Sequence {
 		return
 	}

@@ -15,10 +15,10 @@ import (
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/model"
+	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/repair/corrections"
 	"deliverystat/operations/repair/reconcile"
-	"deliverystat/processors"
 )
 
 func TestALackOfMemoryForAttributesFailsNoRun(t *testing.T) {
@@ -38,7 +38,7 @@ func TestALackOfMemoryForAttributesFailsNoRun(t *testing.T) {
 	profile, _ := input.BuiltinProfile(input.BuiltinProfileName)
 	table, err := corrections.Open(t.Context(), corrections.Deployment{
 		Client: kafkatest.ClientOf(t, f.Address), Config: kafka.ClientConfig{Brokers: []string{f.Address}},
-		Topics: processors.NewTopics("", "delivery-events"), Profiles: audit.Profiles{profile},
+		Topics: model.NewTopics("", "delivery-events"), Profiles: table.Profiles{profile},
 	}, nil)
 	require.NoError(t, err)
 	rows := samples.NewReader(strings.NewReader(strings.Replace(export.String(), "updated_at", "occurred_at", 1)))

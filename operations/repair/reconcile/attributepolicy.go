@@ -8,11 +8,11 @@ import (
 	"deliverystat/health/comparison"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/memory"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/repair/corrections"
 )
 
-// attributePolicy decides which differences of named attributes a run repairs. A person's run repairs all. The job
+// attributePolicy decides which differences of attributes a run repairs. A person's run repairs all. The job
 // fills a missing value at once, because that loses nothing, and replaces a value only if the previous run agrees.
 type attributePolicy struct {
 	report     *AttributeReport
@@ -119,14 +119,14 @@ func (p *attributePolicy) isUnchecked(f *finding) bool {
 }
 
 // repairs returns the stamped values that the run writes for a delivery.
-func (p *attributePolicy) repairs(d *delivery, findings []finding) named.Values {
-	values := make([]named.Value, 0, named.Max)
+func (p *attributePolicy) repairs(d *delivery, findings []finding) attr.Values {
+	values := make([]attr.Value, 0, attr.Max)
 	for i := range findings {
 		if p.allows(d, &findings[i]) {
 			values = append(values, findings[i].exported)
 		}
 	}
-	return named.Of(values...)
+	return attr.Of(values...)
 }
 
 // cautionAboutVouched adds to the report which disputed values the published repairs replace.

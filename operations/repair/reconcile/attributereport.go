@@ -16,7 +16,7 @@ import (
 // maxExamples is how many deliveries a report names for each attribute.
 const maxExamples = 3
 
-// AttributeReport is the result of comparing the named attributes. It has no values, because they can be
+// AttributeReport is the result of comparing the attributes. It has no values, because they can be
 // personal data, and the output of a job is logged.
 type AttributeReport struct {
 	// Differences counts the deliveries in which an attribute still differs, and Repaired the further ones in which

@@ -15,15 +15,15 @@ import (
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/memory"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/repair/corrections"
 )
 
-// reconcileAttributes adds the named attributes to a report, and repairs them with Apply or Repair. It follows the
+// reconcileAttributes adds the attributes to a report, and repairs them with Apply or Repair. It follows the
 // corrections, so that a delivery which they have made live gets its values in the same run. No count depends on an
 // attribute, so a lack of memory here must not cost the verdict on the counts.
 func (r *run) reconcileAttributes(ctx context.Context, report *Report) error {
-	columns := &r.ledger.named
+	columns := &r.ledger.attributes
 	names := columns.Names()
 	report.Notes = append(report.Notes, columns.Notes(names)...)
 	if lacking := columns.Lacking(); len(lacking) > 0 {
@@ -110,7 +110,7 @@ func (r *run) awaitValues(ctx context.Context, c *attributeComparer) error {
 	return r.findLaterValues(ctx, c, ids)
 }
 
-// findLaterValues is [run.findLaterChanges] for named attributes. It also finds the repairs from a newer export, whose
+// findLaterValues is [run.findLaterChanges] for attributes. It also finds the repairs from a newer export, whose
 // stamps do not show how recent their values are.
 func (r *run) findLaterValues(ctx context.Context, c *attributeComparer, ids []string) (err error) {
 	taken, newest := cmp.Or(r.AsOf, r.Saved), c.newestRow()
@@ -128,7 +128,7 @@ func (r *run) findLaterValues(ctx context.Context, c *attributeComparer, ids []s
 		if !hasNewerRows && repair.AsOf.UnixNano() <= c.asOf {
 			return
 		}
-		for v := range named.Stored(repair.Values) {
+		for v := range attr.Stored(repair.Values) {
 			c.later.repaired[attributeOf{repair.DeliveryID, v.Name}] = true
 		}
 	})

@@ -9,35 +9,35 @@ import (
 
 	"deliverystat/counting"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/repair/corrections"
 )
 
-// This file compares the named attributes of the deliveries that have a row in the table. The comparison runs after
+// This file compares the attributes of the deliveries that have a row in the table. The comparison runs after
 // that of the counts, and feeds nothing back into it.
 
-// tableAttributes is what the comparison of named attributes needs of a row.
+// tableAttributes is what the comparison of attributes needs of a row.
 type tableAttributes struct {
-	values     named.Values
+	values     attr.Values
 	openedAt   int64
 	fromExport uint8 // a bit for each of the values, in their order; see [counting.IsFromExport]
 }
 
 // find returns a stored value, which is zero if there is none, and whether an event has carried it.
-func (a *tableAttributes) find(name string) (_ named.Value, fromEvent bool) {
+func (a *tableAttributes) find(name string) (_ attr.Value, fromEvent bool) {
 	bit := uint8(1)
-	for v := range named.Stored(a.values) {
+	for v := range attr.Stored(a.values) {
 		if v.Name == name {
 			return v, a.fromExport&bit == 0
 		}
 		bit <<= 1
 	}
-	return named.Value{}, false
+	return attr.Value{}, false
 }
 
-// setAttributes records the named attributes of an exported delivery. row may be nil.
+// setAttributes records the attributes of an exported delivery. row may be nil.
 func (l *ledger) setAttributes(i int32, row *model.Row) {
-	if !l.named.HasColumns() {
+	if !l.attributes.HasColumns() {
 		return
 	}
 	l.tableAttributes[i] = tableAttributes{}
@@ -45,9 +45,9 @@ func (l *ledger) setAttributes(i int32, row *model.Row) {
 		return
 	}
 	stored := &l.tableAttributes[i]
-	stored.values, stored.openedAt = named.Values(strings.Clone(string(row.CurrentNamed()))), row.OpenedAt()
+	stored.values, stored.openedAt = attr.Values(strings.Clone(string(row.CurrentAttributes()))), row.OpenedAt()
 	bit := uint8(1)
-	for v := range named.Stored(stored.values) {
+	for v := range attr.Stored(stored.values) {
 		if counting.IsFromExport(l.settings.Lifecycle, row, &v) {
 			stored.fromExport |= bit
 		}
@@ -71,8 +71,8 @@ func (v valueVerdict) differs() bool { return v >= valueMissing }
 // finding is an attribute of a delivery that has a value on at least one side.
 type finding struct {
 	verdict  valueVerdict
-	exported named.Value        // with the stamp of its repair
-	stored   named.Value        // zero if no event has carried the attribute
+	exported attr.Value         // with the stamp of its repair
+	stored   attr.Value         // zero if no event has carried the attribute
 	damage   corrections.Damage // without which the exported value would be the stored one
 
 	fromEvent bool // an event has carried the stored value, so it can confirm or refute the export's column
@@ -87,7 +87,7 @@ func (f *finding) key(id string) uint32 {
 // attributeOf is an attribute of a delivery.
 type attributeOf struct{ id, name string }
 
-// attributeComparer compares the named attributes at one position of the table.
+// attributeComparer compares the attributes at one position of the table.
 type attributeComparer struct {
 	*comparer
 	names []string
@@ -113,7 +113,7 @@ func (c *attributeComparer) all() iter.Seq2[*delivery, []finding] {
 				continue
 			}
 			findings = findings[:0]
-			for _, exported := range c.named.Of(d.export, c.names) {
+			for _, exported := range c.attributes.Of(d.export, c.names) {
 				f := c.compareValue(i, exported)
 				f.closed = closed
 				if exported.Text == "" && (closed || f.stored.Text == "") { // as in an event, a closing clears nothing
@@ -122,7 +122,7 @@ func (c *attributeComparer) all() iter.Seq2[*delivery, []finding] {
 				if f.verdict == valueContradicted {
 					f.verdict = c.judge(&d, &f)
 				}
-				f.exported.Stamp = named.Above(f.stored.Stamp, latestExported(&d, c.tableAttributes[i].openedAt))
+				f.exported.Stamp = attr.Above(f.stored.Stamp, latestExported(&d, c.tableAttributes[i].openedAt))
 				findings = append(findings, f)
 			}
 			if !yield(&d, findings) {
@@ -134,10 +134,10 @@ func (c *attributeComparer) all() iter.Seq2[*delivery, []finding] {
 
 // compareValue compares an exported value of the row with the index i. Two values that do not agree are contradicted,
 // whatever their times are. A value that an earlier export has padded counts as missing, because nothing is lost with it.
-func (c *attributeComparer) compareValue(i int32, exported named.Value) finding {
+func (c *attributeComparer) compareValue(i int32, exported attr.Value) finding {
 	f := finding{exported: exported, verdict: valueContradicted}
 	f.stored, f.fromEvent = c.tableAttributes[i].find(exported.Name)
-	agrees, damage := c.named.Agrees(&c.exported[i], exported.Text, f.stored.Text)
+	agrees, damage := c.attributes.Agrees(&c.exported[i], exported.Text, f.stored.Text)
 	switch {
 	case !agrees:
 	case !f.fromEvent && f.stored.Text != exported.Text && corrections.IsPadded(f.stored.Text) && damage == corrections.Undamaged:
@@ -206,9 +206,9 @@ func (c *attributeComparer) reflects(d *delivery, at int64) bool {
 
 // latestExported returns the stamp of a delivery's latest event, but no later time than that of the exported row. A
 // repair is stamped just above that. The time of the export would outrank an event that a phone sends late.
-func latestExported(d *delivery, openedAt int64) named.Stamp {
+func latestExported(d *delivery, openedAt int64) attr.Stamp {
 	if d.occurredAt > d.export.OccurredAt+int64(time.Second) {
-		return named.Stamp{At: max(d.export.OccurredAt, openedAt)} // an earlier value would belong to a former delivery
+		return attr.Stamp{At: max(d.export.OccurredAt, openedAt)} // an earlier value would belong to a former delivery
 	}
-	return named.Stamp{At: d.occurredAt, Sequence: d.sequence, Rank: uint8(d.status)}
+	return attr.Stamp{At: d.occurredAt, Sequence: d.sequence, Rank: uint8(d.status)}
 }

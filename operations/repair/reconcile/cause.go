@@ -18,7 +18,7 @@ const (
 	causeMarked        = "marked_removed"
 	causeNotExported   = "not_exported"
 	causeEventTime     = "event_time"
-	causeAttributes    = "event_attributes"
+	causeDimensions    = "event_attributes"
 	causeSchedule      = "event_schedule"
 	causeSince         = "status_time"
 	causeNewerEvent    = "newer_event"
@@ -48,8 +48,8 @@ func (c *comparer) cause(d *delivery, v verdict, st counting.RowState) string {
 		return causeNotExported
 	case d.export == nil:
 		return causeMissedEvent
-	case v == otherAttributes:
-		return causeAttributes
+	case v == otherDimensions:
+		return causeDimensions
 	case v == otherSchedule:
 		return causeSchedule
 	case v == otherSince:
@@ -108,7 +108,7 @@ func advice(cause string) string {
 		causeMarked:        "the export marks the row as removed",
 		causeNotExported:   "closed in deliverystat, but not in the export; the row is deleted, or the query leaves it out",
 		causeEventTime:     "the closing has another time in deliverystat",
-		causeAttributes:    "the events lack the exported value, or have another",
+		causeDimensions:    "the events lack the exported value, or have another",
 		causeSchedule:      "the events lack the exported promised or start time, or have another",
 		causeSince:         "the status began at another time in deliverystat",
 		causeNewerEvent:    "an event that is dated after the row contradicts it",

@@ -25,7 +25,7 @@ const (
 	closedOnlyHere
 	otherStatus
 	otherClosing
-	otherAttributes
+	otherDimensions
 	otherSchedule
 	otherSince
 )
@@ -126,8 +126,8 @@ func (c *comparer) difference(d *delivery, st counting.RowState) verdict {
 	switch {
 	case closing && c.closingChangesCounts(d):
 		return otherClosing
-	case len(c.otherAttributes(d)) > 0:
-		return otherAttributes
+	case len(c.otherDimensions(d)) > 0:
+		return otherDimensions
 	case len(c.otherSchedule(d)) > 0:
 		return otherSchedule
 	case !st.Closed && c.compareSince(d) == sinceDiffers:

@@ -121,8 +121,8 @@ func (c *comparer) mustStateClosing(d *delivery, e *model.Event, closedAt int64)
 // nil if no event can do that. An event more than the allowed lateness after the closing can start a new delivery,
 // which inherits nothing from the closed delivery.
 //
-// So the correction repeats the table's attributes wherever the exported row has no value. The exception is a new
-// delivery whose row has the lifecycle's first status: the ID was reused, and only the row's attributes apply.
+// So the correction repeats the table's dimensions wherever the exported row has no value. The exception is a new
+// delivery whose row has the lifecycle's first status: the ID was reused, and only the row's dimensions apply.
 //
 // Example: the allowed lateness is one hour, and the table has a final DELIVERED at 10:00. An export as of 12:00 has
 // PICKED_UP at 10:30. If stream time is 12:00 too, the result is the first status and PICKED_UP, both just after 11:00.
@@ -154,8 +154,8 @@ func (c *comparer) replaceClosing(d *delivery, e model.Event) []model.Event {
 		corrections.Supersede(s, &e, new(d.key())) // gives e a sequence number that follows the table's
 	}
 	if !c.reusesID(d) {
-		for a, value := range d.attributes {
-			e.Attributes[a] = cmp.Or(e.Attributes[a], value)
+		for a, value := range d.dimensions {
+			e.Dimensions[a] = cmp.Or(e.Dimensions[a], value)
 		}
 	}
 	if !restart || startsNew {

@@ -33,7 +33,7 @@ func (x *exampleTable) published() string {
 	c := x.comparer()
 	for e := range c.corrections(c.report(model.Position{}), x.options().CloseMissing, &model.Correction{}) {
 		mark := e.Correction
-		words := []string{x.settings.Lifecycle.Name(e.Status), clock(e.OccurredAt), e.Attributes[model.Region], mark.Kind}
+		words := []string{x.settings.Lifecycle.Name(e.Status), clock(e.OccurredAt), e.Dimensions[model.Region], mark.Kind}
 		for i, at := range []time.Time{mark.ClosedAt, mark.Since, mark.LastEventAt} {
 			if !at.IsZero() {
 				words = append(words, []string{"closed=", "since=", "last="}[i]+clock(at.UnixNano()))

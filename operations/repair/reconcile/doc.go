@@ -42,7 +42,7 @@
 // # Files
 //
 // ledger.go holds both sides, and compare.go finds the differences. precedence.go and repair.go decide which of them
-// are corrected, and correct.go with which events. The files attribute*.go do the same for named attributes.
+// are corrected, and correct.go with which events. The files attribute*.go do the same for attributes.
 // Only run.go, attributerun.go, deadletters.go and record.go use Kafka.
 //
 // # Exports and reports

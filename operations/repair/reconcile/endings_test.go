@@ -23,7 +23,7 @@ const day = int64(24 * time.Hour)
 func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		s := counting.DefaultSettings()
-		s.Lifecycle, s.Dimensions = rapid.SampledFrom(processorstest.Lifecycles()).Draw(t, "lifecycle"), []model.Attribute{model.Region}
+		s.Lifecycle, s.Dimensions = rapid.SampledFrom(processorstest.Lifecycles()).Draw(t, "lifecycle"), []model.Dimension{model.Region}
 		s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
 		s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, time.Minute}).Draw(t, "skew")
 		decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
@@ -34,7 +34,7 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 			return &model.Event{DeliveryID: id, Status: status, OccurredAt: at, Sequence: sequence, Sequenced: true}
 		}
 		created := event("a", "CREATED", epoch-day/2, 1)
-		created.Attributes[model.Region] = "seoul"
+		created.Dimensions[model.Region] = "seoul"
 		w.publish(t, created)
 		w.publish(t, event("a", "DELIVERED", epoch, 2))
 		last := epoch
@@ -85,9 +85,9 @@ func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
 		st := s.RowState(got, w.table.StreamTime())
 		require.Equal(t, name, s.Lifecycle.Name(st.Status))
 		if reused := name == "CREATED" && row.OccurredAt > epoch+day; reused {
-			require.Empty(t, got.Attributes[model.Region].Value)
+			require.Empty(t, got.Dimensions[model.Region].Value)
 		} else {
-			require.Equal(t, "seoul", got.Attributes[model.Region].Value)
+			require.Equal(t, "seoul", got.Dimensions[model.Region].Value)
 		}
 		require.Equal(t, st.Closed && !updatedAt && row.OccurredAt > now-day, st.Closed && st.ClosedAt > now-day, "closed today")
 		require.Equal(t, now, w.table.StreamTime().Time)

@@ -6,20 +6,20 @@ import (
 	"deliverystat/model"
 )
 
-// This file decides what an export proves about attributes, and about the deliveries that the export lacks.
+// This file decides what an export proves about dimensions, and about the deliveries that the export lacks.
 
 // few is how many deliveries can be absent or changed without any suspicion about the export.
 const few = 10
 
-// otherAttributes returns the attributes that the export proves wrong. An attribute that no event carries would differ
-// in every new delivery. So such an attribute is returned only if it is a dimension, by which deliveries are counted.
-func (c *comparer) otherAttributes(d *delivery) (wrong []model.Attribute) {
+// otherDimensions returns the dimensions that the export proves wrong. A dimension that no event carries would differ
+// in every new delivery. So such a dimension is returned only if deliveries are counted by it.
+func (c *comparer) otherDimensions(d *delivery) (wrong []model.Dimension) {
 	closedBeforeWindow := c.settings.Lifecycle.Terminal(d.status) && !c.counts(d.closedAt)
-	if d.attributes == nil || d.ended || closedBeforeWindow {
+	if d.dimensions == nil || d.ended || closedBeforeWindow {
 		return nil
 	}
-	for i, value := range d.export.Event().Attributes {
-		if a := model.Attribute(i); contradicts(value, d.attributes[a]) && (c.carried[a] || slices.Contains(c.settings.Dimensions, a)) {
+	for i, value := range d.export.Event().Dimensions {
+		if a := model.Dimension(i); contradicts(value, d.dimensions[a]) && (c.carried[a] || slices.Contains(c.settings.Dimensions, a)) {
 			wrong = append(wrong, a)
 		}
 	}

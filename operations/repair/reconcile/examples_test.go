@@ -15,6 +15,7 @@ import (
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
 	"deliverystat/internal/humanize"
+	"deliverystat/internal/timeparse"
 	"deliverystat/model"
 	"deliverystat/operations/repair/corrections"
 	"deliverystat/processors"
@@ -113,7 +114,7 @@ func (x example) count(t *testing.T) *exampleTable {
 		s.Lateness = 28 * 24 * time.Hour
 		s.AbandonAfter = s.Lateness
 	}
-	s.Dimensions = []model.Attribute{model.Region}
+	s.Dimensions = []model.Dimension{model.Region}
 	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	table := &exampleTable{
@@ -179,7 +180,7 @@ func (x *exampleTable) options() *Options {
 		Records:       strings.Contains(x.flags, "--record"),
 		Partial:       strings.Contains(x.flags, "--partial"),
 		RemoveMissing: strings.Contains(x.flags, "--remove-missing"),
-		Zone:          model.Zone(cmp.Or(x.zone, "UTC")),
+		Zone:          timeparse.Zone(cmp.Or(x.zone, "UTC")),
 		Limits:        &model.Limits{Status: map[model.Status]time.Duration{pickedUp: exampleStuckAfter}},
 	}
 	if strings.Contains(x.flags, "--close-missing") {

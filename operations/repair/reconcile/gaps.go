@@ -195,7 +195,7 @@ func (g *gaps) addUnread(d *delivery) {
 
 func (g *gaps) addDimensions(d *delivery) {
 	for _, a := range g.settings.Dimensions {
-		if g.columns[a] && d.export.Event().Attributes[a] == "" && !slices.Contains(g.unread[d.id], a.String()) {
+		if g.columns[a] && d.export.Event().Dimensions[a] == "" && !slices.Contains(g.unread[d.id], a.String()) {
 			g.note(a.String()+" of %d deliveries (the cell is empty)", a.String(), comparison.CoversTimes)
 		}
 	}

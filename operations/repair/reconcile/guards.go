@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"deliverystat/internal/humanize"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 	"deliverystat/operations/repair/corrections"
 )
@@ -82,7 +83,7 @@ func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusa
 // region. The added deliveries would be in no region. A repair is not refused, because a job must not stop for a spare
 // column.
 func (c *comparer) checkUnreadDimension(r *Report) *corrections.Refusal {
-	lacking := slices.IndexFunc(c.settings.Dimensions, func(a model.Attribute) bool { return c.carried[a] && !c.columns[a] })
+	lacking := slices.IndexFunc(c.settings.Dimensions, func(a model.Dimension) bool { return c.carried[a] && !c.columns[a] })
 	if c.repairs || lacking < 0 || len(c.unreadColumns) == 0 {
 		return nil
 	}
@@ -94,7 +95,7 @@ func (c *comparer) checkUnreadDimension(r *Report) *corrections.Refusal {
 	}
 	return corrections.GuardMissingRegion.Refuse("the export would add %s without the %s that the events have, and these columns were not read: %.200s; "+
 		"export the right column AS %[2]s, or leave the others out",
-		humanize.Count(added, "delivery"), c.settings.Dimensions[lacking], model.Printable(strings.Join(c.unreadColumns, ", ")))
+		humanize.Count(added, "delivery"), c.settings.Dimensions[lacking], plaintext.Printable(strings.Join(c.unreadColumns, ", ")))
 }
 
 // checkMassClose rejects an export that may be empty, cut off or older than --as-of says. newer is the number of
@@ -154,14 +155,14 @@ func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
 	if absent[g] < minGroup {
 		return nil
 	}
-	ignored := r.ignoredAmong(func(d *Difference) bool { return c.others[d.ID].groups.Value()[g.attribute] == g })
-	members := fmt.Sprintf("%d deliveries whose %s is %q", absent[g], g.attribute, g.value)
+	ignored := r.ignoredAmong(func(d *Difference) bool { return c.others[d.ID].groups.Value()[g.dimension] == g })
+	members := fmt.Sprintf("%d deliveries whose %s is %q", absent[g], g.dimension, g.value)
 	refuse := corrections.GuardMissingRegion.Refuse
 	switch lacking := absent[g] - len(ignored); {
 	case len(ignored) == 0:
-		return refuse("the export lacks all %s: export every %s", members, g.attribute)
+		return refuse("the export lacks all %s: export every %s", members, g.dimension)
 	case lacking >= minGroup:
-		return refuse("the export lacks %d of the %s: export every %s; besides, %s", lacking, members, g.attribute, c.describeIgnored(ignored))
+		return refuse("the export lacks %d of the %s: export every %s; besides, %s", lacking, members, g.dimension, c.describeIgnored(ignored))
 	default:
 		return refuse("all %s would end: %s", members, c.describeIgnored(ignored))
 	}
@@ -176,9 +177,9 @@ func (c *comparer) checkRenamedGroups(r *Report) *corrections.Refusal {
 	}
 	renamed := map[renaming]int{}
 	for i := range r.Differences {
-		if d := c.lookup(r.Differences[i].ID); r.Differences[i].kind == otherAttributes && d.correctedAsOf == 0 {
-			for _, a := range c.otherAttributes(&d) {
-				from, to := group{a, d.attributes[a]}, c.exportedEvent(&d).Attributes[a]
+		if d := c.lookup(r.Differences[i].ID); r.Differences[i].kind == otherDimensions && d.correctedAsOf == 0 {
+			for _, a := range c.otherDimensions(&d) {
+				from, to := group{a, d.dimensions[a]}, c.exportedEvent(&d).Dimensions[a]
 				if c.groups[from] != nil && c.groups[group{a, to}] == nil {
 					renamed[renaming{from, to}]++
 				}
@@ -188,14 +189,14 @@ func (c *comparer) checkRenamedGroups(r *Report) *corrections.Refusal {
 	for _, k := range slices.SortedFunc(maps.Keys(renamed), func(a, b renaming) int { return cmp.Or(renamed[b]-renamed[a], cmp.Compare(a.to, b.to)) }) {
 		if renamed[k] >= minGroup && !c.groups[k.from].named {
 			return corrections.GuardMissingRegion.Refuse("the export has the %s %q for %d deliveries whose events have %q, and lacks that name: "+
-				"check its spelling and encoding", k.from.attribute, k.to, renamed[k], k.from.value)
+				"check its spelling and encoding", k.from.dimension, k.to, renamed[k], k.from.value)
 		}
 	}
 	return nil
 }
 
 // checkMassChange rejects an export that seems to have a wrong column or other IDs. Corrections for lost events move
-// deliveries forward and fill empty attributes. Such corrections rarely contradict real events, so many contradictions
+// deliveries forward and fill empty dimensions. Such corrections rarely contradict real events, so many contradictions
 // suggest a wrong export.
 //
 // Reopening an abandoned delivery contradicts no real event, and does not count. Neither does changing an earlier
@@ -207,8 +208,8 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 		switch d := c.lookup(diff.ID); {
 		case diff.Cause == causeMarked:
 			marked++
-		case diff.Cause == causeAttributes && d.correctedAsOf == 0:
-			if slices.ContainsFunc(c.otherAttributes(&d), func(a model.Attribute) bool { return d.attributes[a] != "" }) {
+		case diff.Cause == causeDimensions && d.correctedAsOf == 0:
+			if slices.ContainsFunc(c.otherDimensions(&d), func(a model.Dimension) bool { return d.dimensions[a] != "" }) {
 				replaced++
 			}
 		case diff.Cause == causeSince && d.correctedAsOf == 0:

@@ -151,7 +151,7 @@ func (c *comparer) changeOf(difference *Difference) comparison.Change {
 	}
 	switch {
 	case row == nil:
-	case difference.kind == otherAttributes, difference.kind == otherSchedule:
+	case difference.kind == otherDimensions, difference.kind == otherSchedule:
 		change.LacksStart = d.opened == 0 && c.onlyAddsValues(&d)
 		if change.LacksStart && row.OccurredAt > d.occurredAt+c.tolerance() { // a statement may have added the values
 			change.StepAt = time.Unix(0, row.OccurredAt)
@@ -165,9 +165,9 @@ func (c *comparer) changeOf(difference *Difference) comparison.Change {
 	return change
 }
 
-// onlyAddsValues reports whether the table has no value for any of the attributes and times that differ.
+// onlyAddsValues reports whether the table has no value for any of the dimensions and times that differ.
 func (c *comparer) onlyAddsValues(d *delivery) bool {
-	hasAttribute := func(a model.Attribute) bool { return d.attributes[a] != "" }
+	hasDimension := func(a model.Dimension) bool { return d.dimensions[a] != "" }
 	hasTime := func(i int) bool { return d.schedule[i] != 0 }
-	return !slices.ContainsFunc(c.otherAttributes(d), hasAttribute) && !slices.ContainsFunc(c.otherSchedule(d), hasTime)
+	return !slices.ContainsFunc(c.otherDimensions(d), hasDimension) && !slices.ContainsFunc(c.otherSchedule(d), hasTime)
 }

@@ -13,7 +13,7 @@ import (
 	"deliverystat/operations/repair/corrections"
 )
 
-type attributes = [model.NumAttributes]string
+type dimensions = [model.NumDimensions]string
 
 // ledger has the export's and the table's state of each delivery. A ledger takes some 200 bytes for each exported row,
 // and as much for each row that only the table has.
@@ -26,9 +26,9 @@ type ledger struct {
 	texts    *corrections.TextCheck
 	unread   map[string][]string          // see corrections.File
 	later    map[string][]corrections.Row // by ID: rows long after a final status; see choose
-	// attributes has the table's attributes, by the index in exported. To save memory, a delivery has an entry only if
-	// the export has another value of an attribute, or contradicts the table's terminal status.
-	attributes map[int32]*attributes
+	// dimensions has the table's dimensions, by the index in exported. To save memory, a delivery has an entry only if
+	// the export has another value of a dimension, or contradicts the table's terminal status.
+	dimensions map[int32]*dimensions
 	others     map[string]tableOnlyRow // not in the export
 
 	// timeless has the deliveries whose row has no usable time. They are in neither exported nor others.
@@ -38,13 +38,13 @@ type ledger struct {
 	unreadColumns  []string        // likewise
 	ignored        corrections.IgnoredStatuses
 
-	named           corrections.Attributes
-	tableAttributes []tableAttributes // by the index in exported; nil unless the export has a column of a named attribute
+	attributes      corrections.Attributes
+	tableAttributes []tableAttributes // by the index in exported; nil unless the export has a column of an attribute
 
 	spellings corrections.ValueSpellings
 	groups    map[group]*groupState
-	columns   [model.NumAttributes]bool // the export has a value
-	carried   [model.NumAttributes]bool // an event has had a value
+	columns   [model.NumDimensions]bool // the export has a value
+	carried   [model.NumDimensions]bool // an event has had a value
 
 	inputStart int64 // see corrections.Table.InputStart
 
@@ -79,7 +79,7 @@ type ledger struct {
 // tableOnlyRow is a row of the table that the export lacks.
 type tableOnlyRow struct {
 	tableRow
-	groups unique.Handle[[model.NumAttributes]*groupState] // nil where an attribute forms no group
+	groups unique.Handle[[model.NumDimensions]*groupState] // nil where a dimension forms no group
 }
 
 // timelessRow is an exported row without a usable time, which cannot be ordered among the events.
@@ -92,7 +92,7 @@ type timelessRow struct {
 
 // group is a region, or a value of another dimension.
 type group struct {
-	attribute model.Attribute
+	dimension model.Dimension
 	value     string
 }
 
@@ -105,12 +105,12 @@ type groupState struct {
 // newLedger takes ownership of the rows of file.
 func newLedger(s *counting.Settings, file *corrections.File) *ledger {
 	l := &ledger{
-		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]tableOnlyRow{}, groups: map[group]*groupState{},
+		settings: s, exported: file.Rows[:0], dimensions: map[int32]*dimensions{}, others: map[string]tableOnlyRow{}, groups: map[group]*groupState{},
 		reuse: counting.ReuseRule{Lifecycle: s.Lifecycle, Lateness: s.Lateness}, unread: file.Unread, later: map[string][]corrections.Row{},
 		newest: model.None, oldestClosed: model.None, inputStart: model.None, outcomes: make([]bool, s.Lifecycle.Len()),
 		zone: time.UTC, limits: &model.Limits{}, spellings: corrections.ValueSpellings{},
 		timeless: map[string]timelessRow{}, ambiguous: file.Ambiguous, loneOccurredAt: file.LoneOccurredAt,
-		ignored: file.IgnoredStatuses, named: file.Attributes, unreadColumns: file.UnreadColumns,
+		ignored: file.IgnoredStatuses, attributes: file.Attributes, unreadColumns: file.UnreadColumns,
 	}
 	for id, status := range file.Timeless {
 		l.timeless[id] = timelessRow{status: status}
@@ -134,7 +134,7 @@ func newLedger(s *counting.Settings, file *corrections.File) *ledger {
 				l.oldestClosed = at
 			}
 		}
-		for a, value := range e.Attributes {
+		for a, value := range e.Dimensions {
 			l.columns[a] = l.columns[a] || value != ""
 		}
 		if i, repeated := l.index.Add(e.DeliveryID, int32(len(l.exported))); repeated {
@@ -147,7 +147,7 @@ func newLedger(s *counting.Settings, file *corrections.File) *ledger {
 		l.choose(i, slices.Insert(rows, 0, l.exported[i]))
 	}
 	l.tableRow, l.precision = make([]tableRow, len(l.exported)), units[0]
-	if l.named.HasColumns() {
+	if l.attributes.HasColumns() {
 		l.tableAttributes = make([]tableAttributes, len(l.exported))
 	}
 	l.latest = l.newest
@@ -194,7 +194,7 @@ func (l *ledger) configure(o *Options) {
 // visit implements corrections.Visitor.
 func (l *ledger) visit(id string, partition int32, row *model.Row) {
 	l.spellings.Add(row)
-	l.named.Visit(l.settings.Lifecycle, id, row)
+	l.attributes.Visit(l.settings.Lifecycle, id, row)
 	if t, found := l.timeless[id]; found {
 		t.agrees = row != nil && row.Latest.Status == t.status
 		t.live = row != nil && !l.settings.Lifecycle.Terminal(row.Latest.Status)
@@ -205,14 +205,14 @@ func (l *ledger) visit(id string, partition int32, row *model.Row) {
 		return
 	}
 	i, exported := l.texts.Find(id, row)
-	var groups [model.NumAttributes]*groupState
-	for a := model.Attribute(0); row != nil && a < model.NumAttributes; a++ {
-		value := row.Attributes[a].Value
+	var groups [model.NumDimensions]*groupState
+	for a := model.Dimension(0); row != nil && a < model.NumDimensions; a++ {
+		value := row.Dimensions[a].Value
 		l.carried[a] = l.carried[a] || value != "" && row.Corrections == ""
 		if value != "" && (a == model.Region || slices.Contains(l.settings.Dimensions, a)) {
 			groups[a] = l.group(a, value)
 			groups[a].exported = groups[a].exported || exported
-			groups[a].named = groups[a].named || exported && !contradicts(l.exported[i].Event().Attributes[a], value)
+			groups[a].named = groups[a].named || exported && !contradicts(l.exported[i].Event().Dimensions[a], value)
 		}
 	}
 	switch {
@@ -225,7 +225,7 @@ func (l *ledger) visit(id string, partition int32, row *model.Row) {
 	}
 }
 
-func (l *ledger) group(a model.Attribute, value string) *groupState {
+func (l *ledger) group(a model.Dimension, value string) *groupState {
 	g := l.groups[group{a, value}]
 	if g == nil {
 		g = &groupState{group: group{a, strings.Clone(value)}}
@@ -260,7 +260,7 @@ func (l *ledger) needsEnding(i int32) bool {
 
 // set records the table's state of an exported delivery.
 func (l *ledger) set(i, partition int32, row *model.Row) {
-	delete(l.attributes, i)
+	delete(l.dimensions, i)
 	l.setAttributes(i, row)
 	l.tableRow[i] = tableRow{}
 	if row == nil {
@@ -271,38 +271,38 @@ func (l *ledger) set(i, partition int32, row *model.Row) {
 	l.tableRow[i].relateTo(&l.exported[i], l.settings, row)
 	e := l.exported[i].Event()
 	keep := l.settings.Lifecycle.Terminal(row.Latest.Status) && row.Latest.Status != e.Status
-	for a, value := range e.Attributes {
-		keep = keep || value != "" && value != row.Attributes[a].Value
+	for a, value := range e.Dimensions {
+		keep = keep || value != "" && value != row.Dimensions[a].Value
 	}
 	if keep {
-		kept := new(attributes)
+		kept := new(dimensions)
 		for a := range kept {
-			kept[a] = strings.Clone(row.Attributes[a].Value)
+			kept[a] = strings.Clone(row.Dimensions[a].Value)
 		}
-		l.attributes[i] = kept
+		l.dimensions[i] = kept
 	}
 }
 
 // contradicts reports whether an exported value proves the table's value wrong. An empty cell proves nothing, because
-// no event can clear an attribute. Neither does another spelling of the same value.
+// no event can clear a dimension. Neither does another spelling of the same value.
 func contradicts(exported, table string) bool {
 	return exported != "" && exported != table && corrections.PlainValue(exported) != corrections.PlainValue(table)
 }
 
-// exportedEvent returns the event of a delivery's exported row. Its attributes have the spelling that they have in the
+// exportedEvent returns the event of a delivery's exported row. Its dimensions have the spelling that they have in the
 // delivery's own events, or else in those of other deliveries. A new value loses its padding.
 func (l *ledger) exportedEvent(d *delivery) model.Event {
 	e := d.export.Event()
-	if d.present && d.attributes == nil {
+	if d.present && d.dimensions == nil {
 		return e
 	}
-	for a, value := range e.Attributes {
-		e.Attributes[a] = strings.TrimSpace(value)
+	for a, value := range e.Dimensions {
+		e.Dimensions[a] = strings.TrimSpace(value)
 	}
 	l.spellings.Restore(&e)
-	for a, value := range e.Attributes {
-		if d.attributes != nil && value != "" && !contradicts(value, d.attributes[a]) {
-			e.Attributes[a] = d.attributes[a]
+	for a, value := range e.Dimensions {
+		if d.dimensions != nil && value != "" && !contradicts(value, d.dimensions[a]) {
+			e.Dimensions[a] = d.dimensions[a]
 		}
 	}
 	return e
@@ -313,12 +313,12 @@ type delivery struct {
 	id         string
 	export     *corrections.Row // nil if the export lacks the delivery, or marks the row as removed
 	marked     *corrections.Row // the exported row if that row is marked as removed; otherwise nil
-	attributes *attributes      // see ledger.attributes
+	dimensions *dimensions      // see ledger.dimensions
 	tableRow
 }
 
 func (l *ledger) at(i int32) delivery {
-	d := delivery{id: l.exported[i].ID(), export: &l.exported[i], attributes: l.attributes[i], tableRow: l.tableRow[i]}
+	d := delivery{id: l.exported[i].ID(), export: &l.exported[i], dimensions: l.dimensions[i], tableRow: l.tableRow[i]}
 	if d.export.Removed {
 		d.export, d.marked = nil, d.export
 	}

@@ -117,7 +117,7 @@ func TestACorrectionKeepsTheBlanksOfAGroup(t *testing.T) {
 
 	require.Empty(t, findings(table.report()))
 	for id, want := range map[string]string{"a": "west  ", "b": "east", "c": "west  ", "d": "east "} {
-		require.Equal(t, want, table.partitions[partitionOf(id)].Row(id).Attributes[model.Region].Value, id)
+		require.Equal(t, want, table.partitions[partitionOf(id)].Row(id).Dimensions[model.Region].Value, id)
 	}
 }
 
@@ -133,7 +133,7 @@ func TestAnExportStartsNoGroupWithADamagedValue(t *testing.T) {
 		table.apply()
 
 		row := table.partitions[partitionOf("b")].Row("b")
-		require.Equal(t, want, row.Attributes[model.Region].Value, "%q", cell)
+		require.Equal(t, want, row.Dimensions[model.Region].Value, "%q", cell)
 		require.Equal(t, "ASSIGNED", model.BuiltinLifecycle().Name(row.Latest.Status), "%q", cell)
 	}
 }

@@ -17,7 +17,7 @@ import (
 func (v verdict) name() string {
 	return map[verdict]string{
 		missing: "missing", liveOnlyHere: "live_only_here", closedOnlyHere: "closed_only_here",
-		otherStatus: "other_status", otherClosing: "other_closed_at", otherAttributes: "other_attributes", otherSchedule: "other_schedule",
+		otherStatus: "other_status", otherClosing: "other_closed_at", otherDimensions: "other_attributes", otherSchedule: "other_schedule",
 		otherSince: "other_since",
 	}[v]
 }

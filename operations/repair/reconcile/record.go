@@ -83,7 +83,7 @@ func (r *Report) verdict() *comparison.Run {
 }
 
 // key identifies a difference across runs: two runs give the same key if a delivery differs in the same way. The key of
-// a wrong attribute or time omits the status, because that fault persists while the status advances.
+// a wrong dimension or time omits the status, because that fault persists while the status advances.
 func (d *Difference) key() uint32 {
 	way := d.kind.name()
 	if d.kind == otherStatus || d.kind == liveOnlyHere {

@@ -41,7 +41,7 @@ type Report struct {
 	Notes       []string     `json:"notes"`
 	Differences []Difference `json:"-"` // ordered by ID
 
-	// Attributes is nil unless the export has a column of a named attribute. No other field includes its differences.
+	// Attributes is nil unless the export has a column of an attribute. No other field includes its differences.
 	Attributes *AttributeReport `json:"attributes,omitempty"`
 	refused    bool             // a guard has refused the corrections of a job
 
@@ -370,8 +370,8 @@ func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Differ
 		details = append(details, "since "+bothTimes())
 	}
 	if v >= otherClosing {
-		for _, a := range c.otherAttributes(d) {
-			details = append(details, fmt.Sprintf("%s %q, deliverystat %q", a, d.export.Event().Attributes[a], d.attributes[a]))
+		for _, a := range c.otherDimensions(d) {
+			details = append(details, fmt.Sprintf("%s %q, deliverystat %q", a, d.export.Event().Dimensions[a], d.dimensions[a]))
 		}
 		details = append(details, c.describeSchedule(d)...)
 	}

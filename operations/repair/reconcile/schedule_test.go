@@ -185,12 +185,12 @@ func TestAClosingThatAnEventHasDatedIsStillJudgedAfterACorrection(t *testing.T) 
 		p := emptyShop(t, epoch+3*hour)
 		l := p.settings.Lifecycle
 		e := model.Event{DeliveryID: "a", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
-		e.Attributes[model.Region] = "north"
+		e.Dimensions[model.Region] = "north"
 		p.publish(t, new(e))
 		e.Status, _ = l.Lookup("DELIVERED")
 		e.OccurredAt = epoch + 2*hour
 		p.publish(t, new(e))
-		e.Attributes[model.Region], e.OccurredAt = "south", e.OccurredAt+int64(rapid.IntRange(0, 1).Draw(t, "later"))*hour/2
+		e.Dimensions[model.Region], e.OccurredAt = "south", e.OccurredAt+int64(rapid.IntRange(0, 1).Draw(t, "later"))*hour/2
 		x := &export{at: p.now}
 		x.add(e)
 		x.rows[0].Updated = true

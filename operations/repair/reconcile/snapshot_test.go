@@ -38,7 +38,7 @@ func drawCommits(t *rapid.T, l *model.Lifecycle) (commits []commit, lossy map[st
 				c.Status = status
 				c.since = c.OccurredAt
 			}
-			c.Attributes[model.Region] = rapid.SampledFrom([]string{"seoul", "busan"}).Draw(t, "region")
+			c.Dimensions[model.Region] = rapid.SampledFrom([]string{"seoul", "busan"}).Draw(t, "region")
 			c.PromisedBy = epoch + rapid.SampledFrom([]int64{hour, day}).Draw(t, "promise")
 			c.silent = rapid.IntRange(0, 9).Draw(t, "loss") == 9
 			lossy[c.DeliveryID] = lossy[c.DeliveryID] || c.silent

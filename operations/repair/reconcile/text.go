@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"deliverystat/internal/humanize"
+	"deliverystat/internal/plaintext"
 	"deliverystat/internal/terminal"
-	"deliverystat/model"
 )
 
 const (
@@ -82,7 +82,7 @@ func (r *Report) printList(out *terminal.Printer) {
 func (d *Difference) describeCause() string {
 	text := d.Cause
 	if d.detail() != "" {
-		text += " (" + model.Printable(d.detail()) + ")"
+		text += " (" + plaintext.Printable(d.detail()) + ")"
 	}
 	if d.Corrected {
 		text += ", corrected"
@@ -154,7 +154,7 @@ func (v verdict) phrase() string {
 		closedOnlyHere:  "closed only in deliverystat",
 		otherStatus:     "in another status",
 		otherClosing:    "with another closing time",
-		otherAttributes: "with other attributes",
+		otherDimensions: "with other attributes",
 		otherSchedule:   "with another promised or start time",
 		otherSince:      "with another start of their status",
 	}[v]

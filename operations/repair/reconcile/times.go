@@ -181,8 +181,8 @@ func (c *comparer) hasLatestTime(d *delivery) bool {
 
 // stuck reports whether a delivery whose status began at since had waited too long when the export was taken.
 func (c *comparer) stuck(d *delivery, since int64) bool {
-	attributes := d.export.Event().Attributes
-	return c.limits.StuckAt(d.status, &attributes, max(since, d.schedule[startsAt]), c.asOf) < c.asOf
+	dimensions := d.export.Event().Dimensions
+	return c.limits.StuckAt(d.status, &dimensions, max(since, d.schedule[startsAt]), c.asOf) < c.asOf
 }
 
 // sinceToState returns the start time that a correction to the exported live status must state explicitly. The result

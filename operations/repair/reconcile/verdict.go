@@ -38,14 +38,14 @@ func (r *Report) printVerdict(out *terminal.Printer, s Sequel) {
 	if r.Protected > 0 {
 		out.Line("Check: %s.", comparison.DescribeProtected(int64(r.Protected)))
 	}
-	attributesDiffer := r.Attributes != nil && r.Attributes.Differences > 0
-	if attributesDiffer {
+	dimensionsDiffer := r.Attributes != nil && r.Attributes.Differences > 0
+	if dimensionsDiffer {
 		out.Line("Attributes differ in %s, which changes no count per status.", humanize.Count(r.Attributes.Differences, "delivery"))
 	}
 	switch advice := r.adviceOnRemaining(); {
 	case advice != "":
 		out.Line("Next: %s.", advice)
-	case !r.Applied && (remaining > 0 || attributesDiffer):
+	case !r.Applied && (remaining > 0 || dimensionsDiffer):
 		out.Line("If the export is right, --repair corrects what lost or wrong events have caused.")
 		if caution := r.repairCaution(s.Suspect); caution != "" {
 			out.Line("Caution: %s.", caution)

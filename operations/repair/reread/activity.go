@@ -31,7 +31,7 @@ type activity struct {
 	duringShift, shifted int64
 
 	fields     []feed.Review // one for each incident of a missing field in known
-	dimensions []string      // the attributes by which deliveries are counted
+	dimensions []string      // the dimensions by which deliveries are counted
 }
 
 // add records a valid event and the event's shift. timestamp is the record timestamp in milliseconds.

@@ -5,22 +5,22 @@ import (
 
 	"deliverystat/counting"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
-// This file corrects named attributes. An event is the same with any named attributes, so a replacement retracts no
+// This file corrects attributes. An event is the same with any attributes, so a replacement retracts no
 // event for their sake. It names the wrong values instead, and the values that reconcile has repaired stay.
 
-// dropFormerValues removes the named attributes of the earlier readings of the events that a replacement has added.
+// dropFormerValues removes the attributes of the earlier readings of the events that a replacement has added.
 func (d *delivery) dropFormerValues(earlier, added []tracedEvent) {
 	isAdded := make(map[eventKey]bool, len(added))
 	for i := range added {
 		isAdded[added[i].key()] = true
 	}
 	for i := range earlier {
-		if e := &earlier[i]; e.Named != "" && isAdded[e.key()] {
+		if e := &earlier[i]; e.Attributes != "" && isAdded[e.key()] {
 			d.replaced = append(d.replaced, e.Event)
-			e.Named = ""
+			e.Attributes = ""
 		}
 	}
 }
@@ -28,10 +28,10 @@ func (d *delivery) dropFormerValues(earlier, added []tracedEvent) {
 // readings are the events of a delivery, as one profile has read them.
 type readings []model.Event
 
-// values returns the named attributes that the events give to known, in the order of their arrival. known may be nil.
-func (events readings) values(s *counting.Settings, known *model.Row) named.Values {
+// values returns the attributes that the events give to known, in the order of their arrival. known may be nil.
+func (events readings) values(s *counting.Settings, known *model.Row) attr.Values {
 	if !s.ProtectsValues() { // then the order is of no account, and no row is needed
-		return s.NamedOf(nil, events)
+		return s.AttributesOf(nil, events)
 	}
 	row := known
 	for i := range events {
@@ -40,16 +40,16 @@ func (events readings) values(s *counting.Settings, known *model.Row) named.Valu
 	if row == nil {
 		return ""
 	}
-	return row.Named
+	return row.Attributes
 }
 
-// summarizedValues returns the named attributes that the processor has made of the old readings, of which withValues are
-// those with named attributes. Under earlier settings, an overruled event may have replaced values.
-func (c *collection) summarizedValues(d *delivery, withValues readings) named.Values {
-	wasUnprotected := func(e tracedEvent) bool { return e.Named != "" && e.entry.earlier }
+// summarizedValues returns the attributes that the processor has made of the old readings, of which withValues are
+// those with attributes. Under earlier settings, an overruled event may have replaced values.
+func (c *collection) summarizedValues(d *delivery, withValues readings) attr.Values {
+	wasUnprotected := func(e tracedEvent) bool { return e.Attributes != "" && e.entry.earlier }
 	oldest := c.phases[d.partition][0].Settings
 	if !c.settings.ProtectsValues() || !oldest.ProtectsValues() && slices.ContainsFunc(d.old, wasUnprotected) {
-		return c.settings.NamedOf(nil, withValues)
+		return c.settings.AttributesOf(nil, withValues)
 	}
 	all := make(readings, len(d.old))
 	for i := range d.old {
@@ -59,19 +59,19 @@ func (c *collection) summarizedValues(d *delivery, withValues readings) named.Va
 }
 
 // carry reports whether one of the events has a value, at the value's time.
-func (events readings) carry(v *named.Value) bool {
+func (events readings) carry(v *attr.Value) bool {
 	return slices.ContainsFunc(events, func(e model.Event) bool {
-		its, found := named.Find(e.Named, v.Name)
+		its, found := attr.Find(e.Attributes, v.Name)
 		return e.OccurredAt == v.At && found && its.Text == v.Text
 	})
 }
 
-// readingsOf returns the events with named attributes before and after a replacement that adds some events.
+// readingsOf returns the events with attributes before and after a replacement that adds some events.
 func (d *delivery) readingsOf(s *scope, added []model.Event) (old, fresh readings) {
 	var superseded map[eventKey]bool
 	for i := range d.old {
 		e := &d.old[i]
-		if e.Named == "" {
+		if e.Attributes == "" {
 			continue
 		}
 		if superseded == nil {
@@ -83,25 +83,25 @@ func (d *delivery) readingsOf(s *scope, added []model.Event) (old, fresh reading
 		}
 	}
 	for i := range added {
-		if added[i].Named != "" {
+		if added[i].Attributes != "" {
 			fresh = append(fresh, added[i])
 		}
 	}
 	return old, fresh
 }
 
-// correctValues completes a replacement, so that the delivery gets the named attributes of the new readings. row and
+// correctValues completes a replacement, so that the delivery gets the attributes of the new readings. row and
 // ending may be nil.
 func (x *decision) correctValues(d *delivery, s *scope, c *collection, row, ending *model.Row, at counting.StreamTime) {
 	old, fresh := d.readingsOf(s, x.Add)
 	switch {
 	case row != nil:
-		x.formerValues = row.CurrentNamed()
+		x.formerValues = row.CurrentAttributes()
 		x.correctRow(d, c.settings, row, old, fresh)
 	case ending != nil:
-		x.formerValues = named.Merge(c.summarizedValues(d, old), d.repairs).Since(ending.OpenedAt())
-		x.AddNamed = d.repairs // an ending has lost them
-		if sameTexts(x.formerValues, named.Merge(fresh.values(c.settings, ending), d.repairs).Since(ending.OpenedAt())) {
+		x.formerValues = attr.Merge(c.summarizedValues(d, old), d.repairs).Since(ending.OpenedAt())
+		x.AddAttributes = d.repairs // an ending has lost them
+		if sameTexts(x.formerValues, attr.Merge(fresh.values(c.settings, ending), d.repairs).Since(ending.OpenedAt())) {
 			return
 		}
 		x.staleValues = !x.summarizeIfComplete(d, c.settings, ending, at)
@@ -113,8 +113,8 @@ func (x *decision) correctValues(d *delivery, s *scope, c *collection, row, endi
 // Example: ASSIGNED at 09:00 has the courier Kim, and PICKED_UP at 10:00 was read with the courier 17. If that event now
 // has no courier, 17 is retracted, and Kim returns.
 func (x *decision) correctRow(d *delivery, s *counting.Settings, row *model.Row, old, fresh readings) {
-	var wrong, repaired []named.Value
-	for v := range named.Stored(row.Named) {
+	var wrong, repaired []attr.Value
+	for v := range attr.Stored(row.Attributes) {
 		switch {
 		case fresh.carry(&v):
 		case old.carry(&v), readings(d.replaced).carry(&v):
@@ -128,24 +128,24 @@ func (x *decision) correctRow(d *delivery, s *counting.Settings, row *model.Row,
 			wrong = append(wrong, v)
 		}
 	}
-	x.RetractNamed, x.AddNamed = named.Of(wrong...), named.Of(repaired...)
+	x.RetractAttributes, x.AddAttributes = attr.Of(wrong...), attr.Of(repaired...)
 	if len(wrong) > 0 { // with --since, the replacement lacks the events whose values return
-		x.AddNamed = named.Merge(x.AddNamed, s.NamedOf(row, fresh))
+		x.AddAttributes = attr.Merge(x.AddAttributes, s.AttributesOf(row, fresh))
 	}
 }
 
 // hasOnlyNewReadingOf reports whether a source has retained the event of a stored value longer than the input has, and
 // that event now has the same attribute.
-func (d *delivery) hasOnlyNewReadingOf(v *named.Value) bool {
+func (d *delivery) hasOnlyNewReadingOf(v *attr.Value) bool {
 	return !slices.ContainsFunc(d.old, occursAt(v.At)) && slices.ContainsFunc(d.fresh, func(e tracedEvent) bool {
-		_, found := named.Find(e.Named, v.Name)
+		_, found := attr.Find(e.Attributes, v.Name)
 		return found && counting.StampOf(&e.Event) == v.Stamp
 	})
 }
 
 // stampAmong returns the stamp of a repaired value whose time is retracted. The value stays above the events of that
 // time. If those events have moved, it stays above all events.
-func stampAmong(events []model.Event, repaired named.Stamp) (stamp named.Stamp) {
+func stampAmong(events []model.Event, repaired attr.Stamp) (stamp attr.Stamp) {
 	keepsTime := slices.ContainsFunc(events, func(e model.Event) bool { return e.OccurredAt == repaired.At })
 	if keepsTime || len(events) == 0 {
 		stamp = repaired
@@ -153,29 +153,29 @@ func stampAmong(events []model.Event, repaired named.Stamp) (stamp named.Stamp) 
 	for i := range events {
 		its := counting.StampOf(&events[i])
 		if (!keepsTime || its.At == repaired.At) && its.Compare(stamp) >= 0 {
-			stamp = named.Above(its, its)
+			stamp = attr.Above(its, its)
 		}
 	}
 	return stamp
 }
 
-// valuesOfLatest returns the named attributes that the latest event of a row has carried, without their stamps.
-func valuesOfLatest(row *model.Row) named.Values {
-	var values []named.Value
-	for v := range named.Stored(row.Named) {
+// valuesOfLatest returns the attributes that the latest event of a row has carried, without their stamps.
+func valuesOfLatest(row *model.Row) attr.Values {
+	var values []attr.Value
+	for v := range attr.Stored(row.Attributes) {
 		if v.At == row.Latest.OccurredAt && v.Rank == uint8(row.Latest.Status) {
-			values = append(values, named.Value{Name: v.Name, Text: v.Text})
+			values = append(values, attr.Value{Name: v.Name, Text: v.Text})
 		}
 	}
-	return named.Of(values...)
+	return attr.Of(values...)
 }
 
-// sameTexts reports whether users see the same named attributes.
-func sameTexts(a, b named.Values) bool { return len(changedNames(a, b)) == 0 }
+// sameTexts reports whether users see the same attributes.
+func sameTexts(a, b attr.Values) bool { return len(changedNames(a, b)) == 0 }
 
 // changedNames returns the attributes whose texts differ, in alphabetical order.
-func changedNames(a, b named.Values) (names []string) {
-	for _, values := range []named.Values{a, b} {
+func changedNames(a, b attr.Values) (names []string) {
+	for _, values := range []attr.Values{a, b} {
 		for v := range values.All() {
 			if a.Get(v.Name) != b.Get(v.Name) {
 				names = append(names, v.Name)

@@ -47,7 +47,7 @@ const (
 	letterEntry                   // an event of a dead letter; its offset may be that of another record by now
 	leftOutEntry                  // an event from before --since as it is read now, which only the guards see
 	futureEntry                   // an event that is now rejected as future, which only the guards see
-	repairEntry                   // a repair of named attributes, which neither retracts nor adds an event
+	repairEntry                   // a repair of attributes, which neither retracts nor adds an event
 )
 
 // entry is one thing that was read about a delivery.

@@ -9,7 +9,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/repair/corrections"
 )
@@ -40,8 +40,8 @@ type delivery struct {
 	surveyed    []tracedEvent // new readings that only the guards see
 	named       []int64       // the times that earlier replacements retract, even rejected replacements
 
-	replaced []model.Event // the old readings with named attributes that earlier replacements have retracted or read again
-	repairs  named.Values  // the latest repaired values
+	replaced []model.Event // the old readings with attributes that earlier replacements have retracted or read again
+	repairs  attr.Values   // the latest repaired values
 }
 
 // delivery decodes the entries of a unit.
@@ -68,7 +68,7 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 			d.ending = e.value
 		case e.kind == repairEntry:
 			if r, err := replacement.DecodeRepair(e.value); err == nil { // the processors have rejected an invalid one too
-				d.repairs = named.Merge(d.repairs, r.Values)
+				d.repairs = attr.Merge(d.repairs, r.Values)
 			}
 		case replacement.Is(e.value):
 			if r, err := c.codec.Decode(e.value); err == nil { // the processors have rejected an invalid one too
@@ -109,7 +109,7 @@ func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 	*list = slices.DeleteFunc(*list, func(earlier tracedEvent) bool {
 		inScope := e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic
 		isRetracted := inScope && r.Retracts(earlier.OccurredAt)
-		if isRetracted && earlier.Named != "" {
+		if isRetracted && earlier.Attributes != "" {
 			d.replaced = append(d.replaced, earlier.Event)
 		}
 		return isRetracted
@@ -129,7 +129,7 @@ func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 	d.dropFormerValues((*list)[:earlier], (*list)[earlier:])
 }
 
-// eventKey is the same for the duplicates of an event in one topic. Named attributes are no part of it.
+// eventKey is the same for the duplicates of an event in one topic. Attributes are no part of it.
 type eventKey struct {
 	hash  uint64
 	topic string
@@ -217,10 +217,10 @@ func withEvents(r *replacement.Record, events []tracedEvent) *replacement.Record
 	slices.SortFunc(events, func(a, b tracedEvent) int {
 		return cmp.Or(
 			cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash),
-			cmp.Compare(a.origin.topic, b.origin.topic), cmp.Compare(a.Named, b.Named), cmp.Compare(b.origin.offset, a.origin.offset),
+			cmp.Compare(a.origin.topic, b.origin.topic), cmp.Compare(a.Attributes, b.Attributes), cmp.Compare(b.origin.offset, a.origin.offset),
 		)
 	})
-	isDuplicate := func(a, b tracedEvent) bool { return a.key() == b.key() && a.Named == b.Named }
+	isDuplicate := func(a, b tracedEvent) bool { return a.key() == b.key() && a.Attributes == b.Attributes }
 	events = slices.CompactFunc(events, isDuplicate)
 	r.Add, r.Origins = slices.Grow(r.Add, len(events)), slices.Grow(r.Origins, len(events))
 	for _, e := range events {
@@ -236,10 +236,10 @@ type decision struct {
 	changed       bool
 	former        *counting.Settings // the settings under which users have last seen the delivery
 
-	formerValues named.Values // the named attributes that users have last seen
+	formerValues attr.Values // the attributes that users have last seen
 
 	// The summary of an evicted delivery stays, because its events are too incomplete to replace it.
-	staleValues  bool // although it may have other named attributes
+	staleValues  bool // although it may have other attributes
 	staleSummary bool // although its times, promises or dimensions have changed
 }
 
@@ -317,12 +317,12 @@ func outrankedCorrection(id string, before, after *model.Row) (e model.Event, ou
 		DeliveryID: id, Status: w.Status, OccurredAt: w.OccurredAt,
 		Sequence: w.Sequence, Sequenced: w.Sequenced(), Correction: c,
 	}
-	for a, value := range before.Attributes {
+	for a, value := range before.Dimensions {
 		if value.Key == nil {
-			e.Attributes[a] = value.Value
+			e.Dimensions[a] = value.Value
 		}
 	}
-	e.Named = valuesOfLatest(before)
+	e.Attributes = valuesOfLatest(before)
 	return e, true
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"deliverystat/counting"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -38,7 +39,7 @@ func (r *run) describe(d *delivery, x *decision) error {
 		r.report.Corrected++
 	}
 	if changes != "" && rank < maxExamples {
-		r.report.Examples = slices.Insert(examples[:min(len(examples), maxExamples-1)], rank, model.Printable(d.id+": "+changes))
+		r.report.Examples = slices.Insert(examples[:min(len(examples), maxExamples-1)], rank, plaintext.Printable(d.id+": "+changes))
 	}
 	return nil
 }
@@ -49,7 +50,7 @@ func describeValues(x *decision) string {
 		return ""
 	}
 	var parts []string
-	for _, name := range changedNames(x.formerValues, x.after.CurrentNamed()) {
+	for _, name := range changedNames(x.formerValues, x.after.CurrentAttributes()) {
 		parts = append(parts, "another "+name)
 	}
 	return strings.Join(parts, ", ")
@@ -73,9 +74,9 @@ func facts(s *counting.Settings, row *model.Row, at counting.StreamTime) []model
 	if !st.Closed { // for a closed delivery, closed_at says the same
 		all = append(all, model.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
 	}
-	for a := range model.NumAttributes {
+	for a := range model.NumDimensions {
 		if !st.Evicted || slices.Contains(s.Dimensions, a) { // of an evicted delivery, only the dimensions remain
-			all = append(all, model.Setting{Name: a.String(), Value: cmp.Or(row.Attributes[a].Value, "none")})
+			all = append(all, model.Setting{Name: a.String(), Value: cmp.Or(row.Dimensions[a].Value, "none")})
 		}
 	}
 	return append(all, model.Setting{Name: "promised_by", Value: optional(times.PromisedBy)}, model.Setting{Name: "starts_at", Value: optional(times.StartsAt)})

@@ -11,7 +11,7 @@
 //  3. Compare the two readings of each record, and stop if the new profile does not fit the earlier records
 //     (survey.go, guards.go).
 //  4. For each delivery, apply a replacement as the processor would, and publish the replacement if it changes
-//     something (decide.go, and attributes.go for named attributes). So a run needs no memory of earlier runs: it can
+//     something (decide.go, and attributes.go for attributes). So a run needs no memory of earlier runs: it can
 //     be killed, repeated, or run twice at once.
 //  5. Add again the live events that a replacement has overtaken, and look for replacements that were rejected on
 //     arrival (replace.go).

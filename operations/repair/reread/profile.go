@@ -11,7 +11,7 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/audit"
+	"deliverystat/operations/inspect/table"
 )
 
 // A processor that has just restarted reports its profiles with its first tally, which is the counts of one partition.
@@ -24,9 +24,8 @@ const (
 // compareSources returns the sources of a running processor. differ is true if the owner of any partition has another
 // hash of the sources and their profiles than the command has.
 func (r *run) compareSources(ctx context.Context) (sources string, differ bool, err error) {
-	tables := audit.Source{Client: r.table.Client, Topics: r.table.Topics}
 	for deadline := time.Now().Add(tallyTimeout); ; {
-		counted, err := tables.CountedPartitions(ctx)
+		counted, err := table.CountedPartitions(ctx, r.table.Client, &r.table.Topics)
 		if err != nil {
 			return "", false, err
 		}
@@ -74,12 +73,12 @@ func (r *run) chooseProfile() (err error) {
 	return err
 }
 
-// hasOutdatedAttributes reports whether an earlier mapping has read named attributes of a partition.
+// hasOutdatedAttributes reports whether an earlier mapping has read attributes of a partition.
 func (r *run) hasOutdatedAttributes(partition int32) bool {
 	return len(replacement.AttributeReadingsIn(r.rows[partition]).Outdated) > 0
 }
 
-// endAttributeNote tells the processor of a partition that the named attributes follow the current mappings, if its
+// endAttributeNote tells the processor of a partition that the attributes follow the current mappings, if its
 // checkpoint row says otherwise and the run has read all that it can.
 func (r *run) endAttributeNote(partition int32) {
 	isComplete := r.Since.IsZero() || r.scope.changed()

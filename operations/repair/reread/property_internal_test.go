@@ -215,7 +215,7 @@ func (w *world) configure(c choices) {
 	}
 	require.NoError(w.rt, err)
 	former, s := w.settings, counting.DefaultSettings()
-	s.Lifecycle, s.TerminalSkew, s.OrderBy, s.Dimensions = p.Lifecycle(), c.skew, c.order, []model.Attribute{model.Region}
+	s.Lifecycle, s.TerminalSkew, s.OrderBy, s.Dimensions = p.Lifecycle(), c.skew, c.order, []model.Dimension{model.Region}
 	s.SetDecoder(w.decoder)
 	if former != nil && !w.direct && formerSource.Reading() != w.source.Reading() {
 		w.warn("orders")
@@ -376,7 +376,7 @@ func (w *world) newRun(since time.Time) *run {
 		Settings: w.settings.Values(), SettingsLog: model.NewSettingsLog(w.log.Entries),
 		Endings: model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: model.None}, Incidents: slices.Clone(w.incidents),
 	}}
-	r := newRun(&corrections.Table{Settings: w.settings, Deployment: corrections.Deployment{Topics: processors.NewTopics("", "events")}}, o, 1)
+	r := newRun(&corrections.Table{Settings: w.settings, Deployment: corrections.Deployment{Topics: model.NewTopics("", "events")}}, o, 1)
 	r.input, r.rows, r.limits, r.collection = w.decoder, rows, limitsOf(rows), newCollection(w.log.Settings, false)
 	r.began, r.accounts.rows, r.lastIgnored["orders"] = w.arrived[len(w.arrived)-1].Timestamp, rows, w.lastIgnored
 	r.scope.log(topicPartition{"orders", 0}).end = int64(len(w.arrived))
@@ -493,15 +493,15 @@ func (w *world) requireExactOrWarned() {
 	}
 }
 
-// requireFreshValues requires the named attributes of the last profile, unless a topic or an eviction has lost events.
+// requireFreshValues requires the attributes of the last profile, unless a topic or an eviction has lost events.
 func (w *world) requireFreshValues() {
 	if w.sourceStart > 0 {
 		return
 	}
 	for id, want := range w.oracle(w.source).Rows() {
 		got := w.table.Row(id)
-		if got != nil && !got.Partial() && !want.Partial() && !counting.SameNamed(got, want) {
-			w.fail(id, "delivery %s has the attributes %v, want %v", id, got.CurrentNamed().Map(), want.CurrentNamed().Map())
+		if got != nil && !got.Partial() && !want.Partial() && !counting.SameAttributes(got, want) {
+			w.fail(id, "delivery %s has the attributes %v, want %v", id, got.CurrentAttributes().Map(), want.CurrentAttributes().Map())
 		}
 	}
 }
@@ -560,7 +560,7 @@ func (w *world) shown(table *processors.Replay, id string, lost bool) string {
 	if !st.Closed && table.Row(id) == nil {
 		return "a live ending"
 	}
-	region, times := row.Attributes[model.Region].Value, row.Schedule.Times()
+	region, times := row.Dimensions[model.Region].Value, row.Schedule.Times()
 	if lost {
 		// What no topic has any more may be the region that a retracted event has overwritten, or the closing of an earlier delivery of the ID.
 		region, times.FirstPromisedBy = "in doubt", 0

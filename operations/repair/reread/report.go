@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
+	"deliverystat/internal/plaintext"
 	"deliverystat/model"
 )
 
@@ -83,7 +84,7 @@ func (t *Topic) addInvalid(reason model.Reason, detail string, o origin, events 
 		t.Invalid[i].Count += events
 		return
 	}
-	t.Invalid = append(t.Invalid, Invalid{reason, events, fmt.Sprintf("partition %d offset %d: %s", o.partition, o.offset, model.Printable(detail))})
+	t.Invalid = append(t.Invalid, Invalid{reason, events, fmt.Sprintf("partition %d offset %d: %s", o.partition, o.offset, plaintext.Printable(detail))})
 }
 
 // Doubts returns the reasons why the counts may still be wrong, followed by the fix. The result is nil without a

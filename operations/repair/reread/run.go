@@ -48,7 +48,7 @@ type run struct {
 	input           *input.Decoder
 	profileHashes   replacement.Readings // identify the current profile of each topic that is read
 	profileHeader   kafka.Header         // carries profileHashes
-	attributeHashes replacement.Readings // identify the mappings of the named attributes of the sources that are read
+	attributeHashes replacement.Readings // identify the mappings of the attributes of the sources that are read
 	began           time.Time
 	trial           bool        // a dry run with another lifecycle or mapping than the table's
 	collection      *collection // nil until the run has chosen the position of the table

@@ -125,7 +125,7 @@ func (s *survey) addDifference(t *topicSurvey, at int64, improved bool) {
 	}
 }
 
-func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []model.Attribute) {
+func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []model.Dimension) {
 	olds, hashes := make(map[origin]*model.Event, len(d.old)), make(map[uint64]bool, len(d.old))
 	for i := range d.old {
 		old := &d.old[i]
@@ -200,7 +200,7 @@ func shiftBetween(old, fresh *model.Event) int64 {
 }
 
 // compareFields applies the check of field_missing to an event, and returns the fields that the event has lost.
-func (t *topicSurvey) compareFields(old *model.Event, e *tracedEvent, dimensions []model.Attribute) (lost feed.Fields) {
+func (t *topicSurvey) compareFields(old *model.Event, e *tracedEvent, dimensions []model.Dimension) (lost feed.Fields) {
 	has := feed.Counting(&e.Event, dimensions)
 	if old != nil {
 		lost = feed.Counting(old, dimensions) &^ has
@@ -216,9 +216,9 @@ func (t *topicSurvey) compareFields(old *model.Event, e *tracedEvent, dimensions
 
 // improves reports whether the new reading of an event corrects something: a status, a dimension, a missing field or a
 // shifted time. A new reading that only loses a field is no improvement.
-func improves(old *model.Event, e *tracedEvent, dimensions []model.Attribute) bool {
-	otherValue := slices.ContainsFunc(dimensions, func(a model.Attribute) bool {
-		return e.Attributes[a] != "" && e.Attributes[a] != old.Attributes[a]
+func improves(old *model.Event, e *tracedEvent, dimensions []model.Dimension) bool {
+	otherValue := slices.ContainsFunc(dimensions, func(a model.Dimension) bool {
+		return e.Dimensions[a] != "" && e.Dimensions[a] != old.Dimensions[a]
 	})
 	gained := feed.Counting(&e.Event, dimensions) &^ feed.Counting(old, dimensions)
 	oldShift := ledger.ShiftOf(ledger.Millis(old.OccurredAt), e.entry.timestamp).Minutes

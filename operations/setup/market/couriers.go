@@ -6,24 +6,24 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // fleet is the number of couriers of one service in one region. In the largest region, each has about four deliveries.
 const fleet = 16
 
-// namedAt returns the courier and the reason that the event of a step carries. Both follow from the order's ID.
-func (o *order) namedAt(i int) model.NamedAttributes {
+// attributesAt returns the courier and the reason that the event of a step carries. Both follow from the order's ID.
+func (o *order) attributesAt(i int) model.Attributes {
 	s, draw := &o.steps[i], xxhash.Sum64String(o.id)
-	var values []named.Value
+	var values []attr.Value
 	if s.courier > 0 {
-		team := xxhash.Sum64String(o.attributes[model.Region]+o.attributes[model.Service]) % 1000
-		values = append(values, named.Value{Name: "courier", Text: fmt.Sprintf("C-%03d%02d", team, (draw+s.courier)%fleet)})
+		team := xxhash.Sum64String(o.dimensions[model.Region]+o.dimensions[model.Service]) % 1000
+		values = append(values, attr.Value{Name: "courier", Text: fmt.Sprintf("C-%03d%02d", team, (draw+s.courier)%fleet)})
 	}
 	if n := uint64(len(s.reasons)); n > 0 {
-		values = append(values, named.Value{Name: "reason", Text: s.reasons[draw/fleet%n]})
+		values = append(values, attr.Value{Name: "reason", Text: s.reasons[draw/fleet%n]})
 	}
-	return named.Of(values...)
+	return attr.Of(values...)
 }
 
 // withClear returns the JSON of a step's event, which clears the courier if that courier has dropped the order.

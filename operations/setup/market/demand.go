@@ -50,7 +50,7 @@ func (d *demand) next() *order {
 	d.ever++
 	o.number = d.ever
 	o.id = fmt.Sprintf("%s%s-%06d", d.prefix, d.day, d.today)
-	o.attributes[model.OrderID] = "O-" + strconv.Itoa(d.ever)
+	o.dimensions[model.OrderID] = "O-" + strconv.Itoa(d.ever)
 	return o
 }
 

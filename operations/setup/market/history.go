@@ -12,7 +12,6 @@ import (
 	"deliverystat/counting/closings"
 	"deliverystat/desk"
 	"deliverystat/model"
-	"deliverystat/processors"
 )
 
 // Week is how far the history of a market goes back: to the same weekday of last week.
@@ -59,7 +58,7 @@ func (p *Past) History(s *counting.Settings, thresholds map[model.Status]time.Du
 type replay struct {
 	lifecycle  *model.Lifecycle
 	thresholds map[model.Status]time.Duration
-	dimensions []model.Attribute
+	dimensions []model.Dimension
 
 	future, live []*order
 	closed       []*order // within the window, in the order of their closing
@@ -74,9 +73,9 @@ type scope struct {
 }
 
 func (r *replay) scopesOf(o *order, step int) (all []*scope) {
-	names, attributes := []string{processors.AllScope}, o.attributesAt(step)
+	names, dimensions := []string{model.AllScope}, o.dimensionsAt(step)
 	for _, dimension := range r.dimensions {
-		names = append(names, processors.DimensionScope(dimension, attributes[dimension]))
+		names = append(names, model.DimensionScope(dimension, dimensions[dimension]))
 	}
 	for _, name := range names {
 		if r.scopes[name] == nil {

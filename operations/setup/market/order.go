@@ -13,7 +13,7 @@ import (
 type order struct {
 	id         string
 	number     int
-	attributes [model.NumAttributes]string // the service is known from the second step
+	dimensions [model.NumDimensions]string // the service is known from the second step
 	steps      []step                      // the last one is terminal
 	startsAt   time.Time                   // zero unless the order is for later
 }
@@ -77,9 +77,9 @@ func pick(r *rand.Rand, values ...string) string { return values[r.IntN(len(valu
 // drawOrder returns an order without an ID. The lifecycle has the built-in statuses.
 func drawOrder(r *rand.Rand, l *model.Lifecycle, created time.Time) *order {
 	o := &order{}
-	o.attributes[model.Region] = pick(r, "seoul", "seoul", "seoul", "seoul", "incheon", "incheon", "busan", "busan", "daegu", "daejeon", "gwangju", "jeju")
-	o.attributes[model.Service] = pick(r, "courier-a", "courier-b", "courier-c")
-	o.attributes[model.StoreID] = "S-" + strconv.Itoa(100+r.IntN(400))
+	o.dimensions[model.Region] = pick(r, "seoul", "seoul", "seoul", "seoul", "incheon", "incheon", "busan", "busan", "daegu", "daejeon", "gwangju", "jeju")
+	o.dimensions[model.Service] = pick(r, "courier-a", "courier-b", "courier-c")
+	o.dimensions[model.StoreID] = "S-" + strconv.Itoa(100+r.IntN(400))
 	begins := created
 	if r.Float64() < 0.01 {
 		begins = created.Add(minutes(r, 60, 150))
@@ -125,20 +125,20 @@ func (o *order) stepAt(at time.Time) int {
 }
 
 // attributesAt returns the attributes that are known at a step.
-func (o *order) attributesAt(i int) [model.NumAttributes]string {
-	attributes := o.attributes
+func (o *order) dimensionsAt(i int) [model.NumDimensions]string {
+	dimensions := o.dimensions
 	if i == 0 || i == 1 && len(o.steps) == 2 { // no courier yet, or cancelled before there was one
-		attributes[model.Service] = ""
+		dimensions[model.Service] = ""
 	}
-	return attributes
+	return dimensions
 }
 
 func (o *order) event(i int) model.Event {
 	s := &o.steps[i]
 	e := model.Event{
 		DeliveryID: o.id, EventID: o.id + "-" + strconv.Itoa(i+1), Sequence: int64(i + 1), Sequenced: true,
-		Status: s.status, RawStatus: s.rawStatus, OccurredAt: s.at.UnixNano(), PromisedBy: s.promisedBy.UnixNano(), Attributes: o.attributesAt(i),
-		Named: o.namedAt(i),
+		Status: s.status, RawStatus: s.rawStatus, OccurredAt: s.at.UnixNano(), PromisedBy: s.promisedBy.UnixNano(), Dimensions: o.dimensionsAt(i),
+		Attributes: o.attributesAt(i),
 	}
 	if i == 0 && !o.startsAt.IsZero() {
 		e.StartsAt = o.startsAt.UnixNano()

@@ -1,180 +1,146 @@
 package proposal
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
+	"deliverystat/codecs/input"
 	"deliverystat/model"
 )
 
-// exactName is the lowest score of a name that means a dimension by itself, as city does.
-const exactName = 0.9
+// keyAttributes is the top-level key for the values that the board shows with a delivery, but does not count by.
+const keyAttributes = "attributes"
 
-// findAttributes chooses the fields for order_id, store_id, region and service by their names. A field qualifies if its
-// value changes in at most half of the deliveries that have several events, or if the field has the attribute's own
-// name. A constant is no dimension. A compound name such as deliveryRegion is used only if no exact name fits.
-// A path in the user's profile (--profile) overrides the choice. The fields in used already have another role.
-//
-// findAttributes also lists in r.unmapped the remaining fields that could be dimensions.
-func (r *roles) findAttributes(s *Sample, used []*field) {
-	n := vocabulary()
-	kept := func(f *field) bool {
-		changed, of := r.changes(s, f, nil)
-		return 2*changed <= of
+// attributeRule finds the field for an entry of attributes. Its hints match the names of a field and of its parent.
+type attributeRule struct {
+	name   string
+	hints  []hint
+	inDemo bool // the demo shows the attribute without being asked
+}
+
+func newAttributeRules() []attributeRule {
+	const courier = `_(courier|driver|rider|dasher|delivery_(agent|person)|기사|라이더|배달원)_?`
+	const name, id = `((full_|display_)?name|명|이름)_$`, `(id|uuid|code)_$`
+	return []attributeRule{
+		{attributeCourier, hints(`_(to|for|from|by|has|is|with)_`, 0.0, courier+name, 3.0, courier+`$`, 2.0, courier+id, 1.0), true},
+		{"reason", hints(
+			`(_reason|사유)_$|_(reason|failure|exception)_(text|description|message|name)_$`, 2.0, `_(reason|failure|exception)_code_$`, 1.0,
+		), true},
+		{"tracking_number", hints(`_(tracking|waybill|awb|운송장|송장)_?(number|num|no|code|id|번호)_$|_(waybill|awb)_$`, 1.0), true},
+		{attributeCourierPhone, hints(courier+`(phone|mobile)_((number|no)_)?$`, 1.0), false},
+		{"vehicle", hints(`_(vehicle|truck)_((id|no|number|plate)_)?$|_licen[cs]e_plate_$`, 1.0), false},
+		{"route", hints(`_(route|tour)_((id|no|number|code|name)_)?$`, 1.0), false},
+		{"customer", hints(`_(customer|recipient)_`+name, 2.0, `_(customer|recipient)_`+id, 1.0), false},
 	}
-	for i, hints := range [][]hint{n.order, n.store, n.region, n.service} {
-		r.attributes[i] = s.pick(s.named(hints, used, func(f *field) bool {
-			hasOwnName := isNative(f, model.Attribute(i).String())
-			inNativeEvent := hasOwnName && isNative(r.delivery.field, keyID) // no other field may take its place
-			if model.Attribute(i) != model.OrderID && !inNativeEvent && r.isConstant(s, f) {
-				return false
-			}
-			isPerson := f.name == "_courier_" && len(f.values) > maxCarriers
-			isNamed := f.score(hints) >= exactName && !f.previous // however deeply it is nested
-			return isNamed && (hasOwnName || kept(f) && !isPerson)
-		}), 0)
-		if r.attributes[i].field == nil {
-			r.attributes[i] = s.pick(s.named(hints, used, func(f *field) bool {
-				return f.score(hints) == compoundName && r.groupsDeliveries(s, f) && kept(f)
-			}), 0)
+}
+
+var (
+	contactName = regexp.MustCompile(`phone|mobile|mail|address|contact|전화|연락처|주소`)
+	// contactValue matches an e-mail address, and a phone number with a country code or in groups.
+	contactValue = regexp.MustCompile(`\S@\S|\+\d[\d ().-]{7}|(^|\s)\(?(0\d{1,4}|\d{3})[ )./-]+\d{3,4}[ .-]?\d{3,4}($|[^\d-])`)
+	// nationalNumber matches a phone number without separators. A tracking number can look the same.
+	nationalNumber = regexp.MustCompile(`^0[1-9]\d{7,10}$`)
+)
+
+// mayHoldContacts reports whether the name or a value of f suggests a phone number, an e-mail address or an address.
+func (a *attributeRule) mayHoldContacts(f *field) bool {
+	return contactName.MatchString(words(f.path)) || slices.ContainsFunc(f.order, contactValue.MatchString) ||
+		a.name != "tracking_number" && slices.ContainsFunc(f.order, nationalNumber.MatchString)
+}
+
+// choose returns the fields with the best names. Several are alternatives, such as cancel_reason and failure_reason.
+func (a *attributeRule) choose(free []*field) (chosen []*field) {
+	top := 0.0
+	for _, f := range free {
+		if score := best(a.hints, f.words()); score > top {
+			top, chosen = score, []*field{f}
+		} else if score == top && top > 0 && len(chosen) < maxAlternatives {
+			chosen = append(chosen, f)
 		}
-		if key := model.Attribute(i).String(); s.given.has(key) && !slices.Contains(s.givenFields(key), r.attributes[i].field) {
-			r.attributes[i] = choice{field: cmp.Or(s.givenFields(key)...), given: true}
+	}
+	return chosen
+}
+
+// offerAttributes writes attributes as comments, because their values can be personal data, and reach the archive. For
+// the same reason, the comments have no examples.
+func (w *writer) offerAttributes() {
+	if !w.roles.found() || w.sample.given.top.sets(keyAttributes) {
+		return
+	}
+	heading := "# To see these fields with each delivery, uncomment them. Their values are stored, and may be personal data.\n" +
+		"# " + keyAttributes + ":\n"
+	free := w.freeFields()
+	found := w.roles.findCouriers(w.sample, free)
+	if len(found.passengers) > 0 {
+		w.line("# %s is not offered as the courier, because a rider beside a driver is usually the passenger.", oneLine(w.pathsOf(found.passengers)))
+	}
+	clears := w.roles.repeatsCourier(w.sample, found.named, w.all)
+	if clears {
+		w.line("# The events repeat the courier, so a null means that the delivery has none (null_clears).")
+	}
+	for _, rule := range vocabulary().attributes {
+		fields := rule.choose(free)
+		switch rule.name {
+		case attributeCourier:
+			fields = found.named
+		case attributeCourierPhone:
+			fields = rule.choose(found.fields)
 		}
-		used = append(used, r.attributes[i].field)
-	}
-	for _, c := range r.attributes {
-		used = append(used, c.others...)
-	}
-	for _, f := range s.fields {
-		canBeAttribute := !f.inList && !f.outer && !f.previous
-		if slices.Contains(used, f) || !canBeAttribute || !f.onlyTextsAndNumbers() {
+		if len(fields) == 0 {
 			continue
 		}
-		named := dimensionScore(f) > 0 && !isFractional(f)
-		isCategory := r.groupsDeliveries(s, f) && (len(f.values) <= fewValues || nameSuffix.MatchString(f.name)) && kept(f)
-		if named || isCategory {
-			r.unmapped = append(r.unmapped, f)
+		entry := rule.name + ": " + w.pathsOf(fields)
+		if rule.name == attributeCourier && clears {
+			entry = rule.name + ": {path: " + w.pathsOf(fields) + ", null_clears: true}"
+		}
+		w.line("%s#   %s", heading, oneLine(entry))
+		heading = ""
+		if rule.inDemo && !slices.ContainsFunc(fields, rule.mayHoldContacts) {
+			w.demoAttributes = append(w.demoAttributes, entry)
 		}
 	}
 }
 
-// dimensionScore returns how strongly the name of f suggests any dimension.
-func dimensionScore(f *field) float64 {
-	n := vocabulary()
-	return max(f.score(n.store), f.score(n.region), f.score(n.service))
+func (w *writer) pathsOf(fields []*field) string {
+	var paths []string
+	for _, f := range fields {
+		paths = append(paths, f.path)
+	}
+	return w.paths(paths...)
 }
 
-// groupsDeliveries reports whether f has several values, which several deliveries share, and is neither a
-// measurement nor a time.
-func (r *roles) groupsDeliveries(s *Sample, f *field) bool {
-	if len(f.values) < 2 || 2*len(f.values) > len(r.groups) || isFractional(f) {
-		return false
-	}
-	return s.readingOf(r, f) == nil && !timeOfDay.MatchString(f.order[0])
-}
-
-// isConstant reports whether f has one value, which most deliveries have. Counts by f would only repeat the total.
-// A field that only some deliveries have, such as service: express, divides the deliveries even with one value.
-func (r *roles) isConstant(s *Sample, f *field) bool {
-	if len(f.values) != 1 || len(r.groups) < 2 {
-		return false
-	}
-	having := 0
-	for _, rows := range r.groups {
-		if slices.ContainsFunc(rows, func(i int) bool { return s.rows[i].text(f) != "" }) {
-			having++
+// freeFields returns the fields of the events that are neither the ID nor the status nor a dimension.
+func (w *writer) freeFields() []*field {
+	s, r := w.sample, w.roles
+	used := slices.Concat(s.copiesOf(r.delivery.field), s.givenFields(keyID), []*field{r.idPart, r.status.field})
+	for i, c := range r.dimensions {
+		if !w.isDeclined(model.Dimension(i).String()) {
+			used = append(used, c.field)
 		}
 	}
-	return 2*having > len(r.groups) // the sample lacks the first event of many deliveries
+	return slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
+		isRead := f.isOneOf(used...) || strings.HasPrefix(f.path, "deliverystat_")
+		isUnreachable := s.isInElement(f) && w.list == "" // a vendor's profile does not split the list
+		isElsewhere := f.outer || f.previous || isUnreachable
+		return isRead || isElsewhere || f.filled() == 0 || !f.onlyTextsAndNumbers()
+	})
 }
 
-// maxCarriers is the most values that a field named courier may have as an attribute. With more values, the field
-// probably names persons rather than companies.
-const maxCarriers = 20
-
-// isNative reports whether f is a top-level field of the event with this name, as in deliverystat's own event format.
-// The spelling may differ: storeId matches store_id.
-func isNative(f *field, name string) bool {
-	return f.name == "_"+name+"_" && !f.outer && !strings.Contains(f.path, ".")
-}
-
-// attributes writes the paths of the attributes.
-func (w *writer) attributes() {
-	for i, c := range w.roles.attributes {
-		key := model.Attribute(i).String()
-		w.keep(key, func() {
-			if c.field != nil && !(w.native && isNative(c.field, key)) {
-				changed, _ := w.roles.changes(w.sample, c.field, nil)
-				w.field(key, c, fmt.Sprintf("Changes in %d deliveries: %s", changed, count(len(c.values))), "")
-			}
-		})
+// EnableAttributes adds the offered courier, reason and tracking number to the profile. That is for the demo, which
+// keeps nothing after it ends.
+func (p *Proposal) EnableAttributes() error {
+	if len(p.demoAttributes) == 0 || p.InDoubt {
+		return nil
 	}
-}
-
-// unmapped writes a comment that lists up to ten fields which the user could also map as a dimension.
-func (w *writer) unmapped() {
-	var all []string
-	for _, f := range w.roles.unmapped[:min(len(w.roles.unmapped), 10)] {
-		all = append(all, fmt.Sprintf("%s (%s)", w.path(f.path), count(len(f.values))))
+	entry := keyAttributes + ": {" + strings.Join(p.demoAttributes, ", ") + "}"
+	profile, err := input.ParseProfile([]byte(p.YAML + entry))
+	if err != nil {
+		return fmt.Errorf("adding attributes to the proposed profile: %w", err)
 	}
-	if len(all) > 0 {
-		w.line("  # Not mapped: %s. To count by one, map it as store_id, region or service, and name it in dimension_labels.", oneLine(strings.Join(all, ", ")))
-	}
-}
-
-var nameSuffix = regexp.MustCompile(`_?(id|uuid|no|number|code|name|slug|번호|코드|명)_$`)
-
-// dimensionLabels labels each dimension whose field has another name, so that a warehouse is not shown as a store. A
-// given label stays, unless it is the proposed label of another field.
-func (w *writer) dimensionLabels() {
-	const key = "dimension_labels"
-	s, header := w.sample, key+":\n"
-	w.written = append(w.written, key)
-	given := parseSection(s.given.top.text(key))
-	for i, c := range w.roles.attributes {
-		dimension, labels := model.Attribute(i).String(), ""
-		if c.field != nil && model.Attribute(i) != model.OrderID && !w.isDeclined(dimension) {
-			labels = labelsOf(c.field, dimension)
-		}
-		isItsField := func(f *field) bool { return dimensionScore(f) > 0 && labelsOf(f, dimension) == given.text(dimension) }
-		switch {
-		case !given.sets(dimension) || given.text(dimension) == labels:
-		case slices.ContainsFunc(s.fields, isItsField):
-			w.askLast(droppedQuestion("label "+given.entry(dimension), "it names another field"))
-		default:
-			labels = given.text(dimension)
-		}
-		if labels != "" {
-			w.line("%s  %s: %s", header, dimension, labels)
-			header = ""
-		}
-	}
-}
-
-// labelsOf returns the labels for a dimension that f holds as YAML, or "" if f is named after the dimension.
-func labelsOf(f *field, dimension string) string {
-	korean := map[string]string{
-		"warehouse": "창고", "depot": "영업소", "hub": "허브", "restaurant": "음식점", "merchant": "판매자", "seller": "판매자", "branch": "지점",
-		"country": "국가", "city": "도시", "zone": "구역", "carrier": "배송사", "courier": "배송사",
-	}
-	name := f.name
-	if vocabulary().generic.MatchString(name) {
-		name = f.parent
-	}
-	name = strings.ReplaceAll(strings.Trim(nameSuffix.ReplaceAllString(name, ""), "_"), "_", " ")
-	switch {
-	case name == "" || name == strings.TrimSuffix(dimension, "_id"):
-		return ""
-	case name[0] > 'z':
-		return "{ko: " + scalar(name) + "}"
-	}
-	labels := "en: " + scalar(strings.ToUpper(name[:1])+name[1:])
-	if korean[name] != "" {
-		labels += ", ko: " + korean[name]
-	}
-	return "{" + labels + "}"
+	p.YAML += entry + "\n"
+	p.Profile, p.Native = profile, false
+	p.Assumed = append(p.Assumed, oneLine(entry)+" (only in the demo; a saved profile has them as comments)")
+	return nil
 }

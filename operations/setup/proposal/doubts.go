@@ -262,10 +262,10 @@ func (w *writer) doubtID(repeats bool) {
 	case !isNamedLikeID(r.delivery.field):
 		w.stopIf(!r.behavesLikeID(s))
 		w.askPath(keyID, "%s is not named like the ID of a delivery. Does it identify the delivery? If not, set the path of the delivery's ID.", path)
-	case r.delivery.values[""] > 0 && r.attributes[model.OrderID].field != nil:
+	case r.delivery.values[""] > 0 && r.dimensions[model.OrderID].field != nil:
 		w.askPath(keyID, "%d events have an empty %s, so a delivery counts only once it has one. "+
 			"Should orders be counted instead? If so, set delivery_id: %s.",
-			r.delivery.values[""], path, w.path(r.attributes[model.OrderID].path))
+			r.delivery.values[""], path, w.path(r.dimensions[model.OrderID].path))
 	}
 }
 

@@ -50,7 +50,7 @@ func TestSchedulesAreProposed(t *testing.T) {
 func TestTheDimensionsOfParcelsAreMappedAndLabeled(t *testing.T) {
 	text, p, e := proposedFor(t, `"warehouse":"w-SHOP","country":"c-SHOP","courier":"k-SHOP","size":"s-SHOP"`, "DELIVERED")
 
-	require.Equal(t, [model.NumAttributes]string{model.StoreID: "w-0", model.Region: "c-0", model.Service: "k-0"}, e.Attributes, text)
+	require.Equal(t, [model.NumDimensions]string{model.StoreID: "w-0", model.Region: "c-0", model.Service: "k-0"}, e.Dimensions, text)
 	require.Equal(t, map[string]map[string]string{
 		"store_id": {"en": "Warehouse", "ko": "창고"}, "region": {"en": "Country", "ko": "국가"}, "service": {"en": "Courier", "ko": "배송사"},
 	}, p.DimensionLabels())

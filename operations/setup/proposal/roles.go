@@ -68,7 +68,7 @@ func (s *Sample) share(f *field) float64 { return float64(f.n) / float64(max(1, 
 type roles struct {
 	delivery, status, time choice
 	event, sequence        choice
-	attributes             [4]choice // order, store, region and service
+	dimensions             [4]choice // order, store, region and service
 	unmapped               []*field  // fields without a role that could be dimensions
 	times                  timeFormat
 	eventTimes             []time.Time             // by row, each in the UTC offset of its record
@@ -125,7 +125,7 @@ func (s *Sample) completeRoles(r *roles) *roles {
 		mayBeIndex := s.isInElement(f) // the position in a batch also changes with the status
 		return f.texts == 0 && s.share(f) >= 0.9 && advances && !mayBeIndex
 	}), 0.8)
-	r.findAttributes(s, append(used, r.event.field))
+	r.findDimensions(s, append(used, r.event.field))
 	return r
 }
 

@@ -107,10 +107,10 @@ func (s *Sample) uniteStatuses() *field {
 	r := &roles{delivery: choice{field: id}}
 	r.group(s, id)
 	moving, _ := r.changes(s, topic, nil) // no delivery moves between the topics of regions
-	attributes := slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool { return !r.travelsUnchanged(s, f) })
+	dimensions := slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool { return !r.travelsUnchanged(s, f) })
 	chosen := s.inEachTopic(func() *field {
 		r.group(s, id)
-		f := cmp.Or(r.statusInTopic(s, append(attributes, topic)), topic)
+		f := cmp.Or(r.statusInTopic(s, append(dimensions, topic)), topic)
 		varies = varies || len(f.values) > 1
 		meanings[f.order[0]] = true
 		return f

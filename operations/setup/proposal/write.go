@@ -280,7 +280,7 @@ func (w *writer) event() {
 
 // optionalKeys writes the other keys of the section event.
 func (w *writer) optionalKeys() {
-	w.attributes()
+	w.dimensions()
 	w.unmapped()
 	w.filter("only", false)
 	w.filter("except", true)

@@ -27,7 +27,7 @@ func newShop(t *testing.T, order counting.Order) *shop {
 	require.NoError(t, err)
 	return &shop{lifecycle: p.Lifecycle(), Review: trial.NewReview(&counting.Settings{
 		Lifecycle: p.Lifecycle(), OrderBy: order, Lateness: 2 * time.Hour, AbandonAfter: 3 * day, MaxFuture: time.Minute,
-		TerminalSkew: 5 * time.Minute, RememberEndings: 9 * day, Dimensions: []model.Attribute{model.StoreID},
+		TerminalSkew: 5 * time.Minute, RememberEndings: 9 * day, Dimensions: []model.Dimension{model.StoreID},
 	})}
 }
 
@@ -38,7 +38,7 @@ func (s *shop) add(id any, name string, after time.Duration) {
 		DeliveryID: fmt.Sprint(id), Status: status, Sequence: s.sequence, Sequenced: true,
 		OccurredAt: time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC).Add(after).UnixNano(),
 	}
-	e.Attributes[model.Region], e.Attributes[model.StoreID] = "north", e.DeliveryID
+	e.Dimensions[model.Region], e.Dimensions[model.StoreID] = "north", e.DeliveryID
 	s.Add(e)
 }
 

@@ -139,10 +139,10 @@ func (t *Trial) Unchanging() bool {
 
 // Dimensions returns the names of the dimensions in which the deliveries have at least this many values.
 func (t *Trial) Dimensions(atLeast int) (names []string) {
-	for _, dimension := range []model.Attribute{model.Region, model.Service, model.StoreID} {
+	for _, dimension := range []model.Dimension{model.Region, model.Service, model.StoreID} {
 		values := map[string]bool{}
 		for _, row := range t.counted {
-			values[row.Attributes[dimension].Value] = true
+			values[row.Dimensions[dimension].Value] = true
 		}
 		delete(values, "")
 		if len(values) >= atLeast {

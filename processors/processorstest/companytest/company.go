@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/model"
+	"deliverystat/internal/timeparse"
 )
 
 // Company describes a business and its event format.
@@ -48,7 +48,7 @@ type route struct {
 func Meals() *Company {
 	const m = time.Minute
 	return &Company{
-		Name: "meals", Zone: model.Zone("Europe/Berlin"), Opens: 10 * time.Hour, Closes: 23 * time.Hour,
+		Name: "meals", Zone: timeparse.Zone("Europe/Berlin"), Opens: 10 * time.Hour, Closes: 23 * time.Hour,
 		Live:     []string{"PLACED", "ACCEPTED", "COOKING", "WITH_RIDER"},
 		Terminal: []string{"HANDED_OVER", "REJECTED", "CANCELLED_BY_GUEST"},
 		Regions:  []string{"Mitte", "Kreuzberg", "Neukölln", "Pankow", "Spandau"},
@@ -82,7 +82,7 @@ func Parcels() *Company {
 	const h = time.Hour
 	const toTheDoor = "LABEL_PRINTED COLLECTED AT_DEPOT LINEHAUL OUT_FOR_DELIVERY "
 	return &Company{
-		Name: "parcels", Zone: model.Zone("Australia/Sydney"), Opens: 6 * h, Closes: 22 * h,
+		Name: "parcels", Zone: timeparse.Zone("Australia/Sydney"), Opens: 6 * h, Closes: 22 * h,
 		DaysOff:  []time.Weekday{time.Saturday, time.Sunday},
 		Live:     strings.Fields(toTheDoor + "CARD_LEFT"),
 		Terminal: []string{"DELIVERED", "RETURNED_TO_SENDER", "VOIDED"},

@@ -34,7 +34,7 @@ func TestTheTopicOfAHealthyCompanyAgreesWithItsDatabase(t *testing.T) {
 			require.Equal(t, r.Status, profile.Lifecycle().Name(out.Event.Status), out.Detail)
 			require.Equal(t, r.At.UnixNano(), out.Event.OccurredAt)
 			require.Equal(t, r.Delivery.PromisedBy.UnixNano(), out.Event.PromisedBy)
-			require.Equal(t, r.Delivery.Region, out.Event.Attributes[model.Region])
+			require.Equal(t, r.Delivery.Region, out.Event.Dimensions[model.Region])
 			require.NotContains(t, c.DaysOff, r.At.Weekday())
 			require.NotContains(t, []int{1, 2, 3, 4, 5}, r.At.Hour())
 		}

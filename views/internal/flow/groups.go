@@ -21,7 +21,7 @@ func (s *Scan) Groups(where []model.DimensionValue, by string) (total model.Flow
 	if all := s.addUp(s.group(where, func(*combination) string { return "" })); len(all) > 0 {
 		total = all[0]
 	}
-	if dimension, grouped := model.ParseAttribute(by); grouped {
+	if dimension, grouped := model.ParseDimension(by); grouped {
 		groups = s.addUp(s.group(where, func(c *combination) string { return c.values[dimension] }))
 	}
 	return total, groups

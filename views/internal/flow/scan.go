@@ -25,7 +25,7 @@ type Partition struct {
 
 // combination is the deliveries that have the same value in each dimension.
 type combination struct {
-	values  [model.NumAttributes]string // without the order ID
+	values  [model.NumDimensions]string // without the order ID
 	partial int32
 }
 
@@ -59,16 +59,16 @@ func (p *Partition) Add(row *model.Row, stays []model.FlowStay) {
 
 func (p *Partition) combinationOf(row *model.Row) uint32 {
 	p.key = p.key[:0]
-	for a := model.OrderID + 1; a < model.NumAttributes; a++ {
-		value := row.Attributes[a].Value
+	for a := model.OrderID + 1; a < model.NumDimensions; a++ {
+		value := row.Dimensions[a].Value
 		p.key = append(binary.AppendUvarint(p.key, uint64(len(value))), value...)
 	}
 	if number, known := p.numbers[string(p.key)]; known {
 		return number
 	}
 	var added combination
-	for a := model.OrderID + 1; a < model.NumAttributes; a++ {
-		added.values[a] = strings.Clone(row.Attributes[a].Value)
+	for a := model.OrderID + 1; a < model.NumDimensions; a++ {
+		added.values[a] = strings.Clone(row.Dimensions[a].Value)
 	}
 	if p.numbers == nil {
 		p.numbers = map[string]uint32{}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/counting"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // closedBatchSize bounds the memory of a build. A page of a list reads about one block of each batch.
@@ -13,7 +13,7 @@ const closedBatchSize = 32 * closedBlockSize
 
 // closedAdder is [closedRows] or a [closedBatch].
 type closedAdder interface {
-	add(id string, attributes attributes, values named.Values, state counting.RowState, arrival judgedArrival)
+	add(id string, dimensions dimensions, values attr.Values, state counting.RowState, arrival judgedArrival)
 }
 
 // closedBatch sorts the closed deliveries of a build by their closing time. A build reads the table in the order of
@@ -30,12 +30,12 @@ type batchedRecord struct {
 }
 
 // add is [closedRows.add], but the delivery is indexed only by the next flush.
-func (b *closedBatch) add(id string, attributes attributes, values named.Values, state counting.RowState, arrival judgedArrival) {
+func (b *closedBatch) add(id string, dimensions dimensions, values attr.Values, state counting.RowState, arrival judgedArrival) {
 	if b.bytes == nil {
 		b.bytes = make([]byte, 0, closedBatchSize+closedBlockSize) // growing would leave several times that as garbage
 	}
 	from := len(b.bytes)
-	b.bytes = b.rows.appendRecord(b.bytes, id, attributes, values, state, arrival)
+	b.bytes = b.rows.appendRecord(b.bytes, id, dimensions, values, state, arrival)
 	b.records = append(b.records, batchedRecord{state.ClosedAt, int32(from), int32(len(b.bytes))})
 }
 

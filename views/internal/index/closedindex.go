@@ -17,14 +17,14 @@ import (
 	"deliverystat/counting"
 	"deliverystat/internal/intern"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // closedRows indexes the closed deliveries of one partition that are still in the table.
 //
 // They outnumber the live ones and are rarely listed, so their records are appended to the blocks of a
 // temporary file, which lists scan. Memory has only hashes of the delivery ID and order ID, and a removal
-// bit: 22 bytes per delivery (BenchmarkClosedIndex). Named attributes add a [bloomFilter] to each block.
+// bit: 22 bytes per delivery (BenchmarkClosedIndex). Attributes add a [bloomFilter] to each block.
 type closedRows struct {
 	dir    string
 	logger *slog.Logger
@@ -42,7 +42,7 @@ type closedRows struct {
 	ids      map[uint32]closedRef // by the hash of the delivery ID
 	collided map[string]closedRef // IDs whose hash is in use
 
-	names      *intern.Table[int32] // of the named attributes, with their numbers of records
+	names      *intern.Table[int32] // of the attributes, with their numbers of records
 	values     closedValues         // buffer for addValues
 	openHashes []uint64             // of the values in the open block, which has no filter yet
 
@@ -66,7 +66,7 @@ type closedBlock struct {
 	bytes   []byte      // nil once they are in the file
 	orders  []uint16    // by record: the hash of its order ID
 	removed []uint64    // by record: one bit
-	values  bloomFilter // of the named attributes
+	values  bloomFilter // of the attributes
 	current int         // records that are not removed
 	oldest  int64       // the earliest closing or arrival
 	newest  int64       // the latest closing or arrival
@@ -80,8 +80,8 @@ type closedRecord struct {
 	arrival       judgedArrival
 	closedAt, due int64
 	id            []byte
-	attributes    [model.NumAttributes][]byte
-	dimensions    []byte // the encoded attributes after the order ID
+	dimensions    [model.NumDimensions][]byte
+	group         []byte // the encoded dimensions after the order ID
 	values        closedValues
 }
 
@@ -94,12 +94,12 @@ func readClosed(b []byte, at int, r *closedRecord) (next int) {
 	r.closedAt, r.due = int64(binary.LittleEndian.Uint64(b[at+3:])), int64(binary.LittleEndian.Uint64(b[at+11:]))
 	r.arrival = judgedArrival{int64(binary.LittleEndian.Uint64(b[at+19:])), model.Punctuality(b[at+27])}
 	r.id, next = readPart(b, at+closedHeader)
-	r.attributes[model.OrderID], next = readPart(b, next)
+	r.dimensions[model.OrderID], next = readPart(b, next)
 	dimensions := next
-	for a := model.OrderID + 1; a < model.NumAttributes; a++ {
-		r.attributes[a], next = readPart(b, next)
+	for a := model.OrderID + 1; a < model.NumDimensions; a++ {
+		r.dimensions[a], next = readPart(b, next)
 	}
-	r.dimensions = b[dimensions:next]
+	r.group = b[dimensions:next]
 	r.values, next = readPart(b, next)
 	return next
 }
@@ -116,20 +116,20 @@ func (c *closedRows) hash(s string) uint32 { return uint32(maphash.String(c.seed
 func (c *closedRows) hashBytes(b []byte) uint32 { return uint32(maphash.Bytes(c.seed, b)) }
 
 // add indexes a delivery that is not in the index.
-func (c *closedRows) add(id string, attributes attributes, values named.Values, state counting.RowState, arrival judgedArrival) {
-	c.scratch = c.appendRecord(c.scratch[:0], id, attributes, values, state, arrival)
+func (c *closedRows) add(id string, dimensions dimensions, values attr.Values, state counting.RowState, arrival judgedArrival) {
+	c.scratch = c.appendRecord(c.scratch[:0], id, dimensions, values, state, arrival)
 	c.store(c.scratch)
 }
 
 // appendRecord appends the record of a delivery, whose number is left to store. It counts the names of the values.
 func (c *closedRows) appendRecord(
-	b []byte, id string, attributes attributes, values named.Values, state counting.RowState, arrival judgedArrival,
+	b []byte, id string, dimensions dimensions, values attr.Values, state counting.RowState, arrival judgedArrival,
 ) []byte {
 	b = append(binary.LittleEndian.AppendUint16(b, 0), byte(state.Status))
 	b = binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(b, uint64(state.ClosedAt)), uint64(state.Due))
 	b = append(binary.LittleEndian.AppendUint64(b, uint64(arrival.at)), byte(arrival.punctuality))
 	b = append(binary.AppendUvarint(b, uint64(len(id))), id...)
-	for _, value := range attributes {
+	for _, value := range dimensions {
 		b = append(binary.AppendUvarint(b, uint64(len(value))), value...)
 	}
 	encoded := c.addValues(values)
@@ -150,7 +150,7 @@ func (c *closedRows) store(record []byte) {
 	ref, number := closedRef(b.slot<<closedBlockBits|b.size), len(b.orders)
 	b.bytes = append(b.bytes, record...)
 	binary.LittleEndian.PutUint16(b.bytes[b.size:], uint16(number))
-	b.orders = append(b.orders, uint16(c.hashBytes(r.attributes[model.OrderID])))
+	b.orders = append(b.orders, uint16(c.hashBytes(r.dimensions[model.OrderID])))
 	if number%64 == 0 {
 		b.removed = append(b.removed, 0)
 	}

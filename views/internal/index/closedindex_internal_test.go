@@ -24,7 +24,7 @@ func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
 		seen[c.hash(id)] = id
 	}
 	add := func(id string) {
-		c.add(id, attributes{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: 2}, judgedArrival{})
+		c.add(id, dimensions{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: 2}, judgedArrival{})
 	}
 	listed := func() (ids []string) {
 		s := c.snapshot("", nil, math.MinInt64)
@@ -49,7 +49,7 @@ func TestLateListsOnlyTheDeliveriesThatMissedAPromise(t *testing.T) {
 	x := New(counting.DefaultSettings(), "", nil)
 	x.Build(0).End(true)
 	for id, punctuality := range map[string]model.Punctuality{"late": model.Late, "on time": model.OnTime, "no promise": model.NotJudged} {
-		x.partition(0).rows.closed.add(id, attributes{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: math.MaxInt64}, judgedArrival{1, punctuality})
+		x.partition(0).rows.closed.add(id, dimensions{}, "", counting.RowState{Status: 7, ClosedAt: 1, Due: math.MaxInt64}, judgedArrival{1, punctuality})
 	}
 	locked := x.Lock(1)
 	scan := locked.ScanClosed(&model.LiveQuery{Closed: true, Late: true, Limit: 9})
@@ -69,7 +69,7 @@ func TestThePagesOfTheLateListFollowTheArrivals(t *testing.T) {
 	x := New(counting.DefaultSettings(), "", nil)
 	x.Build(0).End(true)
 	for id, at := range map[string]int64{"first": 1, "second": 2, "third": 3} {
-		x.partition(0).rows.closed.add(id, attributes{}, "", counting.RowState{Status: 7, ClosedAt: 10 - at, Due: math.MaxInt64}, judgedArrival{at, model.Late})
+		x.partition(0).rows.closed.add(id, dimensions{}, "", counting.RowState{Status: 7, ClosedAt: 10 - at, Due: math.MaxInt64}, judgedArrival{at, model.Late})
 	}
 
 	ids, _ := closedPages(t, x, 1, model.LiveQuery{Late: true, Limit: 1})

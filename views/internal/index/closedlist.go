@@ -40,7 +40,7 @@ func (l *Locked) ScanClosed(q *model.LiveQuery) *ClosedScan {
 		if s.err = p.rows.closed.err; s.err != nil {
 			break
 		}
-		values := p.rows.closed.valueFilter(q.Named)
+		values := p.rows.closed.valueFilter(q.Attributes)
 		part := closedPartition{p.rows.closed.snapshot(q.OrderID, values, s.since), values, p, p.rows, l.settings.EvictsBefore(p.at)}
 		s.partitions = append(s.partitions, part)
 	}
@@ -149,17 +149,17 @@ func (b *pinnedBlock) outside(first *firstRows) bool {
 	return -b.oldest < first.after.time || first.last != nil && -b.newest > first.last.time
 }
 
-// matches applies all filters but the status and the named attributes.
+// matches applies all filters but the status and the attributes.
 func (s *ClosedScan) matches(r *closedRecord) bool {
 	for _, w := range s.q.Where {
-		if string(r.attributes[w.Dimension]) != w.Value {
+		if string(r.dimensions[w.Dimension]) != w.Value {
 			return false
 		}
 	}
 	if s.q.Late && r.arrival.punctuality != model.Late {
 		return false
 	}
-	order := r.attributes[model.OrderID]
+	order := r.dimensions[model.OrderID]
 	return s.timeOf(r) >= s.since && (s.q.OrderID == "" || string(order) == s.q.OrderID) &&
 		(s.search == nil || s.search.In(r.id) || s.search.In(order) || r.values.include(s.search))
 }

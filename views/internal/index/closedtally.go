@@ -70,7 +70,7 @@ func (t *closedTally) add(r *closedRecord, n int32) {
 }
 
 func (t *closedTally) addFacts(r *closedRecord, bucket int64, facts tallied, n int32) {
-	group := t.groups.AddBytes(r.dimensions)
+	group := t.groups.AddBytes(r.group)
 	counts := t.groups.Value(group)
 	if *counts == nil {
 		t.codes.add(uint32(group), new(t.values(uint32(group))))
@@ -100,10 +100,10 @@ func (t *closedTally) each(where []model.DimensionValue, since int64, visit func
 }
 
 // values returns the values of a group. Those of an unused group are empty.
-func (t *closedTally) values(group uint32) (values attributes) {
+func (t *closedTally) values(group uint32) (values dimensions) {
 	dimensions := t.groups.Key(intern.ID(group))
 	encoded := []byte(dimensions)
-	for a, at := model.OrderID+1, 0; a < model.NumAttributes && at < len(encoded); a++ {
+	for a, at := model.OrderID+1, 0; a < model.NumDimensions && at < len(encoded); a++ {
 		var value []byte
 		value, at = readPart(encoded, at)
 		values[a] = dimensions[at-len(value) : at]

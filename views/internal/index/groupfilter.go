@@ -3,7 +3,7 @@ package index
 import "deliverystat/model"
 
 // addGroup records what queries need to know of a new group, which may have the number of a removed one.
-func (t *liveRows) addGroup(group uint32, values *attributes) {
+func (t *liveRows) addGroup(group uint32, values *dimensions) {
 	t.codes.add(group, values)
 	t.stuckClasses.addGroup(group, values)
 	t.marginClasses.addGroup(group, values)

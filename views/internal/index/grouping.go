@@ -22,7 +22,7 @@ type grouping struct {
 	promises []model.PromiseCounts // likewise; nil unless requested
 }
 
-func aggregate(samples []liveSample, by []model.Attribute, statuses int, q *model.GroupQuery) *grouping {
+func aggregate(samples []liveSample, by []model.Dimension, statuses int, q *model.GroupQuery) *grouping {
 	g := &grouping{groupNumbers: numberGroups(samples, by, q.Select), statuses: statuses}
 	g.stays = make([]model.Stays, g.findUsedCells())
 	g.eachRow(func(cell int, r sampledRow) {

@@ -12,7 +12,7 @@ import (
 // the hash table has only numbers: a Go map with the values as keys would take several times the memory.
 type groupNumbers struct {
 	samples []liveSample
-	by      []model.Attribute
+	by      []model.Dimension
 
 	ofGroup [][]int32     // by sample and its group; 0 for a group without deliveries
 	origins []groupOrigin // by number, less 1
@@ -25,7 +25,7 @@ type groupNumbers struct {
 // groupOrigin is the first group of a sample that has the values of a resulting group.
 type groupOrigin struct{ sample, group uint32 }
 
-func numberGroups(samples []liveSample, by []model.Attribute, selected func(model.Attribute, string) bool) *groupNumbers {
+func numberGroups(samples []liveSample, by []model.Dimension, selected func(model.Dimension, string) bool) *groupNumbers {
 	g := &groupNumbers{samples: samples, by: by, ofGroup: make([][]int32, len(samples)), seed: maphash.MakeSeed()}
 	g.grow(64)
 	for i := range samples {
@@ -55,7 +55,7 @@ func (g *groupNumbers) values(origin groupOrigin) (values [2]string) {
 }
 
 // number returns the number of the resulting group to which a group of a sample belongs, and adds one if necessary.
-func (g *groupNumbers) number(origin groupOrigin, selected func(model.Attribute, string) bool) int32 {
+func (g *groupNumbers) number(origin groupOrigin, selected func(model.Dimension, string) bool) int32 {
 	if len(g.origins) == cap(g.origins) {
 		g.grow(2 * len(g.origins))
 	}

@@ -8,7 +8,7 @@ import (
 	"deliverystat/model"
 )
 
-type attributes = [model.NumAttributes]string
+type dimensions = [model.NumDimensions]string
 
 // judge applies the desk's rules to the live rows of a partition at one time. Each rule becomes a cutoff for each
 // status and class, so that a row costs a comparison instead of a search in thresholds and calendars.

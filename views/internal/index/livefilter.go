@@ -19,28 +19,28 @@ type liveFilter struct {
 	*partitionIndex
 
 	q          *model.LiveQuery
-	groups     *groupSet       // of q.Where; nil if namesRows
-	named      *namedFilter    // of q.Named
-	cutoffs    []statusCutoffs // by status
-	judge      *judge          // nil without a filter by threshold or promise
-	judgesRows bool            // the cutoffs do not say everything
+	groups     *groupSet        // of q.Where; nil if namesRows
+	attributes *attributeFilter // of q.Attributes
+	cutoffs    []statusCutoffs  // by status
+	judge      *judge           // nil without a filter by threshold or promise
+	judgesRows bool             // the cutoffs do not say everything
 
 	pageEnd  *judge // see stuckBeyondPage; may be nil
 	admitted int    // rows that pageEnd has not ruled out
 
 	search   *textMatches // nil without a search
 	searched []int        // bytes of each text block that search covers
-	values   []intern.ID  // of named attributes that are the whole text of the search
+	values   []intern.ID  // of attributes that are the whole text of the search
 
 	snoozed map[uint32]bool // rows that are listed last
 }
 
 func newLiveFilter(q *model.LiveQuery, p *partitionIndex, search *textMatches) *liveFilter {
 	f := &liveFilter{partitionIndex: p, q: q, cutoffs: make([]statusCutoffs, len(p.rows.spans)), search: search}
-	f.named = p.rows.named.filter(q.Named)
+	f.attributes = p.rows.attributes.filter(q.Attributes)
 	if search != nil {
 		f.searched = search.searched(&p.rows.texts)
-		f.values = p.rows.named.valuesEqualTo(search.pattern)
+		f.values = p.rows.attributes.valuesEqualTo(search.pattern)
 	}
 	if !f.namesRows() {
 		f.groups = p.rows.groupsWith(q.Where)
@@ -63,7 +63,9 @@ func newLiveFilter(q *model.LiveQuery, p *partitionIndex, search *textMatches) *
 func (f *liveFilter) ignoresTime() bool { return f.q.Before == 0 && f.q.Stuck == nil }
 
 // needsLookup reports whether matching rows must be visited one by one instead of counted in bulk.
-func (f *liveFilter) needsLookup() bool { return f.judgesRows || f.named != nil || f.hasCandidates() }
+func (f *liveFilter) needsLookup() bool {
+	return f.judgesRows || f.attributes != nil || f.hasCandidates()
+}
 
 // hasCandidates reports whether the query names rows that can be found without a scan.
 func (f *liveFilter) hasCandidates() bool { return f.namesRows() || f.search != nil }
@@ -82,11 +84,11 @@ func (f *liveFilter) inScope(r *liveRow) bool {
 
 func (f *liveFilter) matches(n uint32) bool {
 	r := &f.rows.rows[n]
-	return f.inScope(r) && f.named.matches(n) &&
+	return f.inScope(r) && f.attributes.matches(n) &&
 		(!f.namesRows() || matchesAll(f.q.Where, new(f.rows.values(r.group)))) &&
 		(!f.judgesRows || f.judged(n)) &&
 		(!f.q.Late || f.rows.arrivals[n].isLateSince(f.q.ClosedSince)) &&
-		(f.search == nil || f.found(r.text) || f.rows.named.hasAny(n, f.values)) &&
+		(f.search == nil || f.found(r.text) || f.rows.attributes.hasAny(n, f.values)) &&
 		(f.q.OrderID == "" || string(f.rows.texts.get(r.text).order) == f.q.OrderID) &&
 		(f.q.IDs == nil || f.q.IDs[string(f.rows.id(n))]) &&
 		(f.q.ClaimedBy == nil || *f.q.ClaimedBy == f.claimedBy(n))
@@ -149,11 +151,11 @@ func (f *liveFilter) rowsOf(ids iter.Seq[string], yield func(n uint32)) {
 
 // foundRows yields the rows that the search has found, those written after it, and those with one of its values.
 func (f *liveFilter) foundRows(yield func(n uint32)) {
-	f.rows.named.rowsWith(f.values, yield)
+	f.rows.attributes.rowsWith(f.values, yield)
 	for block, b := range f.rows.texts.blocks {
 		yieldCurrent := func(offset int, row uint32) {
 			current := f.rows.rows[row].text == refOf(block, offset)
-			if current && !f.rows.named.hasAny(row, f.values) {
+			if current && !f.rows.attributes.hasAny(row, f.values) {
 				yield(row)
 			}
 		}

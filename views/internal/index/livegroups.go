@@ -17,7 +17,7 @@ func (l *Locked) Groups(q *model.GroupQuery, layout *closings.Layout) (model.Liv
 	defer l.Unlock()
 	samples := make([]liveSample, len(l.partitions))
 	for i, p := range l.partitions {
-		if samples[i] = sampleOf(q, p); !q.Promises || len(q.Named) > 0 || q.ByNamed != "" {
+		if samples[i] = sampleOf(q, p); !q.Promises || len(q.Attributes) > 0 || q.ByAttribute != "" {
 			continue
 		}
 		tally := p.rows.closed.counted(layout)
@@ -37,8 +37,8 @@ func (l *Locked) Groups(q *model.GroupQuery, layout *closings.Layout) (model.Liv
 		out.Promises = make([]model.PromiseCounts, statuses)
 	}
 	groupings := q.By
-	if q.ByNamed != "" {
-		groupings = [][]model.Attribute{{namedDimension}}
+	if q.ByAttribute != "" {
+		groupings = [][]model.Dimension{{attributeDimension}}
 	}
 	for _, by := range groupings {
 		if groups := aggregate(samples, by, statuses, q); q.Compact {
@@ -50,15 +50,15 @@ func (l *Locked) Groups(q *model.GroupQuery, layout *closings.Layout) (model.Liv
 	return out, nil
 }
 
-// namedDimension stands for GroupQuery.ByNamed among the dimensions of a sample.
-const namedDimension = model.NumAttributes
+// attributeDimension stands for GroupQuery.ByAttribute among the dimensions of a sample.
+const attributeDimension = model.NumDimensions
 
 // liveSample is a copy of what aggregations need from one partition.
 type liveSample struct {
 	rows    []sampledRow
 	tallies []sampledTally
-	groups  int                          // without a breakdown, all deliveries are in group 0
-	values  [namedDimension + 1][]string // by group; only of the dimensions that are grouped by
+	groups  int                              // without a breakdown, all deliveries are in group 0
+	values  [attributeDimension + 1][]string // by group; only of the dimensions that are grouped by
 }
 
 type sampledRow struct {
@@ -96,10 +96,10 @@ func sampleOf(q *model.GroupQuery, p *partitionIndex) liveSample {
 	if len(q.By) == 0 {
 		s.groups = 1
 	}
-	filter := p.rows.named.filter(q.Named)
-	var byNamed *namedGroups
-	if q.ByNamed != "" {
-		byNamed = p.rows.named.groups(q.ByNamed)
+	filter := p.rows.attributes.filter(q.Attributes)
+	var byAttribute *attributeGroups
+	if q.ByAttribute != "" {
+		byAttribute = p.rows.attributes.groups(q.ByAttribute)
 	}
 	if len(q.Where) == 0 && filter == nil {
 		s.rows = make([]sampledRow, 0, p.rows.byID.Len())
@@ -115,8 +115,8 @@ func sampleOf(q *model.GroupQuery, p *partitionIndex) liveSample {
 			seconds = notStarted
 		}
 		group := r.group
-		if byNamed != nil {
-			group = byNamed.of(n)
+		if byAttribute != nil {
+			group = byAttribute.of(n)
 		} else if len(q.By) == 0 {
 			group = 0
 		}
@@ -125,9 +125,9 @@ func sampleOf(q *model.GroupQuery, p *partitionIndex) liveSample {
 		}
 		s.rows = append(s.rows, sampledRow{int32(seconds), group, r.status, judge.stuck(n), plan.promise != 0, judge.punctuality(n)})
 	})
-	if byNamed != nil {
-		s.values[namedDimension] = byNamed.texts()
-		s.groups = len(s.values[namedDimension])
+	if byAttribute != nil {
+		s.values[attributeDimension] = byAttribute.texts()
+		s.groups = len(s.values[attributeDimension])
 	}
 	return s
 }

@@ -64,7 +64,7 @@ func (l *Locked) List(q *model.LiveQuery, found Matches) Page {
 		f := newLiveFilter(q, p, search)
 		f.addSnoozed(&first)
 		switch {
-		case f.named.matchesNone():
+		case f.attributes.matchesNone():
 		case q.Promise == model.NeedsAttention && model.RanksByAttention(q.Order) && !f.hasCandidates():
 			f.scanUrgent(&first, out.counts)
 		case f.needsLookup():

@@ -37,7 +37,7 @@ type liveRows struct {
 	key    []byte               // buffer for the key of a group
 	counts [][]int32            // of rows, by status and group; group 0 has the totals. Terminal statuses need none.
 
-	named liveNamed
+	attributes liveAttributes
 
 	codes                       valueCodes
 	stuckClasses, marginClasses classCache
@@ -85,20 +85,20 @@ const spanBits = 36
 
 func newLiveRows(settings *counting.Settings) *liveRows {
 	t := &liveRows{
-		settings: settings,
-		rows:     make([]liveRow, 1),
-		texts:    newTexts(),
-		seed:     maphash.MakeSeed(),
-		ids:      make(buckets, 1),
-		orders:   make(buckets, 1),
-		linked:   1,
-		groups:   intern.New[int32](),
-		counts:   make([][]int32, settings.Lifecycle.Len()),
-		spans:    make([]btree.Map[int64, *span], settings.Lifecycle.Len()),
-		due:      math.MaxInt64,
-		named:    newLiveNamed(),
-		arrivals: map[uint32]judgedArrival{},
-		closed:   newClosedRows(),
+		settings:   settings,
+		rows:       make([]liveRow, 1),
+		texts:      newTexts(),
+		seed:       maphash.MakeSeed(),
+		ids:        make(buckets, 1),
+		orders:     make(buckets, 1),
+		linked:     1,
+		groups:     intern.New[int32](),
+		counts:     make([][]int32, settings.Lifecycle.Len()),
+		spans:      make([]btree.Map[int64, *span], settings.Lifecycle.Len()),
+		due:        math.MaxInt64,
+		attributes: newLiveAttributes(),
+		arrivals:   map[uint32]judgedArrival{},
+		closed:     newClosedRows(),
 	}
 	t.byID = btree.NewBTreeGOptions(func(a, b uint32) bool { return bytes.Compare(t.id(a), t.id(b)) < 0 }, btree.Options{NoLocks: true})
 	return t
@@ -109,7 +109,7 @@ func (t *liveRows) id(n uint32) []byte { return t.texts.id(t.rows[n].text) }
 
 // set inserts or updates a live delivery.
 func (t *liveRows) set(id string, row *model.Row, state counting.RowState) {
-	n, order := t.find(id), row.Attributes[model.OrderID].Value
+	n, order := t.find(id), row.Dimensions[model.OrderID].Value
 	known := n != 0
 	if !known {
 		n = t.insert(id, order)
@@ -123,7 +123,7 @@ func (t *liveRows) set(id string, row *model.Row, state counting.RowState) {
 	next := liveRow{since: row.StatusSince(), active: counting.ActiveAt(row), status: state.Status, group: t.group(row, t.rows[n].group)}
 	t.setPlan(n, planOf(row, &next))
 	t.setArrival(n, row)
-	t.named.set(n, row.CurrentNamed())
+	t.attributes.set(n, row.CurrentAttributes())
 	r := &t.rows[n]
 	if known && r.since == next.since && r.status == next.status && r.group == next.group && r.active <= next.active {
 		r.active = next.active
@@ -140,12 +140,12 @@ func (t *liveRows) set(id string, row *model.Row, state counting.RowState) {
 
 // load is set for a delivery that is not in the index. Lookups find it only after link.
 func (t *liveRows) load(id string, row *model.Row, state counting.RowState) {
-	n := t.insert(id, row.Attributes[model.OrderID].Value)
+	n := t.insert(id, row.Dimensions[model.OrderID].Value)
 	r := &t.rows[n]
 	r.since, r.active, r.status, r.group = row.StatusSince(), counting.ActiveAt(row), state.Status, t.group(row, 0)
 	t.setPlan(n, planOf(row, r))
 	t.setArrival(n, row)
-	t.named.set(n, row.CurrentNamed())
+	t.attributes.set(n, row.CurrentAttributes())
 	t.addToSpan(n)
 }
 
@@ -155,9 +155,9 @@ func (t *liveRows) addClosed(to closedAdder, id string, row *model.Row, state co
 		return
 	}
 	values := t.counted(row)
-	values[model.OrderID] = row.Attributes[model.OrderID].Value
+	values[model.OrderID] = row.Dimensions[model.OrderID].Value
 	t.promised = t.promised || row.Schedule.Times().PromisedBy != 0
-	to.add(id, values, row.CurrentNamed(), state, judgedArrivalOf(row, t.settings.Arrival(row)))
+	to.add(id, values, row.CurrentAttributes(), state, judgedArrivalOf(row, t.settings.Arrival(row)))
 }
 
 func (t *liveRows) remove(id string) {
@@ -175,7 +175,7 @@ func (t *liveRows) removeRow(n uint32) {
 	t.eraseTexts(n)
 	t.setPlan(n, plan{})
 	t.clearArrival(n)
-	t.named.set(n, "")
+	t.attributes.set(n, "")
 	t.rows[n] = liveRow{nextOfID: t.unused}
 	t.unused = n
 }
@@ -213,7 +213,7 @@ func (t *liveRows) expire(streamTime int64) {
 		id, values := string(t.id(n)), t.values(r.group)
 		values[model.OrderID] = string(t.texts.get(r.text).order)
 		state := t.settings.AbandonedState(t.settings.AbandonsAt(r.active), counting.NewStreamTime())
-		t.closed.add(id, values, t.named.of(n), state, t.arrivals[n])
+		t.closed.add(id, values, t.attributes.of(n), state, t.arrivals[n])
 		t.removeRow(n)
 	}
 }
@@ -315,9 +315,9 @@ func (t *liveRows) count(r *liveRow, n int32) {
 }
 
 // counted returns the values of a row's counted dimensions.
-func (t *liveRows) counted(row *model.Row) (values [model.NumAttributes]string) {
+func (t *liveRows) counted(row *model.Row) (values [model.NumDimensions]string) {
 	for _, d := range t.settings.Dimensions {
-		values[d] = row.Attributes[d].Value
+		values[d] = row.Dimensions[d].Value
 	}
 	return values
 }
@@ -326,7 +326,7 @@ func (t *liveRows) counted(row *model.Row) (values [model.NumAttributes]string) 
 func (t *liveRows) group(row *model.Row, before uint32) uint32 {
 	t.key = t.key[:0]
 	for _, d := range t.settings.Dimensions {
-		t.key = packed.AppendText(t.key, row.Attributes[d].Value)
+		t.key = packed.AppendText(t.key, row.Dimensions[d].Value)
 	}
 	if before != 0 && t.groups.Key(intern.ID(before)) == string(t.key) {
 		return before
@@ -339,7 +339,7 @@ func (t *liveRows) group(row *model.Row, before uint32) uint32 {
 }
 
 // values returns the values of a group's counted dimensions. Those of an unused group are empty.
-func (t *liveRows) values(group uint32) (values attributes) {
+func (t *liveRows) values(group uint32) (values dimensions) {
 	key := t.groups.Key(intern.ID(group))
 	for _, d := range t.settings.Dimensions {
 		values[d], key = packed.CutText(key)

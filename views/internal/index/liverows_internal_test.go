@@ -19,7 +19,7 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	settings := counting.DefaultSettings()
-	settings.Dimensions = []model.Attribute{model.StoreID}
+	settings.Dimensions = []model.Dimension{model.StoreID}
 	rows := newLiveRows(settings)
 	random := rand.New(rand.NewPCG(1, 2))
 	present := map[string]string{} // orders by ID
@@ -28,13 +28,13 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 	for i := range 100_000 {
 		id, order := fmt.Sprintf("D-%0*d", 6+i%250, i), fmt.Sprintf("O-%0*d", 1+i/3%250, i/3) // up to 256 bytes
 		row := model.Row{Latest: model.OrderKey{OccurredAt: int64(i) * 1e9}, Timeline: []model.StatusTimes{{First: int64(i) * 1e9, Last: int64(i) * 1e9}}}
-		row.Attributes[model.OrderID].Value = order
-		row.Attributes[model.StoreID].Value = fmt.Sprint(i / 10)
+		row.Dimensions[model.OrderID].Value = order
+		row.Dimensions[model.StoreID].Value = fmt.Sprint(i / 10)
 		rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		present[id] = order
 		ids = append(ids, id)
 		if random.IntN(10) == 0 { // an event with another order
-			row.Attributes[model.OrderID].Value = "late"
+			row.Dimensions[model.OrderID].Value = "late"
 			present[id] = "late"
 			rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		}
@@ -98,7 +98,7 @@ func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
 				continue
 			}
 			row := model.Row{Timeline: []model.StatusTimes{{}}}
-			row.Attributes[model.OrderID].Value = fmt.Sprintf("O-%04d", random.IntN(3000))
+			row.Dimensions[model.OrderID].Value = fmt.Sprintf("O-%04d", random.IntN(3000))
 			p.rows.set(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		}
 	}
@@ -126,7 +126,7 @@ func TestLoadedRowsAreFoundByOrder(t *testing.T) {
 	for i := range 3000 {
 		id, row := fmt.Sprint("D-", i), model.Row{Timeline: []model.StatusTimes{{}}}
 		orders[id] = fmt.Sprint("O-", random.IntN(200))
-		row.Attributes[model.OrderID].Value = orders[id]
+		row.Dimensions[model.OrderID].Value = orders[id]
 		rows.load(id, &row, settings.RowState(&row, counting.NewStreamTime()))
 		if random.IntN(50) > 0 {
 			continue

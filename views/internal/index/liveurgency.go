@@ -6,9 +6,9 @@ import "deliverystat/model"
 func (f *liveFilter) urgency(n uint32) int64 {
 	promise := f.judge.punctuality(n)
 	if promise == model.NotJudged {
-		return model.AttentionKey(f.q.Order, true, promise, f.judge.stuckAt(n), f.q.Now)
+		return AttentionKey(f.q.Order, true, promise, f.judge.stuckAt(n), f.q.Now)
 	}
-	return model.AttentionKey(f.q.Order, promise == model.AtRisk && f.judge.stuck(n), promise, f.rows.plan(n).promise, f.q.Now)
+	return AttentionKey(f.q.Order, promise == model.AtRisk && f.judge.stuck(n), promise, f.rows.plan(n).promise, f.q.Now)
 }
 
 // scanUrgent is lookUp for all rows that need attention, by urgency or priority. In an outage that is nearly every row, so it
@@ -22,14 +22,14 @@ func (f *liveFilter) scanUrgent(first *firstRows, counts []int64) {
 	var tooEarly *judge
 	findTooEarly := func() {
 		if tooEarly == nil && first.last != nil && first.last.time < snoozedLater {
-			if from, some := model.StuckFrom(f.q.Order, first.last.time, f.q.Now); some {
+			if from, some := stuckFrom(f.q.Order, first.last.time, f.q.Now); some {
 				tooEarly = f.judge.stuckBy(from)
 			}
 		}
 	}
 	visit := func(n uint32) {
 		r := &f.rows.rows[n]
-		if r.text == 0 || !f.inScope(r) || !f.named.matches(n) {
+		if r.text == 0 || !f.inScope(r) || !f.attributes.matches(n) {
 			return
 		}
 		onlyIfStuck := f.judge.punctuality(n) == model.NotJudged

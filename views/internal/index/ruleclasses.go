@@ -21,8 +21,8 @@ type ruleClasses struct {
 	all     []ruleClass
 	ofGroup []uint32 // indexes all; nil if no rule names a value
 
-	named   [model.NumAttributes]map[string]int32 // numbers the case-folded values that rules name, from 1
-	ofNamed map[[model.NumAttributes]int32]uint32 // the class of each combination of those numbers
+	named   [model.NumDimensions]map[string]int32 // numbers the case-folded values that rules name, from 1
+	ofNamed map[[model.NumDimensions]int32]uint32 // the class of each combination of those numbers
 }
 
 // ruleClass has the rules that apply to a group.
@@ -52,7 +52,7 @@ func (c *classCache) get(rows *liveRows, limits *model.Limits) *ruleClasses {
 }
 
 // addGroup classifies a new group, which may have the number of a removed one. It requires the partition's write lock.
-func (c *classCache) addGroup(group uint32, values *attributes) {
+func (c *classCache) addGroup(group uint32, values *dimensions) {
 	if c.classes != nil && c.classes.ofGroup != nil {
 		c.classes.ofGroup = setAt(c.classes.ofGroup, group, c.classes.classify(values))
 	}
@@ -95,7 +95,7 @@ func newRuleClasses(rows *liveRows, limits *model.Limits) *ruleClasses {
 	c := &ruleClasses{limits: limits, statuses: len(rows.spans)}
 	named := namedValues(limits)
 	if len(named) == 0 {
-		c.add(&attributes{})
+		c.add(&dimensions{})
 		return c
 	}
 	for i, v := range named {
@@ -104,7 +104,7 @@ func newRuleClasses(rows *liveRows, limits *model.Limits) *ruleClasses {
 		}
 		c.named[v.Dimension][string(appendFolded(nil, v.Value))] = int32(i + 1)
 	}
-	c.ofNamed = map[[model.NumAttributes]int32]uint32{}
+	c.ofNamed = map[[model.NumDimensions]int32]uint32{}
 	c.ofGroup = make([]uint32, rows.groups.End())
 	for g := range c.ofGroup {
 		c.ofGroup[g] = c.classify(new(rows.values(uint32(g))))
@@ -138,8 +138,8 @@ func (c *ruleClasses) of(group uint32) *ruleClass {
 }
 
 // classify returns the number of the class of these values. It searches the rules once for each combination of named values.
-func (c *ruleClasses) classify(values *attributes) uint32 {
-	var key [model.NumAttributes]int32
+func (c *ruleClasses) classify(values *dimensions) uint32 {
+	var key [model.NumDimensions]int32
 	var buffer [64]byte
 	for dimension, numbers := range &c.named {
 		if numbers != nil {
@@ -155,7 +155,7 @@ func (c *ruleClasses) classify(values *attributes) uint32 {
 }
 
 // add evaluates the rules for these values, and returns the number of the class with that result.
-func (c *ruleClasses) add(values *attributes) uint32 {
+func (c *ruleClasses) add(values *dimensions) uint32 {
 	class := ruleClass{make([]time.Duration, c.statuses), make([]time.Duration, c.statuses), -1}
 	for i := range c.statuses {
 		class.threshold[i] = c.limits.Of(model.Status(i), values)

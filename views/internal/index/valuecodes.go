@@ -15,7 +15,7 @@ const exactCodes = 192
 
 // valueCodes finds groups by their values, with one byte for each group and dimension. With stores as a dimension, there are
 // almost as many groups as rows, and decoding the key of a group takes two cache misses. The zero value is ready to use.
-type valueCodes [model.NumAttributes]dimensionCodes
+type valueCodes [model.NumDimensions]dimensionCodes
 
 type dimensionCodes struct {
 	exact   map[string]byte // of the values that came first
@@ -30,7 +30,7 @@ func (d *dimensionCodes) of(value string) byte {
 }
 
 // add records a new group, which may have the number of a removed one.
-func (c *valueCodes) add(group uint32, values *attributes) {
+func (c *valueCodes) add(group uint32, values *dimensions) {
 	for dimension, value := range values {
 		d := &c[dimension]
 		if value == "" && d.exact == nil {
@@ -48,7 +48,7 @@ func (c *valueCodes) add(group uint32, values *attributes) {
 
 // find yields the groups below end that have all values of where, and perhaps some removed groups. It calls values
 // only if the codes leave a doubt.
-func (c *valueCodes) find(where []model.DimensionValue, end int, values func(group uint32) attributes, yield func(group uint32)) {
+func (c *valueCodes) find(where []model.DimensionValue, end int, values func(group uint32) dimensions, yield func(group uint32)) {
 	if len(where) == 0 || where[0].Value == "" {
 		for g := range uint32(end) {
 			if len(where) == 0 || matchesAll(where, new(values(g))) {
@@ -72,6 +72,6 @@ func (c *valueCodes) find(where []model.DimensionValue, end int, values func(gro
 	}
 }
 
-func matchesAll(where []model.DimensionValue, values *attributes) bool {
+func matchesAll(where []model.DimensionValue, values *dimensions) bool {
 	return !slices.ContainsFunc(where, func(w model.DimensionValue) bool { return values[w.Dimension] != w.Value })
 }

@@ -14,7 +14,7 @@ func TestCodesFindTheGroupsOfMoreValuesThanThereAreCodes(t *testing.T) {
 	t.Parallel()
 	const stores = 500
 	var codes valueCodes
-	groups, random := make([]attributes, 1000), rand.New(rand.NewPCG(1, 2))
+	groups, random := make([]dimensions, 1000), rand.New(rand.NewPCG(1, 2))
 	for range 2 * len(groups) { // so that numbers are reused, and some stay without a store
 		g := random.IntN(len(groups))
 		groups[g][model.StoreID] = fmt.Sprint("S-", random.IntN(stores))
@@ -28,7 +28,7 @@ func TestCodesFindTheGroupsOfMoreValuesThanThereAreCodes(t *testing.T) {
 	for store := range want {
 		var got []uint32
 		where := []model.DimensionValue{{Dimension: model.StoreID, Value: store}}
-		codes.find(where, len(groups), func(g uint32) attributes { return groups[g] }, func(g uint32) { got = append(got, g) })
+		codes.find(where, len(groups), func(g uint32) dimensions { return groups[g] }, func(g uint32) { got = append(got, g) })
 		require.Equal(t, want[store], got, store)
 	}
 }

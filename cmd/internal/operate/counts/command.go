@@ -19,7 +19,6 @@ import (
 	"deliverystat/internal/memory"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
-	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
 )
 
@@ -133,7 +132,7 @@ func (c *Command) read(ctx context.Context, p *command.Process, reader *deployme
 		return nil, exit.With(exit.Usage, err)
 	}
 	var lifecycle *model.Lifecycle
-	if settings, err := audit.Profiles(c.KnownProfiles()).ParseSettings(rows[0].Settings); err == nil { // the table names its statuses itself
+	if settings, err := table.Profiles(c.KnownProfiles()).ParseSettings(rows[0].Settings); err == nil { // the table names its statuses itself
 		lifecycle = settings.Lifecycle
 	}
 	r := newReport(snapshot, lifecycle, c.By, c.Where)
@@ -165,7 +164,7 @@ func (c *Command) checkDimension(counted string) error {
 	if counted == "" {
 		refusal = fmt.Sprintf("%q is not a counted dimension: this deployment has none", name)
 	}
-	if _, known := model.ParseAttribute(name); known {
+	if _, known := model.ParseDimension(name); known {
 		return errors.New(refusal + "; see --dimensions of serve")
 	}
 	return fmt.Errorf("%s; if it is an attribute, the API counts live deliveries by it: GET /v1/counts?by=attr.%s", refusal, url.QueryEscape(name))

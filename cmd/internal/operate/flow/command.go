@@ -106,7 +106,7 @@ func (c *Command) query(labels model.DimensionLabels) (url.Values, error) {
 		if err != nil {
 			return nil, fmt.Errorf("--where: %w", err)
 		}
-		if a, known := model.ParseAttribute(name); !known || a == model.OrderID { // it could be another parameter of the API
+		if a, known := model.ParseDimension(name); !known || a == model.OrderID { // it could be another parameter of the API
 			return nil, fmt.Errorf("--where: %q is not a dimension: the flow has %s, %s and %s, but no attributes",
 				typed, labels.Describe("region"), labels.Describe("service"), labels.Describe("store_id"))
 		}

@@ -14,6 +14,7 @@ import (
 	"deliverystat/codecs/stored"
 	"deliverystat/desk"
 	"deliverystat/internal/terminal"
+	"deliverystat/internal/timeparse"
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
@@ -272,7 +273,7 @@ func termsOf(ctx context.Context, o *config.Deployment, cluster *brokers.Cluster
 func zone(env []string) *time.Location {
 	for _, entry := range env {
 		if name, ok := strings.CutPrefix(entry, "TZ="); ok {
-			if named := model.Zone(strings.TrimPrefix(name, ":")); named != nil {
+			if named := timeparse.Zone(strings.TrimPrefix(name, ":")); named != nil {
 				return named
 			}
 		}

@@ -12,7 +12,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/internal/humanize"
-	"deliverystat/model"
+	"deliverystat/internal/timeparse"
 )
 
 // Command has all flags of serve, so that the same arguments, variables and configuration file fit both.
@@ -48,7 +48,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	}
 	in := &inspection{settings: c, topics: c.Topics(), cluster: cluster, parsed: p.Parsed, report: newReport()}
 	in.reader = &deployment.Reader{
-		Cluster: cluster, Topics: c.Topics(), Sources: c.Names(), Zone: model.Zone(c.TimeZone), StaleAfter: c.StaleAfter,
+		Cluster: cluster, Topics: c.Topics(), Sources: c.Names(), Zone: timeparse.Zone(c.TimeZone), StaleAfter: c.StaleAfter,
 	}
 	err = in.run(ctx)
 	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {

@@ -16,18 +16,18 @@ import (
 	"deliverystat/health/comparison"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
+	"deliverystat/internal/plaintext"
 	"deliverystat/internal/terminal"
 	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/brokers"
-	"deliverystat/processors"
 	"deliverystat/processors/topics"
 )
 
 // inspection fills a report. It adds causes before their effects, so the first problem is the one to begin with.
 type inspection struct {
 	settings *Command
-	topics   processors.Topics
+	topics   model.Topics
 	cluster  *brokers.Cluster
 	reader   *deployment.Reader
 	parsed   *config.Parsed
@@ -54,7 +54,7 @@ func (in *inspection) addProblem(kind, detail, next string) {
 
 // addCutProblem adds a problem of which a terminal shows only the finding.
 func (in *inspection) addCutProblem(kind string, m terminal.Message) {
-	in.report.Problems = append(in.report.Problems, problem{kind, model.Printable(m.Text), m.Command, m.Finding, m.Page})
+	in.report.Problems = append(in.report.Problems, problem{kind, plaintext.Printable(m.Text), m.Command, m.Finding, m.Page})
 }
 
 func (in *inspection) addNotes(notes ...string) {

@@ -77,7 +77,7 @@ type lastComparison struct {
 	refusal string // why a guard has refused the latest run; the other fields are then those of an earlier run
 }
 
-// comparedAttributes counts live deliveries. No count depends on a named attribute, so a difference is no problem.
+// comparedAttributes counts live deliveries. No count depends on an attribute, so a difference is no problem.
 type comparedAttributes struct {
 	Differences int64 `json:"differences"`
 	Repaired    int64 `json:"repaired,omitempty"`

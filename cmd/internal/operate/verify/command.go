@@ -11,6 +11,7 @@ import (
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
+	"deliverystat/operations/inspect/table"
 )
 
 // Command is deliverystat verify.
@@ -98,5 +99,5 @@ func openAudit(ctx context.Context, p *command.Process, name string, d *config.D
 		return nil, nil, err
 	}
 	source.Client = cluster.Client
-	return source, cluster, source.CheckPartitions(ctx)
+	return source, cluster, table.CheckPartitions(ctx, source.Client, &source.Topics)
 }

@@ -14,7 +14,7 @@ import (
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka/kafkatest"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 // eventAt is a native event at a time of 1 December 2026, with further members.
@@ -155,7 +155,7 @@ func TestExplainEscapesStoredText(t *testing.T) {
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	at := time.Date(2026, 12, 1, 10, 5, 0, 0, time.UTC)
-	courier := named.Of(named.Value{Name: "courier", Text: "Kim", Stamp: named.Stamp{At: at.UnixNano()}})
+	courier := attr.Of(attr.Value{Name: "courier", Text: "Kim", Stamp: attr.Stamp{At: at.UnixNano()}})
 	repair := string((&replacement.Repair{DeliveryID: "a", Values: courier, By: "x\x1b[2J\ny", AsOf: at}).Encode())
 	clitest.Send(t, s.Address, eventAt("a", "CREATED", "10:00", ""), clitest.Record{Key: "a", Value: repair}, eventAt("a", `new\u202e`, "10:10", ""))
 	s.Await(t, `"UNKNOWN":1`)

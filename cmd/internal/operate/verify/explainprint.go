@@ -11,7 +11,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/internal/terminal"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/inspect/audit"
 )
 
@@ -75,7 +75,7 @@ func (s *step) note() string {
 		parts = append(parts, s.Reason)
 	}
 	if s.changes != "" {
-		parts = append(parts, named.Describe(s.changes))
+		parts = append(parts, attr.Describe(s.changes))
 	}
 	return strings.Join(parts, "; ")
 }

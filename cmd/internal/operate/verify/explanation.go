@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/inspect/audit"
 )
 
@@ -97,7 +97,7 @@ type step struct {
 	Usual     bool         `json:"usual"`
 	Pending   bool         `json:"pending"` // the processors have not reached it
 
-	changes named.Values // those of Attributes that have changed the delivery
+	changes attr.Values // those of Attributes that have changed the delivery
 }
 
 // comparison says whether the table has what the events give.
@@ -174,7 +174,7 @@ func newStep(lifecycle *model.Lifecycle, from *audit.Step) step {
 	if e := from.Event; e != nil {
 		s.OccurredAt, s.Status, s.RawStatus = utc(e.OccurredAt), lifecycle.Name(e.Status), e.RawStatus
 		s.EventID, s.Correction, s.Attributes = e.EventID, e.Correction, map[string]string{}
-		for v := range named.Stored(e.Named) {
+		for v := range attr.Stored(e.Attributes) {
 			s.Attributes[v.Name] = v.Text
 		}
 	}
@@ -203,12 +203,12 @@ func newDelivery(lifecycle *model.Lifecycle, from *model.Delivery) *delivery {
 	for _, s := range from.Stays {
 		d.Stays = append(d.Stays, stay{lifecycle.Name(s.Status), utc(s.Since)})
 	}
-	for a, value := range from.Attributes {
+	for a, value := range from.Dimensions {
 		if value != "" {
-			d.Dimensions[model.Attribute(a).String()] = value
+			d.Dimensions[model.Dimension(a).String()] = value
 		}
 	}
-	for v := range named.Stored(from.Named) {
+	for v := range attr.Stored(from.Attributes) {
 		d.Attributes[v.Name] = v.Text
 	}
 	return d

@@ -13,7 +13,7 @@ import (
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
-	"deliverystat/processors"
+	"deliverystat/model"
 )
 
 func TestExplainSaysThatItsVerdictLeavesOutARejectedRecord(t *testing.T) {
@@ -139,7 +139,7 @@ func TestVerifyAdvisesTheRepairOfSkippedEventsThatHaveNoWarning(t *testing.T) {
 // resetOffset commits an offset for the only partition of a source, as an operator does.
 func resetOffset(t *testing.T, address, source string, offset int64) {
 	t.Helper()
-	group := new(processors.NewTopics("", "")).NormalizeGroup(source)
+	group := new(model.NewTopics("", "")).NormalizeGroup(source)
 	coordinator, err := kafkatest.ClientOf(t, address).Coordinator(group)
 	require.NoError(t, err)
 	request := &sarama.OffsetCommitRequest{Version: 2, ConsumerGroup: group, ConsumerGroupGeneration: -1, RetentionTime: -1}

@@ -15,7 +15,7 @@ import (
 	"deliverystat/internal/humanize"
 	"deliverystat/kafka"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/setup/trial"
 	"deliverystat/processors/republish"
@@ -185,10 +185,10 @@ func describeDecoded(out *input.Decoded, l *model.Lifecycle) string {
 	if e.Sequenced {
 		add("sequence", strconv.FormatInt(e.Sequence, 10))
 	}
-	for a, value := range e.Attributes {
-		add(model.Attribute(a).String(), value)
+	for a, value := range e.Dimensions {
+		add(model.Dimension(a).String(), value)
 	}
-	for v := range named.Stored(e.Named) {
+	for v := range attr.Stored(e.Attributes) {
 		add("attribute "+v.Name, cmp.Or(v.Text, "(cleared)"))
 	}
 	for i, at := range []int64{e.PromisedBy, e.StartsAt} {

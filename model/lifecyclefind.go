@@ -5,11 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
-
-	"golang.org/x/text/unicode/norm"
-
-	"deliverystat/internal/timeparse"
 )
 
 // Find resolves a name that a person typed: a canonical name or alias in any spelling ("picked
@@ -48,30 +43,4 @@ func (l *Lifecycle) FindTerminal(name string) (Status, error) {
 		}
 	}
 	return 0, fmt.Errorf("want one of the terminal statuses %s, got %.64q", strings.Join(names, ", "), name)
-}
-
-// ZoneDatabase is the release of the embedded IANA time zone database.
-const ZoneDatabase = timeparse.ZoneDatabase
-
-// Zone returns the time zone of a name such as Asia/Seoul, nil if there is none.
-func Zone(name string) *time.Location {
-	if name == "" {
-		return nil
-	}
-	return timeparse.Zone(name)
-}
-
-// Printable returns text as one line: white space of any kind becomes single spaces, and control
-// characters and invalid UTF-8 are removed.
-func Printable(text string) string {
-	text = strings.Map(func(r rune) rune {
-		switch {
-		case r == '\t' || r == '\n' || r == '\r' || r == '\u0085' || r == '\u2028' || r == '\u2029':
-			return ' '
-		case r < ' ' || 0x7f <= r && r <= 0x9f:
-			return -1
-		}
-		return r
-	}, strings.ToValidUTF8(text, ""))
-	return strings.Join(strings.Fields(norm.NFC.String(text)), " ")
 }

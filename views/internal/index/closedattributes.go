@@ -10,10 +10,10 @@ import (
 
 	"deliverystat/internal/fold"
 	"deliverystat/internal/intern"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
-// closedValues is the named attributes in the record of a closed delivery. Each is the ID of its name in closedRows.names
+// closedValues is the attributes in the record of a closed delivery. Each is the ID of its name in closedRows.names
 // as a varint, and then its text with a length prefix.
 type closedValues []byte
 
@@ -52,7 +52,7 @@ func (v closedValues) include(p *fold.Pattern) bool {
 }
 
 // addValues encodes the values of a new record, and counts their names. The result is valid until the next call.
-func (c *closedRows) addValues(values named.Values) closedValues {
+func (c *closedRows) addValues(values attr.Values) closedValues {
 	c.values = c.values[:0]
 	for v := range values.All() {
 		name := c.names.Add(v.Name)
@@ -79,7 +79,7 @@ func (c *closedRows) hashValue(name intern.ID, text []byte) uint64 {
 	return maphash.Bytes(c.seed, text) + uint64(name)
 }
 
-// closedValueFilter selects closed deliveries by their named attributes. The ID of a name is reused only after the last
+// closedValueFilter selects closed deliveries by their attributes. The ID of a name is reused only after the last
 // record with that name is removed, so a filter is valid for a snapshot that was taken under the same lock.
 type closedValueFilter []wantedValue
 

@@ -12,17 +12,17 @@ import (
 	"deliverystat/desk"
 	"deliverystat/health/comparison"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
 func TestOnlyAValueOfAnotherEventHasATime(t *testing.T) {
 	t.Parallel()
 	w, row := newWorld(t), rowOf("D")
 	skewed := time.Unix(0, row.OccurredAt).Add(time.Minute).UTC() // of an event that the sequence places before the latest one
-	row.Named = named.Of(
-		named.Value{Name: "courier", Text: "007", Stamp: named.Stamp{At: row.OccurredAt}},
-		named.Value{Name: "hub", Text: "east", Stamp: named.Stamp{At: skewed.UnixNano()}},
-		named.Value{Name: "reason", Text: "rain", Stamp: named.Stamp{At: int64(time.Hour)}})
+	row.Attributes = attr.Of(
+		attr.Value{Name: "courier", Text: "007", Stamp: attr.Stamp{At: row.OccurredAt}},
+		attr.Value{Name: "hub", Text: "east", Stamp: attr.Stamp{At: skewed.UnixNano()}},
+		attr.Value{Name: "reason", Text: "rain", Stamp: attr.Stamp{At: int64(time.Hour)}})
 	w.deliveries.set(at(-1, -1, 17), row)
 
 	d := get(t, w.api(t), "/v1/deliveries/D").object(t)
@@ -36,7 +36,7 @@ func TestAFilterByAnUnknownAttributeWarns(t *testing.T) {
 	a := w.api(t)
 	for _, path := range []string{"/v1/deliveries", "/v1/counts", "/v1/counts/CREATED"} {
 		body := get(t, a, path+"?attr.courier=Kim").body
-		require.Equal(t, map[string]string{"courier": "Kim"}, w.deliveries.asked.Named)
+		require.Equal(t, map[string]string{"courier": "Kim"}, w.deliveries.asked.Attributes)
 		require.Equal(t, "attr.courier", gjson.GetBytes(body, `warnings.#(type=="unknown_value").reason`).Str, path)
 	}
 }
@@ -64,7 +64,7 @@ func TestCountsByAnAttributeHaveLiveAndStuck(t *testing.T) {
 	w.options.Groups = func(_ context.Context, q *model.GroupQuery) (model.LiveGroups, bool) {
 		stays := make([]model.Stays, w.options.Lifecycle.Len())
 		stays[1] = model.Stays{Live: 3, Stuck: 2}
-		group := model.LiveGroup{Values: [2]string{q.ByNamed + " of " + q.Named["hub"]}, Stays: stays}
+		group := model.LiveGroup{Values: [2]string{q.ByAttribute + " of " + q.Attributes["hub"]}, Stays: stays}
 		return model.LiveGroups{All: stays, By: [][]model.LiveGroup{{group}}, At: model.Reflected{Position: at(1, 2, 3)}}, true
 	}
 	a := w.api(t)
@@ -89,7 +89,7 @@ func TestAnAttributeFiltersClosedDeliveries(t *testing.T) {
 	for _, closed := range []string{"closed=true", "late=true", "status=DELIVERED"} {
 		require.Equal(t, http.StatusOK, get(t, a, "/v1/deliveries?attr.tracking_number=0034&"+closed).StatusCode)
 		require.True(t, w.deliveries.asked.Closed)
-		require.Equal(t, map[string]string{"tracking_number": "0034"}, w.deliveries.asked.Named)
+		require.Equal(t, map[string]string{"tracking_number": "0034"}, w.deliveries.asked.Attributes)
 	}
 	require.Equal(t, []any{"tracking_number"}, get(t, a, "/v1/statuses").object(t)["closed_attributes"])
 }

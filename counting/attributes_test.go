@@ -11,18 +11,18 @@ import (
 	"deliverystat/model"
 )
 
-// An event from before a row makes the processor recall the ending of the ID, which has no named attributes.
-func TestARowKeepsItsNamedAttributesWhenAnEndingIsRecalled(t *testing.T) {
+// An event from before a row makes the processor recall the ending of the ID, which has no attributes.
+func TestARowKeepsItsAttributesWhenAnEndingIsRecalled(t *testing.T) {
 	s := &counting.Settings{Lifecycle: model.BuiltinLifecycle(), Lateness: time.Hour}
 	rowOf := func(status string, at time.Duration, attributes map[string]string) *model.Row {
 		values, err := codecs.NewNamedAttributes(attributes)
 		require.NoError(t, err)
-		e := &model.Event{DeliveryID: "D", OccurredAt: int64(at), Named: values}
+		e := &model.Event{DeliveryID: "D", OccurredAt: int64(at), Attributes: values}
 		e.Status, _ = s.Lifecycle.Lookup(status)
 		return s.Merge(nil, e, counting.NewStreamTime()).Row
 	}
 
 	both := s.Recall(rowOf("CREATED", 100*time.Hour, map[string]string{"courier": "Kim"}), rowOf("DELIVERED", time.Hour, nil))
 
-	require.Equal(t, "Kim", both.CurrentNamed().Get("courier"))
+	require.Equal(t, "Kim", both.CurrentAttributes().Get("courier"))
 }

@@ -5,41 +5,41 @@ import (
 	"slices"
 
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
-// Named attributes are merged beside the counting: [Settings.MergeInto], histories and endings never see them. So no
+// Attributes are merged beside the counting: [Settings.MergeInto], histories and endings never see them. So no
 // verdict or count can depend on them.
 
-// NamedAfter returns the named attributes after e, which has turned row into next. row may be nil.
-func (s *Settings) NamedAfter(row, next *model.Row, e *model.Event) named.Values {
-	var values named.Values
+// AttributesAfter returns the attributes after e, which has turned row into next. row may be nil.
+func (s *Settings) AttributesAfter(row, next *model.Row, e *model.Event) attr.Values {
+	var values attr.Values
 	if row != nil {
-		values = row.Named
+		values = row.Attributes
 	}
-	if e.Named == "" {
+	if e.Attributes == "" {
 		return values
 	}
-	return s.namedOrderOf(next).withEvent(values, e)
+	return s.attributeOrderOf(next).withEvent(values, e)
 }
 
-// NamedOf returns the named attributes that some events of row give it. row may be nil.
-func (s *Settings) NamedOf(row *model.Row, events []model.Event) (values named.Values) {
-	order := s.namedOrderOf(row)
+// AttributesOf returns the attributes that some events of row give it. row may be nil.
+func (s *Settings) AttributesOf(row *model.Row, events []model.Event) (values attr.Values) {
+	order := s.attributeOrderOf(row)
 	for i := range events {
 		values = order.withEvent(values, &events[i])
 	}
 	return values
 }
 
-// namedOrder decides between two values of a named attribute. The later stamp wins, unless it is that of one of these
+// attributeOrder decides between two values of an attribute. The later stamp wins, unless it is that of one of these
 // overruled events.
 //
 // Example: DELIVERED at 10:00 is protected, and has the courier Kim. A scan at 11:00 has the courier Lee and the depot
 // North. The delivery has Kim and North.
-type namedOrder []overruledEvent
+type attributeOrder []overruledEvent
 
-func (s *Settings) namedOrderOf(row *model.Row) namedOrder {
+func (s *Settings) attributeOrderOf(row *model.Row) attributeOrder {
 	if !s.ProtectsValues() || row == nil || row.History == "" { // a simple row has no overruled event
 		return nil
 	}
@@ -49,35 +49,35 @@ func (s *Settings) namedOrderOf(row *model.Row) namedOrder {
 	return h.overruledEvents(events)
 }
 
-func (o namedOrder) withEvent(values named.Values, e *model.Event) named.Values {
+func (o attributeOrder) withEvent(values attr.Values, e *model.Event) attr.Values {
 	switch {
-	case e.Named == "":
+	case e.Attributes == "":
 		return values
 	case len(o) == 0:
-		return values.With(e.Named, StampOf(e))
+		return values.With(e.Attributes, StampOf(e))
 	}
-	return o.merge(values, named.Values("").With(e.Named, StampOf(e)))
+	return o.merge(values, attr.Values("").With(e.Attributes, StampOf(e)))
 }
 
-// merge is [named.Merge] in this order.
-func (o namedOrder) merge(values, stamped named.Values) named.Values {
-	for v := range named.Stored(stamped) {
-		stored, found := named.Find(values, v.Name)
+// merge is [attr.Merge] in this order.
+func (o attributeOrder) merge(values, stamped attr.Values) attr.Values {
+	for v := range attr.Stored(stamped) {
+		stored, found := attr.Find(values, v.Name)
 		switch {
 		case found && o.yields(&v, &stored):
 			continue
 		case found && o.yields(&stored, &v):
-			isStored := func(other named.Value) bool { return other.Name == v.Name }
-			values = named.Of(slices.DeleteFunc(slices.Collect(named.Stored(values)), isStored)...)
+			isStored := func(other attr.Value) bool { return other.Name == v.Name }
+			values = attr.Of(slices.DeleteFunc(slices.Collect(attr.Stored(values)), isStored)...)
 		}
-		values = named.Merge(values, named.Of(v))
+		values = attr.Merge(values, attr.Of(v))
 	}
 	return values
 }
 
 // yields reports whether a value leaves an earlier one of its delivery in place. An overruled event clears nothing, so
 // such a cleared attribute is no value.
-func (o namedOrder) yields(later, earlier *named.Value) bool {
+func (o attributeOrder) yields(later, earlier *attr.Value) bool {
 	overruled := o.eventOf(later)
 	if overruled == nil || later.Compare(earlier.Stamp) <= 0 || earlier.At < overruled.openedAt {
 		return false
@@ -86,7 +86,7 @@ func (o namedOrder) yields(later, earlier *named.Value) bool {
 }
 
 // eventOf returns the overruled event that has carried a value, or nil.
-func (o namedOrder) eventOf(v *named.Value) *overruledEvent {
+func (o attributeOrder) eventOf(v *attr.Value) *overruledEvent {
 	for i := range o {
 		if o[i].OccurredAt == v.At && uint8(o[i].Status) == v.Rank {
 			return &o[i]
@@ -95,19 +95,19 @@ func (o namedOrder) eventOf(v *named.Value) *overruledEvent {
 	return nil
 }
 
-// StampOf returns the stamp of the named attributes of e.
-func StampOf(e *model.Event) named.Stamp {
-	return named.Stamp{At: e.OccurredAt, Sequence: e.Sequence, Rank: uint8(e.Status)}
+// StampOf returns the stamp of the attributes of e.
+func StampOf(e *model.Event) attr.Stamp {
+	return attr.Stamp{At: e.OccurredAt, Sequence: e.Sequence, Rank: uint8(e.Status)}
 }
 
-// SameNamed reports whether the current deliveries of two rows have the same texts in their named attributes.
-func SameNamed(a, b *model.Row) bool {
-	return maps.Equal(a.CurrentNamed().Map(), b.CurrentNamed().Map())
+// SameAttributes reports whether the current deliveries of two rows have the same texts in their attributes.
+func SameAttributes(a, b *model.Row) bool {
+	return maps.Equal(a.CurrentAttributes().Map(), b.CurrentAttributes().Map())
 }
 
 // IsFromExport reports whether reconcile has written a value of row, by a repair or with a correction. Any other value
 // has the time and the status of an event, and a repair is stamped above those.
-func IsFromExport(l *model.Lifecycle, row *model.Row, v *named.Value) bool {
+func IsFromExport(l *model.Lifecycle, row *model.Row, v *attr.Value) bool {
 	stamp := model.OrderKey{OccurredAt: v.At, Status: model.Status(v.Rank)}
 	isCorrection := func(c model.CorrectedEvent) bool {
 		return c.Kind == model.CorrectionReconcile && IsAt(l, &c, &stamp)
@@ -116,31 +116,31 @@ func IsFromExport(l *model.Lifecycle, row *model.Row, v *named.Value) bool {
 	return !slices.ContainsFunc(row.Timeline, hasEvent) || slices.ContainsFunc(row.Corrections.All(), isCorrection)
 }
 
-// changeOnlyNamed returns the result of a replacement that changes no event of known, which is row together with its ending.
-// Both may be nil. An ending has no named attributes to change.
-func (r *Replacement) changeOnlyNamed(s *Settings, row, known *model.Row) (next *model.Row, changed bool) {
+// changeOnlyAttributes returns the result of a replacement that changes no event of known, which is row together with its ending.
+// Both may be nil. An ending has no attributes to change.
+func (r *Replacement) changeOnlyAttributes(s *Settings, row, known *model.Row) (next *model.Row, changed bool) {
 	if row == nil {
 		return known, false
 	}
-	values := r.namedAfter(s, row, known)
-	if values == known.Named {
+	values := r.attributesAfter(s, row, known)
+	if values == known.Attributes {
 		return known, false
 	}
 	next = new(*known)
-	next.Named = values
-	if SameNamed(known, next) {
+	next.Attributes = values
+	if SameAttributes(known, next) {
 		return known, false
 	}
 	return next, true
 }
 
 // retractsValue reports whether r names a stored value. The rest of the stamp depends on the lifecycle, which may have changed.
-func (r *Replacement) retractsValue(v *named.Value) bool {
-	retracted, found := named.Find(r.RetractNamed, v.Name)
+func (r *Replacement) retractsValue(v *attr.Value) bool {
+	retracted, found := attr.Find(r.RetractAttributes, v.Name)
 	return found && retracted.Text == v.Text && retracted.At == v.At
 }
 
-// namedAfter returns the named attributes of next, which r has made of row. row may be nil.
+// attributesAfter returns the attributes of next, which r has made of row. row may be nil.
 //
 // The value of a retracted event stays, unless r retracts the value too, or an added event has that attribute. If no
 // added event has the value's time, the time moves into the span of next. An earlier time would hide the value, and a
@@ -148,13 +148,13 @@ func (r *Replacement) retractsValue(v *named.Value) bool {
 //
 // Example: a wrong zone has dated a courier at 19:00. The replacement moves all events to between 09:00 and 10:00,
 // and has no courier. The courier stays, with the time 10:00.
-func (r *Replacement) namedAfter(s *Settings, row, next *model.Row) named.Values {
-	var kept []named.Value
+func (r *Replacement) attributesAfter(s *Settings, row, next *model.Row) attr.Values {
+	var kept []attr.Value
 	if row != nil {
-		for v := range named.Stored(row.Named) {
+		for v := range attr.Stored(row.Attributes) {
 			_, retracted := slices.BinarySearch(r.Retract, v.At)
 			hasName := func(e model.Event) bool {
-				_, found := named.Find(e.Named, v.Name)
+				_, found := attr.Find(e.Attributes, v.Name)
 				return found
 			}
 			hasTime := func(e model.Event) bool { return e.OccurredAt == v.At }
@@ -168,9 +168,9 @@ func (r *Replacement) namedAfter(s *Settings, row, next *model.Row) named.Values
 			}
 		}
 	}
-	values, order := named.Of(kept...), s.namedOrderOf(next)
+	values, order := attr.Of(kept...), s.attributeOrderOf(next)
 	for i := range r.Add {
 		values = order.withEvent(values, &r.Add[i])
 	}
-	return order.merge(values, r.AddNamed)
+	return order.merge(values, r.AddAttributes)
 }

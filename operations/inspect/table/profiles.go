@@ -1,4 +1,4 @@
-package audit
+package table
 
 import (
 	"errors"
@@ -9,6 +9,15 @@ import (
 	"deliverystat/counting"
 	"deliverystat/model"
 )
+
+// UnusableError means that the given flags or topics do not allow reading the table. It is not a finding about the counts.
+type UnusableError struct{ Err error }
+
+// Error implements error.
+func (e *UnusableError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the cause.
+func (e *UnusableError) Unwrap() error { return e.Err }
 
 // ErrProfile is returned for a table that was written with an unknown profile.
 var ErrProfile = &UnusableError{errors.New("the table was written with a different profile: pass the same --profile as to serve")}

@@ -1,4 +1,4 @@
-package audit
+package table
 
 import (
 	"cmp"
@@ -13,23 +13,21 @@ import (
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/model"
-	"deliverystat/operations/inspect/table"
-	"deliverystat/processors"
 )
 
-// CheckPartitions returns a *processors.PartitionsError if partitions were added to the input
+// CheckPartitions returns a *model.PartitionsError if partitions were added to the input
 // after the tables were first written, even if the table was extended or recreated to match. Topics that
 // do not exist are no error.
-func (s *Source) CheckPartitions(ctx context.Context) error {
-	deliveries, err := s.identity(s.Topics.DeliveryTable)
+func CheckPartitions(ctx context.Context, client sarama.Client, topics *model.Topics) error {
+	deliveries, err := identityOf(client, topics.DeliveryTable)
 	if err != nil {
 		return err
 	}
-	rows, err := table.CheckpointRows(ctx, s.Client, s.Topics.DeliveryTable, int32(deliveries.Partitions))
+	rows, err := CheckpointRows(ctx, client, topics.DeliveryTable, int32(deliveries.Partitions))
 	if err != nil {
 		return err
 	}
-	name, hasher, unrecorded := s.Topics.Events, kafka.Murmur2, false
+	name, hasher, unrecorded := topics.Events, kafka.Murmur2, false
 	counts := []int{deliveries.Partitions} // that the tables were built for; 0 is unknown
 	for _, row := range rows {
 		if row != nil {
@@ -39,7 +37,7 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 			unrecorded = unrecorded || row.Partitions == 0
 		}
 	}
-	input, err := s.identity(name)
+	input, err := identityOf(client, name)
 	if errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // the tables can be verified without access to the input
 		input, err = kafka.TopicIdentity{Partitions: deliveries.Partitions}, nil
 	}
@@ -47,7 +45,7 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 		return err
 	}
 	if unrecorded || slices.Contains(rows, nil) || len(rows) == 0 {
-		counted, err := s.CountedPartitions(ctx)
+		counted, err := CountedPartitions(ctx, client, topics)
 		if err != nil {
 			return err
 		}
@@ -57,7 +55,7 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 		}
 	}
 	if unrecorded {
-		keys, err := s.oldestKeys(ctx, deliveries.Partitions)
+		keys, err := oldestKeys(ctx, client, topics.DeliveryTable, deliveries.Partitions)
 		if err != nil {
 			return err
 		}
@@ -66,15 +64,15 @@ func (s *Source) CheckPartitions(ctx context.Context) error {
 	slices.Sort(counts)
 	for _, was := range counts {
 		if was > 0 && was < input.Partitions {
-			return &processors.PartitionsError{Input: name, Was: was, Is: input.Partitions}
+			return &model.PartitionsError{Input: name, Was: was, Is: input.Partitions}
 		}
 	}
 	return nil
 }
 
-// identity describes a topic. One that does not exist has no partitions.
-func (s *Source) identity(topic string) (kafka.TopicIdentity, error) {
-	identity, err := kafka.DescribeTopic(s.Client, topic)
+// identityOf describes a topic. One that does not exist has no partitions.
+func identityOf(client sarama.Client, topic string) (kafka.TopicIdentity, error) {
+	identity, err := kafka.DescribeTopic(client, topic)
 	if _, missing := errors.AsType[*kafka.TopicError](err); missing {
 		return identity, nil
 	}
@@ -82,11 +80,11 @@ func (s *Source) identity(topic string) (kafka.TopicIdentity, error) {
 }
 
 // CountedPartitions returns the partitions of the input that the counts table covers.
-func (s *Source) CountedPartitions(ctx context.Context) ([]model.PartitionCounts, error) {
-	if table, err := s.identity(s.Topics.CountsTable); err != nil || table.Partitions == 0 {
+func CountedPartitions(ctx context.Context, client sarama.Client, topics *model.Topics) ([]model.PartitionCounts, error) {
+	if table, err := identityOf(client, topics.CountsTable); err != nil || table.Partitions == 0 {
 		return nil, err
 	}
-	checkpoint, err := table.CountsCheckpointRow(ctx, s.Client, s.Topics.CountsTable)
+	checkpoint, err := CountsCheckpointRow(ctx, client, topics.CountsTable)
 	if checkpoint == nil {
 		return nil, err
 	}
@@ -94,17 +92,18 @@ func (s *Source) CountedPartitions(ctx context.Context) ([]model.PartitionCounts
 }
 
 // oldestKeys samples the delivery IDs at the start of each partition of the table.
-func (s *Source) oldestKeys(ctx context.Context, partitions int) ([][]string, error) {
+func oldestKeys(ctx context.Context, client sarama.Client, table string, partitions int) ([][]string, error) {
 	const sample = 500
-	table, keys := s.Topics.DeliveryTable, make([][]string, partitions)
-	return keys, inParallel(ctx, partitions, func(ctx context.Context, p int) error {
-		start, end, err := s.log(table, int32(p)).VisibleBounds(ctx, 0)
+	keys := make([][]string, partitions)
+	for p := range int32(partitions) {
+		log := kafka.Log{Client: client, Topic: table, Partition: p}
+		start, end, err := log.VisibleBounds(ctx, 0)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		for r, err := range kafka.Records(ctx, s.Client, table, int32(p), start, end) {
+		for r, err := range kafka.Records(ctx, client, table, p, start, end) {
 			if err != nil {
-				return fmt.Errorf("reading %s/%d: %w", table, p, err)
+				return nil, fmt.Errorf("reading %s/%d: %w", table, p, err)
 			}
 			if r.Value != nil && string(r.Key) != model.CheckpointRowKey {
 				keys[p] = append(keys[p], string(r.Key))
@@ -113,12 +112,12 @@ func (s *Source) oldestKeys(ctx context.Context, partitions int) ([][]string, er
 				break
 			}
 		}
-		return nil
-	})
+	}
+	return keys, nil
 }
 
 // placedFor returns the smaller partition count that explains where the given delivery IDs of each
-// partition are, or 0. It is for tables of releases that did not record the count.
+// partition are, or 0. It is for a table whose checkpoint rows lack the count.
 //
 // A misplaced row alone proves nothing, because producers may hash a wrapped key. Such a row fits
 // another count with a probability of about 1/n, so most misplaced rows must fit the same count,

@@ -1,11 +1,11 @@
-// Package named holds the attributes that a user names, such as a courier or a tracking number.
+// Package attr holds the attributes that a user names, such as a courier or a tracking number.
 //
 // Each value carries its name, so a table needs no setting for them. No count, order of events or hash depends on
 // them, and a release that skips them has the same counts.
 //
 // A cleared attribute is stored as an empty text, so that its stamp outranks a value that arrives late. The methods
 // that return values hide it. Only [Stored] yields it.
-package named
+package attr
 
 import (
 	"cmp"
@@ -204,7 +204,7 @@ func (all Values) Since(at int64) Values {
 }
 
 // With returns the values of a row after those of an event. Each name keeps its greatest value by stamp and then by
-// text. Beyond [Max] names, those with the greatest stamps stay, so a renamed attribute displaces its former name.
+// text. Beyond [Max] names, those with the greatest stamps stay, so a reattribute displaces its former name.
 // Neither rule depends on the order or the repetition of events.
 func (all Values) With(event Values, stamp Stamp) Values {
 	merged := make([]Value, 0, Max)

@@ -16,7 +16,7 @@ import (
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 	"deliverystat/processors"
 )
 
@@ -35,8 +35,8 @@ func withdrawn(status string, at float64) fakeRecord {
 // repairing returns a repair of the courier that arrives at a second. Its stamp is above that of an ASSIGNED event at the same second.
 func repairing(id, text string, at float64) fakeRecord {
 	assigned, _ := model.BuiltinLifecycle().Parse("ASSIGNED")
-	stamp := named.Above(named.Stamp{}, named.Stamp{At: sec(at), Rank: uint8(assigned)})
-	r := replacement.Repair{DeliveryID: id, Values: named.Of(named.Value{Name: "courier", Text: text, Stamp: stamp})}
+	stamp := attr.Above(attr.Stamp{}, attr.Stamp{At: sec(at), Rank: uint8(assigned)})
+	r := replacement.Repair{DeliveryID: id, Values: attr.Of(attr.Value{Name: "courier", Text: text, Stamp: stamp})}
 	return fakeRecord{key: id, value: r.Encode()}.arriving(at)
 }
 
@@ -47,7 +47,7 @@ func retractingKim(add fakeRecord) fakeRecord {
 	if err != nil {
 		panic(err)
 	}
-	r.RetractNamed = named.Of(named.Value{Name: "courier", Text: "Kim", Stamp: named.Stamp{At: sec(10)}})
+	r.RetractAttributes = attr.Of(attr.Value{Name: "courier", Text: "Kim", Stamp: attr.Stamp{At: sec(10)}})
 	record.value = codec.Encode(r)[0]
 	return record
 }
@@ -123,7 +123,7 @@ func TestTheCourierOfADelivery(t *testing.T) {
 			f.drain()
 
 			require.Contains(t, f.deliveries(), "a")
-			require.Equal(t, c.want, f.deliveries()["a"].Named.Get("courier"))
+			require.Equal(t, c.want, f.deliveries()["a"].Attributes.Get("courier"))
 			var summarized []string
 			for _, summary := range f.summaries()["a"] {
 				courier := "none"
@@ -150,8 +150,8 @@ func replayNative(t *rapid.T, s *counting.Settings) (*processors.Replay, func(fa
 	}
 }
 
-// A table without named attributes has the same verdicts, counts and endings, and otherwise the same rows.
-func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
+// A table without attributes has the same verdicts, counts and endings, and otherwise the same rows.
+func TestPropertyAttributesChangeNoCount(t *testing.T) {
 	couriers := rapid.SampledFrom([]string{"", "Kim", "Lee"})
 	testtier.Check(t, func(t *rapid.T) {
 		s := rememberingSettings()
@@ -182,14 +182,14 @@ func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
 			require.Equal(t, without.Ending(id), with.Ending(id))
 			rows := maps.Collect(with.Rows())
 			for _, row := range rows {
-				row.Named = ""
+				row.Attributes = ""
 			}
 			require.Equal(t, maps.Collect(without.Rows()), rows)
 		}
 	})
 }
 
-func TestPropertyNamedAttributesAreEqualInAnyOrder(t *testing.T) {
+func TestPropertyAttributesAreEqualInAnyOrder(t *testing.T) {
 	event := rapid.Custom(func(t *rapid.T) fakeRecord {
 		var members []string
 		for _, name := range rapid.SliceOfN(rapid.IntRange(0, 11), 1, 9).Draw(t, "names") {
@@ -200,12 +200,12 @@ func TestPropertyNamedAttributesAreEqualInAnyOrder(t *testing.T) {
 		return wire("a", status, float64(rapid.IntRange(0, 3).Draw(t, "at")), members...)
 	})
 	testtier.Check(t, func(t *rapid.T) {
-		after := func(records []fakeRecord) model.NamedAttributes {
+		after := func(records []fakeRecord) model.Attributes {
 			replay, apply := replayNative(t, rememberingSettings())
 			for _, r := range records {
 				apply(r)
 			}
-			return replay.Row("a").CurrentNamed()
+			return replay.Row("a").CurrentAttributes()
 		}
 		events := rapid.SliceOfN(event, 2, 10).Draw(t, "events")
 		require.NotEmpty(t, after(events))
@@ -235,7 +235,7 @@ func TestPropertyTheLatestCourierWinsInAnyOrder(t *testing.T) {
 		for _, r := range rapid.Permutation(slices.Concat(records, records)).Draw(t, "arrival") {
 			apply(r)
 		}
-		require.Equal(t, want, replay.Row("a").CurrentNamed().Get("courier"))
+		require.Equal(t, want, replay.Row("a").CurrentAttributes().Get("courier"))
 	})
 }
 

@@ -17,10 +17,10 @@ import (
 	"deliverystat/model"
 )
 
-func setNamed(t require.TestingT, rows *liveRows, id string, texts map[string]string) {
+func setAttributes(t require.TestingT, rows *liveRows, id string, texts map[string]string) {
 	values, err := codecs.NewNamedAttributes(texts)
 	require.NoError(t, err)
-	row := &model.Row{Timeline: []model.StatusTimes{{}}, Named: values}
+	row := &model.Row{Timeline: []model.StatusTimes{{}}, Attributes: values}
 	rows.set(id, row, rows.settings.RowState(row, counting.NewStreamTime()))
 }
 
@@ -41,7 +41,7 @@ func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
 				delete(live, id)
 			} else {
 				live[id] = texts.Draw(t, "attributes")
-				setNamed(t, rows, id, live[id])
+				setAttributes(t, rows, id, live[id])
 			}
 
 			filter, by := texts.Draw(t, "filter"), name.Draw(t, "by")
@@ -54,7 +54,7 @@ func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
 			}
 			locked := x.Lock(2)
 			for _, q := range []model.LiveQuery{{}, {Promise: model.NeedsAttention, Order: model.ByPriority, Stuck: allStuck, Now: now}} {
-				q.Named, q.Limit = filter, 20
+				q.Attributes, q.Limit = filter, 20
 				var listed []string
 				page := locked.List(&q, nil)
 				for _, e := range page.Entries {
@@ -63,7 +63,7 @@ func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
 				require.Equal(t, slices.Sorted(maps.Keys(matching)), listed)
 				require.EqualValues(t, len(matching), page.total)
 			}
-			groups, err := locked.Groups(&model.GroupQuery{Named: filter, ByNamed: by, Limits: allStuck, Now: now}, nil)
+			groups, err := locked.Groups(&model.GroupQuery{Attributes: filter, ByAttribute: by, Limits: allStuck, Now: now}, nil)
 			require.NoError(t, err)
 			for _, g := range groups.By[0] {
 				gotGroups[g.Values[0]] = model.SumStays(g.Stays).Stuck
@@ -76,22 +76,22 @@ func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
 func TestInventedNamesLeaveNothingBehind(t *testing.T) {
 	p := &partitionIndex{rows: newLiveRows(counting.DefaultSettings())}
 	for i := range 300 {
-		setNamed(t, p.rows, fmt.Sprint(i), map[string]string{fmt.Sprint("n", i): "x", "van": "7"})
+		setAttributes(t, p.rows, fmt.Sprint(i), map[string]string{fmt.Sprint("n", i): "x", "van": "7"})
 	}
 	names := (&Locked{partitions: []*partitionIndex{p}}).AttributeNames()
 	require.Len(t, names, 32)
 	require.Contains(t, names, "van")
-	require.Len(t, p.rows.named.slots, 2)
+	require.Len(t, p.rows.attributes.slots, 2)
 
 	for i := range 300 {
 		p.rows.remove(fmt.Sprint(i))
 	}
-	require.Zero(t, p.rows.named.names.Len())
-	require.Zero(t, p.rows.named.values.Len())
+	require.Zero(t, p.rows.attributes.names.Len())
+	require.Zero(t, p.rows.attributes.values.Len())
 }
 
-// BenchmarkNamedAttributes measures the memory that three attributes add to a live row, and a filter by one of them.
-func BenchmarkNamedAttributes(b *testing.B) {
+// BenchmarkAttributes measures the memory that three attributes add to a live row, and a filter by one of them.
+func BenchmarkAttributes(b *testing.B) {
 	const rows = 200_000
 	heap := func() float64 {
 		runtime.GC()
@@ -101,17 +101,17 @@ func BenchmarkNamedAttributes(b *testing.B) {
 	}
 	p := &partitionIndex{rows: newLiveRows(counting.DefaultSettings())}
 	for i := range rows {
-		setNamed(b, p.rows, fmt.Sprint("D-", i), nil)
+		setAttributes(b, p.rows, fmt.Sprint("D-", i), nil)
 	}
 	without := heap()
 	for i := range rows {
-		setNamed(b, p.rows, fmt.Sprint("D-", i), map[string]string{
+		setAttributes(b, p.rows, fmt.Sprint("D-", i), map[string]string{
 			"courier": fmt.Sprint("C-", i%3000), "reason": fmt.Sprint("reason ", i%12), "tracking_number": fmt.Sprintf("1Z%016d", i),
 		})
 	}
 	added, locked := heap()-without, &Locked{settings: p.rows.settings, partitions: []*partitionIndex{p}}
 	for b.Loop() {
-		locked.List(&model.LiveQuery{Named: map[string]string{"courier": "C-7"}, Limit: 50}, nil)
+		locked.List(&model.LiveQuery{Attributes: map[string]string{"courier": "C-7"}, Limit: 50}, nil)
 	}
 	b.ReportMetric(added/rows, "B/row")
 }

@@ -9,24 +9,24 @@ import (
 
 	"deliverystat/internal/fold"
 	"deliverystat/internal/intern"
-	"deliverystat/model/named"
+	"deliverystat/model/attr"
 )
 
-// liveNamed indexes the named attributes of the live rows. They are no part of a row's group, because their
+// liveAttributes indexes the attributes of the live rows. They are no part of a row's group, because their
 // combinations are nearly as many as the rows.
 //
 // A row has a slot for each of its own attributes. A column for each name would let producers that invent names
 // multiply the memory of all rows.
-type liveNamed struct {
+type liveAttributes struct {
 	names  *intern.Table[int32] // with their numbers of rows
 	values *intern.Table[int32] // likewise; a key is the ID of the name as a varint, and then the text
 	slots  [][]intern.ID        // of values, by position and row; each may end before the rows that have none
 	key    []byte               // buffer for set
 }
 
-// newLiveNamed hashes the values as a search compares them, so that a search needs no scan of the values.
-func newLiveNamed() liveNamed {
-	return liveNamed{names: intern.New[int32](), values: intern.NewSearchable[int32]()}
+// newLiveAttributes hashes the values as a search compares them, so that a search needs no scan of the values.
+func newLiveAttributes() liveAttributes {
+	return liveAttributes{names: intern.New[int32](), values: intern.NewSearchable[int32]()}
 }
 
 func appendValueKey(b []byte, name intern.ID, text string) []byte {
@@ -34,13 +34,13 @@ func appendValueKey(b []byte, name intern.ID, text string) []byte {
 }
 
 // split returns the name and the text of a value.
-func (t *liveNamed) split(value intern.ID) (name intern.ID, text string) {
+func (t *liveAttributes) split(value intern.ID) (name intern.ID, text string) {
 	key := t.values.Key(value)
 	id, size := binary.Uvarint([]byte(key[:min(len(key), binary.MaxVarintLen32)]))
 	return intern.ID(id), key[size:]
 }
 
-func (t *liveNamed) at(slot int, row uint32) intern.ID {
+func (t *liveAttributes) at(slot int, row uint32) intern.ID {
 	if int(row) < len(t.slots[slot]) {
 		return t.slots[slot][row]
 	}
@@ -48,7 +48,7 @@ func (t *liveNamed) at(slot int, row uint32) intern.ID {
 }
 
 // set replaces the attributes of a row.
-func (t *liveNamed) set(row uint32, values named.Values) {
+func (t *liveAttributes) set(row uint32, values attr.Values) {
 	slot := 0
 	for v := range values.All() {
 		if slot == len(t.slots) {
@@ -65,7 +65,7 @@ func (t *liveNamed) set(row uint32, values named.Values) {
 	}
 }
 
-func (t *liveNamed) add(v *named.Value) intern.ID {
+func (t *liveAttributes) add(v *attr.Value) intern.ID {
 	name := t.names.Add(v.Name)
 	t.key = appendValueKey(t.key[:0], name, v.Text)
 	value := t.values.AddBytes(t.key)
@@ -74,7 +74,7 @@ func (t *liveNamed) add(v *named.Value) intern.ID {
 	return value
 }
 
-func (t *liveNamed) clear(slot int, row uint32) {
+func (t *liveAttributes) clear(slot int, row uint32) {
 	value := t.at(slot, row)
 	if value == 0 {
 		return
@@ -92,7 +92,7 @@ func release(table *intern.Table[int32], id intern.ID) {
 }
 
 // valueOf returns the value of one attribute of a row, or 0.
-func (t *liveNamed) valueOf(row uint32, name intern.ID) intern.ID {
+func (t *liveAttributes) valueOf(row uint32, name intern.ID) intern.ID {
 	for slot := range t.slots {
 		value := t.at(slot, row)
 		if its, _ := t.split(value); its == name {
@@ -103,18 +103,18 @@ func (t *liveNamed) valueOf(row uint32, name intern.ID) intern.ID {
 }
 
 // of returns the attributes of a row, without their stamps.
-func (t *liveNamed) of(row uint32) named.Values {
-	values := make([]named.Value, 0, named.Max)
+func (t *liveAttributes) of(row uint32) attr.Values {
+	values := make([]attr.Value, 0, attr.Max)
 	for slot := range t.slots {
 		if value := t.at(slot, row); value != 0 {
 			name, text := t.split(value)
-			values = append(values, named.Value{Name: t.names.Key(name), Text: text})
+			values = append(values, attr.Value{Name: t.names.Key(name), Text: text})
 		}
 	}
-	return named.Of(values...)
+	return attr.Of(values...)
 }
 
-func (t *liveNamed) has(row uint32, value intern.ID) bool {
+func (t *liveAttributes) has(row uint32, value intern.ID) bool {
 	for slot := range t.slots {
 		if t.at(slot, row) == value {
 			return true
@@ -124,7 +124,7 @@ func (t *liveNamed) has(row uint32, value intern.ID) bool {
 }
 
 // valuesEqualTo returns the values of all attributes that are the whole text of a search.
-func (t *liveNamed) valuesEqualTo(p *fold.Pattern) (values []intern.ID) {
+func (t *liveAttributes) valuesEqualTo(p *fold.Pattern) (values []intern.ID) {
 	for name := range t.names.All() {
 		for value := range t.values.Similar(string(appendValueKey(nil, name, p.String()))) {
 			if its, text := t.split(value); its == name && p.Equals([]byte(text)) {
@@ -136,12 +136,12 @@ func (t *liveNamed) valuesEqualTo(p *fold.Pattern) (values []intern.ID) {
 }
 
 // hasAny reports whether a row has one of the values.
-func (t *liveNamed) hasAny(row uint32, values []intern.ID) bool {
+func (t *liveAttributes) hasAny(row uint32, values []intern.ID) bool {
 	return slices.ContainsFunc(values, func(value intern.ID) bool { return t.has(row, value) })
 }
 
 // rowsWith yields each row that has one of the values, once.
-func (t *liveNamed) rowsWith(values []intern.ID, yield func(row uint32)) {
+func (t *liveAttributes) rowsWith(values []intern.ID, yield func(row uint32)) {
 	for i, wanted := range values {
 		for _, slot := range t.slots {
 			for row, value := range slot {
@@ -153,20 +153,20 @@ func (t *liveNamed) rowsWith(values []intern.ID, yield func(row uint32)) {
 	}
 }
 
-// namedFilter selects rows by their named attributes. The nil filter selects all. A filter is valid while the partition stays locked.
-type namedFilter struct {
-	index   *liveNamed
+// attributeFilter selects rows by their attributes. The nil filter selects all. A filter is valid while the partition stays locked.
+type attributeFilter struct {
+	index   *liveAttributes
 	with    []intern.ID // values
 	without []intern.ID // names
 	unknown bool        // no row has one of the values
 }
 
 // filter returns the filter for the rows that have all these texts, where "" stands for no value.
-func (t *liveNamed) filter(texts map[string]string) *namedFilter {
+func (t *liveAttributes) filter(texts map[string]string) *attributeFilter {
 	if len(texts) == 0 {
 		return nil
 	}
-	f := &namedFilter{index: t}
+	f := &attributeFilter{index: t}
 	for name, text := range texts {
 		if text == "" {
 			f.without = append(f.without, t.names.Find(name))
@@ -179,29 +179,29 @@ func (t *liveNamed) filter(texts map[string]string) *namedFilter {
 }
 
 // matchesNone reports whether a scan is known to be useless, as it is for a tracking number in all partitions but one.
-func (f *namedFilter) matchesNone() bool { return f != nil && f.unknown }
+func (f *attributeFilter) matchesNone() bool { return f != nil && f.unknown }
 
-func (f *namedFilter) matches(row uint32) bool { return f == nil || f.matchesAll(row) }
+func (f *attributeFilter) matches(row uint32) bool { return f == nil || f.matchesAll(row) }
 
-func (f *namedFilter) matchesAll(row uint32) bool {
+func (f *attributeFilter) matchesAll(row uint32) bool {
 	lacksValue := func(value intern.ID) bool { return !f.index.has(row, value) }
 	hasName := func(name intern.ID) bool { return f.index.valueOf(row, name) != 0 }
 	return !f.unknown && !slices.ContainsFunc(f.with, lacksValue) && !slices.ContainsFunc(f.without, hasName)
 }
 
-// namedGroups numbers the values of one attribute, in the order in which rows ask for them.
-type namedGroups struct {
-	index   *liveNamed
+// attributeGroups numbers the values of one attribute, in the order in which rows ask for them.
+type attributeGroups struct {
+	index   *liveAttributes
 	name    intern.ID
 	numbers []uint32 // by value; 0 is for the rows without a value
 	last    uint32   // the greatest number
 }
 
-func (t *liveNamed) groups(name string) *namedGroups {
-	return &namedGroups{index: t, name: t.names.Find(name), numbers: make([]uint32, t.values.End())}
+func (t *liveAttributes) groups(name string) *attributeGroups {
+	return &attributeGroups{index: t, name: t.names.Find(name), numbers: make([]uint32, t.values.End())}
 }
 
-func (g *namedGroups) of(row uint32) uint32 {
+func (g *attributeGroups) of(row uint32) uint32 {
 	value := g.index.valueOf(row, g.name)
 	if value != 0 && g.numbers[value] == 0 {
 		g.last++
@@ -211,7 +211,7 @@ func (g *namedGroups) of(row uint32) uint32 {
 }
 
 // texts returns the text of each number.
-func (g *namedGroups) texts() []string {
+func (g *attributeGroups) texts() []string {
 	texts := make([]string, g.last+1)
 	for value, number := range g.numbers {
 		if number != 0 {
@@ -221,12 +221,12 @@ func (g *namedGroups) texts() []string {
 	return texts
 }
 
-// maxNames leaves room for several sources, and for renamed attributes.
-const maxNames = 4 * named.Max
+// maxNames leaves room for several sources, and for reattributes.
+const maxNames = 4 * attr.Max
 
-// AttributeNames returns the named attributes of the live deliveries in alphabetical order, or the most frequent maxNames.
+// AttributeNames returns the attributes of the live deliveries in alphabetical order, or the most frequent maxNames.
 func (l *Locked) AttributeNames() []string {
-	return l.frequentNames(func(t *liveRows) *intern.Table[int32] { return t.named.names })
+	return l.frequentNames(func(t *liveRows) *intern.Table[int32] { return t.attributes.names })
 }
 
 // ClosedAttributeNames is AttributeNames for the closed deliveries.

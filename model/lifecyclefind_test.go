@@ -32,10 +32,3 @@ func TestAStatusIsFoundByWhatPeopleCallIt(t *testing.T) {
 	_, ok := two.Find("On the way")
 	require.False(t, ok, "it means both")
 }
-
-func TestPrintableReturnsOneLine(t *testing.T) {
-	t.Parallel()
-	require.Equal(t, "called the courier, 10 min", model.Printable(" called\r\nthe\tcourier,\u2028 10\u00a0min\x00\x1b \xff"))
-	require.Equal(t, "<b>=1+1</b>", model.Printable("<b>=1+1</b>"))
-	require.Equal(t, "가", model.Printable("\u1100\u1161"), "as macOS writes it")
-}
