@@ -114,7 +114,7 @@ func (p *queryParser) parse(name string, values []string) error {
 }
 
 func (p *queryParser) parseFilter(name, value string) error {
-	dimension, _ := model.ParseDimension(name) // every counted dimension is an attribute
+	dimension, _ := model.ParseDimension(name) // a counted dimension always has a valid name
 	p.where = append(p.where, model.DimensionValue{Dimension: dimension, Value: value})
 	if p.combined() && !p.multiDimension {
 		return fmt.Errorf("cannot be combined with %s here: closed deliveries are counted by one dimension at a time", p.where[0].Dimension)

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"deliverystat/kafka"
+	"deliverystat/kafka/offsetmetadata"
 )
 
 // behaviour is what the runtime promises, shown on the broker that it is given:
@@ -465,9 +466,9 @@ func markersAreSkipped(t *testing.T, brokers []string) {
 	committed, err := admin.FetchOffsets(t.Context(), w.Group)
 	require.NoError(t, err)
 	at, _ := committed.Lookup(w.Input, 2)
-	m, ours := parseOffsetMetadata(at.Metadata)
+	m, ours := offsetmetadata.Parse(at.Metadata)
 	require.True(t, ours)
-	require.Equal(t, lastRecord{kafka.Sum("k", []byte("1")), 3}, m.last, "the record that was read last")
+	require.Equal(t, offsetmetadata.LastRecord{Sum: kafka.Sum("k", []byte("1")), Before: 3}, m.Last, "the record that was read last")
 	for _, in := range w.inputs(t, r) {
 		require.False(t, in.Replaced)
 		require.Equal(t, in.Committed, in.Start)
@@ -525,11 +526,11 @@ func operatorsOffsetIsRecognized(t *testing.T, brokers []string) {
 // A recreated or truncated topic may be long enough for the old offset again by the time it is checked.
 func anotherLogIsDetected(t *testing.T, brokers []string) {
 	admin := func(w *world) *kadm.Client { return kadm.NewClient(w.client) }
-	for name, change := range map[string]func(*offsetMetadata){
-		"of the same":      func(*offsetMetadata) {},
-		"of another topic": func(m *offsetMetadata) { m.topicID = "0123" },
-		"of another end":   func(m *offsetMetadata) { m.last.sum++ },
-		"of any end":       func(m *offsetMetadata) { m.last.sum = 0 },
+	for name, change := range map[string]func(*offsetmetadata.Metadata){
+		"of the same":      func(*offsetmetadata.Metadata) {},
+		"of another topic": func(m *offsetmetadata.Metadata) { m.TopicID = "0123" },
+		"of another end":   func(m *offsetmetadata.Metadata) { m.Last.Sum++ },
+		"of any end":       func(m *offsetmetadata.Metadata) { m.Last.Sum = 0 },
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, brokers)
@@ -541,9 +542,9 @@ func anotherLogIsDetected(t *testing.T, brokers []string) {
 			require.NoError(t, err)
 			var other kadm.Offsets
 			committed.Each(func(o kadm.OffsetResponse) {
-				m, ours := parseOffsetMetadata(o.Metadata)
+				m, ours := offsetmetadata.Parse(o.Metadata)
 				require.True(t, ours)
-				require.NotZero(t, m.last.sum)
+				require.NotZero(t, m.Last.Sum)
 				change(&m)
 				o.Metadata = m.String()
 				other.Add(o.Offset)

@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/kafka/offsetmetadata"
 )
 
 // In every case the topic has the ID 1f, and its log has the offsets 100 to 199.
 func TestChoiceOfTheStartOffset(t *testing.T) {
 	const epoch = "epoch 1f abc"
-	last := lastRecord{sum: 0xabc}
+	last := offsetmetadata.LastRecord{Sum: 0xabc}
 	for name, tt := range map[string]struct {
 		committed int64
 		metadata  string
@@ -21,7 +23,7 @@ func TestChoiceOfTheStartOffset(t *testing.T) {
 		"a processor's commit":             {150, epoch, 149, false, Input{Start: 150, Ours: true, last: last}},
 		"at the end of the log":            {200, epoch, 199, false, Input{Start: 200, Ours: true, last: last}},
 		"at the start of the log":          {100, epoch, 0, false, Input{Start: 100, Ours: true, last: last}},
-		"after two transaction markers":    {150, "epoch 1f 0 abc 2", 147, false, Input{Start: 150, Ours: true, last: lastRecord{0xabc, 2}}},
+		"after two transaction markers":    {150, "epoch 1f 0 abc 2", 147, false, Input{Start: 150, Ours: true, last: offsetmetadata.LastRecord{Sum: 0xabc, Before: 2}}},
 		"without a checksum":               {150, "epoch 1f 0", 0, false, Input{Start: 150, Ours: true}},
 		"during a rewind":                  {150, epoch + " until 180", 149, false, Input{Start: 150, Ours: true, Goal: 180, last: last}},
 		"retention deleted unread records": {60, epoch, 0, false, Input{Start: 100, Lost: 40, Ours: true, last: last}},
@@ -44,7 +46,7 @@ func TestChoiceOfTheStartOffset(t *testing.T) {
 				require.Zero(t, sum)
 			} else {
 				require.Equal(t, tt.verified, offset)
-				require.Equal(t, last.sum, sum)
+				require.Equal(t, last.Sum, sum)
 			}
 			require.Equal(t, want, chooseStart(in, tt.metadata, tt.differs))
 		})

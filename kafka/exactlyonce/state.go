@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"deliverystat/kafka"
+	"deliverystat/kafka/offsetmetadata"
 	"deliverystat/kafka/tablestore"
 )
 
@@ -75,13 +76,7 @@ type Input struct {
 	// with every offset below it, so that later assignments receive it too.
 	Goal int64
 
-	last lastRecord
-}
-
-// lastRecord identifies the last record consumed before an offset.
-type lastRecord struct {
-	sum    uint64 // checksum; 0 if unknown
-	before int64  // offsets without a record between it and that offset
+	last offsetmetadata.LastRecord
 }
 
 // Assignment describes a partition to State.Recover.

@@ -119,7 +119,7 @@ func (op *ownedPartition) lastConsumed(topic string) (offset int64, sum uint64) 
 	}
 	for _, in := range op.inputs {
 		if in.Topic == topic {
-			return in.Start - 1 - in.last.before, in.last.sum
+			return in.Start - 1 - in.last.Before, in.last.Sum
 		}
 	}
 	return 0, 0

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/kafka"
+	"deliverystat/kafka/offsetmetadata"
 )
 
 func admitAll(*sarama.ConsumerMessage) bool { return true }
@@ -36,7 +37,7 @@ func TestTheLastRecordIsComparedAfterAnElection(t *testing.T) {
 
 	op := rt.current.Load().session.Load().byID[0]
 	op.mu.Lock()
-	op.inputs[0].last.sum++
+	op.inputs[0].last.Sum++
 	op.mu.Unlock()
 	elect()
 	w.produce(t, 200)
@@ -101,7 +102,7 @@ func TestWaitingRecordsAreComparedAfterAnElection(t *testing.T) {
 }
 
 func TestTheLastConsumedRecordIsKnownBeforeAndAfterItsCommit(t *testing.T) {
-	op := &ownedPartition{inputs: []Input{{Topic: "in", Start: 10, last: lastRecord{sum: 42, before: 2}}}}
+	op := &ownedPartition{inputs: []Input{{Topic: "in", Start: 10, last: offsetmetadata.LastRecord{Sum: 42, Before: 2}}}}
 	offset, sum := op.lastConsumed("in")
 	require.Equal(t, int64(7), offset, "two transaction markers follow the record")
 	require.Equal(t, uint64(42), sum)

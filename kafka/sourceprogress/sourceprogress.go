@@ -10,7 +10,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/kafka"
-	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/offsetmetadata"
 )
 
 // Reader reads the progress of Group in Topic. It needs Describe on both. Errors of the group
@@ -71,7 +71,7 @@ func (r Reader) Committed(topic kafka.TopicIdentity) ([]int64, error) {
 			case block == nil:
 			case !errors.Is(block.Err, sarama.ErrNoError):
 				return block.Err
-			case r.AnyCommit || exactlyonce.CommittedByEpoch(block.Metadata, topic.ID):
+			case r.AnyCommit || offsetmetadata.CommittedByEpoch(block.Metadata, topic.ID):
 				next[p] = block.Offset
 			}
 		}
