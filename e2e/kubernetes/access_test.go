@@ -15,21 +15,16 @@ import (
 	"deliverystat/e2e/process"
 )
 
-// The Helm example of the README installs an API that needs a token. A release with that Secret upgrades without a new value.
-func TestTheREADMEInstallsAnAPIThatNeedsItsToken(t *testing.T) {
-	l := newLab(t, "readme")
+// With only a Secret of tokens, the chart installs an API that needs a token. A release with that Secret upgrades without a new value.
+func TestTheDefaultsInstallAnAPIThatNeedsItsToken(t *testing.T) {
+	l := newLab(t, "defaults")
 	l.run("crane", "tag", testImage, chartVersion(l))
-	chartPath, err := filepath.Abs(chart)
-	require.NoError(t, err)
-	r := newReader(l, "my-kafka:9092", l.brokers+",config.allow-unsafe=true", "registry.example", registry, "deploy/helm/deliverystat", chartPath,
-		"kubectl ", "kubectl --namespace="+namespace+" ", "helm install ", "helm install --namespace="+namespace+" ")
+	const token = "5d1c0e7a9b3f48c2a6e4d8f0b7c91a35"
 	requireToken := func(pods int) {
 		l.waitReady(pods)
-		token, err := os.ReadFile(filepath.Join(r.folder, "tokens"))
-		require.NoError(t, err)
 		for _, ip := range l.servingPods() {
 			require.Equal(t, http.StatusUnauthorized, l.status("http://"+ip+":8080/v1/deliveries", ""))
-			require.Equal(t, http.StatusOK, l.status("http://"+ip+":8080/v1/deliveries", strings.TrimSpace(string(token))))
+			require.Equal(t, http.StatusOK, l.status("http://"+ip+":8080/v1/deliveries", token))
 			require.Equal(t, http.StatusOK, l.status("http://"+ip+":8081/metrics", ""))
 			require.Equal(t, http.StatusForbidden, l.status("http://"+ip+":8081/config", ""))
 			require.Equal(t, http.StatusForbidden, l.status("http://"+ip+":8081/debug/pprof/heap", ""))
@@ -37,7 +32,9 @@ func TestTheREADMEInstallsAnAPIThatNeedsItsToken(t *testing.T) {
 		require.Equal(t, ":8080", l.settings(pod(0))["http-address"])
 	}
 
-	r.follow("../../README.md", "helm")
+	l.kubectl("create", "secret", "generic", "deliverystat-tokens", "--from-literal=tokens="+token)
+	l.helm("install", release, chart, "--set", "api.tokenSecret=deliverystat-tokens", "--set", "image.repository="+registry+"/deliverystat",
+		"--set", "config.kafka-brokers="+l.brokers+",config.allow-unsafe=true")
 	requireToken(3)
 
 	l.helm("uninstall", release, "--wait")

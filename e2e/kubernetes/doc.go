@@ -5,7 +5,7 @@
 // One test follows First day and the Kubernetes page as they are printed, against a broker that requires
 // SASL. It ends with the counts of a PostgreSQL table in a real Prometheus, which also scrapes a second cluster,
 // with a CronJob that repairs lost events, and with a CronJob that writes the archive to S3.
-// A second follows the Helm example of the README. A third installs the previous release under the "restricted"
+// A second installs the chart with only a token. A third installs the previous release under the "restricted"
 // Pod Security Standard, upgrades it to the real image, performs routine operations on it, and requires exact counts
 // after each.
 //

@@ -24,7 +24,7 @@ const (
 )
 
 // Exemption is a case in which the manual does not promise the right result in every order of arrival. Each is a limit
-// in docs/reference/limits.md#order-of-events, or in the sections and pages that follow from there.
+// in docs/reference/limits.md#order-of-events, or in the README.md of this package.
 type Exemption struct {
 	Name    string
 	Aspects Aspects // that may be wrong
