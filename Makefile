@@ -229,8 +229,8 @@ bench-flow: ## The times of /v1/flow for a day of 30,000 deliveries and for a mi
 	$(call E2E,1) -v -run TestTheTimesOfTheFlow ./e2e/service -bench-flow
 
 .PHONY: bench-memory
-bench-memory: bin/$(PREVIOUS) ## Memory and CPU time for a million and for 100,000 live parcels, beside the last release and Kafka Streams
-	$(call E2E,1) -v -run TestTheMemoryOfLiveParcels ./e2e/service -memory-beside=$(abspath $<)
+bench-memory: bin/$(PREVIOUS) ## Memory and CPU time for a million live parcels, for 100,000 and for a quiet shop, beside the last release and Kafka Streams
+	$(call E2E,2) -v -run 'TestTheMemoryOf(LiveParcels|AQuietShop)' ./e2e/service -memory-beside=$(abspath $<)
 
 .PHONY: bench-demo
 bench-demo: ## Time and memory of demo --topic beside demo --events, for 500,000 records (BENCHFLAGS)

@@ -25,12 +25,7 @@ import (
 func TestASmallShopFitsItsChartValues(t *testing.T) {
 	t.Parallel()
 	harness.AllowLongWaits(t) // the input is large
-	shop := &traffic{
-		perDay: 1000, days: 35, gap: 8 * time.Minute,
-		statuses: []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"},
-	}
-	shop.install(harness.NewDeployment(t))
-	p := newPod(shop, renderPod(t, "--values=examples/small-shop.yaml"), "--stuck-after=5m")
+	shop, p := installSmallShop(t, harness.Binary)
 
 	p.start()
 	peak := p.requireFits("a backlog of five weeks", shop.live())
@@ -39,6 +34,19 @@ func TestASmallShopFitsItsChartValues(t *testing.T) {
 	p.stopAndWipe()
 	p.start()
 	p.requireFits("a start with an empty disk", shop.live())
+}
+
+// installSmallShop returns five weeks of a shop's traffic, and its pod, which has not started.
+func installSmallShop(t *testing.T, binary replica.Binary) (*traffic, *pod) {
+	t.Helper()
+	shop := &traffic{
+		perDay: 1000, days: 35, gap: 8 * time.Minute,
+		statuses: []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"},
+	}
+	d := harness.NewDeployment(t)
+	d.Binary = binary
+	shop.install(d)
+	return shop, newPod(shop, renderPod(t, "--values=examples/small-shop.yaml"), "--stuck-after=5m")
 }
 
 // A quarter of the carrier's parcels must fit a quarter of its limits. Those parcels are also the million live

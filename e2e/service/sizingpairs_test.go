@@ -118,6 +118,29 @@ func measureParcels(t *testing.T, binary replica.Binary, values podValues, facto
 	p.requireRoomFor(after.PeakRSS, []string{"verify"})
 }
 
+// Go returns memory to the system slowly, so this benchmark reads it at a fixed time after the backlog.
+func TestTheMemoryOfAQuietShop(t *testing.T) {
+	benchmarkOfMemory(t)
+	for _, binary := range []replica.Binary{replica.Binary(*memoryBeside), harness.Binary} {
+		t.Run(filepath.Base(string(binary)), func(t *testing.T) {
+			t.Parallel()
+			shop, p := installSmallShop(t, binary)
+			p.start()
+			p.awaitLive(shop.live())
+
+			harness.Pause(t.Context(), 2*time.Minute)
+
+			usage, err := p.Process().Usage()
+			require.NoError(t, err)
+			rss, err := p.Process().RSS()
+			require.NoError(t, err)
+			heap, err := p.LiveHeap(t.Context())
+			require.NoError(t, err)
+			t.Logf("a peak RSS of %d MiB; two minutes later RSS %d MiB, live heap %.0f MiB", usage.PeakRSS>>20, rss>>20, heap/(1<<20))
+		})
+	}
+}
+
 // After six days without events, all parcels are due soon, so the processors scan their tables. After eight, all are abandoned.
 func TestTheMemoryOfLiveParcelsAfterAJumpInTime(t *testing.T) {
 	benchmarkOfMemory(t)

@@ -38,25 +38,27 @@ func main() {
 	seconds := flag.Int("seconds", 10, "how long each path is asked, and the streams are read")
 	settle := flag.Duration("settle", 40*time.Second, "how long the load runs before: a new broker is busy compiling itself")
 	streams := flag.Int("streams", 1000, "streams that are read at once; 0 for none")
+	binary := flag.String("binary", "", "binary of deliverystat to measure, instead of a build with the release flags")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := measure(ctx, *rate, *seconds, *streams, *settle); err != nil {
+	if err := measure(ctx, replica.Binary(*binary), *rate, *seconds, *streams, *settle); err != nil {
 		fmt.Fprintln(os.Stderr, "api:", err)
 		stop()
 		os.Exit(1) //nolint:gocritic // stop was called
 	}
 }
 
-func measure(ctx context.Context, rate, seconds, streams int, settle time.Duration) error {
+func measure(ctx context.Context, binary replica.Binary, rate, seconds, streams int, settle time.Duration) error {
 	dir, err := os.MkdirTemp("", "deliverystat-bench-api-")
 	if err != nil {
 		return fmt.Errorf("making a folder: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	binary, err := replica.Build(ctx, dir, replica.Released...)
-	if err != nil {
-		return err
+	if binary == "" {
+		if binary, err = replica.Build(ctx, dir, replica.Released...); err != nil {
+			return err
+		}
 	}
 	cluster, err := broker.Start(ctx, dir, 1)
 	if err != nil {
