@@ -228,6 +228,10 @@ bench-forwarding: ## Memory and CPU time for five days of events that must be fo
 bench-flow: ## The times of /v1/flow for a day of 30,000 deliveries and for a million live parcels, and of /v1/counts meanwhile
 	$(call E2E,1) -v -run TestTheTimesOfTheFlow ./e2e/service -bench-flow
 
+.PHONY: bench-routes
+bench-routes: bin/$(PREVIOUS) ## The times of counts, lists, searches, a scrape and the flow at two sizes, beside the last release
+	$(call E2E,1) -v -run TestTheTimesOfTheRoutes ./e2e/service -routes-beside=$(abspath $<)
+
 .PHONY: bench-memory
 bench-memory: bin/$(PREVIOUS) ## Memory and CPU time for a million live parcels, for 100,000 and for a quiet shop, beside the last release and Kafka Streams
 	$(call E2E,2) -v -run 'TestTheMemoryOf(LiveParcels|AQuietShop)' ./e2e/service -memory-beside=$(abspath $<)
