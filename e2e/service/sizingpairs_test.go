@@ -27,6 +27,9 @@ var memoryBeside = flag.String("memory-beside", "", "the binary that make bench-
 // scannedSamples times the live parcels of the sample are a backlog of about 440,000 scans.
 const scannedSamples = 110
 
+// timeToReturnMemory is how long after its work a replica is measured at rest.
+const timeToReturnMemory = 45 * time.Second
+
 // These benchmarks are tests because they need the harness. They assert the counts, and only report the figures.
 func benchmarkOfMemory(t *testing.T) {
 	t.Helper()
@@ -109,6 +112,7 @@ func measureParcels(t *testing.T, binary replica.Binary, values podValues, facto
 	after, err := p.Process().Usage()
 	require.NoError(t, err)
 	awaitRest(t, p.Process())
+	harness.Pause(t.Context(), timeToReturnMemory)
 	rss, err := p.Process().RSS()
 	require.NoError(t, err)
 	heap, err := p.LiveHeap(t.Context())
