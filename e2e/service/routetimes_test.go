@@ -49,8 +49,9 @@ func TestTheTimesOfTheRoutes(t *testing.T) {
 
 			for _, path := range []string{
 				"/v1/counts", "/v1/counts?by=region&promises=true&stuck=true", "/v1/counts?region=city-7&by=store_id&promises=true",
-				"/v1/deliveries", "/v1/deliveries?overdue=true", "/v1/deliveries?attention=true", "/v1/deliveries?late=true",
-				"/v1/deliveries?closed=true", "/v1/deliveries?search=2345", "/v1/deliveries?search=2345&closed=true", "/v1/deliveries/O-29999",
+				"/v1/deliveries?limit=N", "/v1/deliveries?limit=N&overdue=true", "/v1/deliveries?limit=N&attention=true",
+				"/v1/deliveries?limit=N&late=true", "/v1/deliveries?limit=N&closed=true",
+				"/v1/deliveries?limit=N&search=2345", "/v1/deliveries?limit=N&search=2345&closed=true", "/v1/deliveries/O-29999",
 			} {
 				times := medianTimes(request(t, current.Get, path), request(t, earlier.Get, path))
 				t.Logf("%s: %v, beside %v", path, times[0], times[1])
@@ -105,10 +106,13 @@ func serveLockerOrders(t *testing.T, binary replica.Binary, profile string, orde
 	return r
 }
 
+// request returns an action that requests a path. Each request of a list has another limit, so that none shares a response.
 func request(t *testing.T, get func(context.Context, string) (replica.Response, error), path string) func() {
 	t.Helper()
+	limit := 40
 	return func() {
-		response, err := get(t.Context(), path)
+		limit++
+		response, err := get(t.Context(), strings.Replace(path, "limit=N", fmt.Sprint("limit=", limit), 1))
 		require.NoError(t, err)
 		require.Equal(t, http.StatusOK, response.Status, "%s: %s", path, response.Body)
 	}

@@ -56,6 +56,9 @@ func (g *groupNumbers) values(origin groupOrigin) (values [2]string) {
 
 // number returns the number of the resulting group to which a group of a sample belongs, and adds one if necessary.
 func (g *groupNumbers) number(origin groupOrigin, selected func(model.Dimension, string) bool) int32 {
+	if len(g.by) == 0 && len(g.origins) > 0 {
+		return 1 // the total is one group, which needs no hashing
+	}
 	if len(g.origins) == cap(g.origins) {
 		g.grow(2 * len(g.origins))
 	}

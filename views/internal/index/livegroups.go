@@ -134,19 +134,33 @@ func sampleOf(q *model.GroupQuery, p *partitionIndex) liveSample {
 
 // addClosed adds the matching groups of a tally.
 func (s *liveSample) addClosed(q *model.GroupQuery, tally *closedTally) {
+	if len(q.By) > 0 && len(q.Where) == 0 {
+		s.reserve(int(tally.groups.End()))
+	}
 	tally.each(q.Where, q.ClosedSince, func(group uint32, counts closedCounts) {
 		if len(q.By) == 0 {
 			s.addClosings(0, 0, counts)
 			return
 		}
 		s.addClosings(uint32(s.groups), len(s.tallies), counts)
-		for a := range s.values {
+		for a, value := range tally.values(group) {
 			if s.values[a] != nil {
-				s.values[a] = append(s.values[a], tally.values(group)[a])
+				s.values[a] = append(s.values[a], value)
 			}
 		}
 		s.groups++
 	})
+}
+
+// reserve makes room for further groups of closed deliveries, most of which have one or two tallies. Growing step by
+// step took a tenth of a scrape.
+func (s *liveSample) reserve(groups int) {
+	s.tallies = slices.Grow(s.tallies, 2*groups)
+	for a, values := range s.values {
+		if values != nil {
+			s.values[a] = slices.Grow(values, groups)
+		}
+	}
 }
 
 // addClosings adds counts to the newest group, whose closings begin at first.
