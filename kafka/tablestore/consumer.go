@@ -15,7 +15,7 @@ import (
 // A broker answers a fetch as soon as it has a record, so a long fetch.max.wait.ms delays no row. But Sarama cannot
 // cancel a fetch, so a partition that is added to the consumer waits for the fetch of the other partitions.
 const (
-	// waitOfSeveralPartitions applies if readers need the rows of an added partition. The processors wait as long for theirs.
+	// waitOfSeveralPartitions applies if readers need the rows of an added partition. Their staleness grows during that wait.
 	waitOfSeveralPartitions = 250 * time.Millisecond
 	longWait                = 2 * time.Second
 )
