@@ -90,7 +90,9 @@
 //
 //	go run ./e2e/bench endings -endings=30000000
 //
-// So are the cost and the latency of notifications (make bench-notify), whose method is in BENCHMARKS.md:
+// So are the cost and the latency of notifications (make bench-notify). Two replicas read one input, of which one has
+// --notify. CPU time is that of windows in which no notification changes. Latency is from due_at plus the delay until
+// a read_committed consumer has the record. A failover kills the writer, and closes a delivery with an open notification:
 //
 //	go run ./e2e/bench notify -live=1000000 -open=50000
 //
@@ -101,6 +103,8 @@
 // These benchmarks help with a change of the code, and have no published results:
 //
 //	make bench-releases                         # this revision and the last release, in pairs
+//	make bench-demo                             # demo --topic beside demo --events
+//	go test ./views -run '^$' -bench Scrape     # the gauges of a million live parcels
 //	go run ./e2e/bench/api                      # requests per second by route; needs wrk
 //	go test ./views -run '^$' -bench LiveIndex  # lists over a million live deliveries
 //	go test ./views -run '^$' -bench Attention  # the same for attention=true
