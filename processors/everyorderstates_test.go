@@ -200,9 +200,15 @@ func (x *explorer) result(state storedState) map[processorstest.Aspects]any {
 	if st.Removed || beforeWindow {
 		return nil
 	}
+	// A delivery that arrives at its closing has one time for both, which is compared as closed_at.
+	arrival, promises := s.Arrival(row), row.Schedule.Times()
+	punctuality := arrival.Punctuality(promises.FirstPromisedBy)
+	if st.Closed && arrival.At == since {
+		arrival.At = model.None
+	}
 	return map[processorstest.Aspects]any{
 		processorstest.Status:     s.Lifecycle.Name(st.Status),
-		processorstest.Promises:   [...]any{row.Schedule.Times(), s.Arrival(row)},
+		processorstest.Promises:   [...]any{promises, arrival, punctuality},
 		processorstest.Dimensions: strings.Clone(row.Dimensions[model.Region].Value),
 		processorstest.Since:      counting.FormatTime(since),
 	}
