@@ -34,7 +34,7 @@ func TestCountsKeys(t *testing.T) {
 	}
 }
 
-func TestAttributesBySpelling(t *testing.T) {
+func TestDimensionsBySpelling(t *testing.T) {
 	want := []string{"order_id", "store_id", "region", "service"}
 	for a := range model.NumDimensions {
 		require.Equal(t, want[a], a.String())

@@ -19,7 +19,7 @@ type DeliveryObject struct {
 	StuckAfter *float64              `json:"stuck_after_seconds"`
 	Taken      *DeliveryClaim        `json:"taken,omitempty"`
 
-	// Attributes are the attributes. AttributeTimes has the event time of each, unless that time is OccurredAt.
+	// AttributeTimes has the event time of each attribute, unless that time is OccurredAt.
 	Attributes     map[string]string `json:"attributes,omitempty"`
 	AttributeTimes map[string]string `json:"attribute_times,omitempty"`
 
@@ -55,7 +55,7 @@ type DeliveryClaim struct {
 	At    string  `json:"at"`
 }
 
-// DeliveryDimensions has every attribute that can be a dimension, even if the deployment does not count by it.
+// DeliveryDimensions has every dimension, even if the deployment does not count by it.
 type DeliveryDimensions struct {
 	Region  string `json:"region"`
 	Service string `json:"service"`

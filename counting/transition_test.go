@@ -44,7 +44,7 @@ func TestApplyStaleEventThatAddsNothingKeepsTheRow(t *testing.T) {
 	require.Same(t, row, got.Row)
 }
 
-func TestAttributeComesFromTheGreatestEventThatCarriesIt(t *testing.T) {
+func TestDimensionComesFromTheGreatestEventThatCarriesIt(t *testing.T) {
 	s := shortSettings()
 	key := func(e *model.Event) *model.OrderKey {
 		k := counting.KeyOf(e)

@@ -5,7 +5,7 @@ package model
 type LiveQuery struct {
 	Status *Status          // nil: any
 	Where  []DimensionValue // all must match
-	// Named selects the deliveries that have all these values of attributes; "" stands for no value.
+	// Attributes selects the deliveries that have all these values; "" stands for no value.
 	Attributes map[string]string
 	OrderID    string // "" = any
 	Search     string // a part of the delivery ID or order ID, or a whole attribute; "" = any

@@ -53,7 +53,6 @@
 // Its start and its settings:
 //
 //	recovery.go, startoffset.go           rebuild the state, and choose where reading begins
-//	recoverypartitions.go                 refuses an input with added partitions
 //	recoverysettings.go, rollout.go       choose and change the settings of a partition
 //	plainkeys.go                          chooses the one setting that no configuration has
 //

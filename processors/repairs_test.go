@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestInvalidAttributesAreCounted(t *testing.T) {
+func TestInvalidDimensionsAreCounted(t *testing.T) {
 	const name = "deliverystat_invalid_attributes_total"
 	long := strings.Repeat("x", 300)
 	records := []fakeRecord{wire("a", "CREATED", 1, "region", long), wire("b", "DELIVERED", 1, "region", long), wire("c", "CREATED", 1, "region", "x")}

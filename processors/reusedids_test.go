@@ -24,7 +24,7 @@ func wireAt(id, status string, hours float64, more ...string) fakeRecord {
 }
 
 // The final status outranks CREATED, until the older closing makes CREATED the start of another delivery.
-func TestANewDeliveryHasTheAttributesThatAFinalStatusHadOutranked(t *testing.T) {
+func TestANewDeliveryHasTheDimensionsThatAFinalStatusHadOutranked(t *testing.T) {
 	f := run(t, inHours(1), wireAt("a", "DELIVERED", 40, "order_id", "O-1"), wireAt("a", "CREATED", 50, "order_id", "O-2"), wireAt("a", "DELIVERED", 0))
 	require.Equal(t, map[string]string{"a": "CREATED"}, f.statuses())
 	require.Equal(t, "O-2", f.deliveries()["a"].Dimensions[model.OrderID])

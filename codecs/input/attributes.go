@@ -78,7 +78,7 @@ func (n *attributeFields) override(inner *attributeFields) {
 // A terminal status clears nothing: many systems release the courier then, and the summary needs that courier.
 func (d *Decoder) checkAttributes(r *Record, f *fields, out *Decoded) {
 	mayClear := !d.lifecycle.Terminal(out.Event.Status)
-	if d.dimensions != nil {
+	if d.attributes != nil {
 		(&scope{d: d, f: f, r: r}).resolveAttributes(mayClear)
 	}
 	if mayClear && !f.attributeFields.cleared.Absent() {
@@ -125,8 +125,8 @@ func (s *scope) resolveAttributes(mayClear bool) {
 	if c := s.f.change; c != nil && c.Op == changeevent.Update && c.FillsUpdate() {
 		previous = &scope{d: s.d, f: s.versionAlone(c.Before), r: &Record{}}
 	}
-	for i := range s.d.dimensions {
-		rule := &s.d.dimensions[i]
+	for i := range s.d.attributes {
+		rule := &s.d.attributes[i]
 		v := s.attributeValue(rule)
 		if previous == nil || previous.attributeValue(rule).Text != v.Text {
 			s.f.attributeFields.set(rule.field, v)

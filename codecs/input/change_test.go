@@ -80,7 +80,7 @@ func TestIntegerColumnsOfAnOutboxAreIDs(t *testing.T) {
 	require.Equal(t, "9223372036854775808", out.Event.DeliveryID)
 }
 
-func TestIntegerColumnsOfADeliveryAreItsAttributes(t *testing.T) {
+func TestIntegerColumnsOfADeliveryAreItsDimensions(t *testing.T) {
 	row := `{"delivery_id":"D-1","event_id":5,"order_id":77,"store_id":9223372036854775808,"status":"ASSIGNED","updated_at":1773453702123456}`
 	want := outboxEvent(func(e *model.Event) {
 		datedByUpdatedAt(e)

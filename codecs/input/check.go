@@ -63,7 +63,7 @@ func (d *Decoder) checkEvent(r *Record, f *fields, out *Decoded) {
 	if f.mapping != nil && f.mapping.closings != nil && d.lifecycle.Terminal(status) && !f.deleted {
 		d.dateClosing(r, f, out)
 	}
-	hasAttributes := d.dimensions != nil || !f.attributeFields.isEmpty()
+	hasAttributes := d.attributes != nil || !f.attributeFields.isEmpty()
 	if hasAttributes && !f.deleted && f.mark == nil { // the columns of a deleted row may be invented
 		d.checkAttributes(r, f, out)
 	}

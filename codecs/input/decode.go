@@ -43,8 +43,8 @@ type Decoder struct {
 	mapping        *mapping // the profile's field mapping; nil for the native event
 
 	// attributes are the rules of the attributes that d maps. The decoder of an input has them only in
-	// sampleDimensions: a row must follow from the log and the settings of its table, which do not have these rules.
-	dimensions, sampleDimensions []mappingRule
+	// sampleAttributes: a row must follow from the log and the settings of its table, which do not have these rules.
+	attributes, sampleAttributes []mappingRule
 
 	// statuses maps the status names of a source that the lifecycle lacks to canonical names.
 	statuses  map[string]string
@@ -141,7 +141,7 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 		f.mapping = d.mapping
 		if f.scanFlat(plaintext.Of(r.Value)) && f.isPlain() {
 			noteDelete(r, f.hasDeletedFlag())
-			if d.dimensions != nil {
+			if d.attributes != nil {
 				f.layers = []layer{{raw: plaintext.Of(r.Value), kind: wholeValue}, {raw: plaintext.Of(r.Value), kind: plainLayer}}
 			}
 			d.complete(r, &f, out)
@@ -153,7 +153,7 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 
 // decodeWrapped decodes a value that is not a flat JSON object, or may have an envelope.
 func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *fields) {
-	f := fields{mapping: d.mapping, mapsAttributes: d.dimensions != nil, marksDefaults: r.MarksDefaults, index: d.newIndex()}
+	f := fields{mapping: d.mapping, mapsAttributes: d.attributes != nil, marksDefaults: r.MarksDefaults, index: d.newIndex()}
 	defer f.index.Release()
 	if d.excludesRecord(r, &f) { // whose value need not be JSON
 		*out = Decoded{Outcome: IsIgnored}

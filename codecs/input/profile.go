@@ -99,7 +99,7 @@ func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 		return nil, err
 	}
 	d.mapping, d.ignoresDeletes = p.mapping, p.ignoresDeletes
-	d.sampleDimensions = p.attributeRules()
+	d.sampleAttributes = p.attributeRules()
 	return d, nil
 }
 
@@ -112,7 +112,7 @@ func (p *Profile) NewSourceDecoder(format string, deployment *model.Lifecycle) (
 		return nil, err
 	}
 	d.mapping, d.ignoresDeletes = p.mapping, p.ignoresDeletes
-	d.dimensions, d.sampleDimensions = p.attributeRules(), p.attributeRules()
+	d.attributes, d.sampleAttributes = p.attributeRules(), p.attributeRules()
 	d.statuses = map[string]string{}
 	maps.Copy(d.synonyms, p.lifecycle.SynonymsIn(deployment))
 	for sent, status := range p.lifecycle.SentNames() {

@@ -69,7 +69,7 @@ func (p *Profile) describeAttributes() (lines []string) {
 // between releases.
 func (d *Decoder) AttributeReading() string {
 	var text []byte
-	for _, rule := range d.dimensions {
+	for _, rule := range d.attributes {
 		text = fmt.Appendf(text, "%q %q %q %t\n", rule.field, jsonpath.Strings(rule.paths), jsonpath.Strings(rule.parts), rule.nullClears)
 	}
 	return fmt.Sprintf("%08x", xxhash.Sum64(text)>>32)

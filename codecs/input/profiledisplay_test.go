@@ -46,7 +46,7 @@ func TestInvalidDisplaySettings(t *testing.T) {
 	}
 }
 
-func TestAnAttributeIsAddedToNativeEvents(t *testing.T) {
+func TestADimensionIsAddedToNativeEvents(t *testing.T) {
 	t.Parallel()
 	const event = `{` + scheduledEvent + `,"region":"seoul","hub":null,"origin":{"warehouse":17}}`
 	for _, value := range []string{event, quoteJSON(event), change("c", "null", event)} {

@@ -23,7 +23,7 @@ const (
 // delivery ID, but supply it if the value has none and the profile gives no path for it.
 func (d *Decoder) ForSamples() *Decoder {
 	other := *d
-	other.sampled, other.dimensions = true, d.sampleDimensions
+	other.sampled, other.attributes = true, d.sampleAttributes
 	return &other
 }
 
@@ -34,7 +34,7 @@ func (d *Decoder) ReadsKey() bool { return d.reads(jsonpath.Key) }
 func (d *Decoder) ReadsTopic() bool { return d.reads(jsonpath.Topic) }
 
 func (d *Decoder) reads(root string) bool {
-	return d.mapping.reads(root) || slices.ContainsFunc(d.dimensions, func(rule mappingRule) bool {
+	return d.mapping.reads(root) || slices.ContainsFunc(d.attributes, func(rule mappingRule) bool {
 		return slices.ContainsFunc(slices.Concat(rule.paths, rule.parts), func(p jsonpath.Path) bool { return p.Root() == root })
 	})
 }
@@ -64,7 +64,7 @@ func (s *scope) useKeyAsID() {
 // Usage records which settings of a profile had an effect on a sample.
 type Usage struct {
 	mapping    *mapping
-	dimensions []mappingRule
+	attributes []mappingRule
 	used       map[string]bool // fields, attributes, filters, "deleted", "removed", "truncated" and "events"
 	keyedIDs   int
 	deletes    int // that had no effect, because the profile does not set deleted
@@ -74,7 +74,7 @@ type Usage struct {
 // Observed returns a decoder like d that records its usage. Only one goroutine may use it.
 func (d *Decoder) Observed() (*Decoder, *Usage) {
 	other := *d
-	other.usage = &Usage{mapping: d.mapping, dimensions: d.dimensions, used: map[string]bool{}}
+	other.usage = &Usage{mapping: d.mapping, attributes: d.attributes, used: map[string]bool{}}
 	return &other, other.usage
 }
 
@@ -129,7 +129,7 @@ func (u *Usage) Notes() (notes []string) {
 	if advice := u.nulls.Advice(); advice != "" {
 		notes = append(notes, advice)
 	}
-	for _, rule := range u.dimensions {
+	for _, rule := range u.attributes {
 		if !u.used["attribute "+rule.field] {
 			notes = append(notes, fmt.Sprintf("attribute %s had no effect: no event has text or an integer at %s", rule.field, rule.describePaths()[0]))
 		}

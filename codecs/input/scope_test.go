@@ -171,7 +171,7 @@ func TestDeletesOfOtherConnectors(t *testing.T) {
 	requireRead(t, cases)
 }
 
-func TestAnInvalidAttributeDoesNotCostTheStatus(t *testing.T) {
+func TestAnInvalidDimensionDoesNotCostTheStatus(t *testing.T) {
 	for sent, want := range map[string][2]string{
 		`"Old\tTown\r\n"`:                    {"Old Town", "trimmed"},
 		`"` + strings.Repeat("서울", 60) + `"`: {strings.Repeat("서울", 42) + "서", "trimmed"},

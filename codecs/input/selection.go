@@ -39,7 +39,7 @@ func (d *Decoder) Selection() *Selection {
 func (d *Decoder) valuePaths() (found []jsonpath.Path) {
 	m := cmp.Or(d.mapping, &mapping{})
 	var paths []jsonpath.Path
-	for _, r := range slices.Concat(m.rules, m.closings, d.dimensions) {
+	for _, r := range slices.Concat(m.rules, m.closings, d.attributes) {
 		paths = slices.Concat(paths, r.paths, r.times, r.parts)
 	}
 	for i := range m.filters {

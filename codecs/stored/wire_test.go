@@ -288,8 +288,8 @@ func TestTimelineHasTimesForEachStatus(t *testing.T) {
 	}
 }
 
-// One event often carried several attributes, so its key is written once.
-func TestKeyOfSeveralAttributesIsWrittenOnce(t *testing.T) {
+// One event often carried several dimensions, so its key is written once.
+func TestKeyOfSeveralDimensionsIsWrittenOnce(t *testing.T) {
 	l := model.BuiltinLifecycle()
 	row := benchmarkRow(l)
 	for _, a := range []model.Dimension{model.OrderID, model.StoreID, model.Service} {

@@ -43,7 +43,7 @@
 //     first finds the probe in the input. Every system runs in every round.
 //   - backlog: the peak RSS for a longer backlog of the same deliveries in a source.
 //   - reread: a replica reads a source of native events. reread then runs with the same profile, and again after
-//     a restart with a profile that swaps two attributes. The CPU time of serve is taken when its counts are exact
+//     a restart with a profile that swaps two dimensions. The CPU time of serve is taken when its counts are exact
 //     and it is idle: for the first reading since its start, and for a run since just before it. The memory of reread
 //     and the size of its temporary file are sampled every 50 ms. GOMEMLIMIT is not set. One more source spans six
 //     days, with UUIDs and promises, and is only read again unchanged.

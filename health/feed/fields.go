@@ -259,7 +259,7 @@ func (r *Recorder) absent(field int, allHours, run []model.Arrivals) (model.Inci
 	return in, used >= 0.5 && lasting && fewGains
 }
 
-// Counted reports whether the field of an incident affects any count. An attribute does only if it is a dimension.
+// Counted reports whether the field of an incident affects any count. A dimension does only if deliveries are counted by it.
 func Counted(in *model.Incident, dimensions []string) bool {
 	_, isDimension := model.ParseDimension(in.Field)
 	return !isDimension || slices.Contains(dimensions, in.Field)

@@ -25,7 +25,7 @@ func sumUnreadable(hours []model.Arrivals, field int) (n int64) {
 	return n
 }
 
-// problemIn returns the text that says why a time was dropped. Attributes have none.
+// problemIn returns the text that says why a time was dropped. Dimensions have none.
 func problemIn(a *model.Arrivals, field int) *string {
 	if field == closedAt {
 		return &a.ClosingProblem

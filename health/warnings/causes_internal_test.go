@@ -69,7 +69,7 @@ func TestTheManualAndTheAPIDescribeEachCause(t *testing.T) {
 
 	t.Run("manual", func(t *testing.T) {
 		page, got := readPage(t, "docs/reference/warnings.md"), map[string]documented{}
-		addRows(got, readPage(t, "docs/how-to/upgrade.md"), true) // it has those that only a migrated table has
+		addRows(got, readPage(t, "docs/reference/upgrade-notes.md"), true) // it has those that only a migrated table has
 		addRows(got, section(t, page, "**Recorded warnings**", "**Conditions**"), true)
 		addRows(got, section(t, page, "**Conditions**", "\n## "), false)
 		require.Contains(t, page, "**`"+TooManyValues+"`**")

@@ -204,7 +204,7 @@ func (all Values) Since(at int64) Values {
 }
 
 // With returns the values of a row after those of an event. Each name keeps its greatest value by stamp and then by
-// text. Beyond [Max] names, those with the greatest stamps stay, so a reattribute displaces its former name.
+// text. Beyond [Max] names, those with the greatest stamps stay, so a renamed attribute displaces its former name.
 // Neither rule depends on the order or the repetition of events.
 func (all Values) With(event Values, stamp Stamp) Values {
 	merged := make([]Value, 0, Max)

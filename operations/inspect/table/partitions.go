@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/IBM/sarama"
+	"golang.org/x/sync/errgroup"
 
 	"deliverystat/counting"
 	"deliverystat/kafka"
@@ -93,24 +94,33 @@ func CountedPartitions(ctx context.Context, client sarama.Client, topics *model.
 
 // oldestKeys samples the delivery IDs at the start of each partition of the table.
 func oldestKeys(ctx context.Context, client sarama.Client, table string, partitions int) ([][]string, error) {
-	const sample = 500
 	keys := make([][]string, partitions)
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(8) // each holds a fetch in memory
 	for p := range int32(partitions) {
-		log := kafka.Log{Client: client, Topic: table, Partition: p}
-		start, end, err := log.VisibleBounds(ctx, 0)
+		group.Go(func() (err error) {
+			keys[p], err = oldestKeysOf(ctx, &kafka.Log{Client: client, Topic: table, Partition: p})
+			return err
+		})
+	}
+	return keys, group.Wait()
+}
+
+func oldestKeysOf(ctx context.Context, log *kafka.Log) (keys []string, _ error) {
+	const sample = 500
+	start, end, err := log.VisibleBounds(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, start, end) {
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("reading %s/%d: %w", log.Topic, log.Partition, err)
 		}
-		for r, err := range kafka.Records(ctx, client, table, p, start, end) {
-			if err != nil {
-				return nil, fmt.Errorf("reading %s/%d: %w", table, p, err)
-			}
-			if r.Value != nil && string(r.Key) != model.CheckpointRowKey {
-				keys[p] = append(keys[p], string(r.Key))
-			}
-			if len(keys[p]) == sample {
-				break
-			}
+		if r.Value != nil && string(r.Key) != model.CheckpointRowKey {
+			keys = append(keys, string(r.Key))
+		}
+		if len(keys) == sample {
+			break
 		}
 	}
 	return keys, nil

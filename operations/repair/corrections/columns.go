@@ -21,10 +21,10 @@ const (
 	columnEventID
 	columnPromisedBy
 	columnStartsAt
-	columnAttributes // the first of them
+	columnDimensions // the first of them
 
 	// These are no fields of a native event.
-	columnUpdatedAt = columnAttributes + column(model.NumDimensions)
+	columnUpdatedAt = columnDimensions + column(model.NumDimensions)
 	columnClosedAt  = columnUpdatedAt + 1
 	columnRemoved   = columnUpdatedAt + 2
 	columnChangedAt = columnUpdatedAt + 3 // status_changed_at, or a similar name
@@ -35,7 +35,7 @@ const (
 func columnNames() (names [numColumns]string) {
 	copy(names[:], []string{"delivery_id", "status", "occurred_at", "sequence", "event_id", "promised_by", "starts_at"})
 	for a := range model.NumDimensions {
-		names[columnAttributes+column(a)] = a.String()
+		names[columnDimensions+column(a)] = a.String()
 	}
 	copy(names[columnUpdatedAt:], []string{
 		"updated_at", "closed_at", "removed", "status_changed_at", "deleted_at", "deleted", "is_deleted",
@@ -69,7 +69,7 @@ type meaning struct {
 
 func newColumns() columns { return columns{names: columnNames(), byName: map[string]meaning{}} }
 
-// read replaces the row. A null is like an absent field. numbers makes text of numeric attributes, which a native event drops.
+// read replaces the row. A null is like an absent field. numbers makes text of numeric dimensions, which a native event drops.
 func (c *columns) read(value []byte, numbers bool) {
 	c.object, c.values, c.exact = gjson.ParseBytes(value), [numColumns]gjson.Result{}, [numColumns]bool{}
 	c.attributes = c.attributes[:0]
@@ -87,7 +87,7 @@ func (c *columns) read(value []byte, numbers bool) {
 		}
 		if i := found.column; i >= 0 && v.Type != gjson.Null && !c.exact[i] {
 			c.values[i], c.exact[i] = v, name.Str == c.names[i]
-			if numbers && v.Type == gjson.Number && columnAttributes <= i && i < columnUpdatedAt {
+			if numbers && v.Type == gjson.Number && columnDimensions <= i && i < columnUpdatedAt {
 				c.values[i], c.exact[i] = gjson.Parse(`"`+v.Raw+`"`), false
 			}
 		}

@@ -35,7 +35,7 @@ func (f *rowReader) acceptDamaged(r *samples.Record, e *model.Event) bool {
 	for a, value := range e.Dimensions {
 		if hasReplacement(value) {
 			id := strings.Clone(e.DeliveryID)
-			e.Dimensions[a], f.Unread[id] = "", append(f.Unread[id], f.columns.names[columnAttributes+column(a)])
+			e.Dimensions[a], f.Unread[id] = "", append(f.Unread[id], f.columns.names[columnDimensions+column(a)])
 		}
 	}
 	return true

@@ -195,7 +195,7 @@ func TestTheScheduleOfAnExport(t *testing.T) {
 	}
 }
 
-func TestANativeAttributeColumnIsReadUnlessTheFileHasTheProfilesField(t *testing.T) {
+func TestANativeDimensionColumnIsReadUnlessTheFileHasTheProfilesField(t *testing.T) {
 	profile, err := input.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: updated_at, region: destination}"))
 	require.NoError(t, err)
 	const row = "D,CREATED,2025-11-30T10:05:00Z,"

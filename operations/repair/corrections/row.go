@@ -9,7 +9,7 @@ import (
 
 // Row is a valid row of a file. It is a third of the size of a model.Event.
 type Row struct {
-	text       string // delivery ID, event ID, raw status and attributes, separated by NUL; then the schedule, the time of the report and the attributes, up to the last that it has
+	text       string // delivery ID, event ID, raw status and dimensions, separated by NUL; then the schedule, the time of the report and the attributes, up to the last that it has
 	OccurredAt int64
 	ClosedAt   int64 // the column closed_at, if the status is terminal; 0 if there is none. It is not after OccurredAt
 	Sequence   int64
@@ -62,7 +62,7 @@ func (r *Row) setTexts(e *model.Event) {
 	r.text = NewRow(new(strings.Builder), e, 0).text
 }
 
-// Named returns the cells of all columns that are named like attributes; see [Attributes.Of].
+// Attributes returns the cells of all columns that are named like attributes; see [Attributes.Of].
 func (r *Row) Attributes() model.Attributes {
 	const texts, timesSize = 3 + int(model.NumDimensions), 3 * 8
 	rest := r.text

@@ -191,7 +191,7 @@ func (f *rowReader) complete(d *input.Decoded) (completed uint8) {
 	add(columnPromisedBy, e.PromisedBy == 0)
 	add(columnStartsAt, e.StartsAt == 0)
 	for a, value := range e.Dimensions {
-		if add(columnAttributes+column(a), value == ""); value != "" {
+		if add(columnDimensions+column(a), value == ""); value != "" {
 			f.mapped |= 1 << a
 		}
 	}
@@ -383,7 +383,7 @@ func (f *rowReader) readClosedAt(row *Row, e *model.Event) {
 func (f *rowReader) checkOptional(d *input.Decoded, row *Row) {
 	has := [numColumns]bool{columnPromisedBy: d.Event.PromisedBy != 0, columnStartsAt: d.Event.StartsAt != 0, columnClosedAt: row.ClosedAt != 0}
 	for a, value := range d.Event.Dimensions {
-		has[columnAttributes+column(a)] = value != ""
+		has[columnDimensions+column(a)] = value != ""
 	}
 	for i := range has {
 		f.readable[i] = f.readable[i] || has[i]

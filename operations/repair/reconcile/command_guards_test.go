@@ -16,7 +16,7 @@ import (
 
 func timeAgo(d time.Duration) string { return time.Now().Add(-d).UTC().Format(time.RFC3339) }
 
-func TestReconcileComparesClosingsAndAttributes(t *testing.T) {
+func TestReconcileComparesClosingsAndDimensions(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1", "--dimensions=region")

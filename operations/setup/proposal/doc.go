@@ -29,7 +29,7 @@
 //   - filters.go and kinds.go find the records that are not status changes, and statuses.go the statuses that end a
 //     delivery. rank.go orders the statuses.
 //   - changes.go finds the kind of table behind a change stream, and removals.go the records that remove a delivery.
-//   - attributes.go finds the dimensions and the order ID, and namedattributes.go offers the other attributes.
+//   - dimensions.go finds the dimensions and the order ID, and attributes.go offers the attributes.
 //     couriers.go finds the courier.
 //   - readings.go finds the readings of the other times. closings.go and schedule.go decide which readings are the
 //     closing time, the promise and the start. promises.go counts the sample with each candidate for the promise.

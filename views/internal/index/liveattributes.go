@@ -221,7 +221,7 @@ func (g *attributeGroups) texts() []string {
 	return texts
 }
 
-// maxNames leaves room for several sources, and for reattributes.
+// maxNames leaves room for several sources, and for renamed attributes.
 const maxNames = 4 * attr.Max
 
 // AttributeNames returns the attributes of the live deliveries in alphabetical order, or the most frequent maxNames.
