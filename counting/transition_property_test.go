@@ -2,6 +2,7 @@ package counting_test
 
 import (
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -57,8 +58,9 @@ func applyCommutes(t *rapid.T) {
 		}
 		return row
 	}
-	want := observe(events)
-	got := observe(rapid.Permutation(append(events, events[:len(events)/2]...)).Draw(t, "permuted"))
+	permuted := rapid.Permutation(append(events, events[:len(events)/2]...)).Draw(t, "permuted")
+	want, got := observe(events), observe(permuted)
+	dropExemptValues(settings, events, permuted, want, got)
 	if diff := cmp.Diff(want, got, countingtest.ByArrival()); diff != "" {
 		t.Fatalf("(-in one order +in another):\n%s", diff)
 	}
@@ -88,8 +90,19 @@ func TestPropertyApplyCommutes(t *testing.T) {
 			return e
 		}), 1, 8).Draw(t, "events")
 		events = countingtest.Unambiguous(rulesOf(s), events)
-		want := fold(s, events...)
-		require.Empty(t, cmp.Diff(want, fold(s, rapid.Permutation(events).Draw(t, "permuted")...), countingtest.ByArrival()))
-		require.Empty(t, cmp.Diff(want, fold(s, append(events, events...)...), countingtest.ByArrival()))
+		for _, other := range [][]*model.Event{rapid.Permutation(events).Draw(t, "permuted"), slices.Concat(events, events)} {
+			want, got := fold(s, events...), fold(s, other...)
+			dropExemptValues(s, events, other, want, got)
+			require.Empty(t, cmp.Diff(want, got, countingtest.ByArrival()))
+		}
 	})
+}
+
+// dropExemptValues clears the dimensions of the rows of two orders of arrival, if the manual lets those differ.
+func dropExemptValues(s *counting.Settings, one, other []*model.Event, rows ...*model.Row) {
+	if processorstest.ScanArrivesBeforeItsClosing(rulesOf(s), one) || processorstest.ScanArrivesBeforeItsClosing(rulesOf(s), other) {
+		for _, row := range rows {
+			clear(row.Dimensions[:])
+		}
+	}
 }

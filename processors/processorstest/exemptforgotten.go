@@ -198,6 +198,19 @@ func (a *Arrivals) overrulesReplacingScan(e *model.Event) bool {
 	return deliveryOf(a.rules, all).Dimensions != deliveryOf(a.rules, kept).Dimensions
 }
 
+// ScanArrivesBeforeItsClosing reports whether the exemption "scan before the closing that overrules it" applies to any
+// dimension of one ID's events in this order. It is for properties that compare rows without the reference model.
+func ScanArrivesBeforeItsClosing(rules referencemodel.Rules, events []*model.Event) bool {
+	rules.Dimensions = nil
+	for d := range model.NumDimensions {
+		rules.Dimensions = append(rules.Dimensions, d)
+	}
+	a, exemptions := NewArrivals(&rules), []Exemption{{Aspects: Dimensions, ToArrival: (*Arrivals).overrulesReplacingScan}}
+	return rules.Lifecycle.LongestProtection() > 0 && slices.ContainsFunc(events, func(e *model.Event) bool {
+		return a.Add(Arrival{Event: e, StreamTime: model.None}, Dimensions, exemptions) != nil
+	})
+}
+
 // needsReplacedValue reports whether an earlier delivery needs a value that was replaced before e ended that delivery.
 func (a *Arrivals) needsReplacedValue(e *model.Event) bool {
 	if len(a.replaced) == 0 || a.rereading {

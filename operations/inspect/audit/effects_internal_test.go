@@ -12,6 +12,7 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
 	"deliverystat/operations/inspect/table"
@@ -166,7 +167,7 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 			log = append(log, event(i-random.IntN(40)))
 			apply(log[i], i)
 		}
-		for _, fault := range faultsOf(t, effectsOf(t, s, replay, ids), log) {
+		for _, fault := range faultsOf(t, effectsOf(t, s, replay, ids), withoutExemptRegions(s, log)) {
 			require.Regexp(t, "^revived: ", fault, "seed %d: only an expired ending may leave a wrong row", seed)
 			require.Less(t, s.RememberEndings, 60*time.Second, "seed %d", seed)
 		}
@@ -188,6 +189,24 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 	if testtier.Thorough(t) {
 		require.Greater(t, found, 50)
 	}
+}
+
+// withoutExemptRegions clears the regions of each ID whose scan has arrived before the closing that overrules it.
+// The row may then lack the region of an event, and the lookup is right to report that.
+func withoutExemptRegions(s *counting.Settings, log []model.Event) []model.Event {
+	rules := referencemodel.Rules{Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence, Lateness: s.Lateness, TerminalSkew: s.TerminalSkew}
+	log, byID := slices.Clone(log), map[string][]*model.Event{}
+	for i := range log {
+		byID[log[i].DeliveryID] = append(byID[log[i].DeliveryID], &log[i])
+	}
+	for _, events := range byID {
+		if processorstest.ScanArrivesBeforeItsClosing(rules, events) {
+			for _, e := range events {
+				e.Dimensions[model.Region] = ""
+			}
+		}
+	}
+	return log
 }
 
 // eventAt returns an event with a sequence, some minutes after a fixed time.

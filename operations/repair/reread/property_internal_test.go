@@ -96,6 +96,8 @@ type sourceRecord struct {
 	kafka.Record
 	event      int  // the same in its duplicates
 	correction bool // it is sent to the input
+
+	reading uint64 // the hash of its event under the profile with which it has arrived
 }
 
 type world struct {
@@ -301,6 +303,9 @@ func (w *world) arrive(n int) {
 	n = min(n, len(w.pending))
 	for _, r := range w.pending[:n] {
 		r.Topic, r.Offset = "orders", int64(len(w.arrived))
+		var d input.Decoded
+		w.source.Decode(table.Record(&r.Record), &d)
+		r.reading = d.Event.Hash
 		w.arrived = append(w.arrived, r)
 		if record := w.republished(&r, w.source); record != nil {
 			w.produce(record, true)
@@ -457,14 +462,19 @@ func (w *world) finish(r *run, end fate) {
 
 // oracle returns a table that has had the last settings from the start. It reads the records that the source has lost with a decoder.
 func (w *world) oracle(ofLost *input.Decoder) *processors.Replay {
-	retained := map[int]bool{}
+	// A retained duplicate stands in for a lost record. If two profiles have read them differently, nothing shows that they are duplicates.
+	type reading struct {
+		event int
+		hash  uint64
+	}
+	retained := map[reading]bool{}
 	for _, r := range w.arrived[w.sourceStart:] {
-		retained[r.event] = true
+		retained[reading{r.event, r.reading}] = true
 	}
 	fresh := processors.NewReplay(w.settings)
 	for i := range w.arrived {
 		source := w.source
-		if !retained[w.arrived[i].event] {
+		if !retained[reading{w.arrived[i].event, w.arrived[i].reading}] {
 			source = ofLost
 		}
 		if record := w.republished(&w.arrived[i], source); record != nil {
