@@ -338,6 +338,8 @@ func (s *Sample) deliveries(status *field) (all []candidate) {
 			score--
 		case repeated == 0 && named < 1:
 			score -= 0.3 // probably an event ID
+		case f.path == "$cloudevent.id" && 10*repeated < len(f.values):
+			score -= 0.3 // CloudEvents defines it as an event ID, so a few repeats are collisions
 		case repeated >= 5 && s.determines(f, status):
 			score-- // an event ID, which only duplicates repeat
 		case repeated > 0:

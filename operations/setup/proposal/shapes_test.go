@@ -275,6 +275,20 @@ func TestProposalsForRandomShapes(t *testing.T) {
 	t.Logf("%d of %d proposals were wrong, and asked about it", asked, all)
 }
 
+// This producer makes the ID of a CloudEvent from its time, so the events of two deliveries can share one.
+func TestCollidingEventIDsAreNoDeliveryIDs(t *testing.T) {
+	s := shape{Names: statusNames[4], Envelope: "cloudevent", ID: "key", Status: "cloudevent type", History: "none", Noise: "ping status"}
+	r := rand.New(rand.NewPCG(1, 36))
+	steps := simulate(r, 30)
+	for i := 10; i < 50; i += 10 {
+		other := slices.IndexFunc(steps[i:], func(e step) bool { return e.delivery != steps[i].delivery && e.status != steps[i].status })
+		steps[i+other].at = steps[i].at
+	}
+	records, _ := s.render(r, steps)
+
+	require.Contains(t, proposeForRecords(t, records, ""), "delivery_id: $key\n")
+}
+
 // The payments have a field named status, which fits better than the field in a delivery's list.
 func TestIgnoredRecordsAddNoPaths(t *testing.T) {
 	s := shape{Names: statusNames[7], Envelope: "maxwell", ID: "header", Status: "field", History: "shuffled", Noise: "other table"}
