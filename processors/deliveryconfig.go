@@ -95,7 +95,9 @@ func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 		cfg.Runtime.InputWriters = append(cfg.Runtime.InputWriters, cfg.Topics.NormalizeGroup(source))
 	}
 	cfg.Runtime.WaitedUpstream = func(r *kafka.Record) bool { return records.IsRepublished(r) || records.IsForwarded(r) }
-	cfg.Runtime.PartitionsAdded = func(was, is int) error { return &model.PartitionsError{cfg.Topics.Events, was, is} }
+	cfg.Runtime.PartitionsAdded = func(was, is int) error {
+		return &model.PartitionsError{Input: cfg.Topics.Events, Was: was, Is: is}
+	}
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newDeliveryState(&cfg) }
 	return exactlyonce.New(cfg.Runtime)
 }

@@ -7,8 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"time"
-
-	"deliverystat/internal/timeparse"
+	_ "time/tzdata" // the machine may have no zones
 )
 
 // Company describes a business and its event format.
@@ -48,7 +47,7 @@ type route struct {
 func Meals() *Company {
 	const m = time.Minute
 	return &Company{
-		Name: "meals", Zone: timeparse.Zone("Europe/Berlin"), Opens: 10 * time.Hour, Closes: 23 * time.Hour,
+		Name: "meals", Zone: zone("Europe/Berlin"), Opens: 10 * time.Hour, Closes: 23 * time.Hour,
 		Live:     []string{"PLACED", "ACCEPTED", "COOKING", "WITH_RIDER"},
 		Terminal: []string{"HANDED_OVER", "REJECTED", "CANCELLED_BY_GUEST"},
 		Regions:  []string{"Mitte", "Kreuzberg", "Neukölln", "Pankow", "Spandau"},
@@ -82,7 +81,7 @@ func Parcels() *Company {
 	const h = time.Hour
 	const toTheDoor = "LABEL_PRINTED COLLECTED AT_DEPOT LINEHAUL OUT_FOR_DELIVERY "
 	return &Company{
-		Name: "parcels", Zone: timeparse.Zone("Australia/Sydney"), Opens: 6 * h, Closes: 22 * h,
+		Name: "parcels", Zone: zone("Australia/Sydney"), Opens: 6 * h, Closes: 22 * h,
 		DaysOff:  []time.Weekday{time.Saturday, time.Sunday},
 		Live:     strings.Fields(toTheDoor + "CARD_LEFT"),
 		Terminal: []string{"DELIVERED", "RETURNED_TO_SENDER", "VOIDED"},
@@ -139,4 +138,12 @@ func (c *Company) Profile() string {
 		fmt.Fprintf(&text, "  - {name: %s, terminal: true, successful: %t}\n", name, i == 0)
 	}
 	return text.String()
+}
+
+func zone(name string) *time.Location {
+	location, err := time.LoadLocation(name)
+	if err != nil {
+		panic(err)
+	}
+	return location
 }

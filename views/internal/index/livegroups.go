@@ -135,7 +135,7 @@ func sampleOf(q *model.GroupQuery, p *partitionIndex) liveSample {
 // addClosed adds the matching groups of a tally.
 func (s *liveSample) addClosed(q *model.GroupQuery, tally *closedTally) {
 	if len(q.By) > 0 && len(q.Where) == 0 {
-		s.reserve(int(tally.groups.End()))
+		s.reserve(tally.groups.End())
 	}
 	tally.each(q.Where, q.ClosedSince, func(group uint32, counts closedCounts) {
 		if len(q.By) == 0 {
