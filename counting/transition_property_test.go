@@ -100,7 +100,18 @@ func TestPropertyApplyCommutes(t *testing.T) {
 
 // dropExemptValues clears the dimensions of the rows of two orders of arrival, if the manual lets those differ.
 func dropExemptValues(s *counting.Settings, one, other []*model.Event, rows ...*model.Row) {
-	if processorstest.ScanArrivesBeforeItsClosing(rulesOf(s), one) || processorstest.ScanArrivesBeforeItsClosing(rulesOf(s), other) {
+	isExempt := func(events []*model.Event) bool {
+		// The reference model rejects an event that lacks a required sequence. A row orders it before all others.
+		numbered := make([]*model.Event, len(events))
+		for i, e := range events {
+			numbered[i] = new(*e)
+			if numbered[i].Sequenced = true; e.Sequenced {
+				numbered[i].Sequence++
+			}
+		}
+		return processorstest.ScanArrivesBeforeItsClosing(rulesOf(s), numbered)
+	}
+	if isExempt(one) || isExempt(other) {
 		for _, row := range rows {
 			clear(row.Dimensions[:])
 		}

@@ -57,6 +57,7 @@ func (g generator) reportScenario() scenario {
 	}
 	if g.percent(30) { // the usual protections are too short for these times
 		sc.settings.Lifecycle = processorstest.LifecycleOf("protect: {DELIVERED: 6h}")
+		sc = g.withScansAfterClosings(sc)
 	}
 	sc = g.withPromises(sc, 0)
 	if g.percent(25) {
@@ -77,6 +78,21 @@ func (g generator) withCorrections(sc scenario) scenario {
 		added = append(append(added, g.correction(sc)), g.yielding(sc)...)
 	}
 	sc.steps = append(sc.steps, added...)
+	return sc
+}
+
+// withScansAfterClosings lets a depot in another region scan some parcels within hours after their delivery.
+func (g generator) withScansAfterClosings(sc scenario) scenario {
+	for _, st := range sc.steps {
+		closing := st.event
+		if closing.Status != status("DELIVERED") || closing.Correction != nil || closing.Sequenced || !g.percent(15) {
+			continue
+		}
+		scan := g.event(closing.DeliveryID, "DELIVERING", hourOf(closing.OccurredAt)+1+g.IntN(5))
+		scan.Dimensions[model.Region] = "depot"
+		scan.Hash = sc.settings.Lifecycle.HashEvent(scan)
+		sc.steps = append(sc.steps, step{event: scan, arrives: max(st.arrives, hourOf(scan.OccurredAt))})
+	}
 	return sc
 }
 

@@ -470,8 +470,9 @@ func (r *rehearsal) checkLastSummaries() {
 				got = referencemodel.Summary{Outcome: last.Outcome, ClosedAt: last.ClosedAt.UnixNano()}
 			}
 			want, closed := r.reference.LastSummary(id)
-			if closed && r.ended[id] {
-				got.ClosedAt = min(got.ClosedAt, want.ClosedAt) // an older event emits no summary, even if it is a slightly earlier closing
+			// After the eviction, a summary stays while its closing moves by at most the allowed lateness.
+			if closed && r.ended[id] && time.Duration(got.ClosedAt-want.ClosedAt).Abs() <= r.reference.Rules.Lateness {
+				got.ClosedAt = want.ClosedAt
 			}
 			require.True(r.t, r.reference.AllowsLastSummary(id, got), "last summary of %s: got %v of %v, want %v", id, got, summaries[id], want)
 		}

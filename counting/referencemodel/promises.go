@@ -39,7 +39,10 @@ func (u *Unbounded) Stays(id string) (stays []model.StatusStart) {
 	})
 	newest := u.Rules.latest(events)
 	since := u.Rules.since(newest, events)
-	for _, e := range events {
+	for i, e := range events {
+		if slices.ContainsFunc(events[i+1:], func(o model.Event) bool { return o.OccurredAt == e.OccurredAt && o.Status == e.Status }) {
+			continue // the last of the events with one time and status stands for all
+		}
 		earlier := e.OccurredAt < since || e.OccurredAt == since && e.Status != newest.Status
 		if earlier && (stays == nil || stays[len(stays)-1].Status != e.Status) {
 			stays = append(stays, model.StatusStart{Status: e.Status, Since: e.OccurredAt})

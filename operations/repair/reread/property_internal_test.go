@@ -57,7 +57,7 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 			}
 		}
 
-		position := len(w.input)
+		position, hadRow := len(w.input), maps.Collect(w.table.Rows())
 		w.finish(w.begin(), completed)
 
 		w.requireFresh()
@@ -65,6 +65,10 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 		w.requireFreshValues()
 		for _, m := range w.begin().batch.Pending {
 			id := fmt.Sprintf("%s", m.Key)
+			// An ending does not say under which settings its last summary was written, so one run repeats that summary.
+			if hadRow[id] != nil && w.table.Row(id) == nil && strings.HasSuffix(fmt.Sprintf("%s", m.Value), `"summarize":true}`) {
+				continue
+			}
 			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
 			if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
 				w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
