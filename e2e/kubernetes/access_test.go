@@ -44,7 +44,7 @@ func TestTheDefaultsInstallAnAPIThatNeedsItsToken(t *testing.T) {
 	requireToken(2)
 }
 
-// requireUpgradeRefused requires that Helm leaves a running release without a credential as it is, and says why.
+// requireUpgradeRefused requires that Helm refuses an upgrade without a credential, says why, and changes nothing.
 func (l *lab) requireUpgradeRefused() {
 	l.t.Helper()
 	state := func() string {
@@ -52,7 +52,8 @@ func (l *lab) requireUpgradeRefused() {
 			"--output=jsonpath={.items[*].metadata.generation} {.items[*].data}")
 	}
 	before := state()
-	_, refusal, err := try("helm", "--namespace", namespace, "upgrade", release, chart, "--reuse-values", "--set", "image.digest="+l.digest)
+	_, refusal, err := try("helm", "--namespace", namespace, "upgrade", release, chart, "--reuse-values", "--set", "image.digest="+l.digest,
+		"--set", "config.api-allow-anonymous=false")
 	require.Error(l.t, err)
 	require.Regexp(l.t, `api\.tokenSecret.*config\.api-jwt-issuer.*config\.api-allow-anonymous=true`, refusal)
 	require.Equal(l.t, before, state())

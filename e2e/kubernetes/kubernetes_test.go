@@ -58,7 +58,7 @@ func TestADayInKubernetes(t *testing.T) {
 		return strings.Fields(l.kubectl("get", "pods", "--selector", "app.kubernetes.io/component=processors", "--output", "jsonpath={.items[*].spec.containers[0].image}"))
 	}
 	day("install the previous release", 3, func(t *testing.T) {
-		l.installPrevious()
+		l.installPrevious("config.api-allow-anonymous=true")
 		require.Equal(t, slices.Repeat([]string{previousImage}, 3), images())
 	})
 	day("an upgrade without a credential is refused", 3, func(*testing.T) { l.requireUpgradeRefused() })
@@ -67,8 +67,7 @@ func TestADayInKubernetes(t *testing.T) {
 		before := claims()
 		l.deliverystat("topics", "create", "--replication-factor=1", "--allow-unsafe")
 		// --reuse-values also keeps the old chart's defaults, which lack every newer value.
-		l.helm("upgrade", release, chart, "--reuse-values", "--set", "image.digest="+l.digest, "--set", "config.api-allow-anonymous=true",
-			"--wait", "--timeout", "5m")
+		l.helm("upgrade", release, chart, "--reuse-values", "--set", "image.digest="+l.digest, "--wait", "--timeout", "5m")
 		require.Equal(t, slices.Repeat([]string{registry + "/deliverystat@" + l.digest}, 3), images())
 		require.Equal(t, before, claims(), "the state stores are kept")
 		l.install()
