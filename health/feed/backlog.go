@@ -30,7 +30,7 @@ func (s *stretch) parts(later *baseline, until, age int64) (all []pausePart) {
 		to := min(end, nextHour(from))
 		expected := usual(s.periods, func(period int64) (sum float64) {
 			for at := from; at < to; at += slot {
-				sum += s.expected(at, period)
+				sum += s.expectedWithoutBacklog(at, period)
 			}
 			return sum
 		})
@@ -56,6 +56,16 @@ func (s *stretch) parts(later *baseline, until, age int64) (all []pausePart) {
 		return []pausePart{joined(all)}
 	}
 	return all
+}
+
+// expectedWithoutBacklog is [stretch.expected] by event time. The hour after an outage has also received the backlog, and a
+// pause at that time of a later day or week lacks only the usual events.
+func (s *stretch) expectedWithoutBacklog(at, period int64) float64 {
+	expected := s.expected(at, period)
+	if before := s.backlogAt(at - period - hour); before > 0 {
+		return min(expected, before)
+	}
+	return expected
 }
 
 func joined(parts []pausePart) pausePart {

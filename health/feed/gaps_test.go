@@ -186,6 +186,25 @@ func TestAWholeBacklogLeavesNoGapWheneverTheOutageBeginsAndEnds(t *testing.T) {
 	}
 }
 
+func TestTheBacklogOfLastWeekIsNotExpectedAgain(t *testing.T) {
+	const week = 7 * 24 * time.Hour
+	start := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
+	firstStop := start.Add(2*24*time.Hour + 8*time.Hour)
+	firstResumed := firstStop.Add(4*time.Hour + time.Minute)
+	stop := firstStop.Add(week + 4*time.Hour)
+	resumed := stop.Add(2 * time.Hour)
+	counts := newTable()
+	counts.steady(start, firstStop, 0)
+	counts.backlog(firstStop, firstResumed, firstResumed)
+	counts.steady(firstResumed, stop, 0)
+	counts.send(resumed, 0, 1)
+	require.Len(t, feed.Gaps(counts.commit(), time.UTC, nil), 1)
+
+	counts.backlog(stop, resumed, resumed)
+
+	require.Empty(t, feed.Gaps(counts.commit(), time.UTC, nil))
+}
+
 func TestABacklogThatIsArrivingIsJudgedAsFarAsItHasCome(t *testing.T) {
 	for skipped, want := range map[time.Duration]int{0: 0, 3 * time.Hour: 1} {
 		counts, stop := nineDays(0)
