@@ -69,6 +69,7 @@ SELECT json_build_object(
   'promises', json_build_object(
     'with_promise', count(*) FILTER (WHERE NOT closed),
     'overdue', count(*) FILTER (WHERE NOT closed AND promised_by < localtimestamp),
+    'arrived', count(*) FILTER (WHERE status = 'DELIVERED'),
     'on_time', count(*) FILTER (WHERE status = 'DELIVERED' AND updated_at <= promised_by),
     'late', count(*) FILTER (WHERE status = 'DELIVERED' AND updated_at > promised_by))) FROM d;`
 
