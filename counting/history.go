@@ -65,7 +65,7 @@ func (s *Settings) needsHistory(row *model.Row, e *model.Event) bool {
 		closing, closedAt, lastLive = e.Status, e.OccurredAt, model.None
 	}
 	for _, t := range row.Timeline {
-		if t.Status == e.Status && s.needsMiddleTime(t, e.OccurredAt) {
+		if t.Status == e.Status && (s.needsMiddleTime(t, e.OccurredAt) || s.mayCloseTwice(t, e.OccurredAt)) {
 			return true
 		}
 		switch {
@@ -103,6 +103,15 @@ func sequenceContradictsRank(e *model.Event, latest *model.OrderKey) bool {
 func (s *Settings) needsMiddleTime(t model.StatusTimes, occurredAt int64) bool {
 	isThirdTime := t.First != t.Last && t.First != occurredAt && t.Last != occurredAt
 	return isThirdTime && max(t.Last, occurredAt) > AddDuration(min(t.First, occurredAt), s.Lateness)
+}
+
+// mayCloseTwice reports whether occurredAt repeats a terminal status so much later or earlier that a late event can start
+// a delivery in between. A simple row would have kept the dimensions of only one of the two.
+//
+// Example: FAILED at 10:00 has the region north, and FAILED at 13:00 has the region south. After a late CREATED at 12:00,
+// the first delivery still has the region north.
+func (s *Settings) mayCloseTwice(t model.StatusTimes, occurredAt int64) bool {
+	return s.Lifecycle.Terminal(t.Status) && max(t.Last, occurredAt) > AddDuration(min(t.First, occurredAt), s.Lateness)
 }
 
 // mergeHistory returns row after e, or row itself if e adds nothing. row may be nil. It reuses the memory of buffer.
@@ -286,7 +295,9 @@ func (h *history) current(events []model.OrderKey) (start int, closing *model.Or
 		if h.isOverruled(events[start:], e) {
 			continue
 		}
-		closing = closingAfter(l, closing, e)
+		if !h.settings.cannotReopen(e, closing) {
+			closing = closingAfter(l, closing, e)
+		}
 		if h.settings.firstSuccessor(events[start:i], e) >= 0 {
 			closing = h.settings.closingInSequence(h.withoutOverruled(events[start : i+1]))
 		}

@@ -43,6 +43,14 @@ func (s *Settings) firstSuccessor(events []model.OrderKey, e *model.OrderKey) in
 	return -1
 }
 
+// cannotReopen reports whether e is a live event that precedes a closing, which may be nil, by its sequence. However late
+// its time, it does not set the status, so the lifecycle's first status must still start a new delivery.
+//
+// Example: FAILED at 10:00 has sequence 5, and ASSIGNED at 13:00 has sequence 2. CREATED at 14:00 starts a new delivery.
+func (s *Settings) cannotReopen(e, closing *model.OrderKey) bool {
+	return closing != nil && s.keepsSequences() && !s.Lifecycle.Terminal(e.Status) && e.Sequenced() && e.Sequence < closing.Sequence
+}
+
 // reorders reports whether [Settings.inSequence] changes the order of sorted events.
 func (s *Settings) reorders(events []model.OrderKey) bool {
 	for i := range events {

@@ -59,6 +59,10 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 			[]*model.Event{step(3, "DELIVERED", 10), step(4, "DELIVERED", 30), step(2, "DELIVERING", 11)},
 			outline{"DELIVERED", sec(10), sec(10)},
 		},
+		"sequences restart after a failed attempt, and a first event is lost": {
+			[]*model.Event{step(5, "FAILED", 1), step(2, "ASSIGNED", 20), step(1, "CREATED", 40)},
+			outline{"CREATED", sec(40), sec(40)},
+		},
 		"sequences restart twice, and the first closing is lost": {
 			[]*model.Event{step(7, "PICKED_UP", 1), step(1, "CREATED", 20), step(2, "DELIVERED", 21), step(1, "CREATED", 40)},
 			outline{"CREATED", sec(40), sec(40)},
@@ -102,7 +106,7 @@ func TestSequencesDecideWhetherAnEstimateFollowsARealClosing(t *testing.T) {
 func TestATableWithoutKeptSequencesGivesARowAHistoryOnlyAtAContradiction(t *testing.T) {
 	s := sequenceSettings()
 	s.Lacks = counting.KeptSequences
-	events := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 9), step(3, "DELIVERED", 10), step(4, "DELIVERED", 30)}
+	events := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 9), step(3, "DELIVERED", 10), step(4, "DELIVERED", 12)}
 	testtier.Check(t, func(t *rapid.T) {
 		require.Empty(t, fold(s, rapid.Permutation(events).Draw(t, "arrivals")...).History)
 	})

@@ -34,6 +34,24 @@ func TestTheReportEqualsTheClosedDeliveriesOfTheUnboundedModel(t *testing.T) {
 	)
 }
 
+// Until CREATED arrives, the two attempts are one delivery, whose row shows only the later service.
+func TestALateStartBetweenTwoFailedAttemptsLeavesEachItsDimensions(t *testing.T) {
+	failed := func(hour int, service string) model.Event {
+		e := model.Event{DeliveryID: "d", Status: status("FAILED"), OccurredAt: processorstest.Start.Add(time.Duration(hour) * time.Hour).UnixNano()}
+		e.Dimensions[model.Service] = service
+		return e
+	}
+	created := failed(25, "")
+	created.Status = status("CREATED")
+	for _, events := range [][]model.Event{{failed(0, "bike"), failed(29, "van"), created}, {failed(29, "van"), failed(0, "bike"), created}} {
+		r := playReport(t, scenarioOf(&processorstest.Exemption{Example: processorstest.Example{Events: events}}), paths{})
+
+		standing := processorstest.Standing(r.stages[0].decodedSummaries()["d"], r.scenario.settings.Lateness)
+		require.Len(t, standing, 2)
+		require.Equal(t, []string{"bike", "van"}, []string{standing[0].Service, standing[1].Service})
+	}
+}
+
 // This property has no exemption, so it also has the events that an ending absorbs.
 func TestNoSummaryIsReplacedByOneThatHasLostValues(t *testing.T) {
 	t.Parallel()

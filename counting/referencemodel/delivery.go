@@ -29,7 +29,10 @@ func (r *Rules) Starts(events []model.Event) []model.Event {
 		if r.overruled(keys[first:], e) {
 			continue
 		}
-		closing = r.closingAfter(closing, e)
+		precedesClosing := closing != nil && r.BySequence && e.sequenced && e.sequence < closing.sequence
+		if !precedesClosing || r.Lifecycle.Terminal(e.status) {
+			closing = r.closingAfter(closing, e)
+		}
 		if r.successor(keys[first:i], e) >= 0 {
 			closing = r.closingOf(r.effective(keys[first : i+1]))
 		}

@@ -189,6 +189,13 @@ func (a *Arrivals) sameReport(x, y []referencemodel.Reported) bool {
 	return slices.EqualFunc(x, y, func(x, y referencemodel.Reported) bool { return LineOf(a.rules, x) == LineOf(a.rules, y) })
 }
 
+func (a *Arrivals) orderTime(e *model.Event) int64 {
+	if a.rules.Lifecycle.Terminal(e.Status) {
+		return after(e.OccurredAt, a.rules.TerminalSkew)
+	}
+	return e.OccurredAt
+}
+
 func after(at int64, d time.Duration) int64 { return at + int64(d) }
 
 // ClockIsWrong reports whether a precedes b by its sequence, but has the later time.

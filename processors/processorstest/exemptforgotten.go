@@ -37,7 +37,10 @@ func (a *Arrivals) changesForgottenDelivery(e *model.Event) bool {
 		forgotten := slices.DeleteFunc(slices.Clone(a.known), func(other model.Event) bool {
 			return other != *e && slices.Contains(kept, other) || other == *e && slices.Contains(a.keptLast, other)
 		})
-		return len(forgotten) > 0 && !a.sameReport(a.report(all), append(a.report(forgotten), a.report(kept)...))
+		// The opening of a live delivery gets into the report without a further event, if the delivery is abandoned.
+		whole, rest := deliveryOf(a.rules, all), deliveryOf(a.rules, kept)
+		opensElsewhere := a.rules.AbandonAfter > 0 && len(whole.Timeline) > 0 && len(rest.Timeline) > 0 && firstTime(&whole) != firstTime(&rest)
+		return len(forgotten) > 0 && (opensElsewhere || !a.sameReport(a.report(all), append(a.report(forgotten), a.report(kept)...)))
 	})
 }
 
@@ -127,32 +130,30 @@ type value struct {
 
 const promise = model.NumDimensions
 
+const keptPromises = 16
+
 // noteReplacedValues notes the values that a row need not keep. A dimension is replaced by a later value of its delivery,
-// unless a closing makes room for a new delivery between the two. A promise is dropped between two equal ones.
+// unless a closing makes room for a new delivery between the two. A promise is dropped between two equal ones,
+// and between any two if the ID has more promises and starts than a row keeps.
 func (a *Arrivals) noteReplacedValues() {
 	l, starts := a.rules.Lifecycle, a.starts(a.known)
-	orderTime := func(e *model.Event) int64 {
-		if l.Terminal(e.Status) {
-			return after(e.OccurredAt, a.rules.TerminalSkew)
-		}
-		return e.OccurredAt
-	}
 	together := func(first, second *model.Event) bool {
-		return first != second && orderTime(first) <= orderTime(second) && !anyEvent(starts, func(start *model.Event) bool {
-			return orderTime(first) < orderTime(start) && orderTime(start) <= orderTime(second)
+		return first != second && a.orderTime(first) <= a.orderTime(second) && !anyEvent(starts, func(start *model.Event) bool {
+			return a.orderTime(first) < a.orderTime(start) && a.orderTime(start) <= a.orderTime(second)
 		})
 	}
+	scheduled := slices.DeleteFunc(slices.Clone(a.known), func(e model.Event) bool { return e.PromisedBy == 0 && e.StartsAt == 0 })
 	for i := range a.known {
 		e := &a.known[i]
 		var promisedBefore, promisedAfter bool
 		for j := range a.known {
 			other := &a.known[j]
-			if e.PromisedBy != 0 && e.PromisedBy == other.PromisedBy {
+			if e.PromisedBy != 0 && other.PromisedBy != 0 && (e.PromisedBy == other.PromisedBy || len(scheduled) > keptPromises) {
 				promisedBefore, promisedAfter = promisedBefore || together(other, e), promisedAfter || together(e, other)
 			}
 			mayEnd := func(closing *model.Event) bool {
 				last := after(closing.OccurredAt, a.rules.Lateness)
-				return l.Terminal(closing.Status) && orderTime(e) <= last && last < orderTime(other)
+				return l.Terminal(closing.Status) && a.orderTime(e) <= last && last < a.orderTime(other)
 			}
 			for _, d := range a.rules.Dimensions {
 				if e.Dimensions[d] != "" && other.Dimensions[d] != "" && together(e, other) && !anyEvent(a.known, mayEnd) &&

@@ -73,6 +73,10 @@ func exemptionsOfTies() []Exemption {
 			),
 		},
 		{
+			Name: "dropped sequence of an earlier delivery", Aspects: Report, ToArrival: (*Arrivals).reportsDroppedTie,
+			Example: events(event("RETURNING", 0, sequence(2)), event("ASSIGNED", 30, sequence(3)), event("CANCELLED", 0, sequence(1))),
+		},
+		{
 			Name: "dropped sequence and a late correction or report", Aspects: Since, ToSet: needsEarlierSequence,
 			Example: Example{
 				Family: "corrections of streams", Records: "row PICKED_UP 10 #12, row PICKED_UP 25 #27, DELIVERED 10 reported by carrier at 25",

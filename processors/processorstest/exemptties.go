@@ -46,16 +46,32 @@ func (a *Arrivals) correctsDroppedTie(e *model.Event) bool {
 	if !slices.ContainsFunc(all, func(o model.Event) bool { return o.Correction != nil }) {
 		return false
 	}
+	return a.needsDroppedTie(all, func(byRank []model.Event) bool {
+		want, got := deliveryOf(a.rules, all), deliveryOf(a.rules, byRank)
+		return want.Status != got.Status || want.ClosedAt != got.ClosedAt
+	})
+}
+
+// reportsDroppedTie reports whether such a sequence decides the outcome of an earlier delivery of the ID.
+func (a *Arrivals) reportsDroppedTie(e *model.Event) bool {
+	all := withEvent(a.known, e)
+	return a.needsDroppedTie(all, func(byRank []model.Event) bool {
+		return len(a.starts(all)) > 0 && !a.sameReport(a.report(all), a.report(byRank))
+	})
+}
+
+// needsDroppedTie reports whether the result differs if the ranks order a tie whose sequence the row may have dropped.
+func (a *Arrivals) needsDroppedTie(all []model.Event, differs func(byRank []model.Event) bool) bool {
 	return anyPair(all, func(first, second *model.Event) bool {
-		againstRank := first.OccurredAt == second.OccurredAt && first.Sequence < second.Sequence && first.Status > second.Status
+		tied := first.OccurredAt == second.OccurredAt || a.orderTime(first) == a.orderTime(second)
+		againstRank := tied && first.Sequence < second.Sequence && first.Status > second.Status
 		if !againstRank || !slices.Contains(a.dropped, *second) {
 			return false
 		}
 		byRank := slices.Clone(all)
 		byRank[slices.Index(all, *first)].Sequence = second.Sequence
 		byRank[slices.Index(all, *second)].Sequence = first.Sequence
-		want, got := deliveryOf(a.rules, all), deliveryOf(a.rules, byRank)
-		return want.Status != got.Status || want.ClosedAt != got.ClosedAt
+		return differs(byRank)
 	})
 }
 
