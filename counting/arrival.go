@@ -167,10 +167,10 @@ func leadingStay(events []model.OrderKey) int {
 	return n
 }
 
-// startOf returns when the stay with these events began. A time that a correction states replaces that of the events. A
-// correction that begins a stay without stating a time has only guessed it.
+// startOf returns when the stay with these events began. If corrections state that time, the latest of them
+// decides. A correction that begins a stay without stating a time has only guessed it.
 func (h *history) startOf(stay []model.OrderKey) (at int64, guessed bool) {
-	for _, e := range slices.Backward(stay) {
+	for _, e := range slices.Backward(slices.SortedFunc(slices.Values(stay), h.compareUnskewed)) {
 		switch c := h.statusCorrectionOf(&e); {
 		case c == nil:
 		case c.Terminal && !c.ClosedAt.IsZero():

@@ -185,3 +185,14 @@ func TestAReplacementThatMovesOnlyTheArrivalChangesAnEvictedDelivery(t *testing.
 	require.True(t, changed)
 	require.Equal(t, "02:00", describeArrival(s.Arrival(next)))
 }
+
+func TestOfTwoCorrectionsWithOneTimeTheSameGivesTheClosingAndTheArrival(t *testing.T) {
+	s := settingsWith(t, lockers)
+	events := eventsOf(s.Lifecycle, "IN_LOCKER 10:00, DELIVERED 18:00 09:00, DELIVERED 18:00 08:00")
+	events[1].Hash, events[2].Hash = 1, 2
+
+	inEveryOrder(s, events, func(row *model.Row) {
+		require.Equal(t, clockTime("08:00").UnixNano(), s.ClosedAt(row))
+		require.Equal(t, "08:00", describeArrival(s.Arrival(row)))
+	})
+}
