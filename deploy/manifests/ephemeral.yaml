@@ -264,7 +264,7 @@ spec:
   timeZone: Etc/UTC # as its days are
   concurrencyPolicy: Forbid # two would do the same
   startingDeadlineSeconds: 3600
-  successfulJobsHistoryLimit: 1
+  successfulJobsHistoryLimit: 2
   failedJobsHistoryLimit: 3
   jobTemplate:
     spec:

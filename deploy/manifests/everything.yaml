@@ -683,7 +683,7 @@ spec:
   timeZone: Etc/UTC # as its days are
   concurrencyPolicy: Forbid # two would do the same
   startingDeadlineSeconds: 3600
-  successfulJobsHistoryLimit: 1
+  successfulJobsHistoryLimit: 2
   failedJobsHistoryLimit: 3
   jobTemplate:
     spec:
@@ -807,7 +807,7 @@ spec:
   suspend: false
   concurrencyPolicy: Forbid # each run continues the verdict of the previous one
   startingDeadlineSeconds: 3600
-  successfulJobsHistoryLimit: 1
+  successfulJobsHistoryLimit: 2
   failedJobsHistoryLimit: 3
   jobTemplate:
     spec:

@@ -153,7 +153,7 @@ func compareAsPrinted(r *reader, p *prometheus) {
 	clean := fmt.Sprintf("count by (cluster) (deliverystat_comparison_differences == 0 and deliverystat_comparison_timestamp_seconds >= %d)", advanced)
 	p.await(clean, []string{"cluster"}, map[string]float64{"production": 3})
 	r.kubectl("patch", "cronjob", release+"-database-comparison", "--patch", `{"spec":{"suspend":true}}`)
-	// The CronJob keeps only its last successful Job, and kubectl wait fails if one of its Jobs is deleted.
+	// The CronJob keeps only its last two successful Jobs, and kubectl wait fails if one of its Jobs is deleted.
 	r.eventually("only one Job remains, which has succeeded", func() (string, bool) {
 		succeeded := r.kubectl("get", "jobs", "--output", "jsonpath={range .items[*]}{.status.succeeded};{end}")
 		return r.kubectl("get", "jobs"), succeeded == "1;"

@@ -11,7 +11,8 @@ spec:
   timeZone: Etc/UTC # as its days are
   concurrencyPolicy: Forbid # two would do the same
   startingDeadlineSeconds: 3600
-  successfulJobsHistoryLimit: 1
+  {{- /* With only one, the next scheduled run could delete a run by hand before its log is read. */}}
+  successfulJobsHistoryLimit: 2
   failedJobsHistoryLimit: 3
   jobTemplate:
     spec:

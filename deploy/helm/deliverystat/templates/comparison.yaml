@@ -18,7 +18,8 @@ spec:
   suspend: {{ $once }}
   concurrencyPolicy: Forbid # each run continues the verdict of the previous one
   startingDeadlineSeconds: {{ $seconds }}
-  successfulJobsHistoryLimit: 1
+  {{- /* With only one, the next scheduled run could delete a run by hand before its log is read. */}}
+  successfulJobsHistoryLimit: 2
   failedJobsHistoryLimit: 3
   jobTemplate:
     spec:
