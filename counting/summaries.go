@@ -171,11 +171,20 @@ func (z *Summarizer) cancel(outdated, fresh []closedDelivery, c *Change) {
 		canceling.Row = c.Next
 	}
 	for len(outdated) > 0 && !z.settings.cancels(canceling, outdated[0].Closing) {
-		z.summaries, outdated = append(z.summaries, Summary{Row: outdated[0].Row}), outdated[1:]
+		z.summaries, outdated = append(z.summaries, z.settings.retractionOf(outdated[0].Summary)), outdated[1:]
 	}
 	if len(fresh) == 0 && canceling.Row != nil && (len(outdated) > 0 || z.gainsForgottenClosing(c)) {
 		z.summaries = append(z.summaries, canceling)
 	}
+}
+
+// retractionOf returns a REOPENED with the opening of a summary. A closing time that a correction has stated can precede
+// all events, and a later opening would not cancel that summary.
+func (s *Settings) retractionOf(outdated Summary) Summary {
+	row := new(*outdated.Row)
+	row.Timeline = s.Lifecycle.SummaryTimeline(nil, row, outdated.Closing)
+	slices.SortFunc(row.Timeline, func(a, b model.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
+	return Summary{Row: row}
 }
 
 // cancels reports whether the opening of a summary, which may be zero, cancels an earlier summary with a closing.

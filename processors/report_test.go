@@ -52,6 +52,27 @@ func TestALateStartBetweenTwoFailedAttemptsLeavesEachItsDimensions(t *testing.T)
 	}
 }
 
+// The last event shows that the first delivery was still live, so the second becomes a part of it.
+func TestASummaryWhoseStatedClosingPrecedesAllEventsIsCanceled(t *testing.T) {
+	at := func(hour int) time.Time { return processorstest.Start.Add(time.Duration(hour) * time.Hour) }
+	event := func(name string, hour int, c *model.Correction) model.Event {
+		return model.Event{DeliveryID: "d", Status: status(name), OccurredAt: at(hour).UnixNano(), Correction: c}
+	}
+	shift := epochStart.Sub(processorstest.Start) // scenarioOf moves only the event times
+	events := []model.Event{
+		event("DELIVERED", 30, &model.Correction{
+			Kind: model.CorrectionReconcile, By: "desk", Reason: "export", AsOf: at(200).Add(shift), ClosedAt: at(0).Add(shift), Estimated: true,
+		}),
+		event("CREATED", 100, nil),
+		event("DELIVERED", 101, nil),
+		event("DELIVERING", 60, nil),
+	}
+
+	r := playReport(t, scenarioOf(&processorstest.Exemption{Example: processorstest.Example{Events: events}}), paths{})
+
+	require.Len(t, processorstest.Standing(r.stages[0].decodedSummaries()["d"], r.scenario.settings.Lateness), 1)
+}
+
 // This property has no exemption, so it also has the events that an ending absorbs.
 func TestNoSummaryIsReplacedByOneThatHasLostValues(t *testing.T) {
 	t.Parallel()

@@ -62,6 +62,13 @@ func checkLastSummaries(t failer, f *firstStage) {
 		closing := model.Closing{Status: d.Status, ClosedAt: d.ClosedAt}
 		require.Equal(t, closing, row.Summarized, id)
 		require.NotEmpty(t, told[id], id)
+		if row.Withheld { // the summary from before the eviction stays, so it must have about the same closing
+			var last codecs.Summary
+			require.NoError(t, codecs.ReadSummary([]byte(told[id][len(told[id])-1]), &last))
+			require.Equal(t, l.Name(d.Status), last.Outcome, id)
+			require.WithinDuration(t, time.Unix(0, d.ClosedAt), last.ClosedAt, f.cfg.Settings.Lateness, id)
+			continue
+		}
 		require.Equal(t, string(codecs.AppendSummary(l, nil, id, row, closing, f.cfg.Settings.Arrival(row))), told[id][len(told[id])-1])
 	}
 }

@@ -24,6 +24,11 @@ func (a *Arrivals) needsForgottenDelivery(e *model.Event) bool {
 // changesForgottenDelivery is needsForgottenDelivery for the report. A delivery that precedes an evicted one cannot be
 // told from a forgotten one.
 func (a *Arrivals) changesForgottenDelivery(e *model.Event) bool {
+	// A replacement restores a forgotten delivery, and the opening of the new summary cancels the old one. That fails
+	// only if the old one has a stated closing from long before its event.
+	if a.rereading && a.evictedUntil != model.None && anyEvent(a.known, a.statesEarlyClosing) {
+		return true
+	}
 	remembered := a.remembered()
 	precedes := func(last int64) bool {
 		return !anyEvent(remembered, func(other *model.Event) bool { return other.OccurredAt <= last })
@@ -42,6 +47,10 @@ func (a *Arrivals) changesForgottenDelivery(e *model.Event) bool {
 		opensElsewhere := a.rules.AbandonAfter > 0 && len(whole.Timeline) > 0 && len(rest.Timeline) > 0 && firstTime(&whole) != firstTime(&rest)
 		return len(forgotten) > 0 && (opensElsewhere || !a.sameReport(a.report(all), append(a.report(forgotten), a.report(kept)...)))
 	})
+}
+
+func (a *Arrivals) statesEarlyClosing(e *model.Event) bool {
+	return e.Correction != nil && !e.Correction.ClosedAt.IsZero() && after(e.Correction.ClosedAt.UnixNano(), a.rules.Lateness) < e.OccurredAt
 }
 
 func (a *Arrivals) needsForgotten(e *model.Event, differ func(all, kept []model.Event) bool) bool {
