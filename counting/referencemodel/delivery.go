@@ -29,8 +29,7 @@ func (r *Rules) Starts(events []model.Event) []model.Event {
 		if r.overruled(keys[first:], e) {
 			continue
 		}
-		precedesClosing := closing != nil && r.BySequence && e.sequenced && e.sequence < closing.sequence
-		if !precedesClosing || r.Lifecycle.Terminal(e.status) {
+		if !r.precedesClosing(e, closing) {
 			closing = r.closingAfter(closing, e)
 		}
 		if r.successor(keys[first:i], e) >= 0 {

@@ -31,6 +31,11 @@ func (r *Rules) successor(events []key, e *key) int {
 	})
 }
 
+// precedesClosing reports whether e is a live event with a lower sequence than a closing, which may be nil.
+func (r *Rules) precedesClosing(e, closing *key) bool {
+	return closing != nil && r.BySequence && !r.Lifecycle.Terminal(e.status) && e.sequenced && e.sequence < closing.sequence
+}
+
 // closingOf returns the event from which the allowed lateness before the next delivery is measured, or nil if the
 // delivery is live. sorted is as for inSequence.
 func (r *Rules) closingOf(sorted []key) (closing *key) {

@@ -97,10 +97,12 @@ func (s *sortedEvents) pass(r *Rules, i int32) {
 		}
 	}
 	if !s.overruled(r, i) {
-		s.closing = r.closingAfter(s.closing, &e.key) // add repeats the pass if it moves an event
-	}
-	if r.BySequence {
-		s.closing = r.closingOf(r.effective(keysOfFast(s.events[s.start : i+1])))
+		if !r.precedesClosing(&e.key, s.closing) {
+			s.closing = r.closingAfter(s.closing, &e.key) // add repeats the pass if it moves an event
+		}
+		if r.BySequence && r.successor(keysOfFast(s.events[s.start:i]), &e.key) >= 0 {
+			s.closing = r.closingOf(r.effective(keysOfFast(s.events[s.start : i+1])))
+		}
 	}
 	s.include(r, i)
 }

@@ -96,10 +96,11 @@ func (a *Arrivals) needsSummaryAgain(e *model.Event, hasLostValues func(d *refer
 		return false
 	}
 	all := withEvent(a.known, e)
-	was, is, endsClosed := a.report(a.known), a.report(all), deliveryOf(a.rules, all).Closed
+	was, is := a.report(a.known), a.report(all)
+	wasClosed, isClosed := deliveryOf(a.rules, a.known).Closed, deliveryOf(a.rules, all).Closed
 	for j := range is {
-		earlier := j+1 < len(is) || !endsClosed
 		for k := range was {
+			earlier := j+1 < len(is) || !isClosed || k+1 < len(was) || !wasClosed // before or after e
 			if a.sameClosing(&was[k], &is[j]) && hasLostValues(&is[j], earlier) && !a.sameReport(was[:k+1], is[:j+1]) {
 				return true
 			}
