@@ -30,6 +30,7 @@ func TestTheGuideHolds(t *testing.T) {
 	d := newDesk(t)
 	var flow *harness.Simulation
 	var names []string
+	var upgrade string
 	for _, s := range d.Sections {
 		if s.Name == "mirror-settings" || s.Name == "moved-settings" { // TestAMoveKeepsWhatOnlyThreeTopicsHave
 			continue
@@ -41,6 +42,10 @@ func TestTheGuideHolds(t *testing.T) {
 			d.liveTheFirstDay()
 		case "upgrade":
 			d.change("deliverystat.yaml", "\nsources:", "\nstale-after: 20s\nsources:")
+			upgrade = s.Commands[0]
+		case "scale-down":
+			d.typed(upgrade + " --set=replicas=4")
+			d.typed(upgrade + " --set=replicas=3")
 		case "rebuild": // first in the variant that keeps the input
 			d.rebuildOnTheSameInput(s.Commands)
 		case "restore":
