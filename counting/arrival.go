@@ -120,10 +120,11 @@ func (h *history) arrivalOf(events []model.OrderKey, row *model.Row) (a derivedA
 // happened. A return is always among them, because the scans that follow it are those of the way back.
 func (h *history) steps(events []model.OrderKey) (steps []model.OrderKey) {
 	l, final := h.settings.Lifecycle, false
-	for _, e := range h.settings.inSequence(events) {
+	isOverruled := func(e model.OrderKey) bool { return !l.Return(e.Status) && h.isOverruled(events, &e) }
+	for _, e := range h.settings.inSequence(slices.DeleteFunc(slices.Clone(events), isOverruled)) {
 		final = final || l.Final(e.Status)
 		outranked := final && !l.Final(e.Status)
-		if l.Return(e.Status) || e.Status != model.Unknown && !outranked && !h.isOverruled(events, &e) {
+		if l.Return(e.Status) || e.Status != model.Unknown && !outranked {
 			steps = append(steps, e)
 		}
 	}

@@ -196,3 +196,17 @@ func TestOfTwoCorrectionsWithOneTimeTheSameGivesTheClosingAndTheArrival(t *testi
 		require.Equal(t, "08:00", describeArrival(s.Arrival(row)))
 	})
 }
+
+func TestAnOverruledScanDoesNotOrderTheStepsBeforeTheArrival(t *testing.T) {
+	s := settingsWith(t, lockers+"protect: {DELIVERED: 1m}")
+	s.OrderBy = counting.BySequence
+	events := eventsOf(s.Lifecycle, "REMINDER 09:00, DELIVERED 10:00, CREATED 12:00, DELIVERING 10:00, DELIVERED 11:00")
+	for i, e := range events {
+		e.Sequence, e.Sequenced = int64(i+1), true
+	}
+
+	inEveryOrder(s, events, func(row *model.Row) {
+		require.Equal(t, clockTime("11:00").UnixNano(), s.ClosedAt(row))
+		require.Equal(t, "11:00", describeArrival(s.Arrival(row)))
+	})
+}

@@ -78,6 +78,9 @@ func (g generator) withPromises(sc scenario, later int) scenario {
 		if g.percent(10) {
 			e.StartsAt = stated[e.DeliveryID].StartsAt
 		}
+		if e.Correction != nil && e.Correction.DeletedRow == model.DeletedKey { // such a record has no fields
+			e.PromisedBy, e.StartsAt = 0, 0
+		}
 		e.Hash, changed[original] = sc.settings.Lifecycle.HashEvent(e), e
 	}
 	sc.steps = slices.Clone(sc.steps)

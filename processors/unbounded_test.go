@@ -96,6 +96,11 @@ func TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel(t *testing.T) {
 		if sc = g.withActions(sc); seed%2 == 1 {
 			sc = g.withPromises(sc, 0)
 		}
+		// A whole summary has the first promise, which a reused ID can lose.
+		sc.aspects |= processorstest.Report
+		sc.exemptions = slices.DeleteFunc(sc.exemptions, func(x processorstest.Exemption) bool {
+			return x.Aspects == processorstest.Report && x.Name != "values of an earlier delivery"
+		})
 		requireScenario(t, seed, sc, reached, checkAddedHistory)
 	}
 	reached.requireEach(t, 100, "whole summary of added history")

@@ -54,10 +54,10 @@ func (r *Rules) arrival(events []model.Event) (a model.Arrival) {
 // whether there is a return. It leaves out the events that do not say where the delivery is.
 func (r *Rules) wayOut(events []model.Event) (way []key, returning bool) {
 	l, all := r.Lifecycle, keysOf(r.byOrderTime(events))
-	ordered := r.inSequence(all)
+	ordered := r.inSequence(slices.DeleteFunc(slices.Clone(all), func(e key) bool { return !l.Return(e.status) && r.overruled(all, &e) }))
 	for i, e := range ordered {
 		followsFinal := !r.final(e.status) && slices.ContainsFunc(ordered[:i], func(other key) bool { return r.final(other.status) })
-		isNoise := e.status == model.Unknown || followsFinal || r.overruled(all, &e)
+		isNoise := e.status == model.Unknown || followsFinal
 		if !isNoise || l.Return(e.status) {
 			way = append(way, e)
 		}

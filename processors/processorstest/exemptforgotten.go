@@ -152,6 +152,7 @@ func (a *Arrivals) noteReplacedValues() {
 			return a.orderTime(first) < a.orderTime(start) && a.orderTime(start) <= a.orderTime(second)
 		})
 	}
+	counted := modelOf(a.rules, a.known).Events(a.known[0].DeliveryID) // a closing that yields overrules nothing
 	scheduled := slices.DeleteFunc(slices.Clone(a.known), func(e model.Event) bool { return e.PromisedBy == 0 && e.StartsAt == 0 })
 	for i := range a.known {
 		e := &a.known[i]
@@ -167,7 +168,7 @@ func (a *Arrivals) noteReplacedValues() {
 			}
 			for _, d := range a.rules.Dimensions {
 				if e.Dimensions[d] != "" && other.Dimensions[d] != "" && together(e, other) && !anyEvent(a.known, mayEnd) &&
-					a.rules.Replaces(a.known, other, e) {
+					a.rules.Replaces(counted, other, e) {
 					a.replace(value{e.Hash, d})
 				}
 			}
