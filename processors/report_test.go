@@ -98,7 +98,7 @@ func (g generator) reportScenario() scenario {
 		sc.settings.Lifecycle = processorstest.LifecycleOf("protect: {DELIVERED: 6h}")
 		sc = g.withScansAfterClosings(sc)
 	}
-	sc = g.withPromises(sc, 0)
+	sc = g.withPromises(g.withRescheduledAttempts(sc), 0)
 	if g.percent(25) {
 		sc = g.withCouriers(sc)
 	}
@@ -131,6 +131,22 @@ func (g generator) withScansAfterClosings(sc scenario) scenario {
 		scan.Dimensions[model.Region] = "depot"
 		scan.Hash = sc.settings.Lifecycle.HashEvent(scan)
 		sc.steps = append(sc.steps, step{event: scan, arrives: max(st.arrives, hourOf(scan.OccurredAt))})
+	}
+	return sc
+}
+
+// withRescheduledAttempts lets an unlisted status and a second attempt follow some failed attempts on the next day.
+func (g generator) withRescheduledAttempts(sc scenario) scenario {
+	for _, st := range sc.steps {
+		failed := st.event
+		if failed.Status != status("FAILED") || failed.Correction != nil || failed.Sequenced || !g.percent(10) {
+			continue
+		}
+		for i, name := range []string{"UNKNOWN", "DELIVERING"} {
+			e := g.event(failed.DeliveryID, name, hourOf(failed.OccurredAt)+26+i)
+			e.Hash = sc.settings.Lifecycle.HashEvent(e)
+			sc.steps = append(sc.steps, step{event: e, arrives: hourOf(e.OccurredAt) + g.IntN(3)})
+		}
 	}
 	return sc
 }

@@ -47,6 +47,13 @@ func (r *Rules) arrival(events []model.Event) (a model.Arrival) {
 			a.At, a.Guessed = at, guessed
 		}
 	}
+	newest := r.latest(events)
+	mayArriveEarlier := func(e model.Event) bool {
+		return e.Status != newest.Status && (e.Status == model.Unknown || l.Successful(e.Status) || l.Return(e.Status))
+	}
+	if l.Terminal(newest.Status) && !slices.ContainsFunc(events, mayArriveEarlier) { // the run is the last stay
+		a.At = r.statedClosing(events, newest.Status, r.since(newest, events))
+	}
 	return a
 }
 
@@ -54,7 +61,13 @@ func (r *Rules) arrival(events []model.Event) (a model.Arrival) {
 // whether there is a return. It leaves out the events that do not say where the delivery is.
 func (r *Rules) wayOut(events []model.Event) (way []key, returning bool) {
 	l, all := r.Lifecycle, keysOf(r.byOrderTime(events))
-	ordered := r.inSequence(slices.DeleteFunc(slices.Clone(all), func(e key) bool { return !l.Return(e.status) && r.overruled(all, &e) }))
+	ordered := r.inSequence(slices.DeleteFunc(slices.Clone(all), func(e key) bool {
+		// Events with one time and status count as one, which has the highest of their sequences.
+		isRepeated := e.author == byProducer && slices.ContainsFunc(all, func(o key) bool {
+			return o.author == byProducer && o.at == e.at && o.status == e.status && o.sequence > e.sequence
+		})
+		return isRepeated || !l.Return(e.status) && r.overruled(all, &e)
+	}))
 	for i, e := range ordered {
 		followsFinal := !r.final(e.status) && slices.ContainsFunc(ordered[:i], func(other key) bool { return r.final(other.status) })
 		isNoise := e.status == model.Unknown || followsFinal

@@ -11,6 +11,7 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
@@ -70,6 +71,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 		s := settingsOf(rules)
 		reference := referencemodel.New(rules)
 		x := audit.NewExplanation(s, d, "d0")
+		coverage, isExact := countingtest.ModelCoverage{}, true
 		for i, r := range records {
 			rec := processorstest.LogRecord{Record: r}
 			if rapid.IntRange(0, 7).Draw(t, "accept late") == 7 {
@@ -77,7 +79,9 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 					return []input.Header{{Key: "deliverystat.accept_late", Value: []byte("true")}}
 				}
 			}
-			verdict := reference.Apply(processorstest.Entry(d, &rec, false))
+			entry := processorstest.Entry(d, &rec, false)
+			isExact = isExact && (r.Key != "d0" || coverage.Admit(reference, entry))
+			verdict := reference.Apply(entry)
 			said := len(x.Steps)
 			x.Record(int64(i), &input.Record{Key: r.Key, Value: r.Value, Headers: rec.Headers, Timestamp: r.Timestamp.UnixNano()}, false)
 
@@ -86,6 +90,9 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			require.Equal(t, exists, found, "record %d\n%s", i, processorstest.Describe(records))
 			if got = referencemodel.Modelled(got); reference.Recalled("d0") {
 				want, got = rules.Counted(want), rules.Counted(got)
+			}
+			if !isExact && got.RawStatus == "" { // a row keeps it only for the event that was the latest so far
+				want.RawStatus = ""
 			}
 			require.Empty(t, cmp.Diff(want, got), "record %d\n%s", i, processorstest.Describe(records))
 			state := map[bool]string{false: "live", true: "closed"}[want.Closed]
