@@ -295,7 +295,7 @@ func (h *history) current(events []model.OrderKey) (start int, closing *model.Or
 		if h.isOverruled(events[start:], e) {
 			continue
 		}
-		if !h.settings.cannotReopen(e, closing) {
+		if !h.settings.cannotReopen(e, closing, events[start:i]) {
 			closing = closingAfter(l, closing, e)
 		}
 		if h.settings.firstSuccessor(events[start:i], e) >= 0 {

@@ -43,12 +43,18 @@ func (s *Settings) firstSuccessor(events []model.OrderKey, e *model.OrderKey) in
 	return -1
 }
 
-// cannotReopen reports whether e is a live event that precedes a closing, which may be nil, by its sequence. However late
-// its time, it does not set the status, so the lifecycle's first status must still start a new delivery.
+// cannotReopen reports whether e is a live event that precedes a closing or its repeat by its sequence. However late its
+// time, it does not set the status, so the lifecycle's first status must still start a new delivery. closing may be nil, and
+// earlier are the events of the delivery before e.
 //
 // Example: FAILED at 10:00 has sequence 5, and ASSIGNED at 13:00 has sequence 2. CREATED at 14:00 starts a new delivery.
-func (s *Settings) cannotReopen(e, closing *model.OrderKey) bool {
-	return closing != nil && s.keepsSequences() && !s.Lifecycle.Terminal(e.Status) && e.Sequenced() && e.Sequence < closing.Sequence
+func (s *Settings) cannotReopen(e, closing *model.OrderKey, earlier []model.OrderKey) bool {
+	if closing == nil || !s.keepsSequences() || s.Lifecycle.Terminal(e.Status) || !e.Sequenced() {
+		return false
+	}
+	return slices.ContainsFunc(earlier, func(other model.OrderKey) bool {
+		return other.Status == closing.Status && other.Sequence > e.Sequence
+	})
 }
 
 // reorders reports whether [Settings.inSequence] changes the order of sorted events.

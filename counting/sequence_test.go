@@ -63,6 +63,10 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 			[]*model.Event{step(5, "FAILED", 1), step(2, "ASSIGNED", 20), step(1, "CREATED", 40)},
 			outline{"CREATED", sec(40), sec(40)},
 		},
+		"the same after a repeated failure": {
+			[]*model.Event{step(1, "FAILED", 1), step(5, "FAILED", 2), step(2, "ASSIGNED", 20), step(1, "CREATED", 40)},
+			outline{"CREATED", sec(40), sec(40)},
+		},
 		"sequences restart twice, and the first closing is lost": {
 			[]*model.Event{step(7, "PICKED_UP", 1), step(1, "CREATED", 20), step(2, "DELIVERED", 21), step(1, "CREATED", 40)},
 			outline{"CREATED", sec(40), sec(40)},

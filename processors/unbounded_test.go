@@ -475,13 +475,30 @@ func (r *rehearsal) checkLastSummaries() {
 				got = referencemodel.Summary{Outcome: last.Outcome, ClosedAt: last.ClosedAt.UnixNano()}
 			}
 			want, closed := r.reference.LastSummary(id)
-			// After the eviction, a summary stays while its closing moves by at most the allowed lateness.
-			if closed && r.ended[id] && time.Duration(got.ClosedAt-want.ClosedAt).Abs() <= r.reference.Rules.Lateness {
+			if closed && r.ended[id] && got != want && slices.Contains(r.nearbyClosings(f, id), got) {
 				got.ClosedAt = want.ClosedAt
 			}
 			require.True(r.t, r.reference.AllowsLastSummary(id, got), "last summary of %s: got %v of %v, want %v", id, got, summaries[id], want)
 		}
 	}
+}
+
+// nearbyClosings returns the closings that an ID has had since the last event that has changed its outcome, or has moved its
+// closing by more than the allowed lateness. After the eviction, the summary of any of those may stand.
+func (r *rehearsal) nearbyClosings(f *firstStage, id string) (all []referencemodel.Summary) {
+	reference := referencemodel.NewUnbounded(r.reference.Rules)
+	for _, st := range r.steps[f.partition] {
+		if st.event.DeliveryID != id {
+			continue
+		}
+		reference.Add(0, st.entry())
+		is, _ := reference.LastSummary(id)
+		if n := len(all); n > 0 && (is.Outcome != all[n-1].Outcome || time.Duration(is.ClosedAt-all[n-1].ClosedAt).Abs() > reference.Rules.Lateness) {
+			all = nil
+		}
+		all = append(all, is)
+	}
+	return all
 }
 
 // checkExpiry lets every ending of f expire, and requires that they are deleted.

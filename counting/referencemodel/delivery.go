@@ -29,7 +29,7 @@ func (r *Rules) Starts(events []model.Event) []model.Event {
 		if r.overruled(keys[first:], e) {
 			continue
 		}
-		if !r.precedesClosing(e, closing) {
+		if !r.precedesClosing(e, closing, keys[first:i]) {
 			closing = r.closingAfter(closing, e)
 		}
 		if r.successor(keys[first:i], e) >= 0 {

@@ -31,9 +31,11 @@ func (r *Rules) successor(events []key, e *key) int {
 	})
 }
 
-// precedesClosing reports whether e is a live event with a lower sequence than a closing, which may be nil.
-func (r *Rules) precedesClosing(e, closing *key) bool {
-	return closing != nil && r.BySequence && !r.Lifecycle.Terminal(e.status) && e.sequenced && e.sequence < closing.sequence
+// precedesClosing reports whether e is a live event with a lower sequence than an earlier event with the status of a
+// closing, which may be nil.
+func (r *Rules) precedesClosing(e, closing *key, earlier []key) bool {
+	outranks := func(other key) bool { return other.status == closing.status && other.sequence > e.sequence }
+	return closing != nil && r.BySequence && !r.Lifecycle.Terminal(e.status) && e.sequenced && slices.ContainsFunc(earlier, outranks)
 }
 
 // closingOf returns the event from which the allowed lateness before the next delivery is measured, or nil if the

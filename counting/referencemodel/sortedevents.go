@@ -97,10 +97,14 @@ func (s *sortedEvents) pass(r *Rules, i int32) {
 		}
 	}
 	if !s.overruled(r, i) {
-		if !r.precedesClosing(&e.key, s.closing) {
+		var earlier []key
+		if r.BySequence {
+			earlier = keysOfFast(s.events[s.start:i])
+		}
+		if !r.precedesClosing(&e.key, s.closing, earlier) {
 			s.closing = r.closingAfter(s.closing, &e.key) // add repeats the pass if it moves an event
 		}
-		if r.BySequence && r.successor(keysOfFast(s.events[s.start:i]), &e.key) >= 0 {
+		if r.successor(earlier, &e.key) >= 0 {
 			s.closing = r.closingOf(r.effective(keysOfFast(s.events[s.start : i+1])))
 		}
 	}

@@ -70,6 +70,9 @@ func (a *Arrivals) countsDiffer(all, kept []model.Event) bool {
 	if want.Status != got.Status || want.ClosedAt != got.ClosedAt || want.ScheduleTimes != got.ScheduleTimes {
 		return true
 	}
+	if id := all[0].DeliveryID; modelOf(a.rules, all).Arrival(id).At != modelOf(a.rules, kept).Arrival(id).At {
+		return true
+	}
 	visible := !want.Closed || want.ClosedAt >= a.rules.ClosedSince(a.streamTime)
 	return visible && a.rules.Counted(want).Dimensions != a.rules.Counted(got).Dimensions
 }

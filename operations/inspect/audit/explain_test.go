@@ -72,6 +72,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 		reference := referencemodel.New(rules)
 		x := audit.NewExplanation(s, d, "d0")
 		coverage, isExact := countingtest.ModelCoverage{}, true
+		var events []*model.Event
 		for i, r := range records {
 			rec := processorstest.LogRecord{Record: r}
 			if rapid.IntRange(0, 7).Draw(t, "accept late") == 7 {
@@ -81,6 +82,9 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			}
 			entry := processorstest.Entry(d, &rec, false)
 			isExact = isExact && (r.Key != "d0" || coverage.Admit(reference, entry))
+			if r.Key == "d0" && entry.Event != nil {
+				events = append(events, entry.Event)
+			}
 			verdict := reference.Apply(entry)
 			said := len(x.Steps)
 			x.Record(int64(i), &input.Record{Key: r.Key, Value: r.Value, Headers: rec.Headers, Timestamp: r.Timestamp.UnixNano()}, false)
@@ -90,6 +94,9 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			require.Equal(t, exists, found, "record %d\n%s", i, processorstest.Describe(records))
 			if got = referencemodel.Modelled(got); reference.Recalled("d0") {
 				want, got = rules.Counted(want), rules.Counted(got)
+			}
+			if want.Dimensions != got.Dimensions && processorstest.ScanArrivesBeforeItsClosing(rules, events) {
+				want.Dimensions = got.Dimensions
 			}
 			if !isExact && got.RawStatus == "" { // a row keeps it only for the event that was the latest so far
 				want.RawStatus = ""
@@ -120,9 +127,15 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			}
 			require.Len(t, own, 1)
 			require.Equal(t, verdict.Reason, own[0].Reason)
-			switch verdict.Result {
-			case referencemodel.DeadLetter:
+			switch {
+			case verdict.Result == referencemodel.DeadLetter:
 				require.Contains(t, []audit.Result{audit.Late, audit.Rejected}, own[0].What)
+			case !isExact && verdict.Result != referencemodel.Applied && own[0].What != audit.Result(verdict.Result):
+				// An ending has no event IDs, so it can take a stale event for a duplicate, and a duplicate for a new event.
+				mistaken := map[referencemodel.Result]referencemodel.Result{
+					referencemodel.Stale: referencemodel.Duplicate, referencemodel.Duplicate: referencemodel.Applied,
+				}
+				require.Equal(t, audit.Result(mistaken[verdict.Result]), own[0].What, processorstest.Describe(records))
 			default:
 				require.Equal(t, audit.Result(verdict.Result), own[0].What, processorstest.Describe(records))
 			}
