@@ -189,13 +189,14 @@ func (g generator) withMisreading(sc scenario) scenario {
 	return sc
 }
 
-// replacementAfter returns what reread publishes for the last of the steps: it retracts the wrong reading, and adds
-// all events of the delivery.
+// replacementAfter returns what reread publishes for the last of the steps: it retracts the wrong reading and those of
+// earlier runs, and adds all events of the delivery.
 func replacementAfter(l *model.Lifecycle, steps []step) []byte {
 	last := steps[len(steps)-1]
-	r := &replacement.Record{Replacement: counting.Replacement{DeliveryID: last.event.DeliveryID, Retract: []int64{last.misread.OccurredAt}}}
+	r := &replacement.Record{Replacement: counting.Replacement{DeliveryID: last.event.DeliveryID}}
 	for _, st := range steps {
-		if st.misread != nil {
+		if st.misread != nil && st.event.DeliveryID == r.DeliveryID {
+			r.Retract = append(r.Retract, st.misread.OccurredAt)
 			r.Add = slices.DeleteFunc(r.Add, func(e model.Event) bool { return e == *st.misread })
 		}
 		if st.event.DeliveryID == r.DeliveryID && !slices.Contains(r.Add, *st.event) {
@@ -203,7 +204,8 @@ func replacementAfter(l *model.Lifecycle, steps []step) []byte {
 		}
 	}
 	slices.SortStableFunc(r.Add, func(a, b model.Event) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
-	r.Origins = make([]string, len(r.Add))
+	slices.Sort(r.Retract)
+	r.Retract, r.Origins = slices.Compact(r.Retract), make([]string, len(r.Add))
 	return replacement.NewCodec(l).Encode(r)[0]
 }
 
