@@ -59,6 +59,10 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 			[]*model.Event{step(3, "DELIVERED", 10), step(4, "DELIVERED", 30), step(2, "DELIVERING", 11)},
 			outline{"DELIVERED", sec(10), sec(10)},
 		},
+		"the same with a rating within the allowed lateness": {
+			[]*model.Event{step(3, "DELIVERED", 10), step(4, "DELIVERED", 14), step(2, "DELIVERING", 11)},
+			outline{"DELIVERED", sec(10), sec(10)},
+		},
 		"sequences restart after a failed attempt, and a first event is lost": {
 			[]*model.Event{step(5, "FAILED", 1), step(2, "ASSIGNED", 20), step(1, "CREATED", 40)},
 			outline{"CREATED", sec(40), sec(40)},
