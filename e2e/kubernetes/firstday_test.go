@@ -154,9 +154,9 @@ func compareAsPrinted(r *reader, p *prometheus) {
 	p.await(clean, []string{"cluster"}, map[string]float64{"production": 3})
 	r.kubectl("patch", "cronjob", release+"-database-comparison", "--patch", `{"spec":{"suspend":true}}`)
 	// The CronJob keeps only its last two successful Jobs, and kubectl wait fails if one of its Jobs is deleted.
-	r.eventually("only one Job remains, which has succeeded", func() (string, bool) {
+	r.eventually("only two Jobs remain, which have succeeded", func() (string, bool) {
 		succeeded := r.kubectl("get", "jobs", "--output", "jsonpath={range .items[*]}{.status.succeeded};{end}")
-		return r.kubectl("get", "jobs"), succeeded == "1;"
+		return r.kubectl("get", "jobs"), succeeded == "1;1;"
 	})
 	r.repeat(runbooksPage, "status")
 }
