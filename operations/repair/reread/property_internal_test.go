@@ -307,9 +307,11 @@ func (w *world) arrive(n int) {
 	n = min(n, len(w.pending))
 	for _, r := range w.pending[:n] {
 		r.Topic, r.Offset = "orders", int64(len(w.arrived))
-		var d input.Decoded
-		w.source.Decode(table.Record(&r.Record), &d)
-		r.reading = d.Event.Hash
+		if !w.direct {
+			var d input.Decoded
+			w.source.Decode(table.Record(&r.Record), &d)
+			r.reading = d.Event.Hash
+		}
 		w.arrived = append(w.arrived, r)
 		if record := w.republished(&r, w.source); record != nil {
 			w.produce(record, true)
