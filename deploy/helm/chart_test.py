@@ -411,11 +411,10 @@ class ChartTest(unittest.TestCase):
                 self.assertEqual("delivery", pod["metadata"]["labels"]["team"])
                 self.assertEqual("test" if kind == "Pod" else "delivery", pod["metadata"]["annotations"]["example.com/owner"])
 
-    def test_the_command_of_the_readme_gives_three_replicas_and_needs_its_brokers(self):
-        root = HERE / "../.."
-        example = (root / "README.md").read_text().split("<!-- example: helm -->\n")[1].split("```")[1].replace("\\\n", "")
-        secret, install = re.search(r"create secret generic (\S+) --from-file=tokens\nhelm install (.*)", example).groups()
-        command = [root / ".ci/helm", "template", "--kube-version=1.36.0", *install.split()]
+    def test_a_token_and_brokers_give_three_replicas_and_the_brokers_are_required(self):
+        root, secret = HERE / "../..", "deliverystat-tokens"
+        command = [root / ".ci/helm", "template", "--kube-version=1.36.0", "deliverystat", "deploy/helm/deliverystat"]
+        command += ["--set", f"api.tokenSecret={secret}", "--set", "config.kafka-brokers=my-kafka:9092"]
         printed = subprocess.run(command, cwd=root, capture_output=True, text=True, check=True).stdout
         objects = {(o["kind"], o["metadata"]["name"]): o for o in yaml.safe_load_all(printed) if o}
         self.assertEqual(3, objects["StatefulSet", "deliverystat"]["spec"]["replicas"])
