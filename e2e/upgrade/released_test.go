@@ -139,7 +139,8 @@ func (in *installation) requireResponses(t *testing.T, want, got responses) {
 	for _, acknowledged := range in.Acknowledged {
 		require.NotContains(t, harness.WarningTypesIn(t, got.HTTP["counts"]), acknowledged)
 	}
-	if in.Prefix != "fleet-" { // the one installation whose source has a past, without which no source is silent
+	// A source can be silent only if it has a past of some days. Those two have one, and their events end at the capture.
+	if in.Prefix != "fleet-" && in.Prefix != "depot-" {
 		require.NotContains(t, harness.WarningTypesIn(t, got.HTTP["counts"]), scenario.SourceSilent)
 	}
 	for path, response := range want.HTTP {
