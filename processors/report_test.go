@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/counting/referencemodel"
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
@@ -312,8 +313,26 @@ func (r *rehearsal) countReportPaths(id string, summaries []codecs.Summary) {
 // same outcome and about the same closing. A delivery that has given events to another one may lack their values.
 func checkNoValueIsLost(t failer, sc scenario, reached paths) {
 	r, lateness := newRehearsal(t, sc, paths{}), sc.settings.Lateness
+	reference := referencemodel.NewUnbounded(r.reference.Rules)
+	closedBefore := map[string][][]referencemodel.Reported{} // the model's deliveries before each summary of an ID
 	for _, st := range sc.steps {
-		r.publish(st).drain()
+		f := r.publish(st)
+		f.drain()
+		for id, all := range f.summaries() {
+			for len(closedBefore[id]) < len(all) {
+				closedBefore[id] = append(closedBefore[id], reference.Report(id))
+			}
+		}
+		reference.Add(f.partition, st.entry())
+	}
+	// An ending absorbs small moves of the closing without a summary. The limit applies to the move of each event.
+	hasMovedAway := func(before []referencemodel.Reported, was, is *codecs.Summary) bool {
+		closesNear := func(s *codecs.Summary) bool {
+			return slices.ContainsFunc(before, func(d referencemodel.Reported) bool {
+				return sc.settings.Lifecycle.Name(d.Status) == s.Outcome && s.ClosedAt.Sub(time.Unix(0, d.ClosedAt)).Abs() <= lateness
+			})
+		}
+		return closesNear(was) && !closesNear(is)
 	}
 	lastEvent := func(s *codecs.Summary) time.Time {
 		return slices.MaxFunc(s.Timeline, func(a, b codecs.Stay) int { return a.Last.Compare(b.Last) }).Last
@@ -323,7 +342,7 @@ func checkNoValueIsLost(t failer, sc scenario, reached paths) {
 			for i, is := range all {
 				for _, was := range processorstest.Standing(all[:i], lateness) {
 					same := is.Outcome == was.Outcome && is.ClosedAt.Sub(was.ClosedAt).Abs() <= lateness
-					if !same || is.OpenedAt.After(was.OpenedAt) || lastEvent(&is).Before(lastEvent(&was)) {
+					if !same || is.OpenedAt.After(was.OpenedAt) || lastEvent(&is).Before(lastEvent(&was)) || hasMovedAway(closedBefore[id][i], &was, &is) {
 						continue
 					}
 					reached.count("summary with values is replaced", was.OrderID != "" && len(was.Attributes) > 0)

@@ -39,7 +39,10 @@ func (c *comparer) correct(d *delivery, closeAs *model.Status, mark *model.Corre
 	case !st.Evicted && d.status == e.Status:
 		return []model.Event{c.repeat(e)}
 	default:
-		return []model.Event{c.repeat(e), e} // the repeat comes first, or the old event e would be abandoned at once
+		// A sequence can order e after a later event. The repeat would yield to that event, as to one that the run has not seen.
+		latest := e
+		latest.OccurredAt = max(e.OccurredAt, d.realAt)
+		return []model.Event{c.repeat(latest), e} // the repeat comes first, or the old event e would be abandoned at once
 	}
 }
 

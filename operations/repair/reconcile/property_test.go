@@ -74,7 +74,7 @@ func drawWorld(t *rapid.T, losses bool) *world {
 }
 
 // publish sends an event through the codec and the counting rules.
-func (w *world) publish(t *rapid.T, e *model.Event) {
+func (w *world) publish(t require.TestingT, e *model.Event) {
 	record := &input.Record{Key: e.DeliveryID, Value: input.EncodeNative(e, w.settings.Lifecycle), Timestamp: max(e.OccurredAt, w.table.StreamTime().LastRecord)}
 	w.published = append(w.published, *e)
 	var d input.Decoded
@@ -268,4 +268,28 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 			t.Fatalf("a second run publishes %+v", e)
 		}
 	})
+}
+
+// The export has whole seconds, so its row looks older than the event before it. Only the sequences order the two.
+func TestARepairKeepsAnOldDeliveryLiveWhoseExportedTimeIsRoundedDown(t *testing.T) {
+	s := counting.DefaultSettings()
+	s.OrderBy = counting.BySequence
+	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
+	require.NoError(t, err)
+	w := &world{settings: s, decoder: decoder, table: processors.NewReplay(s)}
+	event := func(id, name string, after time.Duration, sequence int64) *model.Event {
+		return &model.Event{DeliveryID: id, Status: s.Lifecycle.Resolve(name), OccurredAt: epoch + int64(after), Sequence: sequence, Sequenced: true}
+	}
+	const nineDays = 9 * 24 * time.Hour
+	w.publish(t, event("a", "CREATED", 600*time.Millisecond, 1))
+	x := &export{at: epoch + int64(nineDays), rows: []corrections.Row{corrections.NewRow(new(strings.Builder), event("a", "ASSIGNED", 0, 2), 2)}}
+	c := w.comparer(x)
+	mark := &model.Correction{Kind: model.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, x.at)}
+
+	for e := range c.corrections(c.report(model.Position{}), nil, mark) {
+		w.publish(t, &e)
+	}
+	w.publish(t, event("b", "CREATED", nineDays, 1))
+
+	require.Equal(t, "ASSIGNED", w.liveStatus("a"))
 }
