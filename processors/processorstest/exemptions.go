@@ -77,6 +77,13 @@ func exemptionsOfTies() []Exemption {
 			Example: events(event("RETURNING", 0, sequence(2)), event("ASSIGNED", 30, sequence(3)), event("CANCELLED", 0, sequence(1))),
 		},
 		{
+			Name: "dropped sequence and the arrival", Aspects: Promises | Report, ToArrival: (*Arrivals).arrivesByDroppedTie,
+			Example: Example{Profile: "successful: [DELIVERING, DELIVERED]\nprotect: {DELIVERED: 1h}", Events: []model.Event{
+				event("DELIVERING", 0, sequence(1)), event("CREATED", 5, sequence(3)),
+				event("DELIVERED", 8, sequence(4)), event("DELIVERED", 5, sequence(2)),
+			}},
+		},
+		{
 			Name: "dropped sequence and a late correction or report", Aspects: Since, ToSet: needsEarlierSequence,
 			Example: Example{
 				Family: "corrections of streams", Records: "row PICKED_UP 10 #12, row PICKED_UP 25 #27, DELIVERED 10 reported by carrier at 25",

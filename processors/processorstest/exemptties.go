@@ -60,12 +60,22 @@ func (a *Arrivals) reportsDroppedTie(e *model.Event) bool {
 	})
 }
 
-// needsDroppedTie reports whether the result differs if the ranks order a tie whose sequence the row may have dropped.
+// arrivesByDroppedTie reports whether such a sequence decides the arrival, but not the effect of a correction.
+func (a *Arrivals) arrivesByDroppedTie(e *model.Event) bool {
+	all := withEvent(a.known, e)
+	return !a.correctsDroppedTie(e) && a.needsDroppedTie(all, func(byRank []model.Event) bool {
+		return modelOf(a.rules, all).Arrival(e.DeliveryID).At != modelOf(a.rules, byRank).Arrival(e.DeliveryID).At
+	})
+}
+
+// needsDroppedTie reports whether the result differs if the ranks order a tie whose sequence the row or its ending may
+// have dropped.
 func (a *Arrivals) needsDroppedTie(all []model.Event, differs func(byRank []model.Event) bool) bool {
 	return anyPair(all, func(first, second *model.Event) bool {
 		tied := first.OccurredAt == second.OccurredAt || a.orderTime(first) == a.orderTime(second)
 		againstRank := tied && first.Sequence < second.Sequence && first.Status > second.Status
-		if !againstRank || !slices.Contains(a.dropped, *second) {
+		ended := !a.rules.BySequence && second.OccurredAt <= a.evictedUntil
+		if !againstRank || !slices.Contains(a.dropped, *second) && !ended {
 			return false
 		}
 		byRank := slices.Clone(all)
