@@ -77,3 +77,23 @@ func TestDoubtAfterARejectedReplacement(t *testing.T) {
 		})
 	}
 }
+
+// The closing stays with the order, which is then in no count. The parcel looks live, so the run must say that it may not be.
+func TestDoubtIfALostEventStaysWithTheFormerID(t *testing.T) {
+	w := &world{Rand: rand.New(rand.NewPCG(0, 0)), t: t, rt: t, ids: map[string]bool{}}
+	for i, s := range []scan{{"DELIVERED", 11}, {"PICKED_UP", 10}, {"CREATED", 60}} {
+		value := fmt.Appendf(nil, `{"parcel":"P%d","order":"O%[1]d","state":%q,"at":%q,"to":"south"}`, i/2, s.status, hourInUTC(s.hour).Format(time.DateTime))
+		w.pending = append(w.pending, sourceRecord{event: i, Record: kafka.Record{Value: value, Timestamp: hourInUTC(max(s.hour, 11))}})
+	}
+	byOrder := inZone("UTC")
+	byOrder.id = "order"
+	w.configure(byOrder)
+	w.arrive(3)
+	w.sourceStart = 1
+	w.configure(inZone("UTC"))
+
+	r := w.begin()
+
+	require.EqualValues(t, 1, r.report.InDoubt)
+	require.Equal(t, "O0", r.report.FirstInDoubt)
+}
