@@ -505,8 +505,26 @@ func (w *world) requireFresh() {
 // requireExactOrWarned requires that each counted delivery is as if Kafka had lost nothing, unless a run has left a warning.
 func (w *world) requireExactOrWarned() {
 	if !w.inDoubt {
-		w.requireSame(w.oracle(w.source), w.shownIfCounted)
+		w.requireSame(w.oracle(w.source), func(table *processors.Replay, id string) string {
+			if w.hasEndedByLostRecord(id) {
+				return "as it was read"
+			}
+			return w.shownIfCounted(table, id)
+		})
 	}
+}
+
+// hasEndedByLostRecord reports whether the table no longer counts a delivery, and the source has lost its closing.
+func (w *world) hasEndedByLostRecord(id string) bool {
+	row := cmp.Or(w.table.Row(id), w.table.Ending(id))
+	if row == nil || !w.settings.Lifecycle.Terminal(row.Latest.Status) || w.shownIfCounted(w.table, id) != "not counted" {
+		return false
+	}
+	return slices.ContainsFunc(w.input, func(r *kafka.Record) bool {
+		e, _ := replacement.NewCodec(w.settings.Lifecycle).DecodeEvent(r.Value)
+		o := firstOrigin(r)
+		return e.DeliveryID == id && e.Status == row.Latest.Status && o.topic == "orders" && o.offset < int64(w.sourceStart)
+	})
 }
 
 // requireFreshValues requires the attributes of the last profile, unless a topic or an eviction has lost events.
