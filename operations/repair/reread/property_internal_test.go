@@ -357,6 +357,7 @@ func (w *world) endsWithADayOf(text string) bool {
 		case r.correction:
 		case bytes.Contains(r.Value, []byte(text)):
 			lastWith = r.Timestamp
+		case w.choices.filter != "" && bytes.Contains(r.Value, []byte(`"kind":"test"`)): // it shows the guards no field
 		default:
 			lastWithout = r.Timestamp
 		}
