@@ -81,12 +81,24 @@ func (r *reader) readCovered(rules referencemodel.Rules, records []processorstes
 			read = append(read, records[i])
 		}
 	}
-	read = slices.DeleteFunc(read, func(rec processorstest.Record) bool { return reference.Recalled(rec.Key) })
+	read = slices.DeleteFunc(r.withoutEarlyScans(rules, read), func(rec processorstest.Record) bool { return reference.Recalled(rec.Key) })
 	if len(read) < len(records) { // stream time differs without the others
 		return r.readCovered(rules, read)
 	}
 	r.read(read...)
 	return read
+}
+
+// withoutEarlyScans leaves out each ID whose scan arrives before the closing that overrules it, and has replaced a value.
+func (r *reader) withoutEarlyScans(rules referencemodel.Rules, records []processorstest.Record) []processorstest.Record {
+	events := map[string][]*model.Event{}
+	for i, entry := range processorstest.Entries(r.decoder, records) {
+		if entry.Event != nil {
+			events[records[i].Key] = append(events[records[i].Key], entry.Event)
+		}
+	}
+	maps.DeleteFunc(events, func(_ string, all []*model.Event) bool { return !processorstest.ScanArrivesBeforeItsClosing(rules, all) })
+	return slices.DeleteFunc(slices.Clone(records), func(rec processorstest.Record) bool { return events[rec.Key] != nil })
 }
 
 func (r *reader) state() partitionState {
@@ -158,7 +170,11 @@ func TestLawLatestWinsInAnyOrder(t *testing.T) {
 		}
 		want, got := newReader(settings), newReader(settings)
 		records = want.readCovered(versionOf(settings), records)
-		got.read(rapid.Permutation(records).Draw(t, "permuted")...)
+		permuted := rapid.Permutation(records).Draw(t, "permuted")
+		if len(got.withoutEarlyScans(versionOf(settings), permuted)) < len(permuted) {
+			t.Skip("the manual lets this order give other dimensions")
+		}
+		got.read(permuted...)
 		requireEqualStates(t, want.state(), got.state(), records, countingtest.ByArrival())
 	})
 }

@@ -544,8 +544,9 @@ func (w *world) requireFreshValues() {
 func (w *world) requireSame(fresh *processors.Replay, shown func(*processors.Replay, string) string) {
 	for _, id := range slices.Sorted(maps.Keys(w.ids)) {
 		got, want := shown(w.table, id), shown(fresh, id)
-		// A delivery that has come back from its ending lacks the first event of its status if that was dropped there. A replacement has it.
-		if a, b := w.table.Row(id), fresh.Row(id); a != nil && b != nil && b.Partial() && a.StatusSince() <= min(b.PartialUntil, b.StatusSince()) {
+		// A delivery that has come back from its ending lacks the steps that were dropped there, which may begin or interrupt its
+		// status. A replacement has them.
+		if a, b := w.table.Row(id), fresh.Row(id); a != nil && b != nil && b.Partial() && a.StatusSince() <= b.PartialUntil {
 			want = strings.Replace(want, "since "+counting.FormatTime(b.StatusSince()), "since "+counting.FormatTime(a.StatusSince()), 1)
 		}
 		if got != want && id != "clock" {
