@@ -87,8 +87,9 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 		}
 		for _, start := range []int{0, random.IntN(100)} {
 			require.Empty(t, faults(start, log), "seed %d", seed)
-			// A repeated closing or an earlier sequence would change no count, and an ending does not keep such events.
-			skipped := event(100)
+			// A repeated closing, an earlier sequence or a time within the skew of a closing would change no count, and an
+			// ending does not keep such events.
+			skipped := event(102)
 			skipped.Status, _ = s.Lifecycle.Parse("PICKED_UP")
 			skipped.Sequence = 9
 			skipped.Hash = s.Lifecycle.HashEvent(&skipped)
