@@ -194,7 +194,11 @@ func (r *Rules) uninterruptedFrom(newest *model.Event, events []model.Event) int
 	undone := func(e model.Event) bool {
 		return e.Status != newest.Status && e.Correction.Recorded() && r.Lifecycle.Terminal(e.Status)
 	}
-	return r.stayStart(new(keyOf(newest)), keysOf(slices.DeleteFunc(r.byOrderTime(events), undone)))
+	all := keysOf(events)
+	noInterruption := func(e model.Event) bool { // an undone closing has still overruled the scans after it
+		return undone(e) || r.Lifecycle.Terminal(newest.Status) && r.overruled(all, new(keyOf(&e)))
+	}
+	return r.stayStart(new(keyOf(newest)), keysOf(slices.DeleteFunc(r.byOrderTime(events), noInterruption)))
 }
 
 func lastEventTime(events []model.Event) int64 {

@@ -168,7 +168,11 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 			log = append(log, event(i-random.IntN(40)))
 			apply(log[i], i)
 		}
-		for _, fault := range faultsOf(t, effectsOf(t, s, replay, ids), withoutExemptRegions(s, log)) {
+		faults := faultsOf(t, effectsOf(t, s, replay, ids), log)
+		if len(faults) > 0 { // the exemption is slow
+			faults = faultsOf(t, effectsOf(t, s, replay, ids), withoutExemptRegions(s, log))
+		}
+		for _, fault := range faults {
 			require.Regexp(t, "^revived: ", fault, "seed %d: only an expired ending may leave a wrong row", seed)
 			require.Less(t, s.RememberEndings, 60*time.Second, "seed %d", seed)
 		}
@@ -201,9 +205,12 @@ func withoutExemptRegions(s *counting.Settings, log []model.Event) []model.Event
 		byID[log[i].DeliveryID] = append(byID[log[i].DeliveryID], &log[i])
 	}
 	for _, events := range byID {
-		if processorstest.ScanArrivesBeforeItsClosing(rules, events) {
-			for _, e := range events {
-				e.Dimensions[model.Region] = ""
+		for forgotten := range events { // the endings of this test expire soon
+			if processorstest.ScanArrivesBeforeItsClosing(rules, events[forgotten:]) {
+				for _, e := range events {
+					e.Dimensions[model.Region] = ""
+				}
+				break
 			}
 		}
 	}
