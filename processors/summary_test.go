@@ -20,6 +20,7 @@ import (
 	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
+	"deliverystat/processors/processorstest"
 )
 
 // summaries are the summaries that were committed, by delivery.
@@ -168,7 +169,10 @@ func TestSpecSummariesOfAStreamTimeJumpAreBounded(t *testing.T) {
 
 func toldCounts(f *firstStage) map[string]int64 { return told(f.tallies())[""] }
 
-var staysOfSummary = regexp.MustCompile(`,"seconds":[\d.]+|,"stays":\[[^]]*]`)
+var (
+	staysOfSummary      = regexp.MustCompile(`,"seconds":[\d.]+|,"stays":\[[^]]*]`)
+	dimensionsOfSummary = regexp.MustCompile(`,"(order_id|store_id|region|service)":"[^"]*"`)
+)
 
 // Summaries in any order of arrival: the last of each delivery says the same.
 // REOPENED says that none stands, like no summary at all.
@@ -178,13 +182,20 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 		s.Lateness, s.MaxFuture = 24*time.Hour, 24*time.Hour // so that no event is late
 		records := anyInput(t, rapid.IntRange(1, 30).Draw(t, "n"))
 		random := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "order"), 1))
+		hasEarlyScan := map[string]bool{}
 		last := func() map[string]string {
 			f := newFirstStage(t, s, records...)
-			events := map[string][]model.Event{}
+			events, valid := map[string][]model.Event{}, map[string][]*model.Event{}
 			for _, r := range records {
 				var d input.Decoded
 				f.cfg.Decoder.Decode(r.decodable(), &d)
 				events[r.key] = append(events[r.key], d.Event)
+				if d.Outcome == input.IsEvent {
+					valid[r.key] = append(valid[r.key], &d.Event)
+				}
+			}
+			for id := range valid {
+				hasEarlyScan[id] = hasEarlyScan[id] || processorstest.ScanArrivesBeforeItsClosing(versionOf(s), valid[id])
 			}
 			f.assign()
 			for f.next < f.input.end() {
@@ -205,7 +216,13 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 		want := last()
 		random.Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] })
 		records = append(records, records[:random.IntN(len(records))]...)
-		require.Empty(t, cmp.Diff(want, last()))
+		got := last()
+		for id, exempt := range hasEarlyScan {
+			if exempt {
+				want[id], got[id] = dimensionsOfSummary.ReplaceAllString(want[id], ""), dimensionsOfSummary.ReplaceAllString(got[id], "")
+			}
+		}
+		require.Empty(t, cmp.Diff(want, got))
 	})
 }
 

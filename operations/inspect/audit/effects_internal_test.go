@@ -184,6 +184,13 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 			}
 			return ""
 		}
+		// Such an event may belong to an earlier delivery, which the ending has forgotten.
+		beginsLater := func(e model.Event) bool {
+			return e.DeliveryID == skipped.DeliveryID && e.Status == s.Lifecycle.First() && e.OccurredAt > skipped.OccurredAt
+		}
+		if replay.Row(skipped.DeliveryID) == nil && slices.ContainsFunc(log, beginsLater) {
+			continue
+		}
 		before, now := live(), replay.StreamTime()
 		if apply(skipped, 99); live() != before && skipped.OccurredAt > now.Reach && skipped.OccurredAt <= now.Time {
 			found++
