@@ -66,7 +66,9 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 		for _, m := range w.begin().batch.Pending {
 			id := fmt.Sprintf("%s", m.Key)
 			// An ending does not say under which settings its last summary was written, so one run repeats that summary.
-			if hadRow[id] != nil && w.table.Row(id) == nil && strings.HasSuffix(fmt.Sprintf("%s", m.Value), `"summarize":true}`) {
+			// It has also forgotten the earlier deliveries of its ID, so their events look new if Kafka has lost the closing.
+			repeatsSummary := strings.HasSuffix(fmt.Sprintf("%s", m.Value), `"summarize":true}`)
+			if hadRow[id] != nil && w.table.Row(id) == nil && (repeatsSummary || w.inputStart > 0) {
 				continue
 			}
 			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
