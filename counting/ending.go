@@ -209,6 +209,7 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	// Whether a correction or a delete yields depends on the events around it, and so does the place of a report.
 	// A step that looks redundant among the times may follow the closing by its sequence.
 	keepsAll := len(h.corrections) > 0 || len(h.reports) > 0 || s.reorders(h.events)
+	keepsSequences := s.OrderBy == BySequence || h.hasTieWithProtectedClosing()
 	kept := h.events[:0]
 	for i, e := range h.events {
 		carriedByEvent := func(a carried) bool { return sameTimeAndStatus(&e, &a.by) }
@@ -219,7 +220,7 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 			}
 			// The sequence is needed only if the event can still become the latest one: that of a new delivery,
 			// or the last one before a delete.
-			if s.OrderBy != BySequence && h.orderTime(&e) < h.orderTime(&row.Latest) {
+			if !keepsSequences && h.orderTime(&e) < h.orderTime(&row.Latest) {
 				e.Sequence, e.ZeroSequence = 0, false
 			}
 		}
@@ -227,6 +228,18 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	}
 	h.events = kept
 	return h.appendTo(b, h.kept(row.Corrections))
+}
+
+// hasTieWithProtectedClosing reports whether the sequences may decide if one of the sorted events is overruled.
+func (h *history) hasTieWithProtectedClosing() bool {
+	l := h.settings.Lifecycle
+	for i := 1; i < len(h.events); i++ {
+		a, b := &h.events[i-1], &h.events[i]
+		if h.orderTime(a) == h.orderTime(b) && (l.Protection(a.Status) > 0 || l.Protection(b.Status) > 0) {
+			return true
+		}
+	}
+	return false
 }
 
 // endingOf returns what remains of row after its eviction.

@@ -182,3 +182,21 @@ func TestPropertyClockErrorsDoNotChangeTheOrderOfSequences(t *testing.T) {
 		require.Equal(t, want, outlineOf(rapid.Permutation(all).Draw(t, "arrivals")))
 	})
 }
+
+// If only PICKED_UP kept its sequence, it would follow the closing, and be overruled.
+func TestAnEndingKeepsTheSequencesOfATieWithAProtectedClosing(t *testing.T) {
+	s := settingsWith(t, "protect: {DELIVERED: 1s}")
+	s.Lateness, s.Dimensions = 5*time.Second, []model.Dimension{model.Region}
+	in := func(e *model.Event, region string) *model.Event {
+		e.Dimensions[model.Region] = region
+		return e
+	}
+	row := fold(s, in(step(1, "FAILED", 1), "north"), in(step(2, "PICKED_UP", 10), "south"), step(3, "DELIVERED", 10), step(4, "DELIVERED", 12))
+	codec := s.NewEndingCodec()
+
+	ending, err := codec.Decode(stored.AppendEnding(nil, 1, codec.Append(nil, row)), 1, model.None)
+
+	require.NoError(t, err)
+	require.Equal(t, "south", row.Dimensions[model.Region].Value)
+	require.Equal(t, "south", ending.Dimensions[model.Region].Value)
+}

@@ -69,14 +69,12 @@ func (a *Arrivals) arrivesByDroppedTie(e *model.Event) bool {
 	})
 }
 
-// needsDroppedTie reports whether the result differs if the ranks order a tie whose sequence the row or its ending may
-// have dropped.
+// needsDroppedTie reports whether the result differs if the ranks order a tie whose sequence the row may have dropped.
 func (a *Arrivals) needsDroppedTie(all []model.Event, differs func(byRank []model.Event) bool) bool {
 	return anyPair(all, func(first, second *model.Event) bool {
 		tied := first.OccurredAt == second.OccurredAt || a.orderTime(first) == a.orderTime(second)
 		againstRank := tied && first.Sequence < second.Sequence && first.Status > second.Status
-		ended := !a.rules.BySequence && second.OccurredAt <= a.evictedUntil
-		if !againstRank || !slices.Contains(a.dropped, *second) && !ended {
+		if !againstRank || !slices.Contains(a.dropped, *second) {
 			return false
 		}
 		byRank := slices.Clone(all)
