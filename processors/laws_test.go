@@ -97,7 +97,9 @@ func (r *reader) withoutEarlyScans(rules referencemodel.Rules, records []process
 			events[records[i].Key] = append(events[records[i].Key], entry.Event)
 		}
 	}
-	maps.DeleteFunc(events, func(_ string, all []*model.Event) bool { return !processorstest.ScanArrivesBeforeItsClosing(rules, all) })
+	maps.DeleteFunc(events, func(_ string, all []*model.Event) bool {
+		return !processorstest.ScanArrivesBeforeItsClosing(rules, all)
+	})
 	return slices.DeleteFunc(slices.Clone(records), func(rec processorstest.Record) bool { return events[rec.Key] != nil })
 }
 
