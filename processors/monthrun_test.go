@@ -97,7 +97,7 @@ func (m *monthRun) operate() {
 	case m.reaches(m.reconciledAt.Add(time.Hour)):
 		p.comparison = comparison.Next(nil, &comparison.Run{Result: comparison.Result{ComparedAt: p.now}})
 	case m.reaches(m.profileAt):
-		p.requireAdvice(warnings.EventsRefused, "map them with --profile; then run deliverystat reread")
+		p.requireAdvice(warnings.EventsRefused, "map them with --profile; restart; then run deliverystat reread")
 		m.profileAt = p.now.Add(-monthRound) // it has not read the records since the last round yet
 		p.setProfile(ownSource, p.profileOf(ownSource, "[state, status]"))
 	case m.reaches(m.rereadAt):

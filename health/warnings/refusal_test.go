@@ -18,7 +18,7 @@ func TestARefusalNamesTheProfileOnlyWhereThatDescribesTheTopic(t *testing.T) {
 		topic, advice string
 	}{
 		"the input alone":          {nil, model.MissingField, "", "map them with --profile; restart with --accept-new-meaning; then run deliverystat reread."},
-		"a source":                 {[]string{"orders"}, model.MissingField, "orders", "map them with --profile; then run deliverystat reread orders."},
+		"a source":                 {[]string{"orders"}, model.MissingField, "orders", "map them with --profile; restart; then run deliverystat reread orders."},
 		"the input beside sources": {[]string{"orders"}, model.MissingField, "", "have it send these events to a source; then run deliverystat reread."},
 		"a faulty native event":    {[]string{"orders"}, model.InvalidTime, "", "dead-letters list, and fix it;"},
 		"no sequence":              {[]string{"orders"}, model.NoSequence, "", "or use --order-by=event-time; after a change of the settings, restart with --accept-new-meaning;"},

@@ -76,6 +76,8 @@ func describeRejection(f *Facts, r *model.Rejection) string {
 	case model.NoSequence, model.Future:
 		if r.Source == "" {
 			remedy += "; after a change of the settings, " + restartForInput
+		} else {
+			remedy += "; after a change of the settings, restart"
 		}
 	default:
 	}
@@ -86,7 +88,7 @@ func describeRejection(f *Facts, r *model.Rejection) string {
 func remedyOfTopic(f *Facts, r *model.Rejection, besideSources string) string {
 	switch {
 	case r.Source != "":
-		return remedyOf(r.Reason)
+		return remedyOf(r.Reason) + "; restart"
 	case len(f.Counts.Sources) > 0:
 		return besideSources
 	default:
