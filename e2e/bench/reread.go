@@ -185,7 +185,7 @@ func (r *results) writeRereads(b *strings.Builder) {
 	if len(r.rereads) == 0 {
 		return
 	}
-	b.WriteString("\n## Reread\n\nNative events in a source are read again, with the same profile and with one that changes an attribute of every delivery. " +
+	b.WriteString("\n## Reread\n\nNative events in a source are read again, with the same profile and with one that changes a dimension of every delivery. " +
 		"Over six days, the IDs are UUIDs, each event has a promise, and about half of the deliveries are evicted. " +
 		"Memory and the temporary file are those of `reread`:\n\n" +
 		"| events | span | deliveries corrected | s | CPU s of `reread` | of `serve` | both ÷ the first reading | peak RSS MB | temporary file MB |\n" +
