@@ -12,8 +12,11 @@ import (
 
 // removed reports whether the current delivery ends with a removal. Unless a stream has sent that, only later events outrank it.
 func (r *Rules) removed(events []model.Event) bool {
-	events = r.current(events)
 	isRemoval := func(e *model.Event) bool { return e.Correction != nil && e.Correction.Kind == model.CorrectionRemove }
+	if !slices.ContainsFunc(events, func(e model.Event) bool { return isRemoval(&e) }) {
+		return false
+	}
+	events = r.current(events)
 	unskewed := *r
 	unskewed.TerminalSkew = 0
 	keys := keysOf(events)

@@ -34,13 +34,21 @@ func (r *Rules) overruled(events []key, e *key) bool {
 	inTime := func(a, b key) int {
 		return cmp.Or(cmp.Compare(r.skewed(a.at, a.status), r.skewed(b.at, b.status)), r.compareOccurrence(&a, &b))
 	}
+	deciding := make([]key, 0, 4) // to sort all events for each of them would take most of the properties' time
+	for i := range events {
+		other := &events[i]
+		mayDecide := r.Lifecycle.Protection(other.status) > 0 || other.author == byCorrection
+		if mayDecide && other.author != byRemoval && inTime(*other, *e) < 0 {
+			deciding = append(deciding, *other)
+		}
+	}
+	slices.SortFunc(deciding, inTime)
 	until := int64(model.None)
-	for _, earlier := range slices.SortedFunc(slices.Values(events), inTime) {
+	for _, earlier := range deciding {
 		switch period := r.Lifecycle.Protection(earlier.status); {
-		case inTime(earlier, *e) >= 0, earlier.author == byRemoval:
 		case period > 0:
 			until = max(until, earlier.at+int64(period))
-		case earlier.author == byCorrection && !r.Lifecycle.Terminal(earlier.status):
+		case !r.Lifecycle.Terminal(earlier.status):
 			until = model.None
 		}
 	}

@@ -1,6 +1,7 @@
 package processorstest
 
 import (
+	"sync"
 	"time"
 
 	"deliverystat/model"
@@ -21,12 +22,14 @@ type Example struct {
 	Final   bool // the family runs with its final statuses
 }
 
+var builtinLifecycle = sync.OnceValue(model.BuiltinLifecycle) //nolint:gochecknoglobals // the properties list the exemptions for each ID
+
 func events(all ...model.Event) Example { return Example{Events: all} }
 
 // event returns an event at an hour after [Start].
 func event(status string, hour int, details ...func(*model.Event)) model.Event {
 	e := model.Event{DeliveryID: "a", OccurredAt: Start.Add(time.Duration(hour) * time.Hour).UnixNano()}
-	e.Status, _ = model.BuiltinLifecycle().Parse(status)
+	e.Status, _ = builtinLifecycle().Parse(status)
 	for _, add := range details {
 		add(&e)
 	}
