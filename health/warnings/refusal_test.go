@@ -22,6 +22,8 @@ func TestARefusalNamesTheProfileOnlyWhereThatDescribesTheTopic(t *testing.T) {
 		"the input beside sources": {[]string{"orders"}, model.MissingField, "", "have it send these events to a source; then run deliverystat reread."},
 		"a faulty native event":    {[]string{"orders"}, model.InvalidTime, "", "dead-letters list, and fix it;"},
 		"no sequence":              {[]string{"orders"}, model.NoSequence, "", "or use --order-by=event-time; after a change of the settings, restart with --accept-new-meaning;"},
+		"no sequence in a source":  {[]string{"orders"}, model.NoSequence, "orders", "--order-by=event-time; after a change of the settings, restart with --accept-new-meaning;"},
+		"a source's future":        {[]string{"orders"}, model.Future, "orders", "after a change of the settings, restart with --accept-new-meaning;"},
 	} {
 		counts := &model.Counts{Sources: c.sources, Rejections: []model.Rejection{{Source: c.topic, Reason: c.reason, Count: 40, Share: 1}}}
 

@@ -73,12 +73,8 @@ func describeRejection(f *Facts, r *model.Rejection) string {
 		remedy = remedyOfTopic(f, r, findProducer+"have it send these events to a source")
 	case model.InvalidID, model.InvalidTime, model.AttributeTooLong:
 		remedy = remedyOfTopic(f, r, findProducer+"fix it")
-	case model.NoSequence, model.Future:
-		if r.Source == "" {
-			remedy += "; after a change of the settings, " + restartForInput
-		} else {
-			remedy += "; after a change of the settings, restart"
-		}
+	case model.NoSequence, model.Future: // --order-by and --max-future are settings of the input, also for a source's events
+		remedy += "; after a change of the settings, " + restartFor("")
 	default:
 	}
 	return rejectionText(r, remedy)
@@ -86,12 +82,8 @@ func describeRejection(f *Facts, r *model.Rejection) string {
 
 // remedyOfTopic returns the remedy of a reason that a profile can mend, or besideSources if no profile describes the topic.
 func remedyOfTopic(f *Facts, r *model.Rejection, besideSources string) string {
-	switch {
-	case r.Source != "":
-		return remedyOf(r.Reason) + "; restart"
-	case len(f.Counts.Sources) > 0:
+	if r.Source == "" && len(f.Counts.Sources) > 0 {
 		return besideSources
-	default:
-		return remedyOf(r.Reason) + "; " + restartForInput
 	}
+	return remedyOf(r.Reason) + "; " + restartFor(r.Source)
 }

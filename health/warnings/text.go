@@ -31,8 +31,13 @@ func detailOf(finding, advice string) string {
 	return finding + ": " + advice
 }
 
-// restartForInput applies a changed mapping of the input. That of a source needs no flag.
-const restartForInput = "restart with --accept-new-meaning"
+// restartFor returns the step that applies a changed mapping of a source, or of the input if source is empty.
+func restartFor(source string) string {
+	if source == "" {
+		return "restart with --accept-new-meaning"
+	}
+	return "restart"
+}
 
 // valuesOf returns the values that any text about w may use.
 func valuesOf(w *model.Warning) map[string]string {
@@ -40,9 +45,7 @@ func valuesOf(w *model.Warning) map[string]string {
 	if all["acknowledge"] = "deliverystat warnings acknowledge " + w.Type; w.Source != "" {
 		all["topic"], all["reread"], all["acknowledge"] = "source "+w.Source, all["reread"]+" "+w.Source, all["acknowledge"]+" "+w.Source
 	}
-	if all["restart"] = restartForInput; w.Source != "" {
-		all["restart"] = "restart"
-	}
+	all["restart"] = restartFor(w.Source)
 	if NeedsRereadFirst(w) {
 		all["reread_first"] = "even if there were none, run deliverystat reread, because its earlier corrections may be lost too; "
 	}
