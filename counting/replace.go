@@ -181,7 +181,18 @@ func (s *Settings) sameOutcome(ending, b *model.Row) bool {
 	if !sameSpan || ending.Schedule.Times() != b.Schedule.Times() || ending.Corrections != b.Corrections {
 		return false
 	}
-	return s.sameDimensions(ending, b) && s.sameArrival(ending, b)
+	return s.sameDimensions(ending, b) && s.sameArrival(ending, b) && s.sameLaterEvents(ending, b)
+}
+
+// sameLaterEvents reports whether two rows agree in their terminal events, and in the time of their last event. An ending
+// keeps those even if its closing outranks them, because a late event can start a delivery to which they belong.
+//
+// Example: CANCELLED at 10:00 is final, and outranks FAILED at 13:00. After a late CREATED at 12:00, the ID is FAILED.
+func (s *Settings) sameLaterEvents(a, b *model.Row) bool {
+	terminal := func(row *model.Row) []model.StatusTimes {
+		return slices.DeleteFunc(slices.Clone(row.Timeline), func(t model.StatusTimes) bool { return !s.Lifecycle.Terminal(t.Status) })
+	}
+	return MaxEventTime(a) == MaxEventTime(b) && slices.Equal(terminal(a), terminal(b))
 }
 
 // Reused reports whether row has an earlier delivery of its ID before the current one.

@@ -9,6 +9,7 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/model"
+	"deliverystat/processors/processorstest"
 )
 
 func TestAReplacementKeepsAllOfAnEventThatOnlyALaterOneMakesTheLatest(t *testing.T) {
@@ -33,4 +34,27 @@ lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: DELIVERED, terminal: true
 	require.False(t, changedAgain, "the second replacement changes the row")
 	require.Equal(t, counting.KeyOf(&r.Add[1]), row.Latest)
 	require.Equal(t, "sent", row.RawStatus)
+}
+
+func TestAReplacementAddsAnOutrankedEventToAnEvictedDelivery(t *testing.T) {
+	s, at := rememberingSettings(), counting.NewStreamTime()
+	s.Lifecycle = processorstest.LifecycleOf("final: [CANCELLED]")
+	for name, c := range map[string]struct {
+		evicted []*model.Event
+		added   *model.Event
+	}{
+		"a scan":           {[]*model.Event{event("CANCELLED", 0)}, event("PICKED_UP", 20)},
+		"an outcome":       {[]*model.Event{event("CANCELLED", 0)}, event("FAILED", 20)},
+		"before the scans": {[]*model.Event{event("CANCELLED", 0), event("PICKED_UP", 21)}, event("FAILED", 20)},
+	} {
+		r := &counting.Replacement{Add: []model.Event{*c.evicted[0], *c.added}}
+
+		row, changed := s.Replace(nil, fold(s, c.evicted...), r, at)
+
+		require.True(t, changed, name)
+		reused := s.Merge(row, event("CREATED", 10), at).Row
+		require.Contains(t, reused.Timeline, model.StatusTimes{Status: c.added.Status, First: sec(20), Last: sec(20)}, name)
+		_, changed = s.Replace(nil, row, r, at)
+		require.False(t, changed, "%s is added again", name)
+	}
 }
