@@ -18,8 +18,6 @@ const (
 	// monthPromptly covers the delay, two rounds, and the wait for a source around its opening and closing. It is less than
 	// the age of the partner's events.
 	monthPromptly = 75 * time.Minute
-	// The last orders of a day are usually delivered about half an hour after monthCloses.
-	monthEarlyClosing = monthCloses + 15*time.Minute
 )
 
 // In the first two nights, nothing tells a closing from a loss. So a delivery from before or during those nights is in
@@ -52,8 +50,7 @@ type monthChecks struct {
 	deliveries map[string]*trueDelivery
 	raised     []monthRecord // without those of the exempt sources
 	raisedFor  map[string][]monthRecord
-
-	earlyClosings []int // the days on which the last event of the partner precedes monthEarlyClosing
+	pauses     []chancePause
 }
 
 func newMonthChecks(run *monthRun) *monthChecks {
@@ -61,7 +58,7 @@ func newMonthChecks(run *monthRun) *monthChecks {
 	for _, d := range m.database {
 		m.deliveries[d.id] = d
 	}
-	m.earlyClosings = earlyClosingsOf(m.database, slowSource)
+	m.pauses = m.chancePauses()
 	for _, r := range m.written {
 		if r.State == "raised" && !isExemptSource(m.deliveries[r.DeliveryID].source) {
 			m.raised = append(m.raised, r)
@@ -69,23 +66,6 @@ func newMonthChecks(run *monthRun) *monthChecks {
 		}
 	}
 	return m
-}
-
-func earlyClosingsOf(database []*trueDelivery, source string) (days []int) {
-	staysOpen := map[int]bool{}
-	for _, d := range database {
-		for _, step := range d.steps {
-			if day := monthDayOf(step.At); d.source == source && !isMonthHoliday(step.At) {
-				staysOpen[day] = staysOpen[day] || step.At.After(monthTime(day, monthEarlyClosing))
-			}
-		}
-	}
-	for day := range monthDays {
-		if open, hasEvents := staysOpen[day]; hasEvents && !open {
-			days = append(days, day)
-		}
-	}
-	return days
 }
 
 func (r monthRecord) String() string {
@@ -119,31 +99,6 @@ func (m *monthChecks) safeRecordsAreTrue(t *testing.T) {
 	require.Less(t, right, len(m.raised), "the lost events must cause false records, or the mark is not tested")
 }
 
-// earlyClosingOf returns the day of an early closing after which a delivery has had no event until a deadline.
-//
-// On some evenings, chance ends the events of the partner much earlier than usual. Nothing in the stream tells that from
-// an outage. So notifications may wait for four hours, and the gap may keep them in doubt.
-func (m *monthChecks) earlyClosingOf(d *trueDelivery, deadline time.Time) (day int, found bool) {
-	var lastEvent time.Time
-	for _, step := range d.steps {
-		if step.At.Before(deadline) {
-			lastEvent = step.At
-		}
-	}
-	for _, day := range m.earlyClosings {
-		resumed := monthTime(day+1, monthOpens+partnerAge+monthCalmRound)
-		if lastEvent.Before(resumed) && deadline.After(monthTime(day, monthCloses)) {
-			return day, true
-		}
-	}
-	return 0, false
-}
-
-// isInDoubtByPartner reports whether the only doubt of a record is a pause of the partner.
-func (r monthRecord) isInDoubtByPartner() bool {
-	return len(r.Doubts) == 1 && r.Doubts[0].Source == slowSource
-}
-
 // requireRaised requires a safe or backdated record within a time for each true condition that lasts so long,
 // and that chosen selects by its start.
 func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen func(from time.Time) bool) {
@@ -159,10 +114,10 @@ func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen f
 			if deadline.Before(nightsLearned) {
 				deadline = nightsLearned
 			}
-			day, closedEarly := m.earlyClosingOf(d, deadline)
-			waitEnds := monthTime(day, monthCloses+partnerAge+4*time.Hour+monthNightRound)
-			if closedEarly && deadline.Before(waitEnds) {
-				deadline = waitEnds
+			for _, pause := range m.pauses {
+				if deadline.After(pause.from) && deadline.Before(pause.waitEnds()) {
+					deadline = pause.waitEnds()
+				}
 			}
 			lasts := c.to.After(deadline) && monthDayOf(deadline) < monthDays
 			if isExemptSource(d.source) || !lasts || !chosen(c.from) {
@@ -170,7 +125,7 @@ func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen f
 			}
 			checked++
 			inTime := func(r monthRecord) bool {
-				rightMark := r.Safe || r.Backdated || closedEarly && r.isInDoubtByPartner()
+				rightMark := r.Safe || r.Backdated || m.isInDoubtByChance(r)
 				return rightMark && c.matches(r.Kind, r.Delivery.Status) && !r.writtenAt.After(deadline)
 			}
 			if !slices.ContainsFunc(m.raisedFor[d.id], inTime) {
@@ -205,7 +160,7 @@ func (m *monthChecks) healthyDaysAreSafe(t *testing.T) {
 			continue
 		}
 		all++
-		if !r.Safe {
+		if !r.Safe && !m.isInDoubtByChance(r) {
 			unsafe = append(unsafe, r.String())
 		}
 	}
@@ -218,7 +173,7 @@ func (m *monthChecks) healthyDaysHaveNoWarnings(t *testing.T) {
 	require.NotEmpty(t, m.warned)
 	var needless []string
 	for _, w := range m.warned {
-		if isHealthyDay(w.at) {
+		if isHealthyDay(w.at) && !m.warnsByChance(&w) {
 			needless = append(needless, fmt.Sprintf("day %d %s: %s", monthDayOf(w.at), w.at.Format(time.TimeOnly), w.Type+" "+w.Source))
 		}
 	}
