@@ -221,19 +221,20 @@ func (v *tableView) checkAt(desk deskRules, all map[string]model.Delivery, now i
 	want, lists := map[string]int32{}, map[string][]string{}
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		d := all[id]
-		if d.Closed && d.ClosedAt < since {
+		arrival := v.reference.Arrival(id)
+		arrived, closed := arrival.At != 0 && arrival.At >= since, d.Closed && d.ClosedAt >= since
+		if d.Closed && !closed && !arrived { // a wrong clock can date the closing before the arrival
 			continue
 		}
 		rules := desk.model(d.Dimensions[model.Region])
-		is, arrival := v.reference.Judge(id, rules, now), v.reference.Arrival(id)
-		arrived := arrival.At != 0 && arrival.At >= since
+		is := v.reference.Judge(id, rules, now)
 		v.reached.count("live after its arrival", !d.Closed && arrived)
 		v.reached.count("live and late", !d.Closed && arrived && is.Late)
 		v.reached.count("returning without an arrival", !d.Closed && arrival.Returning && arrival.At == 0 && d.PromisedBy != 0)
 		v.reached.count("arrived before the window", arrival.At != 0 && !arrived)
 		for verdict, holds := range map[string]bool{
 			"stuck": is.Stuck, "overdue": is.Overdue, "at risk": is.AtRisk, "on time": arrived && is.OnTime, "late": arrived && is.Late, "arrived": arrived,
-			"live": !d.Closed, "closed": d.Closed, "with promise": !d.Closed && d.PromisedBy != 0,
+			"live": !d.Closed, "closed": closed, "with promise": !d.Closed && d.PromisedBy != 0,
 		} {
 			if v.reached.count(verdict, holds); holds {
 				want[fmt.Sprint(d.Dimensions[model.Region], d.Status, verdict)]++
