@@ -33,6 +33,9 @@ type Change struct {
 	Next        *model.Row    // nil if no event remains
 	Closing     model.Closing // of Next, as [RowState.Closing]
 	Replacement *Replacement  // nil for any other record
+
+	// MayBeForgotten means that the record is an event for which [Settings.MayBeForgotten] is true. Row is then not nil.
+	MayBeForgotten bool
 }
 
 // Summarizer derives summaries, and reuses its memory. It is not safe for concurrent use.
@@ -46,6 +49,10 @@ type Summarizer struct {
 // been published. The result is valid until the next call.
 func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary {
 	z.settings, z.summaries = s, z.summaries[:0]
+	if c.MayBeForgotten && c.Closing == c.Row.Summarized {
+		c.Next.Summarized, c.Next.Withheld = c.Closing, c.Row.Withheld
+		return nil
+	}
 	before, after := z.closedBefore(c), z.closedAfter(c)
 	before, after = z.withoutForgotten(before, c), z.withoutRepeated(after, c, at)
 	before, after, withheld := s.afterRicher(before, after, c)
@@ -60,6 +67,16 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 		c.Next.Summarized, c.Next.Withheld = c.Closing, withheld
 	}
 	return z.summaries
+}
+
+// MayBeForgotten reports whether e may repeat an event of an earlier delivery, whose ending this one has replaced. ending
+// may be nil. A summary with e would replace that of the forgotten delivery, and lack its values.
+//
+// Example, with an allowed lateness of one hour: the ending begins with CREATED at 12:00. An event of 10:30 may be a
+// repeat, and one of 11:30 may not.
+func (s *Settings) MayBeForgotten(e *model.Event, ending *model.Row) bool {
+	z := Summarizer{history: history{settings: s}}
+	return ending != nil && AddDuration(e.OccurredAt, s.Lateness) < z.oldestEvent(ending)
 }
 
 func (c *Change) forced() bool { return c.Replacement != nil && c.Replacement.Summarize }

@@ -75,9 +75,18 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 		l.limitHeld(old, merged.Row)
 		next := l.deliveryOf(merged.Row, old)
 		l.retractAndAdd(old, next)
-		l.summarizeChange(ctx, old, ending, next, nil)
+		l.summarizeChange(ctx, old, next, counting.Change{Ending: ending, MayBeForgotten: l.mayBeForgotten(ctx, old, in.event)})
 		ctx.SetValue(next)
 	}
+}
+
+// mayBeForgotten is [counting.Settings.MayBeForgotten] for a row that has come back from its ending. old may be nil.
+func (l *latestDelivery) mayBeForgotten(ctx goka.Context, old *delivery, e *model.Event) bool {
+	if old == nil || e.OccurredAt >= old.row.PartialUntil { // the usual case needs no lookup
+		return false
+	}
+	ending, _ := ctx.Join(l.endings).(*model.Row)
+	return l.settings.MayBeForgotten(e, ending)
 }
 
 // updateAttributes stores the attributes after a record that adds nothing else. No count changes.
@@ -88,7 +97,7 @@ func (l *latestDelivery) updateAttributes(ctx goka.Context, old *delivery, value
 	l.next = *old
 	l.next.row = new(*old.row)
 	l.next.row.Attributes = values
-	l.summarizeChange(ctx, old, nil, &l.next, nil)
+	l.summarizeChange(ctx, old, &l.next, counting.Change{})
 	ctx.SetValue(&l.next)
 }
 
@@ -144,13 +153,13 @@ func (l *latestDelivery) retractAndAdd(old, next *delivery) {
 	l.tally.add(next, +1)
 }
 
-// summarizeChange emits the summaries that a change causes. old and ending are from before the change, and next is nil
-// if no event remains. r is nil unless a replacement has made the change.
-func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, ending *model.Row, next *delivery, r *counting.Replacement) {
+// summarizeChange emits the summaries that a change causes. It completes the change by old, which may be nil, and by
+// next, which is nil if no event remains.
+func (l *latestDelivery) summarizeChange(ctx goka.Context, old, next *delivery, change counting.Change) {
 	if old != nil && old.summaryDue() {
 		l.emitSummary(ctx, old)
 	}
-	change := counting.Change{Row: old.storedRow(), Ending: ending, Replacement: r}
+	change.Row = old.storedRow()
 	if next != nil {
 		change.Next, change.Closing = next.row, next.Closing()
 	}

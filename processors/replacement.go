@@ -29,8 +29,9 @@ func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 	if ending != nil {
 		ctx.Emit(goka.Stream(l.endings), ctx.Key(), nil)
 	}
+	change := counting.Change{Ending: ending, Replacement: in.Replacement}
 	if row == nil { // only the earlier profile has produced this ID
-		l.summarizeChange(ctx, old, ending, nil, in.Replacement)
+		l.summarizeChange(ctx, old, nil, change)
 		if old != nil {
 			l.tally.add(old, -1) // retraction
 			ctx.Delete()
@@ -39,7 +40,7 @@ func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 	}
 	next := l.deliveryOf(row, old)
 	l.retractAndAdd(old, next)
-	l.summarizeChange(ctx, old, ending, next, in.Replacement)
+	l.summarizeChange(ctx, old, next, change)
 	ctx.SetValue(next)
 }
 

@@ -345,9 +345,6 @@ func checkNoValueIsLost(t failer, sc scenario, reached paths) {
 					if !same || is.OpenedAt.After(was.OpenedAt) || lastEvent(&is).Before(lastEvent(&was)) || hasMovedAway(closedBefore[id][i], &was, &is) {
 						continue
 					}
-					if !is.OpenedAt.Equal(is.ClosedAt) && isForgotten(all[:i], &was, lateness) {
-						continue
-					}
 					reached.count("summary with values is replaced", was.OrderID != "" && len(was.Attributes) > 0)
 					require.False(t, was.OrderID != "" && is.OrderID == "", "summary %d of %s has lost the order ID", i, id)
 					require.GreaterOrEqual(t, len(is.Attributes), len(was.Attributes), "attributes in summary %d of %s", i, id)
@@ -355,14 +352,4 @@ func checkNoValueIsLost(t failer, sc scenario, reached paths) {
 			}
 		}
 	}
-}
-
-// isForgotten reports whether a later delivery has closed and has been reopened since a summary. If that delivery was
-// evicted in between, its ending has replaced that of the summary. The first and the last event of the summary then look
-// like a delivery that was never published.
-func isForgotten(all []codecs.Summary, s *codecs.Summary, lateness time.Duration) bool {
-	later := slices.IndexFunc(all, func(other codecs.Summary) bool {
-		return other.Outcome != model.ReopenedName && other.OpenedAt.After(s.ClosedAt.Add(lateness))
-	})
-	return later >= 0 && slices.ContainsFunc(all[later:], func(other codecs.Summary) bool { return other.Outcome == model.ReopenedName })
 }

@@ -77,6 +77,27 @@ func TestADeliveryThatARowForgetsKeepsItsSummary(t *testing.T) {
 	require.Equal(t, []string{"FAILED"}, f.outcomesOfA())
 }
 
+// The second ending has replaced the first, so a repeat of the first delivery looks like one that was never published.
+func TestARepeatOfAForgottenDeliveryLeavesItsSummary(t *testing.T) {
+	first := []fakeRecord{wire("a", "CREATED", 0, "region", "north", courierMember, "Kim"), wire("a", "DELIVERED", hour)}
+	second := []fakeRecord{
+		wire("a", "CREATED", 100*hour, "region", "south"), wire("a", "DELIVERED", 101*hour), wire("b", "CREATED", 130*hour),
+	}
+	for status, want := range map[string][]string{
+		"RETURNING": {"DELIVERED 0-1 north Kim"},
+		"RETURNED":  {"DELIVERED 0-1 north Kim", "RETURNED 100-120 south Lee"},
+	} {
+		comesBack := wire("a", status, 120*hour, courierMember, "Lee")
+		for _, again := range permutations(first) {
+			f := newFirstStage(t, reportSettings(), slices.Concat(first, second, arrivingAt(130*hour, append([]fakeRecord{comesBack}, again...)))...)
+			f.assign()
+			f.drain()
+
+			require.Equal(t, want, f.reportOfA())
+		}
+	}
+}
+
 func TestASummaryIsNotReplacedByOneThatHasLostItsValues(t *testing.T) {
 	evicted := []fakeRecord{
 		wire("a", "DELIVERED", 0, "order_id", "O-1", courierMember, "Kim"), wire("a", "DELIVERED", 2*hour),
@@ -95,7 +116,6 @@ func TestASummaryIsNotReplacedByOneThatHasLostItsValues(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := run(t, reportSettings(), evicted...)
-			f.corrupt = true // the model that evicts has a summary for each change
 
 			for _, r := range arrivingAt(60*hour, c.late) {
 				f.produce(r)
@@ -121,7 +141,6 @@ func TestAReplacementThatJoinsAttemptsCancelsTheirSummaries(t *testing.T) {
 			former.Lifecycle, err = former.Lifecycle.AsStored(former.Lifecycle.Version(), model.OutcomeMarks{})
 			require.NoError(t, err)
 			f := newFirstStage(t, former, slices.Concat(attempts[:beforeUpgrade], []fakeRecord{wire("b", "CREATED", 96*hour)})...)
-			f.corrupt = true // the model that evicts has no replacements
 			f.assign()
 			f.drain()
 			require.Equal(t, []string{"FAILED 0-1", "FAILED 48-49"}, f.reportOfA())
@@ -195,7 +214,6 @@ func TestAnOverruledScanReplacesNoValue(t *testing.T) {
 			t.Parallel()
 			for _, records := range permutations(c.inAnyOrder) {
 				f := newFirstStage(t, protectedSettings(), arrivingAt(9*hour, slices.Concat(c.first, records))...)
-				f.corrupt = true // the model that evicts has no replacements
 				f.assign()
 				f.drain()
 
@@ -236,7 +254,6 @@ func TestATableFollowsAnAddedRuleOnlyOnceItHasIt(t *testing.T) {
 		former.Lacks = rule
 		report := func(s *counting.Settings) []string {
 			f := newFirstStage(t, s, c.records...)
-			f.corrupt = true // the model has all rules
 			f.assign()
 			f.drain()
 			return f.reportOfA()

@@ -22,13 +22,14 @@ type Arrivals struct {
 	dropped      []model.Event           // those whose sequences a row may have dropped
 	replaced     []value                 // the values that a row may have dropped for later ones
 	evictedUntil int64                   // the last event time of the latest delivery that may have been evicted
+	evictedFrom  int64                   // the latest time at which an ending of the ID may have begun
 	current      referencemodel.Reported // zero unless the current delivery is closed
 	isEnding     bool                    // the current delivery may be evicted
 }
 
 // NewArrivals returns the arrivals of an ID without any event.
 func NewArrivals(rules *referencemodel.Rules) *Arrivals {
-	return &Arrivals{rules: rules, evictedUntil: model.None}
+	return &Arrivals{rules: rules, evictedUntil: model.None, evictedFrom: model.None}
 }
 
 // Arrival is an event that reaches a table.
@@ -45,6 +46,7 @@ func (a *Arrivals) Add(next Arrival, aspects Aspects, exemptions []Exemption) *E
 	was, closed := a.closed()
 	if with.isEnding = closed && (a.isEnding || with.isDue(&was)); with.isEnding {
 		with.evictedUntil = max(with.evictedUntil, was.LastAt)
+		with.evictedFrom = max(with.evictedFrom, with.firstRemembered())
 	}
 	exemptionFor := func(e *model.Event) int {
 		return slices.IndexFunc(exemptions, func(x Exemption) bool {
@@ -144,6 +146,16 @@ func (a *Arrivals) remembered() []model.Event {
 		return a.keptLast
 	}
 	return a.kept
+}
+
+// firstRemembered returns the time of the first event that an ending is sure to have.
+func (a *Arrivals) firstRemembered() int64 {
+	remembered := a.remembered()
+	if len(remembered) == 0 {
+		return model.None
+	}
+	counted := modelOf(a.rules, remembered).Events(remembered[0].DeliveryID)
+	return slices.MinFunc(counted, func(x, y model.Event) int { return cmp.Compare(x.OccurredAt, y.OccurredAt) }).OccurredAt
 }
 
 // starts returns the events that start another delivery. An event that yields starts none.
