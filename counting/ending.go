@@ -209,7 +209,7 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	// Whether a correction or a delete yields depends on the events around it, and so does the place of a report.
 	// A step that looks redundant among the times may follow the closing by its sequence.
 	keepsAll := len(h.corrections) > 0 || len(h.reports) > 0 || s.reorders(h.events)
-	keepsSequences := s.OrderBy == BySequence || h.hasTieWithProtectedClosing()
+	sequencesDecide := s.OrderBy == BySequence || h.hasTieWithProtectedClosing()
 	kept := h.events[:0]
 	for i, e := range h.events {
 		carriedByEvent := func(a carried) bool { return sameTimeAndStatus(&e, &a.by) }
@@ -218,9 +218,9 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 			if i > 0 && i+1 < len(h.events) && s.isRedundantStep(&kept[len(kept)-1], &e, &h.events[i+1]) {
 				continue
 			}
-			// The sequence is needed only if the event can still become the latest one: that of a new delivery,
-			// or the last one before a delete.
-			if !keepsSequences && h.orderTime(&e) < h.orderTime(&row.Latest) {
+			// Where times order the events, a sequence is needed only for a tie with a protected closing, or if
+			// the event can still become the latest one: that of a new delivery, or the last one before a delete.
+			if !sequencesDecide && h.orderTime(&e) < h.orderTime(&row.Latest) {
 				e.Sequence, e.ZeroSequence = 0, false
 			}
 		}

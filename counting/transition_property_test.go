@@ -1,6 +1,7 @@
 package counting_test
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"testing"
@@ -47,7 +48,7 @@ func applyCommutes(t *rapid.T) {
 		return e
 	}), rapid.SampledFrom([]int{1, 2, 6, 10}).Draw(t, "least events"), 12).Draw(t, "events")
 
-	events = countingtest.Unambiguous(rulesOf(settings), events)
+	events = processorstest.Unambiguous(rulesOf(settings), events)
 
 	observe := func(events []*model.Event) *model.Row {
 		var row *model.Row
@@ -62,7 +63,7 @@ func applyCommutes(t *rapid.T) {
 	want, got := observe(events), observe(permuted)
 	dropExemptValues(settings, events, permuted, want, got)
 	if diff := cmp.Diff(want, got, countingtest.ByArrival()); diff != "" {
-		t.Fatalf("(-in one order +in another):\n%s", diff)
+		t.Fatalf("(-in one order +in another):\n%s\n%s\n%s", diff, describe(settings, events), describe(settings, permuted))
 	}
 	at.FirstRecord, at.LastRecord = 0, math.MaxInt64
 	for at.Time = sec(0); at.Time < sec(70); at.Time += int64(3 * time.Second) {
@@ -89,7 +90,7 @@ func TestPropertyApplyCommutes(t *testing.T) {
 			e.Hash = model.BuiltinLifecycle().HashEvent(e)
 			return e
 		}), 1, 8).Draw(t, "events")
-		events = countingtest.Unambiguous(rulesOf(s), events)
+		events = processorstest.Unambiguous(rulesOf(s), events)
 		for _, other := range [][]*model.Event{rapid.Permutation(events).Draw(t, "permuted"), slices.Concat(events, events)} {
 			want, got := fold(s, events...), fold(s, other...)
 			dropExemptValues(s, events, other, want, got)
@@ -100,20 +101,18 @@ func TestPropertyApplyCommutes(t *testing.T) {
 
 // dropExemptValues clears the dimensions of the rows of two orders of arrival, if the manual lets those differ.
 func dropExemptValues(s *counting.Settings, one, other []*model.Event, rows ...*model.Row) {
-	isExempt := func(events []*model.Event) bool {
-		// The reference model rejects an event that lacks a required sequence. A row orders it before all others.
-		numbered := make([]*model.Event, len(events))
-		for i, e := range events {
-			numbered[i] = new(*e)
-			if numbered[i].Sequenced = true; e.Sequenced {
-				numbered[i].Sequence++
-			}
-		}
-		return processorstest.ScanArrivesBeforeItsClosing(rulesOf(s), numbered)
-	}
-	if isExempt(one) || isExempt(other) {
+	if len(processorstest.ExemptRowValues(rulesOf(s), one, other)) > 0 {
 		for _, row := range rows {
 			clear(row.Dimensions[:])
 		}
 	}
+}
+
+// describe lists events for a failure report.
+func describe(s *counting.Settings, events []*model.Event) (lines string) {
+	for _, e := range events {
+		lines += fmt.Sprintf("%s at %s, sequence %d (%t), ID %q, %q\n",
+			s.Lifecycle.Name(e.Status), counting.FormatTime(e.OccurredAt), e.Sequence, e.Sequenced, e.EventID, e.Dimensions)
+	}
+	return lines
 }

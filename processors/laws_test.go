@@ -74,33 +74,19 @@ func (r *reader) read(records ...processorstest.Record) []counting.Verdict {
 
 // readCovered reads and returns the records of which the reference model says that nothing is lost.
 func (r *reader) readCovered(rules referencemodel.Rules, records []processorstest.Record) (read []processorstest.Record) {
-	reference, coverage := referencemodel.New(rules), countingtest.ModelCoverage{}
+	reference, coverage := referencemodel.New(rules), processorstest.ModelCoverage{}
 	for i, e := range processorstest.Entries(r.decoder, records) {
 		if coverage.Admit(reference, e) {
 			reference.Apply(e)
 			read = append(read, records[i])
 		}
 	}
-	read = slices.DeleteFunc(r.withoutEarlyScans(rules, read), func(rec processorstest.Record) bool { return reference.Recalled(rec.Key) })
+	read = slices.DeleteFunc(read, func(rec processorstest.Record) bool { return reference.Recalled(rec.Key) })
 	if len(read) < len(records) { // stream time differs without the others
 		return r.readCovered(rules, read)
 	}
 	r.read(read...)
 	return read
-}
-
-// withoutEarlyScans leaves out each ID whose scan arrives before the closing that overrules it, and has replaced a value.
-func (r *reader) withoutEarlyScans(rules referencemodel.Rules, records []processorstest.Record) []processorstest.Record {
-	events := map[string][]*model.Event{}
-	for i, entry := range processorstest.Entries(r.decoder, records) {
-		if entry.Event != nil {
-			events[records[i].Key] = append(events[records[i].Key], entry.Event)
-		}
-	}
-	maps.DeleteFunc(events, func(_ string, all []*model.Event) bool {
-		return !processorstest.ScanArrivesBeforeItsClosing(rules, all)
-	})
-	return slices.DeleteFunc(slices.Clone(records), func(rec processorstest.Record) bool { return events[rec.Key] != nil })
 }
 
 func (r *reader) state() partitionState {
@@ -115,6 +101,16 @@ func (r *reader) state() partitionState {
 			}
 			s.Counts[scope.Scope][c.Status] = c.Live + c.Closed
 		}
+	}
+	return s
+}
+
+// withoutValuesOf clears the dimensions of some deliveries. If there are any, only the counts of all deliveries remain.
+func withoutValuesOf(ids map[string]bool, s partitionState) partitionState {
+	for id := range ids {
+		row := s.Rows[id]
+		clear(row.Dimensions[:])
+		s.Rows[id], s.Counts = row, map[string]map[string]int64{model.AllScope: s.Counts[model.AllScope]}
 	}
 	return s
 }
@@ -173,11 +169,9 @@ func TestLawLatestWinsInAnyOrder(t *testing.T) {
 		want, got := newReader(settings), newReader(settings)
 		records = want.readCovered(versionOf(settings), records)
 		permuted := rapid.Permutation(records).Draw(t, "permuted")
-		if len(got.withoutEarlyScans(versionOf(settings), permuted)) < len(permuted) {
-			t.Skip("the manual lets this order give other dimensions")
-		}
 		got.read(permuted...)
-		requireEqualStates(t, want.state(), got.state(), records, countingtest.ByArrival())
+		exempt := processorstest.ExemptRowValues(versionOf(settings), processorstest.EventsOf(processorstest.Entries(got.decoder, permuted)))
+		requireEqualStates(t, withoutValuesOf(exempt, want.state()), withoutValuesOf(exempt, got.state()), records, countingtest.ByArrival())
 	})
 }
 

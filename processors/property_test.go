@@ -145,18 +145,11 @@ func entryOf(_ failer, f *firstStage, rec fakeRecord) referencemodel.Entry {
 
 // keepCovered removes the records from the input after which the model would know more than a table with endings.
 func (f *firstStage) keepCovered() {
-	m, coverage := referencemodel.New(versionOf(f.cfg.Settings)), countingtest.ModelCoverage{}
-	kept := map[string][]*model.Event{}
+	m, coverage := referencemodel.New(versionOf(f.cfg.Settings)), processorstest.ModelCoverage{}
 	f.input.records = slices.DeleteFunc(f.input.records, func(rec fakeRecord) bool {
 		entry := entryOf(f.t, f, rec)
-		if entry.Event != nil && processorstest.ScanArrivesBeforeItsClosing(m.Rules, append(slices.Clip(kept[rec.key]), entry.Event)) {
-			return true
-		}
 		if !coverage.Admit(m, entry) {
 			return true
-		}
-		if entry.Event != nil {
-			kept[rec.key] = append(kept[rec.key], entry.Event)
 		}
 		m.Apply(entry)
 		return false

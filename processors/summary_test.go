@@ -18,6 +18,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/stored"
+	"deliverystat/counting"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
 	"deliverystat/processors/processorstest"
@@ -182,21 +183,20 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 		s.Lateness, s.MaxFuture = 24*time.Hour, 24*time.Hour // so that no event is late
 		records := anyInput(t, rapid.IntRange(1, 30).Draw(t, "n"))
 		random := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "order"), 1))
-		hasEarlyScan := map[string]bool{}
+		var orders [][]*model.Event
 		last := func() map[string]string {
 			f := newFirstStage(t, s, records...)
-			events, valid := map[string][]model.Event{}, map[string][]*model.Event{}
+			events := map[string][]model.Event{}
+			var valid []*model.Event
 			for _, r := range records {
 				var d input.Decoded
 				f.cfg.Decoder.Decode(r.decodable(), &d)
 				events[r.key] = append(events[r.key], d.Event)
-				if d.Outcome == input.IsEvent {
-					valid[r.key] = append(valid[r.key], &d.Event)
+				if d.Outcome == input.IsEvent && (d.Event.Sequenced || s.OrderBy != counting.BySequence) {
+					valid = append(valid, &d.Event)
 				}
 			}
-			for id := range valid {
-				hasEarlyScan[id] = hasEarlyScan[id] || processorstest.ScanArrivesBeforeItsClosing(versionOf(s), valid[id])
-			}
+			orders = append(orders, valid)
 			f.assign()
 			for f.next < f.input.end() {
 				f.step(1 + random.IntN(5))
@@ -217,10 +217,8 @@ func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
 		random.Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] })
 		records = append(records, records[:random.IntN(len(records))]...)
 		got := last()
-		for id, exempt := range hasEarlyScan {
-			if exempt {
-				want[id], got[id] = dimensionsOfSummary.ReplaceAllString(want[id], ""), dimensionsOfSummary.ReplaceAllString(got[id], "")
-			}
+		for id := range processorstest.ExemptRowValues(versionOf(s), orders...) {
+			want[id], got[id] = dimensionsOfSummary.ReplaceAllString(want[id], ""), dimensionsOfSummary.ReplaceAllString(got[id], "")
 		}
 		require.Empty(t, cmp.Diff(want, got))
 	})

@@ -29,6 +29,9 @@ func (a *Arrivals) changesForgottenDelivery(e *model.Event) bool {
 	if a.rereading && a.evictedUntil != model.None && anyEvent(a.known, a.statesEarlyClosing) {
 		return true
 	}
+	if a.looksForgotten(e) {
+		return true
+	}
 	remembered := a.remembered()
 	precedes := func(last int64) bool {
 		return !anyEvent(remembered, func(other *model.Event) bool { return other.OccurredAt <= last })
@@ -47,6 +50,16 @@ func (a *Arrivals) changesForgottenDelivery(e *model.Event) bool {
 		opensElsewhere := a.rules.AbandonAfter > 0 && len(whole.Timeline) > 0 && len(rest.Timeline) > 0 && firstTime(&whole) != firstTime(&rest)
 		return len(forgotten) > 0 && (opensElsewhere || !a.sameReport(a.report(all), append(a.report(forgotten), a.report(kept)...)))
 	})
+}
+
+// looksForgotten reports whether e precedes an ending by more than the allowed lateness, and changes the report although it
+// leaves the closing of the delivery that has come back.
+func (a *Arrivals) looksForgotten(e *model.Event) bool {
+	if a.rereading || after(e.OccurredAt, a.rules.Lateness) >= a.evictedFrom || slices.Contains(a.known, *e) {
+		return false
+	}
+	all := withEvent(a.known, e)
+	return !a.isEnding && !a.sameReport(a.report(a.known), a.report(all))
 }
 
 func (a *Arrivals) statesEarlyClosing(e *model.Event) bool {
@@ -155,6 +168,12 @@ func (a *Arrivals) noteReplacedValues() {
 			return a.orderTime(first) < a.orderTime(start) && a.orderTime(start) <= a.orderTime(second)
 		})
 	}
+	promisesEarlier := func(first, second *model.Event) bool {
+		if a.rules.BySequence {
+			return first.Sequence <= second.Sequence && (together(first, second) || together(second, first))
+		}
+		return together(first, second)
+	}
 	counted := modelOf(a.rules, a.known).Events(a.known[0].DeliveryID) // a closing that yields overrules nothing
 	scheduled := slices.DeleteFunc(slices.Clone(a.known), func(e model.Event) bool { return e.PromisedBy == 0 && e.StartsAt == 0 })
 	for i := range a.known {
@@ -163,7 +182,7 @@ func (a *Arrivals) noteReplacedValues() {
 		for j := range a.known {
 			other := &a.known[j]
 			if e.PromisedBy != 0 && other.PromisedBy != 0 && (e.PromisedBy == other.PromisedBy || len(scheduled) > keptPromises) {
-				promisedBefore, promisedAfter = promisedBefore || together(other, e), promisedAfter || together(e, other)
+				promisedBefore, promisedAfter = promisedBefore || promisesEarlier(other, e), promisedAfter || promisesEarlier(e, other)
 			}
 			mayEnd := func(closing *model.Event) bool {
 				last := after(closing.OccurredAt, a.rules.Lateness)
@@ -194,7 +213,7 @@ func (a *Arrivals) withoutReplaced(e *model.Event) (all, kept []model.Event) {
 	kept = slices.Clone(all)
 	for _, v := range a.replaced {
 		switch i := slices.IndexFunc(kept, func(other model.Event) bool { return other.Hash == v.hash }); {
-		case i < 0:
+		case i < 0, v.hash == e.Hash: // a duplicate brings its values back
 		case v.dimension == promise:
 			kept[i].PromisedBy = 0
 		default:
@@ -211,19 +230,6 @@ func (a *Arrivals) overrulesReplacingScan(e *model.Event) bool {
 	}
 	all, kept := a.withoutReplaced(e)
 	return deliveryOf(a.rules, all).Dimensions != deliveryOf(a.rules, kept).Dimensions
-}
-
-// ScanArrivesBeforeItsClosing reports whether the exemption "scan before the closing that overrules it" applies to any
-// dimension of one ID's events in this order. It is for properties that compare rows without the reference model.
-func ScanArrivesBeforeItsClosing(rules referencemodel.Rules, events []*model.Event) bool {
-	rules.Dimensions = nil
-	for d := range model.NumDimensions {
-		rules.Dimensions = append(rules.Dimensions, d)
-	}
-	a, exemptions := NewArrivals(&rules), []Exemption{{Aspects: Dimensions, ToArrival: (*Arrivals).overrulesReplacingScan}}
-	return rules.Lifecycle.LongestProtection() > 0 && slices.ContainsFunc(events, func(e *model.Event) bool {
-		return a.Add(Arrival{Event: e, StreamTime: model.None}, Dimensions, exemptions) != nil
-	})
 }
 
 // needsReplacedValue reports whether an earlier delivery needs a value that was replaced before e ended that delivery.

@@ -20,6 +20,10 @@ const (
 	Stays
 	Report // the closed deliveries that the summaries give
 
+	// RowValues are the order ID and the fields that can be dimensions, in the properties that compare single rows.
+	// Their ties are not generated, or are left out by [ModelCoverage].
+	RowValues
+
 	Counts = Status | Promises | Dimensions | Since
 )
 
@@ -129,7 +133,7 @@ func exemptionsOfForgetting() []Exemption {
 			Example: events(event("DELIVERED", 0), event("DELIVERED", 800)),
 		},
 		{
-			Name: "scan before the closing that overrules it", Aspects: Dimensions, ToArrival: (*Arrivals).overrulesReplacingScan,
+			Name: "scan before the closing that overrules it", Aspects: Dimensions | RowValues, ToArrival: (*Arrivals).overrulesReplacingScan,
 			Example: Example{Profile: "protect: {DELIVERED: 6h}", Events: []model.Event{
 				event("PICKED_UP", 0, in("north")), event("DELIVERING", 2, in("south")), event("DELIVERED", 1),
 			}},

@@ -211,9 +211,9 @@ func withoutExemptRegions(s *counting.Settings, log []model.Event) []model.Event
 	for i := range log {
 		byID[log[i].DeliveryID] = append(byID[log[i].DeliveryID], &log[i])
 	}
-	for _, events := range byID {
+	for id, events := range byID {
 		for forgotten := range events { // the endings of this test expire soon
-			if processorstest.ScanArrivesBeforeItsClosing(rules, events[forgotten:]) {
+			if processorstest.ExemptRowValues(rules, events[forgotten:])[id] {
 				for _, e := range events {
 					e.Dimensions[model.Region] = ""
 				}

@@ -11,7 +11,6 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/stored"
 	"deliverystat/counting"
-	"deliverystat/counting/countingtest"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
@@ -71,7 +70,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 		s := settingsOf(rules)
 		reference := referencemodel.New(rules)
 		x := audit.NewExplanation(s, d, "d0")
-		coverage, isExact := countingtest.ModelCoverage{}, true
+		coverage, isExact := processorstest.ModelCoverage{}, true
 		var events []*model.Event
 		for i, r := range records {
 			rec := processorstest.LogRecord{Record: r}
@@ -82,10 +81,10 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			}
 			entry := processorstest.Entry(d, &rec, false)
 			isExact = isExact && (r.Key != "d0" || coverage.Admit(reference, entry))
-			if r.Key == "d0" && entry.Event != nil {
+			verdict := reference.Apply(entry)
+			if r.Key == "d0" && entry.Event != nil && verdict.Result != referencemodel.DeadLetter {
 				events = append(events, entry.Event)
 			}
-			verdict := reference.Apply(entry)
 			said := len(x.Steps)
 			x.Record(int64(i), &input.Record{Key: r.Key, Value: r.Value, Headers: rec.Headers, Timestamp: r.Timestamp.UnixNano()}, false)
 
@@ -95,7 +94,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			if got = referencemodel.Modelled(got); reference.Recalled("d0") {
 				want, got = rules.Counted(want), rules.Counted(got)
 			}
-			if want.Dimensions != got.Dimensions && processorstest.ScanArrivesBeforeItsClosing(rules, events) {
+			if want.Dimensions != got.Dimensions && processorstest.ExemptRowValues(rules, events)["d0"] {
 				want.Dimensions = got.Dimensions
 			}
 			if !isExact && got.RawStatus == "" { // a row keeps it only for the event that was the latest so far

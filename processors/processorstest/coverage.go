@@ -1,4 +1,4 @@
-package countingtest
+package processorstest
 
 import (
 	"slices"
@@ -33,8 +33,66 @@ func (c *ModelCoverage) Admit(m *referencemodel.Model, entry referencemodel.Entr
 	}) {
 		return false
 	}
+	if ExemptRowValues(m.Rules, pointersTo(withEvent(c.admitted[e.DeliveryID], e)))[e.DeliveryID] {
+		return false
+	}
 	c.admitted[e.DeliveryID] = append(c.admitted[e.DeliveryID], *e)
 	return true
+}
+
+// ExemptRowValues returns the IDs to which an exemption for [RowValues] applies in any of some orders of arrival.
+func ExemptRowValues(rules referencemodel.Rules, orders ...[]*model.Event) map[string]bool {
+	rules.Dimensions = nil
+	for d := range model.NumDimensions {
+		rules.Dimensions = append(rules.Dimensions, d)
+	}
+	exempt := map[string]bool{}
+	if rules.Lifecycle.LongestProtection() == 0 { // only such rules have an exemption, and the model is slow
+		return exempt
+	}
+	exemptions := Exemptions()
+	for _, events := range orders {
+		ids := map[string]*Arrivals{}
+		for _, e := range events {
+			if ids[e.DeliveryID] == nil {
+				ids[e.DeliveryID] = NewArrivals(&rules)
+			}
+			if ids[e.DeliveryID].Add(Arrival{Event: numbered(&rules, *e), StreamTime: model.None}, RowValues, exemptions) != nil {
+				exempt[e.DeliveryID] = true
+			}
+		}
+	}
+	return exempt
+}
+
+// numbered gives e a sequence, without which the reference model may reject it. A row orders such an event before all others.
+func numbered(rules *referencemodel.Rules, e model.Event) *model.Event {
+	if !rules.BySequence {
+		return &e
+	}
+	if e.Sequenced {
+		e.Sequence++
+	} else {
+		e.Sequence, e.Sequenced = 0, true
+	}
+	return &e
+}
+
+func pointersTo(events []model.Event) (all []*model.Event) {
+	for i := range events {
+		all = append(all, &events[i])
+	}
+	return all
+}
+
+// EventsOf returns the events among some entries.
+func EventsOf(entries []referencemodel.Entry) (events []*model.Event) {
+	for _, entry := range entries {
+		if entry.Event != nil {
+			events = append(events, entry.Event)
+		}
+	}
+	return events
 }
 
 // Unambiguous returns the events that a history orders as the events themselves are ordered.
