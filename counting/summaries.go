@@ -72,11 +72,10 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 // MayBeForgotten reports whether e may repeat an event of an earlier delivery, whose ending this one has replaced. ending
 // may be nil. A summary with e would replace that of the forgotten delivery, and lack its values.
 //
-// Example, with an allowed lateness of one hour: the ending begins with CREATED at 12:00. An event of 10:30 may be a
+// Example, with an allowed lateness of one hour: the evicted delivery has opened at 12:00. An event of 10:30 may be a
 // repeat, and one of 11:30 may not.
 func (s *Settings) MayBeForgotten(e *model.Event, ending *model.Row) bool {
-	z := Summarizer{history: history{settings: s}}
-	return ending != nil && AddDuration(e.OccurredAt, s.Lateness) < z.oldestEvent(ending)
+	return ending != nil && AddDuration(e.OccurredAt, s.Lateness) < ending.OpenedAt()
 }
 
 func (c *Change) forced() bool { return c.Replacement != nil && c.Replacement.Summarize }

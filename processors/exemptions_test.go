@@ -66,6 +66,10 @@ func checkAspects(t failer, sc scenario) {
 	}
 	r := newRehearsal(t, sc, paths{})
 	r.play()
+	for id, got := range r.stages[0].deliveries() {
+		want, _ := r.reference.Delivery(id)
+		require.Equal(t, want.ScheduleTimes, got.ScheduleTimes, id)
+	}
 	if sc.aspects&processorstest.Stays == 0 {
 		return
 	}

@@ -88,8 +88,10 @@ func TestARepeatOfAForgottenDeliveryLeavesItsSummary(t *testing.T) {
 		"RETURNED":  {"DELIVERED 0-1 north Kim", "RETURNED 100-120 south Lee"},
 	} {
 		comesBack := wire("a", status, 120*hour, courierMember, "Lee")
+		absorbed := wire("a", "CANCELLED", -48*hour) // so the ending has an event before all others
 		for _, again := range permutations(first) {
-			f := newFirstStage(t, reportSettings(), slices.Concat(first, second, arrivingAt(130*hour, append([]fakeRecord{comesBack}, again...)))...)
+			late := append([]fakeRecord{absorbed, comesBack}, again...)
+			f := newFirstStage(t, reportSettings(), slices.Concat(first, second, arrivingAt(130*hour, late))...)
 			f.assign()
 			f.drain()
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math/big"
 	"slices"
 	"testing"
 	"time"
@@ -152,7 +153,7 @@ func summaryOf(reference *referencemodel.Unbounded, d model.Delivery) codecs.Sum
 		judgedAt = d.ClosedAt
 	}
 	if d.FirstPromisedBy != 0 && judgedAt != 0 {
-		s.DelaySeconds = new(time.Duration(judgedAt - d.FirstPromisedBy).Seconds())
+		s.DelaySeconds = new(secondsOf(judgedAt - d.FirstPromisedBy))
 	}
 	total := map[model.Status]float64{}
 	for i, stay := range stays {
@@ -160,7 +161,7 @@ func summaryOf(reference *referencemodel.Unbounded, d model.Delivery) codecs.Sum
 		if i+1 < len(stays) {
 			end = stays[i+1].Since
 		}
-		seconds := time.Duration(end - stay.Since).Seconds()
+		seconds := secondsOf(end - stay.Since)
 		s.Stays, total[stay.Status] = append(s.Stays, codecs.SummaryStay{Status: l.Name(stay.Status), Since: instant(stay.Since), Seconds: &seconds}), total[stay.Status]+seconds
 	}
 	for _, t := range d.Timeline {
@@ -168,13 +169,19 @@ func summaryOf(reference *referencemodel.Unbounded, d model.Delivery) codecs.Sum
 	}
 	slices.SortStableFunc(s.Timeline, func(a, b codecs.Stay) int { return a.First.Compare(b.First) })
 	s.OpenedAt = s.Timeline[0].First
-	s.DurationSeconds = new(s.ClosedAt.Sub(s.OpenedAt).Seconds())
+	s.DurationSeconds = new(secondsOf(d.ClosedAt - s.OpenedAt.UnixNano()))
 	if !(&model.Row{Timeline: d.Timeline}).Interleaved() && slices.EqualFunc(s.Timeline, s.Stays, func(t codecs.Stay, stay codecs.SummaryStay) bool {
 		return t.Status == stay.Status && t.First.Equal(stay.Since)
 	}) {
 		s.Stays = nil
 	}
 	return s
+}
+
+// secondsOf rounds only once, as a reader of the JSON does. Duration.Seconds rounds twice.
+func secondsOf(nanoseconds int64) float64 {
+	seconds, _ := big.NewRat(nanoseconds, int64(time.Second)).Float64()
+	return seconds
 }
 
 // paths counts how often the scenarios have reached each case.

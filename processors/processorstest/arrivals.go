@@ -22,7 +22,7 @@ type Arrivals struct {
 	dropped      []model.Event           // those whose sequences a row may have dropped
 	replaced     []value                 // the values that a row may have dropped for later ones
 	evictedUntil int64                   // the last event time of the latest delivery that may have been evicted
-	evictedFrom  int64                   // the latest time at which an ending of the ID may have begun
+	evictedFrom  int64                   // the latest opening of a delivery that may have been evicted
 	current      referencemodel.Reported // zero unless the current delivery is closed
 	isEnding     bool                    // the current delivery may be evicted
 }
@@ -46,7 +46,7 @@ func (a *Arrivals) Add(next Arrival, aspects Aspects, exemptions []Exemption) *E
 	was, closed := a.closed()
 	if with.isEnding = closed && (a.isEnding || with.isDue(&was)); with.isEnding {
 		with.evictedUntil = max(with.evictedUntil, was.LastAt)
-		with.evictedFrom = max(with.evictedFrom, with.firstRemembered())
+		with.evictedFrom = max(with.evictedFrom, with.openingOf(with.known), with.openingOf(with.remembered()))
 	}
 	exemptionFor := func(e *model.Event) int {
 		return slices.IndexFunc(exemptions, func(x Exemption) bool {
@@ -148,14 +148,13 @@ func (a *Arrivals) remembered() []model.Event {
 	return a.kept
 }
 
-// firstRemembered returns the time of the first event that an ending is sure to have.
-func (a *Arrivals) firstRemembered() int64 {
-	remembered := a.remembered()
-	if len(remembered) == 0 {
+// openingOf returns the first event time of the latest delivery, or model.None.
+func (a *Arrivals) openingOf(events []model.Event) int64 {
+	d := deliveryOf(a.rules, events)
+	if len(d.Timeline) == 0 {
 		return model.None
 	}
-	counted := modelOf(a.rules, remembered).Events(remembered[0].DeliveryID)
-	return slices.MinFunc(counted, func(x, y model.Event) int { return cmp.Compare(x.OccurredAt, y.OccurredAt) }).OccurredAt
+	return firstTime(&d)
 }
 
 // starts returns the events that start another delivery. An event that yields starts none.

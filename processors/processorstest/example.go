@@ -49,6 +49,10 @@ func sequence(n int64) func(*model.Event) {
 	return func(e *model.Event) { e.Sequence, e.Sequenced = n, true }
 }
 
+func promisedBy(hour int) func(*model.Event) {
+	return func(e *model.Event) { e.PromisedBy = Start.Add(time.Duration(hour) * time.Hour).UnixNano() }
+}
+
 func withID(id string) func(*model.Event) { return func(e *model.Event) { e.EventID = id } }
 
 func withCourier(e *model.Event) { e.Attributes = attr.Of(attr.Value{Name: "courier", Text: "Kim"}) }

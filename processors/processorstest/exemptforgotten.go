@@ -52,14 +52,15 @@ func (a *Arrivals) changesForgottenDelivery(e *model.Event) bool {
 	})
 }
 
-// looksForgotten reports whether e precedes an ending by more than the allowed lateness, and changes the report although it
-// leaves the closing of the delivery that has come back.
+// looksForgotten reports whether e precedes an evicted delivery by more than the allowed lateness, and changes the report
+// although it leaves the current closing. While the ID has only an ending, needsEvictedValues applies instead.
 func (a *Arrivals) looksForgotten(e *model.Event) bool {
 	if a.rereading || after(e.OccurredAt, a.rules.Lateness) >= a.evictedFrom || slices.Contains(a.known, *e) {
 		return false
 	}
 	all := withEvent(a.known, e)
-	return !a.isEnding && !a.sameReport(a.report(a.known), a.report(all))
+	was, is := deliveryOf(a.rules, a.known), deliveryOf(a.rules, all)
+	return !a.isEnding && was.ClosedAt == is.ClosedAt && !a.sameReport(a.report(a.known), a.report(all))
 }
 
 func (a *Arrivals) statesEarlyClosing(e *model.Event) bool {
@@ -230,6 +231,15 @@ func (a *Arrivals) overrulesReplacingScan(e *model.Event) bool {
 	}
 	all, kept := a.withoutReplaced(e)
 	return deliveryOf(a.rules, all).Dimensions != deliveryOf(a.rules, kept).Dimensions
+}
+
+// needsDroppedPromise reports whether the first promise of the current delivery is one that was dropped between two equal ones.
+func (a *Arrivals) needsDroppedPromise(e *model.Event) bool {
+	if len(a.replaced) == 0 || a.rereading {
+		return false
+	}
+	all, kept := a.withoutReplaced(e)
+	return len(a.starts(all)) > 0 && deliveryOf(a.rules, all).FirstPromisedBy != deliveryOf(a.rules, kept).FirstPromisedBy
 }
 
 // needsReplacedValue reports whether an earlier delivery needs a value that was replaced before e ended that delivery.

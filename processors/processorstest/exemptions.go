@@ -139,6 +139,13 @@ func exemptionsOfForgetting() []Exemption {
 			}},
 		},
 		{
+			Name: "promise that two deliveries share", Aspects: Promises, ToArrival: (*Arrivals).needsDroppedPromise,
+			Example: events(
+				event("CREATED", 0, promisedBy(40)), event("CREATED", 30, promisedBy(40)), event("PICKED_UP", 32, promisedBy(40)),
+				event("ASSIGNED", 31, promisedBy(50)), event("CANCELLED", 1),
+			),
+		},
+		{
 			Name: "counts that need a forgotten delivery", Aspects: Counts, ToArrival: (*Arrivals).needsForgottenDelivery,
 			Example: events(
 				event("CANCELLED", 1), event("CREATED", 100), event("DELIVERED", 101), tick(130),
