@@ -34,7 +34,8 @@ func (h *history) keepCandidates(events []model.OrderKey, starts []int64) {
 				return false
 			}
 			later := h.orderTime(&other.by)
-			return later >= at && !h.mayEndBetween(at, later, starts)
+			outranks := len(overruled) == 0 || h.compareRanked(other.by, a.by) >= 0 // also in a new delivery, where no event is overruled
+			return later >= at && outranks && !h.mayEndBetween(at, later, starts)
 		}
 		if !slices.ContainsFunc(kept, replaces) {
 			kept = append(kept, a)
