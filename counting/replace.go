@@ -51,15 +51,10 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		return r.changeOnlyAttributes(s, row, known)
 	}
 	h := &history{settings: s}
-	losesEvent := false // also if the event belongs to an earlier delivery of the ID
+	losesEvent := false
 	if known != nil {
 		h.addRow(known)
-		retracted := h.retract(r.Retract)
-		isLeftOut := func(e model.OrderKey) bool { return !r.adds(&e) }
-		losesEvent = slices.ContainsFunc(retracted, isLeftOut)
-		if len(h.events) > 0 && !slices.ContainsFunc(h.events, isLeftOut) {
-			h.partial = 0 // r has all known events, and so the events between them too
-		}
+		losesEvent = h.applyRetraction(r)
 	}
 	if isRight && !losesEvent { // a wrong step in an ending would decide what a late closing does
 		return r.changeOnlyAttributes(s, row, known)
@@ -84,10 +79,38 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 	return next, true
 }
 
+// applyRetraction removes the events that r retracts. It reports whether r fails to add one of them again, or one of
+// their values. That includes what no row shows, because a late event can bring it to light.
+func (h *history) applyRetraction(r *Replacement) (losesEvent bool) {
+	values, promises := slices.Clone(h.dimensions), slices.Clone(h.schedule)
+	retracted := h.retract(r.Retract)
+	isLeftOut := func(e model.OrderKey) bool { return !r.adds(&e) }
+	if len(h.events) > 0 && !slices.ContainsFunc(h.events, isLeftOut) {
+		h.partial = 0 // r has all known events, and so the events between them too
+	}
+	losesValue := func(a carried) bool { return !slices.Contains(h.dimensions, a) && !r.addsValue(&a) }
+	losesPromise := func(e model.Scheduled) bool { return !slices.Contains(h.schedule, e) && !r.addsTimes(&e) }
+	return slices.ContainsFunc(retracted, isLeftOut) || slices.ContainsFunc(values, losesValue) || slices.ContainsFunc(promises, losesPromise)
+}
+
 // adds reports whether r adds an event with the time and the status of e.
 func (r *Replacement) adds(e *model.OrderKey) bool {
 	return slices.ContainsFunc(r.Add, func(added model.Event) bool {
 		return added.OccurredAt == e.OccurredAt && added.Status == e.Status
+	})
+}
+
+// addsValue reports whether r adds a value of a dimension at the time at which an event has carried it.
+func (r *Replacement) addsValue(a *carried) bool {
+	return slices.ContainsFunc(r.Add, func(added model.Event) bool {
+		return added.OccurredAt == a.by.OccurredAt && added.Dimensions[a.dimension] == a.value
+	})
+}
+
+// addsTimes is addsValue for a promise and a start.
+func (r *Replacement) addsTimes(e *model.Scheduled) bool {
+	return slices.ContainsFunc(r.Add, func(added model.Event) bool {
+		return added.OccurredAt == e.OccurredAt && added.PromisedBy == e.PromisedBy && added.StartsAt == e.StartsAt
 	})
 }
 

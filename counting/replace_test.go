@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
 	"deliverystat/model"
 	"deliverystat/processors/processorstest"
 )
@@ -56,5 +57,27 @@ func TestAReplacementAddsAnOutrankedEventToAnEvictedDelivery(t *testing.T) {
 		require.Contains(t, reused.Timeline, model.StatusTimes{Status: c.added.Status, First: sec(20), Last: sec(20)}, name)
 		_, changed = s.Replace(nil, row, r, at)
 		require.False(t, changed, "%s is added again", name)
+	}
+}
+
+// The final status outranks the scan, until a late first status starts a new delivery.
+func TestAReplacementTakesBackAValueThatNoRowShowsYet(t *testing.T) {
+	s, at := rememberingSettings(), counting.NewStreamTime()
+	s.Lifecycle = processorstest.LifecycleOf("final: [DELIVERED]")
+	promise := func(second float64) countingtest.Change { return func(e *model.Event) { e.PromisedBy = sec(second) } }
+	closing, scan := event("DELIVERED", 0, region("north"), promise(1)), event("PICKED_UP", 20, region("south"), promise(50))
+	last := event("DELIVERING", 21, promise(60))
+	r := &counting.Replacement{Retract: []int64{sec(20)}, Add: []model.Event{*closing, *scan, *last}}
+	for _, misread := range []*model.Event{event("PICKED_UP", 20, region("nowhere"), promise(50)), event("PICKED_UP", 20, region("south"), promise(40))} {
+		stored := fold(s, closing, misread, last)
+		for _, rowAndEnding := range [][2]*model.Row{{stored, nil}, {nil, stored}} {
+			row, _ := s.Replace(rowAndEnding[0], rowAndEnding[1], r, at)
+
+			reused := s.Merge(row, event("CREATED", 10), at).Row
+			require.Equal(t, "south", reused.Dimensions[model.Region].Value)
+			require.Equal(t, sec(50), reused.Schedule.Times().FirstPromisedBy)
+			_, changedAgain := s.Replace(row, nil, r, at)
+			require.False(t, changedAgain)
+		}
 	}
 }
