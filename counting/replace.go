@@ -114,13 +114,14 @@ func (r *Replacement) addsTimes(e *model.Scheduled) bool {
 	})
 }
 
-// drops reports whether r, which may be nil, retracts a delivery and adds no event before the time oldest.
+// drops reports whether r, which may be nil, retracts a delivery and adds no event before the time oldest. A delete
+// or a correction there may yield, and is then no sign of a delivery.
 func (r *Replacement) drops(delivery *model.Row, oldest int64) bool {
 	if r == nil {
 		return false
 	}
 	_, retracted := slices.BinarySearch(r.Retract, delivery.OpenedAt())
-	return retracted && !slices.ContainsFunc(r.Add, func(e model.Event) bool { return e.OccurredAt < oldest })
+	return retracted && !slices.ContainsFunc(r.Add, func(e model.Event) bool { return e.OccurredAt < oldest && !isKept(e.Correction) })
 }
 
 // withAddedEvents returns row, which may be nil, after the events that r adds.

@@ -74,6 +74,23 @@ func TestASummaryWhoseStatedClosingPrecedesAllEventsIsCanceled(t *testing.T) {
 	require.Len(t, processorstest.Standing(r.stages[0].decodedSummaries()["d"], r.scenario.settings.Lateness), 1)
 }
 
+// The delete precedes all events of the right reading, and yields to them.
+func TestAReplacementThatMovesADeliveryPastADeleteCancelsItsSummary(t *testing.T) {
+	delivered := func(hour int) model.Event {
+		return model.Event{DeliveryID: "d", Status: status("DELIVERED"), OccurredAt: processorstest.Start.Add(time.Duration(hour) * time.Hour).UnixNano()}
+	}
+	deleted := delivered(33)
+	deleted.Status, deleted.Correction = status("CANCELLED"), &model.Correction{
+		Kind: model.CorrectionDelete, By: "Debezium", Reason: "the row was deleted", AsOf: epochStart, DeletedRow: model.DeletedKey,
+	}
+	sc := scenarioOf(&processorstest.Exemption{Example: processorstest.Example{Events: []model.Event{deleted, delivered(0), delivered(40)}}})
+	sc.steps[2].misread = sc.steps[1].event
+
+	r := playReport(t, sc, paths{})
+
+	require.Len(t, processorstest.Standing(r.stages[0].decodedSummaries()["d"], sc.settings.Lateness), 1)
+}
+
 // This property leaves out no event, so it also has those that an ending absorbs.
 func TestNoSummaryIsReplacedByOneThatHasLostValues(t *testing.T) {
 	t.Parallel()
