@@ -142,7 +142,7 @@ func (a *Arrivals) remembered() []model.Event {
 		return a.kept
 	}
 	d := deliveryOf(a.rules, a.kept)
-	if d.Closed && d.ClosedAt+int64(a.rules.Lateness) < a.streamTime {
+	if d.Closed && after(d.ClosedAt, a.keeps(d.Status)) < a.streamTime {
 		return a.keptLast
 	}
 	return a.kept
@@ -175,11 +175,15 @@ func (a *Arrivals) closed() (_ referencemodel.Reported, closed bool) {
 
 // isDue reports whether stream time has passed the time at which a closed delivery is evicted.
 func (a *Arrivals) isDue(d *referencemodel.Reported) bool {
-	stays := a.rules.Lateness
-	if a.rules.Lifecycle.FailedAttempt(d.Status) {
-		stays = max(stays, min(cmp.Or(a.rules.AbandonAfter, a.rules.RememberEndings), a.rules.RememberEndings))
+	return after(d.LastAt, a.keeps(d.Status)) < a.streamTime
+}
+
+// keeps returns how long the row of a delivery with this outcome is sure to stay.
+func (a *Arrivals) keeps(outcome model.Status) time.Duration {
+	if !a.rules.Lifecycle.FailedAttempt(outcome) {
+		return a.rules.Lateness
 	}
-	return after(d.LastAt, stays) < a.streamTime
+	return max(a.rules.Lateness, min(cmp.Or(a.rules.AbandonAfter, a.rules.RememberEndings), a.rules.RememberEndings))
 }
 
 // sameClosing reports whether two deliveries have one outcome, and close at most the allowed lateness apart.
