@@ -60,6 +60,42 @@ func (s *Settings) SummaryLacksEvent(arrivals []InputEvent) bool {
 	return len(lacking) > 0
 }
 
+// EarlierSummaryMayLack reports whether an event has changed an earlier delivery of an ID, or has separated two deliveries,
+// since the last replacement. The table has then lacked the values for a new summary of the earlier one. arrivals are in the
+// order of the input.
+//
+// Example: FAILED at 10:00 has the courier Kim, and ASSIGNED at 13:00 replaces that by Lee. After a late CREATED at 12:00, the
+// failed delivery is one of its own again, and its summary has no courier.
+func (s *Settings) EarlierSummaryMayLack(arrivals []InputEvent) (lacks bool) {
+	if !s.mayReuseID(arrivals) {
+		return false
+	}
+	var row *model.Row
+	for _, a := range arrivals {
+		next := s.Merge(row, a.Event, NewStreamTime()).Row
+		switch {
+		case a.Replaced:
+			lacks = false
+		case row == nil, next == row:
+		case a.Event.OccurredAt < next.OpenedAt(), a.Event.OccurredAt <= MaxEventTime(row) && s.Restarts(row, next):
+			lacks = true
+		}
+		row = next
+	}
+	return lacks && s.Reused(row)
+}
+
+// mayReuseID saves the merges for the usual ID, which has no event long after a closing.
+func (s *Settings) mayReuseID(arrivals []InputEvent) bool {
+	firstClosing, last := int64(never), int64(model.None)
+	for _, a := range arrivals {
+		if last = max(last, a.Event.OccurredAt); s.Lifecycle.Terminal(a.Event.Status) {
+			firstClosing = min(firstClosing, a.Event.OccurredAt)
+		}
+	}
+	return AddDuration(firstClosing, s.Lateness) < last
+}
+
 // mayFollowEviction saves the merges for the usual delivery, whose events have all arrived before any eviction was due.
 func (s *Settings) mayFollowEviction(arrivals []InputEvent) bool {
 	due := int64(never)

@@ -11,6 +11,28 @@ import (
 	"deliverystat/model"
 )
 
+func TestWhenAnEarlierSummaryMayLackSomething(t *testing.T) {
+	s := &counting.Settings{Lifecycle: model.BuiltinLifecycle(), OrderBy: counting.ByEventTime, Lateness: 100 * time.Second}
+	opened, failed := counting.InputEvent{Event: event("CREATED", 0)}, counting.InputEvent{Event: event("FAILED", 20)}
+	created, assigned := counting.InputEvent{Event: event("CREATED", 300)}, counting.InputEvent{Event: event("ASSIGNED", 310)}
+	delivered, replaced := counting.InputEvent{Event: event("DELIVERED", 20)}, counting.InputEvent{Event: created.Event, Replaced: true}
+	for name, c := range map[string]struct {
+		arrivals []counting.InputEvent
+		lacks    bool
+	}{
+		"in order":                        {[]counting.InputEvent{opened, failed, created, assigned}, false},
+		"a duplicate":                     {[]counting.InputEvent{opened, failed, created, opened}, false},
+		"a second attempt":                {[]counting.InputEvent{failed, assigned, opened}, false},
+		"disorder within the later one":   {[]counting.InputEvent{delivered, assigned, created}, false},
+		"a late start separates the two":  {[]counting.InputEvent{failed, assigned, created}, true},
+		"a late closing does":             {[]counting.InputEvent{opened, created, failed}, true},
+		"a late event of the earlier one": {[]counting.InputEvent{failed, created, opened}, true},
+		"a replacement has followed":      {[]counting.InputEvent{failed, assigned, created, replaced}, false},
+	} {
+		require.Equal(t, c.lacks, s.EarlierSummaryMayLack(c.arrivals), name)
+	}
+}
+
 // The allowed lateness is 100 seconds.
 func TestWhenASummaryLacksALateEvent(t *testing.T) {
 	s := &counting.Settings{Lifecycle: model.BuiltinLifecycle(), OrderBy: counting.ByEventTime, Lateness: 100 * time.Second}

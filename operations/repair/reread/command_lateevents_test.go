@@ -1,6 +1,8 @@
 package reread_test
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -9,8 +11,11 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/clitest"
+	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
+	"deliverystat/processors/processorstest"
 )
 
 // lastSummary returns some fields of the last summary of a delivery.
@@ -45,6 +50,75 @@ func TestRereadRestoresASummaryThatLacksALateStep(t *testing.T) {
 	require.Equal(t, `"Kim"`, s.lastSummary("late", "attributes.courier"))
 	require.Contains(t, s.lastSummary("late", "@this"), "ASSIGNED")
 	require.Contains(t, s.reread().Stdout, "published 0 events")
+}
+
+// report returns the outcome, the courier and the duration in minutes of each delivery of an ID, by the manual's rule.
+func (s *shop) report(id string) (lines []string) {
+	s.t.Helper()
+	var all []codecs.Summary
+	for _, r := range s.records("delivery-summaries") {
+		if string(r.Key) == id {
+			all = append(all, codecs.Summary{})
+			require.NoError(s.t, codecs.ReadSummary(r.Value, &all[len(all)-1]))
+		}
+	}
+	for _, d := range processorstest.Standing(all, clitest.Day) {
+		lines = append(lines, fmt.Sprintf("%s %s %.0f", d.Outcome, d.Attributes["courier"], d.ClosedAt.Sub(d.OpenedAt).Minutes()))
+	}
+	return lines
+}
+
+// newShopWithReusedIDs has two IDs that were used again after two days. A late event has changed their first deliveries.
+func newShopWithReusedIDs(t *testing.T) *shop {
+	t.Helper()
+	const first, second = 2 * clitest.Day, time.Hour
+	s := newEvictingShop(t, courierByName)
+	clitest.SendTo(t, s.Address, "orders",
+		ridden("separated", "CREATED", first, "17", "Kim"), scan("separated", "FAILED", first-time.Hour),
+		ridden("moved", "CREATED", first, "17", "Kim"), scan("moved", "DELIVERED", first-8*time.Hour),
+		ridden("in order", "CREATED", first, "17", "Kim"), scan("in order", "FAILED", first-time.Hour),
+
+		ridden("separated", "ASSIGNED", second-time.Minute, "18", "Lee"), scan("separated", "CREATED", second),
+		ridden("moved", "CREATED", second, "18", "Lee"), scan("moved", "DELIVERED", first-2*time.Hour),
+		scan("in order", "CREATED", second), ridden("in order", "ASSIGNED", second-time.Minute, "18", "Lee"),
+	)
+	s.awaitState(4, 0)
+	return s
+}
+
+func TestRereadRestoresTheEarlierSummariesOfAReusedID(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := newShopWithReusedIDs(t)
+
+	got := s.reread()
+
+	require.Contains(t, got.Stdout, "corrected 2 deliveries")
+	require.Equal(t, []string{"FAILED Kim 60"}, s.report("separated"))
+	require.Equal(t, []string{"DELIVERED Kim 120"}, s.report("moved"))
+	require.Equal(t, "Lee", s.DeliveryField(t, "separated", "attributes.courier"))
+	require.Contains(t, s.reread().Stdout, "published 0 events")
+}
+
+func TestRereadLeavesAnEarlierSummaryIfKafkaHasDeletedItsFirstEvent(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := newShopWithReusedIDs(t)
+	admin, err := sarama.NewClusterAdminFromClient(s.client)
+	require.NoError(t, err)
+	require.NoError(t, admin.DeleteRecords("orders", map[int32]int64{0: 3}))
+	require.NoError(t, admin.DeleteRecords("delivery-events", map[int32]int64{0: s.offsetOf("moved") + 1}))
+
+	got := s.reread()
+
+	require.Contains(t, got.Stdout, "left the outdated summaries of 1 delivery")
+	require.Equal(t, []string{"DELIVERED Kim 480"}, s.report("moved"))
+}
+
+// offsetOf returns the offset of the first event of a delivery in the input.
+func (s *shop) offsetOf(id string) int64 {
+	all := s.records("delivery-events")
+	return all[slices.IndexFunc(all, func(r *kafka.Record) bool { return string(r.Key) == id })].Offset
 }
 
 // newShopWithLateCopy has a partition that is current, so nothing pauses when the copy of an old event arrives.

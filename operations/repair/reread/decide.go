@@ -270,6 +270,9 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 	if row == nil && ending != nil && s.whole {
 		c.restoreSummary(&x, d, ending, at)
 	}
+	if x.before != nil && s.whole {
+		c.restoreEarlierSummaries(&x, d, row, ending, at)
+	}
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	if !x.changed || x.before == nil || x.after == nil {
 		return x, nil

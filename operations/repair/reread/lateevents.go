@@ -16,6 +16,7 @@ import (
 
 // This file restores the summaries that lack an event which has come after the eviction. The ending of such a delivery
 // looks right, so the run follows stream time through the input, and notes for each event what was evicted by then.
+// The order of the input also shows which earlier deliveries of a reused ID a late event has changed.
 
 // arrival is the state of its partition at which an event was counted. The zero value means that it was not.
 type arrival struct {
@@ -94,11 +95,26 @@ func (c *collection) restoreSummary(x *decision, d *delivery, ending *model.Row,
 	}
 	hasOpening := slices.ContainsFunc(arrivals, func(a counting.InputEvent) bool { return a.Event.OccurredAt <= ending.OpenedAt() })
 	switch {
-	case !hasOpening || !x.hasAllEvents(c.settings, ending, at):
+	case !hasOpening || !x.hasAllEvents(c.settings, nil, ending, at):
 		x.staleSummary = true
 	case lacksEvent:
 		x.Summarize = true
 	}
+}
+
+// restoreEarlierSummaries asks for new summaries of a reused ID if a late event has left an earlier one outdated, or without
+// its values. row or ending may be nil.
+func (c *collection) restoreEarlierSummaries(x *decision, d *delivery, row, ending *model.Row, at counting.StreamTime) {
+	if x.Summarize || !c.settings.EarlierSummaryMayLack(d.arrivals()) {
+		return
+	}
+	// The table may have forgotten the first delivery, so only its first status shows that Kafka has all its events. Of the
+	// repaired attributes, only the latest are known, so a summary from the events could undo an earlier repair.
+	opens := func(e model.Event) bool {
+		return e.Status == c.settings.Lifecycle.First() && e.OccurredAt == x.Add[0].OccurredAt
+	}
+	x.Summarize = slices.ContainsFunc(x.Add, opens) && d.repairs == "" && x.hasAllEvents(c.settings, row, ending, at)
+	x.staleSummary = x.staleSummary || !x.Summarize
 }
 
 // mayHaveLateCopy reports whether d has an event within the offsets of the warning summaries_incomplete.

@@ -75,7 +75,7 @@ func (r *Report) Print(out *terminal.Printer, next string) {
 		t.printLeftOut(out, r.Earliest.Format(time.RFC3339))
 	}
 	if r.StaleSummaries > 0 {
-		out.Line("left the outdated summaries of %s, because Kafka has deleted some of their events",
+		out.Line("left the outdated summaries of %s, because new ones could lack values, as when Kafka has deleted some of their events",
 			humanize.Count(r.StaleSummaries, "delivery"))
 	}
 	if r.Settled.Rejected > 0 {
