@@ -34,7 +34,8 @@ func (h *history) keepCandidates(events []model.OrderKey, starts []int64) {
 				return false
 			}
 			later := h.orderTime(&other.by)
-			outranks := len(overruled) == 0 || h.compareRanked(other.by, a.by) >= 0 // also in a new delivery, where no event is overruled
+			// A late closing can move both events into a new delivery, in which neither is overruled.
+			outranks := len(overruled) == 0 || h.compareRanked(other.by, a.by) >= 0
 			return later >= at && outranks && !h.mayEndBetween(at, later, starts)
 		}
 		if !slices.ContainsFunc(kept, replaces) {

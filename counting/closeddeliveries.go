@@ -55,8 +55,10 @@ func (s *Settings) addAttributesOfEarlier(earlier, row *model.Row, r *Replacemen
 	values := slices.Collect(attr.Stored(row.Attributes))
 	displaced = slices.ContainsFunc(values, isLater)
 	earlier.Attributes = attr.Of(slices.DeleteFunc(values, isLater)...)
-	opens := func(e model.Event) bool { return e.OccurredAt == earlier.OpenedAt() }
-	if !displaced || r == nil || !slices.ContainsFunc(r.Add, opens) {
+	isLeftOut := func(t model.StatusTimes) bool {
+		return !r.adds(&model.OrderKey{OccurredAt: t.First, Status: t.Status}) || !r.adds(&model.OrderKey{OccurredAt: t.Last, Status: t.Status})
+	}
+	if !displaced || r == nil || slices.ContainsFunc(earlier.Timeline, isLeftOut) {
 		return displaced
 	}
 	for i := range r.Add {

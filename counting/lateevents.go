@@ -18,7 +18,8 @@ type InputEvent struct {
 	StreamTime   int64
 	EvictsBefore int64 // as [Settings.EvictsBefore] at that place
 	Unheld       bool  // the partition may have had [MaxHeldRows]
-	Replaced     bool  // a replacement has added the event, so the other fields are unset
+	Replaced     bool  // a replacement has added the event, so the fields above are unset
+	Summarized   bool  // that replacement had [Replacement.Summarize]
 }
 
 // MaxHeldRows bounds the rows that a partition holds for old events to about 50 MB. The history of a new source can have
@@ -61,11 +62,11 @@ func (s *Settings) SummaryLacksEvent(arrivals []InputEvent) bool {
 }
 
 // EarlierSummaryMayLack reports whether an event has changed an earlier delivery of an ID, or has separated two deliveries,
-// since the last replacement. The table has then lacked the values for a new summary of the earlier one. arrivals are in the
-// order of the input.
+// since a replacement has last asked for new summaries. The table has then lacked the values for a new summary of the
+// earlier delivery. arrivals are in the order of the input.
 //
-// Example: FAILED at 10:00 has the courier Kim, and ASSIGNED at 13:00 replaces that by Lee. After a late CREATED at 12:00, the
-// failed delivery is one of its own again, and its summary has no courier.
+// Example: FAILED at 10:00 has the courier Kim, and ASSIGNED at 13:00 replaces that by Lee. A late CREATED at 12:00
+// starts a second delivery, and the new summary of the failed one has no courier.
 func (s *Settings) EarlierSummaryMayLack(arrivals []InputEvent) (lacks bool) {
 	if !s.mayReuseID(arrivals) {
 		return false
@@ -74,15 +75,29 @@ func (s *Settings) EarlierSummaryMayLack(arrivals []InputEvent) (lacks bool) {
 	for _, a := range arrivals {
 		next := s.Merge(row, a.Event, NewStreamTime()).Row
 		switch {
-		case a.Replaced:
+		case a.Summarized:
 			lacks = false
-		case row == nil, next == row:
+		case a.Replaced, row == nil, next == row:
 		case a.Event.OccurredAt < next.OpenedAt(), a.Event.OccurredAt <= MaxEventTime(row) && s.Restarts(row, next):
 			lacks = true
 		}
 		row = next
 	}
 	return lacks && s.Reused(row)
+}
+
+// HasAllDeliveries reports whether r adds all events of the deliveries of an ID, as far as known shows that. known is the
+// row together with the ending. It may have forgotten a delivery, and only the first status then shows that r has its start.
+func (s *Settings) HasAllDeliveries(r *Replacement, known *model.Row) bool {
+	h := &history{settings: s}
+	h.addRow(known)
+	oldest := slices.MinFunc(h.events, compareEventTimes).OccurredAt
+	h.retract(r.Retract)
+	if len(r.Add) == 0 || slices.ContainsFunc(h.events, func(e model.OrderKey) bool { return !r.adds(&e) }) {
+		return false
+	}
+	first := r.Add[0].OccurredAt
+	return first >= oldest || r.adds(&model.OrderKey{OccurredAt: first, Status: s.Lifecycle.First()})
 }
 
 // mayReuseID saves the merges for the usual ID, which has no event long after a closing.

@@ -15,7 +15,8 @@ func TestWhenAnEarlierSummaryMayLackSomething(t *testing.T) {
 	s := &counting.Settings{Lifecycle: model.BuiltinLifecycle(), OrderBy: counting.ByEventTime, Lateness: 100 * time.Second}
 	opened, failed := counting.InputEvent{Event: event("CREATED", 0)}, counting.InputEvent{Event: event("FAILED", 20)}
 	created, assigned := counting.InputEvent{Event: event("CREATED", 300)}, counting.InputEvent{Event: event("ASSIGNED", 310)}
-	delivered, replaced := counting.InputEvent{Event: event("DELIVERED", 20)}, counting.InputEvent{Event: created.Event, Replaced: true}
+	delivered, replaced := counting.InputEvent{Event: event("DELIVERED", 20)}, counting.InputEvent{Event: opened.Event, Replaced: true}
+	summarized := counting.InputEvent{Event: created.Event, Replaced: true, Summarized: true}
 	for name, c := range map[string]struct {
 		arrivals []counting.InputEvent
 		lacks    bool
@@ -27,7 +28,9 @@ func TestWhenAnEarlierSummaryMayLackSomething(t *testing.T) {
 		"a late start separates the two":  {[]counting.InputEvent{failed, assigned, created}, true},
 		"a late closing does":             {[]counting.InputEvent{opened, created, failed}, true},
 		"a late event of the earlier one": {[]counting.InputEvent{failed, created, opened}, true},
-		"a replacement has followed":      {[]counting.InputEvent{failed, assigned, created, replaced}, false},
+		"new summaries have followed":     {[]counting.InputEvent{failed, assigned, created, summarized}, false},
+		"another replacement has":         {[]counting.InputEvent{failed, assigned, created, replaced}, true},
+		"a replacement adds an old event": {[]counting.InputEvent{failed, created, replaced}, false},
 	} {
 		require.Equal(t, c.lacks, s.EarlierSummaryMayLack(c.arrivals), name)
 	}
@@ -65,4 +68,30 @@ func TestWhenASummaryLacksALateEvent(t *testing.T) {
 	} {
 		require.Equal(t, c.lacks, s.SummaryLacksEvent(c.arrivals), name)
 	}
+}
+
+func TestWhenAReplacementHasAllDeliveries(t *testing.T) {
+	s := shortSettings()
+	opened, assigned, failed, reused := *event("CREATED", 0), *event("ASSIGNED", 1), *event("FAILED", 2), *event("CREATED", 300)
+	for name, c := range map[string]struct {
+		known []*model.Event
+		added []model.Event
+		want  bool
+	}{
+		"all that the row has":        {[]*model.Event{&assigned, &failed, &reused}, []model.Event{assigned, failed, reused}, true},
+		"a step has expired":          {[]*model.Event{&opened, &assigned, &failed, &reused}, []model.Event{opened, failed, reused}, false},
+		"a whole forgotten delivery":  {[]*model.Event{&reused}, []model.Event{opened, failed, reused}, true},
+		"the rest of a forgotten one": {[]*model.Event{&reused}, []model.Event{failed, reused}, false},
+	} {
+		require.Equal(t, c.want, s.HasAllDeliveries(&counting.Replacement{Add: c.added}, fold(s, c.known...)), name)
+	}
+}
+
+func TestWhenAnEventMayBeForgotten(t *testing.T) {
+	s := shortSettings()
+	ending := fold(s, event("CREATED", 300), event("DELIVERED", 310))
+
+	require.True(t, s.MayBeForgotten(event("ASSIGNED", 294), ending))
+	require.False(t, s.MayBeForgotten(event("ASSIGNED", 295), ending), "it is within the allowed lateness")
+	require.False(t, s.MayBeForgotten(event("ASSIGNED", 294), nil))
 }

@@ -41,7 +41,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		case row == nil:
 			return !r.Summarize && s.sameOutcome(ending, other)
 		}
-		resummarizes := r.Summarize && s.Has(Arrivals) // only other marks outdate the summary of a row
+		resummarizes := r.Summarize && s.Has(Arrivals) // a processor without that rule would ignore the request for a row
 		return !resummarizes && s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
 	}
 	// In the usual case, the stored row has no other events that r could retract.
@@ -51,12 +51,12 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		return r.changeOnlyAttributes(s, row, known)
 	}
 	h := &history{settings: s}
-	losesEvent := false
+	takesBack := false
 	if known != nil {
 		h.addRow(known)
-		losesEvent = h.applyRetraction(r)
+		takesBack = h.applyRetraction(r)
 	}
-	if isRight && !losesEvent { // a wrong step in an ending would decide what a late closing does
+	if isRight && !takesBack { // a wrong step in an ending would decide what a late closing does
 		return r.changeOnlyAttributes(s, row, known)
 	}
 	next = added
@@ -68,7 +68,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 			next = merged
 		}
 	}
-	if !losesEvent && isStored(next) && s.sameEarlierDeliveries(known, next, row == nil, at) {
+	if !takesBack && isStored(next) && s.sameEarlierDeliveries(known, next, row == nil, at) {
 		return r.changeOnlyAttributes(s, row, known)
 	}
 	if next != nil {
@@ -80,8 +80,8 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 }
 
 // applyRetraction removes the events that r retracts. It reports whether r fails to add one of them again, or one of
-// their values. That includes what no row shows, because a late event can bring it to light.
-func (h *history) applyRetraction(r *Replacement) (losesEvent bool) {
+// their values. That includes the values that no row shows, because a late event can make them count.
+func (h *history) applyRetraction(r *Replacement) (takesBack bool) {
 	values, promises := slices.Clone(h.dimensions), slices.Clone(h.schedule)
 	retracted := h.retract(r.Retract)
 	isLeftOut := func(e model.OrderKey) bool { return !r.adds(&e) }
@@ -205,18 +205,29 @@ func (s *Settings) sameOutcome(ending, b *model.Row) bool {
 	if !sameSpan || ending.Schedule.Times() != b.Schedule.Times() || ending.Corrections != b.Corrections {
 		return false
 	}
-	return s.sameDimensions(ending, b) && s.sameArrival(ending, b) && s.sameLaterEvents(ending, b)
+	return s.sameDimensions(ending, b) && s.sameArrival(ending, b) && s.sameKeptEvents(ending, b)
 }
 
-// sameLaterEvents reports whether two rows agree in their terminal events, and in the time of their last event. An ending
-// keeps those even if its closing outranks them, because a late event can start a delivery to which they belong.
+// sameKeptEvents reports whether two rows agree in the events that no ending omits: the terminal ones, the first live one, and
+// the last one. An ending keeps those even if its closing outranks them, because a late event can start a delivery to which
+// they belong.
 //
 // Example: CANCELLED at 10:00 is final, and outranks FAILED at 13:00. After a late CREATED at 12:00, the ID is FAILED.
-func (s *Settings) sameLaterEvents(a, b *model.Row) bool {
-	terminal := func(row *model.Row) []model.StatusTimes {
-		return slices.DeleteFunc(slices.Clone(row.Timeline), func(t model.StatusTimes) bool { return !s.Lifecycle.Terminal(t.Status) })
+func (s *Settings) sameKeptEvents(a, b *model.Row) bool {
+	kept := func(row *model.Row) (terminal []model.StatusTimes, firstLive int64) {
+		firstLive = never
+		for _, t := range row.Timeline {
+			if s.Lifecycle.Terminal(t.Status) {
+				terminal = append(terminal, t)
+			} else {
+				firstLive = min(firstLive, t.First)
+			}
+		}
+		return terminal, firstLive
 	}
-	return MaxEventTime(a) == MaxEventTime(b) && slices.Equal(terminal(a), terminal(b))
+	terminalOfA, liveOfA := kept(a)
+	terminalOfB, liveOfB := kept(b)
+	return MaxEventTime(a) == MaxEventTime(b) && liveOfA == liveOfB && slices.Equal(terminalOfA, terminalOfB)
 }
 
 // Reused reports whether row has an earlier delivery of its ID before the current one.

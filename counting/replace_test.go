@@ -46,6 +46,7 @@ func TestAReplacementAddsAnOutrankedEventToAnEvictedDelivery(t *testing.T) {
 	}{
 		"a scan":           {[]*model.Event{event("CANCELLED", 0)}, event("PICKED_UP", 20)},
 		"an outcome":       {[]*model.Event{event("CANCELLED", 0)}, event("FAILED", 20)},
+		"a first scan":     {[]*model.Event{event("CANCELLED", 0), event("PICKED_UP", 21)}, event("ASSIGNED", 20)},
 		"before the scans": {[]*model.Event{event("CANCELLED", 0), event("PICKED_UP", 21)}, event("FAILED", 20)},
 	} {
 		r := &counting.Replacement{Add: []model.Event{*c.evicted[0], *c.added}}
@@ -79,5 +80,21 @@ func TestAReplacementTakesBackAValueThatNoRowShowsYet(t *testing.T) {
 			_, changedAgain := s.Replace(row, nil, r, at)
 			require.False(t, changedAgain)
 		}
+	}
+}
+
+func TestAReplacementTakesBackAHiddenStartOrARepeatedValue(t *testing.T) {
+	s := rememberingSettings()
+	s.Lifecycle = processorstest.LifecycleOf("final: [DELIVERED]")
+	start := func(second float64) countingtest.Change { return func(e *model.Event) { e.StartsAt = sec(second) } }
+	closing, last := event("DELIVERED", 0, region("north"), start(1)), event("DELIVERING", 21, start(60))
+	r := &counting.Replacement{Retract: []int64{sec(20)}, Add: []model.Event{*closing, *event("PICKED_UP", 20, region("south"), start(50)), *last}}
+	for name, misread := range map[string]*model.Event{
+		"a start":                  event("PICKED_UP", 20, region("south"), start(40)),
+		"the value of the closing": event("PICKED_UP", 20, region("north"), start(50)),
+	} {
+		_, changed := s.Replace(fold(s, closing, misread, last), nil, r, counting.NewStreamTime())
+
+		require.True(t, changed, name)
 	}
 }

@@ -168,7 +168,7 @@ func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
 	case was.place != inHistory && is.place != inHistory:
 		return was.place == inRow && !was.Row.Withheld && s.sameSummary(was.Row, is.Row, is.Closing)
 	}
-	if was.Row.OpenedAt() != is.Row.OpenedAt() || was.Row.Schedule.Times() != is.Row.Schedule.Times() {
+	if s.openingOf(was.Summary) != s.openingOf(is.Summary) || was.Row.Schedule.Times() != is.Row.Schedule.Times() {
 		return false
 	}
 	if !s.sameArrival(was.Row, is.Row) {
@@ -205,9 +205,14 @@ func (s *Settings) retractionOf(outdated Summary) Summary {
 
 // cancels reports whether the opening of a summary, which may be zero, cancels an earlier summary with a closing.
 func (s *Settings) cancels(later Summary, closing model.Closing) bool {
+	return later.Row != nil && s.openingOf(later) <= AddDuration(closing.ClosedAt, s.Lateness)
+}
+
+// openingOf returns the opened_at of a summary. If a correction has stated the closing, the outcome began then, whatever
+// the times of its events are.
+func (s *Settings) openingOf(summary Summary) int64 {
 	var buffer [16]model.StatusTimes
-	return later.Row != nil &&
-		s.Lifecycle.SummaryTimeline(buffer[:0], later.Row, later.Closing)[0].First <= AddDuration(closing.ClosedAt, s.Lateness)
+	return s.Lifecycle.SummaryTimeline(buffer[:0], summary.Row, summary.Closing)[0].First
 }
 
 // gainsForgottenClosing reports whether a delivery that has come back from an ending now includes a closing from before

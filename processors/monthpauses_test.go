@@ -61,7 +61,8 @@ func (m *monthChecks) isInDoubtByChance(r monthRecord) bool {
 			follows := func(step companytest.Step) bool { return step.At.After(p.to) && step.At.Before(r.JudgedAt) }
 			return p.source == doubt.Source && r.writtenAt.After(p.from) && !slices.ContainsFunc(m.deliveries[r.DeliveryID].steps, follows)
 		}
-		if !slices.ContainsFunc(m.pauses, explains) {
+		isAboutPause := doubt.Type == warnings.SourceSilent || doubt.Type == warnings.SourceGap
+		if !isAboutPause || !slices.ContainsFunc(m.pauses, explains) {
 			return false
 		}
 	}

@@ -74,6 +74,25 @@ func TestASummaryWhoseStatedClosingPrecedesAllEventsIsCanceled(t *testing.T) {
 	require.Len(t, processorstest.Standing(r.stages[0].decodedSummaries()["d"], r.scenario.settings.Lateness), 1)
 }
 
+// The misread event has the outcome, which began at the stated closing. So only the right reading opens the delivery.
+func TestAReplacementMovesTheOpeningOfAnEarlierDeliveryWithAStatedClosing(t *testing.T) {
+	at := func(hour int) time.Time { return processorstest.Start.Add(time.Duration(hour) * time.Hour) }
+	event := func(name string, hour int) model.Event {
+		return model.Event{DeliveryID: "d", Status: status(name), OccurredAt: at(hour).UnixNano()}
+	}
+	closing, closedAt := event("DELIVERED", 10), epochStart.Add(10*time.Hour) // scenarioOf moves only the event times
+	closing.Correction = &model.Correction{Kind: model.CorrectionReconcile, By: "desk", Reason: "export", AsOf: closedAt, ClosedAt: closedAt}
+	events := []model.Event{event("DELIVERED", 0), event("DELIVERING", 5), closing, event("CREATED", 40), event("CREATED", 0)}
+	sc := scenarioOf(&processorstest.Exemption{Example: processorstest.Example{Events: events}})
+	sc.steps[4].misread = sc.steps[0].event
+
+	r := playReport(t, sc, paths{})
+
+	standing := processorstest.Standing(r.stages[0].decodedSummaries()["d"], sc.settings.Lateness)
+	require.Len(t, standing, 1)
+	require.Equal(t, 0, hourOf(standing[0].OpenedAt.UnixNano()))
+}
+
 // The delete precedes all events of the right reading, and yields to them.
 func TestAReplacementThatMovesADeliveryPastADeleteCancelsItsSummary(t *testing.T) {
 	delivered := func(hour int) model.Event {

@@ -499,7 +499,11 @@ func (r *rehearsal) nearbyClosings(f *firstStage, id string) (all []referencemod
 			continue
 		}
 		reference.Add(0, st.entry())
-		is, _ := reference.LastSummary(id)
+		var is referencemodel.Summary // of the last closed delivery, which a live one may follow
+		if closed := reference.Report(id); len(closed) > 0 {
+			last := closed[len(closed)-1]
+			is = referencemodel.Summary{Outcome: reference.Rules.Lifecycle.Name(last.Status), ClosedAt: last.ClosedAt}
+		}
 		if n := len(all); n > 0 && (is.Outcome != all[n-1].Outcome || time.Duration(is.ClosedAt-all[n-1].ClosedAt).Abs() > reference.Rules.Lateness) {
 			all = nil
 		}

@@ -199,6 +199,15 @@ func (a *Arrivals) report(events []model.Event) []referencemodel.Reported {
 	return modelOf(a.rules, events).Report(events[0].DeliveryID)
 }
 
+// reportNow is report at the current stream time, at which the latest delivery may be abandoned.
+func (a *Arrivals) reportNow(events []model.Event) []referencemodel.Reported {
+	if len(events) == 0 {
+		return nil
+	}
+	clock := model.Event{OccurredAt: a.streamTime, Sequenced: true}
+	return modelOf(a.rules, append(slices.Clip(events), clock)).Report(events[0].DeliveryID)
+}
+
 // sameReport reports whether two lists of closed deliveries agree in all that a [Report] compares.
 func (a *Arrivals) sameReport(x, y []referencemodel.Reported) bool {
 	return slices.EqualFunc(x, y, func(x, y referencemodel.Reported) bool { return LineOf(a.rules, x) == LineOf(a.rules, y) })

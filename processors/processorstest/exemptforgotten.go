@@ -60,7 +60,7 @@ func (a *Arrivals) looksForgotten(e *model.Event) bool {
 	}
 	all := withEvent(a.known, e)
 	was, is := deliveryOf(a.rules, a.known), deliveryOf(a.rules, all)
-	return !a.isEnding && was.ClosedAt == is.ClosedAt && !a.sameReport(a.report(a.known), a.report(all))
+	return !a.isEnding && was.ClosedAt == is.ClosedAt && !a.sameReport(a.reportNow(a.known), a.reportNow(all))
 }
 
 func (a *Arrivals) statesEarlyClosing(e *model.Event) bool {
@@ -164,6 +164,7 @@ const keptPromises = 16
 // and between any two if the ID has more promises and starts than a row keeps.
 func (a *Arrivals) noteReplacedValues() {
 	l, starts := a.rules.Lifecycle, a.starts(a.known)
+	gone := a.replaced // those replace no further value
 	together := func(first, second *model.Event) bool {
 		return first != second && a.orderTime(first) <= a.orderTime(second) && !anyEvent(starts, func(start *model.Event) bool {
 			return a.orderTime(first) < a.orderTime(start) && a.orderTime(start) <= a.orderTime(second)
@@ -190,8 +191,8 @@ func (a *Arrivals) noteReplacedValues() {
 				return l.Terminal(closing.Status) && a.orderTime(e) <= last && last < a.orderTime(other)
 			}
 			for _, d := range a.rules.Dimensions {
-				if e.Dimensions[d] != "" && other.Dimensions[d] != "" && together(e, other) && !anyEvent(a.known, mayEnd) &&
-					a.rules.Replaces(counted, other, e) {
+				both := e.Dimensions[d] != "" && other.Dimensions[d] != "" && !slices.Contains(gone, value{other.Hash, d})
+				if both && together(e, other) && !anyEvent(a.known, mayEnd) && a.rules.Replaces(counted, other, e) {
 					a.replace(value{e.Hash, d})
 				}
 			}

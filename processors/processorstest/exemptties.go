@@ -129,10 +129,10 @@ func hasTombstone(_ *referencemodel.Rules, set []model.Event) bool {
 
 // A delete yields to an event of the same time if a higher sequence shows that the database row still exists. After an
 // event without a sequence, a simple row has no sequence at all.
-func hasMoveBeforeUnsequencedEvent(_ *referencemodel.Rules, set []model.Event) bool {
+func hasMoveBeforeUnsequencedEvent(rules *referencemodel.Rules, set []model.Event) bool {
 	return anyPair(set, func(deleted, tied *model.Event) bool {
 		isHardDelete := deleted.Correction.FromStream() && !deleted.Correction.Marked()
-		if !isHardDelete || tied.Correction != nil || tied.OccurredAt != deleted.OccurredAt {
+		if !isHardDelete || !rules.Lifecycle.Final(deleted.Status) || tied.Correction != nil || tied.OccurredAt != deleted.OccurredAt {
 			return false
 		}
 		return anyEvent(set, func(change *model.Event) bool {

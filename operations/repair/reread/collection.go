@@ -62,6 +62,8 @@ type entry struct {
 	index     int    // among the entries of its delivery
 	key       []byte // of the record; empty if the key is the delivery ID
 	value     []byte // a row, an ending, a native event or a replacement; empty for a tombstone
+
+	summarizes bool // it is a replacement that has asked for new summaries; known once it is decoded
 }
 
 func newCollection(s *counting.Settings, trial bool) *collection {

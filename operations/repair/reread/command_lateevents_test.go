@@ -115,6 +115,15 @@ func TestRereadLeavesAnEarlierSummaryIfKafkaHasDeletedItsFirstEvent(t *testing.T
 	require.Equal(t, []string{"DELIVERED Kim 480"}, s.report("moved"))
 }
 
+func TestRereadLeavesAnEarlierSummaryAfterARepair(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := newShopWithReusedIDs(t)
+	s.repairCourier("separated", "ASSIGNED", 30*time.Minute, "Choi")
+
+	require.Contains(t, s.reread().Stdout, "left the outdated summaries of 1 delivery")
+}
+
 // offsetOf returns the offset of the first event of a delivery in the input.
 func (s *shop) offsetOf(id string) int64 {
 	all := s.records("delivery-events")

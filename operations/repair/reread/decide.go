@@ -105,7 +105,7 @@ func (d *delivery) decodeEvent(codec replacement.Codec, value []byte) (model.Eve
 // Example: the input has DELIVERED at 10:00, and then a replacement that retracts 10:00 and adds PICKED_UP at 10:00.
 // The old reading is PICKED_UP alone.
 func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
-	d.named = append(d.named, r.Retract...)
+	d.named, e.summarizes = append(d.named, r.Retract...), r.Summarize
 	*list = slices.DeleteFunc(*list, func(earlier tracedEvent) bool {
 		inScope := e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic
 		isRetracted := inScope && r.Retracts(earlier.OccurredAt)
@@ -241,6 +241,8 @@ type decision struct {
 	// The summary of an evicted delivery stays, because its events are too incomplete to replace it.
 	staleValues  bool // although it may have other attributes
 	staleSummary bool // although its times, promises or dimensions have changed
+
+	staleEarlier bool // the same holds for an earlier delivery of the ID
 }
 
 // decide applies the replacement of d to its row and ending, as the processor will. correcting are the settings with
@@ -267,11 +269,12 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 		c.applyNewSettings(&x, d, ending, at)
 	}
 	x.correctValues(d, s, c, row, ending, at)
-	if row == nil && ending != nil && s.whole {
-		c.restoreSummary(&x, d, ending, at)
-	}
 	if x.before != nil && s.whole {
-		c.restoreEarlierSummaries(&x, d, row, ending, at)
+		arrivals := d.arrivals()
+		if row == nil {
+			c.restoreSummary(&x, d, arrivals, ending, at)
+		}
+		c.restoreEarlierSummaries(&x, d, arrivals, row, ending)
 	}
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	if !x.changed || x.before == nil || x.after == nil {

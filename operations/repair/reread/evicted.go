@@ -63,16 +63,16 @@ func (x *decision) summarizeIfComplete(d *delivery, s *counting.Settings, ending
 	if !slices.ContainsFunc(d.old, occursAt(ending.OpenedAt())) {
 		return false // the input no longer says which values the summary has, or which were repaired
 	}
-	complete := x.hasAllEvents(s, nil, ending, at)
+	complete := x.hasAllEvents(s, ending, at)
 	x.Summarize = x.Summarize || complete
 	return complete
 }
 
-// hasAllEvents reports whether the replacement has every event that a row and an ending know. One of them may be nil.
-func (x *decision) hasAllEvents(s *counting.Settings, row, ending *model.Row, at counting.StreamTime) bool {
+// hasAllEvents reports whether the replacement has every event that an ending knows.
+func (x *decision) hasAllEvents(s *counting.Settings, ending *model.Row, at counting.StreamTime) bool {
 	trial := x.Replacement
 	trial.Summarize = true
-	after, _ := s.Replace(row, ending, &trial, at)
+	after, _ := s.Replace(nil, ending, &trial, at)
 	return after == nil || !after.Partial()
 }
 

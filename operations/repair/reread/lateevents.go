@@ -77,7 +77,10 @@ func (d *delivery) arrivals() []counting.InputEvent {
 	all := make([]counting.InputEvent, len(events))
 	for i, e := range events {
 		a := e.entry.arrival
-		all[i] = counting.InputEvent{Event: &e.Event, StreamTime: a.streamTime, EvictsBefore: a.evictsBefore, Unheld: a.unheld, Replaced: a == arrival{}}
+		all[i] = counting.InputEvent{
+			Event: &e.Event, StreamTime: a.streamTime, EvictsBefore: a.evictsBefore, Unheld: a.unheld,
+			Replaced: a == arrival{}, Summarized: a == arrival{} && e.entry.summarizes,
+		}
 	}
 	return all
 }
@@ -86,8 +89,7 @@ func (e *entry) isReplacementInInput() bool { return e.kind == oldEntry && repla
 
 // restoreSummary asks for a new summary of an evicted delivery if the last one lacks an event. The replacement must have
 // all events that the topics retain.
-func (c *collection) restoreSummary(x *decision, d *delivery, ending *model.Row, at counting.StreamTime) {
-	arrivals := d.arrivals()
+func (c *collection) restoreSummary(x *decision, d *delivery, arrivals []counting.InputEvent, ending *model.Row, at counting.StreamTime) {
 	lacksEvent := c.settings.SummaryLacksEvent(arrivals)
 	// If the earlier events have expired, only the warning still shows that a copy has missed them.
 	if !lacksEvent && !c.mayHaveLateCopy(d) {
@@ -95,7 +97,7 @@ func (c *collection) restoreSummary(x *decision, d *delivery, ending *model.Row,
 	}
 	hasOpening := slices.ContainsFunc(arrivals, func(a counting.InputEvent) bool { return a.Event.OccurredAt <= ending.OpenedAt() })
 	switch {
-	case !hasOpening || !x.hasAllEvents(c.settings, nil, ending, at):
+	case !hasOpening || !x.hasAllEvents(c.settings, ending, at):
 		x.staleSummary = true
 	case lacksEvent:
 		x.Summarize = true
@@ -104,17 +106,13 @@ func (c *collection) restoreSummary(x *decision, d *delivery, ending *model.Row,
 
 // restoreEarlierSummaries asks for new summaries of a reused ID if a late event has left an earlier one outdated, or without
 // its values. row or ending may be nil.
-func (c *collection) restoreEarlierSummaries(x *decision, d *delivery, row, ending *model.Row, at counting.StreamTime) {
-	if x.Summarize || !c.settings.EarlierSummaryMayLack(d.arrivals()) {
+func (c *collection) restoreEarlierSummaries(x *decision, d *delivery, arrivals []counting.InputEvent, row, ending *model.Row) {
+	if x.Summarize || !c.settings.EarlierSummaryMayLack(arrivals) {
 		return
 	}
-	// The table may have forgotten the first delivery, so only its first status shows that Kafka has all its events. Of the
-	// repaired attributes, only the latest are known, so a summary from the events could undo an earlier repair.
-	opens := func(e model.Event) bool {
-		return e.Status == c.settings.Lifecycle.First() && e.OccurredAt == x.Add[0].OccurredAt
-	}
-	x.Summarize = slices.ContainsFunc(x.Add, opens) && d.repairs == "" && x.hasAllEvents(c.settings, row, ending, at)
-	x.staleSummary = x.staleSummary || !x.Summarize
+	// Only the latest repaired attributes are known, so a summary from the events could undo an earlier repair.
+	x.Summarize = d.repairs == "" && c.settings.HasAllDeliveries(&x.Replacement, c.settings.Recall(row, ending))
+	x.staleEarlier = !x.Summarize
 }
 
 // mayHaveLateCopy reports whether d has an event within the offsets of the warning summaries_incomplete.

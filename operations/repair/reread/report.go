@@ -27,7 +27,7 @@ type Report struct {
 	Examples     []string `json:"-"`         // descriptions of some corrected deliveries
 	InDoubt      int64    `json:"in_doubt"`  // deliveries that may differ from what the profile would have given from the start
 	FirstInDoubt string   `json:"-"`
-	// StaleSummaries counts the evicted deliveries whose outdated summaries stay, because new ones would lack values.
+	// StaleSummaries counts the delivery IDs whose outdated summaries stay, because new ones would lack values.
 	StaleSummaries int64    `json:"stale_summaries"`
 	Incomplete     []string `json:"-"` // topics that have lost records which only the new profile might count
 	Oversized      []string `json:"-"` // IDs with too many records to compare; then nothing is settled
