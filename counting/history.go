@@ -53,7 +53,7 @@ func (s *Settings) needsHistory(row *model.Row, e *model.Event) bool {
 	if row.History != "" || row.Corrections != "" {
 		return true
 	}
-	if sequenceContradictsRank(e, &row.Latest) {
+	if sequenceContradictsRank(e, &row.Latest) || s.repeatsProtectedOutcome(e, &row.Latest) {
 		return true
 	}
 	// A simple row loses sequences, and the times then stand in for them; see sequence.go.
@@ -92,6 +92,13 @@ func sequenceContradictsRank(e *model.Event, latest *model.OrderKey) bool {
 		return false
 	}
 	return cmp.Compare(e.Sequence, latest.Sequence)*cmp.Compare(e.Status, latest.Status) < 0
+}
+
+// repeatsProtectedOutcome reports whether two events have one protected outcome at different times, and one has a sequence.
+// A simple row would drop the sequence of the closing. A late scan with the time of the closing would then seem to follow it.
+func (s *Settings) repeatsProtectedOutcome(e *model.Event, latest *model.OrderKey) bool {
+	repeats := e.Status == latest.Status && e.OccurredAt != latest.OccurredAt
+	return repeats && (e.Sequenced || latest.Sequenced()) && s.Lifecycle.Protection(e.Status) > 0 && s.Has(ProtectedValues)
 }
 
 // needsMiddleTime reports whether occurredAt is a third time of a status, and the three times span more than the
