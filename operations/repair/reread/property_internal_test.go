@@ -71,6 +71,10 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 			if hadRow[id] != nil && w.table.Row(id) == nil && (repeatsSummary || w.inputStart > 0) {
 				continue
 			}
+			// A row does not say that either, so one run repeats the summary of a delivery that was abandoned since the last.
+			if row := w.table.Row(id); repeatsSummary && row != nil && hadRow[id] != nil && row.Summarized != hadRow[id].Summarized {
+				continue
+			}
 			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
 			if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
 				w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
