@@ -23,7 +23,7 @@
 //	evictionpause.go  when evictions wait for forwarded copies
 //	ending.go         what remains of an evicted row
 //	summaries.go      which summaries a change causes, with closeddeliveries.go
-//	lateevents.go     whether a summary lacks an event that came after the eviction
+//	lateevents.go     whether a late event has left a summary incomplete
 //	migration.go      how a table of earlier counting rules gets the current ones
 //	rowview.go        a row as readers see it
 //	settings*.go      the settings on which all of that depends, and what a change of them means
