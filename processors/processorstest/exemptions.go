@@ -59,7 +59,7 @@ func exemptionsOfTies() []Exemption {
 			),
 		},
 		{
-			Name: "event within a tie", Aspects: Status | Dimensions, ToArrival: (*Arrivals).splitsTie,
+			Name: "event within a tie", Aspects: Status | Dimensions | Since, ToArrival: (*Arrivals).splitsTie,
 			Example: Example{BySequence: true, Events: []model.Event{
 				event("DELIVERING", 0, sequence(2), in("north")), event("DELIVERING", 1, sequence(1), in("south")),
 				event("DELIVERING", 1, sequence(3)), event("CANCELLED", 5, sequence(4)),
