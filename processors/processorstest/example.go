@@ -22,7 +22,7 @@ type Example struct {
 	Final   bool // the family runs with its final statuses
 }
 
-var builtinLifecycle = sync.OnceValue(model.BuiltinLifecycle) //nolint:gochecknoglobals // the properties list the exemptions for each ID
+var builtinLifecycle = sync.OnceValue(model.BuiltinLifecycle) // the properties list the exemptions for each ID
 
 func events(all ...model.Event) Example { return Example{Events: all} }
 
