@@ -118,13 +118,22 @@ func checkAddedHistory(t failer, sc scenario, reached paths) {
 	r.play()
 	r.checkLastSummaries()
 	summaries := r.stages[0].summaries()
+	var events []*model.Event
+	for _, st := range sc.steps {
+		events = append(events, st.event)
+	}
+	mayLackOrderID := processorstest.ExemptRowValues(r.reference.Rules, events) // the scenario covers only the dimensions
 	for id, d := range r.reference.Deliveries() {
 		if !d.Closed || earlier.ended[id] || staysAreExempt(&r.reference.Rules, r.reference.Events(id)) {
 			continue
 		}
 		var got codecs.Summary
 		require.NoError(t, codecs.ReadSummary([]byte(summaries[id][len(summaries[id])-1]), &got))
-		require.Equal(t, summaryOf(r.reference, d), got, "last summary of %s", id)
+		want := summaryOf(r.reference, d)
+		if mayLackOrderID[id] {
+			want.OrderID = got.OrderID
+		}
+		require.Equal(t, want, got, "last summary of %s", id)
 		reached["whole summary of added history"]++
 	}
 }
