@@ -119,7 +119,7 @@ func TestRereadLeavesAnEarlierSummaryAfterARepair(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := newShopWithReusedIDs(t)
-	s.repairCourier("moved", "CREATED", 30*time.Minute, "Choi")
+	s.repairCourier("moved", "CREATED", 30*time.Minute, "Park")
 
 	require.Contains(t, s.reread().Stdout, "left the outdated summaries of 1 delivery")
 }
