@@ -98,7 +98,8 @@ func sequenceContradictsRank(e *model.Event, latest *model.OrderKey) bool {
 // A simple row would drop the sequence of the closing. A late scan with the time of the closing would then seem to follow it.
 func (s *Settings) repeatsProtectedOutcome(e *model.Event, latest *model.OrderKey) bool {
 	repeats := e.Status == latest.Status && e.OccurredAt != latest.OccurredAt
-	return repeats && (e.Sequenced || latest.Sequenced()) && s.Lifecycle.Protection(e.Status) > 0 && s.Has(ProtectedValues)
+	hasSequence := e.Sequenced || latest.Sequenced()
+	return repeats && hasSequence && s.Lifecycle.Protection(e.Status) > 0 && s.Has(ProtectedValues)
 }
 
 // needsMiddleTime reports whether occurredAt is a third time of a status, and the three times span more than the

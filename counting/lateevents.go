@@ -104,7 +104,8 @@ func (s *Settings) HasAllDeliveries(r *Replacement, known *model.Row) bool {
 func (s *Settings) mayReuseID(arrivals []InputEvent) bool {
 	firstClosing, last := int64(never), int64(model.None)
 	for _, a := range arrivals {
-		if last = max(last, a.Event.OccurredAt); s.Lifecycle.Terminal(a.Event.Status) {
+		last = max(last, a.Event.OccurredAt)
+		if s.Lifecycle.Terminal(a.Event.Status) {
 			firstClosing = min(firstClosing, a.Event.OccurredAt)
 		}
 	}

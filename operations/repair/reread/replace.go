@@ -144,7 +144,8 @@ func (r *run) compareAll(ctx context.Context) error {
 		if x.staleSummary {
 			r.accounts.log(topicPartition{r.accounts.input, u.partition}).hasStaleSummary = true
 		}
-		if x.staleSummary || x.staleEarlier || x.staleValues && !x.changed && r.hasOutdatedAttributes(u.partition) {
+		keepsOldAttributes := x.staleValues && !x.changed && r.hasOutdatedAttributes(u.partition)
+		if x.staleSummary || x.staleEarlier || keepsOldAttributes {
 			r.report.StaleSummaries++
 		}
 		var headers []kafka.Header
