@@ -11,16 +11,26 @@ import (
 // Attributes are merged beside the counting: [Settings.MergeInto], histories and endings never see them. So no
 // verdict or count can depend on them.
 
-// AttributesAfter returns the attributes after e, which has turned row into next. row may be nil.
-func (s *Settings) AttributesAfter(row, next *model.Row, e *model.Event) attr.Values {
-	var values attr.Values
+// AttributesAfter returns the attributes after e, which has turned row into next, and the replaced ones that next keeps.
+// row may be nil.
+func (s *Settings) AttributesAfter(row, next *model.Row, e *model.Event) (values, replaced attr.Values) {
 	if row != nil {
-		values = row.Attributes
+		values, replaced = row.Attributes, row.ReplacedAttributes
 	}
 	if e.Attributes == "" {
-		return values
+		return values, replaced
 	}
-	return s.attributeOrderOf(next).withEvent(values, e)
+	latest := s.attributeOrderOf(next).withEvent(values, e)
+	if next.History == "" { // the usual case
+		return latest, ""
+	}
+	return latest, s.replacedAttributes(next, latest, values, replaced, stampedAttributes(e))
+}
+
+// AttributesAfterRepair is [Settings.AttributesAfter] for the stamped values of a repair.
+func (s *Settings) AttributesAfterRepair(row *model.Row, repaired attr.Values) (values, replaced attr.Values) {
+	values = attr.Merge(row.Attributes, repaired)
+	return values, s.replacedAttributes(row, values, row.Attributes, row.ReplacedAttributes, repaired)
 }
 
 // AttributesOf returns the attributes that some events of row give it. row may be nil.
@@ -56,7 +66,11 @@ func (o attributeOrder) withEvent(values attr.Values, e *model.Event) attr.Value
 	case len(o) == 0:
 		return values.With(e.Attributes, StampOf(e))
 	}
-	return o.merge(values, attr.Values("").With(e.Attributes, StampOf(e)))
+	return o.merge(values, stampedAttributes(e))
+}
+
+func stampedAttributes(e *model.Event) attr.Values {
+	return attr.Values("").With(e.Attributes, StampOf(e))
 }
 
 // merge is [attr.Merge] in this order.
@@ -131,6 +145,7 @@ func (r *Replacement) changeOnlyAttributes(s *Settings, row, known *model.Row) (
 	if SameAttributes(known, next) {
 		return known, false
 	}
+	next.ReplacedAttributes = r.replacedAttributesAfter(s, row, next)
 	return next, true
 }
 

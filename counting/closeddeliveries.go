@@ -4,14 +4,13 @@ import (
 	"slices"
 
 	"deliverystat/model"
-	"deliverystat/model/attr"
 )
 
 // closedDelivery is one of the deliveries of an ID, with what its summary says.
 type closedDelivery struct {
 	Summary
 	place place
-	// displaced means that a later delivery has attributes. A row has one value for each name.
+	// displaced means that a later value may have replaced an attribute for good; see [lacksLaterAttribute].
 	displaced bool
 }
 
@@ -39,7 +38,8 @@ func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row,
 			break
 		}
 		if s.Lifecycle.Terminal(later.Latest.Status) && !removed(later) {
-			displaced := s.addAttributesOfEarlier(later, row, r)
+			later.Attributes = s.attributesOfEarlier(later, row)
+			displaced := lacksLaterAttribute(later, row) && (r == nil || !r.addsAll(firstAndLastEvents(later)))
 			all = append(all, closedDelivery{s.summaryOf(later), inHistory, displaced})
 		}
 	}
@@ -47,26 +47,12 @@ func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row,
 	return all
 }
 
-// addAttributesOfEarlier gives an earlier delivery of row its attributes, and reports whether some may be missing.
-// r, which may be nil, supplies the displaced ones if it has the events of the delivery.
-func (s *Settings) addAttributesOfEarlier(earlier, row *model.Row, r *Replacement) (displaced bool) {
-	last := MaxEventTime(earlier)
-	isLater := func(v attr.Value) bool { return v.At > last }
-	values := slices.Collect(attr.Stored(row.Attributes))
-	displaced = slices.ContainsFunc(values, isLater)
-	earlier.Attributes = attr.Of(slices.DeleteFunc(values, isLater)...)
-	isLeftOut := func(t model.StatusTimes) bool {
-		return !r.adds(&model.OrderKey{OccurredAt: t.First, Status: t.Status}) || !r.adds(&model.OrderKey{OccurredAt: t.Last, Status: t.Status})
+// firstAndLastEvents returns the events that the timeline of a row shows.
+func firstAndLastEvents(row *model.Row) (events []model.OrderKey) {
+	for _, t := range row.Timeline {
+		events = append(events, model.OrderKey{OccurredAt: t.First, Status: t.Status}, model.OrderKey{OccurredAt: t.Last, Status: t.Status})
 	}
-	if !displaced || r == nil || slices.ContainsFunc(earlier.Timeline, isLeftOut) {
-		return displaced
-	}
-	for i := range r.Add {
-		if e := &r.Add[i]; e.OccurredAt <= last {
-			earlier.Attributes = s.AttributesAfter(earlier, earlier, e)
-		}
-	}
-	return false
+	return events
 }
 
 // sameEarlierDeliveries reports whether the summaries of the earlier deliveries in known are right for next. Both may be

@@ -6,11 +6,12 @@
 //	validate.go       which records are events
 //	order.go          which of two events is the later one
 //	transition.go     merges an event into the usual row, with timeline.go, since.go and schedule.go
+//	simplerow.go      when a row needs a history
 //	history.go        derives any other row from a list of its events
 //	candidates.go     which values of a dimension a history keeps
 //	sequence.go       how sequences correct the order of a history
 //	corrections.go    how a history keeps corrections apart from real events
-//	attributes.go     the attributes, which no count depends on
+//	attributes.go     the attributes, which no count depends on, with replacedattributes.go
 //	samerow.go        whether an event has changed a row, or its summary
 //	reports.go        the place of an event that was reported later than it happened
 //	deletes.go        which deletes concern a row, and which events undo them

@@ -66,7 +66,7 @@ func (s *Settings) LeavesEnding(st RowState) bool {
 // MayHaveEnded reports whether an ending could change the effect of e on row, which may be nil. One lookup of an
 // ending costs more than all events of a delivery, so the two usual cases need no lookup:
 //
-//   - The delivery has a row, and e is not older than all events of that row.
+//   - The delivery has a row, and neither e nor its stated closing is older than all events of that row.
 //   - The delivery has no row, and e is so new that it would start a new delivery after any ending.
 //
 // Example: EndingsUntil is 11:00, and the delivery has no row. CREATED at 11:30 needs no lookup. CREATED at 10:30
@@ -81,7 +81,8 @@ func (s *Settings) MayHaveEnded(row *model.Row, e *model.Event, at *StreamTime) 
 	}
 	notAfterEvent := func(t model.StatusTimes) bool {
 		// Whether a correction yields depends on the events before its event time, without the terminal skew.
-		if e.Correction != nil && t.First > e.OccurredAt {
+		// Its closing time can be that of an evicted delivery, whose summary must then stand.
+		if e.Correction != nil && t.First > min(e.OccurredAt, cmp.Or(model.OptionalNanos(e.Correction.ClosedAt), e.OccurredAt)) {
 			return false
 		}
 		return s.OrderTime(t.First, t.Status) <= orderTime
@@ -143,7 +144,8 @@ func (s *Settings) Recall(row, ending *model.Row) *model.Row {
 	h.addRow(row)
 	h.addRow(ending)
 	both := h.row()
-	both.Summarized, both.Withheld, both.Changed, both.Attributes = row.Summarized, row.Withheld, row.Changed, row.Attributes
+	both.Summarized, both.Withheld, both.Changed = row.Summarized, row.Withheld, row.Changed
+	both.Attributes, both.ReplacedAttributes = row.Attributes, row.ReplacedAttributes
 	return both
 }
 

@@ -47,81 +47,6 @@ type carried struct {
 	by        model.OrderKey
 }
 
-// needsHistory reports whether row is not simple after e. For example, a row with DELIVERED at 10:00 stays simple
-// after PICKED_UP at 09:30. That row needs a history after PICKED_UP at 10:30, and after CANCELLED at any time.
-func (s *Settings) needsHistory(row *model.Row, e *model.Event) bool {
-	if row.History != "" || row.Corrections != "" {
-		return true
-	}
-	if sequenceContradictsRank(e, &row.Latest) || s.repeatsProtectedOutcome(e, &row.Latest) {
-		return true
-	}
-	// A simple row loses sequences, and the times then stand in for them; see sequence.go.
-	if s.OrderBy == BySequence && sequenceContradictsTime(KeyOf(e), row.Latest) {
-		return true
-	}
-	closing, closedAt, lastLive := model.Unknown, int64(0), e.OccurredAt
-	if s.Lifecycle.Terminal(e.Status) {
-		closing, closedAt, lastLive = e.Status, e.OccurredAt, model.None
-	}
-	for _, t := range row.Timeline {
-		if t.Status == e.Status && (s.needsMiddleTime(t, e.OccurredAt) || s.mayCloseTwice(t, e.OccurredAt)) {
-			return true
-		}
-		switch {
-		case !s.Lifecycle.Terminal(t.Status):
-			lastLive = max(lastLive, t.Last)
-		case closing == model.Unknown:
-			closing, closedAt = t.Status, t.First
-		case closing == t.Status:
-			closedAt = min(closedAt, t.First)
-		default:
-			return true
-		}
-	}
-	// A live status can win a tie by its rank or its sequence, and is then overruled.
-	tiesWithProtected := lastLive == closedAt && s.Lifecycle.Protection(closing) > 0
-	return closing != model.Unknown && (lastLive > closedAt || tiesWithProtected)
-}
-
-// sequenceContradictsRank reports whether two events have the same time, and their sequences order them against
-// the ranks of their statuses. A timeline orders equal times by rank, so it would give the following stay to the
-// wrong status. An example is PICKED_UP at 10:00 with sequence 1, and ASSIGNED at 10:00 with sequence 2.
-func sequenceContradictsRank(e *model.Event, latest *model.OrderKey) bool {
-	if e.OccurredAt != latest.OccurredAt || !e.Sequenced || !latest.Sequenced() {
-		return false
-	}
-	return cmp.Compare(e.Sequence, latest.Sequence)*cmp.Compare(e.Status, latest.Status) < 0
-}
-
-// repeatsProtectedOutcome reports whether two events have one protected outcome at different times, and one has a sequence.
-// A simple row would drop the sequence of the closing. A late scan with the time of the closing would then seem to follow it.
-func (s *Settings) repeatsProtectedOutcome(e *model.Event, latest *model.OrderKey) bool {
-	repeats := e.Status == latest.Status && e.OccurredAt != latest.OccurredAt
-	hasSequence := e.Sequenced || latest.Sequenced()
-	return repeats && hasSequence && s.Lifecycle.Protection(e.Status) > 0 && s.Has(ProtectedValues)
-}
-
-// needsMiddleTime reports whether occurredAt is a third time of a status, and the three times span more than the
-// allowed lateness. A timeline has only the first and the last time, but the middle one can decide whether a late
-// closing splits the delivery.
-//
-// Example: ASSIGNED is sent at 09:00, 09:50 and 10:40. After a late CANCELLED at 09:10, only the event of 09:50
-// shows that the delivery was reopened, and that 10:40 starts no new one.
-func (s *Settings) needsMiddleTime(t model.StatusTimes, occurredAt int64) bool {
-	isThirdTime := t.First != t.Last && t.First != occurredAt && t.Last != occurredAt
-	return isThirdTime && max(t.Last, occurredAt) > AddDuration(min(t.First, occurredAt), s.Lateness)
-}
-
-// mayCloseTwice reports whether occurredAt repeats a terminal status so much later or earlier that a late event can start
-// a delivery in between. A simple row would have kept the dimensions of only one of the two.
-//
-// Example: FAILED at 10:00 has the region north, and FAILED at 13:00 has the region south. After a late CREATED at 12:00,
-// the first delivery still has the region north.
-func (s *Settings) mayCloseTwice(t model.StatusTimes, occurredAt int64) bool {
-	return s.Lifecycle.Terminal(t.Status) && max(t.Last, occurredAt) > AddDuration(min(t.First, occurredAt), s.Lateness)
-}
-
 // mergeHistory returns row after e, or row itself if e adds nothing. row may be nil. It reuses the memory of buffer.
 func (s *Settings) mergeHistory(row *model.Row, e *model.Event, at StreamTime, buffer *MergeBuffer) *model.Row {
 	h := &buffer.history
@@ -329,6 +254,15 @@ func (h *history) deliveries(events []model.OrderKey) iter.Seq[[]model.OrderKey]
 	}
 }
 
+// laterStarts returns the order times at which the deliveries after the first one start among the sorted events, the
+// latest first.
+func (h *history) laterStarts(events []model.OrderKey) (starts []int64) {
+	for delivery := range h.deliveries(events) {
+		starts = append(starts, h.orderTime(&delivery[0]))
+	}
+	return starts[:len(starts)-1]
+}
+
 // closingAfter returns the closing of a delivery after its next event. A closing is nil while the delivery is live.
 func closingAfter(l *model.Lifecycle, closing, next *model.OrderKey) *model.OrderKey {
 	switch {
@@ -374,12 +308,9 @@ func (h *history) row() *model.Row {
 	row.Since = h.since(events, &row.Latest, shown)
 	row.Corrections = h.shownIn(row, shown)
 
-	var starts []int64 // of the deliveries after the first, the latest first
+	var starts []int64
 	if first > 0 {
-		for delivery := range h.deliveries(all) {
-			starts = append(starts, h.orderTime(&delivery[0]))
-		}
-		starts = starts[:len(starts)-1]
+		starts = h.laterStarts(all)
 	}
 	h.keepCandidates(all, starts)
 	others := h.dimensions[:0] // they stay in the history, in case a late event moves the start of the delivery

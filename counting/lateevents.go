@@ -62,11 +62,11 @@ func (s *Settings) SummaryLacksEvent(arrivals []InputEvent) bool {
 }
 
 // EarlierSummaryMayLack reports whether an event has changed an earlier delivery of an ID, or has separated two deliveries,
-// since a replacement has last asked for new summaries. The table has then lacked the values for a new summary of the
-// earlier delivery. arrivals are in the order of the input.
+// since a replacement has last asked for new summaries. The table may then have lacked the values for a new summary of
+// the earlier delivery. arrivals are in the order of the input.
 //
-// Example: FAILED at 10:00 has the courier Kim, and ASSIGNED at 13:00 replaces that by Lee. A late CREATED at 12:00
-// starts a second delivery, and the new summary of the failed one has no courier.
+// Example: a protected DELIVERED at 10:00 has the courier Kim, and is evicted. ASSIGNED at 23:00 continues that delivery.
+// A late CREATED at 22:00 starts a second delivery, and the new summary of the first one has no courier.
 func (s *Settings) EarlierSummaryMayLack(arrivals []InputEvent) (lacks bool) {
 	if !s.mayReuseID(arrivals) {
 		return false
@@ -93,7 +93,7 @@ func (s *Settings) HasAllDeliveries(r *Replacement, known *model.Row) bool {
 	h.addRow(known)
 	oldest := slices.MinFunc(h.events, compareEventTimes).OccurredAt
 	h.retract(r.Retract)
-	if len(r.Add) == 0 || slices.ContainsFunc(h.events, func(e model.OrderKey) bool { return !r.adds(&e) }) {
+	if len(r.Add) == 0 || !r.addsAll(h.events) {
 		return false
 	}
 	first := r.Add[0].OccurredAt

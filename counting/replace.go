@@ -75,6 +75,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		next.Changed = 0 // no further events are on their way, so the row need not be held
 		s.keepAbandoned(known, next)
 		next.Attributes = r.attributesAfter(s, row, next)
+		next.ReplacedAttributes = r.replacedAttributesAfter(s, row, next)
 	}
 	return next, true
 }
@@ -84,13 +85,12 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 func (h *history) applyRetraction(r *Replacement) (takesBack bool) {
 	values, promises := slices.Clone(h.dimensions), slices.Clone(h.schedule)
 	retracted := h.retract(r.Retract)
-	isLeftOut := func(e model.OrderKey) bool { return !r.adds(&e) }
-	if len(h.events) > 0 && !slices.ContainsFunc(h.events, isLeftOut) {
+	if len(h.events) > 0 && r.addsAll(h.events) {
 		h.partial = 0 // r has all known events, and so the events between them too
 	}
 	losesValue := func(a carried) bool { return !slices.Contains(h.dimensions, a) && !r.addsValue(&a) }
 	losesPromise := func(e model.Scheduled) bool { return !slices.Contains(h.schedule, e) && !r.addsTimes(&e) }
-	return slices.ContainsFunc(retracted, isLeftOut) || slices.ContainsFunc(values, losesValue) || slices.ContainsFunc(promises, losesPromise)
+	return !r.addsAll(retracted) || slices.ContainsFunc(values, losesValue) || slices.ContainsFunc(promises, losesPromise)
 }
 
 // adds reports whether r adds an event with the time and the status of e.
@@ -98,6 +98,11 @@ func (r *Replacement) adds(e *model.OrderKey) bool {
 	return slices.ContainsFunc(r.Add, func(added model.Event) bool {
 		return added.OccurredAt == e.OccurredAt && added.Status == e.Status
 	})
+}
+
+// addsAll reports whether r has all these events.
+func (r *Replacement) addsAll(events []model.OrderKey) bool {
+	return !slices.ContainsFunc(events, func(e model.OrderKey) bool { return !r.adds(&e) })
 }
 
 // addsValue reports whether r adds a value of a dimension at the time at which an event has carried it.

@@ -55,6 +55,8 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 	}
 	before, after := z.closedBefore(c), z.closedAfter(c)
 	before, after = z.withoutForgotten(before, c), z.withoutRepeated(after, c, at)
+	before, after = s.withoutRestated(before), s.withoutRestated(after)
+	restated := c.Closing != (model.Closing{}) && after[len(after)-1].place != inRow
 	before, after, withheld := s.afterRicher(before, after, c)
 	for len(before) > 0 && len(after) > 0 && !c.forced() && s.saysTheSame(&before[0], &after[0]) {
 		before, after = before[1:], after[1:]
@@ -64,7 +66,7 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 		z.summaries = append(z.summaries, after[i].Summary)
 	}
 	if c.Next != nil {
-		c.Next.Summarized, c.Next.Withheld = c.Closing, withheld
+		c.Next.Summarized, c.Next.Withheld = c.Closing, withheld || restated
 	}
 	return z.summaries
 }
@@ -130,6 +132,21 @@ func (z *Summarizer) withoutRepeated(after []closedDelivery, c *Change, at Strea
 		after = after[1:]
 	}
 	return after
+}
+
+// withoutRestated leaves out each delivery that only restates the closing of the one before. Its summary would cancel that
+// of the real delivery, and have none of its values.
+//
+// Example: DELIVERED at 10:00 is published, and a stray scan at 13:00 starts a new delivery. reconcile closes that one as
+// DELIVERED, with the closing time 10:00.
+func (s *Settings) withoutRestated(all []closedDelivery) []closedDelivery {
+	kept := all[:min(len(all), 1)]
+	for i := 1; i < len(all); i++ {
+		if previous := kept[len(kept)-1].Closing; !s.SameClosing(previous, all[i].Closing) || !s.cancels(all[i].Summary, previous) {
+			kept = append(kept, all[i])
+		}
+	}
+	return kept
 }
 
 // afterRicher returns the deliveries after the last one whose summary may have an order ID or attributes that the table

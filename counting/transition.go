@@ -95,9 +95,9 @@ func (s *Settings) Merge(row *model.Row, e *model.Event, at StreamTime) Transiti
 		}
 	}
 	t := s.MergeInto(row, e, s.CompareToLatest(row, e), at, &MergeBuffer{})
-	if values := s.AttributesAfter(row, t.Row, e); values != t.Row.Attributes {
+	if values, replaced := s.AttributesAfter(row, t.Row, e); values != t.Row.Attributes || replaced != t.Row.ReplacedAttributes {
 		t.Row = new(*t.Row)
-		t.Row.Attributes = values
+		t.Row.Attributes, t.Row.ReplacedAttributes = values, replaced
 	}
 	return t
 }

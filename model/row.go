@@ -68,13 +68,17 @@ type Row struct {
 	ThinnedUntil int64 // the latest event time that was dropped because it only repeated a status
 	PartialUntil int64 // the time up to which dropped events may have started a stay
 
-	// Withheld means that the last summary was written before the eviction. It may have values that the row has lost, so
-	// the row has not replaced it.
+	// Withheld means that an earlier summary stands for the closing, such as the one from before the eviction. It may have
+	// values that the row lacks, so the row has not replaced it.
 	Withheld bool
 
 	UnmarkedAt int64 // the latest time of an event that is [Event.Unmarked]; a row with History has it there
 
 	Attributes Attributes // see [Row.CurrentAttributes]
+
+	// ReplacedAttributes are the values that Attributes lacks for the summaries of earlier deliveries of the ID. Only a row
+	// with History has any. A name can occur several times.
+	ReplacedAttributes Attributes
 }
 
 // OpenedAt returns the earliest event time of the delivery.

@@ -138,7 +138,7 @@ func TestTheCourierOfADelivery(t *testing.T) {
 }
 
 // replayNative returns a replay, and a function that applies a record to it.
-func replayNative(t *rapid.T, s *counting.Settings) (*processors.Replay, func(fakeRecord) counting.Verdict) {
+func replayNative(t require.TestingT, s *counting.Settings) (*processors.Replay, func(fakeRecord) counting.Verdict) {
 	decoder, err := input.NewDecoder(input.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	replay := processors.NewReplay(s)
@@ -182,7 +182,7 @@ func TestPropertyAttributesChangeNoCount(t *testing.T) {
 			require.Equal(t, without.Ending(id), with.Ending(id))
 			rows := maps.Collect(with.Rows())
 			for _, row := range rows {
-				row.Attributes = ""
+				row.Attributes, row.ReplacedAttributes = "", ""
 			}
 			require.Equal(t, maps.Collect(without.Rows()), rows)
 		}

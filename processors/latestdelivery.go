@@ -66,12 +66,13 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	switch {
 	case merged.Row == known:
 		if old != nil { // the ending of an evicted delivery keeps no attributes
-			l.updateAttributes(ctx, old, l.settings.AttributesAfter(old.row, known, in.event))
+			values, replaced := l.settings.AttributesAfter(old.row, known, in.event)
+			l.updateAttributes(ctx, old, values, replaced)
 		}
 	case old == nil && known != nil && l.settings.Absorbs(known, merged.Row):
 		l.updateEnding(ctx, in, known, merged.Row)
 	default:
-		merged.Row.Attributes = l.settings.AttributesAfter(known, merged.Row, in.event)
+		merged.Row.Attributes, merged.Row.ReplacedAttributes = l.settings.AttributesAfter(known, merged.Row, in.event)
 		l.limitHeld(old, merged.Row)
 		next := l.deliveryOf(merged.Row, old)
 		l.retractAndAdd(old, next)
@@ -90,13 +91,13 @@ func (l *latestDelivery) mayBeForgotten(ctx goka.Context, old *delivery, e *mode
 }
 
 // updateAttributes stores the attributes after a record that adds nothing else. No count changes.
-func (l *latestDelivery) updateAttributes(ctx goka.Context, old *delivery, values model.Attributes) {
-	if values == old.row.Attributes {
+func (l *latestDelivery) updateAttributes(ctx goka.Context, old *delivery, values, replaced model.Attributes) {
+	if values == old.row.Attributes && replaced == old.row.ReplacedAttributes {
 		return
 	}
 	l.next = *old
 	l.next.row = new(*old.row)
-	l.next.row.Attributes = values
+	l.next.row.Attributes, l.next.row.ReplacedAttributes = values, replaced
 	l.summarizeChange(ctx, old, &l.next, counting.Change{})
 	ctx.SetValue(&l.next)
 }

@@ -7,7 +7,6 @@ import (
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/model"
-	"deliverystat/model/attr"
 )
 
 // replacementMessage is the message of [latestDelivery.onReplace].
@@ -82,7 +81,8 @@ func (p *partition) replace(rec *input.Record) (counting.Verdict, error) {
 // onRepair merges stamped values into the attributes of a row. A closed delivery gets a new summary.
 func (l *latestDelivery) onRepair(ctx goka.Context, msg any) {
 	old := ctx.Value().(*delivery)
-	l.updateAttributes(ctx, old, attr.Merge(old.row.Attributes, msg.(*replacement.Repair).Values))
+	values, replaced := l.settings.AttributesAfterRepair(old.row, msg.(*replacement.Repair).Values)
+	l.updateAttributes(ctx, old, values, replaced)
 }
 
 // repair is [partition.replace] for a repair of attributes. The verdict and the expiry are those of a replacement

@@ -110,18 +110,14 @@ func TestAReplacementThatMovesADeliveryPastADeleteCancelsItsSummary(t *testing.T
 	require.Len(t, processorstest.Standing(r.stages[0].decodedSummaries()["d"], sc.settings.Lateness), 1)
 }
 
-// This property also has the events that an ending absorbs. It leaves out only those after which the consumers' rule
-// takes two deliveries for one.
+// This property has no exemption, so it also has the events that an ending absorbs.
 func TestNoSummaryIsReplacedByOneThatHasLostValues(t *testing.T) {
 	t.Parallel()
 	reached := paths{}
 	for seed := range testtier.Seeds(t, scenarios) {
 		g := newGenerator(seed)
 		sc := g.withCouriers(g.withPromises(g.withCorrections(g.scenario()), 0))
-		sc.aspects = processorstest.Report
-		sc.exemptions = slices.DeleteFunc(sc.exemptions, func(x processorstest.Exemption) bool {
-			return x.Name != "opening within the lateness of a closing"
-		})
+		sc.exemptions = nil
 		requireScenario(t, seed, g.withActions(sc), reached, checkNoValueIsLost)
 	}
 	reached.requireEach(t, 20, "summary with values is replaced")

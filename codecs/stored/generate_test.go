@@ -6,6 +6,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/model"
+	"deliverystat/model/attr"
 )
 
 // Generators of the values that the service writes.
@@ -81,6 +82,12 @@ func anyRow(l *model.Lifecycle) *rapid.Generator[*model.Row] {
 		}
 		if rapid.Bool().Draw(t, "thinned") {
 			r.ThinnedUntil, r.PartialUntil = anyTime.Draw(t, "thinned"), anyTime.Draw(t, "partial")
+		}
+		if rapid.Bool().Draw(t, "attributes") {
+			r.Attributes = attr.Of(attr.Value{Name: "courier", Text: anyText.Draw(t, "courier")})
+			if rapid.Bool().Draw(t, "replaced") {
+				r.ReplacedAttributes = attr.Of(attr.Value{Name: "courier", Text: anyText.Draw(t, "earlier courier")})
+			}
 		}
 		if rapid.Bool().Draw(t, "summarized") {
 			r.Summarized = model.Closing{

@@ -29,7 +29,7 @@ func (b PackedRow) Pack(r *model.Row) PackedRow {
 		b = b.text(r.History).number(r.Since).number(r.Changed).number(r.ThinnedUntil).number(r.PartialUntil)
 	}
 	if b = b.flag(r.Attributes != ""); r.Attributes != "" {
-		b = b.text(string(r.Attributes))
+		b = b.text(string(r.Attributes)).text(string(r.ReplacedAttributes))
 	}
 	b = b.flag(r.UnmarkedAt != 0)
 	if r.UnmarkedAt != 0 {
@@ -93,8 +93,8 @@ func (buf *RowBuffer) Unpack(b PackedRow) *model.Row {
 	if r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = "", 0, 0, 0, 0; u.byte() != 0 {
 		r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = u.text(), u.number(), u.number(), u.number(), u.number()
 	}
-	if r.Attributes = ""; u.byte() != 0 {
-		r.Attributes = model.Attributes(u.text())
+	if r.Attributes, r.ReplacedAttributes = "", ""; u.byte() != 0 {
+		r.Attributes, r.ReplacedAttributes = model.Attributes(u.text()), model.Attributes(u.text())
 	}
 	r.UnmarkedAt = 0
 	if u.byte() != 0 {

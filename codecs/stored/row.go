@@ -36,6 +36,7 @@ const (
 	rowUnmarkedAt    protowire.Number = 19
 	rowAttributes    protowire.Number = 20
 	rowWithheld      protowire.Number = 21
+	rowReplaced      protowire.Number = 22
 
 	dimensionKey    protowire.Number = 1
 	dimensionPlaces protowire.Number = 2
@@ -91,7 +92,8 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendInt(b, rowPartialUntil, r.PartialUntil)
 	b = wire.AppendInt(b, rowUnmarkedAt, r.UnmarkedAt)
 	b = wire.AppendText(b, rowAttributes, string(r.Attributes))
-	return wire.AppendBool(b, rowWithheld, r.Withheld)
+	b = wire.AppendBool(b, rowWithheld, r.Withheld)
+	return wire.AppendText(b, rowReplaced, string(r.ReplacedAttributes))
 }
 
 func appendDimensions(l *model.Lifecycle, b []byte, all *[model.NumDimensions]model.RowDimension) []byte {
@@ -270,6 +272,8 @@ func (r *rowReader) read(row *model.Row) error {
 			row.UnmarkedAt = r.Int()
 		case rowAttributes:
 			row.Attributes = model.Attributes(r.string())
+		case rowReplaced:
+			row.ReplacedAttributes = model.Attributes(r.string())
 		case rowWithheld:
 			row.Withheld = r.Bool()
 		case rowWatermark:

@@ -133,6 +133,12 @@ func rowObject(l *model.Lifecycle, r *model.Row) object {
 	}
 	put(o, "thinned_until", r.ThinnedUntil)
 	put(o, "partial_until", r.PartialUntil)
+	if r.Attributes != "" {
+		o["named"] = []byte(r.Attributes)
+	}
+	if r.ReplacedAttributes != "" {
+		o["replaced_named"] = []byte(r.ReplacedAttributes)
+	}
 	if len(r.Schedule) > 0 {
 		o["schedule"] = scheduleBytes(l, r.Schedule, r.Latest.OccurredAt)
 	}

@@ -98,11 +98,17 @@ func (a *Arrivals) needsEvictedValues(e *model.Event) bool {
 	})
 }
 
-// needsDisplacedAttributes is needsEvictedValues for a delivery that is followed by one with attributes.
+// needsDisplacedAttributes is needsEvictedValues for a delivery that has kept no attribute, and is followed by one with
+// attributes.
 func (a *Arrivals) needsDisplacedAttributes(e *model.Event) bool {
 	all := withEvent(a.known, e)
 	return len(a.starts(all)) > 0 && a.needsSummaryAgain(e, func(d *referencemodel.Reported, _ bool) bool {
-		return anyEvent(all, func(other *model.Event) bool { return other.Attributes != "" && other.OccurredAt > d.LastAt })
+		isLater := func(other *model.Event) bool { return other.Attributes != "" && other.OccurredAt > d.LastAt }
+		isKept := func(other *model.Event) bool {
+			isOwn := firstTime(&d.Delivery) <= other.OccurredAt && other.OccurredAt <= d.LastAt
+			return isOwn && other.Attributes != "" && !slices.Contains(a.replaced, value{other.Hash, attributes})
+		}
+		return anyEvent(all, isLater) && !anyEvent(a.known, isKept)
 	})
 }
 
@@ -149,19 +155,22 @@ func (a *Arrivals) opensTooSoon(e *model.Event) bool {
 	return false
 }
 
-// value is a dimension of an event, or its promise.
+// value is a dimension of an event, its promise or its attributes.
 type value struct {
 	hash      uint64
-	dimension model.Dimension // promise for the promise
+	dimension model.Dimension // or one of the constants below
 }
 
-const promise = model.NumDimensions
+const (
+	promise = model.NumDimensions + iota
+	attributes
+)
 
 const keptPromises = 16
 
 // noteReplacedValues notes the values that a row need not keep. A dimension is replaced by a later value of its delivery,
-// unless a closing makes room for a new delivery between the two. A promise is dropped between two equal ones,
-// and between any two if the ID has more promises and starts than a row keeps.
+// unless a closing makes room for a new delivery between the two. So is an attribute, in the order of the event times. A promise
+// is dropped between two equal ones, and between any two if the ID has more promises and starts than a row keeps.
 func (a *Arrivals) noteReplacedValues() {
 	l, starts := a.rules.Lifecycle, a.starts(a.known)
 	gone := a.replaced // those replace no further value
@@ -190,6 +199,9 @@ func (a *Arrivals) noteReplacedValues() {
 				last := after(closing.OccurredAt, a.rules.Lateness)
 				return l.Terminal(closing.Status) && a.orderTime(e) <= last && last < a.orderTime(other)
 			}
+			if a.replacesAttributes(other, e) {
+				a.replace(value{e.Hash, attributes})
+			}
 			for _, d := range a.rules.Dimensions {
 				both := e.Dimensions[d] != "" && other.Dimensions[d] != "" && !slices.Contains(gone, value{other.Hash, d})
 				if both && together(e, other) && !anyEvent(a.known, mayEnd) && a.rules.Replaces(counted, other, e) {
@@ -201,6 +213,16 @@ func (a *Arrivals) noteReplacedValues() {
 			a.replace(value{e.Hash, promise})
 		}
 	}
+}
+
+func (a *Arrivals) replacesAttributes(later, earlier *model.Event) bool {
+	if later == earlier || later.Attributes == "" || earlier.Attributes == "" || later.OccurredAt < earlier.OccurredAt {
+		return false
+	}
+	return !anyEvent(a.known, func(closing *model.Event) bool {
+		last := after(closing.OccurredAt, a.rules.Lateness)
+		return a.rules.Lifecycle.Terminal(closing.Status) && earlier.OccurredAt <= last && last < later.OccurredAt
+	})
 }
 
 func (a *Arrivals) replace(v value) {
@@ -216,6 +238,7 @@ func (a *Arrivals) withoutReplaced(e *model.Event) (all, kept []model.Event) {
 	for _, v := range a.replaced {
 		switch i := slices.IndexFunc(kept, func(other model.Event) bool { return other.Hash == v.hash }); {
 		case i < 0, v.hash == e.Hash: // a duplicate brings its values back
+		case v.dimension == attributes: // no comparison has them
 		case v.dimension == promise:
 			kept[i].PromisedBy = 0
 		default:

@@ -128,7 +128,8 @@ func keep(row *model.Row) *model.Row {
 	kept := *row
 	kept.Timeline, kept.Repeats, kept.Latest.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Latest.EventID)
 	kept.History, kept.Schedule = strings.Clone(row.History), slices.Clone(row.Schedule)
-	kept.Dimensions, kept.RawStatus, kept.Attributes = [model.NumDimensions]model.RowDimension{}, "", ""
+	kept.Dimensions, kept.RawStatus = [model.NumDimensions]model.RowDimension{}, ""
+	kept.Attributes, kept.ReplacedAttributes = "", ""
 	kept.Corrections = model.Corrections(strings.Clone(string(row.Corrections)))
 	return &kept
 }

@@ -74,11 +74,12 @@ func newShopWithReusedIDs(t *testing.T) *shop {
 	const first, second = 2 * clitest.Day, time.Hour
 	s := newEvictingShop(t, courierByName)
 	clitest.SendTo(t, s.Address, "orders",
-		ridden("separated", "CREATED", first, "17", "Kim"), scan("separated", "FAILED", first-time.Hour),
+		ridden("separated", "CREATED", first, "17", "Kim"),
 		ridden("moved", "CREATED", first, "17", "Kim"), scan("moved", "DELIVERED", first-8*time.Hour),
 		ridden("in order", "CREATED", first, "17", "Kim"), scan("in order", "FAILED", first-time.Hour),
 
-		ridden("separated", "ASSIGNED", second-time.Minute, "18", "Lee"), scan("separated", "CREATED", second),
+		ridden("separated", "ASSIGNED", second-time.Minute, "18", "Lee"),
+		scan("separated", "FAILED", first-time.Hour), scan("separated", "CREATED", second),
 		ridden("moved", "CREATED", second, "18", "Lee"), scan("moved", "DELIVERED", first-2*time.Hour),
 		scan("in order", "CREATED", second), ridden("in order", "ASSIGNED", second-time.Minute, "18", "Lee"),
 	)
@@ -90,6 +91,7 @@ func TestRereadRestoresTheEarlierSummariesOfAReusedID(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := newShopWithReusedIDs(t)
+	require.Equal(t, []string{"FAILED  60"}, s.report("separated"), "the courier was replaced before the closing arrived")
 
 	got := s.reread()
 
@@ -106,12 +108,12 @@ func TestRereadLeavesAnEarlierSummaryIfKafkaHasDeletedItsFirstEvent(t *testing.T
 	s := newShopWithReusedIDs(t)
 	admin, err := sarama.NewClusterAdminFromClient(s.client)
 	require.NoError(t, err)
-	require.NoError(t, admin.DeleteRecords("orders", map[int32]int64{0: 3}))
+	require.NoError(t, admin.DeleteRecords("orders", map[int32]int64{0: 2}))
 	require.NoError(t, admin.DeleteRecords("delivery-events", map[int32]int64{0: s.offsetOf("moved") + 1}))
 
 	got := s.reread()
 
-	require.Contains(t, got.Stdout, "left the outdated summaries of 1 delivery")
+	require.Contains(t, got.Stdout, "left the outdated summaries of 2 deliveries")
 	require.Equal(t, []string{"DELIVERED Kim 480"}, s.report("moved"))
 }
 

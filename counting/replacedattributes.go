@@ -1,0 +1,117 @@
+package counting
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/model"
+	"deliverystat/model/attr"
+)
+
+// A row shows one value of each attribute. It also keeps the last value before each possible end of a delivery, because
+// the summary of that delivery may have to be written again. candidates.go does the same for the dimensions.
+//
+// Example, with an allowed lateness of one hour: FAILED at 10:00 has the courier Kim, and ASSIGNED at 13:00 has Lee. The
+// row shows Lee. After a late CREATED at 12:00, the failed delivery is one of its own, and its summary has Kim.
+
+// replacedAttributes returns those of the candidates that row must keep beside its latest values.
+func (s *Settings) replacedAttributes(row *model.Row, latest attr.Values, candidates ...attr.Values) attr.Values {
+	if row.History == "" || !s.mayEndAmong(row, candidates) {
+		return ""
+	}
+	h := &history{settings: s}
+	h.addRow(row)
+	oldest := slices.MinFunc(h.events, compareEventTimes).OccurredAt
+	events, _ := h.counted()
+	starts := h.laterStarts(events)
+	order, all := s.attributeOrderOf(row), sortedValues(append(candidates, latest)...)
+	var kept []attr.Value
+	for _, v := range all {
+		replaces := func(other attr.Value) bool {
+			if other.Name != v.Name || other == v || h.mayEndBetween(min(v.At, other.At), max(v.At, other.At), starts) {
+				return false
+			}
+			return order.merge(attr.Of(v), attr.Of(other)) == attr.Of(other)
+		}
+		// A name that the row has dropped is not kept either, so that the row stays bounded.
+		if shown, found := attr.Find(latest, v.Name); found && shown != v && v.At >= oldest && !slices.ContainsFunc(all, replaces) {
+			kept = append(kept, v)
+		}
+	}
+	return attr.Of(kept...)
+}
+
+// mayEndAmong saves the decoding of the history for the usual row, all of whose values belong to its only delivery.
+func (s *Settings) mayEndAmong(row *model.Row, candidates []attr.Values) bool {
+	openedAt, firstEnd := row.OpenedAt(), int64(never)
+	for _, t := range row.Timeline {
+		if s.Lifecycle.Terminal(t.Status) {
+			firstEnd = min(firstEnd, AddDuration(t.First, s.Lateness))
+		}
+	}
+	for _, values := range candidates {
+		for v := range attr.Stored(values) {
+			if v.At < openedAt || v.At > firstEnd {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// sortedValues returns the distinct values of some lists, by name and then by stamp.
+func sortedValues(lists ...attr.Values) (all []attr.Value) {
+	for _, values := range lists {
+		all = slices.AppendSeq(all, attr.Stored(values))
+	}
+	slices.SortFunc(all, func(a, b attr.Value) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), a.Compare(b.Stamp), cmp.Compare(a.Text, b.Text))
+	})
+	return slices.Compact(all)
+}
+
+// replacedAttributesAfter returns the replaced attributes of next, which r has made of row. row may be nil. The events
+// that r retracts or reads again lose their former values.
+func (r *Replacement) replacedAttributesAfter(s *Settings, row, next *model.Row) attr.Values {
+	if next.History == "" {
+		return ""
+	}
+	candidates := []attr.Values{r.AddAttributes}
+	for i := range r.Add {
+		candidates = append(candidates, stampedAttributes(&r.Add[i]))
+	}
+	if row != nil {
+		isFormer := func(v attr.Value) bool {
+			_, retracted := slices.BinarySearch(r.Retract, v.At)
+			return retracted || r.retractsValue(&v) || r.adds(&model.OrderKey{OccurredAt: v.At, Status: model.Status(v.Rank)})
+		}
+		candidates = append(candidates, attr.Of(slices.DeleteFunc(sortedValues(row.Attributes, row.ReplacedAttributes), isFormer)...))
+	}
+	return s.replacedAttributes(next, next.Attributes, candidates...)
+}
+
+// attributesOfEarlier returns the attributes of an earlier delivery of row.
+func (s *Settings) attributesOfEarlier(earlier, row *model.Row) (values attr.Values) {
+	if row.Attributes == "" {
+		return ""
+	}
+	order, openedAt, last := s.attributeOrderOf(earlier), earlier.OpenedAt(), MaxEventTime(earlier)
+	for _, v := range sortedValues(row.Attributes, row.ReplacedAttributes) {
+		if openedAt <= v.At && v.At <= last {
+			values = order.merge(values, attr.Of(v))
+		}
+	}
+	return values
+}
+
+// lacksLaterAttribute reports whether a later delivery of row has an attribute that an earlier one lacks. The earlier
+// summary may have that attribute nevertheless, because a row of release 0.11.0 has kept no replaced values.
+func lacksLaterAttribute(earlier, row *model.Row) bool {
+	last := MaxEventTime(earlier)
+	for v := range attr.Stored(row.Attributes) {
+		if _, found := attr.Find(earlier.Attributes, v.Name); v.At > last && !found {
+			return true
+		}
+	}
+	return false
+}

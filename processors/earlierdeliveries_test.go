@@ -1,0 +1,135 @@
+package processors_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/counting"
+	"deliverystat/model"
+	"deliverystat/model/attr"
+)
+
+// reportAfterRestarts returns the report of the ID a. Each record finds its row in the table, and not in memory.
+func reportAfterRestarts(t *testing.T, s *counting.Settings, records ...fakeRecord) []string {
+	t.Helper()
+	f := run(t, s)
+	for _, r := range records {
+		f.produce(r)
+		f.drain()
+		f.crash()
+	}
+	return f.reportOfA()
+}
+
+func TestEachDeliveryOfAReusedIDKeepsItsCourierInEveryOrder(t *testing.T) {
+	t.Parallel()
+	first := []fakeRecord{carriedBy("Ahn", "CREATED", 0), carriedBy("Kim", "ASSIGNED", hour), wire("a", "FAILED", 2*hour)}
+	second := []fakeRecord{
+		wire("a", "CREATED", 72*hour), carriedBy("Lee", "ASSIGNED", 73*hour), carriedBy("Park", "PICKED_UP", 74*hour), wire("a", "DELIVERED", 75*hour),
+	}
+	for _, reuse := range permutations(second) {
+		records := slices.Concat(first, arrivingAt(75*hour, reuse))
+		want := []string{"FAILED 0-2 Kim", "DELIVERED 72-75 Park"}
+
+		require.Equal(t, want, run(t, reportSettings(), records...).reportOfA())
+		require.Equal(t, want, reportAfterRestarts(t, reportSettings(), records...))
+	}
+}
+
+func TestTheCourierOfAnEarlierDelivery(t *testing.T) {
+	t.Parallel()
+	created, failed := carriedBy("Kim", "CREATED", hour), wire("a", "FAILED", 2*hour)
+	again, assigned := wire("a", "CREATED", 72*hour), carriedBy("Lee", "ASSIGNED", 73*hour)
+	for name, c := range map[string]struct {
+		records []fakeRecord
+		want    []string
+	}{
+		"a clear replaces it": {
+			[]fakeRecord{created, failed, withdrawn("ASSIGNED", 73*hour), again}, []string{"FAILED 1-2 Kim"},
+		},
+		"a repair replaces it": {
+			[]fakeRecord{created, failed, wire("a", "ASSIGNED", 73*hour), repairing("a", "Lee", 73*hour), again}, []string{"FAILED 1-2 Kim"},
+		},
+		"it was cleared": {
+			[]fakeRecord{created, withdrawn("ASSIGNED", 1.5*hour), failed, assigned, again}, []string{"FAILED 1-2"},
+		},
+		"it arrives after the next one": {
+			[]fakeRecord{failed, assigned, created, again}, []string{"FAILED 1-2 Kim"},
+		},
+		"it arrives in a duplicate": {
+			[]fakeRecord{wire("a", "CREATED", hour), failed, assigned, created, again}, []string{"FAILED 1-2 Kim"},
+		},
+		"a late event moves the opening": {
+			[]fakeRecord{created, failed, again, assigned, wire("a", "CREATED", 0)}, []string{"FAILED 0-2 Kim"},
+		},
+		"a late event changes the outcome": {
+			[]fakeRecord{created, failed, again, assigned, wire("a", "CANCELLED", 3*hour)}, []string{"CANCELLED 1-3 Kim"},
+		},
+		"a third delivery follows": {
+			[]fakeRecord{
+				created, failed, assigned, wire("a", "FAILED", 74*hour), carriedBy("Park", "ASSIGNED", 101*hour), again, wire("a", "CREATED", 100*hour),
+			},
+			[]string{"FAILED 1-2 Kim", "FAILED 72-74 Lee"},
+		},
+		"a replacement reads it again": {
+			[]fakeRecord{
+				carriedBy("Wrong", "CREATED", hour), failed, assigned, replacing(nil, created, failed, carriedBy("Park", "ASSIGNED", 73*hour)), again,
+			},
+			[]string{"FAILED 1-2 Kim"},
+		},
+		"a replacement retracts its event": {
+			[]fakeRecord{
+				created, carriedBy("Wrong", "ASSIGNED", 1.5*hour), failed, assigned, replacing([]float64{1.5 * hour}, created, failed, assigned), again,
+			},
+			[]string{"FAILED 1-2 Kim"},
+		},
+		"a replacement has only a later event": {
+			[]fakeRecord{created, failed, assigned, replacing(nil, carriedBy("Park", "PICKED_UP", 74*hour)), again}, []string{"FAILED 1-2 Kim"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			require.Equal(t, c.want, reportAfterRestarts(t, reportSettings(), arrivingAt(101*hour, c.records)...))
+		})
+	}
+}
+
+func TestARowKeepsOneCourierForEachDelivery(t *testing.T) {
+	replay, apply := replayNative(t, reportSettings())
+	for _, r := range []fakeRecord{
+		carriedBy("Ahn", "CREATED", 0), wire("a", "FAILED", 2*hour), carriedBy("Lee", "ASSIGNED", 73*hour),
+		carriedBy("Kim", "ASSIGNED", hour), carriedBy("Park", "PICKED_UP", 74*hour),
+	} {
+		apply(r)
+	}
+
+	require.Equal(t, `courier="Kim"`, attr.Describe(replay.Row("a").ReplacedAttributes))
+}
+
+// The scan starts a new delivery. A correction then closes that one with the time that the database has for the first.
+func TestRepairingAStrayScanLeavesTheSummaryOfTheDelivery(t *testing.T) {
+	t.Parallel()
+	delivery := []fakeRecord{wire("a", "CREATED", 0, "region", "north", "order_id", "O-1", courierMember, "Kim"), wire("a", "DELIVERED", hour)}
+	const standing = "DELIVERED 0-1 north O-1 Kim"
+	scan := wire("a", "DELIVERING", 72*hour)
+	repair := wire("a", "DELIVERED", 73*hour).corrected(model.CorrectionReconcile, hour)
+	for name, c := range map[string]struct {
+		records []fakeRecord
+		want    []string
+	}{
+		"repaired":                   {[]fakeRecord{scan, repair}, []string{standing}},
+		"the scan arrives last":      {[]fakeRecord{repair, scan.arriving(73 * hour)}, []string{standing}},
+		"another scan follows":       {[]fakeRecord{scan, repair, wire("a", "DELIVERING", 74*hour)}, []string{standing}},
+		"it follows the eviction":    {[]fakeRecord{scan, repair, wire("b", "CREATED", 100*hour), scan.stamped(74 * hour).arriving(100 * hour)}, []string{standing}},
+		"it has the first status":    {[]fakeRecord{wire("a", "CREATED", 72*hour), repair}, []string{standing}},
+		"another outcome follows":    {[]fakeRecord{scan, repair, wire("a", "RETURNED", 74*hour)}, []string{standing, "RETURNED 72-74"}},
+		"the closing is a later one": {[]fakeRecord{scan, wire("a", "DELIVERED", 73*hour).corrected(model.CorrectionReconcile, 73*hour)}, []string{standing, "DELIVERED 72-73"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			require.Equal(t, c.want, reportAfterRestarts(t, reportSettings(), slices.Concat(delivery, c.records)...))
+		})
+	}
+}
