@@ -249,8 +249,11 @@ func (h *history) eventsBefore(estimate *model.CorrectedEvent) []model.OrderKey 
 	slices.SortFunc(events, func(a, b model.OrderKey) int {
 		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), h.compareRanked(a, b))
 	})
-	start, _ := h.current(events)
-	return append(events[:start], h.settings.inSequence(events[start:])...)
+	var ordered []model.OrderKey
+	for delivery := range h.deliveries(events) {
+		ordered = slices.Concat(h.settings.inSequence(delivery), ordered)
+	}
+	return ordered
 }
 
 // refutedByLaterEvent reports whether a real event at or after an estimated closing is the real closing, or shows

@@ -344,3 +344,16 @@ func (g generator) yielding(sc scenario) (all []step) {
 	e.Hash = sc.settings.Lifecycle.HashEvent(e)
 	return append(all, st)
 }
+
+// By their sequences, the first delivery was delivered and then cancelled. So it has not given the second its outcome.
+func TestAnEstimateDoesNotYieldToAnOutcomeThatAnEarlierDeliveryHasReplaced(t *testing.T) {
+	s := daySettings()
+	s.OrderBy = counting.BySequence
+
+	f := run(t, s,
+		wire("a", "CANCELLED", 0).sequenced(5), wire("a", "DELIVERED", 8*hour).sequenced(3),
+		guessed("DELIVERED", 38*hour, 200*hour).sequenced(5), guessed("DELIVERED", 130*hour, 130*hour).sequenced(5),
+	)
+
+	require.Equal(t, sec(130*hour), f.deliveries()["a"].ClosedAt)
+}
