@@ -345,30 +345,34 @@ func (w *world) process(replay *processors.Replay, r *kafka.Record) {
 // begin returns a run that has read everything, and has its replacements in its batch.
 func (w *world) begin() *run {
 	r := w.newRun(time.Time{})
-	if w.choices.filter != "" && w.endsWithADayOf(`"kind":"test"`) {
+	if w.choices.filter != "" && w.beginsOrEndsWithADayOf(`"kind":"test"`) {
 		r.Overrides = append(r.Overrides, guardIgnored)
 	}
-	if w.choices.region == "to" && w.endsWithADayOf(`"to":""`) {
+	if w.choices.region == "to" && w.beginsOrEndsWithADayOf(`"to":""`) {
 		r.Overrides = append(r.Overrides, guardField)
 	}
 	w.read(r, w.retained())
 	return r
 }
 
-// endsWithADayOf reports whether every record of the producer's last 24 hours contains a text.
-func (w *world) endsWithADayOf(text string) bool {
-	var lastWith, lastWithout time.Time
+// beginsOrEndsWithADayOf reports whether every record of the producer's first or last 24 hours contains a text. The guards
+// take that for a change of the producer.
+func (w *world) beginsOrEndsWithADayOf(text string) bool {
+	var with, without []time.Time
 	for _, r := range w.arrived {
 		switch {
 		case r.correction:
 		case bytes.Contains(r.Value, []byte(text)):
-			lastWith = r.Timestamp
+			with = append(with, r.Timestamp)
 		case w.choices.filter != "" && bytes.Contains(r.Value, []byte(`"kind":"test"`)): // it shows the guards no field
 		default:
-			lastWithout = r.Timestamp
+			without = append(without, r.Timestamp)
 		}
 	}
-	return lastWith.Sub(lastWithout) > 24*time.Hour
+	if len(with) == 0 || len(without) == 0 {
+		return len(with) > 0
+	}
+	return without[0].Sub(with[0]) > 24*time.Hour || with[len(with)-1].Sub(without[len(without)-1]) > 24*time.Hour
 }
 
 // retained returns the records of the input and of the source.
