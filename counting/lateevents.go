@@ -68,9 +68,6 @@ func (s *Settings) SummaryLacksEvent(arrivals []InputEvent) bool {
 // Example: a protected DELIVERED at 10:00 has the courier Kim, and is evicted. ASSIGNED at 23:00 continues that delivery.
 // A late CREATED at 22:00 starts a second delivery, and the new summary of the first one has no courier.
 func (s *Settings) EarlierSummaryMayLack(arrivals []InputEvent) (lacks bool) {
-	if !s.mayReuseID(arrivals) {
-		return false
-	}
 	var row *model.Row
 	for _, a := range arrivals {
 		next := s.Merge(row, a.Event, NewStreamTime()).Row
@@ -100,8 +97,8 @@ func (s *Settings) HasAllDeliveries(r *Replacement, known *model.Row) bool {
 	return first >= oldest || r.adds(&model.OrderKey{OccurredAt: first, Status: s.Lifecycle.First()})
 }
 
-// mayReuseID saves the merges for the usual ID, which has no event long after a closing.
-func (s *Settings) mayReuseID(arrivals []InputEvent) bool {
+// MayReuseID is false for the usual ID, which has no event long after a closing. That is cheaper than merging the events.
+func (s *Settings) MayReuseID(arrivals []InputEvent) bool {
 	firstClosing, last := int64(never), int64(model.None)
 	for _, a := range arrivals {
 		last = max(last, a.Event.OccurredAt)

@@ -126,6 +126,31 @@ func TestRereadLeavesAnEarlierSummaryAfterARepair(t *testing.T) {
 	require.Contains(t, s.reread().Stdout, "left the outdated summaries of 1 delivery")
 }
 
+func TestRereadCorrectsTheCourierOfAnEarlierDelivery(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	const first, second = 4 * clitest.Day, 2 * clitest.Day
+	s := newEvictingShop(t, courierByID)
+	clitest.SendTo(t, s.Address, "orders",
+		ridden("failed", "CREATED", first, "17", "Kim"), scan("failed", "FAILED", first-time.Hour),
+		ridden("scanned", "CREATED", first, "17", "Kim"), scan("scanned", "DELIVERED", first-time.Hour),
+		ridden("forgotten", "CREATED", first, "17", "Kim"), scan("forgotten", "DELIVERED", first-time.Hour),
+
+		scan("forgotten", "CREATED", second), scan("forgotten", "CANCELLED", second-time.Hour),
+		ridden("failed", "CREATED", time.Hour, "18", "Lee"), scan("scanned", "DELIVERING", time.Hour),
+	)
+	s.awaitState(3, 0)
+	require.Equal(t, []string{"FAILED 17 60"}, s.report("failed"))
+	s.remap(courierByName)
+
+	s.reread()
+
+	require.Equal(t, []string{"FAILED Kim 60"}, s.report("failed"))
+	require.Equal(t, []string{"DELIVERED Kim 60"}, s.report("scanned"))
+	require.Equal(t, []string{"DELIVERED Kim 60", "CANCELLED  60"}, s.report("forgotten"))
+	require.Contains(t, s.reread().Stdout, "published 0 events")
+}
+
 // offsetOf returns the offset of the first event of a delivery in the input.
 func (s *shop) offsetOf(id string) int64 {
 	all := s.records("delivery-events")

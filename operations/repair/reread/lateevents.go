@@ -16,7 +16,6 @@ import (
 
 // This file restores the summaries that lack an event which has come after the eviction. The ending of such a delivery
 // looks right, so the run follows stream time through the input, and notes for each event what was evicted by then.
-// The order of the input also shows which earlier deliveries of a reused ID a late event has changed.
 
 // arrival is the state of its partition at which an event was counted. The zero value means that it was not.
 type arrival struct {
@@ -102,17 +101,6 @@ func (c *collection) restoreSummary(x *decision, d *delivery, arrivals []countin
 	case lacksEvent:
 		x.Summarize = true
 	}
-}
-
-// restoreEarlierSummaries asks for new summaries of a reused ID if a late event has left an earlier one outdated, or without
-// its values. row or ending may be nil.
-func (c *collection) restoreEarlierSummaries(x *decision, d *delivery, arrivals []counting.InputEvent, row, ending *model.Row) {
-	if x.Summarize || !c.settings.EarlierSummaryMayLack(arrivals) {
-		return
-	}
-	// Only the latest repaired attributes are known, so a summary from the events could undo an earlier repair.
-	x.Summarize = d.repairs == "" && c.settings.HasAllDeliveries(&x.Replacement, c.settings.Recall(row, ending))
-	x.staleEarlier = !x.Summarize
 }
 
 // mayHaveLateCopy reports whether d has an event within the offsets of the warning summaries_incomplete.
