@@ -185,6 +185,13 @@ func (a *Arrivals) noteReplacedValues() {
 		}
 		return together(first, second)
 	}
+	// A row need not have the closings of the deliveries before that of e.
+	mayEndBetween := func(e *model.Event, from, to int64) bool {
+		return anyEvent(a.known, func(closing *model.Event) bool {
+			last, isKnown := after(closing.OccurredAt, a.rules.Lateness), a.orderTime(e) <= a.orderTime(closing) || together(closing, e)
+			return l.Terminal(closing.Status) && isKnown && from <= last && last < to
+		})
+	}
 	counted := modelOf(a.rules, a.known).Events(a.known[0].DeliveryID) // a closing that yields overrules nothing
 	scheduled := slices.DeleteFunc(slices.Clone(a.known), func(e model.Event) bool { return e.PromisedBy == 0 && e.StartsAt == 0 })
 	for i := range a.known {
@@ -195,16 +202,13 @@ func (a *Arrivals) noteReplacedValues() {
 			if e.PromisedBy != 0 && other.PromisedBy != 0 && (e.PromisedBy == other.PromisedBy || len(scheduled) > keptPromises) {
 				promisedBefore, promisedAfter = promisedBefore || promisesEarlier(other, e), promisedAfter || promisesEarlier(e, other)
 			}
-			mayEnd := func(closing *model.Event) bool {
-				last := after(closing.OccurredAt, a.rules.Lateness)
-				return l.Terminal(closing.Status) && a.orderTime(e) <= last && last < a.orderTime(other)
-			}
-			if a.replacesAttributes(other, e) {
+			bothHaveAttributes := e != other && e.Attributes != "" && other.Attributes != ""
+			if bothHaveAttributes && e.OccurredAt <= other.OccurredAt && !mayEndBetween(e, e.OccurredAt, other.OccurredAt) {
 				a.replace(value{e.Hash, attributes})
 			}
 			for _, d := range a.rules.Dimensions {
 				both := e.Dimensions[d] != "" && other.Dimensions[d] != "" && !slices.Contains(gone, value{other.Hash, d})
-				if both && together(e, other) && !anyEvent(a.known, mayEnd) && a.rules.Replaces(counted, other, e) {
+				if both && together(e, other) && !mayEndBetween(e, a.orderTime(e), a.orderTime(other)) && a.rules.Replaces(counted, other, e) {
 					a.replace(value{e.Hash, d})
 				}
 			}
@@ -213,16 +217,6 @@ func (a *Arrivals) noteReplacedValues() {
 			a.replace(value{e.Hash, promise})
 		}
 	}
-}
-
-func (a *Arrivals) replacesAttributes(later, earlier *model.Event) bool {
-	if later == earlier || later.Attributes == "" || earlier.Attributes == "" || later.OccurredAt < earlier.OccurredAt {
-		return false
-	}
-	return !anyEvent(a.known, func(closing *model.Event) bool {
-		last := after(closing.OccurredAt, a.rules.Lateness)
-		return a.rules.Lifecycle.Terminal(closing.Status) && earlier.OccurredAt <= last && last < later.OccurredAt
-	})
 }
 
 func (a *Arrivals) replace(v value) {

@@ -24,8 +24,8 @@ func hasTieAboutDimension(_ *referencemodel.Rules, set []model.Event) bool {
 }
 
 // splitsTie reports whether a sequence puts an event between two events with one time and status, and the first two of
-// those three disagree about a dimension, or the second is a delete, or the first overrules it. Events with one time and
-// status are stored as one, so no event can be ordered between them.
+// those three disagree about a dimension, or the second is a delete, or one of the three overrules the next. Events with one
+// time and status are stored as one, so no event can be ordered between them.
 func (a *Arrivals) splitsTie(e *model.Event) bool {
 	events := withEvent(a.known, e)
 	follows := func(later, earlier *model.Event) bool {
@@ -35,8 +35,9 @@ func (a *Arrivals) splitsTie(e *model.Event) bool {
 	return anyPair(events, func(first, between *model.Event) bool {
 		returns := func(last model.Event) bool { return ties(&last, first) && follows(&last, between) }
 		leaves := follows(between, first) && !ties(between, first)
-		isOverruled := a.rules.Lifecycle.Protection(first.Status) > 0 && a.orderTime(between) == a.orderTime(first)
-		matters := disagreeAboutDimension(first, between) || between.Correction.FromStream() || isOverruled
+		isProtected := a.rules.Lifecycle.Protection(first.Status) > 0 || a.rules.Lifecycle.Protection(between.Status) > 0
+		overrules := isProtected && a.orderTime(between) == a.orderTime(first)
+		matters := disagreeAboutDimension(first, between) || between.Correction.FromStream() || overrules
 		return leaves && matters && slices.ContainsFunc(events, returns)
 	})
 }
