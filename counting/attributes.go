@@ -137,15 +137,15 @@ func (r *Replacement) changeOnlyAttributes(s *Settings, row, known *model.Row) (
 		return known, false
 	}
 	values := r.attributesAfter(s, row, known)
-	if values == known.Attributes {
+	if values == known.Attributes && known.ReplacedAttributes == "" {
 		return known, false
 	}
 	next = new(*known)
 	next.Attributes = values
-	if SameAttributes(known, next) {
+	next.ReplacedAttributes = r.replacedAttributesAfter(s, row, next)
+	if SameAttributes(known, next) && keepsReplacedTexts(known, next) {
 		return known, false
 	}
-	next.ReplacedAttributes = r.replacedAttributesAfter(s, row, next)
 	return next, true
 }
 

@@ -84,11 +84,13 @@ func (h *history) previousDelivery(later *model.Row) *model.Row {
 		return nil
 	}
 	events, shown := h.counted()
-	first := slices.IndexFunc(events, func(e model.OrderKey) bool { return !isEarlier(e) })
-	if first <= 0 {
+	first, start := len(events), int64(never) // if all events of later yield to those of an ending
+	if i := slices.IndexFunc(events, func(e model.OrderKey) bool { return !isEarlier(e) }); i >= 0 {
+		first, start = i, h.orderTime(&events[i])
+	}
+	if first == 0 {
 		return nil
 	}
-	start := h.orderTime(&events[first])
 	follows := func(e model.OrderKey) bool { return h.orderTime(&e) >= start }
 	events = slices.Clone(events[:first])
 	shown = slices.DeleteFunc(shown, func(c model.CorrectedEvent) bool { return follows(h.keyOf(&c)) })

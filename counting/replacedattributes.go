@@ -90,6 +90,17 @@ func (r *Replacement) replacedAttributesAfter(s *Settings, row, next *model.Row)
 	return s.replacedAttributes(next, next.Attributes, candidates...)
 }
 
+// keepsReplacedTexts reports whether next has all replaced attributes of row. The ranks in their stamps may have changed.
+func keepsReplacedTexts(row, next *model.Row) bool {
+	kept := sortedValues(next.ReplacedAttributes)
+	for v := range attr.Stored(row.ReplacedAttributes) {
+		if !slices.ContainsFunc(kept, func(other attr.Value) bool { return other.Name == v.Name && other.Text == v.Text }) {
+			return false
+		}
+	}
+	return true
+}
+
 // attributesOfEarlier returns the attributes of an earlier delivery of row.
 func (s *Settings) attributesOfEarlier(earlier, row *model.Row) (values attr.Values) {
 	if row.Attributes == "" {

@@ -58,7 +58,7 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 	before, after = s.withoutRestated(before), s.withoutRestated(after)
 	restated := c.Closing != (model.Closing{}) && after[len(after)-1].place != inRow
 	before, after, withheld := s.afterRicher(before, after, c)
-	for len(before) > 0 && len(after) > 0 && !c.forced() && s.saysTheSame(&before[0], &after[0]) {
+	for len(before) > 0 && len(after) > 0 && !c.forced() && s.standsWithAttributes(&before[0], &after[0]) {
 		before, after = before[1:], after[1:]
 	}
 	z.cancel(before, after, c)
@@ -142,7 +142,7 @@ func (z *Summarizer) withoutRepeated(after []closedDelivery, c *Change, at Strea
 func (s *Settings) withoutRestated(all []closedDelivery) []closedDelivery {
 	kept := all[:min(len(all), 1)]
 	for i := 1; i < len(all); i++ {
-		if previous := kept[len(kept)-1].Closing; !s.SameClosing(previous, all[i].Closing) || !s.cancels(all[i].Summary, previous) {
+		if !s.SameClosing(kept[len(kept)-1].Closing, all[i].Closing) {
 			kept = append(kept, all[i])
 		}
 	}
@@ -156,7 +156,9 @@ func (s *Settings) afterRicher(before, after []closedDelivery, c *Change) (_, _ 
 	for j := range slices.Backward(after) {
 		for k := range slices.Backward(before) {
 			was, is := &before[k], &after[j]
-			if s.SameClosing(was.Closing, is.Closing) && mayHaveLostValues(was, is) && (is.place != inRow || !c.forced()) {
+			// A late event can carry an attribute that the row lacks, but not the value that the summary has.
+			lacksValues := mayHaveLostValues(was, is) || was.displaced && c.Replacement == nil
+			if s.SameClosing(was.Closing, is.Closing) && lacksValues && (is.place != inRow || !c.forced()) {
 				return before[k+1:], after[j+1:], is.place == inRow
 			}
 		}
@@ -192,6 +194,11 @@ func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
 		return false
 	}
 	return sameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // an ending has no others
+}
+
+// standsWithAttributes is saysTheSame for rows that have their attributes. An ending has none to compare.
+func (s *Settings) standsWithAttributes(was, is *closedDelivery) bool {
+	return s.saysTheSame(was, is) && (was.Row.Partial() || SameAttributes(was.Row, is.Row))
 }
 
 // cancel adds REOPENED for the outdated summaries that none of the new ones cancels. If the current delivery has

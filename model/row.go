@@ -77,7 +77,7 @@ type Row struct {
 	Attributes Attributes // see [Row.CurrentAttributes]
 
 	// ReplacedAttributes are the values that Attributes lacks for the summaries of earlier deliveries of the ID. Only a row
-	// with History has any. A name can occur several times.
+	// with History has any. A name can occur several times, so only attr.Stored reads them.
 	ReplacedAttributes Attributes
 }
 

@@ -40,14 +40,14 @@ func repairing(id, text string, at float64) fakeRecord {
 	return fakeRecord{key: id, value: r.Encode()}.arriving(at)
 }
 
-// retractingKim returns a replacement that reads the event of second 10 again, which had the courier Kim.
-func retractingKim(add fakeRecord) fakeRecord {
+// retractingKim returns a replacement that adds an event, and retracts the courier Kim of a second.
+func retractingKim(add fakeRecord, at float64) fakeRecord {
 	codec, record := replacement.NewCodec(model.BuiltinLifecycle()), replacing(nil, add)
 	r, err := codec.Decode(record.value)
 	if err != nil {
 		panic(err)
 	}
-	r.RetractAttributes = attr.Of(attr.Value{Name: "courier", Text: "Kim", Stamp: attr.Stamp{At: sec(10)}})
+	r.RetractAttributes = attr.Of(attr.Value{Name: "courier", Text: "Kim", Stamp: attr.Stamp{At: sec(at)}})
 	record.value = codec.Encode(r)[0]
 	return record
 }
@@ -98,14 +98,14 @@ func TestTheCourierOfADelivery(t *testing.T) {
 		"is not inherited if the closing arrives last": {
 			after: []fakeRecord{wire("a", "CREATED", 40), wire("a", "DELIVERED", 11)}, summarized: []string{"Kim"},
 		},
-		"is read again": {after: []fakeRecord{retractingKim(carriedBy("Ahn", "ASSIGNED", 10))}, want: "Ahn"},
-		"is retracted":  {after: []fakeRecord{retractingKim(wire("a", "ASSIGNED", 10))}},
+		"is read again": {after: []fakeRecord{retractingKim(carriedBy("Ahn", "ASSIGNED", 10), 10)}, want: "Ahn"},
+		"is retracted":  {after: []fakeRecord{retractingKim(wire("a", "ASSIGNED", 10), 10)}},
 		"is not retracted once repaired": {
-			after: []fakeRecord{repairing("a", "Lee", 10), retractingKim(carriedBy("Ahn", "ASSIGNED", 10))}, want: "Lee",
+			after: []fakeRecord{repairing("a", "Lee", 10), retractingKim(carriedBy("Ahn", "ASSIGNED", 10), 10)}, want: "Lee",
 		},
 		"is read again for one new summary": {
 			after: []fakeRecord{
-				wire("a", "DELIVERED", 11), retractingKim(carriedBy("Ahn", "ASSIGNED", 10)), retractingKim(carriedBy("Ahn", "ASSIGNED", 10)),
+				wire("a", "DELIVERED", 11), retractingKim(carriedBy("Ahn", "ASSIGNED", 10), 10), retractingKim(carriedBy("Ahn", "ASSIGNED", 10), 10),
 			},
 			want: "Ahn", summarized: []string{"Kim", "Ahn"},
 		},

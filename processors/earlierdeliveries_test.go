@@ -7,8 +7,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/counting"
+	"deliverystat/counting/replacement"
 	"deliverystat/model"
 	"deliverystat/model/attr"
+	"deliverystat/processors/processorstest"
 )
 
 // reportAfterRestarts returns the report of the ID a. Each record finds its row in the table, and not in memory.
@@ -67,6 +69,12 @@ func TestTheCourierOfAnEarlierDelivery(t *testing.T) {
 		"a late event changes the outcome": {
 			[]fakeRecord{created, failed, again, assigned, wire("a", "CANCELLED", 3*hour)}, []string{"CANCELLED 1-3 Kim"},
 		},
+		"a late event changes the courier": {
+			[]fakeRecord{created, failed, again, assigned, carriedBy("Ahn", "ASSIGNED", 1.5*hour)}, []string{"FAILED 1-2 Ahn"},
+		},
+		"a replacement retracts only the value": {
+			[]fakeRecord{created, failed, assigned, retractingKim(wire("a", "PICKED_UP", 74*hour), hour), again}, []string{"FAILED 1-2"},
+		},
 		"a third delivery follows": {
 			[]fakeRecord{
 				created, failed, assigned, wire("a", "FAILED", 74*hour), carriedBy("Park", "ASSIGNED", 101*hour), again, wire("a", "CREATED", 100*hour),
@@ -75,7 +83,7 @@ func TestTheCourierOfAnEarlierDelivery(t *testing.T) {
 		},
 		"a replacement reads it again": {
 			[]fakeRecord{
-				carriedBy("Wrong", "CREATED", hour), failed, assigned, replacing(nil, created, failed, carriedBy("Park", "ASSIGNED", 73*hour)), again,
+				carriedBy("Wrong", "CREATED", hour), failed, assigned, replacing(nil, created, failed, assigned), again,
 			},
 			[]string{"FAILED 1-2 Kim"},
 		},
@@ -108,6 +116,64 @@ func TestARowKeepsOneCourierForEachDelivery(t *testing.T) {
 	require.Equal(t, `courier="Kim"`, attr.Describe(replay.Row("a").ReplacedAttributes))
 }
 
+func TestARowForgetsTheCourierOfAForgottenDelivery(t *testing.T) {
+	replay, apply := replayNative(t, reportSettings())
+	records := []fakeRecord{carriedBy("Kim", "CREATED", 0), wire("a", "FAILED", hour), wire("a", "CREATED", 72*hour)}
+	for i := range 70 {
+		records = append(records, wire("a", "ASSIGNED", 73*hour+float64(i)))
+	}
+
+	for _, r := range append(records, wire("a", "FAILED", 74*hour), carriedBy("Lee", "ASSIGNED", 100*hour)) {
+		apply(r)
+	}
+
+	require.Empty(t, replay.Row("a").ReplacedAttributes)
+}
+
+func TestARowKeepsAnEarlierCourierWhenItsEndingIsRead(t *testing.T) {
+	report := reportAfterRestarts(t, reportSettings(),
+		wire("a", "CREATED", 0), wire("a", "DELIVERED", hour),
+		carriedBy("Kim", "CREATED", 72*hour), wire("a", "FAILED", 73*hour), carriedBy("Lee", "ASSIGNED", 101*hour),
+		wire("a", "PICKED_UP", 0.5*hour).arriving(101*hour), wire("a", "CREATED", 100*hour).arriving(101*hour),
+	)
+
+	require.Equal(t, []string{"DELIVERED 0-1", "FAILED 72-73 Kim"}, report)
+}
+
+func TestAnOverruledScanReplacesNoCourierOfAnEarlierDelivery(t *testing.T) {
+	s := reportSettings()
+	s.Lifecycle = processorstest.LifecycleOf("protect: {DELIVERED: 48h}")
+
+	report := reportAfterRestarts(t, s, arrivingAt(172*hour, []fakeRecord{
+		wire("a", "CREATED", hour), carriedBy("Kim", "DELIVERED", 2*hour), carriedBy("Depot", "DELIVERING", 30*hour),
+		carriedBy("Lee", "CREATED", 172*hour), wire("a", "CREATED", 0),
+	})...)
+
+	require.Equal(t, []string{"DELIVERED 0-2 Kim"}, report)
+}
+
+// Release 0.11.0 has kept only Lee of the last two deliveries, but the summary of the second has Kim.
+func TestALateEventLeavesASummaryWhoseCourierTheRowHasNotKept(t *testing.T) {
+	s, at := reportSettings(), counting.NewStreamTime()
+	merge := func(row *model.Row, r fakeRecord) *model.Row {
+		e, err := replacement.NewCodec(s.Lifecycle).DecodeEvent(r.value)
+		require.NoError(t, err)
+		return s.Merge(row, &e, at).Row
+	}
+	var row *model.Row
+	for _, r := range []fakeRecord{
+		wire("a", "FAILED", 0), carriedBy("Kim", "CREATED", 72*hour), wire("a", "FAILED", 74*hour), carriedBy("Lee", "CREATED", 100*hour),
+	} {
+		row = merge(row, r)
+	}
+	row.ReplacedAttributes = ""
+	row = merge(row, carriedBy("Park", "FAILED", 0)) // the courier of the first delivery is not that of the second
+
+	for _, late := range []fakeRecord{wire("a", "CREATED", 71*hour), carriedBy("Ahn", "CREATED", 71*hour)} {
+		require.Empty(t, new(counting.Summarizer).Summarize(s, &counting.Change{Row: row, Next: merge(row, late)}, at))
+	}
+}
+
 // The scan starts a new delivery. A correction then closes that one with the time that the database has for the first.
 func TestRepairingAStrayScanLeavesTheSummaryOfTheDelivery(t *testing.T) {
 	t.Parallel()
@@ -132,4 +198,25 @@ func TestRepairingAStrayScanLeavesTheSummaryOfTheDelivery(t *testing.T) {
 			require.Equal(t, c.want, reportAfterRestarts(t, reportSettings(), slices.Concat(delivery, c.records)...))
 		})
 	}
+}
+
+// reread must not take such a row for the source of the last summary.
+func TestARowThatRestatesAClosingIsMarked(t *testing.T) {
+	replay, apply := replayNative(t, reportSettings())
+
+	apply(wire("a", "DELIVERED", hour))
+	apply(wire("a", "DELIVERING", 72*hour))
+	apply(wire("a", "DELIVERED", 73*hour).corrected(model.CorrectionReconcile, hour))
+
+	require.True(t, replay.Row("a").Withheld)
+}
+
+// The delete takes the place of the removal. Once the ending is read, the delete yields, and leaves the evicted delivery.
+func TestAnEvictedDeliveryThatBecomesTheLatestAgainKeepsItsSummary(t *testing.T) {
+	f := run(t, reportSettings(),
+		carriedBy("Kim", "DELIVERED", 2*hour), removal("CREATED", 100*hour), deleted("", model.DeletedKey, 100*hour),
+		wire("a", "ASSIGNED", hour).arriving(100*hour),
+	)
+
+	require.Equal(t, []string{"DELIVERED 2-2 Kim"}, f.reportOfA())
 }

@@ -83,7 +83,8 @@ type Value struct {
 // so that events stay comparable. The zero value has no attributes.
 type Values string
 
-// Of encodes at most [Max] values with valid names, which must be distinct and in order.
+// Of encodes at most [Max] values with valid names, which must be distinct and in order. Any other list can be read only
+// with [Stored].
 func Of(values ...Value) Values {
 	b, previous := make([]byte, 0, typicalSize), Stamp{}
 	for i := range values {
