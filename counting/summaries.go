@@ -134,15 +134,16 @@ func (z *Summarizer) withoutRepeated(after []closedDelivery, c *Change, at Strea
 	return after
 }
 
-// withoutRestated leaves out each delivery that only restates the closing of the one before. Its summary would cancel that
-// of the real delivery, and have none of its values.
+// withoutRestated leaves out each delivery to which a correction has given the closing of the one before. Its summary would
+// cancel that of the real delivery, and have none of its values.
 //
 // Example: DELIVERED at 10:00 is published, and a stray scan at 13:00 starts a new delivery. reconcile closes that one as
 // DELIVERED, with the closing time 10:00.
 func (s *Settings) withoutRestated(all []closedDelivery) []closedDelivery {
 	kept := all[:min(len(all), 1)]
 	for i := 1; i < len(all); i++ {
-		if !s.SameClosing(kept[len(kept)-1].Closing, all[i].Closing) {
+		_, stated := s.Lifecycle.StatedClosing(all[i].Row, model.None)
+		if !stated || !s.SameClosing(kept[len(kept)-1].Closing, all[i].Closing) {
 			kept = append(kept, all[i])
 		}
 	}

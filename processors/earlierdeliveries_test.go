@@ -3,6 +3,7 @@ package processors_test
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -219,4 +220,14 @@ func TestAnEvictedDeliveryThatBecomesTheLatestAgainKeepsItsSummary(t *testing.T)
 	)
 
 	require.Equal(t, []string{"DELIVERED 2-2 Kim"}, f.reportOfA())
+}
+
+// The terminal skew orders the second closing after the new CREATED, so that closing is a real one.
+func TestAClosingThatNoCorrectionHasStatedGetsItsSummary(t *testing.T) {
+	s := reportSettings()
+	s.TerminalSkew = time.Hour
+
+	f := run(t, s, wire("a", "DELIVERED", 0), wire("a", "CREATED", 24.5*hour), wire("a", "DELIVERED", 24*hour).arriving(25*hour))
+
+	require.Equal(t, []string{"DELIVERED", "DELIVERED"}, f.outcomesOfA())
 }
