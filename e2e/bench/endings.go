@@ -61,7 +61,14 @@ func runEndings(ctx context.Context, args []string) (err error) {
 	return nil
 }
 
-var endingsFlags = []string{"--dimensions=region", "--session-timeout=60s"}
+// endingsFlags returns the flags of an installation. All its replicas need them, or one would change the table's settings.
+func endingsFlags(remembers bool) []string {
+	flags := []string{"--dimensions=region", "--session-timeout=60s"}
+	if !remembers {
+		flags = append(flags, "--remember-endings=0")
+	}
+	return flags
+}
 
 // newInput creates an input whose events begin early enough for the given number of days.
 func (b *endingsBench) newInput(ctx context.Context, topic string, perDay, days int) error {
@@ -84,10 +91,10 @@ func (b *endingsBench) install(ctx context.Context) (err error) {
 	if err := b.uninstall(); err != nil {
 		return err
 	}
-	if b.both[1], err = b.stage.install(ctx, b.in.topic, endingsFlags...); err != nil {
+	if b.both[1], err = b.stage.install(ctx, b.in.topic, endingsFlags(true)...); err != nil {
 		return err
 	}
-	if b.both[0], err = b.stage.install(ctx, b.in.topic, append([]string{"--remember-endings=0"}, endingsFlags...)...); err != nil {
+	if b.both[0], err = b.stage.install(ctx, b.in.topic, endingsFlags(false)...); err != nil {
 		return err
 	}
 	// Kafka's log cleaner would take the CPU at random.
@@ -247,7 +254,7 @@ func (b *endingsBench) size(ctx context.Context) error {
 
 // heap returns the live heap of an idle replica without views, in bytes.
 func (b *endingsBench) heap(ctx context.Context, of *service) (heap float64, err error) {
-	r, err := of.stage.replica(of.Name, of.prefix, b.in.topic, append([]string{"--roles=processors"}, endingsFlags...)...)
+	r, err := of.stage.replica(of.Name, of.prefix, b.in.topic, append(endingsFlags(of == b.both[1]), "--roles=processors")...)
 	if err != nil {
 		return 0, err
 	}
@@ -288,7 +295,7 @@ func (b *endingsBench) restarts(ctx context.Context) error {
 func (b *endingsBench) failovers(ctx context.Context) error {
 	seconds := map[*service]*replica.Replica{}
 	for _, r := range b.both {
-		two, err := r.stage.replica("two", r.prefix, b.in.topic, endingsFlags...)
+		two, err := r.stage.replica("two", r.prefix, b.in.topic, endingsFlags(r == b.both[1])...)
 		if err != nil {
 			return err
 		}

@@ -64,7 +64,7 @@ func (b *commandsBench) installMonth(ctx context.Context, perDay int) error {
 
 // firstCheckpoints runs the service on the empty input, and returns its checkpoint rows.
 func (b *commandsBench) firstCheckpoints(ctx context.Context) (rows []*model.CheckpointRow, err error) {
-	if b.server, err = b.replica("one", b.prefix, b.prefix+inputName, endingsFlags...); err != nil {
+	if b.server, err = b.replica("one", b.prefix, b.prefix+inputName, endingsFlags(true)...); err != nil {
 		return nil, err
 	}
 	if err := b.startServer(ctx); err != nil {
