@@ -31,6 +31,9 @@ const (
 	// stores its [model.ArrivalMarks].
 	Arrivals
 
+	// AttemptValues is the rule that the ending of a failed attempt keeps all values of its delivery.
+	AttemptValues
+
 	// AllAddedRules are the rules that a table of release 0.11.0 lacks.
 	AllAddedRules AddedRules = 1<<iota - 1
 )
@@ -77,6 +80,11 @@ var addedRules = []struct {
 		Arrivals,
 		model.Setting{Name: "promises-judged-at", Value: "arrival"},
 		"a promise is judged at the arrival, and a delivery that has arrived or is in a return is not overdue",
+	},
+	{
+		AttemptValues,
+		model.Setting{Name: "values-after-failure", Value: "kept"},
+		"from now on, an evicted failed attempt keeps its order ID and its attributes",
 	},
 }
 

@@ -8,7 +8,7 @@ import (
 	"deliverystat/model/attr"
 )
 
-// Attributes are merged beside the counting: [Settings.MergeInto], histories and endings never see them. So no
+// Attributes are merged beside the counting: [Settings.MergeInto] and the histories never see them. So no
 // verdict or count can depend on them.
 
 // AttributesAfter returns the attributes after e, which has turned row into next, and the replaced ones that next keeps.
@@ -20,17 +20,18 @@ func (s *Settings) AttributesAfter(row, next *model.Row, e *model.Event) (values
 	if e.Attributes == "" {
 		return values, replaced
 	}
-	latest := s.attributeOrderOf(next).withEvent(values, e)
+	order := s.attributeOrderOf(next)
+	latest := order.withEvent(values, e)
 	if next.History == "" { // the usual case
 		return latest, ""
 	}
-	return latest, s.replacedAttributes(next, latest, values, replaced, stampedAttributes(e))
+	return latest, s.replacedAttributes(next, order, latest, values, replaced, stampedAttributes(e))
 }
 
 // AttributesAfterRepair is [Settings.AttributesAfter] for the stamped values of a repair.
 func (s *Settings) AttributesAfterRepair(row *model.Row, repaired attr.Values) (values, replaced attr.Values) {
 	values = attr.Merge(row.Attributes, repaired)
-	return values, s.replacedAttributes(row, values, row.Attributes, row.ReplacedAttributes, repaired)
+	return values, s.replacedAttributes(row, s.attributeOrderOf(row), values, row.Attributes, row.ReplacedAttributes, repaired)
 }
 
 // AttributesOf returns the attributes that some events of row give it. row may be nil.
@@ -131,7 +132,7 @@ func IsFromExport(l *model.Lifecycle, row *model.Row, v *attr.Value) bool {
 }
 
 // changeOnlyAttributes returns the result of a replacement that changes no event of known, which is row together with its ending.
-// Both may be nil. An ending has no attributes to change.
+// Both may be nil. An ending changes only with the summary of its delivery, for which a replacement must ask.
 func (r *Replacement) changeOnlyAttributes(s *Settings, row, known *model.Row) (next *model.Row, changed bool) {
 	if row == nil {
 		return known, false

@@ -12,7 +12,7 @@ import (
 
 // An ending is what remains of an evicted row: a history with only the event times, dimensions and promises that a
 // count can still depend on. An ending is read as a row again, so the same rules merge an event before and after
-// the eviction.
+// the eviction. The ending of a failed attempt also has the other values of its summary.
 //
 // The examples in this file have an allowed lateness of one hour.
 //
@@ -80,14 +80,19 @@ func (s *Settings) MayHaveEnded(row *model.Row, e *model.Event, at *StreamTime) 
 		return orderTime <= at.EndingsUntil || !s.CanBegin(e)
 	}
 	notAfterEvent := func(t model.StatusTimes) bool {
-		// Whether a correction yields depends on the events before its event time, without the terminal skew.
-		// Its closing time can be that of an evicted delivery, whose summary must then stand.
-		if e.Correction != nil && t.First > min(e.OccurredAt, cmp.Or(model.OptionalNanos(e.Correction.ClosedAt), e.OccurredAt)) {
+		if e.Correction != nil && t.First > earliestTimeOfCorrection(e) {
 			return false
 		}
 		return s.OrderTime(t.First, t.Status) <= orderTime
 	}
 	return row.Watermark != model.None && !slices.ContainsFunc(row.Timeline, notAfterEvent)
+}
+
+// earliestTimeOfCorrection returns the event time of a correction, or its stated closing if that is earlier. Whether a
+// correction yields depends on the events before its event time, without the terminal skew. Its closing time can be that
+// of an evicted delivery, whose summary must then stand.
+func earliestTimeOfCorrection(e *model.Event) int64 {
+	return min(e.OccurredAt, cmp.Or(model.OptionalNanos(e.Correction.ClosedAt), e.OccurredAt))
 }
 
 // CanBegin reports whether e starts a new delivery after any ending, provided that e is stamped late enough.
@@ -116,6 +121,7 @@ func (h *EndingCodec) Decode(value []byte, generation, reach int64) (*model.Row,
 	}
 	row := h.row()
 	row.PartialUntil = MaxEventTime(row) // an ending has only the events that a count can depend on
+	row.Attributes = h.stored.Attributes
 	return row, nil
 }
 
@@ -205,9 +211,14 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	h.addRow(row)
 	h.place()
 	h.sort()
-	h.dimensions = slices.DeleteFunc(h.dimensions, func(a carried) bool {
-		return !slices.Contains(s.Dimensions, a.dimension)
-	})
+	var attributes model.Attributes
+	if s.endingKeepsValues(row) {
+		attributes = row.CurrentAttributes()
+	} else {
+		h.dimensions = slices.DeleteFunc(h.dimensions, func(a carried) bool {
+			return !slices.Contains(s.Dimensions, a.dimension)
+		})
+	}
 	// Whether a correction or a delete yields depends on the events around it, and so does the place of a report.
 	// A step that looks redundant among the times may follow the closing by its sequence.
 	keepsAll := len(h.corrections) > 0 || len(h.reports) > 0 || s.reorders(h.events)
@@ -229,7 +240,16 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 		kept = append(kept, e)
 	}
 	h.events = kept
-	return h.appendTo(b, h.kept(row.Corrections))
+	return h.appendTo(b, h.kept(row.Corrections), attributes)
+}
+
+// endingKeepsValues reports whether the ending of row keeps the order ID, the attributes and the fields that are no
+// dimensions. A timely event can continue a failed attempt, and the delivery then needs another summary.
+//
+// Example: FAILED is evicted. ASSIGNED continues that delivery, and cancels its summary. If the ID's new CREATED arrives
+// next, the failed delivery gets its summary again.
+func (s *Settings) endingKeepsValues(row *model.Row) bool {
+	return s.Lifecycle.FailedAttempt(row.Latest.Status) && s.Has(AttemptValues)
 }
 
 // hasTieWithProtectedClosing reports whether the sequences may decide if one of the sorted events is overruled.

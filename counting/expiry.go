@@ -153,8 +153,8 @@ func (s *Settings) keepsAbandoned() time.Duration {
 	return max(s.Lateness, s.RememberEndings)
 }
 
-// keepsClosed returns how long the row of a delivery with this outcome is kept. An ending has neither the order ID nor
-// the dimensions, so after a failed attempt the row waits for the next one, as long as a live row would.
+// keepsClosed returns how long the row of a delivery with this outcome is kept. An ending lacks a part of the
+// timeline, so after a failed attempt the row waits for the next one, as long as a live row would.
 func (s *Settings) keepsClosed(outcome model.Status) time.Duration {
 	if !s.Lifecycle.FailedAttempt(outcome) {
 		return s.Lateness

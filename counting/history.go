@@ -332,7 +332,7 @@ func (h *history) row() *model.Row {
 	if kept == row.Corrections {
 		kept = ""
 	}
-	row.History = string(h.appendTo(nil, kept))
+	row.History = string(h.appendTo(nil, kept, ""))
 	return row
 }
 
@@ -417,8 +417,8 @@ func showsTimeOf(row *model.Row, e *model.OrderKey) bool {
 	})
 }
 
-// appendTo appends the encoded events and dimensions, with corrections unless a row holds them all.
-func (h *history) appendTo(b []byte, corrections model.Corrections) []byte {
+// appendTo appends the encoded events and dimensions, with the corrections and attributes that no row holds.
+func (h *history) appendTo(b []byte, corrections model.Corrections, attributes model.Attributes) []byte {
 	h.stored.Dimensions = h.stored.Dimensions[:0]
 	for i := range h.dimensions {
 		a := &h.dimensions[i]
@@ -429,6 +429,6 @@ func (h *history) appendTo(b []byte, corrections model.Corrections) []byte {
 	h.stored.Reports = h.storedReports(h.stored.Reports[:0])
 	return h.settings.Lifecycle.AppendHistory(b, &model.History{
 		Events: h.events, Dimensions: h.stored.Dimensions, Schedule: h.schedule, Corrections: corrections,
-		Reports: h.stored.Reports, UnmarkedAt: h.unmarked,
+		Reports: h.stored.Reports, UnmarkedAt: h.unmarked, Attributes: attributes,
 	})
 }

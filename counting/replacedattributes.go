@@ -14,8 +14,8 @@ import (
 // Example, with an allowed lateness of one hour: FAILED at 10:00 has the courier Kim, and ASSIGNED at 13:00 has Lee. The
 // row shows Lee. After a late CREATED at 12:00, the failed delivery is one of its own, and its summary has Kim.
 
-// replacedAttributes returns those of the candidates that row must keep beside its latest values.
-func (s *Settings) replacedAttributes(row *model.Row, latest attr.Values, candidates ...attr.Values) attr.Values {
+// replacedAttributes returns those of the candidates that row must keep beside its latest values. order is that of row.
+func (s *Settings) replacedAttributes(row *model.Row, order attributeOrder, latest attr.Values, candidates ...attr.Values) attr.Values {
 	if row.History == "" || !s.mayEndAmong(row, candidates) {
 		return ""
 	}
@@ -24,7 +24,7 @@ func (s *Settings) replacedAttributes(row *model.Row, latest attr.Values, candid
 	oldest := slices.MinFunc(h.events, compareEventTimes).OccurredAt
 	events, _ := h.counted()
 	starts := h.laterStarts(events)
-	order, all := s.attributeOrderOf(row), sortedValues(append(candidates, latest)...)
+	all := sortedValues(append(candidates, latest)...)
 	var kept []attr.Value
 	for _, v := range all {
 		replaces := func(other attr.Value) bool {
@@ -87,7 +87,7 @@ func (r *Replacement) replacedAttributesAfter(s *Settings, row, next *model.Row)
 		}
 		candidates = append(candidates, attr.Of(slices.DeleteFunc(sortedValues(row.Attributes, row.ReplacedAttributes), isFormer)...))
 	}
-	return s.replacedAttributes(next, next.Attributes, candidates...)
+	return s.replacedAttributes(next, s.attributeOrderOf(next), next.Attributes, candidates...)
 }
 
 // keepsReplacedTexts reports whether next has all replaced attributes of row. The ranks in their stamps may have changed.

@@ -194,10 +194,10 @@ func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
 	if !s.sameArrival(was.Row, is.Row) {
 		return false
 	}
-	return sameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // an ending has no others
+	return sameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // an ending may have no others
 }
 
-// standsWithAttributes is saysTheSame for rows that have their attributes. An ending has none to compare.
+// standsWithAttributes is saysTheSame for rows that have their attributes. An ending may have lost them.
 func (s *Settings) standsWithAttributes(was, is *closedDelivery) bool {
 	return s.saysTheSame(was, is) && (was.Row.Partial() || SameAttributes(was.Row, is.Row))
 }

@@ -17,6 +17,8 @@ type History struct {
 
 	Reports    []EventReport
 	UnmarkedAt int64 // as in [Row]
+
+	Attributes Attributes // only in the ending of a failed attempt; a row has them in a field of its own
 }
 
 // EventReport is the [Event.ReportedAt] of one of [History.Events].
@@ -43,7 +45,7 @@ const (
 
 	// In place of a dimension.
 	historyReport      = 4
-	historyUnmarked    = 5
+	historyUnmarked    = 5 // followed by the attributes, because no other place is free, and release 0.11.0 skips those bytes
 	historySchedule    = 6
 	historyCorrections = 7
 )
@@ -88,8 +90,10 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	for _, r := range h.Reports {
 		b = appendHistoryNumbers(b, uint64(r.Event)<<dimensionBits|historyReport, r.At-h.Events[r.Event].OccurredAt, int64(r.In))
 	}
-	if h.UnmarkedAt != 0 {
-		b = appendHistoryNumbers(b, historyUnmarked, h.UnmarkedAt-h.Events[0].OccurredAt)
+	if h.UnmarkedAt != 0 || h.Attributes != "" {
+		unmarked := binary.AppendVarint(make([]byte, 0, binary.MaxVarintLen64), h.UnmarkedAt-h.Events[0].OccurredAt)
+		b = binary.AppendUvarint(append(b, historyUnmarked), uint64(len(unmarked)+len(h.Attributes)))
+		b = append(append(b, unmarked...), h.Attributes...)
 	}
 	if len(h.Schedule) > 0 {
 		var buffer [64]byte
@@ -102,7 +106,7 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	return b
 }
 
-// appendHistoryNumbers appends one or two numbers in the form of a dimension.
+// appendHistoryNumbers appends some numbers in the form of a dimension.
 func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
 	value := make([]byte, 0, 2*binary.MaxVarintLen64)
 	for _, n := range numbers {
@@ -115,7 +119,7 @@ func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
 // no longer has becomes UNKNOWN.
 func (l *Lifecycle) ReadHistory(b string, h *History) error {
 	h.Events, h.Dimensions, h.Schedule, h.Corrections = h.Events[:0], h.Dimensions[:0], h.Schedule[:0], ""
-	h.Reports, h.UnmarkedAt = h.Reports[:0], 0
+	h.Reports, h.UnmarkedAt, h.Attributes = h.Reports[:0], 0, ""
 	r := historyReader{rest: b}
 	header := r.fixed(1)
 	n := r.uvarint()
@@ -152,7 +156,9 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 				return err
 			}
 		case place == historyUnmarked:
-			h.UnmarkedAt = h.Events[0].OccurredAt + (&historyReader{rest: value}).varint()
+			parts := historyReader{rest: value}
+			h.UnmarkedAt = h.Events[0].OccurredAt + parts.varint()
+			h.Attributes = Attributes(parts.rest)
 		case a == historyReport:
 			numbers := historyReader{rest: value}
 			h.Reports = append(h.Reports, EventReport{event, h.Events[event].OccurredAt + numbers.varint(), uint16(numbers.varint())})

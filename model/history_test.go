@@ -2,6 +2,7 @@ package model_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 
 	"deliverystat/codecs/stored"
 	"deliverystat/model"
+	"deliverystat/model/attr"
 )
 
 func lifecycleOf(t *testing.T, statuses ...model.StatusInfo) *model.Lifecycle {
@@ -27,6 +29,7 @@ func sampleHistory(unit time.Duration) *model.History {
 			{OccurredAt: start.Add(19 * time.Minute).UnixNano(), Status: 7, Sequence: -5},
 		},
 		Dimensions: []model.CarriedDimension{{Dimension: model.Region, Event: 2, Value: "서울"}, {Dimension: model.Service, Value: "food"}},
+		Attributes: attr.Of(attr.Value{Name: "note", Text: strings.Repeat("long ", 40)}),
 	}
 }
 
@@ -47,6 +50,29 @@ func TestStoredHistoriesStayReadable(t *testing.T) {
 		Events:     []model.OrderKey{{OccurredAt: 10e9, Status: 1, Sequence: 3}},
 		Dimensions: []model.CarriedDimension{{Dimension: model.Region, Value: "kr"}},
 	}, got)
+}
+
+// The place 5 has unmarked_at minus the time of the first event, and then the attributes.
+func TestAHistoryHasItsAttributesAfterTheUnmarkedTime(t *testing.T) {
+	l, values := model.BuiltinLifecycle(), attr.Of(attr.Value{Name: "courier", Text: "Kim"})
+	const event = "\x10\x01\x44\x93\x00"
+	for _, c := range []struct {
+		unmarkedAt int64
+		values     attr.Values
+		encoded    string
+	}{
+		{0, values, event + "\x05\x0e\x00" + string(values)},
+		{3, values, event + "\x05\x0e\x06" + string(values)},
+		{3, "", event + "\x05\x01\x06"},
+		{0, "", event},
+	} {
+		want := model.History{Events: []model.OrderKey{{Status: 1}}, UnmarkedAt: c.unmarkedAt, Attributes: c.values}
+		got := model.History{Attributes: "of the previous history"}
+
+		require.Equal(t, c.encoded, string(l.AppendHistory(nil, &want)))
+		require.NoError(t, l.ReadHistory(c.encoded, &got))
+		require.Equal(t, want, got)
+	}
 }
 
 func TestAHistoryFollowsItsStatusesIntoAnotherLifecycle(t *testing.T) {
@@ -96,6 +122,7 @@ func FuzzReadHistory(f *testing.F) {
 		}
 		require.NoError(t, l.ReadHistory(string(l.AppendHistory(nil, &first)), &second))
 		require.Equal(t, first.Dimensions, second.Dimensions)
+		require.Equal(t, first.Attributes, second.Attributes)
 	})
 }
 

@@ -76,7 +76,7 @@ func TestWhatFollowsAFailedAttempt(t *testing.T) {
 
 func TestASecondAttemptIsLateByTheFirstPromise(t *testing.T) {
 	promise := time.Unix(0, sec(12*hour)).UTC().Format(time.RFC3339)
-	for pause, order := range map[float64]string{3 * day: "O-1", 12 * day: ""} { // the row waits for a week, and the ending for a month
+	for _, pause := range []float64{3 * day, 12 * day} { // the row waits for a week, and the ending for a month
 		f := runProfile(t, "extends: built-in", wire("a", "CREATED", 0, "region", "west", "order_id", "O-1", "promised_by", promise), wire("a", "FAILED", 10*hour),
 			wire("other", "CREATED", pause), wire("a", "DELIVERING", pause+hour), wire("a", "DELIVERED", pause+2*hour))
 
@@ -89,7 +89,7 @@ func TestASecondAttemptIsLateByTheFirstPromise(t *testing.T) {
 		}
 		require.Equal(t, []string{"FAILED", "REOPENED", "DELIVERED"}, outcomes)
 		require.Contains(t, f.summaries()["a"][2], `"delay_seconds":`+fmt.Sprint(int(pause-10*hour)))
-		require.Equal(t, [...]string{order, "", "west", ""}, f.deliveries()["a"].Dimensions)
+		require.Equal(t, [...]string{"O-1", "", "west", ""}, f.deliveries()["a"].Dimensions)
 	}
 }
 

@@ -63,22 +63,23 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	merged := l.settings.MergeInto(known, in.event, order, l.stream, &l.nextRow)
 	in.verdict.Result = merged.Result
 	in.change.SetStep(known, merged.Row, l.settings.Lifecycle)
-	switch {
-	case merged.Row == known:
-		if old != nil { // the ending of an evicted delivery keeps no attributes
-			values, replaced := l.settings.AttributesAfter(old.row, known, in.event)
+	values, replaced := l.settings.AttributesAfter(known, merged.Row, in.event)
+	if merged.Row == known {
+		if old != nil { // a duplicate changes no ending
 			l.updateAttributes(ctx, old, values, replaced)
 		}
-	case old == nil && known != nil && l.settings.Absorbs(known, merged.Row):
-		l.updateEnding(ctx, in, known, merged.Row)
-	default:
-		merged.Row.Attributes, merged.Row.ReplacedAttributes = l.settings.AttributesAfter(known, merged.Row, in.event)
-		l.limitHeld(old, merged.Row)
-		next := l.deliveryOf(merged.Row, old)
-		l.retractAndAdd(old, next)
-		l.summarizeChange(ctx, old, next, counting.Change{Ending: ending, MayBeForgotten: l.mayBeForgotten(ctx, old, in.event)})
-		ctx.SetValue(next)
+		return
 	}
+	merged.Row.Attributes, merged.Row.ReplacedAttributes = values, replaced
+	if old == nil && known != nil && l.settings.Absorbs(known, merged.Row) {
+		l.updateEnding(ctx, in, known, merged.Row)
+		return
+	}
+	l.limitHeld(old, merged.Row)
+	next := l.deliveryOf(merged.Row, old)
+	l.retractAndAdd(old, next)
+	l.summarizeChange(ctx, old, next, counting.Change{Ending: ending, MayBeForgotten: l.mayBeForgotten(ctx, old, in.event)})
+	ctx.SetValue(next)
 }
 
 // mayBeForgotten is [counting.Settings.MayBeForgotten] for a row that has come back from its ending. old may be nil.

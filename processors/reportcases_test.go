@@ -242,6 +242,11 @@ func TestATableFollowsAnAddedRuleOnlyOnceItHasIt(t *testing.T) {
 			[]string{"DELIVERED 0-0 seoul Lee"},
 			[]string{"DELIVERED 0-0 busan Kim"},
 		},
+		counting.AttemptValues: {
+			append(evictedFailure(), wire("a", "DELIVERED", 241*hour)),
+			[]string{"DELIVERED 0-241 north"},
+			[]string{"DELIVERED 0-241 north O-1 Kim"},
+		},
 		counting.KeptSequences: {
 			[]fakeRecord{wire("a", "CANCELLED", 0).sequenced(3), wire("a", "CANCELLED", 8*hour).sequenced(4), wire("a", "DELIVERING", hour).sequenced(2)},
 			[]string{"CANCELLED 0-8"},

@@ -100,7 +100,7 @@ func (x *decision) correctValues(d *delivery, s *scope, c *collection, row, endi
 		x.correctRow(d, c.settings, row, old, fresh)
 	case ending != nil:
 		x.formerValues = attr.Merge(c.summarizedValues(d, old), d.repairs).Since(ending.OpenedAt())
-		x.AddAttributes = d.repairs // an ending has lost them
+		x.AddAttributes = d.repairs // the replacement takes no value from an ending
 		if sameTexts(x.formerValues, attr.Merge(fresh.values(c.settings, ending), d.repairs).Since(ending.OpenedAt())) {
 			return
 		}
