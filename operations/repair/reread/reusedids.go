@@ -38,7 +38,7 @@ func (x *decision) rereadsEarlierDelivery(s *counting.Settings, d *delivery) boo
 }
 
 // firstDifference returns the earliest time of an event that the replacement adds, drops or gives other attributes, or
-// math.MaxInt64. It leaves out deletes, because each run places those anew.
+// math.MaxInt64. It leaves out corrections and deletes, because no profile reads the former, and each run places the latter anew.
 func (x *decision) firstDifference(d *delivery) int64 {
 	type reading struct {
 		hash   uint64
