@@ -5,7 +5,7 @@ import "deliverystat/model"
 // AddedRules is a set of rules that a table can lack, because the release that wrote it did not have them. Each rule
 // is a stored setting, which is omitted while the table lacks the rule. So a table keeps its hash until all processors
 // know the rule, and a replay applies the rule only from the offset at which the rollout has added it.
-type AddedRules uint8
+type AddedRules uint16
 
 // The added rules.
 const (

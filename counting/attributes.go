@@ -132,18 +132,18 @@ func IsFromExport(l *model.Lifecycle, row *model.Row, v *attr.Value) bool {
 }
 
 // changeOnlyAttributes returns the result of a replacement that changes no event of known, which is row together with its ending.
-// Both may be nil. An ending changes only with the summary of its delivery, for which a replacement must ask.
+// Both may be nil. An ending without attributes gains none.
 func (r *Replacement) changeOnlyAttributes(s *Settings, row, known *model.Row) (next *model.Row, changed bool) {
-	if row == nil {
+	if known == nil || row == nil && known.Attributes == "" {
 		return known, false
 	}
-	values := r.attributesAfter(s, row, known)
+	values := r.attributesAfter(s, known, known)
 	if values == known.Attributes && known.ReplacedAttributes == "" {
 		return known, false
 	}
 	next = new(*known)
 	next.Attributes = values
-	next.ReplacedAttributes = r.replacedAttributesAfter(s, row, next)
+	next.ReplacedAttributes = r.replacedAttributesAfter(s, known, next)
 	if SameAttributes(known, next) && keepsReplacedTexts(known, next) {
 		return known, false
 	}

@@ -11,7 +11,7 @@ import (
 	"deliverystat/model"
 )
 
-// An event from before a row makes the processor recall the ending of the ID, which has no attributes.
+// An event from before a row makes the processor recall the ending of the ID.
 func TestARowKeepsItsAttributesWhenAnEndingIsRecalled(t *testing.T) {
 	s := &counting.Settings{Lifecycle: model.BuiltinLifecycle(), Lateness: time.Hour}
 	rowOf := func(status string, at time.Duration, attributes map[string]string) *model.Row {

@@ -12,7 +12,7 @@ import (
 
 // An ending is what remains of an evicted row: a history with only the event times, dimensions and promises that a
 // count can still depend on. An ending is read as a row again, so the same rules merge an event before and after
-// the eviction. The ending of a failed attempt also has the other values of its summary.
+// the eviction. The ending of a failed attempt has further values; see endingvalues.go.
 //
 // The examples in this file have an allowed lateness of one hour.
 //
@@ -121,7 +121,7 @@ func (h *EndingCodec) Decode(value []byte, generation, reach int64) (*model.Row,
 	}
 	row := h.row()
 	row.PartialUntil = MaxEventTime(row) // an ending has only the events that a count can depend on
-	row.Attributes = h.stored.Attributes
+	h.settings.addAttributes(row, h.stored.Attributes)
 	return row, nil
 }
 
@@ -152,6 +152,7 @@ func (s *Settings) Recall(row, ending *model.Row) *model.Row {
 	both := h.row()
 	both.Summarized, both.Withheld, both.Changed = row.Summarized, row.Withheld, row.Changed
 	both.Attributes, both.ReplacedAttributes = row.Attributes, row.ReplacedAttributes
+	s.addAttributes(both, allAttributes(ending))
 	return both
 }
 
@@ -213,7 +214,7 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	h.sort()
 	var attributes model.Attributes
 	if s.endingKeepsValues(row) {
-		attributes = row.CurrentAttributes()
+		attributes = allAttributes(row)
 	} else {
 		h.dimensions = slices.DeleteFunc(h.dimensions, func(a carried) bool {
 			return !slices.Contains(s.Dimensions, a.dimension)
@@ -241,15 +242,6 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	}
 	h.events = kept
 	return h.appendTo(b, h.kept(row.Corrections), attributes)
-}
-
-// endingKeepsValues reports whether the ending of row keeps the order ID, the attributes and the fields that are no
-// dimensions. A timely event can continue a failed attempt, and the delivery then needs another summary.
-//
-// Example: FAILED is evicted. ASSIGNED continues that delivery, and cancels its summary. If the ID's new CREATED arrives
-// next, the failed delivery gets its summary again.
-func (s *Settings) endingKeepsValues(row *model.Row) bool {
-	return s.Lifecycle.FailedAttempt(row.Latest.Status) && s.Has(AttemptValues)
 }
 
 // hasTieWithProtectedClosing reports whether the sequences may decide if one of the sorted events is overruled.

@@ -74,8 +74,8 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 	if next != nil {
 		next.Changed = 0 // no further events are on their way, so the row need not be held
 		s.keepAbandoned(known, next)
-		next.Attributes = r.attributesAfter(s, row, next)
-		next.ReplacedAttributes = r.replacedAttributesAfter(s, row, next)
+		next.Attributes = r.attributesAfter(s, known, next)
+		next.ReplacedAttributes = r.replacedAttributesAfter(s, known, next)
 	}
 	return next, true
 }

@@ -18,7 +18,7 @@ type History struct {
 	Reports    []EventReport
 	UnmarkedAt int64 // as in [Row]
 
-	Attributes Attributes // only in the ending of a failed attempt; a row has them in a field of its own
+	Attributes Attributes // only in the ending of a failed attempt; a name can occur several times
 }
 
 // EventReport is the [Event.ReportedAt] of one of [History.Events].

@@ -150,7 +150,7 @@ func replayNative(t require.TestingT, s *counting.Settings) (*processors.Replay,
 	}
 }
 
-// A table without attributes has the same verdicts, counts and endings, and otherwise the same rows.
+// A table without attributes has the same verdicts and counts, and otherwise the same rows and endings.
 func TestPropertyAttributesChangeNoCount(t *testing.T) {
 	couriers := rapid.SampledFrom([]string{"", "Kim", "Lee"})
 	testtier.Check(t, func(t *rapid.T) {
@@ -164,7 +164,7 @@ func TestPropertyAttributesChangeNoCount(t *testing.T) {
 		without, applyWithout := replayNative(t, s)
 		for i := range 60 {
 			id := rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "id")
-			status := rapid.SampledFrom([]string{"CREATED", "ASSIGNED", "DELIVERED", "CANCELLED"}).Draw(t, "status")
+			status := rapid.SampledFrom([]string{"CREATED", "ASSIGNED", "DELIVERED", "CANCELLED", "FAILED"}).Draw(t, "status")
 			at, sequence := float64(2*i-rapid.IntRange(0, 30).Draw(t, "delay")), strconv.Itoa(rapid.IntRange(0, 3).Draw(t, "sequence"))
 			for _, courier := range rapid.SliceOfN(couriers, 1, 2).Draw(t, "copies") {
 				cleared := rapid.SampledFrom([]string{"", "courier"}).Draw(t, "cleared")
@@ -179,7 +179,11 @@ func TestPropertyAttributesChangeNoCount(t *testing.T) {
 			}
 			require.Equal(t, without.Tally(), with.Tally())
 			require.Equal(t, without.StreamTime(), with.StreamTime())
-			require.Equal(t, without.Ending(id), with.Ending(id))
+			ending := with.Ending(id)
+			if ending != nil {
+				ending.Attributes, ending.ReplacedAttributes = "", ""
+			}
+			require.Equal(t, without.Ending(id), ending)
 			rows := maps.Collect(with.Rows())
 			for _, row := range rows {
 				row.Attributes, row.ReplacedAttributes = "", ""

@@ -153,6 +153,18 @@ func TestAnOverruledScanReplacesNoCourierOfAnEarlierDelivery(t *testing.T) {
 	require.Equal(t, []string{"DELIVERED 0-2 Kim"}, report)
 }
 
+func TestALateOverruledScanReplacesNoKeptCourier(t *testing.T) {
+	replay, apply := replayNative(t, protectedSettings())
+
+	for _, r := range arrivingAt(75*hour, []fakeRecord{
+		carriedBy("Kim", "DELIVERED", hour), carriedBy("Park", "CREATED", 72*hour), carriedBy("Lee", "DELIVERING", 2*hour),
+	}) {
+		apply(r)
+	}
+
+	require.Equal(t, `courier="Kim"`, attr.Describe(replay.Row("a").ReplacedAttributes))
+}
+
 // Release 0.11.0 has kept only Lee of the last two deliveries, but the summary of the second has Kim.
 func TestALateEventLeavesASummaryWhoseCourierTheRowHasNotKept(t *testing.T) {
 	s, at := reportSettings(), counting.NewStreamTime()
@@ -230,62 +242,4 @@ func TestAClosingThatNoCorrectionHasStatedGetsItsSummary(t *testing.T) {
 	f := run(t, s, wire("a", "DELIVERED", 0), wire("a", "CREATED", 24.5*hour), wire("a", "DELIVERED", 24*hour).arriving(25*hour))
 
 	require.Equal(t, []string{"DELIVERED", "DELIVERED"}, f.outcomesOfA())
-}
-
-// evictedFailure has a failed attempt of the ID a, and an event of another ID that evicts it.
-func evictedFailure() []fakeRecord {
-	return []fakeRecord{
-		wire("a", "CREATED", 0, "region", "north", "order_id", "O-1"), carriedBy("Ahn", "ASSIGNED", 0.5*hour), carriedBy("Kim", "PICKED_UP", hour),
-		wire("a", "FAILED", 2*hour), wire("b", "CREATED", 240*hour),
-	}
-}
-
-func TestAnEvictedFailedAttemptKeepsItsValuesInEveryOrderOfTheNextDelivery(t *testing.T) {
-	t.Parallel()
-	second := []fakeRecord{wire("a", "CREATED", 240*hour, "order_id", "O-2"), carriedBy("Lee", "ASSIGNED", 241*hour), wire("a", "DELIVERED", 242*hour)}
-	for _, reuse := range permutations(second) {
-		records := slices.Concat(evictedFailure(), arrivingAt(242*hour, reuse))
-		want := []string{"FAILED 0-2 north O-1 Kim", "DELIVERED 240-242 O-2 Lee"}
-
-		require.Equal(t, want, run(t, reportSettings(), records...).reportOfA())
-		require.Equal(t, want, reportAfterRestarts(t, reportSettings(), records...))
-	}
-}
-
-func TestASecondAttemptHasTheValuesOfAnEvictedFirstOne(t *testing.T) {
-	t.Parallel()
-	delivered := wire("a", "DELIVERED", 242*hour)
-	for name, c := range map[string]struct {
-		records []fakeRecord
-		want    string
-	}{
-		"without new values":          {nil, "DELIVERED 0-242 north O-1 Kim"},
-		"with another courier":        {[]fakeRecord{carriedBy("Lee", "ASSIGNED", 241*hour)}, "DELIVERED 0-242 north O-1 Lee"},
-		"after a repeated failure":    {[]fakeRecord{wire("a", "FAILED", 241*hour)}, "DELIVERED 0-242 north O-1 Kim"},
-		"after a late courier":        {[]fakeRecord{carriedBy("Park", "DELIVERING", 1.5*hour)}, "DELIVERED 0-242 north O-1 Park"},
-		"after a late former courier": {[]fakeRecord{carriedBy("Park", "ASSIGNED", 0.7*hour)}, "DELIVERED 0-242 north O-1 Kim"},
-		"after an unlisted status":    {[]fakeRecord{wire("a", "RESCHEDULED", 241*hour)}, "DELIVERED 0-242 north O-1 Kim"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			records := slices.Concat(evictedFailure(), arrivingAt(242*hour, append(c.records, delivered)))
-
-			require.Equal(t, []string{c.want}, reportAfterRestarts(t, reportSettings(), records...))
-		})
-	}
-}
-
-func TestOnlyTheEndingOfAFailedAttemptHasTheOrderIDAndTheAttributes(t *testing.T) {
-	for outcome, want := range map[string][]string{"FAILED": {"O-1", "Kim"}, "DELIVERED": {"", ""}, "CANCELLED": {"", ""}} {
-		replay, apply := replayNative(t, reportSettings())
-
-		for _, r := range []fakeRecord{
-			wire("b", "CREATED", 0), wire("a", outcome, hour, "order_id", "O-1", courierMember, "Kim"), wire("b", "CREATED", 240*hour),
-		} {
-			apply(r)
-		}
-
-		ending := replay.Ending("a")
-		require.Equal(t, want, []string{ending.Dimensions[model.OrderID].Value, ending.Attributes.Get("courier")}, outcome)
-	}
 }

@@ -63,14 +63,14 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	merged := l.settings.MergeInto(known, in.event, order, l.stream, &l.nextRow)
 	in.verdict.Result = merged.Result
 	in.change.SetStep(known, merged.Row, l.settings.Lifecycle)
-	values, replaced := l.settings.AttributesAfter(known, merged.Row, in.event)
 	if merged.Row == known {
 		if old != nil { // a duplicate changes no ending
+			values, replaced := l.settings.AttributesAfter(old.row, known, in.event)
 			l.updateAttributes(ctx, old, values, replaced)
 		}
 		return
 	}
-	merged.Row.Attributes, merged.Row.ReplacedAttributes = values, replaced
+	merged.Row.Attributes, merged.Row.ReplacedAttributes = l.settings.AttributesAfter(known, merged.Row, in.event)
 	if old == nil && known != nil && l.settings.Absorbs(known, merged.Row) {
 		l.updateEnding(ctx, in, known, merged.Row)
 		return

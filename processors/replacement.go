@@ -86,7 +86,7 @@ func (l *latestDelivery) onRepair(ctx goka.Context, msg any) {
 }
 
 // repair is [partition.replace] for a repair of attributes. The verdict and the expiry are those of a replacement
-// that changes nothing. An evicted delivery has no values to repair.
+// that changes nothing. reconcile repairs no evicted delivery, so an ending stays as it is.
 func (p *partition) repair(rec *input.Record) (counting.Verdict, error) {
 	r, err := replacement.DecodeRepair(rec.Value)
 	if err != nil {

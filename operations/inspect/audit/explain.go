@@ -92,6 +92,9 @@ func (x *Explanation) recordDecoded(offset int64, r *input.Record, d *input.Deco
 		return
 	}
 	ended := row == nil && x.ending != nil
+	if ended {
+		stored = x.ending.Attributes
+	}
 	row, x.ending = x.settings.Recall(row, x.ending), x.replay.Ending(x.ID)
 	if d.Outcome == input.IsEvent {
 		step.Event = &d.Event

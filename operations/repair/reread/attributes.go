@@ -97,10 +97,11 @@ func (x *decision) correctValues(d *delivery, s *scope, c *collection, row, endi
 	switch {
 	case row != nil:
 		x.formerValues = row.CurrentAttributes()
-		x.correctRow(d, c.settings, row, old, fresh)
+		x.correctRow(d, c.settings, c.settings.Recall(row, ending), old, fresh)
 	case ending != nil:
 		x.formerValues = attr.Merge(c.summarizedValues(d, old), d.repairs).Since(ending.OpenedAt())
-		x.AddAttributes = d.repairs // the replacement takes no value from an ending
+		x.correctRow(d, c.settings, ending, old, fresh)
+		x.AddAttributes = attr.Merge(x.AddAttributes, d.repairs) // most endings have lost them
 		if sameTexts(x.formerValues, attr.Merge(fresh.values(c.settings, ending), d.repairs).Since(ending.OpenedAt())) {
 			return
 		}
@@ -108,7 +109,7 @@ func (x *decision) correctValues(d *delivery, s *scope, c *collection, row, endi
 	}
 }
 
-// correctRow retracts the values of a row that only an earlier reading has, and keeps its repaired values.
+// correctRow retracts the values of a row or an ending that only an earlier reading has, and keeps its repaired values.
 //
 // Example: ASSIGNED at 09:00 has the courier Kim, and PICKED_UP at 10:00 was read with the courier 17. If that event now
 // has no courier, 17 is retracted, and Kim returns.
@@ -117,15 +118,13 @@ func (x *decision) correctRow(d *delivery, s *counting.Settings, row *model.Row,
 	for v := range attr.Stored(row.Attributes) {
 		switch {
 		case fresh.carry(&v):
-		case old.carry(&v), readings(d.replaced).carry(&v):
+		case old.carry(&v), readings(d.replaced).carry(&v), d.hasOnlyNewReadingOf(&v):
 			wrong = append(wrong, v)
 		case counting.IsFromExport(s.Lifecycle, row, &v):
 			if x.Retracts(v.At) {
 				v.Stamp = stampAmong(x.Add, v.Stamp)
 				repaired = append(repaired, v)
 			}
-		case d.hasOnlyNewReadingOf(&v):
-			wrong = append(wrong, v)
 		}
 	}
 	x.RetractAttributes, x.AddAttributes = attr.Of(wrong...), attr.Of(repaired...)

@@ -135,6 +135,25 @@ func TestExplainNotesTheAttributesOfEachDeliveryOfAnID(t *testing.T) {
 	require.Regexp(t, `(?m)^delivery-events/0/1 .* CREATED .*courier="Kim"$`, got)
 }
 
+func TestExplainKnowsTheCourierOfAnEvictedFailedAttempt(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	ofKim := func(status string, ago time.Duration) clitest.Record {
+		r := clitest.OldEvent("a", status, ago)
+		r.Value = strings.TrimSuffix(r.Value, "}") + `,"deliverystat_attr_courier":"Kim"}`
+		return r
+	}
+	clitest.Send(t, s.Address, ofKim("FAILED", 8*clitest.Day), clitest.Event("b", "CREATED", time.Hour), ofKim("ASSIGNED", time.Minute))
+	s.Await(t, `"ASSIGNED":1`)
+
+	got := clitest.Invoke(t, "explain", s.Broker, "a").Stdout
+
+	require.Contains(t, got, "evicted")
+	require.Regexp(t, `(?m)^delivery-events/0/0 .* FAILED .*courier="Kim"$`, got)
+	require.NotRegexp(t, `(?m)^delivery-events/0/2 .*courier`, got, "the second attempt changes no value")
+}
+
 func TestExplainAnswersForTheTableWhileAnEventWaits(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
