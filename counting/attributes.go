@@ -132,9 +132,9 @@ func IsFromExport(l *model.Lifecycle, row *model.Row, v *attr.Value) bool {
 }
 
 // changeOnlyAttributes returns the result of a replacement that changes no event of known, which is row together with its ending.
-// Both may be nil. An ending without attributes gains none.
+// Both may be nil. Without a row, [Replacement.changesAttributesOf] decides instead.
 func (r *Replacement) changeOnlyAttributes(s *Settings, row, known *model.Row) (next *model.Row, changed bool) {
-	if known == nil || row == nil && known.Attributes == "" {
+	if row == nil {
 		return known, false
 	}
 	values := r.attributesAfter(s, known, known)

@@ -30,3 +30,12 @@ func (s *Settings) addAttributes(row *model.Row, added attr.Values) {
 	latest := order.merge(row.Attributes, added)
 	row.Attributes, row.ReplacedAttributes = latest, s.replacedAttributes(row, order, latest, allAttributes(row), added)
 }
+
+// changesAttributesOf reports whether r corrects the attributes of an ending. An ending without attributes gains none.
+func (r *Replacement) changesAttributesOf(s *Settings, ending *model.Row) bool {
+	if ending.Attributes == "" {
+		return false
+	}
+	_, changed := r.changeOnlyAttributes(s, ending, ending)
+	return changed
+}

@@ -39,7 +39,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		case known == nil || other == nil:
 			return known == other
 		case row == nil:
-			return !r.Summarize && s.sameOutcome(ending, other)
+			return !r.Summarize && s.sameOutcome(ending, other) && !r.changesAttributesOf(s, ending)
 		}
 		resummarizes := r.Summarize && s.Has(Arrivals) // a processor without that rule would ignore the request for a row
 		return !resummarizes && s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))

@@ -35,20 +35,26 @@ func TestAnEvictedFailedAttemptKeepsItsValuesInEveryOrderOfTheNextDelivery(t *te
 
 func TestAChangeOfAnEvictedFailedAttemptKeepsItsValues(t *testing.T) {
 	t.Parallel()
-	again := wire("a", "CREATED", 240*hour)
+	again, absorbed := wire("a", "CREATED", 240*hour), carriedBy("Lee", "FAILED", 241*hour)
 	for name, c := range map[string]struct {
 		records []fakeRecord
 		want    string
 	}{
 		"duplicates arrive":            {[]fakeRecord{carriedBy("Kim", "PICKED_UP", hour), wire("a", "CREATED", 0)}, "FAILED 0-2 north O-1 Kim"},
 		"a late closing follows reuse": {[]fakeRecord{again, wire("a", "CANCELLED", 3*hour)}, "CANCELLED 0-3 north O-1 Kim"},
+		"a late closing follows an absorbed failure": {
+			[]fakeRecord{absorbed, wire("a", "CREATED", 244*hour), wire("a", "CANCELLED", 3*hour), again}, "CANCELLED 0-3 north O-1 Kim",
+		},
+		"a replacement follows an absorbed failure": {
+			[]fakeRecord{absorbed, replacing(nil, wire("a", "ASSIGNED", 242*hour)), again}, "FAILED 0-2 north O-1 Kim",
+		},
 		"a replacement has another outcome": {
 			[]fakeRecord{replacing([]float64{2 * hour}, wire("a", "DELIVERED", 2*hour))}, "DELIVERED 0-2 north O-1 Kim",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			records := slices.Concat(evictedFailure(), arrivingAt(242*hour, c.records))
+			records := slices.Concat(evictedFailure(), arrivingAt(244*hour, c.records))
 
 			require.Equal(t, []string{c.want}, reportAfterRestarts(t, reportSettings(), records...))
 		})
