@@ -105,22 +105,6 @@ func (c *Client) deleteTopics(ctx context.Context, topics ...string) error {
 	return nil
 }
 
-// Configure changes settings of a topic.
-func (c *Client) Configure(ctx context.Context, topic string, settings map[string]string) error {
-	var changes []kadm.AlterConfig
-	for name, value := range settings {
-		changes = append(changes, kadm.AlterConfig{Op: kadm.SetConfig, Name: name, Value: &value})
-	}
-	responses, err := kadm.NewClient(c.kgo).AlterTopicConfigs(ctx, changes, topic)
-	if err == nil && len(responses) == 1 {
-		err = responses[0].Err
-	}
-	if err != nil {
-		return fmt.Errorf("configuring topic %s: %w", topic, err)
-	}
-	return nil
-}
-
 // CreateTopics makes topics, and returns once every reachable broker reports them and all partitions have a
 // leader.
 func (c *Client) CreateTopics(ctx context.Context, topics ...Topic) error {
@@ -193,17 +177,26 @@ func awaitTopics(ctx context.Context, b *kgo.Broker, topics []Topic) error {
 		rt.Topic = new(t.Name)
 		req.Topics = append(req.Topics, rt)
 	}
-	for {
+	return awaitBroker(ctx, "new topics", func() (bool, error) {
 		resp, err := req.RequestWith(ctx, b)
-		if err != nil && ctx.Err() == nil {
-			return nil // it is down, and will know when it comes back
+		if err != nil {
+			return false, fmt.Errorf("describing topics: %w", err)
 		}
-		if err == nil && !slices.ContainsFunc(resp.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.ErrorCode != 0 }) {
-			return nil
+		return !slices.ContainsFunc(resp.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.ErrorCode != 0 }), nil
+	})
+}
+
+// awaitBroker repeats a request until a broker knows of a change, or is unreachable. The controller confirms a change
+// before the brokers have applied it.
+func awaitBroker(ctx context.Context, change string, knows func() (bool, error)) error {
+	for {
+		known, err := knows()
+		if known || err != nil && ctx.Err() == nil {
+			return nil // a broker that is down will know when it comes back
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for new topics: %w", ctx.Err())
+			return fmt.Errorf("waiting for %s: %w", change, ctx.Err())
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
