@@ -2,6 +2,7 @@ package harness
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"sync"
@@ -11,6 +12,7 @@ import (
 
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
 )
 
 // Cluster is a Kafka cluster, real or in memory.
@@ -74,6 +76,23 @@ func StartBroker(t *testing.T, overrides ...string) *broker.Cluster {
 		}
 	})
 	return cluster
+}
+
+// StopBroker shuts the only broker of a cluster down between two transactions. Otherwise the broker can lose their
+// markers (KAFKA-20734), and the replicas wait for an operator. The writers that run are paused until the broker is down.
+func (d *Deployment) StopBroker(cluster *broker.Cluster, writers ...*replica.Replica) {
+	d.T.Helper()
+	for _, r := range writers {
+		if r.Process().Running() {
+			require.NoError(d.T, r.Pause())
+			defer func() { require.NoError(d.T, r.Resume()) }()
+		}
+	}
+	Eventually(d.T, "no transaction is being completed", func() (string, bool) {
+		ids, err := d.Client.CompletingTransactions(d.T.Context())
+		return fmt.Sprint(ids, err), err == nil && len(ids) == 0
+	})
+	require.NoError(d.T, cluster.StopNode(1))
 }
 
 // RestartBroker starts a stopped broker with its data, and waits until it serves clients.

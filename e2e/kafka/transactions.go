@@ -7,6 +7,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
+// CompletingTransactions returns the IDs of the transactions that are decided, and whose markers are not all written.
+func (c *Client) CompletingTransactions(ctx context.Context) ([]string, error) {
+	listed, err := kadm.NewClient(c.kgo).ListTransactions(ctx, nil, []string{"PrepareCommit", "PrepareAbort", "PrepareEpochFence"})
+	if err != nil {
+		return nil, fmt.Errorf("listing transactions: %w", err)
+	}
+	return listed.TransactionalIDs(), nil
+}
+
 // AbortOpen aborts the open transactions in one partition only, as kafka-transactions.sh abort does,
 // and reports whether there were any. Their coordinator does not learn of it.
 func (c *Client) AbortOpen(ctx context.Context, topic string, partition int32) (aborted bool, err error) {

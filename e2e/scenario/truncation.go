@@ -64,10 +64,10 @@ func (s *Truncation) Send(partition int32, n int) (position string) {
 	return fmt.Sprint(partition, ":", offsets[n-1]+1)
 }
 
-// LoseRecords restarts the broker with the shorter partitions.
-func (s *Truncation) LoseRecords() {
+// LoseRecords restarts the broker with the shorter partitions. writers are the replicas that may commit meanwhile.
+func (s *Truncation) LoseRecords(writers ...*replica.Replica) {
 	s.T.Helper()
-	require.NoError(s.T, s.brokers.StopNode(1))
+	s.StopBroker(s.brokers, writers...)
 	require.NoError(s.T, s.brokers.Truncate(s.Events(), Emptied, 0))
 	require.NoError(s.T, s.brokers.Truncate(s.Events(), Shortened, s.keptBytes))
 	harness.RestartBroker(s.T, s.brokers)

@@ -41,8 +41,8 @@ func (s *restoredShop) send(from, to int, status string, minutes int) {
 	s.Produce(records...)
 }
 
-func (s *restoredShop) copyData(from, to string) {
-	require.NoError(s.T, s.brokers.StopNode(1))
+func (s *restoredShop) copyData(from, to string, writer *replica.Replica) {
+	s.StopBroker(s.brokers, writer)
 	require.NoError(s.T, os.RemoveAll(to))
 	require.NoError(s.T, os.CopyFS(to, os.DirFS(from)))
 	harness.RestartBroker(s.T, s.brokers)
@@ -92,7 +92,7 @@ func TestKafkaThatGoesBackInTimeNeverLooksHealthy(t *testing.T) {
 			}
 			s.send(0, 100, "CREATED", -9)
 			await("[100,false]")
-			s.copyData(broker.DataDir(dir), backup)
+			s.copyData(broker.DataDir(dir), backup, one)
 			s.send(100, 300, "CREATED", -6)
 			await("[300,false]")
 
@@ -100,7 +100,7 @@ func TestKafkaThatGoesBackInTimeNeverLooksHealthy(t *testing.T) {
 				_, err := one.Stop() // a killed replica lacks the last 20 seconds on its disk, which are all of this test
 				require.NoError(t, err)
 			}
-			s.copyData(backup, broker.DataDir(dir))
+			s.copyData(backup, broker.DataDir(dir), one)
 			s.send(0, 20, "DELIVERED", -3)
 			s.send(300, 400, "CREATED", -2)
 			if c.stopped {

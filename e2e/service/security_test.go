@@ -191,7 +191,7 @@ func TestARenewedPasswordOrCANeedsNoRestart(t *testing.T) {
 	// All connections end and have to be recreated.
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()
-	require.NoError(t, s.StopNode(1))
+	d.StopBroker(s.Cluster, one)
 	require.NoError(t, s.StartNode(1))
 	require.NoError(t, s.WaitReady(ctx))
 

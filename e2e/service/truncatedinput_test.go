@@ -23,7 +23,7 @@ func TestATruncatedInputHidesNoLag(t *testing.T) {
 
 	t.Log("no processor has noticed the loss")
 	require.NoError(t, processor.Pause())
-	s.LoseRecords()
+	s.LoseRecords(counter)
 	position := s.Send(scenario.Emptied, 5)
 	require.NoError(t, counter.Kill())
 	require.NoError(t, counter.Start())
