@@ -137,6 +137,11 @@ func (r *Replacement) changeOnlyAttributes(s *Settings, row, known *model.Row) (
 	if row == nil {
 		return known, false
 	}
+	return r.withCorrectedAttributes(s, known)
+}
+
+// withCorrectedAttributes returns known with the attributes that r gives it.
+func (r *Replacement) withCorrectedAttributes(s *Settings, known *model.Row) (next *model.Row, changed bool) {
 	values := r.attributesAfter(s, known, known)
 	if values == known.Attributes && known.ReplacedAttributes == "" {
 		return known, false

@@ -36,6 +36,6 @@ func (r *Replacement) changesAttributesOf(s *Settings, ending *model.Row) bool {
 	if ending.Attributes == "" {
 		return false
 	}
-	_, changed := r.changeOnlyAttributes(s, ending, ending)
+	_, changed := r.withCorrectedAttributes(s, ending)
 	return changed
 }

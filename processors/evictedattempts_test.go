@@ -1,12 +1,14 @@
 package processors_test
 
 import (
+	"encoding/hex"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/model"
+	"deliverystat/processors/processorstest"
 )
 
 // evictedFailure has a failed attempt of the ID a, and an event of another ID that evicts it.
@@ -104,4 +106,32 @@ func TestOnlyTheEndingOfAFailedAttemptHasTheOrderIDAndTheAttributes(t *testing.T
 		require.Equal(t, want, []string{ending.Dimensions[model.OrderID].Value, ending.Attributes.Get("courier")}, outcome)
 		require.NotContains(t, ending.History, "Kim", "a replacement could not retract such a copy")
 	}
+}
+
+func TestAnOverruledScanReplacesNoCourierOfAnEvictedFailedAttempt(t *testing.T) {
+	t.Parallel()
+	s := reportSettings()
+	s.Lifecycle = processorstest.LifecycleOf("protect: {DELIVERED: 48h}") // longer than the lateness, so the ending has both couriers
+	attempt := arrivingAt(61*hour, []fakeRecord{
+		wire("a", "CREATED", 0, "region", "north", "order_id", "O-1"), carriedBy("Kim", "PICKED_UP", hour), wire("a", "DELIVERED", 2*hour),
+		carriedBy("Depot", "DELIVERING", 30*hour), wire("a", "DELIVERING", 60*hour), wire("a", "FAILED", 61*hour),
+	})
+	records := slices.Concat(attempt, []fakeRecord{wire("b", "CREATED", 240*hour), wire("a", "DELIVERED", 242*hour)})
+
+	require.Equal(t, []string{"DELIVERED 0-242 north O-1 Kim"}, reportAfterRestarts(t, s, records...))
+}
+
+// The bytes are the ending that evictedFailure has left in generation 1. They must never be written again.
+func TestAStoredEndingOfAFailedAttemptStaysReadable(t *testing.T) {
+	value, err := hex.DecodeString("0210034493c0a4eab00ddc20a038e2c9a03800034f2d3102056e6f7274680527ffff998f9b94e5ec31870300636f75726965724b696d00e0ab0997cdec18000000000000000004")
+	require.NoError(t, err)
+	s := reportSettings()
+
+	ending, err := s.NewEndingCodec().Decode(value, 1, model.None)
+
+	require.NoError(t, err)
+	require.Equal(t, "FAILED", s.Lifecycle.Name(ending.Latest.Status))
+	require.Equal(t, "north", ending.Dimensions[model.Region].Value)
+	require.Equal(t, "O-1", ending.Dimensions[model.OrderID].Value)
+	require.Equal(t, map[string]string{"courier": "Kim"}, ending.Attributes.Map())
 }
