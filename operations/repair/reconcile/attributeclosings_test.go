@@ -130,5 +130,6 @@ func TestClosedDeliveriesDoNotVouchForAMistakeInAllLiveRows(t *testing.T) {
 	require.Equal(t, "[10,0,[40,0,10,0]]", figures(f.job(export)))
 	listed := listFromFile(t, f.Served, export, f.profile, "--as-of=now")
 	require.Contains(t, listed, "Caution: --repair would write attr_courier")
+	require.Regexp(t, `Caution: .*if the profile reads the wrong field, .*run deliverystat reread\.\n`, listed)
 	require.NotContains(t, listed, "run: ")
 }

@@ -103,11 +103,15 @@ func (c *AttributeCount) damageOf(f *finding) corrections.Damage {
 	return corrections.Undamaged
 }
 
+// rereadWrongPath is the remedy for a disputed column whose cause is the profile. A repair would last only until the next event.
+const rereadWrongPath = "if the profile reads the wrong field, correct it, restart the replicas, and run deliverystat reread"
+
 func (c *AttributeCount) describeDispute() string {
 	values, origin, _ := c.evidence.dispute()
 	return fmt.Sprintf("the export contradicts %d of %d values of %s%s, so the job leaves that attribute; "+
-		"check that attr_%[3]s has what the events have, such as a name and not an ID; if the export is right, run --repair without --record",
-		values.contradicting, values.total(), c.Name, origin)
+		"check that attr_%[3]s has what the events have, such as a name and not an ID; %[5]s; "+
+		"otherwise, if the export is right, run --repair without --record",
+		values.contradicting, values.total(), c.Name, origin, rereadWrongPath)
 }
 
 // describeReplaced does not claim that the values have changed, because a newer event can outrank a repair.

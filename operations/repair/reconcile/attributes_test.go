@@ -211,7 +211,7 @@ func TestTheJobLeavesAColumnThatContradictsMostValues(t *testing.T) {
 	require.Equal(t, "[11,0,[9,1,10,0]]", figures(report))
 	advice := report.Get("attributes.advice.0").Str
 	require.Contains(t, advice, "the export contradicts 10 of 19 values of courier")
-	require.True(t, strings.HasSuffix(advice, "run --repair without --record"), advice)
+	require.Regexp(t, `if the profile reads the wrong field, .*run deliverystat reread; otherwise, .*run --repair without --record$`, advice)
 	f.awaitCouriers(map[string]string{"d0": "Kim", "lacking": ""})
 	awaitWarnings(t, f.Served, "")
 

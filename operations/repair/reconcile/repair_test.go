@@ -211,8 +211,8 @@ func TestTheTextReportIsShortAndEndsWithItsResult(t *testing.T) {
 	require.NoError(t, r.Write(terminal.NewPrinter(&text), terminal.NewPrinter(io.Discard), "text", Sequel{}))
 	require.NoError(t, r.Write(terminal.NewPrinter(&csv), terminal.NewPrinter(io.Discard), "csv", Sequel{}))
 
-	require.Regexp(t, `^Differences remain: 1 corrected, 1 remaining, 120 left out on purpose\.\n.*\n\n1 equal, 0 moved after the export, 122 different`, text.String())
-	require.Regexp(t, `\n300 older closings .*\nleft 120 \(abandoned\).*\nleft 1 \(not_exported\).*--remove-missing\n300 of the older closings corrected\n`, text.String())
+	require.Regexp(t, `^Differences remain: 1 corrected, 1 remaining, 120 left out on purpose\.\nAlso corrected: 300 older closings, which .*\n.*\n\n1 equal, 0 moved after the export, 122 different`, text.String())
+	require.Regexp(t, `\n300 older closings .*\nleft 120 \(abandoned\).*\nleft 1 \(not_exported\).*--remove-missing\n`, text.String())
 	require.Regexp(t, `\nDELIVERY .*\ngone .*, left: not_exported\na .*, corrected\n(forgotten.*\n){98}and 22 more`, text.String())
 	require.Regexp(t, `\nDELIVERED +1 +0 +0 +-1\n`, text.String())
 	require.Equal(t, 1+422, strings.Count(csv.String(), "\n"))

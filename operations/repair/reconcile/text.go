@@ -179,7 +179,6 @@ func (r *Report) printCorrections(out *terminal.Printer) {
 	if r.keptFor > 0 && r.KeptLive+revived > 0 {
 		out.Line("silent deliveries stay live for at least %v after the export; without an event, they are abandoned later", r.keptFor)
 	}
-	printCount(out, "%d of the older closings corrected", r.having(func(d *Difference) bool { return d.Corrected && d.uncounted }))
 }
 
 // printCount prints a number if it is positive.

@@ -35,6 +35,9 @@ func (r *Report) printVerdict(out *terminal.Printer, s Sequel) {
 	default:
 		out.Line("The counts agree with the export%s.", r.reservation())
 	}
+	if older := r.having(func(d *Difference) bool { return d.Corrected && d.uncounted }); older > 0 {
+		out.Line("Also corrected: %s, which the board and the API no longer count.", humanize.Count(older, "older closing"))
+	}
 	if r.Protected > 0 {
 		out.Line("Check: %s.", comparison.DescribeProtected(int64(r.Protected)))
 	}
@@ -63,7 +66,8 @@ func (r *Report) printVerdict(out *terminal.Printer, s Sequel) {
 func (r *Report) repairCaution(suspect bool) string {
 	if r.Attributes != nil {
 		if i := slices.IndexFunc(r.Attributes.Columns, func(c AttributeCount) bool { return c.Disputed }); i >= 0 {
-			return "--repair would write attr_" + r.Attributes.Columns[i].Name + ", which contradicts the events, so first check that column and --encoding"
+			return "--repair would write attr_" + r.Attributes.Columns[i].Name + ", which contradicts the events, so first check that column and --encoding; " +
+				rereadWrongPath
 		}
 	}
 	record := &comparison.Record{Result: r.verdict().Result}
