@@ -151,6 +151,30 @@ func (l *Log) Replaced(ctx context.Context, offset int64, sum uint64) (bool, err
 	if err != nil {
 		return false, err
 	}
+	b, r := recordAt(block.FetchResponseBlock, offset)
+	return r != nil && (b.Control || Sum(string(r.Key), r.Value) != sum), nil
+}
+
+// Aborted reports whether the record at offset belongs to an aborted transaction. It reports false while
+// that transaction is open, or if compaction has removed the offset.
+func (l *Log) Aborted(ctx context.Context, offset int64) (bool, error) {
+	block, err := l.read(ctx, offset, 64<<10, 0, sarama.ReadCommitted)
+	if errors.Is(err, sarama.ErrOffsetOutOfRange) {
+		return false, nil // the log starts after offset
+	}
+	if err != nil {
+		return false, err
+	}
+	visible := false
+	committed(block.FetchResponseBlock, offset, func(at int64, _ *sarama.RecordBatch, _ *sarama.Record) {
+		visible = visible || at == offset
+	})
+	b, r := recordAt(block.FetchResponseBlock, offset)
+	return r != nil && !b.Control && !visible, nil
+}
+
+// recordAt returns the record or the transaction marker that a fetch has at offset, with its batch, or nil.
+func recordAt(block *sarama.FetchResponseBlock, offset int64) (*sarama.RecordBatch, *sarama.Record) {
 	for _, set := range block.RecordsSet {
 		b := set.RecordBatch
 		if b == nil || b.FirstOffset > offset || b.LastOffset() < offset {
@@ -158,11 +182,11 @@ func (l *Log) Replaced(ctx context.Context, offset int64, sum uint64) (bool, err
 		}
 		for _, r := range b.Records {
 			if b.FirstOffset+r.OffsetDelta == offset {
-				return b.Control || Sum(string(r.Key), r.Value) != sum, nil
+				return b, r
 			}
 		}
 	}
-	return false, nil
+	return nil, nil
 }
 
 // LastWrite returns the timestamp of the last batch before end, which is usually

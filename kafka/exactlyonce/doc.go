@@ -78,6 +78,8 @@
 //   - A store is rebuilt if it is unreadable, belongs to another topic, is ahead of or differs from the table,
 //     or is older than half of delete.retention.ms. An old store could have missed the tombstones of evicted
 //     deliveries. See TestEvictedRowsDoNotReturnFromAnOldDisk.
+//   - A store is rebuilt if Kafka has aborted its last rows after their commit. The table would lack them for
+//     good. See TestRowsThatKafkaAbortsAfterTheirCommitAreWrittenAgain.
 //   - A store is rebuilt if it was not closed cleanly before a reboot. Epochs are not synced to disk, so a
 //     power loss can leave inconsistent files. See TestStoreIsWipedWhenItCannotBeUsed.
 //   - Committed offsets carry the topic ID and the last record's checksum. An offset without them is an

@@ -133,7 +133,8 @@ func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerG
 			}
 			if time.Since(pendingSince) > warnAfter*g.a.cfg.FenceAfter {
 				pendingSince = time.Now()
-				g.a.cfg.Logger.Warn("waiting for an open transaction on the group's offsets before joining")
+				g.a.cfg.Logger.Warn("waiting for an open transaction on the group's offsets before joining",
+					"hint", "if this lasts for minutes, run kafka-transactions.sh find-hanging")
 			}
 			g.a.fence(nil, g.a.ofDeadMembers) // no session exists yet, so its fence loop cannot do this
 		case err != nil:

@@ -364,6 +364,7 @@ func openTransactionIsNamed(t *testing.T, brokers []string) {
 		c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &log), nil))
 	})
 	log.wait(t, `"waiting for an open transaction on the group's offsets before joining" group=`+w.Group)
+	log.wait(t, "kafka-transactions.sh find-hanging")
 	offsets.abort(t)
 	log.wait(t, fmt.Sprintf(`"recovery is waiting for an open transaction" group=%s instance_id=a topic=%s partition=2 producer_id=%d start_offset=0`,
 		w.Group, w.table(), table.producer))

@@ -36,6 +36,9 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 			why := fmt.Sprintf("the changelog has a different record at its offset %d: the brokers lost records", m.Offset)
 			return lostRecordError{&unusableError{why}}
 		}
+		if err := checkCommitted(ctx, l, m); err != nil {
+			return err
+		}
 		retention, reported, err := tombstoneRetention(c, topic)
 		if err != nil || retention == forever {
 			return err
@@ -61,6 +64,20 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 		}
 		return nil
 	}
+}
+
+// checkCommitted refuses a store whose last rows Kafka has aborted after it had acknowledged their commit. That happens
+// if the brokers lose the commit's marker (KAFKA-20734), and the producer's next marker is an abort. A writer that kept
+// the store would never write those rows again. No event is lost, because the restored table has the older position.
+func checkCommitted(ctx context.Context, l *kafka.Log, m storeMetadata) error {
+	if m.Offset < 0 {
+		return nil
+	}
+	aborted, err := l.Aborted(ctx, m.Offset)
+	if err != nil || !aborted {
+		return err
+	}
+	return &unusableError{fmt.Sprintf("the brokers have aborted the transaction of its offset %d after its commit", m.Offset)}
 }
 
 // isOld reports whether a store is older than maxAge, either by the local clock, since it read its last

@@ -72,6 +72,27 @@ func TestStoresOfATruncatedChangelogAreNotUsed(t *testing.T) {
 	require.ErrorContains(t, usable("lost", "v"), "the brokers lost records")
 }
 
+func TestAStoreWithRowsOfAnAbortedTransactionIsNotUsed(t *testing.T) {
+	c, client := tableOn(t, "-1")
+	usable := func(offset int64) error {
+		return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Unix()})
+	}
+	var offsets []int64
+	for _, outcome := range []kgo.TransactionEndTry{kgo.TryCommit, kgo.TryAbort, kgo.TryCommit} {
+		first, last := &kgo.Record{Key: []byte("other")}, &kgo.Record{Key: []byte("k"), Value: []byte("v")}
+		require.NoError(t, client.BeginTransaction())
+		require.NoError(t, client.ProduceSync(t.Context(), first, last).FirstErr())
+		require.NoError(t, usable(last.Offset), "the marker of a commit can come late")
+		require.NoError(t, client.EndTransaction(t.Context(), outcome))
+		offsets = append(offsets, last.Offset)
+	}
+
+	require.NoError(t, usable(offsets[0]))
+	require.ErrorAs(t, usable(offsets[1]), new(*unusableError))
+	require.NotErrorAs(t, usable(offsets[1]), new(lostRecordError), "the input still has the events, so no warning is due")
+	require.NoError(t, usable(offsets[2]))
+}
+
 func TestTombstoneRetentionAsClustersReportIt(t *testing.T) {
 	const assumed = "half the tombstone retention of 1h0m0s, which is assumed because the cluster does not report delete.retention.ms"
 	for retention, want := range map[string]string{"-1": "", "9223372036854775807": "", "10000000000000": "", "": assumed} {
