@@ -40,7 +40,8 @@ type Log struct {
 	Client    sarama.Client
 	Topic     string
 	Partition int32
-	// AwaitOpen makes VisibleEnd wait until each transaction with records below the end has ended.
+	// AwaitOpen makes VisibleEnd wait until each transaction with records below the end has ended, and
+	// Aborted until that of its record has.
 	AwaitOpen bool
 	// Patience is how long an offset is fetched again while the broker responds without a batch
 	// below the end of the log. Then reads fail with an [*EmptyFetchError]. Default 5 minutes.
@@ -49,6 +50,9 @@ type Log struct {
 
 // endWait is the fetch.max.wait.ms of a search for the end of the log.
 const endWait = 50 * time.Millisecond
+
+// openPause is the delay between two fetches that wait for the end of a transaction.
+const openPause = 20 * time.Millisecond
 
 // VisibleEnd is the function VisibleEnd for this log.
 func (l *Log) VisibleEnd(ctx context.Context, from, end int64) (int64, error) {
@@ -89,7 +93,7 @@ func (l *Log) lastCommitted(ctx context.Context, pos, end int64) (int64, error) 
 		if !l.AwaitOpen || stable >= end {
 			break // nothing is left to read below end
 		}
-		if err := backoff.Pause(ctx, 20*time.Millisecond); err != nil {
+		if err := backoff.Pause(ctx, openPause); err != nil {
 			return 0, err
 		}
 	}
@@ -155,10 +159,15 @@ func (l *Log) Replaced(ctx context.Context, offset int64, sum uint64) (bool, err
 	return r != nil && (b.Control || Sum(string(r.Key), r.Value) != sum), nil
 }
 
-// Aborted reports whether the record at offset belongs to an aborted transaction. It reports false while
-// that transaction is open, or if compaction has removed the offset.
+// Aborted reports whether the record at offset belongs to an aborted transaction. It reports false if compaction has
+// removed the offset. Without [Log.AwaitOpen], it also reports false while that transaction is open.
 func (l *Log) Aborted(ctx context.Context, offset int64) (bool, error) {
 	block, err := l.read(ctx, offset, 64<<10, 0, sarama.ReadCommitted)
+	for err == nil && l.AwaitOpen && block.next == offset && offset < block.HighWaterMarkOffset {
+		if err = backoff.Pause(ctx, openPause); err == nil {
+			block, err = l.read(ctx, offset, 64<<10, 0, sarama.ReadCommitted)
+		}
+	}
 	if errors.Is(err, sarama.ErrOffsetOutOfRange) {
 		return false, nil // the log starts after offset
 	}
@@ -169,8 +178,8 @@ func (l *Log) Aborted(ctx context.Context, offset int64) (bool, error) {
 	committed(block.FetchResponseBlock, offset, func(at int64, _ *sarama.RecordBatch, _ *sarama.Record) {
 		visible = visible || at == offset
 	})
-	b, r := recordAt(block.FetchResponseBlock, offset)
-	return r != nil && !b.Control && !visible, nil
+	_, r := recordAt(block.FetchResponseBlock, offset)
+	return r != nil && !visible, nil
 }
 
 // recordAt returns the record or the transaction marker that a fetch has at offset, with its batch, or nil.

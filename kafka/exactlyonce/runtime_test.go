@@ -17,6 +17,7 @@ import (
 
 	"deliverystat/kafka"
 	"deliverystat/kafka/offsetmetadata"
+	"deliverystat/kafka/tablestore"
 )
 
 // behaviour is what the runtime promises, shown on the broker that it is given:
@@ -38,6 +39,7 @@ var behaviour = []struct {
 	{"a replica whose disk fails leaves its partitions to others", brokenDiskStepsAside},
 	{"a panic in a callback commits nothing of it", panicCommitsNothing},
 	{"an open transaction that nobody may end is named", openTransactionIsNamed},
+	{"rows that are aborted during a recovery leave the store", abortedRowsLeaveTheStore},
 	{"a former member that holds the table is fenced", formerMemberIsFenced},
 	{"a writer of the input that hangs is fenced", hangingWriterIsFenced},
 	{"records that retention removed are counted as lost", trimmedInputIsCounted},
@@ -369,6 +371,38 @@ func openTransactionIsNamed(t *testing.T, brokers []string) {
 	log.wait(t, fmt.Sprintf(`"recovery is waiting for an open transaction" group=%s instance_id=a topic=%s partition=2 producer_id=%d start_offset=0`,
 		w.Group, w.table(), table.producer))
 	table.abort(t)
+	w.waitConsumed(t)
+	stop()
+	w.requireExact(t, r.Dir)
+}
+
+// The store has a row whose commit was acknowledged. The brokers have lost the marker, and an operator aborts the transaction.
+func abortedRowsLeaveTheStore(t *testing.T, brokers []string) {
+	w := newWorld(t, brokers)
+	w.produce(t, 400)
+	hanging := w.open(t, "stranger-of-"+w.table())
+	hanging.add(t, w.table(), 2)
+	r := w.replica(t, "a")
+	cluster, err := kafka.NewCluster(kafka.ClientConfig{Brokers: brokers}, w.table())
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
+	stores := tablestore.NewStores(r.Dir, time.Hour, slog.New(slog.DiscardHandler))
+	store := stores.Get(w.table(), 2)
+	store.Acquire(t)
+	_, _, err = store.Open(t.Context(), t, cluster, w.table())
+	require.NoError(t, err)
+	require.NoError(t, store.Put(t, []tablestore.Change{{Key: "k", Value: []byte("1")}}, 0))
+	require.NoError(t, stores.Close())
+	var log lines
+	stop := r.inProcess(t, func(c *Config) {
+		c.FenceAfter = 20 * time.Millisecond
+		c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &log), nil))
+	})
+	// A recovery that is only slow causes such warnings too, but not for three seconds.
+	wait(t, time.Minute, func() bool { return strings.Count(log.String(), "recovery is waiting") >= 30 }, log.String)
+
+	hanging.abort(t)
+
 	w.waitConsumed(t)
 	stop()
 	w.requireExact(t, r.Dir)

@@ -70,9 +70,6 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 // if the brokers lose the commit's marker (KAFKA-20734), and the producer's next marker is an abort. A writer that kept
 // the store would never write those rows again. No event is lost, because the restored table has the older position.
 func checkCommitted(ctx context.Context, l *kafka.Log, m storeMetadata) error {
-	if m.Offset < 0 {
-		return nil
-	}
 	aborted, err := l.Aborted(ctx, m.Offset)
 	if err != nil || !aborted {
 		return err

@@ -1,6 +1,7 @@
 package tablestore
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -78,19 +79,23 @@ func TestAStoreWithRowsOfAnAbortedTransactionIsNotUsed(t *testing.T) {
 		return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Unix()})
 	}
 	var offsets []int64
-	for _, outcome := range []kgo.TransactionEndTry{kgo.TryCommit, kgo.TryAbort, kgo.TryCommit} {
-		first, last := &kgo.Record{Key: []byte("other")}, &kgo.Record{Key: []byte("k"), Value: []byte("v")}
+	for _, outcome := range []kgo.TransactionEndTry{kgo.TryAbort, kgo.TryCommit, kgo.TryAbort} {
+		r := &kgo.Record{Key: []byte("k"), Value: []byte("v")}
 		require.NoError(t, client.BeginTransaction())
-		require.NoError(t, client.ProduceSync(t.Context(), first, last).FirstErr())
-		require.NoError(t, usable(last.Offset), "the marker of a commit can come late")
+		require.NoError(t, client.ProduceSync(t.Context(), r, new(*r)).FirstErr())
+		require.NoError(t, usable(r.Offset), "the marker of a commit can come late")
 		require.NoError(t, client.EndTransaction(t.Context(), outcome))
-		offsets = append(offsets, last.Offset)
+		offsets = append(offsets, r.Offset)
 	}
 
-	require.NoError(t, usable(offsets[0]))
-	require.ErrorAs(t, usable(offsets[1]), new(*unusableError))
-	require.NotErrorAs(t, usable(offsets[1]), new(lostRecordError), "the input still has the events, so no warning is due")
-	require.NoError(t, usable(offsets[2]))
+	require.ErrorAs(t, usable(offsets[0]), new(*unusableError))
+	require.NoError(t, usable(offsets[1]))
+	require.ErrorAs(t, usable(offsets[2]), new(*unusableError))
+	require.NotErrorAs(t, usable(offsets[2]), new(lostRecordError), "the input still has the events, so no warning is due")
+
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	require.ErrorIs(t, checkCommitted(ended, &kafka.Log{Client: c, Topic: "unknown"}, storeMetadata{}), context.Canceled, "a failed fetch proves nothing")
 }
 
 func TestTombstoneRetentionAsClustersReportIt(t *testing.T) {

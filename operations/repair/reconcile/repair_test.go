@@ -202,11 +202,13 @@ func TestTheTextReportIsShortAndEndsWithItsResult(t *testing.T) {
 		events: "a CREATED 10:00-3d; gone CREATED 10:00" + current, flags: "--repair",
 		rows: "a DELIVERED 11:00-3d; 300*old DELIVERED 10:00-3d; 120*forgotten CREATED 10:00-9d" + current,
 	}.count(t).report()
+	var preview, text, csv strings.Builder
+	require.NoError(t, r.Write(terminal.NewPrinter(&preview), terminal.NewPrinter(io.Discard), "text", Sequel{}))
+	require.NotContains(t, preview.String(), "Also corrected")
 	r.Applied = true
 	for d := range r.correctable() {
 		d.Corrected = true
 	}
-	var text, csv strings.Builder
 
 	require.NoError(t, r.Write(terminal.NewPrinter(&text), terminal.NewPrinter(io.Discard), "text", Sequel{}))
 	require.NoError(t, r.Write(terminal.NewPrinter(&csv), terminal.NewPrinter(io.Discard), "csv", Sequel{}))
