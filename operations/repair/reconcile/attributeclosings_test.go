@@ -87,7 +87,9 @@ func TestALostAssignmentIsRepairedAfterTheClosing(t *testing.T) {
 	}
 
 	require.Equal(t, "[1,1,[1,1,1,0]]", figures(f.job(export)))
-	require.Equal(t, "[0,1,[2,0,1,0]]", figures(f.job(export)))
+	second := f.job(export)
+	require.Equal(t, "[0,1,[2,0,1,0]]", figures(second))
+	require.Contains(t, second.Get("attributes.advice").Raw, "the closing event has another courier than the export in 1 delivery, such as named;")
 
 	f.AwaitSummarized(t, "attributes.courier",
 		map[string]string{"reassigned": "Kim Lee", "unassigned": "- Ahn", "same": "Kim", "released": "Kim", "named": "Kim"})

@@ -96,6 +96,11 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 	case unconfirmed > 0:
 		r.Advice = append(r.Advice, fmt.Sprintf("left %s (%s): %s", humanize.Count(unconfirmed, "value"), leftUnconfirmed, leftUnconfirmed.advice()))
 	}
+	for _, column := range r.Columns {
+		if column.ofClosings > 0 {
+			r.Advice = append(r.Advice, column.describeClosings())
+		}
+	}
 }
 
 // allows reports whether the run repairs a finding. A disputed column fills no values either: they would be as doubtful,

@@ -45,6 +45,9 @@ type AttributeCount struct {
 
 	damages  []corrections.Damage // that its equal values show
 	evidence columnEvidence
+
+	ofClosings      int // values with the verdict valueOfClosing
+	closingExamples []string
 }
 
 func (c *attributeComparer) report() *AttributeReport {
@@ -76,6 +79,10 @@ func (c *AttributeCount) add(id string, f *finding) {
 	c.evidence.add(f)
 	switch f.verdict {
 	case valueOfClosing:
+		c.ofClosings++
+		if len(c.closingExamples) < maxExamples {
+			c.closingExamples = append(c.closingExamples, id)
+		}
 	case valueEqual:
 		c.Equal++
 		if f.damage != corrections.Undamaged && !slices.Contains(c.damages, f.damage) {
@@ -103,7 +110,7 @@ func (c *AttributeCount) damageOf(f *finding) corrections.Damage {
 	return corrections.Undamaged
 }
 
-// rereadWrongPath is the remedy for a disputed column whose cause is the profile. A repair would last only until the next event.
+// rereadWrongPath is the remedy for a contradiction whose cause is the profile. A repair would last only until the next event.
 const rereadWrongPath = "if the profile reads the wrong field, correct it, restart the replicas, and run deliverystat reread"
 
 func (c *AttributeCount) describeDispute() string {
@@ -112,6 +119,12 @@ func (c *AttributeCount) describeDispute() string {
 		"check that attr_%[3]s has what the events have, such as a name and not an ID; %[5]s; "+
 		"otherwise, if the export is right, run --repair without --record",
 		values.contradicting, values.total(), c.Name, origin, rereadWrongPath)
+}
+
+func (c *AttributeCount) describeClosings() string {
+	return fmt.Sprintf("not counted above: the closing event has another %s than the export in %s, such as %s; "+
+		"no lost event explains that, so no repair changes those values; %s",
+		c.Name, humanize.Count(c.ofClosings, "delivery"), strings.Join(c.closingExamples, ", "), rereadWrongPath)
 }
 
 // describeReplaced does not claim that the values have changed, because a newer event can outrank a repair.
