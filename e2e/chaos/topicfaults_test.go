@@ -135,9 +135,13 @@ func overtake(s *shop) {
 	for _, one := range s.workers {
 		require.NoError(s.T, one.Pause())
 	}
-	s.send(kafka.JavaPartition, s.events(100, "ASSIGNED", -2*time.Hour)) // completes the pending fetches
-	deliver(s)
+	// Without the transaction, the response to a pending fetch could save the events.
+	events := s.events(100, "DELIVERED", -time.Hour)
+	commit, err := s.Client.BeginTransaction(s.T.Context(), s.Prefix+"producer", s.records(kafka.JavaPartition, events)...)
+	require.NoError(s.T, err)
 	trim(s)
+	require.NoError(s.T, commit())
+	s.acknowledged(events)
 	for _, one := range s.workers {
 		require.NoError(s.T, one.Resume())
 	}

@@ -72,6 +72,21 @@ func (c *Client) ProduceTransaction(ctx context.Context, id string, commit bool,
 	return offsets, nil
 }
 
+// BeginTransaction writes records in a transaction, which hides them until the caller calls commit.
+func (c *Client) BeginTransaction(ctx context.Context, id string, records ...Record) (commit func() error, err error) {
+	cl, _, err := c.begin(ctx, records, kgo.TransactionalID(id))
+	if err != nil {
+		return nil, err
+	}
+	return func() error {
+		defer cl.Close()
+		if err := cl.EndTransaction(ctx, kgo.TryCommit); err != nil {
+			return fmt.Errorf("committing a transaction: %w", err)
+		}
+		return nil
+	}, nil
+}
+
 // HoldTransaction writes records in a transaction and leaves it open, as a crashed producer does. It times out
 // after ten minutes.
 func (c *Client) HoldTransaction(ctx context.Context, id string, records ...Record) error {
