@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   podSelector:
     matchLabels:
@@ -33,9 +33,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -54,9 +54,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/config.yaml
@@ -67,9 +67,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 data:
   deliverystat.yaml: |
     admin-address: :8081
@@ -89,9 +89,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   type: ClusterIP
   selector:
@@ -110,9 +110,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     app.kubernetes.io/component: pods
 spec:
   clusterIP: None
@@ -132,9 +132,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   replicas: 3
   serviceName: deliverystat-pods
@@ -151,7 +151,7 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.12.0-dev"
+        app.kubernetes.io/version: "0.13.0-dev"
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/component: processors
         deliverystat/api: "true"
@@ -190,7 +190,7 @@ spec:
               app.kubernetes.io/component: processors
       containers:
         - name: deliverystat
-          image: "deliverystat:0.12.0-dev"
+          image: "deliverystat:0.13.0-dev"
           imagePullPolicy: IfNotPresent
           args:
             - serve

@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -29,9 +29,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/serviceaccount.yaml
@@ -42,9 +42,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/config.yaml
@@ -55,9 +55,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 data:
   deliverystat.yaml: |
     admin-address: :8081
@@ -80,9 +80,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   type: ClusterIP
   selector:
@@ -101,9 +101,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     app.kubernetes.io/component: pods
 spec:
   clusterIP: None
@@ -123,9 +123,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   replicas: 2
   serviceName: deliverystat-pods
@@ -142,7 +142,7 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.12.0-dev"
+        app.kubernetes.io/version: "0.13.0-dev"
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/component: processors
         deliverystat/api: "true"
@@ -181,7 +181,7 @@ spec:
               app.kubernetes.io/component: processors
       containers:
         - name: deliverystat
-          image: "deliverystat:0.12.0-dev"
+          image: "deliverystat:0.13.0-dev"
           imagePullPolicy: IfNotPresent
           args:
             - serve
@@ -254,9 +254,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
   annotations:
     argocd.argoproj.io/ignore-healthcheck: "true"
 spec:
@@ -293,7 +293,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: archive
-              image: "deliverystat:0.12.0-dev"
+              image: "deliverystat:0.13.0-dev"
               imagePullPolicy: IfNotPresent
               args:
                 - archive

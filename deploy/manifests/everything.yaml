@@ -8,9 +8,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   podSelector:
     matchLabels:
@@ -44,9 +44,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   podSelector:
     matchLabels:
@@ -90,9 +90,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -111,9 +111,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -133,9 +133,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
   annotations:
     eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/books
 automountServiceAccountToken: false
@@ -149,9 +149,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/serviceaccount.yaml
@@ -162,9 +162,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/comparison.yaml
@@ -176,9 +176,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 data:
   export.sh: |
     #!/bin/sh
@@ -212,9 +212,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 data:
   deliverystat.yaml: |
     admin-address: :8081
@@ -260,9 +260,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 data:
   acme.yaml: |
     name: acme
@@ -279,9 +279,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     grafana_dashboard: "1"
 data: # without indentation, because client-side apply copies the object into an annotation of at most 256 KiB
   deliverystat.json: |
@@ -298,9 +298,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   type: ClusterIP
   selector:
@@ -319,9 +319,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     app.kubernetes.io/component: pods
 spec:
   clusterIP: None
@@ -341,9 +341,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   replicas: 2
   strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
@@ -357,7 +357,7 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.12.0-dev"
+        app.kubernetes.io/version: "0.13.0-dev"
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/component: api
         deliverystat/api: "true"
@@ -502,9 +502,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
 spec:
   replicas: 3
   serviceName: deliverystat-pods
@@ -521,7 +521,7 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.12.0-dev"
+        app.kubernetes.io/version: "0.13.0-dev"
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/component: processors
         team: delivery
@@ -673,9 +673,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
   annotations:
     argocd.argoproj.io/ignore-healthcheck: "true"
 spec:
@@ -796,9 +796,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
   annotations:
     argocd.argoproj.io/ignore-healthcheck: "true"
 spec:
@@ -976,9 +976,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1006,9 +1006,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1037,9 +1037,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1068,9 +1068,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1097,9 +1097,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1128,9 +1128,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1157,9 +1157,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1186,9 +1186,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1217,9 +1217,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1247,9 +1247,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1276,9 +1276,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -1307,9 +1307,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     strimzi.io/cluster: main
 spec:
   authentication: {type: scram-sha-512}
@@ -1371,9 +1371,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     release: prometheus
 spec:
   groups:
@@ -1972,9 +1972,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.12.0-dev"
+    app.kubernetes.io/version: "0.13.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.12.0-dev
+    helm.sh/chart: deliverystat-0.13.0-dev
     release: prometheus
 spec:
   jobLabel: app.kubernetes.io/instance # two releases in one namespace stay apart

@@ -98,7 +98,7 @@
 //
 // So are the commands, the lists, the start and Kafka's disk space after a month of steady traffic (make bench-commands):
 //
-//	go run ./e2e/bench commands -baseline=bin/b42f58a9 -per-day=100000
+//	go run ./e2e/bench commands -baseline=bin/1cd76950 -per-day=100000
 //
 // These benchmarks help with a change of the code, and have no published results:
 //

@@ -23,12 +23,11 @@ import (
 var routesBeside = flag.String("routes-beside", "", "the binary that make bench-routes compares this revision with")
 
 const (
-	lockerMark    = ", successful: true"
 	lockerProfile = `name: grocer
 lifecycle:
   - {name: CREATED}
   - {name: DELIVERING}
-  - {name: IN_LOCKER` + lockerMark + `}
+  - {name: IN_LOCKER, successful: true}
   - {name: RETURNING}
   - {name: DELIVERED, terminal: true}
   - {name: RETURNED, terminal: true}
@@ -44,8 +43,7 @@ func TestTheTimesOfTheRoutes(t *testing.T) {
 	for _, orders := range []int{30_000, 300_000} {
 		t.Run(fmt.Sprint(orders, " orders"), func(t *testing.T) {
 			current := serveLockerOrders(t, harness.Binary, lockerProfile, orders)
-			// 0.11.0 refuses a successful live status.
-			earlier := serveLockerOrders(t, replica.Binary(*routesBeside), strings.Replace(lockerProfile, lockerMark, "", 1), orders)
+			earlier := serveLockerOrders(t, replica.Binary(*routesBeside), lockerProfile, orders)
 
 			for _, path := range []string{
 				"/v1/counts", "/v1/counts?by=region&promises=true&stuck=true", "/v1/counts?region=city-7&by=store_id&promises=true",

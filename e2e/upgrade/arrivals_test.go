@@ -79,7 +79,7 @@ func TestARollingUpgradeJudgesPromisesAtTheArrivalWithEachProfile(t *testing.T) 
 			d := harness.NewDeployment(t)
 			d.CreateTopics(fmt.Sprint("--partitions=", harness.Partitions))
 			d.Flags = []string{"--profile=" + profile}
-			replicas := startReleased(d)
+			replicas := startReleased(d, releaseBeforeArrivals)
 			d.AwaitShared(replicas...)
 			requirePromises := func(want string) {
 				t.Helper()

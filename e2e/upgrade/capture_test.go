@@ -178,13 +178,21 @@ func TestCapture(t *testing.T) {
 
 			start: time.Now().UTC().Truncate(time.Hour).Add(-30 * time.Hour),
 		},
+		{
+			Prefix: "locker-", Partitions: 2, Profile: arrivingProfile, Serve: []string{"--dimensions=region"},
+			// All promises have passed at the capture.
+			Paths: []string{"counts", "counts?region=seoul&promises=true", "statuses", "deliveries?order_id=O-failed", "deliveries?attr.courier=Kim"},
+			IDs:   []string{"waiting-1", "collected-1", "expired-1"},
+
+			start: time.Now().UTC().Truncate(time.Hour).Add(-(9*24 + 8) * time.Hour),
+		},
 	}
 	folders := []string{broker.DataDir(dir)}
 	var replicas []*replica.Replica
 	var logs []map[string][][]logged
 	for i, work := range []func(*harness.Deployment, *installation, *replica.Replica){
 		workOfAShop, workOfUber, applyCorrections, leaveEndings, rereadAndNotify, reportAndCompare, repairAndDoubt,
-		clearAndRepairAttributes, forwardAndNote,
+		clearAndRepairAttributes, forwardAndNote, arriveAndEvict,
 	} {
 		in := all[i]
 		d := in.deployment(t, cluster, dir)
@@ -444,7 +452,9 @@ func (in *installation) keepHistory(d *harness.Deployment, r *replica.Replica) {
 	if slices.Contains(in.Paths, "counts?by=region") {
 		paths = append(paths, at+"&by=region")
 	}
-	in.History = map[string]json.RawMessage{}
+	if in.History == nil {
+		in.History = map[string]json.RawMessage{}
+	}
 	for _, path := range paths {
 		in.History[path] = harness.AwaitResponse(d.T, r, path)
 	}

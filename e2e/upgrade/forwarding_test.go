@@ -64,13 +64,13 @@ func TestARollingUpgradeBeginsToForward(t *testing.T) {
 	d.MustRun([]string{"verify"}, "--from=events")
 }
 
-// The latest release accepts only a copy whose key is the delivery ID. So copies keep their keys only once no processor
+// Release 0.11.0 accepts only a copy whose key is the delivery ID. So copies keep their keys only once no processor
 // of that release is left, and the table then gets plain keys.
 func TestARollingUpgradeLetsCopiesKeepTheirKeys(t *testing.T) {
 	t.Parallel()
 	harness.AllowLongWaits(t)
 	d := harness.Install(t)
-	replicas := startReleased(d)
+	replicas := startReleased(d, releaseBeforeArrivals)
 	var sent int64
 	// keysOfCopies sends events with a foreign key, and returns how many of their copies have that key.
 	keysOfCopies := func() (kept int) {
@@ -113,7 +113,7 @@ func TestATableWithQuotedKeysKeepsThemInAnUpgrade(t *testing.T) {
 	t.Parallel()
 	harness.AllowLongWaits(t)
 	d := harness.Install(t)
-	replicas := startReleased(d)
+	replicas := startReleased(d, releaseBeforeArrivals)
 	send := func(status string, seconds int) {
 		for n := range 60 {
 			d.Produce(quoted(d.Record(fmt.Sprint("D-", n), status, seconds)))
@@ -135,10 +135,11 @@ func TestATableWithQuotedKeysKeepsThemInAnUpgrade(t *testing.T) {
 	harness.AwaitWarningTypes(t, replicas[0], "events_misplaced")
 }
 
-func startReleased(d *harness.Deployment) (replicas []*replica.Replica) {
+// startReleased starts two replaceable replicas of a release.
+func startReleased(d *harness.Deployment, release string) (replicas []*replica.Replica) {
 	for _, name := range []string{"one", "two"} {
 		r := newReplaceable(d, name, append([]string{"--allow-unsafe", "--session-timeout=60s"}, d.Flags...))
-		replaceBinary(d, r, releasedBinary(d.T))
+		replaceBinary(d, r, binaryOf(d.T, release))
 		replicas = append(replicas, r)
 	}
 	return replicas

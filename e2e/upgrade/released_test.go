@@ -139,8 +139,8 @@ func (in *installation) requireResponses(t *testing.T, want, got responses) {
 	for _, acknowledged := range in.Acknowledged {
 		require.NotContains(t, harness.WarningTypesIn(t, got.HTTP["counts"]), acknowledged)
 	}
-	// A source can be silent only if it has a past of some days. Those two have one, and their events end at the capture.
-	if in.Prefix != "fleet-" && in.Prefix != "depot-" {
+	// A source can be silent only if it has a past of some days. Those three have one, and their events end at the capture.
+	if !slices.Contains([]string{"fleet-", "depot-", "locker-"}, in.Prefix) {
 		require.NotContains(t, harness.WarningTypesIn(t, got.HTTP["counts"]), scenario.SourceSilent)
 	}
 	for path, response := range want.HTTP {

@@ -12,10 +12,14 @@ import (
 )
 
 const (
-	// latestRelease is the revision of release 0.11.0, as PREVIOUS in the Makefile.
-	latestRelease = "b42f58a9"
+	// latestRelease is the revision of release 0.12.0, as PREVIOUS in the Makefile. e2e/ci.txt names it too.
+	latestRelease = "1cd76950"
 
-	// olderRelease is the revision of release 0.10.0, as OLDER in the Makefile. It is the last one that runs a table
+	// releaseBeforeArrivals is the revision of release 0.11.0, as in OLDER of the Makefile. It is the last one that
+	// judges a promise at the closing, gives a forwarded copy a new key, and lets a new table have quoted keys.
+	releaseBeforeArrivals = "b42f58a9"
+
+	// olderRelease is the revision of release 0.10.0, as in OLDER of the Makefile. It is the last one that runs a table
 	// without endings, and that has neither forwarding, failed attempts nor a list of notes.
 	olderRelease = "eb8c7ad2"
 )
