@@ -255,6 +255,25 @@ groups:
           summary: Replica {{ $labels.instance }} of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is recovering slowly
           description: It has {{ $value | humanize }} records left to restore and will not finish within 30 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatRecoverySlow.md
+      - alert: DeliverystatDiskFilling
+        # The first alternative is a floor. Its limit in bytes spares a large disk that is shared.
+        # The second is a trend. Whole days cancel the daily rhythm, and each of three days must have lost a seventh
+        # of what is left: a restore or a backlog is a single step, which predict_linear would take for a slope.
+        expr: |
+          min by (cluster, namespace, job, instance_id) (
+            deliverystat_disk_available_bytes < 0.1 * deliverystat_disk_size_bytes < 10 * 2^30
+          ) or (
+            instance_id:deliverystat_disk_available_bytes:max6h
+              < 7 * (instance_id:deliverystat_disk_available_bytes:max6h offset 1d - instance_id:deliverystat_disk_available_bytes:max6h)
+              < 7 * (instance_id:deliverystat_disk_available_bytes:max6h offset 2d - instance_id:deliverystat_disk_available_bytes:max6h offset 1d)
+              < 7 * (instance_id:deliverystat_disk_available_bytes:max6h offset 3d - instance_id:deliverystat_disk_available_bytes:max6h offset 2d)
+          )
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of {{ $labels.instance_id }} in {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is filling up
+          description: It has {{ $value | humanize }}B available. That is under 10 % of its size, or lasts less than a week at the rate of the last three days.
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatDiskFilling.md
       - alert: DeliverystatRebalanceStorm
         # A scale-out or failover causes one or two rebalances. A rolling restart causes none
         # if the replicas keep their disks, and else two for each replica.

@@ -4,18 +4,15 @@ package tablestore
 
 import (
 	"io/fs"
-	"math"
 	"syscall"
 )
 
-// freeBytes returns the space available to this process in the file system of dir.
-func freeBytes(dir string) (uint64, error) {
+// SpaceOf returns the space of the file system with dir.
+func SpaceOf(dir string) (Space, error) {
 	var stat syscall.Statfs_t
 	if err := syscall.Statfs(dir, &stat); err != nil {
-		return 0, &fs.PathError{Op: "statfs", Path: dir, Err: err}
+		return Space{}, &fs.PathError{Op: "statfs", Path: dir, Err: err}
 	}
-	if stat.Blocks == 0 { // unknown, as on some network file systems
-		return math.MaxUint64, nil
-	}
-	return stat.Bavail * uint64(stat.Bsize), nil
+	unit := blockBytes(&stat)
+	return Space{Size: stat.Blocks * unit, Available: stat.Bavail * unit}, nil
 }

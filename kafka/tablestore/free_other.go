@@ -2,7 +2,5 @@
 
 package tablestore
 
-import "math"
-
-// freeBytes is unknown on this system: only a write detects a full disk.
-func freeBytes(string) (uint64, error) { return math.MaxUint64, nil }
+// SpaceOf returns an unknown space on this system: only a write detects a full disk.
+func SpaceOf(string) (Space, error) { return Space{}, nil }

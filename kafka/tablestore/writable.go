@@ -25,11 +25,11 @@ func checkWritable(dir string, bytes uint64) error {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return err
 	}
-	free, err := freeBytes(dir)
+	space, err := SpaceOf(dir)
 	if err != nil {
 		return err
 	}
-	if free < bytes {
+	if space.Known() && space.Available < bytes {
 		return &fs.PathError{Op: "checking free space in", Path: dir, Err: syscall.ENOSPC}
 	}
 	probe := filepath.Join(dir, "probe") // a fixed name, so the next probe removes one left by a kill

@@ -51,6 +51,7 @@ func (s *Service) metrics() {
 		return 0
 	})
 	s.rejectionMetrics(f)
+	s.diskMetrics()
 	if !s.o.Has(config.RoleProcessors) {
 		return
 	}

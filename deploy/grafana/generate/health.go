@@ -116,11 +116,13 @@ func addHealthRows(b *dashboard.DashboardBuilder) {
 			"histogram_quantile(0.99, sum by (namespace, job, handler, le) (rate(deliverystat_http_request_duration_seconds_bucket{"+replicas+"}[$__rate_interval])))", "{{handler}}"),
 	)
 	addRow(b, "Runtime",
-		lines("CPU", "Cores in use.", units.Short, 8,
+		lines("CPU", "Cores in use.", units.Short, 6,
 			"sum by (namespace, job, instance) (rate(process_cpu_seconds_total{"+replicas+"}[$__rate_interval]))", "{{instance}}"),
-		lines("Memory", "Resident memory.", units.BytesIEC, 8,
+		lines("Memory", "Resident memory.", units.BytesIEC, 6,
 			"max by (namespace, job, instance) (process_resident_memory_bytes{"+replicas+"})", "{{instance}}"),
-		lines("Goroutines", "Continuous growth indicates a leak.", units.Short, 8,
+		lines("Available disk space", "Space left in the file system with the state directory.", units.BytesIEC, 6,
+			"min by (namespace, job, instance_id) (deliverystat_disk_available_bytes{"+replicas+"})", "{{instance_id}}"),
+		lines("Goroutines", "Continuous growth indicates a leak.", units.Short, 6,
 			"max by (namespace, job, instance) (go_goroutines{"+replicas+"})", "{{instance}}"),
 	)
 	addRow(b, "Repairs and notifications",

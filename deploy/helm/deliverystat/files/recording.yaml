@@ -73,6 +73,9 @@ groups:
               )
               and on (cluster, namespace, job) sum by (cluster, namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
           )
+      # The maximum leaves out the space that a compaction needs for a while. Unlike instance, instance_id outlasts a pod.
+      - record: instance_id:deliverystat_disk_available_bytes:max6h
+        expr: max by (cluster, namespace, job, instance_id) (max_over_time(deliverystat_disk_available_bytes[6h]))
   - name: deliverystat-roles
     rules:
       # The chart records deliverystat:declared_replicas for each release. A declaration without the label
