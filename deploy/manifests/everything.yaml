@@ -1025,6 +1025,7 @@ spec:
     unclean.leader.election.enable: false
     cleanup.policy: compact
     delete.retention.ms: 604800000
+    max.compaction.lag.ms: 604800000
     min.compaction.lag.ms: 7200000
     segment.bytes: 134217728
 ---
@@ -1056,6 +1057,7 @@ spec:
     unclean.leader.election.enable: false
     cleanup.policy: compact
     delete.retention.ms: 604800000
+    max.compaction.lag.ms: 604800000
     min.compaction.lag.ms: 7200000
     segment.bytes: 134217728
 ---
@@ -1116,6 +1118,7 @@ spec:
     unclean.leader.election.enable: false
     cleanup.policy: compact
     delete.retention.ms: 604800000
+    max.compaction.lag.ms: 604800000
     min.compaction.lag.ms: 7200000
     segment.bytes: 134217728
 ---
@@ -1205,6 +1208,7 @@ spec:
     unclean.leader.election.enable: false
     cleanup.policy: compact
     delete.retention.ms: 604800000
+    max.compaction.lag.ms: 604800000
     min.compaction.lag.ms: 7200000
     segment.bytes: 16777216
 ---
@@ -1295,6 +1299,7 @@ spec:
     unclean.leader.election.enable: false
     cleanup.policy: compact
     delete.retention.ms: 604800000
+    max.compaction.lag.ms: 604800000
     min.compaction.lag.ms: 7200000
     segment.bytes: 16777216
 ---

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
@@ -128,6 +129,12 @@ const defaultPartitions = 8
 // of a table.
 func Create(admin Admin, topic New) error {
 	err := admin.CreateTopic(topic.Name, topic.detail(topic.Settings), false)
+	if _, bounded := topic.Settings[maxCompactionLag]; bounded && kafka.Unsupported(err) {
+		// A policy that requires some settings would also reject each single one below.
+		others := maps.Clone(topic.Settings)
+		delete(others, maxCompactionLag)
+		err = admin.CreateTopic(topic.Name, topic.detail(others), false)
+	}
 	if err != nil && kafka.Unsupported(err) {
 		accepted := topic.accepted(admin)
 		if _, ok := accepted[cleanupPolicy]; ok || topic.Kind != Table {

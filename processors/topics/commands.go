@@ -46,13 +46,30 @@ func Commands(missing []New, specs []Spec, findings []Finding, broker string) []
 			}
 		}
 		if len(settings) > 0 {
-			commands = append(commands, []string{
-				"kafka-configs.sh", "--bootstrap-server", broker, "--alter", "--entity-type", "topics", "--entity-name", spec.Name,
-				"--add-config", strings.Join(slices.Compact(settings), ","),
-			})
+			commands = append(commands, alterCommand(spec.Name, broker, slices.Compact(settings)...))
 		}
 	}
 	return commands
+}
+
+// alterCommand returns the command that gives a topic some settings, each as name=value.
+func alterCommand(topic, broker string, settings ...string) []string {
+	return []string{
+		"kafka-configs.sh", "--bootstrap-server", broker, "--alter", "--entity-type", "topics", "--entity-name", topic,
+		"--add-config", strings.Join(settings, ","),
+	}
+}
+
+// EarlierCompaction returns the command that bounds the compaction lag of a table's topic as for a new one. It returns
+// nil for any other topic, and if the topic is missing, does not report its bound, or has one that is at least as low.
+func EarlierCompaction(spec *Spec, existing map[string]Topic, broker string) []string {
+	i := inspection{topic: existing[spec.Name]}
+	least, _ := i.number(minCompactionLag)
+	wanted := max(compactionDeadline.Milliseconds(), least) // Kafka refuses a maximum below the minimum
+	if got, ok := i.number(maxCompactionLag); spec.Kind != Table || !ok || got <= wanted {
+		return nil
+	}
+	return alterCommand(spec.Name, broker, maxCompactionLag+"="+strconv.FormatInt(wanted, 10))
 }
 
 // LongerRetention returns the command that gives a topic the retention of its specification, or nil if the topic is

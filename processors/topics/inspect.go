@@ -111,6 +111,9 @@ func (i *inspection) add(w Weight, setting, format string, args ...any) {
 // services ignore settings, or do not show them.
 func (i *inspection) unreported() {
 	for _, name := range slices.Sorted(maps.Keys(i.spec.Settings)) {
+		if name == maxCompactionLag { // no count depends on it
+			continue
+		}
 		if _, ok := i.topic.Settings[name]; !ok && (name != timestampAfter || i.topic.Settings[timestampType] == "") {
 			i.add(Warning, "", "does not report %s=%s: without that setting, %s", name, i.spec.Settings[name], risk(i.spec.Kind, name))
 		}
@@ -223,6 +226,7 @@ func risk(kind Kind, setting string) string {
 		retention:        "records may be deleted before they are read",
 		segmentBytes:     "old rows are removed later, so recoveries read more",
 		minCompactionLag: "a replica that reads the table may miss the end of an epoch and have to start over",
+		maxCompactionLag: "replaced and deleted records may stay on the brokers indefinitely",
 		deleteRetention:  "a replica that was offline may miss tombstones and show evicted deliveries",
 		minInsync:        "a write may be acknowledged by a single broker and lost with it",
 		uncleanElection:  "an unclean leader election may lose acknowledged records",

@@ -16,6 +16,7 @@ const (
 	retentionBytes   = "retention.bytes"
 	segmentBytes     = "segment.bytes"
 	minCompactionLag = "min.compaction.lag.ms"
+	maxCompactionLag = "max.compaction.lag.ms"
 	deleteRetention  = "delete.retention.ms"
 	minInsync        = "min.insync.replicas"
 	uncleanElection  = "unclean.leader.election.enable"
@@ -35,6 +36,10 @@ const (
 
 // historyRetention covers five weeks, so that a day can be compared with the same weekday.
 const historyRetention = 36 * 24 * time.Hour
+
+// compactionDeadline bounds how long a replaced or deleted record waits for its compaction. Without it, Kafka may never
+// compact a quiet partition, whose records can have personal data. The service does not rely on it.
+const compactionDeadline = 7 * 24 * time.Hour
 
 // SummaryRetention covers two months and a day, so that last month can be archived on any day of this month.
 const SummaryRetention = 63 * 24 * time.Hour
@@ -96,6 +101,7 @@ func Specs(names model.Topics, window Window, replicationFactor int16) []Spec {
 		return with(map[string]string{
 			cleanupPolicy:    "compact",
 			minCompactionLag: ms(2 * requiredCompactionLag),
+			maxCompactionLag: ms(compactionDeadline),
 			deleteRetention:  ms(7 * 24 * time.Hour),
 			segmentBytes:     strconv.Itoa(128 << 20),
 		})

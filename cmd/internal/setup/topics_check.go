@@ -100,12 +100,19 @@ func (c *checkCommand) newReport(r *deployment.TopicsReport, cluster *deployment
 		report.Notes = append(report.Notes, note{Detail: text})
 	}
 	// A shorter retention can be deliberate, because summaries may have personal data. So only this command mentions it.
-	summaries := c.Topics().Summaries
-	if words := topics.LongerRetention(summaries, cluster.Specs, cluster.Existing, strings.Join(c.KafkaBrokers, ",")); words != nil {
+	summaries, bootstrap := c.Topics().Summaries, strings.Join(c.KafkaBrokers, ",")
+	if words := topics.LongerRetention(summaries, cluster.Specs, cluster.Existing, bootstrap); words != nil {
 		detail := fmt.Sprintf("topic %s keeps under %d days, so archive may not find all of last month. "+
 			"To keep that many, set the chart's strimzi.summariesRetention, or without Strimzi, change the topic",
 			summaries, topics.SummaryRetention/(24*time.Hour))
 		report.Notes = append(report.Notes, note{detail, config.Quoted(append(words, c.ToolFlags()...)...)})
+	}
+	// No count depends on this bound, and some clusters refuse it. So it is no finding either.
+	for _, spec := range cluster.Specs {
+		if words := topics.EarlierCompaction(&spec, cluster.Existing, bootstrap); words != nil {
+			detail := "topic " + spec.Name + " may keep replaced and deleted records for long, including personal data. If the cluster allows it, limit their wait for compaction"
+			report.Notes = append(report.Notes, note{detail, config.Quoted(append(words, c.ToolFlags()...)...)})
+		}
 	}
 	return report
 }

@@ -135,8 +135,8 @@ func TestADryRunPrintsCommandsAndChangesNothing(t *testing.T) {
 		require.Equal(t, 0, got.Code, got.Stderr)
 		lines := strings.Split(got.Stdout, "\n")
 		require.Contains(t, lines, "kafka-topics.sh --bootstrap-server "+address+" --create --topic latest-delivery-table --partitions 5 --replication-factor 3"+
-			" --config cleanup.policy=compact --config delete.retention.ms=604800000 --config min.compaction.lag.ms=7200000"+
-			" --config min.insync.replicas=2 --config segment.bytes=134217728 --config unclean.leader.election.enable=false")
+			" --config cleanup.policy=compact --config delete.retention.ms=604800000 --config max.compaction.lag.ms=604800000"+
+			" --config min.compaction.lag.ms=7200000 --config min.insync.replicas=2 --config segment.bytes=134217728 --config unclean.leader.election.enable=false")
 		require.Contains(t, lines, "kafka-configs.sh --bootstrap-server "+address+" --alter --entity-type topics --entity-name orders --add-config cleanup.policy=delete")
 		require.Contains(t, lines, "# existing topic orders has replication factor 1: losing one broker loses its records")
 	}

@@ -14,13 +14,18 @@ import (
 
 func retentionOf(t *testing.T, address, topic string) string {
 	t.Helper()
+	return settingOf(t, address, topic, "retention.ms")
+}
+
+func settingOf(t *testing.T, address, topic, name string) string {
+	t.Helper()
 	client, err := kgo.NewClient(kgo.SeedBrokers(address))
 	require.NoError(t, err)
 	defer client.Close()
 	described, err := kadm.NewClient(client).DescribeTopicConfigs(t.Context(), topic)
 	require.NoError(t, err)
 	for _, c := range described[0].Configs {
-		if c.Key == "retention.ms" {
+		if c.Key == name {
 			return c.MaybeValue()
 		}
 	}

@@ -8,7 +8,7 @@
 {{- $desk := $settings | dig "desk-topic" "" | default (print $prefix "delivery-desk") -}}
 {{- $history := $settings | dig "history-topic" "" | default (print $prefix "counts-history") -}}
 {{- $hour := 3600000 -}}
-{{- $compact := dict "cleanup.policy" "compact" "min.compaction.lag.ms" (mul 2 $hour) "delete.retention.ms" (mul 168 $hour) "segment.bytes" 134217728 -}}
+{{- $compact := dict "cleanup.policy" "compact" "min.compaction.lag.ms" (mul 2 $hour) "max.compaction.lag.ms" (mul 168 $hour) "delete.retention.ms" (mul 168 $hour) "segment.bytes" 134217728 -}}
 {{- /* An existing topic of summaries keeps its retention, because a longer one would also keep personal data for longer. */ -}}
 {{- $topics := list
   (dict "name" (print $prefix "delivery-endings") "partitions" $s.partitions "config" $compact)
