@@ -20,7 +20,7 @@ import (
 )
 
 // After every commit, the manual's rule makes of all summaries the closed deliveries of the unbounded model: their
-// outcomes, openings, closings, arrivals, promises and dimensions.
+// outcomes, openings, closings, arrivals, promises, dimensions, order IDs and attributes.
 func TestTheReportEqualsTheClosedDeliveriesOfTheUnboundedModel(t *testing.T) {
 	t.Parallel()
 	reached := paths{}
@@ -136,7 +136,7 @@ func (g generator) reportScenario() scenario {
 		sc = g.withScansAfterClosings(sc)
 	}
 	sc = g.withPromises(g.withRescheduledAttempts(sc), 0)
-	if g.percent(25) {
+	if g.percent(60) {
 		sc = g.withCouriers(sc)
 	}
 	for range g.IntN(4) {

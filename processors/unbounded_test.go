@@ -214,15 +214,29 @@ func (p paths) requireEach(t *testing.T, times int, names ...string) {
 	}
 }
 
-// requireScenario runs check on the part of a scenario that the invariant covers.
+// requireScenario runs check on a whole scenario. Only if that fails, it runs check on the part that the exemptions leave.
 func requireScenario(t *testing.T, seed uint64, sc scenario, reached paths, check func(failer, scenario, paths)) {
 	t.Helper()
-	sc, applied := sc.covered()
 	reached["scenario"]++
+	passes := func(sc scenario) bool {
+		its := paths{}
+		if attempt(func(t failer) { check(t, sc, its) }) != "" {
+			return false
+		}
+		for path, n := range its {
+			reached[path] += n
+		}
+		return true
+	}
+	if passes(sc) {
+		reached["whole scenario"]++
+		return
+	}
+	sc, applied := sc.covered()
 	for name := range applied {
 		reached["scenario without an event: "+name]++
 	}
-	if attempt(func(t failer) { check(t, sc, reached) }) == "" {
+	if passes(sc) {
 		return
 	}
 	failure := func(sc scenario) string { return attempt(func(t failer) { check(t, sc, paths{}) }) }

@@ -135,7 +135,9 @@ func (u *Unbounded) Report(id string) (closed []Reported) {
 			continue
 		}
 		if d := u.Rules.deliveryAmong(events, beforeEnd(set.all), streamTime); d.Closed {
+			own := u.Rules.from(u.Rules.start(events), beforeEnd(set.all))
 			events = u.Rules.current(events)
+			d.Attributes = u.Rules.attributes(events, own)
 			d.Arrival = u.Rules.arrival(events)
 			closed = append(closed, Reported{d, openedAt(&d, events), lastEventTime(events)})
 		}

@@ -206,7 +206,7 @@ func (a *Arrivals) noteReplacedValues() {
 			if bothHaveAttributes && e.OccurredAt <= other.OccurredAt && !mayEndBetween(e, e.OccurredAt, other.OccurredAt) {
 				a.replace(value{e.Hash, attributes})
 			}
-			for _, d := range a.rules.Dimensions {
+			for d := range model.NumDimensions {
 				both := e.Dimensions[d] != "" && other.Dimensions[d] != "" && !slices.Contains(gone, value{other.Hash, d})
 				if both && together(e, other) && !mayEndBetween(e, a.orderTime(e), a.orderTime(other)) && a.rules.Replaces(counted, other, e) {
 					a.replace(value{e.Hash, d})
@@ -232,7 +232,8 @@ func (a *Arrivals) withoutReplaced(e *model.Event) (all, kept []model.Event) {
 	for _, v := range a.replaced {
 		switch i := slices.IndexFunc(kept, func(other model.Event) bool { return other.Hash == v.hash }); {
 		case i < 0, v.hash == e.Hash: // a duplicate brings its values back
-		case v.dimension == attributes: // no comparison has them
+		case v.dimension == attributes:
+			kept[i].Attributes = ""
 		case v.dimension == promise:
 			kept[i].PromisedBy = 0
 		default:

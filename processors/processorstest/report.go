@@ -17,6 +17,7 @@ type Line struct {
 	FirstPromisedBy, PromisedBy int64
 	Region, Service             string
 	ArrivedAt                   int64
+	OrderID, Attributes         string
 }
 
 // String shows the line in failure reports.
@@ -27,8 +28,9 @@ func (l Line) String() string {
 		}
 		return time.Unix(0, at).UTC().Format("01-02T15:04:05.999999999")
 	}
-	return fmt.Sprintf("%s from %s to %s, promised by %s and then %s, in %q by %q, arrived at %s",
-		l.Outcome, hour(l.OpenedAt), hour(l.ClosedAt), hour(l.FirstPromisedBy), hour(l.PromisedBy), l.Region, l.Service, hour(l.ArrivedAt))
+	return fmt.Sprintf("%s from %s to %s, promised by %s and then %s, in %q by %q, arrived at %s, order %q, attributes %s",
+		l.Outcome, hour(l.OpenedAt), hour(l.ClosedAt), hour(l.FirstPromisedBy), hour(l.PromisedBy), l.Region, l.Service, hour(l.ArrivedAt),
+		l.OrderID, l.Attributes)
 }
 
 // LineOf returns the line that the reference model expects for a delivery. The region and the service must be dimensions.
@@ -36,6 +38,7 @@ func LineOf(rules *referencemodel.Rules, d referencemodel.Reported) Line {
 	return Line{
 		rules.Lifecycle.Name(d.Status), d.OpenedAt, d.ClosedAt, d.FirstPromisedBy, d.PromisedBy,
 		d.Dimensions[model.Region], d.Dimensions[model.Service], d.Arrival.At,
+		d.Dimensions[model.OrderID], fmt.Sprint(d.Attributes.Map()),
 	}
 }
 
@@ -63,6 +66,7 @@ func Lines(summaries []codecs.Summary, lateness time.Duration) (lines []Line) {
 	for _, s := range Standing(summaries, lateness) {
 		lines = append(lines, Line{
 			s.Outcome, nanos(s.OpenedAt), nanos(s.ClosedAt), nanos(s.FirstPromisedBy), nanos(s.PromisedBy), s.Region, s.Service, nanos(s.ArrivedAt),
+			s.OrderID, fmt.Sprint(s.Attributes),
 		})
 	}
 	return lines

@@ -1,0 +1,41 @@
+package referencemodel
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/model"
+	"deliverystat/model/attr"
+)
+
+// attributes returns the attributes of one delivery. Each comes from the latest event by event time that has it and is not
+// overruled, or else from the first overruled one. counted are those of all events that do not yield.
+func (r *Rules) attributes(counted, all []model.Event) model.Attributes {
+	type carried struct {
+		attr.Value
+		by *model.Event
+	}
+	var values []carried
+	for i := range all {
+		for v := range attr.Stored(all[i].Attributes) {
+			values = append(values, carried{attr.Value{Name: v.Name, Text: v.Text}, &all[i]})
+		}
+	}
+	slices.SortFunc(values, func(a, b carried) int {
+		return cmp.Or(
+			cmp.Compare(a.Name, b.Name), cmp.Compare(a.by.OccurredAt, b.by.OccurredAt),
+			cmp.Compare(a.by.Sequence, b.by.Sequence), cmp.Compare(a.by.Status, b.by.Status), cmp.Compare(a.Text, b.Text),
+		)
+	})
+	keys := keysOf(counted)
+	var result []attr.Value
+	for _, v := range values {
+		switch last := len(result) - 1; {
+		case last < 0 || result[last].Name != v.Name:
+			result = append(result, v.Value)
+		case !r.overruled(keys, new(keyOf(v.by))):
+			result[last] = v.Value
+		}
+	}
+	return attr.Of(result...)
+}
