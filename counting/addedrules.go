@@ -31,7 +31,8 @@ const (
 	// stores its [model.ArrivalMarks].
 	Arrivals
 
-	// AttemptValues is the rule that the ending of a failed attempt keeps all values of its delivery.
+	// AttemptValues is the rule that the ending of a failed attempt keeps all values of its delivery. Every ending
+	// does so in any table, so only the stored setting remains.
 	AttemptValues
 
 	// AllAddedRules are the rules that a table of release 0.11.0 lacks.

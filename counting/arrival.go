@@ -191,12 +191,3 @@ func (h *history) statusCorrectionOf(e *model.OrderKey) *model.CorrectedEvent {
 	}
 	return nil
 }
-
-// mayDecideArrival reports whether the arrival can depend on the second of three consecutive events, whichever events are
-// still to come.
-func (s *Settings) mayDecideArrival(before, e, after *model.OrderKey) bool {
-	marked := func(e *model.OrderKey) bool { return s.Lifecycle.Successful(e.Status) || s.Lifecycle.Return(e.Status) }
-	// After an overruled scan, e may be the only event that undoes the outcome.
-	mayUndo := after.Status == model.Unknown && s.Lifecycle.LongestProtection() > 0
-	return s.Has(Arrivals) && (marked(before) || marked(e) || marked(after) || mayUndo)
-}

@@ -11,24 +11,33 @@ import (
 // Attributes are merged beside the counting: [Settings.MergeInto] and the histories never see them. So no
 // verdict or count can depend on them.
 
-// AttributesAfter returns the attributes after e, which has turned row into next, and the replaced ones that next keeps.
-// row may be nil.
-func (s *Settings) AttributesAfter(row, next *model.Row, e *model.Event) (values, replaced attr.Values) {
+// WithAttributesOf returns next, which e has made of row, with the attributes of both. It changes next, unless that is row
+// itself. row may be nil.
+func (s *Settings) WithAttributesOf(e *model.Event, row, next *model.Row) *model.Row {
+	var values, replaced attr.Values
 	if row != nil {
 		values, replaced = row.Attributes, row.ReplacedAttributes
 	}
-	if e.Attributes == "" {
-		return values, replaced
+	switch {
+	case e.Attributes == "" || s.isForgotten(row, e):
+	case next.History == "": // the usual case
+		values, replaced = values.With(e.Attributes, StampOf(e)), ""
+	default:
+		order := s.attributeOrderOf(next)
+		latest := order.withEvent(values, e)
+		values, replaced = latest, s.replacedAttributes(next, order, latest, values, replaced, stampedAttributes(e))
 	}
-	order := s.attributeOrderOf(next)
-	latest := order.withEvent(values, e)
-	if next.History == "" { // the usual case
-		return latest, ""
+	if values == next.Attributes && replaced == next.ReplacedAttributes {
+		return next
 	}
-	return latest, s.replacedAttributes(next, order, latest, values, replaced, stampedAttributes(e))
+	if next == row {
+		next = new(*row)
+	}
+	next.Attributes, next.ReplacedAttributes = values, replaced
+	return next
 }
 
-// AttributesAfterRepair is [Settings.AttributesAfter] for the stamped values of a repair.
+// AttributesAfterRepair returns the attributes of row after the stamped values of a repair, and the replaced ones.
 func (s *Settings) AttributesAfterRepair(row *model.Row, repaired attr.Values) (values, replaced attr.Values) {
 	values = attr.Merge(row.Attributes, repaired)
 	return values, s.replacedAttributes(row, s.attributeOrderOf(row), values, row.Attributes, row.ReplacedAttributes, repaired)
@@ -131,25 +140,18 @@ func IsFromExport(l *model.Lifecycle, row *model.Row, v *attr.Value) bool {
 	return !slices.ContainsFunc(row.Timeline, hasEvent) || slices.ContainsFunc(row.Corrections.All(), isCorrection)
 }
 
-// changeOnlyAttributes returns the result of a replacement that changes no event of known, which is row together with its ending.
-// Both may be nil. Without a row, [Replacement.changesAttributesOf] decides instead.
-func (r *Replacement) changeOnlyAttributes(s *Settings, row, known *model.Row) (next *model.Row, changed bool) {
-	if row == nil {
-		return known, false
-	}
-	return r.withCorrectedAttributes(s, known)
-}
-
-// withCorrectedAttributes returns known with the attributes that r gives it.
-func (r *Replacement) withCorrectedAttributes(s *Settings, known *model.Row) (next *model.Row, changed bool) {
-	values := r.attributesAfter(s, known, known)
-	if values == known.Attributes && known.ReplacedAttributes == "" {
-		return known, false
+// changeOnlyAttributes returns the result of a replacement that changes no event of known, which may be nil.
+func (r *Replacement) changeOnlyAttributes(s *Settings, known *model.Row) (next *model.Row, changed bool) {
+	if known == nil {
+		return nil, false
 	}
 	next = new(*known)
-	next.Attributes = values
+	next.Attributes = r.attributesAfter(s, known, known)
 	next.ReplacedAttributes = r.replacedAttributesAfter(s, known, next)
-	if SameAttributes(known, next) && keepsReplacedTexts(known, next) {
+	if next.Attributes == known.Attributes && next.ReplacedAttributes == known.ReplacedAttributes {
+		return known, false
+	}
+	if SameAttributes(known, next) && keepsReplacedTexts(known, next) && s.sameEarlierDeliveries(known, next, NewStreamTime()) {
 		return known, false
 	}
 	return next, true

@@ -19,7 +19,7 @@ func TestARowKeepsItsAttributesWhenAnEndingIsRecalled(t *testing.T) {
 		require.NoError(t, err)
 		e := &model.Event{DeliveryID: "D", OccurredAt: int64(at), Attributes: values}
 		e.Status, _ = s.Lifecycle.Lookup(status)
-		return s.Merge(nil, e, counting.NewStreamTime()).Row
+		return s.Merge(nil, e).Row
 	}
 
 	both := s.Recall(rowOf("CREATED", 100*time.Hour, map[string]string{"courier": "Kim"}), rowOf("DELIVERED", time.Hour, nil))

@@ -9,24 +9,13 @@ import (
 // closedDelivery is one of the deliveries of an ID, with what its summary says.
 type closedDelivery struct {
 	Summary
-	place place
-	// displaced means that a later value may have replaced an attribute for good; see [lacksLaterAttribute].
-	displaced bool
+	current bool // no later delivery has followed
 }
 
-// place says where the table has a delivery.
-type place uint8
-
-const (
-	inHistory place = iota // a later delivery has followed
-	inEnding
-	inRow
-)
-
-// appendEarlier appends the closed deliveries before the current one of row, the oldest first. ending and r may be nil.
+// appendEarlier appends the closed deliveries before the current one of row, the oldest first. ending may be nil.
 // The stored timeline says where the current delivery starts. Rules that the table has gained since may join it to
 // earlier deliveries, but those have had summaries of their own.
-func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row, r *Replacement) []closedDelivery {
+func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row) []closedDelivery {
 	s, first := z.settings, len(all)
 	for later := row; later.History != "" || ending != nil; ending = nil {
 		z.reset()
@@ -39,37 +28,25 @@ func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row,
 		}
 		if s.Lifecycle.Terminal(later.Latest.Status) && !removed(later) {
 			later.Attributes = s.attributesOfEarlier(later, row)
-			displaced := lacksLaterAttribute(later, row) && (r == nil || !r.addsAll(firstAndLastEvents(later)))
-			all = append(all, closedDelivery{s.summaryOf(later), inHistory, displaced})
+			all = append(all, closedDelivery{Summary: s.summaryOf(later)})
 		}
 	}
 	slices.Reverse(all[first:])
 	return all
 }
 
-// firstAndLastEvents returns the events that the timeline of a row shows.
-func firstAndLastEvents(row *model.Row) (events []model.OrderKey) {
-	for _, t := range row.Timeline {
-		events = append(events, model.OrderKey{OccurredAt: t.First, Status: t.Status}, model.OrderKey{OccurredAt: t.Last, Status: t.Status})
-	}
-	return events
-}
-
 // sameEarlierDeliveries reports whether the summaries of the earlier deliveries in known are right for next. Both may be
-// nil. next may have further deliveries that the table has forgotten. evicted means that known is only an ending.
-func (s *Settings) sameEarlierDeliveries(known, next *model.Row, evicted bool, at StreamTime) bool {
+// nil. next may have further deliveries that the table has forgotten.
+func (s *Settings) sameEarlierDeliveries(known, next *model.Row, at StreamTime) bool {
 	if known == nil || next == nil || known.History == "" && next.History == "" {
 		return true
 	}
-	if evicted { // what another eviction would lose again is no difference
-		next = s.NewEndingCodec().endingOf(next)
-	}
 	z := &Summarizer{history: history{settings: s}}
-	was, is := z.appendEarlier(nil, known, nil, nil), z.appendEarlier(nil, next, nil, nil)
+	was, is := z.appendEarlier(nil, known, nil), z.appendEarlier(nil, next, nil)
 	for len(is) > 0 && MaxEventTime(is[0].Row) < z.oldestEvent(known) && (known.PartialUntil != 0 || is[0].Row.OpenedAt() <= s.Reach(at)) {
 		is = is[1:]
 	}
-	return slices.EqualFunc(was, is, func(a, b closedDelivery) bool { return s.saysTheSame(&a, &b) })
+	return slices.EqualFunc(was, is, func(a, b closedDelivery) bool { return s.standsWithAttributes(&a, &b) })
 }
 
 func (s *Settings) summaryOf(row *model.Row) Summary {
@@ -107,4 +84,14 @@ func (z *Summarizer) oldestEvent(row *model.Row) int64 {
 	z.reset()
 	z.addRow(row)
 	return slices.MinFunc(z.events, compareEventTimes).OccurredAt
+}
+
+// hasEvent reports whether any delivery of row has an event with the time and the status of e. row may be nil.
+func (z *Summarizer) hasEvent(row *model.Row, e *model.OrderKey) bool {
+	if row == nil {
+		return false
+	}
+	z.reset()
+	z.addRow(row)
+	return slices.ContainsFunc(z.events, func(known model.OrderKey) bool { return sameTimeAndStatus(&known, e) })
 }

@@ -65,7 +65,7 @@ func TestARemovalInASimpleRowHoldsAgainstAnOlderEvent(t *testing.T) {
 		row.Corrections = row.Corrections.With(x.Lifecycle, removal)
 
 		for _, older := range []string{"CREATED 09:00", "ASSIGNED 09:10"} {
-			row = x.Merge(row, x.event(older), counting.NewStreamTime()).Row
+			row = x.Merge(row, x.event(older)).Row
 
 			require.True(t, x.RowState(row, counting.NewStreamTime()).Removed, older)
 		}

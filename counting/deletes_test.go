@@ -41,7 +41,7 @@ func TestAReplacementWithTheSameEventsLeavesAnUndatedDeleteWhereItWas(t *testing
 	} {
 		var row *model.Row
 		for i := range c.log {
-			row = s.Merge(row, &c.log[i], counting.NewStreamTime()).Row
+			row = s.Merge(row, &c.log[i]).Row
 		}
 		require.Equal(t, c.removed, s.RowState(row, counting.NewStreamTime()).Removed, name)
 		for _, add := range [][]model.Event{c.log, slices.Clip(c.log[:2])} { // all sources, or only that of the delete

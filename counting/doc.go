@@ -21,10 +21,9 @@
 //	arrival.go        when a delivery has arrived, which decides whether it is on time
 //	replace.go        how reread replaces the events that an earlier profile has read
 //	expiry.go         stream time, and when a delivery is closed, abandoned and evicted
-//	evictionpause.go  when evictions wait for forwarded copies
 //	ending.go         what remains of an evicted row
+//	reducedendings.go what the endings and rows of earlier releases have lost
 //	summaries.go      which summaries a change causes, with closeddeliveries.go
-//	lateevents.go     whether a late event has left a summary incomplete
 //	migration.go      how a table of earlier counting rules gets the current ones
 //	rowview.go        a row as readers see it
 //	settings*.go      the settings on which all of that depends, and what a change of them means
@@ -50,8 +49,6 @@
 //     example is a live event within --terminal-skew after the closing.
 //   - Events that a final status outranks start no stay, unless another final status follows: RETURNING between a final
 //     DELIVERED and a final RETURNED has a stay.
-//   - A row stays for half of --allowed-lateness if old events, as from a new source, have just changed its summary.
-//     That applies to at most 200,000 rows per partition.
 //
 // # Changes of the settings
 //

@@ -1,7 +1,6 @@
 package counting_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -96,7 +95,7 @@ func (x example) row(events ...any) (row *model.Row) {
 		if text, ok := e.(string); ok {
 			e = x.event(text)
 		}
-		row = x.Merge(row, e.(*model.Event), counting.NewStreamTime()).Row
+		row = x.Merge(row, e.(*model.Event)).Row
 	}
 	return row
 }
@@ -219,40 +218,12 @@ func TestExamplesOfDeletes(t *testing.T) {
 func TestExamplesOfEndings(t *testing.T) {
 	x := newExample()
 	row := x.row("DELIVERED 10:00")
-	ending := x.ending(t, row)
-	after := func(ending *model.Row, text string) *model.Row {
-		return x.Merge(ending, x.event(text), counting.NewStreamTime()).Row
-	}
+	ending, at := x.ending(t, row), counting.NewStreamTime()
+	require.Equal(t, "11:00", clockOf(x.RowState(row, at).Due))
+	require.Equal(t, "DELIVERED 10:00, opened 09:30", x.describe(x.Merge(ending, x.event("PICKED_UP 09:30")).Row))
 
-	at := counting.NewStreamTime()
-	state := x.RowState(row, at)
-	x.Evict(&at, state, x.GreatestOrderTime(row))
-	require.Equal(t, []string{"11:00", "10:00", "11:00"}, []string{clockOf(state.Due), clockOf(at.Watermark), clockOf(at.EndingsUntil)})
-	require.False(t, x.MayHaveEnded(nil, x.event("CREATED 11:30"), &at))
-	require.True(t, x.MayHaveEnded(nil, x.event("CREATED 10:30"), &at))
-	require.True(t, x.MayHaveEnded(nil, x.event("DELIVERED 11:30"), &at))
-	x.NoteYielding(&at, x.reported("DELIVERED 10:00", "13:00", 1))
-	require.Equal(t, "13:00", clockOf(at.EndingsUntil))
-	x.NoteYielding(&at, x.estimated("10:01"))
-	require.Equal(t, "15:00", clockOf(at.EndingsUntil))
 	at.Time, at.Watermark = clockNanos("18:00"), clockNanos("17:00")
 	require.Equal(t, "13:00", clockOf(x.Reach(at)))
-
-	for text, want := range map[string]bool{
-		"PICKED_UP 09:30": true, "DELIVERED 15:00": true, "DELIVERED 09:58": true, "DELIVERED 08:30": false,
-	} {
-		require.Equal(t, want, x.Absorbs(ending, after(ending, text)), text)
-	}
-	require.Equal(t, "11:00", clockOf(x.AffectsUntil(ending)))
-	require.Equal(t, "15:00", clockOf(x.AffectsUntil(after(ending, "DELIVERED 15:00"))))
-
-	keepsAssigned := func(pickup string) bool {
-		ending := x.ending(t, x.row("CREATED 09:00", "ASSIGNED 09:20", pickup, "DELIVERED 12:00"))
-		return slices.ContainsFunc(ending.Timeline, func(t model.StatusTimes) bool { return t.Status == status("ASSIGNED") })
-	}
-	require.False(t, keepsAssigned("PICKED_UP 09:40"))
-	require.True(t, keepsAssigned("PICKED_UP 10:15"))
-	require.True(t, x.Reused(x.row("CREATED 09:00", "PICKED_UP 10:15", "CANCELLED 09:10")))
 }
 
 func TestExamplesOfReplacements(t *testing.T) {

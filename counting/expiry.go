@@ -19,11 +19,12 @@ type StreamTime struct {
 
 	// Reach is the order time up to which endings have expired or were never recorded.
 	// A running partition keeps only a lower bound here.
-	Reach        int64
-	EndingsUntil int64 // no ending affects a later event, for which Settings.CanBegin holds
-	InputStart   int64 // as in model.Endings
+	Reach      int64
+	InputStart int64 // as in model.Endings
 
-	Pause Pause // the only part that the records do not determine
+	// RemembersAllUntil is the stream time up to which no ending expires, and no abandoned row is evicted. It is 0 unless the
+	// table has begun with a backlog whose events are forwarded: their copies follow the whole backlog, however long that is.
+	RemembersAllUntil int64
 }
 
 // NoRecordYet is the InputStart of a table whose input has lost its oldest records, until [StreamTime.Record] lowers
@@ -44,15 +45,15 @@ func SeenFrom(checkpointRow *model.CheckpointRow) int64 {
 
 // NewStreamTime returns the stream time before the first record.
 func NewStreamTime() StreamTime {
-	return StreamTime{model.None, model.None, model.None, model.None, model.None, model.None, model.None, Pause{}}
+	return StreamTime{model.None, model.None, model.None, model.None, model.None, model.None, 0}
 }
 
 // StreamTimeOf returns the stream time that a checkpoint row has recorded.
 func StreamTimeOf(p *model.CheckpointRow) StreamTime {
 	if p.Endings.Generation == 0 { // no ending was recorded
-		return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Watermark, model.None, model.None, pauseOf(p)}
+		return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Watermark, model.None, p.RemembersAllUntil}
 	}
-	return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.Until, p.Endings.InputStart, pauseOf(p)}
+	return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.InputStart, p.RemembersAllUntil}
 }
 
 // Record advances the record times by a record with timestamp t.
@@ -70,6 +71,17 @@ func (s *Settings) CanEvict(at StreamTime) bool {
 	return at.FirstRecord != model.None && at.LastRecord >= AddDuration(at.FirstRecord, s.Lateness)
 }
 
+// EvictsBefore returns the due time before which closed rows are evicted, or model.None if none is.
+func (s *Settings) EvictsBefore(at StreamTime) int64 {
+	if !s.CanEvict(at) {
+		return model.None
+	}
+	return at.Time
+}
+
+// Evict advances the eviction watermark past a row, given its [Settings.GreatestOrderTime].
+func (at *StreamTime) Evict(orderTime int64) { at.Watermark = max(at.Watermark, orderTime) }
+
 // RowState is the state of a delivery at a given stream time.
 type RowState struct {
 	Status   model.Status // may be ABANDONED, which no event says
@@ -85,13 +97,13 @@ type RowState struct {
 func (s *Settings) RowState(row *model.Row, at StreamTime) RowState {
 	switch {
 	case removed(row):
-		st := s.closedState(row.Latest.Status, model.None, AddDuration(MaxEventTime(row), s.keepsAbandoned()), at)
+		st := s.closedState(row.Latest.Status, model.None, s.forgetsAfter(MaxEventTime(row), at), at)
 		st.Removed = true
 		return st
 	case s.Lifecycle.Terminal(row.Latest.Status):
 		// The latest event time can be after the closing. The row is kept until that is past the allowed lateness.
 		due := AddDuration(MaxEventTime(row), s.keepsClosed(row.Latest.Status))
-		return s.closedState(row.Latest.Status, s.ClosedAt(row), max(due, s.heldUntil(row.Changed)), at)
+		return s.closedState(row.Latest.Status, s.ClosedAt(row), due, at)
 	}
 	return s.liveOrAbandonedState(row, at)
 }
@@ -138,23 +150,24 @@ func (s *Settings) ClosedAt(row *model.Row) int64 {
 	return since
 }
 
-// heldUntil returns up to which stream time a row stays after a change. So the old events of a new source
-// meet in their row, in whatever order they come, and its last summary has them all.
-func (s *Settings) heldUntil(changed int64) int64 { return AddDuration(changed, s.Lateness/2) }
-
 // AbandonedState returns the state of a delivery that was abandoned at closedAt.
 func (s *Settings) AbandonedState(closedAt int64, at StreamTime) RowState {
-	return s.closedState(s.Lifecycle.Abandoned(), closedAt, AddDuration(closedAt, s.keepsAbandoned()), at)
+	return s.closedState(s.Lifecycle.Abandoned(), closedAt, s.forgetsAfter(closedAt, at), at)
 }
 
-// keepsAbandoned returns how long the row of an abandoned or removed delivery is kept. Any later event continues such
-// a delivery, and an ending could not be looked up for each. So it keeps its row for as long as an ending would last.
+// forgetsAfter returns the due time of a row that was abandoned or removed at a time.
+func (s *Settings) forgetsAfter(ended int64, at StreamTime) int64 {
+	return max(AddDuration(ended, s.keepsAbandoned()), at.RemembersAllUntil)
+}
+
+// keepsAbandoned returns how long the row of an abandoned or removed delivery is kept. Such a delivery can still be looked
+// up and revived, so it keeps its row for as long as an ending would last.
 func (s *Settings) keepsAbandoned() time.Duration {
 	return max(s.Lateness, s.RememberEndings)
 }
 
-// keepsClosed returns how long the row of a delivery with this outcome is kept. An ending lacks a part of the
-// timeline, so after a failed attempt the row waits for the next one, as long as a live row would.
+// keepsClosed returns how long the row of a delivery with this outcome is kept. After a failed attempt, the row
+// waits for the next one as long as a live row would, so that the desk can look the delivery up.
 func (s *Settings) keepsClosed(outcome model.Status) time.Duration {
 	if !s.Lifecycle.FailedAttempt(outcome) {
 		return s.Lateness
@@ -169,13 +182,8 @@ func (s *Settings) closedState(status model.Status, closedAt, due int64, at Stre
 		Closed:   true,
 		ClosedAt: closedAt,
 		Due:      due,
-		Evicted:  due < at.Time && due < s.EvictsBefore(at),
+		Evicted:  due < s.EvictsBefore(at),
 	}
-}
-
-// IsHeld reports whether a closed row stays beyond its due time because an old event has changed it; see heldUntil.
-func (s *Settings) IsHeld(row *model.Row) bool {
-	return row.Changed != 0 && s.Lifecycle.Terminal(row.Latest.Status)
 }
 
 // Closing returns what the last summary of a delivery in this state must say.

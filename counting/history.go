@@ -36,6 +36,7 @@ type history struct {
 	unmarked    int64               // as model.Row.UnmarkedAt, or a later statusSetAt
 	thinned     int64               // as model.Row.ThinnedUntil
 	partial     int64               // as model.Row.PartialUntil
+	forgotten   int64               // as model.Row.ForgottenUntil
 	times       []model.StatusStart // memory for addRow
 	stored      model.History       // memory for decoding and encoding
 }
@@ -48,15 +49,13 @@ type carried struct {
 }
 
 // mergeHistory returns row after e, or row itself if e adds nothing. row may be nil. It reuses the memory of buffer.
-func (s *Settings) mergeHistory(row *model.Row, e *model.Event, at StreamTime, buffer *MergeBuffer) *model.Row {
+func (s *Settings) mergeHistory(row *model.Row, e *model.Event, buffer *MergeBuffer) *model.Row {
 	h := &buffer.history
 	h.settings = s
 	h.reset()
 	if row == nil {
 		h.addEvent(e)
-		row = h.row()
-		row.Watermark = at.Watermark
-		return row
+		return h.row()
 	}
 	h.addRow(row)
 	if !buffer.replacing {
@@ -67,7 +66,6 @@ func (s *Settings) mergeHistory(row *model.Row, e *model.Event, at StreamTime, b
 	}
 	h.addEvent(e)
 	merged := h.row()
-	merged.Watermark = row.Watermark
 	if sameStoredRow(merged, row) {
 		return row
 	}
@@ -98,7 +96,7 @@ func compareEventTimes(a, b model.OrderKey) int {
 func (h *history) reset() {
 	h.events, h.corrections = h.events[:0], h.corrections[:0]
 	h.dimensions, h.rawStatuses = h.dimensions[:0], h.rawStatuses[:0]
-	h.schedule, h.thinned, h.partial = h.schedule[:0], 0, 0
+	h.schedule, h.thinned, h.partial, h.forgotten = h.schedule[:0], 0, 0, 0
 	h.reports, h.placements, h.unmarked = h.reports[:0], h.placements[:0], 0
 }
 
@@ -132,6 +130,7 @@ func (h *history) addRow(row *model.Row) {
 	}
 	h.schedule = append(h.schedule, row.Schedule...)
 	h.thinned, h.partial = max(h.thinned, row.ThinnedUntil), max(h.partial, row.PartialUntil)
+	h.forgotten = max(h.forgotten, row.ForgottenUntil)
 	h.events, h.unmarked = append(h.events, row.Latest), max(h.unmarked, row.UnmarkedAt)
 	if row.RawStatus != "" {
 		h.rawStatuses = append(h.rawStatuses, carried{value: row.RawStatus, by: row.Latest})
@@ -289,7 +288,7 @@ func (h *history) row() *model.Row {
 	if first > 0 {
 		start = h.orderTime(&events[0])
 	}
-	row := &model.Row{Watermark: model.None, Latest: h.latest(events)}
+	row := &model.Row{Latest: h.latest(events)}
 	for _, raw := range h.rawStatuses {
 		if raw.by == row.Latest {
 			row.RawStatus = raw.value
@@ -326,13 +325,13 @@ func (h *history) row() *model.Row {
 		}
 	}
 	h.dimensions, row.Schedule = others, h.splitSchedule(starts)
-	h.limit(row, start, events)
-	row.ThinnedUntil, row.PartialUntil = h.thinned, h.partial
+	h.limit(row, starts, events)
+	row.ThinnedUntil, row.PartialUntil, row.ForgottenUntil = h.thinned, h.partial, h.forgotten
 	kept := h.kept(row.Corrections)
 	if kept == row.Corrections {
 		kept = ""
 	}
-	row.History = string(h.appendTo(nil, kept, ""))
+	row.History = string(h.appendTo(nil, kept, "", nil))
 	return row
 }
 
@@ -367,16 +366,16 @@ func (h *history) since(events []model.OrderKey, latest *model.OrderKey, correct
 	return since
 }
 
-// limit drops events until at most maxHistory are left. start is the order time at which the delivery of row starts, and
-// counted are its events that do not yield. The events are dropped in this order:
+// limit drops events until at most maxHistory are left. starts are the result of [history.laterStarts], and
+// counted are the events of row's delivery that do not yield. The events are dropped in this order:
 //
-//  1. All events of earlier deliveries of the ID.
+//  1. The earlier deliveries of the ID, the oldest first.
 //  2. The oldest repeats within a stay.
 //  3. The oldest other events on which neither the state of row nor its arrival depends.
 //
 // Example: a delivery is CANCELLED at 09:58, and then has PICKED_UP each minute from 10:00 to 11:09. Of those 71
 // events, the history drops the seven from 10:01 to 10:07.
-func (h *history) limit(row *model.Row, start int64, counted []model.OrderKey) {
+func (h *history) limit(row *model.Row, starts []int64, counted []model.OrderKey) {
 	if len(h.events) <= maxHistory {
 		return
 	}
@@ -384,10 +383,10 @@ func (h *history) limit(row *model.Row, start int64, counted []model.OrderKey) {
 	if h.settings.Has(Arrivals) && h.settings.arrivalNeedsEvents(row, false) {
 		arrival = h.arrivalOf(counted, row)
 	}
-	first := slices.IndexFunc(h.events, func(e model.OrderKey) bool { return h.orderTime(&e) >= start })
-	if first > 0 {
-		h.partial = max(h.partial, h.events[first-1].OccurredAt) // a duplicate of those events is then no news
-		h.events, h.dimensions, h.schedule = h.events[first:], nil, nil
+	for _, start := range slices.Backward(starts) {
+		if len(h.events) > maxHistory {
+			h.forgetBefore(start)
+		}
 	}
 	l := h.settings.Lifecycle
 	for len(h.events) > maxHistory {
@@ -410,6 +409,18 @@ func (h *history) limit(row *model.Row, start int64, counted []model.OrderKey) {
 	}
 }
 
+// forgetBefore drops the deliveries before the one that starts at an order time.
+func (h *history) forgetBefore(start int64) {
+	isEarlier := func(e model.OrderKey) bool { return h.orderTime(&e) < start }
+	for _, e := range h.events {
+		if isEarlier(e) {
+			h.forgotten = max(h.forgotten, h.orderTime(&e))
+		}
+	}
+	h.removeEvents(isEarlier)
+	h.corrections = slices.DeleteFunc(h.corrections, func(c model.CorrectedEvent) bool { return isEarlier(h.keyOf(&c)) })
+}
+
 // showsTimeOf reports whether row shows the time of e, as the start of its status or in its timeline.
 func showsTimeOf(row *model.Row, e *model.OrderKey) bool {
 	return e.OccurredAt == row.Since || slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool {
@@ -417,8 +428,9 @@ func showsTimeOf(row *model.Row, e *model.OrderKey) bool {
 	})
 }
 
-// appendTo appends the encoded events and dimensions, with the corrections and attributes that no row holds.
-func (h *history) appendTo(b []byte, corrections model.Corrections, attributes model.Attributes) []byte {
+// appendTo appends the encoded events and dimensions, with the corrections and attributes that no row holds. details
+// is nil unless the history is an ending.
+func (h *history) appendTo(b []byte, corrections model.Corrections, attributes model.Attributes, details *model.EndingDetails) []byte {
 	h.stored.Dimensions = h.stored.Dimensions[:0]
 	for i := range h.dimensions {
 		a := &h.dimensions[i]
@@ -427,8 +439,12 @@ func (h *history) appendTo(b []byte, corrections model.Corrections, attributes m
 		}
 	}
 	h.stored.Reports = h.storedReports(h.stored.Reports[:0])
-	return h.settings.Lifecycle.AppendHistory(b, &model.History{
+	encoded := model.History{
 		Events: h.events, Dimensions: h.stored.Dimensions, Schedule: h.schedule, Corrections: corrections,
 		Reports: h.stored.Reports, UnmarkedAt: h.unmarked, Attributes: attributes,
-	})
+	}
+	if details != nil {
+		encoded.Complete, encoded.Details = true, *details
+	}
+	return h.settings.Lifecycle.AppendHistory(b, &encoded)
 }

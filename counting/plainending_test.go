@@ -41,7 +41,7 @@ func TestPropertyAnEmptyReplacementLeavesAPlainEndingUnchanged(t *testing.T) {
 		written, read := anySettings(), anySettings()
 		var row *model.Row
 		for range 1 + random.IntN(5) {
-			row = written.Merge(row, anyStep(random, written.Lifecycle), counting.NewStreamTime()).Row
+			row = written.Merge(row, anyStep(random, written.Lifecycle)).Row
 		}
 		stored := stored.AppendEnding(nil, 1, written.NewEndingCodec().Append(nil, row))
 		ending, err := read.NewEndingCodec().Decode(stored, 1, model.None)

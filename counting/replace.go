@@ -18,7 +18,7 @@ type Replacement struct {
 	Retract    []int64 // event times, in ascending order
 	Add        []model.Event
 	// Summarize asks for a new summary even if nothing changes. The last summary may lack what new settings read from
-	// a row or an ending, or what an ending has absorbed.
+	// a row or an ending.
 	Summarize bool
 
 	// RetractAttributes has the attributes that an earlier profile has read, and the current one does not. A stored
@@ -33,13 +33,15 @@ type Replacement struct {
 // when a replacement is repeated. No event of r is late, because reread has compared r with the table.
 func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime) (next *model.Row, changed bool) {
 	known := s.Recall(row, ending)
-	added := s.withAddedEvents(nil, r, at)
+	r = r.withoutForgotten(s, known)
+	added := s.withAddedEvents(nil, r)
 	isStored := func(other *model.Row) bool {
 		switch {
 		case known == nil || other == nil:
 			return known == other
-		case row == nil:
-			return !r.Summarize && s.sameOutcome(ending, other) && !r.changesAttributesOf(s, ending)
+		case row == nil: // a delivery whose status is no longer terminal needs a row, and a reduced one needs its summary
+			stays := s.Lifecycle.Terminal(other.Latest.Status) && (other.Partial() || !IsReduced(ending))
+			return stays && !r.Summarize && s.sameRow(ending, other)
 		}
 		resummarizes := r.Summarize && s.Has(Arrivals) // a processor without that rule would ignore the request for a row
 		return !resummarizes && s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
@@ -48,7 +50,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 	hasOthers := func() bool { return row != nil && row.History != "" || s.Reused(known) || s.Reused(added) }
 	isRight := isStored(added) && (known == nil || !hasOthers())
 	if isRight && (ending == nil || len(r.Retract) == 0) {
-		return r.changeOnlyAttributes(s, row, known)
+		return r.changeOnlyAttributes(s, known)
 	}
 	h := &history{settings: s}
 	takesBack := false
@@ -57,27 +59,36 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		takesBack = h.applyRetraction(r)
 	}
 	if isRight && !takesBack { // a wrong step in an ending would decide what a late closing does
-		return r.changeOnlyAttributes(s, row, known)
+		return r.changeOnlyAttributes(s, known)
 	}
 	next = added
 	if len(h.events) > 0 {
-		// added is preferred if the remaining events change nothing: a simple row is smaller, and is not partial
-		// as a row from an ending is.
-		merged := s.withAddedEvents(h.row(), r, at)
+		// added is preferred if the remaining events change nothing, because a simple row is smaller.
+		merged := s.withAddedEvents(h.row(), r)
 		if added == nil || !s.sameRow(merged, added) || s.Reused(merged) {
 			next = merged
 		}
 	}
-	if !takesBack && isStored(next) && s.sameEarlierDeliveries(known, next, row == nil, at) {
-		return r.changeOnlyAttributes(s, row, known)
-	}
 	if next != nil {
-		next.Changed = 0 // no further events are on their way, so the row need not be held
+		next.ForgottenUntil = max(next.ForgottenUntil, h.forgotten)
 		s.keepAbandoned(known, next)
 		next.Attributes = r.attributesAfter(s, known, next)
 		next.ReplacedAttributes = r.replacedAttributesAfter(s, known, next)
 	}
+	if !takesBack && isStored(next) && s.sameEarlierDeliveries(known, next, at) {
+		return r.changeOnlyAttributes(s, known)
+	}
 	return next, true
+}
+
+// withoutForgotten returns r without the events of the deliveries that known has dropped. known may be nil.
+func (r *Replacement) withoutForgotten(s *Settings, known *model.Row) *Replacement {
+	if known == nil || known.ForgottenUntil == 0 {
+		return r
+	}
+	r = new(*r)
+	r.Add = slices.DeleteFunc(slices.Clone(r.Add), func(e model.Event) bool { return s.isForgotten(known, &e) })
+	return r
 }
 
 // applyRetraction removes the events that r retracts. It reports whether r fails to add one of them again, or one of
@@ -130,11 +141,11 @@ func (r *Replacement) drops(delivery *model.Row, oldest int64) bool {
 }
 
 // withAddedEvents returns row, which may be nil, after the events that r adds.
-func (s *Settings) withAddedEvents(row *model.Row, r *Replacement, at StreamTime) *model.Row {
+func (s *Settings) withAddedEvents(row *model.Row, r *Replacement) *model.Row {
 	for _, dependsOnRow := range []bool{false, true} { // a delete that depends on the row needs the other events first
 		for i := range r.Add {
 			if s.DependsOnRow(&r.Add[i]) == dependsOnRow {
-				row = s.mergeReplaced(row, r.Add[i], at)
+				row = s.mergeReplaced(row, r.Add[i])
 			}
 		}
 	}
@@ -149,7 +160,7 @@ func (s *Settings) withAddedEvents(row *model.Row, r *Replacement, at StreamTime
 	for i := range r.Add {
 		key := KeyOf(&r.Add[i])
 		if needsValues && !s.DependsOnRow(&r.Add[i]) || sameTimeAndStatus(&key, &row.Latest) {
-			row = s.mergeReplaced(row, r.Add[i], at)
+			row = s.mergeReplaced(row, r.Add[i])
 		}
 	}
 	return row
@@ -160,7 +171,7 @@ func (s *Settings) withAddedEvents(row *model.Row, r *Replacement, at StreamTime
 //
 // Example: a replacement adds an undated delete at 10:00 and PICKED_UP at 10:30. The delete is dropped, and the
 // delivery is PICKED_UP. A soft delete would be kept.
-func (s *Settings) mergeReplaced(row *model.Row, e model.Event, at StreamTime) *model.Row {
+func (s *Settings) mergeReplaced(row *model.Row, e model.Event) *model.Row {
 	switch {
 	case !s.DependsOnRow(&e):
 	case !e.Correction.Undated || row == nil || MaxEventTime(row) < e.OccurredAt:
@@ -170,7 +181,7 @@ func (s *Settings) mergeReplaced(row *model.Row, e model.Event, at StreamTime) *
 	case !e.Correction.Marked() || removed(row):
 		return row
 	}
-	return s.MergeInto(row, &e, s.CompareToLatest(row, &e), at, &MergeBuffer{replacing: true}).Row
+	return s.MergeInto(row, &e, s.CompareToLatest(row, &e), &MergeBuffer{replacing: true}).Row
 }
 
 // sameRow reports whether the current deliveries of two rows look the same, and have the same latest event.
@@ -198,41 +209,6 @@ func (s *Settings) statusChanges(row *model.Row) (changes []model.StatusStart) {
 		}
 	}
 	return changes
-}
-
-// sameOutcome is sameRow for what an ending keeps. It is false if the status of b is not terminal, because the
-// ending must then become a row again.
-func (s *Settings) sameOutcome(ending, b *model.Row) bool {
-	if !s.Lifecycle.Terminal(b.Latest.Status) || !sameTimeAndStatus(&ending.Latest, &b.Latest) {
-		return false
-	}
-	sameSpan := ending.OpenedAt() == b.OpenedAt() && s.ClosedAt(ending) == s.ClosedAt(b)
-	if !sameSpan || ending.Schedule.Times() != b.Schedule.Times() || ending.Corrections != b.Corrections {
-		return false
-	}
-	return s.sameDimensions(ending, b) && s.sameArrival(ending, b) && s.sameKeptEvents(ending, b)
-}
-
-// sameKeptEvents reports whether two rows agree in the events that no ending omits: the terminal ones, the first live one, and
-// the last one. An ending keeps those even if its closing outranks them, because a late event can start a delivery to which
-// they belong.
-//
-// Example: CANCELLED at 10:00 is final, and outranks FAILED at 13:00. After a late CREATED at 12:00, the ID is FAILED.
-func (s *Settings) sameKeptEvents(a, b *model.Row) bool {
-	kept := func(row *model.Row) (terminal []model.StatusTimes, firstLive int64) {
-		firstLive = never
-		for _, t := range row.Timeline {
-			if s.Lifecycle.Terminal(t.Status) {
-				terminal = append(terminal, t)
-			} else {
-				firstLive = min(firstLive, t.First)
-			}
-		}
-		return terminal, firstLive
-	}
-	terminalOfA, liveOfA := kept(a)
-	terminalOfB, liveOfB := kept(b)
-	return MaxEventTime(a) == MaxEventTime(b) && liveOfA == liveOfB && slices.Equal(terminalOfA, terminalOfB)
 }
 
 // Reused reports whether row has an earlier delivery of its ID before the current one.

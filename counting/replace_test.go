@@ -54,7 +54,7 @@ func TestAReplacementAddsAnOutrankedEventToAnEvictedDelivery(t *testing.T) {
 		row, changed := s.Replace(nil, fold(s, c.evicted...), r, at)
 
 		require.True(t, changed, name)
-		reused := s.Merge(row, event("CREATED", 10), at).Row
+		reused := s.Merge(row, event("CREATED", 10)).Row
 		require.Contains(t, reused.Timeline, model.StatusTimes{Status: c.added.Status, First: sec(20), Last: sec(20)}, name)
 		_, changed = s.Replace(nil, row, r, at)
 		require.False(t, changed, "%s is added again", name)
@@ -74,7 +74,7 @@ func TestAReplacementTakesBackAValueThatNoRowShowsYet(t *testing.T) {
 		for _, rowAndEnding := range [][2]*model.Row{{stored, nil}, {nil, stored}} {
 			row, _ := s.Replace(rowAndEnding[0], rowAndEnding[1], r, at)
 
-			reused := s.Merge(row, event("CREATED", 10), at).Row
+			reused := s.Merge(row, event("CREATED", 10)).Row
 			require.Equal(t, "south", reused.Dimensions[model.Region].Value)
 			require.Equal(t, sec(50), reused.Schedule.Times().FirstPromisedBy)
 			_, changedAgain := s.Replace(row, nil, r, at)

@@ -114,15 +114,3 @@ func (s *Settings) attributesOfEarlier(earlier, row *model.Row) (values attr.Val
 	}
 	return values
 }
-
-// lacksLaterAttribute reports whether a later delivery of row has an attribute that an earlier one lacks. The earlier
-// summary may have that attribute nevertheless, because a row of release 0.11.0 has kept no replaced values.
-func lacksLaterAttribute(earlier, row *model.Row) bool {
-	last := MaxEventTime(earlier)
-	for v := range attr.Stored(row.Attributes) {
-		if _, found := attr.Find(earlier.Attributes, v.Name); v.At > last && !found {
-			return true
-		}
-	}
-	return false
-}

@@ -11,7 +11,7 @@ func sameStoredRow(a, b *model.Row) bool {
 	if a.History != b.History || a.Latest != b.Latest {
 		return false
 	}
-	if a.ThinnedUntil != b.ThinnedUntil || a.PartialUntil != b.PartialUntil {
+	if a.ThinnedUntil != b.ThinnedUntil || a.PartialUntil != b.PartialUntil || a.ForgottenUntil != b.ForgottenUntil {
 		return false
 	}
 	return sameDelivery(a, b) && sameKeys(a, b) && slices.Equal(a.Schedule, b.Schedule)

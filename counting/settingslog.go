@@ -158,9 +158,6 @@ func NewestRow(rows []*model.CheckpointRow) (newest *model.CheckpointRow, entrie
 // Inherit returns the stream time of a partition whose settings change from former to s.
 func (s *Settings) Inherit(former *Settings, at StreamTime) StreamTime {
 	at.Reach = former.Reach(at)
-	if at.EndingsUntil != model.None { // endings now affect later events
-		at.EndingsUntil = AddDuration(at.EndingsUntil, max(0, s.Lateness-former.Lateness)+max(0, s.TerminalSkew-former.TerminalSkew))
-	}
 	if s.TerminalSkew > former.TerminalSkew || s.Lifecycle.Version() != former.Lifecycle.Version() {
 		// Order times grow, and an expired ending may be deleted already.
 		at.Reach = AddDuration(at.Reach, s.TerminalSkew)

@@ -93,7 +93,7 @@ func TestAnUndoneClosingInterruptsNothingAfterItsStatusWasRenamed(t *testing.T) 
 		status, _ := s.Lifecycle.Parse(name)
 		e := &model.Event{DeliveryID: "a", Status: status, OccurredAt: sec(at), Correction: mark}
 		e.Hash = s.Lifecycle.HashEvent(e)
-		return s.Merge(row, e, counting.NewStreamTime()).Row
+		return s.Merge(row, e).Row
 	}
 	row := merge(before, nil, "CREATED", 1, nil)
 	row = merge(before, row, "CANCELLED", 2, &model.Correction{Kind: model.CorrectionClose, By: "desk", AsOf: time.Unix(0, sec(2))})

@@ -33,9 +33,6 @@ type Change struct {
 	Next        *model.Row    // nil if no event remains
 	Closing     model.Closing // of Next, as [RowState.Closing]
 	Replacement *Replacement  // nil for any other record
-
-	// MayBeForgotten means that the record is an event for which [Settings.MayBeForgotten] is true. Row is then not nil.
-	MayBeForgotten bool
 }
 
 // Summarizer derives summaries, and reuses its memory. It is not safe for concurrent use.
@@ -49,14 +46,10 @@ type Summarizer struct {
 // been published. The result is valid until the next call.
 func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary {
 	z.settings, z.summaries = s, z.summaries[:0]
-	if c.MayBeForgotten && c.Closing == c.Row.Summarized {
-		c.Next.Summarized, c.Next.Withheld = c.Closing, c.Row.Withheld
-		return nil
-	}
 	before, after := z.closedBefore(c), z.closedAfter(c)
 	before, after = z.withoutForgotten(before, c), z.withoutRepeated(after, c, at)
 	before, after = s.withoutRestated(before), s.withoutRestated(after)
-	restated := c.Closing != (model.Closing{}) && after[len(after)-1].place != inRow
+	restated := c.Closing != (model.Closing{}) && !after[len(after)-1].current
 	before, after, withheld := s.afterRicher(before, after, c)
 	for len(before) > 0 && len(after) > 0 && !c.forced() && s.standsWithAttributes(&before[0], &after[0]) {
 		before, after = before[1:], after[1:]
@@ -71,28 +64,19 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 	return z.summaries
 }
 
-// MayBeForgotten reports whether e may repeat an event of an earlier delivery, whose ending this one has replaced. ending
-// may be nil. A summary with e would replace that of the forgotten delivery, and lack its values.
-//
-// Example, with an allowed lateness of one hour: the evicted delivery has opened at 12:00. An event of 10:30 may be a
-// repeat, and one of 11:30 may not.
-func (s *Settings) MayBeForgotten(e *model.Event, ending *model.Row) bool {
-	return ending != nil && AddDuration(e.OccurredAt, s.Lateness) < ending.OpenedAt()
-}
-
 func (c *Change) forced() bool { return c.Replacement != nil && c.Replacement.Summarize }
 
 func (z *Summarizer) closedBefore(c *Change) []closedDelivery {
 	z.before = z.before[:0]
 	switch {
 	case c.Row != nil:
-		z.before = z.appendEarlier(z.before, c.Row, c.Ending, nil)
+		z.before = z.appendEarlier(z.before, c.Row, c.Ending)
 		if c.Row.Summarized != (model.Closing{}) {
-			z.before = append(z.before, closedDelivery{Summary: Summary{c.Row, c.Row.Summarized}, place: inRow})
+			z.before = append(z.before, closedDelivery{Summary: Summary{c.Row, c.Row.Summarized}, current: true})
 		}
 	case c.Ending != nil: // it has had a summary, even if its status is no longer terminal
-		z.before = z.appendEarlier(z.before, c.Ending, nil, nil)
-		z.before = append(z.before, closedDelivery{Summary: z.settings.summaryOf(c.Ending), place: inEnding})
+		z.before = z.appendEarlier(z.before, c.Ending, nil)
+		z.before = append(z.before, closedDelivery{Summary: z.settings.summaryOf(c.Ending), current: true})
 	}
 	return z.before
 }
@@ -100,10 +84,10 @@ func (z *Summarizer) closedBefore(c *Change) []closedDelivery {
 func (z *Summarizer) closedAfter(c *Change) []closedDelivery {
 	z.after = z.after[:0]
 	if c.Next != nil {
-		z.after = z.appendEarlier(z.after, c.Next, nil, c.Replacement)
+		z.after = z.appendEarlier(z.after, c.Next, nil)
 	}
 	if c.Closing != (model.Closing{}) {
-		z.after = append(z.after, closedDelivery{Summary: Summary{c.Next, c.Closing}, place: inRow})
+		z.after = append(z.after, closedDelivery{Summary: Summary{c.Next, c.Closing}, current: true})
 	}
 	return z.after
 }
@@ -120,13 +104,14 @@ func (z *Summarizer) withoutForgotten(before []closedDelivery, c *Change) []clos
 	return before
 }
 
-// withoutRepeated leaves out the deliveries that precede all known events, if the table may have forgotten them. Their
-// events are then likely to be duplicates, and a few of those must not replace the summary of all.
+// withoutRepeated leaves out the earlier deliveries that the table may have forgotten. Their events are then likely to be
+// duplicates, and a few of those must not replace the summary of all.
 func (z *Summarizer) withoutRepeated(after []closedDelivery, c *Change, at StreamTime) []closedDelivery {
-	for len(after) > 0 && after[0].place == inHistory && cmp.Or(c.Row, c.Ending) != nil {
+	for len(after) > 0 && !after[0].current && cmp.Or(c.Row, c.Ending) != nil {
 		row := after[0].Row
-		mayBeForgotten := row.Partial() || row.OpenedAt() <= z.settings.Reach(at)
-		if !mayBeForgotten || MaxEventTime(row) >= min(z.oldestEvent(c.Row), z.oldestEvent(c.Ending)) {
+		mayBeOverwritten := row.Partial() && !z.hasEvent(c.Row, &row.Latest) && !z.hasEvent(c.Ending, &row.Latest)
+		mayBeExpired := row.OpenedAt() <= z.settings.Reach(at) && MaxEventTime(row) < min(z.oldestEvent(c.Row), z.oldestEvent(c.Ending))
+		if !mayBeOverwritten && !mayBeExpired {
 			break
 		}
 		after = after[1:]
@@ -157,10 +142,8 @@ func (s *Settings) afterRicher(before, after []closedDelivery, c *Change) (_, _ 
 	for j := range slices.Backward(after) {
 		for k := range slices.Backward(before) {
 			was, is := &before[k], &after[j]
-			// A late event can carry an attribute that the row lacks, but not the value that the summary has.
-			lacksValues := mayHaveLostValues(was, is) || was.displaced && c.Replacement == nil
-			if s.SameClosing(was.Closing, is.Closing) && lacksValues && (is.place != inRow || !c.forced()) {
-				return before[k+1:], after[j+1:], is.place == inRow
+			if s.SameClosing(was.Closing, is.Closing) && s.mayHaveLostValues(was, is) && (!is.current || !c.forced()) {
+				return before[k+1:], after[j+1:], is.current
 			}
 		}
 	}
@@ -172,11 +155,11 @@ func (s *Settings) SameClosing(a, b model.Closing) bool {
 	return a.Status == b.Status && max(a.ClosedAt, b.ClosedAt) <= AddDuration(min(a.ClosedAt, b.ClosedAt), s.Lateness)
 }
 
-// mayHaveLostValues reports whether the summary of was may have values that is lacks. A row that has come from an ending
-// is partial. Once such a row has had a summary, nothing more is lost.
-func mayHaveLostValues(was, is *closedDelivery) bool {
-	hasItsOwnSummary := was.place == inRow && is.place == inRow && !was.Row.Withheld
-	return is.displaced || is.Row.Partial() && !hasItsOwnSummary
+// mayHaveLostValues reports whether the summary of was may have values that is lacks; see reducedendings.go. Once a partial
+// delivery has had a summary of its own, nothing more is lost.
+func (s *Settings) mayHaveLostValues(was, is *closedDelivery) bool {
+	hasItsOwnSummary := was.current && is.current && !was.Row.Withheld
+	return is.Row.Partial() && (!hasItsOwnSummary || s.mayJoinOverwritten(was.Row, is.Row))
 }
 
 // saysTheSame reports whether the summary of a delivery can stand. Only the current delivery of a row has all details of
@@ -185,8 +168,8 @@ func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
 	switch {
 	case was.Closing != is.Closing:
 		return false
-	case was.place != inHistory && is.place != inHistory:
-		return was.place == inRow && !was.Row.Withheld && s.sameSummary(was.Row, is.Row, is.Closing)
+	case was.current && is.current:
+		return !was.Row.Withheld && s.sameSummary(was.Row, is.Row, is.Closing)
 	}
 	if s.openingOf(was.Summary) != s.openingOf(is.Summary) || was.Row.Schedule.Times() != is.Row.Schedule.Times() {
 		return false
@@ -194,10 +177,10 @@ func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
 	if !s.sameArrival(was.Row, is.Row) {
 		return false
 	}
-	return sameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // an ending may have no others
+	return sameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // a reduced ending has no others
 }
 
-// standsWithAttributes is saysTheSame for rows that have their attributes. An ending may have lost them.
+// standsWithAttributes is saysTheSame for rows that have their attributes. A reduced ending has lost them.
 func (s *Settings) standsWithAttributes(was, is *closedDelivery) bool {
 	return s.saysTheSame(was, is) && (was.Row.Partial() || SameAttributes(was.Row, is.Row))
 }
@@ -214,7 +197,7 @@ func (z *Summarizer) cancel(outdated, fresh []closedDelivery, c *Change) {
 	for len(outdated) > 0 && !z.settings.cancels(canceling, outdated[0].Closing) {
 		z.summaries, outdated = append(z.summaries, z.settings.retractionOf(outdated[0].Summary)), outdated[1:]
 	}
-	if len(fresh) == 0 && canceling.Row != nil && (len(outdated) > 0 || z.gainsForgottenClosing(c)) {
+	if len(fresh) == 0 && canceling.Row != nil && len(outdated) > 0 {
 		z.summaries = append(z.summaries, canceling)
 	}
 }
@@ -238,16 +221,4 @@ func (s *Settings) cancels(later Summary, closing model.Closing) bool {
 func (s *Settings) openingOf(summary Summary) int64 {
 	var buffer [16]model.StatusTimes
 	return s.Lifecycle.SummaryTimeline(buffer[:0], summary.Row, summary.Closing)[0].First
-}
-
-// gainsForgottenClosing reports whether a delivery that has come back from an ending now includes a closing from before
-// that ending. That closing may have a summary, and its own ending was then replaced. The previous record is the
-// REOPENED with which the delivery has come back, so another one cancels nothing else.
-func (z *Summarizer) gainsForgottenClosing(c *Change) bool {
-	if c.Row == nil || !c.Row.Partial() {
-		return false
-	}
-	return slices.ContainsFunc(c.Next.Timeline, func(t model.StatusTimes) bool {
-		return z.settings.Lifecycle.Terminal(t.Status) && AddDuration(t.First, z.settings.Lateness) < c.Row.OpenedAt()
-	})
 }

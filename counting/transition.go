@@ -1,6 +1,7 @@
 package counting
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -46,7 +47,7 @@ func (s *Settings) Apply(row *model.Row, e *model.Event, at StreamTime) Transiti
 	if _, late := s.LateVerdict(row, e, at); late {
 		return Transition{Late, row}
 	}
-	return s.Merge(row, e, at)
+	return s.Merge(row, e)
 }
 
 // MergeBuffer is the memory for a new row. A partition reuses one buffer for all events,
@@ -87,28 +88,33 @@ func (s *Settings) LateVerdict(row *model.Row, e *model.Event, at StreamTime) (_
 
 // Merge is Apply without the check for late events. An operator who knows the delivery
 // may have asked for that, with the accept-late header.
-func (s *Settings) Merge(row *model.Row, e *model.Event, at StreamTime) Transition {
+func (s *Settings) Merge(row *model.Row, e *model.Event) Transition {
 	if s.DependsOnRow(e) {
 		e = new(*e)
 		if !s.AdmitDelete(row, e) {
 			return Transition{Ignored, row}
 		}
 	}
-	t := s.MergeInto(row, e, s.CompareToLatest(row, e), at, &MergeBuffer{})
-	if values, replaced := s.AttributesAfter(row, t.Row, e); values != t.Row.Attributes || replaced != t.Row.ReplacedAttributes {
-		t.Row = new(*t.Row)
-		t.Row.Attributes, t.Row.ReplacedAttributes = values, replaced
-	}
+	t := s.MergeInto(row, e, s.CompareToLatest(row, e), &MergeBuffer{})
+	t.Row = s.WithAttributesOf(e, row, t.Row)
 	return t
 }
 
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
-// the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete]. The caller adds [Settings.AttributesAfter].
-func (s *Settings) MergeInto(row *model.Row, e *model.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
+// the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete]. The caller adds [Settings.WithAttributesOf].
+func (s *Settings) MergeInto(row *model.Row, e *model.Event, order Result, buffer *MergeBuffer) Transition {
+	if s.isForgotten(row, e) {
+		return Transition{Stale, row}
+	}
 	// A retraction takes the values of its event along, so the event that is then the latest may have to restore its own.
 	mayRestore := buffer.replacing && row != nil && row.History != ""
 	if order == Duplicate && !duplicateMayAdd(e) && !mayRestore {
 		return Transition{Duplicate, row}
+	}
+	if !buffer.replacing && row != nil && row.History != "" && !isKept(e.Correction) {
+		if e = withoutTies(e, row); KeyOf(e) == row.Latest {
+			order = Duplicate
+		}
 	}
 	var merged *model.Row
 	simple := e.ReportedAt == 0 && !isKept(e.Correction) && !s.keepsSequences()
@@ -116,23 +122,44 @@ func (s *Settings) MergeInto(row *model.Row, e *model.Event, order Result, at St
 		simple = !s.needsHistory(row, e)
 	}
 	if simple {
-		merged = s.mergeSimple(row, e, order, at, buffer)
+		merged = s.mergeSimple(row, e, order, buffer)
 		// The repeats have no status of their own, so they need statuses that follow each other.
 		simple = merged == row || len(merged.Repeats) == 0 || !merged.Interleaved()
 	}
 	if !simple {
-		merged = s.mergeHistory(row, e, at, buffer)
+		merged = s.mergeHistory(row, e, buffer)
 		if merged.Latest != KeyOf(e) {
 			order = Stale
 		} else if order != Duplicate {
 			order = Applied // also if it starts a new delivery after a final status
 		}
 	}
-	if merged != row {
-		s.keepAbandoned(row, merged)
-		s.hold(row, merged, e, at)
-	}
+	s.keepAbandoned(row, merged)
 	return Transition{order, merged}
+}
+
+// isForgotten reports whether e belongs to an earlier delivery that row has dropped. Without the closing of that delivery,
+// e would become the opening of the next one, whose summary would then cancel the earlier one. row may be nil.
+func (s *Settings) isForgotten(row *model.Row, e *model.Event) bool {
+	return row != nil && row.ForgottenUntil != 0 && s.OrderTime(e.OccurredAt, e.Status) <= row.ForgottenUntil
+}
+
+// withoutTies returns e without what row has from an event with the same time, status and sequence, if row lacks the ID
+// and the hash of that event, as after an eviction. Otherwise a duplicate of an event that has lost the tie would win it.
+func withoutTies(e *model.Event, row *model.Row) *model.Event {
+	e, key := new(*e), KeyOf(e)
+	ties := func(known *model.OrderKey) bool {
+		return known.EventID == "" && known.Hash == 0 && sameStoredEvent(known, &key)
+	}
+	for d, known := range row.Dimensions {
+		if known.Value != "" && ties(cmp.Or(known.Key, &row.Latest)) {
+			e.Dimensions[d] = ""
+		}
+	}
+	if lacksName := e.Status == model.Unknown && row.RawStatus == ""; ties(&row.Latest) && !lacksName {
+		e.EventID, e.Hash, e.RawStatus = "", 0, row.RawStatus
+	}
+	return e
 }
 
 // duplicateMayAdd reports whether e can change a row although it equals the latest event. The hash covers neither its
@@ -152,26 +179,11 @@ func (s *Settings) keepAbandoned(row, merged *model.Row) {
 	}
 }
 
-// hold sets the time from which [Settings.heldUntil] keeps merged, which is row after e. Only a row of old events
-// needs one: any other stays long enough anyway.
-func (s *Settings) hold(row, merged *model.Row, e *model.Event, at StreamTime) {
-	merged.Changed = 0
-	onlyOldEvents := s.IsOld(e, at.Time) && s.heldUntil(MaxEventTime(merged)) < at.Time
-	if !onlyOldEvents {
-		return
-	}
-	merged.Changed = at.Time
-	sameLatest := row != nil && row.Latest == merged.Latest
-	if sameLatest && sameDelivery(row, merged) && row.StatusSince() == merged.StatusSince() {
-		merged.Changed = row.Changed // no summary would differ
-	}
-}
-
 // mergeSimple is the merge for a row that needs no history.
-func (s *Settings) mergeSimple(row *model.Row, e *model.Event, order Result, at StreamTime, buffer *MergeBuffer) *model.Row {
+func (s *Settings) mergeSimple(row *model.Row, e *model.Event, order Result, buffer *MergeBuffer) *model.Row {
 	var merged *model.Row
 	if row == nil {
-		merged = firstRow(e, at.Watermark, buffer)
+		merged = firstRow(e, buffer)
 	} else {
 		next := withTimeline(row, e, buffer)
 		addRepeats(next, row, e, buffer)
@@ -185,9 +197,9 @@ func (s *Settings) mergeSimple(row *model.Row, e *model.Event, order Result, at 
 }
 
 // firstRow returns the row of a delivery after its first event.
-func firstRow(e *model.Event, watermark int64, next *MergeBuffer) *model.Row {
+func firstRow(e *model.Event, next *MergeBuffer) *model.Row {
 	row := next.empty(1)
-	row.Latest, row.RawStatus, row.Watermark = KeyOf(e), e.RawStatus, watermark
+	row.Latest, row.RawStatus = KeyOf(e), e.RawStatus
 	row.Timeline = append(row.Timeline, model.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
 	for a, value := range e.Dimensions {
 		row.Dimensions[a].Value = value
@@ -206,7 +218,7 @@ func (s *Settings) withEvent(next, row *model.Row, e *model.Event, order Result,
 
 // supersede is withEvent for an e that is newer than the latest event of row.
 func supersede(next, row *model.Row, e *model.Event, buffer *MergeBuffer) *model.Row {
-	next.Latest, next.RawStatus, next.Watermark = KeyOf(e), e.RawStatus, row.Watermark
+	next.Latest, next.RawStatus = KeyOf(e), e.RawStatus
 	for a := range next.Dimensions {
 		old := &row.Dimensions[a]
 		switch {
@@ -232,7 +244,7 @@ func (s *Settings) mergeStale(next, row *model.Row, e *model.Event, buffer *Merg
 	if !changed && sameRepeats && timelineHas(row.Timeline, e.Status, e.OccurredAt) {
 		return row
 	}
-	next.Latest, next.RawStatus, next.Watermark = row.Latest, row.RawStatus, row.Watermark
+	next.Latest, next.RawStatus = row.Latest, row.RawStatus
 	next.Dimensions = dimensions
 	return next
 }

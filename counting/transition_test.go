@@ -21,7 +21,6 @@ func TestApplyFirstEvent(t *testing.T) {
 		Latest:    model.OrderKey{OccurredAt: sec(1), Status: model.Unknown, Sequence: 4, EventID: "e1", Hash: 7},
 		RawStatus: "배차",
 		Timeline:  []model.StatusTimes{{Status: model.Unknown, First: sec(1), Last: sec(1)}},
-		Watermark: sec(-100),
 	}
 	want.Dimensions[model.Region].Value = "seoul"
 	require.Equal(t, counting.Applied, got.Result)

@@ -49,11 +49,13 @@ type CheckpointRow struct {
 
 	// Forwarded is 1 + the offset of the last record that was forwarded to the partition of its delivery; 0 if none was.
 	Forwarded int64
-	Pauses    []EvictionPause // oldest first
 	KeyForms  KeyForms
 
 	// RejectedStatuses may have left deliveries wrong. The oldest is first.
 	RejectedStatuses []RejectedStatus
+
+	// RemembersAllUntil is the stream time up to which the partition forgets no delivery, or 0.
+	RemembersAllUntil int64
 }
 
 // Counted returns the first offset of the present input log that the rows may not reflect.
@@ -64,7 +66,7 @@ type Endings struct {
 	// Reach is the time up to which endings have expired or were never recorded. An event of an unknown
 	// delivery up to then is late. None before the first eviction.
 	Reach int64
-	// Until is the latest time of an event that an ending can affect, whatever its status, or None if unset.
+	// Until is None before the first eviction, and then math.MaxInt64. Release 0.12.0 reads no ending for a later event.
 	Until int64
 	// InputStart is the timestamp of the first record, if the table was built from an input whose oldest
 	// records were deleted, and math.MaxInt64 until that record is read; else None. Deliveries that ended before it have no ending.
@@ -81,6 +83,9 @@ type Endings struct {
 	// From is the input position at which the generation began. Unless it is 0, a replay of the input may
 	// differ from the table, which has processed the earlier records without these endings.
 	From int64
+	// CompleteFrom is 1 + the input position from which no processor of release 0.12.0 or older has counted the partition.
+	// Such a processor drops the field, so it is 0 in its checkpoint rows.
+	CompleteFrom int64
 }
 
 // FormerInput names the entry of CheckpointRow.Described which says that the input was recreated, so

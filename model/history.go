@@ -18,7 +18,19 @@ type History struct {
 	Reports    []EventReport
 	UnmarkedAt int64 // as in [Row]
 
-	Attributes Attributes // only in the ending of a failed attempt; a name can occur several times
+	// The remaining fields are set only in an ending.
+
+	Attributes Attributes // a name can occur several times
+	Complete   bool       // it has Details; up to release 0.12.0, an ending lacks those, and some events and values
+	Details    EndingDetails
+}
+
+// EndingDetails are the fields of a [Row] that its events do not determine.
+type EndingDetails struct {
+	RawStatus string
+	Withheld  bool
+
+	ThinnedUntil, PartialUntil, ForgottenUntil int64
 }
 
 // EventReport is the [Event.ReportedAt] of one of [History.Events].
@@ -45,7 +57,7 @@ const (
 
 	// In place of a dimension.
 	historyReport      = 4
-	historyUnmarked    = 5 // followed by the attributes, because no other place is free, and release 0.11.0 skips those bytes
+	historyUnmarked    = 5 // followed by the attributes; of two such entries, the first has the EndingDetails
 	historySchedule    = 6
 	historyCorrections = 7
 )
@@ -90,7 +102,10 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	for _, r := range h.Reports {
 		b = appendHistoryNumbers(b, uint64(r.Event)<<dimensionBits|historyReport, r.At-h.Events[r.Event].OccurredAt, int64(r.In))
 	}
-	if h.UnmarkedAt != 0 || h.Attributes != "" {
+	if h.Complete {
+		b = h.Details.appendTo(b)
+	}
+	if h.UnmarkedAt != 0 || h.Attributes != "" || h.Complete {
 		unmarked := binary.AppendVarint(make([]byte, 0, binary.MaxVarintLen64), h.UnmarkedAt-h.Events[0].OccurredAt)
 		b = binary.AppendUvarint(append(b, historyUnmarked), uint64(len(unmarked)+len(h.Attributes)))
 		b = append(append(b, unmarked...), h.Attributes...)
@@ -106,6 +121,32 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	return b
 }
 
+// appendTo appends d as an entry that release 0.12.0 skips, because another one with its place follows. No other place is
+// free. When that release reduces the ending, it drops the entry, so the ending is no longer taken for a complete one.
+func (d *EndingDetails) appendTo(b []byte) []byte {
+	if *d == (EndingDetails{}) { // the usual case
+		return append(b, historyUnmarked, 0)
+	}
+	var withheld int64
+	if d.Withheld {
+		withheld = 1
+	}
+	numbers := make([]byte, 0, 4*binary.MaxVarintLen64)
+	for _, n := range [...]int64{withheld, d.ThinnedUntil, d.PartialUntil, d.ForgottenUntil} {
+		numbers = binary.AppendVarint(numbers, n)
+	}
+	b = binary.AppendUvarint(append(b, historyUnmarked), uint64(len(numbers)+len(d.RawStatus)))
+	return append(append(b, numbers...), d.RawStatus...)
+}
+
+func readEndingDetails(value string) (d EndingDetails) {
+	r := historyReader{rest: value}
+	d.Withheld = r.varint() != 0
+	d.ThinnedUntil, d.PartialUntil, d.ForgottenUntil = r.varint(), r.varint(), r.varint()
+	d.RawStatus = r.rest
+	return d
+}
+
 // appendHistoryNumbers appends some numbers in the form of a dimension.
 func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
 	value := make([]byte, 0, 2*binary.MaxVarintLen64)
@@ -119,7 +160,7 @@ func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
 // no longer has becomes UNKNOWN.
 func (l *Lifecycle) ReadHistory(b string, h *History) error {
 	h.Events, h.Dimensions, h.Schedule, h.Corrections = h.Events[:0], h.Dimensions[:0], h.Schedule[:0], ""
-	h.Reports, h.UnmarkedAt, h.Attributes = h.Reports[:0], 0, ""
+	h.Reports, h.UnmarkedAt, h.Attributes, h.Complete, h.Details = h.Reports[:0], 0, "", false, EndingDetails{}
 	r := historyReader{rest: b}
 	header := r.fixed(1)
 	n := r.uvarint()
@@ -141,6 +182,7 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 		}
 		h.Events = append(h.Events, e)
 	}
+	firstUnmarked, hasUnmarked := "", false
 	for r.rest != "" {
 		place := r.uvarint()
 		value := r.text(r.uvarint())
@@ -156,6 +198,10 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 				return err
 			}
 		case place == historyUnmarked:
+			if hasUnmarked {
+				h.Complete, h.Details = true, readEndingDetails(firstUnmarked)
+			}
+			firstUnmarked, hasUnmarked = value, true
 			parts := historyReader{rest: value}
 			h.UnmarkedAt = h.Events[0].OccurredAt + parts.varint()
 			h.Attributes = Attributes(parts.rest)

@@ -143,3 +143,27 @@ func FuzzEndingKey(f *testing.F) {
 		}
 	})
 }
+
+// Release 0.12.0 keeps only the last entry in place 5, so it reads a complete ending like one of its own.
+func TestACompleteEndingHasItsDetailsBeforeTheUnmarkedTime(t *testing.T) {
+	l, values := model.BuiltinLifecycle(), attr.Of(attr.Value{Name: "courier", Text: "Kim"})
+	const event = "\x10\x01\x44\x93\x00"
+	for encoded, want := range map[string]model.History{
+		event + "\x05\x00" + "\x05\x01\x00": {},
+		event + "\x05\x08\x02\x04\x06\x08door" + "\x05\x0e\x00" + string(values): {
+			Attributes: values,
+			Details:    model.EndingDetails{RawStatus: "door", Withheld: true, ThinnedUntil: 2, PartialUntil: 3, ForgottenUntil: 4},
+		},
+	} {
+		want.Events, want.Complete = []model.OrderKey{{Status: 1}}, true
+		var got model.History
+
+		require.Equal(t, encoded, string(l.AppendHistory(nil, &want)))
+		require.NoError(t, l.ReadHistory(encoded, &got))
+		require.Equal(t, want, got)
+
+		require.NoError(t, l.ReadHistory(event+"\x05\x01\x06", &got))
+		require.False(t, got.Complete, "a reduced ending")
+		require.Zero(t, got.Details)
+	}
+}

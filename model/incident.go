@@ -12,7 +12,7 @@ const (
 	CauseWrongPartition Cause = Cause(WrongPartition)
 	CauseKeyMismatch    Cause = Cause(KeyMismatch)
 	CauseMixedKeys      Cause = "mixed_keys"   // see [MixedKeys]
-	CauseLateCopy       Cause = "late_copy"    // a forwarded copy has arrived after the eviction of its delivery
+	CauseLateCopy       Cause = "late_copy"    // a forwarded copy has missed the summary of its delivery, up to release 0.12.0
 	CauseFutureEvent    Cause = "future_event" // an event moved stream time past the wall clock
 
 	CauseRowsMissing     Cause = "rows_missing"     // a restore found Count fewer rows than were committed

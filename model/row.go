@@ -45,7 +45,6 @@ type Row struct {
 	RawStatus  string   // of the latest event, as Event.RawStatus
 	Dimensions [NumDimensions]RowDimension
 	Timeline   []StatusTimes // ordered by Status, one entry per status seen
-	Watermark  int64         // the eviction watermark when the row was created, or None
 	Summarized Closing       // in the last summary sent; none if there was none or it said REOPENED
 
 	// Repeats are event times between the first and the last time of a status, in ascending order. Older ones
@@ -61,14 +60,19 @@ type Row struct {
 	// delivery was reopened, for example. Its dimensions are those of earlier deliveries. It replaces Repeats.
 	History string
 	Since   int64 // when the status began; only with History
-	Changed int64 // the stream time of the last change, if the event was old
 
 	Schedule Schedule // of the current delivery
 
 	ThinnedUntil int64 // the latest event time that was dropped because it only repeated a status
 	PartialUntil int64 // the time up to which dropped events may have started a stay
 
-	// Withheld means that an earlier summary stands for the closing, such as the one from before the eviction. It may have
+	// ForgottenUntil is the order time up to which events belong to earlier deliveries of the ID that were dropped.
+	ForgottenUntil int64
+
+	// SkippedEnding means that release 0.12.0 or an earlier one has begun the row, perhaps without reading the ID's ending.
+	SkippedEnding bool
+
+	// Withheld means that an earlier summary stands for the closing, such as the one from before a reduced ending. It may have
 	// values that the row lacks, so the row has not replaced it.
 	Withheld bool
 

@@ -29,7 +29,6 @@ func TestALateEventIsAppliedOnDemand(t *testing.T) {
 	f.drain()
 
 	require.Equal(t, map[string]string{"a": "PICKED_UP", "b": "CREATED"}, f.statuses(), "counted once")
-	require.Equal(t, sec(2), mustRow(t, f, "a").Watermark)
 	require.Len(t, f.letters(), 1, "the delivery has a row now, so none of its events is late")
 
 	f.produce(wire("a", "CREATED", 0).arriving(10), wire("a", "DELIVERED", 11))
@@ -56,16 +55,13 @@ func TestAcceptLateAffectsOnlyLateEvents(t *testing.T) {
 	require.Equal(t, []string{string(model.TooLate), string(model.Unreadable), string(model.Future)}, reasons)
 }
 
-// The event closes its delivery further back than closed deliveries are kept. Like any old event that changes
-// a summary, it keeps the row for half of the allowed lateness.
-func TestAnAcceptedLateClosingIsEvictedSoon(t *testing.T) {
+// The event closes its delivery further back than closed deliveries are kept.
+func TestAnAcceptedLateClosingIsEvictedAtOnce(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 2), wire("b", "CREATED", 10),
-		wire("a", "FAILED", 1).arriving(10).marked(), wire("b", "CREATED", 12.5))
-	require.Equal(t, map[string]string{"a": "FAILED", "b": "CREATED"}, f.statuses())
+		wire("a", "FAILED", 1).arriving(10).marked())
 
-	f.produce(wire("b", "CREATED", 12.6))
-	f.drain()
 	require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
+	require.Equal(t, []string{"DELIVERED", "FAILED"}, f.outcomesOfA())
 	require.Empty(t, f.letters())
 	require.Equal(t, sec(2), f.checkpointRow().Watermark)
 }

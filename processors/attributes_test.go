@@ -93,7 +93,7 @@ func TestTheCourierOfADelivery(t *testing.T) {
 		},
 		"is not inherited": {
 			after:      []fakeRecord{wire("a", "DELIVERED", 11), wire("a", "CREATED", 40), carriedBy("Lee", "PICKED_UP", 10.5)},
-			summarized: []string{"Kim"},
+			summarized: []string{"Kim", "Lee"},
 		},
 		"is not inherited if the closing arrives last": {
 			after: []fakeRecord{wire("a", "CREATED", 40), wire("a", "DELIVERED", 11)}, summarized: []string{"Kim"},

@@ -14,8 +14,6 @@ type eventMessage struct {
 	record  *input.Record    // for its headers
 	verdict counting.Verdict // set by the callback, for metrics and the dead letter
 	change  feed.Change      // set by the callback, for the warning field_missing
-
-	missedRow bool // the record is a copy that has come too late for the summary of its delivery
 }
 
 // admit reports false if an event is late and lacks [records.HeaderAcceptLate]. It sets the verdict of a late event.
@@ -31,13 +29,27 @@ func (l *latestDelivery) admit(row *model.Row, in *eventMessage) bool {
 	return true
 }
 
+// merge returns known after an event, or known itself if the event adds nothing. It sets the result of the event. known may
+// be nil. evicted means that the ID has no row.
+func (l *latestDelivery) merge(known *model.Row, evicted bool, in *eventMessage) *model.Row {
+	in.change.Gained = feed.Gained(known, in.event)
+	merged := l.settings.MergeInto(known, in.event, l.settings.CompareToLatest(known, in.event), &l.nextRow)
+	in.change.SetStep(known, merged.Row, l.settings.Lifecycle)
+	in.verdict.Result = merged.Result
+	row := l.settings.WithAttributesOf(in.event, known, merged.Row)
+	if evicted && known != nil && l.endingCodec.SameEnding(known, row) {
+		return known
+	}
+	return row
+}
+
 // delivery is the value of a key in latest-delivery. Only the row is stored; a recovery derives the
 // rest from it and the stream time.
 type delivery struct {
 	counting.RowState
 	scopes    scopeSet // in which it is counted; 0 if it was removed
 	orderTime int64    // the latest of all its events
-	held      bool     // closed by an old event; see counting.Settings.IsHeld
+	recalled  bool     // its ending has just become a row again, with the same outcome
 
 	// In production, onExpiry gets neither the row nor ClosedAt, so that an eviction reads no disk.
 	row *model.Row
@@ -51,16 +63,9 @@ func (l *latestDelivery) deliveryOf(row *model.Row, old *delivery) *delivery {
 		scopes = old.scopes
 	}
 	l.next.RowState = l.settings.RowState(row, l.stream)
-	l.next.orderTime, l.next.held, l.next.row = l.settings.GreatestOrderTime(row), l.settings.IsHeld(row), row
+	l.next.orderTime, l.next.row = l.settings.GreatestOrderTime(row), row
 	l.next.scopes = l.tally.setOf(&l.next, scopes)
 	return &l.next
-}
-
-// limitHeld keeps row, which replaces old, from being held beyond [counting.MaxHeldRows].
-func (l *latestDelivery) limitHeld(old *delivery, row *model.Row) {
-	if l.tally.held >= counting.MaxHeldRows && (old == nil || !old.held) {
-		row.Changed = 0
-	}
 }
 
 // storedRow returns the row of d, or nil if d is nil.

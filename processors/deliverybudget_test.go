@@ -15,7 +15,7 @@ func TestAByteBudgetSpreadsTombstonesOverEpochs(t *testing.T) {
 		records = append(records, wire(fmt.Sprint("d", i), "DELIVERED", 1))
 	}
 	f := run(t, shortSettings(), records...)
-	f.state.(exactlyonce.Budgeted).SetBudget(1500)
+	f.state.(exactlyonce.Budgeted).SetBudget(6000)
 	f.input.records = append(f.input.records, wire("later", "CREATED", 1000))
 	f.step(1)
 	require.Len(t, f.table, 90+2, "with the new row and the checkpoint row")

@@ -45,7 +45,6 @@ type LatestDeliveryConfig struct {
 	FullTallyEvery    time.Duration    // default 6h: a quarter of the retention of the tallies
 	DeletesPerEpoch   int              // maximum tombstones per partition; default 5,000
 	SummariesPerEpoch int              // maximum summaries of abandoned deliveries per partition; each may read a row; default 500
-	PausedRows        int              // further closed rows that all partitions keep while evictions are paused; default 1,000,000
 	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB; an eighth of that while twice as many are live
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
@@ -71,7 +70,6 @@ func (c *LatestDeliveryConfig) complete() error {
 	c.FullTallyEvery = cmp.Or(c.FullTallyEvery, 6*time.Hour)
 	c.DeletesPerEpoch = cmp.Or(c.DeletesPerEpoch, 5_000)
 	c.SummariesPerEpoch = cmp.Or(c.SummariesPerEpoch, 500)
-	c.PausedRows = cmp.Or(c.PausedRows, maxPausedRows)
 	c.CachedRows = cmp.Or(c.CachedRows, 400_000)
 	if c.Now == nil {
 		c.Now = time.Now //nolint:forbidigo // for repeated tallies and for metrics, not for decisions

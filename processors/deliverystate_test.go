@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"maps"
+	"math"
 	"strconv"
 	"strings"
 	"testing"
@@ -49,7 +50,7 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 		Partitions: 1,
 		TopicID:    "events-1", StreamTime: model.None, Watermark: model.None, FirstRecord: model.None, LastRecord: model.None,
 		Settings: shortSettings().Values(), SettingsLog: firstSettings(), Described: usualEntries(),
-		Endings: model.Endings{Reach: model.None, Until: model.None, InputStart: model.None, Generation: 1, Epochs: 1},
+		Endings: model.Endings{Reach: model.None, Until: model.None, InputStart: model.None, Generation: 1, Epochs: 1, CompleteFrom: 1},
 	}, f.checkpointRow()))
 	require.False(t, f.endEpoch(), "nothing more to say")
 }
@@ -119,7 +120,7 @@ func TestCheckpointRowIsWrittenLast(t *testing.T) {
 		Partitions: 1,
 		TopicID:    "events-1", Next: 3, Position: 3, StreamTime: sec(9), Watermark: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
 		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(), Described: usualEntries(),
-		Endings: model.Endings{Reach: sec(2), Until: sec(7), InputStart: model.None, Generation: 1, Epochs: 1, Swept: sec(2)},
+		Endings: model.Endings{Reach: sec(2), Until: math.MaxInt64, InputStart: model.None, Generation: 1, Epochs: 1, Swept: sec(2), CompleteFrom: 1},
 	}, f.checkpointRow()))
 }
 
@@ -369,7 +370,6 @@ func TestADeferredTombstoneIsDroppedIfTheKeyIsWrittenAgain(t *testing.T) {
 	f.step(1)
 	f.drain()
 	require.Equal(t, map[string]string{"b": "CREATED", "x": "CREATED"}, f.statuses())
-	require.Equal(t, sec(2), mustRow(t, f, "b").Watermark)
 }
 
 func mustRow(t *testing.T, f *firstStage, key string) *model.Row {
@@ -401,7 +401,6 @@ func TestEvictedAndWrittenAgainInOneEpoch(t *testing.T) {
 	f.step(4)
 	require.Equal(t, map[string]string{"a": "ASSIGNED", "x": "CREATED"}, f.statuses())
 	require.Equal(t, tablestore.Change{Key: "a"}, f.log[0], "the delete of the former life comes first")
-	require.Equal(t, sec(1), mustRow(t, f, "a").Watermark)
 }
 
 // Rows are found wherever they are: in the running epoch, in the committing

@@ -36,14 +36,13 @@
 //
 //	deliveryconfig.go, deliverystate.go   the stage, and the state of a partition in the runtime
 //	forward.go                            copies an event with another key or partition to that of its delivery
-//	evictionpause.go                      keeps closed rows until the copies of old events are counted
 //	prefetch.go                           loads the rows of the next records of a backlog
 //	partition.go, gokacontext.go          run the steps below, and the callbacks
 //	latestdelivery.go                     the callbacks; delivery.go and replacement.go have their messages
 //	index.go, entrymap.go                 what stays in memory of each row, by ID and by due time
 //	coldrows.go                           the live rows of which only a hash stays in memory
 //	rows.go, rowcache.go                  the bytes of the rows
-//	endings.go, recentendings.go          what remains of evicted rows; endingslog.go writes and deletes it
+//	endings.go                            what remains of evicted rows; endingslog.go writes and deletes it
 //	tally.go, scopes.go, scopetable.go    the counts of a partition
 //	epoch.go, deferred.go, summary.go     what a commit writes; tallyschedule.go decides on its tally
 //	placement.go, sampler.go              two entries of checkpoint rows and tallies
@@ -81,8 +80,9 @@
 //     partition is forwarded if possible ([Forwarding]), and likewise changes nothing else.
 //  3. Stream time advances to the event time, if that is later.
 //  4. onExpiry abandons or evicts all rows that are due, in order of due time and then of key.
-//  5. onEvent rejects the event as late, ignores it as a duplicate, merges it into its row or ending, or
-//     makes it the latest event of the row. [counting.Settings.Apply] is the same decision as a pure function.
+//  5. onEvent rejects the event as late, ignores it as a duplicate, merges it into its row, or makes it the
+//     latest event of the row. An ending that the event changes becomes a row again.
+//     [counting.Settings.Apply] is the same decision as a pure function.
 //  6. Step 4 is repeated, because the changed row may already be due.
 //
 // A replacement, which reread sends, takes steps 3 to 6 with onReplace in place of onEvent.
@@ -91,7 +91,8 @@
 // # Guarantees
 //
 // Rows, counts, stream time and the eviction watermark depend only on the records of the
-// partition, on [counting.Settings], and on the pauses of evictions that its checkpoint row records. They do not depend on epoch boundaries, crashes, the wall clock
+// partition, on [counting.Settings], and on [counting.StreamTime.RemembersAllUntil], which is fixed at the first start.
+// They do not depend on epoch boundaries, crashes, the wall clock
 // or the owner of the partition. The expiry of a row is decided at a fixed point in the log and
 // may be written later. Readers apply [counting.Settings.RowState] with the partition's checkpoint row,
 // and get the same result before and after that write.

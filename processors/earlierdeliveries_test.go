@@ -171,7 +171,7 @@ func TestALateEventLeavesASummaryWhoseCourierTheRowHasNotKept(t *testing.T) {
 	merge := func(row *model.Row, r fakeRecord) *model.Row {
 		e, err := replacement.NewCodec(s.Lifecycle).DecodeEvent(r.value)
 		require.NoError(t, err)
-		return s.Merge(row, &e, at).Row
+		return s.Merge(row, &e).Row
 	}
 	var row *model.Row
 	for _, r := range []fakeRecord{
@@ -179,8 +179,8 @@ func TestALateEventLeavesASummaryWhoseCourierTheRowHasNotKept(t *testing.T) {
 	} {
 		row = merge(row, r)
 	}
-	row.ReplacedAttributes = ""
-	row = merge(row, carriedBy("Park", "FAILED", 0)) // the courier of the first delivery is not that of the second
+	row.ReplacedAttributes, row.SkippedEnding = "", true
+	row = merge(s.Recall(row, nil), carriedBy("Park", "FAILED", 0)) // the courier of the first delivery is not that of the second
 
 	for _, late := range []fakeRecord{wire("a", "CREATED", 71*hour), carriedBy("Ahn", "CREATED", 71*hour)} {
 		require.Empty(t, new(counting.Summarizer).Summarize(s, &counting.Change{Row: row, Next: merge(row, late)}, at))
@@ -231,7 +231,7 @@ func TestAnEvictedDeliveryThatBecomesTheLatestAgainKeepsItsSummary(t *testing.T)
 		wire("a", "ASSIGNED", hour).arriving(100*hour),
 	)
 
-	require.Equal(t, []string{"DELIVERED 2-2 Kim"}, f.reportOfA())
+	require.Equal(t, []string{"DELIVERED 1-2 Kim"}, f.reportOfA())
 }
 
 // The terminal skew orders the second closing after the new CREATED, so that closing is a real one.

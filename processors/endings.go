@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"deliverystat/codecs/stored"
-	"deliverystat/counting"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
 )
@@ -15,30 +14,27 @@ import (
 type endingsTable struct {
 	generation    int64
 	readCommitted func(key string) ([]byte, error)
-	recent        *recentEndings
-	codec         *counting.EndingCodec
 	bytes         []byte
 	emitted       bool // onExpiry has emitted the ending of the row that it deletes
 }
 
 // endingChanges are the records that an epoch writes to the endings topic; a nil value is a tombstone.
 type endingChanges struct {
-	all     []tablestore.Change
-	latest  map[string]int // indexes by key; built on demand, because most epochs look up nothing
-	indexed int
+	all    []tablestore.Change
+	latest map[string]int // indexes by key
 }
 
+// put replaces an earlier change of the key, because a late event deletes an ending and writes it again.
 func (c *endingChanges) put(key string, value []byte) {
+	if i, found := c.latest[key]; found {
+		c.all[i].Value = value
+		return
+	}
+	c.latest[key] = len(c.all)
 	c.all = append(c.all, tablestore.Change{Key: key, Value: value})
 }
 
 func (c *endingChanges) find(key string) (value []byte, found bool) {
-	if c.latest == nil && len(c.all) > 0 {
-		c.latest = make(map[string]int, len(c.all))
-	}
-	for ; c.indexed < len(c.all); c.indexed++ {
-		c.latest[c.all[c.indexed].Key] = c.indexed
-	}
 	i, found := c.latest[key]
 	if !found {
 		return nil, false
@@ -46,16 +42,10 @@ func (c *endingChanges) find(key string) (value []byte, found bool) {
 	return c.all[i].Value, true
 }
 
-// joinEnding returns the ending of a delivery as a *model.Row, or nil. If the event can begin a delivery,
-// it also returns nil for an ending that is too old to affect it, whether or not the filters knew that.
+// joinEnding returns the ending of a delivery as a *model.Row, or nil.
 func (p *partition) joinEnding(id string) (any, error) {
-	e := p.scratch.message.event // nil during a replacement
-	begins := e != nil && p.ctx.value == nil && p.settings.CanBegin(e)
-	if begins && p.ended.recent.excludes(e) {
-		return nil, nil
-	}
 	row, err := p.ending(id)
-	if row == nil || begins && e.OccurredAt > p.settings.AffectsUntil(row) {
+	if row == nil {
 		return nil, err
 	}
 	return row, nil
@@ -74,19 +64,14 @@ func (p *partition) ending(id string) (*model.Row, error) {
 			return nil, fmt.Errorf("reading an ending: %w", err)
 		}
 	}
-	return p.ended.codec.Decode(value, p.ended.generation, p.settings.Reach(p.stream))
+	return p.endingCodec.Decode(value, p.ended.generation, p.settings.Reach(p.stream))
 }
 
-// addEnding adds an ending that a callback has emitted to the running epoch. onExpiry has no row, so its
-// ending is written with the tombstone. A nil value deletes the ending.
+// addEnding takes what a callback has emitted to the endings. A nil value deletes the ending. Any other is that of
+// onExpiry, which has no row, so the ending is written with the tombstone.
 func (p *partition) addEnding(id string, value any) {
 	if value == nil {
 		p.running.endings.put(stored.EndingKey(id), nil)
-		return
-	}
-	p.ended.recent.add(id, &p.stream)
-	if d := value.(*delivery); d.row != nil {
-		p.putEnding(id, p.encodeEnding(d.row))
 	} else {
 		p.ended.emitted = true
 	}
@@ -94,7 +79,7 @@ func (p *partition) addEnding(id string, value any) {
 
 // encodeEnding returns the history of the ending of row. It is valid until the next call.
 func (p *partition) encodeEnding(row *model.Row) []byte {
-	p.ended.bytes = p.ended.codec.Append(p.ended.bytes[:0], row)
+	p.ended.bytes = p.endingCodec.Append(p.ended.bytes[:0], row)
 	return p.ended.bytes
 }
 
@@ -105,7 +90,7 @@ func (p *partition) putEnding(id string, history []byte) {
 // prepareEnding keeps the ending of a closed row that is not cached in its entry. Reading the row from disk
 // at its eviction costs over a quarter of the throughput on a backlog.
 func (p *partition) prepareEnding(e *entry, row *model.Row) {
-	if e.closed && p.settings.LeavesEnding(e.state()) && p.settings.CanEvict(p.stream) {
+	if e.closed && p.settings.LeavesEnding(e.state()) && p.settings.CanEvict(p.stream) && !row.SkippedEnding {
 		e.row, e.rowIsEnding = bytes.Clone(p.encodeEnding(row)), true
 	}
 }
@@ -118,6 +103,11 @@ func (p *partition) writeEnding(e *entry) error {
 		p.putEnding(e.key, e.row)
 	default:
 		row, err := p.row(e)
+		if err == nil && row.SkippedEnding { // the new ending overwrites any earlier one
+			var ending *model.Row
+			ending, err = p.ending(e.key)
+			row = p.settings.Recall(row, ending)
+		}
 		if err != nil {
 			return err
 		}

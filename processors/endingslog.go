@@ -2,6 +2,7 @@ package processors
 
 import (
 	"fmt"
+	"math"
 
 	"deliverystat/codecs/stored"
 	"deliverystat/counting"
@@ -22,7 +23,7 @@ const (
 // So each epoch that writes endings ends in a marker, which the checkpoint row repeats. If the two disagree,
 // a new generation begins, and no stored ending counts any more.
 type endingsLog struct {
-	state     model.Endings // without Reach, Until and InputStart, which stream time has
+	state     model.Endings // its Reach, Until and InputStart follow from stream time
 	markerDue bool
 
 	sweeping bool
@@ -55,12 +56,18 @@ func (x *endingsLog) recover(p *partition, a *exactlyonce.Assignment, row *model
 		lost = lost || was.Generation > 0 && was.Until != model.None
 		p.stream.Reach = max(p.stream.Reach, p.stream.Watermark)
 	}
+	if x.state.CompleteFrom == 0 {
+		x.state.CompleteFrom = 1
+		if row != nil {
+			x.state.CompleteFrom += row.Position
+		}
+	}
 	p.ended.generation, p.ended.readCommitted = x.state.Generation, a.Side.Get
 	return lost, nil
 }
 
-// sweep adds the tombstones of some expired endings to the running epoch. Lookups ignore those already, so
-// no result depends on when they are deleted. Retention by the brokers would follow the wall clock.
+// sweep deletes some expired endings, and the expired deliveries in the endings of reused IDs. Lookups ignore those already,
+// so no result depends on when they are deleted. Retention by the brokers would follow the wall clock.
 func (x *endingsLog) sweep(p *partition, table exactlyonce.Table) error {
 	reach := p.settings.Reach(p.stream)
 	if !x.sweeping {
@@ -75,12 +82,14 @@ func (x *endingsLog) sweep(p *partition, table exactlyonce.Table) error {
 	}
 	for _, e := range endings {
 		x.cursor = e.Key
-		// A record that cannot be decoded is not from this program, and must not stop the partition.
-		if valid, _ := p.ended.codec.Load(e.Value, x.state.Generation, reach); valid || e.Key == model.CheckpointRowKey {
+		if _, rewritten := p.running.endings.find(e.Key); rewritten || e.Key == model.CheckpointRowKey {
 			continue
 		}
-		if _, rewritten := p.running.endings.find(e.Key); !rewritten {
+		// A record that cannot be decoded is not from this program, and must not stop the partition.
+		if valid, _ := p.endingCodec.Load(e.Value, x.state.Generation, reach); !valid {
 			p.running.endings.put(e.Key, nil)
+		} else if p.endingCodec.ForgetExpired(reach) {
+			p.putEnding(stored.EndingID(e.Key), p.encodeEnding(p.endingCodec.Row()))
 		}
 	}
 	if len(endings) < sweptPerEpoch {
@@ -95,6 +104,9 @@ func (x *endingsLog) endEpoch(p *partition, ep *epoch) model.Endings {
 		x.state.Epochs++
 		ep.endingsMarker, x.markerDue = stored.AppendEndingsMarker(nil, x.state.Generation, x.state.Epochs), false
 	}
-	x.state.Reach, x.state.Until, x.state.InputStart = p.settings.Reach(p.stream), p.stream.EndingsUntil, p.stream.InputStart
+	x.state.Reach, x.state.Until, x.state.InputStart = p.settings.Reach(p.stream), model.None, p.stream.InputStart
+	if p.stream.Watermark != model.None {
+		x.state.Until = math.MaxInt64
+	}
 	return x.state
 }

@@ -38,7 +38,7 @@ type change struct {
 }
 
 func newEpoch(number uint32, l *model.Lifecycle) *epoch {
-	return &epoch{number: number, stats: newEpochStats(l)}
+	return &epoch{number: number, endings: endingChanges{latest: map[string]int{}}, stats: newEpochStats(l)}
 }
 
 // add gives e its place among the changes, unless it has one.
@@ -56,9 +56,10 @@ func (ep *epoch) recycle() {
 	clear(ep.copies)
 	clear(ep.summaries)
 	clear(ep.endings.all)
+	clear(ep.endings.latest)
 	ep.stats.reset()
 	*ep = epoch{
-		changes: ep.changes[:0], endings: endingChanges{all: ep.endings.all[:0]},
+		changes: ep.changes[:0], endings: endingChanges{all: ep.endings.all[:0], latest: ep.endings.latest},
 		deadLetters: ep.deadLetters[:0], copies: ep.copies[:0], summaries: ep.summaries[:0], stats: ep.stats,
 	}
 }

@@ -147,8 +147,6 @@ func (x *explorer) restore(from storedState) {
 	x.committed = from
 	p.stream = from.stream
 	p.index = newIndex()
-	p.tally.held = 0
-	p.ended.recent.othersUntil = from.stream.EndingsUntil
 	if from.row != "" {
 		_, err := p.restore(sampleID, []byte(from.row), false)
 		x.check(err)

@@ -21,7 +21,7 @@ func evictedFailure() []fakeRecord {
 
 func TestAnEvictedFailedAttemptKeepsItsValuesInEveryOrderOfTheNextDelivery(t *testing.T) {
 	t.Parallel()
-	for _, outcome := range []string{"DELIVERED", "FAILED"} { // the ending absorbs a repeat of its outcome
+	for _, outcome := range []string{"DELIVERED", "FAILED"} {
 		second := []fakeRecord{
 			wire("a", "CREATED", 240*hour, "order_id", "O-2"), carriedBy("Lee", "ASSIGNED", 241*hour), carriedBy("Lee", outcome, 242*hour),
 		}
@@ -37,18 +37,18 @@ func TestAnEvictedFailedAttemptKeepsItsValuesInEveryOrderOfTheNextDelivery(t *te
 
 func TestAChangeOfAnEvictedFailedAttemptKeepsItsValues(t *testing.T) {
 	t.Parallel()
-	again, absorbed := wire("a", "CREATED", 240*hour), carriedBy("Lee", "FAILED", 241*hour)
+	again, repeated := wire("a", "CREATED", 240*hour), carriedBy("Lee", "FAILED", 241*hour)
 	for name, c := range map[string]struct {
 		records []fakeRecord
 		want    string
 	}{
 		"duplicates arrive":            {[]fakeRecord{carriedBy("Kim", "PICKED_UP", hour), wire("a", "CREATED", 0)}, "FAILED 0-2 north O-1 Kim"},
 		"a late closing follows reuse": {[]fakeRecord{again, wire("a", "CANCELLED", 3*hour)}, "CANCELLED 0-3 north O-1 Kim"},
-		"a late closing follows an absorbed failure": {
-			[]fakeRecord{absorbed, wire("a", "CREATED", 244*hour), wire("a", "CANCELLED", 3*hour), again}, "CANCELLED 0-3 north O-1 Kim",
+		"a late closing follows a repeated failure": {
+			[]fakeRecord{repeated, wire("a", "CREATED", 244*hour), wire("a", "CANCELLED", 3*hour), again}, "CANCELLED 0-3 north O-1 Kim",
 		},
-		"a replacement follows an absorbed failure": {
-			[]fakeRecord{absorbed, replacing(nil, wire("a", "ASSIGNED", 242*hour)), again}, "FAILED 0-2 north O-1 Kim",
+		"a replacement follows a repeated failure": {
+			[]fakeRecord{repeated, replacing(nil, wire("a", "ASSIGNED", 242*hour)), again}, "FAILED 0-2 north O-1 Kim",
 		},
 		"a replacement has another outcome": {
 			[]fakeRecord{replacing([]float64{2 * hour}, wire("a", "DELIVERED", 2*hour))}, "DELIVERED 0-2 north O-1 Kim",
@@ -92,8 +92,8 @@ func TestASecondAttemptHasTheValuesOfAnEvictedFirstOne(t *testing.T) {
 	}
 }
 
-func TestOnlyTheEndingOfAFailedAttemptHasTheOrderIDAndTheAttributes(t *testing.T) {
-	for outcome, want := range map[string][]string{"FAILED": {"O-1", "Kim"}, "DELIVERED": {"", ""}, "CANCELLED": {"", ""}} {
+func TestAnEndingHasTheOrderIDAndTheAttributes(t *testing.T) {
+	for _, outcome := range []string{"FAILED", "DELIVERED", "CANCELLED"} {
 		replay, apply := replayNative(t, reportSettings())
 
 		for _, r := range []fakeRecord{
@@ -103,7 +103,7 @@ func TestOnlyTheEndingOfAFailedAttemptHasTheOrderIDAndTheAttributes(t *testing.T
 		}
 
 		ending := replay.Ending("a")
-		require.Equal(t, want, []string{ending.Dimensions[model.OrderID].Value, ending.Attributes.Get("courier")}, outcome)
+		require.Equal(t, []string{"O-1", "Kim"}, []string{ending.Dimensions[model.OrderID].Value, ending.Attributes.Get("courier")}, outcome)
 		require.NotContains(t, ending.History, "Kim", "a replacement could not retract such a copy")
 	}
 }

@@ -18,10 +18,8 @@ type Forwarding interface {
 	Obstacle() string
 	// WrappedKeys reports whether the deployment is known to have keys that are quoted or wrapped.
 	WrappedKeys() bool
-	// ExpectOldCopies says that the input may now have old events whose copies are not counted yet.
-	ExpectOldCopies()
-	// AwaitsOldCopies reports false once all that the input had at the last ExpectOldCopies is counted, with its copies.
-	AwaitsOldCopies() bool
+	// HasBacklog reports whether the input had events to forward before the first start.
+	HasBacklog() bool
 }
 
 // Why an event was not forwarded, for its dead letter.
@@ -69,7 +67,6 @@ func (d *deliveryState) consumeMisplaced(r *kafka.Record) error {
 	if !fits {
 		return d.apply(r, true, obstacleTooLarge)
 	}
-	d.noteForwarded(&decoded.Event)
 	return d.forward(r, &forwarded)
 }
 
@@ -103,7 +100,6 @@ func (d *deliveryState) forward(r *kafka.Record, forwarded *records.Copy) error 
 	d.running.stats.forwarded++
 	d.forwarded = max(d.forwarded, r.Offset+1)
 	d.current.Pass(r)
-	d.pauseIfBehind()
 	return d.pass(&d.current.Record)
 }
 

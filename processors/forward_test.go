@@ -17,13 +17,12 @@ import (
 type fakeForwarding struct {
 	obstacle string
 	wrapped  bool
-	awaits   bool
+	backlog  bool
 }
 
-func (f *fakeForwarding) Obstacle() string      { return f.obstacle }
-func (f *fakeForwarding) WrappedKeys() bool     { return f.wrapped }
-func (f *fakeForwarding) ExpectOldCopies()      { f.awaits = true }
-func (f *fakeForwarding) AwaitsOldCopies() bool { return f.awaits }
+func (f *fakeForwarding) Obstacle() string  { return f.obstacle }
+func (f *fakeForwarding) WrappedKeys() bool { return f.wrapped }
+func (f *fakeForwarding) HasBacklog() bool  { return f.backlog }
 
 // With murmur2 and two partitions, these IDs belong to partitions 0 and 1.
 const localID, remoteID = "foobar", "abc"

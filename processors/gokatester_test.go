@@ -92,7 +92,7 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 	t.Helper()
 	p := &stockLatestDelivery{stockProcessor: stockProcessor{topics: model.NewTopics("", "")}}
 	l := &latestDelivery{settings: counting.DefaultSettings(), summaries: goka.Stream(p.topics.Summaries), endings: goka.Table(p.topics.Endings), stream: counting.NewStreamTime()}
-	l.tally = newTally(l.settings, &l.stream)
+	l.tally, l.endingCodec = newTally(l.settings, &l.stream), l.settings.NewEndingCodec()
 	decoder, err := input.NewDecoder(input.FormatNative, l.settings.Lifecycle)
 	require.NoError(t, err)
 	p.callbacks, p.decoder = l, decoder.AnyKey()
@@ -139,7 +139,7 @@ func deliveryCodec(l *latestDelivery) goka.Codec {
 			if err != nil {
 				return nil, err
 			}
-			return &delivery{s.State, l.tally.setOf(&delivery{RowState: s.State, row: row}, 0), l.settings.GreatestOrderTime(row), l.settings.IsHeld(row), row}, nil
+			return &delivery{s.State, l.tally.setOf(&delivery{RowState: s.State, row: row}, 0), l.settings.GreatestOrderTime(row), false, row}, nil
 		},
 	}
 }
@@ -167,10 +167,14 @@ func (p *stockLatestDelivery) send(id, status, occurredAt string) {
 
 // awaitEndings waits until the joined table has the emitted endings. A stock processor reads them in the background.
 func (p *stockLatestDelivery) awaitEndings() {
-	for key, _, ok := p.ended.NextRaw(); ok; key, _, ok = p.ended.NextRaw() {
+	last := map[string][]byte{}
+	for key, value, ok := p.ended.NextRaw(); ok; key, value, ok = p.ended.NextRaw() {
+		last[key] = value
+	}
+	for key, value := range last {
 		require.Eventually(p.t, func() bool {
 			p.tester.Catchup()
-			return p.tester.TableValue(p.callbacks.endings, key) != nil
+			return (p.tester.TableValue(p.callbacks.endings, key) == nil) == (value == nil)
 		}, time.Minute, time.Millisecond)
 	}
 }

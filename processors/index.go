@@ -22,7 +22,7 @@ type entry struct {
 	touched   uint32           // generation of the row cache
 	status    model.Status
 	closed    bool
-	held      bool
+	recalled  bool // as in delivery, until its status changes
 	dirty     bool // its row has changed, and is not encoded yet
 
 	rowIsEnding bool // row holds no row, but the ending that a closed one will leave
@@ -32,7 +32,7 @@ type entry struct {
 }
 
 func newEntry(key string, d *delivery) *entry {
-	return &entry{key: key, scopes: d.scopes, due: d.Due, orderTime: d.orderTime, status: d.Status, closed: d.Closed, held: d.held}
+	return &entry{key: key, scopes: d.scopes, due: d.Due, orderTime: d.orderTime, status: d.Status, closed: d.Closed, recalled: d.recalled}
 }
 
 // state returns the state of the row, without ClosedAt.

@@ -4,7 +4,6 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/counting"
-	"deliverystat/health/feed"
 	"deliverystat/model"
 )
 
@@ -24,7 +23,8 @@ type latestDelivery struct {
 	next    delivery
 	nextRow counting.MergeBuffer
 
-	summarizer counting.Summarizer
+	summarizer  counting.Summarizer
+	endingCodec *counting.EndingCodec
 }
 
 // The names of the visitors. Production calls them only for the keys that are due.
@@ -44,74 +44,29 @@ func (l *latestDelivery) graph(t *model.Topics, events, summaries, table goka.Co
 	)...)
 }
 
-// onEvent merges an event into the row of its delivery, or into its ending if that was evicted.
+// onEvent merges an event into the row of its delivery. If that was evicted, its ending becomes a row again.
 func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	in := msg.(*eventMessage)
 	old, _ := ctx.Value().(*delivery) // nil if the delivery is unknown or was evicted
 	var ending *model.Row
-	if l.settings.MayHaveEnded(old.storedRow(), in.event, &l.stream) {
+	if counting.MayHaveEnding(old.storedRow(), l.stream) {
 		ending, _ = ctx.Join(l.endings).(*model.Row)
 	}
 	known := l.settings.Recall(old.storedRow(), ending)
-
 	if !l.admit(known, in) {
 		return // a late event could revive a delivery whose ending has expired, so it becomes a dead letter
 	}
-	l.settings.NoteYielding(&l.stream, in.event)
-	in.change.Gained = feed.Gained(known, in.event)
-	order := l.settings.CompareToLatest(known, in.event)
-	merged := l.settings.MergeInto(known, in.event, order, l.stream, &l.nextRow)
-	in.verdict.Result = merged.Result
-	in.change.SetStep(known, merged.Row, l.settings.Lifecycle)
-	if merged.Row == known {
-		if old != nil { // a duplicate changes no ending
-			values, replaced := l.settings.AttributesAfter(old.row, known, in.event)
-			l.updateAttributes(ctx, old, values, replaced)
-		}
-		return
+	row := l.merge(known, old == nil, in)
+	if row == known {
+		return // such as a duplicate
 	}
-	merged.Row.Attributes, merged.Row.ReplacedAttributes = l.settings.AttributesAfter(known, merged.Row, in.event)
-	if old == nil && known != nil && l.settings.Absorbs(known, merged.Row) {
-		l.updateEnding(ctx, in, known, merged.Row)
-		return
+	if ending != nil {
+		ctx.Emit(goka.Stream(l.endings), ctx.Key(), nil) // the row takes its place
 	}
-	l.limitHeld(old, merged.Row)
-	next := l.deliveryOf(merged.Row, old)
+	next := l.deliveryOf(row, old)
 	l.retractAndAdd(old, next)
-	l.summarizeChange(ctx, old, next, counting.Change{Ending: ending, MayBeForgotten: l.mayBeForgotten(ctx, old, in.event)})
+	l.summarizeChange(ctx, old, next, counting.Change{Ending: ending})
 	ctx.SetValue(next)
-}
-
-// mayBeForgotten is [counting.Settings.MayBeForgotten] for a row that has come back from its ending. old may be nil.
-func (l *latestDelivery) mayBeForgotten(ctx goka.Context, old *delivery, e *model.Event) bool {
-	if old == nil || e.OccurredAt >= old.row.PartialUntil { // the usual case needs no lookup
-		return false
-	}
-	ending, _ := ctx.Join(l.endings).(*model.Row)
-	return l.settings.MayBeForgotten(e, ending)
-}
-
-// updateAttributes stores the attributes after a record that adds nothing else. No count changes.
-func (l *latestDelivery) updateAttributes(ctx goka.Context, old *delivery, values, replaced model.Attributes) {
-	if values == old.row.Attributes && replaced == old.row.ReplacedAttributes {
-		return
-	}
-	l.next = *old
-	l.next.row = new(*old.row)
-	l.next.row.Attributes, l.next.row.ReplacedAttributes = values, replaced
-	l.summarizeChange(ctx, old, &l.next, counting.Change{})
-	ctx.SetValue(&l.next)
-}
-
-// updateEnding stores what an event adds to a delivery that stays ended. No count changes.
-func (l *latestDelivery) updateEnding(ctx goka.Context, in *eventMessage, ending, merged *model.Row) {
-	if in.verdict.Result == counting.Applied {
-		in.verdict.Result = counting.Duplicate // it repeats the outcome
-	}
-	if !l.settings.SameEnding(ending, merged) {
-		l.stream.EndingsUntil = max(l.stream.EndingsUntil, l.settings.AffectsUntil(merged))
-		ctx.Emit(goka.Stream(l.endings), ctx.Key(), &delivery{row: merged})
-	}
 }
 
 // onExpiry abandons a live delivery, or evicts a closed one, once stream time has passed its due time.
@@ -126,7 +81,7 @@ func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 		l.retractAndAdd(d, &l.next)
 		ctx.SetValue(&l.next)
 	case d.Due < l.settings.EvictsBefore(l.stream): // closed for --allowed-lateness
-		l.settings.Evict(&l.stream, d.RowState, d.orderTime)
+		l.stream.Evict(d.orderTime)
 		if l.settings.LeavesEnding(d.RowState) {
 			ctx.Emit(goka.Stream(l.endings), ctx.Key(), d) // it stands in for the row
 		}
@@ -164,6 +119,7 @@ func (l *latestDelivery) summarizeChange(ctx goka.Context, old, next *delivery, 
 	change.Row = old.storedRow()
 	if next != nil {
 		change.Next, change.Closing = next.row, next.Closing()
+		next.recalled = old == nil && change.Ending != nil && l.settings.KeepsOutcome(change.Ending, next.row)
 	}
 	for _, s := range l.summarizer.Summarize(l.settings, &change, l.stream) {
 		if s.Row == change.Next {

@@ -3,6 +3,8 @@ package processors
 import (
 	"testing"
 
+	"deliverystat/counting"
+
 	"github.com/stretchr/testify/require"
 )
 
@@ -66,7 +68,7 @@ func TestAnOldEventDoesNotReviveAnEvictedDelivery(t *testing.T) {
 
 	require.Empty(t, p.status("D-1"))
 	require.Equal(t, counts{"CREATED": 1, "ABANDONED": 1}, p.counts())
-	require.Equal(t, []string{"D-1 DELIVERED", "D-3 ABANDONED"}, p.summaries())
+	require.Equal(t, []string{"D-1 DELIVERED", "D-1 DELIVERED", "D-3 ABANDONED"}, p.summaries(), "the second has the pickup")
 }
 
 func TestARepeatedTerminalStatusDoesNotCloseADeliveryAgain(t *testing.T) {
@@ -76,8 +78,9 @@ func TestARepeatedTerminalStatusDoesNotCloseADeliveryAgain(t *testing.T) {
 
 	p.send("D-1", "DELIVERED", "2026-12-06T10:00:00Z") // a settlement
 
-	require.Equal(t, counts{"CREATED": 1}, p.counts())
-	require.Equal(t, []string{"D-1 DELIVERED"}, p.summaries())
+	d := p.tester.TableValue(p.table, "D-1").(*delivery)
+	require.Equal(t, "2026-12-01T10:00:00Z", counting.FormatTime(d.ClosedAt))
+	require.Equal(t, []string{"D-1 DELIVERED", "D-1 DELIVERED"}, p.summaries(), "the second has the settlement in its timeline")
 }
 
 func TestADelayedEventReopensAnEvictedDelivery(t *testing.T) {

@@ -81,10 +81,6 @@ func (r *reader) readCovered(rules referencemodel.Rules, records []processorstes
 			read = append(read, records[i])
 		}
 	}
-	read = slices.DeleteFunc(read, func(rec processorstest.Record) bool { return reference.Recalled(rec.Key) })
-	if len(read) < len(records) { // stream time differs without the others
-		return r.readCovered(rules, read)
-	}
 	r.read(read...)
 	return read
 }
@@ -245,6 +241,10 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 		newest := map[string]model.Row{}
 		lastWatermark := int64(model.None)
 		for i, rec := range records {
+			wasRow := map[string]bool{}
+			for id := range r.Rows() {
+				wasRow[id] = true
+			}
 			r.read(rec)
 			if r.StreamTime().Watermark < lastWatermark {
 				t.Fatalf("the watermark went back at record %d\n%s", i, processorstest.Describe(records))
@@ -254,11 +254,11 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 				last, seen := newest[id]
 				newest[id] = *row
 				later := settings.GreatestOrderTime(row) > settings.OrderTime(last.Latest.OccurredAt, last.Latest.Status)
-				if another := last.Watermark != row.Watermark || later; another &&
+				if another := !wasRow[id] || later; another &&
 					(version.BySequence || settings.Lifecycle.Final(last.Latest.Status)) {
 					continue // neither the sequences nor the final status of an earlier delivery bind this one
 				}
-				if row.Partial() && row.Latest.Hash == 0 { // it has come back from an ending, which keeps neither
+				if row.Latest.Hash == 0 { // it has come back from an ending, which keeps neither
 					last.Latest.EventID, last.Latest.Hash = "", 0
 				}
 				if seen && settings.Compare(&row.Latest, &last.Latest) < 0 && !isStrayScan(settings.Lifecycle, row, &last.Latest) {

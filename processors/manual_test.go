@@ -48,25 +48,26 @@ func TestExampleOfTheCountingPageIsTrue(t *testing.T) {
 			result = string(verdict.Reason)
 		}
 		require.Equal(t, cells[4], result, row)
-		live, closed := formatTime(replay.Counts())
+		live, closed := countsAsOnThePage(settings, replay)
 		require.Equal(t, []string{cells[5], cells[6]}, []string{live, closed}, row)
 	}
 }
 
-// formatTime returns the counts of all deliveries as the page has them.
-func formatTime(scopes []model.ScopeCounts) (live, closed string) {
-	var alive, ended []string
-	for _, scope := range scopes {
-		for _, c := range scope.Counts {
-			if c.Live != 0 {
-				alive = append(alive, fmt.Sprintf("%s %d", c.Status, c.Live))
-			}
-			if c.Closed != 0 {
-				ended = append(ended, fmt.Sprintf("%s %d", c.Status, c.Closed))
-			}
+// countsAsOnThePage returns the live deliveries, and those within the window of closed ones.
+func countsAsOnThePage(s *counting.Settings, replay *processors.Replay) (live, closed string) {
+	counts, at := make([]int, s.Lifecycle.Len()), replay.StreamTime()
+	for _, row := range replay.Rows() {
+		if st := s.RowState(row, at); !st.Closed || st.ClosedAt >= counting.AddDuration(at.Time, -s.Lateness) {
+			counts[st.Status]++
 		}
 	}
-	return strings.Join(alive, ", "), strings.Join(ended, ", ")
+	lists := map[bool][]string{}
+	for status, n := range counts {
+		if info := s.Lifecycle.Info(model.Status(status)); n > 0 {
+			lists[info.Terminal] = append(lists[info.Terminal], fmt.Sprint(info.Name, " ", n))
+		}
+	}
+	return strings.Join(lists[false], ", "), strings.Join(lists[true], ", ")
 }
 
 // docs/reference/summaries.md shows what is sent of a delivery whose statuses and times are

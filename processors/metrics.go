@@ -237,6 +237,15 @@ func counted(st counting.RowState) int {
 	return int(st.Status)
 }
 
+// metered returns the status of e for the metric of the transitions. That has already counted both the closing and the
+// eviction of a recalled delivery.
+func (e *entry) metered() int {
+	if e.recalled {
+		return noStatus
+	}
+	return counted(e.state())
+}
+
 // repairMetric counts repairs in the input and in the sources.
 type repairMetric struct{ fields *prometheus.CounterVec }
 

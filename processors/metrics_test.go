@@ -104,6 +104,24 @@ func TestMetricsOfAScenario(t *testing.T) {
 	require.Equal(t, 7.0, got("event_delay_seconds"))
 }
 
+func TestADeliveryThatComesBackWithItsOutcomeIsNoTransition(t *testing.T) {
+	f, reg := metered(t, rememberingSettings(),
+		wire("a", "DELIVERED", 1), wire("b", "DELIVERED", 1), wire("c", "DELIVERED", 1), wire("Z", "CREATED", 20),
+		wire("a", "ASSIGNED", 0).arriving(20), wire("a", "DELIVERED", 20), wire("a", "DELIVERED", 21), // a late event, and settlements
+		wire("b", "DELIVERED", 21), wire("b", "RETURNED", 22), wire("c", "RETURNED", 22), wire("Z", "CREATED", 30),
+	)
+	f.drain()
+
+	transitions := func(from, to string) float64 {
+		return value(t, reg, "deliverystat_transitions_total", "from", from, "to", to)
+	}
+	require.Equal(t, 3.0, transitions("none", "DELIVERED"))
+	require.Equal(t, 3.0, transitions("DELIVERED", "none"))
+	require.Equal(t, 2.0, transitions("none", "RETURNED"))
+	require.Equal(t, 2.0, transitions("RETURNED", "none"))
+	require.Zero(t, transitions("DELIVERED", "RETURNED"))
+}
+
 func TestAnEpochIsCountedWhenItIsCommitted(t *testing.T) {
 	f, reg := metered(t, eternalSettings(), wire("a", "CREATED", 1), wire("b", "CREATED", 1), wire("b", "CREATED", 1),
 		wire("c", "CREATED", 1), fakeRecord{key: "c", value: []byte("{")}.arriving(1), wire("d", "CREATED", 1))

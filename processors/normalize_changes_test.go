@@ -19,9 +19,8 @@ func TestAnEndingProvesThatAnUpdatedRowWasClosed(t *testing.T) {
 	later, rating := wire("Z", "CREATED", 50), wire("a", "DELIVERED", 51).updated()
 
 	f := run(t, rememberingSettings(), wire("a", "DELIVERED", 1).updated(), later, rating)
-	require.Empty(t, f.statuses()["a"])
-	require.Equal(t, []string{"DELIVERED"}, f.outcomesOfA())
+	require.Equal(t, sec(1), f.deliveries()["a"].ClosedAt)
 
 	f = run(t, rememberingSettings(), later, rating)
-	require.Equal(t, "DELIVERED", f.statuses()["a"], "without an ending, it is a closing")
+	require.Equal(t, sec(51), f.deliveries()["a"].ClosedAt, "without an ending, it is a closing")
 }

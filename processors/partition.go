@@ -52,9 +52,9 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 	p.settings, p.stream = s, counting.NewStreamTime()
 	p.tally = newTally(s, &p.stream)
 	p.ctx = txContext{assignment: &exactlyonce.Assignment{}, record: &kafka.Record{}, emit: p.addSummary}
-	p.ended.codec = s.NewEndingCodec()
+	p.endingCodec = s.NewEndingCodec()
 	p.ctx.join, p.ctx.emitJoined = p.joinEnding, p.addEnding
-	p.ended.recent, p.replacements = newRecentEndings(model.None), replacement.NewCodec(s.Lifecycle)
+	p.replacements = replacement.NewCodec(s.Lifecycle)
 	return p
 }
 
@@ -63,7 +63,7 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 func (p *partition) process(rec *input.Record, d *input.Decoded, misplaced bool) (*counting.Verdict, error) {
 	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
-	msg.change, msg.missedRow = feed.Change{}, false
+	msg.change = feed.Change{}
 	if d.Outcome == input.IsIgnored && replacement.Is(rec.Value) {
 		msg.event = nil
 		verdict, err := p.replace(rec)
@@ -141,9 +141,6 @@ func (p *partition) completeEviction(evicted *entry) error {
 // applyEvent calls onEvent.
 func (p *partition) applyEvent(msg *eventMessage) error {
 	key, e, row, err := p.load(msg.event.DeliveryID)
-	if err == nil && e == nil && msg.record.Forwarded {
-		msg.missedRow, err = p.missesItsRow(msg)
-	}
 	if err != nil {
 		return err
 	}
@@ -166,9 +163,6 @@ func (p *partition) expire() error {
 	}
 	for {
 		e := p.index.next(p.stream.Time, p.settings.EvictsBefore(p.stream))
-		if e == nil && p.shortenPause() {
-			continue
-		}
 		if e == nil {
 			return nil
 		}
@@ -199,7 +193,7 @@ func (p *partition) call(callback goka.ProcessCallback, key string, e *entry, ro
 	if e != nil {
 		d := &p.scratch.value
 		d.RowState = e.state()
-		d.scopes, d.orderTime, d.held, d.row = e.scopes, e.orderTime, e.held, row
+		d.scopes, d.orderTime, d.row = e.scopes, e.orderTime, row
 		if e.closed && row != nil {
 			d.RowState = p.settings.RowState(row, p.stream)
 		}
@@ -230,16 +224,19 @@ func (p *partition) insert(key string, d *delivery) {
 	e := newEntry(key, d)
 	p.index.add(e)
 	p.unknown.Set(key, d.RowState, d.row, p.settings.Lifecycle)
-	p.running.stats.transition(noStatus, counted(d.RowState))
+	p.running.stats.transition(noStatus, e.metered())
 	p.save(e, d.row)
 }
 
 // update replaces the value of e. oldRow is nil if it was not loaded.
 func (p *partition) update(e *entry, oldRow *model.Row, d *delivery) {
-	p.running.stats.transition(counted(e.state()), counted(d.RowState))
+	if !e.recalled || d.Status != e.status {
+		p.running.stats.transition(e.metered(), counted(d.RowState))
+		e.recalled = false
+	}
 	p.unknown.Remove(e.key, e.status)
 	p.unknown.Set(e.key, d.RowState, d.row, p.settings.Lifecycle)
-	e.scopes, e.orderTime, e.held = d.scopes, d.orderTime, d.held
+	e.scopes, e.orderTime = d.scopes, d.orderTime
 	p.index.update(e, d.Status, d.Closed, d.Due)
 	if d.row == nil {
 		p.deferred.addSummary(e)
@@ -269,7 +266,7 @@ func (p *partition) remove(e *entry) error {
 		}
 		p.deferred.addTombstone(e)
 	}
-	p.running.stats.transition(counted(e.state()), noStatus)
+	p.running.stats.transition(e.metered(), noStatus)
 	p.unknown.Remove(e.key, e.status)
 	p.index.remove(e)
 	return nil
@@ -292,7 +289,6 @@ func (p *partition) restoreAll(rows iter.Seq2[string, []byte], backlog bool) err
 	}
 	p.index.entries.flush()
 	p.deferred.restoreTombstones(evicted)
-	p.ended.recent = newRecentEndings(p.stream.EndingsUntil)
 	return nil
 }
 
@@ -307,7 +303,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 	p.placement.add(key)
 	d := p.storedDelivery(row, p.stream)
 	if d.Evicted {
-		p.settings.Evict(&p.stream, d.RowState, d.orderTime) // changes nothing unless the settings have changed
+		p.stream.Evict(d.orderTime) // changes nothing unless the settings have changed
 		evicted = newEntry(key, &d)
 		evicted.needsSummary, evicted.needsEnding = d.summaryDue(), p.settings.LeavesEnding(d.RowState)
 		return evicted, nil
@@ -331,7 +327,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 
 // storedDelivery returns the value of a committed row, without its scopes.
 func (p *partition) storedDelivery(row *model.Row, at counting.StreamTime) delivery {
-	return delivery{RowState: p.settings.RowState(row, at), orderTime: p.settings.GreatestOrderTime(row), held: p.settings.IsHeld(row), row: row}
+	return delivery{RowState: p.settings.RowState(row, at), orderTime: p.settings.GreatestOrderTime(row), row: row}
 }
 
 // rowCount returns how many rows the table has once all epochs up to the running one are committed.

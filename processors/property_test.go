@@ -114,7 +114,7 @@ func expectations(t failer, f *firstStage) []expectation {
 func deliveriesOf(t failer, s *counting.Settings, replay *processors.Replay) map[string]model.Delivery {
 	at, deliveries := replay.StreamTime(), map[string]model.Delivery{}
 	checkpointRow := &model.CheckpointRow{StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
-	checkpointRow.Endings = model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil}
+	checkpointRow.Endings = model.Endings{Generation: 1, Reach: at.Reach}
 	checkpointRow.Settings = s.Values()
 	for id, row := range replay.Rows() {
 		require.Equal(t, row, replay.Row(id))
@@ -283,11 +283,6 @@ func TestPropertyVerdicts(t *testing.T) {
 			require.Equal(t, int64(len(m.Rows())), sum, "%s", &log)
 		}
 		want, got := m.Rows(), deliveriesOf(t, s, replay)
-		for id := range want {
-			if m.Recalled(id) {
-				want[id], got[id] = m.Rules.Counted(want[id]), m.Rules.Counted(got[id])
-			}
-		}
 		require.Empty(t, cmp.Diff(want, got), "%s", &log)
 	})
 }

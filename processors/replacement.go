@@ -82,7 +82,14 @@ func (p *partition) replace(rec *input.Record) (counting.Verdict, error) {
 func (l *latestDelivery) onRepair(ctx goka.Context, msg any) {
 	old := ctx.Value().(*delivery)
 	values, replaced := l.settings.AttributesAfterRepair(old.row, msg.(*replacement.Repair).Values)
-	l.updateAttributes(ctx, old, values, replaced)
+	if values == old.row.Attributes && replaced == old.row.ReplacedAttributes {
+		return
+	}
+	l.next = *old // no count changes
+	l.next.row = new(*old.row)
+	l.next.row.Attributes, l.next.row.ReplacedAttributes = values, replaced
+	l.summarizeChange(ctx, old, &l.next, counting.Change{})
+	ctx.SetValue(&l.next)
 }
 
 // repair is [partition.replace] for a repair of attributes. The verdict and the expiry are those of a replacement

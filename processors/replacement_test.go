@@ -74,12 +74,12 @@ func TestAReplacementRetractsADroppedDeliveryWhileItAddsToTheNext(t *testing.T) 
 	require.Equal(t, stamp(1), gjson.Get(f.summaries()["a"][1], "opened_at").Str)
 }
 
-// A retraction of the first summary would also cancel the second, which nothing would send again.
+// The retraction of the first summary also cancels the others, so they are sent again.
 func TestAReplacementCancelsNoSummaryOfAnEarlierDeliveryThatRemains(t *testing.T) {
 	f := run(t, daySettings(), wire("a", "DELIVERED", 1), wire("a", "RETURNED", 3*day), wire("a", "DELIVERED", 6*day),
 		replacing([]float64{1}).arriving(6*day))
 
-	require.Equal(t, []string{"DELIVERED", "RETURNED", "DELIVERED"}, slices.Compact(f.outcomesOfA()), "the last summary may be repeated")
+	require.Equal(t, []string{"RETURNED 72-72", "DELIVERED 144-144"}, f.reportOfA())
 }
 
 func TestAReplacementThatDropsAnIDRetractsThreeDeliveries(t *testing.T) {

@@ -16,24 +16,26 @@ import (
 // does, and writes nothing. Audits and explanations use it. It is not safe for concurrent
 // use.
 type Replay struct {
-	p      *partition
-	pauses []model.EvictionPause // that have not ended yet
+	p *partition
 	*replayTables
 }
 
 // replayTables stand in for the committed tables.
 type replayTables struct {
-	endings map[string][]byte // about 110 bytes each
+	endings map[string][]byte
 	swept   int               // the number of endings after expired ones were last deleted
 	stored  map[string][]byte // the rows that have not changed since the last Switch, as a table would have them
 }
 
-// NewReplay returns a replay before the first record. pauses are those of the table's checkpoint row.
-func NewReplay(s *counting.Settings, pauses ...model.EvictionPause) *Replay {
-	r := &Replay{pauses: pauses, replayTables: &replayTables{endings: map[string][]byte{}}}
+// NewReplay returns a replay before the first record.
+func NewReplay(s *counting.Settings) *Replay {
+	r := &Replay{replayTables: &replayTables{endings: map[string][]byte{}}}
 	r.begin(s)
 	return r
 }
+
+// RememberAllUntil sets [counting.StreamTime.RemembersAllUntil] before the first record.
+func (r *Replay) RememberAllUntil(streamTime int64) { r.p.stream.RemembersAllUntil = streamTime }
 
 // begin replaces the partition by an empty one.
 func (r *Replay) begin(s *counting.Settings) {
@@ -63,30 +65,6 @@ func (r *Replay) Switch(s *counting.Settings) {
 	r.endEpoch()
 }
 
-// PauseChangesBy reports whether a pause of evictions begins or ends before the record at an offset.
-func (r *Replay) PauseChangesBy(offset int64) bool {
-	switch {
-	case len(r.pauses) == 0:
-		return false
-	case r.p.stream.Paused():
-		return r.pauses[0].Ended && r.pauses[0].To <= offset
-	}
-	return r.pauses[0].From <= offset
-}
-
-// FollowPauses begins and ends the pauses of evictions before the record at an offset.
-func (r *Replay) FollowPauses(offset int64) {
-	for r.PauseChangesBy(offset) {
-		if !r.p.stream.Paused() {
-			r.p.pauseEvictions(max(1, r.pauses[0].MaxClosed))
-			continue
-		}
-		r.pauses = r.pauses[1:]
-		_ = r.p.resumeEvictions() // fails only when it reads a row from a table
-		r.endEpoch()
-	}
-}
-
 // Apply processes the next record, which was decoded to d. misplaced means that its key
 // belongs to another partition.
 func (r *Replay) Apply(rec *input.Record, d *input.Decoded, misplaced bool) counting.Verdict {
@@ -106,7 +84,7 @@ func (r *Replay) endEpoch() {
 	r.p.committed()
 	if len(r.endings) > 2*r.swept {
 		maps.DeleteFunc(r.endings, func(_ string, value []byte) bool {
-			valid, _ := r.p.ended.codec.Load(value, 0, r.p.settings.Reach(r.p.stream)) // it has written them itself
+			valid, _ := r.p.endingCodec.Load(value, 0, r.p.settings.Reach(r.p.stream)) // it has written them itself
 			return !valid
 		})
 		r.swept = len(r.endings)

@@ -110,7 +110,8 @@ func TestAReplacementThatMovesADeliveryPastADeleteCancelsItsSummary(t *testing.T
 	require.Len(t, processorstest.Standing(r.stages[0].decodedSummaries()["d"], sc.settings.Lateness), 1)
 }
 
-// This property has no exemption, so it also has the events that an ending absorbs.
+// Each ending is reduced as soon as it is written, as release 0.12.0 does during a rolling upgrade. This property has no
+// exemption.
 func TestNoSummaryIsReplacedByOneThatHasLostValues(t *testing.T) {
 	t.Parallel()
 	reached := paths{}
@@ -354,6 +355,7 @@ func checkNoValueIsLost(t failer, sc scenario, reached paths) {
 	for _, st := range sc.steps {
 		f := r.publish(st)
 		f.drain()
+		f.reduceEndings()
 		for id, all := range f.summaries() {
 			for len(closedBefore[id]) < len(all) {
 				closedBefore[id] = append(closedBefore[id], reference.Report(id))
@@ -361,7 +363,7 @@ func checkNoValueIsLost(t failer, sc scenario, reached paths) {
 		}
 		reference.Add(f.partition, st.entry())
 	}
-	// An ending absorbs small moves of the closing without a summary. The limit applies to the move of each event.
+	// A reduced ending takes small moves of the closing without a summary. The limit applies to the move of each event.
 	hasMovedAway := func(before []referencemodel.Reported, was, is *codecs.Summary) bool {
 		closesNear := func(s *codecs.Summary) bool {
 			return slices.ContainsFunc(before, func(d referencemodel.Reported) bool {

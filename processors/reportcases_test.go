@@ -77,60 +77,7 @@ func TestADeliveryThatARowForgetsKeepsItsSummary(t *testing.T) {
 	require.Equal(t, []string{"FAILED"}, f.outcomesOfA())
 }
 
-// The second ending has replaced the first, so a repeat of the first delivery looks like one that was never published.
-func TestARepeatOfAForgottenDeliveryLeavesItsSummary(t *testing.T) {
-	first := []fakeRecord{wire("a", "CREATED", 0, "region", "north", courierMember, "Kim"), wire("a", "DELIVERED", hour)}
-	second := []fakeRecord{
-		wire("a", "CREATED", 100*hour, "region", "south"), wire("a", "DELIVERED", 101*hour), wire("b", "CREATED", 130*hour),
-	}
-	for status, want := range map[string][]string{
-		"RETURNING": {"DELIVERED 0-1 north Kim"},
-		"RETURNED":  {"DELIVERED 0-1 north Kim", "RETURNED 100-120 south Lee"},
-	} {
-		comesBack := wire("a", status, 120*hour, courierMember, "Lee")
-		absorbed := wire("a", "CANCELLED", -48*hour) // so the ending has an event before all others
-		for _, again := range permutations(first) {
-			late := append([]fakeRecord{absorbed, comesBack}, again...)
-			f := newFirstStage(t, reportSettings(), slices.Concat(first, second, arrivingAt(130*hour, late))...)
-			f.assign()
-			f.drain()
-
-			require.Equal(t, want, f.reportOfA())
-		}
-	}
-}
-
-func TestASummaryIsNotReplacedByOneThatHasLostItsValues(t *testing.T) {
-	evicted := []fakeRecord{
-		wire("a", "DELIVERED", 0, "order_id", "O-1", courierMember, "Kim"), wire("a", "DELIVERED", 2*hour),
-		wire("a", "DELIVERED", 27*hour), wire("b", "CREATED", 60*hour),
-	}
-	reopened := wire("a", "DELIVERING", hour)
-	for name, c := range map[string]struct {
-		late []fakeRecord
-		want string
-	}{
-		"the closing moves a little":  {[]fakeRecord{reopened}, "DELIVERED 0-0 O-1 Kim"},
-		"and a region follows":        {[]fakeRecord{reopened, wire("a", "CREATED", -hour, "region", "north")}, "DELIVERED 0-0 O-1 Kim"},
-		"the closing moves by a day":  {[]fakeRecord{wire("a", "DELIVERING", 3*hour)}, "DELIVERED 0-27"},
-		"the outcome changes":         {[]fakeRecord{reopened, wire("a", "DELIVERING", 20*hour), wire("a", "RETURNED", 28*hour)}, "RETURNED 0-28"},
-		"then a region is news again": {[]fakeRecord{wire("a", "DELIVERING", 3*hour), wire("a", "CREATED", 0, "region", "north")}, "DELIVERED 0-27 north"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			f := run(t, reportSettings(), evicted...)
-
-			for _, r := range arrivingAt(60*hour, c.late) {
-				f.produce(r)
-				f.drain()
-				f.crash()
-			}
-
-			require.Equal(t, []string{c.want}, f.reportOfA())
-		})
-	}
-}
-
-// Under earlier settings, each attempt was a delivery of its own, and the second ending has replaced the first.
+// Under earlier settings, each attempt was a delivery of its own.
 func TestAReplacementThatJoinsAttemptsCancelsTheirSummaries(t *testing.T) {
 	attempts := []fakeRecord{
 		wire("a", "CREATED", 0), wire("a", "FAILED", hour), wire("a", "DELIVERING", 48*hour), wire("a", "FAILED", 49*hour),
@@ -241,11 +188,6 @@ func TestATableFollowsAnAddedRuleOnlyOnceItHasIt(t *testing.T) {
 			[]fakeRecord{wire("a", "DELIVERED", 0, "region", "busan", courierMember, "Kim"), wire("a", "DELIVERING", hour, "region", "seoul", courierMember, "Lee")},
 			[]string{"DELIVERED 0-0 seoul Lee"},
 			[]string{"DELIVERED 0-0 busan Kim"},
-		},
-		counting.AttemptValues: {
-			append(evictedFailure(), wire("a", "DELIVERED", 241*hour)),
-			[]string{"DELIVERED 0-241 north"},
-			[]string{"DELIVERED 0-241 north O-1 Kim"},
 		},
 		counting.KeptSequences: {
 			[]fakeRecord{wire("a", "CANCELLED", 0).sequenced(3), wire("a", "CANCELLED", 8*hour).sequenced(4), wire("a", "DELIVERING", hour).sequenced(2)},

@@ -30,24 +30,6 @@ func TestANewDeliveryHasTheDimensionsThatAFinalStatusHadOutranked(t *testing.T) 
 	require.Equal(t, "O-2", f.deliveries()["a"].Dimensions[model.OrderID])
 }
 
-// The sequences put DELIVERED after CANCELLED and the ranks before it. So the repeated DELIVERED leaves
-// the outcome, but is the closing within whose allowed lateness CREATED starts no delivery.
-func TestAnEndingIsLookedUpWithinTheLatenessOfItsLastClosing(t *testing.T) {
-	f := run(t, inHours(2), wireAt("a", "CANCELLED", 0, "sequence", "1"), wireAt("a", "DELIVERED", 0, "sequence", "2"),
-		wireAt("a", "DELIVERED", 70, "sequence", "3"), wireAt("a", "CREATED", 80, "sequence", "4"))
-	require.Empty(t, f.statuses())
-	require.Empty(t, f.reasons())
-}
-
-func TestOnlyAChangeOfItsSummaryHoldsARow(t *testing.T) {
-	f := run(t, inHours(0), wireAt("a", "CREATED", 0), wireAt("a", "DELIVERED", 1), wireAt("a", "DELIVERED", 3), wireAt("b", "CREATED", 20),
-		wireAt("a", "DELIVERED", 2), wireAt("b", "CREATED", 28))
-	require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
-
-	f = run(t, inHours(0), wireAt("a", "DELIVERED", 3), wireAt("b", "CREATED", 20), wireAt("a", "CREATED", 0), wireAt("b", "CREATED", 28))
-	require.Equal(t, map[string]string{"a": "DELIVERED", "b": "CREATED"}, f.statuses())
-}
-
 // CREATED and ASSIGNED are scans after a final status, until the older closing makes them a new delivery.
 func TestAnEndingKeepsTheSequencesOfTheEventsAfterItsClosing(t *testing.T) {
 	s := inHours(1)

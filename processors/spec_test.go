@@ -243,19 +243,14 @@ func TestSpecExpiryComesBeforeTheEventThatCausesIt(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "DELIVERED", 1, "region", "seoul"), wire("a", "CREATED", 7))
 	f.check(map[string]string{"a": "CREATED"}, map[string]int64{"live CREATED": 1})
 	row := mustRow(t, f, "a")
-	require.Equal(t, sec(1), row.Watermark)
 	require.Len(t, row.Timeline, 1, "another life")
 	require.Empty(t, row.Dimensions[model.Region].Value)
 }
 
-func TestSpecAnOldClosingKeepsItsRowForHalfTheLateness(t *testing.T) {
+func TestSpecAnOldClosingIsEvictedAtOnce(t *testing.T) {
 	f := run(t, shortSettings(), wire("x", "CREATED", 0), wire("x", "CREATED", 10),
 		wire("a", "DELIVERED", 4), // closed and past its lateness already
-		wire("x", "CREATED", 12.5))
-	f.check(map[string]string{"a": "DELIVERED", "x": "CREATED"}, map[string]int64{"closed DELIVERED": 1, "live CREATED": 1})
-
-	f.produce(wire("x", "CREATED", 12.6), wire("b", "CREATED", 3)) // so b, of order time 3, is late now
-	f.drain()
+		wire("b", "CREATED", 3))   // so b, of order time 3, is late now
 	f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
 	require.Equal(t, sec(4), f.checkpointRow().Watermark)
 	require.Equal(t, []model.Reason{model.TooLate}, f.reasons())

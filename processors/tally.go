@@ -18,7 +18,6 @@ type tally struct {
 	scopes   *scopeTable
 	all      intern.ID     // of model.AllScope
 	changed  []*scopeTally // since the last flush
-	held     int64         // rows; see counting.MaxHeldRows
 
 	dimensions []model.Dimension // see finestFirst
 	sets       *intern.Table[setUse]
@@ -49,9 +48,6 @@ func newTally(s *counting.Settings, stream *counting.StreamTime) *tally {
 func (t *tally) add(d *delivery, n int32) {
 	if d.Removed {
 		return
-	}
-	if d.held {
-		t.held += int64(n)
 	}
 	scopes := t.scopesOf(append(make([]intern.ID, 0, 1+model.NumDimensions), t.all), d.scopes)
 	for _, id := range scopes {

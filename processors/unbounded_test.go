@@ -48,7 +48,7 @@ func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 		"terminal status repeated after the eviction", "scan after an evicted final status", "ending gets a row again",
 		"ID reused after an evicted final status", "ID reused before the eviction",
 		"event of an earlier delivery while the ID has a row", "event of an earlier delivery while the ID has an ending",
-		"delayed event joins two deliveries", "abandoned delivery comes back", "changed row is held",
+		"delayed event joins two deliveries", "abandoned delivery comes back",
 		"commit with a deferred tombstone", "recovery with a deferred tombstone", "record during a commit",
 		string(crash), string(unknownCommit), string(rebalance), string(crashCounting), "expired ending deleted",
 	)
@@ -107,13 +107,8 @@ func TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel(t *testing.T) {
 	reached.requireEach(t, 100, "whole summary of added history")
 }
 
-// checkAddedHistory requires the whole summary for each delivery that had not ended before the history. An
-// ending has neither all attributes nor the whole timeline, so the others get only their outcomes.
+// checkAddedHistory requires the whole summary for each closed delivery.
 func checkAddedHistory(t failer, sc scenario, reached paths) {
-	before := sc
-	before.steps = slices.DeleteFunc(slices.Clone(sc.steps), func(st step) bool { return st.reread })
-	earlier := newRehearsal(t, before, paths{})
-	earlier.play()
 	r := newRehearsal(t, sc, reached)
 	r.play()
 	r.checkLastSummaries()
@@ -124,7 +119,7 @@ func checkAddedHistory(t failer, sc scenario, reached paths) {
 	}
 	mayLackOrderID := processorstest.ExemptRowValues(r.reference.Rules, events) // the scenario covers only the dimensions
 	for id, d := range r.reference.Deliveries() {
-		if !d.Closed || earlier.ended[id] || staysAreExempt(&r.reference.Rules, r.reference.Events(id)) {
+		if !d.Closed || staysAreExempt(&r.reference.Rules, r.reference.Events(id)) {
 			continue
 		}
 		var got codecs.Summary
@@ -446,14 +441,14 @@ func (r *rehearsal) observe(st step) {
 	is, _ := r.reference.Delivery(id)
 	hasRow, ended := f.table[id] != nil, hadEnding && !hadRow
 	same := is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(r.reference.Rules.Lateness)
-	if ended && same {
-		require.False(r.t, hasRow, "an event that leaves the outcome of %s gives it a row", id)
+	fresh := len(r.reference.Events(id)) > len(known)
+	if ended && slices.Contains(known, *e) {
+		require.False(r.t, hasRow, "a duplicate gives %s a row", id)
 		for _, record := range f.emitted[emitted:] {
-			require.False(r.t, record.Topic == f.cfg.Topics.Summaries && record.Key == id, "an event that leaves the outcome emits %s", record.Value)
+			require.False(r.t, record.Topic == f.cfg.Topics.Summaries && record.Key == id, "a duplicate emits %s", record.Value)
 		}
 	}
 
-	fresh := len(r.reference.Events(id)) > len(known)
 	startsBefore, starts := r.reference.Rules.Starts(known), r.reference.Rules.Starts(r.reference.Events(id))
 	reused := len(starts) > len(startsBefore) && starts[len(starts)-1].Hash == e.Hash
 	earlier := fresh && len(starts) > 0 && e.OccurredAt < starts[len(starts)-1].OccurredAt
@@ -475,7 +470,6 @@ func (r *rehearsal) observe(st step) {
 		"ended delivery is live again":     ended && !is.Closed && !reused,
 		"ID reused before the eviction":    reused && hadRow,
 		"abandoned delivery comes back":    was.Status == l.Abandoned() && is.Status != was.Status,
-		"changed row is held":              hasRow && is.Closed && is.OccurredAt+int64(r.reference.Rules.Lateness) < f.checkpointRow().StreamTime && is.Status != l.Abandoned(),
 
 		"older event changes the dimensions of an ending":         ended && same && is.Dimensions[model.Region] != was.Dimensions[model.Region],
 		"terminal status repeated after the eviction":             fresh && ended && same && e.Status == is.Status && e.OccurredAt > was.OccurredAt,
@@ -504,35 +498,10 @@ func (r *rehearsal) checkLastSummaries() {
 				require.NoError(r.t, json.Unmarshal([]byte(all[len(all)-1]), &last))
 				got = referencemodel.Summary{Outcome: last.Outcome, ClosedAt: last.ClosedAt.UnixNano()}
 			}
-			want, closed := r.reference.LastSummary(id)
-			if closed && r.ended[id] && got != want && slices.Contains(r.nearbyClosings(f, id), got) {
-				got.ClosedAt = want.ClosedAt
-			}
+			want, _ := r.reference.LastSummary(id)
 			require.True(r.t, r.reference.AllowsLastSummary(id, got), "last summary of %s: got %v of %v, want %v", id, got, summaries[id], want)
 		}
 	}
-}
-
-// nearbyClosings returns the closings that an ID has had since the last event that has changed its outcome, or has moved its
-// closing by more than the allowed lateness. After the eviction, the summary of any of those may stand.
-func (r *rehearsal) nearbyClosings(f *firstStage, id string) (all []referencemodel.Summary) {
-	reference := referencemodel.NewUnbounded(r.reference.Rules)
-	for _, st := range r.steps[f.partition] {
-		if st.event.DeliveryID != id {
-			continue
-		}
-		reference.Add(0, st.entry())
-		var is referencemodel.Summary // of the last closed delivery, which a live one may follow
-		if closed := reference.Report(id); len(closed) > 0 {
-			last := closed[len(closed)-1]
-			is = referencemodel.Summary{Outcome: reference.Rules.Lifecycle.Name(last.Status), ClosedAt: last.ClosedAt}
-		}
-		if n := len(all); n > 0 && (is.Outcome != all[n-1].Outcome || time.Duration(is.ClosedAt-all[n-1].ClosedAt).Abs() > reference.Rules.Lateness) {
-			all = nil
-		}
-		all = append(all, is)
-	}
-	return all
 }
 
 // checkExpiry lets every ending of f expire, and requires that they are deleted.

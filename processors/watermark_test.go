@@ -56,7 +56,11 @@ func TestWatermarkOutlivesALatenessRaisedBetweenRestarts(t *testing.T) {
 			wire("b", "CREATED", 1.5*hour), wire("x", "ASSIGNED", 1.2*hour)) // legitimate, though older than the old lateness
 		f.drain()
 		require.Equal(t, late(2), f.reasons())
-		f.check(map[string]string{"b": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2})
+		want, counts := map[string]string{"b": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2}
+		if s.RememberEndings > 0 { // ASSIGNED has changed the ending, and the row now stays for the longer period
+			want["a"], counts["closed DELIVERED"] = "DELIVERED", 1
+		}
+		f.check(want, counts)
 	})
 }
 

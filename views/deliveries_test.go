@@ -57,9 +57,8 @@ func rowIn(t *testing.T, id, name string, at int64) tablestore.Change {
 	t.Helper()
 	s := status(t, name)
 	return tablestore.Change{Key: id, Value: stored.AppendRow(model.BuiltinLifecycle(), nil, &model.Row{
-		Latest:    model.OrderKey{OccurredAt: at, Status: s},
-		Timeline:  []model.StatusTimes{{Status: s, First: at, Last: at}},
-		Watermark: model.None,
+		Latest:   model.OrderKey{OccurredAt: at, Status: s},
+		Timeline: []model.StatusTimes{{Status: s, First: at, Last: at}},
 	})}
 }
 

@@ -38,9 +38,8 @@ var builtin = model.BuiltinLifecycle()
 
 func (m modelled) change() tablestore.Change {
 	row := model.Row{
-		Latest:    model.OrderKey{OccurredAt: m.since, Status: m.status},
-		Timeline:  []model.StatusTimes{{Status: m.status, First: m.since, Last: m.since}},
-		Watermark: model.None,
+		Latest:   model.OrderKey{OccurredAt: m.since, Status: m.status},
+		Timeline: []model.StatusTimes{{Status: m.status, First: m.since, Last: m.since}},
 	}
 	row.Dimensions[model.Region].Value, row.Dimensions[model.Service].Value = m.region, m.service
 	row.Dimensions[model.OrderID].Value = m.order

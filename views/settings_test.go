@@ -36,9 +36,8 @@ func TestTheIndexHasADeliveryClosedAtTheStartOfItsTerminalStatus(t *testing.T) {
 	table.recovered.Store(true)
 	delivered := status(t, "DELIVERED")
 	table.rows[0]["D"] = stored.AppendRow(model.BuiltinLifecycle(), nil, &model.Row{
-		Latest:    model.OrderKey{OccurredAt: epoch, Status: delivered},
-		Timeline:  []model.StatusTimes{{Status: delivered, First: epoch - 2*hour, Last: epoch}},
-		Watermark: model.None,
+		Latest:   model.OrderKey{OccurredAt: epoch, Status: delivered},
+		Timeline: []model.StatusTimes{{Status: delivered, First: epoch - 2*hour, Last: epoch}},
 	})
 	deliveries := newDeliveries(table)
 	table.write(0, checkpointRow(topicA, 2, epoch))

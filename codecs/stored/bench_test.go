@@ -14,7 +14,6 @@ func benchmarkRow(_ *model.Lifecycle) *model.Row {
 			EventID: "0b6e5f0a-53a1-4c1e-8f0a-2f6f0f1b7c11", Hash: 0xfedcba9876543210,
 		},
 		Dimensions: [model.NumDimensions]model.RowDimension{{Value: "O-77"}, {Value: "S-9"}, {Value: "seoul"}, {Value: "courier-a"}},
-		Watermark:  1_795_000_000_000_000_001,
 	}
 	for s := model.Status(1); s <= 4; s++ {
 		at := 1_796_000_000_000_000_000 + int64(s)

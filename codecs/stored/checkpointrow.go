@@ -32,17 +32,9 @@ func checkpointRowFields(p *model.CheckpointRow, c *wire.Coder) {
 	c.Int(22, &p.Excess)
 	c.Int(23, &p.Processed)
 	c.Int(24, &p.Forwarded)
-	wire.Repeated(c, 25, &p.Pauses, model.EvictionPause{}, evictionPauseFields)
 	wire.Optional(c, 26, &p.KeyForms, keyFormsFields)
 	wire.Repeated(c, 27, &p.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
-}
-
-func evictionPauseFields(p *model.EvictionPause, c *wire.Coder) {
-	c.Int(1, &p.From)
-	c.Int(2, &p.To)
-	c.Bool(3, &p.Ended)
-	c.Int(4, &p.MaxClosed)
-	c.Int(5, &p.EvictedBefore)
+	c.Int(28, &p.RemembersAllUntil)
 }
 
 func keyFormsFields(f *model.KeyForms, c *wire.Coder) {
@@ -69,6 +61,7 @@ func endingsFields(e *model.Endings, c *wire.Coder) {
 	c.Int(6, &e.LogStart)
 	c.Int(7, &e.Swept)
 	c.Int(8, &e.From)
+	c.Int(9, &e.CompleteFrom)
 }
 
 func settingFields(s *model.Setting, c *wire.Coder) {

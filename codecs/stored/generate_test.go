@@ -51,8 +51,9 @@ func anyRawStatus(l *model.Lifecycle, s model.Status) *rapid.Generator[string] {
 func anyRow(l *model.Lifecycle) *rapid.Generator[*model.Row] {
 	return rapid.Custom(func(t *rapid.T) *model.Row {
 		r := &model.Row{
-			Latest:    anyOrderKey(l).Draw(t, "winner"),
-			Watermark: anyNoneTime.Draw(t, "horizon"),
+			Latest:         anyOrderKey(l).Draw(t, "winner"),
+			SkippedEnding:  rapid.Bool().Draw(t, "skipped ending"),
+			ForgottenUntil: rapid.Int64().Draw(t, "forgotten until"),
 		}
 		r.RawStatus = anyRawStatus(l, r.Latest.Status).Draw(t, "raw")
 		for a := range r.Dimensions {

@@ -69,12 +69,12 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 				{Status: status("ASSIGNED"), First: 1_796_000_100_000_000_000, Last: 1_796_000_200_000_000_000},
 				{Status: status("PICKED_UP"), First: 1_796_000_400_123_456_000, Last: 1_796_000_400_123_456_000},
 			},
-			Watermark: 1_795_000_000_000_000_001,
+			SkippedEnding: true,
 		},
 		"row-with-repeats": {
-			Latest:    model.OrderKey{OccurredAt: 900, Status: status("ASSIGNED")},
-			Timeline:  []model.StatusTimes{{Status: status("CREATED"), First: 200, Last: 200}, {Status: status("ASSIGNED"), First: 100, Last: 900}},
-			Watermark: model.None, Repeats: []int64{300, 700},
+			Latest:   model.OrderKey{OccurredAt: 900, Status: status("ASSIGNED")},
+			Timeline: []model.StatusTimes{{Status: status("CREATED"), First: 200, Last: 200}, {Status: status("ASSIGNED"), First: 100, Last: 900}},
+			Repeats:  []int64{300, 700},
 		},
 		"row-late-attribute": {
 			Latest:    model.OrderKey{OccurredAt: 1_796_000_000_000_000_002, Status: model.Unknown, Sequence: -1},
@@ -88,7 +88,6 @@ func TestGoldenBytesOfVersion1StillDecode(t *testing.T) {
 				{Status: model.Unknown, First: -5, Last: 1_796_000_000_000_000_002},
 				{Status: status("DELIVERED"), First: 1_796_000_000_000_000_001, Last: 1_796_000_000_000_000_001},
 			},
-			Watermark: model.None,
 		},
 	}
 	for name, want := range rows {

@@ -29,7 +29,6 @@ const (
 	rowCorrections   protowire.Number = 12
 	rowHistory       protowire.Number = 13
 	rowSince         protowire.Number = 14
-	rowChanged       protowire.Number = 15
 	rowSchedule      protowire.Number = 16
 	rowThinnedUntil  protowire.Number = 17
 	rowPartialUntil  protowire.Number = 18
@@ -37,6 +36,7 @@ const (
 	rowAttributes    protowire.Number = 20
 	rowWithheld      protowire.Number = 21
 	rowReplaced      protowire.Number = 22
+	rowForgotten     protowire.Number = 23
 
 	dimensionKey    protowire.Number = 1
 	dimensionPlaces protowire.Number = 2
@@ -63,7 +63,9 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	if len(r.Timeline) > 0 {
 		b = appendTimeline(l, b, r.Timeline, r.Latest.OccurredAt)
 	}
-	b = wire.AppendOptionalTime(b, rowWatermark, r.Watermark)
+	if r.SkippedEnding { // only its presence matters
+		b = wire.AppendOptionalTime(b, rowWatermark, r.Latest.OccurredAt)
+	}
 	if r.Summarized != (model.Closing{}) {
 		b = wire.BeginMessage(b, rowSummarized)
 		start := len(b)
@@ -82,7 +84,6 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendText(b, rowCorrections, string(r.Corrections))
 	b = wire.AppendText(b, rowHistory, r.History)
 	b = wire.AppendInt(b, rowSince, r.Since)
-	b = wire.AppendInt(b, rowChanged, r.Changed)
 	if len(r.Schedule) > 0 {
 		b = wire.BeginMessage(b, rowSchedule)
 		start := len(b)
@@ -93,7 +94,8 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendInt(b, rowUnmarkedAt, r.UnmarkedAt)
 	b = wire.AppendText(b, rowAttributes, string(r.Attributes))
 	b = wire.AppendBool(b, rowWithheld, r.Withheld)
-	return wire.AppendText(b, rowReplaced, string(r.ReplacedAttributes))
+	b = wire.AppendText(b, rowReplaced, string(r.ReplacedAttributes))
+	return wire.AppendInt(b, rowForgotten, r.ForgottenUntil)
 }
 
 func appendDimensions(l *model.Lifecycle, b []byte, all *[model.NumDimensions]model.RowDimension) []byte {
@@ -223,7 +225,6 @@ type rowReader struct {
 
 // read decodes into a row that is empty except for the capacity of its timeline.
 func (r *rowReader) read(row *model.Row) error {
-	row.Watermark = model.None
 	var (
 		version               uint64
 		latestName            string
@@ -260,8 +261,8 @@ func (r *rowReader) read(row *model.Row) error {
 			row.History = r.string()
 		case rowSince:
 			row.Since = r.Int()
-		case rowChanged:
-			row.Changed = r.Int()
+		case rowForgotten:
+			row.ForgottenUntil = r.Int()
 		case rowSchedule:
 			schedule = r.Bytes()
 		case rowThinnedUntil:
@@ -277,7 +278,7 @@ func (r *rowReader) read(row *model.Row) error {
 		case rowWithheld:
 			row.Withheld = r.Bool()
 		case rowWatermark:
-			row.Watermark = r.Time()
+			row.SkippedEnding = r.Time() != model.None
 		case rowSummarized:
 			r.closing(&row.Summarized)
 		default:

@@ -119,7 +119,10 @@ func scheduleBytes(l *model.Lifecycle, s model.Schedule, base int64) (b []byte) 
 func rowObject(l *model.Lifecycle, r *model.Row) object {
 	o := object{"version": uint32(1), "winner": orderKeyObject(l, r.Latest)}
 	put(o, "raw_status", r.RawStatus)
-	putTime(o, "horizon", r.Watermark)
+	if r.SkippedEnding {
+		putTime(o, "horizon", r.Latest.OccurredAt)
+	}
+	put(o, "forgotten_until", r.ForgottenUntil)
 	if r.Summarized != (model.Closing{}) {
 		closing := object{"status": l.Name(r.Summarized.Status)}
 		put(closing, "closed_at", r.Summarized.ClosedAt)

@@ -197,8 +197,7 @@ func TestRowUnderAnotherLifecycle(t *testing.T) {
 	old, err := model.NewLifecycle([]model.StatusInfo{{Name: "A"}, {Name: "B"}, {Name: "C"}, {Name: "D", Terminal: true}})
 	require.NoError(t, err)
 	row := &model.Row{
-		Latest:    model.OrderKey{OccurredAt: 9, Status: 2, EventID: "e"}, // B
-		Watermark: model.None,
+		Latest: model.OrderKey{OccurredAt: 9, Status: 2, EventID: "e"}, // B
 		Timeline: []model.StatusTimes{
 			{Status: model.Unknown, First: 5, Last: 6}, {Status: 1, First: 1, Last: 2}, {Status: 2, First: 3, Last: 9}, {Status: 3, First: 4, Last: 4}, {Status: 4, First: 7, Last: 8},
 		},

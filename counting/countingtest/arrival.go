@@ -10,11 +10,11 @@ import (
 )
 
 // ByArrival ignores what a row may have or lack, depending on the order of arrival:
-// the time of its last change, and what its history does not keep of an event. Equal times whose sequences
+// what its history does not keep of an event. Equal times whose sequences
 // contradict the ranks give it a history only if both arrive before a later event.
 func ByArrival() cmp.Options {
 	return cmp.Options{
-		cmpopts.IgnoreFields(model.Row{}, "Changed", "History"),
+		cmpopts.IgnoreFields(model.Row{}, "History"),
 		cmp.FilterValues(func(a, b model.Row) bool { return (a.History == "") != (b.History == "") }, cmp.Transformer("withoutHistory", func(r model.Row) model.Row {
 			r.Since, r.History = r.StatusSince(), ""
 			r.Repeats = nil // a row with a history has those times there

@@ -47,15 +47,6 @@ func (r *Rules) arrival(events []model.Event) (a model.Arrival) {
 			a.At, a.Guessed = at, guessed
 		}
 	}
-	newest := r.latest(events)
-	isRepeated := slices.ContainsFunc(events, func(e model.Event) bool { return e.Status == newest.Status && e.OccurredAt != newest.OccurredAt })
-	mayArriveEarlier := func(e model.Event) bool {
-		splitsStay := e.Status == model.Unknown && isRepeated // UNKNOWN interrupts the stays of an outcome, but not their run
-		return e.Status != newest.Status && (splitsStay || l.Successful(e.Status) || l.Return(e.Status))
-	}
-	if l.Terminal(newest.Status) && !slices.ContainsFunc(events, mayArriveEarlier) { // the run is the last stay
-		a.At = r.statedClosing(events, newest.Status, r.since(newest, events))
-	}
 	return a
 }
 

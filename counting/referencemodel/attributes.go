@@ -8,6 +8,12 @@ import (
 	"deliverystat/model/attr"
 )
 
+// Attributes returns the attributes of an ID's current delivery.
+func (u *Unbounded) Attributes(id string) model.Attributes {
+	start := u.Rules.start(u.Events(id))
+	return u.Rules.attributes(u.Rules.from(start, u.Events(id)), u.Rules.from(start, u.ids[id].all))
+}
+
 // attributes returns the attributes of one delivery. Each comes from the latest event by event time that has it and is not
 // overruled, or else from the first overruled one. counted are those of all events that do not yield.
 func (r *Rules) attributes(counted, all []model.Event) model.Attributes {

@@ -17,14 +17,21 @@ const firstStatus model.Status = 1
 // events must have the same delivery ID.
 func (r *Rules) Starts(events []model.Event) []model.Event {
 	sorted := r.byOrderTime(events)
-	keys := keysOf(sorted)
 	var starts []model.Event
+	for _, i := range r.startsAmong(keysOf(sorted)) {
+		starts = append(starts, sorted[i])
+	}
+	return starts
+}
+
+// startsAmong returns the indexes of those among some sorted keys that start another delivery.
+func (r *Rules) startsAmong(keys []key) (starts []int) {
 	var closing *key
 	first := 0
 	for i := range keys {
 		e := &keys[i]
 		if closing != nil && r.startsDelivery(closing.status, closing.at, e.status, e.at) && !r.isNextAttempt(closing, keys[i:]) {
-			starts, first, closing = append(starts, sorted[i]), i, nil
+			starts, first, closing = append(starts, i), i, nil
 		}
 		if r.overruled(keys[first:], e) {
 			continue

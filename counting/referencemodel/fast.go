@@ -32,11 +32,11 @@ type Fast struct {
 // fastRow is the state of one delivery ID.
 type fastRow struct {
 	sortedEvents
-	changed  int64        // stream time of the last change
-	wakes    int64        // the check that is scheduled; model.None
-	counted  model.Status // the status it is counted in
-	closedAt int64        // as it is counted; model.None if live
-	scopes   []string     // the scopes it is counted in; nil: not counted
+	forgotten int64        // as in retained
+	wakes     int64        // the check that is scheduled; model.None
+	counted   model.Status // the status it is counted in
+	closedAt  int64        // as it is counted; model.None if live
+	scopes    []string     // the scopes it is counted in; nil: not counted
 }
 
 // NewFast returns the model before the first record.
@@ -73,50 +73,43 @@ func (m *Fast) read(e Entry) Verdict {
 
 func (m *Fast) merge(e *model.Event, acceptLate bool) Verdict {
 	id := e.DeliveryID
-	r, ended := m.rows[id], false
-	if r == nil {
-		if ending := m.endings[id]; ending != nil && ending.lastOrderTime(&m.Rules) > m.Reach {
-			r, ended = ending, true
-		}
+	r := m.rows[id]
+	if ending := m.endings[id]; r == nil && ending != nil && ending.lastOrderTime(&m.Rules) > m.Reach {
+		r = m.recall(ending)
 	}
-	if at := m.Rules.orderTime(e); !acceptLate && r == nil && at <= m.Reach {
-		return Verdict{DeadLetter, model.TooLate}
-	}
-	if r == nil {
-		r = &fastRow{wakes: model.None}
-	}
-	event := fastEvent{keyOf(e), m.valuesOf(e), checksumsOf(e)}
-	// Only an old event can change a row that is not kept long enough anyway.
-	var before outline
-	old := r.scopes != nil && e.OccurredAt+int64(m.Rules.Lateness/2) < m.StreamTime
-	if old {
-		before = r.outline(&m.Rules)
-	}
-	added := r.add(&m.Rules, event)
-	absorbed := ended && r.latest().status == r.counted && m.closes(r) <= r.closedAt && r.closedAt <= m.closes(r)+int64(m.Rules.Lateness)
-	result := Stale
+	at := m.Rules.orderTime(e)
 	switch {
-	case r.latest().key != event.key:
-	case !added, absorbed:
+	case r == nil && !acceptLate && at <= m.Reach:
+		return Verdict{DeadLetter, model.TooLate}
+	case r == nil:
+		r = &fastRow{wakes: model.None, forgotten: model.None}
+	case at <= r.forgotten:
+		return Verdict{Result: Stale}
+	}
+	event := fastEvent{keyOf(e), m.valuesOf(e)}
+	added := r.add(&m.Rules, event)
+	result := Applied
+	if r.latest().key != event.key {
+		result = Stale
+	} else if !added {
 		result = Duplicate
-	default:
-		result = Applied
 	}
-	if absorbed {
-		r.closedAt = m.closes(r)
-	}
-	if absorbed || !added {
-		return Verdict{Result: result}
-	}
-	if r.scopes == nil {
+	if added {
 		m.rows[id] = r
 		delete(m.endings, id)
+		m.place(id, r)
 	}
-	if !old || result == Applied || !before.equal(r.outline(&m.Rules)) {
-		r.changed = m.StreamTime
-	}
-	m.place(id, r)
 	return Verdict{Result: result}
+}
+
+// recall returns a row with what is remembered of an evicted one.
+func (m *Fast) recall(ending *fastRow) *fastRow {
+	n, until := m.Rules.forget(keysOfFast(ending.events), m.Reach)
+	r := &fastRow{wakes: model.None, forgotten: max(until, ending.forgotten)}
+	for _, e := range ending.events[n:] {
+		r.add(&m.Rules, e)
+	}
+	return r
 }
 
 // valuesOf returns the values of the dimensions in e, or nil if there are no dimensions. Events with
@@ -159,7 +152,7 @@ func (m *Fast) place(id string, r *fastRow) {
 	} else if !terminal {
 		status = m.Rules.Lifecycle.Abandoned()
 	}
-	switch evictAt := m.Rules.evictAfter(max(closes, r.lastOfDelivery), r.changed, status); {
+	switch evictAt := m.Rules.evictAfter(max(closes, r.lastOfDelivery), status); {
 	case evictAt >= m.StreamTime:
 		m.wake(id, r, evictAt)
 	case m.LastRecord < m.FirstRecord+int64(m.Rules.Lateness):

@@ -1,7 +1,6 @@
 package referencemodel
 
 import (
-	"cmp"
 	"slices"
 
 	"deliverystat/model"
@@ -26,11 +25,10 @@ type Model struct {
 
 // retained holds the events of one delivery ID.
 type retained struct {
-	changed   int64         // the stream time at which the row last changed
-	events    []model.Event // in order of arrival
-	recalled  bool          // it had an ending, and got a row again
-	abandoned abandonment   // zero unless it was abandoned when the rules changed
-	keptUntil int64         // the stream time up to which it cannot be due; model.None after an event or new rules
+	events    []model.Event
+	forgotten int64       // the order time up to which events have no effect
+	abandoned abandonment // zero unless it was abandoned when the rules changed
+	keptUntil int64       // the stream time up to which it cannot be due; model.None after an event or new rules
 }
 
 // New returns the model before the first record.
@@ -82,37 +80,29 @@ func (m *Model) ending(id string) *retained {
 
 func (m *Model) merge(e *model.Event) Result {
 	id := e.DeliveryID
-	l, ended := m.deliveries[id], false
-	if l == nil {
-		l = m.ending(id)
-		ended = l != nil
+	l := &retained{forgotten: model.None}
+	if row := m.deliveries[id]; row != nil {
+		*l = *row
+	} else if ending := m.ending(id); ending != nil {
+		*l = *ending
+		sorted := m.Rules.byOrderTime(ending.events)
+		n, until := m.Rules.forget(keysOf(sorted), m.Reach)
+		l.events, l.forgotten = sorted[n:], max(until, ending.forgotten)
 	}
-	if l == nil {
-		m.deliveries[id] = &retained{changed: m.StreamTime, events: []model.Event{*e}, keptUntil: model.None}
-		delete(m.endings, id)
-		return Applied
+	if m.Rules.orderTime(e) <= l.forgotten {
+		return Stale
 	}
-	was, newest := m.state(l), m.isNewest(e, l)
-	l.events, l.keptUntil = append(l.events, *e), model.None
-	is, result := m.state(l), Stale
-	// After a switch of the rules, the status of an ending may no longer be terminal. Any event then gives it a row again.
-	terminal := was.Closed && was.Status != m.Rules.Lifecycle.Abandoned()
-	absorbed := ended && terminal && is.Status == was.Status && is.ClosedAt <= was.ClosedAt && was.ClosedAt <= is.ClosedAt+int64(m.Rules.Lateness)
-	switch {
-	case !m.isNewest(e, l):
-	case newest, absorbed:
+	result := Applied
+	if slices.ContainsFunc(l.events, func(known model.Event) bool { return m.Rules.compare(&known, e) == 0 }) {
 		result = Duplicate
-	default:
-		result = Applied
+	} else {
+		l.events, l.keptUntil = append(slices.Clip(l.events), *e), model.None
+		m.deliveries[id] = l
+		delete(m.endings, id)
 	}
-	if absorbed {
-		return result
+	if !m.isNewest(e, l) {
+		return Stale
 	}
-	if ended || result == Applied || is.Since != was.Since || is.Dimensions != was.Dimensions || !slices.Equal(is.Timeline, was.Timeline) {
-		l.changed = m.StreamTime
-	}
-	m.deliveries[id], l.recalled = l, l.recalled || ended
-	delete(m.endings, id)
 	return result
 }
 
@@ -136,7 +126,7 @@ func (m *Model) evict() {
 			continue
 		}
 		abandoned := d.Status == m.Rules.Lifecycle.Abandoned()
-		if l.keptUntil = m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), l.changed, d.Status); l.keptUntil >= m.StreamTime {
+		if l.keptUntil = m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), d.Status); l.keptUntil >= m.StreamTime {
 			continue
 		}
 		m.Watermark = max(m.Watermark, m.Rules.lastOrderTime(l.events))
@@ -155,23 +145,6 @@ func (m *Model) Rows() map[string]model.Delivery {
 		rows[id] = m.state(l)
 	}
 	return rows
-}
-
-// Recalled reports whether an ID has got a row again after an ending. The model keeps all events, but an ending
-// has only the dimensions and some event times. So the processors know less of the timeline and the other
-// dimensions of such a row, and a repeated event can make them keep it longer.
-func (m *Model) Recalled(id string) bool {
-	l := cmp.Or(m.deliveries[id], m.endings[id])
-	return l != nil && l.recalled
-}
-
-// Counted returns d without what an ending may have lost, so that a recalled row can be compared.
-func (r *Rules) Counted(d model.Delivery) model.Delivery {
-	counted := model.Delivery{ID: d.ID, Status: d.Status, OccurredAt: d.OccurredAt, Closed: d.Closed, ClosedAt: d.ClosedAt, ScheduleTimes: d.ScheduleTimes}
-	for _, a := range r.Dimensions {
-		counted.Dimensions[a] = d.Dimensions[a]
-	}
-	return counted
 }
 
 // Modelled returns d without the members that only [Unbounded.Stays], [Unbounded.Arrival] and [Unbounded.Judge] model.

@@ -65,8 +65,8 @@ func (r *Rules) skewed(at int64, s model.Status) int64 {
 }
 
 // evictAfter returns the stream time after which a closed row is evicted. last is its latest event time
-// or its abandonment, and changed is the stream time of its last change.
-func (r *Rules) evictAfter(last, changed int64, outcome model.Status) int64 {
+// or its abandonment.
+func (r *Rules) evictAfter(last int64, outcome model.Status) int64 {
 	if outcome == r.Lifecycle.Abandoned() {
 		return last + int64(max(r.Lateness, r.RememberEndings))
 	}
@@ -78,7 +78,7 @@ func (r *Rules) evictAfter(last, changed int64, outcome model.Status) int64 {
 		}
 		kept = max(kept, waits)
 	}
-	return max(last+int64(kept), changed+int64(r.Lateness/2))
+	return last + int64(kept)
 }
 
 // reach returns the order time up to which events of unknown deliveries are late.

@@ -13,20 +13,7 @@ type dimensionValues = [model.NumDimensions]string
 // fastEvent is what [Fast] keeps of an event.
 type fastEvent struct {
 	key
-	values    *dimensionValues // nil without dimensions
-	checksums checksums
-}
-
-// checksums stand for the values of all dimensions, of which only changes matter; 0 is no value.
-type checksums [model.NumDimensions]uint32
-
-func checksumsOf(e *model.Event) (sums checksums) {
-	for a, value := range e.Dimensions {
-		for i := range len(value) {
-			sums[a] = (sums[a]^uint32(value[i]))*16777619 | 1<<31 // as FNV-1a
-		}
-	}
-	return sums
+	values *dimensionValues // nil without dimensions
 }
 
 const noEvent = -1
@@ -141,8 +128,8 @@ func (s *sortedEvents) include(r *Rules, i int32) {
 		}
 		return !overruled && newer(carrier)
 	}
-	for a, sum := range e.checksums {
-		if sum != 0 && replaces(s.carried[a]) {
+	for _, a := range r.Dimensions {
+		if e.values[a] != "" && replaces(s.carried[a]) {
 			s.carried[a] = i
 		}
 	}
@@ -152,28 +139,4 @@ func (s *sortedEvents) include(r *Rules, i int32) {
 // since returns the start of the stay in the latest event's status.
 func (s *sortedEvents) since(r *Rules) int64 {
 	return r.stayStart(&s.latest().key, keysOfFast(s.events[s.first:]))
-}
-
-// outline is what a summary says of the current delivery, apart from its latest event.
-type outline struct {
-	since      int64
-	dimensions checksums
-	timeline   []model.StatusTimes
-}
-
-func (s *sortedEvents) outline(r *Rules) outline {
-	o := outline{since: s.since(r)}
-	for a, i := range s.carried {
-		if i != noEvent {
-			o.dimensions[a] = s.events[i].checksums[a]
-		}
-	}
-	for _, e := range s.events[s.first:] {
-		o.timeline = withTime(o.timeline, e.status, e.at)
-	}
-	return o
-}
-
-func (o outline) equal(other outline) bool {
-	return o.since == other.since && o.dimensions == other.dimensions && slices.Equal(o.timeline, other.timeline)
 }

@@ -147,12 +147,6 @@ func (s *suite) checkEnd(t testing.TB) {
 			got, found := s.Delivery(t, replica, id)
 			got = referencemodel.Modelled(got)
 			want, exists := rows[id]
-			if m := models[processorstest.Partition([]byte(id), int32(len(models)))]; m.Recalled(id) {
-				if !exists || want.Closed && want.ClosedAt < s.rules.ClosedSince(m.StreamTime) {
-					continue // a repeated event may have held it
-				}
-				want, got = s.rules.Counted(want), s.rules.Counted(got)
-			}
 			require.Equal(t, exists, found, "delivery %s on replica %d", id, replica)
 			if diff := cmp.Diff(want, got); found && diff != "" {
 				t.Fatalf("delivery %s on replica %d (-want +got):\n%s", id, replica, diff)

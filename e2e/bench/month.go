@@ -75,15 +75,11 @@ func (m *month) event(id string, n, step int) *model.Event {
 // row returns the row of delivery n after a step, by the service's own rules.
 func (m *month) row(id string, n, step int) *model.Row {
 	var row *model.Row
-	at := counting.NewStreamTime()
 	for s := range step + 1 {
-		e := m.event(id, n, s)
-		at.Time = e.OccurredAt
-		at.Watermark = at.Time - int64(day)
-		row = m.rules.Merge(row, e, at).Row
+		row = m.rules.Merge(row, m.event(id, n, s)).Row
 	}
 	if step == lastStep {
-		row.Summarized = m.rules.RowState(row, at).Closing()
+		row.Summarized = m.rules.RowState(row, counting.NewStreamTime()).Closing()
 	}
 	return row
 }

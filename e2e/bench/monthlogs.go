@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"math"
 
 	"deliverystat/codecs"
 	"deliverystat/codecs/stored"
@@ -159,7 +160,7 @@ func (l *monthLogs) commit(part *monthPartition, tick int) {
 	case part.table.count > 0:
 		row.FirstRecord = l.time(0).UnixNano()
 		row.LastRecord = now.UnixNano()
-		row.Endings.Until = row.Watermark + int64(day)
+		row.Endings.Until = math.MaxInt64
 		row.Endings.Reach = row.StreamTime - int64(l.rules.RememberEndings)
 		row.Endings.Swept = row.Endings.Reach // a sweep would add its CPU time to the start
 		part.table.add(model.CheckpointRowKey, stored.AppendCheckpointRow(nil, row))

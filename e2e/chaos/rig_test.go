@@ -321,16 +321,12 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 			delete(rows, model.CheckpointRowKey)
 			saved := len(rows)
 			want := models[p].Rows()
-			// A repeated event may hold a recalled row longer than the model does.
-			maps.DeleteFunc(rows, func(id string, _ []byte) bool { return want[id].ID == "" && models[p].Recalled(id) })
 			for id, delivery := range want {
 				row, err := stored.ReadRow(r.rules.Lifecycle, rows[id])
 				require.NoError(r.T, err, "row of %s in partition %d", id, p)
 				require.Equal(r.T, delivery.OccurredAt, row.Latest.OccurredAt, "row of %s", id)
-				if !models[p].Recalled(id) { // else it has only what its ending had
-					require.Equal(r.T, delivery.RawStatus, row.RawStatus, "row of %s", id)
-					require.Equal(r.T, delivery.Timeline, row.Timeline, "row of %s", id)
-				}
+				require.Equal(r.T, delivery.RawStatus, row.RawStatus, "row of %s", id)
+				require.Equal(r.T, delivery.Timeline, row.Timeline, "row of %s", id)
 			}
 			if surplus := len(rows) - len(want); surplus > 0 {
 				pending += surplus
@@ -374,7 +370,7 @@ func (r *rig) requireEndings(models []*referencemodel.Model) {
 			saved[string(record.Key)] = record.Value != nil
 		}
 		for id := range models[p].Endings() {
-			require.True(r.T, saved[stored.EndingKey(id)] || models[p].Recalled(id), "delivery %s of partition %d has no ending", id, p)
+			require.True(r.T, saved[stored.EndingKey(id)], "delivery %s of partition %d has no ending", id, p)
 			checked++
 		}
 	}

@@ -141,13 +141,6 @@ func (m *Monitor) ObserveObstacle(r *kafka.Record, v *counting.Verdict, obstacle
 	}
 }
 
-// ObserveLateCopy records that a forwarded copy has come too late for the summary of its delivery.
-func (m *Monitor) ObserveLateCopy(r *kafka.Record) {
-	m.incidents.add(model.Incident{
-		Cause: model.CauseLateCopy, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: m.cfg.Now().UnixNano(),
-	})
-}
-
 // misplacement reports whether a record that was rejected for this reason is a valid event that
 // only has the wrong key or partition.
 func misplacement(reason model.Reason) bool {

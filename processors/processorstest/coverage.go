@@ -8,12 +8,9 @@ import (
 )
 
 // ModelCoverage selects the records of an arbitrary input for which a [referencemodel.Model] gives every result
-// and row exactly. Without endings, those are all. The model keeps the events that an ending reduces to
-// times and dimensions, so with endings it is exact about more than counts only for these. The zero value is
-// ready to use.
+// and row exactly. The zero value is ready to use.
 type ModelCoverage struct {
 	admitted map[string][]model.Event
-	recalled map[string]bool
 }
 
 // Admit reports whether e may be the next record of m.
@@ -23,12 +20,9 @@ func (c *ModelCoverage) Admit(m *referencemodel.Model, entry referencemodel.Entr
 		return true
 	}
 	if c.admitted == nil {
-		c.admitted, c.recalled = map[string][]model.Event{}, map[string]bool{}
+		c.admitted = map[string][]model.Event{}
 	}
-	for id := range c.admitted {
-		c.recalled[id] = c.recalled[id] || m.Recalled(id)
-	}
-	if c.recalled[e.DeliveryID] || promotes(&m.Rules, c.admitted[e.DeliveryID], e) || slices.ContainsFunc(c.admitted[e.DeliveryID], func(other model.Event) bool {
+	if promotes(&m.Rules, c.admitted[e.DeliveryID], e) || slices.ContainsFunc(c.admitted[e.DeliveryID], func(other model.Event) bool {
 		return disagree(&m.Rules, &other, e) || disagree(&m.Rules, e, &other) || other.OccurredAt == e.OccurredAt && other.Status == e.Status && other != *e
 	}) {
 		return false

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"deliverystat/model"
-	"deliverystat/model/attr"
 )
 
 // Example is a minimal input to which an [Exemption] applies. It has either Events or Records.
@@ -54,8 +53,6 @@ func promisedBy(hour int) func(*model.Event) {
 }
 
 func withID(id string) func(*model.Event) { return func(e *model.Event) { e.EventID = id } }
-
-func withCourier(e *model.Event) { e.Attributes = attr.Of(attr.Value{Name: "courier", Text: "Kim"}) }
 
 func deleted(e *model.Event) {
 	e.Correction = &model.Correction{Kind: model.CorrectionDelete, By: "Debezium", Reason: "the row was deleted", AsOf: Start, DeletedRow: model.DeletedKey}

@@ -110,12 +110,6 @@ func exemptionsOfDeletes() []Exemption {
 			Example: Example{Family: "deletes that cancel", Final: true, Records: "row CREATED 0 #2, PICKED_UP 10, delete of the key 0 #1"},
 		},
 		{
-			Name: "delete after an eviction, and a wrong clock", Aspects: Counts, ToArrival: (*Arrivals).contradictsDelete,
-			Example: Example{BySequence: true, Events: []model.Event{
-				event("DELIVERED", 0, sequence(1)), event("CANCELLED", 66, sequence(3), deleted), event("CREATED", 72, sequence(2)),
-			}},
-		},
-		{
 			Name: "tombstone", Aspects: Counts, ToSet: hasTombstone,
 			Example: Example{Family: "tombstones and cleanups", Records: "row PICKED_UP 0 #2, tombstone 15"},
 		},
@@ -145,30 +139,11 @@ func exemptionsOfForgetting() []Exemption {
 				event("ASSIGNED", 31, promisedBy(50)), event("CANCELLED", 1),
 			),
 		},
-		{
-			Name: "counts that need a forgotten delivery", Aspects: Counts, ToArrival: (*Arrivals).needsForgottenDelivery,
-			Example: events(
-				event("CANCELLED", 1), event("CREATED", 100), event("DELIVERED", 101), tick(130),
-				event("RETURNING", 102), event("ASSIGNED", 0, in("north")),
-			),
-		},
 	}
 }
 
 func exemptionsOfSummaries() []Exemption {
 	return []Exemption{
-		{
-			Name: "summary of a forgotten delivery", Aspects: Report, ToArrival: (*Arrivals).changesForgottenDelivery,
-			Example: events(event("DELIVERED", 100), tick(130), event("RETURNING", 101), event("CANCELLED", 0)),
-		},
-		{
-			Name: "summary from before the eviction", Aspects: Report, ToArrival: (*Arrivals).needsEvictedValues,
-			Example: events(event("DELIVERED", 1), tick(30), event("CREATED", 0)),
-		},
-		{
-			Name: "attributes of an earlier delivery", Aspects: Report, ToArrival: (*Arrivals).needsDisplacedAttributes,
-			Example: events(event("FAILED", 1), event("CREATED", 30, withCourier), event("PICKED_UP", 0)),
-		},
 		{
 			Name: "values of an earlier delivery", Aspects: Report, ToArrival: (*Arrivals).needsReplacedValue,
 			Example: events(event("CREATED", 0, in("north")), event("CREATED", 30, in("south")), event("DELIVERED", 1)),

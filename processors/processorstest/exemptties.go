@@ -86,14 +86,6 @@ func (a *Arrivals) needsDroppedTie(all []model.Event, differs func(byRank []mode
 	})
 }
 
-// contradictsDelete reports whether e arrives after a delete that follows e by its sequence, but has an earlier time.
-// If an ending has absorbed the delete, e may start a new delivery without looking that ending up.
-func (a *Arrivals) contradictsDelete(e *model.Event) bool {
-	return a.rules.BySequence && a.evictedUntil != model.None && !slices.Contains(a.known, *e) && slices.ContainsFunc(a.known, func(o model.Event) bool {
-		return o.Correction.FromStream() && ClockIsWrong(e, &o)
-	})
-}
-
 // hasTieAgainstRank reports whether sequences order two events of one time against their ranks. A simple row keeps that
 // order only if both arrive before a later event.
 func hasTieAgainstRank(rules *referencemodel.Rules, set []model.Event) bool {

@@ -187,13 +187,13 @@ func (s *Service) checkFindings(cluster *brokers.Cluster, findings []topics.Find
 // forwarded: every record would become a dead letter.
 func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, partitions int32) error {
 	empty, err := s.tableIsEmpty(cluster, partitions)
-	if err != nil || !empty || partitions == 1 {
+	if err != nil || !empty {
 		return err
 	}
 	sample, err := topics.TakeSample(ctx, cluster.Client, s.topics.Events, partitions, func(r *kafka.Record) bool {
 		return s.sampleKey(r, partitions)
 	})
-	if err != nil || s.forwards() {
+	if err != nil || s.forwards() || partitions == 1 {
 		return err
 	}
 	placement := topics.Place(sample.Keys, partitions)
@@ -218,7 +218,7 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 }
 
 // sampleKey reports whether the key of a record is not its delivery ID. It also notes what the processors would learn too
-// late: they may meet an event without a key before the table has any wrapped key, and may evict a delivery before
+// late: they may meet an event without a key before the table has any wrapped key, and may forget a delivery before
 // another partition has forwarded its events.
 func (s *Service) sampleKey(r *kafka.Record, partitions int32) (foreign bool) {
 	var decoded input.Decoded
@@ -232,7 +232,7 @@ func (s *Service) sampleKey(r *kafka.Record, partitions int32) (foreign bool) {
 		s.forwarding.sampledWrapped.Store(true)
 	}
 	if foreign || wrapped || records.Misplaced(s.settings, r, &decoded, partitions) {
-		s.forwarding.ExpectOldCopies()
+		s.forwarding.sampledBacklog.Store(true)
 	}
 	return foreign
 }

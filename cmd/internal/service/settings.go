@@ -45,9 +45,6 @@ func (s *Service) checkSettings(ctx context.Context, cluster *brokers.Cluster, p
 	if err != nil {
 		return err
 	}
-	if s.forwarding != nil {
-		s.forwarding.expectCopiesAfter(rows)
-	}
 	s.unusedTable = change != nil && change.Unused
 	if s.rollout, err = processors.NewRollout(rows); err != nil {
 		return err

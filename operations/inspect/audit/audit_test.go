@@ -36,9 +36,8 @@ func row(t *testing.T, status, region string, after time.Duration) []byte {
 	require.True(t, ok)
 	at := noon.Add(after).UnixNano()
 	r := &model.Row{
-		Latest:    model.OrderKey{OccurredAt: at, Status: s},
-		Timeline:  []model.StatusTimes{{Status: s, First: at, Last: at}},
-		Watermark: model.None,
+		Latest:   model.OrderKey{OccurredAt: at, Status: s},
+		Timeline: []model.StatusTimes{{Status: s, First: at, Last: at}},
 	}
 	r.Dimensions[model.Region].Value = region
 	return stored.AppendRow(l, nil, r)

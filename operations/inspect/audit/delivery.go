@@ -67,7 +67,7 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 		return nil, err
 	}
 	x := &DeliveryReport{
-		Explanation: NewExplanation(recorded[0].Settings, recorded[0].Decoder, id, checkpoint.Pauses...), Lifecycle: settings.Lifecycle,
+		Explanation: NewExplanation(recorded[0].Settings, recorded[0].Decoder, id), Lifecycle: settings.Lifecycle,
 		Topic: s.Topics.Events, Partition: partition, Position: checkpoint.Position,
 	}
 	if err := s.readDelivery(ctx, x, stored, settings); err != nil {
@@ -131,7 +131,7 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput
 		x.NotCompared = fmt.Sprintf("retention deleted offsets 0 to %d of the input: their effect on this delivery and on stream time is unknown, so the row may differ", x.Start-1)
 	}
 	// Skimming cannot explain an eviction, so it is not tried for a delivery that has an ending.
-	if x.tableEnding == nil && len(in.checkpoint.Pauses) == 0 && len(in.phases.Since(x.Start)) == 1 {
+	if x.tableEnding == nil && len(in.phases.Since(x.Start)) == 1 {
 		skim := &skimmer{x: x.Explanation, rules: in.phases.Current().Settings}
 		err := s.replay(ctx, x, in, func(offset int64, r *input.Record, d *input.Decoded, misplaced bool) bool {
 			skim.record(offset, r, d, misplaced)
@@ -154,11 +154,11 @@ func (s *Source) replay(
 	ctx context.Context, x *DeliveryReport, in *replayInput,
 	apply func(offset int64, r *input.Record, d *input.Decoded, misplaced bool) bool,
 ) error {
+	x.replay.RememberAllUntil(in.checkpoint.RemembersAllUntil)
 	remaining := in.phases
 	compared := x.NotCompared != ""
 	compare := func() {
 		remaining = remaining.Advance(math.MaxInt64, x.enter)
-		x.followPauses(x.Position)
 		if !compared {
 			x.Difference = x.compareWithEnding(x.tableRow, x.tableEnding, in.checkpoint)
 			compared = true
@@ -172,7 +172,6 @@ func (s *Source) replay(
 			compare()
 		}
 		remaining = remaining.Advance(r.Offset, x.enter)
-		x.followPauses(r.Offset)
 		record, d := table.Record(r), new(input.Decoded)
 		x.decoder.Decode(record, d)
 		if !apply(r.Offset, record, d, records.Misplaced(x.settings, r, d, in.partitions)) {

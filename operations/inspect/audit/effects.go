@@ -119,9 +119,7 @@ func (x *effects) addRowless(e *model.Event, r rowless) {
 	// A table that had no endings has evicted abandoned rows as early as others.
 	early := *s
 	early.RememberEndings = 0
-	row := early.Merge(nil, e, now).Row
-	row.Changed = 0
-	r.evicted = early.RowState(row, now).Evicted
+	r.evicted = early.RowState(early.Merge(nil, e).Row, now).Evicted
 	x.rowless[strings.Clone(e.DeliveryID)] = r
 }
 

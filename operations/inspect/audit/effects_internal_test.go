@@ -58,7 +58,7 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 		}
 		now := replay.StreamTime()
 		snapshot.Checkpoint = &model.CheckpointRow{StreamTime: now.Time, Watermark: now.Watermark, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
-		snapshot.Checkpoint.Endings = model.Endings{Generation: 1, Reach: s.Reach(now), Until: now.EndingsUntil, InputStart: model.None}
+		snapshot.Checkpoint.Endings = model.Endings{Generation: 1, Reach: s.Reach(now), InputStart: model.None}
 		endings := newEndingSet()
 		for _, e := range log {
 			if ending := replay.Ending(e.DeliveryID); ending != nil {
@@ -289,27 +289,6 @@ func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
 	})
 
 	require.Equal(t, []string{`skipped: 1 event of source/0 in offsets 1 to 1 (first: delivery "after") never took effect`}, faults)
-}
-
-// After a rewind, the table has changed a row later than the log says, and still holds it.
-func TestAHeldRowIsNoDifference(t *testing.T) {
-	s, now := counting.DefaultSettings(), time.Date(2026, 1, 20, 0, 0, 0, 0, time.UTC)
-	event := func(id, name string, days int) model.Event {
-		status, _ := s.Lifecycle.Parse(name)
-		return model.Event{DeliveryID: id, Status: status, OccurredAt: now.AddDate(0, 0, days).UnixNano()}
-	}
-	first, created, ended, last := event("b", "CREATED", -6), event("a", "CREATED", -5), event("a", "DELIVERED", -4), event("b", "ASSIGNED", 0)
-	rewound := replayed(s, first, created, last, ended)
-	snapshot, counts := effectsOf(t, s, rewound, []string{"a", "b"}).rows.tables[0], countsOf(rewound.Tally())
-	require.Equal(t, Count{Live: 1, Closed: 1}, counts.Deliveries())
-
-	got, err := replayedCounts(s, replayed(s, first, created, ended, last), snapshot, counts)
-	require.NoError(t, err)
-	require.Empty(t, Compare(counts, got))
-
-	got, err = replayedCounts(s, replayed(s, first, created, last), snapshot, counts)
-	require.NoError(t, err)
-	require.Equal(t, Count{Live: 2}, got.Deliveries(), "a delivery that the events leave live is a difference")
 }
 
 // recounted returns the rows of a table with one partition.

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -47,9 +46,9 @@ type Explanation struct {
 	ending   *model.Row // as in replay, which would decode it for each record
 }
 
-// NewExplanation returns an explanation before the first record. pauses are those of the table's checkpoint row.
-func NewExplanation(s *counting.Settings, d *input.Decoder, id string, pauses ...model.EvictionPause) *Explanation {
-	return &Explanation{ID: id, settings: s, decoder: d, replay: processors.NewReplay(s, pauses...)}
+// NewExplanation returns an explanation before the first record.
+func NewExplanation(s *counting.Settings, d *input.Decoder, id string) *Explanation {
+	return &Explanation{ID: id, settings: s, decoder: d, replay: processors.NewReplay(s)}
 }
 
 // Record processes the next record. misplaced means that its key belongs to another partition.
@@ -57,15 +56,6 @@ func (x *Explanation) Record(offset int64, r *input.Record, misplaced bool) {
 	var d input.Decoded
 	x.decoder.Decode(r, &d)
 	x.recordDecoded(offset, r, &d, misplaced)
-}
-
-// followPauses begins and ends the pauses of evictions before the record at an offset.
-func (x *Explanation) followPauses(offset int64) {
-	if x.replay.PauseChangesBy(offset) {
-		row, before := x.replay.Row(x.ID), x.replay.StreamTime()
-		x.replay.FollowPauses(offset)
-		x.expire(offset, row, before)
-	}
 }
 
 // recordDecoded is [Explanation.Record]. d is r as the explanation's decoder reads it, and a step keeps its event.
@@ -102,9 +92,9 @@ func (x *Explanation) recordDecoded(offset int64, r *input.Record, d *input.Deco
 	next := row
 	switch verdict.Result {
 	case counting.Applied, counting.Duplicate, counting.Stale:
-		next = x.settings.Merge(row, &d.Event, x.replay.StreamTime()).Row
-		if ended && x.settings.Absorbs(row, next) {
-			step.Why, next = x.whyAbsorbed(next), row
+		next = x.settings.Merge(row, &d.Event).Row
+		if ended && x.settings.NewEndingCodec().SameEnding(row, next) {
+			step.Why, next = x.whyStillEnded(row), row
 		} else {
 			step.Why, step.Usual = x.why(verdict, row, next, &d.Event), x.isUsual(verdict, row, next, &d.Event)
 			step.Changes = changedValues(stored, next, &d.Event)
@@ -118,7 +108,7 @@ func (x *Explanation) recordDecoded(offset int64, r *input.Record, d *input.Deco
 		step.Why = verdict.Detail
 	}
 	x.Steps = append(x.Steps, step)
-	x.addChange(offset, row, next, ended)
+	x.addChange(offset, row, next)
 }
 
 // changedValues returns the attributes whose texts e changes. stored are those before e, and next is the row after
@@ -134,7 +124,6 @@ func changedValues(stored attr.Values, next *model.Row, e *model.Event) attr.Val
 
 // enter changes the settings before the next record.
 func (x *Explanation) enter(p *table.Phase) {
-	x.followPauses(p.From)
 	former := x.settings.Lifecycle
 	was, existed := x.Delivery()
 	for _, step := range x.Steps {
@@ -219,9 +208,8 @@ func (x *Explanation) addEviction(offset int64, row *model.Row, at counting.Stre
 	x.addStep(offset, Forgotten, why)
 }
 
-// addChange adds a step if the event that changed row to next has also changed its state. ended
-// means that row is an ending.
-func (x *Explanation) addChange(offset int64, row, next *model.Row, ended bool) {
+// addChange adds a step if the event that changed row to next has also changed its state.
+func (x *Explanation) addChange(offset int64, row, next *model.Row) {
 	if next == row {
 		return
 	}
@@ -244,7 +232,7 @@ func (x *Explanation) addChange(offset int64, row, next *model.Row, ended bool) 
 		x.addStep(offset, Restored, "it is counted again, as "+name(is.Status))
 	case is.Closed && is.Status == x.settings.Lifecycle.Abandoned() && !was.Closed:
 		x.addStep(offset, Abandoned, x.whyAbandoned(next, is, at))
-	case is.Closed && (ended || !was.Closed || is.Status != was.Status || moved):
+	case is.Closed && (!was.Closed || is.Status != was.Status || moved):
 		x.addStep(offset, Closed, fmt.Sprintf("%s at %s closes the delivery", name(is.Status), counting.FormatTime(is.ClosedAt)))
 		x.Steps[len(x.Steps)-1].Usual = !was.Closed && is.ClosedAt == next.Latest.OccurredAt
 	case was.Closed && !is.Closed:
@@ -273,12 +261,10 @@ func (x *Explanation) Ending() *Ending {
 	return endingOf(x.settings, x.replay.Ending(x.ID), x.replay.StreamTime())
 }
 
-// compareWithEnding is Compare for a table that may have an ending in place of a row. A row that is held
-// past its eviction counts as its ending.
+// compareWithEnding is Compare for a table that may have an ending in place of a row.
 func (x *Explanation) compareWithEnding(row, ending *model.Row, checkpoint *model.CheckpointRow) string {
 	s, at := x.settings, counting.StreamTimeOf(checkpoint)
-	replayed := x.replay.Row(x.ID)
-	if row != nil && (replayed != nil || !held(s, row, at)) || replayed != nil && !held(s, replayed, at) {
+	if row != nil || x.replay.Row(x.ID) != nil {
 		return x.Compare(row, checkpoint)
 	}
 	describe := func(e *Ending) string {
@@ -287,7 +273,7 @@ func (x *Explanation) compareWithEnding(row, ending *model.Row, checkpoint *mode
 		}
 		return s.Lifecycle.Name(e.Status) + " at " + counting.FormatTime(e.ClosedAt)
 	}
-	got, want := describe(endingOf(s, cmp.Or(row, ending), at)), describe(endingOf(s, cmp.Or(replayed, x.replay.Ending(x.ID)), at))
+	got, want := describe(endingOf(s, ending, at)), describe(endingOf(s, x.replay.Ending(x.ID), at))
 	if got == want {
 		return ""
 	}
@@ -374,9 +360,9 @@ func deliver(s *counting.Settings, id string, row *model.Row, at counting.Stream
 	if row == nil {
 		return model.Delivery{}, false
 	}
-	checkpoint := &model.CheckpointRow{StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord}
-	if at.Paused() {
-		checkpoint.Pauses = []model.EvictionPause{{MaxClosed: at.Pause.MaxClosed, EvictedBefore: at.Pause.EvictedBefore}}
+	checkpoint := &model.CheckpointRow{
+		StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
+		RemembersAllUntil: at.RemembersAllUntil,
 	}
 	return s.Delivery(id, row, checkpoint)
 }

@@ -91,9 +91,7 @@ func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
 			want, exists := reference.Rows()["d0"]
 			got, found := x.Delivery()
 			require.Equal(t, exists, found, "record %d\n%s", i, processorstest.Describe(records))
-			if got = referencemodel.Modelled(got); reference.Recalled("d0") {
-				want, got = rules.Counted(want), rules.Counted(got)
-			}
+			got = referencemodel.Modelled(got)
 			if want.Dimensions != got.Dimensions && processorstest.ExemptRowValues(rules, events)["d0"] {
 				want.Dimensions = got.Dimensions
 			}

@@ -3,13 +3,11 @@ package audit
 import (
 	"context"
 	"fmt"
-	"maps"
 	"math"
 
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs/input"
-	"deliverystat/codecs/stored"
 	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/humanize"
@@ -164,12 +162,9 @@ func (x *effects) addPending(events ...model.Event) {
 func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartition) (Counts, error) {
 	settings := x.rows.Settings[in.id]
 	remaining := in.phases
-	checkpoint := x.rows.tables[in.id].Checkpoint
-	replay := processors.NewReplay(remaining[0].Settings, checkpoint.Pauses...)
-	enter := func(p *table.Phase) {
-		replay.FollowPauses(p.From)
-		replay.Switch(p.Settings)
-	}
+	replay := processors.NewReplay(remaining[0].Settings)
+	replay.RememberAllUntil(x.rows.tables[in.id].Checkpoint.RemembersAllUntil)
+	enter := func(p *table.Phase) { replay.Switch(p.Settings) }
 	confirmed := map[uint64]bool{} // hashes of the latest events of rows
 	lookUp := func(e *model.Event, r *kafka.Record) error {
 		latest, err := x.lookUp(e, placeOf(r, ""), in.id, true)
@@ -194,7 +189,6 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		verdict := then.Settings.ValidateEvent(&d, rec.Timestamp, misplaced)
 		valid := verdict.Result == counting.Applied
 		if in.incomplete == "" {
-			replay.FollowPauses(r.Offset)
 			verdict = replay.Apply(rec, &d, misplaced)
 		}
 		if (misplaced || verdict.Reason == model.KeyMismatch) && x.forwarded.has(r) {
@@ -235,37 +229,5 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		return x.rows.Parts[in.id], nil
 	}
 	remaining.Advance(math.MaxInt64, enter)
-	replay.FollowPauses(math.MaxInt64)
-	return replayedCounts(settings, replay, x.rows.tables[in.id], x.rows.Parts[in.id])
-}
-
-// replayedCounts returns the counts of a replay, with the table's held rows in place of its own. A row is held
-// past its eviction if it has just changed, and that depends on when its events were processed: after a
-// rewind, for example, later than the log says.
-func replayedCounts(s *counting.Settings, replay *processors.Replay, saved *table.Snapshot, tableCounts Counts) (Counts, error) {
-	counts := countsOf(replay.Tally())
-	if len(Compare(tableCounts, counts)) == 0 {
-		return counts, nil
-	}
-	at, rows := replay.StreamTime(), map[string][]byte{}
-	for id, row := range replay.Rows() {
-		if !held(s, row, at) {
-			rows[id] = stored.AppendRow(s.Lifecycle, nil, row)
-		}
-	}
-	var buffer stored.RowBuffer
-	for id, value := range saved.Rows {
-		if row, err := s.ReadRow(&buffer, value); err == nil && rows[id] == nil && held(s, row, at) { // Source.Rows has reported an error
-			rows[id] = value
-		}
-	}
-	scopes, err := processors.RecountTally(s, at, maps.All(rows))
-	return countsOf(scopes), err
-}
-
-// held reports whether a row would be evicted if it had not changed recently.
-func held(s *counting.Settings, row *model.Row, at counting.StreamTime) bool {
-	unchanged := *row
-	unchanged.Changed = 0
-	return s.RowState(&unchanged, at).Evicted
+	return countsOf(replay.Tally()), nil
 }

@@ -26,13 +26,17 @@ func (s *Source) phasesOf(checkpoint *model.CheckpointRow, own *counting.Setting
 // unknownBefore returns the offset before which a replay need not agree with the table, and how the records were
 // processed until then. how is "" if the replay is exact.
 func unknownBefore(all table.Phases, checkpoint *model.CheckpointRow) (offset int64, how string) {
+	upgradedAt := checkpoint.Position
+	if from := checkpoint.Endings.CompleteFrom; from > 0 {
+		upgradedAt = from - 1
+	}
 	switch from := checkpoint.Endings.From; {
+	case upgradedAt > max(from, all[0].From):
+		return upgradedAt, "by a release that evicted deliveries by other rules"
 	case from > 0:
 		return from, "without the current endings"
 	case all[0].From > 0:
 		return all[0].From, "with settings that the table no longer records"
-	case len(checkpoint.Pauses) >= model.MaxEvictionPauses && checkpoint.Pauses[0].From > 0:
-		return checkpoint.Pauses[0].From, "with pauses of evictions that the table no longer records"
 	}
 	return 0, ""
 }

@@ -19,17 +19,17 @@ func reflects(s *counting.Settings, row, ending *model.Row, e *model.Event) bool
 		return false
 	case row != nil && row.History == "" && (ending == nil || e.OccurredAt >= row.OpenedAt()):
 		return false
-	case ending != nil && mayBeForgotten(s, row, ending, e):
+	}
+	// A row need not keep every event, so all that can be checked is that e would change no count.
+	known := s.Recall(row, ending)
+	if known.PartialUntil != 0 && mayBeOverwritten(s, known, row != nil, e) {
 		return true
 	}
-	// An ending keeps only some events, and a row only those of the ID's current delivery. So all that can be
-	// checked is that e would change no count.
-	known := s.Recall(row, ending)
 	// A history keeps some events without their sequences, so merging such an event again could move it.
 	if s.OrderBy == counting.BySequence && !isNewer(s, e, &known.Latest) && (historyHas(s, row, e) || historyHas(s, ending, e)) {
 		return true
 	}
-	merged := s.Merge(known, e, counting.NewStreamTime()).Row
+	merged := s.Merge(known, e).Row
 	switch {
 	case row == nil:
 		return merged.Latest.Status == known.Latest.Status && merged.StatusSince() <= known.StatusSince()
@@ -62,27 +62,26 @@ func plainlyEnded(s *counting.Settings, valid *model.Endings, stored []byte, e *
 //nolint:gochecknoglobals // a pool has to be shared to be of use
 var histories = sync.Pool{New: func() any { return new(model.History) }}
 
-// mayBeForgotten reports whether e may belong to an earlier delivery of the ID, whose ending this one has replaced.
-// Only a new delivery replaces an ending, so e must be older than the first event that can begin one.
+// mayBeOverwritten reports whether e may belong to an earlier delivery of the ID, whose ending release 0.12.0 or an earlier
+// one has overwritten. Only a new delivery did that, so e must be older than the first known event that can begin one.
 //
-// A delivery with a row is in the counts, so the check is stricter: e must be older than all events of the ending.
+// A delivery with a row is in the counts, so the check is stricter: e must be older than all known events.
 // An ending in which no event can begin a delivery may date from a profile with other final statuses. That does not
 // excuse a final status that a row lacks, because the delivery could wrongly count as live.
-func mayBeForgotten(s *counting.Settings, row, ending *model.Row, e *model.Event) bool {
+func mayBeOverwritten(s *counting.Settings, known *model.Row, hasRow bool, e *model.Event) bool {
 	var h model.History
 	l := s.Lifecycle
-	if l.ReadHistory(ending.History, &h) != nil {
+	if l.ReadHistory(known.History, &h) != nil {
 		return false
 	}
-	start := slices.IndexFunc(h.Events, func(known model.OrderKey) bool {
-		// Unlike Settings.CanBegin, this also holds for a table that had no failed attempts or protections then.
-		return known.Status == l.First() || !l.Terminal(known.Status) && !l.HasFinal()
+	start := slices.IndexFunc(h.Events, func(key model.OrderKey) bool {
+		return key.Status == l.First() || !l.Terminal(key.Status) && !l.HasFinal()
 	})
 	first := h.Events[0]
 	switch {
-	case row == nil && start >= 0:
+	case !hasRow && start >= 0:
 		first = h.Events[start]
-	case row != nil && start < 0 && l.Final(e.Status):
+	case hasRow && start < 0 && l.Final(e.Status):
 		return false
 	}
 	return s.OrderTime(e.OccurredAt, e.Status) < s.OrderTime(first.OccurredAt, first.Status)
@@ -103,7 +102,7 @@ func rowHas(s *counting.Settings, row *model.Row, e *model.Event) bool {
 	}
 	// An older event can still set the status, as a protected outcome does. Then UNKNOWN cannot stand in for it.
 	return hasStatusAt(row.Timeline, model.Unknown, e.OccurredAt) &&
-		s.Merge(row, e, counting.NewStreamTime()).Row.Latest.Status == row.Latest.Status
+		s.Merge(row, e).Row.Latest.Status == row.Latest.Status
 }
 
 func isNewer(s *counting.Settings, e *model.Event, than *model.OrderKey) bool {
@@ -139,7 +138,7 @@ func hasStatusAt(timeline []model.StatusTimes, status model.Status, at int64) bo
 // events are accepted without an ending. A correction may make a delivery live on purpose.
 func revived(s *counting.Settings, row *model.Row, e *model.Event, at counting.StreamTime) bool {
 	return row != nil && s.Lifecycle.Terminal(e.Status) && !s.RowState(row, at).Closed && row.Corrections == "" &&
-		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e, at).Row.Latest.Status)
+		s.OrderTime(e.OccurredAt, e.Status) > s.GreatestOrderTime(row) && s.Lifecycle.Terminal(s.Merge(row, e).Row.Latest.Status)
 }
 
 // hasProtectedOutcome reports whether an ending may date from settings in which its outcome was final. The later

@@ -118,7 +118,7 @@ func TestPropertyShortcutsAgreeWithTheDecodedEnding(t *testing.T) {
 		}
 		var row *model.Row
 		for range 1 + c.IntN(4) {
-			row = s.Merge(row, c.event("d", c.IntN(40)), counting.NewStreamTime()).Row
+			row = s.Merge(row, c.event("d", c.IntN(40))).Row
 		}
 
 		kept, left, err := table.Delivery(s, checkpoint, table.Stored{Row: stored.AppendRow(s.Lifecycle, nil, row)})

@@ -70,9 +70,9 @@ func hasReports(l *model.Lifecycle, row *model.Row) bool {
 }
 
 // whyAbsorbed explains an event that has changed only the ending, to merged.
-func (x *Explanation) whyAbsorbed(merged *model.Row) string {
-	return fmt.Sprintf("the delivery ended as %s at %s, and stays ended; no count changes",
-		x.settings.Lifecycle.Name(merged.Latest.Status), counting.FormatTime(x.settings.ClosedAt(merged)))
+func (x *Explanation) whyStillEnded(ending *model.Row) string {
+	return fmt.Sprintf("the delivery ended as %s at %s, and the event adds nothing to its ending",
+		x.settings.Lifecycle.Name(ending.Latest.Status), counting.FormatTime(x.settings.ClosedAt(ending)))
 }
 
 func (x *Explanation) whyRestarted(row *model.Row) string {

@@ -45,19 +45,23 @@ func Known(s *counting.Settings, checkpoint *model.CheckpointRow, id string, row
 
 // settle is Delivery for a row that is decoded already, or nil.
 func settle(s *counting.Settings, checkpoint *model.CheckpointRow, values Stored, row *model.Row) (_, ending *model.Row, err error) {
-	if row != nil {
+	decode := func(value []byte) (*model.Row, error) {
+		if len(value) == 0 { // most deliveries have no ending, and need no codec
+			return nil, nil
+		}
+		return s.NewEndingCodec().Decode(value, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
+	}
+	if ending, err = decode(values.Ending); err == nil && row != nil {
 		if state := s.RowState(row, counting.StreamTimeOf(checkpoint)); state.Evicted {
 			if s.LeavesEnding(state) { // the new ending overwrites the stored one, even if the new one has expired
-				values.Ending = stored.AppendEnding(nil, checkpoint.Endings.Generation, s.NewEndingCodec().Append(nil, row))
+				history := s.NewEndingCodec().Append(nil, s.Recall(row, ending))
+				ending, err = decode(stored.AppendEnding(nil, checkpoint.Endings.Generation, history))
 			}
 			row = nil
 		}
 	}
-	if len(values.Ending) > 0 { // most deliveries have no ending, and need no codec
-		ending, err = s.NewEndingCodec().Decode(values.Ending, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
-		if err != nil {
-			return nil, nil, fmt.Errorf("reading the ending of %q: %w", values.ID, err)
-		}
+	if err != nil {
+		return nil, nil, fmt.Errorf("reading the ending of %q: %w", values.ID, err)
 	}
 	return row, ending, nil
 }

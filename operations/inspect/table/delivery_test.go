@@ -48,7 +48,7 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 			at := replay.StreamTime()
 			checkpoint := &model.CheckpointRow{
 				Settings: s.Values(), StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
-				Endings: model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: at.InputStart},
+				Endings: model.Endings{Generation: 1, Reach: at.Reach, InputStart: at.InputStart},
 			}
 
 			row, ending, err := table.Delivery(s, checkpoint, values)

@@ -362,7 +362,7 @@ func (l *ledger) choose(i int32, rows []corrections.Row) {
 	for _, row := range rows {
 		e := row.Event()
 		e.OccurredAt = exportedClosing(&row)
-		merged = l.settings.Merge(merged, &e, counting.NewStreamTime()).Row
+		merged = l.settings.Merge(merged, &e).Row
 	}
 	rows = slices.DeleteFunc(rows, func(r corrections.Row) bool { return exportedClosing(&r) < merged.OpenedAt() })
 	l.exported[i] = slices.MaxFunc(rows, func(a, b corrections.Row) int {

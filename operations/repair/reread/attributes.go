@@ -28,36 +28,6 @@ func (d *delivery) dropFormerValues(earlier, added []tracedEvent) {
 // readings are the events of a delivery, as one profile has read them.
 type readings []model.Event
 
-// values returns the attributes that the events give to known, in the order of their arrival. known may be nil.
-func (events readings) values(s *counting.Settings, known *model.Row) attr.Values {
-	if !s.ProtectsValues() { // then the order is of no account, and no row is needed
-		return s.AttributesOf(nil, events)
-	}
-	row := known
-	for i := range events {
-		row = s.Merge(row, &events[i], counting.NewStreamTime()).Row
-	}
-	if row == nil {
-		return ""
-	}
-	return row.Attributes
-}
-
-// summarizedValues returns the attributes that the processor has made of the old readings, of which withValues are
-// those with attributes. Under earlier settings, an overruled event may have replaced values.
-func (c *collection) summarizedValues(d *delivery, withValues readings) attr.Values {
-	wasUnprotected := func(e tracedEvent) bool { return e.Attributes != "" && e.entry.earlier }
-	oldest := c.phases[d.partition][0].Settings
-	if !c.settings.ProtectsValues() || !oldest.ProtectsValues() && slices.ContainsFunc(d.old, wasUnprotected) {
-		return c.settings.AttributesOf(nil, withValues)
-	}
-	all := make(readings, len(d.old))
-	for i := range d.old {
-		all[i] = d.old[i].Event
-	}
-	return all.values(c.settings, nil)
-}
-
 // carry reports whether one of the events has a value, at the value's time.
 func (events readings) carry(v *attr.Value) bool {
 	return slices.ContainsFunc(events, func(e model.Event) bool {
@@ -90,30 +60,13 @@ func (d *delivery) readingsOf(s *scope, added []model.Event) (old, fresh reading
 	return old, fresh
 }
 
-// correctValues completes a replacement, so that the delivery gets the attributes of the new readings. row and
-// ending may be nil.
-func (x *decision) correctValues(d *delivery, s *scope, c *collection, row, ending *model.Row, at counting.StreamTime) {
-	old, fresh := d.readingsOf(s, x.Add)
-	switch {
-	case row != nil:
-		x.formerValues = row.CurrentAttributes()
-		x.correctRow(d, c.settings, c.settings.Recall(row, ending), old, fresh)
-	case ending != nil:
-		x.formerValues = attr.Merge(c.summarizedValues(d, old), d.repairs).Since(ending.OpenedAt())
-		x.correctRow(d, c.settings, ending, old, fresh)
-		x.AddAttributes = attr.Merge(x.AddAttributes, d.repairs) // most endings have lost them
-		if sameTexts(x.formerValues, attr.Merge(fresh.values(c.settings, ending), d.repairs).Since(ending.OpenedAt())) {
-			return
-		}
-		x.staleValues = !x.summarizeIfComplete(d, c.settings, ending, at)
-	}
-}
-
-// correctRow retracts the values of a row or an ending that only an earlier reading has, and keeps its repaired values.
+// correctValues completes a replacement, so that a row or an ending gets the attributes of the new readings. It retracts the
+// values that only an earlier reading has, and keeps the repaired ones.
 //
 // Example: ASSIGNED at 09:00 has the courier Kim, and PICKED_UP at 10:00 was read with the courier 17. If that event now
 // has no courier, 17 is retracted, and Kim returns.
-func (x *decision) correctRow(d *delivery, s *counting.Settings, row *model.Row, old, fresh readings) {
+func (x *decision) correctValues(d *delivery, read *scope, s *counting.Settings, row *model.Row) {
+	old, fresh := d.readingsOf(read, x.Add)
 	var wrong, repaired []attr.Value
 	for v := range attr.Stored(row.Attributes) {
 		switch {
@@ -130,6 +83,9 @@ func (x *decision) correctRow(d *delivery, s *counting.Settings, row *model.Row,
 	x.RetractAttributes, x.AddAttributes = attr.Of(wrong...), attr.Of(repaired...)
 	if len(wrong) > 0 { // with --since, the replacement lacks the events whose values return
 		x.AddAttributes = attr.Merge(x.AddAttributes, s.AttributesOf(row, fresh))
+	}
+	if counting.IsReduced(row) {
+		x.AddAttributes = attr.Merge(x.AddAttributes, d.repairs)
 	}
 }
 
@@ -168,9 +124,6 @@ func valuesOfLatest(row *model.Row) attr.Values {
 	}
 	return attr.Of(values...)
 }
-
-// sameTexts reports whether users see the same attributes.
-func sameTexts(a, b attr.Values) bool { return len(changedNames(a, b)) == 0 }
 
 // changedNames returns the attributes whose texts differ, in alphabetical order.
 func changedNames(a, b attr.Values) (names []string) {

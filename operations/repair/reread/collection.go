@@ -2,6 +2,7 @@ package reread
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"deliverystat/codecs/input"
@@ -23,7 +24,7 @@ type collection struct {
 	codec    replacement.Codec
 	rows     []*model.CheckpointRow // the checkpoint rows up to which the table and the input are read
 	phases   []table.Phases         // by partition: the settings of each range of input offsets
-	clocks   []inputClock           // by partition
+	cutAt    []int64                // by partition: the timestamp up to which Kafka may have deleted records of the input
 	trial    bool                   // a dry run tries settings that the table lacks
 
 	positions []*table.Position // of rows
@@ -54,16 +55,12 @@ const (
 type entry struct {
 	kind      entryKind
 	origin    origin
-	timestamp int64 // of the record, in milliseconds
-	earlier   bool  // an old reading was counted under earlier settings
-	current   bool  // the processors have read the record with the current profile
-	shift     int64 // of a new reading: the minutes of [ledger.ShiftOfEvent]
-	arrival   arrival
-	index     int    // among the entries of its delivery
+	timestamp int64  // of the record, in milliseconds
+	earlier   bool   // an old reading was counted under earlier settings
+	current   bool   // the processors have read the record with the current profile
+	shift     int64  // of a new reading: the minutes of [ledger.ShiftOfEvent]
 	key       []byte // of the record; empty if the key is the delivery ID
 	value     []byte // a row, an ending, a native event or a replacement; empty for a tombstone
-
-	summarizes bool // it is a replacement that has asked for new summaries; known once it is decoded
 }
 
 func newCollection(s *counting.Settings, trial bool) *collection {
@@ -75,15 +72,13 @@ func (c *collection) setRows(rows []*model.CheckpointRow) error {
 	recordedSettings := func(recorded *model.NumberedSettings, _ bool) (*counting.Settings, *input.Decoder, error) {
 		return counting.SettingsOf(recorded) // also for the current phase, because a dry run may have other settings
 	}
-	c.rows, c.phases, c.clocks = rows, nil, nil
+	c.rows, c.phases, c.cutAt = rows, nil, slices.Repeat([]int64{math.MaxInt64}, len(rows))
 	for _, row := range rows {
 		phases, err := table.PhasesOf(row, recordedSettings)
 		if err != nil {
 			return err
 		}
-		at := counting.NewStreamTime()
-		at.FirstRecord = row.FirstRecord
-		c.phases, c.clocks = append(c.phases, phases), append(c.clocks, inputClock{at: at})
+		c.phases = append(c.phases, phases)
 	}
 	return nil
 }
@@ -102,9 +97,8 @@ func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase, earlier bool) {
 }
 
 // addOld adds the old reading of an input record, decoded with the settings of that time, and returns the outcome of
-// that decoding. first is where the event was first read. current is as in [entry]. missed means that the processors have
-// rejected or skipped the record.
-func (c *collection) addOld(r *kafka.Record, first origin, current, missed bool) input.Outcome {
+// that decoding. first is where the event was first read. current is as in [entry].
+func (c *collection) addOld(r *kafka.Record, first origin, current bool) input.Outcome {
 	if replacement.IsRepair(r.Value) {
 		c.add(unit{r.Partition, replacement.DeliveryID(r.Value)}, &entry{kind: repairEntry, value: r.Value})
 		return input.IsIgnored
@@ -126,9 +120,6 @@ func (c *collection) addOld(r *kafka.Record, first origin, current, missed bool)
 		e.key = nil
 	}
 	if d.Outcome == input.IsEvent {
-		if !missed {
-			e.arrival = c.arrivalOf(r, &d.Event)
-		}
 		c.addEvent(r.Partition, &e, &d.Event, then.Settings.Lifecycle)
 	}
 	return d.Outcome
@@ -155,7 +146,6 @@ func (c *collection) add(u unit, e *entry) {
 	b, key := c.encoded[:0], e.key
 	for _, n := range [...]int64{
 		int64(e.kind), int64(topic), int64(e.origin.partition), e.origin.offset, int64(e.origin.index), e.timestamp, bit(e.earlier), bit(e.current), e.shift,
-		e.arrival.streamTime, e.arrival.streamTime - e.arrival.evictsBefore, bit(e.arrival.unheld), // the difference is usually 0
 	} {
 		b = binary.AppendVarint(b, n)
 	}
@@ -194,8 +184,7 @@ func (c *collection) decoding(visit func(u unit, entries []entry) error) func(u 
 			e := entry{kind: entryKind(r.number())}
 			e.origin = origin{topicPartition{c.topics[r.number()], int32(r.number())}, place{r.number(), int(r.number())}}
 			e.timestamp, e.earlier, e.current = r.number(), r.number() == 1, r.number() == 1
-			e.shift, e.arrival.streamTime = r.number(), r.number()
-			e.arrival.evictsBefore, e.arrival.unheld = e.arrival.streamTime-r.number(), r.number() == 1
+			e.shift = r.number()
 			e.key = r.field()
 			e.value = r.rest
 			entries = append(entries, e)

@@ -50,7 +50,6 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 	d := &delivery{unit: u, key: []byte(u.id), old: make([]tracedEvent, 0, readings), fresh: make([]tracedEvent, 0, readings)}
 	for i := range entries {
 		e, list := &entries[i], &d.fresh
-		e.index = i
 		if len(e.key) > 0 {
 			d.key = e.key
 		}
@@ -105,7 +104,7 @@ func (d *delivery) decodeEvent(codec replacement.Codec, value []byte) (model.Eve
 // Example: the input has DELIVERED at 10:00, and then a replacement that retracts 10:00 and adds PICKED_UP at 10:00.
 // The old reading is PICKED_UP alone.
 func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
-	d.named, e.summarizes = append(d.named, r.Retract...), r.Summarize
+	d.named = append(d.named, r.Retract...)
 	*list = slices.DeleteFunc(*list, func(earlier tracedEvent) bool {
 		inScope := e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic
 		isRetracted := inScope && r.Retracts(earlier.OccurredAt)
@@ -236,13 +235,9 @@ type decision struct {
 	changed       bool
 	former        *counting.Settings // the settings under which users have last seen the delivery
 
-	formerValues attr.Values // the attributes that users have last seen
-
-	// The summary of an evicted delivery stays, because its events are too incomplete to replace it.
-	staleValues  bool // although it may have other attributes
-	staleSummary bool // although its times, promises or dimensions have changed
-
-	staleEarlier bool // the same holds for an earlier delivery of the ID
+	// These two concern only a reduced ending; see reduced.go.
+	completes    bool // the delivery gets a whole ending and a new summary, and keeps its closing
+	staleSummary bool // its outdated summary stays, because the events are too incomplete to replace it
 }
 
 // decide applies the replacement of d to its row and ending, as the processor will. correcting are the settings with
@@ -262,26 +257,18 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 		retractCleanups(x.Record)
 	}
 	x.former = c.phases[d.partition].Current().Settings
-	switch hasNewSettings := s.changed() || x.retractsEarlierEvent(d); {
-	case hasNewSettings && row != nil:
-		c.applyNewMarks(&x, d, row)
-	case hasNewSettings && ending != nil:
-		c.applyNewSettings(&x, d, ending, at)
+	if x.before != nil && (s.changed() || x.retractsEarlierEvent(d)) {
+		c.applyNewSettings(&x, d, row, ending)
 	}
-	x.correctValues(d, s, c, row, ending, at)
-	if x.before != nil && s.whole {
-		arrivals := d.arrivals()
-		if row == nil {
-			c.restoreSummary(&x, d, arrivals, ending, at)
-		}
-		c.restoreEarlierSummaries(&x, d, arrivals, row, ending)
+	if x.before != nil {
+		x.correctValues(d, s, c.settings, c.settings.Recall(row, ending))
 	}
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
+	if row == nil && ending != nil && counting.IsReduced(ending) {
+		c.decideOnReduced(&x, d, s)
+	}
 	if !x.changed || x.before == nil || x.after == nil {
 		return x, nil
-	}
-	if row == nil {
-		x.staleSummary = x.keepsSummary(c.settings, ending, at)
 	}
 	e, outranked := outrankedCorrection(d.id, x.before, x.after)
 	if !outranked {

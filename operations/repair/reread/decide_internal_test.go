@@ -82,8 +82,8 @@ func TestACorrectionOutranksOnlyTheEventsBeforeItsAsOf(t *testing.T) {
 	closing.OccurredAt++
 	closing.Correction = &model.Correction{Kind: model.CorrectionClose, By: "ann", AsOf: time.Unix(0, exampleTime(12))}
 	withPickupAt := func(hour int) *model.Row {
-		row := s.Merge(nil, new(exampleEvent("PICKED_UP", hour, newEntry, 1).Event), counting.NewStreamTime()).Row
-		return s.Merge(row, &closing, counting.NewStreamTime()).Row
+		row := s.Merge(nil, new(exampleEvent("PICKED_UP", hour, newEntry, 1).Event)).Row
+		return s.Merge(row, &closing).Row
 	}
 
 	_, outranked := outrankedCorrection("a", withPickupAt(8), withPickupAt(10))
@@ -94,7 +94,7 @@ func TestACorrectionOutranksOnlyTheEventsBeforeItsAsOf(t *testing.T) {
 
 func TestAClosedRowIsCountedForTheAllowedLateness(t *testing.T) {
 	c, at := &collection{settings: exampleSettings()}, counting.NewStreamTime()
-	row := c.settings.Merge(nil, new(exampleEvent("DELIVERED", 10, oldEntry, 0).Event), at).Row
+	row := c.settings.Merge(nil, new(exampleEvent("DELIVERED", 10, oldEntry, 0).Event)).Row
 
 	at.Time = exampleTime(11)
 	_, counted := c.counted(row, at)

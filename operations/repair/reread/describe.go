@@ -16,6 +16,10 @@ const maxExamples = 5
 // describe adds a delivery to the report if the delivery changes. If a dry run tries a profile that the processors do
 // not have yet, the report includes what restarting the processors with that profile would change.
 func (r *run) describe(d *delivery, x *decision) error {
+	if x.completes {
+		r.report.Completed++
+		return nil
+	}
 	var changes string
 	c, examples := r.collection, r.report.Examples
 	rank, _ := slices.BinarySearch(examples, d.id+": ") // the lowest IDs, so that each run shows the same examples
@@ -46,11 +50,11 @@ func (r *run) describe(d *delivery, x *decision) error {
 
 // describeValues names the attributes that change. It shows no values, because they can be personal data.
 func describeValues(x *decision) string {
-	if !x.changed || x.before == nil || x.after == nil {
+	if !x.changed || x.before == nil || x.after == nil || counting.IsReduced(x.before) {
 		return ""
 	}
 	var parts []string
-	for _, name := range changedNames(x.formerValues, x.after.CurrentAttributes()) {
+	for _, name := range changedNames(x.before.CurrentAttributes(), x.after.CurrentAttributes()) {
 		parts = append(parts, "another "+name)
 	}
 	return strings.Join(parts, ", ")
@@ -75,7 +79,7 @@ func facts(s *counting.Settings, row *model.Row, at counting.StreamTime) []model
 		all = append(all, model.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
 	}
 	for a := range model.NumDimensions {
-		if !st.Evicted || slices.Contains(s.Dimensions, a) { // of an evicted delivery, only the dimensions remain
+		if !counting.IsReduced(row) || slices.Contains(s.Dimensions, a) { // a reduced ending has only the dimensions
 			all = append(all, model.Setting{Name: a.String(), Value: cmp.Or(row.Dimensions[a].Value, "none")})
 		}
 	}

@@ -16,8 +16,12 @@ func (x *decision) retractsEarlierEvent(d *delivery) bool {
 	return slices.ContainsFunc(d.old, func(e tracedEvent) bool { return e.entry.earlier && x.Retracts(e.OccurredAt) })
 }
 
-// applyNewSettings asks for a new summary if any earlier settings read the ending differently.
-func (c *collection) applyNewSettings(x *decision, d *delivery, ending *model.Row, at counting.StreamTime) {
+// applyNewSettings asks for a new summary if any earlier settings read the row or the ending differently. One may be nil.
+func (c *collection) applyNewSettings(x *decision, d *delivery, row, ending *model.Row) {
+	if row != nil {
+		c.applyNewMarks(x, d, row)
+		return
+	}
 	is := model.Closing{Status: ending.Latest.Status, ClosedAt: c.settings.ClosedAt(ending)}
 	for _, then := range c.phases[d.partition] {
 		_, former, err := c.stored(d, then.Settings)
@@ -30,8 +34,8 @@ func (c *collection) applyNewSettings(x *decision, d *delivery, ending *model.Ro
 		case !c.settings.SameClosing(was, is):
 			x.former, x.Summarize = then.Settings, true
 		case was != is || former.OpenedAt() != ending.OpenedAt() || !arrivesAlike(then.Settings, former, c.settings, ending):
-			x.former = then.Settings
-			x.staleSummary = !x.summarizeIfComplete(d, c.settings, ending, at)
+			x.former, x.staleSummary = then.Settings, counting.IsReduced(ending)
+			x.Summarize = x.Summarize || !x.staleSummary
 		}
 	}
 }
@@ -55,31 +59,4 @@ func (c *collection) applyNewMarks(x *decision, d *delivery, row *model.Row) {
 // arrivesAlike reports whether two readings of a delivery have the same time of arrival.
 func arrivesAlike(then *counting.Settings, former *model.Row, now *counting.Settings, row *model.Row) bool {
 	return then.Arrival(former).At == now.Arrival(row).At
-}
-
-// summarizeIfComplete asks for a new summary of an evicted delivery whose outcome stays. The summary is made of the
-// events, so it would lose facts if some events or repairs had expired. summarizeIfComplete then returns false.
-func (x *decision) summarizeIfComplete(d *delivery, s *counting.Settings, ending *model.Row, at counting.StreamTime) bool {
-	if !slices.ContainsFunc(d.old, occursAt(ending.OpenedAt())) {
-		return false // the input no longer says which values the summary has, or which were repaired
-	}
-	complete := x.hasAllEvents(s, ending, at)
-	x.Summarize = x.Summarize || complete
-	return complete
-}
-
-// hasAllEvents reports whether the replacement has every event that an ending knows.
-func (x *decision) hasAllEvents(s *counting.Settings, ending *model.Row, at counting.StreamTime) bool {
-	trial := x.Replacement
-	trial.Summarize = true
-	after, _ := s.Replace(nil, ending, &trial, at)
-	return after == nil || !after.Partial()
-}
-
-// keepsSummary reports whether the processor will leave the summary of an ending that the replacement changes.
-func (x *decision) keepsSummary(s *counting.Settings, ending *model.Row, at counting.StreamTime) bool {
-	next := new(*x.after)
-	change := &counting.Change{Ending: ending, Next: next, Closing: s.RowState(next, at).Closing(), Replacement: &x.Replacement}
-	new(counting.Summarizer).Summarize(s, change, at)
-	return next.Withheld
 }

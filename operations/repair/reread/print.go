@@ -74,6 +74,10 @@ func (r *Report) Print(out *terminal.Printer, next string) {
 		out.Line("%s: read %d records and %d dead letters, %s %d events to %s", t.Name, t.Records, t.DeadLetters, published, t.Published, r.Input)
 		t.printLeftOut(out, r.Earliest.Format(time.RFC3339))
 	}
+	if r.Completed > 0 {
+		out.Line("%s the summaries of %s again, which an earlier release had evicted without all their values",
+			published, humanize.Count(r.Completed, "delivery"))
+	}
 	if r.StaleSummaries > 0 {
 		out.Line("left the outdated summaries of %s, because new ones could lack values, as when Kafka has deleted some of their events",
 			humanize.Count(r.StaleSummaries, "delivery"))

@@ -396,7 +396,7 @@ func (w *world) newRun(since time.Time) *run {
 	rows := []*model.CheckpointRow{{
 		Position: int64(len(w.input)), StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 		Settings: w.settings.Values(), SettingsLog: model.NewSettingsLog(w.log.Entries),
-		Endings: model.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: model.None}, Incidents: slices.Clone(w.incidents),
+		Endings: model.Endings{Generation: 1, Reach: at.Reach, InputStart: model.None}, Incidents: slices.Clone(w.incidents),
 	}}
 	r := newRun(&corrections.Table{Settings: w.settings, Deployment: corrections.Deployment{Topics: model.NewTopics("", "events")}}, o, 1)
 	r.input, r.rows, r.limits, r.collection = w.decoder, rows, limitsOf(rows), newCollection(w.log.Settings, false)

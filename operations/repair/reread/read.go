@@ -31,6 +31,9 @@ func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 		deadLetters: log.deadLettersOf(record.Offset, record.Timestamp.UnixMilli()),
 	}
 	r.markRetained(in)
+	if record.Topic == r.accounts.input {
+		r.collection.noteRetained(record)
+	}
 	// Timestamps need not grow with the offsets.
 	in.leftOut = r.surveysEarlier() && (record.Offset < log.from || record.Timestamp.Before(r.Since))
 	if in.leftOut {
@@ -94,7 +97,7 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 		return true
 	}
 	current := !r.changes.affect(in.first.topic, in.Record)
-	outcome := r.collection.addOld(in.Record, in.first, current, in.wasMissed())
+	outcome := r.collection.addOld(in.Record, in.first, current)
 	if outcome != input.IsIgnored {
 		log := r.scope.log(in.first.topicPartition)
 		log.date(in.first.offset, in.Timestamp.UnixMilli() >= r.survey.recentFrom)
@@ -239,11 +242,6 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *input.Decoded
 		r.surveyEvent(in, e, d, v)
 	}
 	if !in.leftOut && r.admit(in, o, &e, d, v) {
-		if in.wasMissed() {
-			e.arrival = arrivesNow
-		} else if in.unchanged && r.collection.isInPlace(in.Record, d) { // otherwise the old reading has the arrival
-			e.arrival = r.collection.arrivalOf(in.Record, event)
-		}
 		r.collection.addEvent(partition, &e, event, r.table.Settings.Lifecycle)
 	}
 }

@@ -143,9 +143,6 @@ func (r *run) compareAll(ctx context.Context) error {
 		}
 		if x.staleSummary {
 			r.accounts.log(topicPartition{r.accounts.input, u.partition}).hasStaleSummary = true
-		}
-		keepsOldAttributes := x.staleValues && !x.changed && r.hasOutdatedAttributes(u.partition)
-		if x.staleSummary || x.staleEarlier || keepsOldAttributes {
 			r.report.StaleSummaries++
 		}
 		var headers []kafka.Header
@@ -195,7 +192,7 @@ func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Rec
 			return err
 		}
 		r.Progress("reading the events that have arrived meanwhile")
-		c.addOld(record, firstOrigin(record), true, false)
+		c.addOld(record, firstOrigin(record), true)
 	}
 	return c.each(func(u unit, entries []entry) error {
 		d := c.delivery(u, overtaken(entries))

@@ -27,6 +27,8 @@ type Report struct {
 	Examples     []string `json:"-"`         // descriptions of some corrected deliveries
 	InDoubt      int64    `json:"in_doubt"`  // deliveries that may differ from what the profile would have given from the start
 	FirstInDoubt string   `json:"-"`
+	// Completed counts the deliveries that an earlier release has evicted, and whose summaries are written again.
+	Completed int64 `json:"completed_summaries"`
 	// StaleSummaries counts the delivery IDs whose outdated summaries stay, because new ones would lack values.
 	StaleSummaries int64    `json:"stale_summaries"`
 	Incomplete     []string `json:"-"` // topics that have lost records which only the new profile might count

@@ -89,8 +89,8 @@ func TestAPlainEndingIsLeftOutWithoutBuildingItsRow(t *testing.T) { //nolint:par
 	c := newCollection(s, false)
 	c.rows, c.selected = []*model.CheckpointRow{{Endings: model.Endings{Generation: 1}}}, newSelection()
 	endingAfter := func(status string) *delivery {
-		row := s.Merge(nil, countingtest.Event("CREATED", 0), counting.NewStreamTime()).Row
-		row = s.Merge(row, countingtest.Event(status, 60), counting.NewStreamTime()).Row
+		row := s.Merge(nil, countingtest.Event("CREATED", 0)).Row
+		row = s.Merge(row, countingtest.Event(status, 60)).Row
 		return &delivery{unit: unit{0, status}, ending: stored.AppendEnding(nil, 1, s.NewEndingCodec().Append(nil, row))}
 	}
 	closed := endingAfter("DELIVERED")

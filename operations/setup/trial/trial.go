@@ -39,7 +39,7 @@ func New(settings *counting.Settings) *Trial {
 
 // Add applies e, in any order.
 func (t *Trial) Add(e *model.Event) {
-	row := t.settings.Merge(t.rows[e.DeliveryID], e, counting.NewStreamTime()).Row
+	row := t.settings.Merge(t.rows[e.DeliveryID], e).Row
 	if row == nil { // the delete of an unknown delivery
 		return
 	}

@@ -82,7 +82,7 @@ func TestAnOverestimatedIndexIsTrimmed(t *testing.T) {
 	settings := counting.DefaultSettings()
 	builder := New(settings, "", nil).Build(0)
 	index := builder.rows
-	row := &model.Row{Latest: model.OrderKey{Status: 1}, Timeline: []model.StatusTimes{{Status: 1}}, Watermark: model.None}
+	row := &model.Row{Latest: model.OrderKey{Status: 1}, Timeline: []model.StatusTimes{{Status: 1}}}
 	require.True(t, builder.Add("a", stored.AppendRow(settings.Lifecycle, nil, row)))
 	index.reserve(100_000)
 	require.Greater(t, cap(index.rows), 100_000)

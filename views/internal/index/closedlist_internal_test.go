@@ -21,7 +21,7 @@ const someTime = int64(1_790_000_000e9)
 func rowAt(s *counting.Settings, status string, at int64) []byte {
 	e := &model.Event{OccurredAt: at}
 	e.Status, _ = s.Lifecycle.Parse(status)
-	return stored.AppendRow(s.Lifecycle, nil, s.Merge(nil, e, counting.NewStreamTime()).Row)
+	return stored.AppendRow(s.Lifecycle, nil, s.Merge(nil, e).Row)
 }
 
 // countedFile counts the reads of a file.

@@ -29,9 +29,8 @@ func forgeRow(t *testing.T, broker string) {
 	require.True(t, ok)
 	checkpointRow := clitest.LastCheckpointRow(t, client, partition)
 	row := stored.AppendRow(l, nil, &model.Row{
-		Latest:    model.OrderKey{OccurredAt: checkpointRow.StreamTime, Status: created},
-		Timeline:  []model.StatusTimes{{Status: created, First: checkpointRow.StreamTime, Last: checkpointRow.StreamTime}},
-		Watermark: model.None,
+		Latest:   model.OrderKey{OccurredAt: checkpointRow.StreamTime, Status: created},
+		Timeline: []model.StatusTimes{{Status: created, First: checkpointRow.StreamTime, Last: checkpointRow.StreamTime}},
 	})
 	producer, err := sarama.NewSyncProducerFromClient(client)
 	require.NoError(t, err)
