@@ -22,6 +22,7 @@ import (
 	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/processors"
+	"deliverystat/processors/records"
 )
 
 // logged is a record as e2e/upgrade/capture_test.go keeps it.
@@ -117,14 +118,14 @@ type closedDelivery struct {
 // of the input does. It returns the closed deliveries.
 func countAgain(t *testing.T, profiles table.Profiles, partition int32, log []logged, events [][]logged, rows, replayed audit.Counts) (closed []closedDelivery) {
 	t.Helper()
-	table := tableOf(t, log)
-	stored := table.Checkpoint.Settings
+	snapshot := tableOf(t, log)
+	stored := snapshot.Checkpoint.Settings
 	if counting.NeedsMigration(stored) {
 		stored = migrated(t, profiles, stored)
 	}
 	settings, err := profiles.ParseSettings(stored)
 	require.NoError(t, err)
-	counts, err := audit.RecountRows(table, settings)
+	counts, err := audit.RecountRows(snapshot, settings)
 	require.NoError(t, err)
 	rows.AddAll(counts)
 
@@ -132,15 +133,13 @@ func countAgain(t *testing.T, profiles table.Profiles, partition int32, log []lo
 	require.NoError(t, err)
 	replay := processors.NewReplay(settings)
 	for _, r := range events[partition] {
-		record := input.Record{Key: r.Key, Value: r.Value, Timestamp: counting.RecordTime(r.Time), Headers: func() (headers []input.Header) {
-			for _, h := range r.Headers {
-				headers = append(headers, input.Header{Key: h[0], Value: []byte(h[1])})
-			}
-			return headers
-		}}
-		var decoded input.Decoded
-		decoder.Decode(&record, &decoded)
-		replay.Apply(&record, &decoded, kafka.Hasher(settings.KeyPartitioner).Misplaced([]byte(r.Key), partition, int32(len(events))))
+		raw := &kafka.Record{Partition: partition, Timestamp: r.Time, Key: []byte(r.Key), Value: r.Value}
+		for _, h := range r.Headers {
+			raw.Headers = append(raw.Headers, &kafka.Header{Key: []byte(h[0]), Value: []byte(h[1])})
+		}
+		record, decoded := table.Record(raw), new(input.Decoded)
+		decoder.Decode(record, decoded)
+		replay.Apply(record, decoded, records.Misplaced(settings, raw, decoded, int32(len(events))))
 	}
 	for _, scope := range replay.Counts() {
 		replayed.AddRow(scope.Scope, scope.Counts)
