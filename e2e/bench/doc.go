@@ -90,6 +90,10 @@
 //
 //	go run ./e2e/bench endings -endings=30000000
 //
+// With -baseline, it is measured against another binary beside that binary's own endings. Each delivery has a UUID, an
+// order ID, two dimensions, a promise and three attributes. The part "sizes" measures only endings that the service has
+// written, after a restore. The part "month" copies such endings under new IDs.
+//
 // So are the cost and the latency of notifications (make bench-notify). Two replicas read one input, of which one has
 // --notify. CPU time is that of windows in which no notification changes. Latency is from due_at plus the delay until
 // a read_committed consumer has the record. A failover kills the writer, and closes a delivery with an open notification:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -19,12 +20,14 @@ import (
 // rememberedDays is the default of --remember-endings.
 const rememberedDays = 30
 
-// endingsBench compares an installation that has a month of endings with one that remembers none.
+// endingsBench compares an installation that has a month of endings with one that remembers none, or with one of
+// another binary that has its own endings.
 // Both read the same input, and never run at the same time.
 type endingsBench struct {
 	*stage
 	in             *steadyInput
-	both           [2]*service // without and with endings
+	other          *stage      // of the baseline, or the same stage
+	both           [2]*service // the one to compare with, and ours
 	endings        int
 	perDay, rounds int
 	began          time.Time
@@ -37,33 +40,61 @@ func runEndings(ctx context.Context, args []string) (err error) {
 	flags.IntVar(&b.endings, "endings", 30_000_000, "number of endings; a thirtieth of it are the deliveries of a day")
 	flags.IntVar(&b.rounds, "rounds", 5, "pairs of each backlog and of failovers; restarts have half as many")
 	profiles := flags.String("profile", "", "folder for CPU profiles of the backlogs, which they slow a little")
+	binary := flags.String("binary", "", "the binary to measure; default: build it")
+	baseline := flags.String("baseline", "", "compare with this binary beside its own endings, instead of with --remember-endings=0")
+	only := flags.String("only", "sizes,first,month,restarts,failovers", "the parts to run; restarts and failovers need month")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("reading flags: %w", err)
 	}
 	if b.perDay = b.endings / rememberedDays; b.perDay < 1000 || b.rounds < 1 {
 		return errors.New("reading flags: want at least 30000 -endings, and at least 1 of -rounds")
 	}
-	if b.stage, err = newStage(ctx, 1, ""); err != nil {
+	if b.stage, err = newStage(ctx, 1, replica.Binary(*binary)); err != nil {
 		return err
 	}
 	defer b.close()
 	b.profiles, b.profileSeconds = *profiles, 3
+	if b.other = b.stage; *baseline != "" {
+		b.other = new(*b.stage)
+		b.other.binary, b.other.runs = replica.Binary(*baseline), 500 // its topics need other names
+	}
 	defer func() {
 		err = errors.Join(err, b.uninstall())
-		fmt.Printf("\n%d endings, %d deliveries a day, %s, in %v:\n\n| | without endings | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
-			b.endings, b.perDay, cpuModel(), time.Since(b.began).Round(time.Second), &b.report)
+		fmt.Printf("\n%d endings, %d deliveries a day, %s, in %v:\n\n| | %s | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
+			b.endings, b.perDay, cpuModel(), time.Since(b.began).Round(time.Second), cmp.Or(*baseline, "without endings"), &b.report)
 	}()
-	for _, step := range []func(context.Context) error{b.firstBacklogs, b.fill, b.size, b.restarts, b.backlogs, b.failovers} {
-		if err := step(ctx); err != nil {
+	steps := []struct {
+		part string
+		run  func(context.Context) error
+	}{
+		{"sizes", b.sizes},
+		{"first", b.firstBacklogs},
+		{"month", b.fill},
+		{"month", b.size},
+		{"restarts", b.restarts},
+		{"month", b.backlogs},
+		{"failovers", b.failovers},
+	}
+	for _, step := range steps {
+		if !slices.Contains(strings.Split(*only, ","), step.part) {
+			continue
+		}
+		if step.part != "sizes" && step.part != "first" && !slices.Contains(strings.Split(*only, ","), "month") {
+			return fmt.Errorf("reading flags: -only=%s needs month too", step.part)
+		}
+		if err := step.run(ctx); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// remembers reports whether an installation has endings.
+func (b *endingsBench) remembers(r *service) bool { return r == b.both[1] || b.other != b.stage }
+
 // endingsFlags returns the flags of an installation. All its replicas need them, or one would change the table's settings.
 func endingsFlags(remembers bool) []string {
-	flags := []string{"--dimensions=region", "--session-timeout=60s"}
+	flags := []string{"--dimensions=region,store_id", "--session-timeout=60s"}
 	if !remembers {
 		flags = append(flags, "--remember-endings=0")
 	}
@@ -71,8 +102,8 @@ func endingsFlags(remembers bool) []string {
 }
 
 // newInput creates an input whose events begin early enough for the given number of days.
-func (b *endingsBench) newInput(ctx context.Context, topic string, perDay, days int) error {
-	b.in = &steadyInput{topic: topic, start: time.Now().Add(-time.Duration(days+1) * day), step: day / time.Duration(perDay)}
+func (b *endingsBench) newInput(ctx context.Context, topic string, of deliveryKind, perDay, days int) error {
+	b.in = &steadyInput{deliveryKind: of, topic: topic, start: time.Now().Add(-time.Duration(days+1) * day), step: day / time.Duration(perDay)}
 	return b.create(ctx, kafka.Topic{Name: topic, Configs: map[string]string{"retention.ms": "-1"}})
 }
 
@@ -94,11 +125,11 @@ func (b *endingsBench) install(ctx context.Context) (err error) {
 	if b.both[1], err = b.stage.install(ctx, b.in.topic, endingsFlags(true)...); err != nil {
 		return err
 	}
-	if b.both[0], err = b.stage.install(ctx, b.in.topic, endingsFlags(false)...); err != nil {
+	if b.both[0], err = b.other.install(ctx, b.in.topic, endingsFlags(b.other != b.stage)...); err != nil {
 		return err
 	}
 	// Kafka's log cleaner would take the CPU at random.
-	for _, table := range []string{b.both[0].prefix + "latest-delivery-table", b.both[1].prefix + "latest-delivery-table", b.endingsTopic()} {
+	for _, table := range []string{b.both[0].prefix + tableName, b.both[1].prefix + tableName, b.both[0].prefix + endingsName, b.endingsTopic()} {
 		if err := b.client.Configure(ctx, table, map[string]string{"min.cleanable.dirty.ratio": "1"}); err != nil {
 			return err
 		}
@@ -129,7 +160,7 @@ func (b *endingsBench) pairs(rounds int, prepare func() error, measure func(*ser
 			}
 			runs[i] = append(runs[i], figures)
 		}
-		b.logf("%s: %.2f without endings, %.2f with", names[0], runs[0][round][0], runs[1][round][0])
+		b.logf("%s: %.2f, and ours %.2f", names[0], runs[0][round], runs[1][round])
 	}
 	for f, name := range names {
 		figure := func(run []float64) float64 { return run[f] }
@@ -179,7 +210,7 @@ func stopReplica(r *replica.Replica) error {
 
 // fill gives both tables the rows of a day, and the endings topic its records.
 func (b *endingsBench) fill(ctx context.Context) error {
-	if err := b.newInput(ctx, "steady", b.perDay, 2+b.rounds); err != nil {
+	if err := b.newInput(ctx, "steady", meals, b.perDay, 2+b.rounds); err != nil {
 		return err
 	}
 	if err := b.install(ctx); err != nil {
@@ -198,9 +229,17 @@ func (b *endingsBench) fill(ctx context.Context) error {
 		}
 	}
 	b.logf("filled the tables")
-	written, err := b.in.fillEndings(ctx, b.client, b.endingsTopic(), b.endings)
-	b.logf("filled the endings with the values of %d that the service wrote", written)
-	return err
+	for _, r := range b.both {
+		if !b.remembers(r) {
+			continue
+		}
+		written, err := b.in.fillEndings(ctx, b.client, r.prefix+endingsName, b.endings)
+		if err != nil {
+			return err
+		}
+		b.logf("filled the endings with the values of %d that the service wrote", written)
+	}
+	return nil
 }
 
 // probe produces a few events for each partition.
@@ -209,52 +248,63 @@ func (b *endingsBench) probe(ctx context.Context) error {
 	return err
 }
 
-// size reports the heap and the disk space per ending.
+// size restores the endings, and reports the heap and the disk space.
 func (b *endingsBench) size(ctx context.Context) error {
-	// Lookups start the compactions that a restore has postponed, one at a time.
-	ours := b.both[1].Replica
-	if err := errors.Join(ours.WipeDisk(), b.probe(ctx)); err != nil {
-		return err
-	}
-	if _, err := b.startAndCatchUp(ctx, ours); err != nil {
-		return err
-	}
-	for _, n := range append([]int{b.perDay / 20}, slices.Repeat([]int{100}, partitions)...) {
-		if err := b.in.lookUp(ctx, b.client, n); err != nil {
-			return err
-		}
-		if _, err := b.caughtUp(ctx, ours); err != nil {
-			return err
-		}
-		if err := awaitIdle(ctx, ours); err != nil {
-			return err
+	for _, r := range b.both {
+		if b.remembers(r) {
+			if err := b.restoreAndCompact(ctx, r.Replica); err != nil {
+				return err
+			}
 		}
 	}
-	if _, err := b.startAndCatchUp(ctx, b.both[0].Replica); err != nil {
-		return err
+	// Both read the lookups of the other, so that they begin the next part at the same position.
+	for _, r := range b.both {
+		if _, err := b.startAndCatchUp(ctx, r.Replica); err != nil {
+			return err
+		}
+		if err := errors.Join(awaitIdle(ctx, r.Replica), stopReplica(r.Replica)); err != nil {
+			return err
+		}
 	}
 	// Further lookups load the filters of all files, after a restart has dropped what else differs.
-	if err := errors.Join(stopReplica(ours), stopReplica(b.both[0].Replica), b.in.lookUp(ctx, b.client, 4000)); err != nil {
+	if err := b.in.lookUp(ctx, b.client, 4000); err != nil {
 		return err
 	}
-	var heaps []float64
-	err := b.pairs(1, nil, func(r *service) ([]float64, error) {
-		heap, err := b.heap(ctx, r)
-		heaps = append(heaps, heap)
-		return []float64{heap / (1 << 20)}, err
-	}, "live heap of `--roles=processors`, MiB")
+	return b.pairs(1, nil, func(r *service) ([]float64, error) {
+		heap, err1 := b.heap(ctx, r)
+		disk, err2 := bytesOf(r.StateDir(), r.prefix+endingsName)
+		return []float64{heap / (1 << 20), float64(disk) / float64(b.endings)}, errors.Join(err1, err2)
+	}, "live heap of `--roles=processors`, MiB", "bytes of disk space per ending")
+}
+
+func (b *endingsBench) restoreAndCompact(ctx context.Context, r *replica.Replica) error {
+	if err := errors.Join(r.WipeDisk(), b.probe(ctx)); err != nil {
+		return err
+	}
+	took, err := b.startAndCatchUp(ctx, r)
 	if err != nil {
 		return err
 	}
-	disk, err := bytesOf(ours.StateDir(), b.endingsTopic())
-	fmt.Fprintf(&b.report, "| bytes of heap per ending | | %.2f | |\n| bytes of disk space per ending | | %.1f | |\n",
-		(heaps[1]-heaps[0])/float64(b.endings), float64(disk)/float64(b.endings))
-	return err
+	b.logf("restored the endings in %.1f s", took)
+	// Lookups start the compactions that a restore has postponed, one at a time. The number that a store waits for
+	// follows from the size of a level-0 table, not from that of the store.
+	for _, n := range append([]int{50_000}, slices.Repeat([]int{100}, partitions)...) {
+		if err := b.in.lookUp(ctx, b.client, n); err != nil {
+			return err
+		}
+		if _, err := b.caughtUp(ctx, r); err != nil {
+			return err
+		}
+		if err := awaitIdle(ctx, r); err != nil {
+			return err
+		}
+	}
+	return stopReplica(r)
 }
 
 // heap returns the live heap of an idle replica without views, in bytes.
 func (b *endingsBench) heap(ctx context.Context, of *service) (heap float64, err error) {
-	r, err := of.stage.replica(of.Name, of.prefix, b.in.topic, append(endingsFlags(of == b.both[1]), "--roles=processors")...)
+	r, err := of.stage.replica(of.Name, of.prefix, b.in.topic, append(endingsFlags(b.remembers(of)), "--roles=processors")...)
 	if err != nil {
 		return 0, err
 	}
@@ -295,7 +345,7 @@ func (b *endingsBench) restarts(ctx context.Context) error {
 func (b *endingsBench) failovers(ctx context.Context) error {
 	seconds := map[*service]*replica.Replica{}
 	for _, r := range b.both {
-		two, err := r.stage.replica("two", r.prefix, b.in.topic, endingsFlags(r == b.both[1])...)
+		two, err := r.stage.replica("two", r.prefix, b.in.topic, endingsFlags(b.remembers(r))...)
 		if err != nil {
 			return err
 		}

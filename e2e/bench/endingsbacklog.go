@@ -12,17 +12,29 @@ import (
 )
 
 // firstBacklogs measures new installations on four days of input, so that three quarters of its deliveries are evicted.
+// Then it measures as many deliveries in four weeks, in which each ID is used four times.
 func (b *endingsBench) firstBacklogs(ctx context.Context) error {
-	const days = 4
-	perDay := b.perDay / 12
-	if err := b.newInput(ctx, "first", perDay, days); err != nil {
-		return err
+	for _, backlog := range []struct {
+		name string
+		of   deliveryKind
+		days int
+	}{{"four days", meals, 4}, {"four weeks with weekly reuse", weeklyMeals, 28}} {
+		perDay := b.perDay / 3 / backlog.days
+		if err := b.newInput(ctx, fmt.Sprint("first-", backlog.days), backlog.of, perDay, backlog.days); err != nil {
+			return err
+		}
+		events, err := b.in.advance(ctx, b.client, backlog.days*perDay)
+		if err != nil {
+			return err
+		}
+		// An ending that one epoch writes and takes back leaves a single record, so only the last ones are certain.
+		evictions := min(backlog.days-1, 6) * perDay
+		err = b.throughputs(ctx, "a backlog of "+backlog.name+", from empty tables", evictions, func() (int, error) { return events, b.install(ctx) })
+		if err != nil {
+			return err
+		}
 	}
-	events, err := b.in.advance(ctx, b.client, days*perDay)
-	if err != nil {
-		return err
-	}
-	return b.throughputs(ctx, "a backlog of four days, from empty tables", (days-1)*perDay, func() (int, error) { return events, b.install(ctx) })
+	return nil
 }
 
 // backlogs measures the six hours of input that follow a restart. They evict only rows that were restored.
@@ -47,12 +59,13 @@ func (b *endingsBench) throughputs(ctx context.Context, name string, evictions i
 		if err := r.start(ctx); err != nil {
 			return nil, err
 		}
-		finish, began := r.stage.startProfile(ctx, r), time.Now()
+		finish, began := r.stage.startProfileAs(ctx, r, r.prefix+time.Now().Format("150405")), time.Now()
 		from, err1 := r.usage()
 		counts, err2 := b.caughtUp(ctx, r.Replica)
 		took := time.Since(began)
-		to, err3 := r.usage()
-		if err := errors.Join(err1, err2, err3, finish(), stopReplica(r.Replica)); err != nil {
+		err3 := awaitIdle(ctx, r.Replica) // the CPU time includes the compactions that the backlog has begun
+		to, err4 := r.usage()
+		if err := errors.Join(err1, err2, err3, err4, finish(), stopReplica(r.Replica)); err != nil {
 			return nil, err
 		}
 		if first != nil && (!maps.Equal(first.Counts, counts.Counts) || !maps.Equal(first.Closed, counts.Closed)) {
@@ -63,6 +76,6 @@ func (b *endingsBench) throughputs(ctx context.Context, name string, evictions i
 		if written := sum(after) - sum(before); err == nil && r == b.both[1] && written < int64(evictions/2) {
 			err = fmt.Errorf("%d endings were written, want about %d", written, evictions)
 		}
-		return []float64{float64(events) / 1000 / took.Seconds(), float64(events) / 1000 / (to.CPU - from.CPU).Seconds()}, err
-	}, "1,000 events/s of "+name, "the same per CPU-second")
+		return []float64{float64(events) / 1000 / took.Seconds(), (to.CPU - from.CPU).Seconds()}, err
+	}, "1,000 events/s of "+name, "its CPU time, s")
 }

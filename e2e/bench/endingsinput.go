@@ -5,23 +5,44 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
+	"math"
+	"math/rand/v2"
 	"slices"
 	"time"
 
 	"deliverystat/codecs/stored"
 	"deliverystat/e2e/kafka"
 	"deliverystat/model"
+	"deliverystat/model/attr"
 )
 
 // steadyInput generates deliveries at a constant rate over days of event time, so that each new one evicts
 // another. Their IDs are UUIDs, and record timestamps equal event times.
 type steadyInput struct {
+	deliveryKind
 	topic  string
 	start  time.Time
 	step   time.Duration // between the starts of two deliveries
 	begun  int           // deliveries
 	others int           // IDs that were used outside the sequence
 }
+
+// deliveryKind describes all deliveries of an input.
+type deliveryKind struct {
+	name        string
+	statuses    []string
+	gap         time.Duration // between two events
+	reusedAfter int           // the days between two deliveries of an ID; 0 for never
+}
+
+var (
+	meals         = deliveryKind{"a meal of 6 events", steadyStatuses, statusGap, 0}
+	weeklyMeals   = deliveryKind{"an ID that has a meal each week", steadyStatuses, statusGap, 7}
+	frequentMeals = deliveryKind{"an ID that has a meal every other day", steadyStatuses, statusGap, 2}
+	parcels       = deliveryKind{"a parcel of 20 scans", slices.Concat(
+		steadyStatuses[:4], slices.Repeat([]string{"IN_TRANSIT"}, 14), steadyStatuses[4:],
+	), 5 * time.Hour, 0}
+)
 
 // steadyStatuses are the events of each delivery, statusGap apart.
 var steadyStatuses = []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"}
@@ -43,20 +64,44 @@ func (in *steadyInput) otherNumber() int {
 
 // event returns an event of delivery n at the current time.
 func (in *steadyInput) event(n, sequence int) kafka.Record {
-	at, u := in.start.Add(time.Duration(in.begun)*in.step), uint32(n)
-	e := model.Event{DeliveryID: uuidOf(n), EventID: fmt.Sprintf("E-%d-%d", u, sequence), OccurredAt: at.UnixNano(), Sequence: int64(sequence + 1)}
-	e.OccurredAt -= int64((u*2654435761>>8+uint32(sequence)*7919)%60_000) * int64(time.Millisecond) // equal durations would compress too well
-	e.Dimensions[model.OrderID], e.Dimensions[model.Region] = fmt.Sprintf("O-%010d", u), fmt.Sprintf("region-%02d", u%17)
-	r := direct.record(&e, steadyStatuses[sequence])
+	at, id := in.start.Add(time.Duration(in.begun)*in.step), n
+	if in.reusedAfter > 0 && n >= 0 {
+		id %= in.reusedAfter * int(day/in.step)
+	}
+	e := model.Event{DeliveryID: uuidOf(id), EventID: fmt.Sprintf("E-%d-%d", uint32(n), sequence), Sequence: int64(sequence + 1)}
+	// Equal durations would compress too well.
+	e.OccurredAt = at.Add(-time.Duration(rand.New(rand.NewPCG(uint64(n), uint64(sequence))).Int64N(int64(in.gap / 8)))).UnixNano()
+	addValues(&e, n, in.start.Add(time.Duration(n)*in.step+time.Duration(len(in.statuses))*in.gap))
+	r := direct.record(&e, in.statuses[sequence])
+	r.Value = r.Value[:len(r.Value)-len("}")]
+	for a := range e.Attributes.All() {
+		r.Value = fmt.Appendf(r.Value, `,"deliverystat_attr_%s":%q`, a.Name, a.Text)
+	}
+	r.Value = append(r.Value, '}')
 	r.Topic, r.Timestamp = in.topic, at
 	return r
 }
 
+// addValues gives an event of delivery n an order ID, two dimensions, a promise and three attributes. The values are
+// random, because the state store compresses endings.
+func addValues(e *model.Event, n int, promised time.Time) {
+	random := rand.New(rand.NewPCG(uint64(n), math.MaxUint64))
+	e.PromisedBy = promised.Truncate(time.Second).UnixNano()
+	e.Dimensions[model.OrderID] = fmt.Sprintf("O-%010d", random.Int64N(1e10))
+	e.Dimensions[model.Region] = fmt.Sprintf("region-%02d", random.IntN(17))
+	e.Dimensions[model.StoreID] = fmt.Sprintf("store-%04d", random.IntN(2000))
+	e.Attributes = attr.Of(
+		attr.Value{Name: "courier", Text: fmt.Sprintf("courier-%05d", random.IntN(20_000))},
+		attr.Value{Name: "location", Text: fmt.Sprintf("depot-%03d", random.IntN(300))},
+		attr.Value{Name: "tracking_number", Text: fmt.Sprintf("00340434%012d", random.Int64N(1e12))},
+	)
+}
+
 // advance begins n deliveries, and produces all events that are due meanwhile. It returns their number.
 func (in *steadyInput) advance(ctx context.Context, client *kafka.Client, n int) (events int, err error) {
-	gap := max(1, int(statusGap/in.step))
+	gap := max(1, int(in.gap/in.step))
 	err = inBatches(ctx, client, n, func(batch []kafka.Record) []kafka.Record {
-		for sequence := range steadyStatuses {
+		for sequence := range in.statuses {
 			if number := in.begun - sequence*gap; number >= 0 {
 				batch = append(batch, in.event(number, sequence))
 				events++
@@ -71,7 +116,7 @@ func (in *steadyInput) advance(ctx context.Context, client *kafka.Client, n int)
 // lookUp produces the terminal events of n unknown deliveries, for each of which an ending is looked up.
 func (in *steadyInput) lookUp(ctx context.Context, client *kafka.Client, n int) error {
 	return inBatches(ctx, client, n, func(batch []kafka.Record) []kafka.Record {
-		return append(batch, in.event(in.otherNumber(), len(steadyStatuses)-1))
+		return append(batch, in.event(in.otherNumber(), len(in.statuses)-1))
 	})
 }
 

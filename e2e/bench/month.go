@@ -66,8 +66,7 @@ func (m *month) event(id string, n, step int) *model.Event {
 		OccurredAt: m.time(n + step*m.gap).Add(-delay).Truncate(time.Millisecond).UnixNano(),
 	}
 	e.Status, _ = m.rules.Lifecycle.Parse(steadyStatuses[step])
-	e.Dimensions[model.OrderID] = "O-" + number
-	e.Dimensions[model.Region] = "region-" + strconv.Itoa(n%17)
+	addValues(e, n, m.time(n+len(steadyStatuses)*m.gap))
 	e.Hash = m.rules.Lifecycle.HashEvent(e)
 	return e
 }
@@ -76,7 +75,8 @@ func (m *month) event(id string, n, step int) *model.Event {
 func (m *month) row(id string, n, step int) *model.Row {
 	var row *model.Row
 	for s := range step + 1 {
-		row = m.rules.Merge(row, m.event(id, n, s)).Row
+		e := m.event(id, n, s)
+		row = m.rules.WithAttributesOf(e, row, m.rules.Merge(row, e).Row)
 	}
 	if step == lastStep {
 		row.Summarized = m.rules.RowState(row, counting.NewStreamTime()).Closing()
