@@ -35,8 +35,8 @@ func sameDelivery(a, b *model.Row) bool {
 		return false
 	}
 	// The hash of the latest event tells whether that event is one of the corrections.
-	sameCorrections := a.Corrections == b.Corrections && (a.Corrections == "" || a.Latest.Hash == b.Latest.Hash)
-	return sameCorrections && sameValues(a, b)
+	sameAuthor := a.Corrections == "" || a.Latest.Hash == b.Latest.Hash || a.Correction() == nil && b.Correction() == nil
+	return a.Corrections == b.Corrections && sameAuthor && sameValues(a, b)
 }
 
 // sameDimensions reports whether two rows agree in the fields of --dimensions.

@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/counting/closings"
 	"deliverystat/model"
+	"deliverystat/operations/inspect/table"
 )
 
 // Count is a number of deliveries in one status.
@@ -80,6 +81,18 @@ func Compare(got, want Counts) []Difference {
 				differences = append(differences, Difference{scope, status, g, w})
 			}
 		}
+	}
+	return differences
+}
+
+// ComparePublished is [Compare] for the counts that the processors have published for some partitions of the table. Up to
+// release 0.12.0, they have kept some closed rows beyond their due time. No response counts those, so they are no difference.
+func ComparePublished(published, recount Counts, tables ...*table.Snapshot) []Difference {
+	differences := Compare(published, recount)
+	if slices.ContainsFunc(tables, func(t *table.Snapshot) bool { return t.Checkpoint.Endings.CompleteFrom == 0 }) {
+		differences = slices.DeleteFunc(differences, func(d Difference) bool {
+			return !closings.Reserved(d.Scope) && d.Got.Live == d.Want.Live && d.Got.Closed > d.Want.Closed
+		})
 	}
 	return differences
 }

@@ -108,7 +108,11 @@ func (x *Explanation) recordDecoded(offset int64, r *input.Record, d *input.Deco
 		step.Why = verdict.Detail
 	}
 	x.Steps = append(x.Steps, step)
-	x.addChange(offset, row, next)
+	if ended && next != row && x.settings.KeepsOutcome(row, next) {
+		x.addRecall(offset, next)
+	} else {
+		x.addChange(offset, row, next)
+	}
 }
 
 // changedValues returns the attributes whose texts e changes. stored are those before e, and next is the row after
@@ -206,6 +210,14 @@ func (x *Explanation) addEviction(offset int64, row *model.Row, at counting.Stre
 		return
 	}
 	x.addStep(offset, Forgotten, why)
+}
+
+// addRecall adds a step if an evicted delivery has got a row with its former outcome, and is not evicted again at once.
+func (x *Explanation) addRecall(offset int64, row *model.Row) {
+	if st := x.settings.RowState(row, x.replay.StreamTime()); !st.Evicted {
+		x.addStep(offset, Closed, fmt.Sprintf("it has a row again, and stays %s since %s",
+			x.settings.Lifecycle.Name(st.Status), counting.FormatTime(st.ClosedAt)))
+	}
 }
 
 // addChange adds a step if the event that changed row to next has also changed its state.

@@ -220,8 +220,9 @@ func TestExplanationsOfEndingsInWords(t *testing.T) {
 	send("a", "DELIVERED", 1, 1)
 	send("b", "CREATED", 3, 3)
 	send("a", "CREATED", 0, 3)
+	send("a", "CREATED", 0, 3)
+	require.Equal(t, &audit.Ending{Status: x.Steps[0].Event.Status, ClosedAt: noon.AddDate(0, 0, 1).UnixNano(), Until: noon.AddDate(0, 0, 31).UnixNano()}, x.Ending())
 	send("a", "DELIVERED", 5, 5)
-	require.Equal(t, &audit.Ending{Status: x.Steps[0].Event.Status, ClosedAt: noon.AddDate(0, 0, 1).UnixNano(), Until: noon.AddDate(0, 0, 35).UnixNano()}, x.Ending())
 	send("a", "CREATED", 6, 6)
 	send("a", "PICKED_UP", 1, 6)
 	require.Nil(t, x.Ending())
@@ -230,14 +231,15 @@ func TestExplanationsOfEndingsInWords(t *testing.T) {
 	send("b", "CREATED", 38, 38)
 	send("a", "CREATED", 6, 38)
 
-	const stays = "the delivery ended as DELIVERED at 2026-12-01T12:00:00Z, and stays ended; no count changes"
 	require.Equal(t, [][2]string{
 		{"applied", "it is the first event of the delivery"},
 		{"closed", "DELIVERED at 2026-12-01T12:00:00Z closes the delivery"},
 		{"evicted", "it closed at 2026-12-01T12:00:00Z, and the partition's stream time, 2026-12-03T12:00:00Z, is more than allowed-lateness 24h0m0s past that; " +
 			"the eviction watermark is 2026-12-01T12:00:00Z; its ending is remembered until stream time 2026-12-31T12:00:00Z"},
-		{"stale", stays},
-		{"duplicate", stays},
+		{"stale", "DELIVERED at 2026-12-01T12:00:00Z is later by event time, so it only adds to the timeline or the attributes"},
+		{"stale", "the delivery ended as DELIVERED at 2026-12-01T12:00:00Z, and the event adds nothing to its ending"},
+		{"applied", "it follows DELIVERED at 2026-12-01T12:00:00Z by event time"},
+		{"closed", "it has a row again, and stays DELIVERED since 2026-12-01T12:00:00Z"},
 		{"applied", "it is stamped too long after the closing to continue that delivery"},
 		{"new delivery", "it starts at 2026-12-06T12:00:00Z, more than allowed-lateness 24h0m0s after the ID's previous delivery closed, and inherits nothing"},
 		{"stale", "it belongs to an earlier delivery of the ID"},
@@ -278,7 +280,8 @@ func TestAClosingFromBeforeTheWindowIsNotCalledLate(t *testing.T) {
 	require.Equal(t, [][2]string{
 		{"applied", "it is the first event of the delivery"},
 		{"closed", "DELIVERED at 2026-11-29T06:00:00Z closes the delivery"},
-	}, stepsOf(x))
+	}, stepsOf(x)[:2])
+	require.Equal(t, audit.Evicted, x.Steps[2].What)
 }
 
 // A row of the table that another position, or another program, has written is detected.

@@ -28,7 +28,6 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 		for _, e := range log {
 			replay.Apply(&input.Record{Timestamp: e.OccurredAt}, &input.Decoded{Event: e}, false)
 		}
-		require.NotNil(t, replay.Ending("a"))
 		return effectsOf(t, s, replay, []string{"a", "b"})
 	}
 
@@ -54,7 +53,7 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
 			faultsOf(t, x, []model.Event{event("a", "DELIVERED", 10)}))
 	})
-	t.Run("an ending was replaced before the status became final", func(t *testing.T) {
+	t.Run("the ID was used again before the status became final", func(t *testing.T) {
 		log := []model.Event{
 			event("a", "DELIVERED", 0), event("b", "CREATED", 30),
 			event("a", "PICKED_UP", 60), event("a", "CANCELLED", 61), event("b", "CREATED", 100),
@@ -72,12 +71,12 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 		event("a", "DELIVERED", 0), event("a", "DELIVERED", 50),
 		event("a", "CREATED", 60), event("a", "CANCELLED", 61), event("b", "CREATED", 100),
 	}
-	t.Run("a late scan precedes the forgotten events of an earlier delivery", func(t *testing.T) {
+	t.Run("a late scan precedes the events of an earlier delivery", func(t *testing.T) {
 		x := tableOf(append(reused, event("a", "PICKED_UP", 45))...)
 
 		require.Empty(t, faultsOf(t, x, reused))
 	})
-	t.Run("a forgotten final status leaves a later delivery live", func(t *testing.T) {
+	t.Run("an earlier final status leaves a later delivery live", func(t *testing.T) {
 		x := tableOf(append(reused, event("a", "RETURNING", 70))...)
 
 		require.Empty(t, faultsOf(t, x, reused))

@@ -83,7 +83,7 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 				rows, replayed, closed := audit.Counts{}, audit.Counts{}, map[string]int64{}
 				for p, log := range logs[i]["latest-delivery-table"] {
 					for _, d := range countAgain(t, profiles, int32(p), log, logs[i]["delivery-events"], rows, replayed) {
-						// A row that has just changed is held beyond the window of a response.
+						// A row can stay beyond the window of a response.
 						if !d.closedAt.Before(in.Stored.HTTP.Counts.ClosedSince) {
 							closed[d.status]++
 						}
@@ -96,14 +96,17 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 					require.Equal(t, want, rows[""])
 					return
 				}
-				require.Empty(t, audit.Compare(rows, published.Totals), "the rows")
-				if counting.NeedsMigration(tableOf(t, logs[i]["latest-delivery-table"][0]).Checkpoint.Settings) {
+				first := tableOf(t, logs[i]["latest-delivery-table"][0])
+				require.Empty(t, audit.ComparePublished(published.Totals, rows, first), "the rows")
+				if counting.NeedsMigration(first.Checkpoint.Settings) {
 					return // its events were counted by other rules
 				}
 				for status, n := range in.Stored.HTTP.Counts.Closed {
 					require.Equal(t, n, closed[status], status)
 				}
-				require.Empty(t, audit.Compare(replayed, published.Totals), "the events")
+				for _, d := range audit.Compare(replayed, published.Totals) { // a repeat of its outcome now keeps a row anew
+					require.Equal(t, d.Want.Live, d.Got.Live, "the events: %v", d)
+				}
 			})
 		}
 	}

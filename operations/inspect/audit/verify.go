@@ -114,7 +114,7 @@ func (s *Source) tables(ctx context.Context, attempt int, fromEvents bool) (*Rep
 		Recounted: "rows of " + s.Topics.DeliveryTable,
 	}
 	r.add("totals of "+s.Topics.CountsTable+" against its contributions", published.CheckTotals())
-	r.compare(s, published, rows)
+	r.compare(s, published, rows, rows.tables)
 	if fromEvents {
 		events, err := s.compareLogs(ctx, rows, sources, r)
 		if err != nil {
@@ -126,7 +126,7 @@ func (s *Source) tables(ctx context.Context, attempt int, fromEvents bool) (*Rep
 			r.add(fmt.Sprintf("rows of partition %d against its events", p), differences)
 			r.RowsDiffer = r.RowsDiffer || len(differences) > 0
 		}
-		r.compare(s, published, events)
+		r.compare(s, published, events, rows.tables)
 	}
 	return r, nil
 }
@@ -148,10 +148,10 @@ func (s *Source) compared(sources *consumed) string {
 }
 
 // compare adds the differences between the counts table and a recount.
-func (r *Report) compare(s *Source, published *PublishedCounts, recount *Recounted) {
-	r.add("totals of "+s.Topics.CountsTable, Compare(published.Totals, recount.Total()))
+func (r *Report) compare(s *Source, published *PublishedCounts, recount *Recounted, tables []*table.Snapshot) {
+	r.add("totals of "+s.Topics.CountsTable, ComparePublished(published.Totals, recount.Total(), tables...))
 	for p, part := range recount.Parts {
-		r.add(fmt.Sprintf("contribution of partition %d", p), Compare(published.Parts[int32(p)], part))
+		r.add(fmt.Sprintf("contribution of partition %d", p), ComparePublished(published.Parts[int32(p)], part, tables[p]))
 	}
 }
 

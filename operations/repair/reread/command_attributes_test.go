@@ -204,8 +204,8 @@ func TestTheNewSummaryOfAnEvictedDeliveryKeepsWhatReconcileHasWritten(t *testing
 	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries")
 }
 
-// A summary of the remaining events would lose the opening time and the stays.
-func TestRereadReplacesNoSummaryWithOneOfFewerEvents(t *testing.T) {
+// The ending has the events that Kafka has deleted.
+func TestRereadCorrectsASummaryOfWhichKafkaHasOnlySomeEvents(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := newEvictingShop(t, courierByID)
@@ -220,6 +220,6 @@ func TestRereadReplacesNoSummaryWithOneOfFewerEvents(t *testing.T) {
 	got := s.reread()
 
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
-	require.Contains(t, got.Stdout, "left the outdated summaries of 1 delivery")
-	s.AwaitSummarized(t, "attributes.courier", map[string]string{"evicted": "17"})
+	s.AwaitSummarized(t, "attributes.courier", map[string]string{"evicted": "17 Kim"})
+	require.Equal(t, []string{"DELIVERED Kim 1440"}, s.report("evicted"))
 }

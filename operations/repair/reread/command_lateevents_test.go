@@ -14,7 +14,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/kafka"
-	"deliverystat/kafka/kafkatest"
 	"deliverystat/processors/processorstest"
 )
 
@@ -29,8 +28,7 @@ func (s *shop) lastSummary(id, fields string) (last string) {
 	return last
 }
 
-// The ending does not keep the step, so it is the same with and without the late event.
-func TestRereadRestoresASummaryThatLacksALateStep(t *testing.T) {
+func TestALateStepNeedsNoReread(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	const opened = 4 * clitest.Day
@@ -46,10 +44,9 @@ func TestRereadRestoresASummaryThatLacksALateStep(t *testing.T) {
 	got := s.reread()
 
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
-	require.Contains(t, got.Stdout, "corrected 1 delivery")
+	require.Contains(t, got.Stdout, "published 0 events")
 	require.Equal(t, `"Kim"`, s.lastSummary("late", "attributes.courier"))
 	require.Contains(t, s.lastSummary("late", "@this"), "ASSIGNED")
-	require.Contains(t, s.reread().Stdout, "published 0 events")
 }
 
 // report returns the outcome, the courier and the duration in minutes of each delivery of an ID, by the manual's rule.
@@ -95,7 +92,7 @@ func TestRereadRestoresTheEarlierSummariesOfAReusedID(t *testing.T) {
 
 	got := s.reread()
 
-	require.Contains(t, got.Stdout, "corrected 2 deliveries")
+	require.Contains(t, got.Stdout, "corrected 1 delivery")
 	require.Equal(t, []string{"FAILED Kim 60"}, s.report("separated"))
 	require.Equal(t, []string{"DELIVERED Kim 120"}, s.report("moved"))
 	require.Equal(t, "Lee", s.DeliveryField(t, "separated", "attributes.courier"))
@@ -113,17 +110,20 @@ func TestRereadLeavesAnEarlierSummaryIfKafkaHasDeletedItsFirstEvent(t *testing.T
 
 	got := s.reread()
 
-	require.Contains(t, got.Stdout, "left the outdated summaries of 2 deliveries")
-	require.Equal(t, []string{"DELIVERED Kim 480"}, s.report("moved"))
+	require.Contains(t, got.Stdout, "published 0 events")
+	require.Equal(t, []string{"DELIVERED Kim 120"}, s.report("moved"))
 }
 
-func TestRereadLeavesAnEarlierSummaryAfterARepair(t *testing.T) {
+func TestRereadKeepsTheRepairOfALaterDelivery(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := newShopWithReusedIDs(t)
 	s.repairCourier("moved", "CREATED", 30*time.Minute, "Park")
 
-	require.Contains(t, s.reread().Stdout, "left the outdated summaries of 1 delivery")
+	require.Zero(t, s.reread().Code)
+
+	require.Equal(t, []string{"DELIVERED Kim 120"}, s.report("moved"))
+	require.Equal(t, "Park", s.DeliveryField(t, "moved", "attributes.courier"))
 }
 
 func TestRereadCorrectsTheCourierOfAnEarlierDelivery(t *testing.T) {
@@ -134,9 +134,9 @@ func TestRereadCorrectsTheCourierOfAnEarlierDelivery(t *testing.T) {
 	clitest.SendTo(t, s.Address, "orders",
 		ridden("failed", "CREATED", first, "17", "Kim"), scan("failed", "FAILED", first-time.Hour),
 		ridden("scanned", "CREATED", first, "17", "Kim"), scan("scanned", "DELIVERED", first-time.Hour),
-		ridden("forgotten", "CREATED", first, "17", "Kim"), scan("forgotten", "DELIVERED", first-time.Hour),
+		ridden("evicted", "CREATED", first, "17", "Kim"), scan("evicted", "DELIVERED", first-time.Hour),
 
-		scan("forgotten", "CREATED", second), scan("forgotten", "CANCELLED", second-time.Hour),
+		scan("evicted", "CREATED", second), scan("evicted", "CANCELLED", second-time.Hour),
 		ridden("failed", "CREATED", time.Hour, "18", "Lee"), scan("scanned", "DELIVERING", time.Hour),
 	)
 	s.awaitState(3, 0)
@@ -147,7 +147,7 @@ func TestRereadCorrectsTheCourierOfAnEarlierDelivery(t *testing.T) {
 
 	require.Equal(t, []string{"FAILED Kim 60"}, s.report("failed"))
 	require.Equal(t, []string{"DELIVERED Kim 60"}, s.report("scanned"))
-	require.Equal(t, []string{"DELIVERED Kim 60", "CANCELLED  60"}, s.report("forgotten"))
+	require.Equal(t, []string{"DELIVERED Kim 60", "CANCELLED  60"}, s.report("evicted"))
 	require.Contains(t, s.reread().Stdout, "published 0 events")
 }
 
@@ -155,48 +155,4 @@ func TestRereadCorrectsTheCourierOfAnEarlierDelivery(t *testing.T) {
 func (s *shop) offsetOf(id string) int64 {
 	all := s.records("delivery-events")
 	return all[slices.IndexFunc(all, func(r *kafka.Record) bool { return string(r.Key) == id })].Offset
-}
-
-// newShopWithLateCopy has a partition that is current, so nothing pauses when the copy of an old event arrives.
-func newShopWithLateCopy(t *testing.T) *shop {
-	t.Helper()
-	s := &shop{t: t, Served: clitest.ServeFor(t, "1")}
-	s.client = kafkatest.ClientOf(t, s.Address)
-	clitest.Send(t, s.Address, clitest.OldEvent("D-1", "DELIVERED", 4*clitest.Day), clitest.Event("today", "CREATED", time.Minute))
-	s.awaitState(1, 0)
-	created := clitest.OldEvent("D-1", "CREATED", 4*clitest.Day+time.Hour)
-	created.Key = "order-1"
-	clitest.Send(t, s.Address, created)
-	s.awaitState(1, 0, "summaries_incomplete/late_copy")
-	return s
-}
-
-func TestOnlyAWholeRunEndsTheWarningOfALateCopy(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	s := newShopWithLateCopy(t)
-	require.Equal(t, "0", s.lastSummary("D-1", "duration_seconds"))
-
-	require.Zero(t, s.reread("--since=1h").Code)
-	counts := s.awaitState(1, 0, "summaries_incomplete/late_copy")
-
-	require.Zero(t, s.repair(counts).Code)
-	s.awaitState(1, 0)
-	require.InDelta(t, 3600, gjson.Parse(s.lastSummary("D-1", "duration_seconds")).Float(), 5)
-	s.RequireVerified(t)
-}
-
-func TestTheWarningOfALateCopyStaysIfKafkaHasDeletedAnotherEvent(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	s := newShopWithLateCopy(t)
-	admin, err := sarama.NewClusterAdminFromClient(s.client)
-	require.NoError(t, err)
-	require.NoError(t, admin.DeleteRecords("delivery-events", map[int32]int64{0: 1}))
-
-	got := s.reread()
-
-	require.Contains(t, got.Stdout, "left the outdated summaries of 1 delivery")
-	s.awaitState(1, 0, "summaries_incomplete/late_copy")
-	require.Equal(t, "0", s.lastSummary("D-1", "duration_seconds"))
 }

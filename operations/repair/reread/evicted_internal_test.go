@@ -10,9 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs/input"
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
+	"deliverystat/model"
 )
 
 // release is the counting rules of a release: the marks of its built-in profile, and the rules that it lacks.
@@ -52,22 +55,21 @@ func (w *world) sendEvent(text string, arrives int) {
 func TestAfterAnUpgradeEvictedDeliveriesGetTheNewRulesOnce(t *testing.T) {
 	const final, protected = "final: [DELIVERED]", "protect: {DELIVERED: 6h}"
 	for name, c := range map[string]struct {
-		former     release
-		events     string
-		expired    int // records that Kafka has deleted
-		summarized bool
-		stale      int64
+		former  release
+		events  string
+		expired int    // records that Kafka has deleted
+		want    string // the ending after the run; "" if the run publishes nothing
 	}{
-		"an outcome is no longer final":         {former: release{marks: final}, events: "a DELIVERED 1, a RETURNED 2", summarized: true},
-		"also without the first event":          {former: release{marks: final}, events: "a CREATED 0, a DELIVERED 1, a RETURNED 2", expired: 1, summarized: true},
-		"a delivery that no rule concerns":      {former: release{final, counting.AllAddedRules}, events: "a CREATED 0 Kim, a DELIVERED 1"},
-		"an overruled scan has set the courier": {former: release{protected, counting.ProtectedValues}, events: "a DELIVERED 1 Kim, a DELIVERING 2 Lee", summarized: true},
-		"the scan has preceded the closing":     {former: release{marks: protected}, events: "a ASSIGNED 0 Kim, a DELIVERING 2 Lee, a DELIVERED 1", summarized: true},
+		"an outcome is no longer final":         {release{marks: final}, "a DELIVERED 1, a RETURNED 2", 0, "RETURNED from 1"},
+		"also without the first event":          {release{marks: final}, "a CREATED 0, a DELIVERED 1, a RETURNED 2", 1, "RETURNED from 0"},
+		"a delivery that no rule concerns":      {release{final, counting.AllAddedRules}, "a CREATED 0 Kim, a DELIVERED 1", 0, ""},
+		"an overruled scan has set the courier": {release{protected, counting.ProtectedValues}, "a DELIVERED 1 Kim, a DELIVERING 2 Lee", 0, "DELIVERED from 1 Kim"},
+		"the scan has preceded the closing":     {release{marks: protected}, "a ASSIGNED 0 Kim, a DELIVERING 2 Lee, a DELIVERED 1", 0, "DELIVERED from 0 Kim"},
 		"an unlisted status has split the attempts": {
-			former: release{protected, counting.ContinuedAttempts}, events: "a CREATED 0, a FAILED 1, a RESCHEDULED 30, a DELIVERED 31", summarized: true,
+			release{protected, counting.ContinuedAttempts}, "a CREATED 0, a FAILED 1, a RESCHEDULED 30, a DELIVERED 31", 0, "DELIVERED from 0",
 		},
-		"a new summary would lack the first event": {
-			former: release{protected, counting.ContinuedAttempts}, events: "a CREATED 0 Kim, a FAILED 1, a RESCHEDULED 30, a DELIVERED 31", expired: 1, stale: 1,
+		"and Kafka has deleted the first event": {
+			release{protected, counting.ContinuedAttempts}, "a CREATED 0 Kim, a FAILED 1, a RESCHEDULED 30, a DELIVERED 31", 1, "DELIVERED from 0 Kim",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -83,16 +85,13 @@ func TestAfterAnUpgradeEvictedDeliveriesGetTheNewRulesOnce(t *testing.T) {
 
 			first := w.begin()
 
-			var summarized bool
-			for _, m := range first.batch.Pending {
-				value, _ := m.Value.Encode()
-				r, err := replacement.NewCodec(w.settings.Lifecycle).Decode(value)
-				require.NoError(t, err)
-				summarized = summarized || r.Summarize
-			}
-			require.Equal(t, c.summarized, summarized)
-			require.Equal(t, c.stale, first.report.StaleSummaries)
+			require.Equal(t, c.want != "", len(first.batch.Pending) > 0)
+			require.Zero(t, first.report.StaleSummaries)
 			w.finish(first, completed)
+			if ending := w.table.Ending("a"); c.want != "" {
+				require.Equal(t, c.want, strings.TrimSpace(fmt.Sprint(w.settings.Lifecycle.Name(ending.Latest.Status),
+					" from ", time.Unix(0, ending.OpenedAt()).UTC().Hour(), " ", ending.Attributes.Get("courier"))))
+			}
 			require.Empty(t, w.begin().batch.Pending, "a second run")
 		})
 	}
@@ -127,6 +126,48 @@ func TestAfterAChangeOfTheMarksClosedDeliveriesGetTheirArrivalOnce(t *testing.T)
 			require.Equal(t, []string{"locker: arrived_at 2025-11-01T02:00:00Z -> 2025-11-01T01:00:00Z"}, first.report.Examples)
 			w.finish(first, completed)
 			require.Empty(t, w.begin().batch.Pending, "a second run")
+		})
+	}
+}
+
+// The input has ASSIGNED before CREATED, so an ending without ASSIGNED has all its events after a cut between the two.
+func TestARunCompletesAReducedEndingOnlyIfItHasAllItsEvents(t *testing.T) {
+	for name, c := range map[string]struct {
+		expired          int // records that Kafka has deleted
+		lateCopy         bool
+		completed, stale int64
+	}{
+		"the input is whole":                      {completed: 1},
+		"it is cut before the delivery":           {expired: 1, completed: 1},
+		"it is cut within the delivery":           {expired: 3},
+		"and a warning names one of its events":   {expired: 3, lateCopy: true, stale: 1},
+		"a warning names an event of a whole one": {lateCopy: true, completed: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := &world{Rand: rand.New(rand.NewPCG(1, 1)), t: t, rt: t, ids: map[string]bool{}, direct: true}
+			w.upgrade(release{marks: "extends: built-in"})
+			for _, event := range []string{"z CREATED 0", "z ASSIGNED 1"} {
+				w.sendEvent(event, 0)
+			}
+			for _, event := range []string{"a ASSIGNED 4 Kim", "a CREATED 3", "a DELIVERED 5", "z PICKED_UP 100"} {
+				w.sendEvent(event, 4)
+			}
+			w.inputStart = c.expired
+			w.reduce = func(ending *model.Row) []byte {
+				ending = w.settings.Merge(nil, &model.Event{Status: w.settings.Lifecycle.First(), OccurredAt: ending.OpenedAt()}).Row
+				latest := w.table.Ending("a").Latest
+				ending = w.settings.Merge(ending, &model.Event{Status: latest.Status, OccurredAt: latest.OccurredAt}).Row
+				return countingtest.Reduced(w.settings, stored.AppendEnding(nil, 1, w.settings.NewEndingCodec().Append(nil, ending)))
+			}
+			if c.lateCopy {
+				w.incidents = []model.Incident{{Cause: model.CauseLateCopy, From: 3, To: 4, Count: 1}}
+			}
+
+			run := w.begin()
+
+			require.Equal(t, [3]int64{c.completed, c.stale, 0}, [3]int64{run.report.Completed, run.report.StaleSummaries, run.report.Corrected})
+			require.Len(t, run.batch.Pending, int(c.completed))
+			require.Equal(t, c.stale > 0, run.accounts.log(topicPartition{"events", 0}).hasStaleSummary, "the warning stays")
 		})
 	}
 }

@@ -112,6 +112,8 @@ type sourceRecord struct {
 
 type world struct {
 	*rand.Rand
+	reduce func(ending *model.Row) []byte // gives a run the ending of an earlier release; may be nil
+
 	t      *testing.T
 	rt     rapid.TB
 	direct bool // the producers write to the input
@@ -415,7 +417,11 @@ func (w *world) read(r *run, records []*kafka.Record) {
 			r.collection.add(unit{0, id}, &entry{kind: rowEntry, value: stored.AppendRow(w.settings.Lifecycle, nil, row)})
 		}
 		if ending := w.table.Ending(id); ending != nil {
-			r.collection.add(unit{0, id}, &entry{kind: endingEntry, value: stored.AppendEnding(nil, 1, w.log.Settings.NewEndingCodec().Append(nil, ending))})
+			value := stored.AppendEnding(nil, 1, w.log.Settings.NewEndingCodec().Append(nil, ending))
+			if w.reduce != nil {
+				value = w.reduce(ending)
+			}
+			r.collection.add(unit{0, id}, &entry{kind: endingEntry, value: value})
 		}
 	}
 	for _, record := range records {
