@@ -44,7 +44,7 @@ var (
 // The rules of the endings.
 var (
 	noEnding = []edit{{counts + "endings.go", "\tcase !e.needsEnding:\n", "\tcase true:\n"}}
-	noLookup = []edit{{rules + "ending.go", "\tif at.EndingsUntil == model.None {\n", "\tif true {\n"}}
+	noLookup = []edit{{rules + "ending.go", "return at.Watermark != model.None && (", "return false && ("}}
 )
 
 const (
@@ -115,13 +115,13 @@ var controls = []control{
 	},
 	{
 		"only the current delivery of an ID gets a summary",
-		[]edit{{rules + "summaries.go", "z.after = z.appendEarlier(z.after, c.Next, nil, c.Replacement)", "_ = z.after"}},
+		[]edit{{rules + "summaries.go", "z.after = z.appendEarlier(z.after, c.Next, nil)", "_ = z.after"}},
 		"TestTheReportEqualsTheClosedDeliveriesOfTheUnboundedModel", "the report differs from the unbounded model",
 	},
 	{
 		"a summary is replaced by one that has lost its values",
-		[]edit{{rules + "summaries.go", "return is.displaced || is.Row.Partial() && !hasItsOwnSummary", "return false && hasItsOwnSummary"}},
-		"TestASummaryIsNotReplacedByOneThatHasLostItsValues", "DELIVERED 0-0 O-1 Kim",
+		[]edit{{rules + "summaries.go", "return is.Row.Partial() && (!hasItsOwnSummary", "return false && (!hasItsOwnSummary"}},
+		"TestALateEventCompletesASummaryUnlessTheEndingIsReduced", "DELIVERED 0-0 O-1 Kim",
 	},
 	{
 		"a delivery that a row forgets loses its summary",
@@ -146,9 +146,14 @@ var controls = []control{
 	{"an eviction writes no ending", noEnding, unbounded, "counts differ from the unbounded model"},
 	{"endings are not looked up", noLookup, unbounded, "counts differ from the unbounded model"},
 	{
-		"a row that has just changed is evicted at once",
-		[]edit{{rules + "expiry.go", "max(due, s.heldUntil(row.Changed))", "due"}},
-		"TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel", "last summary of",
+		"an ending lacks the attributes",
+		[]edit{{rules + "ending.go", "h.kept(row.Corrections), allAttributes(row), ", `h.kept(row.Corrections), "", `}},
+		"TestTheReportEqualsTheClosedDeliveriesOfTheUnboundedModel", "the report differs from the unbounded model",
+	},
+	{
+		"a duplicate of a forgotten delivery joins the next one",
+		[]edit{{rules + "transition.go", "return row != nil && row.ForgottenUntil != 0 &&", "return false &&"}},
+		"TestADuplicateOfAForgottenDeliveryCancelsNoSummary", "Not equal",
 	},
 	{
 		"a repeated terminal status closes a delivery again",
@@ -159,11 +164,6 @@ var controls = []control{
 		"times decide the closing although sequences order the events",
 		[]edit{{rules + "sequence.go", "if s.OrderBy != BySequence {", "if true {"}},
 		unbounded, "counts differ from the unbounded model",
-	},
-	{
-		"an ending absorbs the removal of its delivery",
-		[]edit{{rules + "ending.go", " && !removed(merged)", ""}},
-		"TestRemoval", `expected: []string{"DELIVERED", "REOPENED"}`,
 	},
 	{
 		"a stated closing time outlasts a reopening",
@@ -328,9 +328,9 @@ var controls = []control{
 		"TestAForwardedEventIsUnreadUntilItsCopyIsCounted", "no probe has seen the copy",
 	},
 	{
-		"a backlog evicts a delivery before its copy is counted",
-		[]edit{{counts + "evictionpause.go", "\td.pauseEvictions(maxClosed)\n", ""}},
-		"TestAPartitionEvictsNothingUntilOldCopiesAreCounted", "Not equal",
+		"a first start forgets a delivery before its copy is counted",
+		[]edit{{rules + "ending.go", "if at.Time <= at.RemembersAllUntil {", "if false {"}},
+		"TestAFirstStartOnAForwardedBacklogForgetsNothingForTheAllowedLateness", "Should be empty",
 	},
 	{
 		"a quoted key is counted in its own partition",

@@ -196,3 +196,28 @@ func ownedPartitions(s *parceltest.Shop, r *replica.Replica) (owned []int) {
 	require.NotEmpty(s.T, owned)
 	return owned
 }
+
+// Only the release raises the warning, for the copy of an event whose delivery it has evicted.
+func TestRereadEndsTheReleasesWarningOfIncompleteSummaries(t *testing.T) {
+	t.Parallel()
+	s, one, two := releasedShop(t)
+	s.PassFirstDay(13 * aDay)
+	parcels := parceltest.InEachPartition("copied", parceltest.Ago(12*aDay))
+	s.Send(parcels.Without("CREATED"))
+	s.AdvanceTo(10 * aDay)
+	s.AwaitEviction(parcels)
+	keyless := s.Records(s.Events(), parcels.Only("CREATED"))
+	for i := range keyless {
+		keyless[i].Key = nil
+	}
+	s.Produce(keyless...)
+	harness.AwaitWarningTypes(t, two, "summaries_incomplete")
+
+	replaceBinary(s.Deployment, one, harness.Binary)
+	replaceBinary(s.Deployment, two, harness.Binary)
+	s.AwaitShared(one, two)
+	s.MustRun(s.PrintedReread(two, "summaries_incomplete"))
+
+	harness.AwaitWarningTypes(t, two)
+	s.RequireComplete(parcels)
+}

@@ -47,7 +47,7 @@ func importRows(table *processors.Replay, s *counting.Settings, rows []correctio
 		p.visitEnding(row.ID(), 0, table.Ending(row.ID()))
 	}
 	p.decide(corrections.StreamTimes{table.StreamTime()}, func(string) int32 { return 0 }, acceptLate, now)
-	for r := range p.records(&model.Correction{Kind: model.CorrectionImport}, true) {
+	for r := range p.records(importMark(), true) {
 		if limit--; limit < 0 {
 			break
 		}
@@ -159,9 +159,13 @@ func TestADeliveryBeyondTheEndingsIsImportedInOneRecord(t *testing.T) {
 	p.decide(corrections.StreamTimes{table.StreamTime()}, func(string) int32 { return 0 }, true, now)
 
 	var got []string
-	for r := range p.records(&model.Correction{Kind: model.CorrectionImport}, true) {
+	for r := range p.records(importMark(), true) {
 		got = append(got, fmt.Sprint(r.DeliveryID, " ", max(1, bytes.Count(r.Value, []byte("occurred_at")))))
 	}
 
 	require.Equal(t, []string{"old 3", "old 2", "recent 1", "recent 1"}, got)
+}
+
+func importMark() *model.Correction {
+	return &model.Correction{Kind: model.CorrectionImport, By: "analyst", Reason: "history", AsOf: now}
 }
