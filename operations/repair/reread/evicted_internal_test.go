@@ -171,3 +171,21 @@ func TestARunCompletesAReducedEndingOnlyIfItHasAllItsEvents(t *testing.T) {
 		})
 	}
 }
+
+func TestARunCountsTheOutdatedSummaryOfAReducedEndingWhoseFirstEventIsDeleted(t *testing.T) {
+	const marks = "protect: {DELIVERED: 6h}"
+	w := &world{Rand: rand.New(rand.NewPCG(1, 1)), t: t, rt: t, ids: map[string]bool{}, direct: true}
+	w.upgrade(release{marks, counting.ContinuedAttempts})
+	for _, event := range []string{"a CREATED 0 Kim", "a FAILED 1", "a RESCHEDULED 30", "a DELIVERED 31", "z CREATED 100"} {
+		w.sendEvent(event, 0)
+	}
+	w.upgrade(release{marks: marks})
+	w.inputStart = 1
+	w.reduce = func(ending *model.Row) []byte {
+		return countingtest.Reduced(w.settings, stored.AppendEnding(nil, 1, w.settings.NewEndingCodec().Append(nil, ending)))
+	}
+
+	report := w.begin().report
+
+	require.Equal(t, [2]int64{0, 1}, [2]int64{report.Completed, report.StaleSummaries})
+}
