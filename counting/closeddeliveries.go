@@ -12,12 +12,13 @@ type closedDelivery struct {
 	current bool // no later delivery has followed
 }
 
-// appendEarlier appends the closed deliveries before the current one of row, the oldest first. ending may be nil.
+// appendEarlier appends the closed deliveries before the current one of row, the oldest first. It omits those that
+// have opened before from. ending may be nil.
 // The stored timeline says where the current delivery starts. Rules that the table has gained since may join it to
 // earlier deliveries, but those have had summaries of their own.
-func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row) []closedDelivery {
+func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row, from int64) []closedDelivery {
 	s, first := z.settings, len(all)
-	for later := row; later.History != "" || ending != nil; ending = nil {
+	for later := row; (later.History != "" || ending != nil) && later.OpenedAt() > from; ending = nil {
 		z.reset()
 		z.addRow(later)
 		if ending != nil {
@@ -42,7 +43,7 @@ func (s *Settings) sameEarlierDeliveries(known, next *model.Row, at StreamTime) 
 		return true
 	}
 	z := &Summarizer{history: history{settings: s}}
-	was, is := z.appendEarlier(nil, known, nil), z.appendEarlier(nil, next, nil)
+	was, is := z.appendEarlier(nil, known, nil, model.None), z.appendEarlier(nil, next, nil, model.None)
 	for len(is) > 0 && MaxEventTime(is[0].Row) < z.oldestEvent(known) && (known.PartialUntil != 0 || is[0].Row.OpenedAt() <= s.Reach(at)) {
 		is = is[1:]
 	}

@@ -24,10 +24,21 @@ import (
 // Example: endings are remembered for 5 hours, stream time is 18:00, and rows up to 17:00 have been evicted.
 // The reach is 13:00.
 func (s *Settings) Reach(at StreamTime) int64 {
-	if at.Time <= at.RemembersAllUntil {
-		return at.Reach
+	streamTime := at.Time
+	if at.Backlog.Covers(streamTime) {
+		streamTime = at.Backlog.From
 	}
-	return max(at.Reach, min(at.Watermark, max(AddDuration(at.Time, -s.RememberEndings), AddDuration(at.InputStart, -1))))
+	return max(at.Reach, min(at.Watermark, max(AddDuration(streamTime, -s.RememberEndings), AddDuration(at.InputStart, -1))))
+}
+
+// RememberedFrom returns the order time from which the ending of row lasts for --remember-endings.
+func (s *Settings) RememberedFrom(row *model.Row) int64 {
+	return max(s.GreatestOrderTime(row), row.RememberedFrom)
+}
+
+// AboutToExpire returns the order time whose endings expire one allowed lateness after a time.
+func (s *Settings) AboutToExpire(at int64) int64 {
+	return AddDuration(at, s.Lateness-s.RememberEndings)
 }
 
 // LeavesEnding reports whether the eviction of a delivery in this state leaves an ending. An abandoned or removed
@@ -66,6 +77,7 @@ func (h *EndingCodec) Append(b []byte, row *model.Row) []byte {
 	return h.appendTo(b, h.kept(row.Corrections), allAttributes(row), &model.EndingDetails{
 		RawStatus: row.RawStatus, Withheld: row.Withheld,
 		ThinnedUntil: row.ThinnedUntil, PartialUntil: row.PartialUntil, ForgottenUntil: row.ForgottenUntil,
+		RememberedFrom: row.RememberedFrom,
 	})
 }
 
@@ -82,7 +94,8 @@ func (h *EndingCodec) Load(value []byte, generation, reach int64) (valid bool, e
 	if err != nil {
 		return false, fmt.Errorf("decoding an ending: %w", err)
 	}
-	return slices.ContainsFunc(h.events, func(e model.OrderKey) bool { return h.orderTime(&e) > reach }), nil
+	isRemembered := func(e model.OrderKey) bool { return max(h.orderTime(&e), h.stored.Details.RememberedFrom) > reach }
+	return slices.ContainsFunc(h.events, isRemembered), nil
 }
 
 // Decode returns an ending as a row, which points into value. It returns nil if the ending has expired, or
@@ -119,7 +132,7 @@ func (h *EndingCodec) Row() *model.Row {
 	details, complete, attributes := h.stored.Details, h.stored.Complete, h.stored.Attributes
 	h.thinned, h.partial, h.forgotten = details.ThinnedUntil, details.PartialUntil, max(h.forgotten, details.ForgottenUntil)
 	row := h.row()
-	row.RawStatus, row.Withheld = details.RawStatus, details.Withheld
+	row.RawStatus, row.Withheld, row.RememberedFrom = details.RawStatus, details.Withheld, details.RememberedFrom
 	if !complete {
 		markReduced(row)
 	}

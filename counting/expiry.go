@@ -22,9 +22,7 @@ type StreamTime struct {
 	Reach      int64
 	InputStart int64 // as in model.Endings
 
-	// RemembersAllUntil is the stream time up to which no ending expires, and no abandoned row is evicted. It is 0 unless the
-	// table has begun with a backlog whose events are forwarded: their copies follow the whole backlog, however long that is.
-	RemembersAllUntil int64
+	Backlog model.Backlog // the only part that the records do not determine
 }
 
 // NoRecordYet is the InputStart of a table whose input has lost its oldest records, until [StreamTime.Record] lowers
@@ -45,15 +43,15 @@ func SeenFrom(checkpointRow *model.CheckpointRow) int64 {
 
 // NewStreamTime returns the stream time before the first record.
 func NewStreamTime() StreamTime {
-	return StreamTime{model.None, model.None, model.None, model.None, model.None, model.None, 0}
+	return StreamTime{model.None, model.None, model.None, model.None, model.None, model.None, model.Backlog{}}
 }
 
 // StreamTimeOf returns the stream time that a checkpoint row has recorded.
 func StreamTimeOf(p *model.CheckpointRow) StreamTime {
 	if p.Endings.Generation == 0 { // no ending was recorded
-		return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Watermark, model.None, p.RemembersAllUntil}
+		return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Watermark, model.None, p.Backlog}
 	}
-	return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.InputStart, p.RemembersAllUntil}
+	return StreamTime{p.StreamTime, p.Watermark, p.FirstRecord, p.LastRecord, p.Endings.Reach, p.Endings.InputStart, p.Backlog}
 }
 
 // Record advances the record times by a record with timestamp t.
@@ -97,7 +95,7 @@ type RowState struct {
 func (s *Settings) RowState(row *model.Row, at StreamTime) RowState {
 	switch {
 	case removed(row):
-		st := s.closedState(row.Latest.Status, model.None, s.forgetsAfter(MaxEventTime(row), at), at)
+		st := s.closedState(row.Latest.Status, model.None, at.ForgetsAfter(AddDuration(MaxEventTime(row), s.keepsAbandoned())), at)
 		st.Removed = true
 		return st
 	case s.Lifecycle.Terminal(row.Latest.Status):
@@ -152,12 +150,15 @@ func (s *Settings) ClosedAt(row *model.Row) int64 {
 
 // AbandonedState returns the state of a delivery that was abandoned at closedAt.
 func (s *Settings) AbandonedState(closedAt int64, at StreamTime) RowState {
-	return s.closedState(s.Lifecycle.Abandoned(), closedAt, s.forgetsAfter(closedAt, at), at)
+	return s.closedState(s.Lifecycle.Abandoned(), closedAt, at.ForgetsAfter(AddDuration(closedAt, s.keepsAbandoned())), at)
 }
 
-// forgetsAfter returns the due time of a row that was abandoned or removed at a time.
-func (s *Settings) forgetsAfter(ended int64, at StreamTime) int64 {
-	return max(AddDuration(ended, s.keepsAbandoned()), at.RemembersAllUntil)
+// ForgetsAfter returns the due time of a row that leaves no ending, given its usual one.
+func (at *StreamTime) ForgetsAfter(due int64) int64 {
+	if at.Backlog.Covers(due) {
+		return at.Backlog.Until
+	}
+	return due
 }
 
 // keepsAbandoned returns how long the row of an abandoned or removed delivery is kept. Such a delivery can still be looked

@@ -43,7 +43,7 @@ func (s *Settings) Recall(row, ending *model.Row) *model.Row {
 	}
 	known.SkippedEnding = false
 	z := &Summarizer{history: history{settings: s}}
-	for _, earlier := range z.appendEarlier(nil, known, nil) {
+	for _, earlier := range z.appendEarlier(nil, known, nil, model.None) {
 		if lacksLaterAttribute(earlier.Row, known) {
 			known.PartialUntil = max(known.PartialUntil, MaxEventTime(earlier.Row))
 		}

@@ -39,9 +39,10 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		switch {
 		case known == nil || other == nil:
 			return known == other
-		case row == nil: // a delivery whose status is no longer terminal needs a row, and a reduced one needs its summary
-			stays := s.Lifecycle.Terminal(other.Latest.Status) && (other.Partial() || !IsReduced(ending))
-			return stays && !r.Summarize && s.sameRow(ending, other)
+		case IsReduced(known) && !other.Partial(): // it needs a summary of its own
+			return false
+		case row == nil: // a delivery whose status is no longer terminal needs a row
+			return s.Lifecycle.Terminal(other.Latest.Status) && !r.Summarize && s.sameRow(ending, other)
 		}
 		resummarizes := r.Summarize && s.Has(Arrivals) // a processor without that rule would ignore the request for a row
 		return !resummarizes && s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))

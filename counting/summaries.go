@@ -33,6 +33,7 @@ type Change struct {
 	Next        *model.Row    // nil if no event remains
 	Closing     model.Closing // of Next, as [RowState.Closing]
 	Replacement *Replacement  // nil for any other record
+	Event       *model.Event  // likewise
 }
 
 // Summarizer derives summaries, and reuses its memory. It is not safe for concurrent use.
@@ -46,7 +47,8 @@ type Summarizer struct {
 // been published. The result is valid until the next call.
 func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary {
 	z.settings, z.summaries = s, z.summaries[:0]
-	before, after := z.closedBefore(c), z.closedAfter(c)
+	from := z.affectedFrom(c)
+	before, after := z.closedBefore(c, from), z.closedAfter(c, from)
 	before, after = z.withoutForgotten(before, c), z.withoutRepeated(after, c, at)
 	before, after = s.withoutRestated(before), s.withoutRestated(after)
 	restated := c.Closing != (model.Closing{}) && !after[len(after)-1].current
@@ -64,27 +66,50 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 	return z.summaries
 }
 
+// affectedFrom returns the opening of the oldest delivery that a change can affect, or model.None if it can affect all. To
+// derive the earlier deliveries for each event would take most of the CPU time of a reused ID.
+func (z *Summarizer) affectedFrom(c *Change) int64 {
+	was := cmp.Or(c.Row, c.Ending)
+	if c.Event == nil || was == nil || was.SkippedEnding || c.Next.History == "" {
+		return model.None
+	}
+	from := min(was.OpenedAt(), c.Next.OpenedAt())
+	for _, row := range [...]*model.Row{was, c.Next} {
+		z.reset()
+		z.addRow(row)
+		// An event can refute an earlier correction, and can move a closing that was reported after the event.
+		followsEvent := func(r report) bool { return r.at >= c.Event.OccurredAt && r.event.OccurredAt < from }
+		if len(z.corrections) > 0 || slices.ContainsFunc(z.reports, followsEvent) {
+			return model.None
+		}
+	}
+	if c.Event.OccurredAt <= AddDuration(from, z.settings.TerminalSkew) {
+		return model.None
+	}
+	return from
+}
+
 func (c *Change) forced() bool { return c.Replacement != nil && c.Replacement.Summarize }
 
-func (z *Summarizer) closedBefore(c *Change) []closedDelivery {
+func (z *Summarizer) closedBefore(c *Change, from int64) []closedDelivery {
 	z.before = z.before[:0]
 	switch {
 	case c.Row != nil:
-		z.before = z.appendEarlier(z.before, c.Row, c.Ending)
+		z.before = z.appendEarlier(z.before, c.Row, c.Ending, from)
 		if c.Row.Summarized != (model.Closing{}) {
 			z.before = append(z.before, closedDelivery{Summary: Summary{c.Row, c.Row.Summarized}, current: true})
 		}
 	case c.Ending != nil: // it has had a summary, even if its status is no longer terminal
-		z.before = z.appendEarlier(z.before, c.Ending, nil)
+		z.before = z.appendEarlier(z.before, c.Ending, nil, from)
 		z.before = append(z.before, closedDelivery{Summary: z.settings.summaryOf(c.Ending), current: true})
 	}
 	return z.before
 }
 
-func (z *Summarizer) closedAfter(c *Change) []closedDelivery {
+func (z *Summarizer) closedAfter(c *Change, from int64) []closedDelivery {
 	z.after = z.after[:0]
 	if c.Next != nil {
-		z.after = z.appendEarlier(z.after, c.Next, nil)
+		z.after = z.appendEarlier(z.after, c.Next, nil, from)
 	}
 	if c.Closing != (model.Closing{}) {
 		z.after = append(z.after, closedDelivery{Summary: Summary{c.Next, c.Closing}, current: true})
@@ -180,9 +205,13 @@ func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
 	return sameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // a reduced ending has no others
 }
 
-// standsWithAttributes is saysTheSame for rows that have their attributes. A reduced ending has lost them.
+// standsWithAttributes is saysTheSame for rows that have their attributes. An earlier delivery from a reduced ending
+// has lost them, and needs a new summary once a replacement has restored it.
 func (s *Settings) standsWithAttributes(was, is *closedDelivery) bool {
-	return s.saysTheSame(was, is) && (was.Row.Partial() || SameAttributes(was.Row, is.Row))
+	if was.Row.Partial() && !was.current {
+		return is.Row.Partial() && s.saysTheSame(was, is)
+	}
+	return s.saysTheSame(was, is) && SameAttributes(was.Row, is.Row)
 }
 
 // cancel adds REOPENED for the outdated summaries that none of the new ones cancels. If the current delivery has

@@ -54,8 +54,16 @@ type CheckpointRow struct {
 	// RejectedStatuses may have left deliveries wrong. The oldest is first.
 	RejectedStatuses []RejectedStatus
 
-	// RemembersAllUntil is the stream time up to which the partition forgets no delivery, or 0.
-	RemembersAllUntil int64
+	Backlog Backlog
+}
+
+// Backlog is the range of stream time in which a partition forgets no delivery, because forwarded copies of very old events
+// are on their way. They follow the whole backlog of the input, however long that is. The zero value is no such range.
+type Backlog struct{ From, Until int64 }
+
+// Covers reports whether a stream time is within b.
+func (b Backlog) Covers(streamTime int64) bool {
+	return b.Until != 0 && b.From <= streamTime && streamTime <= b.Until
 }
 
 // Counted returns the first offset of the present input log that the rows may not reflect.

@@ -30,7 +30,7 @@ type EndingDetails struct {
 	RawStatus string
 	Withheld  bool
 
-	ThinnedUntil, PartialUntil, ForgottenUntil int64
+	ThinnedUntil, PartialUntil, ForgottenUntil, RememberedFrom int64
 }
 
 // EventReport is the [Event.ReportedAt] of one of [History.Events].
@@ -131,8 +131,8 @@ func (d *EndingDetails) appendTo(b []byte) []byte {
 	if d.Withheld {
 		withheld = 1
 	}
-	numbers := make([]byte, 0, 4*binary.MaxVarintLen64)
-	for _, n := range [...]int64{withheld, d.ThinnedUntil, d.PartialUntil, d.ForgottenUntil} {
+	numbers := make([]byte, 0, 5*binary.MaxVarintLen64)
+	for _, n := range [...]int64{withheld, d.ThinnedUntil, d.PartialUntil, d.ForgottenUntil, d.RememberedFrom} {
 		numbers = binary.AppendVarint(numbers, n)
 	}
 	b = binary.AppendUvarint(append(b, historyUnmarked), uint64(len(numbers)+len(d.RawStatus)))
@@ -142,7 +142,7 @@ func (d *EndingDetails) appendTo(b []byte) []byte {
 func readEndingDetails(value string) (d EndingDetails) {
 	r := historyReader{rest: value}
 	d.Withheld = r.varint() != 0
-	d.ThinnedUntil, d.PartialUntil, d.ForgottenUntil = r.varint(), r.varint(), r.varint()
+	d.ThinnedUntil, d.PartialUntil, d.ForgottenUntil, d.RememberedFrom = r.varint(), r.varint(), r.varint(), r.varint()
 	d.RawStatus = r.rest
 	return d
 }

@@ -150,9 +150,9 @@ func TestACompleteEndingHasItsDetailsBeforeTheUnmarkedTime(t *testing.T) {
 	const event = "\x10\x01\x44\x93\x00"
 	for encoded, want := range map[string]model.History{
 		event + "\x05\x00" + "\x05\x01\x00": {},
-		event + "\x05\x08\x02\x04\x06\x08door" + "\x05\x0e\x00" + string(values): {
+		event + "\x05\x09\x02\x04\x06\x08\x0adoor" + "\x05\x0e\x00" + string(values): {
 			Attributes: values,
-			Details:    model.EndingDetails{RawStatus: "door", Withheld: true, ThinnedUntil: 2, PartialUntil: 3, ForgottenUntil: 4},
+			Details:    model.EndingDetails{RawStatus: "door", Withheld: true, ThinnedUntil: 2, PartialUntil: 3, ForgottenUntil: 4, RememberedFrom: 5},
 		},
 	} {
 		want.Events, want.Complete = []model.OrderKey{{Status: 1}}, true

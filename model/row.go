@@ -69,6 +69,10 @@ type Row struct {
 	// ForgottenUntil is the order time up to which events belong to earlier deliveries of the ID that were dropped.
 	ForgottenUntil int64
 
+	// RememberedFrom is the order time from which the ending of the row lasts, if the events are earlier. It is set by an
+	// event with the header accept-late, whose ending would otherwise have expired before the next such event.
+	RememberedFrom int64
+
 	// SkippedEnding means that release 0.12.0 or an earlier one has begun the row, perhaps without reading the ID's ending.
 	SkippedEnding bool
 

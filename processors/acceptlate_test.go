@@ -65,3 +65,20 @@ func TestAnAcceptedLateClosingIsEvictedAtOnce(t *testing.T) {
 	require.Empty(t, f.letters())
 	require.Equal(t, sec(2), f.checkpointRow().Watermark)
 }
+
+func TestAcceptedEventsBeyondTheEndingsMeetForTheAllowedLateness(t *testing.T) {
+	created, delivered := wire("a", "CREATED", 0, "order_id", "O-1", courierMember, "Kim").marked(), wire("a", "DELIVERED", hour).marked()
+	for name, late := range map[string][]fakeRecord{
+		"a settlement follows": {created, delivered, wire("a", "DELIVERED", 3*hour).marked()},
+		"out of order":         {delivered, created},
+		"a duplicate follows":  {created, delivered, created},
+	} {
+		f := run(t, reportSettings(), wire("y", "DELIVERED", 10*day), wire("z", "CREATED", 33*day))
+
+		f.produceWithRestarts(33*day, late...)
+
+		require.Equal(t, []string{"DELIVERED 0-1 O-1 Kim"}, f.reportOfA(), name)
+		f.produceWithRestarts(36*day, wire("y", "DELIVERED", 34*day), wire("z", "CREATED", 36*day))
+		require.Nil(t, f.side["a"], name)
+	}
+}

@@ -40,7 +40,22 @@ func (l *latestDelivery) merge(known *model.Row, evicted bool, in *eventMessage)
 	if evicted && known != nil && l.endingCodec.SameEnding(known, row) {
 		return known
 	}
+	if row != known {
+		row.RememberedFrom = l.rememberedFrom(known, in)
+	}
 	return row
+}
+
+// rememberedFrom returns [model.Row.RememberedFrom] after an event. So the old events that an import or a replay of dead
+// letters sends for one delivery meet in its ending. known may be nil.
+func (l *latestDelivery) rememberedFrom(known *model.Row, in *eventMessage) int64 {
+	if from := l.settings.AboutToExpire(l.stream.Time); in.event.OccurredAt < from && records.AcceptsLate(in.record) {
+		return from
+	}
+	if known == nil {
+		return 0
+	}
+	return known.RememberedFrom
 }
 
 // delivery is the value of a key in latest-delivery. Only the row is stored; a recovery derives the

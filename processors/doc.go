@@ -91,7 +91,7 @@
 // # Guarantees
 //
 // Rows, counts, stream time and the eviction watermark depend only on the records of the
-// partition, on [counting.Settings], and on [counting.StreamTime.RemembersAllUntil], which is fixed at the first start.
+// partition, on [counting.Settings], and on the [model.Backlog] that its checkpoint row records.
 // They do not depend on epoch boundaries, crashes, the wall clock
 // or the owner of the partition. The expiry of a row is decided at a fixed point in the log and
 // may be written later. Readers apply [counting.Settings.RowState] with the partition's checkpoint row,

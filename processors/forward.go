@@ -18,8 +18,10 @@ type Forwarding interface {
 	Obstacle() string
 	// WrappedKeys reports whether the deployment is known to have keys that are quoted or wrapped.
 	WrappedKeys() bool
-	// HasBacklog reports whether the input had events to forward before the first start.
-	HasBacklog() bool
+	// ExpectOldCopies says that a forwarded event is so old that its delivery could be forgotten before the copy arrives.
+	ExpectOldCopies()
+	// ExpectsOldCopies reports whether any partition has said so.
+	ExpectsOldCopies() bool
 }
 
 // Why an event was not forwarded, for its dead letter.
@@ -67,7 +69,19 @@ func (d *deliveryState) consumeMisplaced(r *kafka.Record) error {
 	if !fits {
 		return d.apply(r, true, obstacleTooLarge)
 	}
+	if decoded.Event.OccurredAt < d.settings.AboutToExpire(d.recoveredAt) {
+		d.cfg.Forwarding.ExpectOldCopies()
+	}
 	return d.forward(r, &forwarded)
+}
+
+// awaitOldCopies lets a partition that reads a backlog forget nothing until the allowed lateness after the present, if very
+// old events are being forwarded. That happens at a first start, and so only once for a table.
+func (d *deliveryState) awaitOldCopies() {
+	isBehind := d.stream.Time < counting.AddDuration(d.recoveredAt, -d.settings.Lateness)
+	if isBehind && d.stream.Backlog.Until == 0 && d.cfg.Forwarding != nil && d.cfg.Forwarding.ExpectsOldCopies() {
+		d.stream.Backlog = model.Backlog{From: d.stream.Time, Until: counting.AddDuration(d.recoveredAt, d.settings.Lateness)}
+	}
 }
 
 func (d *deliveryState) mayForward(r *kafka.Record) bool {

@@ -15,14 +15,15 @@ import (
 )
 
 type fakeForwarding struct {
-	obstacle string
-	wrapped  bool
-	backlog  bool
+	obstacle  string
+	wrapped   bool
+	oldCopies bool
 }
 
-func (f *fakeForwarding) Obstacle() string  { return f.obstacle }
-func (f *fakeForwarding) WrappedKeys() bool { return f.wrapped }
-func (f *fakeForwarding) HasBacklog() bool  { return f.backlog }
+func (f *fakeForwarding) Obstacle() string       { return f.obstacle }
+func (f *fakeForwarding) WrappedKeys() bool      { return f.wrapped }
+func (f *fakeForwarding) ExpectOldCopies()       { f.oldCopies = true }
+func (f *fakeForwarding) ExpectsOldCopies() bool { return f.oldCopies }
 
 // With murmur2 and two partitions, these IDs belong to partitions 0 and 1.
 const localID, remoteID = "foobar", "abc"

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"deliverystat/model"
+
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 )
@@ -59,22 +61,45 @@ func TestACopyThatFollowsTheEvictionCompletesTheSummary(t *testing.T) {
 }
 
 func TestAFirstStartOnAForwardedBacklogForgetsNothingForTheAllowedLateness(t *testing.T) {
-	forwarding := &fakeForwarding{backlog: true}
-	closedByACopy := []fakeRecord{wire("b", "CREATED", 2, "order_id", "order of b"), keyed("", wire("b", "DELIVERED", 3))}
-	f := backlogStage(t, forwarding, slices.Concat(keylessDelivery("a", 0), closedByACopy, keylessDelivery("c", 3590))...)
+	forwarding := &fakeForwarding{}
+	closedByACopy := []fakeRecord{keyed("", wire("b", "DELIVERED", 51)), wire("y", "DELIVERED", 100)}
+	f := backlogStage(t, forwarding, slices.Concat(
+		[]fakeRecord{wire("b", "CREATED", 10, "order_id", "order of b"), wire("x", "DELIVERED", 45)}, // b is abandoned before any event is forwarded
+		keylessDelivery("a", 50), closedByACopy, keylessDelivery("c", 3590))...)
 	f.drain()
-	forwarding.backlog = false // as in another process
+	forwarding.oldCopies = false // as in another process
 	f.crash()
 
 	f.readCopies()
 
 	require.Empty(t, f.letters())
-	require.Equal(t, map[string]string{"a": "DELIVERED, order of a", "b": "DELIVERED, order of b", "c": "DELIVERED, order of c"}, f.lastSummaries())
+	require.Equal(t, map[string]string{"a": "DELIVERED, order of a", "b": "DELIVERED, order of b", "c": "DELIVERED, order of c", "x": "DELIVERED, ", "y": "DELIVERED, "}, f.lastSummaries())
 
-	f.produce(wire("d", "CREATED", 3605), wire("a", "ASSIGNED", 0.5))
+	f.produce(wire("d", "CREATED", 3605), wire("a", "ASSIGNED", 50.5))
 	f.drain()
 	require.Empty(t, f.letters())
-	f.produce(wire("d", "ASSIGNED", 3606), wire("a", "PICKED_UP", 0.7))
+	f.produce(wire("d", "ASSIGNED", 3606), wire("a", "PICKED_UP", 50.7))
 	f.drain()
 	require.Len(t, f.letters(), 1, "the ending of a has expired")
+}
+
+func TestAPartitionThatIsCurrentForgetsAsUsual(t *testing.T) {
+	f := backlogStage(t, &fakeForwarding{}, wire("a", "DELIVERED", 1), wire("b", "CREATED", 3599), keyed("", wire("a", "CREATED", 0)), wire("b", "ASSIGNED", 3600))
+
+	f.readCopies()
+
+	require.Equal(t, []model.Reason{model.TooLate}, f.reasons())
+	require.Zero(t, f.checkpointRow().Backlog)
+}
+
+// Another partition has forwarded an old event. This one has lost its oldest records, and perhaps the closing of a.
+func TestABacklogAcceptsNoEventFromBeforeATruncatedInput(t *testing.T) {
+	f := newFirstStage(t, reportSettings(), wire("y", "DELIVERED", 10*day), wire("z", "CREATED", 14*day), wire("a", "PICKED_UP", 9*day).arriving(14*day))
+	f.input.start = 1000
+	f.cfg.Forwarding, f.now = &fakeForwarding{oldCopies: true}, time.Unix(0, sec(14*day))
+	f.assign()
+	f.drain()
+
+	require.Equal(t, model.Backlog{From: model.None, Until: sec(15 * day)}, f.checkpointRow().Backlog)
+	require.Equal(t, []model.Reason{model.TooLate}, f.reasons())
 }

@@ -65,7 +65,7 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	}
 	next := l.deliveryOf(row, old)
 	l.retractAndAdd(old, next)
-	l.summarizeChange(ctx, old, next, counting.Change{Ending: ending})
+	l.summarizeChange(ctx, old, next, counting.Change{Ending: ending, Event: in.event})
 	ctx.SetValue(next)
 }
 
@@ -79,6 +79,10 @@ func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 		l.next = *d
 		l.next.RowState = l.settings.AbandonedState(d.Due, l.stream)
 		l.retractAndAdd(d, &l.next)
+		ctx.SetValue(&l.next)
+	case !l.settings.LeavesEnding(d.RowState) && l.stream.ForgetsAfter(d.Due) > d.Due: // a backlog has begun since
+		l.next = *d
+		l.next.Due = l.stream.ForgetsAfter(d.Due)
 		ctx.SetValue(&l.next)
 	case d.Due < l.settings.EvictsBefore(l.stream): // closed for --allowed-lateness
 		l.stream.Evict(d.orderTime)

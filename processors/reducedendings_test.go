@@ -117,3 +117,21 @@ func TestARowThatHasSkippedItsEndingTakesItOver(t *testing.T) {
 		require.NotEqual(t, f.table["a"] == nil, f.side["a"] == nil, "%s: the ID has either a row or an ending", name)
 	}
 }
+
+// Release 0.12.0 has taken the late ASSIGNED without a summary. reread then sends all events.
+func TestAReplacementWithAllEventsCompletesAReducedDelivery(t *testing.T) {
+	first := []fakeRecord{wire("a", "CREATED", 0), carriedBy("Kim", "ASSIGNED", 0.5*hour), wire("a", "DELIVERED", hour)}
+	for name, since := range map[string][]fakeRecord{
+		"nothing has followed": nil,
+		"a settlement has":     {wire("a", "DELIVERED", 3*day)},
+		"a new delivery has":   {wire("a", "CREATED", 3*day)},
+	} {
+		f := run(t, reportSettings(), first[0], wire("a", "ASSIGNED", 0.5*hour), first[2], wire("z", "CREATED", 3*day))
+		f.reduceEndings()
+		f.produceWithRestarts(3*day, since...)
+
+		f.produceWithRestarts(3*day, replacing(nil, slices.Concat(first, since)...))
+
+		require.Equal(t, []string{"DELIVERED 0-1 Kim"}, f.reportOfA(), name)
+	}
+}

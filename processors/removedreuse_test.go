@@ -11,7 +11,7 @@ import (
 )
 
 // Until the first event of the second delivery arrives, its removal looks like a scan after the final status of the first
-// delivery. An ending that absorbed the removal as such a scan would leave the second delivery live.
+// delivery. An ending that took the removal for such a scan would leave the second delivery live.
 func TestTheRemovalOfAReusedIDHoldsAfterAFinalStatus(t *testing.T) {
 	testtier.Slow(t)
 	for name, removing := range map[string]fakeRecord{

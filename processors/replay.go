@@ -34,8 +34,10 @@ func NewReplay(s *counting.Settings) *Replay {
 	return r
 }
 
-// RememberAllUntil sets [counting.StreamTime.RemembersAllUntil] before the first record.
-func (r *Replay) RememberAllUntil(streamTime int64) { r.p.stream.RemembersAllUntil = streamTime }
+// FollowBacklog makes the replay forget nothing while the table has waited for old copies. It must precede the first record.
+func (r *Replay) FollowBacklog(checkpoint *model.CheckpointRow) {
+	r.p.stream.Backlog = checkpoint.Backlog
+}
 
 // begin replaces the partition by an empty one.
 func (r *Replay) begin(s *counting.Settings) {

@@ -27,7 +27,7 @@ func daySettings() *counting.Settings {
 }
 
 // withAndWithoutEndings runs a test with daySettings with and without endings. late returns the
-// rejections of n events of evicted deliveries: an ending absorbs them, and the eviction watermark rejects them.
+// rejections of n events of evicted deliveries: an ending takes them, and the eviction watermark rejects them.
 func withAndWithoutEndings(t *testing.T, test func(t *testing.T, s *counting.Settings, late func(n int) []model.Reason)) {
 	t.Helper()
 	t.Run("with endings", func(t *testing.T) { test(t, daySettings(), func(int) []model.Reason { return nil }) })

@@ -34,7 +34,12 @@ func checkpointRowFields(p *model.CheckpointRow, c *wire.Coder) {
 	c.Int(24, &p.Forwarded)
 	wire.Optional(c, 26, &p.KeyForms, keyFormsFields)
 	wire.Repeated(c, 27, &p.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
-	c.Int(28, &p.RemembersAllUntil)
+	wire.Optional(c, 28, &p.Backlog, backlogFields)
+}
+
+func backlogFields(b *model.Backlog, c *wire.Coder) {
+	c.Int(1, &b.From)
+	c.Int(2, &b.Until)
 }
 
 func keyFormsFields(f *model.KeyForms, c *wire.Coder) {

@@ -53,6 +53,7 @@ func anyRow(l *model.Lifecycle) *rapid.Generator[*model.Row] {
 		r := &model.Row{
 			Latest:         anyOrderKey(l).Draw(t, "winner"),
 			SkippedEnding:  rapid.Bool().Draw(t, "skipped ending"),
+			RememberedFrom: rapid.Int64().Draw(t, "remembered from"),
 			ForgottenUntil: rapid.Int64().Draw(t, "forgotten until"),
 		}
 		r.RawStatus = anyRawStatus(l, r.Latest.Status).Draw(t, "raw")

@@ -24,9 +24,9 @@ const (
 func (b PackedRow) Pack(r *model.Row) PackedRow {
 	b = b[:0].key(&r.Latest).text(r.RawStatus).text(string(r.Corrections)).flag(r.SkippedEnding)
 	b = append(b, byte(r.Summarized.Status)).number(r.Summarized.ClosedAt).flag(r.Withheld)
-	unusual := r.History != "" || r.Since != 0 || r.ForgottenUntil != 0 || r.ThinnedUntil != 0 || r.PartialUntil != 0
+	unusual := r.History != "" || r.Since != 0 || r.ForgottenUntil != 0 || r.ThinnedUntil != 0 || r.PartialUntil != 0 || r.RememberedFrom != 0
 	if b = b.flag(unusual); unusual {
-		b = b.text(r.History).number(r.Since).number(r.ForgottenUntil).number(r.ThinnedUntil).number(r.PartialUntil)
+		b = b.text(r.History).number(r.Since).number(r.ForgottenUntil).number(r.ThinnedUntil).number(r.PartialUntil).number(r.RememberedFrom)
 	}
 	if b = b.flag(r.Attributes != ""); r.Attributes != "" {
 		b = b.text(string(r.Attributes)).text(string(r.ReplacedAttributes))
@@ -90,8 +90,9 @@ func (buf *RowBuffer) Unpack(b PackedRow) *model.Row {
 	r.RawStatus, r.Corrections, r.SkippedEnding = u.text(), model.Corrections(u.text()), u.byte() != 0
 	r.Summarized.Status, r.Summarized.ClosedAt = model.Status(u.byte()), u.number()
 	r.Withheld = u.byte() != 0
-	if r.History, r.Since, r.ForgottenUntil, r.ThinnedUntil, r.PartialUntil = "", 0, 0, 0, 0; u.byte() != 0 {
+	if r.History, r.Since, r.ForgottenUntil, r.ThinnedUntil, r.PartialUntil, r.RememberedFrom = "", 0, 0, 0, 0, 0; u.byte() != 0 {
 		r.History, r.Since, r.ForgottenUntil, r.ThinnedUntil, r.PartialUntil = u.text(), u.number(), u.number(), u.number(), u.number()
+		r.RememberedFrom = u.number()
 	}
 	if r.Attributes, r.ReplacedAttributes = "", ""; u.byte() != 0 {
 		r.Attributes, r.ReplacedAttributes = model.Attributes(u.text()), model.Attributes(u.text())

@@ -37,6 +37,7 @@ const (
 	rowWithheld      protowire.Number = 21
 	rowReplaced      protowire.Number = 22
 	rowForgotten     protowire.Number = 23
+	rowRemembered    protowire.Number = 24
 
 	dimensionKey    protowire.Number = 1
 	dimensionPlaces protowire.Number = 2
@@ -95,7 +96,8 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendText(b, rowAttributes, string(r.Attributes))
 	b = wire.AppendBool(b, rowWithheld, r.Withheld)
 	b = wire.AppendText(b, rowReplaced, string(r.ReplacedAttributes))
-	return wire.AppendInt(b, rowForgotten, r.ForgottenUntil)
+	b = wire.AppendInt(b, rowForgotten, r.ForgottenUntil)
+	return wire.AppendInt(b, rowRemembered, r.RememberedFrom)
 }
 
 func appendDimensions(l *model.Lifecycle, b []byte, all *[model.NumDimensions]model.RowDimension) []byte {
@@ -261,6 +263,8 @@ func (r *rowReader) read(row *model.Row) error {
 			row.History = r.string()
 		case rowSince:
 			row.Since = r.Int()
+		case rowRemembered:
+			row.RememberedFrom = r.Int()
 		case rowForgotten:
 			row.ForgottenUntil = r.Int()
 		case rowSchedule:

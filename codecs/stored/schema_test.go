@@ -122,6 +122,7 @@ func rowObject(l *model.Lifecycle, r *model.Row) object {
 	if r.SkippedEnding {
 		putTime(o, "horizon", r.Latest.OccurredAt)
 	}
+	put(o, "remembered_from", r.RememberedFrom)
 	put(o, "forgotten_until", r.ForgottenUntil)
 	if r.Summarized != (model.Closing{}) {
 		closing := object{"status": l.Name(r.Summarized.Status)}

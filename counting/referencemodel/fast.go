@@ -33,6 +33,7 @@ type Fast struct {
 type fastRow struct {
 	sortedEvents
 	forgotten int64        // as in retained
+	accepted  int64        // likewise
 	wakes     int64        // the check that is scheduled; model.None
 	counted   model.Status // the status it is counted in
 	closedAt  int64        // as it is counted; model.None if live
@@ -74,7 +75,7 @@ func (m *Fast) read(e Entry) Verdict {
 func (m *Fast) merge(e *model.Event, acceptLate bool) Verdict {
 	id := e.DeliveryID
 	r := m.rows[id]
-	if ending := m.endings[id]; r == nil && ending != nil && ending.lastOrderTime(&m.Rules) > m.Reach {
+	if ending := m.endings[id]; r == nil && ending != nil && max(ending.lastOrderTime(&m.Rules), ending.accepted) > m.Reach {
 		r = m.recall(ending)
 	}
 	at := m.Rules.orderTime(e)
@@ -94,6 +95,9 @@ func (m *Fast) merge(e *model.Event, acceptLate bool) Verdict {
 	} else if !added {
 		result = Duplicate
 	}
+	if added && acceptLate {
+		r.accepted = m.Rules.acceptedFrom(e, m.StreamTime, r.accepted)
+	}
 	if added {
 		m.rows[id] = r
 		delete(m.endings, id)
@@ -105,7 +109,7 @@ func (m *Fast) merge(e *model.Event, acceptLate bool) Verdict {
 // recall returns a row with what is remembered of an evicted one.
 func (m *Fast) recall(ending *fastRow) *fastRow {
 	n, until := m.Rules.forget(keysOfFast(ending.events), m.Reach)
-	r := &fastRow{wakes: model.None, forgotten: max(until, ending.forgotten)}
+	r := &fastRow{wakes: model.None, forgotten: max(until, ending.forgotten), accepted: ending.accepted}
 	for _, e := range ending.events[n:] {
 		r.add(&m.Rules, e)
 	}

@@ -17,3 +17,12 @@ func (r *Rules) forget(events []key, reach int64) (forgotten int, until int64) {
 	}
 	return forgotten, max(until, min(reach, at(forgotten)-int64(r.RememberEndings)))
 }
+
+// acceptedFrom returns the order time from which an ending lasts after an event that is marked to be applied, given the
+// earlier value. The ending then lasts for at least the allowed lateness.
+func (r *Rules) acceptedFrom(e *model.Event, streamTime, earlier int64) int64 {
+	if expires := e.OccurredAt + int64(r.RememberEndings); expires >= streamTime+int64(r.Lateness) {
+		return earlier
+	}
+	return streamTime + int64(r.Lateness) - int64(r.RememberEndings)
+}

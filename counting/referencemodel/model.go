@@ -27,6 +27,7 @@ type Model struct {
 type retained struct {
 	events    []model.Event
 	forgotten int64       // the order time up to which events have no effect
+	accepted  int64       // the order time from which its ending lasts because of a marked event, or 0
 	abandoned abandonment // zero unless it was abandoned when the rules changed
 	keptUntil int64       // the stream time up to which it cannot be due; model.None after an event or new rules
 }
@@ -61,7 +62,7 @@ func (m *Model) read(e Entry) Verdict {
 	if !e.AcceptLate && m.late(e.Event) {
 		return Verdict{DeadLetter, model.TooLate}
 	}
-	return Verdict{Result: m.merge(e.Event)}
+	return Verdict{Result: m.merge(e.Event, e.AcceptLate)}
 }
 
 // late reports whether e may belong to a delivery of which nothing is known any more.
@@ -72,13 +73,13 @@ func (m *Model) late(e *model.Event) bool {
 
 // ending returns what is remembered of an evicted delivery, or nil.
 func (m *Model) ending(id string) *retained {
-	if l := m.endings[id]; l != nil && m.Rules.lastOrderTime(l.events) > m.Reach {
+	if l := m.endings[id]; l != nil && max(m.Rules.lastOrderTime(l.events), l.accepted) > m.Reach {
 		return l
 	}
 	return nil
 }
 
-func (m *Model) merge(e *model.Event) Result {
+func (m *Model) merge(e *model.Event, acceptLate bool) Result {
 	id := e.DeliveryID
 	l := &retained{forgotten: model.None}
 	if row := m.deliveries[id]; row != nil {
@@ -97,6 +98,9 @@ func (m *Model) merge(e *model.Event) Result {
 		result = Duplicate
 	} else {
 		l.events, l.keptUntil = append(slices.Clip(l.events), *e), model.None
+		if acceptLate {
+			l.accepted = m.Rules.acceptedFrom(e, m.StreamTime, l.accepted)
+		}
 		m.deliveries[id] = l
 		delete(m.endings, id)
 	}

@@ -72,7 +72,7 @@ func (s *stage) rereadSource(ctx context.Context, m *rereads, repeats float64) (
 	fmt.Printf("the first reading took %.1f s of CPU time\n", m.first.Seconds())
 	unchanged, err := sut.reread(ctx, want, 0)
 	m.runs = append(m.runs, unchanged)
-	if err != nil || m.shape.days > 0 { // evicted deliveries have no attributes that a profile could change
+	if err != nil || m.shape.days > 0 { // the other runs need rows
 		return err
 	}
 

@@ -115,7 +115,7 @@ var controls = []control{
 	},
 	{
 		"only the current delivery of an ID gets a summary",
-		[]edit{{rules + "summaries.go", "z.after = z.appendEarlier(z.after, c.Next, nil)", "_ = z.after"}},
+		[]edit{{rules + "summaries.go", "z.after = z.appendEarlier(z.after, c.Next, nil, from)", "_ = z.after"}},
 		"TestTheReportEqualsTheClosedDeliveriesOfTheUnboundedModel", "the report differs from the unbounded model",
 	},
 	{
@@ -329,7 +329,7 @@ var controls = []control{
 	},
 	{
 		"a first start forgets a delivery before its copy is counted",
-		[]edit{{rules + "ending.go", "if at.Time <= at.RemembersAllUntil {", "if false {"}},
+		[]edit{{rules + "ending.go", "if at.Backlog.Covers(streamTime) {", "if false {"}},
 		"TestAFirstStartOnAForwardedBacklogForgetsNothingForTheAllowedLateness", "Should be empty",
 	},
 	{

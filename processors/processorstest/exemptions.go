@@ -55,7 +55,7 @@ func exemptionsOfTies() []Exemption {
 		{
 			Name: "tie about a value", Aspects: Dimensions, ToArrival: (*Arrivals).tiesAboutDimension, ToSet: hasTieAboutDimension,
 			Example: events(
-				event("DELIVERED", 0, in("north"), withID("b")), tick(30), event("RETURNING", 1), event("DELIVERED", 0, in("south"), withID("a")),
+				event("DELIVERED", 0, in("north"), withID("a")), tick(30), event("RETURNING", 1), event("DELIVERED", 0, in("south"), withID("b")),
 			),
 		},
 		{

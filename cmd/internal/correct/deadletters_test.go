@@ -97,7 +97,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 	require.Contains(t, explained.Stdout, "the table agrees at position 17")
 	over := clitest.Invoke(t, "explain", s.Broker, "over")
 	require.Equal(t, 0, over.Code, over.Stderr)
-	require.Regexp(t, "^over is closed as DELIVERED", over.Stdout)
+	require.Regexp(t, "^over closed as DELIVERED", over.Stdout)
 }
 
 func TestATruncatedDeadLetterIsNotReplayed(t *testing.T) {

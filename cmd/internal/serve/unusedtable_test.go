@@ -89,9 +89,11 @@ func TestATableWhoseRowsWereAllEvictedRefusesNewSettings(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "3")
-	// The second event advances stream time, and does not reopen the delivery.
-	clitest.Send(t, s.Address,
-		clitest.OldEvent("D-1", "DELIVERED", 3*clitest.Day), clitest.Event("D-1", "DELIVERED", time.Minute))
+	// The second record advances stream time, and is a cleanup that leaves no row.
+	cleanup := clitest.Event("D-1", "CANCELLED", time.Minute)
+	cleanup.Value = strings.Replace(cleanup.Value, "{",
+		`{"deliverystat_correction":{"kind":"delete","by":"Debezium","reason":"deleted","as_of":"2026-01-01T00:00:00Z","deleted_row":"key"},`, 1)
+	clitest.Send(t, s.Address, clitest.OldEvent("D-1", "DELIVERED", 3*clitest.Day), cleanup)
 	s.Await(t, `"events_read":2`)
 	require.Contains(t, s.RequireVerified(t), "no difference: 0 live and 0 closed")
 	require.Contains(t, clitest.Invoke(t, "explain", s.Broker, "D-1").Stdout, "D-1 closed as DELIVERED at ")

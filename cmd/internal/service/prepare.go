@@ -187,13 +187,13 @@ func (s *Service) checkFindings(cluster *brokers.Cluster, findings []topics.Find
 // forwarded: every record would become a dead letter.
 func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, partitions int32) error {
 	empty, err := s.tableIsEmpty(cluster, partitions)
-	if err != nil || !empty {
+	if err != nil || !empty || partitions == 1 {
 		return err
 	}
 	sample, err := topics.TakeSample(ctx, cluster.Client, s.topics.Events, partitions, func(r *kafka.Record) bool {
 		return s.sampleKey(r, partitions)
 	})
-	if err != nil || s.forwards() || partitions == 1 {
+	if err != nil || s.forwards() {
 		return err
 	}
 	placement := topics.Place(sample.Keys, partitions)
@@ -231,8 +231,9 @@ func (s *Service) sampleKey(r *kafka.Record, partitions int32) (foreign bool) {
 	if wrapped {
 		s.forwarding.sampledWrapped.Store(true)
 	}
-	if foreign || wrapped || records.Misplaced(s.settings, r, &decoded, partitions) {
-		s.forwarding.sampledBacklog.Store(true)
+	isOld := records.Timestamp(r) < s.settings.AboutToExpire(time.Now().UnixNano())
+	if isOld && (foreign || wrapped || records.Misplaced(s.settings, r, &decoded, partitions)) {
+		s.forwarding.ExpectOldCopies()
 	}
 	return foreign
 }

@@ -154,7 +154,7 @@ func (s *Source) replay(
 	ctx context.Context, x *DeliveryReport, in *replayInput,
 	apply func(offset int64, r *input.Record, d *input.Decoded, misplaced bool) bool,
 ) error {
-	x.replay.RememberAllUntil(in.checkpoint.RemembersAllUntil)
+	x.replay.FollowBacklog(in.checkpoint)
 	remaining := in.phases
 	compared := x.NotCompared != ""
 	compare := func() {

@@ -21,10 +21,10 @@ type Ending struct {
 
 // endingOf returns nil unless row, which may be an ending, has a terminal status and is within the reach.
 func endingOf(s *counting.Settings, row *model.Row, at counting.StreamTime) *Ending {
-	if row == nil || !s.Lifecycle.Terminal(row.Latest.Status) || s.GreatestOrderTime(row) <= at.Reach || s.RowState(row, at).Removed {
+	if row == nil || !s.Lifecycle.Terminal(row.Latest.Status) || s.RememberedFrom(row) <= at.Reach || s.RowState(row, at).Removed {
 		return nil
 	}
-	return &Ending{row.Latest.Status, s.RowState(row, at).ClosedAt, s.GreatestOrderTime(row) + int64(s.RememberEndings)}
+	return &Ending{row.Latest.Status, s.RowState(row, at).ClosedAt, s.RememberedFrom(row) + int64(s.RememberEndings)}
 }
 
 func (s *Source) endings(partition int32) *table.EndingsReader {

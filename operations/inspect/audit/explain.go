@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -182,7 +183,7 @@ func (x *Explanation) isOwn(r *input.Record, d *input.Decoded) bool {
 // has expired. It returns nil if it was evicted.
 func (x *Explanation) expire(offset int64, row *model.Row, before counting.StreamTime) *model.Row {
 	at := x.replay.StreamTime()
-	if x.ending != nil && x.settings.GreatestOrderTime(x.ending) <= at.Reach {
+	if x.ending != nil && x.settings.RememberedFrom(x.ending) <= at.Reach {
 		if x.ending = nil; row == nil {
 			x.addStep(offset, Forgotten, "its ending has expired: the endings now reach back to "+counting.FormatTime(at.Reach))
 		}
@@ -251,7 +252,7 @@ func (x *Explanation) addChange(offset int64, row, next *model.Row) {
 		x.addStep(offset, Reopened, fmt.Sprintf("it is now %s, was %s", name(is.Status), name(was.Status)))
 	}
 	if is.Evicted {
-		x.addEviction(offset, next, at)
+		x.addEviction(offset, cmp.Or(x.replay.Ending(x.ID), next), at)
 	}
 }
 
@@ -374,7 +375,7 @@ func deliver(s *counting.Settings, id string, row *model.Row, at counting.Stream
 	}
 	checkpoint := &model.CheckpointRow{
 		StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
-		RemembersAllUntil: at.RemembersAllUntil,
+		Backlog: at.Backlog,
 	}
 	return s.Delivery(id, row, checkpoint)
 }

@@ -263,7 +263,6 @@ func TestAnExplanationNamesTheSequenceThatDecidesATie(t *testing.T) {
 	require.Equal(t, "it follows ASSIGNED at 2026-11-30T12:00:00Z by sequence 0, none", stepsOf(x)[1][1])
 }
 
-// The row of such an event is held, because it has just changed.
 func TestAClosingFromBeforeTheWindowIsNotCalledLate(t *testing.T) {
 	s := counting.DefaultSettings()
 	x := audit.NewExplanation(s, decoder(t), "a")

@@ -163,7 +163,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 	settings := x.rows.Settings[in.id]
 	remaining := in.phases
 	replay := processors.NewReplay(remaining[0].Settings)
-	replay.RememberAllUntil(x.rows.tables[in.id].Checkpoint.RemembersAllUntil)
+	replay.FollowBacklog(x.rows.tables[in.id].Checkpoint)
 	enter := func(p *table.Phase) { replay.Switch(p.Settings) }
 	confirmed := map[uint64]bool{} // hashes of the latest events of rows
 	lookUp := func(e *model.Event, r *kafka.Record) error {

@@ -81,14 +81,7 @@ func (x *Explanation) addReplacement(step Step, r *input.Record, verdict countin
 	}
 	step.What, step.Why = Replaced, fmt.Sprintf("reread retracts the events at [%s] and adds [%s]; it was %s, and is now %s",
 		strings.Join(retracted, ", "), strings.Join(added, ", "), was, is)
-	if len(record.Add) > 0 && len(record.Retract) == 0 && isImported(&record.Add[0]) {
-		step.Why = fmt.Sprintf("import adds [%s]; it was %s, and is now %s", strings.Join(added, ", "), was, is)
-	}
 	x.Steps = append(x.Steps, step)
-}
-
-func isImported(e *model.Event) bool {
-	return e.Correction != nil && e.Correction.Kind == model.CorrectionImport
 }
 
 // addRepair adds the step of a repair of the delivery's attributes.

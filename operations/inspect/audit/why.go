@@ -69,7 +69,7 @@ func hasReports(l *model.Lifecycle, row *model.Row) bool {
 	return l.ReadHistory(row.History, &h) == nil && len(h.Reports) > 0
 }
 
-// whyAbsorbed explains an event that has changed only the ending, to merged.
+// whyStillEnded explains an event that adds nothing to an ending.
 func (x *Explanation) whyStillEnded(ending *model.Row) string {
 	return fmt.Sprintf("the delivery ended as %s at %s, and the event adds nothing to its ending",
 		x.settings.Lifecycle.Name(ending.Latest.Status), counting.FormatTime(x.settings.ClosedAt(ending)))

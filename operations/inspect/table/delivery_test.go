@@ -38,7 +38,7 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 			apply := func(id, status string, at int64) {
 				e := model.Event{DeliveryID: id, OccurredAt: at}
 				e.Status, _ = s.Lifecycle.Parse(status)
-				e.Dimensions[model.OrderID] = "O-1" // no dimension, so an ending lacks it
+				e.Dimensions[model.OrderID] = "O-1"
 				require.Equal(t, counting.Applied, replay.Apply(&input.Record{Timestamp: at}, &input.Decoded{Event: e}, false).Result)
 			}
 			apply("a", "CREATED", day(0))

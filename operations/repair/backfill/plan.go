@@ -3,6 +3,7 @@ package backfill
 
 import (
 	"cmp"
+	"iter"
 	"math"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"deliverystat/counting"
 	"deliverystat/model"
+	"deliverystat/model/attr"
 	"deliverystat/operations/repair/corrections"
 )
 
@@ -34,8 +36,6 @@ type delivery struct {
 	mayBeLate   int64      // the order time up to which an event can be late by the end of the import
 	hasNewer    bool       // the file has a newer event than the table
 	newestFirst bool
-
-	outlastsEndings bool // it can be evicted and forgotten between two of its rows
 }
 
 // newPlan takes ownership of the rows of file.
@@ -190,7 +190,6 @@ func (p *plan) decideOn(d *delivery, at, after counting.StreamTime, acceptLate b
 	// The event that starts a new delivery must precede its successors.
 	d.newestFirst = !continues && p.abandonedBy(&d.rows[0], after)
 	d.mayBeLate = max(at.Reach, max(after.Time, now.UnixNano())+int64(time.Hour-s.RememberEndings))
-	d.outlastsEndings = len(d.rows) > 1 && s.CanEvict(after) && s.OrderTime(d.rows[0].OccurredAt, d.rows[0].Status) <= d.mayBeLate
 	p.count(d, s.RowState(row, after))
 }
 
@@ -213,5 +212,28 @@ func (p *plan) count(d *delivery, st counting.RowState) {
 		r.Closed++
 	default:
 		r.Live++
+	}
+}
+
+// records returns the events to publish. They were not late when the plan was made, and the import's own
+// evictions must not make them late. But if the table has the latest event, a delivery that is evicted
+// meanwhile must stay evicted.
+func (p *plan) records(mark *model.Correction, accept bool) iter.Seq[*corrections.Record] {
+	return func(yield func(*corrections.Record) bool) {
+		for _, d := range p.deliveries {
+			rows := slices.All(d.rows)
+			if d.newestFirst {
+				rows = slices.Backward(d.rows)
+			}
+			for _, row := range rows {
+				mayBeLate := p.settings.OrderTime(row.OccurredAt, row.Status) <= d.mayBeLate
+				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && mayBeLate && d.hasNewer}
+				p.spellings.Restore(&r.Event)
+				r.Attributes = attr.Of(p.attributes.Of(&row, p.names)...)
+				if r.Correction = mark; !yield(r) {
+					return
+				}
+			}
+		}
 	}
 }

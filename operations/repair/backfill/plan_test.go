@@ -1,7 +1,6 @@
 package backfill
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,10 +28,6 @@ func apply(table *processors.Replay, s *counting.Settings, r *corrections.Record
 			return []input.Header{{Key: records.HeaderAcceptLate, Value: []byte("true")}}
 		}
 	}
-	if record.Value = r.Value; r.Value != nil {
-		table.Apply(record, &input.Decoded{Outcome: input.IsIgnored}, false)
-		return
-	}
 	r.Hash = s.Lifecycle.HashEvent(&r.Event)
 	table.Apply(record, &input.Decoded{Event: r.Event}, false)
 }
@@ -47,7 +42,7 @@ func importRows(table *processors.Replay, s *counting.Settings, rows []correctio
 		p.visitEnding(row.ID(), 0, table.Ending(row.ID()))
 	}
 	p.decide(corrections.StreamTimes{table.StreamTime()}, func(string) int32 { return 0 }, acceptLate, now)
-	for r := range p.records(importMark(), true) {
+	for r := range p.records(&model.Correction{Kind: model.CorrectionImport}, true) {
 		if limit--; limit < 0 {
 			break
 		}
@@ -144,28 +139,4 @@ func TestAnImportCountsAReusedID(t *testing.T) {
 	require.Equal(t, [3]int{4, 1, 0}, [3]int{report.Published, report.Live, report.Closed})
 	require.Equal(t, "PICKED_UP", s.Lifecycle.Name(table.Row("a").Latest.Status))
 	require.Len(t, table.Row("a").Timeline, 2)
-}
-
-// Such a delivery leaves no ending, so a second record of it would start another delivery.
-func TestADeliveryBeyondTheEndingsIsImportedInOneRecord(t *testing.T) {
-	s := counting.DefaultSettings()
-	table := processors.NewReplay(s)
-	for _, row := range rowsOf(s, "z DELIVERED 20", "y CREATED 0") {
-		apply(table, s, &corrections.Record{Event: row.Event()}, row.OccurredAt)
-	}
-	p := newPlan(s, &corrections.File{Rows: rowsOf(s,
-		"old CREATED 45", "old FAILED 44", "old DELIVERED 42", "old CREATED 38", "old DELIVERED 37", "recent CREATED 20", "recent DELIVERED 19",
-	)})
-	p.decide(corrections.StreamTimes{table.StreamTime()}, func(string) int32 { return 0 }, true, now)
-
-	var got []string
-	for r := range p.records(importMark(), true) {
-		got = append(got, fmt.Sprint(r.DeliveryID, " ", max(1, bytes.Count(r.Value, []byte("occurred_at")))))
-	}
-
-	require.Equal(t, []string{"old 3", "old 2", "recent 1", "recent 1"}, got)
-}
-
-func importMark() *model.Correction {
-	return &model.Correction{Kind: model.CorrectionImport, By: "analyst", Reason: "history", AsOf: now}
 }

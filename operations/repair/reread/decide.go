@@ -236,7 +236,7 @@ type decision struct {
 	former        *counting.Settings // the settings under which users have last seen the delivery
 
 	// These two concern only a reduced ending; see reduced.go.
-	completes    bool // the delivery gets a whole ending and a new summary, and keeps its closing
+	completes    bool // the delivery gets all its events again, and a new summary
 	staleSummary bool // its outdated summary stays, because the events are too incomplete to replace it
 }
 
@@ -264,8 +264,8 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 		x.correctValues(d, s, c.settings, c.settings.Recall(row, ending))
 	}
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
-	if row == nil && ending != nil && counting.IsReduced(ending) {
-		c.decideOnReduced(&x, d, s)
+	if known := c.settings.Recall(row, ending); known != nil && known.PartialUntil != 0 && x.after != nil {
+		c.decideOnReduced(&x, d, s, row, ending)
 	}
 	if !x.changed || x.before == nil || x.after == nil {
 		return x, nil

@@ -16,14 +16,10 @@ const maxExamples = 5
 // describe adds a delivery to the report if the delivery changes. If a dry run tries a profile that the processors do
 // not have yet, the report includes what restarting the processors with that profile would change.
 func (r *run) describe(d *delivery, x *decision) error {
-	if x.completes {
-		r.report.Completed++
-		return nil
-	}
 	var changes string
 	c, examples := r.collection, r.report.Examples
 	rank, _ := slices.BinarySearch(examples, d.id+": ") // the lowest IDs, so that each run shows the same examples
-	if c.trial || x.changed && rank < maxExamples {
+	if c.trial || x.completes || x.changed && rank < maxExamples {
 		before, ending, err := c.stored(d, x.former)
 		if err != nil {
 			return err
@@ -39,7 +35,9 @@ func (r *run) describe(d *delivery, x *decision) error {
 			changes = differences(arrivalFact(x.former, before), arrivalFact(c.settings, x.after))
 		}
 	}
-	if x.changed || changes != "" {
+	if x.completes && changes == "" {
+		r.report.Completed++
+	} else if x.changed || changes != "" {
 		r.report.Corrected++
 	}
 	if changes != "" && rank < maxExamples {

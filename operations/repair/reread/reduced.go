@@ -23,27 +23,47 @@ func (c *collection) noteRetained(r *kafka.Record) {
 	}
 }
 
-// decideOnReduced completes the decision on a delivery that has only a reduced ending.
-func (c *collection) decideOnReduced(x *decision, d *delivery, s *scope) {
+// decideOnReduced completes the decision on an ID with a partial delivery. row or ending may be nil.
+func (c *collection) decideOnReduced(x *decision, d *delivery, s *scope, row, ending *model.Row) {
+	known := c.settings.Recall(row, ending)
 	closingOf := func(row *model.Row) model.Closing {
 		return model.Closing{Status: row.Latest.Status, ClosedAt: c.settings.ClosedAt(row)}
 	}
-	staysClosed := x.after != nil && c.settings.Lifecycle.Terminal(x.after.Latest.Status)
-	if x.Summarize || !staysClosed || !c.settings.SameClosing(closingOf(x.before), closingOf(x.after)) {
-		x.staleSummary = false // the summary is replaced in any case
+	keepsSummary := counting.IsReduced(known) && c.settings.SameClosing(closingOf(known), closingOf(x.after))
+	if isEarlier := !known.Partial(); x.Summarize || !keepsSummary && !isEarlier {
+		x.staleSummary = false // the summary is replaced in any case, or has lost nothing
 		return
 	}
-	// An ending does not know all events. So one that it lacks may have been deleted, unless all were written after the cut.
-	retainsAll := s.whole && counting.AddDuration(c.cutAt[d.partition], c.settings.MaxFuture) < x.after.OpenedAt()
-	switch isMisread := len(x.Retract) > 0; {
-	case !x.after.Partial() && (retainsAll || isMisread):
-		x.completes, x.staleSummary = !isMisread, false
+	isComplete, isMisread := x.after.PartialUntil == 0, len(x.Retract) > 0
+	switch {
+	case isComplete && (isMisread || c.retainsAll(x, d, s)):
+		x.completes, x.staleSummary = x.changed && !isMisread, false
+		return
 	case isMisread:
-		x.staleSummary = x.staleSummary || x.changed
-	default:
+		x.staleSummary = x.staleSummary || x.changed && keepsSummary
+		return
+	case keepsSummary:
 		x.after, x.changed = x.before, false
-		x.staleSummary = x.staleSummary || c.mayHaveLateCopy(d) || c.readsOtherValues(x, d, s)
+	case isComplete: // the earlier delivery stays partial if the replacement lacks one of its known events
+		for i := len(x.Add) - 1; i >= 0; i-- {
+			if x.Add[i].OccurredAt == known.PartialUntil {
+				x.Add, x.Origins = slices.Delete(x.Add, i, i+1), slices.Delete(x.Origins, i, i+1)
+			}
+		}
+		x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, counting.StreamTimeOf(c.rows[d.partition]))
 	}
+	x.staleSummary = x.staleSummary || c.mayHaveLateCopy(d) || keepsSummary && c.readsOtherValues(x, d, s)
+}
+
+// retainsAll reports whether a replacement that has all known events also has those that a reduced ending lacks. Kafka may
+// have deleted one of those, unless the first delivery has begun after the cut of the input.
+func (c *collection) retainsAll(x *decision, d *delivery, s *scope) bool {
+	if !s.whole || len(x.Add) == 0 {
+		return false
+	}
+	first, cutAt := &x.Add[0], c.cutAt[d.partition]
+	hasOpening := first.Status == c.settings.Lifecycle.First() || first.OccurredAt >= x.before.OpenedAt()
+	return cutAt == model.None || hasOpening && counting.AddDuration(cutAt, c.settings.MaxFuture) < first.OccurredAt
 }
 
 // readsOtherValues reports whether the current profile finds other attributes in the events than the processors have.
