@@ -469,7 +469,7 @@ class ChartTest(unittest.TestCase):
             ("small-shop", "640Mi", "256MiB", "1Gi"),
             ("million-parcels", "1280Mi", "800MiB", "4Gi"),
             ("default", "2Gi", "1400MiB", "4Gi"),
-            ("carrier", "8Gi", "7372MiB", "8Gi"),
+            ("carrier", "8Gi", "7372MiB", "16Gi"),
         ):
             with self.subTest(example):
                 objects = render(HERE / "examples" / f"{example}.yaml", configFile="kafka-brokers: mine:9092", api=TOKENS)

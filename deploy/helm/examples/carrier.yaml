@@ -4,7 +4,7 @@ resources:
   requests: {cpu: "1", memory: 5Gi}
   limits: {memory: 8Gi}
 persistence:
-  size: 8Gi
+  size: 16Gi
 # These apply once you set `comparison.query`. An export of the live parcels and the last 25 hours has five million rows.
 comparison:
   interval: 1h
