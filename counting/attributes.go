@@ -22,6 +22,8 @@ func (s *Settings) WithAttributesOf(e *model.Event, row, next *model.Row) *model
 	case e.Attributes == "" || s.isForgotten(row, e):
 	case next.History == "": // the usual case
 		values, replaced = values.With(e.Attributes, StampOf(e)), ""
+	case s.replacesOnlyLiveValues(e, values, next):
+		values = values.With(e.Attributes, StampOf(e))
 	default:
 		order := s.attributeOrderOf(next)
 		latest := order.withEvent(values, e)

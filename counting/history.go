@@ -106,6 +106,8 @@ func (h *history) addStored(encoded string, shown model.Corrections) error {
 		return err //nolint:wrapcheck // callers name the row or the ending
 	}
 	h.identify(h.stored.Events, cmp.Or(h.stored.Corrections, shown))
+	h.events = slices.Grow(h.events, len(h.stored.Events)+2+int(model.NumDimensions)) // with the keys of a row, and a new event
+	h.dimensions = slices.Grow(h.dimensions, len(h.stored.Dimensions)+2*int(model.NumDimensions))
 	h.events, h.schedule = append(h.events, h.stored.Events...), append(h.schedule, h.stored.Schedule...)
 	for _, r := range h.stored.Reports {
 		h.addReport(report{h.stored.Events[r.Event], r.At, r.In})
@@ -212,19 +214,23 @@ func (h *history) compare(a, b model.OrderKey) int {
 	return cmp.Or(h.compareRealLast(&b, &a), h.settings.Compare(&b, &a))
 }
 
-// current returns the index at which the current delivery of the ID starts in the sorted events. closing is the
-// event that has closed that delivery, or nil. The allowed lateness before the next delivery counts from closing.
+// starts returns the indexes at which the deliveries after the first one start in the sorted events. The allowed lateness
+// before the next delivery counts from the event that has closed the previous one.
 //
-// Example: of DELIVERED at 10:00, CREATED at 12:00, DELIVERED at 13:00 and DELIVERED at 13:30, the current delivery
-// starts at 12:00, and its closing is the event of 13:00.
-func (h *history) current(events []model.OrderKey) (start int, closing *model.OrderKey) {
-	l := h.settings.Lifecycle
+// Example: of DELIVERED at 10:00, CREATED at 12:00, DELIVERED at 13:00 and DELIVERED at 13:30, the second delivery
+// starts at 12:00, and a third one can start after 14:00.
+func (h *history) starts(events []model.OrderKey) (all []int) {
+	var closing *model.OrderKey
+	l, start := h.settings.Lifecycle, 0
 	for i := range events {
 		e := &events[i]
 		if closing != nil && h.settings.startsDelivery(closing, events[i:]) {
 			start, closing = i, nil
+			if first := h.firstOfTie(events, i); first > 0 && !slices.Contains(all, first) {
+				all = append(all, first)
+			}
 		}
-		if h.isOverruled(events[start:], e) {
+		if l.LongestProtection() > 0 && h.isOverruled(events[start:h.endOfTie(events, i)], e) {
 			continue
 		}
 		if !h.settings.cannotReopen(e, closing, events[start:i]) {
@@ -234,32 +240,56 @@ func (h *history) current(events []model.OrderKey) (start int, closing *model.Or
 			closing = h.settings.closingInSequence(h.withoutOverruled(events[start : i+1]))
 		}
 	}
-	for start > 0 && h.orderTime(&events[start-1]) == h.orderTime(&events[start]) {
-		start--
+	return all
+}
+
+// firstOfTie returns the index of the first of the sorted events that has the order time of the event i.
+func (h *history) firstOfTie(events []model.OrderKey, i int) int {
+	for i > 0 && h.orderTime(&events[i-1]) == h.orderTime(&events[i]) {
+		i--
 	}
-	return start, closing
+	return i
+}
+
+// endOfTie returns the index after the last such event.
+func (h *history) endOfTie(events []model.OrderKey, i int) int {
+	for i+1 < len(events) && h.orderTime(&events[i+1]) == h.orderTime(&events[i]) {
+		i++
+	}
+	return i + 1
+}
+
+// current returns the index at which the current delivery of the ID starts in the sorted events.
+func (h *history) current(events []model.OrderKey) int {
+	if starts := h.starts(events); len(starts) > 0 {
+		return starts[len(starts)-1]
+	}
+	return 0
 }
 
 // deliveries yields the events of each delivery among the sorted events, the latest delivery first.
 func (h *history) deliveries(events []model.OrderKey) iter.Seq[[]model.OrderKey] {
 	return func(yield func([]model.OrderKey) bool) {
-		for rest := events; len(rest) > 0; {
-			start, _ := h.current(rest)
-			if !yield(rest[start:]) {
+		end := len(events)
+		for _, start := range slices.Backward(h.starts(events)) {
+			if !yield(events[start:end]) {
 				return
 			}
-			rest = rest[:start]
+			end = start
+		}
+		if end > 0 {
+			yield(events[:end])
 		}
 	}
 }
 
 // laterStarts returns the order times at which the deliveries after the first one start among the sorted events, the
 // latest first.
-func (h *history) laterStarts(events []model.OrderKey) (starts []int64) {
-	for delivery := range h.deliveries(events) {
-		starts = append(starts, h.orderTime(&delivery[0]))
+func (h *history) laterStarts(events []model.OrderKey) (times []int64) {
+	for _, start := range slices.Backward(h.starts(events)) {
+		times = append(times, h.orderTime(&events[start]))
 	}
-	return starts[:len(starts)-1]
+	return times
 }
 
 // closingAfter returns the closing of a delivery after its next event. A closing is nil while the delivery is live.
@@ -282,11 +312,11 @@ func keepsClosing(l *model.Lifecycle, outcome, status model.Status) bool {
 // row derives the row of the current delivery. Its strings point into what was added.
 func (h *history) row() *model.Row {
 	all, shown := h.counted()
-	first, _ := h.current(all)
-	start := int64(math.MinInt64) // an event that yields still has its dimensions, and may be the first
-	events := all[first:]
-	if first > 0 {
-		start = h.orderTime(&events[0])
+	starts := h.laterStarts(all)
+	start, events := int64(math.MinInt64), all // an event that yields still has its dimensions, and may be the first
+	if len(starts) > 0 {
+		start = starts[0]
+		events = all[slices.IndexFunc(all, func(e model.OrderKey) bool { return h.orderTime(&e) == start }):]
 	}
 	row := &model.Row{Latest: h.latest(events)}
 	for _, raw := range h.rawStatuses {
@@ -307,10 +337,6 @@ func (h *history) row() *model.Row {
 	row.Since = h.since(events, &row.Latest, shown)
 	row.Corrections = h.shownIn(row, shown)
 
-	var starts []int64
-	if first > 0 {
-		starts = h.laterStarts(all)
-	}
 	h.keepCandidates(all, starts)
 	others := h.dimensions[:0] // they stay in the history, in case a late event moves the start of the delivery
 	for _, a := range h.dimensions {

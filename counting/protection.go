@@ -1,7 +1,6 @@
 package counting
 
 import (
-	"cmp"
 	"slices"
 
 	"deliverystat/model"
@@ -22,14 +21,19 @@ func (h *history) isOverruled(events []model.OrderKey, e *model.OrderKey) bool {
 	if l.LongestProtection() == 0 || l.Terminal(e.Status) || h.correctionOf(e) != nil {
 		return false
 	}
-	return slices.ContainsFunc(events, func(closing model.OrderKey) bool {
-		if h.placedAt(e) > h.protectedUntil(&closing) || !h.precedes(&closing, e) {
-			return false
+	for i := range events {
+		closing := &events[i]
+		if l.Protection(closing.Status) == 0 || h.placedAt(e) > h.protectedUntil(closing) || !h.precedes(closing, e) {
+			continue
 		}
-		return !slices.ContainsFunc(events, func(other model.OrderKey) bool {
-			return h.revives(&other) && h.precedes(&closing, &other) && h.precedes(&other, e)
-		})
-	})
+		endsProtection := func(other model.OrderKey) bool {
+			return h.revives(&other) && h.precedes(closing, &other) && h.precedes(&other, e)
+		}
+		if !slices.ContainsFunc(events, endsProtection) {
+			return true
+		}
+	}
+	return false
 }
 
 // withoutOverruled returns the events of one delivery that can set its status.
@@ -57,9 +61,9 @@ func (h *history) overruledEvents(events []model.OrderKey) (all []overruledEvent
 		return nil
 	}
 	for delivery := range h.deliveries(events) {
-		for _, e := range delivery {
-			if h.isOverruled(delivery, &e) {
-				all = append(all, overruledEvent{e, slices.MinFunc(delivery, compareEventTimes).OccurredAt})
+		for i := range delivery {
+			if h.isOverruled(delivery[:h.endOfTie(delivery, i)], &delivery[i]) {
+				all = append(all, overruledEvent{delivery[i], slices.MinFunc(delivery, compareEventTimes).OccurredAt})
 			}
 		}
 	}
@@ -92,7 +96,10 @@ func (h *history) revives(e *model.OrderKey) bool {
 
 // precedes orders by time even with [BySequence], because a protection is a period of time.
 func (h *history) precedes(a, b *model.OrderKey) bool {
-	return cmp.Or(cmp.Compare(h.orderTime(a), h.orderTime(b)), h.comparePlaced(h.settings, *a, *b)) < 0
+	if first, second := h.orderTime(a), h.orderTime(b); first != second {
+		return first < second
+	}
+	return h.comparePlaced(h.settings, *a, *b) < 0
 }
 
 // Overrules reports whether a protection of row's delivery would overrule a real event with this live status and time.
@@ -103,6 +110,6 @@ func (s *Settings) Overrules(row *model.Row, status model.Status, occurredAt int
 	h := &history{settings: s}
 	h.addRow(row)
 	events, _ := h.counted()
-	start, _ := h.current(events)
+	start := h.current(events)
 	return h.isOverruled(events[start:], &model.OrderKey{Status: status, OccurredAt: occurredAt})
 }

@@ -220,7 +220,7 @@ func (s *Settings) Reused(row *model.Row) bool {
 	h := &history{settings: s}
 	h.addRow(row)
 	events, _ := h.counted()
-	start, _ := h.current(events)
+	start := h.current(events)
 	return start > 0
 }
 

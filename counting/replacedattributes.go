@@ -41,6 +41,21 @@ func (s *Settings) replacedAttributes(row *model.Row, order attributeOrder, late
 	return attr.Of(kept...)
 }
 
+// replacesOnlyLiveValues saves the decoding of the history for most events of a reused ID. It reports whether e and the
+// stored values that it could replace belong to the current delivery of row, and that has had no closing.
+func (s *Settings) replacesOnlyLiveValues(e *model.Event, stored attr.Values, row *model.Row) bool {
+	openedAt := row.OpenedAt()
+	if e.OccurredAt < openedAt || slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool { return s.Lifecycle.Terminal(t.Status) }) {
+		return false
+	}
+	for v := range attr.Stored(e.Attributes) {
+		if known, found := attr.Find(stored, v.Name); !found || known.At < openedAt {
+			return false
+		}
+	}
+	return true
+}
+
 // mayEndAmong saves the decoding of the history for the usual row, all of whose values belong to its only delivery.
 func (s *Settings) mayEndAmong(row *model.Row, candidates []attr.Values) bool {
 	openedAt, firstEnd := row.OpenedAt(), int64(never)

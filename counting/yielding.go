@@ -141,7 +141,7 @@ func (h *history) endOf(events []model.OrderKey) (closed, removed bool) {
 	if len(events) == 0 {
 		return false, false
 	}
-	start, _ := h.current(events)
+	start := h.current(events)
 	latest := h.latest(events[start:])
 	if c := h.correctionOf(&latest); c != nil && c.Kind == model.CorrectionRemove {
 		return false, true

@@ -171,6 +171,7 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 	if header&historyWide != 0 {
 		codeBytes, mask = 4, wideMask
 	}
+	h.Events = slices.Grow(h.Events, int(n))
 	var at int64
 	for range n {
 		code := r.fixed(codeBytes)

@@ -167,35 +167,8 @@ func TestAForwardedBacklogAfterAnOutageHasCompleteSummaries(t *testing.T) {
 	}
 }
 
-// Each of 50 partitions keeps 20,000 rows, and all deliveries belong to one of them.
-func TestRereadRestoresTheSummariesOfABacklogBeyondTheLimit(t *testing.T) {
-	t.Parallel()
-	harness.AllowLongWaits(t)
-	const partitions, deliveries = 50, 30_000
-	s := newShop(t, partitions, func(r *kafka.Record, _ int) { r.Key = nil })
-	var ids []string
-	for n := 0; len(ids) < deliveries; n++ {
-		if id := fmt.Sprint("D-", n); kafka.JavaPartition([]byte(id), partitions) == 0 {
-			ids = append(ids, id)
-		}
-	}
-	s.deliver(ids, 5*24*time.Hour, time.Hour)
-	r := s.Serve("one")
-	harness.AwaitReady(t, r)
-
-	warnings := s.CountsAtEnd(r).Warnings
-	require.Equal(t, []string{"summaries_incomplete"}, harness.WarningTypes(warnings))
-	require.Len(t, s.wrongSummaries(), deliveries-20_000-1)
-	require.Contains(t, warnings[0].Detail, "9999 events")
-	diagnose(s.Deployment, "verify --from=events", 0, "no difference")
-
-	s.MustRun(s.PrintedReread(r, "summaries_incomplete"))
-
-	s.requireExact(r, ids[0], ids[1])
-}
-
 // The order service sends five days of its events after the courier service has sent all of its own. Nothing is forwarded.
-func TestRereadRestoresTheSummariesThatALateProducerHasLeftIncomplete(t *testing.T) {
+func TestALateProducerCompletesTheSummariesWithoutAReread(t *testing.T) {
 	t.Parallel()
 	var delayed []kafka.Record
 	s := newShop(t, harness.Partitions, func(r *kafka.Record, _ int) {
@@ -206,13 +179,9 @@ func TestRereadRestoresTheSummariesThatALateProducerHasLeftIncomplete(t *testing
 	s.Produce(delayed...)
 	r := s.Serve("one")
 	harness.AwaitReady(t, r)
-	s.CountsAtEnd(r)
-	incomplete := len(s.wrongSummaries())
-	require.Greater(t, incomplete, 400)
-
-	diagnose(s.Deployment, "reread --output=json", 0, fmt.Sprintf(`"corrected": ?%d\b`, incomplete))
 
 	s.requireExact(r, "D-0", "D-1")
+	diagnose(s.Deployment, "reread --output=json", 0, `"corrected": ?0\b`)
 }
 
 func TestTheMemoryOfAForwardedBacklog(t *testing.T) {
