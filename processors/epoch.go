@@ -26,6 +26,7 @@ type epoch struct {
 	// Set when the epoch ends.
 	checkpointRow *model.CheckpointRow
 	endingsMarker []byte       // nil if the epoch writes nothing to the endings topic
+	changedScopes *model.Tally // see tallySchedule.changesFirst; usually nil
 	tally         *model.Tally // nil if no count or position has changed
 	check         *model.Tally // a full tally that begins an audit; nil if none begins
 }
@@ -87,7 +88,7 @@ func (ep deliveryEpoch) Write(w *exactlyonce.Writer) error {
 		w.SideRow(model.CheckpointRowKey, ep.endingsMarker)
 	}
 	w.Row(model.CheckpointRowKey, stored.AppendCheckpointRow(nil, ep.checkpointRow))
-	for _, tally := range []*model.Tally{ep.tally, ep.check} {
+	for _, tally := range []*model.Tally{ep.changedScopes, ep.tally, ep.check} {
 		if tally == nil {
 			continue
 		}

@@ -304,6 +304,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 	d := p.storedDelivery(row, p.stream)
 	if d.Evicted {
 		p.stream.Evict(d.orderTime) // changes nothing unless the settings have changed
+		p.tally.markChanged(d)
 		evicted = newEntry(key, &d)
 		evicted.needsSummary, evicted.needsEnding = d.summaryDue(), p.settings.LeavesEnding(d.RowState)
 		return evicted, nil

@@ -135,3 +135,26 @@ func TestAReplacementWithAllEventsCompletesAReducedDelivery(t *testing.T) {
 		require.Equal(t, []string{"DELIVERED 0-1 Kim"}, f.reportOfA(), name)
 	}
 }
+
+// Release 0.12.0 has kept some rows after they were due, and has counted them. The next recovery evicts those rows.
+func TestEvictingTheRowsThatAnEarlierReleaseHasKeptIsNoDrift(t *testing.T) {
+	for _, byEarlierRelease := range []bool{true, false} {
+		f := run(t, shortSettings(), wire("a", "DELIVERED", 0, "region", "north").arriving(15), wire("b", "CREATED", 15, "region", "south"))
+		row := f.checkpointRow()
+		row.FirstRecord = sec(0) // the row of a is due from now on
+		if byEarlierRelease {
+			row.Endings.CompleteFrom = 0
+		}
+		f.table[model.CheckpointRowKey] = stored.AppendCheckpointRow(nil, row)
+
+		f.crash()
+		f.drain()
+		second := newSecondStage(t, 1)
+		second.assign()
+		second.read(f)
+
+		require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
+		require.Equal(t, f.recount(), second.counts())
+		require.Equal(t, byEarlierRelease, len(second.snapshot().Drift) == 0, "drift: %v", second.snapshot().Drift)
+	}
+}

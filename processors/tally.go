@@ -60,6 +60,13 @@ func (t *tally) add(d *delivery, n int32) {
 	}
 }
 
+// markChanged includes the scopes of a delivery that is not counted in the next flush.
+func (t *tally) markChanged(d delivery) {
+	d.scopes = t.setOf(&d, 0)
+	t.add(&d, +1)
+	t.add(&d, -1)
+}
+
 // live returns the number of live deliveries.
 func (t *tally) live() (n int64) {
 	for _, c := range t.scopes.peek(t.all).counts {

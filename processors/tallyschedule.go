@@ -12,6 +12,10 @@ type tallySchedule struct {
 	fullTallyAt int64     // see inputStart
 	last        time.Time // of any tally
 	lastFull    time.Time // zero if the next tally must be full, as the first of an assignment is
+
+	// changesFirst sends the changed scopes before the next full tally. Release 0.12.0 has counted rows that a recovery
+	// evicts, and a full tally that changes the counts without a new event is reported as a drift.
+	changesFirst bool
 }
 
 // fullDue reports whether the next tally must contain all scopes.
