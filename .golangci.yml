@@ -148,6 +148,7 @@ linters:
             - deliverystat/health/warnings$ # the board must have a text for each warning
             - deliverystat/internal/testtier
             - deliverystat/model$
+            - deliverystat/model/attr$
             - deliverystat/processors/processorstest
             - deliverystat/processors/simulator
           deny:

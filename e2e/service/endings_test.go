@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -242,7 +243,12 @@ func TestEndingsSurviveKillsAndAnEmptyDisk(t *testing.T) {
 
 	a.RequireModel(30)
 	for id, all := range summariesOf(a) {
-		require.Len(t, all, 1, "summaries of %s", id)
+		want := 1
+		if strings.HasPrefix(id, "D") { // its late first event has completed the summary, and the duplicate has not
+			want = 2
+		}
+		require.Len(t, all, want, "summaries of %s", id)
+		require.NotEmpty(t, all[want-1].Region, id)
 	}
 	a.MustRun([]string{"verify"})
 	a.MustRun([]string{"verify"}, "--from=events")

@@ -25,7 +25,6 @@ var forwardedPerDay = flag.Int("forwarded-per-day", 0, "measure the memory of a 
 // service sends the later events, with the Java client's partitioner.
 type shop struct {
 	*harness.Deployment
-	partitions int32
 	// misplace gives a record of the order service its key and its partition. n counts those records.
 	misplace func(r *kafka.Record, n int)
 	want     map[string]orderSummary
@@ -47,10 +46,10 @@ var orderServices = map[string]func(r *kafka.Record, n int){
 	"no keys": func(r *kafka.Record, _ int) { r.Key, r.Partition = nil, harness.Partitions-1 },
 }
 
-func newShop(t *testing.T, partitions int32, misplace func(*kafka.Record, int)) *shop {
+func newShop(t *testing.T, misplace func(*kafka.Record, int)) *shop {
 	d := harness.NewDeployment(t)
-	d.CreateTopics(fmt.Sprint("--partitions=", partitions))
-	return &shop{Deployment: d, partitions: partitions, misplace: misplace, want: map[string]orderSummary{}}
+	d.CreateTopics(fmt.Sprint("--partitions=", harness.Partitions))
+	return &shop{Deployment: d, misplace: misplace, want: map[string]orderSummary{}}
 }
 
 func numbered(prefix string, n int) (ids []string) {
@@ -68,7 +67,7 @@ func (s *shop) deliver(ids []string, from, to time.Duration) {
 		event := func(status string, minutes int, members string) kafka.Record {
 			at := opened.Add(time.Duration(minutes) * time.Minute)
 			return kafka.Record{
-				Topic: s.Events(), Key: []byte(id), Partition: kafka.JavaPartition([]byte(id), s.partitions), Timestamp: at,
+				Topic: s.Events(), Key: []byte(id), Partition: kafka.JavaPartition([]byte(id), harness.Partitions), Timestamp: at,
 				Value: fmt.Appendf(nil, `{"delivery_id":%q,"status":%q,"occurred_at":%q%s}`, id, status, at.Format(time.RFC3339), members),
 			}
 		}
@@ -135,7 +134,7 @@ func TestAForwardedBacklogAtTheFirstStartHasCompleteSummaries(t *testing.T) {
 	for name, misplace := range orderServices {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newShop(t, harness.Partitions, misplace)
+			s := newShop(t, misplace)
 			s.deliver(numbered("D-", 3000), 5*24*time.Hour, time.Hour)
 
 			replicas := []*replica.Replica{s.Serve("one"), s.Serve("two")}
@@ -151,7 +150,7 @@ func TestAForwardedBacklogAfterAnOutageHasCompleteSummaries(t *testing.T) {
 	for name, misplace := range orderServices {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newShop(t, harness.Partitions, misplace)
+			s := newShop(t, misplace)
 			r := s.Serve("one")
 			harness.AwaitReady(t, r)
 			s.deliver(numbered("before-", 100), 70*time.Hour, 62*time.Hour)
@@ -171,7 +170,7 @@ func TestAForwardedBacklogAfterAnOutageHasCompleteSummaries(t *testing.T) {
 func TestALateProducerCompletesTheSummariesWithoutAReread(t *testing.T) {
 	t.Parallel()
 	var delayed []kafka.Record
-	s := newShop(t, harness.Partitions, func(r *kafka.Record, _ int) {
+	s := newShop(t, func(r *kafka.Record, _ int) {
 		delayed = append(delayed, *r)
 		r.Value = nil // the processors ignore a tombstone
 	})
@@ -195,7 +194,7 @@ func TestTheMemoryOfAForwardedBacklog(t *testing.T) {
 			if misplace == nil {
 				misplace = func(*kafka.Record, int) {}
 			}
-			s := newShop(t, harness.Partitions, misplace)
+			s := newShop(t, misplace)
 			s.deliver(numbered("D-", 5**forwardedPerDay), 5*24*time.Hour, time.Hour)
 			r := s.Serve("one")
 			harness.AwaitReady(t, r)

@@ -211,13 +211,13 @@ func TestRereadEndsTheReleasesWarningOfIncompleteSummaries(t *testing.T) {
 		keyless[i].Key = nil
 	}
 	s.Produce(keyless...)
-	harness.AwaitWarningTypes(t, two, "summaries_incomplete")
+	harness.AwaitWarningTypes(t, two, "source_silent", "summaries_incomplete")
 
 	replaceBinary(s.Deployment, one, harness.Binary)
 	replaceBinary(s.Deployment, two, harness.Binary)
 	s.AwaitShared(one, two)
 	s.MustRun(s.PrintedReread(two, "summaries_incomplete"))
 
-	harness.AwaitWarningTypes(t, two)
+	harness.AwaitWarningTypes(t, two, "source_silent") // the events of the story are days old
 	s.RequireComplete(parcels)
 }
