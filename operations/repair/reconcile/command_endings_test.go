@@ -47,8 +47,12 @@ func TestReconcileComparesWithEndings(t *testing.T) {
 	require.Contains(t, got.Stdout, "\n2 equal, ")
 	require.Contains(t, got.Stdout, "\n1 closed rows not compared")
 	s.AwaitCounts(t, map[string]int{"CREATED": 2, "RETURNING": 1, "PICKED_UP": 1, "ASSIGNED": 1})
-	for id, want := range map[string]string{"returned": "seoul", "returning": "seoul", "by-hand": "seoul", "abandoned": "seoul", "reused": ""} {
+	for id, want := range map[string]string{"returning": "seoul", "by-hand": "seoul", "reused": ""} {
 		require.Equal(t, want, s.DeliveryField(t, id, "dimensions.region"), id)
+	}
+	for id, want := range map[string]string{"returned": "RETURNED seoul", "abandoned": "DELIVERED seoul"} { // evicted again at once
+		all := s.Values(t, "delivery-summaries").Get(`#(delivery_id=="` + id + `")#`).Array()
+		require.Equal(t, want, all[len(all)-1].Get("outcome").Str+" "+all[len(all)-1].Get("region").Str, id)
 	}
 	require.Contains(t, s.Reconcile(t, export, "--as-of=now", "--apply").Stdout, "9 equal, 0 moved after the export, 0 different\n")
 	s.RequireVerified(t)
