@@ -119,8 +119,8 @@ func (h *history) arrivalOf(events []model.OrderKey, row *model.Row) (a derivedA
 // steps returns those of the sorted events of one delivery that say where the delivery is, in the order in which they
 // happened. A return is always among them, because the scans that follow it are those of the way back.
 func (h *history) steps(events []model.OrderKey) (steps []model.OrderKey) {
-	l, final := h.settings.Lifecycle, false
-	isOverruled := func(e model.OrderKey) bool { return !l.Return(e.Status) && h.isOverruled(events, &e) }
+	l, final, protected := h.settings.Lifecycle, false, h.protectionsOf(events)
+	isOverruled := func(e model.OrderKey) bool { return !l.Return(e.Status) && protected.overrule(h, &e) }
 	for _, e := range h.settings.inSequence(slices.DeleteFunc(slices.Clone(events), isOverruled)) {
 		final = final || l.Final(e.Status)
 		outranked := final && !l.Final(e.Status)

@@ -22,7 +22,7 @@ import (
 // Example: FAILED at 10:00 has the region north, and ASSIGNED at 13:00 has the region south. The row shows south.
 // After a late CREATED at 12:00, the failed delivery is one of its own, and has the region north.
 func (h *history) keepCandidates(events []model.OrderKey, starts []int64) {
-	overruled := h.overruledEvents(events)
+	overruled, ends := h.overruledEvents(events), h.possibleEnds(starts)
 	slices.SortFunc(h.dimensions, func(a, b carried) int {
 		return cmp.Or(cmp.Compare(a.dimension, b.dimension), h.compareCarriers(b.by, a.by, overruled))
 	})
@@ -33,10 +33,11 @@ func (h *history) keepCandidates(events []model.OrderKey, starts []int64) {
 			if other.dimension != a.dimension {
 				return false
 			}
-			later := h.orderTime(&other.by)
+			if later := h.orderTime(&other.by); later < at || ends.lieBetween(at, later) {
+				return false
+			}
 			// A late closing can move both events into a new delivery, in which neither is overruled.
-			outranks := len(overruled) == 0 || h.compareRanked(other.by, a.by) >= 0
-			return later >= at && outranks && !h.mayEndBetween(at, later, starts)
+			return len(overruled) == 0 || h.compareRanked(other.by, a.by) >= 0
 		}
 		if !slices.ContainsFunc(kept, replaces) {
 			kept = append(kept, a)
@@ -62,17 +63,31 @@ func (h *history) compareCarriers(a, b model.OrderKey, overruled []overruledEven
 	return h.compareRanked(a, b)
 }
 
-// mayEndBetween reports whether events at two order times belong to different deliveries, or will if a late event starts
-// a delivery after one of the known closings. That may be a closing that yields for now.
-func (h *history) mayEndBetween(from, to int64, starts []int64) bool {
-	endsBetween := func(closedAt int64) bool {
-		last := AddDuration(closedAt, h.settings.Lateness)
-		return from <= last && last < to
+// deliveryEnds are the last order times of deliveries, in ascending order.
+type deliveryEnds []int64
+
+// possibleEnds returns where the deliveries end, and where they will if a late event starts a delivery after one of the
+// known closings. That may be a closing that yields for now.
+func (h *history) possibleEnds(starts []int64) (ends deliveryEnds) {
+	for _, start := range starts {
+		ends = append(ends, start-1)
 	}
-	isStart := func(start int64) bool { return from < start && start <= to }
-	isClosing := func(e model.OrderKey) bool {
-		return h.settings.Lifecycle.Terminal(e.Status) && endsBetween(e.OccurredAt)
+	for i := range h.events {
+		if e := &h.events[i]; h.settings.Lifecycle.Terminal(e.Status) {
+			ends = append(ends, AddDuration(e.OccurredAt, h.settings.Lateness))
+		}
 	}
-	isCorrection := func(c model.CorrectedEvent) bool { return c.Terminal && endsBetween(c.OccurredAt) }
-	return slices.ContainsFunc(starts, isStart) || slices.ContainsFunc(h.events, isClosing) || slices.ContainsFunc(h.corrections, isCorrection)
+	for i := range h.corrections {
+		if c := &h.corrections[i]; c.Terminal {
+			ends = append(ends, AddDuration(c.OccurredAt, h.settings.Lateness))
+		}
+	}
+	slices.Sort(ends)
+	return ends
+}
+
+// lieBetween reports whether events at two order times may belong to different deliveries.
+func (ends deliveryEnds) lieBetween(from, to int64) bool {
+	i, _ := slices.BinarySearch(ends, from)
+	return i < len(ends) && ends[i] < to
 }

@@ -36,11 +36,23 @@ func (z *Summarizer) appendEarlier(all []closedDelivery, row, ending *model.Row,
 	return all
 }
 
+// Deliveries returns the earlier closed deliveries that row has of its ID, the oldest first, and then the current one.
+func (s *Settings) Deliveries(row *model.Row) (all []*model.Row) {
+	z := &Summarizer{history: history{settings: s}}
+	for _, earlier := range z.appendEarlier(nil, row, nil, model.None) {
+		all = append(all, earlier.Row)
+	}
+	return append(all, row)
+}
+
 // sameEarlierDeliveries reports whether the summaries of the earlier deliveries in known are right for next. Both may be
 // nil. next may have further deliveries that the table has forgotten.
 func (s *Settings) sameEarlierDeliveries(known, next *model.Row, at StreamTime) bool {
 	if known == nil || next == nil || known.History == "" && next.History == "" {
 		return true
+	}
+	if known.History == next.History && known.PartialUntil == next.PartialUntil && allAttributes(known) == allAttributes(next) {
+		return true // saves deriving the deliveries of each reused ID that reread finds right
 	}
 	z := &Summarizer{history: history{settings: s}}
 	was, is := z.appendEarlier(nil, known, nil, model.None), z.appendEarlier(nil, next, nil, model.None)

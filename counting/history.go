@@ -61,9 +61,6 @@ func (s *Settings) mergeHistory(row *model.Row, e *model.Event, buffer *MergeBuf
 	if !buffer.replacing {
 		h.dropUndatedDeletes(e)
 	}
-	if e.OccurredAt <= h.thinned && h.interruptedBy(e) {
-		h.partial = max(h.partial, h.thinned)
-	}
 	h.addEvent(e)
 	merged := h.row()
 	if sameStoredRow(merged, row) {
@@ -148,6 +145,9 @@ func (h *history) addRow(row *model.Row) {
 }
 
 func (h *history) addEvent(e *model.Event) {
+	if e.OccurredAt <= h.thinned && h.interruptedBy(e) {
+		h.partial = max(h.partial, h.thinned)
+	}
 	if isDelete(e.Correction) {
 		// A stored row can have a delete as a real event. If e is the latest event again, no copy without the
 		// hash may remain, because that copy would stay a real event.
@@ -221,16 +221,21 @@ func (h *history) compare(a, b model.OrderKey) int {
 // starts at 12:00, and a third one can start after 14:00.
 func (h *history) starts(events []model.OrderKey) (all []int) {
 	var closing *model.OrderKey
-	l, start := h.settings.Lifecycle, 0
+	var protected protections // among events[start:known]
+	l, start, known := h.settings.Lifecycle, 0, 0
 	for i := range events {
 		e := &events[i]
 		if closing != nil && h.settings.startsDelivery(closing, events[i:]) {
-			start, closing = i, nil
+			start, known, closing, protected = i, i, nil, protections{protected.closings[:0], nil}
 			if first := h.firstOfTie(events, i); first > 0 && !slices.Contains(all, first) {
 				all = append(all, first)
 			}
 		}
-		if l.LongestProtection() > 0 && h.isOverruled(events[start:h.endOfTie(events, i)], e) {
+		if l.LongestProtection() > 0 && i >= known {
+			known = h.endOfTie(events, i)
+			protected.add(h, events[i:known])
+		}
+		if protected.overrule(h, e) {
 			continue
 		}
 		if !h.settings.cannotReopen(e, closing, events[start:i]) {

@@ -14,22 +14,44 @@ import (
 // Example: DELIVERED is protected for six hours, and is reported at 10:00. DELIVERING at 11:00 is overruled.
 // DELIVERING at 17:00 reopens the delivery. RETURNED at 11:00 changes the outcome, as it does without a protection.
 
-// isOverruled reports whether a protected closing among the events of one delivery overrules e. A correction is never
-// overruled, and one that makes the delivery live ends the protection.
-func (h *history) isOverruled(events []model.OrderKey, e *model.OrderKey) bool {
-	l := h.settings.Lifecycle
-	if l.LongestProtection() == 0 || l.Terminal(e.Status) || h.correctionOf(e) != nil {
+// protections has those events of one delivery that begin or end a protection. They are few, so each other event is judged
+// without a pass over the history.
+type protections struct {
+	closings []protectedClosing
+	revivals []*model.OrderKey // corrections that make the delivery live
+}
+
+type protectedClosing struct {
+	*model.OrderKey
+	until int64
+}
+
+func (h *history) protectionsOf(events []model.OrderKey) (p protections) {
+	p.add(h, events)
+	return p
+}
+
+func (p *protections) add(h *history, events []model.OrderKey) {
+	for i := range events {
+		if e := &events[i]; h.revives(e) {
+			p.revivals = append(p.revivals, e)
+		} else if until := h.protectedUntil(e); until != model.None {
+			p.closings = append(p.closings, protectedClosing{e, until})
+		}
+	}
+}
+
+// overrule reports whether a protected closing overrules e. A correction is never overruled, and one that makes the
+// delivery live ends the protection.
+func (p *protections) overrule(h *history, e *model.OrderKey) bool {
+	if len(p.closings) == 0 || h.settings.Lifecycle.Terminal(e.Status) || h.correctionOf(e) != nil {
 		return false
 	}
-	for i := range events {
-		closing := &events[i]
-		if l.Protection(closing.Status) == 0 || h.placedAt(e) > h.protectedUntil(closing) || !h.precedes(closing, e) {
-			continue
+	for _, closing := range p.closings {
+		endsProtection := func(revival *model.OrderKey) bool {
+			return h.precedes(closing.OrderKey, revival) && h.precedes(revival, e)
 		}
-		endsProtection := func(other model.OrderKey) bool {
-			return h.revives(&other) && h.precedes(closing, &other) && h.precedes(&other, e)
-		}
-		if !slices.ContainsFunc(events, endsProtection) {
+		if h.placedAt(e) <= closing.until && h.precedes(closing.OrderKey, e) && !slices.ContainsFunc(p.revivals, endsProtection) {
 			return true
 		}
 	}
@@ -38,10 +60,11 @@ func (h *history) isOverruled(events []model.OrderKey, e *model.OrderKey) bool {
 
 // withoutOverruled returns the events of one delivery that can set its status.
 func (h *history) withoutOverruled(events []model.OrderKey) []model.OrderKey {
-	if h.settings.Lifecycle.LongestProtection() == 0 {
+	p := h.protectionsOf(events)
+	if len(p.closings) == 0 {
 		return events
 	}
-	return slices.DeleteFunc(slices.Clone(events), func(e model.OrderKey) bool { return h.isOverruled(events, &e) })
+	return slices.DeleteFunc(slices.Clone(events), func(e model.OrderKey) bool { return p.overrule(h, &e) })
 }
 
 // overruledEvent is an overruled event, with the time at which its delivery has opened.
@@ -61,9 +84,10 @@ func (h *history) overruledEvents(events []model.OrderKey) (all []overruledEvent
 		return nil
 	}
 	for delivery := range h.deliveries(events) {
+		p, openedAt := h.protectionsOf(delivery), slices.MinFunc(delivery, compareEventTimes).OccurredAt
 		for i := range delivery {
-			if h.isOverruled(delivery[:h.endOfTie(delivery, i)], &delivery[i]) {
-				all = append(all, overruledEvent{delivery[i], slices.MinFunc(delivery, compareEventTimes).OccurredAt})
+			if p.overrule(h, &delivery[i]) {
+				all = append(all, overruledEvent{delivery[i], openedAt})
 			}
 		}
 	}
@@ -110,6 +134,6 @@ func (s *Settings) Overrules(row *model.Row, status model.Status, occurredAt int
 	h := &history{settings: s}
 	h.addRow(row)
 	events, _ := h.counted()
-	start := h.current(events)
-	return h.isOverruled(events[start:], &model.OrderKey{Status: status, OccurredAt: occurredAt})
+	p := h.protectionsOf(events[h.current(events):])
+	return p.overrule(h, &model.OrderKey{Status: status, OccurredAt: occurredAt})
 }

@@ -20,6 +20,9 @@ type Replacement struct {
 	// Summarize asks for a new summary even if nothing changes. The last summary may lack what new settings read from
 	// a row or an ending.
 	Summarize bool
+	// CompleteFrom is the event time from which Add has every event of the ID, or 0. A partial delivery that has opened
+	// since then is partial no more. The table cannot tell that itself, because it does not know which events it lacks.
+	CompleteFrom int64
 
 	// RetractAttributes has the attributes that an earlier profile has read, and the current one does not. A stored
 	// value is dropped if it has the same name, text and time, so a repaired value stays.
@@ -39,7 +42,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		switch {
 		case known == nil || other == nil:
 			return known == other
-		case IsReduced(known) && !other.Partial(): // it needs a summary of its own
+		case IsReduced(known) && r.Completes(known): // it needs a summary of its own
 			return false
 		case row == nil: // a delivery whose status is no longer terminal needs a row
 			return s.Lifecycle.Terminal(other.Latest.Status) && !r.Summarize && s.sameRow(ending, other)
@@ -58,6 +61,9 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 	if known != nil {
 		h.addRow(known)
 		takesBack = h.applyRetraction(r)
+		if r.CompleteFrom != 0 {
+			h.partial = min(h.partial, r.CompleteFrom-1)
+		}
 	}
 	if isRight && !takesBack { // a wrong step in an ending would decide what a late closing does
 		return r.changeOnlyAttributes(s, known)
@@ -71,7 +77,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		}
 	}
 	if next != nil {
-		next.ForgottenUntil = max(next.ForgottenUntil, h.forgotten)
+		next.ForgottenUntil, next.PartialUntil = max(next.ForgottenUntil, h.forgotten), max(next.PartialUntil, h.partial)
 		s.keepAbandoned(known, next)
 		next.Attributes = r.attributesAfter(s, known, next)
 		next.ReplacedAttributes = r.replacedAttributesAfter(s, known, next)
@@ -80,6 +86,11 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		return r.changeOnlyAttributes(s, known)
 	}
 	return next, true
+}
+
+// Completes reports whether r has all events of the current delivery of row.
+func (r *Replacement) Completes(row *model.Row) bool {
+	return r.CompleteFrom != 0 && r.CompleteFrom <= row.OpenedAt()
 }
 
 // withoutForgotten returns r without the events of the deliveries that known has dropped. known may be nil.
@@ -97,9 +108,6 @@ func (r *Replacement) withoutForgotten(s *Settings, known *model.Row) *Replaceme
 func (h *history) applyRetraction(r *Replacement) (takesBack bool) {
 	values, promises := slices.Clone(h.dimensions), slices.Clone(h.schedule)
 	retracted := h.retract(r.Retract)
-	if len(h.events) > 0 && r.addsAll(h.events) {
-		h.partial = 0 // r has all known events, and so the events between them too
-	}
 	losesValue := func(a carried) bool { return !slices.Contains(h.dimensions, a) && !r.addsValue(&a) }
 	losesPromise := func(e model.Scheduled) bool { return !slices.Contains(h.schedule, e) && !r.addsTimes(&e) }
 	return !r.addsAll(retracted) || slices.ContainsFunc(values, losesValue) || slices.ContainsFunc(promises, losesPromise)
@@ -143,26 +151,46 @@ func (r *Replacement) drops(delivery *model.Row, oldest int64) bool {
 
 // withAddedEvents returns row, which may be nil, after the events that r adds.
 func (s *Settings) withAddedEvents(row *model.Row, r *Replacement) *model.Row {
-	for _, dependsOnRow := range []bool{false, true} { // a delete that depends on the row needs the other events first
-		for i := range r.Add {
-			if s.DependsOnRow(&r.Add[i]) == dependsOnRow {
-				row = s.mergeReplaced(row, r.Add[i])
-			}
+	for i := 0; i < len(r.Add) && (row == nil || row.History == ""); i++ {
+		if !s.DependsOnRow(&r.Add[i]) {
+			row = s.mergeReplaced(row, r.Add[i])
 		}
 	}
-	// A history keeps the raw status, ID and hash only of its latest event. An event that became the latest through
-	// a later merge has lost those values, so it is merged again. Otherwise a repeat of the replacement would bring
-	// the values back, and change the row.
-	// Likewise, a value may have been replaced before a later merge ended its delivery, or overruled its successor.
+	row = s.mergeAllIntoHistory(row, r.Add)
+	var deletes []model.Event // that depend on the row, and so need the other events first
+	for i := range r.Add {
+		if s.DependsOnRow(&r.Add[i]) {
+			row, deletes = s.mergeReplaced(row, r.Add[i]), append(deletes, r.Add[i])
+		}
+	}
+	if len(deletes) == 0 {
+		return row
+	}
+	// A delete can end a delivery whose values were replaced, or make another event the latest one.
+	row = s.mergeAllIntoHistory(row, r.Add)
+	for _, e := range deletes {
+		if row != nil && row.History != "" && sameTimeAndStatus(new(KeyOf(&e)), &row.Latest) {
+			row = s.mergeReplaced(row, e)
+		}
+	}
+	return row
+}
+
+// mergeAllIntoHistory merges the events that do not depend on row, if row has a history. The row is derived only once from
+// many events. That is faster, and no value is replaced before a later event ends its delivery, or overrules its successor.
+func (s *Settings) mergeAllIntoHistory(row *model.Row, events []model.Event) *model.Row {
 	if row == nil || row.History == "" {
 		return row
 	}
-	needsValues := s.ProtectsValues() || s.Reused(row)
-	for i := range r.Add {
-		key := KeyOf(&r.Add[i])
-		if needsValues && !s.DependsOnRow(&r.Add[i]) || sameTimeAndStatus(&key, &row.Latest) {
-			row = s.mergeReplaced(row, r.Add[i])
+	for some := range slices.Chunk(events, maxHistory) { // so that the history stays short
+		h := &history{settings: s}
+		h.addRow(row)
+		for i := range some {
+			if e := &some[i]; !s.DependsOnRow(e) && !s.isForgotten(row, e) {
+				h.addEvent(e)
+			}
 		}
+		row = h.row()
 	}
 	return row
 }

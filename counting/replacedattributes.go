@@ -23,18 +23,21 @@ func (s *Settings) replacedAttributes(row *model.Row, order attributeOrder, late
 	h.addRow(row)
 	oldest := slices.MinFunc(h.events, compareEventTimes).OccurredAt
 	events, _ := h.counted()
-	starts := h.laterStarts(events)
+	ends := h.possibleEnds(h.laterStarts(events))
 	all := sortedValues(append(candidates, latest)...)
 	var kept []attr.Value
-	for _, v := range all {
-		replaces := func(other attr.Value) bool {
-			if other.Name != v.Name || other == v || h.mayEndBetween(min(v.At, other.At), max(v.At, other.At), starts) {
-				return false
-			}
-			return order.merge(attr.Of(v), attr.Of(other)) == attr.Of(other)
+	for i, v := range all {
+		replaces := func(later attr.Value) bool {
+			return later.Name == v.Name && !ends.lieBetween(v.At, later.At) && !order.yields(&later, &v)
+		}
+		yieldsTo := func(earlier attr.Value) bool {
+			return earlier.Name == v.Name && !ends.lieBetween(earlier.At, v.At) && order.yields(&v, &earlier)
+		}
+		if slices.ContainsFunc(all[i+1:], replaces) || order.eventOf(&v) != nil && slices.ContainsFunc(all[:i], yieldsTo) {
+			continue
 		}
 		// A name that the row has dropped is not kept either, so that the row stays bounded.
-		if shown, found := attr.Find(latest, v.Name); found && shown != v && v.At >= oldest && !slices.ContainsFunc(all, replaces) {
+		if shown, found := attr.Find(latest, v.Name); found && shown != v && v.At >= oldest {
 			kept = append(kept, v)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // needsHistory reports whether row is not simple after e. For example, a row with DELIVERED at 10:00 stays simple
 // after PICKED_UP at 09:30. That row needs a history after PICKED_UP at 10:30, and after CANCELLED at any time.
 func (s *Settings) needsHistory(row *model.Row, e *model.Event) bool {
-	if row.History != "" || row.Corrections != "" || row.ForgottenUntil != 0 {
+	if row.History != "" || row.Corrections != "" || row.ForgottenUntil != 0 || row.PartialUntil != 0 {
 		return true
 	}
 	if sequenceContradictsRank(e, &row.Latest) || s.repeatsProtectedOutcome(e, &row.Latest) {

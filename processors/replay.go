@@ -18,6 +18,9 @@ import (
 type Replay struct {
 	p *partition
 	*replayTables
+
+	// OnSummary receives the value of each summary that a processor would publish. It may be nil.
+	OnSummary func(id string, value []byte)
 }
 
 // replayTables stand in for the committed tables.
@@ -80,6 +83,13 @@ func (r *Replay) endEpoch() {
 	for _, c := range r.p.committing.endings.all {
 		r.endings[c.Key] = c.Value
 	}
+	if r.OnSummary != nil {
+		encoder := &summaryEncoder{settings: r.p.settings}
+		for _, s := range r.p.committing.summaries {
+			s.encoder = encoder
+			r.OnSummary(s.key, s.AppendTo(nil))
+		}
+	}
 	for _, c := range r.p.committing.changes {
 		delete(r.stored, c.entry.key)
 	}
@@ -98,6 +108,9 @@ func (r *Replay) Ending(id string) *model.Row {
 	row, _ := r.p.ending(id) // fails only when it reads from a table
 	return row
 }
+
+// StoredEndings returns the table of the endings, with the generation 0. Changes of the map apply to the replay.
+func (r *Replay) StoredEndings() map[string][]byte { return r.endings }
 
 // StreamTime returns the stream time after the last record.
 func (r *Replay) StreamTime() counting.StreamTime {

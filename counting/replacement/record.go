@@ -83,6 +83,13 @@ func (c Codec) Decode(value []byte) (*Record, error) {
 		r.Retract = append(r.Retract, at.UnixNano())
 	}
 	slices.Sort(r.Retract)
+	if from := gjson.Get(text, "complete_from"); from.Exists() {
+		at, err := time.Parse(time.RFC3339Nano, from.Str)
+		if err != nil {
+			return nil, errors.New("complete_from of a replacement must be a time in RFC 3339")
+		}
+		r.CompleteFrom = at.UnixNano()
+	}
 	for _, m := range r.attributeMembers() {
 		if err := m.decode(gjson.Get(text, m.name)); err != nil {
 			return nil, fmt.Errorf("%s of a replacement is invalid: %w", m.name, err)
@@ -159,6 +166,9 @@ func (c Codec) Encode(r *Record) (values [][]byte) {
 		if isLast := len(retract) == 0 && i == len(r.Add); isLast { // a retraction of events can drop attributes
 			for _, m := range r.attributeMembers() {
 				value = m.appendTo(value)
+			}
+			if r.CompleteFrom != 0 {
+				value = fmt.Appendf(value, `,"complete_from":%q`, counting.FormatTime(r.CompleteFrom))
 			}
 		}
 		values = append(values, append(value, '}'))

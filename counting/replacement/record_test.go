@@ -32,7 +32,7 @@ func TestTheDocumentedFormat(t *testing.T) {
 
 const withAttributes = `{"deliverystat_correction":{"kind":"replace"},"delivery_id":"D-1","retract":[],"add":[],` +
 	`"retract_attributes":[{"name":"courier","value":"17","at":"2026-11-30T01:00:00Z","rank":2}],` +
-	`"add_attributes":[{"name":"courier","value":"Kim","at":"2026-11-30T02:00:00Z","sequence":7,"rank":3}]}`
+	`"add_attributes":[{"name":"courier","value":"Kim","at":"2026-11-30T02:00:00Z","sequence":7,"rank":3}],"complete_from":"2026-11-30T00:00:00Z"}`
 
 func TestAReplacementOfAttributesSurvivesItsEncoding(t *testing.T) {
 	codec := replacement.NewCodec(model.BuiltinLifecycle())

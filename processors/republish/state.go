@@ -65,7 +65,7 @@ func NewState(cfg *Config) *State {
 		checkpointed: -1, checkpointedAt: cfg.Now(),
 		reading: kafka.Header{Key: []byte(replacement.Header), Value: []byte(replacement.Readings{cfg.Source: cfg.Decoder.Reading()}.String())},
 	}
-	n.current.selectFields()
+	n.current.SelectFields()
 	n.current.in.Record.SkipHash = true
 	n.onEvent = func(_ *input.Decoded, e input.Element, verdict counting.Verdict) { n.add(n.record, &e, verdict) }
 	return n

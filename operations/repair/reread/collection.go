@@ -2,7 +2,6 @@ package reread
 
 import (
 	"encoding/binary"
-	"math"
 	"slices"
 
 	"deliverystat/codecs/input"
@@ -24,11 +23,12 @@ type collection struct {
 	codec    replacement.Codec
 	rows     []*model.CheckpointRow // the checkpoint rows up to which the table and the input are read
 	phases   []table.Phases         // by partition: the settings of each range of input offsets
-	cutAt    []int64                // by partition: the timestamp up to which Kafka may have deleted records of the input
 	trial    bool                   // a dry run tries settings that the table lacks
 
 	positions []*table.Position // of rows
 	selected  *selection        // the entries of other deliveries are dropped
+
+	projectors map[*input.Decoder]*input.Projector
 
 	topics  []string // the topics of all origins; an encoded entry has an index into this list
 	encoded []byte
@@ -64,7 +64,7 @@ type entry struct {
 }
 
 func newCollection(s *counting.Settings, trial bool) *collection {
-	return &collection{spill: newSpill(), settings: s, codec: replacement.NewCodec(s.Lifecycle), trial: trial}
+	return &collection{spill: newSpill(), settings: s, codec: replacement.NewCodec(s.Lifecycle), trial: trial, projectors: map[*input.Decoder]*input.Projector{}}
 }
 
 // setRows must be called before a record of the input is added.
@@ -72,7 +72,7 @@ func (c *collection) setRows(rows []*model.CheckpointRow) error {
 	recordedSettings := func(recorded *model.NumberedSettings, _ bool) (*counting.Settings, *input.Decoder, error) {
 		return counting.SettingsOf(recorded) // also for the current phase, because a dry run may have other settings
 	}
-	c.rows, c.phases, c.cutAt = rows, nil, slices.Repeat([]int64{math.MaxInt64}, len(rows))
+	c.rows, c.phases = rows, nil
 	for _, row := range rows {
 		phases, err := table.PhasesOf(row, recordedSettings)
 		if err != nil {
@@ -112,7 +112,7 @@ func (c *collection) addOld(r *kafka.Record, first origin, current bool) input.O
 	e.current = current // never set for a replacement, whose events may stem from any profile
 	var d input.Decoded
 	in := table.Record(r)
-	then.Decoder.Decode(in, &d)
+	c.decode(then.Decoder, in, &d)
 	if then.Settings.ValidateEvent(&d, in.Timestamp, records.Misplaced(then.Settings, r, &d, int32(len(c.rows)))).Reason != "" {
 		return input.IsRejected
 	}
@@ -123,6 +123,18 @@ func (c *collection) addOld(r *kafka.Record, first origin, current bool) input.O
 		c.addEvent(r.Partition, &e, &d.Event, then.Settings.Lifecycle)
 	}
 	return d.Outcome
+}
+
+// decode decodes a record of the input, by the fast path of a decoder if that applies.
+func (c *collection) decode(decoder *input.Decoder, r *input.Record, d *input.Decoded) {
+	projector, known := c.projectors[decoder]
+	if !known {
+		projector = decoder.Projector()
+		c.projectors[decoder] = projector
+	}
+	if r.Value == nil || !projector.Attempts() || !projector.DecodeJSON(r, d) {
+		decoder.Decode(r, d)
+	}
 }
 
 // addEvent adds an entry whose value is an event.

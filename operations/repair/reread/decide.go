@@ -235,9 +235,9 @@ type decision struct {
 	changed       bool
 	former        *counting.Settings // the settings under which users have last seen the delivery
 
-	// These two concern only a reduced ending; see reduced.go.
-	completes    bool // the delivery gets all its events again, and a new summary
-	staleSummary bool // its outdated summary stays, because the events are too incomplete to replace it
+	readAnew     bool // earlier settings have given the ending another summary
+	completes    bool // a delivery with a reduced ending gets all its events again, and a new summary
+	staleSummary bool // a summary may be outdated, and stays because the retained events cannot decide
 }
 
 // decide applies the replacement of d to its row and ending, as the processor will. correcting are the settings with
@@ -260,12 +260,17 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 	if x.before != nil && (s.changed() || x.retractsEarlierEvent(d)) {
 		c.applyNewSettings(&x, d, row, ending)
 	}
-	if x.before != nil {
-		x.correctValues(d, s, c.settings, c.settings.Recall(row, ending))
+	known := c.settings.Recall(row, ending)
+	if known != nil {
+		x.correctValues(d, s, c.settings, known)
 	}
-	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
-	if known := c.settings.Recall(row, ending); known != nil && known.PartialUntil != 0 && x.after != nil {
-		c.decideOnReduced(&x, d, s, row, ending)
+	replace := func() { x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at) }
+	replace()
+	retained := retention{d: d, scope: s, settings: c.settings, checkpoint: c.rows[d.partition], known: known}
+	for _, adjust := range [...]func(*decision) bool{retained.leaveUncertainOpenings, retained.completeReduced, retained.leaveUnprovenSummaries} {
+		if known != nil && x.after != nil && adjust(&x) {
+			replace()
+		}
 	}
 	if !x.changed || x.before == nil || x.after == nil {
 		return x, nil
@@ -279,7 +284,7 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 		e.Hash = c.settings.Lifecycle.HashEvent(&e)
 		i := sort.Search(len(x.Add), func(i int) bool { return x.Add[i].OccurredAt > e.OccurredAt })
 		x.Add, x.Origins = slices.Insert(x.Add, i, e), slices.Insert(x.Origins, i, "")
-		x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
+		replace()
 	}
 	return x, nil
 }

@@ -12,7 +12,8 @@
 //     (survey.go, guards.go).
 //  4. For each delivery, apply a replacement as the processor would, and publish the replacement if it changes
 //     something (decide.go, and attributes.go for attributes). So a run needs no memory of earlier runs: it can
-//     be killed, repeated, or run twice at once.
+//     be killed, repeated, or run twice at once. What the retained records cannot decide is left out of the
+//     replacement (retention.go, reduced.go).
 //  5. Add again the live events that a replacement has overtaken, and look for replacements that were rejected on
 //     arrival (replace.go).
 //  6. If some deliveries could not be checked, record that doubt, and wait until responses show its warning

@@ -70,7 +70,7 @@ func (r *run) inDoubt(d *delivery, x *decision) bool {
 	if r.keepsOldReading(d) && (counted || r.givesEventAway(d)) {
 		return true
 	}
-	return counted && r.hasUnknownEvent(d, x)
+	return counted && (x.staleSummary || r.hasUnknownEvent(d, x))
 }
 
 // expiredEarly reports whether a stream time in the future has changed how a delivery counts. Stream time never goes

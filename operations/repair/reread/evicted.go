@@ -34,8 +34,8 @@ func (c *collection) applyNewSettings(x *decision, d *delivery, row, ending *mod
 		case !c.settings.SameClosing(was, is):
 			x.former, x.Summarize = then.Settings, true
 		case was != is || former.OpenedAt() != ending.OpenedAt() || !arrivesAlike(then.Settings, former, c.settings, ending):
-			x.former, x.staleSummary = then.Settings, counting.IsReduced(ending)
-			x.Summarize = x.Summarize || !x.staleSummary
+			x.former, x.readAnew = then.Settings, true
+			x.Summarize = x.Summarize || !counting.IsReduced(ending)
 		}
 	}
 }

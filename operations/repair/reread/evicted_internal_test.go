@@ -10,9 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs/input"
-	"deliverystat/codecs/stored"
 	"deliverystat/counting"
-	"deliverystat/counting/countingtest"
 	"deliverystat/counting/replacement"
 	"deliverystat/kafka"
 	"deliverystat/model"
@@ -153,12 +151,7 @@ func TestARunCompletesAReducedEndingOnlyIfItHasAllItsEvents(t *testing.T) {
 				w.sendEvent(event, 4)
 			}
 			w.inputStart = c.expired
-			w.reduce = func(ending *model.Row) []byte {
-				ending = w.settings.Merge(nil, &model.Event{Status: w.settings.Lifecycle.First(), OccurredAt: ending.OpenedAt()}).Row
-				latest := w.table.Ending("a").Latest
-				ending = w.settings.Merge(ending, &model.Event{Status: latest.Status, OccurredAt: latest.OccurredAt}).Row
-				return countingtest.Reduced(w.settings, stored.AppendEnding(nil, 1, w.settings.NewEndingCodec().Append(nil, ending)))
-			}
+			w.reduceEndings()
 			if c.lateCopy {
 				w.incidents = []model.Incident{{Cause: model.CauseLateCopy, From: 3, To: 4, Count: 1}}
 			}
@@ -181,9 +174,7 @@ func TestARunCountsTheOutdatedSummaryOfAReducedEndingWhoseFirstEventIsDeleted(t 
 	}
 	w.upgrade(release{marks: marks})
 	w.inputStart = 1
-	w.reduce = func(ending *model.Row) []byte {
-		return countingtest.Reduced(w.settings, stored.AppendEnding(nil, 1, w.settings.NewEndingCodec().Append(nil, ending)))
-	}
+	w.reduceEndings()
 
 	report := w.begin().report
 

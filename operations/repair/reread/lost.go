@@ -35,11 +35,11 @@ func (r *run) findIncomplete(ctx context.Context) error {
 // hasLost reports whether a record at one of the suspect offsets of a topic was removed. A suspect offset that the log
 // still has holds a transaction marker or an aborted record, which is no loss.
 func (r *run) hasLost(ctx context.Context, topic string) (bool, error) {
-	const noRecord = 1 // a checksum that makes Replaced report whatever is at an offset
+	const anyRecord = 1 // a checksum that makes Replaced report whatever is at an offset
 	for partition, offsets := range r.suspectOffsets(topic) {
 		log := kafka.Log{Client: r.table.Client, Topic: topic, Partition: partition}
 		for _, offset := range offsets {
-			occupied, err := log.Replaced(ctx, offset, noRecord)
+			occupied, err := log.Replaced(ctx, offset, anyRecord)
 			if err != nil || !occupied {
 				return err == nil, err
 			}

@@ -79,7 +79,7 @@ func (r *Report) Print(out *terminal.Printer, next string) {
 			published, humanize.Count(r.Completed, "delivery"))
 	}
 	if r.StaleSummaries > 0 {
-		out.Line("left the outdated summaries of %s, because new ones could lack values, as when Kafka has deleted some of their events",
+		out.Line("left the summaries of %s, which may be outdated: Kafka has deleted records that would decide that",
 			humanize.Count(r.StaleSummaries, "delivery"))
 	}
 	if r.Settled.Rejected > 0 {

@@ -9,12 +9,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"deliverystat/codecs"
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/stored"
 	"deliverystat/counting"
@@ -89,16 +91,29 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 type choices struct {
 	id, region, promise, zone, filter string
 	aliases, hub, final, attributes   string
+	fields, marks                     string
 	skew                              time.Duration
 	order                             counting.Order
 }
 
 func (c choices) profile() string {
 	return fmt.Sprintf(`name: p
-event: {delivery_id: %s, status: state, occurred_at: at, sequence: n, region: %s, zone: %s%s%s}
-lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: AT_HUB%s}, {name: DELIVERED, terminal: true%s}, {name: CANCELLED, terminal: true}]
+event: {delivery_id: %s, status: state, occurred_at: at, sequence: n, region: %s, zone: %s%s%s%s}
+lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: AT_HUB%s}, {name: DELIVERED, terminal: true%s}, {name: FAILED, terminal: true}, {name: CANCELLED, terminal: true}]
 aliases: {sent: PICKED_UP%s}
-%s`, c.id, c.region, c.zone, c.promise, c.filter, c.hub, c.final, c.aliases, c.attributes)
+%s
+%s`, c.id, c.region, c.zone, c.promise, c.filter, c.fields, c.hub, c.final, c.aliases, c.attributes, c.marks)
+}
+
+// parsed holds what a world derives from the text of a profile. Parsing would take half of the time of a small world.
+var parsed sync.Map
+
+func once[T any](key string, derive func() T) T {
+	value, known := parsed.Load(key)
+	if !known {
+		value, _ = parsed.LoadOrStore(key, derive())
+	}
+	return value.(T)
 }
 
 // sourceRecord is what a producer sends, or an operator.
@@ -107,24 +122,25 @@ type sourceRecord struct {
 	event      int  // the same in its duplicates
 	correction bool // it is sent to the input
 
-	reading uint64 // the hash of its event under the profile with which it has arrived
+	profile  *input.Decoder // with which it has arrived
+	reading  uint64         // the hash of its event under that profile
+	inputEnd int            // the offset after its copy in the input, or 0
 }
 
 type world struct {
 	*rand.Rand
-	reduce func(ending *model.Row) []byte // gives a run the ending of an earlier release; may be nil
-
-	t      *testing.T
+	t      testing.TB
 	rt     rapid.TB
 	direct bool // the producers write to the input
 
-	choices  choices
-	settings *counting.Settings
-	decoder  *input.Decoder // of the input
-	source   *input.Decoder
-	first    *input.Decoder // of the source, before any change
-	log      counting.SettingsLog
-	table    *processors.Replay
+	choices   choices
+	settings  *counting.Settings
+	decoder   *input.Decoder // of the input
+	source    *input.Decoder
+	first     *input.Decoder // of the source, before any change
+	log       counting.SettingsLog
+	table     *processors.Replay
+	summaries map[string][]codecs.Summary // that the table has published
 
 	pending, arrived        []sourceRecord
 	input                   []*kafka.Record
@@ -132,7 +148,9 @@ type world struct {
 	ids                     map[string]bool
 
 	incidents   []model.Incident // of profile_changed
-	inDoubt     bool             // a run has left that warning
+	attributes  replacement.AttributeReadings
+	inDoubt     bool // a run has left that warning
+	undecided   bool // a run has reported summaries that it has left
 	lastIgnored int64
 }
 
@@ -218,8 +236,12 @@ func (w *world) change() { w.configure(w.changed()) }
 // configure restarts the deployment with other choices.
 func (w *world) configure(c choices) {
 	w.rt.Logf("at input offset %d: %+v", len(w.input), c)
-	p, err := input.ParseProfile([]byte(c.profile()))
-	require.NoError(w.rt, err)
+	p := once(c.profile(), func() *input.Profile {
+		p, err := input.ParseProfile([]byte(c.profile()))
+		require.NoError(w.rt, err)
+		return p
+	})
+	var err error
 	formerSource := w.source
 	w.source, err = p.NewSourceDecoder(input.FormatAuto, p.Lifecycle())
 	require.NoError(w.rt, err)
@@ -234,6 +256,10 @@ func (w *world) configure(c choices) {
 	if former != nil && !w.direct && formerSource.Reading() != w.source.Reading() {
 		w.warn("orders")
 	}
+	if w.attributes.Current == nil {
+		w.attributes = replacement.AttributeReadingsIn(nil)
+	}
+	w.attributes.Begin(replacement.Readings{"orders": w.source.AttributeReading()})
 	switch w.choices, w.settings = c, s; {
 	case former == nil:
 		w.startTable()
@@ -244,7 +270,16 @@ func (w *world) configure(c choices) {
 }
 
 func (w *world) startTable() {
-	w.table, w.log = processors.NewReplay(w.settings), counting.NewSettingsLog(w.storedSettings(), w.decoder)
+	w.table = processors.NewReplay(w.settings)
+	w.log = once(fmt.Sprint(w.settings.Values(), w.decoder.Reading()), func() counting.SettingsLog {
+		return counting.NewSettingsLog(w.storedSettings(), w.decoder)
+	})
+	w.summaries = map[string][]codecs.Summary{}
+	w.table.OnSummary = func(id string, value []byte) {
+		var s codecs.Summary
+		require.NoError(w.rt, codecs.ReadSummary(value, &s))
+		w.summaries[id] = append(w.summaries[id], s)
+	}
 }
 
 // switchTable gives the table the current settings.
@@ -320,12 +355,14 @@ func (w *world) arrive(n int) {
 			w.source.Decode(table.Record(&r.Record), &d)
 			r.reading = d.Event.Hash
 		}
-		w.arrived = append(w.arrived, r)
 		if record := w.republished(&r, w.source); record != nil {
 			w.produce(record, true)
+			r.inputEnd = len(w.input)
 		} else {
 			w.lastIgnored = r.Timestamp.UnixMilli()
 		}
+		r.profile = w.source
+		w.arrived = append(w.arrived, r)
 	}
 	w.pending = w.pending[n:]
 }
@@ -399,6 +436,7 @@ func (w *world) newRun(since time.Time) *run {
 		Position: int64(len(w.input)), StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 		Settings: w.settings.Values(), SettingsLog: model.NewSettingsLog(w.log.Entries),
 		Endings: model.Endings{Generation: 1, Reach: at.Reach, InputStart: model.None}, Incidents: slices.Clone(w.incidents),
+		Described: w.attributes.Describe(),
 	}}
 	r := newRun(&corrections.Table{Settings: w.settings, Deployment: corrections.Deployment{Topics: model.NewTopics("", "events")}}, o, 1)
 	r.input, r.rows, r.limits, r.collection = w.decoder, rows, limitsOf(rows), newCollection(w.log.Settings, false)
@@ -416,12 +454,10 @@ func (w *world) read(r *run, records []*kafka.Record) {
 		if row := w.table.Row(id); row != nil {
 			r.collection.add(unit{0, id}, &entry{kind: rowEntry, value: stored.AppendRow(w.settings.Lifecycle, nil, row)})
 		}
-		if ending := w.table.Ending(id); ending != nil {
-			value := stored.AppendEnding(nil, 1, w.log.Settings.NewEndingCodec().Append(nil, ending))
-			if w.reduce != nil {
-				value = w.reduce(ending)
-			}
-			r.collection.add(unit{0, id}, &entry{kind: endingEntry, value: value})
+		if w.table.Ending(id) != nil {
+			_, history, err := stored.ReadEnding(w.table.StoredEndings()[stored.EndingKey(id)])
+			require.NoError(w.rt, err)
+			r.collection.add(unit{0, id}, &entry{kind: endingEntry, value: stored.AppendEnding(nil, 1, []byte(history))})
 		}
 	}
 	for _, record := range records {
@@ -476,9 +512,10 @@ func (w *world) finish(r *run, end fate) {
 		}
 	}))
 	w.send(r, len(r.batch.Pending), end)
+	w.undecided = w.undecided || r.report.StaleSummaries > 0
 	w.inDoubt, w.incidents = w.inDoubt || len(r.report.Doubts()) > 0, nil
 	corrected := slices.ContainsFunc(w.arrived, func(s sourceRecord) bool { return s.correction && string(s.Key) == r.report.FirstInDoubt })
-	if w.sourceStart == 0 && r.report.InDoubt > 0 && !corrected {
+	if w.sourceStart+w.inputStart == 0 && r.report.InDoubt > 0 && !corrected {
 		w.fail(r.report.FirstInDoubt, "%s is in doubt, although it has no correction and nothing is lost", r.report.FirstInDoubt)
 	}
 }
@@ -575,7 +612,7 @@ func (w *world) requireSame(fresh *processors.Replay, shown func(*processors.Rep
 func (w *world) fail(id, format string, args ...any) {
 	for _, r := range w.input {
 		if string(r.Key) == id {
-			w.rt.Logf("%d %s", r.Offset, r.Value)
+			w.rt.Logf("%d (%d) at %s %s", r.Offset, firstOrigin(r).offset, r.Timestamp.Format("01-02T15"), r.Value)
 		}
 	}
 	w.rt.Fatalf(format, args...)
@@ -594,8 +631,15 @@ func (w *world) shownIfCounted(table *processors.Replay, id string) string {
 	return w.shown(table, id, false)
 }
 
-// shownDespiteLosses is like shown, without what a delivery may owe to records that the input has lost.
+// shownDespiteLosses is like shown, without what a delivery may owe to records that the input has lost. If a run has
+// reported summaries that the retained records cannot decide, that includes the values of records that the source has lost.
 func (w *world) shownDespiteLosses(table *processors.Replay, id string) string {
+	hasID := func(r sourceRecord) bool { return bytes.Contains(r.Value, []byte(strconv.Quote(id))) }
+	if row := cmp.Or(table.Row(id), table.Ending(id)); w.undecided && slices.ContainsFunc(w.arrived[:w.sourceStart], hasID) && row != nil {
+		if st := w.settings.RowState(row, table.StreamTime()); st.Closed {
+			return fmt.Sprint(st.Closing())
+		}
+	}
 	return w.shown(table, id, slices.ContainsFunc(w.input[:w.inputStart], func(r *kafka.Record) bool { return string(r.Key) == id }))
 }
 

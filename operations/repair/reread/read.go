@@ -31,9 +31,6 @@ func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 		deadLetters: log.deadLettersOf(record.Offset, record.Timestamp.UnixMilli()),
 	}
 	r.markRetained(in)
-	if record.Topic == r.accounts.input {
-		r.collection.noteRetained(record)
-	}
 	// Timestamps need not grow with the offsets.
 	in.leftOut = r.surveysEarlier() && (record.Offset < log.from || record.Timestamp.Before(r.Since))
 	if in.leftOut {
@@ -76,10 +73,11 @@ func (r *run) leaveOut(ctx context.Context, in *rereadRecord, log *logAccount) e
 // markRetained records that a topic still has a record, so that lost records can be found later. If there are sources,
 // the input is not marked, because the input's offsets then say nothing about a producer's records.
 func (r *run) markRetained(in *rereadRecord) {
+	log := r.scope.log(topicPartition{in.Topic, in.Partition})
+	log.noteCut(in.Record)
 	if in.Topic == r.accounts.input && len(r.Decoders) > 0 {
 		return
 	}
-	log := r.scope.log(topicPartition{in.Topic, in.Partition})
 	log.set(in.Offset, isRetained)
 	log.date(in.Offset, in.Timestamp.UnixMilli() >= r.survey.recentFrom)
 }
@@ -214,7 +212,7 @@ func (r *run) readInput(in *rereadRecord) {
 	record := table.Copy(in.Record)
 	record.Zoneless, record.Trace = new(bool), &changeevent.Trace{}
 	var d input.Decoded
-	r.input.Decode(record, &d)
+	r.collection.decode(r.input, record, &d)
 	if d.ForeignKey {
 		record.Key = string(r.table.Key(d.Event.DeliveryID))
 	}

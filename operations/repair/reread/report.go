@@ -29,7 +29,7 @@ type Report struct {
 	FirstInDoubt string   `json:"-"`
 	// Completed counts the deliveries that an earlier release has evicted, and whose summaries are written again.
 	Completed int64 `json:"completed_summaries"`
-	// StaleSummaries counts the delivery IDs whose outdated summaries stay, because new ones would lack values.
+	// StaleSummaries counts the delivery IDs whose summaries may be outdated, and stay because the retained records cannot decide.
 	StaleSummaries int64    `json:"stale_summaries"`
 	Incomplete     []string `json:"-"` // topics that have lost records which only the new profile might count
 	Oversized      []string `json:"-"` // IDs with too many records to compare; then nothing is settled

@@ -133,7 +133,7 @@ func newRun(table *corrections.Table, o Options, partitions int) *run {
 	r := &run{
 		Options: o, began: time.Now(), readers: map[string]*republish.Reader{}, bookkeeping: bookkeeping{}, lastIgnored: map[string]int64{},
 		publisher: newPublisher(table, o.DryRun, partitions),
-		scope:     scope{logs: map[topicPartition]*readLog{}},
+		scope:     scope{logs: map[topicPartition]*readLog{}, input: table.Topics.Events},
 		report:    &Report{DryRun: o.DryRun, Input: table.Topics.Events},
 	}
 	r.accounts, r.check = accounts{input: table.Topics.Events, scope: r.covers, logs: map[topicPartition]*logAccount{}}, r.checkUnchanged
@@ -159,9 +159,11 @@ func (r *run) addReaders() {
 }
 
 func (r *run) newReader(source string) *republish.Reader {
-	return republish.NewReader(&republish.ReaderConfig{
+	reader := republish.NewReader(&republish.ReaderConfig{
 		Source: source, Settings: r.table.Settings, Decoder: r.Decoders[source], Schemas: r.Schemas,
 	})
+	reader.SelectFields()
+	return reader
 }
 
 // covers reports whether the run repairs a source. The source "" is the input.

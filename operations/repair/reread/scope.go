@@ -15,6 +15,8 @@ import (
 // reading is what the current profile makes of the same record.
 type scope struct {
 	logs       map[topicPartition]*readLog
+	input      string
+	outdated   []string         // the topics that the run reads, and of which an earlier profile has read some records
 	allSources bool             // no source is left out
 	whole      bool             // all records of all sources are read
 	repaired   []model.Incident // the profile changes from before the run, if the run repairs them
@@ -29,6 +31,10 @@ type readLog struct {
 	invalid    map[place]bool // the invalid events in records that have several events
 	replacedAt int64          // when the topic was last found recreated or truncated, in milliseconds
 
+	// cutAt is the timestamp up to which Kafka may have deleted records, in Unix nanoseconds. It is model.None if the log
+	// is whole, and noRecord before the first record.
+	cutAt int64
+
 	from, end int64 // the offsets that the run wants, whether or not the topic has them
 	// firstRecent is the first known offset of a recent record, and afterOld is 1 + the last known offset of an older
 	// one. A record is recent if it is at most --abandon-after older than the run. Older records have no effect on the live counts.
@@ -37,9 +43,33 @@ type readLog struct {
 
 func (s *scope) log(at topicPartition) *readLog {
 	if s.logs[at] == nil {
-		s.logs[at] = &readLog{marks: marks{}, invalid: map[place]bool{}, firstRecent: math.MaxInt64}
+		s.logs[at] = &readLog{marks: marks{}, invalid: map[place]bool{}, firstRecent: math.MaxInt64, cutAt: noRecord}
 	}
 	return s.logs[at]
+}
+
+const noRecord = math.MaxInt64
+
+// noteCut must be called for each record that the run reads, in their order.
+func (l *readLog) noteCut(r *kafka.Record) {
+	switch {
+	case r.Offset == 0:
+		l.cutAt = model.None
+	case l.cutAt == noRecord:
+		l.cutAt = r.Timestamp.UnixNano()
+	}
+}
+
+// cutAt returns the timestamp up to which Kafka may have deleted records of the deliveries in a partition. The input
+// stands in for a source whose profile is unchanged.
+func (s *scope) cutAt(partition int32) int64 {
+	latest := s.log(topicPartition{s.input, partition}).cutAt
+	for at, l := range s.logs {
+		if at.topic != s.input && l.cutAt != noRecord && slices.Contains(s.outdated, at.topic) {
+			latest = max(latest, l.cutAt)
+		}
+	}
+	return latest
 }
 
 // date records whether the record at an offset is recent.

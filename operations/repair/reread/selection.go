@@ -145,7 +145,7 @@ func (s *selector) addNewReading(ctx context.Context, record *kafka.Record) erro
 
 func (s *selector) addEvent(decoder *input.Decoder, record *kafka.Record) {
 	var d input.Decoded
-	decoder.Decode(table.Copy(record), &d) // the run repairs a wrong key
+	s.run.collection.decode(decoder, table.Copy(record), &d) // the run repairs a wrong key
 	if d.Outcome == input.IsEvent {
 		s.selected.add(d.Event.DeliveryID)
 	}
