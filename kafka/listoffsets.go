@@ -14,6 +14,7 @@ import (
 // ListOffsets returns, for each partition in leaders, the offset at a time in Unix milliseconds,
 // at sarama.OffsetOldest or at sarama.OffsetNewest. With sarama.ReadCommitted the newest offset
 // is the last stable offset. It sends one request to each leader, concurrently, and does not retry.
+// For a time, use [Log.OffsetAt], because a broker may overlook records.
 func ListOffsets(version sarama.KafkaVersion, topic string, leaders map[int32]*sarama.Broker, at int64, isolation sarama.IsolationLevel,
 ) (map[int32]*sarama.OffsetResponseBlock, error) {
 	requests := map[*sarama.Broker]*sarama.OffsetRequest{}

@@ -54,8 +54,17 @@ func (l *Log) VisibleBounds(ctx context.Context, from int64) (start, end int64, 
 // OffsetAt returns the offset and timestamp of the first record at or after a time in Unix
 // milliseconds, with offset -1 if there is none. at may also be sarama.OffsetOldest or
 // sarama.OffsetNewest, which with sarama.ReadCommitted is the last stable offset. It waits for
-// a leader election.
+// a leader election. A lookup by time may fetch records, so it needs the permission to read.
 func (l *Log) OffsetAt(ctx context.Context, at int64, isolation sarama.IsolationLevel) (offset, timestamp int64, err error) {
+	offset, timestamp, err = l.listOffset(ctx, at, isolation)
+	if err != nil || offset >= 0 || at < 0 {
+		return offset, timestamp, err
+	}
+	return l.searchTime(ctx, at, isolation)
+}
+
+// listOffset is [Log.OffsetAt] as the broker answers it.
+func (l *Log) listOffset(ctx context.Context, at int64, isolation sarama.IsolationLevel) (offset, timestamp int64, err error) {
 	err = l.request(offsetBudget).Do(ctx, func() error {
 		leader, err := l.Client.Leader(l.Topic, l.Partition)
 		if err != nil {

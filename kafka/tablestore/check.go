@@ -88,7 +88,7 @@ func isOld(ctx context.Context, c *kafka.Cluster, l *kafka.Log, m storeMetadata,
 	if err != nil || last.IsZero() {
 		return false, err
 	}
-	first, err := c.GetOffset(l.Topic, l.Partition, last.Add(-maxAge).UnixMilli())
+	first, err := c.Offset(ctx, l.Topic, l.Partition, last.Add(-maxAge).UnixMilli())
 	if err != nil {
 		return false, fmt.Errorf("fetching the offset of %s/%d by timestamp: %w", l.Topic, l.Partition, err)
 	}
