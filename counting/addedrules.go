@@ -35,7 +35,11 @@ const (
 	// does so in any table, so only the stored setting remains.
 	AttemptValues
 
-	// AllAddedRules are the rules that a table of release 0.11.0 lacks.
+	// FutureClosings is the rule that a closing which is dated up to [FutureMargin] beyond MaxFuture counts at that limit.
+	FutureClosings
+
+	// AllAddedRules is the set of all rules above. A table of release 0.11.0 lacks them all, and one of release 0.12.0
+	// lacks those after AttemptValues. Append a new rule here and in [addedRules], whose order is part of the stored hash.
 	AllAddedRules AddedRules = 1<<iota - 1
 )
 
@@ -86,6 +90,11 @@ var addedRules = []struct {
 		AttemptValues,
 		model.Setting{Name: "values-after-failure", Value: "kept"},
 		"from now on, an evicted failed attempt keeps its order ID and its attributes",
+	},
+	{
+		FutureClosings,
+		model.Setting{Name: "future-closings", Value: "at-limit"},
+		"from now on, a closing that is dated up to an hour beyond max-future counts at that limit",
 	},
 }
 
