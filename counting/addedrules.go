@@ -35,7 +35,7 @@ const (
 	// does so in any table, so only the stored setting remains.
 	AttemptValues
 
-	// FutureClosings is the rule that a closing which is dated up to [FutureMargin] beyond MaxFuture counts at that limit.
+	// FutureClosings is the rule that a closing which is dated up to [ClosingTolerance] beyond MaxFuture counts at that limit.
 	FutureClosings
 
 	// AllAddedRules is the set of all rules above. A table of release 0.11.0 lacks them all, and one of release 0.12.0
@@ -120,6 +120,9 @@ func (s *Settings) addedRuleValues() []model.Setting {
 	}
 	return values
 }
+
+// LacksRule reports whether stored settings lack an added rule.
+func LacksRule(stored []model.Setting, rule AddedRules) bool { return lackedRules(stored)&rule != 0 }
 
 // lackedRules returns the added rules that stored settings do not name.
 func lackedRules(stored []model.Setting) AddedRules {

@@ -19,7 +19,43 @@ type Verdict struct {
 // ValidateEvent decides whether a decoded record is a plausible event. timestamp is that of
 // the record; misplaced means that its key belongs to another partition. The result depends
 // on the record alone, not on what came before it.
+//
+// A closing that is dated up to [ClosingTolerance] beyond MaxFuture is valid. ValidateEvent moves it in d to the
+// timestamp plus MaxFuture, so the caller must use the event only afterwards.
 func (s *Settings) ValidateEvent(d *input.Decoded, timestamp int64, misplaced bool) Verdict {
+	verdict := s.ValidateAsStated(d, timestamp, misplaced)
+	if verdict.Reason != model.Future {
+		return verdict
+	}
+	// The plain timestamp would put the closing before those events of the same clock that were accepted.
+	limit := AddDuration(timestamp, s.MaxFuture)
+	if !s.countsAtLimit(&d.Event, limit) {
+		return verdict
+	}
+	moved := *d
+	e := &moved.Event
+	moved.StatedAt, e.OccurredAt = e.OccurredAt, limit
+	e.StartsAt = min(e.StartsAt, AddDuration(limit, model.MaxStartAhead))
+	e.Hash = s.Lifecycle.HashEvent(e)
+	if verdict = s.ValidateAsStated(&moved, timestamp, misplaced); verdict.Result == Applied {
+		*d = moved
+	}
+	return verdict
+}
+
+// ClosingTolerance is how far beyond MaxFuture a closing may be dated. One that is further ahead may be only planned.
+const ClosingTolerance = time.Hour
+
+// countsAtLimit reports whether an event that is dated beyond a limit counts at that limit. A live event never does,
+// because it could then follow a closing from a right clock, and reopen the delivery.
+func (s *Settings) countsAtLimit(e *model.Event, limit int64) bool {
+	isClosing := s.Lifecycle.Terminal(e.Status) && e.Correction == nil
+	return s.Has(FutureClosings) && isClosing && e.OccurredAt <= AddDuration(limit, ClosingTolerance)
+}
+
+// ValidateAsStated is [Settings.ValidateEvent] without the tolerance for closings. It is for rows of exports and for
+// checks of a zone, where a time in the future is a mistake that the user can correct first.
+func (s *Settings) ValidateAsStated(d *input.Decoded, timestamp int64, misplaced bool) Verdict {
 	switch d.Outcome {
 	case input.IsIgnored:
 		return Verdict{Result: Ignored}

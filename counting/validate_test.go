@@ -52,3 +52,39 @@ func TestValidateEvent(t *testing.T) {
 		})
 	}
 }
+
+func TestAClosingFromAFastClockCountsAtTheLimit(t *testing.T) {
+	s := shortSettings()
+	s.MaxFuture = 10 * time.Second
+	former, bySequence := *s, *s
+	former.Lacks, bySequence.OrderBy = counting.FutureClosings, counting.BySequence
+	imported := func(e *model.Event) { e.Correction = &model.Correction{Kind: model.CorrectionImport} }
+	for name, c := range map[string]struct {
+		validate  func(*input.Decoded, int64, bool) counting.Verdict
+		event     *model.Event
+		timestamp int64
+		reason    model.Reason
+	}{
+		"just beyond the limit":    {s.ValidateEvent, event("DELIVERED", 10.001), sec(0), ""},
+		"an hour beyond the limit": {s.ValidateEvent, event("FAILED", 3610), sec(0), ""},
+		"further ahead":            {s.ValidateEvent, event("DELIVERED", 3610.001), sec(0), model.Future},
+		"a live event":             {s.ValidateEvent, event("DELIVERING", 11), sec(0), model.Future},
+		"a correction":             {s.ValidateEvent, event("DELIVERED", 11, imported), sec(0), model.Future},
+		"no record timestamp":      {s.ValidateEvent, event("DELIVERED", 11), model.None, model.Future},
+		"a record timestamp of 0":  {s.ValidateEvent, event("DELIVERED", 11), 0, model.Future},
+		"a table without the rule": {former.ValidateEvent, event("DELIVERED", 11), sec(0), model.Future},
+		"an export":                {s.ValidateAsStated, event("DELIVERED", 11), sec(0), model.Future},
+		"no sequence":              {bySequence.ValidateEvent, event("DELIVERED", 11), sec(0), model.NoSequence},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d, want := input.Decoded{Event: *c.event}, *c.event
+			require.Equal(t, c.reason, c.validate(&d, c.timestamp, false).Reason)
+			if c.reason == "" {
+				want.OccurredAt = sec(10)
+				want.Hash = s.Lifecycle.HashEvent(&want)
+			}
+			require.Equal(t, want, d.Event)
+			require.Equal(t, c.event.OccurredAt, d.StatedTime())
+		})
+	}
+}

@@ -44,6 +44,9 @@ func (f *rejectingFleet) send(id, status, at string) {
 	}
 }
 
+// beyondTolerance is a number of minutes by which even a closing is too far ahead.
+const beyondTolerance = 80
+
 // clock returns the time of a phone that is ahead by some minutes.
 func (f *rejectingFleet) clock(ahead int) string {
 	return fmt.Sprintf("%q", f.now.Add(time.Duration(ahead)*time.Minute).Format(time.RFC3339))
@@ -79,13 +82,13 @@ func TestARejectedRecordPutsOnlyTheDeliveryThatItContradictsInDoubt(t *testing.T
 		f.send("overtaken", "DELIVERED", `"soon"`)
 		f.work(5, 5)
 		f.send("overtaken", "PICKED_UP", f.clock(-6))
-		f.send("fast phone", "DELIVERED", f.clock(12))
+		f.send("fast phone", "DELIVERED", f.clock(beyondTolerance))
 		f.send("fast phone", "PICKED_UP", f.clock(12))
 		f.send("no time", "DELIVERING", `"soon"`)
 		f.send("ping", "PICKED_UP", f.clock(12))
 		f.send("unlisted", "RATED", f.clock(12))
 		for _, id := range []string{"later event", "compared", "ahead"} {
-			f.send(id, "DELIVERED", f.clock(12))
+			f.send(id, "DELIVERED", f.clock(beyondTolerance))
 		}
 		f.work(5, 5)
 		f.send("later event", "PICKED_UP", f.clock(0))
@@ -118,12 +121,12 @@ func TestTheListOfRejectedRecordsIsBoundedAndForgettingIsNoEvidence(t *testing.T
 		f.work(1, 500)
 		f.send("first", "PICKED_UP", f.clock(0))
 		f.work(1, 5)
-		f.send("first", "DELIVERED", f.clock(12))
+		f.send("first", "DELIVERED", f.clock(beyondTolerance))
 		f.work(35, 5)
 		require.Equal(t, map[string][]string{"first": {"events_refused"}}, f.pages)
 
 		for i := range 1500 {
-			f.send(fmt.Sprint("unknown-", i), "DELIVERED", f.clock(12))
+			f.send(fmt.Sprint("unknown-", i), "DELIVERED", f.clock(beyondTolerance))
 		}
 		f.process()
 		require.Len(t, f.counts.RejectedStatuses, 1024)

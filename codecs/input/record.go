@@ -63,6 +63,16 @@ type Decoded struct {
 	Cause model.Cause
 	// Mention, if IsRejected, has the delivery ID and the listed status of the record, if both can be read.
 	Mention model.Mention
+	// StatedAt, unless it is 0, is the event time in the record, which its validation has replaced by an earlier one.
+	StatedAt int64
+}
+
+// StatedTime returns the event time as the record has it. Only that time can show a wrong zone or clock.
+func (d *Decoded) StatedTime() int64 {
+	if d.StatedAt != 0 {
+		return d.StatedAt
+	}
+	return d.Event.OccurredAt
 }
 
 func (d *Decoded) reject(reason model.Reason, detail string) {

@@ -64,6 +64,7 @@ func (m *Fast) Apply(e Entry) Verdict {
 }
 
 func (m *Fast) read(e Entry) Verdict {
+	e = m.Rules.dated(e)
 	if verdict, invalid := m.Rules.implausible(e); invalid {
 		return verdict
 	}

@@ -54,6 +54,7 @@ func (m *Model) Apply(e Entry) Verdict {
 }
 
 func (m *Model) read(e Entry) Verdict {
+	e = m.Rules.dated(e)
 	if verdict, invalid := m.Rules.implausible(e); invalid {
 		return verdict
 	}

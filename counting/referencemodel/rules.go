@@ -165,6 +165,21 @@ type Verdict struct {
 	Reason model.Reason // of a dead letter
 }
 
+// dated returns e with the time at which it counts. A closing that is dated up to an hour beyond MaxFuture counts at its
+// record's timestamp plus MaxFuture. A correction is no such closing.
+func (r *Rules) dated(e Entry) Entry {
+	if e.Event == nil || e.Event.Correction != nil || !r.Lifecycle.Terminal(e.Event.Status) || e.Timestamp == model.None {
+		return e
+	}
+	limit := e.Timestamp + int64(r.MaxFuture)
+	if beyond := time.Duration(e.Event.OccurredAt - limit); beyond > 0 && beyond <= time.Hour {
+		e.Event = new(*e.Event)
+		e.Event.OccurredAt = limit
+		e.Event.Hash = r.Lifecycle.HashEvent(e.Event)
+	}
+	return e
+}
+
 // implausible returns the verdict on a record that is no event, or no plausible one.
 func (r *Rules) implausible(e Entry) (Verdict, bool) {
 	switch {

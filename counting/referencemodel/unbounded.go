@@ -41,6 +41,7 @@ func NewUnbounded(rules Rules) *Unbounded {
 // Add adds a record of a partition, unless it is no plausible event. All events of a delivery ID must
 // be in the same partition.
 func (u *Unbounded) Add(partition int32, e Entry) {
+	e = u.Rules.dated(e)
 	if _, invalid := u.Rules.implausible(e); invalid {
 		return
 	}

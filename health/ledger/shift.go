@@ -41,11 +41,11 @@ func ShiftOfEvent(e Event, at int64) (shift model.Shift, checked bool) {
 	}
 	if e.Times.Commit == 0 { // nearly every event
 		if e.Zoneless {
-			shift = ShiftOf(Millis(e.Event.OccurredAt), at)
+			shift = ShiftOf(Millis(e.StatedTime()), at)
 		}
 		return shift, e.Zoneless
 	}
-	eventTime, commit, row := Millis(e.Event.OccurredAt), Millis(e.Times.Commit), Millis(e.Times.Row)
+	eventTime, commit, row := Millis(e.StatedTime()), Millis(e.Times.Commit), Millis(e.Times.Row)
 	near := func(a, b int64) bool { return max(a-b, b-a) <= shiftAccuracy }
 	ofCommit, ofRow := ShiftOf(commit, at), ShiftOf(row, commit)
 	switch commitDates := near(eventTime, commit); {

@@ -91,7 +91,7 @@ type Semantics struct {
 type Counting struct {
 	RememberEndings time.Duration `help:"How long to remember that a delivery has ended after its row is evicted, in event time. Older events of unknown deliveries are rejected as late. Needs about 150 bytes of disk space for a delivery of 6 events, and 250 for one of 20." default:"720h" group:"Counting"`
 	OrderBy         string        `help:"Order of a delivery's events: event-time or sequence. With sequence, an event without a sequence number is rejected." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
-	MaxFuture       time.Duration `help:"Reject an event whose event time is more than this far ahead of its Kafka record timestamp." default:"10m" group:"Counting"`
+	MaxFuture       time.Duration `help:"Reject an event whose event time is more than this far ahead of its Kafka record timestamp. A closing up to an hour beyond this limit counts at the limit." default:"10m" group:"Counting"`
 	TerminalSkew    time.Duration `help:"Order terminal events as if they had happened this much later. For a producer whose clock is slow." default:"0s" group:"Counting"`
 	Dimensions      []string      `help:"Fields to count by, comma-separated: region, service, store_id." placeholder:"NAME" group:"Counting"`
 }

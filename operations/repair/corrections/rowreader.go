@@ -295,7 +295,7 @@ func decode(d *input.Decoder, r input.Record) (out input.Decoded) {
 // validate reports whether d, the decoded value of a row, is a valid event, and accounts for it otherwise.
 func (f *rowReader) validate(r *samples.Record, value []byte, d *input.Decoded) bool {
 	line := r.Place.Line()
-	verdict := f.settings.ValidateEvent(d, time.Now().UnixNano(), false)
+	verdict := f.settings.ValidateAsStated(d, time.Now().UnixNano(), false)
 	f.noteTimeless(r, value, verdict.Reason)
 	switch {
 	case d.Outcome == input.IsIgnored && r.Fault == samples.NotUTF8:

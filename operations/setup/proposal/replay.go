@@ -83,7 +83,7 @@ func (s *Sample) replayWith(p *input.Profile, settings *counting.Settings, order
 	var summary samples.Summary
 	var previous *samples.Record
 	s.decode(p, func(one *samples.Record, out *input.Decoded) bool {
-		switch e, verdict := &out.Event, settings.ValidateEvent(out, one.AsWritten().Timestamp, false); {
+		switch e, verdict := &out.Event, settings.ValidateAsStated(out, one.AsWritten().Timestamp, false); {
 		case verdict.Reason != "":
 			verdict.Detail = cmp.Or(one.Fault, verdict.Detail)
 			if len(s.origin.topics) > 1 {
