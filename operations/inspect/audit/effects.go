@@ -92,6 +92,8 @@ func (x *effects) lookUp(e *model.Event, at place, home int32, inInput bool) (la
 	defer x.mu.Unlock()
 	switch {
 	case !inInput && x.pending[e.Hash]:
+	case at.reason == model.Future: // a closing that the source has had before the table gained its rule
+		x.spans.add(rejected, at, "")
 	case s.OrderTime(e.OccurredAt, e.Status) > reach:
 		x.spans.add(withoutEffect, at, e.DeliveryID)
 	case revived(s, row, e, now):

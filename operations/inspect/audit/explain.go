@@ -108,6 +108,10 @@ func (x *Explanation) recordDecoded(offset int64, r *input.Record, d *input.Deco
 	default:
 		step.Why = verdict.Detail
 	}
+	if d.StatedAt != 0 && verdict.Reason == "" {
+		step.Usual = false
+		step.Why += "; it is dated " + counting.FormatTime(d.StatedAt) + ", and counts at the record's timestamp plus --max-future"
+	}
 	x.Steps = append(x.Steps, step)
 	if ended && next != row && x.settings.KeepsOutcome(row, next) {
 		x.addRecall(offset, next)

@@ -109,6 +109,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known cou
 	}
 	decoder := cmp.Or(f.decoders[r.Topic], x.decoder.AnyKey())
 	return f.decodeSource(ctx, decoder, r, func(d *input.Decoded, alone func() *input.Record) error {
+		stated := d.Event
 		verdict := cmp.Or(known, x.settings.ValidateEvent(d, recorded, false))
 		if verdict.Reason == "" {
 			return nil
@@ -118,8 +119,10 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known cou
 		}}
 		id := string(r.Key)
 		if d.Outcome == input.IsEvent {
-			id, found.Event = d.Event.DeliveryID, new(d.Event)
-			found.Applied = reflects(x.settings, x.tableRow, x.tableEnding, found.Event)
+			id, found.Event = stated.DeliveryID, &stated
+			// A closing that was rejected as future counts at the limit after reread, and at its own time after a replay.
+			found.Applied = reflects(x.settings, x.tableRow, x.tableEnding, &stated) ||
+				d.StatedAt != 0 && reflects(x.settings, x.tableRow, x.tableEnding, &d.Event)
 		} else if named, ok := decoder.DeliveryIDOf(alone()); ok {
 			id = named
 		}

@@ -126,17 +126,32 @@ func committed(source sourceprogress.Reader, topic kafka.TopicIdentity) ([]int64
 func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) error {
 	x.faults, x.notes = append(x.faults, c.faults...), append(x.notes, c.notes...)
 	x.remedy = c.remedy
-	settings := x.rows.Settings[0]
+	// A source is read with the rules of the processor's release, from an offset that no checkpoint row records.
+	settings, wasStrict := new(*x.rows.Settings[0]), hasLacked(x.rows.tables[0].Checkpoint, counting.FutureClosings)
+	settings.Lacks &^= counting.FutureClosings
 	return s.readSources(ctx, settings, c, func(r *kafka.Record, d *input.Decoded) (err error) {
 		switch verdict := settings.ValidateEvent(d, counting.RecordTime(r.Timestamp), false); {
 		case verdict.Reason == model.Unreadable && s.Schemas == nil && strings.HasPrefix(string(r.Value), "\x00"):
 			x.count(needsRegistry, placeOf(r, ""))
 		case verdict.Reason != "":
 			x.count(rejected, placeOf(r, verdict.Reason))
+		case d.StatedAt != 0 && wasStrict:
+			_, err = x.lookUp(&d.Event, placeOf(r, model.Future), x.home(d.Event.DeliveryID), false)
 		case verdict.Result == counting.Applied:
 			_, err = x.lookUp(&d.Event, placeOf(r, ""), x.home(d.Event.DeliveryID), false)
 		}
 		return err
+	})
+}
+
+// hasLacked reports whether a partition has had settings without an added rule.
+func hasLacked(row *model.CheckpointRow, rule counting.AddedRules) bool {
+	if row == nil {
+		return false
+	}
+	entries, _ := row.NumberedSettings() // reading the rows has checked them
+	return slices.ContainsFunc(append(entries, model.NumberedSettings{Values: row.Settings}), func(e model.NumberedSettings) bool {
+		return counting.LacksRule(e.Values, rule)
 	})
 }
 
