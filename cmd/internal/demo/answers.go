@@ -65,6 +65,9 @@ func (o *Options) describeResult(result string, decoded *input.Decoded) string {
 	if result == "stale" {
 		text += ", because the delivery has a later event"
 	}
+	if decoded.StatedAt != 0 {
+		text += "; it is dated beyond --max-future, and counts at that limit"
+	}
 	if e.Status == model.Unknown && e.RawStatus != "" {
 		text += fmt.Sprintf("; the profile has no status %q", e.RawStatus)
 	}

@@ -80,7 +80,7 @@ const tooLong model.Reason = "too_long"
 
 // sendRecords sends the records of a file, and adds their events to counted.
 func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *market.Producer, counted *trial.Review, answer answerFunc) error {
-	pace := market.NewPace(o.Rate)
+	pace, settings := market.NewPace(o.Rate), o.Semantics.Settings(o.Lifecycle())
 	var read samples.Record
 	var decoded input.Decoded
 	for {
@@ -98,6 +98,7 @@ func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *marke
 		}
 		decoded = feed.Decode(&read)
 		if decoded.Outcome == input.IsEvent {
+			settings.ValidateEvent(&decoded, read.AsWritten().Timestamp, false) // dates a closing as the service does
 			counted.Add(&decoded.Event)
 		}
 		feed.Rekey(&read, &decoded)

@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -63,14 +64,16 @@ func TestTypedEventsAreAnsweredLineByLine(t *testing.T) {
 		})
 	}()
 
+	in := func(d time.Duration) string { return time.Now().Add(d).Format(time.RFC3339) }
 	for i, step := range [][2]string{
 		{"hello", "rejected as unreadable"},
-		{`{"delivery_id":"D-1","status":"PICKED_UP","occurred_at":"2025-06-01T10:20:00Z"}`, "D-1 PICKED_UP: applied"},
+		{`{"delivery_id":"D-1","status":"PICKED_UP","occurred_at":"` + in(-time.Minute) + `"}`, "D-1 PICKED_UP: applied"},
 		{`{"delivery_id":"D-1","status":"DELIVERED"}`, "rejected as missing_field: occurred_at is missing"},
 		{"delivery_id,status,occurred_at", "a header row"},
-		{"D-1,created,2025-06-01T10:00:00Z", "D-1 CREATED: stale"},
+		{"D-1,created," + in(-time.Hour), "D-1 CREATED: stale"},
 		{"D-2,created,soon", "rejected as invalid_time: occurred_at"},
-		{"D-2,flying,2025-06-01T10:00:00Z", `D-2 UNKNOWN: applied; the profile has no status "flying"`},
+		{"D-2,flying," + in(-time.Hour), `D-2 UNKNOWN: applied; the profile has no status "flying"`},
+		{"D-3,delivered," + in(30*time.Minute), "D-3 DELIVERED: applied; it is dated beyond --max-future"},
 	} {
 		_, err := fmt.Fprintln(keyboard, step[0])
 		require.NoError(t, err)

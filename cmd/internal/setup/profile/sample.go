@@ -36,6 +36,8 @@ type sampleCheck struct {
 	order           *trial.LogOrder
 	resting         *trial.IgnoredStatuses
 	events, ignored int
+	closingsAhead   int      // those of the events that count at the limit of --max-future
+	firstAhead      string   // the place of the first of them
 	first           []string // descriptions of the first records
 	notes, warnings []string
 	inTopic         string // names the topic of the current record, if there are several
@@ -62,9 +64,14 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 			c.feed.Reject("too_long", record.Place, fmt.Sprintf("the record exceeds %d bytes", samples.MaxRecord))
 			continue
 		}
+		isRecord := record.Time != 0
 		c.resting.Add(new(record.AsWritten())) // before Decode, which gives a timestamp only to counted records
 		decoded := c.feed.Decode(&record)
-		verdict := c.settings.ValidateEvent(&decoded, record.AsWritten().Timestamp, false)
+		validate := c.settings.ValidateEvent
+		if !isRecord { // like the row of an export, it has no timestamp at which a closing could count
+			validate = c.settings.ValidateAsStated
+		}
+		verdict := validate(&decoded, record.AsWritten().Timestamp, false)
 		if verdict.Reason != "" && record.Why() != "" {
 			verdict.Detail += ": " + record.Why()
 		}
@@ -127,6 +134,10 @@ func (c *sampleCheck) add(decoded *input.Decoded, verdict counting.Verdict, at s
 	default:
 		c.events++
 	}
+	if decoded.StatedAt != 0 {
+		c.closingsAhead++
+		c.firstAhead = cmp.Or(c.firstAhead, fmt.Sprint(c.inTopic, at))
+	}
 	if c.events+c.ignored <= maxShown {
 		c.first = append(c.first, fmt.Sprintf("%s: %s", at, c.inTopic+describeDecoded(decoded, c.settings.Lifecycle)))
 	}
@@ -136,6 +147,10 @@ func (c *sampleCheck) add(decoded *input.Decoded, verdict counting.Verdict, at s
 func (c *sampleCheck) conclude(r *checkReport, readErr error, failOnUnknown bool) error {
 	if c.feed == nil {
 		return readErr
+	}
+	if c.closingsAhead > 0 {
+		c.warnings = append(c.warnings, fmt.Sprintf("closings that are dated beyond --max-future, and count at that limit: %d, the first in %s; "+
+			"if these are local times, set zone in the profile", c.closingsAhead, c.firstAhead))
 	}
 	rejected := c.feed.Rejected()
 	total := c.events + c.ignored + rejected
