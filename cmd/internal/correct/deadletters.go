@@ -19,6 +19,7 @@ import (
 	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
+	"deliverystat/operations/repair/corrections"
 	"deliverystat/operations/repair/deadletters"
 )
 
@@ -175,6 +176,15 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 		}
 		deadLetters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, c.filter.Since)
 	}
+	replay.OpenTable = func(ctx context.Context) (*corrections.Table, error) {
+		return corrections.Open(ctx, corrections.Deployment{
+			Client: cluster.Client, Config: cluster.Config, Topics: names, Profiles: c.KnownProfiles(), Sources: c.Names(),
+			StaleAfter: c.StaleAfter, AnyProfile: true,
+		}, nil)
+	}
+	if err := c.announce(deadLetters, replay); err != nil {
+		return err
+	}
 	printer := deadletters.NewList(p.Out())
 	if !c.DryRun {
 		if err := replay.Connect(ctx, cluster.Config); err != nil {
@@ -195,6 +205,17 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 		printer.Close()
 	}
 	return c.conclude(p, replay)
+}
+
+// announce tells replay of the selected events from the future.
+func (c *replayCommand) announce(deadLetters iter.Seq2[*deadletters.Letter, error], replay *deadletters.Replay) error {
+	if len(c.filter.Reasons) > 0 && !slices.Contains(c.filter.Reasons, model.Future) {
+		return nil
+	}
+	return c.forEach(deadLetters, func(l *deadletters.Letter) (bool, error) {
+		replay.Expect(l)
+		return false, nil // a skipped dead letter does not count toward --limit, so any may be offered
+	})
 }
 
 // readAsTable makes replay decode events like the processors, with the settings stored in the table.
@@ -259,11 +280,12 @@ func (c *replayCommand) conclude(p *command.Process, replay *deadletters.Replay)
 	if left := replay.LeftOut(); left != "" {
 		text += "; skipped: " + left
 	}
-	impossible := replay.Incomplete + replay.Elsewhere + replay.Dated
+	impossible := replay.Incomplete + replay.Elsewhere + replay.Dated + replay.Unread
 	if c.WantsJSON() {
 		p.Out().JSON(map[string]any{"ok": impossible == 0, "dry_run": c.DryRun, "sent": replay.Sent, "skipped": map[string]int{
 			"late": replay.Late, "already_replayed": replay.Settled, "truncated": replay.Incomplete,
 			"other_topic": replay.Elsewhere, "replacement": replay.Replacements, "record_timestamp": replay.Dated,
+			"delivery_closed": replay.Closed, "not_decoded": replay.Unread,
 		}})
 	} else {
 		p.Out().Line("%s", text)

@@ -117,7 +117,7 @@ func Open(ctx context.Context, d Deployment, initial *counting.Settings) (*Table
 	t.input = inputTopic{config: d.Config, topic: t.Topics.Events, partitions: int32(identity.Partitions), lifecycle: t.Settings.Lifecycle}
 	t.input.config.Hasher = cmp.Or(kafka.Hasher(t.Settings.KeyPartitioner), d.Config.Hasher)
 	t.input.plainKeys = t.Settings.PlainKeys
-	decoder, err := t.inputDecoder()
+	decoder, err := t.InputDecoder()
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
@@ -128,8 +128,8 @@ func Open(ctx context.Context, d Deployment, initial *counting.Settings) (*Table
 	return t, err
 }
 
-// inputDecoder returns the decoder with which the processors read the input, or will once they run.
-func (t *Table) inputDecoder() (*input.Decoder, error) {
+// InputDecoder returns the decoder with which the processors read the input, or will once they run.
+func (t *Table) InputDecoder() (*input.Decoder, error) {
 	if d := counting.RecordedDecoder(cmp.Or(t.checkpoints...)); d != nil {
 		return d, nil
 	}

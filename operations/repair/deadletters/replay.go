@@ -16,6 +16,7 @@ import (
 	"deliverystat/kafka"
 	"deliverystat/kafka/syncproducer"
 	"deliverystat/model"
+	"deliverystat/operations/repair/corrections"
 )
 
 // Replay sends dead letters back to their topics in the order in which they are offered. Late
@@ -31,6 +32,8 @@ type Replay struct {
 	// Books are the ledgers of the input's partitions. The events that they have settled are skipped:
 	// by now they may be late, and would be outstanding again.
 	Books []ledger.Book
+	// OpenTable is called only if a live event from the future is offered, whose delivery may have closed since.
+	OpenTable func(context.Context) (*corrections.Table, error)
 
 	// Counts of the offered dead letters, by outcome.
 	Sent         int // acknowledged; in a dry run, selected
@@ -40,6 +43,11 @@ type Replay struct {
 	Elsewhere    int // skipped because the record came from another topic
 	Replacements int // skipped because they may be outdated
 	Dated        int // skipped because the event time is a record timestamp that cannot be kept
+	Closed       int // skipped because they are live events from the future, and a later record has closed the delivery
+	Unread       int // skipped because they are from the future, and cannot be decoded to rule that out
+
+	expected map[string]int64    // the latest timestamp of the rejected records, by delivery ID that is yet to be looked up
+	closings map[string]*closing // by delivery ID; nil for one without a closing
 
 	obstacle string // for the first of Dated
 	policies map[string]*timestampPolicy
@@ -82,10 +90,10 @@ func (s samePartition) Partition(m *sarama.ProducerMessage, n int32) (int32, err
 // Offer reports whether l is replayed, and if so buffers it until a batch is full or Close is called.
 func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	late := l.Reason == model.TooLate
-	topic := cmp.Or(l.Source.Topic, r.Topics[0])
-	ticket, booked := ledger.ParseTicket(l.Rejection)
+	topic := r.topicOf(l)
+	live, readable := r.liveFromFuture(l)
 	switch {
-	case booked && slices.ContainsFunc(r.Books, func(b ledger.Book) bool { return b.Settled(ticket) }):
+	case r.isSettled(l):
 		r.Settled++
 		return false, nil
 	case replacement.Is(l.Value):
@@ -99,6 +107,16 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 		return false, nil
 	case late && !r.AcceptLate:
 		r.Late++
+		return false, nil
+	case !readable:
+		r.Unread++
+		return false, nil
+	}
+	switch closed, err := r.isClosedSince(ctx, l, live); {
+	case err != nil:
+		return false, err
+	case closed:
+		r.Closed++
 		return false, nil
 	}
 	timestamp, possible, err := r.timestamp(l, topic)
@@ -124,10 +142,19 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	return true, r.send(ctx, m)
 }
 
+func (r *Replay) topicOf(l *Letter) string { return cmp.Or(l.Source.Topic, r.Topics[0]) }
+
+func (r *Replay) decoderOf(topic string) *input.Decoder { return cmp.Or(r.Sources[topic], r.Decoder) }
+
+func (r *Replay) isSettled(l *Letter) bool {
+	ticket, booked := ledger.ParseTicket(l.Rejection)
+	return booked && slices.ContainsFunc(r.Books, func(b ledger.Book) bool { return b.Settled(ticket) })
+}
+
 // timestamp returns the record timestamp for the replay of l, zero for the present. It is the original one if the
 // event time comes from it, or may: the processors can have a profile or a schema that the replay lacks.
 func (r *Replay) timestamp(l *Letter, topic string) (at time.Time, possible bool, err error) {
-	decoder := cmp.Or(r.Sources[topic], r.Decoder)
+	decoder := r.decoderOf(topic)
 	if l.Source.Time.UnixMilli() <= 0 || decoder == nil {
 		return at, true, nil
 	}
@@ -201,6 +228,8 @@ func (r *Replay) LeftOut() string {
 	}
 	add(r.Settled, "already replayed")
 	add(r.Late, "late (deliverystat reconcile --repair corrects their deliveries)")
+	add(r.Closed, "from the future whose deliveries have closed since")
+	add(r.Unread, "from the future that cannot be decoded, and might reopen a delivery (pass the profiles of serve; only deliverystat reread reads a schema)")
 	add(r.Replacements, "replacements (deliverystat reread sends those that are still needed)")
 	add(r.Incomplete, "truncated because of their size")
 	add(r.Elsewhere, "from other topics (list them in --sources)")
