@@ -1828,7 +1828,7 @@ components:
     PartialDeliveries:
       type: integer
       minimum: 0
-      description: How many of the deliveries in the period may lack stays, because they have too many events, or came back after release 0.12.0 or an earlier one had evicted them.
+      description: How many of the deliveries in the period may lack stays, because they have too many events, begin with a correction after the start of the period, or came back after release 0.12.0 or an earlier one had evicted them.
     Flow:
       type: object
       required: [from, to, closed_since, statuses, partial_deliveries, as_of]

@@ -16,6 +16,7 @@ type FlowReader struct {
 	history model.History
 	starts  []model.StatusStart
 	stays   []model.FlowStay
+	partial bool
 }
 
 // NewFlowReader returns the reader of a period. The period must begin within the window of closed deliveries, because a row
@@ -29,7 +30,7 @@ func (s *Settings) NewFlowReader(period model.Period) *FlowReader {
 // Example: a delivery is CREATED at 9:50, ASSIGNED at 10:10 and DELIVERED at 11:20. In the period from 10:00 to 11:00,
 // it is in CREATED at the start, and leaves that status after 20 minutes. It enters ASSIGNED, and is there at the end.
 func (r *FlowReader) Stays(row *model.Row, at StreamTime) []model.FlowStay {
-	r.stays = r.stays[:0]
+	r.stays, r.partial = r.stays[:0], row.Partial()
 	state := r.settings.RowState(row, at)
 	switch {
 	case state.Evicted || state.Removed || state.Closed && state.ClosedAt < r.period.From:
@@ -38,6 +39,9 @@ func (r *FlowReader) Stays(row *model.Row, at StreamTime) []model.FlowStay {
 		return append(r.stays, model.FlowStay{Status: state.Status, AtStart: true, AtEnd: true, Seconds: model.NotMeasured})
 	}
 	r.starts = r.settings.stays(r.starts, &r.history, row, state)
+	if len(r.starts) > 0 && r.starts[0].Since >= r.period.From && r.isCorrection(row, r.starts[0]) {
+		r.partial = true
+	}
 	for i, start := range r.starts {
 		end := int64(model.Unbounded)
 		if i+1 < len(r.starts) {
@@ -54,6 +58,11 @@ func (r *FlowReader) Stays(row *model.Row, at StreamTime) []model.FlowStay {
 	return r.stays
 }
 
+// Partial reports whether the row of the last call of [FlowReader.Stays] may lack stays. That includes a delivery whose
+// first stay comes from a correction within the period: an export has only the last status, so nothing shows where the
+// delivery was at the start.
+func (r *FlowReader) Partial() bool { return r.partial }
+
 func (r *FlowReader) stayBetween(start model.StatusStart, end int64) (stay model.FlowStay, touches bool) {
 	p := r.period
 	stay = model.FlowStay{Status: start.Status, Entered: p.Contains(start.Since), Seconds: model.NotMeasured}
@@ -69,19 +78,21 @@ func (r *FlowReader) stayBetween(start model.StatusStart, end int64) (stay model
 // isRealEvent reports whether the user's systems have started a stay. An abandonment or a correction says when deliverystat
 // or a person noticed a change, so a lost parcel would add a stay of a week to the percentiles.
 func (r *FlowReader) isRealEvent(row *model.Row, start model.StatusStart) bool {
+	return start.Status != r.settings.Lifecycle.Abandoned() && !r.isCorrection(row, start)
+}
+
+// isCorrection reports whether a correction has started a stay.
+func (r *FlowReader) isCorrection(row *model.Row, start model.StatusStart) bool {
 	l := r.settings.Lifecycle
-	if start.Status == l.Abandoned() {
-		return false
-	}
 	starts := func(c model.CorrectedEvent) bool {
 		status, _ := l.Parse(c.Status) // it may have been renamed
 		times := []int64{c.OccurredAt, model.OptionalNanos(c.Since), model.OptionalNanos(c.ClosedAt)}
 		return status == start.Status && !c.FromStream() && slices.Contains(times, start.Since)
 	}
 	if row.History != "" && slices.ContainsFunc(r.history.Corrections.All(), starts) {
-		return false
+		return true
 	}
-	return !slices.ContainsFunc(row.Corrections.All(), starts)
+	return slices.ContainsFunc(row.Corrections.All(), starts)
 }
 
 // secondsOfStay measures a stay from the scheduled start of its delivery at the earliest. startsAt is 0 if there is none.

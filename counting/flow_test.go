@@ -145,3 +145,29 @@ func TestPropertyTheFlowIsConserved(t *testing.T) {
 		}
 	})
 }
+
+func TestADeliveryThatBeginsWithACorrectionInThePeriodIsPartial(t *testing.T) {
+	exported := func(c model.Correction) func(*model.Event) {
+		c.Kind = model.CorrectionReconcile
+		return func(e *model.Event) { e.Correction, e.Hash = &c, 1 }
+	}
+	since := func(at float64) func(*model.Event) { return exported(model.Correction{Since: time.Unix(0, sec(at))}) }
+	closedAt := exported(model.Correction{ClosedAt: time.Unix(0, sec(130))})
+	s := defaultSettings()
+	reader := s.NewFlowReader(model.Period{From: sec(100), To: model.Unbounded})
+	for name, c := range map[string]struct {
+		events []*model.Event
+		want   bool
+	}{
+		"only a closing":         {[]*model.Event{event("DELIVERED", 250, closedAt)}, true},
+		"only a live status":     {[]*model.Event{event("PICKED_UP", 250, since(140))}, true},
+		"a real event follows":   {[]*model.Event{event("PICKED_UP", 150, since(140)), event("DELIVERED", 170)}, true},
+		"before the period":      {[]*model.Event{event("PICKED_UP", 95, since(90)), event("DELIVERED", 170)}, false},
+		"live since before it":   {[]*model.Event{event("PICKED_UP", 150, since(90))}, false},
+		"a real event is first":  {[]*model.Event{event("CREATED", 110), event("DELIVERED", 250, closedAt)}, false},
+		"without any correction": {[]*model.Event{event("PICKED_UP", 110)}, false},
+	} {
+		require.NotEmpty(t, reader.Stays(fold(s, c.events...), counting.NewStreamTime()), name)
+		require.Equal(t, c.want, reader.Partial(), name)
+	}
+}

@@ -115,7 +115,8 @@ func (d *Deliveries) scanFlow(ctx context.Context, snapshot partitionSnapshot, a
 		if err != nil {
 			return fmt.Errorf("decoding a row: %w", err)
 		}
-		out.Add(row, reader.Stays(row, at))
+		stays := reader.Stays(row, at)
+		out.Add(row, stays, reader.Partial())
 	}
 	return cmp.Or(ctx.Err(), snapshot.failed())
 }

@@ -44,12 +44,12 @@ func NewScan(partitions, statuses int) *Scan {
 func (s *Scan) Partition(i int) *Partition { return &s.partitions[i] }
 
 // Add adds the stays of a row. It keeps no reference to its arguments.
-func (p *Partition) Add(row *model.Row, stays []model.FlowStay) {
+func (p *Partition) Add(row *model.Row, stays []model.FlowStay, partial bool) {
 	if len(stays) == 0 {
 		return
 	}
 	number := p.combinationOf(row)
-	if row.Partial() {
+	if partial {
 		p.combinations[number].partial++
 	}
 	for _, s := range stays {

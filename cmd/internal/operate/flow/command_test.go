@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"deliverystat/cmd/clitest"
 	"deliverystat/e2e/guide"
+	"deliverystat/internal/testtier"
 )
 
 // shop has two warehouses. In the last hour, North has picked orders in 20 and 24 minutes, and South one in 68.
@@ -109,4 +111,40 @@ func TestFlowSendsTheToken(t *testing.T) {
 	got := clitest.Invoke(t, "flow", "--url=http://"+s.HTTP, "--api-token-file="+tokens)
 	require.Zero(t, got.Code, got.Stderr)
 	require.Contains(t, got.Stdout, "No event has been counted.\n")
+}
+
+// A steady shop takes an order every ten minutes, and delivers it in an hour. Its events begin two hours ago.
+func TestTheFlowShowsNoGrowthAfterTheFirstDaysReconcile(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	export := clitest.ExportHeader
+	var events []clitest.Record
+	for created := 7*time.Hour - 5*time.Minute; created > 0; created -= 10 * time.Minute {
+		id, status, changed := fmt.Sprint("D-", created.Minutes()), "CREATED", created
+		if created < 2*time.Hour {
+			events = append(events, clitest.Event(id, status, created))
+		}
+		if created > time.Hour {
+			if status, changed = "DELIVERED", created-time.Hour; changed < 2*time.Hour {
+				events = append(events, clitest.Event(id, status, changed))
+			}
+		}
+		export += clitest.ExportRow(id, status, changed)
+	}
+	clitest.Send(t, s.Address, events...)
+	s.AwaitCounts(t, map[string]int{"CREATED": 6, "DELIVERED": 12})
+	reconciled := s.Reconcile(t, export, "--as-of=now", "--apply")
+	require.Zero(t, reconciled.Code, reconciled.Stdout+reconciled.Stderr)
+
+	flow := func(since string) string {
+		return clitest.Invoke(t, "flow", "--url=http://"+s.HTTP, "--since="+since).Stdout
+	}
+	clitest.Eventually(t, "the flow has the corrections", func() (string, bool) {
+		got := flow("6h")
+		return got, strings.Contains(clitest.Columns(got), "\nDELIVERED|36")
+	})
+	require.Regexp(t, `^Since .*, the growth is unknown, because earlier stays may be missing\.\n`, flow("6h"))
+	require.Contains(t, flow("6h"), "deliveries whose earlier stays may be missing: 24\n")
+	require.Regexp(t, `^Since .*, no live status has grown\.\n`, flow("1h"))
 }

@@ -100,6 +100,9 @@ func (r *report) headline(out *terminal.Printer) string {
 	if r.To != nil {
 		period = "From " + out.Minute(*r.From) + " to " + out.Minute(*r.To)
 	}
+	if r.Partial > 0 { // the figures at the start may be too low
+		return period + ", the growth is unknown, because earlier stays may be missing."
+	}
 	most := slices.MaxFunc(r.Statuses, func(a, b step) int { return cmp.Compare(a.growth(), b.growth()) })
 	if most.growth() <= 0 {
 		return period + ", no live status has grown."
