@@ -12,7 +12,7 @@ const (
 	// CopiesKeepKeys is the rule that a forwarded copy has the key of its original, and not the delivery ID.
 	CopiesKeepKeys AddedRules = 1 << iota
 
-	// ContinuedAttempts is the rule that an unlisted status does not split a second attempt.
+	// ContinuedAttempts is the rule that an unlisted status does not split a second attempt. OverruledEvents includes it.
 	ContinuedAttempts
 
 	// DatedDeletes is the rule that a delete without a profile has its commit time.
@@ -37,6 +37,12 @@ const (
 
 	// FutureClosings is the rule that a closing which is dated up to [ClosingTolerance] beyond MaxFuture counts at that limit.
 	FutureClosings
+
+	// OverruledEvents is the rule that an unlisted status after an outcome is overruled, and so is an event after a final status.
+	OverruledEvents
+
+	// InheritingReturns is the rule that a return which starts a new delivery has the values of the previous one.
+	InheritingReturns
 
 	// AllAddedRules is the set of all rules above. A table of release 0.11.0 lacks them all, and one of release 0.12.0
 	// lacks those after AttemptValues. Append a new rule here and in [addedRules], whose order is part of the stored hash.
@@ -95,6 +101,16 @@ var addedRules = []struct {
 		FutureClosings,
 		model.Setting{Name: "future-closings", Value: "at-limit"},
 		"from now on, a closing that is dated up to an hour beyond max-future counts at that limit",
+	},
+	{
+		OverruledEvents,
+		model.Setting{Name: "overruled-after-outcome", Value: "unlisted"},
+		"from now on, an unlisted status alone reopens no delivery, and an event after a final status replaces no value",
+	},
+	{
+		InheritingReturns,
+		model.Setting{Name: "values-of-returns", Value: "inherited"},
+		"from now on, a return that starts a new delivery inherits the dimensions and the order ID",
 	},
 }
 

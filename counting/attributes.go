@@ -19,7 +19,12 @@ func (s *Settings) WithAttributesOf(e *model.Event, row, next *model.Row) *model
 		values, replaced = row.Attributes, row.ReplacedAttributes
 	}
 	switch {
-	case e.Attributes == "" || s.isForgotten(row, e):
+	case s.isForgotten(row, e):
+	case replaced != "" && next != row && replaced.Since(next.OpenedAt()) != "": // e may have ended the overruling of one of them
+		order := s.attributeOrderOf(next)
+		latest := order.withEvent(order.merge(values, s.withKnownEvents(next, replaced)), e)
+		values, replaced = latest, s.replacedAttributes(next, order, latest, values, replaced, stampedAttributes(e))
+	case e.Attributes == "":
 	case next.History == "": // the usual case
 		values, replaced = values.With(e.Attributes, StampOf(e)), ""
 	case s.replacesOnlyLiveValues(e, values, next):
@@ -62,7 +67,7 @@ func (s *Settings) AttributesOf(row *model.Row, events []model.Event) (values at
 type attributeOrder []overruledEvent
 
 func (s *Settings) attributeOrderOf(row *model.Row) attributeOrder {
-	if !s.ProtectsValues() || row == nil || row.History == "" { // a simple row has no overruled event
+	if row == nil || row.History == "" { // a simple row has no overruled event
 		return nil
 	}
 	h := &history{settings: s}

@@ -17,7 +17,8 @@
 //	deletes.go        which deletes concern a row, and which events undo them
 //	yielding.go       when a delete, an estimated closing or a repeated status has no effect
 //	reuse.go          when an event starts a new delivery under the same ID
-//	protection.go     when a live event after an outcome is overruled
+//	inheritance.go    which values a return takes from the previous delivery
+//	overruled.go      when an event after an outcome has no effect, with protection.go
 //	arrival.go        when a delivery has arrived, which decides whether it is on time
 //	replace.go        how reread replaces the events that an earlier profile has read
 //	expiry.go         stream time, and when a delivery is closed, abandoned and evicted

@@ -117,10 +117,11 @@ func (h *EndingCodec) ForgetExpired(reach int64) (forgot bool) {
 		return false
 	}
 	events, _ := h.counted()
-	for _, start := range h.laterStarts(events) {
+	starts := h.laterStarts(events)
+	for n, start := range starts {
 		isRemembered := func(e model.OrderKey) bool { return reach < h.orderTime(&e) && h.orderTime(&e) < start }
 		if !slices.ContainsFunc(events, isRemembered) {
-			h.forgetBefore(start)
+			h.forgetBefore(events, starts, n)
 			return true
 		}
 	}

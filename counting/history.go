@@ -225,7 +225,8 @@ func (h *history) starts(events []model.OrderKey) (all []int) {
 	l, start, known := h.settings.Lifecycle, 0, 0
 	for i := range events {
 		e := &events[i]
-		if closing != nil && h.settings.startsDelivery(closing, events[i:]) {
+		starts, waits := h.effectOn(closing, events[i:])
+		if starts {
 			start, known, closing, protected = i, i, nil, protections{protected.closings[:0], nil}
 			if first := h.firstOfTie(events, i); first > 0 && !slices.Contains(all, first) {
 				all = append(all, first)
@@ -235,7 +236,7 @@ func (h *history) starts(events []model.OrderKey) (all []int) {
 			known = h.endOfTie(events, i)
 			protected.add(h, events[i:known])
 		}
-		if protected.overrule(h, e) {
+		if waits || protected.overrule(h, e) {
 			continue
 		}
 		if !h.settings.cannotReopen(e, closing, events[start:i]) {
@@ -318,10 +319,13 @@ func keepsClosing(l *model.Lifecycle, outcome, status model.Status) bool {
 func (h *history) row() *model.Row {
 	all, shown := h.counted()
 	starts := h.laterStarts(all)
-	start, events := int64(math.MinInt64), all // an event that yields still has its dimensions, and may be the first
+	if len(h.events) > maxHistory && len(starts) > 0 { // the oldest delivery goes before any event of the current one
+		h.forgetBefore(all, starts, len(starts)-1)
+		return h.row()
+	}
+	events := all
 	if len(starts) > 0 {
-		start = starts[0]
-		events = all[slices.IndexFunc(all, func(e model.OrderKey) bool { return h.orderTime(&e) == start }):]
+		events = all[slices.IndexFunc(all, func(e model.OrderKey) bool { return h.orderTime(&e) == starts[0] }):]
 	}
 	row := &model.Row{Latest: h.latest(events)}
 	for _, raw := range h.rawStatuses {
@@ -343,20 +347,16 @@ func (h *history) row() *model.Row {
 	row.Corrections = h.shownIn(row, shown)
 
 	h.keepCandidates(all, starts)
-	others := h.dimensions[:0] // they stay in the history, in case a late event moves the start of the delivery
-	for _, a := range h.dimensions {
-		shown := &row.Dimensions[a.dimension]
-		if shown.Value != "" || h.orderTime(&a.by) < start {
-			others = append(others, a)
-			continue
-		}
-		shown.Value = a.value
-		if a.by != row.Latest {
-			shown.Key = &a.by
+	values := h.valuesUntil(math.MaxInt64, all, starts)
+	for d, a := range values {
+		if row.Dimensions[d].Value = a.value; a.value != "" && a.by != row.Latest {
+			row.Dimensions[d].Key = &a.by
 		}
 	}
-	h.dimensions, row.Schedule = others, h.splitSchedule(starts)
-	h.limit(row, starts, events)
+	// The other values stay in the history, in case a late event moves the start of the delivery.
+	h.dimensions = slices.DeleteFunc(h.dimensions, func(a carried) bool { return a == values[a.dimension] })
+	row.Schedule = h.splitSchedule(starts)
+	h.limit(row, events)
 	row.ThinnedUntil, row.PartialUntil, row.ForgottenUntil = h.thinned, h.partial, h.forgotten
 	kept := h.kept(row.Corrections)
 	if kept == row.Corrections {
@@ -397,27 +397,18 @@ func (h *history) since(events []model.OrderKey, latest *model.OrderKey, correct
 	return since
 }
 
-// limit drops events until at most maxHistory are left. starts are the result of [history.laterStarts], and
-// counted are the events of row's delivery that do not yield. The events are dropped in this order:
-//
-//  1. The earlier deliveries of the ID, the oldest first.
-//  2. The oldest repeats within a stay.
-//  3. The oldest other events on which neither the state of row nor its arrival depends.
+// limit drops events of the only delivery until at most maxHistory are left. counted are its events that do not yield. The
+// oldest repeats within a stay go first, and then the oldest other events on which neither the state of row nor its arrival depends.
 //
 // Example: a delivery is CANCELLED at 09:58, and then has PICKED_UP each minute from 10:00 to 11:09. Of those 71
 // events, the history drops the seven from 10:01 to 10:07.
-func (h *history) limit(row *model.Row, starts []int64, counted []model.OrderKey) {
+func (h *history) limit(row *model.Row, counted []model.OrderKey) {
 	if len(h.events) <= maxHistory {
 		return
 	}
 	var arrival derivedArrival
 	if h.settings.Has(Arrivals) && h.settings.arrivalNeedsEvents(row, false) {
 		arrival = h.arrivalOf(counted, row)
-	}
-	for _, start := range slices.Backward(starts) {
-		if len(h.events) > maxHistory {
-			h.forgetBefore(start)
-		}
 	}
 	l := h.settings.Lifecycle
 	for len(h.events) > maxHistory {
@@ -440,9 +431,11 @@ func (h *history) limit(row *model.Row, starts []int64, counted []model.OrderKey
 	}
 }
 
-// forgetBefore drops the deliveries before the one that starts at an order time.
-func (h *history) forgetBefore(start int64) {
-	isEarlier := func(e model.OrderKey) bool { return h.orderTime(&e) < start }
+// forgetBefore drops the deliveries before the one at starts[n]. events are the result of [history.counted], and starts that
+// of [history.laterStarts].
+func (h *history) forgetBefore(events []model.OrderKey, starts []int64, n int) {
+	h.handDown(events, starts, n)
+	isEarlier := func(e model.OrderKey) bool { return h.orderTime(&e) < starts[n] }
 	for _, e := range h.events {
 		if isEarlier(e) {
 			h.forgotten = max(h.forgotten, h.orderTime(&e))

@@ -7,9 +7,7 @@ import (
 )
 
 // In a feed of scans, a depot may scan a parcel that is already delivered. A profile can protect such an outcome for a
-// period from its report. A live event in that period is overruled: it stays in the timeline, but neither sets the
-// status nor ends the closing, and replaces no value. The order times do not change, so the window of closed deliveries and the dates of
-// corrections are the same as without a protection.
+// period from its report. A live event in that period is overruled; see overruled.go.
 //
 // Example: DELIVERED is protected for six hours, and is reported at 10:00. DELIVERING at 11:00 is overruled.
 // DELIVERING at 17:00 reopens the delivery. RETURNED at 11:00 changes the outcome, as it does without a protection.
@@ -58,42 +56,6 @@ func (p *protections) overrule(h *history, e *model.OrderKey) bool {
 	return false
 }
 
-// withoutOverruled returns the events of one delivery that can set its status.
-func (h *history) withoutOverruled(events []model.OrderKey) []model.OrderKey {
-	p := h.protectionsOf(events)
-	if len(p.closings) == 0 {
-		return events
-	}
-	return slices.DeleteFunc(slices.Clone(events), func(e model.OrderKey) bool { return p.overrule(h, &e) })
-}
-
-// overruledEvent is an overruled event, with the time at which its delivery has opened.
-type overruledEvent struct {
-	model.OrderKey
-	openedAt int64
-}
-
-// ProtectsValues reports whether there can be overruled events, and they replace no value.
-func (s *Settings) ProtectsValues() bool {
-	return s.Lifecycle.LongestProtection() > 0 && s.Has(ProtectedValues)
-}
-
-// overruledEvents returns those of the sorted events of all deliveries that must not replace a value.
-func (h *history) overruledEvents(events []model.OrderKey) (all []overruledEvent) {
-	if !h.settings.ProtectsValues() {
-		return nil
-	}
-	for delivery := range h.deliveries(events) {
-		p, openedAt := h.protectionsOf(delivery), slices.MinFunc(delivery, compareEventTimes).OccurredAt
-		for i := range delivery {
-			if p.overrule(h, &delivery[i]) {
-				all = append(all, overruledEvent{delivery[i], openedAt})
-			}
-		}
-	}
-	return all
-}
-
 // protectedUntil returns the end of the protection that an event gives, or model.None. A removal and a delete
 // only borrow a status, so they give none.
 func (h *history) protectedUntil(closing *model.OrderKey) int64 {
@@ -124,16 +86,4 @@ func (h *history) precedes(a, b *model.OrderKey) bool {
 		return first < second
 	}
 	return h.comparePlaced(h.settings, *a, *b) < 0
-}
-
-// Overrules reports whether a protection of row's delivery would overrule a real event with this live status and time.
-func (s *Settings) Overrules(row *model.Row, status model.Status, occurredAt int64) bool {
-	if s.Lifecycle.LongestProtection() == 0 {
-		return false
-	}
-	h := &history{settings: s}
-	h.addRow(row)
-	events, _ := h.counted()
-	p := h.protectionsOf(events[h.current(events):])
-	return p.overrule(h, &model.OrderKey{Status: status, OccurredAt: occurredAt})
 }

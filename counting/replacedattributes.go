@@ -9,14 +9,15 @@ import (
 )
 
 // A row shows one value of each attribute. It also keeps the last value before each possible end of a delivery, because
-// the summary of that delivery may have to be written again. candidates.go does the same for the dimensions.
+// the summary of that delivery may have to be written again. It keeps the value of an overruled event too, which counts once
+// that event is no longer overruled. candidates.go does the same for the dimensions.
 //
 // Example, with an allowed lateness of one hour: FAILED at 10:00 has the courier Kim, and ASSIGNED at 13:00 has Lee. The
 // row shows Lee. After a late CREATED at 12:00, the failed delivery is one of its own, and its summary has Kim.
 
 // replacedAttributes returns those of the candidates that row must keep beside its latest values. order is that of row.
 func (s *Settings) replacedAttributes(row *model.Row, order attributeOrder, latest attr.Values, candidates ...attr.Values) attr.Values {
-	if row.History == "" || !s.mayEndAmong(row, candidates) {
+	if row.History == "" || len(order) == 0 && !s.mayEndAmong(row, candidates) {
 		return ""
 	}
 	h := &history{settings: s}
@@ -30,18 +31,25 @@ func (s *Settings) replacedAttributes(row *model.Row, order attributeOrder, late
 		replaces := func(later attr.Value) bool {
 			return later.Name == v.Name && !ends.lieBetween(v.At, later.At) && !order.yields(&later, &v)
 		}
-		yieldsTo := func(earlier attr.Value) bool {
-			return earlier.Name == v.Name && !ends.lieBetween(earlier.At, v.At) && order.yields(&v, &earlier)
-		}
-		if slices.ContainsFunc(all[i+1:], replaces) || order.eventOf(&v) != nil && slices.ContainsFunc(all[:i], yieldsTo) {
+		shown, found := attr.Find(latest, v.Name)
+		if slices.ContainsFunc(all[i+1:], replaces) || v.Compare(shown.Stamp) > 0 && order.eventOf(&v) == nil {
 			continue
 		}
 		// A name that the row has dropped is not kept either, so that the row stays bounded.
-		if shown, found := attr.Find(latest, v.Name); found && shown != v && v.At >= oldest {
+		if found && shown != v && v.At >= oldest {
 			kept = append(kept, v)
 		}
 	}
 	return attr.Of(kept...)
+}
+
+// withKnownEvents returns those of the values whose events row still has. A dropped event may have been overruled.
+func (s *Settings) withKnownEvents(row *model.Row, values attr.Values) attr.Values {
+	h := &history{settings: s}
+	h.addRow(row)
+	return attr.Of(slices.DeleteFunc(slices.Collect(attr.Stored(values)), func(v attr.Value) bool {
+		return !slices.ContainsFunc(h.events, func(e model.OrderKey) bool { return e.OccurredAt == v.At && uint8(e.Status) == v.Rank })
+	})...)
 }
 
 // replacesOnlyLiveValues saves the decoding of the history for most events of a reused ID. It reports whether e and the

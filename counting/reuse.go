@@ -24,8 +24,7 @@ func (r ReuseRule) ReusableAfter(closedAt int64) int64 { return AddDuration(clos
 //   - After a terminal status that the profile declares final, an event with any status but the first, such as a scan.
 //   - After a failed attempt or a protected outcome, an event with a known status other than the first.
 //
-// An unknown status after a failed attempt starts a delivery only until later events say otherwise; see
-// [Settings.startsDelivery].
+// For an unknown status, the next listed one decides; see [history.effectOn].
 //
 // Example, with an allowed lateness of one hour: after DELIVERED at 10:00, ASSIGNED at 10:30 reopens the same delivery,
 // and ASSIGNED at 11:30 starts a new one. DELIVERED at 11:30 starts none. If DELIVERED is final, only CREATED starts
@@ -44,20 +43,37 @@ func (r ReuseRule) StartsDelivery(outcome model.Status, closedAt int64, status m
 	}
 }
 
-// startsDelivery reports whether the first of some sorted events starts a new delivery after a closing. After a failed
-// attempt, an unknown status may announce the next attempt, or may be a refund or the payment of a new order. So the
-// next known status decides.
+// effectOn reports whether the first of some sorted events starts a new delivery after a closing, which may be nil. waits
+// means that it is an unlisted status which leaves the closing in place. Such a status may be a rating, may announce the next
+// attempt, or may be the payment of a new order. So it acts as the next listed status would at its time.
 //
-// Example, with an allowed lateness of one hour: after FAILED at 10:00, RESCHEDULED at 11:30 starts a new delivery. It
-// continues the failed one once DELIVERING at 12:00 follows. After CREATED at 12:00, it stays a part of the new one.
-func (s *Settings) startsDelivery(closing *model.OrderKey, events []model.OrderKey) bool {
-	l, e := s.Lifecycle, &events[0]
-	if !(ReuseRule{l, s.Lateness}).StartsDelivery(closing.Status, closing.OccurredAt, e.Status, e.OccurredAt) {
-		return false
+// Example, with an allowed lateness of one hour: after FAILED at 10:00, RESCHEDULED at 11:30 changes nothing. It reopens the
+// delivery once DELIVERING at 12:00 follows. After CREATED at 12:00, it is the opening of a new delivery. RESCHEDULED at
+// 10:30 would not keep CREATED from starting one.
+func (h *history) effectOn(closing *model.OrderKey, events []model.OrderKey) (starts, waits bool) {
+	if closing == nil {
+		return false, false
 	}
-	if !l.FailedAttempt(closing.Status) || !s.Has(ContinuedAttempts) {
-		return true
+	s, e := h.settings, &events[0]
+	startsAs := func(status model.Status, at int64) bool {
+		return ReuseRule{s.Lifecycle, s.Lateness}.StartsDelivery(closing.Status, closing.OccurredAt, status, at)
 	}
-	known := slices.IndexFunc(events, func(next model.OrderKey) bool { return next.Status != model.Unknown })
-	return known < 0 || events[known].Status == l.First()
+	starts = startsAs(e.Status, e.OccurredAt)
+	if !h.isUnlisted(*e) {
+		return starts, false
+	}
+	var next *model.OrderKey
+	if i := slices.IndexFunc(events, func(e model.OrderKey) bool { return !h.isUnlisted(e) }); i >= 0 {
+		next = &events[i]
+	}
+	switch {
+	case !s.Has(OverruledEvents) || !h.isOutcome(*closing):
+		continues := s.Lifecycle.FailedAttempt(closing.Status) && s.Has(ContinuedAttempts) && next != nil && next.Status != s.Lifecycle.First()
+		return starts && !continues, false
+	case next == nil || next.Status == closing.Status || s.Lifecycle.Final(closing.Status):
+		return false, true
+	case startsAs(next.Status, e.OccurredAt):
+		return true, false
+	}
+	return false, next.Status == s.Lifecycle.First() && startsAs(next.Status, next.OccurredAt)
 }

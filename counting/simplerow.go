@@ -41,8 +41,9 @@ func (s *Settings) needsHistory(row *model.Row, e *model.Event) bool {
 		}
 	}
 	// A live status can win a tie by its rank or its sequence, and is then overruled.
-	tiesWithProtected := lastLive == closedAt && s.Lifecycle.Protection(closing) > 0
-	return closing != model.Unknown && (lastLive > closedAt || tiesWithProtected)
+	hasUnlisted := e.Status == model.Unknown || row.Timeline[0].Status == model.Unknown
+	mayOverrule := s.Lifecycle.Protection(closing) > 0 || s.Has(OverruledEvents) && (hasUnlisted || s.Lifecycle.Final(closing))
+	return closing != model.Unknown && (lastLive > closedAt || lastLive == closedAt && mayOverrule)
 }
 
 // sequenceContradictsRank reports whether two events have the same time, and their sequences order them against

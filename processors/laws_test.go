@@ -269,11 +269,11 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 	})
 }
 
-// isStrayScan reports whether e is a live event within the protection of an outcome of row.
+// isStrayScan reports whether e is a live event within the protection of an outcome of row, or an unlisted one after its outcome.
 func isStrayScan(l *model.Lifecycle, row *model.Row, e *model.OrderKey) bool {
 	return !l.Terminal(e.Status) && slices.ContainsFunc(row.Timeline, func(outcome model.StatusTimes) bool {
 		period := l.Protection(outcome.Status)
-		return period > 0 && outcome.First <= e.OccurredAt && e.OccurredAt <= outcome.Last+int64(period)
+		return e.Status == model.Unknown && l.Terminal(outcome.Status) || period > 0 && outcome.First <= e.OccurredAt && e.OccurredAt <= outcome.Last+int64(period)
 	})
 }
 

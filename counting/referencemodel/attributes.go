@@ -39,7 +39,7 @@ func (r *Rules) attributes(counted, all []model.Event) model.Attributes {
 		switch last := len(result) - 1; {
 		case last < 0 || result[last].Name != v.Name:
 			result = append(result, v.Value)
-		case !r.overruled(keys, new(keyOf(v.by))):
+		case !r.onlySupplies(keys, new(keyOf(v.by))):
 			result[last] = v.Value
 		}
 	}

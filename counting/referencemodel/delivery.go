@@ -30,10 +30,10 @@ func (r *Rules) startsAmong(keys []key) (starts []int) {
 	first := 0
 	for i := range keys {
 		e := &keys[i]
-		if closing != nil && r.startsDelivery(closing.status, closing.at, e.status, e.at) && !r.isNextAttempt(closing, keys[i:]) {
+		if r.startsAfter(closing, keys[i:]) {
 			starts, first, closing = append(starts, i), i, nil
 		}
-		if r.overruled(keys[first:], e) {
+		if r.keepsClosing(closing, keys[i:]) || r.protected(keys[first:], e) {
 			continue
 		}
 		if !r.precedesClosing(e, closing, keys[first:i]) {
@@ -74,15 +74,36 @@ func (r *Rules) startsDelivery(outcome model.Status, closedAt int64, status mode
 	return status != outcome && at > closedAt+int64(r.Lateness) && (!onlyTheFirst || status == firstStatus)
 }
 
-// isNextAttempt reports whether the events after a closing continue a failed attempt: the first of them with a listed
-// status does not have the first status.
-func (r *Rules) isNextAttempt(closing *key, following []key) bool {
-	for _, e := range following {
-		if e.status != model.Unknown {
-			return r.Lifecycle.FailedAttempt(closing.status) && e.status != firstStatus
-		}
+// nextListed returns the first of some events that is not unlisted, or nil.
+func nextListed(events []key) *key {
+	if i := slices.IndexFunc(events, func(e key) bool { return !e.isUnlisted() }); i >= 0 {
+		return &events[i]
 	}
-	return false
+	return nil
+}
+
+// startsAfter reports whether the first of the events after a closing, which may be nil, starts a new delivery. After an outcome
+// that is not final, the new delivery of the next listed status dates from an unlisted one that is late enough itself.
+func (r *Rules) startsAfter(closing *key, following []key) bool {
+	if closing == nil {
+		return false
+	}
+	e, next := &following[0], nextListed(following)
+	if e.isUnlisted() && r.isOutcome(closing) {
+		return next != nil && !r.final(closing.status) && r.startsDelivery(closing.status, closing.at, next.status, e.at)
+	}
+	isNextAttempt := r.Lifecycle.FailedAttempt(closing.status) && next != nil && next.status != firstStatus
+	return r.startsDelivery(closing.status, closing.at, e.status, e.at) && !(e.isUnlisted() && isNextAttempt)
+}
+
+// keepsClosing reports whether the first of the events after a closing, which may be nil, is an unlisted status that does not
+// reopen the delivery. It never keeps the first status from starting a new one.
+func (r *Rules) keepsClosing(closing *key, following []key) bool {
+	if closing == nil || !r.isOutcome(closing) || !following[0].isUnlisted() {
+		return false
+	}
+	next := nextListed(following)
+	return next == nil || next.status == closing.status || next.status == firstStatus && next.at > closing.at+int64(r.Lateness)
 }
 
 func (r *Rules) final(s model.Status) bool { return r.Lifecycle.Final(s) }
@@ -117,7 +138,7 @@ func (r *Rules) latest(events []model.Event) *model.Event {
 // that is not overruled, or else the first overruled one.
 func (r *Rules) carrier(events []model.Event, a model.Dimension) *model.Event {
 	keys := keysOf(events)
-	if e := r.newest(events, func(e *model.Event) bool { return e.Dimensions[a] != "" && !r.overruled(keys, new(keyOf(e))) }); e != nil {
+	if e := r.newest(events, func(e *model.Event) bool { return e.Dimensions[a] != "" && !r.onlySupplies(keys, new(keyOf(e))) }); e != nil {
 		return e
 	}
 	var first *model.Event
@@ -127,6 +148,27 @@ func (r *Rules) carrier(events []model.Event, a model.Dimension) *model.Event {
 		}
 	}
 	return first
+}
+
+// values returns the dimensions and the order ID of the current delivery. A return without the first status takes those that
+// it lacks from the previous delivery.
+func (r *Rules) values(events []model.Event) (values dimensionValues) {
+	start := r.start(events)
+	own := r.from(start, events)
+	if start != model.None && r.inherits(keysOf(own)) {
+		values = r.values(slices.DeleteFunc(slices.Clone(events), func(e model.Event) bool { return r.orderTime(&e) >= start }))
+	}
+	for a := range model.NumDimensions {
+		if e := r.carrier(own, a); e != nil {
+			values[a] = e.Dimensions[a]
+		}
+	}
+	return values
+}
+
+func (r *Rules) inherits(delivery []key) bool {
+	return slices.ContainsFunc(delivery, func(e key) bool { return r.Lifecycle.Return(e.status) }) &&
+		!slices.ContainsFunc(delivery, func(e key) bool { return e.status == firstStatus })
 }
 
 // newest returns the greatest event that satisfies ok, or nil.
@@ -148,18 +190,14 @@ func (r *Rules) delivery(events []model.Event, streamTime int64) model.Delivery 
 
 // deliveryAmong is delivery for those of all events that do not yield. The others still have their promises and starts.
 func (r *Rules) deliveryAmong(events, all []model.Event, streamTime int64) model.Delivery {
-	start := r.start(events)
+	start, values := r.start(events), r.values(events)
 	events, all = r.from(start, events), r.from(start, all)
 	newest := r.latest(events)
 	d := model.Delivery{
 		ID: newest.DeliveryID, Status: newest.Status, RawStatus: newest.RawStatus, OccurredAt: newest.OccurredAt,
 		Since: r.since(newest, events), ClosedAt: model.None, Timeline: timeline(events), ScheduleTimes: r.schedule(all),
 	}
-	for a := range model.NumDimensions {
-		if e := r.carrier(events, a); e != nil {
-			d.Dimensions[a] = e.Dimensions[a]
-		}
-	}
+	d.Dimensions = values
 	switch end := max(lastEventTime(events), d.StartsAt) + int64(r.AbandonAfter); {
 	case r.Lifecycle.Terminal(newest.Status):
 		d.Since = r.statedClosing(events, newest.Status, d.Since)

@@ -111,7 +111,16 @@ func (m *Fast) merge(e *model.Event, acceptLate bool) Verdict {
 func (m *Fast) recall(ending *fastRow) *fastRow {
 	n, until := m.Rules.forget(keysOfFast(ending.events), m.Reach)
 	r := &fastRow{wakes: model.None, forgotten: max(until, ending.forgotten), accepted: ending.accepted}
-	for _, e := range ending.events[n:] {
+	for i, e := range ending.events[n:] {
+		if i == 0 && n > 0 && e.values != nil { // what a return has inherited outlasts the previous delivery
+			values, delivery := *e.values, sortedOf(&m.Rules, ending.events[:m.Rules.endOfDelivery(keysOfFast(ending.events), n)])
+			for _, d := range m.Rules.Dimensions {
+				if delivery.carried[d] == noEvent {
+					values[d] = delivery.value(&m.Rules, d)
+				}
+			}
+			e.values = &values
+		}
 		r.add(&m.Rules, e)
 	}
 	return r
@@ -207,9 +216,7 @@ func (m *Fast) expire() {
 func (m *Fast) count(r *fastRow, status model.Status, closedAt int64) {
 	var dimensions dimensionValues
 	for _, d := range m.Rules.Dimensions {
-		if i := r.carried[d]; i != noEvent {
-			dimensions[d] = r.events[i].values[d]
-		}
+		dimensions[d] = r.value(&m.Rules, d)
 	}
 	if r.scopes != nil && r.counted == status && r.closedAt == closedAt && m.sameScopes(r, dimensions) {
 		return

@@ -1,6 +1,10 @@
 package referencemodel
 
-import "deliverystat/model"
+import (
+	"slices"
+
+	"deliverystat/model"
+)
 
 // forget returns how many of the sorted events of an evicted ID are forgotten at a reach, and the order time up to which
 // further events have no effect. An earlier delivery expires like an ending of its own.
@@ -16,6 +20,31 @@ func (r *Rules) forget(events []key, reach int64) (forgotten int, until int64) {
 		}
 	}
 	return forgotten, max(until, min(reach, at(forgotten)-int64(r.RememberEndings)))
+}
+
+// endOfDelivery returns the index after the last of some sorted events that belongs to the delivery of the event first.
+func (r *Rules) endOfDelivery(events []key, first int) int {
+	at := func(i int) int64 { return r.skewed(events[i].at, events[i].status) }
+	for _, start := range r.startsAmong(events) {
+		if at(start) > at(first) {
+			return slices.IndexFunc(events, func(e key) bool { return r.skewed(e.at, e.status) == at(start) })
+		}
+	}
+	return len(events)
+}
+
+// keepInherited gives the event first, which opens a delivery, the values that the delivery has inherited. They outlast the
+// earlier deliveries.
+func (r *Rules) keepInherited(sorted []model.Event, first int) {
+	if first == 0 {
+		return
+	}
+	until := sorted[:r.endOfDelivery(keysOf(sorted), first)]
+	for a, value := range r.values(until) {
+		if r.carrier(until[first:], model.Dimension(a)) == nil {
+			sorted[first].Dimensions[a] = value
+		}
+	}
 }
 
 // acceptedFrom returns the order time from which an ending lasts after an event that is marked to be applied, given the

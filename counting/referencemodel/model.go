@@ -89,6 +89,7 @@ func (m *Model) merge(e *model.Event, acceptLate bool) Result {
 		*l = *ending
 		sorted := m.Rules.byOrderTime(ending.events)
 		n, until := m.Rules.forget(keysOf(sorted), m.Reach)
+		m.Rules.keepInherited(sorted, n)
 		l.events, l.forgotten = sorted[n:], max(until, ending.forgotten)
 	}
 	if m.Rules.orderTime(e) <= l.forgotten {

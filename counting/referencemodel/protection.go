@@ -26,8 +26,47 @@ func authorOf(e *model.Event) author {
 	return byProducer
 }
 
-// overruled reports whether e is a live event within the protection of an outcome among the events of its delivery.
+// overruled reports whether e sets no status, given the events of its delivery.
 func (r *Rules) overruled(events []key, e *key) bool {
+	return r.protected(events, e) || r.onlyFollowsOutcome(events, e)
+}
+
+// onlySupplies reports whether e replaces no value of its delivery.
+func (r *Rules) onlySupplies(events []key, e *key) bool {
+	isEarlierFinal := func(other key) bool {
+		return r.final(other.status) && r.isOutcome(&other) && r.compareOccurrence(&other, e) < 0
+	}
+	return r.overruled(events, e) || e.author == byProducer && !r.final(e.status) && slices.ContainsFunc(events, isEarlierFinal)
+}
+
+func (k *key) isUnlisted() bool { return k.status == model.Unknown && k.author == byProducer }
+
+func (r *Rules) isOutcome(e *key) bool {
+	return r.Lifecycle.Terminal(e.status) && e.author != byRemoval
+}
+
+// onlyFollowsOutcome reports whether e is unlisted, the last listed status before it is an outcome, and the next one is no other.
+func (r *Rules) onlyFollowsOutcome(events []key, e *key) bool {
+	if !e.isUnlisted() {
+		return false
+	}
+	var last, next *key
+	for i := range events {
+		switch other := &events[i]; {
+		case other.isUnlisted() || r.protected(events, other):
+		case r.compareOccurrence(other, e) < 0:
+			if last == nil || r.compareOccurrence(other, last) > 0 {
+				last = other
+			}
+		case next == nil || r.compareOccurrence(other, next) < 0:
+			next = other
+		}
+	}
+	return last != nil && r.isOutcome(last) && (next == nil || next.status == last.status)
+}
+
+// protected reports whether e is a live event within the protection of an outcome among the events of its delivery.
+func (r *Rules) protected(events []key, e *key) bool {
 	if r.Lifecycle.LongestProtection() == 0 || r.Lifecycle.Terminal(e.status) || e.author != byProducer {
 		return false
 	}
@@ -57,9 +96,6 @@ func (r *Rules) overruled(events []key, e *key) bool {
 
 // effective returns the events of a delivery that are not overruled.
 func (r *Rules) effective(events []key) []key {
-	if r.Lifecycle.LongestProtection() == 0 {
-		return events
-	}
 	return slices.DeleteFunc(slices.Clone(events), func(e key) bool { return r.overruled(events, &e) })
 }
 
@@ -72,8 +108,8 @@ func (r *Rules) suppliesFirst(a, b *key) bool {
 // Replaces reports whether the values of e take precedence over those of other. All three belong to one delivery ID.
 func (r *Rules) Replaces(events []model.Event, e, other *model.Event) bool {
 	keys := keysOf(events)
-	if r.overruled(keys, new(keyOf(e))) {
+	if r.onlySupplies(keys, new(keyOf(e))) {
 		return false
 	}
-	return r.overruled(keys, new(keyOf(other))) || r.compare(e, other) > 0
+	return r.onlySupplies(keys, new(keyOf(other))) || r.compare(e, other) > 0
 }

@@ -21,7 +21,8 @@ const noEvent = -1
 // sortedEvents holds the distinct events of one delivery ID, sorted by order time and rank, and the
 // result of one pass over them. The numbers of type int32 are indexes of events, or noEvent.
 type sortedEvents struct {
-	events []fastEvent
+	events   []fastEvent
+	unlisted bool // an event has an unlisted status
 
 	closing        *key                       // the terminal event from which the next delivery is measured, or nil
 	start          int32                      // the event that has started the current delivery: first, or one that ties with it
@@ -51,8 +52,9 @@ func (s *sortedEvents) add(r *Rules, e fastEvent) bool {
 		return false
 	}
 	s.events = slices.Insert(s.events, at, e)
-	// It may overrule an event of its own time, or decide whether an unlisted status has started a delivery.
-	if at == 0 || at < len(s.events)-1 || r.Lifecycle.Protection(e.status) > 0 || s.events[at-1].status == model.Unknown {
+	// It may overrule an earlier event, or decide the effect of an unlisted status.
+	mayOverrule := r.Lifecycle.Protection(e.status) > 0 || r.final(e.status)
+	if s.unlisted = s.unlisted || e.status == model.Unknown; at == 0 || at < len(s.events)-1 || mayOverrule || s.unlisted {
 		at = 0
 		s.begin(0)
 	}
@@ -72,7 +74,7 @@ func (s *sortedEvents) begin(first int32) {
 
 func (s *sortedEvents) pass(r *Rules, i int32) {
 	e := &s.events[i]
-	if s.closing != nil && r.startsDelivery(s.closing.status, s.closing.at, e.status, e.at) && !r.isNextAttempt(s.closing, keysOfFast(s.events[i:])) {
+	if s.closing != nil && r.startsAfter(s.closing, keysOfFast(s.events[i:])) {
 		first := i
 		for first > 0 && s.orderTime(r, first-1) == s.orderTime(r, i) {
 			first--
@@ -83,7 +85,8 @@ func (s *sortedEvents) pass(r *Rules, i int32) {
 			s.include(r, j)
 		}
 	}
-	if !s.overruled(r, i) {
+	waits := s.closing != nil && r.keepsClosing(s.closing, keysOfFast(s.events[i:]))
+	if !waits && !s.is(r.protected, r, i) {
 		var earlier []key
 		if r.BySequence {
 			earlier = keysOfFast(s.events[s.start:i])
@@ -98,9 +101,29 @@ func (s *sortedEvents) pass(r *Rules, i int32) {
 	s.include(r, i)
 }
 
-// overruled reports whether a protection overrules an event of the current delivery.
-func (s *sortedEvents) overruled(r *Rules, i int32) bool {
-	return r.Lifecycle.LongestProtection() > 0 && r.overruled(keysOfFast(s.events[s.first:]), &s.events[i].key)
+// is applies a rule about overruled events to an event of the current delivery.
+func (s *sortedEvents) is(rule func(events []key, e *key) bool, r *Rules, i int32) bool {
+	mayOverrule := s.unlisted || r.Lifecycle.LongestProtection() > 0 || r.Lifecycle.HasFinal()
+	return mayOverrule && rule(keysOfFast(s.events[s.first:]), &s.events[i].key)
+}
+
+// value returns a dimension of the current delivery, which may be inherited.
+func (s *sortedEvents) value(r *Rules, a model.Dimension) string {
+	if i := s.carried[a]; i != noEvent {
+		return s.events[i].values[a]
+	}
+	if s.first == 0 || !r.inherits(keysOfFast(s.events[s.first:])) {
+		return ""
+	}
+	return sortedOf(r, s.events[:s.first]).value(r, a)
+}
+
+func sortedOf(r *Rules, events []fastEvent) *sortedEvents {
+	s := &sortedEvents{}
+	for _, e := range events {
+		s.add(r, e)
+	}
+	return s
 }
 
 func keysOfFast(events []fastEvent) []key {
@@ -115,15 +138,15 @@ func keysOfFast(events []fastEvent) []key {
 func (s *sortedEvents) include(r *Rules, i int32) {
 	e := &s.events[i]
 	newer := func(than int32) bool { return than == noEvent || r.compareKeys(&e.key, &s.events[than].key) > 0 }
-	overruled := s.overruled(r, i)
-	if newer(s.newest) && !overruled {
+	overruled := s.is(r.onlySupplies, r, i)
+	if newer(s.newest) && !s.is(r.overruled, r, i) {
 		s.newest = i
 	}
 	replaces := func(carrier int32) bool {
 		switch {
 		case carrier == noEvent:
 			return true
-		case s.overruled(r, carrier):
+		case s.is(r.onlySupplies, r, carrier):
 			return !overruled || r.suppliesFirst(&e.key, &s.events[carrier].key)
 		}
 		return !overruled && newer(carrier)

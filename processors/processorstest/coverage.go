@@ -41,7 +41,7 @@ func ExemptRowValues(rules referencemodel.Rules, orders ...[]*model.Event) map[s
 		rules.Dimensions = append(rules.Dimensions, d)
 	}
 	exempt := map[string]bool{}
-	if rules.Lifecycle.LongestProtection() == 0 { // only such rules have an exemption, and the model is slow
+	if !mayOverrule(&rules, slices.Concat(orders...)) { // only overruled events have an exemption, and the model is slow
 		return exempt
 	}
 	exemptions := Exemptions()
@@ -57,6 +57,12 @@ func ExemptRowValues(rules referencemodel.Rules, orders ...[]*model.Event) map[s
 		}
 	}
 	return exempt
+}
+
+// mayOverrule reports whether a closing can overrule one of the events.
+func mayOverrule(rules *referencemodel.Rules, events []*model.Event) bool {
+	hasUnlisted := slices.ContainsFunc(events, func(e *model.Event) bool { return e.Status == model.Unknown })
+	return hasUnlisted || rules.Lifecycle.LongestProtection() > 0 || rules.Lifecycle.HasFinal()
 }
 
 // numbered gives e a sequence, without which the reference model may reject it. A row orders such an event before all others.

@@ -129,7 +129,7 @@ func (a *Arrivals) withoutReplaced(e *model.Event) (all, kept []model.Event) {
 
 // overrulesReplacingScan reports whether the current delivery needs a value that a scan had replaced before e overruled it.
 func (a *Arrivals) overrulesReplacingScan(e *model.Event) bool {
-	if len(a.replaced) == 0 || a.rules.Lifecycle.LongestProtection() == 0 || a.rereading {
+	if len(a.replaced) == 0 || !mayOverrule(a.rules, pointersTo(a.known)) || a.rereading {
 		return false
 	}
 	all, kept := a.withoutReplaced(e)

@@ -32,9 +32,9 @@ func (x *Explanation) why(v counting.Verdict, row, next *model.Row, e *model.Eve
 		return "it is a duplicate of the newest event" + note
 	case v.Result == counting.Stale && next.Correction().Marked() && e.OccurredAt > next.Latest.OccurredAt:
 		return "the delivery stays removed, because the record does not have the field of the profile's setting removed" + note
-	case v.Result == counting.Stale && e.Correction == nil && x.settings.Overrules(next, e.Status, e.OccurredAt):
+	case v.Result == counting.Stale && e.Correction == nil && x.settings.Overrules(next, e.Status, e.OccurredAt) == counting.ByProtection:
 		return "a protected outcome overrules this live event, which only adds to the timeline" + note
-	case v.Result == counting.Applied && row.Correction() == nil && x.settings.Overrules(next, row.Latest.Status, row.Latest.OccurredAt):
+	case v.Result == counting.Applied && row.Correction() == nil && x.settings.Overrules(next, row.Latest.Status, row.Latest.OccurredAt) == counting.ByProtection:
 		return fmt.Sprintf("this outcome is protected, so it overrules %s%s", x.event(&row.Latest), note)
 	case (v.Result == counting.Applied) != (x.settings.Compare(&key, &row.Latest) > 0) && hasReports(x.settings.Lifecycle, next):
 		return fmt.Sprintf("%s is the latest event, because the log or the report orders changes, and their own times only date them%s", x.event(&next.Latest), note)

@@ -162,7 +162,7 @@ func tableRowOf(s *counting.Settings, partition int32, row *model.Row) tableRow 
 // relateTo sets the fields that depend on the exported row.
 func (stored *tableRow) relateTo(exported *corrections.Row, s *counting.Settings, row *model.Row) {
 	l := s.Lifecycle
-	stored.protects = s.Overrules(row, exported.Status, exported.OccurredAt)
+	stored.protects = s.Overrules(row, exported.Status, exported.OccurredAt) == counting.ByProtection
 	stored.hadExported = slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool {
 		return t.Status == exported.Status
 	})
