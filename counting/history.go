@@ -350,7 +350,7 @@ func (h *history) row() *model.Row {
 	values := h.valuesUntil(math.MaxInt64, all, starts)
 	for d, a := range values {
 		if row.Dimensions[d].Value = a.value; a.value != "" && a.by != row.Latest {
-			row.Dimensions[d].Key = &a.by
+			row.Dimensions[d].Key = new(a.by)
 		}
 	}
 	// The other values stay in the history, in case a late event moves the start of the delivery.

@@ -31,9 +31,10 @@ func (h *history) between(events []model.OrderKey, from, to int64) []model.Order
 // events are the result of [history.counted], and starts that of [history.laterStarts]. [history.keepCandidates] must have
 // sorted the values.
 func (h *history) valuesUntil(end int64, events []model.OrderKey, starts []int64) (values [model.NumDimensions]carried) {
-	for _, start := range append(slices.Clip(starts), math.MinInt64) {
-		if start >= end {
-			continue
+	for {
+		start := int64(math.MinInt64)
+		if i := slices.IndexFunc(starts, func(start int64) bool { return start < end }); i >= 0 {
+			start = starts[i]
 		}
 		for _, a := range h.dimensions {
 			if at := h.orderTime(&a.by); values[a.dimension].value == "" && start <= at && at < end {
@@ -41,11 +42,10 @@ func (h *history) valuesUntil(end int64, events []model.OrderKey, starts []int64
 			}
 		}
 		if start == math.MinInt64 || !h.inherits(h.between(events, start, end)) {
-			break
+			return values
 		}
 		end = start
 	}
-	return values
 }
 
 // handDown gives the first event of the delivery at starts[n] the values that the delivery inherits, so that the earlier

@@ -34,9 +34,10 @@ func (h *history) isUnlisted(e model.OrderKey) bool {
 	return e.Status == model.Unknown && h.correctionOf(&e) == nil
 }
 
-// isOutcome reports whether e closes a delivery. A removal and a delete only borrow their status.
+// isOutcome reports whether e closes a delivery. A removal only borrows its status.
 func (h *history) isOutcome(e model.OrderKey) bool {
-	return h.settings.Lifecycle.Terminal(e.Status) && !h.removes(&e)
+	c := h.correctionOf(&e)
+	return h.settings.Lifecycle.Terminal(e.Status) && (c == nil || c.Kind != model.CorrectionRemove)
 }
 
 // overruledUnlisted returns the unlisted events of one delivery that follow an outcome, and precede no other listed status.
@@ -65,10 +66,10 @@ func (h *history) compareOccurrence(a, b model.OrderKey) int {
 	return h.comparePlaced(h.settings, a, b)
 }
 
-// firstFinal returns the first final outcome among the events of one delivery, or nil.
+// firstFinal returns the first of the events of one delivery that has a final status, or nil.
 func (h *history) firstFinal(events []model.OrderKey) (first *model.OrderKey) {
 	for i, e := range events {
-		if h.settings.Lifecycle.Final(e.Status) && h.isOutcome(e) && (first == nil || h.compareOccurrence(e, *first) < 0) {
+		if h.settings.Lifecycle.Final(e.Status) && (first == nil || h.compareOccurrence(e, *first) < 0) {
 			first = &events[i]
 		}
 	}

@@ -38,7 +38,7 @@ func TestWhichEventsBelongToTheCurrentDeliveryOfAnID(t *testing.T) {
 		"a long return":           {[]*model.Event{seoul(), event("DELIVERED", 1), event("RETURNING", 2), event("RETURNED", 30)}, "RETURNED", "seoul", 0, 30},
 		"settled":                 {[]*model.Event{seoul(), event("DELIVERED", 1), event("DELIVERED", 30)}, "DELIVERED", "seoul", 0, 1},
 		"delivered again":         {[]*model.Event{seoul(), event("DELIVERED", 1), event("DELIVERING", 2), event("DELIVERED", 30), event("DELIVERED", 60)}, "DELIVERED", "seoul", 0, 30},
-		"a repeat does not wait":  {[]*model.Event{seoul(), event("DELIVERED", 1), event("DELIVERED", 5), event("RETURNING", 7)}, "RETURNING", "", 7, 7},
+		"a repeat does not wait":  {[]*model.Event{seoul(), event("DELIVERED", 1), event("DELIVERED", 5), event("RETURNING", 7)}, "RETURNING", "seoul", 7, 7},
 		"only a repeat continues": {[]*model.Event{seoul(), event("ASSIGNED", 1), event("FAILED", 2), event("ASSIGNED", 3), event("ASSIGNED", 30), event("PICKED_UP", 31)}, "PICKED_UP", "seoul", 0, 31},
 	} {
 		s := rememberingSettings()

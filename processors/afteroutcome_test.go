@@ -64,7 +64,7 @@ func TestWhatFollowsAFailedAttempt(t *testing.T) {
 		`DELIVERED in "west" from 0 to 74`: {wire("a", "DELIVERING", 72*hour), wire("a", "DELIVERED", 74*hour)},
 		`RETURNED in "west" from 0 to 72`:  {wire("a", "RETURNED", 72*hour)},
 		`CREATED in "" from 72`:            {wire("a", "CREATED", 72*hour)},
-		`UNKNOWN in "" from 72`:            {wire("a", "RATED", 72*hour)},
+		`FAILED in "west" from 0 to 10`:    {wire("a", "RATED", 72*hour)},
 	} {
 		requireInAnyOrder(t, "extends: built-in", want, append(later, created, failed)...)
 	}

@@ -94,8 +94,14 @@ func reusedID(random *rand.Rand, l *model.Lifecycle, id string) ([]builtEvent, t
 	b := &builder{Rand: random, lifecycle: l, now: random.IntN(100 * hour)}
 	var last truth
 	for left, first := b.IntN(3), "CREATED"; ; left-- {
-		earlier, start := len(b.events), b.now
+		earlier, start, previous := len(b.events), b.now, last
 		last = b.delivery(first, b.oneOf("", "seoul", "busan", "jeju"), left == 0 && b.IntN(2) == 0)
+		has := func(statuses ...string) bool {
+			return slices.ContainsFunc(b.events[earlier:], func(e builtEvent) bool { return slices.Contains(statuses, e.status) })
+		}
+		if last.Region == "" && has("RETURNING", "RETURNED") && !has("CREATED") {
+			last.Region = previous.Region
+		}
 		for i := range b.events {
 			// The two limits of the manual: the first event of a new delivery arrives before its successors, and those
 			// of an earlier delivery before the later one is evicted. Until a reopening arrives, its successors look like a later one.

@@ -114,7 +114,7 @@ func TestARowKeepsOneCourierForEachDelivery(t *testing.T) {
 		apply(r)
 	}
 
-	require.Equal(t, `courier="Kim"`, attr.Describe(replay.Row("a").ReplacedAttributes))
+	require.Equal(t, "Kim", protectedSettings().Deliveries(replay.Row("a"))[0].Attributes.Get("courier"))
 }
 
 func TestARowForgetsTheCourierOfAForgottenDelivery(t *testing.T) {
@@ -203,7 +203,7 @@ func TestRepairingAStrayScanLeavesTheSummaryOfTheDelivery(t *testing.T) {
 		"another scan follows":       {[]fakeRecord{scan, repair, wire("a", "DELIVERING", 74*hour)}, []string{standing}},
 		"it follows the eviction":    {[]fakeRecord{scan, repair, wire("b", "CREATED", 100*hour), scan.stamped(74 * hour).arriving(100 * hour)}, []string{standing}},
 		"it has the first status":    {[]fakeRecord{wire("a", "CREATED", 72*hour), repair}, []string{standing}},
-		"another outcome follows":    {[]fakeRecord{scan, repair, wire("a", "RETURNED", 74*hour)}, []string{standing, "RETURNED 72-74"}},
+		"another outcome follows":    {[]fakeRecord{scan, repair, wire("a", "RETURNED", 74*hour)}, []string{standing, "RETURNED 72-74 north O-1"}},
 		"the closing is a later one": {[]fakeRecord{scan, wire("a", "DELIVERED", 73*hour).corrected(model.CorrectionReconcile, 73*hour)}, []string{standing, "DELIVERED 72-73"}},
 	} {
 		t.Run(name, func(t *testing.T) {

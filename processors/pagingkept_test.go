@@ -17,7 +17,7 @@ import (
 func (w *pagingWorld) withRejectedCopies() *pagingWorld {
 	for i, r := range slices.Clone(w.records) {
 		if i%250 == 249 {
-			r.timestamp = r.timestamp.Add(-15 * time.Minute)
+			r.timestamp = r.timestamp.Add(-75 * time.Minute) // even a closing is rejected
 			w.records = append(w.records, r)
 		}
 	}

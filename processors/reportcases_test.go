@@ -118,8 +118,8 @@ func TestAnUnlistedStatusAfterAFailedAttempt(t *testing.T) {
 		"also before the closing":  {reportSettings(), failed, []string{"RESCHEDULED", "LOADED", "DELIVERED"}, []string{"DELIVERED 0-to north"}},
 		"alone cancels nothing":    {reportSettings(), failed, []string{"REFUNDED"}, []string{"FAILED 0-1 north"}},
 		"can begin a new delivery": {reportSettings(), failed, []string{"PAID", "CREATED", "DELIVERED"}, []string{"FAILED 0-1 north", "DELIVERED from-to"}},
-		"is new after a protected one": {
-			protectedSettings(), []fakeRecord{wire("a", "DELIVERED", hour)}, []string{"RATED", "RETURNED"}, []string{"DELIVERED 1-1", "RETURNED from-to"},
+		"continues a protected one": {
+			protectedSettings(), []fakeRecord{wire("a", "DELIVERED", hour)}, []string{"RATED", "RETURNED"}, []string{"RETURNED 1-to"},
 		},
 	} {
 		for _, from := range []int{72, 240} { // before and after the eviction
@@ -199,8 +199,11 @@ func TestATableFollowsAnAddedRuleOnlyOnceItHasIt(t *testing.T) {
 		if rule == counting.KeptSequences {
 			s.OrderBy = counting.BySequence
 		}
+		if rule == counting.ContinuedAttempts { // no table has the later rule without this one
+			s.Lacks = counting.OverruledEvents
+		}
 		former := *s
-		former.Lacks = rule
+		former.Lacks |= rule
 		report := func(s *counting.Settings) []string {
 			f := newFirstStage(t, s, c.records...)
 			f.assign()

@@ -139,7 +139,7 @@ func TestWatermarkWithAReopeningInTheEpochOfTheEviction(t *testing.T) {
 		f.drain()
 		f.check(map[string]string{"a": "RETURNING", "x": "CREATED"}, map[string]int64{"live CREATED": 1, "live RETURNING": 1})
 		require.Len(t, mustRow(t, f, "a").Timeline, 1)
-		require.Empty(t, mustRow(t, f, "a").Dimensions[model.Region].Value)
+		require.Equal(t, "seoul", mustRow(t, f, "a").Dimensions[model.Region].Value, "a return inherits it")
 	}
 }
 

@@ -34,7 +34,7 @@ func (r *Rules) overruled(events []key, e *key) bool {
 // onlySupplies reports whether e replaces no value of its delivery.
 func (r *Rules) onlySupplies(events []key, e *key) bool {
 	isEarlierFinal := func(other key) bool {
-		return r.final(other.status) && r.isOutcome(&other) && r.compareOccurrence(&other, e) < 0
+		return r.final(other.status) && r.compareOccurrence(&other, e) < 0
 	}
 	return r.overruled(events, e) || e.author == byProducer && !r.final(e.status) && slices.ContainsFunc(events, isEarlierFinal)
 }

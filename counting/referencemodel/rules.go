@@ -44,10 +44,12 @@ type key struct {
 	status    model.Status
 	sequenced bool
 	author    author
+	removal   bool // it takes the delivery out of all counts
 }
 
 func keyOf(e *model.Event) key {
 	k := key{at: e.OccurredAt, hash: e.Hash, eventID: e.EventID, status: e.Status, sequenced: e.Sequenced, author: authorOf(e)}
+	k.removal = e.Correction != nil && e.Correction.Kind == model.CorrectionRemove
 	if e.Sequenced {
 		k.sequence = e.Sequence
 	}

@@ -137,6 +137,19 @@ func (a *Arrivals) overrulesReplacingScan(e *model.Event) bool {
 	return whole.Dimensions != rest.Dimensions || modelOf(a.rules, all).Attributes(e.DeliveryID) != modelOf(a.rules, kept).Attributes(e.DeliveryID)
 }
 
+// hasReplacingScanAfterFinal reports whether the region of an event after a final status can replace another one before
+// that status arrives.
+func hasReplacingScanAfterFinal(rules *referencemodel.Rules, set []model.Event) bool {
+	hasRegion := func(e *model.Event) bool { return e.Dimensions[model.Region] != "" && !rules.Lifecycle.Final(e.Status) }
+	return anyEvent(set, func(scan *model.Event) bool {
+		isFinal := func(e *model.Event) bool { return rules.Lifecycle.Final(e.Status) && e.OccurredAt <= scan.OccurredAt }
+		isReplaced := func(e *model.Event) bool {
+			return hasRegion(e) && e.OccurredAt <= scan.OccurredAt && e.Dimensions[model.Region] != scan.Dimensions[model.Region]
+		}
+		return hasRegion(scan) && anyEvent(set, isFinal) && anyEvent(set, isReplaced)
+	})
+}
+
 // needsDroppedPromise reports whether the first promise of the current delivery is one that was dropped between two equal ones.
 func (a *Arrivals) needsDroppedPromise(e *model.Event) bool {
 	if len(a.replaced) == 0 || a.rereading {

@@ -127,7 +127,8 @@ func exemptionsOfForgetting() []Exemption {
 			Example: events(event("DELIVERED", 0), event("DELIVERED", 800)),
 		},
 		{
-			Name: "scan before the closing that overrules it", Aspects: Dimensions | RowValues, ToArrival: (*Arrivals).overrulesReplacingScan,
+			Name: "scan before the closing that overrules it", Aspects: Dimensions | RowValues,
+			ToArrival: (*Arrivals).overrulesReplacingScan, ToSet: hasReplacingScanAfterFinal,
 			Example: Example{Profile: "protect: {DELIVERED: 6h}", Events: []model.Event{
 				event("PICKED_UP", 0, in("north")), event("DELIVERING", 2, in("south")), event("DELIVERED", 1),
 			}},
