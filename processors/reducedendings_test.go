@@ -1,12 +1,14 @@
 package processors_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs/stored"
+	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
 	"deliverystat/model"
 )
@@ -130,7 +132,12 @@ func TestAReplacementWithAllEventsCompletesAReducedDelivery(t *testing.T) {
 		f.reduceEndings()
 		f.produceWithRestarts(3*day, since...)
 
-		f.produceWithRestarts(3*day, replacing(nil, slices.Concat(first, since)...))
+		all := replacing(nil, slices.Concat(first, since)...)
+		f.produceWithRestarts(3*day, all)
+		require.Equal(t, []string{"DELIVERED 0-1"}, f.reportOfA(), "%s: the table cannot tell that no event is missing", name)
+
+		all.value = fmt.Appendf(nil, `%s,"complete_from":%q}`, all.value[:len(all.value)-1], counting.FormatTime(sec(0)))
+		f.produceWithRestarts(3*day, all)
 
 		require.Equal(t, []string{"DELIVERED 0-1 Kim"}, f.reportOfA(), name)
 	}
