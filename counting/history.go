@@ -25,20 +25,21 @@ const maxHistory = 64
 
 // history collects what rows, endings and events say about one delivery ID.
 type history struct {
-	settings    *Settings
-	events      []model.OrderKey // after sort: by order time and rank, one for each fact; see sameFact
-	dimensions  []carried
-	rawStatuses []carried
-	corrections []model.CorrectedEvent
-	schedule    model.Schedule
-	reports     []report
-	placements  []placement         // derived from reports, by place
-	unmarked    int64               // as model.Row.UnmarkedAt, or a later statusSetAt
-	thinned     int64               // as model.Row.ThinnedUntil
-	partial     int64               // as model.Row.PartialUntil
-	forgotten   int64               // as model.Row.ForgottenUntil
-	times       []model.StatusStart // memory for addRow
-	stored      model.History       // memory for decoding and encoding
+	settings      *Settings
+	events        []model.OrderKey // after sort: by order time and rank, one for each fact; see sameFact
+	dimensions    []carried
+	rawStatuses   []carried
+	overruledName carried // as model.History.OverruledName
+	corrections   []model.CorrectedEvent
+	schedule      model.Schedule
+	reports       []report
+	placements    []placement         // derived from reports, by place
+	unmarked      int64               // as model.Row.UnmarkedAt, or a later statusSetAt
+	thinned       int64               // as model.Row.ThinnedUntil
+	partial       int64               // as model.Row.PartialUntil
+	forgotten     int64               // as model.Row.ForgottenUntil
+	times         []model.StatusStart // memory for addRow
+	stored        model.History       // memory for decoding and encoding
 }
 
 // carried is the value of a dimension or a raw status, with the event that has carried it.
@@ -94,7 +95,7 @@ func (h *history) reset() {
 	h.events, h.corrections = h.events[:0], h.corrections[:0]
 	h.dimensions, h.rawStatuses = h.dimensions[:0], h.rawStatuses[:0]
 	h.schedule, h.thinned, h.partial, h.forgotten = h.schedule[:0], 0, 0, 0
-	h.reports, h.placements, h.unmarked = h.reports[:0], h.placements[:0], 0
+	h.reports, h.placements, h.unmarked, h.overruledName = h.reports[:0], h.placements[:0], 0, carried{}
 }
 
 // addStored adds an encoded history. shown are the corrections of its row. The history repeats them if it has others.
@@ -110,6 +111,10 @@ func (h *history) addStored(encoded string, shown model.Corrections) error {
 		h.addReport(report{h.stored.Events[r.Event], r.At, r.In})
 	}
 	h.unmarked = max(h.unmarked, h.stored.UnmarkedAt)
+	if h.stored.OverruledName != "" {
+		h.overruledName = carried{value: h.stored.OverruledName, by: h.stored.Events[h.stored.Overruled]}
+		h.rawStatuses = append(h.rawStatuses, h.overruledName)
+	}
 	for _, a := range h.stored.Dimensions {
 		h.dimensions = append(h.dimensions, carried{a.Dimension, a.Value, h.stored.Events[a.Event]})
 	}
@@ -328,10 +333,9 @@ func (h *history) row() *model.Row {
 		events = all[slices.IndexFunc(all, func(e model.OrderKey) bool { return h.orderTime(&e) == starts[0] }):]
 	}
 	row := &model.Row{Latest: h.latest(events)}
-	for _, raw := range h.rawStatuses {
-		if raw.by == row.Latest {
-			row.RawStatus = raw.value
-		}
+	row.RawStatus, h.overruledName = h.rawStatusOf(row.Latest), carried{}
+	if last := slices.MaxFunc(events, h.compareOccurrence); last != row.Latest && h.isUnlisted(last) {
+		h.overruledName = carried{value: h.rawStatusOf(last), by: last} // a late event can make it the latest one
 	}
 	for _, e := range events {
 		n := slices.IndexFunc(row.Timeline, func(t model.StatusTimes) bool { return t.Status == e.Status })
@@ -364,6 +368,15 @@ func (h *history) row() *model.Row {
 	}
 	row.History = string(h.appendTo(nil, kept, "", nil))
 	return row
+}
+
+func (h *history) rawStatusOf(e model.OrderKey) (name string) {
+	for _, raw := range h.rawStatuses {
+		if raw.by == e {
+			name = raw.value
+		}
+	}
+	return name
 }
 
 // since returns when the status of the latest event began, given the events and corrections of the current delivery.
@@ -466,6 +479,10 @@ func (h *history) appendTo(b []byte, corrections model.Corrections, attributes m
 	encoded := model.History{
 		Events: h.events, Dimensions: h.stored.Dimensions, Schedule: h.schedule, Corrections: corrections,
 		Reports: h.stored.Reports, UnmarkedAt: h.unmarked, Attributes: attributes,
+	}
+	if h.overruledName.value != "" {
+		encoded.OverruledName = h.overruledName.value
+		encoded.Overruled = slices.IndexFunc(h.events, func(e model.OrderKey) bool { return h.sameFact(&e, &h.overruledName.by) })
 	}
 	if details != nil {
 		encoded.Complete, encoded.Details = true, *details

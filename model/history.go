@@ -18,6 +18,11 @@ type History struct {
 	Reports    []EventReport
 	UnmarkedAt int64 // as in [Row]
 
+	// OverruledName is the name that was sent with the event of the index Overruled. That is the last event, if it is
+	// unlisted and overruled. The name cannot be stored for the index 0.
+	OverruledName string
+	Overruled     int
+
 	// The remaining fields are set only in an ending.
 
 	Attributes Attributes // a name can occur several times
@@ -58,6 +63,7 @@ const (
 	// In place of a dimension.
 	historyReport      = 4
 	historyUnmarked    = 5 // followed by the attributes; of two such entries, the first has the EndingDetails
+	historyName        = 5 // with any event but the first, where earlier releases skip it
 	historySchedule    = 6
 	historyCorrections = 7
 )
@@ -101,6 +107,10 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	}
 	for _, r := range h.Reports {
 		b = appendHistoryNumbers(b, uint64(r.Event)<<dimensionBits|historyReport, r.At-h.Events[r.Event].OccurredAt, int64(r.In))
+	}
+	if h.OverruledName != "" && h.Overruled > 0 {
+		b = binary.AppendUvarint(b, uint64(h.Overruled)<<dimensionBits|historyName)
+		b = append(binary.AppendUvarint(b, uint64(len(h.OverruledName))), h.OverruledName...)
 	}
 	if h.Complete {
 		b = h.Details.appendTo(b)
@@ -161,6 +171,7 @@ func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
 func (l *Lifecycle) ReadHistory(b string, h *History) error {
 	h.Events, h.Dimensions, h.Schedule, h.Corrections = h.Events[:0], h.Dimensions[:0], h.Schedule[:0], ""
 	h.Reports, h.UnmarkedAt, h.Attributes, h.Complete, h.Details = h.Reports[:0], 0, "", false, EndingDetails{}
+	h.OverruledName, h.Overruled = "", 0
 	r := historyReader{rest: b}
 	header := r.fixed(1)
 	n := r.uvarint()
@@ -206,6 +217,8 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 			parts := historyReader{rest: value}
 			h.UnmarkedAt = h.Events[0].OccurredAt + parts.varint()
 			h.Attributes = Attributes(parts.rest)
+		case a == historyName:
+			h.OverruledName, h.Overruled = value, event
 		case a == historyReport:
 			numbers := historyReader{rest: value}
 			h.Reports = append(h.Reports, EventReport{event, h.Events[event].OccurredAt + numbers.varint(), uint16(numbers.varint())})

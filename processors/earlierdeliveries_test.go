@@ -114,7 +114,7 @@ func TestARowKeepsOneCourierForEachDelivery(t *testing.T) {
 		apply(r)
 	}
 
-	require.Equal(t, "Kim", protectedSettings().Deliveries(replay.Row("a"))[0].Attributes.Get("courier"))
+	require.Equal(t, `courier="Kim"`, attr.Describe(replay.Row("a").ReplacedAttributes))
 }
 
 func TestARowForgetsTheCourierOfAForgottenDelivery(t *testing.T) {
@@ -162,7 +162,7 @@ func TestALateOverruledScanReplacesNoKeptCourier(t *testing.T) {
 		apply(r)
 	}
 
-	require.Equal(t, `courier="Kim"`, attr.Describe(replay.Row("a").ReplacedAttributes))
+	require.Equal(t, "Kim", protectedSettings().Deliveries(replay.Row("a"))[0].Attributes.Get("courier"))
 }
 
 // Release 0.11.0 has kept only Lee of the last two deliveries, but the summary of the second has Kim.

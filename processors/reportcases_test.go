@@ -189,6 +189,14 @@ func TestATableFollowsAnAddedRuleOnlyOnceItHasIt(t *testing.T) {
 			[]string{"DELIVERED 0-0 seoul Lee"},
 			[]string{"DELIVERED 0-0 busan Kim"},
 		},
+		counting.OverruledEvents: {
+			[]fakeRecord{wire("a", "DELIVERED", 0), wire("a", "RATED", 10*hour)}, nil, []string{"DELIVERED 0-0"},
+		},
+		counting.InheritingReturns: {
+			[]fakeRecord{wire("a", "CANCELLED", 0, "region", "busan"), wire("a", "RETURNED", 72*hour)},
+			[]string{"CANCELLED 0-0 busan", "RETURNED 72-72"},
+			[]string{"CANCELLED 0-0 busan", "RETURNED 72-72 busan"},
+		},
 		counting.KeptSequences: {
 			[]fakeRecord{wire("a", "CANCELLED", 0).sequenced(3), wire("a", "CANCELLED", 8*hour).sequenced(4), wire("a", "DELIVERING", hour).sequenced(2)},
 			[]string{"CANCELLED 0-8"},

@@ -302,7 +302,7 @@ func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
 		s := withoutEndings(anySettings(t))
 		s.Lifecycle, s.OrderBy, s.TerminalSkew = model.BuiltinLifecycle(), counting.ByEventTime, 0
 		replay, reference := processors.NewReplay(s), referencemodel.New(versionOf(s))
-		seen := map[int64]bool{}
+		seen, lastUnlisted := map[int64]bool{}, map[string]int64{}
 		for _, r := range anyInput(t, 60) {
 			if rapid.IntRange(0, 14).Draw(t, "change") == 14 {
 				s = anyAddition(t, s)
@@ -318,6 +318,11 @@ func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
 			var d input.Decoded
 			if decoder.Decode(r.decodable(), &d); seen[d.Event.OccurredAt] {
 				continue
+			}
+			if e := &d.Event; e.Status == model.Unknown {
+				lastUnlisted[e.DeliveryID] = max(lastUnlisted[e.DeliveryID], e.OccurredAt)
+			} else if s.Lifecycle.Terminal(e.Status) && e.OccurredAt < lastUnlisted[e.DeliveryID] {
+				continue // the exemption "scan before the closing that overrules it"
 			}
 			seen[d.Event.OccurredAt] = true
 			replay.Apply(r.decodable(), &d, false)

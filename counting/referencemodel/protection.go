@@ -42,7 +42,7 @@ func (r *Rules) onlySupplies(events []key, e *key) bool {
 func (k *key) isUnlisted() bool { return k.status == model.Unknown && k.author == byProducer }
 
 func (r *Rules) isOutcome(e *key) bool {
-	return r.Lifecycle.Terminal(e.status) && e.author != byRemoval
+	return r.Lifecycle.Terminal(e.status) && !e.removal
 }
 
 // onlyFollowsOutcome reports whether e is unlisted, the last listed status before it is an outcome, and the next one is no other.
@@ -105,9 +105,14 @@ func (r *Rules) suppliesFirst(a, b *key) bool {
 	return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.status, b.status), r.compareKeys(b, a)) < 0
 }
 
-// Replaces reports whether the values of e take precedence over those of other. All three belong to one delivery ID.
+// Replaces reports whether the values of e take precedence over those of other, which belongs to the same delivery. events
+// are those of their ID.
 func (r *Rules) Replaces(events []model.Event, e, other *model.Event) bool {
 	keys := keysOf(events)
+	for _, start := range r.Starts(events) {
+		follows := r.orderTime(e) >= r.orderTime(&start)
+		keys = slices.DeleteFunc(keys, func(k key) bool { return r.skewed(k.at, k.status) >= r.orderTime(&start) != follows })
+	}
 	if r.onlySupplies(keys, new(keyOf(e))) {
 		return false
 	}
