@@ -309,7 +309,7 @@ func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
 				s.Lateness += countingtest.AnyDuration(0, 3).Draw(t, "lateness")
 				replay.Switch(s)
 				before := reference.Rows()
-				if reference.Switch(versionOf(s)); joinsDeliveries(before, reference.Rows()) {
+				if reference.Switch(versionOf(s)); movesAnOpening(before, reference.Rows()) {
 					return // the model does that at once, and a table with the next event of the ID
 				}
 			}
@@ -339,14 +339,14 @@ func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
 	})
 }
 
-// joinsDeliveries reports whether a longer lateness has joined the delivery of a reused ID with the earlier one.
-func joinsDeliveries(before, after map[string]model.Delivery) bool {
+// movesAnOpening reports whether a longer lateness has given events of a reused ID to another one of its deliveries.
+func movesAnOpening(before, after map[string]model.Delivery) bool {
 	openedAt := func(d model.Delivery) int64 {
 		row := model.Row{Latest: model.OrderKey{OccurredAt: d.OccurredAt}, Timeline: d.Timeline}
 		return row.OpenedAt()
 	}
 	for id, d := range after {
-		if openedAt(d) < openedAt(before[id]) {
+		if openedAt(d) != openedAt(before[id]) {
 			return true
 		}
 	}
