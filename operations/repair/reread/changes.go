@@ -1,9 +1,7 @@
 package reread
 
 import (
-	"maps"
 	"math"
-	"slices"
 
 	"deliverystat/counting/replacement"
 	"deliverystat/health/warnings"
@@ -39,21 +37,6 @@ func (r *run) changesIn(rows []*model.CheckpointRow) changes {
 		}
 	}
 	return all
-}
-
-// outdatedTopics returns those of the topics that the run reads whose events or attributes an earlier profile has read.
-func (r *run) outdatedTopics(rows []*model.CheckpointRow) (topics []string) {
-	for _, topic := range append(slices.Collect(maps.Keys(r.readers)), r.accounts.input) {
-		hasOtherAttributes := func(row *model.CheckpointRow) bool {
-			readings := replacement.AttributeReadingsIn(row)
-			readings.Begin(r.attributeHashes)
-			return slices.Contains(readings.Outdated, topic)
-		}
-		if r.changes.concern(topic) || slices.ContainsFunc(rows, hasOtherAttributes) {
-			topics = append(topics, topic)
-		}
-	}
-	return topics
 }
 
 // profileChanges returns the incidents that only reading all records again can repair.

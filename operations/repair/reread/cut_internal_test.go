@@ -215,7 +215,8 @@ func (w *world) mistaken() choices {
 // Each value is on only some events. signed_by and depot often equal the right values, so a wrong profile can be right by chance.
 func (w *world) trip(parcel, order string, at time.Time) time.Time {
 	states := slices.Concat([]string{"CREATED", "PICKED_UP"}, oneOf(w, nil, nil, []string{"AT_HUB"}, []string{"FAILED", "PICKED_UP"}),
-		oneOf(w, nil, []string{"CANCELLED"}, []string{"DELIVERED"}, []string{"DELIVERED"}, []string{"DELIVERED", "AT_HUB"}, []string{"DELIVERED", "DELIVERED"}))
+		oneOf(w, nil, []string{"CANCELLED"}, []string{"DELIVERED"}, []string{"DELIVERED"}, []string{"DELIVERED", "AT_HUB"}, []string{"DELIVERED", "DELIVERED"},
+			[]string{"DELIVERED", "RATED"}, []string{"DELIVERED", "RETURNED"}))
 	region, courier := oneOf(w, "north", "south"), oneOf(w, "Kim", "Lee")
 	for n, state := range states {
 		at = at.Add(oneOf(w, time.Hour, time.Hour, 3*time.Hour, 30*time.Hour))
@@ -263,7 +264,7 @@ func (w *world) reduceEndings() {
 	}
 }
 
-// runOnce recounts all records, and runs reread on the retained ones.
+// runOnce recounts all records, and runs reread on the retained ones. A run that leaves a summary is repeated.
 func (w *world) runOnce() *cutRun {
 	s := w.settings
 	c := &cutRun{world: w, replaced: map[string]bool{}, recount: map[string]outcome{}, model: referencemodel.NewUnbounded(referencemodel.Rules{
@@ -279,14 +280,21 @@ func (w *world) runOnce() *cutRun {
 		c.recount[id] = c.recounted(id)
 	}
 	c.before = w.outcomes()
-	r := w.newRun(time.Time{})
-	r.Overrides = append(r.Overrides, guardIgnored, guardField, guardShifted)
-	w.read(r, w.retained())
-	for _, m := range r.batch.Pending {
-		c.replaced[fmt.Sprintf("%s", m.Key)] = true
+	for i := range 2 { // the second run no longer knows that the profile has changed
+		r := w.newRun(time.Time{})
+		r.Overrides = append(r.Overrides, guardIgnored, guardField, guardShifted)
+		w.read(r, w.retained())
+		for _, m := range r.batch.Pending {
+			c.replaced[fmt.Sprintf("%s", m.Key)] = true
+		}
+		if w.finish(r, completed); i == 0 {
+			c.report = r.report
+		}
+		if r.report.StaleSummaries == 0 {
+			break
+		}
 	}
-	w.finish(r, completed)
-	c.report, c.after = r.report, w.outcomes()
+	c.after = w.outcomes()
 	return c
 }
 

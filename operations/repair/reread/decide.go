@@ -235,7 +235,7 @@ type decision struct {
 	changed       bool
 	former        *counting.Settings // the settings under which users have last seen the delivery
 
-	readAnew     bool // earlier settings have given the ending another summary
+	readAnew     bool // earlier settings have given a delivery another summary
 	completes    bool // a delivery with a reduced ending gets all its events again, and a new summary
 	staleSummary bool // a summary may be outdated, and stays because the retained events cannot decide
 }
@@ -257,21 +257,17 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 		retractCleanups(x.Record)
 	}
 	x.former = c.phases[d.partition].Current().Settings
-	if x.before != nil && (s.changed() || x.retractsEarlierEvent(d)) {
-		c.applyNewSettings(&x, d, row, ending)
-	}
 	known := c.settings.Recall(row, ending)
+	if known != nil && (s.changed() || x.retractsEarlierEvent(d)) {
+		c.applyNewSettings(&x, d, known)
+	}
 	if known != nil {
 		x.correctValues(d, s, c.settings, known)
 	}
 	replace := func() { x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at) }
 	replace()
 	retained := retention{d: d, scope: s, settings: c.settings, checkpoint: c.rows[d.partition], known: known}
-	for _, adjust := range [...]func(*decision) bool{retained.leaveUncertainOpenings, retained.completeReduced, retained.leaveUnprovenSummaries} {
-		if known != nil && x.after != nil && adjust(&x) {
-			replace()
-		}
-	}
+	retained.leaveUndecided(&x, replace)
 	if !x.changed || x.before == nil || x.after == nil {
 		return x, nil
 	}

@@ -99,7 +99,7 @@ type choices struct {
 func (c choices) profile() string {
 	return fmt.Sprintf(`name: p
 event: {delivery_id: %s, status: state, occurred_at: at, sequence: n, region: %s, zone: %s%s%s%s}
-lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: AT_HUB%s}, {name: DELIVERED, terminal: true%s}, {name: FAILED, terminal: true}, {name: CANCELLED, terminal: true}]
+lifecycle: [{name: CREATED}, {name: PICKED_UP}, {name: AT_HUB%s}, {name: DELIVERED, terminal: true%s}, {name: FAILED, terminal: true}, {name: CANCELLED, terminal: true}, {name: RETURNED, terminal: true}]
 aliases: {sent: PICKED_UP%s}
 %s
 %s`, c.id, c.region, c.zone, c.promise, c.filter, c.fields, c.hub, c.final, c.aliases, c.attributes, c.marks)
@@ -144,13 +144,13 @@ type world struct {
 
 	pending, arrived        []sourceRecord
 	input                   []*kafka.Record
+	oracleInput             []*kafka.Record // of the last oracle
 	sourceStart, inputStart int
 	ids                     map[string]bool
 
 	incidents   []model.Incident // of profile_changed
-	attributes  replacement.AttributeReadings
-	inDoubt     bool // a run has left that warning
-	undecided   bool // a run has reported summaries that it has left
+	inDoubt     bool             // a run has left that warning
+	undecided   bool             // a run has reported summaries that it has left
 	lastIgnored int64
 }
 
@@ -256,10 +256,6 @@ func (w *world) configure(c choices) {
 	if former != nil && !w.direct && formerSource.Reading() != w.source.Reading() {
 		w.warn("orders")
 	}
-	if w.attributes.Current == nil {
-		w.attributes = replacement.AttributeReadingsIn(nil)
-	}
-	w.attributes.Begin(replacement.Readings{"orders": w.source.AttributeReading()})
 	switch w.choices, w.settings = c, s; {
 	case former == nil:
 		w.startTable()
@@ -436,7 +432,6 @@ func (w *world) newRun(since time.Time) *run {
 		Position: int64(len(w.input)), StreamTime: at.Time, Watermark: at.Watermark, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 		Settings: w.settings.Values(), SettingsLog: model.NewSettingsLog(w.log.Entries),
 		Endings: model.Endings{Generation: 1, Reach: at.Reach, InputStart: model.None}, Incidents: slices.Clone(w.incidents),
-		Described: w.attributes.Describe(),
 	}}
 	r := newRun(&corrections.Table{Settings: w.settings, Deployment: corrections.Deployment{Topics: model.NewTopics("", "events")}}, o, 1)
 	r.input, r.rows, r.limits, r.collection = w.decoder, rows, limitsOf(rows), newCollection(w.log.Settings, false)
@@ -532,6 +527,7 @@ func (w *world) oracle(ofLost *input.Decoder) *processors.Replay {
 		retained[reading{r.event, r.reading}] = true
 	}
 	fresh := processors.NewReplay(w.settings)
+	w.oracleInput = nil
 	for i := range w.arrived {
 		source := w.source
 		if !retained[reading{w.arrived[i].event, w.arrived[i].reading}] {
@@ -540,6 +536,7 @@ func (w *world) oracle(ofLost *input.Decoder) *processors.Replay {
 		if record := w.republished(&w.arrived[i], source); record != nil {
 			w.ids[string(record.Key)] = true
 			w.process(fresh, record)
+			w.oracleInput = append(w.oracleInput, record)
 		}
 	}
 	// Stream time never goes back, so both get that of a current event.
@@ -549,6 +546,16 @@ func (w *world) oracle(ofLost *input.Decoder) *processors.Replay {
 	w.process(fresh, clock)
 	w.produce(clock, true)
 	return fresh
+}
+
+// readAgain gives the last oracle the records of an ID once more, now that it knows the closings.
+func (w *world) readAgain(oracle *processors.Replay, id string) *processors.Replay {
+	for _, record := range w.oracleInput {
+		if string(record.Key) == id {
+			w.process(oracle, record)
+		}
+	}
+	return oracle
 }
 
 // requireFresh requires that each delivery is exact, apart from the records that the source has lost. Those keep their first reading.
@@ -586,9 +593,11 @@ func (w *world) requireFreshValues() {
 	if w.sourceStart > 0 {
 		return
 	}
-	for id, want := range w.oracle(w.source).Rows() {
+	fresh := w.oracle(w.source)
+	for id, want := range maps.Collect(fresh.Rows()) {
 		got := w.table.Row(id)
-		if got != nil && !got.Partial() && !want.Partial() && !counting.SameAttributes(got, want) {
+		isRight := got == nil || got.Partial() || want.Partial() || counting.SameAttributes(got, want)
+		if !isRight && !counting.SameAttributes(got, w.readAgain(fresh, id).Row(id)) {
 			w.fail(id, "delivery %s has the attributes %v, want %v", id, got.CurrentAttributes().Map(), want.CurrentAttributes().Map())
 		}
 	}
@@ -602,7 +611,8 @@ func (w *world) requireSame(fresh *processors.Replay, shown func(*processors.Rep
 		if a, b := w.table.Row(id), fresh.Row(id); a != nil && b != nil && b.Partial() && a.StatusSince() <= b.PartialUntil {
 			want = strings.Replace(want, "since "+counting.FormatTime(b.StatusSince()), "since "+counting.FormatTime(a.StatusSince()), 1)
 		}
-		if got != want && id != "clock" {
+		// If an event has preceded the closing that overrules it, only a run restores the value that it has replaced.
+		if got != want && id != "clock" && got != shown(w.readAgain(fresh, id), id) {
 			w.fail(id, "delivery %s differs from a fresh table:\n got %s\nwant %s", id, got, want)
 		}
 	}

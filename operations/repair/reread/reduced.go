@@ -21,7 +21,7 @@ func (t *retention) completeReduced(x *decision) bool {
 	x.CompleteFrom = t.completeFrom(before, after)
 	for _, was := range before {
 		switch is := successorOf(was, after); {
-		case !t.hidesSummary(was) || is == nil:
+		case !hidesSummary(was, t.known) || is == nil:
 		case x.Completes(is):
 			x.completes = true
 		case x.readAnew || t.mayHaveLateCopy() || t.readsDifferently(x, was):
@@ -48,9 +48,9 @@ func (t *retention) completeFrom(before, after []*model.Row) int64 {
 	return 0
 }
 
-// hidesSummary reports whether the summary of a known delivery may have values that the table lacks.
-func (t *retention) hidesSummary(known *model.Row) bool {
-	return counting.IsReduced(known) || known != t.known && known.Partial()
+// hidesSummary reports whether the summary of one of the deliveries of a row may have values that the table lacks.
+func hidesSummary(delivery, row *model.Row) bool {
+	return counting.IsReduced(delivery) || delivery != row && delivery.Partial()
 }
 
 // readsDifferently reports whether the current profile finds other events or attributes of a delivery than the processors have.

@@ -54,7 +54,6 @@ func (r *run) beginComparing(rows []*model.CheckpointRow) error {
 		recentFrom = r.began.Add(-r.table.Settings.AbandonAfter)
 	}
 	r.survey, r.changes = newSurvey(r.Since, recentFrom), r.changesIn(rows)
-	r.scope.outdated = r.outdatedTopics(rows)
 	r.scope.allSources = len(r.readers) == len(r.Decoders)
 	r.scope.whole = r.scope.allSources && r.Since.IsZero()
 	r.accounts.whole = r.scope.whole

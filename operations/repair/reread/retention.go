@@ -21,11 +21,51 @@ type retention struct {
 	settings   *counting.Settings
 	checkpoint *model.CheckpointRow
 	known      *model.Row // all that the table has of the ID
+	outdated   []string   // see [delivery.outdatedTopics]
+}
+
+// outdatedTopics returns the topics of which the current profile reads a record of d differently than the input has it. The old
+// readings of their lost records may be wrong too. The warning profile_changed cannot tell that, because the first run ends it.
+func (d *delivery) outdatedTopics(s *scope) (topics []string) {
+	type reading struct {
+		eventKey
+		attributes attr.Values
+	}
+	old, fresh := map[reading]bool{}, map[reading]bool{}
+	for _, e := range d.old {
+		if s.supersedes(&e) {
+			old[reading{e.key(), e.Attributes}] = true
+		}
+	}
+	for _, e := range d.fresh {
+		fresh[reading{e.key(), e.Attributes}] = true
+	}
+	for _, readings := range []map[reading]bool{old, fresh} {
+		for r := range readings {
+			if old[r] != fresh[r] && !slices.Contains(topics, r.topic) {
+				topics = append(topics, r.topic)
+			}
+		}
+	}
+	return topics
+}
+
+// leaveUndecided removes from the replacement what the retained records cannot decide. replace applies it again.
+func (t *retention) leaveUndecided(x *decision, replace func()) {
+	if t.known == nil || !x.changed && t.known.PartialUntil == 0 { // the usual case
+		return
+	}
+	t.outdated = t.d.outdatedTopics(t.scope)
+	for _, adjust := range []func(*decision) bool{t.leaveUncertainOpenings, t.completeReduced, t.leaveUnprovenSummaries} {
+		if x.after != nil && adjust(x) {
+			replace()
+		}
+	}
 }
 
 // cutAt returns the event time after which Kafka retains every event, or model.None if it retains all.
 func (t *retention) cutAt() int64 {
-	return counting.AddDuration(t.scope.cutAt(t.d.partition), t.settings.MaxFuture)
+	return counting.AddDuration(t.scope.cutAt(t.d.partition, t.outdated), t.settings.MaxFuture)
 }
 
 // lastLost returns the time of the last known event of a delivery that the run has no valid reading of, or model.None.
@@ -33,7 +73,7 @@ func (t *retention) lastLost(known *model.Row) int64 {
 	last, superseded := int64(model.None), t.d.superseded(t.scope)
 	for _, at := range timesOf(known) {
 		isValid := func(e tracedEvent) bool {
-			mayBeMisread := fromStream(&e.Event) && slices.Contains(t.scope.outdated, e.origin.topic) && !e.entry.current
+			mayBeMisread := fromStream(&e.Event) && slices.Contains(t.outdated, e.origin.topic) && !e.entry.current
 			return e.OccurredAt == at && (!mayBeMisread || superseded[e.key()] || t.scope.leavesOut(&e))
 		}
 		if !slices.ContainsFunc(t.d.fresh, occursAt(at)) && !slices.ContainsFunc(t.d.old, isValid) {
@@ -86,7 +126,7 @@ func (t *retention) leaveUnprovenSummaries(x *decision) (changed bool) {
 			continue
 		}
 		switch next := t.settings.RowState(is, at).Closing(); {
-		case t.hidesSummary(was):
+		case hidesSummary(was, t.known):
 			if x.Completes(is) || !t.settings.SameClosing(closing, next) {
 				continue
 			}

@@ -16,7 +16,6 @@ import (
 type scope struct {
 	logs       map[topicPartition]*readLog
 	input      string
-	outdated   []string         // the topics that the run reads, and of which an earlier profile has read some records
 	allSources bool             // no source is left out
 	whole      bool             // all records of all sources are read
 	repaired   []model.Incident // the profile changes from before the run, if the run repairs them
@@ -61,11 +60,11 @@ func (l *readLog) noteCut(r *kafka.Record) {
 }
 
 // cutAt returns the timestamp up to which Kafka may have deleted records of the deliveries in a partition. The input
-// stands in for a source whose profile is unchanged.
-func (s *scope) cutAt(partition int32) int64 {
+// stands in for each source but those whose old readings are outdated.
+func (s *scope) cutAt(partition int32, outdated []string) int64 {
 	latest := s.log(topicPartition{s.input, partition}).cutAt
 	for at, l := range s.logs {
-		if at.topic != s.input && l.cutAt != noRecord && slices.Contains(s.outdated, at.topic) {
+		if at.topic != s.input && l.cutAt != noRecord && slices.Contains(outdated, at.topic) {
 			latest = max(latest, l.cutAt)
 		}
 	}
