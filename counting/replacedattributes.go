@@ -24,7 +24,11 @@ func (s *Settings) replacedAttributes(row *model.Row, order attributeOrder, late
 	h.addRow(row)
 	oldest := slices.MinFunc(h.events, compareEventTimes).OccurredAt
 	events, _ := h.counted()
-	ends := h.possibleEnds(h.laterStarts(events))
+	starts := h.laterStarts(events)
+	for _, start := range starts { // a value has its event time, and a delivery that begins with its closing starts later by the skew
+		starts = append(starts, AddDuration(start, -s.TerminalSkew))
+	}
+	ends := h.possibleEnds(starts)
 	all := sortedValues(append(candidates, latest)...)
 	var kept []attr.Value
 	for i, v := range all {

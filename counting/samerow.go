@@ -36,7 +36,7 @@ func sameDelivery(a, b *model.Row) bool {
 	}
 	// The hash of the latest event tells whether that event is one of the corrections.
 	sameAuthor := a.Corrections == "" || a.Latest.Hash == b.Latest.Hash || a.Correction() == nil && b.Correction() == nil
-	return a.Corrections == b.Corrections && sameAuthor && sameValues(a, b)
+	return a.Corrections == b.Corrections && sameAuthor && SameValues(a, b)
 }
 
 // sameDimensions reports whether two rows agree in the fields of --dimensions.
@@ -44,8 +44,8 @@ func (s *Settings) sameDimensions(a, b *model.Row) bool {
 	return !slices.ContainsFunc(s.Dimensions, func(d model.Dimension) bool { return a.Dimensions[d].Value != b.Dimensions[d].Value })
 }
 
-// sameValues reports whether two rows agree in the order ID, and in all fields that can be dimensions.
-func sameValues(a, b *model.Row) bool {
+// SameValues reports whether two rows agree in the order ID, and in all fields that can be dimensions.
+func SameValues(a, b *model.Row) bool {
 	return slices.EqualFunc(a.Dimensions[:], b.Dimensions[:], func(x, y model.RowDimension) bool { return x.Value == y.Value })
 }
 

@@ -202,7 +202,7 @@ func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
 	if !s.sameArrival(was.Row, is.Row) {
 		return false
 	}
-	return sameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // a reduced ending has no others
+	return SameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // a reduced ending has no others
 }
 
 // standsWithAttributes is saysTheSame for rows that have their attributes. An earlier delivery from a reduced ending

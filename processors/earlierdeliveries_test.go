@@ -243,3 +243,13 @@ func TestAClosingThatNoCorrectionHasStatedGetsItsSummary(t *testing.T) {
 
 	require.Equal(t, []string{"DELIVERED", "DELIVERED"}, f.outcomesOfA())
 }
+
+func TestAnEarlierDeliveryKeepsItsCourierIfTheNextOneBeginsWithASkewedClosing(t *testing.T) {
+	t.Parallel()
+	s := reportSettings()
+	s.TerminalSkew = time.Hour
+
+	report := reportAfterRestarts(t, s, wire("a", "DELIVERED", 0), carriedBy("Kim", "DELIVERED", 48*hour), carriedBy("Lee", "CANCELLED", 54*hour))
+
+	require.Equal(t, []string{"DELIVERED 0-0 Kim", "CANCELLED 54-54 Lee"}, report)
+}

@@ -19,7 +19,7 @@ func Reduced(s *counting.Settings, ending []byte) []byte {
 	if err != nil {
 		panic(err)
 	}
-	h.Complete, h.Attributes = false, ""
+	h.Complete, h.Attributes, h.OverruledName = false, "", ""
 	h.Dimensions = slices.DeleteFunc(h.Dimensions, func(d model.CarriedDimension) bool { return !slices.Contains(s.Dimensions, d.Dimension) })
 	return stored.AppendEnding(nil, generation, s.Lifecycle.AppendHistory(nil, &h))
 }

@@ -34,13 +34,17 @@ func (r *Rules) attributes(counted, all []model.Event) model.Attributes {
 		)
 	})
 	keys := keysOf(counted)
+	ties := func(a, b *model.Event) bool {
+		return a.OccurredAt == b.OccurredAt && a.Sequence == b.Sequence && a.Status == b.Status
+	}
 	var result []attr.Value
+	var taken *model.Event
 	for _, v := range values {
 		switch last := len(result) - 1; {
 		case last < 0 || result[last].Name != v.Name:
-			result = append(result, v.Value)
-		case !r.onlySupplies(keys, new(keyOf(v.by))):
-			result[last] = v.Value
+			result, taken = append(result, v.Value), v.by
+		case !r.onlySupplies(keys, new(keyOf(v.by))), ties(taken, v.by):
+			result[last], taken = v.Value, v.by
 		}
 	}
 	return attr.Of(result...)

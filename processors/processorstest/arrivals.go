@@ -55,7 +55,12 @@ func (a *Arrivals) Add(next Arrival, aspects Aspects, exemptions []Exemption) *E
 }
 
 func (a *Arrivals) add(e *model.Event) {
+	isItsValue := func(v value) bool { return v.hash == e.Hash }
 	if slices.Contains(a.known, *e) && !a.rereading {
+		if slices.ContainsFunc(a.replaced, isItsValue) { // the duplicate brings them back, and they can replace others
+			a.replaced = slices.DeleteFunc(slices.Clone(a.replaced), isItsValue)
+			a.noteReplacedValues()
+		}
 		return // most arrivals are duplicates, and the model is slow
 	}
 	a.known = withEvent(a.known, e)
