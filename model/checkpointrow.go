@@ -55,6 +55,8 @@ type CheckpointRow struct {
 	RejectedStatuses []RejectedStatus
 
 	Backlog Backlog
+
+	Overruled []OverruledStatus
 }
 
 // Backlog is the range of stream time in which a partition forgets no delivery, because forwarded copies of very old events
@@ -124,6 +126,7 @@ type PartitionCounts struct {
 	KeyForms     KeyForms
 
 	RejectedStatuses []RejectedStatus // as in CheckpointRow
+	Overruled        []OverruledStatus
 }
 
 // CountsCheckpointRow ends each epoch in the table count-per-status.

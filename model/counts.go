@@ -43,7 +43,8 @@ type Counts struct {
 	// partitions have not evicted, which may be more than those of the window.
 	ClosedInexact bool
 
-	RejectedStatuses []RejectedStatus // of all partitions
+	RejectedStatuses []RejectedStatus  // of all partitions
+	Overruled        []OverruledStatus // the sums of all partitions, the most frequent first
 }
 
 // CountsBy reports whether Groups is complete for one of the reader's dimensions.

@@ -71,3 +71,10 @@ type UnknownStatus struct {
 	Live    int64
 	Lasting int64 // of those, how many have been UNKNOWN for an hour
 }
+
+// OverruledStatus counts the events that an outcome has overruled because the profile does not list their status.
+type OverruledStatus struct {
+	Name   string // as sent
+	Events int64
+	At     int64 // the stream time at the last of them
+}

@@ -62,6 +62,7 @@ type Tally struct {
 	KeyForms    KeyForms
 
 	RejectedStatuses []RejectedStatus // as in CheckpointRow
+	Overruled        []OverruledStatus
 }
 
 // Audit is the result of the last audit of an input partition. For each status, a difference is

@@ -106,6 +106,7 @@ func (c *contributions) apply(t *model.Tally, now time.Time) (drift []model.Stat
 		KeyForms:     t.KeyForms,
 
 		RejectedStatuses: t.RejectedStatuses,
+		Overruled:        t.Overruled,
 	}
 	return drift
 }

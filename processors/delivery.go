@@ -14,6 +14,8 @@ type eventMessage struct {
 	record  *input.Record    // for its headers
 	verdict counting.Verdict // set by the callback, for metrics and the dead letter
 	change  feed.Change      // set by the callback, for the warning field_missing
+
+	overruled string // set by the callback, for status; see newlyOverruled
 }
 
 // admit reports false if an event is late and lacks [records.HeaderAcceptLate]. It sets the verdict of a late event.
@@ -42,6 +44,7 @@ func (l *latestDelivery) merge(known *model.Row, evicted bool, in *eventMessage)
 	}
 	if row != known {
 		row.RememberedFrom = l.rememberedFrom(known, in)
+		in.overruled = newlyOverruled(l.settings, known, row, in.event)
 	}
 	return row
 }

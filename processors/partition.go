@@ -63,7 +63,7 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 func (p *partition) process(rec *input.Record, d *input.Decoded, misplaced bool) (*counting.Verdict, error) {
 	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
-	msg.change = feed.Change{}
+	msg.change, msg.overruled = feed.Change{}, ""
 	if d.Outcome == input.IsIgnored && replacement.Is(rec.Value) {
 		msg.event = nil
 		verdict, err := p.replace(rec)

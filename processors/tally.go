@@ -164,7 +164,7 @@ func SplitTally(t *model.Tally, limit int) []*model.Tally {
 		slices.SortFunc(sc.Counts, func(a, b model.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
 	}
 	rest := 256 // the size of a tally without its scopes; limit leaves room for a few more entries
-	if len(t.Activity)+len(t.Rejected)+len(t.Incidents)+len(t.Consumed) > 8 || len(t.Unknown)+len(t.LastEvents.Minutes)+len(t.RejectedStatuses) > 0 {
+	if len(t.Activity)+len(t.Rejected)+len(t.Incidents)+len(t.Consumed) > 8 || len(t.Unknown)+len(t.LastEvents.Minutes)+len(t.RejectedStatuses)+len(t.Overruled) > 0 {
 		head := *t
 		head.Scopes = nil
 		rest += len(stored.AppendTally(nil, &head))

@@ -35,6 +35,7 @@ func checkpointRowFields(p *model.CheckpointRow, c *wire.Coder) {
 	wire.Optional(c, 26, &p.KeyForms, keyFormsFields)
 	wire.Repeated(c, 27, &p.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
 	wire.Optional(c, 28, &p.Backlog, backlogFields)
+	wire.Repeated(c, 29, &p.Overruled, model.OverruledStatus{}, overruledStatusFields)
 }
 
 func backlogFields(b *model.Backlog, c *wire.Coder) {
@@ -109,6 +110,7 @@ func partitionCountsFields(p *model.PartitionCounts, c *wire.Coder) {
 	c.Bool(26, &p.WrappedKeys)
 	wire.Optional(c, 27, &p.KeyForms, keyFormsFields)
 	wire.Repeated(c, 29, &p.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
+	wire.Repeated(c, 30, &p.Overruled, model.OverruledStatus{}, overruledStatusFields)
 }
 
 // AppendCheckpointRow appends the bytes of p.

@@ -57,6 +57,12 @@ func unknownStatusFields(n *model.UnknownStatus, c *wire.Coder) {
 	c.Int(3, &n.Lasting)
 }
 
+func overruledStatusFields(s *model.OverruledStatus, c *wire.Coder) {
+	c.Text(1, &s.Name)
+	c.Int(2, &s.Events)
+	c.Int(3, &s.At)
+}
+
 func pastFields(c *wire.Coder, topics *[]model.TopicLedger) {
 	wire.Repeated(c, 3, topics, model.TopicLedger{}, func(t *model.TopicLedger, c *wire.Coder) {
 		c.Text(1, &t.Source)

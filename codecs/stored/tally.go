@@ -37,6 +37,7 @@ func tallyFields(t *model.Tally, c *wire.Coder) {
 	c.Bool(31, &t.WrappedKeys)
 	wire.Optional(c, 32, &t.KeyForms, keyFormsFields)
 	wire.Repeated(c, 34, &t.RejectedStatuses, model.RejectedStatus{}, rejectedStatusFields)
+	wire.Repeated(c, 35, &t.Overruled, model.OverruledStatus{}, overruledStatusFields)
 }
 
 func scopeCountsFields(s *model.ScopeCounts, c *wire.Coder) {

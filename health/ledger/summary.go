@@ -15,6 +15,7 @@ func Summarize(p *model.CountsCheckpointRow, c *model.Counts) {
 	c.Sources, c.DifferSince, c.Dimensions = Sources(p.Partitions), p.DifferSince, CommonDimensions(p.Partitions)
 	c.Rejections, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
 	c.LastEvents, c.Disjoint = lastEvents(p.Partitions), sourcesAreDisjoint(p.Partitions)
+	c.Overruled = overruledNames(p.Partitions)
 	for i := range p.Partitions {
 		c.RejectedStatuses = append(c.RejectedStatuses, p.Partitions[i].RejectedStatuses...)
 	}
@@ -79,6 +80,24 @@ func unknownNames(partitions []model.PartitionCounts) (all []model.UnknownStatus
 		}
 	}
 	slices.SortFunc(all, CompareNames)
+	return all
+}
+
+// overruledNames returns the sums of all partitions, the most frequent first.
+func overruledNames(partitions []model.PartitionCounts) (all []model.OverruledStatus) {
+	places := map[string]int{}
+	for i := range partitions {
+		for _, s := range partitions[i].Overruled {
+			if at, known := places[s.Name]; known {
+				all[at].Events, all[at].At = all[at].Events+s.Events, max(all[at].At, s.At)
+			} else {
+				places[s.Name], all = len(all), append(all, s)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b model.OverruledStatus) int {
+		return cmp.Or(cmp.Compare(b.Events, a.Events), cmp.Compare(a.Name, b.Name))
+	})
 	return all
 }
 

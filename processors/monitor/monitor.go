@@ -46,6 +46,7 @@ type Monitor struct {
 	incidents   incidents
 	deletes     deletes
 	rejected    rejectedStatuses
+	overruled   overruledStatuses
 	accounts    accounts
 	sources     SourceCheckpoints
 	keyForms    model.KeyForms
@@ -70,6 +71,7 @@ func (m *Monitor) Recover(cfg Config, row *model.CheckpointRow, resumed bool, mi
 	}
 	m.incidents, m.sources, m.accounts.book, m.scheduled = row.Incidents, row.Sources, row.Rejected, row.Scheduled
 	m.deletes, m.rejected, m.keyForms = row.Deletes, row.RejectedStatuses, row.KeyForms
+	m.overruled = slices.Clone(row.Overruled)
 	m.incidents.addLoss(m.cfg.Assignment)
 	if missingRows > 0 {
 		m.incidents.add(model.Incident{Cause: model.CauseRowsMissing, Partition: partition, Count: missingRows, At: now.UnixNano()})
@@ -175,6 +177,7 @@ func (m *Monitor) Expire(next int64, now time.Time) {
 	expired := m.expiredBefore(clock, m.scheduled != "")
 	m.rejected = slices.DeleteFunc(m.rejected, func(r model.RejectedStatus) bool { return r.At < expired })
 	m.expireKeyForms(expired)
+	m.overruled.expire(expired, m.cfg.Settings.Lifecycle)
 	m.accounts.book.Expire(func(s *model.Series) int64 {
 		// A settlement for another partition must outlive what it settles.
 		return max(ledger.Millis(m.expiredBefore(clock, m.isScheduled(s.Source) || s.Count == 0)), ledger.Millis(clock)-feed.MaxIncidentAge)
@@ -206,6 +209,7 @@ func (m *Monitor) AddToTally(t *model.Tally) {
 	t.Sources, t.Consumed = strings.Join(m.cfg.Sources, ","), m.sources.consumed(m.cfg.Sources)
 	t.SourcesHash, t.OtherHash, t.KeyForms = m.cfg.SourcesHash, m.accounts.otherHash, m.keyForms
 	t.RejectedStatuses = append([]model.RejectedStatus(nil), m.rejected...)
+	t.Overruled = append([]model.OverruledStatus(nil), m.overruled...)
 	t.Unknown = m.cfg.Unknown.Names(m.cfg.Now(), m.cfg.Assignment.Partitions)
 }
 
@@ -214,4 +218,5 @@ func (m *Monitor) AddToCheckpointRow(row *model.CheckpointRow) {
 	row.Incidents, row.Rejected, row.Sources = m.incidents.clone(), m.accounts.book.Clone(), m.sources.clone()
 	row.Scheduled, row.Deletes, row.KeyForms = m.scheduled, incidents(m.deletes).clone(), m.keyForms
 	row.RejectedStatuses = append([]model.RejectedStatus(nil), m.rejected...)
+	row.Overruled = append([]model.OverruledStatus(nil), m.overruled...)
 }

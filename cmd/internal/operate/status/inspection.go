@@ -211,6 +211,9 @@ func (in *inspection) checkCounts(counts *model.Counts) {
 	}
 	in.report.Live = &live
 	in.report.UnknownStatuses = append(in.report.UnknownStatuses, warnings.UnknownNames(counts)...)
+	for _, s := range counts.Overruled[:min(len(counts.Overruled), maxOverruled)] {
+		in.report.OverruledStatuses = append(in.report.OverruledStatuses, overruledStatus{Name: s.Name, Events: s.Events})
+	}
 	for _, r := range counts.Rejected {
 		in.report.Rejected = append(in.report.Rejected, rejected{Topic: cmp.Or(r.Source, in.topics.Events), Reason: r.Reason, Count: r.Count})
 	}

@@ -73,9 +73,14 @@ func countingRows(r *report, now time.Time) [][]string {
 			types = append(types, w.Type)
 		}
 	}
-	return append(rows,
+	rows = append(rows,
 		[]string{"Input", describeProgress(*r.Input, now)},
 		[]string{"Live deliveries", describeLive(*r.Live, r.unknown, r.UnknownStatuses)},
+	)
+	if len(r.OverruledStatuses) > 0 {
+		rows = append(rows, []string{"Overruled", describeOverruled(r.OverruledStatuses)})
+	}
+	return append(rows,
 		[]string{"Rejected events", listOrNone(rejected)},
 		[]string{"Warnings", listOrNone(types)},
 		[]string{"Notifications", describeNotifications(r.Notifications, now)},
@@ -88,6 +93,17 @@ func describeLive(live, unknown int64, names []string) string {
 		return humanize.Thousands(live)
 	}
 	return humanize.Thousands(live) + ", of which " + humanize.Thousands(unknown) + " " + model.UnknownName + warnings.InParentheses(names)
+}
+
+func describeOverruled(all []overruledStatus) string {
+	var items []string
+	for _, s := range all[:min(len(all), maxPrintedOverruled)] {
+		items = append(items, fmt.Sprintf("%s %q", humanize.Thousands(s.Events), s.Name))
+	}
+	if len(all) > len(items) {
+		items = append(items, "and others")
+	}
+	return "unlisted statuses after an outcome: " + strings.Join(items, ", ")
 }
 
 func listOrNone(items []string) string {

@@ -22,7 +22,8 @@ type report struct {
 	Problems      []problem          `json:"problems"`
 	Notes         []terminal.Message `json:"notes"`
 
-	UnknownStatuses []string `json:"unknown_statuses"` // the most frequent names of the live deliveries in UNKNOWN
+	UnknownStatuses   []string          `json:"unknown_statuses"`   // the most frequent names of the live deliveries in UNKNOWN
+	OverruledStatuses []overruledStatus `json:"overruled_statuses"` // the most frequent first
 
 	unknown int64 // live deliveries in the status UNKNOWN
 }
@@ -31,6 +32,7 @@ func newReport() *report {
 	return &report{
 		Sources: []topicProgress{}, Rejected: []rejected{}, Warnings: []model.Warning{}, Problems: []problem{}, Notes: []terminal.Message{},
 		Notifications: notifications{Pauses: []string{}, Doubts: []string{}}, UnknownStatuses: []string{},
+		OverruledStatuses: []overruledStatus{},
 	}
 }
 
@@ -51,6 +53,15 @@ type rejected struct {
 	Reason model.Reason `json:"reason"`
 	Count  int64        `json:"count"`
 }
+
+// overruledStatus is an unlisted status that has followed outcomes.
+type overruledStatus struct {
+	Name   string `json:"name"`
+	Events int64  `json:"events"`
+}
+
+// The numbers of overruled statuses in the JSON and in the text.
+const maxOverruled, maxPrintedOverruled = 20, 5
 
 type notifications struct {
 	Enabled     bool       `json:"enabled"`
