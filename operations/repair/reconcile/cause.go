@@ -24,18 +24,21 @@ const (
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
 	causeOverruledScan = "overruled_scan"
+	causeUnlisted      = "overruled_status"
 	causeUnknownStatus = "unknown_status"
 	causeIgnoredStatus = "ignored_status"
 )
 
 func isUncorrectable(cause string) bool {
-	return cause == causeFinalStatus || cause == causeOverruledScan || cause == causeUnknownStatus
+	return cause == causeFinalStatus || cause == causeOverruledScan || cause == causeUnlisted || cause == causeUnknownStatus
 }
 
 // cause returns the likely cause of a difference, as far as the table shows.
 func (c *comparer) cause(d *delivery, v verdict, st counting.RowState) string {
 	closing := v == otherClosing || v == sameCounts
 	switch {
+	case c.overrulesUnlisted(d):
+		return causeUnlisted
 	case c.overrulesScan(d):
 		return causeOverruledScan
 	case c.mayHaveReturned(d, st):
@@ -114,6 +117,7 @@ func advice(cause string) string {
 		causeNewerEvent:    "an event that is dated after the row contradicts it",
 		causeFinalStatus:   "the profile declares deliverystat's status final, so no correction can replace it now",
 		causeOverruledScan: "the row follows a live event after an outcome that the profile protects or declares final",
+		causeUnlisted:      "the exported status is not in the lifecycle, and follows an outcome, which overrules it",
 		causeUnknownStatus: "the exported status is not in the lifecycle, so it is not applied; add an alias to the profile",
 		causeIgnoredStatus: "a filter of the profile ignores the exported status, so the row is treated as missing",
 	}[cause]

@@ -122,7 +122,7 @@ func (c *comparer) mustStateClosing(d *delivery, e *model.Event, closedAt int64)
 
 // replaceClosing returns the events that give the status of e to a delivery that is closed in the table. The result is
 // nil if no event can do that. An event more than the allowed lateness after the closing can start a new delivery,
-// which inherits nothing from the closed delivery.
+// which inherits nothing from the closed delivery unless it is a return.
 //
 // So the correction repeats the table's dimensions wherever the exported row has no value. The exception is a new
 // delivery whose row has the lifecycle's first status: the ID was reused, and only the row's dimensions apply.

@@ -122,6 +122,11 @@ func (c *comparer) overruledByFinal(d *delivery) bool {
 	return followsClosing || !c.counts(d.closedAt)
 }
 
+// overrulesUnlisted reports whether the database has an unlisted status, such as a rating, that follows the table's outcome.
+func (c *comparer) overrulesUnlisted(d *delivery) bool {
+	return d.export != nil && d.overruling == counting.AsUnlisted && !d.removed && c.settings.Lifecycle.Terminal(d.status)
+}
+
 // overrulesScan reports whether the database has followed a live event after an outcome, which the profile tells the
 // table to ignore. Under a final status, only an event that the table has seen proves that.
 func (c *comparer) overrulesScan(d *delivery) bool {
@@ -130,7 +135,7 @@ func (c *comparer) overrulesScan(d *delivery) bool {
 		return false
 	}
 	hadScan := d.hadExported && d.isReported() && d.realOther >= d.closedAt && d.export.OccurredAt > d.closedAt
-	return d.protects || l.Final(d.status) && hadScan && !c.reusesID(d) && d.export.OccurredAt <= d.realOther+c.tolerance()
+	return d.overruling == counting.ByProtection || l.Final(d.status) && hadScan && !c.reusesID(d) && d.export.OccurredAt <= d.realOther+c.tolerance()
 }
 
 // mayHaveReturned reports whether an event has repeated the table's status after the export, so that the database may

@@ -16,6 +16,7 @@ const (
 	leftRepeating     reason = "still_repeated"
 	leftTrailing      reason = "database_may_trail"
 	leftFinal         reason = "final"
+	leftUnlisted      reason = "overruled_status"
 	leftDesk          reason = "by_hand"
 	leftAbandoned     reason = "abandoned"
 	leftChanged       reason = "changed_since"
@@ -27,6 +28,9 @@ const (
 	leftLargeShare    reason = "large_share"
 	leftByGuard       reason = "guard"
 )
+
+// isOverruled reports whether the counting rules overrule the exported status, so that no run has to correct it.
+func (why reason) isOverruled() bool { return why == leftFinal || why == leftUnlisted }
 
 // advice says what a reason means, and which flag corrects such differences on what condition.
 func (why reason) advice() string {
@@ -42,6 +46,8 @@ func (why reason) advice() string {
 			"if the database is right, as after events that were resent with new times, run " + warnings.RepairCommand,
 		leftFinal: "a final status overrules their exported status; to count an exported outcome, add it to final in the profile",
 		leftDesk:  "they were closed or removed by hand; if that was a mistake, " + restore,
+		leftUnlisted: "their exported status is not in the lifecycle, and follows an outcome, as a rating does; " +
+			"if it should reopen a delivery or change its outcome, add it to the profile",
 		leftAbandoned: "deliverystat has forgotten or never seen them, and their rows are older than --abandon-after; " +
 			"if they are still under way, " + restore,
 		leftChanged: "they were closed or removed by hand, but the database has a later change, " +
@@ -63,6 +69,8 @@ func (why reason) advice() string {
 func (c *comparer) whyLeft(d *delivery, v verdict, st counting.RowState, cause string) reason {
 	endedByHand := d.origin == byHand || d.removedByHand
 	switch {
+	case cause == causeUnlisted:
+		return leftUnlisted
 	case c.overruledByFinal(d), cause == causeOverruledScan:
 		return leftFinal
 	case !c.repairs && cause == causeNewerEvent:

@@ -155,11 +155,11 @@ func (r *Report) having(match func(*Difference) bool) (n int) {
 }
 
 // Remaining returns how many differences were not corrected. Intended differences are no task of --repair, and a
-// status that a final or protected one overrules is no task of any run.
+// status that an outcome overrules is no task of any run.
 func (r *Report) Remaining() int { return r.having(r.remains) }
 
 func (r *Report) remains(d *Difference) bool {
-	isLeftOut := d.intended && r.repairs || d.left == leftFinal
+	isLeftOut := d.intended && r.repairs || d.left.isOverruled()
 	return !d.Corrected && !isLeftOut
 }
 
@@ -328,8 +328,8 @@ func (c *comparer) describe(d *delivery, v verdict, st counting.RowState) Differ
 	lifecycle := c.settings.Lifecycle
 	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: model.None, tableTime: model.None}
 	out.left = c.whyLeft(d, v, st, out.Cause)
-	out.intended = out.left == leftFinal || c.intended(d, out.Cause, st)
-	out.protected = out.Cause == causeOverruledScan && d.protects
+	out.intended = out.left.isOverruled() || c.intended(d, out.Cause, st)
+	out.protected = out.Cause == causeOverruledScan && d.overruling == counting.ByProtection
 	out.live = !st.Evicted && !st.Closed
 	out.forgotten = isForgottenAndSilent(out.Cause, st)
 	if e := d.export; e != nil {

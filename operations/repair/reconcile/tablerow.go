@@ -58,9 +58,10 @@ type tableRow struct {
 	repeated      bool   // several events have had the current status
 	tracked       bool   // several of those are dated after the exported row
 	hadExported   bool   // an event has had the exported status
-	protects      bool   // a protected outcome overrules an event with the exported status and time
 	beganAfterRow bool   // all events of the delivery are dated after the exported row
 	origin        origin // of the status
+
+	overruling counting.Overruling // of an event with the exported status and time
 }
 
 // origin says what has given a delivery its status.
@@ -162,7 +163,7 @@ func tableRowOf(s *counting.Settings, partition int32, row *model.Row) tableRow 
 // relateTo sets the fields that depend on the exported row.
 func (stored *tableRow) relateTo(exported *corrections.Row, s *counting.Settings, row *model.Row) {
 	l := s.Lifecycle
-	stored.protects = s.Overrules(row, exported.Status, exported.OccurredAt) == counting.ByProtection
+	stored.overruling = s.Overrules(row, exported.Status, exported.OccurredAt)
 	stored.hadExported = slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool {
 		return t.Status == exported.Status
 	})

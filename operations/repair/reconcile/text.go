@@ -122,7 +122,7 @@ func (r *Report) printDifferences(out *terminal.Printer) {
 	kinds := map[verdict]int{}
 	causes := map[string]int{}
 	for i := range r.Differences {
-		if d := &r.Differences[i]; !d.uncounted && d.left != leftFinal {
+		if d := &r.Differences[i]; !d.uncounted && !d.left.isOverruled() {
 			counted++
 			kinds[d.kind]++
 			causes[d.Cause]++
@@ -140,11 +140,13 @@ func (r *Report) printDifferences(out *terminal.Printer) {
 		out.Line("  deliverystat explain DELIVERY shows the events of a delivery, and what each has changed")
 	}
 	overruled := r.having(func(d *Difference) bool { return d.left == leftFinal })
+	unlisted := r.having(func(d *Difference) bool { return d.left == leftUnlisted })
 	if !r.Applied { // otherwise printCorrections has them
 		printCount(out, "%d left out: "+leftFinal.advice(), overruled-r.Protected)
+		printCount(out, "%d left out: "+leftUnlisted.advice(), unlisted)
 	}
 	printCount(out, "%d older closings differ too, but the board and the API no longer count closings of that age; --output=csv lists them",
-		len(r.Differences)-counted-overruled)
+		len(r.Differences)-counted-overruled-unlisted)
 }
 
 func (v verdict) phrase() string {
