@@ -112,11 +112,19 @@ func (x *Explanation) recordDecoded(offset int64, r *input.Record, d *input.Deco
 		step.Usual = false
 		step.Why += "; it is dated " + counting.FormatTime(d.StatedAt) + ", and counts at the record's timestamp plus --max-future"
 	}
+	inherited := ""
+	if next != row {
+		inherited = x.inherited(row, next, &d.Event)
+	}
+	if inherited != "" && !x.settings.Restarts(row, next) { // otherwise the step of the new delivery says so
+		step.Usual = false
+		step.Why += "; the delivery inherits " + inherited
+	}
 	x.Steps = append(x.Steps, step)
 	if ended && next != row && x.settings.KeepsOutcome(row, next) {
 		x.addRecall(offset, next)
 	} else {
-		x.addChange(offset, row, next)
+		x.addChange(offset, row, next, inherited)
 	}
 }
 
@@ -226,14 +234,14 @@ func (x *Explanation) addRecall(offset int64, row *model.Row) {
 }
 
 // addChange adds a step if the event that changed row to next has also changed its state.
-func (x *Explanation) addChange(offset int64, row, next *model.Row) {
+func (x *Explanation) addChange(offset int64, row, next *model.Row, inherited string) {
 	if next == row {
 		return
 	}
 	at := x.replay.StreamTime()
 	var was counting.RowState
 	if x.settings.Restarts(row, next) {
-		x.addStep(offset, Restarted, x.whyRestarted(next))
+		x.addStep(offset, Restarted, x.whyRestarted(next, inherited))
 	} else if row != nil {
 		was = x.settings.RowState(row, at)
 	}

@@ -1,6 +1,7 @@
 package audit_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -319,4 +320,30 @@ func TestExplanationsFindARejectedRecordByItsHeader(t *testing.T) {
 	}
 	require.Len(t, x.Steps, 2)
 	require.Equal(t, []model.Reason{model.KeyMismatch, model.Unreadable}, []model.Reason{x.Steps[0].Reason, x.Steps[1].Reason})
+}
+
+func TestAnExplanationNamesOverruledStatusesAndInheritedValues(t *testing.T) {
+	const (
+		overruled = "the profile does not list this status, so the outcome before it overrules it until another listed status follows"
+		inherits  = "inherits the previous delivery's region, because it is a return"
+	)
+	hours := map[string]time.Duration{"CREATED": 0, "DELIVERED": 1, "RATED": 2, "TIPPED": 48, "DELIVERING": 49, "RETURNING": 50}
+	for _, c := range []struct {
+		statuses []string
+		want     string
+	}{
+		{[]string{"CREATED", "DELIVERED", "RATED"}, overruled},
+		{[]string{"CREATED", "DELIVERED", "TIPPED"}, overruled},
+		{[]string{"CREATED", "RATED", "DELIVERED"}, "this outcome overrules the later UNKNOWN at 2026-11-30T14:00:00Z, because the profile does not list that status"},
+		{[]string{"CREATED", "DELIVERED", "RETURNING"}, "closed, and " + inherits},
+		{[]string{"CREATED", "DELIVERED", "DELIVERING", "RETURNING"}, "; the delivery " + inherits},
+	} {
+		x := audit.NewExplanation(counting.DefaultSettings(), decoder(t), "a")
+		for offset, status := range c.statuses {
+			at, region := noon.Add(hours[status]*time.Hour), map[string]string{"CREATED": "seoul"}[status]
+			value := `{"delivery_id":"a","status":"` + status + `","region":"` + region + `","occurred_at":"` + at.Format(time.RFC3339) + `"}`
+			x.Record(int64(offset), &input.Record{Key: "a", Value: []byte(value), Timestamp: at.UnixNano()}, false)
+		}
+		require.Contains(t, fmt.Sprint(stepsOf(x)), c.want)
+	}
 }

@@ -1,8 +1,11 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 
 	"deliverystat/counting"
 	"deliverystat/model"
@@ -32,6 +35,10 @@ func (x *Explanation) why(v counting.Verdict, row, next *model.Row, e *model.Eve
 		return "it is a duplicate of the newest event" + note
 	case v.Result == counting.Stale && next.Correction().Marked() && e.OccurredAt > next.Latest.OccurredAt:
 		return "the delivery stays removed, because the record does not have the field of the profile's setting removed" + note
+	case v.Result == counting.Stale && e.Correction == nil && x.settings.Overrules(next, e.Status, e.OccurredAt) == counting.AsUnlisted:
+		return "the profile does not list this status, so the outcome before it overrules it until another listed status follows" + note
+	case v.Result == counting.Applied && row.Correction() == nil && x.settings.Overrules(next, row.Latest.Status, row.Latest.OccurredAt) == counting.AsUnlisted:
+		return fmt.Sprintf("this outcome overrules the later %s, because the profile does not list that status%s", x.event(&row.Latest), note)
 	case v.Result == counting.Stale && e.Correction == nil && x.settings.Overrules(next, e.Status, e.OccurredAt) == counting.ByProtection:
 		return "a protected outcome overrules this live event, which only adds to the timeline" + note
 	case v.Result == counting.Applied && row.Correction() == nil && x.settings.Overrules(next, row.Latest.Status, row.Latest.OccurredAt) == counting.ByProtection:
@@ -75,9 +82,31 @@ func (x *Explanation) whyStillEnded(ending *model.Row) string {
 		x.settings.Lifecycle.Name(ending.Latest.Status), counting.FormatTime(x.settings.ClosedAt(ending)))
 }
 
-func (x *Explanation) whyRestarted(row *model.Row) string {
-	return fmt.Sprintf("it starts at %s, more than allowed-lateness %s after the ID's previous delivery closed, and inherits nothing",
-		counting.FormatTime(row.OpenedAt()), x.settings.Lateness)
+// whyRestarted explains a new delivery. inherited is the result of [Explanation.inherited].
+func (x *Explanation) whyRestarted(row *model.Row, inherited string) string {
+	return fmt.Sprintf("it starts at %s, more than allowed-lateness %s after the ID's previous delivery closed, and inherits %s",
+		counting.FormatTime(row.OpenedAt()), x.settings.Lateness, cmp.Or(inherited, "nothing"))
+}
+
+// inherited names the values that a return has taken from the previous delivery when e has changed row to next, or
+// returns "". row and next may be nil.
+func (x *Explanation) inherited(row, next *model.Row, e *model.Event) string {
+	l := x.settings.Lifecycle
+	isFirst := func(t model.StatusTimes) bool { return t.Status == l.First() }
+	if row == nil || next == nil || !l.Return(e.Status) || next.OpenedAt() < row.OpenedAt() || slices.ContainsFunc(next.Timeline, isFirst) {
+		return ""
+	}
+	var names []string
+	restarts := x.settings.Restarts(row, next)
+	for a := range model.NumDimensions {
+		if next.Dimensions[a].Value != "" && e.Dimensions[a] == "" && (restarts || row.Dimensions[a].Value == "") {
+			names = append(names, a.String())
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "the previous delivery's " + strings.Join(names, ", ") + ", because it is a return"
 }
 
 // event describes an event by its status and time.
