@@ -52,6 +52,14 @@ func (p *Problems) AddLine(format string, args ...any) {
 	p.lines = append(p.lines, oneLine(fmt.Sprintf(format, args...)))
 }
 
+// Err returns all problems as a [UsageError], or nil if there is none.
+func (p *Problems) Err() error {
+	if len(p.lines) == 0 {
+		return nil
+	}
+	return &UsageError{Problems: p.lines}
+}
+
 // UsageError is the error of a command that was called wrongly. Each of its problems is
 // one line.
 type UsageError struct{ Problems []string }

@@ -17,10 +17,12 @@ import (
 	"deliverystat/codecs/samples"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
+	"deliverystat/operations/inspect/audit"
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/repair/corrections"
 	"deliverystat/operations/repair/deadletters"
+	"deliverystat/processors/republish"
 )
 
 // DeadLettersCommand is deliverystat dead-letters.
@@ -125,6 +127,7 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 
 type replayCommand struct {
 	filterFlags
+	config.SchemaRegistry
 	samples.EncodingFlag
 	config.OutputFlag
 	config.AllFlag
@@ -182,7 +185,10 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 			StaleAfter: c.StaleAfter, AnyProfile: true,
 		}, nil)
 	}
-	if err := c.announce(deadLetters, replay); err != nil {
+	if len(c.SchemaRegistryURL) > 0 {
+		replay.OpenSchemas = func() (republish.Schemas, error) { return c.openSchemas(p) }
+	}
+	if err := c.announce(ctx, deadLetters, replay); err != nil {
 		return err
 	}
 	printer := deadletters.NewList(p.Out())
@@ -207,13 +213,26 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 	return c.conclude(p, replay)
 }
 
+// openSchemas returns the schema registry. Its flags are checked only here, because most replays need no registry, and may
+// run with the configuration of serve on a host that lacks its files.
+func (c *replayCommand) openSchemas(p *command.Process) (republish.Schemas, error) {
+	var problems config.Problems
+	c.SchemaRegistry.Check(&problems)
+	if err := problems.Err(); err != nil {
+		return nil, err
+	}
+	var sources audit.Source
+	err := command.WithSources(&sources, &c.Deployment, &c.SchemaRegistry, p)
+	return sources.Schemas, err
+}
+
 // announce tells replay of the selected events from the future.
-func (c *replayCommand) announce(deadLetters iter.Seq2[*deadletters.Letter, error], replay *deadletters.Replay) error {
+func (c *replayCommand) announce(ctx context.Context, deadLetters iter.Seq2[*deadletters.Letter, error], replay *deadletters.Replay) error {
 	if len(c.filter.Reasons) > 0 && !slices.Contains(c.filter.Reasons, model.Future) {
 		return nil
 	}
 	return c.forEach(deadLetters, func(l *deadletters.Letter) (bool, error) {
-		replay.Expect(l)
+		replay.Expect(ctx, l)
 		return false, nil // a skipped dead letter does not count toward --limit, so any may be offered
 	})
 }
@@ -280,15 +299,18 @@ func (c *replayCommand) conclude(p *command.Process, replay *deadletters.Replay)
 	if left := replay.LeftOut(); left != "" {
 		text += "; skipped: " + left
 	}
-	impossible := replay.Incomplete + replay.Elsewhere + replay.Dated + replay.Unread
+	impossible := replay.Incomplete + replay.Elsewhere + replay.Dated
 	if c.WantsJSON() {
 		p.Out().JSON(map[string]any{"ok": impossible == 0, "dry_run": c.DryRun, "sent": replay.Sent, "skipped": map[string]int{
 			"late": replay.Late, "already_replayed": replay.Settled, "truncated": replay.Incomplete,
 			"other_topic": replay.Elsewhere, "replacement": replay.Replacements, "record_timestamp": replay.Dated,
-			"delivery_closed": replay.Closed, "not_decoded": replay.Unread,
-		}})
+			"delivery_closed": replay.Closed,
+		}, "unchecked": replay.Unchecked})
 	} else {
 		p.Out().Line("%s", text)
+		if replay.Unchecked > 0 {
+			p.Out().Line("note: %d from the future may reopen a closed delivery, because the check is incomplete: %v", replay.Unchecked, replay.WhyUnchecked)
+		}
 	}
 	if impossible > 0 {
 		return fmt.Errorf("%d dead letters cannot be replayed", impossible)

@@ -10,6 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
+	"github.com/twmb/avro"
+	"github.com/twmb/franz-go/pkg/sr"
+	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"deliverystat/cmd/clitest"
 	"deliverystat/internal/testtier"
@@ -120,15 +123,60 @@ func TestAReplayKnowsTheClosingOfAnEvictedOrReusedID(t *testing.T) {
 	flags := []string{s.Broker}
 	require.Equal(t, "0 sent; skipped: 2 from the future whose deliveries have closed since\n", succeed(t, flags, "dead-letters", "replay"))
 
-	// An edit that corrects the time is sent, and one that the command cannot read is not.
+	// An edit that corrects the time is sent, and so is one that the command cannot read.
 	path := filepath.Join(t.TempDir(), "fixed.jsonl")
 	stated := gjson.Get(gjson.Get(letters[0], "value").Str, "occurred_at").Str
 	clitest.WriteFile(t, path, strings.ReplaceAll(letters[0], stated, gjson.Get(letters[0], "source.time").Str))
 	require.Equal(t, "1 sent to delivery-events\n", succeed(t, flags, "dead-letters", "replay", "--from="+path))
 	clitest.WriteFile(t, path, strings.Replace(letters[1], "occurred_at", "scanned", 1))
 	got := clitest.Invoke(t, "dead-letters", "replay", s.Broker, "--from="+path, "-o", "json")
-	require.Equal(t, 1, got.Code)
-	require.Equal(t, "[0,1]", gjson.Get(got.Stdout, "[sent,skipped.not_decoded]").Raw)
+	require.Zero(t, got.Code)
+	require.Equal(t, "[1,1]", gjson.Get(got.Stdout, "[sent,unchecked]").Raw)
+}
+
+func TestAReplayJudgesFutureEventsWithASchema(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	const scan = `{"type":"record","name":"Scan","fields":[{"name":"delivery_id","type":"string"},{"name":"status","type":"string"},{"name":"occurred_at","type":"long"}]}`
+	registry := srfake.New()
+	t.Cleanup(registry.Close)
+	registry.SeedSchema("scans-value", 1, 7, sr.Schema{Schema: scan})
+	address, withRegistry := kafkatest.StartBroker(t), "--schema-registry-url="+registry.URL()
+	kafkatest.MakeTopic(t, address, "scans", 1, nil)
+	s := clitest.ServeAt(t, address, "1", "--sources=scans", withRegistry)
+	send := func(id, status string, ago time.Duration) {
+		payload, err := avro.MustParse(scan).Encode(map[string]any{"delivery_id": id, "status": status, "occurred_at": time.Now().Add(30*time.Minute - ago).UnixMilli()})
+		require.NoError(t, err)
+		clitest.SendTo(t, address, "scans", clitest.Record{Key: id, Ago: ago, Value: "\x00\x00\x00\x00\x07" + string(payload)})
+	}
+	send("closed", "DELIVERING", 66*time.Minute)
+	send("closed", "DELIVERED", time.Hour)
+	send("underway", "PICKED_UP", 50*time.Minute)
+	s.AwaitDeadLetters(t, 2)
+	replay := func(flags ...string) string {
+		got := succeed(t, flags, "dead-letters", "replay", s.Broker, "--sources=scans", "-o", "json")
+		return gjson.Get(got, "[sent,skipped.delivery_closed,unchecked]").Raw
+	}
+
+	require.Equal(t, "[2,0,2]", replay("--dry-run"))
+	require.Contains(t, succeed(t, []string{s.Broker}, "dead-letters", "replay", "--sources=scans", "--dry-run"),
+		"\nnote: 2 from the future may reopen a closed delivery, because the check is incomplete: the records cannot be decoded")
+	require.Equal(t, "[2,0,2]", replay("--dry-run", withRegistry, "--schema-registry-token-file="+filepath.Join(t.TempDir(), "missing")))
+	require.Equal(t, "[1,1,0]", replay(withRegistry))
+	s.AwaitCounts(t, map[string]int{"DELIVERED": 1, "PICKED_UP": 1})
+}
+
+func TestAReplayOfFutureEventsNeedsNoProcessors(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	clitest.Send(t, s.Address, fromClock("closed", "DELIVERING", 66, 30), fromClock("closed", "DELIVERED", 60, 30), fromClock("underway", "PICKED_UP", 50, 30))
+	s.AwaitDeadLetters(t, 2)
+	require.Zero(t, s.Stop().Code)
+
+	got := succeed(t, []string{s.Broker}, "dead-letters", "replay")
+
+	require.Equal(t, "1 sent to delivery-events; skipped: 1 from the future whose deliveries have closed since\n", got)
 }
 
 func TestAnExportWithAClosingInTheFutureIsRejected(t *testing.T) {

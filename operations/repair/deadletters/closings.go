@@ -1,24 +1,34 @@
 package deadletters
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/model"
+	"deliverystat/operations/exit"
 	"deliverystat/operations/inspect/table"
 	"deliverystat/operations/repair/corrections"
 	"deliverystat/processors/records"
+	"deliverystat/processors/republish"
 )
 
 // A closing from a fast clock counts at the limit of --max-future, while the live events before it are rejected. A replay
 // gives those their own, later times, so they would reopen the delivery. This file finds the closings that forbid it.
+
+// schemaTimeout limits the wait for a registry that fails.
+const schemaTimeout = 30 * time.Second
+
+var errUndecodable = errors.New("the records cannot be decoded without the profiles and the schema registry of serve")
 
 // closing is the latest closing that the table knows of a delivery ID.
 type closing struct {
@@ -40,27 +50,61 @@ func (c *closing) follows(rejected *Source) bool {
 }
 
 // liveFromFuture returns the delivery IDs of the live events in a dead letter with the reason future. It leaves out an
-// event whose time was corrected since, by an edit or by a zone. readable is false if the replay cannot decode l.
-func (r *Replay) liveFromFuture(l *Letter) (ids []string, readable bool) {
+// event whose time was corrected since, by an edit or by a zone. The error says why the replay cannot decode l.
+func (r *Replay) liveFromFuture(ctx context.Context, l *Letter) (ids []string, err error) {
 	decoder := r.decoderOf(r.topicOf(l))
 	if l.Reason != model.Future || decoder == nil {
-		return nil, true
+		return nil, nil
+	}
+	record := l.Record()
+	if err := r.openWithSchema(ctx, l, record); err != nil {
+		return nil, err
 	}
 	var d input.Decoded
-	record, readable := l.Record(), true
 	decoder.AnyKey().DecodeAll(record, &d, func(input.Element) {
-		readable = readable && d.Outcome != input.IsRejected
+		if d.Outcome == input.IsRejected {
+			err = cmp.Or(r.schemasErr, errUndecodable)
+		}
 		if e := &d.Event; d.Outcome == input.IsEvent && !decoder.Lifecycle().Terminal(e.Status) && e.OccurredAt > record.Timestamp {
 			ids = append(ids, strings.Clone(e.DeliveryID)) // it shares the memory of the record
 		}
 	})
-	return ids, readable
+	return ids, err
+}
+
+// openWithSchema converts the record of a source to JSON, if it has a schema. After a failure of the registry it leaves
+// all records as they are, so that the replay waits only once.
+func (r *Replay) openWithSchema(ctx context.Context, l *Letter, to *input.Record) error {
+	if r.OpenSchemas == nil || r.Sources[l.Source.Topic] == nil || r.schemasErr != nil {
+		return nil
+	}
+	if r.schemas == nil {
+		if r.schemas, r.schemasErr = r.OpenSchemas(); r.schemasErr != nil {
+			return nil
+		}
+	}
+	record := &kafka.Record{Topic: l.Source.Topic, Partition: l.Source.Partition, Offset: l.Source.Offset, Key: l.Key, Value: l.Value}
+	for _, h := range l.Headers {
+		record.Headers = append(record.Headers, &kafka.Header{Key: []byte(h.Key), Value: h.Value})
+	}
+	ctx, cancel := context.WithTimeout(ctx, schemaTimeout)
+	defer cancel()
+	for wait := r.schemas.Missing(record); wait != nil; wait = r.schemas.Missing(record) {
+		if wait(ctx); ctx.Err() != nil {
+			r.schemasErr = fmt.Errorf("waiting for the schema registry: %w", ctx.Err())
+			return nil
+		}
+	}
+	if reason, _ := republish.OpenRecord(r.schemas, record, to); reason != "" {
+		return errUndecodable
+	}
+	return nil
 }
 
 // Expect announces a dead letter that will be offered, so that the table is read once for all of them.
-func (r *Replay) Expect(l *Letter) {
+func (r *Replay) Expect(ctx context.Context, l *Letter) {
 	if !r.isSettled(l) && slices.Contains(r.Topics, r.topicOf(l)) {
-		ids, _ := r.liveFromFuture(l)
+		ids, _ := r.liveFromFuture(ctx, l) // Offer reports the error
 		r.expect(ids, l)
 	}
 }
@@ -74,12 +118,16 @@ func (r *Replay) expect(ids []string, l *Letter) {
 	}
 }
 
-// isClosedSince reports whether a record after l has closed one of these deliveries.
+// isClosedSince reports whether a record after l has closed one of these deliveries. Without the permissions for the table,
+// or before the processors have written it, it reports false and sets tableErr: a replay itself needs neither.
 func (r *Replay) isClosedSince(ctx context.Context, l *Letter, ids []string) (bool, error) {
 	for _, id := range ids {
-		if _, known := r.closings[id]; !known {
+		if _, known := r.closings[id]; !known && r.tableErr == nil {
 			r.expect(ids, l) // it may have been rejected since the others were announced
-			if err := r.findClosings(ctx); err != nil {
+			switch err := r.findClosings(ctx); {
+			case kafka.Forbidden(err), exit.Code(err) == exit.Usage, errors.As(err, new(*kafka.TopicError)):
+				r.tableErr = err
+			case err != nil:
 				return false, fmt.Errorf("looking up the deliveries of events from the future: %w", err)
 			}
 		}
@@ -90,7 +138,8 @@ func (r *Replay) isClosedSince(ctx context.Context, l *Letter, ids []string) (bo
 	return false, nil
 }
 
-// findClosings looks up the expected deliveries, once the table reflects all records that were written so far.
+// findClosings looks up the expected deliveries, once the table reflects all records that were written so far. If it cannot
+// catch up, as without processors, the closings that it has are used, and tableErr is set.
 func (r *Replay) findClosings(ctx context.Context) error {
 	t, err := r.OpenTable(ctx)
 	if err != nil {
@@ -108,8 +157,10 @@ func (r *Replay) findClosings(ctx context.Context) error {
 	if err := t.SkipOtherRows(ctx, ids, visit); err != nil {
 		return err
 	}
-	if err := t.CatchUp(ctx, visit); err != nil {
-		return err
+	if r.tableErr = t.CatchUp(ctx, visit); r.tableErr != nil {
+		if err := t.Advance(ctx, visit); err != nil {
+			return err
+		}
 	}
 	rowless := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { _, has := found[id]; return has })
 	if err := t.FindEndings(ctx, rowless, visit); err != nil {

@@ -17,6 +17,7 @@ import (
 	"deliverystat/kafka/syncproducer"
 	"deliverystat/model"
 	"deliverystat/operations/repair/corrections"
+	"deliverystat/processors/republish"
 )
 
 // Replay sends dead letters back to their topics in the order in which they are offered. Late
@@ -34,6 +35,8 @@ type Replay struct {
 	Books []ledger.Book
 	// OpenTable is called only if a live event from the future is offered, whose delivery may have closed since.
 	OpenTable func(context.Context) (*corrections.Table, error)
+	// OpenSchemas is called only if an event of a source from the future is offered. It is nil without a schema registry.
+	OpenSchemas func() (republish.Schemas, error)
 
 	// Counts of the offered dead letters, by outcome.
 	Sent         int // acknowledged; in a dry run, selected
@@ -44,7 +47,13 @@ type Replay struct {
 	Replacements int // skipped because they may be outdated
 	Dated        int // skipped because the event time is a record timestamp that cannot be kept
 	Closed       int // skipped because they are live events from the future, and a later record has closed the delivery
-	Unread       int // skipped because they are from the future, and cannot be decoded to rule that out
+	Unchecked    int // selected although they are from the future, and such a closing cannot be ruled out
+
+	WhyUnchecked error // for the first of Unchecked
+
+	schemas    republish.Schemas
+	schemasErr error // why schemas is not used
+	tableErr   error // why closings may be incomplete
 
 	expected map[string]int64    // the latest timestamp of the rejected records, by delivery ID that is yet to be looked up
 	closings map[string]*closing // by delivery ID; nil for one without a closing
@@ -91,7 +100,6 @@ func (s samePartition) Partition(m *sarama.ProducerMessage, n int32) (int32, err
 func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	late := l.Reason == model.TooLate
 	topic := r.topicOf(l)
-	live, readable := r.liveFromFuture(l)
 	switch {
 	case r.isSettled(l):
 		r.Settled++
@@ -108,10 +116,8 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	case late && !r.AcceptLate:
 		r.Late++
 		return false, nil
-	case !readable:
-		r.Unread++
-		return false, nil
 	}
+	live, doubt := r.liveFromFuture(ctx, l)
 	switch closed, err := r.isClosedSince(ctx, l, live); {
 	case err != nil:
 		return false, err
@@ -122,6 +128,12 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	timestamp, possible, err := r.timestamp(l, topic)
 	if !possible {
 		return false, err
+	}
+	if len(live) > 0 {
+		doubt = cmp.Or(doubt, r.tableErr)
+	}
+	if doubt != nil {
+		r.Unchecked, r.WhyUnchecked = r.Unchecked+1, cmp.Or(r.WhyUnchecked, doubt)
 	}
 	if !slices.Contains(r.written, topic) {
 		r.written = append(r.written, topic)
@@ -229,7 +241,6 @@ func (r *Replay) LeftOut() string {
 	add(r.Settled, "already replayed")
 	add(r.Late, "late (deliverystat reconcile --repair corrects their deliveries)")
 	add(r.Closed, "from the future whose deliveries have closed since")
-	add(r.Unread, "from the future that cannot be decoded, and might reopen a delivery (pass the profiles of serve; only deliverystat reread reads a schema)")
 	add(r.Replacements, "replacements (deliverystat reread sends those that are still needed)")
 	add(r.Incomplete, "truncated because of their size")
 	add(r.Elsewhere, "from other topics (list them in --sources)")
