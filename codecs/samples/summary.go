@@ -148,7 +148,7 @@ func (s *Summary) unknownStatuses() (heading string, statuses []string) {
 	for _, name := range names[:min(len(names), maxListed)] {
 		statuses = append(statuses, fmt.Sprintf("%q: %d, the first in %s", name, s.unknown[name].n, s.unknown[name].first))
 	}
-	return fmt.Sprintf("Unrecognized statuses are counted as %s (%d of them); map them in a profile (--profile, see profile propose):",
+	return fmt.Sprintf("Unrecognized statuses are counted as %s (%d of them), unless they follow an outcome; map them in a profile (--profile, see profile propose):",
 		model.UnknownName, len(s.unknown)), statuses
 }
 

@@ -62,7 +62,10 @@ func (o *Options) describeResult(result string, decoded *input.Decoded) string {
 	}
 	e := &decoded.Event
 	text := fmt.Sprintf("%s %s: %s", e.DeliveryID, o.Lifecycle().Name(e.Status), result)
-	if result == "stale" {
+	switch {
+	case result == "stale" && e.Status == model.Unknown:
+		text += ", because the delivery has an outcome or a later event"
+	case result == "stale":
 		text += ", because the delivery has a later event"
 	}
 	if decoded.StatedAt != 0 {

@@ -117,7 +117,7 @@ func TestDemoReportsTheResultsOfYourEvents(t *testing.T) {
 		"    invalid_time: 1, the first in line 9: DETAIL",
 		"    too_long: 1, the first in line 10: not sent: the record exceeds 1000000 bytes",
 		"    unreadable: 1, the first in line 4: value is not valid JSON",
-		"Unrecognized statuses are counted as UNKNOWN (1 of them); map them in a profile (--profile, see profile propose):",
+		"Unrecognized statuses are counted as UNKNOWN (1 of them), unless they follow an outcome; map them in a profile (--profile, see profile propose):",
 		`    "SOMETHING_NEW": 1, the first in line 6`,
 		"Deliveries by status:",
 		"  live: UNKNOWN 1, PICKED_UP 1",

@@ -82,7 +82,7 @@ func (r *Report) Text() string {
 		fmt.Fprintf(&b, "\nThese deliveries were removed after their last row, and stay removed.\nTo count them again, %s.\n%s", reconcile, lines(r.removed))
 	}
 	if r.Unknown.Count > 0 {
-		fmt.Fprintf(&b, "\nThese statuses are not in the lifecycle and count as UNKNOWN. Add them to the profile.\n%s", &r.Unknown)
+		fmt.Fprintf(&b, "\nThese statuses are not in the lifecycle and count as UNKNOWN, unless they follow an outcome. Add them to the profile.\n%s", &r.Unknown)
 	}
 	if r.undated > 0 {
 		fmt.Fprintf(&b, "note: %d deliveries have one row, and close at its updated_at, without a promise; if a rating can move that, add the column closed_at, or %s\n", r.undated, repair)

@@ -102,7 +102,7 @@ func TestProfileCheckSumsUpASample(t *testing.T) {
 		`5050 records: 50 events, 0 ignored, 5000 rejected`,
 		`    unreadable: 5000, the first in line 51: value is not valid JSON: invalid character '\'' looking for beginning of object key string; ` +
 			`JSON strings need double quotes (in Python, use json.dumps instead of print)`,
-		`Unrecognized statuses are counted as UNKNOWN (1 of them); map them in a profile (--profile, see profile propose):`,
+		`Unrecognized statuses are counted as UNKNOWN (1 of them), unless they follow an outcome; map them in a profile (--profile, see profile propose):`,
 		`    "Unterwegs": 50, the first in line 1`,
 	}, lines[20:])
 
