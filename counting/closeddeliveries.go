@@ -56,7 +56,7 @@ func (s *Settings) sameEarlierDeliveries(known, next *model.Row, at StreamTime) 
 	}
 	z := &Summarizer{history: history{settings: s}}
 	was, is := z.appendEarlier(nil, known, nil, model.None), z.appendEarlier(nil, next, nil, model.None)
-	for len(is) > 0 && MaxEventTime(is[0].Row) < z.oldestEvent(known) && (known.PartialUntil != 0 || is[0].Row.OpenedAt() <= s.Reach(at)) {
+	for len(is) > 0 && MaxEventTime(is[0].Row) < z.oldestEvent(known) && (is[0].Row.Partial() || is[0].Row.OpenedAt() <= s.Reach(at)) {
 		is = is[1:]
 	}
 	return slices.EqualFunc(was, is, func(a, b closedDelivery) bool { return s.standsWithAttributes(&a, &b) })

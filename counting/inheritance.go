@@ -22,6 +22,15 @@ func (h *history) inherits(delivery []model.OrderKey) bool {
 	return h.settings.Has(InheritingReturns) && slices.ContainsFunc(delivery, isReturn) && !slices.ContainsFunc(delivery, isFirst)
 }
 
+// Inherits reports whether the current delivery of row takes the values that it lacks from a previous one.
+func (s *Settings) Inherits(row *model.Row) bool {
+	statuses := make([]model.OrderKey, len(row.Timeline))
+	for i, t := range row.Timeline {
+		statuses[i].Status = t.Status
+	}
+	return (&history{settings: s}).inherits(statuses)
+}
+
 // between returns the sorted events from one order time up to before another.
 func (h *history) between(events []model.OrderKey, from, to int64) []model.OrderKey {
 	return slices.DeleteFunc(slices.Clone(events), func(e model.OrderKey) bool { return h.orderTime(&e) < from || h.orderTime(&e) >= to })

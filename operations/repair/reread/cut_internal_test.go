@@ -33,9 +33,10 @@ func TestPropertyARunLeavesARightTableAlone(t *testing.T) {
 	forEachCut(t, false, func(c *cutRun) {
 		var wrong int64
 		for id := range c.ids {
-			if !c.before[id].equals(c.recount[id]) {
+			d, _ := c.model.Delivery(id)
+			if was := c.before[id]; !was.equals(c.recount[id]) || was.reduced && was.region != d.Dimensions[model.Region] {
 				wrong++
-			} else if c.replaced[id] && !c.before[id].reduced { // a run completes the endings of release 0.12.0
+			} else if c.replaced[id] && !was.reduced { // a run completes the endings of release 0.12.0
 				c.fail(id, "the right delivery %s gets a replacement", id)
 			}
 		}
@@ -66,9 +67,13 @@ func TestPropertyARunCorrectsWhatKafkaRetains(t *testing.T) {
 			if c.hasLostAMisreadStep(id) {
 				continue
 			}
+			var from int64
 			for _, d := range c.model.Report(id) {
 				line := processorstest.LineOf(&c.model.Rules, d)
-				if c.showsAllOf(id, d.OpenedAt, d.LastAt) && !slices.Contains(got.report, line) {
+				if inherits := line.Outcome == "RETURNED" && d.Timeline[0].Status != c.settings.Lifecycle.First(); !inherits {
+					from = d.OpenedAt
+				}
+				if c.showsAllOf(id, from, d.LastAt) && !slices.Contains(got.report, line) {
 					c.fail(id, "a retained delivery of %s is wrong:\nwant %v\n got %v", id, line, got.report)
 				}
 			}
@@ -89,7 +94,9 @@ const never = 1<<63 - 1
 type outcome struct {
 	report       []processorstest.Line
 	status, live string // of a live delivery, and its other fields
+	region       string // of the row or the ending
 	reduced      bool
+	knownFrom    int64 // the opening of the oldest delivery that the table has
 }
 
 func (o outcome) equals(other outcome) bool {
@@ -323,7 +330,8 @@ func (w *world) outcomes() map[string]outcome {
 	for _, id := range slices.Sorted(maps.Keys(w.ids)) {
 		o, row := outcome{report: processorstest.Lines(w.summaries[id], w.settings.Lateness)}, w.table.Row(id)
 		if known := cmp.Or(row, w.table.Ending(id)); known != nil {
-			o.reduced = known.PartialUntil != 0
+			o.reduced, o.region = known.PartialUntil != 0, known.Dimensions[model.Region].Value
+			o.knownFrom = w.settings.Deliveries(known)[0].OpenedAt()
 		}
 		if row != nil && !w.settings.RowState(row, w.table.StreamTime()).Closed {
 			var values [model.NumDimensions]string
@@ -353,10 +361,14 @@ func (c *cutRun) retains(id string, from, to int64) bool {
 
 // showsAllOf reports whether the topics have all records of a delivery, and the table remembers its time. A reduced ending
 // does not show which events it had, so only a delivery that has begun after the first retained record is known to be whole.
+// If that ending has overwritten the delivery, only the earlier records of the ID can show where the delivery begins.
 func (c *cutRun) showsAllOf(id string, openedAt, lastAt int64) bool {
 	beginsAfterCut := !slices.ContainsFunc(c.arrived[1:], func(r sourceRecord) bool {
 		return c.isLost(&c.arrived[r.Offset-1]) && r.Timestamp.Add(c.settings.MaxFuture).UnixNano() >= openedAt
 	})
+	if openedAt < c.before[id].knownFrom {
+		openedAt = min(openedAt, c.model.Report(id)[0].OpenedAt)
+	}
 	return c.retains(id, openedAt, lastAt) && openedAt > c.table.StreamTime().Reach && (beginsAfterCut || !c.before[id].reduced)
 }
 

@@ -259,7 +259,7 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 	x.former = c.phases[d.partition].Current().Settings
 	known := c.settings.Recall(row, ending)
 	if known != nil && (s.changed() || x.retractsEarlierEvent(d)) {
-		c.applyNewSettings(&x, d, known)
+		c.applyNewSettings(&x, d, row, known)
 	}
 	if known != nil {
 		x.correctValues(d, s, c.settings, known)

@@ -17,15 +17,15 @@ func (x *decision) retractsEarlierEvent(d *delivery) bool {
 }
 
 // applyNewSettings asks for new summaries if any earlier settings give the ID other closed deliveries. known is all that the
-// table has of the ID.
-func (c *collection) applyNewSettings(x *decision, d *delivery, known *model.Row) {
+// table has of the ID, and row may be nil.
+func (c *collection) applyNewSettings(x *decision, d *delivery, row, known *model.Row) {
 	now, deliveries := c.settings, c.settings.Deliveries(known)
 	for _, then := range c.phases[d.partition] {
-		row, ending, err := c.stored(d, then.Settings)
-		if err != nil || row == nil && ending == nil {
+		formerRow, formerEnding, err := c.stored(d, then.Settings)
+		if err != nil || formerRow == nil && formerEnding == nil {
 			continue
 		}
-		former := then.Settings.Deliveries(then.Settings.Recall(row, ending))
+		former := then.Settings.Deliveries(then.Settings.Recall(formerRow, formerEnding))
 		if len(former) != len(deliveries) {
 			x.former, x.Summarize = then.Settings, true
 			continue

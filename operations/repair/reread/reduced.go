@@ -18,30 +18,31 @@ func (t *retention) completeReduced(x *decision) bool {
 		return false
 	}
 	before, after := t.settings.Deliveries(t.known), t.settings.Deliveries(x.after)
-	x.CompleteFrom = t.completeFrom(before, after)
+	x.CompleteFrom = t.completeFrom(x, before)
 	for _, was := range before {
-		switch is := successorOf(was, after); {
-		case !hidesSummary(was, t.known) || is == nil:
-		case x.Completes(is):
-			x.completes = true
-		case x.readAnew || t.mayHaveLateCopy() || t.readsDifferently(x, was):
-			x.staleSummary = true
+		if is := successorOf(was, after); is != nil && hidesSummary(was, t.known) && !x.Completes(is) {
+			x.staleSummary = x.staleSummary || x.readAnew || t.mayHaveLateCopy() || t.readsDifferently(was)
 		}
 	}
 	return x.CompleteFrom != 0
 }
 
-// completeFrom returns the opening of the first partial delivery that has begun after all lost events, or 0. before and after
-// are the deliveries of the ID without and with the replacement.
-func (t *retention) completeFrom(before, after []*model.Row) int64 {
-	lostUntil := t.cutAt()
-	for _, was := range before {
-		lostUntil = max(lostUntil, t.lastLost(was))
+// completeFrom returns the opening of the first delivery that has begun after all lost events, and of which the table may lack
+// some. It returns 0 if there is none. before are the deliveries that the table has of the ID.
+func (t *retention) completeFrom(x *decision, before []*model.Row) int64 {
+	recount := t.rowOf(x.Add)
+	if !t.scope.whole || recount == nil {
+		return 0
 	}
-	for _, is := range after {
+	outdated := t.outdatedTopics(allTimes())
+	lostUntil := t.cutAt(outdated)
+	for _, was := range before {
+		lostUntil = max(lostUntil, t.lastLost(was, outdated))
+	}
+	for _, is := range t.settings.Deliveries(recount) {
 		isKnown := slices.ContainsFunc(before, func(was *model.Row) bool { return spanOf(was) == spanOf(is) })
 		hasOpening := lostUntil == model.None || isKnown || opensWith(is, t.settings.Lifecycle.First())
-		if t.scope.whole && hasOpening && is.OpenedAt() > lostUntil && is.Partial() {
+		if hasOpening && lostUntil < is.OpenedAt() && is.OpenedAt() <= t.known.PartialUntil {
 			return is.OpenedAt()
 		}
 	}
@@ -54,11 +55,13 @@ func hidesSummary(delivery, row *model.Row) bool {
 }
 
 // readsDifferently reports whether the current profile finds other events or attributes of a delivery than the processors have.
-func (t *retention) readsDifferently(x *decision, known *model.Row) bool {
-	superseded, span := t.d.superseded(t.scope), spanOf(known)
+func (t *retention) readsDifferently(known *model.Row) bool {
 	return slices.ContainsFunc(t.d.old, func(old tracedEvent) bool {
-		isSame := func(e model.Event) bool { return e.Hash == old.Hash && e.Attributes == old.Attributes }
-		return span.has(old.OccurredAt) && superseded[old.key()] && !slices.ContainsFunc(x.Add, isSame)
+		isConfirmed := func(fresh tracedEvent) bool { // an earlier replacement may have added the event with its right attributes
+			hasItsAttributes := func(e tracedEvent) bool { return e.Hash == fresh.Hash && e.Attributes == fresh.Attributes }
+			return fresh.Hash == old.Hash && slices.ContainsFunc(t.d.old, hasItsAttributes)
+		}
+		return spanOf(known).has(old.OccurredAt) && t.scope.supersedes(&old) && !slices.ContainsFunc(t.d.fresh, isConfirmed)
 	})
 }
 

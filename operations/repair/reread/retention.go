@@ -1,12 +1,10 @@
 package reread
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
 	"deliverystat/counting"
-	"deliverystat/counting/replacement"
 	"deliverystat/model"
 	"deliverystat/model/attr"
 )
@@ -21,24 +19,43 @@ type retention struct {
 	settings   *counting.Settings
 	checkpoint *model.CheckpointRow
 	known      *model.Row // all that the table has of the ID
-	outdated   []string   // see [delivery.outdatedTopics]
 }
 
-// outdatedTopics returns the topics of which the current profile reads a record of d differently than the input has it. The old
-// readings of their lost records may be wrong too. The warning profile_changed cannot tell that, because the first run ends it.
-func (d *delivery) outdatedTopics(s *scope) (topics []string) {
+// leaveUndecided removes from the replacement what the retained records cannot decide. replace applies it again.
+func (t *retention) leaveUndecided(x *decision, replace func()) {
+	if t.known == nil || !x.changed && t.known.PartialUntil == 0 { // the usual case
+		return
+	}
+	if x.after != nil && t.leaveUncertainOpenings(x) {
+		replace()
+	}
+	if x.after != nil && t.completeReduced(x) {
+		replace()
+	}
+	for x.after != nil && t.leaveUnprovenSummaries(x) { // a return can then inherit another value
+		replace()
+	}
+	x.completes = x.CompleteFrom != 0 && x.changed
+}
+
+// outdatedTopics returns the topics of which the current profile reads an event within a span differently than the input has it.
+// The old readings of their lost records may be wrong too. The warning profile_changed cannot tell that, because the first run
+// ends it.
+func (t *retention) outdatedTopics(within span) (topics []string) {
 	type reading struct {
 		eventKey
 		attributes attr.Values
 	}
 	old, fresh := map[reading]bool{}, map[reading]bool{}
-	for _, e := range d.old {
-		if s.supersedes(&e) {
+	for _, e := range t.d.old {
+		if within.has(e.OccurredAt) && t.scope.supersedes(&e) {
 			old[reading{e.key(), e.Attributes}] = true
 		}
 	}
-	for _, e := range d.fresh {
-		fresh[reading{e.key(), e.Attributes}] = true
+	for _, e := range t.d.fresh {
+		if within.has(e.OccurredAt) && !e.entry.current {
+			fresh[reading{e.key(), e.Attributes}] = true
+		}
 	}
 	for _, readings := range []map[reading]bool{old, fresh} {
 		for r := range readings {
@@ -50,33 +67,25 @@ func (d *delivery) outdatedTopics(s *scope) (topics []string) {
 	return topics
 }
 
-// leaveUndecided removes from the replacement what the retained records cannot decide. replace applies it again.
-func (t *retention) leaveUndecided(x *decision, replace func()) {
-	if t.known == nil || !x.changed && t.known.PartialUntil == 0 { // the usual case
-		return
-	}
-	t.outdated = t.d.outdatedTopics(t.scope)
-	for _, adjust := range []func(*decision) bool{t.leaveUncertainOpenings, t.completeReduced, t.leaveUnprovenSummaries} {
-		if x.after != nil && adjust(x) {
-			replace()
-		}
-	}
-}
-
 // cutAt returns the event time after which Kafka retains every event, or model.None if it retains all.
-func (t *retention) cutAt() int64 {
-	return counting.AddDuration(t.scope.cutAt(t.d.partition, t.outdated), t.settings.MaxFuture)
+func (t *retention) cutAt(outdated []string) int64 {
+	return counting.AddDuration(t.scope.cutAt(t.d.partition, outdated), t.settings.MaxFuture)
 }
 
-// lastLost returns the time of the last known event of a delivery that the run has no valid reading of, or model.None.
-func (t *retention) lastLost(known *model.Row) int64 {
+// lastLost returns the time of the last known event of a delivery that the run cannot check, or model.None. If a topic is outdated,
+// the run needs both readings of its events, because a wrong value stays in the table unless it is retracted.
+func (t *retention) lastLost(known *model.Row, outdated []string) int64 {
 	last, superseded := int64(model.None), t.d.superseded(t.scope)
 	for _, at := range timesOf(known) {
-		isValid := func(e tracedEvent) bool {
-			mayBeMisread := fromStream(&e.Event) && slices.Contains(t.outdated, e.origin.topic) && !e.entry.current
-			return e.OccurredAt == at && (!mayBeMisread || superseded[e.key()] || t.scope.leavesOut(&e))
+		isRight := func(e tracedEvent) bool {
+			return e.OccurredAt == at && (!fromStream(&e.Event) || !slices.Contains(outdated, e.origin.topic))
 		}
-		if !slices.ContainsFunc(t.d.fresh, occursAt(at)) && !slices.ContainsFunc(t.d.old, isValid) {
+		isChecked := func(e tracedEvent) bool {
+			return isRight(e) || e.OccurredAt == at && (superseded[e.key()] || t.scope.leavesOut(&e))
+		}
+		isCurrent := func(e tracedEvent) bool { return isRight(e) || e.OccurredAt == at && e.entry.current }
+		wasRetracted := slices.Contains(t.d.named, at) && !slices.ContainsFunc(t.d.old, occursAt(at))
+		if !wasRetracted && !slices.ContainsFunc(t.d.old, isChecked) && !slices.ContainsFunc(t.d.fresh, isCurrent) {
 			last = max(last, at)
 		}
 	}
@@ -89,7 +98,7 @@ func (t *retention) lastLost(known *model.Row) int64 {
 // Example: a delivery closes on Monday, and its PICKED_UP is sent again on Friday. The ID is reused on Saturday. The table
 // has forgotten the first delivery, and Kafka retains only the second one and that PICKED_UP.
 func (t *retention) leaveUncertainOpenings(x *decision) (changed bool) {
-	cutAt, from := t.cutAt(), int64(model.None)
+	cutAt, from := t.cutAt(t.outdatedTopics(allTimes())), int64(model.None)
 	if !x.changed || cutAt == model.None {
 		return false
 	}
@@ -120,7 +129,8 @@ func (t *retention) leaveUnprovenSummaries(x *decision) (changed bool) {
 		return false
 	}
 	at, after := counting.StreamTimeOf(t.checkpoint), t.settings.Deliveries(x.after)
-	for _, was := range t.settings.Deliveries(t.known) {
+	before := t.settings.Deliveries(t.known)
+	for i, was := range before {
 		closing, is := t.settings.RowState(was, at).Closing(), successorOf(was, after)
 		if is == nil || closing == (model.Closing{}) || was == t.known && x.Summarize {
 			continue
@@ -130,31 +140,27 @@ func (t *retention) leaveUnprovenSummaries(x *decision) (changed bool) {
 			if x.Completes(is) || !t.settings.SameClosing(closing, next) {
 				continue
 			}
-		case closing != next || !t.changesWithoutProof(x, was, is):
+		case closing != next || !t.changesWithoutProof(x, before[:i+1], is):
 			continue
 		default:
 			x.staleSummary = true
 		}
-		drop(x.Record, span{min(was.OpenedAt(), is.OpenedAt()), max(counting.MaxEventTime(was), counting.MaxEventTime(is))})
-		changed = true
+		changed = drop(x.Record, spanOf(was, is)) || changed
 	}
 	return changed
 }
 
 // changesWithoutProof reports whether two readings of a delivery with one closing differ only in values that a lost
 // record may decide. A value is proven if the delivery had none, or if it comes from an event after all lost ones.
-func (t *retention) changesWithoutProof(x *decision, was, is *model.Row) (changes bool) {
-	lostUntil := t.lastLost(was)
-	if hasNewEvents := !slices.Equal(was.Timeline, is.Timeline); hasNewEvents || was.Partial() {
-		lostUntil = max(lostUntil, t.cutAt()) // the table may lack lost events too
-	}
-	if lostUntil < was.OpenedAt() || was.OpenedAt() != is.OpenedAt() || t.settings.Arrival(was).At != t.settings.Arrival(is).At {
+// The known delivery is the last of before.
+func (t *retention) changesWithoutProof(x *decision, before []*model.Row, is *model.Row) bool {
+	was := before[len(before)-1]
+	lostUntil, lost := t.lostUntil(before, is)
+	if !lost || was.OpenedAt() != is.OpenedAt() || t.settings.Arrival(was).At != t.settings.Arrival(is).At {
 		return false
 	}
 	later := span{counting.AddDuration(lostUntil, 1), counting.MaxEventTime(is)}
-	certain, _ := t.settings.Replace(nil, nil, &counting.Replacement{
-		Add: slices.DeleteFunc(slices.Clone(x.Add), func(e model.Event) bool { return !later.has(e.OccurredAt) }),
-	}, counting.NewStreamTime())
+	certain := t.rowOf(slices.DeleteFunc(slices.Clone(x.Add), func(e model.Event) bool { return !later.has(e.OccurredAt) }))
 	old, fresh, proven := valuesOf(was), valuesOf(is), valuesOf(certain)
 	for name, value := range fresh {
 		if value != old[name] && (old[name] == "" || value == proven[name]) {
@@ -162,6 +168,32 @@ func (t *retention) changesWithoutProof(x *decision, was, is *model.Row) (change
 		}
 	}
 	return !maps.Equal(old, fresh)
+}
+
+// lostUntil returns the time of the last lost event on which the values of a delivery may depend, if there is one. The known
+// delivery is the last of before. A return also depends on the previous delivery.
+func (t *retention) lostUntil(before []*model.Row, is *model.Row) (until int64, lost bool) {
+	first := len(before) - 1
+	was := before[first]
+	outdated := t.outdatedTopics(spanOf(was, is))
+	until = t.lastLost(was, outdated)
+	for inherits := t.settings.Inherits(is); inherits; inherits = t.settings.Inherits(before[first]) {
+		if first == 0 { // the table may have forgotten the previous delivery
+			return max(until, before[0].OpenedAt()-1), true
+		}
+		first--
+		until = max(until, t.lastLost(before[first], outdated))
+	}
+	if hasNewEvents := !slices.Equal(was.Timeline, is.Timeline); hasNewEvents || was.Partial() {
+		until = max(until, t.cutAt(outdated)) // the table may lack lost events too
+	}
+	return until, until >= before[first].OpenedAt()
+}
+
+// rowOf returns the row of an ID that has only these events, or nil.
+func (t *retention) rowOf(events []model.Event) *model.Row {
+	row, _ := t.settings.Replace(nil, nil, &counting.Replacement{Add: events}, counting.NewStreamTime())
+	return row
 }
 
 // valuesOf returns the dimensions, the order ID, the attributes and the promises that a delivery has. row may be nil.
@@ -184,47 +216,4 @@ func valuesOf(row *model.Row) map[string]string {
 	}
 	maps.DeleteFunc(values, func(_, value string) bool { return value == "" })
 	return values
-}
-
-// span is a range of event times, with both ends.
-type span struct{ from, to int64 }
-
-func spanOf(row *model.Row) span { return span{row.OpenedAt(), counting.MaxEventTime(row)} }
-
-func (s span) has(at int64) bool { return s.from <= at && at <= s.to }
-
-// deliveryAt returns the delivery that includes an event time, or nil.
-func deliveryAt(deliveries []*model.Row, at int64) *model.Row {
-	if i := slices.IndexFunc(deliveries, func(row *model.Row) bool { return spanOf(row).has(at) }); i >= 0 {
-		return deliveries[i]
-	}
-	return nil
-}
-
-// successorOf returns the delivery that a replacement has made of a known one, or nil.
-func successorOf(known *model.Row, deliveries []*model.Row) *model.Row {
-	return cmp.Or(deliveryAt(deliveries, counting.MaxEventTime(known)), deliveryAt(deliveries, known.OpenedAt()))
-}
-
-func opensWith(row *model.Row, status model.Status) bool {
-	return slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool { return t.Status == status && t.First == row.OpenedAt() })
-}
-
-// drop removes all that r retracts or adds within a span.
-func drop(r *replacement.Record, s span) {
-	dropAdded(r, s)
-	r.Retract = slices.DeleteFunc(r.Retract, s.has)
-	for _, values := range []*attr.Values{&r.RetractAttributes, &r.AddAttributes} {
-		*values = attr.Of(slices.DeleteFunc(slices.Collect(attr.Stored(*values)), func(v attr.Value) bool { return s.has(v.At) })...)
-	}
-}
-
-// dropAdded removes the events that r adds within a span, and reports whether there were any.
-func dropAdded(r *replacement.Record, s span) (dropped bool) {
-	for i, e := range slices.Backward(r.Add) {
-		if s.has(e.OccurredAt) {
-			r.Add, r.Origins, dropped = slices.Delete(r.Add, i, i+1), slices.Delete(r.Origins, i, i+1), true
-		}
-	}
-	return dropped
 }
