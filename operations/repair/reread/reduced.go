@@ -20,7 +20,7 @@ func (t *retention) completeReduced(x *decision) bool {
 	before, after := t.settings.Deliveries(t.known), t.settings.Deliveries(x.after)
 	x.CompleteFrom = t.completeFrom(x, before)
 	for _, was := range before {
-		if is := successorOf(was, after); is != nil && hidesSummary(was, t.known) && !x.Completes(is) {
+		if is := successorOf(was, after); is != nil && hidesSummary(was, t.known) && is.Partial() && !x.Completes(is) {
 			x.staleSummary = x.staleSummary || x.readAnew || t.mayHaveLateCopy() || t.readsDifferently(was)
 		}
 	}

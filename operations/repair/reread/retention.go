@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/counting"
+	"deliverystat/counting/replacement"
 	"deliverystat/model"
 	"deliverystat/model/attr"
 )
@@ -80,12 +81,15 @@ func (t *retention) lastLost(known *model.Row, outdated []string) int64 {
 		isRight := func(e tracedEvent) bool {
 			return e.OccurredAt == at && (!fromStream(&e.Event) || !slices.Contains(outdated, e.origin.topic))
 		}
+		wasRetracted := slices.Contains(t.d.named, at)
 		isChecked := func(e tracedEvent) bool {
-			return isRight(e) || e.OccurredAt == at && (superseded[e.key()] || t.scope.leavesOut(&e))
+			// An earlier run may have added the event beside an old reading that the input had lost.
+			isOnlyReading := !replacement.Is(e.entry.value) || wasRetracted || at > t.cutAt(nil)
+			return isRight(e) || e.OccurredAt == at && (superseded[e.key()] && isOnlyReading || t.scope.leavesOut(&e))
 		}
 		isCurrent := func(e tracedEvent) bool { return isRight(e) || e.OccurredAt == at && e.entry.current }
-		wasRetracted := slices.Contains(t.d.named, at) && !slices.ContainsFunc(t.d.old, occursAt(at))
-		if !wasRetracted && !slices.ContainsFunc(t.d.old, isChecked) && !slices.ContainsFunc(t.d.fresh, isCurrent) {
+		isGone := wasRetracted && !slices.ContainsFunc(t.d.old, occursAt(at))
+		if !isGone && !slices.ContainsFunc(t.d.old, isChecked) && !slices.ContainsFunc(t.d.fresh, isCurrent) {
 			last = max(last, at)
 		}
 	}
@@ -137,7 +141,7 @@ func (t *retention) leaveUnprovenSummaries(x *decision) (changed bool) {
 		}
 		switch next := t.settings.RowState(is, at).Closing(); {
 		case hidesSummary(was, t.known):
-			if x.Completes(is) || !t.settings.SameClosing(closing, next) {
+			if !is.Partial() || !t.settings.SameClosing(closing, next) {
 				continue
 			}
 		case closing != next || !t.changesWithoutProof(x, before[:i+1], is):
