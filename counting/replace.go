@@ -221,10 +221,14 @@ func (s *Settings) sameRow(a, b *model.Row) bool {
 	if !sameEvent || !sameTimes || !sameDelivery(a, b) {
 		return false
 	}
-	if a.History == "" && b.History == "" {
+	if a.History == b.History {
 		return true
 	}
-	return slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b) && s.sameArrival(a, b)
+	// A value of an overruled event would count if the row lacked that event.
+	sameOverruled := slices.EqualFunc(s.attributeOrderOf(a), s.attributeOrderOf(b), func(x, y overruledEvent) bool {
+		return sameTimeAndStatus(&x.OrderKey, &y.OrderKey)
+	})
+	return sameOverruled && slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b) && s.sameArrival(a, b)
 }
 
 // statusChanges returns the events of the current delivery that change its status. Unlike the stays of the row, the
