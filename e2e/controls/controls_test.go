@@ -130,13 +130,23 @@ var controls = []control{
 	},
 	{
 		"an unlisted status splits a second attempt",
-		[]edit{{rules + "reuse.go", "return known < 0 || events[known].Status == l.First()", "return known < len(events)"}},
+		[]edit{{rules + "reuse.go", "case startsAs(next.Status, e.OccurredAt):", "case starts:"}},
 		"TestAnUnlistedStatusAfterAFailedAttempt", "Not equal",
 	},
 	{
 		"an overruled scan replaces values",
-		[]edit{{rules + "protection.go", " > 0 && s.Has(ProtectedValues)", " < 0"}},
+		[]edit{{rules + "overruled.go", "!h.settings.Has(ProtectedValues)", "h.settings.Has(ProtectedValues)"}},
 		"TestAnOverruledScanReplacesNoValue", "seoul Lee",
+	},
+	{
+		"a rating reopens a delivered parcel",
+		[]edit{{rules + "overruled.go", "case listed != nil && h.isOutcome(*listed):", "case listed != nil && !h.isOutcome(*listed):"}},
+		"TestAnUnlistedStatusAfterAnOutcome", "ABANDONED",
+	},
+	{
+		"a return loses its region with the previous delivery",
+		[]edit{{rules + "inheritance.go", "if !h.inherits(delivery) {", "if len(delivery) > 0 {"}},
+		"TestAReturnWithManyScansKeepsItsRegionAndTheEarlierSummary", "Not equal",
 	},
 	{
 		"a row drops the sequences that order its events",
