@@ -36,12 +36,12 @@ type closing struct {
 	record *Source // nil unless it was searched and found in the input
 }
 
-// follows reports whether the record of c was written after a rejected record, or is that record. A closing whose
-// record is unknown does, because a skipped live event costs less than a reopened delivery.
+// follows reports whether the record of c was written after a rejected record, or is that record. If the record of c
+// is unknown, its event time decides.
 func (c *closing) follows(rejected *Source) bool {
 	switch r := c.record; {
 	case r == nil:
-		return true
+		return c.at >= rejected.Time.UnixNano()
 	case r.Topic == rejected.Topic && r.Partition == rejected.Partition:
 		return r.Offset >= rejected.Offset
 	default:

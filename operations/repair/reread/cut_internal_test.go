@@ -153,7 +153,7 @@ func (c *caseT) Fatalf(format string, args ...any) {
 }
 
 // newCompany returns a table that has counted a few IDs, each with several deliveries. Release 0.12.0 may have written its
-// older endings. If changesProfile is true, the profile may have been wrong at first.
+// older endings. If changesProfile is true, it has done so with its counting rules, and the profile may have been wrong at first.
 func newCompany(t *testing.T, seed uint64, changesProfile bool) *world {
 	t.Helper()
 	w := &world{Rand: rand.New(rand.NewPCG(seed, 171)), t: t, rt: &caseT{TB: t}, ids: map[string]bool{}}
@@ -175,12 +175,18 @@ func newCompany(t *testing.T, seed uint64, changesProfile bool) *world {
 	if changesProfile && w.IntN(3) > 0 {
 		w.choices = w.mistaken()
 	}
-	w.configure(w.choices)
 	upgradeAt, changeAt := w.IntN(2)*w.IntN(len(w.pending)+8), w.IntN(len(w.pending)+8)
+	if changesProfile && upgradeAt > 0 {
+		w.lacks = counting.OverruledEvents | counting.InheritingReturns
+	}
+	w.configure(w.choices)
 	w.rt.Logf("the first %d records are counted by release 0.12.0", upgradeAt)
 	for i := range len(w.pending) + 8 {
 		if w.arrive(1); i < upgradeAt {
 			w.reduceEndings()
+		} else if w.lacks != 0 {
+			w.lacks = 0
+			w.configure(w.choices)
 		}
 		if i == changeAt {
 			w.configure(right)
@@ -271,7 +277,7 @@ func (w *world) reduceEndings() {
 	}
 }
 
-// runOnce recounts all records, and runs reread on the retained ones. A run that leaves a summary is repeated.
+// runOnce recounts all records, and runs reread on the retained ones. A second run must find nothing to do.
 func (w *world) runOnce() *cutRun {
 	s := w.settings
 	c := &cutRun{world: w, replaced: map[string]bool{}, recount: map[string]outcome{}, model: referencemodel.NewUnbounded(referencemodel.Rules{
@@ -287,18 +293,20 @@ func (w *world) runOnce() *cutRun {
 		c.recount[id] = c.recounted(id)
 	}
 	c.before = w.outcomes()
-	for i := range 2 { // the second run no longer knows that the profile has changed
+	begin := func() *run {
 		r := w.newRun(time.Time{})
 		r.Overrides = append(r.Overrides, guardIgnored, guardField, guardShifted)
 		w.read(r, w.retained())
-		for _, m := range r.batch.Pending {
-			c.replaced[fmt.Sprintf("%s", m.Key)] = true
-		}
-		if w.finish(r, completed); i == 0 {
-			c.report = r.report
-		}
-		if r.report.StaleSummaries == 0 {
-			break
+		return r
+	}
+	first := begin()
+	for _, m := range first.batch.Pending {
+		c.replaced[fmt.Sprintf("%s", m.Key)] = true
+	}
+	w.finish(first, completed)
+	if c.report = first.report; len(c.replaced) > 0 || c.report.StaleSummaries > 0 {
+		for _, m := range begin().batch.Pending { // it no longer knows that the profile has changed
+			w.fail(fmt.Sprintf("%s", m.Key), "a second run writes a replacement: %s", m.Value)
 		}
 	}
 	c.after = w.outcomes()

@@ -40,6 +40,8 @@ type delivery struct {
 	surveyed    []tracedEvent // new readings that only the guards see
 	named       []int64       // the times that earlier replacements retract, even rejected replacements
 
+	summarized bool // an earlier run has asked for new summaries under the current settings
+
 	replaced []model.Event // the old readings with attributes that earlier replacements have retracted or read again
 	repairs  attr.Values   // the latest repaired values
 }
@@ -105,6 +107,7 @@ func (d *delivery) decodeEvent(codec replacement.Codec, value []byte) (model.Eve
 // The old reading is PICKED_UP alone.
 func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 	d.named = append(d.named, r.Retract...)
+	d.summarized = d.summarized || r.Summarize && e.kind == oldEntry && !e.earlier
 	*list = slices.DeleteFunc(*list, func(earlier tracedEvent) bool {
 		inScope := e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic
 		isRetracted := inScope && r.Retracts(earlier.OccurredAt)
@@ -235,9 +238,10 @@ type decision struct {
 	changed       bool
 	former        *counting.Settings // the settings under which users have last seen the delivery
 
-	readAnew     bool // earlier settings have given a delivery another summary
-	completes    bool // a delivery with a reduced ending gets all its events again, and a new summary
-	staleSummary bool // a summary may be outdated, and stays because the retained events cannot decide
+	readAnew     bool            // earlier settings have given a delivery another summary
+	hidden       []model.Closing // under earlier settings, of the deliveries whose summaries may have values that the table lacks
+	completes    bool            // a delivery with a reduced ending gets all its events again, and a new summary
+	staleSummary bool            // a summary may be outdated, and stays because the retained events cannot decide
 }
 
 // decide applies the replacement of d to its row and ending, as the processor will. correcting are the settings with

@@ -11,9 +11,9 @@ import (
 // deliveries of an ID are always derived with the current settings, so they look right even if their last summary was written under others.
 
 // retractsEarlierEvent reports whether the replacement reads an event again that earlier settings have counted. The
-// events of the replacement take the place of such an event, so this holds for only one run.
+// summaries are then renewed once. A run can leave such an event, so the next one would find it again.
 func (x *decision) retractsEarlierEvent(d *delivery) bool {
-	return slices.ContainsFunc(d.old, func(e tracedEvent) bool { return e.entry.earlier && x.Retracts(e.OccurredAt) })
+	return !d.summarized && slices.ContainsFunc(d.old, func(e tracedEvent) bool { return e.entry.earlier && x.Retracts(e.OccurredAt) })
 }
 
 // applyNewSettings asks for new summaries if any earlier settings give the ID other closed deliveries. known is all that the
@@ -25,18 +25,27 @@ func (c *collection) applyNewSettings(x *decision, d *delivery, row, known *mode
 		if err != nil || formerRow == nil && formerEnding == nil {
 			continue
 		}
-		former := then.Settings.Deliveries(then.Settings.Recall(formerRow, formerEnding))
+		formerKnown := then.Settings.Recall(formerRow, formerEnding)
+		former := then.Settings.Deliveries(formerKnown)
+		closingOf := func(was *model.Row) model.Closing {
+			status, _ := now.Lifecycle.Lookup(then.Settings.Lifecycle.Name(was.Latest.Status))
+			return model.Closing{Status: status, ClosedAt: then.Settings.ClosedAt(was)}
+		}
+		for _, was := range former {
+			if hidesSummary(was, formerKnown) {
+				x.hidden = append(x.hidden, closingOf(was))
+			}
+		}
 		if len(former) != len(deliveries) {
-			x.former, x.Summarize = then.Settings, true
+			x.former, x.readAnew, x.Summarize = then.Settings, true, true
 			continue
 		}
 		for i, is := range deliveries {
 			if isRow := is == known && row != nil; isRow && (row.Summarized == model.Closing{} || row.Withheld) {
 				continue // it has no summary of its own
 			}
-			was := former[i]
-			closing, formerClosing := model.Closing{Status: is.Latest.Status, ClosedAt: now.ClosedAt(is)}, model.Closing{ClosedAt: then.Settings.ClosedAt(was)}
-			formerClosing.Status, _ = now.Lifecycle.Lookup(then.Settings.Lifecycle.Name(was.Latest.Status))
+			was, closing := former[i], model.Closing{Status: is.Latest.Status, ClosedAt: now.ClosedAt(is)}
+			formerClosing := closingOf(was)
 			hasSameTimes := formerClosing == closing && was.OpenedAt() == is.OpenedAt() && then.Settings.Arrival(was).At == now.Arrival(is).At
 			if !hasSameTimes || !counting.SameValues(was, is) || !counting.SameAttributes(was, is) {
 				x.former, x.readAnew = then.Settings, true

@@ -64,10 +64,10 @@ func TestAfterAnUpgradeEvictedDeliveriesGetTheNewRulesOnce(t *testing.T) {
 		"an overruled scan has set the courier": {release{protected, counting.ProtectedValues}, "a DELIVERED 1 Kim, a DELIVERING 2 Lee", 0, "DELIVERED from 1 Kim"},
 		"the scan has preceded the closing":     {release{marks: protected}, "a ASSIGNED 0 Kim, a DELIVERING 2 Lee, a DELIVERED 1", 0, "DELIVERED from 0 Kim"},
 		"an unlisted status has split the attempts": {
-			release{protected, counting.ContinuedAttempts}, "a CREATED 0, a FAILED 1, a RESCHEDULED 30, a DELIVERED 31", 0, "DELIVERED from 0",
+			release{protected, counting.ContinuedAttempts | counting.OverruledEvents}, "a CREATED 0, a FAILED 1, a RESCHEDULED 30, a DELIVERED 31", 0, "DELIVERED from 0",
 		},
 		"and Kafka has deleted the first event": {
-			release{protected, counting.ContinuedAttempts}, "a CREATED 0 Kim, a FAILED 1, a RESCHEDULED 30, a DELIVERED 31", 1, "DELIVERED from 0 Kim",
+			release{protected, counting.ContinuedAttempts | counting.OverruledEvents}, "a CREATED 0 Kim, a FAILED 1, a RESCHEDULED 30, a DELIVERED 31", 1, "DELIVERED from 0 Kim",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -168,7 +168,7 @@ func TestARunCompletesAReducedEndingOnlyIfItHasAllItsEvents(t *testing.T) {
 func TestARunCountsTheOutdatedSummaryOfAReducedEndingWhoseFirstEventIsDeleted(t *testing.T) {
 	const marks = "protect: {DELIVERED: 6h}"
 	w := &world{Rand: rand.New(rand.NewPCG(1, 1)), t: t, rt: t, ids: map[string]bool{}, direct: true}
-	w.upgrade(release{marks, counting.ContinuedAttempts})
+	w.upgrade(release{marks, counting.ContinuedAttempts | counting.OverruledEvents})
 	for _, event := range []string{"a CREATED 0 Kim", "a FAILED 1", "a RESCHEDULED 30", "a DELIVERED 31", "z CREATED 100"} {
 		w.sendEvent(event, 0)
 	}

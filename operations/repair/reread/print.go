@@ -60,7 +60,7 @@ func (r *Report) Print(out *terminal.Printer, next string) {
 	case len(r.Examples) > 0:
 		out.Line("For example:")
 	case r.Corrected > 0:
-		out.Line("The corrections are only in their timelines, so no count changes.")
+		out.Line("The corrections are only in their timelines, or in earlier deliveries of their IDs, so no count changes.")
 	}
 	for _, example := range r.Examples {
 		out.Line("  %s", example)

@@ -133,6 +133,7 @@ type world struct {
 	rt     rapid.TB
 	direct bool // the producers write to the input
 
+	lacks     counting.AddedRules // of the next settings
 	choices   choices
 	settings  *counting.Settings
 	decoder   *input.Decoder // of the input
@@ -252,6 +253,7 @@ func (w *world) configure(c choices) {
 	require.NoError(w.rt, err)
 	former, s := w.settings, counting.DefaultSettings()
 	s.Lifecycle, s.TerminalSkew, s.OrderBy, s.Dimensions = p.Lifecycle(), c.skew, c.order, []model.Dimension{model.Region}
+	s.Lacks = w.lacks
 	s.SetDecoder(w.decoder)
 	if former != nil && !w.direct && formerSource.Reading() != w.source.Reading() {
 		w.warn("orders")
@@ -260,8 +262,9 @@ func (w *world) configure(c choices) {
 	case former == nil:
 		w.startTable()
 	case former.Hash() != s.Hash():
-		w.switchTable()
-		w.warn("")
+		if w.switchTable(); former.Lacks == s.Lacks { // an upgrade raises no warning
+			w.warn("")
+		}
 	}
 }
 

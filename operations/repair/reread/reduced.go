@@ -40,13 +40,27 @@ func (t *retention) completeFrom(x *decision, before []*model.Row) int64 {
 		lostUntil = max(lostUntil, t.lastLost(was, outdated))
 	}
 	for _, is := range t.settings.Deliveries(recount) {
-		isKnown := slices.ContainsFunc(before, func(was *model.Row) bool { return spanOf(was) == spanOf(is) })
+		isKnown := spanOf(t.known) == spanOf(is) // an earlier one may consist of duplicates of an overwritten delivery
 		hasOpening := lostUntil == model.None || isKnown || opensWith(is, t.settings.Lifecycle.First())
 		if hasOpening && lostUntil < is.OpenedAt() && is.OpenedAt() <= t.known.PartialUntil {
 			return is.OpenedAt()
 		}
 	}
 	return 0
+}
+
+// leaveRicherSummary withdraws the request for new summaries if that would replace the summary of a delivery with a reduced ending
+// by a poorer one. It reports whether x has changed.
+//
+// Example: release 0.12.0 has taken a rating for a new delivery, which now joins the delivered one. That keeps its summary.
+func (t *retention) leaveRicherSummary(x *decision) bool {
+	closing := t.settings.RowState(x.after, counting.StreamTimeOf(t.checkpoint)).Closing()
+	isSame := func(former model.Closing) bool { return t.settings.SameClosing(former, closing) }
+	if !x.Summarize || !x.after.Partial() || !slices.ContainsFunc(x.hidden, isSame) {
+		return false
+	}
+	x.Summarize, x.staleSummary = false, true
+	return true
 }
 
 // hidesSummary reports whether the summary of one of the deliveries of a row may have values that the table lacks.

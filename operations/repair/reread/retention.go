@@ -27,11 +27,10 @@ func (t *retention) leaveUndecided(x *decision, replace func()) {
 	if t.known == nil || !x.changed && t.known.PartialUntil == 0 { // the usual case
 		return
 	}
-	if x.after != nil && t.leaveUncertainOpenings(x) {
-		replace()
-	}
-	if x.after != nil && t.completeReduced(x) {
-		replace()
+	for _, adjust := range []func(*decision) bool{t.leaveUncertainOpenings, t.completeReduced, t.leaveRicherSummary} {
+		if x.after != nil && adjust(x) {
+			replace()
+		}
 	}
 	for x.after != nil && t.leaveUnprovenSummaries(x) { // a return can then inherit another value
 		replace()
@@ -76,18 +75,19 @@ func (t *retention) cutAt(outdated []string) int64 {
 // lastLost returns the time of the last known event of a delivery that the run cannot check, or model.None. If a topic is outdated,
 // the run needs both readings of its events, because a wrong value stays in the table unless it is retracted.
 func (t *retention) lastLost(known *model.Row, outdated []string) int64 {
-	last, superseded := int64(model.None), t.d.superseded(t.scope)
+	last, superseded, inputCut := int64(model.None), t.d.superseded(t.scope), t.cutAt(nil)
+	isRight := func(e *tracedEvent) bool { return !fromStream(&e.Event) || !slices.Contains(outdated, e.origin.topic) }
 	for _, at := range timesOf(known) {
-		isRight := func(e tracedEvent) bool {
-			return e.OccurredAt == at && (!fromStream(&e.Event) || !slices.Contains(outdated, e.origin.topic))
-		}
 		wasRetracted := slices.Contains(t.d.named, at)
 		isChecked := func(e tracedEvent) bool {
+			if e.OccurredAt != at {
+				return false
+			}
 			// An earlier run may have added the event beside an old reading that the input had lost.
-			isOnlyReading := !replacement.Is(e.entry.value) || wasRetracted || at > t.cutAt(nil)
-			return isRight(e) || e.OccurredAt == at && (superseded[e.key()] && isOnlyReading || t.scope.leavesOut(&e))
+			isOnlyReading := !replacement.Is(e.entry.value) || wasRetracted || at > inputCut
+			return isRight(&e) || superseded[e.key()] && isOnlyReading || t.scope.leavesOut(&e)
 		}
-		isCurrent := func(e tracedEvent) bool { return isRight(e) || e.OccurredAt == at && e.entry.current }
+		isCurrent := func(e tracedEvent) bool { return e.OccurredAt == at && (isRight(&e) || e.entry.current) }
 		isGone := wasRetracted && !slices.ContainsFunc(t.d.old, occursAt(at))
 		if !isGone && !slices.ContainsFunc(t.d.old, isChecked) && !slices.ContainsFunc(t.d.fresh, isCurrent) {
 			last = max(last, at)
@@ -136,12 +136,12 @@ func (t *retention) leaveUnprovenSummaries(x *decision) (changed bool) {
 	before := t.settings.Deliveries(t.known)
 	for i, was := range before {
 		closing, is := t.settings.RowState(was, at).Closing(), successorOf(was, after)
-		if is == nil || closing == (model.Closing{}) || was == t.known && x.Summarize {
+		if is == nil || closing == (model.Closing{}) {
 			continue
 		}
 		switch next := t.settings.RowState(is, at).Closing(); {
 		case hidesSummary(was, t.known):
-			if !is.Partial() || !t.settings.SameClosing(closing, next) {
+			if !is.Partial() || !t.settings.SameClosing(closing, next) || was == t.known && x.Summarize {
 				continue
 			}
 		case closing != next || !t.changesWithoutProof(x, before[:i+1], is):
@@ -182,8 +182,12 @@ func (t *retention) lostUntil(before []*model.Row, is *model.Row) (until int64, 
 	outdated := t.outdatedTopics(spanOf(was, is))
 	until = t.lastLost(was, outdated)
 	for inherits := t.settings.Inherits(is); inherits; inherits = t.settings.Inherits(before[first]) {
-		if first == 0 { // the table may have forgotten the previous delivery
-			return max(until, before[0].OpenedAt()-1), true
+		if first == 0 {
+			opening := before[0].OpenedAt()
+			if max(t.known.ForgottenUntil, t.known.PartialUntil) > counting.AddDuration(opening, -t.settings.RememberEndings) {
+				return max(until, opening-1), true // the table has forgotten the previous delivery
+			}
+			break
 		}
 		first--
 		until = max(until, t.lastLost(before[first], outdated))

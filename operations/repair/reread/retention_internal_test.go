@@ -151,11 +151,27 @@ func TestARepeatedEventOfAForgottenDeliveryDoesNotOpenTheNextOne(t *testing.T) {
 // The ending has only the second delivery, and the retained records of the first one all follow the cut.
 func TestARunKeepsTheSummaryOfAForgottenDeliveryWhoseFirstStatusIsDeleted(t *testing.T) {
 	t.Parallel()
-	w := cutStory{
+	cutStory{
 		records: "a CREATED 0 to=north, z CREATED 1, a PICKED_UP 5, a DELIVERED 6, a CREATED 100, a DELIVERED 102", deleted: 1, reduced: true,
-	}.world(t)
+		want: "DELIVERED 0-6 north, DELIVERED 100-102",
+	}.require(t)
+}
 
-	require.Equal(t, "DELIVERED 0-6 north, DELIVERED 100-102", describeReport(w.runOnce().after["a"]))
+func TestAWholeReturnWithoutAnEarlierDeliveryLosesAMisreadCourier(t *testing.T) {
+	t.Parallel()
+	cutStory{mistake: courierFromSignature, records: "a PICKED_UP 1, a RETURNED 2 signed_by=Kim", want: "RETURNED 1-2"}.require(t)
+}
+
+// The protection has overruled the scan of the first delivery, so only that delivery needs a new summary.
+func TestANewSummaryOfAnEarlierDeliveryLeavesTheCourierOfTheNextOne(t *testing.T) {
+	t.Parallel()
+	cutStory{
+		mistake: func(c *choices) {
+			c.attributes, c.marks = "attributes: {courier: signed_by}", "protect: {DELIVERED: 6h}"
+		},
+		records: "a CREATED 0, a DELIVERED 1, a AT_HUB 2, a DELIVERED 3, a CREATED 100, a PICKED_UP 101 rider=Kim, a DELIVERED 102 signed_by=Kim",
+		deleted: 6, want: "DELIVERED 0-3, DELIVERED 100-102 Kim", stale: 1,
+	}.require(t)
 }
 
 func TestARunCorrectsALiveDeliveryWhoseLatestRecordIsRetained(t *testing.T) {
