@@ -35,6 +35,11 @@ func (t *retention) completeFrom(x *decision, before []*model.Row) int64 {
 		return 0
 	}
 	outdated := t.outdatedTopics(allTimes())
+	if len(t.d.named) > 0 { // an earlier run has replaced the readings that showed which topics are outdated
+		for _, e := range t.d.old {
+			outdated = append(outdated, e.origin.topic)
+		}
+	}
 	lostUntil := t.cutAt(outdated)
 	for _, was := range before {
 		lostUntil = max(lostUntil, t.lastLost(was, outdated))

@@ -208,6 +208,9 @@ func (r *run) prepare(ctx context.Context) error {
 		r.report.NeedsRestart = true
 		r.report.Notes = append(r.report.Notes, "without --dry-run, this would be refused: "+refusal.Error())
 	}
+	if r.table.Settings.Lacks != 0 {
+		r.report.Notes = append(r.report.Notes, "the table lacks counting rules of this release, which it gains soon after all processors are upgraded: run the command again then")
+	}
 	if err := r.readActivity(ctx); err != nil {
 		return err
 	}
