@@ -262,11 +262,11 @@ func TestExplainTakesBackANewDeliveryThatWasASecondAttempt(t *testing.T) {
 	t.Parallel()
 	s := clitest.ServeFor(t, "1", "--allowed-lateness=1h")
 	clitest.Send(t, s.Address, eventAt("a", "DELIVERING", "09:00", `,"promised_by":"2026-12-01T15:30:00Z"`), eventAt("a", "FAILED", "10:00", ""),
-		eventAt("a", "RESCHEDULED", "14:00", ""), eventAt("a", "DELIVERING", "15:00", ""), eventAt("a", "DELIVERED", "16:00", ""))
+		eventAt("a", "CREATED", "11:15", ""), eventAt("a", "DELIVERING", "10:30", ""), eventAt("a", "DELIVERED", "16:00", ""))
 	s.Await(t, `"DELIVERED":1`)
 
 	got := clitest.Columns(clitest.Invoke(t, "explain", s.Broker, "a").Stdout)
 
-	require.Regexp(t, `\|DELIVERING\|applied\|it shows that .* no new delivery has started after all\n`, got)
+	require.Regexp(t, `\|DELIVERING\|stale\|it shows that .* no new delivery has started after all\n`, got)
 	require.Contains(t, got, "\nPromise|by 2026-12-01T15:30:00Z; arrived at 2026-12-01T16:00:00Z\n")
 }
