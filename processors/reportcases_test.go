@@ -68,13 +68,19 @@ func TestALateClosingOfAnEarlierDeliveryIsReported(t *testing.T) {
 func TestADeliveryThatARowForgetsKeepsItsSummary(t *testing.T) {
 	failed := wire("a", "FAILED", hour)
 	records := []fakeRecord{wire("a", "CREATED", 0, "order_id", "O-1"), failed, wire("a", "CREATED", 30*hour)}
-	for i := range 62 {
+	for i := range 61 {
 		records = append(records, wire("a", "DELIVERING", 31*hour+float64(i)))
 	}
+	for name, beyondTheLimit := range map[string]fakeRecord{
+		"the latest event":        wire("a", "DELIVERING", 31*hour+61),
+		"an event at the opening": wire("a", "ASSIGNED", 30*hour).arriving(31*hour + 61),
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := run(t, reportSettings(), slices.Concat(records, []fakeRecord{beyondTheLimit, failed.arriving(32 * hour)})...)
 
-	f := run(t, reportSettings(), append(records, failed.arriving(32*hour))...)
-
-	require.Equal(t, []string{"FAILED"}, f.outcomesOfA())
+			require.Equal(t, []string{"FAILED"}, f.outcomesOfA())
+		})
+	}
 }
 
 // Under earlier settings, each attempt was a delivery of its own.
