@@ -42,7 +42,7 @@ func (t *retention) completeFrom(x *decision, before []*model.Row) int64 {
 	}
 	lostUntil := t.cutAt(outdated)
 	for _, was := range before {
-		lostUntil = max(lostUntil, t.lastLost(was, outdated))
+		lostUntil = max(lostUntil, lastOf(t.uncheckedTimes(was, outdated)))
 	}
 	for _, is := range t.settings.Deliveries(recount) {
 		isKnown := spanOf(t.known) == spanOf(is) // an earlier one may consist of duplicates of an overwritten delivery

@@ -72,10 +72,10 @@ func (t *retention) cutAt(outdated []string) int64 {
 	return counting.AddDuration(t.scope.cutAt(t.d.partition, outdated), t.settings.MaxFuture)
 }
 
-// lastLost returns the time of the last known event of a delivery that the run cannot check, or model.None. If a topic is outdated,
-// the run needs both readings of its events, because a wrong value stays in the table unless it is retracted.
-func (t *retention) lastLost(known *model.Row, outdated []string) int64 {
-	last, superseded, inputCut := int64(model.None), t.d.superseded(t.scope), t.cutAt(nil)
+// uncheckedTimes returns the times of the known events of a delivery that the run cannot check. If a topic is outdated, the run
+// needs both readings of its events, because a wrong value stays in the table unless it is retracted.
+func (t *retention) uncheckedTimes(known *model.Row, outdated []string) (times []int64) {
+	superseded, inputCut := t.d.superseded(t.scope), t.cutAt(nil)
 	isRight := func(e *tracedEvent) bool { return !fromStream(&e.Event) || !slices.Contains(outdated, e.origin.topic) }
 	for _, at := range timesOf(known) {
 		wasRetracted := slices.Contains(t.d.named, at)
@@ -90,10 +90,18 @@ func (t *retention) lastLost(known *model.Row, outdated []string) int64 {
 		isCurrent := func(e tracedEvent) bool { return e.OccurredAt == at && (isRight(&e) || e.entry.current) }
 		isGone := wasRetracted && !slices.ContainsFunc(t.d.old, occursAt(at))
 		if !isGone && !slices.ContainsFunc(t.d.old, isChecked) && !slices.ContainsFunc(t.d.fresh, isCurrent) {
-			last = max(last, at)
+			times = append(times, at)
 		}
 	}
-	return last
+	return times
+}
+
+// lastOf returns the latest of some times, or model.None.
+func lastOf(times []int64) int64 {
+	if len(times) == 0 {
+		return model.None
+	}
+	return slices.Max(times)
 }
 
 // leaveUncertainOpenings removes the events from before the cut that would open a delivery much earlier. They may belong to
@@ -174,28 +182,31 @@ func (t *retention) changesWithoutProof(x *decision, before []*model.Row, is *mo
 	return !maps.Equal(old, fresh)
 }
 
-// lostUntil returns the time of the last lost event on which the values of a delivery may depend, if there is one. The known
-// delivery is the last of before. A return also depends on the previous delivery.
+// lostUntil reports whether the values of a delivery may depend on events that the run cannot check. until is the time after which
+// the run has the right reading of each event, if only from a source. The known delivery is the last of before. A return also
+// depends on the previous delivery.
 func (t *retention) lostUntil(before []*model.Row, is *model.Row) (until int64, lost bool) {
 	first := len(before) - 1
 	was := before[first]
 	outdated := t.outdatedTopics(spanOf(was, is))
-	until = t.lastLost(was, outdated)
+	unchecked, cut := t.uncheckedTimes(was, outdated), int64(model.None)
+	if hasNewEvents := !slices.Equal(was.Timeline, is.Timeline); hasNewEvents || was.Partial() {
+		cut = t.cutAt(outdated) // the table may lack lost events too
+	}
 	for inherits := t.settings.Inherits(is); inherits; inherits = t.settings.Inherits(before[first]) {
 		if first == 0 {
 			opening := before[0].OpenedAt()
 			if max(t.known.ForgottenUntil, t.known.PartialUntil) > counting.AddDuration(opening, -t.settings.RememberEndings) {
-				return max(until, opening-1), true // the table has forgotten the previous delivery
+				cut, lost = max(cut, opening-1), true // the table has forgotten the previous delivery
 			}
 			break
 		}
 		first--
-		until = max(until, t.lastLost(before[first], outdated))
+		unchecked = append(unchecked, t.uncheckedTimes(before[first], outdated)...)
 	}
-	if hasNewEvents := !slices.Equal(was.Timeline, is.Timeline); hasNewEvents || was.Partial() {
-		until = max(until, t.cutAt(outdated)) // the table may lack lost events too
-	}
-	return until, until >= before[first].OpenedAt()
+	lost = lost || max(cut, lastOf(unchecked)) >= before[first].OpenedAt()
+	unread := slices.DeleteFunc(unchecked, func(at int64) bool { return slices.ContainsFunc(t.d.fresh, occursAt(at)) })
+	return max(cut, lastOf(unread)), lost
 }
 
 // rowOf returns the row of an ID that has only these events, or nil.
