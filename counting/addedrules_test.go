@@ -18,7 +18,7 @@ var rulesOfRelease012 = []string{
 
 func TestEachAddedRuleHasItsOwnStoredSetting(t *testing.T) {
 	names := counting.AddedRuleNames()
-	require.Equal(t, counting.AddedRules(1)<<len(names)-1, counting.AllAddedRules)
+	require.Equal(t, counting.AllAddedRules, counting.AddedRules(1)<<len(names)-1)
 	for i, name := range names {
 		s := counting.DefaultSettings()
 		s.Lacks = 1 << i

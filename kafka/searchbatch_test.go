@@ -11,8 +11,8 @@ import (
 // A fetch returns whole batches, so it can have deleted records, and records beyond the last stable offset.
 func TestASearchByTimeSkipsTheRecordsOfABatchThatAreOutOfRange(t *testing.T) {
 	batch := &sarama.RecordBatch{FirstOffset: 10, FirstTimestamp: time.UnixMilli(100)}
-	for i, millis := range []time.Duration{9, 1, 5, 7} {
-		batch.Records = append(batch.Records, &sarama.Record{OffsetDelta: int64(i), TimestampDelta: millis * time.Millisecond})
+	for i, millis := range []int{9, 1, 5, 7} {
+		batch.Records = append(batch.Records, &sarama.Record{OffsetDelta: int64(i), TimestampDelta: time.Duration(millis) * time.Millisecond})
 	}
 	block := &sarama.FetchResponseBlock{RecordsSet: []*sarama.Records{{RecordBatch: batch}}}
 

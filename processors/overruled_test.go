@@ -138,7 +138,11 @@ func TestAnEventAfterAFinalStatusReplacesNoValue(t *testing.T) {
 			final, []fakeRecord{eventOfA("RETURNING", 3, courierMember, "Lee"), eventOfA("RETURNED", 4)}, []string{"RETURNED 0-4 osaka O-1 Kim"},
 		},
 		"the next delivery has its courier, however late its first event is": {
-			final, []fakeRecord{eventOfA("CREATED", 72), eventOfA("ASSIGNED", 73, courierMember, "Park"), eventOfA("PICKED_UP", 74, courierMember, "Lee"), eventOfA("DELIVERED", 75)},
+			final,
+			[]fakeRecord{
+				eventOfA("CREATED", 72), eventOfA("ASSIGNED", 73, courierMember, "Park"),
+				eventOfA("PICKED_UP", 74, courierMember, "Lee"), eventOfA("DELIVERED", 75),
+			},
 			[]string{paidToKim, "DELIVERED 72-75 Lee"},
 		},
 	} {

@@ -102,7 +102,7 @@ const (
 // anyTraits draws the traits of one record. Low values are the plain ones.
 func anyTraits() *rapid.Generator[traits] {
 	kinds := []int{nothing, anEvent, anEvent, anEvent, anEvent, anEvent, anEvent, anEvent, aRepeat, aRepeat, aTombstone, garbage}
-	steps := []int{0, 0, 1, 1, 2, 3, 8, 25, 120} // the last ones are jumps in stream time
+	steps := []int{0, 0, 1, 1, 2, 3, 8, 25, 120}                // the last ones are jumps in stream time
 	ages := []int{0, 0, 0, 1, 2, 5, 15, 40, 100, -2, -7, -3603} // the last is about the limit for a closing
 	statuses := []string{
 		"CREATED", "CREATED", "ASSIGNED", "PICKED_UP", "IN_TRANSIT", "RETURNING",

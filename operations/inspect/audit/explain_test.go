@@ -327,7 +327,7 @@ func TestAnExplanationNamesOverruledStatusesAndInheritedValues(t *testing.T) {
 		overruled = "the profile does not list this status, so the outcome before it overrules it until another listed status follows"
 		inherits  = "inherits the previous delivery's region, because it is a return"
 	)
-	hours := map[string]time.Duration{"CREATED": 0, "DELIVERED": 1, "RATED": 2, "TIPPED": 48, "DELIVERING": 49, "RETURNING": 50}
+	hours := map[string]int{"CREATED": 0, "DELIVERED": 1, "RATED": 2, "TIPPED": 48, "DELIVERING": 49, "RETURNING": 50}
 	for _, c := range []struct {
 		statuses []string
 		want     string
@@ -340,7 +340,7 @@ func TestAnExplanationNamesOverruledStatusesAndInheritedValues(t *testing.T) {
 	} {
 		x := audit.NewExplanation(counting.DefaultSettings(), decoder(t), "a")
 		for offset, status := range c.statuses {
-			at, region := noon.Add(hours[status]*time.Hour), map[string]string{"CREATED": "seoul"}[status]
+			at, region := noon.Add(time.Duration(hours[status])*time.Hour), map[string]string{"CREATED": "seoul"}[status]
 			value := `{"delivery_id":"a","status":"` + status + `","region":"` + region + `","occurred_at":"` + at.Format(time.RFC3339) + `"}`
 			x.Record(int64(offset), &input.Record{Key: "a", Value: []byte(value), Timestamp: at.UnixNano()}, false)
 		}

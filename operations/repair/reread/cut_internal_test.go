@@ -162,7 +162,7 @@ func newCompany(t *testing.T, seed uint64, changesProfile bool) *world {
 	for i := range 3 {
 		at := start.Add(time.Duration(w.IntN(48))*time.Hour + time.Duration(i)*time.Second)
 		for use := range 1 + w.IntN(3) {
-			at = w.trip(fmt.Sprint("P", i), fmt.Sprint("O", i, use), at).Add(oneOf[time.Duration](w, 2, 2, 5, 5, 5, 33) * 24 * time.Hour)
+			at = w.trip(fmt.Sprint("P", i), fmt.Sprint("O", i, use), at).Add(time.Duration(oneOf(w, 2, 2, 5, 5, 5, 33)) * 24 * time.Hour)
 		}
 	}
 	slices.SortStableFunc(w.pending, func(a, b sourceRecord) int { return a.Timestamp.Compare(b.Timestamp) })
@@ -192,7 +192,7 @@ func newCompany(t *testing.T, seed uint64, changesProfile bool) *world {
 			w.configure(right)
 		}
 	}
-	w.tick(oneOf[time.Duration](w, 0, 2) * 24 * time.Hour)
+	w.tick(time.Duration(oneOf(w, 0, 2)) * 24 * time.Hour)
 	return w
 }
 
@@ -233,7 +233,7 @@ func (w *world) trip(parcel, order string, at time.Time) time.Time {
 	region, courier := oneOf(w, "north", "south"), oneOf(w, "Kim", "Lee")
 	for n, state := range states {
 		at = at.Add(oneOf(w, time.Hour, time.Hour, 3*time.Hour, 30*time.Hour))
-		fields := ""
+		var fields string
 		switch {
 		case n == 0:
 			fields = fmt.Sprintf(`,"order":%q,"to":%q,"due":%q`, order, region, at.Add(9*time.Hour).Format(time.RFC3339))
@@ -255,7 +255,7 @@ func (w *world) trip(parcel, order string, at time.Time) time.Time {
 }
 
 func (w *world) delay() time.Duration {
-	return oneOf[time.Duration](w, 0, 0, 0, 0, 0, 2, 5, 60) * time.Hour
+	return time.Duration(oneOf(w, 0, 0, 0, 0, 0, 2, 5, 60)) * time.Hour
 }
 
 // tick moves stream time to some time after the last record, with an event of another ID.

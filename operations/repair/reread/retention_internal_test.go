@@ -136,7 +136,10 @@ func TestARunWritesASummaryOnlyIfTheRetainedRecordsProveTheOldOneWrong(t *testin
 			mistake: ignoringTests, records: "z CREATED 0, a PICKED_UP 30, a CREATED 0 kind=test sent=31, a DELIVERED 32", deleted: 1, want: "DELIVERED 0-32",
 		},
 	} {
-		t.Run(name, c.require)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c.require(t)
+		})
 	}
 }
 
