@@ -225,7 +225,10 @@ func (s *Settings) sameRow(a, b *model.Row) bool {
 		return true
 	}
 	// A value of an overruled event would count if the row lacked that event.
-	sameOverruled := slices.EqualFunc(s.attributeOrderOf(a), s.attributeOrderOf(b), func(x, y overruledEvent) bool {
+	overruledOf := func(row *model.Row) []overruledEvent {
+		return slices.DeleteFunc(s.attributeOrderOf(row), func(e overruledEvent) bool { return e.OccurredAt < row.OpenedAt() })
+	}
+	sameOverruled := slices.EqualFunc(overruledOf(a), overruledOf(b), func(x, y overruledEvent) bool {
 		return sameTimeAndStatus(&x.OrderKey, &y.OrderKey)
 	})
 	return sameOverruled && slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b) && s.sameArrival(a, b)
