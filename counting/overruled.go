@@ -108,6 +108,14 @@ func (h *history) overruledEvents(events []model.OrderKey) (all []overruledEvent
 	return all
 }
 
+// WithoutOverruled returns those of the events of row that can replace a value.
+func (s *Settings) WithoutOverruled(row *model.Row, events []model.Event) []model.Event {
+	overruled := s.attributeOrderOf(row)
+	return slices.DeleteFunc(slices.Clone(events), func(e model.Event) bool {
+		return slices.ContainsFunc(overruled, func(o overruledEvent) bool { return o.OccurredAt == e.OccurredAt && o.Status == e.Status })
+	})
+}
+
 // Overruling says why an event is overruled.
 type Overruling uint8
 

@@ -369,13 +369,13 @@ func (c *cutRun) retains(id string, from, to int64) bool {
 
 // showsAllOf reports whether the topics have all records of a delivery, and the table remembers its time. A reduced ending
 // does not show which events it had, so only a delivery that has begun after the first retained record is known to be whole.
-// If that ending has overwritten the delivery, only the earlier records of the ID can show where the delivery begins.
+// If that ending has overwritten the delivery, any deleted record may have been its beginning.
 func (c *cutRun) showsAllOf(id string, openedAt, lastAt int64) bool {
 	beginsAfterCut := !slices.ContainsFunc(c.arrived[1:], func(r sourceRecord) bool {
 		return c.isLost(&c.arrived[r.Offset-1]) && r.Timestamp.Add(c.settings.MaxFuture).UnixNano() >= openedAt
 	})
 	if openedAt < c.before[id].knownFrom {
-		openedAt = min(openedAt, c.model.Report(id)[0].OpenedAt)
+		openedAt, beginsAfterCut = min(openedAt, c.model.Report(id)[0].OpenedAt), c.inputStart == 0 && (c.direct || c.sourceStart == 0)
 	}
 	return c.retains(id, openedAt, lastAt) && openedAt > c.table.StreamTime().Reach && (beginsAfterCut || !c.before[id].reduced)
 }

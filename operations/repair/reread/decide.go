@@ -40,7 +40,7 @@ type delivery struct {
 	surveyed    []tracedEvent // new readings that only the guards see
 	named       []int64       // the times that earlier replacements retract, even rejected replacements
 
-	summarized bool // an earlier run has asked for new summaries under the current settings
+	summarized bool // an earlier run has decided whether the current settings need new summaries
 
 	replaced []model.Event // the old readings with attributes that earlier replacements have retracted or read again
 	repairs  attr.Values   // the latest repaired values
@@ -107,10 +107,12 @@ func (d *delivery) decodeEvent(codec replacement.Codec, value []byte) (model.Eve
 // The old reading is PICKED_UP alone.
 func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 	d.named = append(d.named, r.Retract...)
-	d.summarized = d.summarized || r.Summarize && e.kind == oldEntry && !e.earlier
+	isUnderCurrentSettings := e.kind == oldEntry && !e.earlier
+	d.summarized = d.summarized || isUnderCurrentSettings && r.Summarize
 	*list = slices.DeleteFunc(*list, func(earlier tracedEvent) bool {
 		inScope := e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic
 		isRetracted := inScope && r.Retracts(earlier.OccurredAt)
+		d.summarized = d.summarized || isUnderCurrentSettings && isRetracted && earlier.entry.earlier
 		if isRetracted && earlier.Attributes != "" {
 			d.replaced = append(d.replaced, earlier.Event)
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"deliverystat/counting"
+	"deliverystat/counting/replacement"
 	"deliverystat/model"
 )
 
@@ -18,20 +19,22 @@ func (t *retention) completeReduced(x *decision) bool {
 		return false
 	}
 	before, after := t.settings.Deliveries(t.known), t.settings.Deliveries(x.after)
-	x.CompleteFrom = t.completeFrom(x, before)
+	x.CompleteFrom = t.completeFrom(x, before, after)
 	for _, was := range before {
 		if is := successorOf(was, after); is != nil && hidesSummary(was, t.known) && is.Partial() && !x.Completes(is) {
-			x.staleSummary = x.staleSummary || x.readAnew || t.mayHaveLateCopy() || t.readsDifferently(was)
+			x.staleSummary = x.staleSummary || x.readAnew || t.mayHaveLateCopy() || t.readsDifferently(spanOf(was))
 		}
+	}
+	if overwritten := (span{t.known.ForgottenUntil + 1, before[0].OpenedAt() - 1}); !overwritten.has(x.CompleteFrom) {
+		x.staleSummary = x.staleSummary || t.readsDifferently(overwritten)
 	}
 	return x.CompleteFrom != 0
 }
 
 // completeFrom returns the opening of the first delivery that has begun after all lost events, and of which the table may lack
-// some. It returns 0 if there is none. before are the deliveries that the table has of the ID.
-func (t *retention) completeFrom(x *decision, before []*model.Row) int64 {
-	recount := t.rowOf(x.Add)
-	if !t.scope.whole || recount == nil {
+// some. It returns 0 if there is none. before and after are the deliveries of the ID without and with the replacement.
+func (t *retention) completeFrom(x *decision, before, after []*model.Row) int64 {
+	if !t.scope.whole || len(x.Add) == 0 {
 		return 0
 	}
 	outdated := t.outdatedTopics(allTimes())
@@ -44,9 +47,14 @@ func (t *retention) completeFrom(x *decision, before []*model.Row) int64 {
 	for _, was := range before {
 		lostUntil = max(lostUntil, lastOf(t.uncheckedTimes(was, outdated)))
 	}
-	for _, is := range t.settings.Deliveries(recount) {
-		isKnown := spanOf(t.known) == spanOf(is) // an earlier one may consist of duplicates of an overwritten delivery
-		hasOpening := lostUntil == model.None || isKnown || opensWith(is, t.settings.Lifecycle.First())
+	if first := x.Add[0].OccurredAt; lostUntil == model.None && t.known.ForgottenUntil < first && first <= t.known.PartialUntil {
+		return first
+	}
+	for _, is := range after {
+		// An overwritten delivery may continue an abandoned one, and an earlier known one may consist of duplicates.
+		wasRestored := func(e tracedEvent) bool { return e.OccurredAt == is.OpenedAt() && replacement.Is(e.entry.value) }
+		wasOverwritten := counting.MaxEventTime(is) < before[0].OpenedAt() || slices.ContainsFunc(t.d.old, wasRestored)
+		hasOpening := spanOf(t.known) == spanOf(is) || !wasOverwritten && opensWith(is, t.settings.Lifecycle.First())
 		if hasOpening && lostUntil < is.OpenedAt() && is.OpenedAt() <= t.known.PartialUntil {
 			return is.OpenedAt()
 		}
@@ -73,14 +81,14 @@ func hidesSummary(delivery, row *model.Row) bool {
 	return counting.IsReduced(delivery) || delivery != row && delivery.Partial()
 }
 
-// readsDifferently reports whether the current profile finds other events or attributes of a delivery than the processors have.
-func (t *retention) readsDifferently(known *model.Row) bool {
+// readsDifferently reports whether the current profile finds other events or attributes within a span than the processors have.
+func (t *retention) readsDifferently(within span) bool {
 	return slices.ContainsFunc(t.d.old, func(old tracedEvent) bool {
 		isConfirmed := func(fresh tracedEvent) bool { // an earlier replacement may have added the event with its right attributes
 			hasItsAttributes := func(e tracedEvent) bool { return e.Hash == fresh.Hash && e.Attributes == fresh.Attributes }
 			return fresh.Hash == old.Hash && slices.ContainsFunc(t.d.old, hasItsAttributes)
 		}
-		return spanOf(known).has(old.OccurredAt) && t.scope.supersedes(&old) && !slices.ContainsFunc(t.d.fresh, isConfirmed)
+		return within.has(old.OccurredAt) && t.scope.supersedes(&old) && !slices.ContainsFunc(t.d.fresh, isConfirmed)
 	})
 }
 

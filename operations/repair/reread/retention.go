@@ -24,6 +24,9 @@ type retention struct {
 
 // leaveUndecided removes from the replacement what the retained records cannot decide. replace applies it again.
 func (t *retention) leaveUndecided(x *decision, replace func()) {
+	if t.known == nil && x.after != nil && t.leaveForgotten(x) {
+		replace()
+	}
 	if t.known == nil || !x.changed && t.known.PartialUntil == 0 { // the usual case
 		return
 	}
@@ -104,13 +107,34 @@ func lastOf(times []int64) int64 {
 	return slices.Max(times)
 }
 
-// leaveUncertainOpenings removes the events from before the cut that would open a delivery much earlier. They may belong to
+// leaveForgotten removes the closed deliveries that the table may have counted and forgotten, and of which Kafka may have deleted
+// records. Their summaries would replace richer ones. It reports whether x has changed.
+//
+// Example: the table lacks an ID, because its ending has expired. The new profile accepts a later event of that ID.
+func (t *retention) leaveForgotten(x *decision) (changed bool) {
+	reach := counting.StreamTimeOf(t.checkpoint).Reach
+	if t.settings.GreatestOrderTime(x.after) <= reach { // the report counts all its records as too old
+		return false
+	}
+	if t.cutAt(t.outdatedTopics(allTimes())) == model.None {
+		return false
+	}
+	for _, is := range t.settings.Deliveries(x.after) {
+		if is.OpenedAt() <= reach && (is != x.after || t.settings.Lifecycle.Terminal(is.Latest.Status)) {
+			changed = drop(x.Record, spanOf(is)) || changed
+		}
+	}
+	x.staleSummary = changed
+	return changed
+}
+
+// leaveUncertainOpenings removes the events that would open a delivery much earlier, and before the cut. They may belong to
 // an earlier delivery whose closing is lost, and whose summary such an opening would cancel. It reports whether x has changed.
 //
 // Example: a delivery closes on Monday, and its PICKED_UP is sent again on Friday. The ID is reused on Saturday. The table
 // has forgotten the first delivery, and Kafka retains only the second one and that PICKED_UP.
 func (t *retention) leaveUncertainOpenings(x *decision) (changed bool) {
-	cutAt, from := t.cutAt(t.outdatedTopics(allTimes())), int64(model.None)
+	cutAt, from := t.scope.cutAt(t.d.partition, t.outdatedTopics(allTimes())), int64(model.None)
 	if !x.changed || cutAt == model.None {
 		return false
 	}
@@ -118,12 +142,16 @@ func (t *retention) leaveUncertainOpenings(x *decision) (changed bool) {
 	after := t.settings.Deliveries(x.after)
 	for _, known := range t.settings.Deliveries(t.known) {
 		opening := known.OpenedAt()
-		if is := deliveryAt(after, opening); is != nil && slices.Contains(timesOf(is), opening) {
-			until := min(cutAt, counting.AddDuration(opening, -t.settings.Lateness-1))
+		keepsOpening := !x.Retracts(opening) || x.addsWithin(span{opening, opening})
+		if is := deliveryAt(after, opening); is != nil && keepsOpening {
+			earlier := span{max(from, is.OpenedAt()), counting.AddDuration(opening, -t.settings.Lateness-1)}
+			uncertain := span{earlier.from, min(earlier.to, cutAt-1)}
 			if !opensWith(known, t.settings.Lifecycle.First()) { // then it is likely to lack its first events
-				until = min(until, forgottenUntil)
+				uncertain.to = min(uncertain.to, forgottenUntil)
 			}
-			changed = dropAdded(x.Record, span{max(from, is.OpenedAt()), until}) || changed
+			if x.addsWithin(uncertain) {
+				changed = dropAdded(x.Record, earlier) || changed
+			}
 		}
 		from = counting.MaxEventTime(known) + 1
 	}
@@ -163,8 +191,8 @@ func (t *retention) leaveUnprovenSummaries(x *decision) (changed bool) {
 }
 
 // changesWithoutProof reports whether two readings of a delivery with one closing differ only in values that a lost
-// record may decide. A value is proven if the delivery had none, or if it comes from an event after all lost ones.
-// The known delivery is the last of before.
+// record may decide. A value is proven if the delivery had none, or if it comes from an event after all lost ones
+// that is not overruled. The known delivery is the last of before.
 func (t *retention) changesWithoutProof(x *decision, before []*model.Row, is *model.Row) bool {
 	was := before[len(before)-1]
 	lostUntil, lost := t.lostUntil(before, is)
@@ -172,7 +200,8 @@ func (t *retention) changesWithoutProof(x *decision, before []*model.Row, is *mo
 		return false
 	}
 	later := span{counting.AddDuration(lostUntil, 1), counting.MaxEventTime(is)}
-	certain := t.rowOf(slices.DeleteFunc(slices.Clone(x.Add), func(e model.Event) bool { return !later.has(e.OccurredAt) }))
+	effective := t.settings.WithoutOverruled(x.after, x.Add)
+	certain := t.rowOf(slices.DeleteFunc(effective, func(e model.Event) bool { return !later.has(e.OccurredAt) }))
 	old, fresh, proven := valuesOf(was), valuesOf(is), valuesOf(certain)
 	for name, value := range fresh {
 		if value != old[name] && (old[name] == "" || value == proven[name]) {

@@ -123,6 +123,14 @@ func TestARunWritesASummaryOnlyIfTheRetainedRecordsProveTheOldOneWrong(t *testin
 			mistake: courierFromSignature, records: "a CREATED 0, a AT_HUB 2 rider=Lee, a PICKED_UP 1 rider=Kim sent=3, a DELIVERED 4 signed_by=Lee", deleted: 2,
 			want: "DELIVERED 0-4 Lee", stale: 1,
 		},
+		"a value comes from an overruled event": {
+			mistake: courierFromSignature, records: "a CREATED 0, a PICKED_UP 1 rider=Kim, a DELIVERED 2 signed_by=Kim, a RATED 3 rider=Lee", deleted: 2,
+			want: "DELIVERED 0-2 Kim", stale: 1,
+		},
+		"the first retained record opens the delivery": {
+			mistake: ignoringTests, records: "z CREATED 0, a CREATED 1 kind=test, z PICKED_UP 1, a CREATED 100, a DELIVERED 101", deleted: 1,
+			want: "DELIVERED 1-101",
+		},
 		"the summary lacks such a value": {
 			mistake: withoutCourier, records: "a CREATED 0, a AT_HUB 2, a PICKED_UP 1 rider=Kim sent=3, a DELIVERED 4", deleted: 2, want: "DELIVERED 0-4 Kim",
 		},
@@ -151,12 +159,38 @@ func TestARepeatedEventOfAForgottenDeliveryDoesNotOpenTheNextOne(t *testing.T) {
 	}.require(t)
 }
 
+// The second CREATED is neither the first nor the last one of the joined deliveries, so their timeline does not show it.
+func TestALateOpeningOfAForgottenDeliveryDoesNotOpenOneWithARepeatedFirstStatus(t *testing.T) {
+	t.Parallel()
+	cutStory{
+		records: "a DELIVERED 2, a CREATED 0 sent=50, z CREATED 800, a CREATED 801, a CREATED 802", deleted: 1,
+		want: "DELIVERED 0-2", stale: 1,
+	}.require(t)
+}
+
+func TestARunCompletesAnOverwrittenDeliveryOnlyIfNoRecordIsDeleted(t *testing.T) {
+	t.Parallel()
+	const records = "z CREATED 0, a CREATED 1, a DELIVERED 2 rider=Kim, a CREATED 100, a DELIVERED 102 rider=Lee"
+	for deleted, want := range []string{"DELIVERED 1-2 Kim, DELIVERED 100-102 Lee", "DELIVERED 1-2, DELIVERED 100-102 Lee"} {
+		cutStory{mistake: withoutCourier, records: records, deleted: deleted, reduced: true, want: want, stale: int64(deleted)}.require(t)
+	}
+}
+
 // The ending has only the second delivery, and the retained records of the first one all follow the cut.
 func TestARunKeepsTheSummaryOfAForgottenDeliveryWhoseFirstStatusIsDeleted(t *testing.T) {
 	t.Parallel()
 	cutStory{
 		records: "a CREATED 0 to=north, z CREATED 1, a PICKED_UP 5, a DELIVERED 6, a CREATED 100, a DELIVERED 102", deleted: 1, reduced: true,
 		want: "DELIVERED 0-6 north, DELIVERED 100-102",
+	}.require(t)
+}
+
+// The ending has expired, and only the ignored repeat of the outcome is less than 30 days old.
+func TestARunKeepsTheSummaryOfAnIDThatTheTableHasForgotten(t *testing.T) {
+	t.Parallel()
+	cutStory{
+		mistake: ignoringTests, records: "a CREATED 0 to=north, a PICKED_UP 5, a DELIVERED 6, a DELIVERED 100 kind=test, z CREATED 750", deleted: 1,
+		want: "DELIVERED 0-6 north", stale: 1,
 	}.require(t)
 }
 

@@ -44,6 +44,10 @@ func opensWith(row *model.Row, status model.Status) bool {
 	return slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool { return t.Status == status && t.First == row.OpenedAt() })
 }
 
+func (x *decision) addsWithin(s span) bool {
+	return slices.ContainsFunc(x.Add, func(e model.Event) bool { return s.has(e.OccurredAt) })
+}
+
 // drop removes all that r retracts or adds within a span, and reports whether there was anything.
 func drop(r *replacement.Record, s span) (dropped bool) {
 	size := func() int { return len(r.Add) + len(r.Retract) + len(r.RetractAttributes) + len(r.AddAttributes) }
