@@ -198,7 +198,7 @@ var controls = []control{
 	{
 		"an ending of another generation is accepted",
 		[]edit{{rules + "ending.go", "if err == nil && itsGeneration == generation {", "if _ = itsGeneration; err == nil {"}},
-		"TestARebuiltTableIgnoresTheEndingsOfTheFormerOne", `should not contain "A"`,
+		"TestARebuiltTableIgnoresTheEndingsOfTheFormerOne", `actual  : map[string]string{"B":"CREATED"}`,
 	},
 	{
 		"a scan after a final status starts a new delivery, in the reference model too",
