@@ -242,7 +242,7 @@ type decision struct {
 
 	readAnew     bool            // earlier settings have given a delivery another summary
 	hidden       []model.Closing // under earlier settings, of the deliveries whose summaries may have values that the table lacks
-	completes    bool            // a delivery with a reduced ending gets all its events again, and a new summary
+	completes    bool            // a delivery with a reduced ending gets events again that the ending has lacked
 	staleSummary bool            // a summary may be outdated, and stays because the retained events cannot decide
 }
 

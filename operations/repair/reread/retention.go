@@ -38,7 +38,7 @@ func (t *retention) leaveUndecided(x *decision, replace func()) {
 	for x.after != nil && t.leaveUnprovenSummaries(x) { // a return can then inherit another value
 		replace()
 	}
-	x.completes = x.CompleteFrom != 0 && x.changed
+	x.completes = x.changed && (x.CompleteFrom != 0 || t.known.Partial())
 }
 
 // outdatedTopics returns the topics of which the current profile reads an event within a span differently than the input has it.
