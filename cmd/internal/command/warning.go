@@ -32,7 +32,12 @@ const DoubtsPage = "docs/reference/notifications.md#when-a-doubt-ends"
 
 // PrintWarnings prints each warning with its type, after a label such as "note: ".
 func (p *Process) PrintWarnings(label string, all []model.Warning) {
+	PrintWarnings(p.Out(), label, all)
+}
+
+// PrintWarnings is [Process.PrintWarnings] for any printer.
+func PrintWarnings(out *terminal.Printer, label string, all []model.Warning) {
 	for i := range all {
-		p.Out().Message(label, WarningMessage("warning "+all[i].Type+": ", &all[i]))
+		out.Message(label, WarningMessage("warning "+all[i].Type+": ", &all[i]))
 	}
 }

@@ -2,7 +2,6 @@
 package counts
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -119,7 +118,7 @@ func (c *Command) read(ctx context.Context, p *command.Process, reader *deployme
 	if err != nil {
 		return nil, err
 	}
-	staleness := stalenessOf(state.Facts)
+	doubts := reader.Doubts(ctx, state)
 	snapshot, err := counts.Read(ctx)
 	if err != nil {
 		return nil, err
@@ -136,17 +135,9 @@ func (c *Command) read(ctx context.Context, p *command.Process, reader *deployme
 		lifecycle = settings.Lifecycle
 	}
 	r := newReport(snapshot, lifecycle, c.By, c.Where)
-	r.Warnings = append(r.Warnings, state.Warnings()...)
-	r.Notes = append(r.Notes, state.Notes...)
-	for _, source := range append([]string{""}, state.Facts.Counts.Sources...) {
-		if err := state.BacklogErr(ctx, source); err != nil {
-			topic := cmp.Or(source, c.Topics().Events)
-			r.AsOf.Unverified = append(r.AsOf.Unverified, topic)
-			r.Notes = append(r.Notes, fmt.Sprintf("reading the backlog of %s: %v", topic, err))
-		}
-	}
-	r.AsOf.Staleness, r.AsOf.behind = staleness.Seconds(), staleness > c.StaleAfter
-	r.AsOf.Stale = r.AsOf.behind || len(r.AsOf.Unverified) > 0
+	doubts.Notes = append(doubts.Notes, r.Notes...)
+	r.Doubts = doubts
+	r.AsOf.SetPosition(snapshot)
 	return r, nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/internal/humanize"
@@ -21,18 +20,7 @@ func (c *Command) print(p *command.Process, r *report) {
 		out.Restart()
 	}
 	out.Line("%s", c.headline(out, r))
-	out.Line("%s", describeAge(&r.AsOf, time.Now()))
-	p.PrintWarnings("", r.Warnings)
-	if r.AsOf.Rejected > 0 {
-		out.Line("note: the counts lack %s", humanize.Count(r.AsOf.Rejected, "rejected event"))
-	}
-	switch {
-	case r.AsOf.Stale, len(r.Warnings) > 0:
-		out.Run(p.Parsed.NextCommand("status"))
-	case r.AsOf.Rejected > 0: // without a warning, status says that all is well
-		out.Run(p.Parsed.NextCommand("dead-letters list"))
-	}
-	out.Lines("note: ", r.Notes)
+	r.Doubts.Print(out, p.Parsed)
 	out.Gap()
 	if c.By == "" {
 		printStatuses(out, r)
@@ -56,22 +44,6 @@ func (c *Command) headline(out *terminal.Printer, r *report) string {
 		text += " since " + out.Minute(*r.ClosedSince)
 	}
 	return text + "."
-}
-
-func describeAge(a *asOf, now time.Time) string {
-	newest := "No event has been counted."
-	if a.EventTime != nil {
-		newest = "Newest event: " + humanize.Since(*a.EventTime, now) + "."
-	}
-	if !a.Stale {
-		return "The counts are current. " + newest
-	}
-	if !a.behind {
-		return "It is unknown whether the counts are current, because this command cannot read the backlog of " +
-			strings.Join(a.Unverified, ", ") + ". " + newest
-	}
-	oldest := now.Add(-time.Duration(a.Staleness * float64(time.Second)))
-	return "The counts are stale: a record from " + humanize.Since(oldest, now) + " is not counted yet. " + newest
 }
 
 func printStatuses(out *terminal.Printer, r *report) {

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/health/warnings"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/model"
 )
 
@@ -16,25 +16,11 @@ import (
 type report struct {
 	tally
 
-	Groups      []group         `json:"groups,omitzero"`
-	ClosedSince *time.Time      `json:"closed_since"`
-	AsOf        asOf            `json:"as_of"`
-	Warnings    []model.Warning `json:"warnings"`
-	Notes       []string        `json:"notes"`
+	Groups      []group    `json:"groups,omitzero"`
+	ClosedSince *time.Time `json:"closed_since"`
+	deployment.Doubts
 
 	statuses statuses
-}
-
-type asOf struct {
-	Position  string     `json:"position"`
-	EventTime *time.Time `json:"event_time"`
-	Staleness float64    `json:"staleness_seconds"`
-	Stale     bool       `json:"stale"`
-	Rejected  int64      `json:"rejected_events"`
-	// Unverified has the topics whose backlog could not be read. Staleness may leave them out.
-	Unverified []string `json:"unverified_topics"`
-
-	behind bool // a record that is known to be too old is not counted yet
 }
 
 // tally has the counts of some deliveries, by status.
@@ -109,7 +95,7 @@ func (s statuses) tally(scope model.ScopeCounts) tally {
 
 // newReport selects from counts as the flags --by and --where do. The largest groups come first.
 func newReport(counts *model.Counts, lifecycle *model.Lifecycle, by, where string) *report {
-	r := &report{statuses: statusesOf(lifecycle, counts.All), Warnings: []model.Warning{}, Notes: []string{}}
+	r := &report{statuses: statusesOf(lifecycle, counts.All)}
 	selected := counts.All
 	if where != "" {
 		var found bool
@@ -127,37 +113,16 @@ func newReport(counts *model.Counts, lifecycle *model.Lifecycle, by, where strin
 		}
 		slices.SortStableFunc(r.Groups, func(a, b group) int { return cmp.Compare(b.Live, a.Live) })
 	}
-	r.AsOf = asOf{
-		Position: counts.Position.String(), EventTime: timeOf(counts.EventTime), Rejected: counts.RejectedEvents(), Unverified: []string{},
-	}
-	if counts.Window != nil {
-		r.ClosedSince = timeOf(counts.Window.Since)
+	if counts.Window != nil && counts.Window.Since != model.None {
+		r.ClosedSince = new(time.Unix(0, counts.Window.Since).UTC())
 	}
 	return r
-}
-
-func timeOf(nanoseconds int64) *time.Time {
-	if nanoseconds == model.None {
-		return nil
-	}
-	return new(time.Unix(0, nanoseconds).UTC())
 }
 
 // differsFrom reports whether a count or a reason for doubt has changed. The age and the position do not matter.
 func (r *report) differsFrom(earlier *report) bool {
 	essence := func(r *report) []any {
-		return []any{r.tally, r.Groups, r.Warnings, r.Notes, r.AsOf.behind, r.AsOf.Rejected}
+		return []any{r.tally, r.Groups, r.Warnings, r.Notes, r.AsOf.Behind, r.AsOf.Rejected}
 	}
 	return !reflect.DeepEqual(essence(r), essence(earlier))
-}
-
-// stalenessOf returns the age of the oldest record of the input or a source that is not counted yet, or 0.
-func stalenessOf(facts *warnings.Facts) (staleness time.Duration) {
-	if facts.ReadUntil == nil { // nothing has been counted
-		return 0
-	}
-	for _, source := range append([]string{""}, facts.Counts.Sources...) {
-		staleness = max(staleness, facts.Now.Sub(facts.ReadUntil(source)))
-	}
-	return staleness
 }
