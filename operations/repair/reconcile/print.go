@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"io"
 	"strconv"
-	"strings"
 
+	"deliverystat/internal/spreadsheet"
 	"deliverystat/internal/terminal"
 	"deliverystat/operations/repair/corrections"
 )
@@ -91,18 +91,10 @@ func (r *Report) writeCSV(w io.Writer) error {
 			line = strconv.Itoa(int(d.Line))
 		}
 		_ = out.Write([]string{
-			asText(d.ID), d.Difference, asText(d.ExportStatus), d.ExportTime, line, d.TableStatus, d.TableTime,
-			d.Cause, asText(d.Detail), strconv.FormatBool(d.Corrected),
+			spreadsheet.NoFormula(d.ID), d.Difference, spreadsheet.NoFormula(d.ExportStatus), d.ExportTime, line,
+			d.TableStatus, d.TableTime, d.Cause, spreadsheet.NoFormula(d.Detail), strconv.FormatBool(d.Corrected),
 		})
 	}
 	out.Flush()
 	return out.Error()
-}
-
-// asText keeps a spreadsheet from evaluating a cell as a formula.
-func asText(cell string) string {
-	if strings.IndexAny(strings.TrimSpace(cell), "=+-@＝＋－＠") == 0 {
-		return "'" + cell
-	}
-	return cell
 }
