@@ -34,8 +34,9 @@ CALL system.sync_partition_metadata('default', 'delivery_summaries', 'ADD');
 -- Neither engine has parameterized views, so materialize the month. For another cutoff day, change 2026-12-10.
 CREATE TABLE november AS
 SELECT delivery_id, outcome, status, region, service, opened_at, closed_at, closed_on, starts_at, delay_seconds, timeline,
+  coalesce(promised_by, first_promised_by) AS promised_by,
   coalesce(arrived_at, CASE    -- for older summaries; list your returns and your successful outcomes
-    WHEN first_promised_by IS NOT NULL AND delay_seconds IS NULL AND any_match(timeline, s -> s.status IN ('RETURNING', 'RETURNED')) THEN NULL
+    WHEN any_match(timeline, s -> s.status IN ('RETURNING', 'RETURNED')) THEN NULL
     WHEN outcome IN ('DELIVERED') THEN closed_at END) AS arrived_at,
   coalesce(stays, transform(timeline, s -> CAST(ROW(s.status, s.first, s.seconds) AS row(status varchar, since timestamp, seconds double)))) AS stays,
   coalesce(partial, contains(zip_with(timeline, slice(timeline, 2, 256), (s, later) -> s.last > later.first), true), false) AS partial
@@ -57,6 +58,10 @@ FROM november GROUP BY 1 ORDER BY 1;
 SELECT service, 100e0 * count_if(delay_seconds <= 0) / nullif(count(delay_seconds), 0) AS on_time_percent,
   100e0 * count(delay_seconds) / count(*) AS coverage_percent
 FROM november WHERE arrived_at IS NOT NULL GROUP BY 1 ORDER BY 1;
+
+-- on-time rate by the latest promise
+SELECT service, count(*) AS promised, 100e0 * count_if(arrived_at <= promised_by) / count(*) AS on_time_by_latest_percent
+FROM november WHERE arrived_at IS NOT NULL AND delay_seconds IS NOT NULL GROUP BY 1 ORDER BY 1;
 
 -- share of first attempts that succeed. List the statuses of your failed attempts.
 SELECT service, count(*) AS attempted, 100e0 * count_if(NOT failed) / count(*) AS first_attempt_percent

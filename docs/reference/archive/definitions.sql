@@ -15,12 +15,12 @@ SELECT NULL::STRUCT(kind VARCHAR, "by" VARCHAR, reason VARCHAR, as_of TIMESTAMPT
   NULL::MAP(VARCHAR, VARCHAR) AS attributes, NULL::TIMESTAMPTZ AS arrived_at
 WHERE false;
 
--- Older summaries lack some columns. Without arrived_at, a successful outcome is the arrival, unless it has ended a return.
--- In that case, a newer summary has no delay.
+-- Older summaries lack some columns. Without arrived_at, a successful outcome is the arrival.
+-- That does not hold after a return, which is delivered to the sender.
 CREATE VIEW delivery_summaries AS
 SELECT * REPLACE (
   coalesce(arrived_at, CASE
-    WHEN first_promised_by IS NOT NULL AND delay_seconds IS NULL AND list_has_any([s.status FOR s IN timeline], return_statuses()) THEN NULL
+    WHEN list_has_any([s.status FOR s IN timeline], return_statuses()) THEN NULL
     WHEN list_contains(successful_outcomes(), outcome) THEN closed_at END) AS arrived_at,
   coalesce(stays, [{status: s.status, since: s.first, seconds: s.seconds} FOR s IN timeline]) AS stays,
   coalesce(partial, list_contains([timeline[i].last > timeline[i + 1].first FOR i IN range(1, len(timeline))], true)) AS partial)

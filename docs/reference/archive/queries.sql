@@ -10,6 +10,13 @@ SELECT service, count(*) AS delivered, round(100 * avg((delay_seconds <= 0)::INT
 FROM november WHERE arrived_at IS NOT NULL
 GROUP BY ALL ORDER BY ALL;
 
+.print ### latest-promise
+-- The on-time rate of the same arrivals by the latest promised time, which a rebooking moves.
+SELECT service, count(*) AS promised,
+  round(100 * avg((arrived_at <= coalesce(promised_by, first_promised_by))::INT), 1) AS on_time_by_latest_percent
+FROM november WHERE arrived_at IS NOT NULL AND delay_seconds IS NOT NULL
+GROUP BY ALL ORDER BY ALL;
+
 .print ### first-attempts
 -- The share of first attempts that succeed, among the deliveries that have arrived or have had a failed attempt.
 -- List the statuses of your failed attempts, whether they are live or terminal.

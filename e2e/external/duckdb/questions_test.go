@@ -115,6 +115,7 @@ func TestTheManualsArchiveQueries(t *testing.T) {
 		"as-known":       "delivery_id,was,is_now\nD-4,DELIVERED,NULL",
 		"on-time":        "service,delivered,on_time_percent,coverage_percent\ncourier-a,2,NULL,0.0\ncourier-b,2,NULL,0.0",
 		"first-attempts": "service,attempted,first_attempt_percent\ncourier-a,2,100.0\ncourier-b,2,100.0",
+		"latest-promise": "service,promised,on_time_by_latest_percent",
 		"corrections":    "delivery_id,outcome,kind,by,reason",
 		"closed-month":   "",
 		"instant":        "status,deliveries\nASSIGNED,1",
