@@ -140,7 +140,7 @@ test-every-order: ## Every order of arrival of up to four records; the slow tier
 	GOGC=400 go test -count=1 -v -timeout 4h $(call TESTS_IN,processors/everyorder_test.go) ./processors -records=4
 
 .PHONY: test-report-sql
-test-report-sql: ## The manual's SQL in DuckDB gives the reference model's deliveries from an archive (needs python3)
+test-report-sql: ## The manual's SQL in DuckDB gives the reference model's deliveries from an archive, and the figures of report (needs python3)
 	go test -tags e2e -count=1 $(call TESTS_IN,processors/reportsql_test.go) ./processors
 
 .PHONY: test-mishaps

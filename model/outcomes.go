@@ -16,11 +16,16 @@ var (
 	lastOutcomeName   = regexp.MustCompile(`CANCEL|RETURN|(^|_)(RTO|RTS)(_|$)`)
 )
 
+// IsFailedAttemptName reports whether the name of a status says that an attempt has failed.
+func IsFailedAttemptName(name string) bool {
+	return failedAttemptName.MatchString(name) && !lastOutcomeName.MatchString(name)
+}
+
 // MarkFailedAttempts marks the terminal statuses whose names say that an attempt has failed.
 func MarkFailedAttempts(statuses []StatusInfo) {
 	for i := range statuses {
 		s := &statuses[i]
-		s.FailedAttempt = s.Terminal && !s.Final && failedAttemptName.MatchString(s.Name) && !lastOutcomeName.MatchString(s.Name)
+		s.FailedAttempt = s.Terminal && !s.Final && IsFailedAttemptName(s.Name)
 	}
 }
 

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -128,7 +129,7 @@ func (l *Log) awaitStable(ctx context.Context, partition int32, till int64) erro
 			return err
 		}
 		if time.Since(began) > l.Patience {
-			return fmt.Errorf("a transaction on %s/%d has been open since offset %d, so the records of the day are not final: run again later, or see kafka-transactions.sh find-hanging",
+			return fmt.Errorf("a transaction on %s/%d has been open since offset %d, so the later records are not final: run again later, or see kafka-transactions.sh find-hanging",
 				l.Topic, partition, stable)
 		}
 		if !reported && l.Waiting != nil {
@@ -146,26 +147,38 @@ func (l *Log) partition(p int32) *kafka.Log {
 
 // firstDay returns the day of the oldest record, and false if there is none.
 func firstDay(starts []logStart) (first Day, found bool) {
+	written := firstWritten(starts)
+	return DayOf(written), !written.IsZero()
+}
+
+// firstWritten returns the timestamp of the oldest record, or zero if there is none.
+func firstWritten(starts []logStart) (first time.Time) {
 	for _, b := range starts {
-		if d := DayOf(b.first); !b.first.IsZero() && (!found || d < first) {
-			first, found = d, true
+		if !b.first.IsZero() && (first.IsZero() || b.first.Before(first)) {
+			first = b.first
 		}
 	}
-	return first, found
+	return first
 }
 
 // firstCompleteDay returns the first day of which retention cannot have deleted a record. retention is 0 if it
 // is unknown.
 func firstCompleteDay(starts []logStart, retention time.Duration, now time.Time) Day {
-	firstComplete := Day(0)
+	deleted := deletedUntil(starts, now.Add(-retention))
+	if deleted.IsZero() {
+		return 0
+	}
+	return DayOf(deleted) + 1
+}
+
+// deletedUntil returns the latest time at which a deleted record can have been written, or zero if none was deleted.
+// emptied is that time for a partition that has no record left.
+func deletedUntil(starts []logStart, emptied time.Time) (latest time.Time) {
 	for _, b := range starts {
-		switch {
-		case b.oldest == 0: // nothing was deleted
-		case b.first.IsZero(): // an idle partition whose records have all expired
-			firstComplete = max(firstComplete, DayOf(now.Add(-retention))+1)
-		default: // deleted records may be from the same day
-			firstComplete = max(firstComplete, DayOf(b.first)+1)
+		until := cmp.Or(b.first, emptied)
+		if b.oldest > 0 && until.After(latest) {
+			latest = until
 		}
 	}
-	return firstComplete
+	return latest
 }
