@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/e2e/guide"
+	"deliverystat/internal/timeparse"
 	"deliverystat/kafka/kafkatest"
 )
 
@@ -171,4 +172,44 @@ func (a *acme) requireCountsOfTheTable() {
 	}
 	require.Equal(a.t, want, got)
 	require.Empty(a.t, counts.Get("warnings").Raw)
+}
+
+// history returns what psql prints of the status changes: 300 deliveries of the first days of last month, and 7 that
+// have waited for a little over a week.
+func (a *acme) history() string {
+	year, month, _ := a.now.In(timeparse.Zone("Asia/Seoul")).Date()
+	first := time.Date(year, month-1, 1, 0, 0, 0, 0, time.UTC)
+	var csv strings.Builder
+	csv.WriteString("delivery_id,status,occurred_at,promised_by,region,service,attr_courier\n")
+	row := func(n int, status string, at, promise time.Time) {
+		const layout = "2006-01-02 15:04:05-07"
+		service := "vans"
+		if n >= 200 {
+			service = "post"
+		}
+		fmt.Fprintf(&csv, "H-%d,%s,%s,%s,%s,%s,%s\n", n, status, at.Format(layout), promise.Format(layout), acmeRegion(n), service, []string{"Kim", "Lee"}[n/10%2])
+	}
+	for n := range 300 {
+		hour := func(h int) time.Time { return first.Add(time.Duration(n%10*24+h) * time.Hour) }
+		row(n, "CREATED", hour(0), hour(4))
+		switch kind := n / 10; kind {
+		case 0, 21:
+			row(n, "CANCELLED", hour(1), hour(4))
+		case 2, 20: // rebooked
+			row(n, "PICKED_UP", hour(1), hour(8))
+			row(n, "DELIVERED", hour(6), hour(8))
+		case 1, 23:
+			row(n, "FAILED", hour(2), hour(4))
+			row(n, "DELIVERED", hour(6), hour(4))
+		case 3, 4, 22:
+			row(n, "DELIVERED", hour(6), hour(4))
+		default:
+			row(n, "DELIVERED", hour(3), hour(4))
+		}
+	}
+	for n := 300; n < 307; n++ {
+		row(n, "CREATED", a.now.Add(-(7*24+4)*time.Hour), a.now)
+		row(n, "PICKED_UP", a.now.Add(-time.Hour), a.now)
+	}
+	return csv.String()
 }

@@ -142,7 +142,26 @@ func TestGuideManagersQuestions(t *testing.T) {
 	a := newAcme(t, "how-to/managers-questions.md")
 	a.open()
 	a.follow("now", "slow", "recent")
-	a.finish()
+	a.finish("yesterday", "last-week", "month", "attempts", "load")
+}
+
+func TestGuideManagersQuestionsAboutThePastOnTheFirstDay(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	a := newAcme(t, "how-to/managers-questions.md")
+	a.write("acme.yaml", acmeProfile+"attributes: {courier: rider}\n")
+	a.write("table.csv", a.history())
+	a.do("export DELIVERYSTAT_ALLOWED_LATENESS=8d") // keeps the closed deliveries of last week
+	a.do("deliverystat topics create --partitions=2")
+	a.do(acmeServe)
+
+	a.follow("load")
+	a.current("8080", "")
+
+	a.follow("month", "attempts")
+	yesterday := strings.Replace(a.example("yesterday"), "2026-12-16T14:00:00+09:00", a.now.Add(-25*time.Hour).Format(time.RFC3339), 1)
+	require.Regexp(t, `AT START.*\nCREATED +7 `, a.do(yesterday))
+	require.Regexp(t, `AT START +ENTERED.*\nCREATED +0 +7 `, a.do(a.example("last-week")))
 }
 
 func TestGuideAlertOnDeliveries(t *testing.T) {

@@ -551,7 +551,7 @@ func TestStrimziMakesTheSameTopicsAndPermissions(t *testing.T) {
 				allowed = append(allowed, operation+" on "+acl.Resource{Kind: kinds[a.Resource.Type], Name: a.Resource.Name}.String())
 			}
 		}
-		d := acl.Deployment{Topics: c.Topics(), Processors: true, API: true, Corrections: true, Notify: true, Archive: len(m.kind("CronJob")) > 0}
+		d := acl.Deployment{Topics: c.Topics(), Processors: true, API: true, Corrections: true, Notify: true, Report: true, Archive: true}
 		for _, source := range c.SourceList() {
 			d.Sources = append(d.Sources, source.Topic)
 		}

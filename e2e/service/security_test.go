@@ -65,6 +65,7 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	granted := harness.ACLs(d, "works", "--roles=processors", "--sources="+source)
 	granted = append(granted, harness.ACLs(d, "answers", "--roles=api", "--sources="+source)...)
 	granted = append(granted, harness.ACLs(d, "archives", "--roles=archive")...)
+	granted = append(granted, harness.ACLs(d, "reports", "--roles=report", "--sources="+source)...)
 	require.NoError(t, s.Client.Allow(t.Context(), granted...))
 	notified := harness.NewDeploymentOn(t, s.Cluster) // its replica needs both roles
 	notified.CreateTopics("--notify", fmt.Sprint("--partitions=", harness.Partitions))
@@ -95,13 +96,14 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	d.AwaitSources(map[string]int32{source: 3})
 	d.RequireExact(truth, server)
 	d.MustRun([]string{"archive"}, append(s.CreateUser("archives"), "--to="+t.TempDir())...)
+	d.MustRun([]string{"report"}, s.CreateUser("reports")...)
 	awaitRaised(notified, "D-2")
 
 	decisions, err := s.Decisions()
 	require.NoError(t, err)
 	used := map[kafka.Permission]bool{}
 	for _, made := range decisions {
-		if !slices.Contains([]string{"works", "answers", "archives", "notifies"}, made.User) {
+		if !slices.Contains([]string{"works", "answers", "archives", "reports", "notifies"}, made.User) {
 			continue
 		}
 		if !made.Allowed && made.Operation == "DESCRIBE_CONFIGS" && made.Name == source {

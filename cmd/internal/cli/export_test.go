@@ -2,5 +2,5 @@ package cli
 
 var (
 	Examples = examples
-	Report   = report
+	Report   = printError
 )

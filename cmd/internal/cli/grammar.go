@@ -7,6 +7,7 @@ import (
 	"deliverystat/cmd/internal/operate"
 	"deliverystat/cmd/internal/operate/counts"
 	"deliverystat/cmd/internal/operate/flow"
+	"deliverystat/cmd/internal/operate/report"
 	"deliverystat/cmd/internal/operate/rules"
 	"deliverystat/cmd/internal/operate/status"
 	"deliverystat/cmd/internal/operate/verify"
@@ -29,6 +30,7 @@ type Grammar struct {
 	Topics      setup.TopicsCommand        `cmd:"" help:"Create or check the topics, or print their ACLs." group:"Setup commands"`
 	Counts      counts.Command             `kong:"cmd,help='Print the counts of deliveries per status.',group='Diagnostic commands',example='counts --kafka-brokers=localhost:9092',example='counts --kafka-brokers=localhost:9092 --by=region --watch'"`
 	Flow        flow.Command               `kong:"cmd,help='Print how many deliveries have entered and left each status in a period, and how long they stayed.',group='Diagnostic commands',example='flow --since=15m',example='flow --url=http://localhost:8080 --since=8h --by=store_id'"`
+	Report      report.Command             `kong:"cmd,help='Print the outcomes, the on-time rate and the first attempts of last month, or of another period.',group='Diagnostic commands',example='report --kafka-brokers=localhost:9092 --by=service',example='report --kafka-brokers=localhost:9092 --month=2026-12 --by=attr.courier --output=csv'"`
 	Status      status.Command             `kong:"cmd,help='Say whether all is well, and what to run next. Changes nothing.',group='Diagnostic commands',example='status --kafka-brokers=localhost:9092 --sources=my-events'"`
 	Verify      verify.Command             `cmd:"" help:"Recount the deliveries, and compare with the published counts." group:"Diagnostic commands" example:"verify --kafka-brokers=localhost:9092 --from=events"`
 	Explain     verify.ExplainCommand      `cmd:"" help:"Say how one delivery is counted, and which events have caused that." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`

@@ -26,6 +26,7 @@ func TestEachCommandThatReportsPrintsJSON(t *testing.T) {
 	env := []string{"DELIVERYSTAT_KAFKA_BROKERS=" + s.Address, "DELIVERYSTAT_ALLOW_UNSAFE=true"}
 	for _, c := range []struct{ args, path, want string }{
 		{"counts", "counts.CREATED", "1"},
+		{"report", "total.deliveries", "0"},
 		{"status", "live", "1"},
 		{"explain a", "delivery.status", "CREATED"},
 		{"explain A", "state", "not_found"},

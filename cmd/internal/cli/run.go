@@ -31,7 +31,7 @@ func Run(ctx context.Context, p command.Process) int {
 		return exit.Usage
 	}
 	if isCompletionRequest(p.Args[0]) {
-		return report(p.Stderr, complete(ctx, &p))
+		return printError(p.Stderr, complete(ctx, &p))
 	}
 	if p.Args[0] == "completion" { // a shell starts in any folder, where DELIVERYSTAT_CONFIG may name no file
 		p.Env = nil
@@ -43,7 +43,7 @@ func Run(ctx context.Context, p command.Process) int {
 		return exit.OK
 	}
 	if err != nil {
-		return report(p.Stderr, err)
+		return printError(p.Stderr, err)
 	}
 	p.Parsed, p.Common = parsed, &grammar.Common
 	p.Logger = command.NewLogger(p.Stderr, p.Common)
@@ -56,9 +56,9 @@ func Run(ctx context.Context, p command.Process) int {
 	logUnusedSettings(p.Logger, parsed)
 	selected, ok := reflect.TypeAssert[command.Command](parsed.Context.Selected().Target.Addr())
 	if !ok {
-		return report(p.Stderr, fmt.Errorf("command %s cannot be run", parsed.Context.Command()))
+		return printError(p.Stderr, fmt.Errorf("command %s cannot be run", parsed.Context.Command()))
 	}
-	return report(p.Stderr, p.Execute(ctx, selected))
+	return printError(p.Stderr, p.Execute(ctx, selected))
 }
 
 // resolveAliases rewrites the forms in which other programs are asked for their help and their version.
@@ -87,8 +87,8 @@ func logUnusedSettings(logger *slog.Logger, parsed *config.Parsed) {
 	}
 }
 
-// report prints err and returns its exit code. Many errors have a command, so none is wrapped.
-func report(w io.Writer, err error) int {
+// printError prints err and returns its exit code. Many errors have a command, so none is wrapped.
+func printError(w io.Writer, err error) int {
 	if err == nil {
 		return exit.OK
 	}

@@ -17,15 +17,23 @@ func ParseTime(flag, text string, problems *config.Problems) time.Time {
 	if text == "" {
 		return time.Time{}
 	}
-	if at, err := humanize.Ago(text, time.Now()); err == nil {
-		return at
-	}
-	at, err := time.Parse(time.RFC3339Nano, text)
+	at, err := TimeOrAgo(text, time.Now())
 	if err != nil {
 		problems.Add(flag, "want a time in RFC 3339 or a duration such as 2h, got %q", text)
 	}
 	return at
 }
+
+// TimeOrAgo parses a time in RFC 3339, or a duration before now.
+func TimeOrAgo(text string, now time.Time) (time.Time, error) {
+	if at, err := humanize.Ago(text, now); err == nil {
+		return at, nil
+	}
+	return time.Parse(time.RFC3339Nano, text)
+}
+
+// Filters are the values of a repeated --where. They are not a []string, which would be split at the comma of "Washington, D.C.".
+type Filters []string
 
 // CheckWhere checks the form of a value of the flag --where.
 func CheckWhere(where string, problems *config.Problems) (valid bool) {

@@ -91,6 +91,9 @@ func (f *Format) Display() (dimensionLabels model.DimensionLabels, deliveryURL s
 	return p.DimensionLabels(), p.DeliveryURL()
 }
 
+// AttributeNames returns the attributes of the profile. Call it after Check.
+func (f *Format) AttributeNames() []string { return f.checked().Attributes() }
+
 // KnownProfiles returns the profiles with which a table may have been written: the given one, and
 // all that are built in. Call it after Check.
 func (f *Format) KnownProfiles() []*input.Profile {

@@ -18,7 +18,7 @@ type aclsCommand struct {
 	config.Notifications
 
 	Principal    string   `help:"Kafka principal to authorize." default:"User:deliverystat" placeholder:"User:NAME"`
-	Roles        []string `help:"Roles to authorize: processors, api, counts, archive, corrections (import, reconcile, reread, close, and closing through the API)." default:"processors,api,archive" oneof:"processors,api,counts,archive,corrections"`
+	Roles        []string `help:"Roles to authorize: processors, api, counts, report, archive, corrections (import, reconcile, reread, close, and closing through the API)." default:"processors,api,report,archive" oneof:"processors,api,counts,report,archive,corrections"`
 	Sources      []string `help:"Source topics, as for serve." placeholder:"TOPIC[=PROFILE]"`
 	KafkaBrokers []string `help:"Bootstrap brokers in the printed commands." default:"localhost:9092" placeholder:"HOST:PORT"`
 	MSKCluster   string   `name:"msk-cluster" help:"Print an IAM policy for this Amazon MSK cluster instead of commands." placeholder:"ARN"`
@@ -45,6 +45,7 @@ func (c *aclsCommand) Run(_ context.Context, p *command.Process) error {
 		API:        slices.Contains(c.Roles, config.RoleAPI),
 		Counts:     slices.Contains(c.Roles, config.RoleCounts),
 		Archive:    slices.Contains(c.Roles, "archive"),
+		Report:     slices.Contains(c.Roles, "report"),
 		Notify:     c.Notify,
 
 		Corrections: slices.Contains(c.Roles, "corrections"),

@@ -298,7 +298,7 @@ strimzi:
   # `topics create` sets for those settings, and at least 9 days. An existing KafkaTopic keeps a longer retention,
   # except with Argo CD or `helm template`, which cannot look it up.
   inputRetention: ""
-  # -- Retention of the summaries, in hours or days. The default of 63 days lets `archive` find all of last month. An
+  # -- Retention of the summaries, in hours or days. The default of 63 days lets `report` find all of last month. An
   # existing KafkaTopic keeps its retention, except with Argo CD or `helm template`, which cannot look it up.
   summariesRetention: ""
   user:

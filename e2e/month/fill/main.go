@@ -1,5 +1,5 @@
-// Command fill archives a simulated month and prints the time and memory that it took, for the figures in
-// docs/reference/archive.md.
+// Command fill archives a simulated month, or reports on it, and prints the time and memory that it took, for the
+// figures in BENCHMARKS.md.
 package main
 
 import (
@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -27,10 +28,7 @@ func main() {
 	}
 }
 
-const (
-	topic      = "delivery-summaries"
-	partitions = 8
-)
+const topic = "delivery-summaries"
 
 func run() error {
 	to := flag.String("to", "bin/month", "folder of the archive")
@@ -38,6 +36,8 @@ func run() error {
 	days := flag.Int("days", 35, "days")
 	perDay := flag.Int("per-day", 2000, "deliveries of an average day")
 	copies := flag.Int("copies", 1, "how often each delivery is there, by other IDs: quicker than to simulate as many")
+	report := flag.Bool("report", false, "run report in place of archive")
+	partitions := flag.Int("partitions", 8, "partitions of the topic")
 	flag.Parse()
 	begins, err := time.Parse(time.DateOnly, *first)
 	if err != nil {
@@ -53,49 +53,88 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(partitions, topic))
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {
 		return err
 	}
 	defer cluster.Close()
 	address := strings.Join(cluster.ListenAddrs(), ",")
-	n, size, err := produce(ctx, address, *copies, month.Options{First: begins, Days: *days, PerDay: *perDay, Seed: 1})
+	if err := deploy(ctx, string(binary), address, dir, *partitions); err != nil {
+		return err
+	}
+	n, size, err := produce(ctx, address, int32(*partitions), *copies, month.Options{First: begins, Days: *days, PerDay: *perDay, Seed: 1})
 	if err != nil {
 		return err
 	}
 	fmt.Printf("%d summaries, %.1f MB of JSON\n", n, float64(size)/1e6)
 
-	log := filepath.Join(dir, "log")
+	command := []string{string(binary), "archive", "--to=" + *to}
+	if *report {
+		command = []string{string(binary), "report", "--since=" + *first, "--by=service"}
+	}
+	return measure(filepath.Join(dir, "log"), append(command, "--kafka-brokers="+address))
+}
+
+// deploy creates the topics, and runs a replica until the tables have the settings that report needs.
+func deploy(ctx context.Context, binary, address, dir string, partitions int) error {
+	brokers := "--kafka-brokers=" + address
+	create := exec.CommandContext(ctx, binary, "topics", "create", brokers, "--replication-factor=1", fmt.Sprint("--partitions=", partitions))
+	if out, err := create.CombinedOutput(); err != nil {
+		return fmt.Errorf("creating the topics: %w: %s", err, out)
+	}
+	client, err := kafka.Connect(address)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	if err := client.Configure(ctx, topic, map[string]string{"retention.ms": "-1"}); err != nil { // --first may be long ago
+		return err
+	}
+	serve, err := process.Start(filepath.Join(dir, "serve.log"), nil, binary, "serve", brokers, "--allow-unsafe",
+		"--state-dir="+filepath.Join(dir, "state"), "--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	for exec.CommandContext(ctx, binary, "counts", brokers).Run() != nil {
+		if !serve.Running() {
+			return fmt.Errorf("serve has ended with exit code %d", serve.ExitCode())
+		}
+	}
+	return serve.Stop(ctx)
+}
+
+// measure runs a command, and prints its output, its time and its memory.
+func measure(log string, command []string) error {
 	began := time.Now()
-	archive, err := process.Start(log, nil, string(binary), "archive", "--kafka-brokers="+address, "--to="+*to)
+	p, err := process.Start(log, nil, command...)
 	if err != nil {
 		return err
 	}
 	var memory int64
 	ticker := time.NewTicker(50 * time.Millisecond)
 	defer ticker.Stop()
-	for archive.Running() {
+	for p.Running() {
 		select {
 		case <-ticker.C:
-			if usage, err := archive.Usage(); err == nil { // else it has just ended
+			if usage, err := p.Usage(); err == nil { // else it has just ended
 				memory = usage.PeakRSS
 			}
-		case <-archive.Done():
+		case <-p.Done():
 		}
 	}
 	printed, err := os.ReadFile(log)
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%s%.1f s, %.1f s of CPU time, %d MB of memory\n", printed, time.Since(began).Seconds(), archive.CPU().Seconds(), memory/1e6)
-	if code := archive.ExitCode(); code != 0 {
-		return fmt.Errorf("archive has ended with exit code %d", code)
+	fmt.Printf("%s%.1f s, %.1f s of CPU time, %d MB of memory\n", printed, time.Since(began).Seconds(), p.CPU().Seconds(), memory/1e6)
+	if code := p.ExitCode(); code != 0 {
+		return fmt.Errorf("%s has ended with exit code %d", command[1], code)
 	}
 	return nil
 }
 
 // produce writes the summaries to the partitions where the service puts them.
-func produce(ctx context.Context, address string, copies int, o month.Options) (n, size int, err error) {
+func produce(ctx context.Context, address string, partitions int32, copies int, o month.Options) (n, size int, err error) {
 	client, err := kafka.Connect(address)
 	if err != nil {
 		return 0, 0, err

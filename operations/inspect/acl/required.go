@@ -49,6 +49,7 @@ type Deployment struct {
 	API        bool // the role of that name
 	Counts     bool // the role of that name, which API includes
 	Archive    bool // the command of that name, which serve never needs
+	Report     bool // likewise
 	Notify     bool // the flag of that name, which concerns the processors
 	Sources    []string
 	// Corrections are the commands import, reconcile, reread and close, and closing through the API.
@@ -78,7 +79,12 @@ func Required(d Deployment) []Permission {
 			l.topic(read, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs)
 		}
 	}
-	if d.Archive {
+	if d.Report { // the tables and the input have the settings, the warnings and the lag
+		for _, read := range []string{d.Topics.Events, d.Topics.DeliveryTable, d.Topics.CountsTable} {
+			l.topic(read, sarama.AclOperationRead)
+		}
+	}
+	if d.Archive || d.Report {
 		l.topic(d.Topics.Summaries, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs)
 	}
 	if d.Corrections {
@@ -118,7 +124,10 @@ func Optional(d Deployment) []Permission {
 		l.topic(d.Topics.Desk, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs) // it has the acknowledgments of warnings
 		l.topic(d.Topics.History, sarama.AclOperationRead, sarama.AclOperationDescribeConfigs)
 	}
-	if serves && !d.Processors { // for freshness; processors have these already
+	if d.Report {
+		l.topic(d.Topics.Desk, sarama.AclOperationRead)
+	}
+	if (serves || d.Report) && !d.Processors { // for freshness; processors have these already
 		for _, source := range d.Sources {
 			l.topic(source, sarama.AclOperationRead) // to distinguish transaction markers from records
 			l.add(Resource{sarama.AclResourceGroup, d.Topics.NormalizeGroup(source)}, sarama.AclOperationDescribe)

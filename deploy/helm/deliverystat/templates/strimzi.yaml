@@ -85,7 +85,7 @@ spec:
         operations: [Read, Write, DescribeConfigs]
       {{- end }}
       - resource: {type: topic, name: {{ $prefix }}delivery-summaries, patternType: literal}
-        operations: [Write, {{ if .Values.archive.to }}Read, {{ end }}DescribeConfigs]
+        operations: [Write, Read, DescribeConfigs]
       {{- range list $desk $history }}
       - resource: {type: topic, name: {{ . | quote }}, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
