@@ -3,6 +3,7 @@ package report
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"deliverystat/cmd/internal/deployment"
@@ -21,6 +22,8 @@ type answer struct {
 	query  *report.Query
 	labels model.DimensionLabels
 	doubts deployment.Doubts
+	// warnings are about the period. They are no part of doubts, because status cannot explain them.
+	warnings []model.Warning
 	// mayChange says that a delayed event can still reach a delivery of the period.
 	mayChange bool
 }
@@ -30,7 +33,7 @@ func (a *answer) addDoubts(now time.Time) {
 	d, q := &a.doubts, a.query
 	a.mayChange = now.Before(q.Period.To.Add(max(q.Settings.Lateness, q.Settings.AbandonAfter) + q.Settings.RememberEndings))
 	if a.FirstWritten.IsZero() || a.FirstWritten.After(q.Period.From) {
-		d.Warnings = append(d.Warnings, model.Warning{Type: beforeData, Detail: a.describeStart()})
+		a.warnings = append(a.warnings, model.Warning{Type: beforeData, Detail: a.describeStart()})
 	}
 	if q.Period.To.After(now) {
 		d.Notes = append(d.Notes, "the period has not ended")
@@ -71,6 +74,7 @@ func (a *answer) object() *object {
 		From: period.From.UTC(), To: period.To.UTC(), TimeZone: period.From.Location().String(),
 		Total: a.Total, Groups: []group{}, FailedAttempts: a.query.Failed, Doubts: a.doubts,
 	}
+	o.Warnings = append(slices.Clip(o.Warnings), a.warnings...)
 	for i := range a.Groups {
 		o.Groups = append(o.Groups, group{a.query.By, &a.Groups[i]})
 	}

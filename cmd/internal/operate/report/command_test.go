@@ -92,7 +92,7 @@ Failed attempts: FAILED. Delayed events can still change these figures.
 '=Kim(),1,1,1,0,1,1,1,1,0,0,0,0
 `, csv.Stdout)
 	require.Contains(t, csv.Stderr, "6 deliveries closed")
-	require.Contains(t, csv.Stderr, "\n    run: deliverystat status "+s.Broker+"\n")
+	require.Contains(t, csv.Stderr, "\nwarning before_data: the period begins before the deployment's first summary")
 }
 
 func TestTheFlagsSelectDeliveries(t *testing.T) {
@@ -153,7 +153,9 @@ func TestAPeriodAfterTheFirstSummaryHasNoWarningButShowsTheLag(t *testing.T) {
 
 	clitest.Send(t, s.Address, clitest.OldEvent("unread", "DELIVERED", 10*time.Minute))
 
-	require.Contains(t, run(t, s).Stdout, "\nThe counts are stale: a record from 10 min ago is not counted yet.")
+	doubts := run(t, s, "--output=csv").Stderr
+	require.Contains(t, doubts, "\nThe counts are stale: a record from 10 min ago is not counted yet.")
+	require.Contains(t, doubts, "\n    run: deliverystat status "+s.Broker+"\n")
 }
 
 func TestWrongFlagsAreRefusedBeforeKafkaIsAsked(t *testing.T) {

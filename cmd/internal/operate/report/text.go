@@ -25,6 +25,7 @@ func (a *answer) printText(p *command.Process) {
 func (a *answer) printHead(out *terminal.Printer, parsed *config.Parsed) {
 	out.Line("%s", a.headline())
 	a.doubts.Print(out, parsed)
+	command.PrintWarnings(out, "", a.warnings)
 }
 
 func (a *answer) headline() string {
