@@ -74,6 +74,17 @@ func TestArchiveReadsOneTopic(t *testing.T) {
 	require.Equal(t, "Read on topic x-delivery-summaries\nDescribeConfigs on topic x-delivery-summaries", names(got))
 }
 
+func TestReportOnlyReads(t *testing.T) {
+	d := acl.Deployment{Topics: model.NewTopics("", ""), Report: true, Sources: []string{"orders"}}
+
+	require.Equal(t, `Read on topic delivery-events
+Read on topic latest-delivery-table
+Read on topic count-per-status-table
+Read on topic delivery-summaries
+DescribeConfigs on topic delivery-summaries`, names(acl.Required(d)))
+	require.Equal(t, "Read on topic delivery-desk\nRead on topic orders\nDescribe on group normalize-orders", names(acl.Optional(d)))
+}
+
 // Both roles together need nothing beyond the processors.
 func TestEachPermissionIsNamedOnce(t *testing.T) {
 	d := acl.Deployment{Topics: model.NewTopics("", ""), Processors: true, Sources: []string{"a", "b"}}
