@@ -44,6 +44,9 @@ const (
 	// InheritingReturns is the rule that a return which starts a new delivery has the values of the previous one.
 	InheritingReturns
 
+	// KeptHandClosings is the rule that a row which was closed by hand is kept from the time of the request.
+	KeptHandClosings
+
 	// AllAddedRules is the set of all rules above. A table of release 0.11.0 lacks them all, and one of release 0.12.0
 	// lacks those after AttemptValues. Append a new rule here and in [addedRules], whose order is part of the stored hash.
 	AllAddedRules AddedRules = 1<<iota - 1
@@ -111,6 +114,11 @@ var addedRules = []struct {
 		InheritingReturns,
 		model.Setting{Name: "values-of-returns", Value: "inherited"},
 		"from now on, a return that starts a new delivery inherits the dimensions and the order ID",
+	},
+	{
+		KeptHandClosings,
+		model.Setting{Name: "hand-closings-kept-from", Value: "request"},
+		"a delivery that was closed by hand is kept from the time of the request",
 	},
 }
 

@@ -99,8 +99,7 @@ func (s *Settings) RowState(row *model.Row, at StreamTime) RowState {
 		st.Removed = true
 		return st
 	case s.Lifecycle.Terminal(row.Latest.Status):
-		// The latest event time can be after the closing. The row is kept until that is past the allowed lateness.
-		due := AddDuration(MaxEventTime(row), s.keepsClosed(row.Latest.Status))
+		due := AddDuration(s.keptFrom(row), max(s.KeepClosed, s.keepsByDefault(row.Latest.Status)))
 		return s.closedState(row.Latest.Status, s.ClosedAt(row), due, at)
 	}
 	return s.liveOrAbandonedState(row, at)
@@ -167,9 +166,33 @@ func (s *Settings) keepsAbandoned() time.Duration {
 	return max(s.Lateness, s.RememberEndings)
 }
 
-// keepsClosed returns how long the row of a delivery with this outcome is kept. After a failed attempt, the row
-// waits for the next one as long as a live row would, so that the desk can look the delivery up.
-func (s *Settings) keepsClosed(outcome model.Status) time.Duration {
+// KeepsClosed returns for how long every closed delivery keeps its row.
+func (s *Settings) KeepsClosed() time.Duration { return max(s.Lateness, s.KeepClosed) }
+
+// keptFrom returns the time from which a row with a terminal status is kept. That is its latest event time, which can be after
+// the closing. A closing by hand has the stream time as its event time, which is days before the request after a weekend.
+func (s *Settings) keptFrom(row *model.Row) int64 {
+	last := MaxEventTime(row)
+	if row.Corrections == "" || !s.Has(KeptHandClosings) {
+		return last
+	}
+	if c := row.Correction(); c != nil && c.Kind == model.CorrectionClose {
+		return max(last, c.AsOf.UnixNano())
+	}
+	return last
+}
+
+// KeptForReaders reports whether only --keep-closed has saved a row, which may be nil, from its eviction.
+func (s *Settings) KeptForReaders(row *model.Row, at StreamTime) bool {
+	if row == nil || !s.Lifecycle.Terminal(row.Latest.Status) || removed(row) {
+		return false
+	}
+	return AddDuration(s.keptFrom(row), s.keepsByDefault(row.Latest.Status)) < s.EvictsBefore(at)
+}
+
+// keepsByDefault returns how long the row of a delivery with this outcome is kept without --keep-closed. After a failed
+// attempt, the row waits for the next one as long as a live row would, so that the desk can look the delivery up.
+func (s *Settings) keepsByDefault(outcome model.Status) time.Duration {
 	if !s.Lifecycle.FailedAttempt(outcome) {
 		return s.Lateness
 	}
@@ -195,11 +218,11 @@ func (st RowState) Closing() model.Closing {
 	return model.Closing{Status: st.Status, ClosedAt: st.ClosedAt}
 }
 
-// Retention returns for how much stream time a missed event can affect a count: its delivery is
-// abandoned at the latest, and then leaves the closed window. 0 means forever.
+// Retention returns for how much stream time a missed event can affect a count or the flow: its delivery is
+// abandoned at the latest, and then leaves the period of --keep-closed. 0 means forever.
 func (s *Settings) Retention() time.Duration {
 	if s.AbandonAfter == 0 {
 		return 0
 	}
-	return time.Duration(AddDuration(int64(s.AbandonAfter), s.Lateness))
+	return time.Duration(AddDuration(int64(s.AbandonAfter), s.KeepsClosed()))
 }

@@ -39,6 +39,9 @@ type Settings struct {
 	// is kept.
 	RememberEndings time.Duration
 
+	// KeepClosed is --keep-closed, or 0 for its default. See [Settings.KeepsClosed].
+	KeepClosed time.Duration
+
 	EventsFormat   string // Decoder.Format of the input
 	RemovesDeleted bool   // Decoder.RemovesDeleted of the input
 
@@ -92,6 +95,8 @@ func (s *Settings) Validate(allowUnsafe bool) error {
 	check(s.Lateness <= 0, "allowed-lateness: %s is not positive", s.Lateness)
 	check(s.AbandonAfter < 0, "abandon-after: %s is negative", s.AbandonAfter)
 	check(s.RememberEndings < 0, "remember-endings: %s is negative", s.RememberEndings)
+	check(s.KeepClosed != 0 && s.KeepClosed < s.Lateness, "keep-closed: %s is shorter than allowed-lateness %s", s.KeepClosed, s.Lateness)
+	check(s.KeepClosed > max(s.Lateness, s.RememberEndings), "keep-closed: %s exceeds remember-endings %s", s.KeepClosed, s.RememberEndings)
 	check(s.MaxFuture < 0, "max-future: %s is negative", s.MaxFuture)
 	check(s.TerminalSkew < 0, "terminal-skew: %s is negative", s.TerminalSkew)
 	if !allowUnsafe {
@@ -153,7 +158,10 @@ func (s *Settings) Values() []model.Setting {
 // HasPlainKeys reports whether stored settings have [Settings.PlainKeys].
 func HasPlainKeys(stored []model.Setting) bool { return ValueOf(stored, keysSetting) != "" }
 
-const keysSetting = "keys"
+const (
+	keysSetting       = "keys"
+	keepClosedSetting = "keep-closed"
+)
 
 // configuredValues returns the values in which the settings of a process can differ from those of a table.
 func (s *Settings) configuredValues() []model.Setting {
@@ -173,7 +181,10 @@ func (s *Settings) configuredValues() []model.Setting {
 	if s.RemovesDeleted {
 		deletedRows = "remove"
 	}
-	arrivalMarks := s.arrivalMarks()
+	arrivalMarks, keepClosed := s.arrivalMarks(), ""
+	if s.KeepsClosed() > s.Lateness {
+		keepClosed = s.KeepClosed.String()
+	}
 	for _, v := range []model.Setting{
 		{Name: "mapping", Value: s.Mapping},
 		{Name: failedAttemptsSetting, Value: marks.FailedAttempts},
@@ -181,6 +192,7 @@ func (s *Settings) configuredValues() []model.Setting {
 		{Name: deletedRowsSetting, Value: deletedRows},
 		{Name: successfulSetting, Value: arrivalMarks.Successful},
 		{Name: returnsSetting, Value: arrivalMarks.Returns},
+		{Name: keepClosedSetting, Value: keepClosed},
 	} {
 		if v.Value != "" {
 			values = append(values, v)

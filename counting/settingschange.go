@@ -58,7 +58,7 @@ func (s *Settings) SameInput(other *Settings) bool {
 // ChangeFrom describes the change from former to s.
 func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 	c := &SettingsChange{SettingsError: &SettingsError{Differences: s.differences(former.Values()), changes: map[string]string{}}, Addition: true}
-	for _, d := range c.Differences {
+	for i, d := range c.Differences {
 		if c.addRule(d.Name) {
 			continue
 		}
@@ -82,7 +82,10 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 				"abandoned deliveries stay so until their next event", "live deliveries without an event for "+s.AbandonAfter.String()+" are abandoned")
 		case "allowed-lateness":
 			c.addPeriod(s.Lateness > former.Lateness,
-				"the window of closed deliveries grows from its current start", "deliveries that closed over "+s.Lateness.String()+" ago are evicted")
+				"the window of closed deliveries grows from its current start", s.shorterWindow())
+		case keepClosedSetting:
+			c.Differences[i] = SettingDifference{d.Name, former.KeepsClosed().String(), s.KeepsClosed().String()} // a default is not stored
+			c.addPeriod(s.KeepsClosed() >= former.KeepsClosed(), "deliveries that were evicted stay so", s.earlierEviction())
 		case "remember-endings":
 			c.addPeriod(s.RememberEndings > former.RememberEndings,
 				"endings that have expired stay so", "endings older than "+s.RememberEndings.String()+" expire")
@@ -100,6 +103,18 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 		}
 	}
 	return c
+}
+
+// shorterWindow returns the effect of shortening the allowed lateness to that of s.
+func (s *Settings) shorterWindow() string {
+	if s.KeepsClosed() > s.Lateness {
+		return "deliveries that closed over " + s.Lateness.String() + " ago leave the window of closed deliveries"
+	}
+	return s.earlierEviction()
+}
+
+func (s *Settings) earlierEviction() string {
+	return "deliveries that closed over " + s.KeepsClosed().String() + " ago are evicted"
 }
 
 const onlyNewRecords = "only new records are read differently"

@@ -33,6 +33,7 @@ func ParseSettings(stored []model.Setting, l *model.Lifecycle) (*Settings, error
 	durations := map[string]*time.Duration{
 		"abandon-after":    &s.AbandonAfter,
 		"allowed-lateness": &s.Lateness,
+		keepClosedSetting:  &s.KeepClosed,
 		"max-future":       &s.MaxFuture,
 		"remember-endings": &s.RememberEndings,
 		"terminal-skew":    &s.TerminalSkew,
@@ -111,7 +112,7 @@ func (l *SettingsLog) Change(number int64, s *Settings, d *input.Decoder, at Str
 	next := NewSettingsLog(s, d)
 	next.Last().Number, next.Last().ClosedFrom = number, l.Last().ClosedFrom
 	// The eviction watermark covers terminal events only: an abandoned delivery closes long after its last event.
-	if kept := l.Settings.keepsAbandoned(); l.Settings.AbandonAfter > 0 && kept < s.Lateness && at.Watermark != model.None {
+	if kept := l.Settings.keepsAbandoned(); l.Settings.AbandonAfter > 0 && kept < s.KeepsClosed() && at.Watermark != model.None {
 		next.Last().ClosedFrom = max(next.Last().ClosedFrom, AddDuration(at.Time, -kept))
 	}
 	next.Entries = append(slices.Clip(l.Entries), next.Entries...)

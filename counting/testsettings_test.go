@@ -52,7 +52,7 @@ func settingsOf(r referencemodel.Rules) *counting.Settings {
 	s := &counting.Settings{
 		Lifecycle: r.Lifecycle, OrderBy: counting.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
 		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions,
-		RememberEndings: r.RememberEndings,
+		RememberEndings: r.RememberEndings, KeepClosed: r.KeepClosed,
 	}
 	if r.BySequence {
 		s.OrderBy = counting.BySequence
@@ -65,6 +65,6 @@ func rulesOf(s *counting.Settings) referencemodel.Rules {
 	return referencemodel.Rules{
 		Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence, Lateness: s.Lateness,
 		AbandonAfter: s.AbandonAfter, MaxFuture: s.MaxFuture, TerminalSkew: s.TerminalSkew, Dimensions: s.Dimensions,
-		RememberEndings: s.RememberEndings,
+		RememberEndings: s.RememberEndings, KeepClosed: s.KeepClosed,
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"deliverystat/codecs/stored"
+	"deliverystat/counting"
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
 )
@@ -88,9 +89,11 @@ func (p *partition) putEnding(id string, history []byte) {
 }
 
 // prepareEnding keeps the ending of a closed row that is not cached in its entry. Reading the row from disk
-// at its eviction costs over a quarter of the throughput on a backlog.
+// at its eviction costs over a quarter of the throughput on a backlog. The endings of rows that stay for longer than
+// the allowed lateness would fill the memory.
 func (p *partition) prepareEnding(e *entry, row *model.Row) {
-	if e.closed && p.settings.LeavesEnding(e.state()) && p.settings.CanEvict(p.stream) && !row.SkippedEnding {
+	dueSoon := e.closed && e.due <= counting.AddDuration(p.stream.Time, p.settings.Lateness)
+	if dueSoon && p.settings.LeavesEnding(e.state()) && p.settings.CanEvict(p.stream) && !row.SkippedEnding {
 		e.row, e.rowIsEnding = bytes.Clone(p.encodeEnding(row)), true
 	}
 }

@@ -84,7 +84,7 @@ func (l *latestDelivery) onExpiry(ctx goka.Context, _ any) {
 		l.next = *d
 		l.next.Due = l.stream.ForgetsAfter(d.Due)
 		ctx.SetValue(&l.next)
-	case d.Due < l.settings.EvictsBefore(l.stream): // closed for --allowed-lateness
+	case d.Due < l.settings.EvictsBefore(l.stream): // closed for --keep-closed
 		l.stream.Evict(d.orderTime)
 		if l.settings.LeavesEnding(d.RowState) {
 			ctx.Emit(goka.Stream(l.endings), ctx.Key(), d) // it stands in for the row

@@ -31,7 +31,7 @@ func settingsOf(r referencemodel.Rules) *counting.Settings {
 	s := &counting.Settings{
 		Lifecycle: r.Lifecycle, OrderBy: counting.ByEventTime, Lateness: r.Lateness, AbandonAfter: r.AbandonAfter,
 		MaxFuture: r.MaxFuture, TerminalSkew: r.TerminalSkew, Dimensions: r.Dimensions,
-		RememberEndings: r.RememberEndings,
+		RememberEndings: r.RememberEndings, KeepClosed: r.KeepClosed,
 	}
 	if r.BySequence {
 		s.OrderBy = counting.BySequence

@@ -77,6 +77,9 @@ func (p *partition) process(rec *input.Record, d *input.Decoded, misplaced bool)
 		if err != nil {
 			return &msg.verdict, err
 		}
+		if p.settings.KeptForReaders(row, p.stream) {
+			row = nil // a cleanup of the database must not renew the row, or have an effect that depends on --keep-closed
+		}
 		if !p.settings.AdmitDelete(row, &d.Event) { // before the delete can advance stream time
 			msg.verdict.Result = counting.Ignored
 		}

@@ -33,7 +33,7 @@ func versionOf(s *counting.Settings) referencemodel.Rules {
 	return referencemodel.Rules{
 		Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence, Lateness: s.Lateness,
 		AbandonAfter: s.AbandonAfter, MaxFuture: s.MaxFuture, TerminalSkew: s.TerminalSkew, Dimensions: s.Dimensions,
-		RememberEndings: s.RememberEndings,
+		RememberEndings: s.RememberEndings, KeepClosed: s.KeepClosed,
 	}
 }
 

@@ -34,6 +34,7 @@ func AnyRules(t *rapid.T) referencemodel.Rules {
 		s.Lifecycle = p.Lifecycle()
 	}
 	s.RememberEndings = rapid.OneOf(rapid.Just(time.Hour), AnyDuration(0, 30)).Draw(t, "remember")
+	s.KeepClosed = min(s.RememberEndings, rapid.OneOf(rapid.Just(time.Duration(0)), AnyDuration(1, 30)).Draw(t, "keep closed"))
 	if rapid.Bool().Draw(t, "abandonNever") {
 		s.AbandonAfter = 0
 	}

@@ -88,7 +88,7 @@ func (m *Fast) merge(e *model.Event, acceptLate bool) Verdict {
 	case at <= r.forgotten:
 		return Verdict{Result: Stale}
 	}
-	event := fastEvent{keyOf(e), m.valuesOf(e)}
+	event := fastEvent{keyOf(e), m.valuesOf(e), requestedAt(e)}
 	added := r.add(&m.Rules, event)
 	result := Applied
 	if r.latest().key != event.key {
@@ -166,7 +166,7 @@ func (m *Fast) place(id string, r *fastRow) {
 	} else if !terminal {
 		status = m.Rules.Lifecycle.Abandoned()
 	}
-	switch evictAt := m.Rules.evictAfter(max(closes, r.lastOfDelivery), status); {
+	switch evictAt := m.Rules.evictAfter(max(closes, r.lastOfDelivery, r.latest().requestedAt), status); {
 	case evictAt >= m.StreamTime:
 		m.wake(id, r, evictAt)
 	case m.LastRecord < m.FirstRecord+int64(m.Rules.Lateness):

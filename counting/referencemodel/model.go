@@ -132,7 +132,8 @@ func (m *Model) evict() {
 			continue
 		}
 		abandoned := d.Status == m.Rules.Lifecycle.Abandoned()
-		if l.keptUntil = m.Rules.evictAfter(max(d.ClosedAt, lastEventTime(l.events)), d.Status); l.keptUntil >= m.StreamTime {
+		last := max(d.ClosedAt, lastEventTime(l.events), requestedAt(m.Rules.latest(m.Rules.current(l.events))))
+		if l.keptUntil = m.Rules.evictAfter(last, d.Status); l.keptUntil >= m.StreamTime {
 			continue
 		}
 		m.Watermark = max(m.Watermark, m.Rules.lastOrderTime(l.events))

@@ -11,13 +11,14 @@ import (
 type Rules struct {
 	Lifecycle    *model.Lifecycle
 	BySequence   bool          // the sequence comes first in the order key
-	Lateness     time.Duration // how long a closed delivery is retained
+	Lateness     time.Duration // how long a closed delivery is counted
 	AbandonAfter time.Duration // 0: deliveries are never abandoned
 	MaxFuture    time.Duration // by how much an event time may exceed the record timestamp
 	TerminalSkew time.Duration // added to the event time of terminal statuses in the order
 	Dimensions   []model.Dimension
 
 	RememberEndings time.Duration // how long an evicted delivery is remembered
+	KeepClosed      time.Duration // how long a closed delivery is retained; 0: Lateness
 }
 
 // DefaultRules returns the default settings of the service.
@@ -66,13 +67,13 @@ func (r *Rules) skewed(at int64, s model.Status) int64 {
 	return at
 }
 
-// evictAfter returns the stream time after which a closed row is evicted. last is its latest event time
-// or its abandonment.
+// evictAfter returns the stream time after which a closed row is evicted. last is the latest of its event times,
+// its abandonment and [requestedAt].
 func (r *Rules) evictAfter(last int64, outcome model.Status) int64 {
 	if outcome == r.Lifecycle.Abandoned() {
 		return last + int64(max(r.Lateness, r.RememberEndings))
 	}
-	kept := r.Lateness
+	kept := max(r.Lateness, r.KeepClosed)
 	if r.Lifecycle.FailedAttempt(outcome) {
 		waits := r.RememberEndings
 		if r.AbandonAfter > 0 {
@@ -81,6 +82,14 @@ func (r *Rules) evictAfter(last int64, outcome model.Status) int64 {
 		kept = max(kept, waits)
 	}
 	return last + int64(kept)
+}
+
+// requestedAt returns when somebody asked for an event that closes a delivery by hand, or 0 for any other event.
+func requestedAt(e *model.Event) int64 {
+	if e.Correction == nil || e.Correction.Kind != model.CorrectionClose {
+		return 0
+	}
+	return e.Correction.AsOf.UnixNano()
 }
 
 // reach returns the order time up to which events of unknown deliveries are late.

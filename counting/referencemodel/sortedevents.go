@@ -14,6 +14,8 @@ type dimensionValues = [model.NumDimensions]string
 type fastEvent struct {
 	key
 	values *dimensionValues // nil without dimensions
+
+	requestedAt int64
 }
 
 const noEvent = -1

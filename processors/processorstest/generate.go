@@ -41,7 +41,7 @@ func Rules() *rapid.Generator[referencemodel.Rules] {
 	}
 	lifecycles := Lifecycles()
 	return rapid.Custom(func(t *rapid.T) referencemodel.Rules {
-		return referencemodel.Rules{
+		rules := referencemodel.Rules{
 			Lifecycle:    rapid.SampledFrom(lifecycles).Draw(t, "lifecycle"),
 			BySequence:   rapid.IntRange(0, 3).Draw(t, "by sequence") == 3,
 			Lateness:     seconds(1, 20).Draw(t, "lateness"),
@@ -53,6 +53,8 @@ func Rules() *rapid.Generator[referencemodel.Rules] {
 			}).Draw(t, "dimensions"),
 			RememberEndings: rapid.OneOf(rapid.Just(24*time.Hour), seconds(0, 150)).Draw(t, "remember endings"),
 		}
+		rules.KeepClosed = min(rules.RememberEndings, rapid.OneOf(rapid.Just(time.Duration(0)), seconds(1, 60)).Draw(t, "keep closed"))
+		return rules
 	})
 }
 

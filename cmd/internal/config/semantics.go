@@ -59,7 +59,7 @@ func (n *Naming) Hasher() kafka.Hasher { return kafka.Hasher(n.KeyPartitioner) }
 
 // Window are the settings that decide how long a delivery is kept before it is evicted.
 type Window struct {
-	AllowedLateness time.Duration `help:"How long a closed delivery is counted as closed and keeps its row, in event time. After that time, a newer status can start a new delivery." default:"24h" group:"Counting"`
+	AllowedLateness time.Duration `help:"How long a closed delivery is counted as closed, in event time. After that time, a newer status can start a new delivery." default:"24h" group:"Counting"`
 	AbandonAfter    time.Duration `help:"Close a live delivery as ABANDONED after this long without an event, in event time; 0 for never." default:"168h" group:"Counting"`
 }
 
@@ -90,6 +90,7 @@ type Semantics struct {
 // Counting are the settings of [Semantics] that do not affect the topics.
 type Counting struct {
 	RememberEndings time.Duration `help:"How long to remember that a delivery has ended after its row is evicted, in event time. Older events of unknown deliveries are rejected as late. Needs about 150 bytes of disk space for a delivery of 6 events, and 250 for one of 20." default:"720h" group:"Counting"`
+	KeepClosed      time.Duration `help:"How long a closed delivery keeps its row for lookups, lists, notes and the flow, in event time. At most --remember-endings (default: --allowed-lateness)." placeholder:"DURATION" group:"Counting"`
 	OrderBy         string        `help:"Order of a delivery's events: event-time or sequence. With sequence, an event without a sequence number is rejected." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
 	MaxFuture       time.Duration `help:"Reject an event whose event time is more than this far ahead of its Kafka record timestamp. A closing up to an hour beyond this limit counts at the limit." default:"10m" group:"Counting"`
 	TerminalSkew    time.Duration `help:"Order terminal events as if they had happened this much later. For a producer whose clock is slow." default:"0s" group:"Counting"`
@@ -126,5 +127,6 @@ func (m *Semantics) Settings(lifecycle *model.Lifecycle) *counting.Settings {
 		Dimensions:   dimensions,
 
 		RememberEndings: m.RememberEndings,
+		KeepClosed:      m.KeepClosed,
 	}
 }

@@ -120,7 +120,7 @@ func (x *effects) addRowless(e *model.Event, r rowless) {
 	r.key.EventID = strings.Clone(e.EventID) // e shares the memory of its batch
 	// A table that had no endings has evicted abandoned rows as early as others.
 	early := *s
-	early.RememberEndings = 0
+	early.RememberEndings, early.KeepClosed = 0, 0
 	r.evicted = early.RowState(early.Merge(nil, e).Row, now).Evicted
 	x.rowless[strings.Clone(e.DeliveryID)] = r
 }

@@ -164,6 +164,10 @@ func (x *Explanation) whyEvicted(st counting.RowState, at counting.StreamTime) s
 		return fmt.Sprintf("it was abandoned at %s, and the partition's stream time, %s, is more than remember-endings %s past that",
 			counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Time), s.RememberEndings)
 	}
-	return fmt.Sprintf("it closed at %s, and the partition's stream time, %s, is more than allowed-lateness %s past that; the eviction watermark is %s",
-		counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Time), x.settings.Lateness, counting.FormatTime(at.Watermark))
+	setting := "allowed-lateness"
+	if x.settings.KeepsClosed() > x.settings.Lateness {
+		setting = "keep-closed"
+	}
+	return fmt.Sprintf("it closed at %s, and the partition's stream time, %s, is more than %s %s past that; the eviction watermark is %s",
+		counting.FormatTime(st.ClosedAt), counting.FormatTime(at.Time), setting, x.settings.KeepsClosed(), counting.FormatTime(at.Watermark))
 }

@@ -248,7 +248,7 @@ func (c *closedRows) nextBlock() {
 	} else if len(c.blocks) < maxClosedBlocks {
 		c.blocks = append(c.blocks, c.open)
 	} else {
-		c.fail(errors.New("the index of closed deliveries exceeds 4 GiB in one partition: use more partitions or a shorter --allowed-lateness"))
+		c.fail(errors.New("the index of closed deliveries exceeds 4 GiB in one partition: use more partitions or a shorter --keep-closed"))
 	}
 }
 
