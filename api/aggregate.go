@@ -32,7 +32,7 @@ type aggregate struct {
 	tag      string   // covers the query, the position and head
 	empty    bool     // it was read from the index, and no delivery matches its filters
 
-	warning *model.Warning // about the dimension of the groups or the value of an attribute, or nil
+	warning *model.Warning // about the dimension of the groups, the value of an attribute or the period of the flow, or nil
 }
 
 // reading says what a result was computed from.

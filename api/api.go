@@ -39,7 +39,6 @@ type API struct {
 	feed         feed
 	statuses     atomic.Pointer[statuses]
 	defaults     *desk.InForce // used if Options.Desk is nil
-	window       string        // Options.ClosedWindow as text
 	replicaJSON  []byte
 	countsParams []string      // of /v1/counts; built once, to save an allocation per read
 	historySlot  chan struct{} // semaphore: one history read at a time
@@ -62,7 +61,6 @@ func New(options Options) (*API, error) {
 		options:      options,
 		patterns:     map[string]prometheus.Observer{},
 		defaults:     (&desk.State{}).InForce(options.Lifecycle, options.StuckAfter, time.Now()),
-		window:       options.ClosedWindow.String(),
 		replicaJSON:  mustMarshal(options.Replica),
 		countsParams: slices.Concat([]string{paramBy, paramAt, paramClosedSince, paramStuck, paramDurations, paramPromises, paramMinLive}, pagingParams(), consistencyParams()),
 		historySlot:  make(chan struct{}, 1),

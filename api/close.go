@@ -70,7 +70,7 @@ func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) *problemErro
 	case a.freshnessOf(at.Position).stale: // the real final event may be waiting, and would lose to the correction
 		return problemTooStale.with("this replica is behind, so the delivery may have ended already; retry when the counts are current")
 	case !found:
-		return problemDeliveryNotFound.with("not live, and not closed within the window of " + a.window)
+		return a.deliveryNotFound()
 	case d.Status == status:
 		respondChanged(w, r, &closed{id, lifecycle.Name(status), d.Correction, at.String()})
 		return nil

@@ -38,8 +38,9 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) *problemError 
 	}
 	position := at.String()
 	if !found {
-		asOf := a.asOfTail(asOfHead(nil, position, at.EventTime), f)
-		return &problemError{problemType: problemDeliveryNotFound, Detail: "not live, and not closed within the window of " + a.window, AsOf: asOf}
+		problem := a.deliveryNotFound()
+		problem.AsOf = a.asOfTail(asOfHead(nil, position, at.EventTime), f)
+		return problem
 	}
 	row := mustMarshal(a.showDelivery(&d, a.viewDesk(), time.Now().UnixNano()))
 	head := append(row[:len(row)-1], a.rowWarnings()...)

@@ -66,9 +66,11 @@ func TestDeliveryNotFound(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.deliveries.set(at(3, 4, 17))
+	w.options.KeptSince = func() int64 { return time.Date(2026, time.November, 16, 1, 15, 0, 0, time.UTC).UnixNano() }
 	a := get(t, w.api(t), "/v1/deliveries/D-1")
 	object := requireProblem(t, a, "delivery-not-found")
-	require.Equal(t, "not live, and not closed within the window of 24h0m0s", object["detail"])
+	require.Equal(t, "not live, and not closed since 2026-11-16T01:15:00Z, which is as far back as --keep-closed reaches", object["detail"])
+	require.Equal(t, "2026-11-16T01:15:00Z", object["kept_since"])
 	require.Equal(t, "0:3,1:4,2:17", object["as_of"].(map[string]any)["position"])
 	require.Equal(t, "2026-11-30T01:00:01.123456Z", object["as_of"].(map[string]any)["event_time"])
 	require.Equal(t, "0.04", a.Header.Get("Deliverystat-Staleness-Seconds"))

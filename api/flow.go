@@ -2,13 +2,13 @@ package api
 
 import (
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/health/warnings"
 	"deliverystat/model"
 )
 
@@ -39,7 +39,7 @@ func (a *API) getFlow(w http.ResponseWriter, r *http.Request) *problemError {
 		return aggregateProblem(err)
 	}
 	if scan.Groups == nil {
-		return beforeWindow(&q, scan.WindowSince)
+		return periodNotKept(&q, scan.KeptSince)
 	}
 	if err := a.encodingTurns.acquire(r.Context()); err != nil {
 		return aggregateProblem(err)
@@ -84,13 +84,23 @@ func (p *queryParser) checkFlow() {
 	}
 }
 
-func beforeWindow(q *query, since int64) *problemError {
+func periodNotKept(q *query, since int64) *problemError {
 	parameter := paramFrom
 	if q.from.IsZero() {
 		parameter = paramTo
 	}
-	return invalid(paramError{parameter, fmt.Sprintf("is before the window of closed deliveries, which starts at %s: "+
-		"for earlier periods, query the stays in the files of deliverystat archive", codecs.FormatTime(since))})
+	refusal := notKept(parameter, since)
+	refusal.Detail += ": for earlier periods, query the stays in the files of deliverystat archive"
+	return invalid(refusal)
+}
+
+// beforeData returns the warning about a period that begins before the data, or nil.
+func beforeData(scan *flowScan) *model.Warning {
+	if scan.DataFrom == 0 {
+		return nil
+	}
+	w := model.Warning{Type: warnings.BeforeData, EventTime: time.Unix(0, scan.DataFrom).UTC()}
+	return new(warnings.Described(w, map[string]string{"since": codecs.FormatTime(scan.DataFrom)}))
 }
 
 func (a *API) encodeFlow(q *query, scan *flowScan) *aggregate {
@@ -101,7 +111,7 @@ func (a *API) encodeFlow(q *query, scan *flowScan) *aggregate {
 	} else {
 		out = appendTime(out, scan.Period.To)
 	}
-	out = append(appendTime(append(out, `,"closed_since":`...), scan.WindowSince), ',')
+	out = append(appendTime(append(out, `,"closed_since":`...), scan.KeptSince), ',')
 	if q.by != "" {
 		out = a.appendPage(out, q, len(groups), flowGroupReader(groups), func(out []byte, i int) []byte {
 			return a.appendFlow(out, &groups[i])
@@ -111,8 +121,9 @@ func (a *API) encodeFlow(q *query, scan *flowScan) *aggregate {
 	position := scan.At.String()
 	return &aggregate{
 		reading: reading{at: scan.At}, head: &content{bytes: out}, position: position,
-		tag:   etagOfHead(out, scan.At.TopicID, position, pathFlow, q.canonical()),
-		empty: !slices.ContainsFunc(total.Statuses, func(s model.StatusFlow) bool { return s != model.StatusFlow{} }),
+		tag:     etagOfHead(out, scan.At.TopicID, position, pathFlow, q.canonical()),
+		warning: beforeData(scan),
+		empty:   !slices.ContainsFunc(total.Statuses, func(s model.StatusFlow) bool { return s != model.StatusFlow{} }),
 	}
 }
 

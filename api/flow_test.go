@@ -47,7 +47,7 @@ func newFlowWorld(t *testing.T) *flowWorld {
 		}
 		<-time.After(flowScanTime) // in the fake time of synctest
 		w.running.Add(-1)
-		return model.Flow{At: at, Period: period, WindowSince: eventTime, Groups: func([]model.DimensionValue, string) (model.FlowGroup, []model.FlowGroup) {
+		return model.Flow{At: at, Period: period, KeptSince: eventTime, Groups: func([]model.DimensionValue, string) (model.FlowGroup, []model.FlowGroup) {
 			return group("", 60), []model.FlowGroup{group("busan", 30), group("seoul", 90), group("", 60)}
 		}}, ready
 	}

@@ -29,9 +29,11 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	if len(errs) > 0 {
 		return invalid(errs...)
 	}
-	// Earlier deliveries may be evicted, so a total from before the window would be too low.
-	if snapshot := a.completeCounts(); q.closedSince != 0 && snapshot != nil && snapshot.Window != nil && q.closedSince < snapshot.Window.Since {
-		return windowProblem(snapshot.Window, q.closedSince)
+	// Earlier deliveries may be evicted, so the total would be too low.
+	if q.closedSince != 0 {
+		if since := a.options.KeptSince(); q.closedSince < since {
+			return invalid(notKept(paramClosedSince, since))
+		}
 	}
 	if problem := a.awaitRows(r, &q); problem != nil {
 		return problem
@@ -168,6 +170,7 @@ type deliveryList struct {
 	Stuck      json.RawMessage `json:"stuck,omitempty"`
 	Closed     json.RawMessage `json:"closed,omitempty"`
 	OfOrder    []shownDelivery `json:"closed_deliveries,omitempty"`
+	KeptSince  string          `json:"kept_since,omitempty"`
 	NextCursor *string         `json:"next_cursor"`
 }
 
@@ -185,6 +188,9 @@ func (a *API) showPage(q *query, view deskView, page *model.LivePage, now int64)
 		if q.closed {
 			out.Closed = appendCounts(nil, a.encoder.terminal, count)
 		}
+	}
+	if q.closed || q.listsWholeOrder() {
+		out.KeptSince = a.keptSinceText()
 	}
 	for i := range page.Closed {
 		out.OfOrder = append(out.OfOrder, a.showDelivery(&page.Closed[i], view, now))

@@ -58,7 +58,7 @@ x-problem-types:
   - {type: /problems/cross-origin, title: Page of another origin, status: 403, meaning: "A browser sent a cross-origin write, or an API without authentication got a Host that is neither loopback nor that of --api-public-origin."}
   - {type: /problems/not-found, title: No such path, status: 404, meaning: "The API has no such path."}
   - {type: /problems/unknown-status, title: Unknown status, status: 404, meaning: "The lifecycle has no such status; aliases are not accepted."}
-  - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed within the window, at the position in `as_of`."}
+  - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed since `kept_since`, at the position in `as_of`."}
   - {type: /problems/already-taken, title: Already taken, status: 409, meaning: "Somebody else has claimed the delivery; `taken` has the claim."}
   - {type: /problems/notes-full, title: No room for the note, status: 409, meaning: "The delivery has 100 notes, or the notes of the live deliveries fill 16 MiB. A claim in the same request was saved, and is in `taken`."}
   - {type: /problems/changed-since, title: Changed since it was read, status: 409, meaning: "Somebody has changed the calendar since `version`."}
@@ -411,8 +411,10 @@ paths:
         The period is in event time, so late events and corrections change the result. For each live status,
         `at_start` + `entered` - `left` = `at_end`. Without `to`, `at_end` equals the count of `/v1/counts` at the same position.
 
-        The period must begin within the window of closed deliveries, which starts at `closed_since`. Any filters by dimensions can be
-        combined with `by`. Named attributes return 400. `search`, `order`, `limit` and `cursor` select a page of the groups,
+        The period must not begin before `closed_since`, which is as far back as `--keep-closed` reaches. It includes the earlier deliveries
+        of a reused ID. If it begins before the data, the response has the warning `before_data`.
+
+        Any filters by dimensions can be combined with `by`. Named attributes return 400. `search`, `order`, `limit` and `cursor` select a page of the groups,
         as in `/v1/counts`. Pass `from` with a cursor, because the default period moves.
 
         The replica scans all of its rows, for one period at a time. If the request has `from`, it may get an earlier scan of the same
@@ -485,7 +487,7 @@ paths:
         The rows of a page, and `total`, are exact at its `as_of.position`. Monotonic per replica, but not across replicas.
 
         The list has live deliveries, unless `closed` is true, or `status` is terminal. It then has the closed deliveries that are
-        not evicted yet, which may reach further back than the window of the counts. With `late`, it has both kinds. `attention`, `stuck`, `overdue`, `at_risk`,
+        not evicted yet: all since `kept_since`, and some earlier ones. With `late`, it has both kinds. `attention`, `stuck`, `overdue`, `at_risk`,
         `older_than`, `taken_by`, `owner` and `snoozed` apply only to live deliveries.
 
         A delivery must match all filters. `order` sets the sort order. `older_than` and `stuck` compare `since`, an event time,
@@ -509,7 +511,7 @@ paths:
           schema: {type: boolean}
         - name: closed_since
           in: query
-          description: Only closed deliveries that closed at or after this event time. With the `closed_since` of `/v1/counts`, `total` equals its count.
+          description: Only closed deliveries that closed at or after this event time. With the `closed_since` of `/v1/counts`, `total` equals its count. A time before `kept_since` returns 400.
           schema: {type: string, format: date-time}
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
@@ -519,7 +521,7 @@ paths:
           in: query
           description: |
             Only the deliveries that `promises.late` counts. They are live or closed, unless `closed` or `status` selects one kind.
-            `closed_since` and the order `closed_at` then refer to `arrived_at`.
+            `closed_since` and the order `closed_at` then refer to `arrived_at`. `closed_since` defaults to that of `/v1/counts`.
           schema: {type: boolean}
         - name: order_id
           in: query
@@ -633,8 +635,8 @@ paths:
       summary: The current state of one delivery
       description: |
         Exact at `as_of.position`, which lists only the delivery's partition; a 404 lists all partitions, because all were
-        searched. Monotonic per replica, but not across replicas. A closed delivery is available for at least the length of the
-        window, and is then evicted. A later event may reopen it.
+        searched. Monotonic per replica, but not across replicas. A closed delivery is available for at least
+        `--keep-closed`, and is then evicted. A 404 says how far back that is. A later event may reopen it.
       parameters:
         - name: id
           in: path
@@ -1561,7 +1563,8 @@ components:
             type: /problems/delivery-not-found
             title: Delivery not found
             status: 404
-            detail: not live, and not closed within the window of 24h0m0s
+            detail: not live, and not closed since 2026-11-29T03:15:00Z, which is as far back as --keep-closed reaches
+            kept_since: "2026-11-29T03:15:00Z"
             instance: urn:deliverystat:request:K7QZ2V3JXH5M4N6PRSTUWYABCD
             as_of: {position: "0:1042,1:998", event_time: "2026-11-30T01:00:00.123456Z", lag_records: 0, staleness_seconds: 0.04, stale: false, replica: deliverystat-0}
     NoSuchPath:
@@ -1659,7 +1662,7 @@ components:
           type: integer
           minimum: 0
           description: >-
-            Events that were rejected and have not been counted since, for up to `--abandon-after` plus `--allowed-lateness`. It is committed
+            Events that were rejected and have not been counted since, for up to `--abandon-after` plus `--keep-closed`. It is committed
             with the counts; responses about deliveries have that of the newest counts. Absent in responses from the history.
         rejected:
           type: array
@@ -1828,7 +1831,7 @@ components:
     PartialDeliveries:
       type: integer
       minimum: 0
-      description: How many of the deliveries in the period may lack stays, because they have too many events, begin with a correction after the start of the period, or came back after release 0.12.0 or an earlier one had evicted them.
+      description: How many of the deliveries in the period may lack stays, because they or their IDs have too many events, begin with a correction after the start of the period, or came back after release 0.12.0 or an earlier one had evicted them.
     Flow:
       type: object
       required: [from, to, closed_since, statuses, partial_deliveries, as_of]
@@ -1854,6 +1857,12 @@ components:
         partial_deliveries: {$ref: "#/components/schemas/PartialDeliveries"}
         warnings: {$ref: "#/components/schemas/Warnings"}
         as_of: {$ref: "#/components/schemas/AsOf"}
+    KeptSince:
+      type: string
+      format: date-time
+      description: >-
+        The event time from which all closed deliveries can be found: `as_of.event_time` minus `--keep-closed`, rounded up as `closed_since` is.
+        It is later for a while after that setting was raised. Absent before the first event.
     ClosedSince:
       type: [string, "null"]
       format: date-time
@@ -1892,13 +1901,14 @@ components:
               `events_ignored`: all of a topic's records were ignored for an unusually long time, or since it was first read.
               `closed_inexact`: during a rollout, `closed` may cover more than the window.
               `values_left_out`: the history lacks the requested value in some steps or, with `at` and `by`, has only the values with the most deliveries.
+              `before_data`: the period of the flow begins before the data, so its figures may be too low.
               `unknown_value`: no delivery has the value of the filter that `reason` names.
               `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
               response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
           reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `demo_limit`, `retention`, `topic_replaced`, `rolled_back`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `mixed_keys`, `late_copy`, `future_event`, `before_upgrade`, `profile_changed`, `deliveries_in_doubt`, `deliveries`, `zone`, `ids`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unread`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
           field: {type: string, description: "With `field_missing`: `promised_by`, `starts_at`, `closed_at` (only `unreadable`) or the name of a counted dimension."}
-          event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it. With `source_gap`: when the gap began. With the reason `demo_limit`: from when the demo has counted."}
+          event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it. With `source_gap`: when the gap began. With `before_data`: when the data begins. With the reason `demo_limit`: from when the demo has counted."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
           count: {type: integer, description: "The number of affected events, offsets, rows, deliveries or values."}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}
@@ -2268,6 +2278,9 @@ components:
             of live deliveries, and not with `status`, `attention`, `stuck`, `overdue`, `at_risk`, `older_than`, `taken_by` or `owner`.
           maxItems: 500
           items: {$ref: "#/components/schemas/Row"}
+        kept_since:
+          description: Only if closed deliveries were searched.
+          allOf: [{$ref: "#/components/schemas/KeptSince"}]
         next_cursor: {type: [string, "null"], description: The cursor of the next page; null on the last one.}
         warnings: {$ref: "#/components/schemas/Warnings"}
         as_of: {$ref: "#/components/schemas/AsOf"}
@@ -2362,4 +2375,5 @@ components:
               detail: {type: string}
         taken: {$ref: "#/components/schemas/Taken"}
         maybe_saved: {type: boolean, description: "With `not-saved`, present and true if the change may have been saved."}
+        kept_since: {$ref: "#/components/schemas/KeptSince"}
         as_of: {$ref: "#/components/schemas/AsOf"}

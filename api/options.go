@@ -50,6 +50,8 @@ type Options struct {
 	// RowsPosition returns the position of all partitions of Deliveries. Requests at one position share a result
 	// of Groups or of a list; nil: only requests that arrive before its computation begins.
 	RowsPosition func() (position model.Position, known bool)
+	// KeptSince returns the event time from which Deliveries has all closed deliveries, or model.None; nil: model.None.
+	KeptSince func() int64
 	// HasPromises reports whether a delivery has had a promise; nil: never.
 	HasPromises func() bool
 	// AttributeNames returns the attributes that live deliveries have; nil: none.
@@ -65,7 +67,7 @@ type Options struct {
 
 	Lifecycle    *model.Lifecycle
 	Dimensions   []string      // counted dimensions, in configured order: "region", "service"
-	ClosedWindow time.Duration // how long closed deliveries are kept: --allowed-lateness
+	ClosedWindow time.Duration // how long closed deliveries are counted: --allowed-lateness
 	StaleAfter   time.Duration // beyond this staleness a response has stale: true
 	MaxStaleness time.Duration // beyond this staleness the stream sends unavailable
 	Replica      string        // the name of this process in as_of
@@ -149,6 +151,9 @@ func (o *Options) validate() error {
 	}
 	if o.RowsPosition == nil {
 		o.RowsPosition = func() (model.Position, bool) { return model.Position{}, false }
+	}
+	if o.KeptSince == nil {
+		o.KeptSince = func() int64 { return model.None }
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return errors.Join(errs...)

@@ -70,6 +70,7 @@ type problemError struct {
 	Errors     []paramError          `json:"errors,omitempty"`
 	Taken      *codecs.DeliveryClaim `json:"taken,omitempty"`
 	MaybeSaved bool                  `json:"maybe_saved,omitempty"`
+	KeptSince  string                `json:"kept_since,omitempty"`
 	AsOf       json.RawMessage       `json:"as_of,omitempty"`
 }
 

@@ -27,6 +27,7 @@
 //	summaries.go      which summaries a change causes, with closeddeliveries.go
 //	migration.go      how a table of earlier counting rules gets the current ones
 //	rowview.go        a row as readers see it
+//	flow.go           what a row contributes to the flow of a period
 //	settings*.go      the settings on which all of that depends, and what a change of them means
 //	addedrules.go     the rules that a table gains by a rollout
 //

@@ -17,15 +17,49 @@ type FlowReader struct {
 	starts  []model.StatusStart
 	stays   []model.FlowStay
 	partial bool
+
+	summarizer    Summarizer
+	deliveries    []closedDelivery
+	oldestClosing int64
 }
 
-// NewFlowReader returns the reader of a period. The period must begin within the window of closed deliveries, because a row
-// has no stays of evicted deliveries, or of earlier deliveries with its ID.
+// NewFlowReader returns the reader of a period. No delivery that closed in the period or later may have been evicted.
 func (s *Settings) NewFlowReader(period model.Period) *FlowReader {
-	return &FlowReader{settings: s, period: period}
+	r := &FlowReader{settings: s, period: period, oldestClosing: never}
+	r.summarizer.settings = s
+	return r
 }
 
-// Stays returns what a row contributes to the flow at a stream time. The result is valid until the next call.
+// Read calls add for each delivery of the ID of row that contributes to the flow, with the results of [FlowReader.Stays]
+// and [FlowReader.Partial]. If the row has dropped an earlier delivery of the period, the oldest one that remains is partial.
+func (r *FlowReader) Read(row *model.Row, at StreamTime, add func(delivery *model.Row, stays []model.FlowStay, partial bool)) {
+	all := r.summarizer.appendEarlier(r.deliveries[:0], row, nil, r.period.From)
+	all = append(all, closedDelivery{Summary: Summary{row, r.settings.RowState(row, at).Closing()}})
+	r.deliveries = all
+	for i, d := range r.settings.withoutRestated(all) {
+		r.noteClosing(d.Summary)
+		stays := r.Stays(d.Row, at)
+		lacksEarlier := i == 0 && row.ForgottenUntil != 0 && row.ForgottenUntil >= r.period.From
+		if len(stays) > 0 || lacksEarlier {
+			add(d.Row, stays, r.partial || lacksEarlier)
+		}
+	}
+}
+
+// OldestClosing returns the earliest closing that an event of the user's systems has caused, among the deliveries that were
+// read. It is math.MaxInt64 if there is none.
+func (r *FlowReader) OldestClosing() int64 { return r.oldestClosing }
+
+func (r *FlowReader) noteClosing(d Summary) {
+	if d.Closing == (model.Closing{}) || d.Closing.ClosedAt >= r.oldestClosing || d.Closing.Status == r.settings.Lifecycle.Abandoned() {
+		return
+	}
+	if c := d.Row.Corrections.OfStatus(r.settings.Lifecycle.Name(d.Closing.Status)); c == nil || c.FromStream() {
+		r.oldestClosing = d.Closing.ClosedAt
+	}
+}
+
+// Stays returns what the current delivery of a row contributes to the flow at a stream time. The result is valid until the next call.
 //
 // Example: a delivery is CREATED at 9:50, ASSIGNED at 10:10 and DELIVERED at 11:20. In the period from 10:00 to 11:00,
 // it is in CREATED at the start, and leaves that status after 20 minutes. It enters ASSIGNED, and is there at the end.

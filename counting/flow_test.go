@@ -3,6 +3,7 @@ package counting_test
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -11,7 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"deliverystat/codecs/stored"
 	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
 )
@@ -170,4 +173,94 @@ func TestADeliveryThatBeginsWithACorrectionInThePeriodIsPartial(t *testing.T) {
 		require.NotEmpty(t, reader.Stays(fold(s, c.events...), counting.NewStreamTime()), name)
 		require.Equal(t, c.want, reader.Partial(), name)
 	}
+}
+
+// readFlow returns the region and the statuses of each delivery that a row adds to a period, and the oldest closing.
+func readFlow(s *counting.Settings, row *model.Row, from float64) (all []string, oldestClosing int64) {
+	reader := s.NewFlowReader(model.Period{From: sec(from), To: model.Unbounded})
+	reader.Read(row, counting.NewStreamTime(), func(delivery *model.Row, stays []model.FlowStay, partial bool) {
+		words := []string{delivery.Dimensions[model.Region].Value}
+		for _, stay := range stays {
+			words = append(words, s.Lifecycle.Name(stay.Status))
+		}
+		if partial {
+			words = append(words, "partial")
+		}
+		all = append(all, strings.TrimSpace(strings.Join(words, " ")))
+	})
+	return all, reader.OldestClosing()
+}
+
+func TestTheFlowHasTheEarlierDeliveriesOfAnID(t *testing.T) {
+	s := rememberingSettings()
+	marked := func(c model.Correction) func(*model.Event) {
+		return func(e *model.Event) { e.Correction, e.Hash = &c, 1 }
+	}
+	first := []*model.Event{event("CREATED", 10, countingtest.Region("busan")), event("DELIVERED", 20)}
+	second := event("CREATED", 40, countingtest.Region("seoul"))
+	for name, c := range map[string]struct {
+		later []*model.Event
+		from  float64
+		want  []string
+	}{
+		"each has its own region":  {[]*model.Event{second}, 15, []string{"busan CREATED DELIVERED", "seoul CREATED"}},
+		"the first closed earlier": {[]*model.Event{second}, 21, []string{"seoul CREATED"}},
+		"the second was removed": {
+			[]*model.Event{second, event("CREATED", 41, marked(model.Correction{Kind: model.CorrectionRemove}))},
+			15,
+			[]string{"busan CREATED DELIVERED"},
+		},
+		"a repair has restated the closing after a stray scan": {
+			[]*model.Event{second, event("DELIVERED", 41, marked(model.Correction{Kind: model.CorrectionReconcile, ClosedAt: time.Unix(0, sec(20))}))},
+			15,
+			[]string{"busan CREATED DELIVERED"},
+		},
+	} {
+		got, oldestClosing := readFlow(s, fold(s, slices.Concat(first, c.later)...), c.from)
+		require.Equal(t, c.want, got, name)
+		require.Equal(t, sec(20), oldestClosing, name)
+	}
+}
+
+func TestTheFlowIsPartialIfARowHasDroppedADeliveryOfThePeriod(t *testing.T) {
+	s := rememberingSettings()
+	var events []*model.Event
+	for i := range 40 { // a row keeps 64 events
+		events = append(events, event("CREATED", float64(10*i)), event("DELIVERED", float64(10*i+1)))
+	}
+	row := fold(s, events...)
+
+	all, _ := readFlow(s, row, 0)
+	require.Equal(t, "CREATED DELIVERED partial", all[0])
+	recent, _ := readFlow(s, row, 380)
+	require.Equal(t, []string{"CREATED DELIVERED", "CREATED DELIVERED"}, recent)
+}
+
+func TestACorrectionIsNotTheOldestClosing(t *testing.T) {
+	s := defaultSettings()
+	exported := func(e *model.Event) { e.Correction, e.Hash = &model.Correction{Kind: model.CorrectionReconcile}, 1 }
+	_, oldestClosing := readFlow(s, fold(s, event("DELIVERED", 20, exported)), 0)
+	require.Equal(t, int64(math.MaxInt64), oldestClosing)
+}
+
+// The scan skips the rows of which stored.ClosedBefore is true.
+func TestPropertyASkippedRowAddsNothingToTheFlow(t *testing.T) {
+	statuses := []string{"CREATED", "DELIVERING", "FAILED", "DELIVERED"}
+	testtier.Check(t, func(t *rapid.T) {
+		s := settingsOf(countingtest.AnyRules(t))
+		var events []*model.Event
+		for i, at := range rapid.SliceOfN(rapid.IntRange(0, 20), 1, 7).Draw(t, "times") {
+			sequenced := func(e *model.Event) { e.Sequence, e.Sequenced = int64(i), true }
+			events = append(events, event(rapid.SampledFrom(statuses).Draw(t, "status"), float64(at), sequenced))
+		}
+		row := fold(s, events...)
+		value := stored.AppendRow(s.Lifecycle, nil, row)
+		require.Equal(t, s.Lifecycle.Terminal(row.Latest.Status), stored.ClosedBefore(s.Lifecycle, value, sec(21)))
+		for from := range 21 {
+			if stored.ClosedBefore(s.Lifecycle, value, sec(float64(from))) {
+				all, _ := readFlow(s, row, float64(from))
+				require.Empty(t, all, "from %d", from)
+			}
+		}
+	})
 }

@@ -39,10 +39,12 @@ type FlowGroup struct {
 type Flow struct {
 	At     Reflected
 	Period Period
-	// WindowSince is the start of the window of closed deliveries, or None before the first event.
-	WindowSince int64
+	// KeptSince is the time from which all closed deliveries have a row, or None before the first event.
+	KeptSince int64
+	// DataFrom is when the data begins, if the period begins earlier. It is 0 otherwise.
+	DataFrom int64
 	// Groups adds up the deliveries that match all filters. With a dimension in by, it also returns a group for each value, in
-	// no order. Groups is nil if the period is not within the window.
+	// no order. Groups is nil if the period begins before KeptSince.
 	Groups func(where []DimensionValue, by string) (total FlowGroup, groups []FlowGroup)
 }
 

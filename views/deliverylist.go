@@ -111,7 +111,7 @@ func (d *Deliveries) listLive(ctx context.Context, q *model.LiveQuery, found ind
 		return model.LivePage{}, false, nil
 	}
 	defer locked.Unlock()
-	live := locked.List(q, found)
+	live := locked.List(d.withDefaultSince(q, locked), found)
 	var closed index.Page
 	if q.WithClosed { // one order is in few blocks, so the index can stay locked
 		scan := locked.ScanClosed(&model.LiveQuery{Where: q.Where, OrderID: q.OrderID, Order: model.ByClosing, Limit: q.Limit})
@@ -218,6 +218,7 @@ func (d *Deliveries) listClosed(ctx context.Context, q *model.LiveQuery, found i
 		return model.LivePage{}, false, nil
 	}
 	defer locked.Unlock()
+	q = d.withDefaultSince(q, locked)
 	scan := locked.ScanClosed(q)
 	defer scan.Release()
 	var live index.Page
@@ -292,16 +293,6 @@ func (d *Deliveries) groups(q *model.GroupQuery) (model.LiveGroups, bool) {
 	}
 	groups.At, groups.Window = locked.at, window
 	return groups, err == nil
-}
-
-// closedWindow returns the window of closed deliveries at the checkpoint rows of all partitions, and its start.
-func (d *Deliveries) closedWindow(checkpoints []*model.CheckpointRow, eventTime int64) (layout *closings.Layout, since int64) {
-	s, watermark := d.cfg.Settings, int64(model.None)
-	for _, checkpoint := range checkpoints {
-		watermark = max(watermark, s.WindowWatermarkAt(checkpoint))
-	}
-	layout = closings.NewLayout(s.Lifecycle, s.Lateness, s.TerminalSkew)
-	return layout, layout.Since(eventTime, watermark)
 }
 
 // HasPromises reports whether a delivery has had a promise since the index was built.

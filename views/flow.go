@@ -28,7 +28,7 @@ type partitionSnapshot struct {
 }
 
 // Flow scans all rows for the stays that touch a period. A From of model.None stands for an hour before the end of the period,
-// or before the newest event, but not before the window of closed deliveries. Ready is false when it is for Get, and if ctx ends.
+// or before the newest event, but not before [Deliveries.KeptSince]. Ready is false when it is for Get, and if ctx ends.
 //
 // The scan reads snapshots of the state stores. The index would allow it to skip rows, but no batch is published while
 // the index is locked.
@@ -42,18 +42,20 @@ func (d *Deliveries) Flow(ctx context.Context, period model.Period) (result mode
 		release(snapshots)
 		return model.Flow{}, false
 	}
-	_, since := d.closedWindow(checkpoints, at.EventTime)
-	result = model.Flow{At: at, Period: withDefaultStart(period, at.EventTime, since), WindowSince: since}
+	since := d.keptSince(checkpoints, at.EventTime)
+	result = model.Flow{At: at, Period: withDefaultStart(period, at.EventTime, since), KeptSince: since}
 	if result.Period.From < since || result.Period.From >= result.Period.To {
 		release(snapshots)
 		return result, true
 	}
 	scanned := flow.NewScan(len(snapshots), d.cfg.Settings.Lifecycle.Len())
+	begins := slices.Repeat([]int64{recordsFrom(checkpoints)}, len(snapshots))
 	var group errgroup.Group
 	group.SetLimit(max(1, runtime.GOMAXPROCS(0)/2)) // the other cores process events and answer requests
 	for i, snapshot := range snapshots {
-		group.Go(func() error {
-			return d.scanFlow(ctx, snapshot, counting.StreamTimeOf(checkpoints[i]), result.Period, scanned.Partition(i))
+		group.Go(func() (err error) {
+			begins[i], err = d.scanFlow(ctx, snapshot, counting.StreamTimeOf(checkpoints[i]), result.Period, begins[i], scanned.Partition(i))
+			return err
 		})
 	}
 	if err := group.Wait(); err != nil {
@@ -63,11 +65,23 @@ func (d *Deliveries) Flow(ctx context.Context, period model.Period) (result mode
 		return model.Flow{}, false
 	}
 	result.Groups = scanned.Groups
+	if dataFrom := slices.Min(begins); at.EventTime != model.None && result.Period.From < dataFrom {
+		result.DataFrom = dataFrom
+	}
 	return result, true
 }
 
+// recordsFrom returns the time from which the table has read records of all partitions that have any, or model.None.
+func recordsFrom(checkpoints []*model.CheckpointRow) int64 {
+	from := int64(model.None)
+	for _, checkpoint := range checkpoints {
+		from = max(from, checkpoint.FirstRecord)
+	}
+	return from
+}
+
 // withDefaultStart sets the start of a period that has none. Before the first event, the period may still lack one.
-func withDefaultStart(period model.Period, eventTime, windowSince int64) model.Period {
+func withDefaultStart(period model.Period, eventTime, keptSince int64) model.Period {
 	if period.From != model.None {
 		return period
 	}
@@ -76,7 +90,7 @@ func withDefaultStart(period model.Period, eventTime, windowSince int64) model.P
 		end = eventTime
 	}
 	if end != model.None {
-		period.From = max(end-int64(defaultFlowPeriod), windowSince)
+		period.From = max(end-int64(defaultFlowPeriod), keptSince)
 	}
 	return period
 }
@@ -101,22 +115,26 @@ func release(snapshots []partitionSnapshot) {
 	}
 }
 
-func (d *Deliveries) scanFlow(ctx context.Context, snapshot partitionSnapshot, at counting.StreamTime, period model.Period, out *flow.Partition) error {
+// scanFlow adds the stays of a partition to out. It returns dataFrom, or an earlier closing that shows that the data begins
+// earlier, as after an import. That result is the oldest closing only if it is after the start of the period.
+func (d *Deliveries) scanFlow(
+	ctx context.Context, snapshot partitionSnapshot, at counting.StreamTime, period model.Period, dataFrom int64, out *flow.Partition,
+) (int64, error) {
 	var buffer stored.RowBuffer
-	reader := d.cfg.Settings.NewFlowReader(period)
+	reader, add := d.cfg.Settings.NewFlowReader(period), out.Add
 	for id, value := range snapshot.rows {
 		if ctx.Err() != nil {
 			break
 		}
-		if id == model.CheckpointRowKey {
+		if id == model.CheckpointRowKey || dataFrom <= period.From && stored.ClosedBefore(d.cfg.Settings.Lifecycle, value, period.From) {
 			continue
 		}
 		row, err := d.cfg.Settings.ReadRow(&buffer, value)
 		if err != nil {
-			return fmt.Errorf("decoding a row: %w", err)
+			return 0, fmt.Errorf("decoding a row: %w", err)
 		}
-		stays := reader.Stays(row, at)
-		out.Add(row, stays, reader.Partial())
+		reader.Read(row, at, add)
+		dataFrom = min(dataFrom, reader.OldestClosing())
 	}
-	return cmp.Or(ctx.Err(), snapshot.failed())
+	return dataFrom, cmp.Or(ctx.Err(), snapshot.failed())
 }

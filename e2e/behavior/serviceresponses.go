@@ -129,7 +129,7 @@ func (s *service) Delivery(t testing.TB, i int, id string) (delivery model.Deliv
 		return string(response.Body), response.Status != http.StatusServiceUnavailable
 	})
 	if response.Status == http.StatusNotFound {
-		require.Contains(t, string(response.Body), "not live, and not closed within the window")
+		require.Contains(t, string(response.Body), "not live, and not closed")
 		return model.Delivery{}, false
 	}
 	require.Equal(t, http.StatusOK, response.Status, "%s of replica %d: %s", path, i, response.Body)

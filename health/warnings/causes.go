@@ -489,6 +489,13 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 			"or restart the replicas with --dimensions=${others} --accept-new-meaning",
 	},
 	{
+		Type:    BeforeData,
+		Expiry:  WithRequest,
+		Reach:   NoRow,
+		Finding: "the period begins before the data, which is complete from ${since} at the earliest, so the figures may be too low",
+		Advice:  "choose a later start, or load the earlier events with deliverystat import",
+	},
+	{
 		Type:    UnknownValue,
 		Expiry:  WithRequest,
 		Reach:   NoRow,

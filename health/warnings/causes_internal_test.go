@@ -189,7 +189,7 @@ func TestTheReachOfEachCause(t *testing.T) {
 		"differs_from_database": AnyRow,
 		"field_missing":         RowsWithoutField, "unknown_statuses": UnknownRows,
 		"events_skipped/demo_limit": NoRow, "closed_inexact": NoRow, "summaries_incomplete": NoRow,
-		"too_many_values": NoRow, "unknown_value": NoRow, "values_left_out": NoRow,
+		"before_data": NoRow, "too_many_values": NoRow, "unknown_value": NoRow, "values_left_out": NoRow,
 	}
 	for _, c := range causes {
 		name := nameOf(c.Type, c.Reason)

@@ -36,6 +36,7 @@ const (
 	SourceUnavailable  = "source_unavailable"
 	SourceUnverified   = "source_unverified"
 	InputRepartitioned = "input_repartitioned"
+	BeforeData         = "before_data"
 	ClosedInexact      = "closed_inexact"
 	TooManyValues      = "too_many_values"
 	UnknownValue       = "unknown_value"

@@ -169,7 +169,7 @@ func (s *Service) readers() (err error) {
 	if d := s.views.Deliveries; d != nil {
 		options.Deliveries, options.Groups, options.HasPromises, options.Incidents = d, d.Groups, d.HasPromises, d.Incidents
 		options.RowsPosition, options.Closer, options.AttributeNames = d.Position, closer{s}, d.AttributeNames
-		options.ClosedAttributeNames, options.Flow = d.ClosedAttributeNames, d.Flow
+		options.ClosedAttributeNames, options.Flow, options.KeptSince = d.ClosedAttributeNames, d.Flow, d.KeptSince
 		s.deskMetrics()
 	}
 	if s.api, err = api.New(options); err != nil {

@@ -43,11 +43,8 @@ func NewScan(partitions, statuses int) *Scan {
 // Partition returns the part of a partition.
 func (s *Scan) Partition(i int) *Partition { return &s.partitions[i] }
 
-// Add adds the stays of a row. It keeps no reference to its arguments.
+// Add adds the stays of a delivery. It keeps no reference to its arguments.
 func (p *Partition) Add(row *model.Row, stays []model.FlowStay, partial bool) {
-	if len(stays) == 0 {
-		return
-	}
 	number := p.combinationOf(row)
 	if partial {
 		p.combinations[number].partial++
