@@ -63,8 +63,7 @@ export class Delivery {
       Object.assign(this, { found, why: "", seen: { at: board.now(), asOf: found.as_of } });
     } catch (error) {
       if (turn !== this.turn || id !== this.id || this.found && error.status !== 404 && !error.redirected) return; // it stays, and grows old
-      const window = board.words.span(board.numbers.answer?.closed_window_seconds ?? 86_400);
-      Object.assign(this, { found: null, seen: null, why: error.status === 404 ? board.words.text("notFound", { window }) :
+      Object.assign(this, { found: null, seen: null, why: error.status === 404 ? board.search.withReach("notFound", error.problem?.kept_since) :
         board.words.text("notAsked", { why: board.whyNot(error) }) });
     }
     this.show();

@@ -7,11 +7,15 @@ import { at, make, put } from "./dom.js";
 /**
  * @typedef {{status: string, at_end?: number, left?: number, measured_stays?: number, median_seconds?: number, p90_seconds?: number}} Step
  * @typedef {{statuses: Step[]} & Record<string, any>} Group
- * @typedef {Group & {from: string | null, groups?: Group[], partial_deliveries: number}} Answer
+ * @typedef {Group & {from: string | null, to: string | null, closed_since: string | null, groups?: Group[], partial_deliveries: number,
+ *   warnings?: {type: string, event_time?: string}[]}} Answer
  */
 
 const minute = 60_000, hour = 60 * minute;
-const periods = ["today", "hour"];
+
+/** @type {Record<string, number>} The periods that are a whole day, and how many days ago that was. */
+const pastDays = { yesterday: 1, lastWeek: 7 };
+const periods = ["today", "hour", ...Object.keys(pastDays)];
 
 /** A step is slow if it has this many measured stays, and its median exceeds the usual one by this factor and by this many seconds. */
 const leastStays = 10, slowFactor = 1.5, leastExcess = 60;
@@ -25,9 +29,16 @@ export class Flow {
     this.overview = overview;
     this.board = overview.board;
     this.answeredIn = 0; // the minute in which the last successful request was sent
+    this.keptSince = Infinity; // the earliest start of a period, by the last answer
   }
 
   get period() { return periods.find((period) => period === this.board.address.get("period")) ?? periods[0]; }
+
+  /** The periods that the service has kept, and the chosen one. */
+  get offered() { return periods.filter((period) => !(period in pastDays) || period === this.period || this.midnight(pastDays[period]) >= this.keptSince); }
+
+  /** @param {number} daysAgo */
+  midnight(daysAgo) { return this.board.zone.midnight(this.board.serverNow(), daysAgo); }
 
   /** The start of the current minute. Boards that ask for the same period share one scan. */
   get minute() { return Math.floor(this.board.serverNow() / minute) * minute; }
@@ -58,19 +69,44 @@ export class Flow {
   }
 
   /**
-   * Requests the flow. If the window of closed deliveries is shorter than the period, it requests the whole window.
+   * Requests the flow.
    * @returns {Promise<Answer>}
    */
   async get() {
-    const { board, path, minute: now } = this;
-    /** @param {number | string} start */
-    const since = (start) => board.get(path.replace(/from=\w+$/, "from=" + new Date(start).toISOString()));
-    const answer = await since(this.period === "hour" ? now - hour : board.today.midnight).catch(async (/** @type {any} */ error) => {
-      if (!error.problem?.errors?.some((/** @type {any} */ e) => e.parameter === "from")) throw error;
-      return since((await board.get("v1/counts")).closed_since);
-    });
+    const { period, path, minute: now } = this;
+    const answer = await (period in pastDays ? this.getDay(path, period) : this.getSince(path, period === "hour" ? now - hour : this.midnight(0)));
     this.answeredIn = now;
+    this.keptSince = answer.closed_since ? Date.parse(answer.closed_since) : Infinity;
     return answer;
+  }
+
+  /**
+   * Requests a period without an end. If its start is not kept, it requests the window of closed deliveries.
+   * @param {string} path
+   * @param {number} start
+   */
+  async getSince(path, start) {
+    const { board } = this;
+    try {
+      return await board.get(withPeriod(path, start));
+    } catch (error) {
+      if (!isNotKept(error)) throw error;
+      return board.get(withPeriod(path, (await board.get("v1/counts")).closed_since));
+    }
+  }
+
+  /**
+   * Requests a past day. If that is not kept, as with an old link, the board returns to today.
+   * @param {string} path
+   * @param {string} period
+   */
+  async getDay(path, period) {
+    try {
+      return await this.board.get(withPeriod(path, this.midnight(pastDays[period]), this.midnight(pastDays[period] - 1)));
+    } catch (error) {
+      if (isNotKept(error) && period === this.period) this.board.address.choose({ period: null }, false);
+      throw error;
+    }
   }
 
   /**
@@ -80,16 +116,21 @@ export class Flow {
   legend(answer) {
     const { overview, board } = this;
     if (!answer?.from) return "";
+    /** @param {string} time */
+    const minuteOf = (time) => board.dayWords?.minute(time, board.serverNow());
+    const { zoneNote } = board.today, dataFrom = answer.warnings?.find(({ type }) => type === "before_data")?.event_time;
     return [
-      overview.text("flowLegend", { time: board.words?.minute(answer.from, board.serverNow()) + board.today.zoneNote }),
+      answer.to ? overview.text("flowLegendOfDay", { time: minuteOf(answer.from), end: minuteOf(answer.to) + zoneNote }) :
+        overview.text("flowLegend", { time: minuteOf(answer.from) + zoneNote }),
+      dataFrom ? overview.text("flowBeforeData", { time: minuteOf(dataFrom) }) : "",
       answer.partial_deliveries > 0 ? overview.text("flowPartial", { n: overview.number(answer.partial_deliveries) }) : "",
-    ].join(" ").trim();
+    ].filter(Boolean).join(" ");
   }
 
   showPeriods() {
     const { overview } = this;
     element("overview-period").hidden = overview.view !== "flow";
-    put(element("overview-period"), ...periods.map((period) =>
+    put(element("overview-period"), ...this.offered.map((period) =>
       make("button", { type: "button", "data-period": period, "aria-pressed": String(period === this.period) }, overview.text("period_" + period))));
   }
 
@@ -138,12 +179,27 @@ export class Flow {
   cell(step, value, slow) {
     const { overview } = this, time = overview.times(step.measured_stays ? /** @type {any} */ (step) : undefined);
     const waiting = overview.text("flowWaiting", { n: overview.number(step.at_end) }) ?? "";
+    const listable = step.at_end && !(this.period in pastDays); // the list has those that wait now
     return make("td", { class: "number step" + (slow ? " slow" : ""), title: slow && overview.text("flowSlowWhy") },
       make("span", {}, slow ? make("b", {}, overview.text("flowSlow") + " ") : "", time || "–"),
       make("small", {}, overview.text("flowLeft", { n: overview.number(step.left) }), " · ",
-        step.at_end ? make("button", { type: "button", "data-value": value, "data-status": step.status, "data-show": "all" }, waiting) : waiting));
+        listable ? make("button", { type: "button", "data-value": value, "data-status": step.status, "data-show": "all" }, waiting) : waiting));
   }
 }
+
+/**
+ * Returns a result of Flow.path with the times of its period.
+ * @param {string} path
+ * @param {number | string} from
+ * @param {number} [to]
+ */
+function withPeriod(path, from, to) {
+  const end = to === undefined ? "" : "&to=" + new Date(to).toISOString();
+  return path.replace(/from=\w+$/, "from=" + new Date(from).toISOString() + end);
+}
+
+/** @param {any} error */
+const isNotKept = (error) => Boolean(error.problem?.errors?.some((/** @type {any} */ e) => e.parameter === "from"));
 
 /**
  * @param {Group} group

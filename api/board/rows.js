@@ -63,10 +63,10 @@ export class Rows {
 
   /** notListed says why a search lists nothing. */
   notListed() {
-    const { words: w, numbers, search, filters, attributes } = this.board, { status, mine, kind } = this.list;
+    const { words: w, search, filters, attributes } = this.board, { status, mine, kind } = this.list;
     if (search.closed) return [w.text("foundClosed", { id: search.closed })];
     const on = [...filters.labels, status && this.board.label(status), kind !== "all" && w.text(kind), mine && this.whose(), ...Object.values(attributes.filter)].filter(Boolean);
-    if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) })];
+    if (on.length === 0) return [search.withReach("nothingFound")];
     return [w.text("notFoundHere", { filters: on.join(", ") }), " ", make("button", { type: "button", id: "everywhere" }, w.text("everywhere"))];
   }
 

@@ -6,6 +6,7 @@ export class Search {
   constructor(board) {
     this.board = board;
     this.whole = null; // the last search for a whole ID: {typed, found}
+    this.keptSince = undefined; // how far back the last lookup that found nothing has reached
   }
 
   listen() {
@@ -39,11 +40,20 @@ export class Search {
     return typed === this.board.list.find && found?.closed ? found.delivery_id : null;
   }
 
+  /** withReach returns a text about a lookup that has found nothing, and says how far back it has reached, if the service has told. */
+  withReach(text, keptSince = this.keptSince) {
+    const { words: w } = this.board;
+    return w.text(text) + (keptSince ? " " + w.text("keptSince", { time: w.minute(keptSince, this.board.serverNow()) }) : "");
+  }
+
   /** byID returns the delivery with this ID as it is typed, in upper or in lower case; or null. */
   async byID(typed) {
     let found = null;
     for (const id of new Set([typed, typed.toUpperCase(), typed.toLowerCase()])) {
-      found ??= await this.board.get("v1/deliveries/" + encodeURIComponent(id)).catch(() => null);
+      found ??= await this.board.get("v1/deliveries/" + encodeURIComponent(id)).catch((error) => {
+        this.keptSince = error.problem?.kept_since ?? this.keptSince;
+        return null;
+      });
     }
     if (typed === this.board.list.find) {
       this.whole = { typed, found };

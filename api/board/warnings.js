@@ -17,7 +17,7 @@ import { at, make, put } from "./dom.js";
  */
 
 /** These concern one request, not the counts. The filters and the overview report them where they apply. */
-const ofRequest = ["unknown_value", "too_many_values", "values_left_out"];
+const ofRequest = ["before_data", "unknown_value", "too_many_values", "values_left_out"];
 
 /** An interruption is no warning yet, but means the same for the desk as a silence. */
 const stopped = ["source_silent", "interrupted"];

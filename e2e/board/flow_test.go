@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/e2e/external/browser"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 )
@@ -103,4 +104,49 @@ func TestTheFlowOfTodayBeginsWithAShortWindow(t *testing.T) {
 	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&view=flow"))
 	waitText(t, page, "overview-table", "3 done")
 	waitValue(t, page, `/since 0[89]:\d\d/.test(document.getElementById("overview-why").textContent)`, "true")
+}
+
+func TestTheBoardReachesBackAsFarAsClosedDeliveriesAreKept(t *testing.T) {
+	t.Parallel()
+	const day = 24 * time.Hour
+	const periods = `Array.from(document.querySelectorAll("#overview-period button"), (b) => b.textContent + (b.ariaPressed === "true" ? "*" : "")).join(", ")`
+	open := func(t *testing.T, keepClosed, query string) *browser.Page {
+		t.Helper()
+		d := harness.Install(t)
+		r := d.Serve("one", "--keep-closed="+keepClosed)
+		harness.AwaitReady(t, r)
+		d.Produce(warehouseOrders(d, "North", "express", 7, 7*day, 70)...)
+		d.Produce(warehouseOrders(d, "North", "express", 5, day, 50)...)
+		d.Produce(warehouseOrders(d, "North", "express", 3, 30*time.Minute, 20)...)
+		harness.AwaitResponse(t, r, "flow?wait=30s&min_position="+d.End())
+		page := openBoard(t, r, "")
+		require.NoError(t, page.Zone(zoneAtNoon()))
+		require.NoError(t, page.Go("http://"+r.HTTP+"/?view=flow&"+query))
+		return page
+	}
+	t.Run("two weeks", func(t *testing.T) {
+		t.Parallel()
+		page := open(t, "14d", "lang=en")
+		require.NoError(t, page.Size(360, 740))
+		waitValue(t, page, periods, "Today*, Last hour, Yesterday, This day last week")
+		waitText(t, page, "overview-table", "3 done")
+		click(t, page, "#overview [data-period=yesterday]")
+		waitText(t, page, "overview-table", "50 min / 50 min")
+		waitText(t, page, "overview-table", "5 done")
+		waitValue(t, page, `document.querySelectorAll("#overview-table [data-show]").length`, "0")
+		click(t, page, "#overview [data-period=lastWeek]")
+		waitText(t, page, "overview-table", "7 done")
+		require.Regexp(t, `took from .*00:00 to .*00:00.* The data begins only at `, waitText(t, page, "overview-why", "The data begins only at"))
+		do(t, page, `document.getElementById("overview").scrollIntoView({ block: "center" });`)
+		lookAt(t, page, "flow-last-week-360")
+		waitValue(t, page, `document.getElementById("overview-period").getBoundingClientRect().right <= innerWidth`, "true")
+	})
+	t.Run("three days, and a link to last week", func(t *testing.T) {
+		t.Parallel()
+		page := open(t, "3d", "lang=en&period=lastWeek&find=unknown&delivery=unknown")
+		waitValue(t, page, periods, "Today*, Last hour, Yesterday")
+		waitText(t, page, "overview-table", "3 done")
+		waitText(t, page, "standing", "No delivery with this ID is live or has closed recently. Closed deliveries can be found back to ")
+		waitText(t, page, "list-end", "are not searched. Closed deliveries can be found back to ")
+	})
 }
