@@ -2,9 +2,9 @@ package service
 
 import (
 	"context"
-	"net"
 	"time"
 
+	"deliverystat/cmd/internal/config"
 	"deliverystat/internal/backoff"
 )
 
@@ -27,13 +27,5 @@ func (s *Service) boardURL() string {
 	if s.o.APIPublicOrigin != "" {
 		return s.o.APIPublicOrigin + "/"
 	}
-	scheme := "http"
-	if s.o.HTTPTLSCertFile != "" {
-		scheme = "https"
-	}
-	host, port, _ := net.SplitHostPort(s.HTTPAddress()) // the address of a listener is valid
-	if net.ParseIP(host).IsUnspecified() {
-		host = "localhost"
-	}
-	return scheme + "://" + net.JoinHostPort(host, port) + "/"
+	return config.LocalURL(s.HTTPAddress(), s.o.HTTPTLSCertFile != "") + "/"
 }

@@ -20,7 +20,8 @@ import (
 
 // Command is deliverystat flow.
 type Command struct {
-	URL string `name:"url" help:"Address of a replica's API." default:"http://127.0.0.1:8080" placeholder:"http://HOST:PORT"`
+	URL string `name:"url" help:"Address of a replica's API (default: the replica at --http-address)." placeholder:"http://HOST:PORT"`
+	config.LocalReplica
 	command.APIFlags
 
 	Since string  `help:"Start of the period, as RFC 3339 or as a duration ago such as 15m (default: an hour before its end, or before the newest event)." placeholder:"TIME" argsonly:""`
@@ -42,6 +43,9 @@ type filters []string
 
 // Check implements config.Checker.
 func (c *Command) Check(problems *config.Problems) {
+	if c.URL == "" {
+		c.URL = c.ReplicaURL(problems)
+	}
 	c.replica = c.Replica(c.URL, problems)
 	c.since, c.until = command.ParseTime("since", c.Since, problems), command.ParseTime("until", c.Until, problems)
 	if !c.since.IsZero() && !c.until.IsZero() && !c.since.Before(c.until) {

@@ -44,8 +44,9 @@ func newShop(t *testing.T) *shop {
 	add("f", "South", "York", 15)
 	add("g", "South", "York", 5)
 	add("h", "South", "York", 0)
+	add("earlier", "North", "York", 260, 250, 240) // the data begins with its closing
 	clitest.Send(t, s.Address, events...)
-	s.AwaitCounts(t, map[string]int{"CREATED": 5, "PICKED_UP": 2, "DELIVERED": 1})
+	s.AwaitCounts(t, map[string]int{"CREATED": 5, "PICKED_UP": 2, "DELIVERED": 2})
 	clitest.Eventually(t, "the rows have all events", func() (string, bool) {
 		_, body := clitest.Get(t, "http://"+s.HTTP+"/v1/flow")
 		return body, gjson.Get(body, "statuses.#.entered").Raw == "[0,6,0,0,3,0,0,1,0,0,0,0]" && !gjson.Get(body, "as_of.stale").Bool()
@@ -74,8 +75,26 @@ func TestFlow(t *testing.T) {
 		got := clitest.Invoke(t, "flow", s.url, "--since="+s.ago(30), "--until="+s.ago(15), "--where=창고=South", "--where=CITY=York")
 		require.Regexp(t, `^From .* to .*, PICKED_UP has grown most: from 0 to 1\.\n`, got.Stdout)
 		require.Contains(t, clitest.Columns(got.Stdout), "\nCREATED|2|0|1|1|1|1h8m|1h8m\nPICKED_UP|0|1|0|1|0|-|-\n")
-		require.Contains(t, clitest.Invoke(t, "flow", s.url, "--until="+s.ago(200)).Stdout, ", no live status has grown.\n")
+		require.Contains(t, clitest.Invoke(t, "flow", s.url, "--until="+s.ago(150)).Stdout, ", no live status has grown.\n")
 		require.Contains(t, clitest.Invoke(t, "flow", s.url, "--where=city=york").Stdout, "\nwarning unknown_value: ")
+	})
+	t.Run("a period that begins before the data", func(t *testing.T) {
+		t.Parallel()
+		got := clitest.Invoke(t, "flow", s.url, "--since="+s.ago(241)).Stdout
+		require.Regexp(t, `^Since .*, the growth is unknown, because earlier stays may be missing\.\n`, got)
+		require.Contains(t, got, "\nwarning before_data: the period begins before the data, which is complete from "+s.ago(240))
+		require.Equal(t, "0", gjson.Get(clitest.Invoke(t, "flow", s.url, "--since="+s.ago(240), "-o", "json").Stdout, "[warnings].#").Raw)
+	})
+	t.Run("the settings of serve name the replica", func(t *testing.T) {
+		t.Parallel()
+		_, port, _ := strings.Cut(s.HTTP, ":")
+		for _, address := range []string{s.HTTP, ":" + port, "0.0.0.0:" + port} {
+			settings := filepath.Join(t.TempDir(), "deliverystat.yaml")
+			clitest.WriteFile(t, settings, fmt.Sprintf("http-address: %q\nkeep-closed: 14d\n", address))
+			got := clitest.Invoke(t, "flow", "--config="+settings)
+			require.Contains(t, got.Stdout, "CREATED has grown most: from 2 to 5.", got.Stderr)
+		}
+		require.Zero(t, clitest.Invoke(t, "flow", s.url, "--http-address="+clitest.FreeAddress(t)).Code, "--url wins")
 	})
 	t.Run("JSON is the response of the API, with the fixed names", func(t *testing.T) {
 		t.Parallel()
@@ -88,8 +107,8 @@ func TestFlow(t *testing.T) {
 	t.Run("a refusal names the flag", func(t *testing.T) {
 		t.Parallel()
 		for flag, want := range map[string]string{
-			"--since=25h":         `--since: is before the window of closed deliveries, which starts at 20\S+: .* deliverystat archive`,
-			"--until=25h":         `--until: is before the window`,
+			"--since=25h":         `--since: is before 20\S+, which is as far back as --keep-closed reaches: .* deliverystat archive`,
+			"--until=25h":         `--until: is before 20`,
 			"--by=service":        `--by: this deployment does not count by service`,
 			"--by=attr.courier":   `--by: the flow has only the dimensions`,
 			"--where=courier=Kim": `--where: "courier" is not a dimension: the flow has region \(City\), service and store_id \(Warehouse\)`,

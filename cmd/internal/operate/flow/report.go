@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/desk"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/internal/terminal"
 	"deliverystat/model"
@@ -100,7 +101,8 @@ func (r *report) headline(out *terminal.Printer) string {
 	if r.To != nil {
 		period = "From " + out.Minute(*r.From) + " to " + out.Minute(*r.To)
 	}
-	if r.Partial > 0 { // the figures at the start may be too low
+	beforeData := slices.ContainsFunc(r.Warnings, func(w model.Warning) bool { return w.Type == warnings.BeforeData })
+	if r.Partial > 0 || beforeData { // the figures at the start may be too low
 		return period + ", the growth is unknown, because earlier stays may be missing."
 	}
 	most := slices.MaxFunc(r.Statuses, func(a, b step) int { return cmp.Compare(a.growth(), b.growth()) })
