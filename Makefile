@@ -225,7 +225,7 @@ bench-forwarding: ## Memory and CPU time for five days of events that must be fo
 	$(call E2E,1) -v -run TestTheMemoryOfAForwardedBacklog ./e2e/service -forwarded-per-day=$(or $(PER_DAY),200000)
 
 .PHONY: bench-flow
-bench-flow: ## The times of /v1/flow for a day of 30,000 deliveries and for a million live parcels, and of /v1/counts meanwhile
+bench-flow: ## The times of /v1/flow among 30,000 and 300,000 kept deliveries and a million live parcels, and of /v1/counts meanwhile
 	$(call E2E,1) -v -run TestTheTimesOfTheFlow ./e2e/service -bench-flow
 
 .PHONY: bench-routes

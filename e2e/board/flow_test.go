@@ -133,7 +133,7 @@ func TestTheBoardReachesBackAsFarAsClosedDeliveriesAreKept(t *testing.T) {
 		click(t, page, "#overview [data-period=yesterday]")
 		waitText(t, page, "overview-table", "50 min / 50 min")
 		waitText(t, page, "overview-table", "5 done")
-		waitValue(t, page, `document.querySelectorAll("#overview-table [data-show]").length`, "0")
+		waitValue(t, page, `document.querySelectorAll("#overview-table .step button").length`, "0")
 		click(t, page, "#overview [data-period=lastWeek]")
 		waitText(t, page, "overview-table", "7 done")
 		require.Regexp(t, `took from .*00:00 to .*00:00.* The data begins only at `, waitText(t, page, "overview-why", "The data begins only at"))

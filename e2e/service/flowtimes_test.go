@@ -29,15 +29,19 @@ func TestTheTimesOfTheFlow(t *testing.T) {
 		t.Skip("make bench-flow runs this benchmark")
 	}
 	harness.AllowLongWaits(t) // the input is large
-	t.Run("a day of 30,000 deliveries", func(t *testing.T) {
-		d := harness.Install(t)
-		d.Produce(dayOfOrders(d, 30_000)...)
-		r := d.Serve("one", "--dimensions=region,store_id")
-		harness.AwaitReady(t, r)
-		d.CountsAtEnd(r)
-		awaitRest(t, r.Process())
-		timeFlows(t, r)
-	})
+	for _, days := range []int{1, 10} {
+		t.Run(fmt.Sprint(days, " times 30,000 kept deliveries"), func(t *testing.T) {
+			d := harness.Install(t)
+			for daysAgo := days - 1; daysAgo >= 0; daysAgo-- {
+				d.Produce(dayOfOrders(d, 30_000, daysAgo)...)
+			}
+			r := d.Serve("one", "--dimensions=region,store_id", "--keep-closed=14d")
+			harness.AwaitReady(t, r)
+			d.CountsAtEnd(r)
+			awaitRest(t, r.Process())
+			timeFlows(t, r)
+		})
+	}
 	t.Run("a million live parcels", func(t *testing.T) {
 		sample := installParcels(t, harness.Binary, millionParcels, 0)
 		p := startIndexed(sample, renderPod(t), millionParcels*sample.live())
@@ -46,10 +50,10 @@ func TestTheTimesOfTheFlow(t *testing.T) {
 	})
 }
 
-func dayOfOrders(d *harness.Deployment, n int) (records []kafka.Record) {
+func dayOfOrders(d *harness.Deployment, n, daysAgo int) (records []kafka.Record) {
 	random, now := rand.New(rand.NewPCG(3, 4)), time.Now()
 	for i := range n {
-		id, at := fmt.Sprint("O-", i), now.Add(-24*time.Hour/time.Duration(n)*time.Duration(n-i))
+		id, at := fmt.Sprint("O-", daysAgo*n+i), now.Add(-24*time.Hour/time.Duration(n)*time.Duration(daysAgo*n+n-i))
 		city, store := random.IntN(40), random.IntN(300)
 		for _, status := range []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"} {
 			r := d.Record(id, status, 0)
@@ -63,7 +67,8 @@ func dayOfOrders(d *harness.Deployment, n int) (records []kafka.Record) {
 	return records
 }
 
-// timeFlows reports the median time of five scans of each period, and the times of plain counts meanwhile.
+// timeFlows reports the median time of five scans of each period, and the times of plain counts meanwhile. Five
+// further scans give the CPU time, which depends less on the load of the machine.
 func timeFlows(t *testing.T, r *replica.Replica) {
 	t.Helper()
 	timed := func(path string) (time.Duration, []byte) {
@@ -75,6 +80,9 @@ func timeFlows(t *testing.T, r *replica.Replica) {
 		return time.Since(began), response.Body
 	}
 	for _, period := range []time.Duration{15 * time.Minute, 23 * time.Hour} {
+		flowPath := func() string { // each has another start, and so its own scan
+			return "/v1/flow?by=region&from=" + time.Now().Add(-period).UTC().Format(time.RFC3339Nano)
+		}
 		var flows, counts []time.Duration
 		var done atomic.Bool
 		var polling sync.WaitGroup
@@ -86,8 +94,8 @@ func timeFlows(t *testing.T, r *replica.Replica) {
 			}
 		})
 		var left int64
-		for range 5 { // each has another start, and so its own scan
-			took, body := timed("/v1/flow?by=region&from=" + time.Now().Add(-period).UTC().Format(time.RFC3339Nano))
+		for range 5 {
+			took, body := timed(flowPath())
 			flows, left = append(flows, took), 0
 			for _, n := range gjson.GetBytes(body, "statuses.#.left").Array() {
 				left += n.Int()
@@ -97,9 +105,14 @@ func timeFlows(t *testing.T, r *replica.Replica) {
 		polling.Wait()
 		slices.Sort(flows)
 		slices.Sort(counts)
+		before, err := r.Process().Usage()
+		require.NoError(t, err)
+		for range 5 {
+			timed(flowPath())
+		}
 		usage, err := r.Process().Usage()
 		require.NoError(t, err)
-		t.Logf("%v with %d finished stays: median %v, longest %v; /v1/counts meanwhile: median %v, p99 %v; peak RSS %d MiB",
-			period, left, flows[2], flows[4], counts[len(counts)/2], counts[len(counts)*99/100], usage.PeakRSS>>20)
+		t.Logf("%v with %d finished stays: median %v, longest %v, CPU time %v; /v1/counts meanwhile: median %v, p99 %v; peak RSS %d MiB",
+			period, left, flows[2], flows[4], (usage.CPU-before.CPU)/5, counts[len(counts)/2], counts[len(counts)*99/100], usage.PeakRSS>>20)
 	}
 }

@@ -432,7 +432,7 @@ func (r *rollout) modelStates(recorded [][]model.NumberedSettings, responses []p
 			require.NoError(r.T, err)
 			rules := referencemodel.Rules{
 				Lifecycle: s.Lifecycle, BySequence: s.OrderBy == counting.BySequence, Lateness: s.Lateness, AbandonAfter: s.AbandonAfter,
-				MaxFuture: s.MaxFuture, RememberEndings: s.RememberEndings,
+				MaxFuture: s.MaxFuture, RememberEndings: s.RememberEndings, KeepClosed: s.KeepClosed,
 			}
 			if i == 0 {
 				reference = referencemodel.New(rules)
