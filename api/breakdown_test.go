@@ -140,14 +140,14 @@ func TestInvalidCombinationsOfGroupsAndClosedLists(t *testing.T) {
 	}
 }
 
-func TestAListOfClosedDeliveriesCannotStartBeforeTheWindow(t *testing.T) {
+func TestAListOfClosedDeliveriesCannotStartBeforeTheKeptPeriod(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.counts.set(withWindow(snapshot(), 29))
+	w.options.KeptSince = func() int64 { return time.Date(2026, time.November, 29, 1, 15, 0, 0, time.UTC).UnixNano() }
 
 	response := get(t, w.api(t), "/v1/deliveries?status=FAILED&closed_since=2026-11-25T00:00:00Z")
 
-	require.Contains(t, requireProblem(t, response, "invalid-parameters")["detail"], "is before the window, which starts at 2026-11-29T01:15:00Z")
+	require.Contains(t, requireProblem(t, response, "invalid-parameters")["detail"], "is before 2026-11-29T01:15:00Z, which is as far back as --keep-closed reaches")
 }
 
 func TestAFilterValueWithoutDeliveriesHasAWarning(t *testing.T) {
