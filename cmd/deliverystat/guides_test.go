@@ -151,7 +151,6 @@ func TestGuideManagersQuestionsAboutThePastOnTheFirstDay(t *testing.T) {
 	a := newAcme(t, "how-to/managers-questions.md")
 	a.write("acme.yaml", acmeProfile+"attributes: {courier: rider}\n")
 	a.write("table.csv", a.history())
-	a.do("export DELIVERYSTAT_ALLOWED_LATENESS=8d") // keeps the closed deliveries of last week
 	a.do("deliverystat topics create --partitions=2")
 	a.do(acmeServe)
 

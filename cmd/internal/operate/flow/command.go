@@ -24,10 +24,10 @@ type Command struct {
 	config.LocalReplica
 	command.APIFlags
 
-	Since string  `help:"Start of the period, as RFC 3339 or as a duration ago such as 15m (default: an hour before its end, or before the newest event)." placeholder:"TIME" argsonly:""`
-	Until string  `help:"End of the period, in the same form (default: no end)." placeholder:"TIME" argsonly:""`
-	By    string  `help:"Also print the flow for each value of this counted dimension, given by its name or label." placeholder:"DIMENSION" argsonly:""`
-	Where filters `help:"Only the deliveries with this value of a counted dimension. Repeat it for several dimensions." placeholder:"region=VALUE" sep:"none" argsonly:""`
+	Since string          `help:"Start of the period, as RFC 3339 or as a duration ago such as 15m (default: an hour before its end, or before the newest event)." placeholder:"TIME" argsonly:""`
+	Until string          `help:"End of the period, in the same form (default: no end)." placeholder:"TIME" argsonly:""`
+	By    string          `help:"Also print the flow for each value of this counted dimension, given by its name or label." placeholder:"DIMENSION" argsonly:""`
+	Where command.Filters `help:"Only the deliveries with this value of a counted dimension. Repeat it for several dimensions." placeholder:"region=VALUE" sep:"none" argsonly:""`
 	config.OutputFlag
 	config.AllFlag
 	config.ZoneFlag
@@ -37,9 +37,6 @@ type Command struct {
 	replica      command.Replica // at --url; set by Check
 	since, until time.Time       // zero if not given
 }
-
-// filters are the values of a repeated flag. They are not a []string, which would be split at the comma of "Washington, D.C.".
-type filters []string
 
 // Check implements config.Checker.
 func (c *Command) Check(problems *config.Problems) {

@@ -7,13 +7,11 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/deployment"
+	"deliverystat/health/warnings"
 	"deliverystat/internal/humanize"
 	"deliverystat/model"
 	"deliverystat/operations/report"
 )
-
-// beforeData is the type of the warning that the period begins before the first summary.
-const beforeData = "before_data"
 
 // answer is all that the command prints.
 type answer struct {
@@ -33,7 +31,7 @@ func (a *answer) addDoubts(now time.Time) {
 	d, q := &a.doubts, a.query
 	a.mayChange = now.Before(q.Period.To.Add(max(q.Settings.Lateness, q.Settings.AbandonAfter) + q.Settings.RememberEndings))
 	if a.FirstWritten.IsZero() || a.FirstWritten.After(q.Period.From) {
-		a.warnings = append(a.warnings, model.Warning{Type: beforeData, Detail: a.describeStart()})
+		a.warnings = append(a.warnings, model.Warning{Type: warnings.BeforeData, Detail: a.describeStart()})
 	}
 	if q.Period.To.After(now) {
 		d.Notes = append(d.Notes, "the period has not ended")
