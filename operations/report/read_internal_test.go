@@ -142,3 +142,28 @@ func TestTheNamesOfLiveAndFinalStatusesDecideOnFailedAttempts(t *testing.T) {
 
 	require.Equal(t, []string{"ATTEMPT_FAILED", "NOBODY_THERE", "UNDELIVERABLE"}, FailedAttempts(l))
 }
+
+func TestAFailedAttemptAtTheTimeOfTheArrivalIsNoEarlierOne(t *testing.T) {
+	r := newReading(december(""))
+	require.NoError(t, r.add(recordOf(t, codecs.Summary{
+		DeliveryID: "D-1", Outcome: "DELIVERED", ArrivedAt: day(5), ClosedAt: day(5), Timeline: []codecs.Stay{{Status: "FAILED", First: day(5)}},
+	})))
+
+	require.EqualValues(t, 1, r.result().Total.FirstAttempt)
+}
+
+func TestTheLargestGroupsComeFirstButDaysAreInTheirOrder(t *testing.T) {
+	for by, want := range map[Field][]string{"store_id": {"south", "north"}, Day: {"2026-12-01", "2026-12-02"}} {
+		r := newReading(december(by))
+		for i, store := range []string{"north", "south", "south"} {
+			s := codecs.Summary{DeliveryID: fmt.Sprint(i), Outcome: "DELIVERED", ClosedAt: day(min(i+1, 2)), StoreID: store, Region: "jeju"}
+			require.NoError(t, r.add(recordOf(t, s)))
+		}
+
+		var got []string
+		for _, g := range r.result().Groups {
+			got = append(got, g.Value)
+		}
+		require.Equal(t, want, got)
+	}
+}

@@ -3,10 +3,12 @@ package report_test
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -193,4 +195,69 @@ func TestADeploymentThatHasNeverRunHasNoReport(t *testing.T) {
 
 	require.Equal(t, 1, got.Code)
 	require.Contains(t, got.Stderr, "nothing has been counted yet")
+}
+
+// summaryAt is the summary of a delivery that has closed at a time, and was written then.
+func summaryAt(id string, at time.Time) clitest.Record {
+	value := fmt.Sprintf(`{"delivery_id":%q,"outcome":"DELIVERED","opened_at":%q,"closed_at":%[2]q}`, id, at.Format(time.RFC3339))
+	return clitest.Record{Key: id, Value: value, Ago: time.Since(at)}
+}
+
+// withSummaries returns a stopped deployment of one partition, which has only these summaries.
+func withSummaries(t *testing.T, summaries ...clitest.Record) *clitest.Served {
+	t.Helper()
+	s := clitest.ServeFor(t, "1")
+	clitest.Send(t, s.Address, clitest.Event("live", "CREATED", time.Minute))
+	s.Await(t, `"live":1,`)
+	require.Zero(t, s.Stop().Code)
+	clitest.SendTo(t, s.Address, "delivery-summaries", summaries...)
+	return s
+}
+
+func TestTheRefusalNamesTheFirstDayThatKafkaHasInFull(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	noon := time.Now().UTC().Truncate(clitest.Day).Add(12 * time.Hour)
+	since := func(daysAgo int) string { return "--since=" + noon.AddDate(0, 0, -daysAgo).Format(time.DateOnly) }
+	s := withSummaries(t, summaryAt("deleted", noon.AddDate(0, 0, -20)), summaryAt("oldest", noon.AddDate(0, 0, -10)), summaryAt("newest", noon.AddDate(0, 0, -5)))
+	s.Administer(t, func(admin sarama.ClusterAdmin) error {
+		return admin.DeleteRecords("delivery-summaries", map[int32]int64{0: 1})
+	})
+
+	refused := clitest.Invoke(t, "report", s.Broker, since(10))
+	advised := clitest.Invoke(t, "report", s.Broker, since(9), "-o", "json")
+
+	require.Equal(t, 2, refused.Code, refused.Stdout)
+	require.Contains(t, refused.Stderr, "the earliest possible date is "+since(9)+";")
+	require.Equal(t, "[1,[]]", gjson.Get(advised.Stdout, "[total.deliveries,warnings]").Raw, advised.Stderr)
+}
+
+func TestALaterSummaryCancelsAClosingOfThePeriod(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	closed := time.Now().UTC().Add(-10 * clitest.Day)
+	reopened := summaryAt("again", closed)
+	reopened.Value, reopened.Ago = `{"delivery_id":"again","outcome":"REOPENED"}`, clitest.Day
+	s := withSummaries(t, summaryAt("again", closed), summaryAt("once", closed), reopened)
+
+	got := clitest.Invoke(t, "report", s.Broker, "--since=11d", "--until=9d", "-o", "json")
+
+	require.Equal(t, "1", gjson.Get(got.Stdout, "total.deliveries").Raw, got.Stderr)
+}
+
+func TestEachDayOfAMonthHasARowAndBecomesADate(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	var summaries []clitest.Record
+	for day := 1; day <= 31; day++ {
+		summaries = append(summaries, summaryAt(fmt.Sprint(day), time.Date(2026, time.July, day, 12, 0, 0, 0, time.UTC)))
+		summaries[day-1].Ago = 0 // within the retention
+	}
+	flags := []string{"report", withSummaries(t, summaries...).Broker, "--month=2026-07", "--by=day"}
+
+	text := clitest.InvokeInTerminal(t, nil, flags...)
+	csv := clitest.Invoke(t, append(flags, "--output=csv")...)
+
+	require.Len(t, regexp.MustCompile(`(?m)^2026-07-\d\d +1 `).FindAllString(text.Stdout, -1), 31, text.Stdout)
+	require.Contains(t, csv.Stdout, "\n2026-07-31,1,1,0,0,0,1,1,1,0,0,0,0\n")
 }
