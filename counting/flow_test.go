@@ -264,3 +264,16 @@ func TestPropertyASkippedRowAddsNothingToTheFlow(t *testing.T) {
 		}
 	})
 }
+
+// The first delivery of a backlog may be abandoned long before the data is complete.
+func TestAnAbandonmentIsNotTheOldestClosing(t *testing.T) {
+	s := defaultSettings()
+	row, at := fold(s, event("CREATED", 20)), counting.NewStreamTime()
+	at.Time = sec(20) + int64(s.AbandonAfter+time.Hour)
+	require.Equal(t, s.Lifecycle.Abandoned(), s.RowState(row, at).Status)
+	reader := s.NewFlowReader(model.Period{From: sec(0), To: model.Unbounded})
+
+	reader.Read(row, at, func(*model.Row, []model.FlowStay, bool) {})
+
+	require.Equal(t, int64(math.MaxInt64), reader.OldestClosing())
+}

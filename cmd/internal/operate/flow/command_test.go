@@ -167,3 +167,22 @@ func TestTheFlowShowsNoGrowthAfterTheFirstDaysReconcile(t *testing.T) {
 	require.Contains(t, flow("6h"), "deliveries whose earlier stays may be missing: 24\n")
 	require.Regexp(t, `^Since .*, no live status has grown\.\n`, flow("1h"))
 }
+
+// Retention may have left more of one partition than of another.
+func TestTheDataBeginsWhenAllPartitionsHaveRecords(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "2")
+	events := []clitest.Record{clitest.OldEvent("early", "CREATED", 10*time.Hour)}
+	for i := range 10 { // they reach both partitions
+		events = append(events, clitest.OldEvent(fmt.Sprint("D-", i), "CREATED", 2*time.Hour))
+	}
+	clitest.Send(t, s.Address, events...)
+	s.AwaitCounts(t, map[string]int{"CREATED": 11})
+	_, counts := clitest.Get(t, "http://"+s.HTTP+"/v1/counts")
+
+	_, flow := clitest.Get(t, "http://"+s.HTTP+"/v1/flow?wait=30s&min_position="+gjson.Get(counts, "as_of.position").Str+
+		"&from="+time.Now().Add(-5*time.Hour).UTC().Format(time.RFC3339))
+
+	require.WithinDuration(t, time.Now().Add(-2*time.Hour), gjson.Get(flow, `warnings.#(type=="before_data").event_time`).Time(), 10*time.Minute, flow)
+}
