@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/stored"
 	"deliverystat/internal/testtier"
@@ -189,4 +190,18 @@ func TestADimensionWithTooManyValuesWarnsOnlyWhereItIsGroupedBy(t *testing.T) {
 			require.Equal(t, 1, strings.Count(body, `{"type":"too_many_values","reason":"region"`), target)
 		}
 	})
+}
+
+func TestAListSaysHowFarBackItHasSearchedClosedDeliveries(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.options.KeptSince = func() int64 { return time.Date(2026, time.November, 29, 1, 15, 0, 0, time.UTC).UnixNano() }
+	a := w.api(t)
+	const kept = "2026-11-29T01:15:00Z"
+	for query, want := range map[string]string{"order_id=O-1": kept, "closed=true": kept, "closed=true&closed_since=" + kept: kept, "status=CREATED": ""} {
+		response := get(t, a, "/v1/deliveries?"+query)
+
+		require.Equal(t, http.StatusOK, response.StatusCode, query)
+		require.Equal(t, want, gjson.GetBytes(response.body, "kept_since").Str, query)
+	}
 }
