@@ -75,8 +75,12 @@ func (q *Query) checkRetained(ctx context.Context, log *archive.Log, now time.Ti
 	}
 	year, month, day := retained.DeletedUntil.Add(q.Settings.MaxFuture).In(q.Period.zone()).Date()
 	earliest := model.StartOfDay(time.Date(year, month, day+1, 0, 0, 0, 0, time.UTC), q.Period.zone())
-	return retained, exit.With(exit.Usage, fmt.Errorf("%s no longer has all summaries of the period: the earliest possible date is --since=%s; "+
-		"for earlier days, query the archive, as in docs/how-to/monthly-reports.md", log.Topic, earliest.Format(time.DateOnly)))
+	advice := "the earliest possible date is --since=" + earliest.Format(time.DateOnly) + "; for earlier days, query the archive"
+	if earliest.After(now) {
+		advice = "a partition has lost records, and has none from before today; query the archive"
+	}
+	return retained, exit.With(exit.Usage,
+		fmt.Errorf("%s no longer has all summaries of the period: %s, as in docs/how-to/monthly-reports.md", log.Topic, advice))
 }
 
 // reading is one pass over the topic.

@@ -232,6 +232,21 @@ func TestTheRefusalNamesTheFirstDayThatKafkaHasInFull(t *testing.T) {
 	require.Equal(t, "[1,[]]", gjson.Get(advised.Stdout, "[total.deliveries,warnings]").Raw, advised.Stderr)
 }
 
+func TestTheRefusalNamesNoDayInTheFuture(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := withSummaries(t, summaryAt("deleted", time.Now().AddDate(0, 0, -20)))
+	s.Administer(t, func(admin sarama.ClusterAdmin) error {
+		return admin.DeleteRecords("delivery-summaries", map[int32]int64{0: 1})
+	})
+
+	refused := clitest.Invoke(t, "report", s.Broker, "--since=30d")
+
+	require.Equal(t, 2, refused.Code, refused.Stdout)
+	require.Contains(t, refused.Stderr, "has none from before today; query the archive")
+	require.NotContains(t, refused.Stderr, "--since")
+}
+
 func TestALaterSummaryCancelsAClosingOfThePeriod(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
