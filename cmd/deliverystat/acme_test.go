@@ -97,6 +97,7 @@ func (a *acme) open() {
 		})
 	}
 	a.flush()
+	a.do("export DELIVERYSTAT_KEEP_CLOSED=24h") // the guides must also work for evicted deliveries
 	a.do(acmeServe)
 	code, body := a.get("8080", "/v1/deliveries/D-1")
 	require.Equal(a.t, http.StatusNotFound, code, "D-1 is evicted: %s", body)
