@@ -32,7 +32,7 @@ func TestBashCompletesCommandsFlagsAndValues(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.Symlink(self, filepath.Join(dir, "deliverystat")))
 	for typed, want := range map[string]string{
-		"deliverystat re":                   "reconcile remove reread",
+		"deliverystat re":                   "reconcile remove report reread",
 		"deliverystat rules ":               "get set unset",
 		"deliverystat counts --w":           "--watch --where",
 		"deliverystat status --output=":     "text json",

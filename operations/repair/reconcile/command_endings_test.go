@@ -18,6 +18,13 @@ func fromSeoul(e clitest.Record) clitest.Record {
 	return e
 }
 
+// closedByHand is the record that close has written so long ago. The row of a closing by hand stays for a day after its request.
+func closedByHand(id string, ago time.Duration) clitest.Record {
+	e, asOf := clitest.OldEvent(id, "CANCELLED", ago), time.Now().Add(-ago).UTC().Format(time.RFC3339Nano)
+	e.Value = `{"deliverystat_correction":{"kind":"close","by":"Kim","reason":"duplicate","as_of":"` + asOf + `"},` + e.Value[1:]
+	return e
+}
+
 func TestReconcileComparesWithEndings(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
@@ -29,7 +36,7 @@ func TestReconcileComparesWithEndings(t *testing.T) {
 	for _, id := range []string{"rated", "returned", "returning", "reused"} {
 		clitest.Send(t, s.Address, clitest.OldEvent(id, "DELIVERED", 5*clitest.Day))
 	}
-	s.CloseByCommand(t, "by-hand")
+	clitest.Send(t, s.Address, closedByHand("by-hand", 5*clitest.Day))
 	s.EvictUntilToday(t, "by-hand")
 	s.AwaitCounts(t, map[string]int{"CREATED": 1})
 	export := clitest.ExportHeader + clitest.ExportRow("today", "CREATED", time.Minute) + clitest.ExportRow("expired", "DELIVERED", 45*clitest.Day) +

@@ -110,7 +110,7 @@ func TestTheVerdictLeavesOutWhatWasIntended(t *testing.T) {
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.OldEvent("closed-long-ago", "PICKED_UP", 3*clitest.Day))
-	s.CloseByCommand(t, "closed-long-ago")
+	clitest.Send(t, s.Address, closedByHand("closed-long-ago", 2*clitest.Day))
 	s.EvictUntilToday(t, "closed-long-ago")
 	export := clitest.ExportHeader + clitest.ExportRow("forgotten", "PICKED_UP", 50*clitest.Day) + clitest.ExportRow("closed-long-ago", "PICKED_UP", 3*clitest.Day) +
 		clitest.ExportRow("today", "CREATED", time.Minute) + liveRows(t, s, "D-", 3)
