@@ -35,7 +35,7 @@ func serveTwoWeeks(t *testing.T, flags ...string) *clitest.Served {
 	return s
 }
 
-func TestKeepClosed(t *testing.T) {
+func TestKeepClosed(t *testing.T) { //nolint:tparallel // the last subtest changes the deliveries that the others read
 	testtier.Slow(t)
 	t.Parallel()
 	s, usual := serveTwoWeeks(t, "--keep-closed=14d"), serveTwoWeeks(t)
@@ -44,7 +44,7 @@ func TestKeepClosed(t *testing.T) {
 		_, body := clitest.Get(t, "http://"+s.HTTP+"/v1/"+path+"&wait=30s&min_position="+gjson.Get(counts, "as_of.position").Str)
 		return gjson.Parse(body)
 	}
-	daysAgo := func(n time.Duration) string { return time.Now().Add(-n * keptDay).UTC().Format(time.RFC3339) }
+	daysAgo := func(n int) string { return time.Now().UTC().AddDate(0, 0, -n).Format(time.RFC3339) }
 
 	t.Run("the counts, the promises and their list are as without it", func(t *testing.T) {
 		const members = "[counts,closed,promises,closed_window_seconds]"
