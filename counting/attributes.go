@@ -119,7 +119,7 @@ func (o attributeOrder) yields(later, earlier *attr.Value) bool {
 // eventOf returns the overruled event that has carried a value, or nil.
 func (o attributeOrder) eventOf(v *attr.Value) *overruledEvent {
 	for i := range o {
-		if o[i].OccurredAt == v.At && uint8(o[i].Status) == v.Rank {
+		if o[i].OccurredAt == v.At && uint8(o[i].Status) == v.Rank && o[i].coversSequence(v.Sequence) {
 			return &o[i]
 		}
 	}

@@ -80,6 +80,15 @@ func (h *history) firstFinal(events []model.OrderKey) (first *model.OrderKey) {
 type overruledEvent struct {
 	model.OrderKey
 	openedAt int64
+
+	// outcomeSequence is the sequence of the first outcome before the event, if the order is by sequence. It is 0 otherwise.
+	outcomeSequence int64
+}
+
+// coversSequence reports whether an event with the time and the status of o is overruled too. Only its sequence can
+// put it before the outcome.
+func (o *overruledEvent) coversSequence(sequence int64) bool {
+	return sequence == 0 || o.outcomeSequence == 0 || sequence >= o.outcomeSequence
 }
 
 // overruledEvents returns those of the sorted events of all deliveries that must not replace a value.
@@ -101,11 +110,23 @@ func (h *history) overruledEvents(events []model.OrderKey) (all []overruledEvent
 				effective = effective[1:]
 			}
 			if !isEffective || final != nil && !l.Final(e.Status) && h.correctionOf(&e) == nil && h.compareOccurrence(*final, e) < 0 {
-				all = append(all, overruledEvent{e, openedAt})
+				all = append(all, overruledEvent{e, openedAt, h.outcomeSequenceBefore(delivery, e)})
 			}
 		}
 	}
 	return all
+}
+
+func (h *history) outcomeSequenceBefore(delivery []model.OrderKey, overruled model.OrderKey) (sequence int64) {
+	if h.settings.OrderBy != BySequence {
+		return 0
+	}
+	for _, e := range delivery {
+		if h.isOutcome(e) && e.Sequence < overruled.Sequence && (sequence == 0 || e.Sequence < sequence) {
+			sequence = e.Sequence
+		}
+	}
+	return sequence
 }
 
 // WithoutOverruled returns those of the events of row that can replace a value.

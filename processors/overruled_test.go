@@ -183,3 +183,16 @@ func TestAListedScanLongAfterASuccess(t *testing.T) {
 		})
 	}
 }
+
+// A feed that has only the day of its events is ordered by sequence, so two scans can have one time and one status.
+func TestASequenceTellsAScanBeforeAFinalStatusFromOneAfterIt(t *testing.T) {
+	t.Parallel()
+	s := reportSettings()
+	s.Lifecycle, s.OrderBy = processorstest.LifecycleOf("final: [DELIVERED]"), counting.BySequence
+
+	got := reportAfterRestarts(t, s,
+		eventOfA("PICKED_UP", 0, "sequence", "1", "region", "osaka", courierMember, "Kim"), eventOfA("DELIVERED", 0, "sequence", "2"),
+		eventOfA("PICKED_UP", 0, "sequence", "3", "region", "depot", courierMember, "Lee"), wire("z", "CREATED", 12*day, "sequence", "1"))
+
+	require.Equal(t, []string{"DELIVERED 0-0 osaka Kim"}, got)
+}
