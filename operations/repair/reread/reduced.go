@@ -38,7 +38,8 @@ func (t *retention) completeFrom(x *decision, before, after []*model.Row) int64 
 		return 0
 	}
 	outdated := t.outdatedTopics(allTimes())
-	if len(t.d.named) > 0 { // an earlier run has replaced the readings that showed which topics are outdated
+	isReplaced := func(e tracedEvent) bool { return replacement.Is(e.entry.value) }
+	if len(t.d.named) > 0 || slices.ContainsFunc(t.d.old, isReplaced) { // an earlier run has replaced the readings that showed which topics are outdated
 		for _, e := range t.d.old {
 			outdated = append(outdated, e.origin.topic)
 		}
@@ -52,7 +53,7 @@ func (t *retention) completeFrom(x *decision, before, after []*model.Row) int64 
 	}
 	for _, is := range after {
 		// An overwritten delivery may continue an abandoned one, and an earlier known one may consist of duplicates.
-		wasRestored := func(e tracedEvent) bool { return e.OccurredAt == is.OpenedAt() && replacement.Is(e.entry.value) }
+		wasRestored := func(e tracedEvent) bool { return e.OccurredAt == is.OpenedAt() && isReplaced(e) }
 		wasOverwritten := counting.MaxEventTime(is) < before[0].OpenedAt() || slices.ContainsFunc(t.d.old, wasRestored)
 		hasOpening := spanOf(t.known) == spanOf(is) || !wasOverwritten && opensWith(is, t.settings.Lifecycle.First())
 		if hasOpening && lostUntil < is.OpenedAt() && is.OpenedAt() <= t.known.PartialUntil {
