@@ -50,7 +50,7 @@ func (h *history) keepCandidates(events []model.OrderKey, starts []int64) {
 // overruled event only supplies a value that the delivery lacks, so the earliest of such events is the greatest of them.
 func (h *history) compareCarriers(a, b model.OrderKey, overruled []overruledEvent) int {
 	isOverruled := func(e *model.OrderKey) bool {
-		return slices.ContainsFunc(overruled, func(o overruledEvent) bool { return h.sameFact(&o.OrderKey, e) && o.coversSequence(e.Sequence) })
+		return h.correctionOf(e) == nil && slices.ContainsFunc(overruled, func(o overruledEvent) bool { return o.is(e.OccurredAt, e.Status, e.Sequence) })
 	}
 	switch first, second := isOverruled(&a), isOverruled(&b); {
 	case first && second:

@@ -85,10 +85,10 @@ type overruledEvent struct {
 	outcomeSequence int64
 }
 
-// coversSequence reports whether an event with the time and the status of o is overruled too. Only its sequence can
-// put it before the outcome.
-func (o *overruledEvent) coversSequence(sequence int64) bool {
-	return sequence == 0 || o.outcomeSequence == 0 || sequence >= o.outcomeSequence
+// is reports whether an event is o, or is overruled with it. Of the events with the time and the status of o, only a
+// sequence can put one before the outcome.
+func (o *overruledEvent) is(occurredAt int64, status model.Status, sequence int64) bool {
+	return o.OccurredAt == occurredAt && o.Status == status && (sequence == 0 || sequence >= o.outcomeSequence)
 }
 
 // overruledEvents returns those of the sorted events of all deliveries that must not replace a value.
@@ -133,7 +133,7 @@ func (h *history) outcomeSequenceBefore(delivery []model.OrderKey, overruled mod
 func (s *Settings) WithoutOverruled(row *model.Row, events []model.Event) []model.Event {
 	overruled := s.attributeOrderOf(row)
 	return slices.DeleteFunc(slices.Clone(events), func(e model.Event) bool {
-		return slices.ContainsFunc(overruled, func(o overruledEvent) bool { return o.OccurredAt == e.OccurredAt && o.Status == e.Status })
+		return slices.ContainsFunc(overruled, func(o overruledEvent) bool { return o.is(e.OccurredAt, e.Status, e.Sequence) })
 	})
 }
 

@@ -60,7 +60,7 @@ func (s *Settings) withKnownEvents(row *model.Row, values attr.Values) attr.Valu
 // stored values that it could replace belong to the current delivery of row, and that has had no closing.
 func (s *Settings) replacesOnlyLiveValues(e *model.Event, stored attr.Values, row *model.Row) bool {
 	openedAt := row.OpenedAt()
-	if e.OccurredAt < openedAt || slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool { return s.Lifecycle.Terminal(t.Status) }) {
+	if e.OccurredAt < openedAt || s.firstPossibleEnd(row) != never {
 		return false
 	}
 	for v := range attr.Stored(e.Attributes) {
@@ -73,12 +73,7 @@ func (s *Settings) replacesOnlyLiveValues(e *model.Event, stored attr.Values, ro
 
 // mayEndAmong saves the decoding of the history for the usual row, all of whose values belong to its only delivery.
 func (s *Settings) mayEndAmong(row *model.Row, candidates []attr.Values) bool {
-	openedAt, firstEnd := row.OpenedAt(), int64(never)
-	for _, t := range row.Timeline {
-		if s.Lifecycle.Terminal(t.Status) {
-			firstEnd = min(firstEnd, AddDuration(t.First, s.Lateness))
-		}
-	}
+	openedAt, firstEnd := row.OpenedAt(), s.firstPossibleEnd(row)
 	for _, values := range candidates {
 		for v := range attr.Stored(values) {
 			if v.At < openedAt || v.At > firstEnd {
@@ -87,6 +82,21 @@ func (s *Settings) mayEndAmong(row *model.Row, candidates []attr.Values) bool {
 		}
 	}
 	return false
+}
+
+// firstPossibleEnd returns a time up to which the events of the current delivery of row stay in one delivery, as far as its
+// known closings go. A correction can hide a closing from the timeline, as a removal hides a later delete.
+func (s *Settings) firstPossibleEnd(row *model.Row) int64 {
+	if row.Corrections != "" {
+		return row.OpenedAt()
+	}
+	end := int64(never)
+	for _, t := range row.Timeline {
+		if s.Lifecycle.Terminal(t.Status) {
+			end = min(end, AddDuration(t.First, s.Lateness))
+		}
+	}
+	return end
 }
 
 // sortedValues returns the distinct values of some lists, by name and then by stamp.

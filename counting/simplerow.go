@@ -17,6 +17,9 @@ func (s *Settings) needsHistory(row *model.Row, e *model.Event) bool {
 	if sequenceContradictsRank(e, &row.Latest) || s.repeatsProtectedOutcome(e, &row.Latest) {
 		return true
 	}
+	if s.sequenceMayOverrule(row, e) {
+		return true
+	}
 	// A simple row loses sequences, and the times then stand in for them; see sequence.go.
 	if s.OrderBy == BySequence && sequenceContradictsTime(KeyOf(e), row.Latest) {
 		return true
@@ -41,8 +44,7 @@ func (s *Settings) needsHistory(row *model.Row, e *model.Event) bool {
 		}
 	}
 	// A live status can win a tie by its rank or its sequence, and is then overruled.
-	hasUnlisted := e.Status == model.Unknown || row.Timeline[0].Status == model.Unknown
-	mayOverrule := s.Lifecycle.Protection(closing) > 0 || s.Has(OverruledEvents) && (hasUnlisted || s.Lifecycle.Final(closing))
+	mayOverrule := s.Lifecycle.Protection(closing) > 0 || s.Has(OverruledEvents) && (hasUnlisted(row, e) || s.Lifecycle.Final(closing))
 	return closing != model.Unknown && (lastLive > closedAt || lastLive == closedAt && mayOverrule)
 }
 
@@ -62,6 +64,16 @@ func (s *Settings) repeatsProtectedOutcome(e *model.Event, latest *model.OrderKe
 	repeats := e.Status == latest.Status && e.OccurredAt != latest.OccurredAt
 	hasSequence := e.Sequenced || latest.Sequenced()
 	return repeats && hasSequence && s.Lifecycle.Protection(e.Status) > 0 && s.Has(ProtectedValues)
+}
+
+// sequenceMayOverrule reports whether a delivery has an unlisted status and a sequence. A simple row would drop the sequence
+// of the event before that status. A late closing with the time of that event would then seem to follow it, and overrule the status.
+func (s *Settings) sequenceMayOverrule(row *model.Row, e *model.Event) bool {
+	return hasUnlisted(row, e) && (e.Sequenced || row.Latest.Sequenced()) && s.Has(OverruledEvents)
+}
+
+func hasUnlisted(row *model.Row, e *model.Event) bool {
+	return e.Status == model.Unknown || row.Timeline[0].Status == model.Unknown
 }
 
 // needsMiddleTime reports whether occurredAt is a third time of a status, and the three times span more than the

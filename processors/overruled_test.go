@@ -196,3 +196,22 @@ func TestASequenceTellsAScanBeforeAFinalStatusFromOneAfterIt(t *testing.T) {
 
 	require.Equal(t, []string{"DELIVERED 0-0 osaka Kim"}, got)
 }
+
+func TestALateClosingThatPrecedesAReturnByItsSequenceOverrulesNothing(t *testing.T) {
+	t.Parallel()
+	got := run(t, reportSettings(), arrivingAt(3*day, []fakeRecord{
+		eventOfA("RETURNING", 0, "sequence", "4"), eventOfA("AT_CUSTOMS", 2*day, "sequence", "7"), eventOfA("CANCELLED", 0, "sequence", "3"),
+	})...).reportOfA()
+
+	require.Empty(t, got, "the parcel is still on its way back")
+}
+
+func TestADeleteThatARemovalHasHiddenLeavesTheCourierToItsDelivery(t *testing.T) {
+	t.Parallel()
+	got := run(t, reportSettings(), arrivingAt(6*day, []fakeRecord{
+		deleted("", "key", 5*hour), deleted("CANCELLED", "complete", 37*hour), eventOfA("DELIVERED", 120, courierMember, "Kim"),
+		eventOfA("DELIVERING", 0, courierMember, "Lee"), eventOfA("DELIVERING", 7),
+	})...).reportOfA()
+
+	require.Equal(t, []string{"CANCELLED 0-37 Lee", "DELIVERED 120-120 Kim"}, got)
+}
