@@ -119,7 +119,7 @@ func (o attributeOrder) yields(later, earlier *attr.Value) bool {
 // eventOf returns the overruled event that has carried a value, or nil.
 func (o attributeOrder) eventOf(v *attr.Value) *overruledEvent {
 	for i := range o {
-		if o[i].OccurredAt == v.At && uint8(o[i].Status) == v.Rank && o[i].coversSequence(v.Sequence) {
+		if o[i].is(v.At, model.Status(v.Rank), v.Sequence) {
 			return &o[i]
 		}
 	}
@@ -166,8 +166,12 @@ func (r *Replacement) changeOnlyAttributes(s *Settings, known *model.Row) (next 
 
 // retractsValue reports whether r names a stored value. The rest of the stamp depends on the lifecycle, which may have changed.
 func (r *Replacement) retractsValue(v *attr.Value) bool {
-	retracted, found := attr.Find(r.RetractAttributes, v.Name)
-	return found && retracted.Text == v.Text && retracted.At == v.At
+	for retracted := range attr.Stored(r.RetractAttributes) {
+		if retracted.Name == v.Name && retracted.Text == v.Text && retracted.At == v.At {
+			return true
+		}
+	}
+	return false
 }
 
 // attributesAfter returns the attributes of next, which r has made of row. row may be nil.

@@ -25,7 +25,7 @@ type Replacement struct {
 	CompleteFrom int64
 
 	// RetractAttributes has the attributes that an earlier profile has read, and the current one does not. A stored
-	// value is dropped if it has the same name, text and time, so a repaired value stays.
+	// value is dropped if it has the same name, text and time, so a repaired value stays. A name can occur several times.
 	RetractAttributes attr.Values
 	// AddAttributes has stamped values that no event of Add carries, such as those of repairs.
 	AddAttributes attr.Values

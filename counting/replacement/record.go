@@ -110,12 +110,13 @@ func (c Codec) Decode(value []byte) (*Record, error) {
 
 // attributeMember is an optional member of a replacement that lists stamped values.
 type attributeMember struct {
-	name   string
-	values *attr.Values
+	name      string
+	values    *attr.Values
+	mayRepeat bool
 }
 
 func (r *Record) attributeMembers() [2]attributeMember {
-	return [2]attributeMember{{"retract_attributes", &r.RetractAttributes}, {"add_attributes", &r.AddAttributes}}
+	return [2]attributeMember{{"retract_attributes", &r.RetractAttributes, true}, {"add_attributes", &r.AddAttributes, false}}
 }
 
 func (m attributeMember) decode(member gjson.Result) (err error) {
@@ -126,7 +127,7 @@ func (m attributeMember) decode(member gjson.Result) (err error) {
 	if json.Unmarshal([]byte(member.Raw), &list) != nil {
 		return errors.New("it must list attributes")
 	}
-	*m.values, err = stampedValues(list)
+	*m.values, err = stampedValues(list, m.mayRepeat)
 	return err
 }
 

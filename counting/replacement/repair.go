@@ -53,7 +53,7 @@ func DecodeRepair(value []byte) (*Repair, error) {
 	if json.Unmarshal(value, &in) != nil || !model.ValidID(in.DeliveryID) {
 		return nil, errors.New("a repair of attributes must be JSON with a valid attributes_of and the list attributes")
 	}
-	values, err := stampedValues(in.Values)
+	values, err := stampedValues(in.Values, false)
 	if err != nil {
 		return nil, fmt.Errorf("a repair of attributes is invalid: %w", err)
 	}

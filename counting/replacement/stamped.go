@@ -24,19 +24,21 @@ func stampedJSON(values attr.Values) (list []stampedValue) {
 	return list
 }
 
-// stampedValues is the reverse of stampedJSON.
-func stampedValues(list []stampedValue) (attr.Values, error) {
+// stampedValues is the reverse of stampedJSON. mayRepeat allows several values of one attribute.
+func stampedValues(list []stampedValue, mayRepeat bool) (attr.Values, error) {
 	values := make([]attr.Value, len(list))
 	texts := make(map[string]string, len(list))
 	for i, v := range list {
-		if i > 0 && v.Name <= list[i-1].Name {
+		if i > 0 && (v.Name < list[i-1].Name || v.Name == list[i-1].Name && !mayRepeat) {
 			return "", errors.New("the attributes must be distinct and in alphabetical order")
 		}
 		at := v.At.UnixNano()
 		if !time.Unix(0, at).Equal(v.At) {
 			return "", errors.New("an attribute has no valid time")
 		}
-		texts[v.Name] = v.Text
+		if len(v.Text) >= len(texts[v.Name]) { // the longest one is checked
+			texts[v.Name] = v.Text
+		}
 		values[i] = attr.Value{Name: v.Name, Text: v.Text, Stamp: attr.Stamp{At: at, Sequence: v.Sequence, Rank: v.Rank}}
 	}
 	if _, err := codecs.NewNamedAttributes(texts); err != nil {

@@ -1,6 +1,7 @@
 package reread
 
 import (
+	"cmp"
 	"slices"
 
 	"deliverystat/counting"
@@ -67,19 +68,28 @@ func (d *delivery) readingsOf(s *scope, added []model.Event) (old, fresh reading
 // has no courier, 17 is retracted, and Kim returns.
 func (x *decision) correctValues(d *delivery, read *scope, s *counting.Settings, row *model.Row) {
 	old, fresh := d.readingsOf(read, x.Add)
+	isWrong := func(v *attr.Value) bool {
+		return !fresh.carry(v) && (old.carry(v) || readings(d.replaced).carry(v) || d.hasOnlyNewReadingOf(v))
+	}
 	var wrong, repaired []attr.Value
 	for v := range attr.Stored(row.Attributes) {
 		switch {
-		case fresh.carry(&v):
-		case old.carry(&v), readings(d.replaced).carry(&v), d.hasOnlyNewReadingOf(&v):
+		case isWrong(&v):
 			wrong = append(wrong, v)
-		case counting.IsFromExport(s.Lifecycle, row, &v):
+		case !fresh.carry(&v) && counting.IsFromExport(s.Lifecycle, row, &v):
 			if x.Retracts(v.At) {
 				v.Stamp = stampAmong(x.Add, v.Stamp)
 				repaired = append(repaired, v)
 			}
 		}
 	}
+	// An overruled event can stop being one while the run lasts, and its value would then take the place of the retracted one.
+	for v := range attr.Stored(row.ReplacedAttributes) {
+		if shown, _ := attr.Find(row.Attributes, v.Name); v.Compare(shown.Stamp) > 0 && isWrong(&v) {
+			wrong = append(wrong, v)
+		}
+	}
+	slices.SortStableFunc(wrong, func(a, b attr.Value) int { return cmp.Compare(a.Name, b.Name) })
 	x.RetractAttributes, x.AddAttributes = attr.Of(wrong...), attr.Of(repaired...)
 	if len(wrong) > 0 { // with --since, the replacement lacks the events whose values return
 		x.AddAttributes = attr.Merge(x.AddAttributes, s.AttributesOf(row, fresh))

@@ -27,6 +27,12 @@ import (
 
 const cutWorlds = 20
 
+// The seeds of rare worlds.
+const (
+	opensWithRating = 1202916895322275840 // a reduced ending begins with an unlisted status
+	gainsReturn     = 2212999779212853248 // the first run adds a return, which the earlier rules read differently
+)
+
 func TestPropertyARunLeavesARightTableAlone(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
@@ -115,7 +121,7 @@ type cutRun struct {
 // forEachCut checks one run for each cut of the input and for each cut of the source. The cut of the other topic is random.
 func forEachCut(t *testing.T, changesProfile bool, check func(*cutRun)) {
 	t.Helper()
-	for seed := range testtier.Seeds(t, cutWorlds) {
+	for _, seed := range slices.AppendSeq([]uint64{opensWithRating, gainsReturn}, testtier.Seeds(t, cutWorlds)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			whole, cuts := newCompany(t, seed, changesProfile), rand.New(rand.NewPCG(seed, 1))
 			inputs, sources := len(whole.input), len(whole.arrived)

@@ -40,7 +40,7 @@ type delivery struct {
 	surveyed    []tracedEvent // new readings that only the guards see
 	named       []int64       // the times that earlier replacements retract, even rejected replacements
 
-	summarized bool // an earlier run has decided whether the current settings need new summaries
+	summarized bool // the input has a replacement under the current settings, whose run has decided on new summaries
 
 	replaced []model.Event // the old readings with attributes that earlier replacements have retracted or read again
 	repairs  attr.Values   // the latest repaired values
@@ -107,12 +107,10 @@ func (d *delivery) decodeEvent(codec replacement.Codec, value []byte) (model.Eve
 // The old reading is PICKED_UP alone.
 func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 	d.named = append(d.named, r.Retract...)
-	isUnderCurrentSettings := e.kind == oldEntry && !e.earlier
-	d.summarized = d.summarized || isUnderCurrentSettings && r.Summarize
+	d.summarized = d.summarized || e.kind == oldEntry && !e.earlier
 	*list = slices.DeleteFunc(*list, func(earlier tracedEvent) bool {
 		inScope := e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic
 		isRetracted := inScope && r.Retracts(earlier.OccurredAt)
-		d.summarized = d.summarized || isUnderCurrentSettings && isRetracted && earlier.entry.earlier
 		if isRetracted && earlier.Attributes != "" {
 			d.replaced = append(d.replaced, earlier.Event)
 		}
@@ -293,8 +291,10 @@ func (c *collection) decide(d *delivery, s *scope, correcting *counting.Settings
 
 // stored returns the row and the ending of d under some settings; see [table.Delivery].
 func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *model.Row, err error) {
-	return table.Delivery(s, c.rows[d.partition], table.Stored{ID: d.id, Row: d.row, Ending: d.ending})
+	return table.Delivery(s, c.rows[d.partition], d.stored())
 }
+
+func (d *delivery) stored() table.Stored { return table.Stored{ID: d.id, Row: d.row, Ending: d.ending} }
 
 // outrankedCorrection returns the correction that has set the state of a delivery, if an event from before the
 // correction's as_of now undoes the correction. A correction is stamped just after the latest event that the table had.

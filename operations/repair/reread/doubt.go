@@ -66,8 +66,8 @@ func (r *run) inDoubt(d *delivery, x *decision) bool {
 	if erased || r.expiredEarly(d, x) {
 		return true
 	}
-	// The ID that gets the other events lacks those with the old reading. It may be counted, although this one is not.
-	if r.keepsOldReading(d) && (counted || r.givesEventAway(d)) {
+	// If the profile moves events to other IDs, one of those lacks the old reading. It may be counted, although this one is not.
+	if r.keepsOldReading(d) && (counted || r.survey.movesEvents) {
 		return true
 	}
 	return counted && (x.staleSummary || r.hasUnknownEvent(d, x))
@@ -105,21 +105,6 @@ func (r *run) keepsOldReading(d *delivery) bool {
 		}
 	}
 	return slices.ContainsFunc(d.old, func(e tracedEvent) bool { return !fine[e.Hash] })
-}
-
-// givesEventAway reports whether the current profile reads an event of a delivery with another delivery ID.
-func (r *run) givesEventAway(d *delivery) bool {
-	stays := make(map[origin]bool, len(d.fresh))
-	for i := range d.fresh {
-		o := d.fresh[i].origin
-		o.index = wholeRecord // another profile may split the record differently
-		stays[o] = true
-	}
-	return slices.ContainsFunc(d.old, func(e tracedEvent) bool {
-		o := r.scope.origin(&e)
-		o.index = wholeRecord
-		return !stays[o] && r.scope.supersedes(&e) && !r.scope.ignores(&e)
-	})
 }
 
 // keepsLostReading reports whether the table has counted an event that a source still retains, but the input does not.

@@ -5,6 +5,7 @@ import (
 
 	"deliverystat/counting"
 	"deliverystat/model"
+	"deliverystat/operations/inspect/table"
 )
 
 // This file decides whether a closed delivery needs a new summary. An ending, an arrival and the earlier
@@ -20,8 +21,12 @@ func (x *decision) retractsEarlierEvent(d *delivery) bool {
 // table has of the ID, and row may be nil.
 func (c *collection) applyNewSettings(x *decision, d *delivery, row, known *model.Row) {
 	now, deliveries := c.settings, c.settings.Deliveries(known)
+	checkpoint := *c.rows[d.partition]
+	if row != nil { // earlier settings must not evict it, or the result would depend on when the run begins
+		checkpoint.StreamTime = model.None
+	}
 	for _, then := range c.phases[d.partition] {
-		formerRow, formerEnding, err := c.stored(d, then.Settings)
+		formerRow, formerEnding, err := table.Delivery(then.Settings, &checkpoint, d.stored())
 		if err != nil || formerRow == nil && formerEnding == nil {
 			continue
 		}

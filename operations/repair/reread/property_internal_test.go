@@ -38,53 +38,67 @@ import (
 // No producer changes, so no guard may refuse a run, unless the whole last day is ignored or has no region.
 func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T) {
 	testtier.Check(t, func(rt *rapid.T) {
-		w := newWorld(t, rt, rapid.Uint64().Draw(rt, "seed"))
-		w.arrive(len(w.pending) * 7 / 10)
-		w.expire()
-		for range 1 + w.IntN(3) {
-			w.change()
-			w.arrive(w.IntN(20))
-			switch w.IntN(5) {
-			case 0: // the user changes it again first
-			case 1:
-				w.finish(w.begin(), killed)
-			case 2:
-				w.finish(w.begin(), rejected)
-			case 3:
-				first, second := w.begin(), w.begin()
-				w.finish(first, completed)
-				w.finish(second, completed)
-			default:
-				w.finish(w.begin(), completed)
-			}
-		}
-
-		position, hadRow := len(w.input), maps.Collect(w.table.Rows())
-		w.finish(w.begin(), completed)
-
-		w.requireFresh()
-		w.requireExactOrWarned()
-		w.requireFreshValues()
-		for _, m := range w.begin().batch.Pending {
-			id := fmt.Sprintf("%s", m.Key)
-			// An ending does not say under which settings its last summary was written, so one run repeats that summary.
-			// It has also forgotten the earlier deliveries of its ID, so their events look new if Kafka has lost the closing.
-			repeatsSummary := strings.HasSuffix(fmt.Sprintf("%s", m.Value), `"summarize":true}`)
-			if hadRow[id] != nil && w.table.Row(id) == nil && (repeatsSummary || w.inputStart > 0) {
-				continue
-			}
-			// A row does not say that either, so one run repeats the summary of a delivery that was abandoned since the last.
-			if row := w.table.Row(id); repeatsSummary && row != nil && hadRow[id] != nil && row.Summarized != hadRow[id].Summarized {
-				continue
-			}
-			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
-			if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
-				w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
-			}
-		}
-		w.arrive(len(w.pending))
-		w.requireFresh()
+		newWorld(t, rt, rapid.Uint64().Draw(rt, "seed")).changeAndReread()
 	})
+}
+
+func TestRareWorldsOfThatProperty(t *testing.T) {
+	testtier.Slow(t)
+	for name, seed := range map[string]uint64{
+		"an event ends the overruling of a misread attribute during the run": 0x228,
+		"a lost record would now belong to another ID":                       0x8da425ecf4,
+		"earlier settings would have evicted a row between two runs":         0x28c1f00987,
+	} {
+		t.Run(name, func(t *testing.T) { newWorld(t, &caseT{TB: t}, seed).changeAndReread() })
+	}
+}
+
+func (w *world) changeAndReread() {
+	w.arrive(len(w.pending) * 7 / 10)
+	w.expire()
+	for range 1 + w.IntN(3) {
+		w.change()
+		w.arrive(w.IntN(20))
+		switch w.IntN(5) {
+		case 0: // the user changes it again first
+		case 1:
+			w.finish(w.begin(), killed)
+		case 2:
+			w.finish(w.begin(), rejected)
+		case 3:
+			first, second := w.begin(), w.begin()
+			w.finish(first, completed)
+			w.finish(second, completed)
+		default:
+			w.finish(w.begin(), completed)
+		}
+	}
+
+	position, hadRow := len(w.input), maps.Collect(w.table.Rows())
+	w.finish(w.begin(), completed)
+
+	w.requireFresh()
+	w.requireExactOrWarned()
+	w.requireFreshValues()
+	for _, m := range w.begin().batch.Pending {
+		id := fmt.Sprintf("%s", m.Key)
+		// An ending does not say under which settings its last summary was written, so one run repeats that summary.
+		// It has also forgotten the earlier deliveries of its ID, so their events look new if Kafka has lost the closing.
+		repeatsSummary := strings.HasSuffix(fmt.Sprintf("%s", m.Value), `"summarize":true}`)
+		if hadRow[id] != nil && w.table.Row(id) == nil && (repeatsSummary || w.inputStart > 0) {
+			continue
+		}
+		// A row does not say that either, so one run repeats the summary of a delivery that was abandoned since the last.
+		if row := w.table.Row(id); repeatsSummary && row != nil && hadRow[id] != nil && row.Summarized != hadRow[id].Summarized {
+			continue
+		}
+		// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
+		if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
+			w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
+		}
+	}
+	w.arrive(len(w.pending))
+	w.requireFresh()
 }
 
 // choices are the settings that a user may get wrong.

@@ -40,8 +40,15 @@ func successorOf(known *model.Row, deliveries []*model.Row) *model.Row {
 	return cmp.Or(deliveryAt(deliveries, counting.MaxEventTime(known)), deliveryAt(deliveries, known.OpenedAt()))
 }
 
+// opensWith reports whether a status is the first of a delivery that the lifecycle lists.
 func opensWith(row *model.Row, status model.Status) bool {
-	return slices.ContainsFunc(row.Timeline, func(t model.StatusTimes) bool { return t.Status == status && t.First == row.OpenedAt() })
+	first := model.StatusTimes{First: math.MaxInt64}
+	for _, t := range row.Timeline {
+		if t.Status != model.Unknown && t.First < first.First {
+			first = t
+		}
+	}
+	return first.Status == status
 }
 
 func (x *decision) addsWithin(s span) bool {

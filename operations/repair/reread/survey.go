@@ -21,6 +21,8 @@ type survey struct {
 	ignored    *spill // the offsets and timestamps of the records that are ignored now, which belong to no delivery
 	since      int64  // of --since, or 0
 	recentFrom int64  // earlier records affect no live count, and the input may have lost their old readings
+
+	movesEvents bool // the current profile reads some event with another delivery ID
 }
 
 // topicSurvey is the result for one topic.
@@ -133,6 +135,7 @@ func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []model.Di
 		olds[o], hashes[old.Hash] = &old.Event, true
 		read.log(o.topicPartition).set(o.offset, isCounted)
 	}
+	s.movesEvents = s.movesEvents || d.givesEventAway(read)
 	var kept feed.Fields
 	lost := map[*topicSurvey]feed.Fields{}
 	for _, e := range slices.Concat(d.fresh, d.surveyed) {
@@ -170,6 +173,24 @@ func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []model.Di
 			t.fields[name].victims++
 		}
 	}
+}
+
+// givesEventAway reports whether the current profile reads an event of a delivery with another delivery ID.
+func (d *delivery) givesEventAway(read *scope) bool {
+	if !slices.ContainsFunc(d.old, func(e tracedEvent) bool { return !e.entry.current }) { // the usual case
+		return false
+	}
+	stays := make(map[origin]bool, len(d.fresh))
+	for i := range d.fresh {
+		o := d.fresh[i].origin
+		o.index = wholeRecord // another profile may split the record differently
+		stays[o] = true
+	}
+	return slices.ContainsFunc(d.old, func(e tracedEvent) bool {
+		o := read.origin(&e)
+		o.index = wholeRecord
+		return !stays[o] && read.supersedes(&e) && !read.ignores(&e)
+	})
 }
 
 // isSurveyed reports whether the current profile has read e from a record that a producer has written to its topic.
