@@ -26,7 +26,7 @@ type FileFlags struct {
 
 	samples.EncodingFlag
 
-	Override []string `help:"Guards (checks of the file) to switch off: ids, question-marks; for reconcile also age, backwards, empty, zone, mass-change, mass-close, missing-region." placeholder:"GUARD" repeatable:""`
+	Override []string `help:"Guards (checks of the file) to switch off: ids, question-marks, zone; for reconcile also age, backwards, empty, mass-change, mass-close, missing-region." placeholder:"GUARD" repeatable:""`
 }
 
 // CheckFile validates the flags. Commands call it from their own Check.

@@ -143,3 +143,25 @@ func TestAnImportedClosingIsOrderedByItsReport(t *testing.T) {
 	require.Contains(t, got.Stdout, "0 live, 1 closed")
 	s.AwaitCounts(t, map[string]int{"DELIVERED": 1})
 }
+
+func TestAnImportInAWrongZoneIsRefused(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	file := "delivery_id,status,occurred_at,city\n"
+	for i := range 12 {
+		id, age := fmt.Sprint("D-", i), time.Duration(i+1)*time.Hour
+		clitest.Send(t, s.Address, clitest.Event(id, "PICKED_UP", age))
+		file += fmt.Sprintf("%s,PICKED_UP,%s,seoul\n", id, time.Now().Add(-age).UTC().Format(time.DateTime))
+	}
+	s.AwaitCounts(t, map[string]int{"PICKED_UP": 12})
+
+	got := clitest.InvokeWithInput(t, file, "import", "-", s.Broker, "--zone=Asia/Seoul")
+
+	require.Equal(t, 2, got.Code)
+	require.Contains(t, got.Stderr, "the times of 12 rows differ from those of their events by -9h0m0s")
+	require.Equal(t, 0, clitest.InvokeWithInput(t, file, "import", "-", s.Broker, "--zone=Asia/Seoul", "--override=zone", "--dry-run").Code)
+	got = clitest.InvokeWithInput(t, file, "import", "-", s.Broker, "--zone=UTC")
+	require.Equal(t, 0, got.Code, got.Stderr)
+	require.Contains(t, got.Stdout+got.Stderr, `the columns ["city"] are not imported`)
+}

@@ -39,11 +39,15 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 	if err := table.ReadEndings(ctx, p.index.Resembles, p.visitEnding); err != nil {
 		return nil, err
 	}
-	if err := o.Overrides.Check(p.texts.Spelling(p.inTable), p.texts.QuestionMarks()); err != nil {
+	if err := o.Overrides.Check(p.texts.Spelling(p.inTable), p.texts.QuestionMarks(), p.checkZone()); err != nil {
 		return nil, err
 	}
 	p.names = p.attributes.Names()
 	p.report.notes = slices.Concat(file.Notes, table.Notes, p.attributes.Notes(p.names))
+	if len(file.UnreadColumns) > 0 {
+		p.report.notes = append(p.report.notes, fmt.Sprintf("the columns %q are not imported: "+
+			"name a dimension region, service or store_id, and an attribute attr_NAME", file.UnreadColumns))
+	}
 	p.warnOfOtherIDs()
 	p.decide(table.StreamTimes(), table.PartitionOf, o.AcceptLate, time.Now())
 	if o.DryRun {

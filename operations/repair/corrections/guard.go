@@ -10,14 +10,14 @@ import (
 // Guard is the name of a check that rejects a file which is probably wrong.
 type Guard string
 
-// The guards. The last seven are those of reconcile alone.
+// The guards. The last six are those of reconcile alone.
 const (
 	GuardIDs           Guard = "ids"
 	GuardQuestionMarks Guard = "question-marks"
+	GuardZone          Guard = "zone"
 	GuardAge           Guard = "age"
 	GuardBackwards     Guard = "backwards"
 	GuardEmpty         Guard = "empty"
-	GuardZone          Guard = "zone"
 	GuardMassChange    Guard = "mass-change"
 	GuardMassClose     Guard = "mass-close"
 	GuardMissingRegion Guard = "missing-region"
@@ -26,8 +26,8 @@ const (
 // Guards returns all guards.
 func Guards() []Guard {
 	return []Guard{
-		GuardIDs, GuardQuestionMarks,
-		GuardAge, GuardBackwards, GuardEmpty, GuardZone, GuardMassChange, GuardMassClose, GuardMissingRegion,
+		GuardIDs, GuardQuestionMarks, GuardZone,
+		GuardAge, GuardBackwards, GuardEmpty, GuardMassChange, GuardMassClose, GuardMissingRegion,
 	}
 }
 
