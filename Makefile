@@ -71,7 +71,7 @@ OLDER := eb8c7ad2 b42f58a9
 TESTFLAGS ?=
 
 # What .ci/run leaves out. The release workflow requires both lists.
-BEFORE_RELEASE := test-month test-report-sql test-mishaps test-job-cases schemathesis e2e-service.release $(SUITES:%=e2e-%.release) chaos.release kubernetes
+BEFORE_RELEASE := test-month test-report-sql test-report-trino test-mishaps test-job-cases schemathesis e2e-service.release $(SUITES:%=e2e-%.release) chaos.release kubernetes
 EXTENDED       := test-fresh-seeds test-every-order e2e-extended chaos.extended controls test-race-remaining check-image
 
 .PHONY: help
@@ -142,6 +142,10 @@ test-every-order: ## Every order of arrival of up to four records; the slow tier
 .PHONY: test-report-sql
 test-report-sql: ## The manual's SQL in DuckDB gives the reference model's deliveries from an archive, and the figures of report (needs python3)
 	go test -tags e2e -count=1 $(call TESTS_IN,processors/reportsql_test.go) ./processors
+
+.PHONY: test-report-trino
+test-report-trino: ## The manual's SQL for Trino gives the results of DuckDB (installs 750 MB)
+	go test -tags e2e -count=1 -timeout 30m $(TESTFLAGS) $(call TESTS_IN,processors/reporttrino_test.go) ./processors
 
 .PHONY: test-mishaps
 test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tries three

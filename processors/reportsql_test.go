@@ -42,10 +42,9 @@ FROM (SELECT service, count(*) AS deliveries, histogram(outcome) AS outcomes FRO
 LEFT JOIN %s USING (service) LEFT JOIN %s USING (service) LEFT JOIN %s USING (service);`
 )
 
-// The property of the report applies the manual's rule in Go. Here, DuckDB applies the manual's SQL to the archive.
-func TestTheSQLOfTheManualGivesTheClosedDeliveriesOfTheUnboundedModel(t *testing.T) {
-	var summaries []*kgo.Record
-	var want []string
+// simulatedSummaries returns the summaries of many scenarios, and the closed deliveries of the reference model.
+func simulatedSummaries(t *testing.T) (summaries []*kgo.Record, want []string) {
+	t.Helper()
 	reached := paths{}
 	for seed := range uint64(60) {
 		sc, _ := newGenerator(seed).reportScenario().covered()
@@ -65,7 +64,12 @@ func TestTheSQLOfTheManualGivesTheClosedDeliveriesOfTheUnboundedModel(t *testing
 	}
 	require.Positive(t, reached["reused ID"])
 	require.Positive(t, reached["REOPENED"])
+	return summaries, want
+}
 
+// The property of the report applies the manual's rule in Go. Here, DuckDB applies the manual's SQL to the archive.
+func TestTheSQLOfTheManualGivesTheClosedDeliveriesOfTheUnboundedModel(t *testing.T) {
+	summaries, want := simulatedSummaries(t)
 	log, folder := archiveOf(t, summaries)
 
 	got := queryArchive(t, folder, "UTC", reportQuery)

@@ -33,7 +33,8 @@ CALL system.sync_partition_metadata('default', 'delivery_summaries', 'ADD');
 
 -- Neither engine has parameterized views, so materialize the month. For another cutoff day, change 2026-12-10.
 CREATE TABLE november AS
-SELECT delivery_id, outcome, status, region, service, opened_at, closed_at, closed_on, starts_at, delay_seconds, timeline,
+SELECT delivery_id, outcome, status, raw_status, order_id, store_id, region, service, attributes, correction,
+  opened_at, closed_at, closed_on, duration_seconds, first_promised_by, starts_at, delay_seconds, timeline,
   coalesce(promised_by, first_promised_by) AS promised_by,
   coalesce(arrived_at, CASE    -- for older summaries; list your returns and your successful outcomes
     WHEN any_match(timeline, s -> s.status IN ('RETURNING', 'RETURNED')) THEN NULL
@@ -57,6 +58,11 @@ FROM november GROUP BY 1 ORDER BY 1;
 -- on-time rate
 SELECT service, 100e0 * count_if(delay_seconds <= 0) / nullif(count(delay_seconds), 0) AS on_time_percent,
   100e0 * count(delay_seconds) / count(*) AS coverage_percent
+FROM november WHERE arrived_at IS NOT NULL GROUP BY 1 ORDER BY 1;
+
+-- on-time rate per courier
+SELECT element_at(attributes, 'courier') AS courier, count(*) AS delivered, count(delay_seconds) AS promised,
+  100e0 * count_if(delay_seconds <= 0) / nullif(count(delay_seconds), 0) AS on_time_percent
 FROM november WHERE arrived_at IS NOT NULL GROUP BY 1 ORDER BY 1;
 
 -- on-time rate by the latest promise
@@ -90,6 +96,10 @@ WHERE seconds > 60 * minutes GROUP BY 1, 2, 3 ORDER BY 1, 2, 3;
 
 -- abandoned deliveries
 SELECT delivery_id, region, service, status, closed_at FROM november WHERE outcome = 'ABANDONED' ORDER BY closed_at;
+
+-- corrected outcomes, from reconcile or by hand
+SELECT delivery_id, order_id, outcome, correction.kind, correction."by", correction.reason
+FROM november WHERE correction IS NOT NULL ORDER BY closed_at;
 
 -- settlement
 SELECT service, outcome, count(*) AS deliveries, sum(fee) AS total
