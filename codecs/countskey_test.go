@@ -51,7 +51,7 @@ func TestDimensionsBySpelling(t *testing.T) {
 func TestReasonsAreAClosedSet(t *testing.T) {
 	require.Equal(t, []model.Reason{
 		"unreadable", "wrong_type", "missing_field", "invalid_id", "invalid_time", "attribute_too_long", "key_mismatch", "unknown_schema",
-		"no_sequence", "wrong_partition", "future", "late",
+		"unusable_schema", "no_sequence", "wrong_partition", "future", "late",
 	}, model.Reasons())
 }
 

@@ -13,6 +13,7 @@ const (
 	AttributeTooLong Reason = "attribute_too_long" // only in stored dead letters and warnings
 	KeyMismatch      Reason = "key_mismatch"       // the record key is not the delivery ID
 	UnknownSchema    Reason = "unknown_schema"     // not in the schema registry; assigned by package schemas
+	UnusableSchema   Reason = "unusable_schema"    // in the registry, but it does not compile
 
 	NoSequence     Reason = "no_sequence" // --order-by=sequence and the event has none
 	WrongPartition Reason = "wrong_partition"
@@ -23,7 +24,7 @@ const (
 // Reasons returns all reasons.
 func Reasons() []Reason {
 	return []Reason{
-		Unreadable, WrongType, MissingField, InvalidID, InvalidTime, AttributeTooLong, KeyMismatch, UnknownSchema,
+		Unreadable, WrongType, MissingField, InvalidID, InvalidTime, AttributeTooLong, KeyMismatch, UnknownSchema, UnusableSchema,
 		NoSequence, WrongPartition, Future, TooLate,
 	}
 }

@@ -178,6 +178,7 @@ deliverystat_rejected_events{reason="missing_field",source=""} 0
 deliverystat_rejected_events{reason="no_sequence",source=""} 0
 deliverystat_rejected_events{reason="unknown_schema",source=""} 0
 deliverystat_rejected_events{reason="unreadable",source=""} 0
+deliverystat_rejected_events{reason="unusable_schema",source=""} 0
 deliverystat_rejected_events{reason="wrong_partition",source=""} 0
 deliverystat_rejected_events{reason="wrong_type",source=""} 0
 # HELP deliverystat_staleness_seconds Upper bound on the age of the counts: they reflect every record that was readable that long ago. Specific to this replica.

@@ -228,6 +228,7 @@ export const remedies = {
   attribute_too_long: "속성 값이 너무 깁니다. --profile로 다른 필드를 지정하세요.",
   key_mismatch: "레코드 키가 배달 ID가 아닙니다. 프로듀서가 배달 ID를 레코드 키로 쓰도록 고치세요(콘솔 프로듀서: parse.key=true).",
   unknown_schema: "스키마 레지스트리에 없는 스키마입니다. --schema-registry-url이 프로듀서의 레지스트리인지 확인하세요.",
+  unusable_schema: "레지스트리의 스키마를 컴파일할 수 없습니다. 원인은 deliverystat dead-letters list로 확인하고, 프로듀서가 참조를 포함한 올바른 스키마를 등록하게 하세요.",
   no_sequence: "순번이 없습니다. --profile로 필드를 지정하거나 --order-by=event-time을 사용하세요.",
   wrong_partition: "키가 --key-partitioner가 정하는 파티션에 없습니다. 프로듀서가 그 파티셔너를 쓰도록 고치세요(기본값이면 librdkafka에 partitioner=murmur2_random).",
   future: "이벤트 시각이 레코드가 들어온 시각보다 앞섭니다. 프로듀서의 시계를 맞추거나 --max-future를 늘리세요.",

@@ -39,3 +39,18 @@ func FuzzOpen(f *testing.F) {
 		}
 	})
 }
+
+// The checks for handwritten source are skipped, so nothing may depend on them.
+func FuzzProtobufSchema(f *testing.F) {
+	f.Add(`syntax = "proto3"; message A { repeated E m = 1; message E { option map_entry = true; string key = 1; A value = 2; } }`, []byte("\x00\x0a\x03\x0a\x01x"))
+	f.Add("message A {\n  reserved 2, \"x\";\n  optional S s = 1; enum S { X = 0; Y = 0; } }", []byte("\x00\x08\x00"))
+	f.Add(`syntax = "proto3"; message A { repeated E m = 1; message E { option map_entry = true; } }`, []byte("\x00\x0a\x00"))
+	f.Add(`syntax = "proto3"; message A { S s = 1; enum S {} }`, []byte("\x00"))
+	f.Fuzz(func(t *testing.T, schema string, payload []byte) {
+		value := frame(1, payload)
+
+		_, opened, reason, _ := open(t, serving(t, map[string]any{"/schemas/ids/1": protobuf(" " + schema)}), nil, value)
+
+		require.True(t, reason != "" || opened == string(value) || gjson.Valid(opened), opened)
+	})
+}

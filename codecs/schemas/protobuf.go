@@ -49,10 +49,14 @@ func newProtobufReader(schema string, imports map[string]string) (reader, error)
 			nameFields(file.GetMessageType())
 			return protocompile.SearchResult{Proto: file}, nil
 		}
-		return protocompile.SearchResult{Source: strings.NewReader(text)}, nil
+		parsed, err := parsePrinted(name, text)
+		return protocompile.SearchResult{ParseResult: parsed}, err
 	}))}
 	compiled, err := compiler.Compile(context.Background(), mainFile) // it reads from memory only
 	if err != nil {
+		return nil, err
+	}
+	if err := checkTypes(compiled[0], map[string]bool{}); err != nil {
 		return nil, err
 	}
 	return &protobufReader{compiled[0], linker.ResolverFromFile(compiled[0])}, nil

@@ -232,7 +232,7 @@ func TestUnframedValuesPassAndInvalidOnesAreRejected(t *testing.T) {
 		"too many bytes":               {frame(7, []byte{2, 'x', 'y', 'z'}), "", model.Unreadable, "value does not match schema 7: 2 trailing bytes"},
 		"not UTF-8":                    {frame(7, []byte{2, 0xff}), "", model.Unreadable, "value does not match schema 7: a string is not valid UTF-8"},
 		"no JSON for a JSON schema":    {frame(9, []byte("x")), "", model.Unreadable, "value does not match schema 9: it is a JSON schema, but the value is not JSON"},
-		"a schema that is none":        {frame(10, []byte{0}), "", model.UnknownSchema, "schema 10 cannot be used: "},
+		"a schema that is none":        {frame(10, []byte{0}), "", model.UnusableSchema, "schema 10 cannot be used: "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, value, reason, detail := open(t, r, nil, c.value)

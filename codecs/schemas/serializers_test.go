@@ -152,3 +152,41 @@ func TestSchemaIDsInHeaders(t *testing.T) {
 	require.Equal(t, "unknown_schema: schema 01010101-0101-0101-0101-010101010101 is named by a GUID in a header, which this registry does not support",
 		with(bytes.Repeat([]byte{1}, 17), payload), "and the partition does not wait")
 }
+
+// The file has what Karapace 6.2.4 has printed of the descriptors that Confluent's Python serializer had registered.
+func TestProtobufSchemasAsARegistryPrintsThem(t *testing.T) {
+	const common = `"delivery_id":"D-1","status":"PICKED_UP","occurred_at":"1773479400"`
+	want := map[string]string{
+		"map": `,"notes":{"door":"left"}`, "reserved": "", "aliases": "", "import": `,"to":{"name":"","labels":{"floor":"3"}}`,
+	}
+	file, err := os.ReadFile("testdata/karapace.jsonl")
+	require.NoError(t, err)
+	for line := range bytes.Lines(file) {
+		var c struct {
+			Name      string
+			Value     []byte
+			Responses map[string]any
+		}
+		require.NoError(t, json.Unmarshal(line, &c))
+
+		_, value, reason, detail := open(t, serving(t, c.Responses), nil, c.Value)
+
+		require.Empty(t, reason, "%s: %s", c.Name, detail)
+		require.JSONEq(t, "{"+common+want[c.Name]+"}", value, c.Name)
+		delete(want, c.Name)
+	}
+	require.Empty(t, want)
+}
+
+func TestAProtobufSchemaThatDoesNotCompileIsUnusable(t *testing.T) {
+	for schema, want := range map[string]string{
+		`syntax = "proto3"; message E { string id = 1 }`:                       "schema of the record:1:46: syntax error",
+		`syntax = "proto3"; message E { Place to = 1; }`:                       "unknown type Place",
+		`syntax = "proto3"; import "place.proto"; message E { Place to = 1; }`: "the schema has no reference for this import",
+	} {
+		got := event(t, serving(t, map[string]any{"/schemas/ids/1": protobuf(schema)}), "", &kafka.Record{Value: frame(1, []byte{0})})
+
+		require.Contains(t, got, "unusable_schema: schema 1 cannot be used: ")
+		require.Contains(t, got, want)
+	}
+}

@@ -58,6 +58,9 @@ func remedyOf(r model.Reason) string {
 		return "an attribute is too long: map a different field with --profile"
 	case model.UnknownSchema:
 		return "the schemas are not in the schema registry: set --schema-registry-url to the registry that the producers use"
+	case model.UnusableSchema:
+		return "the registry has the schemas, but they do not compile, and deliverystat dead-letters list shows why: " +
+			"have the producer register a valid schema with all its references"
 	case model.KeyMismatch:
 		return "the record keys are not the delivery IDs: " + AdviceFixProducer
 	case model.NoSequence:
