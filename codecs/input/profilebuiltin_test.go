@@ -145,7 +145,7 @@ func TestKoreanProfileAcceptsTheLabels(t *testing.T) {
 }
 
 func TestBuiltinProfilesAreNamedAsTheirFiles(t *testing.T) {
-	require.Equal(t, []string{"built-in", "aftership-v3", "easypost-v2", "korean", "uber-direct"}, input.BuiltinProfiles())
+	require.Equal(t, []string{"built-in", "aftership-v4", "easypost-v2", "korean", "uber-direct"}, input.BuiltinProfiles())
 	for _, name := range input.ReleasedProfiles() {
 		p := builtin(t, name)
 		require.Equal(t, name, p.Name())

@@ -44,5 +44,5 @@ event: {delivery_id: no, status: state, occurred_at: at, zone: Asia/Seoul}
 	require.Equal(t, "IN_TRANSIT", fewer.Lifecycle().Name(status))
 
 	_, err = input.ParseProfile([]byte("name: x\nextends: doordash\naliases: {a: CREATED}\n"))
-	require.EqualError(t, err, `line 2: extends "doordash", which is not one of the built-in profiles built-in, aftership-v3, easypost-v2, korean, uber-direct`)
+	require.EqualError(t, err, `line 2: extends "doordash", which is not one of the built-in profiles built-in, aftership-v4, easypost-v2, korean, uber-direct`)
 }

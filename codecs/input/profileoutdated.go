@@ -15,10 +15,12 @@ func outdatedProfiles() []Outdated {
 	const (
 		reportedClosings = "dates a closing by its report, which lowers the on-time rate"
 		liveReturns      = "leaves returned and lost parcels live"
+		returnsAsSuccess = "counts a parcel that has reached its sender as delivered"
 	)
 	return []Outdated{
-		{"aftership", "aftership-v3", liveReturns + ", and " + reportedClosings},
-		{"aftership-v2", "aftership-v3", liveReturns},
+		{"aftership", "aftership-v4", liveReturns + ", and " + reportedClosings},
+		{"aftership-v2", "aftership-v4", liveReturns},
+		{"aftership-v3", "aftership-v4", returnsAsSuccess},
 		{"easypost", "easypost-v2", reportedClosings},
 	}
 }

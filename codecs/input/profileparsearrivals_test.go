@@ -24,6 +24,7 @@ func TestSuccessfulStatusesAndReturns(t *testing.T) {
 		{"extends: easypost-v2", pickup, "RETURN_TO_SENDER"},
 		{"extends: aftership-v2", pickup, ""},
 		{"extends: aftership-v3", pickup, builtins},
+		{"extends: aftership-v4", pickup, builtins},
 		{"extends: easypost-v2\nsuccessful: [DELIVERED]", "DELIVERED", "RETURN_TO_SENDER"},
 		{"successful: [RETURNED]", "RETURNED", "RETURNING"},
 		{"successful: [DELIVERING]", "DELIVERING,DELIVERED", builtins},
@@ -60,7 +61,7 @@ func TestInvalidSuccessfulStatusesAndReturns(t *testing.T) {
 
 func TestAfterShipsReturnedAndLostParcelsEnd(t *testing.T) {
 	t.Parallel()
-	p := builtin(t, "aftership-v3")
+	p := builtin(t, "aftership-v4")
 	d, err := p.NewDecoder(input.FormatAuto)
 	require.NoError(t, err)
 	for tags, want := range map[string]string{
@@ -72,6 +73,17 @@ func TestAfterShipsReturnedAndLostParcelsEnd(t *testing.T) {
 		`"tag":"Delivered","subtag":"Delivered_002"`:                   "DELIVERED terminal",
 		`"tag":"InTransit","subtag":null`:                              "IN_TRANSIT live",
 		`"tag":"Pending"`:                                              "PENDING live",
+
+		`"tag":"Delivered","subtag":"Delivered_001","return_to_sender":false`: "DELIVERED terminal",
+		`"tag":"Delivered","subtag":"Delivered_001","return_to_sender":true`:  "RETURNED terminal",
+		`"tag":"Delivered","subtag":"Delivered_002","return_to_sender":true`:  "RETURNED terminal",
+		`"tag":"Delivered","subtag":"Delivered_003","return_to_sender":true`:  "RETURNED terminal",
+		`"tag":"Delivered","subtag":"Delivered_004","return_to_sender":true`:  "RETURNED terminal",
+		`"tag":"Delivered","subtag":"Delivered_005","return_to_sender":true`:  "RETURNED terminal",
+		`"tag":"Exception","subtag":"Exception_013","return_to_sender":true`:  "LOST terminal",
+		`"tag":"InTransit","subtag":"InTransit_003","return_to_sender":true`:  "IN_TRANSIT live",
+
+		`"tag":"AvailableForPickup","subtag":"AvailableForPickup_001","return_to_sender":true`: "RETURNING live",
 	} {
 		var out input.Decoded
 		d.Decode(&input.Record{Key: "P", Value: fmt.Appendf(nil, `{"event":"tracking_update","ts":1798074000,"msg":{"id":"P",%s}}`, tags)}, &out)
@@ -85,7 +97,8 @@ func TestAfterShipsReturnedAndLostParcelsEnd(t *testing.T) {
 func TestAnOutdatedProfileNamesTheCurrentOne(t *testing.T) {
 	t.Parallel()
 	for name, want := range map[string]string{
-		"aftership": "aftership-v3", "aftership-v2": "aftership-v3", "easypost": "easypost-v2", "aftership-v3": "", "easypost-v2": "", "uber-direct": "",
+		"aftership": "aftership-v4", "aftership-v2": "aftership-v4", "aftership-v3": "aftership-v4", "aftership-v4": "",
+		"easypost": "easypost-v2", "easypost-v2": "", "uber-direct": "",
 	} {
 		for _, p := range []*input.Profile{builtin(t, name), profile(t, "name: mine\nextends: "+name)} {
 			outdated, is := p.Outdated()

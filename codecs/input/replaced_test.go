@@ -58,6 +58,26 @@ func TestAFieldThatAReplacementLacksIsNull(t *testing.T) {
 	}
 }
 
+// The document was deleted before the connector looked it up.
+func TestAPartialUpdateClearsOnlyWhatItRemoves(t *testing.T) {
+	const changed = `{"status":"DELIVERING","occurred_at":"2026-11-30T10:00:00Z"}`
+	for removed, want := range map[string]string{`[]`: "", `["note"]`: "", `["rider"]`: "courier cleared"} {
+		for row, value := range map[string]string{
+			"fullDocument": fmt.Sprintf(`{"operationType":"update","documentKey":{"_id":"D-1"},"fullDocument":null,`+
+				`"updateDescription":{"updatedFields":%s,"removedFields":%s}}`, changed, removed),
+			"after": fmt.Sprintf(`{"op":"u","source":{"connector":"mongodb"},"before":null,"after":null,`+
+				`"updateDescription":{"updatedFields":%q,"removedFields":%s}}`, changed, removed),
+		} {
+			for _, in := range []string{"", row + "."} {
+				d := attributeSource(t, fmt.Sprintf("event: {delivery_id: $key, status: %[1]sstatus, occurred_at: %[1]soccurred_at}\n"+
+					"attributes: {courier: {path: %[1]srider.name, null_clears: true}}", in))
+
+				require.Equal(t, want, describeAttributes(t, d, value), "%s without %s, read at %q", row, removed, in)
+			}
+		}
+	}
+}
+
 func TestAReplacementRestoresNothingInATableThatLacksTheRule(t *testing.T) {
 	d, err := profile(t, "name: p\nevent: {removed: {deleted_at: [$set]}}").NewDecoder(input.FormatAuto)
 	require.NoError(t, err)

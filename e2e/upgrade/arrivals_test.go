@@ -45,7 +45,7 @@ func vendors() map[string]vendor {
 	}
 	aftership := vendor{
 		event:  `{"event":"tracking_update","ts":%[4]d,"msg":{"id":%[1]q,"tag":%[2]q,"order_promised_delivery_date":%[5]q}}`,
-		moving: "InTransit", waiting: "AvailableForPickup", delivered: "Delivered", before: judgedAtClosing, after: judgedAtArrival, current: "aftership-v3",
+		moving: "InTransit", waiting: "AvailableForPickup", delivered: "Delivered", before: judgedAtClosing, after: judgedAtArrival, current: "aftership-v4",
 	}
 	outdatedEasypost := easypost
 	outdatedEasypost.current = "easypost-v2"
@@ -120,7 +120,7 @@ func TestARollingUpgradeJudgesPromisesAtTheArrivalWithEachProfile(t *testing.T) 
 // takeStep changes to the current profile, as status has advised.
 func takeStep(d *harness.Deployment, replicas []*replica.Replica, v vendor) {
 	t, live := d.T, int64(40)
-	if v.current == "aftership-v3" { // the outdated profiles leave these parcels live
+	if v.current == "aftership-v4" { // the outdated profiles leave these parcels live
 		for _, r := range v.scan(d, "moving", "Exception", 2) {
 			r.Value = []byte(strings.Replace(string(r.Value), `"tag"`, `"subtag":"Exception_011","tag"`, 1))
 			d.Produce(r)

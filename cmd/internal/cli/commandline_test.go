@@ -71,7 +71,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`--dimensions: "colour" is not one of region, service, store_id`,
 		}},
 		{"profile that is none", "serve --kafka-brokers=a:1 --profile=nope", []string{
-			`--profile: "nope" is neither a built-in profile (built-in, aftership-v3, easypost-v2, korean, uber-direct) nor a readable file: open nope: no such file or directory; ` +
+			`--profile: "nope" is neither a built-in profile (built-in, aftership-v4, easypost-v2, korean, uber-direct) nor a readable file: open nope: no such file or directory; ` +
 				"deliverystat profile propose derives a profile from your events",
 		}},
 		{"profile with faults", "serve --profile=" + profile + " --events-format=xml", []string{

@@ -16,8 +16,8 @@ func TestANewTableRefusesAnOutdatedProfile(t *testing.T) {
 	own := filepath.Join(t.TempDir(), "mine.yaml")
 	clitest.WriteFile(t, own, "name: mine\nextends: aftership-v2\nevent: {zone: UTC}\n")
 	for flag, want := range map[string]string{
-		"--profile=aftership-v2":     "the profile aftership-v2 is outdated, because it leaves returned and lost parcels live: set --profile=aftership-v3",
-		"--profile=" + own:           `set "extends: aftership-v3" in ` + own,
+		"--profile=aftership-v2":     "the profile aftership-v2 is outdated, because it leaves returned and lost parcels live: set --profile=aftership-v4",
+		"--profile=" + own:           `set "extends: aftership-v4" in ` + own,
 		"--sources=parcels=easypost": "set parcels=easypost-v2 in --sources",
 	} {
 		served := clitest.Invoke(t, "serve", broker, flag, "--allow-unsafe", "--state-dir="+t.TempDir(), "--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0")
