@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/counting/countingtest"
@@ -31,6 +29,8 @@ const cutWorlds = 20
 const (
 	opensWithRating = 1202916895322275840 // a reduced ending begins with an unlisted status
 	gainsReturn     = 2212999779212853248 // the first run adds a return, which the earlier rules read differently
+	readsTwice      = 1143012581263278087 // two profiles have read the duplicates of a closing, and the earlier one is lost
+	regainsDelivery = 1823947807451512839 // a run restores a delivery that the reduced ending of a return has overwritten
 )
 
 func TestPropertyARunLeavesARightTableAlone(t *testing.T) {
@@ -46,7 +46,9 @@ func TestPropertyARunLeavesARightTableAlone(t *testing.T) {
 				c.fail(id, "the right delivery %s gets a replacement", id)
 			}
 		}
-		require.LessOrEqual(c.rt, c.report.Corrected, wrong, "corrected deliveries: %v", c.report.Examples)
+		if c.report.Corrected > wrong {
+			c.fail(slices.Min(slices.Collect(maps.Keys(c.replaced))), "%d IDs are corrected, but %d were wrong: %v", c.report.Corrected, wrong, c.report.Examples)
+		}
 	})
 }
 
@@ -121,7 +123,7 @@ type cutRun struct {
 // forEachCut checks one run for each cut of the input and for each cut of the source. The cut of the other topic is random.
 func forEachCut(t *testing.T, changesProfile bool, check func(*cutRun)) {
 	t.Helper()
-	for _, seed := range slices.AppendSeq([]uint64{opensWithRating, gainsReturn}, testtier.Seeds(t, cutWorlds)) {
+	for _, seed := range slices.AppendSeq([]uint64{opensWithRating, gainsReturn, readsTwice, regainsDelivery}, testtier.Seeds(t, cutWorlds)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			whole, cuts := newCompany(t, seed, changesProfile), rand.New(rand.NewPCG(seed, 1))
 			inputs, sources := len(whole.input), len(whole.arrived)

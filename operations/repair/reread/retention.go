@@ -38,7 +38,7 @@ func (t *retention) leaveUndecided(x *decision, replace func()) {
 	for x.after != nil && t.leaveUnprovenSummaries(x) { // a return can then inherit another value
 		replace()
 	}
-	x.completes = x.changed && (x.CompleteFrom != 0 || t.known.Partial())
+	x.completes = x.changed && t.known.PartialUntil != 0
 }
 
 // outdatedTopics returns the topics of which the current profile reads an event within a span differently than the input has it.
@@ -201,7 +201,8 @@ func (t *retention) changesWithoutProof(x *decision, before []*model.Row, is *mo
 	}
 	later := span{counting.AddDuration(lostUntil, 1), counting.MaxEventTime(is)}
 	effective := t.settings.WithoutOverruled(x.after, x.Add)
-	certain := t.rowOf(slices.DeleteFunc(effective, func(e model.Event) bool { return !later.has(e.OccurredAt) }))
+	outdated := t.outdatedTopics(spanOf(was, is))
+	certain := t.rowOf(slices.DeleteFunc(effective, func(e model.Event) bool { return !later.has(e.OccurredAt) || t.isOldReading(&e, outdated) }))
 	old, fresh, proven := valuesOf(was), valuesOf(is), valuesOf(certain)
 	for name, value := range fresh {
 		if value != old[name] && (old[name] == "" || value == proven[name]) {
@@ -209,6 +210,14 @@ func (t *retention) changesWithoutProof(x *decision, before []*model.Row, is *mo
 		}
 	}
 	return !maps.Equal(old, fresh)
+}
+
+// isOldReading reports whether only an earlier profile has read an event of one of these topics in this way.
+func (t *retention) isOldReading(e *model.Event, topics []string) bool {
+	isSame := func(other tracedEvent) bool {
+		return other.Hash == e.Hash && slices.Contains(topics, other.origin.topic)
+	}
+	return slices.ContainsFunc(t.d.old, isSame) && !slices.ContainsFunc(t.d.fresh, isSame)
 }
 
 // lostUntil reports whether the values of a delivery may depend on events that the run cannot check. until is the time after which
