@@ -30,6 +30,8 @@ func (r *profileReader) lifecycle(base *model.Lifecycle, sections map[string]*ya
 	statuses = r.withAliasTargets(statuses, own)
 	if base != nil {
 		inheritAliases(statuses, base, own)
+	} else if r.deployment != nil && list == nil { // the deployment may have a status with the name of a built-in alias
+		withoutAliasesThatAreStatuses(statuses)
 	}
 	aliasLines := map[string]int{}
 	for _, m := range own {

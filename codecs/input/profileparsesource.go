@@ -49,6 +49,14 @@ func (r *profileReader) withoutAliased(inherited []model.StatusInfo, aliases []y
 	return inherited
 }
 
+func withoutAliasesThatAreStatuses(statuses []model.StatusInfo) {
+	for i := range statuses {
+		statuses[i].Aliases = slices.DeleteFunc(slices.Clone(statuses[i].Aliases), func(alias string) bool {
+			return slices.ContainsFunc(statuses, hasName(alias))
+		})
+	}
+}
+
 func hasName(name string) func(model.StatusInfo) bool {
 	return func(s model.StatusInfo) bool { return s.Name == name }
 }

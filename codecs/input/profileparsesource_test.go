@@ -18,16 +18,18 @@ func shopsLifecycle(t *testing.T, more string) *model.Lifecycle {
 }
 
 func TestTheProfileOfASourceMapsToTheStatusesOfTheDeployment(t *testing.T) {
-	deployment := shopsLifecycle(t, "")
+	deployment := shopsLifecycle(t, "{name: IN_TRANSIT}, ")
 	const paths = "\nevent: {delivery_id: id, status: scan, occurred_at: at}"
 	for name, c := range map[string]struct{ text, sent, want string }{
-		"an alias":                      {"aliases: {LKR_IN: IN_LOCKER}", "LKR_IN", "IN_LOCKER"},
-		"another spelling of the alias": {"aliases: {LKR_IN: IN_LOCKER}", "lkr-in", "IN_LOCKER"},
-		"a status without an alias":     {"aliases: {LKR_IN: IN_LOCKER}", "DONE", "DONE"},
-		"the name of a built-in status": {"aliases: {DELIVERED: DONE}", "DELIVERED", "DONE"},
-		"beside a lifecycle":            {"lifecycle: [{name: PLACED}]\naliases: {POD: DONE}", "POD", "DONE"},
-		"beside an extended profile":    {"extends: korean\naliases: {배달완료: DONE}", "배달완료", "DONE"},
-		"a status that it lacks":        {"aliases: {POD: DELIVERED}", "POD", "UNKNOWN"},
+		"an alias":                          {"aliases: {LKR_IN: IN_LOCKER}", "LKR_IN", "IN_LOCKER"},
+		"another spelling of the alias":     {"aliases: {LKR_IN: IN_LOCKER}", "lkr-in", "IN_LOCKER"},
+		"a status without an alias":         {"aliases: {LKR_IN: IN_LOCKER}", "DONE", "DONE"},
+		"the name of a built-in status":     {"aliases: {DELIVERED: DONE}", "DELIVERED", "DONE"},
+		"a status that is a built-in alias": {"aliases: {HUB: IN_TRANSIT}", "HUB", "IN_TRANSIT"},
+		"that status in another spelling":   {"aliases: {in_transit: IN_TRANSIT}", "in_transit", "IN_TRANSIT"},
+		"beside a lifecycle":                {"lifecycle: [{name: PLACED}]\naliases: {POD: DONE}", "POD", "DONE"},
+		"beside an extended profile":        {"extends: korean\naliases: {배달완료: DONE}", "배달완료", "DONE"},
+		"a status that it lacks":            {"aliases: {POD: DELIVERED}", "POD", "UNKNOWN"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, err := input.ParseSourceProfile([]byte("name: carrier\n"+c.text+paths), deployment)
