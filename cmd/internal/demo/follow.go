@@ -126,7 +126,7 @@ func (t *Topic) summary(backlog mirror.Backlog, r service.Reading, deliveries st
 // starts says since when the topics have records.
 func (t *Topic) starts(backlog mirror.Backlog) string {
 	if len(backlog.Topics) == 1 {
-		if backlog.Partial || t.Coverage.TooShort || backlog.Since.IsZero() { // a warning has the time, if there is one
+		if backlog.Partial || t.Coverage.LacksDeliveries(&backlog) || backlog.Since.IsZero() { // a warning has the time, if there is one
 			return ""
 		}
 		return "The topic starts at " + backlog.Since.UTC().Format(time.RFC3339) + ". Deliveries without a record since then are missing.\n"

@@ -8,9 +8,11 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/clitest"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka/kafkatest"
 	"deliverystat/processors/processorstest/companytest"
 )
 
@@ -72,6 +74,7 @@ func TestSlowParcelsInSeveralTopicsStayLive(t *testing.T) {
 func TestAShortRetentionIsAWarning(t *testing.T) {
 	testtier.Slow(t)
 	c := newUsersCluster(t, "placed", "shipped", "delivered")
+	c.expireARecord("shipped")
 	live, _ := c.sendSlowParcels(7 * 24 * time.Hour)
 
 	out, _ := clitest.Background(t, c.args("--topic=shipped,delivered", "--stuck-after=20d")...)
@@ -80,6 +83,27 @@ func TestAShortRetentionIsAWarning(t *testing.T) {
 	require.Equal(t, live, c.live())
 	require.Contains(t, out.String(), "abandon-after: 40d\n")
 	require.Contains(t, c.get("counts").Get(`warnings.#(reason=="demo_limit").detail`).Str, "older deliveries are missing")
+}
+
+// expireARecord makes a topic one of which Kafka has deleted a record.
+func (c *usersCluster) expireARecord(topic string) {
+	(&usersCluster{t: c.t, address: c.address, topic: topic}).send([]companytest.Record{{Timestamp: time.Now(), Value: []byte("{}")}})
+	request := kmsg.NewPtrDeleteRecordsRequest()
+	request.Topics = []kmsg.DeleteRecordsRequestTopic{{Topic: topic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: 1}}}}
+	_, err := request.RequestWith(c.t.Context(), kafkatest.Connect(c.t, c.Cluster))
+	require.NoError(c.t, err)
+}
+
+func TestAYoungTopicWithAllItsRecordsIsNotTooShort(t *testing.T) {
+	testtier.Slow(t)
+	c := newUsersCluster(t, "placed", "shipped", "delivered")
+	live, _ := c.sendSlowParcels(7 * 24 * time.Hour)
+
+	out, _ := clitest.Background(t, c.args("--topic=shipped,delivered", "--stuck-after=20d")...)
+
+	awaitOutput(t, out, "Caught up")
+	require.Equal(t, live, c.live())
+	require.Empty(t, c.get("counts").Get(`warnings.#(type!="source_silent")#`).Array(), "a silence depends on the time of day")
 }
 
 func TestATopicWithOneStepSuggestsTheOthers(t *testing.T) {

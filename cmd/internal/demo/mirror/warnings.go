@@ -1,11 +1,13 @@
 package mirror
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"deliverystat/health/warnings"
 	"deliverystat/model"
+	"deliverystat/operations/setup/trial"
 )
 
 // Coverage says how much history the counts need.
@@ -13,6 +15,13 @@ type Coverage struct {
 	TooShort     bool            // the topics are too short for whole deliveries
 	Closing      map[string]bool // the topics that have terminal statuses
 	AbandonAfter time.Duration   // 0 for never
+}
+
+// LacksDeliveries reports whether Kafka has deleted records that whole deliveries need. A topic that has all its records
+// lacks none, however young it is.
+func (c *Coverage) LacksDeliveries(backlog *Backlog) bool {
+	hasExpired := slices.ContainsFunc(backlog.Topics, func(t trial.TopicExtent) bool { return t.Expired })
+	return c.TooShort && hasExpired && !backlog.Since.IsZero()
 }
 
 // Warnings say which older records the copy lacks.
@@ -30,7 +39,7 @@ func (m *Mirror) missingDeliveries(backlog *Backlog) []model.Warning {
 	switch {
 	case backlog.Partial:
 		return []model.Warning{warnings.Described(w, map[string]string{"topic": "source " + topics, "since": since})}
-	case m.TooShort && !backlog.Since.IsZero():
+	case m.LacksDeliveries(backlog):
 		w.Detail = "source " + topics + " is too short for whole deliveries: the counts are from the records since " +
 			since + ", and older deliveries are missing"
 		return []model.Warning{w}
