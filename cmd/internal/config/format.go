@@ -94,6 +94,9 @@ func (f *Format) Display() (dimensionLabels model.DimensionLabels, deliveryURL s
 // AttributeNames returns the attributes of the profile. Call it after Check.
 func (f *Format) AttributeNames() []string { return f.checked().Attributes() }
 
+// CheckedProfile returns the profile of --profile. Call it after Check.
+func (f *Format) CheckedProfile() *input.Profile { return f.checked() }
+
 // KnownProfiles returns the profiles with which a table may have been written: the given one, and
 // all that are built in. Call it after Check.
 func (f *Format) KnownProfiles() []*input.Profile {

@@ -33,6 +33,13 @@ func TestDemoReadsWholeRecords(t *testing.T) {
 			fmt.Fprintf(&givenBack, "%d,%s\n", d, status)
 		}
 	}
+	var parcels strings.Builder
+	for d := range 4 {
+		for minute, step := range []string{"1 PICKED_UP", "2 PICKED_UP", "1 DELIVERING", "1 DELIVERED", "2 DELIVERING"} {
+			parcel, status, _ := strings.Cut(step, " ")
+			parcels.WriteString(native(fmt.Sprint("O-", d), status, fmt.Sprintf(`"parcel_no":"T%d%s",`, d, parcel), minute))
+		}
+	}
 	for name, c := range map[string]struct {
 		profile, events string
 		counts          map[string]int
@@ -53,6 +60,11 @@ func TestDemoReadsWholeRecords(t *testing.T) {
 			"", scanned,
 			map[string]int{"CREATED": 1, "DELIVERING": 1},
 			[]string{`In 1 delivery, a live event within 6 hours undid the outcome ("D-1" went from DELIVERED to DELIVERING)`, "set protect: {DELIVERED: 6h}", "region was trimmed in 1 event, the first in line 2"},
+		},
+		"an order with two parcels": {
+			"", parcels.String(),
+			map[string]int{"DELIVERING": 4},
+			[]string{"Note: Of 4 delivery IDs, 4 can have several values of parcel_no, each with its own steps."},
 		},
 		"a final status": {"final: [DELIVERED]", scanned, map[string]int{"CREATED": 1, "DELIVERED": 1}, nil},
 		"long steps": {

@@ -19,6 +19,7 @@ import (
 	"deliverystat/operations/inspect/brokers"
 	"deliverystat/operations/repair/deadletters"
 	"deliverystat/operations/setup/market"
+	"deliverystat/operations/setup/proposal"
 	"deliverystat/operations/setup/trial"
 )
 
@@ -36,7 +37,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 	if err != nil {
 		return err
 	}
-	feed, counted := samples.NewFeed(decoder), trial.NewReview(o.Semantics.Settings(o.Lifecycle()))
+	feed, counted := samples.NewFeed(decoder), &review{trial.NewReview(o.Semantics.Settings(o.Lifecycle())), proposal.NewCheck(o.CheckedProfile())}
 	answer := func(*samples.Record, *input.Decoded) error { return nil }
 	if o.Typed {
 		answer = o.startAnswers(ctx, s, cluster)
@@ -61,7 +62,19 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 		l := deadletters.FromRecord(m)
 		feed.Reject(l.Reason, sent[[2]int64{int64(l.Source.Partition), l.Source.Offset}], l.Detail)
 	}
-	return o.report(results(s.Gather()), &feed.Summary, deliveries, slices.Concat(o.Events.Notes(), feed.Notes(), counted.Findings()))
+	return o.report(results(s.Gather()), &feed.Summary, deliveries, slices.Concat(o.Events.Notes(), feed.Notes(), counted.findings(decoder)))
+}
+
+// review has the events of a file, and a sample of its records.
+type review struct {
+	events  *trial.Review
+	records *proposal.Check
+}
+
+// findings returns a sentence for each sign that the profile does not fit the file.
+func (r *review) findings(decoder *input.Decoder) []string {
+	notes, severalParcels := r.records.NotesOnIDs(decoder.AnyKey())
+	return append(notes, r.events.Findings(severalParcels)...)
 }
 
 // awaitCounted waits until the counts and the metrics reflect this many records.
@@ -79,7 +92,7 @@ func awaitCounted(ctx context.Context, s *service.Service, records int64) error 
 const tooLong model.Reason = "too_long"
 
 // sendRecords sends the records of a file, and adds their events to counted.
-func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *market.Producer, counted *trial.Review, answer answerFunc) error {
+func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *market.Producer, counted *review, answer answerFunc) error {
 	pace, settings := market.NewPace(o.Rate), o.Semantics.Settings(o.Lifecycle())
 	var read samples.Record
 	var decoded input.Decoded
@@ -96,10 +109,11 @@ func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *marke
 		if err := pace.Wait(ctx); err != nil {
 			return err
 		}
+		counted.records.Add(&read, 0)
 		decoded = feed.Decode(&read)
 		if decoded.Outcome == input.IsEvent {
 			settings.ValidateEvent(&decoded, read.AsWritten().Timestamp, false) // dates a closing as the service does
-			counted.Add(&decoded.Event)
+			counted.events.Add(&decoded.Event)
 		}
 		feed.Rekey(&read, &decoded)
 		record := market.Record{Key: read.Key, Value: read.Value, Headers: read.Headers, Time: read.Time, Tag: int64(read.Place)}

@@ -134,9 +134,13 @@ func (c *Command) examine(ctx context.Context, p *command.Process, sample *topic
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
-	settings, err := proposal.Measure(sample.Source(ctx), profile)
+	settings, notes, err := proposal.Measure(sample.Source(ctx), profile)
 	if err != nil && !errors.Is(err, proposal.ErrNoRecords) {
 		return nil, err
+	}
+	progress.Clear()
+	for _, note := range notes {
+		p.Printf("Note: %s.\n", note)
 	}
 	proposed := &proposal.Proposal{Settings: settings}
 	if settings.Unchanging {

@@ -144,6 +144,9 @@ func (s *Sample) closingOf(r *roles, x *timeReading, status string, reports [][]
 		}
 		at := time.Unix(0, times[0])
 		delay := r.eventTimes[last].Sub(at)
+		if isEndOfDay := at.Add(time.Millisecond).Truncate(time.Minute).After(at); isEndOfDay && delay > -24*time.Hour {
+			delay = max(delay, 0) // a date does not follow a report of the same day
+		}
 		c.delays = append(c.delays, delay)
 		if delay >= significant {
 			c.earlier++

@@ -186,7 +186,7 @@ func TestStuckDeliveriesDoNotRaiseTheThresholds(t *testing.T) {
 	topic := topicOf(w, true)
 	topic.Now = o.End.AddDate(0, 0, 1) // the producer has stopped
 
-	settings, err := proposal.Measure(topic, profile)
+	settings, _, err := proposal.Measure(topic, profile)
 
 	require.NoError(t, err)
 	require.Empty(t, settings.Notes)

@@ -24,6 +24,8 @@
 //   - behavior.go tests an ID or a status whose name leaves a doubt, and compares it with its alternatives.
 //   - topics.go unites the fields of a lifecycle that is spread over several topics.
 //     linkedids.go finds the field in which one topic has the IDs of another.
+//   - loadingtimes.go tells the time of an event from that of its loading. wholedays.go and ties.go order the events
+//     whose times do not.
 //   - misfits.go keeps a few faulty records from shaping the profile.
 //   - parts.go finds IDs and statuses that consist of two fields.
 //   - filters.go and kinds.go find the records that are not status changes, and statuses.go the statuses that end a
@@ -33,10 +35,13 @@
 //     couriers.go finds the courier.
 //   - readings.go finds the readings of the other times. closings.go and schedule.go decide which readings are the
 //     closing time, the promise and the start. promises.go counts the sample with each candidate for the promise.
+//     waits.go finds the steps at a pickup point.
 //
 // The field names and status names in words.go only suggest a decision. write.go, writetimes.go and writestatuses.go
 // write each decision with its evidence or with a question, and replay.go counts the sample with the resulting profile.
 // doubts.go asks about paths, and meanings.go about statuses.
+//
+// checkids.go checks the deliveries that the resulting profile gives. A [Check] (check.go) does that for any profile.
 //
 // given.go and section.go read the given profile, and givenfields.go finds its paths in the sample. keep.go,
 // keepfilters.go and keepstatuses.go keep its answers. stored.go has the comments that are read back.
@@ -64,8 +69,11 @@
 //     filter, with a question if they may be steps.
 //   - Records without a time: rejects a few stray ones. Gives more the record timestamp, with a question.
 //   - Two times of which each event has exactly one: lists both, unless one is a promise, a start or an estimate.
-//   - Two times that order the statuses differently, such as those of a scan and of its late upload: chooses by name.
-//     If the chosen time is the delayed one, a question offers the other time.
+//   - Two times of which one is never the later one, such as those of a scan and of its upload: chooses that one, unless
+//     the other is named like the event's own time, or its zone is unknown. A question offers the other time.
+//   - An integer that rises within each delivery, and orders events with one time against their ranks: a question offers
+//     it as the sequence.
+//   - An outcome that has only its day, and so precedes the live events of that day: protects it for a day, with a question.
 //   - A field that marks the way back, such as type: RTO or is_return: true: joins the field to the status, and counts
 //     those deliveries as RETURNING or RETURNED. A question asks, unless deliveries repeat a status when the field
 //     changes.
@@ -78,13 +86,13 @@
 //   - Another kind of event that only repeats the status: counts it. A question offers the filter, and the kind as the
 //     status.
 //   - Several outcomes that may be a success: marks all as successful. Each gets one question, except the most frequent
-//     if its name is a known success. A name such as RTO_DELIVERED always gets a question.
+//     if its name is a known success. The name of a return is no success, and DELIVERED_BACK always gets a question.
 //   - A live event within six hours after a success: protects that outcome for six hours, with a question. For an outbox
 //     or a change stream, such an event is a correction, so only a question counts them.
 //   - Any other live event that undoes an outcome: counts it. A question has the number of deliveries, and the setting
 //     for that case.
 //   - A name with RETURN that is no return by default: counts it as an ordinary status. A question offers returns.
-//   - A step after which many deliveries close late, as at a pickup point: a question offers successful.
+//   - Steps after which many deliveries close late, as at a pickup point: a question offers successful for all of them.
 //   - A success after a return, as when a carrier reports the arrival at the sender as DELIVERED: counts a success. A
 //     question says how to keep the return as the outcome.
 //   - A status with characters outside ASCII: keeps the text as the label: {name: LIVRE, labels: {en: livré}}.
@@ -114,10 +122,10 @@
 //   - If the topics name a field differently, the profile lists the paths, as in status: [newStatus, status]. The ID is
 //     recognized by its values.
 //   - If the IDs of two topics have no value in common, but a field of one topic holds the IDs of the other, that field is
-//     the ID there. It must be in nearly every record, one to one with the topic's own ID. Otherwise the proposal is in
-//     doubt, and a question names the field.
-//   - If a topic has no status field, the name of the topic is the status: $topic. A question names each field that may
-//     be the status instead.
+//     the ID there. It must be in nearly every record, one to one with the topic's own ID. Otherwise the topics share
+//     no delivery, which the check of the result finds.
+//   - If a topic has no status field, the name of the topic is the status: $topic. If other topics have one, a
+//     question offers to ignore the topic. Another names each field that may be the status instead.
 //   - A question names each topic of which no record is counted, and each topic with closings that has a shorter
 //     retention than the others.
 //   - A question counts the rows of a file that were left out, such as rows with one cell. A row with another separator

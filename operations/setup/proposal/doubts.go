@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/codecs/input"
 	"deliverystat/model"
 )
 
@@ -18,57 +19,6 @@ func (r *roles) keepPlausible(s *Sample) {
 	r.delivery.others = slices.DeleteFunc(r.delivery.others, func(f *field) bool { return !r.mayBeID(s, f) })
 	r.status.others = slices.DeleteFunc(r.status.others, func(f *field) bool { return !r.mayBeOtherStatus(s, f) })
 	r.time.others = slices.DeleteFunc(r.time.others, func(f *field) bool { return !r.mayBeOtherTime(s, f) })
-}
-
-// addEarlierTimes adds an alternative for each time that the chosen time seems to report late. Only names have decided
-// between such times, and a name such as timestamp fits the sending of a webhook as well as a scan. If the chosen time
-// is that of a batch, any other time of its events is an alternative.
-func (r *roles) addEarlierTimes(s *Sample) {
-	precedesBatch := s.batch != "" && s.given.stopped && !s.given.has("events") // a guess for a list that seemed a history
-	isAnswered := r.time.given && !precedesBatch
-	if r.time.field == nil || isAnswered || r.kind == deliveryTable {
-		return
-	}
-	for _, c := range r.advancing {
-		isOffered := c.field == r.time.field || slices.ContainsFunc(r.time.others, func(f *field) bool { return s.equal(f, c.field) })
-		if isOffered || len(r.time.others) >= maxAlternatives {
-			continue
-		}
-		if r.isTimeOfBatch(s, c.field) && r.differsFromEventTime(s, c.field) || r.reportsLate(s, c.field) {
-			r.time.others = append(r.time.others, c.field)
-		}
-	}
-}
-
-// reportsLate reports whether f puts some statuses into another order than the event time does, because the event time
-// is delayed. If two times disagree about two events, either the second event is delayed in the event time, or the
-// first event is delayed in f. The delayed event is further from the median difference between the times. That median
-// also absorbs the offset of an unknown zone.
-func (r *roles) reportsLate(s *Sample, f *field) bool {
-	times, _ := s.read(f, s.formatOf(f, r.inRows))
-	lag := func(i int) time.Duration { return r.eventTimes[i].Sub(time.Unix(0, times[i])) }
-	var lags []time.Duration
-	var swapped [][2]int
-	for _, rows := range r.groups {
-		for n, second := range rows[1:] {
-			first := rows[n]
-			if times[first] == 0 || times[second] == 0 || s.rows[first].text(r.status.field) == s.rows[second].text(r.status.field) {
-				continue
-			}
-			lags = append(lags, lag(first), lag(second))
-			if times[second] < times[first] {
-				swapped = append(swapped, [2]int{first, second})
-			}
-		}
-	}
-	slices.Sort(lags)
-	delayed := 0
-	for _, pair := range swapped {
-		if usual := median(lags); lag(pair[1])-usual > usual-lag(pair[0]) {
-			delayed++
-		}
-	}
-	return 3*delayed > 2*len(swapped) // an unrelated time has about as many of either kind
 }
 
 // maxSecondIDs bounds the length of the question about them.
@@ -231,11 +181,13 @@ func (w *writer) doubtID(repeats bool) {
 	if r.delivery.given {
 		return
 	}
-	path, finer := w.path(r.delivery.path), cmp.Or(r.division.by, r.lateParcelID(s))
+	path, finer := w.path(r.delivery.path), r.lateParcelID(s)
 	switch {
 	case r.idPart != nil:
 		w.inDoubt = true
 		w.askPath(keyID, "The same %s starts again with another %s, so both are joined. Are those different deliveries? If not, set delivery_id: %[1]s.", path, w.path(r.idPart.path))
+	case r.division.by != nil: // see askAboutIDs
+		w.inDoubt = true
 	case finer != nil:
 		w.inDoubt = true
 		w.askPath(keyID, "One %s can have several values of %s. Does that field identify the delivery? "+
@@ -267,6 +219,24 @@ func (w *writer) doubtID(repeats bool) {
 			"Should orders be counted instead? If so, set delivery_id: %s.",
 			r.delivery.values[""], path, w.path(r.dimensions[model.OrderID].path))
 	}
+}
+
+// checkIDs checks the deliveries of a profile once. Its later keys change no delivery ID.
+func (w *writer) checkIDs(p *input.Profile) *idFindings {
+	if s := w.sample; s.ids == nil {
+		s.ids = new(s.checkIDs(decoderOf(p)))
+	}
+	return w.sample.ids
+}
+
+// askAboutIDs returns the questions that [Sample.checkIDs] raises. They stop the proposal, unless the user has chosen the ID.
+func (w *writer) askAboutIDs(p *input.Profile) (comments string) {
+	for _, text := range w.checkIDs(p).texts {
+		question := oneLine(text + ". " + rerun)
+		w.stopIf(!w.roles.delivery.given)
+		w.first, comments = append(w.first, question), comments+"# ? "+question+"\n"
+	}
+	return comments
 }
 
 var questionLine = regexp.MustCompile(`(?m)^ *# \? (.*)\n`)

@@ -66,7 +66,7 @@ type keptStatus struct {
 // String returns the entry of lifecycle. An outcome whose name suggests a success is explicitly unsuccessful, because
 // the names decide if no status is marked as successful.
 func (one *keptStatus) String() string {
-	byName := isWanted(&status{name: one.Name}) || stageOf(one.Name).succeeds()
+	byName := isWanted(&status{name: one.Name, stage: stageOf(one.Name)}) || isWanted(&status{name: one.Name})
 	return describeStatus(&one.StatusInfo, one.Terminal && byName)
 }
 

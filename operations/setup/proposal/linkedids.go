@@ -26,9 +26,8 @@ type link struct {
 }
 
 // linkTopics returns the ID that all topics share, if the values of id connect no deliveries between some topics. Otherwise it
-// returns id. A field that only loosely holds the IDs of another topic is noted for a question.
+// returns id. [Sample.checkIDs] finds the topics that stay apart.
 func (s *Sample) linkTopics(id *field) *field {
-	s.looseLinks = nil
 	topics := s.idsByTopic(id)
 	var exact []link
 	for _, to := range topics {
@@ -36,8 +35,6 @@ func (s *Sample) linkTopics(id *field) *field {
 		for _, from := range topics {
 			if l, found := s.findLink(from, to); found && l.exact {
 				links = append(links, l)
-			} else if found {
-				s.looseLinks = append(s.looseLinks, l)
 			}
 		}
 		// Of two topics that name each other, the one with more deliveries also has those that never reach the other.
@@ -55,21 +52,22 @@ func (s *Sample) linkTopics(id *field) *field {
 	for _, l := range exact {
 		chosen[l.from.name] = l.field
 	}
-	s.looseLinks = slices.DeleteFunc(s.looseLinks, func(loose link) bool {
-		return slices.ContainsFunc(exact, func(l link) bool { return l.from == loose.from || l.from == loose.to })
-	})
 	return s.unite(chosen)
 }
 
 // idsByTopic returns each topic that has an ID: id, or else the field with the best name, or else the key.
-func (s *Sample) idsByTopic(id *field) (all []*topicIDs) {
-	ids := s.inEachTopic(func() *field {
+func (s *Sample) idsByTopic(id *field) []*topicIDs {
+	return s.withIDs(s.inEachTopic(func() *field {
 		if slices.Contains(s.fields, id) {
 			return id
 		}
 		named := s.pick(s.named(vocabulary().delivery, nil, func(f *field) bool { return !isVagueID(f) }), 0).field
 		return cmp.Or(named, s.pick(s.named(vocabulary().delivery, nil, func(f *field) bool { return f.outer }), 0).field)
-	})
+	}))
+}
+
+// withIDs returns the topics for which ids has a field.
+func (s *Sample) withIDs(ids map[string]*field) (all []*topicIDs) {
 	for _, name := range slices.Sorted(maps.Keys(ids)) {
 		topic := &topicIDs{name: name, id: ids[name]}
 		for i := range s.rows {
@@ -114,7 +112,7 @@ func (s *Sample) findLink(from, to *topicIDs) (best link, found bool) {
 	}
 	bestScore := math.Inf(-1)
 	for _, f := range s.fields {
-		if len(f.values) < 2 || f.inList || f.score(vocabulary().delivery) < 0 || mayMatchByChance(f) {
+		if !mayLink(f) {
 			continue
 		}
 		values := from.valuesOf(f)
@@ -131,6 +129,10 @@ func (s *Sample) findLink(from, to *topicIDs) (best link, found bool) {
 		}
 	}
 	return best, found
+}
+
+func mayLink(f *field) bool {
+	return len(f.values) > 1 && !f.inList && f.score(vocabulary().delivery) >= 0 && !mayMatchByChance(f)
 }
 
 // correspondsTo reports whether nearly all rows of the topic have f, one to one with their ID.
@@ -153,14 +155,4 @@ func (s *Sample) inValue(t *topicIDs) *field {
 		return !t.id.outer || f.outer || f.inList || slices.ContainsFunc(t.rows, func(one *row) bool { return one.text(f) != one.text(t.id) })
 	})
 	return append(copies, t.id)[0]
-}
-
-// doubtLinks asks about each field that loosely holds the IDs of another topic.
-func (w *writer) doubtLinks() {
-	for _, l := range w.sample.looseLinks {
-		w.stopIf(true)
-		w.askPath(keyID, "The IDs of topics %s and %s have no value in common, so a delivery may be counted twice. %s has the IDs of %[2]s, "+
-			"but not exactly one for each %[4]s. Is it the delivery's ID in %[1]s? If so, set delivery_id: %[5]s.",
-			l.from.name, l.to.name, w.path(l.path), w.path(l.from.id.path), w.paths(l.path, l.to.id.path))
-	}
 }

@@ -70,8 +70,8 @@ func TestAReferenceThatIsNotOneToOneStopsTheProposal(t *testing.T) {
 	p := proposeForTopics(t, records, nil)
 
 	require.True(t, p.InDoubt, p.YAML)
-	require.Contains(t, strings.Join(p.Questions, "\n"), "customerRef has the IDs of shop.outbox, but not exactly one for each $key. "+
-		"Is it the delivery's ID in carrier.scans? If so, set delivery_id: [customerRef, $key].")
+	require.Contains(t, strings.Join(p.Questions, "\n"), "Of 98 values of customerRef, 11 have several parcels, so with that ID the latest scan "+
+		"of any parcel would decide the status of its order. To count the parcels, read topic carrier.scans alone, and set delivery_id: $key, with order_id: customerRef.")
 }
 
 func TestNumbersThatOverlapByChanceLinkNoTopics(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"deliverystat/model"
+	"deliverystat/operations/setup/trial"
 )
 
 const (
@@ -38,9 +39,7 @@ type promise struct {
 	judged  int // that succeeded, and so are on time or late
 	met     int // that succeeded in time
 
-	// Numbers of judged deliveries, by their last live status.
-	byLastStep map[string]int // all judged deliveries
-	lateAfter  map[string]int // deliveries that entered that status in time, but closed late
+	arrived []trial.Delivery // the judged deliveries that have had a live status
 
 	distance time.Duration // the median distance between the first promise and the arrival
 	far      bool          // distance exceeds five times a delivery's median duration, plus a day
@@ -96,7 +95,7 @@ func (p *promise) compare(other *promise) int {
 // measure counts the sample with x as the promise. value is x as written in the profile. After maxMeasured calls,
 // measure no longer counts, and the result has no deliveries.
 func (w *writer) measure(x *timeReading, value string) *promise {
-	p := &promise{timeReading: x, value: value, named: best(vocabulary().promise, x.words()), byLastStep: map[string]int{}, lateAfter: map[string]int{}}
+	p := &promise{timeReading: x, value: value, named: best(vocabulary().promise, x.words())}
 	w.measured++
 	if w.measured > maxMeasured {
 		return p
@@ -108,7 +107,7 @@ func (w *writer) measure(x *timeReading, value string) *promise {
 			continue
 		}
 		times := d.Schedule.Times()
-		withClosing := d.LastStep != "" && d.ClosedAt != 0 && d.Schedule[first].OccurredAt >= d.ClosedAt
+		withClosing := len(d.Steps) > 0 && d.ClosedAt != 0 && d.Schedule[first].OccurredAt >= d.ClosedAt
 		p.stated++
 		if times.FirstPromisedBy > d.Schedule[first].OccurredAt && !withClosing {
 			p.ahead++
@@ -122,10 +121,10 @@ func (w *writer) measure(x *timeReading, value string) *promise {
 		p.judged++
 		if d.Punctuality == model.OnTime {
 			p.met++
-		} else if d.LastStepAt <= times.FirstPromisedBy {
-			p.lateAfter[d.LastStep]++
 		}
-		p.byLastStep[d.LastStep]++
+		if len(d.Steps) > 0 {
+			p.arrived = append(p.arrived, d)
+		}
 		distances = append(distances, time.Duration(d.Arrival.At-times.FirstPromisedBy).Abs())
 		durations = append(durations, time.Duration(d.Arrival.At-d.OpenedAt))
 	}

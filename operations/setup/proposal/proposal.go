@@ -96,17 +96,13 @@ func Propose(source *Source, given *Given) (*Proposal, error) {
 	return sample.propose()
 }
 
-// Measure reads a source with a profile, and returns the settings that suit a sample of whole deliveries.
-func Measure(source *Source, profile *input.Profile) (Settings, error) {
-	s := newSampler(func([]*entry) *input.Profile { return profile })
-	if err := source.Read(s.add); err != nil {
-		return Settings{}, err
+// Measure reads a source with a profile. It returns the settings that suit a sample of whole deliveries, and the notes of a [Check].
+func Measure(source *Source, profile *input.Profile) (_ Settings, notes []string, err error) {
+	c := NewCheck(profile)
+	if err := source.Read(c.Add); err != nil {
+		return Settings{}, nil, err
 	}
-	sample := Sample{origin: origin{now: source.Now, topics: source.Topics}}
-	for _, e := range s.entries() {
-		sample.examined = append(sample.examined, e.Record)
-	}
-	return sample.replay(profile, false).settings, nil
+	return c.sample(source).replay(profile, false).settings, c.Notes(decoderOf(profile), trial.SettingsOf(profile)), nil
 }
 
 // preliminary returns the proposal for the first records of a source, or an empty proposal if there is none. Only the

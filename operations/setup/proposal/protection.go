@@ -1,14 +1,12 @@
 package proposal
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
-	"deliverystat/internal/humanize"
 	"deliverystat/operations/setup/trial"
 )
 
@@ -26,16 +24,11 @@ func (w *writer) protect() {
 	if err != nil { // writer.finish reports it
 		return
 	}
-	counted := trial.NewReview(trial.SettingsOf(p))
-	s.decode(p, func(_ *samples.Record, out *input.Decoded) bool {
-		if out.Outcome == input.IsEvent {
-			counted.Add(&out.Event)
-		}
-		return true
-	})
-	if outcomes, deliveries := counted.StrayScans(); len(outcomes) > 0 {
-		w.rest += fmt.Sprintf("# ? In %s, a live event closely follows the outcome. Is that a stray scan? With protect, it changes nothing. "+
-			"If the outcome was taken back, remove protect.\n%s\n", humanize.Count(deliveries, "delivery"), trial.ProtectSetting(outcomes))
+	if w.checkIDs(p).severalParcels { // the first parcel would close its order for good
+		return
+	}
+	if setting, question := s.review(decoderOf(p), trial.SettingsOf(p)).ProposedProtection(); setting != "" {
+		w.rest += "# ? " + question + "\n" + setting + "\n"
 	}
 }
 

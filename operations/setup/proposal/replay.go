@@ -19,11 +19,16 @@ import (
 // decode decodes the examined records with a profile, and calls each for every result. It stops after the record for
 // which each returns false. As with --sources, record keys are ignored unless the profile names them.
 func (s *Sample) decode(p *input.Profile, each func(*samples.Record, *input.Decoded) bool) {
-	d, err := p.NewDecoder(input.FormatAuto)
-	if err != nil {
-		return
-	}
-	d, began := d.AnyKey(), time.Now().UnixNano()
+	s.decodeWith(decoderOf(p), each)
+}
+
+func decoderOf(p *input.Profile) *input.Decoder {
+	d, _ := p.NewDecoder(input.FormatAuto) // the format is valid
+	return d.AnyKey()
+}
+
+func (s *Sample) decodeWith(d *input.Decoder, each func(*samples.Record, *input.Decoded) bool) {
+	began := time.Now().UnixNano()
 	var out input.Decoded
 	var trace changeevent.Trace // tells a lone tombstone from one that follows its delete
 	for i, more := 0, true; i < len(s.examined) && more; i++ {
@@ -112,7 +117,7 @@ func (s *Sample) replayWith(p *input.Profile, settings *counting.Settings, order
 		}
 		return true
 	})
-	questions := append(summary.Findings(), counted.Findings()...)
+	questions := append(summary.Findings(), counted.Findings(s.ids != nil && s.ids.severalParcels)...)
 	questions = append(questions, counted.QuestionAboutAbandoned())
 	if events == 0 {
 		questions = append(questions, "No record is counted. Are the paths and filters right?")
@@ -186,9 +191,8 @@ func (s *Sample) whyUnread() error {
 		return nil
 	}
 	p, _ := input.BuiltinProfile(input.BuiltinProfileName) // it is part of the program
-	d, _ := p.NewDecoder(input.FormatAuto)                 // the format is valid
 	var out input.Decoded
-	d.AnyKey().Decode(new(s.firstUnread.AsWritten()), &out)
+	decoderOf(p).Decode(new(s.firstUnread.AsWritten()), &out)
 	why := cmp.Or(s.firstUnread.Fault, out.Detail)
 	if why == "" {
 		return nil

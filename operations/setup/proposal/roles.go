@@ -103,6 +103,7 @@ func (s *Sample) completeRoles(r *roles) *roles {
 	r.findTable(s)
 	r.findTime(s)
 	r.eventTimes = s.eventTimes(r)
+	r.preferEarlierTime(s)
 	r.division = r.findDivision(s)
 	if r.divided == nil && r.countsParcels(s) { // the status and the time were judged by the rows of whole orders
 		return s.completeRoles(&roles{delivery: choice{field: r.division.by}, divided: r.delivery.field})

@@ -50,8 +50,9 @@ type Sample struct {
 
 	topics          []string // those over which the lifecycle is spread; nil for a single topic
 	topicsWithoutID []string
-	looseLinks      []link // see linkTopics
 	unitedStatus    *field // see uniteStatuses
+
+	ids *idFindings // see [writer.checkIDs]
 
 	unread      int // records that have a value, and no event
 	firstUnread samples.Record
@@ -236,7 +237,7 @@ func (s *Sample) unwiden() {
 // merge moves the value of other to f in each row that lacks f, and records the path of other as an alternative path of
 // f.
 func (s *Sample) merge(f, other *field) {
-	if !slices.Contains(f.also, other.path) {
+	if !slices.Contains(f.paths(), other.path) {
 		f.also = append(f.also, other.path)
 	}
 	for i := range s.rows {

@@ -159,10 +159,18 @@ func (s *sampler) sample(source *Source, given *Given) *Sample {
 		omissions: source.Omissions,
 		extents:   source.Extents,
 	}
-	if s.ids != nil && len(sample.examined) == sample.records {
-		sample.origin.share = float64(s.limit) / math.MaxUint64
+	if len(sample.examined) == sample.records {
+		sample.origin.share = s.share()
 	}
 	return sample
+}
+
+// share returns the sampled fraction of the deliveries, or 0 if the sample is not taken by ID.
+func (s *sampler) share() float64 {
+	if s.ids == nil {
+		return 0
+	}
+	return float64(s.limit) / math.MaxUint64
 }
 
 func (s *sampler) propose(source *Source, given *Given) (*Proposal, error) {

@@ -2,7 +2,6 @@ package proposal
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -110,26 +109,6 @@ func (w *writer) doubtForm(p *promise) {
 	}
 	if m := hyphenated.FindStringSubmatch(p.order[0]); m != nil && p.form == asSlot && !slices.ContainsFunc(p.order, func(text string) bool { return !strings.HasSuffix(text, m[2]) }) {
 		w.ask("Does each slot in %s end at %s? If that is a UTC offset, set promised_by: %s", w.path(p.path), m[2], w.paths(p.paths()...))
-	}
-}
-
-// collections asks about a step after which deliveries are late far more often than after other steps. An example is
-// the arrival at a pickup point, where deliveries wait for the customer.
-func (w *writer) collections(p *promise) {
-	total := 0
-	for _, late := range p.lateAfter {
-		total += late
-	}
-	for _, step := range slices.Sorted(maps.Keys(p.lateAfter)) {
-		late, all := p.lateAfter[step], p.byLastStep[step]
-		stage := stageOf(step)
-		mayBePickupPoint := step != "" && (!stage.known() || stage.name == "AT_PICKUP")
-		oftenLate := late >= minEvidence && 4*late >= all
-		twiceAsOftenAsOthers := late*(p.judged-all) > 2*(total-late)*all
-		if mayBePickupPoint && oftenLate && twiceAsOftenAsOthers {
-			w.ask("%d of %d deliveries reached %s in time, and closed late. Is the promise kept by then, as at a pickup point? "+
-				"If so, add successful: true to that status, and list the status of an expired collection in returns.", late, all, step)
-		}
 	}
 }
 

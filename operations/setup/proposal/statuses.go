@@ -392,6 +392,9 @@ func name(all []*status) {
 // isWanted reports whether the name of a terminal status suggests a success, or at least no failure.
 func isWanted(one *status) bool {
 	name := one.name
+	if model.IsReturnName(name) {
+		return false
+	}
 	if one.stage.terminal {
 		name = one.stage.name
 	} else if !isASCII(one.sent) {

@@ -151,9 +151,8 @@ func TestEachDoubtfulSuccessIsAskedAbout(t *testing.T) {
 		return journeys(repeat(9, "created "+usual, repeat(4, "created "+rare)...), parcelEvent)
 	}
 	for want, file := range map[string]string{
-		"RTO_DELIVERED":                fixture(t, "return-delivered"),
-		"rto_delivered signed":         ends("rto_delivered", "signed"),
-		"delivered_to_sender":          ends("cancelled", "delivered_to_sender"),
+		"delivered_back signed":        ends("delivered_back", "signed"),
+		"delivered_to_seller":          ends("cancelled", "delivered_to_seller"),
 		"delivered_neighbor delivered": ends("delivered_neighbor", "delivered"),
 		"delivered_sender":             ends("dropped_off", "delivered_sender"),
 		"delivered delivered_sender":   ends("delivered_sender", "delivered"),
@@ -166,6 +165,16 @@ func TestEachDoubtfulSuccessIsAskedAbout(t *testing.T) {
 		}
 		require.ElementsMatch(t, strings.Fields(want), asked)
 	}
+}
+
+func TestTheNameOfAReturnIsNoSuccess(t *testing.T) {
+	p := usable(t, fixture(t, "return-delivered"))
+
+	require.Contains(t, p.YAML, "{name: RTO_DELIVERED, terminal: true}")
+	status, _ := p.Profile.Lifecycle().Lookup("RTO_DELIVERED")
+	require.True(t, p.Profile.Lifecycle().Return(status))
+	korean := usable(t, journeys(repeat(9, "접수 분류 배송완료", repeat(4, "접수 분류 반송완료")...), parcelEvent))
+	require.Contains(t, korean.YAML, "{name: RETURNED, terminal: true, labels")
 }
 
 func TestStatusesKeepTheirTextInAnyLanguage(t *testing.T) {

@@ -392,6 +392,7 @@ func (r *roles) sortByTime(s *Sample) {
 		return
 	}
 	times, _ := s.read(r.time.field, r.times)
+	r.moveToEndOfDay(s, times)
 	directions := map[int]int{}
 	for _, rows := range r.groups {
 		for i, row := range rows[1:] {

@@ -75,7 +75,11 @@ func (s *Sample) unite(chosen map[string]*field) *field {
 			continue
 		}
 		s.merge(united, other)
-		united.also = append(united.also, other.also...)
+		for _, path := range other.also {
+			if !slices.Contains(united.paths(), path) {
+				united.also = append(united.also, path)
+			}
+		}
 	}
 	return united
 }
@@ -232,7 +236,6 @@ func (s *Sample) uniteTimes() *field {
 
 // doubtTopics asks about each topic whose steps cannot be counted, because its records lack the chosen ID.
 func (w *writer) doubtTopics() {
-	w.doubtLinks()
 	for _, topic := range w.sample.topicsWithoutID {
 		w.stopIf(!w.roles.delivery.given)
 		w.askPath(keyID, "The records of topic %s have no %s. Which field has the delivery's ID there? "+
@@ -240,7 +243,8 @@ func (w *writer) doubtTopics() {
 	}
 }
 
-// doubtTopicNames asks about each topic whose name serves as the status, although one of its fields may be the status.
+// doubtTopicNames asks about each topic whose name serves as the status, if other topics have a status field, or if one of its
+// own fields may be the status.
 // The counts are in doubt if that field is named like a status, and changes within deliveries.
 func (w *writer) doubtTopicNames() {
 	s, r := w.sample, w.roles
@@ -251,6 +255,10 @@ func (w *writer) doubtTopicNames() {
 		records := r.status.values[topic]
 		if records == 0 {
 			continue
+		}
+		if r.status.path != topicPath {
+			w.ask("The records of topic %s have no status, so the name of the topic counts as one. Are they steps of a delivery? "+
+				"If not, add %s under event. Their promises and other fields are then not read.", topic, w.exceptWith(s.byPath[topicPath], topic))
 		}
 		for _, c := range s.statusesOnlyIn(topic) {
 			changed, _ := r.changes(s, c, nil)
@@ -269,7 +277,7 @@ func (s *Sample) statusesOnlyIn(topic string) []*field {
 	return slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
 		hasFewValues := len(f.values) > 1 && len(f.values) <= min(fewValues, f.n/3)
 		isElsewhere := func(one row) bool { return one.topic != topic && one.text(f) != "" }
-		return !hasFewValues || slices.ContainsFunc(s.rows, isElsewhere)
+		return !hasFewValues || slices.ContainsFunc(s.rows, isElsewhere) || holdsTimes(f)
 	})
 }
 

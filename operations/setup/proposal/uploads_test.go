@@ -34,21 +34,26 @@ func uploads(template string, late bool) string {
 
 const uploadedScan = `{"type":"ORDER_STATUS","date_time":"#U","uuid":"p#D","attributes":{"code":"#S","status_date_time":"#T"}}`
 
-func TestALateUploadRaisesTheQuestionOfTheEventTime(t *testing.T) {
+func TestTheTimeOfTheScanIsPreferredToThatOfALateUpload(t *testing.T) {
 	for path, template := range map[string]string{
 		"attributes.status_date_time": uploadedScan,
 		"scan_date":                   `{"parcel_id":#D,"status":"#S","timestamp":"#U","scan_date":"#T"}`,
-		"local_date":                  `{"parcel_id":#D,"status":"#S","timestamp":"#U","local_date":"#L"}`,
 	} {
 		t.Run(path, func(t *testing.T) {
-			file := uploads(template, true)
-			first := proposeForFile(t, file)
-			require.Contains(t, first, "# ? Should occurred_at be "+path+", such as")
-
-			answer := strings.NewReplacer("occurred_at: date_time", "occurred_at: "+path, "occurred_at: timestamp", "occurred_at: "+path)
-			require.Contains(t, proposeAgain(t, file, answer.Replace(first)), "live: TAKEN_BY_COURIER 2; closed: DELIVERED 10\n")
+			text := proposeForFile(t, uploads(template, true))
+			require.Contains(t, text, "  occurred_at: "+path+"\n")
+			require.Contains(t, text, "live: TAKEN_BY_COURIER 2; closed: DELIVERED 10\n")
 		})
 	}
+}
+
+func TestALateUploadRaisesTheQuestionOfATimeWithoutAZone(t *testing.T) {
+	file := uploads(`{"parcel_id":#D,"status":"#S","timestamp":"#U","local_date":"#L"}`, true)
+	first := proposeForFile(t, file)
+	require.Contains(t, first, "# ? Should occurred_at be local_date, such as")
+
+	answered := strings.Replace(first, "occurred_at: timestamp", "occurred_at: local_date", 1)
+	require.Contains(t, proposeAgain(t, file, answered), "live: TAKEN_BY_COURIER 2; closed: DELIVERED 10\n")
 }
 
 func TestAnotherTimeIsNotOfferedWithoutEvidence(t *testing.T) {

@@ -2,6 +2,7 @@ package proposal
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"unicode"
@@ -79,6 +80,9 @@ var vocabulary = sync.OnceValue(newNames) //nolint:gochecknoglobals // compiled 
 // compoundName is the score of a name that only ends in the word for a dimension, such as deliveryRegion.
 const compoundName = 0.5
 
+// ownTimeWord is the lowest score of a name that means the time of the event itself, such as status_changed_at.
+const ownTimeWord = 1.4
+
 func newNames() names {
 	const thing = `(delivery|shipment|parcel|package|tracking|tracker|fulfil+ment|consignment|waybill|배달|배송|운송장|송장)`
 	const before, after = `^_((is|has|been|was|if|soft|logic|logical|logically|marked|as|for|row|record|order|delivery|shipment|parcel|gmt|date|dt|time|f|flag|fivetran|sdc|ab|cdc)_)*`,
@@ -94,7 +98,7 @@ func newNames() names {
 		clock:    regexp.MustCompile(`_(time|hours?|slot|window|period)_|시간|시각`),
 		update:   regexp.MustCompile(`_(changed|updated?|refreshed)_$`),
 		back:     regexp.MustCompile(`^_(is_)?(return|rto|reverse|반송|반품|회수)(ed|ing|_leg|_to_\w+)?_$`),
-		toSender: regexp.MustCompile(`_(rto|rts|sender|shipper|seller|merchant|origin|back|reverse)_`),
+		toSender: regexp.MustCompile(`_(sender|shipper|seller|merchant|origin|back|reverse)_`),
 
 		softDelete: hints( // negative for a flag that is set until the row is deleted
 			before+`((is)?deleted?|deletion|del|removed?|discarded|destroyed|trashed|purged|erased|tombstoned?|삭제)`+after, 1.0,
@@ -135,7 +139,7 @@ func newNames() names {
 		time: hints(
 			`(eta|estimat|expect|schedul|promis|planned|due|birth|expir|deadline|예상|예정|약속|window|until|first|quote)`, -1.5,
 			`^_(occurred|happened|event|발생|이벤트)_?(at|on|time|timestamp|date|일시|시각|시간)?_$`, 1.5,
-			`(status|state|상태)_?(changed_?|updated_?|변경)?_?(at|time|timestamp|date|일시|시각|시간)_$`, 1.4,
+			`(status|state|상태)_?(changed_?|updated_?|변경)?_?(at|time|timestamp|date|일시|시각|시간)_$`, ownTimeWord,
 			`^_(changed|change)_?(at|on|time)?_$|변경_?(일시|시각|시간)`, 1.2,
 			`^_(timestamp|time|ts|at|datetime|date_time|date|일시|시각|시간)_$`, 1.2,
 			`^_(last_|gmt_|date_)?(updated?|modified|modify|수정|갱신)_?(at|on|time|date|일시|시각|시간)?_$|^_[mu]time_$`, 1.1,
@@ -185,6 +189,11 @@ type stage struct {
 func (s stage) known() bool { return s.name != "" }
 
 func (s stage) succeeds() bool { return s.name == "DELIVERED" }
+
+// onRoad reports whether a parcel is moving in this stage, or has just failed to reach its customer.
+func (s stage) onRoad() bool {
+	return slices.Contains([]string{"PICKED_UP", "DELIVERING", "OUT_FOR_DELIVERY", "ATTEMPTED", "FAILED"}, s.name)
+}
 
 // stageRule gives a stage to the statuses whose words match a pattern. The first matching rule applies, so specific
 // rules precede general rules: not_delivered must not match the rule for delivered.

@@ -102,6 +102,9 @@ func (w *writer) finish() *Proposal {
 	s, r := w.sample, w.roles
 	text := w.profile("")
 	profile, err := input.ParseProfile([]byte(text))
+	if err == nil {
+		text = w.askAboutIDs(profile) + text
+	}
 	p := &Proposal{Profile: profile, InDoubt: err != nil || w.inDoubt, idPaths: w.base, demoAttributes: w.demoAttributes}
 	if r.found() {
 		p.idPaths = w.idPaths(r.delivery.field)
@@ -275,7 +278,10 @@ func (w *writer) event() {
 	w.doubtTopicNames()
 	w.time()
 	w.keep("event_id", func() { w.field("event_id", r.event, "Unique for each event", "") })
-	w.keep("sequence", func() { w.field("sequence", r.sequence, "Changes with the status", "") })
+	w.keep("sequence", func() {
+		w.field("sequence", r.sequence, "Changes with the status", "")
+		w.doubtTies()
+	})
 }
 
 // optionalKeys writes the other keys of the section event.

@@ -178,7 +178,7 @@ func describeStatus(info *model.StatusInfo, denied bool) string {
 
 // unprovenSuccesses returns the statuses of the sample that need a question before they count as successful. Only the
 // most frequent candidate can do without one: if it is the only candidate, or if its name is a known success. Beside a
-// plain DELIVERED, a longer name is not known. A name such as RTO_DELIVERED always needs a question.
+// plain DELIVERED, a longer name is not known. A name such as DELIVERED_BACK always needs a question.
 func unprovenSuccesses(all []*status) []*status {
 	candidates := slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return !one.terminal || !isWanted(one) })
 	if len(candidates) == 0 {

@@ -296,7 +296,7 @@ func TestAMovedRowIsNotCancelled(t *testing.T) {
 	events := republished(t, "event: {deleted: CANCELLED}", records)
 	for _, order := range []string{"logged", "reversed"} {
 		require.Equal(t, "live: CREATED 1, ASSIGNED 1; closed: CANCELLED 1", countsOf(events), order)
-		require.Empty(t, trialOf(events).Findings(), order)
+		require.Empty(t, trialOf(events).Findings(false), order)
 		slices.Reverse(events)
 	}
 }

@@ -45,9 +45,13 @@ func (t *Review) Add(e *model.Event) {
 	})
 }
 
-// Findings returns a sentence for each sign that the settings do not fit the events, with what to set.
-func (t *Review) Findings() []string {
-	all := append(t.undoneOutcomes(), t.successesAfterReturns(), t.longSteps())
+// Findings returns a sentence for each sign that the settings do not fit the events, with what to set. If an ID has
+// several parcels, a live event after an outcome belongs to another parcel, and no setting would be right for it.
+func (t *Review) Findings(severalParcels bool) []string {
+	all := []string{t.UndoneArrivals(), t.successesAfterReturns(), t.longSteps()}
+	if !severalParcels {
+		all = append(t.undoneOutcomes(), all...)
+	}
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
 }
 

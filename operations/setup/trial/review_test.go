@@ -95,7 +95,7 @@ func TestThresholdsAndAbandonAfter(t *testing.T) {
 			require.Equal(t, c.stuckAfter, got.StuckAfter)
 			require.Equal(t, c.abandonAfter, got.AbandonAfter)
 			require.Equal(t, c.lacksOlder, got.LacksOlder)
-			require.Equal(t, c.underWay > 3*day, len(s.Findings()) == 1, "deliveries continued after they were abandoned")
+			require.Equal(t, c.underWay > 3*day, len(s.Findings(false)) == 1, "deliveries continued after they were abandoned")
 		})
 	}
 }

@@ -78,11 +78,32 @@ type Delivery struct {
 	BegunAt  int64 // when it left its first status for one that is no failure; 0 if it has not
 	ClosedAt int64
 
-	LastStep   string // the live status that it entered last, if any
-	LastStepAt int64
+	Steps []Step // its live statuses before any return, in the order in which it first entered them
 
 	Arrival     model.Arrival
 	Punctuality model.Punctuality // OnTime, Late or NotJudged
+}
+
+// Step is a live status of a delivery.
+type Step struct {
+	Status     model.Status
+	Name       string
+	Successful bool
+	At         int64
+}
+
+// stepsOf returns [Delivery.Steps].
+func stepsOf(l *model.Lifecycle, row *model.Row) (steps []Step) {
+	byFirst := func(a, b model.StatusTimes) int { return cmp.Compare(a.First, b.First) }
+	for _, s := range slices.SortedStableFunc(slices.Values(row.Timeline), byFirst) {
+		if l.Return(s.Status) {
+			break
+		}
+		if !l.Terminal(s.Status) && s.Status != model.Unknown {
+			steps = append(steps, Step{s.Status, l.Name(s.Status), l.Successful(s.Status), s.First})
+		}
+	}
+	return steps
 }
 
 // Deliveries yields the deliveries that are counted.
@@ -90,11 +111,8 @@ func (t *Trial) Deliveries(yield func(Delivery) bool) {
 	l := t.settings.Lifecycle
 	for id, row := range t.counted {
 		state := t.state(id)
-		d := Delivery{Schedule: row.Schedule, OpenedAt: row.OpenedAt(), ClosedAt: state.ClosedAt}
+		d := Delivery{Schedule: row.Schedule, OpenedAt: row.OpenedAt(), ClosedAt: state.ClosedAt, Steps: stepsOf(l, row)}
 		for _, s := range row.Timeline {
-			if !l.Terminal(s.Status) && s.First >= d.LastStepAt {
-				d.LastStep, d.LastStepAt = l.Name(s.Status), s.First
-			}
 			if s.First > d.OpenedAt && (!l.Terminal(s.Status) || l.Successful(s.Status)) {
 				d.BegunAt = min(cmp.Or(d.BegunAt, s.First), s.First)
 			}

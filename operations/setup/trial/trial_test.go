@@ -13,7 +13,8 @@ import (
 	"deliverystat/operations/setup/trial"
 )
 
-// reviewOf counts lines such as "A DELIVERED 3", whose number is the hour of the event.
+// reviewOf counts lines such as "A DELIVERED 3", whose number is the hour of the event. No event is at midnight, which
+// would mean a whole day.
 func reviewOf(t *testing.T, profile, events string) *trial.Review {
 	t.Helper()
 	p, err := input.ParseProfile([]byte("name: p\n" + profile))
@@ -26,7 +27,7 @@ func reviewOf(t *testing.T, profile, events string) *trial.Review {
 		require.NoError(t, err)
 		status, known := p.Lifecycle().Lookup(name)
 		require.True(t, known, name)
-		counted.Add(&model.Event{DeliveryID: id, Status: status, OccurredAt: time.Date(2026, 3, 1, hour, 0, 0, 0, time.UTC).UnixNano()})
+		counted.Add(&model.Event{DeliveryID: id, Status: status, OccurredAt: time.Date(2026, 3, 1, hour, 7, 0, 0, time.UTC).UnixNano()})
 	}
 	return counted
 }
@@ -54,19 +55,19 @@ func TestEachUndoneOutcomeIsReported(t *testing.T) {
 		"protect: {DELIVERED: 6h}": {late + "After DELIVERED, the same delivery is then live until its next outcome"},
 		"final: [DELIVERED]":       {},
 	} {
-		require.Equal(t, want, reviewOf(t, profile, events).Findings(), profile)
+		require.Equal(t, want, reviewOf(t, profile, events).Findings(false), profile)
 	}
 }
 
 func TestAnUndoneCancellationGetsNoProtection(t *testing.T) {
 	counted := reviewOf(t, "extends: built-in", "A CANCELLED 0, A ASSIGNED 1, B RETURNED 0, B DELIVERING 20")
 
-	findings := counted.Findings()
+	findings := counted.Findings(false)
 	require.Len(t, findings, 2)
 	require.Contains(t, findings[0], "set final: [CANCELLED] in the profile")
 	require.Contains(t, findings[1], "add RETURNED to failed_attempts in the profile")
-	outcomes, _ := counted.StrayScans()
-	require.Empty(t, outcomes)
+	setting, _ := counted.ProposedProtection()
+	require.Empty(t, setting)
 }
 
 func TestASuccessAfterAReturnIsQuestioned(t *testing.T) {
@@ -79,9 +80,9 @@ func TestASuccessAfterAReturnIsQuestioned(t *testing.T) {
 	require.Equal(t, "live: none; closed: DELIVERED 2", counted.Counts())
 	require.Equal(t, []string{`In 1 delivery, a success followed a return ("back" went from RETURNING to DELIVERED). ` +
 		"Did the parcel arrive at its sender? If so, give RETURNING terminal: true and final: true in the profile's lifecycle, " +
-		"so that it stays the outcome"}, counted.Findings())
+		"so that it stays the outcome"}, counted.Findings(false))
 
 	answered := reviewOf(t, lifecycle(", terminal: true, final: true"), events)
 	require.Equal(t, "live: none; closed: RETURNING 1, DELIVERED 1", answered.Counts())
-	require.Empty(t, answered.Findings())
+	require.Empty(t, answered.Findings(false))
 }

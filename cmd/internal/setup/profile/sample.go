@@ -17,6 +17,7 @@ import (
 	"deliverystat/model"
 	"deliverystat/model/attr"
 	"deliverystat/operations/inspect/table"
+	"deliverystat/operations/setup/proposal"
 	"deliverystat/operations/setup/trial"
 	"deliverystat/processors/republish"
 )
@@ -35,6 +36,8 @@ type sampleCheck struct {
 	feed            *samples.Feed
 	order           *trial.LogOrder
 	resting         *trial.IgnoredStatuses
+	result          *proposal.Check
+	decoder         *input.Decoder // with which result reads its records
 	events, ignored int
 	closingsAhead   int      // those of the events that count at the limit of --max-future
 	firstAhead      string   // the place of the first of them
@@ -53,6 +56,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 	defer func() { c.notes = sample.Notes() }()
 	c.order = trial.NewLogOrder(c.settings, decoder.ForSamples())
 	c.resting = trial.NewIgnoredStatuses(decoder.ForSamples())
+	c.result, c.decoder = proposal.NewCheck(c.profile), decoder.AnyKey()
 	for c.events+c.ignored > 0 || c.feed.Rejected() < maxLeadingRejections {
 		var record samples.Record
 		switch err := sample.Read(&record); {
@@ -65,6 +69,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 			continue
 		}
 		isRecord := record.Time != 0
+		c.result.Add(&record, 0)
 		c.resting.Add(new(record.AsWritten())) // before Decode, which gives a timestamp only to counted records
 		decoded := c.feed.Decode(&record)
 		validate := c.settings.ValidateEvent
@@ -89,6 +94,7 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 	}
 	c.order = trial.NewLogOrder(c.settings, decoder.AnyKey())
 	c.resting = trial.NewIgnoredStatuses(decoder.AnyKey())
+	c.result, c.decoder = proposal.NewCheck(c.profile), decoder.AnyKey()
 	c.feed, decoder = samples.NewTopicFeed(decoder.AnyKey())
 	readers, shifted := map[string]*republish.Reader{}, map[string]shifts{}
 	for _, topic := range topics {
@@ -111,6 +117,11 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 		if reason, _ := republish.OpenRecord(schemas, r, &opened); reason == "" {
 			c.order.Add(&opened)
 			c.resting.Add(&opened)
+			record := samples.Record{Topic: r.Topic, Key: []byte(opened.Key), Value: opened.Value, Time: opened.Timestamp}
+			if len(r.Headers) > 0 {
+				record.Headers = opened.Headers()
+			}
+			c.result.Add(&record, 0)
 		}
 	}
 	for _, topic := range topics {
@@ -157,7 +168,7 @@ func (c *sampleCheck) conclude(r *checkReport, readErr error, failOnUnknown bool
 	r.Sample = &sampleReport{
 		Records: total, Events: c.events, Ignored: c.ignored, Rejected: rejected, UnknownStatuses: c.feed.UnknownStatuses(),
 		First: append([]string{}, c.first...), Findings: append([]string{}, c.feed.Findings()...),
-		Warnings: append([]string{}, c.warnings...), Notes: append([]string{}, slices.Concat(c.notes, c.feed.Notes(), c.resting.Findings())...),
+		Warnings: append([]string{}, c.warnings...), Notes: append([]string{}, slices.Concat(c.notes, c.feed.Notes(), c.resting.Findings(), c.result.Notes(c.decoder, c.settings))...),
 		summary: c.feed,
 	}
 	switch contradiction := c.order.Contradiction(); {
