@@ -47,6 +47,7 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 		canonical = fmt.Appendf(canonical, " where %q", q.where[1:])
 	}
 	add(q.search != "", " search %q", q.search)
+	add(q.searchWhole, " whole")
 	if q.claimedBy != nil {
 		canonical = fmt.Appendf(canonical, " taken by %q", *q.claimedBy)
 	}

@@ -107,7 +107,7 @@ func (q *query) listsWholeOrder() bool {
 // a member of their own, so that total keeps its meaning.
 func (a *API) liveQuery(q *query, view deskView) *model.LiveQuery {
 	out := &model.LiveQuery{
-		Status: q.status, Where: q.where, Attributes: q.attributes, OrderID: q.orderID, Search: q.search,
+		Status: q.status, Where: q.where, Attributes: q.attributes, OrderID: q.orderID, Search: q.search, SearchWhole: q.searchWhole,
 		ClaimedBy: q.claimedBy, Claims: view.claims,
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
 		Closed: q.closed, ClosedSince: q.closedSince, Late: q.late, WithLive: q.withLive,

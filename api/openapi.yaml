@@ -531,10 +531,15 @@ paths:
         - name: search
           in: query
           description: |
-            Only deliveries whose delivery ID or order ID contains this text, or that have it as the whole value of an attribute.
-            Letter case, spaces and hyphens are ignored on both sides.
+            Only deliveries whose delivery ID or order ID contains this text, or that have it as the value of an attribute. Four or more characters
+            also match the end of such a value. Letter case, spaces, punctuation, invisible characters and the width of characters are ignored on both sides.
+            A text that has nothing else matches no delivery.
           schema: {type: string, minLength: 1, maxLength: 256, pattern: "\\S"}
           example: a1b
+        - name: search_whole
+          in: query
+          description: If true, `search` matches only a whole delivery ID, order ID or value of an attribute.
+          schema: {type: boolean}
         - name: attention
           in: query
           description: |

@@ -60,7 +60,7 @@ func TestEveryErrorOfAQueryIsReported(t *testing.T) {
 		"/v1/deliveries?order=excess":             {{"order", "excess requires stuck"}},
 		"/v1/deliveries?cursor=":                  {{"cursor", "must be the next_cursor of a response to the same query"}},
 		"/v1/deliveries?cursor=x&limit=x":         {{"cursor", "must be the next_cursor of a response to the same query"}, {"limit", "must be a number from 1 to 500"}},
-		"/v1/deliveries?by=region": {{"by", "unknown parameter; valid parameters: region, service, status, order_id, search, taken_by, stuck, older_than, order, limit, cursor, closed, closed_since, snoozed, overdue, at_risk, attention, owner, late, " +
+		"/v1/deliveries?by=region": {{"by", "unknown parameter; valid parameters: region, service, status, order_id, search, search_whole, taken_by, stuck, older_than, order, limit, cursor, closed, closed_since, snoozed, overdue, at_risk, attention, owner, late, " +
 			"min_position, wait, max_staleness"}},
 		"/v1/statuses?lang=ko":                   {{"lang", "unknown parameter; this path accepts none"}},
 		"/openapi.yaml?v=1":                      {{"v", "unknown parameter; this path accepts none"}},

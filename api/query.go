@@ -24,6 +24,7 @@ const (
 	paramStatus    = "status"
 	paramOrderID   = "order_id"
 	paramSearch    = "search"
+	paramWhole     = "search_whole"
 	paramTakenBy   = "taken_by"
 	paramOwner     = "owner"
 	paramStuck     = "stuck"
@@ -72,7 +73,8 @@ type query struct {
 
 	status          *model.Status // live deliveries with this status, if not nil
 	orderID         string        // and of this order, if not ""
-	search          string        // and with this in their ID or order ID, or as an attribute, if not ""
+	search          string        // and with this in their ID or order ID, or at the end of an attribute, if not ""
+	searchWhole     bool          // search matches no part of a text
 	claimedBy       *string       // and claimed by this person, if not nil; "" is unclaimed
 	owner           string        // and last claimed, but not released, by this person, if not ""
 	stuck           bool          // and in their status for longer than its threshold
@@ -188,7 +190,7 @@ func (s *querySpec) notCounted(name string) error {
 // listParams returns the parameters of lists, except dimensions and consistencyParams.
 func listParams() []string {
 	return []string{
-		paramStatus, paramOrderID, paramSearch, paramTakenBy, paramStuck, paramOlderThan, paramOrder, paramLimit, paramCursor,
+		paramStatus, paramOrderID, paramSearch, paramWhole, paramTakenBy, paramStuck, paramOlderThan, paramOrder, paramLimit, paramCursor,
 		paramClosed, paramClosedSince, paramSnoozed, paramOverdue, paramAtRisk, paramAttention, paramOwner, paramLate,
 	}
 }

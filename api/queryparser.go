@@ -37,6 +37,7 @@ var paramParsers = map[string]func(p *queryParser, value string) error{
 	paramStatus:       (*queryParser).parseStatus,
 	paramOrderID:      func(p *queryParser, v string) error { return parseNonEmpty(&p.orderID, v, "must not be empty") },
 	paramSearch:       (*queryParser).parseSearch,
+	paramWhole:        func(p *queryParser, v string) error { return parseBool(&p.searchWhole, v) },
 	paramTakenBy:      func(p *queryParser, v string) error { p.claimedBy = &v; return nil },
 	paramOwner:        func(p *queryParser, v string) error { return parseNonEmpty(&p.owner, v, "must not be empty") },
 	paramStuck:        func(p *queryParser, v string) error { return parseBool(&p.stuck, v) },

@@ -8,7 +8,9 @@ type LiveQuery struct {
 	// Attributes selects the deliveries that have all these values; "" stands for no value.
 	Attributes map[string]string
 	OrderID    string // "" = any
-	Search     string // a part of the delivery ID or order ID, or a whole attribute; "" = any
+	Search     string // a part of the delivery ID or order ID, or the end of an attribute; "" = any
+	// SearchWhole says that Search must be a whole ID, order ID or attribute.
+	SearchWhole bool
 	// IDs selects the live deliveries whose ID is a key with the value true; nil: any.
 	IDs map[string]bool
 	// ClaimedBy selects the deliveries that this person has claimed: "" for unclaimed ones, nil for

@@ -77,7 +77,7 @@ func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
 		}
 		drawn := anyQuery(t)
 		q := model.LiveQuery{
-			Closed: true, Where: drawn.Where, OrderID: drawn.OrderID, Search: drawn.Search, Limit: drawn.Limit,
+			Closed: true, Where: drawn.Where, OrderID: drawn.OrderID, Search: drawn.Search, SearchWhole: drawn.SearchWhole, Limit: drawn.Limit,
 			Order:       rapid.SampledFrom([]model.ListOrder{model.ByID, model.ByClosing}).Draw(t, "order"),
 			ClosedSince: rapid.SampledFrom([]int64{0, epoch + 5, epoch + hour}).Draw(t, "since"),
 			Status:      rapid.SampledFrom([]*model.Status{nil, new(model.Status(7)), new(builtin.Abandoned())}).Draw(t, "status"),

@@ -69,7 +69,7 @@ func (d *Deliveries) search(ctx context.Context, q *model.LiveQuery) index.Match
 	}
 	defer d.searches.Release(1)
 	if locked := d.index.Lock(d.table.Partitions()); locked != nil {
-		return locked.Search(ctx, q.Search)
+		return locked.Search(ctx, q)
 	}
 	return nil
 }

@@ -119,13 +119,17 @@ func (m modelled) wants(q *model.LiveQuery) bool {
 	} else if q.Stuck != nil && !m.stuck(q) || q.Promise == model.Overdue && !m.overdue(q) || q.Promise == model.AtRisk && !m.atRisk(q) {
 		return false
 	}
-	return (q.OrderID == "" || q.OrderID == m.order) && (q.Before == 0 || m.since < q.Before) && m.foundBy(q.Search)
+	return (q.OrderID == "" || q.OrderID == m.order) && (q.Before == 0 || m.since < q.Before) && (q.Search == "" || m.foundBy(q.Search, q.SearchWhole))
 }
 
-func (m modelled) foundBy(search string) bool {
+func (m modelled) foundBy(search string, whole bool) bool {
 	spoken := func(text string) string { return strings.NewReplacer(" ", "", "-", "").Replace(strings.ToLower(text)) }
-	return strings.Contains(spoken(m.id), spoken(search)) || strings.Contains(spoken(m.order), spoken(search)) ||
-		slices.ContainsFunc(m.attributes, func(v attr.Value) bool { return spoken(v.Text) == spoken(search) })
+	search = spoken(search)
+	inID := func(id string) bool { return spoken(id) == search || !whole && strings.Contains(spoken(id), search) }
+	inValue := func(v attr.Value) bool {
+		return spoken(v.Text) == search || !whole && len([]rune(search)) >= 4 && strings.HasSuffix(spoken(v.Text), search)
+	}
+	return search != "" && (inID(m.id) || inID(m.order) || slices.ContainsFunc(m.attributes, inValue))
 }
 
 // anyQuery draws a list query.
@@ -152,6 +156,7 @@ func anyQuery(t *rapid.T) *model.LiveQuery {
 	}
 	if with("a search") {
 		q.Search = rapid.SampledFrom([]string{"d", "D-1", "-1", "o-2", "2배", "É", "é", "x", "d 1", "o2", "-", "X", " x-"}).Draw(t, "search")
+		q.SearchWhole = rapid.Bool().Draw(t, "whole")
 	}
 	if with("IDs") {
 		q.IDs = rapid.MapOf(rapid.SampledFrom(someIDs), rapid.Bool()).Draw(t, "IDs")
@@ -426,6 +431,26 @@ func TestASearchListsADeliveryOnceHoweverOftenItMatches(t *testing.T) {
 	}
 	require.Equal(t, []string{"D-1", "D-AB12", "D-AB123"}, listed)
 	require.EqualValues(t, 3, page.Total)
+}
+
+func TestASearchFindsAnAttributeByItsLastCharacters(t *testing.T) {
+	t.Parallel()
+	m := newMarket(1)
+	var rows []tablestore.Change
+	for i := range 1000 {
+		tracked := []attr.Value{{Name: "tracking_number", Text: fmt.Sprintf("1Z-%d-%03d", i%2, i/2)}}
+		rows = append(rows, modelled{id: fmt.Sprint("E", i), status: status(t, "CREATED"), since: epoch, attributes: tracked}.change())
+	}
+	m.table.write(0, append(rows, checkpointRowOf(m.settings, topicA, 1, epoch))...)
+	for _, c := range []struct {
+		search string
+		whole  bool
+		want   int64
+	}{{"1 499", false, 1}, {"z1499", false, 1}, {"1499", true, 0}, {"1z1499", true, 1}, {"1z14", false, 0}, {"099", false, 0}, {"e99", true, 1}, {"e99", false, 11}} {
+		page, _ := indexed(m.deliveries).List(t.Context(), &model.LiveQuery{Search: c.search, SearchWhole: c.whole, Limit: 20})
+
+		require.Equal(t, c.want, page.Total, "%+v", c)
+	}
 }
 
 func TestListOmitsDeliveriesAbandonedByStreamTime(t *testing.T) {

@@ -77,7 +77,7 @@ export const english = {
   longestFirst: "longest in their status first", firstOf: "The first {n} of {total}. The CSV file has all of them.",
   which: "Which deliveries", allLive: "All live", whose: "Whose deliveries", nobodys: "Unclaimed", mine: "Mine",
   none_stuck: "No delivery has exceeded its threshold.", nobodyHere: "No deliveries match.", nothingMine: "You have no claims.",
-  nothingFound: "No delivery has this in its delivery ID or order ID, or as a whole value, such as a tracking number. Stores and notes are not searched.",
+  nothingFound: "No delivery has this in its delivery ID or order ID, or at the end of a value, such as a tracking number. That needs at least four characters. Stores and notes are not searched.",
   keptSince: "Closed deliveries can be found back to {time}.",
   notFoundHere: "No results with the current filters ({filters}).", everywhere: "Search everywhere", foundClosed: "{id} is closed, and does not match the current filters.",
   unknownValue: "{dimension} “{value}”: no delivery has this value. Check its spelling.",

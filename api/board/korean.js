@@ -77,7 +77,7 @@ export const korean = {
   longestFirst: "상태에 오래 머문 순", firstOf: "{total}건 중 처음 {n}건입니다. CSV 파일에는 모두 들어 있습니다.",
   which: "표시할 배달", allLive: "전체", whose: "담당자별 배달", nobodys: "담당 없음", mine: "내 담당",
   none_stuck: "기준보다 오래 머문 배달이 없습니다.", nobodyHere: "해당하는 배달이 없습니다.", nothingMine: "내가 맡은 배달이 없습니다.",
-  nothingFound: "배달 ID나 주문 ID에 이 문자가 들어 있거나 운송장 번호 같은 값 전체가 일치하는 배달이 없습니다. 매장과 메모는 검색되지 않습니다.",
+  nothingFound: "배달 ID나 주문 ID에 이 문자가 들어 있거나 운송장 번호 같은 값의 끝부분이 일치하는 배달이 없습니다. 끝부분은 네 글자 이상 입력하세요. 매장과 메모는 검색되지 않습니다.",
   keptSince: "{time} 이후에 종료된 배달까지 찾을 수 있습니다.",
   notFoundHere: "필터({filters})가 적용되어 있으며, 이 범위에는 검색 결과가 없습니다.", everywhere: "전체에서 찾기", foundClosed: "{id} 배달은 종료되었으며 현재 필터에 해당하지 않습니다.",
   unknownValue: "{dimension} “{value}”: 이 값을 가진 배달이 없습니다. 철자를 확인하세요.",

@@ -1,4 +1,4 @@
-// The search for deliveries by a part of their ID or order ID, or by the whole value of an attribute. The service finds all of them in one list.
+// The search for deliveries by a part of their ID or order ID, or by the end of an attribute. The service finds all of them in one list.
 
 import { at } from "./dom.js";
 
@@ -62,15 +62,12 @@ export class Search {
     return found;
   }
 
-  /** byOrder returns a delivery of the order with this ID, as it is typed, in upper or in lower case: a live
-   * one before the last closed one; or null. */
-  async byOrder(typed) {
-    for (const id of new Set([typed, typed.toUpperCase(), typed.toLowerCase()])) {
-      const answer = await this.board.get("v1/deliveries?" + new URLSearchParams({ order_id: id, limit: "1" })).catch(() => null);
-      const found = answer?.deliveries[0] ?? answer?.closed_deliveries?.[0];
-      if (found) return found;
-    }
-    return null;
+  /** onlyWholeMatch returns the delivery whose whole ID, order ID or value is this text, if there is exactly one; or null. */
+  async onlyWholeMatch(typed) {
+    const ask = (more) => this.board.get("v1/deliveries?" + new URLSearchParams({ search: typed, search_whole: "true", limit: "2", ...more }));
+    const answers = await Promise.all([ask({}), ask({ closed: "true" })]).catch(() => []);
+    const found = answers.flatMap((answer) => answer.deliveries);
+    return found.length === 1 ? found[0] : null;
   }
 
   /** ended opens the delivery with this whole ID: it may have ended, and is in no list then. */
@@ -79,12 +76,12 @@ export class Search {
     if (found && this.board.list.find === id && !this.board.delivery.id) this.board.delivery.open(found.delivery_id, false);
   }
 
-  /** enter opens the delivery with this ID or order ID, which may be closed, or the only one found. */
+  /** enter opens the delivery with this ID, which may be closed, or the only whole match, or the only one found. */
   async enter(id) {
     const { board } = this, open = (found) => board.delivery.open(found.delivery_id, false);
     this.choose(id, true);
     if (!id) return;
-    const exact = await this.byID(id) ?? await this.byOrder(id);
+    const exact = await this.byID(id) ?? await this.onlyWholeMatch(id);
     await board.list.looking;
     if (board.list.find !== id) return; // another search by now
     const found = board.list.listed?.deliveries ?? [];

@@ -3,6 +3,7 @@
 package board_test
 
 import (
+	"net/url"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -19,6 +20,8 @@ func TestASearchFindsWhatACustomerReadsAloud(t *testing.T) {
 		s.RecordWith("P-20017", "CREATED", -5),
 		s.RecordWith("labeled", "CREATED", -5, trackingField, "2001"),
 		s.RecordWith("earlier", "DELIVERED", -5, trackingField, "20 01"),
+		s.RecordWith("D-801", "CREATED", -5),
+		s.RecordWith("D-8010", "CREATED", -5),
 		s.RecordWith("D-1-23", "CREATED", -5),
 		s.RecordWith("D-12-3", "CREATED", -5))
 	s.awaitCounted(t)
@@ -28,6 +31,11 @@ func TestASearchFindsWhatACustomerReadsAloud(t *testing.T) {
 		{"601234567890", "6012-3456-7890", "6012-3456-7890"},
 		{"b 773", "ordered", "ordered"},
 		{"mckay", "carried", "carried"},
+		{"d 801", "D-801,D-8010", "D-801"},
+		{"0207", "ups", "ups"},
+		{"#AB-77-31", "ordered", "ordered"},
+		{"6012.3456.7890", "6012-3456-7890", "6012-3456-7890"},
+		{"d 123", "D-1-23,D-12-3", "false"},
 		{"d-12-3", "D-1-23,D-12-3", "D-12-3"},
 	} {
 		t.Run(c.typed, func(t *testing.T) {
@@ -43,9 +51,17 @@ func TestASearchFindsWhatACustomerReadsAloud(t *testing.T) {
 		waitValue(t, s.page, listedIDs+` + "|" + (`+openID+")", "P-20017,labeled,earlier|false")
 		s.look(t, "found")
 	})
-	t.Run("a part of a value finds nothing, and a filter stays exact", func(t *testing.T) {
+	t.Run("a pasted text is found, and a hyphen alone finds nothing", func(t *testing.T) {
+		for _, pasted := range []string{"\uff16\uff10\uff11\uff12-3456-7890", "\u200e6012-3456-7890"} {
+			s.open(t, "kim", "find="+url.QueryEscape(pasted))
+			waitValue(t, s.page, openID, "6012-3456-7890")
+		}
+		s.open(t, "kim", "find=-")
+		waitText(t, s.page, "list-end", "No delivery has this")
+	})
+	t.Run("the beginning of a value finds nothing, and a filter stays exact", func(t *testing.T) {
 		s.open(t, "kim", "find=1Z999")
-		waitText(t, s.page, "list-end", "or as a whole value, such as a tracking number.")
+		waitText(t, s.page, "list-end", "or at the end of a value, such as a tracking number.")
 		s.open(t, "kim", "attr.courier=mckay")
 		waitText(t, s.page, "list-end", "No deliveries match.")
 	})

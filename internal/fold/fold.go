@@ -1,23 +1,19 @@
-// Package fold compares texts without their letter case, spaces and hyphens. A person who reads a number aloud
-// conveys none of them.
+// Package fold compares texts without their letter case, spaces, punctuation, invisible characters and the width of their
+// characters. A person who reads a number aloud conveys none of them.
 package fold
 
 import (
-	"hash/maphash"
+	"cmp"
 	"unicode"
 	"unicode/utf8"
+
+	"golang.org/x/text/width"
 )
 
 // bufferSize is the length up to which a text is folded on the stack.
 const bufferSize = 64
 
-// Hash returns the same hash for all texts that differ only in letter case, spaces and hyphens.
-func Hash(seed maphash.Seed, text string) uint64 {
-	var buffer [bufferSize]byte
-	return maphash.Bytes(seed, appendFolded(buffer[:0], text))
-}
-
-// appendFolded appends a text in lower case, without its spaces and hyphens.
+// appendFolded appends a text in lower case, without the characters that are ignored.
 func appendFolded[T string | []byte](b []byte, text T) []byte {
 	for i := range len(text) {
 		switch folded := foldedBytes[text[i]]; {
@@ -32,15 +28,18 @@ func appendFolded[T string | []byte](b []byte, text T) []byte {
 
 func appendFoldedRunes(b []byte, text string) []byte {
 	for _, r := range text {
-		if !isIgnored(r) {
+		if r = cmp.Or(width.LookupRune(r).Folded(), r); !isIgnored(r) {
 			b = utf8.AppendRune(b, unicode.ToLower(unicode.ToUpper(r)))
 		}
 	}
 	return b
 }
 
-// isIgnored includes the spaces and dashes that word processors and mail programs substitute.
-func isIgnored(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Dash, r) }
+// isIgnored includes the spaces and dashes that word processors substitute, and the marks that copying adds.
+func isIgnored(r rune) bool {
+	return unicode.IsSpace(r) || unicode.In(r, unicode.Punct, unicode.Dash,
+		unicode.Cc, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
+}
 
 const ignoredByte = -1
 

@@ -7,26 +7,28 @@ import (
 	"unicode/utf8"
 )
 
-// Pattern is the text of a search.
+// minEnding is the number of characters from which the end of a text identifies it well enough.
+const minEnding = 4
+
+// Pattern is the text of a search. If nothing remains of that text, the pattern matches nothing.
 type Pattern struct {
 	folded []byte
 	ascii  bool
+	whole  bool // it matches only whole texts
+	short  bool // it has less than minEnding characters
 }
 
-// NewPattern returns the pattern of a text. If the text has only spaces and hyphens, it is in every text.
-func NewPattern(s string) *Pattern {
-	p := &Pattern{folded: appendFolded(nil, s)}
-	p.ascii = isASCII(p.folded)
+// NewPattern returns the pattern of a text. With whole, the pattern matches no part of a text.
+func NewPattern(s string, whole bool) *Pattern {
+	p := &Pattern{folded: appendFolded(nil, s), whole: whole}
+	p.ascii, p.short = isASCII(p.folded), utf8.RuneCount(p.folded) < minEnding
 	return p
 }
 
-// String returns the folded text.
-func (p *Pattern) String() string { return string(p.folded) }
-
 // In reports whether text contains the pattern. One search calls it millions of times.
 func (p *Pattern) In(text []byte) bool {
-	if len(p.folded) == 0 {
-		return true
+	if p.whole || len(p.folded) == 0 {
+		return Ends(p, text)
 	}
 	if p.ascii {
 		if found, isCertain := p.scan(text); isCertain {
@@ -88,19 +90,25 @@ func (p *Pattern) begins(text []byte) bool {
 	return false
 }
 
-// Equals reports whether the pattern is the whole text.
-func (p *Pattern) Equals(text []byte) bool {
-	for i, c := range p.folded[:min(len(p.folded), len(text))] { // most texts differ early
+// Ends reports whether p is the whole text, or at least its last four characters. One search calls it millions of times.
+func Ends[T string | []byte](p *Pattern, text T) bool {
+	if len(p.folded) == 0 {
+		return false
+	}
+	for i, n := len(text)-1, len(p.folded)-1; i >= 0 && n >= 0; i-- { // most texts differ in their last characters
 		folded := foldedBytes[text[i]]
-		if folded == ignoredByte || folded >= utf8.RuneSelf {
+		if folded >= utf8.RuneSelf {
 			break
 		}
-		if folded != int16(c) {
+		if folded == int16(p.folded[n]) {
+			n--
+		} else if folded != ignoredByte {
 			return false
 		}
 	}
 	var buffer [bufferSize]byte
-	return bytes.Equal(appendFolded(buffer[:0], text), p.folded)
+	rest, found := bytes.CutSuffix(appendFolded(buffer[:0], text), p.folded)
+	return found && (len(rest) == 0 || !p.whole && !p.short)
 }
 
 func isASCII(b []byte) bool {

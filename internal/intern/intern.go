@@ -9,8 +9,6 @@ import (
 	"iter"
 	"math"
 	"unsafe"
-
-	"deliverystat/internal/fold"
 )
 
 // ID is the number of a key. It is never 0, and is reused after the key is removed.
@@ -19,7 +17,6 @@ type ID uint32
 // Table holds keys, each with a value. It is not safe for concurrent use, but its keys are immutable.
 type Table[V any] struct {
 	seed    maphash.Seed
-	folds   bool       // whether keys are hashed with fold.Hash
 	entries []entry[V] // by ID
 	buckets []ID       // the heads of the hash chains; their number is a power of two
 	free    ID         // the head of the chain of unused entries
@@ -52,13 +49,6 @@ func New[V any]() *Table[V] {
 	return &Table[V]{seed: maphash.MakeSeed(), entries: []entry[V]{{high: unused}}, buckets: make([]ID, 1)}
 }
 
-// NewSearchable returns an empty table that supports [Table.Similar].
-func NewSearchable[V any]() *Table[V] {
-	t := New[V]()
-	t.folds = true
-	return t
-}
-
 // Len returns the number of keys.
 func (t *Table[V]) Len() int { return t.used }
 
@@ -84,17 +74,6 @@ func (t *Table[V]) Find(key string) ID {
 		id = t.entries[id].next
 	}
 	return id
-}
-
-// Similar returns the IDs of all keys that differ from key only in letter case, spaces and hyphens, and of a few others.
-func (t *Table[V]) Similar(key string) iter.Seq[ID] {
-	return func(yield func(ID) bool) {
-		for id := *t.bucket(key); id != 0; id = t.entries[id].next {
-			if !yield(id) {
-				return
-			}
-		}
-	}
 }
 
 // Add returns the ID of a key. A new key is copied, and has the zero value.
@@ -156,14 +135,7 @@ func (t *Table[V]) All() iter.Seq[ID] {
 }
 
 func (t *Table[V]) bucket(key string) *ID {
-	return &t.buckets[t.hash(key)&uint64(len(t.buckets)-1)]
-}
-
-func (t *Table[V]) hash(key string) uint64 {
-	if t.folds {
-		return fold.Hash(t.seed, key)
-	}
-	return maphash.String(t.seed, key)
+	return &t.buckets[maphash.String(t.seed, key)&uint64(len(t.buckets)-1)]
 }
 
 func (t *Table[V]) link(id ID) {

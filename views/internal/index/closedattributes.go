@@ -41,10 +41,10 @@ func (v closedValues) text(name intern.ID) []byte {
 	return nil
 }
 
-// include reports whether the text of a search is the whole value of an attribute.
+// include reports whether a search finds the value of an attribute.
 func (v closedValues) include(p *fold.Pattern) bool {
 	for _, text := range v.all() {
-		if p.Equals(text) {
+		if fold.Ends(p, text) {
 			return true
 		}
 	}

@@ -34,7 +34,7 @@ type closedPartition struct {
 func (l *Locked) ScanClosed(q *model.LiveQuery) *ClosedScan {
 	s := &ClosedScan{q: q, statuses: l.settings.Lifecycle.Len(), since: cmp.Or(q.ClosedSince, math.MinInt64)}
 	if q.Search != "" {
-		s.search = fold.NewPattern(q.Search)
+		s.search = fold.NewPattern(q.Search, q.SearchWhole)
 	}
 	for _, p := range l.partitions {
 		if s.err = p.rows.closed.err; s.err != nil {

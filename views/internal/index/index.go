@@ -301,15 +301,15 @@ func (l *Locked) Stuck(now int64, thresholds *model.Limits) []int64 {
 // Matches is the result of a search, by partition. It stays valid while the index changes.
 type Matches []*textMatches
 
-// Search finds the live deliveries whose ID or order ID contains text. That is slow, so it unlocks l
+// Search finds the live deliveries whose ID or order ID contains the text of q. That is slow, so it unlocks l
 // first and reads a snapshot. The result is incomplete if ctx ends. [Locked.List] adds the matches by attribute.
-func (l *Locked) Search(ctx context.Context, text string) Matches {
+func (l *Locked) Search(ctx context.Context, q *model.LiveQuery) Matches {
 	blocks := make([][]textBlock, len(l.partitions))
 	for i, p := range l.partitions {
 		blocks[i] = p.rows.texts.snapshot()
 	}
 	l.Unlock()
-	pattern, found := fold.NewPattern(text), make(Matches, len(blocks))
+	pattern, found := fold.NewPattern(q.Search, q.SearchWhole), make(Matches, len(blocks))
 	for i := range found {
 		found[i] = searchTexts(blocks[i], pattern, func() bool { return ctx.Err() != nil })
 	}

@@ -24,9 +24,8 @@ type liveAttributes struct {
 	key    []byte               // buffer for set
 }
 
-// newLiveAttributes hashes the values as a search compares them, so that a search needs no scan of the values.
 func newLiveAttributes() liveAttributes {
-	return liveAttributes{names: intern.New[int32](), values: intern.NewSearchable[int32]()}
+	return liveAttributes{names: intern.New[int32](), values: intern.New[int32]()}
 }
 
 func appendValueKey(b []byte, name intern.ID, text string) []byte {
@@ -36,6 +35,9 @@ func appendValueKey(b []byte, name intern.ID, text string) []byte {
 // split returns the name and the text of a value.
 func (t *liveAttributes) split(value intern.ID) (name intern.ID, text string) {
 	key := t.values.Key(value)
+	if key != "" && key[0] < 0x80 { // the usual varint of one byte
+		return intern.ID(key[0]), key[1:]
+	}
 	id, size := binary.Uvarint([]byte(key[:min(len(key), binary.MaxVarintLen32)]))
 	return intern.ID(id), key[size:]
 }
@@ -123,31 +125,43 @@ func (t *liveAttributes) has(row uint32, value intern.ID) bool {
 	return false
 }
 
-// valuesEqualTo returns the values of all attributes that are the whole text of a search.
-func (t *liveAttributes) valuesEqualTo(p *fold.Pattern) (values []intern.ID) {
-	for name := range t.names.All() {
-		for value := range t.values.Similar(string(appendValueKey(nil, name, p.String()))) {
-			if its, text := t.split(value); its == name && p.Equals([]byte(text)) {
-				values = append(values, value)
+// valueSet has a bit for each value. It is nil if it is empty.
+type valueSet []uint64
+
+// valuesEndingIn returns the values of all attributes that a search finds.
+func (t *liveAttributes) valuesEndingIn(p *fold.Pattern) (values valueSet) {
+	for value := range t.values.All() {
+		if _, text := t.split(value); fold.Ends(p, text) {
+			if values == nil {
+				values = make(valueSet, t.values.End()/64+1)
 			}
+			values[value/64] |= 1 << (value % 64)
 		}
 	}
 	return values
 }
 
+// firstSlotWith returns the first slot in which a row has one of the values, or -1.
+func (t *liveAttributes) firstSlotWith(row uint32, values valueSet) int {
+	for slot := 0; values != nil && slot < len(t.slots); slot++ {
+		if bitSet(values, int(t.at(slot, row))) {
+			return slot
+		}
+	}
+	return -1
+}
+
 // hasAny reports whether a row has one of the values.
-func (t *liveAttributes) hasAny(row uint32, values []intern.ID) bool {
-	return slices.ContainsFunc(values, func(value intern.ID) bool { return t.has(row, value) })
+func (t *liveAttributes) hasAny(row uint32, values valueSet) bool {
+	return t.firstSlotWith(row, values) >= 0
 }
 
 // rowsWith yields each row that has one of the values, once.
-func (t *liveAttributes) rowsWith(values []intern.ID, yield func(row uint32)) {
-	for i, wanted := range values {
-		for _, slot := range t.slots {
-			for row, value := range slot {
-				if value == wanted && !t.hasAny(uint32(row), values[:i]) {
-					yield(uint32(row))
-				}
+func (t *liveAttributes) rowsWith(values valueSet, yield func(row uint32)) {
+	for slot := 0; values != nil && slot < len(t.slots); slot++ {
+		for row, value := range t.slots[slot] {
+			if bitSet(values, int(value)) && t.firstSlotWith(uint32(row), values) == slot {
+				yield(uint32(row))
 			}
 		}
 	}

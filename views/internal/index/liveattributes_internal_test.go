@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/counting"
+	"deliverystat/internal/fold"
 	"deliverystat/internal/testtier"
 	"deliverystat/model"
 )
@@ -114,4 +115,24 @@ func BenchmarkAttributes(b *testing.B) {
 		locked.List(&model.LiveQuery{Attributes: map[string]string{"courier": "C-7"}, Limit: 50}, nil)
 	}
 	b.ReportMetric(added/rows, "B/row")
+}
+
+// BenchmarkSearch compares a search of a million parcels with the part of it that reads the IDs.
+func BenchmarkSearch(b *testing.B) {
+	p := &partitionIndex{rows: newLiveRows(counting.DefaultSettings())}
+	for i := range 1_000_000 {
+		setAttributes(b, p.rows, fmt.Sprintf("D-20261130-%07d", i), map[string]string{
+			"courier": fmt.Sprint("C-", i%3000), "tracking_number": fmt.Sprintf("1Z%016d", i*7919),
+		})
+	}
+	var ids, all time.Duration
+	for b.Loop() {
+		q, began := &model.LiveQuery{Search: "4870 1850", Limit: 50}, time.Now()
+		found := Matches{searchTexts(p.rows.texts.snapshot(), fold.NewPattern(q.Search, false), func() bool { return false })}
+		ids += time.Since(began)
+		page := (&Locked{settings: p.rows.settings, partitions: []*partitionIndex{p}}).List(q, found)
+		all += time.Since(began)
+		require.Len(b, page.Entries, 1)
+	}
+	b.ReportMetric(float64(all)/float64(ids), "times-IDs-alone")
 }

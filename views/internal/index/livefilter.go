@@ -7,7 +7,6 @@ import (
 	"math"
 	"math/bits"
 
-	"deliverystat/internal/intern"
 	"deliverystat/model"
 )
 
@@ -30,7 +29,7 @@ type liveFilter struct {
 
 	search   *textMatches // nil without a search
 	searched []int        // bytes of each text block that search covers
-	values   []intern.ID  // of attributes that are the whole text of the search
+	values   valueSet     // of attributes that end in the text of the search
 
 	snoozed map[uint32]bool // rows that are listed last
 }
@@ -40,7 +39,7 @@ func newLiveFilter(q *model.LiveQuery, p *partitionIndex, search *textMatches) *
 	f.attributes = p.rows.attributes.filter(q.Attributes)
 	if search != nil {
 		f.searched = search.searched(&p.rows.texts)
-		f.values = p.rows.attributes.valuesEqualTo(search.pattern)
+		f.values = p.rows.attributes.valuesEndingIn(search.pattern)
 	}
 	if !f.namesRows() {
 		f.groups = p.rows.groupsWith(q.Where)

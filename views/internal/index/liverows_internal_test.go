@@ -105,7 +105,7 @@ func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
 	for range 25 {
 		change(500)
 		for _, part := range []string{"7", "77", "o-12", "x"} {
-			pattern := fold.NewPattern(part)
+			pattern := fold.NewPattern(part, false)
 			never := func() bool { return false }
 			before := searchTexts(p.rows.texts.snapshot(), pattern, never)
 			change(random.IntN(8000)) // text blocks are freed and reused
