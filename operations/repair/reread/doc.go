@@ -22,7 +22,7 @@
 //
 // # Thresholds and temporary files
 //
-//   - events-ignored needs at least three ignored records that were counted, event-time-shifted at least three shifted
+//   - events-ignored needs at least three deliveries that lose a counted record, event-time-shifted at least three shifted
 //     times, and field-missing at least three deliveries that are left without the field.
 //   - With --since, a run stores only the deliveries that can change. After a change of the profile, it stores all of
 //     them, because the guards also compare the earlier records.

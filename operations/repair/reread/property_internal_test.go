@@ -48,6 +48,8 @@ func TestRareWorldsOfThatProperty(t *testing.T) {
 		"an event ends the overruling of a misread attribute during the run": 0x228,
 		"a lost record would now belong to another ID":                       0x8da425ecf4,
 		"earlier settings would have evicted a row between two runs":         0x28c1f00987,
+		"a final status joins two deliveries just after the cut":             0xa9f1,
+		"a narrower filter ignores the first three records":                  0xa56,
 	} {
 		t.Run(name, func(t *testing.T) { newWorld(t, &caseT{TB: t}, seed).changeAndReread() })
 	}

@@ -228,7 +228,7 @@ func (t *retention) lostUntil(before []*model.Row, is *model.Row) (until int64, 
 	was := before[first]
 	outdated := t.outdatedTopics(spanOf(was, is))
 	unchecked, cut := t.uncheckedTimes(was, outdated), int64(model.None)
-	if hasNewEvents := !slices.Equal(was.Timeline, is.Timeline); hasNewEvents || was.Partial() {
+	if t.hasNewEvents(is) || was.Partial() {
 		cut = t.cutAt(outdated) // the table may lack lost events too
 	}
 	for inherits := t.settings.Inherits(is); inherits; inherits = t.settings.Inherits(before[first]) {
@@ -245,6 +245,15 @@ func (t *retention) lostUntil(before []*model.Row, is *model.Row) (until int64, 
 	lost = lost || max(cut, lastOf(unchecked)) >= before[first].OpenedAt()
 	unread := slices.DeleteFunc(unchecked, func(at int64) bool { return slices.ContainsFunc(t.d.fresh, occursAt(at)) })
 	return max(cut, lastOf(unread)), lost
+}
+
+// hasNewEvents reports whether a delivery has a time that the table has for none of the deliveries of its ID.
+func (t *retention) hasNewEvents(is *model.Row) bool {
+	var known []int64
+	for _, was := range t.settings.Deliveries(t.known) {
+		known = append(known, timesOf(was)...)
+	}
+	return slices.ContainsFunc(timesOf(is), func(at int64) bool { return !slices.Contains(known, at) })
 }
 
 // rowOf returns the row of an ID that has only these events, or nil.

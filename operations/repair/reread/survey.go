@@ -43,7 +43,7 @@ type topicSurvey struct {
 // only with the new profile.
 type trend struct {
 	worse, passed period
-	victims       int64 // the number of worse records; for a field, of deliveries that lose the field altogether
+	victims       int64 // the deliveries that lose an event, or lose a field altogether; for a zone, the worse records
 }
 
 // period is when some records were written.
@@ -105,7 +105,6 @@ func (s *survey) compare(c *collection, read *scope, progress func(format string
 			offset, at := r.number(), r.number()
 			if log.has(offset, isCounted) && !log.has(offset, hasEvent) {
 				t.filter.worse.add(at)
-				t.filter.victims++
 				s.addDifference(t, at, false)
 			}
 		}
@@ -129,11 +128,16 @@ func (s *survey) addDifference(t *topicSurvey, at int64, improved bool) {
 
 func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []model.Dimension) {
 	olds, hashes := make(map[origin]*model.Event, len(d.old)), make(map[uint64]bool, len(d.old))
+	var filtered []string // the topics of which the delivery loses an event
 	for i := range d.old {
 		old := &d.old[i]
 		o := read.origin(old)
 		olds[o], hashes[old.Hash] = &old.Event, true
 		read.log(o.topicPartition).set(o.offset, isCounted)
+		if read.ignores(old) && !slices.Contains(filtered, o.topic) {
+			filtered = append(filtered, o.topic)
+			s.topic(o.topic).filter.victims++
+		}
 	}
 	s.movesEvents = s.movesEvents || d.givesEventAway(read)
 	var kept feed.Fields
