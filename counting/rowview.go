@@ -28,6 +28,7 @@ func (s *Settings) Delivery(id string, row *model.Row, checkpointRow *model.Chec
 
 		Correction:  row.Correction(),
 		Corrections: row.Corrections,
+		Source:      row.Source,
 
 		LastEventAt:   LastEventAt(row),
 		Stays:         s.stays(make([]model.StatusStart, 0, len(row.Timeline)+1), &model.History{}, row, st),

@@ -86,6 +86,7 @@ type Delivery struct {
 
 	Correction  *Correction // that set the current status, or nil
 	Corrections Corrections // of the statuses in Timeline
+	Source      SourceMark  // as in Row
 
 	LastEventAt int64         // the greatest event time, apart from a correction that only keeps it live
 	Stays       []StatusStart // in order; the last one is Status and Since

@@ -48,6 +48,8 @@ type Activity struct {
 	Unshifted    int64    // reread has found that the corrected profile reads the records up to then without their shift
 	Arrivals     Arrivals // not in a Window
 	Steps        []Step   // by event time; only in a tally
+
+	Handovers []Handover // likewise
 }
 
 // Shift is a time zone offset by which event times differ from their record timestamps.
@@ -85,10 +87,11 @@ type TopicLedger struct {
 	ShiftEnded  bool
 	EventTime   int64 // the newest of a source, Unix nanoseconds; 0 if unknown
 	// Consumed is how far a source was read that no processor has in --sources any more.
-	Consumed []PartitionOffset
-	TopicID  string // of Consumed
-	Raised   int64  // when an alarm was last raised, by the wall clock; Unix nanoseconds
-	Feed     Feed
+	Consumed  []PartitionOffset
+	TopicID   string // of Consumed
+	Raised    int64  // when an alarm was last raised, by the wall clock; Unix nanoseconds
+	Feed      Feed
+	Handovers Handovers // stored with [Feed.Past]
 	// EventsRead is the sum of all [Arrivals.Events]. The stored sum may have begun again, so only differences have a meaning.
 	EventsRead int64
 }

@@ -54,6 +54,10 @@ type Row struct {
 
 	Corrections Corrections
 
+	// Source marks the source whose event has set the status. It depends on the order of the records, so only
+	// notifications use it, and no comparison of rows does.
+	Source SourceMark
+
 	// The remaining fields are zero in most rows.
 
 	// History is an encoded [History] of all deliveries of the ID, if the timeline does not say enough: the

@@ -4,6 +4,7 @@ import (
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
 	"deliverystat/health/feed"
+	"deliverystat/health/handover"
 	"deliverystat/model"
 	"deliverystat/processors/records"
 )
@@ -12,8 +13,9 @@ import (
 type eventMessage struct {
 	event   *model.Event     // valid
 	record  *input.Record    // for its headers
+	sender  model.SourceMark // 0 unless a source has sent the event
 	verdict counting.Verdict // set by the callback, for metrics and the dead letter
-	change  feed.Change      // set by the callback, for the warning field_missing
+	change  feed.Change      // set by the callback, for the warning field_missing and the handovers
 
 	overruled string // set by the callback, for status; see newlyOverruled
 }
@@ -39,11 +41,13 @@ func (l *latestDelivery) merge(known *model.Row, evicted bool, in *eventMessage)
 	in.change.SetStep(known, merged.Row, l.settings.Lifecycle)
 	in.verdict.Result = merged.Result
 	row := l.settings.WithAttributesOf(in.event, known, merged.Row)
+	sent := handover.Event{Event: in.event, Sender: in.sender, Before: known, After: row, IsLatest: merged.Result == counting.Applied}
+	in.change.Handovers = handover.Observe(l.settings.Lifecycle, &sent)
 	if evicted && known != nil && l.endingCodec.SameEnding(known, row) {
 		return known
 	}
 	if row != known {
-		row.RememberedFrom = l.rememberedFrom(known, in)
+		row.RememberedFrom, row.Source = l.rememberedFrom(known, in), handover.Mark(&sent)
 		in.overruled = newlyOverruled(l.settings, known, row, in.event)
 	}
 	return row

@@ -133,7 +133,7 @@ func (x *explorer) step(from storedState, next *sample) storedState {
 		return x.commit()
 	}
 	record := &input.Record{Timestamp: from.stream.LastRecord}
-	verdict, err := p.process(record, &input.Decoded{Event: next.Event}, false)
+	verdict, err := p.process(record, &input.Decoded{Event: next.Event}, 0, false)
 	x.check(err)
 	if verdict.Reason != "" {
 		x.t.Fatalf("%s is rejected: %s", next.name, verdict.Detail)

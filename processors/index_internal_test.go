@@ -202,7 +202,7 @@ func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
 	}
 	for i := range 102 {
 		event := model.Event{DeliveryID: fmt.Sprint(i), Status: 1, OccurredAt: input.MinEventTime}
-		_, err := p.process(&input.Record{Timestamp: input.MinEventTime}, &input.Decoded{Event: event}, false)
+		_, err := p.process(&input.Record{Timestamp: input.MinEventTime}, &input.Decoded{Event: event}, 0, false)
 		require.NoError(t, err)
 	}
 	require.Equal(t, 102, cached(), "nothing else has them")
@@ -220,7 +220,7 @@ func TestTheRowCacheShrinksForManyLiveDeliveriesAndDoesNotSwing(t *testing.T) {
 	for _, step := range []struct{ live, rows int }{{320, 160}, {321, 20}} {
 		for ; live < step.live; live++ {
 			event := model.Event{DeliveryID: fmt.Sprint(live), Status: 1, OccurredAt: input.MinEventTime}
-			_, err := p.process(&input.Record{Timestamp: input.MinEventTime}, &input.Decoded{Event: event}, false)
+			_, err := p.process(&input.Record{Timestamp: input.MinEventTime}, &input.Decoded{Event: event}, 0, false)
 			require.NoError(t, err)
 		}
 		_, err := p.endEpoch(0, 0)

@@ -60,10 +60,10 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 
 // process handles one record, in the order of "Steps for each record" in doc.go.
 // The verdict is valid until the next call.
-func (p *partition) process(rec *input.Record, d *input.Decoded, misplaced bool) (*counting.Verdict, error) {
+func (p *partition) process(rec *input.Record, d *input.Decoded, sender model.SourceMark, misplaced bool) (*counting.Verdict, error) {
 	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
-	msg.change, msg.overruled = feed.Change{}, ""
+	msg.sender, msg.change, msg.overruled = sender, feed.Change{}, ""
 	if d.Outcome == input.IsIgnored && replacement.Is(rec.Value) {
 		msg.event = nil
 		verdict, err := p.replace(rec)

@@ -71,9 +71,9 @@ func (r *Replay) Switch(s *counting.Settings) {
 }
 
 // Apply processes the next record, which was decoded to d. misplaced means that its key
-// belongs to another partition.
+// belongs to another partition. The rows of a replay have no [model.Row.Source].
 func (r *Replay) Apply(rec *input.Record, d *input.Decoded, misplaced bool) counting.Verdict {
-	v, _ := r.p.process(rec, d, misplaced) // fails only when it reads a row from a table
+	v, _ := r.p.process(rec, d, 0, misplaced) // fails only when it reads a row from a table
 	r.endEpoch()
 	return *v
 }

@@ -44,6 +44,17 @@ func stepFields(s *model.Step, c *wire.Coder) {
 	c.Ints(4, s.Gained[:])
 }
 
+func handoverFields(h *model.Handover, c *wire.Coder) {
+	from, to, status := int64(h.From), int64(h.To), int64(h.Status)
+	c.Int(1, &from)
+	c.Int(2, &to)
+	c.Int(3, &status)
+	c.Int(4, &h.Count)
+	if c.Reading() {
+		h.From, h.To, h.Status = model.SourceMark(from), model.SourceMark(to), uint32(status)
+	}
+}
+
 // lastEventsFields codes e as three fields, which begin at a number.
 func lastEventsFields(c *wire.Coder, number protowire.Number, e *model.LastEvents) {
 	c.Bool(number, &e.Sampled)
@@ -67,11 +78,14 @@ func pastFields(c *wire.Coder, topics *[]model.TopicLedger) {
 	wire.Repeated(c, 3, topics, model.TopicLedger{}, func(t *model.TopicLedger, c *wire.Coder) {
 		c.Text(1, &t.Source)
 		wire.Repeated(c, 2, &t.Feed.Past, model.Arrivals{}, arrivalsFields)
+		wire.Repeated(c, 3, &t.Handovers.Counts, model.Handover{}, handoverFields)
+		c.Int(4, &t.Handovers.Hours)
+		c.Int(5, &t.Handovers.Newest)
 	})
 }
 
-// AppendPasts adds the Source and model.Feed.Past of topics to the bytes of a total row. Readers skip such a field,
-// but refuse a table with another kind of key.
+// AppendPasts adds the Source, Handovers and model.Feed.Past of topics to the bytes of a total row. Readers skip such
+// a field, but refuse a table with another kind of key.
 func AppendPasts(row []byte, topics []model.TopicLedger) []byte {
 	return wire.AppendFields(row, func(c *wire.Coder) { pastFields(c, &topics) })
 }

@@ -51,6 +51,7 @@ func activityFields(a *model.Activity, c *wire.Coder) {
 	c.Int(13, &a.Unshifted)
 	wire.Optional(c, 14, &a.Arrivals, arrivalsFields)
 	wire.Repeated(c, 16, &a.Steps, model.Step{}, stepFields)
+	wire.Repeated(c, 17, &a.Handovers, model.Handover{}, handoverFields)
 }
 
 func shiftFields(s *model.Shift, c *wire.Coder) {

@@ -24,6 +24,7 @@ const (
 func (b PackedRow) Pack(r *model.Row) PackedRow {
 	b = b[:0].key(&r.Latest).text(r.RawStatus).text(string(r.Corrections)).flag(r.SkippedEnding)
 	b = append(b, byte(r.Summarized.Status)).number(r.Summarized.ClosedAt).flag(r.Withheld)
+	b = binary.LittleEndian.AppendUint16(b, uint16(r.Source))
 	unusual := r.History != "" || r.Since != 0 || r.ForgottenUntil != 0 || r.ThinnedUntil != 0 || r.PartialUntil != 0 || r.RememberedFrom != 0
 	if b = b.flag(unusual); unusual {
 		b = b.text(r.History).number(r.Since).number(r.ForgottenUntil).number(r.ThinnedUntil).number(r.PartialUntil).number(r.RememberedFrom)
@@ -90,6 +91,7 @@ func (buf *RowBuffer) Unpack(b PackedRow) *model.Row {
 	r.RawStatus, r.Corrections, r.SkippedEnding = u.text(), model.Corrections(u.text()), u.byte() != 0
 	r.Summarized.Status, r.Summarized.ClosedAt = model.Status(u.byte()), u.number()
 	r.Withheld = u.byte() != 0
+	r.Source = model.SourceMark(u.byte()) | model.SourceMark(u.byte())<<8
 	if r.History, r.Since, r.ForgottenUntil, r.ThinnedUntil, r.PartialUntil, r.RememberedFrom = "", 0, 0, 0, 0, 0; u.byte() != 0 {
 		r.History, r.Since, r.ForgottenUntil, r.ThinnedUntil, r.PartialUntil = u.text(), u.number(), u.number(), u.number(), u.number()
 		r.RememberedFrom = u.number()

@@ -38,6 +38,7 @@ const (
 	rowReplaced      protowire.Number = 22
 	rowForgotten     protowire.Number = 23
 	rowRemembered    protowire.Number = 24
+	rowSource        protowire.Number = 25
 
 	dimensionKey    protowire.Number = 1
 	dimensionPlaces protowire.Number = 2
@@ -97,7 +98,8 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendBool(b, rowWithheld, r.Withheld)
 	b = wire.AppendText(b, rowReplaced, string(r.ReplacedAttributes))
 	b = wire.AppendInt(b, rowForgotten, r.ForgottenUntil)
-	return wire.AppendInt(b, rowRemembered, r.RememberedFrom)
+	b = wire.AppendInt(b, rowRemembered, r.RememberedFrom)
+	return wire.AppendUint(b, rowSource, uint64(r.Source))
 }
 
 func appendDimensions(l *model.Lifecycle, b []byte, all *[model.NumDimensions]model.RowDimension) []byte {
@@ -265,6 +267,8 @@ func (r *rowReader) read(row *model.Row) error {
 			row.Since = r.Int()
 		case rowRemembered:
 			row.RememberedFrom = r.Int()
+		case rowSource:
+			row.Source = model.SourceMark(r.Uint())
 		case rowForgotten:
 			row.ForgottenUntil = r.Int()
 		case rowSchedule:

@@ -13,13 +13,13 @@ import (
 // settings.
 func PastKey() string { return codecs.TotalKey(closings.Marker) }
 
-// Attach gives the topics of a checkpoint row their stored baselines. A topic without a feed gets none: its
+// Attach gives the topics of a checkpoint row their stored baselines and handovers. A topic without a feed gets none: its
 // checkpoint row has not recorded what arrived since the baseline was stored, so the baseline has a hole.
 func Attach(p *model.CountsCheckpointRow, pasts []model.TopicLedger) {
 	for i := range p.Topics {
 		for j := range pasts {
 			if t := &p.Topics[i]; t.Source == pasts[j].Source && t.Feed.Last != 0 {
-				t.Feed.Past = pasts[j].Feed.Past
+				t.Feed.Past, t.Handovers = pasts[j].Feed.Past, pasts[j].Handovers
 			}
 		}
 	}

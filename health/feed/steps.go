@@ -3,6 +3,7 @@ package feed
 import (
 	"slices"
 
+	"deliverystat/health/handover"
 	"deliverystat/model"
 )
 
@@ -16,6 +17,8 @@ type Change struct {
 	// From and To are the statuses of a delivery that has moved on. Both are 0 otherwise, and From is 0 for a new
 	// delivery.
 	From, To model.Status
+
+	Handovers handover.Observed
 }
 
 // SetStep sets the statuses of c, given the rows before and after the event. The first is nil for a new delivery. A
@@ -37,6 +40,11 @@ func (c *Change) SetStep(before, after *model.Row, l *model.Lifecycle) {
 // CountChange adds c to the activity of its hour.
 func CountChange(a *model.Activity, c Change) {
 	CountGains(&a.Arrivals, c.Gained)
+	for _, h := range c.Handovers {
+		if h.Count != 0 {
+			a.Handovers = handover.Add(a.Handovers, h)
+		}
+	}
 	if c.To == 0 {
 		return
 	}

@@ -29,6 +29,7 @@ type Monitor struct {
 	topics      []model.TopicLedger
 	feeds       map[string]*feed.Recorder // of the topics
 	differSince int64
+	cameOfAge   bool // a source is no longer young, which the stored pasts do not say yet
 }
 
 // NewMonitor returns a monitor with the threshold of events_refused in percent. A shift of the event
@@ -93,6 +94,7 @@ func (m *Monitor) Add(tally *model.Tally) {
 			noteShift(t, t.Hours[:at+1])
 		}
 	}
+	m.addHandovers(tally.Activity)
 	// A topic may have had its events before an upgrade, or before this table was created.
 	seen := func(t *model.TopicLedger) { t.LastEvent = cmp.Or(t.LastEvent, Millis(tally.StreamTime)) }
 	if tally.Sources == "" && tally.StreamTime != model.None {
@@ -139,17 +141,18 @@ func (m *Monitor) ConfirmSilences(now time.Time) (found bool) {
 
 // PastsDue reports whether the pasts of the topics should be written with the next checkpoint row.
 func (m *Monitor) PastsDue() bool {
-	return slices.ContainsFunc(m.topics, func(t model.TopicLedger) bool { return m.feeds[t.Source].PastDue() })
+	return m.cameOfAge || slices.ContainsFunc(m.topics, func(t model.TopicLedger) bool { return m.feeds[t.Source].PastDue() })
 }
 
 // AppendPasts adds the pasts to their row, which must be written together with the next checkpoint row.
 func (m *Monitor) AppendPasts(row []byte) []byte {
+	m.cameOfAge = false
 	for hours := maxPastHours; ; hours -= hours / 4 {
 		var pasts []model.TopicLedger
 		for i := range m.topics {
 			source := m.topics[i].Source
 			if past := m.feeds[source].TakePast(hours / len(m.topics)); len(past) > 0 {
-				pasts = append(pasts, model.TopicLedger{Source: source, Feed: model.Feed{Past: past}})
+				pasts = append(pasts, model.TopicLedger{Source: source, Feed: model.Feed{Past: past}, Handovers: m.topics[i].Handovers})
 			}
 		}
 		if all := stored.AppendPasts(row, pasts); len(all)-len(row) <= maxPastBytes {
@@ -183,6 +186,7 @@ func (m *Monitor) Checkpoint(p *model.CountsCheckpointRow, now time.Time) {
 			t.Shift, t.ShiftEnded = model.Shift{}, false
 		}
 		stored := *t
+		stored.Handovers = model.Handovers{}
 		stored.Feed = m.feeds[t.Source].Checkpoint(t.Source, m.threshold.reached, expired)
 		stored.Hours = oneAlarmPerDay(keep(t.Hours, func(w *model.Window) bool { return w.Alarm.Rejected > 0 }))
 		stored.Days = keep(t.Days, func(w *model.Window) bool { return len(w.Rejected) > 0 })

@@ -152,6 +152,19 @@ func sourceOf(r *kafka.Record) (source []byte, ok bool) {
 	return r.Headers[0].Value, true
 }
 
+// SenderOf returns the mark of the source that has sent a record of the input. An operator's repair has none, because
+// it says nothing about the source's present events.
+func SenderOf(r *kafka.Record) model.SourceMark {
+	source, republished := sourceOf(r)
+	if !republished || records.IsReread(r) {
+		return 0
+	}
+	if _, replayed := records.TicketOf(r); replayed {
+		return 0
+	}
+	return model.MarkOf(source)
+}
+
 // validSource reports whether Kafka allows a topic name. Any producer of the input can write headers,
 // and the names become metric labels.
 func validSource[T string | []byte](topic T) bool {
