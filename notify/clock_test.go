@@ -9,24 +9,6 @@ import (
 	"deliverystat/notify"
 )
 
-func TestTheEstimatedClockDoesNotWaitForABacklog(t *testing.T) {
-	w := enabled(t)
-	w.awaitedSince = noon
-	w.expect(time.Hour)
-	require.Zero(t, w.state.EstimatedClock())
-
-	w.awaitedSince = time.Time{}
-	w.staleness = 5 * time.Second
-	w.expect(10 * time.Second)
-	w.expect(10 * time.Second)
-	require.Equal(t, noon.Add(-delay), w.state.Clock())
-	require.Equal(t, w.now.Add(-delay-5*time.Second), w.state.EstimatedClock())
-
-	w.staleness = -1
-	w.expect(time.Second)
-	require.Zero(t, w.state.EstimatedClock())
-}
-
 func TestOnlyARoundWithAKnownLagAndWithoutAPauseAdvancesTheClock(t *testing.T) {
 	w := enabled(t)
 	w.staleness = -1
@@ -70,12 +52,11 @@ func TestEachNewSourceHasItsOwnHour(t *testing.T) {
 func TestAPauseNamesItsRemedy(t *testing.T) {
 	t.Parallel()
 	for pause, remedy := range map[notify.Pause]string{
-		{Cause: "profile_changed"}:                     "deliverystat reread",
-		{Cause: "new_source", Topic: "orders"}:         "the new source orders",
-		{Cause: "source_behind", Topic: "orders"}:      "acknowledge source_silent orders",
-		{Cause: "source_interrupted", Topic: "orders"}: "acknowledge source_silent orders",
-		{Cause: "backlog", Topic: "orders"}:            "unread records of topic orders",
-		{Cause: "backlog"}:                             "the lag of the processors",
+		{Cause: "profile_changed"}:                "deliverystat reread",
+		{Cause: "new_source", Topic: "orders"}:    "the new source orders",
+		{Cause: "source_behind", Topic: "orders"}: "acknowledge source_silent orders",
+		{Cause: "backlog", Topic: "orders"}:       "unread records of topic orders",
+		{Cause: "backlog"}:                        "the lag of the processors",
 	} {
 		require.Contains(t, pause.String(), remedy)
 	}

@@ -57,6 +57,7 @@ type condition struct {
 	Dimensions uint64 `json:"dimensions"` // a hash
 
 	evidenceAt time.Time // since when this writer has had evidence against all its doubts, or zero
+	wasPassed  bool      // an earlier round has judged the deliveries with its sources beyond its start
 }
 
 // from returns the time of a delivery from which the due time is derived for a reason.
@@ -76,53 +77,54 @@ func dimensionsOf(d *model.Delivery) uint64 {
 	return xxhash.Sum64String(strings.Join(values[:], "\x00"))
 }
 
-// due returns when and why a live delivery gets a condition under some rules, and whether it has it at the clock.
-func (s *State) due(k kind, d *model.Delivery, limits *model.Limits) (at int64, reason string, holds bool) {
-	switch clock := s.checkpoint.Clock.UnixNano(); k {
+// due returns when and why a live delivery gets a condition under some rules, and whether it has it at its clock.
+func (d *judged) due(k kind, limits *model.Limits) (at int64, reason string, holds bool) {
+	switch clock := d.clock.UnixNano(); k {
 	case stuck:
-		waiting, active := codecs.ThresholdStarts(d)
+		waiting, active := codecs.ThresholdStarts(d.Delivery)
 		at, reason = limits.StuckAt(d.Status, &d.Dimensions, waiting, active), silence
 		if after := limits.Of(d.Status, &d.Dimensions); after > 0 && limits.CalendarOf(&d.Dimensions).Add(waiting, after) == at {
 			reason = timeInStatus
 		}
 		return at, reason, at < clock
 	case atRisk:
-		return d.PromisedBy - int64(limits.AtRisk.Of(d.Status, &d.Dimensions)), promiseNear, limits.Punctuality(d, clock) == model.AtRisk
+		return d.PromisedBy - int64(limits.AtRisk.Of(d.Status, &d.Dimensions)), promiseNear, limits.Punctuality(d.Delivery, clock) == model.AtRisk
 	default:
-		return d.PromisedBy, promisePassed, limits.Punctuality(d, clock) == model.Overdue
+		return d.PromisedBy, promisePassed, limits.Punctuality(d.Delivery, clock) == model.Overdue
 	}
 }
 
 // covers reports whether c is about a delivery in this status. Being stuck in another status is another notification.
 func (c *condition) covers(k kind, status string) bool { return k != stuck || c.Status == status }
 
-// clearedBy returns the reason for which c has ended, or "" if it lasts. d is nil if the table does not have the delivery.
-func (s *State) clearedBy(k kind, c *condition, d *model.Delivery) string {
-	if d == nil {
+// clearedBy returns the reason for which c has ended, or "" if it lasts.
+func (s *State) clearedBy(k kind, c *condition, d *judged) string {
+	if d.Delivery == nil {
 		return "removed"
 	}
 	status := s.lifecycle.Name(d.Status)
 	lasts := func(r rules) bool {
-		_, _, holds := s.due(k, d, r.limits)
+		_, _, holds := d.due(k, r.limits)
 		return holds && c.covers(k, status)
 	}
-	switch changed := from(c.Reason, d) != c.From; {
+	lastedUntilNow := func(r rules) bool { return r.until.After(d.judgedUntil) && lasts(r) }
+	switch changed := from(c.Reason, d.Delivery) != c.From; {
 	case d.Closed && status == model.AbandonedName:
 		return "abandoned"
 	case d.Closed:
 		return "closed"
 	case lasts(s.rules):
 		return ""
-	case k == atRisk && s.rules.limits.Punctuality(d, s.checkpoint.Clock.UnixNano()) == model.Overdue:
+	case k == atRisk && s.rules.limits.Punctuality(d.Delivery, d.clock.UnixNano()) == model.Overdue:
 		return "overdue"
-	case k == atRisk && s.stillAtRisk(d):
+	case k == atRisk && s.stillAtRisk(d.Delivery):
 		return ""
-	case slices.ContainsFunc(s.former, lasts):
+	case slices.ContainsFunc(s.former, lastedUntilNow):
 	case changed && k != stuck:
 		return "promise_changed"
 	case status != c.Status:
 		return "status_changed"
-	case changed || dimensionsOf(d) != c.Dimensions:
+	case changed || dimensionsOf(d.Delivery) != c.Dimensions:
 		return "event"
 	}
 	return "rules_changed"
@@ -134,30 +136,31 @@ func (s *State) stillAtRisk(d *model.Delivery) bool {
 	return s.rules.limits.Punctuality(d, min(s.now.UnixNano(), d.PromisedBy)) == model.AtRisk
 }
 
-// raise returns the condition that a live delivery has at the clock, without its doubts, or nil.
-func (s *State) raise(k kind, d *model.Delivery, f *Facts) *condition {
-	at, reason, holds := s.due(k, d, s.rules.limits)
+// raise returns the condition that a live delivery has at its clock, without its doubts, or nil.
+func (s *State) raise(k kind, d *judged, f *Facts) *condition {
+	at, reason, holds := d.due(k, s.rules.limits)
 	if !holds {
 		return nil
 	}
 	// A promise or a margin may reach back to before the event that has brought it, which is news all the same.
 	began := at
 	if k != stuck {
-		began = max(began, promisedAt(f.Table, d))
+		began = max(began, promisedAt(f.Table, d.Delivery))
 	}
 	if k == atRisk {
 		began = max(began, d.Since)
 	}
 	lowered := slices.ContainsFunc(s.former, func(r rules) bool {
-		before, _, _ := s.due(k, d, r.limits)
+		before, _, _ := d.due(k, r.limits)
 		return before > at && began < r.until.UnixNano()
 	})
 	return &condition{
 		// The clock would not do, because it may stand still while a notification is raised, cleared and raised again.
 		ID:     d.ID + "/" + Kinds()[k] + "/" + f.Now.UTC().Format("2006-01-02T15:04:05.000Z"),
 		Reason: reason, DueAt: time.Unix(0, at).UTC(),
-		Backdated: lowered || began < s.checkpoint.NewsSince.UnixNano() || d.Correction != nil && time.Unix(0, began).Before(d.Correction.AsOf),
-		Status:    s.lifecycle.Name(d.Status), From: from(reason, d), Dimensions: dimensionsOf(d),
+		Backdated: lowered || began < d.newsSince.UnixNano() || d.Correction != nil && time.Unix(0, began).Before(d.Correction.AsOf),
+		Status:    s.lifecycle.Name(d.Status), From: from(reason, d.Delivery), Dimensions: dimensionsOf(d.Delivery),
+		wasPassed: began < d.judgedUntil.UnixNano(),
 	}
 }
 

@@ -32,53 +32,39 @@ func TestTheClockWaitsForTheAgeOfTheFreshestBusySource(t *testing.T) {
 		}
 		var f notify.Facts
 
-		f.AddHealth(&warnings.Facts{Counts: d.Commit(noon), Now: minute(2)}, minute(2), "delivery-events")
+		f.AddHealth(&warnings.Facts{Counts: d.Commit(noon), Now: minute(2)}, minute(2))
 
 		require.Equal(t, noon.Add(-c.behind), f.CompleteUntil.UTC(), name)
-		require.Equal(t, c.behind, f.UsualLag, name)
 	}
 }
 
-// The guide prescribes the interval plus a minute. D-1 arrives in time at 12:00:30, which the poll at 12:15 reports.
-func TestTheDelayThatTheGuidePrescribesCoversAPolledSource(t *testing.T) {
+// D-1 arrives in time at 12:00:30, which the poll at 12:15 reports.
+func TestAPolledInputNeedsNoLongerDelay(t *testing.T) {
 	t.Parallel()
 	const interval = 15
-	for notifyDelay, want := range map[time.Duration][]string{
-		time.Minute:                  {"D-1", "late"},
-		(interval + 1) * time.Minute: {"late"},
-	} {
-		w := newWorld(t)
-		w.rules = rules{}
-		w.state = notify.NewState(lifecycle, notifyDelay)
-		w.promise(w.event("D-1", "PICKED_UP", 0), time.Minute)
-		w.promise(w.event("late", "PICKED_UP", 0), time.Minute)
-		d := healthtest.New(t)
-		poll := func(at time.Time) {
-			for age := range interval {
-				d.Send("", at, time.Duration(age)*time.Minute, 3)
-			}
+	w := newWorld(t)
+	w.rules = rules{}
+	w.promise(w.event("D-1", "PICKED_UP", 0), time.Minute)
+	w.promise(w.event("late", "PICKED_UP", 0), time.Minute)
+	d := healthtest.New(t)
+	poll := func(at time.Time) {
+		for age := range interval {
+			d.Send("", at, time.Duration(age)*time.Minute, 3)
 		}
-		for at := noon.Add(-threeDays); at.Before(noon); at = at.Add(interval * time.Minute) {
-			poll(at)
-		}
-		for n := range 2 * interval {
-			if n%interval == 0 {
-				poll(minute(n))
-			}
-			if n == interval {
-				w.event("D-1", "DELIVERED", w.now.Sub(noon)-30*time.Second)
-			}
-			w.follow(warnings.Facts{Counts: d.Commit(minute(n))})
-			_, err := w.round(minute(n).Sub(w.now))
-			require.NoError(t, err)
-		}
-
-		var paged []string
-		for _, r := range w.written {
-			if r.State == notify.Raised && r.Safe {
-				paged = append(paged, r.DeliveryID)
-			}
-		}
-		require.Equal(t, want, paged, notifyDelay)
 	}
+	for at := noon.Add(-threeDays); at.Before(noon); at = at.Add(interval * time.Minute) {
+		poll(at)
+	}
+	for n := range interval + 1 {
+		if n%interval == 0 {
+			poll(minute(n))
+		}
+		if n == interval {
+			w.event("D-1", "DELIVERED", w.now.Sub(noon)-30*time.Second)
+		}
+		w.follow(warnings.Facts{Counts: d.Commit(minute(n))})
+		w.expect(minute(n).Sub(w.now))
+	}
+
+	w.expect(delay, "late overdue raised promise_passed")
 }

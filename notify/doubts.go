@@ -13,7 +13,8 @@ import (
 // This file asks three questions about a doubt and a condition of a delivery:
 //
 //   - concerns: can the doubt have made the condition false? A new condition is then unsafe, unless the doubt is
-//     acknowledged.
+//     acknowledged. A stop or a gap concerns only the deliveries that depend on its source. The acknowledgment of a stop
+//     ends only the wait, so the stop counts for as long as it holds the condition.
 //   - isHeldBy: does a doubt that concerns an unsafe condition keep that condition from being raised again as safe?
 //     An unacknowledged doubt always does, so the table has the answer after the acknowledgment.
 //   - hasEvidence: may the condition be raised again? That needs the evidence in the table, for each doubt.
@@ -76,14 +77,29 @@ func changedAt(d *model.Delivery) time.Time {
 	return changed
 }
 
-// doubtsAbout returns why a condition of a delivery would not be safe if it were raised now.
-func (s *State) doubtsAbout(k kind, d *model.Delivery, f *Facts) (reasons []model.Warning) {
-	var all []warnings.Doubt
-	for i := range f.Doubts {
-		if doubt := &f.Doubts[i]; !doubt.Acknowledged && s.concerns(doubt, k, d, f) {
-			all = append(all, *doubt)
+// doubtsOf returns the doubts that concern a condition of a delivery.
+func (s *State) doubtsOf(k kind, d *judged, f *Facts) (all []warnings.Doubt) {
+	for _, doubt := range f.Doubts {
+		switch {
+		case !doubt.ConcernsOnlyDependents(), d.OnAll:
+		case slices.Contains(d.Sources, doubt.Source):
+			doubt = doubt.ForDependent()
+		case !f.Dependencies.IsYoung(doubt.Source):
+			continue
+		}
+		if s.concerns(&doubt, k, d, f) {
+			all = append(all, doubt)
 		}
 	}
+	return all
+}
+
+// doubtsAbout returns why a new condition of a delivery is not safe.
+func (s *State) doubtsAbout(k kind, c *condition, d *judged, f *Facts) (reasons []model.Warning) {
+	all := slices.DeleteFunc(s.doubtsOf(k, d, f), func(doubt warnings.Doubt) bool {
+		isLastingStop := doubt.IsStop() && c.isHeldBy(&doubt, d.Delivery, f.Comparison.AgreedAt(d.ID))
+		return doubt.Acknowledged && !isLastingStop
+	})
 	for _, doubt := range warnings.Newest(all) {
 		reasons = append(reasons, doubt.Warning())
 	}
@@ -94,24 +110,24 @@ func (s *State) doubtsAbout(k kind, d *model.Delivery, f *Facts) (reasons []mode
 	return reasons
 }
 
-// concerns reports whether the cause of a doubt can have made a condition of a delivery false at the clock.
-func (s *State) concerns(doubt *warnings.Doubt, k kind, d *model.Delivery, f *Facts) bool {
+// concerns reports whether the cause of a doubt can have made a condition of a delivery false at its clock.
+func (s *State) concerns(doubt *warnings.Doubt, k kind, d *judged, f *Facts) bool {
 	if doubt.Listed > 0 {
-		return f.Comparison.Contradicts(comparison.LiveDelivery{ID: d.ID, Status: s.lifecycle.Name(d.Status)}, changedAt(d))
+		return f.Comparison.Contradicts(comparison.LiveDelivery{ID: d.ID, Status: s.lifecycle.Name(d.Status)}, changedAt(d.Delivery))
 	}
 	if len(doubt.Rejected) > 0 {
-		return s.contradiction(doubt.Rejected, d, f) != nil
+		return s.contradiction(doubt.Rejected, d.Delivery, f) != nil
 	}
-	hasLaterEvent := !doubt.To.IsZero() && !knownAt(d).Before(doubt.To)
+	hasLaterEvent := !doubt.To.IsZero() && !knownAt(d.Delivery).Before(doubt.To)
 	wasCompared := doubt.RefutedBy(f.Comparison.AgreedAt(d.ID))
-	if hasLaterEvent || wasCompared || !doubt.From.Before(s.checkpoint.Clock) {
+	if hasLaterEvent || wasCompared || !doubt.From.Before(d.clock) {
 		return false
 	}
 	switch doubt.Reach() {
 	case warnings.UnknownRows:
-		return s.isUnknown(d)
+		return s.isUnknown(d.Delivery)
 	case warnings.RowsWithoutField:
-		return !knownAt(d).Before(doubt.From) && s.dependsOnField(doubt, k, d)
+		return !knownAt(d.Delivery).Before(doubt.From) && s.dependsOnField(doubt, k, d.Delivery)
 	default:
 		return true
 	}
@@ -184,7 +200,7 @@ func (c *condition) awaitsEvidence() bool { return c != nil && c.InDoubt && !c.B
 //
 // The evidence can be ahead of the rows: a backlog may still be arriving, or the corrections of a comparison may be
 // unread. So the clock must first pass the time at which the evidence appeared.
-func (s *State) successor(k kind, c *condition, d *model.Delivery, f *Facts) *condition {
+func (s *State) successor(k kind, c *condition, d *judged, f *Facts) *condition {
 	if !c.awaitsEvidence() {
 		return nil
 	}
@@ -195,7 +211,7 @@ func (s *State) successor(k kind, c *condition, d *model.Delivery, f *Facts) *co
 	if c.evidenceAt.IsZero() {
 		c.evidenceAt = s.now
 	}
-	if s.checkpoint.Clock.Before(c.evidenceAt) {
+	if d.clock.Before(c.evidenceAt) {
 		return nil
 	}
 	next := s.raise(k, d, f)
@@ -206,21 +222,15 @@ func (s *State) successor(k kind, c *condition, d *model.Delivery, f *Facts) *co
 }
 
 // hasEvidence reports whether more than an acknowledgment has ended each doubt about an open condition.
-func (s *State) hasEvidence(k kind, c *condition, d *model.Delivery, f *Facts) bool {
-	agreedAt := f.Comparison.AgreedAt(d.ID)
-	mayBeForgotten := s.now.Sub(later(knownAt(d), agreedAt)) > maxUnconfirmed
+func (s *State) hasEvidence(k kind, c *condition, d *judged, f *Facts) bool {
+	row, agreedAt := d.Delivery, f.Comparison.AgreedAt(d.ID)
+	mayBeForgotten := s.now.Sub(later(knownAt(row), agreedAt)) > maxUnconfirmed
 	// That warning also ends when other deliveries lower its share.
-	stillUnknown := s.isUnknown(d) && c.wasDoubtedFor(warnings.UnknownStatuses)
-	if len(f.UnreadSources) > 0 || len(s.checkpoint.Pauses) > 0 || mayBeForgotten || stillUnknown || s.isStillContradicted(c, d, f) {
+	stillUnknown := s.isUnknown(row) && c.wasDoubtedFor(warnings.UnknownStatuses)
+	if len(f.UnreadSources) > 0 || len(s.checkpoint.Pauses) > 0 || mayBeForgotten || stillUnknown || s.isStillContradicted(c, row, f) {
 		return false
 	}
-	for i := range f.Doubts {
-		doubt := &f.Doubts[i]
-		if s.concerns(doubt, k, d, f) && c.isHeldBy(doubt, d, agreedAt) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(s.doubtsOf(k, d, f), func(doubt warnings.Doubt) bool { return c.isHeldBy(&doubt, row, agreedAt) })
 }
 
 // isHeldBy reports whether a doubt that concerns c keeps c from being raised again.
@@ -232,7 +242,7 @@ func (c *condition) isHeldBy(doubt *warnings.Doubt, d *model.Delivery, agreedAt 
 		return agreedAt.Before(doubt.To)
 	default:
 		// A cause without an end, such as a retired source, must not hold the conditions of all later doubts.
-		isAffected := c.wasDoubtedFor(doubt.Type) || !knownAt(d).After(doubt.From)
+		isAffected := doubt.IsStop() || c.wasDoubtedFor(doubt.Type) || !knownAt(d).After(doubt.From)
 		return isAffected && agreedAt.Before(later(c.DueAt, doubt.From))
 	}
 }

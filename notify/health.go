@@ -7,12 +7,11 @@ import (
 	"deliverystat/health/warnings"
 )
 
-// AddHealth sets the facts that follow from the warnings and from the states of the sources. It needs UnreadSources, and returns
-// the pause for which CompleteUntil is behind, or the zero value.
+// AddHealth sets the facts that follow from the warnings and from the states of the sources. It needs UnreadSources.
 //
 // countedUntil is the time that the counts reflect, or zero if that is unknown. The sources are judged at that time, because a
-// topic whose events are only waiting to be counted has not stopped. input is the name of the input topic.
-func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time, input string) Pause {
+// topic whose events are only waiting to be counted has not stopped.
+func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time) {
 	f.Warnings = warnings.Of(health)
 	f.Rejected += health.Counts.RejectedEvents()
 	changed, found := warnings.AwaitsReread(health)
@@ -26,17 +25,18 @@ func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time, input 
 	c := warnings.CompletenessOf(&then, f.UnreadSources...)
 	f.Doubts = warnings.Doubts(health, &c)
 	f.Comparison = health.Comparison
-	f.UsualLag = c.Lag
-	if countedUntil.IsZero() {
-		return Pause{}
+	f.Dependencies = warnings.DependenciesOf(health.Counts)
+	if !countedUntil.IsZero() {
+		f.CompleteUntil, f.YoungUntil, f.Sources = c.Until, c.YoungUntil, c.Sources
 	}
-	f.CompleteUntil = c.Until
-	switch {
-	case c.Awaited == nil:
-		return Pause{}
-	case c.Status.MayBeHarmless():
-		return Pause{SourceInterrupted, cmp.Or(c.Awaited.Source, input)}
-	default:
-		return Pause{SourceBehind, cmp.Or(c.Awaited.Source, input)}
+}
+
+// Outages returns a pause for each source whose deliveries wait because of its outage. input is the name of the input topic.
+func (f *Facts) Outages(input string) (all []Pause) {
+	for _, source := range f.Sources {
+		if source.Outage {
+			all = append(all, Pause{SourceBehind, cmp.Or(source.Source, input)})
+		}
 	}
+	return all
 }

@@ -23,7 +23,7 @@ func minute(n int) time.Time { return noon.Add(time.Duration(n) * time.Minute) }
 func (w *world) follow(health warnings.Facts) {
 	w.facts = func(f *notify.Facts) {
 		health.Now = f.Now
-		f.AddHealth(&health, f.ReadUntil, "delivery-events")
+		f.AddHealth(&health, f.ReadUntil)
 	}
 }
 
@@ -163,25 +163,24 @@ func TestNotificationsWaitForATopicThatHasStopped(t *testing.T) {
 		history      time.Duration
 		countedUntil time.Time
 		unread       []string
-		cause        notify.Cause
-		topic        string
+		outages      []notify.Pause
 		complete     time.Time
 	}{
-		"a source":           {"orders", threeDays, now, nil, "source_behind", "orders", noon},
-		"a new source":       {"orders", 5 * time.Hour, now, nil, "source_interrupted", "orders", noon},
-		"the input":          {"", threeDays, now, nil, "source_behind", "delivery-events", noon},
-		"a new input":        {"", 5 * time.Hour, now, nil, "source_interrupted", "delivery-events", noon},
-		"the processors lag": {"orders", threeDays, noon, nil, "", "", noon},
-		"the lag is unknown": {"orders", threeDays, time.Time{}, nil, "", "", time.Time{}},
-		"an unread source":   {"orders", threeDays, now, []string{"orders"}, "", "", now},
+		"a source":           {"orders", threeDays, now, nil, []notify.Pause{{Cause: "source_behind", Topic: "orders"}}, noon},
+		"a new source":       {"orders", 5 * time.Hour, now, nil, nil, noon},
+		"the input":          {"", threeDays, now, nil, []notify.Pause{{Cause: "source_behind", Topic: "delivery-events"}}, noon},
+		"a new input":        {"", 5 * time.Hour, now, nil, nil, noon},
+		"the processors lag": {"orders", threeDays, noon, nil, nil, noon},
+		"the lag is unknown": {"orders", threeDays, time.Time{}, nil, nil, time.Time{}},
+		"an unread source":   {"orders", threeDays, now, []string{"orders"}, nil, now},
 	} {
 		d := healthtest.New(t, c.source)
 		d.Steady(c.source, noon.Add(-c.history), noon)
 		f := notify.Facts{UnreadSources: c.unread}
 
-		pause := f.AddHealth(&warnings.Facts{Counts: d.Commit(noon), Now: now}, c.countedUntil, "delivery-events")
+		f.AddHealth(&warnings.Facts{Counts: d.Commit(noon), Now: now}, c.countedUntil)
 
-		require.Equal(t, notify.Pause{Cause: c.cause, Topic: c.topic}, pause, name)
+		require.Equal(t, c.outages, f.Outages("delivery-events"), name)
 		require.Equal(t, c.complete, f.CompleteUntil.UTC(), name)
 	}
 }
@@ -195,9 +194,10 @@ func TestALullIsNotReportedAsASourceThatIsBehind(t *testing.T) {
 	}
 	var f notify.Facts
 
-	pause := f.AddHealth(&warnings.Facts{Counts: d.Commit(noon), Now: minute(31)}, minute(31), "delivery-events")
+	f.AddHealth(&warnings.Facts{Counts: d.Commit(noon), Now: minute(31)}, minute(31))
 
-	require.Equal(t, notify.Pause{Cause: "source_interrupted", Topic: "orders"}, pause)
+	require.Equal(t, noon, f.CompleteUntil.UTC())
+	require.Empty(t, f.Outages("delivery-events"))
 }
 
 func TestAChangedProfilePausesForAnHourAfterItsLastChange(t *testing.T) {

@@ -11,19 +11,16 @@ type Cause string
 
 // The causes.
 const (
-	ProfileChanged    Cause = "profile_changed"    // reread is about to correct the rows
-	NewSource         Cause = "new_source"         // the rows lack a part of its history
-	SourceBehind      Cause = "source_behind"      // a source that is usually busy now has stopped, or is sending a backlog
-	SourceInterrupted Cause = "source_interrupted" // a source was busy and has stopped, which its past neither explains nor rules out
-	SourceDelayed     Cause = "source_delayed"     // even the freshest busy source is always that far behind
-	Backlog           Cause = "backlog"            // the processors or the views are behind
-	CatchingUp        Cause = "catching_up"        // another cause has ended, and a producer's backlog gets the delay to arrive
-	Failure           Cause = "failure"            // the writer cannot run rounds
+	ProfileChanged Cause = "profile_changed" // reread is about to correct the rows
+	NewSource      Cause = "new_source"      // the rows lack a part of its history
+	SourceBehind   Cause = "source_behind"   // a source has an outage, or is sending a backlog; only its deliveries wait
+	Backlog        Cause = "backlog"         // the processors or the views are behind
+	Failure        Cause = "failure"         // the writer cannot run rounds
 )
 
 // Causes returns all causes.
 func Causes() []Cause {
-	return []Cause{ProfileChanged, NewSource, SourceBehind, SourceInterrupted, SourceDelayed, Backlog, CatchingUp, Failure}
+	return []Cause{ProfileChanged, NewSource, SourceBehind, Backlog, Failure}
 }
 
 // MaxCorrection is how long nothing is raised from rows that are about to be corrected. After that, notifications that are
@@ -38,7 +35,6 @@ type Pause struct {
 
 // String returns the cause and its remedy.
 func (p Pause) String() string {
-	const acknowledge = "only if the pause is expected, and the board is amber, raise all due deliveries as safe with deliverystat warnings acknowledge source_silent "
 	switch p.Cause {
 	case ProfileChanged:
 		return "notifications wait for up to an hour, because the profile or the settings have changed: run deliverystat reread"
@@ -46,13 +42,9 @@ func (p Pause) String() string {
 		return fmt.Sprintf("notifications wait for up to an hour, because the new source %s has not been read to its end: "+
 			"let the processors catch up, and check that they can read it", p.Topic)
 	case SourceBehind:
-		return fmt.Sprintf("notifications wait for topic %s, whose events are older than usual: check its producer; %s%[1]s", p.Topic, acknowledge)
-	case SourceInterrupted:
-		return fmt.Sprintf("notifications wait for topic %s, which was busy and has stopped: check its producer; %s%[1]s", p.Topic, acknowledge)
-	case SourceDelayed:
-		return "notifications are as late as the events always are: no action is needed"
-	case CatchingUp:
-		return "notifications resume within --notify-delay, in case a producer still sends a backlog: no action is needed"
+		return fmt.Sprintf("notifications wait for topic %s, whose events are older than usual, if their deliveries depend on it: "+
+			"check its producer; if the pause is expected, and the board is amber, raise the due deliveries as not safe with "+
+			"deliverystat warnings acknowledge source_silent %[1]s", p.Topic)
 	case Backlog, Failure:
 	}
 	if p.Topic == "" {
@@ -104,24 +96,33 @@ func (s *State) notePauses(f *Facts) (behind bool) {
 // Paused returns why the last round has raised nothing, or the zero value.
 func (s *State) Paused() Pause { return s.pause }
 
+// sighting is how a condition looked when it began to wait.
+type sighting struct {
+	at, dueAt time.Time
+	backdated bool
+}
+
 // mayRaise reports whether a condition can be raised in this round.
 //
 // A row that is already due when it appears may be one step of a history that is being imported or read. So it waits until the
-// table has all that Kafka had when the condition was first seen.
+// table has all that Kafka had when the condition was first seen. That wait does not make the condition backdated.
 func (s *State) mayRaise(key string, c *condition) bool {
 	if s.pause.Cause != "" {
 		return false
 	}
-	if !c.Backdated {
+	if !c.Backdated && !c.wasPassed {
 		return true
 	}
 	seen, known := s.seenBefore[key]
 	if !known {
-		seen = s.now
+		seen = sighting{s.now, c.DueAt, c.Backdated}
 	}
-	if s.readUntil.Before(seen) {
+	if s.readUntil.Before(seen.at) {
 		s.seen[key] = seen
 		return false
+	}
+	if seen.dueAt.Equal(c.DueAt) && !seen.backdated {
+		c.Backdated = false
 	}
 	return true
 }

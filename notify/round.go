@@ -11,13 +11,14 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/health/comparison"
+	"deliverystat/health/handover"
 	"deliverystat/health/warnings"
 	"deliverystat/model"
 )
 
 // Table has the deliveries, as views.Deliveries does.
 type Table interface {
-	Attention(ctx context.Context, limits *model.Limits, now int64, yield func(id []byte, status model.Status, stuck bool, promise model.Punctuality)) (ready bool)
+	Attention(ctx context.Context, limits *model.Limits, clock model.Clocks, yield func(id []byte, status model.Status, stuck bool, promise model.Punctuality)) (ready bool)
 	Get(id string) (delivery model.Delivery, at model.Reflected, found, ready bool)
 	Row(id string) (row *model.Row, partition int32, checkpoint *model.CheckpointRow, err error)
 }
@@ -29,9 +30,14 @@ type Facts struct {
 	// their producers have presumably sent their events. Each is zero if it is unknown.
 	ReadUntil, CompleteUntil time.Time
 	ReadSources              []string
-	UnreadSources            []string      // of which it is unknown how far the table reflects them
-	ProfileChangedAt         time.Time     // zero unless the rows await reread
-	UsualLag                 time.Duration // by which CompleteUntil is behind even if all producers are healthy
+	UnreadSources            []string  // of which it is unknown how far the table reflects them
+	ProfileChangedAt         time.Time // zero unless the rows await reread
+
+	// These are as in [warnings.Completeness]. They are zero if CompleteUntil is.
+	YoungUntil time.Time
+	Sources    []warnings.SourceCompleteness
+
+	Dependencies *handover.Dependencies // or nil
 
 	Table        Table
 	RowsMissing  bool          // a delivery that the table lacks may still be live
@@ -73,17 +79,18 @@ const (
 	maxAbsence = time.Hour
 )
 
-// Round advances the clock, and commits the notifications that are due at it.
+// Round advances the clocks, and commits the notifications that are due at them.
 func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) error {
 	s.round++
 	s.now, s.readUntil = f.Now, f.ReadUntil
-	s.seenBefore, s.seen = s.seen, map[string]time.Time{}
+	s.seenBefore, s.seen = s.seen, map[string]sighting{}
+	s.timings = map[origin]timing{}
 	s.adoptRules(f)
 	if s.notePauses(f) {
 		s.readUntil = time.Time{}
 	}
 	s.advance(f)
-	if s.checkpoint.Clock.IsZero() {
+	if s.checkpoint.At.IsZero() {
 		return nil
 	}
 	var batch Batch
@@ -95,7 +102,7 @@ func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) 
 		batch = Batch{}
 		return err
 	}
-	ids, ready := s.differences(ctx, f.Table)
+	ids, ready := s.differences(ctx, f)
 	for i := 0; i < len(ids) && ready; i++ {
 		ready = s.compare(ids[i], f, &batch)
 		if batch.bytes >= maxBatchBytes {
@@ -105,8 +112,10 @@ func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) 
 		}
 	}
 	if ready { // only now, or what an interrupted round has left would be backdated
-		s.checkpoint.NewsSince = later(s.checkpoint.NewsSince, s.checkpoint.Clock)
-		s.former = slices.DeleteFunc(s.former, func(r rules) bool { return !r.until.After(s.checkpoint.Clock) })
+		for _, c := range s.checkpoint.clocks() {
+			c.NewsSince = later(c.NewsSince, c.At)
+		}
+		s.former = slices.DeleteFunc(s.former, func(r rules) bool { return !r.until.After(s.checkpoint.slowest()) })
 	}
 	if len(batch.Open) > 0 || f.Now.Sub(s.checkpoint.WrittenAt) >= heartbeat {
 		if err := flush(); err != nil {
@@ -134,9 +143,9 @@ func (s *State) adoptRules(f *Facts) {
 	}
 	switch newWriter := before == nil; {
 	case newWriter && f.Now.Sub(c.WrittenAt) > maxAbsence:
-		c.NewsSince = f.Now.UTC()
+		c.backdateUntil(f.Now)
 	case newWriter: // it does not know the former rules, so whatever was due when they changed may have been due because of that
-		c.NewsSince = later(c.NewsSince, c.RulesChangedAt)
+		c.backdateUntil(c.RulesChangedAt)
 	case changed:
 		s.former = append(s.former, rules{before, f.Now})
 	}
@@ -144,8 +153,11 @@ func (s *State) adoptRules(f *Facts) {
 
 // differences returns the deliveries for which the index disagrees with the open notifications, and from time to
 // time those with a notification in doubt. Only their rows are read.
-func (s *State) differences(ctx context.Context, table Table) (ids []string, ready bool) {
-	ready = table.Attention(ctx, s.rules.limits, s.checkpoint.Clock.UnixNano(), func(id []byte, status model.Status, isStuck bool, promise model.Punctuality) {
+func (s *State) differences(ctx context.Context, f *Facts) (ids []string, ready bool) {
+	clocks := func(mark model.SourceMark, status model.Status) int64 {
+		return s.timingOf(origin{mark, status}, f).clock.UnixNano()
+	}
+	ready = f.Table.Attention(ctx, s.rules.limits, clocks, func(id []byte, status model.Status, isStuck bool, promise model.Punctuality) {
 		d := s.open[string(id)]
 		if d == nil {
 			ids = append(ids, string(id))
@@ -180,18 +192,22 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 	if !ready || !found && f.RowsMissing {
 		return ready
 	}
-	var d *model.Delivery
-	var object *codecs.DeliveryObject
-	if found {
-		d, object = &row, new(codecs.BriefDeliveryObject(s.lifecycle, &row, f.Claims, f.Limits, s.checkpoint.Clock.UnixNano()))
-	}
 	var open [numKinds]*condition
 	if known := s.open[id]; known != nil {
 		open = known.conditions
 	}
+	var inTable *model.Delivery
+	if found {
+		inTable = &row
+	}
+	d := s.judge(inTable, open, f)
+	var object *codecs.DeliveryObject
+	if found {
+		object = new(codecs.BriefDeliveryObject(s.lifecycle, &row, f.Claims, f.Limits, d.clock.UnixNano()))
+	}
 	record := func(k kind, c *condition, state, reason string, doubts []model.Warning) *codecs.Notification {
 		return &codecs.Notification{
-			ID: c.ID, DeliveryID: id, Kind: Kinds()[k], State: state, Reason: reason, DueAt: c.DueAt, JudgedAt: s.checkpoint.Clock,
+			ID: c.ID, DeliveryID: id, Kind: Kinds()[k], State: state, Reason: reason, DueAt: c.DueAt, JudgedAt: d.clock,
 			Backdated: c.Backdated, Safe: !c.Backdated && !c.InDoubt, Doubts: doubts,
 			Warnings: append([]model.Warning{}, f.Warnings...), RejectedEvents: f.Rejected, Delivery: object,
 		}
@@ -203,9 +219,9 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 			batch.add(record(k, open[k], Cleared, cleared, nil), nil)
 		}
 		if next != nil {
-			doubts := s.doubtsAbout(k, d, f)
+			doubts := s.doubtsAbout(k, next, d, f)
 			next.noteDoubts(doubts)
-			s.noteRejected(next, d, f)
+			s.noteRejected(next, d.Delivery, f)
 			s.set(id, k, next)
 			batch.add(record(k, next, Raised, next.Reason, doubts), next)
 		}
@@ -214,13 +230,13 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 }
 
 // change returns the reason for which the open condition of a kind ends, or "", and the condition to raise, or nil.
-// open is nil if there is none, and d is nil if the table does not have the delivery.
-func (s *State) change(k kind, open *condition, d *model.Delivery, f *Facts) (cleared string, next *condition) {
+// open is nil if there is none.
+func (s *State) change(k kind, open *condition, d *judged, f *Facts) (cleared string, next *condition) {
 	if open != nil {
 		cleared = s.clearedBy(k, open, d)
 	}
 	switch {
-	case d == nil || d.Closed:
+	case d.Delivery == nil || d.Closed:
 	case open != nil && cleared == "":
 		if safe := s.successor(k, open, d, f); safe != nil {
 			return doubtEnded, safe

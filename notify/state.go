@@ -3,6 +3,7 @@ package notify
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -21,13 +22,13 @@ type Record struct {
 
 // checkpoint ends each transaction.
 type checkpoint struct {
-	Clock     time.Time `json:"clock"`
-	NewsSince time.Time `json:"news_since"` // what was due earlier is backdated
+	clock // of the deliveries that depend on all sources
+
+	SourceClocks map[string]*clock `json:"source_clocks,omitempty"` // by name, and youngSources
+	CheckedUntil time.Time         `json:"checked_until,omitzero"`  // see [State.CheckedUntil]
+
 	WrittenAt time.Time `json:"written_at"`
 	InDoubt   int       `json:"in_doubt,omitempty"` // a copy of State.inDoubt, for readers of only this record
-
-	// Behind is that of the observation that has set Clock. It tells a new writer that a backlog may be arriving.
-	Behind time.Duration `json:"behind_ns,omitempty"`
 
 	Rules          uint64    `json:"rules"` // a hash
 	RulesChangedAt time.Time `json:"rules_changed_at"`
@@ -57,14 +58,13 @@ type State struct {
 	now       time.Time // of this round
 	readUntil time.Time // as Facts.ReadUntil, unless a source is behind
 	pause     Pause
-	reviewAt  time.Time // when the rows of the notifications in doubt are read next
-	// When each backdated condition that is waiting was first seen, as of this round and of the last one.
-	seen, seenBefore map[string]time.Time
+	reviewAt  time.Time         // when the rows of the notifications in doubt are read next
+	timings   map[origin]timing // of this round
+	// The conditions that wait in [State.mayRaise], as of this round and of the last one.
+	seen, seenBefore map[string]sighting
 
-	observed []observation // that do not count yet, the oldest first
-	behind   time.Duration // how far the last of them was behind the wall clock
-	rules    rules
-	former   []rules // that were replaced after the time of the clock
+	rules  rules
+	former []rules // that were replaced after the time of the slowest clock
 }
 
 // delivery has the open notifications of one delivery.
@@ -92,7 +92,7 @@ func (s *State) Restore(key string, value []byte) (err error) {
 	case key == CheckpointKey && value != nil:
 		s.checkpoint = checkpoint{} // or an omitted field would keep the value of an earlier checkpoint
 		err = json.Unmarshal(value, &s.checkpoint)
-		s.behind = s.checkpoint.Behind
+		maps.DeleteFunc(s.checkpoint.SourceClocks, func(_ string, c *clock) bool { return c == nil })
 	case k >= 0 && value != nil:
 		if err = json.Unmarshal(value, &c); err == nil {
 			s.set(id, kind(k), c)
@@ -131,6 +131,3 @@ func (s *State) set(id string, k kind, c *condition) {
 
 // Open returns the numbers of open notifications, in the order of [Kinds].
 func (s *State) Open() [numKinds]int { return s.counts }
-
-// Clock returns the time at which conditions are judged, or the zero time if there is none yet.
-func (s *State) Clock() time.Time { return s.checkpoint.Clock }

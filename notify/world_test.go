@@ -89,6 +89,7 @@ type world struct {
 	awaitedSince time.Time     // the newest event time of an awaited source; zero if there is none
 	rowsMissing  bool
 	facts        func(*notify.Facts)       // changes those of each round; may be nil
+	reads        int                       // of rows
 	readable     int                       // how many more rows can be read; negative: all
 	afterScan    func()                    // changes rows between the scan and the reads
 	outcome      func() (kept, known bool) // of a commit; nil: it succeeds
@@ -142,9 +143,9 @@ func (w *world) Row(id string) (*model.Row, int32, *model.CheckpointRow, error) 
 	return &model.Row{Schedule: w.schedules[w.rows[id]]}, 0, nil, nil
 }
 
-func (w *world) Attention(_ context.Context, _ *model.Limits, now int64, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
+func (w *world) Attention(_ context.Context, _ *model.Limits, clock model.Clocks, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
 	for _, id := range slices.Sorted(maps.Keys(w.rows)) {
-		if kinds := w.rules.kinds(w.rows[id], time.Unix(0, now)); len(kinds) > 0 {
+		if kinds := w.rules.kinds(w.rows[id], time.Unix(0, clock(w.rows[id].Source, w.rows[id].Status))); len(kinds) > 0 {
 			promise := map[string]model.Punctuality{"at_risk": model.AtRisk, "overdue": model.Overdue}[kinds[len(kinds)-1]]
 			yield([]byte(id), w.rows[id].Status, kinds[0] == "stuck", promise)
 		}
@@ -159,6 +160,7 @@ func (w *world) Get(id string) (d model.Delivery, _ model.Reflected, found, read
 	if w.readable == 0 {
 		return d, model.Reflected{}, false, false
 	}
+	w.reads++
 	if w.readable--; w.rows[id] != nil {
 		d, found = *w.rows[id], true
 	}

@@ -39,12 +39,10 @@ type monthDeployment struct {
 	acknowledged []model.Incident
 	comparison   *comparison.Record
 
-	writer *notify.State
-	open   map[string][]byte // the compacted topic of open notifications
-	waits  map[int][]string  // by day, the long waits for a source, which explain a late record
-
-	completeUntil time.Time     // like the writer's clock, it never goes back
-	behind        time.Duration // the lag of the last round, if its cause was source_behind
+	writer  *notify.State
+	open    map[string][]byte // the compacted topic of open notifications
+	waits   map[int][]string  // by day, the long waits for a source, which explain a late record
+	outages []notify.Pause    // of the last round
 }
 
 func newMonthDeployment(t *testing.T) *monthDeployment {
@@ -200,16 +198,12 @@ func (p *monthDeployment) round(ctx context.Context) (written []codecs.Notificat
 			facts.ReadSources = append(facts.ReadSources, src.cfg.Source)
 		}
 	}
-	awaited := facts.AddHealth(p.health(), p.now, p.inputs[0].cfg.Topics.Events)
-	if facts.CompleteUntil.After(p.completeUntil) {
-		p.completeUntil = facts.CompleteUntil
-	}
-	p.behind = 0
-	if awaited.Cause == notify.SourceBehind {
-		p.behind = p.now.Sub(p.completeUntil)
-	}
-	if p.now.Sub(facts.CompleteUntil) > monthNightRound {
-		p.noteWait(fmt.Sprintf("%s %s since %s", awaited.Topic, awaited.Cause, facts.CompleteUntil.Format(time.DateTime)))
+	facts.AddHealth(p.health(), p.now)
+	p.outages = facts.Outages(p.inputs[0].cfg.Topics.Events)
+	for _, source := range facts.Sources {
+		if p.now.Sub(source.Until) > monthNightRound {
+			p.noteWait(fmt.Sprintf("%s since %s", source.Source, source.Until.Format(time.DateTime)))
+		}
 	}
 	err := p.writer.Round(ctx, facts, func(b *notify.Batch) error {
 		written = append(written, b.Notifications...)
@@ -228,7 +222,9 @@ func (p *monthDeployment) round(ctx context.Context) (written []codecs.Notificat
 
 func (p *monthDeployment) noteWait(wait string) {
 	today := monthDayOf(p.now)
-	p.waits[today] = slices.Compact(append(p.waits[today], wait))
+	if !slices.Contains(p.waits[today], wait) {
+		p.waits[today] = append(p.waits[today], wait)
+	}
 }
 
 // monthTable is a notify.Table of the rows that latest-delivery has committed.
@@ -276,8 +272,9 @@ func (m *monthTable) Get(id string) (d model.Delivery, _ model.Reflected, found,
 	return d, model.Reflected{}, found, true
 }
 
-func (m *monthTable) Attention(_ context.Context, limits *model.Limits, now int64, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
+func (m *monthTable) Attention(_ context.Context, limits *model.Limits, clock model.Clocks, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
 	for id, d := range m.live {
+		now := clock(d.Source, d.Status)
 		stuck := limits.StuckAt(d.Status, &d.Dimensions, d.Since, d.LastEventAt) < now
 		promise := limits.Punctuality(&d, now)
 		if stuck || promise != model.NotJudged {

@@ -22,8 +22,8 @@ const (
 	// pagingTakeover is not a divisor of a day, so that the writer changes at all times of day.
 	pagingTakeover = 7 * time.Hour
 
-	// DeliverystatNotificationsBehind fires after alertAfter, of which it is pending for alertFor.
-	alertAfter, alertFor = 31 * time.Minute, 10 * time.Minute
+	// DeliverystatNotificationsBehind fires after an outage of alertAfter, of which it is pending for alertFor.
+	alertAfter, alertFor = 35 * time.Minute, 10 * time.Minute
 )
 
 // pagingRun plays the month of a company on a deployment with the default flags.
@@ -115,7 +115,7 @@ func (m *pagingRun) operate(active []model.Warning) {
 // watchAlerts notes when an alert about the source begins to fire without an outage.
 func (m *pagingRun) watchAlerts(active []model.Warning) {
 	now := m.p.now
-	if m.p.behind <= alertAfter-alertFor {
+	if len(m.p.outages) == 0 {
 		m.notBehindAt = now
 	}
 	fires := now.Sub(m.notBehindAt) > max(alertFor, m.round) || slices.ContainsFunc(active, func(w model.Warning) bool {

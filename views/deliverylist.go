@@ -325,14 +325,14 @@ func (d *Deliveries) ClosedAttributeNames() []string {
 	return locked.ClosedAttributeNames()
 }
 
-// Attention calls yield for each live delivery that is stuck, at risk or overdue at the time now, in Unix nanoseconds. It reads
-// no row. The index is locked meanwhile, so yield must be quick; it must not modify id. Ready is false when it is for List.
-func (d *Deliveries) Attention(ctx context.Context, limits *model.Limits, now int64, yield func(id []byte, status model.Status, stuck bool, promise model.Punctuality)) (ready bool) {
+// Attention calls yield for each live delivery that is stuck, at risk or overdue at its clock. It reads no row. The index
+// is locked meanwhile, so clock and yield must be quick; yield must not modify id. Ready is false when it is for List.
+func (d *Deliveries) Attention(ctx context.Context, limits *model.Limits, clock model.Clocks, yield func(id []byte, status model.Status, stuck bool, promise model.Punctuality)) (ready bool) {
 	locked := d.lockIndex()
 	if locked == nil {
 		return false
 	}
-	locked.Attention(limits, now, yield)
+	locked.Attention(limits, clock, yield)
 	locked.Unlock()
 	return d.awaitPublished(ctx, locked.at.Position) == nil
 }

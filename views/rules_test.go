@@ -132,7 +132,7 @@ func (m *ruledMarket) checkNotifications(t *testing.T) {
 	found := func(id []byte, _ model.Status, stuck bool, promise model.Punctuality) {
 		got[string(id)] = fmt.Sprint(stuck, promise)
 	}
-	require.True(t, m.deliveries.Attention(t.Context(), new(m.limits), m.now, found))
+	require.True(t, m.deliveries.Attention(t.Context(), new(m.limits), func(model.SourceMark, model.Status) int64 { return m.now }, found))
 	require.Equal(t, want, got)
 }
 

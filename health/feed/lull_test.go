@@ -138,11 +138,14 @@ func TestALullOfOneSourceDoesNotHideTheLaterOutageOfAnother(t *testing.T) {
 	small, busy := ledger("small", 6*time.Minute, lullBegins), ledger("busy", time.Minute, lullBegins.Add(30*time.Minute))
 	for _, topics := range [][]model.TopicLedger{{small, busy}, {busy, small}} {
 		counts := &model.Counts{Sources: []string{"small", "busy"}, Topics: topics}
-		for after, awaited := range map[time.Duration]string{31 * time.Minute: "small", time.Hour: "busy"} {
+		for after, outage := range map[time.Duration]bool{31 * time.Minute: false, time.Hour: true} {
 			c := warnings.CompletenessOf(&warnings.Facts{Counts: counts, Now: lullBegins.Add(after)})
 
-			require.Equal(t, awaited, c.Awaited.Source)
-			require.Equal(t, awaited == "small", c.Status.Lull)
+			outages := map[string]bool{}
+			for _, source := range c.Sources {
+				outages[source.Source] = source.Outage
+			}
+			require.Equal(t, map[string]bool{"small": false, "busy": outage}, outages)
 			require.WithinDuration(t, lullBegins, c.Until, 0)
 		}
 	}

@@ -24,8 +24,8 @@ type Doubt struct {
 	// To is when the cause ended. A delivery with an event since then is not concerned. Zero means that a later event
 	// proves nothing.
 	To time.Time
-	// Acknowledged means that new notifications are safe again. The doubt is still listed, because only evidence
-	// may raise the earlier notifications again.
+	// Acknowledged means that new notifications are safe again, unless the doubt is a stop. The doubt is still listed,
+	// because only evidence may raise the earlier notifications again.
 	Acknowledged bool
 	// Listed is the number of deliveries, if the doubt concerns only those that the recorded comparison lists.
 	Listed int
@@ -186,4 +186,20 @@ func (d *Doubt) RefutedBy(agreedAt time.Time) bool {
 // Reach returns which rows the doubt concerns.
 func (d *Doubt) Reach() Reach {
 	return Describing(&model.Warning{Type: d.Type, Reason: d.Reason}).Reach
+}
+
+// IsStop reports whether the doubt is about a topic that has stopped, and has not resumed yet.
+func (d *Doubt) IsStop() bool { return d.Type == SourceSilent }
+
+// ConcernsOnlyDependents reports whether the doubt spares the deliveries that do not depend on its source.
+func (d *Doubt) ConcernsOnlyDependents() bool { return d.IsStop() || d.Type == SourceGap }
+
+// ForDependent returns the doubt about a delivery that is known to depend on its source. A later event of that delivery
+// is from another source, and so proves nothing while the stop lasts.
+func (d *Doubt) ForDependent() Doubt {
+	its := *d
+	if d.IsStop() {
+		its.To = time.Time{}
+	}
+	return its
 }

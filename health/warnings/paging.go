@@ -29,9 +29,9 @@ func Muting(f *Facts) []Doubt {
 	c := CompletenessOf(f, unread...)
 	return Newest(slices.DeleteFunc(Doubts(f, &c), func(d Doubt) bool {
 		isOld := !d.To.IsZero() && f.Now.Sub(d.To) > recentDoubt
-		isAwaitedOrBrief := d.Type == SourceSilent && c.Until.Sub(d.From) < notableStop
+		isAwaitedOrBrief := d.IsStop() && max(c.Until.Sub(d.From), c.UntilOf(d.Source).Sub(d.From)) < notableStop
 		concernsFew := d.RefutedBy(f.Comparison.MostAgreedAt())
-		return d.Acknowledged || isOld || isAwaitedOrBrief || concernsFew
+		return d.Acknowledged && !d.IsStop() || isOld || isAwaitedOrBrief || concernsFew
 	}))
 }
 
@@ -80,6 +80,8 @@ func (d *Doubt) scope() string {
 		return "notifications about deliveries in the status UNKNOWN"
 	case reach == RowsWithoutField:
 		return "notifications that depend on a missing " + d.Field
+	case d.IsStop():
+		return "notifications about the deliveries that depend on ${topic}"
 	case d.To.IsZero():
 		return "notifications"
 	default:
@@ -90,8 +92,8 @@ func (d *Doubt) scope() string {
 func (d *Doubt) causeAndRemedy() (cause, remedy string) {
 	const ofWarning = "of the warning ${type}"
 	switch {
-	case d.Type == SourceSilent:
-		return "${topic} has had no event since ${from}", "unless it has closed, check its producer"
+	case d.IsStop():
+		return "it has had no event since ${from}", "unless it has closed, check its producer"
 	case d.Type == SourceGap:
 		return "${topic} stopped at ${from} and has sent no backlog", "have the producer send it, or " + compareAndRecord +
 			"; or, if no events are missing, run ${acknowledge}"
@@ -123,12 +125,17 @@ func EffectOfAcknowledging(f *Facts, chosen []model.Incident) string {
 	before := *f
 	before.Acknowledged = nil
 	c := CompletenessOf(&before)
-	var few, many bool
+	var stop, few, many bool
 	for _, d := range Doubts(&before, &c) {
 		if slices.Contains(chosen, d.incident) {
+			stop = stop || d.IsStop()
 			few = few || d.few
 			many = many || !d.few
 		}
+	}
+	if stop {
+		return "notifications no longer wait for the source, and those that depend on it are not safe while it is silent; " +
+			"afterwards they are safe again, even if its events are lost"
 	}
 	var effects []string
 	if few {

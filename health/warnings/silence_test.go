@@ -88,7 +88,8 @@ func TestEventsAreCompleteUpToTheEarliestStopThatIsNotAcknowledged(t *testing.T)
 
 	both := warnings.CompletenessOf(f)
 	require.Equal(t, minute(0), both.Until.UTC())
-	require.Equal(t, "old", both.Awaited.Source)
+	require.Equal(t, minute(0), both.UntilOf("old").UTC())
+	require.Equal(t, minute(10), both.UntilOf("new").UTC())
 	require.Len(t, both.Gaps, 2)
 	for i, from := range []int{0, 10} {
 		require.Equal(t, minute(from), both.Gaps[i].From.UTC())

@@ -18,6 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"deliverystat/codecs"
+	"deliverystat/health/warnings"
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
 	"deliverystat/model"
@@ -185,7 +186,7 @@ func (r *replica) metrics(t *testing.T) map[string]int {
 
 type table map[any]any
 
-func (t table) Attention(_ context.Context, _ *model.Limits, _ int64, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
+func (t table) Attention(_ context.Context, _ *model.Limits, _ model.Clocks, yield func([]byte, model.Status, bool, model.Punctuality)) bool {
 	for id := range t {
 		yield([]byte(id.(string)), 0, true, model.NotJudged)
 	}
@@ -265,42 +266,43 @@ func TestNotificationsAreOffUntilTheirTopicsAreUsable(t *testing.T) {
 	r.awaitProblem(t, "")
 }
 
-// The clock needs --notify-delay to catch up after a silence, so it stays five hours behind throughout.
-func TestThePauseAfterASilenceNamesItsCause(t *testing.T) {
+func TestTheLagOfASourceIsNotThatOfTheWriter(t *testing.T) {
+	const lag, ofOrders = "deliverystat_notification_lag_seconds", "deliverystat_notification_source_lag_seconds orders"
 	r := newCluster(t).withTopics().replica("one")
-	requireCause := func(cause string, alter func(*notifier.Replica)) {
-		t.Helper()
-		r.alter.Store(&alter)
+	observe := func(age time.Duration, outage bool) map[string]int {
+		r.alter.Store(new(func(o *notifier.Replica) {
+			o.CompleteUntil, o.YoungUntil = o.Now.Add(-age), o.Now
+			o.Sources = []warnings.SourceCompleteness{{Source: "orders", Until: o.CompleteUntil, Outage: outage}, {Source: "vans", Until: o.Now}}
+		}))
 		r.owner.Store(true)
 		r.awaitRounds(t)
-		got := r.metrics(t)
-		require.Equal(t, 1, got["deliverystat_notifications_paused "+cause], "%v", got)
-		require.GreaterOrEqual(t, got["deliverystat_notification_lag_seconds"], 5*3600)
-	}
-	staleBy := func(staleness time.Duration) func(*notifier.Replica) {
-		return func(o *notifier.Replica) {
-			o.ReadSources = []string{"orders"}
-			o.ReadUntil, o.CompleteUntil = o.Now.Add(-staleness), o.Now.Add(-staleness)
-		}
+		return r.metrics(t)
 	}
 
-	requireCause("source_behind", func(o *notifier.Replica) {
-		o.CompleteUntil, o.Awaited = o.Now.Add(-5*time.Hour), notify.Pause{Cause: notify.SourceBehind, Topic: "orders"}
-	})
-	requireCause("source_delayed", func(o *notifier.Replica) {
-		o.UsualLag = 5 * time.Hour
-		o.CompleteUntil = o.Now.Add(-o.UsualLag)
-	})
+	got := observe(5*time.Hour, true)
+	require.Equal(t, 1, got["deliverystat_notifications_paused source_behind"])
+	require.Contains(t, r.Problem(), "notifications wait for topic orders")
+	require.InDelta(t, 5*3600+60, got[ofOrders], timeout.Seconds())
+	require.InDelta(t, 60, got["deliverystat_notification_source_lag_seconds vans"], timeout.Seconds())
+	require.InDelta(t, 60, got[lag], timeout.Seconds())
+
+	// The clock of the source needs --notify-delay to catch up, which is no pause.
+	got = observe(0, false)
+	require.InDelta(t, 5*3600+60, got[ofOrders], timeout.Seconds())
+	require.Zero(t, got["deliverystat_notifications_paused source_behind"])
 	require.Empty(t, r.Problem())
-	requireCause("catching_up", staleBy(0))
-	require.Equal(t, "notifications resume within --notify-delay, in case a producer still sends a backlog: no action is needed", r.Problem())
+}
 
-	// The clock is behind by twice the staleness, and five minutes make a pause.
-	requireCause("catching_up", staleBy(2*time.Minute))
-	requireCause("backlog", staleBy(3*time.Minute))
+func TestProcessorsThatAreFiveMinutesBehindAreAPause(t *testing.T) {
+	r := newCluster(t).withTopics().replica("one")
+	for _, c := range []struct{ minutes, paused int }{{6, 1}, {3, 0}} {
+		r.alter.Store(new(func(o *notifier.Replica) { o.ReadUntil = o.Now.Add(-time.Duration(c.minutes) * time.Minute) }))
+		r.owner.Store(true)
+		r.awaitRounds(t)
 
-	requireCause("catching_up", staleBy(0))
-	requireCause("backlog", func(o *notifier.Replica) { o.UnreadSources = []string{"orders"} })
+		got := r.metrics(t)
+		require.Equal(t, c.paused, got["deliverystat_notifications_paused backlog"], "%v", got)
+	}
 }
 
 func TestTheOpenNotificationsSurviveATakeover(t *testing.T) {

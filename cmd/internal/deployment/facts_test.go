@@ -69,7 +69,7 @@ func TestWhichBacklogPausesNotifications(t *testing.T) {
 			ReadUntil: func(source string) time.Time { return now.Add(-test.behind[source]) },
 		}
 		var got []string
-		for _, pause := range deployment.Pauses(facts, "scans") {
+		for _, pause := range deployment.WaitsOf(facts, "scans").Pauses {
 			if pause.Cause == notify.Backlog {
 				got = append(got, pause.Topic)
 			}

@@ -75,7 +75,7 @@ func newList(state *deployment.State, incidents []model.Incident, input string, 
 	if !notifying {
 		return l
 	}
-	for _, p := range deployment.Pauses(facts, input) {
+	for _, p := range deployment.WaitsOf(facts, input).Pauses {
 		l.Pauses = append(l.Pauses, pause{string(p.Cause), p.String()})
 	}
 	for _, doubt := range warnings.Muting(facts) {

@@ -53,7 +53,7 @@ func (s *Service) observe() (*notifier.Replica, error) {
 			return (in.Cause == model.CauseRowsMissing || in.Cause == model.CauseTableRebuilt) && !facts.Acknowledged(&in)
 		}),
 	}}
-	r.Awaited = r.AddHealth(facts, reflectedAt(now, counted.age), s.topics.Events)
+	r.AddHealth(facts, reflectedAt(now, counted.age))
 	return r, nil
 }
 

@@ -123,19 +123,3 @@ func (j *judge) punctuality(n uint32) model.Punctuality {
 	}
 	return model.NotJudged
 }
-
-// Attention yields the live rows that are stuck, at risk or overdue at now.
-func (l *Locked) Attention(limits *model.Limits, now int64, yield func(id []byte, status model.Status, stuck bool, promise model.Punctuality)) {
-	for _, p := range l.partitions {
-		j := newJudge(p.rows, limits, limits.AtRisk, now)
-		for n := range uint32(len(p.rows.rows)) {
-			r := &p.rows.rows[n]
-			if r.text == 0 {
-				continue
-			}
-			if stuck, promise := j.stuck(n), j.punctuality(n); stuck || promise != model.NotJudged {
-				yield(p.rows.id(n), r.status, stuck, promise)
-			}
-		}
-	}
-}

@@ -67,6 +67,7 @@ type liveRow struct {
 	nextOfOrder, previousOfOrder uint32
 	status                       model.Status
 	notAwaited                   bool // it has arrived, or is in a return
+	source                       model.SourceMark
 }
 
 // span has the rows that entered one status within about a minute.
@@ -125,6 +126,7 @@ func (t *liveRows) set(id string, row *model.Row, state counting.RowState) {
 	t.setArrival(n, row)
 	t.attributes.set(n, row.CurrentAttributes())
 	r := &t.rows[n]
+	r.source = row.Source
 	if known && r.since == next.since && r.status == next.status && r.group == next.group && r.active <= next.active {
 		r.active = next.active
 		return
@@ -143,6 +145,7 @@ func (t *liveRows) load(id string, row *model.Row, state counting.RowState) {
 	n := t.insert(id, row.Dimensions[model.OrderID].Value)
 	r := &t.rows[n]
 	r.since, r.active, r.status, r.group = row.StatusSince(), counting.ActiveAt(row), state.Status, t.group(row, 0)
+	r.source = row.Source
 	t.setPlan(n, planOf(row, r))
 	t.setArrival(n, row)
 	t.attributes.set(n, row.CurrentAttributes())

@@ -153,7 +153,7 @@ func TestAFeedThatHasStoppedLeadsToTheDatabase(t *testing.T) {
 
 	found := d.awaitLive(5, "source_interrupted").Problems[0]
 
-	require.Contains(t, d.invoke("status").Stdout, "Notifications    paused by source_interrupted")
+	require.Contains(t, d.invoke("status").Stdout, "Notifications    on, waiting for "+d.source)
 	d.export(clitest.ExportRow("D-0", "DELIVERED", 20*time.Minute))
 	got := d.runAsPrinted(found.Command)
 	require.Equal(t, 1, got.Code)

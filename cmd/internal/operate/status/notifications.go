@@ -21,7 +21,9 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 	if !n.Enabled {
 		return nil
 	}
-	in.addPauses(deployment.Pauses(facts, in.topics.Events))
+	waits := deployment.WaitsOf(facts, in.topics.Events)
+	in.addPauses(waits.Pauses)
+	in.addAwaited(waits.Sources, facts.Now)
 	in.addDoubts(facts)
 	last, err := notifier.LastProgress(ctx, in.cluster.Client, in.topics)
 	switch {
@@ -47,9 +49,24 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 
 func (in *inspection) addPauses(pauses []notify.Pause) {
 	for _, pause := range pauses {
-		in.report.Notifications.Pauses = append(in.report.Notifications.Pauses, string(pause.Cause))
+		if n := &in.report.Notifications; !slices.Contains(n.Pauses, string(pause.Cause)) {
+			n.Pauses = append(n.Pauses, string(pause.Cause))
+		}
 		if pause.Cause == notify.SourceBehind { // the other causes are problems already
 			in.addProblem(notificationsPaused, pause.String(), in.reconcile())
+		}
+	}
+}
+
+// addAwaited reports the sources for which some notifications wait. An outage is a problem already. Any other wait is
+// usual for its source, or may be, and is only a note.
+func (in *inspection) addAwaited(sources []warnings.SourceCompleteness, now time.Time) {
+	n := &in.report.Notifications
+	for _, source := range sources {
+		n.Awaited = append(n.Awaited, awaitedSource{source.Source, source.Until.UTC(), source.Outage})
+		if !source.Outage {
+			in.addNotes("notifications wait for topic " + source.Source + " if their deliveries depend on it, " +
+				"because its events were last complete " + humanize.Since(source.Until, now))
 		}
 	}
 }
@@ -63,7 +80,7 @@ func (in *inspection) addDoubts(facts *warnings.Facts) {
 		if !slices.Contains(n.Doubts, w.Type) {
 			n.Doubts = append(n.Doubts, w.Type)
 		}
-		if doubt.Widespread(facts) && w.Type != warnings.SourceSilent {
+		if doubt.Widespread(facts) && !doubt.IsStop() {
 			m := command.WarningMessage("", &w)
 			m.Command, m.Page = in.commandFor(&w), command.DoubtsPage
 			in.addCutProblem(notificationsUnsafe, m)

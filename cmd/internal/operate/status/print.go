@@ -153,6 +153,13 @@ func describeNotifications(n notifications, now time.Time) string {
 	if n.Stalled {
 		text = "stalled"
 	}
+	if len(n.Awaited) > 0 {
+		var topics []string
+		for _, source := range n.Awaited {
+			topics = append(topics, source.Topic)
+		}
+		text += ", waiting for " + strings.Join(topics, " and ")
+	}
 	if len(n.Doubts) > 0 {
 		text += ", not all safe because of " + strings.Join(n.Doubts, " and ")
 	}

@@ -79,7 +79,6 @@ func TestOnlyASourceThatIsBehindIsReportedAsNotificationsPaused(t *testing.T) {
 	}{
 		{"no pause", nil, []problem{}},
 		{"source behind", []notify.Pause{sourceBehind}, paused},
-		{"source interrupted", []notify.Pause{{Cause: notify.SourceInterrupted, Topic: "orders"}}, []problem{}},
 		{"backlog", []notify.Pause{{Cause: notify.Backlog, Topic: "orders"}}, []problem{}},
 		{"source behind and profile changed", []notify.Pause{sourceBehind, {Cause: notify.ProfileChanged}}, paused},
 	} {

@@ -31,8 +31,8 @@ type report struct {
 func newReport() *report {
 	return &report{
 		Sources: []topicProgress{}, Rejected: []rejected{}, Warnings: []model.Warning{}, Problems: []problem{}, Notes: []terminal.Message{},
-		Notifications: notifications{Pauses: []string{}, Doubts: []string{}}, UnknownStatuses: []string{},
-		OverruledStatuses: []overruledStatus{},
+		Notifications:   notifications{Pauses: []string{}, Awaited: []awaitedSource{}, Doubts: []string{}},
+		UnknownStatuses: []string{}, OverruledStatuses: []overruledStatus{},
 	}
 }
 
@@ -64,12 +64,20 @@ type overruledStatus struct {
 const maxOverruled, maxPrintedOverruled = 20, 5
 
 type notifications struct {
-	Enabled     bool       `json:"enabled"`
-	Pauses      []string   `json:"pauses"`
-	Doubts      []string   `json:"doubts"`
-	InDoubt     *int       `json:"in_doubt"`
-	Stalled     bool       `json:"stalled"`
-	LastWritten *time.Time `json:"last_written_at"`
+	Enabled     bool            `json:"enabled"`
+	Pauses      []string        `json:"pauses"`
+	Awaited     []awaitedSource `json:"awaited_sources"`
+	Doubts      []string        `json:"doubts"`
+	InDoubt     *int            `json:"in_doubt"`
+	Stalled     bool            `json:"stalled"`
+	LastWritten *time.Time      `json:"last_written_at"`
+}
+
+// awaitedSource is a topic for which the notifications of some deliveries wait.
+type awaitedSource struct {
+	Topic         string    `json:"topic"`
+	CompleteUntil time.Time `json:"complete_until"`
+	Outage        bool      `json:"outage"`
 }
 
 type lastComparison struct {
