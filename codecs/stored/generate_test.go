@@ -54,6 +54,7 @@ func anyRow(l *model.Lifecycle) *rapid.Generator[*model.Row] {
 			Latest:         anyOrderKey(l).Draw(t, "winner"),
 			SkippedEnding:  rapid.Bool().Draw(t, "skipped ending"),
 			RememberedFrom: rapid.Int64().Draw(t, "remembered from"),
+			Source:         model.SourceMark(rapid.Uint16().Draw(t, "source")),
 			ForgottenUntil: rapid.Int64().Draw(t, "forgotten until"),
 		}
 		r.RawStatus = anyRawStatus(l, r.Latest.Status).Draw(t, "raw")

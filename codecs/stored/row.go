@@ -99,7 +99,10 @@ func AppendRow(l *model.Lifecycle, b []byte, r *model.Row) []byte {
 	b = wire.AppendText(b, rowReplaced, string(r.ReplacedAttributes))
 	b = wire.AppendInt(b, rowForgotten, r.ForgottenUntil)
 	b = wire.AppendInt(b, rowRemembered, r.RememberedFrom)
-	return wire.AppendUint(b, rowSource, uint64(r.Source))
+	if r.Source != 0 {
+		b = wire.AppendUint(b, rowSource, uint64(r.Source))
+	}
+	return b
 }
 
 func appendDimensions(l *model.Lifecycle, b []byte, all *[model.NumDimensions]model.RowDimension) []byte {

@@ -123,6 +123,7 @@ func rowObject(l *model.Lifecycle, r *model.Row) object {
 		putTime(o, "horizon", r.Latest.OccurredAt)
 	}
 	put(o, "remembered_from", r.RememberedFrom)
+	put(o, "source", uint32(r.Source))
 	put(o, "forgotten_until", r.ForgottenUntil)
 	if r.Summarized != (model.Closing{}) {
 		closing := object{"status": l.Name(r.Summarized.Status)}
