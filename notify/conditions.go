@@ -158,7 +158,7 @@ func (s *State) raise(k kind, d *judged, f *Facts) *condition {
 		// The clock would not do, because it may stand still while a notification is raised, cleared and raised again.
 		ID:     d.ID + "/" + Kinds()[k] + "/" + f.Now.UTC().Format("2006-01-02T15:04:05.000Z"),
 		Reason: reason, DueAt: time.Unix(0, at).UTC(),
-		Backdated: lowered || began < d.newsSince.UnixNano() || d.Correction != nil && time.Unix(0, began).Before(d.Correction.AsOf),
+		Backdated: lowered || !s.isNews(d, began, f) || d.Correction != nil && time.Unix(0, began).Before(d.Correction.AsOf),
 		Status:    s.lifecycle.Name(d.Status), From: from(reason, d.Delivery), Dimensions: dimensionsOf(d.Delivery),
 		wasPassed: began < d.judgedUntil.UnixNano(),
 	}

@@ -115,6 +115,7 @@ func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) 
 		for _, c := range s.checkpoint.clocks() {
 			c.NewsSince = later(c.NewsSince, c.At)
 		}
+		s.timingsBefore = s.timings
 		s.former = slices.DeleteFunc(s.former, func(r rules) bool { return !r.until.After(s.checkpoint.slowest()) })
 	}
 	if len(batch.Open) > 0 || f.Now.Sub(s.checkpoint.WrittenAt) >= heartbeat {

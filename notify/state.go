@@ -58,8 +58,9 @@ type State struct {
 	now       time.Time // of this round
 	readUntil time.Time // as Facts.ReadUntil, unless a source is behind
 	pause     Pause
-	reviewAt  time.Time         // when the rows of the notifications in doubt are read next
-	timings   map[origin]timing // of this round
+	reviewAt  time.Time // when the rows of the notifications in doubt are read next
+	// The timings of this round, and of the last complete one.
+	timings, timingsBefore map[origin]timing
 	// The conditions that wait in [State.mayRaise], as of this round and of the last one.
 	seen, seenBefore map[string]sighting
 

@@ -12,8 +12,7 @@ type timing struct {
 	handover.Dependency
 
 	clock       time.Time // the slowest of their clocks
-	judgedUntil time.Time // that time in the last complete round
-	newsSince   time.Time // what was due earlier is backdated
+	judgedUntil time.Time // that time in the last complete round; what was due earlier is no news
 }
 
 // origin is a status, and the source that has set it.
@@ -27,6 +26,9 @@ func (s *State) timingOf(o origin, f *Facts) timing {
 	t, known := s.timings[o]
 	if !known {
 		t = s.checkpoint.timingOf(f.Dependencies.Of(o.mark, s.lifecycle.Checksum(o.status)))
+		if before, found := s.timingsBefore[o]; found { // it may have depended on a slower source
+			t.judgedUntil = earlier(t.judgedUntil, later(before.clock, before.judgedUntil))
+		}
 		s.timings[o] = t
 	}
 	return t
@@ -43,20 +45,27 @@ func (c *checkpoint) timingOf(d handover.Dependency) timing {
 			t.clock, t.judgedUntil = earlier(t.clock, own.At), earlier(t.judgedUntil, own.NewsSince)
 		}
 	}
-	t.newsSince = t.judgedUntil
-	if !d.OnAll { // in its previous status, the delivery may have waited for any other source
-		t.newsSince = c.oldestNews()
-	}
 	return t
 }
 
-// oldestNews returns the earliest NewsSince of all clocks.
-func (c *checkpoint) oldestNews() time.Time {
-	oldest := c.NewsSince
-	for _, own := range c.SourceClocks {
-		oldest = earlier(oldest, own.NewsSince)
+// isNews reports whether no round could have reported a condition of a delivery that began at a time.
+//
+// The condition may be from an earlier status, in which the delivery has waited for a slower source. The row does not say
+// which source had set that status, so each one counts that hands deliveries over to the present source.
+func (s *State) isNews(d *judged, began int64, f *Facts) bool {
+	if began >= d.judgedUntil.UnixNano() {
+		return true
 	}
-	return oldest
+	marks := append(f.Dependencies.Predecessors(d.Source), d.Source, 0)
+	for i := 1; i < len(d.Stays); i++ {
+		for _, mark := range marks {
+			earlierStay := origin{mark, d.Stays[i-1].Status}
+			if began <= d.Stays[i].Since && began >= s.timingOf(earlierStay, f).judgedUntil.UnixNano() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // judged is a delivery with its timing. The delivery is nil if the table does not have it.

@@ -124,6 +124,9 @@ func (w *world) event(id, status string, age time.Duration) *model.Delivery {
 	if d.Status != statusOf(status) {
 		d.Status, d.Since = statusOf(status), max(at, d.LastEventAt)
 	}
+	if len(d.Stays) == 0 || d.Stays[len(d.Stays)-1].Status != d.Status {
+		d.Stays = append(d.Stays, model.StatusStart{Status: d.Status, Since: d.Since})
+	}
 	d.LastEventAt, d.ClosedAt = max(at, d.LastEventAt), model.None
 	if d.Closed = lifecycle.Terminal(d.Status); d.Closed {
 		d.ClosedAt = d.Since

@@ -123,3 +123,16 @@ func (d *Dependencies) Of(mark model.SourceMark, status uint32) Dependency {
 func (d *Dependencies) IsYoung(source string) bool {
 	return d != nil && slices.Contains(d.young, source)
 }
+
+// Predecessors returns the marks of the other sources from which the source with a mark has taken over deliveries.
+func (d *Dependencies) Predecessors(mark model.SourceMark) (all []model.SourceMark) {
+	if d == nil || mark == 0 {
+		return nil
+	}
+	for from, next := range d.bySource {
+		if from != mark && next.perHour[mark] > 0 {
+			all = append(all, from)
+		}
+	}
+	return all
+}
