@@ -29,7 +29,7 @@ func BatchesUntil(f *model.Feed, at time.Time, calendar *model.Calendar) (until 
 	newest, limit := f.Newest-f.Unproved, s.now-hour
 	next := (newest/hour + 1) * hour
 	sent := newest
-	for ; next < limit && s.isUsuallyEmpty(next, newest); next += hour {
+	for ; next < s.now && s.isUsuallyEmpty(next, newest); next += hour {
 		sent = next + hour
 		if next-newest > week { // so are all further hours
 			return time.UnixMilli(limit), true

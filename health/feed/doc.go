@@ -22,6 +22,8 @@
 //  5. Has the topic paused at this time of day recently? Then the topic has new opening hours, and questions 3 and 4
 //     leave out the closed hours (hours.go). Once such a pause has repeated, it hides no events (repeats.go).
 //
+// A feed of polls or batches is never awaited in that sense. [BatchesUntil] says how far it has sent its events.
+//
 // # Short stops and quiet hours
 //
 //   - An interruption or a silence can leave a gap. So can a stop of 15 minutes that lacks 25 events, if the source

@@ -42,7 +42,7 @@ func (s *stretch) judgeByRecentHours(stop int64) Status {
 	}
 	if !status.Missing && s.now-stop < minSilence {
 		// A doubt would begin anew after each single event, and so keep all notifications of the evening unsafe.
-		// The wait is short, because it delays the notifications of all sources.
+		// The wait is short, because it delays notifications.
 		status.Lull = !status.Limited
 		return status
 	}

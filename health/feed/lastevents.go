@@ -7,7 +7,7 @@ import (
 	"deliverystat/model"
 )
 
-// Rows do not name their source, and a partition cannot know that a whole topic has paused. So each partition reports a
+// A row does not name all its sources, and a partition cannot know that a whole topic has paused. So each partition reports a
 // sample of when its live deliveries had their last events, and a reader counts those that have had none since a gap.
 
 // Each commit of the counts writes the samples, so all partitions together have about samplePoints.

@@ -9,7 +9,7 @@ import "math"
 // it lacks missedEvents. A feed with an event a minute lacks that many after minSilence. A feed that usually fills
 // every slot has no lulls, so [stretch.wasBusy] needs no minimum of events.
 
-// The alert DeliverystatNotificationsBehind fires after a wait of about alertAfter, and is pending for alertFor.
+// The alert DeliverystatNotificationsBehind fires no earlier than alertAfter after a stop, and is pending for alertFor.
 const alertAfter, alertFor = 30 * minute, 10 * minute
 
 // isLull reports whether a pause will lack too few events by the time at which its alert could fire. Looking ahead
@@ -18,6 +18,15 @@ func (s *stretch) isLull(stop int64, stoppedWhileBusy bool) bool {
 	until := max(s.now+alertFor, stop+alertAfter)
 	windsDown := isQuiet(s.usualBetween(stop, until)) // around closing time, the rate before the stop is no measure
 	return windsDown || !s.lacksEnough(stop, until, stoppedWhileBusy)
+}
+
+// ordinaryEvents is the number of usual events that a pause lacks by chance in less than one of a hundred cases.
+const ordinaryEvents = 5
+
+// isOrdinary reports whether a pause lacks fewer than ordinaryEvents. Hours in which the feed has only begun to close are
+// no measure, because an outage can repeat.
+func (s *stretch) isOrdinary(stop int64) bool {
+	return len(s.periods) > 0 && len(s.closed) == 0 && s.usualBetween(stop, s.now) < ordinaryEvents
 }
 
 // hasClosedAsUsual reports whether a pause has reached the usual closing, and lacks only a few events. The feed still

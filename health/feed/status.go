@@ -29,6 +29,8 @@ type Status struct {
 	Missing bool
 	// Lull means that the baseline expects those events, but that too few events are due to suspect an outage.
 	Lull bool
+	// Ordinary means that the next event is awaited, but that a healthy feed of this rate often takes as long.
+	Ordinary bool
 }
 
 // MayBeHarmless reports whether a pause may be a lull or an early closing, and not an outage.
@@ -39,7 +41,7 @@ const (
 	minBusy, closingMargin = hour, 35 * minute
 
 	// maxInterruption limits the wait if the baseline does not confirm the outage. It may be an early closing, and the
-	// wait delays the notifications of all sources.
+	// wait delays notifications.
 	maxInterruption = 4 * hour
 
 	// youngWait is the wait for a feed without a baseline that has been busy only briefly. It covers the restart of a
@@ -67,6 +69,7 @@ func Judge(f *model.Feed, at time.Time, calendar *model.Calendar) Status {
 	s.behind = f.Last-until > minute
 	status := s.judgeByRecentHours(stop)
 	status.Until = time.UnixMilli(until)
+	status.Ordinary = status.Awaited && !status.Limited && !status.Missing && s.isOrdinary(stop)
 	return status
 }
 

@@ -59,11 +59,12 @@ func CompletenessOf(f *Facts, unread ...string) Completeness {
 			continue
 		}
 		t.lag, t.busy = feed.Lag(&t.Feed)
-		c.Sources, watched = append(c.Sources, t.completeness(f)), append(watched, t)
+		watched = append(watched, t)
 	}
 	lag := leastLag(watched)
 	c.Until, c.YoungUntil = f.Now.Add(-lag), f.Now
 	for _, t := range watched {
+		c.Sources = append(c.Sources, t.completeness(f))
 		until := t.until(f.Now, lag)
 		c.Until = earlier(c.Until, until)
 		if handover.IsYoung(&t.Handovers) && t.status.Awaited {
@@ -82,8 +83,16 @@ func (t *judgedTopic) until(now time.Time, lag time.Duration) time.Time {
 	return earlier(time.UnixMilli(sent), now.Add(-lag))
 }
 
+// ordinaryWait limits the wait for one of several sources while its pause is ordinary. With a topic for each carrier, many
+// topics have minutes between their events. In return, the first minutes of such a topic's outage are judged without its events.
+const ordinaryWait = 2 * time.Minute
+
 // completeness judges t for the deliveries that depend on it.
 func (t *judgedTopic) completeness(f *Facts) SourceCompleteness {
+	if t.status.Ordinary && len(f.Counts.Sources) > 1 {
+		behind := min(f.Now.Sub(t.until(f.Now, t.lag)), t.lag+ordinaryWait)
+		return SourceCompleteness{Source: t.Source, Until: f.Now.Add(-behind)}
+	}
 	if t.busy || t.status.Awaited {
 		return SourceCompleteness{t.Source, t.until(f.Now, t.lag), isOutage(t.status)}
 	}

@@ -142,3 +142,21 @@ func TestOnlyTheRejectedRecordsOfItsOwnSourceDecideWhatAnAcknowledgmentDoes(t *t
 	require.Contains(t, effects["orders"], "are raised again as safe")
 	require.Contains(t, effects["partner"], "can now cause false pages")
 }
+
+func TestAnAcknowledgedStopIsADoubtUntilTheSourceResumes(t *testing.T) {
+	d := healthtest.New(t, "orders")
+	d.Steady("orders", minute(-72*60), minute(0))
+	f := &warnings.Facts{Counts: d.Commit(minute(60)), Now: minute(60)}
+	require.Empty(t, warnings.Muting(f), "notifications wait")
+	effect := warnings.EffectOfAcknowledging(f, warnings.IncidentsOf(f, warnings.SourceSilent))
+	require.Contains(t, effect, "not safe while it is silent")
+
+	acknowledge(f, warnings.SourceSilent)
+
+	require.Len(t, warnings.Muting(f), 1)
+	require.Contains(t, warnings.Muting(f)[0].Warning().Detail, "the deliveries that depend on source orders are not safe")
+
+	d.Steady("orders", minute(90), minute(100))
+	f.Counts, f.Now = d.Commit(minute(100)), minute(100)
+	require.Empty(t, warnings.Muting(f))
+}

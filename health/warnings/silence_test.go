@@ -262,3 +262,25 @@ func TestEachUnreadSourceIsReported(t *testing.T) {
 	want := []string{"source_unavailable partner", "source_unavailable orders"}
 	require.ElementsMatch(t, want, named(warnings.OfUnread(f)))
 }
+
+// The small source usually has an event every three minutes.
+func TestOneOfSeveralSourcesIsAwaitedOnlyBrieflyDuringAnOrdinaryPause(t *testing.T) {
+	for name, c := range map[string]struct {
+		sources    []string
+		now, until int
+	}{
+		"just after an event": {[]string{"small", "other"}, 1, 0},
+		"an ordinary pause":   {[]string{"small", "other"}, 8, 6},
+		"a long pause":        {[]string{"small", "other"}, 20, 0},
+		"the only source":     {[]string{"small"}, 8, 0},
+	} {
+		d := healthtest.New(t, c.sources...)
+		for at := -72 * 60; at <= 0; at += 3 {
+			d.Send("small", minute(at), 0, 1)
+		}
+
+		got := warnings.CompletenessOf(&warnings.Facts{Counts: d.Commit(minute(0)), Now: minute(c.now)})
+
+		require.Equal(t, minute(c.until), got.UntilOf("small").UTC(), name)
+	}
+}
