@@ -152,8 +152,8 @@ test-job-cases: ## The wrong rows that the scheduled repair copies, and the loss
 	GOGC=400 go test -count=1 -v -timeout 30m ./operations/repair/reconcile -run TestTheJobCopiesNoMistakeAndLeavesNoLoss -case-seeds=5
 
 .PHONY: test-month
-test-month: ## Precision and recall of the notifications in a month of four companies, and of the scheduled repair; the slow tier tries a sample
-	go test -count=1 -v -timeout 4h ./processors -run TestAMonthOfACompany -all-companies
+test-month: ## Precision and recall of the notifications in a month of four companies and through the faults of a carrier, and of the scheduled repair; the slow tier tries a sample
+	go test -count=1 -v -timeout 4h ./processors -run 'TestAMonthOfACompany|TestTheFaultOfACarrier' -all-companies
 	GOGC=400 go test -count=1 -v -timeout 1h ./operations/repair/reconcile -run 'TestTheJob(Heals|CopiesNoMistakeThat)' -whole-month
 
 .PHONY: fuzz

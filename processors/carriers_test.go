@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 	"testing"
 	"time"
 
@@ -117,9 +116,7 @@ func newCarriersRun(t *testing.T, w *carriersWorld) *carriersRun {
 }
 
 func (m *carriersRun) produce(source string) {
-	records := m.records[source]
-	arrived := sort.Search(len(records), func(i int) bool { return records[i].timestamp.After(m.p.now) })
-	m.p.source(source).input.records = records[:arrived]
+	m.p.source(source).input.records = arrivedBy(m.records[source], m.p.now)
 }
 
 func (m *carriersRun) advance(by time.Duration) {
@@ -206,7 +203,8 @@ func (m *carriersRun) requireHeldAreRaisedOnce(t *testing.T) {
 	for _, d := range m.database {
 		for _, c := range d.conditions() {
 			released := m.arrival(failingCarrier, c.from.Add(carriersPromptly)).Add(20 * time.Minute)
-			if d.source != failingCarrier || c.from.Before(carriersFaultAt) || c.from.After(m.carrierFault.end()) || c.to.Before(released) {
+			isHeld := d.source == failingCarrier || d.statusAt(c.from) == handoverStatus
+			if !isHeld || c.from.Before(carriersFaultAt) || c.from.After(m.carrierFault.end()) || c.to.Before(released) {
 				continue
 			}
 			held++
@@ -215,6 +213,6 @@ func (m *carriersRun) requireHeldAreRaisedOnce(t *testing.T) {
 			require.True(t, its[0].Safe, "%v: %+v", its[0], its[0].Doubts)
 		}
 	}
-	t.Logf("%d conditions of the carrier's deliveries are raised once, as safe", held)
+	t.Logf("%d conditions of the carrier's and of packed deliveries are raised once, as safe", held)
 	require.Positive(t, held)
 }

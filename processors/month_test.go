@@ -48,7 +48,7 @@ func TestAMonthOfNotificationsIsSafeToPageOn(t *testing.T) {
 type monthChecks struct {
 	*monthRun
 	deliveries map[string]*trueDelivery
-	raised     []monthRecord // without those of the exempt sources
+	raised     []monthRecord
 	raisedFor  map[string][]monthRecord
 	pauses     []chancePause
 }
@@ -60,7 +60,7 @@ func newMonthChecks(run *monthRun) *monthChecks {
 	}
 	m.pauses = m.chancePauses()
 	for _, r := range m.written {
-		if r.State == "raised" && !isExemptSource(m.deliveries[r.DeliveryID].source) {
+		if r.State == "raised" {
 			m.raised = append(m.raised, r)
 			m.raisedFor[r.DeliveryID] = append(m.raisedFor[r.DeliveryID], r)
 		}
@@ -93,21 +93,21 @@ func (m *monthChecks) safeRecordsAreTrue(t *testing.T) {
 			wrong = append(wrong, r.String())
 		}
 	}
-	t.Logf("%d deliveries; without the exempt sources: %d raised, %d safe, %d true", len(m.database), len(m.raised), safe, right)
+	t.Logf("%d deliveries: %d raised, %d safe, %d true", len(m.database), len(m.raised), safe, right)
 	require.Positive(t, safe)
 	requireNone(t, wrong)
 	require.Less(t, right, len(m.raised), "the lost events must cause false records, or the mark is not tested")
 }
 
 // requireRaised requires a safe or backdated record within a time for each true condition that lasts so long,
-// and that chosen selects by its start.
+// and that chosen selects by its start. The time begins when the source of the delivery has reported on that start.
 func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen func(from time.Time) bool) {
 	t.Helper()
 	var checked int
 	var missed []string
 	for _, d := range m.database {
 		for _, c := range d.conditions() {
-			deadline := c.from.Add(within)
+			deadline := m.reportedAt(d.source, c.from).Add(within)
 			if d.source == addedSource && c.from.Before(m.addedRead) {
 				deadline = m.addedRead.Add(within)
 			}
@@ -120,7 +120,7 @@ func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen f
 				}
 			}
 			lasts := c.to.After(deadline) && monthDayOf(deadline) < monthDays
-			if isExemptSource(d.source) || !lasts || !chosen(c.from) {
+			if !lasts || !chosen(c.from) {
 				continue
 			}
 			checked++
@@ -160,13 +160,20 @@ func (m *monthChecks) healthyDaysAreSafe(t *testing.T) {
 			continue
 		}
 		all++
-		if !r.Safe && !m.isInDoubtByChance(r) {
+		if !r.Safe && !m.isInDoubtByChance(r) && !m.precedesRhythm(r) {
 			unsafe = append(unsafe, r.String())
 		}
 	}
 	t.Logf("%d raised, %d safe", all, all-len(unsafe))
 	require.Positive(t, all)
 	require.LessOrEqual(t, len(unsafe), all/50, unsafe)
+}
+
+// precedesRhythm reports whether a record is backdated because its source is always late, and too young for that to be known.
+func (m *monthChecks) precedesRhythm(r monthRecord) bool {
+	source := m.deliveries[r.DeliveryID].source
+	isYoung := r.writtenAt.Sub(m.records[source][0].timestamp) < 48*time.Hour
+	return r.Backdated && isYoung && (source == slowSource || source == batchSource)
 }
 
 func (m *monthChecks) healthyDaysHaveNoWarnings(t *testing.T) {

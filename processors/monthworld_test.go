@@ -143,7 +143,7 @@ func (w *monthWorld) addOrders(source string, day int, interval time.Duration) {
 
 func (w *monthWorld) newDelivery(source string, at time.Time) *trueDelivery {
 	d := &trueDelivery{id: fmt.Sprint(source, "-", len(w.database)), source: source, service: "parcel"}
-	if !isExemptSource(source) && w.IntN(5) > 0 {
+	if w.IntN(5) > 0 {
 		d.service, d.promise = "food", at.Add(w.between(55*time.Minute, 70*time.Minute))
 	}
 	for _, status := range []string{"CREATED", "ASSIGNED", "PICKED_UP", "DELIVERED"} {
@@ -230,6 +230,26 @@ func (w *monthWorld) arrival(source string, sent time.Time) (time.Time, bool) {
 	return sent, true
 }
 
+// reportedAt returns when a source that is always late has first sent an event from after a time. It returns that time
+// itself for any other source.
+func (w *monthWorld) reportedAt(source string, at time.Time) time.Time {
+	if source == slowSource {
+		return at.Add(partnerAge)
+	}
+	if source != batchSource {
+		return at
+	}
+	reported := monthTime(monthDays, 0)
+	for _, d := range w.database {
+		for _, step := range d.steps {
+			if arrival, _ := w.arrival(source, step.At); d.source == source && step.At.After(at.Add(monthDelay)) && arrival.Before(reported) {
+				reported = arrival
+			}
+		}
+	}
+	return reported
+}
+
 // fields returns the event of a step.
 func (d *trueDelivery) fields(statusField string, step companytest.Step) map[string]any {
 	fields := map[string]any{"delivery_id": d.id, statusField: step.Status, "occurred_at": step.At, "service": d.service}
@@ -246,9 +266,6 @@ func monthJSON(value any) []byte {
 	}
 	return encoded
 }
-
-// isExemptSource reports whether the events of a source are too old for its notifications to be right.
-func isExemptSource(source string) bool { return source == slowSource || source == batchSource }
 
 // isTroubledDay reports whether a busy source fails, is repaired or is added on the day of a time.
 func isTroubledDay(at time.Time) bool {

@@ -13,7 +13,7 @@ import (
 	"deliverystat/processors/processorstest/companytest"
 )
 
-var allCompanies = flag.Bool("all-companies", false, "simulate the paging of four companies on three seeds")
+var allCompanies = flag.Bool("all-companies", false, "simulate all companies and faults, instead of a sample")
 
 // pagingGoal is the least precision and recall, in percent.
 const pagingGoal = 98.0
@@ -32,12 +32,18 @@ func TestAMonthOfACompanyLeavesNoTroubleUnpaged(t *testing.T) {
 		w := newPagingWorld(sample, 0, 0)
 		w.end = w.start.AddDate(0, 0, pagingBacklogDay+1) // later days cost more, because their history is longer
 		checkPaging(t, runPaging(t, w, false))
+		w = newPagingWorld(pagingShop, 0, 0).withCarrier()
+		w.end = w.start.AddDate(0, 0, pagingCarrierDay+2)
+		checkPaging(t, runPaging(t, w, false))
 		w = newPagingWorld(pagingShop, 0, 0.001).withMishaps()
 		w.end = w.start.AddDate(0, 0, 5)
 		checkPaging(t, runPaging(t, w, true))
 		return
 	}
 	for _, c := range []pagingCompany{pagingMeals, pagingParcels, pagingShop, pagingSmallShop} {
+		t.Run(c.name+"/a carrier", func(t *testing.T) {
+			checkPaging(t, runPaging(t, newPagingWorld(c, 0, 0).withCarrier(), false))
+		})
 		for seed := range uint64(3) {
 			t.Run(fmt.Sprint(c.name, "/no job/seed ", seed), func(t *testing.T) {
 				checkPaging(t, runPaging(t, newPagingWorld(c, seed, 0), false))
@@ -58,6 +64,7 @@ type pagingScore struct {
 	falseRecords     int
 	unexplained      []string // false records about deliveries that have lost no event
 	beforeComparison int      // false records that are not in falseRecords, because nothing could show their cause yet
+	youngCarrier     int      // likewise, because the rhythm of the carrier was not known yet
 
 	delays    []time.Duration // of the lasting conditions with a safe record
 	missed    map[string]int  // the other lasting conditions, by day and cause
@@ -90,8 +97,8 @@ func checkPaging(t *testing.T, m *pagingRun) {
 	recall := 100 * float64(paged) / float64(lasting)
 	t.Logf("precision %.1f%% (%d of %d), recall %.1f%% (%d of %d), delay p50 %v, p95 %v",
 		precision, s.trueRecords, safe, recall, paged, lasting, s.delays[paged/2], s.delays[paged*95/100])
-	t.Logf("apart from those: %d false before the first comparison after a loss, %d backdated; missed: %v",
-		s.beforeComparison, s.backdated, s.missed)
+	t.Logf("apart from those: %d false before the first comparison after a loss, %d while the carrier is young, %d backdated; missed: %v",
+		s.beforeComparison, s.youngCarrier, s.backdated, s.missed)
 	t.Logf("false alerts: %q; days with a repair by hand: %v", m.falseAlerts, m.repairDays)
 
 	require.GreaterOrEqual(t, precision, pagingGoal)
@@ -116,6 +123,8 @@ func (s *pagingScore) addRecords(w *pagingRun, d *companytest.Delivery, raised [
 		case !r.Safe:
 		case slices.ContainsFunc(w.conditionsOf(d), r.reports):
 			s.trueRecords++
+		case w.carrier.isUnknown(d, r.JudgedAt):
+			s.youngCarrier++
 		case w.precedesComparison(d, r):
 			s.beforeComparison++
 		default:
@@ -129,7 +138,7 @@ func (s *pagingScore) addRecords(w *pagingRun, d *companytest.Delivery, raised [
 
 func (s *pagingScore) addConditions(w *pagingWorld, d *companytest.Delivery, raised []monthRecord) {
 	for _, c := range w.conditionsOf(d) {
-		if c.to.Sub(c.from) < w.lasting {
+		if c.to.Sub(w.waitEnds(d, c)) < w.lasting {
 			continue
 		}
 		its := slices.DeleteFunc(slices.Clone(raised), func(r monthRecord) bool { return !r.reports(c) })

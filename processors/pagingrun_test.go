@@ -49,8 +49,10 @@ func runPaging(t *testing.T, w *pagingWorld, withJob bool) *pagingRun {
 	m := &pagingRun{pagingWorld: w, p: newCompanyDeployment(t, w), warnedSince: map[string]time.Time{}}
 	for now := w.start.Add(w.Opens); now.Before(w.end); now = now.Add(w.round) {
 		m.p.now = now
-		arrived := sort.Search(len(w.records), func(i int) bool { return w.records[i].timestamp.After(now) })
-		m.p.source(ownSource).input.records = w.records[:arrived]
+		m.p.source(ownSource).input.records = arrivedBy(w.records, now)
+		if len(w.carrier.records) > 0 {
+			m.p.source(carrierSource).input.records = arrivedBy(w.carrier.records, now)
+		}
 		m.p.process()
 		if now.Sub(w.start)%pagingTakeover == 0 {
 			m.p.restartWriter()
@@ -66,6 +68,11 @@ func runPaging(t *testing.T, w *pagingWorld, withJob bool) *pagingRun {
 		m.operate(active)
 	}
 	return m
+}
+
+// arrivedBy returns those of some ordered records that their topic has at a time.
+func arrivedBy(records []fakeRecord, at time.Time) []fakeRecord {
+	return records[:sort.Search(len(records), func(i int) bool { return records[i].timestamp.After(at) })]
 }
 
 func newCompanyDeployment(t *testing.T, w *pagingWorld) *monthDeployment {
@@ -84,6 +91,9 @@ func newCompanyDeployment(t *testing.T, w *pagingWorld) *monthDeployment {
 	p := newNotifyingDeployment(t, profile.Lifecycle(), limits, time.Minute)
 	p.now = w.start
 	p.addSource(ownSource, profile)
+	if len(w.carrier.records) > 0 {
+		p.addSource(carrierSource, profile)
+	}
 	return p
 }
 

@@ -47,6 +47,7 @@ type pagingWorld struct {
 	start, end, lossAt, backlogAt time.Time
 	records                       []fakeRecord
 	mishaps                       companytest.Mishaps
+	carrier                       pagingCarrier
 }
 
 // newPagingWorld simulates a month in which a share of single events is lost.
@@ -93,7 +94,7 @@ func (w *pagingWorld) withMishaps() *pagingWorld {
 // explainsAlert reports whether the source has really stopped at a time, or closes early for the first time.
 func (w *pagingWorld) explainsAlert(at time.Time) bool {
 	for _, recently := range []time.Time{at, at.Add(-alertAfter)} {
-		if isInOutage(recently, w.lossAt) || isInOutage(recently, w.backlogAt) {
+		if isInOutage(recently, w.lossAt) || isInOutage(recently, w.backlogAt) || w.carrier.isDown(recently) {
 			return true
 		}
 	}
