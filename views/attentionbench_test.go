@@ -2,6 +2,7 @@ package views_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -18,7 +19,7 @@ import (
 func BenchmarkAttention(b *testing.B) {
 	weekdays := model.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday()%6 != 0 })
 	for _, promised := range []bool{true, false} {
-		deliveries := millionDeliveries(promised)
+		deliveries := millionDeliveries(promised, nil)
 		for _, tt := range []struct {
 			name      string
 			now       time.Duration // since the first delivery; the last one is two hours later
@@ -43,8 +44,8 @@ func BenchmarkAttention(b *testing.B) {
 }
 
 // millionDeliveries returns a view of eight partitions, whose deliveries have arrived evenly over two hours. Each is
-// promised for 110 minutes later, or none is.
-func millionDeliveries(promised bool) *views.Deliveries {
+// promised for 110 minutes later, or none is. The sources, if there are any, have equal shares in no order.
+func millionDeliveries(promised bool, sources []string) *views.Deliveries {
 	const rows, partitions, apart = 1_000_000, 8, 7200 * int64(time.Microsecond)
 	table := newFakeTable(partitions)
 	table.recovered.Store(true)
@@ -55,6 +56,9 @@ func millionDeliveries(promised bool) *views.Deliveries {
 			m := modelled{
 				id: fmt.Sprintf("D-20261130-%06d", i), region: fmt.Sprintf("region-%02d", i%20), order: fmt.Sprintf("O-%06d", i),
 				status: model.Status(i / partitions % 7), since: epoch + int64(i)*apart,
+			}
+			if len(sources) > 0 {
+				m.source = model.MarkOf([]byte(sources[rand.IntN(len(sources))]))
 			}
 			if promised {
 				m.promise = m.since + 110*minute

@@ -29,6 +29,7 @@ type modelled struct {
 	id, region, service, order string
 	partition                  int32
 	status                     model.Status
+	source                     model.SourceMark
 	since, promise             int64        // promise is 0 if there is none
 	start                      int64        // of a scheduled order; 0 if it is none
 	attributes                 []attr.Value // an empty text is a cleared attribute
@@ -40,6 +41,7 @@ func (m modelled) change() tablestore.Change {
 	row := model.Row{
 		Latest:   model.OrderKey{OccurredAt: m.since, Status: m.status},
 		Timeline: []model.StatusTimes{{Status: m.status, First: m.since, Last: m.since}},
+		Source:   m.source,
 	}
 	row.Dimensions[model.Region].Value, row.Dimensions[model.Service].Value = m.region, m.service
 	row.Dimensions[model.OrderID].Value = m.order

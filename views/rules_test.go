@@ -65,6 +65,7 @@ func (m *ruledMarket) changeDeliveries() {
 		row := modelled{
 			id: fmt.Sprint("D-", n), partition: int32(n % 2), region: m.value(), service: m.value(),
 			status: model.Status(m.random.IntN(ruledStatuses)), since: epoch + m.random.Int64N(100)*hour,
+			source: model.SourceMark(m.random.IntN(4) * 20_000),
 		}
 		if m.random.IntN(2) == 0 {
 			row.promise = m.now + (m.random.Int64N(60)-10)*hour
@@ -124,15 +125,20 @@ func (m *ruledMarket) evaluate(row modelled) (stuckAt int64, promise model.Punct
 func (m *ruledMarket) checkNotifications(t *testing.T) {
 	t.Helper()
 	want, got := map[string]string{}, map[string]string{}
+	clock := func(source model.SourceMark, status model.Status) int64 {
+		return m.now - int64(source)/20_000*int64(status)*7*hour
+	}
 	for id, row := range m.all {
-		if stuckAt, promise := m.evaluate(row); stuckAt < m.now || promise != model.NotJudged {
-			want[id] = fmt.Sprint(stuckAt < m.now, promise)
+		then := *m
+		then.now = clock(row.source, row.status)
+		if stuckAt, promise := then.evaluate(row); stuckAt < then.now || promise != model.NotJudged {
+			want[id] = fmt.Sprint(stuckAt < then.now, promise)
 		}
 	}
 	found := func(id []byte, _ model.Status, stuck bool, promise model.Punctuality) {
 		got[string(id)] = fmt.Sprint(stuck, promise)
 	}
-	require.True(t, m.deliveries.Attention(t.Context(), new(m.limits), func(model.SourceMark, model.Status) int64 { return m.now }, found))
+	require.True(t, m.deliveries.Attention(t.Context(), new(m.limits), clock, found))
 	require.Equal(t, want, got)
 }
 

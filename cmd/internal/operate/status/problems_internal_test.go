@@ -69,6 +69,20 @@ func TestAShrinkingBacklogIsAProblemOnlyIfTheCountsAreStale(t *testing.T) {
 	}
 }
 
+func TestEachAwaitedSourceIsNamedAndAUsualWaitIsANote(t *testing.T) {
+	in, now := offlineInspection(t), time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	in.report.Notifications.Enabled = true
+
+	in.addAwaited([]warnings.SourceCompleteness{
+		{Source: "hourly", Until: now.Add(-50 * time.Minute)}, {Source: "dead", Until: now.Add(-3 * time.Hour), Outage: true},
+	}, now)
+
+	require.Equal(t, "on, waiting for hourly and dead", describeNotifications(in.report.Notifications, now))
+	require.Empty(t, in.report.Problems)
+	require.Len(t, in.report.Notes, 1)
+	require.Regexp(t, "wait for topic hourly .* 50 min ago", in.report.Notes[0].Text)
+}
+
 func TestOnlyASourceThatIsBehindIsReportedAsNotificationsPaused(t *testing.T) {
 	sourceBehind := notify.Pause{Cause: notify.SourceBehind, Topic: "orders"}
 	paused := []problem{{Type: "notifications_paused", Detail: sourceBehind.String(), Command: "deliverystat reconcile export.csv --as-of=now"}}
