@@ -207,7 +207,7 @@ func (b *notifyBench) cpu(ctx context.Context, traffic string) (err error) {
 // notificationLag returns the lag of a replica, and whether it is the writer.
 func notificationLag(ctx context.Context, r *replica.Replica) (time.Duration, bool) {
 	m, _ := r.Metrics(ctx) // none while it starts
-	return m.NotificationLag()
+	return m.NotificationLag("")
 }
 
 // memory reports that of both replicas, and then stops the one without --notify.

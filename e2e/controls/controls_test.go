@@ -309,12 +309,12 @@ var controls = []control{
 	},
 	{
 		"the notification clock ignores the newest event time of sources",
-		[]edit{{awaited, "c.Until = until", ""}},
+		[]edit{{awaited, "c.Until = earlier(c.Until, until)", ""}},
 		"TestWhichFeedsHoldTheClockBack", "Max difference between",
 	},
 	{
 		"the notification clock follows an event before the other partitions are processed",
-		[]edit{{"notify/clock.go", " && !s.observed[0].countsAt.After(s.readUntil)", ""}},
+		[]edit{{"notify/clock.go", " && !c.observed[0].countsAt.After(s.readUntil)", ""}},
 		"TestAReplayCountsOnlyOnceAllOfItHasBeenProcessed", "slow partition stuck raised",
 	},
 	{

@@ -216,10 +216,10 @@ func (m Metrics) By(metric, label string) map[string]int64 {
 	return out
 }
 
-// NotificationLag returns how far the clock of notifications is behind, and whether the replica is their writer and
-// has completed a round. Before that, the lag is only a placeholder.
-func (m Metrics) NotificationLag() (lag time.Duration, writes bool) {
-	seconds := m["deliverystat_notification_lag_seconds"]
+// NotificationLag returns how far the notification clock of a source is behind, and whether the replica is the writer and
+// has completed a round. Before that, the lag is only a placeholder. The source is empty for the input.
+func (m Metrics) NotificationLag(source string) (lag time.Duration, writes bool) {
+	seconds := max(m["deliverystat_notification_lag_seconds"], m[`deliverystat_notification_source_lag_seconds{source="`+source+`"}`])
 	return time.Duration(seconds * float64(time.Second)), len(m.By("deliverystat_notifications_open", "kind")) > 0
 }
 

@@ -134,11 +134,17 @@ func (n *Notifying) AwaitRecords(state string, want int) {
 // and is too early by the duration of the scrape.
 func (n *Notifying) AwaitWriter(what string, ok func(clock time.Time) bool) (writer *replica.Replica) {
 	n.T.Helper()
+	return n.AwaitWriterOf(n.SourceName, what, ok)
+}
+
+// AwaitWriterOf is [Notifying.AwaitWriter] for the clock of any source.
+func (n *Notifying) AwaitWriterOf(source, what string, ok func(clock time.Time) bool) (writer *replica.Replica) {
+	n.T.Helper()
 	n.Await(what, func() (state string, found bool) {
 		for _, r := range n.Replicas {
 			asked := time.Now()
 			m, err := r.Metrics(n.T.Context())
-			lag, writes := m.NotificationLag()
+			lag, writes := m.NotificationLag(source)
 			if writes && ok(asked.Add(-lag)) {
 				writer = r
 				return "", true

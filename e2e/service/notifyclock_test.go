@@ -16,10 +16,10 @@ import (
 )
 
 // requireHeld waits until the lag shows that the clock is at the newest event of a source, less the delay.
-func requireHeld(n *scenario.Notifying, newest time.Duration) {
+func requireHeld(n *scenario.Notifying, source string, newest time.Duration) {
 	n.T.Helper()
 	want := n.Now.Add(-newest - scenario.NotifyDelay)
-	n.AwaitWriter("the clock is at "+want.String(), func(clock time.Time) bool { return clock.Sub(want).Abs() < time.Second })
+	n.AwaitWriterOf(source, "the clock is at "+want.String(), func(clock time.Time) bool { return clock.Sub(want).Abs() < time.Second })
 }
 
 // The source of a parcel every five minutes died five hours ago. By the wall clock, all its 25 live parcels are stuck.
@@ -35,7 +35,7 @@ func TestASilentSourceHoldsTheClockUntilThatIsAcknowledged(t *testing.T) {
 		silence := n.Expect(n.SilenceWarning(n.SourceName, died))[0]
 		n.RequireView(scenario.View{Query: "stuck=true", Path: "[live,stuck_total]"}, "[26,26]")
 		n.ExpectNext("forgotten stuck raised time_in_status backdated")
-		requireHeld(n, died)
+		requireHeld(n, n.SourceName, died)
 		first := n.Open("forgotten", "stuck")
 		require.Equal(t, n.Now.Add(-died-scenario.NotifyDelay), first.JudgedAt)
 		require.Equal(t, []string{scenario.SourceSilent}, harness.WarningTypes(first.Warnings))
@@ -51,6 +51,7 @@ func TestASilentSourceHoldsTheClockUntilThatIsAcknowledged(t *testing.T) {
 		n.AwaitRound()
 		require.Len(t, n.Log.Open, 26)
 		require.Len(t, n.Log.All, 28)
+		require.Empty(t, raisedAsSafe(n))
 		awaitNotifyCheck(t, n.Replica, "")
 	})
 }
@@ -77,15 +78,15 @@ func TestAUsuallyBusySourceHoldsTheClockUntilItReplays(t *testing.T) {
 	n.Expect()
 	n.RequireView(scenario.View{Query: "stuck=true", Path: "[live,stuck_total]"}, "[3,3]")
 	n.ExpectNext("forgotten stuck raised time_in_status backdated")
-	requireHeld(n, died)
-	awaitNotifyCheck(t, n.Replica, busy)
+	requireHeld(n, busy, died)
+	awaitNotifyCheck(t, n.Replica, "") // too few events are missing for an outage
 
 	// One write for each event, because a write is not atomic across partitions.
 	for _, record := range n.RecordsOf(busy, append(scenario.Between(events, died-time.Second, 0), scenario.FeedEvent{ID: "latest", Status: "DELIVERED", Ago: 0, Members: ""})) {
 		record.Timestamp = time.Now()
 		n.Produce(record)
 	}
-	n.AwaitClock(n.Now.Add(-time.Minute))
+	n.AwaitWriterOf(busy, "the clock has passed the outage", func(clock time.Time) bool { return clock.After(n.Now.Add(-time.Minute)) })
 	n.AwaitRecords(notifications.Raised, 2)
 	require.Equal(t, []string{"forgotten", "stuck"}, n.Log.Deliveries(notifications.Raised))
 	awaitNotifyCheck(t, n.Replica, "")

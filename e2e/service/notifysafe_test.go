@@ -70,7 +70,7 @@ func TestAnOutageWithoutABacklogRaisesNothingSafe(t *testing.T) {
 	n.SendBackdated(scenario.Between(database, 3*scenario.Day, died))
 	startTwo(n)
 	n.Expect(n.SilenceWarning(n.SourceName, died))
-	requireHeld(n, died)
+	requireHeld(n, n.SourceName, died)
 
 	n.StartHeartbeats()
 	var gap replica.Warning

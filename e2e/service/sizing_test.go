@@ -158,7 +158,7 @@ func (p *pod) requireFits(after string, live int) int64 {
 	harness.Eventually(t, "notifications are written", func() (string, bool) {
 		metrics, err := p.Metrics(t.Context())
 		require.NoError(t, err)
-		_, completedARound := metrics.NotificationLag()
+		_, completedARound := metrics.NotificationLag("")
 		written, err := p.d.Client.Ends(t.Context(), p.d.Topic("delivery-notifications"), kafka.Committed)
 		require.NoError(t, err)
 		return fmt.Sprint(completedARound, written), completedARound && slices.Max(written) > 0
