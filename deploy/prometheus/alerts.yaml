@@ -313,15 +313,13 @@ groups:
           description: "{{ $value | humanizePercentage }} of requests return a 5xx status."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatAPIErrors.md
       - alert: DeliverystatNotificationsBehind
-        # A new source that has been busy only briefly holds the clock back for up to 20 minutes.
-        # An interruption that the past does not confirm may be an early closing, and ends by itself.
-        # A source that is always behind by the same time is healthy.
-        # After any pause, the clock needs the delay to catch up, and the delay may be longer than this alert waits.
+        # The lag is that of the writer and the processors. The wait for a source counts only as the pause source_behind,
+        # which a usual rhythm, a lull and an acknowledged silence do not cause.
         # Every processor with --notify exports the delay, and only the writer the lag.
         # A rollout that adds the flag has no writer until it reaches the owner of the counts.
         expr: |
           max by (cluster, namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
-            unless on (cluster, namespace, job) deliverystat_notifications_paused{cause=~"source_interrupted|source_delayed|catching_up"} == 1
+            or group by (cluster, namespace, job) (deliverystat_notifications_paused{cause="source_behind"} == 1)
             or label_replace(
               group by (cluster, namespace, job) (deliverystat_notification_delay_seconds) unless on (cluster, namespace, job) deliverystat_notification_lag_seconds,
               "writer", "missing", "", ""
@@ -331,12 +329,12 @@ groups:
         annotations:
           summary: Notifications of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are behind
           description: >-
-            {{ if $labels.writer }}No replica writes them{{ else }}They are {{ $value | humanizeDuration }} late{{ end }},
+            {{ if $labels.writer }}No replica writes them{{ else if eq $value 1.0 }}Some wait for a source{{ else }}They are {{ $value | humanizeDuration }} late{{ end }},
             so consumers do not learn of newly stuck or overdue deliveries.
             {{- range query (printf "group by (cause) (deliverystat_notifications_paused{cluster=%q,namespace=%q,job=%q} == 1)" $labels.cluster $labels.namespace $labels.job) }}
             {{- if eq .Labels.cause "profile_changed" }} The profile has changed. Run deliverystat reread.
             {{- else if eq .Labels.cause "new_source" }} A new source has not been read to its end. Check that the processors can read it.
-            {{- else if eq .Labels.cause "source_behind" }} A busy source has stopped or is behind. Check its producer; deliverystat warnings list names it.
+            {{- else if eq .Labels.cause "source_behind" }} A source has stopped or is behind. Check its producer; deliverystat status names it.
             {{- else if eq .Labels.cause "backlog" }} The processors are behind. Check their lag.
             {{- else }} The writer is failing. Its check notifications in /readyz has the cause and the fix.
             {{- end }}{{ end }}

@@ -887,22 +887,20 @@ tests:
               summary: Notifications of shop/unwritten are behind
               description: No replica writes them, so consumers do not learn of newly stuck or overdue deliveries.
               runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
-  - name: 'DeliverystatNotificationsBehind names the cause of a pause, and is quiet during a pause that ends by itself'
+  - name: 'DeliverystatNotificationsBehind names the cause of a pause, and is quiet during the usual wait for a source'
     interval: 1m
     input_series:
       - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="edited",instance="a"}', values: '60x40'}
       - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="edited",instance="a"}', values: '60+60x40'}
       - {series: 'deliverystat_notifications_paused{namespace="shop",job="edited",instance="a",cause="profile_changed"}', values: '1x40'}
-      - {series: 'deliverystat_notifications_paused{namespace="shop",job="edited",instance="a",cause="source_interrupted"}', values: '0x40'}
-      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="first-night",instance="a"}', values: '60x40'}
-      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="first-night",instance="a"}', values: '60+60x40'}
-      - {series: 'deliverystat_notifications_paused{namespace="shop",job="first-night",instance="a",cause="source_interrupted"}', values: '0x4 1x35'}
-      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="acknowledged",instance="a"}', values: '7200x40'}
-      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="acknowledged",instance="a"}', values: '25200+60x40'}
-      - {series: 'deliverystat_notifications_paused{namespace="shop",job="acknowledged",instance="a",cause="catching_up"}', values: '1x40'}
-      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="always-behind",instance="a"}', values: '60x40'}
-      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="always-behind",instance="a"}', values: '3600x40'}
-      - {series: 'deliverystat_notifications_paused{namespace="shop",job="always-behind",instance="a",cause="source_delayed"}', values: '1x40'}
+      - {series: 'deliverystat_notifications_paused{namespace="shop",job="edited",instance="a",cause="source_behind"}', values: '0x40'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="outage",instance="a"}', values: '60x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="outage",instance="a"}', values: '62x40'}
+      - {series: 'deliverystat_notifications_paused{namespace="shop",job="outage",instance="a",cause="source_behind"}', values: '0x21 1x18'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="nightly",instance="a"}', values: '60x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="nightly",instance="a"}', values: '62x40'}
+      - {series: 'deliverystat_notification_source_lag_seconds{namespace="shop",job="nightly",instance="a",source="carrier"}', values: '36000+60x40'}
+      - {series: 'deliverystat_notifications_paused{namespace="shop",job="nightly",instance="a",cause="source_behind"}', values: '0x40'}
     alert_rule_test:
       - alertname: DeliverystatNotificationsBehind
         eval_time: 32m
@@ -912,7 +910,14 @@ tests:
               summary: Notifications of shop/edited are behind
               description: They are 32m 0s late, so consumers do not learn of newly stuck or overdue deliveries. The profile has changed. Run deliverystat reread.
               runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
-  - name: 'DeliverystatNotificationsBehind is quiet: new sources that hold the clock in turn, a long delay, a rollout, and no --notify'
+          - exp_labels: {namespace: shop, job: outage, severity: warning}
+            exp_annotations:
+              summary: Notifications of shop/outage are behind
+              description: >-
+                Some wait for a source, so consumers do not learn of newly stuck or overdue deliveries.
+                A source has stopped or is behind. Check its producer; deliverystat status names it.
+              runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
+  - name: 'DeliverystatNotificationsBehind is quiet: processors that are 20 minutes behind, a long delay, a rollout, and no --notify'
     interval: 1m
     input_series:
       - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="new",instance="a"}', values: '60x40'}

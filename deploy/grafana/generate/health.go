@@ -78,8 +78,9 @@ func addHealthRows(b *dashboard.DashboardBuilder) {
 		lines("Event latency", "Time from event time to commit (p50 and p99).", units.Seconds, 6,
 			"histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p50",
 			"histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p99"),
-		lines("Notification lag", "How far the clock of notifications is behind, including --notify-delay. Empty without --notify.", units.Seconds, 6,
-			"max by (namespace, job) (deliverystat_notification_lag_seconds{"+installs+"})", "lag"),
+		lines("Notification lag", "How far the writer and the clock of each source are behind, including --notify-delay. Empty without --notify.", units.Seconds, 6,
+			"max by (namespace, job) (deliverystat_notification_lag_seconds{"+installs+"})", "writer",
+			`label_replace(max by (namespace, job, source) (deliverystat_notification_source_lag_seconds{`+installs+`}), "source", "input", "source", "")`, "{{source}}"),
 	)
 	addRow(b, "Sources and audit",
 		lines("Lag by source", "Offsets that the counts are not known to reflect. A gap means that the lag is unknown.", units.Short, 12,
