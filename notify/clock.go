@@ -51,13 +51,21 @@ func (s *State) advance(f *Facts) {
 		}
 		return
 	}
+	s.advanceClock(&c.clock, f.CompleteUntil)
+	if c.At.IsZero() {
+		return
+	}
 	if !s.readUntil.IsZero() {
 		c.CheckedUntil = later(c.CheckedUntil, s.readUntil.Add(-s.delay))
 	}
-	s.advanceClock(&c.clock, f.CompleteUntil)
-	if f.YoungUntil.IsZero() || c.At.IsZero() {
-		return
+	if !f.YoungUntil.IsZero() {
+		s.advanceSourceClocks(f)
 	}
+}
+
+// advanceSourceClocks also adds the clocks of new sources, and drops those of retired ones.
+func (s *State) advanceSourceClocks(f *Facts) {
+	c := &s.checkpoint
 	complete := map[string]time.Time{youngSources: f.YoungUntil}
 	for _, source := range f.Sources {
 		complete[source.Source] = source.Until

@@ -294,7 +294,9 @@ func TestTheLagOfASourceIsNotThatOfTheWriter(t *testing.T) {
 }
 
 func TestProcessorsThatAreFiveMinutesBehindAreAPause(t *testing.T) {
-	r := newCluster(t).withTopics().replica("one")
+	cluster := newCluster(t).withTopics()
+	cluster.produce(topics.OpenNotifications, "checkpoint", fmt.Sprintf(`{"clock":%q}`, time.Now().Add(-time.Hour).Format(time.RFC3339)))
+	r := cluster.replica("one")
 	for _, c := range []struct{ minutes, paused int }{{6, 1}, {3, 0}} {
 		r.alter.Store(new(func(o *notifier.Replica) { o.ReadUntil = o.Now.Add(-time.Duration(c.minutes) * time.Minute) }))
 		r.owner.Store(true)
