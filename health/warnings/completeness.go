@@ -89,7 +89,7 @@ const ordinaryWait = 2 * time.Minute
 
 // completeness judges t for the deliveries that depend on it.
 func (t *judgedTopic) completeness(f *Facts) SourceCompleteness {
-	if t.status.Ordinary && len(f.Counts.Sources) > 1 {
+	if t.status.Ordinary && len(f.Counts.Sources) > 1 && !handover.IsYoung(&t.Handovers) {
 		behind := min(f.Now.Sub(t.until(f.Now, t.lag)), t.lag+ordinaryWait)
 		return SourceCompleteness{Source: t.Source, Until: f.Now.Add(-behind)}
 	}

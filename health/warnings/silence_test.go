@@ -267,19 +267,23 @@ func TestEachUnreadSourceIsReported(t *testing.T) {
 func TestOneOfSeveralSourcesIsAwaitedOnlyBrieflyDuringAnOrdinaryPause(t *testing.T) {
 	for name, c := range map[string]struct {
 		sources    []string
+		hoursKnown int64
 		now, until int
 	}{
-		"just after an event": {[]string{"small", "other"}, 1, 0},
-		"an ordinary pause":   {[]string{"small", "other"}, 8, 6},
-		"a long pause":        {[]string{"small", "other"}, 20, 0},
-		"the only source":     {[]string{"small"}, 8, 0},
+		"just after an event": {[]string{"small", "other"}, 72, 1, 0},
+		"an ordinary pause":   {[]string{"small", "other"}, 72, 8, 6},
+		"a long pause":        {[]string{"small", "other"}, 72, 20, 0},
+		"the only source":     {[]string{"small"}, 72, 8, 0},
+		"a young source":      {[]string{"small", "other"}, 1, 8, 0},
 	} {
 		d := healthtest.New(t, c.sources...)
 		for at := -72 * 60; at <= 0; at += 3 {
 			d.Send("small", minute(at), 0, 1)
 		}
+		counts := d.Commit(minute(0))
+		counts.Topics[0].Handovers.Hours = c.hoursKnown
 
-		got := warnings.CompletenessOf(&warnings.Facts{Counts: d.Commit(minute(0)), Now: minute(c.now)})
+		got := warnings.CompletenessOf(&warnings.Facts{Counts: counts, Now: minute(c.now)})
 
 		require.Equal(t, minute(c.until), got.UntilOf("small").UTC(), name)
 	}
