@@ -1884,7 +1884,7 @@ components:
             type: string
             description: >-
               `differs_from_database`: two recorded comparisons in a row have found that deliveries differ from the database, that its times are shifted by a zone, or that its IDs have another form.
-              `source_silent`: a source, or the input, has no recent events, although it usually has at this time.
+              `source_silent`: a source, or the input, has no recent events, although it usually has at this time. The notifications of the deliveries that depend on it wait, or are not safe.
               `source_gap`: a silence has ended without its backlog, and about `count` live deliveries have had no event since.
               `field_missing`: new deliveries lack the `field` that most used to have (`absent`), or its values cannot be read (`unreadable`).
               `profile_changed`: the profile or the settings have changed, and `deliverystat reread` has not yet corrected the earlier events, or could not correct all (`deliveries_in_doubt`).

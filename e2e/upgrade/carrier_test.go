@@ -34,8 +34,8 @@ func TestARollingUpgradeDuringAnOutageClearsNothingAndRaisesWhatWasHeld(t *testi
 
 	for _, r := range g.Replicas {
 		replaceBinary(g.Deployment, r, harness.Binary)
-		g.AwaitWriter("a round is complete", func(time.Time) bool { return true })
 	}
+	g.AwaitWriter("a round is complete", func(time.Time) bool { return true })
 	g.Promise(map[string]string{"marked": "ASSIGNED", "in-van": "PICKED_UP"})
 	g.Produce(g.Event("old", "ASSIGNED", scenario.NowInMillis(), ""))
 	g.AwaitClock(time.Now().Add(3 * time.Second))
