@@ -23,10 +23,11 @@ func (s *stretch) isLull(stop int64, stoppedWhileBusy bool) bool {
 // ordinaryEvents is the number of usual events that a pause lacks by chance in less than one of a hundred cases.
 const ordinaryEvents = 5
 
-// isOrdinary reports whether a pause lacks fewer than ordinaryEvents. Hours in which the feed has only begun to close are
-// no measure, because an outage can repeat.
+// isOrdinary reports whether a short pause lacks fewer than ordinaryEvents. A baseline may expect too few, because it has an
+// earlier outage at this time. So a backlog is never ordinary, and neither are hours in which the feed has only begun to close.
 func (s *stretch) isOrdinary(stop int64) bool {
-	return len(s.periods) > 0 && len(s.closed) == 0 && s.usualBetween(stop, s.now) < ordinaryEvents
+	isComparable := len(s.periods) > 0 && len(s.closed) == 0 && !s.behind
+	return isComparable && s.now-stop < minSilence && s.usualBetween(stop, s.now) < ordinaryEvents
 }
 
 // hasClosedAsUsual reports whether a pause has reached the usual closing, and lacks only a few events. The feed still
