@@ -209,7 +209,7 @@ func TestMetricsOfOperationsAreExported(t *testing.T) {
 		metrics = body
 		return body, code == http.StatusOK && strings.Contains(body, "\ndeliverystat_newest_event_timestamp_seconds ") &&
 			strings.Contains(body, "\ndeliverystat_audit_last_success_timestamp_seconds ") &&
-			strings.Contains(body, "\ndeliverystat_notification_lag_seconds ") &&
+			strings.Contains(body, "\ndeliverystat_notification_source_lag_seconds{") &&
 			strings.Contains(body, "\ndeliverystat_comparison_timestamp_seconds ") &&
 			strings.Contains(body, "\ndeliverystat_stuck_deliveries{") && strings.Contains(body, "\ndeliverystat_ready 1")
 	})

@@ -231,7 +231,8 @@ func TestAnAcknowledgmentDoesNotHideTheDeliveriesThatWereNotPaged(t *testing.T) 
 	testtier.Slow(t)
 	t.Parallel()
 	d, _ := install(t, twoLive(), "notify: true", "notify-delay: 1s", "stuck-after: CREATED=1h,PICKED_UP=1h,ASSIGNED=4s")
-	d.awaitReport(func(r report) bool { return len(r.Notes) == 0 }) // the writer has begun
+	clitest.SendTo(t, d.broker, d.source, clitest.Event("D-1", "CREATED", 0)) // or the wait for the feed would be a note
+	d.awaitReport(func(r report) bool { return len(r.Notes) == 0 })           // the writer has begun
 	began := time.Now()
 	row := clitest.ExportRow("D-4", "ASSIGNED", 0)
 	junk := slices.Repeat([]clitest.Record{{Value: "test"}}, 12)
