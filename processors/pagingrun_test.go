@@ -22,8 +22,8 @@ const (
 	// pagingTakeover is not a divisor of a day, so that the writer changes at all times of day.
 	pagingTakeover = 7 * time.Hour
 
-	// DeliverystatNotificationsBehind fires after alertAfter, of which it is pending for alertFor.
-	alertAfter, alertFor = 31 * time.Minute, 10 * time.Minute
+	// DeliverystatNotificationsBehind fires after an outage of alertAfter, of which it is pending for alertFor.
+	alertAfter, alertFor = 35 * time.Minute, 10 * time.Minute
 )
 
 // pagingRun plays the month of a company on a deployment with the default flags.
@@ -49,8 +49,10 @@ func runPaging(t *testing.T, w *pagingWorld, withJob bool) *pagingRun {
 	m := &pagingRun{pagingWorld: w, p: newCompanyDeployment(t, w), warnedSince: map[string]time.Time{}}
 	for now := w.start.Add(w.Opens); now.Before(w.end); now = now.Add(w.round) {
 		m.p.now = now
-		arrived := sort.Search(len(w.records), func(i int) bool { return w.records[i].timestamp.After(now) })
-		m.p.source(ownSource).input.records = w.records[:arrived]
+		m.p.source(ownSource).input.records = arrivedBy(w.records, now)
+		if len(w.carrier.records) > 0 {
+			m.p.source(carrierSource).input.records = arrivedBy(w.carrier.records, now)
+		}
 		m.p.process()
 		if now.Sub(w.start)%pagingTakeover == 0 {
 			m.p.restartWriter()
@@ -66,6 +68,11 @@ func runPaging(t *testing.T, w *pagingWorld, withJob bool) *pagingRun {
 		m.operate(active)
 	}
 	return m
+}
+
+// arrivedBy returns those of some ordered records that their topic has at a time.
+func arrivedBy(records []fakeRecord, at time.Time) []fakeRecord {
+	return records[:sort.Search(len(records), func(i int) bool { return records[i].timestamp.After(at) })]
 }
 
 func newCompanyDeployment(t *testing.T, w *pagingWorld) *monthDeployment {
@@ -84,6 +91,9 @@ func newCompanyDeployment(t *testing.T, w *pagingWorld) *monthDeployment {
 	p := newNotifyingDeployment(t, profile.Lifecycle(), limits, time.Minute)
 	p.now = w.start
 	p.addSource(ownSource, profile)
+	if len(w.carrier.records) > 0 {
+		p.addSource(carrierSource, profile)
+	}
 	return p
 }
 
@@ -115,7 +125,7 @@ func (m *pagingRun) operate(active []model.Warning) {
 // watchAlerts notes when an alert about the source begins to fire without an outage.
 func (m *pagingRun) watchAlerts(active []model.Warning) {
 	now := m.p.now
-	if m.p.behind <= alertAfter-alertFor {
+	if len(m.p.outages) == 0 {
 		m.notBehindAt = now
 	}
 	fires := now.Sub(m.notBehindAt) > max(alertFor, m.round) || slices.ContainsFunc(active, func(w model.Warning) bool {

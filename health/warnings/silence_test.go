@@ -88,7 +88,8 @@ func TestEventsAreCompleteUpToTheEarliestStopThatIsNotAcknowledged(t *testing.T)
 
 	both := warnings.CompletenessOf(f)
 	require.Equal(t, minute(0), both.Until.UTC())
-	require.Equal(t, "old", both.Awaited.Source)
+	require.Equal(t, minute(0), both.UntilOf("old").UTC())
+	require.Equal(t, minute(10), both.UntilOf("new").UTC())
 	require.Len(t, both.Gaps, 2)
 	for i, from := range []int{0, 10} {
 		require.Equal(t, minute(from), both.Gaps[i].From.UTC())
@@ -260,4 +261,30 @@ func TestEachUnreadSourceIsReported(t *testing.T) {
 
 	want := []string{"source_unavailable partner", "source_unavailable orders"}
 	require.ElementsMatch(t, want, named(warnings.OfUnread(f)))
+}
+
+// The small source usually has an event every three minutes.
+func TestOneOfSeveralSourcesIsAwaitedOnlyBrieflyDuringAnOrdinaryPause(t *testing.T) {
+	for name, c := range map[string]struct {
+		sources    []string
+		hoursKnown int64
+		now, until int
+	}{
+		"just after an event": {[]string{"small", "other"}, 72, 1, 0},
+		"an ordinary pause":   {[]string{"small", "other"}, 72, 8, 6},
+		"a long pause":        {[]string{"small", "other"}, 72, 20, 0},
+		"the only source":     {[]string{"small"}, 72, 8, 0},
+		"a young source":      {[]string{"small", "other"}, 1, 8, 0},
+	} {
+		d := healthtest.New(t, c.sources...)
+		for at := -72 * 60; at <= 0; at += 3 {
+			d.Send("small", minute(at), 0, 1)
+		}
+		counts := d.Commit(minute(0))
+		counts.Topics[0].Handovers.Hours = c.hoursKnown
+
+		got := warnings.CompletenessOf(&warnings.Facts{Counts: counts, Now: minute(c.now)})
+
+		require.Equal(t, minute(c.until), got.UntilOf("small").UTC(), name)
+	}
 }

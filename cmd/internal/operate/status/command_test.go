@@ -153,7 +153,7 @@ func TestAFeedThatHasStoppedLeadsToTheDatabase(t *testing.T) {
 
 	found := d.awaitLive(5, "source_interrupted").Problems[0]
 
-	require.Contains(t, d.invoke("status").Stdout, "Notifications    paused by source_interrupted")
+	require.Contains(t, d.invoke("status").Stdout, "Notifications    on, waiting for "+d.source)
 	d.export(clitest.ExportRow("D-0", "DELIVERED", 20*time.Minute))
 	got := d.runAsPrinted(found.Command)
 	require.Equal(t, 1, got.Code)
@@ -231,7 +231,8 @@ func TestAnAcknowledgmentDoesNotHideTheDeliveriesThatWereNotPaged(t *testing.T) 
 	testtier.Slow(t)
 	t.Parallel()
 	d, _ := install(t, twoLive(), "notify: true", "notify-delay: 1s", "stuck-after: CREATED=1h,PICKED_UP=1h,ASSIGNED=4s")
-	d.awaitReport(func(r report) bool { return len(r.Notes) == 0 }) // the writer has begun
+	clitest.SendTo(t, d.broker, d.source, clitest.Event("D-1", "CREATED", 0)) // or the wait for the feed would be a note
+	d.awaitReport(func(r report) bool { return len(r.Notes) == 0 })           // the writer has begun
 	began := time.Now()
 	row := clitest.ExportRow("D-4", "ASSIGNED", 0)
 	junk := slices.Repeat([]clitest.Record{{Value: "test"}}, 12)
