@@ -14,6 +14,7 @@
 //	Merge           several partitions, in order of timestamp
 //	FindLast        backward, to the last record that matches
 //	FindVersions    backward, to the last record of each of some keys
+//	Log.Batches     the batches with their markers, whatever the outcome of their transactions
 //	LastRecords     the newest records of a partition; LastOfTopics those of whole topics
 //
 // Package tablestore has its own consumer, because it copies whole batches into a state store. Package views fetches

@@ -2,15 +2,12 @@ package kafka
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"math/bits"
 	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
-	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/internal/backoff"
 )
@@ -40,8 +37,7 @@ type Log struct {
 	Client    sarama.Client
 	Topic     string
 	Partition int32
-	// AwaitOpen makes VisibleEnd wait until each transaction with records below the end has ended, and
-	// Aborted until that of its record has.
+	// AwaitOpen makes VisibleEnd wait until each transaction with records below the end has ended.
 	AwaitOpen bool
 	// Patience is how long an offset is fetched again while the broker responds without a batch
 	// below the end of the log. Then reads fail with an [*EmptyFetchError]. Default 5 minutes.
@@ -134,68 +130,6 @@ func (l *Log) Read(ctx context.Context, pos int64, limit int32, wait time.Durati
 	}
 	committed(block.FetchResponseBlock, pos, each)
 	return block.next, block.LastStableOffset, nil
-}
-
-// Sum is a checksum of the key and the value of a record.
-func Sum(key string, value []byte) uint64 {
-	return xxhash.Sum64String(key) ^ bits.RotateLeft64(xxhash.Sum64(value), 1)
-}
-
-// Replaced reports whether the log has anything else at offset than the record with that [Sum].
-// It reports false if sum is 0 (unknown) or compaction has removed the offset. Records of open
-// transactions count, because a later read may find them committed.
-func (l *Log) Replaced(ctx context.Context, offset int64, sum uint64) (bool, error) {
-	if sum == 0 {
-		return false, nil
-	}
-	block, err := l.read(ctx, offset, 64<<10, endWait, sarama.ReadUncommitted)
-	if errors.Is(err, sarama.ErrOffsetOutOfRange) {
-		return false, nil // the log starts after offset
-	}
-	if err != nil {
-		return false, err
-	}
-	b, r := recordAt(block.FetchResponseBlock, offset)
-	return r != nil && (b.Control || Sum(string(r.Key), r.Value) != sum), nil
-}
-
-// Aborted reports whether the record at offset belongs to an aborted transaction. It reports false if compaction has
-// removed the offset. Without [Log.AwaitOpen], it also reports false while that transaction is open.
-func (l *Log) Aborted(ctx context.Context, offset int64) (bool, error) {
-	block, err := l.read(ctx, offset, 64<<10, 0, sarama.ReadCommitted)
-	for err == nil && l.AwaitOpen && block.next == offset && offset < block.HighWaterMarkOffset {
-		if err = backoff.Pause(ctx, openPause); err == nil {
-			block, err = l.read(ctx, offset, 64<<10, 0, sarama.ReadCommitted)
-		}
-	}
-	if errors.Is(err, sarama.ErrOffsetOutOfRange) {
-		return false, nil // the log starts after offset
-	}
-	if err != nil {
-		return false, err
-	}
-	visible := false
-	committed(block.FetchResponseBlock, offset, func(at int64, _ *sarama.RecordBatch, _ *sarama.Record) {
-		visible = visible || at == offset
-	})
-	_, r := recordAt(block.FetchResponseBlock, offset)
-	return r != nil && !visible, nil
-}
-
-// recordAt returns the record or the transaction marker that a fetch has at offset, with its batch, or nil.
-func recordAt(block *sarama.FetchResponseBlock, offset int64) (*sarama.RecordBatch, *sarama.Record) {
-	for _, set := range block.RecordsSet {
-		b := set.RecordBatch
-		if b == nil || b.FirstOffset > offset || b.LastOffset() < offset {
-			continue
-		}
-		for _, r := range b.Records {
-			if b.FirstOffset+r.OffsetDelta == offset {
-				return b, r
-			}
-		}
-	}
-	return nil, nil
 }
 
 // LastWrite returns the timestamp of the last batch before end, which is usually
@@ -303,8 +237,7 @@ func committed(block *sarama.FetchResponseBlock, pos int64, each func(offset int
 		}
 		switch {
 		case b.Control:
-			// The key of a marker is version int16, type int16; type 0 is abort.
-			if len(b.Records) > 0 && len(b.Records[0].Key) >= 4 && binary.BigEndian.Uint16(b.Records[0].Key[2:]) == 0 {
+			if IsAbortMarker(b) {
 				delete(aborted, b.ProducerID)
 			}
 		case b.IsTransactional && aborted[b.ProducerID]:

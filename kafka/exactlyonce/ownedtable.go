@@ -68,14 +68,6 @@ func (s *session) recoverTable(t *ownedTable, partition int32) error {
 		return err
 	}
 	changelog := kafka.Log{Client: a.cluster, Topic: t.topic, Partition: partition, AwaitOpen: true}
-	if last := t.Offset(); last >= 0 { // Open accepts rows whose marker is still missing
-		switch aborted, err := changelog.Aborted(ctx, last); {
-		case err != nil:
-			return err
-		case aborted:
-			return s.recoverTable(t, partition) // Open now clears the store
-		}
-	}
 	end, err := changelog.VisibleEnd(ctx, from, newest)
 	if err != nil {
 		return err

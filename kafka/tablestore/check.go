@@ -13,68 +13,81 @@ import (
 	"deliverystat/kafka"
 )
 
-// check returns a function that validates a store. A power loss of the brokers or an unclean leader election
-// may have truncated rows that it has. If it is older than half the tombstone retention, it may have missed
-// tombstones, and evicted rows would return. A store that is being restored since emptySince (zero for
-// others) has missed no earlier tombstone, however old its rows are.
-func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32, emptySince time.Time) func(storeMetadata) error {
-	return func(m storeMetadata) error {
-		end, err := c.Offset(ctx, topic, partition, sarama.OffsetNewest)
-		if err != nil {
-			return err
-		}
-		if m.Offset >= end {
-			why := fmt.Sprintf("its offset %d is beyond the end offset %d of the changelog", m.Offset, end)
-			return lostRecordError{&unusableError{why}}
-		}
-		l := &kafka.Log{Client: c, Topic: topic, Partition: partition}
-		replaced, err := l.Replaced(ctx, m.Offset, m.Sum)
-		if err != nil {
-			return err
-		}
-		if replaced {
-			why := fmt.Sprintf("the changelog has a different record at its offset %d: the brokers lost records", m.Offset)
-			return lostRecordError{&unusableError{why}}
-		}
-		if err := checkCommitted(ctx, l, m); err != nil {
-			return err
-		}
-		retention, reported, err := tombstoneRetention(c, topic)
-		if err != nil || retention == forever {
-			return err
-		}
-		// The wall clock may be set back, and the monotonic one does not count a machine's sleep.
-		if max(time.Since(emptySince.Round(0)).Abs(), time.Since(emptySince)) < retention/2 {
-			return nil
-		}
-		if old, err := isOld(ctx, c, l, m, end, retention/2); err != nil || !old {
-			return err
-		}
-		// That matters only if other records follow.
-		next, err := l.VisibleEnd(ctx, m.Offset+1, end)
-		if err != nil {
-			return err
-		}
-		if next > m.Offset+1 {
-			why := fmt.Sprintf("its offset %d is older than half the tombstone retention of %v", m.Offset, retention)
-			if !reported {
-				why += ", which is assumed because the cluster does not report delete.retention.ms"
-			}
-			return &unusableError{why}
-		}
+// storeCheck validates a store against its changelog.
+type storeCheck struct {
+	cluster *kafka.Cluster
+	log     *kafka.Log
+	// emptySince is when the restore of an empty store began; zero for other stores. Such a store has missed no earlier
+	// tombstone, however old its rows are.
+	emptySince time.Time
+
+	undecided bool // the last row of the store was accepted, although its transaction has no marker yet
+}
+
+// usable returns an unusableError if the content of a store must be discarded.
+func (s *storeCheck) usable(ctx context.Context, m storeMetadata) error {
+	end, err := s.cluster.Offset(ctx, s.log.Topic, s.log.Partition, sarama.OffsetNewest)
+	if err != nil {
+		return err
+	}
+	if err := s.checkLastRow(ctx, m, end); err != nil {
+		return err
+	}
+	return s.checkAge(ctx, m, end)
+}
+
+// checkLastRow refuses a store whose last row the changelog lacks. A power loss of the brokers or an unclean leader
+// election may have truncated it. Kafka can also abort a row after it has acknowledged the commit, if the brokers lose
+// the marker: see package hanging. A writer that kept the store would never write that row again. No event is lost by
+// the abort, because the restored table has the older position.
+func (s *storeCheck) checkLastRow(ctx context.Context, m storeMetadata, end int64) error {
+	if m.Offset >= end {
+		why := fmt.Sprintf("its offset %d is beyond the end offset %d of the changelog", m.Offset, end)
+		return lostRecordError{&unusableError{why}}
+	}
+	state, err := s.log.Verify(ctx, m.Offset, m.Sum)
+	if err != nil {
+		return err
+	}
+	switch state {
+	case kafka.RecordReplaced:
+		why := fmt.Sprintf("the changelog has a different record at its offset %d: the brokers lost records", m.Offset)
+		return lostRecordError{&unusableError{why}}
+	case kafka.RecordAborted:
+		return &unusableError{fmt.Sprintf("the brokers have aborted the transaction of its offset %d after its commit", m.Offset)}
+	default:
+		s.undecided = state == kafka.RecordUndecided
 		return nil
 	}
 }
 
-// checkCommitted refuses a store whose last rows Kafka has aborted after it had acknowledged their commit. That happens
-// if the brokers lose the commit's marker (KAFKA-20734), and the producer's next marker is an abort. A writer that kept
-// the store would never write those rows again. No event is lost, because the restored table has the older position.
-func checkCommitted(ctx context.Context, l *kafka.Log, m storeMetadata) error {
-	aborted, err := l.Aborted(ctx, m.Offset)
-	if err != nil || !aborted {
+// checkAge refuses a store that is older than half the tombstone retention. It may have missed tombstones, so evicted
+// rows would return.
+func (s *storeCheck) checkAge(ctx context.Context, m storeMetadata, end int64) error {
+	retention, reported, err := tombstoneRetention(s.cluster, s.log.Topic)
+	if err != nil || retention == forever {
 		return err
 	}
-	return &unusableError{fmt.Sprintf("the brokers have aborted the transaction of its offset %d after its commit", m.Offset)}
+	// The wall clock may be set back, and the monotonic one does not count a machine's sleep.
+	if max(time.Since(s.emptySince.Round(0)).Abs(), time.Since(s.emptySince)) < retention/2 {
+		return nil
+	}
+	if old, err := isOld(ctx, s.cluster, s.log, m, end, retention/2); err != nil || !old {
+		return err
+	}
+	// That matters only if other records follow.
+	next, err := s.log.VisibleEnd(ctx, m.Offset+1, end)
+	if err != nil {
+		return err
+	}
+	if next > m.Offset+1 {
+		why := fmt.Sprintf("its offset %d is older than half the tombstone retention of %v", m.Offset, retention)
+		if !reported {
+			why += ", which is assumed because the cluster does not report delete.retention.ms"
+		}
+		return &unusableError{why}
+	}
+	return nil
 }
 
 // isOld reports whether a store is older than maxAge, either by the local clock, since it read its last

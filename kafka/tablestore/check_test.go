@@ -2,11 +2,14 @@ package tablestore
 
 import (
 	"context"
+	"log/slog"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/kafka"
 	"deliverystat/kafka/kafkatest"
@@ -24,6 +27,12 @@ func tableOn(t *testing.T, retention string) (*kafka.Cluster, *kgo.Client) {
 	return c, client
 }
 
+// check returns the validation of a store of the only partition of a table.
+func check(ctx context.Context, c *kafka.Cluster, topic string, emptySince time.Time) func(storeMetadata) error {
+	s := &storeCheck{cluster: c, log: &kafka.Log{Client: c, Topic: topic}, emptySince: emptySince}
+	return func(m storeMetadata) error { return s.usable(ctx, m) }
+}
+
 // Evicted rows could return from a store that is older than half the tombstone retention, if other records
 // follow. Its age by either the local or the brokers' clock suffices: the other may have been set meanwhile.
 func TestOldStoresAreNotUsed(t *testing.T) {
@@ -36,7 +45,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 		return r.Offset
 	}
 	usable := func(offset int64, read time.Duration) error {
-		return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-read).Unix()})
+		return check(t.Context(), c, "rows", time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-read).Unix()})
 	}
 	const old = "half the tombstone retention of 1h0m0s"
 	first := produce(2 * time.Hour)
@@ -45,8 +54,8 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 	second := produce(time.Minute)
 	require.ErrorContains(t, usable(first, 0), old, "by the clock of the brokers")
 	half := storeMetadata{Offset: first, Read: time.Now().Unix()}
-	require.NoError(t, check(t.Context(), c, "rows", 0, time.Now().Add(-time.Minute))(half), "it was empty a minute ago")
-	require.ErrorContains(t, check(t.Context(), c, "rows", 0, time.Now().Add(-time.Hour))(half), old, "filling it takes too long")
+	require.NoError(t, check(t.Context(), c, "rows", time.Now().Add(-time.Minute))(half), "it was empty a minute ago")
+	require.ErrorContains(t, check(t.Context(), c, "rows", time.Now().Add(-time.Hour))(half), old, "filling it takes too long")
 	require.NoError(t, usable(second, 2*time.Hour), "nothing follows")
 	third := produce(0)
 	require.NoError(t, usable(second, time.Minute))
@@ -61,7 +70,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 func TestStoresOfATruncatedChangelogAreNotUsed(t *testing.T) {
 	c, client := tableOn(t, "86400000")
 	usable := func(key, value string) error {
-		return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Offset: 0, Sum: kafka.Sum(key, []byte(value)), Read: time.Now().Unix()})
+		return check(t.Context(), c, "rows", time.Time{})(storeMetadata{Offset: 0, Sum: kafka.Sum(key, []byte(value)), Read: time.Now().Unix()})
 	}
 	require.NoError(t, client.BeginTransaction())
 	require.NoError(t, client.ProduceSync(t.Context(), &kgo.Record{Key: []byte("k"), Value: []byte("v")}).FirstErr())
@@ -76,7 +85,7 @@ func TestStoresOfATruncatedChangelogAreNotUsed(t *testing.T) {
 func TestAStoreWithRowsOfAnAbortedTransactionIsNotUsed(t *testing.T) {
 	c, client := tableOn(t, "-1")
 	usable := func(offset int64) error {
-		return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Unix()})
+		return check(t.Context(), c, "rows", time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Unix()})
 	}
 	var offsets []int64
 	for _, outcome := range []kgo.TransactionEndTry{kgo.TryAbort, kgo.TryCommit, kgo.TryAbort} {
@@ -95,7 +104,35 @@ func TestAStoreWithRowsOfAnAbortedTransactionIsNotUsed(t *testing.T) {
 
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	require.ErrorIs(t, checkCommitted(ended, &kafka.Log{Client: c, Topic: "unknown"}, storeMetadata{}), context.Canceled, "a failed fetch proves nothing")
+	unreadable := storeCheck{cluster: c, log: &kafka.Log{Client: c, Topic: "unknown"}}
+	require.ErrorIs(t, unreadable.checkLastRow(ended, storeMetadata{}, 1), context.Canceled, "a failed fetch proves nothing")
+}
+
+func TestAStoreIsComparedWithItsChangelogInOneFetch(t *testing.T) {
+	broker := kafkatest.Start(t)
+	require.NoError(t, broker.CreateTopic("rows", 1, map[string]string{"cleanup.policy": "compact", "delete.retention.ms": "-1"}))
+	require.NoError(t, kafkatest.Connect(t, broker).ProduceSync(t.Context(), &kgo.Record{Topic: "rows", Key: []byte("k"), Value: []byte("v")}).FirstErr())
+	c, err := kafka.NewCluster(kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: "test"}, "rows")
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, c.Close()) })
+	stores := NewStores(t.TempDir(), time.Hour, slog.New(slog.DiscardHandler))
+	t.Cleanup(func() { require.NoError(t, stores.Close()) })
+	store := stores.Get("rows", 0)
+	store.Acquire(t)
+	_, _, err = store.Open(t.Context(), t, c, "rows")
+	require.NoError(t, err)
+	require.NoError(t, store.Put(t, []Change{{"k", []byte("v")}}, 0))
+	var fetches atomic.Int64
+	broker.ControlKey(kmsg.Fetch.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+		fetches.Add(1)
+		return nil, nil, false
+	})
+
+	from, _, err := store.Open(t.Context(), t, c, "rows")
+
+	require.NoError(t, err)
+	require.EqualValues(t, 1, from, "the store is kept")
+	require.EqualValues(t, 1, fetches.Load())
 }
 
 func TestTombstoneRetentionAsClustersReportIt(t *testing.T) {
@@ -108,7 +145,7 @@ func TestTombstoneRetentionAsClustersReportIt(t *testing.T) {
 		}
 		require.NoError(t, client.EndTransaction(t.Context(), kgo.TryCommit))
 		usable := func(age time.Duration) error {
-			return check(t.Context(), c, "rows", 0, time.Time{})(storeMetadata{Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-age).Unix()})
+			return check(t.Context(), c, "rows", time.Time{})(storeMetadata{Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-age).Unix()})
 		}
 
 		require.NoError(t, usable(20*time.Minute), retention)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 )
 
@@ -126,16 +127,21 @@ func (c *Copy) releasedError() error {
 
 // Open opens the state store unless it is open, and clears it if its content is unusable. It returns
 // the first offset that it lacks, and the high watermark of the table topic.
+//
+// If the transaction of the store's last row has no marker yet, Open waits for that marker, which may be an abort.
 func (c *Copy) Open(ctx context.Context, writer any, cluster *kafka.Cluster, topic string) (from, newest int64, err error) {
-	identity, err := cluster.Topic(topic)
-	if err != nil {
-		return 0, 0, err
-	}
-	c.mu.RLock()
-	emptySince := c.emptySince
-	c.mu.RUnlock()
-	if err := c.open(writer, identity.ID, check(ctx, cluster, topic, c.store.partition, emptySince)); err != nil {
-		return 0, 0, err
+	for {
+		check, err := c.openChecked(ctx, writer, cluster, topic)
+		if err != nil {
+			return 0, 0, err
+		}
+		last := c.Offset()
+		if !check.undecided || last < 0 {
+			break
+		}
+		if _, err := kafka.StableVisibleEnd(ctx, cluster, topic, c.store.partition, last, last+1); err != nil {
+			return 0, 0, err
+		}
 	}
 	oldest, err := cluster.Offset(ctx, topic, c.store.partition, sarama.OffsetOldest)
 	if err != nil {
@@ -145,6 +151,42 @@ func (c *Copy) Open(ctx context.Context, writer any, cluster *kafka.Cluster, top
 	from = max(oldest, c.Offset()+1) // the log may start after the applied offset
 	c.next.Store(from)
 	return from, newest, err
+}
+
+// EndsWith reports whether the last row of the state store has an offset and a [kafka.Sum]. The commit of that row was
+// acknowledged, even if the changelog has no marker for it. Any goroutine may call EndsWith, whoever the writer is.
+func (c *Copy) EndsWith(ctx context.Context, cluster *kafka.Cluster, offset int64, sum uint64) (bool, error) {
+	for writer := new(byte); ; {
+		if _, free := c.tryAcquire(writer); free {
+			_, err := c.openChecked(ctx, writer, cluster, c.table)
+			c.Release(writer)
+			if err != nil {
+				return false, err
+			}
+		}
+		c.mu.RLock()
+		last := c.applied
+		c.mu.RUnlock()
+		if last.TopicID != "" { // else its writer is still opening the store
+			return last.Offset == offset && last.Sum == sum, nil
+		}
+		if err := backoff.Pause(ctx, changelogWait); err != nil {
+			return false, err
+		}
+	}
+}
+
+// openChecked opens the store, and returns the check that its content has passed.
+func (c *Copy) openChecked(ctx context.Context, writer any, cluster *kafka.Cluster, topic string) (*storeCheck, error) {
+	identity, err := cluster.Topic(topic)
+	if err != nil {
+		return nil, err
+	}
+	check := &storeCheck{cluster: cluster, log: &kafka.Log{Client: cluster, Topic: topic, Partition: c.store.partition}}
+	c.mu.RLock()
+	check.emptySince = c.emptySince
+	c.mu.RUnlock()
+	return check, c.open(writer, identity.ID, func(m storeMetadata) error { return check.usable(ctx, m) })
 }
 
 func (c *Copy) open(writer any, topicID string, check func(storeMetadata) error) error {
