@@ -1,6 +1,10 @@
 package kafka
 
-import "github.com/IBM/sarama"
+import (
+	"errors"
+
+	"github.com/IBM/sarama"
+)
 
 // NewAdmin returns an admin client that sends its lookups, and CreateTopic, as a [Request]. Closing it closes client.
 func NewAdmin(client sarama.Client) (sarama.ClusterAdmin, error) {
@@ -10,6 +14,19 @@ func NewAdmin(client sarama.Client) (sarama.ClusterAdmin, error) {
 		return nil, err
 	}
 	return admin{plain, request}, nil
+}
+
+// TransactionAdmin returns an admin client that can describe producers and transactions. Closing it closes client.
+func TransactionAdmin(client sarama.Client) (sarama.TransactionClusterAdmin, error) {
+	plain, err := sarama.NewClusterAdminFromClient(client)
+	if err != nil {
+		return nil, err
+	}
+	transactions, ok := plain.(sarama.TransactionClusterAdmin)
+	if !ok {
+		return nil, errors.New("the admin client does not support transactions")
+	}
+	return transactions, nil
 }
 
 type admin struct {

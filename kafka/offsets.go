@@ -56,15 +56,15 @@ func (l *Log) VisibleBounds(ctx context.Context, from int64) (start, end int64, 
 // sarama.OffsetNewest, which with sarama.ReadCommitted is the last stable offset. It waits for
 // a leader election. A lookup by time may fetch records, so it needs the permission to read.
 func (l *Log) OffsetAt(ctx context.Context, at int64, isolation sarama.IsolationLevel) (offset, timestamp int64, err error) {
-	offset, timestamp, err = l.listOffset(ctx, at, isolation)
+	offset, timestamp, err = l.ListOffset(ctx, at, isolation)
 	if err != nil || offset >= 0 || at < 0 {
 		return offset, timestamp, err
 	}
 	return l.searchTime(ctx, at, isolation)
 }
 
-// listOffset is [Log.OffsetAt] as the broker answers it.
-func (l *Log) listOffset(ctx context.Context, at int64, isolation sarama.IsolationLevel) (offset, timestamp int64, err error) {
+// ListOffset is [Log.OffsetAt] as the broker answers it. It needs no permission to read, but may overlook a record.
+func (l *Log) ListOffset(ctx context.Context, at int64, isolation sarama.IsolationLevel) (offset, timestamp int64, err error) {
 	err = l.request(offsetBudget).Do(ctx, func() error {
 		leader, err := l.Client.Leader(l.Topic, l.Partition)
 		if err != nil {

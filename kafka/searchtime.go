@@ -16,11 +16,11 @@ const shortTail = 1000
 
 // searchTime is [Log.OffsetAt] for a time at which the broker has found no record.
 func (l *Log) searchTime(ctx context.Context, at int64, isolation sarama.IsolationLevel) (offset, timestamp int64, err error) {
-	pos, _, err := l.listOffset(ctx, sarama.OffsetOldest, isolation)
+	pos, _, err := l.ListOffset(ctx, sarama.OffsetOldest, isolation)
 	if err != nil || pos == 0 { // nothing was deleted
 		return NoOffset, -1, err
 	}
-	end, _, err := l.listOffset(ctx, sarama.OffsetNewest, isolation)
+	end, _, err := l.ListOffset(ctx, sarama.OffsetNewest, isolation)
 	if err == nil && pos < end {
 		pos, err = l.skipOlder(ctx, at, pos, end, isolation)
 	}
@@ -45,7 +45,7 @@ func (l *Log) skipOlder(ctx context.Context, at, pos, end int64, isolation saram
 	low, high := min(max(last.UnixMilli(), 0), at), at
 	for probe := low; err == nil && low <= high; probe = low + (high-low)/2 {
 		var found int64
-		if found, _, err = l.listOffset(ctx, probe, isolation); found < 0 {
+		if found, _, err = l.ListOffset(ctx, probe, isolation); found < 0 {
 			high = probe - 1
 		} else {
 			low, pos = probe+1, max(pos, min(found, end))

@@ -9,8 +9,8 @@ import (
 
 	"deliverystat/codecs/input"
 	"deliverystat/counting"
-	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/hanging"
 	"deliverystat/model"
 	"deliverystat/processors/records"
 )
@@ -88,11 +88,13 @@ func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 	}
 	cfg.Runtime.Graph = LatestDeliveryGraph(&cfg.Topics)
 	cfg.Runtime.SideTable = cfg.Topics.Endings
+	cfg.Runtime.ReadableOutputs = []string{cfg.Topics.Tallies, cfg.Topics.Events}
+	cfg.Runtime.SharedOutput = hanging.Shared{Topic: cfg.Topics.Events, IsOwn: records.IsCopy}
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Topics.Events: exactlyonce.CallbackOf((*deliveryState).consume)}
 	for _, source := range cfg.Sources {
 		cfg.Runtime.InputWriters = append(cfg.Runtime.InputWriters, cfg.Topics.NormalizeGroup(source))
 	}
-	cfg.Runtime.WaitedUpstream = func(r *kafka.Record) bool { return records.IsRepublished(r) || records.IsForwarded(r) }
+	cfg.Runtime.WaitedUpstream = records.IsCopy
 	cfg.Runtime.PartitionsAdded = func(was, is int) error {
 		return &model.PartitionsError{Input: cfg.Topics.Events, Was: was, Is: is}
 	}

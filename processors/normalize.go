@@ -13,8 +13,10 @@ import (
 	"deliverystat/counting"
 	"deliverystat/kafka"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/hanging"
 	"deliverystat/model"
 	"deliverystat/processors/monitor"
+	"deliverystat/processors/records"
 	"deliverystat/processors/republish"
 )
 
@@ -58,6 +60,8 @@ func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 	shared := cfg.complete()
 	cfg.Runtime.MaxEpochEvents = cmp.Or(cfg.Runtime.MaxEpochEvents, sourceEpochEvents)
 	cfg.Runtime.Graph = NormalizeGraph(&cfg.Topics, cfg.Source)
+	cfg.Runtime.ReadableOutputs = []string{cfg.Topics.Events}
+	cfg.Runtime.SharedOutput = hanging.Shared{Topic: cfg.Topics.Events, IsOwn: records.IsCopy, Original: records.OriginalInSource}
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Source: exactlyonce.CallbackOf((*republish.State).Consume)}
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return republish.NewState(shared) }
 	if cfg.Schemas != nil {

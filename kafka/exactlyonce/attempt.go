@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/kafka"
+	"deliverystat/kafka/hanging"
 	"deliverystat/kafka/tablestore"
 )
 
@@ -32,6 +33,10 @@ type Attempt struct {
 	session  atomic.Pointer[session]
 	commits  atomic.Int64
 	behindAt atomic.Pointer[time.Time] // of the last commit, if it left a backlog
+
+	inheritedEnded chan struct{}                    // closed once no transaction of an earlier attempt hangs
+	mayHang        atomic.Bool                      // a marker may have been lost since the last check
+	hanging        atomic.Pointer[[]hanging.Report] // see Runtime.Hanging
 
 	restart          atomic.Bool // see Runtime.Restart
 	warnedOfOldKafka atomic.Bool
@@ -89,6 +94,8 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 	}
 	r.current.Store(a)
 	defer r.current.Store(nil)
+	a.inheritedEnded = make(chan struct{})
+	a.background.Go(a.endHangingTransactions) // beside the join, so that it does not prolong a restart
 	err = processor.Run(a.ctx)
 	a.cancel() // stops the background goroutines
 	cause := a.failure()

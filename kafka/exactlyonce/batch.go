@@ -59,7 +59,7 @@ func (w *partitionWriter) nextBatch(clock *brokerClock) (*sarama.RecordBatch, er
 		}
 		size += more
 	}
-	now := clock.now()
+	now := clock.began
 	m.records, m.pointers = slices.Grow(m.records[:0], n)[:n], slices.Grow(m.pointers[:0], n)[:n]
 	for i := range m.records {
 		r := &m.records[i]

@@ -17,6 +17,10 @@ type brokerClock struct {
 	difference time.Duration // broker time minus local time
 	measured   time.Time     // local time of the last measurement, zero before the first
 	maxAhead   time.Duration // limit for timestamps in the future
+
+	// began is the first timestamp of all batches of the open transaction. By that, package hanging tells which batches
+	// of different partitions belong together.
+	began time.Time
 }
 
 // maxAhead is below the one hour at which Kafka 4 by default, and our topics, reject a timestamp.
@@ -24,6 +28,15 @@ const maxAhead = 50 * time.Minute
 
 func (c *brokerClock) now() time.Time {
 	return c.local().Add(c.difference).Truncate(time.Millisecond)
+}
+
+// beginTransaction sets began. A small correction of the clock does not repeat the timestamp of an earlier transaction.
+func (c *brokerClock) beginTransaction() {
+	now := c.now()
+	if !now.After(c.began) && c.began.Sub(now) < time.Second {
+		now = c.began.Add(time.Millisecond)
+	}
+	c.began = now
 }
 
 // ahead returns the timestamp delta of a record that must not be older than notBefore.

@@ -12,6 +12,7 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/kafka"
+	"deliverystat/kafka/hanging"
 	"deliverystat/kafka/tablestore"
 )
 
@@ -35,6 +36,11 @@ type Config struct {
 	// many for memory. It is written in the same transaction, and restored to a state store of its own before
 	// State.Recover, but never scanned as a whole. It needs a table.
 	SideTable string
+	// ReadableOutputs are the topics, apart from the tables, that the epochs write and this process may read. They help
+	// to tell the outcome of a hanging transaction.
+	ReadableOutputs []string
+	// SharedOutput describes the one of ReadableOutputs to which other applications write too, if there is one.
+	SharedOutput hanging.Shared
 	// Callbacks process the records of each input topic.
 	Callbacks map[string]Callback
 	// Instance names this process, and must be unique and stable across restarts. It is the group instance ID,
@@ -63,7 +69,7 @@ type Config struct {
 	// with such a record does not wait again.
 	WaitedUpstream func(r *kafka.Record) bool
 	// FenceAfter is the age at which an open transaction of InputWriters is aborted. Open transactions
-	// are listed twice within it; default 2s.
+	// are listed twice within it. It is also the time between two checks for hanging transactions; default 2s.
 	FenceAfter time.Duration
 	// StallAfter is how long a readable record may stay unread before the attempt ends; default 30s, three commit timeouts.
 	StallAfter time.Duration

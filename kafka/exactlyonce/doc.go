@@ -19,7 +19,7 @@
 // The lifecycle of a [Runtime]:
 //
 //	start:    a standby restores its state stores (warmup.go) ─▶ attempt
-//	attempt:  InitProducerID ─▶ JoinGroup ─▶ session* ─▶ (error) ─▶ next attempt
+//	attempt:  InitProducerID ─▶ JoinGroup, while hanging transactions are ended ─▶ session* ─▶ (error) ─▶ next attempt
 //	session:  OffsetFetch (stable) ─▶ recovery to the visible end ─▶ State.Recover
 //	          ─▶ epochs ─▶ last epoch ─▶ release the partitions
 //
@@ -90,6 +90,8 @@
 //   - A dead replica's blocking transaction is aborted: immediately if the replica has left the group,
 //     otherwise after 2 seconds. Counts would stall until the transaction timeout. See
 //     TestADeadReplicasTransactionHoldsNoCountsBack.
+//   - A transaction whose markers the brokers have lost is ended with its original outcome, before the next commit of its
+//     ID if possible (hanging.go). It would block its partitions for good. See TestAReplicaEndsAHangingTransaction.
 //   - A processor that leaves available records unread for 30 seconds is restarted. A callback or consumer can
 //     hang while heartbeats continue. See TestAHangingCallbackEndsTheAttempt.
 //   - Of two processes with one --instance-id, the one whose member ID was replaced exits. Both would commit

@@ -18,6 +18,9 @@ var ErrFencedInstance = errors.New("another process has the same instance ID")
 // errUnknownOutcome marks a commit that may or may not have happened.
 var errUnknownOutcome = errors.New("transaction outcome unknown")
 
+// errProducerFailed refuses a commit after a failed transaction, whose error ends the attempt.
+var errProducerFailed = errors.New("an earlier transaction has failed")
+
 // errRestart ends an attempt that has stopped cleanly for [Runtime.Restart].
 var errRestart = errors.New("restart requested")
 

@@ -127,15 +127,15 @@ func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerG
 		case ctx.Err() != nil || g.a.failure() != nil:
 			return err
 		case errors.Is(err, sarama.ErrUnstableOffsetCommit):
-			// A dead member's open transaction holds an offset of this group.
+			// A dead member's open transaction holds an offset of this group, or a hanging one does.
 			if pendingSince.IsZero() {
 				pendingSince = start
 			}
 			if time.Since(pendingSince) > warnAfter*g.a.cfg.FenceAfter {
 				pendingSince = time.Now()
-				g.a.cfg.Logger.Warn("waiting for an open transaction on the group's offsets before joining",
-					"hint", "if this lasts for minutes, run kafka-transactions.sh find-hanging")
+				g.a.cfg.Logger.Warn("waiting for an open transaction on the group's offsets before joining")
 			}
+			g.a.mayHang.Store(true)
 			g.a.fence(nil, g.a.ofDeadMembers) // no session exists yet, so its fence loop cannot do this
 		case err != nil:
 			g.check(err)

@@ -30,6 +30,8 @@ func TestOnKafka(t *testing.T) {
 	run("compaction past a standby", compactionPassesAStandby)
 	run("compaction that empties a batch", compactionEmptiesABatch)
 	run("the visible end of a compacted tail", visibleEndOfCompactedTail)
+	// The fake broker keeps the first timeout of a transactional ID.
+	run("a transaction that replaces lost markers is not fenced", markersAreNotFenced)
 	// The fake broker reports a producer that has committed as unused.
 	run("standbys that all start empty wait only once one has committed", emptyStandbysDoNotWait)
 }

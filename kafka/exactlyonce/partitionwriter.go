@@ -136,7 +136,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 			if w.batch.MaxTimestamp.After(w.batch.FirstTimestamp) {
 				p.clock.maxAhead = 0
 			}
-			w.batch = restamped(w.batch, p.clock.now())
+			w.batch = restamped(w.batch, p.clock.began)
 			retriable = result.Err
 		case result.Retriable:
 			retriable = result.Err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/kafka/hanging"
 	"deliverystat/kafka/txn"
 )
 
@@ -26,6 +27,8 @@ type producer struct {
 	clock  brokerClock
 
 	running sync.Mutex // held while a transaction is being written
+	failed  bool       // a transaction has failed; guarded by running
+	marking sync.Mutex // held while lost markers are being replaced
 }
 
 type topicPartition struct {
@@ -49,16 +52,19 @@ func newProducer(ctx context.Context, cfg *Config) (*producer, error) {
 	defer cancel()
 	// As in kafka.Connect, which would first wait for the leaders of a topic.
 	bootstrap := client.LeastLoadedBroker()
-	p.txn, err = txn.Open(ctx, txn.Config{
-		ID: id, Client: client, Spare: spare,
-		Timeout: cfg.CommitTimeout, ReplicationTimeout: cfg.CommitTimeout,
-		Throttled: p.throttled, Logger: cfg.Logger,
-	})
-	if err != nil {
+	if p.txn, err = txn.Open(ctx, p.configOf(id)); err != nil {
 		return nil, fmt.Errorf("opening producer %s: %w", id, errors.Join(err, client.Close(), spare.Close()))
 	}
 	_ = bootstrap.Close() // reopened if it is needed
 	return p, nil
+}
+
+func (p *producer) configOf(transactionalID string) txn.Config {
+	return txn.Config{
+		ID: transactionalID, Client: p.client, Spare: p.spare,
+		Timeout: p.cfg.CommitTimeout, ReplicationTimeout: p.cfg.CommitTimeout,
+		Throttled: p.throttled, Logger: p.cfg.Logger,
+	}
 }
 
 func (p *producer) throttled(broker int32, pause time.Duration) {
@@ -97,6 +103,10 @@ func (p *producer) commit(t *transaction, meta *sarama.ConsumerGroupMetadata) (m
 func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.ConsumerGroupMetadata) (map[topicPartition]int64, error) {
 	p.running.Lock()
 	defer p.running.Unlock()
+	if p.failed {
+		return nil, errProducerFailed
+	}
+	p.failed = true // until the commit is acknowledged
 	p.cfg.crash("begun")
 	writers, err := p.partitionWriters(t)
 	if err != nil {
@@ -109,6 +119,7 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 	if now := p.cfg.Now(); len(writers) > 0 && p.clock.due(now) {
 		p.setClock(ctx, start, now)
 	}
+	p.clock.beginTransaction()
 	// Records and offsets are sent sequentially, as brokers handle them. A second connection gains nothing measurable.
 	offsets, err := p.produce(ctx, writers)
 	if err != nil {
@@ -122,8 +133,39 @@ func (p *producer) run(ctx context.Context, t *transaction, meta *sarama.Consume
 	if err := p.txn.Commit(ctx); err != nil {
 		return nil, fmt.Errorf("committing: %w", err)
 	}
+	p.failed = false
 	p.cfg.crash("after-commit")
 	return offsets, nil
+}
+
+// endHanging chooses and applies a plan for this producer's ID, between two epochs. After an error in
+// writing the markers, the producer is unusable.
+func (p *producer) endHanging(ctx context.Context, choose func(*txn.Producer) (hanging.Plan, error)) (hanging.Plan, error) {
+	p.running.Lock()
+	defer p.running.Unlock()
+	if p.failed {
+		return hanging.Plan{}, nil // the next attempt ends them
+	}
+	plan, err := choose(p.txn)
+	if err != nil {
+		return plan, err
+	}
+	err = p.writeMarkers(ctx, &plan, p.txn)
+	p.failed = err != nil
+	return plan, err
+}
+
+// writeMarkers applies a plan with a producer that uses the clients of p. Once it has begun, it continues after the end
+// of ctx, because Kafka would abort an unfinished transaction, and the hanging one with it.
+func (p *producer) writeMarkers(ctx context.Context, plan *hanging.Plan, as *txn.Producer) error {
+	p.marking.Lock()
+	defer p.marking.Unlock()
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), p.cfg.CommitTimeout)
+	defer cancel()
+	return plan.Apply(ctx, as)
 }
 
 // noteRefusal calls [Config.Refused] if err is a refusal, and returns err.
@@ -140,6 +182,8 @@ func (p *producer) discard(cause error) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		p.marking.Lock()
+		defer p.marking.Unlock()
 		if p.running.TryLock() {
 			defer p.running.Unlock()
 			if !errors.Is(cause, errUnknownOutcome) {

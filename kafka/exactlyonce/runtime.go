@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/internal/backoff"
+	"deliverystat/kafka/hanging"
 	"deliverystat/kafka/tablestore"
 )
 
@@ -138,6 +139,17 @@ func fetchWait(first time.Duration, stalls int) time.Duration {
 func (r *Runtime) Fault() error {
 	if p := r.lastErr.Load(); p != nil {
 		return *p
+	}
+	return nil
+}
+
+// Hanging returns the transactions whose markers the brokers have lost, and that no member has ended for five times
+// [Config.FenceAfter].
+func (r *Runtime) Hanging() []hanging.Report {
+	if a := r.current.Load(); a != nil {
+		if reports := a.hanging.Load(); reports != nil {
+			return *reports
+		}
 	}
 	return nil
 }

@@ -350,8 +350,7 @@ func panicCommitsNothing(t *testing.T, brokers []string) {
 	w.requireExact(t, r.Dir)
 }
 
-// A transaction in the way that is not ours to abort, or whose markers the
-// brokers have lost, is waited for: first of the offsets, then of the table. The
+// A transaction in the way that is not ours to abort is waited for: first of the offsets, then of the table. The
 // log says so, and where the transaction is.
 func openTransactionIsNamed(t *testing.T, brokers []string) {
 	w := newWorld(t, brokers)
@@ -366,7 +365,6 @@ func openTransactionIsNamed(t *testing.T, brokers []string) {
 		c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &log), nil))
 	})
 	log.wait(t, `"waiting for an open transaction on the group's offsets before joining" group=`+w.Group)
-	log.wait(t, "kafka-transactions.sh find-hanging")
 	offsets.abort(t)
 	log.wait(t, fmt.Sprintf(`"recovery is waiting for an open transaction" group=%s instance_id=a topic=%s partition=2 producer_id=%d start_offset=0`,
 		w.Group, w.table(), table.producer))

@@ -10,6 +10,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/kafka"
+	"deliverystat/kafka/hanging"
 	"deliverystat/kafka/txn"
 )
 
@@ -18,8 +19,11 @@ import (
 const transactionTimeout = 10 * time.Second
 
 // Fence opens a producer with a transactional ID that all writers of a topic share. That fences the previous writer: it aborts
-// that writer's open transaction, or waits for its commit to complete. The connections close soon after ctx is done.
-func Fence(ctx context.Context, c kafka.ClientConfig, topic, transactionalID string, partitioner sarama.PartitionerConstructor) (*Transactional, error) {
+// that writer's open transaction, or waits for its commit to complete. It also ends the ID's hanging transactions in
+// topic, which it reads, and in writeOnly. The connections close soon after ctx is done.
+func Fence(
+	ctx context.Context, c kafka.ClientConfig, topic, transactionalID string, partitioner sarama.PartitionerConstructor, writeOnly ...string,
+) (*Transactional, error) {
 	s := FailFast(ctx, c).Sarama()
 	s.Producer.Partitioner = partitioner
 	kafka.CloseAtShutdown(ctx, s)
@@ -39,6 +43,15 @@ func Fence(ctx context.Context, c kafka.ClientConfig, topic, transactionalID str
 	if err != nil {
 		p.Close()
 		return nil, fmt.Errorf("opening producer %s: %w", transactionalID, err)
+	}
+	p.watch.Scope = &hanging.Scope{Client: client, Readable: []string{topic}, WriteOnly: writeOnly}
+	plan, err := p.watch.Scope.PlanInherited(ctx, p.txn)
+	if err == nil {
+		err = plan.Apply(ctx, p.txn)
+	}
+	if err != nil {
+		p.Close()
+		return nil, err
 	}
 	return p, nil
 }

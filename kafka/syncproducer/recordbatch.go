@@ -34,7 +34,7 @@ type pendingBatches map[topicPartition][]*recordBatch
 
 // batches assigns a partition and a batch to each message.
 func (p *Transactional) batches(messages []*sarama.ProducerMessage) (pendingBatches, error) {
-	pending := pendingBatches{}
+	pending, now := pendingBatches{}, time.Now() // package hanging knows a transaction by its one timestamp
 	for _, m := range messages {
 		if err := p.assignPartition(m); err != nil {
 			return nil, fmt.Errorf("choosing a partition of %s: %w", m.Topic, err)
@@ -42,7 +42,7 @@ func (p *Transactional) batches(messages []*sarama.ProducerMessage) (pendingBatc
 		at := topicPartition{m.Topic, m.Partition}
 		queue := pending[at]
 		if len(queue) == 0 || queue[len(queue)-1].bytes+m.ByteSize(2) > maxRecordBatchBytes {
-			queue = append(queue, p.newBatch())
+			queue = append(queue, p.newBatch(now))
 			pending[at] = queue
 		}
 		if err := queue[len(queue)-1].add(m); err != nil {
@@ -61,8 +61,8 @@ func (p *Transactional) assignPartition(m *sarama.ProducerMessage) error {
 	return err
 }
 
-func (p *Transactional) newBatch() *recordBatch {
-	config, now := &p.Client.Config().Producer, time.Now()
+func (p *Transactional) newBatch(now time.Time) *recordBatch {
+	config := &p.Client.Config().Producer
 	return &recordBatch{RecordBatch: sarama.RecordBatch{
 		Version: 2, Codec: config.Compression, CompressionLevel: config.CompressionLevel,
 		FirstTimestamp: now, MaxTimestamp: now,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/kafka/hanging"
 	"deliverystat/kafka/txn"
 )
 
@@ -16,6 +17,9 @@ type Transactional struct {
 
 	spare sarama.Client // see txn.Config.Spare
 	txn   *txn.Producer
+
+	watch     hanging.Watch
+	committed bool // since the last call of EndHanging
 }
 
 // Write begins a transaction with one or more messages, and sets their partitions and offsets. Only the topic, key and
@@ -47,7 +51,34 @@ func (p *Transactional) Write(ctx context.Context, messages []*sarama.ProducerMe
 }
 
 // Commit commits the transaction. After an error, the outcome is unknown.
-func (p *Transactional) Commit(ctx context.Context) error { return p.txn.Commit(ctx) }
+func (p *Transactional) Commit(ctx context.Context) error {
+	p.committed = true
+	return p.txn.Commit(ctx)
+}
+
+// EndHanging commits this producer's transactions again where the brokers have lost their markers. Call it regularly
+// between transactions. It sends no request once the last commit is known to be complete.
+func (p *Transactional) EndHanging(ctx context.Context) error {
+	if !p.committed && p.watch.Idle() {
+		return nil
+	}
+	p.committed = false
+	suspects, err := p.watch.Check(ctx)
+	if err != nil {
+		return hanging.UnlessImpossible(err)
+	}
+	var open []hanging.Transaction
+	for _, s := range suspects {
+		if s.Abandoned {
+			open = append(open, s.Transaction)
+		}
+	}
+	plan, err := p.watch.Scope.Plan(ctx, p.txn, open)
+	if err != nil {
+		return err
+	}
+	return plan.Apply(ctx, p.txn)
+}
 
 // Abort is [txn.Producer.Abort].
 func (p *Transactional) Abort(ctx context.Context) error { return p.txn.Abort(ctx) }

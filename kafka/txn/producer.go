@@ -43,7 +43,12 @@ type Producer struct {
 	cfg       Config
 	delays    backoff.Exponential // between the attempts of a request to a coordinator
 	identity  Identity
+	timeout   time.Duration            // of the transactions of this epoch
 	sequences map[topicPartition]int32 // of the next record
+
+	previous     Status // of the transactional ID before Open; zero if that is unknown
+	firstEpoch   int16  // of this producer with its present producer ID
+	hasCommitted bool   // Commit has succeeded
 
 	open         bool      // a transaction has begun, and EndTxn was not sent
 	responseLost bool      // a request of this epoch had no response, and may still reach a broker
@@ -54,6 +59,29 @@ type Producer struct {
 // Open takes over a transactional ID. That fences the previous producer, and completes or aborts its transaction.
 func Open(ctx context.Context, cfg Config) (*Producer, error) {
 	p := newProducer(cfg)
+	if err := p.readPrevious(ctx); err != nil {
+		return nil, err
+	}
+	if err := p.nextEpoch(ctx); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// ErrInUse means that a transactional ID has an unfinished transaction.
+var ErrInUse = errors.New("the transactional ID is in use")
+
+// OpenIdle is [Open] for the ID of another process, which may have returned. It aborts no transaction that the
+// coordinator lists as unfinished, and fails with [ErrInUse] instead.
+func OpenIdle(ctx context.Context, cfg Config) (*Producer, error) {
+	p := newProducer(cfg)
+	var err error
+	if p.previous, err = p.status(ctx); err != nil {
+		return nil, err
+	}
+	if p.previous.Unfinished() {
+		return nil, ErrInUse
+	}
 	if err := p.nextEpoch(ctx); err != nil {
 		return nil, err
 	}
@@ -65,6 +93,7 @@ func newProducer(cfg Config) *Producer {
 		cfg:       cfg,
 		delays:    backoff.Exponential{Min: 2 * time.Millisecond, Max: maxRetryDelay},
 		identity:  Identity{ID: -1, Epoch: -1},
+		timeout:   cfg.Timeout,
 		sequences: map[topicPartition]int32{},
 	}
 }
@@ -82,13 +111,16 @@ func (p *Producer) nextEpoch(ctx context.Context) error {
 func (p *Producer) initProducerID(coordinator *sarama.Broker) error {
 	response, err := coordinator.InitProducerID(&sarama.InitProducerIDRequest{
 		Version: 4, TransactionalID: &p.cfg.ID, ProducerID: p.identity.ID, ProducerEpoch: p.identity.Epoch,
-		TransactionTimeout: p.cfg.Timeout,
+		TransactionTimeout: p.timeout,
 	})
 	if err != nil {
 		return err
 	}
 	if err := kafka.ErrorOf(response.Err); err != nil {
 		return err
+	}
+	if response.ProducerID != p.identity.ID {
+		p.firstEpoch = response.ProducerEpoch
 	}
 	p.identity = Identity{response.ProducerID, response.ProducerEpoch}
 	p.responseLost = false
@@ -99,8 +131,13 @@ func (p *Producer) initProducerID(coordinator *sarama.Broker) error {
 // Begin opens a transaction that writes to the given partitions of each topic. If group is not empty, the transaction
 // can also commit the offsets of that consumer group.
 func (p *Producer) Begin(ctx context.Context, group string, partitions map[string][]int32) error {
+	return p.begin(ctx, p.cfg.Timeout, group, partitions)
+}
+
+func (p *Producer) begin(ctx context.Context, timeout time.Duration, group string, partitions map[string][]int32) error {
 	// A late request would become part of this transaction. A late EndTxn would even commit half of it.
-	if p.responseLost {
+	if p.responseLost || timeout != p.timeout {
+		p.timeout = timeout
 		if err := p.nextEpoch(ctx); err != nil {
 			return fmt.Errorf("renewing the producer epoch: %w", err)
 		}
@@ -196,30 +233,26 @@ func (p *Producer) CommitOffsets(
 	})
 }
 
-// StartTime returns when the open transaction began by the coordinator's clock, or zero if that is unknown.
-// Before Kafka 3.0, the error is [sarama.ErrUnsupportedVersion].
-func (p *Producer) StartTime(ctx context.Context) (began time.Time, err error) {
-	request := &sarama.DescribeTransactionsRequest{TransactionalIDs: []string{p.cfg.ID}}
-	err = p.askCoordinator(ctx, func(coordinator *sarama.Broker) error {
-		response, err := coordinator.DescribeTransactions(request)
-		if err != nil {
-			return err
-		}
-		for _, state := range response.TransactionStates { // there is only one
-			if err := kafka.ErrorOf(state.ErrorCode); err != nil {
-				return err
-			}
-			if state.TransactionStartTime > 0 {
-				began = time.UnixMilli(state.TransactionStartTime)
-			}
-		}
-		return nil
-	})
-	return began, err
+// Commit commits the transaction. After an error, the outcome is unknown.
+func (p *Producer) Commit(ctx context.Context) error {
+	err := p.end(ctx, true)
+	p.hasCommitted = p.hasCommitted || err == nil
+	return err
 }
 
-// Commit commits the transaction. After an error, the outcome is unknown.
-func (p *Producer) Commit(ctx context.Context) error { return p.end(ctx, true) }
+// markersTimeout is the timeout of [Producer.WriteMarkers], and of no other transaction. The coordinator shows other
+// processes nothing else by which they could recognize such a transaction.
+const markersTimeout = 9999 * time.Millisecond
+
+// WriteMarkers runs a transaction without records, which commits or aborts. The coordinator writes its marker to each of
+// the partitions, and to the offsets of group unless that is empty. A marker ends whatever the producer ID has left open
+// in its partition, in any epoch.
+func (p *Producer) WriteMarkers(ctx context.Context, group string, partitions map[string][]int32, commit bool) error {
+	if err := p.begin(ctx, markersTimeout, group, partitions); err != nil {
+		return err
+	}
+	return p.end(ctx, commit)
+}
 
 // Abort aborts the open transaction, if there is one. After a lost response, Abort leaves the transaction to the next
 // producer or to its timeout. Both of those change the epoch, so that the brokers reject a late request.

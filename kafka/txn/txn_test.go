@@ -172,3 +172,16 @@ func TestAwaitQuotaWaitsForTheLongestPause(t *testing.T) {
 		require.Equal(t, map[int32]time.Duration{1: time.Minute, 2: time.Second}, reported)
 	})
 }
+
+func TestOpenIdleAbortsNoTransaction(t *testing.T) {
+	_, owner := open(t)
+	require.NoError(t, begin(t.Context(), owner))
+
+	_, err := OpenIdle(t.Context(), owner.cfg)
+	require.ErrorIs(t, err, ErrInUse)
+	require.NoError(t, owner.Commit(t.Context()))
+
+	successor, err := OpenIdle(t.Context(), owner.cfg)
+	require.NoError(t, err)
+	require.Equal(t, owner.Identity().ID, successor.Identity().ID)
+}

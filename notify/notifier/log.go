@@ -36,7 +36,7 @@ func fence(ctx context.Context, client kafka.ClientConfig, topics model.Topics) 
 			return sarama.NewManualPartitioner(topic) // only partition 0 is read
 		}
 		return client.Hasher.Partitioner()(topic)
-	})
+	}, topics.Notifications)
 	if err != nil {
 		return nil, err
 	}

@@ -3,7 +3,6 @@ package records
 import (
 	"encoding/json"
 	"slices"
-	"strconv"
 
 	"deliverystat/codecs/changeevent"
 	"deliverystat/kafka"
@@ -23,17 +22,12 @@ func DoubtHeader(doubt *changeevent.Doubt) *kafka.Header {
 // DoubtOf returns the doubt that a record of the input carries, and the source, partition and offset of its delete.
 func DoubtOf(r *kafka.Record) (doubt changeevent.Doubt, origin model.Incident, ok bool) {
 	for _, h := range r.Headers {
-		switch string(h.Key) {
-		case HeaderSourceDoubt:
+		if string(h.Key) == HeaderSourceDoubt {
 			ok = json.Unmarshal(h.Value, &doubt) == nil
-		case HeaderSourceTopic:
-			origin.Source = string(h.Value)
-		case HeaderSourcePartition:
-			partition, _ := strconv.ParseInt(string(h.Value), 10, 32) // here and below: it only appears in a text
-			origin.Partition = int32(partition)
-		case HeaderSourceOffset:
-			origin.From, _ = strconv.ParseInt(string(h.Value), 10, 64)
 		}
+	}
+	if original := OriginalInSource(r); original != nil {
+		origin = model.Incident{Source: original.Topic, Partition: original.Partition, From: original.Offset}
 	}
 	doubt.DeliveryID = string(r.Key)
 	causes := []model.Cause{model.CauseDeleteIgnored, model.CauseDeleteUndecided, model.CauseDeleteAsTombstone}

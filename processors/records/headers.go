@@ -4,6 +4,7 @@ package records
 
 import (
 	"slices"
+	"strconv"
 
 	"deliverystat/codecs/input"
 	"deliverystat/health/ledger"
@@ -62,6 +63,29 @@ func IsRepublished(r *kafka.Record) bool {
 		}
 		return false
 	})
+}
+
+// IsCopy reports whether a processor has written r to the input, for a source or to forward an event.
+func IsCopy(r *kafka.Record) bool { return IsRepublished(r) || IsForwarded(r) }
+
+// OriginalInSource returns the topic, partition and offset from which an event was republished, or nil for any other record.
+func OriginalInSource(r *kafka.Record) *kafka.Record {
+	var original kafka.Record
+	for _, h := range r.Headers {
+		switch string(h.Key) {
+		case HeaderSourceTopic:
+			original.Topic = string(h.Value)
+		case HeaderSourcePartition:
+			partition, _ := strconv.ParseInt(string(h.Value), 10, 32) // here and below: the processor writes a number
+			original.Partition = int32(partition)
+		case HeaderSourceOffset:
+			original.Offset, _ = strconv.ParseInt(string(h.Value), 10, 64)
+		}
+	}
+	if original.Topic == "" {
+		return nil
+	}
+	return &original
 }
 
 // TicketOf returns the ticket of a record that is the replay of a dead letter.
