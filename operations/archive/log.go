@@ -129,7 +129,7 @@ func (l *Log) awaitStable(ctx context.Context, partition int32, till int64) erro
 			return err
 		}
 		if time.Since(began) > l.Patience {
-			return fmt.Errorf("a transaction on %s/%d has been open since offset %d, so the later records are not final: run again later, or see kafka-transactions.sh find-hanging",
+			return fmt.Errorf("a transaction on %s/%d has been open since offset %d, so the later records are not final: run again later, or run deliverystat status",
 				l.Topic, partition, stable)
 		}
 		if !reported && l.Waiting != nil {

@@ -35,6 +35,11 @@ func (c *ClientFile) ToolFlags() []string {
 	return []string{"--command-config", c.KafkaConfigFile}
 }
 
+// TransactionsTool returns the command line of kafka-transactions.sh up to its action.
+func (c *ClientFile) TransactionsTool(brokers []string) string {
+	return Quoted(append([]string{"kafka-transactions.sh", "--bootstrap-server", strings.Join(brokers, ",")}, c.ToolFlags()...)...)
+}
+
 // clientFile is the parsed client.properties file, shared by the connections of one invocation. A nil
 // one has no settings.
 type clientFile struct {

@@ -62,6 +62,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		Serve: c.Serve, Instance: c.Instance, Listen: c.Listen,
 		Client: client, Effective: p.Parsed.Effective(), Given: given, CreateTopics: p.Parsed.CommandLine("topics create"),
 		PrintACLs: p.Parsed.PrintACLs(), Build: service.ReadBuildInfo().Build, Logger: p.Logger,
+		TransactionsTool: c.TransactionsTool(c.KafkaBrokers),
 	})
 	if service.IsConflict(err) {
 		return c.explainConflicts(err)

@@ -14,6 +14,7 @@ import (
 	"deliverystat/counting"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka/exactlyonce"
+	"deliverystat/kafka/hanging"
 	"deliverystat/model"
 )
 
@@ -49,7 +50,7 @@ func (s *Service) readyChecks() []api.Check {
 		checks = append(checks,
 			api.Check{Name: "processors_recovered", OK: s.processorsRecovered(), Detail: "the state stores are being restored, or the first assignment has not been recovered yet"},
 			api.Check{Name: "processors_working", OK: len(errs) == 0, Detail: strings.Join(errs, "; "), Warning: true},
-			s.rolloutCheck(), s.throttlingCheck())
+			s.hangingCheck(), s.rolloutCheck(), s.throttlingCheck())
 	}
 	if s.notifier != nil {
 		problem := s.notifier.Problem()
@@ -63,7 +64,8 @@ func (s *Service) readyChecks() []api.Check {
 func (s *Service) processorErrors() []string {
 	var errs []string
 	for group, runtime := range s.allGroups() {
-		if err := runtime.Fault(); err != nil {
+		// An error from before the hanging transaction, such as that of the broker's restart, is no longer the cause.
+		if err := runtime.Fault(); err != nil && len(runtime.Hanging()) == 0 {
 			errs = append(errs, "group "+group+": "+strings.Join(strings.Fields(err.Error()), " "))
 		}
 	}
@@ -151,6 +153,20 @@ func (s *Service) viewPositions() []viewPosition {
 		}
 	}
 	return positions
+}
+
+// hangingCheck is a warning only, because a hanging transaction blocks all replicas alike.
+func (s *Service) hangingCheck() api.Check {
+	var reports []hanging.Report
+	for _, runtime := range s.allGroups() {
+		reports = append(reports, runtime.Hanging()...)
+	}
+	check := api.Check{Name: "transactions_complete", OK: len(reports) == 0, Warning: true}
+	if !check.OK {
+		remedy := hanging.NewRemedy(reports, s.o.TransactionsTool)
+		check.Detail = remedy.String() + "; the command is: " + remedy.Command()
+	}
+	return check
 }
 
 // throttlingCheck is a warning only: a throttled replica makes progress, and its responses state their age.

@@ -379,5 +379,7 @@ type Options struct {
 	Build        Build
 	Logger       *slog.Logger
 
+	TransactionsTool string // the command line of kafka-transactions.sh, without its action
+
 	Reword func(detail string) string // changes the detail of each warning, for the demo; may be nil
 }

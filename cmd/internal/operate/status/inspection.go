@@ -34,6 +34,7 @@ type inspection struct {
 	report   *report
 
 	missingTopics    []string
+	blocked          bool // a hanging transaction explains why the processors do not advance
 	otherDeployment  bool // the topics seem to belong to one
 	repairMayHarm    bool // see warnings.RepairCaution
 	needsAllowUnsafe bool // the only broker makes the topics unsafe, and the flag is not set
@@ -115,6 +116,9 @@ func (in *inspection) checkTopics(ctx context.Context) (hasTables bool, err erro
 
 func (in *inspection) checkCounting(ctx context.Context) error {
 	if err := in.checkProcessors(); err != nil {
+		return err
+	}
+	if err := in.checkHanging(ctx); err != nil {
 		return err
 	}
 	watched, err := in.watchProgress(ctx)

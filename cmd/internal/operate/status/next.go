@@ -122,9 +122,11 @@ func (in *inspection) listTopics() string {
 
 // describeProducers returns the command that shows the producer ID of an open transaction.
 func (in *inspection) describeProducers(t sourceprogress.Transaction) string {
-	connection := []string{"kafka-transactions.sh", "--bootstrap-server", strings.Join(in.settings.KafkaBrokers, ",")}
-	action := []string{"describe-producers", "--topic", t.Topic, "--partition", strconv.Itoa(int(t.Partition))}
-	return config.Quoted(slices.Concat(connection, in.settings.ToolFlags(), action)...)
+	return in.transactionsTool() + " " + config.Quoted("describe-producers", "--topic", t.Topic, "--partition", strconv.Itoa(int(t.Partition)))
+}
+
+func (in *inspection) transactionsTool() string {
+	return in.settings.TransactionsTool(in.settings.KafkaBrokers)
 }
 
 // readiness returns the request for the readiness of a replica on this machine.

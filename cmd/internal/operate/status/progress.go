@@ -126,6 +126,8 @@ func (in *inspection) checkProgress(all []*watch, facts *warnings.Facts) {
 		}
 		if w.backlog != nil {
 			progress.Lag = &w.lag
+		}
+		if w.backlog != nil && (w.source != "" || !in.blocked) {
 			in.checkTransactions(w.backlog)
 		}
 		if newest != 0 && newest != model.None {
@@ -136,7 +138,7 @@ func (in *inspection) checkProgress(all []*watch, facts *warnings.Facts) {
 		} else {
 			in.report.Sources = append(in.report.Sources, progress)
 		}
-		if w.pending() {
+		if w.pending() && !in.blocked {
 			in.checkBacklog(w, progress.Topic, facts)
 		}
 	}

@@ -110,6 +110,7 @@ const (
 	noProcessor          = "no_processor"
 	nothingCounted       = "nothing_counted"
 	behind               = "behind"
+	hangingTransaction   = "hanging_transaction"
 	openTransaction      = "open_transaction"
 	sourceInterrupted    = "source_interrupted"
 	countDrift           = "count_drift"
