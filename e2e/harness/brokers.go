@@ -79,7 +79,7 @@ func StartBroker(t *testing.T, overrides ...string) *broker.Cluster {
 }
 
 // StopBroker shuts the only broker of a cluster down between two transactions. Otherwise the broker can lose their
-// markers (KAFKA-20734), and the replicas wait for an operator. The writers that run are paused until the broker is down.
+// markers (KAFKA-20734), which would add a second fault to the test. The writers that run are paused until the broker is down.
 func (d *Deployment) StopBroker(cluster *broker.Cluster, writers ...*replica.Replica) {
 	d.T.Helper()
 	for _, r := range writers {

@@ -327,7 +327,17 @@ func (c *Client) ends(ctx context.Context, topic string, isolation Isolation) ([
 // Offsets returns the committed offset of group in each of the n partitions of
 // topic, -1 where there is none. Those of an open transaction do not count.
 func (c *Client) Offsets(ctx context.Context, group, topic string, n int32) ([]int64, error) {
+	return c.offsets(ctx, group, topic, n, false)
+}
+
+// StableOffsets is [Client.Offsets], but fails while an open transaction has one of the offsets.
+func (c *Client) StableOffsets(ctx context.Context, group, topic string, n int32) ([]int64, error) {
+	return c.offsets(ctx, group, topic, n, true)
+}
+
+func (c *Client) offsets(ctx context.Context, group, topic string, n int32, stable bool) ([]int64, error) {
 	req := kmsg.NewPtrOffsetFetchRequest()
+	req.RequireStable = stable
 	rg := kmsg.NewOffsetFetchRequestGroup()
 	rg.Group = group
 	gt := kmsg.NewOffsetFetchRequestGroupTopic()

@@ -54,6 +54,12 @@ func NewBackdated(t *testing.T) *Backdated {
 	return backdatedOf(harness.NewDeployment(t))
 }
 
+// NewBackdatedOn is [NewBackdated] on a cluster of the test.
+func NewBackdatedOn(t *testing.T, cluster harness.Cluster) *Backdated {
+	t.Helper()
+	return backdatedOf(harness.NewDeploymentOn(t, cluster))
+}
+
 func backdatedOf(d *harness.Deployment) *Backdated {
 	d.T.Helper()
 	a := &Backdated{Deployment: d, sources: map[string]int32{}, ServeFlags: []string{"--dimensions=region"}}

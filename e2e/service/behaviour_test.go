@@ -34,7 +34,7 @@ func TestBehaviour(t *testing.T) {
 
 // onThreeBrokers runs config on a cluster whose brokers are killed and restarted in turn. A single broker
 // would not do: while its partitions have no leader, it loses the markers of transactions that are being
-// completed (KAFKA-20734). They then stay open until an operator aborts them.
+// completed (KAFKA-20734). A summary or a dead letter may then be repeated.
 //
 // A killed broker stays down until the others have taken over. If it returned earlier as the transaction
 // coordinator, it would act on unreplicated decisions: it commits some partitions, loses leadership, and its

@@ -55,8 +55,8 @@ func lastLine(log []byte) string {
 }
 
 // The only broker is unreachable for 30 seconds during the load. The replica serves what it knows
-// meanwhile, says that this is stale, and is exact again by itself. The broker lives on: one that is killed
-// alone may lose the markers of transactions (KAFKA-20734), which needs an operator.
+// meanwhile, says that this is stale, and is exact again by itself. The broker lives on:
+// TestCountingResumesAfterEachRestartOfTheOnlyBroker has its restarts.
 func TestABrokerOutageHealsByItself(t *testing.T) {
 	t.Parallel()
 	harness.AllowLongWaits(t) // retries back off for up to a minute

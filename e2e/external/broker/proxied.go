@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -43,6 +44,31 @@ func StartProxied(ctx context.Context, dir string, n int, overrides ...string) (
 	}
 	c.overrides = overrides
 	return p, c.formatAndStart(ctx)
+}
+
+// Interpose restarts the only node of a cluster with a proxy before its plaintext listener. The node's requests to itself,
+// such as transaction markers, pass the proxy too. The caller closes it.
+func (c *Cluster) Interpose(ctx context.Context) (*proxy.Proxy, error) {
+	n := c.nodes[0]
+	front, err := proxy.Listen(ctx, n.address())
+	if err != nil {
+		return nil, err
+	}
+	const setting = "advertised.listeners="
+	var advertised string
+	for line := range strings.Lines(c.properties(1)) {
+		if strings.HasPrefix(line, setting) { // the last one counts
+			advertised = strings.TrimSpace(line)
+		}
+	}
+	n.overrides = append(n.overrides, strings.Replace(advertised, "PLAINTEXT://"+n.address(), "PLAINTEXT://"+front.Address(), 1))
+	if err := errors.Join(c.StopNode(1), c.configure(1)); err != nil {
+		return nil, errors.Join(err, front.Close())
+	}
+	if err := c.startAll(ctx); err != nil {
+		return nil, errors.Join(err, front.Close())
+	}
+	return front, nil
 }
 
 // ClientAddresses returns the addresses of the proxies, as the flag
