@@ -143,7 +143,8 @@ func (in *inquiry) findMarkers(ctx context.Context, timestamp int64, accepts fun
 			at := b.FirstTimestamp.UnixMilli()
 			if b.Control && written {
 				e.abortMarker = e.abortMarker || kafka.IsAbortMarker(b)
-				e.commitMarker = e.commitMarker || !kafka.IsAbortMarker(b)
+				// The commit of a later epoch proves nothing: it also ends a transaction whose abort marker was lost.
+				e.commitMarker = e.commitMarker || !kafka.IsAbortMarker(b) && accepts(b.ProducerEpoch)
 				written = false
 			}
 			written = written || !b.Control && at == timestamp && accepts(b.ProducerEpoch)
