@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/scenario"
 )
@@ -257,14 +258,21 @@ func TestEndingAHangingTransactionNeedsNoFurtherACL(t *testing.T) {
 	}
 	decisions, err := secured.Decisions()
 	require.NoError(t, err)
-	requests := map[string]bool{}
+	requests, denied := map[string]bool{}, map[broker.Decision]bool{}
 	for _, d := range decisions {
-		if strings.HasPrefix(d.User, "replica") {
-			requests[d.Request] = true
-			// The broker answers a listing with what the user may see. The offsets topic only adds to the report of a
-			// transaction that lasts, as one does here while the markers of its remedy are lost too.
-			require.True(t, d.Allowed || d.Request == "ListTransactions" || d.Name == offsetsTopic, "%+v", d)
+		if !strings.HasPrefix(d.User, "replica") {
+			continue
+		}
+		requests[d.Request] = true
+		switch {
+		case d.Allowed:
+		case d.Request == "ListTransactions", d.Request == "Metadata": // the broker answers with what the user may see
+		case d.Request == "DescribeTransactions" && d.Name == offsetsTopic: // likewise, of a transaction's topics
+		case d.Request == "DescribeConfigs" && strings.HasSuffix(d.Name, "-orders"): // the settings of a source are optional
+		default:
+			denied[d] = true
 		}
 	}
+	require.Empty(t, denied)
 	require.True(t, requests["DescribeProducers"] && requests["DescribeTransactions"], requests)
 }

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"log/slog"
 	"net"
+	"slices"
 	"testing"
 	"time"
 
@@ -44,11 +45,15 @@ func markersAreNotFenced(t *testing.T, brokers []string) {
 		t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 		return cluster
 	}
-	other := &Attempt{cfg: &Config{Logger: slog.New(slog.DiscardHandler), group: w.Group}, cluster: connect(nil)}
+	id := w.Group + "/departed"
+	onlyOurs := func(ids []string) ([]string, error) {
+		return slices.DeleteFunc(ids, func(other string) bool { return other != id }), nil
+	}
+	other := &Attempt{cfg: &Config{Logger: slog.New(slog.NewTextHandler(t.Output(), nil))}, cluster: connect(nil)}
 	client := connect(func(s *sarama.Config) {
-		s.Net.Proxy.Enable, s.Net.Proxy.Dialer = true, beforeEndTxn{call: func() { other.fence(nil, other.ofDeadMembers) }}
+		s.Net.Proxy.Enable, s.Net.Proxy.Dialer = true, beforeEndTxn{call: func() { other.fence(nil, onlyOurs) }}
 	})
-	departed, err := txn.Open(t.Context(), txn.Config{ID: w.Group + "/departed", Client: client, Timeout: time.Minute})
+	departed, err := txn.Open(t.Context(), txn.Config{ID: id, Client: client, Timeout: time.Minute})
 	require.NoError(t, err)
 	table := map[string][]int32{w.table(): {0}}
 
