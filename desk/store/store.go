@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math/rand/v2"
 	"sync"
 	"time"
 
@@ -39,7 +40,7 @@ type Store struct {
 	state    *desk.State
 	topic    string // the ID of the topic that state was read from
 	readOnly string // why the desk is read-only; "" if it is writable
-	unseen   int64  // the end of this replica's last change, until the last stable offset is known to have passed it
+	written  int64  // the end of this replica's last change
 
 	settled bool   // the topic was read to its end once, or found to be missing or forbidden
 	failure string // why the topic is not being consumed; "" while it is
@@ -103,29 +104,8 @@ func (s *Store) Change(ctx context.Context, decide desk.Decide) error {
 	if s.topic == topic && after.Next > s.state.Next {
 		s.state = after
 	}
-	s.unseen = max(s.unseen, after.Next)
+	s.written = max(s.written, after.Next)
 	return nil
-}
-
-// endHanging makes this replica's last change visible to the others if the brokers have lost its marker. Any change does
-// that when it takes over the transactional ID, even one without records.
-func (s *Store) endHanging(ctx context.Context, client sarama.Client) {
-	s.mu.Lock()
-	unseen := s.unseen
-	s.unseen = 0
-	s.mu.Unlock()
-	if unseen == 0 {
-		return
-	}
-	stable, _, err := s.cfg.log(client).OffsetAt(ctx, sarama.OffsetNewest, sarama.ReadCommitted)
-	if err == nil && stable < unseen {
-		err = s.Change(ctx, func(*desk.State) ([]desk.Record, error) { return nil, nil })
-	}
-	if err != nil { // the next call tries again
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.unseen = max(s.unseen, unseen)
-	}
 }
 
 const (
@@ -134,29 +114,33 @@ const (
 	maxBackoff = time.Minute
 
 	retryDelay    = 500 * time.Millisecond // after other errors
-	checkInterval = 10 * time.Second       // between two checks whether the topic is writable, and a change hangs
+	checkInterval = 10 * time.Second       // on average, between two checks whether the topic is writable, and a change hangs
 )
 
 // Run consumes the topic until ctx ends. It logs the first error of each outage, and retries.
 func (s *Store) Run(ctx context.Context) error {
 	var (
 		worked, logged bool
-		checked        time.Time
+		nextCheck      time.Time
 	)
+	hanging := hangingWatch{Store: s, blockedAt: notBlocked}
 	retry := backoff.Exponential{Min: minBackoff, Max: maxBackoff}
 	topic := kafka.Follower{
 		Client: syncproducer.FailFast(ctx, s.cfg.Client), Name: s.cfg.Name, Resume: s.resume, Apply: s.apply,
 		CaughtUp: func(client sarama.Client) {
-			if now := time.Now(); now.Sub(checked) >= checkInterval {
-				checked = now
+			if now := time.Now(); now.After(nextCheck) {
+				// At random, because two replicas that end a hanging change together could abort it.
+				nextCheck = now.Add(checkInterval/2 + rand.N(checkInterval))
 				s.atEnd(s.checkWritable(client))
-				s.endHanging(ctx, client)
+				if s.cfg.MayWrite != nil {
+					hanging.check(ctx, client)
+				}
 			}
 			worked, logged = true, false
 			retry.Reset()
 		},
 		Failed: func(err error) time.Duration {
-			checked = time.Time{}
+			nextCheck = time.Time{}
 			reason := s.readOnlyReason(err)
 			s.mu.Lock()
 			s.readOnly, s.failure = reason, cmp.Or(reason, "failed to consume topic "+s.cfg.Name+": "+err.Error())
@@ -202,7 +186,7 @@ func (s *Store) resume(topic string) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.topic != topic {
-		s.state, s.topic, s.unseen = &desk.State{}, topic, 0
+		s.state, s.topic, s.written = &desk.State{}, topic, 0
 		s.inForce = nil
 	}
 	return s.state.Next

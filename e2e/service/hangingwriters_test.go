@@ -29,18 +29,12 @@ func TestTheDeskAndTheNotifierEndTheirHangingTransactions(t *testing.T) {
 			code, body := harness.RequestAs(t, one, "kim", http.MethodPut, "/v1/rules/stuck-after/created", `{"after":"1 hour"}`)
 			require.Equal(t, http.StatusOK, code, body)
 			loss.await(t)
-			changes := 1
 			if how == restarts {
 				require.NoError(t, one.Kill())
 			}
 			end()
-			if how == restarts {
-				code, body = harness.RequestAs(t, two, "kim", http.MethodPut, "/v1/rules/stuck-after/assigned", `{"after":"2h"}`)
-				require.Equal(t, http.StatusOK, code, body)
-				changes++
-			}
 
-			harness.AwaitThresholds(t, changes, two)
+			harness.AwaitThresholds(t, 1, two)
 			require.EqualValues(t, 3600, stuck(t, two))
 		})
 
