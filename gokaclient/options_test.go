@@ -163,6 +163,8 @@ func TestAViewRecoversOnAnIdleTransactionalTopic(t *testing.T) {
 			start(t, view.Run)
 
 			receive(t, "recovery", recovered)
+			// Goka's signal ignores a partition whose first state it has not received yet.
+			require.Eventually(t, view.Recovered, time.Minute, time.Millisecond)
 
 			for i := range 100 {
 				got, err := view.Get(fmt.Sprint("D-", i))

@@ -108,8 +108,10 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 	require.NotZero(t, asked)
 	clitest.Eventually(t, "an audit and a round of notifications have ended", func() (string, bool) {
 		_, metrics := clitest.Get(t, "http://"+admin+"/metrics")
-		if !strings.Contains(metrics, "\ndeliverystat_audit_last_success_timestamp_seconds ") || !strings.Contains(metrics, "\ndeliverystat_notifications_open{") {
-			return metrics, false
+		for _, series := range []string{"audit_last_success_timestamp_seconds ", "notifications_open{", "notification_source_lag_seconds{"} {
+			if !strings.Contains(metrics, "\ndeliverystat_"+series) {
+				return metrics, false
+			}
 		}
 		requireDocumented(t, metrics)
 		return "", true
