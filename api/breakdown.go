@@ -38,6 +38,7 @@ type group struct {
 	value  string
 	counts *model.ScopeCounts // nil if the group comes from the index
 	stats  []model.Stays      // by rank; nil unless requested
+	flow   *model.FlowGroup   // nil unless it is a group of the flow
 
 	promises       *model.PromiseCounts  // nil unless requested
 	promisesByRank []model.PromiseCounts // likewise, and only from the index, whose closed counts they are too

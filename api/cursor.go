@@ -60,6 +60,7 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 	add(q.minLive != 0, " of at least %d", q.minLive)
 	add(q.listsPast(), " closed since %d", q.closedSince)
 	add(!q.from.IsZero() || !q.to.IsZero(), " in %d", q.period())
+	add(q.recent, " %s", paramRecent)
 	add(q.snoozedLast, " snoozed last")
 	if q.orderStatus != nil {
 		canonical = fmt.Appendf(canonical, " in %d", *q.orderStatus)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"slices"
@@ -19,7 +20,7 @@ var errFlowHasNoAttributes = errors.New("the flow has only the dimensions region
 
 // flowParams returns the parameters of the flow, except dimensions.
 func flowParams() []string {
-	return slices.Concat([]string{paramFrom, paramTo, paramBy}, pagingParams(), consistencyParams())
+	return slices.Concat([]string{paramFrom, paramTo, paramRecent, paramBy}, pagingParams(), consistencyParams())
 }
 
 // getFlow serves GET /v1/flow.
@@ -34,21 +35,35 @@ func (a *API) getFlow(w http.ResponseWriter, r *http.Request) *problemError {
 	if problem := a.awaitRows(r, &q); problem != nil {
 		return problem
 	}
-	scan, err := a.shareScan(r.Context(), &q)
+	result, err := a.shareFlow(r.Context(), &q)
 	if err != nil {
 		return aggregateProblem(err)
 	}
-	if scan.Groups == nil {
-		return periodNotKept(&q, scan.KeptSince)
-	}
-	if err := a.encodingTurns.acquire(r.Context()); err != nil {
-		return aggregateProblem(err)
-	}
-	result := func() *aggregate {
-		defer a.encodingTurns.release()
-		return a.encodeFlow(&q, scan)
-	}()
 	return a.respondAggregate(w, r, &q, result)
+}
+
+// shareFlow returns the flow for q. Equal requests for the recent flow also share its groups, because every board sends them.
+func (a *API) shareFlow(ctx context.Context, q *query) (*aggregate, error) {
+	compute := func() (*aggregate, error) { return a.computeFlow(ctx, q) }
+	if !q.recent {
+		return compute()
+	}
+	return a.aggregates.get(ctx, aggregateKey{path: pathFlow, query: q.canonical()}, func(*aggregate) bool { return true }, compute)
+}
+
+func (a *API) computeFlow(ctx context.Context, q *query) (*aggregate, error) {
+	scan, err := a.shareScan(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	if scan.Groups == nil {
+		return nil, periodNotKept(q, scan.KeptSince)
+	}
+	if err := a.encodingTurns.acquire(ctx); err != nil {
+		return nil, err
+	}
+	defer a.encodingTurns.release()
+	return a.encodeFlow(q, scan), nil
 }
 
 // period returns the period that q asks for. Its start is model.None by default.
@@ -63,7 +78,10 @@ func (q *query) period() model.Period {
 	return period
 }
 
-// checkFlow rejects a period that is empty, and an order that the flow has no numbers for.
+// wantsNewest reports whether q rules out a scan that lacks some of the replica's rows.
+func (q *query) wantsNewest() bool { return q.hasPosition || q.maxStaleness >= 0 }
+
+// checkFlow rejects a period that is empty or contradictory, and an order that the flow has no numbers for.
 func (p *queryParser) checkFlow() {
 	for name, at := range map[string]time.Time{paramFrom: p.from, paramTo: p.to} {
 		if !at.IsZero() && !time.Unix(0, at.UnixNano()).Equal(at) {
@@ -73,9 +91,12 @@ func (p *queryParser) checkFlow() {
 	if !p.from.IsZero() && !p.to.IsZero() && !p.from.Before(p.to) {
 		p.reject(paramTo, "must be after %s", paramFrom)
 	}
+	if p.recent && (!p.from.IsZero() || !p.to.IsZero() || p.wantsNewest()) {
+		p.reject(paramRecent, "cannot be combined with %s, %s, %s or %s", paramFrom, paramTo, paramMinPosition, paramMaxStaleness)
+	}
 	switch order := p.values.Get(paramOrder); {
-	case p.values.Has(paramOrder) && !slices.Contains([]string{orderValue, orderNatural, orderLive, orderMedian, orderP90}, order):
-		p.reject(paramOrder, "must be value, natural, live, median or p90")
+	case p.values.Has(paramOrder) && !slices.Contains([]string{orderValue, orderNatural, orderLive, orderMedian, orderP90, orderMark}, order):
+		p.reject(paramOrder, "must be value, natural, live, median, p90 or mark")
 	case (order == orderMedian || order == orderP90) && !p.values.Has(paramOrderStatus):
 		p.reject(paramOrder, "%s requires %s", order, paramOrderStatus)
 	default:
@@ -116,6 +137,7 @@ func (a *API) encodeFlow(q *query, scan *flowScan) *aggregate {
 		out = a.appendPage(out, q, len(groups), flowGroupReader(groups), func(out []byte, i int) []byte {
 			return a.appendFlow(out, &groups[i])
 		})
+		out = appendMember(out, "marked_groups", countMarked(groups))
 	}
 	out = a.appendFlow(out, &total)
 	position := scan.At.String()
@@ -127,11 +149,20 @@ func (a *API) encodeFlow(q *query, scan *flowScan) *aggregate {
 	}
 }
 
+func countMarked(groups []model.FlowGroup) (n int64) {
+	for i := range groups {
+		if groups[i].Mark() != model.Unmarked {
+			n++
+		}
+	}
+	return n
+}
+
 // flowGroupReader presents groups with the numbers by which pages are ordered. A result is valid until the next call.
 func flowGroupReader(groups []model.FlowGroup) func(i int) *group {
 	var current group
 	return func(i int) *group {
-		current.value, current.stats = groups[i].Value, current.stats[:0]
+		current.value, current.flow, current.stats = groups[i].Value, &groups[i], current.stats[:0]
 		for _, s := range groups[i].Statuses {
 			current.stats = append(current.stats, model.Stays{Live: s.AtEnd, Median: s.Median, P90: s.P90})
 		}
@@ -158,6 +189,10 @@ func (a *API) appendFlow(out []byte, g *model.FlowGroup) []byte {
 		if s.Measured > 0 {
 			member("median_seconds", s.Median)
 			member("p90_seconds", s.P90)
+		}
+		if s.Mark != model.Unmarked {
+			out = append(appendString(append(out, `"mark":`...), s.Mark.String()), ',')
+			member("usual_seconds", s.Usual)
 		}
 		out = append(endObject(out), ',')
 	}

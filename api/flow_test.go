@@ -39,7 +39,10 @@ func newFlowWorld(t *testing.T) *flowWorld {
 		statuses[7].Entered = 6
 		return model.FlowGroup{Value: value, Statuses: statuses, Partial: 1}
 	}
-	w.options.Flow = func(_ context.Context, period model.Period) (model.Flow, bool) {
+	w.options.Flow = func(_ context.Context, period model.Period, length time.Duration) (model.Flow, bool) {
+		if period.From == model.None {
+			period.From = eventTime - int64(length)
+		}
 		_, at, _, ready := w.deliveries.Get("")
 		w.scans.Add(1)
 		if w.running.Add(1) > 1 {
@@ -48,7 +51,10 @@ func newFlowWorld(t *testing.T) *flowWorld {
 		<-time.After(flowScanTime) // in the fake time of synctest
 		w.running.Add(-1)
 		return model.Flow{At: at, Period: period, KeptSince: eventTime, Groups: func([]model.DimensionValue, string) (model.FlowGroup, []model.FlowGroup) {
-			return group("", 60), []model.FlowGroup{group("busan", 30), group("seoul", 90), group("", 60)}
+			busan, seoul := group("busan", 30), group("seoul", 90)
+			busan.Statuses[2] = model.StatusFlow{Entered: 10, AtEnd: 10, Mark: model.Stalled, Usual: 45}
+			seoul.Statuses[1].Mark, seoul.Statuses[1].Usual = model.Slow, 30
+			return group("", 60), []model.FlowGroup{busan, seoul, group("", 60)}
 		}}, ready
 	}
 	return w
@@ -82,7 +88,9 @@ func TestTheFlowNamesTheInvalidParameter(t *testing.T) {
 		"store_id=1":       {"store_id", "does not count by store_id"},
 		"from=2026-11-30T01:00:00Z&to=2026-11-30T01:00:00Z": {"to", "must be after from"},
 		"to=9999-01-01T00:00:00Z":                           {"to", "outside the range"},
-		"by=region&order=stuck":                             {"order", "must be value, natural, live, median or p90"},
+		"by=region&order=stuck":                             {"order", "must be value, natural, live, median, p90 or mark"},
+		"recent=true&from=2026-11-30T01:00:00Z":             {"recent", "cannot be combined"},
+		"recent=true&max_staleness=1s":                      {"recent", "cannot be combined"},
 		"by=region&order=p90":                               {"order", "requires order_status"},
 		"limit=5":                                           {"limit", "requires by"},
 	} {
@@ -128,5 +136,53 @@ func TestAScanIsReusedForTenTimesItsDuration(t *testing.T) {
 		require.Equal(t, "0:3,1:2,2:3", position("/v1/flow"))
 		w.deliveries.set(at(4, 2, 3))
 		require.Equal(t, "0:4,1:2,2:3", position("/v1/flow"), "the default period follows the events")
+	})
+}
+
+func TestMarkedGroupsComeFirstOnRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newFlowWorld(t).api(t)
+		for query, want := range map[string]string{
+			"":                                 `[["", "busan", "seoul"], 2]`,
+			"&order=mark":                      `[["busan", "seoul", ""], 2]`,
+			"&order=mark&order_status=CREATED": `[["seoul", "", "busan"], 2]`,
+			"&order=mark&limit=1":              `[["busan"], 2]`,
+			"&search=seoul":                    `[["seoul"], 2]`,
+		} {
+			require.JSONEq(t, want, gjson.GetBytes(get(t, a, flowSinceOne+"&by=region"+query).body, "[groups.#.region,marked_groups]").Raw, query)
+		}
+		const worst = flowSinceOne + "&by=region&order=mark&limit=1"
+		const marks = "[groups.0.statuses.#.mark,groups.0.statuses.#.usual_seconds]"
+		first := get(t, a, worst).body
+		require.JSONEq(t, `[["stalled"], [45]]`, gjson.GetBytes(first, marks).Raw)
+		require.JSONEq(t, `[["slow"], [30]]`, gjson.GetBytes(get(t, a, worst+"&cursor="+gjson.GetBytes(first, "next_cursor").Str).body, marks).Raw)
+	})
+}
+
+func TestTheRecentFlowIsScannedOnceInFiveMinutes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFlowWorld(t)
+		a := w.api(t)
+		const recent = "/v1/flow?recent=true"
+		due := time.After(5 * time.Minute)
+		first := get(t, a, recent).body
+		require.Equal(t, 8*time.Hour, time.Unix(0, eventTime).Sub(gjson.GetBytes(first, "from").Time()))
+
+		w.deliveries.set(at(2, 2, 3))
+		others := []string{"/v1/flow", flowSinceOne, flowSinceOne + "&to=2026-11-30T02:00:00Z"}
+		for _, target := range others {
+			require.Equal(t, "0:2,1:2,2:3", gjson.GetBytes(get(t, a, target).body, "as_of.position").Str)
+		}
+		<-time.After(4*time.Minute + 50*time.Second)
+		for _, target := range []string{recent, recent + "&by=region&order=mark", recent + "&service=bike"} {
+			require.Equal(t, "0:1,1:2,2:3", gjson.GetBytes(get(t, a, target).body, "as_of.position").Str)
+		}
+		require.EqualValues(t, 1+len(others), w.scans.Load())
+
+		<-due
+		for _, got := range begin(t.Context(), t, a, recent, 20)() {
+			require.Equal(t, "0:2,1:2,2:3", gjson.GetBytes(got.body, "as_of.position").Str)
+		}
+		require.EqualValues(t, 2+len(others), w.scans.Load())
 	})
 }

@@ -12,7 +12,14 @@ import (
 )
 
 const (
-	// keptScans bounds the memory of the scans. The board asks for two periods.
+	// defaultPeriod is the length of a period without a start.
+	defaultPeriod = time.Hour
+	// recentPeriod is the length of the period of paramRecent. It is a shift, in which even a small group has enough stays for a mark.
+	recentPeriod = 8 * time.Hour
+	// recentInterval is for how long a scan of that period serves all requests.
+	recentInterval = 5 * time.Minute
+
+	// keptScans bounds the memory of the scans of other periods.
 	keptScans = 2
 	// reuseFactor is for how many times its own duration a scan serves a period with a given start. Boards ask for the same
 	// period at different moments, and would otherwise keep a core busy in a large deployment.
@@ -26,6 +33,7 @@ type flowScan struct {
 	model.Flow
 
 	requested model.Period
+	recent    bool // it is the scan of paramRecent, which no other scan displaces
 	began     time.Time
 	reusable  time.Time // until then, later events do not outdate it
 }
@@ -54,13 +62,21 @@ func (s *flowScans) find(accept func(*flowScan) bool) *flowScan {
 func (s *flowScans) keep(scan *flowScan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.kept = append(slices.Clone(s.kept[max(0, len(s.kept)+1-keptScans):]), scan)
+	s.kept = append(s.kept, scan)
+	if others := slices.DeleteFunc(slices.Clone(s.kept), func(kept *flowScan) bool { return kept.recent }); len(others) > keptScans {
+		s.drop(others[0].began)
+	}
 	began := scan.began // identifies the scan to the timer, which must not keep a replaced one in memory
 	time.AfterFunc(max(time.Until(scan.reusable), shareFor), func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.kept = slices.DeleteFunc(s.kept, func(kept *flowScan) bool { return kept.began.Equal(began) })
+		s.drop(began)
 	})
+}
+
+// drop forgets the scan that began at a time. The caller holds mu.
+func (s *flowScans) drop(began time.Time) {
+	s.kept = slices.DeleteFunc(s.kept, func(kept *flowScan) bool { return kept.began.Equal(began) })
 }
 
 // shareScan returns a scan that satisfies q: an earlier one, or else a new one.
@@ -78,12 +94,19 @@ func (a *API) shareScan(ctx context.Context, q *query) (*flowScan, error) {
 	if scan := a.flows.find(accept); scan != nil {
 		return scan, nil
 	}
-	scan := &flowScan{requested: q.period(), began: time.Now()}
+	scan, length := &flowScan{requested: q.period(), recent: q.recent, began: time.Now()}, defaultPeriod
+	if q.recent {
+		// Other boards wait for this scan, so one that is closed must not make it start again.
+		ctx, length = context.WithoutCancel(ctx), recentPeriod
+	}
 	var ready bool
-	if scan.Flow, ready = a.options.Flow(ctx, scan.requested); !ready {
+	if scan.Flow, ready = a.options.Flow(ctx, scan.requested, length); !ready {
 		return nil, problemRecovering.with(detailRecovering)
 	}
-	if scan.requested.From != model.None {
+	switch {
+	case q.recent:
+		scan.reusable = scan.began.Add(recentInterval)
+	case scan.requested.From != model.None:
 		scan.reusable = scan.began.Add(min(reuseFactor*time.Since(scan.began), a.options.StaleAfter/2))
 	}
 	a.flows.keep(scan)
@@ -94,9 +117,8 @@ func (a *API) shareScan(ctx context.Context, q *query) (*flowScan, error) {
 func (a *API) acceptsScan(q *query) func(*flowScan) bool {
 	arrived := time.Now()
 	position, known := a.options.RowsPosition()
-	wantsNewest := q.hasPosition || q.maxStaleness >= 0
 	return func(scan *flowScan) bool {
 		isNewest := scan.began.After(arrived) || known && scan.At.TopicID == position.TopicID && scan.At.Counted().Reaches(position.Counted())
-		return scan.requested == q.period() && (isNewest || !wantsNewest && arrived.Before(scan.reusable))
+		return scan.requested == q.period() && scan.recent == q.recent && (isNewest || !q.wantsNewest() && arrived.Before(scan.reusable))
 	}
 }

@@ -20,6 +20,7 @@ const (
 	orderOverdue    = "overdue"
 	orderMedian     = "median"
 	orderP90        = "p90"
+	orderMark       = "mark"
 )
 
 // pagingParams returns the parameters of /v1/counts that select a page of groups.
@@ -108,6 +109,12 @@ func (a *API) sortKeyOf(q *query, g *group) model.LiveKey {
 		key.Time = -int64(s.Median)
 	case orderP90:
 		key.Time = -int64(s.P90)
+	case orderMark:
+		if q.orderStatus == nil {
+			key.Time = -(int64(g.flow.Mark())<<32 + int64(s.Live))
+		} else {
+			key.Time = -(int64(g.flow.Statuses[*q.orderStatus].Mark)<<32 + int64(s.Median))
+		}
 	}
 	return key
 }

@@ -45,8 +45,9 @@ type Options struct {
 	SmallCommitInterval time.Duration
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
 	Groups func(context.Context, *model.GroupQuery) (groups model.LiveGroups, ready bool)
-	// Flow scans the rows for the flow of a period, and is ready when Deliveries.Get is; nil: never.
-	Flow func(context.Context, model.Period) (flow model.Flow, ready bool)
+	// Flow scans the rows for the flow of a period, which has the given length if it has no start. It is ready when
+	// Deliveries.Get is; nil: never.
+	Flow func(ctx context.Context, period model.Period, length time.Duration) (flow model.Flow, ready bool)
 	// RowsPosition returns the position of all partitions of Deliveries. Requests at one position share a result
 	// of Groups or of a list; nil: only requests that arrive before its computation begins.
 	RowsPosition func() (position model.Position, known bool)
@@ -79,6 +80,8 @@ type Options struct {
 
 	// StuckAfter has the default threshold of each live status. A status without an entry has none.
 	StuckAfter map[model.Status]time.Duration
+	// AbandonAfter is --abandon-after, with which the thresholds are compared; 0: never.
+	AbandonAfter time.Duration
 
 	Desk      Desk // nil: thresholds and claims cannot be changed
 	OpenToAll bool // without Tokens and SignIn, allow writes by everybody instead of nobody
@@ -147,7 +150,7 @@ func (o *Options) validate() error {
 		o.Groups = func(context.Context, *model.GroupQuery) (model.LiveGroups, bool) { return model.LiveGroups{}, false }
 	}
 	if o.Flow == nil {
-		o.Flow = func(context.Context, model.Period) (model.Flow, bool) { return model.Flow{}, false }
+		o.Flow = func(context.Context, model.Period, time.Duration) (model.Flow, bool) { return model.Flow{}, false }
 	}
 	if o.RowsPosition == nil {
 		o.RowsPosition = func() (model.Position, bool) { return model.Position{}, false }

@@ -50,6 +50,9 @@ const (
 	paramFrom = "from"
 	paramTo   = "to"
 	paramStep = "step"
+
+	// Of the flow.
+	paramRecent = "recent"
 )
 
 // The default and maximum page size of a list.
@@ -105,6 +108,7 @@ type query struct {
 
 	at, from, to time.Time // for the history and the flow; zero if not given
 	step         time.Duration
+	recent       bool // the flow of the replica's shared scan of the last hours
 }
 
 // canonical returns the query string in a form that equal questions share: sorted, and without consistencyParams.

@@ -59,6 +59,7 @@ var paramParsers = map[string]func(p *queryParser, value string) error{
 	paramFrom:         func(p *queryParser, v string) error { return parseTime(&p.from, v) },
 	paramTo:           func(p *queryParser, v string) error { return parseTime(&p.to, v) },
 	paramStep:         (*queryParser).parseStep,
+	paramRecent:       func(p *queryParser, v string) error { return parseBool(&p.recent, v) },
 }
 
 // parseQuery parses the query string of a read route. partitions is the partition count of the
@@ -306,7 +307,9 @@ func (p *queryParser) checkGroups() {
 			p.reject(paramOrder, "%s requires %s=true and %s", p.groupOrder, paramDurations, paramOrderStatus)
 		}
 	default:
-		p.reject(paramOrder, "must be value, natural, live, stuck, stuck_share, overdue, median or p90")
+		if !p.flow { // checkFlow knows the further order of the flow
+			p.reject(paramOrder, "must be value, natural, live, stuck, stuck_share, overdue, median or p90")
+		}
 	}
 	if p.values.Has(paramMinLive) && p.groupOrder != orderStuckShare {
 		p.reject(paramMinLive, "requires %s=%s", paramOrder, orderStuckShare)

@@ -66,11 +66,14 @@ func (r *FlowReader) noteClosing(d Summary) {
 func (r *FlowReader) Stays(row *model.Row, at StreamTime) []model.FlowStay {
 	r.stays, r.partial = r.stays[:0], row.Partial()
 	state := r.settings.RowState(row, at)
-	switch {
-	case state.Evicted || state.Removed || state.Closed && state.ClosedAt < r.period.From:
+	if state.Evicted || state.Removed || state.Closed && state.ClosedAt < r.period.From {
 		return nil
-	case !state.Closed && row.StatusSince() < r.period.From: // most rows of a short period; their history is not decoded
-		return append(r.stays, model.FlowStay{Status: state.Status, AtStart: true, AtEnd: true, Seconds: model.NotMeasured})
+	}
+	startsAt := row.Schedule.Times().StartsAt
+	if since := row.StatusSince(); !state.Closed && since < r.period.From { // most rows of a short period; their history is not decoded
+		return append(r.stays, model.FlowStay{
+			Status: state.Status, AtStart: true, AtEnd: true, Seconds: model.NotMeasured, Since: measuredFrom(since, startsAt),
+		})
 	}
 	r.starts = r.settings.stays(r.starts, &r.history, row, state)
 	if len(r.starts) > 0 && r.starts[0].Since >= r.period.From && r.isCorrection(row, r.starts[0]) {
@@ -82,8 +85,9 @@ func (r *FlowReader) Stays(row *model.Row, at StreamTime) []model.FlowStay {
 			end = r.starts[i+1].Since
 		}
 		stay, touches := r.stayBetween(start, end)
+		stay.Since = measuredFrom(start.Since, startsAt)
 		if stay.Left && r.isRealEvent(row, r.starts[i+1]) {
-			stay.Seconds = secondsOfStay(start.Since, end, row.Schedule.Times().StartsAt)
+			stay.Seconds = secondsOfStay(start.Since, end, startsAt)
 		}
 		if touches {
 			r.stays = append(r.stays, stay)
@@ -135,4 +139,9 @@ func secondsOfStay(since, end, startsAt int64) int32 {
 		return model.NotMeasured
 	}
 	return int32(min((end-max(since, startsAt))/int64(time.Second), math.MaxInt32))
+}
+
+// measuredFrom returns the [model.FlowStay.Since] of a stay.
+func measuredFrom(since, startsAt int64) uint32 {
+	return uint32(min(max(since, startsAt)/int64(time.Second), math.MaxUint32))
 }

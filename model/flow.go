@@ -15,7 +15,8 @@ func (p Period) Contains(t int64) bool { return p.From <= t && t < p.To }
 type FlowStay struct {
 	Status                        Status
 	AtStart, Entered, Left, AtEnd bool
-	Seconds                       int32 // its length, or NotMeasured
+	Seconds                       int32  // its length, or NotMeasured
+	Since                         uint32 // the Unix time in seconds from which it is measured
 }
 
 // NotMeasured is the length of a stay that enters no percentile.
@@ -26,13 +27,36 @@ type StatusFlow struct {
 	AtStart, Entered, Left, AtEnd int32
 	Measured                      int32 // the number of stays in the percentiles
 	Median, P90                   int32 // in seconds
+	Mark                          FlowMark
+	Usual                         int32 // with a mark, the median in seconds with which the group was compared
 }
+
+// FlowMark says how a group compares with the others in one status. A greater mark is worse.
+type FlowMark uint8
+
+// The marks of docs/reference/flow.md.
+const (
+	Unmarked FlowMark = iota
+	Slow
+	Stalled
+)
+
+// String returns the name of the mark in the API, and "" for Unmarked.
+func (m FlowMark) String() string { return [...]string{"", "slow", "stalled"}[m] }
 
 // FlowGroup is the flow of the deliveries with one value of a dimension, or of all that were requested.
 type FlowGroup struct {
 	Value    string
 	Statuses []StatusFlow // by rank
 	Partial  int32        // deliveries whose stays may be missing
+}
+
+// Mark returns the worst mark of the group's statuses.
+func (g *FlowGroup) Mark() (worst FlowMark) {
+	for _, s := range g.Statuses {
+		worst = max(worst, s.Mark)
+	}
+	return worst
 }
 
 // Flow is the result of one scan of the rows. It is immutable.
@@ -44,7 +68,7 @@ type Flow struct {
 	// DataFrom is when the data begins, if the period begins earlier. It is 0 otherwise.
 	DataFrom int64
 	// Groups adds up the deliveries that match all filters. With a dimension in by, it also returns a group for each value, in
-	// no order. Groups is nil if the period begins before KeptSince.
+	// no order, with its marks. Groups is nil if the period begins before KeptSince.
 	Groups func(where []DimensionValue, by string) (total FlowGroup, groups []FlowGroup)
 }
 

@@ -18,21 +18,18 @@ import (
 	"deliverystat/views/internal/flow"
 )
 
-// defaultFlowPeriod is the length of a period without a start.
-const defaultFlowPeriod = time.Hour
-
 // partitionSnapshot is the rows of a partition at one checkpoint row.
 type partitionSnapshot struct {
 	rows   iter.Seq2[string, []byte]
 	failed func() error
 }
 
-// Flow scans all rows for the stays that touch a period. A From of model.None stands for an hour before the end of the period,
+// Flow scans all rows for the stays that touch a period. A From of model.None stands for length before the end of the period,
 // or before the newest event, but not before [Deliveries.KeptSince]. Ready is false when it is for Get, and if ctx ends.
 //
 // The scan reads snapshots of the state stores. The index would allow it to skip rows, but no batch is published while
 // the index is locked.
-func (d *Deliveries) Flow(ctx context.Context, period model.Period) (result model.Flow, ready bool) {
+func (d *Deliveries) Flow(ctx context.Context, period model.Period, length time.Duration) (result model.Flow, ready bool) {
 	if d.table.Partitions() <= 0 || !d.table.Recovered() {
 		return model.Flow{}, false
 	}
@@ -43,12 +40,13 @@ func (d *Deliveries) Flow(ctx context.Context, period model.Period) (result mode
 		return model.Flow{}, false
 	}
 	since := d.keptSince(checkpoints, at.EventTime)
-	result = model.Flow{At: at, Period: withDefaultStart(period, at.EventTime, since), KeptSince: since}
+	result = model.Flow{At: at, Period: withDefaultStart(period, length, at.EventTime, since), KeptSince: since}
 	if result.Period.From < since || result.Period.From >= result.Period.To {
 		release(snapshots)
 		return result, true
 	}
-	scanned := flow.NewScan(len(snapshots), d.cfg.Settings.Lifecycle.Len())
+	observed := model.Period{From: result.Period.From, To: min(result.Period.To, at.EventTime)}
+	scanned := flow.NewScan(len(snapshots), d.cfg.Settings.Lifecycle.Len(), observed)
 	begins := slices.Repeat([]int64{recordsFrom(checkpoints)}, len(snapshots))
 	var group errgroup.Group
 	group.SetLimit(max(1, runtime.GOMAXPROCS(0)/2)) // the other cores process events and answer requests
@@ -81,7 +79,7 @@ func recordsFrom(checkpoints []*model.CheckpointRow) int64 {
 }
 
 // withDefaultStart sets the start of a period that has none. Before the first event, the period may still lack one.
-func withDefaultStart(period model.Period, eventTime, keptSince int64) model.Period {
+func withDefaultStart(period model.Period, length time.Duration, eventTime, keptSince int64) model.Period {
 	if period.From != model.None {
 		return period
 	}
@@ -90,7 +88,7 @@ func withDefaultStart(period model.Period, eventTime, keptSince int64) model.Per
 		end = eventTime
 	}
 	if end != model.None {
-		period.From = max(end-int64(defaultFlowPeriod), keptSince)
+		period.From = max(end-int64(length), keptSince)
 	}
 	return period
 }

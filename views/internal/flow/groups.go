@@ -22,7 +22,11 @@ func (s *Scan) Groups(where []model.DimensionValue, by string) (total model.Flow
 		total = all[0]
 	}
 	if dimension, grouped := model.ParseDimension(by); grouped {
-		groups = s.addUp(s.group(where, func(c *combination) string { return c.values[dimension] }))
+		g := s.group(where, func(c *combination) string { return c.values[dimension] })
+		groups = s.addUp(g)
+		if dimension != model.Service { // express and standard differ on purpose
+			s.mark(g, &total)
+		}
 	}
 	return total, groups
 }

@@ -13,6 +13,7 @@ import (
 type Scan struct {
 	partitions []Partition
 	statuses   int
+	period     model.Period
 }
 
 // Partition is the part of a [Scan] that one goroutine fills.
@@ -35,9 +36,9 @@ type stay struct {
 	combination uint32
 }
 
-// NewScan returns an empty scan for a lifecycle with this number of statuses.
-func NewScan(partitions, statuses int) *Scan {
-	return &Scan{partitions: make([]Partition, partitions), statuses: statuses}
+// NewScan returns an empty scan for a lifecycle with this number of statuses. period ends with the newest event at the latest.
+func NewScan(partitions, statuses int, period model.Period) *Scan {
+	return &Scan{partitions: make([]Partition, partitions), statuses: statuses, period: period}
 }
 
 // Partition returns the part of a partition.

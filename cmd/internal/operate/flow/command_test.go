@@ -121,6 +121,38 @@ func TestFlow(t *testing.T) {
 	})
 }
 
+func TestFlowPutsStalledAndSlowGroupsFirst(t *testing.T) {
+	t.Parallel()
+	s := clitest.ServeFor(t, "2", "--dimensions=store_id")
+	now := time.Now().Truncate(time.Minute)
+	var events []clitest.Record
+	add := func(store string, n int, minutesAgo ...int) {
+		for i := range n {
+			id := fmt.Sprint(store, i)
+			for j, ago := range minutesAgo {
+				events = append(events, clitest.Record{Key: id, Value: fmt.Sprintf(`{"delivery_id":%q,"status":%q,"occurred_at":%d,"store_id":%q}`,
+					id, []string{"CREATED", "DELIVERED"}[j], now.Add(-time.Duration(ago)*time.Minute).UnixMilli(), store)})
+			}
+		}
+	}
+	add("Large", 40, 20, 0)
+	add("Odd", 1, 110, 10)
+	add("Small", 10, 100, 10)
+	add("Stopped", 10, 50)
+	clitest.Send(t, s.Address, events...)
+	const want = `
+CREATED BY STORE_ID|AT START|ENTERED|LEFT|AT END|MEASURED|MEDIAN|P90|MARK
+Stopped|0|10|0|10|0|-|-|stalled, usually 20m
+Small|10|0|10|0|10|1h30m|1h30m|slow, usually 20m
+Odd|1|0|1|0|1|1h40m|1h40m
+Large|0|40|40|0|40|20m|20m
+`
+	clitest.Eventually(t, want, func() (string, bool) {
+		got := clitest.Columns(clitest.Invoke(t, "flow", "--url=http://"+s.HTTP, "--by=store_id").Stdout)
+		return got, strings.Contains(got, want)
+	})
+}
+
 func TestFlowSendsTheToken(t *testing.T) {
 	t.Parallel()
 	tokens := filepath.Join(t.TempDir(), "tokens")

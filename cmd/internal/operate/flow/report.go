@@ -49,6 +49,21 @@ type step struct {
 	Measured int64  `json:"measured_stays"`
 	Median   int64  `json:"median_seconds"`
 	P90      int64  `json:"p90_seconds"`
+	Mark     string `json:"mark"`
+	Usual    int64  `json:"usual_seconds"`
+}
+
+// severity orders the marks.
+func (s step) severity() int {
+	return slices.Index([]string{model.Slow.String(), model.Stalled.String()}, s.Mark)
+}
+
+// verdict returns the mark with what it is based on, or "".
+func (s step) verdict() string {
+	if s.Mark == "" {
+		return ""
+	}
+	return s.Mark + ", usually " + desk.DurationText(&s.Usual)
 }
 
 func (s step) isTerminal() bool { return s.AtStart == nil }
@@ -112,17 +127,23 @@ func (r *report) headline(out *terminal.Printer) string {
 	return period + ", " + most.Status + " has grown most: from " + humanize.Thousands(*most.AtStart) + " to " + humanize.Thousands(most.AtEnd) + "."
 }
 
-// printGroups prints the groups that have deliveries in one status, the slowest first.
+// printGroups prints the groups that have deliveries in one status: the marked ones first, and then the slowest.
 func (r *report) printGroups(out *terminal.Printer, rank int, label string) {
 	groups := slices.DeleteFunc(slices.Clone(r.Groups), func(g group) bool { return g.Statuses[rank].isEmpty() })
 	slices.SortStableFunc(groups, func(a, b group) int {
 		x, y := a.Statuses[rank], b.Statuses[rank]
-		return cmp.Or(cmp.Compare(y.Median, x.Median), cmp.Compare(y.Entered, x.Entered))
+		return cmp.Or(cmp.Compare(y.severity(), x.severity()), cmp.Compare(y.Median, x.Median), cmp.Compare(y.Entered, x.Entered))
 	})
 	shown := out.Shown(len(groups))
 	rows := [][]string{header(r.Statuses[rank].Status + " BY " + label)}
 	for _, g := range groups[:shown] {
 		rows = append(rows, g.Statuses[rank].cells(cmp.Or(g.Region, g.Service, g.Store, "(none)")))
+	}
+	if len(groups) > 0 && groups[0].Statuses[rank].Mark != "" {
+		rows[0] = append(rows[0], "MARK")
+		for i, g := range groups[:shown] {
+			rows[i+1] = append(rows[i+1], g.Statuses[rank].verdict())
+		}
 	}
 	if r.Statuses[rank].isTerminal() {
 		for i, row := range rows {
