@@ -420,7 +420,16 @@ paths:
         The replica scans all of its rows, for one period at a time. If the request has `from`, it may get an earlier scan of the same
         period, of an age up to ten times the duration of that scan and up to half of `--stale-after`. `as_of` describes the rows that
         were scanned. With `min_position` or `max_staleness`, the response has the replica's newest rows.
+
+        With `by=region` or `by=store_id`, a status of a group can have a `mark`. It depends on all groups that match the filters,
+        and not on the page or on `search`.
       parameters:
+        - name: recent
+          in: query
+          description: |
+            The period is the eight hours before `as_of.event_time`, but does not begin before `closed_since`. All such requests share one scan,
+            which the replica repeats at most every five minutes. Cannot be combined with `from`, `to`, `min_position` or `max_staleness`.
+          schema: {type: boolean}
         - name: from
           in: query
           description: The start of the period. Defaults to an hour before `to`, or else before `as_of.event_time`, but not before `closed_since`.
@@ -442,7 +451,8 @@ paths:
           description: |
             With `by`, the order of the groups. `value` (the default) is bytewise, and `natural` puts `S-2` before `S-10`. The others
             put the greatest first: `live`, which is `at_end`; `median` and `p90`, which require `order_status`.
-          schema: {type: string, enum: [value, natural, live, median, p90]}
+            `mark` puts stalled groups first, and then slow ones. Groups with the same mark are ordered as by `live`, or with `order_status` as by `median`.
+          schema: {type: string, enum: [value, natural, live, median, p90, mark]}
         - name: order_status
           in: query
           description: Orders the groups by their numbers in this live status instead of in all.
@@ -1074,7 +1084,7 @@ paths:
       summary: Set a silence threshold
       description: |
         A live delivery is also stuck when it has had no event for longer than `after`. There is none by default.
-        Targets and overrides are those of stuck thresholds.
+        Targets and overrides are those of stuck thresholds. `all` sets `never` for the successful live statuses, such as that of a locker.
       parameters: *limitParameters
       requestBody: *limitBody
       responses: *limitResponses
@@ -1833,6 +1843,13 @@ components:
           measured_stays: {type: integer, minimum: 0, description: "The stays of `left`, except those that an abandonment or a correction ended, and those that ended before `starts_at`."}
           median_seconds: {type: integer, minimum: 0, description: "The nearest-rank median of the measured stays, each from `starts_at` at the earliest. Absent if there are none."}
           p90_seconds: {type: integer, minimum: 0, description: Their 90th percentile.}
+          mark:
+            type: string
+            enum: [slow, stalled]
+            description: >-
+              Only in a group. `slow`: at least ten stays are measured, and their median is much longer than `usual_seconds`, which means
+              by half and by a minute. `stalled`: at least ten deliveries have waited that long, while none has left. Absent otherwise.
+          usual_seconds: {type: integer, minimum: 0, description: "With `mark`, the lower of the median of all deliveries and the middle median of the other groups."}
     PartialDeliveries:
       type: integer
       minimum: 0
@@ -1858,6 +1875,7 @@ components:
               partial_deliveries: {$ref: "#/components/schemas/PartialDeliveries"}
         total_groups: {type: integer, minimum: 0, description: "With `search`, `order`, `limit` or `cursor`, the number of matching groups across all pages."}
         next_cursor: {type: [string, "null"], description: "With `total_groups`, the cursor of the next page; null on the last one."}
+        marked_groups: {type: integer, minimum: 0, description: "With `by`, the number of groups with a `mark`, across all pages and whatever `search` is."}
         statuses: {$ref: "#/components/schemas/FlowStatuses"}
         partial_deliveries: {$ref: "#/components/schemas/PartialDeliveries"}
         warnings: {$ref: "#/components/schemas/Warnings"}
@@ -2067,6 +2085,16 @@ components:
             version: {type: integer, minimum: 0, description: Counts the changes of all calendars.}
             calendars: {type: array, description: In the order in which they were set., items: {$ref: "#/components/schemas/Calendar"}}
             changes: {type: array, description: "The last 200 changes, newest first.", items: {$ref: "#/components/schemas/Calendar"}}
+        unreachable:
+          type: object
+          description: >-
+            The statuses with a threshold that is not below `--abandon-after`, with its days off. A delivery without further events is then
+            abandoned before it is stuck. Absent if there are none.
+          required: [abandon_after_seconds]
+          properties:
+            abandon_after_seconds: {type: integer, minimum: 0}
+            stuck_after: {type: array, items: {type: string}}
+            silent_after: {type: array, items: {type: string}}
         owners:
           type: array
           description: The names for the filter `owner` of `/v1/deliveries`. A name may remain after its deliveries have closed. Absent if there are none.

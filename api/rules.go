@@ -26,6 +26,8 @@ type rules struct {
 	AtRiskWithin thresholdRule `json:"at_risk_within"`
 	WorkingDays  workingDays   `json:"working_days"`
 
+	Unreachable *unreachable `json:"unreachable,omitempty"`
+
 	Owners []string   `json:"owners,omitempty"`
 	You    callerInfo `json:"you"`
 }
@@ -35,6 +37,13 @@ type thresholdRule struct {
 	Thresholds []desk.Limit       `json:"thresholds"`
 	Defaults   []defaultThreshold `json:"defaults"`
 	Changes    []desk.Limit       `json:"changes"`
+}
+
+// unreachable names the statuses in which a delivery is abandoned before it exceeds a threshold.
+type unreachable struct {
+	AbandonAfter int64    `json:"abandon_after_seconds"`
+	StuckAfter   []string `json:"stuck_after,omitempty"`
+	SilentAfter  []string `json:"silent_after,omitempty"`
 }
 
 type workingDays struct {
@@ -60,7 +69,8 @@ type callerInfo struct {
 }
 
 func (a *API) showRules(sender caller) *rules {
-	state := a.inForce().State
+	inForce := a.inForce()
+	state := inForce.State
 	stuck := a.showRule(state.Thresholds(desk.StuckAfter), func(s model.Status) time.Duration { return a.options.StuckAfter[s] })
 	out := &rules{
 		Version: state.Version(), StuckAfter: stuck.Thresholds, Defaults: stuck.Defaults, Changes: stuck.Changes,
@@ -69,8 +79,21 @@ func (a *API) showRules(sender caller) *rules {
 		WorkingDays:  workingDays{state.WorkingDays.Version, append([]desk.Calendar{}, state.WorkingDays.Calendars...), append([]desk.Calendar{}, state.WorkingDays.Changes...)},
 		You:          callerInfo{Name: sender.Name, SignedIn: sender.credential == byJWT, WhyNot: cmp.Or(sender.writeDenied(), a.deskDisabled())},
 	}
+	out.Unreachable = a.showUnreachable(inForce.Limits)
 	out.Owners, out.You.Tokens = owners(state), a.options.Tokens != nil
 	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.closeDenied(sender) == ""
+	return out
+}
+
+// showUnreachable returns nil if all thresholds can be reached.
+func (a *API) showUnreachable(limits *model.Limits) *unreachable {
+	statusesOf := func(thresholds *model.Limits) []string {
+		return limits.Unreachable(thresholds, a.options.Lifecycle, a.options.AbandonAfter, time.Now())
+	}
+	out := &unreachable{int64(a.options.AbandonAfter / time.Second), statusesOf(limits), statusesOf(limits.Silence)}
+	if out.StuckAfter == nil && out.SilentAfter == nil {
+		return nil
+	}
 	return out
 }
 
@@ -139,6 +162,9 @@ func (a *API) changeThreshold(rule desk.Rule, w http.ResponseWriter, r *http.Req
 	} else {
 		for i := 0; i < len(thresholds) && err == nil; i++ {
 			thresholds[i], err = terms.Limit(statuses[i], dimension, value, c.After, c.Until)
+			if rule == desk.SilentAfter && len(statuses) > 1 && !terms.Lifecycle.ExpectsEvents(statuses[i]) {
+				thresholds[i].After = nil
+			}
 		}
 	}
 	if err != nil {

@@ -90,6 +90,17 @@ func TestAThresholdIsSetAndRemoved(t *testing.T) {
 	require.EqualValues(t, 4, send(t, a, http.MethodDelete, "/v1/rules/stuck-after/DELIVERING", "").object(t)["version"], "there is nothing to remove")
 }
 
+func TestTheRulesNameTheThresholdsThatAnAbandonmentOvertakes(t *testing.T) {
+	t.Parallel()
+	w, _ := deskWorld(t)
+	w.options.AbandonAfter = 7 * 24 * time.Hour
+	a := w.api(t)
+	require.Nil(t, send(t, a, http.MethodPut, "/v1/rules/stuck-after/CREATED", `{"after":"6d"}`).object(t)["unreachable"])
+	send(t, a, http.MethodPut, "/v1/rules/stuck-after/ASSIGNED?region=jeju", `{"after":"7d"}`)
+	require.Equal(t, map[string]any{"abandon_after_seconds": 604800., "stuck_after": []any{"ASSIGNED"}, "silent_after": []any{"CREATED"}},
+		send(t, a, http.MethodPut, "/v1/rules/silent-after/CREATED", `{"after":"8d"}`).object(t)["unreachable"])
+}
+
 func TestRemovingAnOverrideTwiceKeepsThePermanentThreshold(t *testing.T) {
 	t.Parallel()
 	w, _ := deskWorld(t)

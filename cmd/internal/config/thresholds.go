@@ -7,28 +7,38 @@ import (
 	"deliverystat/model"
 )
 
-// UnreachableThresholds names the stuck thresholds that are not below --abandon-after, or returns "". inForce may be
-// nil, which stands for the thresholds of --stuck-after. Such a threshold is no error, because events that repeat a
-// status can keep a delivery live. Call it after Check.
+// UnreachableThresholds is [Unreachable] with the settings of s. inForce may be nil, which stands for the thresholds of
+// --stuck-after. Call it after Check.
 func (s *Serve) UnreachableThresholds(inForce *model.Limits) string {
-	l := s.Lifecycle()
 	if inForce == nil {
-		defaults, _ := s.Stuck(l) // Check reports the error
+		defaults, _ := s.Stuck(s.Lifecycle()) // Check reports the error
 		inForce = &model.Limits{Status: defaults}
 	}
-	longest := map[model.Status]time.Duration{}
-	for _, limit := range inForce.Where {
-		longest[limit.Status] = max(longest[limit.Status], limit.After)
-	}
-	var names []string
-	for status := range model.Status(l.Len()) {
-		if max(inForce.Status[status], longest[status]) >= s.AbandonAfter {
-			names = append(names, l.Name(status))
+	return Unreachable(inForce, s.Lifecycle(), s.AbandonAfter)
+}
+
+// Unreachable names the stuck and silence thresholds that are not below --abandon-after, or returns "". Such a threshold is
+// no error, because events that repeat a status can keep a delivery live.
+func Unreachable(inForce *model.Limits, lifecycle *model.Lifecycle, abandonAfter time.Duration) string {
+	var subjects []string
+	add := func(kind string, thresholds *model.Limits) {
+		if names := inForce.Unreachable(thresholds, lifecycle, abandonAfter, time.Now()); len(names) > 0 {
+			subjects = append(subjects, "the "+kind+" threshold of "+strings.Join(names, ", "))
 		}
 	}
-	if len(names) == 0 || s.AbandonAfter == 0 {
+	add("stuck", inForce)
+	add("silence", inForce.Silence)
+	if len(subjects) == 0 {
 		return ""
 	}
-	return "the stuck threshold of " + strings.Join(names, ", ") + " is not below --abandon-after, so a delivery without " +
-		"further events is abandoned before it is stuck: lower the threshold, or raise --abandon-after to twice the threshold"
+	verb := " is"
+	if len(subjects) > 1 {
+		verb = " are"
+	}
+	finding := strings.Join(subjects, " and ") + verb + " not below --abandon-after"
+	if len(inForce.Calendars) > 0 {
+		finding += " once days off are added"
+	}
+	return finding + ", so a delivery without further events is abandoned before it is stuck: " +
+		"lower the threshold, or raise --abandon-after to twice the threshold"
 }

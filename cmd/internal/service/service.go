@@ -161,7 +161,7 @@ func (s *Service) readers() (err error) {
 		Counts: s.views.Counts, Freshness: s.views.Freshness, History: s.history,
 		Sources: s.views.Sources, Refresh: s.views.Refresh, Warnings: s.warningsOf, Interrupted: s.interruptedOf, CountsOnly: !s.o.Has(config.RoleAPI),
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
-		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck,
+		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck, AbandonAfter: s.settings.AbandonAfter,
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,
 		LoopbackOnly: s.o.LoopbackOnly(), Tokens: tokens, SignIn: signIn, SignInHeader: s.o.APIJWTHeader, Registerer: s.registry, Logger: s.log,
 	}

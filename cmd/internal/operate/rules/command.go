@@ -119,10 +119,14 @@ func (c *setCommand) Run(ctx context.Context, p *command.Process) error {
 		var set []desk.Limit
 		for _, item := range c.Limits.items() {
 			typed, after, _ := strings.Cut(item, "=")
-			for _, status := range terms.Statuses(typed) {
+			statuses := terms.Statuses(typed)
+			for _, status := range statuses {
 				l, err := terms.Limit(status, where, value, after, c.Until)
 				if err != nil {
 					return ruleChange{}, err
+				}
+				if desk.Rule(c.Rule) == desk.SilentAfter && len(statuses) > 1 && !terms.Lifecycle.ExpectsEvents(status) {
+					l.After = nil
 				}
 				set = append(set, l)
 			}
@@ -187,7 +191,7 @@ func (o *changeOptions) change(ctx context.Context, p *command.Process, rule str
 	if err != nil {
 		return err
 	}
-	terms, err := termsOf(ctx, &o.Deployment, cluster, zone(p.Env))
+	terms, abandonAfter, err := termsOf(ctx, &o.Deployment, cluster, zone(p.Env))
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
@@ -221,6 +225,10 @@ func (o *changeOptions) change(ctx context.Context, p *command.Process, rule str
 		return nil
 	}
 	o.warnOfUnknown(ctx, p, cluster, subject, change.where)
+	stuck, _ := (&config.Serve{StuckAfter: o.StuckAfter}).Stuck(terms.Lifecycle) // an invalid flag is an error only where it is printed
+	if finding := config.Unreachable(now.InForce(terms.Lifecycle, stuck, terms.Now).Limits, terms.Lifecycle, abandonAfter); finding != "" {
+		terminal.NewPrinter(p.Stderr).Line("deliverystat: warning: %s", finding)
+	}
 	labels, _ := o.Display()
 	if rule == desk.WorkingDaysRule {
 		printCalendars(p.Out(), labels, now.WorkingDays.Calendars, terms.Now)
@@ -249,23 +257,25 @@ func (o *changeOptions) warnOfUnknown(ctx context.Context, p *command.Process, c
 	}
 }
 
-// termsOf returns the context for parsing the arguments, given the settings of the deployment's table. It
-// rejects another lifecycle, because replicas ignore the thresholds of unknown statuses.
-func termsOf(ctx context.Context, o *config.Deployment, cluster *brokers.Cluster, zone *time.Location) (*desk.Terms, error) {
-	terms := &desk.Terms{Lifecycle: o.Lifecycle(), Zone: zone, Now: time.Now()}
+// termsOf returns the context for parsing the arguments, given the settings of the deployment's table, and the table's
+// --abandon-after, or 0 if that is unknown. It rejects another lifecycle, because replicas ignore the thresholds of unknown statuses.
+func termsOf(ctx context.Context, o *config.Deployment, cluster *brokers.Cluster, zone *time.Location) (terms *desk.Terms, abandonAfter time.Duration, err error) {
+	terms = &desk.Terms{Lifecycle: o.Lifecycle(), Zone: zone, Now: time.Now()}
 	rows, err := deployment.CheckpointRows(ctx, cluster, o.Topics().DeliveryTable)
 	if err != nil || len(rows) == 0 {
-		return terms, nil //nolint:nilerr // the user may not read the table
+		return terms, 0, nil //nolint:nilerr // the user may not read the table
 	}
 	for _, setting := range rows[0].Settings {
 		switch {
 		case setting.Name == "dimensions":
 			terms.Dimensions = append([]string{}, strings.FieldsFunc(setting.Value, func(r rune) bool { return r == ',' })...)
+		case setting.Name == "abandon-after":
+			abandonAfter, _ = time.ParseDuration(setting.Value) // the processors have written it
 		case setting.Name == "lifecycle" && setting.Value != terms.Lifecycle.Version():
-			return nil, errors.New("the deployment uses different statuses: pass the same --profile as to serve")
+			return nil, 0, errors.New("the deployment uses different statuses: pass the same --profile as to serve")
 		}
 	}
-	return terms, nil
+	return terms, abandonAfter, nil
 }
 
 // zone returns the time zone of the times that the user types. It resolves TZ with the embedded time zone database, because the

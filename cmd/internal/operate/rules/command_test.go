@@ -206,6 +206,34 @@ func TestDeskReadReportsWhetherThresholdsAreFollowed(t *testing.T) {
 	await(false, 2)
 }
 
+func TestTheThresholdsOfALocker(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	profile := filepath.Join(t.TempDir(), "lockers.yaml")
+	clitest.WriteFile(t, profile, "name: lockers\nlifecycle: [{name: OUT}, {name: IN_LOCKER, successful: true}, {name: COLLECTED, terminal: true}]\n")
+	s := clitest.ServeFor(t, "1", "--profile="+profile, "--abandon-after=6d")
+	clitest.Send(t, s.Address, clitest.Event("a", "OUT", time.Minute))
+	s.AwaitCounts(t, map[string]int{"OUT": 1})
+	set := func(args string) (stdout, stderr string) {
+		got := clitest.Invoke(t, append(strings.Fields("rules set "+args), "--kafka-brokers="+s.Address, "--profile="+profile)...)
+		require.Zero(t, got.Code, got.Stderr)
+		return clitest.Columns(got.Stdout), got.Stderr
+	}
+
+	table, warning := set("silent-after all=1d")
+	require.Regexp(t, `\nOUT\|1d\|.*\nIN_LOCKER\|never\|`, table)
+	require.Empty(t, warning)
+	table, _ = set("silent-after IN_LOCKER=3d")
+	require.Contains(t, table, "\nIN_LOCKER|3d|")
+
+	_, warning = set("stuck-after IN_LOCKER=6d")
+	require.Contains(t, warning, "warning: the stuck threshold of IN_LOCKER is not below --abandon-after, so")
+	_, warning = set("stuck-after IN_LOCKER=5d")
+	require.Empty(t, warning)
+	_, warning = set("working-days Mon-Fri --zone=UTC")
+	require.Contains(t, warning, "warning: the stuck threshold of IN_LOCKER is not below --abandon-after once days off are added")
+}
+
 func TestRulesSetSilenceMarginAndWorkingDays(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()

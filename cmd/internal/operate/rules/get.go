@@ -43,7 +43,7 @@ func (c *getCommand) Run(ctx context.Context, p *command.Process) error {
 		return err
 	}
 	now := time.Now()
-	_, otherStatuses := termsOf(ctx, &c.Deployment, cluster, zone(p.Env))
+	_, _, otherStatuses := termsOf(ctx, &c.Deployment, cluster, zone(p.Env))
 	tables := map[desk.Rule][]threshold{}
 	for _, rule := range desk.Rules() {
 		var defaults []threshold
