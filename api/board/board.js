@@ -19,6 +19,7 @@ import { Head } from "./head.js";
 import { Keys } from "./keys.js";
 import { Limits } from "./limits.js";
 import { List } from "./list.js";
+import { Marks } from "./marks.js";
 import { Numbers } from "./numbers.js";
 import { Overview } from "./overview.js";
 import { Past } from "./past.js";
@@ -70,6 +71,7 @@ export class Board {
     this.yesterday = new Yesterday(this);
     this.promises = new Promises(this);
     this.overview = new Overview(this);
+    this.marks = new Marks(this);
     this.past = new Past(this);
     this.desk = new Desk(this);
     this.signIn = new SignIn(this);
@@ -98,7 +100,7 @@ export class Board {
     this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.attributes,
       this.list, this.queue, this.selection, this.batch, this.recent, this.handover, this.copying,
       this.search, this.delivery, this.taking, this.closing, this.limits, this.calendars, this.download, this.keys, this.past, this.valueSearch,
-      this.today, this.yesterday, this.promises, this.overview, this.signIn, this.token, this.warnings, this.connection];
+      this.today, this.yesterday, this.promises, this.overview, this.marks, this.signIn, this.token, this.warnings, this.connection];
     this.speak();
   }
 
@@ -120,14 +122,14 @@ export class Board {
   async repeat(part) {
     for (;;) {
       if (this.served(part) && (!this.connection.left || part === this.list && this.alarm.above !== null)) await part.look();
-      const scans = [this.list, this.promises, this.overview, this.filters].includes(part);
+      const scans = [this.list, this.promises, this.overview, this.marks, this.filters].includes(part);
       const wait = scans ? untilRefresh(this.serverNow(), part.every, this.connection.wanted) : part.every;
       await new Promise((resolve) => setTimeout(resolve, wait));
     }
   }
 
   /** served says whether the replica has the data of a part. */
-  served(part) { return !this.countsOnly || ![this.desk, this.list, this.promises, this.overview, this.delivery].includes(part); }
+  served(part) { return !this.countsOnly || ![this.desk, this.list, this.promises, this.overview, this.marks, this.delivery].includes(part); }
 
   listen() {
     at("language").addEventListener("change", (e) => this.address.choose({ lang: e.target.value }, false));
@@ -201,7 +203,7 @@ export class Board {
   }
 
   /** look asks for all that no stream brings. */
-  look() { for (const part of [this.filters, this.past, this.list, this.promises, this.overview, this.delivery]) if (this.served(part)) part.look(); }
+  look() { for (const part of [this.filters, this.past, this.list, this.promises, this.overview, this.marks, this.delivery]) if (this.served(part)) part.look(); }
 
   // ---- what the stream brings
 
@@ -223,6 +225,7 @@ export class Board {
   counts(answer) {
     if (!this.numbers.answer && !this.list.listed && !this.countsOnly) this.list.look(); // it was getting ready
     if (!this.numbers.answer && this.overview.why) this.overview.look();
+    if (!this.numbers.answer && this.head.trouble) this.marks.look();
     this.numbers.take(answer);
     this.warnings.take(answer);
     this.asOf(answer.as_of);

@@ -114,6 +114,11 @@ export class Calendars {
   /** Saves the form. If a colleague was faster, the form gets their changes beside the typed ones, for another look. */
   async save() {
     const { where, base, typed } = this;
+    if (typed.days.length === 0) {
+      put(at("limits-error"), this.board.words?.text("noWorkingDay"));
+      at("limits-error")?.scrollIntoView({ block: "nearest" });
+      return;
+    }
     const result = await this.board.limits.send("PUT", { where }, { ...typed, version: base?.version });
     if (!base || base !== this.base) return;
     const isRefused = result?.type === "/problems/changed-since";

@@ -29,11 +29,10 @@ export function question({ filter, attributes, status, find, whose, attention, s
  * exceeds its silence threshold. */
 export function row(delivery, now) {
   const since = Date.parse(delivery.since), limit = delivery.stuck_after_seconds ?? null;
-  const byStatus = limit === null ? null : since + 1000 * limit;
   const stuckAt = delivery.stuck_at ? Date.parse(delivery.stuck_at) : null;
   const silence = !delivery.closed && Date.parse(delivery.silent_at) < now ? (now - Date.parse(delivery.last_event_at)) / 1000 : null;
   return {
-    delivery, seconds: (now - since) / 1000, limit, stuckAt, shifted: stuckAt !== byStatus, over: stuckAt !== null && stuckAt < now,
+    delivery, seconds: (now - since) / 1000, limit, stuckAt, over: stuckAt !== null && stuckAt < now,
     silence,
   };
 }

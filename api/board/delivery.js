@@ -21,6 +21,9 @@ export class Delivery {
     at("facts").addEventListener("click", (e) => {
       if (e.target.closest("button")) this.board.search.choose(e.target.textContent, true);
     });
+    // On a narrow screen, the panel covers the header, which names the author of claims and notes.
+    new MutationObserver(() => put(at("delivery-as"), at("signed-in").textContent)).observe(at("signed-in"), { childList: true, characterData: true, subtree: true });
+    put(at("delivery-as"), at("signed-in").textContent);
   }
 
   get id() { return this.board.address.get("delivery"); }
@@ -97,14 +100,15 @@ export class Delivery {
 
   /** facts are the times of the delivery, and where it belongs. */
   facts(found, now) {
-    const { words: w } = this.board, { stuckAt, shifted } = row(found, now);
+    const { words: w } = this.board, { stuckAt } = row(found, now);
+    const isDeadline = found.arrived_at && !found.in_return && found.stuck_at !== found.silent_at; // of a parcel in a locker
     const time = (when) => when && w.minute(when, now), url = link(this.board.deliveryURL, found);
     const promise = (when, judged) => when && time(when) + (judged && found.promise ? ", " + w.text("promise_" + found.promise) : "");
     const revised = found.first_promised_by && found.first_promised_by !== found.promised_by;
     const rows = [
       ["promised", promise(found.promised_by, !revised || !isSettled(found))], ["firstPromised", revised && promise(found.first_promised_by, isSettled(found))],
       ["arrivedAt", time(separateArrival(found))],
-      ["startsAt", time(found.starts_at)], ["stuckFrom", shifted && time(stuckAt)], ["lastEventAt", time(found.last_event_at)],
+      ["startsAt", time(found.starts_at)], [isDeadline ? "collectBy" : "stuckFrom", !found.closed && time(stuckAt)], ["lastEventAt", time(found.last_event_at)],
       ["order", found.order_id && make("button", { type: "button" }, found.order_id)], ...Object.entries(found.dimensions),
     ].filter(([, value]) => value);
     return [make("dl", {}, ...rows.flatMap(([name, value]) => [make("dt", {}, w.text(name)), make("dd", {}, value)])),

@@ -3,7 +3,7 @@
 import { at, make, put } from "./dom.js";
 
 /** most is how many values a picker offers. A dimension with more gets a search field. */
-const most = 100;
+export const most = 100;
 
 /** plain is a value without what people type differently: letter case and spaces. */
 const plain = (value) => value.toLowerCase().replace(/\s/g, "");
@@ -22,6 +22,11 @@ export class Filters {
       const cleared = this.board.countsOnly && value !== null ? this.board.dimensions : []; // it counts by one dimension at a time
       this.board.address.choose({ ...Object.fromEntries(cleared.map((d) => [d, null])), [target.dataset.dimension]: value });
     });
+    for (const id of ["overview-filters", "list-filters"]) at(id).addEventListener("click", ({ target }) => {
+      if (!target.dataset.remove) return;
+      at("counts").focus({ preventScroll: true }); // the button disappears
+      this.board.address.choose({ [target.dataset.remove]: null });
+    });
   }
 
   /** chosen shows a value in its search field even while that has the focus. */
@@ -39,6 +44,13 @@ export class Filters {
 
   /** labels are the chosen values in words. */
   get labels() { return Object.entries(this.value).map(([dimension, value]) => value || this.board.words.text("without_" + dimension)); }
+
+  /** buttons name the filters, except that of one dimension, and remove them. On a narrow screen, the pickers scroll out of sight. */
+  buttons(except) {
+    const { words: w } = this.board;
+    return Object.entries(this.value).filter(([dimension]) => dimension !== except).map(([dimension, value]) =>
+      make("button", { type: "button", "data-remove": dimension, title: w.text("removeFilter") }, `${w.text(dimension)}: ${value || w.text("none")}`));
+  }
 
   /** look asks for the values that exist. */
   async look() {
@@ -90,6 +102,7 @@ export class Filters {
       option("", w.text("any_" + dimension)),
       ...this.offered(dimension).map((value) => option("=" + value, value || w.text("without_" + dimension))))));
     this.warn();
+    put(at("list-filters"), ...this.buttons());
     put(at("of"), this.labels.join(", "));
     for (const select of at("filters").children) {
       const { [select.dataset.dimension]: chosen } = this.value, value = chosen === undefined ? "" : "=" + chosen;

@@ -1,24 +1,25 @@
 // The view "Flow" of the overview: for each step, how long it took, how many deliveries finished it, and how many wait in it.
-// A stalled warehouse finishes nothing, so only the waiting deliveries reveal it.
+// The service marks the slow and the stalled steps, because a mark depends on the groups that the table does not show.
 
 import { prefix } from "./attributes.js";
 import { at, make, put } from "./dom.js";
+import { isMarked } from "./marks.js";
 
 /**
- * @typedef {{status: string, at_end?: number, left?: number, measured_stays?: number, median_seconds?: number, p90_seconds?: number}} Step
+ * @typedef {{status: string, at_end?: number, left?: number, measured_stays?: number, median_seconds?: number, p90_seconds?: number,
+ *   mark?: string, usual_seconds?: number}} Step
  * @typedef {{statuses: Step[]} & Record<string, any>} Group
  * @typedef {Group & {from: string | null, to: string | null, closed_since: string | null, groups?: Group[], partial_deliveries: number,
- *   warnings?: {type: string, event_time?: string}[]}} Answer
+ *   marked_groups?: number, warnings?: {type: string, event_time?: string}[]}} Answer
  */
 
 const minute = 60_000, hour = 60 * minute;
 
 /** @type {Record<string, number>} The periods that are a whole day, and how many days ago that was. */
 const pastDays = { yesterday: 1, lastWeek: 7 };
-const periods = ["today", "hour", ...Object.keys(pastDays)];
-
-/** A step is slow if it has this many measured stays, and its median exceeds the usual one by this factor and by this many seconds. */
-const leastStays = 10, slowFactor = 1.5, leastExcess = 60;
+/** @type {Record<string, number>} The periods that end now, and their lengths. The line of the collapsed overview is about a shift. */
+const lastHours = { hour, shift: 8 * hour };
+const periods = ["today", ...Object.keys(lastHours), ...Object.keys(pastDays)];
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (at(id));
@@ -45,8 +46,8 @@ export class Flow {
 
   get due() { return this.minute !== this.answeredIn; }
 
-  /** The sorted column: a status, or an order of the API. */
-  get sort() { return ["natural", ...this.overview.statuses].find((sort) => sort === this.board.address.get("sort")) ?? "live"; }
+  /** The sorted column: a status, or "natural" for the names. Without one, the marked groups come first, and then those with the longest queues. */
+  get sort() { return ["natural", ...this.overview.statuses].find((sort) => sort === this.board.address.get("sort")) ?? ""; }
 
   /** Whether the choices include a named attribute, by which the service has no flow. */
   get usesAttribute() {
@@ -60,7 +61,7 @@ export class Flow {
       query.delete(by);
       query.set("by", by);
       query.set("limit", String(rows + 1));
-      query.set("order", statuses.includes(sort) ? "median" : sort);
+      query.set("order", sort === "natural" ? sort : "mark");
       if (statuses.includes(sort)) query.set("order_status", sort);
       if (search) query.set("search", search);
     }
@@ -74,7 +75,7 @@ export class Flow {
    */
   async get() {
     const { period, path, minute: now } = this;
-    const answer = await (period in pastDays ? this.getDay(path, period) : this.getSince(path, period === "hour" ? now - hour : this.midnight(0)));
+    const answer = await (period in pastDays ? this.getDay(path, period) : this.getSince(path, period in lastHours ? now - lastHours[period] : this.midnight(0)));
     this.answeredIn = now;
     this.keptSince = answer.closed_since ? Date.parse(answer.closed_since) : Infinity;
     return answer;
@@ -163,27 +164,31 @@ export class Flow {
     return [...groups, answer].map((group) => {
       /** @type {string | undefined} */
       const value = group === answer || !by ? undefined : group[by];
-      // Express and standard always differ, so no service is slow.
-      const compared = value !== undefined && by !== "service";
-      const cells = columns.map((status) => this.cell(stepOf(group, status), value,
-        compared && isSlow(stepOf(group, status), stepOf(answer, status), groups.filter((other) => other !== group).map((other) => stepOf(other, status)))));
-      return overview.named(value, "all", cells);
+      return overview.named(value, "all", columns.map((status) => this.cell(stepOf(group, status), value)));
     });
   }
 
   /**
+   * Returns how many marked groups the table lacks.
+   * @param {Answer} answer
+   * @param {Group[]} groups those of the table
+   */
+  hiddenMarks(answer, groups) { return groups.length > 0 ? (answer.marked_groups ?? 0) - groups.filter(isMarked).length : 0; }
+
+  /**
    * @param {Step} step
    * @param {string | undefined} value
-   * @param {boolean} slow
    */
-  cell(step, value, slow) {
+  cell(step, value) {
     const { overview } = this, time = overview.times(step.measured_stays ? /** @type {any} */ (step) : undefined);
     const waiting = overview.text("flowWaiting", { n: overview.number(step.at_end) }) ?? "";
     const listable = step.at_end && !(this.period in pastDays); // the list has those that wait now
-    return make("td", { class: "number step" + (slow ? " slow" : ""), title: slow && overview.text("flowSlowWhy") },
-      make("span", {}, slow ? make("b", {}, overview.text("flowSlow") + " ") : "", time || "–"),
-      make("small", {}, overview.text("flowLeft", { n: overview.number(step.left) }), " · ",
-        listable ? make("button", { type: "button", "data-value": value, "data-status": step.status, "data-show": "all" }, waiting) : waiting));
+    const { mark } = step, why = mark && overview.text("markWhy_" + mark, { usual: this.board.words?.age(step.usual_seconds) });
+    return make("td", { class: "number step" + (mark ? " marked" : ""), title: why },
+      make("span", {}, mark ? make("b", {}, overview.text("mark_" + mark) + " ") : "", ...time),
+      make("small", {}, make("span", { class: "value" }, overview.text("flowLeft", { n: overview.number(step.left) })), " · ",
+        listable ? make("button", { type: "button", "data-value": value, "data-status": step.status, "data-show": "all" }, waiting) :
+          make("span", { class: "value" }, waiting)));
   }
 }
 
@@ -207,18 +212,3 @@ const isNotKept = (error) => Boolean(error.problem?.errors?.some((/** @type {any
  * @returns {Step}
  */
 const stepOf = (group, status) => group.statuses.find((step) => step.status === status) ?? { status };
-
-/**
- * Reports whether a step of one group is much slower than usual. The total alone would hide a slow group that has most of the
- * deliveries. The other groups alone would hide one if the table shows only the slowest.
- * @param {Step} step
- * @param {Step} total
- * @param {Step[]} others the same step of the other groups in the table
- */
-function isSlow(step, total, others) {
-  /** @param {Step} of */
-  const isMeasured = (of) => (of.measured_stays ?? 0) >= leastStays;
-  const medians = others.filter(isMeasured).map((other) => other.median_seconds ?? 0).sort((a, b) => a - b);
-  const usual = Math.min(total.median_seconds ?? Infinity, medians[Math.floor(medians.length / 2)] ?? Infinity), median = step.median_seconds ?? 0;
-  return isMeasured(step) && median >= slowFactor * usual && median >= usual + leastExcess;
-}

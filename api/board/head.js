@@ -26,10 +26,23 @@ export class Head {
     this.show();
   }
 
+  /** refusal says why requests are not admitted. The stream of the counts can outlast a sign-in. */
+  get refusal() {
+    const { failure } = this.board.signIn;
+    return !failure ? "" : failure.signInRequired ? "notSignedIn" : "noPermission";
+  }
+
+  /** rejected counts the rejected events. A warning leaves out those that are acknowledged, or too few of their kind. */
+  rejected(total) {
+    const { words: w, warnings } = this.board, all = w.count("rejected", total);
+    const warned = warnings.active.filter(({ type }) => type === "events_refused").reduce((sum, { count = 0 }) => sum + count, 0);
+    return warned > 0 && warned < total ? w.text("rejectedWithWarning", { all, n: w.number(warned) }) : all;
+  }
+
   /** show draws the line, and returns whether the counts are fresh. With a warning, it never calls them current. */
   show() {
     const { words: w, warnings } = this.board, now = this.board.serverNow();
-    const ofCounts = judge(this.seen, this.board.now(), this.trouble), ofList = judge(this.board.list.seen, this.board.now(), "", listTolerance);
+    const ofCounts = judge(this.seen, this.board.now(), this.trouble || this.refusal), ofList = judge(this.board.list.seen, this.board.now(), "", listTolerance);
     const listIsOld = ofCounts.state === "current" && ofList.state === "notCurrent" && !this.board.countsOnly;
     const { state, age, why } = listIsOld ? { ...ofList, why: "listOld" } : ofCounts;
     const meanings = warnings.draw(), doubtful = state === "current" && meanings.length > 0, verdict = w.text(doubtful ? "mayBeWrong" : state);
@@ -47,7 +60,7 @@ export class Head {
     const last = asOf ? lastEvent(asOf, warnings.active) : null;
     put(at("last-event"), !asOf ? "" : "· " + (last === null ? w.text("noEvents") : w.text("lastEvent", { age: w.age((now - last) / 1000) })));
     at("last-event").title = last === null ? "" : w.time(last, now);
-    put(at("rejected"), asOf?.rejected_events ? "· " + w.count("rejected", asOf.rejected_events) : "");
+    put(at("rejected"), asOf?.rejected_events ? "· " + this.rejected(asOf.rejected_events) : "");
     at("rejected").title = (asOf?.rejected ?? []).map(({ source, reason, count }) => [source, reason, w.number(count)].filter(Boolean).join(" · ")).join("\n");
     drawComparison(asOf ?? {}, w, now, this.board.attributes);
     put(at("clock"), w.minute(now));

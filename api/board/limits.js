@@ -2,6 +2,7 @@
 
 import { until } from "./desk.js";
 import { at, make, put } from "./dom.js";
+import { most } from "./filters.js";
 import { limits, place, thresholdsOf, together } from "./rules.js";
 
 export class Limits {
@@ -10,6 +11,7 @@ export class Limits {
     this.sending = false;
     this.rule = "stuck-after";
     this.drawn = []; // the lines of the table, which a click is about even if the rules have changed since
+    this.offered = {}; // by ID, the values of the form that belong to the chosen status and deliveries
   }
 
   listen() {
@@ -20,6 +22,7 @@ export class Limits {
       this.begin();
     });
     at("limit-form").addEventListener("submit", (e) => { e.preventDefault(); this.set(); });
+    for (const id of ["limit-status", "limit-where"]) at(id).addEventListener("change", () => this.follow());
     at("limits-table").addEventListener("click", ({ target, detail: clicks }) => {
       if (clicks > 1) return; // the line under the pointer may be another one by now
       const line = target.closest("button") && this.drawn[target.closest("tr").dataset.line];
@@ -35,9 +38,9 @@ export class Limits {
    * delivery, or the one with the most stuck deliveries. */
   get status() {
     const { list, delivery } = this.board;
-    const [most] = Object.entries(list.stuck?.stuck ?? {}).sort(([, a], [, b]) => b - a);
+    const [worst] = Object.entries(list.stuck?.stuck ?? {}).sort(([, a], [, b]) => b - a);
     const live = this.lines.map((line) => line.status);
-    return [list.status, delivery.found?.status, most?.[0]].find((status) => live.includes(status)) ?? live[0];
+    return [list.status, delivery.found?.status, worst?.[0]].find((status) => live.includes(status)) ?? live[0];
   }
 
   /** open shows the limits, ready for one of the deliveries that the page is about. */
@@ -55,8 +58,13 @@ export class Limits {
     const [where] = Object.entries(this.board.filters.value), of = where ? Object.fromEntries([where]) : {};
     put(at("limits-error"), "");
     if (this.ofCalendars) return this.board.calendars.resume(of);
-    const { status } = this, line = (about) => this.lines.find((l) => l.status === status && place(l.where) === place(about)); // the one that holds
-    return this.fill(line(of) ?? { ...line({}), where: of, until: null });
+    return this.fill(this.holding(this.status, of));
+  }
+
+  /** holding returns the threshold that applies to some deliveries in a status. For all statuses, it is empty. */
+  holding(status, where) {
+    const line = (about) => this.lines.find((l) => l.status === status && place(l.where) === place(about));
+    return line(where) ?? { ...line({}), where, until: null };
   }
 
   dropWork() {
@@ -83,15 +91,34 @@ export class Limits {
     this.show();
     at("limit-status").value = line.status;
     at("limit-where").value = JSON.stringify(line.where);
-    at("limit-after").value = this.after(line.after_seconds);
-    at("limit-until").value = line.until ? this.board.words.typed(line.until, this.board.serverNow()) : "";
+    this.offer(line, () => true);
     at("limit-after").select();
   }
 
-  set() {
-    const after = at("limit-after").value.trim(), minutes = /^\d+$/.test(after) ? "m" : "";
+  /** follow shows the threshold of another status or of other deliveries. What the reader has typed and not yet set stays. */
+  follow() {
+    const line = this.holding(at("limit-status").value, JSON.parse(at("limit-where").value));
+    this.offer(line, (id) => at(id).value === this.offered[id]);
+  }
+
+  /** offer puts the values of a line into the fields that may be replaced. */
+  offer(line, mayReplace) {
+    const values = {
+      "limit-after": line.status ? this.after(line.after_seconds) : "",
+      "limit-until": line.until ? this.board.words.typed(line.until, this.board.serverNow()) : "",
+    };
+    for (const id of Object.keys(values).filter(mayReplace)) at(id).value = values[id];
+    this.offered = values;
+  }
+
+  async set() {
+    const typed = { "limit-after": at("limit-after").value, "limit-until": at("limit-until").value };
+    const after = typed["limit-after"].trim(), minutes = /^\d+$/.test(after) ? "m" : "";
     const line = { status: at("limit-status").value, where: JSON.parse(at("limit-where").value) };
-    return this.send("PUT", line, { after: after + minutes, ...until(at("limit-until").value) });
+    const before = this.offered;
+    this.offered = typed; // the table may show them before the request ends
+    const result = await this.send("PUT", line, { after: after + minutes, ...until(typed["limit-until"]) });
+    if (!result?.answer && this.offered === typed) this.offered = before;
   }
 
   /** send makes a change, and returns the result of its request. */
@@ -115,7 +142,7 @@ export class Limits {
     this.board.list.look();
     this.show();
     if (!why) this.board.head.say(this.board.words.text(subject + (method === "PUT" ? "Set" : "Removed")));
-    else at("limits-error").scrollIntoView({ block: "nearest" });
+    if (why || this.unreachable()) at(why ? "limits-error" : "limits-unreachable").scrollIntoView({ block: "nearest" });
     return result;
   }
 
@@ -146,10 +173,22 @@ export class Limits {
     at("limits-together").hidden = groups.length === 0;
     put(at("limits-together"), ...groups.map((group) => make("button", { type: "button", value: JSON.stringify(group[0].where), disabled: this.sending },
       w.text("endTogether", { n: w.number(group.length), of: this.of(group[0].where) }))));
+    put(at("changes-title"), w.text("changesOf", { rule: w.text(this.rule) }));
     put(at("changes"), ...(ofCalendars ? calendars : thresholdsOf(desk.rules, this.rule)).changes.map((change) => this.change(change, now)));
     at("limit-form").hidden = !desk.may || ofCalendars;
     put(at("limits-not"), desk.whyNot);
+    put(at("limits-unreachable"), this.unreachable());
+    const many = desk.may ? this.board.dimensions.filter((d) => this.board.filters.many[d]) : [];
+    put(at("limits-values"), many.map((d) => w.text("onlyLargest", { dimension: w.text(d), n: w.number(most) })).join(" "));
     this.options();
+  }
+
+  /** unreachable warns of the thresholds of the rule that an abandonment overtakes. Working days lengthen those of both rules. */
+  unreachable() {
+    const { words: w, desk } = this.board, { abandon_after_seconds: seconds, stuck_after: stuck = [], silent_after: silent = [] } = desk.rules.unreachable ?? {};
+    const statuses = { "stuck-after": stuck, "silent-after": silent, "working-days": [...new Set([...stuck, ...silent])] }[this.rule] ?? [];
+    if (statuses.length === 0) return "";
+    return w.text("unreachable", { statuses: statuses.map((status) => this.board.label(status)).join(", "), after: w.span(seconds) });
   }
 
   line(l, i, now) {

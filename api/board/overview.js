@@ -1,7 +1,7 @@
 // The overview: regions, services, stores or the values of a named attribute by status. The service sorts and searches, so the page
 // fetches only the rows that it shows.
 
-import { hideCutNumbers, revealSorted } from "./across.js";
+import { fit, hideCutNumbers, revealSorted } from "./across.js";
 import { prefix } from "./attributes.js";
 import { at, make, put } from "./dom.js";
 import { Flow } from "./flow.js";
@@ -55,10 +55,12 @@ export class Overview {
       if (button) handle(button.dataset);
     });
     onButton("overview-title", () => address.choose({ overview: this.open ? "0" : "1" }, false));
+    // A column means something else in another table, so its order ends with the table.
     onButton("overview-by", ({ by }) => {
-      address.choose({ by: by === this.by && this.board.dimensions.length === 0 ? null : by }); // no other button leads back
+      if (by !== this.by) address.choose({ by, sort: null });
+      else if (this.board.dimensions.length === 0) address.choose({ by: null, sort: null }); // no other button leads back
     });
-    onButton("overview-view", ({ view }) => address.choose({ view }, false));
+    onButton("overview-view", ({ view }) => view === this.view || address.choose({ view, sort: null }, false));
     onButton("overview-period", ({ period }) => address.choose({ period }, false));
     onButton("overview-table", (data) => data.sort ? address.choose({ sort: data.sort }, false) : this.list(data));
     onButton("overview-end", ({ rows }) => {
@@ -239,7 +241,9 @@ export class Overview {
     table.classList.toggle("asking", this.asked !== this.path);
     put(table.rows[0], ...flow ? this.flow.heads(flow) : this.heads());
     put(table.tBodies[0], ...flow ? this.flow.rows(flow, /** @type {any[]} */ (groups)) : answer ? this.rowsOf(answer, groups) : []);
-    put(element("overview-end"), ...this.end(groups.length, total));
+    put(element("overview-end"), ...this.end(groups.length, total, flow ? this.flow.hiddenMarks(flow, /** @type {any[]} */ (groups)) : 0));
+    put(element("overview-filters"), ...this.board.filters.buttons(by));
+    fit(table, this.board.wall.on);
     if (this.revealed !== this.asked + innerWidth) revealSorted(table);
     this.revealed = this.asked + innerWidth;
     hideCutNumbers(table);
@@ -290,8 +294,8 @@ export class Overview {
       n ? link(show, status, this.number(n) ?? "") : this.number(n));
     const cells = this.columns.map((status) => {
       if (view !== "time") return view === "stuck" ? count(group.stuck?.[status], "stuck", status) : count(group.counts?.[status], "all", status);
-      const now = this.times(group.durations?.[status]), then = group.durations_last_week;
-      return make("td", { class: this.column(status) }, now ? link("all", status, now) : "–", make("small", {}, then ? this.times(then[status]) || "–" : ""));
+      const now = group.durations?.[status], then = group.durations_last_week;
+      return make("td", { class: this.column(status) }, now ? link("all", status, ...this.times(now)) : "–", make("small", {}, ...then ? this.times(then[status]) : []));
     });
     const few = value !== undefined && group.live < minLive;
     return this.named(value, "stuck", [count(group.live, "all"),
@@ -337,14 +341,21 @@ export class Overview {
         view === "time" ? "" : this.number(rest((g) => (view === "stuck" ? g.stuck : g.counts)?.[status])))));
   }
 
-  /** @param {Durations[string]} of */
-  times(of) { return of ? [of.median_seconds, of.p90_seconds].map((seconds) => this.board.words?.age(seconds)).join(" / ") : ""; }
+  /**
+   * Returns the median and the 90th percentile. A narrow column breaks the line only between them.
+   * @param {Durations[string]} of
+   */
+  times(of) {
+    const { words: w } = this.board, whole = (/** @type {string | undefined} */ text) => make("span", { class: "value" }, text);
+    return of ? [whole(w?.age(of.median_seconds) + " /"), " ", whole(w?.age(of.p90_seconds))] : ["–"];
+  }
 
   /**
    * @param {number} shown
    * @param {number} total
+   * @param {number} marked how many of the groups that are not shown have a mark
    */
-  end(shown, total) {
+  end(shown, total, marked) {
     /** @type {(rows: number, text: string) => (string | Element)[]} */
     const button = (rows, text) => [" ", make("button", { type: "button", "data-rows": rows }, this.text(text))];
     const refresh = this.view !== "flow" && this.unique.has(this.by) ? button(this.rows, "refreshOverview") : [];
@@ -352,6 +363,7 @@ export class Overview {
     if (this.search && total === 0) return [this.text("noSuchValue", { search: this.search }), ...refresh];
     return [
       shown < total ? this.text("someOf", { n: this.number(shown), total: this.number(total) }) : "",
+      ...(marked > 0 ? [" · ", make("b", {}, this.board.words?.count("moreMarked", marked))] : []),
       ...(shown < Math.min(total, mostRows) ? button(Math.min(this.rows + moreRows, mostRows), "showMore") : []),
       ...(shown > firstRows + 1 ? button(firstRows, "showFewer") : []),
       ...refresh,

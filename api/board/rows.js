@@ -83,6 +83,9 @@ export class Rows {
     put(at("whose"), button("nobody", mine === "nobody", "nobodys", whose.nobody), button("mine", mine === "mine", "mine", whose.mine));
   }
 
+  /** promiseColumn is the class of the promised times. They explain a late arrival, so that list keeps them on a narrow screen. */
+  get promiseColumn() { return this.list.late ? "number promise" : "number side promise"; }
+
   /** heads are those of the columns; some of them order the list. */
   heads() {
     const { words: w, dimensions, desk, promises, selection } = this.board, { order: chosen, attention, onlyStuck, promise, closed, late } = this.list;
@@ -95,7 +98,7 @@ export class Rows {
       head("delivery", "id", "id"), ...(closed ? [] : [head("reason", "why", attention ? "priority" : "")]), head("status", "status"),
       closed ? head(late ? "arrivedAt" : "closedAt", "number age", "closed_at") : head("inStatus", "number age", "since"),
       head("limit", "number side limit", onlyStuck ? "excess" : ""), ...(this.list.hasLastEvents ? [head("lastEventAt", "number side")] : []),
-      ...(promises.used ? [head("promised", "number side promise", promise ? "promise" : "")] : []), ...dimensions.map((d, i) => head(d, side(i))), head("order", "side more"),
+      ...(promises.used ? [head("promised", this.promiseColumn, promise ? "promise" : "")] : []), ...dimensions.map((d, i) => head(d, side(i))), head("order", "side more"),
       ...this.board.attributes.heads(), ...(desk.shared ? [head(closed ? "note" : "takenBy", "taken")] : []));
   }
 
@@ -126,10 +129,11 @@ export class Rows {
         ...this.board.attributes.line(d), make("small", {}, ...this.draft(d), this.note(d))),
       ...(this.list.closed ? [] : [make("td", { class: "why" }, ...(resolved ? [this.outcome(d, gone)] : why.flatMap((text, i) => [i ? " " : "", make("span", {}, text)])))]),
       make("td", { class: "status" }, this.board.label(d.status), ...start),
-      cell(this.list.late && time(d.arrived_at) || (d.closed ? this.closing(d) : w.age(seconds)), "number age"),
+      make("td", { class: "number age" }, this.list.late && time(d.arrived_at) || (d.closed ? this.closing(d) : w.age(seconds)),
+        ...this.list.late && promised ? [make("small", {}, w.text("promisedAt", { time: time(promised) }))] : []),
       cell(limit === null ? "–" : w.span(limit), "number side limit"),
       ...(this.list.hasLastEvents ? [cell(time(d.last_event_at), "number side")] : []),
-      ...(promises.used ? [cell([isSettled(d) && d.promise && w.text("promise_" + d.promise), time(promised)].filter(Boolean).join(" "), "number side promise")] : []),
+      ...(promises.used ? [cell([isSettled(d) && d.promise && w.text("promise_" + d.promise), time(promised)].filter(Boolean).join(" "), this.promiseColumn)] : []),
       ...dimensions.map((name, i) => cell(d.dimensions[name] ?? "", side(i))),
       cell(d.order_id, "side more"), ...this.board.attributes.cells(d),
       ...(desk.shared ? [this.takenBy(d)] : []));

@@ -60,10 +60,11 @@ func TestTheOverviewShowsTheSlowWarehouse(t *testing.T) {
 	open := func(query string) { require.NoError(t, page.Go(address+"?overview=1&"+query)) }
 	const created = `Array.from(document.querySelectorAll("#overview tbody tr:not(.total)"), (row) => row.cells[0].textContent + ": " + row.cells[1]?.innerText.replace("\n", ", ")).join("; ")`
 
-	open("lang=en&sort=CREATED")
+	open("lang=en")
 	waitText(t, page, "overview-view", "Flow")
 	click(t, page, "#overview [data-view=flow]")
-	waitValue(t, page, created, "West: 1 h 30 min / 1 h 30 min, 9 done · 0 waiting; South: Slow 1 h 8 min / 1 h 8 min, 30 done · 7 waiting; "+
+	click(t, page, "#overview [data-sort=CREATED]")
+	waitValue(t, page, created, "South: Slow 1 h 8 min / 1 h 8 min, 30 done · 7 waiting; West: 1 h 30 min / 1 h 30 min, 9 done · 0 waiting; "+
 		"North: 22 min / 22 min, 12 done · 0 waiting; East: 20 min / 20 min, 11 done · 0 waiting")
 	lookAt(t, page, "flow-en-1280")
 	click(t, page, "#overview [data-value=South][data-status=CREATED]")
@@ -128,7 +129,7 @@ func TestTheBoardReachesBackAsFarAsClosedDeliveriesAreKept(t *testing.T) {
 		t.Parallel()
 		page := open(t, "14d", "lang=en")
 		require.NoError(t, page.Size(360, 740))
-		waitValue(t, page, periods, "Today*, Last hour, Yesterday, This day last week")
+		waitValue(t, page, periods, "Today*, Last hour, Last 8 hours, Yesterday, This day last week")
 		waitText(t, page, "overview-table", "3 done")
 		click(t, page, "#overview [data-period=yesterday]")
 		waitText(t, page, "overview-table", "50 min / 50 min")
@@ -144,7 +145,7 @@ func TestTheBoardReachesBackAsFarAsClosedDeliveriesAreKept(t *testing.T) {
 	t.Run("three days, and a link to last week", func(t *testing.T) {
 		t.Parallel()
 		page := open(t, "3d", "lang=en&period=lastWeek&find=unknown&delivery=unknown")
-		waitValue(t, page, periods, "Today*, Last hour, Yesterday")
+		waitValue(t, page, periods, "Today*, Last hour, Last 8 hours, Yesterday")
 		waitText(t, page, "overview-table", "3 done")
 		waitText(t, page, "standing", "No delivery with this ID is live or has closed recently. Closed deliveries can be found back to ")
 		waitText(t, page, "list-end", "are not searched. Closed deliveries can be found back to ")

@@ -69,6 +69,7 @@ func TestThresholdsOnTheBoard(t *testing.T) {
 	waitValue(t, page, thresholdLines, "40 min, forever, Change, Reset to default")
 
 	fillIn(t, page, "#limit-status", "all")
+	fillIn(t, page, "#limit-after", "40m")
 	fillIn(t, page, "#limit-until", "3h")
 	click(t, page, "#limit-form button")
 	waitText(t, page, "limits-together", "End all 7 temporary overrides (all)")

@@ -107,7 +107,7 @@ func testRejectedEventsAfterAnAcknowledgment(t *testing.T, s *shift) {
 		s.MustRun([]string{"warnings", "acknowledge", "events_refused"})
 		waitValue(t, s.page, texts("#state"), "Current")
 		reject("later-", 4)
-		waitValue(t, s.page, texts("#rejected, #meanings li"), "· 9 rejected events|4 events were rejected. Deliveries may be missing or out of date")
+		waitValue(t, s.page, texts("#rejected, #meanings li"), "· 9 rejected events, 4 of them in the warning below|4 events were rejected. Deliveries may be missing or out of date")
 
 		var repaired []string
 		for _, letter := range harness.Lines(s.Run([]string{"dead-letters", "list"}, "--output=json").Stdout) {
