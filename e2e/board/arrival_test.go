@@ -67,7 +67,7 @@ func TestTheBoardJudgesAPromiseAtTheArrival(t *testing.T) {
 	t.Run("the late deliveries are live or closed", func(t *testing.T) {
 		s.open(t, "kim", "")
 		click(t, page, "#show-late")
-		waitValue(t, page, texts("#list :is(.id button, .age)"),
+		waitValue(t, page, `Array.from(document.querySelectorAll("#list :is(.id button, .age)"), (e) => e.innerText).join("|")`,
 			"Delivery|Arrived|waiting-late|"+clock(-30)+"|collected-late|"+clock(-50))
 		require.Equal(t, s.MinutesOn(-50).In(zone).Format(time.DateTime), savedCSV(t, page)["collected-late"]["Arrived"])
 		s.look(t, "arrived-late")
