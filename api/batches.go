@@ -77,7 +77,10 @@ func (a *API) saveBatch(w http.ResponseWriter, r *http.Request) *problemError {
 	if problem != nil {
 		return problem
 	}
-	batch := desk.Batch{By: terms.By, Release: c.Action == "release", Note: terms.Note, Until: terms.Until, KeepUntil: c.given["until"] == nil}
+	batch := desk.Batch{
+		By: terms.By, Release: c.Action == "release", TakeOver: c.Action == "take_over",
+		Note: terms.Note, Until: terms.Until, KeepUntil: c.given["until"] == nil,
+	}
 	for _, d := range c.Deliveries {
 		batch.Deliveries = append(batch.Deliveries, desk.BatchDelivery{ID: d.ID, From: plaintext.Printable(d.From)})
 	}
@@ -88,8 +91,8 @@ func (a *API) saveBatch(w http.ResponseWriter, r *http.Request) *problemError {
 }
 
 func checkBatch(c *change) (errs []paramError) {
-	if c.Action != "claim" && c.Action != "release" {
-		errs = append(errs, paramError{"action", "must be claim or release"})
+	if c.Action != "claim" && c.Action != "take_over" && c.Action != "release" {
+		errs = append(errs, paramError{"action", "must be claim, take_over or release"})
 	}
 	if n := len(c.Deliveries); n == 0 || n > desk.MaxBatchPart {
 		return append(errs, paramError{"deliveries", fmt.Sprintf("must have 1 to %d entries: send further ones under the same batch ID", desk.MaxBatchPart)})

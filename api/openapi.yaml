@@ -852,7 +852,10 @@ paths:
               required: [action, deliveries]
               additionalProperties: false
               properties:
-                action: {type: string, enum: [claim, release]}
+                action:
+                  type: string
+                  enum: [claim, take_over, release]
+                  description: "`take_over` is `claim`, except that an ended claim of `from` or of yourself stays ended, with you as its owner. With `until`, it is a new claim."
                 deliveries:
                   type: array
                   minItems: 1
@@ -906,7 +909,8 @@ paths:
       summary: Undo a batch
       description: |
         Gives each delivery of all parts the claim that it had before, and withdraws the notes that the batch has added. A claim that
-        has ended stays ended. A delivery is left as it is if it has closed, or if its claim has changed since. The request is idempotent.
+        has ended stays ended. A delivery is left as it is if it has closed, if its claim has changed since, or if a later batch has changed it.
+        The request is idempotent. Repeat it after undoing the later batch, to restore the deliveries that were left.
         A batch is stored for a day, or until later batches have changed 5,000 deliveries.
       parameters: [*batchID, *by]
       responses: *batchResponses

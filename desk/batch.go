@@ -28,6 +28,7 @@ type Batch struct {
 	ID         string
 	By         string
 	Release    bool // instead of claiming
+	TakeOver   bool // an ended claim only gets the new owner, unless the batch sets Until
 	Deliveries []BatchDelivery
 	Note       string // to add to each delivery; may be empty
 
@@ -75,6 +76,8 @@ type step struct {
 	NoteRefused string    `json:"note_refused,omitempty"`
 	Before      *Claim    `json:"before"` // the claim that the batch has replaced
 	After       string    `json:"after"`  // a hash of the claim that it has left
+
+	offset int64 // of the record, which orders the batches of a delivery
 }
 
 func (s *step) result(id string) Result {
@@ -138,6 +141,8 @@ func (e *edit) apply(b *Batch, from string, d *draft, done *step) (err error) {
 		err = ErrNotLive
 	case b.Release:
 		released, err = d.release(b.By, from)
+	case b.TakeOver && b.KeepUntil && d.current() == nil && d.Claim != nil && (d.Claim.By == from || d.Claim.By == b.By):
+		d.passOn(b.By)
 	default:
 		err = e.take(d, &ClaimRequest{By: b.By, From: from, Until: b.Until, KeepUntil: b.KeepUntil})
 	}
@@ -158,8 +163,8 @@ func (e *edit) apply(b *Batch, from string, d *draft, done *step) (err error) {
 }
 
 // Undo returns the records that give each delivery of a batch its former claim, and withdraw the batch's notes. A former
-// claim that has ended stays ended. A delivery that has changed since is left as it is. The error is [ErrNoBatch] or
-// an *AuthorError if by has no such batch.
+// claim that has ended stays ended. A delivery that has changed since is left as it is, until that change is undone.
+// The error is [ErrNoBatch] or an *AuthorError if by has no such batch.
 func (s *State) Undo(batch, by string, now time.Time, lookup Standings) ([]Record, []Result, error) {
 	e, steps := s.edit(now, lookup), s.stepsOf(batch)
 	if len(steps) == 0 {
@@ -167,6 +172,7 @@ func (s *State) Undo(batch, by string, now time.Time, lookup Standings) ([]Recor
 	}
 	var written []Record
 	var results []Result
+	later := s.changedLater(steps)
 	for _, id := range slices.Sorted(maps.Keys(steps)) {
 		done := steps[id]
 		if done.By != by {
@@ -177,7 +183,7 @@ func (s *State) Undo(batch, by string, now time.Time, lookup Standings) ([]Recor
 			if d.standing.Unknown {
 				return nil, nil, ErrRecovering
 			}
-			if !d.standing.Live || hashOf(d.encodedClaim()) != done.After {
+			if !d.standing.Live || later[id] || done.claimDiffers(d) {
 				results = append(results, Result{ID: id, Outcome: ChangedSince})
 				continue
 			}
@@ -192,6 +198,25 @@ func (s *State) Undo(batch, by string, now time.Time, lookup Standings) ([]Recor
 		return nil, results, nil
 	}
 	return append(e.records(), written...), results, nil
+}
+
+// claimDiffers reports whether the claim is no longer as the step has left it. The hash covers only the text of the
+// claim's note, which a later note can repeat.
+func (s *step) claimDiffers(d *draft) bool {
+	own := indexOfNote(d.Notes, s.NoteID)
+	return hashOf(d.encodedClaim()) != s.After || own >= 0 && indexOfNote(d.Notes, d.claimNote) > own
+}
+
+// changedLater returns the deliveries of steps that a later batch has changed, unless that was undone. Their claims may
+// look the same again, but undoing the earlier batch first would make it impossible to undo the later one.
+func (s *State) changedLater(steps map[string]step) map[string]bool {
+	later := map[string]bool{}
+	for key, other := range s.steps {
+		if done, shared := steps[key.delivery]; shared && other.Outcome != Undone && other.offset > done.offset {
+			later[key.delivery] = true
+		}
+	}
+	return later
 }
 
 // BatchResults returns the results for the deliveries that a batch has changed, by ID.
@@ -243,7 +268,7 @@ func (s *State) setStep(r Record) error {
 	if r.Value == nil {
 		delete(s.steps, stepKey{batch, delivery})
 	} else {
-		var done step
+		done := step{offset: r.Offset}
 		if err := json.Unmarshal(r.Value, &done); err != nil {
 			return err
 		}

@@ -1,7 +1,9 @@
 package desk_test
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -90,6 +92,71 @@ func TestUndoTakesBackAllPartsAndLeavesWhatHasChanged(t *testing.T) {
 	}
 	_, _, err = s.Batch(batchOf("1", "kim", "wrong list", "a"), now, m.lookup)
 	require.ErrorAs(t, err, new(*desk.Refusal), "a delayed part")
+}
+
+func TestOverlappingBatchesAreUndoneFromTheLatest(t *testing.T) {
+	t.Parallel()
+	m := allLive("D")
+	release := func(id string) *desk.Batch {
+		b := batchOf(id, "kim", "", "D")
+		b.Release = true
+		return b
+	}
+	for name, batches := range map[string][]*desk.Batch{
+		"the same note":      {batchOf("1", "kim", "sick", "D"), batchOf("2", "kim", "sick", "D")},
+		"different notes":    {batchOf("1", "kim", "sick", "D"), batchOf("2", "kim", "back", "D")},
+		"released once more": {release("1"), batchOf("2", "kim", "", "D"), release("3")},
+	} {
+		before := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "kim", Note: "called"})
+		s := before
+		for _, b := range batches {
+			s, _ = save(t, s, m, b)
+		}
+
+		s, outcomes := undo(t, s, m, "1", "kim")
+
+		require.Equal(t, []string{"D changed_since"}, outcomes, name)
+		for _, b := range slices.Backward(batches) {
+			s, outcomes = undo(t, s, m, b.ID, "kim")
+			require.Equal(t, []string{"D undone"}, outcomes, name)
+		}
+		require.Equal(t, before.Handling("D"), s.Handling("D"), name)
+	}
+}
+
+func TestUndoLeavesAClaimWhoseHolderHasRepeatedTheNote(t *testing.T) {
+	t.Parallel()
+	m := allLive("D")
+	s, _ := save(t, &desk.State{}, m, batchOf("1", "kim", "no answer", "D"))
+
+	_, outcomes := undo(t, addNote(t, s, m, "D", "again", "kim", "no answer"), m, "1", "kim")
+
+	require.Equal(t, []string{"D changed_since"}, outcomes)
+}
+
+func TestATakeoverLeavesAnEndedClaimEnded(t *testing.T) {
+	t.Parallel()
+	m := allLive("D")
+	before := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "park", Note: "refund promised"})
+	m["D"] = live("DELIVERING", -time.Minute, 18)
+	for name, c := range map[string]struct {
+		takeOver bool
+		until    time.Time
+		held     bool
+	}{"a takeover": {takeOver: true}, "with a snooze": {true, now.Add(time.Hour), true}, "a claim": {held: true}} {
+		s, outcomes := save(t, before, m, &desk.Batch{
+			ID: "1", By: "kim", Note: "late shift", TakeOver: c.takeOver, Until: c.until, KeepUntil: c.until.IsZero(),
+			Deliveries: []desk.BatchDelivery{{ID: "D", From: "park"}},
+		})
+
+		require.Equal(t, []string{"D changed", "kim"}, append(outcomes, s.Claims["D"].By), name)
+		require.Equal(t, []string{"park: refund promised", "kim: late shift"}, notesOf(s, "D"), name)
+		_, err := s.Take(&desk.ClaimRequest{ID: "D", By: "lee"}, now, m.lookup)
+		_, held := errors.AsType[*desk.ClaimedError](err)
+		require.Equal(t, c.held, held, name)
+		s, _ = undo(t, s, m, "1", "kim")
+		require.Equal(t, before.Handling("D"), s.Handling("D"), name)
+	}
 }
 
 func TestUndoRestoresNoWithdrawnNote(t *testing.T) {

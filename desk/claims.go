@@ -156,6 +156,16 @@ func (e *edit) take(d *draft, request *ClaimRequest) error {
 	return nil
 }
 
+// passOn makes by the owner of an ended claim. The claim stays ended, so its delivery still needs attention.
+func (d *draft) passOn(by string) {
+	if d.Claim.By == by {
+		return
+	}
+	next := *d.Claim
+	next.By, next.At = by, d.now
+	d.Claim, d.claimNote = &next, ""
+}
+
 // Release returns the records that release a claim, or none if by and from have nothing to release. The
 // notes stay. It returns a *ClaimedError if the holder is neither by nor from.
 func (s *State) Release(id, by, from string, now time.Time, lookup Standings) ([]Record, error) {

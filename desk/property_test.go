@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,6 +45,8 @@ type sentBatch struct {
 	notes  map[string]string      // the ID of its note, by delivery ID
 	before map[string]*desk.Claim // the claims that it has replaced
 	after  map[string]*desk.Claim
+
+	topic map[string]int // the length of the topic after it has changed a delivery
 }
 
 // request is what each change is decided on.
@@ -163,10 +166,11 @@ func (s *shift) Batch(t *rapid.T) {
 	if len(s.batches) == 0 || rapid.Bool().Draw(t, "new") {
 		s.batches = append(s.batches, &sentBatch{
 			Batch: desk.Batch{
-				ID: s.newID(), By: r.by, Release: rapid.Bool().Draw(t, "release"), Until: s.until(t), KeepUntil: rapid.Bool().Draw(t, "keep"),
+				ID: s.newID(), By: r.by, Release: rapid.Bool().Draw(t, "release"), TakeOver: rapid.Bool().Draw(t, "take over"),
+				Until: s.until(t), KeepUntil: rapid.Bool().Draw(t, "keep"),
 				Note: rapid.SampledFrom(append([]string{""}, noteTexts...)).Draw(t, "note"),
 			},
-			notes: map[string]string{}, before: map[string]*desk.Claim{}, after: map[string]*desk.Claim{},
+			notes: map[string]string{}, before: map[string]*desk.Claim{}, after: map[string]*desk.Claim{}, topic: map[string]int{},
 		})
 	}
 	b := s.batches[len(s.batches)-1]
@@ -182,6 +186,7 @@ func (s *shift) Batch(t *rapid.T) {
 			continue
 		}
 		b.before[result.ID], b.after[result.ID], b.notes[result.ID] = r.state.Handling(result.ID).Claim, after.Handling(result.ID).Claim, result.NoteID
+		b.topic[result.ID] = len(s.topic)
 		if b.Note != "" {
 			s.expectNote(t, after, result.ID, result.NoteID, b.By, b.Note)
 		}
@@ -213,7 +218,8 @@ func (s *shift) Undo(t *rapid.T) {
 	for _, result := range results {
 		found := r.state.Handling(result.ID)
 		if result.Outcome == desk.ChangedSince {
-			require.NotEqual(t, b.after[result.ID], found.Claim)
+			isAboutIt := func(record desk.Record) bool { return strings.HasSuffix(record.Key, "/"+result.ID) }
+			require.True(t, slices.ContainsFunc(s.topic[b.topic[result.ID]:], isAboutIt), "nothing has changed since")
 			require.Equal(t, found, after.Handling(result.ID))
 			continue
 		}
