@@ -1,7 +1,7 @@
 // Tables that spreadsheets open as they are meant. Pure.
 
 // What a spreadsheet would take for a number, a date, a formula, an error or a truth value.
-const changed = /^\s*[=+\-@]|^#[a-z][\w/]*[!?]?$|^\s*[(.$€£¥₩]*\s*\d|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s./-]*\d|^(true|false)$|^\s|\s$/i;
+const changed = /^\s*[=+\-@]|^#[a-z][\w/]*[!?]?$|^\s*[(.$€£¥₩]*\s*\p{Nd}|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s./-]*\d|^(true|false)$|^\s|\s$/iu;
 
 /** longest is how much text a formula may hold. */
 const longest = 255;
@@ -16,7 +16,8 @@ export function cell(value) {
   if (typeof value === "number") return String(value);
   if (value instanceof Date) return stamp(value);
   let text = String(value ?? "").replace(/[\r\n]+/g, " ");
-  if (changed.test(text)) text = text.length <= longest ? '="' + text.replaceAll('"', '""') + '"' : "'" + text;
+  // Spreadsheets read full-width digits and signs like the usual ones.
+  if (changed.test(text.normalize("NFKC"))) text = text.length <= longest ? '="' + text.replaceAll('"', '""') + '"' : "'" + text;
   return /[",;\t]/.test(text) ? '"' + text.replaceAll('"', '""') + '"' : text;
 }
 

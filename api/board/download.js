@@ -1,14 +1,18 @@
 // All deliveries that a list has, also those that the page does not show, as a CSV file.
 
 import { csv, stamp } from "./csv.js";
-import { most, row, separateArrival } from "./deliveries.js";
+import { row, separateArrival } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
 import { datedNoteText } from "./notes.js";
+import { pages } from "./pages.js";
 import { reasons } from "./reasons.js";
 
 const minutes = (seconds) => Math.round(seconds / 6) / 10;
 
 const date = (when) => when ? new Date(when) : "";
+
+/** endedClaim writes the owner's claim if it has ended. The other entries of past_claims are notes, whose authors may never have claimed. */
+const endedClaim = (d, w) => d.owner && !d.taken ? datedNoteText(d.past_claims[0], w) : "";
 
 export class Download {
   constructor(board) {
@@ -28,12 +32,10 @@ export class Download {
     const found = this.found = new Map(); // a delivery that moves on may be on two pages
     try {
       this.read = 0;
-      for (const path of board.list.questions(most)) for (let cursor = ""; cursor !== null;) {
-        const answer = await board.get(path + (cursor && "&cursor=" + encodeURIComponent(cursor)));
+      for await (const deliveries of pages(board)) {
         if (this.read === null || this.found !== found) return undefined;
-        for (const d of answer.deliveries) found.set(d.delivery_id, d);
+        for (const d of deliveries) found.set(d.delivery_id, d);
         this.read = found.size;
-        cursor = answer.next_cursor;
         this.show();
       }
       this.save(csv(this.lines([...found.values()])));
@@ -81,7 +83,7 @@ export class Download {
       ...(deliveries.some((d) => d.starts_at) ? [["startsAt", (d) => date(d.starts_at)]] : []),
       ...(deliveries.some((d) => d.silent_after_seconds) ? [["silent", (d) => yes(row(d, now).silence !== null)]] : []),
       ...(this.board.list.attention ? [["reason", (d) => reasons(d, w, now).join(", ")]] : []),
-      ...(deliveries.some((d) => d.past_claims) ? [["pastClaims", (d) => d.past_claims?.map((claim) => datedNoteText(claim, w)).join("; ")]] : []),
+      ...(deliveries.some((d) => d.past_claims) ? [["pastClaims", (d) => endedClaim(d, w)]] : []),
       ...(deliveries.some((d) => d.note_log) ? [["notes", (d) => d.note_log?.map((note) => datedNoteText(note, w)).join("; ")]] : []),
     ];
   }
