@@ -3,6 +3,7 @@
 
 import { newID, until } from "./desk.js";
 import { at, make, put } from "./dom.js";
+import { pages } from "./pages.js";
 import { shortfall } from "./results.js";
 
 /** @typedef {import("./results.js").Result} Result */
@@ -13,15 +14,19 @@ import { shortfall } from "./results.js";
  * @property {string} by
  * @property {number} at by the clock of the server
  * @property {string} name of the result's text
- * @property {string} terms the rest of the request, as JSON
+ * @property {Terms | null} terms null after Undo, when no further part may follow
  * @property {Map<string, Result | null>} results by delivery ID; null without a response
  * @property {string} why the last request has failed
  * @property {boolean} undoable
- * @property {number} left how many deliveries of the list a selection of all rows has lacked
+ * @property {string} list the question whose rows were selected
+ * @property {number} goal for a selection of all rows, how many deliveries the batch is meant for, also without a row; otherwise 0
+ * @property {Set<string>} earlier the deliveries of that list in the preceding batches, which were full
  */
+/** @typedef {{action: string, note: string, until?: string, zone?: string}} Terms What all parts of a batch have in common. */
+/** @typedef {Map<string, string | undefined>} Owners Deliveries by ID, and from whom each may be taken. */
 
-/** How many deliveries the service takes in one request. */
-const partSize = 500;
+/** How many deliveries the service takes in one request, and in all parts of a batch. */
+const partSize = 500, batchSize = 2_000;
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (at(id));
@@ -35,6 +40,18 @@ const field = (id) => /** @type {HTMLInputElement} */ (at(id));
  */
 const changedBy = ({ results }) => [...results].filter(([, result]) => ["changed", "undone"].includes(result?.outcome ?? "")).map(([id]) => id);
 
+/**
+ * Returns whether a batch has saved anything for a delivery.
+ * @param {Result | null | undefined} result
+ */
+const isSaved = (result) => result?.outcome === "changed" || Boolean(result?.note_id);
+
+/** @param {Result} result */
+const isUndone = ({ outcome }) => outcome === "undone";
+
+/** Returns the texts of the bar's fields. */
+const typed = () => field("batch-note").value + "\n" + field("batch-until").value;
+
 export class Batch {
   /** @param {import("./board.js").Board} board */
   constructor(board) {
@@ -44,6 +61,8 @@ export class Batch {
     this.last = null;
     /** @type {Map<string, string>} Why a change in the panel was not saved, by delivery ID. */
     this.failures = new Map();
+    this.submitted = ""; // the texts of the fields when they were last sent
+    this.used = ""; // those texts, once the service has answered
   }
 
   listen() {
@@ -57,6 +76,9 @@ export class Batch {
       if (button) this.claim(button.value);
     });
     element("batch-release").addEventListener("click", () => this.release());
+    element("batch-rest").addEventListener("click", ({ detail: clicks }) => {
+      if (clicks <= 1) this.applyToRest();
+    });
     element("batch-undo").addEventListener("click", ({ detail: clicks }) => {
       if (clicks <= 1) this.undo(); // it can appear under the second click on another button
     });
@@ -80,10 +102,18 @@ export class Batch {
     return [...selection.ids].every((id) => queue.lineup.find(id)?.delivery.taken?.by === desk.name);
   }
 
+  /** How many deliveries of the list the last batch of all rows has not reached. */
+  get left() {
+    const { last, board: { list, selection } } = this;
+    if (!last?.terms || last.list !== list.unordered) return 0;
+    return Math.max(0, last.goal - [...last.results].filter(([id, result]) => result || selection.ids.has(id)).length);
+  }
+
   clearFields() { field("batch-note").value = field("batch-until").value = ""; }
 
   dropWork() {
     this.last = null;
+    this.sending = false;
     this.failures.clear();
     this.clearFields();
   }
@@ -113,35 +143,126 @@ export class Batch {
   /** @param {string} [end] of the snooze */
   claim(end = field("batch-until").value) { return this.send(end.trim() ? "snoozedSome" : "claimedSome", { action: "claim", ...until(end) }); }
 
-  /** @param {Map<string, string | undefined>} owners by delivery ID */
-  takeOver(owners) { return this.send("tookOverSome", { action: "claim", ...until(field("batch-until").value) }, owners); }
+  /** @param {Owners} owners */
+  takeOver(owners) { return this.send("tookOverSome", { action: "take_over", ...until(field("batch-until").value) }, owners); }
 
   release() { return this.send("releasedSome", { action: "release" }); }
 
   /**
+   * Applies an action to the selection.
    * @param {string} name of the result's text
-   * @param {object} action
-   * @param {Map<string, string | undefined>} [owners] the deliveries, and from whom each may be taken
+   * @param {Omit<Terms, "note">} action
+   * @param {Owners} [owners]
    */
   async send(name, action, owners = new Map(this.selected.map((id) => [id, undefined]))) {
-    const { desk, queue, list } = this.board, ids = [...owners.keys()], body = { ...action, note: field("batch-note").value.trim() };
-    if (this.sending || ids.length === 0 || !list.answered || !await desk.me()) return;
-    // An attempt after a failure goes on with that batch, so that nothing is saved twice and Undo covers both.
-    const terms = JSON.stringify(body), resumed = this.last?.why && this.last.name === name && this.last.terms === terms && this.last;
-    const batch = this.last = resumed || {
-      id: newID(), by: desk.name, at: this.board.serverNow(), name, terms, results: new Map(), why: "", undoable: false, left: this.board.selection.left,
-    };
-    for (const id of ids) batch.results.set(id, null);
-    this.remember(batch, true); // the page may be reloaded before the response arrives
+    const { desk, queue, list, selection } = this.board, ids = [...owners.keys()], terms = { ...action, note: field("batch-note").value.trim() };
+    if (this.sending || ids.length === 0 || !list.answered || !desk.may || !await desk.me()) return;
+    const batch = this.continued(name, terms, ids) ?? this.begin(name, terms);
+    if (selection.meansAll) batch.goal = new Set([...batch.results.keys(), ...ids]).size + selection.left;
+    this.submitted = typed();
     if (!ids.includes(queue.place ?? "") && queue.lineup.find(ids[0])) queue.goTo(ids[0], true); // or else the page would jump to an earlier place
     queue.focus();
+    await this.save(batch, owners);
+  }
+
+  /**
+   * @param {string} name
+   * @param {Terms | null} terms
+   * @returns {Sent}
+   */
+  begin(name, terms) {
+    const { board } = this;
+    return {
+      id: newID(), by: board.desk.name, at: board.serverNow(), name, terms, results: new Map(), why: "", undoable: false,
+      list: board.list.unordered, goal: 0, earlier: new Set(),
+    };
+  }
+
+  /**
+   * Returns the last batch if an action repeats it after a failure, or for the rest of its list. Then nothing is saved
+   * twice, and one Undo covers all.
+   * @param {string} name
+   * @param {Terms} terms
+   * @param {string[]} ids
+   */
+  continued(name, terms, ids) {
+    const { last } = this;
+    if (last?.name !== name || JSON.stringify(last.terms) !== JSON.stringify(terms)) return null;
+    // A row that is chosen again by hand is meant to change again.
+    const isRest = this.left > 0 && (this.board.selection.meansAll || !ids.some((id) => isSaved(last.results.get(id))));
+    return (last.why || isRest) && new Set([...last.results.keys(), ...ids]).size <= batchSize ? last : null;
+  }
+
+  /** Applies the last batch to the deliveries of its list that it has not reached. A full batch is followed by a new one. */
+  async applyToRest() {
+    const { board, last } = this;
+    if (!last || this.sending || !board.list.answered) return;
+    const rest = await this.readRest(last);
+    if (!rest) return;
+    const answered = [...last.results].filter(([, result]) => result), isFull = answered.length >= batchSize && rest.size > 0;
+    const owners = new Map([...rest].slice(0, isFull ? batchSize : batchSize - answered.length));
+    const apply = () => {
+      const batch = isFull ? { ...this.begin(last.name, last.terms), earlier: new Set([...last.earlier, ...last.results.keys()]) } : last;
+      batch.results = new Map(isFull ? [] : answered);
+      batch.goal = batch.results.size + rest.size;
+      board.queue.focus();
+      return this.save(batch, owners);
+    };
+    if (last.terms?.action === "take_over" && owners.size > 0) await board.handover.ask([...owners.values()], apply);
+    else await apply();
+  }
+
+  /**
+   * Reads the live deliveries of the list for which a batch has no result. It returns null if it cannot, or if the person has changed.
+   * @param {Sent} batch
+   * @returns {Promise<Owners | null>}
+   */
+  async readRest(batch) {
+    const { board } = this;
+    /** @type {Owners} */
+    const rest = new Map();
+    let why = "";
+    this.sending = true;
+    this.show();
+    try {
+      for await (const deliveries of pages(board)) {
+        for (const { delivery_id: id, closed, owner } of deliveries) {
+          if (!closed && !batch.results.get(id) && !batch.earlier.has(id)) rest.set(id, batch.terms?.action === "take_over" ? owner : undefined);
+        }
+      }
+    } catch (error) {
+      why = board.words?.text("notSaved", { why: board.whyNot(error) });
+    }
+    if (this.last !== batch) return null;
+    this.sending = false;
+    batch.why = why || batch.why;
+    this.show();
+    return why ? null : rest;
+  }
+
+  /**
+   * Sends the deliveries for which a batch has saved nothing yet, in parts.
+   * @param {Sent} batch
+   * @param {Owners} owners
+   */
+  async save(batch, owners) {
+    const { desk, selection } = this.board, ids = [...owners.keys()].filter((id) => !isSaved(batch.results.get(id)));
+    this.last = batch;
+    for (const id of ids) batch.results.set(id, null);
+    for (const id of owners.keys()) if (batch.results.get(id)) selection.ids.delete(id);
+    if (ids.length === 0) this.used = this.submitted;
+    this.remember(batch, true); // the page may be reloaded before the response arrives
     await this.run(batch, async () => {
       for (let i = 0; i < ids.length && !batch.why; i += partSize) {
-        const deliveries = ids.slice(i, i + partSize).map((id) => ({ delivery_id: id, from: owners.get(id) }));
-        const { why, open, answer } = await desk.attempt("PUT", "v1/batches/" + batch.id, { ...body, deliveries });
+        const part = ids.slice(i, i + partSize), deliveries = part.map((id) => ({ delivery_id: id, from: owners.get(id) }));
+        const { why, open, answer } = await desk.save("PUT", "v1/batches/" + batch.id, { ...batch.terms, deliveries });
+        if (this.last !== batch) { // the refusal has revealed another person, who may have clicked
+          for (const id of part) this.failures.set(id, why);
+          return;
+        }
         Object.assign(batch, { why, undoable: batch.undoable || open });
         if (answer) this.take(batch, answer.results);
-        if (open) this.findOut(batch, ids.slice(i, i + partSize));
+        if (open) this.findOut(batch, part);
       }
       this.remember(batch);
     });
@@ -162,7 +283,7 @@ export class Batch {
   /** @param {import("./recent.js").Entry} entry */
   async undoEarlier({ id, by, at: time, name }) {
     if (this.sending) return;
-    if (this.last?.id !== id) this.last = { id, by, at: time, name, terms: "", results: new Map(), why: "", undoable: true, left: 0 };
+    if (this.last?.id !== id) this.last = { ...this.begin(name, null), id, by, at: time, undoable: true };
     await this.undo();
   }
 
@@ -171,15 +292,16 @@ export class Batch {
     if (!batch || this.sending) return;
     await this.run(batch, async () => {
       const { why, open, answer, type } = await desk.takeBack("v1/batches/" + batch.id);
-      Object.assign(batch, { why, terms: "" }); // no further part may follow
+      Object.assign(batch, { why, terms: null });
       if (open) this.findOutUndo(batch);
-      if (answer || type === "/problems/batch-not-found") {
+      // A delivery that has changed since can be restored once that change is undone.
+      if (answer?.results.every(isUndone) || type === "/problems/batch-not-found") {
         batch.undoable = false;
         this.board.recent.remove(batch.id);
       }
       if (!answer) return;
       const results = new Map(answer.results.map((/** @type {Result} */ result) => [result.delivery_id, result]));
-      this.last = { ...batch, name: "undoneSome", results, left: 0 };
+      this.last = { ...batch, name: "undoneSome", results };
     });
   }
 
@@ -210,12 +332,13 @@ export class Batch {
     const { ids } = this.board.selection, isShown = batch === this.last;
     for (const result of results) {
       batch.results.set(result.delivery_id, result);
-      batch.undoable ||= result.outcome === "changed" || Boolean(result.note_id);
-      const lacksNote = result.note_refused || result.taken && field("batch-note").value.trim();
+      batch.undoable ||= isSaved(result);
+      const lacksNote = result.note_refused || result.taken && batch.terms?.note;
       if (isShown && !lacksNote) ids.delete(result.delivery_id);
     }
-    if (isShown && results.length > 0) this.board.selection.meansAll = false;
-    if (isShown && results.length > 0 && ids.size === 0) this.clearFields();
+    if (!isShown || results.length === 0) return;
+    this.board.selection.meansAll = false;
+    this.used = this.submitted;
   }
 
   /**
@@ -234,7 +357,7 @@ export class Batch {
     this.take(batch, saved || []);
     const results = [...batch.results.values()];
     batch.undoable &&= results.some(Boolean);
-    batch.why = results.every(Boolean) ? "" : board.words?.text(saved ? "restNotSaved" : "tryLater");
+    batch.why = results.every(Boolean) ? "" : board.words?.text(saved && board.selection.ids.size > 0 ? "restNotSaved" : "tryLater");
     this.remember(batch);
     if (this.last !== batch) this.reportUnsaved(batch);
     board.show();
@@ -257,8 +380,8 @@ export class Batch {
    */
   async findOutUndo(batch) {
     const { board } = this, { why } = batch;
-    const undone = await board.desk.findOut("v1/batches/" + batch.id, (/** @type {{results: Result[]}} */ { results }) => results.some(({ outcome }) => outcome === "undone"));
-    if (undone) board.recent.remove(batch.id);
+    const undone = await board.desk.findOut("v1/batches/" + batch.id, (/** @type {{results: Result[]}} */ { results }) => results.some(isUndone) && results);
+    if (undone && undone.every(isUndone)) board.recent.remove(batch.id);
     if (this.last !== batch || batch.why !== why || this.sending) return;
     if (undone) await this.undo();
     else batch.why = board.words?.text("tryLater");
@@ -269,25 +392,32 @@ export class Batch {
   get named() {
     const { words: w } = this.board, named = new Map(this.failures);
     if (!w) return named;
-    const asBefore = w.text(this.last?.name === "releasedSome" ? "nothingToRelease" : "alreadyYours");
+    const asBefore = (/** @type {Result} */ { note_id: note }) => w.text(this.last?.name !== "releasedSome" ? "alreadyYours" : note ? "onlyNoteSaved" : "nothingToRelease");
     for (const [id, result] of this.last?.results ?? []) {
-      const why = result && (shortfall(result, w, this.board.serverNow()) || result.outcome === "unchanged" && asBefore);
+      const why = result && (shortfall(result, w, this.board.serverNow()) || result.outcome === "unchanged" && asBefore(result));
       if (why) named.set(id, why);
     }
     return named;
   }
 
   show() {
-    const { words: w, selection, queue } = this.board, { last, sending } = this;
+    const { words: w, selection, queue, desk } = this.board, { last, sending } = this;
+    // Texts that were sent stay only for the deliveries that still lack them, and never pass to other rows.
+    if (selection.ids.size === 0) {
+      if (this.used === typed()) this.clearFields();
+      this.used = "";
+    }
     element("batch").hidden = !this.open || this.board.wall.on;
-    element("batch-form").hidden = selection.ids.size === 0;
+    element("batch-form").hidden = selection.ids.size === 0 || !desk.may;
     if (!w) return;
     const { left, ids: { size } } = selection;
     put(element("batch-count"), w.text(left > 0 ? "selectedOf" : "selected", { n: w.number(size), total: w.number(size + left) }));
     const done = last ? changedBy(last) : [];
     const end = last?.name === "snoozedSome" && queue.lineup.find(done[0])?.delivery.taken?.until;
     put(element("batch-end"), end ? w.text("snoozeEnds", { time: w.minute(end, this.board.serverNow()) }) : "");
-    put(element("batch-left"), last?.left && !sending ? w.count("leftOut", last.left) : "");
+    const rest = sending ? 0 : this.left;
+    put(element("batch-left-count"), rest > 0 ? w.count("leftOut", rest) : "");
+    element("batch-left").hidden = rest === 0;
     element("batch-undo").hidden = sending || !last?.undoable;
     for (const button of element("batch").querySelectorAll("button")) button.disabled = sending;
     // It keeps its place, so that a colleague's claim moves no button.

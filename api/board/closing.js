@@ -57,6 +57,8 @@ export class Closing {
 
   dropWork() {
     this.drafts.clear();
+    this.unconfirmed.clear();
+    this.sending = false;
     this.form = blank;
     this.error = "";
   }
@@ -67,7 +69,8 @@ export class Closing {
     this.sending = true;
     this.show();
     // The note has its own message. The closing cannot be undone, so it is not sent later without the reader.
-    const error = await board.taking.addNote() ? board.words.text("noteBeforeClosing") : await this.request(id, { status, reason });
+    // Without the permission to write, a note is hidden and cannot be saved.
+    const error = board.desk.may && await board.taking.addNote() ? board.words.text("noteBeforeClosing") : await this.request(id, { status, reason });
     this.sending = false;
     await this.ended(id, error);
     if (error || id !== this.id) return;
@@ -83,7 +86,7 @@ export class Closing {
    */
   async request(id, body) {
     const { desk } = this.board, path = "v1/deliveries/" + encodeURIComponent(id);
-    const { why, open } = await desk.attempt("PUT", path + "/closed", body);
+    const { why, open } = await desk.save("PUT", path + "/closed", body);
     if (!open) return why;
     this.unconfirmed.set(id, body);
     desk.findOut(path, (/** @type {Found} */ found) => found.status === body.status).then((saved) => {

@@ -9,6 +9,7 @@ export const english = {
   token: "API token", useToken: "Use for this tab", needToken: "This service requires an API token.", wrongToken: "The token is invalid or was revoked.",
   enterToken: "Enter a token", changeToken: "Change the token", forgetToken: "Forget the token",
   notForgotten: "The token is forgotten, but the service has not deleted the wall view's cookie. If this browser has one, others can still read the board. The board keeps trying.",
+  tokenUnconfirmed: "The board is hidden until the service confirms the new token.",
   workingAs: "Working as {name}", nameChanged: "Not saved: this tab now works as {name}.",
   signedInAs: "Signed in as {name}", signIn: "Sign in (new tab)", needSignIn: "This service requires you to sign in.", noAccess: "Your account has no access to this board.",
   signInExpired: "Your sign-in has expired. Sign in, then return to this tab: it keeps what you typed.", signInToSave: "Not saved: sign in again, then repeat the change.",
@@ -53,7 +54,8 @@ export const english = {
   selectRow: "Select {id}", selectAll: "Select all rows", selected: "{n} selected", selectedOf: "{n} of {total} selected", undo: "Undo", undoneSome: "Restored {n} of {total}.", snoozeEnds: "Until {time}.", selection: "Selected deliveries", dismiss: "Clear the selection and the result",
   saving: "Saving…", claimedSome: "Claimed {n} of {total}.", snoozedSome: "Snoozed {n} of {total}.", releasedSome: "Released {n} of {total}.",
   notLive: "Not saved: no longer live.", changedSince: "Changed since, and left as it is:", nothingToRelease: "Nothing to release:", alreadyYours: "Already yours:",
-  leftOut: { one: "{n} more delivery of the list was not selected. Scroll to its end, and select again.", other: "{n} more deliveries of the list were not selected. Scroll to its end, and select again." },
+  leftOut: { one: "{n} more delivery of the list was not included.", other: "{n} more deliveries of the list were not included." },
+  applyToRest: "Apply to the rest", onlyNoteSaved: "Nothing to release, but the note was saved:",
   recentBatches: "Undo…", earlierBatches: "Earlier changes…", recentTitle: "Changes that you can undo", earlierNotSaved: "An earlier change was not saved:",
   unconfirmedSome: { one: "{n} delivery, not confirmed.", other: "{n} deliveries, not confirmed." },
   restNotSaved: "The deliveries that are still selected were not saved.", nothingToUndo: "There is nothing to undo, or the change is too old.",
@@ -69,7 +71,7 @@ export const english = {
 
   colleagues: "Colleagues", colleaguesTitle: "List a colleague's deliveries", noColleagues: "Nobody else has claimed a delivery.", everybody: "Everybody",
   takeOverSelected: "Take over", takeOverSome: { one: "Take over {n} delivery?", other: "Take over {n} deliveries?" }, cancel: "Cancel",
-  takeOverWhy: "Your colleagues' notes and snoozes are kept.", tookOverSome: "Took over {n} of {total}.", notes: "Notes",
+  takeOverWhy: "Your colleagues' notes and snoozes are kept. A claim that has ended stays ended.", tookOverSome: "Took over {n} of {total}.", notes: "Notes",
 
   stuckList: "Stuck deliveries", liveList: "Live deliveries", foundIDs: "Found “{find}”",
   worstFirst: "furthest over the threshold first", newlyStuckFirst: "newly stuck first", newlyOverdueFirst: "newly overdue first",
@@ -103,6 +105,7 @@ export const english = {
   changedMeanwhile: "Not saved: a colleague has just changed these working days. The form now has their changes and yours. Check it, and click Set again.",
   seeTable: "The table shows what is saved now.", forPlatformTeam: "Not saved. Send this to your platform team: “{why}”.",
   readOnly: "Read-only", readOnlyWhy: "This board is read-only: you cannot claim deliveries or change thresholds. To get write access, send this to your platform team: “{why}”.",
+  closeOnly: "Close only", closeOnlyWhy: "You can close deliveries by hand, but cannot claim them or change thresholds. Ask your platform team for the permission “write”.",
   whoAreYou: "Your name", whoWhy: "Others at the desk see it next to your claims. It is stored in this browser.", whoUse: "Continue", myName: "My name",
 
   limits: "Thresholds", limitsTitle: "Thresholds", whichRule: "Rule", limitsWhy: "Changes apply to everybody immediately. A setting for some deliveries takes precedence over the one for all.",

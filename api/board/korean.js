@@ -9,6 +9,7 @@ export const korean = {
   token: "API 토큰", useToken: "이 탭에서 사용", needToken: "이 서비스는 토큰이 필요합니다.", wrongToken: "토큰이 올바르지 않거나 만료되었습니다.",
   enterToken: "토큰 입력", changeToken: "토큰 변경", forgetToken: "토큰 지우기",
   notForgotten: "토큰은 지웠지만 서비스가 벽면 보기의 쿠키를 삭제하지 못했습니다. 이 브라우저에 쿠키가 있으면 다른 사람이 보드를 볼 수 있습니다. 계속 다시 시도합니다.",
+  tokenUnconfirmed: "서비스가 새 토큰을 확인할 때까지 보드를 표시하지 않습니다.",
   workingAs: "작업자: {name}", nameChanged: "저장되지 않았습니다. 이 탭의 작업자가 바뀌었습니다({name}).",
   signedInAs: "{name} 계정으로 로그인됨", signIn: "로그인 (새 탭)", needSignIn: "이 서비스는 로그인이 필요합니다.", noAccess: "이 계정에는 보드 접근 권한이 없습니다.",
   signInExpired: "로그인이 만료되었습니다. 로그인한 뒤 이 탭으로 돌아오세요. 입력한 내용은 유지됩니다.", signInToSave: "저장되지 않았습니다. 다시 로그인한 뒤 변경을 반복하세요.",
@@ -53,7 +54,8 @@ export const korean = {
   selectRow: "{id} 선택", selectAll: "모든 행 선택", selected: "{n}건 선택됨", selectedOf: "{total}건 중 {n}건 선택됨", undo: "실행 취소", undoneSome: "{total}건 중 {n}건을 되돌렸습니다.", snoozeEnds: "{time}까지.", selection: "선택한 배달", dismiss: "선택과 결과 지우기",
   saving: "저장 중…", claimedSome: "{total}건 중 {n}건을 맡았습니다.", snoozedSome: "{total}건 중 {n}건을 보류했습니다.", releasedSome: "{total}건 중 {n}건의 담당을 해제했습니다.",
   notLive: "저장되지 않았습니다. 이미 종료된 배달입니다.", changedSince: "그 뒤에 변경되어 그대로 두었습니다:", nothingToRelease: "해제할 담당이 없습니다:", alreadyYours: "이미 내 담당입니다:",
-  leftOut: { other: "목록의 나머지 {n}건은 선택되지 않았습니다. 목록 끝까지 스크롤한 뒤 다시 선택하세요." },
+  leftOut: { other: "목록의 나머지 {n}건은 포함되지 않았습니다." },
+  applyToRest: "나머지에도 적용", onlyNoteSaved: "해제할 담당은 없지만 메모는 저장되었습니다:",
   recentBatches: "실행 취소…", earlierBatches: "이전 변경…", recentTitle: "되돌릴 수 있는 변경", earlierNotSaved: "이전 변경이 저장되지 않았습니다:",
   unconfirmedSome: { other: "{n}건, 저장 여부가 확인되지 않았습니다." },
   restNotSaved: "선택된 채로 남은 배달은 저장되지 않았습니다.", nothingToUndo: "되돌릴 변경이 없거나 너무 오래되었습니다.",
@@ -69,7 +71,7 @@ export const korean = {
 
   colleagues: "동료", colleaguesTitle: "동료의 배달 보기", noColleagues: "배달을 맡은 다른 담당자가 없습니다.", everybody: "모든 담당자",
   takeOverSelected: "넘겨받기", takeOverSome: { other: "배달 {n}건을 넘겨받을까요?" }, cancel: "취소",
-  takeOverWhy: "동료의 메모와 보류는 유지됩니다.", tookOverSome: "{total}건 중 {n}건을 넘겨받았습니다.", notes: "메모 이력",
+  takeOverWhy: "동료의 메모와 보류는 유지됩니다. 이미 끝난 담당은 끝난 상태로 넘어옵니다.", tookOverSome: "{total}건 중 {n}건을 넘겨받았습니다.", notes: "메모 이력",
 
   stuckList: "정체된 배달", liveList: "진행 중인 배달", foundIDs: "“{find}” 검색 결과",
   worstFirst: "기준을 많이 넘긴 순", newlyStuckFirst: "최근 정체된 순", newlyOverdueFirst: "최근 지연된 순",
@@ -103,6 +105,7 @@ export const korean = {
   changedMeanwhile: "저장되지 않았습니다. 동료가 방금 이 영업일을 변경했습니다. 양식에 동료의 변경과 내 변경을 함께 표시했으니 확인한 뒤 다시 적용하세요.",
   seeTable: "현재 저장된 내용은 표에서 확인하세요.", forPlatformTeam: "저장되지 않았습니다. 다음 내용을 플랫폼 팀에 전달하세요: “{why}”.",
   readOnly: "읽기 전용", readOnlyWhy: "이 보드는 읽기 전용이므로 배달을 맡거나 기준을 바꿀 수 없습니다. 쓰기 권한이 필요하면 다음 내용을 플랫폼 팀에 전달하세요: “{why}”.",
+  closeOnly: "종료만 가능", closeOnlyWhy: "배달을 수동으로 종료할 수 있지만 맡거나 기준을 바꿀 수는 없습니다. 플랫폼 팀에 “write” 권한을 요청하세요.",
   whoAreYou: "이름", whoWhy: "맡은 배달 옆에 표시되어 다른 담당자도 볼 수 있습니다. 이 브라우저에 저장됩니다.", whoUse: "사용", myName: "내 이름",
 
   limits: "기준", limitsTitle: "기준", whichRule: "규칙", limitsWhy: "변경하면 모두에게 바로 적용됩니다. 대상을 지정한 설정이 전체 설정보다 우선합니다.",

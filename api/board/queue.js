@@ -75,17 +75,21 @@ export class Queue {
    * @param {boolean} sameDeliveries its question differs at most in the order
    */
   take(response, same, sameDeliveries) {
-    const { delivery, selection } = this.board, before = this.lineup.ids;
+    const { delivery, selection, batch } = this.board, before = this.lineup.ids, { listed } = selection;
     if (!same) {
       this.lineup = new Lineup();
       this.fresh.clear();
       this.goTo(delivery.id, true);
     }
-    if (!sameDeliveries) selection.clear();
+    if (!sameDeliveries) {
+      selection.clear();
+      batch.clearFields(); // they were meant for the selection
+    }
     this.lineup.complete ||= before.length >= 2 * most; // a list that is held for hours must not grow without bound
     this.lineup.take(response, this.held);
     this.keepPlace(same ? before : []);
-    if (!same) selection.prune();
+    if (same) selection.follow(listed);
+    else selection.prune();
   }
 
   /**

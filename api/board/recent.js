@@ -64,8 +64,10 @@ export class Recent {
 
   dropWork() {
     this.entries = [];
-    dialog().close();
+    this.close();
   }
+
+  close() { dialog().close(); }
 
   /** The lines are drawn only now, so that none moves under the pointer. */
   open() {

@@ -36,6 +36,7 @@ export function refusal(failure, w) {
   if (signInRequired) return w.text("signInToSave");
   if (isOpen(failure)) return w.text("maybeSaved");
   if (redirected) return w.text("notSaved", { why: w.text("redirected") });
+  if (problem.errors?.some((e) => e.parameter === "action")) return w.text("tryLater"); // only some replicas know a new action during an upgrade
   if (problem.errors) return w.text("notSaved", { why: problem.errors.map((e) => w.refusal(e)).join("; ") });
   return text ? w.text(text) : w.text("forPlatformTeam", { why: problem.detail ?? "HTTP " + status });
 }

@@ -31,6 +31,15 @@ export class Selection {
   /** The IDs of the rows that can be selected, in their order. */
   get all() { return this.board.queue.lineup.entries.filter(({ gone, delivery }) => !gone && !delivery.closed).map(({ delivery }) => delivery.delivery_id); }
 
+  /** Those that the last response has. Other rows only keep their place, and may no longer match the list's filters. */
+  get listed() {
+    const ids = new Set(this.board.queue.lineup.latest.map((d) => d.delivery_id));
+    return this.all.filter((id) => ids.has(id));
+  }
+
+  /** Whether all of those are selected. */
+  get isFull() { return this.ids.size > 0 && this.listed.every((id) => this.ids.has(id)); }
+
   /**
    * @param {string} id
    * @param {boolean} [range] also toggle the rows from the last one to this
@@ -42,7 +51,7 @@ export class Selection {
     this.set(all.slice(Math.min(from, to), Math.max(from, to) + 1), !this.ids.has(id));
   }
 
-  toggleAll() { this.set(this.all, this.ids.size < this.all.length); }
+  toggleAll() { this.set(this.isFull ? this.all : this.listed, !this.isFull); }
 
   /** How many deliveries of the list a selection of all rows lacks; 0 for a selection of some rows. */
   get left() {
@@ -78,7 +87,7 @@ export class Selection {
   set(ids, selected) {
     const { board } = this;
     for (const id of selected && !board.list.answered ? [] : ids) this.ids[selected ? "add" : "delete"](id);
-    this.meansAll = this.ids.size > 0 && this.ids.size === this.all.length;
+    this.meansAll = this.isFull;
     board.show();
     board.head.say(board.words?.text("selected", { n: board.words.number(this.ids.size) }));
   }
@@ -94,6 +103,15 @@ export class Selection {
   prune() { this.ids = new Set(this.all.filter((id) => this.ids.has(id))); }
 
   /**
+   * Takes the deliveries that have just left the list out of a selection of all rows.
+   * @param {string[]} before those that were listed
+   */
+  follow(before) {
+    const listed = new Set(this.listed);
+    for (const id of this.meansAll ? before : []) if (!listed.has(id)) this.ids.delete(id);
+  }
+
+  /**
    * Returns the checkbox of a row, or without an ID that of all rows.
    * @param {string} [id]
    */
@@ -105,7 +123,7 @@ export class Selection {
   show() {
     for (const box of table().querySelectorAll("input")) {
       const id = box.closest("tr")?.dataset.id;
-      box.checked = id === undefined ? this.ids.size > 0 && this.ids.size === this.all.length : this.ids.has(id);
+      box.checked = id === undefined ? this.isFull : this.ids.has(id);
       box.indeterminate = id === undefined && this.ids.size > 0 && !box.checked;
     }
     this.board.batch.show();

@@ -7,7 +7,8 @@ import { at, put } from "./dom.js";
  * @typedef {{status?: number, signInRequired?: boolean, problem?: {type?: string, detail?: string}}} Failure
  * @typedef {object} Page The parts of the board that this module uses.
  * @property {{text(key: string, values?: object): string}} words
- * @property {{name: string, may: boolean, rules: {you: {name: string, signed_in?: boolean}} | null, look(): Promise<void>}} desk
+ * @property {import("./desk.js").Desk} desk
+ * @property {() => void} dropWork
  * @property {{id: string | null}} delivery
  */
 
@@ -25,6 +26,12 @@ export class SignIn {
     // A modal dialog disables all else, so the notice moves into the open one, and back.
     const observer = new MutationObserver(() => this.show());
     for (const dialog of document.querySelectorAll("dialog")) observer.observe(dialog, { attributeFilter: ["open"] });
+    // Nothing announces that somebody else has signed in. The board must know before that person types, or it would drop their text too.
+    const askName = () => { if (this.active) this.board.desk.look(); };
+    window.addEventListener("focus", askName);
+    document.addEventListener("focusin", ({ target }) => {
+      if (/** @type {Element} */ (target).matches("input:not([type]), textarea")) askName();
+    });
   }
 
   /** Whether the proxy's JWT identified the reader when the page last asked. */
@@ -50,12 +57,23 @@ export class SignIn {
       const failure = /** @type {Failure} */ (error);
       // oauth2-proxy serves its sign-in page with 403.
       if (this.active && failure.status === 403 && !failure.problem?.type) failure.signInRequired = true;
-      if (failure.signInRequired || reading && failure.problem?.type === "/problems/forbidden") {
+      const hasNoAccess = reading && failure.problem?.type === "/problems/forbidden";
+      if (failure.signInRequired || hasNoAccess) {
         this.failure = failure;
+        if (hasNoAccess) this.lockOut();
         this.show();
       }
       throw error;
     }
+  }
+
+  /** Leaves nothing of the previous person, and no delivery, to somebody who has signed in without access. */
+  lockOut() {
+    const { board } = this;
+    if (!this.active || board.desk.inDoubt) return;
+    board.dropWork();
+    for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+    board.desk.doubt();
   }
 
   show() {
@@ -73,7 +91,8 @@ export class SignIn {
 
   /** Puts the notice at the top of what the reader works in, so that it covers nothing that they have typed. */
   place() {
-    const { notice, failure } = this, host = document.querySelector("dialog[open]") ?? (this.board.delivery.id ? at("delivery") : null);
+    const { notice, failure, board: { delivery, desk } } = this;
+    const host = document.querySelector("dialog[open]") ?? (delivery.id && !desk.inDoubt ? at("delivery") : null);
     if (notice.closest("dialog, #delivery") !== host) {
       if (host) host.prepend(notice);
       else at("counts")?.before(notice);

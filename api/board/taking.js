@@ -69,6 +69,7 @@ export class Taking {
   dropWork() {
     this.drafts.clear();
     this.unconfirmed.clear();
+    this.sending.clear();
     at("note").value = this.why = "";
     at("alone").value = this.end;
   }
@@ -98,7 +99,7 @@ export class Taking {
     const { board } = this, { id, typed: note } = this, body = { ...action, note, deliveries: [{ delivery_id: id, from }] };
     if (!this.possible) return undefined;
     return this.send({ note, end: at("alone").value }, JSON.stringify(action), async (key) => {
-      const path = "v1/batches/" + key, result = await board.desk.attempt("PUT", path, body);
+      const path = "v1/batches/" + key, result = await board.desk.save("PUT", path, body);
       const verdict = ({ results }) => ({ why: shortfall(results[0], board.words, board.serverNow()) });
       return { why: result.why || verdict(result.answer).why, saved: result.open && board.desk.findOut(path, verdict) };
     });
@@ -108,7 +109,7 @@ export class Taking {
   addNote() {
     const { desk } = this.board, { id, typed: note } = this;
     return note && this.send({ note }, "", async (key) => {
-      const { why, open } = await desk.attempt("PUT", pathOf(id) + "/notes/" + key, { note });
+      const { why, open } = await desk.save("PUT", pathOf(id) + "/notes/" + key, { note });
       return { why, saved: open && desk.findOut(pathOf(id), (found) => found.note_log?.some((n) => n.note_id === key)) };
     });
   }

@@ -1,6 +1,7 @@
 // The API token of this tab: entering, changing and forgetting it. The form is a modal dialog, so it is in view above any
 // other dialog, and what was typed there stays.
 
+import { newID } from "./desk.js";
 import { at, put } from "./dom.js";
 
 /** @param {string} id */
@@ -15,6 +16,9 @@ function usable(typed) {
   return /^[!-~]+$/.test(token) ? token : "";
 }
 
+/** Names the channel to the other tabs, and the stored mark of the last time that a token was forgotten. */
+const forgetting = "forgetting";
+
 export class Token {
   /** @param {import("./board.js").Board} board */
   constructor(board) {
@@ -23,6 +27,13 @@ export class Token {
     this.why = ""; // the name of the text above the field
     this.dialog = /** @type {HTMLDialogElement} */ (at("login"));
     this.field = /** @type {HTMLInputElement} */ (at("token"));
+    this.forgotten = false; // the page is about to reload
+    /** @type {BroadcastChannel | null} */
+    this.tabs = null;
+    // A tab that the browser has unloaded keeps its storage, but gets no message.
+    const mark = localStorage.getItem(forgetting) ?? "";
+    if ((sessionStorage.getItem(forgetting) ?? mark) !== mark) sessionStorage.removeItem("token");
+    sessionStorage.setItem(forgetting, mark);
   }
 
   get value() { return usable(sessionStorage.getItem("token") ?? ""); }
@@ -34,6 +45,13 @@ export class Token {
     });
     for (const id of ["token-button", "read-only-token"]) element(id).addEventListener("click", () => this.open(""));
     for (const id of ["forget-button", "login-forget"]) element(id).addEventListener("click", () => this.forget());
+    this.tabs = new BroadcastChannel(forgetting);
+    this.tabs.addEventListener("message", ({ data: { mark, name } }) => {
+      const { desk, signIn } = this.board, own = desk.rules?.you.name;
+      sessionStorage.setItem(forgetting, mark);
+      const isAnother = signIn.active || name && own && own !== name; // the next person may already work in this tab
+      if (!isAnother) this.leave();
+    });
   }
 
   /** @param {string} why */
@@ -66,22 +84,33 @@ export class Token {
       this.open("wrongToken");
       return;
     }
+    const isNew = token !== this.value;
     sessionStorage.setItem("token", token);
     this.required = false;
     this.dialog.close();
+    if (isNew) this.board.desk.doubt();
     this.board.wall.stayLoggedIn();
     this.board.connection.reconnect();
   }
 
-  /** Forgets the token, the name and the wall view's cookie. The reload leaves nothing of this person's work to the next one. */
-  async forget() {
+  /** Forgets this person's token in all tabs. */
+  forget() {
+    const mark = newID();
+    for (const storage of [localStorage, sessionStorage]) storage.setItem(forgetting, mark);
+    this.tabs?.postMessage({ mark, name: this.board.desk.rules?.you.name });
+    return this.leave();
+  }
+
+  /** Forgets this tab's token, the name and the wall view's cookie. The reload leaves nothing of this person's work to the next one. */
+  async leave() {
     sessionStorage.removeItem("token");
     localStorage.removeItem("name");
     const { board } = this;
     board.dropWork();
+    this.forgotten = true;
+    this.show();
     if (!await board.wall.logOut()) {
       // A reload during an outage would replace this message by the browser's error page.
-      document.body.classList.add("forgotten");
       this.open("notForgotten");
       while (!await board.wall.logOut()) await new Promise((resolve) => setTimeout(resolve, 2_000));
     }
@@ -90,6 +119,8 @@ export class Token {
 
   show() {
     const { words: w, desk, signIn } = this.board, accepted = Boolean(this.value || desk.rules?.you.tokens_accepted && !signIn.active);
+    document.body.classList.toggle("forgotten", this.forgotten || desk.inDoubt);
+    element("in-doubt").hidden = !desk.inDoubt || this.forgotten || signIn.active;
     element("token-button").hidden = element("read-only-token").hidden = !accepted && !this.required;
     element("forget-button").hidden = !accepted;
     element("login-forget").hidden = !this.value;

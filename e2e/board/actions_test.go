@@ -96,7 +96,7 @@ func TestAnActionAppliesToWhatTheDispatcherSaw(t *testing.T) {
 		waitText(t, page, "batch-count", "50 of 80 selected")
 		click(t, page, "#batch-claim")
 		waitText(t, page, "batch-done", "Claimed 50 of 50.")
-		waitText(t, page, "batch-result", "30 more deliveries of the list were not selected.")
+		waitText(t, page, "batch-result", "30 more deliveries of the list were not included.")
 		s.look(t, "rows-left")
 	})
 	t.Run("a click on a count lists exactly its deliveries", func(t *testing.T) {

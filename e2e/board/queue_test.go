@@ -199,6 +199,8 @@ func TestTheQueueOfTheBoard(t *testing.T) {
 		press(t, page, "*")
 		waitValue(t, page, checkedIDs, "risk-stuck,silent,risk")
 		claimAs(t, r, "park", "silent")
+		waitValue(t, page, checkedIDs, "risk-stuck,risk") // it has left the list
+		click(t, page, rowBox("silent"))
 		press(t, page, "nstorm\r")
 		waitValue(t, page, batchResult, "Claimed 2 of 3.|Not saved: claimed by park since TIME. silent")
 		require.Subset(t, claimsOf(t, r, "kim"), []string{`risk-stuck "storm" false`, `risk "storm" false`})

@@ -15,7 +15,7 @@ import (
 )
 
 // statusByCookie is an expression for the status of a request that has only the browser's cookies.
-const statusByCookie = `((q) => { q.open("GET", "v1/statuses", false); q.send(); return q.status; })(new XMLHttpRequest())`
+const statusByCookie = `((q) => { q.open("GET", "/v1/statuses", false); q.send(); return q.status; })(new XMLHttpRequest())`
 
 func changeToken(t *testing.T, page *browser.Page, token string) {
 	t.Helper()
