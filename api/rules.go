@@ -153,19 +153,14 @@ func (a *API) changeThreshold(rule desk.Rule, w http.ResponseWriter, r *http.Req
 	if errs = slices.Concat(errs, more, whereErrs); len(errs) > 0 {
 		return invalid(errs...)
 	}
-	thresholds := make([]desk.Limit, len(statuses))
+	var thresholds []desk.Limit
 	if r.Method == http.MethodDelete {
 		thresholds, err = terms.Removals(name, dimension, value)
 		for i := range thresholds {
 			thresholds[i].OnlyTemporary = onlyTemporary
 		}
 	} else {
-		for i := 0; i < len(thresholds) && err == nil; i++ {
-			thresholds[i], err = terms.Limit(statuses[i], dimension, value, c.After, c.Until)
-			if rule == desk.SilentAfter && len(statuses) > 1 && !terms.Lifecycle.ExpectsEvents(statuses[i]) {
-				thresholds[i].After = nil
-			}
-		}
+		thresholds, err = terms.Limits(rule, name, dimension, value, c.After, c.Until)
 	}
 	if err != nil {
 		return changeProblem(r, err)

@@ -37,6 +37,24 @@ func (t *Terms) Limit(status, where, value, after, until string) (l Limit, err e
 	return l, err
 }
 
+// Limits is [Terms.Limit] for the typed status, or for all statuses. A silence threshold for all statuses is "never" in a
+// successful one, because a parcel in a locker has no events until it is collected.
+func (t *Terms) Limits(rule Rule, typed, where, value, after, until string) ([]Limit, error) {
+	statuses := t.Statuses(typed)
+	limits := make([]Limit, len(statuses))
+	for i, status := range statuses {
+		l, err := t.Limit(status, where, value, after, until)
+		if err != nil {
+			return nil, err
+		}
+		if rule == SilentAfter && len(statuses) > 1 && t.Lifecycle.Successful(t.Lifecycle.Resolve(status)) {
+			l.After = nil
+		}
+		limits[i] = l
+	}
+	return limits, nil
+}
+
 // Removals returns the changes that remove the threshold of the typed status, or those of all statuses.
 // Its error is that of [Terms.About].
 func (t *Terms) Removals(typed, where, value string) ([]Limit, error) {

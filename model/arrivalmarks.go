@@ -85,6 +85,3 @@ func (l *Lifecycle) WithArrivalMarks(marks ArrivalMarks) *Lifecycle {
 	}
 	return LifecycleOf(statuses).WithSynonyms(l.synonyms)
 }
-
-// ExpectsEvents reports whether silence in the named live status is unusual. A parcel in a locker has no events until it is collected.
-func (l *Lifecycle) ExpectsEvents(name string) bool { return !l.Successful(l.Resolve(name)) }

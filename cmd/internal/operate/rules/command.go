@@ -119,17 +119,11 @@ func (c *setCommand) Run(ctx context.Context, p *command.Process) error {
 		var set []desk.Limit
 		for _, item := range c.Limits.items() {
 			typed, after, _ := strings.Cut(item, "=")
-			statuses := terms.Statuses(typed)
-			for _, status := range statuses {
-				l, err := terms.Limit(status, where, value, after, c.Until)
-				if err != nil {
-					return ruleChange{}, err
-				}
-				if desk.Rule(c.Rule) == desk.SilentAfter && len(statuses) > 1 && !terms.Lifecycle.ExpectsEvents(status) {
-					l.After = nil
-				}
-				set = append(set, l)
+			limits, err := terms.Limits(desk.Rule(c.Rule), typed, where, value, after, c.Until)
+			if err != nil {
+				return ruleChange{}, err
 			}
+			set = append(set, limits...)
 		}
 		return ruleChange{where: set[0].Where, decide: c.decideThresholds(c.Rule, set, terms)}, nil
 	})
