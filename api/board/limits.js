@@ -131,6 +131,11 @@ export class Limits {
     const [path, subject] = this.ofCalendars ? [this.rule, "calendar"] : [this.rule + "/" + encodeURIComponent(status), "limit"];
     const { desk } = this.board, before = desk.rules.version;
     const result = await desk.attempt(method, "v1/rules/" + path + (query && "?" + query), body);
+    if (result.dropped) { // the next person must not get this one's result
+      this.sending = false;
+      this.show();
+      return null;
+    }
     const { why } = result;
     put(at("limits-error"), why);
     if (result.open) desk.findOut("v1/rules", (rules) => rules.version > before).then((changed) => {
