@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -32,4 +33,18 @@ func brokerAhead(t *testing.T, ahead time.Duration) []string {
 func TestHangingWriterIsFencedThoughClocksDiffer(t *testing.T) {
 	testtier.Slow(t)
 	hangingWriterIsFenced(t, brokerAhead(t, time.Hour))
+}
+
+// Package hanging would otherwise give a transaction the outcome of another.
+func TestEachTransactionHasItsOwnTimestamp(t *testing.T) {
+	start := time.UnixMilli(1_800_000_000_000)
+	now := start
+	clock := &brokerClock{local: func() time.Time { return now }}
+	var got []int64
+	for _, step := range []time.Duration{0, 0, -100 * time.Millisecond, time.Second} {
+		now = now.Add(step)
+		clock.beginTransaction()
+		got = append(got, clock.began.Sub(start).Milliseconds())
+	}
+	require.Equal(t, []int64{0, 1, 2, 900}, got)
 }

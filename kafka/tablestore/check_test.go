@@ -108,6 +108,46 @@ func TestAStoreWithRowsOfAnAbortedTransactionIsNotUsed(t *testing.T) {
 	require.ErrorIs(t, unreadable.checkLastRow(ended, storeMetadata{}, 1), context.Canceled, "a failed fetch proves nothing")
 }
 
+func TestOpenWaitsForTheMarkerOfTheLastRow(t *testing.T) {
+	broker := kafkatest.Start(t)
+	require.NoError(t, broker.CreateTopic("rows", 1, map[string]string{"cleanup.policy": "compact", "delete.retention.ms": "-1"}))
+	c, err := kafka.NewCluster(kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: "test"}, "rows")
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, c.Close()) })
+	stores := NewStores(t.TempDir(), time.Hour, slog.New(slog.DiscardHandler))
+	t.Cleanup(func() { require.NoError(t, stores.Close()) })
+	store := stores.Get("rows", 0)
+	store.Acquire(t)
+	_, _, err = store.Open(t.Context(), t, c, "rows")
+	require.NoError(t, err)
+	client := kafkatest.Connect(t, broker, kgo.DefaultProduceTopic("rows"), kgo.TransactionalID("writer"))
+	require.NoError(t, client.BeginTransaction())
+	require.NoError(t, client.ProduceSync(t.Context(), &kgo.Record{Key: []byte("k"), Value: []byte("v")}).FirstErr())
+	require.NoError(t, store.Put(t, []Change{{"k", []byte("v")}}, 0))
+	// The second fetch reads the open row, so the check has found no marker by then.
+	var fetches atomic.Int64
+	checked, aborted := make(chan struct{}), make(chan error, 1)
+	broker.ControlKey(kmsg.Fetch.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+		if fetches.Add(1) == 2 {
+			close(checked)
+		}
+		return nil, nil, false
+	})
+	go func() {
+		select {
+		case <-checked:
+			aborted <- client.EndTransaction(t.Context(), kgo.TryAbort)
+		case <-t.Context().Done():
+		}
+	}()
+
+	from, _, err := store.Open(t.Context(), t, c, "rows")
+
+	require.NoError(t, err)
+	require.Zero(t, from, "the store is cleared")
+	require.NoError(t, <-aborted)
+}
+
 func TestAStoreIsComparedWithItsChangelogInOneFetch(t *testing.T) {
 	broker := kafkatest.Start(t)
 	require.NoError(t, broker.CreateTopic("rows", 1, map[string]string{"cleanup.policy": "compact", "delete.retention.ms": "-1"}))
