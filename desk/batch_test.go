@@ -159,6 +159,21 @@ func TestATakeoverLeavesAnEndedClaimEnded(t *testing.T) {
 	}
 }
 
+func TestATakeoverLeavesOnesOwnEndedClaimEnded(t *testing.T) {
+	t.Parallel()
+	m := allLive("D")
+	before := claim(t, &desk.State{}, m, desk.ClaimRequest{ID: "D", By: "kim"})
+	m["D"] = live("DELIVERING", -time.Minute, 18)
+	b := batchOf("1", "kim", "", "D")
+	b.TakeOver = true
+
+	s, outcomes := save(t, before, m, b)
+
+	require.Equal(t, []string{"D unchanged"}, outcomes)
+	_, err := s.Take(&desk.ClaimRequest{ID: "D", By: "lee"}, now, m.lookup)
+	require.NoError(t, err)
+}
+
 func TestUndoRestoresNoWithdrawnNote(t *testing.T) {
 	t.Parallel()
 	m := allLive("D")

@@ -170,3 +170,14 @@ func TestAStopOrAGapConcernsOnlyTheDeliveriesThatDependOnItsSource(t *testing.T)
 		})
 	}
 }
+
+func TestAGapOfAYoungSourceConcernsAllDeliveries(t *testing.T) {
+	g := newGrocer(t)
+	g.young = "carrier"
+	g.doubts = []warnings.Doubt{{Type: "source_gap", Source: "carrier", From: noon, To: minute(20)}}
+	g.expect(10 * time.Minute)
+	g.scan(shop, "in a van", "PICKED_UP", 0)
+	g.resume()
+
+	g.expect(time.Hour, "in a van stuck raised time_in_status unsafe")
+}

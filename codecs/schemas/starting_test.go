@@ -24,15 +24,19 @@ import (
 type startingRegistry struct {
 	upAt, readyAt time.Time
 	hasHealth     bool
+	behindProxy   bool         // which responds while the registry is down
 	forbidden     atomic.Int64 // the requests for the schema 9
 }
 
 func (s *startingRegistry) RoundTrip(r *http.Request) (*http.Response, error) {
-	if time.Now().Before(s.upAt) {
+	down := time.Now().Before(s.upAt)
+	if down && !s.behindProxy {
 		return nil, io.ErrUnexpectedEOF
 	}
 	w, ready := httptest.NewRecorder(), !time.Now().Before(s.readyAt)
 	switch {
+	case down:
+		w.WriteHeader(http.StatusBadGateway)
 	case r.URL.Path == "/_health" && s.hasHealth:
 		fmt.Fprintf(w, `{"status":{"schema_registry_ready":%t},"healthy":true}`, ready)
 	case strings.HasSuffix(r.URL.Path, "/7") && ready:
@@ -51,11 +55,13 @@ func TestAStartingRegistryCausesNoRejection(t *testing.T) {
 	for name, c := range map[string]struct {
 		down, starting time.Duration
 		hasHealth      bool
+		behindProxy    bool
 		id             int
 		want           model.Reason
 		waits          time.Duration // at most
 	}{
 		"after an outage":                   {down: time.Hour, starting: 50 * time.Second, id: 7, waits: time.Hour + time.Minute},
+		"after an outage behind a proxy":    {down: time.Hour, starting: 50 * time.Second, behindProxy: true, id: 7, waits: time.Hour + time.Minute},
 		"without a failed request":          {starting: 10 * time.Minute, hasHealth: true, id: 7, waits: 11 * time.Minute},
 		"an unknown schema after an outage": {down: time.Hour, id: 8, want: model.UnknownSchema, waits: time.Hour + 2*time.Minute},
 		"an unknown schema otherwise":       {hasHealth: true, id: 8, want: model.UnknownSchema},
@@ -63,7 +69,9 @@ func TestAStartingRegistryCausesNoRejection(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				began := time.Now()
-				r := registryBehind(t, &startingRegistry{upAt: began.Add(c.down), readyAt: began.Add(c.down + c.starting), hasHealth: c.hasHealth})
+				r := registryBehind(t, &startingRegistry{
+					upAt: began.Add(c.down), readyAt: began.Add(c.down + c.starting), hasHealth: c.hasHealth, behindProxy: c.behindProxy,
+				})
 
 				_, _, reason, detail := open(t, r, nil, frame(c.id, []byte{2, 'x'}))
 

@@ -85,3 +85,24 @@ func TestAMarkNeedsSomethingToCompareWith(t *testing.T) {
 	require.Empty(t, marksOf("store_id", nil, orders{"A", 9, 400, 20}, orders{"X", 50, 300, 0}), "nine measured stays")
 	require.Empty(t, marksOf("store_id", nil, orders{"A", 40, 700, 600}, orders{"X", 50, 3000, 0}), "a step that is longer than the period")
 }
+
+func TestASlowStepExceedsTheUsualTimeByAMinute(t *testing.T) {
+	for seconds, want := range map[int32]model.FlowMark{69: model.Unmarked, 70: model.Slow} {
+		scan := flow.NewScan(1, 2, model.Period{From: (end - 3600) * int64(time.Second), To: end * int64(time.Second)})
+		for store, took := range map[string]int32{"A": 10, "B": 10, "X": seconds} {
+			var row model.Row
+			row.Dimensions[model.StoreID].Value = store
+			for range 10 {
+				scan.Partition(0).Add(&row, []model.FlowStay{{Status: 1, Entered: true, Left: true, Since: end - 600, Seconds: took}}, false)
+			}
+		}
+
+		_, groups := scan.Groups(nil, "store_id")
+
+		marks := map[string]model.FlowMark{}
+		for i := range groups {
+			marks[groups[i].Value] = groups[i].Mark()
+		}
+		require.Equal(t, map[string]model.FlowMark{"A": model.Unmarked, "B": model.Unmarked, "X": want}, marks, seconds)
+	}
+}
