@@ -9,6 +9,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
 	"deliverystat/kafka/hanging"
 	"deliverystat/kafka/txn"
@@ -18,42 +19,90 @@ import (
 // hides later records from consumers, but the next writer aborts it at once.
 const transactionTimeout = 10 * time.Second
 
+// lookupPause is the time between two searches for hanging transactions, if the first has failed.
+const lookupPause = 200 * time.Millisecond
+
 // Fence opens a producer with a transactional ID that all writers of a topic share. That fences the previous writer: it aborts
 // that writer's open transaction, or waits for its commit to complete. It also ends the ID's hanging transactions in
 // topic, which it reads, and in writeOnly. The connections close soon after ctx is done.
 func Fence(
 	ctx context.Context, c kafka.ClientConfig, topic, transactionalID string, partitioner sarama.PartitionerConstructor, writeOnly ...string,
 ) (*Transactional, error) {
-	s := FailFast(ctx, c).Sarama()
-	s.Producer.Partitioner = partitioner
-	kafka.CloseAtShutdown(ctx, s)
-	client, err := kafka.Connect(c.Brokers, s, topic)
-	if err != nil {
+	p := &Transactional{}
+	if err := p.connect(ctx, c, topic, partitioner); err != nil {
 		return nil, err
 	}
-	spare, err := sarama.NewClient(c.Brokers, s)
-	if err != nil {
-		return nil, fmt.Errorf("connecting to Kafka: %w", errors.Join(err, client.Close()))
-	}
-	p := &Transactional{Client: client, spare: spare}
-	p.txn, err = txn.Open(ctx, txn.Config{
-		ID: transactionalID, Client: client, Spare: spare,
-		Timeout: transactionTimeout, ReplicationTimeout: replicationTimeout, RetryFor: transactionTimeout,
-	})
-	if err != nil {
-		p.Close()
-		return nil, fmt.Errorf("opening producer %s: %w", transactionalID, err)
-	}
-	p.watch.Scope = &hanging.Scope{Client: client, Readable: []string{topic}, WriteOnly: writeOnly}
-	plan, err := p.watch.Scope.PlanInherited(ctx, p.txn)
-	if err == nil {
-		err = plan.Apply(ctx, p.txn)
+	p.watch.Scope = &hanging.Scope{Client: p.Client, Readable: []string{topic}, WriteOnly: writeOnly}
+	// Taking over the ID makes the coordinator forget the outcome of a hanging transaction. So that waits until the
+	// partitions answer, and is then completed.
+	open, err := p.watch.Scope.Open(ctx)
+	takeOver := func(ctx context.Context) error { return p.takeOver(ctx, transactionalID) }
+	switch err = hanging.UnlessImpossible(err); {
+	case err == nil && len(open) > 0:
+		err = p.uninterrupted(ctx, takeOver)
+	case err == nil:
+		err = takeOver(ctx)
 	}
 	if err != nil {
 		p.Close()
 		return nil, err
 	}
 	return p, nil
+}
+
+// connect opens the clients. They disconnect soon after ctx is done, but not during [Transactional.uninterrupted].
+func (p *Transactional) connect(ctx context.Context, c kafka.ClientConfig, topic string, partitioner sarama.PartitionerConstructor) (err error) {
+	connected, disconnect := context.WithCancel(context.WithoutCancel(ctx))
+	p.release = context.AfterFunc(ctx, func() {
+		p.marking.Lock()
+		defer p.marking.Unlock()
+		disconnect()
+	})
+	s := FailFast(connected, c).Sarama()
+	s.Producer.Partitioner = partitioner
+	kafka.CloseAtShutdown(connected, s)
+	if p.Client, err = kafka.Connect(c.Brokers, s, topic); err != nil {
+		p.release()
+		return err
+	}
+	if p.spare, err = sarama.NewClient(c.Brokers, s); err != nil {
+		p.release()
+		return fmt.Errorf("connecting to Kafka: %w", errors.Join(err, p.Client.Close()))
+	}
+	return nil
+}
+
+// takeOver opens the producer, and ends the hanging transactions of its ID.
+func (p *Transactional) takeOver(ctx context.Context, transactionalID string) (err error) {
+	p.txn, err = txn.Open(ctx, txn.Config{
+		ID: transactionalID, Client: p.Client, Spare: p.spare,
+		Timeout: transactionTimeout, ReplicationTimeout: replicationTimeout, RetryFor: transactionTimeout,
+	})
+	if err != nil {
+		return fmt.Errorf("opening producer %s: %w", transactionalID, err)
+	}
+	for began := time.Now(); ; { // only this producer knows the last outcome
+		plan, err := p.watch.Scope.PlanInherited(ctx, p.txn)
+		if err == nil {
+			return plan.Apply(ctx, p.txn)
+		}
+		if time.Since(began) > transactionTimeout || backoff.Pause(ctx, lookupPause) != nil {
+			return err
+		}
+	}
+}
+
+// uninterrupted runs a step that ends a hanging transaction. Once begun, it continues after the end of ctx, because Kafka
+// would abort an unfinished transaction, and the hanging one with it.
+func (p *Transactional) uninterrupted(ctx context.Context, step func(context.Context) error) error {
+	p.marking.Lock()
+	defer p.marking.Unlock()
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), transactionTimeout)
+	defer cancel()
+	return step(ctx)
 }
 
 // ErrNotCompacted means that retention would delete the state that a writer keeps in a topic.

@@ -3,6 +3,7 @@ package syncproducer
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/IBM/sarama"
 
@@ -19,7 +20,9 @@ type Transactional struct {
 	txn   *txn.Producer
 
 	watch     hanging.Watch
-	committed bool // since the last call of EndHanging
+	committed bool        // since the last call of EndHanging
+	marking   sync.Mutex  // held while lost markers are being replaced
+	release   func() bool // stops waiting for the end of the context of Fence
 }
 
 // Write begins a transaction with one or more messages, and sets their partitions and offsets. Only the topic, key and
@@ -77,7 +80,7 @@ func (p *Transactional) EndHanging(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return plan.Apply(ctx, p.txn)
+	return p.uninterrupted(ctx, func(ctx context.Context) error { return plan.Apply(ctx, p.txn) })
 }
 
 // Abort is [txn.Producer.Abort].
@@ -87,4 +90,5 @@ func (p *Transactional) Abort(ctx context.Context) error { return p.txn.Abort(ct
 func (p *Transactional) Close() {
 	_ = p.Client.Close() // every request has returned its result
 	_ = p.spare.Close()
+	p.release()
 }
