@@ -27,12 +27,22 @@ func (in *inspection) checkHanging(ctx context.Context) error {
 		return err
 	}
 	in.blocked = slices.ContainsFunc(reports, func(r hanging.Report) bool { return !slices.Contains(in.outputs(), r.Topic) })
-	if in.stopped() && slices.ContainsFunc(reports, hanging.Report.MayHaveOwner) { // which is a problem already
-		in.addNotes(hanging.NewRemedy(reports, "").Finding() + ", until a replica is running")
-		return nil
+	var waiting, due []hanging.Report
+	for _, r := range reports {
+		if in.stopped() && r.MayHaveOwner() { // the problem is that no replica is running
+			waiting = append(waiting, r)
+		} else {
+			due = append(due, r)
+		}
 	}
-	remedy := hanging.NewRemedy(reports, in.transactionsTool())
-	in.addProblem(hangingTransaction, remedy.String(), remedy.Command())
+	if len(waiting) > 0 {
+		remedy := hanging.NewRemedy(waiting, in.transactionsTool())
+		in.addNotes(remedy.String() + "; the command is: " + remedy.Command())
+	}
+	if len(due) > 0 {
+		remedy := hanging.NewRemedy(due, in.transactionsTool())
+		in.addProblem(hangingTransaction, remedy.String(), remedy.Command())
+	}
 	return nil
 }
 
