@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -90,10 +89,19 @@ func (k stepKey) record(value []byte) Record {
 
 func hashOf(value []byte) string { return strconv.FormatUint(xxhash.Sum64(value), 36) }
 
+// hash identifies the action and the note, which all parts of a batch share.
+func (b *Batch) hash() string {
+	action := strconv.FormatBool(b.Release)
+	if b.TakeOver {
+		action = "take_over"
+	}
+	return hashOf([]byte(action + " " + b.Note))
+}
+
 // Batch returns the records of a batch, and the result for each delivery. With an error, nothing changes.
 func (s *State) Batch(b *Batch, now time.Time, lookup Standings) ([]Record, []Result, error) {
 	e, steps := s.edit(now, lookup), s.stepsOf(b.ID)
-	request := hashOf(fmt.Appendf(nil, "%t %s", b.Release, b.Note))
+	request := b.hash()
 	for _, earlier := range steps {
 		if earlier.By != b.By || earlier.Request != request || earlier.Outcome == Undone {
 			return nil, nil, reject("batch_id", "another batch has this ID, or the batch was undone: choose a new ID")

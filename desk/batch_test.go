@@ -192,7 +192,9 @@ func TestABatchIDIsUsedOnce(t *testing.T) {
 	t.Parallel()
 	m := allLive("a", "b")
 	s, _ := save(t, &desk.State{}, m, batchOf("1", "kim", "A", "a"))
-	for _, other := range []*desk.Batch{batchOf("1", "park", "A", "b"), batchOf("1", "kim", "B", "a")} {
+	takeover := batchOf("1", "kim", "A", "b")
+	takeover.TakeOver = true
+	for _, other := range []*desk.Batch{batchOf("1", "park", "A", "b"), batchOf("1", "kim", "B", "a"), takeover} {
 		_, _, err := s.Batch(other, now, m.lookup)
 		require.ErrorAs(t, err, new(*desk.Refusal))
 	}
