@@ -119,9 +119,6 @@ func (c *clock) lastBehind() time.Duration {
 	return c.observed[len(c.observed)-1].behind
 }
 
-// Clock returns the time at which the deliveries are judged that depend on all sources, or the zero time if there is none yet.
-func (s *State) Clock() time.Time { return s.checkpoint.At }
-
 // SourceClocks returns the clock of each source, by its name.
 func (s *State) SourceClocks() map[string]time.Time {
 	all := map[string]time.Time{}
