@@ -80,7 +80,7 @@ func answers() []answer {
 		{`^Does (\w+) end a delivery\?`, describe},
 		{`^Is (\w+) an outcome that the customer wanted\?`, describe},
 		{`^(\w+) is successful, but only follows a return`, describe},
-		{`waits for its customer: (.*)\. Also list`, describeWait},
+		{`waits for its customer: (.*)\. But list`, describeWait},
 		{`undid the arrival: (.*)\. If a parcel`, describeWait},
 		{`number the events of a delivery\? If so, add (sequence): (\w+)`, setIfItsRole},
 		{`^Should (occurred_at) be (\w+), such as`, setIfItsRole},

@@ -45,7 +45,7 @@ func TestAPickupPointIsOfferedAsSuccessfulAndStaysLive(t *testing.T) {
 	}
 	first := usable(t, file.String()).YAML
 	require.Contains(t, first, "9 of 9 deliveries reached IN_LOCKER in time, and closed late. Is the promise kept by then, as at a pickup point? "+
-		"If so, add successful: true to each status in which the parcel waits for its customer: IN_LOCKER. Also list the status of an expired collection in returns.")
+		"If so, add successful: true to each status in which the parcel waits for its customer: IN_LOCKER. But list the status of an expired collection in returns instead.")
 
 	for _, answered := range []string{
 		edited(t, first, `\{name: IN_LOCKER\}`, "{name: IN_LOCKER, successful: true}"),

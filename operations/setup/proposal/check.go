@@ -1,6 +1,8 @@
 package proposal
 
 import (
+	"slices"
+
 	"deliverystat/codecs/input"
 	"deliverystat/codecs/samples"
 	"deliverystat/counting"
@@ -27,13 +29,11 @@ func (c *Check) NotesOnIDs(decoder *input.Decoder) (notes []string, severalParce
 	return found.texts, found.severalParcels
 }
 
-// Notes returns a sentence for each sign that the delivery ID or the arrivals cannot be right.
+// Notes returns a sentence for each sign that the delivery ID, the event time or the arrivals cannot be right.
 func (c *Check) Notes(decoder *input.Decoder, settings *counting.Settings) []string {
 	notes, _ := c.NotesOnIDs(decoder)
-	if text := c.sample(&Source{}).review(decoder, settings).UndoneArrivals(); text != "" {
-		notes = append(notes, text)
-	}
-	return notes
+	counted := c.sample(&Source{}).review(decoder, settings)
+	return slices.DeleteFunc(append(notes, counted.ConstantTimes(), counted.UndoneArrivals()), func(text string) bool { return text == "" })
 }
 
 // sample returns the sampled records, without their fields.

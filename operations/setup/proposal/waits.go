@@ -40,7 +40,7 @@ func (w *writer) collections(p *promise) {
 			maps.Copy(asked, wait)
 			w.ask("%d of %d deliveries reached %s in time, and closed late. Is the promise kept by then, as at a pickup point? "+
 				"If so, add successful: true to each status in which the parcel waits for its customer: %s. "+
-				"Also list the status of an expired collection in %s.", late, all, names[0], strings.Join(names, ", "), trial.ReturnsKey(profile.Lifecycle()))
+				"But list the status of an expired collection in %s instead.", late, all, names[0], strings.Join(names, ", "), trial.ReturnsKey(profile.Lifecycle()))
 		}
 	}
 }

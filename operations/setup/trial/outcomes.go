@@ -81,7 +81,7 @@ func (t *Review) undone() (sameDay, early, late contradictions) {
 				outcome = nil
 			case l.Terminal(e.status):
 				outcome = e
-			case outcome == nil:
+			case outcome == nil, e.status == model.Unknown: // the next listed status decides
 			case l.Protection(outcome.status) > 0 && time.Duration(e.at-outcome.reportedAt) <= l.Protection(outcome.status):
 			case e.status == l.First() && time.Duration(e.at-outcome.at) > t.settings.Lateness:
 				outcome = nil

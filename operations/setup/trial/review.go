@@ -48,11 +48,31 @@ func (t *Review) Add(e *model.Event) {
 // Findings returns a sentence for each sign that the settings do not fit the events, with what to set. If an ID has
 // several parcels, a live event after an outcome belongs to another parcel, and no setting would be right for it.
 func (t *Review) Findings(severalParcels bool) []string {
-	all := []string{t.UndoneArrivals(), t.successesAfterReturns(), t.longSteps()}
+	all := []string{t.ConstantTimes(), t.UndoneArrivals(), t.successesAfterReturns(), t.longSteps()}
 	if !severalParcels {
 		all = append(t.undoneOutcomes(), all...)
 	}
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })
+}
+
+// ConstantTimes returns a sentence if no delivery's events differ in their time, as with the time of the order. It
+// returns "" otherwise, and if too few deliveries change their status.
+func (t *Review) ConstantTimes() string {
+	const leastDeliveries = 10
+	changing := 0
+	for _, events := range t.moments {
+		if slices.ContainsFunc(events, func(e moment) bool { return e.at != events[0].at }) {
+			return ""
+		}
+		if slices.ContainsFunc(events, func(e moment) bool { return e.status != events[0].status }) {
+			changing++
+		}
+	}
+	if changing < leastDeliveries {
+		return ""
+	}
+	return fmt.Sprintf("The event time advances in none of the %d deliveries whose status changes, so their durations and "+
+		"on-time rates are wrong. Set occurred_at in the profile to the time of each event", changing)
 }
 
 // silences returns, for each live status, the longest time without an event of each delivery that continued, sorted.

@@ -59,6 +59,28 @@ func TestEachUndoneOutcomeIsReported(t *testing.T) {
 	}
 }
 
+func TestAnUnlistedStatusUndoesNoOutcome(t *testing.T) {
+	counted := reviewOf(t, "extends: built-in", "A DELIVERED 0, B DELIVERED 0")
+	for id, hour := range map[string]int{"A": 1, "B": 20} {
+		counted.Add(&model.Event{DeliveryID: id, Status: model.Unknown, RawStatus: "RATED", OccurredAt: time.Date(2026, 3, 1, hour, 7, 0, 0, time.UTC).UnixNano()})
+	}
+
+	require.Equal(t, "live: none; closed: DELIVERED 2", counted.Counts())
+	require.Empty(t, counted.Findings(false))
+}
+
+func TestATimeThatNeverAdvancesIsNamed(t *testing.T) {
+	var events []string
+	for n := range 12 {
+		events = append(events, fmt.Sprintf("%d CREATED %[1]d, %[1]d DELIVERED %[1]d", n))
+	}
+
+	require.Equal(t, []string{"The event time advances in none of the 12 deliveries whose status changes, so their durations and " +
+		"on-time rates are wrong. Set occurred_at in the profile to the time of each event"},
+		reviewOf(t, "extends: built-in", strings.Join(events, ",")).Findings(false))
+	require.Empty(t, reviewOf(t, "extends: built-in", strings.Join(events, ",")+", 0 DELIVERED 1").Findings(false))
+}
+
 func TestAnUndoneCancellationGetsNoProtection(t *testing.T) {
 	counted := reviewOf(t, "extends: built-in", "A CANCELLED 0, A ASSIGNED 1, B RETURNED 0, B DELIVERING 20")
 
