@@ -34,9 +34,9 @@ func save(t *testing.T, s *desk.State, m market, b *desk.Batch) (*desk.State, []
 	return applied(t, s, records), outcomesOf(results)
 }
 
-func undo(t *testing.T, s *desk.State, m market, id, by string) (*desk.State, []string) {
+func undo(t *testing.T, s *desk.State, m market, id string) (*desk.State, []string) {
 	t.Helper()
-	records, results, err := s.Undo(id, by, now, m.lookup)
+	records, results, err := s.Undo(id, "kim", now, m.lookup)
 	require.NoError(t, err)
 	return applied(t, s, records), outcomesOf(results)
 }
@@ -81,7 +81,7 @@ func TestUndoTakesBackAllPartsAndLeavesWhatHasChanged(t *testing.T) {
 	_, _, err := s.Undo("1", "park", now, m.lookup)
 	require.ErrorAs(t, err, new(*desk.AuthorError))
 	for range 2 {
-		s, outcomes = undo(t, s, m, "1", "kim")
+		s, outcomes = undo(t, s, m, "1")
 		require.Equal(t, []string{"a undone", "b undone", "c changed_since", "d undone", "e changed_since"}, outcomes)
 		for _, id := range []string{"a", "b"} {
 			require.Equal(t, before.Handling(id), s.Handling(id), id)
@@ -113,11 +113,11 @@ func TestOverlappingBatchesAreUndoneFromTheLatest(t *testing.T) {
 			s, _ = save(t, s, m, b)
 		}
 
-		s, outcomes := undo(t, s, m, "1", "kim")
+		s, outcomes := undo(t, s, m, "1")
 
 		require.Equal(t, []string{"D changed_since"}, outcomes, name)
 		for _, b := range slices.Backward(batches) {
-			s, outcomes = undo(t, s, m, b.ID, "kim")
+			s, outcomes = undo(t, s, m, b.ID)
 			require.Equal(t, []string{"D undone"}, outcomes, name)
 		}
 		require.Equal(t, before.Handling("D"), s.Handling("D"), name)
@@ -129,7 +129,7 @@ func TestUndoLeavesAClaimWhoseHolderHasRepeatedTheNote(t *testing.T) {
 	m := allLive("D")
 	s, _ := save(t, &desk.State{}, m, batchOf("1", "kim", "no answer", "D"))
 
-	_, outcomes := undo(t, addNote(t, s, m, "D", "again", "kim", "no answer"), m, "1", "kim")
+	_, outcomes := undo(t, addNote(t, s, m, "D", "again", "kim", "no answer"), m, "1")
 
 	require.Equal(t, []string{"D changed_since"}, outcomes)
 }
@@ -154,7 +154,7 @@ func TestATakeoverLeavesAnEndedClaimEnded(t *testing.T) {
 		_, err := s.Take(&desk.ClaimRequest{ID: "D", By: "lee"}, now, m.lookup)
 		_, held := errors.AsType[*desk.ClaimedError](err)
 		require.Equal(t, c.held, held, name)
-		s, _ = undo(t, s, m, "1", "kim")
+		s, _ = undo(t, s, m, "1")
 		require.Equal(t, before.Handling("D"), s.Handling("D"), name)
 	}
 }
@@ -182,7 +182,7 @@ func TestUndoRestoresNoWithdrawnNote(t *testing.T) {
 	records, err := s.WithdrawNote("D", "1", "kim", now, m.lookup)
 	require.NoError(t, err)
 
-	s, _ = undo(t, applied(t, s, records), m, "1", "kim")
+	s, _ = undo(t, applied(t, s, records), m, "1")
 
 	require.Empty(t, notesOf(s, "D"))
 	require.Equal(t, []string{"kim", ""}, []string{s.Claims["D"].By, s.Claims["D"].Note})

@@ -38,15 +38,15 @@ func (s *startingRegistry) RoundTrip(r *http.Request) (*http.Response, error) {
 	case down:
 		w.WriteHeader(http.StatusBadGateway)
 	case r.URL.Path == "/_health" && s.hasHealth:
-		fmt.Fprintf(w, `{"status":{"schema_registry_ready":%t},"healthy":true}`, ready)
+		_, _ = fmt.Fprintf(w, `{"status":{"schema_registry_ready":%t},"healthy":true}`, ready)
 	case strings.HasSuffix(r.URL.Path, "/7") && ready:
-		fmt.Fprint(w, `{"schema":"\"string\""}`)
+		_, _ = fmt.Fprint(w, `{"schema":"\"string\""}`)
 	case strings.HasSuffix(r.URL.Path, "/9"):
 		s.forbidden.Add(1)
 		w.WriteHeader(http.StatusForbidden)
 	default:
 		w.WriteHeader(http.StatusNotFound)
-		fmt.Fprint(w, `{"error_code":40403,"message":"Schema not found"}`)
+		_, _ = fmt.Fprint(w, `{"error_code":40403,"message":"Schema not found"}`)
 	}
 	return w.Result(), nil
 }

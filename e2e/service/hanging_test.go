@@ -242,8 +242,12 @@ func TestEndingAHangingTransactionNeedsNoFurtherACL(t *testing.T) {
 	secured := harness.StartSecured(t, time.Hour)
 	b := loseMarkersOf(t, secured.Cluster)
 	for i, c := range []struct{ place, how string }{
-		{"all topics", keepsRunning}, {"all topics", restarts}, {"the summaries", losesItsDisk}, {"the summaries", departs},
-		{"the offsets", departs}, {"the input", departs},
+		{"all topics", keepsRunning},
+		{"all topics", restarts},
+		{"the summaries", losesItsDisk},
+		{"the summaries", departs},
+		{"the offsets", departs},
+		{"the input", departs},
 	} {
 		t.Run(c.place+"/"+c.how, func(t *testing.T) {
 			s, user := newHangingShop(t, b), fmt.Sprint("replica", i)

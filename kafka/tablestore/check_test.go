@@ -28,8 +28,8 @@ func tableOn(t *testing.T, retention string) (*kafka.Cluster, *kgo.Client) {
 }
 
 // check returns the validation of a store of the only partition of a table.
-func check(ctx context.Context, c *kafka.Cluster, topic string, emptySince time.Time) func(storeMetadata) error {
-	s := &storeCheck{cluster: c, log: &kafka.Log{Client: c, Topic: topic}, emptySince: emptySince}
+func check(ctx context.Context, c *kafka.Cluster, emptySince time.Time) func(storeMetadata) error {
+	s := &storeCheck{cluster: c, log: &kafka.Log{Client: c, Topic: "rows"}, emptySince: emptySince}
 	return func(m storeMetadata) error { return s.usable(ctx, m) }
 }
 
@@ -45,7 +45,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 		return r.Offset
 	}
 	usable := func(offset int64, read time.Duration) error {
-		return check(t.Context(), c, "rows", time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-read).Unix()})
+		return check(t.Context(), c, time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-read).Unix()})
 	}
 	const old = "half the tombstone retention of 1h0m0s"
 	first := produce(2 * time.Hour)
@@ -54,8 +54,8 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 	second := produce(time.Minute)
 	require.ErrorContains(t, usable(first, 0), old, "by the clock of the brokers")
 	half := storeMetadata{Offset: first, Read: time.Now().Unix()}
-	require.NoError(t, check(t.Context(), c, "rows", time.Now().Add(-time.Minute))(half), "it was empty a minute ago")
-	require.ErrorContains(t, check(t.Context(), c, "rows", time.Now().Add(-time.Hour))(half), old, "filling it takes too long")
+	require.NoError(t, check(t.Context(), c, time.Now().Add(-time.Minute))(half), "it was empty a minute ago")
+	require.ErrorContains(t, check(t.Context(), c, time.Now().Add(-time.Hour))(half), old, "filling it takes too long")
 	require.NoError(t, usable(second, 2*time.Hour), "nothing follows")
 	third := produce(0)
 	require.NoError(t, usable(second, time.Minute))
@@ -70,7 +70,7 @@ func TestOldStoresAreNotUsed(t *testing.T) {
 func TestStoresOfATruncatedChangelogAreNotUsed(t *testing.T) {
 	c, client := tableOn(t, "86400000")
 	usable := func(key, value string) error {
-		return check(t.Context(), c, "rows", time.Time{})(storeMetadata{Offset: 0, Sum: kafka.Sum(key, []byte(value)), Read: time.Now().Unix()})
+		return check(t.Context(), c, time.Time{})(storeMetadata{Offset: 0, Sum: kafka.Sum(key, []byte(value)), Read: time.Now().Unix()})
 	}
 	require.NoError(t, client.BeginTransaction())
 	require.NoError(t, client.ProduceSync(t.Context(), &kgo.Record{Key: []byte("k"), Value: []byte("v")}).FirstErr())
@@ -85,7 +85,7 @@ func TestStoresOfATruncatedChangelogAreNotUsed(t *testing.T) {
 func TestAStoreWithRowsOfAnAbortedTransactionIsNotUsed(t *testing.T) {
 	c, client := tableOn(t, "-1")
 	usable := func(offset int64) error {
-		return check(t.Context(), c, "rows", time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Unix()})
+		return check(t.Context(), c, time.Time{})(storeMetadata{Offset: offset, Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Unix()})
 	}
 	var offsets []int64
 	for _, outcome := range []kgo.TransactionEndTry{kgo.TryAbort, kgo.TryCommit, kgo.TryAbort} {
@@ -185,7 +185,7 @@ func TestTombstoneRetentionAsClustersReportIt(t *testing.T) {
 		}
 		require.NoError(t, client.EndTransaction(t.Context(), kgo.TryCommit))
 		usable := func(age time.Duration) error {
-			return check(t.Context(), c, "rows", time.Time{})(storeMetadata{Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-age).Unix()})
+			return check(t.Context(), c, time.Time{})(storeMetadata{Sum: kafka.Sum("k", []byte("v")), Read: time.Now().Add(-age).Unix()})
 		}
 
 		require.NoError(t, usable(20*time.Minute), retention)

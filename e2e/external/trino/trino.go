@@ -141,7 +141,7 @@ func request(ctx context.Context, method, url, body string) (p page, err error) 
 	if err != nil {
 		return p, err
 	}
-	defer response.Body.Close()
+	defer func() { _ = response.Body.Close() }()
 	if err := json.NewDecoder(response.Body).Decode(&p); err != nil {
 		return p, fmt.Errorf("HTTP %d: %w", response.StatusCode, err)
 	}

@@ -125,6 +125,7 @@ func forEachCut(t *testing.T, changesProfile bool, check func(*cutRun)) {
 	t.Helper()
 	for _, seed := range slices.AppendSeq([]uint64{opensWithRating, gainsReturn, readsTwice, regainsDelivery}, testtier.Seeds(t, cutWorlds)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
 			whole, cuts := newCompany(t, seed, changesProfile), rand.New(rand.NewPCG(seed, 1))
 			inputs, sources := len(whole.input), len(whole.arrived)
 			run := func(input, source int) {

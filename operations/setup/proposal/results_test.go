@@ -230,6 +230,7 @@ func TestTopicsThatOnlyAnotherFieldLinksStopTheProposal(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			records, _ := c.publish()
 
 			notes := checkNotes(t, "name: mine\nevent: {status: status, occurred_at: at, delivery_id: "+c.profile+"}", records)
