@@ -110,9 +110,9 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 			continue // whether it is compacted is only a note, for which no ACL on a foreign topic is asked
 		}
 		if !made.Allowed {
-			// Of all topics, and of those of a transaction, the broker returns only those that the user may see.
+			// Of all topics, those of a transaction, and all transactional IDs, the broker returns only those that the user may see.
 			require.Equal(t, "DESCRIBE", made.Operation, "%+v", made)
-			require.Contains(t, []string{"Metadata", "DescribeTransactions"}, made.Request, "%+v", made)
+			require.Contains(t, []string{"Metadata", "DescribeTransactions", "ListTransactions"}, made.Request, "%+v", made)
 			continue
 		}
 		for _, p := range granted {
