@@ -99,10 +99,11 @@ func (a *API) shareScan(ctx context.Context, q *query) (*flowScan, error) {
 		// Other boards wait for this scan, so one that is closed must not make it start again.
 		ctx, length = context.WithoutCancel(ctx), recentPeriod
 	}
-	var ready bool
-	if scan.Flow, ready = a.options.Flow(ctx, scan.requested, length); !ready {
+	flow, ready := a.options.Flow(ctx, scan.requested, length)
+	if !ready {
 		return nil, problemRecovering.with(detailRecovering)
 	}
+	scan.Flow = flow
 	switch {
 	case q.recent:
 		scan.reusable = scan.began.Add(recentInterval)
@@ -119,6 +120,8 @@ func (a *API) acceptsScan(q *query) func(*flowScan) bool {
 	position, known := a.options.RowsPosition()
 	return func(scan *flowScan) bool {
 		isNewest := scan.began.After(arrived) || known && scan.At.TopicID == position.TopicID && scan.At.Counted().Reaches(position.Counted())
-		return scan.requested == q.period() && scan.recent == q.recent && (isNewest || !q.wantsNewest() && arrived.Before(scan.reusable))
+		samePeriod := scan.requested == q.period() && scan.recent == q.recent
+		isReusable := !q.wantsNewest() && arrived.Before(scan.reusable)
+		return samePeriod && (isNewest || isReusable)
 	}
 }

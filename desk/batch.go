@@ -149,7 +149,7 @@ func (e *edit) apply(b *Batch, from string, d *draft, done *step) (err error) {
 		err = ErrNotLive
 	case b.Release:
 		released, err = d.release(b.By, from)
-	case b.TakeOver && b.KeepUntil && d.current() == nil && d.Claim != nil && (d.Claim.By == from || d.Claim.By == b.By):
+	case b.TakeOver && b.KeepUntil && d.hasEndedClaimOf(from, b.By):
 		d.passOn(b.By)
 	default:
 		err = e.take(d, &ClaimRequest{By: b.By, From: from, Until: b.Until, KeepUntil: b.KeepUntil})

@@ -2,6 +2,7 @@ package desk
 
 import (
 	"crypto/rand"
+	"slices"
 	"time"
 
 	"deliverystat/model"
@@ -154,6 +155,11 @@ func (e *edit) take(d *draft, request *ClaimRequest) error {
 	next.Status, next.seen = current.Status, current.seen // this replica may be behind the one that wrote these
 	d.Claim = &next
 	return nil
+}
+
+// hasEndedClaimOf reports whether the delivery has a claim that has ended, and that belongs to one of the owners.
+func (d *draft) hasEndedClaimOf(owners ...string) bool {
+	return d.current() == nil && d.Claim != nil && slices.Contains(owners, d.Claim.By)
 }
 
 // passOn makes by the owner of an ended claim. The claim stays ended, so its delivery still needs attention.

@@ -50,8 +50,10 @@ var errEmpty = errors.New("the response contains no schema")
 // schema.
 func (r *Registry) fetch(ctx context.Context, id ref) (*schema, error) {
 	found, err := r.lookUp(ctx, id)
-	switch response, responded := errors.AsType[*sr.ResponseError](err); {
-	case id.guid != "" && responded && response.StatusCode == http.StatusNotFound && !isRegistryNotFound(err) && r.Check(ctx) == nil:
+	response, responded := errors.AsType[*sr.ResponseError](err)
+	lacksRoute := responded && response.StatusCode == http.StatusNotFound && !isRegistryNotFound(err)
+	switch {
+	case id.guid != "" && lacksRoute && r.Check(ctx) == nil:
 		return missingSchema("schema %s is named by a GUID in a header, which this registry does not support", id), nil
 	case isRegistryNotFound(err): // also how Karapace denies a permission
 		return missingSchema("schema %s was not found in the registry: it was deleted, the producer uses a different registry, "+

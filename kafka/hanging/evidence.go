@@ -149,7 +149,8 @@ func (in *inquiry) findMarkers(ctx context.Context, timestamp int64, accepts fun
 			}
 			written = written || !b.Control && at == timestamp && accepts(b.ProducerEpoch)
 			// Nothing further can be learned after a later transaction, or after the producer's last marker.
-			if !written && (!b.Control && at > timestamp || b.Control && at >= state.LastTimestamp) {
+			isLater, isLastMarker := !b.Control && at > timestamp, b.Control && at >= state.LastTimestamp
+			if !written && (isLater || isLastMarker) {
 				break
 			}
 		}
