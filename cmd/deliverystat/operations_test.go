@@ -139,6 +139,13 @@ func TestRunbooksBeginWithStatus(t *testing.T) {
 	}
 }
 
+// An alert can fire during an upgrade, and an earlier release may misread what the new one has stored.
+func TestRunbooksPrintNoRollback(t *testing.T) {
+	for name, book := range deployed(t, "runbooks/*.md") {
+		require.NotRegexp(t, `helm .*rollback|rollout undo`, book, name)
+	}
+}
+
 // An operator who is paged must not have to guess what to fill in.
 func TestRunbookVariablesAreInTheLegend(t *testing.T) {
 	legend := deployed(t, "runbooks/README.md")["README.md"]
