@@ -38,8 +38,8 @@
 //
 //   - Between two values of a dimension with the same event time, ties go to the higher sequence, then the later
 //     status, then the greater text. A cleared value is the least text.
-//   - Events with one time and status are stored as one. Arrival order can then decide a dimension or the order ID if
-//     those events disagree about it, or if the first of them disagrees with an event between their sequences.
+//   - Events with one time and status are stored as one. Their order in the topic can then decide a dimension or the
+//     order ID if those events disagree about it, or if the first of them disagrees with an event between their sequences.
 //   - If sequences order two events of one time against their ranks, and a later event follows, a simple row keeps only
 //     the order of the ranks. A correction or a delete can then have the wrong effect.
 //   - An event with another status interrupts only a status that began at an earlier time, whatever the sequences of
@@ -51,6 +51,70 @@
 //     example is a live event within --terminal-skew after the closing.
 //   - Events that a final status outranks start no stay, unless another final status follows: RETURNING between a final
 //     DELIVERED and a final RETURNED has a stay.
+//
+// # Unlisted statuses
+//
+// After an outcome, a status that the lifecycle does not list is overruled until another listed status follows. The
+// reopening or the new delivery then dates from the unlisted status, and its values count. After DELIVERED on Monday:
+//
+//   - RATED at any time, with or without another DELIVERED, leaves the parcel delivered on Monday. The second DELIVERED
+//     keeps the time and the courier of the first.
+//   - DISPUTED on Monday and DELIVERING on Wednesday are one delivery, which has been live again since Monday.
+//   - PAID on Wednesday and then CREATED are a new delivery from PAID on. After a final status, it begins at CREATED.
+//   - RATED on Monday and CREATED on Wednesday are a new delivery from CREATED on.
+//
+// # Events that stand in for others
+//
+// Such an event sets no status if the better information exists, whichever is read first. It can still supply a
+// dimension or a promise.
+//
+//   - The delete of a database row yields to an earlier closing or removal. D-1 is delivered at 10:45, and its row is
+//     deleted at 23:00. D-1 stays DELIVERED.
+//   - An estimated closing yields to the real one, up to an hour after the export. An export of 12:00 lacks D-2, so
+//     --close-missing closes D-2 at its last event, 10:00. A DELIVERED of 10:30 then replaces that closing.
+//   - A keep-alive yields to a delayed event with another status, and to a delayed delete. reconcile repeats D-3's
+//     PICKED_UP of 1 December with a time on 6 December. A DELIVERING of 2 December then still sets the status.
+//
+// # Evictions and endings
+//
+//   - A partition evicts nothing until its record timestamps span --allowed-lateness. A deployment that is younger than
+//     --keep-closed has evicted nothing either, so no event is late yet.
+//   - The row of a failed attempt stays for the shorter of --abandon-after, unless that is 0, and --remember-endings.
+//   - After a closing by hand, --keep-closed starts at the correction's as_of, if that is later than the last event.
+//     closed_at stays.
+//   - An event that is older than the closing of an evicted delivery causes a new summary, and the delivery is evicted
+//     again at once. After a repeat of the outcome, the row stays for another --keep-closed.
+//   - A new delivery keeps the earlier deliveries of its ID, so that their late events still reach them. An earlier
+//     delivery is forgotten --remember-endings after its own last event, or once the ID has over 64 events. Its events
+//     then have no effect.
+//   - A new delivery inherits only if it has a return and lacks the lifecycle's first status. It then takes the dimensions
+//     and the order ID that its own events lack from the previous delivery, but no promise and no attribute.
+//   - An event has no effect on an evicted delivery if it precedes all known events of the ID by over --remember-endings.
+//   - After --accept-late, the ending lasts at least another --allowed-lateness, so that the old events of a delivery meet.
+//   - A table that was rebuilt from a partly expired input also rejects events from before that input as late.
+//
+// The start of the window of closed deliveries is rounded up to a step, which depends on --allowed-lateness:
+//
+//	lateness of at least   24h  8h  96m  24m  8m  96s  9.6s   0.96s  less
+//	step                   15m  5m  1m   15s  5s  1s   100ms  10ms   1ms
+//
+// # Consequences of the limits
+//
+// These add to docs/reference/limits.md:
+//
+//   - After a stray scan within --allowed-lateness of an unprotected DELIVERED, the report loses DELIVERED, and gets
+//     ABANDONED instead. After a later scan, it has both. With a protection, a closing that was really withdrawn keeps
+//     its first time and courier.
+//   - The values that a scan has replaced before its overruling closing was read are right again if the closing has them too.
+//   - Two closings that count at the limit of --max-future with one record timestamp are ordered by rank. The live
+//     events of that clock stay rejected, so their stays and values are missing.
+//   - A closing that is read after the ID's next delivery can cost the earlier delivery an attribute, a dimension, a
+//     promise or the order ID.
+//
+// # Attributes
+//
+//   - A delivery keeps a renamed or removed attribute until reread. Beyond eight names, the oldest value is dropped.
+//   - A correction changes no attribute, unless its file has the attribute's column.
 //
 // # Changes of the settings
 //

@@ -88,6 +88,21 @@
 // A replacement, which reread sends, takes steps 3 to 6 with onReplace in place of onEvent.
 // A tombstone in the input or in a source retracts nothing, unless the profile follows deletes.
 //
+// # Forwarding
+//
+//   - A forwarded event is unread for staleness, min_position and notifications until its copy is counted.
+//   - A copy is never forwarded again, because it could circle. A record of over 900 KB is not forwarded, because its
+//     copy might not fit into a batch of records. Dead letters are never forwarded afterwards.
+//   - Replicas notice a change of the ACL Write within seconds. A larger max.message.bytes needs a restart.
+//   - If the brokers refuse a copy, as in a read-only topic, status and the dead letter have their reason. A replica tries
+//     again after a minute, and then up to eight minutes apart. Each failed attempt costs it a recovery.
+//   - A table chooses once whether it forwards events with quoted or wrapped keys, and stores that as the setting
+//     "keys: plain". It counts them in the partitions of their keys instead if it could not forward at that time, already
+//     had rows with such keys, or has one partition. The plain ID could then lead to another partition than the
+//     delivery's other events, so an event with a missing or foreign key is rejected.
+//   - Records that were not forwarded also raise events_refused in JSON and in the gauges. Acknowledging events_misplaced
+//     ends both warnings, unless the input has other rejections too.
+//
 // # Guarantees
 //
 // Rows, counts, stream time and the eviction watermark depend only on the records of the
@@ -97,7 +112,7 @@
 // may be written later. Readers apply [counting.Settings.RowState] with the partition's checkpoint row,
 // and get the same result before and after that write.
 //
-// The latest event of a row is the greatest in a total order, so arrival order and duplicates do not matter for it.
+// The latest event of a row is the greatest in a total order, so the order in the topic and duplicates do not matter for it.
 // The exceptions, such as tombstones, are in processorstest/exemptions.go. Old events of an evicted delivery do not create a new row, because they are merged
 // with its ending. An event of an unknown delivery is late if it is not newer than [counting.StreamTime.Reach],
 // unless it has [records.HeaderAcceptLate].

@@ -12,6 +12,14 @@
 // The cost of a record is linear in its size, and bounded, although a few bytes can declare a
 // million elements or a string of any length (limit.go).
 //
+// # Requests
+//
+//   - serve checks the connection with GET /schemas/types. If a URL is unreachable or responds with HTTP 408, 429 or 5xx,
+//     the next configured URL is tried.
+//   - While Karapace starts, it reports existing schemas as unknown. So a partition also waits for an unknown schema in
+//     the minute after the registry was unreachable, and while Karapace's /_health says that it is not ready.
+//   - The key's schema is needed only if the value has no delivery ID, so binary keys such as UUIDs need no registry.
+//
 // # Speed and headers
 //
 //   - Avro is fastest without an envelope, and without profile paths through maps or arrays. A record is slower to

@@ -73,7 +73,7 @@
 //     the other is named like the event's own time, or its zone is unknown. A question offers the other time.
 //   - An integer that rises within each delivery, and orders events with one time against their ranks: a question offers
 //     it as the sequence.
-//   - An outcome that has only its day, and so precedes the live events of that day: protects it for a day, with a question.
+//   - An outcome that has only its day, and so precedes the live events of that day: protects it for 25 hours, with a question.
 //   - A field that marks the way back, such as type: RTO or is_return: true: joins the field to the status, and counts
 //     those deliveries as RETURNING or RETURNED. A question asks, unless deliveries repeat a status when the field
 //     changes.
@@ -93,13 +93,22 @@
 //     for that case.
 //   - A name with RETURN that is no return by default: counts it as an ordinary status. A question offers returns.
 //   - Steps after which many deliveries close late, as at a pickup point: a question offers successful for all of them.
-//   - A success after a return, as when a carrier reports the arrival at the sender as DELIVERED: counts a success. A
+//   - A success after a return, as when a carrier reports the handover to the sender as DELIVERED: counts a success. A
 //     question says how to keep the return as the outcome.
 //   - A status with characters outside ASCII: keeps the text as the label: {name: LIVRE, labels: {en: livré}}.
 //   - Native events with a few rejected records or unknown statuses: keeps the built-in profile. Those statuses count
 //     as UNKNOWN, and a question lists them.
 //   - The proposal recognizes an outbox by a column such as aggregate_id, by the router's header id, or by outbox in
 //     the topic's name.
+//
+// # Dimensions, settings and checks
+//
+//   - A field becomes a dimension by its name, such as warehouse or deliveryRegion. The comment "Not mapped" lists others.
+//   - The proposed abandon-after outlasts every threshold, and the long silences after which deliveries have continued.
+//     If it would abandon deliveries at the end of the sample, a question names a value that keeps them live.
+//   - The checks find a live status that undoes the arrival, an event time that never advances, a topic that shares no
+//     ID with a linked one, and an ID with several parcels. The last two stop the proposal, unless the given profile
+//     names the delivery ID. The checks of the ID skip records that have several events.
 //
 // # Couriers
 //
@@ -116,7 +125,9 @@
 //   - If the proposal chooses a time of the whole record as the event time, a question offers the time of each event
 //     instead. A record that is itself an array needs no events.
 //   - A record may hold the history of one delivery, as the response of a tracking API does. The proposal sets events
-//     for it, unless a record arrives for each step, so that the newest element is enough.
+//     for it, unless a record is sent for each step, so that the newest element is enough.
+//   - A profile reads one list of events. Of nested lists, such as routes[].stops[], only the stops of one route are
+//     counted, and a question asks for a record for each route.
 //   - A path such as scans.0.due gives all events of a record the value of one element. profile check warns of such a
 //     path, and proposing again asks about it.
 //   - If the topics name a field differently, the profile lists the paths, as in status: [newStatus, status]. The ID is
@@ -128,6 +139,7 @@
 //     question offers to ignore the topic. Another names each field that may be the status instead.
 //   - A question names each topic of which no record is counted, and each topic with closings that has a shorter
 //     retention than the others.
+//   - A pipe cannot be read again if its first records suggest the wrong ID, so a file is better.
 //   - A question counts the rows of a file that were left out, such as rows with one cell. A row with another separator
 //     than the header row is rejected.
 //
@@ -145,6 +157,9 @@
 //     derived again.
 //
 // # The given profile
+//
+// The given profile may be incomplete, as in event: {status: activity}, and is read only from the command line. A question
+// can return until the user changes the value that it asks about.
 //
 // Each item names a part of the given profile, and then what becomes of it in the new proposal.
 //
