@@ -29,6 +29,13 @@
 //   - An interruption or a silence can leave a gap. So can a stop of 15 minutes that lacks 25 events, if the source
 //     usually has an event in every five minutes. That gap has no warning, but status names it.
 //   - If the source is not usually busy at that time, an interruption and its wait end after four hours.
+//   - The deliveries of a source of hourly batches wait from its first missing batch, although it is silent only after
+//     18 to 24 hours. Notifications do not wait for a source that has few events.
+//   - New opening hours can leave a gap. If single events follow the closing, the evenings of the next two weeks can
+//     warn too.
+//   - For two weeks after a long outage or a change to summer time, source_silent comes later. An outage that ends
+//     before that warning raises no source_gap.
+//   - Without two days of baseline, the metric deliverystat_source_silent is absent.
 package feed
 
 import "time"

@@ -1,9 +1,3 @@
-// Package warnings decides why a response may disagree with the user's topics, and describes the
-// cause and the fix. The API, the board, the gauge, the log and the commands all show the result of [Of].
-//
-// A warning is either a condition, which clears automatically, or is made of incidents, which the
-// processors record and an operator can acknowledge. causes.go describes each. [Doubts] says which deliveries
-// the same causes concern, for the notifications. The package does no I/O.
 package warnings
 
 import (

@@ -42,4 +42,20 @@
 //
 // An [Explanation] replays the input in the same way and describes each decision about one
 // delivery. It also compares the resulting row or ending with that of the table.
+//
+// The comparison is left out after retention has deleted records of the partition. If the input was ever recreated or
+// truncated, a difference is reported but is no failure, because the row may have lost events. Rejected records of
+// other partitions and of sources come last. Without permission to read the dead letters, the original topics are
+// searched for them.
+//
+// # What an audit leaves out
+//
+//   - Events that reread has withdrawn are not expected in the table, nor are those of a forgotten delivery.
+//   - Deleted events, rows whose latest event is deleted, and events that are older than the stored endings or than the
+//     input of a rebuilt table cannot be checked.
+//   - A source partition that stalls for 40 seconds, or less with a short timeout, is not consumed. Its backlog counts
+//     as skipped.
+//   - The note on rejected records includes those that were replayed since.
+//   - After a truncation of the input, the position stands still. A difference from a response is then undecided, until
+//     the audit is repeated while no events are written.
 package audit

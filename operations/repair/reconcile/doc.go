@@ -39,6 +39,9 @@
 // If only the first event had a promise, for 12:00, an exported 11:00 replaces that promise. 13:00 counts as a revision,
 // because the export may have a postponement.
 //
+// Two times differ only if they decide the day of a closing, the promise, the stuck count or the window of closed
+// deliveries.
+//
 // # Files
 //
 // ledger.go holds both sides, and compare.go finds the differences. precedence.go and repair.go decide which of them
@@ -66,6 +69,24 @@
 //   - A delivery gets a keep-alive if its last event would let it be abandoned within 30 hours. With the default
 //     settings, a keep-alive is at most one day older than the export, so that delivery stays live for at least six
 //     days.
+//   - An unreadable value is reported, and is neither proved nor corrected. If a whole column is unreadable, the exit
+//     code is 2.
+//   - A missing closed row and the differences other_closed_at and other_since need a column that dates the status.
+//     closed_only_here needs an older closed row in the export. An empty cell proves no dimension, order ID, promised
+//     time or start time.
+//   - If a file is dated by --as-of=now, the deletes after its newest row are not compared.
+//   - Changes that are left to the next run, and counts that are not proved, do not affect the exit code.
+//   - In the CSV output, text that a spreadsheet would evaluate starts with an apostrophe.
+//
+// # Corrections
+//
+//   - A correction adds the delivery, or sets the status, time or value of its row. A row that is marked as removed
+//     removes the delivery. The causes unknown_status, overruled_scan, overruled_status and final_status have no
+//     correction.
+//   - After a final status, a live row starts a new delivery, once --allowed-lateness has passed.
+//   - A final status that a correction has set can be replaced after --allowed-lateness by a live row, and after twice
+//     as long by an outcome that is not final.
+//   - An --abandon-after under 31 hours keeps a delivery live for less than 30 hours.
 //
 // # The job
 //
@@ -85,6 +106,16 @@
 //   - A run with fewer than 3 differences, or fewer than 0.1%, always ends the warning.
 //   - The verdict has the key database-comparison, and contains no delivery IDs. Above 1,000 differences, the number of
 //     repeated differences is an estimate.
+//   - All repairs wait if the differences that no job corrects, or that show no lost event, are 5% of one day's
+//     deliveries.
+//   - The lost events of a locker look like a batch, and by chance so can a few minutes of a rush. The report lists the
+//     rows of a batch first, also without --repair.
+//   - The job copies the later runs of a faulty statement, if each changes under 10 rows whose deliveries have had
+//     events since its first run.
+//   - With exit code 2 or 3, no result is recorded, except for a refusal by the guard zone or ids.
+//   - Once the delay of a trailing database is subtracted from --as-of, a standing warning ends when that delay has
+//     passed.
+//   - A comparison with a few differences ends a gap too, if the next run finds those deliveries right.
 //
 // # Attributes
 //
