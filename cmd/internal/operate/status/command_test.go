@@ -35,7 +35,7 @@ func TestStatusLeadsFromAnEmptyBrokerToCounts(t *testing.T) {
 
 	clitest.SendTo(t, d.broker, d.source, twoLive()...)
 	d.awaitLive(2)
-	require.Equal(t, strings.Join(example(t, "reference/status.md", "well")[1:], "\n")+"\n", strings.Replace(d.invoke("status").Stdout, "my-events-0", "one", 1))
+	require.Equal(t, strings.Join(example(t, "troubleshooting/begin-with-status.md", "well")[1:], "\n")+"\n", strings.Replace(d.invoke("status").Stdout, "my-events-0", "one", 1))
 
 	require.Zero(t, stop().Code)
 	clitest.SendTo(t, d.broker, d.source, clitest.Event("D-4", "CREATED", 0))
