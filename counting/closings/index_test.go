@@ -21,7 +21,7 @@ func liveHeap() float64 {
 	return float64(stats.HeapAlloc)
 }
 
-// The market of docs/how-it-works/scaling.md has 200 closings a day in each store, and 12 partitions.
+// The market of docs/how-to/size-a-deployment.md has 200 closings a day in each store, and 12 partitions.
 func TestAClosingOfAStoreNeedsLessThanEightBytes(t *testing.T) {
 	testtier.Slow(t)
 	const stores, closingsEach, partitions = 1000, 200, 12

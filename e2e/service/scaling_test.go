@@ -13,10 +13,10 @@ import (
 	"deliverystat/e2e/harness"
 )
 
-// The replicas of docs/how-it-works/scaling.md: the one with the role counts is exact without any row, and names the role that has them.
+// The replicas of docs/how-to/size-a-deployment.md: the one with the role counts is exact without any row, and names the role that has them.
 func TestACountsReplicaIsExactWithoutRows(t *testing.T) {
 	t.Parallel()
-	examples, err := guide.Examples("../../docs/how-it-works/scaling.md", "roles")
+	examples, err := guide.Examples("../../docs/how-to/size-a-deployment.md", "roles")
 	require.NoError(t, err)
 	roles := func(line int) string {
 		return strings.Fields(strings.Split(strings.TrimSpace(examples[0]), "\n")[line])[2]
