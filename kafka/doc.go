@@ -20,6 +20,11 @@
 // Package tablestore has its own consumer, because it copies whole batches into a state store. Package views fetches
 // several partitions in one request, to measure staleness. Package txn sends the requests of transactions.
 //
+// # Unreachable brokers
+//
+// A command waits for new leaders, but a wrong address, a refused login and a missing topic fail at once. A bootstrap host
+// that accepts no connection costs a few seconds, and the log names it. Topics that are not used have no effect.
+//
 // # Invariants
 //
 //   - An empty fetch proves nothing. Read through [Log], which passes an offset only with a batch, or at

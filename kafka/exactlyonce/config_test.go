@@ -6,7 +6,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The sizes are those of docs/how-it-works/exactly-once.md.
 func TestAFetchFromASourceHoldsAWholeBatchAndIsBounded(t *testing.T) {
 	fetch := (&Config{}).member().Consumer.Fetch
 	require.EqualValues(t, 1<<20, fetch.Default)

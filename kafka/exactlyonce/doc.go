@@ -99,8 +99,18 @@
 //   - Readers see only complete epochs, and never an older one. A partial epoch would mix two positions. See
 //     TestReadersSeeCompleteEpochsOnly.
 //
+// # Slow brokers
+//
+//   - After a commit has timed out, the process asks Kafka for the outcome. It continues with smaller epochs and a
+//     longer timeout, up to 80 seconds.
+//   - Under a quota, the first large transaction may time out, and later ones are kept small. The first transaction
+//     after an assignment has all counts, and cannot be split. At 128 KiB/s, it may have about 10 MB compressed.
+//   - A transactional ID that has expired is renewed.
+//
 // # Empty and full disks
 //
+//   - A standby that restores its stores is started and live, but not ready. If only its volume was replaced, it first
+//     hands over its former partitions. Each of them stands still only while its new owner counts the rows.
 //   - If no other replica is processing, or as soon as Kafka has removed the lost ones, a replica with an empty disk
 //     joins the consumer group at once.
 //   - A replica that restarts within --session-timeout, and then finds its state stores damaged, joins first, and its

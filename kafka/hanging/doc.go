@@ -25,6 +25,22 @@
 // record belongs to a transaction that is aborted by these rules. Otherwise it gets a commit, which can repeat a record,
 // but loses none. A marker does nothing where its producer has no open transaction.
 //
+// # Who ends a transaction
+//
+// A replica looks for its own hanging transactions before its first commit, and every two seconds while it commits. The
+// member with the lowest instance ID does the same for the members that have left the group. A hanging change of the desk
+// is ended within 30 seconds by a replica on which the desk is writable. If that replica is killed or loses the brokers at
+// that moment, the outcome is unknown, and the change is aborted.
+//
+// The next ordinary transaction of a producer can end the hanging one before it is noticed. A commit does no harm. An
+// abort also aborts the earlier records in the partitions of both transactions. The replica then restores its state from
+// Kafka, and counts the aborted events again.
+//
+// Nobody can use a transactional ID after transactional.id.expiration.ms without a transaction, by default seven days.
+// After ten seconds, the check transactions_complete of /readyz reports such a transaction with its [Remedy]. A replica
+// cannot notice an operator's abort once compaction has removed the aborted rows. The list of find-hanging omits the
+// last minute.
+//
 // # Invariants
 //
 //   - All batches of a transaction have the same first timestamp, and no other transaction of the epoch has it. Nothing
