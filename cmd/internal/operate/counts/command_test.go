@@ -46,7 +46,7 @@ func TestCountsPrintsATableOfAllOrOfOneDimension(t *testing.T) {
 	t.Parallel()
 	s := served(t)
 
-	page, err := guide.Examples("../../../../docs/reference/counts.md", "counts")
+	page, err := guide.Examples("../../../../docs/reference/output.md", "counts")
 	require.NoError(t, err)
 	require.Equal(t, page[0], "$ deliverystat counts\n"+withoutTime(clitest.Invoke(t, "counts", s.Broker).Stdout))
 	require.Contains(t, clitest.Invoke(t, "counts", s.Broker, "--by=region").Stdout, `
