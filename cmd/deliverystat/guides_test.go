@@ -209,7 +209,7 @@ func TestGuideSizeADeployment(t *testing.T) {
 	a := newAcme(t, "how-to/size-a-deployment.md")
 	a.open()
 	a.follow("calculate", "check")
-	a.finish("values") // docs/sizing_test.go
+	a.finish("values", "roles") // docs/sizing_test.go, and e2e/service/scaling_test.go
 }
 
 // The e2e tests upgrade from released binaries. Here, the new release is the same program.
