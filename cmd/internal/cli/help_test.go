@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -232,22 +233,48 @@ func (g *flagGroups) add(flags []*kong.Flag) {
 	}
 }
 
-func flagItem(f *kong.Flag) string {
+// flagName returns the long form of a flag, with its default or its placeholder.
+func flagName(f *kong.Flag) string {
 	name := "--" + f.Name
-	if f.Short != 0 {
-		name = fmt.Sprintf("-%c`, `%s", f.Short, name)
-	}
 	switch {
 	case f.Default != "":
 		name += "=" + f.Default
 	case !f.IsBool():
 		name += "=" + f.FormatPlaceHolder()
 	}
-	return fmt.Sprintf("- `%s`: %s\n", name, f.Help)
+	return "`" + name + "`"
+}
+
+func flagItem(f *kong.Flag) string { return flagItemAs(flagName(f), f) }
+
+func flagItemAs(name string, f *kong.Flag) string {
+	if f.Short != 0 {
+		name = fmt.Sprintf("`-%c`, %s", f.Short, name)
+	}
+	return fmt.Sprintf("- %s: %s\n", name, f.Help)
+}
+
+// recurringFlags returns the flags without a group that several commands describe alike, by name. If a name has
+// several such descriptions, the most frequent one wins.
+func recurringFlags(commands []*kong.Node) map[string]*kong.Flag {
+	type description struct{ name, help string }
+	uses, mostUses, recurring := map[description]int{}, map[string]int{}, map[string]*kong.Flag{}
+	for _, node := range commands {
+		for _, f := range node.Flags {
+			if f.Group != nil {
+				continue
+			}
+			d := description{f.Name, f.Help}
+			if uses[d]++; uses[d] > max(1, mostUses[f.Name]) {
+				mostUses[f.Name], recurring[f.Name] = uses[d], f
+			}
+		}
+	}
+	return recurring
 }
 
 // reference renders docs/reference/commands.md. Flags that commands share are described once, and a
-// command links only to those that serve lacks.
+// command links only to the groups that serve lacks. A command names its recurring flags with its own defaults.
 func reference(t *testing.T) string {
 	t.Helper()
 	app := application(t)
@@ -259,6 +286,8 @@ func reference(t *testing.T) string {
 		groups.add(node.Flags)
 	}
 
+	recurring := recurringFlags(app.Leaves(true))
+
 	var b strings.Builder
 	b.WriteString("<!-- Generated from the help texts by `make generate`. -->\n# Commands and flags\n\n" +
 		"A flag is shown with its default or, in capitals, a placeholder. Every command takes the [common flags](#common-flags).\n" +
@@ -266,17 +295,23 @@ func reference(t *testing.T) string {
 		"[Configuration](configuration.md) covers environment variables, files and exit codes.\n\n## Commands\n")
 	for _, node := range app.Leaves(true) {
 		fmt.Fprintf(&b, "\n### `%s`\n\n%s\n\n```sh\n%s\n```\n", node.Path(), strings.TrimSpace(node.Help+" "+node.Detail), strings.Join(cli.Examples(node), "\n"))
-		var own, links []string
+		var own, named, links []string
 		for _, arg := range node.Positional {
 			own = append(own, fmt.Sprintf("- `%s`: %s\n", arg.Summary(), arg.Help))
 		}
 		for _, f := range node.Flags {
-			if f.Group == nil || groups.byName[f.Group.Title+f.Name] != flagItem(f) {
+			switch shared, recurs := recurring[f.Name]; {
+			case f.Group == nil && recurs && shared.Help == f.Help:
+				named = append(named, flagName(f))
+			case f.Group == nil || groups.byName[f.Group.Title+f.Name] != flagItem(f):
 				own = append(own, flagItem(f))
 			}
 			if f.Group != nil && !slices.Contains(groupsOfServe, f.Group.Title) {
 				links = append(links, fmt.Sprintf("[%s](#%s)", f.Group.Title, strings.ReplaceAll(strings.ToLower(f.Group.Title), " ", "-")))
 			}
+		}
+		if named != nil {
+			own = append(own, "- [Also](#recurring-flags): "+strings.Join(named, ", ")+"\n")
 		}
 		if links != nil {
 			own = append(own, "- "+strings.Join(slices.Compact(links), ", ")+"\n")
@@ -284,6 +319,10 @@ func reference(t *testing.T) string {
 		if own != nil {
 			b.WriteString("\n" + strings.Join(own, ""))
 		}
+	}
+	b.WriteString("\n## Recurring flags\n\nA command lists these flags after *Also*, with its own defaults.\n\n")
+	for _, name := range slices.Sorted(maps.Keys(recurring)) {
+		b.WriteString(flagItemAs("`--"+name+"`", recurring[name]))
 	}
 	b.WriteString("\n## Shared flags\n")
 	for _, title := range groups.titles {
