@@ -6,6 +6,8 @@
 // It posts at least once, so the receiver must ignore an Idempotency-Key that it has seen.
 // The receiver must page or message only if the member safe is true. A cleared record with the reason doubt_ended
 // solves nothing: the receiver drops its id, and pages for the safe raised record that follows.
+//
+// With -slack, it posts each safe record as a sentence to an incoming webhook of Slack, which may show a repetition.
 package main
 
 import (
@@ -33,6 +35,7 @@ func main() {
 	user := flag.String("user", "", "for SCRAM-SHA-512, with the password in KAFKA_PASSWORD; enables TLS")
 	var to receiver
 	flag.StringVar(&to.url, "url", "", "where to post new notifications; without it, they are only printed")
+	flag.BoolVar(&to.slack, "slack", false, "post safe notifications as sentences, for an incoming webhook of Slack")
 	flag.DurationVar(&to.timeout, "timeout", 10*time.Second, "of each request")
 	flag.DurationVar(&to.maxAge, "max-age", time.Hour, "older raised records are not posted; 0 for no limit")
 	flag.Parse()
@@ -59,7 +62,7 @@ func run(ctx context.Context, brokers []string, config *sarama.Config, prefix st
 	input := goka.Input(goka.Stream(prefix+"delivery-notifications"), new(codecs.NotificationCodec), func(record goka.Context, message any) {
 		n := message.(*codecs.Notification)
 		line := describe(n)
-		if !n.Backdated && to.url != "" {
+		if to.wants(n) {
 			if err := to.deliver(n, record.Timestamp()); err != nil {
 				line += fmt.Sprintf(" (skipped: %v)", err)
 			}

@@ -23,8 +23,14 @@ var (
 // receiver is your HTTP service.
 type receiver struct {
 	url     string
+	slack   bool // the service is an incoming webhook of Slack
 	timeout time.Duration
 	maxAge  time.Duration // of a raised record; 0 for no limit
+}
+
+// wants reports whether a notification is to be posted.
+func (r receiver) wants(n *codecs.Notification) bool {
+	return r.url != "" && !n.Backdated && (!r.slack || isForPeople(n))
 }
 
 // deliver posts until it succeeds or has a reason to skip the notification, even during a shutdown or
@@ -47,7 +53,11 @@ func (r receiver) deliver(n *codecs.Notification, written time.Time) error {
 }
 
 func (r receiver) post(n *codecs.Notification) error {
-	body, err := json.Marshal(n)
+	var message any = n
+	if r.slack {
+		message = slackMessageOf(n)
+	}
+	body, err := json.Marshal(message)
 	if err != nil {
 		return err
 	}
@@ -64,7 +74,7 @@ func (r receiver) post(n *codecs.Notification) error {
 	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	response, err := client.Do(request)
 	if err != nil {
-		return err
+		return errors.Unwrap(err) // without the URL, which for Slack is a secret
 	}
 	_ = response.Body.Close() // only the status matters
 	// These statuses are about one record. Others, such as 401 and 404, would skip every record.
