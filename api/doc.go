@@ -84,4 +84,7 @@
 //     A withdrawn key is rejected after the next fetch.
 //   - 128 KiB of headers fit 200 groups with 84-character names, even if a proxy repeats them in a cookie and in
 //     X-Forwarded-Groups.
+//   - An outage of the issuer is logged once. A name of over 64 characters is shortened, and ends with a hash. The
+//     parameter by cannot override a name.
+//   - Google's Identity-Aware Proxy signs with ES256, and Cloudflare Access with RS256.
 package api

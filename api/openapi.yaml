@@ -54,10 +54,10 @@ x-problem-types:
   - {type: /problems/invalid-delivery-id, title: Invalid delivery ID, status: 400, meaning: "The delivery ID is malformed."}
   - {type: /problems/unauthorized, title: Bearer token required, status: 401, meaning: "The bearer token is missing or invalid."}
   - {type: /problems/sign-in-required, title: Sign-in required, status: 401, meaning: "The JWT of the sign-in proxy is missing, expired or invalid."}
-  - {type: /problems/forbidden, title: Not allowed, status: 403, meaning: "The token lacks the write permission, or the deployment is read-only."}
+  - {type: /problems/forbidden, title: Not allowed, status: 403, meaning: "The token, or every group in the JWT, lacks the permission, or the deployment is read-only."}
   - {type: /problems/cross-origin, title: Page of another origin, status: 403, meaning: "A browser sent a cross-origin write, or an API without authentication got a Host that is neither loopback nor that of --api-public-origin."}
   - {type: /problems/not-found, title: No such path, status: 404, meaning: "The API has no such path."}
-  - {type: /problems/unknown-status, title: Unknown status, status: 404, meaning: "The lifecycle has no such status; aliases are not accepted."}
+  - {type: /problems/unknown-status, title: Unknown status, status: 404, meaning: "The lifecycle has no status with this name, alias or label."}
   - {type: /problems/delivery-not-found, title: Delivery not found, status: 404, meaning: "The delivery is neither live nor closed since `kept_since`, at the position in `as_of`."}
   - {type: /problems/already-taken, title: Already taken, status: 409, meaning: "Somebody else has claimed the delivery; `taken` has the claim."}
   - {type: /problems/notes-full, title: No room for the note, status: 409, meaning: "The delivery has 100 notes, or the notes of the live deliveries fill 16 MiB. A claim in the same request was saved, and is in `taken`."}
@@ -126,6 +126,8 @@ paths:
         them, and implies `stuck=true`. Both can be combined with any filters, but not with `at`, `closed_since` or `promises`.
         Request a page with `limit`, because a tracking number has a group for each delivery.
 
+        Deliveries without a value are in the group `""`.
+
         `search`, `order`, `limit` and `cursor` select a page of the groups; the totals stay those of all groups. Pages need not
         share a position, so a group whose numbers change may be on two pages or on none, unless the order is `value` or `natural`.
 
@@ -158,7 +160,7 @@ paths:
           in: query
           description: |
             With `by`, the order of the groups. `value` (the default) is bytewise, and `natural` puts `S-2` before `S-10`. The others
-            put the greatest first: `live`; `stuck` and `stuck_share`, which require `stuck`; `overdue`, which requires `promises`;
+            put the greatest first: `live`; `stuck` and `stuck_share` (`stuck_total` / `live`), which require `stuck`; `overdue`, which requires `promises`;
             `median` and `p90`, which require `durations` and `order_status`.
           schema: {type: string, enum: [value, natural, live, stuck, stuck_share, overdue, median, p90]}
         - name: min_live
@@ -173,7 +175,7 @@ paths:
         - $ref: "#/components/parameters/Cursor"
         - name: at
           in: query
-          description: A past time. It cannot be combined with `min_position` or `max_staleness`.
+          description: A past time. It can be combined with one dimension or `by`, and with `stuck`, `durations` and `promises`, but not with `min_position` or `max_staleness`.
           schema: {type: string, format: date-time}
         - $ref: "#/components/parameters/MinPosition"
         - $ref: "#/components/parameters/Wait"
@@ -422,13 +424,20 @@ paths:
         were scanned. With `min_position` or `max_staleness`, the response has the replica's newest rows.
 
         With `by=region` or `by=store_id`, a status of a group can have a `mark`. It depends on all groups that match the filters,
-        and not on the page or on `search`.
+        and not on the page or on `search`. Services are never marked, because they differ on purpose. A status with fewer than
+        ten measured stays has no marks.
+
+        A second attempt enters a status again, and `entered` of a terminal status includes deliveries that were reopened later,
+        unlike `closed` in the counts. A removed delivery is in no period. If an ID has over 64 events, its oldest deliveries are missing.
+
+        The data begins with the records of the input, or with the oldest closing, whichever is earlier. A closing from `import` counts
+        for that, but one from another correction does not.
       parameters:
         - name: recent
           in: query
           description: |
             The period is the eight hours before `as_of.event_time`, but does not begin before `closed_since`. All such requests share one scan,
-            which the replica repeats at most every five minutes. Cannot be combined with `from`, `to`, `min_position` or `max_staleness`.
+            which the replica repeats at most every five minutes, so `as_of` can be stale. Cannot be combined with `from`, `to`, `min_position` or `max_staleness`.
           schema: {type: boolean}
         - name: from
           in: query
@@ -596,6 +605,7 @@ paths:
             `urgency`: those at risk and stuck, then those at risk, each with the least time left first; then the overdue ones,
             then those that are only stuck, each with the most recent first. It is the default with `attention`, which it requires.
             `priority`: as `urgency`, but those that are only at risk come last; it requires `attention`.
+            With `at_risk`, both of these orders sort only by the time left.
             Closed or late deliveries can be ordered by `id`, or by `closed_at`: most recent first; their default.
           schema: {type: string, enum: [id, since, excess, promise, recent, urgency, priority, closed_at]}
         - name: snoozed
@@ -707,6 +717,9 @@ paths:
         its note. A takeover (`from`) also keeps the end unless the body has `until`.
         Of two concurrent claims, one succeeds and the other gets 409. A stale
         replica rejects a claim on an unclaimed delivery with `too-stale`. An ended claim stays in the delivery's `past_claims`.
+
+        To change or release a claim, your name or `from` must match the claimant exactly. An empty `until` ends the snooze.
+        A stale replica still changes and releases existing claims. If 10,000 claims have not ended, a new claim is rejected.
       parameters:
         - &deliveryID
           name: id
@@ -786,6 +799,9 @@ paths:
       description: |
         Adds a note to a live or closed delivery, whoever has claimed it. If you hold the claim, the note also becomes `taken.note`.
         The request is idempotent: the same ID and text add nothing. Another text under that ID is rejected.
+
+        A delivery holds 100 notes, and all notes together hold 16 MiB, which is about 60,000 short notes. At that size, the notes of
+        closed deliveries are deleted, the oldest first. If there is still no room, the response is 409 `notes-full`.
       parameters:
         - *deliveryID
         - &noteID
@@ -844,7 +860,7 @@ paths:
       description: |
         Changes the deliveries in one transaction, and returns a result for each. Requests with the same ID are parts of one batch, and
         need the same author, `action` and `note`. A batch changes each delivery at most once, so a part is safe to retry.
-        All parts together can change 2,000 deliveries.
+        All parts together can change 2,000 deliveries. Without `until`, current claims keep their snooze.
       parameters:
         - &batchID
           name: batch_id
@@ -919,7 +935,7 @@ paths:
       summary: Undo a batch
       description: |
         Gives each delivery of all parts the claim that it had before, and withdraws the notes that the batch has added. A claim that
-        has ended stays ended. A delivery is left as it is if it has closed, if its claim has changed since, or if a later batch has changed it.
+        has ended stays ended. A delivery is left as it is if it has closed, if its claim has changed since (a later note of the holder is such a change), or if a later batch has changed it.
         The request is idempotent. Repeat it after undoing the later batch, to restore the deliveries that were left.
         A batch is stored for a day, or until later batches have changed 5,000 deliveries.
       parameters: [*batchID, *by]
@@ -988,6 +1004,7 @@ paths:
         last in the list applies.
 
         Until the replica has read the desk's topic, the response is 503 `recovering`, because the defaults may not be in force.
+        The same holds for batches and for all changes of the desk.
         If that topic or its ACLs are missing, the response is 200 with the defaults. `you.why_not` explains why writes are unavailable.
       parameters:
         - $ref: "#/components/parameters/IfNoneMatch"
@@ -1028,6 +1045,7 @@ paths:
       description: |
         Sets the threshold for all deliveries, or for one value of a counted dimension (`?region=jeju`), replacing the previous
         one for the same deliveries. With `until` it is a temporary override, after which the permanent threshold applies again.
+        The letter case of the value is ignored. Each rule can have 500 thresholds.
       parameters: &limitParameters
         - &limitStatus
           name: status
@@ -1048,7 +1066,7 @@ paths:
               required: [after]
               additionalProperties: false
               properties:
-                after: {type: string, description: "The threshold, such as `40m`, `1h30m` or `3d`, or `never` to disable it."}
+                after: {type: string, description: "The threshold, such as `40m`, `1h30m`, `1h30`, `90 min`, `40분` or `3d`, or `never` to disable it."}
                 until: {$ref: "#/components/schemas/Until"}
                 zone: {$ref: "#/components/schemas/Zone"}
                 by: {$ref: "#/components/schemas/By"}
@@ -1127,7 +1145,7 @@ paths:
       description: |
         Sets the calendar of all deliveries, or of one value of a counted dimension (`?region=KR`). Their stuck and silence
         thresholds then count only working days. A calendar for a dimension value takes precedence over the general one. Among
-        several that match, one without days off applies, otherwise the last one set.
+        several that match, one without days off applies, otherwise the last one set. There can be 100 calendars.
       parameters: &calendarParameters
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
@@ -1143,14 +1161,14 @@ paths:
               properties:
                 days:
                   type: array
-                  description: "Weekdays or ranges of them, in English or Korean, such as `Mon-Fri` or `Sat`; or `all`."
+                  description: "Weekdays or ranges of them, in English or Korean, such as `Mon-Fri`, `Sun-Thu`, `Sat`, `weekdays`, `월~금` or `평일`; or `all`."
                   items: {type: string}
                 zone:
                   type: [string, "null"]
                   description: The IANA time zone of the days. Omit it to keep that of the previous calendar. Not needed without days off.
                 holidays:
                   type: [array, "null"]
-                  description: "Dates, or ranges such as `2027-02-06..2027-02-09`; at most 1,000 days. Omit it to keep those of the previous calendar."
+                  description: "Dates with the year first, such as `2026-12-25`, `2026/12/25`, `20261225` or `2026년 12월 25일`, or ranges such as `2027-02-06..2027-02-09`; at most 1,000 days. Omit it to keep those of the previous calendar."
                   items: {type: string}
                 version:
                   type: [integer, "null"]
@@ -1183,6 +1201,9 @@ paths:
         `EventSource` sends cookies but no custom headers. Send the bearer token once in `Authorization`, and the browser can
         read for 30 days or until the token is revoked. The cookie never authorizes a write, scripts cannot read it, and browsers
         do not send it on cross-site requests. If no tokens are configured, no cookie is set.
+
+        The cookie also works behind the path prefix of a proxy. An `EventSource` of another origin needs `--api-allowed-origins` and
+        `withCredentials`. It must be on the same site, as `wall.example.com` and `counts.example.com` are. Other sites must stream with `fetch`.
       responses: &session
         "204":
           description: Done.
@@ -1341,7 +1362,8 @@ components:
       in: query
       description: >-
         Count closed deliveries from this event time, such as local midnight. It must be a quarter hour at or after the start of the
-        window; windows shorter than 24 hours also allow finer steps. It cannot be combined with `at` or with several dimensions.
+        window; windows shorter than 24 hours also allow finer steps. It cannot be combined with `at`, and with several dimensions it needs `promises`.
+        A time after `as_of.event_time` returns zeros. Any other invalid time returns 400, which names the start of the window or the step.
       schema: {type: string, format: date-time}
     Region:
       name: region
@@ -1410,7 +1432,10 @@ components:
     MaxStaleness:
       name: max_staleness
       in: query
-      description: Return 503 if `staleness_seconds` would exceed this.
+      description: >-
+        Return 503 if `staleness_seconds` would exceed this. At low traffic, a healthy replica can be two seconds behind. So a value
+        below four seconds makes the replica check Kafka more often, and the request may wait up to 1.4 seconds for the next commit.
+        With a `--commit-interval` of your own, choose this value and `wait` above the highest `staleness_seconds` of a healthy replica.
       schema: {$ref: "#/components/schemas/Duration"}
       example: 10s
     IfNoneMatch:
@@ -1661,7 +1686,7 @@ components:
         event_time:
           type: [string, "null"]
           format: date-time
-          description: The newest event time of any delivery that the response reflects; null if there is none.
+          description: The newest event time of any delivery that the response reflects, including corrections; null if there is none.
         lag_records:
           type: [integer, "null"]
           minimum: 0
@@ -1789,7 +1814,7 @@ components:
         at_risk: {type: integer, minimum: 0, description: "Live deliveries that are not overdue, but within the margin of their latest promise."}
         on_time: {type: integer, minimum: 0, description: "Deliveries that have arrived since `closed_since`, at or before their first promise. They may be live or closed."}
         late: {type: integer, minimum: 0, description: Those that have arrived after it.}
-        arrived: {type: integer, minimum: 0, description: "All deliveries that have arrived since `closed_since`, also those that are not judged. What release 0.11.0 has recorded or served may lack it."}
+        arrived: {type: integer, minimum: 0, description: "All deliveries that have arrived since `closed_since`, also those that are not judged. What release 0.11.0 has recorded may lack it."}
     Group:
       type: object
       description: The counts of one value of a dimension. The field named after the dimension has the value.
@@ -1852,12 +1877,14 @@ components:
             enum: [slow, stalled]
             description: >-
               Only in a group. `slow`: at least ten stays are measured, and their median is much longer than `usual_seconds`, which means
-              by half and by a minute. `stalled`: at least ten deliveries have waited that long, while none has left. Absent otherwise.
-          usual_seconds: {type: integer, minimum: 0, description: "With `mark`, the lower of the median of all deliveries and the middle median of the other groups."}
+              by half and by a minute. `stalled`: at least ten deliveries have waited that long, while none has left. Only the wait
+              within the period counts, up to the newest event. A delivery that a later one has overtaken does not count, because its
+              next event is probably lost. Absent otherwise.
+          usual_seconds: {type: integer, minimum: 0, description: "With `mark`, the lower of the median of all deliveries and the middle median of the other groups with ten measured stays."}
     PartialDeliveries:
       type: integer
       minimum: 0
-      description: How many of the deliveries in the period may lack stays, because they or their IDs have too many events, begin with a correction after the start of the period, or came back after release 0.12.0 or an earlier one had evicted them.
+      description: How many of the deliveries in the period may lack stays, because they or their IDs have too many events, begin with a correction after the start of the period, or came back after release 0.12.0 or an earlier one had evicted them. If there are any, `at_start` may be too low, and `deliverystat flow` names no status that has grown.
     Flow:
       type: object
       required: [from, to, closed_since, statuses, partial_deliveries, as_of]
@@ -1995,7 +2022,9 @@ components:
           description: True if the claims and notes that have changed since the last `desk` event are all about deliveries outside the filter of the stream. Otherwise absent.
     Until:
       type: [string, "null"]
-      description: The end time. `22:00` means its next occurrence in `zone`; `2026-12-31 09:00`, `2h` and RFC 3339 also work. Omit it for no expiry.
+      description: >-
+        The end time. `22:00` means its next occurrence in `zone`, and so do `2200`, `10 pm`, `22시 30분`, `오후 10시` and `밤 10시`.
+        `2026-12-31 09:00`, `2h` and RFC 3339 also work. For no expiry, omit it, or send `for ever` or `계속`.
     Zone:
       type: [string, "null"]
       description: The IANA time zone of `until`. Not needed for RFC 3339 times and durations.
@@ -2242,7 +2271,7 @@ components:
       required: [by, note, until, at]
       properties:
         by: {type: string, description: The name of the person or system.}
-        note: {type: string}
+        note: {type: string, description: "The holder's latest note, or the note that a takeover has kept."}
         until: {type: [string, "null"], format: date-time, description: The delivery is snoozed until this time; null if the claim has no expiry.}
         at: {type: string, format: date-time, description: When it was claimed.}
     PastClaim:
@@ -2279,7 +2308,8 @@ components:
               outcome:
                 type: string
                 description: |
-                  `changed`: claimed or released. `unchanged`: the claim was as requested, or there was none to release.
+                  `changed`: claimed or released, or your claim has got the note. `unchanged`: the claim was as requested, or there was
+                  none to release. In the second case, the note was still added.
                   `already_taken` and `not_live`: nothing was saved. After an undo, `undone`, or `changed_since` for a delivery that was left.
               taken: {$ref: "#/components/schemas/Taken"}
               note_id: {type: string, description: The note that the batch has added.}

@@ -25,4 +25,12 @@
 //   - At the limit of 10,000 claims, the oldest ended claims are deleted, but not their notes.
 //   - rules set warns if the latest history record lacks the --where value. The check needs readable history, and a
 //     dimension with at most 30 values.
+//   - Thresholds and calendars ignore the letter case of a value, although the counts have seoul and Seoul as two
+//     regions.
+//   - Each rule can have 500 thresholds. There can be 100 calendars with up to 1,000 holidays each.
+//   - rules set and rules unset reject another profile than that of serve. Like the board and status, rules set also
+//     warns of a threshold that is not below --abandon-after. Both checks need permission to read
+//     latest-delivery-table.
+//   - A file of holidays has one date or range on each line. Names of holidays, a header row and comments after # are
+//     ignored.
 package desk

@@ -66,4 +66,10 @@
 //     of them may hold its next event.
 //   - With more than four sources, the replica checks the quiet sources less often, so the staleness can be about a
 //     second larger.
+//
+// # Cost of conditions
+//
+// Finding overdue, at-risk or silent deliveries scans all live deliveries in memory. While any delivery is scheduled,
+// so does finding stuck deliveries. A scan for the flow skips the rows that closed before its period, and serves all
+// filters and groupings of that period. Without a request, the flow costs nothing.
 package views

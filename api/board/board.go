@@ -1,15 +1,3 @@
-// Package board holds the web page, with its styles and scripts. It has no build step and no
-// dependencies. Package api serves the page at / and the other files under /board/.
-//
-// The page uses only the public API and contacts no other host. Its counts come from one event of
-// the stream. It marks them as not current unless they are known to be at most seven seconds old,
-// and lists after twenty seconds. It shows a change as saved only when the API confirms it,
-// because a write that timed out may have succeeded. Unlike the API it ignores unknown URL
-// parameters, so that links extended by chat applications still open.
-//
-// board.js assembles the page from one module for each part. The logic that does not touch the
-// DOM is in csv.js, days.js, deliveries.js, freshness.js, holidays.js, lineup.js, notes.js, pool.js,
-// reasons.js, refresh.js, results.js, rules.js, series.js, stream.js, timeline.js and words.js.
 package board
 
 import (

@@ -10,4 +10,6 @@
 // Kafka has no compare-and-set. Instead, all writers share one transactional ID, so each new
 // writer fences the previous one. A writer reads to the end, decides, writes, checks that no
 // other record came in between, and only then commits. That needs no elected writer.
+//
+// If the cleanup.policy of the topic includes delete, changes are rejected, because they would expire.
 package store

@@ -13,4 +13,15 @@
 //
 // Exactly one record per minute is not guaranteed. Two successive owners of the counts may both
 // write one; the first record of a minute is used.
+//
+// # Gaps and sizes
+//
+//   - A minute has no record if the counts or a source lagged by more than --stale-after, or if a source was not being
+//     consumed. The demo of a file or a topic records nothing until it has counted the backlog.
+//   - Stuck counts, durations and promises are computed moments after the counts. They are missing if the replica was
+//     still indexing.
+//   - The 100 MB for hourly points hold 500 busy values of each dimension, unless their names are long. If more is
+//     needed, the limit of 500 is lowered for all dimensions alike.
+//   - With three dimensions, the built-in statuses, values of 256 bytes and 100 partitions, the record of a minute
+//     stays under 75 KB, and an hourly record under 900 KB. The retention of 36 days holds at most 51,840 records.
 package history
