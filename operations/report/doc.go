@@ -8,4 +8,12 @@
 //   - period.go has the period, and query.go the grouping and the filters.
 //   - judge.go decides what one summary adds to the [Figures].
 //   - fold.go decides which summaries of an ID count.
+//
+// Kafka does not say when a deleted record was written. So a partition that has lost records counts as incomplete up to
+// its oldest remaining record, or up to now if it is empty.
+//
+// The command's CSV has one column for each outcome, and begins with a byte order mark. A value that looks like a
+// formula gets a leading apostrophe, and one that looks like a number or a date is written as ="007". In a grouping,
+// the largest value comes first, and the row (none) has the deliveries without a value. By day, only days with a
+// closing have a row.
 package report
