@@ -60,7 +60,7 @@ func TestGuideCompareWithTheDatabase(t *testing.T) {
 		return asOf.Raw, asOf.Get("comparison.differences").Raw == "0"
 	})
 	a.requireCountsOfTheTable()
-	a.finish()
+	a.finish("explain") // TestGuideCountsDiffer
 }
 
 func TestGuideFixAMapping(t *testing.T) {
@@ -133,7 +133,7 @@ func TestGuideAddASource(t *testing.T) {
 	a.flush()
 	a.follow("profile", "try", "restart", "check")
 	a.requireCountsOfTheTable()
-	a.finish()
+	a.finish("retire-close", "retire-restart", "retire-check") // TestGuideRetireASource follows those
 }
 
 func TestGuideManagersQuestions(t *testing.T) {
@@ -280,10 +280,10 @@ func TestGuideSetUpTheDesk(t *testing.T) {
 func TestGuideCountsDiffer(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	a := newAcme(t, "troubleshooting/counts-differ.md")
+	a := newAcme(t, "how-to/compare-with-the-database.md")
 	a.loseEvents()
 	a.follow("explain")
-	a.finish()
+	a.finish("export-postgres", "compare", "repair", "job") // TestGuideCompareWithTheDatabase
 }
 
 func TestGuideBeginWithStatus(t *testing.T) {
@@ -297,7 +297,7 @@ func TestGuideBeginWithStatus(t *testing.T) {
 	require.EqualValues(t, 200, a.current("8080", "stuck=true").Get("stuck_total").Int())
 	a.renameStatusField()
 	a.follow("dead-letters", "acknowledge")
-	a.finish()
+	a.finish("well", "missing-topics", "other-settings") // TestStatusLeadsFromAnEmptyBrokerToCounts and TestGuideServeExits
 }
 
 func TestGuideAFeedHasStopped(t *testing.T) {
@@ -312,7 +312,7 @@ func TestGuideAFeedHasStopped(t *testing.T) {
 func TestGuideRetireASource(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	a := newAcme(t, "how-to/retire-a-source.md")
+	a := newAcme(t, "how-to/add-a-source.md")
 	a.open()
 	kafkatest.MakeTopic(t, a.broker, "partner-events", 1, nil)
 	for number := 1001; number <= 1003; number++ {
@@ -322,8 +322,8 @@ func TestGuideRetireASource(t *testing.T) {
 	a.do("export DELIVERYSTAT_SOURCES=my-events,partner-events")
 	a.do(acmeServe)
 	a.do(`printf 'D-1001\nD-1002\nD-1003\n' > ids.txt`)
-	a.follow("close", "restart", "check")
-	a.finish()
+	a.follow("retire-close", "retire-restart", "retire-check")
+	a.finish("profile", "try", "restart", "check") // TestGuideAddASource follows those
 }
 
 // Notifications are first off for lack of their topics, and then held back by a silent source.
@@ -375,10 +375,10 @@ func TestRunbookRequestsSucceed(t *testing.T) {
 func TestGuideServeExits(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	a := newAcme(t, "troubleshooting/serve-exits.md")
+	a := newAcme(t, "troubleshooting/begin-with-status.md")
 	a.follow("missing-topics")
 	a.open()
 	a.stop("one")
 	a.follow("other-settings")
-	a.finish()
+	a.finish("well", "diagnose", "dead-letters", "acknowledge") // see TestGuideBeginWithStatus
 }
