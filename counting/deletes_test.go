@@ -87,7 +87,7 @@ type outline struct {
 
 func TestADeleteUnderOrderBySequence(t *testing.T) {
 	for name, c := range map[string]struct {
-		arrivals []*model.Event
+		received []*model.Event
 		want     outline
 	}{
 		"a delayed cleanup does not open the next delivery": {
@@ -162,19 +162,19 @@ func TestADeleteUnderOrderBySequence(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, c.want, foldInOrderOf(counting.BySequence, c.arrivals))
+			require.Equal(t, c.want, foldInOrderOf(counting.BySequence, c.received))
 		})
 	}
 }
 
 // In the order of event times, a source may send no sequences. Its closing then loses a tie, and has lost no sequence.
 func TestASoftDeleteRemovesADeliveryWhoseClosingLostATie(t *testing.T) {
-	arrivals := []*model.Event{
+	received := []*model.Event{
 		event("DELIVERED", 10), event("PICKED_UP", 10, sequence(1)),
 		event("CREATED", 12, sequence(2), softDelete), event("PICKED_UP", 13, sequence(3)),
 	}
 
-	require.Equal(t, outline{}, foldInOrderOf(counting.ByEventTime, arrivals))
+	require.Equal(t, outline{}, foldInOrderOf(counting.ByEventTime, received))
 }
 
 func TestDeletesCountAlikeInBothOrdersIfTimesAndSequencesAgree(t *testing.T) {
@@ -192,8 +192,8 @@ func TestDeletesCountAlikeInBothOrdersIfTimesAndSequencesAgree(t *testing.T) {
 			}
 			events = append(events, event(name, second, changes...))
 		}
-		arrivals := rapid.Permutation(events).Draw(t, "arrivals")
+		received := rapid.Permutation(events).Draw(t, "arrivals")
 
-		require.Equal(t, foldInOrderOf(counting.ByEventTime, arrivals), foldInOrderOf(counting.BySequence, arrivals))
+		require.Equal(t, foldInOrderOf(counting.ByEventTime, received), foldInOrderOf(counting.BySequence, received))
 	})
 }

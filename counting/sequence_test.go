@@ -30,7 +30,7 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 	clockBehind := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 11), step(3, "DELIVERED", 10)}
 	after := func(later ...*model.Event) []*model.Event { return slices.Concat(clockBehind, later) }
 	for name, c := range map[string]struct {
-		arrivals []*model.Event
+		received []*model.Event
 		want     outline
 	}{
 		"a rating closes nothing": {after(step(4, "DELIVERED", 30)), outline{"DELIVERED", sec(1), sec(10)}},
@@ -77,15 +77,15 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.Equal(t, c.want, foldInOrderOf(counting.BySequence, c.arrivals))
+			require.Equal(t, c.want, foldInOrderOf(counting.BySequence, c.received))
 		})
 	}
 }
 
 func TestASequenceCorrectsAClockErrorOfExactlyTheAllowedLateness(t *testing.T) {
-	arrivals := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 15), step(3, "DELIVERED", 10), step(4, "DELIVERED", 30)}
+	received := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 15), step(3, "DELIVERED", 10), step(4, "DELIVERED", 30)}
 
-	require.Equal(t, outline{"DELIVERED", sec(1), sec(10)}, foldInOrderOf(counting.BySequence, arrivals))
+	require.Equal(t, outline{"DELIVERED", sec(1), sec(10)}, foldInOrderOf(counting.BySequence, received))
 }
 
 func TestSequencesDecideWhetherAnEstimateFollowsARealClosing(t *testing.T) {

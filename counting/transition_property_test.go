@@ -62,7 +62,7 @@ func applyCommutes(t *rapid.T) {
 	permuted := rapid.Permutation(append(events, events[:len(events)/2]...)).Draw(t, "permuted")
 	want, got := observe(events), observe(permuted)
 	dropExemptValues(settings, events, permuted, want, got)
-	if diff := cmp.Diff(want, got, countingtest.ByArrival()); diff != "" {
+	if diff := cmp.Diff(want, got, countingtest.IgnoreRecordOrder()); diff != "" {
 		t.Fatalf("(-in one order +in another):\n%s\n%s\n%s", diff, describe(settings, events), describe(settings, permuted))
 	}
 	at.FirstRecord, at.LastRecord = 0, math.MaxInt64
@@ -94,7 +94,7 @@ func TestPropertyApplyCommutes(t *testing.T) {
 		for _, other := range [][]*model.Event{rapid.Permutation(events).Draw(t, "permuted"), slices.Concat(events, events)} {
 			want, got := fold(s, events...), fold(s, other...)
 			dropExemptValues(s, events, other, want, got)
-			require.Empty(t, cmp.Diff(want, got, countingtest.ByArrival()))
+			require.Empty(t, cmp.Diff(want, got, countingtest.IgnoreRecordOrder()))
 		}
 	})
 }

@@ -114,7 +114,7 @@ func TestAFeedIsSilentOnlyIfTheProcessorsHaveSeenThat(t *testing.T) {
 	last := time.Now().Add(-8 * time.Hour).Truncate(time.Hour)
 	feed := model.Feed{Last: last.UnixMilli(), Newest: last.UnixMilli()}
 	for h := range int64(100) {
-		feed.Recent = append(feed.Recent, model.Arrivals{Hour: last.Unix()/3600 - 100 + h, Events: 600, Slots: 0xfff})
+		feed.Recent = append(feed.Recent, model.Traffic{Hour: last.Unix()/3600 - 100 + h, Events: 600, Slots: 0xfff})
 	}
 	for silentAt, want := range map[int64]string{0: "source_unavailable", last.Add(time.Hour).UnixMilli(): "source_silent"} {
 		feed.SilentAt = silentAt

@@ -3,9 +3,9 @@ package model
 // These types store what a topic usually sends, which health/feed maintains and judges. Their times are in
 // Unix milliseconds, with 0 for none.
 
-// Arrivals is what a system of record has sent to a topic in one hour. Corrections, replays and ignored records are not
+// Traffic is what a system of record has sent to a topic in one hour. Corrections, replays and ignored records are not
 // among its events. The optional fields are numbered as the dimensions, followed by promised_by and starts_at.
-type Arrivals struct {
+type Traffic struct {
 	Hour       int64 // since 1970; 0 in an [Activity], which has its own
 	Events     int64 // accepted and rejected, by record timestamp
 	Slots      int64 // a bit for each five minutes that had one
@@ -37,13 +37,13 @@ type Arrivals struct {
 
 // Feed is the past of a topic. Its hours are the sums of Past and Recent, which are both ordered.
 type Feed struct {
-	Last, Newest int64 // as in Arrivals
+	Last, Newest int64 // as in Traffic
 	// Current is what Last was when the events were last as recent as they usually are. So it identifies a silence.
 	Current int64
 	// Unproved is by how much rejected events, which have no event time, have advanced Newest beyond the accepted ones.
 	Unproved int64
-	Past     []Arrivals // too large for each checkpoint row: see [stored.AppendPasts]
-	Recent   []Arrivals // what was added since Past was written
+	Past     []Traffic  // too large for each checkpoint row: see [stored.AppendPasts]
+	Recent   []Traffic  // what was added since Past was written
 	Fields   []Incident // of fields that are absent or unreadable
 	// SilentAt is when count-per-status was running, and last found the topic silent.
 	SilentAt int64

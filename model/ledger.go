@@ -43,11 +43,11 @@ type Activity struct {
 	Replayed     int64 // rejected events that a replay had just settled in their source
 	Ignored      int64
 	LastIgnored  int64
-	Zoneless     int64    // events whose time has no zone of its own, or is a commit time
-	Shift        Shift    // of those
-	Unshifted    int64    // reread has found that the corrected profile reads the records up to then without their shift
-	Arrivals     Arrivals // not in a Window
-	Steps        []Step   // by event time; only in a tally
+	Zoneless     int64   // events whose time has no zone of its own, or is a commit time
+	Shift        Shift   // of those
+	Unshifted    int64   // reread has found that the corrected profile reads the records up to then without their shift
+	Traffic      Traffic // not in a Window
+	Steps        []Step  // by event time; only in a tally
 
 	Handovers []Handover // likewise
 }
@@ -92,7 +92,7 @@ type TopicLedger struct {
 	Raised    int64  // when an alarm was last raised, by the wall clock; Unix nanoseconds
 	Feed      Feed
 	Handovers Handovers // stored with [Feed.Past]
-	// EventsRead is the sum of all [Arrivals.Events]. The stored sum may have begun again, so only differences have a meaning.
+	// EventsRead is the sum of all [Traffic.Events]. The stored sum may have begun again, so only differences have a meaning.
 	EventsRead int64
 }
 

@@ -202,7 +202,7 @@ func (m *carriersRun) requireHeldAreRaisedOnce(t *testing.T) {
 	raised, held := m.raisedFor(), 0
 	for _, d := range m.database {
 		for _, c := range d.conditions() {
-			released := m.arrival(failingCarrier, c.from.Add(carriersPromptly)).Add(20 * time.Minute)
+			released := m.receivedAt(failingCarrier, c.from.Add(carriersPromptly)).Add(20 * time.Minute)
 			isHeld := d.source == failingCarrier || d.statusAt(c.from) == handoverStatus
 			if !isHeld || c.from.Before(carriersFaultAt) || c.from.After(m.carrierFault.end()) || c.to.Before(released) {
 				continue

@@ -88,8 +88,8 @@ var (
 
 func (f carrierFault) end() time.Time { return carriersFaultAt.Add(f.lasts) }
 
-// arrival returns when an event of a source reaches its topic.
-func (f carrierFault) arrival(source string, sent time.Time) time.Time {
+// receivedAt returns when an event of a source reaches its topic.
+func (f carrierFault) receivedAt(source string, sent time.Time) time.Time {
 	switch {
 	case source != failingCarrier:
 		return sent
@@ -147,8 +147,8 @@ func carriersStay(r *rand.Rand) time.Duration {
 }
 
 func (w *carriersWorld) send(source string, d *trueDelivery, step companytest.Step) {
-	arrival := w.arrival(source, step.At.Add(time.Second))
-	w.records[source] = append(w.records[source], fakeRecord{key: d.id, value: monthJSON(d.fields("status", step)), timestamp: arrival})
+	received := w.receivedAt(source, step.At.Add(time.Second))
+	w.records[source] = append(w.records[source], fakeRecord{key: d.id, value: monthJSON(d.fields("status", step)), timestamp: received})
 }
 
 // statusAt returns the true status of a delivery.

@@ -117,15 +117,15 @@ func forEachSet(chosen, candidates []*sample, visit func(set []*sample)) {
 // disagreement returns the first aspect in which two orders of a set differ, and those orders. The aspect is 0 if
 // all orders agree.
 func (x *explorer) disagreement(set []*sample) (aspect processorstest.Aspects, example string) {
-	arrivals := x.arrivals(set)
+	states := x.reachedStates(set)
 	var results []map[processorstest.Aspects]any
-	for _, a := range arrivals {
+	for _, a := range states {
 		results = append(results, x.result(a.state))
 	}
 	for _, aspect := range aspects {
 		for i := range results {
 			if first, other := results[0][aspect], results[i][aspect]; first != other {
-				return aspect, fmt.Sprintf("%v after: %s\n%v after: %s", first, arrivals[0], other, arrivals[i])
+				return aspect, fmt.Sprintf("%v after: %s\n%v after: %s", first, states[0], other, states[i])
 			}
 		}
 	}

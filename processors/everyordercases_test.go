@@ -70,10 +70,10 @@ func TestDeletesAndCorrectionsHaveTheRightResultInEveryOrder(t *testing.T) {
 			s := knownRecords.settings(t, c.final)
 			x := newExplorer(t, s, false)
 
-			arrivals := x.arrivals(knownRecords.samplesNamed(t, s, c.records))
+			states := x.reachedStates(knownRecords.samplesNamed(t, s, c.records))
 
-			require.NotEmpty(t, arrivals)
-			for _, a := range arrivals {
+			require.NotEmpty(t, states)
+			for _, a := range states {
 				require.Equal(t, c.status, x.result(a.state)[processorstest.Status], "after %s", a)
 			}
 		})
@@ -117,8 +117,8 @@ func TestAReplacementRepairsTheWrongRowsOfRelease060(t *testing.T) {
 	file, err := os.ReadFile("testdata/wrong-rows-0.6.0.json")
 	require.NoError(t, err)
 	var saved map[string]struct {
-		Arrival string
-		Row     []byte
+		Order string `json:"Arrival"`
+		Row   []byte
 	}
 	require.NoError(t, json.Unmarshal(file, &saved))
 	require.NotEmpty(t, saved)
@@ -135,13 +135,13 @@ func TestAReplacementRepairsTheWrongRowsOfRelease060(t *testing.T) {
 				replacement.Add = append(replacement.Add, e.Event)
 			}
 		}
-		require.NotEqual(t, c.status, statusOf(wrong.Row), wrong.Arrival)
+		require.NotEqual(t, c.status, statusOf(wrong.Row), wrong.Order)
 		row, err := x.partition.decode(wrong.Row)
 		require.NoError(t, err)
 
 		repaired, changed := s.Replace(row, nil, replacement, counting.NewStreamTime())
 
-		require.True(t, changed, wrong.Arrival)
-		require.Equal(t, c.status, statusOf(stored.AppendRow(s.Lifecycle, nil, repaired)), wrong.Arrival)
+		require.True(t, changed, wrong.Order)
+		require.Equal(t, c.status, statusOf(stored.AppendRow(s.Lifecycle, nil, repaired)), wrong.Order)
 	}
 }

@@ -20,14 +20,14 @@ type storedState struct {
 	stream      counting.StreamTime
 }
 
-// arrival is a stored state, with one order of arrival that leads to the state.
-type arrival struct {
+// reachedState is a stored state, with one order of arrival that leads to the state.
+type reachedState struct {
 	state  storedState
 	last   *sample
-	before *arrival
+	before *reachedState
 }
 
-func (a *arrival) String() string {
+func (a *reachedState) String() string {
 	var names []string
 	for ; a.last != nil; a = a.before {
 		names = append(names, a.last.name)
@@ -44,7 +44,7 @@ type explorer struct {
 	t         *testing.T
 	partition *partition
 	committed storedState
-	known     map[string][]*arrival // by the names of a set
+	known     map[string][]*reachedState // by the names of a set
 
 	exemptions []processorstest.Exemption
 }
@@ -56,7 +56,7 @@ func newExplorer(t *testing.T, s *counting.Settings, evicts bool) *explorer {
 		stream.Record(minuteTime(0).UnixNano())
 	}
 	stream.Record(minuteTime(evictionMinute).UnixNano())
-	x := &explorer{t: t, known: map[string][]*arrival{"": {{state: storedState{stream: stream}}}}}
+	x := &explorer{t: t, known: map[string][]*reachedState{"": {{state: storedState{stream: stream}}}}}
 	x.exemptions = processorstest.Exemptions()
 	x.partition = newPartition(s, 2, func(string) ([]byte, error) { return []byte(x.committed.row), nil })
 	x.partition.endings = "endings"
@@ -67,22 +67,22 @@ func newExplorer(t *testing.T, s *counting.Settings, evicts bool) *explorer {
 	return x
 }
 
-// arrivals returns each state that the records reach in some order, with any number of duplicates at any places.
+// reachedStates returns each state that the records reach in some order, with any number of duplicates at any places.
 //
 // Every order consists of an order of a subset that lacks one record, then that record, and then only duplicates. Most
 // orders of a subset lead to the same state. So a set of n records needs about 2n steps, instead of n! orders.
-func (x *explorer) arrivals(set []*sample) (found []*arrival) {
-	extend := func(before *arrival, next *sample) {
+func (x *explorer) reachedStates(set []*sample) (found []*reachedState) {
+	extend := func(before *reachedState, next *sample) {
 		if x.isExempt(before.state, next) {
 			return
 		}
 		state := x.step(before.state, next)
-		if !slices.ContainsFunc(found, func(a *arrival) bool { return a.state == state }) {
-			found = append(found, &arrival{state, next, before})
+		if !slices.ContainsFunc(found, func(a *reachedState) bool { return a.state == state }) {
+			found = append(found, &reachedState{state, next, before})
 		}
 	}
 	for i, last := range slices.Backward(set) {
-		for _, before := range x.arrivalsOfSubset(slices.Concat(set[:i], set[i+1:])) {
+		for _, before := range x.reachedStatesOfSubset(slices.Concat(set[:i], set[i+1:])) {
 			extend(before, last)
 		}
 	}
@@ -112,13 +112,13 @@ func (x *explorer) isExempt(before storedState, next *sample) bool {
 	})
 }
 
-func (x *explorer) arrivalsOfSubset(set []*sample) []*arrival {
+func (x *explorer) reachedStatesOfSubset(set []*sample) []*reachedState {
 	var key string
 	for _, s := range set {
 		key += s.name + ","
 	}
 	if x.known[key] == nil {
-		x.known[key] = x.arrivals(set)
+		x.known[key] = x.reachedStates(set)
 	}
 	return x.known[key]
 }

@@ -356,7 +356,7 @@ func TestEventsThatAnOlderReleaseHasReadAreNoSilence(t *testing.T) {
 		tally, err := stored.ReadTally(e.Value)
 		require.NoError(t, err)
 		for i := range tally.Activity {
-			tally.Activity[i].Arrivals = model.Arrivals{}
+			tally.Activity[i].Traffic = model.Traffic{}
 		}
 		p.second.feedRaw(e.Key, stored.AppendTally(nil, tally))
 	}

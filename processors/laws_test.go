@@ -147,7 +147,7 @@ func TestLawIdempotence(t *testing.T) {
 				t.Fatalf("an event was applied again, from record %d on\n%s", from, processorstest.Describe(records))
 			}
 		}
-		requireEqualStates(t, want, r.state(), records, countingtest.ByArrival())
+		requireEqualStates(t, want, r.state(), records, countingtest.IgnoreRecordOrder())
 	})
 }
 
@@ -167,7 +167,7 @@ func TestLawLatestWinsInAnyOrder(t *testing.T) {
 		permuted := rapid.Permutation(records).Draw(t, "permuted")
 		got.read(permuted...)
 		exempt := processorstest.ExemptRowValues(versionOf(settings), processorstest.EventsOf(processorstest.Entries(got.decoder, permuted)))
-		requireEqualStates(t, withoutValuesOf(exempt, want.state()), withoutValuesOf(exempt, got.state()), records, countingtest.ByArrival())
+		requireEqualStates(t, withoutValuesOf(exempt, want.state()), withoutValuesOf(exempt, got.state()), records, countingtest.IgnoreRecordOrder())
 	})
 }
 

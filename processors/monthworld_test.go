@@ -193,16 +193,16 @@ func (w *monthWorld) send(d *trueDelivery, step companytest.Step) {
 		if d.source == ownSource && sent.After(w.renamedAt) {
 			statusField = "state"
 		}
-		arrival, arrives := w.arrival(d.source, sent)
+		received, arrives := w.receivedAt(d.source, sent)
 		if arrives {
-			record := fakeRecord{key: d.id, value: monthJSON(d.fields(statusField, step)), timestamp: arrival}
+			record := fakeRecord{key: d.id, value: monthJSON(d.fields(statusField, step)), timestamp: received}
 			w.records[d.source] = append(w.records[d.source], record)
 		}
 	}
 }
 
-// arrival returns when an event reaches the topic of its source, or false if it is lost.
-func (w *monthWorld) arrival(source string, sent time.Time) (time.Time, bool) {
+// receivedAt returns when an event reaches the topic of its source, or false if it is lost.
+func (w *monthWorld) receivedAt(source string, sent time.Time) (time.Time, bool) {
 	switch source {
 	case slowSource:
 		return sent.Add(partnerAge), true
@@ -242,8 +242,8 @@ func (w *monthWorld) reportedAt(source string, at time.Time) time.Time {
 	reported := monthTime(monthDays, 0)
 	for _, d := range w.database {
 		for _, step := range d.steps {
-			if arrival, _ := w.arrival(source, step.At); d.source == source && step.At.After(at.Add(monthDelay)) && arrival.Before(reported) {
-				reported = arrival
+			if received, _ := w.receivedAt(source, step.At); d.source == source && step.At.After(at.Add(monthDelay)) && received.Before(reported) {
+				reported = received
 			}
 		}
 	}

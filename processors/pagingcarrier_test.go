@@ -40,7 +40,7 @@ func (w *pagingWorld) withCarrier() *pagingWorld {
 	for _, r := range w.History() {
 		if steps := r.Delivery.Steps; c.carries[r.Delivery] && slices.Contains(steps[len(steps)-2:], r.Step) {
 			moved[string(r.Value)] = true
-			c.records = append(c.records, fakeRecord{key: r.Key, value: r.Value, timestamp: c.arrival(r.Timestamp)})
+			c.records = append(c.records, fakeRecord{key: r.Key, value: r.Value, timestamp: c.receivedAt(r.Timestamp)})
 			c.events = append(c.events, r.At)
 		}
 	}
@@ -52,8 +52,8 @@ func (c *pagingCarrier) isDown(at time.Time) bool {
 	return !at.Before(c.downAt) && at.Sub(c.downAt) < pagingCarrierOutage
 }
 
-// arrival returns the time of the poll that has an event.
-func (c *pagingCarrier) arrival(sent time.Time) time.Time {
+// receivedAt returns the time of the poll that has an event.
+func (c *pagingCarrier) receivedAt(sent time.Time) time.Time {
 	poll := sent.Truncate(pagingPoll).Add(pagingPoll)
 	if c.isDown(poll) {
 		return c.downAt.Add(pagingCarrierOutage)

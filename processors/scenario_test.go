@@ -31,14 +31,14 @@ type scenario struct {
 // covered returns the scenario without the events to which an exemption applies, and the names of those exemptions.
 func (sc scenario) covered() (_ scenario, applied map[string]bool) {
 	rules := versionOf(sc.settings)
-	ids, steps, streamTime := map[string]*processorstest.Arrivals{}, sc.steps, int64(model.None)
+	ids, steps, streamTime := map[string]*processorstest.AppliedEvents{}, sc.steps, int64(model.None)
 	sc.steps, applied = nil, map[string]bool{}
 	for _, st := range steps {
 		id := st.event.DeliveryID
 		if ids[id] == nil {
-			ids[id] = processorstest.NewArrivals(&rules)
+			ids[id] = processorstest.NewAppliedEvents(&rules)
 		}
-		next := processorstest.Arrival{Event: st.event, StreamTime: max(streamTime, st.event.OccurredAt), Retracts: st.misread}
+		next := processorstest.NextEvent{Event: st.event, StreamTime: max(streamTime, st.event.OccurredAt), Retracts: st.misread}
 		if exemption := ids[id].Add(next, sc.aspects, sc.exemptions); exemption != nil {
 			applied[exemption.Name] = true
 			continue

@@ -9,7 +9,8 @@ import (
 
 // The numbers below are those of deliverystat.proto.
 
-func arrivalsFields(a *model.Arrivals, c *wire.Coder) {
+// trafficFields codes the message Arrivals, which keeps the name under which it was first stored.
+func trafficFields(a *model.Traffic, c *wire.Coder) {
 	c.Int(1, &a.Hour)
 	c.Int(2, &a.Events)
 	c.Int(3, &a.Slots)
@@ -77,7 +78,7 @@ func overruledStatusFields(s *model.OverruledStatus, c *wire.Coder) {
 func pastFields(c *wire.Coder, topics *[]model.TopicLedger) {
 	wire.Repeated(c, 3, topics, model.TopicLedger{}, func(t *model.TopicLedger, c *wire.Coder) {
 		c.Text(1, &t.Source)
-		wire.Repeated(c, 2, &t.Feed.Past, model.Arrivals{}, arrivalsFields)
+		wire.Repeated(c, 2, &t.Feed.Past, model.Traffic{}, trafficFields)
 		wire.Repeated(c, 3, &t.Handovers.Counts, model.Handover{}, handoverFields)
 		c.Int(4, &t.Handovers.Hours)
 		c.Int(5, &t.Handovers.Newest)

@@ -14,7 +14,7 @@ import (
 func TestPastsMatchTheSchemaAndLeaveTheCountsOfTheirRow(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("StatusCounts")
 	testtier.Check(t, func(t *rapid.T) {
-		a, hour := rapid.Make[model.Arrivals]().Draw(t, "arrivals"), object{}
+		a, hour := rapid.Make[model.Traffic]().Draw(t, "traffic"), object{}
 		last, newest := "last", "newest"
 		if a.Hour != 0 {
 			last, newest = "last_of_hour", "newest_of_hour"
@@ -38,7 +38,7 @@ func TestPastsMatchTheSchemaAndLeaveTheCountsOfTheirRow(t *testing.T) {
 		put(hour, "start_problem", a.Problems[1])
 		put(hour, "closing_problem", a.ClosingProblem)
 
-		counts, pasts := []model.StatusCount{{Status: "CREATED", Live: 2}}, []model.TopicLedger{{Source: "orders", Feed: model.Feed{Past: []model.Arrivals{a}}}}
+		counts, pasts := []model.StatusCount{{Status: "CREATED", Live: 2}}, []model.TopicLedger{{Source: "orders", Feed: model.Feed{Past: []model.Traffic{a}}}}
 		row := stored.AppendPasts(stored.AppendCounts(nil, counts), pasts)
 		want := object{"version": uint32(1), "counts": []any{statusCountObject(counts[0])}, "pasts": []any{object{"source": "orders", "hours": []any{hour}}}}
 		holdsTo(t, schema, pasts, want, row, stored.ReadPasts)
@@ -72,7 +72,7 @@ func TestGoldenBytesOfGapsAndStepsStillDecode(t *testing.T) {
 		Partitions: []model.PartitionCounts{{LastEvents: model.LastEvents{Sampled: true, Live: 40, Minutes: []int64{29_000_000, 29_000_007}}}},
 		Topics: []model.TopicLedger{{Source: "orders", Feed: model.Feed{
 			SilentAt: 1, Steps: [6]int64{2: 2}, Leads: [6]int64{2: 3},
-			Recent: []model.Arrivals{{Hour: 4, Waiting: [6]int64{2: -5}, Late: 6, Live: 7, Last: 8, Newest: 9}},
+			Recent: []model.Traffic{{Hour: 4, Waiting: [6]int64{2: -5}, Late: 6, Live: 7, Last: 8, Newest: 9}},
 		}}},
 	}
 	got, err := stored.ReadCountsCheckpointRow(goldenBytes(t, "counts-progress-with-gaps", stored.AppendCountsCheckpointRow(nil, want)))

@@ -49,7 +49,7 @@ func activityFields(a *model.Activity, c *wire.Coder) {
 	wire.Optional(c, 11, &a.Shift, shiftFields)
 	c.Int(12, &a.Replayed)
 	c.Int(13, &a.Unshifted)
-	wire.Optional(c, 14, &a.Arrivals, arrivalsFields)
+	wire.Optional(c, 14, &a.Traffic, trafficFields)
 	wire.Repeated(c, 16, &a.Steps, model.Step{}, stepFields)
 	wire.Repeated(c, 17, &a.Handovers, model.Handover{}, handoverFields)
 }
@@ -96,7 +96,7 @@ func topicLedgerFields(t *model.TopicLedger, c *wire.Coder) {
 	if c.Int(15, &behind); last != f.Last || last-lag != f.Newest || last-behind != f.Current { // one was read
 		f.Last, f.Newest, f.Current = last, last-lag, last-behind
 	}
-	wire.Repeated(c, 16, &t.Feed.Recent, model.Arrivals{}, arrivalsFields)
+	wire.Repeated(c, 16, &t.Feed.Recent, model.Traffic{}, trafficFields)
 	wire.Repeated(c, 17, &t.Feed.Fields, model.Incident{}, incidentFields)
 	c.Int(18, &t.Feed.Unproved)
 	c.Int(19, &t.Feed.SilentAt)

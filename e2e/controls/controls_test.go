@@ -32,8 +32,8 @@ const (
 
 // The three rules of the design, each broken where it is decided.
 var (
-	arrivalDecides = []edit{{rules + "order.go", "case order > 0:", "case order != 0:"}}
-	noTombstone    = []edit{{
+	recordOrderDecides = []edit{{rules + "order.go", "case order > 0:", "case order != 0:"}}
+	noTombstone        = []edit{{
 		counts + "latestdelivery.go", "\t\tl.tally.add(d, -1) // retraction\n\t\tctx.Delete()       // tombstone\n",
 		"\t\td.Due = 1<<63 - 1\n\t\tctx.SetValue(d)\n",
 	}}
@@ -208,7 +208,7 @@ var controls = []control{
 		},
 		"TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom", "differs from the delivery that was built|has neither a row nor an ending",
 	},
-	{"arrival order decides the status", arrivalDecides, "TestEventTimeDecidesTheStatus", `actual  : "CREATED"`},
+	{"arrival order decides the status", recordOrderDecides, "TestEventTimeDecidesTheStatus", `actual  : "CREATED"`},
 	{"a completed delivery gets no tombstone", noTombstone, "TestACompletedDeliveryEndsInATombstone", `expected: []string{"D-1 tombstone", "D-2 row"}`},
 	{"the old status is not retracted", noRetraction, "TestAStatusChangeRetractsTheOldStatus", `actual  : processors.counts{"CREATED":2, "PICKED_UP":1}`},
 	{"the previous tally is not retracted", noTallyRetraction, "TestANewTallyRetractsThePreviousOne", `actual  : processors.counts{"ASSIGNED":1, "CREATED":8}`},

@@ -148,7 +148,7 @@ func TestTheMemoryOfAQuietShop(t *testing.T) {
 // After six days without events, all parcels are due soon, so the processors scan their tables. After eight, all are abandoned.
 func TestTheMemoryOfLiveParcelsAfterAJumpInTime(t *testing.T) {
 	benchmarkOfMemory(t)
-	const arrivals = 64 // some for each partition
+	const newDeliveries = 64 // some for each partition
 	for days, survivors := range map[int]int{6: millionParcels, 8: 0} {
 		t.Run(fmt.Sprint(days, " days"), func(t *testing.T) {
 			sample := installParcels(t, harness.Binary, millionParcels, time.Duration(days)*24*time.Hour)
@@ -158,12 +158,12 @@ func TestTheMemoryOfLiveParcelsAfterAJumpInTime(t *testing.T) {
 			var waits []time.Duration
 			for round := range 20 {
 				var events []kafka.Record
-				for n := range arrivals {
-					events = append(events, sample.event(millionParcels*sample.deliveries()+round*arrivals+n, 0, time.Now()))
+				for n := range newDeliveries {
+					events = append(events, sample.event(millionParcels*sample.deliveries()+round*newDeliveries+n, 0, time.Now()))
 				}
 				began := time.Now()
 				sample.produce(events)
-				p.pollLive(survivors*sample.live() + (round+1)*arrivals)
+				p.pollLive(survivors*sample.live() + (round+1)*newDeliveries)
 				waits = append(waits, time.Since(began).Round(10*time.Millisecond))
 			}
 

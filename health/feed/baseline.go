@@ -19,12 +19,12 @@ type baseline struct {
 	hours     [baselineHours + 1]baselineHour
 }
 
-// baselineHour has the fields of [model.Arrivals] that tell when a feed sends.
+// baselineHour has the fields of [model.Traffic] that tell when a feed sends.
 type baselineHour struct{ events, slots, age, late, live, last, newest int64 }
 
 func (b *baseline) fill(f *model.Feed, end int64) {
 	*b = baseline{end: end, base: end/hour - baselineHours}
-	for _, list := range [...][]model.Arrivals{f.Past, f.Recent} {
+	for _, list := range [...][]model.Traffic{f.Past, f.Recent} {
 		for i := range list {
 			if a := &list[i]; b.base <= a.Hour && a.Hour <= b.base+baselineHours {
 				h := &b.hours[a.Hour-b.base]

@@ -174,7 +174,7 @@ func TestARejectedRecordDoesNotEndAnOutage(t *testing.T) {
 		stored.Topics[0].Feed.Past = table.past
 		return warnings.CompletenessOf(&warnings.Facts{Counts: &model.Counts{Topics: stored.Topics}, Now: now}).Until.UTC()
 	}
-	rejected := model.Arrivals{Hour: now.Unix() / 3600}
+	rejected := model.Traffic{Hour: now.Unix() / 3600}
 	feed.Count(&rejected, now.UnixMilli(), &input.Decoded{}, false)
 	table.recorder.Add(&rejected)
 	require.Equal(t, stop, completeUntil())

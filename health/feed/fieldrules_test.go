@@ -131,9 +131,9 @@ func (t *table) journey(from, to int, regionWith string, statuses ...string) {
 				before = after
 			}
 		}
-		arrivals := feed.Of(&activity)
-		t.recorder.NoteSteps(&arrivals, activity.Steps)
-		t.recorder.Add(&arrivals)
+		traffic := feed.Of(&activity)
+		t.recorder.NoteSteps(&traffic, activity.Steps)
+		t.recorder.Add(&traffic)
 	}
 }
 
@@ -166,9 +166,9 @@ func TestAnAbsenceEndsWhenNineTenthsGetTheFieldLater(t *testing.T) {
 		var e model.Event
 		e.Dimensions[model.Region] = "seoul"
 		for i := range late {
-			arrivals := model.Arrivals{Hour: hourOfDecember(76+i%2).Unix() / 3600}
-			feed.CountGains(&arrivals, feed.Gained(&model.Row{}, &e))
-			counts.recorder.Add(&arrivals)
+			traffic := model.Traffic{Hour: hourOfDecember(76+i%2).Unix() / 3600}
+			feed.CountGains(&traffic, feed.Gained(&model.Row{}, &e))
+			counts.recorder.Add(&traffic)
 		}
 
 		require.Equal(t, want, counts.incidents(), late)

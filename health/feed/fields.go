@@ -71,7 +71,7 @@ func (r *Recorder) judgeFields(source string, reached Threshold) (all []model.In
 }
 
 // incident returns the incident of some hours, which continues a known one if they overlap.
-func (r *Recorder) incident(cause model.Cause, field int, hours []model.Arrivals) (in model.Incident, known bool) {
+func (r *Recorder) incident(cause model.Cause, field int, hours []model.Traffic) (in model.Incident, known bool) {
 	in = model.Incident{
 		Cause: cause, Field: fieldName(field),
 		At: nanos(hours[0].Hour * hour), StreamTime: nanos((hours[len(hours)-1].Hour + 1) * hour),
@@ -154,9 +154,9 @@ func (r *Recorder) exceeds(field, i int, reached Threshold) (first int, severe b
 
 // runsWithout yields the longest runs of hours in which fewer than a third of the new deliveries got a field. A few
 // deliveries with the field do not interrupt a run, because a quiet hour may have no other deliveries.
-func runsWithout(hours []model.Arrivals, field int) iter.Seq[[]model.Arrivals] {
+func runsWithout(hours []model.Traffic, field int) iter.Seq[[]model.Traffic] {
 	const tolerance = 10 // five deliveries with the field
-	return func(yield func([]model.Arrivals) bool) {
+	return func(yield func([]model.Traffic) bool) {
 		for from := 0; from < len(hours); {
 			var score, best int64
 			to := from
@@ -177,7 +177,7 @@ func runsWithout(hours []model.Arrivals, field int) iter.Seq[[]model.Arrivals] {
 }
 
 // baselineOf returns the baseline, with Deliveries changed to the number of deliveries that should have got a field.
-func (r *Recorder) baselineOf(field int) []model.Arrivals {
+func (r *Recorder) baselineOf(field int) []model.Traffic {
 	var gained, due, waiting int64
 	for i := range r.feed.Past {
 		a := &r.feed.Past[i]
@@ -199,9 +199,9 @@ func (r *Recorder) baselineOf(field int) []model.Arrivals {
 }
 
 // absences yields the runs without a field that are incidents. They are valid until the next call.
-func (r *Recorder) absences(field int) iter.Seq2[[]model.Arrivals, model.Incident] {
+func (r *Recorder) absences(field int) iter.Seq2[[]model.Traffic, model.Incident] {
 	allHours := r.baselineOf(field)
-	return func(yield func([]model.Arrivals, model.Incident) bool) {
+	return func(yield func([]model.Traffic, model.Incident) bool) {
 		for run := range runsWithout(allHours, field) {
 			in, isAbsent := r.absent(field, allHours, run)
 			if !isAbsent {
@@ -220,7 +220,7 @@ func (r *Recorder) absences(field int) iter.Seq2[[]model.Arrivals, model.Inciden
 
 // gainedLater reports whether nearly all of the deliveries that lacked a field have got it in later hours, as when
 // the step that sets it had only paused.
-func gainedLater(field int, later []model.Arrivals, lacking int64) bool {
+func gainedLater(field int, later []model.Traffic, lacking int64) bool {
 	var surplus int64
 	for i := range later {
 		surplus += later[i].Gained[field] - later[i].Deliveries
@@ -233,17 +233,17 @@ func gainedLater(field int, later []model.Arrivals, lacking int64) bool {
 
 // absent returns the incident of a run of hours without a field, if most new deliveries used to get the field.
 // A known incident continues even when the absence has become usual.
-func (r *Recorder) absent(field int, allHours, run []model.Arrivals) (model.Incident, bool) {
+func (r *Recorder) absent(field int, allHours, run []model.Traffic) (model.Incident, bool) {
 	from, to, now := run[0].Hour, run[len(run)-1].Hour+1, sum(run)
 	in, known := r.incident(Absent, field, run)
 	in.Count = now.Deliveries - now.Gained[field]
 	if now.Deliveries < minDeliveries || known {
 		return in, now.Deliveries >= minDeliveries
 	}
-	share := func(a model.Arrivals) float64 { return float64(a.Gained[field]) / float64(max(1, a.Deliveries)) }
+	share := func(a model.Traffic) float64 { return float64(a.Gained[field]) / float64(max(1, a.Deliveries)) }
 	// The mix of deliveries depends on the time of day, and a field that comes with a later event is absent each
 	// morning.
-	compared := func(period int64) model.Arrivals {
+	compared := func(period int64) model.Traffic {
 		return sum(between(allHours, from-period/hour, min(from, to-period/hour)))
 	}
 	hasHours := func(from, to int64) bool { return len(between(allHours, from/hour, to/hour)) > 0 }

@@ -22,9 +22,9 @@ func TestWhatInterruptsARunWithoutAField(t *testing.T) {
 		"a small run is outweighed": {pairs{{2, 0}, {1, 1}, {20, 0}}, pairs{{0, 0}, {2, 2}}},
 		"empty hours at both ends":  {pairs{{0, 0}, {20, 0}, {0, 0}}, pairs{{1, 1}}},
 	} {
-		hours := make([]model.Arrivals, len(c.hours))
+		hours := make([]model.Traffic, len(c.hours))
 		for i, h := range c.hours {
-			hours[i] = model.Arrivals{Hour: int64(i), Deliveries: h[0]}
+			hours[i] = model.Traffic{Hour: int64(i), Deliveries: h[0]}
 			hours[i].Gained[promisedBy] = h[1]
 		}
 		var got pairs
@@ -51,8 +51,8 @@ func TestWhichHoursContinueAnIncident(t *testing.T) {
 		"its start is forgotten": {11, 11, 13, 10, 1, true},
 	} {
 		in := model.Incident{Cause: Unreadable, Field: "promised_by", To: 1, At: nanos(10 * hour), StreamTime: nanos(12 * hour)}
-		r := NewRecorder(model.Feed{Past: []model.Arrivals{{Hour: c.oldest}}, Fields: []model.Incident{in}}, nil)
-		hours := []model.Arrivals{{Hour: c.first}, {Hour: c.last}}
+		r := NewRecorder(model.Feed{Past: []model.Traffic{{Hour: c.oldest}}, Fields: []model.Incident{in}}, nil)
+		hours := []model.Traffic{{Hour: c.first}, {Hour: c.last}}
 
 		got, known := r.incident(Unreadable, promisedBy, hours)
 
@@ -68,7 +68,7 @@ func TestWhichHoursContinueAnIncident(t *testing.T) {
 func TestAnIncidentOutlastsOnlyTheHoursThatAreForgotten(t *testing.T) {
 	for oldest, want := range map[int64]int{10: 0, 11: 1} {
 		in := model.Incident{Cause: Absent, Field: "promised_by", At: nanos(10 * hour), StreamTime: nanos(11 * hour)}
-		r := NewRecorder(model.Feed{Past: []model.Arrivals{{Hour: oldest}}, Fields: []model.Incident{in}}, nil)
+		r := NewRecorder(model.Feed{Past: []model.Traffic{{Hour: oldest}}, Fields: []model.Incident{in}}, nil)
 
 		require.Len(t, r.judgeFields("", nil), want, oldest)
 	}
@@ -76,10 +76,10 @@ func TestAnIncidentOutlastsOnlyTheHoursThatAreForgotten(t *testing.T) {
 
 func TestATopicThatMostlyAddsAFieldIsComparedWithTheDeliveriesOfAllTopics(t *testing.T) {
 	for gained, want := range map[int64]int64{16: 8, 17: 100} {
-		a := model.Arrivals{Deliveries: 10}
+		a := model.Traffic{Deliveries: 10}
 		a.Waiting[promisedBy] = 2
 		a.Gained[promisedBy] = gained
-		r := NewRecorder(model.Feed{Past: []model.Arrivals{a}}, func(int64) int64 { return 100 })
+		r := NewRecorder(model.Feed{Past: []model.Traffic{a}}, func(int64) int64 { return 100 })
 
 		require.Equal(t, want, r.baselineOf(promisedBy)[0].Deliveries, gained)
 	}

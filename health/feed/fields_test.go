@@ -29,7 +29,7 @@ func orders(tb testing.TB, from, to int, promise string, each func(d *input.Deco
 }
 
 func (t *table) add(d *input.Decoded, at int64) {
-	a := model.Arrivals{Hour: at / time.Hour.Milliseconds()}
+	a := model.Traffic{Hour: at / time.Hour.Milliseconds()}
 	feed.Count(&a, at, d, true)
 	feed.CountGains(&a, feed.Gained(nil, &d.Event))
 	t.recorder.Add(&a)
@@ -90,7 +90,7 @@ func TestTheProblemOfEachTimeOmitsItsValue(t *testing.T) {
 // Any producer of the input can send a report.
 func FuzzNoReportStopsTheCounts(f *testing.F) {
 	f.Add(stored.AppendReport(nil, &model.Report{Activity: []model.Activity{
-		{Start: 499_000, Events: 5, Arrivals: model.Arrivals{Events: 5, Slots: 3, Last: 499_000 * 3_600_000, Deliveries: 30, Unreadable: [6]int64{4: 5}, Repaired: 16}},
+		{Start: 499_000, Events: 5, Traffic: model.Traffic{Events: 5, Slots: 3, Last: 499_000 * 3_600_000, Deliveries: 30, Unreadable: [6]int64{4: 5}, Repaired: 16}},
 		{Start: -5, Events: 1, First: -1, Last: 1 << 62},
 	}}))
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -174,7 +174,7 @@ func TestUnreadableValuesThatReturnAreAnotherIncident(t *testing.T) {
 func TestAChronicShareOfUnreadableValuesIsOneIncident(t *testing.T) {
 	counts, random, starts := newTable(), rand.New(rand.NewPCG(1, 1)), map[int64]bool{}
 	for h := range int64(14 * 24) {
-		a := model.Arrivals{Hour: 499_000 + h, Events: 5 + 20*(h%24)}
+		a := model.Traffic{Hour: 499_000 + h, Events: 5 + 20*(h%24)}
 		for range a.Events {
 			if random.IntN(100) < 3 {
 				a.Unreadable[model.Region]++
@@ -203,7 +203,7 @@ func TestARepairOfATopicThatOnlyAddsTheFieldLasts(t *testing.T) {
 	others := func(int64) int64 { return 12 }
 	counts := &table{recorder: feed.NewRecorder(model.Feed{}, others)}
 	update := func(d *input.Decoded, at int64) {
-		a := model.Arrivals{Hour: at / time.Hour.Milliseconds()}
+		a := model.Traffic{Hour: at / time.Hour.Milliseconds()}
 		feed.Count(&a, at, d, true)
 		feed.CountGains(&a, feed.Gained(&model.Row{}, &d.Event))
 		counts.recorder.Add(&a)
@@ -244,7 +244,7 @@ func TestAnOverlongProblemIsNotStored(t *testing.T) {
 	want := counts.commit().Fields[0].Problem
 	require.NotEmpty(t, want)
 
-	counts.recorder.Add(&model.Arrivals{Hour: counts.commit().Last / time.Hour.Milliseconds(), Events: 1, Problems: [2]string{strings.Repeat("x", 1000)}})
+	counts.recorder.Add(&model.Traffic{Hour: counts.commit().Last / time.Hour.Milliseconds(), Events: 1, Problems: [2]string{strings.Repeat("x", 1000)}})
 
 	require.Equal(t, want, counts.commit().Fields[0].Problem)
 }

@@ -63,7 +63,7 @@ func Gaps(f *model.Feed, zone *time.Location, calendar *model.Calendar) (all []G
 // Digest returns a number that changes when the result of [Gaps] may.
 func Digest(f *model.Feed) (sum int64) {
 	sum = (f.Newest - f.Unproved) / slot
-	for _, list := range [...][]model.Arrivals{f.Past, f.Recent} {
+	for _, list := range [...][]model.Traffic{f.Past, f.Recent} {
 		for i := range list {
 			a := &list[i]
 			for _, n := range [...]int64{a.Hour, a.Slots, a.Late, a.Live} {

@@ -248,7 +248,7 @@ func TestAnOutageIsNoClosingOnceItsHoursHaveHadEventsAgain(t *testing.T) {
 func TestABacklogThatAnOlderReleaseHasReadLeavesNoGap(t *testing.T) {
 	counts, stop := nineDays(0)
 	resumed := stop.Add(3 * time.Hour).UnixMilli()
-	counts.recorder.Add(&model.Arrivals{Hour: resumed / 3_600_000, Events: 1800, Slots: 1, Age: 1800 * 5400, Last: resumed, Newest: resumed})
+	counts.recorder.Add(&model.Traffic{Hour: resumed / 3_600_000, Events: 1800, Slots: 1, Age: 1800 * 5400, Last: resumed, Newest: resumed})
 	require.Empty(t, feed.Gaps(counts.commit(), time.UTC, nil))
 }
 

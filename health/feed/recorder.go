@@ -27,13 +27,13 @@ func Attach(p *model.CountsCheckpointRow, pasts []model.TopicLedger) {
 
 // Recorder keeps the baseline of one topic in count-per-status.
 type Recorder struct {
-	feed     model.Feed       // feed.Past includes the hours of recent
-	recent   []model.Arrivals // what has arrived since the baseline was last written
-	accepted int64            // the record timestamp of the last accepted event
+	feed     model.Feed      // feed.Past includes the hours of recent
+	recent   []model.Traffic // what has arrived since the baseline was last written
+	accepted int64           // the record timestamp of the last accepted event
 	others   func(hour int64) int64
 	problems [numChecked - promisedBy]string // the latest of each time
 	changed  bool                            // since the fields were judged
-	scratch  []model.Arrivals                // see baselineOf
+	scratch  []model.Traffic                 // see baselineOf
 
 	checked     time.Time // by ConfirmSilence
 	checkedLast int64     // feed.Last at that time
@@ -59,7 +59,7 @@ func NewRecorder(f model.Feed, others func(hour int64) int64) *Recorder {
 const maxProblem = 300
 
 // Add adds the result of [Of].
-func (r *Recorder) Add(a *model.Arrivals) {
+func (r *Recorder) Add(a *model.Traffic) {
 	f := &r.feed
 	r.rewrite = r.rewrite || f.Last == 0 && a.Last != 0 // see Attach
 	f.Last = max(f.Last, a.Last)
@@ -105,7 +105,7 @@ func (r *Recorder) NoteLive(live int64, now time.Time) {
 	i, found := findHour(f.Past, f.Last/hour)
 	if found && now.UnixMilli()-f.Last < minSilence && live > f.Past[i].Live {
 		f.Past[i].Live = live
-		r.recent = addHour(r.recent, &model.Arrivals{Hour: f.Last / hour, Live: live})
+		r.recent = addHour(r.recent, &model.Traffic{Hour: f.Last / hour, Live: live})
 	}
 }
 
@@ -131,10 +131,10 @@ func (r *Recorder) ConfirmSilence(now time.Time) bool {
 
 // addHour adds the counts of a to its hour, and drops the oldest hours beyond the limit. Empty hours are not stored,
 // so a silence of any length keeps the baseline from before the silence.
-func addHour(hours []model.Arrivals, a *model.Arrivals) []model.Arrivals {
+func addHour(hours []model.Traffic, a *model.Traffic) []model.Traffic {
 	i, found := findHour(hours, a.Hour)
 	if !found {
-		hours = slices.Insert(hours, i, model.Arrivals{Hour: a.Hour})
+		hours = slices.Insert(hours, i, model.Traffic{Hour: a.Hour})
 	}
 	addCounts(&hours[i], a)
 	return hours[max(0, len(hours)-baselineHours-1):]
@@ -151,7 +151,7 @@ func (r *Recorder) PastDue() bool {
 
 // TakePast returns at most the newest limit hours, which are valid until r changes. The caller must write them
 // together with the next checkpoint row.
-func (r *Recorder) TakePast(limit int) []model.Arrivals {
+func (r *Recorder) TakePast(limit int) []model.Traffic {
 	r.feed.Past = r.feed.Past[max(0, len(r.feed.Past)-limit):]
 	r.recent, r.repeatedHours, r.rewrite = nil, 0, false
 	return r.feed.Past
@@ -162,7 +162,7 @@ func (r *Recorder) Deliveries(h int64) int64 { return sum(between(r.feed.Past, h
 
 // Scheduled reports whether deliveries of the topic have had start times.
 func (r *Recorder) Scheduled() bool {
-	return slices.ContainsFunc(r.feed.Past, func(a model.Arrivals) bool { return a.Gained[startsAt] > 0 })
+	return slices.ContainsFunc(r.feed.Past, func(a model.Traffic) bool { return a.Gained[startsAt] > 0 })
 }
 
 // Checkpoint returns the feed for a checkpoint row. Incidents that ended before expired have no effect any more.
@@ -183,6 +183,6 @@ func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) m
 	return model.Feed{
 		Last: f.Last, Newest: f.Newest, Current: f.Current, Unproved: f.Unproved, SilentAt: f.SilentAt,
 		Steps: f.Steps, Leads: f.Leads,
-		Recent: append([]model.Arrivals(nil), r.recent...), Fields: append([]model.Incident(nil), f.Fields...),
+		Recent: append([]model.Traffic(nil), r.recent...), Fields: append([]model.Incident(nil), f.Fields...),
 	}
 }

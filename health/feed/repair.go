@@ -29,7 +29,7 @@ func (r *Review) Add(d *input.Decoded, at int64) {
 		sum = &r.before
 	}
 	if field >= 0 && nanos(at) < EndOf(&r.Incident) {
-		var a model.Arrivals
+		var a model.Traffic
 		Count(&a, at, d, true)
 		sum.events++
 		sum.unreadable += *unreadableIn(&a, field)
@@ -66,7 +66,7 @@ func (r *Review) Repair(reached Threshold) (model.Activity, bool) {
 	}
 	return model.Activity{
 		Source: in.Source, Start: millis(in.At) / hour,
-		Arrivals: model.Arrivals{Repaired: 1 << fieldNumber(in.Field)},
+		Traffic: model.Traffic{Repaired: 1 << fieldNumber(in.Field)},
 	}, true
 }
 
@@ -109,7 +109,7 @@ func (r *Recorder) fillAbsences(field int, from, to int64) {
 
 // Slots collects when a topic had valid events. reread reports those times, because a time whose events were at first
 // ignored or skipped would otherwise remain a gap. The zero value is ready to use.
-type Slots struct{ hours []model.Arrivals }
+type Slots struct{ hours []model.Traffic }
 
 // Add notes an event whose record has a timestamp.
 func (s *Slots) Add(at int64) {
@@ -117,14 +117,14 @@ func (s *Slots) Add(at int64) {
 	if found {
 		s.hours[i].Slots |= slotBit(at)
 	} else {
-		s.hours = addHour(s.hours, &model.Arrivals{Hour: at / hour, Slots: slotBit(at)})
+		s.hours = addHour(s.hours, &model.Traffic{Hour: at / hour, Slots: slotBit(at)})
 	}
 }
 
 // Activities returns the report for a topic. It counts as no event.
 func (s *Slots) Activities(source string) (all []model.Activity) {
 	for i := range s.hours {
-		all = append(all, model.Activity{Source: source, Start: s.hours[i].Hour, Arrivals: model.Arrivals{Slots: s.hours[i].Slots}})
+		all = append(all, model.Activity{Source: source, Start: s.hours[i].Hour, Traffic: model.Traffic{Slots: s.hours[i].Slots}})
 	}
 	return all
 }

@@ -24,7 +24,7 @@ func busyFeed(send func(t *table, at time.Time)) (*table, time.Time) {
 }
 
 func (t *table) reject(at time.Time, n int) {
-	a := model.Arrivals{Hour: at.Unix() / 3600}
+	a := model.Traffic{Hour: at.Unix() / 3600}
 	for range n {
 		feed.Count(&a, at.UnixMilli(), &input.Decoded{}, false)
 	}
@@ -90,11 +90,11 @@ func TestAYoungFeedIsComparedWithItsOnlyWorkingDay(t *testing.T) {
 	require.True(t, silent(counts.commit(), tuesday.Add(130*time.Minute), weekdays))
 }
 
-func TestShortenedArrivalsAreRestored(t *testing.T) {
+func TestShortenedTrafficIsRestored(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 1000 {
 		var meter ledger.Meter
-		want := model.Arrivals{Hour: 499_000}
+		want := model.Traffic{Hour: 499_000}
 		for range 1 + random.IntN(4) {
 			at := 499_000*time.Hour.Milliseconds() + random.Int64N(time.Hour.Milliseconds())
 			e := ledger.Event{Decoded: &input.Decoded{Event: model.Event{OccurredAt: (at - random.Int64N(3)*5000) * 1e6}}, Replayed: random.IntN(5) == 0}

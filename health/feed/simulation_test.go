@@ -28,7 +28,7 @@ const (
 // table is a recorder, and what it has written.
 type table struct {
 	recorder *feed.Recorder
-	past     []model.Arrivals
+	past     []model.Traffic
 }
 
 func newTable() *table { return &table{recorder: feed.NewRecorder(model.Feed{}, none)} }
@@ -53,14 +53,14 @@ func (t *table) commit() *model.Feed {
 
 // send adds n events with a record timestamp and an age.
 func (t *table) send(at time.Time, age time.Duration, n int) {
-	a, d := model.Arrivals{Hour: at.Unix() / 3600}, input.Decoded{Event: model.Event{OccurredAt: at.Add(-age).UnixNano()}}
+	a, d := model.Traffic{Hour: at.Unix() / 3600}, input.Decoded{Event: model.Event{OccurredAt: at.Add(-age).UnixNano()}}
 	for range n {
 		feed.Count(&a, at.UnixMilli(), &d, true)
 	}
 	t.recorder.Add(&a)
 	start, late := feed.LateHour(&d.Event, at.UnixMilli())
 	if late {
-		t.recorder.Add(&model.Arrivals{Hour: start, Late: int64(n)})
+		t.recorder.Add(&model.Traffic{Hour: start, Late: int64(n)})
 	}
 }
 

@@ -39,7 +39,7 @@ func (c *Change) SetStep(before, after *model.Row, l *model.Lifecycle) {
 
 // CountChange adds c to the activity of its hour.
 func CountChange(a *model.Activity, c Change) {
-	CountGains(&a.Arrivals, c.Gained)
+	CountGains(&a.Traffic, c.Gained)
 	for _, h := range c.Handovers {
 		if h.Count != 0 {
 			a.Handovers = handover.Add(a.Handovers, h)
@@ -58,8 +58,8 @@ func CountChange(a *model.Activity, c Change) {
 	}
 }
 
-// NoteSteps learns from the steps of an activity, and sets Waiting in its arrivals, which are to be added next.
-func (r *Recorder) NoteSteps(a *model.Arrivals, steps []model.Step) {
+// NoteSteps learns from the steps of an activity, and sets Waiting in its traffic, which is to be added next.
+func (r *Recorder) NoteSteps(a *model.Traffic, steps []model.Step) {
 	for field := range numFields {
 		otherGains := a.Gained[field]
 		for i := range steps {

@@ -10,7 +10,7 @@ import (
 )
 
 // unreadableIn returns the counter of the dropped values of a field.
-func unreadableIn(a *model.Arrivals, field int) *int64 {
+func unreadableIn(a *model.Traffic, field int) *int64 {
 	if field == closedAt {
 		return &a.UnreadableClosings
 	}
@@ -18,7 +18,7 @@ func unreadableIn(a *model.Arrivals, field int) *int64 {
 }
 
 // sumUnreadable returns the dropped values of a field in some hours.
-func sumUnreadable(hours []model.Arrivals, field int) (n int64) {
+func sumUnreadable(hours []model.Traffic, field int) (n int64) {
 	for i := range hours {
 		n += *unreadableIn(&hours[i], field)
 	}
@@ -26,14 +26,14 @@ func sumUnreadable(hours []model.Arrivals, field int) (n int64) {
 }
 
 // problemIn returns the text that says why a time was dropped. Dimensions have none.
-func problemIn(a *model.Arrivals, field int) *string {
+func problemIn(a *model.Traffic, field int) *string {
 	if field == closedAt {
 		return &a.ClosingProblem
 	}
 	return &a.Problems[field-promisedBy]
 }
 
-func countUnreadable(a *model.Arrivals, d *input.Decoded) {
+func countUnreadable(a *model.Traffic, d *input.Decoded) {
 	for name, action := range d.Repairs.All() {
 		field := fieldNumber(name)
 		if field < 0 || action != "dropped" {

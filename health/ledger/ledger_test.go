@@ -148,11 +148,11 @@ func TestThePastsOfAllTopicsFitInOneRecord(t *testing.T) {
 		tally := model.Tally{StreamTime: model.None} // or the input would be one more topic
 		for topic := range test.topics {
 			for h := int64(first); h < first+compared; h++ {
-				a := model.Arrivals{Events: test.events, Slots: 1<<12 - 1, Age: 60 * test.events, Last: h * time.Hour.Milliseconds(), Deliveries: test.events}
+				a := model.Traffic{Events: test.events, Slots: 1<<12 - 1, Age: 60 * test.events, Last: h * time.Hour.Milliseconds(), Deliveries: test.events}
 				for field := range a.Gained {
 					a.Gained[field], a.Unreadable[field] = test.events, test.unreadable
 				}
-				tally.Activity = append(tally.Activity, model.Activity{Source: fmt.Sprintf("%0249d", topic), Start: h, Arrivals: a})
+				tally.Activity = append(tally.Activity, model.Activity{Source: fmt.Sprintf("%0249d", topic), Start: h, Traffic: a})
 			}
 		}
 		monitor := ledger.NewMonitor(1, 0)

@@ -44,16 +44,16 @@ func (m *Meter) Event(source string, at int64, e Event) {
 		a.Zoneless++
 		a.Shift = vote(a.Shift, shift)
 	}
-	a.Arrivals.Scheduled = a.Arrivals.Scheduled || e.Scheduled
+	a.Traffic.Scheduled = a.Traffic.Scheduled || e.Scheduled
 	isCorrection := e.Event.Correction != nil && !e.Event.Correction.FromStream()
 	if e.Replayed || isCorrection {
-		a.Arrivals.Published += n // an operator's work must not hide a dead feed
+		a.Traffic.Published += n // an operator's work must not hide a dead feed
 		return
 	}
-	feed.Count(&a.Arrivals, at, e.Decoded, e.Reason == "")
+	feed.Count(&a.Traffic, at, e.Decoded, e.Reason == "")
 	start, late := feed.LateHour(&e.Event, at)
 	if late && e.Reason == "" {
-		m.hour(source, start).Arrivals.Late++
+		m.hour(source, start).Traffic.Late++
 	}
 }
 
@@ -82,9 +82,9 @@ func (m *Meter) Ignored(source string, at int64) {
 
 // Add adds what another Meter has counted.
 func (m *Meter) Add(other *model.Activity) {
-	a, arrivals := m.hour(other.Source, other.Start), feed.Of(other)
+	a, traffic := m.hour(other.Source, other.Start), feed.Of(other)
 	addActivity(a, other)
-	feed.Add(&a.Arrivals, &arrivals)
+	feed.Add(&a.Traffic, &traffic)
 }
 
 // Take returns the activity since the last call, and resets m. It is the only increment in a tally:
@@ -123,7 +123,7 @@ func (m *Meter) mergeOldest() {
 	for _, old := range m.hours[:maxHours/3] {
 		if i := slices.IndexFunc(merged, func(a model.Activity) bool { return a.Source == old.Source }); i >= 0 {
 			addActivity(&merged[i], &old)
-			feed.Add(&merged[i].Arrivals, &old.Arrivals)
+			feed.Add(&merged[i].Traffic, &old.Traffic)
 		} else if len(merged) < maxTopics {
 			merged = append(merged, old)
 		}

@@ -32,13 +32,13 @@ func TestTheReportsOfTwoPartitionsOfASourceAddUp(t *testing.T) {
 
 	all := both.Take()
 	require.Len(t, all, 1)
-	require.True(t, all[0].Arrivals.Scheduled)
-	require.EqualValues(t, 1, all[0].Arrivals.Late)
-	require.EqualValues(t, 1, all[0].Arrivals.Published)
+	require.True(t, all[0].Traffic.Scheduled)
+	require.EqualValues(t, 1, all[0].Traffic.Late)
+	require.EqualValues(t, 1, all[0].Traffic.Published)
 	require.Equal(t, model.Activity{
 		Source: "orders", Start: minute(0).Unix() / 3600, Events: 7, First: stamp(10), Last: stamp(40),
 		Rejected:     []model.ReasonCount{{Reason: model.Future, Events: 4}, {Reason: model.TooLate, Events: 1}},
-		LastRejected: stamp(40), Replayed: 1, Ignored: 3, LastIgnored: stamp(50), Arrivals: all[0].Arrivals,
+		LastRejected: stamp(40), Replayed: 1, Ignored: 3, LastIgnored: stamp(50), Traffic: all[0].Traffic,
 	}, all[0])
 }
 

@@ -72,14 +72,14 @@ func (m *Monitor) deliveries(hour int64) (n int64) {
 func (m *Monitor) Add(tally *model.Tally) {
 	for i := range tally.Activity {
 		a := &tally.Activity[i]
-		t, arrivals := m.topic(a.Source), feed.Of(a)
-		m.feeds[a.Source].NoteSteps(&arrivals, a.Steps)
-		m.feeds[a.Source].Add(&arrivals)
-		t.EventsRead += arrivals.Events
-		if arrivals.Events > 0 {
+		t, traffic := m.topic(a.Source), feed.Of(a)
+		m.feeds[a.Source].NoteSteps(&traffic, a.Steps)
+		m.feeds[a.Source].Add(&traffic)
+		t.EventsRead += traffic.Events
+		if traffic.Events > 0 {
 			t.Ignored = 0
 		}
-		t.LastEvent = max(t.LastEvent, arrivals.Last)
+		t.LastEvent = max(t.LastEvent, traffic.Last)
 		t.Ignored, t.LastIgnored = t.Ignored+a.Ignored, max(t.LastIgnored, a.LastIgnored)
 		if a.Unshifted > 0 && a.Unshifted >= t.Shift.Last {
 			endShift(t)

@@ -132,14 +132,14 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 	}
 	dead := model.Feed{Last: now.Add(-time.Hour).UnixMilli(), Newest: now.Add(-time.Hour).UnixMilli()}
 	for h := range int64(100) {
-		dead.Past = append(dead.Past, model.Arrivals{Hour: now.Unix()/3600 - 101 + h, Events: 600, Slots: 0xfff})
+		dead.Past = append(dead.Past, model.Traffic{Hour: now.Unix()/3600 - 101 + h, Events: 600, Slots: 0xfff})
 	}
 	f.Counts.Sources, f.Counts.Topics = []string{"orders"}, []model.TopicLedger{{Source: "orders", Feed: dead}}
 	all := Of(f)
 	all = append(all, OfUnread(&Facts{Counts: f.Counts, Now: now, ReadUntil: func(string) time.Time { return time.Time{} }})...)
 	resumed := dead
 	resumed.Last, resumed.Newest, resumed.Current = now.UnixMilli(), now.UnixMilli(), now.UnixMilli()
-	resumed.Recent = []model.Arrivals{{Hour: now.Unix() / 3600, Events: 1, Slots: 1, Last: resumed.Last, Newest: resumed.Last}}
+	resumed.Recent = []model.Traffic{{Hour: now.Unix() / 3600, Events: 1, Slots: 1, Last: resumed.Last, Newest: resumed.Last}}
 	waiting := model.LastEvents{Sampled: true, Live: 3, Minutes: slices.Repeat([]int64{now.Unix()/60 - 90}, 3)}
 	all = append(all, Of(&Facts{Counts: &model.Counts{Topics: []model.TopicLedger{{Feed: resumed}}, LastEvents: []model.LastEvents{waiting}}, Now: now})...)
 	for _, r := range []comparison.Record{

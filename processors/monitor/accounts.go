@@ -115,7 +115,7 @@ func (m *Monitor) readReport(r *kafka.Record) {
 		// The input counts its own events, but reread may name the last one.
 		if in := &report.Activity[i]; (validSource(in.Source) || in.Source == "" && in.Events == 0) && validReasons(in.Rejected...) {
 			a.meter.Add(in)
-			m.noteScheduled(in.Source, in.Arrivals.Scheduled)
+			m.noteScheduled(in.Source, in.Traffic.Scheduled)
 		}
 	}
 	for i := range report.Series {

@@ -46,12 +46,12 @@ func ExemptRowValues(rules referencemodel.Rules, orders ...[]*model.Event) map[s
 	}
 	exemptions := Exemptions()
 	for _, events := range orders {
-		ids := map[string]*Arrivals{}
+		ids := map[string]*AppliedEvents{}
 		for _, e := range events {
 			if ids[e.DeliveryID] == nil {
-				ids[e.DeliveryID] = NewArrivals(&rules)
+				ids[e.DeliveryID] = NewAppliedEvents(&rules)
 			}
-			if ids[e.DeliveryID].Add(Arrival{Event: numbered(&rules, *e), StreamTime: model.None}, RowValues, exemptions) != nil {
+			if ids[e.DeliveryID].Add(NextEvent{Event: numbered(&rules, *e), StreamTime: model.None}, RowValues, exemptions) != nil {
 				exempt[e.DeliveryID] = true
 			}
 		}

@@ -10,7 +10,7 @@ import (
 
 // The exemptions for what a table forgets, and for what the consumers' rule cannot express.
 
-func (a *Arrivals) outlastsEndings(e *model.Event) bool {
+func (a *AppliedEvents) outlastsEndings(e *model.Event) bool {
 	return slices.ContainsFunc(withEvent(a.known, e), func(o model.Event) bool {
 		return o.OccurredAt <= a.streamTime-int64(a.rules.RememberEndings)
 	})
@@ -22,7 +22,7 @@ func firstTime(d *model.Delivery) int64 {
 
 // opensTooSoon reports whether a delivery opens within the allowed lateness after the closing of the one before.
 // The consumers' rule then takes the two for one.
-func (a *Arrivals) opensTooSoon(e *model.Event) bool {
+func (a *AppliedEvents) opensTooSoon(e *model.Event) bool {
 	all := withEvent(a.known, e)
 	if len(a.starts(all)) == 0 {
 		return false
@@ -55,7 +55,7 @@ const keptPromises = 16
 // noteReplacedValues notes the values that a row need not keep. A dimension is replaced by a later value of its delivery,
 // unless a closing makes room for a new delivery between the two. So is an attribute, in the order of the event times. A promise
 // is dropped between two equal ones, and between any two if the ID has more promises and starts than a row keeps.
-func (a *Arrivals) noteReplacedValues() {
+func (a *AppliedEvents) noteReplacedValues() {
 	l, starts := a.rules.Lifecycle, a.starts(a.known)
 	gone := a.replaced // those replace no further value
 	together := func(first, second *model.Event) bool {
@@ -103,14 +103,14 @@ func (a *Arrivals) noteReplacedValues() {
 	}
 }
 
-func (a *Arrivals) replace(v value) {
+func (a *AppliedEvents) replace(v value) {
 	if !slices.Contains(a.replaced, v) {
 		a.replaced = append(slices.Clip(a.replaced), v)
 	}
 }
 
 // withoutReplaced returns all events after e, and the same without the values that the row may have dropped.
-func (a *Arrivals) withoutReplaced(e *model.Event) (all, kept []model.Event) {
+func (a *AppliedEvents) withoutReplaced(e *model.Event) (all, kept []model.Event) {
 	all = withEvent(a.known, e)
 	kept = slices.Clone(all)
 	for _, v := range a.replaced {
@@ -128,7 +128,7 @@ func (a *Arrivals) withoutReplaced(e *model.Event) (all, kept []model.Event) {
 }
 
 // overrulesReplacingScan reports whether the current delivery needs a value that a scan had replaced before e overruled it.
-func (a *Arrivals) overrulesReplacingScan(e *model.Event) bool {
+func (a *AppliedEvents) overrulesReplacingScan(e *model.Event) bool {
 	if len(a.replaced) == 0 || !mayOverrule(a.rules, pointersTo(a.known)) || a.rereading {
 		return false
 	}
@@ -151,7 +151,7 @@ func hasReplacingScanAfterFinal(rules *referencemodel.Rules, set []model.Event) 
 }
 
 // needsDroppedPromise reports whether the first promise of the current delivery is one that was dropped between two equal ones.
-func (a *Arrivals) needsDroppedPromise(e *model.Event) bool {
+func (a *AppliedEvents) needsDroppedPromise(e *model.Event) bool {
 	if len(a.replaced) == 0 || a.rereading {
 		return false
 	}
@@ -160,7 +160,7 @@ func (a *Arrivals) needsDroppedPromise(e *model.Event) bool {
 }
 
 // needsReplacedValue reports whether an earlier delivery needs a value that was replaced before e ended that delivery.
-func (a *Arrivals) needsReplacedValue(e *model.Event) bool {
+func (a *AppliedEvents) needsReplacedValue(e *model.Event) bool {
 	if len(a.replaced) == 0 || a.rereading {
 		return false
 	}

@@ -33,8 +33,8 @@ type Exemption struct {
 	Name    string
 	Aspects Aspects // that may be wrong
 
-	// ToArrival is for the comparisons with the reference model, which leave out the events for which it is true.
-	ToArrival func(a *Arrivals, next *model.Event) bool
+	// ToEvent is for the comparisons with the reference model, which leave out the events for which it is true.
+	ToEvent func(a *AppliedEvents, next *model.Event) bool
 	// ToSet is for the comparisons of several orders of arrival, in which the results of such a set may differ.
 	ToSet func(rules *referencemodel.Rules, set []model.Event) bool
 	// ToOrder is for the same comparisons, which leave out the orders in which it is true for an event.
@@ -53,13 +53,13 @@ func Exemptions() []Exemption {
 func exemptionsOfTies() []Exemption {
 	return []Exemption{
 		{
-			Name: "tie about a value", Aspects: Dimensions, ToArrival: (*Arrivals).tiesAboutDimension, ToSet: hasTieAboutDimension,
+			Name: "tie about a value", Aspects: Dimensions, ToEvent: (*AppliedEvents).tiesAboutDimension, ToSet: hasTieAboutDimension,
 			Example: events(
 				event("DELIVERED", 0, in("north"), withID("a")), tick(30), event("RETURNING", 1), event("DELIVERED", 0, in("south"), withID("b")),
 			),
 		},
 		{
-			Name: "event within a tie", Aspects: Status | Dimensions | Since, ToArrival: (*Arrivals).splitsTie,
+			Name: "event within a tie", Aspects: Status | Dimensions | Since, ToEvent: (*AppliedEvents).splitsTie,
 			Example: Example{BySequence: true, Events: []model.Event{
 				event("DELIVERING", 0, sequence(2), in("north")), event("DELIVERING", 1, sequence(1), in("south")),
 				event("DELIVERING", 1, sequence(3)), event("CANCELLED", 5, sequence(4)),
@@ -70,18 +70,18 @@ func exemptionsOfTies() []Exemption {
 			Example: events(event("PICKED_UP", 0, sequence(1)), event("DELIVERED", 5, sequence(3)), event("ASSIGNED", 0, sequence(2))),
 		},
 		{
-			Name: "dropped sequence and a correction", Aspects: Status | Since, ToArrival: (*Arrivals).correctsDroppedTie,
+			Name: "dropped sequence and a correction", Aspects: Status | Since, ToEvent: (*AppliedEvents).correctsDroppedTie,
 			Example: events(
 				event("PICKED_UP", 10, sequence(2)), event("DELIVERED", 40, sequence(4)),
 				event("DELIVERED", 10, sequence(1)), event("CANCELLED", 20, sequence(3), deleted),
 			),
 		},
 		{
-			Name: "dropped sequence of an earlier delivery", Aspects: Report, ToArrival: (*Arrivals).reportsDroppedTie,
+			Name: "dropped sequence of an earlier delivery", Aspects: Report, ToEvent: (*AppliedEvents).reportsDroppedTie,
 			Example: events(event("RETURNING", 0, sequence(2)), event("ASSIGNED", 30, sequence(3)), event("CANCELLED", 0, sequence(1))),
 		},
 		{
-			Name: "dropped sequence and the arrival", Aspects: Promises | Report, ToArrival: (*Arrivals).arrivesByDroppedTie,
+			Name: "dropped sequence and the arrival", Aspects: Promises | Report, ToEvent: (*AppliedEvents).arrivesByDroppedTie,
 			Example: Example{Profile: "successful: [DELIVERING, DELIVERED]\nprotect: {DELIVERED: 1h}", Events: []model.Event{
 				event("DELIVERING", 0, sequence(1)), event("CREATED", 5, sequence(3)),
 				event("DELIVERED", 8, sequence(4)), event("DELIVERED", 5, sequence(2)),
@@ -123,18 +123,18 @@ func exemptionsOfDeletes() []Exemption {
 func exemptionsOfForgetting() []Exemption {
 	return []Exemption{
 		{
-			Name: "older than the endings", Aspects: Counts, ToArrival: (*Arrivals).outlastsEndings,
+			Name: "older than the endings", Aspects: Counts, ToEvent: (*AppliedEvents).outlastsEndings,
 			Example: events(event("DELIVERED", 0), event("DELIVERED", 800)),
 		},
 		{
 			Name: "scan before the closing that overrules it", Aspects: Dimensions | RowValues,
-			ToArrival: (*Arrivals).overrulesReplacingScan, ToSet: hasReplacingScanAfterFinal,
+			ToEvent: (*AppliedEvents).overrulesReplacingScan, ToSet: hasReplacingScanAfterFinal,
 			Example: Example{Profile: "protect: {DELIVERED: 6h}", Events: []model.Event{
 				event("PICKED_UP", 0, in("north")), event("DELIVERING", 2, in("south")), event("DELIVERED", 1),
 			}},
 		},
 		{
-			Name: "promise that two deliveries share", Aspects: Promises, ToArrival: (*Arrivals).needsDroppedPromise,
+			Name: "promise that two deliveries share", Aspects: Promises, ToEvent: (*AppliedEvents).needsDroppedPromise,
 			Example: events(
 				event("CREATED", 0, promisedBy(40)), event("CREATED", 30, promisedBy(40)), event("PICKED_UP", 32, promisedBy(40)),
 				event("ASSIGNED", 31, promisedBy(50)), event("CANCELLED", 1),
@@ -146,11 +146,11 @@ func exemptionsOfForgetting() []Exemption {
 func exemptionsOfSummaries() []Exemption {
 	return []Exemption{
 		{
-			Name: "values of an earlier delivery", Aspects: Report, ToArrival: (*Arrivals).needsReplacedValue,
+			Name: "values of an earlier delivery", Aspects: Report, ToEvent: (*AppliedEvents).needsReplacedValue,
 			Example: events(event("CREATED", 0, in("north")), event("CREATED", 30, in("south")), event("DELIVERED", 1)),
 		},
 		{
-			Name: "opening within the lateness of a closing", Aspects: Report, ToArrival: (*Arrivals).opensTooSoon,
+			Name: "opening within the lateness of a closing", Aspects: Report, ToEvent: (*AppliedEvents).opensTooSoon,
 			Example: Example{TerminalSkew: 3 * time.Hour, Events: []model.Event{event("DELIVERED", 0), event("CREATED", 25), event("CANCELLED", 23)}},
 		},
 	}

@@ -15,7 +15,7 @@ func tieAboutDimension(a, b *model.Event) bool {
 	return a.OccurredAt == b.OccurredAt && a.Status == b.Status && a.Sequence == b.Sequence && disagreeAboutDimension(a, b)
 }
 
-func (a *Arrivals) tiesAboutDimension(e *model.Event) bool {
+func (a *AppliedEvents) tiesAboutDimension(e *model.Event) bool {
 	return anyEvent(a.known, func(other *model.Event) bool { return tieAboutDimension(other, e) })
 }
 
@@ -26,7 +26,7 @@ func hasTieAboutDimension(_ *referencemodel.Rules, set []model.Event) bool {
 // splitsTie reports whether a sequence puts an event between two events with one time and status, and the first two of
 // those three disagree about a dimension, or the second is a delete, or one of the three overrules the next. Events with one
 // time and status are stored as one, so no event can be ordered between them.
-func (a *Arrivals) splitsTie(e *model.Event) bool {
+func (a *AppliedEvents) splitsTie(e *model.Event) bool {
 	events := withEvent(a.known, e)
 	follows := func(later, earlier *model.Event) bool {
 		return later.Sequence > earlier.Sequence && (a.rules.BySequence || later.OccurredAt == earlier.OccurredAt)
@@ -44,7 +44,7 @@ func (a *Arrivals) splitsTie(e *model.Event) bool {
 
 // correctsDroppedTie reports whether the effect of a correction depends on a dropped sequence, which orders two events
 // of one time against their ranks.
-func (a *Arrivals) correctsDroppedTie(e *model.Event) bool {
+func (a *AppliedEvents) correctsDroppedTie(e *model.Event) bool {
 	all := withEvent(a.known, e)
 	if !slices.ContainsFunc(all, func(o model.Event) bool { return o.Correction != nil }) {
 		return false
@@ -56,7 +56,7 @@ func (a *Arrivals) correctsDroppedTie(e *model.Event) bool {
 }
 
 // reportsDroppedTie reports whether such a sequence decides the outcome of an earlier delivery of the ID.
-func (a *Arrivals) reportsDroppedTie(e *model.Event) bool {
+func (a *AppliedEvents) reportsDroppedTie(e *model.Event) bool {
 	all := withEvent(a.known, e)
 	return a.needsDroppedTie(all, func(byRank []model.Event) bool {
 		return len(a.starts(all)) > 0 && !a.sameReport(a.report(all), a.report(byRank))
@@ -64,7 +64,7 @@ func (a *Arrivals) reportsDroppedTie(e *model.Event) bool {
 }
 
 // arrivesByDroppedTie reports whether such a sequence decides the arrival, but not the effect of a correction.
-func (a *Arrivals) arrivesByDroppedTie(e *model.Event) bool {
+func (a *AppliedEvents) arrivesByDroppedTie(e *model.Event) bool {
 	all := withEvent(a.known, e)
 	return !a.correctsDroppedTie(e) && a.needsDroppedTie(all, func(byRank []model.Event) bool {
 		return modelOf(a.rules, all).Arrival(e.DeliveryID).At != modelOf(a.rules, byRank).Arrival(e.DeliveryID).At
@@ -72,7 +72,7 @@ func (a *Arrivals) arrivesByDroppedTie(e *model.Event) bool {
 }
 
 // needsDroppedTie reports whether the result differs if the ranks order a tie whose sequence the row may have dropped.
-func (a *Arrivals) needsDroppedTie(all []model.Event, differs func(byRank []model.Event) bool) bool {
+func (a *AppliedEvents) needsDroppedTie(all []model.Event, differs func(byRank []model.Event) bool) bool {
 	return anyPair(all, func(first, second *model.Event) bool {
 		tied := first.OccurredAt == second.OccurredAt || a.orderTime(first) == a.orderTime(second)
 		againstRank := tied && first.Sequence < second.Sequence && first.Status > second.Status

@@ -12,7 +12,7 @@ type Market struct {
 	options    Options
 	deliveries []delivery
 	steps      []step
-	arrivals   []arrival
+	records    []plannedRecord
 	next       int
 	planned    Summary
 	produced   Summary
@@ -39,14 +39,14 @@ func New(o Options) (*Market, error) {
 	if err := m.travel(r); err != nil {
 		return nil, err
 	}
-	m.arrive(r)
-	for _, a := range m.arrivals {
+	m.planRecords(r)
+	for _, a := range m.records {
 		m.planned.count(a.kind, m.unknown(a))
 	}
 	return m, nil
 }
 
-func (m *Market) unknown(a arrival) bool {
+func (m *Market) unknown(a plannedRecord) bool {
 	return a.kind != IsMalformed && m.steps[a.step].unknown != 0
 }
 
@@ -77,10 +77,10 @@ func (m *Market) Produced() Summary { return m.produced }
 
 // Next returns the next record, and false at the end.
 func (m *Market) Next() (Record, bool) {
-	if m.next == len(m.arrivals) {
+	if m.next == len(m.records) {
 		return Record{}, false
 	}
-	a := m.arrivals[m.next]
+	a := m.records[m.next]
 	m.next++
 	m.produced.count(a.kind, m.unknown(a))
 	s := &m.steps[a.step]

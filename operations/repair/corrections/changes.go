@@ -17,19 +17,19 @@ import (
 	"deliverystat/processors/records"
 )
 
-// Arrivals has, by delivery ID, the earliest event time among the events that reached Kafka after some time.
-type Arrivals map[string]int64
+// LaterEvents has, by delivery ID, the earliest event time among the events that reached Kafka after some time.
+type LaterEvents map[string]int64
 
-// Include reports whether the delivery's event with the time at may be one of the arrivals.
-func (a Arrivals) Include(id string, at int64) bool {
-	earliest, found := a[id]
+// Include reports whether the delivery's event with the time at may be one of the later events.
+func (l LaterEvents) Include(id string, at int64) bool {
+	earliest, found := l[id]
 	return found && earliest <= at
 }
 
-// Add adds an event.
-func (a Arrivals) Add(id string, at int64) {
-	if !a.Include(id, at) {
-		a[id] = at
+// Add notes an event of a delivery. Only the earliest event time is kept.
+func (l LaterEvents) Add(id string, at int64) {
+	if !l.Include(id, at) {
+		l[id] = at
 	}
 }
 
@@ -39,9 +39,9 @@ func (a Arrivals) Add(id string, at int64) {
 // that is stamped later. The row must have been written since then too, because a duplicate or an ignored record changes nothing.
 func (t *Table) ChangedSince(
 	ctx context.Context, since time.Time, ids []string, decoders []*input.Decoder,
-) (Arrivals, error) {
+) (LaterEvents, error) {
 	tail := &logTails{client: t.Client, since: since, decoders: decoders, first: map[topicPartition]int64{}}
-	changed := Arrivals{}
+	changed := LaterEvents{}
 	for p, ids := range t.setsByPartition(ids) {
 		written := map[string]string{} // IDs by their keys in the input
 		err := tail.read(ctx, topicPartition{t.Topics.DeliveryTable, p}, func(r *kafka.Record) error {
@@ -147,7 +147,7 @@ func (l *logTails) read(ctx context.Context, at topicPartition, visit func(*kafk
 }
 
 // findEvents adds those of the IDs to found that have an event of a producer in the tail of a partition of the input.
-func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKey map[string]string, found Arrivals) error {
+func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKey map[string]string, found LaterEvents) error {
 	return l.read(ctx, input, func(r *kafka.Record) error {
 		id, wanted := idsByKey[string(r.Key)]
 		if records.IsForwarded(r) { // a copy can have any key

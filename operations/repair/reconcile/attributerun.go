@@ -115,7 +115,7 @@ func (r *run) awaitValues(ctx context.Context, c *attributeComparer) error {
 func (r *run) findLaterValues(ctx context.Context, c *attributeComparer, ids []string) (err error) {
 	taken, newest := cmp.Or(r.AsOf, r.Saved), c.newestRow()
 	c.later.afterExport, err = r.table.ChangedSince(ctx, taken.Add(fileClockLag), ids, r.Decoders)
-	if err == nil && c.arrivalsCanDate() {
+	if err == nil && c.laterEventsMayBeNews() {
 		c.later.afterNewest, err = r.table.ChangedSince(ctx, newest.Add(fileClockLag), ids, r.Decoders)
 	}
 	if err != nil {

@@ -96,8 +96,8 @@ type attributeComparer struct {
 
 // laterValues says which values have reached Kafka after the export may have been read.
 type laterValues struct {
-	afterExport, afterNewest corrections.Arrivals // as in ledger
-	repaired                 map[attributeOf]bool // from a newer export
+	afterExport, afterNewest corrections.LaterEvents // as in ledger
+	repaired                 map[attributeOf]bool    // from a newer export
 }
 
 // all yields the findings of each delivery that is live on both sides, or has the same closing on both sides. The findings

@@ -200,8 +200,8 @@ func (x *exampleTable) comparer() *comparer {
 	o := x.options()
 	l := newLedger(x.settings, x.readExport())
 	l.configure(o)
-	l.afterExport = x.arrivals(x.asOf.UnixNano())
-	l.afterNewest = x.arrivals(l.newest)
+	l.afterExport = x.eventsReceivedAfter(x.asOf.UnixNano())
+	l.afterNewest = x.eventsReceivedAfter(l.newest)
 	var times corrections.StreamTimes
 	for p, replay := range x.partitions {
 		times = append(times, replay.StreamTime())
@@ -218,9 +218,9 @@ func (x *exampleTable) comparer() *comparer {
 	return newComparer(l, times, x.asOf.UnixNano(), inFlight)
 }
 
-// arrivals returns the events whose field arrived is after a time.
-func (x *exampleTable) arrivals(after int64) corrections.Arrivals {
-	all := corrections.Arrivals{}
+// eventsReceivedAfter returns the events whose field arrived is after a time.
+func (x *exampleTable) eventsReceivedAfter(after int64) corrections.LaterEvents {
+	all := corrections.LaterEvents{}
 	for _, fields := range exampleRecords(x.t, x.events) {
 		occurred, err := time.Parse(time.RFC3339, fields["occurred_at"])
 		require.NoError(x.t, err)

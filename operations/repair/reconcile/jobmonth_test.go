@@ -212,8 +212,8 @@ func (j *jobMonth) deliver(now time.Time) {
 	}
 }
 
-func (j *jobMonth) arrivalsAfter(at int64) corrections.Arrivals {
-	all := corrections.Arrivals{}
+func (j *jobMonth) eventsReceivedAfter(at int64) corrections.LaterEvents {
+	all := corrections.LaterEvents{}
 	for i := j.arrived - 1; i >= 0 && j.records[i].Timestamp.UnixNano() > at; i-- {
 		all.Add(j.records[i].Delivery.ID, j.records[i].At.UnixNano())
 	}
@@ -288,7 +288,7 @@ func (j *jobMonth) reconcile(now time.Time, rows companytest.Table, records bool
 		o.AsOf = stall.NewestRow
 	}
 	c := newComparer(l, times, o.AsOf.UnixNano(), inFlight)
-	l.afterExport, l.afterNewest = j.arrivalsAfter(c.asOf), j.arrivalsAfter(l.newest)
+	l.afterExport, l.afterNewest = j.eventsReceivedAfter(c.asOf), j.eventsReceivedAfter(l.newest)
 	report := c.report(model.Position{})
 	report.stall = stall
 	require.Nil(j.t, c.checkIDs(report), now)

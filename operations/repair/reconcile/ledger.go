@@ -70,7 +70,7 @@ type ledger struct {
 	finished bool
 	// afterExport and afterNewest have the differing deliveries that were changed by an event that reached Kafka after
 	// the export, and after the export's newest row.
-	afterExport, afterNewest corrections.Arrivals
+	afterExport, afterNewest corrections.LaterEvents
 
 	zone   *time.Location // whose midnight starts the day
 	limits *model.Limits  // the stuck thresholds

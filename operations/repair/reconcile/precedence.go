@@ -35,9 +35,9 @@ func (c *comparer) movesBackwards(d *delivery) bool {
 // exportLags reports whether events went on after the export's newest row, and before --as-of.
 func (c *comparer) exportLags() bool { return min(c.eventTime, c.asOf) > c.newest+c.tolerance() }
 
-// arrivalsCanDate reports whether an event that arrived after the export's newest row may be news to the export. That
+// laterEventsMayBeNews reports whether an event that arrived after the export's newest row may be news to the export. That
 // is not so if the whole input was filled afterwards, as by a copy of a topic, and has no later events.
-func (c *comparer) arrivalsCanDate() bool {
+func (c *comparer) laterEventsMayBeNews() bool {
 	hadRecords := slices.ContainsFunc(c.times, func(at counting.StreamTime) bool {
 		return at.FirstRecord != model.None && at.FirstRecord <= c.newest
 	})

@@ -217,7 +217,7 @@ func (r *run) findLaterChanges(ctx context.Context) (err error) {
 	taken := cmp.Or(r.AsOf, r.Saved) // the newest row may be much older than the export
 	r.Progress.Show("looking for changes after the export")
 	r.ledger.afterExport, err = r.table.ChangedSince(ctx, taken.Add(fileClockLag), ids, r.Decoders)
-	if err != nil || !c.arrivalsCanDate() {
+	if err != nil || !c.laterEventsMayBeNews() {
 		return err
 	}
 	newest := time.Unix(0, c.newest).Add(fileClockLag)

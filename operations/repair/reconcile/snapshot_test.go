@@ -80,8 +80,8 @@ func drawSnapshot(t *rapid.T, l *model.Lifecycle, commits []commit) (rows []corr
 	return rows
 }
 
-func arrivalsAfter(commits []commit, at int64) corrections.Arrivals {
-	all := corrections.Arrivals{}
+func eventsReceivedAfter(commits []commit, at int64) corrections.LaterEvents {
+	all := corrections.LaterEvents{}
 	for _, c := range commits {
 		if c.at > at && !c.silent {
 			all.Add(c.DeliveryID, c.OccurredAt)
@@ -109,8 +109,8 @@ func TestARepairWithASnapshotOfAnyAgeChangesNoRightDelivery(t *testing.T) {
 			at:   rapid.SampledFrom([]int64{now, taken}).Draw(t, "as of"),
 		})
 		c.repairs = true
-		c.afterExport = arrivalsAfter(commits, c.asOf)
-		c.afterNewest = arrivalsAfter(commits, c.newest)
+		c.afterExport = eventsReceivedAfter(commits, c.asOf)
+		c.afterNewest = eventsReceivedAfter(commits, c.newest)
 
 		for e, d := range c.corrections(c.report(model.Position{}), nil, &model.Correction{}) {
 			require.True(t, lossy[e.DeliveryID], "%+v is corrected, but has all its events", d)

@@ -135,7 +135,7 @@ func (r *run) findRejected(ctx context.Context, earlier []kafka.Span) error {
 		}
 		if o, ok := parseOrigin(letter.Reread); ok && r.accounts.logs[o.topicPartition] != nil {
 			r.accounts.fail(o)
-			r.report.topic(o.topic).RejectedOnArrival++
+			r.report.topic(o.topic).RejectedByProcessors++
 		}
 	}
 	if err := r.refresh(ctx); err != nil {

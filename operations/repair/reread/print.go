@@ -106,5 +106,5 @@ func (t *Topic) printLeftOut(out *terminal.Printer, earliest string) {
 	line(t.TooOld, "  %d left out: before %s, the table may have forgotten their deliveries", earliest)
 	line(t.Older, "  up to %d older records left out: they are from before %s", earliest)
 	line(t.Truncated, "  %d left out: their dead letters are truncated, and the topic no longer has them")
-	line(t.RejectedOnArrival, "  %d rejected on arrival: see deliverystat dead-letters list")
+	line(t.RejectedByProcessors, "  %d rejected on arrival: see deliverystat dead-letters list")
 }

@@ -54,11 +54,11 @@ type Topic struct {
 	DeadLetters int64  `json:"dead_letters"` // read instead of their records
 
 	// Events, by outcome.
-	Published         int64     `json:"published"`
-	Ignored           int64     `json:"ignored"`
-	Invalid           []Invalid `json:"invalid,omitempty"`
-	TooOld            int64     `json:"too_old"`
-	RejectedOnArrival int64     `json:"rejected_on_arrival"` // published events that the processors have rejected
+	Published            int64     `json:"published"`
+	Ignored              int64     `json:"ignored"`
+	Invalid              []Invalid `json:"invalid,omitempty"`
+	TooOld               int64     `json:"too_old"`
+	RejectedByProcessors int64     `json:"rejected_on_arrival"` // published events that the processors have rejected
 
 	Older     int64 `json:"older_records"` // offsets that were not read, because all their events are too old
 	Truncated int64 `json:"truncated"`     // dead letters that do not hold their whole record

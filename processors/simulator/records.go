@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// arrival is a record in the order of production.
-type arrival struct {
+// plannedRecord is a record in the order of production.
+type plannedRecord struct {
 	at      int64
 	step    int32
 	kind    Kind
@@ -24,12 +24,12 @@ func pick(r *rand.Rand, candidates []int32, n int) []int32 {
 	return candidates[:n]
 }
 
-// arrive schedules the arrival of the events, and adds duplicates and malformed records.
-func (m *Market) arrive(r *rand.Rand) {
+// planRecords decides when each event is produced, and adds duplicates and malformed records.
+func (m *Market) planRecords(r *rand.Rand) {
 	o := &m.options
-	m.arrivals = make([]arrival, len(m.steps), o.Events)
+	m.records = make([]plannedRecord, len(m.steps), o.Events)
 	for i := range m.steps {
-		m.arrivals[i] = arrival{at: m.steps[i].produced, step: int32(i)}
+		m.records[i] = plannedRecord{at: m.steps[i].produced, step: int32(i)}
 	}
 	m.delay(r, o.number(o.Late))
 	m.overtake(r, o.number(o.OutOfOrder))
@@ -45,24 +45,24 @@ func (m *Market) arrive(r *rand.Rand) {
 		if len(known) > 0 {
 			i = known[r.IntN(len(known))]
 		}
-		a := arrival{at: m.arrivals[i].at, step: i, kind: IsDuplicate}
+		a := plannedRecord{at: m.records[i].at, step: i, kind: IsDuplicate}
 		if r.IntN(2) == 0 { // else at once, as a producer that retries
 			a.at += int64(r.ExpFloat64() * float64(o.Span) / 60)
 		}
 		if r.IntN(4) == 0 {
 			a.variant = uint8(another)
 		}
-		m.arrivals = append(m.arrivals, a)
+		m.records = append(m.records, a)
 	}
 	for n := range o.number(o.Malformed) {
-		m.arrivals = append(m.arrivals, arrival{
+		m.records = append(m.records, plannedRecord{
 			at:      o.End.Add(-o.Span).UnixNano() + r.Int64N(int64(o.Span)),
 			step:    int32(r.IntN(len(m.steps))),
 			kind:    IsMalformed,
 			variant: uint8(n % len(defects)),
 		})
 	}
-	slices.SortFunc(m.arrivals, func(a, b arrival) int {
+	slices.SortFunc(m.records, func(a, b plannedRecord) int {
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.kind, b.kind),
 			cmp.Compare(a.step, b.step), cmp.Compare(a.variant, b.variant))
 	})
@@ -83,8 +83,8 @@ func (m *Market) delay(r *rand.Rand, n int) {
 		}
 	}
 	for _, i := range pick(r, candidates, n) {
-		m.arrivals[i].kind = IsLate
-		m.arrivals[i].at = completion[m.steps[i].delivery] + int64(r.ExpFloat64()*float64(m.options.Span)/20)
+		m.records[i].kind = IsLate
+		m.records[i].at = completion[m.steps[i].delivery] + int64(r.ExpFloat64()*float64(m.options.Span)/20)
 	}
 }
 
@@ -98,7 +98,7 @@ func (m *Market) overtake(r *rand.Rand, n int) {
 			last = -1
 		}
 		switch {
-		case m.arrivals[i].kind == IsLate || m.terminal(int(i)):
+		case m.records[i].kind == IsLate || m.terminal(int(i)):
 		case last < 0:
 			last = i
 		default:
@@ -106,15 +106,15 @@ func (m *Market) overtake(r *rand.Rand, n int) {
 		}
 	}
 	for _, i := range pick(r, candidates, n) {
-		m.arrivals[i].kind = IsOutOfOrder
+		m.records[i].kind = IsOutOfOrder
 	}
 	var anchor int32
 	for i := int32(len(m.steps)) - 1; i >= 0; i-- {
-		switch m.arrivals[i].kind {
+		switch m.records[i].kind {
 		case InOrder:
 			anchor = i // for a candidate before it: no completion lies between
 		case IsOutOfOrder:
-			m.arrivals[i].at = m.arrivals[anchor].at
+			m.records[i].at = m.records[anchor].at
 		case IsLate, IsDuplicate, IsMalformed:
 		}
 	}

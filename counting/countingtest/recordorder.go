@@ -9,10 +9,10 @@ import (
 	"deliverystat/model"
 )
 
-// ByArrival ignores what a row may have or lack, depending on the order of arrival:
+// IgnoreRecordOrder ignores what a row may have or lack, depending on the order of arrival:
 // what its history does not keep of an event. Equal times whose sequences
 // contradict the ranks give it a history only if both arrive before a later event.
-func ByArrival() cmp.Options {
+func IgnoreRecordOrder() cmp.Options {
 	return cmp.Options{
 		cmpopts.IgnoreFields(model.Row{}, "History"),
 		cmp.FilterValues(func(a, b model.Row) bool { return (a.History == "") != (b.History == "") }, cmp.Transformer("withoutHistory", func(r model.Row) model.Row {

@@ -9,7 +9,7 @@ import (
 	"deliverystat/model"
 )
 
-// Fields is a set of optional fields: a bit for each, in the order of [model.Arrivals].
+// Fields is a set of optional fields: a bit for each, in the order of [model.Traffic].
 type Fields uint8
 
 const (
@@ -97,7 +97,7 @@ func GainHour(e *model.Event, at int64) (int64, bool) {
 }
 
 // CountGains counts the result of [Gained].
-func CountGains(a *model.Arrivals, gained Fields) {
+func CountGains(a *model.Traffic, gained Fields) {
 	a.Deliveries += int64(gained >> numFields)
 	for field := range numFields {
 		a.Gained[field] += int64(gained >> field & 1)
@@ -109,7 +109,7 @@ func CountGains(a *model.Arrivals, gained Fields) {
 const maxAge = day
 
 // Count counts an event of the system of record, whose record has the timestamp at.
-func Count(a *model.Arrivals, at int64, d *input.Decoded, accepted bool) {
+func Count(a *model.Traffic, at int64, d *input.Decoded, accepted bool) {
 	a.Events, a.Last = a.Events+1, max(a.Last, at)
 	a.Slots |= slotBit(at)
 	if !accepted {
@@ -131,7 +131,7 @@ func LateHour(e *model.Event, at int64) (int64, bool) {
 func slotBit(at int64) int64 { return 1 << (uint64(at) % uint64(hour) / uint64(slot)) }
 
 // Add adds other to a.
-func Add(a, other *model.Arrivals) {
+func Add(a, other *model.Traffic) {
 	addCounts(a, other)
 	a.Published += other.Published
 	a.Scheduled, a.Repaired = a.Scheduled || other.Scheduled, a.Repaired|other.Repaired
@@ -140,7 +140,7 @@ func Add(a, other *model.Arrivals) {
 	}
 }
 
-func addCounts(a, other *model.Arrivals) {
+func addCounts(a, other *model.Traffic) {
 	a.Events, a.Slots = a.Events+other.Events, a.Slots|other.Slots
 	a.Age, a.Deliveries = a.Age+other.Age, a.Deliveries+other.Deliveries
 	a.Last, a.Newest = max(a.Last, other.Last), max(a.Newest, other.Newest)
@@ -153,49 +153,49 @@ func addCounts(a, other *model.Arrivals) {
 	a.UnreadableClosings += other.UnreadableClosings
 }
 
-// Shorten removes from the arrivals of an activity what [Of] can restore. That matters at low traffic, where each
+// Shorten removes from the traffic of an activity what [Of] can restore. That matters at low traffic, where each
 // event has an activity of its own.
 func Shorten(a *model.Activity) {
-	arrivals := &a.Arrivals
-	if arrivals.Published == 0 && arrivals.Last == a.Last && arrivals.Events == a.Events {
-		if arrivals.Newest != 0 {
-			arrivals.Newest -= a.Last + 1
+	traffic := &a.Traffic
+	if traffic.Published == 0 && traffic.Last == a.Last && traffic.Events == a.Events {
+		if traffic.Newest != 0 {
+			traffic.Newest -= a.Last + 1
 		}
-		arrivals.Last, arrivals.Events = 0, 0
+		traffic.Last, traffic.Events = 0, 0
 		if a.Events > 0 {
-			arrivals.Slots &^= slotBit(a.First) | slotBit(a.Last)
+			traffic.Slots &^= slotBit(a.First) | slotBit(a.Last)
 		}
 	}
 }
 
-// Of returns the arrivals of an activity. A stored report may have none, and its events must not look like silence.
-func Of(a *model.Activity) model.Arrivals {
-	arrivals := a.Arrivals
-	arrivals.Hour = a.Start
-	if arrivals.Last == 0 && arrivals.Published == 0 {
-		arrivals.Events, arrivals.Last = a.Events, a.Last
+// Of returns the traffic of an activity. A stored report may have none, and its events must not look like silence.
+func Of(a *model.Activity) model.Traffic {
+	traffic := a.Traffic
+	traffic.Hour = a.Start
+	if traffic.Last == 0 && traffic.Published == 0 {
+		traffic.Events, traffic.Last = a.Events, a.Last
 		if a.Events > 0 { // reread reports Last without events
-			arrivals.Slots |= slotBit(a.First) | slotBit(a.Last)
+			traffic.Slots |= slotBit(a.First) | slotBit(a.Last)
 		}
-		if arrivals.Newest < 0 {
-			arrivals.Newest += a.Last + 1
+		if traffic.Newest < 0 {
+			traffic.Newest += a.Last + 1
 		}
 	}
-	return arrivals
+	return traffic
 }
 
-func findHour(hours []model.Arrivals, h int64) (int, bool) {
-	return slices.BinarySearchFunc(hours, h, func(a model.Arrivals, h int64) int { return cmp.Compare(a.Hour, h) })
+func findHour(hours []model.Traffic, h int64) (int, bool) {
+	return slices.BinarySearchFunc(hours, h, func(a model.Traffic, h int64) int { return cmp.Compare(a.Hour, h) })
 }
 
 // between returns those of the ordered hours that are in [from, to).
-func between(hours []model.Arrivals, from, to int64) []model.Arrivals {
+func between(hours []model.Traffic, from, to int64) []model.Traffic {
 	i, _ := findHour(hours, from)
 	n, _ := findHour(hours[i:], to)
 	return hours[i : i+n]
 }
 
-func sum(hours []model.Arrivals) (total model.Arrivals) {
+func sum(hours []model.Traffic) (total model.Traffic) {
 	for i := range hours {
 		addCounts(&total, &hours[i])
 	}

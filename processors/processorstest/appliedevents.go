@@ -8,8 +8,8 @@ import (
 	"deliverystat/model"
 )
 
-// Arrivals are the events of one ID so far, with what a row may have dropped of them by the manual.
-type Arrivals struct {
+// AppliedEvents are the events of one ID so far, with what a row may have dropped of them by the manual.
+type AppliedEvents struct {
 	rules      *referencemodel.Rules
 	streamTime int64 // with the next event
 	rereading  bool  // the next event comes in a replacement, together with all others
@@ -19,25 +19,25 @@ type Arrivals struct {
 	replaced []value       // the values that a row may have dropped for later ones
 }
 
-// NewArrivals returns the arrivals of an ID without any event.
-func NewArrivals(rules *referencemodel.Rules) *Arrivals {
-	return &Arrivals{rules: rules}
+// NewAppliedEvents returns the state of an ID that has had no event.
+func NewAppliedEvents(rules *referencemodel.Rules) *AppliedEvents {
+	return &AppliedEvents{rules: rules}
 }
 
-// Arrival is an event that reaches a table.
-type Arrival struct {
+// NextEvent is an event that reaches a table.
+type NextEvent struct {
 	Event      *model.Event
 	StreamTime int64        // with the event
 	Retracts   *model.Event // the wrong reading of the event, if the event comes in a replacement of reread
 }
 
 // Add adds the next event, unless an exemption for one of the aspects applies to it. It returns that exemption, or nil.
-func (a *Arrivals) Add(next Arrival, aspects Aspects, exemptions []Exemption) *Exemption {
+func (a *AppliedEvents) Add(next NextEvent, aspects Aspects, exemptions []Exemption) *Exemption {
 	with := *a
 	with.streamTime, with.rereading = next.StreamTime, next.Retracts != nil
 	exemptionFor := func(e *model.Event) int {
 		return slices.IndexFunc(exemptions, func(x Exemption) bool {
-			return x.Aspects&aspects != 0 && x.ToArrival != nil && x.ToArrival(&with, e)
+			return x.Aspects&aspects != 0 && x.ToEvent != nil && x.ToEvent(&with, e)
 		})
 	}
 	if next.Retracts != nil && slices.Contains(a.known, *next.Retracts) {
@@ -54,14 +54,14 @@ func (a *Arrivals) Add(next Arrival, aspects Aspects, exemptions []Exemption) *E
 	return nil
 }
 
-func (a *Arrivals) add(e *model.Event) {
+func (a *AppliedEvents) add(e *model.Event) {
 	isItsValue := func(v value) bool { return v.hash == e.Hash }
 	if slices.Contains(a.known, *e) && !a.rereading {
 		if slices.ContainsFunc(a.replaced, isItsValue) { // the duplicate brings them back, and they can replace others
 			a.replaced = slices.DeleteFunc(slices.Clone(a.replaced), isItsValue)
 			a.noteReplacedValues()
 		}
-		return // most arrivals are duplicates, and the model is slow
+		return // most events are duplicates, and the model is slow
 	}
 	a.known = withEvent(a.known, e)
 	a.noteReplacedValues()
@@ -80,7 +80,7 @@ func (a *Arrivals) add(e *model.Event) {
 }
 
 // hasHistory reports whether the row of a delivery is sure to keep the sequences of further events.
-func (a *Arrivals) hasHistory(events []model.Event) bool {
+func (a *AppliedEvents) hasHistory(events []model.Event) bool {
 	return a.rules.BySequence || anyPair(events, func(e, other *model.Event) bool {
 		followsClosing := a.rules.Lifecycle.Terminal(other.Status) && e.Status != other.Status && e.OccurredAt > other.OccurredAt
 		return e.Correction != nil || followsClosing
@@ -88,7 +88,7 @@ func (a *Arrivals) hasHistory(events []model.Event) bool {
 }
 
 // lastDelivery returns the events from the start of the latest delivery.
-func (a *Arrivals) lastDelivery(events []model.Event) []model.Event {
+func (a *AppliedEvents) lastDelivery(events []model.Event) []model.Event {
 	starts := a.starts(events)
 	if len(starts) == 0 {
 		return events
@@ -98,7 +98,7 @@ func (a *Arrivals) lastDelivery(events []model.Event) []model.Event {
 }
 
 // starts returns the events that start another delivery. An event that yields starts none.
-func (a *Arrivals) starts(events []model.Event) []model.Event {
+func (a *AppliedEvents) starts(events []model.Event) []model.Event {
 	if len(events) == 0 {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (a *Arrivals) starts(events []model.Event) []model.Event {
 }
 
 // report returns the closed deliveries of one ID's events.
-func (a *Arrivals) report(events []model.Event) []referencemodel.Reported {
+func (a *AppliedEvents) report(events []model.Event) []referencemodel.Reported {
 	if len(events) == 0 {
 		return nil
 	}
@@ -114,11 +114,11 @@ func (a *Arrivals) report(events []model.Event) []referencemodel.Reported {
 }
 
 // sameReport reports whether two lists of closed deliveries agree in all that a [Report] compares.
-func (a *Arrivals) sameReport(x, y []referencemodel.Reported) bool {
+func (a *AppliedEvents) sameReport(x, y []referencemodel.Reported) bool {
 	return slices.EqualFunc(x, y, func(x, y referencemodel.Reported) bool { return LineOf(a.rules, x) == LineOf(a.rules, y) })
 }
 
-func (a *Arrivals) orderTime(e *model.Event) int64 {
+func (a *AppliedEvents) orderTime(e *model.Event) int64 {
 	if a.rules.Lifecycle.Terminal(e.Status) {
 		return after(e.OccurredAt, a.rules.TerminalSkew)
 	}
