@@ -2,8 +2,8 @@ package model
 
 import "github.com/cespare/xxhash/v2"
 
-// Mention is what a rejected record says about a delivery. The zero value says nothing.
-type Mention struct {
+// RejectedUpdate is the change of status that a rejected record would have made. It is zero if the record does not show that.
+type RejectedUpdate struct {
 	DeliveryID string
 	Status     string // the canonical name of a listed status, or "" if the record removes the delivery
 }
@@ -12,7 +12,7 @@ type Mention struct {
 // but whether a notification is safe.
 type RejectedStatus struct {
 	Delivery uint64 // the result of [HashID], because IDs can be long, and each commit writes the list
-	Status   string // as in Mention
+	Status   string // as in RejectedUpdate
 	At       int64  // an event from then on is later than the record; Unix nanoseconds
 }
 

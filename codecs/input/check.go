@@ -14,7 +14,7 @@ import (
 // check validates the fields of record r, and sets out to an event or a rejection.
 func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	if d.checkEvent(r, f, out); out.Outcome == IsRejected {
-		out.Mention = d.mention(r, f)
+		out.RejectedUpdate = d.readRejectedUpdate(r, f)
 	}
 }
 

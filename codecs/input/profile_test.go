@@ -241,7 +241,7 @@ func TestRejectedMappedEvents(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			got := decodeAs(t, p, input.FormatAuto, "7", `{"type":"changed",`+test.members+`}`)
-			require.Equal(t, input.Decoded{Outcome: input.IsRejected, Reason: test.reason, Detail: test.detail, Mention: got.Mention}, got)
+			require.Equal(t, input.Decoded{Outcome: input.IsRejected, Reason: test.reason, Detail: test.detail, RejectedUpdate: got.RejectedUpdate}, got)
 		})
 	}
 }

@@ -61,8 +61,8 @@ type Decoded struct {
 	More int
 	// Cause, whatever the outcome, says why the counts may now differ from the table that a change stream follows.
 	Cause model.Cause
-	// Mention, if IsRejected, has the delivery ID and the listed status of the record, if both can be read.
-	Mention model.Mention
+	// RejectedUpdate, if IsRejected, has the delivery ID and the listed status of the record, if both can be read.
+	RejectedUpdate model.RejectedUpdate
 	// StatedAt, unless it is 0, is the event time in the record, which its validation has replaced by an earlier one.
 	StatedAt int64
 }

@@ -226,7 +226,8 @@ func (r *Reader) read(to *Record) error {
 	return r.err
 }
 
-// checkText gives a record whose text in the file is not UTF-8 its fault, and counts such records.
+// checkText sets Fault to NotUTF8 if the value of a record is not valid text. It counts all records with that Fault, also
+// those for which the reader of the format has set it.
 func (r *Reader) checkText(to *Record) {
 	if !to.needsNoEncoding && !IsText(to.Value) {
 		to.Fault = NotUTF8

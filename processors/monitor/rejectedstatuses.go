@@ -20,44 +20,46 @@ const maxRejectedStatuses, minRejectedStatuses = 1024, 16
 // rejectedStatuses is the list of a partition, the oldest first.
 type rejectedStatuses []model.RejectedStatus
 
-// ObserveRejections follows the rejected statuses after a record was processed.
+// ObserveRejections updates the list of rejected statuses after a record was processed. A rejected record can add an
+// entry, and an accepted one can remove the entries of its delivery.
 func (m *Monitor) ObserveRejections(r *kafka.Record, in *records.Decoded, v *counting.Verdict) error {
 	switch {
 	case v.Reason != "":
 		if _, replayed := records.TicketOf(r); replayed || records.IsReread(r) { // its timestamp is not that of the original
 			return nil
 		}
-		return m.addRejected(in.Decoded.MentionIn(m.cfg.Settings.Lifecycle), m.accounts.clock.Millis(in.Record.Timestamp, m.cfg.Now))
+		return m.addRejected(in.Decoded.RejectedUpdateIn(m.cfg.Settings.Lifecycle), m.accounts.clock.Millis(in.Record.Timestamp, m.cfg.Now))
 	case r.Value == nil && v.Result == counting.Ignored:
-		return m.addRejected(records.MentionOf(r))
+		return m.addRejected(records.RejectedUpdateOf(r))
 	case len(m.rejected) == 0:
 		return nil
 	case replacement.Is(r.Value):
-		return m.settleRejected(replacement.DeliveryID(r.Value))
+		return m.dropOutdatedRejections(replacement.DeliveryID(r.Value))
 	case v.Result != counting.Ignored:
-		return m.settleRejected(in.Decoded.Event.DeliveryID)
+		return m.dropOutdatedRejections(in.Decoded.Event.DeliveryID)
 	}
 	return nil
 }
 
 // addRejected lists a rejected record with a timestamp in Unix milliseconds, unless the table shows that it is irrelevant.
 // A delivery that the table lacks is listed, because its other events may be delayed, or in another partition.
-func (m *Monitor) addRejected(mention model.Mention, timestamp int64) error {
-	status, _ := m.cfg.Settings.Lifecycle.Lookup(mention.Status)
-	if !model.ValidID(mention.DeliveryID) || mention.Status != "" && status == model.Unknown { // any producer of the input can write headers
+func (m *Monitor) addRejected(update model.RejectedUpdate, timestamp int64) error {
+	status, _ := m.cfg.Settings.Lifecycle.Lookup(update.Status)
+	hasUnlistedStatus := update.Status != "" && status == model.Unknown
+	if !model.ValidID(update.DeliveryID) || hasUnlistedStatus { // any producer of the input can write headers
 		return nil
 	}
-	row, err := m.cfg.Table.Row(mention.DeliveryID)
+	row, err := m.cfg.Table.Row(update.DeliveryID)
 	if err != nil {
 		return err
 	}
-	added := model.RejectedStatus{Delivery: model.HashID(mention.DeliveryID), Status: mention.Status, At: time.UnixMilli(timestamp).UnixNano()}
+	added := model.RejectedStatus{Delivery: model.HashID(update.DeliveryID), Status: update.Status, At: time.UnixMilli(timestamp).UnixNano()}
 	if row != nil {
 		// An event that has arrived before the record is not later than it only because its clock is ahead.
 		if last := counting.LastEventAt(row); last <= counting.AddDuration(added.At, m.cfg.Settings.MaxFuture) {
 			added.At = max(added.At, last+1)
 		}
-		if !m.contradicts(&added, mention.DeliveryID, row) {
+		if !m.contradicts(&added, update.DeliveryID, row) {
 			return nil
 		}
 	}
@@ -81,8 +83,8 @@ func (all *rejectedStatuses) add(added model.RejectedStatus, limit int, l *model
 	}
 }
 
-// settleRejected drops the entries of a delivery that its row no longer needs.
-func (m *Monitor) settleRejected(id string) error {
+// dropOutdatedRejections drops the entries of a delivery that no longer contradict its row.
+func (m *Monitor) dropOutdatedRejections(id string) error {
 	hash := model.HashID(id)
 	if !slices.ContainsFunc(m.rejected, func(r model.RejectedStatus) bool { return r.Delivery == hash }) {
 		return nil

@@ -135,7 +135,7 @@ func (n *State) add(r *kafka.Record, e *input.Element, verdict counting.Verdict)
 			rejected.Headers = append(slices.Clip(rejected.Headers), indexHeader(e.Index))
 		}
 		n.running.deadLetters = append(n.running.deadLetters, rejected)
-		if m := n.current.in.Decoded.MentionIn(n.cfg.Settings.Lifecycle); m.DeliveryID != "" && replayed == nil {
+		if m := n.current.in.Decoded.RejectedUpdateIn(n.cfg.Settings.Lifecycle); m.DeliveryID != "" && replayed == nil {
 			n.addDoubt(m.DeliveryID, r, records.RejectedHeader(m, n.accounts.clock.Millis(n.current.in.Record.Timestamp, n.cfg.Now)))
 		}
 	case verdict.Result == counting.Ignored:

@@ -18,18 +18,18 @@ type rejection struct {
 }
 
 // RejectedHeader returns the header for a record with a timestamp in Unix milliseconds.
-func RejectedHeader(m model.Mention, at int64) *kafka.Header {
+func RejectedHeader(m model.RejectedUpdate, at int64) *kafka.Header {
 	value, _ := json.Marshal(rejection{m.Status, at}) //nolint:errchkjson // it has only a string and an integer
 	return &kafka.Header{Key: []byte(HeaderSourceRejected), Value: value}
 }
 
-// MentionOf returns the arguments of the [RejectedHeader] of a record, or zeros if it has none.
-func MentionOf(r *kafka.Record) (m model.Mention, at int64) {
+// RejectedUpdateOf returns the arguments of the [RejectedHeader] of a record, or zeros if it has none.
+func RejectedUpdateOf(r *kafka.Record) (m model.RejectedUpdate, at int64) {
 	for _, h := range r.Headers {
 		var rejected rejection
 		if string(h.Key) == HeaderSourceRejected && json.Unmarshal(h.Value, &rejected) == nil {
-			return model.Mention{DeliveryID: string(r.Key), Status: rejected.Status}, rejected.At
+			return model.RejectedUpdate{DeliveryID: string(r.Key), Status: rejected.Status}, rejected.At
 		}
 	}
-	return model.Mention{}, 0
+	return model.RejectedUpdate{}, 0
 }
