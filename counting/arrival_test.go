@@ -163,7 +163,7 @@ func TestAFullHistoryKeepsTheArrival(t *testing.T) {
 
 func TestATableWithoutTheRuleJudgesTheClosing(t *testing.T) {
 	own := settingsWith(t, lockers)
-	s := own.JudgingAs(countingtest.WithoutOutcomeSettings(own.Values()))
+	s := own.WithArrivalRulesOf(countingtest.WithoutOutcomeSettings(own.Values()))
 	waiting, collected := fold(s, eventsOf(s.Lifecycle, "IN_LOCKER 10:00")...), fold(s, eventsOf(s.Lifecycle, "IN_LOCKER 10:00, DELIVERED 18:00")...)
 
 	require.Equal(t, "none", describeArrival(s.Arrival(waiting)))

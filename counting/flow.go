@@ -36,7 +36,7 @@ func (r *FlowReader) Read(row *model.Row, at StreamTime, add func(delivery *mode
 	all := r.summarizer.appendEarlier(r.deliveries[:0], row, nil, r.period.From)
 	all = append(all, closedDelivery{Summary: Summary{row, r.settings.RowState(row, at).Closing()}})
 	r.deliveries = all
-	for i, d := range r.settings.withoutRestated(all) {
+	for i, d := range r.settings.withoutCopiedClosings(all) {
 		r.noteClosing(d.Summary)
 		stays := r.Stays(d.Row, at)
 		lacksEarlier := i == 0 && row.ForgottenUntil != 0 && row.ForgottenUntil >= r.period.From

@@ -14,7 +14,7 @@ import (
 //   - Up to 0.11.0, a later delivery of an ID replaced the attributes of the earlier one.
 //
 // This file marks such deliveries as partial when they are read. A partial delivery keeps the summary that it has, because
-// a new one could be poorer; see [Settings.afterRicher].
+// a new one could be poorer; see [Settings.skipSummariesWithLostValues].
 
 // markReduced marks a row that was read from a reduced ending.
 func markReduced(row *model.Row) { row.PartialUntil, row.Withheld = MaxEventTime(row), true }

@@ -24,20 +24,21 @@ func withStoredArrivalMarks(l *model.Lifecycle, stored []model.Setting) *model.L
 	return l.WithArrivalMarks(model.ArrivalMarks{Successful: ValueOf(stored, successfulSetting), Returns: ValueOf(stored, returnsSetting)})
 }
 
-// JudgingAs returns s with the rule and the marks by which a table judges its promises. It returns s itself if they are
-// the same. Replicas that read with the result agree on what is overdue, also while their profiles differ.
-func (s *Settings) JudgingAs(stored []model.Setting) *Settings {
+// WithArrivalRulesOf returns s with the rule [Arrivals], the successful statuses and the returns of a table's stored
+// settings. It returns s itself if they are the same. Replicas that read with the result agree on what is overdue, also
+// while their profiles differ.
+func (s *Settings) WithArrivalRulesOf(stored []model.Setting) *Settings {
 	other := *s
 	other.Lifecycle = withStoredArrivalMarks(s.Lifecycle, stored)
 	other.Lacks = s.Lacks&^Arrivals | lackedRules(stored)&Arrivals
-	if other.JudgesLike(s) {
+	if other.SameArrivalRules(s) {
 		return s
 	}
 	return &other
 }
 
-// JudgesLike reports whether two settings with the same statuses find the same arrivals.
-func (s *Settings) JudgesLike(other *Settings) bool {
+// SameArrivalRules reports whether two settings with the same statuses find the same arrivals.
+func (s *Settings) SameArrivalRules(other *Settings) bool {
 	return s == other || s.Has(Arrivals) == other.Has(Arrivals) && s.arrivalMarks() == other.arrivalMarks()
 }
 

@@ -50,9 +50,9 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 	from := z.affectedFrom(c)
 	before, after := z.closedBefore(c, from), z.closedAfter(c, from)
 	before, after = z.withoutForgotten(before, c), z.withoutRepeated(after, c, at)
-	before, after = s.withoutRestated(before), s.withoutRestated(after)
-	restated := c.Closing != (model.Closing{}) && !after[len(after)-1].current
-	before, after, withheld := s.afterRicher(before, after, c)
+	before, after = s.withoutCopiedClosings(before), s.withoutCopiedClosings(after)
+	hasCopiedClosing := c.Closing != (model.Closing{}) && !after[len(after)-1].current
+	before, after, withheld := s.skipSummariesWithLostValues(before, after, c)
 	for len(before) > 0 && len(after) > 0 && !c.forced() && s.standsWithAttributes(&before[0], &after[0]) {
 		before, after = before[1:], after[1:]
 	}
@@ -61,7 +61,7 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 		z.summaries = append(z.summaries, after[i].Summary)
 	}
 	if c.Next != nil {
-		c.Next.Summarized, c.Next.Withheld = c.Closing, withheld || restated
+		c.Next.Summarized, c.Next.Withheld = c.Closing, withheld || hasCopiedClosing
 	}
 	return z.summaries
 }
@@ -144,12 +144,12 @@ func (z *Summarizer) withoutRepeated(after []closedDelivery, c *Change, at Strea
 	return after
 }
 
-// withoutRestated leaves out each delivery to which a correction has given the closing of the one before. Its summary would
-// cancel that of the real delivery, and have none of its values.
+// withoutCopiedClosings leaves out each delivery to which a correction has given the closing of the one before. Its
+// summary would cancel that of the real delivery, and have none of its values.
 //
 // Example: DELIVERED at 10:00 is published, and a stray scan at 13:00 starts a new delivery. reconcile closes that one as
 // DELIVERED, with the closing time 10:00.
-func (s *Settings) withoutRestated(all []closedDelivery) []closedDelivery {
+func (s *Settings) withoutCopiedClosings(all []closedDelivery) []closedDelivery {
 	kept := all[:min(len(all), 1)]
 	for i := 1; i < len(all); i++ {
 		_, stated := s.Lifecycle.StatedClosing(all[i].Row, model.None)
@@ -160,10 +160,10 @@ func (s *Settings) withoutRestated(all []closedDelivery) []closedDelivery {
 	return kept
 }
 
-// afterRicher returns the deliveries after the last one whose summary may have an order ID or attributes that the table
-// has lost. That summary stands while it has the right outcome, and a closing within the allowed lateness. So do the
-// earlier ones, because a new summary of those would cancel it. withheld reports whether it is the current delivery.
-func (s *Settings) afterRicher(before, after []closedDelivery, c *Change) (_, _ []closedDelivery, withheld bool) {
+// skipSummariesWithLostValues returns the deliveries after the last one whose summary may have an order ID or attributes
+// that the table has lost. That summary stands while it has the right outcome, and a closing within the allowed lateness.
+// So do the earlier ones, because a new summary of those would cancel it. withheld reports whether it is the current delivery.
+func (s *Settings) skipSummariesWithLostValues(before, after []closedDelivery, c *Change) (_, _ []closedDelivery, withheld bool) {
 	for j := range slices.Backward(after) {
 		for k := range slices.Backward(before) {
 			was, is := &before[k], &after[j]

@@ -28,7 +28,7 @@ type Index struct {
 	dir      string
 	logger   *slog.Logger
 
-	lastJudging atomic.Pointer[judging]
+	lastSettings atomic.Pointer[tableSettings]
 
 	mu         sync.Mutex
 	partitions map[int32]*partitionIndex
@@ -111,7 +111,7 @@ func (x *Index) Apply(partition int32, rows []tablestore.Change, raw []byte, che
 		p.checkpoint = raw
 	}
 	if checkpoint != nil {
-		p.at, discarded = counting.StreamTimeOf(checkpoint), p.judgeAs(x.SettingsAt(checkpoint))
+		p.at, discarded = counting.StreamTimeOf(checkpoint), p.adoptArrivalRules(x.SettingsAt(checkpoint))
 	}
 	if p.rows == nil {
 		return discarded

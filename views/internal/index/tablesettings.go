@@ -7,8 +7,8 @@ import (
 	"deliverystat/model"
 )
 
-// judging is the result of [Index.SettingsAt] for the settings that a table has stored.
-type judging struct {
+// tableSettings is the result of [Index.SettingsAt] for the settings that a table has stored.
+type tableSettings struct {
 	stored   []model.Setting
 	settings *counting.Settings
 }
@@ -16,18 +16,18 @@ type judging struct {
 // SettingsAt returns the settings with which the rows that precede a checkpoint row are read: those of the index, with
 // the table's successful statuses and returns. Otherwise notifications would flap while the replicas' profiles differ.
 func (x *Index) SettingsAt(checkpoint *model.CheckpointRow) *counting.Settings {
-	last := x.lastJudging.Load()
+	last := x.lastSettings.Load()
 	if last == nil || !slices.Equal(last.stored, checkpoint.Settings) {
-		last = &judging{checkpoint.Settings, x.settings.JudgingAs(checkpoint.Settings)}
-		x.lastJudging.Store(last)
+		last = &tableSettings{checkpoint.Settings, x.settings.WithArrivalRulesOf(checkpoint.Settings)}
+		x.lastSettings.Store(last)
 	}
 	return last.settings
 }
 
-// judgeAs gives a partition the settings of its table, and reports whether that has discarded its index. The index has
+// adoptArrivalRules gives a partition the settings of its table, and reports whether that has discarded its index. The index has
 // the arrivals, but not the events from which they follow. It requires p.mu.
-func (p *partitionIndex) judgeAs(settings *counting.Settings) (discarded bool) {
-	if p.settings.JudgesLike(settings) {
+func (p *partitionIndex) adoptArrivalRules(settings *counting.Settings) (discarded bool) {
+	if p.settings.SameArrivalRules(settings) {
 		return false
 	}
 	p.closeFile()
