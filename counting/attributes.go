@@ -158,7 +158,7 @@ func (r *Replacement) changeOnlyAttributes(s *Settings, known *model.Row) (next 
 	if next.Attributes == known.Attributes && next.ReplacedAttributes == known.ReplacedAttributes {
 		return known, false
 	}
-	if SameAttributes(known, next) && keepsReplacedTexts(known, next) && s.sameEarlierDeliveries(known, next, NewStreamTime()) {
+	if SameAttributes(known, next) && keepsReplacedTexts(known, next) && s.earlierSummariesStand(known, next, NewStreamTime()) {
 		return known, false
 	}
 	return next, true

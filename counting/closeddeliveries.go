@@ -45,9 +45,9 @@ func (s *Settings) Deliveries(row *model.Row) (all []*model.Row) {
 	return append(all, row)
 }
 
-// sameEarlierDeliveries reports whether the summaries of the earlier deliveries in known are right for next. Both may be
+// earlierSummariesStand reports whether the summaries of the earlier deliveries in known are right for next. Both may be
 // nil. next may have further deliveries that the table has forgotten.
-func (s *Settings) sameEarlierDeliveries(known, next *model.Row, at StreamTime) bool {
+func (s *Settings) earlierSummariesStand(known, next *model.Row, at StreamTime) bool {
 	if known == nil || next == nil || known.History == "" && next.History == "" {
 		return true
 	}
@@ -59,7 +59,7 @@ func (s *Settings) sameEarlierDeliveries(known, next *model.Row, at StreamTime) 
 	for len(is) > 0 && MaxEventTime(is[0].Row) < z.oldestEvent(known) && (is[0].Row.Partial() || is[0].Row.OpenedAt() <= s.Reach(at)) {
 		is = is[1:]
 	}
-	return slices.EqualFunc(was, is, func(a, b closedDelivery) bool { return s.standsWithAttributes(&a, &b) })
+	return slices.EqualFunc(was, is, func(a, b closedDelivery) bool { return s.summaryStands(&a, &b) })
 }
 
 func (s *Settings) summaryOf(row *model.Row) Summary {

@@ -45,10 +45,10 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		case IsReduced(known) && r.Completes(known): // it needs a summary of its own
 			return false
 		case row == nil: // a delivery whose status is no longer terminal needs a row
-			return s.Lifecycle.Terminal(other.Latest.Status) && !r.Summarize && s.sameRow(ending, other)
+			return s.Lifecycle.Terminal(other.Latest.Status) && !r.Summarize && s.sameVisibleRow(ending, other)
 		}
 		resummarizes := r.Summarize && s.Has(Arrivals) // a processor without that rule would ignore the request for a row
-		return !resummarizes && s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
+		return !resummarizes && s.sameVisibleRow(row, other) && (ending == nil || s.sameVisibleRow(known, other))
 	}
 	// In the usual case, the stored row has no other events that r could retract.
 	hasOthers := func() bool { return row != nil && row.History != "" || s.Reused(known) || s.Reused(added) }
@@ -72,7 +72,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 	if len(h.events) > 0 {
 		// added is preferred if the remaining events change nothing, because a simple row is smaller.
 		merged := s.withAddedEvents(h.row(), r)
-		if added == nil || !s.sameRow(merged, added) || s.Reused(merged) {
+		if added == nil || !s.sameVisibleRow(merged, added) || s.Reused(merged) {
 			next = merged
 		}
 	}
@@ -82,7 +82,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		next.Attributes = r.attributesAfter(s, known, next)
 		next.ReplacedAttributes = r.replacedAttributesAfter(s, known, next)
 	}
-	if !takesBack && isStored(next) && s.sameEarlierDeliveries(known, next, at) {
+	if !takesBack && isStored(next) && s.earlierSummariesStand(known, next, at) {
 		return r.changeOnlyAttributes(s, known)
 	}
 	return next, true
@@ -211,27 +211,6 @@ func (s *Settings) mergeReplaced(row *model.Row, e model.Event) *model.Row {
 		return row
 	}
 	return s.MergeInto(row, &e, s.CompareToLatest(row, &e), &MergeBuffer{replacing: true}).Row
-}
-
-// sameRow reports whether the current deliveries of two rows look the same, and have the same latest event.
-func (s *Settings) sameRow(a, b *model.Row) bool {
-	// A latest event that was recalled from an ending has lost its hash.
-	sameEvent := a.Latest.Hash == b.Latest.Hash || a.Latest.Hash == 0 && a.Latest.Sequence == b.Latest.Sequence
-	sameTimes := a.StatusSince() == b.StatusSince() && a.Schedule.Times() == b.Schedule.Times()
-	if !sameEvent || !sameTimes || !sameDelivery(a, b) {
-		return false
-	}
-	if a.History == b.History {
-		return true
-	}
-	// A value of an overruled event would count if the row lacked that event.
-	overruledOf := func(row *model.Row) []overruledEvent {
-		return slices.DeleteFunc(s.attributeOrderOf(row), func(e overruledEvent) bool { return e.OccurredAt < row.OpenedAt() })
-	}
-	sameOverruled := slices.EqualFunc(overruledOf(a), overruledOf(b), func(x, y overruledEvent) bool {
-		return sameTimeAndStatus(&x.OrderKey, &y.OrderKey)
-	})
-	return sameOverruled && slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b) && s.sameArrival(a, b)
 }
 
 // statusChanges returns the events of the current delivery that change its status. Unlike the stays of the row, the

@@ -53,7 +53,7 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 	before, after = s.withoutCopiedClosings(before), s.withoutCopiedClosings(after)
 	hasCopiedClosing := c.Closing != (model.Closing{}) && !after[len(after)-1].current
 	before, after, withheld := s.skipSummariesWithLostValues(before, after, c)
-	for len(before) > 0 && len(after) > 0 && !c.forced() && s.standsWithAttributes(&before[0], &after[0]) {
+	for len(before) > 0 && len(after) > 0 && !c.forced() && s.summaryStands(&before[0], &after[0]) {
 		before, after = before[1:], after[1:]
 	}
 	z.cancel(before, after, c)
@@ -185,33 +185,6 @@ func (s *Settings) SameClosing(a, b model.Closing) bool {
 func (s *Settings) mayHaveLostValues(was, is *closedDelivery) bool {
 	hasItsOwnSummary := was.current && is.current && !was.Row.Withheld
 	return is.Row.Partial() && (!hasItsOwnSummary || s.mayJoinOverwritten(was.Row, is.Row))
-}
-
-// saysTheSame reports whether the summary of a delivery can stand. Only the current delivery of a row has all details of
-// its summary, so the timeline of an earlier one is not compared.
-func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
-	switch {
-	case was.Closing != is.Closing:
-		return false
-	case was.current && is.current:
-		return !was.Row.Withheld && s.sameSummary(was.Row, is.Row, is.Closing)
-	}
-	if s.openingOf(was.Summary) != s.openingOf(is.Summary) || was.Row.Schedule.Times() != is.Row.Schedule.Times() {
-		return false
-	}
-	if !s.sameArrival(was.Row, is.Row) {
-		return false
-	}
-	return SameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // a reduced ending has no others
-}
-
-// standsWithAttributes is saysTheSame for rows that have their attributes. An earlier delivery from a reduced ending
-// has lost them, and needs a new summary once a replacement has restored it.
-func (s *Settings) standsWithAttributes(was, is *closedDelivery) bool {
-	if was.Row.Partial() && !was.current {
-		return is.Row.Partial() && s.saysTheSame(was, is)
-	}
-	return s.saysTheSame(was, is) && SameAttributes(was.Row, is.Row)
 }
 
 // cancel adds REOPENED for the outdated summaries that none of the new ones cancels. If the current delivery has
