@@ -359,7 +359,7 @@ func (h *history) row() *model.Row {
 	}
 	// The other values stay in the history, in case a late event moves the start of the delivery.
 	h.dimensions = slices.DeleteFunc(h.dimensions, func(a carried) bool { return a == values[a.dimension] })
-	row.Schedule = h.splitSchedule(starts)
+	row.Schedule, h.schedule = h.splitSchedule(starts)
 	h.limit(row, events)
 	row.ThinnedUntil, row.PartialUntil, row.ForgottenUntil = h.thinned, h.partial, h.forgotten
 	kept := h.kept(row.Corrections)

@@ -2,7 +2,6 @@ package counting
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"deliverystat/model"
@@ -78,34 +77,36 @@ func pruned(schedule model.Schedule) model.Schedule {
 	return schedule
 }
 
-// splitSchedule returns the schedule of the current delivery, and leaves those of the earlier ones in h. starts are the
-// order times at which the deliveries after the first one start, the latest first.
-func (h *history) splitSchedule(starts []int64) model.Schedule {
+// splitSchedule returns the pruned schedules of the current delivery and of all earlier ones. starts are the order times at
+// which the deliveries after the first one start, the latest first. earlier reuses the memory of h.schedule.
+func (h *history) splitSchedule(starts []int64) (current, earlier model.Schedule) {
 	slices.SortFunc(h.schedule, func(a, b model.Scheduled) int {
 		return cmp.Or(h.comparePlaced(h.settings, h.eventOf(a), h.eventOf(b)), h.settings.compareScheduled(a, b))
 	})
-	takeFrom := func(start int64) (taken model.Schedule) {
-		rest := h.schedule[:0]
-		for _, e := range h.schedule {
-			if h.orderTime(new(h.eventOf(e))) < start {
-				rest = append(rest, e)
-			} else {
-				taken = append(taken, e)
-			}
-		}
-		h.schedule = rest
-		return pruned(taken)
-	}
 	if len(starts) == 0 {
-		return takeFrom(math.MinInt64)
+		return pruned(append(current, h.schedule...)), h.schedule[:0]
 	}
-	current := takeFrom(starts[0])
+	earlier, current = h.cutSchedule(h.schedule, starts[0])
 	var between model.Schedule
 	for _, start := range starts[1:] {
-		between = append(takeFrom(start), between...)
+		var ofDelivery model.Schedule
+		earlier, ofDelivery = h.cutSchedule(earlier, start)
+		between = append(pruned(ofDelivery), between...)
 	}
-	h.schedule = append(pruned(h.schedule), between...)
-	return current
+	return pruned(current), append(pruned(earlier), between...)
+}
+
+// cutSchedule divides a schedule at an order time. before reuses its memory.
+func (h *history) cutSchedule(schedule model.Schedule, at int64) (before, from model.Schedule) {
+	before = schedule[:0]
+	for _, e := range schedule {
+		if h.orderTime(new(h.eventOf(e))) < at {
+			before = append(before, e)
+		} else {
+			from = append(from, e)
+		}
+	}
+	return before, from
 }
 
 // ActiveAt returns the time from which --abandon-after runs: the latest event time, or the start if that is later.
