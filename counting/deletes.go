@@ -148,7 +148,7 @@ func (h *history) dropUndatedDeletes(e *model.Event) {
 
 // beforeDelete returns the sorted events that precede a delete, and whether they leave the delivery closed or removed.
 //
-// With [BySequence], every event arrives with a sequence, but a simple row loses the sequences of its earlier events.
+// With [BySequence], every event has a sequence, but a stored simple row has lost the sequences of its earlier events.
 // Such an event ranks lowest, which is right only in comparison with the latest event. So if another event follows
 // the delete, the event times stand in for the lost sequences.
 //

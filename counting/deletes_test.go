@@ -1,6 +1,7 @@
 package counting_test
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 	"time"
@@ -67,12 +68,17 @@ func softDelete(e *model.Event) {
 
 // foldInOrderOf applies events with a value of --order-by. The allowed lateness is 5 seconds.
 func foldInOrderOf(order counting.Order, events []*model.Event) outline {
+	return applyInOrderOf(order, nil, events)
+}
+
+// applyInOrderOf is foldInOrderOf for a delivery that may have a row.
+func applyInOrderOf(order counting.Order, row *model.Row, events []*model.Event) outline {
 	s := rememberingSettings()
 	s.OrderBy = order
 	for _, e := range events {
 		e.Hash = s.Lifecycle.HashEvent(e)
+		row = s.Apply(row, e, counting.NewStreamTime()).Row
 	}
-	row := fold(s, events...)
 	if s.RowState(row, counting.NewStreamTime()).Removed {
 		return outline{}
 	}
@@ -163,6 +169,36 @@ func TestADeleteUnderOrderBySequence(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want, foldInOrderOf(counting.BySequence, c.received))
+		})
+	}
+}
+
+// An earlier release has stored these rows without a history, so only their latest events have sequences.
+func TestADeleteUnderOrderBySequenceMeetsARowThatHasLostItsSequences(t *testing.T) {
+	for name, c := range map[string]struct {
+		earlier, latest *model.Event
+		received        []*model.Event
+		want            outline
+	}{
+		"the last delete removes a delivery that was reopened with an earlier time": {
+			event("DELIVERED", 11), event("PICKED_UP", 9, sequence(2)),
+			[]*model.Event{event("CREATED", 13, sequence(3), deleteOfKey)},
+			outline{},
+		},
+		"a delayed cleanup does not open the next delivery": {
+			event("CREATED", 50), event("PICKED_UP", 51, sequence(4)),
+			[]*model.Event{event("DELIVERED", 10, sequence(1)), event("CREATED", 20, sequence(2), deleteOfKey)},
+			outline{"PICKED_UP", sec(50), sec(51)},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			row := &model.Row{Latest: counting.KeyOf(c.latest)}
+			for _, e := range []*model.Event{c.earlier, c.latest} {
+				row.Timeline = append(row.Timeline, model.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
+			}
+			slices.SortFunc(row.Timeline, func(a, b model.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
+
+			require.Equal(t, c.want, applyInOrderOf(counting.BySequence, row, c.received))
 		})
 	}
 }
