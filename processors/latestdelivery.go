@@ -48,10 +48,7 @@ func (l *latestDelivery) graph(t *model.Topics, events, summaries, table goka.Co
 func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	in := msg.(*eventMessage)
 	old, _ := ctx.Value().(*delivery) // nil if the delivery is unknown or was evicted
-	var ending *model.Row
-	if counting.MayHaveEnding(old.storedRow(), l.stream) {
-		ending, _ = ctx.Join(l.endings).(*model.Row)
-	}
+	ending := l.endingOf(ctx, old)
 	known := l.settings.Recall(old.storedRow(), ending)
 	if !l.admit(known, in) {
 		return // a late event could revive a delivery whose ending has expired, so it becomes a dead letter
@@ -67,6 +64,15 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	l.retractAndAdd(old, next)
 	l.summarizeChange(ctx, old, next, counting.Change{Ending: ending, Event: in.event})
 	ctx.SetValue(next)
+}
+
+// endingOf returns what an eviction has left of the ID, or nil. It reads the table only if the ID can have an ending.
+func (l *latestDelivery) endingOf(ctx goka.Context, old *delivery) *model.Row {
+	if !counting.MayHaveEnding(old.storedRow(), l.stream) {
+		return nil
+	}
+	ending, _ := ctx.Join(l.endings).(*model.Row)
+	return ending
 }
 
 // onExpiry abandons a live delivery, or evicts a closed one, once stream time has passed its due time.
