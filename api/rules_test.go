@@ -355,7 +355,7 @@ func TestTheStreamAnnouncesDeskChanges(t *testing.T) {
 
 		end := time.Now().Add(10 * time.Second).UTC()
 		require.NoError(t, d.Change(t.Context(), func(now *desk.State) ([]desk.Record, error) {
-			return now.SetLimits([]desk.Limit{{Status: "CREATED", After: new(int64(60)), Until: &end}}, "kim", time.Now())
+			return now.SetThresholds(desk.StuckAfter, []desk.Limit{{Status: "CREATED", After: new(int64(60)), Until: &end}}, "kim", time.Now())
 		}))
 		stream.expect("as_of", 250*time.Millisecond)
 		require.JSONEq(t, `{"limits_version":1,"taken_version":0}`, stream.expect("desk", 250*time.Millisecond).data)

@@ -128,11 +128,6 @@ func (l *Limits) hasOverride(c *Limit, now time.Time) bool {
 	return slices.ContainsFunc(l.Limits, func(set Limit) bool { return set.sameTarget(c) && set.Until != nil && set.activeAt(now) })
 }
 
-// SetLimits is [State.SetThresholds] for [StuckAfter].
-func (s *State) SetLimits(changes []Limit, by string, now time.Time) ([]Record, error) {
-	return s.SetThresholds(StuckAfter, changes, by, now)
-}
-
 // SetThresholds returns the record that sets thresholds, or removes those marked Removed; no record if
 // nothing would change. The changes must come from [Terms], which validates them. It returns a *Refusal
 // if the record would be too large.

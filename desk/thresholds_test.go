@@ -16,7 +16,7 @@ import (
 // set changes thresholds and applies the resulting records.
 func set(t *testing.T, s *desk.State, at time.Time, by string, changes ...desk.Limit) *desk.State {
 	t.Helper()
-	records, err := s.SetLimits(changes, by, at)
+	records, err := s.SetThresholds(desk.StuckAfter, changes, by, at)
 	require.NoError(t, err)
 	return applied(t, s, records)
 }
@@ -64,7 +64,7 @@ func TestThresholdsChangeAtomically(t *testing.T) {
 	s = set(t, s, now, "lee", gone)
 	require.Equal(t, "removed CREATED=never by lee\nPICKED_UP=30m by lee\nPICKED_UP=1h where region=jeju by park\nCREATED=never by kim\nPICKED_UP=40m by kim", shown(s.Limits.Changes))
 
-	again, err := s.SetLimits([]desk.Limit{gone}, "lee", now)
+	again, err := s.SetThresholds(desk.StuckAfter, []desk.Limit{gone}, "lee", now)
 	require.NoError(t, err)
 	require.Empty(t, again, "there is nothing to remove")
 }
@@ -139,13 +139,13 @@ func TestTheThresholdsRecordIsBounded(t *testing.T) {
 	for i := range 600 {
 		many = append(many, threshold(t, "CREATED", "region", fmt.Sprint(i), "40m", ""))
 	}
-	_, err := s.SetLimits(many, "kim", now)
+	_, err := s.SetThresholds(desk.StuckAfter, many, "kim", now)
 	require.ErrorContains(t, err, "the maximum is 500")
 	long := make([]desk.Limit, 500)
 	for i := range long {
 		long[i] = threshold(t, "CREATED", "region", strings.Repeat("\\", 250)+fmt.Sprint(i), "40m", "")
 	}
-	records, err := (&desk.State{}).SetLimits(long, strings.Repeat("김", 64), now)
+	records, err := (&desk.State{}).SetThresholds(desk.StuckAfter, long, strings.Repeat("김", 64), now)
 	require.NoError(t, err)
 	require.Less(t, len(records[0].Value), 1_000_000, "Kafka takes it")
 }
@@ -184,7 +184,7 @@ func FuzzApply(f *testing.F) {
 		_, _ = s.Take(&desk.ClaimRequest{ID: "D", By: "kim", Note: "y"}, now, m.lookup)
 		_, _, _ = s.Undo("1", "kim", now, m.lookup)
 		_ = s.InForce(model.BuiltinLifecycle(), nil, now)
-		records, err := s.SetLimits([]desk.Limit{{Status: "CREATED", After: new(int64(60))}}, "kim", now)
+		records, err := s.SetThresholds(desk.StuckAfter, []desk.Limit{{Status: "CREATED", After: new(int64(60))}}, "kim", now)
 		if err != nil {
 			return
 		}

@@ -126,13 +126,8 @@ func (a *selfAudit) takeResult() (*model.Audit, error) {
 	return nil, fmt.Errorf("audit of partition %d: recounted rows minus running counts: %+v", a.partition, result.Rows)
 }
 
-// Recount counts the rows of a partition at a given stream time.
-func Recount(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]model.ScopeCounts, error) {
-	scopes, err := RecountTally(s, at, rows)
-	return withoutBuckets(scopes), err
-}
-
-// RecountTally is Recount with all scopes of a full tally, the reserved ones included.
+// RecountTally counts the rows of a partition at a given stream time. It returns all scopes of a full tally, the reserved
+// ones included.
 func RecountTally(s *counting.Settings, at counting.StreamTime, rows iter.Seq2[string, []byte]) ([]model.ScopeCounts, error) {
 	t := newTally(s, &at)
 	var row stored.RowBuffer

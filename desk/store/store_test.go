@@ -93,7 +93,7 @@ func awaitRead(t *testing.T, replicas ...*store.Store) {
 // setting returns a change that sets the threshold of CREATED for a region.
 func setting(region string, seconds int64) desk.Decide {
 	return func(now *desk.State) ([]desk.Record, error) {
-		return now.SetLimits([]desk.Limit{{Status: "CREATED", Where: map[string]string{"region": region}, After: &seconds}}, "kim", time.Now())
+		return now.SetThresholds(desk.StuckAfter, []desk.Limit{{Status: "CREATED", Where: map[string]string{"region": region}, After: &seconds}}, "kim", time.Now())
 	}
 }
 
