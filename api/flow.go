@@ -56,9 +56,6 @@ func (a *API) computeFlow(ctx context.Context, q *query) (*aggregate, error) {
 	if err != nil {
 		return nil, err
 	}
-	if scan.Groups == nil {
-		return nil, periodNotKept(q, scan.KeptSince)
-	}
 	if err := a.encodingTurns.acquire(ctx); err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"sync/atomic"
 	"testing"
@@ -39,7 +40,7 @@ func newFlowWorld(t *testing.T) *flowWorld {
 		statuses[7].Entered = 6
 		return model.FlowGroup{Value: value, Statuses: statuses, Partial: 1}
 	}
-	w.options.Flow = func(_ context.Context, period model.Period, length time.Duration) (model.Flow, bool) {
+	w.options.Flow = func(_ context.Context, period model.Period, length time.Duration) (model.Flow, error) {
 		if period.From == model.None {
 			period.From = eventTime - int64(length)
 		}
@@ -50,12 +51,15 @@ func newFlowWorld(t *testing.T) *flowWorld {
 		}
 		<-time.After(flowScanTime) // in the fake time of synctest
 		w.running.Add(-1)
+		if !ready {
+			return model.Flow{}, model.ErrNotReady
+		}
 		return model.Flow{At: at, Period: period, KeptSince: eventTime, Groups: func([]model.DimensionValue, string) (model.FlowGroup, []model.FlowGroup) {
 			busan, seoul := group("busan", 30), group("seoul", 90)
 			busan.Statuses[2] = model.StatusFlow{Entered: 10, AtEnd: 10, Mark: model.Stalled, Usual: 45}
 			seoul.Statuses[1].Mark, seoul.Statuses[1].Usual = model.Slow, 30
 			return group("", 60), []model.FlowGroup{busan, seoul, group("", 60)}
-		}}, ready
+		}}, nil
 	}
 	return w
 }
@@ -98,6 +102,19 @@ func TestTheFlowNamesTheInvalidParameter(t *testing.T) {
 		requireProblem(t, got, "invalid-parameters")
 		require.Equal(t, `["`+want[0]+`"]`, gjson.GetBytes(got.body, "errors.#.parameter").Raw, query)
 		require.Contains(t, gjson.GetBytes(got.body, "errors.0.detail").String(), want[1], query)
+	}
+}
+
+func TestEachErrorOfAScanHasItsProblem(t *testing.T) {
+	for problem, err := range map[string]error{
+		"recovering":         model.ErrNotReady,
+		"invalid-parameters": &model.PeriodNotKeptError{KeptSince: eventTime},
+		"internal":           errors.New("decoding a row: truncated"),
+	} {
+		w := newFlowWorld(t)
+		w.options.Flow = func(context.Context, model.Period, time.Duration) (model.Flow, error) { return model.Flow{}, err }
+
+		requireProblem(t, get(t, w.api(t), flowSinceOne), problem)
 	}
 }
 

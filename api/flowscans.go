@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -99,9 +100,9 @@ func (a *API) shareScan(ctx context.Context, q *query) (*flowScan, error) {
 		// Other boards wait for this scan, so one that is closed must not make it start again.
 		ctx, length = context.WithoutCancel(ctx), recentPeriod
 	}
-	flow, ready := a.options.Flow(ctx, scan.requested, length)
-	if !ready {
-		return nil, problemRecovering.with(detailRecovering)
+	flow, err := a.options.Flow(ctx, scan.requested, length)
+	if err != nil {
+		return nil, a.scanProblem(ctx, q, err)
 	}
 	scan.Flow = flow
 	switch {
@@ -112,6 +113,18 @@ func (a *API) shareScan(ctx context.Context, q *query) (*flowScan, error) {
 	}
 	a.flows.keep(scan)
 	return scan, nil
+}
+
+// scanProblem returns the response to an error of [Options.Flow].
+func (a *API) scanProblem(ctx context.Context, q *query, err error) *problemError {
+	if tooOld, ok := errors.AsType[*model.PeriodNotKeptError](err); ok {
+		return periodNotKept(q, tooOld.KeptSince)
+	}
+	if errors.Is(err, model.ErrNotReady) || errors.Is(err, ctx.Err()) {
+		return problemRecovering.with(detailRecovering)
+	}
+	a.options.Logger.ErrorContext(ctx, "failed to scan deliveries for the flow", "err", err)
+	return problemInternal.with(detailSeeLog)
 }
 
 // acceptsScan returns the test of whether a scan may serve a request that arrives now.

@@ -72,6 +72,8 @@ func routeEscaped(next http.Handler) http.Handler {
 	})
 }
 
+const detailSeeLog = "the request failed; see the log of the replica"
+
 // recoverPanics logs a panic, and responds with a problem that reveals no details.
 func (a *API) recoverPanics(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -90,7 +92,7 @@ func (a *API) recoverPanics(next http.Handler) http.Handler {
 				// one.
 				panic(http.ErrAbortHandler)
 			}
-			problemInternal.with("the request failed; see the log of the replica").respond(w, r)
+			problemInternal.with(detailSeeLog).respond(w, r)
 		}()
 		next.ServeHTTP(w, r)
 	})

@@ -45,9 +45,9 @@ type Options struct {
 	SmallCommitInterval time.Duration
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
 	Groups func(context.Context, *model.GroupQuery) (groups model.LiveGroups, ready bool)
-	// Flow scans the rows for the flow of a period, which has the given length if it has no start. It is ready when
-	// Deliveries.Get is; nil: never.
-	Flow func(ctx context.Context, period model.Period, length time.Duration) (flow model.Flow, ready bool)
+	// Flow scans the rows for the flow of a period, which has the given length if it has no start. Its expected errors are
+	// [model.ErrNotReady] and [*model.PeriodNotKeptError]; nil: never ready.
+	Flow func(ctx context.Context, period model.Period, length time.Duration) (model.Flow, error)
 	// RowsPosition returns the position of all partitions of Deliveries. Requests at one position share a result
 	// of Groups or of a list; nil: only requests that arrive before its computation begins.
 	RowsPosition func() (position model.Position, known bool)
@@ -150,7 +150,9 @@ func (o *Options) validate() error {
 		o.Groups = func(context.Context, *model.GroupQuery) (model.LiveGroups, bool) { return model.LiveGroups{}, false }
 	}
 	if o.Flow == nil {
-		o.Flow = func(context.Context, model.Period, time.Duration) (model.Flow, bool) { return model.Flow{}, false }
+		o.Flow = func(context.Context, model.Period, time.Duration) (model.Flow, error) {
+			return model.Flow{}, model.ErrNotReady
+		}
 	}
 	if o.RowsPosition == nil {
 		o.RowsPosition = func() (model.Position, bool) { return model.Position{}, false }

@@ -1,6 +1,9 @@
 package model
 
-import "math"
+import (
+	"errors"
+	"math"
+)
 
 // Period is a span of event time in Unix nanoseconds. It includes From, and excludes To.
 type Period struct{ From, To int64 }
@@ -68,8 +71,20 @@ type Flow struct {
 	// DataFrom is when the data begins, if the period begins earlier. It is 0 otherwise.
 	DataFrom int64
 	// Groups adds up the deliveries that match all filters. With a dimension in by, it also returns a group for each value, in
-	// no order, with its marks. Groups is nil if the period begins before KeptSince.
+	// no order, with its marks.
 	Groups func(where []DimensionValue, by string) (total FlowGroup, groups []FlowGroup)
+}
+
+// ErrNotReady means that a replica cannot read all partitions of the table yet. A later call can succeed.
+var ErrNotReady = errors.New("the table is not ready")
+
+// PeriodNotKeptError means that a period begins or ends before the time from which all closed deliveries have a row.
+type PeriodNotKeptError struct {
+	KeptSince int64 // as in [Flow]
+}
+
+func (*PeriodNotKeptError) Error() string {
+	return "the closed deliveries of the period are no longer kept"
 }
 
 // Percentile uses the nearest-rank method, so the result is the value of an actual delivery.

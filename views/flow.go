@@ -1,9 +1,7 @@
 package views
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"runtime"
@@ -25,25 +23,28 @@ type partitionSnapshot struct {
 }
 
 // Flow scans all rows for the stays that touch a period. A From of model.None stands for length before the end of the period,
-// or before the newest event, but not before [Deliveries.KeptSince]. Ready is false when it is for Get, and if ctx ends.
+// or before the newest event, but not before [Deliveries.KeptSince].
+//
+// It returns [model.ErrNotReady] while a partition is unavailable, and a [*model.PeriodNotKeptError] if the table lacks
+// closed deliveries of the period. Any other error is that of ctx, or of a row that cannot be decoded.
 //
 // The scan reads snapshots of the state stores. The index would allow it to skip rows, but no batch is published while
 // the index is locked.
-func (d *Deliveries) Flow(ctx context.Context, period model.Period, length time.Duration) (result model.Flow, ready bool) {
+func (d *Deliveries) Flow(ctx context.Context, period model.Period, length time.Duration) (model.Flow, error) {
 	if d.table.Partitions() <= 0 || !d.table.Recovered() {
-		return model.Flow{}, false
+		return model.Flow{}, model.ErrNotReady
 	}
 	snapshots, checkpoints := d.snapshots()
 	at, ready := joinCheckpoints(checkpoints)
 	if !ready || slices.Contains(checkpoints, nil) {
 		release(snapshots)
-		return model.Flow{}, false
+		return model.Flow{}, model.ErrNotReady
 	}
 	since := d.keptSince(checkpoints, at.EventTime)
-	result = model.Flow{At: at, Period: withDefaultStart(period, length, at.EventTime, since), KeptSince: since}
+	result := model.Flow{At: at, Period: withDefaultStart(period, length, at.EventTime, since), KeptSince: since}
 	if result.Period.From < since || result.Period.From >= result.Period.To {
 		release(snapshots)
-		return result, true
+		return model.Flow{}, &model.PeriodNotKeptError{KeptSince: since}
 	}
 	observed := model.Period{From: result.Period.From, To: min(result.Period.To, at.EventTime)}
 	scanned := flow.NewScan(len(snapshots), d.cfg.Settings.Lifecycle.Len(), observed)
@@ -57,16 +58,13 @@ func (d *Deliveries) Flow(ctx context.Context, period model.Period, length time.
 		})
 	}
 	if err := group.Wait(); err != nil {
-		if !errors.Is(err, ctx.Err()) {
-			d.cfg.Logger.Error("failed to scan deliveries for the flow", "err", err)
-		}
-		return model.Flow{}, false
+		return model.Flow{}, err
 	}
 	result.Groups = scanned.Groups
 	if dataFrom := slices.Min(begins); at.EventTime != model.None && result.Period.From < dataFrom {
 		result.DataFrom = dataFrom
 	}
-	return result, true
+	return result, nil
 }
 
 // recordsFrom returns the time from which the table has read records of all partitions that have any, or model.None.
@@ -121,8 +119,8 @@ func (d *Deliveries) scanFlow(
 	var buffer stored.RowBuffer
 	reader, add := d.cfg.Settings.NewFlowReader(period), out.Add
 	for id, value := range snapshot.rows {
-		if ctx.Err() != nil {
-			break
+		if err := ctx.Err(); err != nil {
+			return 0, err
 		}
 		if id == model.CheckpointRowKey || dataFrom <= period.From && stored.ClosedBefore(d.cfg.Settings.Lifecycle, value, period.From) {
 			continue
@@ -134,5 +132,9 @@ func (d *Deliveries) scanFlow(
 		reader.Read(row, at, add)
 		dataFrom = min(dataFrom, reader.OldestClosing())
 	}
-	return dataFrom, cmp.Or(ctx.Err(), snapshot.failed())
+	if err := snapshot.failed(); err != nil { // a closed or damaged store is restored from its topic
+		d.cfg.Logger.Error("failed to read the delivery table", "err", err)
+		return 0, model.ErrNotReady
+	}
+	return dataFrom, nil
 }
