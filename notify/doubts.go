@@ -224,10 +224,11 @@ func (s *State) successor(k kind, c *condition, d *judged, f *Facts) *condition 
 // hasEvidence reports whether more than an acknowledgment has ended each doubt about an open condition.
 func (s *State) hasEvidence(k kind, c *condition, d *judged, f *Facts) bool {
 	row, agreedAt := d.Delivery, f.Comparison.AgreedAt(d.ID)
-	mayBeForgotten := s.now.Sub(later(knownAt(row), agreedAt)) > maxUnconfirmed
+	mayLackEvents := len(f.UnreadSources) > 0 || len(s.checkpoint.Pauses) > 0
+	isLongUnconfirmed := s.now.Sub(later(knownAt(row), agreedAt)) > maxUnconfirmed
 	// That warning also ends when other deliveries lower its share.
 	stillUnknown := s.isUnknown(row) && c.wasDoubtedFor(warnings.UnknownStatuses)
-	if len(f.UnreadSources) > 0 || len(s.checkpoint.Pauses) > 0 || mayBeForgotten || stillUnknown || s.isStillContradicted(c, row, f) {
+	if mayLackEvents || isLongUnconfirmed || stillUnknown || s.isStillContradicted(c, row, f) {
 		return false
 	}
 	return !slices.ContainsFunc(s.doubtsOf(k, d, f), func(doubt warnings.Doubt) bool { return c.isHeldBy(&doubt, row, agreedAt) })

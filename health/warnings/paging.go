@@ -28,27 +28,35 @@ func Muting(f *Facts) []Doubt {
 	}
 	c := CompletenessOf(f, unread...)
 	return Newest(slices.DeleteFunc(Doubts(f, &c), func(d Doubt) bool {
+		isDismissed := d.Acknowledged && !d.IsStop() // the acknowledgment of a stop ends only the wait
 		isOld := !d.To.IsZero() && f.Now.Sub(d.To) > recentDoubt
 		isAwaitedOrBrief := d.IsStop() && max(c.Until.Sub(d.From), c.UntilOf(d.Source).Sub(d.From)) < notableStop
 		concernsFew := d.RefutedBy(f.Comparison.MostAgreedAt())
-		return d.Acknowledged && !d.IsStop() || isOld || isAwaitedOrBrief || concernsFew
+		return isDismissed || isOld || isAwaitedOrBrief || concernsFew
 	}))
 }
 
 // Newest returns the doubt with the widest reach of each cause and topic, in the order of their first appearance.
 func Newest(all []Doubt) (newest []Doubt) {
 	for _, d := range all {
-		i := slices.IndexFunc(newest, func(other Doubt) bool {
-			return other.Type == d.Type && other.Source == d.Source && other.Reason == d.Reason && other.Field == d.Field
-		})
+		i := slices.IndexFunc(newest, d.hasSameCauseAndTopic)
 		switch {
 		case i < 0:
 			newest = append(newest, d)
-		case d.To.IsZero(), !newest[i].To.IsZero() && d.To.After(newest[i].To):
+		case d.outlasts(&newest[i]):
 			newest[i] = d
 		}
 	}
 	return newest
+}
+
+func (d *Doubt) hasSameCauseAndTopic(other Doubt) bool {
+	return other.Type == d.Type && other.Source == d.Source && other.Reason == d.Reason && other.Field == d.Field
+}
+
+// outlasts reports whether d has no end, or a later one than other.
+func (d *Doubt) outlasts(other *Doubt) bool {
+	return d.To.IsZero() || !other.To.IsZero() && d.To.After(other.To)
 }
 
 // Widespread reports whether the doubt concerns at least half of the live deliveries, by their sample.

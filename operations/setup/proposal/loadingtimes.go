@@ -10,13 +10,20 @@ import (
 // preferEarlierTime replaces the event time by one that is never later, as the time of a scan is never later than that of its
 // loading. Only a name that means the event's own time is stronger evidence.
 func (r *roles) preferEarlierTime(s *Sample) {
-	if r.time.field == nil || r.time.given || r.kind == deliveryTable || len(r.time.also) > 0 || r.time.score(vocabulary().time) >= ownTimeWord {
+	if r.time.field == nil || r.kind == deliveryTable {
+		return
+	}
+	isNamedAsOwnTime := r.time.score(vocabulary().time) >= ownTimeWord
+	hasSeveralFields := len(r.time.also) > 0
+	if r.time.given || hasSeveralFields || isNamedAsOwnTime {
 		return
 	}
 	for _, c := range r.advancing {
 		format := s.formatOf(c.field, r.inRows)
 		hasZone := format.zone == "" || format.proven
-		if c.field != r.time.field && c.n >= r.time.n && c.field.score(vocabulary().time) >= 0 && hasZone && r.isLoadedAfter(s, c.field) {
+		isAsFrequent := c.n >= r.time.n
+		mayBeEventTime := hasZone && c.field.score(vocabulary().time) >= 0
+		if c.field != r.time.field && isAsFrequent && mayBeEventTime && r.isLoadedAfter(s, c.field) {
 			others := slices.DeleteFunc(r.time.others, func(f *field) bool { return f == c.field })
 			r.readings[r.time.field] = nil // a time of loading is neither a promise nor a closing time
 			r.time, r.times = choice{field: c.field, others: append(others, r.time.field)}, format

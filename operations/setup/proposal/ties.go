@@ -17,7 +17,10 @@ func (w *writer) doubtTies() {
 		ranks[one.sent] = rank
 	}
 	for _, f := range s.fields {
-		if f.isOneOf(r.delivery.field, r.status.field, r.time.field) || f.inList || f.previous || s.isInElement(f) || s.share(f) < 0.9 {
+		hasOtherRole := f.isOneOf(r.delivery.field, r.status.field, r.time.field) || f.previous
+		isInList := f.inList || s.isInElement(f)
+		isOftenAbsent := s.share(f) < 0.9
+		if hasOtherRole || isInList || isOftenAbsent {
 			continue
 		}
 		if numbers := s.integersIn(f); numbers != nil && !holdsTimes(f) {
@@ -56,7 +59,8 @@ func (r *roles) tiesAgainstRanks(s *Sample, numbers map[int]int64, ranks map[str
 			switch {
 			case byRank == 0:
 			case r.eventTimes[a].Equal(r.eventTimes[b]):
-				contradicts = contradicts || byNumber != 0 && byNumber < 0 != (byRank < 0)
+				isAgainstRanks := byNumber < 0 && byRank > 0 || byNumber > 0 && byRank < 0
+				contradicts = contradicts || isAgainstRanks
 			default:
 				if steps++; byNumber <= 0 {
 					notRising++
