@@ -198,7 +198,7 @@ func (p paths) count(path string, reached bool) {
 }
 
 // requireEach requires that the scenarios have reached each path so many times. The few scenarios of the
-// default tier cannot.
+// default tier cannot, and those of another seed may not.
 func (p paths) requireEach(t *testing.T, times int, names ...string) {
 	t.Helper()
 	if !testtier.Thorough(t) {

@@ -35,12 +35,16 @@ func Seeds(t testing.TB, slowTierSeeds int) iter.Seq[uint64] {
 	return s.seeds(slowTierSeeds)
 }
 
-// Thorough reports whether properties get at least the cases of the slow tier. A test that requires its
-// generator to reach rare situations can do so only then.
+// Thorough reports whether properties get the fixed seed, and at least the cases of the slow tier. A test that requires its
+// generator to reach rare situations can do so only then: with another seed, it would fail by chance.
 func Thorough(t testing.TB) bool {
 	t.Helper()
-	return currentSearch(t).cases >= slowCases
+	s := currentSearch(t)
+	return s.seed == fixedSeed && s.cases >= slowCases
 }
+
+// fixedSeed is the seed of both tiers.
+const fixedSeed = 1
 
 // search is the set of cases that the properties of a test binary try.
 type search struct {
@@ -71,7 +75,7 @@ func currentSearch(t testing.TB) search {
 
 // configure decides the search once, and passes it to rapid, which has no other interface than its flags.
 var configure = sync.OnceValues(func() (search, error) { //nolint:gochecknoglobals // like the flags that it sets
-	s := search{seed: 1, cases: defaultCases}
+	s := search{seed: fixedSeed, cases: defaultCases}
 	if slowTier {
 		s.cases = slowCases
 	}

@@ -59,9 +59,10 @@ func TestEachTierHasItsNumberOfCases(t *testing.T) {
 
 func TestTheNumberOfCasesCanBeOverridden(t *testing.T) {
 	for want, settings := range map[string][]string{
-		"cases=200 seeds=100 thorough=true": {"RAPID_CHECKS=200"},
-		"cases=1 seeds=1 thorough=false":    {"RAPID_CHECKS=1"},
-		"cases=20 seeds=10 thorough=false":  {"RAPID_CHECKS=200", "-rapid.checks=20"},
+		"cases=200 seeds=100 thorough=true":  {"RAPID_CHECKS=200"},
+		"cases=200 seeds=100 thorough=false": {"RAPID_CHECKS=200", "RAPID_SEED=2"},
+		"cases=1 seeds=1 thorough=false":     {"RAPID_CHECKS=1"},
+		"cases=20 seeds=10 thorough=false":   {"RAPID_CHECKS=200", "-rapid.checks=20"},
 	} {
 		size, _ := search(t, settings...)
 		require.Equal(t, want, size, settings)
