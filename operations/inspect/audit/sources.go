@@ -102,14 +102,6 @@ func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Dur
 	return nil
 }
 
-// CommittedOffsets returns the offsets of a source's group, -1 where there is none. They include
-// offsets that an operator has reset. partitions must be all partitions from 0 on.
-func (s *Source) CommittedOffsets(topic string, partitions []int32) ([]int64, error) {
-	source := s.progress(topic)
-	source.AnyCommit = true
-	return committed(source, kafka.TopicIdentity{Partitions: len(partitions)})
-}
-
 func (s *Source) progress(topic string) sourceprogress.Reader {
 	return sourceprogress.Reader{Client: s.Client, Topic: topic, Group: s.Topics.NormalizeGroup(topic)}
 }

@@ -35,8 +35,10 @@ func TestAResetOffsetDoesNotProveThatASourceWasConsumed(t *testing.T) {
 		require.NoError(t, s.consumedSource(t.Context(), topic, time.Millisecond, &c))
 		require.Equal(t, notes, c.notes)
 		require.EqualValues(t, 2, c.parts[0].End)
-		committed, err := s.CommittedOffsets(topic, []int32{0})
+		group := s.progress(topic)
+		group.AnyCommit = true
+		next, err := committed(group, identity)
 		require.NoError(t, err)
-		require.Equal(t, []int64{2}, committed)
+		require.Equal(t, []int64{2}, next)
 	}
 }
