@@ -68,7 +68,6 @@ func (p Place) String() string {
 // FileError explains why a file has no readable events, and how to fix it.
 type FileError struct{ Text string }
 
-// Error implements error.
 func (e *FileError) Error() string { return e.Text }
 
 func fileError(format string, args ...any) error {

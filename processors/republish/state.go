@@ -71,7 +71,7 @@ func NewState(cfg *Config) *State {
 	return n
 }
 
-// Recover implements exactlyonce.State.
+// Recover starts an assigned partition at its offset. It notes if that offset was reset, or records were deleted unread.
 func (n *State) Recover(a *exactlyonce.Assignment) error {
 	n.partition = a.Partition
 	in := a.Inputs[0]
@@ -151,10 +151,10 @@ func indexHeader(index int) *kafka.Header {
 	return &kafka.Header{Key: []byte(records.HeaderSourceIndex), Value: strconv.AppendInt(nil, int64(index), 10)}
 }
 
-// Skip implements exactlyonce.State.
+// Skip advances past offsets that have no record to consume, such as transaction markers.
 func (n *State) Skip(_ string, next int64) { n.next = next }
 
-// Cut implements exactlyonce.State.
+// Cut ends the running epoch, and returns what its transaction must write, or nil if there is nothing.
 func (n *State) Cut() exactlyonce.Epoch {
 	n.running.checkpoint, n.running.caughtUp = n.dueCheckpoint(), n.caughtUp()
 	n.link()
@@ -167,7 +167,7 @@ func (n *State) Cut() exactlyonce.Epoch {
 	return epochWriter{n.committing, n.cfg, n.partition, n.reading}
 }
 
-// Committed implements exactlyonce.State.
+// Committed adds the committed epoch to the metrics, and keeps its memory for a later epoch.
 func (n *State) Committed() {
 	if n.committing != nil {
 		n.cfg.Metrics.add(n.cfg.Source, n.committing, n.cfg.Now())

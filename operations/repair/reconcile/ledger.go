@@ -191,7 +191,7 @@ func (l *ledger) configure(o *Options) {
 	}
 }
 
-// visit implements corrections.Visitor.
+// visit is the corrections.Visitor for rows: it notes what the comparison with the export needs of each.
 func (l *ledger) visit(id string, partition int32, row *model.Row) {
 	l.spellings.Add(row)
 	l.attributes.Visit(l.settings.Lifecycle, id, row)
