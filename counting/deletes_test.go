@@ -228,7 +228,7 @@ func TestDeletesCountAlikeInBothOrdersIfTimesAndSequencesAgree(t *testing.T) {
 			}
 			events = append(events, event(name, second, changes...))
 		}
-		received := rapid.Permutation(events).Draw(t, "arrivals")
+		received := rapid.Permutation(events).Draw(t, "received")
 
 		require.Equal(t, foldInOrderOf(counting.ByEventTime, received), foldInOrderOf(counting.BySequence, received))
 	})

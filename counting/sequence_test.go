@@ -116,7 +116,7 @@ func TestATableWithoutKeptSequencesGivesARowAHistoryOnlyAtAContradiction(t *test
 	s.Lacks = counting.KeptSequences
 	events := []*model.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 9), step(3, "DELIVERED", 10), step(4, "DELIVERED", 12)}
 	testtier.Check(t, func(t *rapid.T) {
-		require.Empty(t, fold(s, rapid.Permutation(events).Draw(t, "arrivals")...).History)
+		require.Empty(t, fold(s, rapid.Permutation(events).Draw(t, "received")...).History)
 	})
 }
 
@@ -179,7 +179,7 @@ func TestPropertyClockErrorsDoNotChangeTheOrderOfSequences(t *testing.T) {
 			}
 		}
 
-		require.Equal(t, want, outlineOf(rapid.Permutation(all).Draw(t, "arrivals")))
+		require.Equal(t, want, outlineOf(rapid.Permutation(all).Draw(t, "received")))
 	})
 }
 

@@ -73,7 +73,7 @@ func TestAnEstimatedClosingAfterTwoEventsOfOneTime(t *testing.T) {
 				s := rememberingSettings()
 				s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
 
-				row := fold(s, rapid.Permutation(events).Draw(t, "arrivals")...)
+				row := fold(s, rapid.Permutation(events).Draw(t, "received")...)
 
 				require.Equal(t, status("DELIVERED"), row.Latest.Status)
 				require.Equal(t, sec(c.latest), row.Latest.OccurredAt)
