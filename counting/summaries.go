@@ -50,10 +50,10 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 	from := z.affectedFrom(c)
 	before, after := z.closedBefore(c, from), z.closedAfter(c, from)
 	before, after = z.withoutForgotten(before, c), z.withoutRepeated(after, c, at)
-	before, after = s.withoutRestated(before), s.withoutRestated(after)
-	restated := c.Closing != (model.Closing{}) && !after[len(after)-1].current
-	before, after, withheld := s.afterRicher(before, after, c)
-	for len(before) > 0 && len(after) > 0 && !c.forced() && s.standsWithAttributes(&before[0], &after[0]) {
+	before, after = s.withoutCopiedClosings(before), s.withoutCopiedClosings(after)
+	hasCopiedClosing := c.Closing != (model.Closing{}) && !after[len(after)-1].current
+	before, after, withheld := s.skipSummariesWithLostValues(before, after, c)
+	for len(before) > 0 && len(after) > 0 && !c.forced() && s.summaryStands(&before[0], &after[0]) {
 		before, after = before[1:], after[1:]
 	}
 	z.cancel(before, after, c)
@@ -61,7 +61,7 @@ func (z *Summarizer) Summarize(s *Settings, c *Change, at StreamTime) []Summary 
 		z.summaries = append(z.summaries, after[i].Summary)
 	}
 	if c.Next != nil {
-		c.Next.Summarized, c.Next.Withheld = c.Closing, withheld || restated
+		c.Next.Summarized, c.Next.Withheld = c.Closing, withheld || hasCopiedClosing
 	}
 	return z.summaries
 }
@@ -144,12 +144,12 @@ func (z *Summarizer) withoutRepeated(after []closedDelivery, c *Change, at Strea
 	return after
 }
 
-// withoutRestated leaves out each delivery to which a correction has given the closing of the one before. Its summary would
-// cancel that of the real delivery, and have none of its values.
+// withoutCopiedClosings leaves out each delivery to which a correction has given the closing of the one before. Its
+// summary would cancel that of the real delivery, and have none of its values.
 //
 // Example: DELIVERED at 10:00 is published, and a stray scan at 13:00 starts a new delivery. reconcile closes that one as
 // DELIVERED, with the closing time 10:00.
-func (s *Settings) withoutRestated(all []closedDelivery) []closedDelivery {
+func (s *Settings) withoutCopiedClosings(all []closedDelivery) []closedDelivery {
 	kept := all[:min(len(all), 1)]
 	for i := 1; i < len(all); i++ {
 		_, stated := s.Lifecycle.StatedClosing(all[i].Row, model.None)
@@ -160,10 +160,10 @@ func (s *Settings) withoutRestated(all []closedDelivery) []closedDelivery {
 	return kept
 }
 
-// afterRicher returns the deliveries after the last one whose summary may have an order ID or attributes that the table
-// has lost. That summary stands while it has the right outcome, and a closing within the allowed lateness. So do the
-// earlier ones, because a new summary of those would cancel it. withheld reports whether it is the current delivery.
-func (s *Settings) afterRicher(before, after []closedDelivery, c *Change) (_, _ []closedDelivery, withheld bool) {
+// skipSummariesWithLostValues returns the deliveries after the last one whose summary may have an order ID or attributes
+// that the table has lost. That summary stands while it has the right outcome, and a closing within the allowed lateness.
+// So do the earlier ones, because a new summary of those would cancel it. withheld reports whether it is the current delivery.
+func (s *Settings) skipSummariesWithLostValues(before, after []closedDelivery, c *Change) (_, _ []closedDelivery, withheld bool) {
 	for j := range slices.Backward(after) {
 		for k := range slices.Backward(before) {
 			was, is := &before[k], &after[j]
@@ -185,33 +185,6 @@ func (s *Settings) SameClosing(a, b model.Closing) bool {
 func (s *Settings) mayHaveLostValues(was, is *closedDelivery) bool {
 	hasItsOwnSummary := was.current && is.current && !was.Row.Withheld
 	return is.Row.Partial() && (!hasItsOwnSummary || s.mayJoinOverwritten(was.Row, is.Row))
-}
-
-// saysTheSame reports whether the summary of a delivery can stand. Only the current delivery of a row has all details of
-// its summary, so the timeline of an earlier one is not compared.
-func (s *Settings) saysTheSame(was, is *closedDelivery) bool {
-	switch {
-	case was.Closing != is.Closing:
-		return false
-	case was.current && is.current:
-		return !was.Row.Withheld && s.sameSummary(was.Row, is.Row, is.Closing)
-	}
-	if s.openingOf(was.Summary) != s.openingOf(is.Summary) || was.Row.Schedule.Times() != is.Row.Schedule.Times() {
-		return false
-	}
-	if !s.sameArrival(was.Row, is.Row) {
-		return false
-	}
-	return SameValues(was.Row, is.Row) || was.Row.Partial() && s.sameDimensions(was.Row, is.Row) // a reduced ending has no others
-}
-
-// standsWithAttributes is saysTheSame for rows that have their attributes. An earlier delivery from a reduced ending
-// has lost them, and needs a new summary once a replacement has restored it.
-func (s *Settings) standsWithAttributes(was, is *closedDelivery) bool {
-	if was.Row.Partial() && !was.current {
-		return is.Row.Partial() && s.saysTheSame(was, is)
-	}
-	return s.saysTheSame(was, is) && SameAttributes(was.Row, is.Row)
 }
 
 // cancel adds REOPENED for the outdated summaries that none of the new ones cancels. If the current delivery has

@@ -70,7 +70,7 @@ type ledger struct {
 	finished bool
 	// afterExport and afterNewest have the differing deliveries that were changed by an event that reached Kafka after
 	// the export, and after the export's newest row.
-	afterExport, afterNewest corrections.Arrivals
+	afterExport, afterNewest corrections.LaterEvents
 
 	zone   *time.Location // whose midnight starts the day
 	limits *model.Limits  // the stuck thresholds
@@ -191,7 +191,7 @@ func (l *ledger) configure(o *Options) {
 	}
 }
 
-// visit implements corrections.Visitor.
+// visit is the corrections.Visitor for rows: it notes what the comparison with the export needs of each.
 func (l *ledger) visit(id string, partition int32, row *model.Row) {
 	l.spellings.Add(row)
 	l.attributes.Visit(l.settings.Lifecycle, id, row)
