@@ -6,6 +6,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/desk"
+	"deliverystat/kafka/hanging"
 )
 
 // hangingWatch makes a change visible whose transaction marker the brokers have lost.
@@ -33,14 +34,10 @@ func (w *hangingWatch) check(ctx context.Context, client sarama.Client) {
 
 // openTransaction returns the offset of the topic's open transaction. It returns notBlocked if none is known.
 func (w *hangingWatch) openTransaction(ctx context.Context, client sarama.Client) int64 {
-	log := w.cfg.log(client)
-	end, _, err := log.OffsetAt(ctx, sarama.OffsetNewest, sarama.ReadUncommitted)
-	if err != nil {
+	scope := hanging.Scope{Client: client, WriteOnly: []string{w.cfg.Name}} // the producer is of no interest
+	open, err := scope.Open(ctx)
+	if err != nil || len(open) == 0 {
 		return notBlocked
 	}
-	stable, _, err := log.OffsetAt(ctx, sarama.OffsetNewest, sarama.ReadCommitted)
-	if err != nil || stable >= end {
-		return notBlocked
-	}
-	return stable
+	return open[0].Offset
 }

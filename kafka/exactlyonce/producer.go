@@ -28,7 +28,7 @@ type producer struct {
 
 	running sync.Mutex // held while a transaction is being written
 	failed  bool       // a transaction has failed; guarded by running
-	marking sync.Mutex // held while lost markers are being replaced
+	marking hanging.Guard
 }
 
 type topicPartition struct {
@@ -155,17 +155,9 @@ func (p *producer) endHanging(ctx context.Context, choose func(*txn.Producer) (h
 	return plan, err
 }
 
-// writeMarkers applies a plan with a producer that uses the clients of p. Once it has begun, it continues after the end
-// of ctx, because Kafka would abort an unfinished transaction, and the hanging one with it.
+// writeMarkers applies a plan with a producer that uses the clients of p.
 func (p *producer) writeMarkers(ctx context.Context, plan *hanging.Plan, as *txn.Producer) error {
-	p.marking.Lock()
-	defer p.marking.Unlock()
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), p.cfg.CommitTimeout)
-	defer cancel()
-	return plan.Apply(ctx, as)
+	return p.marking.Run(ctx, p.cfg.CommitTimeout, func(ctx context.Context) error { return plan.Apply(ctx, as) })
 }
 
 // noteRefusal calls [Config.Refused] if err is a refusal, and returns err.
@@ -180,10 +172,8 @@ func (p *producer) noteRefusal(err error) error {
 // timeout, unless a request is in flight: then only the next InitProducerID can determine the outcome.
 func (p *producer) discard(cause error) {
 	done := make(chan struct{})
-	go func() {
+	go p.marking.Disconnect(func() {
 		defer close(done)
-		p.marking.Lock()
-		defer p.marking.Unlock()
 		if p.running.TryLock() {
 			defer p.running.Unlock()
 			if !errors.Is(cause, errUnknownOutcome) {
@@ -197,7 +187,7 @@ func (p *producer) discard(cause error) {
 		if err := errors.Join(p.spare.Close(), p.client.Close()); err != nil {
 			p.cfg.Logger.Debug("failed to close producer", "err", err)
 		}
-	}()
+	})
 	select {
 	case <-done:
 	case <-time.After(3 * time.Second): // it ends in the background; the next producer fences it

@@ -134,13 +134,8 @@ func (s *Scope) openInOffsets(ctx context.Context) ([]Transaction, error) {
 		return nil, fmt.Errorf("partitions of %s: %w", offsetsTopic, err)
 	}
 	producers, err := s.producers(ctx, offsetsTopic)
-	var open []Transaction
-	for _, p := range producers {
-		if p.CurrentTxnStartOffset >= 0 && p.partition == offsetsPartition(s.Group, len(partitions)) {
-			open = append(open, p.transaction())
-		}
-	}
-	return open, err
+	partition := offsetsPartition(s.Group, len(partitions))
+	return slices.DeleteFunc(openOf(producers), func(t Transaction) bool { return t.Partition != partition }), err
 }
 
 // offsetsPartition returns the partition of the offsets topic that has a group. Kafka takes Java's hash code of the name.

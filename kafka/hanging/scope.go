@@ -1,6 +1,7 @@
 package hanging
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,12 +70,7 @@ func (s *Scope) Open(ctx context.Context) ([]Transaction, error) {
 	if err != nil {
 		return nil, err
 	}
-	var open []Transaction
-	for _, p := range producers {
-		if p.CurrentTxnStartOffset >= 0 {
-			open = append(open, p.transaction())
-		}
-	}
+	open := openOf(producers)
 	for _, topic := range s.WriteOnly {
 		blocked, err := s.blocked(ctx, topic)
 		if err != nil {
@@ -84,6 +80,25 @@ func (s *Scope) Open(ctx context.Context) ([]Transaction, error) {
 	}
 	pending, err := s.pendingOffsets(ctx)
 	return append(open, pending...), err
+}
+
+// OpenIn returns the transactions that are open in some readable partitions. It asks once, and leaves out a partition that
+// answers with an error, so that such a partition does not hide the transactions of the others.
+func OpenIn(client sarama.Client, partitions map[string][]int32) ([]Transaction, error) {
+	producers, _, err := describeProducers(client, partitions)
+	if err != nil {
+		return nil, fmt.Errorf("describing producers: %w", err)
+	}
+	return openOf(producers), nil
+}
+
+func openOf(producers []partitionProducer) (open []Transaction) {
+	for _, p := range producers {
+		if p.CurrentTxnStartOffset >= 0 {
+			open = append(open, p.transaction())
+		}
+	}
+	return open
 }
 
 // partitionProducer is what a partition knows of one producer.
@@ -104,33 +119,39 @@ func (s *Scope) producers(ctx context.Context, topics ...string) (all []partitio
 	if err != nil {
 		return nil, err
 	}
-	admin, err := kafka.TransactionAdmin(s.Client)
-	if err != nil {
-		return nil, err
-	}
-	err = kafka.Request{Client: s.Client, Budget: retryBudget}.Do(ctx, func() error {
-		described, err := admin.DescribeProducers(partitions)
-		if err != nil {
-			return err
-		}
-		all = nil
-		for _, topic := range topics {
-			for _, partition := range partitions[topic] {
-				result := described[topic][partition]
-				if err := kafka.ErrorOf(result.ErrorCode); err != nil {
-					return fmt.Errorf("%s/%d: %w", topic, partition, err)
-				}
-				for _, state := range result.ActiveProducers {
-					all = append(all, partitionProducer{state, topic, partition})
-				}
-			}
-		}
-		return nil
+	err = kafka.Request{Client: s.Client, Budget: retryBudget}.Do(ctx, func() (err error) {
+		var partitionErr error
+		all, partitionErr, err = describeProducers(s.Client, partitions)
+		return cmp.Or(err, partitionErr)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("describing producers: %w", err)
 	}
 	return all, nil
+}
+
+// describeProducers returns the producers of the partitions that answer, and the first error of another partition.
+func describeProducers(client sarama.Client, partitions map[string][]int32) (all []partitionProducer, partitionErr, err error) {
+	admin, err := kafka.TransactionAdmin(client)
+	if err != nil {
+		return nil, nil, err
+	}
+	described, err := admin.DescribeProducers(partitions)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, topic := range slices.Sorted(maps.Keys(partitions)) {
+		for _, partition := range partitions[topic] {
+			result := described[topic][partition]
+			if err := kafka.ErrorOf(result.ErrorCode); err != nil && partitionErr == nil {
+				partitionErr = fmt.Errorf("%s/%d: %w", topic, partition, err)
+			}
+			for _, state := range result.ActiveProducers {
+				all = append(all, partitionProducer{state, topic, partition})
+			}
+		}
+	}
+	return all, partitionErr, nil
 }
 
 func (s *Scope) partitions(topics []string) (map[string][]int32, error) {

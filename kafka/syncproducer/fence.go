@@ -39,7 +39,7 @@ func Fence(
 	takeOver := func(ctx context.Context) error { return p.takeOver(ctx, transactionalID) }
 	switch err = hanging.UnlessImpossible(err); {
 	case err == nil && len(open) > 0:
-		err = p.uninterrupted(ctx, takeOver)
+		err = p.marking.Run(ctx, transactionTimeout, takeOver)
 	case err == nil:
 		err = takeOver(ctx)
 	}
@@ -50,14 +50,10 @@ func Fence(
 	return p, nil
 }
 
-// connect opens the clients. They disconnect soon after ctx is done, but not during [Transactional.uninterrupted].
+// connect opens the clients. They disconnect soon after ctx is done, but not while markers are being written.
 func (p *Transactional) connect(ctx context.Context, c kafka.ClientConfig, topic string, partitioner sarama.PartitionerConstructor) (err error) {
 	connected, disconnect := context.WithCancel(context.WithoutCancel(ctx))
-	p.release = context.AfterFunc(ctx, func() {
-		p.marking.Lock()
-		defer p.marking.Unlock()
-		disconnect()
-	})
+	p.release = context.AfterFunc(ctx, func() { p.marking.Disconnect(disconnect) })
 	s := FailFast(connected, c).Sarama()
 	s.Producer.Partitioner = partitioner
 	kafka.CloseAtShutdown(connected, s)
@@ -72,7 +68,8 @@ func (p *Transactional) connect(ctx context.Context, c kafka.ClientConfig, topic
 	return nil
 }
 
-// takeOver opens the producer, and ends the hanging transactions of its ID.
+// takeOver opens the producer, and ends the hanging transactions of its ID. It must look for them again, because the
+// previous writer could begin a transaction until it was fenced.
 func (p *Transactional) takeOver(ctx context.Context, transactionalID string) (err error) {
 	p.txn, err = txn.Open(ctx, txn.Config{
 		ID: transactionalID, Client: p.Client, Spare: p.spare,
@@ -90,19 +87,6 @@ func (p *Transactional) takeOver(ctx context.Context, transactionalID string) (e
 			return err
 		}
 	}
-}
-
-// uninterrupted runs a step that ends a hanging transaction. Once begun, it continues after the end of ctx, because Kafka
-// would abort an unfinished transaction, and the hanging one with it.
-func (p *Transactional) uninterrupted(ctx context.Context, step func(context.Context) error) error {
-	p.marking.Lock()
-	defer p.marking.Unlock()
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), transactionTimeout)
-	defer cancel()
-	return step(ctx)
 }
 
 // ErrNotCompacted means that retention would delete the state that a writer keeps in a topic.

@@ -3,7 +3,6 @@ package syncproducer
 import (
 	"context"
 	"fmt"
-	"sync"
 
 	"github.com/IBM/sarama"
 
@@ -20,8 +19,8 @@ type Transactional struct {
 	txn   *txn.Producer
 
 	watch     hanging.Watch
-	committed bool        // since the last call of EndHanging
-	marking   sync.Mutex  // held while lost markers are being replaced
+	committed bool // since the last call of EndHanging
+	marking   hanging.Guard
 	release   func() bool // stops waiting for the end of the context of Fence
 }
 
@@ -80,7 +79,7 @@ func (p *Transactional) EndHanging(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return p.uninterrupted(ctx, func(ctx context.Context) error { return plan.Apply(ctx, p.txn) })
+	return p.marking.Run(ctx, transactionTimeout, func(ctx context.Context) error { return plan.Apply(ctx, p.txn) })
 }
 
 // Abort is [txn.Producer.Abort].
