@@ -64,9 +64,6 @@ FUZZTIME ?= 30s
 CHECKS   ?= 2000
 PREVIOUS ?= 1cd76950
 
-# The last releases that can write a table which needs the migration, and one which lacks the added rules.
-OLDER := eb8c7ad2 b42f58a9
-
 # Further flags of go test, such as -v.
 TESTFLAGS ?=
 
@@ -296,7 +293,7 @@ e2e-integrations: $(NODE_TOOLS) ## Prometheus, the archive, a schema registry, g
 	$(call E2E,6) ./e2e/integrations
 
 .PHONY: e2e-upgrade
-e2e-upgrade: bin/$(PREVIOUS) $(OLDER:%=bin/%) ## The stored data of all releases, the migration, and the rolling upgrade from the last release
+e2e-upgrade: bin/$(PREVIOUS) ## The stored data of all releases, the migration, and the rolling upgrade from the last release
 	$(call E2E,6) ./e2e/upgrade
 
 .PHONY: upgrade outbox
@@ -307,7 +304,7 @@ outbox: e2e-databases ## Short for e2e-databases
 capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=its name)
 	E2E_BINARY=$(abspath $(BINARY)) go test -tags e2e -count=1 -timeout 40m -run '^TestCapture$$' ./e2e/upgrade -capture=$(RELEASE)
 
-$(sort bin/$(PREVIOUS) $(OLDER:%=bin/%)):
+bin/$(PREVIOUS):
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
 		git archive $(@F) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat

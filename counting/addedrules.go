@@ -148,6 +148,12 @@ func (s *Settings) addedRuleValues() []model.Setting {
 // LacksRule reports whether stored settings lack an added rule.
 func LacksRule(stored []model.Setting, rule AddedRules) bool { return lackedRules(stored)&rule != 0 }
 
+// NeedsFullStop reports whether a partition, whose checkpoint row may be nil, has the rules of release 0.11.0 or older.
+// Its processors may be of such a release, and those would count the records of this one differently.
+func NeedsFullStop(row *model.CheckpointRow) bool {
+	return row != nil && LacksRule(row.Settings, CopiesKeepKeys)
+}
+
 // lackedRules returns the added rules that stored settings do not name.
 func lackedRules(stored []model.Setting) AddedRules {
 	var lacked AddedRules

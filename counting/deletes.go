@@ -50,7 +50,7 @@ func (s *Settings) AdmitDelete(row *model.Row, e *model.Event) bool {
 
 // placeUndated moves the undated delete e after the events of row, unless its commit time precedes an event of another topic.
 func (s *Settings) placeUndated(row *model.Row, e *model.Event, closed bool) {
-	if e.Correction.CommittedIn != 0 && !s.Has(DatedDeletes) { // a source has it before all processors know the rule
+	if e.Correction.CommittedIn != 0 && !s.Has(DatedDeletes) { // a source's delete has it in any table, and a replay must ignore it as the table did
 		e.Correction = new(*e.Correction)
 		e.Correction.CommittedIn = 0
 	}

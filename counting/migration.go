@@ -15,7 +15,7 @@ import (
 
 // ErrNotMigrated is returned to whatever would read or correct a table before its migration.
 var ErrNotMigrated = errors.New("the table has the counting rules of an earlier release: " +
-	"restart every processor with this release, which migrates the table (docs/how-to/upgrade.md)")
+	"stop all replicas, and start the processors of this release, which migrates the table (docs/how-to/upgrade.md)")
 
 // NeedsMigration reports whether stored settings are those of the counting rules 1 to 3. The first are not named.
 func NeedsMigration(stored []model.Setting) bool {
@@ -53,8 +53,8 @@ func (s *Settings) CheckMigration(rows ...*model.CheckpointRow) error {
 	return nil
 }
 
-// migrated returns s without the settings that a table gains once all processors know them. So during a rolling
-// restart, a processor that does not know them can take over a migrated partition.
+// migrated returns s without the settings that no table has before its migration. The table gains those in an ordinary
+// change of its settings, which records from which offset they apply, and chooses [Settings.PlainKeys].
 func (s *Settings) migrated() *Settings {
 	other := *s
 	other.Lifecycle, _ = s.Lifecycle.AsStored(s.Lifecycle.FormerVersion(), model.OutcomeMarks{}) // no mark, so no error
@@ -65,8 +65,7 @@ func (s *Settings) migrated() *Settings {
 
 // Migrate returns the settings with which a partition continues after a checkpoint row that needs the migration.
 //
-// They keep the number of the former settings. With another number, the counts would wait until all partitions have it,
-// so the first restarted replica could not become ready, and a rolling restart would never reach the second.
+// They keep the number of the former settings, so that the counts need not wait until all partitions are migrated.
 func (s *Settings) Migrate(row *model.CheckpointRow, d *input.Decoder) (SettingsLog, error) {
 	if err := s.CheckMigration(row); err != nil {
 		return SettingsLog{}, err

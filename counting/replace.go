@@ -47,8 +47,7 @@ func (s *Settings) Replace(row, ending *model.Row, r *Replacement, at StreamTime
 		case row == nil: // a delivery whose status is no longer terminal needs a row
 			return s.Lifecycle.Terminal(other.Latest.Status) && !r.Summarize && s.sameRow(ending, other)
 		}
-		resummarizes := r.Summarize && s.Has(Arrivals) // a processor without that rule would ignore the request for a row
-		return !resummarizes && s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
+		return !r.Summarize && s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
 	}
 	// In the usual case, the stored row has no other events that r could retract.
 	hasOthers := func() bool { return row != nil && row.History != "" || s.Reused(known) || s.Reused(added) }

@@ -15,7 +15,7 @@ import (
 
 // keepsSequences reports whether every row has a history. A simple row keeps only the sequence of its latest event, so a
 // delayed event with a wrong time could not be ordered. Where the times order the events, sequences only break ties,
-// which is not worth the CPU time of a history.
+// which is not worth the CPU time of a history. Older input is replayed without the rule, as it was counted.
 func (s *Settings) keepsSequences() bool { return s.OrderBy == BySequence && s.Has(KeptSequences) }
 
 // sequenceContradictsTime reports whether the sequences of two events order them against their times. An example is

@@ -1,7 +1,6 @@
 package processors
 
 import (
-	"reflect"
 	"strings"
 
 	"deliverystat/codecs/input"
@@ -27,7 +26,6 @@ type Forwarding interface {
 // Why an event was not forwarded, for its dead letter.
 const (
 	obstacleWrappedKeys = "other events have quoted or wrapped keys, so the partition of its delivery is unknown"
-	obstacleRollout     = "not all processors are upgraded yet"
 	obstacleTooLarge    = "it is too large"
 )
 
@@ -53,19 +51,14 @@ func (d *deliveryState) consumeMisplaced(r *kafka.Record) error {
 	case verdict.Result != counting.Applied:
 		return d.apply(r, true, "")
 	}
-	key, placedBy := r.Key, record.Key
+	placedBy := record.Key
 	if records.PlacedByID(d.settings, &decoded) {
 		placedBy = decoded.Event.DeliveryID
 	}
 	if decoded.ForeignKey && !d.settings.PlainKeys && (!d.placement.byID || d.cfg.Forwarding.WrappedKeys()) {
 		return d.apply(r, true, obstacleWrappedKeys)
 	}
-	if decoded.ForeignKey && !d.settings.Has(counting.CopiesKeepKeys) { // a processor may accept only the ID as the key
-		if key = []byte(placedBy); !d.isSameEvent(record, placedBy, &decoded.Event) {
-			return d.apply(r, true, obstacleRollout)
-		}
-	}
-	forwarded, fits := records.CopyOf(r, key, strings.Clone(placedBy))
+	forwarded, fits := records.CopyOf(r, strings.Clone(placedBy))
 	if !fits {
 		return d.apply(r, true, obstacleTooLarge)
 	}
@@ -85,15 +78,7 @@ func (d *deliveryState) awaitOldCopies() {
 }
 
 func (d *deliveryState) mayForward(r *kafka.Record) bool {
-	return d.cfg.Forwarding != nil && records.MayForward(d.settings, r)
-}
-
-// isSameEvent reports whether a record with another key still has the event.
-func (d *deliveryState) isSameEvent(record input.Record, key string, event *model.Event) bool {
-	record.Key = key
-	var copied input.Decoded
-	d.table.Decoder.Decode(&record, &copied)
-	return copied.Outcome == input.IsEvent && reflect.DeepEqual(&copied.Event, event)
+	return d.cfg.Forwarding != nil && records.MayForward(r)
 }
 
 // consumeIgnoredDelete processes the current record, a delete that is no event. Only the partition of its delivery can
@@ -101,7 +86,7 @@ func (d *deliveryState) isSameEvent(record input.Record, key string, event *mode
 func (d *deliveryState) consumeIgnoredDelete(r *kafka.Record, id string) error {
 	isElsewhere := d.settings.PlainKeys && d.placement.hasher.Misplaced([]byte(id), r.Partition, d.assignment.Partitions)
 	if isElsewhere && d.mayForward(r) && d.cfg.Forwarding.Obstacle() == "" {
-		if forwarded, fits := records.CopyOf(r, r.Key, strings.Clone(id)); fits {
+		if forwarded, fits := records.CopyOf(r, strings.Clone(id)); fits {
 			return d.forward(r, &forwarded)
 		}
 	}

@@ -188,27 +188,16 @@ func TestAProfileReadsTheKeyOfACopy(t *testing.T) {
 	require.Equal(t, "order-1", f.deliveries()[localID].Dimensions[model.OrderID])
 }
 
-func TestBeforeTheRolloutACopyHasTheDeliveryIDAsItsKey(t *testing.T) {
-	forward := func(profile string, original fakeRecord) *firstStage {
-		f := forwardingStage(t, &fakeForwarding{}, original)
-		f.cfg.Settings = withoutKeptKeys()
-		f.useProfile(profile)
-		f.assignWithAnyKeys()
-		f.drain()
-		return f
-	}
-	original := keyed("order-1", wire(remoteID, "CREATED", 1))
+// Processors that start together on an old table read their backlog before the table has gained the added rules.
+func TestACopyKeepsItsKeyBeforeTheRollout(t *testing.T) {
+	f := forwardingStage(t, &fakeForwarding{}, keyed("order-1", wire(remoteID, "CREATED", 1)))
+	f.cfg.Settings = withoutKeptKeys()
+	f.useProfile(orderInKey)
+	f.assignWithAnyKeys()
+	f.drain()
 
-	require.Equal(t, remoteID, string(forward("name: p\naliases: {NEW: CREATED}", original).to("delivery-events")[0].CopiedKey))
-
-	anotherEvent := forward(orderInKey, original)
-	require.Empty(t, anotherEvent.to("delivery-events"))
-	require.Contains(t, string(anotherEvent.letters()[0].Headers[records.HeaderMessage]), "not all processors are upgraded")
-
-	const followsDeletes = "name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, deleted: remove}"
-	tombstone := forward(followsDeletes, fakeRecord{key: remoteID, timestamp: original.timestamp})
-	require.Empty(t, tombstone.to("delivery-events"))
-	require.Equal(t, []model.Reason{model.WrongPartition}, tombstone.reasons())
+	require.Empty(t, f.letters())
+	require.Equal(t, "order-1", string(f.to("delivery-events")[0].CopiedKey))
 }
 
 func TestEveryTableCountsACopyInThePartitionOfItsID(t *testing.T) {

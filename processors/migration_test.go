@@ -36,7 +36,7 @@ func TestAPartitionIsMigratedByItsFirstCommit(t *testing.T) {
 		f.crash()
 		f.step(0)
 
-		// Until all processors are new, one of the previous release may take the partition over.
+		// The other settings follow in a rollout.
 		require.Equal(t, countingtest.WithoutOutcomeSettings(rememberingSettings().Values()), f.checkpointRow().Settings, "version %d", version)
 		require.Empty(t, cmp.Diff(rows, f.deliveries()))
 		require.Equal(t, counts, told(f.tallies()))
@@ -102,7 +102,6 @@ func TestAMigrationNeedsTheSettingsOfTheTable(t *testing.T) {
 	require.ErrorContains(t, f.tryAssign(), `allowed-lateness is "5s" in the table but "1m0s" in the configuration`)
 }
 
-// A rolling restart begins the second replica only when the first is ready, which needs the counts.
 func TestTheCountsContinueWhileThePartitionsAreMigrated(t *testing.T) {
 	f := newFleet(t, 2, withoutOutcomeSettings(t, withLateness(5*time.Second)))
 	for r := range 2 {

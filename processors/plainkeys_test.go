@@ -13,7 +13,7 @@ import (
 	"deliverystat/processors"
 )
 
-// withoutKeptKeys returns the settings of a table whose processors may accept only copies with the delivery ID as their key.
+// withoutKeptKeys returns the settings of a table that has not yet chosen whether it has plain keys.
 func withoutKeptKeys() *counting.Settings {
 	s := shortSettings()
 	s.Lacks = counting.CopiesKeepKeys

@@ -35,6 +35,16 @@ func Install(t *testing.T) (address string) {
 // Unmigrate gives the table of a stopped deployment the semantics version 1, 2 or 3, and deletes the endings topic.
 func Unmigrate(t *testing.T, address string, version int) {
 	t.Helper()
+	EditCheckpointRows(t, address, func(row *model.CheckpointRow) error { return countingtest.Unmigrate(row, version) })
+	admin, err := sarama.NewClusterAdmin([]string{address}, sarama.NewConfig())
+	require.NoError(t, err)
+	defer func() { require.NoError(t, admin.Close()) }()
+	require.NoError(t, admin.DeleteTopic("delivery-endings"))
+}
+
+// EditCheckpointRows changes the checkpoint row of each partition of a stopped deployment.
+func EditCheckpointRows(t *testing.T, address string, edit func(*model.CheckpointRow) error) {
+	t.Helper()
 	config := sarama.NewConfig()
 	config.Producer.Partitioner = sarama.NewManualPartitioner
 	config.Producer.Return.Successes = true
@@ -49,13 +59,10 @@ func Unmigrate(t *testing.T, address string, version int) {
 	require.NoError(t, err)
 	for _, p := range partitions {
 		row := LastCheckpointRow(t, client, p)
-		require.NoError(t, countingtest.Unmigrate(row, version))
+		require.NoError(t, edit(row))
 		_, _, err = producer.SendMessage(&sarama.ProducerMessage{
 			Topic: table, Partition: p, Key: sarama.StringEncoder(model.CheckpointRowKey), Value: sarama.ByteEncoder(stored.AppendCheckpointRow(nil, row)),
 		})
 		require.NoError(t, err)
 	}
-	admin, err := sarama.NewClusterAdminFromClient(client)
-	require.NoError(t, err)
-	require.NoError(t, admin.DeleteTopic("delivery-endings"))
 }

@@ -29,15 +29,32 @@ func FormerValues(values []model.Setting, version int) []model.Setting {
 
 // Unmigrate makes a checkpoint row one of the semantics version 1, 2 or 3. Only the last has numbered settings.
 func Unmigrate(row *model.CheckpointRow, version int) error {
+	if row.Endings = (model.Endings{}); version < 3 {
+		row.SettingsLog = ""
+	}
+	return editSettings(row, func(values []model.Setting) []model.Setting { return FormerValues(values, version) })
+}
+
+// DropSettings removes settings from a checkpoint row and from its numbered settings.
+func DropSettings(row *model.CheckpointRow, names ...string) error {
+	return editSettings(row, func(values []model.Setting) []model.Setting { return without(values, names...) })
+}
+
+// DropAddedRules gives a checkpoint row the settings of release 0.11.0.
+func DropAddedRules(row *model.CheckpointRow) error {
+	return DropSettings(row, append(counting.AddedRuleNames(), "successful", "returns", "keys")...)
+}
+
+func editSettings(row *model.CheckpointRow, edit func([]model.Setting) []model.Setting) error {
 	entries, err := row.NumberedSettings()
 	if err != nil {
 		return err //nolint:wrapcheck // names the checkpoint row
 	}
-	row.Settings, row.SettingsLog, row.Endings = FormerValues(row.Settings, version), "", model.Endings{}
-	if version == 3 {
-		for i := range entries {
-			entries[i].Values = FormerValues(entries[i].Values, version)
-		}
+	row.Settings = edit(row.Settings)
+	for i := range entries {
+		entries[i].Values = edit(entries[i].Values)
+	}
+	if len(entries) > 0 {
 		row.SettingsLog = model.NewSettingsLog(entries)
 	}
 	return nil

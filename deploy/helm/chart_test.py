@@ -454,14 +454,12 @@ class ChartTest(unittest.TestCase):
                 args = pods(render(DEFAULT, api={"tokenSecret": ""}, **values))["StatefulSet"]["spec"]["containers"][0]["args"]
                 self.assertEqual("--instance-id=$(POD_NAME)", args[-1])
 
-    def test_anonymous_readers_are_accepted_by_an_argument_of_every_replica(self):
+    def test_anonymous_readers_are_accepted_by_a_setting(self):
         api = {"tokenSecret": "", "separate": True}
         for values in ({"config": {"api-allow-anonymous": True}}, {"configFile": "api-allow-anonymous: true"}):
             with self.subTest(values):
                 objects = render(DEFAULT, api=api, counts={"replicas": 1}, **values)
-                replicas = [o["spec"]["template"]["spec"] for (kind, _), o in objects.items() if kind in ("StatefulSet", "Deployment")]
-                self.assertEqual(3 * ["--api-allow-anonymous"], [spec["containers"][0]["args"][-1] for spec in replicas])
-                self.assertNotIn("api-allow-anonymous", settings(objects))
+                self.assertIs(True, settings(objects)["api-allow-anonymous"])
                 self.assertIn("can read every delivery", self.notes(DEFAULT, api=api, **values))
 
     def test_the_sizes_of_the_manual_reach_the_replicas(self):

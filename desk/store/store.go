@@ -122,7 +122,9 @@ func (s *Store) Run(ctx context.Context) error {
 	var (
 		worked, logged bool
 		nextCheck      time.Time
+		migration      sync.WaitGroup
 	)
+	beginMigration := sync.OnceFunc(func() { migration.Go(func() { s.migrateNotes(ctx) }) })
 	hanging := hangingWatch{Store: s, blockedAt: notBlocked}
 	retry := backoff.Exponential{Min: minBackoff, Max: maxBackoff}
 	topic := kafka.Follower{
@@ -134,6 +136,9 @@ func (s *Store) Run(ctx context.Context) error {
 				s.atEnd(s.checkWritable(client))
 				if s.cfg.MayWrite != nil {
 					hanging.check(ctx, client)
+					if s.Off() == "" {
+						beginMigration()
+					}
 				}
 			}
 			worked, logged = true, false
@@ -155,10 +160,6 @@ func (s *Store) Run(ctx context.Context) error {
 			}
 			return retry.Next()
 		},
-	}
-	var migration sync.WaitGroup
-	if s.cfg.MayWrite != nil {
-		migration.Go(func() { s.migrateNotes(ctx) })
 	}
 	topic.Run(ctx)
 	migration.Wait()

@@ -175,7 +175,8 @@ func TestOneOfTwoConcurrentClaimsWins(t *testing.T) {
 
 func TestANoteInsideAStoredClaimGetsItsOwnRecord(t *testing.T) {
 	t.Parallel()
-	s := newCluster(t, "desk").replica(t)
+	c := newCluster(t, "desk")
+	s := c.replica(t)
 	awaitRead(t, s)
 	writeClaim := func(value []byte) {
 		require.NoError(t, s.Change(t.Context(), func(*desk.State) ([]desk.Record, error) {
@@ -185,6 +186,7 @@ func TestANoteInsideAStoredClaimGetsItsOwnRecord(t *testing.T) {
 
 	writeClaim([]byte(`{"by":"kim","note":"refund promised","until":null,"at":"2026-12-24T11:20:00Z",
 		"status":"PICKED_UP","since":"2026-12-24T10:30:00Z","position":"1:17","topic_id":"t1"}`))
+	c.replica(t) // migrates what it finds at its start
 	eventually(t, "the note is migrated", func() bool { return len(s.InForce().State.MigrateNotes()) == 0 })
 	writeClaim(nil)
 

@@ -4,14 +4,18 @@ package upgrade_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
+	"deliverystat/counting/countingtest"
+	"deliverystat/counting/replacement"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
+	"deliverystat/model"
 )
 
 // Release 0.10.0 has not recorded how it mapped the courier, and that is no change of the mapping.
@@ -24,7 +28,7 @@ func TestAnUpgradeAsksForNoRereadOfAttributes(t *testing.T) {
 	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 1}))
 	flags := []string{"--sources=" + source, "--profile=" + d.WriteFile("fleet.yaml", fmt.Sprintf(mapping, "rider_id"))}
 	r := newReplaceable(d, "one", append([]string{"--allow-unsafe"}, flags...))
-	replaceBinary(d, r, binaryOf(t, olderRelease))
+	replaceBinary(d, r, releasedBinary(t))
 	deliver := func(id string) {
 		value := fmt.Appendf(nil, `{"no":%q,"state":"ASSIGNED","at":%q,"rider_id":"17","rider":"Kim"}`, id, d.Created.Format(time.RFC3339))
 		d.Produce(kafka.Record{Topic: source, Value: value})
@@ -38,7 +42,12 @@ func TestAnUpgradeAsksForNoRereadOfAttributes(t *testing.T) {
 	}
 	deliver("released")
 
-	replaceBinary(d, r, harness.Binary)
+	stopAndEdit(d, func(row *model.CheckpointRow) error {
+		row.Described = slices.DeleteFunc(row.Described, func(s model.Setting) bool { return s.Name == "attribute-reading" })
+		require.Empty(t, replacement.AttributeReadingsIn(row).Current)
+		return countingtest.DropAddedRules(row)
+	}, r)
+	startTogether(d, harness.Binary, r)
 	deliver("upgraded")
 	require.False(t, hasNote())
 

@@ -26,7 +26,7 @@ func releasedShop(t *testing.T) (s *parceltest.Shop, one, two *replica.Replica) 
 	d.Binary = releasedBinary(t)
 	s = parceltest.NewShop(d)
 	d.Binary, d.Flags = harness.Binary, []string{parceltest.Dimensions}
-	replicas := startReleased(d, latestRelease)
+	replicas := startReleased(d)
 	d.Flags = nil
 	d.AwaitShared(replicas...)
 	s.Replica = replicas[1]

@@ -19,14 +19,14 @@ func TestRereadCountsTheClosingsOfAFastPhoneThatTheReleaseHasRejected(t *testing
 	t.Parallel()
 	harness.AllowLongWaits(t) // for the rollout
 	d := harness.NewDeployment(t)
-	d.Binary = binaryOf(t, "1cd76950")
+	d.Binary = releasedBinary(t)
 	d.CreateTopics("--partitions=" + strconv.Itoa(harness.Partitions))
 	d.Binary = harness.Binary
 	source := d.Topic("scans")
 	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 1}))
 	sources := "--sources=" + source
 	r := newReplaceable(d, "one", []string{sources, "--allow-unsafe", "--session-timeout=6s"})
-	replaceBinary(d, r, binaryOf(t, "1cd76950"))
+	replaceBinary(d, r, releasedBinary(t))
 	now := time.Now().Truncate(time.Second)
 	send := func(id, status string, ago, fast time.Duration) {
 		direct, copied := d.RecordInRegion(id, status, "osaka", now.Add(fast-ago)), d.RecordInRegion(id+"-scanned", status, "osaka", now.Add(fast-ago))

@@ -19,13 +19,13 @@ func TestRereadClosesTheRatedParcelsThatTheReleaseHasCountedAsLive(t *testing.T)
 	t.Parallel()
 	harness.AllowLongWaits(t) // for the rollout
 	d := harness.NewDeployment(t)
-	d.Binary = binaryOf(t, "1cd76950")
+	d.Binary = releasedBinary(t)
 	s := parceltest.NewShop(d)
 	d.Binary = harness.Binary
 	flags := []string{parceltest.Dimensions, "--allow-unsafe", "--session-timeout=6s"}
 	replicas := []*replica.Replica{newReplaceable(d, "one", flags), newReplaceable(d, "two", flags)}
 	for _, r := range replicas {
-		replaceBinary(d, r, binaryOf(t, "1cd76950"))
+		replaceBinary(d, r, releasedBinary(t))
 	}
 	s.Replica = replicas[0]
 	opened := parceltest.Ago(4 * parceltest.Day)

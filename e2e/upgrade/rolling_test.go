@@ -26,7 +26,7 @@ import (
 // of its position, and the closed ones if it names closed_since.
 func TestARollingUpgradeKeepsCountsExact(t *testing.T) {
 	t.Parallel()
-	u := beginUpgrade(t, releasedBinary(t), func(*harness.Deployment) {}, "one", "two")
+	u := beginUpgrade(t)
 
 	for _, r := range u.replicas {
 		replaceBinary(u.Deployment, r, harness.Binary)
@@ -45,7 +45,7 @@ func TestARollingUpgradeKeepsCountsExact(t *testing.T) {
 	u.load.requireExactResponses()
 }
 
-// upgrade is a deployment under load, whose replicas begin with a release.
+// upgrade is a deployment under load, whose replicas begin with the latest release.
 type upgrade struct {
 	*harness.Deployment
 
@@ -55,22 +55,20 @@ type upgrade struct {
 	stopLoad func() error
 }
 
-// beginUpgrade calls prepare once that release has created the topics.
-func beginUpgrade(t *testing.T, release replica.Binary, prepare func(*harness.Deployment), names ...string) *upgrade {
+func beginUpgrade(t *testing.T) *upgrade {
 	t.Helper()
 	harness.AllowLongWaits(t) // sessions last a minute
-	d := harness.NewDeployment(t)
+	d, release := harness.NewDeployment(t), releasedBinary(t)
 	d.Binary = release
 	d.CreateTopics(fmt.Sprint("--partitions=", harness.Partitions))
 	d.Binary = harness.Binary
-	prepare(d)
 	source := d.Topic("orders")
 	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 3}))
 	u := &upgrade{
 		Deployment: d, load: &upgradeLoad{d: d, source: source, live: map[string]int64{}},
 		flags: []string{"--allow-unsafe", "--session-timeout=60s", "--dimensions=region", "--sources=" + source, "--audit-interval=5s"},
 	}
-	for _, name := range names {
+	for _, name := range []string{"one", "two"} {
 		r := newReplaceable(d, name, u.flags)
 		replaceBinary(d, r, release)
 		u.replicas = append(u.replicas, r)

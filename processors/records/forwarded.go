@@ -69,10 +69,9 @@ type Copy struct {
 	Timestamp time.Time
 }
 
-// MayForward reports whether r is a kind of record that a table with the settings s can forward: no copy, and none with
-// a report or a checkpoint of a source, which concern the partition that they were sent to. A processor without
-// [counting.CopiesKeepKeys] would take the copy of a tombstone for such a report.
-func MayForward(s *counting.Settings, r *kafka.Record) bool {
+// MayForward reports whether r is a kind of record that can be forwarded: no copy, and none with a report or a checkpoint
+// of a source, which concern the partition that they were sent to.
+func MayForward(r *kafka.Record) bool {
 	staysInPlace := func(h *kafka.Header) bool {
 		switch string(h.Key) {
 		case HeaderForwarded, HeaderSourceReport, HeaderSourceCheckpoint:
@@ -80,12 +79,12 @@ func MayForward(s *counting.Settings, r *kafka.Record) bool {
 		}
 		return false
 	}
-	return (r.Value != nil || s.Has(counting.CopiesKeepKeys)) && !slices.ContainsFunc(r.Headers, staysInPlace)
+	return !slices.ContainsFunc(r.Headers, staysInPlace)
 }
 
-// CopyOf returns the copy of r with a key. It returns false if the copy would be too large.
-func CopyOf(r *kafka.Record, key []byte, placedBy string) (Copy, bool) {
-	headers, size := make([]kafka.Header, 0, len(r.Headers)+1), len(key)+len(r.Value)
+// CopyOf returns the copy of r. It returns false if the copy would be too large.
+func CopyOf(r *kafka.Record, placedBy string) (Copy, bool) {
+	headers, size := make([]kafka.Header, 0, len(r.Headers)+1), len(r.Key)+len(r.Value)
 	for _, h := range r.Headers {
 		headers = append(headers, *h)
 		size += len(h.Key) + len(h.Value) + headerOverhead
@@ -96,5 +95,5 @@ func CopyOf(r *kafka.Record, key []byte, placedBy string) (Copy, bool) {
 	}
 	original := fmt.Appendf(nil, "%d/%d/%d", r.Partition, r.Offset, r.Timestamp.UnixMilli())
 	headers = slices.Insert(headers, at, kafka.Header{Key: []byte(HeaderForwarded), Value: original})
-	return Copy{PlacedBy: placedBy, Key: key, Value: r.Value, Headers: headers, Timestamp: r.Timestamp}, size <= MaxValueBytes
+	return Copy{PlacedBy: placedBy, Key: r.Key, Value: r.Value, Headers: headers, Timestamp: r.Timestamp}, size <= MaxValueBytes
 }

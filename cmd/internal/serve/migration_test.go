@@ -12,7 +12,7 @@ import (
 	"deliverystat/internal/testtier"
 )
 
-const notMigrated = "restart every processor with this release, which migrates the table"
+const notMigrated = "stop all replicas, and start the processors of this release, which migrates the table"
 
 // newUnmigratedRig returns a stopped deployment whose table has one delivery, and no endings topic.
 func newUnmigratedRig(t *testing.T, version int) *endingsRig {

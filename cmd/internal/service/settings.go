@@ -33,17 +33,25 @@ func (s *Service) checkSettings(ctx context.Context, cluster *brokers.Cluster, p
 		return exit.With(exit.Usage, err)
 	}
 	unmigrated := counting.Unmigrated(rows)
-	if err := s.checkMigration(cluster, unmigrated); err != nil {
+	if err := s.checkMigration(unmigrated); err != nil {
 		return err
 	}
 	change, err := config.ChangeOf(s.settings, rows, s.o.AcceptNewMeaning)
 	if _, laterRules := errors.AsType[*counting.SettingsError](err); laterRules {
 		return exit.With(exit.Usage, err)
-	} else if change != nil {
-		err = s.checkChange(cluster, change)
-	}
-	if err != nil {
+	} else if err != nil {
 		return err
+	}
+	if err := s.refusal(change); err != nil { // first, so that nobody stops the others for a replica that cannot start
+		return err
+	}
+	if err := s.checkFullStop(cluster, rows); err != nil {
+		return err
+	}
+	if change != nil {
+		if err := s.checkChange(cluster, change); err != nil {
+			return err
+		}
 	}
 	s.unusedTable = change != nil && change.Unused
 	if s.rollout, err = processors.NewRollout(rows); err != nil {
@@ -57,19 +65,26 @@ func (s *Service) checkSettings(ctx context.Context, cluster *brokers.Cluster, p
 
 // checkMigration returns an error if this replica must not start on partitions with these checkpoint rows, which
 // need the migration. The processors migrate them when they recover. Unless the error has an exit code, it is retried.
-func (s *Service) checkMigration(cluster *brokers.Cluster, rows []*model.CheckpointRow) error {
+func (s *Service) checkMigration(rows []*model.CheckpointRow) error {
 	if len(rows) == 0 {
 		return nil
 	}
 	if !s.o.Has(config.RoleProcessors) {
 		return counting.ErrNotMigrated
 	}
-	if err := s.settings.CheckMigration(rows...); err != nil {
-		return exit.With(exit.Usage, err)
+	return exit.With(exit.Usage, s.settings.CheckMigration(rows...))
+}
+
+// checkFullStop returns an error while processors of release 0.11.0 or older may be running. The error is retried.
+//
+// The group does not show the release of a member, so a replica also waits for those of this release. They end the
+// wait: once they own all partitions, they write the current rules to each checkpoint row, even without input.
+func (s *Service) checkFullStop(cluster *brokers.Cluster, rows []*model.CheckpointRow) error {
+	if !s.o.Has(config.RoleProcessors) || !slices.ContainsFunc(rows, counting.NeedsFullStop) {
+		return nil
 	}
-	// A processor that records no numbered settings cannot take over a migrated partition.
-	if slices.ContainsFunc(rows, func(row *model.CheckpointRow) bool { return row.SettingsLog == "" }) {
-		return s.requireAlone(cluster, "a release before 0.4.0 has written the table, so its migration")
+	if err := s.requireAlone(cluster, "the table has the rules of a release before 0.12.0, so its upgrade"); err != nil {
+		return fmt.Errorf("%w: stop all replicas of the earlier release, and this one continues by itself", err)
 	}
 	return nil
 }
@@ -99,12 +114,9 @@ func (s *Service) refusal(change *config.Change) error {
 	return exit.With(exit.Usage, fmt.Errorf("%s. To keep the table as it is, start with its settings", description))
 }
 
-// checkChange returns the refusal of a change, if there is one. If the change cannot be made by a
-// rolling restart, it returns an error that is retried until the other processors have left the group.
+// checkChange returns an error if a change cannot be made by a rolling restart. The error is retried until the other
+// processors have left the group.
 func (s *Service) checkChange(cluster *brokers.Cluster, change *config.Change) error {
-	if err := s.refusal(change); err != nil {
-		return err
-	}
 	description := strings.Join(config.DescribeChange(change), ". ")
 	if change.Stop != "" && s.o.Has(config.RoleProcessors) {
 		if err := s.requireAlone(cluster, "this change"); err != nil {

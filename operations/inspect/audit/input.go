@@ -200,7 +200,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 			in.decoder.Decode(table.Copy(r), &d)
 			otherwise = settings.ValidateEvent(&d, rec.Timestamp, false)
 		}
-		if otherwise.Reason != "" && s.Topics.OwnsInput() && records.MayForward(then.Settings, r) {
+		if otherwise.Reason != "" && s.Topics.OwnsInput() && records.MayForward(r) {
 			verdict = otherwise // as in its dead letter, because the processor would have forwarded a valid event
 		}
 		if verdict.Reason != "" {

@@ -123,8 +123,7 @@ A "replica" of at least 2 GiB leaves at least 648 MiB, because the commands of t
 {{- end }}
 {{- include "deliverystat.refuseLocalFiles" (dict "root" . "settings" $c) }}
 {{- include "deliverystat.refuseOpenAPI" . }}
-{{- /* That setting is an argument. During an upgrade, a pod of the previous release can restart with this file, and refuses an unknown key. */}}
-{{- toYaml (omit $c "api-allow-anonymous") }}
+{{- toYaml $c }}
 {{- end }}
 
 {{- /* A list of a map of defaults and a map of overrides, in which null removes a key. The security defaults
@@ -326,9 +325,6 @@ spec:
         - --config=/etc/deliverystat/config/deliverystat.yaml
         - --roles={{ $.roles }}
         - --instance-id=$(POD_NAME)
-        {{- if include "deliverystat.allowsAnonymous" . }}
-        - --api-allow-anonymous
-        {{- end }}
       env:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}

@@ -1,0 +1,51 @@
+package serve_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/cmd/clitest"
+	"deliverystat/counting"
+	"deliverystat/counting/countingtest"
+	"deliverystat/internal/testtier"
+	"deliverystat/model"
+)
+
+// The stopped replica "one" stays a member for its session timeout, and so stands for a running one of the earlier release.
+// No event arrives after its stop, so the partition is idle.
+func TestAProcessorWaitsForTheOthersOnATableOfARelease011OrOlder(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for name, edit := range map[string]func(*model.CheckpointRow) error{
+		"without the added rules": countingtest.DropAddedRules,
+		"before the migration":    func(row *model.CheckpointRow) error { return countingtest.Unmigrate(row, 3) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newEndingsRig(t)
+			r.serve("--session-timeout=2m")
+			clitest.EditCheckpointRows(t, r.cluster.ListenAddrs()[0], edit)
+
+			second, log := r.start("--instance-id=two", "--state-dir="+t.TempDir())
+			clitest.Eventually(t, "the replica names the step", func() (string, bool) {
+				return log.String(), strings.Contains(log.String(), "still has one (a stopped one leaves after its session timeout): stop all replicas")
+			})
+			require.True(t, counting.NeedsFullStop(clitest.LastCheckpointRow(t, r.client, 0)))
+
+			// The group has another member from now on, which is of this release.
+			first, _ := r.start()
+			clitest.AwaitReady(t, first)
+			clitest.AwaitReady(t, second)
+			require.False(t, counting.NeedsFullStop(clitest.LastCheckpointRow(t, r.client, 0)))
+		})
+	}
+}
+
+// start runs a replica, and returns its admin address and its log.
+func (r *endingsRig) start(flags ...string) (admin string, log *clitest.Buffer) {
+	admin = clitest.FreeAddress(r.t)
+	_, log, _ = clitest.Logged(r.t, r.serveLine(append(flags, "--admin-address="+admin)...)...)
+	return admin, log
+}
