@@ -1,6 +1,7 @@
 package processors_test
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -61,4 +62,20 @@ func TestACrashRepeatsNoSummaryOfAnEvictedDelivery(t *testing.T) {
 func withoutEndings(s *counting.Settings) *counting.Settings {
 	s.RememberEndings = 0
 	return s
+}
+
+// In a steady backlog, each epoch evicts as many deliveries as it adds. Tombstones that lagged behind would keep
+// all evicted deliveries in memory until the backlog ends.
+func TestTombstonesKeepPaceWithLargeEpochs(t *testing.T) {
+	const perEpoch = 6_000
+	f := newFirstStage(t, shortSettings())
+	f.assign()
+	for epoch := range 2 {
+		for i := range perEpoch {
+			f.produce(wire(fmt.Sprintf("d%d-%d", epoch, i), "DELIVERED", float64(100*epoch)))
+		}
+		f.step(perEpoch)
+	}
+
+	require.Equal(t, perEpoch, len(f.rowKeys()), "only the deliveries of the second epoch have a row") //nolint:testifylint // Len would print them all
 }

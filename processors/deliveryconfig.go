@@ -43,14 +43,16 @@ type LatestDeliveryConfig struct {
 
 	AuditEvery        time.Duration    // how often the rows of each partition are recounted; 0 is never
 	FullTallyEvery    time.Duration    // default 6h: a quarter of the retention of the tallies
-	DeletesPerEpoch   int              // maximum tombstones per partition; default 5,000
-	SummariesPerEpoch int              // maximum summaries of abandoned deliveries per partition; each may read a row; default 500
+	DeletesPerEpoch   int              // maximum tombstones per partition, and as many again for each 5,000 changed rows; default 5,000
+	SummariesPerEpoch int              // the same for summaries of abandoned deliveries, each of which may read a row; default 500
 	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB; an eighth of that while twice as many are live
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
 	drifts *sync.Map     // by partition, the result of an audit that has ended an attempt, for the next attempt
 	sole   *soleDecision // shared by all partitions of the process
 }
+
+const defaultDeletesPerEpoch = 5_000
 
 func (c *LatestDeliveryConfig) complete() error {
 	var errs []error
@@ -68,7 +70,7 @@ func (c *LatestDeliveryConfig) complete() error {
 		c.Metrics = NewMetrics(nil, c.Settings.Lifecycle)
 	}
 	c.FullTallyEvery = cmp.Or(c.FullTallyEvery, 6*time.Hour)
-	c.DeletesPerEpoch = cmp.Or(c.DeletesPerEpoch, 5_000)
+	c.DeletesPerEpoch = cmp.Or(c.DeletesPerEpoch, defaultDeletesPerEpoch)
 	c.SummariesPerEpoch = cmp.Or(c.SummariesPerEpoch, 500)
 	c.CachedRows = cmp.Or(c.CachedRows, 400_000)
 	if c.Now == nil {
