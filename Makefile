@@ -220,6 +220,10 @@ bench-notify: ## CPU time, latency and failover of notifications, with a million
 bench-join: bin/$(PREVIOUS) ## How stale a replica gets while another joins with an empty disk, beside the last release, with a million live parcels
 	$(call E2E,1) -v -run TestTheStalenessWhileAReplicaJoins ./e2e/service -join-beside=$(abspath $<)
 
+.PHONY: bench-backlog
+bench-backlog: ## Two replicas in a backlog: no transaction is aborted, and closings by hand are counted in time (EVENTS=4000000)
+	$(call E2E,1) -v -run TestTwoReplicasCloseDeliveriesDuringABacklog ./e2e/service -burst-events=$(or $(EVENTS),4000000)
+
 .PHONY: bench-desk
 bench-desk: ## The times of a batch of 500 claims, and of its Undo
 	$(call E2E,1) -v -run TestTheTimesOfBatches ./e2e/service -bench-desk

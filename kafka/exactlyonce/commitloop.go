@@ -59,7 +59,7 @@ func (s *session) commitLoop(commit func(transaction) error) {
 		}
 		if len(t.epochs) > 0 {
 			began, took, events = start, time.Since(start), averageEvents(events, t.events())
-			s.applyLimits(took)
+			s.applyLimits(s.a.cfg.pacer.lastCommit().took)
 		} else {
 			next.Reset(backoff.Aligned(time.Now(), idleDelay(interval)))
 		}
@@ -98,15 +98,15 @@ func (s *session) applyLimits(lastCommit time.Duration) {
 // grows reports whether the commit of an epoch of this age is postponed.
 func (s *session) grows(age time.Duration) bool {
 	cfg := s.a.cfg
-	if age >= maxGrowthAge(cfg.hasTable, s.limits, cfg.StallAfter) {
-		return false
-	}
-	upstreamBehind := cfg.UpstreamBehind != nil && cfg.UpstreamBehind()
 	var partitions []backlog
 	for _, op := range s.owned() {
 		op.mu.Lock()
 		partitions = append(partitions, backlog{op.size, op.limit, op.lag, op.missing.Load()})
 		op.mu.Unlock()
 	}
-	return shouldGrow(partitions, upstreamBehind)
+	inTime := commitsInTime(totalSize(partitions), cfg.pacer.lastCommit(), cfg.FenceAfter)
+	if age >= maxGrowthAge(cfg.hasTable, inTime, s.limits, cfg.StallAfter) {
+		return false
+	}
+	return shouldGrow(partitions, cfg.UpstreamBehind != nil && cfg.UpstreamBehind())
 }

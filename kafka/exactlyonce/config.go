@@ -112,7 +112,8 @@ type Config struct {
 
 	// crash is called at named points of an epoch, where tests kill the process.
 	crash func(point string)
-	// requestBytes bounds one round of produce requests.
+	// requestBytes bounds one round of produce requests. In a backlog, each round waits for the scheduler
+	// behind the callbacks, so the number of rounds decides how long a transaction is open.
 	requestBytes int
 	// stalls is the number of consecutive stalled attempts before this one.
 	stalls int
@@ -150,7 +151,7 @@ func (c *Config) complete() error {
 	c.StallAfter = cmp.Or(c.StallAfter, 30*time.Second)
 	c.MaxEpochEvents = cmp.Or(c.MaxEpochEvents, 25_000)
 	c.FlushInterval = cmp.Or(c.FlushInterval, tablestore.FlushInterval)
-	c.requestBytes = cmp.Or(c.requestBytes, 1<<20)
+	c.requestBytes = cmp.Or(c.requestBytes, 4<<20)
 	c.Observer = cmp.Or[Observer](c.Observer, unobserved{})
 	c.pacer = &pacer{}
 	if c.Now == nil {

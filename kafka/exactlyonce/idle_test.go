@@ -112,7 +112,7 @@ func TestAnIdleStateIsPolledOnceASecond(t *testing.T) {
 func TestEpochsGrowWithTheBacklogOfTheirUpstream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var upstream Runtime
-		s := &session{a: &Attempt{cfg: &Config{hasTable: true, StallAfter: time.Minute, UpstreamBehind: upstream.Behind}}}
+		s := &session{a: &Attempt{cfg: &Config{hasTable: true, StallAfter: time.Minute, UpstreamBehind: upstream.Behind, pacer: &pacer{}}}}
 		require.False(t, s.grows(0), "it does not run")
 
 		attempt := &Attempt{cfg: &Config{MaxEpochEvents: 100}}

@@ -282,7 +282,9 @@ func TestEpochGrowsWhileFarBehind(t *testing.T) {
 			near, far := newOwnedPartition(0, 100, nil), newOwnedPartition(2, 100, nil)
 			near.size, near.lag = 5, 3
 			far.size, far.lag = tt.events, tt.waiting
-			s := &session{a: &Attempt{cfg: &Config{hasTable: true, CommitInterval: interval, StallAfter: time.Minute}}, byID: []*ownedPartition{near, nil, far}}
+			fast := &pacer{last: timedLoad{load{size: 10_000}, time.Millisecond}}
+			cfg := &Config{hasTable: true, CommitInterval: interval, StallAfter: time.Minute, FenceAfter: 2 * time.Second, pacer: fast}
+			s := &session{a: &Attempt{cfg: cfg}, byID: []*ownedPartition{near, nil, far}}
 
 			got := s.grows(tt.age)
 
@@ -294,6 +296,24 @@ func TestEpochGrowsWhileFarBehind(t *testing.T) {
 			require.False(t, s.grows(tt.age), "it would pass for a stall")
 		})
 	}
+}
+
+// Other replicas abort a transaction after FenceAfter, so an epoch uses its last three seconds only while its commit
+// would take three quarters of that.
+func TestALongEpochEndsBeforeItsCommitCouldBeAborted(t *testing.T) {
+	one, two := newOwnedPartition(0, 25_000, nil), newOwnedPartition(1, 25_000, nil)
+	one.size, one.lag = 10_000, 1_000_000
+	cfg := &Config{hasTable: true, StallAfter: time.Minute, FenceAfter: 2 * time.Second, pacer: &pacer{}}
+	s := &session{a: &Attempt{cfg: cfg}, byID: []*ownedPartition{one, two}}
+	require.True(t, s.grows(2*time.Second-1))
+	require.False(t, s.grows(2*time.Second), "no commit has shown the speed")
+
+	cfg.pacer.committed(time.Now(), load{size: 8_000}, 750*time.Millisecond)
+	two.size = 5_999
+	require.True(t, s.grows(4*time.Second))
+	two.size = 6_000
+	require.False(t, s.grows(4*time.Second), "16,000 rows take 1.5 seconds")
+	require.True(t, s.grows(time.Second))
 }
 
 // An event that comes alone does not wait for the end of an interval.

@@ -79,6 +79,12 @@ func (p *pacer) measure(l load) (delay time.Duration) {
 	return delay
 }
 
+func (p *pacer) lastCommit() timedLoad {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.last
+}
+
 func (p *pacer) byteBudget() (budget, bytesPerEvent int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

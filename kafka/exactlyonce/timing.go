@@ -16,7 +16,7 @@ const (
 	groupingDelay = 500 * time.Microsecond
 	// busyEvents is the number of events at which an epoch's rows outweigh the fixed cost of its transaction.
 	busyEvents = 32
-	// slowCommit is the duration above which epochs shrink, or the next commit might time out.
+	// slowCommit is the duration of a transaction above which epochs shrink, or the next commit might time out.
 	slowCommit = 2 * time.Second
 	// largeEvent is the number of bytes that count as one more event: an epoch may write as much as it
 	// reads, for example as dead letters.
@@ -24,8 +24,10 @@ const (
 
 	// During a backlog an epoch grows up to this age or size. Several events of a delivery then write its
 	// row once, and responses are stale anyway.
-	maxCatchUpAge    = 2 * time.Second
+	maxCatchUpAge    = 5 * time.Second
 	maxCatchUpEvents = 200_000
+	// safeCatchUpAge is the age beyond which an epoch grows only while it is expected to commit in time.
+	safeCatchUpAge = 2 * time.Second
 	// Without a table nothing coalesces, so an epoch grows only until the fixed cost of its transaction is small.
 	// It is usually full before this age, except in a replica that has a fraction of a core.
 	maxCatchUpAgeWithoutTable = time.Second
@@ -95,16 +97,25 @@ func becameFull(before, after, limit int) bool { return before < limit && after 
 // overfull reports whether a partition must block until the epoch ends.
 func overfull(size, limit int) bool { return size >= 2*limit }
 
-// maxGrowthAge returns the age up to which an epoch may grow during a backlog; 0 if it may not. The
-// watchdog would mistake a long time without a commit for a stall.
-func maxGrowthAge(hasTable bool, limits epochLimits, stallAfter time.Duration) time.Duration {
+// commitsInTime reports whether an epoch of this size is expected to commit in three quarters of fenceAfter, at the speed
+// of the last commit. Other replicas abort a transaction that is open for fenceAfter.
+func commitsInTime(size int, last timedLoad, fenceAfter time.Duration) bool {
+	return time.Duration(size)*last.took < time.Duration(last.size)*fenceAfter*3/4
+}
+
+// maxGrowthAge returns the age up to which an epoch may grow during a backlog; 0 if it may not. inTime is the result
+// of commitsInTime. The watchdog would mistake a long time without a commit for a stall.
+func maxGrowthAge(hasTable, inTime bool, limits epochLimits, stallAfter time.Duration) time.Duration {
+	age := maxCatchUpAge
 	switch {
 	case limits.slow || limits.bytes > 0:
-		return 0
+		age = 0
 	case !hasTable:
-		return min(maxCatchUpAgeWithoutTable, stallAfter/checksPerTimeout)
+		age = maxCatchUpAgeWithoutTable
+	case !inTime:
+		age = safeCatchUpAge
 	}
-	return min(maxCatchUpAge, stallAfter/checksPerTimeout)
+	return min(age, stallAfter/checksPerTimeout)
 }
 
 // backlog is a snapshot of one partition's running epoch and consumer lag.
@@ -118,12 +129,18 @@ type backlog struct {
 // lags by at least a quarter of an epoch. Lag that is not being consumed, as behind an open transaction,
 // does not count.
 func shouldGrow(partitions []backlog, upstreamBehind bool) bool {
-	size, behind := 0, upstreamBehind
+	behind := upstreamBehind
 	for _, p := range partitions {
-		size += p.size
 		behind = behind || p.size > 0 && p.lag >= int64(p.limit/4) && !p.blocked
 	}
-	return behind && size < maxCatchUpEvents
+	return behind && totalSize(partitions) < maxCatchUpEvents
+}
+
+func totalSize(partitions []backlog) (size int) {
+	for _, p := range partitions {
+		size += p.size
+	}
+	return size
 }
 
 // Bounds of the byte budget of an epoch, before compression. There is no budget (0) until a commit is

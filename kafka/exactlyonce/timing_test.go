@@ -84,17 +84,18 @@ func TestAnEpochEndsAtItsLimitAndBlocksAtTwiceThat(t *testing.T) {
 
 func TestMaxAgeOfAGrowingEpoch(t *testing.T) {
 	for name, tt := range map[string]struct {
-		hasTable         bool
+		hasTable, inTime bool
 		limits           epochLimits
 		stallAfter, want time.Duration
 	}{
-		"two seconds":                 {true, epochLimits{}, 30 * time.Second, 2 * time.Second},
-		"one check of the watchdog":   {true, epochLimits{}, 6 * time.Second, time.Second},
-		"no table, so no rows merge":  {false, epochLimits{}, 30 * time.Second, time.Second},
-		"the last commit was slow":    {true, epochLimits{slow: true}, 30 * time.Second, 0},
-		"the epoch has a byte budget": {true, epochLimits{bytes: 1}, 30 * time.Second, 0},
+		"five seconds":                {true, true, epochLimits{}, 30 * time.Second, 5 * time.Second},
+		"its commit could be aborted": {true, false, epochLimits{}, 30 * time.Second, 2 * time.Second},
+		"one check of the watchdog":   {true, true, epochLimits{}, 6 * time.Second, time.Second},
+		"no table, so no rows merge":  {false, true, epochLimits{}, 30 * time.Second, time.Second},
+		"the last commit was slow":    {true, true, epochLimits{slow: true}, 30 * time.Second, 0},
+		"the epoch has a byte budget": {true, true, epochLimits{bytes: 1}, 30 * time.Second, 0},
 	} {
-		require.Equal(t, tt.want, maxGrowthAge(tt.hasTable, tt.limits, tt.stallAfter), name)
+		require.Equal(t, tt.want, maxGrowthAge(tt.hasTable, tt.inTime, tt.limits, tt.stallAfter), name)
 	}
 }
 
