@@ -42,7 +42,7 @@ func runEndings(ctx context.Context, args []string) (err error) {
 	profiles := flags.String("profile", "", "folder for CPU profiles of the backlogs, which they slow a little")
 	binary := flags.String("binary", "", "the binary to measure; default: build it")
 	baseline := flags.String("baseline", "", "compare with this binary beside its own endings, instead of with --remember-endings=0")
-	only := flags.String("only", "sizes,first,month,restarts,failovers", "the parts to run; restarts and failovers need month")
+	only := flags.String("only", "sizes,first,late,month,restarts,failovers", "the parts to run; restarts and failovers need month")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("reading flags: %w", err)
 	}
@@ -69,6 +69,7 @@ func runEndings(ctx context.Context, args []string) (err error) {
 	}{
 		{"sizes", b.sizes},
 		{"first", b.firstBacklogs},
+		{"late", b.lateEvents},
 		{"month", b.fill},
 		{"month", b.size},
 		{"restarts", b.restarts},
@@ -79,7 +80,8 @@ func runEndings(ctx context.Context, args []string) (err error) {
 		if !slices.Contains(strings.Split(*only, ","), step.part) {
 			continue
 		}
-		if step.part != "sizes" && step.part != "first" && !slices.Contains(strings.Split(*only, ","), "month") {
+		needsMonth := step.part == "restarts" || step.part == "failovers"
+		if needsMonth && !slices.Contains(strings.Split(*only, ","), "month") {
 			return fmt.Errorf("reading flags: -only=%s needs month too", step.part)
 		}
 		if err := step.run(ctx); err != nil {

@@ -37,6 +37,31 @@ func (b *endingsBench) firstBacklogs(ctx context.Context) error {
 	return nil
 }
 
+// lateEvents measures a backlog with one further event for each delivery of a day that was evicted long ago.
+func (b *endingsBench) lateEvents(ctx context.Context) error {
+	days := b.rounds + 2
+	if err := b.newInput(ctx, "late", meals, b.perDay, days); err != nil {
+		return err
+	}
+	if _, err := b.in.advance(ctx, b.client, days*b.perDay); err != nil {
+		return err
+	}
+	if err := b.install(ctx); err != nil {
+		return err
+	}
+	for _, r := range b.both {
+		if _, err := b.startAndCatchUp(ctx, r.Replica); err != nil {
+			return err
+		}
+		if err := errors.Join(awaitIdle(ctx, r.Replica), stopReplica(r.Replica)); err != nil {
+			return err
+		}
+	}
+	return b.throughputs(ctx, "late events of evicted deliveries", b.perDay, func() (int, error) {
+		return b.perDay, b.in.sendLate(ctx, b.client, b.perDay)
+	})
+}
+
 // backlogs measures the six hours of input that follow a restart. They evict only rows that were restored.
 func (b *endingsBench) backlogs(ctx context.Context) error {
 	deliveries := b.perDay / 4

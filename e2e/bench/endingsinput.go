@@ -24,6 +24,7 @@ type steadyInput struct {
 	start  time.Time
 	step   time.Duration // between the starts of two deliveries
 	begun  int           // deliveries
+	late   int           // deliveries that have had a late event
 	others int           // IDs that were used outside the sequence
 }
 
@@ -111,6 +112,19 @@ func (in *steadyInput) advance(ctx context.Context, client *kafka.Client, n int)
 		return batch
 	})
 	return events, err
+}
+
+// sendLate produces a repeated scan for each of the n oldest deliveries that have had none. It occurred between their events.
+func (in *steadyInput) sendLate(ctx context.Context, client *kafka.Client, n int) error {
+	const sequence = 3
+	return inBatches(ctx, client, n, func(batch []kafka.Record) []kafka.Record {
+		then := *in
+		then.begun = in.late + int(time.Duration(sequence)*in.gap/in.step+in.gap/2/in.step)
+		r := then.event(in.late, sequence)
+		r.Timestamp = in.start.Add(time.Duration(in.begun) * in.step)
+		in.late++
+		return append(batch, r)
+	})
 }
 
 // lookUp produces the terminal events of n unknown deliveries, for each of which an ending is looked up.

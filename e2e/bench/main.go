@@ -103,7 +103,7 @@ func parse(args []string) (o options, err error) {
 	only := flags.String("only", partNames(), "parts to run")
 	flags.StringVar(&o.binary, "binary", "", "binary of deliverystat to measure, instead of a build with the release flags")
 	baselines := flags.String("baseline", "", "other binaries of deliverystat, separated by commas, which take part wherever ours with both roles does")
-	systems := flags.String("systems", "ordinary,company,pathway-ordinary,kafka-streams-ordinary,keyed,kafka-streams-keyed,avro,debezium,deliverystat,pathway,kafka-streams,flink-mini-batch,goka", "throughput: who takes part, of "+keys(contestants))
+	systems := flags.String("systems", "ordinary,company,pathway-ordinary,flink-ordinary,kafka-streams-ordinary,keyed,kafka-streams-keyed,avro,debezium,deliverystat,pathway,kafka-streams,flink-mini-batch,goka", "throughput: who takes part, of "+keys(contestants))
 	timed := flags.String("timed", "deliverystat,company,kafka-streams,flink-mini-batch,goka", "latency, recovery: who takes part")
 	withFloors := flags.Uint("floors", 2, fmt.Sprintf("throughput: how many of the %d bare consumers take part", len(floors)))
 	count := func(n *int, name string, value int, usage string) {

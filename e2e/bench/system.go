@@ -63,6 +63,7 @@ var contestants = []contestant{
 	throughSource("notifying", "`--notify`", companyShape, "--notify"),
 	against("pathway-ordinary", "Pathway 0.33, company JSON, six days", peers.Nested(peers.Pathway)).reading(ordinaryShape),
 	against("kafka-streams-ordinary", "Kafka Streams 4.4, `exactly_once_v2`, company JSON, six days", peers.Nested(peers.KafkaStreams)).reading(ordinaryShape),
+	against("flink-ordinary", "Flink SQL 2.3, mini-batch, company JSON, six days", peers.Nested(peers.FlinkSQL(true))).reading(ordinaryShape),
 	against("kafka-streams-keyed", "Kafka Streams 4.4, `exactly_once_v2`, company JSON, six days, keyed by delivery",
 		peers.With("keyed=true", peers.Nested(peers.KafkaStreams))).reading(keyedShape),
 	against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`", peers.Nested(peers.KafkaStreams)).reading(companyShape),

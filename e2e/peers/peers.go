@@ -82,7 +82,7 @@ func KafkaStreams(ctx context.Context, cache string) (Peer, error) {
 	}, err
 }
 
-// Nested makes Kafka Streams or Pathway read company events, which are keyed by order and have their
+// Nested makes Kafka Streams, Flink SQL or Pathway read company events, which are keyed by order and have their
 // fields at shipment.id, shipment.state.code and shipment.state.changedAt.
 func Nested(build func(ctx context.Context, cache string) (Peer, error)) func(ctx context.Context, cache string) (Peer, error) {
 	return With("nested=true", build)

@@ -42,8 +42,8 @@ func TestTheTimesOfTheRoutes(t *testing.T) {
 	harness.AllowLongWaits(t) // the input is large
 	for _, orders := range []int{30_000, 300_000} {
 		t.Run(fmt.Sprint(orders, " orders"), func(t *testing.T) {
-			current := serveLockerOrders(t, harness.Binary, lockerProfile, orders)
-			earlier := serveLockerOrders(t, replica.Binary(*routesBeside), lockerProfile, orders)
+			current := serveLockerOrders(t, harness.Binary, orders, 1)
+			earlier := serveLockerOrders(t, replica.Binary(*routesBeside), orders, 1)
 
 			for _, path := range []string{
 				"/v1/counts", "/v1/counts?by=region&promises=true&stuck=true", "/v1/counts?region=city-7&by=store_id&promises=true",
@@ -69,11 +69,21 @@ func TestTheTimesOfTheRoutes(t *testing.T) {
 			)
 			t.Logf("/v1/flow: %v; the command flow: %v", times[0], times[1])
 		})
+		t.Run(fmt.Sprint(orders, " kept orders"), func(t *testing.T) {
+			r := serveLockerOrders(t, harness.Binary, orders, 14, "--keep-closed=14d")
+			for _, path := range []string{
+				"/v1/counts?by=region&promises=true", "/v1/deliveries?limit=N&closed=true", "/v1/deliveries?limit=N&closed=true&order=id",
+				"/v1/deliveries?limit=N&closed=true&late=true", "/v1/deliveries?limit=N&closed=true&region=city-7",
+				"/v1/deliveries?limit=N&search=2345&closed=true", "/v1/deliveries?limit=N&search=O-7&closed=true", "/v1/deliveries/O-7",
+			} {
+				t.Logf("%s: %v", path, medianTimes(request(t, r.Get, path))[0])
+			}
+		})
 	}
 }
 
-// serveLockerOrders returns a replica that has counted a day of orders. A third of them go to a locker, and some go back.
-func serveLockerOrders(t *testing.T, binary replica.Binary, profile string, orders int) *replica.Replica {
+// serveLockerOrders returns a replica that has counted the orders of some days. A third of them go to a locker, and some go back.
+func serveLockerOrders(t *testing.T, binary replica.Binary, orders, days int, flags ...string) *replica.Replica {
 	t.Helper()
 	d := harness.NewDeployment(t)
 	d.Binary = binary
@@ -82,7 +92,7 @@ func serveLockerOrders(t *testing.T, binary replica.Binary, profile string, orde
 	random, now := rand.New(rand.NewPCG(5, 6)), time.Now()
 	var records []kafka.Record
 	for i := range orders {
-		id, at := fmt.Sprint("O-", i), now.Add(-24*time.Hour/time.Duration(orders)*time.Duration(orders-i))
+		id, at := fmt.Sprint("O-", i), now.Add(-time.Duration(days)*24*time.Hour/time.Duration(orders)*time.Duration(orders-i))
 		fields := fmt.Sprintf(`"promised_by":%d,"order_id":"%09d","region":"city-%d","store_id":"S-%d","deliverystat_attr_courier":"C-%d"`,
 			at.Add(4*time.Hour).UnixMilli(), random.IntN(1e9), random.IntN(40), random.IntN(300), random.IntN(2000))
 		for _, status := range append([]string{"CREATED", "DELIVERING"}, ways[random.IntN(len(ways))]...) {
@@ -97,7 +107,7 @@ func serveLockerOrders(t *testing.T, binary replica.Binary, profile string, orde
 	for part := range slices.Chunk(records, 50_000) {
 		d.Produce(part...)
 	}
-	r := d.Serve("one", "--profile="+d.WriteFile("grocer.yaml", profile), "--dimensions=region,store_id", "--stuck-after=5h")
+	r := d.Serve("one", append(flags, "--profile="+d.WriteFile("grocer.yaml", lockerProfile), "--dimensions=region,store_id", "--stuck-after=5h")...)
 	harness.AwaitReady(t, r)
 	d.CountsAtEnd(r)
 	awaitRest(t, r.Process())

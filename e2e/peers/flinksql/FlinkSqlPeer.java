@@ -19,13 +19,17 @@ import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
  * cluster within this process.
  *
  * <p>Arguments: brokers, input topic, topic of the counts, name, state directory, then settings of
- * Flink as name=value. It goes on from the newest checkpoint in the state directory.
+ * Flink as name=value; nested=true is for company events. It goes on from the newest checkpoint in
+ * the state directory.
  */
 public final class FlinkSqlPeer {
+  private static final String NATIVE_COLUMNS = "delivery_id STRING, status STRING, occurred_at TIMESTAMP_LTZ(3)";
+  private static final String NESTED_COLUMNS = """
+      shipment ROW<id STRING, `state` ROW<code STRING, changedAt TIMESTAMP_LTZ(3)>>,
+      delivery_id AS shipment.id, status AS shipment.`state`.code, occurred_at AS shipment.`state`.changedAt
+      """;
   private static final String EVENTS = """
-      CREATE TABLE events (
-        delivery_id STRING, status STRING, occurred_at TIMESTAMP_LTZ(3), WATERMARK FOR occurred_at AS occurred_at
-      ) WITH (
+      CREATE TABLE events (%s, WATERMARK FOR occurred_at AS occurred_at) WITH (
         'connector' = 'kafka', 'topic' = '%s', 'properties.bootstrap.servers' = '%s', 'properties.group.id' = '%s',
         'scan.startup.mode' = 'earliest-offset', 'format' = 'json', 'json.timestamp-format.standard' = 'ISO-8601')
       """;
@@ -59,13 +63,18 @@ public final class FlinkSqlPeer {
     config.setString("state.backend.type", "rocksdb");
     int port = freePort();
     config.setString("rest.port", Integer.toString(port));
+    String columns = NATIVE_COLUMNS;
     for (int i = 5; i < args.length; i++) {
+      if (args[i].equals("nested=true")) {
+        columns = NESTED_COLUMNS;
+        continue;
+      }
       String[] setting = args[i].split("=", 2);
       config.setString(setting[0], setting[1]);
     }
     newest(checkpoints).ifPresent(c -> config.setString("execution.state-recovery.path", c.toUri().toString()));
     StreamTableEnvironment tables = StreamTableEnvironment.create(StreamExecutionEnvironment.createLocalEnvironment(config));
-    tables.executeSql(EVENTS.formatted(args[1], brokers, name));
+    tables.executeSql(EVENTS.formatted(columns, args[1], brokers, name));
     tables.executeSql(COUNTS.formatted(args[2], brokers, name));
     JobClient job = tables.executeSql(JOB).getJobClient().orElseThrow();
     awaitTasks(URI.create("http://127.0.0.1:" + port + "/jobs/" + job.getJobID()));
