@@ -4,7 +4,7 @@ WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-RUN CGO_ENABLED=0 go build -trimpath -ldflags="-s -w" -o /out/deliverystat ./cmd/deliverystat
+RUN CGO_ENABLED=0 go build -trimpath -pgo cmd/deliverystat/release.pgo -ldflags="-s -w" -o /out/deliverystat ./cmd/deliverystat
 RUN mkdir -p /out/writable/state /out/writable/tmp
 
 # The binary contains the TLS roots and the time zones.
