@@ -1,7 +1,7 @@
 // Package feed notices that a topic has stopped or changed, by comparing the topic with its baseline: what it has
 // sent in each hour of the last three weeks. The package does no I/O, and never affects a row or a count.
 //
-// Events are counted by hour as [model.Arrivals] where they are read, and travel with the activity of package ledger.
+// Events are counted by hour as [model.Traffic] where they are read, and travel with the activity of package ledger.
 // count-per-status sums them in a [Recorder] for each topic, which also finds the fields that have gone missing.
 // The baseline is stored in two parts, Past and Recent of [model.Feed]. Each hour also says which of its slots of
 // five minutes had events.
