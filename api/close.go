@@ -21,8 +21,9 @@ type Closer interface {
 // ErrCloseDenied means that the service lacks the ACL for corrections, or is being upgraded.
 var ErrCloseDenied = errors.New("closing deliveries is disabled")
 
-// closeTimeout bounds publishing and counting together.
-const closeTimeout = 10 * time.Second
+// closeTimeout bounds publishing and counting together. In a backlog, the event waits behind the earlier ones, and a
+// replica accepts closings until it is stale, by default after 30 seconds.
+const closeTimeout = MaxWait
 
 // closed is the response to a request to close a delivery.
 type closed struct {

@@ -948,7 +948,7 @@ paths:
       summary: Close a delivery by hand
       description: |
         Publishes an event with a terminal status for a live or abandoned delivery, marked as a correction, and responds once it is
-        counted. A newer event reopens the delivery. The request is idempotent. It requires a token with the `close` permission, and
+        counted. In a backlog, it waits for that for up to 30 seconds. A newer event reopens the delivery. The request is idempotent. It requires a token with the `close` permission, and
         that the service may write the input topic (otherwise `feature-off`). A stale replica responds with `too-stale`.
       parameters:
         - *deliveryID

@@ -6,6 +6,9 @@ const patience = { GET: 5_000, POST: 5_000, PUT: 15_000, DELETE: 15_000 };
 /** The flow may wait for the scan of another period, and then scans all rows. */
 const flowPatience = 45_000;
 
+/** A closing is answered once it is counted, for which the service waits up to 30 seconds in a backlog. */
+const closingPatience = 35_000;
+
 /** ask throws what went wrong: an error with the status and the problem of the answer, or one without if there was none.
  * signInRequired says that the sign-in is missing or has expired, and redirected that a proxy has diverted this path. */
 export async function ask(path, options) {
@@ -28,5 +31,6 @@ export const read = (path, { headers }) =>
 /** change sends a change and returns the answer. An error without a status leaves open
  * whether the change was saved. */
 export const change = (method, path, body, { headers }) => ask(path, {
-  method, headers: { ...headers, "Content-Type": "application/json" }, body: JSON.stringify(body), signal: AbortSignal.timeout(patience[method]),
+  method, headers: { ...headers, "Content-Type": "application/json" }, body: JSON.stringify(body),
+  signal: AbortSignal.timeout(path.endsWith("/closed") ? closingPatience : patience[method]),
 });

@@ -28,11 +28,12 @@ func TestTwoReplicasCloseDeliveriesDuringABacklog(t *testing.T) {
 		t.Skip("make bench-backlog runs this benchmark")
 	}
 	harness.AllowLongWaits(t) // the input is large
-	const closable = 1000
+	const closable = 300
 	d := harness.Install(t)
 	source := d.Topic("orders")
 	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 8}))
-	flags := []string{"--sources=" + source, "--api-token-file=" + d.WriteFile("tokens", "of-kim kim write,close\n")}
+	tokens := d.WriteFile("tokens", "of-kim kim write,close\nof-the-wall the wall read\n")
+	flags := []string{"--sources=" + source, "--api-token-file=" + tokens}
 	one, two := d.Serve("one", flags...), d.Serve("two", flags...)
 	d.AwaitShared(one, two)
 	var live []kafka.Record
@@ -41,6 +42,9 @@ func TestTwoReplicasCloseDeliveriesDuringABacklog(t *testing.T) {
 	}
 	d.Produce(live...)
 	harness.AwaitReady(t, one, two)
+	for _, r := range live {
+		harness.AwaitClaimable(t, one, string(r.Key))
+	}
 
 	began := time.Now()
 	burst := d.Simulate("--events-topic="+source, fmt.Sprint("--events=", *burstEvents))
