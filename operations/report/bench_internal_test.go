@@ -6,20 +6,19 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/month"
-	"deliverystat/kafka"
 )
 
-// BenchmarkSummary measures the decoding and the counting of one summary, without Kafka.
-func BenchmarkSummary(b *testing.B) {
-	var records []*kafka.Record
+// BenchmarkSummaries measures the decoding and the counting of one batch, without Kafka.
+func BenchmarkSummaries(b *testing.B) {
+	var values [][]byte
 	for s, err := range month.Summaries(month.Options{First: day(1), Days: 2, PerDay: 2000, Seed: 1}) {
 		require.NoError(b, err)
-		records = append(records, &kafka.Record{Value: s.Value})
+		values = append(values, s.Value)
 	}
 	r := newReading(december("service"))
 	b.ReportAllocs()
-	for i := 0; b.Loop(); i++ {
-		if err := r.add(records[i%len(records)]); err != nil {
+	for b.Loop() {
+		if err := r.add(values[:decodedAtOnce]...); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -48,12 +49,9 @@ func Read(ctx context.Context, log *archive.Log, q *Query, now time.Time) (*Resu
 	}
 	r := newReading(q)
 	for partition := range log.Partitions() {
-		// The read goes on to the end, because a second attempt in January cancels a failure of December.
-		err = log.ReadSince(ctx, partition, q.earliestWrite().Add(-margin), r.add)
-		if err != nil {
+		if err := r.addPartition(ctx, log, partition); err != nil {
 			return nil, err
 		}
-		r.fold.endPartition()
 	}
 	// Retention may have cut a partition before its turn.
 	if _, err := q.checkRetained(ctx, log, now); err != nil {
@@ -86,7 +84,7 @@ func (q *Query) checkRetained(ctx context.Context, log *archive.Log, now time.Ti
 // reading is one pass over the topic.
 type reading struct {
 	fold    *fold
-	summary codecs.Summary // a buffer
+	decoder decoder
 
 	oldestClosing time.Time
 	attributes    map[string]bool
@@ -95,12 +93,41 @@ type reading struct {
 
 func newReading(q *Query) *reading { return &reading{fold: newFold(q), attributes: map[string]bool{}} }
 
-func (r *reading) add(record *kafka.Record) error {
-	s := &r.summary
-	if codecs.ReadSummary(record.Value, s) != nil {
-		r.unreadable++
-		return nil //nolint:nilerr // as in the archive, such a record is no delivery, and stops nothing
+// addPartition reads on to the end, because a second attempt in January cancels a failure of December.
+func (r *reading) addPartition(ctx context.Context, log *archive.Log, partition int32) error {
+	var values [][]byte
+	err := log.ReadSince(ctx, partition, r.fold.query.earliestWrite().Add(-margin), func(record *kafka.Record) error {
+		if values = append(values, bytes.Clone(record.Value)); len(values) < decodedAtOnce {
+			return nil
+		}
+		full := values
+		values = values[:0]
+		return r.add(full...)
+	})
+	if err != nil {
+		return err
 	}
+	if err := r.add(values...); err != nil {
+		return err
+	}
+	r.fold.endPartition()
+	return nil
+}
+
+// add counts the values of consecutive records.
+func (r *reading) add(values ...[]byte) error {
+	all := r.decoder.decode(values)
+	for i := range all {
+		if all[i].err != nil { // as in the archive, such a record is no delivery, and stops nothing
+			r.unreadable++
+		} else if err := r.addSummary(&all[i].summary); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *reading) addSummary(s *codecs.Summary) error {
 	if !s.ClosedAt.IsZero() && (r.oldestClosing.IsZero() || s.ClosedAt.Before(r.oldestClosing)) {
 		r.oldestClosing = s.ClosedAt
 	}

@@ -11,7 +11,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/operations/exit"
 	"deliverystat/processors/processorstest"
@@ -24,11 +23,11 @@ func december(by Field) *Query {
 // day returns a midnight of December 2026.
 func day(n int) time.Time { return time.Date(2026, time.December, n, 0, 0, 0, 0, time.UTC) }
 
-func recordOf(t testing.TB, s codecs.Summary) *kafka.Record {
+func valueOf(t testing.TB, s codecs.Summary) []byte {
 	t.Helper()
 	value, err := codecs.SummaryCodec{}.Encode(s)
 	require.NoError(t, err)
-	return &kafka.Record{Value: value}
+	return value
 }
 
 func TestWhatOneSummaryAddsToTheFigures(t *testing.T) {
@@ -70,7 +69,7 @@ func TestWhatOneSummaryAddsToTheFigures(t *testing.T) {
 	} {
 		r := newReading(december(""))
 		c.summary.DeliveryID, c.summary.ClosedAt = "D-1", day(9)
-		require.NoError(t, r.add(recordOf(t, c.summary)))
+		require.NoError(t, r.add(valueOf(t, c.summary)))
 
 		got := r.result().Total
 
@@ -114,7 +113,7 @@ func TestPropertyTheSummariesThatCountAreThoseOfTheManual(t *testing.T) {
 func TestOverTenThousandGroupsAreRefused(t *testing.T) {
 	r := newReading(december("attr.tracking"))
 	add := func(id, value int) error {
-		return r.add(recordOf(t, codecs.Summary{
+		return r.add(valueOf(t, codecs.Summary{
 			DeliveryID: fmt.Sprint(id), Outcome: "DELIVERED", OpenedAt: day(1), ClosedAt: day(2), Attributes: map[string]string{"tracking": fmt.Sprint(value)},
 		}))
 	}
@@ -145,7 +144,7 @@ func TestTheNamesOfLiveAndFinalStatusesDecideOnFailedAttempts(t *testing.T) {
 
 func TestAFailedAttemptAtTheTimeOfTheArrivalIsNoEarlierOne(t *testing.T) {
 	r := newReading(december(""))
-	require.NoError(t, r.add(recordOf(t, codecs.Summary{
+	require.NoError(t, r.add(valueOf(t, codecs.Summary{
 		DeliveryID: "D-1", Outcome: "DELIVERED", ArrivedAt: day(5), ClosedAt: day(5), Timeline: []codecs.Stay{{Status: "FAILED", First: day(5)}},
 	})))
 
@@ -157,7 +156,7 @@ func TestTheLargestGroupsComeFirstButDaysAreInTheirOrder(t *testing.T) {
 		r := newReading(december(by))
 		for i, store := range []string{"north", "south", "south"} {
 			s := codecs.Summary{DeliveryID: fmt.Sprint(i), Outcome: "DELIVERED", ClosedAt: day(min(i+1, 2)), StoreID: store, Region: "jeju"}
-			require.NoError(t, r.add(recordOf(t, s)))
+			require.NoError(t, r.add(valueOf(t, s)))
 		}
 
 		var got []string
