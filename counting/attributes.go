@@ -20,7 +20,7 @@ func (s *Settings) WithAttributesOf(e *model.Event, row, next *model.Row) *model
 	}
 	switch {
 	case s.isForgotten(row, e):
-	case replaced != "" && next != row && replaced.Since(next.OpenedAt()) != "": // e may have ended the overruling of one of them
+	case next != row && hasValueSince(replaced, next.OpenedAt()): // e may have ended the overruling of one of them
 		order := s.attributeOrderOf(next)
 		latest := order.withEvent(order.merge(values, s.withKnownEvents(next, replaced)), e)
 		values, replaced = latest, s.replacedAttributes(next, order, latest, values, replaced, stampedAttributes(e))
@@ -42,6 +42,15 @@ func (s *Settings) WithAttributesOf(e *model.Event, row, next *model.Row) *model
 	}
 	next.Attributes, next.ReplacedAttributes = values, replaced
 	return next
+}
+
+func hasValueSince(values attr.Values, at int64) bool {
+	for v := range attr.Stored(values) {
+		if v.At >= at {
+			return true
+		}
+	}
+	return false
 }
 
 // AttributesAfterRepair returns the attributes of row after the stamped values of a repair, and the replaced ones.

@@ -59,7 +59,13 @@ func (s *Settings) KeepsOutcome(ending, row *model.Row) bool {
 
 // SameEnding reports whether two rows leave the same ending.
 func (h *EndingCodec) SameEnding(a, b *model.Row) bool {
-	return a == b || bytes.Equal(h.Append(nil, a), h.Append(nil, b))
+	if a == b {
+		return true
+	}
+	h.encoded = h.Append(h.encoded[:0], a)
+	n := len(h.encoded)
+	h.encoded = h.Append(h.encoded, b)
+	return bytes.Equal(h.encoded[:n], h.encoded[n:])
 }
 
 // EndingCodec encodes and decodes endings, and reuses its memory. It is not safe for concurrent use.

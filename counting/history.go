@@ -40,6 +40,7 @@ type history struct {
 	forgotten     int64               // as model.Row.ForgottenUntil
 	times         []model.StatusStart // memory for addRow
 	stored        model.History       // memory for decoding and encoding
+	encoded       []byte              // memory for row and SameEnding
 }
 
 // carried is the value of a dimension or a raw status, with the event that has carried it.
@@ -366,7 +367,8 @@ func (h *history) row() *model.Row {
 	if kept == row.Corrections {
 		kept = ""
 	}
-	row.History = string(h.appendTo(nil, kept, "", nil))
+	h.encoded = h.appendTo(h.encoded[:0], kept, "", nil)
+	row.History = string(h.encoded)
 	return row
 }
 
