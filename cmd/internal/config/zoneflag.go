@@ -9,7 +9,7 @@ import (
 
 // ZoneFlag lets a command print times and judge the sources as the replicas do, whatever the zone of the machine is.
 type ZoneFlag struct {
-	TimeZone string `help:"As for serve: the time zone of the times in the report, and of the hours when a source usually has events." default:"UTC" placeholder:"ZONE"`
+	TimeZone string `help:"As for serve: the time zone of dates, of printed times, and of the hours when a source usually has events." default:"UTC" placeholder:"ZONE"`
 }
 
 // CheckZone adds the problem of the flag, if it has one.
