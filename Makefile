@@ -75,7 +75,7 @@ EXTENDED       := test-fresh-seeds test-every-order e2e-extended chaos.extended 
 help: ## List the targets
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9%-]+:.*## / {printf "  \033[36m%-21s\033[0m %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-# The profile saves CPU time (BENCHMARKS.md). Other builds omit it, so that go run and tests share the build cache.
+# The profile saves CPU time. Other builds omit it, so that go run and tests share the build cache.
 .PHONY: build
 build: ## Build bin/deliverystat with the release flags (the first build takes minutes)
 	go build -trimpath -pgo cmd/deliverystat/release.pgo -o bin/deliverystat ./cmd/deliverystat
@@ -167,8 +167,8 @@ fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
 	done
 
 .PHONY: bench
-bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS.md (BENCHFLAGS)
-	go run ./e2e/bench -only throughput,latency,day,recovery -report BENCHMARKS.md $(BENCHFLAGS)
+bench: ## Compare with Pathway, Kafka Streams, Flink and others (BENCHFLAGS)
+	go run ./e2e/bench -only throughput,latency,day,recovery $(BENCHFLAGS)
 
 .PHONY: bench-releases
 bench-releases: bin/published ## Compare a backlog, latency and an ordinary day with the last release (BENCHFLAGS)

@@ -80,7 +80,11 @@ func (l *layoutRun) measure(ctx context.Context, o options) (err error) {
 	if err := l.install(ctx); err != nil {
 		return err
 	}
+	finish := l.startProfile(ctx, l.replicas[0])
 	if l.cost.backlog, err = l.start(ctx, l.replicas); err != nil {
+		return err
+	}
+	if err := finish(); err != nil {
 		return err
 	}
 	if l.cost.idle, err = l.costs(ctx, idleSettle, o.dayWindow); err != nil {

@@ -95,7 +95,6 @@ type options struct {
 
 	profiles       string
 	profileSeconds int
-	report         string
 }
 
 func parse(args []string) (o options, err error) {
@@ -135,7 +134,7 @@ func parse(args []string) (o options, err error) {
 	count(&o.viewerProbes, "viewer-probes", 1000, "viewers: requests of the probe in each run, 200 per second")
 	count(&o.boards, "boards", 200, "desk: open boards")
 	count(&o.claims, "claims", 30, "desk: claims, one per second")
-	daySystems := flags.String("day-systems", "notifying,kafka-streams-company,kafka-streams-company-slower", "day: who takes part")
+	daySystems := flags.String("day-systems", "notifying,kafka-streams-company,flink-company,pathway-company", "day: who takes part")
 	list(&o.dayRates, "day-rates", []int{10, 100}, "day: events per second, beside none")
 	flags.DurationVar(&o.dayWindow, "day-window", 20*time.Second, "day, layouts: how long the costs are measured at each rate")
 	layouts := flags.String("layouts", "1/1/8,3/1/8,1/30/8,1/1/120", "layouts: REPLICAS/SOURCES/PARTITIONS of each")
@@ -148,7 +147,6 @@ func parse(args []string) (o options, err error) {
 	count(&o.takeovers, "takeovers", 1, "takeovers: takeovers of each kind")
 	flags.StringVar(&o.profiles, "profile", "", "folder for CPU and heap profiles of the service, which they slow a little; not of latency and takeovers")
 	count(&o.profileSeconds, "profile-seconds", 8, "length of a CPU profile, up to 35; a run that is over sooner waits for it")
-	flags.StringVar(&o.report, "report", "", "Markdown file for the report; what stands in it below the line that ends it stays")
 	if err := flags.Parse(args); err != nil {
 		return o, fmt.Errorf("reading flags: %w", err)
 	}
@@ -247,12 +245,8 @@ func compare(ctx context.Context, args []string) error {
 	s.profiles, s.profileSeconds = o.profiles, o.profileSeconds
 	r.revision = revisionOf(string(s.binary))
 	err = s.measure(ctx, r)
-	text := r.markdown()
-	fmt.Print("\n" + text)
-	if o.report == "" || ctx.Err() != nil { // an interrupted run keeps the last report
-		return err
-	}
-	return errors.Join(err, writeReport(o.report, text))
+	fmt.Print("\n" + r.markdown())
+	return err
 }
 
 // available builds the peers among cs, and leaves out those that cannot run on this machine.

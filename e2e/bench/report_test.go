@@ -1,8 +1,6 @@
 package main
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
 	"testing"
 	"time"
@@ -101,20 +99,6 @@ func TestReportOfCostsAtScale(t *testing.T) {
 	require.Contains(t, text, "| `aggregate` | 25.0 (20.0–30.0) | 25.0 (20.0–30.0) | 2.00 (1.00–3.00) | 0 | 300 (300–300) | 8 |\n")
 	require.Contains(t, text, "| `rejected` | 1.0 (1.0–1.0) | 1.0 (1.0–1.0) | fails | 3 |")
 	require.Contains(t, text, "| 9000 | 1.00 | 0.00 | 0.0 | 44 | 1.10 |\n")
-}
-
-func TestHandWrittenTextIsPreserved(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "report.md")
-	require.NoError(t, writeReport(path, "first\n"))
-	b, err := os.ReadFile(path)
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(path, append(b, "by hand\n"...), 0o600))
-
-	require.NoError(t, writeReport(path, "second\n"))
-
-	b, err = os.ReadFile(path)
-	require.NoError(t, err)
-	require.Equal(t, "second\n"+endOfReport+"by hand\n", string(b))
 }
 
 func TestOneReportHasAllPartsAndTheRevision(t *testing.T) {

@@ -70,6 +70,10 @@ var contestants = []contestant{
 	// An event waits for several commits there, so this interval gives about the p95 latency that deliverystat has at 10 events/s.
 	against("kafka-streams-company-slower", "Kafka Streams, `commit.interval.ms=250`",
 		peers.With("commit.interval.ms=250", peers.Nested(peers.KafkaStreams))).reading(companyShape),
+	against("flink-company", "Flink SQL 2.3, mini-batch", peers.Nested(peers.FlinkSQL(true))).reading(companyShape),
+	// By default Pathway publishes every 1.5 s. For latency it gets the commit interval of Kafka Streams.
+	against("pathway-company", "Pathway 0.33, every 100 ms", peers.With("commit=100", peers.Nested(peers.Pathway))).reading(companyShape),
+	against("pathway-quick", "Pathway 0.33, every 100 ms", peers.With("commit=100", peers.Pathway)),
 	against("pathway", "Pathway 0.33 (in memory; neither durable nor exactly-once)", peers.Pathway),
 	against("kafka-streams", "Kafka Streams 4.4, `exactly_once_v2`", peers.KafkaStreams),
 	against("flink", "Flink SQL 2.3", peers.FlinkSQL(false)),
