@@ -276,3 +276,23 @@ func TestEachDayOfAMonthHasARowAndBecomesADate(t *testing.T) {
 	require.Len(t, regexp.MustCompile(`(?m)^2026-07-\d\d +1 `).FindAllString(text.Stdout, -1), 31, text.Stdout)
 	require.Contains(t, csv.Stdout, "\n2026-07-31,1,1,0,0,0,1,1,1,0,0,0,0\n")
 }
+
+func TestAPartitionWithThousandsOfSummariesCountsEachOnceAndInOrder(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	closed := time.Now().UTC().Add(-10 * clitest.Day)
+	var summaries []clitest.Record
+	for i := range 4000 {
+		summary := summaryAt(fmt.Sprint("D-", i), closed)
+		summaries = append(summaries, summary)
+		if i%4 == 0 {
+			summary.Value = fmt.Sprintf(`{"delivery_id":"D-%d","outcome":"REOPENED"}`, i)
+			summaries = append(summaries, summary)
+		}
+	}
+	s := withSummaries(t, summaries...)
+
+	got := clitest.Invoke(t, "report", s.Broker, "--since=11d", "--until=9d", "-o", "json")
+
+	require.Equal(t, "3000", gjson.Get(got.Stdout, "total.deliveries").Raw, got.Stderr)
+}
