@@ -1,11 +1,11 @@
 // Command bench compares deliverystat with its alternatives (package peers) and with minimal Go
-// consumers, on a real Kafka on the local machine. It prints its results. make bench writes those of the
-// comparison into BENCHMARKS.md, and the tables of the other parts are pasted there by hand.
+// consumers, on a real Kafka on the local machine. It prints its results, and BENCHMARKS.md has a selection of them.
 //
 // All systems run the same job on the same events: keep the latest event of each delivery by event time, and
 // count the deliveries per status. A result is valid only if the final counts are exact. Competitors use their
 // recommended settings. The systems take turns, each with its own topics and disk, so that background load
-// affects them equally. Every other round has the opposite order.
+// affects them equally. Every other round has the opposite order. A JVM runs for at most a few minutes in each round,
+// and may be faster after hours. The first run on a new broker takes longer, because the broker's code is not compiled yet.
 //
 // The input is simulated deliveries, as `deliverystat simulate` generates them. Deliveries start continuously,
 // change status several times and end in several ways; a quarter are still live at the end. As in real input, far
@@ -15,7 +15,7 @@
 // source that is keyed by order. IDs are UUIDs, every event has a promise, and the region is a dimension. An old
 // tombstone at the start of the input makes the installation older than a day, so it evicts about half of the
 // deliveries and writes their endings, which is checked. Its counts must equal those of the reference model, with the
-// deliveries that were closed in the last day. Pathway and Kafka Streams read the same records. They do nothing with
+// deliveries that were closed in the last day. Pathway, Flink and Kafka Streams read the same records. They do nothing with
 // promises or regions and evict nothing, so their counts must equal the latest statuses of all deliveries.
 //
 // The same events are also keyed by delivery, and read as the input with --profile. Then neither deliverystat nor Kafka
@@ -78,7 +78,7 @@
 //
 // -only selects parts, -binary saves the build with the release flags, and -help lists the sizes:
 //
-//	go run ./e2e/bench -only=throughput,latency,day,recovery -report=BENCHMARKS.md    # make bench
+//	go run ./e2e/bench -only=throughput,latency,day,recovery    # make bench
 //	go run ./e2e/bench -only=dimensions,viewers -binary=bin/deliverystat -profile=bin/profile
 //	go run ./e2e/bench -only=throughput -events=5000000 -deliveries=835000 -systems=processors,deliverystat,pathway
 //	go run ./e2e/bench -only=starts -rows=10000000
@@ -92,7 +92,10 @@
 //
 // With -baseline, it is measured against another binary beside that binary's own endings. Each delivery has a UUID, an
 // order ID, two dimensions, a promise and three attributes. The part "sizes" measures only endings that the service has
-// written, after a restore. The part "month" copies such endings under new IDs.
+// written, after a restore. Their size in Kafka is before compression, and without the markers of transactions. The part
+// "first" also has IDs that are reused weekly. The part "late" sends one further scan for each evicted delivery of a day.
+// The part "month" copies endings under new IDs. A restore leaves many level-0 tables, each of which a lookup checks until
+// some thousand lookups have started a compaction.
 //
 // So are the cost and the latency of notifications (make bench-notify). Two replicas read one input, of which one has
 // --notify. CPU time is that of windows in which no notification changes. Latency is from due_at plus the delay until
@@ -104,9 +107,29 @@
 //
 //	go run ./e2e/bench commands -baseline=bin/1cd76950 -per-day=100000
 //
-// These benchmarks help with a change of the code, and have no published results:
+// That benchmark writes Kafka's segment files itself: UUIDs, six events per delivery, 8 partitions, and one transaction for
+// every 32 events, which is its size at a million deliveries a day. The input has nine days. The table has a week of
+// tombstones, and its last six hours are not compacted. close, import and reread are dry runs. The growth of the topics is
+// that of transactions that the service has written. CPU times vary much between runs, so compare a command with the
+// bare consumers of the same run.
+//
+// Some benchmarks need the harness, and are therefore tests in e2e/service:
+//
+//   - make bench-memory: a replica restores a table of live parcels, and processes 440,000 scans. It is measured at rest 45 s
+//     later, when it has returned the garbage to the system. Another part lets event time jump by six and by eight days.
+//   - make bench-routes: the median of 21 requests, on a day of orders in 40 regions and 300 stores, or on 14 days of kept
+//     ones. Each list is computed anew. The requests for counts share their results, as those of boards do.
+//   - make bench-backlog: two replicas get a burst through a source, while one delivery after another is closed by hand.
+//
+// The allowances of docs/how-to/size-a-deployment.md follow from those, from the parts layouts, dimensions, desk and
+// reread, and from make bench-reconcile. These benchmarks help with a change of the code:
 //
 //	make bench-releases                         # this revision and the last release, in pairs
+//	make bench-join                             # the staleness of a replica while another joins
+//	make bench-flow                             # the flow among a million live parcels
+//	make bench-forwarding                       # a backlog of events with another partitioner
+//	make bench-outbox                           # one Debezium connector
+//	go test -tags slow -v -run StaySmall ./processors  # the size of tallies
 //	make bench-demo                             # demo --topic beside demo --events
 //	go test ./views -run '^$' -bench Scrape     # the gauges of a million live parcels
 //	go run ./e2e/bench/api                      # requests per second by route; needs wrk
@@ -121,7 +144,8 @@
 //	go run ./e2e/bench -only=throughput -systems=deliverystat,two-replicas  # faster only on separate cores
 //
 // go tool pprof -top -cum cmd/deliverystat/release.pgo shows where a backlog spends its time. Releases are compiled
-// with that profile, which make pgo records.
+// with that profile, which make pgo records. No part dominates it: counting, decoding the source, and encoding and
+// compressing for Kafka each take about a fifth or less.
 //
 // Pathway keeps all state in memory, so it is excluded from the recovery benchmark.
 package main
