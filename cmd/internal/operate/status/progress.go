@@ -14,7 +14,7 @@ import (
 	"deliverystat/model"
 )
 
-// catchUpTime is far longer than healthy processors need for a record, apart from their commit intervals.
+// catchUpTime is far longer than healthy processors need for a record, apart from their commit intervals and a backlog.
 const catchUpTime = 5 * time.Second
 
 // watch follows how the records are processed that a topic had when the command began. A single reading cannot tell
@@ -57,11 +57,18 @@ func (in *inspection) watchProgress(ctx context.Context) (all []*watch, err erro
 	if err != nil {
 		return nil, fmt.Errorf("reading the offsets of %s: %w", in.topics.Events, err)
 	}
-	return append(all, input), in.awaitCaughtUp(ctx, input)
+	err = in.awaitCaughtUp(ctx, input)
+	if err == nil && input.standsStill() { // in a backlog, one epoch and its commit take longer than catchUpTime
+		err = in.awaitCaughtUp(ctx, input)
+	}
+	return append(all, input), err
 }
 
 // pending reports whether the topic has records that a running processor should have processed by now.
 func (w *watch) pending() bool { return w.consumed && w.lag > 0 }
+
+// standsStill reports whether none of the pending records has been processed while the command waited.
+func (w *watch) standsStill() bool { return w.pending() && w.lag == w.firstLag }
 
 func (in *inspection) awaitCaughtUp(ctx context.Context, all ...*watch) error {
 	awaited := slices.DeleteFunc(slices.Clone(all), func(w *watch) bool { return w.backlog == nil })
