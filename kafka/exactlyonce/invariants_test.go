@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -259,6 +260,30 @@ func TestEpochsShrinkWhileCommitsAreSlow(t *testing.T) {
 	s.applyLimits(slowCommit)
 	require.Equal(t, 1000, op.limit)
 	require.True(t, s.grows(0))
+}
+
+// Only the transaction can time out, so a slow disk is no reason for smaller epochs.
+func TestOnlyASlowTransactionShrinksTheNextEpoch(t *testing.T) {
+	for transactionTime, want := range map[time.Duration]int{time.Second: 1000, 3 * time.Second: 250} {
+		synctest.Test(t, func(t *testing.T) {
+			op := newOwnedPartition(0, 1000, nil)
+			op.state, op.offsetsDue = &idleState{}, true
+			cfg := &Config{hasTable: true, MaxEpochEvents: 1000, CommitInterval: 50 * time.Millisecond, pacer: &pacer{}}
+			s := &session{a: &Attempt{cfg: cfg}, byID: []*ownedPartition{op}}
+
+			commits := 0
+			s.commitLoop(func(transaction) error {
+				<-time.After(4 * time.Second) // with the writes to the state store, in the fake time of synctest
+				cfg.pacer.committed(time.Now(), load{}, transactionTime)
+				if commits++; commits > 1 {
+					return context.Canceled // ends the loop
+				}
+				return nil
+			})
+
+			require.Equal(t, want, op.limit, "after a transaction of %v", transactionTime)
+		})
+	}
 }
 
 // An epoch grows only while the lag is at least a quarter of its limit, and not forever.
