@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -173,6 +175,13 @@ func TestOneOfTwoConcurrentClaimsWins(t *testing.T) {
 	require.Equal(t, claimed.Claim.By, one.InForce().Claims["D"].By)
 }
 
+const (
+	claimWithNote = `{"by":"kim","note":"refund promised","until":null,"at":"2026-12-24T11:20:00Z",
+		"status":"PICKED_UP","since":"2026-12-24T10:30:00Z","position":"1:17","topic_id":"t1"}`
+	claimWithoutNote = `{"by":"kim","until":null,"at":"2026-12-24T11:20:00Z",
+		"status":"PICKED_UP","since":"2026-12-24T10:30:00Z","position":"1:17","topic_id":"t1"}`
+)
+
 func TestANoteInsideAStoredClaimGetsItsOwnRecord(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, "desk")
@@ -184,8 +193,7 @@ func TestANoteInsideAStoredClaimGetsItsOwnRecord(t *testing.T) {
 		}))
 	}
 
-	writeClaim([]byte(`{"by":"kim","note":"refund promised","until":null,"at":"2026-12-24T11:20:00Z",
-		"status":"PICKED_UP","since":"2026-12-24T10:30:00Z","position":"1:17","topic_id":"t1"}`))
+	writeClaim([]byte(claimWithNote))
 	c.replica(t) // migrates what it finds at its start
 	eventually(t, "the note is migrated", func() bool { return len(s.InForce().State.MigrateNotes()) == 0 })
 	writeClaim(nil)
@@ -193,6 +201,43 @@ func TestANoteInsideAStoredClaimGetsItsOwnRecord(t *testing.T) {
 	notes := s.InForce().State.Handling("D").Notes
 	require.Len(t, notes, 1)
 	require.Equal(t, "refund promised", notes[0].Text)
+}
+
+// A replica migrates only at its start, and one transaction takes 2,000 notes.
+func TestTheMigrationGoesOnUntilAllNotesHaveARecord(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	c := newCluster(t, "desk")
+	claims := make([]*kgo.Record, 2_001)
+	for i := range claims {
+		claims[i] = &kgo.Record{Topic: "desk", Key: fmt.Append(nil, "taken/D-", i), Value: []byte(claimWithNote)}
+	}
+	require.NoError(t, c.client.ProduceSync(t.Context(), claims...).FirstErr())
+
+	s := c.replica(t)
+
+	awaitRead(t, s)
+	require.Len(t, s.InForce().State.Claims, len(claims))
+	eventually(t, "all notes are migrated", func() bool { return len(s.InForce().State.MigrateNotes()) == 0 })
+}
+
+// An open transaction hides all later records, and no person may make a change for a long time.
+func TestAReplicaEndsTheOpenChangeOfAStoppedOne(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	c := newCluster(t, "desk")
+	stopped := kafkatest.Connect(t, c, kgo.TransactionalID("desk/writer"), kgo.TransactionTimeout(10*timeout))
+	require.NoError(t, stopped.BeginTransaction())
+	claim := func(id string) *kgo.Record {
+		return &kgo.Record{Topic: "desk", Key: []byte("taken/" + id), Value: []byte(claimWithoutNote)}
+	}
+	require.NoError(t, stopped.ProduceSync(t.Context(), claim("uncommitted")).FirstErr())
+	require.NoError(t, c.client.ProduceSync(t.Context(), claim("later")).FirstErr())
+
+	s := c.replica(t)
+
+	eventually(t, "the later record is visible", func() bool { return len(s.InForce().State.Claims) > 0 })
+	require.Equal(t, []string{"later"}, slices.Collect(maps.Keys(s.InForce().State.Claims)))
 }
 
 // The topic may come later, and another one of that name too. Nobody has to restart anything.
