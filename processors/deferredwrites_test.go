@@ -79,3 +79,19 @@ func TestTombstonesKeepPaceWithLargeEpochs(t *testing.T) {
 
 	require.Equal(t, perEpoch, len(f.rowKeys()), "only the deliveries of the second epoch have a row") //nolint:testifylint // Len would print them all
 }
+
+func TestTheSummariesOfAbandonedDeliveriesKeepPaceWithLargeEpochs(t *testing.T) {
+	const abandoned, perEpoch = 600, 6_000
+	s := rememberingSettings()
+	s.AbandonAfter = 20 * time.Second
+	f := newFirstStage(t, s)
+	f.assign()
+	for epoch, deliveries := range []int{abandoned, perEpoch} {
+		for i := range deliveries {
+			f.produce(wire(fmt.Sprintf("d%d-%d", epoch, i), "CREATED", float64(30*epoch)))
+		}
+		f.step(deliveries)
+	}
+
+	require.Equal(t, abandoned, len(f.summaries())) //nolint:testifylint // Len would print them all
+}
