@@ -43,6 +43,20 @@ func TestAProcessorWaitsForTheOthersOnATableOfARelease011OrOlder(t *testing.T) {
 	}
 }
 
+// It writes nothing to the table, so the processors need not stop for it.
+func TestAnAPIReplicaDoesNotWaitForTheProcessorsOfAnOldTable(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	r := newEndingsRig(t)
+	r.serve("--session-timeout=2m")
+	clitest.EditCheckpointRows(t, r.cluster.ListenAddrs()[0], countingtest.DropAddedRules)
+
+	admin, _ := r.start("--roles=api", "--instance-id=api", "--state-dir="+t.TempDir())
+
+	clitest.AwaitReady(t, admin)
+	require.True(t, counting.NeedsFullStop(clitest.LastCheckpointRow(t, r.client, 0)))
+}
+
 // start runs a replica, and returns its admin address and its log.
 func (r *endingsRig) start(flags ...string) (admin string, log *clitest.Buffer) {
 	admin = clitest.FreeAddress(r.t)
