@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/http/httptest"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -116,6 +117,19 @@ func TestEachErrorOfAScanHasItsProblem(t *testing.T) {
 
 		requireProblem(t, get(t, w.api(t), flowSinceOne), problem)
 	}
+}
+
+// A board that is closed during a scan must not count as a failure of the service.
+func TestACanceledScanIsNoInternalError(t *testing.T) {
+	w := newFlowWorld(t)
+	request, disconnect := context.WithCancel(t.Context())
+	defer disconnect()
+	w.options.Flow = func(ctx context.Context, _ model.Period, _ time.Duration) (model.Flow, error) {
+		disconnect()
+		return model.Flow{}, ctx.Err()
+	}
+
+	requireProblem(t, exchange(t, w.api(t), httptest.NewRequestWithContext(request, http.MethodGet, flowSinceOne, nil)), "recovering")
 }
 
 func TestOneScanServesAllFiltersOfItsPeriod(t *testing.T) {

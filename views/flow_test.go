@@ -2,6 +2,9 @@ package views_test
 
 import (
 	"context"
+	"io/fs"
+	"iter"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -9,6 +12,7 @@ import (
 
 	"deliverystat/kafka/tablestore"
 	"deliverystat/model"
+	"deliverystat/views"
 )
 
 func TestTheFlowSaysWhyItHasNoResult(t *testing.T) {
@@ -34,4 +38,34 @@ func TestTheFlowSaysWhyItHasNoResult(t *testing.T) {
 	err := scan(t.Context(), epoch-hour)
 	require.ErrorContains(t, err, "decoding a row")
 	require.NotErrorIs(t, err, model.ErrNotReady)
+}
+
+// failingTable ends its scans with an error while it is broken.
+type failingTable struct {
+	*fakeTable
+
+	broken atomic.Bool
+}
+
+func (f *failingTable) Rows(partition int32, begin func()) (int, iter.Seq2[string, []byte], func() error) {
+	n, rows, failed := f.fakeTable.Rows(partition, begin)
+	if f.broken.Load() {
+		failed = func() error { return fs.ErrClosed }
+	}
+	return n, rows, failed
+}
+
+func TestAScanThatAStoreCutsShortGivesNoFlow(t *testing.T) {
+	table := &failingTable{fakeTable: newFakeTable(1)}
+	deliveries := indexed(views.NewDeliveries(views.DeliveriesConfig{Settings: settings(), Logger: quiet()}, table))
+	table.recovered.Store(true)
+	table.write(0, rowIn(t, "D-1", "CREATED", epoch), checkpointRow(topicA, 1, epoch))
+	period := model.Period{From: epoch - hour, To: model.Unbounded}
+	_, err := deliveries.Flow(t.Context(), period, time.Hour)
+	require.NoError(t, err)
+
+	table.broken.Store(true)
+	_, err = deliveries.Flow(t.Context(), period, time.Hour)
+
+	require.ErrorIs(t, err, model.ErrNotReady)
 }
