@@ -2,11 +2,14 @@ package main
 
 import (
 	"encoding/json"
+	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/codecs"
 )
 
 func TestSlackGetsASentenceForEachSafeNotification(t *testing.T) {
@@ -36,4 +39,18 @@ func TestSlackGetsASentenceForEachSafeNotification(t *testing.T) {
 	require.Equal(t, []string{
 		"D-1 is stuck (status PICKED_UP, order O-77).", "&lt;!channel&gt; is at risk (status PICKED_UP).", "D-1 is no longer stuck.",
 	}, texts)
+}
+
+// The errors are printed, and whoever knows the URL can post to the channel.
+func TestAFailedRequestDoesNotRevealTheURL(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) })
+	const secret = "T0/B0/secret"
+	r.to.url, r.to.slack = r.to.url+"/services/"+secret, true
+
+	err := r.to.post(&codecs.Notification{})
+
+	require.Error(t, err)
+	require.Len(t, r.requests, 1)
+	require.NotContains(t, err.Error(), secret)
 }
