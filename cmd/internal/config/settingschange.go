@@ -29,6 +29,8 @@ type Change struct {
 
 	// Unused says that the change needs no --accept-new-meaning, because the table has never counted a delivery.
 	Unused bool
+	// Upgrade says that the table gains rules of this release, and FullStop that no earlier processor may run meanwhile.
+	Upgrade, FullStop bool
 }
 
 // ChangeOf compares settings with the checkpoint rows of a table, and returns nil if they are equal. accept is the
@@ -39,7 +41,14 @@ func ChangeOf(settings *counting.Settings, rows []*model.CheckpointRow, accept b
 	if change == nil {
 		return nil, err
 	}
-	return &Change{SettingsChange: change, Unused: unused && !change.Addition}, nil
+	return &Change{
+		SettingsChange: change, Unused: unused && !change.Addition,
+		Upgrade: slices.ContainsFunc(rows, lacksRules), FullStop: slices.ContainsFunc(rows, counting.NeedsFullStop),
+	}, nil
+}
+
+func lacksRules(row *model.CheckpointRow) bool {
+	return row != nil && counting.LacksRule(row.Settings, counting.AllAddedRules)
 }
 
 // hasCounted reports whether a partition has ever had a delivery. Its stream time and its eviction watermark outlast
@@ -57,6 +66,10 @@ func DescribeChange(c *Change) []string {
 	}
 	how := "restart every replica with these settings and --accept-new-meaning, one at a time"
 	switch {
+	case c.FullStop && (c.Addition || c.Unused):
+		how = "stop all replicas, and start them with this release, because the table has the rules of a release before 0.12.0"
+	case c.FullStop:
+		how = "stop all replicas, and start them with this release and --accept-new-meaning, because the table has the rules of a release before 0.12.0"
 	case c.Unused && c.Stop != "":
 		how = "stop every processor and start one with these settings, because " + c.Stop
 	case c.Unused:
@@ -72,6 +85,8 @@ func DescribeChange(c *Change) []string {
 	switch {
 	case c.Reread:
 		lines = append(lines, "afterwards: run deliverystat reread, which ends the warning profile_changed")
+	case c.Upgrade:
+		lines = append(lines, "afterwards: run deliverystat reread, which applies the new rules to the earlier events")
 	case len(c.Effects) > 0:
 		lines = append(lines, "afterwards: nothing")
 	}

@@ -57,6 +57,34 @@ func TestAnAPIReplicaDoesNotWaitForTheProcessorsOfAnOldTable(t *testing.T) {
 	require.True(t, counting.NeedsFullStop(clitest.LastCheckpointRow(t, r.client, 0)))
 }
 
+func TestTopicsCheckNamesTheStepsOfAnUpgrade(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for release, tt := range map[string]struct {
+		edit func(*model.CheckpointRow) error
+		how  string
+	}{
+		"0.11.0": {countingtest.DropAddedRules, "stop all replicas, and start them with this release, because"},
+		"0.12.0": {
+			func(row *model.CheckpointRow) error { return countingtest.DropSettings(row, "overruled-after-outcome") },
+			"restart every replica with these settings, one at a time",
+		},
+	} {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			r := newEndingsRig(t)
+			r.serve()
+			address := r.cluster.ListenAddrs()[0]
+			clitest.EditCheckpointRows(t, address, tt.edit)
+
+			check := clitest.Invoke(t, "topics", "check", "--kafka-brokers="+address, "--allow-unsafe")
+
+			require.Contains(t, check.Stdout, "to apply: "+tt.how, check.Stderr)
+			require.Contains(t, check.Stdout, "afterwards: run deliverystat reread, which applies the new rules")
+		})
+	}
+}
+
 // start runs a replica, and returns its admin address and its log.
 func (r *endingsRig) start(flags ...string) (admin string, log *clitest.Buffer) {
 	admin = clitest.FreeAddress(r.t)
