@@ -142,6 +142,7 @@ linters:
             - deliverystat/codecs/input$
             - deliverystat/codecs/stored$
             - deliverystat/counting$ # to decode the settings of a checkpoint row
+            - deliverystat/counting/countingtest # to give a table the stored settings of an earlier release
             - deliverystat/counting/referencemodel
             - deliverystat/counting/replacement$ # a capture must hold one
             - deliverystat/e2e

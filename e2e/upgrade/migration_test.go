@@ -38,7 +38,7 @@ func unmigrate(d *harness.Deployment, replicas ...*replica.Replica) {
 
 func TestAMigrationThatIsKilledWithPendingTombstonesContinues(t *testing.T) {
 	t.Parallel()
-	const closed = 60_000 // a commit deletes 5,000 rows of a partition
+	const closed = 60_000                              // a commit deletes 5,000 rows of a partition
 	c := newReleased(t, false, "--commit-interval=3s") // leaves time to read the table and kill the replica
 	c.Send("closed", closed, "DELIVERED", 3*scenario.Day, "")
 	c.Produce(c.Parcels("recent", 40, "CREATED", time.Hour, "")...)

@@ -12,8 +12,10 @@ type slackMessage struct {
 	Text string `json:"text"`
 }
 
-// slackEscaper keeps a value from an event, such as <!channel>, from becoming a mention or a link.
-var slackEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
+// escapeForSlack keeps a value from an event, such as <!channel>, from becoming a mention or a link.
+func escapeForSlack(text string) string {
+	return strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(text)
+}
 
 // isForPeople reports whether a notification belongs in a channel, where nobody can check its member safe.
 // A delivery that stops being at risk by becoming overdue gets only the message that it is overdue.
@@ -21,7 +23,7 @@ func isForPeople(n *codecs.Notification) bool {
 	return n.Safe && n.Reason != "overdue"
 }
 
-// slackMessageOf returns a sentence such as "D-1 is stuck (status CREATED, order O-77)."
+// slackMessageOf returns a sentence such as "D-1 is stuck (status CREATED, order O-77)".
 func slackMessageOf(n *codecs.Notification) slackMessage {
 	condition := strings.ReplaceAll(n.Kind, "_", " ")
 	if n.State == "cleared" {
@@ -34,5 +36,5 @@ func slackMessageOf(n *codecs.Notification) slackMessage {
 	case d != nil:
 		text += fmt.Sprintf(" (status %s)", d.Status)
 	}
-	return slackMessage{Text: slackEscaper.Replace(text + ".")}
+	return slackMessage{Text: escapeForSlack(text + ".")}
 }
