@@ -218,7 +218,7 @@ func requirePendingPodsAreMissed(p *prometheus) {
 	p.await(alerts, key, map[string]float64{})
 	p.kubectl("cordon", "node-1")
 	defer p.kubectl("uncordon", "node-1")
-	p.kubectl("delete", "pod", pod(1), pod(2))
+	p.kubectl("delete", "pod", "--wait=false", pod(1), pod(2)) // it could wait for a Pending successor with the same name
 	p.eventually("only one pod of the cluster is a target", func() (string, bool) {
 		p.discover()
 		targets := p.query(`up{cluster="production"}`)
