@@ -91,6 +91,7 @@ func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 	cfg.Runtime.Graph = LatestDeliveryGraph(&cfg.Topics)
 	cfg.Runtime.SideTable = cfg.Topics.Endings
 	cfg.Runtime.ReadableOutputs = []string{cfg.Topics.Tallies, cfg.Topics.Events}
+	cfg.Runtime.FencedOutput = cfg.Topics.Tallies
 	cfg.Runtime.SharedOutput = hanging.Shared{Topic: cfg.Topics.Events, IsOwn: records.IsCopy}
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Topics.Events: exactlyonce.CallbackOf((*deliveryState).consume)}
 	for _, source := range cfg.Sources {

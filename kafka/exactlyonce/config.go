@@ -39,6 +39,9 @@ type Config struct {
 	// ReadableOutputs are the topics, apart from the tables, that the epochs write and this process may read. They help
 	// to tell the outcome of a hanging transaction.
 	ReadableOutputs []string
+	// FencedOutput, if not empty, is a small output whose consumers have this group among their InputWriters. It is written
+	// last, because they see a transaction as open, and count towards FenceAfter, from its first record there.
+	FencedOutput string
 	// SharedOutput describes the one of ReadableOutputs to which other applications write too, if there is one.
 	SharedOutput hanging.Shared
 	// Callbacks process the records of each input topic.

@@ -26,9 +26,9 @@ type partitionWriter struct {
 	memory       *batchMemory        // of the batch
 }
 
-// partitionWriters groups the rows and records of a transaction by partition.
+// partitionWriters groups the rows and records of a transaction by partition. Those of [Config.FencedOutput] come last.
 func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) {
-	var writers []*partitionWriter
+	var writers, last []*partitionWriter
 	byTopic := map[string][]*partitionWriter{} // by partition
 	var topic string                           // of the last record, and nearly always of the next
 	var ofTopic []*partitionWriter
@@ -58,12 +58,16 @@ func (p *producer) partitionWriters(t *transaction) ([]*partitionWriter, error) 
 			if w == nil {
 				w = &partitionWriter{topicPartition: topicPartition{topic, partition}}
 				ofTopic[partition] = w
-				writers = append(writers, w)
+				if topic == p.cfg.FencedOutput {
+					last = append(last, w)
+				} else {
+					writers = append(writers, w)
+				}
 			}
 			w.records = append(w.records, r)
 		}
 	}
-	return writers, nil
+	return append(writers, last...), nil
 }
 
 // bytesOf is s without a copy, to be read only.
@@ -104,9 +108,9 @@ func partitionsByTopic(writers []*partitionWriter) map[string][]int32 {
 // round sends or resends one batch per writer, up to requestBytes. After a retriable error, another round may succeed.
 func (p *producer) round(ctx context.Context, writers []*partitionWriter, offsets map[topicPartition]int64) (retriable, err error) {
 	batches := make([]txn.Batch, 0, len(writers))
-	size := 0
+	size, isLastRound := 0, true
 	for _, w := range writers {
-		if size >= p.cfg.requestBytes {
+		if size >= p.cfg.requestBytes || w.topic == p.cfg.FencedOutput && !isLastRound {
 			break
 		}
 		if w.batch == nil {
@@ -118,6 +122,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 			p.txn.Sequence(w.topic, w.partition, w.batch)
 		}
 		size += w.size
+		isLastRound = isLastRound && len(w.rows)+len(w.records) == 0
 		batches = append(batches, txn.Batch{Topic: w.topic, Partition: w.partition, Records: w.batch})
 	}
 	for i, result := range p.txn.Produce(batches) {

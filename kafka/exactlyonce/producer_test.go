@@ -254,3 +254,33 @@ func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
 		})
 	}
 }
+
+// The consumers of that output abort a transaction that they see open for long, so its record must not precede the large
+// part of an epoch. It needs no request of its own, which would delay every small commit.
+func TestTheFencedOutputIsWrittenInTheLastRound(t *testing.T) {
+	w := newWorld(t, fakeBroker(t))
+	cfg := w.replica(t, "one").config(slog.New(slog.DiscardHandler))
+	cfg.FencedOutput, cfg.requestBytes = w.Totals, 0
+	require.NoError(t, cfg.complete())
+	p, err := newProducer(t.Context(), &cfg)
+	require.NoError(t, err)
+	t.Cleanup(func() { p.discard(nil) })
+	var ends [][2]int64 // of the table and the output, after each round
+	cfg.crash = func(point string) {
+		if point == "mid-produce" {
+			rows, _ := p.client.GetOffset(w.table(), 1, sarama.OffsetNewest)
+			totals, _ := p.client.GetOffset(w.Totals, 0, sarama.OffsetNewest)
+			ends = append(ends, [2]int64{rows, totals})
+		}
+	}
+	first := partitionEpoch{records: []Emitted{{Topic: w.Totals, Key: "total", Value: []byte("1")}}}
+	second := partitionEpoch{partition: newOwnedPartition(1, 10, emptyStore(t))}
+	for _, key := range []string{"a", "b", "c"} { // a batch each
+		second.rows = append(second.rows, tablestore.Change{Key: key, Value: make([]byte, batchBytes/2)})
+	}
+
+	_, err = p.commit(&transaction{epochs: []partitionEpoch{first, second}}, &sarama.ConsumerGroupMetadata{GroupID: w.Group, GenerationID: -1})
+
+	require.NoError(t, err)
+	require.Equal(t, [][2]int64{{1, 0}, {2, 0}, {3, 1}}, ends)
+}
