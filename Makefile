@@ -28,14 +28,14 @@ lint fmt: export GOLANGCI_LINT_CACHE ?= $(shell go env GOCACHE)/lint$(CURDIR)
 TAGS := slow,e2e,chaos,controls,kubernetes
 
 # The transactions, stores and views. The longest are first, so that no core idles at the end.
-RACE_IN_CI := ./kafka/exactlyonce ./views ./views/internal/... ./kafka/tablestore ./desk/store ./kafka ./kafka/sourceprogress ./kafka/syncproducer ./kafka/txn
+RACE_CORE := ./kafka/exactlyonce ./views ./views/internal/... ./kafka/tablestore ./desk/store ./kafka ./kafka/sourceprogress ./kafka/syncproducer ./kafka/txn
 
 # The other packages in which a race is possible: their code or tests start a goroutine, synchronize, or use a server.
-# A sync.Once alone does not count. With the race detector, these packages are too slow for CI.
+# A sync.Once alone does not count.
 CONCURRENCY := ^[[:space:]]*go |\.Go\(|AfterFunc|"sync/|sync\.[^O]|httptest|clitest|kafkatest|kfake|sarama|goka|/kafka"
 WITH_CONCURRENCY = $(sort $(dir $(shell grep -rlE '$(CONCURRENCY)' --include=*.go --exclude-dir=testdata \
 	./api ./cmd ./codecs ./desk ./gokaclient ./health ./internal ./kafka ./notify ./operations ./processors ./views ./e2e/bench ./e2e/process)))
-RACE_REMAINING = $(patsubst deliverystat/%,./%,$(filter-out $(shell go list $(RACE_IN_CI)),$(shell go list $(WITH_CONCURRENCY))))
+RACE_REMAINING = $(patsubst deliverystat/%,./%,$(filter-out $(shell go list $(RACE_CORE)),$(shell go list $(WITH_CONCURRENCY))))
 
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
@@ -68,7 +68,7 @@ PREVIOUS ?= 1cd76950
 TESTFLAGS ?=
 
 # What .ci/run leaves out. The release workflow requires both lists.
-BEFORE_RELEASE := test-month test-report-sql test-report-trino test-mishaps test-job-cases schemathesis e2e-service.release $(SUITES:%=e2e-%.release) chaos.release kubernetes
+BEFORE_RELEASE := test-race test-month test-report-sql test-report-trino test-mishaps test-job-cases schemathesis e2e-service.release $(SUITES:%=e2e-%.release) chaos.release kubernetes
 EXTENDED       := test-fresh-seeds test-every-order e2e-extended chaos.extended controls test-race-remaining check-image
 
 .PHONY: help
@@ -111,17 +111,12 @@ test-ci: ## The tests of the scripts in .ci, which ./... leaves out
 
 .PHONY: test-race
 test-race: ## The transactions, stores and views, with the race detector and 10 cases of each property
-	GOGC=400 RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(RACE_IN_CI)
+	GOGC=400 RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(RACE_CORE)
 
 # With the detector, these tests compute more than they wait. More of them at once would only make sessions time out.
 .PHONY: test-race-remaining
 test-race-remaining: ## The other packages with any concurrency, with the race detector and 10 cases of each property
 	GOGC=400 RAPID_CHECKS=10 E2E_PATIENT=1 go test -race -short -shuffle=on -timeout 60m -tags slow $(TESTFLAGS) $(RACE_REMAINING)
-
-# Fills the build cache for test-race, without linking or running anything.
-.PHONY: compile-race
-compile-race:
-	go list -race -tags slow -test -deps -export $(RACE_IN_CI) >/dev/null
 
 .PHONY: test-property
 test-property: ## The properties, with a random seed and more cases (CHECKS=2000)
