@@ -144,7 +144,9 @@ func correctedLifecycles() []correction {
 				c.Send("P", 8, "DELIVERED", 3*scenario.Day, "")
 				c.Send("recent", 3, "DELIVERED", 2*time.Hour, "")
 				c.AwaitEvicted("P", 8)
-				c.Send("P", 8, "SETTLED", time.Hour, "")
+				c.Send("P", 8, "SETTLED", time.Hour, "") // it follows an outcome, which stays under either profile
+				c.Send("only-settled", 8, "PICKED_UP", 3*scenario.Day, "")
+				c.Send("only-settled", 8, "SETTLED", 2*scenario.Day, "")
 			},
 			view: liveAndClosed, before: "[8,3]", after: "[0,3]",
 		},

@@ -71,7 +71,11 @@ func TestASourceOfFirstEventsIsAddedAfterTheirDeliveriesEnded(t *testing.T) {
 	a.Start()
 
 	a.RequireModel(70)
-	require.Len(t, summariesOf(a)["D-0"], 1, "an older event of an ended delivery emits no summary")
+	summaries := summariesOf(a)["D-0"]
+	closedAt := summaries[0].ClosedAt
+	require.Equal(t, []summaryOfTrip{
+		{"DELIVERED", "", closedAt, closedAt}, {"DELIVERED", "seoul", closedAt.Add(-scenario.DeliveryTakes), closedAt},
+	}, summaries, "the older event completes the summary")
 }
 
 // After the outage, one partition of the source is read to its end before the next begins.
@@ -147,7 +151,8 @@ func TestASettlementDoesNotCloseADeliveryAgain(t *testing.T) {
 	a.Write(a.Events(), slices.Concat(scenario.Trips("settled", 650, time.Hour, scenario.DeliveryTakes, "DELIVERED"), scenario.Trips("today", 725, scenario.DeliveryTakes, scenario.DeliveryTakes, "DELIVERED"))...)
 
 	require.EqualValues(t, 725, a.RequireModel(0).Closed["DELIVERED"])
-	require.Len(t, summariesOf(a)["settled-0"], 1)
+	summaries := summariesOf(a)["settled-0"]
+	require.Equal(t, []summaryOfTrip{summaries[0], summaries[0]}, summaries, "the second has the settlement, and the same closing")
 }
 
 func TestIDsAreUsedAgainAfterAFinalStatus(t *testing.T) {

@@ -49,7 +49,8 @@ func TestADelayedStepWithALowerSequenceDoesNotReopenAnEvictedDelivery(t *testing
 	a.Produce(a.Step("D", 2, "PICKED_UP", 30*time.Hour-2*time.Minute))
 
 	require.Equal(t, map[string]int64{"DELIVERING": scenario.Partitions}, harness.NonZero(a.CountsAtEnd(a.Replica).Counts))
-	require.Len(t, summariesOf(a)["D"], 1)
+	summaries := summariesOf(a)["D"]
+	require.Equal(t, []summaryOfTrip{summaries[0], summaries[0]}, summaries, "the second has the step, and the same outcome and times")
 	require.Empty(t, a.DeadLetters())
 }
 
