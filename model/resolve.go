@@ -18,7 +18,7 @@ func (l *Lifecycle) ResolveRow(row *Row, name string) {
 		row.RawStatus = sent
 	}
 	if row.Latest.Status != was {
-		row.Timeline = reassignLatest(row, was)
+		reassignLatest(row, was)
 	}
 }
 
@@ -28,17 +28,21 @@ func (l *Lifecycle) ResolveUnknown(row *Row) {
 		return
 	}
 	if row.Latest.Status = l.Resolve(row.RawStatus); row.Latest.Status != Unknown {
-		row.RawStatus, row.Timeline = "", reassignLatest(row, Unknown)
+		row.RawStatus = ""
+		reassignLatest(row, Unknown)
 	}
 }
 
-// reassignLatest returns the timeline with the latest event's time moved from the status was to its
-// current one. The entry of was remains if other events had that status too.
-func reassignLatest(row *Row, was Status) []StatusTimes {
+// reassignLatest moves the latest event's time in the timeline from the status was to its current one. The entry of was
+// remains if other events had that status too.
+func reassignLatest(row *Row, was Status) {
 	own := StatusTimes{Status: was, First: row.Latest.OccurredAt, Last: row.Latest.OccurredAt}
 	times := slices.DeleteFunc(row.Timeline, func(t StatusTimes) bool { return t == own })
 	own.Status = row.Latest.Status
-	return NormalTimeline(append(times, own))
+	row.Timeline = NormalTimeline(append(times, own))
+	if row.History != "" { // the stored time is that of the stay in was
+		row.Since = row.sinceInTimeline()
+	}
 }
 
 // NormalTimeline puts a timeline that was written under another lifecycle in

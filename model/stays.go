@@ -136,6 +136,11 @@ func (r *Row) StatusSince() int64 {
 	if r.History != "" {
 		return r.Since
 	}
+	return r.sinceInTimeline()
+}
+
+// sinceInTimeline returns when the current status began, as far as the timeline and the repeats show that.
+func (r *Row) sinceInTimeline() int64 {
 	since := r.Latest.OccurredAt
 	latest, other := LatestStatus(r.withoutUndoneClosings())
 	if latest.Status != r.Latest.Status || latest.Last == None {
