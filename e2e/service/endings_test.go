@@ -151,8 +151,9 @@ func TestASettlementDoesNotCloseADeliveryAgain(t *testing.T) {
 	a.Write(a.Events(), slices.Concat(scenario.Trips("settled", 650, time.Hour, scenario.DeliveryTakes, "DELIVERED"), scenario.Trips("today", 725, scenario.DeliveryTakes, scenario.DeliveryTakes, "DELIVERED"))...)
 
 	require.EqualValues(t, 725, a.RequireModel(0).Closed["DELIVERED"])
-	summaries := summariesOf(a)["settled-0"]
-	require.Equal(t, []summaryOfTrip{summaries[0], summaries[0]}, summaries, "the second has the settlement, and the same closing")
+	openedAt := harness.BaseTime.Add(-6 * scenario.Day).UTC()
+	want := summaryOfTrip{"DELIVERED", "seoul", openedAt, openedAt.Add(scenario.DeliveryTakes)}
+	require.Equal(t, []summaryOfTrip{want, want}, summariesOf(a)["settled-0"], "the settlement causes a summary with the same closing")
 }
 
 func TestIDsAreUsedAgainAfterAFinalStatus(t *testing.T) {

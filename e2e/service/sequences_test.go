@@ -49,8 +49,9 @@ func TestADelayedStepWithALowerSequenceDoesNotReopenAnEvictedDelivery(t *testing
 	a.Produce(a.Step("D", 2, "PICKED_UP", 30*time.Hour-2*time.Minute))
 
 	require.Equal(t, map[string]int64{"DELIVERING": scenario.Partitions}, harness.NonZero(a.CountsAtEnd(a.Replica).Counts))
-	summaries := summariesOf(a)["D"]
-	require.Equal(t, []summaryOfTrip{summaries[0], summaries[0]}, summaries, "the second has the step, and the same outcome and times")
+	closedAt := harness.BaseTime.Add(-30 * time.Hour).UTC()
+	want := summaryOfTrip{"DELIVERED", "", closedAt.Add(-30 * time.Minute), closedAt}
+	require.Equal(t, []summaryOfTrip{want, want}, summariesOf(a)["D"], "the step causes a summary with the same outcome and times")
 	require.Empty(t, a.DeadLetters())
 }
 
