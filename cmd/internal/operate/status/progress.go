@@ -48,7 +48,8 @@ func (in *inspection) watchProgress(ctx context.Context) (all []*watch, err erro
 		consumed := !in.stopped() && source.Status.State != model.SourceUnassigned
 		all = append(all, &watch{source: source.Status.Topic, backlog: source.Backlog, consumed: consumed})
 	}
-	if err := in.awaitCaughtUp(ctx, all...); err != nil {
+	waiter := &waiter{commitInterval: in.settings.CommitInterval, poll: in.poll}
+	if err := waiter.awaitCaughtUp(ctx, all...); err != nil {
 		return nil, err
 	}
 	// The end of the input is read only now, because the records that have left a source may still wait in the input.
@@ -57,11 +58,7 @@ func (in *inspection) watchProgress(ctx context.Context) (all []*watch, err erro
 	if err != nil {
 		return nil, fmt.Errorf("reading the offsets of %s: %w", in.topics.Events, err)
 	}
-	err = in.awaitCaughtUp(ctx, input)
-	if err == nil && input.standsStill() { // in a backlog, one epoch and its commit take longer than catchUpTime
-		err = in.awaitCaughtUp(ctx, input)
-	}
-	return append(all, input), err
+	return append(all, input), waiter.awaitInput(ctx, input)
 }
 
 // pending reports whether the topic has records that a running processor should have processed by now.
@@ -70,12 +67,26 @@ func (w *watch) pending() bool { return w.consumed && w.lag > 0 }
 // standsStill reports whether none of the pending records has been processed while the command waited.
 func (w *watch) standsStill() bool { return w.pending() && w.lag == w.firstLag }
 
-func (in *inspection) awaitCaughtUp(ctx context.Context, all ...*watch) error {
+// waiter gives the processors time to catch up.
+type waiter struct {
+	commitInterval time.Duration
+	poll           func(context.Context, *watch) error // updates the watch
+}
+
+// awaitInput waits a second time if nothing has advanced. In a backlog, one epoch and its commit take longer than catchUpTime.
+func (r *waiter) awaitInput(ctx context.Context, input *watch) error {
+	if err := r.awaitCaughtUp(ctx, input); err != nil || !input.standsStill() {
+		return err
+	}
+	return r.awaitCaughtUp(ctx, input)
+}
+
+func (r *waiter) awaitCaughtUp(ctx context.Context, all ...*watch) error {
 	awaited := slices.DeleteFunc(slices.Clone(all), func(w *watch) bool { return w.backlog == nil })
-	wait := sourceprogress.Wait{Timeout: catchUpTime + 2*in.settings.CommitInterval}
+	wait := sourceprogress.Wait{Timeout: catchUpTime + 2*r.commitInterval}
 	_, err := wait.Until(ctx, func() (int64, error) {
 		for _, w := range awaited {
-			if err := in.poll(ctx, w); err != nil {
+			if err := r.poll(ctx, w); err != nil {
 				return 0, fmt.Errorf("reading the progress of %s: %w", w.backlog.Reader.Topic, err)
 			}
 		}
@@ -170,7 +181,7 @@ func (in *inspection) checkBacklog(w *watch, topic string, facts *warnings.Facts
 	const advice = ": check that the replicas are running and ready; the partitions of a stopped replica move after --session-timeout"
 	unread := "topic " + topic + " has " + humanize.Count(w.lag, "unprocessed record")
 	switch {
-	case w.lag == w.firstLag:
+	case w.standsStill():
 		in.addProblem(behind, unread+", and the processors do not advance"+advice, in.readiness())
 	case facts.ReadUntil == nil || facts.Now.Sub(facts.ReadUntil(w.source)) > in.settings.StaleAfter:
 		in.addProblem(behind, unread+", so the counts are stale: let the processors catch up", in.parsed.NextCommand("status"))
