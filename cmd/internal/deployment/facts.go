@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/config"
+	"deliverystat/counting"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
 	"deliverystat/health/warnings"
@@ -36,7 +37,7 @@ func NewReader(cluster *brokers.Cluster, flags *config.Deployment, zone *time.Lo
 // State is what Kafka shows of a deployment at one moment.
 type State struct {
 	Facts *warnings.Facts
-	Notes []string // about what is unknown
+	Notes []string // about what is unknown or left to do
 	// CheckpointRows are those of the delivery table.
 	CheckpointRows []*model.CheckpointRow
 	// OutdatedAttributes has the sources whose mapping of attributes has changed since their last reread.
@@ -57,6 +58,10 @@ func (r *Reader) Read(ctx context.Context) (*State, error) {
 	state, err := r.recordedState(ctx, rows)
 	if err != nil {
 		return nil, err
+	}
+	if counting.UpgradeIn(rows...).AwaitsReread {
+		state.Notes = append(state.Notes, "the events from before the upgrade are still counted with the earlier rules: "+
+			"run deliverystat reread before Kafka deletes them")
 	}
 	sources, err := r.ReadSources(ctx)
 	if err != nil { // the tables are still worth a report, and such a source makes responses stale

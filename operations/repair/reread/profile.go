@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"deliverystat/counting"
 	"deliverystat/counting/replacement"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
@@ -85,5 +86,15 @@ func (r *run) endAttributeNote(partition int32) {
 	if isComplete && r.hasOutdatedAttributes(partition) {
 		r.report.settles = true
 		r.addHeader(partition, kafka.Header{Key: []byte(replacement.AttributesHeader), Value: []byte(r.attributeHashes.String())})
+	}
+}
+
+// endUpgradeNote tells the processor of a partition that the earlier events follow the current rules, if its checkpoint
+// row says otherwise and the run has read all that it can.
+func (r *run) endUpgradeNote(partition int32) {
+	isComplete := r.scope.whole || r.scope.changed()
+	if isComplete && counting.UpgradeIn(r.rows[partition]).AwaitsReread {
+		r.report.settles = true
+		r.addHeader(partition, kafka.Header{Key: []byte(counting.RulesHeader), Value: []byte("true")})
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
+	"deliverystat/counting"
 	"deliverystat/internal/memory"
 	"deliverystat/model"
 	"deliverystat/operations/archive"
@@ -152,7 +153,7 @@ func (c *Command) read(ctx context.Context, p *command.Process, cluster *brokers
 	if a.Result, err = report.Read(ctx, log, &c.query, now); err != nil {
 		return nil, err
 	}
-	a.addDoubts(now)
+	a.addDoubts(counting.UpgradeIn(state.CheckpointRows...), now)
 	return a, exit.With(exit.Usage, c.checkAttributes(a.Result))
 }
 
