@@ -1,6 +1,7 @@
 package serve_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 
@@ -32,6 +33,10 @@ func TestAProcessorWaitsForTheOthersOnATableOfARelease011OrOlder(t *testing.T) {
 			clitest.Eventually(t, "the replica names the step", func() (string, bool) {
 				return log.String(), strings.Contains(log.String(), "still has one (a stopped one leaves after its session timeout): stop all replicas")
 			})
+			code, readiness := clitest.Get(t, "http://"+second+"/readyz")
+			require.Equal(t, http.StatusServiceUnavailable, code)
+			require.Regexp(t, `"views_recovered: [^"]*stop all replicas`, readiness)
+			require.Regexp(t, `"processors_recovered: [^"]*stop all replicas`, readiness)
 			require.True(t, counting.NeedsFullStop(clitest.LastCheckpointRow(t, r.client, 0)))
 
 			// The group has another member from now on, which is of this release.

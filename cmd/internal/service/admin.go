@@ -11,7 +11,6 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/counting"
 	"deliverystat/health/warnings"
 	"deliverystat/kafka/exactlyonce"
 	"deliverystat/kafka/hanging"
@@ -39,16 +38,13 @@ func (s *Service) readyChecks() []api.Check {
 	checks := []api.Check{{Name: "not_draining", OK: !s.draining.Load(), Detail: "stopping"}}
 	if s.o.Has(config.RoleCounts) {
 		ready, reasons := s.views.Ready()
-		if s.awaitsMigration.Load() {
-			reasons = []string{counting.ErrNotMigrated.Error()}
-		}
 		others := slices.DeleteFunc(s.warnings(), func(w model.Warning) bool { return w.Type == warnings.EventsRefused }) // see events_accepted
-		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), warningsCheck("counts_reliable", others))
+		checks = append(checks, s.recoveryCheck("views_recovered", ready, strings.Join(reasons, "; ")), s.deskCheck(), warningsCheck("counts_reliable", others))
 	}
 	if s.o.Has(config.RoleProcessors) {
 		errs := s.processorErrors()
 		checks = append(checks,
-			api.Check{Name: "processors_recovered", OK: s.processorsRecovered(), Detail: "the state stores are being restored, or the first assignment has not been recovered yet"},
+			s.recoveryCheck("processors_recovered", s.processorsRecovered(), "the state stores are being restored, or the first assignment has not been recovered yet"),
 			api.Check{Name: "processors_working", OK: len(errs) == 0, Detail: strings.Join(errs, "; "), Warning: true},
 			s.hangingCheck(), s.rolloutCheck(), s.throttlingCheck())
 	}
@@ -57,6 +53,14 @@ func (s *Service) readyChecks() []api.Check {
 		checks = append(checks, api.Check{Name: "notifications", OK: problem == "", Detail: problem, Warning: true})
 	}
 	return append(checks, warningsCheck("events_accepted", s.rejectionWarnings()), warningsCheck("dimensions_bounded", s.dimensionWarnings()))
+}
+
+// recoveryCheck returns the check of a recovery. If that cannot begin, the obstacle replaces the detail.
+func (s *Service) recoveryCheck(name string, recovered bool, detail string) api.Check {
+	if obstacle := s.obstacle.Load(); obstacle != nil {
+		detail = *obstacle
+	}
+	return api.Check{Name: name, OK: recovered, Detail: detail}
 }
 
 // processorErrors returns why processors are currently failing. They do not make this replica unready:

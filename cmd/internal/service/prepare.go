@@ -11,7 +11,6 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs/input"
-	"deliverystat/counting"
 	"deliverystat/health/warnings"
 	"deliverystat/internal/backoff"
 	"deliverystat/kafka"
@@ -29,13 +28,14 @@ import (
 // topics: wrong topic settings silently corrupt counts, so that is left to topics create.
 func (s *Service) prepare(ctx context.Context) (partitions int32, err error) {
 	const pause = time.Second
+	defer s.obstacle.Store(nil)
 	s.checkSchemaRegistry(ctx)
 	for {
 		partitions, err = s.inspectCluster(ctx)
-		s.awaitsMigration.Store(errors.Is(err, counting.ErrNotMigrated))
 		if err == nil || ctx.Err() != nil || exit.Code(err) == exit.Usage || errors.Is(err, errInstanceInUse) {
 			return partitions, err
 		}
+		s.obstacle.Store(new(err.Error()))
 		s.log.Warn("failed to check the topics; retrying", "err", err)
 		if err := backoff.Pause(ctx, pause); err != nil {
 			return 0, err
