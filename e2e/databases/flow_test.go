@@ -160,7 +160,7 @@ func TestTheFlowEqualsSQLOnTheTrueHistory(t *testing.T) {
 	}
 	printed, err := harness.Binary.Run(t.Context(), nil, "flow", "--url=http://"+r.HTTP, "--since=8h", "--by=store_id")
 	require.NoError(t, err)
-	require.Regexp(t, `\nASSIGNED BY STORE_ID .*\nSouth .* 1h\S* +1h\S*\n`, printed.Stdout, printed.Stderr)
+	require.Regexp(t, `\nASSIGNED BY STORE_ID .*\nSouth .* 1h\S* +1h\S* +slow, usually 2\dm\S*\n`, printed.Stdout, printed.Stderr)
 }
 
 // cellsOf returns the statuses of a group that have deliveries, in the form of flowInSQL.
