@@ -63,15 +63,20 @@ func (r *run) chooseProfile() (err error) {
 		return nil
 	}
 	own := r.Input
-	switch differs := own.Mapping() != settings.Mapping || own.Lifecycle().Version() != settings.Lifecycle.Version(); {
+	switch differs := own.Mapping() != settings.Mapping || !countAlike(own.Lifecycle(), settings.Lifecycle); {
 	case differs && r.DryRun:
 		r.table.TryProfile(own)
 		r.input, r.trial, r.report.NeedsRestart, err = own, true, true, nil
 		r.report.Notes = append(r.report.Notes, "the processors have another profile: restart them with this one, which may already correct some deliveries, and run the command without --dry-run")
 	case differs && err == nil:
-		r.report.Notes = append(r.report.Notes, "--profile was ignored, because the processors run a built-in one: to apply it, restart them with it, and run the command again")
+		r.report.Notes = append(r.report.Notes, "--profile was ignored, because the processors run another one: to apply it, restart them with it, and run the command again")
 	}
 	return err
+}
+
+// countAlike reports whether two lifecycles differ at most in their labels.
+func countAlike(a, b *model.Lifecycle) bool {
+	return a.Version() == b.Version() && a.ArrivalMarks() == b.ArrivalMarks() && a.OutcomeMarks() == b.OutcomeMarks()
 }
 
 // hasOutdatedAttributes reports whether an earlier mapping has read attributes of a partition.

@@ -1,0 +1,43 @@
+package reread_test
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+
+	"deliverystat/cmd/clitest"
+	"deliverystat/internal/testtier"
+	"deliverystat/kafka/kafkatest"
+)
+
+func TestAWrongSuccessfulOutcomeWarnsUntilRereadHasCorrectedTheReport(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	const statuses = byDepot + "\nlifecycle: [{name: CREATED}, {name: HANDED_OVER, terminal: true}, {name: AT_SHOP, terminal: true}]"
+	address := kafkatest.StartBroker(t)
+	s := &shop{t: t, client: kafkatest.ClientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
+	s.flags = []string{"--profile=" + s.profile}
+	s.setProfile(statuses + "\nsuccessful: [HANDED_OVER, AT_SHOP]")
+	s.Served = clitest.ServeAt(t, address, "2", s.flags...)
+	clitest.Send(t, address, scan("A", "HANDED_OVER", time.Hour), scan("B", "AT_SHOP", time.Hour))
+	s.Await(t, `"HANDED_OVER":1,"AT_SHOP":1`)
+	report := func() gjson.Result {
+		return gjson.Parse(clitest.Invoke(t, "report", s.Broker, s.flags[0], "--since=1d", "--output=json").Stdout)
+	}
+
+	s.setProfile(statuses + "\nsuccessful: [HANDED_OVER]\nreturns: [AT_SHOP]")
+	require.Contains(t, s.reread("--dry-run").Stdout, "would correct 1 delivery. First restart all processors with this profile.")
+
+	s.restart(func() {})
+	counts, wrong := s.awaitState(0, 0, profileChanged), report()
+	require.EqualValues(t, 2, wrong.Get("total.arrived").Int())
+	require.Equal(t, "profile_changed", wrong.Get("warnings.0.type").Str)
+
+	got := s.repair(counts)
+	require.Zero(t, got.Code, got.Stderr)
+	s.awaitState(0, 0)
+	require.EqualValues(t, 1, report().Get("total.arrived").Int())
+}
