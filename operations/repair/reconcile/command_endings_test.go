@@ -66,6 +66,24 @@ func TestReconcileComparesWithEndings(t *testing.T) {
 	require.Equal(t, []string{"ancient"}, s.AcceptedLate(t), "only what is beyond the reach")
 }
 
+func TestReconcileNamesTheOlderClosingsWithAnotherRegion(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1", "--dimensions=region")
+	export := "delivery_id,status,occurred_at,region\n"
+	for id, region := range map[string]string{"same": "seoul", "other": "busan", "empty": ""} {
+		clitest.Send(t, s.Address, fromSeoul(clitest.OldEvent(id, "DELIVERED", 5*clitest.Day)))
+		export += clitest.WithFields(clitest.ExportRow(id, "DELIVERED", 5*clitest.Day), region)
+	}
+	s.EvictUntilToday(t, "other")
+	s.AwaitCounts(t, map[string]int{"CREATED": 1})
+
+	got := s.Reconcile(t, export, "--as-of=now", "--partial")
+
+	require.Zero(t, got.Code, got.Stdout+got.Stderr)
+	require.Contains(t, got.Stdout, "region of 1 older closed deliveries (it differs")
+}
+
 func TestReconcileStartsANewDeliveryAfterAFinalStatus(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()

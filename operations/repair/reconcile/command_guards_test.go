@@ -89,7 +89,7 @@ func TestAWrongExportDoesNoHarm(t *testing.T) {
 	}
 	for name, c := range map[string]struct{ rows, guard, says, flag string }{
 		"previous statuses":  {strings.NewReplacer("PICKED_UP", "ASSIGNED", "DELIVERED", "PICKED_UP").Replace(right), "mass-change", "would move backwards or reopen", "--partial"},
-		"other region names": {strings.ReplaceAll(right, "south", "S"), "mass-change", "would get other attributes", "--partial"},
+		"other region names": {strings.ReplaceAll(right, "south", "S"), "mass-change", "would get other dimensions", "--partial"},
 		"no north":           {right, "missing-region", `lacks all 6 deliveries whose region is "north"`, "--remove-missing"},
 		"no north to close":  {right, "missing-region", `lacks all 6 deliveries whose region is "north"`, "--close-missing=FAILED"},
 		"another encoding":   {right + strings.ReplaceAll(northern, "north", "nÃ¸rth"), "missing-region", `whose events have "north"`, "--partial"},
@@ -178,7 +178,7 @@ func TestWrongOptionalColumnsAreRefusedBesideManyOldRows(t *testing.T) {
 	}
 
 	for says, rows := range map[string]string{
-		"would get other attributes": strings.ReplaceAll(live, "seoul", "11"),
+		"would get other dimensions": strings.ReplaceAll(live, "seoul", "11"),
 		"as removed":                 strings.ReplaceAll(live, ",f\n", ",t\n"),
 		"precede other events":       live + closed,
 	} {

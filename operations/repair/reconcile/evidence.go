@@ -11,11 +11,19 @@ import (
 // few is how many deliveries can be absent or changed without any suspicion about the export.
 const few = 10
 
-// otherDimensions returns the dimensions that the export proves wrong. A dimension that no event carries would differ
-// in every new delivery. So such a dimension is returned only if deliveries are counted by it.
-func (c *comparer) otherDimensions(d *delivery) (wrong []model.Dimension) {
+// otherDimensions returns the wrong dimensions of a delivery that is still in the counts.
+func (c *comparer) otherDimensions(d *delivery) []model.Dimension {
 	closedBeforeWindow := c.settings.Lifecycle.Terminal(d.status) && !c.counts(d.closedAt)
-	if d.dimensions == nil || d.ended || closedBeforeWindow {
+	if d.ended || closedBeforeWindow {
+		return nil
+	}
+	return c.wrongDimensions(d)
+}
+
+// wrongDimensions returns the dimensions that the export proves wrong. A dimension that no event carries would differ
+// in every new delivery. So such a dimension is returned only if deliveries are counted by it.
+func (c *comparer) wrongDimensions(d *delivery) (wrong []model.Dimension) {
+	if d.dimensions == nil {
 		return nil
 	}
 	for i, value := range d.export.Event().Dimensions {

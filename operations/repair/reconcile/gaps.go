@@ -123,6 +123,9 @@ func (g *gaps) timeCoverage(d *delivery, began int64) comparison.Coverage {
 }
 
 func (g *gaps) addClosed(d *delivery) {
+	for _, a := range g.wrongDimensions(d) { // no difference, because the delivery has left the counts
+		g.note(a.String()+" of %d older closed deliveries (it differs, which affects only reports; check the profile)", "", comparison.CoversTimes)
+	}
 	differs, dated := g.compareClosing(d)
 	switch {
 	case differs:

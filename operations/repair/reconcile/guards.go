@@ -248,7 +248,8 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 	case most(closings) || closings > few && 10*closings > r.closed:
 		return refuse("%d of %d closings would become later, or precede other events of their deliveries: check that closed_at is the time of the closing", closings, r.closed)
 	case most(replaced):
-		return refuse("%d of %d deliveries would get other attributes than their events have: check that the export spells them as the events do", replaced, r.matched)
+		return refuse("%d of %d deliveries would get other dimensions than their events have: "+
+			"check that the profile maps the right fields, and that the export spells them as the events do", replaced, r.matched)
 	case mostRescheduled || manyRescheduled:
 		return refuse("%d of %d live deliveries would get another promised or start time than their events have: check those columns of the export", rescheduled, r.live)
 	case most(repromised):

@@ -156,7 +156,7 @@ func (v verdict) phrase() string {
 		closedOnlyHere:  "closed only in deliverystat",
 		otherStatus:     "in another status",
 		otherClosing:    "with another closing time",
-		otherDimensions: "with other attributes",
+		otherDimensions: "with another dimension or order ID",
 		otherSchedule:   "with another promised or start time",
 		otherSince:      "with another start of their status",
 	}[v]
