@@ -175,6 +175,8 @@ func TestTheNameOfAReturnIsNoSuccess(t *testing.T) {
 	require.True(t, p.Profile.Lifecycle().Return(status))
 	korean := usable(t, journeys(repeat(9, "접수 분류 배송완료", repeat(4, "접수 분류 반송완료")...), parcelEvent))
 	require.Contains(t, korean.YAML, "{name: RETURNED, terminal: true, labels")
+	back := usable(t, journeys(repeat(9, "created on_van handed_over", repeat(4, "created on_van heading_back back_at_sender")...), parcelEvent))
+	require.Contains(t, back.YAML, "{name: BACK_AT_SENDER, terminal: true}")
 }
 
 func TestStatusesKeepTheirTextInAnyLanguage(t *testing.T) {
