@@ -112,6 +112,8 @@ func TestTheFirstScreenOfTheBoard(t *testing.T) {
 			// Of ten regions, those that are not shown have one delivery each, which is not stuck.
 			waitValue(t, page, texts("#overview :is(.others, .total) > :nth-child(2), #overview .others > :nth-child(5)"), "5|0|49")
 			waitText(t, page, "overview-table", map[string]string{"en": "5 others", "ko": "그 외 5개"}[look.lang])
+			// After a few minutes, the trend takes the card's other line.
+			waitValue(t, page, `((b) => b.offsetHeight < 2 * parseFloat(getComputedStyle(b).fontSize))(document.querySelector("#longest button"))`, "true")
 			atLeast(t, 5, rows)
 			clean(t, "first-wall-"+name)
 		})
