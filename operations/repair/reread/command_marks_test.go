@@ -28,6 +28,9 @@ func TestAWrongSuccessfulOutcomeWarnsUntilRereadHasCorrectedTheReport(t *testing
 		return gjson.Parse(clitest.Invoke(t, "report", s.Broker, s.flags[0], "--since=1d", "--output=json").Stdout)
 	}
 
+	s.setProfile(statuses + "\nsuccessful: [HANDED_OVER, AT_SHOP]\nprotect: {HANDED_OVER: 6h}")
+	require.Contains(t, s.reread("--dry-run").Stdout, "the processors have another profile")
+
 	s.setProfile(statuses + "\nsuccessful: [HANDED_OVER]\nreturns: [AT_SHOP]")
 	require.Contains(t, s.reread("--dry-run").Stdout, "would correct 1 delivery. First restart all processors with this profile.")
 

@@ -51,7 +51,9 @@ func TestCommandsAskForRereadAfterAnUpgradeUntilItHasRun(t *testing.T) {
 	stop = d.serve()
 	d.awaitReport(func(r report) bool { return slices.Contains(r.Notes, askForReread) })
 	restart()
-	require.Zero(t, d.invoke("reread", "--dry-run").Code)
+	dryRun := d.invoke("reread", "--dry-run")
+	require.Zero(t, dryRun.Code)
+	require.Contains(t, dryRun.Stdout, "deliverystat reread", "the real run is next, although it corrects nothing")
 	require.Zero(t, d.invoke("reread", "--since=1m").Code)
 	for _, command := range [][]string{status, counts, sinceYesterday} {
 		require.Contains(t, d.notesOfUpgrade(command...), askForReread, command)
