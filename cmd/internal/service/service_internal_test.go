@@ -1,6 +1,8 @@
 package service
 
 import (
+	"context"
+	"log/slog"
 	"reflect"
 	"testing"
 	"time"
@@ -23,6 +25,19 @@ func TestRequestsWaitForSmallCommitsOnlyWithoutAnExplicitCommitInterval(t *testi
 
 	s.o.CommitInterval = 50 * time.Millisecond
 	require.Zero(t, s.viewsConfig().SmallCommitInterval)
+}
+
+// The recovery that follows is too short to be seen in /readyz.
+func TestAnObstacleEndsWithThePreparation(t *testing.T) {
+	s := Service{log: slog.New(slog.DiscardHandler)}
+	s.obstacle.Store(new("stop all replicas"))
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+
+	_, err := s.prepare(ctx)
+
+	require.ErrorIs(t, err, context.Canceled)
+	require.Equal(t, "restoring", s.recoveryCheck("views_recovered", false, "restoring").Detail)
 }
 
 // Only a large table makes the wait visible, so this test looks at the private configuration instead.
