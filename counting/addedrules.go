@@ -166,7 +166,7 @@ func lackedRules(stored []model.Setting) AddedRules {
 }
 
 // addRule adds the effect of the added rule with this setting. It returns false for any other setting. No operator has
-// asked for such a rule, so it needs neither --accept-new-meaning nor reread.
+// asked for such a rule, so it needs no --accept-new-meaning, and raises no warning. [Upgrade] asks for reread instead.
 func (c *SettingsChange) addRule(setting string) bool {
 	for _, added := range addedRules {
 		if added.setting.Name == setting {

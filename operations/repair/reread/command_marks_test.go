@@ -44,3 +44,17 @@ func TestAWrongSuccessfulOutcomeWarnsUntilRereadHasCorrectedTheReport(t *testing
 	s.awaitState(0, 0)
 	require.EqualValues(t, 1, report().Get("total.arrived").Int())
 }
+
+func TestRereadSinceDoubtsTheEarlierRecordsAfterAChangeOfTheMarks(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	change := producerChanges()[0]
+	s := newShopOn(t, "delivery-events", change.oldProfile)
+	clitest.SendTo(t, s.Address, "delivery-events", append(change.old.parcels("old", 12, 3*time.Hour), change.new.parcels("new", 5, time.Hour)...)...)
+	s.awaitRead("delivery-events")
+	s.restart(func() { s.setProfile(change.newProfile + "\nsuccessful: [CREATED, DELIVERED]") })
+
+	got := s.reread("--since=2h")
+
+	require.Contains(t, got.Stdout, "some records before --since need the new profile too", got.Stderr)
+}

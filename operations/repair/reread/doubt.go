@@ -34,7 +34,7 @@ func (r *run) recordDoubt(ctx context.Context) error {
 	return r.drain(ctx)
 }
 
-// leavesEarlierLifecycle reports whether the input has records from before a change of the lifecycle's statuses. Such a
+// leavesEarlierLifecycle reports whether the input has records from before a change of the lifecycle. Such a
 // change also affects the records before --since, which the run does not correct.
 func (r *run) leavesEarlierLifecycle() bool {
 	if !r.changes.concern(r.accounts.input) {
@@ -42,7 +42,7 @@ func (r *run) leavesEarlierLifecycle() bool {
 	}
 	for _, phases := range r.collection.phases {
 		for _, then := range phases {
-			if then.Settings.Lifecycle.Version() != r.collection.settings.Lifecycle.Version() {
+			if !countAlike(then.Settings.Lifecycle, r.collection.settings.Lifecycle) {
 				return true
 			}
 		}

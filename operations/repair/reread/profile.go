@@ -95,10 +95,9 @@ func (r *run) endAttributeNote(partition int32) {
 }
 
 // endUpgradeNote tells the processor of a partition that the earlier events follow the current rules, if its checkpoint
-// row says otherwise and the run has read all that it can.
+// row says otherwise and the run has read all records.
 func (r *run) endUpgradeNote(partition int32) {
-	isComplete := r.scope.whole || r.scope.changed()
-	if isComplete && counting.UpgradeIn(r.rows[partition]).AwaitsReread {
+	if r.scope.whole && counting.UpgradeIn(r.rows[partition]).AwaitsReread {
 		r.report.settles = true
 		r.addHeader(partition, kafka.Header{Key: []byte(counting.RulesHeader), Value: []byte("true")})
 	}
