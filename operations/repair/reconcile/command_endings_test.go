@@ -75,6 +75,8 @@ func TestReconcileNamesTheOlderClosingsWithAnotherRegion(t *testing.T) {
 		clitest.Send(t, s.Address, fromSeoul(clitest.OldEvent(id, "DELIVERED", 5*clitest.Day)))
 		export += clitest.WithFields(clitest.ExportRow(id, "DELIVERED", 5*clitest.Day), region)
 	}
+	clitest.Send(t, s.Address, clitest.OldEvent("without", "DELIVERED", 5*clitest.Day))
+	export += clitest.WithFields(clitest.ExportRow("without", "DELIVERED", 5*clitest.Day), "busan")
 	s.EvictUntilToday(t, "other")
 	s.AwaitCounts(t, map[string]int{"CREATED": 1})
 

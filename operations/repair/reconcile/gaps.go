@@ -124,7 +124,9 @@ func (g *gaps) timeCoverage(d *delivery, began int64) comparison.Coverage {
 
 func (g *gaps) addClosed(d *delivery) {
 	for _, a := range g.wrongDimensions(d) { // no difference, because the delivery has left the counts
-		g.note(a.String()+" of %d older closed deliveries (it differs, which affects only reports; check the profile)", "", comparison.CoversTimes)
+		if d.dimensions[a] != "" { // a reduced ending has lost values that its summary has
+			g.note(a.String()+" of %d older closed deliveries (it differs, which affects only reports; check the profile)", "", comparison.CoversTimes)
+		}
 	}
 	differs, dated := g.compareClosing(d)
 	switch {
