@@ -120,7 +120,8 @@ func (s *Service) checkChange(cluster *brokers.Cluster, change *config.Change) e
 	description := strings.Join(config.DescribeChange(change), ". ")
 	if change.Stop != "" && s.o.Has(config.RoleProcessors) {
 		if err := s.requireAlone(cluster, "this change"); err != nil {
-			return fmt.Errorf("%w; %s", err, description)
+			s.log.Warn("the settings cannot change yet", "change", description) // not in the error, which /readyz shows to anybody
+			return err
 		}
 	}
 	s.log.Info("the table will change to the settings of this replica once all processors have them", "change", description)
