@@ -210,7 +210,7 @@ func newStages() []stageRule {
 	add(12, false, "OPEN", `_(not|never|partial|partially|partly|awaiting)_|_(un|in)(fulfilled|finished|complete)|(cancel|return)\w*_request|미완료`)
 	add(201, true, "CANCELLED", `cancel|void|reject|declin|취소|거절|반려`)
 	add(75, false, "ATTEMPTED", `attempt|재배송|부재`)
-	add(202, true, "RETURNED", `returned|return_to_sender|back_at_(sender|shipper)|return_(complete|delivered|done)|(반송|반품|회수)_?완료`)
+	add(202, true, "RETURNED", `returned|return_to_sender|back_at_sender|return_(complete|delivered|done)|(반송|반품|회수)_?완료`)
 	add(80, false, "RETURNING", `return|반송|반품|회수`)
 	add(203, true, "FAILED", `fail|undeliver|lost|damaged|^_error_$|실패|분실|파손|불가`)
 	add(204, true, "EXPIRED", `expired|abandoned|만료`)

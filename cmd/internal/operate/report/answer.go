@@ -36,7 +36,7 @@ func (a *answer) addDoubts(upgrade counting.Upgrade, now time.Time) {
 	}
 	if upgrade.At.After(q.Period.From) {
 		d.Notes = append(d.Notes, fmt.Sprintf("the period begins before the upgrade of %s; a delivery that closed before then is counted "+
-			"with the earlier rules, unless reread has found its events in Kafka (see CHANGELOG.md)", upgrade.At.UTC().Format(time.RFC3339)))
+			"with the earlier rules, unless reread has found its events in Kafka", upgrade.At.UTC().Format(time.RFC3339)))
 	}
 	if q.Period.To.After(now) {
 		d.Notes = append(d.Notes, "the period has not ended")
