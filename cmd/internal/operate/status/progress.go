@@ -181,7 +181,7 @@ func (in *inspection) checkBacklog(w *watch, topic string, facts *warnings.Facts
 	const advice = ": check that the replicas are running and ready; the partitions of a stopped replica move after --session-timeout"
 	unread := "topic " + topic + " has " + humanize.Count(w.lag, "unprocessed record")
 	switch {
-	case w.standsStill():
+	case w.lag == w.firstLag:
 		in.addProblem(behind, unread+", and the processors do not advance"+advice, in.readiness())
 	case facts.ReadUntil == nil || facts.Now.Sub(facts.ReadUntil(w.source)) > in.settings.StaleAfter:
 		in.addProblem(behind, unread+", so the counts are stale: let the processors catch up", in.parsed.NextCommand("status"))
