@@ -48,6 +48,27 @@ func TestAProcessorWaitsForTheOthersOnATableOfARelease011OrOlder(t *testing.T) {
 	}
 }
 
+func TestTheProbesNameTheCurrentObstacle(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	r := newEndingsRig(t)
+	r.serve("--session-timeout=2m")
+	clitest.EditCheckpointRows(t, r.cluster.ListenAddrs()[0], countingtest.DropAddedRules)
+	admin, _ := r.start("--instance-id=two", "--state-dir="+t.TempDir())
+	awaitObstacle := func(text string) {
+		for _, probe := range []string{"/startupz", "/readyz"} {
+			clitest.Eventually(t, probe+" says "+text, func() (string, bool) {
+				_, body := clitest.Get(t, "http://"+admin+probe)
+				return body, strings.Contains(body, text)
+			})
+		}
+	}
+
+	awaitObstacle("stop all replicas")
+	r.cluster.Close()
+	awaitObstacle("waiting for Kafka")
+}
+
 // It writes nothing to the table, so the processors need not stop for it.
 func TestAnAPIReplicaDoesNotWaitForTheProcessorsOfAnOldTable(t *testing.T) {
 	testtier.Slow(t)

@@ -17,10 +17,13 @@ import (
 	"deliverystat/model"
 )
 
+// waitingForKafka omits the addresses of the brokers, because the probes need no login.
+const waitingForKafka = "waiting for Kafka"
+
 func (s *Service) adminHandler() http.Handler {
 	return api.NewAdmin(api.AdminOptions{
 		Started: func() []api.Check {
-			return []api.Check{{Name: "topics_checked", OK: s.started.Load(), Detail: "waiting for Kafka"}}
+			return []api.Check{s.recoveryCheck("topics_checked", s.started.Load(), waitingForKafka)}
 		},
 		Ready: s.readyChecks,
 		Metrics: promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{
@@ -55,7 +58,7 @@ func (s *Service) readyChecks() []api.Check {
 	return append(checks, warningsCheck("events_accepted", s.rejectionWarnings()), warningsCheck("dimensions_bounded", s.dimensionWarnings()))
 }
 
-// recoveryCheck returns the check of a recovery. If that cannot begin, the obstacle replaces the detail.
+// recoveryCheck returns the check of a step of the start. If that cannot begin, the obstacle replaces the detail.
 func (s *Service) recoveryCheck(name string, recovered bool, detail string) api.Check {
 	if obstacle := s.obstacle.Load(); obstacle != nil {
 		detail = *obstacle

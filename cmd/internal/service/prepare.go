@@ -44,7 +44,7 @@ func (s *Service) prepare(ctx context.Context) (partitions int32, err error) {
 }
 
 func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err error) {
-	cluster, err := brokers.Await(ctx, s.o.Client, s.log)
+	cluster, err := brokers.Await(ctx, s.o.Client, s.log, func() { s.obstacle.Store(new(waitingForKafka)) })
 	if err != nil {
 		return 0, err
 	}

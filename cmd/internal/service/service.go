@@ -82,7 +82,7 @@ type Service struct {
 	httpListener, adminListener net.Listener
 	httpServer, adminServer     *http.Server
 
-	obstacle atomic.Pointer[string] // why the replica cannot start yet, for /readyz; nil unless it is retrying
+	obstacle atomic.Pointer[string] // why the replica cannot start yet, for the probes; nil unless it is retrying
 
 	started  atomic.Bool // topics are checked, views and processors run
 	draining atomic.Bool

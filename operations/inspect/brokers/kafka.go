@@ -71,9 +71,9 @@ func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 	return &Cluster{Client: client, Admin: admin, Config: cfg}, nil
 }
 
-// Await retries until a broker responds, and logs while it waits. It returns an error only if ctx ends
-// first.
-func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
+// Await retries until a broker responds, and logs while it waits. It calls onFailure after each failed attempt. It returns
+// an error only if ctx ends first.
+func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger, onFailure func()) (*Cluster, error) {
 	const pause, logInterval = time.Second, 10 * time.Second
 	var logged time.Time
 	for {
@@ -84,6 +84,7 @@ func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*C
 			}
 			return c, nil
 		}
+		onFailure()
 		if time.Since(logged) >= logInterval {
 			logger.Warn("waiting for Kafka", "brokers", strings.Join(cfg.Brokers, ","), "err", err)
 			logged = time.Now()
