@@ -25,7 +25,7 @@
 //	ending.go         what remains of an evicted row
 //	reducedendings.go what the endings and rows of earlier releases have lost
 //	summaries.go      which summaries a change causes, with closeddeliveries.go
-//	upgrade.go        when a table has gained rules, and whether reread has applied them
+//	rulechange.go     when the rules of a table have changed, and whether reread has applied them
 //	migration.go      how a table of earlier counting rules gets the current ones
 //	rowview.go        a row as readers see it
 //	flow.go           what a row contributes to the flow of a period

@@ -7,51 +7,62 @@ import (
 	"deliverystat/model"
 )
 
-// RulesHeader says that a run of reread has applied the current rules to the records that Kafka retains.
+// RulesHeader says that a run of reread has applied the rules to the records that Kafka retains. Its value is
+// [RuleChange.ID], so that a run which began before a further change does not answer for that change.
 const RulesHeader = "deliverystat.rules-applied"
 
-// The names of the entries of model.CheckpointRow.Described that hold an [Upgrade].
+// The names of the entries of model.CheckpointRow.Described that hold a [RuleChange].
 const (
-	rulesAddedAt  = "rules-added-at"
-	rulesOutdated = "rules-outdated"
+	rulesChangedAt = "rules-changed-at"
+	rulesOutdated  = "rules-outdated"
 )
 
-// Upgrade says when a table has last gained [AddedRules]. It is zero if the table has counted all events with its current rules.
-type Upgrade struct {
+// RuleChange says when a table has last gained [AddedRules], or got other successful statuses or returns. Both leave the
+// reading of events as it was, so they raise no warning, which would pause the notifications. RuleChange is zero if the
+// table has counted all events with its current rules.
+type RuleChange struct {
 	At           time.Time
 	AwaitsReread bool
 }
 
-// UpgradeIn returns the latest upgrade that the checkpoint rows have recorded. It awaits reread if any row says so. Rows may be nil.
-func UpgradeIn(rows ...*model.CheckpointRow) (u Upgrade) {
+// RuleChangeIn returns the latest change that the checkpoint rows have recorded. It awaits reread if any row says so.
+// Rows may be nil.
+func RuleChangeIn(rows ...*model.CheckpointRow) (c RuleChange) {
 	for _, row := range rows {
 		if row == nil {
 			continue
 		}
-		seconds, err := strconv.ParseInt(ValueOf(row.Described, rulesAddedAt), 10, 64)
-		if at := time.Unix(seconds, 0); err == nil && at.After(u.At) {
-			u.At = at
+		nanoseconds, err := strconv.ParseInt(ValueOf(row.Described, rulesChangedAt), 10, 64)
+		if at := time.Unix(0, nanoseconds); err == nil && at.After(c.At) {
+			c.At = at
 		}
-		u.AwaitsReread = u.AwaitsReread || ValueOf(row.Described, rulesOutdated) != ""
+		c.AwaitsReread = c.AwaitsReread || ValueOf(row.Described, rulesOutdated) != ""
 	}
-	return u
+	return c
 }
 
-// UpgradeOf returns the upgrade of a partition that continues from a checkpoint row with the settings s. row may be nil.
-func (s *Settings) UpgradeOf(row *model.CheckpointRow, now time.Time) Upgrade {
-	hasRead := row != nil && (row.Position > 0 || row.Rows > 0)
-	if hasRead && lackedRules(row.Settings)&^s.Lacks != 0 {
-		return Upgrade{At: now, AwaitsReread: true}
-	}
-	return UpgradeIn(row)
+// ChangesRulesOf reports whether a partition has counted events with other rules than those of s. row may be nil.
+func (s *Settings) ChangesRulesOf(row *model.CheckpointRow) bool {
+	return row.HasRead() && (lackedRules(row.Settings)&^s.Lacks != 0 || s.arrivalMarks() != storedArrivalMarks(row.Settings))
 }
+
+// RuleChangeOf returns the latest change of a partition that continues from a checkpoint row with the settings s. row may be nil.
+func (s *Settings) RuleChangeOf(row *model.CheckpointRow, now time.Time) RuleChange {
+	if s.ChangesRulesOf(row) {
+		return RuleChange{At: now, AwaitsReread: true}
+	}
+	return RuleChangeIn(row)
+}
+
+// ID identifies the change among those of its partition.
+func (c RuleChange) ID() string { return strconv.FormatInt(c.At.UnixNano(), 10) }
 
 // Describe returns the entries for a checkpoint row.
-func (u Upgrade) Describe() (entries []model.Setting) {
-	if !u.At.IsZero() {
-		entries = append(entries, model.Setting{Name: rulesAddedAt, Value: strconv.FormatInt(u.At.Unix(), 10)})
+func (c RuleChange) Describe() (entries []model.Setting) {
+	if !c.At.IsZero() {
+		entries = append(entries, model.Setting{Name: rulesChangedAt, Value: c.ID()})
 	}
-	if u.AwaitsReread {
+	if c.AwaitsReread {
 		entries = append(entries, model.Setting{Name: rulesOutdated, Value: "true"})
 	}
 	return entries

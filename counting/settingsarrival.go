@@ -21,7 +21,11 @@ func withStoredArrivalMarks(l *model.Lifecycle, stored []model.Setting) *model.L
 	if lackedRules(stored)&Arrivals != 0 {
 		return l
 	}
-	return l.WithArrivalMarks(model.ArrivalMarks{Successful: ValueOf(stored, successfulSetting), Returns: ValueOf(stored, returnsSetting)})
+	return l.WithArrivalMarks(storedArrivalMarks(stored))
+}
+
+func storedArrivalMarks(stored []model.Setting) model.ArrivalMarks {
+	return model.ArrivalMarks{Successful: ValueOf(stored, successfulSetting), Returns: ValueOf(stored, returnsSetting)}
 }
 
 // WithArrivalRulesOf returns s with the rule [Arrivals], the successful statuses and the returns of a table's stored
@@ -42,11 +46,10 @@ func (s *Settings) SameArrivalRules(other *Settings) bool {
 	return s == other || s.Has(Arrivals) == other.Has(Arrivals) && s.arrivalMarks() == other.arrivalMarks()
 }
 
-// addArrivalMarks adds the effect of other successful statuses or returns. Readers derive the arrivals from the rows,
-// but a summary stores its arrival. A table without the rule [Arrivals] only gains the marks through an upgrade.
-func (c *SettingsChange) addArrivalMarks(d SettingDifference, former *Settings) {
+// addArrivalMarks adds the effect of other successful statuses or returns. Readers derive the arrivals from the rows, so
+// the counts need no reread. A summary stores its arrival; see [RuleChange].
+func (c *SettingsChange) addArrivalMarks(d SettingDifference) {
 	subject := map[string]string{successfulSetting: "the successful statuses", returnsSetting: "the returns"}[d.Name]
 	names := cmp.Or(strings.ReplaceAll(d.Configured, ",", ", "), "none")
 	c.add(subject+" are "+names+", also for existing deliveries, whose summaries only deliverystat reread replaces", 0)
-	c.Reread = c.Reread || former.Has(Arrivals)
 }

@@ -71,6 +71,9 @@ func (b Backlog) Covers(streamTime int64) bool {
 // Counted returns the first offset of the present input log that the rows may not reflect.
 func (p *CheckpointRow) Counted() int64 { return p.Position - p.Excess }
 
+// HasRead reports whether the partition has read any record. p may be nil.
+func (p *CheckpointRow) HasRead() bool { return p != nil && (p.Position > 0 || p.Rows > 0) }
+
 // Endings is what the checkpoint row of a partition records about its endings. Times are order times.
 type Endings struct {
 	// Reach is the time up to which endings have expired or were never recorded. An event of an unknown

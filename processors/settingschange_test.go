@@ -16,6 +16,7 @@ import (
 	"deliverystat/counting/countingtest"
 	"deliverystat/counting/referencemodel"
 	"deliverystat/internal/testtier"
+	"deliverystat/kafka"
 	"deliverystat/model"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
@@ -351,4 +352,31 @@ func movesAnOpening(before, after map[string]model.Delivery) bool {
 		}
 	}
 	return false
+}
+
+func TestARereadAnswersOnlyForTheChangeOfRulesThatItHasSeen(t *testing.T) {
+	f := newFirstStage(t, counting.DefaultSettings(), wire("a", "CREATED", 1))
+	f.assign()
+	f.drain()
+	restartWith := func(successful string) counting.RuleChange {
+		s := counting.DefaultSettings()
+		s.Lifecycle = s.Lifecycle.WithArrivalMarks(model.ArrivalMarks{Successful: successful})
+		f.configure(s)
+		now := f.cfg.Now().Add(time.Minute)
+		f.cfg.Now, f.cfg.AcceptNewMeaning = func() time.Time { return now }, true
+		f.crash()
+		f.drain()
+		return counting.RuleChangeIn(f.checkpointRow())
+	}
+	awaitsRereadAfter := func(seen counting.RuleChange) bool {
+		f.produce(fakeRecord{more: []*kafka.Header{{Key: []byte(counting.RulesHeader), Value: []byte(seen.ID())}}}.arriving(100))
+		f.drain()
+		return counting.RuleChangeIn(f.checkpointRow()).AwaitsReread
+	}
+
+	first, second := restartWith("DELIVERING,DELIVERED"), restartWith("DELIVERED")
+
+	require.Empty(t, f.causes(), "a warning would pause the notifications")
+	require.True(t, awaitsRereadAfter(first))
+	require.False(t, awaitsRereadAfter(second))
 }

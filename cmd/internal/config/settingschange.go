@@ -29,8 +29,10 @@ type Change struct {
 
 	// Unused says that the change needs no --accept-new-meaning, because the table has never counted a delivery.
 	Unused bool
-	// Upgrade says that the table gains rules of this release, and FullStop that no earlier processor may run meanwhile.
-	Upgrade, FullStop bool
+	// OtherRules says that the table has counted events with other rules; see [counting.RuleChange].
+	OtherRules bool
+	// FullStop says that no processor of an earlier release may run during the change.
+	FullStop bool
 }
 
 // ChangeOf compares settings with the checkpoint rows of a table, and returns nil if they are equal. accept is the
@@ -43,12 +45,8 @@ func ChangeOf(settings *counting.Settings, rows []*model.CheckpointRow, accept b
 	}
 	return &Change{
 		SettingsChange: change, Unused: unused && !change.Addition,
-		Upgrade: slices.ContainsFunc(rows, lacksRules), FullStop: slices.ContainsFunc(rows, counting.NeedsFullStop),
+		OtherRules: slices.ContainsFunc(rows, settings.ChangesRulesOf), FullStop: slices.ContainsFunc(rows, counting.NeedsFullStop),
 	}, nil
-}
-
-func lacksRules(row *model.CheckpointRow) bool {
-	return row != nil && counting.LacksRule(row.Settings, counting.AllAddedRules)
 }
 
 // hasCounted reports whether a partition has ever had a delivery. Its stream time and its eviction watermark outlast
@@ -85,7 +83,7 @@ func DescribeChange(c *Change) []string {
 	switch {
 	case c.Reread:
 		lines = append(lines, "afterwards: run deliverystat reread, which ends the warning profile_changed")
-	case c.Upgrade:
+	case c.OtherRules:
 		lines = append(lines, "afterwards: run deliverystat reread, which applies the new rules to the earlier events")
 	case len(c.Effects) > 0:
 		lines = append(lines, "afterwards: nothing")

@@ -59,9 +59,9 @@ func (r *Reader) Read(ctx context.Context) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
-	if counting.UpgradeIn(rows...).AwaitsReread {
-		state.Notes = append(state.Notes, "the events from before the upgrade are still counted with the earlier rules: "+
-			"run deliverystat reread before Kafka deletes them")
+	if counting.RuleChangeIn(rows...).AwaitsReread {
+		state.Notes = append(state.Notes, "an upgrade or a change of successful or returns has changed the rules, "+
+			"and earlier events are still counted with the earlier rules: run deliverystat reread before Kafka deletes them")
 	}
 	sources, err := r.ReadSources(ctx)
 	if err != nil { // the tables are still worth a report, and such a source makes responses stale

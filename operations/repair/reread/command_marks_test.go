@@ -13,7 +13,7 @@ import (
 	"deliverystat/kafka/kafkatest"
 )
 
-func TestAWrongSuccessfulOutcomeWarnsUntilRereadHasCorrectedTheReport(t *testing.T) {
+func TestAWrongSuccessfulOutcomeHasANoteUntilRereadHasCorrectedTheReport(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	const statuses = byDepot + "\nlifecycle: [{name: CREATED}, {name: HANDED_OVER, terminal: true}, {name: AT_SHOP, terminal: true}]"
@@ -34,15 +34,22 @@ func TestAWrongSuccessfulOutcomeWarnsUntilRereadHasCorrectedTheReport(t *testing
 	s.setProfile(statuses + "\nsuccessful: [HANDED_OVER]\nreturns: [AT_SHOP]")
 	require.Contains(t, s.reread("--dry-run").Stdout, "would correct 1 delivery. First restart all processors with this profile.")
 
-	s.restart(func() {})
-	counts, wrong := s.awaitState(0, 0, profileChanged), report()
-	require.EqualValues(t, 2, wrong.Get("total.arrived").Int())
-	require.Equal(t, "profile_changed", wrong.Get("warnings.0.type").Str)
+	check := clitest.Invoke(t, "topics", "check", s.Broker, s.flags[0], "--replication-factor=1")
+	require.Contains(t, check.Stdout, "afterwards: run deliverystat reread, which applies the new rules", check.Stderr)
 
-	got := s.repair(counts)
+	s.restart(func() {})
+	s.awaitState(0, 0) // a warning would pause the notifications, although the rows are right
+	const askForReread = "run deliverystat reread before Kafka deletes them"
+	wrong := report()
+	require.EqualValues(t, 2, wrong.Get("total.arrived").Int())
+	require.Contains(t, wrong.Get("notes").Raw, askForReread)
+
+	got := s.reread()
 	require.Zero(t, got.Code, got.Stderr)
-	s.awaitState(0, 0)
-	require.EqualValues(t, 1, report().Get("total.arrived").Int())
+	right := report()
+	require.EqualValues(t, 1, right.Get("total.arrived").Int())
+	require.NotContains(t, right.Get("notes").Raw, askForReread)
+	require.Contains(t, right.Get("notes").Raw, "unless reread has found its events in Kafka")
 }
 
 func TestRereadSinceDoubtsTheEarlierRecordsAfterAChangeOfTheMarks(t *testing.T) {

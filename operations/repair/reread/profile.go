@@ -94,11 +94,11 @@ func (r *run) endAttributeNote(partition int32) {
 	}
 }
 
-// endUpgradeNote tells the processor of a partition that the earlier events follow the current rules, if its checkpoint
+// endRulesNote tells the processor of a partition that the earlier events follow the current rules, if its checkpoint
 // row says otherwise and the run has read all records.
-func (r *run) endUpgradeNote(partition int32) {
-	if r.scope.whole && counting.UpgradeIn(r.rows[partition]).AwaitsReread {
+func (r *run) endRulesNote(partition int32) {
+	if change := counting.RuleChangeIn(r.rows[partition]); r.scope.whole && change.AwaitsReread {
 		r.report.settles = true
-		r.addHeader(partition, kafka.Header{Key: []byte(counting.RulesHeader), Value: []byte("true")})
+		r.addHeader(partition, kafka.Header{Key: []byte(counting.RulesHeader), Value: []byte(change.ID())})
 	}
 }

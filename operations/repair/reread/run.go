@@ -323,7 +323,7 @@ func (r *run) settle(ctx context.Context) error {
 			r.addHeader(int32(p), h)
 		}
 		r.endAttributeNote(int32(p))
-		r.endUpgradeNote(int32(p))
+		r.endRulesNote(int32(p))
 	}
 	return r.drain(ctx)
 }

@@ -28,15 +28,16 @@ type answer struct {
 }
 
 // addDoubts adds to the doubts about the deployment those about this result.
-func (a *answer) addDoubts(upgrade counting.Upgrade, now time.Time) {
+func (a *answer) addDoubts(rules counting.RuleChange, now time.Time) {
 	d, q := &a.doubts, a.query
 	a.mayChange = now.Before(q.Period.To.Add(max(q.Settings.Lateness, q.Settings.AbandonAfter) + q.Settings.RememberEndings))
 	if a.FirstWritten.IsZero() || a.FirstWritten.After(q.Period.From) {
 		a.warnings = append(a.warnings, model.Warning{Type: warnings.BeforeData, Detail: a.describeStart()})
 	}
-	if upgrade.At.After(q.Period.From) {
-		d.Notes = append(d.Notes, fmt.Sprintf("the period begins before the upgrade of %s; a delivery that closed before then is counted "+
-			"with the earlier rules, unless reread has found its events in Kafka", upgrade.At.UTC().Format(time.RFC3339)))
+	if changed := rules.At.Truncate(time.Second); changed.After(q.Period.From) {
+		d.Notes = append(d.Notes, fmt.Sprintf("the period begins before %s, when an upgrade or a change of successful or returns "+
+			"changed the rules; a delivery that closed before then is counted with the earlier rules, "+
+			"unless reread has found its events in Kafka", changed.UTC().Format(time.RFC3339)))
 	}
 	if q.Period.To.After(now) {
 		d.Notes = append(d.Notes, "the period has not ended")

@@ -153,7 +153,7 @@ func (c *Command) read(ctx context.Context, p *command.Process, cluster *brokers
 	if a.Result, err = report.Read(ctx, log, &c.query, now); err != nil {
 		return nil, err
 	}
-	a.addDoubts(counting.UpgradeIn(state.CheckpointRows...), now)
+	a.addDoubts(counting.RuleChangeIn(state.CheckpointRows...), now)
 	return a, exit.With(exit.Usage, c.checkAttributes(a.Result))
 }
 

@@ -31,7 +31,8 @@ func (d *deployment) notesOfUpgrade(command ...string) (notes []string) {
 func TestCommandsAskForRereadAfterAnUpgradeUntilItHasRun(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	const askForReread = "the events from before the upgrade are still counted with the earlier rules: run deliverystat reread before Kafka deletes them"
+	const askForReread = "an upgrade or a change of successful or returns has changed the rules, " +
+		"and earlier events are still counted with the earlier rules: run deliverystat reread before Kafka deletes them"
 	status, counts, sinceYesterday := []string{"status"}, []string{"counts"}, []string{"report", "--since=1d"}
 	d, stop := install(t, twoLive())
 	restart := func() {
@@ -67,7 +68,7 @@ func TestCommandsAskForRereadAfterAnUpgradeUntilItHasRun(t *testing.T) {
 
 	notes := d.notesOfUpgrade(sinceYesterday...)
 	require.Len(t, notes, 1, "reread cannot correct what Kafka has deleted")
-	named, _, _ := strings.Cut(strings.TrimPrefix(notes[0], "the period begins before the upgrade of "), ";")
+	named, _, _ := strings.Cut(strings.TrimPrefix(notes[0], "the period begins before "), ",")
 	upgraded, err := time.Parse(time.RFC3339, named)
 	require.NoError(t, err)
 	require.WithinRange(t, upgraded, began, time.Now())
