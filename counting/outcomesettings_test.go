@@ -60,7 +60,7 @@ func TestWhatAChangeOfTheOutcomesNeeds(t *testing.T) {
 		"a failed attempt is dropped": {plain, false, "failed_attempts: []", all},
 		"a failed attempt is added":   {plain, false, "failed_attempts: [FAILED, RETURNED]", nothing},
 		"a live status is successful": {plain, false, "successful: [DELIVERING]", nothing},
-		"a return is dropped":         {plain, false, "returns: [RETURNED]", nothing},
+		"a return is dropped":         {plain, false, "returns: [RETURNED]", reread},
 		"to aftership-v3":             {aftership, false, "extends: aftership-v3", all},
 		"deletes are ignored":         {plain, false, "event: {deleted: ignore}", reread},
 	} {

@@ -17,9 +17,9 @@ const (
 	rulesOutdated  = "rules-outdated"
 )
 
-// RuleChange says when a table has last gained [AddedRules], or got other successful statuses or returns. Both leave the
-// reading of events as it was, so they raise no warning, which would pause the notifications. RuleChange is zero if the
-// table has counted all events with its current rules.
+// RuleChange says when a table has last gained [AddedRules], or got other successful statuses or returns. It raises no
+// warning by itself, because that would pause the notifications. It is zero if the table has counted all events with its
+// current rules.
 type RuleChange struct {
 	At           time.Time
 	AwaitsReread bool

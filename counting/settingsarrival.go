@@ -46,10 +46,12 @@ func (s *Settings) SameArrivalRules(other *Settings) bool {
 	return s == other || s.Has(Arrivals) == other.Has(Arrivals) && s.arrivalMarks() == other.arrivalMarks()
 }
 
-// addArrivalMarks adds the effect of other successful statuses or returns. Readers derive the arrivals from the rows, so
-// the counts need no reread. A summary stores its arrival; see [RuleChange].
-func (c *SettingsChange) addArrivalMarks(d SettingDifference) {
+// addArrivalMarks adds the effect of other successful statuses or returns. Readers derive the arrivals from the rows,
+// but a summary stores its arrival; see [RuleChange]. The returns also decide which values a row has inherited, so they
+// can leave wrong counts. A table without the rule [Arrivals] only gains the marks through an upgrade.
+func (c *SettingsChange) addArrivalMarks(d SettingDifference, former *Settings) {
 	subject := map[string]string{successfulSetting: "the successful statuses", returnsSetting: "the returns"}[d.Name]
 	names := cmp.Or(strings.ReplaceAll(d.Configured, ",", ", "), "none")
 	c.add(subject+" are "+names+", also for existing deliveries, whose summaries only deliverystat reread replaces", 0)
+	c.Reread = c.Reread || d.Name == returnsSetting && former.Has(Arrivals)
 }

@@ -72,7 +72,7 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 		case failedAttemptsSetting, protectSetting:
 			c.addOutcomes(former.Lifecycle, s.Lifecycle)
 		case successfulSetting, returnsSetting:
-			c.addArrivalMarks(d)
+			c.addArrivalMarks(d, former)
 		case deletedRowsSetting:
 			c.addDeletes(former, s)
 		case "dimensions":

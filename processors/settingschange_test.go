@@ -360,7 +360,7 @@ func TestARereadAnswersOnlyForTheChangeOfRulesThatItHasSeen(t *testing.T) {
 	f.drain()
 	restartWith := func(successful string) counting.RuleChange {
 		s := counting.DefaultSettings()
-		s.Lifecycle = s.Lifecycle.WithArrivalMarks(model.ArrivalMarks{Successful: successful})
+		s.Lifecycle = s.Lifecycle.WithArrivalMarks(model.ArrivalMarks{Successful: successful, Returns: "RETURNING,RETURNED"})
 		f.configure(s)
 		now := f.cfg.Now().Add(time.Minute)
 		f.cfg.Now, f.cfg.AcceptNewMeaning = func() time.Time { return now }, true
@@ -379,4 +379,19 @@ func TestARereadAnswersOnlyForTheChangeOfRulesThatItHasSeen(t *testing.T) {
 	require.Empty(t, f.causes(), "a warning would pause the notifications")
 	require.True(t, awaitsRereadAfter(first))
 	require.False(t, awaitsRereadAfter(second))
+}
+
+// The return was counted without the region of the delivered parcel, and a restart does not give it one.
+func TestAChangeOfTheReturnsWarns(t *testing.T) {
+	withReturns := func(returns string) *counting.Settings {
+		s := counting.DefaultSettings()
+		s.Lateness, s.Dimensions = 5*time.Second, []model.Dimension{model.Region}
+		s.Lifecycle = s.Lifecycle.WithArrivalMarks(model.ArrivalMarks{Successful: "DELIVERED", Returns: returns})
+		return s
+	}
+	f := run(t, withReturns("RETURNED"), wire("a", "CREATED", 1, "region", "north"), wire("a", "DELIVERED", 2), wire("a", "RETURNING", 100))
+
+	f.reconfigure(withReturns("RETURNING,RETURNED"))
+
+	require.Equal(t, []model.Cause{"profile_changed"}, f.causes())
 }

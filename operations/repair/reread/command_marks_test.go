@@ -31,7 +31,7 @@ func TestAWrongSuccessfulOutcomeHasANoteUntilRereadHasCorrectedTheReport(t *test
 	s.setProfile(statuses + "\nsuccessful: [HANDED_OVER, AT_SHOP]\nprotect: {HANDED_OVER: 6h}")
 	require.Contains(t, s.reread("--dry-run").Stdout, "the processors have another profile")
 
-	s.setProfile(statuses + "\nsuccessful: [HANDED_OVER]\nreturns: [AT_SHOP]")
+	s.setProfile(statuses + "\nsuccessful: [HANDED_OVER]")
 	require.Contains(t, s.reread("--dry-run").Stdout, "would correct 1 delivery. First restart all processors with this profile.")
 
 	check := clitest.Invoke(t, "topics", "check", s.Broker, s.flags[0], "--replication-factor=1")
