@@ -23,7 +23,7 @@ const waitingForKafka = "waiting for Kafka"
 func (s *Service) adminHandler() http.Handler {
 	return api.NewAdmin(api.AdminOptions{
 		Started: func() []api.Check {
-			return []api.Check{s.recoveryCheck("topics_checked", s.started.Load(), waitingForKafka)}
+			return []api.Check{s.startCheck("topics_checked", s.started.Load(), waitingForKafka)}
 		},
 		Ready: s.readyChecks,
 		Metrics: promhttp.HandlerFor(s.registry, promhttp.HandlerOpts{
@@ -42,12 +42,12 @@ func (s *Service) readyChecks() []api.Check {
 	if s.o.Has(config.RoleCounts) {
 		ready, reasons := s.views.Ready()
 		others := slices.DeleteFunc(s.warnings(), func(w model.Warning) bool { return w.Type == warnings.EventsRefused }) // see events_accepted
-		checks = append(checks, s.recoveryCheck("views_recovered", ready, strings.Join(reasons, "; ")), s.deskCheck(), warningsCheck("counts_reliable", others))
+		checks = append(checks, s.startCheck("views_recovered", ready, strings.Join(reasons, "; ")), s.deskCheck(), warningsCheck("counts_reliable", others))
 	}
 	if s.o.Has(config.RoleProcessors) {
 		errs := s.processorErrors()
 		checks = append(checks,
-			s.recoveryCheck("processors_recovered", s.processorsRecovered(), "the state stores are being restored, or the first assignment has not been recovered yet"),
+			s.startCheck("processors_recovered", s.processorsRecovered(), "the state stores are being restored, or the first assignment has not been recovered yet"),
 			api.Check{Name: "processors_working", OK: len(errs) == 0, Detail: strings.Join(errs, "; "), Warning: true},
 			s.hangingCheck(), s.rolloutCheck(), s.throttlingCheck())
 	}
@@ -58,8 +58,8 @@ func (s *Service) readyChecks() []api.Check {
 	return append(checks, warningsCheck("events_accepted", s.rejectionWarnings()), warningsCheck("dimensions_bounded", s.dimensionWarnings()))
 }
 
-// recoveryCheck returns the check of a step of the start. If that cannot begin, the obstacle replaces the detail.
-func (s *Service) recoveryCheck(name string, recovered bool, detail string) api.Check {
+// startCheck returns the check of a step of the start. If that cannot begin, the obstacle replaces the detail.
+func (s *Service) startCheck(name string, recovered bool, detail string) api.Check {
 	if obstacle := s.obstacle.Load(); obstacle != nil {
 		detail = *obstacle
 	}

@@ -37,7 +37,7 @@ func TestAnObstacleEndsWithThePreparation(t *testing.T) {
 	_, err := s.prepare(ctx)
 
 	require.ErrorIs(t, err, context.Canceled)
-	require.Equal(t, "restoring", s.recoveryCheck("views_recovered", false, "restoring").Detail)
+	require.Equal(t, "restoring", s.startCheck("views_recovered", false, "restoring").Detail)
 }
 
 // Only a large table makes the wait visible, so this test looks at the private configuration instead.
